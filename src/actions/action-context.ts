@@ -2,8 +2,8 @@ import type { KeepAlive } from '../collector/transport/grpc/writing-client.ts';
 import type { MemberClients } from '../collector/transport/member-clients.ts';
 import type { LocalConnection } from '../collector/wal/local-connection.ts';
 import type { ActionEvent, StepOutcome } from '../model/actions/outcome.ts';
-import type { PlanStep } from '../model/actions/plan.ts';
-import type { ClusterView } from '../model/view/view.ts';
+import type { NamedMember, PlanStep } from '../model/actions/plan.ts';
+import type { ClusterView, MemberView } from '../model/view/view.ts';
 import { dayMs } from '../util/time.ts';
 import type { Lock } from './lock.ts';
 import type { SnapshotOutput } from './snapshot-transfer.ts';
@@ -32,6 +32,10 @@ export type StepContext = Pick<MemberClients, 'client' | 'writer'> & {
   readonly cancelled: AbortSignal;
   /** Deadline for calls that normally return immediately. */
   readonly deadlineMs: number;
+  /** When the run started, as a value of `performance.now()`. */
+  readonly startedMono: number;
+  /** The earlier steps of the run. */
+  readonly outcomes: readonly StepOutcome[];
 };
 
 type StepResult = Omit<StepOutcome, 'step' | 'status'>;
@@ -42,8 +46,8 @@ export type RunStep<S extends PlanStep> = (step: S, context: StepContext) => Asy
 /** A failure that ends the run, even with `continueOnError`. */
 export class FatalStepError extends Error {}
 
-/** The user canceled a change before it took effect. The message reports how far the change got. */
-export class StepCanceledError extends Error {}
+/** The step had no effect, because the user canceled it or another run kept the lock. */
+export class StepStoppedError extends Error {}
 
 /** `startedMono` is a value of `performance.now()`. */
 export const getElapsedSeconds = (startedMono: number): number => (performance.now() - startedMono) / 1000;
@@ -55,3 +59,9 @@ export const noTimeoutMs = dayMs;
 
 /** Pings that check that a member is still alive during a defragmentation or compaction. */
 export const defaultKeepAlive: KeepAlive = { everyMs: 10_000, timeoutMs: 6000 };
+
+export function findMember({ members }: ClusterView, { id, label }: NamedMember): MemberView {
+  const member = members.find((candidate) => candidate.id === id);
+  if (member === undefined) throw new Error(`${label} is no longer a member`);
+  return member;
+}

@@ -7,10 +7,11 @@ import type { MemberClients } from '../collector/transport/member-clients.ts';
 import type { ActionEvent } from '../model/actions/outcome.ts';
 import type { ActionPlan, PlanStep } from '../model/actions/plan.ts';
 import { isDisruptive } from '../model/actions/steps.ts';
+import { blocked, type GuardResult, notChecked, passed } from '../model/core/guard.ts';
 import { formatStep } from '../model/core/step.ts';
 import { timings } from '../model/core/timings.ts';
 import { describeLock, isLockObsolete, toPreparedLock } from '../model/maintenance/lock.ts';
-import type { MaintenanceLock } from '../model/sample/sample.ts';
+import type { LeaseClock, MaintenanceLock } from '../model/sample/lock-sample.ts';
 import { hasIssue, isUnavailable } from '../model/view/member-state.ts';
 import { isVoter } from '../model/view/quorum.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
@@ -26,7 +27,7 @@ export type LockContext = Pick<MemberClients, 'client' | 'writer'> & {
 
 export type Lock = ReturnType<typeof createLock>;
 
-/** The user has no permission to read or write the lock, so a drain cannot be protected. */
+/** The user has no permission to read or write the lock, so the run cannot be protected. */
 export class LockDeniedError extends Error {}
 
 const defaultWaitSeconds = 30 * 60;
@@ -52,9 +53,11 @@ export function createLock(plan: ActionPlan, context: LockContext) {
   const leaseSeconds = Math.max(...plan.steps.map(estimateLeaseSeconds));
   const ownLeases = new Set<bigint>();
   let renewalTimer: NodeJS.Timeout | undefined;
+  /** Whether the last attempt could read the key. */
+  let wasRead = false;
   let queue: Promise<unknown> = Promise.resolve();
 
-  /** Runs one change of the key at a time, so that a renewal cannot overtake `prepare` or `close`. */
+  /** Runs one change of the key at a time, so that a renewal cannot overtake `prepare` or `giveUp`. */
   function serialize<T>(work: () => Promise<T>): Promise<T> {
     const result = queue.then(work);
     queue = result.catch(() => undefined);
@@ -84,7 +87,9 @@ export function createLock(plan: ActionPlan, context: LockContext) {
   /** Acquires or renews the lock. Returns the conflicting lock if another run holds it. */
   async function acquireOrRenew(): Promise<MaintenanceLock | undefined> {
     for (let attempt = 0; attempt < maxFailures; attempt += 1) {
+      wasRead = false;
       const stored = await read();
+      wasRead = true;
       const conflict = findConflict(stored);
       if (conflict !== undefined) return conflict;
       if (stored !== undefined && ownLeases.has(stored.lease)) {
@@ -92,7 +97,7 @@ export function createLock(plan: ActionPlan, context: LockContext) {
       } else if (stored !== undefined && !isLockObsolete(decodeLock(stored), getView())) {
         // Another run holds the lock for the same member, and that protects this run too.
         return undefined;
-      } else if (await write(ownLock, leaseSeconds, stored)) return undefined;
+      } else if (await write({ ...ownLock, since: Date.now() }, leaseSeconds, stored)) return undefined;
     }
     throw new Error('the lock keeps changing');
   }
@@ -104,52 +109,70 @@ export function createLock(plan: ActionPlan, context: LockContext) {
     );
   }
 
-  /** Returns why the run has to wait, or undefined if it can proceed. */
-  async function tryAcquire(step: PlanStep): Promise<{ readonly text: string; readonly isError: boolean } | undefined> {
+  async function tryAcquire(step: PlanStep): Promise<GuardResult> {
     try {
       const conflict = await serialize(acquireOrRenew);
-      if (conflict === undefined) return void startRenewal();
-      const { reason, release } = describeLock(conflict, getView());
-      return { text: `${reason}; ${formatStep(release)}`, isError: false };
+      if (conflict !== undefined) {
+        const { reason, release } = describeLock(conflict, getView());
+        return blocked(`${reason}; ${formatStep(release)}`);
+      }
+      startRenewal();
+      return passed;
     } catch (error) {
-      if (isDenied(error) && drainStep?.kind === 'ready')
-        throw new LockDeniedError(errorMessage(error), { cause: error });
-      if (!isDenied(error) && !isAlarmRefusal(error))
-        return {
-          text: `cannot check whether another run is changing the cluster: ${errorMessage(error)}`,
-          isError: true,
-        };
-      // Recovery must work even if no key can be written. Jitter separates runs that start at the same time.
+      const isDrain = drainStep?.kind === 'ready';
+      if (isDenied(error) && (isDrain || !wasRead)) throw new LockDeniedError(errorMessage(error), { cause: error });
+      if (isDrain || !wasRead || !(isDenied(error) || isAlarmRefusal(error)))
+        return notChecked(`cannot check whether another run is changing the cluster: ${errorMessage(error)}`);
+      // The lock is free, and recovery must work even if no key can be written. Jitter separates simultaneous runs.
       if (isDisruptive(step)) await sleep(Math.random() * maxJitterMs);
-      return undefined;
+      return passed;
     }
   }
 
+  /** Ends this run's own leases, and with them its lock. A lease that cannot be revoked expires. */
+  function giveUp(): Promise<unknown> {
+    clearInterval(renewalTimer);
+    renewalTimer = undefined;
+    const revoke = async (lease: bigint) => {
+      await callVoter(context, (id) => context.writer(id).revokeLease(lease, deadlineMs));
+      ownLeases.delete(lease);
+    };
+    return serialize(() => Promise.allSettled([...ownLeases].map(revoke)));
+  }
+
   return {
-    /** Waits until this run holds the lock. Returns the reason if it gives up. */
-    async *acquire(step: PlanStep): AsyncGenerator<ActionEvent, string | undefined> {
-      // Waiting for a member to return harms nobody, so it takes the lock only if that is free.
-      if (step.kind === 'back') return void (await tryAcquire(step).finally(startRenewal));
-      if (!plan.steps.some(isDisruptive)) return undefined;
+    tryAcquire,
+    giveUp,
+
+    /** Waits until this run holds the lock. A plan that cannot make a member unavailable needs none. */
+    async *acquire(step: PlanStep): AsyncGenerator<ActionEvent, GuardResult> {
+      if (!plan.steps.some(isDisruptive)) return passed;
       const giveUpAt = performance.now() + (drainStep?.seconds ?? defaultWaitSeconds) * 1000;
       for (let failures = 0; ; await sleep(1000).then(refresh)) {
-        const blocker = await tryAcquire(step);
-        if (blocker === undefined) return undefined;
-        failures = blocker.isError ? failures + 1 : 0;
+        const result = await tryAcquire(step);
+        if (result.kind === 'passed') return result;
+        failures = result.kind === 'not-checked' ? failures + 1 : 0;
         // If another run has taken over the lock in mid-plan, the rest of the plan may be outdated.
-        const wasTakenOver = renewalTimer !== undefined && !blocker.isError;
+        const wasTakenOver = renewalTimer !== undefined && result.kind === 'blocked';
         const shouldGiveUp = wasTakenOver || (failures >= maxFailures && !isLeaderBusy(getView()));
-        if (cancelled.aborted || shouldGiveUp || performance.now() > giveUpAt) return blocker.text;
-        yield { kind: 'progress', text: `waiting: ${blocker.text}`, blockedBy: blocker.text };
+        if (cancelled.aborted || shouldGiveUp || performance.now() > giveUpAt) return result;
+        yield { kind: 'progress', text: `waiting: ${result.reason}`, blockedBy: result.reason };
       }
     },
 
+    /** Waiting for a member to return harms nobody, so it needs no lock, but takes it whenever it is free. */
+    async holdIfFree(): Promise<void> {
+      await serialize(acquireOrRenew).catch(() => undefined);
+      startRenewal();
+    },
+
     /** Writes the lock that outlives this run. Returns true only if etcd has confirmed the write. */
-    prepare: (member: MemberView): Promise<boolean> =>
+    prepare: (view: ClusterView, member: MemberView, leaseClock: LeaseClock | undefined): Promise<boolean> =>
       serialize(async () => {
         const stored = await read();
         if (findConflict(stored) !== undefined) return false;
-        return write(toPreparedLock(ownLock, member, Date.now()), timings.drainLockSeconds, stored);
+        const lock = toPreparedLock(ownLock, view, { ...member.sample, leaseClock }, Date.now());
+        return write(lock, timings.drainLockSeconds, stored);
       }).catch((error: unknown) => {
         if (isDenied(error)) throw new LockDeniedError(errorMessage(error), { cause: error });
         throw new Error(`the lock could not be written: ${errorMessage(error)}`, { cause: error });
@@ -169,13 +192,6 @@ export function createLock(plan: ActionPlan, context: LockContext) {
           ? context.writer(id).delete(lockKey, deadlineMs)
           : context.writer(id).revokeLease(lease, deadlineMs),
       ),
-
-    close(): Promise<unknown> {
-      clearInterval(renewalTimer);
-      const revoke = (lease: bigint) => callVoter(context, (id) => context.writer(id).revokeLease(lease, deadlineMs));
-      // A lease that cannot be revoked expires.
-      return serialize(() => Promise.allSettled([...ownLeases].map(revoke)));
-    },
   };
 }
 

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { MemberWatch } from '../collector/poll/watch-members.ts';
 import type { Connection } from '../collector/transport/connection.ts';
 import { isDenied } from '../collector/transport/grpc/rpc-errors.ts';
-import { createMemberClients, type MemberClients } from '../collector/transport/member-clients.ts';
+import { createMemberClients } from '../collector/transport/member-clients.ts';
 import { type LocalConnection, resolveLocalDirectories } from '../collector/wal/local-connection.ts';
 import { type ActionEvent, concludeAction, findLostEffects, type StepOutcome } from '../model/actions/outcome.ts';
 import { type ActionPlan, isPlan, type NoPlan, type PlanStep } from '../model/actions/plan.ts';
@@ -12,16 +12,14 @@ import {
   changesCluster,
   checkStep,
   getStepName,
-  needsHealthyPeers,
+  isDisruptive,
+  isUndo,
   type StepVerdict,
-  stopRun,
 } from '../model/actions/steps.ts';
 import { type AskUser, requireConsent } from '../model/core/consent.ts';
-import { getCommitIndex } from '../model/history/write-availability.ts';
+import type { GuardResult } from '../model/core/guard.ts';
 import { grantLockPermission, lockPermission } from '../model/maintenance/lock.ts';
 import { hasSuspectedStall } from '../model/maintenance/voter-problems.ts';
-import { isUnavailable } from '../model/view/member-state.ts';
-import { isVoter } from '../model/view/quorum.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { toDisposable } from '../system/disposable.ts';
 import { errorMessage } from '../text/errors.ts';
@@ -31,11 +29,13 @@ import {
   type ActionOptions,
   FatalStepError,
   type RunStep,
-  StepCanceledError,
   type StepContext,
+  StepStoppedError,
   toProgress,
 } from './action-context.ts';
 import { readLocalDisk } from './disk-space.ts';
+import { checkSameCluster, guardStep } from './guard-step.ts';
+import { createLeaseClockReader } from './lease-clock.ts';
 import { createLock, LockDeniedError } from './lock.ts';
 import {
   runCompareStep,
@@ -44,7 +44,8 @@ import {
   runGrowthStep,
   runTryWriteStep,
 } from './steps/alarm-recovery.ts';
-import { runBackStep, runReadyStep, runReleaseStep } from './steps/drain.ts';
+import { runReadyStep } from './steps/drain.ts';
+import { runBackStep, runReleaseStep } from './steps/end-maintenance.ts';
 import { runMoveLeaderStep } from './steps/move-leader.ts';
 import { runCompactStep, runDefragmentStep } from './steps/reclaim-space.ts';
 import { runSnapshotStep } from './steps/snapshot.ts';
@@ -109,39 +110,50 @@ export const runPlan = (
   options: ActionOptions,
 ): ActionRun =>
   async function* (cancelled) {
-    const watchAbort = new AbortController();
     const outcomes: StepOutcome[] = [];
     const deadlineMs = connection.commandTimeoutMs;
-    const clients = createMemberClients({ members: [], clusterId }, connection);
-    const members = watchCluster(connection, watchAbort.signal, plan.excludedMembers);
-    const { watch, getView, refresh } = followCluster(members, clients);
+    const { clients, watch, getView, refresh, close } = followCluster(plan, clusterId, connection);
     const lock = createLock(plan, { ...clients, getView, refresh: () => refresh(0), cancelled, deadlineMs });
-    const shared = { ...clients, lock, connection, options, cancelled, deadlineMs };
+    const startedMono = performance.now();
+    const shared = { ...clients, lock, connection, options, cancelled, deadlineMs, startedMono, outcomes, refresh };
     let remaining = plan.steps;
 
-    /** Returns whether the run continues. */
-    async function* runNextStep(first: PlanStep): AsyncGenerator<ActionEvent, boolean> {
+    /** Guards and runs the first of these steps, in the order that suits the cluster now. */
+    async function* runFirstStep(
+      first: PlanStep,
+      steps: readonly PlanStep[],
+    ): AsyncGenerator<ActionEvent, NextStep | undefined> {
       yield toProgress('checking the cluster');
-      const blocker = yield* guardStep(first, { ...shared, watch, refresh: () => refresh(0), clusterId });
+      const guard = yield* guardStep(first, { ...shared, watch, clusterId });
       const { view, value: next } = await sampleUntil(
         watch,
-        createStepPicker(plan, remaining, clusterId),
-        ({ verdict }) => verdict.kind !== 'stop' || blocker !== undefined,
+        createStepPicker(plan, steps, clusterId),
+        ({ verdict }) => verdict.kind === 'passed' || verdict.kind === 'skip' || guard.kind !== 'passed',
       );
-      if (cancelled.aborted) return false;
-      const context = { ...shared, refresh, view };
-      const outcome = yield* runStep(next.step, blocker === undefined ? next.verdict : stopRun(blocker), context);
+      if (cancelled.aborted) return undefined;
+      const outcome = yield* runStep(next.step, pickVerdict(guard, next.verdict), { ...shared, view });
       outcomes.push(outcome);
       yield { kind: 'step', outcome };
-      remaining = outcome.status === 'stopped' ? [next.step, ...next.rest] : next.rest;
+      return next;
+    }
+
+    /** Returns whether the run continues. */
+    async function* advance(first: PlanStep): AsyncGenerator<ActionEvent, boolean> {
+      const next = yield* runFirstStep(first, remaining);
+      const outcome = outcomes.at(-1);
+      if (next === undefined || outcome === undefined) return false;
+      remaining =
+        outcome.status === 'stopped' ? [next.step, ...next.rest] : [...(outcome.nextSteps ?? []), ...next.rest];
       if (outcome.status === 'done' && next.step.kind !== 'compact' && remaining.length > 0)
-        yield* pauseBetweenSteps(context);
+        yield* pauseBetweenSteps(shared);
       if (outcome.status !== 'failed') return outcome.status !== 'stopped';
       return options.continueOnError !== false && outcome.isFatal !== true && plan.stopsOnFailure !== true;
     }
 
     try {
-      while (remaining[0] !== undefined && !cancelled.aborted) if (!(yield* runNextStep(remaining[0]))) break;
+      while (remaining[0] !== undefined && !cancelled.aborted) if (!(yield* advance(remaining[0]))) break;
+      const undo = cancelled.aborted ? undefined : findUndoStep(plan, outcomes, getView);
+      if (undo !== undefined) yield* runFirstStep(undo, [undo]);
       const finalView = await sampleFinalView(plan, watch, outcomes);
       const result = concludeAction(plan, { outcomes, remaining, cancelled: cancelled.aborted, view: finalView });
       yield { kind: 'result', result };
@@ -151,9 +163,8 @@ export const runPlan = (
       const result = { plan, status: 'unknown', summary, next: grantLockPermission, outcomes, remaining } as const;
       yield { kind: 'result', result };
     } finally {
-      await lock.close();
-      watchAbort.abort();
-      clients.close();
+      await lock.giveUp();
+      await close();
     }
   };
 
@@ -164,13 +175,24 @@ const createStepPicker =
   (view: ClusterView): NextStep => {
     const [step, ...rest] = plan.reorder?.(remaining, view) ?? remaining;
     if (step === undefined) throw new Error('the plan has no step left');
-    // An address can lead to a different cluster by now, which the user has not agreed to change.
-    const isOtherCluster = view.clusterId !== undefined && view.clusterId !== clusterId;
-    const verdict = isOtherCluster
-      ? stopRun(`a different cluster is responding now: ${view.clusterId}`)
-      : checkStep(step, view);
-    return { step, rest, verdict };
+    const identity = checkSameCluster(view, clusterId);
+    // A step that changes nothing can wait for the cluster to respond again.
+    const canRun = identity.kind === 'passed' || (identity.kind === 'not-checked' && !changesCluster(step));
+    return { step, rest, verdict: canRun ? checkStep(step, view) : identity };
   };
+
+/** A step runs only if both checks passed. The state of the cluster explains more than a guard that could not check. */
+function pickVerdict(guard: GuardResult, verdict: StepVerdict): StepVerdict {
+  if (guard.kind === 'passed' || (guard.kind === 'not-checked' && verdict.kind === 'blocked')) return verdict;
+  return guard;
+}
+
+/** Returns the step that takes back the last change of a run that has failed, if the plan has one. */
+function findUndoStep(plan: ActionPlan, outcomes: readonly StepOutcome[], getView: () => ClusterView) {
+  const hasFailed = outcomes.some(({ status }) => status === 'failed' || status === 'stopped');
+  const change = outcomes.findLast(({ step, status }) => status === 'done' && changesCluster(step));
+  return hasFailed && change !== undefined ? plan.undo?.(change.step, getView()) : undefined;
+}
 
 /** Samples the cluster after a run. Retries briefly if the effect of a step appears to be lost. */
 async function sampleFinalView(
@@ -183,7 +205,10 @@ async function sampleFinalView(
   return (await sampleUntil(watch, countLost, (count) => count === 0)).view;
 }
 
-async function* pauseBetweenSteps({ options, cancelled }: StepContext): AsyncGenerator<ActionEvent, void> {
+async function* pauseBetweenSteps({
+  options,
+  cancelled,
+}: Pick<StepContext, 'options' | 'cancelled'>): AsyncGenerator<ActionEvent, void> {
   const { pauseMs = 0 } = options;
   if (pauseMs === 0) return;
   yield toProgress(`waiting ${formatDuration(pauseMs / 1000)} as requested`);
@@ -191,25 +216,42 @@ async function* pauseBetweenSteps({ options, cancelled }: StepContext): AsyncGen
 }
 
 /** Samples the cluster on demand. The clients and the lock always see the latest view. */
-function followCluster(members: MemberWatch, clients: MemberClients) {
+function followCluster(plan: ActionPlan, clusterId: string | undefined, connection: Connection) {
   let last: { readonly view: ClusterView; readonly mono: number } | undefined;
+  const clients = createMemberClients({ members: [], clusterId }, connection);
+  const awaitedId = plan.steps.find((step) => step.kind === 'back')?.member.id;
+  const clocks = createLeaseClockReader({ ...clients, deadlineMs: connection.commandTimeoutMs }, awaitedId);
+  // Reading a lease clock is a write, so only a run that takes the lock does it.
+  const needsClocks = awaitedId !== undefined || plan.steps.some(isDisruptive);
+  const closing = new AbortController();
+  const members = watchCluster(connection, closing.signal, plan.excludedMembers, clocks.addTo);
   const getView = (): ClusterView => {
     if (last === undefined) throw new Error('the cluster has not been sampled');
     return last.view;
   };
-  const sampleNow = async (): Promise<ClusterView> => {
+  const takeSample = async (): Promise<ClusterView> => {
     const view = await members.sampleNow();
     if (view === undefined) throw new Error('the run has ended');
     last = { view, mono: performance.now() };
     clients.setView(view);
     return view;
   };
+  const sampleNow = async (): Promise<ClusterView> => {
+    const view = await takeSample();
+    const hasNewClock = needsClocks && view.clusterId === clusterId && (await clocks.update(view));
+    return hasNewClock ? takeSample() : view;
+  };
   const refresh: StepContext['refresh'] = async (afterMs = 250) => {
     const waitMs = (last?.mono ?? Number.NEGATIVE_INFINITY) + afterMs - performance.now();
     if (waitMs > 0) await sleep(waitMs);
     return sampleNow();
   };
-  return { watch: { sampleNow }, getView, refresh };
+  const close = async (): Promise<void> => {
+    closing.abort();
+    await clocks.close();
+    clients.close();
+  };
+  return { clients, watch: { sampleNow }, getView, refresh, close };
 }
 
 async function* runStep(
@@ -218,7 +260,12 @@ async function* runStep(
   context: StepContext,
 ): AsyncGenerator<ActionEvent, StepOutcome> {
   if (verdict.kind === 'skip') return { step, status: 'skipped', text: verdict.reason };
-  if (verdict.kind === 'stop') return { step, status: 'stopped', text: verdict.reason };
+  if (verdict.kind !== 'passed')
+    return {
+      step,
+      status: 'stopped',
+      text: `${isUndo(step) ? 'the leader was not moved back: ' : ''}${verdict.reason}`,
+    };
   const run = stepRunners[step.kind] as RunStep<PlanStep>;
   try {
     const result = yield* run(step, context);
@@ -226,7 +273,7 @@ async function* runStep(
   } catch (error) {
     if (error instanceof LockDeniedError) throw error;
     // Canceling a step that only reads or waits is not a failure.
-    if (error instanceof StepCanceledError || (context.cancelled.aborted && !changesCluster(step)))
+    if (error instanceof StepStoppedError || (context.cancelled.aborted && !changesCluster(step)))
       return { step, status: 'stopped', text: errorMessage(error) };
     // A leader that failed to transfer leadership must not be defragmented.
     if (error instanceof FatalStepError || step.kind === 'move-leader')
@@ -235,55 +282,4 @@ async function* runStep(
     // After a permission error, the remaining steps would be denied too.
     return { step, status: 'failed', ...(isDenied(error) && { isFatal: true }), text };
   }
-}
-
-type GuardContext = Pick<StepContext, 'lock' | 'writer' | 'deadlineMs'> & {
-  readonly watch: Pick<MemberWatch, 'sampleNow'>;
-  readonly refresh: () => Promise<ClusterView>;
-  readonly clusterId: string | undefined;
-};
-
-/**
- * Takes the lock and tests that the members store writes. Returns the reason if the step must not start. The caller
- * still has to check the cluster's state.
- */
-async function* guardStep(step: PlanStep, context: GuardContext): AsyncGenerator<ActionEvent, string | undefined> {
-  const { watch, refresh, lock, writer, clusterId, deadlineMs } = context;
-  if (!needsHealthyPeers(step) && step.kind !== 'back') return undefined;
-  const view = await refresh();
-  // The user has agreed to changes in one cluster only.
-  if (view.clusterId !== clusterId || view.leader.id === undefined) return undefined;
-  const blocker = yield* lock.acquire(step);
-  // The ready step runs its own probe, immediately before it approves the drain.
-  if (blocker !== undefined || !changesCluster(step)) return blocker;
-  yield toProgress('checking that all members store writes');
-  return replicateNoOp(watch, await refresh(), writer, deadlineMs);
-}
-
-/**
- * Commits a no-op entry and waits for the reachable voters to get it, because a hung disk is invisible while nothing is
- * written. Returns the reason if the commit fails. A voter that misses the entry shows as stalled in the next sample.
- */
-async function replicateNoOp(
-  watch: Pick<MemberWatch, 'sampleNow'>,
-  view: ClusterView,
-  writer: MemberClients['writer'],
-  deadlineMs: number,
-): Promise<string | undefined> {
-  if (view.leader.id === undefined) return undefined;
-  try {
-    await writer(view.leader.id).commitNoop(deadlineMs);
-  } catch (error) {
-    return `writes are not being committed: ${errorMessage(error)}`;
-  }
-  let targetIndex: number | undefined;
-  const listIndexes = ({ members }: ClusterView) =>
-    members
-      .filter((member) => isVoter(member) && !isUnavailable(member))
-      .map(({ sample }) => getCommitIndex(sample) ?? 0);
-  await sampleUntil(watch, listIndexes, (committed) => {
-    targetIndex ??= Math.max(...committed);
-    return Math.min(...committed) >= targetIndex;
-  });
-  return undefined;
 }

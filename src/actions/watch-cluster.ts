@@ -3,6 +3,7 @@ import { type MemberWatch, watchMembers } from '../collector/poll/watch-members.
 import type { Connection } from '../collector/transport/connection.ts';
 import type { NamedMember } from '../model/actions/plan.ts';
 import { omitMembers } from '../model/actions/preconditions.ts';
+import type { ClusterSample } from '../model/sample/sample.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
 
 /** Watches the members during an action. Their labels are unique, and excluded members are left out. */
@@ -10,8 +11,9 @@ export function watchCluster(
   connection: Connection,
   signal: AbortSignal,
   excluded: readonly NamedMember[] = [],
+  enrich?: (sample: ClusterSample) => ClusterSample,
 ): MemberWatch {
-  const watch = watchMembers(connection, { windowSeconds: 5, signal });
+  const watch = watchMembers(connection, { windowSeconds: 5, signal, enrich });
   const omitExcluded = async (pending: Promise<ClusterView | undefined>) => {
     const view = await pending;
     return view && omitMembers(view, excluded);

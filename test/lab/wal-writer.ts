@@ -37,10 +37,10 @@ export function createWalWriter(dataDir: string, clusterId = 0xc1n) {
   };
 
   /** Starts the next segment. */
-  const rotate = () => {
+  const rotate = (firstIndex = 0) => {
     if (handle >= 0) ftruncateSync(handle, offset);
     close();
-    handle = openSync(join(directory, `${toHex(sequence)}-${toHex(0)}.wal`), 'w');
+    handle = openSync(join(directory, `${toHex(sequence)}-${toHex(firstIndex)}.wal`), 'w');
     ftruncateSync(handle, preallocatedBytes);
     [sequence, offset] = [sequence + 1, 0];
     append(encodeFrame(4, new Uint8Array()));
@@ -54,7 +54,10 @@ export function createWalWriter(dataDir: string, clusterId = 0xc1n) {
       [1, key],
       [2, value],
     ]);
-    const request = encodeMessage([[4, put]]);
+    return encodeEntry(index, encodeMessage([[4, put]]));
+  };
+
+  const encodeEntry = (index: number, request: Uint8Array): Buffer => {
     const entry = encodeMessage([
       [1, 0],
       [2, 1],
@@ -70,6 +73,11 @@ export function createWalWriter(dataDir: string, clusterId = 0xc1n) {
     encodePut,
     rotate,
     close,
+    /** Writes the entry with which a member publishes its attributes, in the format of etcd 3.6. */
+    announce(index: number, memberId: bigint) {
+      const fields = [[100, encodeMessage([[1, 7]])] as const, [1301, encodeMessage([[1, memberId]])] as const];
+      append(encodeEntry(index, encodeMessage(fields)));
+    },
     put: (...entry: Parameters<typeof encodePut>) => append(encodePut(...entry)),
   };
 }

@@ -14,8 +14,8 @@ import {
   FatalStepError,
   getElapsedSeconds,
   type RunStep,
-  StepCanceledError,
   type StepContext,
+  StepStoppedError,
   toProgress,
 } from '../action-context.ts';
 
@@ -60,7 +60,7 @@ export const runDisarmStep: RunStep<DisarmStep> = async function* ({ alarms }, c
     active = active.filter((type) => isAlarmActive(latest, type));
     const [first] = active;
     if (first === undefined) break;
-    if (cancelled.aborted) throw new StepCanceledError(`the ${first} alarm is still active`);
+    if (cancelled.aborted) throw new StepStoppedError(`the ${first} alarm is still active`);
     if (performance.now() - started > disarmTimeoutMs)
       throw new Error(problem ?? `the ${first} alarm is back${first === 'NOSPACE' ? ': a member is still full' : ''}`);
   }

@@ -1,19 +1,31 @@
-import { decodeLock } from '../../collector/transport/lock-key.ts';
-import type { ReleaseStep, WaitForRestartStep, WaitUntilSafeStep } from '../../model/actions/plan.ts';
-import { describeLagging } from '../../model/actions/preconditions.ts';
+import type { PlanStep, WaitUntilSafeStep } from '../../model/actions/plan.ts';
 import { formatStep } from '../../model/core/step.ts';
 import { timings } from '../../model/core/timings.ts';
 import { assessDrain, type DrainAssessment } from '../../model/maintenance/can-drain.ts';
-import { isLockObsolete } from '../../model/maintenance/lock.ts';
-import { explainIneligibility, isCaughtUp } from '../../model/maintenance/voter-problems.ts';
 import { getLinkDetectionSeconds } from '../../model/metrics/silent-links.ts';
+import { hasIssue } from '../../model/view/member-state.ts';
+import { isVoter } from '../../model/view/quorum.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import { formatDuration } from '../../util/format.ts';
-import { getElapsedSeconds, type RunStep, type StepContext, toProgress } from '../action-context.ts';
-import { applyProbe, assumeProbePasses, probeWrites } from '../write-probe.ts';
+import { findMember, getElapsedSeconds, type RunStep, type StepContext, StepStoppedError } from '../action-context.ts';
+import { fetchLeaseClock } from '../lease-clock.ts';
+import { createWaitList } from '../wait-list.ts';
+import { applyProbe, assumeProbePasses, listRemainingMembers, probeWrites } from '../write-probe.ts';
 
 /** Allows for the delay between scrapes. */
 const marginSeconds = 3;
+
+type Approval = { readonly isApproved: true; readonly text: string; readonly nextSteps?: readonly PlanStep[] };
+
+type Refusal = {
+  readonly isApproved: false;
+  readonly text: string;
+  readonly id: string;
+  /** A log gets a new line when this changes. Defaults to the id, because the text can contain a countdown. */
+  readonly key?: string | undefined;
+  /** Whether waiting can help. */
+  readonly isTransient: boolean;
+};
 
 /** Waits until the member is safe to stop, for as long as waiting can help. */
 export const runReadyStep: RunStep<WaitUntilSafeStep> = async function* (step, context) {
@@ -21,95 +33,130 @@ export const runReadyStep: RunStep<WaitUntilSafeStep> = async function* (step, c
   const { refresh, cancelled } = context;
   const started = performance.now();
   const elapsed = () => getElapsedSeconds(started);
-  const isGraceOver = (since?: number) => since !== undefined && elapsed() - since > timings.drainBlockerGraceSeconds;
+  const graceSeconds = timings.drainBlockerGraceSeconds;
+  // All steps share the timeout, but the members get time to settle after a leader transfer.
+  const isTimedOut = () =>
+    getElapsedSeconds(context.startedMono) > timeout && (!hasMovedLeader(context) || elapsed() > graceSeconds);
+  const waitList = createWaitList(member.id, context);
+  const keepTurn = createTurnKeeper(step, context);
   let blockedSince: number | undefined;
-  for (let view = context.view; ; view = await refresh(1000)) {
-    const expected = assessMemberDrain(assumeProbePasses(view), step);
-    // A broken link between followers shows only in their heartbeat metrics, which take a while to change.
-    const isCheckingLinks =
-      expected.answer === 'after' && elapsed() <= getLinkDetectionSeconds(view.members.length) + marginSeconds;
-    const shouldVerify = isSafeToStop(expected, step) && !isCheckingLinks;
-    const { drain, isApproved, text } = shouldVerify ? await verifyDrain(view, step, context) : toRefusal(expected);
-    if (isApproved) return { text, seconds: elapsed() };
-    blockedSince = drain.isTransient || isSafeToStop(drain, step) ? undefined : (blockedSince ?? elapsed());
-    if (cancelled.aborted || isGraceOver(blockedSince)) throw new Error(text);
-    if (isSafeToStop(drain, step) && isCheckingLinks)
-      yield toProgress(`checking that the others can reach each other without ${member.label}`);
-    else if (elapsed() > timeout) throw new Error(`timed out after ${formatDuration(timeout)}: ${text}`);
-    else yield toProgress(`${member.label} is not safe to take down yet: ${text}`);
-  }
-};
-
-const assessMemberDrain = (view: ClusterView, { member }: WaitUntilSafeStep) =>
-  assessDrain(view, findMember(view, member));
-
-const isSafeToStop = ({ answer }: DrainAssessment, { allowsLeader }: WaitUntilSafeStep) =>
-  answer === 'yes' || (allowsLeader && answer === 'after');
-
-/** Approval must immediately follow a write probe, a new sample and a write of the lock, in that order. */
-async function verifyDrain(view: ClusterView, step: WaitUntilSafeStep, context: StepContext) {
-  const { label } = step.member;
-  const probe = await probeWrites(view, context);
-  const fresh = applyProbe(await context.refresh(0), probe);
-  const drain = assessMemberDrain(fresh, step);
-  if (!isSafeToStop(drain, step)) return toRefusal(drain, probe.error);
-  if (step.allowsLeader) return { drain, isApproved: true, text: `the other members keep quorum without ${label}` };
-  if (!context.cancelled.aborted && (await context.lock.prepare(findMember(fresh, step.member))))
-    return { drain, isApproved: true, text: `${label} is safe to take down now: ${drain.reasons.join('; ')}` };
-  return toRefusal(drain, probe.error ?? 'the lock is not confirmed');
-}
-
-const toRefusal = (drain: DrainAssessment, text = describeRefusal(drain)) => ({ drain, isApproved: false, text });
-
-function describeRefusal({ reasons, blockers }: DrainAssessment): string {
-  const remedies = blockers.filter(({ id }) => id === 'lock').map(({ remedy }) => formatStep(remedy));
-  return [...reasons, ...remedies].join('; ');
-}
-
-/** Waits until a member has restarted and caught up. Being up is not enough, as the reboot may be pending. */
-export const runBackStep: RunStep<WaitForRestartStep> = async function* ({ member, seconds: timeout, since }, context) {
-  const { refresh, lock, cancelled } = context;
-  const started = performance.now();
-  const elapsed = () => getElapsedSeconds(started);
-  const prepared = await lock.readForMember(member.id).catch(() => undefined);
-  for (let view = context.view; ; view = await refresh(1000)) {
-    const current = findMember(view, member);
-    const problem = describeNotReady(current);
-    const sawRestart = current.restartedAt !== undefined;
-    if (problem === undefined && (sawRestart || (current.startedAt ?? 0) > (since ?? context.view.at))) {
-      // `--since` can match a restart from before the drain was approved, which must not release the lock.
-      if (prepared && (sawRestart || isLockObsolete(decodeLock(prepared), view)))
-        await lock.release(prepared).catch(() => undefined);
-      return { text: `${member.label} is back and caught up`, seconds: elapsed() };
+  let reportedKey: string | undefined;
+  try {
+    for (let view = context.view; ; view = await refresh(1000)) {
+      const waitingIds = await consultWaitList(view, step, waitList);
+      const attempt = await attemptDrain({ ...view, waitingIds }, step, context, elapsed());
+      if (attempt.isApproved) return { text: attempt.text, seconds: elapsed(), nextSteps: attempt.nextSteps };
+      const { id, text, key = id } = attempt;
+      blockedSince = attempt.isTransient ? undefined : (blockedSince ?? elapsed());
+      if (cancelled.aborted || elapsed() - (blockedSince ?? elapsed()) > graceSeconds) throw new Error(text);
+      if (id !== 'links' && isTimedOut()) throw createTimeoutError(attempt, timeout);
+      await keepTurn(attempt);
+      const blockedBy = key === reportedKey ? undefined : text;
+      reportedKey = key;
+      yield { kind: 'progress', text: `${member.label} is not safe to take down yet: ${text}`, blockedBy };
     }
-    const state = problem ?? `${member.label} has not gone down yet`;
-    if (cancelled.aborted) throw new Error(state);
-    if (problem === undefined && elapsed() > timings.rebootSeconds)
-      throw new Error(describeNoRestart(member.label, current));
-    if (elapsed() > timeout) throw new Error(`timed out after ${formatDuration(timeout)}: ${state}`);
-    yield toProgress(`waiting for ${member.label}: ${state}`);
+  } finally {
+    await waitList.leave();
   }
 };
 
-const describeNotReady = (member: MemberView): string | undefined =>
-  explainIneligibility(member) ?? (isCaughtUp(member) ? undefined : describeLagging([member]));
-
-function describeNoRestart(label: string, { sample }: MemberView): string {
-  const caveat = sample.metrics ? '' : ' since then, and an earlier restart cannot be seen without its metrics';
-  return `${label} did not go down within ${formatDuration(timings.rebootSeconds)}: it has not been restarted${caveat}`;
+function createTimeoutError({ id, text }: Refusal, seconds: number): Error {
+  const message = `timed out after ${formatDuration(seconds)}: ${text}`;
+  return id === 'lock' ? new StepStoppedError(message) : new Error(message);
 }
 
-/** Releases the lock of a member whose maintenance was called off. */
-export const runReleaseStep: RunStep<ReleaseStep> = async function* ({ member }, { lock }) {
-  yield toProgress('reading the lock');
-  const existing = await lock.readForMember(member.id);
-  if (existing === undefined) return { text: `${member.label} holds no maintenance lock` };
-  await lock.release(existing);
-  return { text: `${member.label} stays up: the maintenance lock is released` };
-};
-
-function findMember({ members }: ClusterView, { id, label }: WaitUntilSafeStep['member']): MemberView {
-  const member = members.find((candidate) => candidate.id === id);
-  if (member === undefined) throw new Error(`${label} is no longer a member`);
-  return member;
+/**
+ * A waiting run holds the lock, so that the first caller goes first. It gives the lock up if it waits for more than
+ * time to pass, because the maintenance of another member can be what it is waiting for.
+ */
+function createTurnKeeper(step: WaitUntilSafeStep, { lock }: StepContext): (refusal: Refusal) => Promise<void> {
+  let lastCountdown = performance.now();
+  return async ({ id }) => {
+    if (id === 'uptime' || id === 'links') lastCountdown = performance.now();
+    if (id === 'lock' || getElapsedSeconds(lastCountdown) > timings.drainBlockerGraceSeconds) await lock.giveUp();
+    else await lock.tryAcquire(step);
+  };
 }
+
+const hasMovedLeader = ({ outcomes }: StepContext): boolean =>
+  outcomes.some(({ step, status }) => step.kind === 'move-leader' && status === 'done');
+
+/** The list matters only while several nodes are cordoned, so nothing is written otherwise. */
+async function consultWaitList(
+  view: ClusterView,
+  { member }: WaitUntilSafeStep,
+  waitList: ReturnType<typeof createWaitList>,
+): Promise<readonly string[] | undefined> {
+  const cordoned = view.members.filter((voter) => isVoter(voter) && voter.sample.node?.cordoned);
+  const via = view.leader.id;
+  if (via === undefined || cordoned.every(({ id }) => id === member.id)) return undefined;
+  if (cordoned.some(({ id }) => id === member.id)) await waitList.join(via);
+  return waitList.list(via);
+}
+
+/** An approval immediately follows the lock, the write test, a new sample and a write of the lock, in that order. */
+async function attemptDrain(
+  view: ClusterView,
+  step: WaitUntilSafeStep,
+  context: StepContext,
+  waitedSeconds: number,
+): Promise<Approval | Refusal> {
+  const { id, label } = step.member;
+  const assess = (current: ClusterView) => assessDrain(current, findMember(current, step.member));
+  const expected = assess(assumeProbePasses(view));
+  if (!isGateOpen(expected, step)) return refuseDrain(expected, view, context);
+  // A broken link between followers shows only in their heartbeat metrics, which take a while to change.
+  const isCheckingLinks =
+    expected.leader && waitedSeconds <= getLinkDetectionSeconds(view.members.length) + marginSeconds;
+  if (isCheckingLinks) return wait('links', `checking that the others can reach each other without ${label}`);
+  const locked = await context.lock.tryAcquire(step);
+  if (locked.kind !== 'passed') return wait(locked.kind === 'blocked' ? 'lock' : 'lock-unknown', locked.reason);
+
+  const isLastStep = !expected.leader && !step.allowsLeader;
+  const canMark = isLastStep && findMember(view, step.member).sample.status !== undefined;
+  // Other hosts possibly cannot read the member's metrics, even if this one can.
+  const leaseClock = canMark ? await fetchLeaseClock(id, context).catch(() => undefined) : undefined;
+  const probe = await probeWrites(listRemainingMembers(view, id), context);
+  const fresh = applyProbe({ ...(await context.refresh(0)), waitingIds: view.waitingIds }, probe);
+  const drain = assess(fresh);
+  if (!isGateOpen(drain, step)) return refuseDrain(drain, fresh, context);
+  if (drain.leader !== expected.leader) return wait('leader', 'the leader has just changed');
+  if (!isLastStep) return approveTransfer(fresh, step);
+  if (context.cancelled.aborted || !(await context.lock.prepare(fresh, findMember(fresh, step.member), leaseClock)))
+    return wait('lock-unknown', 'the lock is not confirmed');
+  return { isApproved: true, text: `${label} is safe to take down now: ${drain.reasons.join('; ')}` };
+}
+
+const isGateOpen = ({ answer }: DrainAssessment, { allowsLeader, canMoveLeader }: WaitUntilSafeStep): boolean =>
+  answer === 'yes' || (answer === 'after' && (allowsLeader || canMoveLeader));
+
+/** Adds the transfer to the plan if the member has become the leader while it waited. */
+function approveTransfer({ members }: ClusterView, step: WaitUntilSafeStep): Approval {
+  const { id, label } = step.member;
+  const hasMetrics = members.every((other) => other.id === id || !isVoter(other) || other.sample.metrics);
+  const text = hasMetrics
+    ? `the other members keep quorum without ${label}`
+    : 'the other members are healthy, but the links between them are not verified (no metrics)';
+  if (step.allowsLeader) return { isApproved: true, text };
+  return { isApproved: true, text, nextSteps: [{ kind: 'move-leader', from: step.member }, step] };
+}
+
+const wait = (id: string, text: string): Refusal => ({ isApproved: false, id, text, isTransient: true });
+
+function refuseDrain(drain: DrainAssessment, { members }: ClusterView, context: StepContext): Refusal {
+  const { answer, reasons, blockers } = drain;
+  if (answer === 'after') {
+    const text = 'it has become the leader: run the command again, or add --yes to allow a leader transfer';
+    return { isApproved: false, id: 'leader', text, isTransient: false };
+  }
+  const lock = blockers.find(({ id }) => id === 'lock');
+  const text = [...reasons, ...(lock ? [formatStep(lock.remedy)] : [])].join('; ');
+  // The transfer itself can have cut a voter off, and must then be undone soon.
+  const isTransient = drain.isTransient && !(hasMovedLeader(context) && members.some(hasLostLeader));
+  return { isApproved: false, id: blockers[0]?.id ?? '', key: lock?.reason, text, isTransient };
+}
+
+const lostLeaderIssues = ['no-leader', 'cut-off', 'old-term', 'stalled'] as const;
+
+const hasLostLeader = (member: MemberView): boolean =>
+  member.writeError !== undefined || lostLeaderIssues.some((issue) => hasIssue(member, issue));

@@ -2,14 +2,14 @@ import type { MoveLeaderStep } from '../../model/actions/plan.ts';
 import { pickSuccessor } from '../../model/maintenance/successor.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { errorMessage } from '../../text/errors.ts';
-import { getElapsedSeconds, type RunStep, StepCanceledError, toProgress } from '../action-context.ts';
+import { getElapsedSeconds, type RunStep, StepStoppedError, toProgress } from '../action-context.ts';
 
 const transferTimeoutMs = 15_000;
 /** After a failed call, the transfer can still complete within the time of an election. */
 const failureGraceMs = 5000;
 
 /** Transfers leadership. The members' view of the leader decides success, not the call's result. */
-export const runMoveLeaderStep: RunStep<MoveLeaderStep> = async function* ({ from, to }, context) {
+export const runMoveLeaderStep: RunStep<MoveLeaderStep> = async function* ({ from, to, isUndo }, context) {
   const { writer, view, refresh, deadlineMs, cancelled } = context;
   const target = to ?? pickSuccessor(view);
   if (target === undefined) throw new Error('no other voter is caught up');
@@ -22,8 +22,7 @@ export const runMoveLeaderStep: RunStep<MoveLeaderStep> = async function* ({ fro
     to === undefined ? id !== undefined && id !== from.id : id === to.id;
   let latest = await refresh();
   while (!hasMoved(latest)) {
-    if (cancelled.aborted)
-      throw new StepCanceledError(`${target.label} is not the leader yet, but can still take over`);
+    if (cancelled.aborted) throw new StepStoppedError(`${target.label} is not the leader yet, but can still take over`);
     if (performance.now() > giveUpAt)
       throw new Error(
         problem === undefined
@@ -34,5 +33,5 @@ export const runMoveLeaderStep: RunStep<MoveLeaderStep> = async function* ({ fro
   }
   const seconds = getElapsedSeconds(started);
   const leader = latest.members.find(({ id }) => id === latest.leader.id) ?? target;
-  return { text: `the leader moved from ${from.label} to ${leader.label}`, seconds };
+  return { text: `the leader moved ${isUndo ? 'back' : `from ${from.label}`} to ${leader.label}`, seconds };
 };

@@ -13,8 +13,8 @@ import {
   getElapsedSeconds,
   noTimeoutMs,
   type RunStep,
-  StepCanceledError,
   type StepContext,
+  StepStoppedError,
   toProgress,
 } from '../action-context.ts';
 import { checkFreeSpace } from '../disk-space.ts';
@@ -71,7 +71,7 @@ async function waitForCompaction(
   while (((await refresh()).compactRevision ?? -1) < revision) {
     if (call !== undefined && (await waitAtMost(call, 0))) return;
     if (performance.now() > giveUpAt)
-      throw new StepCanceledError(
+      throw new StepStoppedError(
         `compaction to revision ${formatInteger(revision)} was requested and can still complete`,
       );
   }

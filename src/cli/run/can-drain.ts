@@ -1,4 +1,4 @@
-import { applyProbe, probeWrites, type WriteProbe } from '../../actions/write-probe.ts';
+import { applyProbe, listRemainingMembers, probeWrites, type WriteProbe } from '../../actions/write-probe.ts';
 import { createMemberClients } from '../../collector/transport/member-clients.ts';
 import type { SamplingExtension } from '../../loop/measure.ts';
 import { timings } from '../../model/core/timings.ts';
@@ -51,7 +51,8 @@ export function createDrainCheck(name: string, { wait, writeTest, output }: Drai
     // The leader gets no yes until it has been moved, so repeating the probe would only add writes.
     if (lastResult !== undefined && !isAll && assess(view).every(({ leader }) => leader))
       return applyProbe(view, lastResult);
-    const unproven = applyProbe(view, { storedBy: new Set() });
+    // Earlier failures stay visible, as the reason for an unknown.
+    const unproven = applyProbe(view, new Map([...(lastResult ?? [])].filter(([, result]) => result !== 'stored')));
     const needsOnlyProbe = assess(unproven).some(
       ({ blockers }) => blockers.length === 1 && blockers[0]?.id === 'write-evidence',
     );
@@ -59,7 +60,8 @@ export function createDrainCheck(name: string, { wait, writeTest, output }: Drai
       const running: RunningProbe = {};
       probe = running;
       probeCount += 1;
-      void runProbe(view, plan).then((outcome) => {
+      const leavingId = isAll ? undefined : assess(view)[0]?.memberId;
+      void runProbe(view, plan, leavingId).then((outcome) => {
         [running.result, probeEndedAt] = [outcome, Date.now()];
         sampleNow();
       });
@@ -116,12 +118,7 @@ export function createDrainCheck(name: string, { wait, writeTest, output }: Drai
         await print(output === 'json' ? formatCheckJson(view, options) : formatNoMember(view));
         return 3;
       }
-      const probeError = lastResult?.error;
-      const drains = assess(view).map((drain) =>
-        probeError !== undefined && drain.answer === 'unknown'
-          ? { ...drain, reasons: [...drain.reasons, probeError] }
-          : drain,
-      );
+      const drains = assess(view);
       if (drains.length === 0)
         throw new UsageError(
           '--can-drain',
@@ -135,11 +132,12 @@ export function createDrainCheck(name: string, { wait, writeTest, output }: Drai
   };
 }
 
-async function runProbe(view: ClusterView, plan: ConnectionPlan): Promise<WriteProbe> {
+async function runProbe(view: ClusterView, plan: ConnectionPlan, leavingId: string | undefined): Promise<WriteProbe> {
   try {
     const clients = createMemberClients(view, await createConnector(plan)());
-    return await probeWrites(view, { ...clients, deadlineMs: plan.commandTimeoutMs }).finally(clients.close);
+    const context = { ...clients, deadlineMs: plan.commandTimeoutMs };
+    return await probeWrites(listRemainingMembers(view, leavingId), context).finally(clients.close);
   } catch (error) {
-    return { storedBy: new Set(), error: `the write test failed: ${errorMessage(error)}` };
+    return new Map(view.members.map(({ id }) => [id, { error: errorMessage(error) }]));
   }
 }

@@ -37,7 +37,8 @@ export function runDrainReady(name: string, flags: DrainReadyFlags): Promise<num
     const member = resolveMember(view, name);
     if (member === undefined) return reportNoResponse(view);
     if (flags.release === true) return planRelease(member);
-    return wait ? planWaitForRestart(member, timeout, since ?? view.at) : planDrainReady(view, member, timeout);
+    if (wait) return planWaitForRestart(view, member, timeout, since);
+    return planDrainReady(view, member, timeout, flags.yes === true);
   });
 }
 

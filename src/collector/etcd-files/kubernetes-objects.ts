@@ -14,16 +14,19 @@ export type ObjectPart = unknown;
 /** A field's JSON name and protobuf number. */
 type FieldName = readonly [name: string, number: number];
 
-export type NodeState = Pick<MemberNode, 'cordoned' | 'cordonedAt' | 'ready' | 'kubeletVersion'>;
+export type NodeState = Pick<MemberNode, 'cordoned' | 'cordonedAt' | 'ready' | 'bootId' | 'kubeletVersion'>;
 
 export const parseNodeState = (value: Uint8Array): NodeState | undefined =>
   parseObjectAs(value, 'Node', (node) => {
     const cordoned = getBooleanField(getSpec(node), 'unschedulable', 4);
-    const version = cordoned ? getStringField(getField(getStatus(node), 'nodeInfo', 7), 'kubeletVersion', 7) : '';
+    const info = getField(getStatus(node), 'nodeInfo', 7);
+    const bootId = getStringField(info, 'bootID', 3);
+    const version = cordoned ? getStringField(info, 'kubeletVersion', 7) : '';
     return {
       cordoned,
       cordonedAt: cordoned ? findCordonTime(node) : undefined,
       ready: isReady(node),
+      ...(bootId && { bootId: shorten(bootId) }),
       ...(version && { kubeletVersion: shorten(version) }),
     };
   });

@@ -1,3 +1,4 @@
+import { decodeMessage, uint64 } from '../transport/grpc/responses.ts';
 import type { KeyWrite } from '../transport/key-write.ts';
 import { decodeUtf8, type FieldValue, forEachField, readBytesField, readStringField } from './protobuf-fields.ts';
 import type { RaftEntry } from './wal-file.ts';
@@ -73,6 +74,8 @@ function visitTransaction(transaction: Uint8Array, { visit, branch: outer, depth
   });
 }
 
+const memberAttributesField = 1301;
+
 /** Entry kinds by field number in InternalRaftRequest. */
 const kindsByField: Readonly<Record<number, string>> = {
   4: 'put',
@@ -84,7 +87,7 @@ const kindsByField: Readonly<Record<number, string>> = {
   10: 'alarm',
   11: 'lease checkpoint',
   1300: 'cluster version',
-  1301: 'member attributes',
+  [memberAttributesField]: 'member attributes',
   1302: 'downgrade',
 };
 
@@ -119,4 +122,22 @@ export function classifyEntry({ type, data }: RaftEntry): string {
     return 'other';
   }
   return isV2 ? (v2Kinds.find(([suffix]) => decodeUtf8(path).endsWith(suffix))?.[1] ?? 'other') : kind;
+}
+
+/** The first byte of a v2 request (its id), and of a request that has only its header and a later field. */
+const [v2FirstByte, headerFirstByte] = [0x08, 0xa2];
+
+/**
+ * Each etcd process publishes its name and client URLs once, before it serves clients. Returns the id of the member
+ * if the entry is such an announcement. Key writes are rejected by their first byte, because every entry is checked.
+ */
+export function readAnnouncement({ type, data }: RaftEntry): string | undefined {
+  if (type !== 0 || (data[0] !== v2FirstByte && data[0] !== headerFirstByte)) return undefined;
+  try {
+    if (data[0] === v2FirstByte) return /^\/0\/members\/([0-9a-f]+)\/attributes$/.exec(readStringField(data, 3))?.[1];
+    const request = readBytesField(data, memberAttributesField);
+    return request && decodeMessage({ memberId: uint64(1) }, request).memberId.toString(16);
+  } catch {
+    return undefined;
+  }
 }

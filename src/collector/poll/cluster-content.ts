@@ -15,7 +15,12 @@ export function createClusterContent(connection: LocalConnection, readsAll: bool
   const addWrites = async (sample: ClusterSample, listener?: WalListener): Promise<ClusterSample> => {
     isServerName = matchPolledServerNames(sample.members);
     const writes = await wal?.read(sample.intervalSeconds, sample.clusterId, listener);
-    return writes === undefined ? sample : { ...sample, writes };
+    if (writes === undefined) return sample;
+    const announced = writes.problem === undefined ? await wal?.readAnnouncements(findLockIndex(sample)) : undefined;
+    const members = sample.members.map((member) =>
+      announced?.has(member.id) ? { ...member, announcedIndex: announced.get(member.id) } : member,
+    );
+    return { ...sample, members, writes };
   };
 
   const controlPlane = readsAll ? { hasAllMembers: connection.expand } : undefined;
@@ -31,4 +36,10 @@ export function createClusterContent(connection: LocalConnection, readsAll: bool
     forceNextRead: (): void => nodes?.forceNextRead(),
     close: (): void => wal?.close(),
   };
+}
+
+/** The restart that ends a lock can be older than this process. The member's own metrics show it more cheaply. */
+function findLockIndex({ reservation, members }: ClusterSample): number | undefined {
+  const hasMetrics = members.some(({ id, metrics }) => id === reservation?.memberId && metrics !== undefined);
+  return hasMetrics ? undefined : reservation?.raftIndex;
 }

@@ -1,4 +1,5 @@
 import { createMonitor } from '../../model/monitor.ts';
+import type { ClusterSample } from '../../model/sample/sample.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { type Connection, getExtraDialMs } from '../transport/connection.ts';
 import { createPoller, defaultMinDeadlineMs } from './poller.ts';
@@ -8,13 +9,21 @@ type WatchOptions = {
   /** Threshold overrides from the configuration. */
   readonly levelOverrides?: ClusterView['levelOverrides'];
   readonly signal: AbortSignal;
+  /** Adds evidence that a poll must not collect. */
+  readonly enrich?: ((sample: ClusterSample) => ClusterSample) | undefined;
 };
+
+/** The default of etcdctl. A user who raises it expects slow responses, so each poll gets the extra time. */
+const defaultCommandTimeoutMs = 5000;
+/** A poll waits this much longer for a member that is down, so more would leave gaps in the history. */
+const maxExtraMs = 5000;
 
 export type MemberWatch = ReturnType<typeof watchMembers>;
 
 /** Samples the cluster once a second, for actions and load tests that must watch their own effect. */
-export function watchMembers(connection: Connection, { windowSeconds, levelOverrides, signal }: WatchOptions) {
-  const minDeadlineMs = defaultMinDeadlineMs + getExtraDialMs(connection);
+export function watchMembers(connection: Connection, { windowSeconds, levelOverrides, signal, enrich }: WatchOptions) {
+  const extraMs = Math.min(maxExtraMs, connection.commandTimeoutMs - defaultCommandTimeoutMs);
+  const minDeadlineMs = defaultMinDeadlineMs + Math.max(getExtraDialMs(connection), extraMs);
   const poller = createPoller(connection, { intervalSeconds: 1, minDeadlineMs, tunnelWaitMs: minDeadlineMs });
   const monitor = createMonitor({ windowSeconds, thresholds: { metrics: levelOverrides } });
   const samples = poller[Symbol.asyncIterator]();
@@ -22,7 +31,7 @@ export function watchMembers(connection: Connection, { windowSeconds, levelOverr
   /** Waits for the next sample. Returns undefined once the signal has aborted. */
   const next = async (): Promise<ClusterView | undefined> => {
     const { done, value } = await samples.next();
-    return done === true ? undefined : monitor.push(value);
+    return done === true ? undefined : monitor.push(enrich?.(value) ?? value);
   };
   return {
     next,

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import type { LeaseClock, MaintenanceLock } from '../../model/sample/lock-sample.ts';
 import type { MetricSet } from '../../model/sample/metric-set.ts';
 import * as samples from '../../model/sample/sample.ts';
 import { maxTextLength } from '../../text/shorten.ts';
@@ -76,6 +77,8 @@ const linearizable = z.object({
   error: recordedError.optional(),
 } satisfies FieldSchemas<samples.LinearizableSample>);
 
+const leaseClock = z.object({ ms: zTime, at: zTime } satisfies FieldSchemas<LeaseClock>);
+
 const member = z.object({
   id: zText,
   name: zText,
@@ -89,6 +92,8 @@ const member = z.object({
   metricsError: recordedError.optional(),
   tunnelError: recordedError.optional(),
   linearizable: linearizable.optional(),
+  announcedIndex: zUnsigned.optional(),
+  leaseClock: leaseClock.optional(),
   servingCertNotAfter: zTime.optional(),
   servingCertName: zText.optional(),
   peerPort: peerPortSchema.optional(),
@@ -132,8 +137,12 @@ const maintenanceLock = z.object({
   phase: z.enum(['running', 'prepared']).optional(),
   expiresAt: zTime.optional(),
   restartAfter: zTime.optional(),
+  raftIndex: zUnsigned.optional(),
+  version: zText.optional(),
+  leaseClock: leaseClock.optional(),
+  term: zUnsigned.optional(),
   isPermanent: z.boolean().optional(),
-} satisfies FieldSchemas<samples.MaintenanceLock>);
+} satisfies FieldSchemas<MaintenanceLock>);
 
 const unpolledMember = z.object({
   id: zText,

@@ -59,6 +59,7 @@ export const memberNodeSchema = z.object({
   lastPods: z.array(zText).optional(),
   evictedAt: zTime.optional(),
   isUpgrading: z.boolean().optional(),
+  bootId: zText.optional(),
   kubeletVersion: zText.optional(),
 } satisfies FieldSchemas<MemberNode>);
 
@@ -236,6 +237,7 @@ export const writesSchema = z.object({
   seconds: zSeconds,
   memberId: zText.optional(),
   index: zUnsigned.optional(),
+  searchedFrom: zUnsigned.optional(),
   writers: z.array(writer).max(1000).readonly(),
   others: z.object(writeCount),
   nodes: z.array(node).max(1000).readonly().optional(),

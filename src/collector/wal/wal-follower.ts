@@ -1,10 +1,14 @@
 import { join } from 'node:path';
+import { toDisposable } from '../../system/disposable.ts';
 import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
-import { type RaftEntry, readRaftEntry, readWalOwner, type WalOwner } from '../etcd-files/wal-file.ts';
+import { dropOldestEntries } from '../../util/collections.ts';
+import { readAnnouncement } from '../etcd-files/raft-requests.ts';
+import { parseFirstIndex, type RaftEntry, readRaftEntry, readWalOwner, type WalOwner } from '../etcd-files/wal-file.ts';
 import { listSegments, openSegment, type WalSegment } from './wal-files.ts';
 
 /** A record that is still incomplete after this many reads is damaged, because etcd writes one faster. */
 const maxPartialReads = 5;
+const maxAnnouncedMembers = 100;
 
 /** Follows the WAL of a member from file to file. It takes no lock and writes nothing. */
 export function createWalFollower(directory: string) {
@@ -17,6 +21,18 @@ export function createWalFollower(directory: string) {
   let gaps = 0;
   let stuck = { offset: -1, reads: 0 };
   let owner: WalOwner | undefined;
+  /** The index of each member's last announcement. It is complete from `searchedFrom` on. */
+  const announcements = new Map<string, number>();
+  let searchedFrom = 0;
+  /** The files before this one have not been searched. */
+  let oldestSearched = '';
+
+  const noteAnnouncement = (entry: RaftEntry) => {
+    const id = readAnnouncement(entry);
+    if (id === undefined) return;
+    announcements.set(id, Math.max(entry.index, announcements.get(id) ?? 0));
+    dropOldestEntries(announcements, maxAnnouncedMembers);
+  };
 
   const close = () => {
     current?.close();
@@ -29,7 +45,10 @@ export function createWalFollower(directory: string) {
       if (record.type !== 'entry') continue;
       const entry = readRaftEntry(record.data);
       if (highestIndex > 0 && entry.index !== highestIndex + 1) gaps += 1;
+      // An entry that overwrites another can be an announcement too.
+      noteAnnouncement(entry);
       if (entry.index <= highestIndex) continue;
+      if (highestIndex === 0 || entry.index > highestIndex + 1) searchedFrom = entry.index;
       highestIndex = entry.index;
       return entry;
     }
@@ -47,8 +66,21 @@ export function createWalFollower(directory: string) {
     const newest = (await listSegments(directory)).at(-1);
     if (newest === undefined) throw new Error(`there is no WAL in ${directory}`);
     current = await openSegment(directory, newest);
-    highestIndex = 0;
+    [highestIndex, oldestSearched] = [0, newest];
+    announcements.clear();
     for await (const _ of loadChunks(current)) skipChunk();
+    return true;
+  };
+
+  const searchOlderFile = async (index: number) => {
+    if (current === undefined || !(parseFirstIndex(oldestSearched) > index + 1)) return false;
+    const name = (await listSegments(directory)).findLast((other) => other < oldestSearched);
+    oldestSearched = name ?? '';
+    if (name === undefined) return false;
+    using segment = toDisposable(await openSegment(directory, name));
+    for await (const _ of loadChunks(segment))
+      for (let record = segment.next(false); record !== undefined; record = segment.next(false))
+        if (record.type === 'entry') noteAnnouncement(readRaftEntry(record.data));
     return true;
   };
 
@@ -95,6 +127,10 @@ export function createWalFollower(directory: string) {
     /** Counts index discontinuities, which come from a snapshot or from a new leader overwriting entries. */
     gaps: () => gaps,
     owner: () => owner,
+    announcements: (): ReadonlyMap<string, number> => announcements,
+    searchedFrom: () => searchedFrom,
+    /** Searches the next older file for announcements, if it has entries after `index`. Returns whether it did. */
+    searchOlderFile,
     /** Wipes the buffered data, which includes the cluster's values. */
     erase: () => current?.erase(),
     close,

@@ -92,7 +92,8 @@ export function createWalSampler(location: DataLocation, skipNodes = false, isSe
     if (isNew || unread !== undefined || follower.gaps() > gaps) listener?.onMissed();
     const seconds = isNew ? 0 : (now - (readAt ?? now)) / 1000;
     readAt = now;
-    const from = { memberId: owner?.memberId, index: follower.index() || undefined };
+    const [index, searchedFrom] = [follower.index() || undefined, follower.searchedFrom() || undefined];
+    const from = { memberId: owner?.memberId, index, searchedFrom };
     return isNew ? { ...emptyWrites, ...from } : { seconds, ...from, ...counts, ...(unread && { unread }) };
   };
 
@@ -121,6 +122,16 @@ export function createWalSampler(location: DataLocation, skipNodes = false, isSe
         isReading = false;
         if (closed) closeWal();
       }
+    },
+    /** Returns the index of each member's last announcement. With `afterIndex`, older files are searched back to it. */
+    readAnnouncements: async (afterIndex?: number): Promise<ReadonlyMap<string, number> | undefined> => {
+      const follower = wal?.follower;
+      const giveUpAt = performance.now() + maxWaitMs;
+      let hasMore = true;
+      // etcd can delete an old file at any time.
+      while (follower && afterIndex !== undefined && hasMore && performance.now() < giveUpAt)
+        hasMore = await follower.searchOlderFile(afterIndex).catch(() => false);
+      return follower?.announcements();
     },
     close: () => {
       closed = true;
@@ -189,6 +200,7 @@ export function createLocalWalSampler(connection: LocalConnection, isServerName?
       hasFailed = sample.problem !== undefined;
       return sample;
     },
+    readAnnouncements: (afterIndex?: number) => sampler?.readAnnouncements(afterIndex),
     close: () => {
       isClosed = true;
       sampler?.close();

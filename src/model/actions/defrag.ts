@@ -17,8 +17,9 @@ import {
   type NoPlan,
   type PlanStep,
   refuseAction,
+  toNoPlan,
 } from './plan.ts';
-import { findChangeBlocker, toNamedMember } from './preconditions.ts';
+import { checkChange, toNamedMember } from './preconditions.ts';
 import { findDiskShortage, hasLocalWal, type LocalDiskSpace, shouldDefragment } from './space.ts';
 import { checkStep, compactionCaution } from './steps.ts';
 
@@ -59,8 +60,8 @@ export function planDefragmentation(
   request: DefragRequest,
   disk?: LocalDiskSpace,
 ): ActionPlan | NoPlan {
-  const blocker = findChangeBlocker(view);
-  if (blocker !== undefined) return blocker;
+  const guard = checkChange(view);
+  if (guard.kind !== 'passed') return toNoPlan(guard);
   if (request.members?.problems.length) return refuseAction(request.members.problems.join('; '));
   const chosen = view.members.filter(({ id }) => request.members?.ids.includes(id) ?? true);
   const skipped = chosen.flatMap((member) => findSkipReason(member, request) ?? []);
@@ -117,7 +118,7 @@ function toDefragStep(member: MemberView, view: ClusterView, request: DefragRequ
 function adaptToLeader(steps: readonly PlanStep[], view: ClusterView): readonly PlanStep[] {
   const [next, ...rest] = orderLeaderLast(steps, view);
   const needsTransfer = next?.kind === 'defragment' && next.movesLeader && next.member.id === view.leader.id;
-  if (!needsTransfer || checkStep(next, view).kind !== 'proceed') return next === undefined ? [] : [next, ...rest];
+  if (!needsTransfer || checkStep(next, view).kind !== 'passed') return next === undefined ? [] : [next, ...rest];
   return [{ kind: 'move-leader', from: next.member }, { ...next, movesLeader: false }, ...rest];
 }
 

@@ -10,8 +10,8 @@ import {
 } from '../view/alarms.ts';
 import { quotaFullRatio } from '../view/quota.ts';
 import type { ClusterView } from '../view/view.ts';
-import { type ActionPlan, confirmCluster, type NoPlan, refuseAction, skipAction } from './plan.ts';
-import { findChangeBlocker, findDisarmBlocker, omitAlarms } from './preconditions.ts';
+import { type ActionPlan, confirmCluster, type NoPlan, refuseAction, skipAction, toNoPlan } from './plan.ts';
+import { checkChange, checkDisarm, omitAlarms } from './preconditions.ts';
 import { listFullMembers } from './space.ts';
 
 /** Disarms only the requested alarms: NOSPACE once there is space, CORRUPT once all voters hold the same data. */
@@ -19,10 +19,12 @@ export function planDisarm(view: ClusterView, requested: readonly KnownAlarm[] =
   const alarms = (['CORRUPT', 'NOSPACE'] as const).filter(
     (type) => requested.includes(type) && isAlarmActive(view, type),
   );
-  if (alarms.length === 0) return findChangeBlocker(omitAlarms(view, 'CORRUPT')) ?? reportNoMatchingAlarm(view);
+  const guard = alarms.length === 0 ? checkChange(omitAlarms(view, 'CORRUPT')) : checkDisarm(view, alarms);
+  if (guard.kind !== 'passed') return toNoPlan(guard);
+  if (alarms.length === 0) return reportNoMatchingAlarm(view);
   const needsComparison = alarms.includes('CORRUPT');
-  const blocker = findDisarmBlocker(view, alarms) ?? (needsComparison ? undefined : refuseIfFull(view));
-  if (blocker !== undefined) return blocker;
+  const refusal = needsComparison ? undefined : refuseIfFull(view);
+  if (refusal !== undefined) return refusal;
   const [remaining] = omitAlarms(view, ...alarms).alarms;
   return {
     action: 'disarm',

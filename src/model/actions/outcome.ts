@@ -17,6 +17,8 @@ export type StepOutcome = {
   /** One sentence without the final period. */
   readonly text: string;
   readonly seconds?: number | undefined;
+  /** Steps that have become necessary, and run next. */
+  readonly nextSteps?: readonly PlanStep[] | undefined;
   /** The size of the member's database, for a defragmentation. */
   readonly bytes?: { readonly before: number; readonly after: number } | undefined;
 };

@@ -1,4 +1,5 @@
 import type { Confirmation } from '../core/consent.ts';
+import type { GuardFailure } from '../core/guard.ts';
 import type { ActionId } from '../core/option-values.ts';
 import type { Step } from '../core/step.ts';
 import type { KnownAlarm } from '../sample/alarms.ts';
@@ -56,6 +57,8 @@ export type MoveLeaderStep = {
   readonly from: NamedMember;
   /** Defaults to the healthiest follower when the step runs. */
   readonly to?: NamedMember | undefined;
+  /** The step takes back an earlier transfer of this run, so it also runs while another voter is unhealthy. */
+  readonly isUndo?: boolean | undefined;
 };
 
 /** Fails unless all voters hold the same data. */
@@ -86,6 +89,8 @@ export type WaitUntilSafeStep = {
   readonly seconds: number;
   /** The member is allowed to be the leader, because a leader transfer follows this step. */
   readonly allowsLeader: boolean;
+  /** The user has agreed to a transfer, in case the member is the leader when the gate opens. */
+  readonly canMoveLeader: boolean;
 };
 
 /** Waits up to `seconds` until a member has restarted and caught up. */
@@ -93,8 +98,9 @@ export type WaitForRestartStep = {
   readonly kind: 'back';
   readonly member: NamedMember;
   readonly seconds: number;
-  /** A process start after this time (wall ms) counts as the restart. Defaults to the start of the step. */
+  /** A restart after this time (wall ms) counts. Defaults to the member's approval, or else `plannedAt`. */
   readonly since?: number | undefined;
+  readonly plannedAt: number;
 };
 
 /** Releases the maintenance lock, because the member stays up. */
@@ -128,6 +134,8 @@ export type ActionPlan = {
   readonly excludedMembers?: readonly NamedMember[] | undefined;
   /** Suggests the user's next step, given the view after the run. */
   readonly suggestNext?: ((view: ClusterView, isDone: boolean) => Step | undefined) | undefined;
+  /** Returns the step that takes back a completed step, for a run that then fails. */
+  readonly undo?: ((done: PlanStep, view: ClusterView) => PlanStep | undefined) | undefined;
   /** Reorders the remaining steps for the current state of the cluster. */
   readonly reorder?: ((remaining: readonly PlanStep[], view: ClusterView) => readonly PlanStep[]) | undefined;
 };
@@ -140,6 +148,11 @@ export type NoPlan = {
 };
 
 export const refuseAction = (reason: string, advice?: Step): NoPlan => ({ kind: 'refused', reason, advice });
+export const toNoPlan = ({ kind, reason, advice }: GuardFailure): NoPlan => ({
+  kind: kind === 'blocked' ? 'refused' : 'unknown',
+  reason,
+  advice,
+});
 export const skipAction = (reason: string): NoPlan => ({ kind: 'nothing', reason });
 export const isPlan = (planned: ActionPlan | NoPlan): planned is ActionPlan => 'steps' in planned;
 

@@ -1,18 +1,16 @@
 import { formatInteger, joinLabels, plural } from '../../util/format.ts';
+import { blocked, type GuardResult, notChecked, passed } from '../core/guard.ts';
+import type { ProblemId } from '../maintenance/cluster-problems.ts';
+import { listGateProblems } from '../maintenance/gates.ts';
 import { countFollowers } from '../maintenance/successor.ts';
-import { explainIneligibility, isCaughtUp, maxCaughtUpLag } from '../maintenance/voter-problems.ts';
-import { findAlarmDenial, findDenialReason, formatDenial } from '../sample/connection-errors.ts';
-import {
-  canDisarmSeparately,
-  describeUnknownAlarm,
-  formatAlarm,
-  getDisarmCorruptArgs,
-  listAlarmsExceptNospace,
-} from '../view/alarms.ts';
+import { explainIneligibility, isCaughtUp } from '../maintenance/voter-problems.ts';
+import { findDenialReason, formatDenial } from '../sample/connection-errors.ts';
+import { maxCaughtUpLag } from '../sample/raft-status.ts';
+import { canDisarmSeparately, formatAlarm, getDisarmCorruptArgs } from '../view/alarms.ts';
 import { removeIssue } from '../view/member-state.ts';
 import { isVoter } from '../view/quorum.ts';
 import type { Alarm, ClusterView, MemberView } from '../view/view.ts';
-import { type NamedMember, type NoPlan, refuseAction } from './plan.ts';
+import type { NamedMember, NoPlan } from './plan.ts';
 
 export const toNamedMember = ({ id, label }: NamedMember): NamedMember => ({ id, label });
 
@@ -33,47 +31,33 @@ export function omitAlarms(view: ClusterView, ...types: readonly Alarm['type'][]
   return { ...view, members, alarms: view.alarms.filter(staysActive) };
 }
 
-/** Returns why disarming these alarms is unsafe now, regardless of what raised them. */
-export function findDisarmBlocker(view: ClusterView, types: readonly Alarm['type'][]): NoPlan | undefined {
-  const blocker = findChangeBlocker(omitAlarms(view, 'CORRUPT'));
+/** Checks whether disarming these alarms is safe now, regardless of what raised them. */
+export function checkDisarm(view: ClusterView, types: readonly Alarm['type'][]): GuardResult {
+  const result = checkChange(omitAlarms(view, 'CORRUPT'));
   const [remaining] = omitAlarms(view, ...types).alarms;
-  if (blocker !== undefined || remaining === undefined || view.members.every(canDisarmSeparately)) return blocker;
-  return refuseAction(`${formatAlarm(remaining)} is also active, and etcd before 3.6 would accept writes despite it`, {
+  if (result.kind !== 'passed' || remaining === undefined || view.members.every(canDisarmSeparately)) return result;
+  return blocked(`${formatAlarm(remaining)} is also active, and etcd before 3.6 would accept writes despite it`, {
     where: 'to disarm both, only if all members agree',
     command: `etcdoc ${getDisarmCorruptArgs(view)}`,
   });
 }
 
-/** Returns why changing the cluster is unsafe now. The health of the `except` member is ignored. */
-export function findChangeBlocker(view: ClusterView, except?: NamedMember): NoPlan | undefined {
-  const reason = view.members.length === 0 ? findDenialReason(view) : findAlarmDenial(view)?.reason;
-  if (reason !== undefined) return { kind: 'unknown', reason: formatDenial(reason) };
-  if (view.members.every(({ access }) => access === 'down'))
-    return { kind: 'unknown', reason: describeUnreachable(view) };
-  if (view.quorum.state === 'lost') return refuseAction('there is no quorum', 'bring voters back (see etcdoc check)');
-  // NOSPACE is not a blocker, because compaction, defragmentation and a leader transfer are its cure. The drain check
-  // still refuses to take a member down.
-  const [alarm] = listAlarmsExceptNospace(view);
-  if (alarm?.type === 'CORRUPT')
-    return refuseAction('the CORRUPT alarm is active: the members hold different data', 'run etcdoc diagnose hashkv');
-  if (alarm !== undefined) return refuseAction(describeUnknownAlarm(alarm), 'run etcdoc check');
-  const problems = view.members
-    .filter((member) => isVoter(member) && member.id !== except?.id)
-    .flatMap((member) => explainIneligibility(member) ?? []);
-  if (problems.length > 0) return refuseAction(problems.join('; '), 'run etcdoc check');
-  if (view.leader.id === undefined) return refuseAction('no leader is known', 'try again in a few seconds');
-  return undefined;
+/** Checks whether changing the cluster is safe now. The health of the `except` member is ignored. */
+export function checkChange(view: ClusterView, except?: NamedMember): GuardResult {
+  const problems = listGateProblems(view, 'action', except?.id);
+  const [first] = problems;
+  if (first === undefined) return passed;
+  const reasons = problems.filter(({ id }) => id === first.id).map(({ reason }) => reason);
+  return (hiddenClusterIds.has(first.id) ? notChecked : blocked)(reasons.join('; '), first.remedy);
 }
+
+/** An action exits with 3 only for these. It refuses a cluster in which it sees a problem, even an uncertain one. */
+const hiddenClusterIds = new Set<ProblemId>(['unreachable', 'member-list', 'alarms-hidden']);
 
 /** The result when no member responds, because all are unreachable or etcd rejects our user. */
 export function reportNoResponse(view: ClusterView): NoPlan {
   const reason = findDenialReason(view);
   return { kind: 'unknown', reason: reason === undefined ? 'all members are unreachable' : formatDenial(reason) };
-}
-
-function describeUnreachable({ endpoints }: ClusterView): string {
-  const reason = endpoints.map(({ endpoint, error }) => `${endpoint}: ${error.text}`).join('; ');
-  return reason === '' ? 'all members are unreachable' : `all members are unreachable: ${reason}`;
 }
 
 /** Returns why a member cannot become the leader, or undefined if it can. */

@@ -7,15 +7,23 @@ import { isAlarmActive } from '../view/alarms.ts';
 import { hasIssue } from '../view/member-state.ts';
 import { isVoter } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
-import { type ActionPlan, confirmCluster, confirmMember, type NoPlan, refuseAction, skipAction } from './plan.ts';
-import { findChangeBlocker, findLeaderBlocker, reportNoResponse, toNamedMember } from './preconditions.ts';
+import {
+  type ActionPlan,
+  confirmCluster,
+  confirmMember,
+  type NoPlan,
+  refuseAction,
+  skipAction,
+  toNoPlan,
+} from './plan.ts';
+import { checkChange, findLeaderBlocker, reportNoResponse, toNamedMember } from './preconditions.ts';
 import { compactionCaution, describeCompactTarget } from './steps.ts';
 
 /** Moves the leader to `target`, which defaults to the healthiest follower. */
 export function planMoveLeader(view: ClusterView, target: MemberView | undefined): ActionPlan | NoPlan {
   // The target is checked separately below, for a more specific message.
-  const blocker = findChangeBlocker(view, target);
-  if (blocker !== undefined) return blocker;
+  const guard = checkChange(view, target);
+  if (guard.kind !== 'passed') return toNoPlan(guard);
   if (isAlarmActive(view, 'NOSPACE'))
     return refuseAction('the NOSPACE alarm is active, and moving the leader does not clear it', {
       where: 'to clear it (this moves the leader if needed)',
@@ -53,8 +61,8 @@ function listPartitionCautions(to: MemberView, view: ClusterView): string[] {
 
 /** `revision` is the oldest revision to keep, and defaults to the latest. */
 export function planCompaction(view: ClusterView, revision: bigint | undefined): ActionPlan | NoPlan {
-  const blocker = findChangeBlocker(view);
-  if (blocker !== undefined) return blocker;
+  const guard = checkChange(view);
+  if (guard.kind !== 'passed') return toNoPlan(guard);
   const { revision: latest = 0n, compactRevision = 0 } = view;
   if (revision !== undefined && revision > latest)
     return refuseAction(

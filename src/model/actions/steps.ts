@@ -1,4 +1,5 @@
 import { formatBytes, formatDuration, formatInteger } from '../../util/format.ts';
+import { blocked, type GuardResult, notChecked, passed } from '../core/guard.ts';
 import { pickSuccessor } from '../maintenance/successor.ts';
 import { explainIneligibility, isCaughtUp } from '../maintenance/voter-problems.ts';
 import { formatAlarm, formatAlarmTypes, isAlarmActive } from '../view/alarms.ts';
@@ -13,7 +14,6 @@ import type {
   DisarmStep,
   GrowthStep,
   MoveLeaderStep,
-  NoPlan,
   PlanStep,
   ReleaseStep,
   SnapshotStep,
@@ -21,17 +21,17 @@ import type {
   WaitForRestartStep,
   WaitUntilSafeStep,
 } from './plan.ts';
-import { describeLagging, findChangeBlocker, findDisarmBlocker, findLeaderBlocker } from './preconditions.ts';
+import { checkChange, checkDisarm, describeLagging, findLeaderBlocker } from './preconditions.ts';
 import { formatDbSizes, isFullOfLiveData, listFullMembers, shouldDefragment } from './space.ts';
 
-/** `skip` means that the step is no longer needed. `stop` means that it and all later steps are unsafe. */
-export type StepVerdict = { readonly kind: 'proceed' } | { readonly kind: 'skip' | 'stop'; readonly reason: string };
+/** `skip` means that the step is no longer needed. Any other result but `passed` ends the run. */
+export type StepVerdict = GuardResult | { readonly kind: 'skip'; readonly reason: string };
 
 type StepDefinition<T extends PlanStep> = {
   /** Such a step is recorded as an event, and runs only while the cluster is safe to change. */
   readonly changesCluster?: boolean | undefined;
-  /** Replaces the default safety check, `findChangeBlocker`. */
-  readonly findBlocker?: ((step: T, view: ClusterView) => NoPlan | undefined) | undefined;
+  /** Replaces the default safety check, `checkChange`. */
+  readonly guard?: ((step: T, view: ClusterView) => GuardResult) | undefined;
   /** The plan succeeds even if this step fails. */
   readonly isOptional?: boolean | undefined;
   /** A short noun phrase: "the compaction". */
@@ -51,8 +51,7 @@ const getDefinition = (step: PlanStep) => definitions[step.kind] as StepDefiniti
 export const changesCluster = (step: PlanStep): boolean => getDefinition(step).changesCluster ?? false;
 export const isOptionalStep = (step: PlanStep): boolean => getDefinition(step).isOptional ?? false;
 export const isDisruptive = (step: PlanStep): boolean => getDefinition(step).isDisruptive ?? false;
-/** Whether the step relies on the other members being able to store writes. */
-export const needsHealthyPeers = (step: PlanStep): boolean => changesCluster(step) || isDisruptive(step);
+export const isUndo = (step: PlanStep): boolean => step.kind === 'move-leader' && step.isUndo === true;
 export const getStepName = (step: PlanStep): string => getDefinition(step).name(step);
 export const describePlanStep = (step: PlanStep): string => getDefinition(step).describe(step);
 /** Whether the step's effect can be checked again later. */
@@ -60,15 +59,18 @@ export const canLoseEffect = (step: PlanStep): boolean => getDefinition(step).fi
 export const findLostEffect = (step: PlanStep, view: ClusterView): string | undefined =>
   getDefinition(step).findLostEffect?.(step, view);
 
-export function checkStep(step: PlanStep, view: ClusterView): StepVerdict {
-  const { changesCluster, findBlocker = () => findChangeBlocker(view), check } = getDefinition(step);
-  const blocker = changesCluster ? findBlocker(step, view) : undefined;
-  return blocker === undefined ? (check?.(step, view) ?? proceed) : stopRun(blocker.reason);
+/** Checks that the cluster is safe to change, if the step changes it. */
+export function checkStepGuard(step: PlanStep, view: ClusterView): GuardResult {
+  const { changesCluster, guard = () => checkChange(view) } = getDefinition(step);
+  return changesCluster ? guard(step, view) : passed;
 }
 
-const proceed: StepVerdict = { kind: 'proceed' };
+export function checkStep(step: PlanStep, view: ClusterView): StepVerdict {
+  const result = checkStepGuard(step, view);
+  return result.kind === 'passed' ? (getDefinition(step).check?.(step, view) ?? result) : result;
+}
+
 const skip = (reason: string): StepVerdict => ({ kind: 'skip', reason });
-export const stopRun = (reason: string): StepVerdict => ({ kind: 'stop', reason });
 
 export const compactionCaution = 'Clients that read or watch an older revision get an error and must start over.';
 
@@ -82,7 +84,7 @@ const compact: StepDefinition<CompactStep> = {
   check: ({ revision }, { revision: latest, compactRevision = 0 }) => {
     const target = revision ?? latest;
     // etcd rejects a compaction to a revision that is already compacted.
-    if (target === undefined || target > compactRevision) return proceed;
+    if (target === undefined || target > compactRevision) return passed;
     return skip(`the history is already compacted to revision ${formatInteger(compactRevision)}`);
   },
 };
@@ -106,18 +108,18 @@ const defragment: StepDefinition<DefragmentStep> = {
     if (!isVoter(current)) return skip(`${member.label} is a learner, and learners reject defragmentation`);
     const voters = view.members.filter(isVoter);
     const lagging = voters.filter((voter) => !isCaughtUp(voter));
-    if (lagging.length > 0) return stopRun(describeLagging(lagging));
+    if (lagging.length > 0) return blocked(describeLagging(lagging));
     // All voters hold the same data, but some may not have accounted for the compaction yet.
     if (stopsIfFull && voters.every(isFullOfLiveData))
-      return stopRun(
+      return blocked(
         `the live data of ${member.label} fills its quota: delete unneeded keys, or raise --quota-backend-bytes`,
       );
-    if (condition === undefined) return proceed;
+    if (condition === undefined) return passed;
     const isMet = shouldDefragment(current, condition, view);
     const sizes = formatDbSizes(current.readings.dbSizeBytes.value, current.readings.dbInUseBytes.value);
     if (isMet === undefined)
-      return stopRun(`the rule cannot be evaluated, because the sizes of ${member.label} are unknown`);
-    return isMet ? proceed : skip(`the rule is false for ${member.label} (${sizes})`);
+      return notChecked(`the rule cannot be evaluated, because the sizes of ${member.label} are unknown`);
+    return isMet ? passed : skip(`the rule is false for ${member.label} (${sizes})`);
   },
   findLostEffect: ({ member }, { members }) => {
     const current = members.find(({ id }) => id === member.id);
@@ -129,16 +131,17 @@ const defragment: StepDefinition<DefragmentStep> = {
 const moveLeader: StepDefinition<MoveLeaderStep> = {
   changesCluster: true,
   isDisruptive: true,
+  guard: (step, view) => (step.isUndo ? passed : checkChange(view)),
   name: ({ from }) => `the leader transfer from ${from.label}`,
   describe: ({ from, to }) => `move the leader from ${from.label} to ${to?.label ?? 'the healthiest follower'}`,
   check: ({ from, to }, view) => {
     if (view.leader.id !== from.id) {
       if (to === undefined || view.leader.id === to.id) return skip(`${from.label} is no longer the leader`);
-      return stopRun(`the leader is now ${view.leader.name ?? 'another member'}, not ${from.label}`);
+      return blocked(`the leader is now ${view.leader.name ?? 'another member'}, not ${from.label}`);
     }
     const target = to === undefined ? pickSuccessor(view) : view.members.find(({ id }) => id === to.id);
     const blocker = target === undefined ? 'no other voter is caught up' : findLeaderBlocker(target, view);
-    return blocker === undefined ? proceed : stopRun(blocker);
+    return blocker === undefined ? passed : blocked(blocker);
   },
   findLostEffect: ({ to }, { leader }) =>
     to === undefined || leader.id === to.id
@@ -148,7 +151,7 @@ const moveLeader: StepDefinition<MoveLeaderStep> = {
 
 const disarm: StepDefinition<DisarmStep> = {
   changesCluster: true,
-  findBlocker: ({ alarms }, view) => findDisarmBlocker(view, alarms),
+  guard: ({ alarms }, view) => checkDisarm(view, alarms),
   name: () => 'disarming',
   describe: ({ alarms }) => `disarm only ${formatAlarmTypes(alarms)}`,
   check: (step, view) => {
@@ -156,7 +159,7 @@ const disarm: StepDefinition<DisarmStep> = {
       return skip(`no ${step.alarms.join(' or ')} alarm is active`);
     // Space cannot be freed until CORRUPT is disarmed.
     const full = step.alarms.includes('CORRUPT') ? [] : listFullMembers(view, step);
-    return full.length === 0 ? proceed : stopRun(`${full.join('; ')}: the alarm would come back`);
+    return full.length === 0 ? passed : blocked(`${full.join('; ')}: the alarm would come back`);
   },
   findLostEffect: ({ alarms }, view) => alarms.filter((type) => isAlarmActive(view, type)).map(describeRaisedAgain)[0],
 };
@@ -199,8 +202,11 @@ const growth: StepDefinition<GrowthStep> = {
 const waitUntilSafe: StepDefinition<WaitUntilSafeStep> = {
   isDisruptive: true,
   name: ({ member }) => `the wait until ${member.label} is safe to take down`,
-  describe: ({ member, seconds, allowsLeader }) =>
-    `wait until ${allowsLeader ? `the others keep quorum without ${member.label}` : `${member.label} is safe to take down and the others are caught up`} (${formatDuration(seconds)} at most)`,
+  describe: ({ member: { label }, seconds, allowsLeader, canMoveLeader }) => {
+    const limit = `(${formatDuration(seconds)} at most)`;
+    if (allowsLeader) return `wait until the others keep quorum without ${label} ${limit}`;
+    return `wait until ${label} is safe to take down ${limit}${canMoveLeader ? '; if it is the leader by then, move the leader' : ''}`;
+  },
 };
 
 const waitForRestart: StepDefinition<WaitForRestartStep> = {
@@ -220,7 +226,7 @@ const snapshot: StepDefinition<SnapshotStep> = {
     `write a snapshot of ${member.label}${bytes === undefined ? '' : ` (${formatBytes(bytes)})`} to ${file ?? 'standard output'}`,
   check: ({ member }, { members }) => {
     const current = members.find(({ id }) => id === member.id);
-    return current === undefined || current.access === 'down' ? stopRun(`${member.label} is unreachable`) : proceed;
+    return current === undefined || current.access === 'down' ? blocked(`${member.label} is unreachable`) : passed;
   },
 };
 

@@ -145,6 +145,7 @@ const stepTexts: Readonly<Record<NodeStep, string>> = {
   cordoned: 'cordoned',
   drained: 'drained',
   down: 'went down while cordoned',
+  returned: 'responds again; no restart was seen',
   back: 'is back',
   uncordoned: 'uncordoned',
 };
@@ -168,6 +169,8 @@ const listNewSteps = (current: NodeMaintenance, before: NodeMaintenance | undefi
   (Object.keys(stepTexts) as NodeStep[]).filter((step) => {
     const at = current[`${step}At`];
     if (at === undefined || at === before?.[`${step}At`]) return false;
+    // After a pause, the record returns to the times of the previous restart.
+    if (current.returnedAt !== before?.returnedAt && (step === 'down' || step === 'back')) return false;
     return step === 'down'
       ? !current.wasAlreadyDown && !current.isUnplanned
       : before !== undefined || at === current.seenAt;

@@ -16,8 +16,6 @@ export const timings = {
   pauseSeconds: 5,
   /** A process restart takes less than this. */
   restartSeconds: 15,
-  /** A host reboot takes at least this long, which distinguishes it from packet loss. */
-  minRebootSeconds: 10,
   /** Waiting for a member is worthwhile for this long after it went down. */
   rebootSeconds: 300,
   /** Waiting for a stalled disk is worthwhile for this long. */

@@ -4,8 +4,10 @@ import { findReportedLeader, isSameLeader, type ReportedLeader } from '../sample
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import { type CordonedNode, createCordonTracker } from './cordoned-nodes.ts';
 import { createDivergenceDetector, type Divergence } from './divergence.ts';
+import { createLockTracker, type LockProgress } from './lock-progress.ts';
 import { createMaintenanceTracker, type NodeMaintenance } from './node-maintenance.ts';
-import { createResetDetector, createRestartDetector } from './restart-detector.ts';
+import { getLocalStartTime } from './process-start.ts';
+import { type Comeback, createResetDetector, createRestartDetector } from './restart-detector.ts';
 import { createRollbackDetector, type Rollback } from './rollback.ts';
 import { createValueChanges, type SampleTime, type ValueChanges } from './value-changes.ts';
 import { createCommitStallDetector, deriveWritesState, type WritesState } from './write-availability.ts';
@@ -25,13 +27,16 @@ export type ClusterValues = {
   readonly cordoned: readonly CordonedNode[];
   /** Each maintenance of a member's node, oldest first. */
   readonly maintenances: readonly NodeMaintenance[];
+  /** The progress of the last prepared lock. */
+  readonly lock: LockProgress | undefined;
 };
 
 export type MemberValues = {
   readonly access: Access;
   readonly run: ProcessRun;
-  /** When the last restart was noticed, in wall ms. Unlike `run`, this includes restarts that are only likely. */
-  readonly restartedAt: number | undefined;
+  readonly comeback: Comeback;
+  /** When the process started, in wall ms. It is kept without metrics for as long as the connection lasts. */
+  readonly startedAt: number | undefined;
   readonly divergence: Divergence | undefined;
   /** Changes with the first metrics page after each restart. The value is the sample number of the previous page. */
   readonly reset: number;
@@ -60,12 +65,14 @@ export function createClusterChanges(): ClusterChanges {
     anyResponded: createValueChanges(),
     cordoned: createValueChanges(),
     maintenances: createValueChanges(),
+    lock: createValueChanges(),
   };
   const detectCommitStall = createCommitStallDetector();
   const detectRollback = createRollbackDetector();
   const trackCordons = createCordonTracker();
   const detectDivergence = createDivergenceDetector();
   const trackMaintenance = createMaintenanceTracker();
+  const trackLock = createLockTracker();
   const members = new Map<string, ReturnType<typeof createMemberChanges>>();
   return {
     cluster,
@@ -85,16 +92,18 @@ export function createClusterChanges(): ClusterChanges {
       cluster.anyResponded.record(time, sample.members.some(hasResponded));
       const cordoned = trackCordons(sample);
       cluster.cordoned.record(time, cordoned);
-      const restarted = new Set<string>();
+      const comebacks = new Map<string, Comeback>();
       const divergence = detectDivergence(sample);
       for (const member of sample.members) {
         const changes = members.get(member.id) ?? createMemberChanges();
         members.delete(member.id);
         members.set(member.id, changes);
         changes.divergence.record(time, divergence.get(member.id));
-        if (changes.record(time, sample, member)) restarted.add(member.id);
+        const comeback = changes.record(time, sample, member);
+        if (comeback !== undefined) comebacks.set(member.id, comeback);
       }
-      cluster.maintenances.record(time, trackMaintenance(sample, { cordoned, restarted }));
+      cluster.maintenances.record(time, trackMaintenance(sample, { cordoned, comebacks }));
+      cluster.lock.record(time, trackLock(sample, comebacks));
       dropOldestEntries(members, Math.max(64, 2 * sample.members.length));
     },
   };
@@ -103,7 +112,9 @@ export function createClusterChanges(): ClusterChanges {
 function createMemberChanges() {
   const access = createValueChanges<Access>();
   const runs = createValueChanges<ProcessRun>((a, b) => a.run === b.run && a.version === b.version);
-  const restartedAt = createValueChanges<number | undefined>();
+  const comebacks = createValueChanges<Comeback>();
+  const startedAt = createValueChanges<number | undefined>();
+  const trackStart = createStartTracker();
   const detectRestart = createRestartDetector();
   const reset = createValueChanges<number>();
   const detectReset = createResetDetector();
@@ -112,20 +123,34 @@ function createMemberChanges() {
   return {
     access,
     run: runs,
-    restartedAt,
+    comeback: comebacks,
+    startedAt,
     reset,
     divergence: createValueChanges<Divergence | undefined>(),
-    /** Returns whether the member has provably restarted since its last response. */
-    record(time: SampleTime, sample: ClusterSample, member: MemberSample): boolean {
+    record(time: SampleTime, sample: ClusterSample, member: MemberSample): Comeback | undefined {
       access.record(time, getAccess(member));
       version = member.status?.version ?? version;
       const lastBeforeReset = detectReset(time.sampleNumber, sample, member);
       if (lastBeforeReset !== undefined) reset.record(time, lastBeforeReset);
-      const evidence = detectRestart(sample, member);
-      if (evidence !== undefined) restartedAt.record(time, time.at);
-      if (evidence === 'proven') run += 1;
+      startedAt.record(time, trackStart(member));
+      const comeback = detectRestart(time.sampleNumber, sample, member);
+      if (comeback !== undefined) comebacks.record(time, comeback);
+      if (comeback?.outcome === 'restarted') run += 1;
       if (hasResponded(member)) runs.record(time, { run, version });
-      return evidence === 'proven';
+      return comeback;
     },
+  };
+}
+
+/** Remembers the start time from a direct page, so that one slow scrape does not make the uptime unknown. */
+function createStartTracker(): (member: MemberSample) => number | undefined {
+  let known: { readonly connectedMono: number; readonly startedAt: number } | undefined;
+  return ({ status, metrics }) => {
+    const connectedMono = status?.connectedMono;
+    if (known?.connectedMono !== connectedMono) known = undefined;
+    if (known !== undefined || connectedMono === undefined || metrics?.relay !== undefined) return known?.startedAt;
+    const startedAt = getLocalStartTime(metrics);
+    if (startedAt !== undefined) known = { connectedMono, startedAt };
+    return startedAt;
   };
 }

@@ -5,9 +5,9 @@ import { hasResponded, isHostUnreachable } from '../sample/access.ts';
 import { hasConnectedPeer } from '../sample/peer-link-state.ts';
 import type { MemberSample, SampleError } from '../sample/sample.ts';
 import { sumSeries } from '../sample/series-index.ts';
-import { listRestarts } from './member-history.ts';
 import type { ColumnDefinition, Moment } from './moment.ts';
 import { getLocalStartTime, getStartTime } from './process-start.ts';
+import type { Comeback } from './restart-detector.ts';
 
 /** A series of closely spaced exits of a member's process. */
 export type ExitSeries = {
@@ -122,35 +122,36 @@ type Scan = {
   /** The state at the start of the scan. A long run clears it. */
   initial?: { readonly moment: Moment; readonly isDown: boolean } | undefined;
   previous?: Observation | undefined;
-  lastStart?: number | undefined;
 };
 
 /** Finds the exits since the member's last long run. */
 function scanHistory(moment: Moment, id: string): Scan {
-  const restarts = new Set(listRestarts(moment, id).map(({ sampleNumber }) => sampleNumber));
+  const outcomes = new Map(
+    moment.memberChanges(id, 'comeback').map(({ value }) => [value.sampleNumber, value.outcome]),
+  );
   const starts = moment.column(startColumn, id);
   const scan: Scan = { observed: [] };
   for (const past of moment.past(crashLoopExits * maxBackoffSeconds)) {
     const { sampleNumber } = past;
-    const hasRestarted = restarts.has(sampleNumber);
+    const outcome = outcomes.get(sampleNumber);
     // Most samples only extend the current run, and need not be unpacked.
-    if (scan.run?.evidence === 'responses' && scan.previous?.evidence === 'responses' && !hasRestarted) {
+    if (scan.run?.evidence === 'responses' && scan.previous?.evidence === 'responses' && outcome !== 'restarted') {
       const start = starts.at(sampleNumber);
       if (start !== undefined && start === starts.at(sampleNumber - 1)) {
         scan.run.to = past;
         continue;
       }
     }
-    advanceScan(scan, past, observeProcess(past, id), hasRestarted);
+    advanceScan(scan, past, observeProcess(past, id), outcome);
   }
   return scan;
 }
 
-function advanceScan(scan: Scan, moment: Moment, now: Observation, hasRestarted: boolean): void {
+function advanceScan(scan: Scan, moment: Moment, now: Observation, outcome: Comeback['outcome'] | undefined): void {
   const { previous, run } = scan;
+  const hasRestarted = outcome === 'restarted';
   // The same process is back, so only the network path to it had failed.
-  if (run === undefined && now.startedAt !== undefined && now.startedAt === scan.lastStart) scan.observed = [];
-  scan.lastStart = now.startedAt ?? scan.lastStart;
+  if (run === undefined && outcome === 'same-process') scan.observed = [];
   // Earlier releases recorded "no route" as a closed port, so a host that was off looks like a port that flaps.
   if (now.evidence === 'responses') scan.observed = scan.observed.filter(({ evidence }) => evidence !== 'port');
   const isDown = now.evidence === undefined && (now.port === 'refuses' || now.port === 'resets');
@@ -200,7 +201,6 @@ const startColumn: ColumnDefinition = (moment, id) => {
 type Observation = {
   readonly evidence: 'responses' | 'peers' | undefined;
   readonly port: 'refuses' | 'resets' | 'silent' | 'unreachable';
-  readonly startedAt?: number | undefined;
   /** The disconnect count of each peer, by peer id. */
   readonly disconnects: ReadonlyMap<string, number>;
   /** The ids of the peers that still report a connection. */
@@ -211,8 +211,7 @@ const responding: Observation = { evidence: 'responses', port: 'silent', disconn
 
 function observeProcess({ sample: { members } }: Moment, id: string): Observation {
   const member = members.find((candidate) => candidate.id === id);
-  if (member !== undefined && hasResponded(member))
-    return { ...responding, startedAt: member.metrics && getStartTime(member.metrics.set) };
+  if (member !== undefined && hasResponded(member)) return responding;
   const peers = members.filter((peer) => peer.id !== id && peer.metrics !== undefined);
   return {
     evidence: hasConnectedPeer(members, id) ? 'peers' : undefined,

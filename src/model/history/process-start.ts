@@ -34,7 +34,7 @@ export function getScrapeTime(sample: ClusterSample, page: MetricsSample): numbe
 }
 
 /** A start time can be this much too early, because it is based on the boot time in whole seconds. */
-const startErrorMs = 1000;
+export const startErrorMs = 1000;
 
 /**
  * `fromAt` is the wall ms of the first page. A changed start time alone is no proof, because the kernel derives it from

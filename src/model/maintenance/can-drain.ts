@@ -99,7 +99,7 @@ function explainApproval(facts: Facts, member: MemberView): string[] {
   if (member.state.kind === 'never-started') return ['it never started, so nothing depends on it'];
   if (!isVoter(member)) return ['a learner does not count toward quorum'];
   const remaining = describeVotersLeft(facts, member);
-  if (isDownAlready(member)) return [`it is already down; ${remaining}`];
+  if (isDownAlready(member)) return [`it is already unreachable; ${remaining}`];
   const others = facts.members.filter((other) => other.id !== member.id && isVoter(other));
   const listNames = (requested: Access) =>
     others.flatMap(({ access, label }) => (access === requested ? label : [])).join(', ');
@@ -109,7 +109,7 @@ function explainApproval(facts: Facts, member: MemberView): string[] {
   return [
     remaining,
     nodeProblem && `a cordon of ${joinLabelsWithCommas(withoutNode)} would not be seen (${nodeProblem})`,
-    withoutMetrics && `the disks of ${withoutMetrics} are not verified (no metrics)`,
+    withoutMetrics && `the disk latency of ${withoutMetrics} is unknown (no metrics)`,
     withoutApi && `only the metrics of ${withoutApi} are reachable, not the API`,
     ...listRejoinCaveats(facts, member),
   ].flatMap((text) => text || []);

@@ -2,17 +2,17 @@ import { joinLabels, plural } from '../../util/format.ts';
 import { listRestartRisks } from '../checks/config/restart-risks.ts';
 import type { Step } from '../core/step.ts';
 import { lacksAddress } from '../sample/access.ts';
-import { getAlarmName } from '../sample/alarms.ts';
-import { findAlarmDenial } from '../sample/connection-errors.ts';
 import type { Facts } from '../view/facts.ts';
-import { hasIssue } from '../view/member-state.ts';
-import { describeUnqueriedVoters, isVoter, listUnqueriedVoters } from '../view/quorum.ts';
+import { isVoter, listUnqueriedVoters } from '../view/quorum.ts';
 import { findOpenMaintenance, findPlannedReboot, listCordonedVoters } from '../view/reboots.ts';
 import type { MemberView } from '../view/view.ts';
-import { describeLock, grantLockPermission, isLockObsolete, lockPermission } from './lock.ts';
+import { type ProblemId, waitAndRetry } from './cluster-problems.ts';
+import { listGateProblems } from './gates.ts';
+import { findActiveLock } from './lock.ts';
 import { findLargestGroup, listPartitionedPairs } from './peer-links.ts';
 import {
   describeRecentStarts,
+  describeWriteFailures,
   findVoterProblem,
   getUptimeWaitSeconds,
   isDownAlready,
@@ -37,23 +37,25 @@ export type Blocker = {
 };
 
 /**
- * The drain gate: returns everything that forbids taking a member down, most important first. It reads facts and never
- * findings, so alert settings cannot change a yes.
+ * The drain gate: returns everything that forbids taking a member down, most important first. The rules about the
+ * remaining voters also apply to a member that seems down, because it can be unreachable only from here.
  */
 export function findDrainBlockers(facts: Facts, member: MemberView): readonly Blocker[] {
-  if (facts.freshness.state === 'stale' || facts.members.every(({ access }) => access === 'down'))
-    return [unknown('no-answer', 'all members are unreachable, so the cluster state is unknown', 'run etcdoc check')];
-  if (member.state.kind === 'never-started') return [];
-  if (facts.quorum.state === 'lost')
-    return [no('no-quorum', 'there is no quorum', 'bring voters back before any maintenance')];
-  const rejoin = isDownAlready(member) ? [] : findRejoinBlockers(facts, member);
+  const isDown = isDownAlready(member);
+  const voterGate = isDown ? 'drain-down' : 'drain';
+  const problems = listGateProblems(facts, isVoter(member) ? voterGate : 'drain-learner', member.id);
+  const prerequisite = problems.find(({ id }) => prerequisiteIds.has(id));
+  if (member.state.kind === 'never-started' && prerequisite?.id !== 'unreachable') return [];
+  if (prerequisite !== undefined) return [prerequisite];
+  const rejoin = isDown ? [] : findRejoinBlockers(facts, member);
   if (!isVoter(member)) return rejoin;
-  const prerequisiteBlocker = checkPrerequisites(facts);
-  if (prerequisiteBlocker !== undefined) return [prerequisiteBlocker];
+  if (facts.quorum.voters === 1) return [onlyVoter];
   const others = facts.members.filter((other) => other.id !== member.id && isVoter(other));
   const context = { facts, member, others, healthy: others.filter((other) => findVoterProblem(other) === undefined) };
-  const rules = isDownAlready(member) ? quorumRules : [...quorumRules, ...timingRules];
-  return [...rules.flatMap((rule) => rule(context) ?? []), ...rejoin].toSorted((a, b) => rank(a) - rank(b));
+  const quorum = [checkVoterCount(context), checkPeerLinks(context), checkUptime(context)];
+  return [...quorum, ...problems, checkNodes(context), checkWriteEvidence(context), ...rejoin]
+    .filter((blocker) => blocker !== undefined)
+    .toSorted((a, b) => rank(a) - rank(b));
 }
 
 /** "1 healthy voter of 3 would remain, 2 needed" */
@@ -72,70 +74,41 @@ type DrainContext = {
   readonly healthy: readonly MemberView[];
 };
 
-type DrainRule = (context: DrainContext) => Blocker | readonly Blocker[] | undefined;
+/** With one of these problems, the remaining voters cannot be assessed. */
+const prerequisiteIds = new Set<ProblemId>(['unreachable', 'member-list', 'no-quorum', 'alarms-hidden', 'no-leader']);
 
-/** Rules that protect quorum. They also apply to a member that seems down, as it could be merely unreachable. */
-const quorumRules: readonly DrainRule[] = [checkLock, checkVoterCount, checkPeerLinks, checkUnknownVoters, checkUptime];
+const onlyVoter: Blocker = {
+  ...no(
+    'only-voter',
+    'it is the only voter, so etcd would stop',
+    'add members, or take a snapshot and accept the outage',
+  ),
+  brief: 'etcd has only one voter',
+};
 
-/** Rules that detect a bad time to stop a running member. */
-const timingRules: readonly DrainRule[] = [checkAlarms, checkClusterActivity, checkNodes, checkWriteEvidence];
-
-/** A planned reboot explains the transient problems that come with it, so it is reported before them. */
+/** The lock and a planned reboot explain the transient problems that come with them, so they are reported first. */
 function rank({ id, answer, isTransient }: Blocker): number {
-  if (answer === 'no') return isTransient && id !== 'lock' ? 2 : 0;
+  if (id === 'lock') return -1;
+  if (answer === 'no') return isTransient ? 2 : 0;
   if (answer === 'wait') return { reboot: 1, uptime: 5 }[id] ?? 4;
   return isTransient ? 6 : 3;
 }
 
-const waitAndRetry = 'wait until that finishes, then try again';
-
-/** Without these facts none of the rules can be evaluated. */
-function checkPrerequisites(facts: Facts): Blocker | undefined {
-  if (facts.kubernetes !== undefined)
-    return unknown(
-      'member-list',
-      "a kubeconfig does not reach etcd's member list, alarms or lock",
-      'run this on an etcd node',
-    );
-  if (facts.clusterId === undefined)
-    return unknown(
-      'member-list',
-      'the member list is unknown, so the remaining voters cannot be counted',
-      'pass a client endpoint with --endpoints',
-    );
-  const denial = facts.alarms.length === 0 ? findAlarmDenial(facts) : undefined;
-  if (denial !== undefined) return unknown('alarms', `alarms cannot be read: ${denial.reason}`, denial.remedy);
-  if (facts.quorum.state === 'unknown' || facts.leader.id === undefined)
-    return pending('no-leader', 'no leader is known: an election is running, or too few voters respond');
-  if (facts.quorum.voters > 1) return undefined;
-  const reason = 'it is the only voter, so etcd would stop';
-  const remedy = 'add members, or take a snapshot and accept the outage';
-  return { ...no('only-voter', reason, remedy), brief: 'etcd has only one voter' };
-}
-
-function checkLock({ facts, member }: DrainContext): Blocker | undefined {
-  const { lock, lockProblem } = facts;
-  if (lockProblem === 'denied') {
-    const reason = `this user cannot read the maintenance lock, and needs ${lockPermission}`;
-    return { ...unknown('lock-denied', reason, grantLockPermission), brief: 'this user cannot read the lock' };
-  }
-  if (lock === undefined || lock.memberId === member.id || isLockObsolete(lock, facts))
-    return lockProblem && pending('lock-unreadable', 'the maintenance lock could not be read');
-  const { brief, reason, release } = describeLock(lock, facts);
-  return { ...no('lock', reason, release, !lock.isPermanent), brief };
-}
-
-/** Voters of unknown health count as healthy here, because `checkUnknownVoters` blocks on them. */
+/** Voters of unknown health count as healthy here, because they are a cluster problem of their own. */
 function checkVoterCount({ facts, member, others, healthy }: DrainContext): Blocker | undefined {
   const unknownCount = others.filter(({ sample }) => lacksAddress(sample)).length + listUnqueriedVoters(facts).length;
   const missing = facts.quorum.needed - healthy.length - unknownCount;
   if (missing <= 0) return undefined;
   const problems = others.flatMap((other) => {
     const problem = findVoterProblem(other);
-    return problem ? { ...problem, label: other.label } : [];
+    // The holder of the lock is expected back, however long it has been down.
+    const isTransient = problem?.isTransient || other.id === findActiveLock(facts)?.memberId;
+    return problem ? { ...problem, isTransient, label: other.label } : [];
   });
   const texts = problems.map(({ label, text }) => `${label} ${text}`);
-  const prefix = isDownAlready(member) ? 'it is already down, but its host could be needed to bring it back; ' : '';
+  const prefix = isDownAlready(member)
+    ? 'it is already unreachable, but its host could be needed to bring it back; '
+    : '';
   return {
     ...no(
       `voters ${problems.map(({ label }) => label)}`,
@@ -159,21 +132,6 @@ function checkPeerLinks({ facts, member, healthy }: DrainContext): Blocker | und
   return no('peer-links', reason, 'fix the peer network between them');
 }
 
-function checkUnknownVoters({ facts }: DrainContext): readonly Blocker[] {
-  const unreachable = facts.members.filter((voter) => isVoter(voter) && lacksAddress(voter.sample));
-  const suspects = facts.members.filter((voter) => isVoter(voter) && voter.mayHaveDiverged);
-  return [
-    listUnqueriedVoters(facts).length > 0 && unknown('unasked', describeUnqueriedVoters(facts), 'remove --no-expand'),
-    unreachable.length > 0 &&
-      unknown(
-        'no-address',
-        `${joinLabels(unreachable)} cannot be queried from here`,
-        'pass one address per member with --endpoints, and try again',
-      ),
-    suspects.length > 0 && pending('divergence', `the data of ${joinLabels(suspects)} possibly differs`),
-  ].filter((blocker) => blocker !== false);
-}
-
 function checkUptime({ facts, healthy }: DrainContext): Blocker | undefined {
   const { needed } = facts.quorum;
   if (healthy.length < needed || healthy.filter((other) => !isRecentlyStarted(other)).length >= needed)
@@ -186,24 +144,6 @@ function checkUptime({ facts, healthy }: DrainContext): Blocker | undefined {
   return { ...blocker, brief: summarizeRecentStarts(recent), secondsLeft: getUptimeWaitSeconds(healthy, needed) };
 }
 
-function checkAlarms({ facts }: DrainContext): readonly Blocker[] {
-  return [...new Set(facts.alarms.map(getAlarmName))].map((name) =>
-    no('alarm', `alarm ${name} is active`, 'resolve the alarm (see etcdoc check), then try again'),
-  );
-}
-
-function checkClusterActivity({ facts, others }: DrainContext): readonly Blocker[] {
-  const defragmenting = others.filter((other) => hasIssue(other, 'defragmenting'));
-  const hasSnapshotTransfer = facts.members.some((member) => hasIssue(member, 'snapshot-transfer'));
-  return [
-    ...defragmenting.map(({ label }) => no('defrag', `${label} is being defragmented`, waitAndRetry, true)),
-    facts.isLeaderUnstable === true && no('leader-changes', 'leadership is unstable', waitAndRetry, true),
-    hasSnapshotTransfer && no('snapshot', 'a snapshot is being sent to a member', waitAndRetry, true),
-    facts.commitsStalledSince !== undefined &&
-      no('no-commits', 'the leader is not committing writes', 'run etcdoc check', true),
-  ].filter((blocker) => blocker !== false);
-}
-
 /** One node at a time: even a healthy voter can go down at any moment if its node is cordoned or not ready. */
 function checkNodes({ facts, member, others }: DrainContext): Blocker | undefined {
   const rebooting = others.find((other) => findPlannedReboot(facts, other) !== undefined);
@@ -212,7 +152,7 @@ function checkNodes({ facts, member, others }: DrainContext): Blocker | undefine
       ...wait('reboot', `${rebooting.label} is rebooting as planned`, waitAndRetry),
       brief: `${rebooting.label} is rebooting`,
     };
-  const cordoned = listCordonedVoters(facts).find(({ id }) => id !== member.id);
+  const cordoned = listCordonedVoters(facts).find(({ id }) => id !== member.id && !facts.waitingIds?.includes(id));
   if (cordoned) {
     const isBack = findOpenMaintenance(facts, cordoned)?.backAt !== undefined;
     const remedy = `finish the maintenance of ${cordoned.label} and uncordon its node`;
@@ -232,6 +172,14 @@ function checkWriteEvidence({ facts, healthy }: DrainContext): Blocker | undefin
   const unverified = healthy.filter((other) => other.isDiskUnverified);
   if (unverified.length === 0 || findLargestGroup(verified, facts).length >= needed) return undefined;
 
+  const failed = unverified.filter(({ writeError }) => writeError !== undefined);
+  if (failed.length > 0) {
+    const remedy = `check the disk and the peer network of ${joinLabels(failed)}, also with large packets`;
+    return {
+      ...unknown('write-evidence', describeWriteFailures(failed), remedy, true),
+      brief: 'the write test failed',
+    };
+  }
   const problem = `the ${plural(unverified, 'disk')} of ${joinLabels(unverified)} ${plural(unverified, 'is', 'are')} not verified`;
   if (facts.isHistoryShort)
     return { ...pending('write-evidence', `${problem} yet`), brief: 'still checking the disks' };

@@ -4,12 +4,13 @@ import { formatClock } from '../../util/time.ts';
 import type { ActionId } from '../core/option-values.ts';
 import type { Step } from '../core/step.ts';
 import { timings } from '../core/timings.ts';
-import { getClockOffsetMs, getStartTime } from '../history/process-start.ts';
+import type { LockProgress } from '../history/lock-progress.ts';
+import { markProcess } from '../history/restart-evidence.ts';
 import { getMemberLabel } from '../sample/access.ts';
-import type { MaintenanceLock } from '../sample/sample.ts';
+import { isPreparedLock, isSameLock, type MaintenanceLock } from '../sample/lock-sample.ts';
+import type { MemberSample } from '../sample/sample.ts';
 import type { Facts } from '../view/facts.ts';
-import type { MemberView } from '../view/view.ts';
-import { explainIneligibility, isCaughtUp } from './voter-problems.ts';
+import { isUnavailable } from '../view/member-state.ts';
 
 /** The etcd key of the maintenance lock. All releases must agree on it. */
 export const lockKeyName = 'etcdoc/reservation';
@@ -22,29 +23,30 @@ export const grantLockPermission: Step = {
 };
 
 /** Turns a lock into one that outlives its run, because the member can now go down at any moment. */
-export function toPreparedLock(lock: MaintenanceLock, member: MemberView, now: number): MaintenanceLock {
-  const { metrics } = member.sample;
-  const start = metrics && getStartTime(metrics.set);
-  // Start times and clock offsets are each accurate to about a second.
-  const restartAfter = metrics && start && Math.round(Math.max(start + 1000, now + getClockOffsetMs(metrics) - 3000));
-  return { ...lock, phase: 'prepared', since: now, expiresAt: now + timings.drainLockSeconds * 1000, restartAfter };
+export function toPreparedLock(
+  lock: MaintenanceLock,
+  facts: Facts,
+  member: MemberSample,
+  now: number,
+): MaintenanceLock {
+  const mark = markProcess(member, { at: now, members: facts.members.map(({ sample }) => sample) });
+  const term = facts.term === undefined ? undefined : Number(facts.term);
+  return { ...lock, ...mark, phase: 'prepared', expiresAt: now + timings.drainLockSeconds * 1000, term };
 }
 
-/**
- * Whether a lock is obsolete although its key still exists: the member was removed, or has restarted since the approval
- * and caught up. Without metrics the restart time is unknown, so only lease expiry releases the lock.
- */
+/** Returns the lock unless it is obsolete. */
+export const findActiveLock = (facts: Facts): MaintenanceLock | undefined =>
+  facts.lock === undefined || isLockObsolete(facts.lock, facts) ? undefined : facts.lock;
+
+/** Whether a lock is spent, or its member was removed, although its key still exists. */
 export function isLockObsolete(lock: MaintenanceLock, facts: Facts): boolean {
-  if (lock.memberId === undefined || lock.phase === 'running' || facts.clusterId === undefined) return false;
-  const member = facts.members.find(({ id }) => id === lock.memberId);
-  if (member === undefined) return findLockedName(lock, facts) === undefined;
-  const { metrics } = member.sample;
-  const hasRestarted =
-    lock.restartAfter === undefined
-      ? (member.startedAt ?? 0) > lock.since
-      : ((metrics && getStartTime(metrics.set)) ?? 0) > lock.restartAfter;
-  return hasRestarted && explainIneligibility(member) === undefined && isCaughtUp(member);
+  if (!isPreparedLock(lock) || facts.clusterId === undefined) return false;
+  return findLockProgress(lock, facts)?.isSpent === true || findLockedName(lock, facts) === undefined;
 }
+
+/** Returns undefined unless a sample has shown this lock. */
+export const findLockProgress = (lock: MaintenanceLock, { lockProgress }: Facts): LockProgress | undefined =>
+  lockProgress && isSameLock(lockProgress.lock, lock) ? lockProgress : undefined;
 
 const actionNouns: Readonly<Partial<Record<ActionId, string>>> = {
   defrag: 'defragmentation',
@@ -53,38 +55,61 @@ const actionNouns: Readonly<Partial<Record<ActionId, string>>> = {
   'move-leader': 'leader transfer',
 };
 
+type LockDescription = { readonly brief: string; readonly reason: string; readonly release: Step };
+
 /** Describes who holds a lock, until when, and how to release it. */
-export function describeLock(lock: MaintenanceLock, facts: Facts): { brief: string; reason: string; release: Step } {
-  const { action, by, since, phase, expiresAt, isPermanent } = lock;
+export function describeLock(lock: MaintenanceLock, facts: Facts): LockDescription {
+  const { action, by, since, isPermanent } = lock;
   const name = findLockedName(lock, facts);
-  const activity =
-    name === undefined ? (actionNouns[action as ActionId] ?? action) : `${name} is prepared to be taken down`;
-  const brief = `${activity} by ${by} since ${formatMinute(since)}`;
+  const holder = `by ${by} since ${formatMinute(since)}`;
+  const isPrepared = name !== undefined && isPreparedLock(lock);
+  const activity = name === undefined ? (actionNouns[action as ActionId] ?? action) : `${action} for ${name}`;
+  const brief = isPrepared ? `${name} is prepared to be taken down ${holder}` : `${activity} ${holder}`;
   if (isPermanent)
     return {
       brief,
       reason: `${brief}, and the key ${lockKeyName} never expires because it has no lease`,
       release: { where: 'if the lock is not needed, delete it', command: `etcdctl del ${lockKeyName}` },
     };
-  if (name === undefined || phase === 'running')
-    return {
-      brief,
-      reason: `${brief}, until that run finishes`,
-      release: `wait for it, or stop that run on ${by} to release the lock`,
-    };
-  const deadline =
-    expiresAt === undefined
-      ? `for ${formatDuration(timings.drainLockSeconds)} at most`
-      : `${formatMinute(expiresAt)} at the latest`;
+  if (isPrepared) return describePreparedLock(lock, facts, name, brief);
   return {
     brief,
-    reason: `${brief}, until it has restarted (${deadline})`,
-    release: {
-      where: `if ${name} stays up, release the lock`,
-      command: `etcdoc drain-ready ${quoteShellArg(name)} --release ${facts.connectionFlags ?? ''}`.trimEnd(),
-    },
+    reason: `${brief}, until that run finishes`,
+    release: `wait for it, or stop that run on ${by} to release the lock`,
   };
 }
+
+/** A release is advised only while the member is up and has not been seen to restart. */
+function describePreparedLock(lock: MaintenanceLock, facts: Facts, name: string, brief: string): LockDescription {
+  const { expiresAt = 0 } = lock;
+  const deadline =
+    expiresAt < facts.at
+      ? `for ${formatDuration(timings.drainLockSeconds)} at most`
+      : `${formatMinute(expiresAt)} at the latest`;
+  const member = facts.members.find(({ id }) => id === lock.memberId);
+  const waitForIt = `wait until ${name} is back and caught up`;
+  if (findLockProgress(lock, facts)?.hasRestarted) {
+    const restarted = `${name} has restarted, and holds the maintenance lock until it has caught up`;
+    return { brief: `${name} is catching up`, reason: `${restarted} (${deadline})`, release: waitForIt };
+  }
+  if (member !== undefined && isUnavailable(member))
+    return { brief, reason: `${brief}, until it is back (${deadline})`, release: waitForIt };
+  const command = `etcdoc drain-ready ${quoteShellArg(name)} --release ${facts.connectionFlags ?? ''}`.trimEnd();
+  if (member !== undefined && canSeeRestart(lock, member.sample, facts))
+    return {
+      brief,
+      reason: `${brief}, until it has restarted (${deadline})`,
+      release: { where: `if ${name} stays up, release the lock`, command },
+    };
+  return {
+    brief,
+    reason: `${brief} (${deadline}), and its restart cannot be seen from here`,
+    release: { where: `if ${name} has restarted or stays up, release the lock`, command },
+  };
+}
+
+const canSeeRestart = (lock: MaintenanceLock, { metrics, leaseClock }: MemberSample, { writes }: Facts): boolean =>
+  metrics !== undefined || leaseClock !== undefined || (lock.raftIndex !== undefined && writes?.memberId !== undefined);
 
 function findLockedName({ memberId }: MaintenanceLock, { members, unpolled = [] }: Facts): string | undefined {
   const listed = unpolled.find(({ id }) => id === memberId);

@@ -13,7 +13,7 @@ export type RollingMaintenance = {
   readonly endedAt?: number | undefined;
   /** The latest steps, by member id. */
   readonly steps: ReadonlyMap<string, NodeMaintenance>;
-  /** The voters that were rebooted and uncordoned. */
+  /** The voters that were restarted and uncordoned. */
   readonly done: readonly MemberView[];
   /** The recommended next voter. */
   readonly next?: MemberView | undefined;
@@ -78,7 +78,7 @@ export function summarizeEndedMaintenance(view: ClusterView): string | undefined
   if (view.members.some(({ startedAt = 0 }) => startedAt > endedAt)) return undefined;
   const seconds = Math.round((endedAt - since) / 1000);
   const duration = seconds >= 600 && seconds < 3600 ? `${Math.round(seconds / 60)}m` : formatDuration(seconds);
-  const summary = `${plural(steps.size, '# node')} ${[...steps.values()].every((node) => node.isUpgrade) ? 'upgraded' : 'rebooted'} in ${duration}`;
+  const summary = `${describeWork([...steps.values()])} in ${duration}`;
   const [onlyNode] = view.quorum.voters === 1 ? steps.values() : [];
   const downSeconds = onlyNode && getDowntimeSeconds(onlyNode);
   if (downSeconds !== undefined) return `${summary}; etcd was down for ${formatDuration(Math.round(downSeconds))}.`;
@@ -88,4 +88,11 @@ export function summarizeEndedMaintenance(view: ClusterView): string | undefined
   if (unknownSeconds > (includedLeader ? timings.failoverSeconds : 0))
     return `${summary}; etcdoc did not see all of it.`;
   return `${summary}; writes ${includedLeader ? 'paused only for leader elections' : 'never stopped'}.`;
+}
+
+function describeWork(nodes: readonly NodeMaintenance[]): string {
+  const count = plural(nodes, '# node');
+  if (nodes.every(({ isUpgrade }) => isUpgrade)) return `${count} upgraded`;
+  if (nodes.every(({ hasRebooted }) => hasRebooted)) return `${count} rebooted`;
+  return nodes.every(({ backAt }) => backAt !== undefined) ? `etcd restarted on ${count}` : `${count} maintained`;
 }

@@ -1,10 +1,16 @@
-import { formatDuration, joinNames, plural } from '../../util/format.ts';
+import { formatDuration, joinLabels, joinNames, plural } from '../../util/format.ts';
 import { findCordonConflict } from '../checks/host/nodes.ts';
 import type { Message } from '../core/message.ts';
-import { getDowntimeSeconds, isStillDown, type NodeMaintenance } from '../history/node-maintenance.ts';
+import { getDowntimeSeconds, isRebootInDoubt, isStillDown, type NodeMaintenance } from '../history/node-maintenance.ts';
 import { isUnavailable } from '../view/member-state.ts';
 import { isVoter } from '../view/quorum.ts';
-import { findOpenMaintenance, formatRebootDowntime, formatRebootProgress, isRebooting } from '../view/reboots.ts';
+import {
+  findOpenMaintenance,
+  formatRebootDowntime,
+  formatRebootProgress,
+  isDrainUnfinished,
+  isRebooting,
+} from '../view/reboots.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { assessDrain, type DrainAssessment } from './can-drain.ts';
 import { findActiveMaintenance, isOnlyLocalMember, isPossiblyDone, type RollingMaintenance } from './progress.ts';
@@ -52,7 +58,9 @@ function findStage(view: ClusterView): MaintenanceStage | undefined {
   if (current === undefined) return describeBetweenNodes(view, maintenance);
   const context = { view, next: maintenance.next, ...current };
   if (isStillDown(current.steps)) return describeWhileDown(context);
-  return current.steps.backAt === undefined ? describeBeforeReboot(context) : describeAfterReboot(context);
+  if (!isRebootInDoubt(current.steps))
+    return current.steps.backAt === undefined ? describeBeforeReboot(context) : describeAfterReboot(context);
+  return isDrainUnfinished(current.member, current.steps) ? describeBeforeReboot(context) : describeDoubt(context);
 }
 
 type NodeContext = {
@@ -110,13 +118,25 @@ function describeWhileDown({ view, member, steps, next }: NodeContext): Maintena
   if (!isRebooting(view, member)) return { headline: `${label} is down.`, goOn: stopUntilBack(member) };
   // If the cluster tolerates another failure, the drain gate does not require the minute of uptime.
   const until = view.quorum.voters - 1 > view.quorum.needed ? 'is back and uncordoned' : 'has been back for 1 minute';
-  const state = `${label} is ${steps.isUpgrade ? 'restarting' : 'rebooting'} as planned`;
   const keepUp = `Keep ${next?.label ?? 'the others'} up`;
+  if (isDrainUnfinished(member, steps)) {
+    const down = `${label} has been down ${formatRebootDowntime(view, steps)}`;
+    const goOn = wait(`${keepUp} until ${label} is back.`, `${keepUp}.`);
+    return { headline: `${down}, and its node is not drained.`, brief: down, goOn };
+  }
+  const state = `${label} is ${steps.isUpgrade ? 'restarting' : 'rebooting'} as planned`;
   return {
     headline: `${state}, down ${formatRebootProgress(view, steps)}.`,
     brief: `${state}, down ${formatRebootDowntime(view, steps)}`,
     goOn: wait(`${keepUp} until ${label} ${until}.`, `${keepUp}.`),
   };
+}
+
+/** The kubelet reports a boot up to a minute after etcd is back, so this stage can still turn into a reboot. */
+function describeDoubt({ member: { label }, steps }: NodeContext): MaintenanceStage {
+  const brief = steps.isUnconfirmed ? `${label} responds again` : `etcd restarted on ${label}`;
+  const doubt = steps.isUnconfirmed ? 'no restart is confirmed' : 'the node has not reported a reboot';
+  return { headline: `${brief}, but ${doubt}.`, brief, goOn: wait(`Uncordon ${label} when its maintenance is done.`) };
 }
 
 function describeAfterReboot({ view, member, steps, next }: NodeContext): MaintenanceStage {
@@ -143,9 +163,12 @@ function describeBetweenNodes(view: ClusterView, maintenance: RollingMaintenance
   );
   const isUncertain = wasStartedLate && isPossiblyDone(next, since);
   const headline = `${isUncertain ? 'At least ' : ''}${done.length} of ${view.quorum.voters} nodes ${plural(done, 'is', 'are')} done.`;
+  const notRebooted = done.filter(({ id }) => isRebootInDoubt(steps.get(id) ?? {}));
+  const detail =
+    notRebooted.length === 0 ? undefined : `etcd restarted on ${joinLabels(notRebooted)}, but no reboot was reported.`;
   const goOn = assessNextNode(view, next);
-  if (!isUncertain || goOn.word !== 'GO') return { headline, goOn };
-  return { headline, goOn: wait(`${next.label} restarted within the last hour and is possibly done.`) };
+  if (!isUncertain || goOn.word !== 'GO') return { headline, detail, goOn };
+  return { headline, detail, goOn: wait(`${next.label} restarted within the last hour and is possibly done.`) };
 }
 
 function assessNextNode(view: ClusterView, next: MemberView): MaintenanceSignal {

@@ -1,5 +1,6 @@
 import { formatDuration, formatValue, joinLabels, joinLabelsWithCommas, plural } from '../../util/format.ts';
 import { timings } from '../core/timings.ts';
+import { maxCaughtUpLag } from '../sample/raft-status.ts';
 import { getCurrentState, hasIssue, type MemberIssue } from '../view/member-state.ts';
 import { isVoter } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
@@ -78,12 +79,13 @@ export function explainIneligibility(member: MemberView): string | undefined {
   return problem === undefined || problem.isMinor ? undefined : `${member.label} ${problem.text}`;
 }
 
-/** Whether the process is gone or unresponsive, so that stopping its host does not affect quorum. */
+/** "a test write through m2 failed: no response within 5000 ms" */
+export const describeWriteFailures = (failed: readonly MemberView[]): string =>
+  `a test write through ${joinLabels(failed)} failed: ${[...new Set(failed.map(({ writeError }) => writeError))].join('; ')}`;
+
+/** Whether the member does not respond to etcdoc. It can still be voting. */
 export const isDownAlready = (member: MemberView): boolean =>
   member.access === 'down' && ['down', 'hung', 'stopping'].includes(getCurrentState(member).kind);
-
-/** The lag, in entries, that still counts as caught up. Members are polled at slightly different times. */
-export const maxCaughtUpLag = 1000;
 
 /** The greater of the replication lag and the apply backlog, or undefined if unknown. */
 export function countEntriesBehind({ readings }: MemberView): number | undefined {
@@ -105,11 +107,13 @@ export const hasSuspectedStall = ({ members }: ClusterView): boolean =>
       !hasIssue(member, 'stalled'),
   );
 
+const getUptime = (member: MemberView): number | undefined =>
+  member.readings.uptimeSeconds.value ?? member.recalledUptimeSeconds;
+
 /** A lower bound for the uptime. Without metrics, it is how long the member has been responding. */
-const getMinUptime = ({ readings, observedUptimeSeconds = 0 }: MemberView): number =>
-  readings.uptimeSeconds.value ?? observedUptimeSeconds;
+const getMinUptime = (member: MemberView): number => getUptime(member) ?? member.observedUptimeSeconds ?? 0;
 export const isRecentlyStarted = (member: MemberView): boolean => getMinUptime(member) < timings.minVoterUptimeSeconds;
-export const reportsUptime = ({ readings }: MemberView): boolean => readings.uptimeSeconds.value !== undefined;
+export const reportsUptime = (member: MemberView): boolean => getUptime(member) !== undefined;
 
 export const uptimeRemedy = `wait until every other voter has been up for ${formatDuration(timings.minVoterUptimeSeconds)}`;
 
@@ -119,14 +123,16 @@ export function describeRecentStarts(recent: readonly MemberView[]): string {
   const parts: string[] = [];
   if (withUptime.length > 0) parts.push(`${joinLabelsWithCommas(withUptime)} started ${formatUptimes(withUptime)} ago`);
   if (withoutUptime.length > 0) {
-    const verb = plural(withoutUptime, 'reports no uptime and was', 'report no uptime and were');
-    parts.push(`${joinLabelsWithCommas(withoutUptime)} ${verb} seen running for ${formatUptimes(withoutUptime)}`);
+    const hasTimedOut = withoutUptime.every(({ sample }) => sample.metricsError?.kind === 'timeout');
+    const problem = `${plural(withoutUptime, 'reports', 'report')} no uptime${hasTimedOut ? ' (the metrics request timed out)' : ''}`;
+    const seen = `${plural(withoutUptime, 'was', 'were')} seen running for ${formatUptimes(withoutUptime)}`;
+    parts.push(`${joinLabelsWithCommas(withoutUptime)} ${problem} and ${seen}`);
   }
   return `${parts.join(', ')} (needs ${formatDuration(timings.minVoterUptimeSeconds)} uptime)`;
 }
 
 function formatUptimes(members: readonly MemberView[]): string {
-  const seconds = members.map(getMinUptime);
+  const seconds = members.map(getMinUptime).map(Math.floor);
   const [min, max] = [formatDuration(Math.min(...seconds)), formatDuration(Math.max(...seconds))];
   return min === max ? min : `${min} to ${max}`;
 }

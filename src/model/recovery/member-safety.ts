@@ -1,7 +1,8 @@
 import { isLoopback, parseUrlHost } from '../../util/address.ts';
 import { joinLabels } from '../../util/format.ts';
 import { capitalize } from '../../util/strings.ts';
-import { describeLock, isLockObsolete } from '../maintenance/lock.ts';
+import type { ClusterProblem } from '../maintenance/cluster-problems.ts';
+import { listGateProblems } from '../maintenance/gates.ts';
 import { findLargestGroup } from '../maintenance/peer-links.ts';
 import { explainIneligibility } from '../maintenance/voter-problems.ts';
 import { isUnobservable, lacksAddress } from '../sample/access.ts';
@@ -9,7 +10,7 @@ import { hasConnectedPeer } from '../sample/peer-link-state.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { hasIssue } from '../view/member-state.ts';
 import { explainNoMember } from '../view/members.ts';
-import { describeUnqueriedVoters, isVoter, listUnqueriedVoters } from '../view/quorum.ts';
+import { isVoter } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import type { HashComparison, RescueEvidence } from './evidence.ts';
 import { type RescueGuide, stopRescue } from './guide.ts';
@@ -31,16 +32,21 @@ export const explainNoMemberList = (evidence: RescueEvidence): RescueGuide =>
 
 /** Any membership change needs quorum and a complete member list. */
 export function checkCluster(evidence: RescueEvidence & { readonly view: ClusterView }): RescueGuide | undefined {
-  const { view } = evidence;
-  const command = buildEtcdocCommand(evidence, 'rescue quorum');
-  if (listUnqueriedVoters(view).length > 0)
-    return stopRescue('unknown', `${describeUnqueriedVoters(view)}.`, 'Remove --no-expand');
-  if (view.quorum.state === 'lost')
-    return stopRescue('refused', 'Quorum is lost, so no member can be removed or added.', { command });
-  if (view.quorum.state === 'ok') return undefined;
-  return stopRescue('unknown', 'It is unknown whether the cluster has quorum.', {
-    command: buildEtcdocCommand(evidence, 'check'),
-  });
+  const problems = listGateProblems(evidence.view, 'membership');
+  // Unqueried voters can make it seem that quorum is lost.
+  const problem = problems.find(({ id }) => id === 'unqueried-voter') ?? problems[0];
+  return problem && refuseForProblem(evidence, problem);
+}
+
+function refuseForProblem(evidence: RescueEvidence, { id, answer, reason, remedy }: ClusterProblem): RescueGuide {
+  const suggest = (args: string) => ({ command: buildEtcdocCommand(evidence, args) });
+  if (id === 'no-quorum')
+    return stopRescue('refused', 'Quorum is lost, so no member can be removed or added.', suggest('rescue quorum'));
+  if (id === 'no-leader')
+    return stopRescue('unknown', 'It is unknown whether the cluster has quorum.', suggest('check'));
+  if (id === 'lock') return stopRescue('refused', `Another maintenance is in progress: ${reason}.`, remedy);
+  const step = typeof remedy === 'string' ? capitalize(remedy) : remedy;
+  return stopRescue(answer === 'no' ? 'refused' : 'unknown', `The membership cannot be changed now: ${reason}.`, step);
 }
 
 /** A member that serves clients only on its own loopback counts if its peers are connected to it. */
@@ -91,10 +97,8 @@ export function checkRemoval(evidence: ReplacementEvidence, member: MemberView):
     const reasons = unhealthy.map((other) => explainIneligibility(other) ?? `${other.label} cannot reach its peers`);
     return { ...guide, evidence: reasons };
   }
-  const { lock } = view;
-  if (lock === undefined || lock.memberId === member.id || isLockObsolete(lock, view)) return undefined;
-  const { reason, release } = describeLock(lock, view);
-  return stopRescue('refused', `Another maintenance is in progress: ${reason}.`, release);
+  const [problem] = listGateProblems(view, 'removal', member.id);
+  return problem && refuseForProblem(evidence, problem);
 }
 
 const adviseOnlyVoter = (evidence: RescueEvidence, { label }: MemberView): RescueGuide =>

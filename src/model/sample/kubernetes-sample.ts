@@ -39,6 +39,8 @@ export type MemberNode = {
   readonly ready?: boolean | undefined;
   /** When the kubelet last renewed its lease, on the node's clock. */
   readonly kubeletAt?: number | undefined;
+  /** Changes with each boot of the node, once its kubelet has reported. */
+  readonly bootId?: string | undefined;
   /** The remaining fields are set only while the node is cordoned. */
   readonly kubeletVersion?: string | undefined;
   /** The pods that a drain still has to evict. A lower bound without `hasAllPods`, as in recordings up to 0.8. */

@@ -53,3 +53,6 @@ export function findHighestStatus(
   for (const { status } of members) if (status && (!highest || status[field] > highest[field])) highest = status;
   return highest;
 }
+
+/** The lag, in entries, that still counts as caught up. Members are polled at slightly different times. */
+export const maxCaughtUpLag = 1000;

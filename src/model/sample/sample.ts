@@ -1,6 +1,7 @@
 import type { AutoDiagnostics } from './auto-diagnostics.ts';
 import type { HostSample, HungFileSystem } from './host-sample.ts';
 import type { ControlPlaneSample, MemberNode } from './kubernetes-sample.ts';
+import type { LeaseClock, LockProblem, MaintenanceLock } from './lock-sample.ts';
 import type { MetricSet } from './metric-set.ts';
 import type { PeerPortSample, PeerTlsSample } from './peer-port-sample.ts';
 import type { WritesSample } from './writes-sample.ts';
@@ -159,6 +160,10 @@ export type MemberSample = {
   /** Why a Kubernetes port-forward did not provide the metrics. Undefined if none was tried. */
   readonly tunnelError?: SampleError | undefined;
   readonly linearizable?: LinearizableSample | undefined;
+  /** The raft index at which the member last announced its start, if the local WAL has that entry. */
+  readonly announcedIndex?: number | undefined;
+  /** Only an action reads this, because it takes a write. */
+  readonly leaseClock?: LeaseClock | undefined;
   /** When the member's serving certificate expires, in ms since epoch. */
   readonly servingCertNotAfter?: number | undefined;
   /** That certificate's common name, or '' if it has none. */
@@ -212,26 +217,6 @@ export type OtherCluster = {
 
 /** A member of the cluster that `--no-expand` leaves out. */
 export type UnpolledMember = Pick<MemberSample, 'id' | 'name' | 'learner'>;
-
-/** The value of the key that serializes maintenance actions. Times are wall ms. */
-export type MaintenanceLock = {
-  readonly action: string;
-  /** The host name of the holder. */
-  readonly by: string;
-  readonly since: number;
-  /** The member that is being drained. */
-  readonly memberId?: string | undefined;
-  /** `running`: the lock ends with its run. `prepared`: the member can go down at any moment. Absent up to 0.8. */
-  readonly phase?: 'running' | 'prepared' | undefined;
-  readonly expiresAt?: number | undefined;
-  /** A process start after this time, on the member's clock, is the restart that `drain-ready` approved. */
-  readonly restartAfter?: number | undefined;
-  /** The key has no lease, so etcd never removes it. */
-  readonly isPermanent?: boolean | undefined;
-};
-
-/** Why the state of the lock is unknown. */
-export type LockProblem = 'denied' | 'unreadable';
 
 /** One poll of all members, and the unit of recordings and the history. `at` is wall ms, `mono` monotonic ms. */
 export type ClusterSample = {

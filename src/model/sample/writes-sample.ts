@@ -45,6 +45,8 @@ export type WritesSample = {
   readonly memberId?: string | undefined;
   /** The raft index up to which the WAL was read. */
   readonly index?: number | undefined;
+  /** From this raft index up to `index`, every entry was searched for the members' announcements. */
+  readonly searchedFrom?: number | undefined;
   /** The heaviest writers, in descending order. */
   readonly writers: readonly WriterSample[];
   /** The total of all other writers. */

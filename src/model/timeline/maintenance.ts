@@ -2,13 +2,14 @@ import { getOrCreate } from '../../util/collections.ts';
 import { formatClock } from '../../util/time.ts';
 import { listForms } from '../core/message.ts';
 import {
+  bootReportMs,
   getDowntimeSeconds,
   isMaintenanceOpen,
   isStillDown,
   type NodeMaintenance,
 } from '../history/node-maintenance.ts';
 import type { EventEntry } from '../view/finding.ts';
-import { isRebooting } from '../view/reboots.ts';
+import { isDrainUnfinished, isRebooting } from '../view/reboots.ts';
 import { buildLabel, describeWritePause, formatWholeSeconds, measurePauseSince } from './labels.ts';
 import { type EntryLabel, type EntryStore, type OpenEntry, raiseSeverity, type TimelineTick } from './open-entry.ts';
 
@@ -26,6 +27,7 @@ type Maintenance = {
   steps: NodeMaintenance;
   /** Quorum was lost in some sample, even if the remaining members still reported a leader. */
   lostQuorum?: boolean | undefined;
+  isDrainUnfinished?: boolean | undefined;
   /** The write pause and the leader, as of the member's return. */
   pauseSeconds?: number | undefined;
   leader?: string | undefined;
@@ -34,21 +36,26 @@ type Maintenance = {
 export function createMaintenanceTimeline(entries: EntryStore): MaintenanceTimeline {
   /** Includes maintenances that ended with the last sample. */
   const open = new Map<string, Maintenance>();
+  /** Evidence of a reboot can still change the label of an entry that has just ended. */
+  const ended = new Map<string, Maintenance>();
   const find = (matches: (maintenance: Maintenance) => boolean) => [...open.values()].findLast(matches)?.entry;
   const findReboot: MaintenanceTimeline['findReboot'] = ({ view }, id) =>
     find(
       ({ steps }) =>
         (id === undefined || id === steps.memberId) &&
         !steps.isUnplanned &&
-        (isStillDown(steps) || steps.backAt === view.at),
+        (isStillDown(steps) || hasJustReturned(steps, view.at)),
     );
   return {
     update(tick) {
       const { at, nodeSteps = [], members } = tick.view;
       for (const [key, maintenance] of open) {
-        if (maintenance.entry.endedAt !== undefined) open.delete(key);
-        else if (!nodeSteps.some((steps) => toKey(steps) === key)) abandonMaintenance(maintenance, tick);
+        if (maintenance.entry.endedAt !== undefined) {
+          open.delete(key);
+          ended.set(key, maintenance);
+        } else if (!nodeSteps.some((steps) => toKey(steps) === key)) abandonMaintenance(maintenance, tick);
       }
+      for (const [key, maintenance] of ended) if (!relabelEnded(maintenance, tick)) ended.delete(key);
       for (const steps of nodeSteps.filter((node) => isMaintenanceOpen(node) || open.has(toKey(node)))) {
         const maintenance = getOrCreate(open, toKey(steps), () => ({
           entry: entries.open('maintenance', 'maintenance', Math.min(at, steps.cordonedAt ?? steps.seenAt)),
@@ -74,6 +81,20 @@ export function createMaintenanceTimeline(entries: EntryStore): MaintenanceTimel
 
 const toKey = ({ memberId, seenAt }: NodeMaintenance): string => `${memberId} ${seenAt}`;
 
+const hasJustReturned = ({ backAt, returnedAt }: NodeMaintenance, at: number): boolean =>
+  backAt === at || returnedAt === at;
+
+/** Returns whether the label can change again. */
+function relabelEnded(maintenance: Maintenance, { view }: TimelineTick): boolean {
+  const steps = view.nodeSteps?.find((other) => toKey(other) === toKey(maintenance.steps));
+  if (steps === undefined) return false;
+  if (steps !== maintenance.steps) {
+    maintenance.steps = steps;
+    maintenance.entry.label = describeMaintenance(maintenance);
+  }
+  return view.at - (maintenance.entry.endedAt ?? 0) <= bootReportMs;
+}
+
 /** Closes a maintenance whose member was removed, or whose node stays cordoned indefinitely. */
 function abandonMaintenance({ entry, name, steps }: Maintenance, { view, moment }: TimelineTick): void {
   entry.endedAt = view.at;
@@ -85,7 +106,10 @@ function updateMaintenance(state: Maintenance, steps: NodeMaintenance, { view, m
   const { entry } = state;
   state.steps = steps;
   state.lostQuorum ||= isStillDown(steps) && view.quorum.healthy + (view.quorum.unknown ?? 0) < view.quorum.needed;
-  if (steps.backAt === view.at && steps.downAt !== undefined) {
+  state.isDrainUnfinished = view.members.some(
+    (member) => member.id === steps.memberId && isDrainUnfinished(member, steps),
+  );
+  if (hasJustReturned(steps, view.at) && steps.downAt !== undefined) {
     state.pauseSeconds = steps.wasAlreadyDown ? undefined : measurePauseSince(steps.downAt, moment);
     state.leader = view.leader.name;
   }
@@ -110,8 +134,12 @@ function describeMaintenance(maintenance: Maintenance): EntryLabel {
   if (steps.isUpgrade && !isStillDown(steps))
     return buildLabel(`${name} ${uncordoned ? 'upgraded' : 'is being upgraded'}`, []);
   if (!isStillDown(steps))
-    return buildLabel(`${name} cordoned${drained ? ', drained' : ''}`, [uncordoned && 'uncordoned without a reboot']);
+    return buildLabel(`${name} cordoned${drained ? ', drained' : ''}`, [
+      describeInterruption(steps),
+      uncordoned && (steps.isUnconfirmed ? uncordoned : 'uncordoned without a reboot'),
+    ]);
   if (entry.severity !== 'info') return buildLabel(`${name} down`, ['the reboot is not going as planned']);
+  if (maintenance.isDrainUnfinished) return buildLabel(`${name} down while cordoned`, ['its node is not drained']);
   const formatStep = (step: string, at: number | undefined) => at !== undefined && `${step} ${formatClock(at)}`;
   return buildLabel(`${name} rebooting as planned`, [
     formatStep('cordoned', steps.cordonedAt) || 'cordoned',
@@ -121,10 +149,18 @@ function describeMaintenance(maintenance: Maintenance): EntryLabel {
   ]);
 }
 
+function describeInterruption({ unreachableSeconds, isUnconfirmed }: NodeMaintenance): string | undefined {
+  if (unreachableSeconds === undefined) return undefined;
+  const outcome = isUnconfirmed ? ', no restart confirmed' : ' without a restart';
+  return `unreachable for ${formatWholeSeconds(unreachableSeconds)}${outcome}`;
+}
+
 function describeReboot({ name, steps, entry, pauseSeconds, leader, lostQuorum }: Maintenance): EntryLabel {
   const seconds = getDowntimeSeconds(steps);
   const hasHandedOver = steps.wasLeader && leader !== undefined && leader !== name;
-  const label = buildLabel(`${name} rebooted${entry.severity === 'info' ? ' as planned' : ' with an alert'}`, [
+  const event = steps.hasRebooted ? `${name} rebooted` : `etcd restarted on ${name}`;
+  const asPlanned = steps.hasRebooted ? ' as planned' : '';
+  const label = buildLabel(`${event}${entry.severity === 'info' ? asPlanned : ' with an alert'}`, [
     seconds !== undefined && `down ${formatWholeSeconds(seconds)}`,
     // An election between two samples pauses writes unnoticed.
     !((steps.wasLeader || lostQuorum) && pauseSeconds === 0) && describeWritePause(pauseSeconds),

@@ -84,6 +84,7 @@ export function deriveFacts(
     endpoints: sample.endpoints,
     unpolled: sample.unasked,
     lock: sample.reservation,
+    lockProgress: moment.changes('lock').at(-1)?.value,
     lockProblem: sample.lockProblem,
     backups: sample.diagnostics?.backups,
     backupThresholds: getBackupThresholds(thresholds),
@@ -150,6 +151,7 @@ function deriveMemberView(evidence: MemberEvidence, state: MemberState, leaderId
   const { context, alarms } = evidence;
   const { member, moment } = context;
   const readings = dropStaleDiskLatency(evidence.readings);
+  const comebacks = moment.memberChanges(member.id, 'comeback');
   const health = deriveHealth({
     member,
     readings,
@@ -171,7 +173,9 @@ function deriveMemberView(evidence: MemberEvidence, state: MemberState, leaderId
     ageSeconds: measureResponseAge(context),
     observedUptimeSeconds: measureObservedUptime(context),
     startedAt: getLocalStartTime(member.metrics),
-    restartedAt: moment.memberChanges(member.id, 'restartedAt').at(-1)?.value,
+    recalledUptimeSeconds: recallUptime(context),
+    restartedAt: comebacks.findLast(({ value }) => value.outcome === 'restarted')?.at,
+    lastComeback: comebacks.at(-1)?.value.outcome,
     mayHaveDiverged: moment.memberChanges(member.id, 'divergence').at(-1)?.value === 'suspected',
     isDiskUnverified: !hasStoredEntry(moment, member.id),
     relayAgeSeconds: measureRelayAge(context),
@@ -196,6 +200,11 @@ function measureResponseAge({ member, moment }: MetricContext): number | undefin
   if (hasResponded(member)) return 0;
   const lastResponseAt = moment.memberChanges(member.id, 'access').at(-1)?.previousAt;
   return lastResponseAt === undefined ? undefined : Math.max(0, (moment.at - lastResponseAt) / 1000);
+}
+
+function recallUptime({ member, moment }: MetricContext): number | undefined {
+  const startedAt = moment.memberChanges(member.id, 'startedAt').at(-1)?.value;
+  return startedAt === undefined || startedAt > moment.at ? undefined : (moment.at - startedAt) / 1000;
 }
 
 /** A lower bound for the uptime. A restart between two polls shows only as a new connection. */

@@ -95,4 +95,4 @@ export type EventEntry = {
   readonly nodeChange?: 'cordoned' | 'uncordoned' | 'deleted' | undefined;
 };
 
-export type NodeStep = 'cordoned' | 'drained' | 'down' | 'back' | 'uncordoned';
+export type NodeStep = 'cordoned' | 'drained' | 'down' | 'returned' | 'back' | 'uncordoned';

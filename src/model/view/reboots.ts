@@ -31,6 +31,10 @@ export function findPlannedReboot(view: RebootFacts, member: MemberView): NodeMa
 export const isRebooting = ({ findings }: Pick<ClusterView, 'findings'>, { id }: MemberView): boolean =>
   findings.some(({ check, subject }) => check === 'planned-reboot' && subject === id);
 
+/** Whether pods are known to be left on the member's node. An upgrade does not always drain it. */
+export const isDrainUnfinished = ({ sample }: MemberView, { isUpgrade }: NodeMaintenance): boolean =>
+  !isUpgrade && (sample.node?.podsLeft ?? 0) > 0;
+
 export const measureRebootSeconds = ({ at }: RebootFacts, { downAt = at }: NodeMaintenance): number =>
   Math.max(0, at - downAt) / 1000;
 
@@ -51,7 +55,9 @@ export function formatRebootProgress(view: RebootFacts, steps: NodeMaintenance):
 export const listPastReboots = ({ nodeSteps = [] }: RebootFacts): readonly { memberId: string; seconds: number }[] =>
   nodeSteps.flatMap((steps) => {
     const seconds = getDowntimeSeconds(steps);
-    return seconds === undefined || steps.isUnplanned ? [] : [{ memberId: steps.memberId, seconds }];
+    // A restart of etcd says nothing about the duration of a reboot.
+    if (seconds === undefined || steps.isUnplanned || (steps.hasRebooted === false && !steps.isUpgrade)) return [];
+    return [{ memberId: steps.memberId, seconds }];
   });
 
 type Timing = Pick<ClusterView, 'at' | 'intervalSeconds' | 'nodeSteps'>;

@@ -1,7 +1,9 @@
 import type { RuleSetId } from '../core/option-values.ts';
 import type { Reading } from '../core/reading.ts';
 import type { Level } from '../core/severity.ts';
+import type { LockProgress } from '../history/lock-progress.ts';
 import type { NodeMaintenance } from '../history/node-maintenance.ts';
+import type { Comeback } from '../history/restart-detector.ts';
 import type { ValueChange } from '../history/value-changes.ts';
 import type { WritesState } from '../history/write-availability.ts';
 import type { CustomMetrics, Readings } from '../metrics/custom-metrics.ts';
@@ -11,14 +13,8 @@ import type { AlertDelays, CheckThresholds, LevelOverrides } from '../metrics/th
 import type { Access } from '../sample/access.ts';
 import type { RaisedAlarm } from '../sample/alarms.ts';
 import type { BackupSample } from '../sample/backup-sample.ts';
-import type {
-  EndpointSample,
-  KubernetesSource,
-  LockProblem,
-  MaintenanceLock,
-  MemberSample,
-  UnpolledMember,
-} from '../sample/sample.ts';
+import type { LockProblem, MaintenanceLock } from '../sample/lock-sample.ts';
+import type { EndpointSample, KubernetesSource, MemberSample, UnpolledMember } from '../sample/sample.ts';
 import type { Cause } from './cause.ts';
 import type { ControlPlaneView } from './control-plane.ts';
 import type { Alert, EventEntry, Finding, UnmeasuredCheck } from './finding.ts';
@@ -70,8 +66,12 @@ export type ClusterView = {
   readonly endpoints: readonly EndpointSample[];
   /** Members of the cluster that `--no-expand` leaves out of `members`. */
   readonly unpolled?: readonly UnpolledMember[] | undefined;
+  /** The value of the lock's key, which can be obsolete. See `findActiveLock`. */
   readonly lock?: MaintenanceLock | undefined;
+  readonly lockProgress?: LockProgress | undefined;
   readonly lockProblem?: LockProblem | undefined;
+  /** The cordoned members whose own `drain-ready` is waiting. Only `drain-ready` reads them. */
+  readonly waitingIds?: readonly string[] | undefined;
   /** Set only in the daemon, and only if a backup directory is known. */
   readonly backups?: BackupSample | undefined;
   readonly explicitEndpoints?: readonly string[] | undefined;
@@ -191,10 +191,16 @@ export type MemberView = {
   readonly observedUptimeSeconds?: number | undefined;
   /** When the process started, in epoch ms on the local clock. */
   readonly startedAt?: number | undefined;
-  /** When the last restart was noticed, in epoch ms. Without metrics, this includes probable restarts. */
+  /** The uptime according to an earlier metrics page, for as long as the connection lasts. */
+  readonly recalledUptimeSeconds?: number | undefined;
+  /** When the last restart was proven, in epoch ms. */
   readonly restartedAt?: number | undefined;
+  /** The outcome of the last interruption. */
+  readonly lastComeback?: Comeback['outcome'] | undefined;
   /** Whether the member has not been seen storing an entry recently. */
   readonly isDiskUnverified?: boolean | undefined;
+  /** Why a write test through this member failed. */
+  readonly writeError?: string | undefined;
   /** One sample showed a revision that contradicts the other members. The next samples confirm or refute that. */
   readonly mayHaveDiverged?: boolean | undefined;
   /** The age of metrics that a peer daemon relayed. Undefined if they were scraped directly. */

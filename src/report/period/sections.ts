@@ -258,7 +258,8 @@ function describeMembers(period: Period): string {
 const outcomes = {
   unknown: ['could not be queried', 'could not be queried'],
   stillDown: ['was still down at the end', 'were still down at the end'],
-  planned: ['rebooted as planned', 'rebooted as planned'],
+  rebooted: ['rebooted as planned', 'rebooted as planned'],
+  planned: ['restarted etcd as planned', 'restarted etcd as planned'],
   wasDown: ['was temporarily down', 'were temporarily down'],
   restarted: ['restarted', 'restarted'],
 } as const satisfies Record<string, readonly [one: string, many: string]>;
@@ -272,7 +273,7 @@ function classifyMember({ nodeSteps, from }: Period, member: MemberPeriod): keyo
   const planned = nodeSteps.filter(
     ({ memberId, isUnplanned, backAt = 0 }) => memberId === id && !isUnplanned && backAt > from,
   );
-  if (planned.length >= times) return 'planned';
+  if (planned.length >= times) return planned.every(({ hasRebooted }) => hasRebooted) ? 'rebooted' : 'planned';
   return downtime.count > 0 ? 'wasDown' : 'restarted';
 }
 

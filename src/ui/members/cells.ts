@@ -1,13 +1,18 @@
 import { hasNoQuota, type Reading } from '../../model/core/reading.ts';
 import { getSeverityMarker, isBreached } from '../../model/core/severity.ts';
-import { isMaintenanceOpen, isStillDown, type NodeMaintenance } from '../../model/history/node-maintenance.ts';
+import {
+  isMaintenanceOpen,
+  isRebootInDoubt,
+  isStillDown,
+  type NodeMaintenance,
+} from '../../model/history/node-maintenance.ts';
 import { assessDrain } from '../../model/maintenance/can-drain.ts';
 import type { RollingMaintenance } from '../../model/maintenance/progress.ts';
 import { getReading } from '../../model/metrics/custom-metrics.ts';
 import type { MetricEntry, MetricId } from '../../model/metrics/registry.ts';
 import { getMetricLevels } from '../../model/metrics/thresholds.ts';
 import { isVoter } from '../../model/view/quorum.ts';
-import { isRebooting, measureRebootSeconds } from '../../model/view/reboots.ts';
+import { isDrainUnfinished, isRebooting, measureRebootSeconds } from '../../model/view/reboots.ts';
 import type { ClusterView, MemberRole, MemberView } from '../../model/view/view.ts';
 import { fitText, measureWidth } from '../../text/width.ts';
 import { formatBytes, formatDuration, formatRatio, formatSeconds } from '../../util/format.ts';
@@ -139,9 +144,17 @@ function describeSteps(view: ClusterView, member: MemberView, steps: NodeMainten
   if (!isMaintenanceOpen(steps)) return ['done', 'dim'];
   if (isStillDown(steps)) {
     const time = `${steps.wasAlreadyDown ? '>' : ''}${formatDuration(Math.round(measureRebootSeconds(view, steps)))}`;
-    return isRebooting(view, member) ? [`rebooting ${time}`, 'accent'] : [`down ${time}`, 'critical'];
+    if (!isRebooting(view, member)) return [`down ${time}`, 'critical'];
+    return [`${isDrainUnfinished(member, steps) ? 'down' : 'rebooting'} ${time}`, 'accent'];
   }
-  if (steps.backAt !== undefined) return ['back, cordoned', 'accent'];
+  const isInDoubt = isRebootInDoubt(steps);
+  if (isInDoubt && !isDrainUnfinished(member, steps))
+    return [steps.isUnconfirmed ? 'up, cordoned' : 'etcd restarted', 'accent'];
+  if (!isInDoubt && steps.backAt !== undefined) return ['back, cordoned', 'accent'];
+  return describeDrain(member, steps);
+}
+
+function describeDrain(member: MemberView, steps: NodeMaintenance): [string, Tone] {
   if (steps.isUpgrade) return ['upgrading', 'accent'];
   if (steps.drainedAt !== undefined) return ['drained', 'accent'];
   const { podsLeft, hasAllPods, evictedAt } = member.sample.node ?? {};

@@ -51,6 +51,10 @@ const sample: EveryField<ClusterSample> = {
     phase: 'prepared',
     expiresAt: 1_760_000_200_000,
     restartAfter: 1_759_998_997_000,
+    raftIndex: 4700,
+    version: '3.6.17',
+    leaseClock: { ms: 1_759_000_000_000, at: 1_759_998_999_000 },
+    term: 7,
     isPermanent: true,
   },
   lockProblem: 'denied',
@@ -107,6 +111,8 @@ const sample: EveryField<ClusterSample> = {
       metricsError: error,
       tunnelError: error,
       linearizable: { at: 1_759_999_990_000, seconds: 0.004, error },
+      announcedIndex: 12,
+      leaseClock: { ms: 1_759_000_000_000, at: 1_759_999_999_000 },
       servingCertName: 'etcd-server',
       servingCertNotAfter: 1_790_000_000_000,
       peerTls: {
@@ -138,6 +144,7 @@ const sample: EveryField<ClusterSample> = {
         hasAllPods: true,
         lastPods: ['shop/db-0'],
         isUpgrading: true,
+        bootId: '0f3c1d52-7c5e-4c0b-9a53-1f6d1c0e8b21',
         kubeletVersion: 'v1.34.3',
         evictedAt: 1_759_999_998_000,
       },
@@ -169,6 +176,7 @@ const sample: EveryField<ClusterSample> = {
     seconds: 2.01,
     memberId: '8e9e05c52164694d',
     index: 4711,
+    searchedFrom: 1,
     writers: [
       {
         resource: 'configmaps',

@@ -56,6 +56,23 @@ test('counts a partially written record once, when complete', async () => {
   expect(puts(await read())).toEqual({ '/half/a/': 1, '/whole/a/': 1 });
 });
 
+test("finds each member's last announcement, and searches older files only as far as asked", async () => {
+  etcd.announce(1, 0xb1n);
+  etcd.rotate(2);
+  etcd.announce(2, 0x8e9e05c52164694dn);
+  etcd.announce(3, 0xc1n);
+  etcd.rotate(4);
+  etcd.announce(4, 0xc1n);
+  const search = async (afterIndex?: number) => Object.fromEntries((await log.readAnnouncements(afterIndex)) ?? []);
+  expect(await read()).toMatchObject({ searchedFrom: 4 });
+  expect(await search()).toEqual({ c1: 4 });
+  expect(await search(1)).toEqual({ c1: 4, '8e9e05c52164694d': 2 });
+  // A snapshot from the leader leaves a gap.
+  etcd.announce(9, 0xb1n);
+  expect(await read()).toMatchObject({ searchedFrom: 9 });
+  expect(await search()).toMatchObject({ b1: 9 });
+});
+
 test('continues into the next file', async () => {
   await read();
   etcd.put(1, '/a/a/1');

@@ -6,7 +6,7 @@ import { clusterView, downMember, memberView } from '../views.ts';
 
 const m1 = { id: '1', label: 'm1' };
 const compact: PlanStep = { kind: 'compact' };
-const ready = { kind: 'ready', member: m1, seconds: 60, allowsLeader: false } as const;
+const ready = { kind: 'ready', member: m1, seconds: 60, allowsLeader: false, canMoveLeader: false } as const;
 const plan: ActionPlan = { action: 'compact', title: 'compact', steps: [compact, ready], skipped: [], cautions: [] };
 const compacted: StepOutcome = { step: compact, status: 'done', text: 'compacted to revision 9' };
 const ended = (outcomes: readonly StepOutcome[], remaining: readonly PlanStep[] = []) =>

@@ -60,7 +60,7 @@ describe('a defragmentation', () => {
       return step && checkStep(step, view).kind;
     };
     expect(verdictOf(full)).toBe('skip');
-    expect(verdictOf(alarm(full, 'NOSPACE'))).toBe('proceed');
+    expect(verdictOf(alarm(full, 'NOSPACE'))).toBe('passed');
     expect(verdictOf(alarm(full, 'NOSPACE'), { rule: rule('dbSize > 3000*1024*1024') })).toBe('skip');
   });
 
@@ -166,7 +166,7 @@ describe('a defragmentation', () => {
     }).steps;
     if (step?.kind !== 'defragment') throw new Error('the first step is defragmentation');
     expect(describePlanStep(step)).toContain('m2 if the rule is true at that point (now true)');
-    expect(checkStep(step, healthy)).toEqual({ kind: 'proceed' });
+    expect(checkStep(step, healthy)).toEqual({ kind: 'passed' });
     const smaller = clusterView([leader, { ...follower, readings: sized(400, 300) }, other]);
     expect(checkStep(step, smaller)).toEqual({ kind: 'skip', reason: 'the rule is false for m2 (400M, 300M in use)' });
   });
@@ -224,7 +224,7 @@ describe('nothing is changed', () => {
   test('and an already planned step is stopped', () => {
     const view = clusterView([leader, follower, downMember('m3')]);
     for (const step of defrag(healthy, { disarm: { maxUsedRatio: 0.9 } }).steps)
-      expect(checkStep(step, view)).toEqual({ kind: 'stop', reason: 'm3 is unreachable' });
+      expect(checkStep(step, view)).toMatchObject({ kind: 'blocked', reason: 'm3 is unreachable' });
   });
 
   test('but a full database does not block the action', () => {
@@ -302,7 +302,7 @@ describe('while another alarm is active', () => {
   test.each(['CORRUPT', 'UNKNOWN'] as const)('%s without a member id: nothing is changed', (type) => {
     for (const plan of everyPlan(raised(type)))
       expect(plan).toMatchObject({ kind: 'refused', reason: expect.stringMatching(/alarm.* is active/) });
-    for (const step of defrag(healthy).steps) expect(checkStep(step, raised(type))).toMatchObject({ kind: 'stop' });
+    for (const step of defrag(healthy).steps) expect(checkStep(step, raised(type))).toMatchObject({ kind: 'blocked' });
   });
 
   const bothOn = (...versions: readonly (string | undefined)[]): ClusterView => {
@@ -317,7 +317,7 @@ describe('while another alarm is active', () => {
         kind: 'refused',
         advice: { command: 'etcdoc disarm corrupt nospace' },
       });
-      expect(checkStep({ kind: 'disarm', alarms: [type], maxUsedRatio: 0.9 }, both)).toMatchObject({ kind: 'stop' });
+      expect(checkStep({ kind: 'disarm', alarms: [type], maxUsedRatio: 0.9 }, both)).toMatchObject({ kind: 'blocked' });
     }
     expect(planDisarm(both, ['NOSPACE', 'CORRUPT'])).toMatchObject({
       steps: [{ kind: 'compare' }, { kind: 'disarm', alarms: ['CORRUPT', 'NOSPACE'] }, { kind: 'try-write' }],
@@ -331,7 +331,7 @@ describe('while another alarm is active', () => {
       kind: 'refused',
       advice: { command: 'etcdoc rescue nospace' },
     });
-    expect(checkStep({ kind: 'move-leader', from: leader }, full)).toEqual({ kind: 'proceed' });
+    expect(checkStep({ kind: 'move-leader', from: leader }, full)).toEqual({ kind: 'passed' });
   });
 
   test('naming an inactive alarm does not succeed', () => {
@@ -345,7 +345,7 @@ describe('while another alarm is active', () => {
       steps: [{ kind: 'disarm' }],
       cautions: ['Alarm CORRUPT stays active, so etcd keeps rejecting writes.'],
     });
-    expect(isPlan(plan) && plan.steps.map((step) => checkStep(step, both))).toEqual([{ kind: 'proceed' }]);
+    expect(isPlan(plan) && plan.steps.map((step) => checkStep(step, both))).toEqual([{ kind: 'passed' }]);
     expect(planRescue(both)).toMatchObject({ kind: 'refused' });
   });
 

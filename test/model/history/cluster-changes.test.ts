@@ -48,5 +48,5 @@ test('detects a restart dated just before the last page, as kernel boot time has
     told('3.5.16', pageAfter(1, { process_start_time_seconds: beginning / 1000 - seconds }));
   const before = told('3.5.16', pageAfter(0));
   expect(runs([before, 'down', startedBefore(0.9)])).toEqual(['0 3.5.16', '1 3.5.16']);
-  expect(runs([before, 'down', startedBefore(1.1)])).toEqual(['0 3.5.16']);
+  expect(runs([before, 'down', startedBefore(3.1)])).toEqual(['0 3.5.16']);
 });

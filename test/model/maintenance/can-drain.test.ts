@@ -70,7 +70,7 @@ describe('whether a member is safe to stop', () => {
     });
     const alarm = { errors: [`memberID:${BigInt(`0x${idOf('b')}`)} alarm:NOSPACE `] };
     const alsoFull = viewAfter(20, (at) => ({ a: { ...young(at, 5), status: alarm }, c: young(at, 2) }));
-    expect(assessDrains(alsoFull)[1]?.blockers.map(({ id }) => id)).toEqual(['alarm', 'uptime']);
+    expect(assessDrains(alsoFull)[1]?.blockers.map(({ id }) => id)).toEqual(['nospace', 'uptime']);
   });
   test("no while another's gRPC hangs but its metrics respond", () => {
     const view = viewAfter(4, (at) => ({ c: { status: false, error: 'timeout', page: pageAfter(at) } }));
@@ -166,7 +166,7 @@ describe('whether a member is safe to stop', () => {
     expect(answers(hidden(20))).toEqual({ a: 'wait', b: 'wait', c: 'yes' });
     expect(reasonsOf(hidden(20), 'b')).toBe('c reports no uptime and was seen running for 20s (needs 1m00s uptime)');
     expect(answers(hidden(60))).toEqual({ a: 'after', b: 'yes', c: 'yes' });
-    expect(reasonsOf(hidden(60), 'b')).toContain('the disks of c are not verified');
+    expect(reasonsOf(hidden(60), 'b')).toContain('the disk latency of c is unknown');
   });
   test('no without metrics after a restart between samples that only the connection reveals', () => {
     const connectedAt = (seconds: number) => ({ connectedMono: 1_000_000 + seconds * 1000 });

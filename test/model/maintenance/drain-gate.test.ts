@@ -62,7 +62,7 @@ test.each<[string, Cluster, string, string]>([
   ],
   ['a learner while no voter can be spared', { c: 'down', d: 'learner' }, 'd', 'yes'],
   ['a member that never started', { c: 'slow', d: 'neverStarted', e: 'healthy' }, 'd', 'yes'],
-  ['a member that is down while a node is cordoned', { b: 'cordoned', c: 'down' }, 'c', 'yes'],
+  ['a member that is down while a node is cordoned', { b: 'cordoned', c: 'down' }, 'c', 'wait'],
   ['a member that is down while another is slow', { b: 'slow', c: 'down' }, 'c', 'no'],
   ['one of five while another is down', { ...fiveMembers, c: 'down' }, 'b', 'yes'],
   ['one of five while another is rebooting', { ...fiveMembers, c: 'rebooting' }, 'b', 'wait'],
@@ -125,7 +125,7 @@ test('the lock outlasts a restart until the member has rejoined and caught up', 
   };
   expect(answerAfterRestart({})).toBe('yes');
   expect(answerAfterRestart({ leaderId: undefined })).toBe('no');
-  expect(answerAfterRestart({ appliedIndex: 1n })).toBe('no');
+  expect(answerAfterRestart({ appliedIndex: 1n, raftIndex: 2000n })).toBe('no');
 });
 
 test('the exit code reflects the worst verdict', () => {

@@ -48,7 +48,7 @@ function planAt(seconds: number, course: Course): MemberPlan {
       hasAllPods: true,
       evictedAt: wallAt(Math.min(seconds, drained)),
     };
-  const node = { cordoned, ...pods, ...course.node?.(seconds) };
+  const node = { cordoned, bootId: isPast(back) ? 'second' : 'first', ...pods, ...course.node?.(seconds) };
   if (isPast(back))
     return { node, page: pageAfter(seconds - back, { process_start_time_seconds: wallAt(back) / 1000 }) };
   if (isPast(course.down)) return { node, status: false, error: course.hangs ? 'timeout' : 'refused' };

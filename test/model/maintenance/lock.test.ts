@@ -3,26 +3,41 @@ import { decodeLock, encodeLock } from '../../../src/collector/transport/lock-ke
 import { formatStep } from '../../../src/model/core/step.ts';
 import { assessDrains } from '../../../src/model/maintenance/can-drain.ts';
 import { describeLock, isLockObsolete, toPreparedLock } from '../../../src/model/maintenance/lock.ts';
-import type { MaintenanceLock } from '../../../src/model/sample/sample.ts';
-import { viewAfter } from '../causes/views.ts';
-import { beginning, idOf, pageAfter } from '../samples.ts';
+import type { MaintenanceLock } from '../../../src/model/sample/lock-sample.ts';
+import type { ClusterSample } from '../../../src/model/sample/sample.ts';
+import { type MemberPlans, samplesUntil, viewAfter, viewOf } from '../causes/views.ts';
+import { beginning, idOf, pageAfter, writesOf } from '../samples.ts';
 
 const since = beginning + 5000;
 const defrag: MaintenanceLock = { action: 'defrag', by: 'cp-2', since };
 /** As releases up to 0.8 write it. */
 const legacy: MaintenanceLock = { action: 'drain-ready', by: 'cp-2', since, memberId: idOf('b') };
 
-/** A view in which b started at this second of our clock, while its own clock is ahead by `offsetSeconds`. */
-const viewWithStart = (second: number, offsetSeconds = 0) =>
-  viewAfter(20, (at) => ({
-    b: {
-      page: pageAfter(at, { process_start_time_seconds: beginning / 1000 + second + offsetSeconds }),
-      clock: { offsetSeconds, errorSeconds: 0.5 },
-    },
-  }));
-const view = viewWithStart(-3600);
+/** b started at this second of our clock, while its own clock is ahead by `offsetSeconds`. */
+const startedAt = (second: number, at: number, offsetSeconds = 0) => ({
+  page: pageAfter(at, { process_start_time_seconds: beginning / 1000 + second + offsetSeconds }),
+  clock: { offsetSeconds, errorSeconds: 0.5 },
+});
+const view = viewAfter(4, (at) => ({ b: startedAt(-3600, at) }));
 const prepare = (from = view, now = since) =>
-  toPreparedLock(legacy, from.members.find(({ label }) => label === 'b') ?? expect.fail(), now);
+  toPreparedLock(legacy, from, from.members.find(({ label }) => label === 'b')?.sample ?? expect.fail(), now);
+
+/** The view of a process that has seen the lock from second `from` to second `to`. */
+const viewWithLock = (
+  lock: MaintenanceLock,
+  plans: MemberPlans,
+  {
+    from = 20,
+    to = from,
+    edit = (sample: ClusterSample) => sample,
+  }: { from?: number; to?: number; edit?: (sample: ClusterSample) => ClusterSample } = {},
+) =>
+  viewOf(
+    samplesUntil(to, plans)
+      .slice(from / 2)
+      .map((sample) => edit({ ...sample, reservation: lock })),
+  );
+const isSpent = (...args: Parameters<typeof viewWithLock>) => isLockObsolete(args[0], viewWithLock(...args));
 
 test.each([
   [defrag, /^defragmentation by cp-2 since \d\d:\d\d, until that run finishes$/, 'stop that run on cp-2'],
@@ -37,6 +52,21 @@ test.each([
   const described = describeLock(lock, view);
   expect(described.reason).toMatch(reason);
   expect(formatStep(described.release)).toContain(release);
+});
+
+test.each<[string, MemberPlans, string, boolean]>([
+  ['is down', () => ({ b: 'down' }), 'until it is back', false],
+  [
+    'lags after its restart',
+    (at) => ({ b: { ...startedAt(10, at), status: { appliedIndex: 1n } } }),
+    'has restarted',
+    false,
+  ],
+  ['has no metrics', () => ({ b: { page: false } }), 'its restart cannot be seen from here', true],
+])('describes the lock of a member that %s', (_, plans, reason, advisesRelease) => {
+  const described = describeLock(prepare(), viewWithLock(prepare(), plans));
+  expect(described.reason).toContain(reason);
+  expect(formatStep(described.release).includes('--release')).toBe(advisesRelease);
 });
 
 test('a lock blocks every member except the one that it is for', () => {
@@ -56,21 +86,56 @@ test.each([
 
 describe('a lock becomes obsolete', () => {
   test.each([0, 600, -600])('only through a restart after the approval, with a clock offset of %i s', (offset) => {
-    const before = viewWithStart(4, offset);
-    for (const lock of [legacy, prepare(before)]) {
-      expect(isLockObsolete(lock, before)).toBe(false);
-      expect(isLockObsolete(lock, viewWithStart(10, offset))).toBe(true);
+    const plans =
+      (start: number): MemberPlans =>
+      (at) => ({ b: startedAt(start, at, offset) });
+    for (const lock of [legacy, prepare(viewAfter(4, plans(4)))]) {
+      expect(isSpent(lock, plans(4))).toBe(false);
+      expect(isSpent(lock, plans(10))).toBe(true);
     }
   });
 
   test('not because the clock of its holder was behind', () => {
-    const started = viewWithStart(-60);
-    expect(isLockObsolete(prepare(started, since - 600_000), started)).toBe(false);
+    const plans: MemberPlans = (at) => ({ b: startedAt(-60, at) });
+    expect(isSpent(prepare(viewAfter(4, plans), since - 600_000), plans)).toBe(false);
   });
 
   test('never while its run is in progress', () => {
-    expect(isLockObsolete({ ...legacy, phase: 'running' }, viewWithStart(10))).toBe(false);
-    expect(isLockObsolete(defrag, viewWithStart(10))).toBe(false);
+    for (const lock of [{ ...legacy, phase: 'running' } as const, defrag])
+      expect(isSpent(lock, (at) => ({ b: startedAt(10, at) }))).toBe(false);
+  });
+
+  test.each([
+    [1003, false],
+    [1010, true],
+  ])('without metrics, only if the announcement at index %i is newer', (announcedIndex, expected) => {
+    const edit = (sample: ClusterSample) => ({
+      ...sample,
+      writes: writesOf([]),
+      members: sample.members.map((member) => ({ ...member, announcedIndex })),
+    });
+    expect(isSpent(prepare(), () => ({ b: { page: false } }), { edit })).toBe(expected);
+  });
+
+  test('only once the member has caught up, or has run for a minute', () => {
+    const plans: MemberPlans = (at) => ({ b: { ...startedAt(10, at), status: { appliedIndex: 1n } } });
+    expect([20, 80].map((from) => isSpent(prepare(), plans, { from }))).toEqual([false, true]);
+  });
+
+  test('for good, even if the member fails later', () => {
+    expect(isSpent(prepare(), (at) => ({ b: at > 22 ? 'hung' : startedAt(10, at) }), { to: 30 })).toBe(true);
+  });
+
+  test('at its stated time after a leader change, which renews the lease', () => {
+    const inTerm =
+      (term: bigint): MemberPlans =>
+      () => ({ a: { status: { term } } });
+    const expiring = { ...prepare(), expiresAt: beginning + 15_000 };
+    expect(isSpent(prepare(), inTerm(3n))).toBe(false);
+    expect(isSpent(expiring, inTerm(3n))).toBe(true);
+    // In the same term the lease would have ended, so our clock must be ahead. We then time the lock ourselves.
+    expect(isSpent(expiring, inTerm(2n))).toBe(false);
+    expect(isSpent(expiring, inTerm(2n), { to: 32 })).toBe(true);
   });
 
   test('when its member was removed, but not when it was only left out by --no-expand', () => {

@@ -6,6 +6,8 @@ const unstarted = { name: '', clientUrls: [], status: false, page: false } as co
 const learner = { ...unstarted, learner: true };
 const byUrl = ['c', 'https://c:2380'] as const;
 const lock = { action: 'defrag', by: 'admin', since: 0, phase: 'running' } as const;
+const lockFor = (name: string) =>
+  ({ ...lock, action: 'drain-ready', phase: 'prepared', memberId: idOf(name) }) as const;
 
 function withHashes(hashes: Record<string, number>) {
   const level = new Set(Object.values(hashes)).size > 1 ? 'critical' : 'ok';
@@ -29,6 +31,10 @@ test.each<[string, string, ...Parameters<typeof planMember>]>([
   ['c differs and b is down', 'refused', { b: 'down' }, withHashes({ a: 1, c: 2 })],
   ['c rejects our user', 'unknown', { c: { status: false, page: false, error: 'auth' } }],
   ['an action holds the lock', 'refused', {}, { view: { ...viewWith({ c: 'down' }), lock } }],
+  ['b is prepared for a reboot', 'refused', {}, { view: { ...viewWith({ c: 'down' }), lock: lockFor('b') } }],
+  ['c is prepared for a reboot', 'snapshot', {}, { view: { ...viewWith({ c: 'down' }), lock: lockFor('c') } }],
+  ['the lock cannot be read', 'unknown', {}, { view: { ...viewWith({ c: 'down' }), lockProblem: 'unreadable' } }],
+  ['nothing commits', 'refused', {}, { view: { ...viewWith({ c: 'down' }), commitsStalledSince: 0 } }],
   ['a is alone', 'refused', { b: 'gone', c: 'gone' }, {}, ['a']],
   ['there is another learner', 'unblock', { b: learner, c: 'gone' }, {}, byUrl],
   ['the URL is taken', 'refused', { c: 'gone' }, {}, ['c', 'https://b:2380']],

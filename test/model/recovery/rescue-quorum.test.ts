@@ -72,6 +72,12 @@ test.each<[string, string, ...Parameters<typeof planQuorum>]>([
   ['other data was restored', 'restore', { work, restored: rebuiltAt(1_000_000_050) }],
   ['the data was restored', 'install', { work, restored: rebuiltAt(1_000_000_100) }],
   ['the restored data is in place', 'start', { work, local: rebuiltAt(1_000_000_100) }],
+  [
+    'the old cluster has quorum again before the restored member has started',
+    'start',
+    { work, local: rebuiltAt(1_000_000_100) },
+    { view: viewWith({}) },
+  ],
   ['etcd started empty', 'refused', { work, local: rebuiltAt(1) }],
   ['the rebuilt cluster lost quorum too', 'archive', { work, local: rebuiltAt(1_000_000_200, 'abc') }],
 ])('%s: %s', (_, expected, ...input) => expect(nextOf(planQuorum(...input))).toBe(expected));

@@ -23,22 +23,37 @@ describe('node maintenance', () => {
     readonly down?: Span;
     readonly otherDown?: Span;
     readonly otherCordoned?: Span;
+    /** `unknown` is a reboot of a member without metrics. */
+    readonly outcome?: 'reboot' | 'restart' | 'pause' | 'unknown';
+    /** When the kubelet reports the new boot id, if that is later than the member's return. */
+    readonly reportedAt?: number;
   };
-  const linesAfter = (seconds: number, { cordoned, down, otherDown, otherCordoned }: Plan) =>
+  const linesAfter = (
+    seconds: number,
+    { cordoned, down, otherDown, otherCordoned, outcome = 'reboot', reportedAt = 0 }: Plan,
+  ) =>
     linesOf(
       viewAfter(seconds, (second) => {
         const a = within(second, otherDown)
           ? { status: { leaderId: undefined }, page: pageAfter(second, { etcd_server_has_leader: 0 }) }
           : {};
+        const start = down?.[1] ?? Number.POSITIVE_INFINITY;
+        const hasReturned = second >= start;
+        const hasRestarted = hasReturned && (outcome === 'reboot' || outcome === 'restart');
+        const b = hasRestarted
+          ? { page: pageAfter(second - start, { process_start_time_seconds: beginning / 1000 + start }) }
+          : { ...(outcome === 'unknown' && { page: false as const }) };
         const sample = threeAt(second, {
           a,
-          b: within(second, down) ? 'down' : {},
+          b: within(second, down) ? 'down' : b,
           c: within(second, otherDown) ? 'down' : {},
         });
         const nodeOf = (name: string) => ({
           name,
           cordoned: within(second, { b: cordoned, c: otherCordoned }[name]),
           cordonedAt: beginning - 1000,
+          bootId:
+            name === 'b' && hasReturned && second >= reportedAt && ['reboot', 'unknown'].includes(outcome) ? '2' : '1',
         });
         return { ...sample, members: sample.members.map((member) => ({ ...member, node: nodeOf(member.name) })) };
       }),
@@ -52,6 +67,29 @@ describe('node maintenance', () => {
     expect(linesAfter(50, { cordoned: [10, 60], down: [20, 40] })).toEqual([
       'info, still: b rebooted as planned: down 20s, writes continued; still cordoned',
     ]);
+  });
+
+  test.each<[string, Partial<Plan>, string]>([
+    ['a pause', { outcome: 'pause' }, 'b cordoned: unreachable for 20s without a restart, uncordoned without a reboot'],
+    ['a restart of etcd', { outcome: 'restart' }, 'etcd restarted on b: down 20s, writes continued'],
+    [
+      'a reboot that is reported after the uncordon',
+      { reportedAt: 66 },
+      'b rebooted as planned: down 20s, writes continued',
+    ],
+    [
+      'a gap without evidence',
+      { outcome: 'unknown', reportedAt: 999 },
+      'b cordoned: unreachable for 20s, no restart confirmed, uncordoned',
+    ],
+    [
+      'a reboot that only the boot id shows',
+      { outcome: 'unknown', reportedAt: 56 },
+      'b rebooted as planned: down 20s, writes continued',
+    ],
+  ])('describes %s', (_, plan, expected) => {
+    const lines = linesAfter(70, { cordoned: [10, 60], down: [20, 40], ...plan });
+    expect(lines.filter((line) => !line.includes('metrics'))).toEqual([`info: ${expected}`]);
   });
 
   test('is one entry even if the cordon is seen a sample late', () => {
@@ -83,7 +121,7 @@ describe('node maintenance', () => {
 
   test('of an already failed member is not a planned reboot', () => {
     expect(linesAfter(90, { cordoned: [40, 80], down: [10, 70] })).toEqual([
-      'critical: b was down: lasted 1m00s, writes continued',
+      'critical: b restarted: down 1m00s, writes continued',
       'info: b cordoned: it had already failed, uncordoned',
     ]);
   });

@@ -28,7 +28,7 @@ test.each([40, 60, 80, 120, 200])('at %i columns each entry has one untruncated 
 test("Enter expands an entry's events, and collapses them from any event", () => {
   const press = page();
   const closed = press('down', 'down', 'down');
-  expect(press('enter')).toMatch(/cp-2 rebooted as planned.*\n +19:05:55 {2}cp-2 cordoned\n/);
+  expect(press('enter')).toMatch(/etcd restarted on cp-2.*\n +19:05:55 {2}cp-2 cordoned\n/);
   expect(press('down', 'down', 'enter')).toBe(closed);
 });
 

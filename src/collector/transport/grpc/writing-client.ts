@@ -20,6 +20,9 @@ export function createWritingClient(endpoint: string, context: MemberContext) {
     /** Returns the lease ID. */
     grantLease: async (seconds: number, deadlineMs: number, signal?: AbortSignal) =>
       (await send(writingRpcs.grantLease({ seconds }), deadlineMs, signal)).message.ID,
+    /** Like `grantLease`, but this member itself chooses the ID. */
+    grantOwnLease: async (seconds: number, deadlineMs: number) =>
+      (await sendToMember(writingRpcs.grantLease({ seconds }), deadlineMs)).message.ID,
     /** Returns the latency in seconds. */
     put: async (put: PutRequest, deadlineMs: number, signal?: AbortSignal) =>
       (await send(writingRpcs.put(put), deadlineMs, signal)).seconds,
@@ -31,11 +34,14 @@ export function createWritingClient(endpoint: string, context: MemberContext) {
     renewLease: async (lease: bigint, deadlineMs: number) =>
       (await send(writingRpcs.keepAlive({ lease }), deadlineMs)).message.TTL > 0n,
     /**
-     * Commits a raft entry that changes nothing, by deleting a nonexistent key. etcd accepts this with a full database,
-     * and checks permissions and the CORRUPT alarm only after the commit.
+     * Commits a raft entry through this member that changes nothing, by deleting a nonexistent key. etcd accepts this
+     * with a full database, and checks permissions and the CORRUPT alarm only after the commit.
      */
     commitNoop: (deadlineMs: number) =>
-      ignoreError(/permission denied|corrupt cluster/, send(writingRpcs.delete({ key: missingKey }), deadlineMs)),
+      ignoreError(
+        /permission denied|corrupt cluster/,
+        sendToMember(writingRpcs.delete({ key: missingKey }), deadlineMs),
+      ),
     /** Also succeeds if the lease has already expired. */
     revokeLease: (lease: bigint, deadlineMs: number, signal?: AbortSignal) =>
       ignoreError(/lease not found/, send(writingRpcs.revokeLease({ lease }), deadlineMs, signal)),

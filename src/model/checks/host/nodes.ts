@@ -8,7 +8,9 @@ import { listUnavailableVoters } from '../../view/quorum.ts';
 import {
   findOpenMaintenance,
   findPlannedReboot,
+  formatRebootDowntime,
   formatRebootProgress,
+  isDrainUnfinished,
   listCordonedVoters,
   listPastReboots,
   measureRebootSeconds,
@@ -46,7 +48,9 @@ export const plannedRebootCheck: Check = {
       value,
       threshold,
       unit: 'seconds',
-      text: `is rebooting as planned, down ${formatRebootProgress(facts, reboot)}`,
+      text: isDrainUnfinished(member, reboot)
+        ? `has been down ${formatRebootDowntime(facts, reboot)}, and its node is not drained`
+        : `is rebooting as planned, down ${formatRebootProgress(facts, reboot)}`,
       remedy: 'Wait until it is back, then uncordon its node. Do not take another voter down.',
       source: 'its node was cordoned before it went down',
     };

@@ -6,8 +6,11 @@ import { beginning, idOf, pageAfter } from '../../samples.ts';
 import { alarmErrors, type Cluster, fiveMembers } from '../member-states.ts';
 import { failWithTimeout, finish, planFor, runAction, sleep, startAction, startFakeCluster } from './fake-cluster.ts';
 
-const drainReady = (name: string, timeoutSeconds = 60) =>
-  planFor(name, (member, view) => planDrainReady(view, member, timeoutSeconds));
+const drainReady = (name: string, timeoutSeconds = 60, isConfirmed = false) =>
+  planFor(name, (member, view) => planDrainReady(view, member, timeoutSeconds, isConfirmed));
+
+const withoutMetrics = () => ({ page: false as const });
+const noMetrics: Cluster = { a: withoutMetrics, b: withoutMetrics, c: withoutMetrics };
 
 const restartedAt =
   (start: number): Cluster[string] =>
@@ -66,10 +69,89 @@ describe('drain-ready', () => {
     expect(cluster.lock.holder()).toBeUndefined();
   });
 
-  test('does not approve a member that has since become the leader', async () => {
+  test('does not move the leader without a confirmation', async () => {
     const cluster = startFakeCluster();
     const onPlanned = () => Object.assign(cluster, { leader: 'b', term: 3n });
     expect(await runAction(drainReady('b'), { onPlanned })).toMatchObject({ outcomes: [{ status: 'failed' }] });
+    expect(cluster.changes).toEqual([]);
+  });
+
+  test('moves the leader off a member that has become the leader while it waited', async () => {
+    const cluster = startFakeCluster();
+    const onPlanned = () => Object.assign(cluster, { leader: 'b', term: 3n });
+    expect(await runAction(drainReady('b', 60, true), { onPlanned })).toMatchObject({ status: 'done' });
+    expect([cluster.changes, cluster.lock.holder()?.memberId]).toEqual([['move-leader a'], idOf('b')]);
+  });
+
+  test.each<[string, (cluster: ReturnType<typeof startFakeCluster>) => unknown]>([
+    ['a voter loses the leader', (cluster) => cluster.set({ c: 'leaderless' })],
+    ['the write test fails', ({ hooks }) => Object.assign(hooks, { commitNoop: failWithTimeout })],
+  ])('moves the leader back if %s after the transfer', async (_, breakLink) => {
+    const cluster = startFakeCluster();
+    cluster.hooks.moveLeader = (from) => from === 'a' && breakLink(cluster);
+    const { status, summary } = await runAction(drainReady('a', 1800));
+    expect([status, cluster.changes]).toEqual(['failed', ['move-leader b', 'move-leader a']]);
+    expect(summary).toContain('the leader moved back to a');
+    expect([cluster.now() < 120, cluster.lock.holder()]).toEqual([true, undefined]);
+  });
+
+  test('waits for a member that holds the lock and was down before the run started', async () => {
+    const cluster = startFakeCluster({ c: 'down' });
+    cluster.pollSeconds = 4;
+    cluster.lock.giveToOther(1200, 'c');
+    cluster.after(400, () => cluster.set({ c: restartedAt(400) }));
+    expect(await runAction(drainReady('b', 600))).toMatchObject({ status: 'done' });
+    expect(cluster.now()).toBeGreaterThan(460);
+  });
+
+  test('sends the write test through each remaining voter, and needs all that the quorum needs', async () => {
+    const cluster = startFakeCluster();
+    const tested = new Set<string>();
+    cluster.hooks.commitNoop = (member) => tested.add(member) && member === 'c' && failWithTimeout();
+    const { status, summary } = await runAction(drainReady('b', 5));
+    expect([status, [...tested]]).toEqual(['failed', ['a', 'c']]);
+    expect(summary).toContain('a test write through c failed');
+  });
+
+  test('needs the write test for an unreachable member too, because it can still be voting', async () => {
+    const cluster = startFakeCluster({ b: 'down' });
+    cluster.hooks.commitNoop = (member) => member === 'c' && failWithTimeout();
+    expect(await runAction(drainReady('b', 5))).toMatchObject({ status: 'failed' });
+  });
+
+  test.each([
+    ['with metrics', true, false],
+    ['without metrics', false, false],
+    ['whose nodes are all cordoned', true, true],
+  ])('takes three callers %s one at a time', async (_, hasMetrics, isCordoned) => {
+    const state =
+      (start: number, cordoned: boolean): Cluster[string] =>
+      (seconds) => ({
+        page: hasMetrics && pageAfter(seconds - start, { process_start_time_seconds: beginning / 1000 + start }),
+        node: { cordoned: cordoned && seconds > 1, cordonedAt: beginning },
+      });
+    const cluster = startFakeCluster(Object.fromEntries([...'abc'].map((name) => [name, state(-3600, isCordoned)])));
+    cluster.pollSeconds = 2;
+    const approvals: number[] = [];
+    const reboot = async (name: string) => {
+      const { status } = await startAction(drainReady(name, 1800, true));
+      approvals.push(cluster.now());
+      cluster.set({ [name]: 'down' });
+      await sleep(20);
+      cluster.startedAt[name] = cluster.now();
+      cluster.set({ [name]: state(cluster.now(), false) });
+      return status;
+    };
+    expect(await finish(Promise.all([...'abc'].map(reboot)))).toEqual(['done', 'done', 'done']);
+    for (const [index, at] of approvals.slice(1).entries()) {
+      expect(at - (approvals[index] ?? 0)).toBeGreaterThanOrEqual(80);
+      expect(at - (approvals[index] ?? 0)).toBeLessThan(130);
+    }
+  });
+
+  test('waits for a cordoned node that has no waiting run', async () => {
+    startFakeCluster({ b: 'cordoned', c: 'cordoned' });
+    expect((await runAction(drainReady('b', 20))).summary).toContain('c is cordoned');
   });
 
   test('waits until the other voters have run for a minute', async () => {
@@ -125,11 +207,12 @@ describe('drain-ready', () => {
     // Two entries early on are enough for a yes until they are a minute old.
     cluster.after(25, () => Object.assign(cluster, { idleIndex: 1010n }));
     expect(await runAction(drainReady('b', 120))).toMatchObject({ status: 'done' });
-    expect(writtenAt.filter((seconds) => seconds >= 60)).toHaveLength(2);
+    expect(writtenAt.filter((seconds) => seconds >= 60)).toHaveLength(4);
   });
 });
 
-const waitForB = (timeoutSeconds: number) => planFor('b', (member) => planWaitForRestart(member, timeoutSeconds));
+const waitForB = (timeoutSeconds: number) =>
+  planFor('b', (member, view) => planWaitForRestart(view, member, timeoutSeconds));
 
 describe('the lock for an approved drain', () => {
   const abortAfter = (seconds: number) => {
@@ -214,6 +297,26 @@ describe('waiting for a member to come back', () => {
     cluster.pollSeconds = 60;
     expect(await runAction(waitForB(timeoutSeconds))).toMatchObject({ status: 'failed' });
     expect(cluster.now()).toBeLessThan(1200);
+  });
+
+  test.each(['hung', 'down'] as const)('keeps the lock if a member without metrics was only %s', async (state) => {
+    const cluster = startFakeCluster(noMetrics);
+    cluster.pollSeconds = 4;
+    await runAction(drainReady('b', 120));
+    cluster.after(20, () => cluster.set({ b: state }));
+    cluster.after(50, () => cluster.set(noMetrics));
+    expect((await runAction(waitForB(90))).summary).toContain('nothing shows that it restarted');
+    expect(cluster.lock.holder()).toMatchObject({ memberId: idOf('b'), phase: 'prepared' });
+  });
+
+  test('sees a restart without metrics, even if it finished before the wait', async () => {
+    const cluster = startFakeCluster(noMetrics);
+    cluster.pollSeconds = 4;
+    await runAction(drainReady('b', 120));
+    cluster.startedAt.b = cluster.now();
+    await finish(sleep(120));
+    expect(await runAction(waitForB(60))).toMatchObject({ status: 'done' });
+    expect(cluster.lock.holder()).toBeUndefined();
   });
 
   test('does not wait for the lock of another action, and leaves it alone', async () => {

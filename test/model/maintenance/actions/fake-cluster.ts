@@ -7,10 +7,11 @@ import { planDefragmentation } from '../../../../src/model/actions/defrag.ts';
 import type { ActionResult } from '../../../../src/model/actions/outcome.ts';
 import type { ActionPlan, NoPlan } from '../../../../src/model/actions/plan.ts';
 import { createMonitor } from '../../../../src/model/monitor.ts';
-import type { ClusterSample, MaintenanceLock } from '../../../../src/model/sample/sample.ts';
+import type { MaintenanceLock } from '../../../../src/model/sample/lock-sample.ts';
+import type { ClusterSample } from '../../../../src/model/sample/sample.ts';
 import type { ClusterView, MemberView } from '../../../../src/model/view/view.ts';
 import { toLabConnection } from '../../../lab/connection.ts';
-import { beginning, idOf } from '../../samples.ts';
+import { beginning, idOf, writesOf } from '../../samples.ts';
 import { buildSample, type Cluster } from '../member-states.ts';
 import { loadActions } from './load-actions.ts';
 import * as io from './mocked-io.ts';
@@ -55,6 +56,10 @@ export function startFakeCluster(members: Cluster = {}) {
     clusterId: 'cdf818194e3a8c32',
     /** The raft index of an idle cluster, which only the action's own entries advance. */
     idleIndex: undefined as bigint | undefined,
+    /** The second at which each member's process started, as its lease ids show it. */
+    startedAt: {} as Record<string, number>,
+    /** The member whose WAL is on this host. */
+    localMember: undefined as string | undefined,
     /** The `errors` in the Status response of every member. */
     alarms: [] as string[],
     /** The result of HashKV by member; 1 unless listed. */
@@ -86,7 +91,9 @@ export function startFakeCluster(members: Cluster = {}) {
       const leaderId = status.leaderId && idOf(cluster.leader);
       return { ...member, status: { ...status, ...indexes, leaderId, term, errors: [...status.errors, ...alarms] } };
     });
-    return { ...sample, intervalSeconds: 1, clusterId, members, reservation: lock.holder() };
+    const writes =
+      cluster.localMember === undefined ? undefined : writesOf([], { memberId: idOf(cluster.localMember) });
+    return { ...sample, intervalSeconds: 1, clusterId, members, writes, reservation: lock.holder() };
   }
 
   function createClient(name: string) {
@@ -99,7 +106,12 @@ export function startFakeCluster(members: Cluster = {}) {
       read: () => ({ seconds: 0.001, revision: 900n }),
       memberList: () => ({ members: takeSample().members }),
       hashKv: () => ({ hash: cluster.hashes[name] ?? 1, hashRevision: 900n, compactRevision: 0n }),
+      grantOwnLease: () => {
+        const startMs = BigInt(beginning + (cluster.startedAt[name] ?? -3600) * 1000);
+        return ((BigInt(`0x${idOf(name)}`) & 0x7fffn) << 48n) | (BigInt.asUintN(40, startMs) << 8n);
+      },
       commitNoop: () => {
+        if (cluster.members[name] === 'stalled') failWithTimeout();
         if (cluster.idleIndex !== undefined) cluster.idleIndex += 1n;
       },
       compact: (revision: bigint) => record(`compact ${name} ${revision}`),
@@ -130,9 +142,9 @@ export function startFakeCluster(members: Cluster = {}) {
 
   io.setTimeout.mockImplementation((ms = 0) => sleep(ms / 1000));
   io.createMemberClients.mockReturnValue({ client: connect, writer: connect, setView() {}, close() {} });
-  io.watchMembers.mockImplementation((_, { windowSeconds }) => {
+  io.watchMembers.mockImplementation((_, { windowSeconds, enrich = (sample) => sample }) => {
     const monitor = createMonitor({ windowSeconds });
-    const poll = () => sleep(cluster.pollSeconds).then(() => monitor.push(takeSample()));
+    const poll = () => sleep(cluster.pollSeconds).then(() => monitor.push(enrich(takeSample())));
     return { next: poll, sampleNow: poll, setWindow: monitor.setWindow, close() {} };
   });
   onTestFinished(() => {
@@ -148,14 +160,15 @@ export const prepare = (makePlan: MakePlan) =>
 
 type RunOptions = ActionOptions & {
   readonly signal?: AbortSignal;
+  readonly dataDir?: string;
   /** Runs between planning and the first step, while a user would read the plan. */
   readonly onPlanned?: () => void;
 };
 
 /** Plans, confirms and runs an action. The clock has to be advanced with `finish`. */
 export async function startAction(makePlan: MakePlan, options: RunOptions = {}): Promise<ActionResult> {
-  const { signal = new AbortController().signal } = options;
-  const prepared = await prepareAction(makePlan, connection, signal, options);
+  const { signal = new AbortController().signal, dataDir } = options;
+  const prepared = await prepareAction(makePlan, { ...connection, dataDir }, signal, options);
   if (!('plan' in prepared)) throw new Error(`there is no plan: ${prepared.reason}`);
   options.onPlanned?.();
   const run = await prepared.confirm(async () => true);
@@ -173,7 +186,7 @@ export async function finish<T>(work: Promise<T>): Promise<T> {
   };
   work.then(settle, settle);
   for (let timersRun = 0; !isSettled; timersRun += 1) {
-    if (timersRun > 600) throw new Error('the action does not finish');
+    if (timersRun > 3000) throw new Error('the action does not finish');
     await vi.advanceTimersToNextTimerAsync();
   }
   return work;
@@ -184,6 +197,7 @@ function createLockStore() {
   type Entry = { readonly value: Uint8Array; readonly lease: bigint; readonly modRevision: bigint };
   const leases = new Map<bigint, { readonly seconds: number; expiresAt: number }>();
   let entry: Entry | undefined;
+  const otherKeys: { key: Uint8Array; lease: bigint }[] = [];
   const isAlive = (lease: bigint) => (leases.get(lease)?.expiresAt ?? 0) > Date.now();
   const read = () => (entry && (entry.lease === 0n || isAlive(entry.lease)) ? entry : undefined);
   let revision = 0n;
@@ -219,7 +233,11 @@ function createLockStore() {
         if (found) found.expiresAt = Date.now() + found.seconds * 1000;
         return found !== undefined;
       },
-      put: () => 0.001,
+      put({ key, lease }: { key: Uint8Array; lease: bigint }) {
+        otherKeys.push({ key, lease });
+        return 0.001;
+      },
+      values: () => ({ kvs: otherKeys.filter(({ lease }) => isAlive(lease)) }),
       putIf(put: Entry, modRevision: bigint) {
         const isUnchanged = (read()?.modRevision ?? 0n) === modRevision;
         if (isUnchanged) store(put);

@@ -1,3 +1,4 @@
+import { tmpdir } from 'node:os';
 import { describe, expect, test, vi } from 'vitest';
 import type { MakePlan } from '../../../../src/actions/run-action.ts';
 import { EtcdError } from '../../../../src/collector/transport/etcd-error.ts';
@@ -59,6 +60,43 @@ describe('a defragmentation', () => {
     const cluster = startFakeCluster();
     cluster.hooks.commitNoop = failWithTimeout;
     expect(await runAction(defragAll)).toMatchObject({ status: 'stopped' });
+    expect(cluster.changes).toEqual([]);
+  });
+
+  test.each([1, 2, 3, 4, 5, 6, 7, 8])('respects the lock if there is no leader for %i seconds', async (seconds) => {
+    const cluster = startFakeCluster();
+    const user = new AbortController();
+    const onPlanned = () => {
+      cluster.lock.giveToOther(1200, 'c');
+      cluster.set({ a: 'leaderless', b: 'leaderless', c: 'leaderless' });
+      cluster.after(seconds + 0.5, () => cluster.set({ a: 'healthy', b: 'healthy', c: 'healthy' }));
+      cluster.after(30, () => user.abort());
+    };
+    await runAction(defragAll, { onPlanned, signal: user.signal });
+    expect(cluster.changes).toEqual([]);
+  });
+
+  test('does not start if the lock cannot be read', async () => {
+    const cluster = startFakeCluster();
+    cluster.hooks.getLinearizable = () => Promise.reject(new EtcdError('auth', 'permission denied'));
+    expect(await runAction(defragAll)).toMatchObject({ status: 'unknown' });
+    expect(cluster.changes).toEqual([]);
+  });
+
+  test('does not start when a write through a follower fails', async () => {
+    const cluster = startFakeCluster();
+    cluster.hooks.commitNoop = (member) => member === 'c' && failWithTimeout();
+    expect((await runAction(defragAll)).summary).toContain('a test write through c failed');
+    expect(cluster.changes).toEqual([]);
+  });
+
+  test('skips the local member if its disk has no space for the copy', async () => {
+    const tooLarge = () => ({ status: { dbSizeBytes: 2e15, dbInUseBytes: 1e15 } });
+    const cluster = startFakeCluster();
+    cluster.localMember = 'b';
+    const onPlanned = () => cluster.set({ b: tooLarge });
+    const { outcomes } = await runAction(defragAll, { onPlanned, dataDir: tmpdir(), continueOnError: false });
+    expect(outcomes).toMatchObject([{ status: 'failed', text: expect.stringContaining('the copy of the data needs') }]);
     expect(cluster.changes).toEqual([]);
   });
 

@@ -1,0 +1,67 @@
+import { decodeLock } from '../../collector/transport/lock-key.ts';
+import type { ReleaseStep, WaitForRestartStep } from '../../model/actions/plan.ts';
+import { describeLagging } from '../../model/actions/preconditions.ts';
+import { timings } from '../../model/core/timings.ts';
+import { hasRestartedSince } from '../../model/history/restart-evidence.ts';
+import { findLockProgress } from '../../model/maintenance/lock.ts';
+import { explainIneligibility, isCaughtUp } from '../../model/maintenance/voter-problems.ts';
+import type { MaintenanceLock } from '../../model/sample/lock-sample.ts';
+import type { MemberView } from '../../model/view/view.ts';
+import { formatDuration } from '../../util/format.ts';
+import { findMember, getElapsedSeconds, type RunStep, toProgress } from '../action-context.ts';
+
+/** Waits until a member has provably restarted and caught up. Being up is not enough: the reboot can be pending. */
+export const runBackStep: RunStep<WaitForRestartStep> = async function* (step, context) {
+  const { member, seconds: timeout } = step;
+  const { refresh, lock, cancelled } = context;
+  const started = performance.now();
+  const elapsed = () => getElapsedSeconds(started);
+  const stored = await lock.readForMember(member.id).catch(() => undefined);
+  const approval = stored && decodeLock(stored);
+  await lock.holdIfFree();
+  for (let view = context.view; ; view = await refresh(1000)) {
+    const current = findMember(view, member);
+    const problem = describeNotReady(current);
+    const spentLock = approval && findLockProgress(approval, view)?.hasRestarted ? approval : undefined;
+    if (problem === undefined && hasRestartedInTime(current, step, spentLock)) {
+      // `--since` can match a restart from before the approval, which must not release the lock.
+      if (stored && spentLock) await lock.release(stored).catch(() => undefined);
+      return { text: `${member.label} is back and caught up`, seconds: elapsed() };
+    }
+    const state = problem ?? describeNoRestart(current);
+    if (cancelled.aborted) throw new Error(state);
+    if (hasSettled(current) && elapsed() > timings.rebootSeconds)
+      throw new Error(`gave up after ${formatDuration(timings.rebootSeconds)}: ${state}`);
+    if (elapsed() > timeout) throw new Error(`timed out after ${formatDuration(timeout)}: ${state}`);
+    yield toProgress(`waiting for ${member.label}: ${state}`);
+  }
+};
+
+/** `spentLock` is the member's lock, if it has restarted since that approval. */
+function hasRestartedInTime(member: MemberView, step: WaitForRestartStep, spentLock?: MaintenanceLock): boolean {
+  const { since, plannedAt } = step;
+  if (spentLock !== undefined && spentLock.since >= (since ?? 0)) return true;
+  return member.restartedAt !== undefined || hasRestartedSince({ since: since ?? plannedAt }, member.sample);
+}
+
+/** The evidence of a restart can follow the member's first response. */
+const hasSettled = (member: MemberView): boolean =>
+  describeNotReady(member) === undefined && (member.observedUptimeSeconds ?? 0) > timings.startSeconds;
+
+const describeNotReady = (member: MemberView): string | undefined =>
+  explainIneligibility(member) ?? (isCaughtUp(member) ? undefined : describeLagging([member]));
+
+function describeNoRestart({ label, lastComeback }: MemberView): string {
+  if (lastComeback === undefined) return `${label} has not gone down yet`;
+  if (lastComeback === 'same-process') return `${label} was unreachable for a while, but did not restart`;
+  return `${label} was unreachable for a while, but nothing shows that it restarted`;
+}
+
+/** Releases the lock of a member whose maintenance was called off. */
+export const runReleaseStep: RunStep<ReleaseStep> = async function* ({ member }, { lock }) {
+  yield toProgress('reading the lock');
+  const existing = await lock.readForMember(member.id);
+  if (existing === undefined) return { text: `${member.label} holds no maintenance lock` };
+  await lock.release(existing);
+  return { text: `${member.label} stays up: the maintenance lock is released` };
+};

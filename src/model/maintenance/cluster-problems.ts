@@ -1,0 +1,184 @@
+import { memoizeRecent } from '../../util/collections.ts';
+import { joinLabels } from '../../util/format.ts';
+import { isPresent, type Step } from '../core/step.ts';
+import { lacksAddress } from '../sample/access.ts';
+import { getAlarmName } from '../sample/alarms.ts';
+import { findAlarmDenial, findDenialReason, formatDenial } from '../sample/connection-errors.ts';
+import { describeUnknownAlarm } from '../view/alarms.ts';
+import type { Facts } from '../view/facts.ts';
+import { hasIssue } from '../view/member-state.ts';
+import { describeUnqueriedVoters, isVoter, listUnqueriedVoters } from '../view/quorum.ts';
+import type { Alarm, MemberView } from '../view/view.ts';
+import { describeLock, findActiveLock, grantLockPermission, lockPermission } from './lock.ts';
+import { listPartitionedPairs } from './peer-links.ts';
+import { findVoterProblem } from './voter-problems.ts';
+
+/** A reason why the cluster is not fit for some maintenance. `gates.ts` says which. */
+export type ClusterProblem = {
+  readonly id: ProblemId;
+  /** `unknown`: something could not be checked. */
+  readonly answer: 'no' | 'unknown';
+  readonly reason: string;
+  /** The reason in a few words. */
+  readonly brief?: string | undefined;
+  readonly remedy: Step;
+  /** The problem can clear without intervention, so waiting is worthwhile. */
+  readonly isTransient: boolean;
+  /** The problem does not block the maintenance of this member itself. */
+  readonly exemptId?: string | undefined;
+};
+
+export type ProblemId =
+  | 'unreachable'
+  | 'member-list'
+  | 'no-quorum'
+  | 'alarms-hidden'
+  | 'no-leader'
+  | 'unqueried-voter'
+  | 'unqueried-learner'
+  | 'lock'
+  | 'lock-unknown'
+  | 'nospace'
+  | 'alarm'
+  | 'failed-voter'
+  | 'degraded-member'
+  | 'no-address'
+  | 'no-status'
+  | 'divergence'
+  | 'peer-links'
+  | 'defrag'
+  | 'snapshot'
+  | 'leader-changes'
+  | 'no-commits';
+
+/**
+ * Lists the problems, most fundamental first. It reads facts and never findings, so alert settings cannot open a gate.
+ * Cached, because each frame asks the drain gate about every member.
+ */
+export const listClusterProblems: (facts: Facts) => readonly ClusterProblem[] = memoizeRecent((facts: Facts) => {
+  const blindness = checkVisibility(facts);
+  if (blindness !== undefined) return [blindness];
+  return [
+    facts.quorum.state === 'lost' && no('no-quorum', 'there is no quorum', 'bring voters back (see etcdoc check)'),
+    ...checkAlarms(facts),
+    checkLock(facts),
+    ...facts.members.map(checkMember),
+    ...checkUnknownMembers(facts),
+    ...checkRaft(facts),
+  ].filter(isPresent);
+}, 1);
+
+const investigate = 'run etcdoc check';
+const retry = 'try again in a few seconds';
+export const waitAndRetry = 'wait until that finishes, then try again';
+
+/** Without a member list, nothing else can be evaluated. */
+function checkVisibility(facts: Facts): ClusterProblem | undefined {
+  const { members, endpoints } = facts;
+  if (facts.freshness.state === 'stale' || members.every(({ access }) => access === 'down')) {
+    const denial = members.length === 0 ? findDenialReason(facts) : undefined;
+    if (denial !== undefined) return unknown('unreachable', formatDenial(denial), investigate);
+    const brief = 'all members are unreachable';
+    const errors = endpoints.map(({ endpoint, error }) => `${endpoint}: ${error.text}`).join('; ');
+    return { ...unknown('unreachable', errors === '' ? brief : `${brief}: ${errors}`, investigate), brief };
+  }
+  if (facts.kubernetes !== undefined) {
+    const reason = "a kubeconfig does not reach etcd's member list, alarms or lock";
+    return unknown('member-list', reason, 'run this on an etcd node');
+  }
+  if (facts.clusterId !== undefined) return undefined;
+  const reason = 'the member list is unknown, so the voters cannot be counted';
+  return unknown('member-list', reason, 'pass a client endpoint with --endpoints');
+}
+
+function checkAlarms(facts: Facts): readonly ClusterProblem[] {
+  const denial = facts.alarms.length === 0 ? findAlarmDenial(facts) : undefined;
+  if (denial !== undefined) return [unknown('alarms-hidden', `alarms cannot be read: ${denial.reason}`, denial.remedy)];
+  return [...new Map(facts.alarms.map((alarm) => [getAlarmName(alarm), alarm])).values()].map(describeAlarm);
+}
+
+function describeAlarm(alarm: Alarm): ClusterProblem {
+  const brief = `alarm ${getAlarmName(alarm)} is active`;
+  if (alarm.type === 'NOSPACE') return no('nospace', brief, 'resolve the alarm (see etcdoc check), then try again');
+  if (alarm.type !== 'CORRUPT') return { ...no('alarm', describeUnknownAlarm(alarm), investigate), brief };
+  return { ...no('alarm', 'the CORRUPT alarm is active: the members hold different data', 'run etcdoc diagnose hashkv'), brief };
+}
+
+function checkLock(facts: Facts): ClusterProblem | undefined {
+  if (facts.lockProblem === 'denied') {
+    const reason = `this user cannot read the maintenance lock, and needs ${lockPermission}`;
+    return { ...unknown('lock-unknown', reason, grantLockPermission), brief: 'this user cannot read the lock' };
+  }
+  if (facts.lockProblem !== undefined) return pending('lock-unknown', 'the maintenance lock could not be read');
+  const lock = findActiveLock(facts);
+  if (lock === undefined) return undefined;
+  const { brief, reason, release } = describeLock(lock, facts);
+  return { ...no('lock', reason, release, !lock.isPermanent), brief, exemptId: lock.memberId };
+}
+
+function checkMember(member: MemberView): ClusterProblem | undefined {
+  const { id: exemptId, label, state, sample } = member;
+  const problem = findVoterProblem(member);
+  if (problem === undefined)
+    return sample.status?.version
+      ? undefined
+      : unknown('no-status', `the status of ${label} cannot be read`, investigate);
+  const id = isVoter(member) && !problem.isMinor ? 'failed-voter' : 'degraded-member';
+  const create = state.kind === 'unknown' ? unknown : no;
+  return { ...create(id, `${label} ${problem.text}`, investigate, problem.isTransient), exemptId };
+}
+
+function checkUnknownMembers(facts: Facts) {
+  const voters = facts.members.filter(isVoter);
+  const unreachable = voters.filter(({ sample }) => lacksAddress(sample));
+  const suspects = voters.filter(({ mayHaveDiverged }) => mayHaveDiverged);
+  const expand = 'remove --no-expand';
+  return [
+    listUnqueriedVoters(facts).length > 0 && unknown('unqueried-voter', describeUnqueriedVoters(facts), expand),
+    facts.unpolled?.some(({ learner }) => learner) && unknown('unqueried-learner', 'a learner was not queried', expand),
+    unreachable.length > 0 &&
+      unknown(
+        'no-address',
+        `${joinLabels(unreachable)} cannot be queried from here`,
+        'pass one address per member with --endpoints, and try again',
+        // Its address can be unknown only because it is rebooting.
+        unreachable.every(({ id }) => id === findActiveLock(facts)?.memberId),
+      ),
+    suspects.length > 0 && pending('divergence', `the data of ${joinLabels(suspects)} possibly differs`),
+  ];
+}
+
+function checkRaft(facts: Facts) {
+  const { members, quorum, leader } = facts;
+  const healthy = members.filter((member) => findVoterProblem(member) === undefined);
+  return [
+    quorum.state !== 'lost' &&
+      (quorum.state === 'unknown' || leader.id === undefined) &&
+      pending('no-leader', 'no leader is known: an election is running, or too few voters respond'),
+    ...listPartitionedPairs(healthy, facts).map((pair) =>
+      no('peer-links', `${joinLabels(pair)} cannot reach each other`, 'fix the peer network between them'),
+    ),
+    ...members
+      .filter((member) => isVoter(member) && hasIssue(member, 'defragmenting'))
+      .map(({ id, label }) => ({
+        ...no('defrag', `${label} is being defragmented`, waitAndRetry, true),
+        exemptId: id,
+      })),
+    facts.isLeaderUnstable === true && no('leader-changes', 'leadership is unstable', investigate, true),
+    members.some((member) => hasIssue(member, 'snapshot-transfer')) &&
+      no('snapshot', 'a snapshot is being sent to a member', waitAndRetry, true),
+    facts.commitsStalledSince !== undefined &&
+      no('no-commits', 'the leader is not committing writes', investigate, true),
+  ];
+}
+
+function no(id: ProblemId, reason: string, remedy: Step, isTransient = false): ClusterProblem {
+  return { id, answer: 'no', reason, remedy, isTransient };
+}
+
+function unknown(id: ProblemId, reason: string, remedy: Step, isTransient = false): ClusterProblem {
+  return { id, answer: 'unknown', reason, remedy, isTransient };
+}
+
+/** An unknown that the next samples are likely to resolve. */
+const pending = (id: ProblemId, reason: string): ClusterProblem => unknown(id, reason, retry, true);

@@ -1,0 +1,53 @@
+import { expect, test } from 'vitest';
+import { deriveMaintenanceStage } from '../../../src/model/maintenance/stage.ts';
+import { listPastReboots } from '../../../src/model/view/reboots.ts';
+import { viewAfter } from '../causes/views.ts';
+import { beginning, type MemberPlan, pageAfter } from '../samples.ts';
+
+type Scenario = {
+  readonly podsLeft: number;
+  readonly back: (second: number) => MemberPlan;
+  readonly uncordonAt?: number;
+};
+
+/** The node of b is cordoned at second 10, and b does not respond from second 20 to 26. */
+function viewAt(second: number, { podsLeft, back, uncordonAt = Number.POSITIVE_INFINITY }: Scenario) {
+  return viewAfter(second, (at) => {
+    const cordoned = at >= 10 && at < uncordonAt;
+    const pods = cordoned && { podsLeft, hasAllPods: true, evictedAt: beginning + 12_000 };
+    const plan = at >= 26 ? back(at) : at >= 20 && { status: false, page: false, error: 'timeout' };
+    const b = { ...plan, node: { cordoned, bootId: 'first', ...pods, ...(plan as MemberPlan).node } } as MemberPlan;
+    return { a: { node: {} }, b, c: { node: {} } };
+  });
+}
+
+function describeStage(second: number, scenario: Scenario) {
+  const stage = deriveMaintenanceStage(viewAt(second, scenario));
+  return stage && `${stage.headline} ${stage.goOn.word} ${stage.goOn.text}`;
+}
+
+const paused = () => ({});
+const unseen = () => ({ page: false as const });
+const restarted = (at: number) => ({ page: pageAfter(at - 25, { process_start_time_seconds: beginning / 1000 + 25 }) });
+const rebooted = (at: number) => ({ ...restarted(at), node: { bootId: 'second' } });
+
+test.each([paused, unseen, restarted])('a blocked drain stays blocked when the member was only %o', (back) => {
+  expect(describeStage(24, { podsLeft: 1, back })).toMatch(
+    /^b has been down for 4s, and its node is not drained. WAIT/,
+  );
+  expect(describeStage(40, { podsLeft: 1, back })).toBe('b is being drained: 1 pod is left. WAIT Do not reboot b yet.');
+  expect(listPastReboots(viewAt(40, { podsLeft: 1, back }))).toEqual([]);
+});
+
+test.each([
+  [paused, /^b is drained. GO Reboot b now/],
+  [unseen, /^b responds again, but no restart is confirmed. WAIT/],
+  [restarted, /^etcd restarted on b, but the node has not reported a reboot. WAIT/],
+  [rebooted, /^b is back after 6s and can be uncordoned/],
+])('a drained node whose member was %o', (back, expected) => {
+  expect(describeStage(40, { podsLeft: 0, back })).toMatch(expected);
+});
+
+test.each([paused, unseen])('a node does not count as done when its member was only %o', (back) => {
+  expect(describeStage(50, { podsLeft: 0, back, uncordonAt: 40 })).toBeUndefined();
+});
