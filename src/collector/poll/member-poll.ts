@@ -7,7 +7,7 @@ import { createPeerMetrics } from '../peer-daemons/peer-metrics.ts';
 import { EtcdError, toSampleError } from '../transport/etcd-error.ts';
 import type { EtcdClient, ListedMember } from '../transport/grpc/etcd-client.ts';
 import type { Responder } from '../transport/grpc/responses.ts';
-import { isDenied } from '../transport/grpc/rpc-errors.ts';
+import { isDenied, LeaderlessError } from '../transport/grpc/rpc-errors.ts';
 import { collectMemberHosts } from '../transport/member-addresses.ts';
 import { createMetricsSource } from './metrics-source.ts';
 import { listDefaultMetricsUrls, type MetricsUrls } from './metrics-urls.ts';
@@ -19,6 +19,8 @@ type PollRequest = {
   readonly addresses: readonly string[];
   readonly deadlineAt: number;
 };
+
+type StatusResult = { status: StatusSample } | { statusError: SampleError; isLeaderless?: boolean };
 
 export type MemberPoll = ReturnType<typeof createMemberPoll>;
 
@@ -75,9 +77,10 @@ export function createMemberPoll(context: MemberPollContext) {
     failures = 0;
   };
 
-  const pollStatus = async (request: PollRequest): Promise<{ status: StatusSample } | { statusError: SampleError }> => {
+  const pollStatus = async (request: PollRequest): Promise<StatusResult> => {
     const order = orderAddresses(request.addresses, preferred, failures);
     let failure: SampleError | undefined;
+    let lastError: unknown;
     for (const endpoint of order) {
       try {
         const status = await requestStatus(endpoint, request);
@@ -89,6 +92,7 @@ export function createMemberPoll(context: MemberPollContext) {
           markReachable(endpoint);
           return { statusError: sampleError };
         }
+        lastError = error;
         failure = pickError(failure, sampleError);
         if (!failoverErrors.has(sampleError.kind) || !hasTimeLeft(request.deadlineAt)) break;
       }
@@ -96,6 +100,7 @@ export function createMemberPoll(context: MemberPollContext) {
     activeEndpoint = undefined;
     failures += 1;
     if (failures >= maxFailures) preferred = undefined;
+    if (lastError instanceof LeaderlessError) return { statusError: toSampleError(lastError), isLeaderless: true };
     return { statusError: failure ?? { kind: 'other', text: describeMissingAddress(request.member) } };
   };
 
@@ -136,9 +141,17 @@ export function createMemberPoll(context: MemberPollContext) {
         scraped !== undefined && 'statusError' in result && result.statusError.kind === 'cluster-mismatch';
       const metrics = isOtherCluster ? { metricsError: result.statusError } : scraped;
       const host = !isOtherCluster && scraped?.metrics && daemon?.getHost(scraped.metrics);
-      return { ...identity, endpoint, learner, ...result, ...metrics, ...(host && { host }), ...certificate };
+      const status = toStatusFields(result, scraped?.metrics !== undefined);
+      return { ...identity, endpoint, learner, ...status, ...metrics, ...(host && { host }), ...certificate };
     },
   };
+}
+
+/** Metrics show that a leaderless member is running. Without them it counts as unresponsive, because it is not down. */
+function toStatusFields(result: StatusResult, hasMetrics: boolean): Pick<MemberSample, 'status' | 'statusError'> {
+  if ('status' in result) return result;
+  const { statusError, isLeaderless } = result;
+  return { statusError: isLeaderless && !hasMetrics ? { ...statusError, kind: 'timeout' } : statusError };
 }
 
 /** Errors after which the next address is tried immediately. */

@@ -4,6 +4,7 @@ import { createMemberPoll } from '../../../src/collector/poll/member-poll.ts';
 import { createMetricsUrls } from '../../../src/collector/poll/metrics-urls.ts';
 import { EtcdError } from '../../../src/collector/transport/etcd-error.ts';
 import type { EtcdClient } from '../../../src/collector/transport/grpc/etcd-client.ts';
+import { LeaderlessError } from '../../../src/collector/transport/grpc/rpc-errors.ts';
 import { memberOf } from '../../model/samples.ts';
 import { clusterId, memberId, set } from '../peer-daemons/member-pages.ts';
 
@@ -76,4 +77,29 @@ test('a member that denies Status counts as reachable and is identified by its m
     metrics: { from: there },
   });
   expect(one.activeEndpoint()).toBe('https://127.0.0.1:2379');
+});
+
+test.each([
+  ['running if its metrics respond', true, 'rpc'],
+  ['unresponsive without metrics', false, 'timeout'],
+])('a member that cannot authenticate the user counts as %s', async (_, hasMetrics, kind) => {
+  const scraper: Scraper = {
+    scrape: async (from) => ({ from, seconds: 0, bytes: 1, mono: performance.now(), set }),
+    drop: () => undefined,
+  };
+  const etcd = {
+    status: () => Promise.reject(new LeaderlessError()),
+    servingCertNotAfter: () => undefined,
+    servingCertName: () => undefined,
+  } as unknown as EtcdClient;
+  const { poll } = createMemberPoll({
+    client: () => etcd,
+    scraper: hasMetrics ? scraper : undefined,
+    metricsUrls: createMetricsUrls([], scraper),
+    recordResponse: () => undefined,
+  });
+  const addresses = ['https://10.0.0.11:2379'];
+  const member = { id: memberId, name: 'cp-1', peerUrls: [], clientUrls: addresses, learner: false };
+  const sample = await poll({ member, clusterId, addresses, deadlineAt: performance.now() + 5_000 });
+  expect(sample.statusError).toEqual({ kind, text: expect.stringContaining('has no leader') });
 });

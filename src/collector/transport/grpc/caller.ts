@@ -1,4 +1,4 @@
-import { raceAbort, startDeadline } from '../../../system/deadline.ts';
+import { raceAbort, startDeadline, waitAtMost } from '../../../system/deadline.ts';
 import type { Connection } from '../connection.ts';
 import { parseEndpoint } from '../endpoint.ts';
 import { createDeadlineErrors, EtcdError } from '../etcd-error.ts';
@@ -6,8 +6,8 @@ import type { TlsStore } from '../tls-store.ts';
 import type { Authenticate, PasswordRule, TokenCache } from './credentials.ts';
 import { type CallOptions, type GrpcCall, type GrpcCallOptions, grpcCodes, RpcFailure } from './grpc-call.ts';
 import { createHttp2Link, type Http2Connection, type Http2Link } from './http2-link.ts';
-import { type Responder, toResponder } from './responses.ts';
-import { explainRpcFailure, isDenied, needsNewToken } from './rpc-errors.ts';
+import { type Responder, type StatusResponse, toResponder } from './responses.ts';
+import { explainRpcFailure, isDenied, isNoLeader, LeaderlessError, needsNewToken } from './rpc-errors.ts';
 import { rpcs } from './rpcs.ts';
 
 /** Shared by all clients of one cluster. */
@@ -39,6 +39,10 @@ type ServerCheck = {
 
 /** The pause in renewals after a member has rejected a fresh token. Each one costs etcd a password hash. */
 const renewalBackoffMs = 30_000;
+
+/** Makes a member without a leader refuse the call at once. */
+const requireLeader = { hasleader: 'true' };
+const slowStatusMs = 200;
 
 export class WrongServerError extends EtcdError {}
 
@@ -82,7 +86,7 @@ export function createCaller(endpoint: string, context: ClientContext): Caller {
     const { deadline, done } = startTimer(timeoutMs, signal);
     try {
       const options = { headers, signal: deadline };
-      const request = rpcs.status(connection, options).catch((error: unknown) => {
+      const request = callStatus(connection, options).catch((error: unknown) => {
         // Some releases allow Status only for the root role, but MemberList for every user.
         const etcdError = toEtcdError(error);
         if (isDenied(etcdError) && !needsNewToken(etcdError)) return rpcs.memberList(connection, options);
@@ -101,13 +105,13 @@ export function createCaller(endpoint: string, context: ClientContext): Caller {
   const attempt = async <T>(
     call: GrpcCall<T>,
     { deadline, suspend }: Pick<ReturnType<typeof startDeadline>, 'deadline' | 'suspend'>,
-    getToken: () => Promise<string | undefined>,
+    getToken: (connection: Http2Connection) => Promise<string | undefined>,
     check?: ServerCheck,
   ): Promise<Timed<T>> => {
     deadline.throwIfAborted();
     try {
       const connection = await raceAbort(deadline, link.connect());
-      const token = await getToken();
+      const token = await raceAbort(deadline, getToken(connection));
       const headers: Record<string, string> = token === undefined ? {} : { token };
       const options: CallOptions = { headers, signal: deadline, suspend, link };
       if (check !== undefined) await expectServer(check, connection, options);
@@ -139,47 +143,84 @@ export function createCaller(endpoint: string, context: ClientContext): Caller {
       rejectedAt = undefined;
       return response;
     } catch (error) {
-      if (isFreshToken && needsNewToken(error)) rejectedAt = performance.now();
+      if (isFreshToken && needsNewToken(error) && error.errorCode !== 'password-withheld')
+        rejectedAt = performance.now();
       throw error;
     }
   };
 
+  /** Has its own deadline, because it can outlast the call that started it. */
   const authenticate =
-    (timer: Parameters<typeof attempt>[1]): Authenticate =>
-    async (user) => {
+    (connection: Http2Connection, timeoutMs: number): Authenticate =>
+    async (user, superseded) => {
+      const { deadline, suspend, done } = startTimer(timeoutMs, superseded);
       try {
-        return (await attempt(rpcs.authenticate(user), timer, async () => undefined)).message.token;
-      } catch (error) {
-        if (error instanceof EtcdError && /authentication is not enabled/.test(error.message)) return undefined;
-        throw error;
+        const options = { headers: requireLeader, signal: deadline, suspend, link };
+        return (await raceAbort(deadline, rpcs.authenticate(user)(connection, options))).token;
+      } catch (caught) {
+        const error = toEtcdError(caught);
+        if (/authentication is not enabled/.test(error.message)) return undefined;
+        throw isNoLeader(error) ? new LeaderlessError() : error;
+      } finally {
+        done();
       }
     };
 
   const send: SendCall = async (call, deadlineMs, signal, check) => {
     const timer = startTimer(deadlineMs, signal ?? context.signal);
     let token: string | undefined;
-    const getToken = async () => {
-      token = (await getWithholdReason()) === undefined ? await context.tokens.get(authenticate(timer)) : undefined;
+    let loginError: EtcdError | undefined;
+    const getToken = async (connection: Http2Connection) => {
+      if ((await getWithholdReason()) !== undefined) return undefined;
+      try {
+        token = await context.tokens.get(connection, authenticate(connection, deadlineMs));
+      } catch (error) {
+        // The member responds but cannot log anyone in. Older releases serve Status and MemberList without a token.
+        if (!(error instanceof EtcdError) || error.kind !== 'rpc') throw error;
+        loginError = error;
+      }
       return token;
     };
     try {
       return await trackAttempt(false, call, timer, getToken, check);
     } catch (error) {
+      if (loginError !== undefined && isDenied(error)) throw loginError;
       if (!needsNewToken(error)) throw error;
       if (rejectedAt !== undefined && performance.now() - rejectedAt < renewalBackoffMs) throw error;
       const { message, grpcCode } = error;
-      const reason = await getWithholdReason();
-      if (reason !== undefined)
-        throw new EtcdError('auth', `${message}: ${reason}`, { cause: error, code: 'password-withheld', grpcCode });
-      const rejected = token;
-      context.tokens.invalidate(rejected);
-      const renewed = await context.tokens.get(authenticate(timer));
-      if (renewed === undefined || renewed === rejected) throw error;
-      return await trackAttempt(true, call, timer, getToken, check);
+      const getNewToken = async (connection: Http2Connection) => {
+        const reason = await getWithholdReason();
+        if (reason !== undefined)
+          throw new EtcdError('auth', `${message}: ${reason}`, { cause: error, code: 'password-withheld', grpcCode });
+        const renewed = await context.tokens.get(connection, authenticate(connection, deadlineMs), { token });
+        if (renewed === token) throw error;
+        return renewed;
+      };
+      return await trackAttempt(true, call, timer, getNewToken, check);
     } finally {
       timer.done();
     }
   };
 
   return { link, send };
+}
+
+/**
+ * A member blocks a call until it has applied the login that issued the token, which it cannot do without a leader. A
+ * slow call is therefore repeated with `requireLeader`, to distinguish a member that is cut off from one that is hung.
+ */
+export async function callStatus(connection: Http2Connection, options: GrpcCallOptions): Promise<StatusResponse> {
+  if (options.headers.token === undefined) return rpcs.status(connection, options);
+  const ended = new AbortController();
+  const signal = AbortSignal.any([options.signal, ended.signal]);
+  const status = rpcs.status(connection, { ...options, signal });
+  if (await waitAtMost(status, slowStatusMs)) return status;
+  try {
+    const headers = { ...options.headers, ...requireLeader };
+    return await Promise.race([status, rpcs.status(connection, { headers, signal })]);
+  } catch (error) {
+    throw isNoLeader(error) ? new LeaderlessError() : error;
+  } finally {
+    ended.abort();
+  }
 }

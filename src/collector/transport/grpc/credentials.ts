@@ -1,50 +1,90 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { waitAtMost } from '../../../system/deadline.ts';
 import { isLoopback } from '../../../util/address.ts';
+import { getOrCreate } from '../../../util/collections.ts';
 import type { TcpAddress } from '../../discovery/tcp-table.ts';
 import type { Connection } from '../connection.ts';
 import { parseEndpoint } from '../endpoint.ts';
 import { EtcdError } from '../etcd-error.ts';
 
-/** Returns a token, or undefined if authentication is disabled. */
-export type Authenticate = (user: { name: string; password: string }) => Promise<string | undefined>;
+/** Returns a token, or undefined if authentication is disabled. Must settle when `superseded` aborts. */
+export type Authenticate = (
+  user: { name: string; password: string },
+  superseded: AbortSignal,
+) => Promise<string | undefined>;
 
 /**
  * One user's token, shared by the clients of all members. Authenticate costs a raft proposal and a password hash, so it
- * is repeated only when a server rejects the token, and at most every 30 seconds after a wrong password.
+ * is repeated only when a server rejects the token, and at most every 30 seconds after a wrong password. Connections
+ * take turns to log in until one succeeds, and a failed login is reported only on its own connection.
  */
 export type TokenCache = ReturnType<typeof createTokenCache>;
 
 const loginBackoffMs = 30_000;
+/** How long a login runs before the next one starts. At etcd's default bcrypt cost, a login takes about 100 ms. */
+const loginTurnMs = 400;
+const expirySpreadMs = 100;
 
 export function createTokenCache(
   user: Connection['user'],
   rule: PasswordRule = () => undefined,
   now: () => number = () => performance.now(),
 ) {
-  let tokenRequest: Promise<string | undefined> | undefined;
-  let lastToken: string | undefined;
+  /** A stale token has been rejected by some member. */
+  let last: { readonly token: string | undefined; isStale: boolean } | undefined;
   let rejection: { readonly error: EtcdError; readonly at: number } | undefined;
+  /** Aborts when a login succeeds, which cancels the others. */
+  let renewal = new AbortController();
+  let nextTurn: Promise<unknown> = Promise.resolve();
+  /** The queued or running login of each connection. */
+  const logins = new Map<object, Promise<void>>();
+
+  const throwIfBackingOff = () => {
+    if (rejection !== undefined && now() - rejection.at < loginBackoffMs) throw rejection.error;
+  };
+
+  const logIn = async (authenticate: Authenticate, superseded: AbortSignal): Promise<void> => {
+    if (user === undefined || superseded.aborted) return;
+    throwIfBackingOff();
+    try {
+      last = { token: await authenticate(user, superseded), isStale: false };
+      renewal.abort();
+      renewal = new AbortController();
+    } catch (caught) {
+      const error = addHint(caught, user.pitfall);
+      if (error instanceof EtcdError && error.kind === 'auth') rejection = { error, at: now() };
+      throw error;
+    }
+  };
+
+  const queueLogin = (connection: object, authenticate: Authenticate): Promise<void> => {
+    const { signal } = renewal;
+    const login = nextTurn.then(() => logIn(authenticate, signal)).finally(() => logins.delete(connection));
+    const settled = Promise.allSettled([login]);
+    nextTurn = nextTurn.then(() => waitAtMost(settled, loginTurnMs));
+    return login;
+  };
+
   return {
     /** Returns undefined if credentials are safe to send to the endpoint, or if there is no user. */
     getWithholdReason: user === undefined ? () => undefined : rule,
-    get: async (authenticate: Authenticate) => {
+    /** Pass `rejected` if this connection's server has rejected a token. */
+    get: async (connection: object, authenticate: Authenticate, rejected?: { readonly token: string | undefined }) => {
       if (user === undefined) return undefined;
-      if (rejection !== undefined && now() - rejection.at < loginBackoffMs) throw rejection.error;
-      const pending = tokenRequest ?? authenticate(user);
-      tokenRequest = pending;
-      try {
-        lastToken = await pending;
-        rejection = undefined;
-        return lastToken;
-      } catch (caught) {
-        const error = addHint(caught, user.pitfall);
-        if (tokenRequest === pending) tokenRequest = undefined;
-        if (error instanceof EtcdError && error.kind === 'auth') rejection = { error, at: now() };
-        throw error;
-      }
-    },
-    /** Call when a server has rejected this token, so that the next `get` fetches a new one. */
-    invalidate: (token: string | undefined) => {
-      if (token === lastToken) tokenRequest = undefined;
+      throwIfBackingOff();
+      const known = last;
+      if (known !== undefined && rejected !== undefined && rejected.token === known.token) known.isStale = true;
+      if (known?.isStale === false) return known.token;
+      const login = getOrCreate(logins, connection, () => queueLogin(connection, authenticate));
+      // The token still works here. The login runs in the background for members that cannot log in, such as learners.
+      if (known !== undefined && rejected === undefined) return known.token;
+      await login.catch(async (error: unknown) => {
+        // A token expires on all members at once, so the others are about to log in too.
+        if (rejected !== undefined) await sleep(expirySpreadMs);
+        if (last === known) await nextTurn;
+        if (last === known) throw error;
+      });
+      return last?.token;
     },
   };
 }

@@ -4,6 +4,7 @@ import { shorten, shortenAll } from '../../../text/shorten.ts';
 import { StalledConnectionError, sendHedged } from '../hedged-request.ts';
 import type { KeyWrite } from '../key-write.ts';
 import { readCommonName } from '../tls-errors.ts';
+import { callStatus } from './caller.ts';
 import { type GrpcCall, grpcCodes, RpcFailure } from './grpc-call.ts';
 import { createMemberCaller, type MemberCaller, type MemberContext } from './member-caller.ts';
 import {
@@ -47,7 +48,7 @@ export function createEtcdClient(endpoint: string, context: MemberContext) {
         let connectedMono: number | undefined;
         const request: GrpcCall<StatusResponse> = (connection, options) => {
           connectedMono = options.link.connectedMono();
-          return rpcs.status(connection, options);
+          return callStatus(connection, options);
         };
         const { message, seconds } = await via.sendToMember(request, timeoutMs, signal);
         return { from: toResponder(message.header), status: toStatusSample(message, seconds, connectedMono) };

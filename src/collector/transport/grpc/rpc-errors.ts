@@ -49,6 +49,16 @@ export function isLearnerRefusal(error: unknown): boolean {
   return error instanceof EtcdError && /not supported for learner/.test(error.message);
 }
 
+export const isNoLeader = (error: unknown): boolean =>
+  error instanceof Error && /etcdserver: no leader/.test(error.message);
+
+/** The member responds, but without a leader it can neither issue a token nor verify a new one. */
+export class LeaderlessError extends EtcdError {
+  constructor() {
+    super('rpc', 'the member has no leader, so it cannot authenticate the user');
+  }
+}
+
 function isAuthFailure({ code, message }: RpcFailure): boolean {
   return (
     code === grpcCodes.permissionDenied ||

@@ -1,7 +1,9 @@
+import type { IncomingHttpHeaders } from 'node:http2';
 import { afterEach, describe, expect, test } from 'vitest';
 import { createTokenCache } from '../../../../src/collector/transport/grpc/credentials.ts';
 import { createEtcdClient } from '../../../../src/collector/transport/grpc/etcd-client.ts';
 import type { TargetMember } from '../../../../src/collector/transport/grpc/member-caller.ts';
+import { LeaderlessError } from '../../../../src/collector/transport/grpc/rpc-errors.ts';
 import { createWritingClient } from '../../../../src/collector/transport/grpc/writing-client.ts';
 import { openTlsStore } from '../../../../src/collector/transport/tls-store.ts';
 import {
@@ -92,6 +94,28 @@ test('a wrong password is tried once, however many calls there are', async () =>
   for (const { status } of await Promise.allSettled(calls)) expect(status).toBe('rejected');
   await expect(reader.status(10_000)).rejects.toMatchObject({ kind: 'auth' });
   expect(server.calls).toEqual(['Auth/Authenticate']);
+});
+
+describe('a member without a leader', () => {
+  const blockOrRefuse = ({ hasleader }: IncomingHttpHeaders): FakeGrpcResponse =>
+    hasleader === 'true' ? { status: 14, text: 'etcdserver: no leader' } : 'never';
+
+  test('is queried without a token, and reports the failed login if that is denied', async () => {
+    const server = await serverWith({
+      'Maintenance/Status': done,
+      'KV/Range': { status: 3, text: 'etcdserver: user name is empty' },
+    });
+    server.responses['Auth/Authenticate'] = blockOrRefuse;
+    const { reader } = clientsOf(server);
+    await reader.status(10_000);
+    await expect(reader.read('serializable', 10_000)).rejects.toBeInstanceOf(LeaderlessError);
+  });
+
+  test('does not time out when it cannot verify the token', async () => {
+    const server = await serverWith({});
+    server.responses['Maintenance/Status'] = blockOrRefuse;
+    await expect(clientsOf(server).reader.status(10_000)).rejects.toBeInstanceOf(LeaderlessError);
+  });
 });
 
 test('identifies a member that denies Status by its member list', async () => {
