@@ -1,11 +1,12 @@
 import { slowReadSeconds } from '../../model/metrics/evaluate-query.ts';
+import { seesLeader } from '../../model/sample/access.ts';
 import { findHighestStatus } from '../../model/sample/raft-status.ts';
-import type { ClusterSample, LinearizableSample } from '../../model/sample/sample.ts';
+import type { ClusterSample, LinearizableSample, MemberSample } from '../../model/sample/sample.ts';
 import { EtcdError, toSampleError } from '../transport/etcd-error.ts';
 import type { EtcdClient } from '../transport/grpc/etcd-client.ts';
 import { grpcCodes } from '../transport/grpc/grpc-call.ts';
 import { isDenied, needsNewToken } from '../transport/grpc/rpc-errors.ts';
-import { StalledConnectionError } from '../transport/hedged-request.ts';
+import { StalledConnectionError, sendToAny } from '../transport/hedged-request.ts';
 import { decodeLock, lockKey } from '../transport/lock-key.ts';
 
 export type VoterClient = { readonly id: string; readonly client: EtcdClient };
@@ -21,6 +22,7 @@ export function createLinearizableReads(everySeconds: number, deadlineMs: number
   /** The members whose last read failed or was slow, the oldest read first. */
   const retryIds = new Set<string>();
   let readAt = Number.NEGATIVE_INFINITY;
+  let turnAt = Number.NEGATIVE_INFINITY;
   let busy = false;
   let nextIndex = 0;
 
@@ -54,12 +56,18 @@ export function createLinearizableReads(everySeconds: number, deadlineMs: number
     /** Starts a read in the background if one is due and none is running. */
     readIfDue: (readers: readonly VoterClient[]) => {
       const [retry] = [...retryIds].flatMap((id) => readers.find((reader) => reader.id === id) ?? []);
-      const reader = retry ?? readers[nextIndex % Math.max(1, readers.length)];
-      const waitSeconds = retry === undefined ? everySeconds : Math.min(retrySeconds, everySeconds);
-      if (busy || reader === undefined || performance.now() < readAt + waitSeconds * 1000) return;
+      const now = performance.now();
+      // Retries do not postpone the turn of the next member.
+      const isTurnDue = now >= turnAt + everySeconds * 1000;
+      const isRetryDue = now >= readAt + retrySeconds * 1000;
+      const reader = isTurnDue ? readers[nextIndex % readers.length] : isRetryDue && retry;
+      if (busy || !reader) return;
       busy = true;
-      if (retry === undefined) nextIndex += 1;
-      readAt = performance.now();
+      readAt = now;
+      if (isTurnDue) {
+        nextIndex += 1;
+        turnAt = now;
+      }
       void read(reader);
     },
     getLast: (id: string) => last.get(id),
@@ -73,7 +81,8 @@ const retryDeniedMs = 30_000;
 
 /**
  * Reads the maintenance lock for every sample, so that no safety decision rests on an older read. The read is
- * serializable, goes to the member with the highest revision, and is skipped while that revision is unchanged.
+ * serializable, goes to the member with the highest revision, and is skipped while that revision is unchanged. If that
+ * member fails or is slow, the next one is asked.
  */
 export function createLockReader() {
   let last: { readonly sample: ClusterSample; readonly revision?: bigint; readonly state: LockState } | undefined;
@@ -84,16 +93,34 @@ export function createLockReader() {
       const isStillDenied = last.state.lockProblem === 'denied' && sample.mono - last.sample.mono < retryDeniedMs;
       if (isStillDenied || (newest !== undefined && newest.revision === last.revision)) return last.state;
     }
-    const isCurrent = ({ id }: VoterClient) =>
-      sample.members.some((member) => member.id === id && member.status?.revision === newest?.revision);
-    const reader = readers.find(isCurrent) ?? readers[0];
-    try {
-      if (reader === undefined) return { lockProblem: 'unreadable' };
-      const { kvs, revision } = await reader.client.values({ key: lockKey, limit: 1 }, deadlineMs);
-      last = { sample, revision, state: kvs[0] ? { reservation: decodeLock(kvs[0]) } : {} };
-    } catch (error) {
-      last = { sample, state: { lockProblem: isDenied(error) ? 'denied' : 'unreadable' } };
-    }
+    const ranked = rankLockReaders(sample, readers);
+    if (ranked.length === 0) return { lockProblem: 'unreadable' };
+    const read = async (reader: VoterClient, timeoutMs: number) => {
+      try {
+        const { kvs, revision } = await reader.client.values({ key: lockKey, limit: 1 }, timeoutMs);
+        // A fallback counts only if it provably has every write that the sample has seen.
+        if (reader !== ranked[0] && (newest === undefined || revision < newest.revision))
+          throw new Error('the member is lagging');
+        return { revision, state: kvs[0] ? { reservation: decodeLock(kvs[0]) } : {} };
+      } catch (error) {
+        // Every member would deny the same credentials.
+        if (isDenied(error) && error.errorCode !== 'password-withheld') return { state: toLockProblem(error) };
+        throw error;
+      }
+    };
+    const result = sendToAny(ranked, read, performance.now() + deadlineMs);
+    last = { sample, ...(await result.catch((error) => ({ state: toLockProblem(error) }))) };
     return last.state;
   };
+}
+
+const toLockProblem = (error: unknown): LockState => ({ lockProblem: isDenied(error) ? 'denied' : 'unreadable' });
+
+/** Highest revision first. Among equals, a member without a leader comes last. */
+function rankLockReaders({ members }: ClusterSample, readers: readonly VoterClient[]): VoterClient[] {
+  const getRevision = ({ status }: MemberSample) => status?.revision ?? 0n;
+  const isLeaderless = (member: MemberSample) => Number(seesLeader(member) === false);
+  return members
+    .toSorted((a, b) => Number(getRevision(b) - getRevision(a)) || isLeaderless(a) - isLeaderless(b))
+    .flatMap((member) => readers.find(({ id }) => id === member.id) ?? []);
 }

@@ -1,9 +1,10 @@
-import { getRemainingMs, hasTimeLeft, waitAtMost } from '../../system/deadline.ts';
+import { getRemainingMs, waitAtMost } from '../../system/deadline.ts';
 import type { ConfiguredPeers } from '../discovery/candidate.ts';
 import { toEndpointKey } from '../transport/endpoint.ts';
 import { retryOnReset } from '../transport/etcd-error.ts';
 import type { EtcdClient } from '../transport/grpc/etcd-client.ts';
 import { isLearnerRefusal } from '../transport/grpc/rpc-errors.ts';
+import { sendToAny } from '../transport/hedged-request.ts';
 import type { KnownCluster } from './known-cluster.ts';
 
 /** Responses are recorded in `cluster`. The deadline is in monotonic ms. */
@@ -65,16 +66,15 @@ export async function identifyEndpoints(endpoints: readonly string[], query: Que
 
 /** Takes the member list from the first of `sources` that responds for this cluster. */
 export async function refreshMemberList(sources: readonly EtcdClient[], { cluster, deadlineAt }: Query): Promise<void> {
-  for (const source of sources) {
-    if (!hasTimeLeft(deadlineAt)) return;
-    try {
-      const { from, members } = await source.memberList(getRemainingMs(deadlineAt));
-      cluster.recordMemberList(from.clusterId, members);
-      if (from.clusterId === cluster.clusterId()) return;
-    } catch {
-      // Try the next source. If none responds, the old list stays.
-    }
-  }
+  const request = async (source: EtcdClient, deadlineMs: number) => {
+    const { from, members } = await source.memberList(deadlineMs);
+    if (from.clusterId === cluster.clusterId()) return { from, members };
+    cluster.recordMemberList(from.clusterId, members);
+    throw new Error('another cluster');
+  };
+  // If no source responds, the old list stays.
+  const list = await sendToAny(sources, request, deadlineAt).catch(() => undefined);
+  if (list !== undefined) cluster.recordMemberList(list.from.clusterId, list.members);
 }
 
 /** Records the member at the endpoint and its member list. Returns whether it responded. */

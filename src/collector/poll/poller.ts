@@ -133,30 +133,35 @@ function reloadTlsFiles(context: PollContext): void {
 }
 
 async function pollNewCluster(context: PollContext, round: Round): Promise<void> {
-  const { connection, endpoints, polls } = context;
+  const { connection, endpoints, metricsUrls } = context;
+  const { deadlineAt } = round.deadlines;
   const peers = connection.expand ? connection.peers : undefined;
-  await Promise.all([identifyMetricsUrls(context, round), findCluster(endpoints, round.query, peers)]);
-  // The deadline restarts, so that a slow search for the cluster cannot make a healthy member look hung.
-  await polls.poll({ ...round.deadlines, deadlineAt: performance.now() + round.timeoutMs }, round.samples);
-}
-
-async function pollKnownCluster(context: PollContext, round: Round): Promise<void> {
-  const { cluster, polls } = context;
-  const identified = identifyMetricsUrls(context, round);
   await Promise.all([
-    identifyEndpoints(cluster.listUnidentified(), round.query),
-    refreshMemberList(rankMemberListSources(context), round.query),
-    identified.then(() => polls.poll(round.deadlines, round.samples)),
+    waitAtMost(metricsUrls.identify(deadlineAt, true), getRemainingMs(deadlineAt) / 2),
+    findCluster(endpoints, round.query, peers),
   ]);
-  // The refreshed list can have new members.
-  await polls.poll(round.deadlines, round.samples);
+  await pollNewMembers(context, round);
 }
 
-/** Waits for at most half of the deadline, to leave time for polling the members. */
-function identifyMetricsUrls({ metricsUrls, cluster }: PollContext, { time, deadlines: { deadlineAt } }: Round) {
-  const identified = metricsUrls.identify(deadlineAt, cluster.clusterId() === undefined);
-  return waitAtMost(identified, getRemainingMs((time.mono + deadlineAt) / 2));
+/** An address that is still unidentified is probably unresponsive, so a slow result goes into a later sample. */
+async function pollKnownCluster(context: PollContext, round: Round): Promise<void> {
+  const { cluster, polls, metricsUrls } = context;
+  const { deadlineAt, shortDeadlineAt } = round.deadlines;
+  const identified = Promise.all([
+    metricsUrls.identify(deadlineAt, false),
+    identifyEndpoints(cluster.listUnidentified(), round.query),
+  ]);
+  await Promise.all([
+    waitAtMost(identified, getRemainingMs(shortDeadlineAt)),
+    refreshMemberList(rankMemberListSources(context), round.query),
+    polls.poll(round.deadlines, round.samples),
+  ]);
+  await pollNewMembers(context, round);
 }
+
+/** The deadline restarts, so that time spent waiting for one member cannot make another look hung. */
+const pollNewMembers = ({ polls }: PollContext, { deadlines, timeoutMs, samples }: Round): Promise<void> =>
+  polls.poll({ ...deadlines, deadlineAt: performance.now() + timeoutMs }, samples);
 
 /** Tries load balancers and tunnels, then marks members without a working address. Returns them in list order. */
 async function locateUnreachableMembers(context: PollContext, { samples, timeoutMs }: Round) {

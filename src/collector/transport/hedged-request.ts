@@ -1,4 +1,4 @@
-import { getRemainingMs, waitAtMost } from '../../system/deadline.ts';
+import { getRemainingMs, hasTimeLeft, waitAtMost } from '../../system/deadline.ts';
 import { EtcdError } from './etcd-error.ts';
 
 /** A connection stalled while another to the same address worked, so the server is not at fault. */
@@ -46,4 +46,28 @@ export async function sendHedged<T>(
   } finally {
     ended.abort();
   }
+}
+
+/** How long a member has to serve a local read before the next member is asked too. */
+const nextMemberDelayMs = 250;
+
+/**
+ * Sends a read that any of these members can serve, and returns the first success. The next member is asked only when
+ * the previous one fails or is slow. If all fail, the first member's error is thrown. `members` must not be empty.
+ */
+export async function sendToAny<Member, T>(
+  members: readonly Member[],
+  send: (member: Member, deadlineMs: number) => Promise<T>,
+  deadlineAt: number,
+): Promise<T> {
+  const requests: Promise<T>[] = [];
+  for (const member of members) {
+    const request = send(member, getRemainingMs(deadlineAt));
+    requests.push(request);
+    const hasSucceeded = await waitAtMost(Promise.race([Promise.any(requests), request]), nextMemberDelayMs).catch(
+      () => false,
+    );
+    if (hasSucceeded || !hasTimeLeft(deadlineAt)) break;
+  }
+  return Promise.any(requests).catch(({ errors }: AggregateError) => Promise.reject(errors[0]));
 }

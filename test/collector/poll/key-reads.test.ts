@@ -1,8 +1,9 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { createLinearizableReads } from '../../../src/collector/poll/key-reads.ts';
+import { createLinearizableReads, createLockReader } from '../../../src/collector/poll/key-reads.ts';
 import { EtcdError } from '../../../src/collector/transport/etcd-error.ts';
 import type { EtcdClient } from '../../../src/collector/transport/grpc/etcd-client.ts';
 import type { ErrorCode } from '../../../src/model/sample/sample.ts';
+import { idOf, threeAt } from '../../model/samples.ts';
 
 beforeEach(() => vi.useFakeTimers({ toFake: ['performance'] }));
 afterEach(() => vi.useRealTimers());
@@ -73,4 +74,28 @@ test('reads from a member as soon as it recovers', async () => {
   await run(2);
   expect(asked).toEqual(['a', 'b', 'a']);
   expect(clock.getLast('a')?.error).toBeUndefined();
+});
+
+test('a member whose reads keep failing does not take the turns of the others', async () => {
+  const { asked, run } = over({ a: new EtcdError('timeout', 'no response'), b: 0.001, c: 0.001 });
+  await run(65);
+  expect(asked.filter((id) => id !== 'a')).toEqual(['b', 'c']);
+});
+
+const current = async () => ({ kvs: [], revision: 1_000_000n });
+const lagging = async () => ({ kvs: [], revision: 0n });
+const hanging = () => new Promise(() => undefined);
+const failing = () => Promise.reject(new EtcdError('reset', 'gone'));
+const denying = () => Promise.reject(new EtcdError('auth', 'permission denied', { code: 'permission-denied' }));
+
+test.each([
+  ['one member if it responds', [current, current, current], {}, 1],
+  ['the next member if the first hangs', [hanging, current, current], {}, 2],
+  ['no member that is lagging', [failing, lagging, lagging], { lockProblem: 'unreadable' }, 3],
+  ['no other member after a denial', [denying, current, current], { lockProblem: 'denied' }, 1],
+])('the lock is read from %s', async (_, responses, state, requests) => {
+  let asked = 0;
+  const values = () => responses[asked++]?.();
+  const readers = ['a', 'b', 'c'].map((name) => ({ id: idOf(name), client: { values } as unknown as EtcdClient }));
+  expect([await createLockReader()(threeAt(0, {}), readers, 10_000), asked]).toEqual([state, requests]);
 });

@@ -1,7 +1,7 @@
 import { setTimeout as after } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { createKnownCluster } from '../../../src/collector/poll/known-cluster.ts';
-import { findCluster } from '../../../src/collector/poll/member-list.ts';
+import { findCluster, refreshMemberList } from '../../../src/collector/poll/member-list.ts';
 import { EtcdError } from '../../../src/collector/transport/etcd-error.ts';
 import type { EtcdClient } from '../../../src/collector/transport/grpc/etcd-client.ts';
 import { memberOf } from '../../model/samples.ts';
@@ -51,4 +51,18 @@ test('waits for an unresponsive endpoint only if no member list includes it', ()
   const b = { id: 'b', name: 'b', peerUrls: [], clientUrls: ['http://b:2379'], learner: false };
   cluster.recordMemberList('7', [b]);
   expect(cluster.hasPendingEndpoint()).toBe(false);
+});
+
+test('takes the member list from the next member if the first hangs', async () => {
+  const cluster = createKnownCluster(['http://a:2379'], true);
+  const from = { clusterId: '7', memberId: 'a' };
+  cluster.recordResponse('http://a:2379', from);
+  cluster.recordMemberList('7', []);
+  cluster.selectCluster();
+  const members = [{ id: 'a', name: 'a', peerUrls: [], clientUrls: [], learner: false }];
+  const lists = [new Promise(() => undefined), Promise.resolve({ from, members })];
+  const sources = lists.map((list) => ({ memberList: () => list }) as unknown as EtcdClient);
+  const client = () => expect.fail('only the sources are asked');
+  await refreshMemberList(sources, { client, cluster, deadlineAt: performance.now() + 60_000 });
+  expect(cluster.members()).toEqual(members);
 });
