@@ -1,6 +1,6 @@
 import { advertisesLoopback } from '../../model/checks/network/advertised-urls.ts';
 import { timings } from '../../model/core/timings.ts';
-import { hasNoData, hasResponded, isLearner, seesLeader } from '../../model/sample/access.ts';
+import { getAccess, hasNoData, hasResponded, isLearner, seesLeader } from '../../model/sample/access.ts';
 import { findPageMemberId, type MetricSet } from '../../model/sample/metric-set.ts';
 import {
   getPeerLinkState,
@@ -36,6 +36,8 @@ type Context = Clients & {
 type Outage = {
   /** The endpoint and time (monotonic ms) of that response, or undefined if there never was one. */
   readonly last?: { readonly endpoint: string; readonly mono: number };
+  /** The endpoint of the last response from its API, as opposed to its metrics. */
+  readonly apiEndpoint?: string | undefined;
   firstError?: SampleError | undefined;
   /** Whether the member's addresses are confirmed as the cause. This holds until the member responds. */
   isConfirmed?: boolean;
@@ -53,10 +55,23 @@ const readWaitMs = 200;
 
 /**
  * Distinguishes members without a working address from members that are down, and gives them an `address` error. A
- * member that its peers have lost is always down. Sends no requests while all members respond.
+ * member that its peers have lost, or that has responded at its own address, never gets one. Sends no requests while
+ * all members respond.
  */
 export function createAddressChecker(context: Context) {
   const outages = new Map<string, Outage>();
+
+  /** Whether the member's last response came through an address that also leads to other members. */
+  const hasLostAddress = (id: string, members: readonly MemberSample[]): boolean =>
+    context.wasShared(id) ||
+    members.some((other) => other.status && other.endpoint === outages.get(id)?.last?.endpoint);
+
+  /** Whether the member has responded at an address that is still its own. */
+  const hasProvenAddress = ({ id, endpoint, clientUrls }: MemberSample, members: readonly MemberSample[]): boolean => {
+    const proven = outages.get(id)?.apiEndpoint;
+    if (proven === undefined || hasLostAddress(id, members)) return false;
+    return [endpoint, ...clientUrls].some((url) => toEndpointKey(url) === toEndpointKey(proven));
+  };
 
   const checkAddresses = async (
     member: MemberSample,
@@ -68,7 +83,8 @@ export function createAddressChecker(context: Context) {
     const now = performance.now();
     if (hasNewSendFailures(member.id, outage.previousMembers ?? [], members)) outage.sendFailedMono = now;
     outage.previousMembers = members;
-    if (outage.isConfirmed || isRecent(outage) || now - (outage.triedMono ?? -retryMs) < retryMs) return;
+    if (outage.isConfirmed || (outage.last && isRecent(outage)) || now - (outage.triedMono ?? -retryMs) < retryMs)
+      return;
     outage.triedMono = now;
     const confirmIf = async (check: Promise<boolean>) => {
       if (await check) outage.isConfirmed = true;
@@ -81,9 +97,8 @@ export function createAddressChecker(context: Context) {
 
   const classifyError = (id: string, error: SampleError, link: PeerLinkState, members: readonly MemberSample[]) => {
     const outage = outages.get(id) ?? {};
-    const { last, firstError = error, isConfirmed } = outage;
-    const hasMoved =
-      context.wasShared(id) || members.some((other) => other.status && other.endpoint === last?.endpoint);
+    const { firstError = error, isConfirmed } = outage;
+    const hasMoved = hasLostAddress(id, members);
     if (link === 'lost') {
       outage.lostMono = performance.now();
       return isConfirmed || hasMoved ? lostByPeers : error;
@@ -99,8 +114,12 @@ export function createAddressChecker(context: Context) {
   return async (members: readonly MemberSample[]): Promise<readonly MemberSample[]> => {
     dropUnlistedIds(outages, members);
     const mono = performance.now();
-    for (const { id, endpoint } of members.filter(hasResponded)) outages.set(id, { last: { endpoint, mono } });
-    const unreachable = members.filter(canBeAddressProblem);
+    for (const member of members.filter(hasResponded)) {
+      const { id, endpoint } = member;
+      const apiEndpoint = getAccess(member) === 'metrics-only' ? outages.get(id)?.apiEndpoint : endpoint;
+      outages.set(id, { last: { endpoint, mono }, apiEndpoint });
+    }
+    const unreachable = members.filter((member) => canBeAddressProblem(member) && !hasProvenAddress(member, members));
     if (unreachable.length === 0) return members;
     let quorumCheck: Promise<boolean> | undefined;
     const checkQuorumOnce = () => {
@@ -127,8 +146,8 @@ const canBeAddressProblem = (member: MemberSample): boolean =>
   (networkErrors.has(member.statusError?.kind) || (member.statusError?.kind === 'tls' && advertisesLoopback(member)));
 
 /** A member that is stopping or starting is connected to its peers while its client port is closed. */
-const isRecent = ({ last, lostMono = 0 }: Outage): boolean =>
-  last !== undefined && performance.now() - Math.max(last.mono, lostMono) < timings.failoverSeconds * 1000;
+const isRecent = ({ last, lostMono = Number.NEGATIVE_INFINITY }: Outage): boolean =>
+  performance.now() - Math.max(last?.mono ?? lostMono, lostMono) < timings.failoverSeconds * 1000;
 
 /** Without a leader, peers send only once per election. */
 const areSendsFailing = ({ sendFailedMono = Number.NEGATIVE_INFINITY }: Outage): boolean =>

@@ -33,6 +33,7 @@ export type Problem = Pick<
 /**
  * Ranks the problem that explains the cluster state first, then the rest by severity. If there is a more specific
  * problem, symptoms are listed last, and only if they are critical. A planned reboot yields to every other problem.
+ * Within a severity, a member that refuses connections comes first.
  */
 export function rankProblems(view: ClusterView, state: ClusterStateId | undefined): readonly Problem[] {
   const causes = view.causes
@@ -47,7 +48,11 @@ export function rankProblems(view: ClusterView, state: ClusterStateId | undefine
   const unexplained = view.findings.filter(
     (finding) => finding.severity !== 'info' && !causes.some(({ explains }) => explains.includes(finding)),
   );
-  const problems = sortBySeverity([...causes, ...unexplained.map((finding) => toProblem(finding, view, state))]);
+  const isRefusing = ({ isAbsence, subject }: Problem) =>
+    isAbsence === true &&
+    view.members.some(({ id, sample }) => id === subject && sample.statusError?.code === 'port-closed');
+  const all = [...causes, ...unexplained.map((finding) => toProblem(finding, view, state))];
+  const problems = sortBySeverity(all.toSorted((a, b) => Number(isRefusing(b)) - Number(isRefusing(a))));
   const unplanned = problems.filter(({ id }) => id !== 'planned-reboot');
   if (unplanned.every(({ severity }) => severity === 'info')) return orderProblems(problems);
   return [...orderProblems(unplanned), ...problems.filter((problem) => !unplanned.includes(problem))];

@@ -1,6 +1,7 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { createAddressChecker } from '../../../src/collector/poll/unknown-addresses.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
+import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { peersPage, samplesUntil, viewOf } from '../../model/causes/views.ts';
 import { idOf } from '../../model/samples.ts';
 
@@ -13,8 +14,13 @@ async function buildView(polled: readonly ClusterSample[], { wasShared = false }
     wasShared: () => wasShared,
     pageSources: undefined,
   });
+  vi.useFakeTimers({ toFake: ['performance'] });
+  onTestFinished(() => void vi.useRealTimers());
   const samples = [];
-  for (const sample of polled) samples.push({ ...sample, members: await checkAddresses(sample.members) });
+  for (const sample of polled) {
+    vi.advanceTimersByTime(2_000);
+    samples.push({ ...sample, members: await checkAddresses(sample.members) });
+  }
   return viewOf(samples);
 }
 
@@ -43,4 +49,23 @@ test.each([
     ...(at >= 4 && { c: at === 4 ? 'hung' : 'down' }),
   }));
   expect((await buildView(polled, { wasShared: true })).members[2]?.health).toBe(health);
+});
+
+test('a member that has responded at its address stays down, even if its peers count it as connected', async () => {
+  const polled = samplesUntil(30, (at) => ({
+    a: { page: peersPage(at, { b: 1, c: 1 }) },
+    b: { page: peersPage(at, { a: 1, c: 1 }) },
+    ...(at >= 4 && { c: 'down' }),
+  }));
+  const view = await buildView(polled);
+  expect([view.members[2]?.health, getDiagnosis(view).badge.label]).toEqual(['DOWN', 'AT RISK']);
+});
+
+test('a member that was down from the start keeps its address while it boots', async () => {
+  const polled = samplesUntil(10, (at) => ({
+    a: { page: peersPage(at, { b: 1, c: Number(at >= 8) }) },
+    b: { page: peersPage(at, { a: 1, c: Number(at >= 8) }) },
+    c: 'down',
+  }));
+  expect(getDiagnosis(await buildView(polled)).badge.label).toBe('AT RISK');
 });
