@@ -3,7 +3,7 @@ import { dirname, join, parse, resolve } from 'node:path';
 import { quoteShellArg } from '../util/strings.ts';
 import { createFileKindError, detectFileKind } from './input/file-kinds.ts';
 import { describeFileError } from './input/input-error.ts';
-import { decodeText, isText } from './input/text.ts';
+import { decodeText, hasTooManyLines, isText, maxSmallFileLines } from './input/text.ts';
 import { isWritable, readRegularFile } from './regular-file.ts';
 
 /** A certificate, key or token file. `from` is the flag, variable or config line that specified it. */
@@ -23,6 +23,8 @@ const joinError = (...parts: readonly (string | undefined)[]): Error =>
 export function readCredentialFile(file: CredentialFile): Buffer {
   const bytes = readBytes(file);
   const kind = detectFileKind(bytes);
+  if (kind === undefined && hasTooManyLines(bytes))
+    throw createFileError(file, `has more than ${maxSmallFileLines} lines`, 'pass a certificate, key or token file');
   if (kind === undefined) return bytes;
   const { remedy } = kind;
   // A command with a remark needs more than a path, so it is shown as a template.

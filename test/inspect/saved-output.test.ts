@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { inspect } from 'node:util';
 import { gunzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
@@ -180,4 +181,19 @@ test('asks for the metrics page with curl if a K3s bundle has no etcd data', () 
   const result = assessSavedOutput([{ name: 'etcd/memberlist.json', text: '' }]) ?? expect.fail('no result');
   const text = formatSavedReport({ ...result, paths: [], logPaths: [], skippedPaths: [] }, false);
   expect(text).toContain('curl http://127.0.0.1:2381/metrics');
+});
+
+describe('millions of lines', () => {
+  test.each(['\n', 'x\n', '> \n'])('of %j are skipped and counted', (filler) => {
+    const text = `${list('a')}${filler.repeat(2_000_000)}${row('a')}memberID:\n`;
+    const result = assess({ 'paste.txt': text });
+    expect(result.states).toEqual(['up']);
+    expect(inspect(result, { depth: 4 })).toContain('line 2000003 is truncated');
+  });
+
+  test('that could be output are reported as a gap', () => {
+    const result = assess({ 'paste.txt': `${list('a')}${row('a')}${'a_b\n'.repeat(2_000_000)}` });
+    expect(result.level).toBe('unknown');
+    expect(inspect(result, { depth: 4 })).toContain('it has too many lines to read in full');
+  });
 });

@@ -1,7 +1,7 @@
 import { assessSavedCluster, type SavedAssessment } from '../../model/files/assess-saved.ts';
 import { buildSavedCluster } from './build-sample.ts';
 import type { SavedText } from './detect.ts';
-import { parseSavedFile } from './parse-file.ts';
+import { parseSavedFiles } from './parse-file.ts';
 
 /** `files` has the names of the files that were used. The texts are not sanitized yet. */
 export type SavedOutputResult = SavedAssessment & { readonly files: readonly string[] };
@@ -14,7 +14,7 @@ export function assessSavedOutput(
   texts: readonly SavedText[],
   gaps: readonly string[] = [],
 ): SavedOutputResult | undefined {
-  const records = texts.flatMap(parseSavedFile);
+  const records = parseSavedFiles(texts);
   if (records.length === 0) return undefined;
   const files = [...new Set(records.map(({ file }) => file))];
   return { ...assessSavedCluster(buildSavedCluster(records, gaps)), files };

@@ -8,17 +8,28 @@ import { parseSavedPages, seriesLinePattern } from './parse-pages.ts';
 import { parseEtcdctlRow, parseSimpleLine } from './parse-rows.ts';
 import type { LocatedRecord, SavedRecord } from './records.ts';
 
-/** Finds all output in a file, between any prompts, prose and Markdown. Returns no records for an unrelated file. */
-export function parseSavedFile({ name, text: content }: SavedText): readonly LocatedRecord[] {
+/** The lines that can still be parsed. All files share it, because an archive can hold any number of them. */
+type LineBudget = { left: number };
+
+/** Enough for over 100 metrics pages. */
+const maxLines = 250_000;
+
+/** Finds all output in the files, between any prompts, prose and Markdown. An unrelated file has no records. */
+export function parseSavedFiles(texts: readonly SavedText[]): readonly LocatedRecord[] {
+  const budget = { left: maxLines };
+  return texts.flatMap((text) => parseSavedFile(text, budget));
+}
+
+function parseSavedFile({ name, text: content }: SavedText, budget: LineBudget): readonly LocatedRecord[] {
   const locate = (record: SavedRecord, run = 0): LocatedRecord => ({ ...record, file: name, run });
   if (hasAlarmListName(name) && emptyList.test(content.trim())) return [locate({ kind: 'alarms', alarms: [] })];
-  const lines = stripVTControlCharacters(content).split('\n').map(trimLine);
+  const { lines, numbers, isComplete } = selectLines(content, budget);
   const records = parseSavedPages(lines).map((record) => locate(record));
   for (let [index, run] = [0, 0]; index < lines.length; ) {
     const { found, end, isWhole } = parseBlock(lines, index);
     const block = lines.slice(index, end).join('\n');
     if (found === undefined && isUnreadOutput(block))
-      records.push(locate({ kind: 'gap', reason: `line ${index + 1} is truncated, wrapped or edited` }));
+      records.push(locate({ kind: 'gap', reason: `line ${numbers[index]} is truncated, wrapped or edited` }));
     for (const record of found ?? []) records.push(locate(record, run));
     if (isWhole || (found === undefined && block !== '')) run += 1;
     index = end;
@@ -27,6 +38,7 @@ export function parseSavedFile({ name, text: content }: SavedText): readonly Loc
     records.push(
       locate({ kind: 'gap', reason: 'etcdctl reported an unhealthy cluster, but that endpoint is missing' }),
     );
+  if (!isComplete) records.push(locate({ kind: 'gap', reason: 'it has too many lines to read in full' }));
   const hasOutput = records.some(({ kind }) => kind !== 'client-error');
   if (hasOutput || !hasCommandName(name)) return hasOutput ? records : [];
   return [...records, locate({ kind: 'gap', reason: 'it has no etcdctl output in table, simple or JSON format' })];
@@ -34,10 +46,40 @@ export function parseSavedFile({ name, text: content }: SavedText): readonly Loc
 
 const emptyList = /^(?:\{\s*(?:"header":\s*\{[^{}]*\}\s*)?\})?$/;
 
-/** Removes indentation and Markdown quotes. Browsers and newer etcdctl versions insert no-break spaces. */
+/** Stands for any number of lines without output. Unlike an empty line, it separates the output of two commands. */
+const prose = '...';
+
+/**
+ * Returns the trimmed lines that can be output, and the last line, with their line numbers. All other lines are skipped
+ * without creating a string for each, and each run of them becomes one line.
+ */
+function selectLines(text: string, budget: LineBudget) {
+  const [lines, numbers]: [string[], number[]] = [[], []];
+  // Every line of etcdctl's formats and of a metrics page has one of these characters.
+  const punctuation = /[,:_|\u2502"([\]{}]/g;
+  let number = 1;
+  for (let next = 0; next <= text.length; budget.left -= 1) {
+    if (budget.left === 0) return { lines: [...lines, ''], numbers, isComplete: false };
+    punctuation.lastIndex = next;
+    const found = punctuation.test(text) ? punctuation.lastIndex - 1 : text.length;
+    const start = text.lastIndexOf('\n', found - 1) + 1;
+    if (start > next) {
+      lines.push(/[^\s>]/.test(text.slice(next, start)) ? prose : '');
+      numbers.push(number);
+      for (; next < start; next += 1) if (text.charCodeAt(next) === 0x0a) number += 1;
+    }
+    next = text.indexOf('\n', found) + 1 || text.length + 1;
+    lines.push(trimLine(text.slice(start, next - 1)));
+    numbers.push(number);
+    number += 1;
+  }
+  return { lines, numbers, isComplete: true };
+}
+
+/** Removes colors, indentation and Markdown quotes. Browsers and newer etcdctl versions insert no-break spaces. */
 const trimLine = (line: string): string =>
   redactUrls(
-    line
+    stripVTControlCharacters(line)
       .replaceAll('\u00a0', ' ')
       .replace(/^[\s>]+/, '')
       .trimEnd(),

@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { TextDecoder } from 'node:util';
+import { getOrCreate } from '../../util/collections.ts';
 import { readRegularFile } from '../regular-file.ts';
 import { createFileKindError, detectFileKind } from './file-kinds.ts';
 import { InputError } from './input-error.ts';
@@ -28,12 +29,33 @@ export const isUnicode = (bytes: Buffer): boolean => detectEncoding(bytes) !== '
 export function decodeText(bytes: Buffer): string {
   const encoding = detectEncoding(bytes);
   if (encoding !== 'utf-8' || isUtf8(bytes)) return normalizeText(new TextDecoder(encoding).decode(bytes));
-  // A Windows editor may have added one line to a file that is otherwise UTF-8.
-  const lines = bytes.toString('latin1').split('\n');
-  return normalizeText(lines.map((line) => decodeLine(Buffer.from(line, 'latin1'))).join('\n'));
+  return normalizeText(mapBlocks(bytes.toString('latin1'), decodeMixedLines));
 }
 
-const decodeLine = (bytes: Buffer): string => new TextDecoder(isUtf8(bytes) ? 'utf-8' : 'windows-1252').decode(bytes);
+/** A Windows editor may have added one line to a file that is otherwise UTF-8. `text` has one character per byte. */
+function decodeMixedLines(text: string): string {
+  const windows = new TextDecoder('windows-1252');
+  const decode = (part: string) => {
+    const bytes = Buffer.from(part, 'latin1');
+    return isUtf8(bytes) ? bytes.toString() : windows.decode(bytes);
+  };
+  if (!/[\xc2-\xf4][\x80-\xbf]/.test(text)) return decode(text);
+  const decoded = new Map<string, string>();
+  return text.replace(/[^\r\n]+/g, (line) => getOrCreate(decoded, line, () => decode(line)));
+}
+
+/** Transforms blocks of whole lines. A replacement in the whole text would need memory for millions of matches. */
+function mapBlocks(text: string, transform: (block: string) => string): string {
+  const lineEnd = /\r\r\n|\r\n?|\n/g;
+  const blocks: string[] = [];
+  for (let start = 0; start < text.length; ) {
+    lineEnd.lastIndex = start + 65_536;
+    const end = lineEnd.test(text) ? lineEnd.lastIndex : text.length;
+    blocks.push(transform(text.slice(start, end)));
+    start = end;
+  }
+  return blocks.join('');
+}
 
 /** Streaming `decodeText` for UTF-8 and UTF-16. The first chunk must hold the head, as `openInputFiles` ensures. */
 export async function* decodeTextStream(bytes: AsyncIterable<Buffer>): AsyncGenerator<string, void> {
@@ -52,7 +74,9 @@ export async function* decodeTextStream(bytes: AsyncIterable<Buffer>): AsyncGene
 
 /** A file that was converted twice has `\r\r\n`, and concatenated files have one BOM each. */
 const normalizeText = (text: string): string =>
-  (text.includes('\r') ? text.replace(/\r\r\n|\r\n?/g, '\n') : text).replaceAll('\ufeff', '');
+  text.includes('\r') || text.includes('\ufeff')
+    ? mapBlocks(text, (block) => block.replace(/\r\r\n|\r\n?/g, '\n').replaceAll('\ufeff', ''))
+    : text;
 
 /** The lines completed by one chunk, without line endings. */
 export type LineBatch = {
@@ -84,5 +108,13 @@ export function readSmallText(path: string): string {
   const kind = detectFileKind(bytes);
   if (kind !== undefined) throw createFileKindError(kind, path);
   if (!isText(bytes)) throw new InputError('refused', 'it is not a text file');
+  if (hasTooManyLines(bytes)) throw new InputError('refused', `it has more than ${maxSmallFileLines} lines`);
   return decodeText(bytes);
 }
+
+/** The limit for a config or credential file, whose parsers keep every line. A public CA bundle has about 4,000. */
+export const maxSmallFileLines = 100_000;
+
+export const hasTooManyLines = (bytes: Buffer): boolean =>
+  bytes.length > maxSmallFileLines &&
+  bytes.toString('latin1').split(/\r\n?|\n/, maxSmallFileLines + 2).length > maxSmallFileLines + 1;

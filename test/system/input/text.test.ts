@@ -53,3 +53,14 @@ test.each([
   writeFileSync(join(directory, 'file'), bytes);
   expect(() => readSmallText(join(directory, 'file'))).toThrow(why);
 });
+
+test.each(['\r', '\r\n', '\r\r\n'])('decodes a long file whose lines end with %j', (ending) => {
+  const line = Buffer.concat([Buffer.from(`ä${ending}`), Buffer.from(`ä${ending}`, 'latin1')]);
+  expect(decodeText(Buffer.alloc(line.length * 50_000, line)) === 'ä\n'.repeat(100_000)).toBe(true);
+});
+
+test.each(['\n', '\r'])('refuses a config file with too many %j', (ending) => {
+  const path = join(directory, 'many-lines');
+  writeFileSync(path, ending.repeat(100_001));
+  expect(() => readSmallText(path)).toThrow('it has more than 100000 lines');
+});
