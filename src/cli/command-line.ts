@@ -3,11 +3,13 @@ import { actionIds } from '../model/core/option-values.ts';
 import { cleanLines } from '../text/clean.ts';
 import { UsageError } from '../text/errors.ts';
 import { limitReportWidth } from '../text/report-width.ts';
+import { noteSecretsLazily, redactSecrets } from '../text/secrets.ts';
 import { findClosestMatch } from '../util/strings.ts';
 import { commands } from './commands/commands.ts';
 import { getCommandHint, getFlagHint } from './options/etcdctl-hints.ts';
 import { addHelp, configureHelp, type HelpSections } from './options/help.ts';
 import { asSeconds } from './options/parsers.ts';
+import { findSecretArguments, listFlags, splitFlag } from './options/secret-arguments.ts';
 import { formatConnectionHelp } from './options/shared-flags.ts';
 import { exitOnSignalIfPid1 } from './process/signals.ts';
 import { print } from './process/standard-output.ts';
@@ -17,6 +19,8 @@ import { version } from './process/version.ts';
 const signalHandlingCommands: ReadonlySet<string> = new Set(['serve', 'record', 'diagnose', ...actionIds]);
 
 export async function runCommandLine(argv: readonly string[]): Promise<void> {
+  // This needs the flags of all commands, so it runs only when an error is printed.
+  noteSecretsLazily(() => findSecretArguments(argv, createProgram(), process.env));
   const args = chooseCommand(argv, process.stdout.isTTY === true);
   if (!signalHandlingCommands.has(args[0] ?? '')) exitOnSignalIfPid1();
   const columns = (process.stdout.isTTY ? process.stdout.columns : Number(process.env.COLUMNS)) || 80;
@@ -68,11 +72,19 @@ export function createProgram(commandName?: string, columns = 80): Command {
 function rethrowAsUsageError(error: CommanderError, command: Command): never {
   if (error.exitCode === 0 || error.code === 'commander.help') throw error;
   const text = error.message.replace(/^error: /, '').replace(/\.$/, '');
-  const [, flag = ''] = /^unknown option '(--?[\w-]+)/.exec(text) ?? [];
-  const [first = text, suggestion] = text.split(/\n\((.*)\)$/);
-  const helpHint =
-    error.code === 'commander.missingArgument' ? `see etcdoc ${command.name()} --help` : 'see etcdoc --help';
-  throw new UsageError(first, getFlagHint(flag) ?? suggestion ?? helpHint);
+  const [, unknownFlag] = /^unknown option '(.*)'/s.exec(text) ?? [];
+  if (unknownFlag !== undefined) {
+    const { name, closest } = splitFlag(unknownFlag, listFlags([command]));
+    const hint = getFlagHint(name) ?? (closest === undefined ? 'see etcdoc --help' : `Did you mean ${closest}?`);
+    throw new UsageError(`unknown option '${name}'`, hint);
+  }
+  const helpHint = `see etcdoc ${command.name()} --help`;
+  if (error.code === 'commander.excessArguments') {
+    const arg = command.args[command.registeredArguments.length] ?? '';
+    const hint = redactSecrets(arg) === arg ? helpHint : 'use --user NAME:PASSWORD, and quote a password with spaces';
+    throw new UsageError(command.name(), `unexpected argument "${arg}"`, hint);
+  }
+  throw new UsageError(text, error.code === 'commander.missingArgument' ? helpHint : 'see etcdoc --help');
 }
 
 const globalFlags = new Set(['-h', '--help', '-V', '--version']);

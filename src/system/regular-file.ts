@@ -35,6 +35,7 @@ export const fileErrorMessages: Readonly<Record<string, string>> = {
   EFBIG: 'it is larger than 16 MiB',
   ENXIO: 'it is not a regular file',
   EISDIR: 'it is a directory',
+  ENAMETOOLONG: 'the name is too long',
 };
 
 /** Returns false if the path does not exist. */

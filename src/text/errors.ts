@@ -1,4 +1,5 @@
 import { clean, cleanLines, type PrintableText } from './clean.ts';
+import { redactSecrets } from './secrets.ts';
 
 /** Invalid usage or configuration, which exits with code 2. The parts (what, where, what to do) form one line. */
 export class UsageError extends Error {
@@ -19,7 +20,13 @@ export function withUsageErrors<T>(open: () => T): T {
 
 export function formatErrorLine(error: unknown): PrintableText {
   const text = error instanceof Error ? error.message || error.name : String(error);
-  return cleanLines(`etcdoc: ${clean(text.trim().replace(/\s*\n\s*/g, ' '))}\n`);
+  return cleanLines(
+    `etcdoc: ${clean(
+      redactSecrets(text)
+        .trim()
+        .replace(/\s*\n\s*/g, ' '),
+    )}\n`,
+  );
 }
 
 export function errorMessage(error: unknown): string {
@@ -34,6 +41,7 @@ const writeErrorMessages: Readonly<Record<string, string>> = {
   ENOSPC: 'no space left on device',
   EDQUOT: 'disk quota exceeded',
   EFBIG: 'the file would become too large',
+  ENAMETOOLONG: 'the name is too long',
   EISDIR: 'it is a directory',
   EFTYPE: 'it is not a regular file',
 };

@@ -2,14 +2,7 @@ import * as z from 'zod';
 import { UsageError } from '../../text/errors.ts';
 import type { Environment } from '../process/environment.ts';
 import { allSettings, type SettingDefinition } from './settings.ts';
-import {
-  matchChoice,
-  normalizeInput,
-  parseBoolean,
-  parseFiniteNumber,
-  resolveConfigPath,
-  type TextKind,
-} from './user-input.ts';
+import { matchChoice, normalizeInput, parseBoolean, parseFiniteNumber, type TextKind } from './user-input.ts';
 import { quotingHint, type YamlEntry, type YamlNode, type YamlScalar } from './yaml-tree.ts';
 
 /** The converted content of a config file, and the YAML entry for each dotted path. */
@@ -79,9 +72,9 @@ export function convertConfig(root: YamlNode, rootSchema: z.ZodType, file: strin
     if (node.isNull) return undefined;
     if (path.at(-2) === 'labels') return node.text.trim() === '' ? undefined : node.text;
     const kind = getTextKind(path, schema);
-    const text = normalizeInput(node.text, kind, from, env);
+    const text = normalizeInput(node.text, kind, from, env, file);
     if (text === undefined) return canBeEmpty(path) ? '' : undefined;
-    return kind === 'path' ? resolveConfigPath(text, file) : convertScalar(text, schema);
+    return kind === 'path' ? text : convertScalar(text, schema);
   }
 
   return { content: convertGroup([{ key: '', line: 1, node: root }], [], rootSchema) ?? {}, entryByPath };

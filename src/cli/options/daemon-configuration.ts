@@ -18,7 +18,7 @@ export async function readDaemonConfig(flags: ServeFlags): Promise<DaemonConfig 
   const outputs: OutputsConfig = Object.fromEntries(outputIds.map((key) => [key, config?.serve?.[key]]));
   const settings = readServeSettings(flags, process.env, config);
   // Commands in alerts run in another shell, without the daemon's user, password and proxy variables.
-  const connection = { ...plan.connection, user: plan.user?.name, proxy: undefined };
+  const connection = { ...plan.connection, user: plan.user?.name.split(':')[0], proxy: undefined };
   // A daemon runs for months, so it uses the distribution's admin credentials only on request.
   const usesKubernetes =
     plan.kubernetes?.isChosen || parseSetting(readSettings(['portForward'], flags, process.env, config), 'portForward');

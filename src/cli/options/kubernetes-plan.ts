@@ -2,6 +2,7 @@ import { delimiter, join, resolve } from 'node:path';
 import type { KubernetesAccess } from '../../collector/transport/connection.ts';
 import { listKubeconfigs } from '../../model/commands/distributions.ts';
 import { errorMessage, UsageError } from '../../text/errors.ts';
+import { findSecrets, noteSecrets } from '../../text/secrets.ts';
 import { getHomeDirectory } from '../process/environment.ts';
 import type { DiscoveryResult } from './discovery.ts';
 import { isFromFlag, parseSetting, type RawConnection } from './read-settings.ts';
@@ -50,6 +51,7 @@ export function planKubernetes(
 /** The files that kubectl reads. */
 function listDefaultFiles(): readonly string[] {
   const listed = (process.env.KUBECONFIG ?? '').split(delimiter).filter((path) => path !== '');
+  noteSecrets(listed.flatMap(findSecrets));
   return listed.length > 0
     ? listed.map((path) => resolve(path))
     : [join(getHomeDirectory(process.env), '.kube/config')];

@@ -1,6 +1,7 @@
 import type { ListenAddress } from '../../daemon/state/settings.ts';
 import type { LogStart } from '../../diagnostics/diagnostic.ts';
 import { UsageError } from '../../text/errors.ts';
+import { findSecrets } from '../../text/secrets.ts';
 import { parseDuration } from '../../util/duration.ts';
 import { suggestValue } from '../../util/strings.ts';
 import { dayMs, parseTimeOfDay } from '../../util/time.ts';
@@ -202,7 +203,8 @@ export function normalizeEndpoint(text: string, secure: boolean, from: string): 
   const url = URL.parse(withScheme);
   if (withScheme.includes('@'))
     throw new UsageError(from, 'an endpoint contains a user name or password', 'use --user or ETCDCTL_USER instead');
-  if (url === null || url.hostname === '')
+  // A token is a valid host name, but must not reach a DNS server or a report.
+  if (url === null || url.hostname === '' || findSecrets(input).includes(input))
     throw new UsageError(
       from,
       `invalid endpoint ${redact(input)}`,

@@ -53,6 +53,7 @@ export function getReadErrorHint(code: string | undefined): string {
     return 'permission denied, run as a user with read access (root on most hosts)';
   if (code === 'EISDIR') return 'it is a directory, pass a file';
   if (code === 'EFTYPE' || code === 'ENXIO') return 'it is not a regular file';
+  if (code === 'ENAMETOOLONG') return 'the name is too long, pass the path of a file and not its content';
   return code ?? 'check the path';
 }
 

@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import type { Command, Option } from 'commander';
 import { UsageError } from '../../text/errors.ts';
+import { findSecrets, isKeyMaterial, noteSecrets } from '../../text/secrets.ts';
 import { type Environment, getHomeDirectory } from '../process/environment.ts';
 
 // Flags, variables and the config file share these rules for user input.
@@ -23,12 +24,16 @@ export const getFlagKind = (flag = ''): TextKind => kindByPlaceholder[flag.split
 
 export const isListFlag = (flag = ''): boolean => /<(urls|kinds)>$/.test(flag);
 
-/** Returns undefined for empty input, which counts as unset. Errors omit the input, which can be secret. */
+/**
+ * Returns undefined for empty input, which counts as unset. Errors omit the input, which can be secret. `configFile` is
+ * the file that the input comes from.
+ */
 export function normalizeInput(
   input: string | undefined,
   kind: TextKind,
   from: string,
   env: Environment,
+  configFile?: string,
 ): string | undefined {
   if (input === undefined || input === '' || input === '\r') return undefined;
   if (kind === 'password') return input;
@@ -36,8 +41,23 @@ export function normalizeInput(
   const text = input.trim();
   if (['', '""', "''"].includes(text)) return undefined;
   if (kind !== 'user' && isQuoted(text)) throw new UsageError(from, 'the value contains quotes', removeQuotesHint);
-  return kind === 'path' && /^~(\/|$)/.test(text) ? join(getHomeDirectory(env), text.slice(1)) : text;
+  const secrets = findSecrets(text);
+  if (kind !== 'path') {
+    if (isKeyMaterial(text)) throw new UsageError(from, 'the value looks like a key or token', 'check the value');
+    noteSecrets(secrets);
+    return text;
+  }
+  const expanded = /^~(\/|$)/.test(text) ? join(getHomeDirectory(env), text.slice(1)) : text;
+  const path = configFile === undefined ? expanded : resolveConfigPath(expanded, configFile);
+  if (secrets.length === 0 || existsSync(path)) return path;
+  // Reports and alerts also name paths, so a secret must not get that far.
+  if (!newFileFlags.includes(from) && (isKeyMaterial(text) || !/^[.~]*\/|\.[a-z]{2,6}$/.test(text)))
+    throw new UsageError(from, 'no such file, and the value looks like a key, token or password', 'pass a path');
+  noteSecrets(secrets);
+  return path;
 }
+
+const newFileFlags = ['--record', '--report'];
 
 export const readVariable = (env: Environment, name: string, kind: TextKind = 'text'): string | undefined =>
   normalizeInput(env[name], kind, name, env);
@@ -54,7 +74,7 @@ export function findCredentialPitfall(text: string): string | undefined {
 }
 
 /** Resolves relative to the config file. For compatibility with 0.7, a match in the working directory wins. */
-export const resolveConfigPath = (path: string, configFile: string): string =>
+const resolveConfigPath = (path: string, configFile: string): string =>
   isAbsolute(path) || existsSync(path) ? path : resolve(dirname(configFile), path);
 
 /** Drops empty items, which template loops tend to leave. */

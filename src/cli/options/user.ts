@@ -1,5 +1,6 @@
 import { clean } from '../../text/clean.ts';
 import { UsageError } from '../../text/errors.ts';
+import { noteSecrets, redactSecrets } from '../../text/secrets.ts';
 import type { RawSetting } from './read-settings.ts';
 import { findCredentialPitfall } from './user-input.ts';
 
@@ -22,6 +23,8 @@ export function parseUser(user: RawSetting | undefined, password: RawSetting | u
   const colon = password === undefined ? value.indexOf(':') : -1;
   const [name, inline] = colon < 0 ? [value] : [value.slice(0, colon), value.slice(colon + 1)];
   if (name === '') throw new UsageError(from, 'the user name is empty', 'use NAME or NAME:PASSWORD');
+  // The password can follow the wrong separator, or be given twice.
+  noteSecrets(/[\s:;,=/|](.+)/s.exec(name)?.slice(1) ?? []);
   return {
     name,
     password: password?.value ?? inline,
@@ -44,7 +47,7 @@ export function promptForPassword(name: string, from: string): Promise<string> {
   }
   // Disable echo before the prompt, in case the user types immediately.
   stdin.setRawMode(true);
-  stderr.write(clean(`Password for ${name}: `));
+  stderr.write(clean(`Password for ${redactSecrets(name)}: `));
   stdin.setEncoding('utf8').resume();
   return new Promise((resolve, reject) => {
     let typed = '';

@@ -8,6 +8,7 @@ import {
   YAMLException,
 } from 'js-yaml';
 import { UsageError } from '../../text/errors.ts';
+import { findSecrets, noteSecrets } from '../../text/secrets.ts';
 
 /** A YAML value whose scalars are all still strings. */
 export type YamlNode =
@@ -79,6 +80,7 @@ export function parseYamlTree(text: string, file: string): YamlNode | undefined 
       if (!('text' in name)) return fail(lineNo, 'a key is not a string', 'fill in the template, or quote the value');
       if (keys.has(name.text)) fail(lineNo, 'duplicated mapping key', 'correct the YAML');
       keys.add(name.text);
+      noteSecrets(findSecrets(name.text));
       const node = readNode(childEvents.next().value, 'valueEnd' in event ? event.valueEnd : undefined);
       const previous = pairs.at(-1);
       if (previous?.key === 'password' && previous.line === lineNo && 'valueEnd' in event && !hasColon(event.valueEnd))

@@ -24,6 +24,7 @@ import { raceAbort } from '../../system/deadline.ts';
 import { InputError } from '../../system/input/input-error.ts';
 import { cleanLines } from '../../text/clean.ts';
 import { errorMessage, UsageError } from '../../text/errors.ts';
+import { redactSecrets } from '../../text/secrets.ts';
 import { createConnector, readConnection } from '../options/read-connection.ts';
 import { checkBackupsFlag, checkReadable } from '../options/readable-files.ts';
 import type { ConnectionFlags } from '../options/shared-flags.ts';
@@ -102,10 +103,12 @@ async function runAll(prepared: readonly PreparedRun[], flags: DiagnoseFlags, ca
   const progress = openProgress();
   const results: DiagnosticResult[] = [];
   for (const [diagnostic, run] of prepared) {
-    const result =
+    const raw =
       typeof run === 'string'
         ? toFailedResult(diagnostic, run)
         : await runOne(diagnostic, run, cancelled, progress.show).finally(progress.clear);
+    // Without a verdict, the summary is an error message, which can quote an argument.
+    const result = raw.verdict === 'unknown' ? { ...raw, summary: redactSecrets(raw.summary) } : raw;
     if (flags.output === 'text')
       await print(cleanLines(`${results.length > 0 ? '\n' : ''}${formatDiagnosticResult(result)}`));
     results.push(result);

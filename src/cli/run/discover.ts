@@ -12,6 +12,7 @@ import { listKubeconfigs } from '../../model/commands/distributions.ts';
 import { wrapParagraph } from '../../report/text-layout.ts';
 import { isReadable } from '../../system/regular-file.ts';
 import { clean, cleanLines, formatJson, type PrintableText, redactUrls } from '../../text/clean.ts';
+import { redactSecrets } from '../../text/secrets.ts';
 import { formatDay, formatIsoTime } from '../../util/time.ts';
 import { readConfigFile } from '../options/config-file.ts';
 import { resolveHostRoot } from '../options/discovery.ts';
@@ -57,7 +58,7 @@ async function describeConfigured(): Promise<string> {
   const { endpoints, metricsUrls } = readSettings(['endpoints', 'metricsUrls'], {}, process.env, config);
   const setting = endpoints?.value === '' ? metricsUrls : endpoints;
   return setting
-    ? `. Other commands need no discovery: they use ${redactUrls(setting.value)} from ${setting.from}`
+    ? `. Other commands need no discovery: they use ${redactSecrets(redactUrls(setting.value))} from ${setting.from}`
     : '';
 }
 

@@ -14,6 +14,7 @@ import {
 import { wrapParagraph } from '../../report/text-layout.ts';
 import { clean, type PrintableText } from '../../text/clean.ts';
 import { errorMessage, UsageError } from '../../text/errors.ts';
+import { redactSecrets } from '../../text/secrets.ts';
 import { formatInteger, joinNames } from '../../util/format.ts';
 import { quoteShellArg } from '../../util/strings.ts';
 import { resolveDatabaseFlag } from '../options/database-flag.ts';
@@ -81,7 +82,7 @@ function printKeys(list: KeyList, query: KeyListQuery, columns: 'names' | 'clust
     {
       pages,
       getName: ({ key }) => key,
-      getNotes: (count) => (count === 0 ? [emptyNote, ...list.notes] : list.notes),
+      getNotes: (count) => (count === 0 ? [redactSecrets(emptyNote), ...list.notes] : list.notes),
       problem: () => list.problem,
     },
     flags.output === 'json' ? createJsonListFormat(header, 'keys') : createTextListFormat(keyListColumns[columns]),

@@ -6,6 +6,7 @@ import type { Cluster, User } from '@kubernetes/client-node/dist/config_types.js
 import { load, YAMLException } from 'js-yaml';
 import { describeFileError } from '../../system/input/input-error.ts';
 import { readSmallText } from '../../system/input/text.ts';
+import { findSecrets, noteSecrets, redactSecrets } from '../../text/secrets.ts';
 import { getNested, isRecord } from '../../util/json.ts';
 import { joinFirstFew } from '../../util/strings.ts';
 import { toYamlList } from '../discovery/yaml-values.ts';
@@ -61,7 +62,7 @@ function readKubeconfig(path: string) {
   if (!isRecord(content)) throw createError(`${path} is not a kubeconfig`);
   const config = new KubeConfig();
   try {
-    config.loadFromString(JSON.stringify(content), { onInvalidEntry: 'filter' });
+    config.loadFromString(JSON.stringify(content, noteMisplacedSecret), { onInvalidEntry: 'filter' });
     config.makePathsAbsolute(dirname(resolve(path)));
   } catch {
     throw createError(`${path} is not a valid kubeconfig: check it with kubectl config view`);
@@ -69,11 +70,19 @@ function readKubeconfig(path: string) {
   return { path, content, config };
 }
 
+/** The keys whose values errors quote. */
+const quotedKeys = /^(?:client-key|client-certificate|certificate-authority|token-?file|command|current-context)$/i;
+
+function noteMisplacedSecret(key: string, value: unknown): unknown {
+  if (typeof value === 'string' && quotedKeys.test(key)) noteSecrets(findSecrets(value));
+  return value;
+}
+
 function parseYaml(path: string): unknown {
   try {
     const text = readSmallText(path);
     // kubectl accepts empty files and duplicate keys.
-    return /^\s*[^#\s]/m.test(text) ? load(text, { json: true, maxAliases: 100 }) : {};
+    return /^[^\S\n]*[^#\s]/m.test(text) ? load(text, { json: true, maxAliases: 100 }) : {};
   } catch (error) {
     if (!(error instanceof YAMLException)) throw createError(`cannot read ${path}: ${describeFileError(error)}`);
     // The parser's message quotes the lines around the error, which can hold a key.
@@ -81,4 +90,4 @@ function parseYaml(path: string): unknown {
   }
 }
 
-const createError = (text: string): EtcdError => new EtcdError('other', text);
+const createError = (text: string): EtcdError => new EtcdError('other', redactSecrets(text));

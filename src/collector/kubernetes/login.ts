@@ -9,6 +9,7 @@ import { readSecret } from '../../system/credential-file.ts';
 import { awaitWithTimeout } from '../../system/deadline.ts';
 import { describeFileError } from '../../system/input/input-error.ts';
 import { errorMessage } from '../../text/errors.ts';
+import { isKeyMaterial, redactSecrets } from '../../text/secrets.ts';
 import { getUrlPort } from '../../util/address.ts';
 import { getOrCreate } from '../../util/collections.ts';
 import type { KubernetesAccess } from '../transport/connection.ts';
@@ -101,7 +102,7 @@ function openSession(context: KubeContext, isChosen: boolean) {
     } catch (error) {
       const text = plugin ? explainPluginFailure(plugin, context) : explainUnusableUser(error, context);
       plugin?.kill('SIGKILL');
-      throw new EtcdError('auth', text);
+      throw new EtcdError('auth', redactSecrets(text));
     }
     return { context: context.name, server: `${server.origin}${server.pathname.replace(/\/$/, '')}`, options };
   };
@@ -123,7 +124,7 @@ function readTokenFile(path: string): string {
   try {
     return readSecret({ path }, 'token');
   } catch (error) {
-    throw new EtcdError('auth', errorMessage(error));
+    throw new EtcdError('auth', redactSecrets(errorMessage(error)));
   }
 }
 
@@ -180,6 +181,8 @@ function explainUnusableUser(error: unknown, { name }: KubeContext): string {
   if (error instanceof ExecCredentialPluginDeniedError)
     return `your kuberc does not allow the credential plugin of context ${name}`;
   const { path } = error as NodeJS.ErrnoException;
+  if (path !== undefined && isKeyMaterial(path))
+    return `context ${name} has a key or certificate in place of a path: use client-key-data, client-certificate-data or certificate-authority-data`;
   if (path !== undefined) return `cannot read ${path} for context ${name}: ${describeFileError(error)}`;
   return `the credentials of context ${name} are unusable: check them with kubectl`;
 }

@@ -4,6 +4,7 @@ import { formatStep } from '../../model/core/step.ts';
 import { formatCause } from '../../model/view/cause.ts';
 import { getCheckMetric } from '../../report/check-metric.ts';
 import { clean, cleanLines, type PrintableText, redactUrls } from '../../text/clean.ts';
+import { redactSecrets } from '../../text/secrets.ts';
 import { formatIsoTime } from '../../util/time.ts';
 import { type LogFormat, type LogLevel, logLevels, type ServeSettings } from '../state/settings.ts';
 import { createLineQueue, type LineQueue, type LineSink } from './line-queue.ts';
@@ -60,7 +61,8 @@ export function createDaemonLog(
     writeNotifications: (notifications) => {
       for (const notification of notifications) write(toDaemonLogEntry(notification, node), isRoutine(notification));
     },
-    message: (level, msg, text, fields = {}) => write(createEntry(level, msg, text, fields)),
+    message: (level, msg, text, fields = {}) =>
+      write(createEntry(level, msg, level === 'info' ? text : redactSecrets(text), fields)),
   };
 }
 
