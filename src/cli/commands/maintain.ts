@@ -157,7 +157,7 @@ export function createDrainReadyCommand(): Command {
       ['After the reboot, wait until the member has caught up', 'etcdoc drain-ready cp-1 --wait'],
     ],
     notes: [
-      'The command takes the maintenance lock, which blocks other actions until the member is back, for 20 minutes at most. --wait also releases it, and accepts only a restart that it observes or that came after --since.',
+      'The command takes the maintenance lock, which blocks other actions until the member is back, for 20 minutes at most. --wait also releases it, and accepts only a proven restart since the approval, its own start or --since.',
       'docs/maintenance.md has a complete script for a rolling reboot.',
       confirmationNote,
     ],

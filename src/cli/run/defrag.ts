@@ -12,6 +12,7 @@ import {
 } from '../options/defrag-settings.ts';
 import { createConnector, readConnection } from '../options/read-connection.ts';
 import type { ActionFlags } from '../options/shared-flags.ts';
+import { readVariable } from '../options/user-input.ts';
 import { runActionCommand } from './action-command.ts';
 
 /** The timeout for calls that normally return immediately. */
@@ -20,7 +21,7 @@ const maxCallTimeoutMs = 5000;
 export type DefragCommandFlags = ActionFlags & DefragFlags;
 
 export async function runDefragCommand(rawFlags: DefragCommandFlags): Promise<number> {
-  const flags = { ...rawFlags, dryRun: rawFlags.dryRun ?? (process.env.ETCD_DEFRAG_DRY_RUN || undefined) };
+  const flags = { ...rawFlags, dryRun: rawFlags.dryRun ?? readVariable(process.env, 'ETCD_DEFRAG_DRY_RUN') };
   const settings = readDefragSettings(flags, process.env);
   validateFlags(flags, settings);
   const rule = parseRule(settings.defragRule);
