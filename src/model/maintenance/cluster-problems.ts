@@ -101,7 +101,10 @@ function describeAlarm(alarm: Alarm): ClusterProblem {
   const brief = `alarm ${getAlarmName(alarm)} is active`;
   if (alarm.type === 'NOSPACE') return no('nospace', brief, 'resolve the alarm (see etcdoc check), then try again');
   if (alarm.type !== 'CORRUPT') return { ...no('alarm', describeUnknownAlarm(alarm), investigate), brief };
-  return { ...no('alarm', 'the CORRUPT alarm is active: the members hold different data', 'run etcdoc diagnose hashkv'), brief };
+  return {
+    ...no('alarm', 'the CORRUPT alarm is active: the members hold different data', 'run etcdoc diagnose hashkv'),
+    brief,
+  };
 }
 
 function checkLock(facts: Facts): ClusterProblem | undefined {
