@@ -165,7 +165,7 @@ describe('the timeline', () => {
     ['06:35', '06:36', ['clients gone: no watchers, no writes']],
     ['06:39', '06:43', []],
     ['06:43', '06:45', ['w-01, w-02 and w-03 drained: no impact, 98 writes/s, 44x the usual rate']],
-    ['06:45', '06:48', ['cp-2 rebooted as planned: down 52s, writes continued']],
+    ['06:45', '06:48', ['etcd restarted on cp-2: down 52s, writes continued']],
     ['06:48', '06:51', ['runaway writer label-sync: 53 writes/s']],
     ['06:51', '06:52', ['read burst: no impact, 7.8MB/s']],
     ['06:54:10', '06:55', ['runaway writer label-sync: 185 writes/s']],

@@ -12,6 +12,7 @@ import type { ClusterStateId, ProblemTraits } from '../core/traits.ts';
 import type { AnyMetricId } from '../metrics/custom-metrics.ts';
 import type { AnyChart, Cause, CauseId } from '../view/cause.ts';
 import type { Finding } from '../view/finding.ts';
+import { findPlannedReboot } from '../view/reboots.ts';
 import type { TimelineEntry } from '../view/timeline-entry.ts';
 import type { ClusterView } from '../view/view.ts';
 import { findClusterState } from './states.ts';
@@ -33,7 +34,7 @@ export type Problem = Pick<
 /**
  * Ranks the problem that explains the cluster state first, then the rest by severity. If there is a more specific
  * problem, symptoms are listed last, and only if they are critical. A planned reboot yields to every other problem.
- * Within a severity, a member that refuses connections comes first.
+ * Within a severity, a member that refuses connections comes first, unless it went down for a reboot.
  */
 export function rankProblems(view: ClusterView, state: ClusterStateId | undefined): readonly Problem[] {
   const causes = view.causes
@@ -50,7 +51,10 @@ export function rankProblems(view: ClusterView, state: ClusterStateId | undefine
   );
   const isRefusing = ({ isAbsence, subject }: Problem) =>
     isAbsence === true &&
-    view.members.some(({ id, sample }) => id === subject && sample.statusError?.code === 'port-closed');
+    view.members.some(
+      (member) =>
+        member.id === subject && member.sample.statusError?.code === 'port-closed' && !findPlannedReboot(view, member),
+    );
   const all = [...causes, ...unexplained.map((finding) => toProblem(finding, view, state))];
   const problems = sortBySeverity(all.toSorted((a, b) => Number(isRefusing(b)) - Number(isRefusing(a))));
   const unplanned = problems.filter(({ id }) => id !== 'planned-reboot');

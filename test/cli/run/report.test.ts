@@ -33,9 +33,11 @@ describe('etcdoc report', () => {
     const range = ['--from', '2026-12-22T20:07:20+01:00', '--to', '2026-12-22T19:09:00Z'];
     const { code, stdout } = await runProgram(['report', nodes, '-o', 'md', ...range], { env: { TZ: 'Asia/Tokyo' } });
     expect(code).toBe(0);
-    expect(stdout).toMatch(/^# etcd from 2026-12-22 19:07:2\d to 19:08:5\d UTC\n\n.*s, cp-1 rebooted as planned;/);
+    expect(stdout).toMatch(
+      /^# etcd from 2026-12-22 19:07:2\d to 19:08:5\d UTC\n\n.*s, cp-1 restarted etcd as planned;/,
+    );
     expect(stdout).toContain('| cp-2 | never |');
-    expect(stdout).not.toContain('cp-2 rebooted');
+    expect(stdout).not.toContain('etcd restarted on cp-2');
   });
 
   test.each([
@@ -89,7 +91,7 @@ describe('top --report', () => {
   test('writes an owner-only file when top exits', async () => {
     const { stderr } = await runProgram(['top', '-b', '--replay', nodes, '--report', 'end.html'], { cwd });
     expect(stderr).toBe('etcdoc: wrote the report end.html\n');
-    expect(read('end.html')).toContain('cp-1 and cp-2 rebooted as planned');
+    expect(read('end.html')).toContain('cp-1 and cp-2 restarted etcd as planned');
     expect(statSync(join(cwd, 'end.html')).mode & 0o777).toBe(0o600);
   });
 

@@ -170,3 +170,12 @@ describe('no member is safe to take down', () => {
     expect(listDrainable(afterElections(4))).toEqual([]);
   });
 });
+
+test('a voter that has just started does not stand in for one whose disk is not verified', () => {
+  const canDrainB = (cluster: Cluster) => {
+    const view = buildView({ ...fiveMembers, ...cluster });
+    const members = view.members.map((member) => ({ ...member, isDiskUnverified: member.label === 'c' }));
+    return listDrainable({ ...view, members }).includes('b');
+  };
+  expect([canDrainB({}), canDrainB({ d: 'justStarted' })]).toEqual([true, false]);
+});

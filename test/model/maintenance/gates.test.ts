@@ -4,7 +4,7 @@ import { assessDrains } from '../../../src/model/maintenance/can-drain.ts';
 import { assessUpgrade } from '../../../src/model/maintenance/upgrade/gate.ts';
 import type { ClusterView, MemberView } from '../../../src/model/view/view.ts';
 import { beginning, idOf } from '../samples.ts';
-import { alarmErrors, buildView, type Cluster, fiveMembers } from './member-states.ts';
+import { alarmErrors, buildView, fiveMembers } from './member-states.ts';
 
 const healthy = buildView({});
 const withMember = (view: ClusterView, name: string, changes: Partial<MemberView>): ClusterView => ({
@@ -44,10 +44,4 @@ test.each<[string, string, ClusterView]>([
   ['one of five voters slow', 'upgrade', buildView({ ...fiveMembers, c: 'slow' })],
 ])('with %s, the closed gates are: %s', (_, expected, view) => {
   expect(listClosedGates(view)).toBe(expected);
-});
-
-test('a voter that has just started does not stand in for one whose disk is not verified', () => {
-  const canDrainWith = (cluster: Cluster) =>
-    canDrainB(withMember(buildView({ ...fiveMembers, ...cluster }), 'c', { isDiskUnverified: true }));
-  expect([canDrainWith({}), canDrainWith({ d: 'justStarted' })]).toEqual([true, false]);
 });

@@ -146,3 +146,12 @@ test('repeated feature gates add up', () =>
   expect(
     pickVersionedFlags(readFlags(['--feature-gates=PriorityRequest=true', '--feature-gates=LeaseCheckpoint=true'])),
   ).toContain('feature-gates=PriorityRequest'));
+
+test('stalled commits and a suspected divergence keep their released ids', () => {
+  const view = createMonitor({ windowSeconds: 60 }).push(threeAt(0, {}));
+  const members = view.members.map((member) => ({ ...member, mayHaveDiverged: true }));
+  const { reasons } = assessUpgrade({ ...view, members, commitsStalledSince: 0 }, '3.5.30', { evidence: undefined });
+  expect(reasons.map(({ answer, id }) => `${answer} ${id}`)).toEqual(
+    expect.arrayContaining(['no no-commits', 'unknown health']),
+  );
+});

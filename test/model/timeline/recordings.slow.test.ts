@@ -12,9 +12,9 @@ describe('a maintenance of two nodes of a real Kubernetes', () => {
   test('has six timeline entries', () => {
     expect(monitor.latest?.timeline?.map(lineOf)).toEqual([
       '19:08:50 cp-2, cp-3: slow disk, WAL fsync p99 24 ms > 10 ms; backend commit p99 63 ms > 25 ms',
-      '19:07:58 cp-1 rebooted as planned: down 44s; leader moved to cp-3',
+      '19:07:58 etcd restarted on cp-1: down 44s; leader moved to cp-3',
       '19:07:28 deployments rolled out in 4 namespaces: no impact, 106 writes/s, 46x the usual rate',
-      '19:05:55 cp-2 rebooted as planned: down 50s, writes continued',
+      '19:05:55 etcd restarted on cp-2: down 50s, writes continued',
       '19:05:03 w-01 and w-02 drained: no impact, 70 writes/s, 30x the usual rate',
       '19:03:45 etcdoc started: 3 members, interval 2s',
     ]);

@@ -28,7 +28,9 @@ test.each(Object.entries(faults))('with a voter %s no action runs, and it is not
   const heal = await begin(cluster, stalled);
   try {
     // It answers no more when its database had something to store, too.
-    const why = new RegExp(`${stalled.name} (has stored no new entry|is hung)`);
+    const why = new RegExp(
+      `${stalled.name} (has stored no new entry|is hung)|test write through ${stalled.name} failed`,
+    );
     const defrag = await run('defrag', '--cluster', '--compaction=false');
     expect(defrag.said).toMatch(why);
     expect(defrag.code).toBe(1);

@@ -79,7 +79,7 @@ test.concurrent.for<[number, string, PlaneOptions, TerminalOptions]>([
 
   if (reboots < nodes.length) return;
   await shows('HEALTHY');
-  const countReboots = () => readFileSync(page, 'utf8').match(/rebooted as planned: down/g)?.length;
+  const countReboots = () => readFileSync(page, 'utf8').match(/etcd restarted on \S+: down/g)?.length;
   await eventually(() => countReboots() === 3, { label: 'three reboots in the report' });
   const maintenanceLines = daemon.lines.filter(({ msg }) => msg === 'ETCD_MAINTENANCE');
   expect(maintenanceLines.map(({ level }) => level)).toEqual(['info', 'info', 'info']);
