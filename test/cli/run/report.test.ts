@@ -6,7 +6,7 @@ import { writeHistoryReport } from '../../../src/cli/run/history-report.ts';
 import { openReportFile } from '../../../src/cli/run/report-file.ts';
 import { openRecorder } from '../../../src/collector/recording/recorder.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
-import type { ClusterSample } from '../../../src/model/sample/sample.ts';
+import { hourUntil } from '../../model/maintenance/hour.ts';
 import { threeAt } from '../../model/samples.ts';
 import { runProgram } from '../program.ts';
 
@@ -18,15 +18,8 @@ const short = resolve('test/fixtures/recordings/healthy-3.ndjson.gz');
 const read = (name: string): string => readFileSync(join(cwd, name), 'utf8');
 
 /** Two quiet minutes; then each minute a node is cordoned for 40 seconds, and down for 20 of them. */
-const maintenance: readonly ClusterSample[] = Array.from({ length: 150 }, (_, index) => {
-  const [turn, second] = [['b', 'c', 'a'][Math.floor(index / 30) - 2], (2 * index) % 60];
-  const sample = threeAt(2 * index, turn && second >= 10 && second < 30 ? { [turn]: 'down' } : {});
-  const members = sample.members.map((one) => ({
-    ...one,
-    node: { name: one.name, cordoned: one.name === turn && second < 40 },
-  }));
-  return { ...sample, members };
-});
+const rebootAt = (start: number) => ({ cordoned: start, down: start + 10, back: start + 30, uncordoned: start + 40 });
+const maintenance = hourUntil(298, { b: rebootAt(120), c: rebootAt(180), a: rebootAt(240) });
 
 describe('etcdoc report', () => {
   test('covers the requested time range, in UTC', async () => {

@@ -27,7 +27,8 @@ async function inTurn(): Promise<LabMember[]> {
 
 /** Runs the program until a member with a slow disk is being defragmented, does something then, and gives how it ended. */
 async function during(member: LabMember, then: (child: { readonly signal: () => void }) => Promise<void>) {
-  const heal = await slowDownDisk(member, 1500);
+  // A slower disk would fail the write test before the defragmentation.
+  const heal = await slowDownDisk(member, 700);
   const [file, ...words] = await programCommand('defrag', '--cluster', '--compaction=false');
   const child = spawn(file, words, { env: { PATH: process.env.PATH, HOME: '/nonexistent', ...program.env } });
   let [stdout, stderr] = ['', ''];
