@@ -178,7 +178,9 @@ test('no edit to a bundle drops a certificate silently', () => {
 test.each(['-', '-----BEGIN A-----', '-----BEGIN A-----\n', '> ', 'A', '=', '\\', '\n', 'LS0tLS1CRUdJT '])(
   'validates a large file of %j quickly',
   (piece) => {
-    const content = `${ca}-----BEGIN CERTIFICATE-----\n${piece.repeat(500_000 / piece.length)}x`;
+    // A file with more than 100,000 lines is refused before it is parsed.
+    const count = piece === '\n' ? 90_000 : 500_000 / piece.length;
+    const content = `${ca}-----BEGIN CERTIFICATE-----\n${piece.repeat(count)}x`;
     const seconds = measureCpuSeconds(() => {
       expect(refusal({ ca: content })).toContain('is damaged');
       expect(refusal({ ca: piece.repeat(500_000 / piece.length) })).toMatch(/^--ca: ca /);
