@@ -36,7 +36,9 @@ test('of two simultaneous drains one proceeds, and the other reports which it wa
   const other = asking.find(({ member }) => member !== winner.member);
   other?.stop.abort();
   const { code, stdout } = (await other?.ended) ?? expect.fail('the cluster has two followers');
-  expect(stdout).toMatch(new RegExp(`waiting ${winner.member.name} is prepared to be taken down by \\S+ since `));
+  // The winner holds the lock while it waits for the uptime, and after its approval.
+  const { name } = winner.member;
+  expect(stdout).toMatch(new RegExp(`(drain-ready for ${name}|${name} is prepared to be taken down) by \\S+ since `));
   expect(code).toBe(130);
   [first, second] = [winner.member, other?.member ?? winner.member];
 });
