@@ -3,6 +3,7 @@ import type { LeaseClock, MaintenanceLock } from '../../model/sample/lock-sample
 import type { MetricSet } from '../../model/sample/metric-set.ts';
 import * as samples from '../../model/sample/sample.ts';
 import { maxTextLength } from '../../text/shorten.ts';
+import { autoDiagnosticsSchema } from './diagnostic-schemas.ts';
 import {
   type FieldSchemas,
   recordedError,
@@ -15,7 +16,6 @@ import {
   zUnsigned,
 } from './field-schemas.ts';
 import {
-  autoDiagnosticsSchema,
   controlPlaneSchema,
   hostSchema,
   hungFileSystemSchema,

@@ -1,0 +1,80 @@
+import * as z from 'zod';
+import type {
+  AutoDiagnostics,
+  KeyspaceSample,
+  LoggedExit,
+  LoggedStall,
+  LoggedWarning,
+  UnfinishedStart,
+} from '../../model/sample/auto-diagnostics.ts';
+import type { BackupFile, BackupSample } from '../../model/sample/backup-sample.ts';
+import { type FieldSchemas, zNumber, zSeconds, zText, zTime, zUnsigned } from './field-schemas.ts';
+
+// Schemas for the results of the automatic diagnostics.
+
+const stall = z.object({ memberId: zText, at: zTime, seconds: zSeconds } satisfies FieldSchemas<LoggedStall>);
+
+const exit = z.object({
+  memberId: zText.optional(),
+  name: zText.optional(),
+  at: zTime,
+  kind: zText,
+  subject: zText.optional(),
+  text: zText,
+  count: zNumber,
+  hasRestarted: z.boolean(),
+  hitStartLimit: z.boolean().optional(),
+  dataDir: zText.optional(),
+  walDir: zText.optional(),
+  manifest: zText.optional(),
+} satisfies FieldSchemas<LoggedExit>);
+
+const warning = z.object({
+  memberId: zText.optional(),
+  count: zNumber,
+  text: zText,
+  title: zText.optional(),
+  advice: zText.optional(),
+} satisfies FieldSchemas<LoggedWarning>);
+
+const start = z.object({
+  memberId: zText.optional(),
+  at: zTime,
+  lastLine: zText,
+  title: zText.optional(),
+  advice: zText.optional(),
+} satisfies FieldSchemas<UnfinishedStart>);
+
+const keyspace = z.object({
+  resource: zText,
+  keys: zNumber,
+  bytes: zUnsigned,
+  totalBytes: zUnsigned.optional(),
+  secrets: zNumber,
+  inUseBytes: zUnsigned,
+} satisfies FieldSchemas<KeyspaceSample>);
+
+const backupFile = z.object({ at: zTime, text: zText } satisfies FieldSchemas<BackupFile>);
+const backups = z.object({
+  scannedAt: zTime.optional(),
+  directory: zText.optional(),
+  host: zText.optional(),
+  isExplicit: z.boolean().optional(),
+  isScheduled: z.boolean().optional(),
+  scheduleSeconds: zSeconds.optional(),
+  usesS3: z.boolean().optional(),
+  createdAt: zTime.optional(),
+  intactAt: zTime.optional(),
+  unverified: backupFile.optional(),
+  rejected: backupFile.optional(),
+  problem: zText.optional(),
+} satisfies FieldSchemas<BackupSample>);
+
+export const autoDiagnosticsSchema = z.object({
+  diskStalls: z.array(stall).optional(),
+  exits: z.array(exit).optional(),
+  warnings: z.array(warning).optional(),
+  starts: z.array(start).optional(),
+  keyspace: keyspace.optional(),
+  backups: backups.optional(),
+} satisfies FieldSchemas<AutoDiagnostics>);
