@@ -60,6 +60,8 @@ export const errorCodes = [
   'tunnel-opening',
   // The member cannot be queried, and the others have no connection to it. It is down or partitioned.
   'lost-by-peers',
+  // The member responded, but could not log us in or serve the call without a leader.
+  'no-leader',
   'password-withheld',
   'user-required',
   'wrong-password',
