@@ -17,12 +17,13 @@ import { buildApiServerNotes, toApiServerData } from './server-log/api-server.ts
 import { assessLog, buildLogRows, formatOccurrences, type LogSummaryRow } from './server-log/assess.ts';
 import { type LogEvidence, type MemberEvidence, readLogEvidence, slowApiServerKind } from './server-log/evidence.ts';
 import { describeServerExit, type ServerExit } from './server-log/exits.ts';
-import { formatExampleLine, formatExitLine, getMessageWithError } from './server-log/format-line.ts';
+import { formatExampleLine, formatExitLine } from './server-log/format-line.ts';
 import { invisibleJournal } from './server-log/journal.ts';
 import { type LineStats, mergeLineStats } from './server-log/line-stats.ts';
 import { restartedKind, unfinishedStartKind } from './server-log/member-tally.ts';
 import { unknownClient } from './server-log/parse/client-lines.ts';
 import { fatalPattern, otherErrorPattern, otherWarningPattern } from './server-log/patterns/fallbacks.ts';
+import { pickAdvice } from './server-log/patterns/match-pattern.ts';
 import { dataLostPattern, startPattern } from './server-log/patterns/server.ts';
 import {
   buildLogGapNotes,
@@ -218,9 +219,9 @@ function listEarlierReasons(exits: readonly ServerExit[]): readonly string[] {
   return earlier.slice(0, 2).map((reason) => `An earlier exit had another reason: ${reason}`);
 }
 
-function explainRow({ pattern, example, explainedBy }: LogSummaryRow, view: ClusterView | undefined): string {
-  const { variants, peerAdvice } = pattern;
-  const advice = variants?.find(({ regex }) => regex.test(getMessageWithError(example)))?.advice ?? pattern.advice;
+function explainRow(row: LogSummaryRow, view: ClusterView | undefined): string {
+  const { pattern, example, explainedBy, advice = pickAdvice(pattern, example) } = row;
+  const { peerAdvice } = pattern;
   // Advice for a mere symptom would distract from its cause.
   if (explainedBy !== undefined)
     return `Probably an effect of "${explainedBy.title}" at the same time.${pattern.severity === 'critical' ? ` ${advice}` : ''}`;

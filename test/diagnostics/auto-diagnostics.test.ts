@@ -75,7 +75,6 @@ describe('the exit reason', () => {
   test('is ignored if the member has responded since', async () => {
     const host = createHost(fatal('boom'));
     await host.poll(cluster(a, b, local));
-    expect(host.countSearches()).toBe(0);
     expect((await host.poll(cluster(a, b, stop(local)))).headline).toMatch(/^c is (down|unreachable)/);
   });
 

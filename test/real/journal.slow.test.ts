@@ -13,6 +13,7 @@ import { bootHost, type SystemdHost } from './packaging/systemd-host.ts';
 describe.skipIf(isolationRefused !== undefined)('the journal', () => {
   let host: SystemdHost;
   let endpoint = '';
+  let peerUrl = '';
   let flags = '';
   const shell = async (script: string) => (await host.run('sh', '-c', script)).stdout;
   const untilJournalHas = (unit: string, words: string) =>
@@ -37,7 +38,7 @@ describe.skipIf(isolationRefused !== undefined)('the journal', () => {
     host = await bootHost({ ca: none, cert: none, key: none }, '', directory);
     const [client, peer] = [await findFreePort(), await findFreePort()];
     endpoint = `http://127.0.0.1:${client}`;
-    const peerUrl = `http://127.0.0.1:${peer}`;
+    peerUrl = `http://127.0.0.1:${peer}`;
     flags = [
       `--data-dir /run/etcd --listen-client-urls ${endpoint} --advertise-client-urls ${endpoint}`,
       `--listen-peer-urls ${peerUrl} --initial-advertise-peer-urls ${peerUrl} --initial-cluster default=${peerUrl}`,
@@ -67,6 +68,19 @@ describe.skipIf(isolationRefused !== undefined)('the journal', () => {
       expect
         .soft(await diagnosed('etcd-member', form), form)
         .toEqual({ verdict: 'critical', ends: ['killed'], isComplete: true });
+  });
+
+  test('check reports a warning that a serving etcd keeps repeating', async () => {
+    await shell(`systemd-run --unit etcd-node /usr/bin/etcd ${flags}`);
+    onTestFinished(async () => void (await shell('systemctl stop stranger etcd-node')));
+    await untilJournalHas('etcd-node', 'ready to serve client requests');
+    // A member of another cluster sends raft messages.
+    const headers = "-H 'X-Etcd-Cluster-ID: 1' -H 'X-Server-Version: 3.4.0' -H 'X-Min-Cluster-Version: 3.0.0'";
+    await shell(`systemd-run --unit stranger sh -c "while sleep 1; do curl -s -d x ${headers} ${peerUrl}/raft; done"`);
+    const check = `etcdoc check --endpoints ${endpoint} --window 2 -o json`;
+    await eventually(async () => (await shell(check)).includes('cluster id mismatch (repeated in its log)'), {
+      label: 'the finding',
+    });
   });
 
   test("reads what RKE2's own unit says about etcd", async () => {

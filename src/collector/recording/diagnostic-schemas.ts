@@ -1,18 +1,32 @@
 import * as z from 'zod';
-import type {
-  AutoDiagnostics,
-  KeyspaceSample,
-  LoggedExit,
-  LoggedStall,
-  LoggedWarning,
-  UnfinishedStart,
-} from '../../model/sample/auto-diagnostics.ts';
+import type { AutoDiagnostics, KeyspaceSample, LoggedStall } from '../../model/sample/auto-diagnostics.ts';
 import type { BackupFile, BackupSample } from '../../model/sample/backup-sample.ts';
+import {
+  type LoggedExit,
+  type LoggedRun,
+  type LoggedRuns,
+  type LoggedWarning,
+  probeEvidence,
+  type UnfinishedStart,
+  type WarningFinding,
+} from '../../model/sample/log-sample.ts';
 import { type FieldSchemas, zNumber, zSeconds, zText, zTime, zUnsigned } from './field-schemas.ts';
 
 // Schemas for the results of the automatic diagnostics.
 
 const stall = z.object({ memberId: zText, at: zTime, seconds: zSeconds } satisfies FieldSchemas<LoggedStall>);
+
+const run = z.object({
+  endedAt: zTime,
+  seconds: zSeconds.optional(),
+  kind: zText.optional(),
+} satisfies FieldSchemas<LoggedRun>);
+const runs = z.object({
+  runs: z.array(run).max(100).readonly(),
+  startedAt: zTime.optional(),
+  containerRestarts: zUnsigned.optional(),
+  bootedAt: zTime.optional(),
+} satisfies FieldSchemas<LoggedRuns>);
 
 const exit = z.object({
   memberId: zText.optional(),
@@ -24,10 +38,23 @@ const exit = z.object({
   count: zNumber,
   hasRestarted: z.boolean(),
   hitStartLimit: z.boolean().optional(),
+  probe: z.enum(probeEvidence).optional(),
+  history: runs.optional(),
   dataDir: zText.optional(),
   walDir: zText.optional(),
   manifest: zText.optional(),
 } satisfies FieldSchemas<LoggedExit>);
+
+const warningFinding = z.object({
+  kind: zText,
+  severity: z.enum(['critical', 'warning', 'info']),
+  summary: zText,
+  isTransient: z.boolean().optional(),
+  client: zText.optional(),
+  firstAt: zTime,
+  lastAt: zTime,
+  periods: zUnsigned,
+} satisfies FieldSchemas<WarningFinding>);
 
 const warning = z.object({
   memberId: zText.optional(),
@@ -35,6 +62,7 @@ const warning = z.object({
   text: zText,
   title: zText.optional(),
   advice: zText.optional(),
+  finding: warningFinding.optional(),
 } satisfies FieldSchemas<LoggedWarning>);
 
 const start = z.object({

@@ -6,6 +6,7 @@ import { createLocalServers } from './local-servers.ts';
 import { type BackupWatch, watchBackups } from './watch-backups.ts';
 import { watchKeyspace } from './watch-keyspace.ts';
 import { watchExits, watchStalls } from './watch-log.ts';
+import { watchWarnings } from './watch-warnings.ts';
 import type { Watcher } from './watcher.ts';
 
 const timeoutMs = 10_000;
@@ -16,7 +17,12 @@ const timeoutMs = 10_000;
  */
 export function createAutoDiagnostics(baseConnection: LocalConnection, waitMs = 0, backups?: BackupWatch) {
   const { connection, findServers } = createLocalServers(baseConnection);
-  const watchers = [watchExits(findServers), watchStalls(findServers), watchKeyspace(connection)];
+  const watchers = [
+    watchExits(findServers),
+    watchWarnings(findServers),
+    watchStalls(findServers),
+    watchKeyspace(connection),
+  ];
   const running = new Map<Watcher, Promise<void>>();
   const closing = new AbortController();
   if (backups !== undefined) watchers.push(watchBackups(backups, findServers, closing.signal));

@@ -22,7 +22,15 @@ export function createLocalServers(base: LocalConnection) {
   // An etcd without a manifest or config file can be discovered only while it runs.
   const seenRunning = new Map<string, LocalEtcdSearch['found'][number]>();
 
-  const search = async () => {
+  let pending: Promise<LocalEtcdSearch> | undefined;
+
+  /** Concurrent callers share one search. */
+  const search = () =>
+    (pending ??= searchNow().finally(() => {
+      pending = undefined;
+    }));
+
+  const searchNow = async () => {
     const result = (await searchLocal?.()) ?? latest;
     latest = result;
     for (const server of result.found) if (server.pid !== undefined) seenRunning.set(`${server.clientPorts}`, server);

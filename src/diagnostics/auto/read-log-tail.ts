@@ -1,18 +1,19 @@
 import { join } from 'node:path';
 import { listSegments, resolveWalDirectory } from '../../collector/wal/wal-files.ts';
 import { genericProfile, getDistributionProfile } from '../../model/commands/distributions.ts';
-import type { LoggedExit, LoggedStall, LoggedWarning, UnfinishedStart } from '../../model/sample/auto-diagnostics.ts';
+import { findLoggedLoop } from '../../model/history/logged-loop.ts';
+import type { LoggedStall } from '../../model/sample/auto-diagnostics.ts';
+import type { LoggedExit, UnfinishedStart } from '../../model/sample/log-sample.ts';
 import { guardedFs, runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
 import { shorten } from '../../text/shorten.ts';
 import { type EtcdLocation, type LogSelection, type LogTail, runToEnd } from '../diagnostic.ts';
-import { readLogEvidence } from '../server-log/evidence.ts';
+import { type MemberEvidence, readLogEvidence } from '../server-log/evidence.ts';
 import { describeServerExit, exitKinds, type ServerExit } from '../server-log/exits.ts';
 import { findServerLog, getLogLocations } from '../server-log/find-logs.ts';
 import { formatExitLine, getMessageWithError } from '../server-log/format-line.ts';
 import { rankCrashLine } from '../server-log/parse/crash.ts';
 import type { LogLine } from '../server-log/parse/log-entry.ts';
 import { fatalErrors, fatalPattern } from '../server-log/patterns/fallbacks.ts';
-import type { LogPattern } from '../server-log/patterns/log-pattern.ts';
 import { extractLoggedSeconds, matchLogPattern } from '../server-log/patterns/match-pattern.ts';
 import { startPattern } from '../server-log/patterns/server.ts';
 import { type LogReadResult, readServerLog, resolveLocalSince } from '../server-log/read.ts';
@@ -36,6 +37,28 @@ export async function readLastExit(server: LocalServer, signal: AbortSignal): Pr
     unfiltered && !isOwnLog(server, unfiltered.read) ? await readFrom({ at: await readWalTime(location) }) : unfiltered;
   const [member] = evidence?.members ?? [];
   if (evidence === undefined || member === undefined || !isOwnLog(server, evidence.read)) return undefined;
+  const exit = findUnloggedExit(member) ?? (await findLoggedExit(member, location));
+  return (
+    exit && {
+      memberId: server.memberId ?? member.id,
+      name: shorten(member.label) || undefined,
+      ...exit,
+      history: member.history,
+      dataDir: location.dataDir,
+      walDir: location.walDir,
+      manifest: getDistributionProfile(location.distribution).manifest,
+    }
+  );
+}
+
+/** SIGKILL and a power failure leave nothing but the next start. That matters only if it keeps happening. */
+function findUnloggedExit({ history }: MemberEvidence): LoggedExit | undefined {
+  const last = findLoggedLoop(history)?.runs.at(-1);
+  if (last === undefined || last.kind !== undefined) return undefined;
+  return { at: last.endedAt, kind: 'unlogged', text: 'no reason was logged', count: 1, hasRestarted: true };
+}
+
+async function findLoggedExit(member: MemberEvidence, location: EtcdLocation): Promise<LoggedExit | undefined> {
   const exits = member.exits.filter(isOwnExit);
   const last = exits.at(-1);
   const at = last && (await resolveExitTime(last, last === member.finalExit && location.logs !== undefined));
@@ -44,28 +67,27 @@ export async function readLastExit(server: LocalServer, signal: AbortSignal): Pr
   const isRepeat = (exit: ServerExit) =>
     exit.kind === last.kind && (exit.kind !== fatalPattern || describe(exit) === describe(last));
   return {
-    memberId: server.memberId ?? member.id,
-    name: shorten(member.label) || undefined,
     at,
     ...classifyExit(last),
     text: describe(last),
     count: exits.length - 1 - exits.findLastIndex((exit) => !isRepeat(exit)),
     hasRestarted: member.finalExit === undefined || (await readWalTime(location)) > at + sameExitMs,
     hitStartLimit: member.exits.at(-1)?.reports.some(({ kind }) => kind === exitKinds.startLimit),
-    dataDir: location.dataDir,
-    walDir: location.walDir,
-    manifest: getDistributionProfile(location.distribution).manifest,
+    probe: member.probe,
   };
 }
 
-/** Changes whenever the log files do. Undefined for a journal. */
-export async function fingerprintLog({ location }: LocalServer): Promise<string | undefined> {
+/** `files` changes with each new log file, and `content` whenever they grow. Undefined for a journal. */
+export async function fingerprintLog({ location }: LocalServer): Promise<LogFingerprint | undefined> {
   const { sources } = await runBlockingReads(() =>
     findServerLog(getLogLocations(location), location, resolveLocalSince({}), { ...exitTail, bytes: Number.MAX_VALUE }),
   );
   if (sources.some(({ bytes }) => bytes === undefined)) return undefined;
-  return JSON.stringify([await readWalTime(location), sources.map(({ name, bytes }) => [name, bytes])]);
+  const files = sources.map(({ name }) => name).join();
+  return { files, content: [files, await readWalTime(location), ...sources.map(({ bytes }) => bytes)].join() };
 }
+
+export type LogFingerprint = { readonly files: string; readonly content: string };
 
 /** The "slow fdatasync" lines from `since` (wall ms) on. */
 export async function readStalls(server: LocalServer, since: number, signal: AbortSignal) {
@@ -76,33 +98,6 @@ export async function readStalls(server: LocalServer, since: number, signal: Abo
     if (seconds !== undefined && line.at !== undefined) stalls.push({ at: line.at, seconds });
   };
   return (await scanLog(server, { since: { at: since }, tail: stallTail }, signal, onLine)) ? stalls : [];
-}
-
-const warningWindowMs = 60_000;
-/** Peers retry several times per second. etcdoc's own probes of the peer port cause fewer warnings than this. */
-const minRepeats = 20;
-
-/** Finds the most repeated warning of the last minute. A warning that explains a failed start takes precedence. */
-export async function readRepeatedWarning(
-  server: LocalServer,
-  signal: AbortSignal,
-): Promise<LoggedWarning | undefined> {
-  const groups = new Map<string, { line: LogLine; pattern: LogPattern | undefined; count: number }>();
-  const onLine = (line: LogLine) => {
-    const pattern = matchLogPattern(line);
-    // Lines about requests contain keys.
-    if (line.level === 'info' || line.level === 'debug' || parseSlowRequest(line)) return;
-    const key = pattern === undefined || pattern.isFallback ? line.message : pattern.id;
-    groups.set(key, { line, pattern, count: (groups.get(key)?.count ?? 0) + 1 });
-  };
-  const log = { since: { at: Date.now() - warningWindowMs }, tail: exitTail };
-  if (!(await scanLog(server, log, signal, onLine))) return undefined;
-  const repeated = [...groups.values()].filter(({ count }) => count >= minRepeats).sort((a, b) => b.count - a.count);
-  const first = repeated.find(({ pattern }) => pattern?.blocksJoin) ?? repeated[0];
-  if (first === undefined) return undefined;
-  const { line, pattern, count } = first;
-  const explanation = pattern?.blocksJoin && { title: pattern.title, advice: pattern.advice };
-  return { memberId: server.memberId, count, text: formatExitLine(line), ...explanation };
 }
 
 /** Once raft is running, probing the peer port reveals more than the log does. */

@@ -1,9 +1,14 @@
+import { join } from 'node:path';
+import { findOngoingLoop, maxLoopRunSeconds } from '../../model/history/logged-loop.ts';
 import { getStartTime } from '../../model/history/process-start.ts';
-import type { LoggedExit, LoggedStall, LoggedWarning, UnfinishedStart } from '../../model/sample/auto-diagnostics.ts';
+import type { LoggedStall } from '../../model/sample/auto-diagnostics.ts';
+import type { LoggedExit, UnfinishedStart } from '../../model/sample/log-sample.ts';
 import type { ClusterSample, MemberSample, SampleError } from '../../model/sample/sample.ts';
 import { sumSeries } from '../../model/sample/series-index.ts';
+import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
 import { dropUnlistedIds } from '../../util/collections.ts';
 import type { FindServers, LocalServer } from './local-servers.ts';
+import type { LogFingerprint } from './read-log-tail.ts';
 import type { Watcher } from './watcher.ts';
 
 /** While etcd stays down, its log is read again if it has changed: fixing one error often reveals the next. */
@@ -13,22 +18,22 @@ const exitRetentionMs = 120_000;
 
 type MemberUptime = { readonly respondedAt: number; readonly startedAt: number | undefined };
 type LogTailResult = {
-  readonly fingerprint: string | undefined;
+  readonly fingerprint: LogFingerprint | undefined;
   readonly exit: LoggedExit | undefined;
-  readonly warning: LoggedWarning | undefined;
   readonly start: UnfinishedStart | undefined;
 };
 
-/** Reads the end of the log of a local etcd that is down, does not serve clients, or has restarted. */
+/** Reads the end of the log of a local etcd that is down, does not serve clients, or has recently restarted. */
 export function watchExits(findServers: FindServers): Watcher {
   const uptimes = new Map<string, MemberUptime>();
   const reads = new Map<LocalServer, LogTailResult>();
+  const lastSeen = new Map<LocalServer, LogFingerprint | undefined>();
   const restarted = new Set<string>();
   let down: readonly string[] = [];
   let servers: readonly LocalServer[] = [];
   let exits: readonly LoggedExit[] = [];
   let isNewIncident = false;
-  let [lastRunMono, delayMs] = [Number.NEGATIVE_INFINITY, recheckMs.first];
+  let [lastRunMono, nextReadMono, delayMs] = [Number.NEGATIVE_INFINITY, 0, recheckMs.first];
 
   const trackRestarts = ({ members, at }: ClusterSample) => {
     dropUnlistedIds(uptimes, members);
@@ -36,45 +41,58 @@ export function watchExits(findServers: FindServers): Watcher {
       if (status === undefined) continue;
       const before = uptimes.get(id)?.startedAt;
       const now = (metrics && getStartTime(metrics.set)) ?? before;
-      if (before !== undefined && now !== before) restarted.add(id);
+      // A member that is young when it is first seen could be between two failures.
+      if (now !== before && (before !== undefined || at < (now ?? 0) + maxLoopRunSeconds * 1000)) restarted.add(id);
       uptimes.set(id, { respondedAt: at, startedAt: now });
     }
   };
+
+  /** A journal, or a log that keeps growing, is read less and less often. A new or finished file is read at once. */
+  async function readIfChanged(server: LocalServer, sample: ClusterSample, signal: AbortSignal): Promise<boolean> {
+    const logTail = await import('./read-log-tail.ts');
+    const fingerprint = await logTail.fingerprintLog(server);
+    const [read, seen] = [reads.get(server)?.fingerprint, lastSeen.get(server)];
+    lastSeen.set(server, fingerprint);
+    if (fingerprint !== undefined && fingerprint.content === read?.content) return false;
+    const isSettled = fingerprint && (fingerprint.files !== read?.files || fingerprint.content === seen?.content);
+    if (!isSettled && sample.mono < nextReadMono) return false;
+    const exit = await logTail.readLastExit(server, signal);
+    const start = hasTimedOut(server, sample) ? await logTail.readUnfinishedStart(server, signal) : undefined;
+    reads.set(server, { fingerprint, exit, start });
+    return true;
+  }
 
   return {
     observe(sample) {
       trackRestarts(sample);
       const before = down;
       down = listDown(sample);
+      // Without metrics, a return is the only sign of a restart.
+      if (exits.length > 0) for (const id of before) if (!down.includes(id)) restarted.add(id);
       isNewIncident ||= restarted.size > 0 || down.some((id) => !before.includes(id));
-      if (isNewIncident) return sample.mono >= lastRunMono + recheckMs.first;
-      return down.length > 0 && servers.length > 0 && sample.mono >= lastRunMono + delayMs;
+      return (isNewIncident || (down.length > 0 && servers.length > 0)) && sample.mono >= lastRunMono + recheckMs.first;
     },
     async run(sample, signal) {
       const affected = [...down, ...restarted];
       restarted.clear();
       lastRunMono = sample.mono;
-      delayMs = isNewIncident ? recheckMs.first : Math.min(2 * delayMs, recheckMs.max);
       if (isNewIncident) {
-        isNewIncident = false;
+        [isNewIncident, nextReadMono, delayMs] = [false, 0, recheckMs.first];
         servers = await findServers(sample);
         reads.clear();
+        lastSeen.clear();
       }
       servers = servers.filter((server) => isAffected(server, sample, affected));
-      for (const server of servers) {
-        const logTail = await import('./read-log-tail.ts');
-        const fingerprint = await logTail.fingerprintLog(server);
-        if (fingerprint !== undefined && fingerprint === reads.get(server)?.fingerprint) continue;
-        const exit = await logTail.readLastExit(server, signal);
-        const isRunning = hasTimedOut(server, sample);
-        const warning = isRunning ? await logTail.readRepeatedWarning(server, signal) : undefined;
-        const start = isRunning ? await logTail.readUnfinishedStart(server, signal) : undefined;
-        reads.set(server, { fingerprint, exit, warning, start });
-      }
+      let hasRead = false;
+      for (const server of servers)
+        if (!(await isFirstRun(server, sample)) && (await readIfChanged(server, sample, signal))) hasRead = true;
+      if (!hasRead) return;
       exits = [...reads.values()].flatMap(({ exit }) => exit ?? []);
       // A start is in progress, and can fail at any moment.
       if (exits.some(({ hasRestarted, at }) => hasRestarted && sample.at < at + recheckMs.max))
         delayMs = recheckMs.first;
+      nextReadMono = sample.mono + delayMs;
+      delayMs = Math.min(2 * delayMs, recheckMs.max);
     },
     report({ at, members }) {
       const current = exits.flatMap((exit) => {
@@ -82,24 +100,26 @@ export function watchExits(findServers: FindServers): Watcher {
         const memberId = exit.memberId ?? members.find(({ name }) => name === exit.name)?.id;
         const respondedAt = uptimes.get(memberId ?? '')?.respondedAt ?? 0;
         const hasRestarted = exit.hasRestarted || respondedAt > exit.at + 1000;
-        return (hasRestarted || down.length === 0) && at > exit.at + exitRetentionMs
-          ? []
-          : { ...exit, memberId, hasRestarted };
+        const isOld = at > exit.at + exitRetentionMs && findOngoingLoop(exit.history, at) === undefined;
+        return (hasRestarted || down.length === 0) && isOld ? [] : { ...exit, memberId, hasRestarted };
       });
       if (current.length === 0) exits = [];
-      const downReads = down.length === 0 ? [] : [...reads.values()];
-      const warnings = downReads.flatMap(({ warning }) => warning ?? []);
-      const starts = downReads
+      const starts = (down.length === 0 ? [] : [...reads.values()])
         .flatMap(({ start }) => start ?? [])
         .filter(({ memberId = '', at }) => at > (uptimes.get(memberId)?.respondedAt ?? 0));
-      if (current.length + warnings.length + starts.length === 0) return undefined;
-      return {
-        ...(current.length > 0 && { exits: current }),
-        ...(warnings.length > 0 && { warnings }),
-        ...(starts.length > 0 && { starts }),
-      };
+      if (current.length + starts.length === 0) return undefined;
+      return { ...(current.length > 0 && { exits: current }), ...(starts.length > 0 && { starts }) };
     },
   };
+}
+
+/** Whether the serving process created the data directory, so that the log has no exit to read. */
+async function isFirstRun({ location: { dataDir }, memberId }: LocalServer, { members }: ClusterSample) {
+  const member = members.find(({ id }) => id === memberId);
+  const startedAt = member?.status && readStartTime(member);
+  if (dataDir === undefined || startedAt === undefined) return false;
+  const { mtimeMs = 0 } = await guardedFs.stat(join(dataDir, 'member')).catch(() => ({ mtimeMs: undefined }));
+  return mtimeMs >= startedAt;
 }
 
 /** The IDs of the members without a Status, and the failing endpoints that belong to no member. */

@@ -1,4 +1,6 @@
+import { describeProbe, formatExitAdvice } from '../../model/commands/exit-advice.ts';
 import type { Level, Severity } from '../../model/core/severity.ts';
+import { findLoggedLoop } from '../../model/history/logged-loop.ts';
 import { formatDuration, formatSeconds, joinLabels } from '../../util/format.ts';
 import { joinFirstFew } from '../../util/strings.ts';
 import { formatDayTime } from '../../util/time.ts';
@@ -22,6 +24,8 @@ export type LogSummaryRow = RankedRow & {
   /** The summary uses `description` for the top row, and `name` for the others. */
   readonly description: string;
   readonly name: string;
+  /** Replaces the advice of the pattern. */
+  readonly advice?: string | undefined;
 };
 
 export const formatOccurrences = (count: number): string => (count === 1 ? 'once' : `${count} times`);
@@ -57,6 +61,10 @@ export function buildLogRows(evidence: LogEvidence, end: number, down: readonly 
       byMember: byMember.toSorted((a, b) => b.count - a.count),
       ...describeRow(pattern, stats, formatScope(byMember)),
     };
+    const inPod = members.find(
+      ({ exits, history }) => exits.at(-1)?.kind === pattern && history.containerRestarts !== undefined,
+    );
+    if (inPod !== undefined) return withKubelet(row, inPod, formatScope([inPod]));
     const [looping] = members.toSorted((a, b) => (b.lastBurst?.to ?? 0) - (a.lastBurst?.to ?? 0));
     if (pattern === startPattern && looping?.lastBurst !== undefined) {
       const { count, from, to } = looping.lastBurst;
@@ -70,6 +78,19 @@ export function buildLogRows(evidence: LogEvidence, end: number, down: readonly 
     return { ...row, severity: 'warning', description, name: description };
   });
   return rankRows(rows);
+}
+
+/** Adds the kubelet's part to the row of a container's last exit. Its log files cover only the last two runs. */
+function withKubelet(row: LogSummaryRow, { history, probe }: MemberEvidence, scope: string): LogSummaryRow {
+  const loop = findLoggedLoop(history);
+  const restarts = `${loop ? 'CrashLoopBackOff, ' : ''}restart count ${history.containerRestarts}`;
+  const isStop = row.pattern === exitKinds.stopped;
+  if (isStop ? loop === undefined : probe === undefined)
+    return loop === undefined ? row : { ...row, description: `${row.description}; ${restarts}` };
+  const reason = probe === undefined ? 'and reports no error' : describeProbe(probe);
+  const name = `etcd ${loop ? 'keeps being' : 'was'} ${isStop ? 'stopped' : 'killed'}${scope} ${reason}`;
+  const advice = formatExitAdvice(probe === undefined ? 'stopped-by-kubelet' : 'liveness-probe');
+  return { ...row, severity: 'warning', name, description: `${name} (${restarts})`, advice };
 }
 
 /** A start that has taken this long is stuck. A shorter one could be cut off by the end of the log. */

@@ -1,6 +1,9 @@
+import { uptime } from 'node:os';
+import { openHostWithProc, ticksToSeconds } from '../../collector/host/kernel-files.ts';
+import { readProcessStat } from '../../collector/host/process-stats.ts';
 import { getDistributionProfile } from '../../model/commands/distributions.ts';
 import { getOrCreate } from '../../util/collections.ts';
-import type { Progress } from '../diagnostic.ts';
+import type { EtcdLocation, Progress } from '../diagnostic.ts';
 import { type ApiServerSummary, createApiServerLog, formatApiRequest } from './api-server.ts';
 import { createClientLog } from './client-log.ts';
 import { readHostExits } from './host-exits.ts';
@@ -75,20 +78,24 @@ export async function* readLogEvidence(options: LogReadOptions): AsyncGenerator<
   }
   const apiServer = yield* apiServerLog.finish(listenTo('kube-apiserver'));
   if (options.signal.aborted) return undefined;
-  const members = serverLog.members.map(({ label, id, writers }) => ({
-    label,
-    id,
-    ...summarizeTallies(
-      [...writers.flatMap((writer) => tallies.get(writer) ?? []), hostTally],
-      findServingTime(writers, tallies),
-    ),
-  }));
+  const bootedAt = options.log.files === undefined ? findBootTime(options.location) : undefined;
+  const members = serverLog.members.map(({ label, id, writers }) => {
+    const parts = [...writers.flatMap((writer) => tallies.get(writer) ?? []), hostTally];
+    const summary = summarizeTallies(parts, findServingTime(writers, tallies));
+    return { label, id, ...summary, history: { ...summary.history, bootedAt } };
+  });
   const kinds = new Map<LogKind, LineStats>();
   for (const counted of [...members.map((member) => member.kinds), clientLog.finish(serverLog)])
     for (const [kind, stats] of counted) addLineStats(kinds, kind, stats);
   for (const slow of apiServer.slow)
     addLineStats(kinds, slowApiServerKind, { ...slow, example: toLogLine(formatApiRequest(slow), slow.last) });
   return { kinds, members, apiServer, read: { ...serverLog, notes } };
+}
+
+/** A node in a container, as with kind, boots when its first process starts. */
+function findBootTime({ root }: EtcdLocation): number {
+  const initSeconds = ticksToSeconds(readProcessStat(openHostWithProc(root), 1)?.startTicks) ?? 0;
+  return Math.round(Date.now() - (uptime() - initSeconds) * 1000);
 }
 
 /** A start is logged before the member's ID. If that ID is new, as after a restore, an unnamed writer finishes it. */

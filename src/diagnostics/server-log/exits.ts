@@ -1,3 +1,4 @@
+import { formatExitAdvice } from '../../model/commands/exit-advice.ts';
 import { formatBytes } from '../../util/format.ts';
 import { formatExampleLine } from './format-line.ts';
 import type { LogLine } from './parse/log-entry.ts';
@@ -49,15 +50,13 @@ export const exitKinds = {
     id: 'out-of-memory',
     title: 'OOM killed',
     severity: 'critical',
-    advice:
-      'The kernel killed etcd because the host, service or container ran out of memory. Give it more memory, or reduce large requests: etcdoc diagnose clients.',
+    advice: formatExitAdvice('out-of-memory'),
   },
   execFailed: {
     id: 'not-run',
     title: 'failed to start',
     severity: 'critical',
-    advice:
-      'systemd could not run etcd: its executable, user, directory or environment file is missing or not accessible. Check the unit.',
+    advice: formatExitAdvice('not-run'),
   },
   timedOut: {
     id: 'service-timeout',
@@ -70,8 +69,7 @@ export const exitKinds = {
     id: 'watchdog',
     title: 'killed by the watchdog',
     severity: 'warning',
-    advice:
-      'systemd killed etcd because it sent no watchdog signal. etcd never sends one, so remove WatchdogSec= from its unit.',
+    advice: formatExitAdvice('watchdog'),
   },
   killed: {
     id: 'killed',
@@ -84,8 +82,7 @@ export const exitKinds = {
     id: 'start-limit',
     title: 'systemd gave up',
     severity: 'critical',
-    advice:
-      'etcd failed so often that systemd no longer starts it. Fix the cause, run systemctl reset-failed and start the unit.',
+    advice: formatExitAdvice('start-limit'),
   },
   failed: {
     id: 'service-failed',

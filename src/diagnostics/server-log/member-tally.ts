@@ -1,3 +1,4 @@
+import type { LoggedRuns, ProbeEvidence } from '../../model/sample/log-sample.ts';
 import {
   describeServerExit,
   type ExitReport,
@@ -15,6 +16,7 @@ import type { LogLine } from './parse/log-entry.ts';
 import { clientFailures, type LogKind } from './patterns/log-pattern.ts';
 import { extractLoggedSeconds, matchLogPattern } from './patterns/match-pattern.ts';
 import { startPattern } from './patterns/server.ts';
+import { findProbeEvidence, isFailedCheck, listRuns } from './runs.ts';
 
 /** Accumulates one member's lines while the log is read. */
 export type MemberTally = {
@@ -22,6 +24,8 @@ export type MemberTally = {
   reports: ExitReport[];
   starts: number[];
   milestones: Milestone[];
+  /** When it last failed a request to /health, /livez or /readyz. */
+  failedChecks: number[];
   /** Transient messages, which are counted once the milestones around them are known. */
   pending: { readonly kind: LogKind; readonly line: LogLine }[];
   lastStart?: Position | undefined;
@@ -41,6 +45,9 @@ export type MemberLogSummary = Pick<MemberTally, 'restartCounter'> & {
   readonly lastAt: number;
   /** The most recent exits, oldest first. */
   readonly exits: readonly ServerExit[];
+  readonly history: LoggedRuns;
+  /** Set if the kubelet's liveness probe could have caused the last exit. */
+  readonly probe: ProbeEvidence | undefined;
   readonly lastBurst: StartBurst | undefined;
   /** The last exit, unless the log shows etcd running after it. */
   readonly finalExit: ServerExit | undefined;
@@ -52,7 +59,7 @@ export type MemberLogSummary = Pick<MemberTally, 'restartCounter'> & {
 type StartBurst = { readonly count: number; readonly from: number; readonly to: number };
 
 /** `order` breaks ties between equal timestamps. */
-type Position = Pick<ExitReport, 'at' | 'order'>;
+type Position = Pick<ExitReport, 'at' | 'order' | 'log'>;
 type Place = Pick<ExitReport, 'log' | 'order'>;
 
 /** These limits bound the memory for a long crash loop or outage. */
@@ -90,6 +97,7 @@ export const createMemberTally = (): MemberTally => ({
   reports: [],
   starts: [],
   milestones: [],
+  failedChecks: [],
   pending: [],
 });
 
@@ -106,7 +114,8 @@ export function tallyLine(tally: MemberTally, line: LogLine, place: Place, resol
   const milestone = toMilestone(line);
   if (milestone !== undefined) addMilestone(tally, milestone);
   if (pattern === undefined) return;
-  if (pattern === startPattern) addStart(tally, { at, order: place.order });
+  if (at !== undefined && isFailedCheck(line)) addFailedCheck(tally, at);
+  if (pattern === startPattern) addStart(tally, { at, ...place });
   if (!pattern.isTransient) addLineStats(tally.kinds, pattern, toLineStats(line, extractLoggedSeconds(pattern, line)));
   else if (tally.pending.push({ kind: resolveKind(pattern, line), line }) >= maxPending) {
     const oldest = tally.pending.sort((a, b) => (a.line.at ?? 0) - (b.line.at ?? 0)).splice(0, maxPending / 2);
@@ -156,11 +165,26 @@ export function summarizeTallies(parts: readonly MemberTally[], servingAt: numbe
   const finalExit = parts.some(isActiveAfterExit) ? undefined : last;
   const startedAt = kinds.get(startPattern)?.last ?? 0;
   const counters = parts.flatMap(({ restartCounter }) => restartCounter ?? []);
+  const starts = parts.flatMap((part) => part.starts);
+  const lastEvents = [
+    ...parts.flatMap(({ lastStart }) => lastStart ?? []),
+    ...exits.slice(-2).flatMap(({ reports }) => reports),
+  ];
+  const lastLogged = lastEvents.filter(({ log }) => log !== undefined);
+  const history = listRuns(starts, exits, lastLogged.reduce<Position | undefined>(pickLater, undefined)?.log);
   return {
     kinds,
+    history,
+    probe:
+      last &&
+      findProbeEvidence(
+        last,
+        history,
+        parts.flatMap(({ failedChecks }) => failedChecks),
+      ),
     lastAt: Math.max(0, ...parts.map(({ newest }) => newest?.at ?? 0)),
     exits: exits.slice(-maxExits),
-    lastBurst: findLastBurst(parts.flatMap(({ starts }) => starts)),
+    lastBurst: findLastBurst(starts),
     finalExit,
     unfinishedStart: startedAt > servingAt ? findUnfinishedStart(parts, startedAt, last) : undefined,
     restartCounter: counters.length === 0 ? undefined : Math.max(...counters),
@@ -219,6 +243,11 @@ function countExit(kinds: MemberTally['kinds'], exit: ServerExit): void {
   const line = exit.line ?? findProbableReason(exit);
   const example = exit.line ?? toLogLine(describeServerExit(exit), exit.at);
   addLineStats(kinds, exit.kind, { ...toLineStats(example), exits: line && { count: 1, line } });
+}
+
+function addFailedCheck(tally: MemberTally, at: number): void {
+  if (tally.failedChecks.push(at) > maxReports)
+    tally.failedChecks = tally.failedChecks.toSorted((a, b) => a - b).slice(-maxReports / 2);
 }
 
 function addStart(tally: MemberTally, position: Position): void {

@@ -16,7 +16,10 @@ export type RankedRow = LineStats & {
   readonly explainedBy?: LogKind | undefined;
 };
 
-type Rank = Pick<RankedRow, 'severity' | 'isFinalExit'> & { readonly weight: number };
+type Rank = Pick<RankedRow, 'severity' | 'isFinalExit'> & { readonly weight: number; readonly isExit: boolean };
+
+/** One exit matters more than any number of slow requests. */
+const exitPatterns = new Set<LogKind>([exitKinds.killed, exitKinds.stopped]);
 
 /** Sorts rows by importance. A cause inherits the rank of its effects and adds its own, so it always comes first. */
 export function rankRows<Row extends RankedRow>(unranked: readonly Row[]): Row[] {
@@ -32,6 +35,7 @@ export function rankRows<Row extends RankedRow>(unranked: readonly Row[]): Row[]
       const effects = problems.filter((effect) => row.severity !== 'info' && canCause(row, effect)).map(getRank);
       return {
         isFinalExit: [row, ...effects].some(({ isFinalExit }) => isFinalExit),
+        isExit: (row.severity !== 'info' && exitPatterns.has(row.pattern)) || effects.some(({ isExit }) => isExit),
         severity: effects.some(({ severity }) => severity === 'critical') ? 'critical' : row.severity,
         weight: row.count + sumBy(effects, ({ weight }) => weight),
       };
@@ -45,6 +49,7 @@ export function rankRows<Row extends RankedRow>(unranked: readonly Row[]): Row[]
       Number(getRank(b).isFinalExit) - Number(getRank(a).isFinalExit) ||
       compareSeverity(getRank(a).severity, getRank(b).severity) ||
       Number(isConsequence(a)) - Number(isConsequence(b)) ||
+      Number(getRank(b).isExit) - Number(getRank(a).isExit) ||
       getRank(b).weight - getRank(a).weight ||
       Number(hasError(b)) - Number(hasError(a)),
   );

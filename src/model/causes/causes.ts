@@ -12,6 +12,7 @@ import { leaseLeak, resourceLeak } from './load/leaks.ts';
 import { expensiveCalls, overload } from './load/overload.ts';
 import { requestsRefused } from './load/requests-refused.ts';
 import { clientsGone, readBurst, runawayWriter, writeBurst } from './load/unusual-load.ts';
+import { memberFlapping } from './members/flapping.ts';
 import { learnerNotPromoted, learnerStalled } from './members/learners.ts';
 import { memberDown, memberHung } from './members/member-down.ts';
 import { memberStarting } from './members/member-starting.ts';
@@ -45,6 +46,7 @@ export const causeDefinitions: readonly CauseDefinition[] = [
   notCatchingUp,
   expensiveCalls,
   busyHost,
+  memberFlapping,
   memberStarting,
   clusterUnreachable,
   addressUnknown,

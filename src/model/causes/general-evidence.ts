@@ -93,10 +93,15 @@ function describeFailedCalls({ moment }: CauseContext, { id }: MemberView): Opti
   return method && code && `${formatInteger(code.count)} ${method.name} calls failed with ${code.name}`;
 }
 
+/** Peers retry several times per second. etcdoc's own probes of the peer port cause fewer warnings than this. */
+const minRepeats = 20;
+
 /** Adds the warning that an unresponsive local etcd keeps logging. A known reason replaces the guessed headline. */
 export function addLoggedWarning({ moment, view }: CauseContext, cause: PossibleCause): PossibleCause {
   const warning = moment.sample.diagnostics?.warnings?.find(
-    ({ memberId }) => view.clusterId === undefined || cause.support.some(({ subject }) => subject === memberId),
+    ({ memberId, count }) =>
+      count >= minRepeats &&
+      (view.clusterId === undefined || cause.support.some(({ subject }) => subject === memberId)),
   );
   if (warning === undefined || cause.severity === 'info') return cause;
   const { title, advice, count, text } = warning;

@@ -15,6 +15,7 @@ import { steadyGrowthCheck } from './load/steady-growth.ts';
 import { unusualCpuCheck } from './load/unusual-cpu.ts';
 import { unusualWritesCheck, writeLoadCheck } from './load/write-rate.ts';
 import { memberDownCheck, memberRestartedCheck, metricsUnavailableCheck } from './members/availability.ts';
+import { logWarningCheck } from './members/log-warning.ts';
 import {
   evenMembersCheck,
   learnerCheck,
@@ -24,6 +25,7 @@ import {
   tooManyMembersCheck,
 } from './members/membership.ts';
 import { pastFailuresCheck } from './members/past-failures.ts';
+import { repeatedFailureCheck } from './members/repeated-failure.ts';
 import { levelChecks } from './metric-levels.ts';
 import { addressUnknownCheck } from './network/address-unknown.ts';
 import { clusterMismatchCheck, endpointDownCheck, staleCheck, unlistedEndpointCheck } from './network/endpoints.ts';
@@ -65,8 +67,10 @@ export const checks: readonly Check[] = [
   fileSystemHungCheck,
   addressUnknownCheck,
   memberUnstartedCheck,
+  repeatedFailureCheck,
   memberRestartedCheck,
   metricsUnavailableCheck,
+  logWarningCheck,
   defragInFlightCheck,
   evenMembersCheck,
   tooManyMembersCheck,

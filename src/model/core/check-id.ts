@@ -78,6 +78,8 @@ export const checkIds = [
   'force-new-cluster',
   'file-system-hung',
   'backup-age',
+  'log-warning',
+  'repeated-failure',
 ] as const;
 
 /** The check for a threshold that the config sets on a metric, such as `limit-watchers`. */

@@ -4,6 +4,7 @@ import { findReportedLeader, isSameLeader, type ReportedLeader } from '../sample
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import { type CordonedNode, createCordonTracker } from './cordoned-nodes.ts';
 import { createDivergenceDetector, type Divergence } from './divergence.ts';
+import { type Absence, classifyAbsence } from './dropouts.ts';
 import { createLockTracker, type LockProgress } from './lock-progress.ts';
 import { createMaintenanceTracker, type NodeMaintenance } from './node-maintenance.ts';
 import { getLocalStartTime } from './process-start.ts';
@@ -33,6 +34,7 @@ export type ClusterValues = {
 
 export type MemberValues = {
   readonly access: Access;
+  readonly absence: Absence | undefined;
   readonly run: ProcessRun;
   readonly comeback: Comeback;
   /** When the process started, in wall ms. It is kept without metrics for as long as the connection lasts. */
@@ -111,6 +113,7 @@ export function createClusterChanges(): ClusterChanges {
 
 function createMemberChanges() {
   const access = createValueChanges<Access>();
+  const absence = createValueChanges<Absence | undefined>();
   const runs = createValueChanges<ProcessRun>((a, b) => a.run === b.run && a.version === b.version);
   const comebacks = createValueChanges<Comeback>();
   const startedAt = createValueChanges<number | undefined>();
@@ -122,6 +125,7 @@ function createMemberChanges() {
   let version: string | undefined;
   return {
     access,
+    absence,
     run: runs,
     comeback: comebacks,
     startedAt,
@@ -129,6 +133,7 @@ function createMemberChanges() {
     divergence: createValueChanges<Divergence | undefined>(),
     record(time: SampleTime, sample: ClusterSample, member: MemberSample): Comeback | undefined {
       access.record(time, getAccess(member));
+      absence.record(time, classifyAbsence(sample, member));
       version = member.status?.version ?? version;
       const lastBeforeReset = detectReset(time.sampleNumber, sample, member);
       if (lastBeforeReset !== undefined) reset.record(time, lastBeforeReset);

@@ -5,6 +5,15 @@ import { hasResponded, isHostUnreachable } from '../sample/access.ts';
 import { hasConnectedPeer } from '../sample/peer-link-state.ts';
 import type { MemberSample, SampleError } from '../sample/sample.ts';
 import { sumSeries } from '../sample/series-index.ts';
+import {
+  crashLoopExits,
+  estimateNextExitSeconds,
+  findOngoingLoop,
+  type LoggedLoop,
+  maxBackoffSeconds,
+  maxLoopRunSeconds,
+  weighRun,
+} from './logged-loop.ts';
 import type { ColumnDefinition, Moment } from './moment.ts';
 import { getLocalStartTime, getStartTime } from './process-start.ts';
 import type { Comeback } from './restart-detector.ts';
@@ -29,17 +38,11 @@ export type MemberExit = {
   readonly ranSeconds: number;
 };
 
-/** The kubelet's restart backoff is capped at five minutes. */
-const maxBackoffSeconds = 330;
 const minWaitSeconds = 30;
 /** The kubelet doubles its backoff each time. This adds a margin. */
 const backoffFactor = 2.5;
-/** A process that has run this long has recovered, so its exit starts a new series. */
-const recoverySeconds = 100;
-/** An exit after a longer run may be intentional, and counts half. */
-const shortRunSeconds = 20;
-/** Two restarts in a row are part of many upgrades. */
-const crashLoopExits = 3;
+/** Nothing suggests a series if a member has run this long since its only interruption. */
+const settleSeconds = 100;
 
 const noExits: ExitSeries = { observed: [], repeated: [], isLoop: false, isOngoing: false };
 const getCache = memoizeRecent<Moment, Map<string, ExitSeries>>(() => new Map());
@@ -49,16 +52,21 @@ export function findRecentExits(moment: Moment, id: string): ExitSeries {
   // This fills the column while the sample is unpacked.
   moment.column(startColumn, id);
   const access = moment.memberChanges(id, 'access').at(-1);
-  const changes = [access, moment.memberChanges(id, 'run').at(-1)];
-  const isSettled = changes.every((change) => !change?.sampleNumber || moment.secondsSince(change) > recoverySeconds);
-  if (access?.value !== 'down' && isSettled && !hasStartedWithin(moment, id, recoverySeconds)) return noExits;
+  const run = moment.memberChanges(id, 'run').at(-1);
+  const waitSeconds = (run?.value.run ?? 0) < crashLoopExits ? settleSeconds : maxLoopRunSeconds;
+  const isSettled = [access, run].every((change) => !change?.sampleNumber || moment.secondsSince(change) > waitSeconds);
+  if (access?.value !== 'down' && isSettled && !hasStartedWithin(moment, id, settleSeconds)) return noExits;
   return getOrCreate(getCache(moment), id, () => assessExits(moment, id));
 }
 
 export function isInCrashLoop(moment: Moment, id: string): boolean {
   const { isLoop, isOngoing } = findRecentExits(moment, id);
-  return isLoop && isOngoing;
+  return (isLoop && isOngoing) || findLoopInLog(moment, id) !== undefined;
 }
+
+/** The local log also shows the exits from before the first sample. */
+export const findLoopInLog = ({ sample, at }: Moment, id: string): LoggedLoop | undefined =>
+  findOngoingLoop(sample.diagnostics?.exits?.find(({ memberId }) => memberId === id)?.history, at);
 
 /** Returns the peer with the most disconnects from this member, if it has far fewer from every other member. */
 export function findFrequentDisconnects({ at, sample: { members } }: Moment, id: string) {
@@ -87,22 +95,20 @@ function assessExits(moment: Moment, id: string): ExitSeries {
   const last = observed.at(-1);
   const wasInitiallyDown = initial?.isDown === true;
   const repeated = wasInitiallyDown ? observed : observed.slice(1);
-  const weights = repeated.map(({ evidence, ranSeconds }) =>
-    evidence === 'port' || ranSeconds >= shortRunSeconds ? 0.5 : 1,
-  );
+  const weights = repeated.map(({ evidence, ranSeconds }) => (evidence === 'port' ? 0.5 : weighRun(ranSeconds)));
   // The peers' counters also cover the time before the first sample.
   const disconnects = initial && findFrequentDisconnects(moment, id);
   const hasEarlierExits = wasInitiallyDown && last?.evidence === 'peers' && disconnects !== undefined;
   const wasInitiallyLooping =
     initial !== undefined &&
-    (findFrequentDisconnects(initial.moment, id)?.everySeconds ?? Number.POSITIVE_INFINITY) < recoverySeconds &&
+    (findFrequentDisconnects(initial.moment, id)?.everySeconds ?? Number.POSITIVE_INFINITY) < settleSeconds &&
     (wasInitiallyDown
       ? last !== undefined || run?.evidence === 'responses'
       : hasStartedWithin(initial.moment, id, timings.startSeconds));
   const isLoop = wasInitiallyLooping || (hasEarlierExits ? 2 : 1) + sum(weights) >= crashLoopExits;
   if (run !== undefined) {
-    const expectedSeconds = Math.max(timings.startSeconds, ...repeated.map(({ ranSeconds }) => 2 * ranSeconds));
-    const isOngoing = moment.secondsSince(run.from) < Math.min(expectedSeconds, recoverySeconds);
+    const longestSeconds = Math.max(0, ...repeated.map(({ ranSeconds }) => ranSeconds));
+    const isOngoing = moment.secondsSince(run.from) < estimateNextExitSeconds(longestSeconds);
     return { observed, repeated, isLoop, isOngoing };
   }
   if (last === undefined) return noExits;
@@ -172,7 +178,7 @@ const wasHostOff = (run: Run, now: Observation): boolean =>
 
 function recordExit(scan: Scan, run: Run, { mono }: Moment, isDown: boolean): void {
   const ranSeconds = run.to.secondsSince(run.from);
-  if (ranSeconds >= recoverySeconds) [scan.observed, scan.initial] = [[], undefined];
+  if (ranSeconds >= maxLoopRunSeconds) [scan.observed, scan.initial] = [[], undefined];
   // The last page of an exiting process can look like the first page of a new one.
   const isSameExit = isDown && ranSeconds === 0 && scan.observed.at(-1)?.mono === run.from.mono;
   if (!isSameExit) scan.observed.push({ mono, evidence: run.evidence, ranSeconds });

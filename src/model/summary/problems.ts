@@ -103,6 +103,7 @@ function toProblem(
       ...(value === undefined || threshold === undefined || unit === undefined
         ? []
         : [`measured ${formatValue(value, unit)}, threshold ${formatValue(threshold, unit)}`]),
+      ...(finding.evidence ?? []),
       ...(finding.unexplained?.evidence ?? []),
       ...(delay ? [describeAlertDelay(delay)] : []),
     ],

@@ -13,6 +13,7 @@ export const causeIds = [
   'partition',
   'member-down',
   'member-hung',
+  'member-flapping',
   'no-answer',
   'quorum-lost',
   'leader-flapping',

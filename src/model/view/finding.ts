@@ -28,6 +28,8 @@ export type Finding = {
   readonly text: string;
   /** Shorter forms of `text`, longest first. */
   readonly shorter?: readonly string[] | undefined;
+  /** Details that support `text`, shown if no cause explains the finding. */
+  readonly evidence?: readonly string[] | undefined;
   readonly remedy: Step;
   readonly source: string;
 };

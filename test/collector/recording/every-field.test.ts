@@ -211,7 +211,25 @@ const sample: EveryField<ClusterSample> = {
       problem: 'permission denied',
     },
     diskStalls: [{ memberId: 'a', at: 1, seconds: 8 }],
-    warnings: [{ memberId: 'a', count: 3, text: 'rejected connection', title: 'TLS', advice: 'Renew it' }],
+    warnings: [
+      {
+        memberId: 'a',
+        count: 3,
+        text: 'rejected connection',
+        title: 'TLS',
+        advice: 'Renew it',
+        finding: {
+          kind: 'tls-refused',
+          severity: 'warning',
+          summary: 'TLS rejected',
+          isTransient: false,
+          client: '::1',
+          firstAt: 1,
+          lastAt: 2,
+          periods: 3,
+        },
+      },
+    ],
     starts: [{ memberId: 'a', at: 1, lastLine: 'db file is flocked', title: 'locked', advice: 'Wait' }],
     exits: [
       {
@@ -224,6 +242,13 @@ const sample: EveryField<ClusterSample> = {
         count: 2,
         hasRestarted: true,
         hitStartLimit: true,
+        probe: 'killed',
+        history: {
+          runs: [{ endedAt: 1, seconds: 2, kind: 'stopped' }],
+          startedAt: 3,
+          containerRestarts: 4,
+          bootedAt: 5,
+        },
         dataDir: '/data',
         walDir: '/wal',
         manifest: '/etcd.yaml',

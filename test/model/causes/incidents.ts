@@ -192,6 +192,7 @@ export const incidents: Readonly<Record<CauseId, readonly Incident[]>> = {
       },
     })),
   ],
+  'member-flapping': [incident(70, (at) => (at % 30 >= 10 && at % 30 < 20 ? { c: 'hung' } : {}))],
   'member-hung': [incident(30, (at) => (at < 10 ? {} : { c: 'hung' }))],
   'no-answer': [
     incident(30, (at) => (at < 10 ? {} : { a: 'hung', b: 'hung', c: 'hung' })),

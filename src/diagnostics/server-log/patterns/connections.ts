@@ -110,6 +110,7 @@ export const connectionPatterns: readonly LogPattern[] = [
   unresolvedNamePattern,
   {
     id: 'network-full',
+    isMeasured: true,
     isTransient: true,
     title: 'message dropped',
     regex: /dropped (?:internal )?raft message|sending buffer is full/i,
@@ -119,6 +120,7 @@ export const connectionPatterns: readonly LogPattern[] = [
   },
   {
     id: 'peer-lost',
+    isMeasured: true,
     isTransient: true,
     explains: ['network-full', ...leaderLoss],
     title: 'peer unreachable',

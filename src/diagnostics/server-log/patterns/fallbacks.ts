@@ -1,3 +1,4 @@
+import { formatExitAdvice } from '../../../model/commands/exit-advice.ts';
 import type { LogLine } from '../parse/log-entry.ts';
 import { clientFailures, joinRegexes, type LogPattern } from './log-pattern.ts';
 
@@ -6,50 +7,48 @@ export const fatalErrors: readonly { readonly id: string; readonly regex: RegExp
   {
     id: 'file-denied',
     regex: /(?:(\/[^\s:"]{1,300}): )?permission denied/,
-    advice: "Give etcd's user access to that path: check its owner, mode and SELinux label.",
+    advice: formatExitAdvice('file-denied'),
   },
   {
     id: 'read-only',
     regex: /(?:(\/[^\s:"]{1,300}): )?read-only file system/,
-    advice: 'Check dmesg for disk errors, then make that file system writable.',
+    advice: formatExitAdvice('read-only'),
   },
-  { id: 'io-error', regex: /input\/output error/, advice: 'The disk returned an error. Check dmesg for the device.' },
+  { id: 'io-error', regex: /input\/output error/, advice: formatExitAdvice('io-error') },
   {
     id: 'file-missing',
     regex: /(?:open|stat) (?!\S{0,300}member\/)([^\s:"]{1,300}): no such file or directory/,
-    advice: "Provide that file, or correct its path in etcd's settings.",
+    advice: formatExitAdvice('file-missing'),
   },
   {
     id: 'address-missing',
     regex: /listen tcp\d? (\S{1,99}): bind: cannot assign requested address/,
-    advice: "The host does not have that IP address. Give it the address back, or correct etcd's URLs.",
+    advice: formatExitAdvice('address-missing'),
   },
   {
     id: 'v2-data',
     regex: /disallowed (?:v2 WAL|custom content in v2store)|illegal v2store content/,
-    advice:
-      'The member has data from the v2 API, which 3.6 and later reject. Go back to 3.5, migrate the v2 keys, and upgrade when etcdutl check v2store passes.',
+    advice: formatExitAdvice('v2-data'),
   },
   {
     id: 'downgrade',
     regex: /cannot be downgraded|invalid downgrade|version "[\d.]{1,12}" is not supported/,
-    advice: 'A newer etcd release wrote this data. Start the member with that release.',
+    advice: formatExitAdvice('downgrade'),
   },
   {
     id: 'join-rejected',
     regex: /error validating peerURLs|cannot fetch cluster info/,
-    advice:
-      'The member could not join. Check that its peers are reachable, and that --initial-cluster matches etcdctl member list, including this member.',
+    advice: formatExitAdvice('join-rejected'),
   },
   {
     id: 'bad-setting',
     regex: /\bflags?\b|environment variable|initial cluster configuration|\s--[a-z]/,
-    advice: "Correct that setting in etcd's arguments, environment or config file.",
+    advice: formatExitAdvice('bad-setting'),
   },
   {
     id: 'storage',
     regex: /\b(?:wal|walpb|snap:|snapshot|backend|database|b?bolt|mvcc|freelist|page)(?![\w/-])/i,
-    advice: 'etcd exited with an error about its data. To check the files for damage, run etcdoc inspect DATA-DIR.',
+    advice: formatExitAdvice('storage'),
   },
 ];
 
@@ -60,8 +59,7 @@ export const fatalPattern: LogPattern = {
   severity: 'critical',
   explains: clientFailures,
   variants: fatalErrors,
-  advice:
-    'Fix this error if it names a setting or a file. If etcd exits again, check its data for damage: etcdoc inspect DATA-DIR.',
+  advice: formatExitAdvice('fatal'),
 };
 
 export const otherErrorPattern: LogPattern = {

@@ -30,6 +30,8 @@ export type LogPattern = {
   readonly describe?: ((text: string, line: LogLine) => string | undefined) | undefined;
   /** A healthy cluster logs this too, during a start, a shutdown or a leadership transfer. */
   readonly isTransient?: true | undefined;
+  /** A check measures the same against a threshold, so repeating this message is not a finding of its own. */
+  readonly isMeasured?: true | undefined;
   /** Matches what no other pattern does. Each distinct message gets its own row, without advice. */
   readonly isFallback?: true | undefined;
 };

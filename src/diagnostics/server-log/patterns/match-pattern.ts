@@ -1,9 +1,10 @@
 import { parseDuration } from '../../../util/duration.ts';
+import { getMessageWithError } from '../format-line.ts';
 import type { LogLine } from '../parse/log-entry.ts';
 import { parseSlowRequest } from '../slow-requests.ts';
 import { matchClientPattern } from './clients.ts';
 import { matchFallback } from './fallbacks.ts';
-import type { LogPattern } from './log-pattern.ts';
+import type { LogKind, LogPattern } from './log-pattern.ts';
 import { logPatterns } from './server.ts';
 
 /** Returns undefined for a routine line. */
@@ -25,6 +26,9 @@ export function matchLogPattern(line: LogLine): LogPattern | undefined {
 /** Most lines of a long log repeat a few messages. */
 const cache = new Map<string, { readonly level: LogLine['level']; readonly pattern: LogPattern | undefined }>();
 const maxCacheSize = 200;
+
+export const pickAdvice = ({ variants, advice }: LogKind, example: LogLine): string =>
+  variants?.find(({ regex }) => regex.test(getMessageWithError(example)))?.advice ?? advice;
 
 export function extractLoggedSeconds({ duration }: LogPattern, { message, fields }: LogLine): number | undefined {
   if (duration === undefined) return undefined;

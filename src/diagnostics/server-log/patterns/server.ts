@@ -1,3 +1,4 @@
+import { formatExitAdvice } from '../../../model/commands/exit-advice.ts';
 import { connectionPatterns } from './connections.ts';
 import {
   clientFailures,
@@ -15,8 +16,7 @@ export const dataLostPattern: LogPattern = {
   title: 'data lost',
   regex: /tocommit\(\d+\) is out of range|has already been bootstrapped/,
   severity: 'critical',
-  advice:
-    'The member lost data that the cluster expects it to have: its data directory is new, different or an older copy. A restart does not fix that. Find the original directory (check --data-dir and unmounted volumes). If it is gone and the others have quorum, run etcdoc rescue member NAME on one of them. Without quorum, run etcdoc rescue quorum.',
+  advice: formatExitAdvice('data-lost'),
 };
 
 export const startPattern: LogPattern = {
@@ -36,8 +36,7 @@ export const logPatterns: readonly LogPattern[] = [
     title: 'disk full',
     regex: /no space left on device/i,
     severity: 'critical',
-    advice:
-      'The file system of the data directory is full, so etcd cannot write its WAL. Free space there. Do not delete anything under member/.',
+    advice: formatExitAdvice('disk-full'),
   },
   dataLostPattern,
   {
@@ -47,8 +46,7 @@ export const logPatterns: readonly LogPattern[] = [
     title: 'too many open files',
     regex: /too many open files/i,
     severity: 'critical',
-    advice:
-      'etcd ran out of file descriptors: it accepts no connections, and exits when it needs a file. Raise the limit (LimitNOFILE). To see the connections, run etcdoc diagnose clients.',
+    advice: formatExitAdvice('open-files'),
   },
   {
     id: 'database-locked',
@@ -69,8 +67,7 @@ export const logPatterns: readonly LogPattern[] = [
       /freepages: |already freed|page expected to be|invalid freelist|fatal error: fault/,
     ),
     severity: 'critical',
-    advice:
-      'A file in the data directory is damaged, which usually stops etcd from starting. To find it, run etcdoc inspect DATA-DIR.',
+    advice: formatExitAdvice('damaged-file'),
   },
   {
     id: 'database-too-old',
@@ -78,11 +75,11 @@ export const logPatterns: readonly LogPattern[] = [
     regex:
       /failed to find (?:database snapshot file|\[SNAPSHOT-INDEX\])|database file \(.{1,999}\) does not match with snapshot/,
     severity: 'critical',
-    advice:
-      'The database is missing or lacks entries that etcd had applied, for example after a power failure. To see how to recover, run etcdoc inspect DATA-DIR.',
+    advice: formatExitAdvice('database-too-old'),
   },
   {
     id: 'corrupt',
+    isMeasured: true,
     explains: clientFailures,
     title: 'data inconsistency',
     regex: joinRegexes(
@@ -96,6 +93,7 @@ export const logPatterns: readonly LogPattern[] = [
   },
   {
     id: 'no-space',
+    isMeasured: true,
     explains: clientFailures,
     title: 'quota exceeded',
     regex: joinRegexes(
@@ -121,8 +119,7 @@ export const logPatterns: readonly LogPattern[] = [
     title: 'member removed',
     regex: /the member has been permanently removed|removed itself from the cluster|tombstone file has been detected/i,
     severity: 'critical',
-    advice:
-      'This member was removed, or the cluster was recreated without it (--force-new-cluster or a restore). To add it again, run etcdoc rescue member NAME on a healthy member. Keep its old data directory until you are sure that the others have all data.',
+    advice: formatExitAdvice('removed'),
   },
   {
     id: 'unknown-flag',
@@ -130,8 +127,7 @@ export const logPatterns: readonly LogPattern[] = [
     regex: /flag provided but not defined/,
     extractSubject: (text) => /not defined: -+([\w.-]{1,80})/.exec(text)?.[1]?.replace(/^/, '--'),
     severity: 'critical',
-    advice:
-      'This release does not start with that flag. 3.6 removed the v2 API and proxy flags, and 3.7 removed every --experimental-... flag. Remove it from the arguments.',
+    advice: formatExitAdvice('unknown-flag'),
   },
   {
     id: 'address-in-use',
@@ -139,7 +135,7 @@ export const logPatterns: readonly LogPattern[] = [
     regex: /listen tcp\d? \S{1,99}: bind: address already in use/,
     extractSubject: (text) => /listen tcp\d? (\S{1,99}): bind/.exec(text)?.[1],
     severity: 'critical',
-    advice: 'Another process listens on an address that etcd needs. To find it, run ss -ltnp.',
+    advice: formatExitAdvice('address-in-use'),
   },
   {
     id: 'defrag',
@@ -153,6 +149,7 @@ export const logPatterns: readonly LogPattern[] = [
   },
   {
     id: 'snapshot-failed',
+    isMeasured: true,
     title: 'snapshot transfer failed',
     regex: joinRegexes(
       /failed to send database snapshot(?! to writer)|failed to save incoming database snapshot/,
@@ -165,7 +162,8 @@ export const logPatterns: readonly LogPattern[] = [
   },
   {
     id: 'slow-fsync',
-    explains: ['late-heartbeat', 'network-full', ...leaderLoss, ...slowRequests],
+    isMeasured: true,
+    explains: ['late-heartbeat', 'network-full', 'killed', ...leaderLoss, ...slowRequests],
     title: 'slow fdatasync',
     regex: /slow fdatasync|sync duration of/i,
     severity: 'warning',
@@ -175,6 +173,7 @@ export const logPatterns: readonly LogPattern[] = [
   },
   {
     id: 'late-heartbeat',
+    isMeasured: true,
     explains: [...leaderLoss, ...slowRequests],
     title: 'late heartbeat',
     regex: /failed to send out heartbeat on time/i,
@@ -185,6 +184,7 @@ export const logPatterns: readonly LogPattern[] = [
   },
   {
     id: 'slow-read-index',
+    isMeasured: true,
     isTransient: true,
     title: 'slow read index',
     regex: /ReadIndex response took too long|timed out waiting for read index|read indexes queueing up/i,
@@ -194,6 +194,7 @@ export const logPatterns: readonly LogPattern[] = [
   },
   {
     id: 'slow-apply',
+    isMeasured: true,
     explains: ['slow-request', 'api-server-slow', 'client-timeout', 'lease-lost'],
     title: 'slow apply',
     regex: /apply (?:request|entries) took too long|took too long .*to execute/i,
@@ -204,6 +205,7 @@ export const logPatterns: readonly LogPattern[] = [
   },
   {
     id: 'slow-request',
+    isMeasured: true,
     title: 'slow request',
     regex: /^request stats$/,
     severity: 'warning',
@@ -212,6 +214,7 @@ export const logPatterns: readonly LogPattern[] = [
   },
   {
     id: 'clock',
+    isMeasured: true,
     title: 'clock drift',
     regex: /clock difference against peer|high clock drift/i,
     severity: 'warning',
@@ -221,6 +224,7 @@ export const logPatterns: readonly LogPattern[] = [
   },
   {
     id: 'lost-leader',
+    isMeasured: true,
     isTransient: true,
     title: 'leader lost',
     regex: /lost leader \w+ at term/i,
@@ -230,6 +234,7 @@ export const logPatterns: readonly LogPattern[] = [
   },
   {
     id: 'no-leader',
+    isMeasured: true,
     title: 'election without a winner',
     regex: /is starting a new election at term/,
     severity: 'critical',
@@ -241,6 +246,7 @@ export const logPatterns: readonly LogPattern[] = [
   },
   {
     id: 'lost-quorum',
+    isMeasured: true,
     explains: ['lost-leader', ...noService, ...slowRequests],
     title: 'leader without quorum',
     regex: /stepped down to follower since quorum is not active/i,
@@ -251,6 +257,7 @@ export const logPatterns: readonly LogPattern[] = [
   ...connectionPatterns,
   {
     id: 'not-published',
+    isMeasured: true,
     isTransient: true,
     explains: failedStart,
     title: 'failed to join at startup',

@@ -54,7 +54,7 @@ export function describeExhaustions(context: CauseContext, down: readonly Member
   };
 }
 
-export const suggestOomCheck = (member: MemberView, remark: string): Step =>
+export const suggestOomCheck = (member: Pick<MemberView, 'label'>, remark: string): Step =>
   onHost(member, 'dmesg | grep -i oom', remark);
 
 function findMomentBeforeExit(moment: Moment, id: string): Moment | undefined {

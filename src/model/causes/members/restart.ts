@@ -1,9 +1,13 @@
 import { formatDuration, formatTimes, joinLabels, joinNames } from '../../../util/format.ts';
+import { listChecksTagged } from '../../checks/checks.ts';
 import { listRestartRisks } from '../../checks/config/restart-risks.ts';
+import { describeProbe } from '../../commands/exit-advice.ts';
+import type { CheckId } from '../../core/check-id.ts';
 import { onHost, type Step } from '../../core/step.ts';
 import { findFrequentDisconnects, findRecentExits, type MemberExit } from '../../history/member-exits.ts';
 import { listRestarts, type MemberRestart, measureUptimeBefore } from '../../history/member-history.ts';
 import { findLabelById } from '../../sample/access.ts';
+import type { Finding } from '../../view/finding.ts';
 import { isUnavailable } from '../../view/member-state.ts';
 import type { MemberView } from '../../view/view.ts';
 import {
@@ -29,6 +33,7 @@ export const restart: CauseDefinition = {
       const [finding] = support;
       const restarts = listRestarts(context.moment, member.id);
       if (!finding || isUnavailable(member) || member.state.kind === 'crash-looping') return [];
+      const probe = context.moment.sample.diagnostics?.exits?.find(({ memberId }) => memberId === member.id)?.probe;
       const exhaustion = findExhaustion(context, member);
       return {
         about: member,
@@ -38,6 +43,7 @@ export const restart: CauseDefinition = {
         support,
         evidence: [
           exhaustion?.isCurrent === false && `it exited with ${exhaustion.summary}`,
+          probe && `it was restarted ${describeProbe(probe)}`,
           finding.text,
           describeRunTimes(context, member, restarts.slice(-1)),
         ],
@@ -45,6 +51,14 @@ export const restart: CauseDefinition = {
       };
     }),
 };
+
+/** The findings that the episodes of a repeating failure leave behind. Only elections affect the other members. */
+export function listSeriesEffects(context: CauseContext, { id }: MemberView): readonly (CheckId | Finding)[] {
+  const requests = getFindings(context, requestChecks, context.view.leader.changes > 0 ? undefined : id);
+  return [...downtimeChecks, ...requests, ...getFindings(context, ['leader-lost'], id)];
+}
+
+const requestChecks = listChecksTagged('election', 'request', 'heartbeat');
 
 /** The result is the same whether or not the process happened to be running at the last sample. */
 export function explainCrashLoop(context: CauseContext, member: MemberView): PossibleCause {
@@ -60,8 +74,8 @@ export function explainCrashLoop(context: CauseContext, member: MemberView): Pos
     headline: `${label} keeps restarting${exhaustion === undefined ? '' : `${exhaustion.isCurrent ? ':' : ', with'} ${exhaustion.summary}`}.`,
     brief: `${label} keeps restarting`,
     dont: 'take another voter down',
-    support: [...downFindings, ...getFindings(context, ['member-restarted'], id)],
-    consequences: downtimeChecks,
+    support: [...downFindings, ...getFindings(context, ['repeated-failure', 'member-restarted'], id)],
+    consequences: listSeriesEffects(context, member),
     ownConsequences: ['disk-space', 'fd-usage', 'metrics-unavailable', 'linearizable-read', 'follower-lag'],
     evidence: [
       exhaustion?.evidence,

@@ -1,21 +1,32 @@
-import { formatDuration } from '../../../util/format.ts';
-import { quoteShellArg } from '../../../util/strings.ts';
+import { formatDuration, plural } from '../../../util/format.ts';
 import type { CommandTarget } from '../../commands/endpoint.ts';
+import { describeProbe, getExitAdvice } from '../../commands/exit-advice.ts';
 import { localHostLabel } from '../../commands/polled-targets.ts';
 import { type Optional, onHost, type Step } from '../../core/step.ts';
 import { timings } from '../../core/timings.ts';
-import type { LoggedExit } from '../../sample/auto-diagnostics.ts';
+import { findOngoingLoop, type LoggedLoop } from '../../history/logged-loop.ts';
+import type { LoggedExit } from '../../sample/log-sample.ts';
 import type { SampleError } from '../../sample/sample.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type CauseContext, detail, type PossibleCause } from '../cause-definition.ts';
+import { suggestOomCheck } from '../host/exhaustion.ts';
 import { adviseReplacement } from './join-steps.ts';
 
 /** The reason why a member is down, according to the local server log. */
 export type ExitEvidence = {
   readonly member: MemberView | undefined;
   readonly evidence: string;
-  /** Undefined if etcd was stopped or killed, so that starting it can work. */
-  readonly failure?: { readonly brief: string; readonly reason: string; readonly steps: readonly Optional<Step>[] };
+  /** Undefined if etcd was stopped or killed once, so that starting it can work. */
+  readonly failure?: ExitFailure;
+};
+
+type ExitFailure = {
+  readonly brief: string;
+  readonly reason: string;
+  readonly steps: readonly Optional<Step>[];
+  /** Notes on a loop that can follow `brief`, the longest first. */
+  readonly notes?: readonly string[] | undefined;
+  readonly backoff?: string | undefined;
 };
 
 /** Explains the exit of one of `members`, or of an unlisted member if empty. A failure outranks a clean stop. */
@@ -26,9 +37,10 @@ export function explainExit(context: CauseContext, members: readonly MemberView[
     const isUnlisted = members.length === 0 && !view.members.some(({ id }) => id === exit.memberId);
     if (member === undefined && view.clusterId !== undefined && !isUnlisted) return [];
     const errors = member ? [member.sample.statusError] : view.endpoints.map(({ error }) => error);
-    const isLooping = member?.state.kind === 'crash-looping' && (exit.count > 1 || !exit.hasRestarted);
+    const loop = findOngoingLoop(exit.history, moment.at);
+    const isLooping = loop || (member?.state.kind === 'crash-looping' && (exit.count > 1 || !exit.hasRestarted));
     if (!isLooping && !errors.some((error) => explainsError(exit, error, moment.at))) return [];
-    return describeExit({ context, exit, member, host: member ?? localEtcdHost });
+    return describeExit({ context, exit, loop, member, host: member ?? localEtcdHost });
   });
   return reports.find(({ failure }) => failure) ?? reports[0];
 }
@@ -41,12 +53,24 @@ export function withExitReason(report: ExitEvidence | undefined, cause: Possible
   return {
     ...cause,
     confidence: 'high',
-    headline: `${failure.brief}: ${failure.reason}.`,
+    headline: formatHeadline(failure),
     brief: `${failure.brief}: ${truncate(failure.reason, maxBriefLength - failure.brief.length)}`,
-    evidence: [evidence, ...cause.evidence.map((item) => (typeof item === 'string' ? detail(item) : item))],
+    evidence: [
+      evidence,
+      failure.backoff,
+      ...cause.evidence.map((item) => (typeof item === 'string' ? detail(item) : item)),
+    ],
     against: undefined,
     steps: failure.steps,
   };
+}
+
+/** The header of a screen with 120 columns has room for this much. */
+const maxHeadlineLength = 82;
+
+function formatHeadline({ brief, reason, notes = [] }: ExitFailure): string {
+  const headlines = notes.map((note) => `${brief} (${note}): ${reason}.`);
+  return headlines.find(({ length }) => length <= maxHeadlineLength) ?? `${brief}: ${reason}.`;
 }
 
 /** Where to run commands for a local etcd that is in no member list. */
@@ -70,123 +94,77 @@ function explainsError(exit: LoggedExit, error: SampleError | undefined, now: nu
 type ExitContext = {
   readonly context: CauseContext;
   readonly exit: LoggedExit;
+  readonly loop: LoggedLoop | undefined;
   readonly member: MemberView | undefined;
   readonly host: CommandTarget;
 };
 
 function describeExit(exitContext: ExitContext): ExitEvidence {
-  const { context, exit, member, host } = exitContext;
+  const { context, exit, loop, member } = exitContext;
   const age = formatDuration(Math.max(0, context.moment.at - exit.at) / 1000);
-  const evidence = `its log shows ${exit.count > 1 ? `${exit.count} exits, the last` : 'an exit'} ${age} ago: ${exit.text}`;
-  if (kindsWithoutReason.has(exit.kind)) return { member, evidence };
-  const advise = (Object.hasOwn(remediesByKind, exit.kind) && remediesByKind[exit.kind]) || adviseUnknown;
-  const { reason = exit.text, steps, coversRestart } = advise(exitContext);
-  const restart = exit.hitStartLimit
-    ? 'After the fix, run systemctl reset-failed and start the unit: systemd has stopped retrying'
-    : !coversRestart && exit.manifest === undefined && 'After the fix, restart etcd unless it restarts automatically';
-  const brief = `${member?.label ?? 'The local etcd'} ${exit.count > 1 ? 'keeps exiting' : 'exited'}`;
-  return { member, evidence, failure: { brief, reason, steps: [...steps, restart, context.commands.logs(host)] } };
+  const ran = loop && loop.longestSeconds >= 1 ? `, after running for ${describeRunTimes(loop)}` : '';
+  const exits = exit.count > 1 ? `${exit.count} exits, the last` : 'an exit';
+  const evidence = `its log shows ${exits} ${age} ago${ran}: ${exit.text}${exit.probe ? `, ${describeProbe(exit.probe)}` : ''}`;
+  const failure = kindsWithoutReason.has(exit.kind) ? explainStop(exitContext) : explainError(exitContext);
+  if (failure === undefined) return { member, evidence };
+  if (loop === undefined) return { member, evidence, failure };
+  const restarts = plural(loop.restarts, '# restart');
+  if (exit.history?.containerRestarts === undefined)
+    return { member, evidence, failure: { ...failure, notes: [restarts] } };
+  const backoff = `its pod is in CrashLoopBackOff after ${restarts}: the kubelet waits longer before each start`;
+  return { member, evidence, failure: { ...failure, notes: [`CrashLoopBackOff, ${restarts}`, restarts], backoff } };
 }
 
-const kindsWithoutReason = new Set(['stopped', 'killed', 'service-failed', 'service-timeout']);
+const kindsWithoutReason = new Set(['stopped', 'killed', 'service-failed', 'service-timeout', 'unlogged']);
 
-/** `reason` defaults to the logged text. A restart step is appended unless `coversRestart` is set. */
-type Remedy = (exitContext: ExitContext) => {
-  readonly reason?: string | undefined;
-  readonly steps: readonly Optional<Step>[];
-  readonly coversRestart?: true;
-};
+const nameServer = ({ member }: ExitContext): string => member?.label ?? 'The local etcd';
 
-const locateSettings = ({ manifest }: LoggedExit): string => manifest ?? "etcd's arguments, environment or config file";
+function describeRunTimes({ runs, longestSeconds }: LoggedLoop): string {
+  const shortest = formatDuration(Math.min(...runs.map(({ seconds = 0 }) => seconds)));
+  const longest = formatDuration(longestSeconds);
+  return shortest === longest ? longest : `${shortest} to ${longest}`;
+}
 
-const adviseUnknown: Remedy = ({ exit }) =>
-  exit.count > 1
-    ? { steps: [`Fix this error: restarts have not helped. Check recent changes to ${locateSettings(exit)}`] }
-    : { steps: ['Fix this error if it names a setting or a file, then start etcd again'], coversRestart: true };
+function explainError(exitContext: ExitContext): ExitFailure {
+  const { exit, loop } = exitContext;
+  const brief = `${nameServer(exitContext)} ${exit.count > 1 || loop ? 'keeps exiting' : 'exited'}`;
+  return { brief, reason: getExitAdvice(exit.kind).reason?.(exit) ?? exit.text, steps: advise(exit.kind, exitContext) };
+}
 
-const adviseInspect =
-  (reason?: string): Remedy =>
-  ({ exit: { dataDir = 'DATA-DIR', walDir }, host }) => {
-    const paths = `${quoteShellArg(dataDir)}${walDir === undefined ? '' : ` --wal-dir ${quoteShellArg(walDir)}`}`;
-    return { reason, steps: [onHost(host, `etcdoc inspect ${paths}`, 'shows how to recover')], coversRestart: true };
-  };
-
-const remediesByKind: Readonly<Record<string, Remedy>> = {
-  'unknown-flag': ({ exit }) => {
-    const { subject: flag = 'that flag', manifest = "etcd's arguments" } = exit;
-    const renamed = flag.startsWith('--experimental-') && 'If you need its effect, find its successor in etcd --help';
-    return { reason: exit.subject && `unknown flag ${flag}`, steps: [`Remove ${flag} from ${manifest}`, renamed] };
-  },
-  'bad-setting': ({ exit }) => ({ steps: [`Correct that setting in ${locateSettings(exit)}`] }),
-  'address-in-use': ({ exit: { subject = 'its address' }, host }) => {
-    const port = /:(\d{1,5})$/.exec(subject)?.[1];
+/** An exit without an error of its own needs an explanation only if a probe caused it, or if it repeats. */
+function explainStop(exitContext: ExitContext): ExitFailure | undefined {
+  const { context, exit, loop, host } = exitContext;
+  // One clean stop can have any reason, even after failed checks.
+  if (loop === undefined && (exit.kind === 'stopped' || exit.probe === undefined)) return undefined;
+  const brief = `${nameServer(exitContext)} ${loop ? 'keeps being' : 'was'} ${exit.kind === 'stopped' ? 'stopped' : 'killed'}`;
+  if (exit.probe !== undefined)
+    return { brief, reason: 'it probably fails its liveness probe', steps: advise('liveness-probe', exitContext) };
+  if (exit.kind !== 'stopped')
     return {
-      reason: `${subject} is already in use`,
+      brief: `${nameServer(exitContext)} keeps restarting`,
+      reason: 'it logs no error before it exits',
       steps: [
-        `Stop the process that listens on ${subject}, or give etcd another port`,
-        onHost(host, `ss -ltnp${port === undefined ? '' : ` sport = :${port}`}`, 'shows that process'),
+        suggestOomCheck(host, 'no error in the log suggests an OOM kill or a failed probe'),
+        context.commands.logs(host),
       ],
     };
-  },
-  'address-missing': ({ exit, host }) => ({
-    reason: exit.subject && `${exit.subject} is not an address of its host`,
-    steps: [
-      `Give the host that IP address back, or correct the URLs in ${locateSettings(exit)}`,
-      onHost(host, 'ip -brief address', 'a new address also needs new certificates and etcdctl member update'),
-    ],
-  }),
-  'file-missing': ({ exit }) => ({
-    reason: exit.subject && `${exit.subject} does not exist`,
-    steps: [`Restore that file, or correct its path in ${locateSettings(exit)}`],
-  }),
-  'file-denied': ({ exit }) => ({
-    reason: exit.subject && `permission denied for ${exit.subject}`,
-    steps: [
-      `Give etcd's user access to ${exit.subject ?? 'what the error names'}: check owner, mode and SELinux label`,
-      exit.subject?.includes('/member') &&
-        "If root restored or copied the data, change the owner of the whole data directory to etcd's user (chown -R)",
-    ],
-  }),
-  'read-only': ({ host }) => ({
-    steps: ['Make that file system writable', onHost(host, 'dmesg | tail -n 50', 'check for disk errors first')],
-  }),
-  'io-error': ({ host }) => ({
-    steps: [
-      'Copy the data directory if it is still readable, then repair or replace the disk',
-      onHost(host, 'dmesg | tail -n 50', 'shows the failing device'),
-    ],
-  }),
-  'disk-full': ({ host }) => ({
-    reason: 'no space left on its disk',
-    steps: [
-      `Free disk space on ${host.label}. Do not delete anything under member/`,
-      onHost(host, 'df -h; df -i', 'shows which disk is full'),
-    ],
-  }),
-  'open-files': () => ({
-    reason: 'too many open files',
-    steps: ['Raise its open file limit (LimitNOFILE of its service)'],
-  }),
-  'out-of-memory': () => ({ reason: 'OOM killed', steps: ['Raise its memory limit, or free memory on its host'] }),
-  'not-run': () => ({ steps: ['Correct the executable, user, directory or environment file in its systemd unit'] }),
-  watchdog: () => ({ reason: 'killed by the systemd watchdog', steps: ['Remove WatchdogSec= from its unit'] }),
-  'database-too-old': adviseInspect('its database is older than its raft snapshot'),
-  'damaged-file': adviseInspect(),
-  storage: adviseInspect(),
-  'data-lost': ({ context: { view, commands }, member }) => ({
-    reason: 'its data directory is empty or outdated',
-    steps: [
-      'Find its original data directory: check --data-dir and unmounted volumes',
-      ...(member ? [adviseReplacement(view, commands, member, 'only if its data is permanently lost')] : []),
-    ],
-    coversRestart: true,
-  }),
-  removed: () => ({
-    reason: 'it was removed from the cluster',
-    steps: [onHost('to add it again, on a healthy member', 'etcdoc rescue member NAME --peer-url PEER_URL')],
-    coversRestart: true,
-  }),
-};
+  const steps =
+    exit.history?.containerRestarts === undefined
+      ? ['Find what stops it, such as a timer, a health check or configuration management', context.commands.logs(host)]
+      : advise('stopped-by-kubelet', exitContext);
+  return { brief, reason: 'SIGTERM, without an error of its own', steps };
+}
+
+function advise(id: string, { context, exit, member, host }: ExitContext): readonly Optional<Step>[] {
+  const { view, commands } = context;
+  const { steps, coversRestart } = getExitAdvice(id);
+  const replacement = member && adviseReplacement(view, commands, member, 'only if its data is permanently lost');
+  const isInPod = exit.manifest !== undefined || exit.history?.containerRestarts !== undefined;
+  const restart = exit.hitStartLimit
+    ? getExitAdvice('start-limit').steps({})
+    : [!coversRestart && !isInPod && 'After the fix, restart etcd unless it restarts automatically'];
+  return [...steps({ ...exit, host, replacement }), ...restart, commands.logs(host)];
+}
 
 /** A start that takes too long looks like a frozen process. Its last log line shows what it waits for. */
 export function withUnfinishedStart(

@@ -1,0 +1,103 @@
+import { globHostFiles, openHost } from '../../collector/discovery/host-files.ts';
+import type { ServerLogLocation } from '../../model/commands/distribution-profile.ts';
+import { toDisposable } from '../../system/disposable.ts';
+import { guardedFs, runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
+import type { EtcdLocation } from '../diagnostic.ts';
+
+/** Whole lines of a log. `followsGap` is set if lines before them were skipped. */
+export type LogChunk = { readonly text: string; readonly followsGap: boolean };
+
+/** Reads what a log has gained, but never more than a fixed amount, however fast it grows. */
+export type LogFollower = {
+  /** The path of the file, or the unit. */
+  readonly name: string;
+  /** Returns the chunks oldest first, or undefined if the log cannot be read. */
+  readonly read: (signal: AbortSignal) => Promise<readonly LogChunk[] | undefined>;
+  /** Each read of a journal starts a process. */
+  readonly isJournal: boolean;
+};
+
+const chunkBytes = 32 * 1024;
+/** The first read takes one chunk at each of these distances from the end, to cover a minute of a fast log too. */
+const firstDistances = [256, 128, 64, 32, 16, 8, 4, 3, 2, 1].map((chunks) => chunks * chunkBytes);
+const journalLines = 500;
+
+/** Follows the first location that has a log. `windowMs` is how far back the first read of a journal goes. */
+export async function openLogFollower(
+  locations: readonly ServerLogLocation[],
+  etcd: EtcdLocation,
+  windowMs: number,
+): Promise<LogFollower | undefined> {
+  for (const location of locations) {
+    if ('unit' in location) return followJournal(location.unit, etcd, windowMs);
+    const path = await findNewestFile(location.files, etcd.root);
+    if (path !== undefined) return followFile(path);
+  }
+  return undefined;
+}
+
+async function findNewestFile(pattern: string, root: string): Promise<string | undefined> {
+  const host = openHost(root);
+  const paths = await runBlockingReads(() => globHostFiles(host, pattern).map((path) => host.path(path)));
+  let newest: { readonly path: string; readonly mtimeMs: number } | undefined;
+  // A rotated file has a suffix after `.log`, and can be compressed after etcd's last line.
+  for (const path of paths.filter((name) => paths.length === 1 || !/\.log[.-]/.test(name)).slice(-20)) {
+    const stat = await guardedFs.stat(path).catch(() => undefined);
+    if (stat?.isFile && stat.mtimeMs >= (newest?.mtimeMs ?? 0)) newest = { path, mtimeMs: stat.mtimeMs };
+  }
+  return newest?.path;
+}
+
+function followFile(path: string): LogFollower {
+  let position: { readonly inode: number; readonly offset: number } | undefined;
+  async function read(): Promise<readonly LogChunk[]> {
+    const { ino, size } = await guardedFs.stat(path);
+    const isSameFile = position?.inode === ino && position.offset <= size;
+    let offset = isSameFile ? (position?.offset ?? 0) : 0;
+    if (isSameFile && offset === size) return [];
+    const distances = position === undefined ? firstDistances : [chunkBytes];
+    using file = toDisposable(await guardedFs.open(path));
+    const chunks: LogChunk[] = [];
+    for (const distance of distances) {
+      const from = size - distance;
+      if (from + chunkBytes <= offset) continue;
+      // A chunk that adjoins the previous one starts at that one's unfinished line.
+      const followsGap = from > offset + maxLineBytes;
+      const start = followsGap ? from : offset;
+      const buffer = Buffer.allocUnsafe(Math.min(size, from + chunkBytes) - start);
+      const bytes = buffer.subarray(0, await file.read(buffer, start));
+      const end = bytes.lastIndexOf('\n') + 1;
+      chunks.push({ text: bytes.toString('utf8', followsGap ? bytes.indexOf('\n') + 1 : 0, end), followsGap });
+      offset = start + end;
+    }
+    position = { inode: ino, offset };
+    return chunks;
+  }
+  return { name: path, isJournal: false, read: () => read().catch(() => undefined) };
+}
+
+const maxLineBytes = 4096;
+
+async function followJournal(unit: string, etcd: EtcdLocation, windowMs: number): Promise<LogFollower | undefined> {
+  const { findJournal } = await import('../server-log/journal.ts');
+  let since = Date.now() - windowMs;
+  async function read(signal: AbortSignal): Promise<readonly LogChunk[] | undefined> {
+    // journalctl takes whole seconds. Ending at one keeps two reads from overlapping.
+    const [from, until] = [Math.max(since, Date.now() - windowMs), Math.floor(Date.now() / 1000) * 1000];
+    const [source] = findJournal(unit, etcd, from, journalLines);
+    const parts: Buffer[] = [];
+    let isComplete = source !== undefined;
+    try {
+      for await (const content of source?.open({ signal }) ?? [])
+        for await (const part of content.bytes) parts.push(part);
+    } catch {
+      isComplete = false;
+    }
+    if (!isComplete && parts.length === 0) return undefined;
+    since = until;
+    const lines = Buffer.concat(parts).toString().split('\n');
+    const text = lines.filter((line) => Number.parseFloat(line) * 1000 < until).reverse();
+    return [{ text: `${text.join('\n')}\n`, followsGap: !isComplete }];
+  }
+  return { name: unit, isJournal: true, read };
+}

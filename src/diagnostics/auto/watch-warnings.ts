@@ -1,0 +1,120 @@
+import { genericProfile, getDistributionProfile } from '../../model/commands/distributions.ts';
+import type { LoggedWarning } from '../../model/sample/log-sample.ts';
+import type { ClusterSample } from '../../model/sample/sample.ts';
+import { type LogFollower, openLogFollower } from './follow-log.ts';
+import type { FindServers, LocalServer } from './local-servers.ts';
+import type { WarningTally } from './tally-warnings.ts';
+import type { Watcher } from './watcher.ts';
+
+const windowMs = 60_000;
+/** The time between two reads. `busy` follows a read with more than `busyLines` warnings. */
+const delayMs = { notServing: 4000, normal: 10_000, busy: 20_000, journal: 60_000 };
+const busyLines = 30;
+/** Fewer warnings per read are kept unparsed, so that a healthy member never loads the parser. */
+const minLines = 5;
+
+/** Lines at level warn or error in etcd's JSON, console and legacy formats. 3.4 writes no level to the journal. */
+const warningMark = /"level":"(?:warn|error)"|\t(?:warn|error)\t| [WE] \| | etcd\[\d+\]: [a-z]/g;
+/** These fill the log of every loaded member, and the checks measure the same. */
+const slowRequest = /request took too long|"request stats"|took too long \(/;
+
+type FollowedLog = {
+  readonly server: LocalServer;
+  readonly follower: LogFollower;
+  readonly isGuessed: boolean;
+  unparsed: string[];
+  tally?: WarningTally;
+  /** Undefined if the last read failed. */
+  warnings?: readonly LoggedWarning[] | undefined;
+};
+
+/** Follows the log of each local etcd, and reports the warnings that it keeps repeating. */
+export function watchWarnings(findServers: FindServers): Watcher {
+  let servers: readonly LocalServer[] = [];
+  let logs: readonly FollowedLog[] = [];
+  let result: { readonly warnings: readonly LoggedWarning[] } | undefined;
+  let searchedFor: number | undefined;
+  let [lastRunMono, waitMs] = [Number.NEGATIVE_INFINITY, 0];
+
+  /** Keeps the position in each log that is still the newest. */
+  async function openLogs(): Promise<readonly FollowedLog[]> {
+    const opened: FollowedLog[] = [];
+    for (const server of servers) {
+      const { location, memberId } = server;
+      const locations = location.logs ?? getDistributionProfile(location.distribution).logs;
+      const follower = await openLogFollower(locations, location, windowMs);
+      const known = logs.find((log) => log.follower.name === follower?.name && log.server.memberId === memberId);
+      if (follower)
+        opened.push(known ?? { server, follower, isGuessed: locations === genericProfile.logs, unparsed: [] });
+    }
+    return opened;
+  }
+
+  return {
+    observe(sample) {
+      if (hashConnections(sample, servers) !== searchedFor) return sample.mono >= lastRunMono + delayMs.notServing;
+      return servers.length > 0 && sample.mono >= lastRunMono + waitMs;
+    },
+    async run(sample, signal) {
+      [lastRunMono, waitMs] = [sample.mono, delayMs.normal];
+      const isServing = ({ server }: FollowedLog) =>
+        sample.members.some(({ id, status }) => id === server.memberId && status !== undefined);
+      const hasChanged = hashConnections(sample, servers) !== searchedFor;
+      if (hasChanged) servers = await findServers(sample);
+      searchedFor = hashConnections(sample, servers);
+      if (hasChanged || logs.length === 0 || logs.some((log) => !log.warnings || !isServing(log)))
+        logs = await openLogs();
+      const waits: number[] = [];
+      for (const log of logs) waits.push(pickDelay(log, await readWarnings(log, signal), isServing(log)));
+      waitMs = Math.min(delayMs.journal, ...waits);
+      const lists = logs.flatMap(({ warnings }) => (warnings === undefined ? [] : [warnings]));
+      result = lists.length === 0 ? undefined : { warnings: lists.flat() };
+    },
+    report: () => result,
+  };
+}
+
+/** Changes when a local member restarts, which starts a new log file. Until one is known, any member can be local. */
+function hashConnections({ members }: ClusterSample, servers: readonly LocalServer[]): number {
+  let hash = 0;
+  for (const { id, status } of members)
+    if (status !== undefined && (servers.length === 0 || servers.some(({ memberId }) => memberId === id)))
+      hash += (status.connectedMono ?? 0) + 1;
+  return hash;
+}
+
+/** Returns the number of new warnings. */
+async function readWarnings(log: FollowedLog, signal: AbortSignal): Promise<number> {
+  const readAt = Date.now();
+  const chunks = await log.follower.read(signal);
+  let count = 0;
+  for (const { text, followsGap } of chunks ?? []) {
+    const lines = extractWarnings(text);
+    count += lines.length;
+    log.unparsed.push(...lines);
+    if (log.tally === undefined && log.unparsed.length < minLines) continue;
+    log.tally ??= (await import('./tally-warnings.ts')).createWarningTally(log.server.memberId, log.isGuessed);
+    log.tally.add(log.unparsed.splice(0), followsGap);
+  }
+  log.warnings = chunks && (log.tally?.list(readAt, windowMs) ?? []);
+  return count;
+}
+
+function extractWarnings(text: string): string[] {
+  const lines: string[] = [];
+  warningMark.lastIndex = 0;
+  for (let match = warningMark.exec(text); match !== null; match = warningMark.exec(text)) {
+    const end = text.indexOf('\n', match.index);
+    const line = text.slice(text.lastIndexOf('\n', match.index) + 1, end);
+    if (!slowRequest.test(line)) lines.push(line);
+    warningMark.lastIndex = end < 0 ? text.length : end;
+  }
+  return lines;
+}
+
+function pickDelay({ follower, warnings }: FollowedLog, newLines: number, isServing: boolean): number {
+  if (warnings === undefined) return delayMs.journal;
+  if (follower.isJournal) return isServing && warnings.length === 0 ? delayMs.journal : delayMs.busy;
+  if (newLines > busyLines) return delayMs.busy;
+  return isServing ? delayMs.normal : delayMs.notServing;
+}

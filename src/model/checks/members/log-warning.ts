@@ -1,0 +1,75 @@
+import { formatDuration, formatTimes } from '../../../util/format.ts';
+import { timings } from '../../core/timings.ts';
+import type { Moment } from '../../history/moment.ts';
+import type { LoggedWarning, WarningFinding } from '../../sample/log-sample.ts';
+import type { Facts } from '../../view/facts.ts';
+import { isUnavailable } from '../../view/member-state.ts';
+import type { MemberView } from '../../view/view.ts';
+import { type Check, isSubjectDown, markUnmeasured } from '../check.ts';
+
+/** A member can serve etcdoc while it rejects its real clients or its peers, and only its log shows that. */
+export const logWarningCheck: Check = {
+  id: 'log-warning',
+  title: 'repeated warning in the local log',
+  diagnostic: 'logs',
+  inputs: 'the last minute of the server log of a local member',
+  effect: "etcd serves etcdoc's requests, but other clients or peers can be affected.",
+  clearSeconds: 20,
+  evaluateMember: (member, { moment }, facts) => {
+    const warning = findRepeatedWarning(moment, facts, member);
+    if (warning === undefined) return undefined;
+    const { severity, summary, client } = warning.finding;
+    return {
+      severity,
+      value: warning.count,
+      unit: 'count',
+      text: `${summary} (repeated in its log)`,
+      shorter: [summary],
+      remedy: warning.advice ?? 'etcdoc does not know this message. Read it in context with etcdoc diagnose logs.',
+      evidence: [
+        describeRepeats(warning),
+        ...(client === undefined ? [] : [`the last connection came from ${client}`]),
+      ],
+      source: 'the server log',
+    };
+  },
+  unmeasured: (_, { moment }) =>
+    moment.sample.diagnostics?.warnings === undefined ? markUnmeasured('no server log is readable on this host') : [],
+  isInconclusive: isSubjectDown,
+};
+
+export type RepeatedWarning = LoggedWarning & { readonly finding: WarningFinding };
+
+/** One event, such as an election or a port scan, is logged less often and for less time than this. */
+const sustained = { count: 10, seconds: 20, periods: 3 };
+
+/** Returns the most important warning that a serving member has kept repeating since it started. */
+export function findRepeatedWarning(moment: Moment, facts: Facts, member: MemberView): RepeatedWarning | undefined {
+  const warnings = moment.sample.diagnostics?.warnings;
+  if (!warnings?.length || member.sample.status === undefined) return undefined;
+  return warnings.find((warning): warning is RepeatedWarning => {
+    const { memberId, count, finding } = warning;
+    if (memberId !== member.id || finding === undefined) return false;
+    const since = Math.max(
+      finding.firstAt,
+      finding.isTransient ? findCalmSince(moment, facts) : 0,
+      member.startedAt ?? 0,
+    );
+    const isLasting = finding.lastAt - since >= sustained.seconds * 1000;
+    return isLasting && count >= sustained.count && finding.periods >= sustained.periods;
+  });
+}
+
+export const describeRepeats = ({ count, text, finding: { firstAt, lastAt } }: RepeatedWarning): string =>
+  `logged at least ${formatTimes(count)} in ${formatDuration((lastAt - firstAt) / 1000)}: ${text}`;
+
+/** Since when all members have been serving, in wall ms. An outage or alarm makes etcd log all kinds of errors. */
+function findCalmSince(moment: Moment, { members, alarms, quorum }: Facts): number {
+  if (alarms.length > 0 || quorum.healthy < quorum.voters || members.some(isUnready)) return Number.POSITIVE_INFINITY;
+  const recovery = moment.changes('allResponded').at(-1);
+  const changes = [recovery?.sampleNumber ? recovery.at : 0, ...members.map(({ startedAt = 0 }) => startedAt)];
+  return Math.max(...changes) + timings.startSeconds * 1000;
+}
+
+/** A learner fails its readiness probe. */
+const isUnready = (member: MemberView): boolean => isUnavailable(member) || member.role === 'learner';

@@ -1,0 +1,88 @@
+import type { Severity } from '../core/severity.ts';
+
+// What the automatic diagnostics read from the server log of a local etcd. Times are wall ms.
+
+export type LoggedExit = {
+  readonly memberId?: string | undefined;
+  readonly name?: string | undefined;
+  readonly at: number;
+  /** An id such as `unknown-flag`. Newer recordings can contain ids that this release does not know. */
+  readonly kind: string;
+  /** The flag, file or address that the error names. */
+  readonly subject?: string | undefined;
+  /** The logged reason. Output only. */
+  readonly text: string;
+  /** Consecutive exits for this reason in the part of the log that was read. */
+  readonly count: number;
+  /** etcd has run since, so this exit can explain a crash loop, but not why etcd is down now. */
+  readonly hasRestarted: boolean;
+  /** systemd no longer starts the unit. */
+  readonly hitStartLimit?: boolean | undefined;
+  readonly probe?: ProbeEvidence | undefined;
+  readonly history?: LoggedRuns | undefined;
+  readonly dataDir?: string | undefined;
+  readonly walDir?: string | undefined;
+  readonly manifest?: string | undefined;
+};
+
+/** Why the liveness probe is suspected: etcd logged failed checks, or its container was killed without an OOM. */
+export const probeEvidence = ['failed-checks', 'killed'] as const;
+
+export type ProbeEvidence = (typeof probeEvidence)[number];
+
+export type LoggedRuns = {
+  /** The last runs that have ended, oldest first. */
+  readonly runs: readonly LoggedRun[];
+  /** The start of the run in progress. */
+  readonly startedAt?: number | undefined;
+  /** The kubelet's restart count, which is the name of the container's log file. */
+  readonly containerRestarts?: number | undefined;
+  readonly bootedAt?: number | undefined;
+};
+
+/** Without a `kind`, the run left no exit in the log, and `endedAt` is the next start. */
+export type LoggedRun = {
+  readonly endedAt: number;
+  /** Undefined if the start is not in the part that was read. */
+  readonly seconds?: number | undefined;
+  readonly kind?: string | undefined;
+};
+
+/** A warning or error that a running etcd has repeated in the last minute. */
+export type LoggedWarning = {
+  readonly memberId?: string | undefined;
+  /** A lower bound, because only parts of a fast-growing log are read. */
+  readonly count: number;
+  readonly text: string;
+  /** Set if the warning is known to keep a member from joining. */
+  readonly title?: string | undefined;
+  readonly advice?: string | undefined;
+  /** Undefined if the checks measure the same problem, and in recordings up to 0.15. */
+  readonly finding?: WarningFinding | undefined;
+};
+
+/** How `diagnose logs` classifies a warning, and how it is spread over time. */
+export type WarningFinding = {
+  /** The id of the log pattern. */
+  readonly kind: string;
+  readonly severity: Severity;
+  readonly summary: string;
+  /** A healthy member logs this too while a peer is missing or starting. */
+  readonly isTransient?: boolean | undefined;
+  /** The address of the client that the last line names. */
+  readonly client?: string | undefined;
+  readonly firstAt: number;
+  readonly lastAt: number;
+  /** The number of five-second periods with at least one line. */
+  readonly periods: number;
+};
+
+export type UnfinishedStart = {
+  readonly memberId?: string | undefined;
+  /** When the process started. */
+  readonly at: number;
+  readonly lastLine: string;
+  /** Set if the last line is a known warning. */
+  readonly title?: string | undefined;
+  readonly advice?: string | undefined;
+};

@@ -1,0 +1,124 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { findOngoingLoop } from '../../src/model/history/logged-loop.ts';
+import { diagnosed } from './named-log.ts';
+import { createPodHost, podDirectory, podLine, runningMember, stoppedMember } from './pod-host.ts';
+
+const started = (at: number) =>
+  podLine(at, 'info', 'starting an etcd server') + podLine(at, 'info', 'ready to serve client requests');
+const stopped = (at: number) => podLine(at, 'info', 'received signal; shutting down');
+const failed = (at: number) =>
+  podLine(at, 'warn', 'failed to verify flags', { error: 'flag provided but not defined: -x' });
+const failedChecks = (at: number) =>
+  [30, 20, 10].map((before) => podLine(at + before, 'error', 'Health check error')).join('');
+/** The container's log files by restart count. The host booted long ago. */
+const toFiles = (logs: Record<number, string>) => ({
+  'proc/1/stat': `1 (init) S${' 0'.repeat(18)} 0 0`,
+  ...Object.fromEntries(Object.entries(logs).map(([count, text]) => [`${podDirectory}/${count}.log`, text])),
+});
+
+const id = 'a'.repeat(64);
+const killedContainer = (secondsAgo: number, reason = 'Error') => ({
+  [`var/log/containers/etcd-c_kube-system_etcd-${id}.log`]: '',
+  [`var/lib/containerd/io.containerd.grpc.v1.cri/containers/${id}/status`]: JSON.stringify({
+    FinishedAt: (Date.now() - secondsAgo * 1000) * 1e6,
+    ExitCode: 137,
+    Reason: reason,
+  }),
+});
+
+describe('a pod that the kubelet keeps stopping', () => {
+  const headline = 'c keeps being stopped (4 restarts): SIGTERM, without an error of its own.';
+
+  test('has the same headline while it runs and while it is down', async () => {
+    const up = await createPodHost(toFiles({ 3: started(30) + stopped(15), 4: started(5) })).poll(
+      runningMember('c', 5),
+    );
+    const down = await createPodHost(toFiles({ 3: started(45) + stopped(30), 4: started(20) + stopped(5) })).poll(
+      stoppedMember('c'),
+    );
+    for (const diagnosis of [up, down]) {
+      expect(diagnosis).toMatchObject({ headline, others: [] });
+      expect(diagnosis.why.join()).toMatch(/after running for 15s.*CrashLoopBackOff/);
+      expect(diagnosis.steps.join()).toMatch(/^on c: journalctl -u kubelet.*cgroup driver/);
+    }
+    expect(up.checks).toContain('repeated-failure');
+  });
+
+  test('is a warning of diagnose logs', async () => {
+    const { verdict, summary } = await diagnosed(toFiles({ 3: started(30) + stopped(15), 4: started(5) }));
+    expect(verdict).toBe('warning');
+    expect(summary).toMatch(/^etcd keeps being stopped and reports no error \(CrashLoopBackOff, restart count 4\)/);
+  });
+
+  test('points to the probes if it failed health checks before each stop', async () => {
+    const files = toFiles({ 3: started(60) + failedChecks(15) + stopped(15), 4: started(5) });
+    const { headline, steps } = await createPodHost(files).poll(runningMember('c', 5));
+    expect(headline).toMatch(/^c keeps being stopped.*liveness probe/);
+    expect(steps.join()).not.toContain('cgroup');
+  });
+
+  test.each([
+    ['its previous run was long', { 8: started(9000) + stopped(15), 9: started(5) }, 5],
+    ['it has restarted once', { 0: started(30) + stopped(15), 1: started(5) }, 5],
+    ['it has run much longer since', { 3: started(125) + stopped(110), 4: started(100) }, 100],
+  ])('is not reported if %s', async (_, logs, uptime) => {
+    expect((await createPodHost(toFiles(logs)).poll(runningMember('c', uptime))).checks).toEqual([]);
+  });
+});
+
+test('an error in a loop is named with CrashLoopBackOff', async () => {
+  const { headline } = await createPodHost(toFiles({ 1: failed(25), 2: failed(5) })).poll(stoppedMember('c'));
+  expect(headline).toBe('c keeps exiting (CrashLoopBackOff, 2 restarts): unknown flag --x.');
+});
+
+test('a loop without any logged exit is still reported', async () => {
+  const { headline } = await createPodHost(toFiles({ 3: started(30), 4: started(5) })).poll(runningMember('c', 5));
+  expect(headline).toMatch(/^c keeps restarting \(.*4 restarts\): it logs no error/);
+});
+
+test.each([
+  ['Error', 'c was killed: it probably fails its liveness probe.'],
+  ['OOMKilled', 'c exited: OOM killed.'],
+])('a container that was killed with the reason %s', async (reason, headline) => {
+  const host = createPodHost({ ...toFiles({ 0: started(9000) }), ...killedContainer(5, reason) });
+  expect((await host.poll(stoppedMember('c'))).headline).toBe(headline);
+});
+
+test('a new log file is read at once, however long etcd has been down', async () => {
+  const host = createPodHost(toFiles({ 0: started(9000) + stopped(100) }));
+  for (let count = 0; count < 5; count++) await host.poll(stoppedMember('c'));
+  const directory = join(host.root, podDirectory.replace('_1', '_2'));
+  mkdirSync(directory, { recursive: true });
+  writeFileSync(join(directory, '0.log'), failed(0));
+  expect((await host.poll(stoppedMember('c'), { intervalSeconds: 1 })).headline).toBe('c exited: unknown flag --x.');
+});
+
+describe('runs that are no loop', () => {
+  const run = (from: number, to: number, kind = 'stopped') => ({ endedAt: to * 1000, seconds: to - from, kind });
+  const isLoop = (history: Parameters<typeof findOngoingLoop>[0]) => findOngoingLoop(history, 1_005_000) !== undefined;
+
+  test('a reboot after a short run, although the pod has restarted often in its life', () => {
+    const history = { runs: [run(800, 900)], startedAt: 1_000_000, containerRestarts: 7 };
+    expect([0, 950_000].map((bootedAt) => isLoop({ ...history, bootedAt }))).toEqual([true, false]);
+  });
+
+  test('one restart right after a boot', () => {
+    expect(isLoop({ runs: [run(900, 999)], startedAt: 1_000_000, containerRestarts: 7, bootedAt: 850_000 })).toBe(
+      false,
+    );
+  });
+
+  test('edits of the manifest, each of which makes a new pod', () => {
+    expect(isLoop({ runs: [run(900, 940), run(950, 990)], startedAt: 1_000_000, containerRestarts: 0 })).toBe(false);
+  });
+
+  test('a few deliberate restarts of a service, unlike as many failures', () => {
+    const toRuns = (kind: string) => [run(850, 890, kind), run(900, 940, kind), run(950, 990, kind)];
+    expect(['stopped', 'fatal'].map((kind) => isLoop({ runs: toRuns(kind), startedAt: 1_000_000 }))).toEqual([
+      false,
+      true,
+    ]);
+  });
+});

@@ -1,0 +1,59 @@
+import { mkdirSync, utimesSync } from 'node:fs';
+import { join } from 'node:path';
+import { onTestFinished } from 'vitest';
+import type { LocalConnection } from '../../src/collector/wal/local-connection.ts';
+import { createAutoDiagnostics } from '../../src/diagnostics/auto/auto-diagnostics.ts';
+import type { ClusterSample, MemberSample } from '../../src/model/sample/sample.ts';
+import { getDiagnosis } from '../../src/model/summary/diagnosis.ts';
+import { makeDataDirectory } from '../inspect/data-directory.ts';
+import { viewOf } from '../model/causes/views.ts';
+import { memberOf, pageAfter } from '../model/samples.ts';
+import { textsOf } from '../model/steps.ts';
+import { directoryOf } from './named-log.ts';
+
+export const podDirectory = 'var/log/pods/kube-system_etcd-c_1/etcd';
+
+/** A line of etcd in the format of the container runtime. */
+export function podLine(secondsAgo: number, level: string, msg: string, fields = {}) {
+  const ts = new Date(Date.now() - secondsAgo * 1000).toISOString();
+  return `${ts} stderr F ${JSON.stringify({ level, ts, caller: 'etcdmain/etcd.go:1', msg, ...fields })}\n`;
+}
+
+/** A member whose process started this long ago. The local one is `c`. */
+export function runningMember(name: string, uptimeSeconds = 3600): MemberSample {
+  const page = pageAfter(0, { process_start_time_seconds: Date.now() / 1000 - uptimeSeconds });
+  return { ...memberOf(name, { page }, 0), ...(name === 'c' && { id: 'abc' }) };
+}
+
+export const stoppedMember = (name: string): MemberSample => ({
+  ...runningMember(name),
+  status: undefined,
+  metrics: undefined,
+  statusError: { kind: 'refused', code: 'port-closed', text: 'connection refused' },
+});
+
+/** A kubeadm node with these files, on which the automatic diagnostics run. */
+export function createPodHost(files: Record<string, string>) {
+  const root = directoryOf(files);
+  mkdirSync(join(root, podDirectory), { recursive: true });
+  const dataDir = makeDataDirectory(join(root, 'data'));
+  const longAgo = Date.now() / 1000 - 86_400;
+  for (const path of ['member', 'member/wal/0000000000000001-000000000000000b.wal'])
+    utimesSync(join(dataDir, path), longAgo, longAgo);
+  const searchLocal = async () => ({ found: [{ dataDir, distribution: 'kubeadm' }] });
+  const auto = createAutoDiagnostics({ hostRoot: root, searchLocal } as unknown as LocalConnection, 60_000);
+  onTestFinished(auto.close);
+  const samples: ClusterSample[] = [];
+  async function poll(local: MemberSample, { b = runningMember('b'), intervalSeconds = 10 } = {}) {
+    for (let count = 0; count < 3; count++) {
+      const mono = (samples.at(-1)?.mono ?? performance.now()) + intervalSeconds * 1000;
+      const members = [runningMember('a'), b, local];
+      samples.push(await auto.add({ at: Date.now(), mono, intervalSeconds, clusterId: '7', members, endpoints: [] }));
+    }
+    const view = viewOf(samples, { distribution: 'kubeadm' });
+    const diagnosis = getDiagnosis(view);
+    const checks = view.findings.filter(({ severity }) => severity !== 'info').map(({ check }) => check);
+    return { ...diagnosis, checks, view, steps: textsOf(diagnosis.do), diagnostics: samples.at(-1)?.diagnostics };
+  }
+  return { root, poll };
+}

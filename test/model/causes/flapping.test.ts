@@ -1,0 +1,72 @@
+import { expect, test } from 'vitest';
+import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
+import { beginning, hostAfter, pageAfter } from '../samples.ts';
+import { type MemberPlans, viewAfter } from './views.ts';
+
+/** Ten seconds out of every thirty, until `until`. */
+const isOut = (at: number, until = 1000) => at < until && at % 30 >= 10 && at % 30 < 20;
+const pauses =
+  (until?: number): MemberPlans =>
+  (at) =>
+    isOut(at, until) ? { c: 'hung' } : {};
+const listChecks = (seconds: number, plans: MemberPlans) =>
+  viewAfter(seconds, plans).findings.map(({ check }) => check);
+
+test('a member that pauses again and again keeps one headline, during and between the episodes', () => {
+  for (const seconds of [48, 60, 70, 78, 90]) {
+    const { headline, others } = getDiagnosis(viewAfter(seconds, pauses()));
+    expect(headline).toMatch(/^c keeps dropping out: [23] times in /);
+    expect(others).toEqual([]);
+  }
+  expect(getDiagnosis(viewAfter(90, pauses())).why).toEqual([
+    'each time, requests to it timed out for about 10s',
+    'it happens about every 30s, as a scheduled job would',
+    'it is back now',
+    'not a crash: the process kept running',
+  ]);
+});
+
+test('the series raises one alert, and ends when no episode follows', () => {
+  const { alerts, findings } = viewAfter(180, pauses(90));
+  expect(alerts.filter(({ check }) => check === 'repeated-failure')).toMatchObject([{ flaps: 0 }]);
+  expect(findings).toEqual([]);
+});
+
+test('an episode that lasts much longer than the others is an outage of its own', () => {
+  const view = viewAfter(160, (at) => (isOut(at) || at > 70 ? { c: 'hung' } : {}));
+  expect(view.causes[0]?.cause).toBe('member-hung');
+});
+
+test('on the host that loses its network, its own member is named, and not its peers', () => {
+  const view = viewAfter(90, (at) => {
+    const c = { host: hostAfter(at), ...(isOut(at) && { status: { leaderId: undefined } }) };
+    return isOut(at) ? { a: 'hung', b: 'hung', c } : { c };
+  });
+  expect(view.causes.map(({ headline }) => headline)).toEqual([
+    expect.stringMatching(/^c keeps losing its network: 3 times/),
+  ]);
+});
+
+test.each<[string, MemberPlans]>([
+  ['one pause', pauses(30)],
+  ['single missed polls', (at) => (at % 10 === 4 ? { c: 'hung' } : {})],
+  ["a flapping link of etcdoc's own host", (at) => (isOut(at) ? { a: 'hung', b: 'hung', c: 'hung' } : {})],
+  [
+    'two reboots',
+    (at) => {
+      const process_start_time_seconds = beginning / 1000 + (at < 20 ? -3600 : at < 50 ? 19 : 49);
+      return { c: isOut(at, 60) ? 'hung' : { page: pageAfter(at, { process_start_time_seconds }) } };
+    },
+  ],
+])('%s is no series', (_, plans) => {
+  expect(listChecks(60, plans)).not.toContain('repeated-failure');
+});
+
+test('restarts minutes apart are a series too', () => {
+  const period = 150;
+  const plans: MemberPlans = (at) => {
+    const process_start_time_seconds = beginning / 1000 + at - (at % period) + 8;
+    return { c: at % period < 10 ? 'down' : { page: pageAfter(at % period, { process_start_time_seconds }) } };
+  };
+  expect(getDiagnosis(viewAfter(5 * period + 120, plans)).headline).toMatch(/^c keeps restarting/);
+});
