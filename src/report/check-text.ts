@@ -119,8 +119,13 @@ function formatVerdict(
 }
 
 /** The report must not start with HEALTHY if the user has to act. */
-const getVerdictLabel = (view: ClusterView): string =>
-  getBadge(view).label === 'NOTICE' ? 'NOTICE' : assessCluster(view).verdict.toUpperCase();
+function getVerdictLabel(view: ClusterView): string {
+  const { label, level } = getBadge(view);
+  const { verdict } = assessCluster(view);
+  // The verdict of another rule set stands on its own.
+  const isContradicted = verdict === 'healthy' && level !== 'ok' && view.rules === undefined;
+  return isContradicted || label === 'NOTICE' ? label : verdict.toUpperCase();
+}
 
 /** The screen's headline and effect, with its badge if that differs from the verdict. */
 function formatDiagnosis(view: ClusterView): string {

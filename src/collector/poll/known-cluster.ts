@@ -78,6 +78,8 @@ export function createKnownCluster(configured: readonly string[], expand: boolea
       return listMemberAddresses(member, { endpoints: configured, owners, ids: ids() });
     },
     hasResponse: () => responders.size > 0,
+    /** Whether a real member list is known. A learner's stands in for it until then, and has no voters. */
+    hasVoters: () => (clusterId === undefined ? [...lists.keys()] : [clusterId]).some(countVoters),
     hasMemberList: (id: string) => lists.has(id),
     recordMemberList: (from: string, list: readonly ListedMember[]) => {
       lists.set(from, list);

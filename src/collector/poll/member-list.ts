@@ -12,6 +12,8 @@ type Query = {
   readonly client: (endpoint: string) => EtcdClient;
   readonly cluster: KnownCluster;
   readonly deadlineAt: number;
+  /** The name of the member at the endpoints, if its own settings are known. */
+  readonly localName?: string | undefined;
 };
 
 /** How long the other endpoints have to respond after the first one, before a cluster is selected. */
@@ -20,8 +22,8 @@ const graceMs = 250;
 const longGraceMs = 1_000;
 
 /**
- * Requests the member list from all endpoints and selects a cluster. If none responds, as on a node whose etcd has not
- * started yet, the list comes from `peers`.
+ * Requests the member list from all endpoints and selects a cluster. If none has the list, as on a node whose etcd is a
+ * learner or has not started yet, it comes from `peers`.
  */
 export async function findCluster(endpoints: readonly string[], query: Query, peers?: ConfiguredPeers): Promise<void> {
   const { cluster } = query;
@@ -30,12 +32,13 @@ export async function findCluster(endpoints: readonly string[], query: Query, pe
   const first = waitForFirstResponse(requests);
   // A frozen member uses up the deadline, so the peers are queried before it has timed out.
   if (peers !== undefined) await waitAtMost(first, graceMs);
-  const fromPeers = peers === undefined || cluster.hasResponse() ? undefined : queryPeers(peers, query);
+  const fromPeers = peers === undefined || cluster.hasVoters() ? undefined : queryPeers(peers, query);
   await first;
-  const fallback = cluster.hasResponse() ? undefined : await fromPeers;
-  if (fallback !== undefined) {
+  const fallback = cluster.hasVoters() ? undefined : await fromPeers;
+  // A learner has reported its own cluster, which the peers must not override.
+  if (fallback !== undefined && (!cluster.hasResponse() || cluster.hasMemberList(fallback.local.clusterId))) {
     cluster.recordMemberList(fallback.local.clusterId, fallback.members);
-    for (const endpoint of endpoints) cluster.recordResponse(endpoint, fallback.local);
+    if (!cluster.hasResponse()) for (const endpoint of endpoints) cluster.recordResponse(endpoint, fallback.local);
   }
   await waitAtMost(allDone, graceMs);
   if (cluster.hasPendingEndpoint()) await waitAtMost(allDone, longGraceMs);
@@ -94,10 +97,11 @@ async function identify(endpoint: string, query: Query): Promise<boolean> {
 }
 
 /** A learner serves only Status, so it is the only known member until a voter returns a list. */
-async function identifyLearner(endpoint: string, { client, cluster, deadlineAt }: Query): Promise<boolean> {
+async function identifyLearner(endpoint: string, query: Query): Promise<boolean> {
+  const { client, cluster, deadlineAt, localName = '' } = query;
   try {
     const { from } = await client(endpoint).status(getRemainingMs(deadlineAt));
-    const learner = { id: from.memberId, name: '', peerUrls: [], clientUrls: [endpoint], learner: true };
+    const learner = { id: from.memberId, name: localName, peerUrls: [], clientUrls: [endpoint], learner: true };
     if (!cluster.hasMemberList(from.clusterId)) cluster.recordMemberList(from.clusterId, [learner]);
     cluster.recordResponse(endpoint, from);
     return true;

@@ -2,6 +2,7 @@ import { collectedFamilies } from '../../model/metrics/registry.ts';
 import { seesLeader } from '../../model/sample/access.ts';
 import type { ClusterSample, EndpointSample, MemberSample, Source } from '../../model/sample/sample.ts';
 import { getRemainingMs, waitAtMost } from '../../system/deadline.ts';
+import type { ConfiguredPeers } from '../discovery/candidate.ts';
 import { createLocalHosts } from '../host/local-hosts.ts';
 import { createScraper } from '../metrics/scrape.ts';
 import { createPeerHosts, openPeerDaemons } from '../peer-daemons/peer-daemons.ts';
@@ -91,6 +92,7 @@ async function takeSample(context: PollContext, intervalSeconds: number): Promis
 
   const members = await locateUnreachableMembers(context, round);
   context.leaderlessIds = new Set(members.flatMap((member) => (seesLeader(member) === false ? member.id : [])));
+  context.learnerEndpoints = new Set(members.flatMap(({ status, endpoint }) => (status?.learner ? endpoint : [])));
   const voters = listReachableVoters(context);
   if (!context.options.statusOnly) context.linearizable.readIfDue(voters);
   context.polls.closeUnused();
@@ -120,7 +122,7 @@ function startRound({ connection, options, cluster, polls }: PollContext, interv
   const timeoutMs = Math.min(Math.max(intervalSeconds * 900, minMs), commandTimeoutMs);
   const deadlineAt = time.mono + (options.statusOnly ? commandTimeoutMs : timeoutMs);
   const deadlines = { deadlineAt, shortDeadlineAt: time.mono + Math.max(150, intervalSeconds * 250) };
-  const query = { client: polls.client, cluster, deadlineAt };
+  const query = { client: polls.client, cluster, deadlineAt, localName: connection.member?.name };
   return { time, timeoutMs, deadlines, query, samples: new Map<string, MemberSample>() };
 }
 
@@ -133,12 +135,11 @@ function reloadTlsFiles(context: PollContext): void {
 }
 
 async function pollNewCluster(context: PollContext, round: Round): Promise<void> {
-  const { connection, endpoints, metricsUrls } = context;
+  const { endpoints, metricsUrls } = context;
   const { deadlineAt } = round.deadlines;
-  const peers = connection.expand ? connection.peers : undefined;
   await Promise.all([
     waitAtMost(metricsUrls.identify(deadlineAt, true), getRemainingMs(deadlineAt) / 2),
-    findCluster(endpoints, round.query, peers),
+    findCluster(endpoints, round.query, getPeers(context)),
   ]);
   await pollNewMembers(context, round);
 }
@@ -217,7 +218,7 @@ function collectNotices({ cluster, tls, certificates }: PollContext, extra: read
 }
 
 function rankMemberListSources(context: PollContext): EtcdClient[] {
-  const { leaderlessIds, tokens, endpoints, polls } = context;
+  const { leaderlessIds, learnerEndpoints, tokens, endpoints, cluster, polls } = context;
   const isAnonymous = ({ endpoint }: EtcdClient) => tokens.getWithholdReason(new URL(endpoint)) !== undefined;
   const clients = listReachableVoters(context)
     // A member without a leader may have been removed without knowing it.
@@ -225,8 +226,15 @@ function rankMemberListSources(context: PollContext): EtcdClient[] {
     .map(({ client }) => client)
     // Newer servers return the list only to clients with a token.
     .toSorted((a, b) => Number(isAnonymous(a)) - Number(isAnonymous(b)));
-  return clients.length > 0 ? clients : endpoints.map(polls.client);
+  if (clients.length > 0) return clients;
+  // A learner refuses the call, and counts it as a failed request.
+  const candidates = endpoints.filter((endpoint) => !learnerEndpoints.has(endpoint));
+  const peers = cluster.hasVoters() ? undefined : getPeers(context);
+  return [...candidates, ...(peers?.endpoints ?? [])].map(polls.client);
 }
+
+const getPeers = ({ connection }: PollContext): ConfiguredPeers | undefined =>
+  connection.expand ? connection.peers : undefined;
 
 const listReachableVoters = ({ cluster, polls }: PollContext): VoterClient[] =>
   cluster.members().flatMap(({ id, learner }) => {
@@ -294,6 +302,8 @@ function createContext(
       : undefined,
     /** The members that had no leader in the last sample. */
     leaderlessIds: new Set<string>(),
+    /** The endpoints at which a learner responded in the last sample. */
+    learnerEndpoints: new Set<string>(),
     readMetricsOnly: createMetricsOnlyReader(scraper),
     certificates: watchCertificates(connection.certificateFiles ?? []),
     linearizable: createLinearizableReads(options.linearizableEverySeconds ?? 30, commandTimeoutMs, signal),

@@ -7,7 +7,7 @@ import type { CheckTag } from '../core/traits.ts';
 import type { Thresholds } from '../metrics/thresholds.ts';
 import type { Cause, Confidence } from '../view/cause.ts';
 import type { Finding } from '../view/finding.ts';
-import { describeEndedOutage, hasRecentPlannedElection } from '../view/outage.ts';
+import { describeEndedOutage, hasRecentPlannedElection, isRejectingAsLearner } from '../view/outage.ts';
 import { findPlannedReboot, isRebooting, measureRebootSeconds, wasReadDuringElection } from '../view/reboots.ts';
 import type { ClusterView } from '../view/view.ts';
 import type { CauseContext, CauseDefinition, Detailed, PossibleCause } from './cause-definition.ts';
@@ -50,11 +50,15 @@ type InhibitRule = (finding: Finding, tags: readonly CheckTag[], context: CauseC
 const explainByPastOutage: InhibitRule = ({ severity, subject }, tags, { moment }) =>
   severity !== 'info' && describeEndedOutage(moment, tags, subject);
 
+const explainByLearner: InhibitRule = ({ subject }, tags, { moment }) =>
+  isRejectingAsLearner(moment.member(subject), tags) && 'a learner rejects requests until it is promoted';
+
 /** The first matching rule lowers a finding to info. */
 const inhibitRules: readonly (readonly [Finding['inhibitedBy'], InhibitRule])[] = [
   ['planned-reboot', (_, tags, { moment }) => hasRecentPlannedElection(moment, tags)],
   ['planned-reboot', isCausedByReboot],
   ['defragmentation', isCausedByDefrag],
+  ['learner', explainByLearner],
   ['outage-over', explainByPastOutage],
 ];
 

@@ -3,6 +3,7 @@ import { formatDuration, joinLabelsWithCommas, joinNames, plural } from '../../u
 import { formatClock } from '../../util/time.ts';
 import { findCauseDefinition } from '../causes/causes.ts';
 import { isUnusedCluster } from '../causes/load/unusual-load.ts';
+import { describeLearners } from '../checks/members/membership.ts';
 import type { Step } from '../core/step.ts';
 import { listDrains } from '../maintenance/can-drain.ts';
 import { summarizeEndedMaintenance } from '../maintenance/progress.ts';
@@ -109,6 +110,8 @@ function describeTolerance(view: ClusterView): string {
   const { members, quorum } = view;
   const down = members.filter(({ access }) => access === 'down');
   if (down.length > 0) return `Waiting for ${formatMembers(down)}`;
+  const learners = members.filter(({ role }) => role === 'learner');
+  if (learners.length > 0) return describeLearners(learners);
   const unknown = members.filter(
     ({ access, readings }) => access !== 'full' && readings.walFsyncP99.value === undefined,
   );

@@ -1,11 +1,18 @@
 import { plural } from '../../util/format.ts';
 import { capitalize } from '../../util/strings.ts';
 import { findCauseDefinition } from '../causes/causes.ts';
+import { describeLearners } from '../checks/members/membership.ts';
 import { describeNospaceImpact } from '../checks/storage/alarms.ts';
 import { findActiveMaintenance } from '../maintenance/progress.ts';
 import { areMembersKnown, isUnobservable } from '../sample/access.ts';
 import { findDenialReason } from '../sample/connection-errors.ts';
-import { describeUnqueriedVoters, hasNoLeader, hasUnseenNode, listUnqueriedVoters } from '../view/quorum.ts';
+import {
+  describeUnqueriedVoters,
+  hasNoLeader,
+  hasOnlyLearners,
+  hasUnseenNode,
+  listUnqueriedVoters,
+} from '../view/quorum.ts';
 import type { Alarm, ClusterView } from '../view/view.ts';
 import type { Badge, StateDefinition } from './state-definition.ts';
 import { assessCluster } from './verdict.ts';
@@ -103,9 +110,9 @@ const clusterStates: readonly StateDefinition[] = [
     label: 'AT RISK',
     level: 'critical',
     // Transient: the next samples show whether quorum is lost, or whether a leader exists that etcdoc cannot reach.
-    applies: ({ clusterId, kubernetes, members, quorum: { healthy, unknown = 0, needed } }) =>
+    applies: ({ clusterId, kubernetes, members, quorum: { healthy, unknown = 0, voters, needed } }) =>
       areMembersKnown({ clusterId, kubernetes }) &&
-      members.length > 0 &&
+      voters > 0 &&
       healthy + unknown < needed &&
       !members.some(({ sample }) => isUnobservable(sample)),
     id: 'too-few-voters',
@@ -168,6 +175,14 @@ const clusterStates: readonly StateDefinition[] = [
   {
     label: 'UNKNOWN',
     level: 'unknown',
+    applies: hasOnlyLearners,
+    keepsHeadline: true,
+    headline: ({ members }) => `${describeLearners(members)}.`,
+    stillWorks: 'Quorum is unknown, because no voter was reached. Pass one with --endpoints.',
+  },
+  {
+    label: 'UNKNOWN',
+    level: 'unknown',
     applies: hasUnseenNode,
     headline: () => 'Some members cannot be queried through Kubernetes.',
     stillWorks: 'Fault tolerance is unknown.',
@@ -206,7 +221,8 @@ const clusterStates: readonly StateDefinition[] = [
   },
 ];
 
-const canSeeCluster = (view: ClusterView): boolean => areMembersKnown(view) && !hasUnseenNode(view);
+const canSeeCluster = (view: ClusterView): boolean =>
+  areMembersKnown(view) && !hasUnseenNode(view) && !hasOnlyLearners(view);
 
 function isHealthyExceptReboot(view: ClusterView): boolean {
   const findings = view.findings.filter(({ check }) => check !== 'planned-reboot');

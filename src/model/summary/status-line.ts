@@ -5,7 +5,7 @@ import type { UnknownValue } from '../core/reading.ts';
 import type { MetricId } from '../metrics/registry.ts';
 import { areMembersKnown } from '../sample/access.ts';
 import { getAlarmName } from '../sample/alarms.ts';
-import { hasNoLeader, isQuorumUnobservable } from '../view/quorum.ts';
+import { hasNoLeader, hasOnlyLearners, isQuorumUnobservable } from '../view/quorum.ts';
 import type { ClusterView } from '../view/view.ts';
 import { getBadge } from './states.ts';
 
@@ -15,11 +15,11 @@ export function formatStatusLine(view: ClusterView): string {
   const state = { ok: 'OK', lost: 'LOST', unknown: '?' }[quorum.state];
   const countFindings = (severity: string) => view.findings.filter((finding) => finding.severity === severity).length;
   // Metrics pages alone show neither the member count nor the leader.
-  const hasMemberList = areMembersKnown(view) || view.members.length === 0;
+  const hasMemberList = (areMembersKnown(view) && !hasOnlyLearners(view)) || view.members.length === 0;
   const [critical, warnings] = [countFindings('critical'), countFindings('warning')];
   return [
     [...(view.clusterId ?? 'etcd')].slice(0, 8).join(''),
-    `${isQuorumUnobservable(view) ? '?' : quorum.healthy}/${hasMemberList ? quorum.voters : '?'} ${state}`,
+    `${isQuorumUnobservable(view) || hasOnlyLearners(view) ? '?' : quorum.healthy}/${hasMemberList ? quorum.voters : '?'} ${state}`,
     freshness.state === 'stale' && 'STALE',
     leader.id === undefined ? formatNoLeader(view) : `L=${leader.name ?? leader.id}`,
     view.term !== undefined && `t${view.term}`,

@@ -41,6 +41,7 @@ const wasMeasured = ({ sample }: MemberView): boolean => seesLeader(sample) !== 
 
 /** Whether enough voters were queried, or the missing ones really failed rather than being hidden from etcdoc. */
 const hasEnoughVoters = ({ quorum, members, unpolled }: ClusterView): boolean =>
+  quorum.voters > 0 &&
   listUnqueriedVoters({ unpolled }).length === 0 &&
   ((quorum.state === 'ok' ? quorum.healthy + (quorum.unknown ?? 0) : quorum.healthy) >= quorum.needed ||
     !members.some(({ sample }) => isUnobservable(sample)));

@@ -25,7 +25,7 @@ import { deriveHealth } from './health.ts';
 import { deriveLeadership, isLeaderUnstable } from './leadership.ts';
 import type { MemberState } from './member-state.ts';
 import { sortMembers } from './members.ts';
-import { describeEndedOutage, hasRecentPlannedElection } from './outage.ts';
+import { describeEndedOutage, hasRecentPlannedElection, isRejectingAsLearner } from './outage.ts';
 import { deriveQuorum } from './quorum.ts';
 import { getMaxRevision, getMaxTerm, measureClusterRevisionRate } from './revision.ts';
 import type { Alarm, ClusterView, MemberRole, MemberView, ViewFreshness } from './view.ts';
@@ -159,8 +159,10 @@ function deriveMemberView(evidence: MemberEvidence, state: MemberState, leaderId
     secondsSinceRestart: getSecondsSinceRestart(moment, member.id),
     state,
     isApiReachable: moment.sample.clusterId !== undefined,
-    isFromPastOutage: (tags) =>
-      describeEndedOutage(moment, tags, member.id) !== undefined || hasRecentPlannedElection(moment, tags),
+    isExpected: (tags) =>
+      isRejectingAsLearner(member, tags) ||
+      describeEndedOutage(moment, tags, member.id) !== undefined ||
+      hasRecentPlannedElection(moment, tags),
   });
   return {
     id: member.id,

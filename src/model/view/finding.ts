@@ -20,7 +20,7 @@ export type Finding = {
   /** Carried over from an earlier sample, because this sample cannot measure it. */
   readonly isCarriedOver?: true | undefined;
   /** The inhibit rule that lowered its severity to info. */
-  readonly inhibitedBy?: 'planned-reboot' | 'outage-over' | 'defragmentation' | undefined;
+  readonly inhibitedBy?: 'planned-reboot' | 'outage-over' | 'defragmentation' | 'learner' | undefined;
   /** Set on a symptom that no cause explains: the evidence at hand, and the diagnostic to run. */
   readonly unexplained?: { readonly evidence: readonly string[]; readonly step: Step } | undefined;
   readonly unit?: Unit | undefined;

@@ -19,8 +19,8 @@ type HealthFacts = {
   readonly alarms: readonly Alarm[];
   readonly secondsSinceRestart: number;
   readonly state: MemberState;
-  /** Whether checks with these tags could still be reporting an outage that has ended. */
-  readonly isFromPastOutage: (tags: readonly CheckTag[]) => boolean;
+  /** Whether checks with these tags report nothing new, such as an outage that has ended. */
+  readonly isExpected: (tags: readonly CheckTag[]) => boolean;
   /** Whether any endpoint's API responds. If none does, that is one cluster finding rather than one per member. */
   readonly isApiReachable: boolean;
 };
@@ -144,7 +144,7 @@ const listLevels = (facts: HealthFacts): readonly Level[] =>
 function getLevel(facts: HealthFacts, metric: AnyMetricId): Level {
   const { level } = getReading(facts, metric);
   const tags = isBreached(level) && isInRegistry(metric) ? metricRegistry[metric].check?.tags : undefined;
-  return tags !== undefined && facts.isFromPastOutage(tags) ? 'ok' : level;
+  return tags !== undefined && facts.isExpected(tags) ? 'ok' : level;
 }
 
 /** Lists possible reasons for a timeout. The error comes last, because a narrow screen truncates the text. */

@@ -3,8 +3,9 @@ import { timings } from '../core/timings.ts';
 import type { CheckTag } from '../core/traits.ts';
 import { measureStall } from '../history/member-history.ts';
 import type { Moment } from '../history/moment.ts';
-import { countVoters, seesLeader } from '../sample/access.ts';
+import { countVoters, isLearner, seesLeader } from '../sample/access.ts';
 import { hasAlarm, listActiveAlarms } from '../sample/alarms.ts';
+import type { MemberSample } from '../sample/sample.ts';
 
 /** Rates and percentiles still contain the failures of an outage for this long. */
 const windowSeconds = 60;
@@ -44,6 +45,11 @@ const outages: readonly Outage[] = [
   },
   { description: 'an alarm was active', tags: ['server-error'], isActive: ({ sample }) => hasAlarm(sample) },
   {
+    description: 'it was a learner',
+    tags: ['server-error'],
+    isActive: ({ sample }, id) => sample.members.some((member) => member.id === id && isLearner(member)),
+  },
+  {
     description: 'it was unreachable',
     tags: ['request'],
     isActive: ({ sample }, id) => sample.members.some((member) => member.id === id && member.status === undefined),
@@ -59,6 +65,10 @@ export function describeEndedOutage(moment: Moment, checkTags: readonly CheckTag
   }
   return undefined;
 }
+
+/** A learner rejects almost every request by design, such as those of the API server on its node. */
+export const isRejectingAsLearner = (member: MemberSample | undefined, checkTags: readonly CheckTag[]): boolean =>
+  member !== undefined && isLearner(member) && checkTags.includes('server-error');
 
 /** Whether the window of a check with these tags contains the election after the planned reboot of a leader. */
 export function hasRecentPlannedElection(moment: Moment, checkTags: readonly CheckTag[]): boolean {

@@ -73,6 +73,10 @@ function isElecting({ previous, sample }: Moment, member: MemberSample): boolean
   return (getMaxTerm(sample) ?? 0n) > (getMaxTerm(previous.sample) ?? 0n);
 }
 
+/** Whether only learners responded. They serve no member list, so the voters are unknown. */
+export const hasOnlyLearners = ({ members, quorum }: Pick<ClusterView, 'members' | 'quorum'>): boolean =>
+  members.length > 0 && quorum.voters === 0;
+
 /** Whether a problem on our side hides every voter, so that none counts as healthy or lost. */
 export const isQuorumUnobservable = ({ members }: Pick<ClusterView, 'members'>): boolean => {
   const voters = members.filter(isVoter);

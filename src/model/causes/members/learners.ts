@@ -1,5 +1,5 @@
 import { formatCount, formatDuration, plural } from '../../../util/format.ts';
-import { forgottenLearnerSeconds } from '../../checks/members/membership.ts';
+import { describeLearners, forgottenLearnerSeconds } from '../../checks/members/membership.ts';
 import { caughtUpEntries, measureLearnerWait, measureMemberStreak } from '../../history/member-history.ts';
 import { seesLeader } from '../../sample/access.ts';
 import { findLeader } from '../../view/members.ts';
@@ -27,15 +27,15 @@ export const learnerNotPromoted: CauseDefinition = {
       const isJoining = !isLowerBound && seconds < (commands.addsMembers ? distroPromoteSeconds : promoteSeconds);
       if (support.length === 0 || isJoining) return [];
       const { voters } = view.quorum;
-      const waited = seconds < promoteSeconds ? '' : ` for at least ${formatDuration(Math.floor(seconds))}`;
+      const waited = seconds < promoteSeconds ? '' : ` at least ${formatDuration(Math.floor(seconds))} ago`;
       return {
         about: member,
         confidence: 'high',
-        headline: `Learner ${member.label} has caught up but is not promoted.`,
+        headline: `${describeLearners([member])}.`,
         effect: `Reads and writes work, with ${plural(voters, '# voter')} instead of ${voters + 1}.`,
         support,
         evidence: [
-          `it has been a learner${waited} and cannot vote`,
+          `it caught up${waited}, but cannot vote and rejects the requests of its clients`,
           commands.addsMembers && 'the distribution promotes the learners it adds; its log shows why it has not',
           blocksLearnersText,
           detail(`member id ${member.id}, raft index ${member.sample.status?.raftIndex}`),

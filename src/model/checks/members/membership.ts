@@ -1,4 +1,4 @@
-import { formatCount, formatDuration } from '../../../util/format.ts';
+import { formatCount, formatDuration, joinLabels, plural } from '../../../util/format.ts';
 import { prefixStep, type Step } from '../../core/step.ts';
 import { timings } from '../../core/timings.ts';
 import { caughtUpEntries, measureLearnerWait } from '../../history/member-history.ts';
@@ -66,6 +66,9 @@ function hasNoMembers({ members }: Facts): boolean {
 const stuckSeconds = 300;
 /** K3s and RKE2 promote a learner within seconds. After this long, the operator probably assumes that it votes. */
 export const forgottenLearnerSeconds = 300;
+
+export const describeLearners = (learners: readonly MemberView[]): string =>
+  `${joinLabels(learners)} ${plural(learners, 'is a learner and is', 'are learners and are')} not promoted yet`;
 
 export const learnerCheck: Check = {
   id: 'learner',

@@ -3,6 +3,7 @@ import { formatObservedDuration } from '../../history/streak.ts';
 import { areMembersKnown, countVoters, hasResponded, isLearner, isLostByPeers } from '../../sample/access.ts';
 import { listSeries } from '../../sample/metric-set.ts';
 import type { Facts } from '../../view/facts.ts';
+import { hasOnlyLearners } from '../../view/quorum.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type Check, sharedRemedies } from '../check.ts';
 
@@ -115,7 +116,7 @@ export const noLeaderCheck: Check = {
 
 function describeNoLeader(facts: Facts): string {
   const { quorum, members } = facts;
-  if (areMembersKnown(facts))
+  if (areMembersKnown(facts) && !hasOnlyLearners(facts))
     return `${countResponding(facts)} of ${quorum.voters} voters respond and none sees a leader`;
   const responding = members.filter(({ sample }) => hasResponded(sample));
   const texts = responding.map((member) => `${member.label} sees none${describeConnections(member)}`);
