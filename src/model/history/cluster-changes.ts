@@ -17,6 +17,8 @@ import { createCommitStallDetector, deriveWritesState, type WritesState } from '
 export type ClusterValues = {
   readonly leader: ReportedLeader;
   readonly quorumSeesLeader: boolean;
+  /** The length of the member list, in the samples that have one. */
+  readonly memberCount: number;
   /** Since when (wall ms) the leader has had pending proposals without a commit. Undefined while it commits. */
   readonly commitStall: number | undefined;
   readonly writes: WritesState;
@@ -60,6 +62,7 @@ export function createClusterChanges(): ClusterChanges {
   const cluster: ChangeLists<ClusterValues> = {
     leader: createValueChanges(isSameLeader),
     quorumSeesLeader: createValueChanges(),
+    memberCount: createValueChanges(),
     commitStall: createValueChanges(),
     writes: createValueChanges(),
     rollback: createValueChanges(),
@@ -83,6 +86,8 @@ export function createClusterChanges(): ClusterChanges {
       cluster.leader.record(time, findReportedLeader(sample));
       const voters = countVoters(sample);
       cluster.quorumSeesLeader.record(time, voters.healthy >= voters.needed);
+      if (sample.clusterId !== undefined && voters.polled.length > 0)
+        cluster.memberCount.record(time, sample.members.length + (sample.unasked?.length ?? 0));
       const stalledSince = detectCommitStall(sample);
       cluster.commitStall.record(time, stalledSince);
       if (gapFrom !== undefined)

@@ -164,7 +164,8 @@ export function measureLearnerWait(moment: Moment, id: string, maxSeconds: numbe
   return { seconds: Math.max(seconds, (moment.at - started) / 1000), isLowerBound: false };
 }
 
-function hasCaughtUp(moment: Moment, id: string): boolean {
+/** Whether the member is a learner that is ready for promotion. */
+export function hasCaughtUp(moment: Moment, id: string): boolean {
   const { learner, status } = moment.member(id) ?? {};
   const highest = findHighestStatus(moment.sample, 'raftIndex');
   if (learner !== true || !status || !highest) return false;

@@ -146,5 +146,7 @@ export function getUptimeWaitSeconds(running: readonly MemberView[], needed: num
 export function summarizeRecentStarts(recent: readonly MemberView[]): string {
   const names = recent.length > 2 ? `${recent.length} voters` : joinLabels(recent);
   if (!recent.every(reportsUptime)) return `the uptime of ${names} is unknown`;
-  return `${names} ${plural(recent, 'just restarted', 'just started')}`;
+  // Without an observed restart, this can be a member's first start.
+  const hasRestarted = recent.length === 1 && recent[0]?.restartedAt !== undefined;
+  return `${names} just ${hasRestarted ? 'restarted' : 'started'}`;
 }

@@ -1,7 +1,7 @@
 import { formatCount, formatDuration, joinLabels, plural } from '../../../util/format.ts';
 import { prefixStep, type Step } from '../../core/step.ts';
 import { timings } from '../../core/timings.ts';
-import { caughtUpEntries, measureLearnerWait } from '../../history/member-history.ts';
+import { caughtUpEntries, hasCaughtUp, measureLearnerWait } from '../../history/member-history.ts';
 import type { Moment } from '../../history/moment.ts';
 import { getPageSpan, sumIncrease } from '../../history/page-span.ts';
 import { findBreachedLevel } from '../../metrics/thresholds.ts';
@@ -19,12 +19,12 @@ export const evenMembersCheck: Check = {
   id: 'even-members',
   title: 'even number of voters',
   inputs: 'member list',
-  evaluate: ({ quorum: { voters }, clusterId }) => {
+  evaluate: ({ quorum: { voters }, clusterId }, { moment }) => {
     if (clusterId === undefined || voters === 0 || voters % 2 === 1) return [];
     const hasTwo = voters === 2;
     return {
       // An even number is briefly normal while a member is replaced, so it is only info.
-      severity: hasTwo ? 'warning' : 'info',
+      severity: hasTwo && !isGrowing(moment) ? 'warning' : 'info',
       value: voters,
       unit: 'count',
       text: hasTwo
@@ -36,6 +36,20 @@ export const evenMembersCheck: Check = {
   },
   isInconclusive: hasNoMembers,
 };
+
+/** The normal time from one node's join to the next. */
+const nextJoinSeconds = 300;
+
+/** Whether a member joined recently, or a learner is about to be promoted. */
+function isGrowing(moment: Moment): boolean {
+  const [before, last] = moment.changes('memberCount').slice(-2);
+  const hasJoined = before !== undefined && last !== undefined && last.value > before.value;
+  if (hasJoined && moment.secondsSince(last) < nextJoinSeconds) return true;
+  return moment.sample.members.some(({ id, status }) => {
+    const wait = status?.learner && hasCaughtUp(moment, id) && measureLearnerWait(moment, id, forgottenLearnerSeconds);
+    return wait && wait.seconds < forgottenLearnerSeconds;
+  });
+}
 
 export const tooManyMembersCheck: Check = {
   id: 'too-many-members',
