@@ -5,10 +5,11 @@ import { addManualSteps, isPresent } from '../core/step.ts';
 import { timings } from '../core/timings.ts';
 import type { CheckTag } from '../core/traits.ts';
 import type { Thresholds } from '../metrics/thresholds.ts';
-import type { Cause, Confidence } from '../view/cause.ts';
+import type { Cause, CauseId, Confidence } from '../view/cause.ts';
 import type { Finding } from '../view/finding.ts';
 import { describeEndedOutage, hasRecentPlannedElection, isRejectingAsLearner } from '../view/outage.ts';
 import { findPlannedReboot, isRebooting, measureRebootSeconds, wasReadDuringElection } from '../view/reboots.ts';
+import { assessService } from '../view/service.ts';
 import type { ClusterView } from '../view/view.ts';
 import type { CauseContext, CauseDefinition, Detailed, PossibleCause } from './cause-definition.ts';
 import { causeDefinitions } from './causes.ts';
@@ -156,8 +157,7 @@ function toCause(
     confidence,
     headline,
     brief,
-    // During an alarm, the cluster state gives the effect, because requests that normally work can be rejected.
-    effect: context.view.alarms.length === 0 ? effect : undefined,
+    effect: effect !== undefined && canStateEffect(context, id) ? effect : undefined,
     why: [...evidence.flatMap((reason) => (isDetail(reason) ? [] : reason)), against].filter(isPresent),
     do: mainSteps,
     exports: mainSteps.some((step) => typeof step === 'object' && step.needsExports) ? exports : undefined,
@@ -171,6 +171,22 @@ function toCause(
     since: since.length === 0 ? cause.since : Math.min(...since),
   };
 }
+
+/** The causes whose effect makes no claim that the cluster serves requests. */
+const effectsWithoutService: ReadonlySet<CauseId> = new Set([
+  'no-answer',
+  'member-starting',
+  'certificate',
+  'peer-certificate',
+  'defragmentation',
+  'data-differs',
+  'restart-risk',
+  'busy-host',
+] as const);
+
+/** An effect describes an otherwise working cluster. Without evidence of one, the cluster state gives the effect. */
+const canStateEffect = ({ view }: CauseContext, id: CauseId): boolean =>
+  effectsWithoutService.has(id) ? view.alarms.length === 0 : assessService(view) === 'works';
 
 /** Cites the finding first if only custom thresholds were exceeded, since the cluster can still meet the defaults. */
 const describeCustomThreshold = (support: readonly Finding[]): readonly string[] =>

@@ -36,6 +36,7 @@ export type PossibleCause = {
   readonly severity?: Severity | undefined;
   readonly headline: string;
   readonly brief?: string | undefined;
+  /** Shown only while `assessService` says that reads and writes work, except for `effectsWithoutService`. */
   readonly effect?: string | undefined;
   /** Strongest first. If empty, the texts of the supporting findings are used. */
   readonly evidence: readonly Optional<Detailed<string>>[];

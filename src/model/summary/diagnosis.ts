@@ -12,6 +12,7 @@ import { areMembersKnown, findLabelById } from '../sample/access.ts';
 import type { AnyChart } from '../view/cause.ts';
 import type { Alert } from '../view/finding.ts';
 import { isVoter } from '../view/quorum.ts';
+import { assessService } from '../view/service.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { type Problem, rankProblems } from './problems.ts';
 import type { Badge, StateDefinition } from './state-definition.ts';
@@ -77,7 +78,8 @@ function diagnoseProblems(view: ClusterView, state: StateDefinition, notes: read
   const problems = rankProblems(view, state.id);
   const [first] = problems;
   // If requests fail or a voter is lost, the state describes the effect better than the problem does.
-  const effect = (state.outage || state.label === 'AT RISK' ? undefined : first?.effect) ?? describeEffect(state, view);
+  const isStateWorse = state.outage || state.label === 'AT RISK' || assessService(view) === 'no-connection';
+  const effect = (isStateWorse ? undefined : first?.effect) ?? describeEffect(state, view);
   if (first === undefined) return { ...noProblem, badge, headline: state.headline(view), effect, notes };
   // Several unreachable members share one headline.
   const isUnreachable = ({ isAbsence, subject }: Problem) =>

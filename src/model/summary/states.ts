@@ -13,6 +13,7 @@ import {
   hasUnseenNode,
   listUnqueriedVoters,
 } from '../view/quorum.ts';
+import { assessService, describeService } from '../view/service.ts';
 import type { Alarm, ClusterView } from '../view/view.ts';
 import type { Badge, StateDefinition } from './state-definition.ts';
 import { assessCluster } from './verdict.ts';
@@ -44,7 +45,8 @@ const clusterStates: readonly StateDefinition[] = [
     applies: (view) => view.members.every(({ access }) => access === 'down') && findDenialReason(view) === undefined,
     id: 'unreachable',
     headline: () => 'All members are unreachable.',
-    stillWorks: 'The state of etcd is unknown.',
+    stillWorks: (view) =>
+      assessService(view) === 'no-connection' ? describeService(view) : 'The state of etcd is unknown.',
   },
   {
     label: 'NO WRITES',
@@ -127,8 +129,10 @@ const clusterStates: readonly StateDefinition[] = [
     // Listed before the states that a planned reboot alone would trigger.
     applies: (view) => findActiveMaintenance(view) !== undefined && isHealthyExceptReboot(view),
     headline: () => 'Nodes are in maintenance.',
-    stillWorks: ({ quorum: { canLose, healthy, voters } }) =>
-      `Reads and writes work.${canLose === 0 && healthy < voters ? ' If one more node fails, writes stop.' : ''}`,
+    stillWorks: (view) => {
+      const { canLose, healthy, voters } = view.quorum;
+      return `${describeService(view)}${canLose === 0 && healthy < voters ? ' If one more node fails, writes stop.' : ''}`;
+    },
   },
   {
     label: 'AT RISK',
@@ -137,7 +141,7 @@ const clusterStates: readonly StateDefinition[] = [
     applies: ({ quorum: { healthy, unknown = 0, voters, needed } }) => healthy + unknown === needed && needed < voters,
     id: 'no-tolerance',
     headline: ({ quorum: { healthy, voters } }) => `Only ${healthy} of ${voters} voters are healthy.`,
-    stillWorks: 'Reads and writes work. If one more voter fails, writes stop.',
+    stillWorks: (view) => `${describeService(view)} If one more voter fails, writes stop.`,
   },
   {
     label: 'AT RISK',
@@ -146,7 +150,7 @@ const clusterStates: readonly StateDefinition[] = [
       findings.some(({ check, severity }) => check === 'nodes-cordoned' && severity === 'critical'),
     id: 'cordons',
     headline: () => 'More nodes are cordoned than etcd can lose.',
-    stillWorks: 'Reads and writes work.',
+    stillWorks: describeService,
   },
   {
     label: 'UNHEALTHY',
@@ -155,14 +159,14 @@ const clusterStates: readonly StateDefinition[] = [
     applies: (view) => assessCluster(view).verdict === 'unhealthy',
     id: 'unhealthy',
     headline: () => 'A check has failed.',
-    stillWorks: (view) => (hasNoLeader(view) ? 'Whether writes work is unknown.' : 'Reads and writes work.'),
+    stillWorks: describeService,
   },
   {
     label: 'DEGRADED',
     level: 'warning',
     applies: (view) => assessCluster(view).verdict === 'degraded',
     headline: () => 'A check has failed.',
-    stillWorks: 'Reads and writes work.',
+    stillWorks: describeService,
   },
   {
     label: 'UNKNOWN',

@@ -55,7 +55,7 @@ export function deriveQuorum(moment: Moment, members: readonly MemberView[]): Qu
   };
 }
 
-const countsTowardsQuorum = (member: MemberView): boolean =>
+export const countsTowardsQuorum = (member: MemberView): boolean =>
   isVoter(member) &&
   (member.state.kind === 'up' || member.state.kind === 'degraded') &&
   seesLeader(member.sample) === true &&
