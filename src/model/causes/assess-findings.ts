@@ -7,6 +7,7 @@ import type { CheckTag } from '../core/traits.ts';
 import type { Thresholds } from '../metrics/thresholds.ts';
 import type { Cause, CauseId, Confidence } from '../view/cause.ts';
 import type { Finding } from '../view/finding.ts';
+import { getCurrentState } from '../view/member-state.ts';
 import { describeEndedOutage, hasRecentPlannedElection, isRejectingAsLearner } from '../view/outage.ts';
 import { findPlannedReboot, isRebooting, measureRebootSeconds, wasReadDuringElection } from '../view/reboots.ts';
 import { assessService } from '../view/service.ts';
@@ -16,6 +17,7 @@ import { causeDefinitions } from './causes.ts';
 import { getFindings } from './evidence.ts';
 import { addGeneralEvidence, describeUnexplained } from './general-evidence.ts';
 import { isCausedByDefrag } from './storage/defragmentation.ts';
+import { diskChecks } from './storage/slow-disk.ts';
 
 type AssessOptions = { readonly thresholds: Thresholds | undefined; readonly hasRuleSet: boolean };
 
@@ -88,13 +90,15 @@ function isCausedByReboot({ check, subject, severity }: Finding, tags: readonly 
 /** A slow metrics page can be missing from a sample or two. */
 const retainSeconds = 10;
 
-/** Keeps the recent findings of a member that responds but has no metrics in this sample. */
+/** Keeps the recent findings of a member that has no metrics in this sample, but responds or waits for its disk. */
 function retainFindings({ view, findings, alerts }: CauseContext): readonly Finding[] {
   return alerts.flatMap(({ check, subject, finding, lastMeasuredAt = 0, absentSince, clearedAt }) => {
     if (clearedAt !== undefined || absentSince !== undefined || finding.severity === 'info') return [];
     if (findings.some((other) => other.check === check && other.subject === subject)) return [];
     const member = view.members.find(({ id }) => id === subject);
-    if (member?.access !== 'api-only' || view.at - lastMeasuredAt > retainSeconds * 1000) return [];
+    if (member === undefined || view.at - lastMeasuredAt > retainSeconds * 1000) return [];
+    const isWaiting = member.access === 'down' && getCurrentState(member).kind === 'hung' && diskChecks.includes(check);
+    if (member.access !== 'api-only' && !isWaiting) return [];
     return findCheck(check)?.isInconclusive?.(view, member) ? { ...finding, isCarriedOver: true } : [];
   });
 }

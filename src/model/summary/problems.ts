@@ -15,6 +15,7 @@ import type { Finding } from '../view/finding.ts';
 import { findPlannedReboot } from '../view/reboots.ts';
 import type { TimelineEntry } from '../view/timeline-entry.ts';
 import type { ClusterView } from '../view/view.ts';
+import { isStalledByDisks } from './disk-stall.ts';
 import { findClusterState } from './states.ts';
 
 /** A cause, or a finding that no cause explains, prepared for display. */
@@ -55,7 +56,10 @@ export function rankProblems(view: ClusterView, state: ClusterStateId | undefine
       (member) =>
         member.id === subject && member.sample.statusError?.code === 'port-closed' && !findPlannedReboot(view, member),
     );
-  const all = [...causes, ...unexplained.map((finding) => toProblem(finding, view, state))];
+  const found: readonly Problem[] = [...causes, ...unexplained.map((finding) => toProblem(finding, view, state))];
+  const all = isStalledByDisks(view, state)
+    ? found.map((problem) => ({ ...problem, explainsState: problem.id === 'slow-disk' }))
+    : found;
   const problems = sortBySeverity(all.toSorted((a, b) => Number(isRefusing(b)) - Number(isRefusing(a))));
   const unplanned = problems.filter(({ id }) => id !== 'planned-reboot');
   if (unplanned.every(({ severity }) => severity === 'info')) return orderProblems(problems);

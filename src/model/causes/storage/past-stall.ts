@@ -13,6 +13,8 @@ import type { Moment } from '../../history/moment.ts';
 import { sumSeries } from '../../sample/series-index.ts';
 import type { CauseContext, CauseDefinition, PossibleCause } from '../cause-definition.ts';
 import { getFindings } from '../evidence.ts';
+import { diskChecks } from './slow-disk.ts';
+
 /** A disk that stalled recently. People often start etcdoc only after their clients have failed. */
 export const recentStall: CauseDefinition = {
   id: 'recent-stall',
@@ -46,6 +48,8 @@ function explainStalls(context: CauseContext, matchesAge: (maxSeconds: number) =
     const stalls = support.length > 0 ? countStalls(member.sample) : undefined;
     const set = member.sample.metrics?.set;
     if (stalls === undefined || set === undefined) return [];
+    // The problem is not in the past, and slow-disk reports it.
+    if (getFindings(context, diskChecks, member.id).some(({ severity }) => severity !== 'info')) return [];
     const logged = moment.sample.diagnostics?.diskStalls?.findLast(
       ({ memberId, seconds, at }) =>
         memberId === member.id && seconds > minStallSeconds && at > (member.startedAt ?? 0),
