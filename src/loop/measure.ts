@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { createMonitor, type MonitorOptions } from '../model/monitor.ts';
 import type { ClusterSample } from '../model/sample/sample.ts';
 import type { ClusterView } from '../model/view/view.ts';
+import { waitAtMost } from '../system/deadline.ts';
 import { formatErrorLine } from '../text/errors.ts';
 import type { Feed, OpenFeed } from './feed.ts';
 import { runLoop } from './loop.ts';
@@ -33,6 +34,9 @@ export type SamplingExtension = {
 /** Leaves time for the probes of the peer ports, which run between samples. */
 const confirmAfterMs = 500;
 
+/** How much longer than `timeoutMs` the first sample can take, as a multiple of it. */
+const lateSampleFactor = 2;
+
 /** Samples a feed and returns the last view, or undefined if no sample arrived in time. */
 export async function sampleFeed(open: OpenFeed, options: MeasureOptions): Promise<ClusterView | undefined> {
   const monitor = createMonitor(options);
@@ -43,9 +47,12 @@ export async function sampleFeed(open: OpenFeed, options: MeasureOptions): Promi
   let wasFutile = false;
   let latest: ClusterView | undefined;
   let feed: Feed | undefined;
+  const firstSample = Promise.withResolvers<void>();
   const hasEnough = () => samples >= (options.samples ?? Number.POSITIVE_INFINITY);
   const waitForTimeout = async (ms: number) => {
     await sleep(ms, undefined, { ref: false });
+    // Each request has its own deadline, so a late sample still arrives, and it says more than a timeout.
+    await waitAtMost(firstSample.promise, lateSampleFactor * ms);
     if (hasEnough() && options.extension !== undefined) await sleep(options.extension.maxMs, undefined, { ref: false });
   };
   const addSample = (sample: ClusterSample) => {
@@ -57,6 +64,7 @@ export async function sampleFeed(open: OpenFeed, options: MeasureOptions): Promi
     if (isFutile && !hasEnough()) setTimeout(() => feed?.sampleNow(), confirmAfterMs).unref();
     const view = (hasEnough() && options.extension?.refine?.(rawView, () => feed?.sampleNow())) || rawView;
     latest = view;
+    firstSample.resolve();
     const extension = hasEnough() && options.extension?.isNeeded(view) === true ? options.extension : undefined;
     options.onSample?.(samples, extension !== undefined);
     // An unresponsive member can delay a sample past its interval, so the next one would miss the time limit.
@@ -78,6 +86,7 @@ export async function sampleFeed(open: OpenFeed, options: MeasureOptions): Promi
     await Promise.race([run(), ...(options.timeoutMs === undefined ? [] : [waitForTimeout(options.timeoutMs)])]);
   } finally {
     done.abort();
+    firstSample.resolve();
     feed?.close();
   }
   return latest;

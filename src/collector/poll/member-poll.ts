@@ -127,7 +127,8 @@ export function createMemberPoll(context: MemberPollContext) {
       };
       const daemonUrls = () => peerDaemons?.listUrls(member, preferred ?? addresses[0], preferred !== undefined) ?? [];
       const isUp = pendingStatus.then((result) => 'status' in result || result.statusError.kind === 'auth');
-      const metricsRequest = { id: member.id, clusterId, directUrls, daemonUrls, isUp, deadlineAt };
+      const getEndpoint = () => preferred ?? addresses[0];
+      const metricsRequest = { id: member.id, clusterId, directUrls, daemonUrls, isUp, getEndpoint, deadlineAt };
       const [result, scraped] = await Promise.all([pendingStatus, source?.read(metricsRequest)]);
       const endpoint = preferred ?? addresses[0] ?? '';
       const learner = 'status' in result ? result.status.learner : member.learner;

@@ -2,6 +2,7 @@ import { findPageMemberId, type PageShape } from '../../model/sample/metric-set.
 import type { ErrorKind, MemberSample, MetricsSample, SampleError } from '../../model/sample/sample.ts';
 import { sumSeries } from '../../model/sample/series-index.ts';
 import { getRemainingMs, hasTimeLeft } from '../../system/deadline.ts';
+import { isLoopback } from '../../util/address.ts';
 import { getOrCreate } from '../../util/collections.ts';
 import type { Scraper } from '../metrics/scrape.ts';
 import type { PeerMetrics } from '../peer-daemons/peer-metrics.ts';
@@ -21,6 +22,8 @@ type MetricsRequest = {
   readonly daemonUrls: () => readonly string[];
   /** Whether the member responds to Status in this poll. If not, a failing URL can still be the right one. */
   readonly isUp: Promise<boolean>;
+  /** The address of the member's API. */
+  readonly getEndpoint?: (() => string | undefined) | undefined;
   readonly deadlineAt: number;
 };
 
@@ -72,7 +75,7 @@ export function createMetricsSource(
       }
       return sample;
     } catch (error) {
-      failed.push({ url, error: toSampleError(error) });
+      failed.push({ url, error: classifyFailure(url, toSampleError(error), request) });
       return undefined;
     }
   };
@@ -154,6 +157,14 @@ export function createMetricsSource(
       return { metricsError: combineErrors(failed) };
     },
   };
+}
+
+/** A firewall that drops packets causes a timeout too, but not on loopback or on the port where the API responds. */
+function classifyFailure(url: string, error: SampleError, request: MetricsRequest): SampleError {
+  if (error.kind !== 'timeout' || error.code !== undefined || !request.directUrls().includes(url)) return error;
+  const { hostname, origin } = new URL(url);
+  const isOpen = isLoopback(hostname) || origin === URL.parse(request.getEndpoint?.() ?? '')?.origin;
+  return isOpen ? { ...error, code: 'response-timeout' } : error;
 }
 
 /** Combines the errors of all URLs into one, which has the kind of the first. */

@@ -53,6 +53,8 @@ export const errorCodes = [
   'connect-forbidden',
   // The TCP handshake got no response. The kernel completes it even for a frozen process.
   'connect-timeout',
+  // A metrics request timed out on a port that is known to be open, so no firewall is to blame.
+  'response-timeout',
   // A plain-text connection was closed before any response, which a TLS server also does.
   'maybe-tls',
   'grpc-only',

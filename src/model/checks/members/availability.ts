@@ -8,6 +8,7 @@ import {
   hasLocalError,
   isLearner,
   isScrapeSkipped,
+  isScrapeStalled,
   summarizeMetricsError,
 } from '../../sample/access.ts';
 import type { Facts } from '../../view/facts.ts';
@@ -118,6 +119,7 @@ export const metricsUnavailableCheck: Check = {
   forSeconds: 10,
   evaluateMember: (member, { moment, localId }) => {
     if (member.access !== 'api-only' || isScrapeSkipped(member.sample)) return undefined;
+    if (isScrapeStalled(member.sample)) return reportStalledScrape(member);
     // Losing the metrics is a problem, unless the member restarted without them, which is a config change.
     const hadMetrics = moment.memberChanges(member.id, 'access').at(-2)?.value === 'full';
     // A lost port-forward is a fault of the API server or the kubelet, and says nothing about the member.
@@ -138,6 +140,14 @@ export const metricsUnavailableCheck: Check = {
   isInconclusive: isSubjectDown,
   formatCleared: (_, after) => `metrics are reachable again ${after}`,
 };
+
+const reportStalledScrape = ({ sample }: MemberView): CheckFinding => ({
+  severity: 'warning',
+  text: `its metrics page times out: ${sample.metricsError?.text}`,
+  shorter: ['its metrics page times out'],
+  remedy: 'Check the CPU, memory and disk of its host, and the load on the host that runs etcdoc.',
+  source: 'a healthy member serves its metrics in milliseconds',
+});
 
 /** Whether the member's last metrics came through a port-forward. */
 function wasTunneled(moment: Moment, id: string): boolean {
