@@ -102,7 +102,7 @@ const isAdvisory = ({ check, severity }: Finding): boolean => check === 'version
 function formatVerdict(
   view: ClusterView,
   failOn: FailOn,
-  scope = view.clusterId === undefined ? ' (metrics only)' : '',
+  scope = view.clusterId === undefined && view.members.length > 0 ? ' (metrics only)' : '',
 ): string {
   const { verdict } = assessCluster(view, failOn);
   const count = (severity: Finding['severity']) =>

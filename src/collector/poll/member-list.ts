@@ -69,6 +69,7 @@ export async function identifyEndpoints(endpoints: readonly string[], query: Que
 
 /** Takes the member list from the first of `sources` that responds for this cluster. */
 export async function refreshMemberList(sources: readonly EtcdClient[], { cluster, deadlineAt }: Query): Promise<void> {
+  if (sources.length === 0) return;
   const request = async (source: EtcdClient, deadlineMs: number) => {
     const { from, members } = await source.memberList(deadlineMs);
     if (from.clusterId === cluster.clusterId()) return { from, members };

@@ -1,3 +1,4 @@
+import { isRefusal } from '../../model/sample/access.ts';
 import type { MemberSample, SampleError, StatusSample } from '../../model/sample/sample.ts';
 import { getRemainingMs, hasTimeLeft } from '../../system/deadline.ts';
 import { isLoopback } from '../../util/address.ts';
@@ -7,7 +8,7 @@ import { createPeerMetrics } from '../peer-daemons/peer-metrics.ts';
 import { EtcdError, toSampleError } from '../transport/etcd-error.ts';
 import type { EtcdClient, ListedMember } from '../transport/grpc/etcd-client.ts';
 import type { Responder } from '../transport/grpc/responses.ts';
-import { isDenied, LeaderlessError } from '../transport/grpc/rpc-errors.ts';
+import { isDenied } from '../transport/grpc/rpc-errors.ts';
 import { collectMemberHosts } from '../transport/member-addresses.ts';
 import { createMetricsSource } from './metrics-source.ts';
 import { listDefaultMetricsUrls, type MetricsUrls } from './metrics-urls.ts';
@@ -20,7 +21,7 @@ type PollRequest = {
   readonly deadlineAt: number;
 };
 
-type StatusResult = { status: StatusSample } | { statusError: SampleError; isLeaderless?: boolean };
+type StatusResult = { status: StatusSample } | { statusError: SampleError };
 
 export type MemberPoll = ReturnType<typeof createMemberPoll>;
 
@@ -80,7 +81,6 @@ export function createMemberPoll(context: MemberPollContext) {
   const pollStatus = async (request: PollRequest): Promise<StatusResult> => {
     const order = orderAddresses(request.addresses, preferred, failures);
     let failure: SampleError | undefined;
-    let lastError: unknown;
     for (const endpoint of order) {
       try {
         const status = await requestStatus(endpoint, request);
@@ -92,7 +92,6 @@ export function createMemberPoll(context: MemberPollContext) {
           markReachable(endpoint);
           return { statusError: sampleError };
         }
-        lastError = error;
         failure = pickError(failure, sampleError);
         if (!failoverErrors.has(sampleError.kind) || !hasTimeLeft(request.deadlineAt)) break;
       }
@@ -100,7 +99,6 @@ export function createMemberPoll(context: MemberPollContext) {
     activeEndpoint = undefined;
     failures += 1;
     if (failures >= maxFailures) preferred = undefined;
-    if (lastError instanceof LeaderlessError) return { statusError: toSampleError(lastError), isLeaderless: true };
     return { statusError: failure ?? { kind: 'other', text: describeMissingAddress(request.member) } };
   };
 
@@ -126,7 +124,7 @@ export function createMemberPoll(context: MemberPollContext) {
         return [...new Set([...configured, ...derived, ...metricsUrls.listUnread(hosts)])];
       };
       const daemonUrls = () => peerDaemons?.listUrls(member, preferred ?? addresses[0], preferred !== undefined) ?? [];
-      const isUp = pendingStatus.then((result) => 'status' in result || result.statusError.kind === 'auth');
+      const isUp = pendingStatus.then((result) => 'status' in result || isRefusal(result.statusError));
       const getEndpoint = () => preferred ?? addresses[0];
       const metricsRequest = { id: member.id, clusterId, directUrls, daemonUrls, isUp, getEndpoint, deadlineAt };
       const [result, scraped] = await Promise.all([pendingStatus, source?.read(metricsRequest)]);
@@ -142,17 +140,9 @@ export function createMemberPoll(context: MemberPollContext) {
         scraped !== undefined && 'statusError' in result && result.statusError.kind === 'cluster-mismatch';
       const metrics = isOtherCluster ? { metricsError: result.statusError } : scraped;
       const host = !isOtherCluster && scraped?.metrics && daemon?.getHost(scraped.metrics);
-      const status = toStatusFields(result, scraped?.metrics !== undefined);
-      return { ...identity, endpoint, learner, ...status, ...metrics, ...(host && { host }), ...certificate };
+      return { ...identity, endpoint, learner, ...result, ...metrics, ...(host && { host }), ...certificate };
     },
   };
-}
-
-/** Metrics show that a leaderless member is running. Without them it counts as unresponsive, because it is not down. */
-function toStatusFields(result: StatusResult, hasMetrics: boolean): Pick<MemberSample, 'status' | 'statusError'> {
-  if ('status' in result) return result;
-  const { statusError, isLeaderless } = result;
-  return { statusError: isLeaderless && !hasMetrics ? { ...statusError, kind: 'timeout' } : statusError };
 }
 
 /** Errors after which the next address is tried immediately. */
@@ -167,9 +157,9 @@ function orderAddresses(addresses: readonly string[], preferred: string | undefi
   return [...addresses.slice(first), ...addresses.slice(0, first)];
 }
 
-/** The error at the best address explains more than errors at guessed ones. */
+/** The error at the best address explains more than errors at guessed ones, unless the member itself responded. */
 const pickError = (earlier: SampleError | undefined, later: SampleError): SampleError =>
-  earlier === undefined || earlier.kind === 'other' ? later : earlier;
+  earlier === undefined || earlier.kind === 'other' || isRefusal(later) ? later : earlier;
 
 function describeMissingAddress(member: ListedMember): string {
   const urls = member.clientUrls.join(', ');

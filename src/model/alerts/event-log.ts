@@ -43,7 +43,10 @@ const tagEvents = (category: EventEntry['category'], events: readonly EventEntry
   events.map((event) => ({ ...event, category }));
 
 function toStartEvent(sample: ClusterSample): EventEntry {
-  const details = [plural(sample.members, '# member'), `interval ${formatDuration(sample.intervalSeconds)}`];
+  const details = [
+    sample.members.length > 0 && plural(sample.members, '# member'),
+    `interval ${formatDuration(sample.intervalSeconds)}`,
+  ];
   return { at: sample.at, kind: 'INFO', category: 'start', ...withDetails('etcdoc started', details) };
 }
 

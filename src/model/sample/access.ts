@@ -2,14 +2,20 @@ import { hasAlarm } from './alarms.ts';
 import type { ClusterSample, ErrorCode, MemberSample, MetricsSample, SampleError } from './sample.ts';
 import { sumSeries } from './series-index.ts';
 
-/** Which of gRPC and /metrics respond. An authentication error counts as a response. */
+/** Which of gRPC and /metrics respond. A refused call counts as a response. */
 export type Access = 'full' | 'api-only' | 'metrics-only' | 'down';
 
 export function getAccess(member: MemberSample): Access {
   if (member.status) return member.metrics ? 'full' : 'api-only';
   if (member.metrics) return 'metrics-only';
-  return isStatusDenied(member) ? 'api-only' : 'down';
+  return isRefusal(member.statusError) ? 'api-only' : 'down';
 }
+
+/** Whether etcd itself refused a call, which proves that it is running. */
+export const isRefusal = (error: SampleError | undefined): boolean => error?.kind === 'auth' || isLeaderless(error);
+
+/** Whether etcd refused a call because it needs a leader to authenticate the user. */
+export const isLeaderless = (error: SampleError | undefined): boolean => error?.code === 'no-leader';
 
 export function getMetricsRoute({ relay }: MetricsSample): 'direct' | 'daemon' | 'port-forward' {
   if (relay === undefined) return 'direct';
@@ -79,6 +85,7 @@ export function seesLeader(member: MemberSample): boolean | undefined {
   if (member.status) {
     return member.status.leaderId !== undefined && !member.status.errors.some((error) => error.includes('no leader'));
   }
+  if (isLeaderless(member.statusError)) return false;
   const seen = member.metrics && sumSeries(member.metrics.set, 'etcd_server_has_leader');
   return seen === undefined ? undefined : seen > 0;
 }
@@ -114,7 +121,7 @@ export const areMembersKnown = ({ clusterId, kubernetes }: Pick<ClusterSample, '
 /** The voters of one sample. Learners have no vote; members that were added but never started have one. */
 export type VoterCounts = {
   readonly polled: readonly MemberSample[];
-  /** Voters that returned Status or metrics. */
+  /** Voters that returned Status or metrics, or said that they have no leader. */
   readonly responded: number;
   /** Voters without data for a reason on etcdoc's side. */
   readonly unobservable: number;
@@ -133,7 +140,7 @@ export function countVoters(sample: ClusterSample): VoterCounts {
   return {
     polled,
     unpolled,
-    responded: polled.filter((member) => !hasNoData(member)).length,
+    responded: polled.filter((member) => !hasNoData(member) || isLeaderless(member.statusError)).length,
     unobservable: polled.filter(isUnobservable).length + unpolled,
     healthy: polled.filter((member) => seesLeader(member) === true).length,
     hasLeader: sample.members.some((member) => seesLeader(member) === true),

@@ -2,6 +2,7 @@ import { plural } from '../../util/format.ts';
 import { capitalize } from '../../util/strings.ts';
 import { findCauseDefinition } from '../causes/causes.ts';
 import { describeLearners } from '../checks/members/membership.ts';
+import { describeLeaderlessEndpoints } from '../checks/raft/quorum.ts';
 import { describeNospaceImpact } from '../checks/storage/alarms.ts';
 import { findActiveMaintenance } from '../maintenance/progress.ts';
 import { areMembersKnown, isUnobservable } from '../sample/access.ts';
@@ -11,6 +12,7 @@ import {
   hasNoLeader,
   hasOnlyLearners,
   hasUnseenNode,
+  listLeaderlessEndpoints,
   listUnqueriedVoters,
 } from '../view/quorum.ts';
 import { assessService, describeService } from '../view/service.ts';
@@ -37,6 +39,15 @@ const clusterStates: readonly StateDefinition[] = [
     headline: () => 'Kubernetes provides no metrics of etcd.',
     // The reason is often too long for the headline.
     stillWorks: ({ kubernetes }) => `${capitalize(kubernetes?.problem?.text ?? '')}.`,
+  },
+  {
+    label: 'UNHEALTHY',
+    level: 'critical',
+    // Without a member list, these members could be cut off from a majority that still accepts writes.
+    applies: (view) => listLeaderlessEndpoints(view).length > 0,
+    keepsHeadline: true,
+    headline: (view) => `${describeLeaderlessEndpoints(view)}.`,
+    stillWorks: 'No writes or logins through these endpoints. The member list needs a login, so quorum is unknown.',
   },
   {
     label: 'NO ANSWER',

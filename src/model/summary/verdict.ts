@@ -1,8 +1,8 @@
 import { getWorstSeverity, type Level, type Severity } from '../core/severity.ts';
 import { areAlarmsHidden, isUnobservable, seesLeader } from '../sample/access.ts';
 import { hasIssue } from '../view/member-state.ts';
-import { hasUnseenNode, listUnqueriedVoters } from '../view/quorum.ts';
-import type { ClusterView, MemberView } from '../view/view.ts';
+import { hasUnseenNode, listLeaderlessEndpoints, listUnqueriedVoters } from '../view/quorum.ts';
+import type { ClusterView } from '../view/view.ts';
 
 export type ClusterVerdict = 'healthy' | 'degraded' | 'unhealthy' | 'unknown';
 
@@ -16,7 +16,7 @@ export type ClusterAssessment = { readonly verdict: ClusterVerdict; readonly exi
 
 /** An alarm or a critical problem means unhealthy, a warning degraded, and too little data unknown. */
 export function assessCluster(view: ClusterView | undefined, failOn: FailOn = 'critical'): ClusterAssessment {
-  if (view === undefined || !view.members.some(wasMeasured)) return { verdict: 'unknown', exitCode: 3 };
+  if (view === undefined || !hasMeasurement(view)) return { verdict: 'unknown', exitCode: 3 };
   const worst = findWorstSeverity(view);
   if (worst !== 'critical' && (!hasEnoughVoters(view) || !canReadAlarms(view) || hasUnseenNode(view)))
     return { verdict: 'unknown', exitCode: 3 };
@@ -37,7 +37,8 @@ export const needsMoreSamples = ({ members, leader }: ClusterView): boolean =>
   );
 
 /** A rejected request or an empty metrics page is a response without data. */
-const wasMeasured = ({ sample }: MemberView): boolean => seesLeader(sample) !== undefined;
+const hasMeasurement = (view: ClusterView): boolean =>
+  view.members.some(({ sample }) => seesLeader(sample) !== undefined) || listLeaderlessEndpoints(view).length > 0;
 
 /** Whether enough voters were queried, or the missing ones really failed rather than being hidden from etcdoc. */
 const hasEnoughVoters = ({ quorum, members, unpolled }: ClusterView): boolean =>

@@ -2,6 +2,7 @@ import { getOrCreate, incrementCount } from '../../util/collections.ts';
 import { plural } from '../../util/format.ts';
 import { findCauseDefinition } from '../causes/causes.ts';
 import { trimPeriod } from '../core/message.ts';
+import { timings } from '../core/timings.ts';
 import { findLastRestart } from '../history/member-history.ts';
 import type { CauseId } from '../view/cause.ts';
 import type { Finding } from '../view/finding.ts';
@@ -49,6 +50,17 @@ export function createDowntimeTracker(entries: EntryStore) {
       return;
     }
     downtime.maxSeconds = (entry.endedAt - entry.at) / 1000;
+    // etcdoc had seen no member yet, and its first requests can be slow on a busy or booting host.
+    if (
+      downtime.preexisting &&
+      downtime.names.size === 0 &&
+      isOutage(downtime) &&
+      downtime.maxSeconds <= timings.startSeconds
+    ) {
+      entry.severity = 'info';
+      entry.label = buildLabel(`first response after ${formatWholeSeconds(downtime.maxSeconds)}`, []);
+      return;
+    }
     downtime.pauseSeconds =
       downtime.preexisting || downtime.causes.has('no-answer') ? undefined : measurePause(entry, downtime, tick);
     const earlier = [...entries.all].findLast((other) => other.topic === downtimeTopic && other !== entry);

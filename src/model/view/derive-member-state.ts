@@ -11,7 +11,7 @@ import {
   isFullyDenied,
   isHostUnreachable,
   isLearner,
-  isStatusDenied,
+  isRefusal,
   isUnstarted,
   lacksAddress,
   seesLeader,
@@ -116,7 +116,7 @@ const issueRules: Readonly<Record<MemberIssue, (evidence: StateEvidence, context
   lagging: ({ read }) => isBreached(read('raftIndexLag').level) || isBreached(read('applyBacklog').level),
   'snapshot-transfer': ({ member, read }) =>
     (read('snapshotsInFlight').value ?? 0) > 0 || findSnapshotPhase(member) !== undefined,
-  'api-unreachable': ({ member }) => member.statusError !== undefined && !isStatusDenied(member),
+  'api-unreachable': ({ member }) => member.statusError !== undefined && !isRefusal(member.statusError),
 };
 
 export function findSnapshotPhase({ metrics }: MemberSample): 'receiving' | 'installing' | undefined {

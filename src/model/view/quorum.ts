@@ -6,12 +6,13 @@ import {
   areMembersKnown,
   countVoters,
   getMemberLabel,
+  isLeaderless,
   isLearner,
   isUnobservable,
   lacksAddress,
   seesLeader,
 } from '../sample/access.ts';
-import type { MemberSample, UnpolledMember } from '../sample/sample.ts';
+import type { EndpointSample, MemberSample, UnpolledMember } from '../sample/sample.ts';
 import { hasIssue, isUnavailable } from './member-state.ts';
 import { getMaxTerm } from './revision.ts';
 import type { ClusterView, MemberView, Quorum } from './view.ts';
@@ -77,6 +78,10 @@ function isElecting({ previous, sample }: Moment, member: MemberSample): boolean
 export const hasOnlyLearners = ({ members, quorum }: Pick<ClusterView, 'members' | 'quorum'>): boolean =>
   members.length > 0 && quorum.voters === 0;
 
+/** The endpoints that serve no member list for lack of a leader, if nothing else is known of the cluster. */
+export const listLeaderlessEndpoints = (view: Pick<ClusterView, 'members' | 'endpoints'>): readonly EndpointSample[] =>
+  view.members.length > 0 ? [] : view.endpoints.filter(({ error }) => isLeaderless(error));
+
 /** Whether a problem on our side hides every voter, so that none counts as healthy or lost. */
 export const isQuorumUnobservable = ({ members }: Pick<ClusterView, 'members'>): boolean => {
   const voters = members.filter(isVoter);
@@ -92,7 +97,8 @@ export const listUnavailableVoters = ({ members }: Pick<ClusterView, 'members'>)
 
 /** How many more voter failures the cluster tolerates. Negative if there is no quorum. */
 export const countToleratedFailures = ({ members, quorum }: Pick<ClusterView, 'members' | 'quorum'>): number =>
-  members.filter((member) => isVoter(member) && !isUnavailable(member)).length - quorum.needed;
+  members.filter((member) => isVoter(member) && !isUnavailable(member) && !isLeaderless(member.sample.statusError))
+    .length - quorum.needed;
 
 export const listOtherAvailableVoters = (members: readonly MemberView[], member: MemberView): readonly MemberView[] =>
   members.filter((other) => other.id !== member.id && isVoter(other) && !isUnavailable(other));

@@ -55,7 +55,7 @@ export const isNoLeader = (error: unknown): boolean =>
 /** The member responds, but without a leader it can neither issue a token nor verify a new one. */
 export class LeaderlessError extends EtcdError {
   constructor() {
-    super('rpc', 'the member has no leader, so it cannot authenticate the user');
+    super('rpc', 'the member has no leader, so it cannot authenticate the user', { code: 'no-leader' });
   }
 }
 

@@ -1,9 +1,18 @@
+import { stripUrlScheme } from '../../../util/address.ts';
+import { plural } from '../../../util/format.ts';
 import { measureLeaderless } from '../../history/member-history.ts';
 import { formatObservedDuration } from '../../history/streak.ts';
-import { areMembersKnown, countVoters, hasResponded, isLearner, isLostByPeers } from '../../sample/access.ts';
+import {
+  areMembersKnown,
+  countVoters,
+  hasResponded,
+  isLearner,
+  isLostByPeers,
+  isRefusal,
+} from '../../sample/access.ts';
 import { listSeries } from '../../sample/metric-set.ts';
 import type { Facts } from '../../view/facts.ts';
-import { hasOnlyLearners } from '../../view/quorum.ts';
+import { hasOnlyLearners, listLeaderlessEndpoints } from '../../view/quorum.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type Check, sharedRemedies } from '../check.ts';
 
@@ -83,6 +92,14 @@ export const noLeaderCheck: Check = {
   diagnostic: 'health',
   inputs: 'Status of the members',
   evaluate: (facts, { moment }) => {
+    if (listLeaderlessEndpoints(facts).length > 0)
+      return {
+        severity: 'critical',
+        text: describeLeaderlessEndpoints(facts),
+        remedy:
+          'Start the voters that are down, and check the peer network. If the cluster has other members, pass them with --endpoints.',
+        source: 'etcd needs a leader to authenticate a user, so the member list cannot be read',
+      };
     const change = moment.changes('leader').at(-1);
     if (change?.value.state !== 'none') return [];
     const seconds = moment.secondsSince(change);
@@ -113,6 +130,16 @@ export const noLeaderCheck: Check = {
   formatCleared: ({ subject }, after) =>
     `${subject === 'cluster' ? 'a leader was elected' : 'sees the leader again'} ${after}`,
 };
+
+/** "10.0.0.1:2379 responds but sees no leader; 2 other endpoints are unreachable" */
+export function describeLeaderlessEndpoints(facts: Facts): string {
+  const names = listLeaderlessEndpoints(facts).map(({ endpoint }) => stripUrlScheme(endpoint));
+  const others = facts.endpoints.filter(({ error }) => !isRefusal(error));
+  const subject = names.length > 1 ? `${names.length} endpoints respond but see` : `${names[0]} responds but sees`;
+  const rest =
+    others.length === 0 ? '' : `; ${plural(others, '# other endpoint is', '# other endpoints are')} unreachable`;
+  return `${subject} no leader${rest}`;
+}
 
 function describeNoLeader(facts: Facts): string {
   const { quorum, members } = facts;
