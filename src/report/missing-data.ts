@@ -5,6 +5,7 @@ import { metricIds, metricRegistry } from '../model/metrics/registry.ts';
 import { type Access, isStatusDenied, summarizeMetricsError } from '../model/sample/access.ts';
 import { findDenialReason } from '../model/sample/connection-errors.ts';
 import type { UnmeasuredCheck } from '../model/view/finding.ts';
+import { listLeaderlessEndpoints } from '../model/view/quorum.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
 import { formatDuration, plural } from '../util/format.ts';
 import { joinFirstFew } from '../util/strings.ts';
@@ -24,6 +25,7 @@ export function explainMissingData(
   const denial = view.members.length === 0 ? findDenialReason(view) : undefined;
   if (denial !== undefined) lines.push(`Nothing was measured: ${denial}.`);
   else if (view.kubernetes !== undefined) lines.push(onlyKubernetes);
+  else if (listLeaderlessEndpoints(view).length > 0) lines.push('Nothing was measured: the login needs a leader.');
   else if (view.members.length === 0) lines.push(noMember);
   // If the member list is known, each member gets its own line below.
   else if (view.clusterId === undefined && !view.members.some(hasApi)) lines.push(withoutApi);

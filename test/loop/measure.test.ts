@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import { sampleFeed } from '../../src/loop/measure.ts';
 import { assessDrains } from '../../src/model/maintenance/can-drain.ts';
@@ -34,6 +35,18 @@ test('observes members with unknown uptime for a minute before one is safe to st
     13,
     ['after', 'yes', 'yes'],
   ]);
+});
+
+test('reports a first sample that arrives after the time limit', async () => {
+  const open = async () => ({
+    ...(await feedOf(5, () => ({}))()),
+    source: (async function* () {
+      await sleep(150);
+      yield threeAt(0);
+      await new Promise(() => undefined);
+    })(),
+  });
+  expect((await sampleFeed(open, { windowSeconds: 5, samples: 2, timeoutMs: 100 }))?.members).toHaveLength(3);
 });
 
 describe('a voter that sees no leader while others have one', () => {

@@ -71,7 +71,8 @@ function inhibit(finding: Finding, context: CauseContext): Finding {
     const reason = rule(finding, tags, context);
     if (!reason) continue;
     const text = reason === true ? finding.text : `${finding.text}; ${reason}`;
-    return { ...finding, severity: 'info', inhibitedBy, text };
+    // The learner's own finding has the advice.
+    return { ...finding, severity: 'info', inhibitedBy, text, ...(inhibitedBy === 'learner' && { remedy: '' }) };
   }
   return finding;
 }

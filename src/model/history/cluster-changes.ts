@@ -17,8 +17,8 @@ import { createCommitStallDetector, deriveWritesState, type WritesState } from '
 export type ClusterValues = {
   readonly leader: ReportedLeader;
   readonly quorumSeesLeader: boolean;
-  /** The length of the member list, in the samples that have one. */
-  readonly memberCount: number;
+  /** The number of voters, in the samples that have a member list. */
+  readonly voterCount: number;
   /** Since when (wall ms) the leader has had pending proposals without a commit. Undefined while it commits. */
   readonly commitStall: number | undefined;
   readonly writes: WritesState;
@@ -62,7 +62,7 @@ export function createClusterChanges(): ClusterChanges {
   const cluster: ChangeLists<ClusterValues> = {
     leader: createValueChanges(isSameLeader),
     quorumSeesLeader: createValueChanges(),
-    memberCount: createValueChanges(),
+    voterCount: createValueChanges(),
     commitStall: createValueChanges(),
     writes: createValueChanges(),
     rollback: createValueChanges(),
@@ -87,7 +87,7 @@ export function createClusterChanges(): ClusterChanges {
       const voters = countVoters(sample);
       cluster.quorumSeesLeader.record(time, voters.healthy >= voters.needed);
       if (sample.clusterId !== undefined && voters.polled.length > 0)
-        cluster.memberCount.record(time, sample.members.length + (sample.unasked?.length ?? 0));
+        cluster.voterCount.record(time, voters.polled.length + voters.unpolled);
       const stalledSince = detectCommitStall(sample);
       cluster.commitStall.record(time, stalledSince);
       if (gapFrom !== undefined)

@@ -43,9 +43,9 @@ export const isScrapeSkipped = ({ metrics, metricsError }: MemberSample): boolea
 
 const closedCodes = new Set<ErrorCode | undefined>(['port-closed', 'grpc-only', 'no-route', 'connect-timeout']);
 
-/** Whether a metrics page is exposed but too slow, which is a symptom rather than a setting. */
-export const isScrapeStalled = ({ metricsError }: MemberSample): boolean =>
-  metricsError?.attempts?.some(({ code }) => code === 'response-timeout') ?? false;
+/** The URL of a metrics page that is exposed but too slow, which is a symptom rather than a setting. */
+export const findStalledScrapeUrl = ({ metricsError }: MemberSample): string | undefined =>
+  metricsError?.attempts?.find(({ code }) => code === 'response-timeout')?.url;
 
 /** Says in a few words why a member has no metrics. `metricsError` has the error of each URL. */
 export function summarizeMetricsError({ metricsError, tunnelError }: MemberSample): string | undefined {

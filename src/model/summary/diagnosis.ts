@@ -104,6 +104,9 @@ function describeHealthy(view: ClusterView): Pick<Diagnosis, 'headline' | 'brief
   const { members, kubernetes } = view;
   if (!areMembersKnown(view)) return { headline: 'The metrics show no problem.' };
   const brief = `${members.filter(({ access }) => access !== 'down').length}/${members.length} ${plural(members, 'member')} up`;
+  const learners = members.filter(({ role }) => role === 'learner');
+  if (learners.length > 0 && members.every(({ access }) => access !== 'down'))
+    return { headline: `${brief}. ${describeLearners(learners)}.`, brief: describeLearners(learners) };
   // The nodes are not the member list, so the fault tolerance is unknown.
   return { headline: `${brief}. ${kubernetes ? 'The metrics show no problem' : describeTolerance(view)}.`, brief };
 }
@@ -112,8 +115,6 @@ function describeTolerance(view: ClusterView): string {
   const { members, quorum } = view;
   const down = members.filter(({ access }) => access === 'down');
   if (down.length > 0) return `Waiting for ${formatMembers(down)}`;
-  const learners = members.filter(({ role }) => role === 'learner');
-  if (learners.length > 0) return describeLearners(learners);
   const unknown = members.filter(
     ({ access, readings }) => access !== 'full' && readings.walFsyncP99.value === undefined,
   );

@@ -5,11 +5,11 @@ import type { CheckTag } from '../core/traits.ts';
 import { type AnyMetricId, getReading, isInRegistry, type Readings } from '../metrics/custom-metrics.ts';
 import { type MetricId, metricRegistry } from '../metrics/registry.ts';
 import {
+  findStalledScrapeUrl,
   getAccess,
   hasNoData,
   hasOnlyTunnel,
   isScrapeSkipped,
-  isScrapeStalled,
   isStatusDenied,
 } from '../sample/access.ts';
 import { explainDenial } from '../sample/connection-errors.ts';
@@ -173,7 +173,8 @@ function describeMissingAccess(member: MemberSample): string | undefined {
   if (access === 'metrics-only') return `metrics are reachable, but gRPC fails: ${formatError(member.statusError)}`;
   if (access !== 'api-only') return undefined;
   if (isScrapeSkipped(member)) return 'its metrics were not queried';
-  if (isScrapeStalled(member)) return 'its metrics page times out, so disk latency, RTT and rates are unknown';
+  if (findStalledScrapeUrl(member) !== undefined)
+    return 'its metrics page times out, so disk latency, RTT and rates are unknown';
   const errors = [member.tunnelError ?? [], member.metricsError ?? []].flat().map(({ text }) => text);
   return `no metrics (${errors.join('; ')}), so disk latency, RTT and rates are unknown; set --listen-metrics-urls (etcd-expose-metrics: true on RKE2 and K3s), or run etcdoc serve on its host`;
 }

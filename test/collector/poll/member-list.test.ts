@@ -44,6 +44,30 @@ test.each([
   expect(await foundAt(places)).toBe(clusterId);
 });
 
+test.each([
+  ['takes the member list from its peers', '7', ['a', 'local']],
+  ['ignores a peer of another cluster', '9', ['local']],
+])('a local learner %s', async (_, peerClusterId, names) => {
+  const toMember = (id: string) => ({
+    id,
+    name: id,
+    peerUrls: [`http://${id}:2380`],
+    clientUrls: [],
+    learner: id !== 'a',
+  });
+  const learner = {
+    memberList: () => Promise.reject(new EtcdError('rpc', 'etcdserver: rpc not supported for learner')),
+    status: async () => ({ from: { clusterId: '7', memberId: 'local' } }),
+  };
+  const from = { clusterId: peerClusterId, memberId: 'a' };
+  const voter = { memberList: async () => ({ from, members: ['a', 'local'].map(toMember) }) };
+  const client = (endpoint: string) => (endpoint === 'http://a:2379' ? voter : learner) as unknown as EtcdClient;
+  const cluster = createKnownCluster(['http://local:2379'], true);
+  const query = { client, cluster, deadlineAt: performance.now() + 5_000, localName: 'local' };
+  await findCluster(['http://local:2379'], query, { endpoints: ['http://a:2379'], localPeerUrl: 'http://local:2380' });
+  expect([cluster.clusterId(), cluster.members().map(({ name }) => name)]).toEqual(['7', names]);
+});
+
 test('waits for an unresponsive endpoint only if no member list includes it', () => {
   const cluster = createKnownCluster(['http://a:2379', 'http://b:2379'], true);
   cluster.recordResponse('http://a:2379', { clusterId: '7', memberId: 'a' });

@@ -80,9 +80,9 @@ test('a member that denies Status counts as reachable and is identified by its m
 });
 
 test.each([
-  ['running if its metrics respond', true, 'rpc'],
-  ['unresponsive without metrics', false, 'timeout'],
-])('a member that cannot authenticate the user counts as %s', async (_, hasMetrics, kind) => {
+  ['with metrics', true],
+  ['without metrics', false],
+])('a member that cannot authenticate the user has no leader, %s', async (_, hasMetrics) => {
   const scraper: Scraper = {
     scrape: async (from) => ({ from, seconds: 0, bytes: 1, mono: performance.now(), set }),
     drop: () => undefined,
@@ -101,5 +101,29 @@ test.each([
   const addresses = ['https://10.0.0.11:2379'];
   const member = { id: memberId, name: 'cp-1', peerUrls: [], clientUrls: addresses, learner: false };
   const sample = await poll({ member, clusterId, addresses, deadlineAt: performance.now() + 5_000 });
-  expect(sample.statusError).toEqual({ kind, text: expect.stringContaining('has no leader') });
+  expect(sample.statusError).toMatchObject({ kind: 'rpc', code: 'no-leader' });
+});
+
+test('marks a metrics timeout as a symptom only on a port that is known to be open', async () => {
+  const scraper: Scraper = {
+    scrape: () => Promise.reject(new EtcdError('timeout', 'too slow')),
+    drop: () => undefined,
+  };
+  const listCodes = async (host: string) => {
+    const etcd = {
+      status: async () => ({ from: { clusterId, memberId }, status: { learner: false } }),
+      servingCertNotAfter: () => undefined,
+      servingCertName: () => undefined,
+    } as unknown as EtcdClient;
+    const metricsUrls = createMetricsUrls([], scraper);
+    const { poll } = createMemberPoll({ client: () => etcd, scraper, metricsUrls, recordResponse: () => undefined });
+    const addresses = [`https://${host}:2379`];
+    const member = { id: memberId, name: 'cp-1', peerUrls: [], clientUrls: addresses, learner: false };
+    const request = { member, clusterId, addresses, deadlineAt: performance.now() + 60_000 };
+    // Another URL is tried only after three timeouts.
+    for (let round = 0; round < 2; round += 1) await poll(request);
+    return (await poll(request)).metricsError?.attempts?.map(({ code }) => code);
+  };
+  expect(await listCodes('10.0.0.11')).toEqual(['response-timeout', undefined]);
+  expect(await listCodes('127.0.0.1')).toEqual(['response-timeout', 'response-timeout']);
 });

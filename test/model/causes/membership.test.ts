@@ -67,7 +67,7 @@ describe('a learner', () => {
   const learner =
     (started: number, status: MemberPlan['status'] = {}): MemberPlans =>
     (at) => ({ d: { learner: true, status, page: pageAfter(at, startedAt(started)) } });
-  const told = 'Learner d has caught up but is not promoted.';
+  const told = 'd is a learner and is not promoted yet.';
 
   test('that caught up gets a notice with the command, and warns after 5 minutes even on first poll', () => {
     expect(lineOf(viewAfter(0, learner(-20)))).toBe(`NOTICE ${told}`);

@@ -4,11 +4,11 @@ import { timings } from '../../core/timings.ts';
 import { findLastRestart, getSecondsSinceRestart, isJoining } from '../../history/member-history.ts';
 import type { Moment } from '../../history/moment.ts';
 import {
+  findStalledScrapeUrl,
   getMetricsRoute,
   hasLocalError,
   isLearner,
   isScrapeSkipped,
-  isScrapeStalled,
   summarizeMetricsError,
 } from '../../sample/access.ts';
 import type { Facts } from '../../view/facts.ts';
@@ -119,7 +119,7 @@ export const metricsUnavailableCheck: Check = {
   forSeconds: 10,
   evaluateMember: (member, { moment, localId }) => {
     if (member.access !== 'api-only' || isScrapeSkipped(member.sample)) return undefined;
-    if (isScrapeStalled(member.sample)) return reportStalledScrape(member);
+    if (findStalledScrapeUrl(member.sample) !== undefined) return reportStalledScrape(member);
     // Losing the metrics is a problem, unless the member restarted without them, which is a config change.
     const hadMetrics = moment.memberChanges(member.id, 'access').at(-2)?.value === 'full';
     // A lost port-forward is a fault of the API server or the kubelet, and says nothing about the member.
@@ -143,7 +143,7 @@ export const metricsUnavailableCheck: Check = {
 
 const reportStalledScrape = ({ sample }: MemberView): CheckFinding => ({
   severity: 'warning',
-  text: `its metrics page times out: ${sample.metricsError?.text}`,
+  text: `its metrics page times out (${findStalledScrapeUrl(sample)})`,
   shorter: ['its metrics page times out'],
   remedy: 'Check the CPU, memory and disk of its host, and the load on the host that runs etcdoc.',
   source: 'a healthy member serves its metrics in milliseconds',

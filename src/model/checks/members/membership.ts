@@ -40,9 +40,9 @@ export const evenMembersCheck: Check = {
 /** The normal time from one node's join to the next. */
 const nextJoinSeconds = 300;
 
-/** Whether a member joined recently, or a learner is about to be promoted. */
+/** Whether a voter joined recently, or a learner is about to be promoted. */
 function isGrowing(moment: Moment): boolean {
-  const [before, last] = moment.changes('memberCount').slice(-2);
+  const [before, last] = moment.changes('voterCount').slice(-2);
   const hasJoined = before !== undefined && last !== undefined && last.value > before.value;
   if (hasJoined && moment.secondsSince(last) < nextJoinSeconds) return true;
   return moment.sample.members.some(({ id, status }) => {
