@@ -162,8 +162,8 @@ export function createMetricsSource(
 /** A firewall that drops packets causes a timeout too, but not on loopback or on the port where the API responds. */
 function classifyFailure(url: string, error: SampleError, request: MetricsRequest): SampleError {
   if (error.kind !== 'timeout' || error.code !== undefined || !request.directUrls().includes(url)) return error;
-  const { hostname, origin } = new URL(url);
-  const isOpen = isLoopback(hostname) || origin === URL.parse(request.getEndpoint?.() ?? '')?.origin;
+  const [page, api] = [URL.parse(url), URL.parse(request.getEndpoint?.() ?? '')];
+  const isOpen = page !== null && (isLoopback(page.hostname) || page.origin === api?.origin);
   return isOpen ? { ...error, code: 'response-timeout' } : error;
 }
 
