@@ -36,7 +36,7 @@ export const slowDisk: CauseDefinition = {
   find: (context) => {
     const slow = context.view.members.filter(({ id }) => getFindings(context, diskChecks, id).length > 0);
     const measured = context.view.members.filter(({ readings }) => readings.walFsyncP99.value !== undefined);
-    if (slow.length > 1 && slow.length === measured.length && !hasOutlier(slow))
+    if (slow.length > 1 && measured.every((member) => slow.includes(member)) && !hasOutlier(slow))
       return [explainAllDisks(context, slow)];
     return [
       ...slow.toSorted((a, b) => getFsync(b) - getFsync(a)).map((member) => explainSlowDisk(context, member, measured)),

@@ -2,7 +2,7 @@ import { parseUrlHost } from '../../../util/address.ts';
 import { formatDuration, plural } from '../../../util/format.ts';
 import { joinFirstFew } from '../../../util/strings.ts';
 import type { Moment } from '../../history/moment.ts';
-import { hasResponded, isUnstarted } from '../../sample/access.ts';
+import { hasResponded, isRefusal, isUnstarted } from '../../sample/access.ts';
 import { groupTlsErrors } from '../../sample/connection-errors.ts';
 import type { EndpointSample, ErrorKind, MemberSample } from '../../sample/sample.ts';
 import type { Facts } from '../../view/facts.ts';
@@ -34,8 +34,8 @@ export const endpointDownCheck: Check = {
         source: 'the Kubernetes API',
       };
     if (members.length > 0) return reportAllUnreachable(members);
-    // An endpoint that rejects our credentials is reachable. access-denied reports it.
-    if (endpoints.length === 0 || endpoints.some(({ error }) => error.kind === 'auth')) return [];
+    // An endpoint that refuses the call is reachable. access-denied or no-leader reports it.
+    if (endpoints.length === 0 || endpoints.some(({ error }) => isRefusal(error))) return [];
     const errors = groupTlsErrors(endpoints).map((group) => {
       const urls = group.map(({ endpoint }) => endpoint);
       return `${joinFirstFew(urls, maxNamedEndpoints, ', ')}: ${group[0].error.text}`;
