@@ -1,14 +1,7 @@
-import { realpathSync } from 'node:fs';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openHost } from '../collector/discovery/host-files.ts';
 import { canSeePath, canSeeProcesses, explainInvisible } from '../collector/discovery/visibility.ts';
-import {
-  type BlockDevice,
-  findBlockDevice,
-  listDeviceLayers,
-  readProcessMounts,
-} from '../collector/host/block-device.ts';
+import { type BlockDevice, listDeviceLayers } from '../collector/host/block-device.ts';
 import {
   computeDiskActivity,
   computeIoPressure,
@@ -17,24 +10,21 @@ import {
   readDiskCounters,
   readIoPressure,
 } from '../collector/host/disk-stats.ts';
-import { openHostWithProc } from '../collector/host/kernel-files.ts';
+import { toDataLocation } from '../collector/wal/local-connection.ts';
+import { findWalOwner } from '../collector/wal/wal-files.ts';
+import { isBreached, type Level, levelRank } from '../model/core/severity.ts';
 import { isPresent } from '../model/core/step.ts';
 import { withLevel } from '../model/metrics/read-metric.ts';
 import { getMetricLevels } from '../model/metrics/thresholds.ts';
+import { getDiagnosis } from '../model/summary/diagnosis.ts';
 import type { ClusterView } from '../model/view/view.ts';
-import { findMountForPath, type MountInfo } from '../system/mount-table.ts';
 import { formatCount, formatRatio, formatSeconds, formatValue, plural } from '../util/format.ts';
 import { capitalize } from '../util/strings.ts';
 import { describeClusterNow } from './cluster-notes.ts';
-import {
-  type Conclusion,
-  concludeUnknown,
-  createProgress,
-  type Diagnostic,
-  type EtcdDirectories,
-} from './diagnostic.ts';
-import { describeDataDirError, describeSeparateWal, explainNoDataDir } from './host/data-directory.ts';
-import { type DiskWriter, watchDiskWriters } from './host/disk-writers.ts';
+import { type Conclusion, concludeUnknown, createProgress, type Diagnostic } from './diagnostic.ts';
+import { describeSeparateWal } from './host/data-directory.ts';
+import type { DiskWriter } from './host/disk-writers.ts';
+import { findWalDevice, watchWalDiskWriters } from './host/wal-device.ts';
 
 export type DiskEvidence = {
   /** The WAL directory, if that is separate from the data directory. */
@@ -54,11 +44,9 @@ export type DiskEvidence = {
   /** The share of time in which some or all processes were stalled on I/O. */
   readonly ioPressure?: IoPressure | undefined;
   readonly view: ClusterView | undefined;
+  /** The member that owns the WAL. */
+  readonly memberId?: string | undefined;
 };
-
-type DeviceLookup =
-  | { readonly dataDir: string; readonly device: BlockDevice; readonly mounts: readonly MountInfo[] }
-  | { readonly problem: string };
 
 const watchSeconds = 5;
 /** A lower rate cannot keep a disk busy. */
@@ -71,14 +59,11 @@ export const diskDiagnostic: Diagnostic = {
   needs: 'host',
   help: `Watches the WAL disk on this host, and the processes that write to it, for ${watchSeconds} seconds. Writes nothing and sends no request to etcd.`,
   async *run({ location, view, signal }) {
-    const host = openHostWithProc(location.root);
-    const lookup = findDevice(location);
+    const lookup = findWalDevice(location);
     if ('problem' in lookup) return concludeUnknown(lookup.problem);
-    const { device, dataDir, mounts } = lookup;
+    const { device, dataDir } = lookup;
     const local = openHost();
-    // Inside a container, the files of other processes must be resolved with the host's mounts.
-    const hostMounts = readProcessMounts(host, 1);
-    const writers = watchDiskWriters(host, hostMounts.length > 0 ? hostMounts : mounts, device, signal);
+    const writers = watchWalDiskWriters(location, lookup, signal);
     const start = { at: performance.now(), disks: readDiskCounters(local), pressure: readIoPressure(local) };
     await writers.read();
     for (let done = 0; done < watchSeconds; done += 1) {
@@ -101,43 +86,25 @@ export const diskDiagnostic: Diagnostic = {
       ? { writers: writers.writers(), deniedProcesses: writers.countDenied() }
       : { writers: [], deniedProcesses: 0, hiddenProcesses: explainInvisible(visibility, "the host's processes") };
     const note = canSeePath(visibility, location.dataDir ?? dataDir) ? describeSeparateWal(location) : undefined;
-    const dataLookup = findDevice({ dataDir: location.dataDir });
+    const dataLookup = findWalDevice({ dataDir: location.dataDir });
     const dataLayers = 'device' in dataLookup ? measureActivity(dataLookup.device) : [];
     const dataDisk = note === undefined ? undefined : { note, layers: dataLayers };
+    const memberId = (await findWalOwner(toDataLocation(location)))?.memberId;
     return signal.aborted
       ? undefined
-      : concludeDisk({ device, dataDir, dataDisk, seconds, layers, ...observed, ioPressure, view });
+      : concludeDisk({ device, dataDir, dataDisk, seconds, layers, ...observed, ioPressure, view, memberId });
   },
 };
-
-/** Finds the device of the WAL, because that is the one etcd waits for. */
-function findDevice(location: EtcdDirectories): DeviceLookup {
-  const dataDir = location.walDir ?? findVisibleDirectory(location);
-  if (dataDir === undefined) return { problem: explainNoDataDir(location) };
-  const local = openHost();
-  const mounts = readProcessMounts(local, 'self');
-  let mount: MountInfo | undefined;
-  try {
-    mount = findMountForPath(mounts, realpathSync(dataDir));
-  } catch (error) {
-    return { problem: describeDataDirError(dataDir, error) };
-  }
-  const device = mount && findBlockDevice(local, mounts, mount);
-  if (device) return { dataDir, device, mounts };
-  return { problem: `${dataDir} is not on a local disk, but on ${mount?.type ?? 'an unknown file system'}` };
-}
-
-/** A pod can have only the WAL mounted. */
-const findVisibleDirectory = ({ dataDir, visibility }: EtcdDirectories): string | undefined =>
-  dataDir === undefined || canSeePath(visibility, dataDir) ? dataDir : join(dataDir, 'member', 'wal');
 
 export function concludeDisk(evidence: DiskEvidence): Conclusion {
   const { dataDir, dataDisk, device, seconds, layers, writers, deniedProcesses, hiddenProcesses, ioPressure, view } =
     evidence;
   const latency = computeSyncSeconds(layers);
   const thresholds = getMetricLevels(view ?? {}, 'walFsyncP99');
-  const level = latency === undefined ? 'unknown' : withLevel({ value: latency }, thresholds).level;
-  const isSlow = level === 'warning' || level === 'critical';
+  const deviceLevel = latency === undefined ? 'unknown' : withLevel({ value: latency }, thresholds).level;
+  const fsync = findSlowFsync(evidence, deviceLevel, latency);
+  const level = fsync?.level ?? deviceLevel;
+  const isSlow = isBreached(level);
   const competitor = writers.find(
     ({ isEtcd, onSameDisk, bytes }) => !isEtcd && onSameDisk !== false && bytes / seconds >= busyBytesPerSecond,
   );
@@ -147,33 +114,26 @@ export function concludeDisk(evidence: DiskEvidence): Conclusion {
     competitor && `${competitor.name} (pid ${competitor.pid}) writes ${formatRate(competitor.bytes)}`;
   const requirement =
     thresholds?.warning === undefined ? '' : ` (etcd needs less than ${formatSeconds(thresholds.warning)})`;
+  const measured = fsync?.text ?? describeWrite(device, latency);
   return {
     verdict: level,
     summary:
-      latency === undefined
+      measured === undefined
         ? `nothing was written to ${device.label} in ${Math.round(seconds)} s`
-        : `a write to ${device.label} takes ${formatSeconds(latency)}${isSlow ? requirement : ''}; ${competitorText ?? noCompetitor}`,
-    table: {
-      columns: ['PROCESS', 'PID', 'WRITES', 'SAME DISK', 'FILE'],
-      rows: writers.map(({ name, pid, bytes, isEtcd, onSameDisk, file }) => [
-        isEtcd && name !== 'etcd' ? `${name} (etcd)` : name,
-        String(pid),
-        formatRate(bytes),
-        onSameDisk === undefined ? '?' : onSameDisk ? 'yes' : 'no',
-        file ?? '',
-      ]),
-    },
+        : `${measured}${isSlow ? requirement : ''}; ${competitorText ?? noCompetitor}`,
+    table: toWriterTable(writers, formatRate),
     notes: [
       `etcd's ${dataDisk === undefined ? 'data' : 'WAL'} is in ${dataDir}, on ${device.label}.`,
       ...layers.map(describeLayer),
+      fsync && fasterDeviceNote,
       dataDisk?.note,
       ...(dataDisk?.layers ?? []).map(describeLayer),
       ioPressure &&
         `I/O pressure: some processes were stalled ${formatRatio(ioPressure.some)} of the time, all of them ${formatRatio(ioPressure.full)}.`,
-      hiddenProcesses ? `${capitalize(hiddenProcesses)}.` : isSlow && adviseOnSlowDisk(competitor),
+      hiddenProcesses ? `${capitalize(hiddenProcesses)}.` : isSlow && adviseOnSlowDisk(competitor, deviceLevel),
       deniedProcesses > 0 &&
         `The I/O of ${plural(deniedProcesses, '# process', '# processes')} could not be read. Run as root to see most of it.`,
-      describeClusterNow(view),
+      describeClusterUnlessOutdated(view, isSlow),
     ],
     data: {
       dataDir,
@@ -186,6 +146,38 @@ export function concludeDisk(evidence: DiskEvidence): Conclusion {
       waited: ioPressure ?? null,
     },
   };
+}
+
+const describeWrite = ({ label }: BlockDevice, seconds: number | undefined): string | undefined =>
+  seconds === undefined ? undefined : `a write to ${label} takes ${formatSeconds(seconds)}`;
+
+const toWriterTable = (writers: readonly DiskWriter[], formatRate: (bytes: number) => string): Conclusion['table'] => ({
+  columns: ['PROCESS', 'PID', 'WRITES', 'SAME DISK', 'FILE'],
+  rows: writers.map(({ name, pid, bytes, isEtcd, onSameDisk, file }) => [
+    isEtcd && name !== 'etcd' ? `${name} (etcd)` : name,
+    String(pid),
+    formatRate(bytes),
+    onSameDisk === undefined ? '?' : onSameDisk ? 'yes' : 'no',
+    file ?? '',
+  ]),
+});
+
+const fasterDeviceNote =
+  'The device is faster than etcd measures. Its times leave out waits for the file system journal, a cgroup I/O limit and the CPU.';
+
+/** The view predates the watch, so a healthy one can have missed the slow disk. */
+const describeClusterUnlessOutdated = (view: ClusterView | undefined, isSlow: boolean): string | undefined =>
+  isSlow && view && getDiagnosis(view).badge.level === 'ok' ? undefined : describeClusterNow(view);
+
+/** etcd's own measurement, if it has a worse level than that of the device, or is ten times as long. */
+function findSlowFsync({ view, memberId }: DiskEvidence, deviceLevel: Level, deviceSeconds = 0) {
+  const reading = view?.members.find(({ id }) => id === memberId)?.readings.walFsyncP99;
+  if (reading?.value === undefined || !isBreached(reading.level)) return undefined;
+  // With fewer than five fsyncs, the p99 is just the slowest of them.
+  const level = (reading.observations ?? 0) < 5 ? 'warning' : reading.level;
+  const text = `etcd's fsync p99 is ${formatSeconds(reading.value)}`;
+  if (levelRank[level] > levelRank[deviceLevel]) return { level, text };
+  return reading.value > 10 * deviceSeconds ? { level: deviceLevel, text } : undefined;
 }
 
 /** etcd waits for both the write and the flush. The kernel counts flushes only for whole disks. */
@@ -206,7 +198,10 @@ function describeLayer(layer: DiskEvidence['layers'][number]): string {
   return `${label}: ${stats.filter(isPresent).join(', ')}, queue ${queue.toFixed(1)}, busy ${formatRatio(busy)}`;
 }
 
-const adviseOnSlowDisk = (competitor: DiskWriter | undefined): string =>
-  competitor === undefined
+function adviseOnSlowDisk(competitor: DiskWriter | undefined, deviceLevel: Level): string {
+  if (competitor !== undefined)
+    return `Move the writes of ${competitor.name} to another disk, or limit them. A dedicated disk for etcd is best.`;
+  return isBreached(deviceLevel)
     ? 'No other process writes much, so the disk itself is slow or is a shared virtual disk. Give etcd a local SSD.'
-    : `Move the writes of ${competitor.name} to another disk, or limit them. A dedicated disk for etcd is best.`;
+    : "No other process writes much. Check the I/O and CPU limits of etcd's cgroup, and the load of the host.";
+}

@@ -5,6 +5,8 @@ import { expect, test } from 'vitest';
 import { openHost } from '../../src/collector/discovery/host-files.ts';
 import { computeDiskActivity, readDiskCounters } from '../../src/collector/host/disk-stats.ts';
 import { concludeDisk, type DiskEvidence, diskDiagnostic } from '../../src/diagnostics/disk.ts';
+import { slowPage, viewAfter } from '../model/causes/views.ts';
+import { idOf } from '../model/samples.ts';
 import { healthyView } from '../model/views.ts';
 import { fakeContext, runAll } from './fake-context.ts';
 
@@ -40,6 +42,20 @@ test('names the process writing to a slow disk', () => {
     verdict: 'warning',
     summary: 'a write to sda2 takes 30 ms (etcd needs less than 10 ms); backup (pid 11) writes 60M/s',
   });
+});
+
+test("is not OK on a fast device while etcd's own fsyncs are slow", () => {
+  const layers = [{ label: 'sda2', ...busy, writeSeconds: 0.002 }];
+  const view = viewAfter(20, (at) => ({ a: { page: slowPage(at, 0.512, 0.512) } }));
+  expect(conclude({ layers, view, memberId: idOf('a') })).toMatchObject({
+    verdict: expect.stringMatching(/warning|critical/),
+    summary: expect.stringMatching(/^etcd's fsync p99 is 5\d\d ms .*; backup \(pid 11\) writes 60M\/s$/),
+  });
+  expect(conclude({ layers, view, memberId: idOf('b') }).verdict).toBe('ok');
+});
+
+test('does not call the cluster healthy beside a slow disk', () => {
+  expect(conclude({ view: healthyView() }).notes).not.toContainEqual(expect.stringMatching(/^Now: /));
 });
 
 test('does not blame writers to another disk', () => {

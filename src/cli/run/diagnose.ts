@@ -6,9 +6,10 @@ import { concludeUnknown, type Diagnostic, type LogStart, toDiagnosticResult } f
 import { type DiagnosticRequest, diagnosticEntries, resolveDiagnostic } from '../../diagnostics/diagnostics.ts';
 import { type DiagnosticInput, type DiagnosticRun, prepareDiagnostic } from '../../diagnostics/run.ts';
 import { createWindowFeed, maxResponseMs } from '../../loop/feed.ts';
-import { sampleFeed } from '../../loop/measure.ts';
+import { type SamplingExtension, sampleFeed } from '../../loop/measure.ts';
 import type { AskUser } from '../../model/core/consent.ts';
 import type { DiagnosticResult, LoadSize } from '../../model/core/diagnostic.ts';
+import { isBreached } from '../../model/core/severity.ts';
 import { getBackupThresholds } from '../../model/metrics/thresholds.ts';
 import type { MonitorOptions } from '../../model/monitor.ts';
 import { type FailOn, levelsToExitCode } from '../../model/summary/verdict.ts';
@@ -159,7 +160,13 @@ async function observeCluster(
   const hostOnly = chosen.every(({ needs }) => needs !== 'members');
   const timeoutMs = Math.min(connection.commandTimeoutMs, hostOnly ? maxResponseMs : Number.POSITIVE_INFINITY);
   const feed = createWindowFeed(async () => connection, windowSeconds, timeoutMs);
-  const options = { windowSeconds, thresholds, samples: 2, timeoutMs: windowSeconds * 1000 + timeoutMs };
+  const options = {
+    windowSeconds: hostOnly ? Math.max(windowSeconds, slowDiskWindowSeconds) : windowSeconds,
+    thresholds,
+    samples: 2,
+    timeoutMs: windowSeconds * 1000 + timeoutMs,
+    extension: hostOnly ? confirmSlowDisk : undefined,
+  };
   try {
     const view = await sampleFeed(feed, options);
     if (view !== undefined && view.members.length > 0) return { view };
@@ -170,6 +177,19 @@ async function observeCluster(
     return { problem: errorMessage(error) };
   }
 }
+
+const slowDiskWindowSeconds = 6;
+
+/** A slow disk completes too few fsyncs in a second for a verdict, and the cluster would look healthy. */
+const confirmSlowDisk: SamplingExtension = {
+  isNeeded: ({ members, historySeconds }) =>
+    historySeconds < slowDiskWindowSeconds - 1.5 &&
+    members.some(({ readings: { walFsyncP99, proposalsPending } }) => {
+      const isSuspect = isBreached(walFsyncP99.level) || (proposalsPending.value ?? 0) > 0;
+      return isSuspect && (walFsyncP99.observations ?? 0) < 5;
+    }),
+  maxMs: 4000,
+};
 
 function toFailedResult({ id }: Diagnostic, error: unknown): DiagnosticResult {
   const cause = error instanceof UsageError ? error.cause : error;

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { AutoDiagnostics, KeyspaceSample, LoggedStall } from '../../model/sample/auto-diagnostics.ts';
+import type { AutoDiagnostics, DiskHog, KeyspaceSample, LoggedStall } from '../../model/sample/auto-diagnostics.ts';
 import type { BackupFile, BackupSample } from '../../model/sample/backup-sample.ts';
 import {
   type LoggedExit,
@@ -98,6 +98,13 @@ const backups = z.object({
   problem: zText.optional(),
 } satisfies FieldSchemas<BackupSample>);
 
+const diskHog = z.object({
+  memberId: zText,
+  pid: zUnsigned,
+  name: zText,
+  bytesPerSecond: zUnsigned,
+} satisfies FieldSchemas<DiskHog>);
+
 export const autoDiagnosticsSchema = z.object({
   diskStalls: z.array(stall).optional(),
   exits: z.array(exit).optional(),
@@ -105,4 +112,5 @@ export const autoDiagnosticsSchema = z.object({
   starts: z.array(start).optional(),
   keyspace: keyspace.optional(),
   backups: backups.optional(),
+  diskHog: diskHog.optional(),
 } satisfies FieldSchemas<AutoDiagnostics>);

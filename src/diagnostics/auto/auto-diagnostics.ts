@@ -4,6 +4,7 @@ import type { ClusterSample } from '../../model/sample/sample.ts';
 import { getRemainingMs, waitAtMost } from '../../system/deadline.ts';
 import { createLocalServers } from './local-servers.ts';
 import { type BackupWatch, watchBackups } from './watch-backups.ts';
+import { watchDiskHog } from './watch-disk-hog.ts';
 import { watchKeyspace } from './watch-keyspace.ts';
 import { watchExits, watchStalls } from './watch-log.ts';
 import { watchWarnings } from './watch-warnings.ts';
@@ -22,6 +23,7 @@ export function createAutoDiagnostics(baseConnection: LocalConnection, waitMs = 
     watchWarnings(findServers),
     watchStalls(findServers),
     watchKeyspace(connection),
+    watchDiskHog(findServers),
   ];
   const running = new Map<Watcher, Promise<void>>();
   const closing = new AbortController();

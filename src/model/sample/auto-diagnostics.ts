@@ -1,5 +1,6 @@
 import type { BackupSample } from './backup-sample.ts';
 import type { LoggedExit, LoggedWarning, UnfinishedStart } from './log-sample.ts';
+import type { MemberSample } from './sample.ts';
 
 /** Results of the diagnostics that etcdoc runs automatically. They stay in every sample while their incident lasts. */
 export type AutoDiagnostics = {
@@ -13,6 +14,17 @@ export type AutoDiagnostics = {
   readonly starts?: readonly UnfinishedStart[] | undefined;
   readonly keyspace?: KeyspaceSample | undefined;
   readonly backups?: BackupSample | undefined;
+  readonly diskHog?: DiskHog | undefined;
+};
+
+export const isOnThisHost = ({ host }: MemberSample): boolean => host !== undefined && host.from === undefined;
+
+/** The process that writes most to the slow disk of a local member. `name` is its `comm`, never its command line. */
+export type DiskHog = {
+  readonly memberId: string;
+  readonly pid: number;
+  readonly name: string;
+  readonly bytesPerSecond: number;
 };
 
 /** `at` is the end of the stall, in wall ms. */

@@ -1,4 +1,4 @@
-import { formatSeconds, joinLabels } from '../../../util/format.ts';
+import { formatSeconds, formatValue, joinLabels } from '../../../util/format.ts';
 import type { CheckId } from '../../core/check-id.ts';
 import { type Optional, onHost } from '../../core/step.ts';
 import { pickHealthySuccessor } from '../../maintenance/successor.ts';
@@ -68,6 +68,7 @@ function explainSlowDisk(context: CauseContext, member: MemberView, measured: re
   const isLeader = member.role === 'leader';
   const successor = isLeader ? pickHealthySuccessor(context.view) : undefined;
   const confidence = rateConfidence(member, slowFsync, slowCommit);
+  const hog = describeDiskHog(context, [member]);
   return {
     about: member,
     confidence,
@@ -87,11 +88,13 @@ function explainSlowDisk(context: CauseContext, member: MemberView, measured: re
     consequences: isLeader || wasRecentLeader(context, member) ? slowLeaderChecks : [],
     evidence: [
       describeLatency(member, others?.value),
+      hog?.evidence,
       ...listReadingTexts(member, diskMetrics).map(detail),
       detail(describeFsyncCount(member)),
     ],
     against: ruledOut.length === 0 ? undefined : `not ${ruledOut.join(', not ')}`,
     steps: [
+      hog?.step,
       successor && context.commands.moveLeader(successor, 'takes this disk out of the write path'),
       {
         ...onHost(member, 'etcdoc diagnose disk', 'shows disk utilization and other writers'),
@@ -102,6 +105,19 @@ function explainSlowDisk(context: CauseContext, member: MemberView, measured: re
       },
       detail(`Move other I/O off the disk of ${member.label}, or give etcd a faster disk`),
     ],
+  };
+}
+
+/** Names the process that saturates the disk of one of these members, and what to do about it. */
+function describeDiskHog({ moment }: CauseContext, members: readonly MemberView[]) {
+  const hog = moment.sample.diagnostics?.diskHog;
+  const member = members.find(({ id }) => id === hog?.memberId);
+  if (hog === undefined || member === undefined || hasFastFsync(member)) return undefined;
+  const process = `${hog.name} (pid ${hog.pid})`;
+  const disk = members.length === 1 ? 'the same disk' : `the disk of ${member.label}`;
+  return {
+    evidence: `${process} writes ${formatValue(hog.bytesPerSecond, 'bytesPerSecond')} to ${disk}`,
+    step: `Stop ${process} on ${member.label}, or limit its writes`,
   };
 }
 
@@ -132,6 +148,7 @@ function rateConfidence(member: MemberView, slowFsync: boolean, slowCommit: bool
 function explainAllDisks(context: CauseContext, slow: readonly MemberView[]): PossibleCause {
   const worst = findMaxReading(slow, 'walFsyncP99');
   const support = getFindings(context, diskChecks);
+  const hog = describeDiskHog(context, slow);
   const prefix = slow.length === 2 ? 'Both disks are' : `All ${slow.length} disks are`;
   return {
     confidence: 'medium',
@@ -146,10 +163,12 @@ function explainAllDisks(context: CauseContext, slow: readonly MemberView[]): Po
     support,
     consequences: [...slowMemberChecks, ...slowLeaderChecks],
     evidence: [
+      hog?.evidence,
       ...slow.map((member) => `${member.label}: ${listReadingTexts(member, diskMetrics).join(', ')}`),
       detail('likely causes: shared storage, a shared host, or too many writes'),
     ],
     steps: [
+      hog?.step,
       onHost(`on each host, ${worst?.member.label ?? 'the slowest'} first`, 'iostat -x 1'),
       'Check what the volumes share: a datastore, a backup window or a snapshot job',
     ],
