@@ -10,6 +10,7 @@ import { clockSkewCheck } from './host/clock-skew.ts';
 import { nodeRolesCheck, nodesCordonedCheck, plannedRebootCheck } from './host/nodes.ts';
 import { failuresRisingCheck } from './load/failures-rising.ts';
 import { leaseLeakCheck } from './load/lease-leak.ts';
+import { leasesStaleCheck } from './load/leases-stale.ts';
 import { requestsRefusedCheck } from './load/requests-refused.ts';
 import { steadyGrowthCheck } from './load/steady-growth.ts';
 import { unusualCpuCheck } from './load/unusual-cpu.ts';
@@ -94,6 +95,7 @@ export const checks: readonly Check[] = [
   writeLoadCheck,
   unusualWritesCheck,
   leaseLeakCheck,
+  leasesStaleCheck,
   requestsRefusedCheck,
   versionSkewCheck,
   downgradeEnabledCheck,

@@ -80,6 +80,7 @@ export const checkIds = [
   'backup-age',
   'log-warning',
   'repeated-failure',
+  'leases-stale',
 ] as const;
 
 /** The check for a threshold that the config sets on a metric, such as `limit-watchers`. */

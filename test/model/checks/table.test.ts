@@ -50,6 +50,7 @@ const withoutMetrics: readonly CheckId[] = [
   'stale',
   'planned-reboot',
   'nodes-cordoned',
+  'leases-stale',
 ];
 
 describe('the table of checks', () => {

@@ -47,17 +47,20 @@ export const readBurst: CauseDefinition = {
   find: (context) => explainBurst(context, 'reads'),
 };
 
-/** Whether all watchers left together with the writers. Only then is `clients-gone` certain. */
-export const isUnusedCluster = ({ cause, confidence }: Cause): boolean =>
-  cause === 'clients-gone' && confidence === 'high';
+/** Whether all watchers left together with the writers. Only then is the note `clients-gone` certain. */
+export const isUnusedCluster = ({ cause, confidence, because }: Cause): boolean =>
+  cause === 'clients-gone' && confidence === 'high' && because.length === 0;
 
 /** Writes have almost stopped: etcd is healthy, but its clients may be down. */
 export const clientsGone: CauseDefinition = {
   id: 'clients-gone',
   title: 'clients gone',
   isNote: true,
-  inputs: 'revisions per second now and before, watchers',
+  inputs: 'revisions per second now and before, watchers, the leases-stale finding',
+  namedBy: ['leases-stale'],
   find: (context) => {
+    const [stale] = getFindings(context, ['leases-stale']);
+    if (stale !== undefined) return explainStaleLeases(context, stale);
     const rate = getRateOverTime(context.moment, getMaxRevision);
     if (rate === undefined || rate.current >= maxIdleRate || hasWarnings(context)) return [];
     // Without watchers, this applies even after the idle rate has become the baseline.
@@ -80,6 +83,27 @@ export const clientsGone: CauseDefinition = {
     };
   },
 };
+
+function explainStaleLeases({ view, moment, commands }: CauseContext, stale: Finding): PossibleCause {
+  const certificate = moment.sample.certificates?.find(({ isOfApiServer }) => isOfApiServer);
+  return {
+    confidence: 'high',
+    headline: 'Kubernetes has stopped writing: its API server is down or cannot use etcd.',
+    brief: 'Kubernetes has stopped writing',
+    effect: 'etcd has quorum, but the control plane is not working.',
+    support: [stale],
+    // The API server also runs the compaction.
+    consequences: ['compaction-stalled'],
+    evidence: [stale.text, view.totals.watchers === 0 && 'etcd has no watchers'],
+    against: 'not an idle cluster: that still renews its leases every few seconds',
+    steps: [
+      ...commands.apiServer.inspect,
+      commands.etcdoc('diagnose logs', "shows whether etcd rejects the API server's certificate"),
+      certificate === undefined && "Check the expiry of the API server's --etcd-certfile",
+      detail('If etcd has only just recovered, wait: the kubelet delays a restart by up to five minutes'),
+    ],
+  };
+}
 
 function explainBurst(context: CauseContext, kind: 'writes' | 'reads'): PossibleCause | [] {
   const burst = detectBurst(context.moment, kind);
