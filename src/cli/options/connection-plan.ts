@@ -1,4 +1,5 @@
 import { relative, resolve } from 'node:path';
+import { apiServerRole } from '../../collector/discovery/certificate-roles.ts';
 import type { Connection, KubernetesAccess, TlsFiles } from '../../collector/transport/connection.ts';
 import type { LocalConnection } from '../../collector/wal/local-connection.ts';
 import type { ConnectionSettings } from '../../model/commands/etcdctl.ts';
@@ -120,7 +121,7 @@ function resolveDaemons(raw: RawConnection): Connection['daemons'] {
   return port === 0 ? undefined : { port, ca: daemonCacert?.value, tokenFile: daemonTokenFile?.value, ...from };
 }
 
-/** Lists the certificates in use, then the other discovered ones. */
+/** Lists the certificates in use, then the other discovered ones. The API server's can repeat one of them. */
 function listCertificateFiles({ ca, cert }: TlsFiles, discovered?: DiscoveryResult): Connection['certificateFiles'] {
   const used = [
     { what: 'CA', path: ca },
@@ -128,7 +129,12 @@ function listCertificateFiles({ ca, cert }: TlsFiles, discovered?: DiscoveryResu
   ].flatMap(({ what, path }) => (path === undefined ? [] : [{ what, path }]));
   const { certificateFiles = [], unreadFiles = [] } = discovered?.found ?? {};
   const others = [...certificateFiles, ...unreadFiles];
-  return [...used, ...others.filter(({ path }) => used.every((file) => file.path !== path))];
+  const apiServerFile = discovered?.apiServerCertificate;
+  return [
+    ...used,
+    ...others.filter(({ path }) => used.every((file) => file.path !== path)),
+    ...(apiServerFile === undefined ? [] : [{ what: apiServerRole, path: apiServerFile }]),
+  ];
 }
 
 /**

@@ -12,6 +12,8 @@ export type DiscoveryResult = {
   /** The id of the distribution, for the commands in remedies. */
   readonly distribution?: DistributionId | undefined;
   readonly origin: string;
+  /** The file with which the API server on this host connects to that etcd. */
+  readonly apiServerCertificate?: string | undefined;
   /** Set if an unusable etcd was skipped. */
   readonly warning?: string | undefined;
   /** Why the default addresses are used although this host has an etcd, and what to do. */
@@ -32,10 +34,15 @@ export async function discoverIfNeeded(settings: RawConnection): Promise<Discove
     await import('../../collector/discovery/discover.ts');
   const search = (options: Parameters<typeof discover>[0] = {}) =>
     runBlockingReads(() => discover({ hostRoot, ...options }));
+  const describe = async ({ found, id }: NonNullable<ReturnType<typeof discover>['chosen']>) => {
+    const { findApiServerCertificate } = await import('../../collector/discovery/api-server-certificate.ts');
+    const apiServerCertificate = await runBlockingReads(() => findApiServerCertificate(hostRoot, id, found));
+    return { found, distribution: id, apiServerCertificate };
+  };
   if (isExported) {
     const { chosen } = await search({ filter: matchExported(endpoints.value, cert.value) });
     if (chosen === undefined || chosen.found.owner?.trusted === false) return undefined;
-    return { found: chosen.found, distribution: chosen.id, origin: endpoints.from };
+    return { ...(await describe(chosen)), origin: endpoints.from };
   }
   const byDataDir = settings.dataDir && (await search({ dataDir: settings.dataDir.value }));
   // `--data-dir` can belong to an etcd that discovery cannot find.
@@ -53,8 +60,7 @@ export async function discoverIfNeeded(settings: RawConnection): Promise<Discove
       noEtcdError: (settings.dataDir ?? settings.metricsUrls) ? undefined : explainNodeWithoutEtcd(discovery, hostRoot),
       origin: `the default, because discovery found no etcd: ${explainFailedDiscovery(candidates, hostRoot)}`,
     };
-  const { found, id: distribution, path } = chosen;
-  return { ...problems, found, distribution, origin: `discovery: ${chosen.distribution}, ${path}` };
+  return { ...problems, ...(await describe(chosen)), origin: `discovery: ${chosen.distribution}, ${chosen.path}` };
 }
 
 const needsRoot = "run as root: etcd's settings and certificates are not readable";

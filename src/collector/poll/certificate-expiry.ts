@@ -3,15 +3,19 @@ import { readCertificates, readTrustedCas, type TrustedCas } from '../../system/
 import { errorMessage } from '../../text/errors.ts';
 import { hourMs } from '../../util/time.ts';
 import type { CertificateFile } from '../discovery/candidate.ts';
+import { apiServerRole, isCaBundle } from '../discovery/certificate-roles.ts';
 import { openHost } from '../discovery/host-files.ts';
 
-/** Skips unreadable files. */
+/** Skips unreadable files. A file that the API server shares with etcdoc or etcd keeps its first label. */
 export function readCertificateExpiries(files: readonly CertificateFile[]): CertificateSample[] {
-  return files.flatMap(({ what, path }) => {
+  const apiServerPath = files.find(({ what }) => what === apiServerRole)?.path;
+  return files.flatMap(({ what, path }, index) => {
+    if (what === apiServerRole && files.findIndex((file) => file.path === path) < index) return [];
     const { expiries } = readExpiries({ what, path });
     // A chain expires with its leaf. A CA bundle expires with its newest CA, because old ones stay for old clients.
     const notAfter = isCaBundle(what) ? Math.max(...expiries) : expiries[0];
-    return notAfter === undefined || !Number.isFinite(notAfter) ? [] : [{ what: `${what} ${path}`, notAfter }];
+    if (notAfter === undefined || !Number.isFinite(notAfter)) return [];
+    return { what: `${what} ${path}`, notAfter, ...(path === apiServerPath && { isOfApiServer: true }) };
   });
 }
 
@@ -27,7 +31,7 @@ const readErrors = {
   absent: 'is configured but does not exist',
 } as const;
 
-/** Caches the expiry times of the certificates in these files for an hour. */
+/** Caches the expiry times of the certificates in these files for up to an hour. */
 export function watchCertificates(files: readonly CertificateFile[]) {
   let expiries: readonly CertificateSample[] = [];
   let problems: readonly string[] = [];
@@ -38,7 +42,7 @@ export function watchCertificates(files: readonly CertificateFile[]) {
       if (performance.now() >= dueAt) {
         expiries = readCertificateExpiries(files);
         problems = listUnreadableCertificates(files).map(({ text }) => `${text}; its expiry is not monitored`);
-        dueAt = performance.now() + hourMs;
+        dueAt = performance.now() + pickCacheMs(expiries);
       }
       return expiries.length > 0 ? expiries : undefined;
     },
@@ -47,6 +51,13 @@ export function watchCertificates(files: readonly CertificateFile[]) {
       dueAt = Number.NEGATIVE_INFINITY;
     },
   };
+}
+
+/** A certificate that is reported is likely to be renewed soon, and its finding must then end. */
+function pickCacheMs(expiries: readonly CertificateSample[]): number {
+  const msLeft = Math.min(...expiries.map(({ notAfter }) => notAfter)) - Date.now();
+  if (msLeft <= 0) return 10_000;
+  return msLeft < 30 * 24 * hourMs ? 60_000 : hourMs;
 }
 
 function readExpiries({ what, path }: CertificateFile): { expiries: readonly number[]; problem?: string } {
@@ -63,5 +74,3 @@ function readExpiries({ what, path }: CertificateFile): { expiries: readonly num
     return { expiries: [], problem: errorMessage(error) };
   }
 }
-
-const isCaBundle = (role: CertificateFile['what']): boolean => role === 'CA' || role === 'peer CA';

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test, vi } from 'vitest';
+import { apiServerRole } from '../../../src/collector/discovery/certificate-roles.ts';
 import { readCertificateExpiries, watchCertificates } from '../../../src/collector/poll/certificate-expiry.ts';
 import { createAuthority, expired, expiresSoon, issueClientCert, writePem } from '../../lab/certificates.ts';
 
@@ -56,6 +57,24 @@ test('the files are read again after an hour, and after a change', async () => {
   lookAgain();
   expect(getExpiries()?.map(daysFromNow)).toEqual([30]);
   expect(watchCertificates([]).getExpiries()).toBeUndefined();
+});
+
+test('notices the renewal of an expired certificate within seconds', async () => {
+  const authority = await createAuthority();
+  const { cert: path } = writePem(directory, 'renewed', await issueClientCert(authority, expired(5)));
+  const { getExpiries } = watchCertificates([{ what: apiServerRole, path }]);
+  expect(getExpiries()?.map(daysFromNow)).toEqual([-5]);
+  writePem(directory, 'renewed', await issueClientCert(authority, { untilDays: 300 }));
+  const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 10_001);
+  const days = getExpiries()?.map(daysFromNow);
+  clock.mockRestore();
+  expect(days).toEqual([300]);
+});
+
+test('lists a file that etcdoc shares with the API server once', async () => {
+  const { cert: path } = writePem(directory, 'shared', await issueClientCert(await createAuthority()));
+  const files = ['client certificate', apiServerRole].map((what) => ({ what, path }));
+  expect(readCertificateExpiries(files)).toMatchObject([{ what: `client certificate ${path}`, isOfApiServer: true }]);
 });
 
 test('reports one message per file whose last read failed', () => {

@@ -10,12 +10,13 @@ import {
 } from '../candidate.ts';
 import { listConfiguredPair, toClientPair } from '../client-pairs.ts';
 import { readFlags } from '../command-line.ts';
-import { evaluatePod } from '../containers.ts';
+import { evaluatePod, parsePodContainers } from '../containers.ts';
 import { evaluateRead, evaluateSettings, resolveEtcdSettings } from '../evaluate-settings.ts';
 import { existsOnHost, globHostFiles, type HostFiles } from '../host-files.ts';
 import { readProcessOwner, withOwner } from '../process-owner.ts';
 import { findProcesses, openProcessRoot } from '../processes.ts';
 import { parseClientEndpoints, pickReachableUrls, splitUrls } from '../urls.ts';
+import { readHostYaml } from '../yaml-values.ts';
 
 const etcdManifest = '/etc/kubernetes/manifests/etcd.yaml';
 
@@ -121,7 +122,7 @@ function findManagedDataDir(host: HostFiles, clientPort: number): string | undef
 
 const apiserverName = 'kube-apiserver';
 
-const apiserverManifests = [
+export const apiserverManifests = [
   '/etc/kubernetes/manifests/kube-apiserver.yaml',
   '/etc/kubernetes/manifests/kube-apiserver.manifest',
   '/etc/kubernetes/manifests/kube-apiserver-pod.yaml',
@@ -147,6 +148,18 @@ const evaluateApiserver = (host: HostFiles, path: string): DiscoveryOutcome =>
   evaluatePod(host, path, apiserverContainer, ({ args, toHostPath }) =>
     evaluateFlags(host, splitShellArgs(args), toHostPath),
   );
+
+/** The etcd endpoints of an API server, and the path of its client certificate on the host. */
+export type ApiServerClient = { readonly endpoints: readonly string[]; readonly cert: string };
+
+export function readApiServerClient(host: HostFiles, manifest: string): ApiServerClient | undefined {
+  const read = readHostYaml(host, manifest);
+  for (const { args, toHostPath } of read.state === 'value' ? parsePodContainers(read.value) : []) {
+    const { 'etcd-servers': servers, 'etcd-certfile': cert } = readFlags(splitShellArgs(args));
+    if (servers && cert) return { endpoints: parseClientEndpoints(servers, true), cert: toHostPath(cert) };
+  }
+  return undefined;
+}
 
 /** A container's whole command can be a single shell argument. */
 const splitShellArgs = (args: readonly string[]): string[] => args.flatMap((arg) => arg.split(/\s+/));

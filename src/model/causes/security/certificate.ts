@@ -2,11 +2,13 @@ import { stripUrlScheme } from '../../../util/address.ts';
 import { formatDuration, joinNames } from '../../../util/format.ts';
 import { capitalize } from '../../../util/strings.ts';
 import type { Commands } from '../../commands/commands.ts';
-import type { Step } from '../../core/step.ts';
+import { isPresent, type Step } from '../../core/step.ts';
 import { groupTlsErrors } from '../../sample/connection-errors.ts';
 import type { EndpointSample, ErrorCode, TlsErrorCode } from '../../sample/sample.ts';
+import type { Finding } from '../../view/finding.ts';
 import type { CauseContext, CauseDefinition, PossibleCause } from '../cause-definition.ts';
 import { formatWithSubject, getFindings, getSoleMember } from '../evidence.ts';
+import { apiServerRejectedHeadline, explainApiServerExpiry, findApiServerFile } from './api-server-certificate.ts';
 import { findExpiredPeerFiles, showCertificate } from './peer-certificate.ts';
 
 const daySeconds = 86_400;
@@ -19,7 +21,7 @@ export const certificate: CauseDefinition = {
   states: ['unreachable', 'no-quorum', 'too-few-voters', 'no-tolerance'],
   inputs: 'serving certificates, certificate files, TLS errors of members and endpoints',
   namedBy: ['cert-expiry'],
-  find: (context) => explainTlsErrors(context) ?? explainExpiry(context) ?? [],
+  find: (context) => explainTlsErrors(context) ?? explainExpiries(context),
 };
 
 type TlsFailure = EndpointSample & { readonly name: string };
@@ -46,11 +48,12 @@ function explainTlsErrors(context: CauseContext): PossibleCause | undefined {
     failing.length === view.members.length &&
     main.length >= Math.max(failures.length, view.endpoints.length);
   const names = main.map(({ name }) => name);
-  const { headline, evidence, steps, dont, isGuess } = adviseOnTlsError(code, {
+  const { headline, effect, evidence, steps, dont, isGuess } = adviseOnTlsError(code, {
     subject: isAll ? 'the members' : joinNames(names),
     conjugate: (singular, plural) => (main.length === 1 ? singular : plural),
     commands,
     showServingCert: (fields) => showCertificate(first.endpoint, fields),
+    sharesApiServerCert: sharesExpiredFile(context),
   });
   // If a member rejects our certificate but serves metrics, its findings determine the severity.
   const isUnreachable = view.members.length === 0 || failing.some(({ access }) => access === 'down');
@@ -59,14 +62,15 @@ function explainTlsErrors(context: CauseContext): PossibleCause | undefined {
     confidence: isGuess ? 'medium' : 'high',
     severity: isUnreachable ? 'critical' : undefined,
     headline: capitalize(headline, [...names, 'etcdoc', "etcdoc's"]),
+    effect,
     dont,
     support: [
-      ...getFindings(context, ['cert-expiry']).filter(({ value = 0 }) => value <= 0),
+      ...getFindings(context, ['cert-expiry']).filter(hasExpired),
       ...failing.flatMap(({ id }) => getFindings(context, ['member-down'], id)),
       ...(endpoints.length > 0 ? getFindings(context, ['endpoint-down']) : []),
     ],
     consequences: [
-      ...(['quorum-margin', 'metrics-unavailable', 'quorum-lost'] as const),
+      ...(['quorum-margin', 'metrics-unavailable', 'quorum-lost', 'leases-stale'] as const),
       ...(failing.length === view.members.length ? (['endpoint-down', 'stale'] as const) : []),
     ],
     evidence: [
@@ -87,10 +91,28 @@ function pickMainError(failures: readonly TlsFailure[]) {
   return [...groups].toSorted(([, a], [, b]) => b.length - a.length)[0];
 }
 
-function explainExpiry(context: CauseContext): PossibleCause | undefined {
-  const { view, commands } = context;
+/** Whether the API server's certificate has expired and no other file has. An expired one of etcdoc is then the same. */
+function sharesExpiredFile({ moment }: CauseContext): boolean {
+  const expired = (moment.sample.certificates ?? []).filter(({ notAfter }) => notAfter <= moment.at);
+  return expired.length === 1 && expired[0]?.isOfApiServer === true;
+}
+
+/** The API server's certificate is a cause of its own, unless others expire with it and need the same renewal. */
+function explainExpiries(context: CauseContext): readonly PossibleCause[] {
   const peerFiles = findExpiredPeerFiles(context);
   const support = getFindings(context, ['cert-expiry']).filter((finding) => !peerFiles.includes(finding));
+  const file = support.length === 0 ? undefined : findApiServerFile(context);
+  const own = support.find(({ subject }) => subject === file?.what);
+  const others = support.filter((finding) => finding !== own);
+  const isSeparate = own && (others.length === 0 || (hasExpired(own) && !others.some(hasExpired)));
+  if (!file || !isSeparate) return [explainExpiry(context, support)].filter(isPresent);
+  return [explainApiServerExpiry(context, file, own), explainExpiry(context, others)].filter(isPresent);
+}
+
+const hasExpired = ({ value = 0 }: Finding): boolean => value <= 0;
+
+function explainExpiry(context: CauseContext, support: readonly Finding[]): PossibleCause | undefined {
+  const { view, commands } = context;
   const expiring = view.members.flatMap((member) => {
     const secondsLeft = ((member.sample.servingCertNotAfter ?? Number.POSITIVE_INFINITY) - view.at) / 1000;
     return secondsLeft < warningSeconds ? [{ member, secondsLeft }] : [];
@@ -112,6 +134,7 @@ function explainExpiry(context: CauseContext): PossibleCause | undefined {
       : 'After that, members and clients reject each other.',
     dont: isExpired ? 'restart a member with an expired certificate: it cannot rejoin' : undefined,
     support,
+    consequences: isExpired ? ['leases-stale'] : [],
     evidence:
       support.length > 0
         ? support.map(formatWithSubject)
@@ -125,7 +148,7 @@ function describeExpiry(secondsLeft: number): string {
   return Number.isFinite(secondsLeft) ? `expires in ${formatDuration(secondsLeft)}` : 'expires soon';
 }
 
-type TlsAdvice = Pick<PossibleCause, 'headline' | 'steps' | 'dont'> & {
+type TlsAdvice = Pick<PossibleCause, 'headline' | 'effect' | 'steps' | 'dont'> & {
   readonly evidence?: string;
   readonly isGuess?: true;
 };
@@ -138,6 +161,8 @@ type TlsContext = {
   readonly commands: Commands;
   /** Prints these fields of the first subject's serving certificate. */
   readonly showServingCert: (fields: string) => Step;
+  /** On RKE2 and K3s, etcdoc uses the client certificate of the API server. */
+  readonly sharesApiServerCert: boolean;
 };
 
 function adviseOnTlsError(code: ErrorCode | undefined, context: TlsContext): TlsAdvice {
@@ -207,13 +232,22 @@ const adviceByCode: Readonly<Record<TlsErrorCode, (context: TlsContext) => TlsAd
     headline: `${subject} ${conjugate('requires', 'require')} a client certificate.`,
     steps: ['Pass a client certificate with --cert and --key', discover],
   }),
-  'client-cert-expired': ({ commands }) => ({
-    headline: "etcdoc's client certificate has expired.",
-    steps: [
-      'Renew the certificate, or pass a valid one with --cert and --key',
-      commands.discoversLocalMember ? commands.renewCertificates : discover,
-    ],
-  }),
+  'client-cert-expired': ({ commands, sharesApiServerCert }) => {
+    if (sharesApiServerCert)
+      return {
+        headline: apiServerRejectedHeadline,
+        effect: 'The API server cannot open new connections to etcd.',
+        evidence: 'etcdoc connects with the same file',
+        steps: [commands.apiServer.renewCertificate],
+      };
+    return {
+      headline: "etcdoc's client certificate has expired.",
+      steps: [
+        'Renew the certificate, or pass a valid one with --cert and --key',
+        commands.discoversLocalMember ? commands.renewCertificates : discover,
+      ],
+    };
+  },
   'client-cert-not-yet-valid': () => ({
     headline: "etcdoc's client certificate is not valid yet.",
     steps: [

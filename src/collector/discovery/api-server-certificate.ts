@@ -1,0 +1,35 @@
+import type { DistributionId } from '../../model/commands/distributions.ts';
+import { getUrlPort } from '../../util/address.ts';
+import type { DiscoveredEtcd } from './candidate.ts';
+import { readRancherSettings } from './distributions/rancher.ts';
+import { type ApiServerClient, apiserverManifests, readApiServerClient } from './distributions/static-pods.ts';
+import { type HostFiles, openHost } from './host-files.ts';
+
+/** Returns the readable certificate, including the host root, with which this host's API server connects to `etcd`. */
+export function findApiServerCertificate(
+  hostRoot: string,
+  distribution: DistributionId | undefined,
+  etcd: Pick<DiscoveredEtcd, 'endpoints'>,
+): string | undefined {
+  const host = openHost(hostRoot);
+  // A host can run other clusters, such as one for events, on other ports.
+  const ports = listPorts(etcd.endpoints);
+  const client = listClients(host, distribution).find(({ endpoints }) =>
+    listPorts(endpoints).some((port) => ports.includes(port)),
+  );
+  return client && host.checkAccess(client.cert) === 'readable' ? host.path(client.cert) : undefined;
+}
+
+function listClients(host: HostFiles, distribution: DistributionId | undefined): readonly ApiServerClient[] {
+  const readManifests = (paths: readonly string[]) => paths.flatMap((path) => readApiServerClient(host, path) ?? []);
+  if (distribution !== 'k3s' && distribution !== 'rke2') return readManifests(apiserverManifests);
+  const { settings } = readRancherSettings(host, distribution);
+  if (settings['disable-apiserver'] === 'true') return [];
+  const root = settings['data-dir'] || `/var/lib/rancher/${distribution}`;
+  if (distribution === 'rke2') return readManifests([`${root}/agent/pod-manifests/kube-apiserver.yaml`]);
+  // K3s embeds the API server, so there is no manifest.
+  return [{ endpoints: ['https://127.0.0.1:2379'], cert: `${root}/server/tls/etcd/client.crt` }];
+}
+
+const listPorts = (endpoints: readonly string[]): readonly number[] =>
+  endpoints.flatMap((endpoint) => URL.parse(endpoint) ?? []).map(getUrlPort);

@@ -1,0 +1,145 @@
+import { describe, expect, test } from 'vitest';
+import { formatStep } from '../../../src/model/core/step.ts';
+import type { ComponentLease } from '../../../src/model/sample/kubernetes-sample.ts';
+import type { CertificateSample, ClusterSample } from '../../../src/model/sample/sample.ts';
+import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
+import { beginning, hostAfter, idOf, type MemberPlan, pageAfter, threeAt } from '../samples.ts';
+import { all, loud, type MemberPlans, samplesUntil, viewOf } from './views.ts';
+
+const minute = 60_000;
+const day = 1440 * minute;
+const startedAt = (seconds: number) => ({ process_start_time_seconds: beginning / 1000 + seconds });
+
+/** A member of a cluster without writes. */
+const quiet = (at: number, page = {}): MemberPlan => ({ page: pageAfter(at, { etcd_mvcc_put_total: 7, ...page }) });
+
+const withLeases = (samples: readonly ClusterSample[], renewedAt: (at: number) => number, problem?: string) =>
+  samples.map((sample): ClusterSample => {
+    const leases: ComponentLease[] = [{ kind: 'scheduler', host: 'a', renewedAt: renewedAt(sample.at), seconds: 15 }];
+    return { ...sample, controlPlane: { readAt: sample.at, leases, problem } };
+  });
+
+const longAgo = () => beginning - 10 * minute;
+const isStale = (samples: readonly ClusterSample[]) =>
+  viewOf(samples).findings.some(({ check }) => check === 'leases-stale');
+
+describe('leases that are not renewed', () => {
+  const busy = all((at) => ({ page: pageAfter(at), status: { revision: BigInt(900 + at) } }));
+
+  test('take the headline of a single check', () => {
+    const view = viewOf(withLeases(samplesUntil(4, all(quiet)), longAgo), { distribution: 'kubeadm' });
+    const { badge, headline, effect, why, do: steps } = getDiagnosis(view);
+    expect([badge.label, headline]).toEqual(['UNHEALTHY', expect.stringMatching(/^Kubernetes has stopped writing/)]);
+    expect(effect).not.toMatch(/writes work/);
+    expect(why[0]).toBe('no Kubernetes lease has been renewed for 10m04s');
+    expect(steps.map(formatStep)[0]).toContain('crictl ps -a --name kube-apiserver');
+  });
+
+  test('are found from node leases alone', () => {
+    const plans = all((at) => ({ ...quiet(at), node: { kubeletAt: longAgo() } }));
+    const samples = samplesUntil(16, plans).map((one) => ({ ...one, controlPlane: { readAt: one.at, leases: [] } }));
+    expect(isStale(samples)).toBe(true);
+  });
+
+  test('are found beside other writers once they were seen unchanged', () => {
+    expect([4, 60].map((seconds) => isStale(withLeases(samplesUntil(seconds, busy), longAgo)))).toEqual([false, true]);
+  });
+
+  test('are reported two minutes after quorum has returned', () => {
+    const plans: MemberPlans = (at) =>
+      at < 10 ? { a: { ...quiet(at), status: { leaderId: undefined } }, b: 'hung', c: 'hung' } : all(quiet)(at);
+    const results = [8, 120, 132].map((seconds) => isStale(withLeases(samplesUntil(seconds, plans), longAgo)));
+    expect(results).toEqual([false, false, true]);
+  });
+
+  const full = { errors: [`memberID:${BigInt(`0x${idOf('a')}`)} alarm:NOSPACE `] };
+  const behind = { offsetSeconds: -600, errorSeconds: 0.5 };
+  test.each<[string, readonly ClusterSample[]]>([
+    ['a short pause', withLeases(samplesUntil(60, all(quiet)), () => beginning)],
+    [
+      'a reboot',
+      withLeases(
+        samplesUntil(
+          60,
+          all((at) => quiet(at, startedAt(-30))),
+        ),
+        longAgo,
+      ),
+    ],
+    ['a slow clock of the holders', withLeases(samplesUntil(200, busy), (at) => at - 10 * minute)],
+    [
+      'a fast local clock',
+      withLeases(
+        samplesUntil(
+          4,
+          all((at) => ({ ...quiet(at), clock: behind })),
+        ),
+        longAgo,
+      ),
+    ],
+    ['encrypted leases', withLeases(samplesUntil(60, all(quiet)), longAgo, 'leases are encrypted')],
+    [
+      'an alarm',
+      withLeases(
+        samplesUntil(
+          60,
+          all((at) => ({ ...quiet(at), status: full })),
+        ),
+        longAgo,
+      ),
+    ],
+    ['a store without leases', samplesUntil(200, all(quiet))],
+    ['one sample', withLeases([threeAt(0)], longAgo)],
+  ])('are not reported for %s', (_, samples) => {
+    expect(isStale(samples)).toBe(false);
+  });
+});
+
+describe("the API server's client certificate", () => {
+  const file = (notAfter: number): CertificateSample => ({ what: 'client.crt', notAfter, isOfApiServer: true });
+  const local: MemberPlans = (at) => ({ ...all(quiet)(at), a: { ...quiet(at), host: hostAfter(at) } });
+  const build = (certificates: readonly CertificateSample[], plans = local) =>
+    samplesUntil(20, plans, () => ({ certificates }));
+  const diagnose = (samples: readonly ClusterSample[]) => getDiagnosis(viewOf(samples, { distribution: 'kubeadm' }));
+  const rejected = "The API server's client certificate has expired: etcd rejects it.";
+
+  test('is reported before it expires', () => {
+    const { headline, do: steps } = diagnose(build([file(beginning + 20 * day)]));
+    expect(headline).toMatch(/^The API server's client certificate expires in 19d/);
+    expect(steps.map(formatStep)).toEqual(['on every control-plane node: kubeadm certs renew apiserver-etcd-client']);
+    expect(diagnose(build([file(beginning + 40 * day)])).badge.label).toBe('HEALTHY');
+  });
+
+  test('is not called rejected while a connection can be older than the expiry', () => {
+    const { headline, effect } = diagnose(build([file(beginning - minute)]));
+    expect(headline).toBe("The API server's client certificate has expired.");
+    expect(effect).not.toMatch(/work/);
+  });
+
+  test('is rejected if the local etcd started after the expiry', () => {
+    expect(diagnose(build([file(beginning - day)])).headline).toBe(rejected);
+  });
+
+  test('explains stale leases', () => {
+    const view = viewOf(withLeases(build([file(beginning - 20 * minute)]), longAgo));
+    expect(loud(view).map(({ headline }) => headline)).toEqual([rejected]);
+  });
+
+  test('is renewed with all others if they expire together', () => {
+    const files = [file(beginning + 20 * day), { what: 'server.crt', notAfter: beginning + 20 * day }];
+    expect(diagnose(build(files)).do.map(formatStep).join()).toContain('kubeadm certs renew all');
+  });
+
+  test('does not take the headline from a missing member', () => {
+    const samples = build([file(beginning + 20 * day)], (at) => ({ ...local(at), c: 'down' }));
+    expect(diagnose(samples).subject).toBe(idOf('c'));
+  });
+
+  test('is named if etcd rejects etcdoc for the same file', () => {
+    const plans = all(() => ({ status: false, page: false, error: 'tls', errorCode: 'client-cert-expired' }));
+    const { headline, do: steps } = getDiagnosis(
+      viewOf(build([file(beginning - day)], plans), { distribution: 'k3s' }),
+    );
+    expect([headline, steps.map(formatStep)[0]]).toEqual([rejected, expect.stringContaining('k3s certificate rotate')]);
+  });
+});
