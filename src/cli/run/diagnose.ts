@@ -160,12 +160,14 @@ async function observeCluster(
   const hostOnly = chosen.every(({ needs }) => needs !== 'members');
   const timeoutMs = Math.min(connection.commandTimeoutMs, hostOnly ? maxResponseMs : Number.POSITIVE_INFINITY);
   const feed = createWindowFeed(async () => connection, windowSeconds, timeoutMs);
+  // The fsync probe reports the requested window.
+  const confirmsDisk = hostOnly && chosen.every(({ id }) => id !== 'fsync');
   const options = {
-    windowSeconds: hostOnly ? Math.max(windowSeconds, slowDiskWindowSeconds) : windowSeconds,
+    windowSeconds: confirmsDisk ? Math.max(windowSeconds, slowDiskWindowSeconds) : windowSeconds,
     thresholds,
     samples: 2,
     timeoutMs: windowSeconds * 1000 + timeoutMs,
-    extension: hostOnly ? confirmSlowDisk : undefined,
+    extension: confirmsDisk ? confirmSlowDisk : undefined,
   };
   try {
     const view = await sampleFeed(feed, options);

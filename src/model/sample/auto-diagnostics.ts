@@ -1,6 +1,5 @@
 import type { BackupSample } from './backup-sample.ts';
 import type { LoggedExit, LoggedWarning, UnfinishedStart } from './log-sample.ts';
-import type { MemberSample } from './sample.ts';
 
 /** Results of the diagnostics that etcdoc runs automatically. They stay in every sample while their incident lasts. */
 export type AutoDiagnostics = {
@@ -17,7 +16,8 @@ export type AutoDiagnostics = {
   readonly diskHog?: DiskHog | undefined;
 };
 
-export const isOnThisHost = ({ host }: MemberSample): boolean => host !== undefined && host.from === undefined;
+export const isOnThisHost = ({ host }: { readonly host?: HostSample | undefined }): boolean =>
+  host !== undefined && host.from === undefined;
 
 /** The process that writes most to the slow disk of a local member. `name` is its `comm`, never its command line. */
 export type DiskHog = {

@@ -91,7 +91,7 @@ function pickMainError(failures: readonly TlsFailure[]) {
   return [...groups].toSorted(([, a], [, b]) => b.length - a.length)[0];
 }
 
-/** Whether the API server's certificate has expired and no other file has. An expired one of etcdoc is then the same. */
+/** Whether only the API server's certificate has expired. If etcdoc's has expired, it is then the same file. */
 function sharesExpiredFile({ moment }: CauseContext): boolean {
   const expired = (moment.sample.certificates ?? []).filter(({ notAfter }) => notAfter <= moment.at);
   return expired.length === 1 && expired[0]?.isOfApiServer === true;
