@@ -119,3 +119,33 @@ test("etcdoc's own denied reads at startup are not blamed on a client", () => {
   expect(causesAfter(6)).toEqual(['requests-refused']);
   expect(causesAfter(35, 'denied')).toEqual(['requests-refused']);
 });
+
+describe('reads of a compacted revision', () => {
+  /** Ten writes a second, from revision 10,000. */
+  const findCause = (compactedAt: (seconds: number) => number) =>
+    viewOf(
+      samplesUntil(40, (at) => {
+        const status = { revision: BigInt(10_000 + 10 * at) };
+        const page = {
+          ...callsPage('Range', 'OutOfRange', 3 * at),
+          etcd_debugging_mvcc_compact_revision: compactedAt(at),
+        };
+        return { a: { status }, b: { status, page: pageAfter(at, page) }, c: { status } };
+      }),
+    ).causes.find(({ cause }) => cause === 'requests-refused');
+
+  test('name a short retention, and the flag to raise', () => {
+    const cause = findCause((at) => 9950 + 10 * at);
+    expect(cause?.headline).toBe('etcd keeps only about 5s of history, which is too short for its clients.');
+    expect(cause?.do[0]).toMatch(/^Raise --auto-compaction-retention/);
+  });
+
+  test.each([
+    ['a long retention', (at: number) => 5000 + 10 * at],
+    ['a single compaction', (at: number) => (at < 10 ? 100 : 10_100)],
+    ['one compaction during a write burst', (at: number) => (at < 10 ? 9500 : 9800)],
+    ['no compaction', () => -1],
+  ])('do not blame the retention with %s', (_, compactedAt) => {
+    expect(findCause(compactedAt)?.headline).toBe('b rejects 3 reads/s: compacted revision or future revision.');
+  });
+});

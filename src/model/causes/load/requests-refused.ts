@@ -4,17 +4,23 @@ import { type ClientErrorId, clientErrors } from '../../sample/client-errors.ts'
 import type { Cause } from '../../view/cause.ts';
 import { type CauseDefinition, detail } from '../cause-definition.ts';
 import { getFindings, suggestClientCheck } from '../evidence.ts';
+import { findShortRetention } from './retention.ts';
 
 export const requestsRefused: CauseDefinition = {
   id: 'requests-refused',
   title: 'requests rejected',
   diagnostic: 'clients',
   states: ['notice'],
-  inputs: 'the requests-refused finding, and whether authentication is enabled',
+  inputs: 'the requests-refused finding, whether authentication is enabled, and the compacted revision',
   namedBy: ['requests-refused'],
   find: (context) => {
     const support = getFindings(context, ['requests-refused']);
-    const rejected = support.length === 0 ? [] : findRejectedCalls(context.view, context.moment);
+    const found = support.length === 0 ? [] : findRejectedCalls(context.view, context.moment);
+    const retention = found[0]?.errors.includes('compacted') ? findShortRetention(context) : undefined;
+    // A short retention settles which of the two errors with that code the clients get.
+    const rejected = found.map((group) =>
+      retention?.isRecurring ? { ...group, errors: group.errors.filter((id) => id !== 'futureRevision') } : group,
+    );
     const [main, ...others] = rejected;
     if (main === undefined) return [];
     const errors = [...new Set(rejected.flatMap((group) => group.errors))];
@@ -22,9 +28,13 @@ export const requestsRefused: CauseDefinition = {
     return {
       confidence: rateConfidence(main),
       severity: 'info',
-      headline: `${describeRejectedCalls(main)}.`,
+      headline: retention?.isRecurring
+        ? `etcd keeps only about ${formatDuration(retention.seconds)} of history, which is ${main.isUncertain ? 'possibly ' : ''}too short for its clients.`
+        : `${describeRejectedCalls(main)}.`,
       support,
       evidence: [
+        retention?.isRecurring === true && describeRejectedCalls(main),
+        retention?.evidence,
         ...describeErrors(main),
         ...others.map((group) => `also ${describeRejectedCalls(group, quoteError)}`),
         describeCount(main),
@@ -35,6 +45,7 @@ export const requestsRefused: CauseDefinition = {
         ? 'etcd does not record why a watch ends: clients can also cancel them, or send too many pings ("too_many_pings")'
         : undefined,
       steps: [
+        retention?.step,
         member && suggestClientCheck(member),
         ...errors.map((id) => adviceByError[id]),
         detail(errors.includes('tooLarge') && raiseLimit),
