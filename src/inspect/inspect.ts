@@ -66,8 +66,11 @@ async function inspectFile(path: string, { onProgress, tap }: InspectOptions): P
 async function inspectMember(directory: string, { walDir, onProgress }: InspectOptions): Promise<DataDirSummary> {
   const [snap, wal] = [join(directory, 'snap'), walDir ?? join(directory, 'wal')];
   const data = resolve(directory, basename(resolve(directory)) === 'member' ? '..' : '.');
+  const paths = { data, snap: resolve(snap), wal: resolve(wal) };
+  const { findOwnerMismatch } = await import('./data-owner.ts');
   return {
-    paths: { data, snap: resolve(snap), wal: resolve(wal) },
+    paths,
+    ownerMismatch: await findOwnerMismatch(paths),
     database: await tryRead<DatabaseSummary>(join(snap, 'db'), 'The database', async (path) => {
       // etcd does not decompress this file, so anything but a plain database prevents it from starting.
       const foreign = await detectForeignFile(path);

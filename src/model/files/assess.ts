@@ -57,7 +57,30 @@ function assessDataDir(member: DataDirSummary): FileAssessment {
   if (isEmpty(files)) return { level, headline: 'These files contain no entries and no members.', notes };
   const lock = files.database.lock ?? files.wal.lock;
   if (lock !== undefined || files.database.changed) return assessRunning(files, notes, lock);
-  return { level, headline: `This member can start: ${describeStart(files)}.`, notes };
+  return assessOwner(member, notes) ?? { level, headline: `This member can start: ${describeStart(files)}.`, notes };
+}
+
+/** For intact files that etcd's user cannot open. They need a new owner, not a recovery. */
+function assessOwner({ ownerMismatch, paths }: DataDirSummary, notes: readonly FileNote[]): FileAssessment | undefined {
+  if (ownerMismatch === undefined || paths === undefined) return undefined;
+  const { path, owner, user, uid, configuredIn } = ownerMismatch;
+  const isGuess = configuredIn === undefined;
+  const directories = paths.wal.startsWith(`${paths.data}/`) ? [paths.data] : [paths.data, paths.wal];
+  const severity = isGuess ? 'warning' : 'critical';
+  const note: FileNote = {
+    severity,
+    text: `${path} belongs to ${owner}, but ${isGuess ? `the data directory belongs to ${user}` : `etcd runs as ${user} according to ${configuredIn}`}. This happens when another user restores or copies the data.`,
+    steps: [
+      {
+        where: isGuess ? `if etcd runs as ${user}` : undefined,
+        command: `chown -R ${uid} ${directories.map(quoteShellArg).join(' ')}`,
+      },
+    ],
+  };
+  const headline = isGuess
+    ? 'This member probably cannot start: its files are intact, but have a different owner than their directory.'
+    : "This member cannot start: its files are intact, but etcd's user cannot open them.";
+  return { level: severity, headline, notes: [note, ...notes] };
 }
 
 /** The files of a running member can change while they are read, and then look inconsistent. */

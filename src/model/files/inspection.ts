@@ -36,6 +36,17 @@ export type DataDirSummary = {
   readonly snapshots: readonly RaftSnapshot[];
   /** The indexes of databases that were received from a leader but not applied yet. */
   readonly received: readonly number[];
+  readonly ownerMismatch?: OwnerMismatch | undefined;
+};
+
+/** A `path` that belongs to `owner`, and that etcd's `user` cannot write to. Both are display names. */
+export type OwnerMismatch = {
+  readonly path: string;
+  readonly owner: string;
+  readonly user: string;
+  readonly uid: number;
+  /** The unit or manifest that names the user. Without it, the user is a guess: the owner of the data directory. */
+  readonly configuredIn?: string | undefined;
 };
 
 export function getReadableParts(inspection: Inspection): {

@@ -8,6 +8,8 @@ export type SystemdUnit = {
   readonly args: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
   readonly workingDir: string;
+  /** A name or uid. Undefined for root, and for a dynamic user, to whom systemd hands the state directory. */
+  readonly user?: string | undefined;
   /** The environment files that were read. */
   readonly environmentFiles: readonly string[];
   /** The first required environment file that does not exist, as written in the unit. */
@@ -49,6 +51,7 @@ export function readUnit(host: HostFiles, requestedName: string): SystemdUnit | 
     args: parseExecStart(getValues('ExecStart').at(-1) ?? '', { expand, environment }),
     environment,
     workingDir: directory?.startsWith('/') ? directory : '/',
+    user: getValues('DynamicUser').length > 0 ? undefined : getValues('User').flatMap(expand).at(-1),
     environmentFiles: read.map(({ file }) => file),
     missingFile: getValues('EnvironmentFile').find(
       (value) => !value.startsWith('-') && !expandFiles(value).some((file) => existsOnHost(host, file)),
