@@ -57,7 +57,7 @@ export function watchCertificates(files: readonly CertificateFile[]) {
 function pickCacheMs(expiries: readonly CertificateSample[]): number {
   const msLeft = Math.min(...expiries.map(({ notAfter }) => notAfter)) - Date.now();
   if (msLeft <= 0) return 10_000;
-  return msLeft < 30 * 24 * hourMs ? 60_000 : hourMs;
+  return msLeft < 30 * 24 * hourMs ? Math.min(msLeft, 60_000) : hourMs;
 }
 
 function readExpiries({ what, path }: CertificateFile): { expiries: readonly number[]; problem?: string } {
