@@ -120,7 +120,11 @@ const endpoint = z.object({
   peerPort: peerPortSchema.optional(),
   configured: z.object({ name: zText, peerUrl: zText.optional() }).optional(),
 } satisfies FieldSchemas<samples.EndpointSample>);
-const certificate = z.object({ what: zText, notAfter: zTime } satisfies FieldSchemas<samples.CertificateSample>);
+const certificate = z.object({
+  what: zText,
+  notAfter: zTime,
+  isOfApiServer: z.boolean().optional(),
+} satisfies FieldSchemas<samples.CertificateSample>);
 
 const kubernetes = z.object({
   context: zText,

@@ -1,4 +1,5 @@
-import { type DiskHog, isOnThisHost } from '../../model/sample/auto-diagnostics.ts';
+import { isOnThisHost } from '../../model/sample/access.ts';
+import type { DiskHog } from '../../model/sample/auto-diagnostics.ts';
 import type { MemberSample } from '../../model/sample/sample.ts';
 import { sumSeries } from '../../model/sample/series-index.ts';
 import { dropUnlistedIds } from '../../util/collections.ts';

@@ -5,7 +5,7 @@ import { addManualSteps, isPresent } from '../core/step.ts';
 import { timings } from '../core/timings.ts';
 import type { CheckTag } from '../core/traits.ts';
 import type { Thresholds } from '../metrics/thresholds.ts';
-import type { Cause, CauseId, Confidence } from '../view/cause.ts';
+import type { Cause, Confidence } from '../view/cause.ts';
 import type { Finding } from '../view/finding.ts';
 import { getCurrentState } from '../view/member-state.ts';
 import { describeEndedOutage, hasRecentPlannedElection, isRejectingAsLearner } from '../view/outage.ts';
@@ -137,7 +137,7 @@ const isGuess = ({ confidence }: Cause): boolean => confidence === 'low';
 
 function toCause(
   context: CauseContext,
-  { id, chart }: CauseDefinition,
+  definition: CauseDefinition,
   cause: PossibleCause,
   severity: Severity,
   explains: readonly Finding[],
@@ -155,19 +155,19 @@ function toCause(
       : [],
   );
   return {
-    cause: id,
+    cause: definition.id,
     severity,
     subject: about?.id ?? 'cluster',
     subjectName: about?.label ?? 'cluster',
     confidence,
     headline,
     brief,
-    effect: effect !== undefined && canStateEffect(context, id) ? effect : undefined,
+    effect: effect !== undefined && canStateEffect(context, definition) ? effect : undefined,
     why: [...evidence.flatMap((reason) => (isDetail(reason) ? [] : reason)), against].filter(isPresent),
     do: mainSteps,
     exports: mainSteps.some((step) => typeof step === 'object' && step.needsExports) ? exports : undefined,
     dont,
-    chart: cause.chart ?? chart ?? 'load',
+    chart: cause.chart ?? definition.chart ?? 'load',
     because: [...new Set(support.map(({ check }) => check))],
     explains,
     evidence: evidence.map((reason) => (isDetail(reason) ? reason.detail : reason)),
@@ -177,21 +177,9 @@ function toCause(
   };
 }
 
-/** The causes whose effect makes no claim that the cluster serves requests. */
-const effectsWithoutService: ReadonlySet<CauseId> = new Set([
-  'no-answer',
-  'member-starting',
-  'certificate',
-  'peer-certificate',
-  'defragmentation',
-  'data-differs',
-  'restart-risk',
-  'busy-host',
-] as const);
-
 /** An effect describes an otherwise working cluster. Without evidence of one, the cluster state gives the effect. */
-const canStateEffect = ({ view }: CauseContext, id: CauseId): boolean =>
-  effectsWithoutService.has(id) ? view.alarms.length === 0 : assessService(view) === 'works';
+const canStateEffect = ({ view }: CauseContext, { hasOutageEffect }: CauseDefinition): boolean =>
+  hasOutageEffect ? view.alarms.length === 0 : assessService(view) === 'works';
 
 /** Cites the finding first if only custom thresholds were exceeded, since the cluster can still meet the defaults. */
 const describeCustomThreshold = (support: readonly Finding[]): readonly string[] =>

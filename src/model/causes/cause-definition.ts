@@ -22,6 +22,8 @@ export type CauseDefinition = ProblemTraits & {
   readonly isInStatusLine?: true;
   /** The timeline omits the title, because the finding repeats it. */
   readonly isTitleRedundant?: true;
+  /** Its `effect` never claims that the cluster serves requests, so it needs no evidence of that. */
+  readonly hasOutageEffect?: true;
   /** Checks whose finding already names this cause, so that the cause is not appended to it. */
   readonly namedBy?: readonly CheckId[] | undefined;
   readonly find: (context: CauseContext) => PossibleCause | readonly PossibleCause[];
@@ -36,7 +38,7 @@ export type PossibleCause = {
   readonly severity?: Severity | undefined;
   readonly headline: string;
   readonly brief?: string | undefined;
-  /** Shown only while `assessService` says that reads and writes work, except for `effectsWithoutService`. */
+  /** Shown only while `assessService` says that reads and writes work, unless `hasOutageEffect` is set. */
   readonly effect?: string | undefined;
   /** Strongest first. If empty, the texts of the supporting findings are used. */
   readonly evidence: readonly Optional<Detailed<string>>[];

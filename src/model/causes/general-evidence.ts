@@ -1,5 +1,6 @@
 import { formatInteger, formatRatio, formatTimes, joinLabels } from '../../util/format.ts';
 import { findCheck } from '../checks/custom-thresholds.ts';
+import { findRepeatedWarning, type RepeatedWarning } from '../checks/members/log-warning.ts';
 import { isPresent, type Optional, onHost } from '../core/step.ts';
 import type { CheckTag } from '../core/traits.ts';
 import { getPageSpan, rankIncreases } from '../history/page-span.ts';
@@ -10,7 +11,9 @@ import type { Finding } from '../view/finding.ts';
 import { findDifferences } from '../view/member-differences.ts';
 import type { MemberView } from '../view/view.ts';
 import { type CauseContext, detail, type PossibleCause } from './cause-definition.ts';
+import { getFindings, listAffectedMembers } from './evidence.ts';
 import { describeBusyHost, isSaturated } from './host/shortage.ts';
+
 /** Adds the evidence that applies to any cause: a saturated host, and how its member differs from the others. */
 export function addGeneralEvidence(context: CauseContext, cause: PossibleCause): PossibleCause {
   if (cause.support.length === 0) return cause;
@@ -109,4 +112,12 @@ export function addLoggedWarning({ moment, view }: CauseContext, cause: Possible
   if (title === undefined) return { ...cause, evidence: [...cause.evidence, logged] };
   const brief = `${cause.about?.label ?? 'The local etcd'} cannot join its peers`;
   return { ...cause, headline: `${brief}: ${title}.`, brief, evidence: [logged, ...cause.evidence], steps: [advice] };
+}
+
+/** The warning behind a `log-warning` finding, if it is about TLS connections to the client port. */
+export function findRejectedClient(context: CauseContext): RepeatedWarning | undefined {
+  const { moment, view } = context;
+  return listAffectedMembers(context, getFindings(context, ['log-warning']))
+    .map((member) => findRepeatedWarning(moment, view, member))
+    .find((warning) => warning?.finding.client !== undefined);
 }

@@ -3,6 +3,7 @@ import { quoteShellArg } from '../../util/strings.ts';
 import { addRemark, type CommandStep, onHost, type Step, type SuggestedAction } from '../core/step.ts';
 import { listVotersLeaderLast } from '../view/members.ts';
 import type { MemberView } from '../view/view.ts';
+import { type ApiServerCommands, buildApiServerCommands } from './api-server.ts';
 import { buildHostStep, buildLogStep } from './distribution-profile.ts';
 import { type DistributionId, genericProfile, getDistributionProfile } from './distributions.ts';
 import {
@@ -56,6 +57,7 @@ export type Commands = {
   /** Adds instructions for getting a shell, on distributions whose hosts have none. */
   readonly addShellHint: (step: Step) => Step;
   readonly renewCertificates: Step;
+  readonly apiServer: ApiServerCommands;
   /** Whether the distribution itself adds a member to etcd when its host joins. */
   readonly addsMembers: boolean;
   /** The guided recovery for when `condition` holds. `peerUrls` is needed for a member that is not listed by name. */
@@ -223,6 +225,7 @@ export function createCommands(
         ? { ...step, where: `${step.where}, ${profile.shellHint}` }
         : step,
     renewCertificates: profile.certRenewal,
+    apiServer: buildApiServerCommands(distribution),
     addsMembers: profile.addsMembers,
     rescueMember: (condition, name, peerUrls) =>
       toGuide(

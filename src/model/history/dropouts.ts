@@ -1,6 +1,6 @@
 import { clamp } from '../../util/math.ts';
 import { timings } from '../core/timings.ts';
-import { getAccess, isHostUnreachable, isLearner, seesLeader } from '../sample/access.ts';
+import { getAccess, isHostUnreachable, isLearner, isOnThisHost, seesLeader } from '../sample/access.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import type { Moment } from './moment.ts';
 
@@ -19,7 +19,7 @@ export function classifyAbsence({ members }: ClusterSample, member: MemberSample
   if (hasLeader === true) return undefined;
   const others = members.filter((other) => other !== member && !isLearner(other));
   const isClusterUp = others.some((other) => seesLeader(other) === true);
-  const isLocal = member.host !== undefined && member.host.from === undefined;
+  const isLocal = isOnThisHost(member);
   if (hasLeader === false)
     return isClusterUp || (isLocal && others.length > 1 && others.every(isSilent)) ? 'cut-off' : undefined;
   if (!isSilent(member) || !(isClusterUp || isLocal)) return undefined;

@@ -22,6 +22,9 @@ export function getMetricsRoute({ relay }: MetricsSample): 'direct' | 'daemon' |
   return relay.pod === undefined ? 'daemon' : 'port-forward';
 }
 
+/** Whether etcdoc reads the member's host itself, rather than through a daemon. */
+export const isOnThisHost = ({ host }: MemberSample): boolean => host !== undefined && host.from === undefined;
+
 export const hasResponded = (member: MemberSample): boolean => getAccess(member) !== 'down';
 
 /** Whether etcd rejects Status, because authentication is enabled and we have no user or lack the root role. */

@@ -16,9 +16,6 @@ export type AutoDiagnostics = {
   readonly diskHog?: DiskHog | undefined;
 };
 
-export const isOnThisHost = ({ host }: { readonly host?: HostSample | undefined }): boolean =>
-  host !== undefined && host.from === undefined;
-
 /** The process that writes most to the slow disk of a local member. `name` is its `comm`, never its command line. */
 export type DiskHog = {
   readonly memberId: string;

@@ -193,7 +193,12 @@ export type MemberSample = {
 export type ClockSample = { readonly offsetSeconds: number; readonly errorSeconds: number };
 
 /** The expiry of a certificate file, in ms since epoch. `what` is its display name. */
-export type CertificateSample = { readonly what: string; readonly notAfter: number };
+export type CertificateSample = {
+  readonly what: string;
+  readonly notAfter: number;
+  /** The Kubernetes API server on this host connects to etcd with this certificate. */
+  readonly isOfApiServer?: boolean | undefined;
+};
 
 /** A configured endpoint without a member: it was rejected, or unreachable before the member list was known. */
 export type EndpointSample = {

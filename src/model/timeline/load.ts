@@ -110,7 +110,9 @@ export function createLoadTracker(entries: EntryStore): LoadTracker {
 
   function trackIdle(tick: TimelineTick): void {
     const { at } = tick.view;
-    const cause = getCause(tick, 'clients-gone');
+    const found = getCause(tick, 'clients-gone');
+    // With a finding, its alert has the entry.
+    const cause = found?.because.length === 0 ? found : undefined;
     if (idle && !cause) idle.endedAt ??= at;
     if (!cause) return;
     if (!idle || !isRecentEntry(idle, Math.max(cause.since ?? at, idle.endedAt ?? at))) {

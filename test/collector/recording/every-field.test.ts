@@ -171,7 +171,7 @@ const sample: EveryField<ClusterSample> = {
   },
   given: ['https://10.0.0.12:2379'],
   notices: ['the TLS files have changed'],
-  certificates: [{ what: 'peer CA /etc/etcd/ca.crt', notAfter: 1_790_000_000_000 }],
+  certificates: [{ what: 'peer CA /etc/etcd/ca.crt', notAfter: 1_790_000_000_000, isOfApiServer: true }],
   writes: {
     seconds: 2.01,
     memberId: '8e9e05c52164694d',
@@ -210,6 +210,7 @@ const sample: EveryField<ClusterSample> = {
       rejected: { at: 4, text: 'b.db is damaged' },
       problem: 'permission denied',
     },
+    diskHog: { memberId: 'a1', pid: 27, name: 'dd', bytesPerSecond: 31_457_280 },
     diskStalls: [{ memberId: 'a', at: 1, seconds: 8 }],
     warnings: [
       {

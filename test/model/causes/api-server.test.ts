@@ -143,3 +143,26 @@ describe("the API server's client certificate", () => {
     expect([headline, steps.map(formatStep)[0]]).toEqual([rejected, expect.stringContaining('k3s certificate rotate')]);
   });
 });
+
+describe('with a client that etcd keeps rejecting', () => {
+  const withRejections = (samples: readonly ClusterSample[], kind: string, certificates?: CertificateSample[]) =>
+    samples.map((sample): ClusterSample => {
+      const times = { firstAt: sample.at - minute, lastAt: sample.at, periods: 12 };
+      const finding = { kind, severity: 'critical', summary: 'rejected', client: '127.0.0.1', ...times } as const;
+      const warnings = [{ memberId: idOf('a'), count: 300, text: 'rejected connection', finding }];
+      return { ...sample, certificates, diagnostics: { warnings } };
+    });
+
+  test('the log proves that the expired certificate is rejected', () => {
+    const expired = { what: 'API server client /a.crt', notAfter: beginning - minute, isOfApiServer: true };
+    const view = viewOf(withRejections(samplesUntil(4, all(quiet)), 'certificate-expired', [expired]));
+    const { headline, why, others } = getDiagnosis(view);
+    expect(headline).toBe("The API server's client certificate has expired: etcd rejects it.");
+    expect([why[0], others]).toEqual(['etcd logged at least 300 times in 1m00s: rejected connection', []]);
+  });
+
+  test('the log explains the stale leases', () => {
+    const view = viewOf(withRejections(withLeases(samplesUntil(4, all(quiet)), longAgo), 'tls-refused'));
+    expect(getDiagnosis(view)).toMatchObject({ headline: expect.stringContaining('TLS between'), others: [] });
+  });
+});

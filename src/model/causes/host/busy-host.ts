@@ -31,6 +31,7 @@ import {
 export const busyHost: CauseDefinition = {
   id: 'busy-host',
   title: 'resource starvation',
+  hasOutageEffect: true,
   states: ['too-few-voters'],
   inputs:
     'cpuWaitSeconds, cpuThrottledPerSecond, majorFaultsPerSecond, hostCpuRatio, hostCpuStolenRatio and hostSwapPagesPerSecond of a slow member; for remote members, the response times of Status and /metrics',

@@ -2,6 +2,7 @@ import { formatBytes, formatPerSecond, formatRatio, formatSeconds } from '../../
 import { capitalize } from '../../../util/strings.ts';
 import { formatClock } from '../../../util/time.ts';
 import { findRunawayRate, isRewritingSameKeys } from '../../checks/load/write-rate.ts';
+import { describeRepeats } from '../../checks/members/log-warning.ts';
 import { hasNoQuota } from '../../core/reading.ts';
 import { describeRateChange, getRateOverTime, measureRateStreak } from '../../history/rate-over-time.ts';
 import type { MemberSample } from '../../sample/sample.ts';
@@ -16,6 +17,7 @@ import { describeWriter, findMainWriter, formatWriterShare } from '../../view/wr
 import { describeWriteTarget, type WriterView } from '../../view/writes-view.ts';
 import { type CauseContext, type CauseDefinition, detail, type PossibleCause } from '../cause-definition.ts';
 import { findMaxReading, getFindings, suggestClientCheck } from '../evidence.ts';
+import { findRejectedClient } from '../general-evidence.ts';
 import { detectActivity, detectBurst } from './burst.ts';
 import { loadChecks } from './overload.ts';
 import { adviseObjectQuota, adviseRateLimit, adviseStopWriter, explainGatewayWriter } from './writer-advice.ts';
@@ -84,21 +86,29 @@ export const clientsGone: CauseDefinition = {
   },
 };
 
-function explainStaleLeases({ view, moment, commands }: CauseContext, stale: Finding): PossibleCause {
+function explainStaleLeases(context: CauseContext, stale: Finding): PossibleCause {
+  const { view, moment, commands } = context;
+  const rejected = findRejectedClient(context);
   const certificate = moment.sample.certificates?.find(({ isOfApiServer }) => isOfApiServer);
   return {
     confidence: 'high',
-    headline: 'Kubernetes has stopped writing: its API server is down or cannot use etcd.',
+    headline: `Kubernetes has stopped writing: ${rejected ? 'TLS between the API server and etcd probably fails' : 'its API server is down or cannot use etcd'}.`,
     brief: 'Kubernetes has stopped writing',
     effect: 'etcd has quorum, but the control plane is not working.',
     support: [stale],
     // The API server also runs the compaction.
-    consequences: ['compaction-stalled'],
-    evidence: [stale.text, view.totals.watchers === 0 && 'etcd has no watchers'],
+    consequences: rejected ? ['compaction-stalled', 'log-warning'] : ['compaction-stalled'],
+    evidence: [
+      rejected && `etcd ${describeRepeats(rejected)}`,
+      stale.text,
+      view.totals.watchers === 0 && 'etcd has no watchers',
+    ],
     against: 'not an idle cluster: that still renews its leases every few seconds',
     steps: [
+      rejected && "Check that etcd's CA signed the API server's --etcd-certfile, and that its --etcd-cafile is that CA",
+      rejected && commands.apiServer.renewCertificate,
       ...commands.apiServer.inspect,
-      commands.etcdoc('diagnose logs', "shows whether etcd rejects the API server's certificate"),
+      !rejected && commands.etcdoc('diagnose logs', "shows whether etcd rejects the API server's certificate"),
       certificate === undefined && "Check the expiry of the API server's --etcd-certfile",
       detail('If etcd has only just recovered, wait: the kubelet delays a restart by up to five minutes'),
     ],

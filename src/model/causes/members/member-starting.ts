@@ -31,6 +31,7 @@ import { addLoggedWarning } from '../general-evidence.ts';
 export const memberStarting: CauseDefinition = {
   id: 'member-starting',
   title: 'waiting for peers',
+  hasOutageEffect: true,
   diagnostic: 'logs',
   states: ['unreachable', 'no-quorum', 'no-tolerance'],
   inputs: 'the peer port, client port and metrics of an unresponsive member, etcd_network_active_peers of its peers',

@@ -134,6 +134,7 @@ const describeRunTimes = ({ moment }: CauseContext, { id }: MemberView, restarts
 export const restartRisk: CauseDefinition = {
   id: 'restart-risk',
   title: 'restart risk',
+  hasOutageEffect: true,
   inputs: "the open data files, mounts and CA files of each member's process",
   namedBy: ['restart-risk'],
   find: (context) => {

@@ -19,6 +19,7 @@ import { explainExit, withExitReason, withUnfinishedStart } from '../members/ser
 export const clusterUnreachable: CauseDefinition = {
   id: 'no-answer',
   title: 'cluster unreachable',
+  hasOutageEffect: true,
   diagnostic: 'health',
   states: ['unreachable'],
   reportsDowntime: true,

@@ -1,11 +1,13 @@
 import { formatDuration } from '../../../util/format.ts';
+import { describeRepeats, type RepeatedWarning } from '../../checks/members/log-warning.ts';
 import { isPresent, type Optional } from '../../core/step.ts';
 import { getWritesState } from '../../history/write-availability.ts';
-import { isOnThisHost } from '../../sample/auto-diagnostics.ts';
+import { isOnThisHost } from '../../sample/access.ts';
 import type { CertificateSample } from '../../sample/sample.ts';
 import type { Finding } from '../../view/finding.ts';
 import type { CauseContext, PossibleCause } from '../cause-definition.ts';
 import { formatWithSubject, getFindings } from '../evidence.ts';
+import { findRejectedClient } from '../general-evidence.ts';
 
 export const apiServerRejectedHeadline = "The API server's client certificate has expired: etcd rejects it.";
 
@@ -48,7 +50,7 @@ export function explainApiServerExpiry(
     headline: apiServerRejectedHeadline,
     brief: "The API server's client certificate has expired",
     effect: 'An API server with this certificate can neither read nor write.',
-    consequences: ['leases-stale'],
+    consequences: ['leases-stale', ...(findExpiredClient(context) ? (['log-warning'] as const) : [])],
     steps: [...base.steps, 'If the API server does not reconnect, restart it'],
   };
 }
@@ -56,7 +58,14 @@ export function explainApiServerExpiry(
 /** Open connections outlive the expiry, so the date alone does not prove a rejection. */
 function listRejectionEvidence(context: CauseContext, notAfter: number): readonly string[] {
   const stale = getFindings(context, ['leases-stale']).map(({ text }) => text);
-  return [...stale, describeLaterStart(context, notAfter)].filter(isPresent);
+  const logged = findExpiredClient(context);
+  const evidence = logged ? `etcd ${describeRepeats(logged)}` : describeLaterStart(context, notAfter);
+  return [evidence, ...stale].filter(isPresent);
+}
+
+function findExpiredClient(context: CauseContext): RepeatedWarning | undefined {
+  const warning = findRejectedClient(context);
+  return warning?.finding.kind === 'certificate-expired' ? warning : undefined;
 }
 
 function describeLaterStart({ view }: CauseContext, notAfter: number): Optional<string> {

@@ -18,6 +18,7 @@ const criticalSeconds = 7 * daySeconds;
 export const certificate: CauseDefinition = {
   id: 'certificate',
   title: 'certificate',
+  hasOutageEffect: true,
   states: ['unreachable', 'no-quorum', 'too-few-voters', 'no-tolerance'],
   inputs: 'serving certificates, certificate files, TLS errors of members and endpoints',
   namedBy: ['cert-expiry'],

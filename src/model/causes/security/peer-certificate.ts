@@ -21,6 +21,7 @@ import { listWaitingEffects } from '../members/member-starting.ts';
 export const peerCertificate: CauseDefinition = {
   id: 'peer-certificate',
   title: 'peer certificate',
+  hasOutageEffect: true,
   diagnostic: 'logs',
   states: ['unreachable', 'no-quorum', 'no-tolerance'],
   inputs: 'the certificate on the peer port of each member, and the peer URLs in the member list',

@@ -8,6 +8,7 @@ import { getFindings, getSoleMember } from '../evidence.ts';
 export const dataDiffers: CauseDefinition = {
   id: 'data-differs',
   title: 'data inconsistency',
+  hasOutageEffect: true,
   diagnostic: 'hashkv',
   states: ['corrupt', 'too-few-voters', 'no-tolerance', 'unhealthy'],
   inputs: 'alarms in Status.errors; revision and applied index of each member',

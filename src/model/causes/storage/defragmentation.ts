@@ -12,6 +12,7 @@ import { describeReading, getFindings, getSoleMember, listAffectedMembers } from
 export const defragmentation: CauseDefinition = {
   id: 'defragmentation',
   title: 'defragmentation',
+  hasOutageEffect: true,
   chart: 'database',
   states: ['no-commits', 'too-few-voters'],
   isTitleRedundant: true,

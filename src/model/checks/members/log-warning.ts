@@ -1,3 +1,4 @@
+import { isLoopback } from '../../../util/address.ts';
 import { formatDuration, formatTimes } from '../../../util/format.ts';
 import { timings } from '../../core/timings.ts';
 import type { Moment } from '../../history/moment.ts';
@@ -26,10 +27,7 @@ export const logWarningCheck: Check = {
       text: `${summary} (repeated in its log)`,
       shorter: [summary],
       remedy: warning.advice ?? 'etcdoc does not know this message. Read it in context with etcdoc diagnose logs.',
-      evidence: [
-        describeRepeats(warning),
-        ...(client === undefined ? [] : [`the last connection came from ${client}`]),
-      ],
+      evidence: [describeRepeats(warning), ...(client === undefined ? [] : [describeClient(client, facts)])],
       source: 'the server log',
     };
   },
@@ -62,6 +60,11 @@ export function findRepeatedWarning(moment: Moment, facts: Facts, member: Member
 
 export const describeRepeats = ({ count, text, finding: { firstAt, lastAt } }: RepeatedWarning): string =>
   `logged at least ${formatTimes(count)} in ${formatDuration((lastAt - firstAt) / 1000)}: ${text}`;
+
+const describeClient = (address: string, { controlPlane }: Facts): string =>
+  controlPlane !== undefined && isLoopback(address)
+    ? 'the client is on this host, so it is probably the API server'
+    : `the last connection came from ${address}`;
 
 /** Since when all members have been serving, in wall ms. An outage or alarm makes etcd log all kinds of errors. */
 function findCalmSince(moment: Moment, { members, alarms, quorum }: Facts): number {
