@@ -30,9 +30,10 @@ import {
   toFlagsWithPassword,
 } from './etcdctl.ts';
 import { listProxiedHosts } from './proxy.ts';
+import { createSupervisionSteps, type SupervisionSteps } from './supervision.ts';
 
 /** Builds the suggested commands for one distribution. */
-export type Commands = {
+export type Commands = SupervisionSteps & {
   /** See `buildLogStep`. */
   readonly logs: (target: CommandTarget, remark?: string) => CommandStep;
   /** Shows whether etcd is running on a member's host. */
@@ -185,6 +186,7 @@ export function createCommands(
   });
 
   return {
+    ...createSupervisionSteps(profile),
     logs: (target, remark) => buildLogStep(profile, target, remark),
     processStatus: (target, remark) => ({ ...buildHostStep(profile, 'state', target), remark }),
     etcdoc,

@@ -9,6 +9,8 @@ export type DistributionProfile = {
   readonly logs: readonly ServerLogLocation[];
   /** The systemd unit that manages etcd and logs separately from it. */
   readonly supervisorUnit?: string | undefined;
+  /** Undefined if it is unknown how etcd is started. */
+  readonly supervisor?: Supervisor | undefined;
   /** The static pod manifest in which users edit etcd's flags. */
   readonly manifest?: string | undefined;
   /** Overrides the log command that is derived from `logs[0]`. */
@@ -64,6 +66,16 @@ export type DistributionProfile = {
     | ((member: CommandTarget, command: EtcdctlCommand, args: readonly string[]) => string | undefined)
     | undefined;
 };
+
+/** What starts etcd: a service that the user starts, or a program that restarts etcd on its own. */
+export type Supervisor =
+  | { readonly start: string; readonly restart: string }
+  | {
+      readonly program: string;
+      /** Shows whether that program is able to start etcd. */
+      readonly statusCommand?: string | undefined;
+      readonly restart?: string | undefined;
+    };
 
 /** A file pattern with `*` wildcards, or the journal of a systemd unit. A shared unit also logs other components. */
 export type ServerLogLocation = { readonly files: string } | { readonly unit: string; readonly isShared?: boolean };

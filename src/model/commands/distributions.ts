@@ -1,6 +1,6 @@
 import { quoteShellArg } from '../../util/strings.ts';
 import type { Step } from '../core/step.ts';
-import type { BackupLocations, DistributionProfile, ServerLogLocation } from './distribution-profile.ts';
+import type { BackupLocations, DistributionProfile, ServerLogLocation, Supervisor } from './distribution-profile.ts';
 import { buildTalosctl, type CommandTarget } from './endpoint.ts';
 import {
   type ConnectionSettings,
@@ -42,8 +42,21 @@ const buildCrictlExec = (crictl: string) =>
 
 const execInKubeadmPod = (exec: string) => execInPod(() => exec, '/etc/kubernetes/pki/etcd', ['ca.crt', 'server']);
 
+const kubelet = {
+  program: 'the kubelet',
+  statusCommand: 'systemctl status kubelet; ls /etc/kubernetes/manifests',
+  restart: "crictl stop $(crictl ps -q --name '^etcd$')",
+} as const satisfies Supervisor;
+
+/** A unit that runs etcd as a child can be active without it, and then needs a restart. */
+const superviseByUnit = (unit: string, start: 'start' | 'restart' = 'start'): Supervisor => ({
+  start: `systemctl ${start} ${unit}`,
+  restart: `systemctl restart ${unit}`,
+});
+
 const kubeadm: DistributionProfile = {
   name: 'kubeadm',
+  supervisor: kubelet,
   manifest: '/etc/kubernetes/manifests/etcd.yaml',
   kubeconfig: '/etc/kubernetes/admin.conf',
   logs: [podLogs],
@@ -59,6 +72,7 @@ const kubeadm: DistributionProfile = {
 const createServiceProfile = (name: string, unit = 'etcd'): DistributionProfile => ({
   name,
   unit,
+  supervisor: superviseByUnit(unit),
   logs: [{ unit }],
   statusCommand: `systemctl status ${unit}`,
   certRenewal: showExpiryStep,
@@ -80,6 +94,7 @@ const createRancherProfile = (name: string, id: 'k3s' | 'rke2', unit: string): D
   name,
   logs: id === 'k3s' ? [{ unit, isShared: true }] : [podLogs],
   kubeconfig: `/etc/rancher/${id}/${id}.yaml`,
+  supervisor: superviseByUnit(unit, id === 'rke2' ? 'restart' : 'start'),
   supervisorUnit: id === 'rke2' ? unit : undefined,
   statusCommand: `systemctl status ${unit}`,
   certRenewal: {
@@ -143,6 +158,7 @@ export const distributionProfiles = {
     name: 'EKS Anywhere on Bottlerocket',
     manifest: undefined,
     // Bottlerocket has no crictl.
+    supervisor: { ...kubelet, restart: undefined },
     etcdctl: execInKubeadmPod('kubectl -n kube-system exec etcd-$(hostname) --'),
     recovery: { guide: 'Restore etcd as the guide of EKS Anywhere describes for Bottlerocket' },
     statusCommand: genericProfile.statusCommand,
@@ -150,6 +166,7 @@ export const distributionProfiles = {
   },
   k0s: {
     name: 'k0s',
+    supervisor: superviseByUnit('k0scontroller', 'restart'),
     logs: [{ unit: 'k0scontroller', isShared: true }],
     statusCommand: 'systemctl status k0scontroller; k0s status',
     certRenewal: {
@@ -172,6 +189,7 @@ export const distributionProfiles = {
   etcdadm: createServiceProfile('etcdadm'),
   openshift: {
     name: 'OpenShift',
+    supervisor: kubelet,
     logs: [{ files: '/var/log/pods/openshift-etcd_etcd-*/etcd/*.log*' }],
     statusCommand: "crictl ps -a --name '^etcd$'",
     certRenewal: { where: 'the etcd operator renews them; check its status', command: 'oc get clusteroperator etcd' },
@@ -199,6 +217,7 @@ export const distributionProfiles = {
   },
   microshift: {
     ...createServiceProfile('MicroShift', 'microshift-etcd.scope'),
+    supervisor: superviseByUnit('microshift', 'restart'),
     recovery: { guide: 'Restore a backup as the guide of MicroShift describes' },
     bundlesEtcd: true,
     certRenewal: 'Restart MicroShift, which renews them: systemctl restart microshift',
@@ -208,6 +227,7 @@ export const distributionProfiles = {
   },
   kops: {
     name: 'kOps',
+    supervisor: { program: 'etcd-manager', restart: 'crictl stop $(crictl ps -q --name etcd-manager)' },
     logs: [
       { files: '/var/log/pods/kube-system_etcd-manager-main-*/etcd-manager/*.log*' },
       { files: '/var/log/etcd.log' },
@@ -225,6 +245,7 @@ export const distributionProfiles = {
   },
   talos: {
     name: 'Talos',
+    supervisor: { program: 'Talos', restart: 'reboot' },
     logs: [{ files: '/var/log/etcd.log' }],
     logCommand: 'logs etcd --tail 200',
     statusCommand: 'service etcd',

@@ -34,6 +34,8 @@ export function createEndpointResolver(members: readonly Addressable[]): <T exte
 export const getClientPort = ({ sample }: MemberView): string =>
   parseUrlPort(getApiEndpoint({ sample }) ?? sample.clientUrls[0], 2379);
 
+export const getPeerPort = ({ sample }: MemberView): string => parseUrlPort(sample.peerUrls[0], 2380);
+
 /** The shell-quoted host of the peer URL, or else of a client URL. A member's name need not be a hostname. */
 export function getPeerHost({ sample }: MemberView): string {
   const urls = [...sample.peerUrls, sample.endpoint, ...sample.clientUrls];

@@ -1,0 +1,41 @@
+import { onHost, type Step } from '../core/step.ts';
+import type { DistributionProfile } from './distribution-profile.ts';
+import type { CommandTarget } from './endpoint.ts';
+
+export type StartRequest = {
+  /** Where etcd has to run, such as "cp-1 or cp-2". */
+  readonly hosts: string;
+  /** Such as "to restore quorum". */
+  readonly goal?: string | undefined;
+  /** Whether etcd exited so recently that its supervisor can still be about to restart it. */
+  readonly isRecent?: boolean | undefined;
+};
+
+/** The advice that depends on who runs etcd. */
+export type SupervisionSteps = {
+  /** How to get a stopped etcd running again with its data. */
+  readonly startEtcd: (request: StartRequest) => Step;
+  /** Shows whether the program that restarts etcd is able to. Undefined if `processStatus` shows that. */
+  readonly supervisorStatus: (target: CommandTarget) => Step | undefined;
+  /** `condition` is a phrase such as "only once the host is healthy". */
+  readonly restartEtcd: (target: CommandTarget, condition: string) => Step;
+};
+
+export const createSupervisionSteps = ({ supervisor, wrapCommand }: DistributionProfile): SupervisionSteps => ({
+  startEtcd: ({ hosts, goal, isRecent }) => {
+    if (supervisor === undefined) return `Start etcd on ${hosts} ${goal ?? 'with its existing data directory'}`;
+    if ('start' in supervisor) return onHost(`on ${hosts}`, supervisor.start, goal);
+    if (isRecent) return `Wait for ${supervisor.program} to restart etcd on ${hosts}`;
+    return `Find out why ${supervisor.program} does not restart etcd on ${hosts}${goal ? `, ${goal}` : ''}`;
+  },
+  supervisorStatus: (target) =>
+    supervisor && 'program' in supervisor && supervisor.statusCommand
+      ? onHost(target, supervisor.statusCommand, `${supervisor.program} must be running and have etcd's manifest`)
+      : undefined,
+  restartEtcd: (target, condition) => {
+    if (supervisor === undefined) return `Restart etcd on ${target.label} ${condition}`;
+    if (supervisor.restart === undefined) return `Reboot ${target.label} ${condition}`;
+    const step = wrapCommand?.(target, supervisor.restart) ?? onHost(target, supervisor.restart);
+    return { ...step, remark: `restarts etcd; ${condition}` };
+  },
+});
