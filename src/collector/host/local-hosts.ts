@@ -27,6 +27,7 @@ import {
   type ProcessFiles,
   type ProcessStat,
   readProcessStat,
+  readProcessState,
   readStallStats,
 } from './process-stats.ts';
 import { watchStartFiles } from './start-files.ts';
@@ -55,6 +56,8 @@ export function createLocalHosts(connection: Partial<LocalConnection>) {
   if (hasNoAddress(connection)) return async (sample: ClusterSample): Promise<ClusterSample> => sample;
   const host = openKernelFiles(connection.hostRoot);
   const runs = new Map<string, MemberRun>();
+  /** The last process of each member that has not been seen running since. */
+  const exitedPids = new Map<string, number>();
   const offlineDisks = createOfflineDisks(connection, host);
   let devices: readonly string[] | undefined;
   let lastMachine: HostSample | undefined;
@@ -122,11 +125,14 @@ export function createLocalHosts(connection: Partial<LocalConnection>) {
     const detected = run.local.process;
     const current = detected && readProcessStat(host.polled, detected.pid);
     if (current?.startTicks !== detected?.startTicks) {
-      run.local = undefined;
+      // The next process has to be detected even if it never serves metrics.
+      runs.delete(id);
+      if (detected) exitedPids.set(id, detected.pid);
       return undefined;
     }
     const etcdStats = current && {
       etcdStartSeconds: current.startTicks / ticksPerSecond,
+      ...(member.statusError && !hasResponded(member) && { etcdProcess: readProcessState(host, current.pid) }),
       ...(run.startFiles?.files && { startFiles: run.startFiles.files }),
       ...readStallStats(host.polled, current, {
         ...listFiles(run, current, member, sample),
@@ -162,8 +168,22 @@ export function createLocalHosts(connection: Partial<LocalConnection>) {
     return { ...sample, members };
   };
 
-  return async (sample: ClusterSample): Promise<ClusterSample> =>
-    addConfiguredMember(addHungFileSystems(await offlineDisks.add(await addRunningHosts(sample))), connection);
+  const addExits = (sample: ClusterSample): ClusterSample => {
+    if (exitedPids.size === 0) return sample;
+    dropUnlistedIds(exitedPids, sample.members);
+    const members = sample.members.map((member): MemberSample => {
+      if (member.status !== undefined || runs.get(member.id)?.local?.process) exitedPids.delete(member.id);
+      const pid = exitedPids.get(member.id);
+      if (pid === undefined || member.host === undefined) return member;
+      return { ...member, host: { ...member.host, etcdProcess: { pid, state: 'exited' } } };
+    });
+    return { ...sample, members };
+  };
+
+  return async (sample: ClusterSample): Promise<ClusterSample> => {
+    const withHosts = addExits(await offlineDisks.add(await addRunningHosts(sample)));
+    return addConfiguredMember(addHungFileSystems(withHosts), connection);
+  };
 }
 
 function addHungFileSystems(sample: ClusterSample): ClusterSample {

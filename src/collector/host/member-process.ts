@@ -6,7 +6,7 @@ import { resolveToLocalAddresses } from '../discovery/local-addresses.ts';
 import { listPids } from '../discovery/processes.ts';
 import { readListeningSockets, type TcpAddress } from '../discovery/tcp-table.ts';
 import { findProcCount, ticksPerSecond } from './kernel-files.ts';
-import { type ProcessStat, readProcessStat } from './process-stats.ts';
+import { type ProcessStat, readProcessStat, readProcessState } from './process-stats.ts';
 
 /** A member that runs on this host. `process` is undefined if it is hidden or ambiguous. */
 export type LocalProcessMatch = { readonly process: ProcessStat | undefined };
@@ -50,6 +50,13 @@ export async function matchByListener(
   const sockets = processes.length === 0 ? [] : listSockets(await resolveLocalUrls([endpoint]));
   const process = sockets.length === 0 ? undefined : processes.find(({ pid }) => ownsSocket(host, pid, sockets));
   return process && { process };
+}
+
+/** Returns the PID of a stopped etcd that listens on this endpoint. */
+export async function findStoppedListener(host: HostFiles, endpoint: string): Promise<number | undefined> {
+  if ((await resolveLocalUrls([endpoint])).length === 0) return undefined;
+  const stopped = listEtcdProcessStats(host).filter(({ pid }) => readProcessState(host, pid).state === 'stopped');
+  return (await matchByListener(host, stopped, { endpoint }))?.process?.pid;
 }
 
 function createStartMatcher(host: HostFiles, { set }: MetricsSample): (stat: ProcessStat) => boolean {

@@ -1,4 +1,4 @@
-import type { HostStats } from '../../model/sample/host-sample.ts';
+import type { EtcdProcess, HostStats } from '../../model/sample/host-sample.ts';
 import type { HostFiles } from '../discovery/host-files.ts';
 import { findProcCount, parseProcCount } from './kernel-files.ts';
 
@@ -24,6 +24,15 @@ export function readProcessStat(host: HostFiles, pid: number): ProcessStat | und
   const startTicks = parseProcCount(fields[19]);
   if (name === undefined || startTicks === undefined || fields[0] === 'Z') return undefined;
   return { pid, name, startTicks, majorFaults: parseProcCount(fields[9]), threads: parseProcCount(fields[17]) };
+}
+
+/** Reads every thread, because the main thread of a Go program sleeps while another one waits for the disk. */
+export function readProcessState(host: HostFiles, pid: number): EtcdProcess {
+  const states = host
+    .list(`/proc/${pid}/task`)
+    .map((id) => /^\d+ \(.*\) (\S)/s.exec(host.text(`/proc/${pid}/task/${id}/stat`) ?? '')?.[1]);
+  if (states.includes('T')) return { pid, state: 'stopped' };
+  return { pid, state: states.includes('D') ? 'disk-wait' : 'running' };
 }
 
 /** Reads the counters that show why a process stalls: run queue wait, CPU throttling and paging. */

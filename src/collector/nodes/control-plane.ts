@@ -8,6 +8,7 @@ import { type LeaseState, parseLeaseState } from '../etcd-files/kubernetes-objec
 import { decodeUtf8 } from '../etcd-files/protobuf-fields.ts';
 import { toPrefixRange } from '../transport/grpc/key-ranges.ts';
 import { isDenied } from '../transport/grpc/rpc-errors.ts';
+import { createMemberlessNodes, type EtcdProbe } from './memberless-nodes.ts';
 import { guardReader, type NodeReaders } from './node-cache.ts';
 import { decodeObjectName, openShiftPrefix, type ReadValues } from './node-keys.ts';
 import { createNodeRoles } from './node-roles.ts';
@@ -29,17 +30,19 @@ const staleAfterMs = 30_000;
 
 /**
  * Adds the state of the Kubernetes control plane, stored under `prefix`, to the samples of one cluster. Members are
- * compared with nodes only if the samples have all members.
+ * compared with nodes only if the samples have all members. `probe` looks for an etcd on a node without a member.
  */
-export function createControlPlane(prefix: string, hasAllMembers: boolean) {
+export function createControlPlane(prefix: string, hasAllMembers: boolean, probe: EtcdProbe = async () => false) {
   const roles = createNodeRoles(prefix);
+  const memberless = createMemberlessNodes(prefix, probe);
   let stored: StoredLeases | undefined;
   let last: ControlPlaneSample | undefined;
   /** Monotonic ms. */
   let dueAt = 0;
   let isBusy = false;
 
-  const readAll = async (read: ReadValues, { at, mono, members }: ClusterSample) => {
+  const readAll = async (read: ReadValues, sample: ClusterSample) => {
+    const { at, mono, members } = sample;
     isBusy = true;
     dueAt = mono + intervalMs;
     const backOffIfDenied = (error: unknown): undefined => {
@@ -59,14 +62,17 @@ export function createControlPlane(prefix: string, hasAllMembers: boolean) {
     const memberNodes = hasAllMembers ? members.flatMap(({ node }) => node?.name ?? []) : [];
     const roleNodes =
       memberNodes.length === 0 ? undefined : await roles.read(read, memberNodes, mono).catch(backOffIfDenied);
-    last = { ...last, roleNodes };
+    last = { ...last, roleNodes: roleNodes && (await memberless.read(read, roleNodes, sample).catch(() => roleNodes)) };
     isBusy = false;
   };
 
   return async (sample: ClusterSample, readers: NodeReaders): Promise<ClusterSample> => {
     const read = isBusy || sample.mono < dueAt ? undefined : pickReader(sample, readers);
     if (read !== undefined) await waitAtMost(readAll(read, sample), last === undefined ? waitMs.first : waitMs.later);
-    return last === undefined || sample.mono > dueAt + staleAfterMs ? sample : { ...sample, controlPlane: last };
+    if (last === undefined || sample.mono > dueAt + staleAfterMs) return sample;
+    const { roleNodes } = last;
+    const controlPlane = roleNodes?.memberless ? { ...last, roleNodes: memberless.addProbes(roleNodes) } : last;
+    return { ...sample, controlPlane };
   };
 }
 

@@ -5,6 +5,7 @@ import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
 import type { NodeState } from '../etcd-files/kubernetes-objects.ts';
 import type { WalListener } from '../wal/write-counter.ts';
 import { createControlPlane } from './control-plane.ts';
+import { probeEtcdTwice } from './memberless-nodes.ts';
 import { createNodeCache, guardReader, type NodeReaders } from './node-cache.ts';
 import { createNodePods } from './node-pods.ts';
 import { createNodeWalTracker } from './node-wal-tracker.ts';
@@ -101,7 +102,7 @@ function createClusterNodes(addWrites: AddWrites, { controlPlane, followsPods }:
     previousMembers = members;
     const prefix = cache.last()?.prefix;
     if (prefix === undefined || controlPlane === undefined) return { ...sample, members };
-    addControlPlane ??= createControlPlane(prefix, controlPlane.hasAllMembers);
+    addControlPlane ??= createControlPlane(prefix, controlPlane.hasAllMembers, probeEtcdTwice);
     return addControlPlane({ ...sample, members }, readers);
   };
 }

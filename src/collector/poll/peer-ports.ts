@@ -1,11 +1,13 @@
-import { seesLeader } from '../../model/sample/access.ts';
+import { hasResponded, seesLeader } from '../../model/sample/access.ts';
 import { listSeries } from '../../model/sample/metric-set.ts';
 import type { PeerPortSample } from '../../model/sample/peer-port-sample.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
 import { getRemainingMs, waitAtMost } from '../../system/deadline.ts';
-import { isLoopback, stripBrackets } from '../../util/address.ts';
+import { getUrlPort, isLoopback, stripBrackets } from '../../util/address.ts';
 import { getOrCreate } from '../../util/collections.ts';
 import { clamp } from '../../util/math.ts';
+import { openKernelFiles } from '../host/kernel-files.ts';
+import { findStoppedListener } from '../host/member-process.ts';
 import { describeClosed } from '../transport/connection-errors.ts';
 import {
   guessPeerPort,
@@ -15,12 +17,16 @@ import {
   probePeerPort,
 } from '../transport/port-probe.ts';
 import type { LocalConnection } from '../wal/local-connection.ts';
+import { findUnresolvedNames } from './peer-names.ts';
 
 type PeerProbe = {
   /** A member ID or an endpoint. */
   readonly target: string;
-  /** A partitioned member lacks a leader or a peer. A healthy member is probed for comparison. */
-  readonly reason: 'unresponsive' | 'partitioned' | 'comparison';
+  /**
+   * A closed member accepts no client connection. A partitioned one lacks a leader or a peer. A healthy one is probed
+   * for comparison.
+   */
+  readonly reason: 'unresponsive' | 'closed' | 'partitioned' | 'comparison';
   readonly url: string;
   readonly run: (options: PeerPortOptions) => Promise<PeerPortSample | undefined>;
 };
@@ -29,7 +35,7 @@ type PeerProbe = {
 type ProbeState = { readonly since: number; dueAt: number; isRunning?: boolean; port?: PeerPortSample | undefined };
 
 /** Lets the symptoms of a restart or an election pass before the first probe. */
-const initialDelayMs = { unresponsive: 0, partitioned: 1500, comparison: 3000 } as const;
+const initialDelayMs = { unresponsive: 0, closed: 3000, partitioned: 1500, comparison: 3000 } as const;
 /** etcd logs each handshake without a certificate, so the pause grows with the age of the problem. */
 const pauseMs = { min: 4000, max: 30_000 };
 const clientWaitMs = { first: 100, later: 1000 };
@@ -40,11 +46,12 @@ const waitMs = { max: 1200, overdue: 200 };
  * Adds peer port probes to a sample. They run in the background, and their results go into later samples. Only the
  * first sample waits for them, because one-shot commands take no other.
  */
-export function createPeerPorts({ dialTimeoutMs, tls }: LocalConnection, signal: AbortSignal, isOnlySample = false) {
+export function createPeerPorts(connection: LocalConnection, signal: AbortSignal, isOnlySample = false) {
+  const { dialTimeoutMs, tls } = connection;
   const states = new Map<string, ProbeState>();
   let isFirst = true;
 
-  const runIfDue = async (probe: PeerProbe): Promise<void> => {
+  const runIfDue = async (probe: PeerProbe, sample: ClusterSample): Promise<void> => {
     const now = performance.now();
     const dueAt = isFirst ? now : now + initialDelayMs[probe.reason];
     const state = getOrCreate(states, toProbeKey(probe), (): ProbeState => ({ since: now, dueAt }));
@@ -52,7 +59,12 @@ export function createPeerPorts({ dialTimeoutMs, tls }: LocalConnection, signal:
     state.isRunning = true;
     const clientWait = isFirst ? clientWaitMs.first : clientWaitMs.later;
     const options = { timeoutMs: dialTimeoutMs, clientWaitMs: clientWait, caFile: tls.ca, signal };
-    state.port = await probe.run(options).catch(() => undefined);
+    const port = await probe.run(options).catch(() => undefined);
+    // A slow name server must not delay the result of the probe.
+    const previous = state.port?.unresolved;
+    state.port = port && previous ? { ...port, unresolved: previous } : port;
+    const unresolved = port && (await findUnresolvedNames(sample, port, connection));
+    state.port = port && unresolved ? { ...port, unresolved } : port;
     state.isRunning = false;
     state.dueAt = performance.now() + clamp(now - state.since, pauseMs.min, pauseMs.max);
   };
@@ -63,11 +75,13 @@ export function createPeerPorts({ dialTimeoutMs, tls }: LocalConnection, signal:
     const sample = dropFalseTlsHints(polled);
     const waitsUntil = isFirst ? computeWaitDeadline(sample, isOnlySample) : undefined;
     const runAll = async (probes: readonly PeerProbe[]) => {
-      const running = Promise.all(probes.map(runIfDue));
-      if (waitsUntil !== undefined && probes.length > 0) await waitAtMost(running, getRemainingMs(waitsUntil));
+      const running = Promise.all(probes.map((probe) => runIfDue(probe, sample)));
+      // The verdict does not depend on the peer port of a closed member.
+      if (waitsUntil !== undefined && probes.some(({ reason }) => reason !== 'closed'))
+        await waitAtMost(running, getRemainingMs(waitsUntil));
       return probes;
     };
-    const unhealthy = await runAll(planPeerProbes(sample));
+    const unhealthy = await runAll(planPeerProbes(sample, connection.hostRoot));
     const others = unhealthy.some((probe) => getResult(probe)?.certificate) ? planComparisonProbes(sample) : [];
     const compared = await runAll(others.filter(({ target }) => !unhealthy.some((probe) => probe.target === target)));
     const probes = [...unhealthy, ...compared];
@@ -121,17 +135,19 @@ function dropFalseTlsHints(sample: ClusterSample): ClusterSample {
 }
 
 /** Returns no probes for a healthy cluster. */
-function planPeerProbes({ clusterId, members, endpoints }: ClusterSample): PeerProbe[] {
+function planPeerProbes({ clusterId, members, endpoints }: ClusterSample, hostRoot: string | undefined): PeerProbe[] {
   if (clusterId === undefined)
     return endpoints.flatMap(({ endpoint, error }): PeerProbe | [] => {
       const url = error.kind === 'timeout' ? parseHttpUrl(endpoint) : undefined;
       // A URL with a path is a metrics page.
       if (url?.pathname !== '/') return [];
-      const run = (options: PeerPortOptions) => probeBothPorts(url, () => guessPeerPort(url, options), options);
+      const run = async (options: PeerPortOptions) =>
+        (await findStoppedEtcd(url, hostRoot)) ?? probeBothPorts(url, () => guessPeerPort(url, options), options);
       return { target: endpoint, reason: 'unresponsive', url: endpoint, run };
     });
   return members.flatMap((member): PeerProbe | [] => {
     const hasTimedOut = member.statusError?.kind === 'timeout';
+    if (isClosed(member)) return planClosedProbe(member);
     if (!hasTimedOut && !isPartitioned(member, members)) return [];
     const [url, endpoint] = [parseHttpUrl(member.peerUrls[0]), parseHttpUrl(member.endpoint)];
     if (url === undefined || endpoint === undefined) return [];
@@ -141,6 +157,28 @@ function planPeerProbes({ clusterId, members, endpoints }: ClusterSample): PeerP
         : probeWithFallback(url, findFallbackUrl(member, url, members), options);
     return { target: member.id, reason: hasTimedOut ? 'unresponsive' : 'partitioned', url: url.origin, run };
   });
+}
+
+/** A stopped process is silent on both ports, so it needs no probe. */
+async function findStoppedEtcd(endpoint: URL, hostRoot: string | undefined): Promise<PeerPortSample | undefined> {
+  const stoppedPid = await findStoppedListener(openKernelFiles(hostRoot), endpoint.origin);
+  if (stoppedPid === undefined) return undefined;
+  const url = `${endpoint.protocol}//${endpoint.hostname}:${getUrlPort(endpoint) + 1}`;
+  return { at: Date.now(), url, state: 'silent', clientState: 'silent', stoppedPid };
+}
+
+const isClosed = (member: MemberSample): boolean =>
+  !hasResponded(member) && (member.statusError?.kind === 'refused' || member.statusError?.code === 'connect-timeout');
+
+/** Keeps only the state, because the other details are evidence about members that accept clients. */
+function planClosedProbe({ id, peerUrls }: MemberSample): PeerProbe | [] {
+  const url = parseHttpUrl(peerUrls[0]);
+  if (url === undefined) return [];
+  const run = async (options: PeerPortOptions) => {
+    const { at, state } = await probePeerPort(url, options);
+    return { at, url: url.origin, state };
+  };
+  return { target: id, reason: 'closed', url: url.origin, run };
 }
 
 /** Probes reachable members, because comparing their certificates can explain why a peer is rejected. */

@@ -2,10 +2,12 @@ import * as z from 'zod';
 import {
   type CaFile,
   caFlags,
+  type EtcdProcess,
   type HostSample,
   type HungFileSystem,
   hostCounters,
   hostGauges,
+  processStates,
   type StartFiles,
   type VolatileData,
   volatileStorages,
@@ -14,6 +16,7 @@ import {
   type ComponentLease,
   type ControlPlaneSample,
   componentKinds,
+  type MemberlessNode,
   type MemberNode,
   type RoleNodes,
 } from '../../model/sample/kubernetes-sample.ts';
@@ -25,6 +28,7 @@ import {
   type PeerTlsSample,
   peerTlsStates,
   portStates,
+  type UnresolvedNames,
 } from '../../model/sample/peer-port-sample.ts';
 import { maxPolledMembers, type StartFlags } from '../../model/sample/sample.ts';
 import * as writes from '../../model/sample/writes-sample.ts';
@@ -74,6 +78,8 @@ const startFiles = z.object({
   caFiles: z.array(caFile).max(caFlags.length).readonly().optional(),
 } satisfies FieldSchemas<StartFiles>);
 
+const etcdProcess = z.object({ pid: zUnsigned, state: z.enum(processStates) } satisfies FieldSchemas<EtcdProcess>);
+
 const hostNumber = zNumber.min(0).optional();
 const hostNames = [...hostCounters, ...hostGauges];
 const hostNumbers = Object.fromEntries(hostNames.map((name) => [name, hostNumber]));
@@ -82,6 +88,7 @@ export const hostSchema = z.object({
   upSeconds: zSeconds,
   etcdStartSeconds: zSeconds.optional(),
   startFiles: startFiles.optional(),
+  etcdProcess: etcdProcess.optional(),
   from: zText.optional(),
 } satisfies FieldSchemas<HostSample>);
 
@@ -93,9 +100,19 @@ const lease = z.object({
   seconds: zSeconds,
 } satisfies FieldSchemas<ComponentLease>);
 
+const memberlessNode = z.object({
+  name: zText,
+  cordoned: z.boolean(),
+  since: zTime.optional(),
+  hadMember: z.boolean().optional(),
+  kubeletAt: zTime.optional(),
+  etcdUrl: zText.optional(),
+} satisfies FieldSchemas<MemberlessNode>);
+
 const roleNodes = z.object({
   role: zText,
   names: z.array(zText).max(2000).readonly(),
+  memberless: z.array(memberlessNode).max(100).readonly().optional(),
 } satisfies FieldSchemas<RoleNodes>);
 
 export const controlPlaneSchema = z.object({
@@ -126,6 +143,8 @@ export const peerTlsSchema = z.object({
 
 const knownPeer = z.object({ name: zText, peerUrls: zTexts, clientUrls: zTexts } satisfies FieldSchemas<KnownPeer>);
 
+const unresolvedNames = z.object({ names: zTexts, isConclusive: z.boolean() } satisfies FieldSchemas<UnresolvedNames>);
+
 export const peerPortSchema = z.object({
   at: zTime,
   url: zText,
@@ -135,6 +154,8 @@ export const peerPortSchema = z.object({
   wantsCertificate: z.boolean().optional(),
   members: z.array(knownPeer).max(maxPolledMembers).optional(),
   foundAt: zText.optional(),
+  stoppedPid: zUnsigned.optional(),
+  unresolved: unresolvedNames.optional(),
 } satisfies FieldSchemas<PeerPortSample>);
 
 const writeCount = { puts: zUnsigned, deletes: zUnsigned, bytes: zUnsigned } satisfies FieldSchemas<writes.WriteCount>;

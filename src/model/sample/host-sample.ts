@@ -46,9 +46,16 @@ export type HostSample = HostStats & {
   /** The host's uptime when the etcd process started, if the process is visible. */
   readonly etcdStartSeconds?: number | undefined;
   readonly startFiles?: StartFiles | undefined;
+  /** Read only while the member does not respond. */
+  readonly etcdProcess?: EtcdProcess | undefined;
   /** The URL of the daemon that relayed this data. Samples repeat it until the daemon has newer data. */
   readonly from?: string | undefined;
 };
+
+/** `stopped` is state T. `disk-wait` means that a thread is in state D. */
+export const processStates = ['running', 'stopped', 'disk-wait', 'exited'] as const;
+
+export type EtcdProcess = { readonly pid: number; readonly state: (typeof processStates)[number] };
 
 /** A file system on which etcdoc's read of `path` has been blocked for `seconds`. */
 export type HungFileSystem = {

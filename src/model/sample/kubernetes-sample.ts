@@ -17,7 +17,26 @@ export type ComponentLease = {
 };
 
 /** The nodes whose role implies an etcd member. There are none if etcd is external to the control plane. */
-export type RoleNodes = { readonly role: string; readonly names: readonly string[] };
+export type RoleNodes = {
+  readonly role: string;
+  readonly names: readonly string[];
+  /** Details of the nodes that have no member. */
+  readonly memberless?: readonly MemberlessNode[] | undefined;
+};
+
+/** The signs of life of a node that has the role, but no member. Times are wall ms. */
+export type MemberlessNode = {
+  readonly name: string;
+  readonly cordoned: boolean;
+  /** When etcdoc saw it lose its member, or else when the node was created. */
+  readonly since?: number | undefined;
+  /** Whether etcdoc saw it with a member. */
+  readonly hadMember?: boolean | undefined;
+  /** When its kubelet last renewed its lease, on the node's clock. */
+  readonly kubeletAt?: number | undefined;
+  /** The URL at the node's address at which an etcd responds. */
+  readonly etcdUrl?: string | undefined;
+};
 
 /** The control plane state stored in etcd. It is not read on every poll, so samples repeat it until the next read. */
 export type ControlPlaneSample = {
@@ -57,3 +76,11 @@ export type MemberNode = {
 /** Returns the likelier name first. RKE2 and K3s name a member after its node, plus eight hex digits. */
 export const guessNodeNames = (member: string): readonly string[] =>
   [...new Set([member, member.replace(/-[0-9a-f]{8}$/, '')])].filter((name) => name !== '');
+
+export const isNamedAfterNode = ({
+  name,
+  node,
+}: {
+  readonly name: string;
+  readonly node?: MemberNode | undefined;
+}): boolean => node !== undefined && guessNodeNames(name).includes(node.name);

@@ -20,6 +20,16 @@ export type PeerPortSample = {
   readonly members?: readonly KnownPeer[] | undefined;
   /** Set if etcd responds on the same port of the member's client host instead. */
   readonly foundAt?: string | undefined;
+  /** Without a member list: the local etcd that owns the client port, if it is stopped (state T). */
+  readonly stoppedPid?: number | undefined;
+  /** Set if any name in the cluster's peer URLs does not resolve on etcdoc's host. */
+  readonly unresolved?: UnresolvedNames | undefined;
+};
+
+export type UnresolvedNames = {
+  readonly names: readonly string[];
+  /** Whether the members presumably get the same result: one runs on this host, or other peer names resolve. */
+  readonly isConclusive: boolean;
 };
 
 export type KnownPeer = {
