@@ -4,6 +4,7 @@ import type { CauseDefinition } from './cause-definition.ts';
 import { clusterMismatch } from './config/cluster-mismatch.ts';
 import { duplicateName } from './config/duplicate-name.ts';
 import { endpointsUnlisted } from './config/endpoints-unlisted.ts';
+import { nodeWithoutMember } from './config/node-without-member.ts';
 import { proxySet } from './config/proxy-set.ts';
 import { timeoutsDiffer } from './config/timeouts-differ.ts';
 import { busyHost } from './host/busy-host.ts';
@@ -23,6 +24,7 @@ import { downgradeInProgress, upgradeInProgress } from './members/upgrade-downgr
 import { addressUnknown } from './network/address-unknown.ts';
 import { clusterUnreachable } from './network/cluster-unreachable.ts';
 import { partition } from './network/partition.ts';
+import { peerNameUnresolved } from './network/peer-names.ts';
 import { slowNetwork } from './network/slow-network.ts';
 import { leaderFlapping } from './raft/leader-flapping.ts';
 import { notCatchingUp, snapshotFailing } from './raft/not-catching-up.ts';
@@ -41,6 +43,7 @@ import { slowDisk } from './storage/slow-disk.ts';
 export const causeDefinitions: readonly CauseDefinition[] = [
   certificate,
   peerCertificate,
+  peerNameUnresolved,
   defragmentation,
   snapshotFailing,
   notCatchingUp,
@@ -51,6 +54,7 @@ export const causeDefinitions: readonly CauseDefinition[] = [
   clusterUnreachable,
   addressUnknown,
   quorumLost,
+  nodeWithoutMember,
   dataRollback,
   nodesCordoned,
   plannedReboot,

@@ -4,6 +4,7 @@ import { getDistributionProfile } from '../commands/distributions.ts';
 import { isPresent, type Optional } from '../core/step.ts';
 import { findVoterProblem } from '../maintenance/voter-problems.ts';
 import { compareVersions } from '../sample/versions.ts';
+import type { Cause } from '../view/cause.ts';
 import { isVoter } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import type { RescueHost } from './evidence.ts';
@@ -51,9 +52,15 @@ export function planMemberRescue(evidence: ReplacementEvidence, subject: MemberS
   const isDone = stages.every((stage) => stage.isDone);
   const rescue = (name: string) => sh`rescue member ${name} --peer-url ${sample.peerUrls.join()}`;
   const rerun = hasName ? rescue(target.label) + (isNewHost ? ' --new-host' : '') : sh`rescue member ${sample.id}`;
+  const alive = findSignOfLife(view, listed);
+  const state = alive?.headline ?? `${target.label} ${describePhase(evidence, phase, listed)}.`;
   return {
     result: isDone ? 'done' : 'planned',
-    headline: `${target.label} ${describePhase(evidence, phase, listed)}. ${view.quorum.healthy}/${view.quorum.voters} voters up, ${view.quorum.needed} needed.`,
+    ...(alive && {
+      evidence: [`${target.label} is alive, so it probably needs no replacement`, ...alive.why],
+      advice: alive.do,
+    }),
+    headline: `${state} ${view.quorum.healthy}/${view.quorum.voters} voters up, ${view.quorum.needed} needed.`,
     cautions: listed && phase === 'remove' ? listRemovalCautions(evidence, listed) : [],
     stages,
     notes: hasName
@@ -61,6 +68,13 @@ export function planMemberRescue(evidence: ReplacementEvidence, subject: MemberS
       : [{ where: 'to add it again, with its --name as NAME', command: buildEtcdocCommand(evidence, rescue('NAME')) }],
     rerun: isDone ? undefined : buildRerun(evidence, context, rerun),
   };
+}
+
+/** The cause that shows that an unreachable member is running. It only adds advice, and permits nothing. */
+function findSignOfLife({ causes }: ClusterView, member: MemberView | undefined): Cause | undefined {
+  if (member?.access !== 'down') return undefined;
+  const expected = member.sample.host?.etcdProcess?.state === 'stopped' ? 'member-hung' : 'partition';
+  return causes.find(({ cause, subject }) => cause === expected && subject === member.id);
 }
 
 /** The member that is being replaced cannot stay the only endpoint. */

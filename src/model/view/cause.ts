@@ -59,6 +59,8 @@ export const causeIds = [
   'earlier-stall',
   'went-back',
   'same-name',
+  'node-without-member',
+  'peer-name-unresolved',
 ] as const;
 
 export type CauseId = (typeof causeIds)[number];

@@ -30,7 +30,7 @@ function kubernetes(onNodes = 'abc', hasAllMembers = true, prefix = '/registry')
       kvs: kvs.slice(0, limit),
     };
   };
-  const add = createControlPlane(prefix, hasAllMembers);
+  const add = createControlPlane(prefix, hasAllMembers, async ({ host }) => host === '192.0.2.4:2380');
   const members = Object.fromEntries([...onNodes].map((name) => [name, { node: {} }]));
   return {
     state,
@@ -122,6 +122,14 @@ describe('nodes and members that do not match', () => {
     expect(await said(at(0))).toEqual(['info: no member was found on node d with the control-plane role']);
     remove('minions/d');
     expect(await said(at(16))).toEqual([]);
+  });
+
+  test('are critical if etcd responds at the address of the node', async () => {
+    const { nodes, put, at } = kubernetes();
+    nodes('abc', 'control-plane');
+    put('minions/d', encodeNode('d', 'ready', { roles: ['control-plane'], address: '192.0.2.4' }));
+    await at(0);
+    expect(await said(at(2))).toEqual(['critical: no member was found on node d with the control-plane role']);
   });
 
   test('include members without a node or whose node has no role yet', async () => {

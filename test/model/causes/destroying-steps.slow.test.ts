@@ -44,6 +44,8 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
   ['Take a snapshot of each differing member before you replace it', 'the snapshot comes first'],
   ['remove a permanently lost node from both Kubernetes and etcd', 'that node is gone already'],
   ['on a persistent volume, while all others are healthy', 'a snapshot comes first, and the others have the data'],
+  ['to remove the member, only if its node is gone for good', 'the guide checks quorum and saves a snapshot first'],
+  ['Deleting a node does not remove its member', noStep],
   // A data directory that is emptied
   ['and empty its data directory. No key was ever written to it (revision 1)', 'it names the place'],
   // A snapshot that is restored
@@ -55,7 +57,8 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
   ['Run etcdctl del --prefix', 'the keys of etcdoc itself'],
   ['remove these settings and all v2 data', 'etcd 3.6 cannot serve that data, and does not start with it'],
   // A process
-  ['Kill and restart etcd only once the host is healthy', 'it hangs, and keeps its data'],
+  ['kill -CONT', 'it resumes a process'],
+  ['make sure that --force-new-cluster is not set on any node', warns],
   ['remove --force-new-cluster before its next start', warns],
   ['Make sure that --force-new-cluster is no longer set', warns],
   // Settings, flags and connectivity

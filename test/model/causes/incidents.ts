@@ -25,6 +25,7 @@ import { requestsRefused } from './troubles/requests-refused.ts';
 import { sameName } from './troubles/same-name.ts';
 import { timeoutsDiffer } from './troubles/timeouts-differ.ts';
 import { wentBack } from './troubles/went-back.ts';
+import { witnessIncidents } from './troubles/witnesses.ts';
 import { all, type MemberPlans, peersPage, rttPage, samplesUntil, slowPage } from './views.ts';
 
 type Incident = readonly ClusterSample[];
@@ -102,6 +103,7 @@ const lateOn = (perSecond: HostStats, now: HostStats = {}): Incident =>
 /** How each cause comes about in three members, in as many ways as it has steps to print. */
 export const incidents: Readonly<Record<CauseId, readonly Incident[]>> = {
   ...generalIncidents,
+  ...witnessIncidents,
   'address-unknown': addressUnknown,
   'member-starting': memberStarting,
   'peer-certificate': peerCertificate,

@@ -22,7 +22,7 @@ test('when all members vanish, the headline says that quorum is unconfirmed, not
     expect(cause?.why[0]).toMatch(/^connections are refused/);
     expect(cause?.explains).toHaveLength(view.findings.length);
     expect(textsOf(cause?.next.slice(0, 3))).toEqual([
-      'Start etcd with its existing data directory on at least 2 of the 3 voters',
+      'Start etcd on at least 2 of the 3 voters with their existing data',
       'on a: ps -fC etcd,k3s-server',
       'on a: etcdoc diagnose logs (shows errors and the last exit reason)',
     ]);

@@ -153,6 +153,6 @@ test.each([
       ),
     ),
   );
-  expect(cause?.headline).toBe('c is running but not listening on its peer URL.');
+  expect(cause?.headline).toMatch(/^c is running but not listening on its peer URL/);
   expect(cause?.next.map(formatStep).join('\n')).toContain(`member update ${idOf('c')} --peer-urls=${url} `);
 });

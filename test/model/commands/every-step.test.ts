@@ -11,7 +11,7 @@ import { calledBy, programs } from './programs.ts';
 type Node = { readonly programs: string; readonly units?: string; readonly paths?: string };
 
 const podLogs = '/var/log/pods/kube-system_etcd-';
-const staticPods = { paths: `/etc/kubernetes/ ${podLogs}` };
+const staticPods = { units: 'kubelet', paths: `/etc/kubernetes/ ${podLogs}` };
 const service = { programs: 'etcdctl', units: 'etcd' };
 
 /** What the hosts of etcd have, by the documentation and the source of each distribution, beside what every Linux has. */
@@ -32,8 +32,9 @@ const nodes: Readonly<Record<DistributionId, Node>> = {
   etcdadm: service,
   openshift: {
     programs: 'oc crictl',
+    units: 'kubelet',
     paths:
-      '/var/log/pods/openshift-etcd_etcd- /usr/local/bin/quorum-restore.sh /host /usr/local/bin/cluster-backup.sh /home/core/assets/backup',
+      '/etc/kubernetes/manifests /var/log/pods/openshift-etcd_etcd- /usr/local/bin/quorum-restore.sh /host /usr/local/bin/cluster-backup.sh /home/core/assets/backup',
   },
   microshift: {
     programs: 'oc',

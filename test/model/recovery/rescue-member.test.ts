@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { idOf } from '../samples.ts';
+import { viewAfter } from '../causes/views.ts';
+import { idOf, pageAfter } from '../samples.ts';
 import { commandsOf, nextOf, planMember, snapshotAt, viewWith } from './evidence.ts';
 
 const unstarted = { name: '', clientUrls: [], status: false, page: false } as const;
@@ -61,4 +62,14 @@ test('a learner that is still catching up is not removed', () => {
   const state = { kind: 'starting', phase: 'catching-up' } as const;
   const members = view.members.map((member) => (member.label === 'c' ? { ...member, state } : member));
   expect(nextOf(planMember({}, { view: { ...view, members } }))).toBe('promote');
+});
+
+test('says that a member behind a firewall is alive before it plans its removal', () => {
+  const received = `etcd_network_peer_received_bytes_total{From="${idOf('c')}"}`;
+  const c = { status: false, page: false, errorCode: 'no-route' } as const;
+  const view = viewAfter(2, (at) => ({ a: { page: pageAfter(at, { [received]: 1300 * at }) }, c }));
+  const { headline, advice } = planMember({}, { view });
+  expect(headline).toMatch(/^c is running, but accepts no connections/);
+  expect(advice?.[0]).toMatch(/firewall/);
+  expect(planMember({ c }).advice).toBeUndefined();
 });

@@ -118,7 +118,9 @@ function explainDisplacedMember(
     support: getFindings(context, ['member-down'], member.id),
     consequences: ['cluster-mismatch', 'quorum-margin', 'peer-disconnected'],
     evidence: [
-      'it was started without its data directory',
+      details && isNeverWritten(details)
+        ? 'it was started without its data directory'
+        : 'it was restored alone, or started without its data directory',
       member.sample.statusError?.text,
       details && `the other cluster: ${formatClusterSize(details)}`,
     ],

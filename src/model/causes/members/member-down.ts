@@ -1,9 +1,7 @@
 import { formatDuration, joinNames } from '../../../util/format.ts';
-import { getPeerHost } from '../../commands/endpoint.ts';
-import { onHost } from '../../core/step.ts';
 import { timings } from '../../core/timings.ts';
 import { findFrequentDisconnects, findRecentExits } from '../../history/member-exits.ts';
-import { hasOnlyTunnel, isHostUnreachable, isLostByPeers } from '../../sample/access.ts';
+import { hasOnlyTunnel } from '../../sample/access.ts';
 import type { ErrorKind } from '../../sample/sample.ts';
 import { isStarting } from '../../view/member-state.ts';
 import type { MemberView } from '../../view/view.ts';
@@ -14,14 +12,14 @@ import {
   downtimeChecks,
   type PossibleCause,
 } from '../cause-definition.ts';
-import { getFindings, getPeerConnections } from '../evidence.ts';
+import { getFindings } from '../evidence.ts';
 import { type Exhaustion, findExhaustion } from '../host/exhaustion.ts';
 import { measureShortage } from '../host/shortage.ts';
-import { isReachableByPeersOnly } from '../network/partition.ts';
 import { adviseReplacement } from './join-steps.ts';
 import { withFailedReboot } from './node-maintenance.ts';
 import { describeDisconnects, describeMemberExits, explainCrashLoop, listCrashSteps } from './restart.ts';
 import { explainExit, withExitReason, withUnfinishedStart } from './server-log-evidence.ts';
+import { concludeUnreachable, isRunningElsewhere, type MemberConclusion } from './unreachable-member.ts';
 
 /** The process or host is gone (connection refused, reset or unroutable), or the process is crash-looping. */
 export const memberDown: CauseDefinition = {
@@ -31,11 +29,11 @@ export const memberDown: CauseDefinition = {
   states: ['no-leader', 'no-tolerance'],
   reportsDowntime: true,
   inputs:
-    'Status and /metrics of each member, etcd_network_active_peers and etcd_network_disconnected_peers_total of its peers, and the last readings of its host',
+    'Status and /metrics of each member, etcd_network_active_peers, etcd_network_disconnected_peers_total and etcd_network_peer_received_bytes_total of its peers, its node and lease, and the last readings of its host',
   namedBy: ['member-down'],
   find: (context) => [
     ...filterMembers(context, ({ state }) => state.kind === 'down' || state.kind === 'stopping')
-      .filter((member) => !isReachableByPeersOnly(context, member))
+      .filter((member) => !isRunningElsewhere(concludeUnreachable(context, member)))
       .map((member) => withLoggedExit(context, member, explainDownMember(context, member))),
     ...(isAnyMemberUp(context) ? context.view.members : [])
       .filter(({ state }) => state.kind === 'crash-looping')
@@ -50,7 +48,6 @@ const withLoggedExit = (context: CauseContext, member: MemberView, cause: Possib
   );
 
 function explainDownMember(context: CauseContext, member: MemberView): PossibleCause {
-  const { disconnectedPeers } = getPeerConnections(context, member.id);
   const { observed, repeated, isLoop } = findRecentExits(context.moment, member.id);
   const exhaustion = findExhaustion(context, member);
   const isStopping = member.state.kind === 'stopping';
@@ -59,18 +56,19 @@ function explainDownMember(context: CauseContext, member: MemberView): PossibleC
     !hasFailedToStart &&
     !exhaustion?.isCurrent &&
     (isStopping || hasJustFailed(context, member, timings.restartSeconds));
+  const conclusion = concludeUnreachable(context, member, isRecent);
+  const { disconnectedPeers, failure } = conclusion.witnesses;
   const disconnects = describeDisconnects(context, member);
-  const mayBeLooping = !isRecent && (hasFailedToStart || hasFrequentDisconnects(context, member));
-  const isPortClosed = member.sample.statusError?.code === 'port-closed';
+  const isRetired = conclusion.id === 'node-deleted';
+  const mayBeLooping = !isRecent && !isRetired && (hasFailedToStart || hasFrequentDisconnects(context, member));
+  const isPortClosed = failure === 'closed';
   return {
     about: member,
-    confidence: rateConfidence(isRecent, disconnectedPeers.length > 0),
+    confidence: rateConfidence(isRecent, disconnectedPeers.length > 0 && !conclusion.isGuess),
     severity: isRecent ? 'info' : undefined,
-    headline: `${member.label} ${isStopping ? 'is shutting down' : describeState(member, exhaustion, isRecent, mayBeLooping)}.`,
-    brief: isStopping ? undefined : `${member.label} is ${isPortClosed && !isRecent ? 'down' : 'unreachable'}`,
-    dont: mayBeLooping
-      ? 'take another voter down'
-      : 'take another voter down, or remove a member that still has its data',
+    headline: `${member.label} ${isStopping ? 'is shutting down' : describeState(conclusion, exhaustion, isRecent, mayBeLooping)}.`,
+    brief: formatBrief(member, isPortClosed && !isRecent),
+    dont: `take another voter down${mayBeLooping || isRetired ? '' : ', or remove a member that still has its data'}`,
     support: getFindings(context, ['member-down'], member.id),
     consequences: downtimeChecks,
     ownConsequences: ['disk-space'],
@@ -78,7 +76,7 @@ function explainDownMember(context: CauseContext, member: MemberView): PossibleC
       exhaustion?.evidence,
       hasFailedToStart && describeMemberExits(context, observed),
       mayBeLooping && disconnects,
-      member.sample.statusError?.text ?? 'no response',
+      ...conclusion.evidence,
       describeLastResponse(member),
       disconnectedPeers.length > 0 && `${joinNames(disconnectedPeers)} also lost the connection`,
       !mayBeLooping && detail(disconnects),
@@ -87,9 +85,12 @@ function explainDownMember(context: CauseContext, member: MemberView): PossibleC
     steps:
       mayBeLooping && !exhaustion
         ? listCrashSteps(context, member)
-        : [...listStartSteps(context, member, exhaustion), adviseIfGone(context, member, isRecent)],
+        : [...(exhaustion?.steps ?? []), ...conclusion.steps, !isRetired && adviseIfGone(context, member, isRecent)],
   };
 }
+
+const formatBrief = ({ label, state }: MemberView, isDown: boolean): string | undefined =>
+  state.kind === 'stopping' ? undefined : `${label} is ${isDown ? 'down' : 'unreachable'}`;
 
 const adviseIfGone = ({ view, commands }: CauseContext, member: MemberView, isRecent: boolean) =>
   !isRecent && adviseReplacement(view, commands, member, 'if its host is gone for good');
@@ -99,25 +100,17 @@ function rateConfidence(isRecent: boolean, peersAgree: boolean): PossibleCause['
   return peersAgree ? 'high' : 'medium';
 }
 
-function listStartSteps(
-  { commands: { processStatus, logs } }: CauseContext,
-  member: MemberView,
-  exhaustion?: Exhaustion,
+function describeState(
+  { id, state }: MemberConclusion,
+  exhaustion: Exhaustion | undefined,
+  isRecent: boolean,
+  isLoop: boolean,
 ) {
-  const start = isHostUnreachable(member.sample.statusError)
-    ? `Bring the host of ${member.label} back online`
-    : `Start etcd on ${member.label} with its existing data directory`;
-  if (exhaustion) return [...exhaustion.steps, start, logs(member)];
-  return [start, processStatus(member), logs(member), 'If it crashes again or its data is gone, its log shows why'];
-}
-
-function describeState({ sample }: MemberView, exhaustion: Exhaustion | undefined, isRecent: boolean, isLoop: boolean) {
   if (exhaustion)
     return exhaustion.isCurrent ? `is down: ${exhaustion.summary}` : `went down with ${exhaustion.summary}`;
-  if (isHostUnreachable(sample.statusError)) return 'is unreachable: its host is off or disconnected';
+  if (id !== 'not-running') return state;
   if (isRecent) return 'is unreachable: restarting or failed';
-  if (isLoop) return 'is down and possibly crash-looping';
-  return isLostByPeers(sample) ? 'is down or cut off from the other members' : 'is down';
+  return isLoop ? 'is down and possibly crash-looping' : state;
 }
 
 /** Twice the kubelet's maximum restart backoff. */
@@ -137,7 +130,8 @@ export const memberHung: CauseDefinition = {
   states: ['no-leader', 'no-tolerance'],
   isNote: true,
   reportsDowntime: true,
-  inputs: 'Status timeouts of each member, etcd_network_active_peers of its peers',
+  inputs:
+    'Status timeouts of each member, etcd_network_active_peers of its peers, its lease, and its process if it is local',
   namedBy: ['member-down'],
   find: (context) => filterMembers(context, isUnresponsive).map((member) => explainHungMember(context, member)),
 };
@@ -146,18 +140,17 @@ function explainHungMember(context: CauseContext, member: MemberView): PossibleC
   const isJoining = isStarting(member, 'joining');
   const isLoading = isStarting(member, 'loading');
   const isRecent = isJoining || isLoading || hasJustFailed(context, member, timings.pauseSeconds);
-  const { connectedPeers, disconnectedPeers } = getPeerConnections(context, member.id);
+  const conclusion = concludeUnreachable(context, member, isRecent);
+  const { connectedPeers, disconnectedPeers } = conclusion.witnesses;
+  const isStopped = conclusion.id === 'stopped';
   const isConnected = connectedPeers.length > 0 && disconnectedPeers.length === 0;
-  const shortage = measureShortage(context, member);
+  const shortage = isStopped ? undefined : measureShortage(context, member);
+  const startState = isJoining ? 'was just added and does not serve clients yet' : isLoading && 'is starting';
   return withLoggedExit(context, member, {
     about: member,
-    confidence: rateConfidence(isRecent, isConnected),
+    confidence: isStopped ? 'high' : rateConfidence(isRecent, isConnected),
     severity: isRecent ? 'info' : undefined,
-    headline: isJoining
-      ? `${member.label} was just added and does not serve clients yet.`
-      : isLoading
-        ? `${member.label} is starting.`
-        : `${member.label} is not responding: frozen, powered off or cut off.`,
+    headline: `${member.label} ${(!isStopped && startState) || conclusion.state}.`,
     brief: isJoining || isLoading ? undefined : `${member.label} is not responding`,
     dont: isJoining ? undefined : 'take another voter down',
     support: getFindings(context, ['member-down'], member.id),
@@ -165,20 +158,19 @@ function explainHungMember(context: CauseContext, member: MemberView): PossibleC
     evidence: [
       shortage && `etcd is starved: ${shortage.summary}`,
       ...(shortage?.evidence ?? []).map(detail),
-      member.sample.statusError?.text ?? 'no response',
+      ...conclusion.evidence,
       describeLastResponse(member),
       isConnected && `${joinNames(connectedPeers)}: connected to it`,
       disconnectedPeers.length > 0 && `${joinNames(disconnectedPeers)}: lost the connection`,
     ],
     against:
-      isLoading || hasOnlyTunnel(member.sample) ? undefined : 'not an exited process: connections are not refused',
+      isLoading || isStopped || hasOnlyTunnel(member.sample)
+        ? undefined
+        : 'not an exited process: connections are not refused',
     steps: [
       ...(shortage?.steps ?? []),
-      { where: 'from here', command: `ping -c 3 ${getPeerHost(member)}`, remark: 'shows whether the host responds' },
-      onHost(member, 'ps -o pid,stat,wchan:24,cmd -C etcd', 'T is stopped, D is waiting for the disk'),
-      onHost(member, 'iostat -x 1 3; dmesg | tail'),
-      'Kill and restart etcd only once the host is healthy',
-      adviseIfGone(context, member, isRecent),
+      ...conclusion.steps,
+      !conclusion.witnesses.isLocal && adviseIfGone(context, member, isRecent),
     ],
   });
 }

@@ -11,7 +11,7 @@ import type { CheckId } from '../../core/check-id.ts';
 import { isPresent, onHost, type Step } from '../../core/step.ts';
 import { timings } from '../../core/timings.ts';
 import { measureMemberStreak } from '../../history/member-history.ts';
-import { seesLeader } from '../../sample/access.ts';
+import { isHostUnreachable, seesLeader } from '../../sample/access.ts';
 import type { Finding } from '../../view/finding.ts';
 import { isStarting } from '../../view/member-state.ts';
 import { isRebooting } from '../../view/reboots.ts';
@@ -26,6 +26,7 @@ import {
 } from '../cause-definition.ts';
 import { getFindings, getPeerConnections } from '../evidence.ts';
 import { addLoggedWarning } from '../general-evidence.ts';
+import { classifyConnectFailure } from './witnesses.ts';
 
 /** etcd opens its client port but serves nothing until it reaches its peers, so peer problems look like a hang. */
 export const memberStarting: CauseDefinition = {
@@ -47,10 +48,11 @@ export const memberStarting: CauseDefinition = {
     const isOtherRunning = targets.some((target) => !waiting.includes(target) && isRunning(target));
     // If other members are serving, a member that is down gets its own cause.
     const down = isOtherRunning ? [] : targets.filter((target) => !waiting.includes(target));
-    const stopped = down.filter(({ error }) => error?.kind === 'refused');
+    const stopped = down.filter(isRefusing);
     const isNormalStart = isOtherRunning && waiting.every((target) => hasJustStarted(context, target));
 
     const disconnected = first.member ? getPeerConnections(context, first.id).disconnectedPeers : [];
+    const unresolved = first.peerPort?.unresolved?.names;
     const [fix, ...checks] =
       stopped.length > 0 ? adviseStart(context, stopped) : advisePeerChecks(context, first, targets).filter(isPresent);
     const cause: PossibleCause = {
@@ -64,13 +66,14 @@ export const memberStarting: CauseDefinition = {
         describeLiveness(first),
         ...down.map(({ name, error }) => `${name}: ${error?.text}`),
         disconnected.length > 0 && `${joinNames(disconnected)}: no connection to ${first.name}`,
+        unresolved && `from here, ${joinNames(unresolved)} ${plural(unresolved, 'does', 'do')} not resolve`,
         describeKnownPeers(first),
         describeWait(context, first),
         first.peerPort?.certificate?.fitsHost === false ? describeCert(first) : detail(describeCert(first)),
       ],
       steps: [fix, !isOtherRunning && context.commands.rescueQuorum('if the others cannot come back'), ...checks],
     };
-    return stopped.length > 0 ? cause : addLoggedWarning(context, cause);
+    return down.some(({ error }) => error?.kind === 'refused') ? cause : addLoggedWarning(context, cause);
   },
 };
 
@@ -87,6 +90,8 @@ function isWaiting({ view, findings }: CauseContext, { member, peerPort, error }
   const timedOut = view.endpoints.filter((other) => other.error.kind === 'timeout');
   return error?.kind === 'timeout' && starting.length >= timedOut.length;
 }
+
+const isRefusing = ({ error }: PolledTarget): boolean => classifyConnectFailure(error) === 'closed';
 
 /** A member that rejects our credentials or certificate is running too. */
 const isRunning = ({ error, member }: PolledTarget): boolean =>
@@ -138,7 +143,7 @@ function formatHeadline(
   const prefix = `${subject} ${plural(waiting, 'is', 'are')} waiting for`;
   const isNamed = down.length > 0 && down.length < 3 && down.every(({ name, label }) => name === label);
   if (!isNamed) return `${prefix} ${plural(waiting, 'its', 'their')} peers.`;
-  const areDown = down.every(({ error }) => error?.kind === 'refused');
+  const areDown = down.every(isRefusing);
   return `${prefix} ${formatTargetNames(down)}${areDown ? `, which ${plural(down, 'is', 'are')} down` : ''}.`;
 }
 
@@ -177,7 +182,10 @@ function describeCert({ member, peerPort, name }: PolledTarget): string | undefi
 }
 
 const adviseStart = ({ commands }: CauseContext, down: readonly PolledTarget[]): Step[] => [
-  `Start etcd on ${down.length > 2 ? 'the other members' : formatTargetNames(down)} with ${plural(down, 'its existing data directory', 'their existing data directories')}`,
+  commands.startEtcd({
+    hosts: down.length > 2 ? 'the other members' : formatTargetNames(down),
+    goal: down.length > 1 ? 'with their existing data directories' : undefined,
+  }),
   ...down.slice(0, 1).flatMap((target) => [commands.processStatus(target), commands.logs(target)]),
 ];
 
@@ -198,6 +206,13 @@ function advisePeerChecks({ commands }: CauseContext, target: PolledTarget, targ
   return [
     targets.length === 1 &&
       'Check whether the other members are running (pass all of them with --endpoints), and start those that are not',
+    ...targets
+      .filter(({ error }) => isHostUnreachable(error))
+      .map(({ name, host }) => ({
+        where: 'from here',
+        command: `ping -c 3 ${host}`,
+        remark: `if it does not respond, bring the host of ${name} back online`,
+      })),
     peerUrl !== undefined && onHost(target, formatNetcat(peerUrl), 'tests the connection to its peers'),
     ownUrl !== undefined &&
       onHost('from the other members', formatNetcat(ownUrl, isHostUnknown ? 'HOST' : undefined), inboundRemark),

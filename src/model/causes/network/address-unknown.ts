@@ -7,6 +7,7 @@ import { onHost } from '../../core/step.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type CauseContext, type CauseDefinition, detail, type PossibleCause } from '../cause-definition.ts';
 import { getFindings, getPeerConnections } from '../evidence.ts';
+import { listFirewallSteps } from './firewall-steps.ts';
 
 /** The client URLs in the member list do not reach the members from this host. The members can still be healthy. */
 export const addressUnknown: CauseDefinition = {
@@ -87,8 +88,8 @@ function buildAdvice(problem: AddressProblem, members: readonly MemberView[]): A
     evidence,
     steps: [
       ...workarounds,
-      first &&
-        onHost(first, `ss -ltn | grep ${getClientPort(first)}`, 'shows where etcd listens; then check the firewall'),
+      first && onHost(first, `ss -ltn | grep ${getClientPort(first)}`, 'shows where etcd listens'),
+      ...(first ? listFirewallSteps(first) : []),
     ],
   };
 }

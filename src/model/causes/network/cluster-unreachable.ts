@@ -3,6 +3,7 @@ import { capitalize } from '../../../util/strings.ts';
 import { type FailedTarget, isFailedTarget, listPolledTargets, localHostLabel } from '../../commands/polled-targets.ts';
 import type { Optional, Step } from '../../core/step.ts';
 import type { ErrorKind } from '../../sample/sample.ts';
+import { isVoter } from '../../view/quorum.ts';
 import type { MemberView } from '../../view/view.ts';
 import {
   type CauseContext,
@@ -14,6 +15,8 @@ import {
 import { getFindings } from '../evidence.ts';
 import { describeExhaustions } from '../host/exhaustion.ts';
 import { explainExit, withExitReason, withUnfinishedStart } from '../members/server-log-evidence.ts';
+import { concludeUnreachable, describeStoppedProcess } from '../members/unreachable-member.ts';
+import { type ConnectFailure, classifyConnectFailure } from '../members/witnesses.ts';
 
 /** No member responds: either all are down or this host is cut off. Quorum is therefore unknown, not lost. */
 export const clusterUnreachable: CauseDefinition = {
@@ -38,8 +41,8 @@ export const clusterUnreachable: CauseDefinition = {
     if (support.length === 0 || !failed.some(({ error }) => connectionErrors.has(error.kind))) return [];
     const failure = classifyFailure(failed);
     const exhausted = describeExhaustions(context, started);
-    const cause = withLocalExit(context, failed, {
-      confidence: failure === 'refused' ? 'medium' : 'low',
+    const general: PossibleCause = {
+      confidence: failure === 'closed' ? 'medium' : 'low',
       severity: 'critical',
       headline: `${capitalize(describeUnreachable(context, failed))}.`,
       effect: 'The state of etcd is unknown.',
@@ -49,14 +52,41 @@ export const clusterUnreachable: CauseDefinition = {
       evidence: [...exhausted.reasons, explainFailure(failed, failure), summarizeErrors(failed), describeAge(started)],
       // Starting etcd is the fix only if known members refuse connections.
       steps:
-        failure === 'refused' && context.view.clusterId !== undefined
+        failure === 'closed' && context.view.clusterId !== undefined
           ? [...exhausted.steps, adviseRecovery(context), ...listSteps(context, failed, failure)]
           : [...exhausted.steps, ...listSteps(context, failed, failure), adviseRecovery(context)],
-    });
-    const rescue = failure !== 'dns' && context.commands.rescueQuorum('if too few members can come back');
+    };
+    const cause = withLocalProcess(context, failed, withLocalExit(context, failed, general));
+    const rescue = failure !== 'unresolved' && context.commands.rescueQuorum('if too few members can come back');
     return { ...cause, steps: [...cause.steps, detail(rescue)] };
   },
 };
+
+/** A local process that is stopped or blocked is the only certain fact, so it comes first. */
+function withLocalProcess(context: CauseContext, failed: readonly FailedTarget[], cause: PossibleCause): PossibleCause {
+  const [local] = failed.flatMap((target) => findBlockedProcess(context, target) ?? []);
+  if (local === undefined) return cause;
+  const isOnlyMember = failed.length === 1 && context.view.clusterId !== undefined;
+  return {
+    ...cause,
+    confidence: local.isStopped ? 'high' : 'medium',
+    headline: `${local.name} ${local.state}.`,
+    brief: undefined,
+    effect: isOnlyMember ? 'Reads and writes fail.' : cause.effect,
+    evidence: [local.proof, ...(failed.length === 1 ? [] : cause.evidence)],
+    steps: [...local.steps, ...(failed.length === 1 ? [] : cause.steps)],
+  };
+}
+
+function findBlockedProcess(context: CauseContext, target: FailedTarget) {
+  const { member, name, peerPort } = target;
+  if (peerPort?.stoppedPid !== undefined)
+    return { name, isStopped: true, ...describeStoppedProcess(target, peerPort.stoppedPid) };
+  if (member?.sample.host?.etcdProcess === undefined) return undefined;
+  const { id, state, evidence, steps } = concludeUnreachable(context, member);
+  if (id !== 'stopped' && id !== 'disk-wait') return undefined;
+  return { name, isStopped: id === 'stopped', state, proof: evidence[0], steps };
+}
 
 /** The local log explains one member. Any others still need the general advice. */
 function withLocalExit(context: CauseContext, failed: readonly FailedTarget[], cause: PossibleCause): PossibleCause {
@@ -80,27 +110,31 @@ function withLocalExit(context: CauseContext, failed: readonly FailedTarget[], c
 
 const connectionErrors = new Set<ErrorKind>(['refused', 'timeout', 'dns', 'other']);
 
-type FailureKind = 'refused' | 'timeout' | 'dns' | 'mixed';
-
-const explanations: Readonly<Record<FailureKind, string>> = {
-  refused: 'connections are refused, so etcd is not running or the addresses are wrong',
-  timeout: 'connections time out, so this host is cut off, or the hosts or processes are frozen',
-  dns: 'the names do not resolve on this host, which says nothing about etcd',
-  mixed: 'etcd is down or unreachable from this host',
+/** `other` also stands for several different failures. */
+const explanations: Readonly<Partial<Record<ConnectFailure, string>>> = {
+  closed: 'connections are refused, so etcd is not running, the addresses are wrong or a firewall rejects them',
+  'no-route': 'there is no route, so the hosts are off, this host is cut off or a firewall rejects connections',
+  dropped: 'no connection is accepted, so the hosts are off, this host is cut off or a firewall drops packets',
+  silent: 'connections time out, so this host is cut off, or the hosts or processes are frozen',
+  forbidden: 'a firewall or sandbox on this host forbids the connections, which says nothing about etcd',
+  unresolved: 'the names do not resolve on this host, which says nothing about etcd',
 };
 
 /** A member could be waiting for its peers unless its peer port times out too. */
-function explainFailure(failed: readonly FailedTarget[], failure: FailureKind): string {
-  const couldBeWaiting = failed.some(({ error, peerPort }) => error.kind === 'timeout' && peerPort?.state !== 'silent');
-  if (!couldBeWaiting) return explanations[failure];
-  return failure === 'timeout'
+function explainFailure(failed: readonly FailedTarget[], failure: ConnectFailure): string {
+  const explanation = explanations[failure] ?? 'etcd is down or unreachable from this host';
+  const couldBeWaiting = failed.some(
+    ({ error, peerPort }) => classifyConnectFailure(error) === 'silent' && peerPort?.state !== 'silent',
+  );
+  if (!couldBeWaiting) return explanation;
+  return failure === 'silent'
     ? 'connections time out, so this host is cut off, or etcd is frozen or waiting for its peers'
-    : `${explanations[failure]}; a member that times out can be frozen or waiting for its peers`;
+    : `${explanation}; a member that times out can be frozen or waiting for its peers`;
 }
 
-function classifyFailure(failed: readonly FailedTarget[]): FailureKind {
-  const [kind, ...others] = new Set(failed.map(({ error }) => error.kind));
-  return others.length === 0 && (kind === 'refused' || kind === 'timeout' || kind === 'dns') ? kind : 'mixed';
+function classifyFailure(failed: readonly FailedTarget[]): ConnectFailure {
+  const [failure = 'other', ...others] = new Set(failed.map(({ error }) => classifyConnectFailure(error)));
+  return others.length === 0 ? failure : 'other';
 }
 
 function describeUnreachable({ view }: CauseContext, failed: readonly FailedTarget[]): string {
@@ -115,17 +149,21 @@ function describeUnreachable({ view }: CauseContext, failed: readonly FailedTarg
 function summarizeErrors(failed: readonly FailedTarget[]): string {
   const [only] = failed;
   if (only !== undefined && failed.length === 1) return only.error.text;
-  const kinds = Map.groupBy(failed, ({ error }) => error.kind);
-  return [...kinds]
-    .map(([kind, group]) => `${group.length} ${errorLabels[kind] ?? kind}: ${group[0]?.error.text ?? ''}`)
-    .join('; ');
+  const kinds = Map.groupBy(
+    failed,
+    ({ error }) =>
+      errorLabels[classifyConnectFailure(error)] ?? (error.kind === 'tls' ? 'with a TLS error' : error.kind),
+  );
+  return [...kinds].map(([label, group]) => `${group.length} ${label}: ${group[0]?.error.text ?? ''}`).join('; ');
 }
 
-const errorLabels: Readonly<Partial<Record<ErrorKind, string>>> = {
-  refused: 'refused',
-  timeout: 'timed out',
-  dns: 'unresolved',
-  tls: 'with a TLS error',
+const errorLabels: Readonly<Partial<Record<ConnectFailure, string>>> = {
+  closed: 'refused',
+  'no-route': 'without a route',
+  dropped: 'timed out',
+  silent: 'timed out',
+  forbidden: 'forbidden',
+  unresolved: 'unresolved',
 };
 
 function describeAge(members: readonly MemberView[]): string | undefined {
@@ -137,30 +175,29 @@ function describeAge(members: readonly MemberView[]): string | undefined {
 }
 
 /** If connections are refused, check the process first. Otherwise, first check whether only this host is cut off. */
-function listSteps(context: CauseContext, failed: readonly FailedTarget[], failure: FailureKind): Optional<Step>[] {
+function listSteps(context: CauseContext, failed: readonly FailedTarget[], failure: ConnectFailure): Optional<Step>[] {
   const [first] = failed;
   if (first === undefined) return [];
   const { label, host, port } = first;
   const processSteps = [context.commands.processStatus(first), context.commands.logs(first)];
-  const isLocal = label === localHostLabel;
+  const isLocal = label === localHostLabel || first.member?.sample.host?.etcdProcess !== undefined;
   const networkStep = {
     where: 'from here and from another host',
     command: `nc -vz ${host} ${port}`,
     remark: 'if only the other host connects, this host is cut off',
   };
-  if (failure === 'refused') return [...processSteps, !isLocal && networkStep];
-  if (failure === 'dns')
+  if (failure === 'closed') return [...processSteps, context.commands.supervisorStatus(first), !isLocal && networkStep];
+  if (failure === 'unresolved')
     return [
       { where: 'from here', command: `getent hosts ${host}`, remark: 'fix DNS, or pass IP addresses with --endpoints' },
     ];
   return [!isLocal && networkStep, ...processSteps];
 }
 
-function adviseRecovery({ view }: CauseContext): string {
+function adviseRecovery({ view, commands }: CauseContext): Step {
   const { needed, voters } = view.quorum;
   if (view.clusterId === undefined)
     return 'Try other members with --endpoints: one reachable member is enough to find the rest';
-  return voters === 1
-    ? 'Start etcd with its existing data directory'
-    : `Start etcd with its existing data directory on at least ${needed} of the ${voters} voters`;
+  if (voters === 1) return commands.startEtcd({ hosts: view.members.find(isVoter)?.label ?? 'its host' });
+  return commands.startEtcd({ hosts: `at least ${needed} of the ${voters} voters`, goal: 'with their existing data' });
 }

@@ -1,17 +1,22 @@
-import { isLoopback, parseUrlHost, parseUrlPort, stripUrlScheme } from '../../../util/address.ts';
+import { isLoopback, parseUrlHost, stripUrlScheme } from '../../../util/address.ts';
 import { joinLabels, joinNames } from '../../../util/format.ts';
 import { findBrokenLinks } from '../../checks/network/peer-disconnected.ts';
-import { buildMtuPingStep, getClientPort, getPeerHost } from '../../commands/endpoint.ts';
-import { addRemark, type CommandStep, onHost } from '../../core/step.ts';
+import { buildMtuPingStep, getClientPort, getPeerHost, getPeerPort } from '../../commands/endpoint.ts';
+import { addRemark, type CommandStep, type Optional, onHost, type Step } from '../../core/step.ts';
 import { timings } from '../../core/timings.ts';
 import { getSecondsSinceRestart, measureLeaderless, measureMemberStreak } from '../../history/member-history.ts';
 import { formatObservedDuration } from '../../history/streak.ts';
 import { seesLeader } from '../../sample/access.ts';
-import { hasNewSendFailures } from '../../sample/peer-link-state.ts';
 import type { MemberSample } from '../../sample/sample.ts';
 import { getCurrentState } from '../../view/member-state.ts';
 import type { MemberView } from '../../view/view.ts';
-import { type CauseContext, type CauseDefinition, downtimeChecks, type PossibleCause } from '../cause-definition.ts';
+import {
+  type CauseContext,
+  type CauseDefinition,
+  detail,
+  downtimeChecks,
+  type PossibleCause,
+} from '../cause-definition.ts';
 import {
   countActiveLinks,
   formatWithSubject,
@@ -20,6 +25,8 @@ import {
   pickLeaderOrVoter,
 } from '../evidence.ts';
 import { measureShortage } from '../host/shortage.ts';
+import { concludeUnreachable, isRunningElsewhere } from '../members/unreachable-member.ts';
+import { listFirewallSteps } from './firewall-steps.ts';
 
 /** After this long without a leader, or without a peer, only a partition explains it. */
 const partitionSeconds = 8;
@@ -40,7 +47,7 @@ export const partition: CauseDefinition = {
       return (
         explainBlockedPeerUrl(context, member) ??
         explainIsolatedMember(context, member) ??
-        explainBlockedClientPort(context, member) ??
+        explainBlockedMember(context, member) ??
         []
       );
     });
@@ -59,7 +66,8 @@ function explainIsolatedMember(context: CauseContext, member: MemberView): Possi
   if (uptimeSeconds !== undefined && uptimeSeconds < timings.startSeconds) return undefined;
   const isLost = disconnectedPeers.length > 0 && connectedPeers.length === 0;
   const support = getFindings(context, ['no-leader', 'peer-disconnected'], member.id);
-  if (leaderlessSeconds === undefined && (!isLost || support.length === 0)) return undefined;
+  if (leaderlessSeconds === undefined && (!isLost || support.length === 0 || !hasStayedLost(context, member)))
+    return undefined;
   return {
     about: member,
     confidence:
@@ -84,6 +92,17 @@ function explainIsolatedMember(context: CauseContext, member: MemberView): Possi
       'Do not restart it: it rejoins on its own once the network is back',
     ],
   };
+}
+
+/** A peer that is shutting down loses all its connections, which says nothing about the members at their other ends. */
+function hasStayedLost({ view, moment }: CauseContext, { id }: MemberView): boolean {
+  const hasLost = (peer: MemberSample) => countActiveLinks(peer, id) === 0;
+  const minSeconds = Math.min(timings.electionSeconds, moment.historySeconds());
+  return view.members.some(
+    (peer) =>
+      getCurrentState(peer).kind !== 'stopping' &&
+      (measureMemberStreak(moment, peer.id, hasLost, minSeconds) ?? -1) >= minSeconds,
+  );
 }
 
 /** Followers that see the leader but not each other work for now, but cannot vote for each other in an election. */
@@ -123,40 +142,27 @@ function findLostLinks({ view, moment }: CauseContext): (readonly [MemberView, M
   return [...closed, ...broken.map(({ from, to }) => [from, to] as const)];
 }
 
-function explainBlockedClientPort(context: CauseContext, member: MemberView): PossibleCause | undefined {
-  if (!isReachableByPeersOnly(context, member)) return undefined;
-  const { connectedPeers } = getPeerConnections(context, member.id);
+/** The member does not respond to etcdoc, but its peers show that it is running. */
+function explainBlockedMember(context: CauseContext, member: MemberView): PossibleCause | undefined {
+  const conclusion = member.state.kind === 'down' ? concludeUnreachable(context, member) : undefined;
+  if (conclusion === undefined || !isRunningElsewhere(conclusion)) return undefined;
+  const { label, id } = member;
+  const { disconnectedPeers, receivingPeers } = conclusion.witnesses;
+  const isLost = disconnectedPeers.length > 0;
   return {
     about: member,
-    confidence: 'medium',
-    severity: 'warning',
-    headline: `${member.label} is unreachable from here, but its peers are connected to it.`,
-    brief: `${member.label} is unreachable from here`,
-    support: getFindings(context, ['member-down'], member.id),
-    consequences: ['quorum-margin'],
-    evidence: [
-      `${joinNames(connectedPeers)}: connected to it`,
-      `from here: ${member.sample.statusError?.text ?? 'no response'}`,
-    ],
-    against: 'not a crash: its peers are still connected to it',
-    steps: [
-      { where: 'from here', command: `nc -vz ${getPeerHost(member)} ${getClientPort(member)}` },
-      onHost(member, `ss -ltn | grep ${getClientPort(member)}`, 'also check --listen-client-urls and firewall rules'),
-    ],
+    confidence: isLost ? 'high' : 'medium',
+    severity: isLost ? undefined : 'warning',
+    headline: `${label} ${conclusion.state}.`,
+    brief: isLost ? `${label} is running, but accepts no connections` : `${label} is unreachable from here`,
+    effect: isLost ? `${label} can only connect outward, so it could not receive a snapshot.` : undefined,
+    dont: `take another voter down, or remove ${label}`,
+    support: getFindings(context, ['member-down'], id),
+    consequences: isLost ? ['quorum-margin', 'peer-disconnected'] : ['quorum-margin'],
+    evidence: [...conclusion.evidence, isLost && `${joinNames(disconnectedPeers)} cannot connect to it either`],
+    against: receivingPeers.length > 0 ? undefined : 'not a crash: its peers are still connected to it',
+    steps: conclusion.steps,
   };
-}
-
-/** Peers must have stayed connected for longer than they need to notice a crash. */
-export function isReachableByPeersOnly(context: CauseContext, { state, ageSeconds, id, sample }: MemberView): boolean {
-  const kind = sample.statusError?.kind;
-  if (state.kind !== 'down' || (kind !== 'refused' && kind !== 'dns' && kind !== 'reset')) return false;
-  const { connectedPeers, disconnectedPeers } = getPeerConnections(context, id);
-  const isConnected = connectedPeers.length > 0 && disconnectedPeers.length === 0;
-  if (!isConnected || (ageSeconds ?? Number.POSITIVE_INFINITY) < timings.failoverSeconds) return false;
-  const { moment } = context;
-  return !moment
-    .past(timings.failoverSeconds)
-    .some((past) => hasNewSendFailures(id, past.sample.members, moment.sample.members));
 }
 
 /** All voters respond to etcdoc, but they elect no leader. */
@@ -185,8 +191,7 @@ function explainFailedElection(context: CauseContext): PossibleCause | [] {
 }
 
 /** The host and port of the peer URL, as arguments for nc. */
-const formatPeerAddress = (member: MemberView): string =>
-  `${getPeerHost(member)} ${parseUrlPort(member.sample.peerUrls[0], 2380)}`;
+const formatPeerAddress = (member: MemberView): string => `${getPeerHost(member)} ${getPeerPort(member)}`;
 
 const suggestPeerProbe = (member: MemberView, remark?: string): CommandStep =>
   onHost('from the other members', `nc -vz ${formatPeerAddress(member)}`, remark);
@@ -196,28 +201,19 @@ const suggestPeerProbe = (member: MemberView, remark?: string): CommandStep =>
  * direction. etcdoc's probe of the peer port distinguishes the two.
  */
 function explainBlockedPeerUrl(context: CauseContext, member: MemberView): PossibleCause | undefined {
-  const { commands, view } = context;
   const { id, label, sample } = member;
-  const others = view.members.filter((other) => other.id !== id && other.sample.metrics !== undefined);
+  const others = context.view.members.filter((other) => other.id !== id && other.sample.metrics !== undefined);
   const { peerPort } = sample;
   const isRefused = peerPort?.state === 'refuses' && others.every((other) => !countActiveLinks(other.sample, id));
   if (others.length === 0 || seesLeader(sample) !== true) return undefined;
   if (!isRefused && !hasStayedUnreachable(context, member, others)) return undefined;
-  const voter = pickLeaderOrVoter(view);
   const actualUrl = peerPort?.foundAt;
-  const showPorts = isRefused
-    ? onHost(member, 'ss -ltnp | grep -E "etcd|k3s"', 'use its peer port as PORT below')
-    : onHost(member, 'ss -ltnp', 'shows where etcd listens for peers; compare with --listen-peer-urls');
-  const update =
-    voter && commands.etcdctl(voter, 'member update', id, `--peer-urls=${guessPeerUrl(sample, isRefused)}`);
-  const isMoved = isRefused || actualUrl !== undefined;
   return {
     about: member,
     confidence: 'high',
     severity: 'warning',
-    headline: isRefused
-      ? `${label} is running but not listening on its peer URL.`
-      : `Peers cannot reach ${label} at its peer URL.`,
+    ...(isRefused ? describeClosedPeerUrl(context, member) : describeUnreachablePeerUrl(context, member)),
+    brief: `Peers cannot reach ${label} at its peer URL`,
     effect: `Reads and writes work, but ${label} could not receive a snapshot.`,
     support: others.flatMap((other) => getFindings(context, ['peer-disconnected'], other.id)),
     evidence: [
@@ -227,15 +223,65 @@ function explainBlockedPeerUrl(context: CauseContext, member: MemberView): Possi
       isRefused ? 'it reaches them, and sees the leader' : 'it is connected to all of them, and sees the leader',
     ],
     against: isRefused ? undefined : 'not down: it responds to etcdoc',
+  };
+}
+
+type PeerUrlAdvice = Pick<PossibleCause, 'headline' | 'steps'>;
+
+function describeClosedPeerUrl(context: CauseContext, member: MemberView): PeerUrlAdvice {
+  const { label, sample } = member;
+  const isFound = sample.peerPort?.foundAt !== undefined;
+  // Seen from another host, a firewall that rejects connections looks like a closed port.
+  const isCertain = isFound || (sample.host !== undefined && sample.host.from === undefined);
+  return {
+    headline: `${label} is running but not listening on its peer URL${isCertain ? '' : ', or a firewall rejects it'}.`,
     steps: [
-      !isRefused &&
-        suggestPeerProbe(member, 'refused means it listens elsewhere; a timeout means a firewall drops this direction'),
-      !actualUrl && showPorts,
-      update &&
-        addRemark(update, `if it has moved permanently${isMoved ? '' : '; use the address that its peers can reach'}`),
-      isMoved && `Otherwise restore --listen-peer-urls of ${label}. If that is unchanged, check the firewall`,
+      !isFound && onHost(member, 'ss -ltnp | grep -E "etcd|k3s"', 'use its peer port as PORT below'),
+      ...(isCertain ? [] : listFirewallSteps(member, [], `if etcd listens on ${getPeerPort(member)}`)),
+      ...listMoveSteps(context, member, true),
     ],
   };
+}
+
+function describeUnreachablePeerUrl(context: CauseContext, member: MemberView): PeerUrlAdvice {
+  const { label, sample } = member;
+  const isFound = sample.peerPort?.foundAt !== undefined;
+  const isFiltered = !isFound && isPeerUrlCurrent(sample);
+  return {
+    headline: isFiltered
+      ? `${label} is running, but accepts no connections from its peers on ${getPeerPort(member)}: probably a firewall.`
+      : `Peers cannot reach ${label} at its peer URL.`,
+    steps: [
+      ...(isFiltered ? listFirewallSteps(member, [getClientPort(member), getPeerPort(member)]) : []),
+      suggestPeerProbe(member, 'a timeout or "No route to host" means a firewall or a wrong address'),
+      !isFound && onHost(member, 'ss -ltnp', 'shows where etcd listens for peers; compare with --listen-peer-urls'),
+      ...listMoveSteps(context, member, false).map((step) => (isFiltered ? detail(step) : step)),
+    ],
+  };
+}
+
+/** Advice for a member whose peer URL is out of date. */
+function listMoveSteps(
+  { commands, view }: CauseContext,
+  { id, label, sample }: MemberView,
+  isRefused: boolean,
+): Optional<Step>[] {
+  const voter = pickLeaderOrVoter(view);
+  const isMoved = isRefused || sample.peerPort?.foundAt !== undefined;
+  const update =
+    voter && commands.etcdctl(voter, 'member update', id, `--peer-urls=${guessPeerUrl(sample, isRefused)}`);
+  return [
+    update &&
+      addRemark(update, `if it has moved permanently${isMoved ? '' : '; use the address that its peers can reach'}`),
+    isMoved && `Otherwise restore --listen-peer-urls of ${label}. If that is unchanged, check the firewall`,
+  ];
+}
+
+/** Whether etcd responds to etcdoc at its peer URL, or at least on the same host. */
+function isPeerUrlCurrent({ peerPort, endpoint }: MemberSample): boolean {
+  if (peerPort === undefined || peerPort.unresolved !== undefined) return false;
+  const isSameHost = parseUrlHost(peerPort.url) === parseUrlHost(endpoint);
+  return peerPort.state === 'answers' || (peerPort.state === 'unreachable' && isSameHost);
 }
 
 /** Whether the one-way connection has lasted longer than a normal start. */

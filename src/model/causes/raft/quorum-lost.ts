@@ -1,5 +1,5 @@
 import { formatInteger, joinLabels, plural } from '../../../util/format.ts';
-import { addRemark } from '../../core/step.ts';
+import { addRemark, type Step } from '../../core/step.ts';
 import { measureMemberStreak } from '../../history/member-history.ts';
 import { formatObservedDuration } from '../../history/streak.ts';
 import { hasResponded, isLearner, isLostByPeers } from '../../sample/access.ts';
@@ -17,6 +17,7 @@ import {
 import { getFindings } from '../evidence.ts';
 import { describeExhaustions } from '../host/exhaustion.ts';
 import { explainExit } from '../members/server-log-evidence.ts';
+import { concludeUnreachable } from '../members/unreachable-member.ts';
 
 export const quorumLost: CauseDefinition = {
   id: 'quorum-lost',
@@ -37,11 +38,16 @@ export const quorumLost: CauseDefinition = {
     const { needed } = context.view.quorum;
     const remaining = voters.length - down.length;
     const missing = needed - remaining;
-    const isRefused = down.every(({ sample }) => sample.statusError?.code === 'port-closed');
     const verb = plural(down, 'refuses', 'refuse');
     const errors = down.map((member) => describeError(context, member));
     const exhaustions = describeExhaustions(context, down);
-    const areDown = down.every((member) => getCurrentState(member).kind === 'down' && !isLostByPeers(member.sample));
+    const conclusions = down.map((member) => ({ member, ...concludeUnreachable(context, member) }));
+    // These members need something else than a start.
+    const alive = conclusions.filter(({ id }) => ['stopped', 'disk-wait', 'blocked', 'host-up'].includes(id));
+    const areDown =
+      alive.length === 0 &&
+      down.every((member) => getCurrentState(member).kind === 'down' && !isLostByPeers(member.sample));
+    const isRefused = alive.length === 0 && down.every(({ sample }) => sample.statusError?.code === 'port-closed');
     const exit = explainExit(context, down);
     const failure = exit?.failure;
     const startable = down.filter((member) => failure === undefined || member !== exit?.member);
@@ -63,13 +69,15 @@ export const quorumLost: CauseDefinition = {
       evidence: [
         failure && `${exit.member?.label}: ${exit.evidence}`,
         ...exhaustions.reasons,
+        ...alive.map(({ member, state }) => `${member.label} ${state}`),
         ...(isRefused ? [`${joinLabels(down)} ${verb} connections: etcd is not running`] : errors),
         `${remaining} of ${voters.length} voters left, ${needed} needed${missing > 0 ? '' : ', but they elect no leader'}`,
         ...(isRefused ? errors.map(detail) : []),
       ],
       steps: [
         ...(failure?.steps ?? exhaustions.steps),
-        adviseStart(startable, missing, isRefused),
+        ...alive.flatMap(({ steps }) => steps.slice(0, 2)),
+        adviseStart(context, startable, missing, isRefused),
         ...backup,
         detail(missing > 0 && adviseHostCheck(down)),
         missing > 0
@@ -83,11 +91,18 @@ export const quorumLost: CauseDefinition = {
   },
 };
 
-function adviseStart(down: readonly MemberView[], missing: number, isRefused: boolean): string | undefined {
+function adviseStart(
+  { commands }: CauseContext,
+  down: readonly MemberView[],
+  missing: number,
+  isRefused: boolean,
+): Step | undefined {
   if (missing <= 0 || down.length === 0) return undefined;
   const subset = missing === 1 ? joinLabels(down, 'or') : `${missing} of ${joinLabels(down)}`;
   const names = missing >= down.length ? joinLabels(down) : subset;
-  return isRefused ? `Start etcd on ${names} to restore quorum` : `Bring ${names} back to restore quorum`;
+  return isRefused
+    ? commands.startEtcd({ hosts: names, goal: 'to restore quorum' })
+    : `Bring ${names} back to restore quorum`;
 }
 
 function adviseHostCheck(down: readonly MemberView[]): string | undefined {

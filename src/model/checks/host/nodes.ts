@@ -1,7 +1,9 @@
 import { joinLabels, joinNames, plural } from '../../../util/format.ts';
 import { clamp, median } from '../../../util/math.ts';
+import { timings } from '../../core/timings.ts';
 import { isMisconfigured } from '../../history/node-maintenance.ts';
 import { isLearner } from '../../sample/access.ts';
+import { isNamedAfterNode, type MemberlessNode } from '../../sample/kubernetes-sample.ts';
 import type { Facts } from '../../view/facts.ts';
 import { hasIssue, isUnavailable } from '../../view/member-state.ts';
 import { listUnavailableVoters } from '../../view/quorum.ts';
@@ -127,12 +129,13 @@ const formatSubject = (members: readonly MemberView[]): string =>
 const hasNoNodes = (members: readonly MemberView[]): boolean =>
   members.every(({ sample }) => sample.node === undefined);
 
-/** Expects one member on each node with the role. Only info, because some clusters differ by design. */
+/** Expects one member on each node with the role. Only info while the nodes are joining, leaving or not running. */
 export const nodeRolesCheck: Check = {
   id: 'node-roles',
   title: 'members and control-plane nodes',
-  inputs: 'member list; nodes with the etcd role, or else the control-plane role',
-  evaluate: ({ controlPlane, members }) => {
+  inputs: 'member list; nodes with the etcd role, or else the control-plane role; their leases and peer ports',
+  evaluate: (facts) => {
+    const { controlPlane, members } = facts;
     if (controlPlane?.roleNodes === undefined) return [];
     if (members.some(({ sample }) => sample.nodePending || sample.isNodeEncrypted)) return [];
     const { role, names } = controlPlane.roleNodes;
@@ -147,11 +150,16 @@ export const nodeRolesCheck: Check = {
       }),
     ];
     if (mismatches.length === 0) return [];
+    const live = findLiveMemberlessNodes(facts);
+    const isSplit = live.some(({ etcdUrl }) => etcdUrl !== undefined);
+    const severity = isSplit ? 'critical' : 'warning';
     return {
-      severity: 'info',
+      severity: live.length === 0 ? 'info' : severity,
       text: mismatches.join('; '),
       remedy:
-        'No action is needed while a node joins or leaves, or if this is by design. Otherwise remove a permanently lost node from both Kubernetes and etcd (etcdoc rescue member NAME).',
+        live.length === 0
+          ? 'Unless a node is joining or leaving, or this is by design, remove a permanently lost node from both Kubernetes and etcd (etcdoc rescue member NAME).'
+          : 'Compare the member list on each of these nodes (etcdoc check), then add the missing members (etcdoc rescue member NAME).',
       source: 'the node-role.kubernetes.io labels of the nodes in etcd',
     };
   },
@@ -159,6 +167,31 @@ export const nodeRolesCheck: Check = {
     controlPlane?.roleNodes !== undefined || hasNoNodes(members) ? [] : markUnmeasured('node roles were not read'),
   notApplicable: (members) => (hasNoNodes(members) ? 'no member is known to run on a Kubernetes node' : undefined),
 };
+
+/** From the creation of a control-plane node until it has a member. This can include pulling etcd's image. */
+const nodeJoinSeconds = 300;
+/** The kubelet and the API server renew their leases every ten seconds. */
+const renewalSeconds = 20;
+
+/** The nodes that are running without a member, and are neither joining nor leaving. */
+export function findLiveMemberlessNodes({ controlPlane, members }: Facts): readonly MemberlessNode[] {
+  const { role, memberless } = controlPlane?.roleNodes ?? {};
+  if (controlPlane === undefined || memberless === undefined) return [];
+  // The member list is newer than the read of the nodes. A new member can be on any of them.
+  if (members.some(({ sample }) => sample.node === undefined)) return [];
+  const { readAt, components } = controlPlane;
+  // An installer that names the members differently places them independently of the control plane.
+  const isStacked = role === 'etcd' || members.every(({ sample }) => isNamedAfterNode(sample));
+  return memberless.filter(({ name, cordoned, since = readAt, hadMember, kubeletAt = 0, etcdUrl }) => {
+    if (members.some(({ sample }) => sample.node?.name === name)) return false;
+    if (etcdUrl !== undefined) return true;
+    const apiServers = components.filter(({ kind, host }) => kind === 'apiserver' && host === name);
+    const renewedAt = Math.max(kubeletAt, ...apiServers.map((lease) => lease.renewedAt));
+    const graceSeconds = hadMember ? timings.joinSeconds : nodeJoinSeconds;
+    const isRenewed = Math.abs(readAt - renewedAt) <= renewalSeconds * 1000;
+    return isStacked && !cordoned && isRenewed && renewedAt - since > graceSeconds * 1000;
+  });
+}
 
 const maxNodeNames = 5;
 

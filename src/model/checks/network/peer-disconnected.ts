@@ -10,7 +10,9 @@ import { findSilentLinks } from '../../metrics/silent-links.ts';
 import { findBreachedLevel } from '../../metrics/thresholds.ts';
 import { listSeries } from '../../sample/metric-set.ts';
 import type { MemberSample } from '../../sample/sample.ts';
+import { sumSeries } from '../../sample/series-index.ts';
 import type { Facts } from '../../view/facts.ts';
+import { getCurrentState } from '../../view/member-state.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type Check, type CheckContext, type CheckFinding, lacksMetrics, listMissingMetrics } from '../check.ts';
 
@@ -55,8 +57,12 @@ function checkConnections(moment: Moment, member: MemberView, { members }: Facts
   );
   if (disconnected.length === 0) return undefined;
   const alive = disconnected.filter(({ access }) => access !== 'down');
+  // A member that is shutting down can respond in the same sample in which its connections close.
+  const before = moment.previous?.member(member.id)?.metrics?.set;
+  const isConfirmed = ({ id }: MemberView) =>
+    !(before && sumSeries(before, 'etcd_network_active_peers', { Remote: id }));
   return {
-    severity: alive.length > 0 ? 'warning' : 'info',
+    severity: alive.some(isConfirmed) && getCurrentState(member).kind !== 'stopping' ? 'warning' : 'info',
     value: disconnected.length,
     unit: 'count',
     text: `no connection to ${joinLabelsWithCommas(disconnected)}${alive.length > 0 ? '' : ', which etcdoc cannot reach either'}`,

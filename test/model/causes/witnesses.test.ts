@@ -1,0 +1,208 @@
+import { describe, expect, test } from 'vitest';
+import { formatStep } from '../../../src/model/core/step.ts';
+import type { EtcdProcess } from '../../../src/model/sample/host-sample.ts';
+import type { ClusterSample, ErrorCode } from '../../../src/model/sample/sample.ts';
+import { assessCluster } from '../../../src/model/summary/verdict.ts';
+import type { ClusterView } from '../../../src/model/view/view.ts';
+import { beginning, hostAfter, idOf, type MemberPlan, pageAfter } from '../samples.ts';
+import { besideNode, changeMember, withUnresolved } from './troubles/witnesses.ts';
+import { all, peersPage, replayForDistributions, samplesUntil, viewAfter, viewOf } from './views.ts';
+
+const failing = (errorCode: ErrorCode, rest: MemberPlan = {}): MemberPlan => ({
+  status: false,
+  error: errorCode === 'connect-timeout' ? 'timeout' : 'refused',
+  errorCode,
+  page: false,
+  ...rest,
+});
+
+/** What a peer of c reports. Its kubelet renews its lease. */
+const peer = (at: number, active: number, bytes: number, disconnects = 0): MemberPlan => ({
+  node: { kubeletAt: beginning + at * 1000 },
+  page: pageAfter(at, {
+    [`etcd_network_active_peers{Local="x",Remote="${idOf('c')}"}`]: active,
+    [`etcd_network_peer_received_bytes_total{From="${idOf('c')}"}`]: bytes,
+    [`etcd_network_disconnected_peers_total{Local="x",Remote="${idOf('c')}"}`]: disconnects,
+  }),
+});
+
+const withC = (seconds: number, c: (at: number) => MemberPlan, of = (at: number) => peer(at, 0, 0)) =>
+  samplesUntil(seconds, (at) => ({ a: of(at), b: of(at), c: c(at) }));
+
+const summarize = ({ causes: [cause] }: ClusterView) => [cause?.headline, cause?.do[0] && formatStep(cause.do[0])];
+const said = (samples: readonly ClusterSample[]) => summarize(viewOf(samples));
+
+describe('a member that still sends to its peers', () => {
+  test.each(['no-route', 'connect-timeout', 'port-closed'] as const)('is behind a firewall on %s', (code) => {
+    for (const seconds of [2, 40])
+      expect(
+        said(
+          withC(
+            seconds,
+            () => failing(code),
+            (at) => peer(at, 0, 1300 * at),
+          ),
+        ),
+      ).toEqual([
+        'c is running, but accepts no connections on 2379 and 2380: probably a firewall.',
+        'Allow TCP ports 2379 and 2380 in the firewall or security group of c',
+      ]);
+  });
+
+  test('has only its client port blocked if its peers are connected', () =>
+    expect(
+      said(
+        withC(
+          20,
+          () => failing('connect-timeout'),
+          (at) => peer(at, 1, 1300 * at),
+        ),
+      )[0],
+    ).toBe('c is running, but accepts no connections from here on 2379: probably a firewall.'));
+
+  test.each<[string, ClusterSample[]]>([
+    [
+      'is starting',
+      withC(
+        40,
+        () => failing('no-route'),
+        (at) => peer(at, 0, at < 40 ? 0 : 500),
+      ),
+    ],
+    [
+      'ran between two samples',
+      withC(
+        2,
+        () => failing('port-closed'),
+        (at) => peer(at, 0, 100 * at, at),
+      ),
+    ],
+    [
+      'is stopping',
+      withC(
+        24,
+        (at) => (at < 10 ? {} : failing('port-closed')),
+        (at) => peer(at, 1, 100 * at),
+      ),
+    ],
+    [
+      'is booting after a power cut',
+      withC(
+        46,
+        (at) => (at < 10 ? {} : failing(at < 40 ? 'no-route' : 'port-closed')),
+        (at) => peer(at, 1, Math.min(at, 8)),
+      ),
+    ],
+  ])('is not blamed on the network if it %s', (_, samples) =>
+    expect(viewOf(samples).causes.map(({ cause }) => cause)).not.toContain('partition'),
+  );
+});
+
+describe('the node of an unreachable member', () => {
+  const renewing = (at: number) => ({ node: { kubeletAt: beginning + at * 1000 } });
+
+  test.each<[string, (at: number) => MemberPlan]>([
+    ['c is unreachable: its host is probably off or disconnected.', () => failing('no-route')],
+    ['c is unreachable: its host is off or disconnected.', () => failing('no-route', renewing(-60))],
+    ['c is unreachable, although its host is up: probably a firewall.', (at) => failing('no-route', renewing(at))],
+    [
+      'c is unreachable: its host is probably off, or a firewall drops its packets.',
+      () => failing('connect-timeout', renewing(-60)),
+    ],
+    ['c is down, but its host is up.', (at) => failing('port-closed', renewing(at))],
+    ['c is unreachable: this host forbids the connection.', () => failing('connect-forbidden')],
+    // The kubelet outlived etcd during a shutdown.
+    [
+      'c is unreachable: its host is probably off or disconnected.',
+      (at) => failing(at < 14 ? 'port-closed' : 'no-route', renewing(Math.min(at, 12))),
+    ],
+  ])('decides the wording: %s', (headline, c) => expect(said(withC(20, c))[0]).toBe(headline));
+
+  test('is missing, so the member is to be removed', () => {
+    const controlPlane = { readAt: beginning, leases: [], roleNodes: { role: 'control-plane', names: ['a', 'b'] } };
+    const samples = withC(4, () => failing('no-route')).map((sample) => ({ ...sample, controlPlane }));
+    const [headline, step] = said(changeMember(samples, 'c', { nodeProblem: 'none' }));
+    expect(headline).toBe('c is down and has no Kubernetes node, but is still an etcd member.');
+    expect(step).toMatch(/^to remove the member.* rescue member c/);
+    expect(said(changeMember(samples, 'c', { nodeProblem: 'none', nodePending: true }))[0]).toMatch(/probably off/);
+  });
+});
+
+describe('a local process', () => {
+  const local = (at: number, state: EtcdProcess['state']): MemberPlan => ({
+    status: false,
+    page: false,
+    error: 'timeout',
+    host: hostAfter(at, {}, { etcdProcess: { pid: 77, state } }),
+  });
+
+  test.each(['hung', {}] as const)('that is stopped is named, with the others %o', (others) =>
+    expect(summarize(viewAfter(20, (at) => ({ a: others, b: others, c: local(at, 'stopped') })))).toEqual([
+      'c is frozen: its process (pid 77) is stopped.',
+      'on c: kill -CONT 77 (resumes it)',
+    ]),
+  );
+
+  test('is not pinged, and its error stays the same while the polls rotate through its addresses', () => {
+    const samples = samplesUntil(20, (at) => ({ c: local(at, 'running') })).flatMap((sample, index) =>
+      changeMember([sample], 'c', { statusError: { kind: 'timeout', text: index % 2 ? '127.0.0.1' : '10.0.0.3' } }),
+    );
+    const [before, after] = [samples.slice(0, -1), samples].map((part) => viewOf(part).causes[0]);
+    expect(after?.why).toEqual(before?.why);
+    expect(after?.next.map(formatStep).join()).not.toContain('ping');
+  });
+});
+
+test('each error code has its own conclusion if no member responds', () =>
+  expect(
+    viewAfter(
+      4,
+      all(() => failing('no-route')),
+    ).causes[0]?.why[0],
+  ).toMatch(/^there is no route/));
+
+test('a member that loses its peers while it shuts down does not get another member blamed', () => {
+  const { causes, findings } = viewAfter(20, (at) => {
+    const active = at < 20 ? 1 : 0;
+    return { a: { page: peersPage(at, { c: active }) }, b: { page: false }, c: { page: peersPage(at, { a: active }) } };
+  });
+  expect(causes.map(({ cause }) => cause)).not.toContain('partition');
+  expect(findings.filter(({ severity }) => severity !== 'info')).toEqual([]);
+});
+
+test.each([
+  ['kubeadm', 'Find out why the kubelet does not restart etcd on c'],
+  ['talos', 'Find out why Talos does not restart etcd on c'],
+  ['rke2', 'on c: systemctl restart rke2-server'],
+  ['k3s', 'on c: systemctl start k3s'],
+  ['debian', 'on c: systemctl start etcd'],
+] as const)('on %s the first step fits who runs etcd', (distribution, step) =>
+  expect(summarize(replayForDistributions(withC(4, () => failing('port-closed')))(distribution))[1]).toBe(step),
+);
+
+describe('a control-plane node without a member', () => {
+  const verdictOf = (samples: readonly ClusterSample[]) => assessCluster(viewOf(samples)).verdict;
+
+  test('is a problem while it renews its lease, and a split if etcd responds on it', () => {
+    expect(said(besideNode())[0]).toBe('Node d is running, but has no etcd member.');
+    expect(verdictOf(besideNode())).toBe('degraded');
+    expect(verdictOf(besideNode({ kubeletAt: undefined, etcdUrl: 'https://10.0.0.4:2380' }))).toBe('unhealthy');
+  });
+
+  test.each<[string, ClusterSample[]]>([
+    ['is joining', besideNode({ since: beginning - 100_000 })],
+    ['has just lost its member', besideNode({ since: beginning - 30_000, hadMember: true })],
+    ['is being drained', besideNode({ cordoned: true })],
+    ['is off', besideNode({ kubeletAt: beginning - 30_000 })],
+    ['belongs to a cluster whose etcd is placed separately', changeMember(besideNode(), 'a', { name: 'etcd1' })],
+    [
+      'can be the host of a new member',
+      changeMember(besideNode({ etcdUrl: 'https://d:2380' }), 'c', { node: undefined }),
+    ],
+  ])('is no problem if it %s', (_, samples) => expect(verdictOf(samples)).toBe('healthy'));
+});
+
+test('a peer name that does not resolve is the cause, unless it is possibly only unknown here', () => {
+  expect(said(withUnresolved({ names: ['c'], isConclusive: true }))[0]).toBe('The peer name of c does not resolve.');
+  expect(viewOf(withUnresolved({ names: ['a', 'b', 'c'], isConclusive: false })).causes[0]?.cause).toBe('member-hung');
+});
