@@ -390,6 +390,21 @@ spec:
           annotations:
             summary: "etcd, {{ $labels.member }}: no recent backup."
             description: Take a snapshot now, then check the backup job, its free disk space and that etcdoc can read its directory.
+        - alert: EtcdLogWarning
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="log-warning", severity=~"warning|critical"}) > 0
+          annotations:
+            summary: "etcd, {{ $labels.member }}: repeated warning in the local log."
+            description: Check the members that it names.
+        - alert: EtcdRepeatedFailure
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="repeated-failure", severity=~"warning|critical"}) > 0
+          annotations:
+            summary: "etcd, {{ $labels.member }}: repeated failures."
+            description: Check the members that it names.
+        - alert: EtcdLeasesStale
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="leases-stale", severity=~"warning|critical"}) > 0
+          annotations:
+            summary: "etcd, {{ $labels.member }}: Kubernetes leases not renewed."
+            description: Check the members that it names.
         - alert: EtcdLimit
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check=~"limit-.+", severity=~"warning|critical"}) > 0
           annotations:

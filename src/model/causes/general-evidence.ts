@@ -114,10 +114,12 @@ export function addLoggedWarning({ moment, view }: CauseContext, cause: Possible
   return { ...cause, headline: `${brief}: ${title}.`, brief, evidence: [logged, ...cause.evidence], steps: [advice] };
 }
 
-/** The warning behind a `log-warning` finding, if it is about TLS connections to the client port. */
-export function findRejectedClient(context: CauseContext): RepeatedWarning | undefined {
-  const { moment, view } = context;
-  return listAffectedMembers(context, getFindings(context, ['log-warning']))
-    .map((member) => findRepeatedWarning(moment, view, member))
-    .find((warning) => warning?.finding.client !== undefined);
-}
+/** The warnings behind the `log-warning` findings. */
+export const listRepeatedWarnings = (context: CauseContext): readonly RepeatedWarning[] =>
+  listAffectedMembers(context, getFindings(context, ['log-warning'])).flatMap(
+    (member) => findRepeatedWarning(context.moment, context.view, member) ?? [],
+  );
+
+/** A repeated warning about TLS connections to the client port. */
+export const findRejectedClient = (context: CauseContext): RepeatedWarning | undefined =>
+  listRepeatedWarnings(context).find(({ finding }) => finding.client !== undefined);

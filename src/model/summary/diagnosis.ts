@@ -141,8 +141,9 @@ function describeEffect(state: StateDefinition, view: ClusterView): string {
 }
 
 /** A problem that predates etcdoc's start could be hours old. */
-function formatSince({ raisedAt, preexisting }: Alert, at: number): string {
+function formatSince({ raisedAt, preexisting, flaps }: Alert, at: number): string {
   const seconds = Math.round((at - raisedAt) / 1000);
+  if (flaps > 0) return `, on and off since ${formatClock(raisedAt)}`;
   if (!preexisting) return ` since ${formatClock(raisedAt)} (${formatDuration(seconds)})`;
   return seconds === 0 ? '' : ` for at least ${formatDuration(seconds)}`;
 }

@@ -152,7 +152,7 @@ const clusterStates: readonly StateDefinition[] = [
     applies: ({ quorum: { healthy, unknown = 0, voters, needed } }) => healthy + unknown === needed && needed < voters,
     id: 'no-tolerance',
     headline: ({ quorum: { healthy, voters } }) => `Only ${healthy} of ${voters} voters are healthy.`,
-    stillWorks: (view) => `${describeService(view)} If one more voter fails, writes stop.`,
+    stillWorks: (view) => `${describeService(view)} ${describeMargin(view)}`,
   },
   {
     label: 'AT RISK',
@@ -235,6 +235,15 @@ const clusterStates: readonly StateDefinition[] = [
     stillWorks: 'The cluster itself is healthy.',
   },
 ];
+
+/** A member that only its peers can reach still votes, so the margin is unknown. */
+function describeMargin({ causes, members }: ClusterView): string {
+  const hidden = members.find(
+    ({ id, access }) =>
+      access === 'down' && causes.some(({ cause, subject }) => cause === 'partition' && subject === id),
+  );
+  return hidden ? `Clients cannot reach ${hidden.label} from here.` : 'If one more voter fails, writes stop.';
+}
 
 const canSeeCluster = (view: ClusterView): boolean =>
   areMembersKnown(view) && !hasUnseenNode(view) && !hasOnlyLearners(view);

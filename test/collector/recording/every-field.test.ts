@@ -12,6 +12,8 @@ import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 type EveryField<T> = T extends MetricSet ? T : { [K in keyof T]-?: EveryField<Exclude<T[K], undefined>> };
 
 const peerPort = {
+  stoppedPid: 77,
+  unresolved: { names: ['cp-1'], isConclusive: true },
   at: 1_759_999_999_000,
   url: 'https://10.0.0.11:2380',
   state: 'answers',
@@ -128,6 +130,7 @@ const sample: EveryField<ClusterSample> = {
         ) as EveryField<HostStats>),
         upSeconds: 86_400.25,
         etcdStartSeconds: 31.07,
+        etcdProcess: { pid: 77, state: 'stopped' },
         startFiles: {
           volatileData: { storage: 'overlay', path: '/data' },
           caFiles: [{ flag: 'trusted-ca-file', path: '/ca.crt', notAfter: 1_790_000_000_000, change: 'extended' }],
@@ -167,7 +170,13 @@ const sample: EveryField<ClusterSample> = {
     readAt: 1_759_999_990_000,
     leases: [{ kind: 'scheduler', host: 'cp-1', since: 1_759_000_000_000, renewedAt: 1_759_999_989_000, seconds: 15 }],
     problem: 'leases are encrypted in etcd',
-    roleNodes: { role: 'etcd', names: ['cp-1'] },
+    roleNodes: {
+      role: 'etcd',
+      names: ['cp-1'],
+      memberless: [
+        { name: 'cp-4', cordoned: false, since: 1, hadMember: true, kubeletAt: 2, etcdUrl: 'https://10.0.0.14:2380' },
+      ],
+    },
   },
   given: ['https://10.0.0.12:2379'],
   notices: ['the TLS files have changed'],

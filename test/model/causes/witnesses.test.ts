@@ -206,3 +206,37 @@ test('a peer name that does not resolve is the cause, unless it is possibly only
   expect(said(withUnresolved({ names: ['c'], isConclusive: true }))[0]).toBe('The peer name of c does not resolve.');
   expect(viewOf(withUnresolved({ names: ['a', 'b', 'c'], isConclusive: false })).causes[0]?.cause).toBe('member-hung');
 });
+
+test('a local member that has lost all other hosts does not declare them down', () => {
+  const alone = (c: MemberPlan) =>
+    said(samplesUntil(20, () => ({ a: failing('no-route'), b: failing('no-route'), c })));
+  const leaderless = { status: { leaderId: undefined } };
+  expect(alone({ ...leaderless, host: hostAfter(0) })).toEqual([
+    'c has no quorum: this host is cut off, or the other voters are down.',
+    expect.stringMatching(/^on another voter: etcdoc check/),
+  ]);
+  expect(alone(leaderless)[0]).toMatch(/^Quorum is lost/);
+});
+
+test('a sole member among silent control-plane nodes is not healthy', () => {
+  const assess = (kubeletAt: number) => {
+    const memberless = ['b', 'c'].map((name) => ({ name, cordoned: false, since: beginning, kubeletAt }));
+    const roleNodes = { role: 'control-plane', names: ['a', 'b', 'c'], memberless };
+    const samples = samplesUntil(4, () => ({ a: { node: { kubeletAt: beginning } }, b: 'gone', c: 'gone' }));
+    return assessCluster(
+      viewOf(samples.map((one) => ({ ...one, controlPlane: { readAt: one.at, leases: [], roleNodes } }))),
+    ).verdict;
+  };
+  // Nodes that renew their leases are still joining.
+  expect([beginning - 60_000, beginning].map(assess)).toEqual(['degraded', 'healthy']);
+});
+
+test('the local log explains a member that is cut off', () => {
+  const finding = { kind: 'peer-tls', severity: 'warning', summary: 'peer certificate rejected', periods: 12 } as const;
+  const samples = samplesUntil(30, (at) => (at < 4 ? {} : { c: { status: { leaderId: undefined } } })).map((one) => {
+    const times = { firstAt: one.at - 50_000, lastAt: one.at };
+    const warning = { memberId: idOf('a'), count: 99, text: 'x509', title: finding.summary, advice: 'Reissue it.' };
+    return { ...one, diagnostics: { warnings: [{ ...warning, finding: { ...finding, ...times } }] } };
+  });
+  expect(said(samples)).toEqual(['c cannot connect to its peers: peer certificate rejected.', 'Reissue it.']);
+});

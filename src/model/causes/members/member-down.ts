@@ -26,7 +26,7 @@ export const memberDown: CauseDefinition = {
   id: 'member-down',
   title: 'member down',
   diagnostic: 'health',
-  states: ['no-leader', 'no-tolerance'],
+  states: ['no-leader', 'too-few-voters', 'no-tolerance'],
   reportsDowntime: true,
   inputs:
     'Status and /metrics of each member, etcd_network_active_peers, etcd_network_disconnected_peers_total and etcd_network_peer_received_bytes_total of its peers, its node and lease, and the last readings of its host',

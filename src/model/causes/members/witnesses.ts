@@ -1,7 +1,7 @@
 import { timings } from '../../core/timings.ts';
 import type { Moment } from '../../history/moment.ts';
 import { getPageSpanBetween, sumIncrease } from '../../history/page-span.ts';
-import { hasResponded, isHostUnreachable } from '../../sample/access.ts';
+import { hasResponded, isHostUnreachable, isOnThisHost } from '../../sample/access.ts';
 import type { EtcdProcess } from '../../sample/host-sample.ts';
 import { isNamedAfterNode } from '../../sample/kubernetes-sample.ts';
 import { hasNewSendFailures } from '../../sample/peer-link-state.ts';
@@ -56,7 +56,7 @@ export function collectWitnesses(context: CauseContext, member: MemberView): Wit
     peerPort: sample.peerPort && sample.peerPort.at >= since.at ? sample.peerPort.state : undefined,
     node: assessNode(context, member, since),
     leaseAgeSeconds: kubeletAt === undefined ? undefined : Math.max(0, view.at - kubeletAt) / 1000,
-    isLocal: sample.host !== undefined && sample.host.from === undefined,
+    isLocal: isOnThisHost(sample),
     process: findProcess(outage, member),
   };
 }

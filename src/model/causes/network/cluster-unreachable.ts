@@ -12,8 +12,9 @@ import {
   downtimeChecks,
   type PossibleCause,
 } from '../cause-definition.ts';
-import { getFindings } from '../evidence.ts';
+import { getFindings, getSoleMember } from '../evidence.ts';
 import { describeExhaustions } from '../host/exhaustion.ts';
+import { explainCrashLoop } from '../members/restart.ts';
 import { explainExit, withExitReason, withUnfinishedStart } from '../members/server-log-evidence.ts';
 import { concludeUnreachable, describeStoppedProcess } from '../members/unreachable-member.ts';
 import { type ConnectFailure, classifyConnectFailure } from '../members/witnesses.ts';
@@ -56,11 +57,20 @@ export const clusterUnreachable: CauseDefinition = {
           ? [...exhausted.steps, adviseRecovery(context), ...listSteps(context, failed, failure)]
           : [...exhausted.steps, ...listSteps(context, failed, failure), adviseRecovery(context)],
     };
-    const cause = withLocalProcess(context, failed, withLocalExit(context, failed, general));
+    const cause = withLocalProcess(context, failed, withLocalExit(context, failed, withSeries(context, general)));
     const rescue = failure !== 'unresolved' && context.commands.rescueQuorum('if too few members can come back');
     return { ...cause, steps: [...cause.steps, detail(rescue)] };
   },
 };
+
+/** The only member's series keeps its headline while that member is down. */
+function withSeries(context: CauseContext, cause: PossibleCause): PossibleCause {
+  const member = getSoleMember(context.view.members);
+  if (member?.state.kind !== 'crash-looping') return cause;
+  const { about, confidence, headline, brief, evidence, steps } = explainCrashLoop(context, member);
+  const consequences = [...(cause.consequences ?? []), 'repeated-failure' as const];
+  return { ...cause, about, confidence, headline, brief, evidence, steps, consequences };
+}
 
 /** A local process that is stopped or blocked is the only certain fact, so it comes first. */
 function withLocalProcess(context: CauseContext, failed: readonly FailedTarget[], cause: PossibleCause): PossibleCause {
@@ -103,7 +113,7 @@ function withLocalExit(context: CauseContext, failed: readonly FailedTarget[], c
     ...explained,
     effect: isOnlyMember ? 'Reads and writes fail.' : cause.headline,
     dont: 'delete or restore anything before you have a copy of the data directory',
-    evidence: [report.evidence, summarizeErrors(failed)],
+    evidence: [report.evidence, report.failure.backoff, summarizeErrors(failed)],
     steps: [...explained.steps, !isOnlyMember && others],
   };
 }

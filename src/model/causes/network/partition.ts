@@ -1,5 +1,7 @@
 import { isLoopback, parseUrlHost, stripUrlScheme } from '../../../util/address.ts';
+import { toList } from '../../../util/collections.ts';
 import { joinLabels, joinNames } from '../../../util/format.ts';
+import { describeRepeats } from '../../checks/members/log-warning.ts';
 import { findBrokenLinks } from '../../checks/network/peer-disconnected.ts';
 import { buildMtuPingStep, getClientPort, getPeerHost, getPeerPort } from '../../commands/endpoint.ts';
 import { addRemark, type CommandStep, type Optional, onHost, type Step } from '../../core/step.ts';
@@ -24,6 +26,7 @@ import {
   getPeerConnections,
   pickLeaderOrVoter,
 } from '../evidence.ts';
+import { listRepeatedWarnings } from '../general-evidence.ts';
 import { measureShortage } from '../host/shortage.ts';
 import { concludeUnreachable, isRunningElsewhere } from '../members/unreachable-member.ts';
 import { listFirewallSteps } from './firewall-steps.ts';
@@ -40,20 +43,37 @@ export const partition: CauseDefinition = {
   inputs:
     'the leader that each member sees, peer connections (etcd_network_active_peers, link heartbeats), Status of the members',
   chart: 'round-trip',
-  find: (context) => {
-    if (context.view.quorum.state === 'lost') return explainFailedElection(context);
-    const isolated = context.view.members.flatMap((member) => {
-      if (member.role === 'learner' || ['starting', 'stopping'].includes(getCurrentState(member).kind)) return [];
-      return (
-        explainBlockedPeerUrl(context, member) ??
-        explainIsolatedMember(context, member) ??
-        explainBlockedMember(context, member) ??
-        []
-      );
-    });
-    return isolated.length > 0 ? isolated : explainSplitFollowers(context);
-  },
+  find: (context) => toList(findPartitions(context)).map((cause) => addPeerWarning(context, cause)),
 };
+
+function findPartitions(context: CauseContext): PossibleCause | readonly PossibleCause[] {
+  if (context.view.quorum.state === 'lost') return explainFailedElection(context);
+  const isolated = context.view.members.flatMap((member) => {
+    if (member.role === 'learner' || ['starting', 'stopping'].includes(getCurrentState(member).kind)) return [];
+    return (
+      explainBlockedPeerUrl(context, member) ??
+      explainIsolatedMember(context, member) ??
+      explainBlockedMember(context, member) ??
+      []
+    );
+  });
+  return isolated.length > 0 ? isolated : explainSplitFollowers(context);
+}
+
+/** The metrics show only that a link fails. The local log says why, if etcd itself rejects the connections. */
+function addPeerWarning(context: CauseContext, cause: PossibleCause): PossibleCause {
+  const warning = listRepeatedWarnings(context).find(({ title }) => title !== undefined);
+  if (warning === undefined) return cause;
+  const brief = `${cause.about?.label ?? 'A member'} cannot connect to its peers`;
+  return {
+    ...cause,
+    headline: `${brief}: ${warning.title}.`,
+    brief,
+    consequences: [...(cause.consequences ?? []), 'log-warning'],
+    evidence: [`the local etcd ${describeRepeats(warning)}`, ...cause.evidence],
+    steps: [warning.advice, ...cause.steps.map((step) => (typeof step === 'string' ? detail(step) : step))],
+  };
+}
 
 /** The member responds to etcdoc, but it sees no leader while others do, or its peers have lost it. */
 function explainIsolatedMember(context: CauseContext, member: MemberView): PossibleCause | undefined {
@@ -64,6 +84,7 @@ function explainIsolatedMember(context: CauseContext, member: MemberView): Possi
   const { disconnectedPeers, connectedPeers } = getPeerConnections(context, member.id);
   const uptimeSeconds = getFindings(context, ['member-restarted'], member.id)[0]?.value;
   if (uptimeSeconds !== undefined && uptimeSeconds < timings.startSeconds) return undefined;
+  const { status } = member.sample;
   const isLost = disconnectedPeers.length > 0 && connectedPeers.length === 0;
   const support = getFindings(context, ['no-leader', 'peer-disconnected'], member.id);
   if (leaderlessSeconds === undefined && (!isLost || support.length === 0 || !hasStayedLost(context, member)))
@@ -82,7 +103,7 @@ function explainIsolatedMember(context: CauseContext, member: MemberView): Possi
       leaderlessSeconds !== undefined &&
         `it has seen no leader for ${formatObservedDuration(context.moment, leaderlessSeconds)}`,
       disconnectedPeers.length > 0 && `${joinNames(disconnectedPeers)}: no active connection to it`,
-      `it responds to etcdoc in ${Math.max(1, Math.round((member.sample.status?.rttSeconds ?? 0) * 1000))} ms`,
+      `it responds to etcdoc${status ? ` in ${Math.max(1, Math.round(status.rttSeconds * 1000))} ms` : ''}`,
     ],
     against: 'not a crash: its process responds and has not restarted',
     steps: [

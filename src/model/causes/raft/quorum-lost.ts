@@ -1,8 +1,8 @@
 import { formatInteger, joinLabels, plural } from '../../../util/format.ts';
-import { addRemark, type Step } from '../../core/step.ts';
+import { addRemark, onHost, type Step } from '../../core/step.ts';
 import { measureMemberStreak } from '../../history/member-history.ts';
 import { formatObservedDuration } from '../../history/streak.ts';
-import { hasResponded, isLearner, isLostByPeers } from '../../sample/access.ts';
+import { hasResponded, isHostUnreachable, isLearner, isLostByPeers, isOnThisHost } from '../../sample/access.ts';
 import { getCurrentState } from '../../view/member-state.ts';
 import { isVoter } from '../../view/quorum.ts';
 import type { MemberView } from '../../view/view.ts';
@@ -44,7 +44,9 @@ export const quorumLost: CauseDefinition = {
     const conclusions = down.map((member) => ({ member, ...concludeUnreachable(context, member) }));
     // These members need something else than a start.
     const alive = conclusions.filter(({ id }) => ['stopped', 'disk-wait', 'blocked', 'host-up'].includes(id));
+    const isolated = findIsolatedLocalMember(context, down);
     const areDown =
+      isolated === undefined &&
       alive.length === 0 &&
       down.every((member) => getCurrentState(member).kind === 'down' && !isLostByPeers(member.sample));
     const isRefused = alive.length === 0 && down.every(({ sample }) => sample.statusError?.code === 'port-closed');
@@ -53,7 +55,7 @@ export const quorumLost: CauseDefinition = {
     const startable = down.filter((member) => failure === undefined || member !== exit?.member);
     // If enough voters are running, they need a network fix rather than a new cluster.
     const backup = missing > 0 ? adviseBackup(context, down) : [];
-    return {
+    const cause: PossibleCause = {
       confidence: areDown ? 'high' : 'medium',
       severity: 'critical',
       headline: `Quorum is lost: ${down.length} of ${voters.length} voters ${plural(down, 'is', 'are')} ${areDown ? 'down' : 'unreachable'}.${failure ? ` ${failure.brief}: ${failure.reason}.` : ''}`,
@@ -88,8 +90,30 @@ export const quorumLost: CauseDefinition = {
           .flatMap((member) => [context.commands.processStatus(member), context.commands.logs(member)]),
       ],
     };
+    return isolated === undefined || alive.length > 0 ? cause : withIsolatedHost(isolated, cause);
   },
 };
+
+/** The local member, if no other host responds at all. One broken link is then likelier than several failed hosts. */
+function findIsolatedLocalMember({ view }: CauseContext, down: readonly MemberView[]): MemberView | undefined {
+  const [local, ...others] = view.members.filter(({ access }) => access !== 'down');
+  const isSilent = ({ sample: { statusError } }: MemberView) =>
+    isHostUnreachable(statusError) || statusError?.kind === 'timeout';
+  const isAlone = local !== undefined && others.length === 0 && isOnThisHost(local.sample);
+  return isAlone && down.length > 1 && down.every((member) => isSilent(member) && !isOnThisHost(member.sample))
+    ? local
+    : undefined;
+}
+
+const withIsolatedHost = ({ label }: MemberView, cause: PossibleCause): PossibleCause => ({
+  ...cause,
+  headline: `${label} has no quorum: this host is cut off, or the other voters are down.`,
+  brief: `${label} has no quorum`,
+  steps: [
+    onHost('on another voter', 'etcdoc check', 'if that has quorum, fix only the network of this host'),
+    ...cause.steps,
+  ],
+});
 
 function adviseStart(
   { commands }: CauseContext,

@@ -152,14 +152,15 @@ export const nodeRolesCheck: Check = {
     if (mismatches.length === 0) return [];
     const live = findLiveMemberlessNodes(facts);
     const isSplit = live.some(({ etcdUrl }) => etcdUrl !== undefined);
+    const isReset = live.length === 0 && isOutnumbered(facts);
     const severity = isSplit ? 'critical' : 'warning';
     return {
-      severity: live.length === 0 ? 'info' : severity,
-      text: mismatches.join('; '),
+      severity: live.length > 0 || isReset ? severity : 'info',
+      text: isReset ? `etcd has only ${plural(members, '# member')}: ${mismatches[0]}` : mismatches.join('; '),
       remedy:
-        live.length === 0
-          ? 'Unless a node is joining or leaving, or this is by design, remove a permanently lost node from both Kubernetes and etcd (etcdoc rescue member NAME).'
-          : 'Compare the member list on each of these nodes (etcdoc check), then add the missing members (etcdoc rescue member NAME).',
+        live.length > 0 || isReset
+          ? 'Compare the member list on each of these nodes (etcdoc check), then add the missing members (etcdoc rescue member NAME), or delete the nodes.'
+          : 'Unless a node is joining or leaving, or this is by design, remove a permanently lost node from both Kubernetes and etcd (etcdoc rescue member NAME).',
       source: 'the node-role.kubernetes.io labels of the nodes in etcd',
     };
   },
@@ -191,6 +192,15 @@ export function findLiveMemberlessNodes({ controlPlane, members }: Facts): reado
     const isRenewed = Math.abs(readAt - renewedAt) <= renewalSeconds * 1000;
     return isStacked && !cordoned && isRenewed && renewedAt - since > graceSeconds * 1000;
   });
+}
+
+/** After a reset or a restore on one node, the others lose their API server too, so they renew no lease. */
+function isOutnumbered({ controlPlane, members }: Facts): boolean {
+  const { readAt = 0, roleNodes } = controlPlane ?? {};
+  const silent = (roleNodes?.memberless ?? []).filter(
+    ({ cordoned, kubeletAt }) => !cordoned && kubeletAt !== undefined && readAt - kubeletAt > renewalSeconds * 1000,
+  );
+  return silent.length >= members.length && members.every(({ sample }) => isNamedAfterNode(sample));
 }
 
 const maxNodeNames = 5;
