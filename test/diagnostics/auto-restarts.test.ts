@@ -68,10 +68,13 @@ describe('a pod that the kubelet keeps stopping', () => {
   });
 });
 
-test('an error in a loop is named with CrashLoopBackOff', async () => {
-  const { headline } = await createPodHost(toFiles({ 1: failed(25), 2: failed(5) })).poll(stoppedMember('c'));
-  expect(headline).toBe('c keeps exiting (CrashLoopBackOff, 2 restarts): unknown flag --x.');
-});
+test.each([{ 1: failed(25), 2: failed(5) }, { 2: failed(5) }])(
+  'an error in a loop is named with CrashLoopBackOff: %#',
+  async (logs) => {
+    const { headline } = await createPodHost(toFiles(logs as Record<number, string>)).poll(stoppedMember('c'));
+    expect(headline).toBe('c keeps exiting (CrashLoopBackOff, 2 restarts): unknown flag --x.');
+  },
+);
 
 test('a loop without any logged exit is still reported', async () => {
   const { headline } = await createPodHost(toFiles({ 3: started(30), 4: started(5) })).poll(runningMember('c', 5));

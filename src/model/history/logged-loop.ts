@@ -70,9 +70,11 @@ function isLoop({ containerRestarts, startedAt, bootedAt = 0 }: LoggedRuns, runs
     return sumBy(runs, (run) => (hasFailed(run) ? 1 : weighRun(run.seconds ?? 0))) >= crashLoopExits;
   // A changed manifest makes a new pod, whose count starts at 0. Earlier runs ended because of that change.
   const ofPod = startedAt === undefined ? containerRestarts + 1 : containerRestarts;
-  if (ofPod < 2) return false;
-  const [{ endedAt, seconds = 0 } = { endedAt: 0 }] = runs;
-  if (runs.length > 1 || startedAt === undefined) return runs.length > 1;
-  // The count includes every reboot, so the only run that the logs still have must itself have been a restart.
-  return endedAt - seconds * 1000 > bootedAt + bootSeconds * 1000 || startedAt - endedAt >= minBackoffSeconds * 1000;
+  const [only] = runs;
+  if (ofPod < 2 || only === undefined) return false;
+  if (runs.length > 1) return true;
+  // The kubelet soon deletes all but the last log. The count includes every reboot, so it proves nothing by itself.
+  const wasRestart = only.endedAt - (only.seconds ?? 0) * 1000 > bootedAt + bootSeconds * 1000;
+  if (startedAt !== undefined) return wasRestart || startedAt - only.endedAt >= minBackoffSeconds * 1000;
+  return hasFailed(only) || (wasRestart && containerRestarts >= crashLoopExits);
 }

@@ -56,7 +56,11 @@ export function rankProblems(view: ClusterView, state: ClusterStateId | undefine
       (member) =>
         member.id === subject && member.sample.statusError?.code === 'port-closed' && !findPlannedReboot(view, member),
     );
-  const found: readonly Problem[] = [...causes, ...unexplained.map((finding) => toProblem(finding, view, state))];
+  const listFindings = (isDirect: boolean) =>
+    unexplained
+      .filter(({ isDirectEvidence = false }) => isDirectEvidence === isDirect)
+      .map((finding) => toProblem(finding, view, state));
+  const found: readonly Problem[] = [...listFindings(true), ...causes, ...listFindings(false)];
   const all = isStalledByDisks(view, state)
     ? found.map((problem) => ({ ...problem, explainsState: problem.id === 'slow-disk' }))
     : found;

@@ -30,6 +30,8 @@ export type Finding = {
   readonly shorter?: readonly string[] | undefined;
   /** Details that support `text`, shown if no cause explains the finding. */
   readonly evidence?: readonly string[] | undefined;
+  /** It names the reason for failing requests, so it precedes other problems of its severity. */
+  readonly isDirectEvidence?: boolean | undefined;
   readonly remedy: Step;
   readonly source: string;
 };

@@ -145,10 +145,15 @@ describe("the API server's client certificate", () => {
 });
 
 describe('with a client that etcd keeps rejecting', () => {
-  const withRejections = (samples: readonly ClusterSample[], kind: string, certificates?: CertificateSample[]) =>
+  const withRejections = (
+    samples: readonly ClusterSample[],
+    kind: string,
+    certificates?: CertificateSample[],
+    severity: 'critical' | 'warning' = 'critical',
+  ) =>
     samples.map((sample): ClusterSample => {
       const times = { firstAt: sample.at - minute, lastAt: sample.at, periods: 12 };
-      const finding = { kind, severity: 'critical', summary: 'rejected', client: '127.0.0.1', ...times } as const;
+      const finding = { kind, severity, summary: 'rejected', client: '127.0.0.1', ...times } as const;
       const warnings = [{ memberId: idOf('a'), count: 300, text: 'rejected connection', finding }];
       return { ...sample, certificates, diagnostics: { warnings } };
     });
@@ -159,6 +164,14 @@ describe('with a client that etcd keeps rejecting', () => {
     const { headline, why, others } = getDiagnosis(view);
     expect(headline).toBe("The API server's client certificate has expired: etcd rejects it.");
     expect([why[0], others]).toEqual(['etcd logged at least 300 times in 1m00s: rejected connection', []]);
+  });
+
+  test('a rejection now precedes an expiry next month', () => {
+    const expiring = { what: 'API server client /a.crt', notAfter: beginning + 20 * day, isOfApiServer: true };
+    const samples = withRejections(samplesUntil(4, all(quiet)), 'tls-refused', [expiring], 'warning');
+    expect(getDiagnosis(viewOf(samples)).headline).toBe('a: rejected (repeated in its log).');
+    // Without writes, a rejected client on a Kubernetes node is an outage.
+    expect(getDiagnosis(viewOf(withLeases(samples, (at) => at - minute))).badge.label).toBe('UNHEALTHY');
   });
 
   test('the log explains the stale leases', () => {

@@ -19,9 +19,11 @@ export const logWarningCheck: Check = {
   evaluateMember: (member, { moment }, facts) => {
     const warning = findRepeatedWarning(moment, facts, member);
     if (warning === undefined) return undefined;
-    const { severity, summary, client } = warning.finding;
+    const { severity, summary, client, isTransient } = warning.finding;
+    const isOutage = isApiServer(client, facts) && facts.totals.putsPerSecond === 0;
     return {
-      severity,
+      severity: isOutage ? 'critical' : severity,
+      isDirectEvidence: !isTransient,
       value: warning.count,
       unit: 'count',
       text: `${summary} (repeated in its log)`,
@@ -61,8 +63,11 @@ export function findRepeatedWarning(moment: Moment, facts: Facts, member: Member
 export const describeRepeats = ({ count, text, finding: { firstAt, lastAt } }: RepeatedWarning): string =>
   `logged at least ${formatTimes(count)} in ${formatDuration((lastAt - firstAt) / 1000)}: ${text}`;
 
-const describeClient = (address: string, { controlPlane }: Facts): string =>
-  controlPlane !== undefined && isLoopback(address)
+const isApiServer = (address: string | undefined, { controlPlane }: Facts): boolean =>
+  controlPlane !== undefined && address !== undefined && isLoopback(address);
+
+const describeClient = (address: string, facts: Facts): string =>
+  isApiServer(address, facts)
     ? 'the client is on this host, so it is probably the API server'
     : `the last connection came from ${address}`;
 
