@@ -38,8 +38,7 @@ export function createPodHost(files: Record<string, string>) {
   mkdirSync(join(root, podDirectory), { recursive: true });
   const dataDir = makeDataDirectory(join(root, 'data'));
   const longAgo = Date.now() / 1000 - 86_400;
-  for (const path of ['member', 'member/wal/0000000000000001-000000000000000b.wal'])
-    utimesSync(join(dataDir, path), longAgo, longAgo);
+  utimesSync(join(dataDir, 'member/wal/0000000000000001-000000000000000b.wal'), longAgo, longAgo);
   const searchLocal = async () => ({ found: [{ dataDir, distribution: 'kubeadm' }] });
   const auto = createAutoDiagnostics({ hostRoot: root, searchLocal } as unknown as LocalConnection, 60_000);
   onTestFinished(auto.close);

@@ -9,9 +9,9 @@ import { createWindowFeed, maxResponseMs } from '../../loop/feed.ts';
 import { type SamplingExtension, sampleFeed } from '../../loop/measure.ts';
 import type { AskUser } from '../../model/core/consent.ts';
 import type { DiagnosticResult, LoadSize } from '../../model/core/diagnostic.ts';
-import { isBreached } from '../../model/core/severity.ts';
 import { getBackupThresholds } from '../../model/metrics/thresholds.ts';
 import type { MonitorOptions } from '../../model/monitor.ts';
+import { isOnThisHost } from '../../model/sample/access.ts';
 import { type FailOn, levelsToExitCode } from '../../model/summary/verdict.ts';
 import { explainNoMember } from '../../model/view/members.ts';
 import type { ClusterView } from '../../model/view/view.ts';
@@ -161,7 +161,7 @@ async function observeCluster(
   const timeoutMs = Math.min(connection.commandTimeoutMs, hostOnly ? maxResponseMs : Number.POSITIVE_INFINITY);
   const feed = createWindowFeed(async () => connection, windowSeconds, timeoutMs);
   // The fsync probe reports the requested window.
-  const confirmsDisk = hostOnly && chosen.every(({ id }) => id !== 'fsync');
+  const confirmsDisk = hostOnly && chosen.some(({ id }) => id === 'disk') && chosen.every(({ id }) => id !== 'fsync');
   const options = {
     windowSeconds: confirmsDisk ? Math.max(windowSeconds, slowDiskWindowSeconds) : windowSeconds,
     thresholds,
@@ -186,10 +186,7 @@ const slowDiskWindowSeconds = 6;
 const confirmSlowDisk: SamplingExtension = {
   isNeeded: ({ members, historySeconds }) =>
     historySeconds < slowDiskWindowSeconds - 1.5 &&
-    members.some(({ readings: { walFsyncP99, proposalsPending } }) => {
-      const isSuspect = isBreached(walFsyncP99.level) || (proposalsPending.value ?? 0) > 0;
-      return isSuspect && (walFsyncP99.observations ?? 0) < 5;
-    }),
+    members.some(({ sample, readings }) => isOnThisHost(sample) && (readings.walFsyncP99.observations ?? 0) < 5),
   maxMs: 4000,
 };
 

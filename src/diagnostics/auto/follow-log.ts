@@ -36,7 +36,7 @@ export async function openLogFollower(
   return undefined;
 }
 
-async function findNewestFile(pattern: string, root: string): Promise<string | undefined> {
+export async function findNewestFile(pattern: string, root: string): Promise<string | undefined> {
   const host = openHost(root);
   const paths = await runBlockingReads(() => globHostFiles(host, pattern).map((path) => host.path(path)));
   let newest: { readonly path: string; readonly mtimeMs: number } | undefined;

@@ -1,12 +1,12 @@
-import { join } from 'node:path';
+import { getDistributionProfile } from '../../model/commands/distributions.ts';
 import { findOngoingLoop, maxLoopRunSeconds } from '../../model/history/logged-loop.ts';
 import { getStartTime } from '../../model/history/process-start.ts';
 import type { LoggedStall } from '../../model/sample/auto-diagnostics.ts';
 import type { LoggedExit, UnfinishedStart } from '../../model/sample/log-sample.ts';
 import type { ClusterSample, MemberSample, SampleError } from '../../model/sample/sample.ts';
 import { sumSeries } from '../../model/sample/series-index.ts';
-import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
 import { dropUnlistedIds } from '../../util/collections.ts';
+import { findNewestFile } from './follow-log.ts';
 import type { FindServers, LocalServer } from './local-servers.ts';
 import type { LogFingerprint } from './read-log-tail.ts';
 import type { Watcher } from './watcher.ts';
@@ -113,13 +113,12 @@ export function watchExits(findServers: FindServers): Watcher {
   };
 }
 
-/** Whether the serving process created the data directory, so that the log has no exit to read. */
-async function isFirstRun({ location: { dataDir }, memberId }: LocalServer, { members }: ClusterSample) {
-  const member = members.find(({ id }) => id === memberId);
-  const startedAt = member?.status && readStartTime(member);
-  if (dataDir === undefined || startedAt === undefined) return false;
-  const { mtimeMs = 0 } = await guardedFs.stat(join(dataDir, 'member')).catch(() => ({ mtimeMs: undefined }));
-  return mtimeMs >= startedAt;
+/** A serving container that has never restarted has no exit to read. */
+async function isFirstRun({ location, memberId }: LocalServer, { members }: ClusterSample): Promise<boolean> {
+  if (members.find(({ id }) => id === memberId)?.status === undefined) return false;
+  const [first] = location.logs ?? getDistributionProfile(location.distribution).logs;
+  const path = first !== undefined && 'files' in first ? await findNewestFile(first.files, location.root) : undefined;
+  return path?.endsWith('/etcd/0.log') === true;
 }
 
 /** The IDs of the members without a Status, and the failing endpoints that belong to no member. */

@@ -7,9 +7,9 @@ import type { WarningTally } from './tally-warnings.ts';
 import type { Watcher } from './watcher.ts';
 
 const windowMs = 60_000;
-/** The time between two reads. `busy` follows a read with more than `busyLines` warnings. */
-const delayMs = { notServing: 4000, normal: 10_000, busy: 20_000, journal: 60_000 };
-const busyLines = 30;
+/** The time between two reads. A log with many new warnings is `busy`. A few are read sooner, to notice their end. */
+const delayMs = { short: 4000, normal: 10_000, busy: 20_000, journal: 60_000 };
+const busyLines = 60;
 /** Fewer warnings per read are kept unparsed, so that a healthy member never loads the parser. */
 const minLines = 5;
 
@@ -52,7 +52,7 @@ export function watchWarnings(findServers: FindServers): Watcher {
 
   return {
     observe(sample) {
-      if (hashConnections(sample, servers) !== searchedFor) return sample.mono >= lastRunMono + delayMs.notServing;
+      if (hashConnections(sample, servers) !== searchedFor) return sample.mono >= lastRunMono + delayMs.short;
       return servers.length > 0 && sample.mono >= lastRunMono + waitMs;
     },
     async run(sample, signal) {
@@ -116,5 +116,5 @@ function pickDelay({ follower, warnings }: FollowedLog, newLines: number, isServ
   if (warnings === undefined) return delayMs.journal;
   if (follower.isJournal) return isServing && warnings.length === 0 ? delayMs.journal : delayMs.busy;
   if (newLines > busyLines) return delayMs.busy;
-  return isServing ? delayMs.normal : delayMs.notServing;
+  return isServing && !warnings.some(({ finding }) => finding) ? delayMs.normal : delayMs.short;
 }
