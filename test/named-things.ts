@@ -89,7 +89,7 @@ const otherFlags = new Set([
   // what etcd had in earlier releases: --enable-v2 is read up to its digit
   ...['--enable-v', '--proxy', '--log-output', '--log-package-levels', '--logger', '--next-cluster-version-compatible'],
   // kube-apiserver
-  ...['--etcd-compaction-interval', '--etcd-servers', '--v'],
+  ...['--etcd-cafile', '--etcd-certfile', '--etcd-compaction-interval', '--etcd-servers', '--v'],
   // etcdctl, journalctl, crictl, kubectl
   ...['--learner', '--no-pager', '--peer-urls'],
   // etcdutl, talosctl, k0s, cluster-backup.sh of OpenShift, docker, grep

@@ -394,17 +394,17 @@ spec:
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="log-warning", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: repeated warning in the local log."
-            description: Check the members that it names.
+            description: Run etcdoc diagnose logs on the host of this member.
         - alert: EtcdRepeatedFailure
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="repeated-failure", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: repeated failures."
-            description: Check the members that it names.
+            description: Run etcdoc check on the host of this member. Do not stop another voter.
         - alert: EtcdLeasesStale
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="leases-stale", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: Kubernetes leases not renewed."
-            description: Check the members that it names.
+            description: Check that the API server is running, then its log and its client certificate for etcd.
         - alert: EtcdLimit
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check=~"limit-.+", severity=~"warning|critical"}) > 0
           annotations:

@@ -5,7 +5,7 @@ import { guardedFs, runBlockingReads } from '../../system/guarded-fs/guarded-fs.
 import type { EtcdLocation } from '../diagnostic.ts';
 
 /** Whole lines of a log. `followsGap` is set if lines before them were skipped. */
-export type LogChunk = { readonly text: string; readonly followsGap: boolean };
+type LogChunk = { readonly text: string; readonly followsGap: boolean };
 
 /** Reads what a log has gained, but never more than a fixed amount, however fast it grows. */
 export type LogFollower = {

@@ -3,7 +3,7 @@ import { isPresent, type Optional, onHost, type Step } from '../core/step.ts';
 import type { ProbeEvidence } from '../sample/log-sample.ts';
 
 /** The facts that make advice specific. A log file by itself has none of them. */
-export type ExitDetails = {
+type ExitDetails = {
   /** The flag, file or address that the error names. */
   readonly subject?: string | undefined;
   readonly host?: { readonly label: string } | undefined;

@@ -2,7 +2,7 @@ import { onHost, type Step } from '../core/step.ts';
 import type { DistributionProfile } from './distribution-profile.ts';
 import type { CommandTarget } from './endpoint.ts';
 
-export type StartRequest = {
+type StartRequest = {
   /** Where etcd has to run, such as "cp-1 or cp-2". */
   readonly hosts: string;
   /** Such as "to restore quorum". */

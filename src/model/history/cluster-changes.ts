@@ -1,10 +1,10 @@
 import { dropOldestEntries } from '../../util/collections.ts';
+import { type Absence, classifyAbsence } from '../sample/absence.ts';
 import { type Access, countVoters, getAccess, hasNoData, hasResponded, isUnstarted } from '../sample/access.ts';
 import { findReportedLeader, isSameLeader, type ReportedLeader } from '../sample/raft-status.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import { type CordonedNode, createCordonTracker } from './cordoned-nodes.ts';
 import { createDivergenceDetector, type Divergence } from './divergence.ts';
-import { type Absence, classifyAbsence } from './dropouts.ts';
 import { createLockTracker, type LockProgress } from './lock-progress.ts';
 import { createMaintenanceTracker, type NodeMaintenance } from './node-maintenance.ts';
 import { getLocalStartTime } from './process-start.ts';

@@ -1,11 +1,7 @@
 import { clamp } from '../../util/math.ts';
 import { timings } from '../core/timings.ts';
-import { getAccess, isHostUnreachable, isLearner, isOnThisHost, seesLeader } from '../sample/access.ts';
-import type { ClusterSample, MemberSample } from '../sample/sample.ts';
+import type { Absence } from '../sample/absence.ts';
 import type { Moment } from './moment.ts';
-
-/** How a running member is missing from its cluster: it does not respond, or it responds but has lost the others. */
-export type Absence = 'silent' | 'no-route' | 'cut-off';
 
 /** `at` is wall ms. The way in which a member is missing can change during one dropout. */
 export type Dropout = { readonly absences: readonly Absence[]; readonly at: number; readonly seconds: number };
@@ -13,27 +9,11 @@ export type Dropout = { readonly absences: readonly Absence[]; readonly at: numb
 /** Interruptions of one process in short succession. The last one can still be going on. */
 export type DropoutSeries = { readonly dropouts: readonly Dropout[]; readonly isAbsent: boolean };
 
-/** Returns undefined if the member is present, has exited, or could be hidden by a problem of etcdoc's own host. */
-export function classifyAbsence({ members }: ClusterSample, member: MemberSample): Absence | undefined {
-  const hasLeader = seesLeader(member);
-  if (hasLeader === true) return undefined;
-  const others = members.filter((other) => other !== member && !isLearner(other));
-  const isClusterUp = others.some((other) => seesLeader(other) === true);
-  const isLocal = isOnThisHost(member);
-  if (hasLeader === false)
-    return isClusterUp || (isLocal && others.length > 1 && others.every(isSilent)) ? 'cut-off' : undefined;
-  if (!isSilent(member) || !(isClusterUp || isLocal)) return undefined;
-  return isHostUnreachable(member.statusError) ? 'no-route' : 'silent';
-}
-
-const isSilent = (member: MemberSample): boolean =>
-  getAccess(member) === 'down' && (member.statusError?.kind === 'timeout' || isHostUnreachable(member.statusError));
-
 /** Dropouts further apart than this are separate problems. */
 const maxPauseSeconds = 300;
 const minWaitSeconds = 60;
 
-/** Returns the series only while another dropout is expected, and the current one is not much longer than the others. */
+/** Returns the series while another dropout is expected, unless the current one is much longer than the others. */
 export function findDropouts(moment: Moment, id: string): DropoutSeries | undefined {
   const changes = moment.memberChanges(id, 'absence');
   const lastChange = changes.at(-1);

@@ -51,6 +51,7 @@ const withoutMetrics: readonly CheckId[] = [
   'planned-reboot',
   'nodes-cordoned',
   'leases-stale',
+  'repeated-failure',
 ];
 
 describe('the table of checks', () => {

@@ -71,7 +71,7 @@ test('never claims that writes work while less than a quorum responds', async ()
   const { latest } = await playTo('quorum-lost-and-regained', 10);
   const { badge, headline, effect } = getDiagnosis(latest ?? clusterView([]));
   expect([latest?.quorum.state, badge.label]).toEqual(['unknown', 'AT RISK']);
-  expect([headline, effect]).toEqual(['Only 1 of 3 voters is healthy, 2 needed.', 'Whether writes work is unknown.']);
+  expect([headline, effect]).toEqual(['cp-1 and cp-2 are unreachable.', 'Whether writes work is unknown.']);
 });
 
 test('lists unresponsive members once, in a single sentence', () => {
