@@ -48,6 +48,7 @@ const endings: readonly (readonly [words: string, ending: Partial<Ended>])[] = [
     // The members of test/real/recovery can be listening on the default port at the same time.
     { code: 3, stdout: expect.stringMatching(/clients: (.* port 2379|\d+ connections? from )/) },
   ],
+  ['^etcdoc check$', { code: 3, stdout: expect.stringMatching(/no\s+etcd\s+was\s+found/) }],
   ['etcdoc diagnose disk', { code: 3, stdout: expect.stringContaining("etcd's data directory was not found") }],
   ['etcdoc diagnose logs', { code: 3, stdout: expect.stringContaining('no etcd log line was found') }],
   ['^etcdoc diagnose writers', { code: 3, stderr: expect.stringContaining('all members are unreachable') }],

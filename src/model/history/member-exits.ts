@@ -11,7 +11,6 @@ import {
   findOngoingLoop,
   type LoggedLoop,
   maxBackoffSeconds,
-  maxLoopRunSeconds,
   weighRun,
 } from './logged-loop.ts';
 import type { ColumnDefinition, Moment } from './moment.ts';
@@ -41,8 +40,8 @@ export type MemberExit = {
 const minWaitSeconds = 30;
 /** The kubelet doubles its backoff each time. This adds a margin. */
 const backoffFactor = 2.5;
-/** Nothing suggests a series if a member has run this long since its only interruption. */
-const settleSeconds = 100;
+/** A longer run starts a new series: without the log, slower restarts cannot be told from maintenance. */
+const recoverySeconds = 100;
 
 const noExits: ExitSeries = { observed: [], repeated: [], isLoop: false, isOngoing: false };
 const getCache = memoizeRecent<Moment, Map<string, ExitSeries>>(() => new Map());
@@ -52,10 +51,9 @@ export function findRecentExits(moment: Moment, id: string): ExitSeries {
   // This fills the column while the sample is unpacked.
   moment.column(startColumn, id);
   const access = moment.memberChanges(id, 'access').at(-1);
-  const run = moment.memberChanges(id, 'run').at(-1);
-  const waitSeconds = (run?.value.run ?? 0) < crashLoopExits ? settleSeconds : maxLoopRunSeconds;
-  const isSettled = [access, run].every((change) => !change?.sampleNumber || moment.secondsSince(change) > waitSeconds);
-  if (access?.value !== 'down' && isSettled && !hasStartedWithin(moment, id, settleSeconds)) return noExits;
+  const changes = [access, moment.memberChanges(id, 'run').at(-1)];
+  const isSettled = changes.every((change) => !change?.sampleNumber || moment.secondsSince(change) > recoverySeconds);
+  if (access?.value !== 'down' && isSettled && !hasStartedWithin(moment, id, recoverySeconds)) return noExits;
   return getOrCreate(getCache(moment), id, () => assessExits(moment, id));
 }
 
@@ -101,14 +99,15 @@ function assessExits(moment: Moment, id: string): ExitSeries {
   const hasEarlierExits = wasInitiallyDown && last?.evidence === 'peers' && disconnects !== undefined;
   const wasInitiallyLooping =
     initial !== undefined &&
-    (findFrequentDisconnects(initial.moment, id)?.everySeconds ?? Number.POSITIVE_INFINITY) < settleSeconds &&
+    (findFrequentDisconnects(initial.moment, id)?.everySeconds ?? Number.POSITIVE_INFINITY) < recoverySeconds &&
     (wasInitiallyDown
       ? last !== undefined || run?.evidence === 'responses'
       : hasStartedWithin(initial.moment, id, timings.startSeconds));
   const isLoop = wasInitiallyLooping || (hasEarlierExits ? 2 : 1) + sum(weights) >= crashLoopExits;
   if (run !== undefined) {
     const longestSeconds = Math.max(0, ...repeated.map(({ ranSeconds }) => ranSeconds));
-    const isOngoing = moment.secondsSince(run.from) < estimateNextExitSeconds(longestSeconds);
+    const isOngoing =
+      moment.secondsSince(run.from) < Math.min(estimateNextExitSeconds(longestSeconds), recoverySeconds);
     return { observed, repeated, isLoop, isOngoing };
   }
   if (last === undefined) return noExits;
@@ -178,7 +177,7 @@ const wasHostOff = (run: Run, now: Observation): boolean =>
 
 function recordExit(scan: Scan, run: Run, { mono }: Moment, isDown: boolean): void {
   const ranSeconds = run.to.secondsSince(run.from);
-  if (ranSeconds >= maxLoopRunSeconds) [scan.observed, scan.initial] = [[], undefined];
+  if (ranSeconds >= recoverySeconds) [scan.observed, scan.initial] = [[], undefined];
   // The last page of an exiting process can look like the first page of a new one.
   const isSameExit = isDown && ranSeconds === 0 && scan.observed.at(-1)?.mono === run.from.mono;
   if (!isSameExit) scan.observed.push({ mono, evidence: run.evidence, ranSeconds });

@@ -61,12 +61,3 @@ test.each<[string, MemberPlans]>([
 ])('%s is no series', (_, plans) => {
   expect(listChecks(60, plans)).not.toContain('repeated-failure');
 });
-
-test('restarts minutes apart are a series too', () => {
-  const period = 150;
-  const plans: MemberPlans = (at) => {
-    const process_start_time_seconds = beginning / 1000 + at - (at % period) + 8;
-    return { c: at % period < 10 ? 'down' : { page: pageAfter(at % period, { process_start_time_seconds }) } };
-  };
-  expect(getDiagnosis(viewAfter(5 * period + 120, plans)).headline).toMatch(/^c keeps restarting/);
-});

@@ -159,7 +159,7 @@ export const nodeRolesCheck: Check = {
       text: isReset ? `etcd has only ${plural(members, '# member')}: ${mismatches[0]}` : mismatches.join('; '),
       remedy:
         live.length > 0 || isReset
-          ? 'Compare the member list on each of these nodes (etcdoc check), then add the missing members (etcdoc rescue member NAME), or delete the nodes.'
+          ? 'Compare the member list on each of these nodes (etcdoc check), then add the missing members (etcdoc rescue member NAME).'
           : 'Unless a node is joining or leaving, or this is by design, remove a permanently lost node from both Kubernetes and etcd (etcdoc rescue member NAME).',
       source: 'the node-role.kubernetes.io labels of the nodes in etcd',
     };

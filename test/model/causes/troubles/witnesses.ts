@@ -37,5 +37,10 @@ export const withUnresolved = (unresolved: UnresolvedNames): ClusterSample[] =>
 
 export const witnessIncidents = {
   'node-without-member': [besideNode(), besideNode({ etcdUrl: 'https://10.0.0.4:2380' })],
-  'peer-name-unresolved': [withUnresolved({ names: ['c'], isConclusive: true })],
+  'peer-name-unresolved': [
+    // A test replaces the URLs of the members with real ones, and then runs the lookup of this name.
+    changeMember(withUnresolved({ names: ['localhost'], isConclusive: true }), 'c', {
+      peerUrls: ['https://localhost:2380'],
+    }),
+  ],
 };
