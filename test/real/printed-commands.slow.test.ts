@@ -35,6 +35,11 @@ const endings: readonly (readonly [words: string, ending: Partial<Ended>])[] = [
   [' compaction ', { stdout: expect.stringMatching(/^compacted revision \d+$/m) }],
   // etcdctl has it since 3.6, of which there is no package.
   [' downgrade cancel', { stderr: expect.stringContaining('unknown command "downgrade"') }],
+  // Without a connection, because it is meant for a host of the side that the user keeps.
+  [
+    '^etcdoc rescue member NAME --peer-url \\S+$',
+    { code: 3, stdout: expect.stringContaining('All members are unreachable') },
+  ],
   // The cluster is healthy here. test/real/recovery follows these guides through real failures.
   ['rescue quorum', { code: 0, stdout: expect.stringContaining('The cluster has quorum') }],
   [
