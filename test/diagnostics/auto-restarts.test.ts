@@ -1,8 +1,11 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { runToEnd } from '../../src/diagnostics/diagnostic.ts';
+import { buildLogRows } from '../../src/diagnostics/server-log/assess.ts';
+import { readLogEvidence } from '../../src/diagnostics/server-log/evidence.ts';
 import { findOngoingLoop } from '../../src/model/history/logged-loop.ts';
-import { diagnosed } from './named-log.ts';
+import { diagnosed, directoryOf } from './named-log.ts';
 import { createPodHost, podDirectory, podLine, runningMember, stoppedMember } from './pod-host.ts';
 
 const started = (at: number) =>
@@ -87,6 +90,22 @@ test.each([
 ])('a container that was killed with the reason %s', async (reason, headline) => {
   const host = createPodHost({ ...toFiles({ 0: started(9000) }), ...killedContainer(5, reason) });
   expect((await host.poll(stoppedMember('c'))).headline).toBe(headline);
+});
+
+test('a kill by the probe ranks above the slow requests and the client exit before it', async () => {
+  const slow = podLine(150, 'warn', 'apply request took too long', { took: '1s' }).repeat(4);
+  const exit =
+    'F1230 20:00:00.000000 1 instance.go:232] Error creating leases: error creating storage factory: context deadline exceeded';
+  const root = directoryOf({
+    ...toFiles({ 0: started(9000) + slow, 1: started(2) }),
+    ...killedContainer(5),
+    'var/log/pods/kube-system_kube-apiserver-c_1/kube-apiserver/0.log': `${new Date(Date.now() - 140_000).toISOString()} stderr F ${exit.replace(/\d{4} [\d:]{8}/, new Date(Date.now() - 140_000).toISOString().replace(/^\d+-(\d+)-(\d+)T(.{8}).*/, '$1$2 $3'))}\n`,
+  });
+  const location = { root, distribution: 'kubeadm', clientPorts: [] } as const;
+  const evidence = await runToEnd(readLogEvidence({ location, log: {}, signal: new AbortController().signal }));
+  const rows = buildLogRows(evidence ?? expect.fail('not read'), Date.now(), []);
+  expect(rows.map(({ severity }) => severity)).toContain('critical');
+  expect(rows[0]?.description).toMatch(/^etcd was killed without an OOM, probably by its liveness probe/);
 });
 
 test('a new log file is read at once, however long etcd has been down', async () => {

@@ -90,7 +90,9 @@ function withKubelet(row: LogSummaryRow, { history, probe }: MemberEvidence, sco
   const reason = probe === undefined ? 'and reports no error' : describeProbe(probe);
   const name = `etcd ${loop ? 'keeps being' : 'was'} ${isStop ? 'stopped' : 'killed'}${scope} ${reason}`;
   const advice = formatExitAdvice(probe === undefined ? 'stopped-by-kubelet' : 'liveness-probe');
-  return { ...row, severity: 'warning', name, description: `${name} (${restarts})`, advice };
+  // The failed requests of a frozen etcd precede the kill, so their times do not link them to it.
+  const isFinalExit = row.isFinalExit || probe === 'killed';
+  return { ...row, severity: 'warning', isFinalExit, name, description: `${name} (${restarts})`, advice };
 }
 
 /** A start that has taken this long is stuck. A shorter one could be cut off by the end of the log. */

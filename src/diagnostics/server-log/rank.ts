@@ -10,7 +10,7 @@ export type RankedRow = LineStats & {
   readonly pattern: LogKind;
   readonly severity: Severity;
   readonly isRecent: boolean;
-  /** Whether a member's log ends with an exit of this kind. */
+  /** Whether a member's log ends with an exit of this kind, or the kubelet killed its last container. */
   readonly isFinalExit: boolean;
   /** The row that probably caused this one. */
   readonly explainedBy?: LogKind | undefined;
