@@ -1,7 +1,5 @@
-import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
-import { promisify } from 'node:util';
 import { parseShellVariables, readFlags } from '../../collector/discovery/command-line.ts';
 import { type RancherProduct, readRancherSettings } from '../../collector/discovery/distributions/rancher.ts';
 import { existsOnHost, type HostFiles, openHost } from '../../collector/discovery/host-files.ts';
@@ -10,15 +8,9 @@ import { readUnit } from '../../collector/discovery/systemd/read-unit.ts';
 import { canSeePath, detectVisibility } from '../../collector/discovery/visibility.ts';
 import { findQueriedEtcd, type LocalConnection } from '../../collector/wal/local-connection.ts';
 import { type DistributionId, getRancherRoot } from '../../model/commands/distributions.ts';
-import {
-  getRescuePaths,
-  type HostPrograms,
-  type RancherSetup,
-  type RescueHost,
-} from '../../model/recovery/evidence.ts';
+import { getRescuePaths, type RancherSetup, type RescueHost } from '../../model/recovery/evidence.ts';
 import { canBlockOn, runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
 import { UsageError } from '../../text/errors.ts';
-import { quoteShellArg } from '../../util/strings.ts';
 
 /** The local member. Its own `dataDir` and `walDir` include the host root. */
 export type LocalMember = {
@@ -122,32 +114,4 @@ function readRancherSetup(files: HostFiles, product: RancherProduct): RancherSet
       Object.keys(environment).some((name) => /^(RKE2|K3S)_(?!URL$|TOKEN$)/.test(name)),
     isProvisioned: existsOnHost(files, `${config}.d/50-rancher.yaml`),
   };
-}
-
-/** Asks the installed etcd tools for their versions. sudo often drops /usr/local/bin from the PATH. */
-export async function readHostPrograms(): Promise<HostPrograms> {
-  const commands = ['etcdutl', '/usr/local/bin/etcdutl', 'etcdctl', '/usr/local/bin/etcdctl'];
-  const tools = (await Promise.all(commands.map(readToolVersion))).flat();
-  const isOnPath = (process.env.PATH ?? '').split(':').some((directory) => existsSync(join(directory, 'etcdoc')));
-  const self = [process.execPath, ...(process.versions.bun ? [] : process.argv.slice(1, 2))];
-  return {
-    etcdoc: isOnPath ? 'etcdoc' : self.map(quoteShellArg).join(' '),
-    isRoot: process.getuid?.() === 0,
-    hasEtcdctl: tools.some(({ command }) => command === 'etcdctl'),
-    // etcdctl 3.6 no longer restores snapshots.
-    restoreTools: tools.filter(({ command, version }) => command.endsWith('utl') || /^3\.[45]\./.test(version)),
-    arch: process.arch === 'x64' ? 'amd64' : process.arch,
-  };
-}
-
-async function readToolVersion(command: string): Promise<HostPrograms['restoreTools']> {
-  try {
-    const options = { timeout: 10_000, killSignal: 'SIGKILL', env: { PATH: process.env.PATH } } as const;
-    const version = /version: (3\.\d+\.\d+)/.exec(
-      (await promisify(execFile)(command, ['version'], options)).stdout,
-    )?.[1];
-    return version === undefined ? [] : [{ command, version }];
-  } catch {
-    return [];
-  }
 }
