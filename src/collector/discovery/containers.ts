@@ -15,6 +15,8 @@ export type ContainerRun = {
   readonly args: readonly string[];
   /** Only the variables that are passed into the container. */
   readonly environment: Variables;
+  /** Lowest priority first. Those without a file are on the command line. */
+  readonly variableSources: readonly { readonly file: string | undefined; readonly variables: Variables }[];
   readonly environmentFiles: readonly string[];
   /** Maps a container path to the host. An unmounted path gets the prefix `container:`, so it cannot be opened. */
   readonly toHostPath: (path: string) => string;
@@ -55,12 +57,10 @@ export function parseContainerRun(
   const getValues = (...names: readonly string[]) =>
     options.flatMap(([name, value]) => (names.includes(name) ? value : []));
   const environmentFiles = getValues('--env-file');
-  // Docker does not strip quotes in an env file.
-  const lines = environmentFiles.flatMap((file) => host.text(file)?.split('\n') ?? []);
-  const variables = [...lines, ...getValues('-e', '--env')].flatMap((line) => {
-    const [, name, value = getOwn(hostEnv, name ?? '')] = /^\s*([A-Za-z_]\w*)(?:=(.*))?$/s.exec(line) ?? [];
-    return name === undefined || value === undefined ? [] : [[name, value] as const];
-  });
+  const variableSources = [
+    ...environmentFiles.map((file) => ({ file, lines: host.text(file)?.split('\n') ?? [] })),
+    { file: undefined, lines: getValues('-e', '--env') },
+  ].map(({ file, lines }) => ({ file, variables: parseRunVariables(lines, hostEnv) }));
   const volumeDir = volumeDirs[basename(command[programIndex] ?? '')];
   const mounts = [
     ...getValues('-v', '--volume').map((text) => text.split(':')),
@@ -73,12 +73,22 @@ export function parseContainerRun(
   const usesHostNetwork = getValues('--net', '--network').includes('host');
   return {
     args,
-    environment: Object.fromEntries(variables),
+    environment: Object.assign({}, ...variableSources.map(({ variables }) => variables)) as Variables,
+    variableSources,
     environmentFiles,
     toHostPath: (path) => resolveMountedPath(mounts, path) ?? `container:${path}`,
     publishPorts: (settings) =>
       usesHostNetwork ? settings : mapPublishedPorts(settings, getValues('-p', '--publish')),
   };
+}
+
+/** Docker does not strip quotes, and takes a name without a value from its own environment. */
+function parseRunVariables(lines: readonly string[], hostEnv: Variables): Variables {
+  const variables = lines.flatMap((line) => {
+    const [, name, value = getOwn(hostEnv, name ?? '')] = /^\s*([A-Za-z_]\w*)(?:=(.*))?$/s.exec(line) ?? [];
+    return name === undefined || value === undefined ? [] : [[name, value] as const];
+  });
+  return Object.fromEntries(variables);
 }
 
 /** Splits the arguments of `run` at the image name. */

@@ -24,6 +24,13 @@ export type EtcdServer = {
 /** The settings by how etcd receives them, each keyed by flag name. A source is missing if it is unused or unread. */
 export type SettingsBySource = {
   readonly [source in 'flags' | 'environment' | 'configFile']?: Readonly<Record<string, string>> | undefined;
+} & { readonly config?: ConfigFileDetails | undefined };
+
+/** `configFile` omits the keys that have an empty string or no value at all. Some releases reject those. */
+type ConfigFileDetails = {
+  readonly path: string;
+  readonly emptyKeys: readonly string[];
+  readonly nullKeys: readonly string[];
 };
 
 type ServerOptions = {

@@ -205,7 +205,10 @@ export function readEtcdConfigFile(host: HostFiles, path: string): SettingsRead 
   // An empty string selects the default.
   const settings = Object.entries(toFlagValues(Object.fromEntries(entries))).filter(([, value]) => value !== '');
   const configFile = Object.fromEntries(settings);
-  return { state: 'settings', settings: configFile, sources: { configFile } };
+  const topLevel = Object.entries(isRecord(read.value) ? read.value : {});
+  const listKeys = (blank: '' | null) => topLevel.flatMap(([key, value]) => (value === blank ? key : []));
+  const config = { path, emptyKeys: listKeys(''), nullKeys: listKeys(null) };
+  return { state: 'settings', settings: configFile, sources: { configFile, config } };
 }
 
 /** In a config file, etcd reads these flags only from its two TLS sections. */

@@ -60,7 +60,7 @@ export function openHost(root = '/') {
     },
     /** Returns an empty list if the directory is absent or unreadable. */
     list: (hostPath: string) => orUndefined(() => readdirSync(toGuardedPath(hostPath))) ?? [],
-    stat: (hostPath: string): Pick<Stats, 'uid' | 'mode'> | undefined =>
+    stat: (hostPath: string): (Pick<Stats, 'uid' | 'mode'> & Partial<Pick<Stats, 'size' | 'ctimeMs'>>) | undefined =>
       orUndefined(() => statSync(toGuardedPath(hostPath))),
     /** Returns the target of a symlink, or undefined if the path is not a readable symlink. */
     readLink: (hostPath: string) => orUndefined(() => readlinkSync(toGuardedPath(hostPath, join(root, hostPath)))),

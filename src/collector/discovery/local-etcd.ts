@@ -9,7 +9,7 @@ import { type EtcdServer, isAdvertised, matchListenAddress } from './etcd-server
 import { type HostFiles, openHost } from './host-files.ts';
 import { resolveToLocalAddresses } from './local-addresses.ts';
 import { isUntrusted } from './process-owner.ts';
-import { isInSameNamespace } from './processes.ts';
+import { isInSameNamespace, readProcessPlacement } from './processes.ts';
 import type { TcpAddress } from './tcp-table.ts';
 
 /** An etcd on this host. Paths already include the host root. */
@@ -196,11 +196,7 @@ function findProcessLogs(
 ): readonly ServerLogLocation[] | undefined {
   const output = isInSameNamespace(host, pid, 'mnt') ? host.readLink(`/proc/${pid}/fd/2`) : undefined;
   if (output?.startsWith('/') && !output.startsWith('/dev/')) return [{ files: output }];
-  const cgroups = host.text(`/proc/${pid}/cgroup`) ?? '';
-  const isPod = /kubepods/.test(cgroups);
-  // A container's unit belongs to its runtime.
-  const isInContainer = isPod || /docker|libpod|containerd|crio/.test(cgroups);
-  const unit = /\/system\.slice\/(?:[^/\n]+\/)*([^/\n]+\.service)(?:\/|$)/m.exec(cgroups)?.[1];
-  if (unit !== undefined && !isInContainer) return [{ unit }];
+  const { isPod, unit } = readProcessPlacement(host, pid);
+  if (unit !== undefined) return [{ unit }];
   return distribution !== 'process' || isPod ? undefined : [];
 }

@@ -18,6 +18,21 @@ export function findProcesses(host: HostFiles, program: string, limit = defaultM
   return found;
 }
 
+/** Returns undefined if the process has exited, or is a program that embeds etcd. */
+export function readEtcdProcess(host: HostFiles, pid: number): Process | undefined {
+  const args = readNullSeparated(host, `/proc/${pid}/cmdline`);
+  return args !== undefined && basename(args[0] ?? '').startsWith('etcd') ? { pid, args } : undefined;
+}
+
+/** Whether a process runs in a pod, and its systemd unit. A container has none, because its unit is the runtime's. */
+export function readProcessPlacement(host: HostFiles, pid: number) {
+  const cgroups = host.text(`/proc/${pid}/cgroup`) ?? '';
+  const isPod = /kubepods/.test(cgroups);
+  const isInContainer = isPod || /docker|libpod|containerd|crio/.test(cgroups);
+  const unit = /\/system\.slice\/(?:[^/\n]+\/)*([^/\n]+\.service)(?:\/|$)/m.exec(cgroups)?.[1];
+  return { isPod, unit: isInContainer ? undefined : unit };
+}
+
 export function listPids(host: HostFiles): number[] {
   const names = host.list('/proc').filter((name) => /^\d+$/.test(name));
   return names.map(Number).toSorted((a, b) => a - b);

@@ -1,6 +1,7 @@
 import { getStartTime } from '../../model/history/process-start.ts';
 import { hasResponded, hasSlowResponse, isScrapeSkipped, isUnstarted } from '../../model/sample/access.ts';
 import type { HostSample, HostStats, StartFiles } from '../../model/sample/host-sample.ts';
+import type { NextStartSample } from '../../model/sample/next-start.ts';
 import type { ClusterSample, MemberSample, StartFlags } from '../../model/sample/sample.ts';
 import { waitAtMost } from '../../system/deadline.ts';
 import { listHangs } from '../../system/guarded-fs/guarded-fs.ts';
@@ -8,9 +9,11 @@ import { shorten } from '../../text/shorten.ts';
 import { dropUnlistedIds, getOrCreate } from '../../util/collections.ts';
 import { isDue } from '../../util/time.ts';
 import type { HostFiles } from '../discovery/host-files.ts';
+import type { NextStartQuery } from '../discovery/next-start.ts';
 import { hasNoAddress } from '../discovery/visibility.ts';
 import { type LocalConnection, toDataLocation } from '../wal/local-connection.ts';
 import { type DataLocation, findWalOwner } from '../wal/wal-files.ts';
+import { type CachedRead, createCachedRead } from './cached-read.ts';
 import { addConfiguredMember } from './configured-member.ts';
 import { listNetworkDevices, readHostStats, readUptime } from './host-stats.ts';
 import { openKernelFiles, ticksPerSecond } from './kernel-files.ts';
@@ -43,6 +46,7 @@ type MemberRun = {
   disk?: MemberDisk | undefined;
   space?: CachedRead<HostStats>;
   processFiles?: { readonly mono: number; readonly threads: number | undefined; readonly files: ProcessFiles };
+  nextStart?: CachedRead<NextStartSample>;
   readStartFiles?: () => Promise<StartFiles | undefined>;
   startFiles?: { readonly mono: number; readonly files: StartFiles | undefined };
 };
@@ -109,6 +113,17 @@ export function createLocalHosts(connection: Partial<LocalConnection>) {
     }
   };
 
+  const inspectSettings = async (sample: ClusterSample) => {
+    for (const run of runs.values()) {
+      if (run.local === undefined) continue;
+      run.nextStart ??= watchNextStart(connection.hostRoot, () => ({
+        pid: run.local?.process?.pid,
+        dataDir: getDataDir(run.disk),
+      }));
+      await run.nextStart.refresh(sample);
+    }
+  };
+
   const listFiles = (run: MemberRun, { pid, threads }: ProcessStat, member: MemberSample, sample: ClusterSample) => {
     const { mono, intervalSeconds } = sample;
     // A CPU limit that was just set could explain a slow response.
@@ -139,7 +154,9 @@ export function createLocalHosts(connection: Partial<LocalConnection>) {
         swapUsedBytes: machine.swapUsedBytes,
       }),
     };
-    return { ...machine, ...etcdStats, ...run.space?.get(), ...(run.disk && readDeviceStats(host.polled, run.disk)) };
+    const nextStart = run.nextStart?.get();
+    const deviceStats = run.disk && readDeviceStats(host.polled, run.disk);
+    return { ...machine, ...etcdStats, ...run.space?.get(), ...deviceStats, ...(nextStart && { nextStart }) };
   };
 
   /** `/debug/vars` is not read from a member whose metrics come from another port, which is usual for the local one. */
@@ -157,6 +174,7 @@ export function createLocalHosts(connection: Partial<LocalConnection>) {
     // Status-only polls read no metrics, and skip this too.
     if (!sample.members.every(isScrapeSkipped)) await inspectStartFiles(sample);
     await measureSpace(sample);
+    await inspectSettings(sample);
     devices ??= listNetworkDevices(host);
     const machine = readHostStats(host.polled, devices, lastMachine);
     lastMachine = machine;
@@ -186,6 +204,16 @@ export function createLocalHosts(connection: Partial<LocalConnection>) {
   };
 }
 
+function watchNextStart(hostRoot: string | undefined, getQuery: () => NextStartQuery): CachedRead<NextStartSample> {
+  return createCachedRead(inspectEverySeconds, async () => {
+    const { inspectNextStart } = await import('./forced-start.ts');
+    return inspectNextStart(hostRoot, getQuery());
+  });
+}
+
+const getDataDir = (disk: MemberDisk | undefined): string | undefined =>
+  disk?.databaseDirectory?.replace(/(\/member)?\/snap$/, '');
+
 function addHungFileSystems(sample: ClusterSample): ClusterSample {
   const hungFileSystems = listHangs().map(({ mountPoint, type, path, seconds }) => ({
     mountPoint: shorten(mountPoint),
@@ -203,7 +231,10 @@ const searchEverySeconds = 300;
 const searchWaitMs = 200;
 
 /** Adds disk usage to members that have local files but no visible process. The WAL identifies the member. */
-function createOfflineDisks(connection: Pick<LocalConnection, 'dataDir' | 'walDir' | 'searchLocal'>, files: HostFiles) {
+function createOfflineDisks(
+  connection: Pick<LocalConnection, 'dataDir' | 'walDir' | 'searchLocal' | 'hostRoot'>,
+  files: HostFiles,
+) {
   const locations = new Map<string, DataLocation>();
   const usageById = new Map<string, CachedRead<HostSample>>();
   let searchedMono: number | undefined;
@@ -220,11 +251,16 @@ function createOfflineDisks(connection: Pick<LocalConnection, 'dataDir' | 'walDi
 
   const watchDisk = (id: string) => {
     const readSpace = createSpaceReader();
-    return createCachedRead(measureOfflineEverySeconds, async (): Promise<HostSample | undefined> => {
+    let settings: CachedRead<NextStartSample> | undefined;
+    return createCachedRead(measureOfflineEverySeconds, async (sample): Promise<HostSample | undefined> => {
       const disk =
         (await findDiskByPath(toDataLocation(connection), id)) ?? (await findDiskByPath(locations.get(id), id));
       const upSeconds = disk && readUptime(files);
-      return disk === undefined || upSeconds === undefined ? undefined : { upSeconds, ...(await readSpace(disk)) };
+      if (disk === undefined || upSeconds === undefined) return undefined;
+      settings ??= watchNextStart(connection.hostRoot, () => ({ dataDir: getDataDir(disk) }));
+      const [space] = await Promise.all([readSpace(disk), settings.refresh(sample)]);
+      const nextStart = settings.get();
+      return { upSeconds, ...space, ...(nextStart && { nextStart }) };
     });
   };
 
@@ -260,35 +296,6 @@ function createOfflineDisks(connection: Pick<LocalConnection, 'dataDir' | 'walDi
       const searching = search().catch(() => {});
       await waitAtMost(searching, searchWaitMs);
       return { ...sample, members: await addDisks(sample) };
-    },
-  };
-}
-
-/** How long a sample waits for a read. A one-shot command has no later sample to receive a slow result. */
-const waitMs = { first: 2500, later: 200 };
-
-type CachedRead<T> = ReturnType<typeof createCachedRead<T>>;
-
-/** Caches a periodic disk read, so that a slow disk cannot delay samples. A failed read makes the value unknown. */
-function createCachedRead<T>(everySeconds: number, read: () => Promise<T | undefined>) {
-  let value: T | undefined;
-  let readMono: number | undefined;
-  let isReading = false;
-
-  const readNow = async () => {
-    isReading = true;
-    value = await read().catch(() => undefined);
-    isReading = false;
-  };
-
-  return {
-    get: () => value,
-    /** Returns undefined if no read is due. */
-    refresh: ({ mono, intervalSeconds }: ClusterSample): Promise<unknown> | undefined => {
-      if (isReading || !isDue(mono, readMono, everySeconds, intervalSeconds)) return undefined;
-      const ms = readMono === undefined ? waitMs.first : waitMs.later;
-      readMono = mono;
-      return waitAtMost(readNow(), ms);
     },
   };
 }

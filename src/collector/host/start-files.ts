@@ -1,6 +1,7 @@
 import { statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { type CaFile, caFlags, type StartFiles, type VolatileData } from '../../model/sample/host-sample.ts';
+import { toVariableName } from '../../model/sample/next-start.ts';
 import { guardedFs, runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
 import { findMountForPath } from '../../system/mount-table.ts';
 import { readTrustedCas } from '../../system/pem/pem-files.ts';
@@ -66,7 +67,7 @@ async function openCaFiles(host: HostFiles, { pid, name, startTicks }: ProcessSt
   if (environment === undefined) return [];
   const files = openProcessRoot(openHost(host.root), process);
   const toAbsolute = (path: string) => resolve(host.readLink(`/proc/${pid}/cwd`) ?? '/', path);
-  let readSetting = (flag: string) => flags[flag] ?? environment[`ETCD_${flag.toUpperCase().replaceAll('-', '_')}`];
+  let readSetting = (flag: string) => flags[flag] ?? environment[toVariableName(flag)];
   const configFile = readSetting('config-file');
   if (configFile) {
     const { readEtcdConfigFile } = await import('../discovery/evaluate-settings.ts');

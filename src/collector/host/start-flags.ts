@@ -1,3 +1,4 @@
+import { isTrueSetting } from '../../model/sample/next-start.ts';
 import type { StartFlags } from '../../model/sample/sample.ts';
 import { readFlags } from '../discovery/command-line.ts';
 
@@ -12,7 +13,7 @@ export function toStartFlags(args: readonly string[]): StartFlags | undefined {
   return {
     heartbeatMs: parseMs('heartbeat-interval'),
     electionMs: parseMs('election-timeout'),
-    forcesNewCluster: /^(1|t|true)$/i.test(flags['force-new-cluster'] ?? '') || undefined,
+    forcesNewCluster: isTrueSetting(flags['force-new-cluster']) || undefined,
     hasExperimental: Object.keys(flags).some((name) => name.startsWith('experimental-')),
     tuning: Object.entries(flags)
       .filter(isTuningFlag)

@@ -20,6 +20,7 @@ import {
   type MemberNode,
   type RoleNodes,
 } from '../../model/sample/kubernetes-sample.ts';
+import { type ForcedStart, forcingOptions, settingKinds } from '../../model/sample/next-start.ts';
 import {
   certificateUsages,
   type KnownPeer,
@@ -78,6 +79,16 @@ const startFiles = z.object({
   caFiles: z.array(caFile).max(caFlags.length).readonly().optional(),
 } satisfies FieldSchemas<StartFiles>);
 
+const forcedStart = z
+  .object({
+    kind: z.enum(settingKinds),
+    file: zText.optional(),
+    option: z.enum(forcingOptions).optional(),
+    needsReload: z.boolean().optional(),
+    isInUnit: z.boolean().optional(),
+  } satisfies Record<keyof ForcedStart, z.ZodType>)
+  .transform((forced): ForcedStart => ({ ...forced, file: forced.file }));
+
 const etcdProcess = z.object({ pid: zUnsigned, state: z.enum(processStates) } satisfies FieldSchemas<EtcdProcess>);
 
 const hostNumber = zNumber.min(0).optional();
@@ -88,6 +99,7 @@ export const hostSchema = z.object({
   upSeconds: zSeconds,
   etcdStartSeconds: zSeconds.optional(),
   startFiles: startFiles.optional(),
+  nextStart: z.object({ forced: forcedStart.optional() }).optional(),
   etcdProcess: etcdProcess.optional(),
   from: zText.optional(),
 } satisfies FieldSchemas<HostSample>);

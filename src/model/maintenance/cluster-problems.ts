@@ -9,6 +9,7 @@ import type { Facts } from '../view/facts.ts';
 import { hasIssue } from '../view/member-state.ts';
 import { describeUnqueriedVoters, isVoter, listUnqueriedVoters } from '../view/quorum.ts';
 import type { Alarm, MemberView } from '../view/view.ts';
+import { listForcedMembers } from './forced-cluster.ts';
 import { describeLock, findActiveLock, grantLockPermission, lockPermission } from './lock.ts';
 import { listPartitionedPairs } from './peer-links.ts';
 import { findVoterProblem } from './voter-problems.ts';
@@ -49,7 +50,8 @@ export type ProblemId =
   | 'defrag'
   | 'snapshot'
   | 'leader-changes'
-  | 'no-commits';
+  | 'no-commits'
+  | 'force-new-cluster';
 
 /**
  * Lists the problems, most fundamental first. It reads facts and never findings, so alert settings cannot open a gate.
@@ -62,6 +64,7 @@ export const listClusterProblems: (facts: Facts) => readonly ClusterProblem[] = 
     facts.quorum.state === 'lost' && no('no-quorum', 'there is no quorum', 'bring voters back (see etcdoc check)'),
     ...checkAlarms(facts),
     checkLock(facts),
+    ...checkForcedStarts(facts),
     ...facts.members.map(checkMember),
     ...checkUnknownMembers(facts),
     ...checkRaft(facts),
@@ -117,6 +120,14 @@ function checkLock(facts: Facts): ClusterProblem | undefined {
   if (lock === undefined) return undefined;
   const { brief, reason, release } = describeLock(lock, facts);
   return { ...no('lock', reason, release, !lock.isPermanent), brief, exemptId: lock.memberId };
+}
+
+/** Blocks the maintenance of every member, because the forced one can restart at any time. */
+function checkForcedStarts(facts: Facts): readonly ClusterProblem[] {
+  return listForcedMembers(facts).map(({ member, isCertain, reason, remedy }) => ({
+    ...(isCertain ? no : unknown)('force-new-cluster', reason, remedy),
+    brief: `${member.label} ${isCertain ? 'has' : 'was started with'} force-new-cluster`,
+  }));
 }
 
 function checkMember(member: MemberView): ClusterProblem | undefined {

@@ -48,7 +48,7 @@ export function findDrainBlockers(facts: Facts, member: MemberView): readonly Bl
   if (member.state.kind === 'never-started' && prerequisite?.id !== 'unreachable') return [];
   if (prerequisite !== undefined) return [prerequisite];
   const rejoin = isDown ? [] : findRejoinBlockers(facts, member);
-  if (!isVoter(member)) return rejoin;
+  if (!isVoter(member)) return [...problems, ...rejoin].toSorted((a, b) => rank(a) - rank(b));
   if (facts.quorum.voters === 1) return [onlyVoter];
   const others = facts.members.filter((other) => other.id !== member.id && isVoter(other));
   const context = { facts, member, others, healthy: others.filter((other) => findVoterProblem(other) === undefined) };

@@ -38,6 +38,8 @@ const blockedGates: Readonly<Record<ProblemId, readonly Gate[]>> = {
   snapshot: ['drain'],
   // A leader transfer can be the cure.
   'leader-changes': ['drain', 'upgrade'],
+  // A recovery has its own step that removes the setting.
+  'force-new-cluster': ['drain', 'drain-down', 'drain-learner', 'upgrade'],
 };
 
 /** Returns the problems that block a gate, most fundamental first. `subjectId` is the member under maintenance. */

@@ -1,3 +1,5 @@
+import type { NextStartSample } from './next-start.ts';
+
 /** Kernel counters of a host. Those that begin with `etcd` cover only the member's process. */
 export const hostCounters = [
   /** The total time of all CPUs, followed by its busy, steal and iowait parts. */
@@ -46,6 +48,7 @@ export type HostSample = HostStats & {
   /** The host's uptime when the etcd process started, if the process is visible. */
   readonly etcdStartSeconds?: number | undefined;
   readonly startFiles?: StartFiles | undefined;
+  readonly nextStart?: NextStartSample | undefined;
   /** Read only while the member does not respond. */
   readonly etcdProcess?: EtcdProcess | undefined;
   /** The URL of the daemon that relayed this data. Samples repeat it until the daemon has newer data. */

@@ -41,7 +41,10 @@ test('ignores empty values and misplaced keys, as etcd does', () => {
   expect(readEtcdConfigFile(openHost(root), config)).toEqual({
     state: 'settings',
     settings: { 'client-cert-auth': 'true' },
-    sources: { configFile: { 'client-cert-auth': 'true' } },
+    sources: {
+      configFile: { 'client-cert-auth': 'true' },
+      config: { path: config, emptyKeys: ['data-dir'], nullKeys: [] },
+    },
   });
 });
 

@@ -131,6 +131,9 @@ const sample: EveryField<ClusterSample> = {
         upSeconds: 86_400.25,
         etcdStartSeconds: 31.07,
         etcdProcess: { pid: 77, state: 'stopped' },
+        nextStart: {
+          forced: { kind: 'flag', file: '/etc/unit', option: 'etcd-arg', needsReload: true, isInUnit: true },
+        },
         startFiles: {
           volatileData: { storage: 'overlay', path: '/data' },
           caFiles: [{ flag: 'trusted-ca-file', path: '/ca.crt', notAfter: 1_790_000_000_000, change: 'extended' }],

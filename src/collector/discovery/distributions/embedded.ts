@@ -1,3 +1,4 @@
+import { type ForcedStart, isTrueSetting } from '../../../model/sample/next-start.ts';
 import { getNested } from '../../../util/json.ts';
 import {
   type DiscoveryOutcome,
@@ -72,11 +73,23 @@ function probeEmbedded(
 /** k0s starts etcd as a child process, with flags derived from k0s.yaml and certificates in the data directory. */
 export const k0s: DistributionProbe = { id: 'k0s', probe: probeK0s };
 
-function probeK0s(host: HostFiles): ProbedLocation[] {
+export function findK0sForcedStart(host: HostFiles): ForcedStart | undefined {
+  const { config, read } = readK0sConfig(host);
+  if (read.state !== 'value') return undefined;
+  const extraArgs = toFlagValues(getNested(read.value, 'spec', 'storage', 'etcd', 'extraArgs'));
+  if (!isTrueSetting(extraArgs['force-new-cluster'])) return undefined;
+  return { kind: 'config-key', file: config, option: 'extraArgs' };
+}
+
+function readK0sConfig(host: HostFiles) {
   const unitFlags = readFlags(readUnit(host, 'k0scontroller.service')?.args ?? []);
   const config = unitFlags.config ?? '/etc/k0s/k0s.yaml';
+  return { unitFlags, config, read: readHostYaml(host, config) };
+}
+
+function probeK0s(host: HostFiles): ProbedLocation[] {
+  const { unitFlags, config, read } = readK0sConfig(host);
   const data = unitFlags['data-dir'] ?? '/var/lib/k0s';
-  const read = readHostYaml(host, config);
   if (read.state === 'value') return [probeK0sStorage(host, config, data, read.value)];
   const location = probeK0sStorage(host, config, data, undefined);
   if (read.state === 'absent' && unitFlags.config === undefined) return [location];

@@ -7,6 +7,7 @@ import {
   dropAbsent,
   markConfigured,
   notEtcd,
+  type ProbedLocation,
   probeFile,
   toFailedOutcome,
 } from '../candidate.ts';
@@ -106,13 +107,17 @@ export const systemd: DistributionProbe = {
   probe: (host) => {
     const unit = readUnit(host, 'etcd.service');
     if (unit === undefined) return [{ path: '/etc/systemd/system/etcd.service', outcome: absentOutcome }];
-    const container = parseContainerRun(host, unit.args, unit.environment);
-    const path = [...unit.environmentFiles, ...(container?.environmentFiles ?? [])].findLast((file) =>
-      existsOnHost(host, file),
-    );
-    return [{ path: path ?? unit.path, outcome: evaluateUnit(host, unit, container) }];
+    return [probeUnit(host, unit)];
   },
 };
+
+export function probeUnit(host: HostFiles, unit: SystemdUnit): ProbedLocation {
+  const container = parseContainerRun(host, unit.args, unit.environment);
+  const path = [...unit.environmentFiles, ...(container?.environmentFiles ?? [])].findLast((file) =>
+    existsOnHost(host, file),
+  );
+  return { path: path ?? unit.path, outcome: evaluateUnit(host, unit, container) };
+}
 
 function evaluateUnit(host: HostFiles, unit: SystemdUnit, container: ContainerRun | undefined): DiscoveryOutcome {
   const containerFiles = container?.environmentFiles ?? [];

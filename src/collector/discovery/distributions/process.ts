@@ -22,7 +22,7 @@ export function probeProcesses(host: HostFiles, limit?: number): ProbedLocation[
   return locations.toSorted((a, b) => Number(isUntrusted(a.outcome)) - Number(isUntrusted(b.outcome)));
 }
 
-function evaluateProcess(host: HostFiles, process: Process): DiscoveryOutcome {
+export function evaluateProcess(host: HostFiles, process: Process): DiscoveryOutcome {
   const environment = readEtcdEnvironment(host, process);
   const flags = readFlags(process.args.slice(1));
   // Settings that the flags lack could be in the environment.

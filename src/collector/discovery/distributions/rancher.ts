@@ -1,4 +1,5 @@
 import { distributionProfiles } from '../../../model/commands/distributions.ts';
+import { type ForcedStart, isTrueSetting } from '../../../model/sample/next-start.ts';
 import {
   type DiscoveryOutcome,
   type DistributionProbe,
@@ -112,13 +113,35 @@ export function readRancherSettings(host: HostFiles, product: RancherProduct) {
   const dropIns = host.list(`${config}.d`).filter((file) => /\.ya?ml$/.test(file));
   const isMissing = config === named && dropIns.length === 0 && !existsOnHost(host, config);
   let failure: ProbedLocation | undefined = isMissing ? { path: config, outcome: toMissingConfig(config) } : undefined;
-  let fromFiles: Settings = {};
+  const files: { readonly path: string; readonly values: Settings }[] = [];
   for (const path of [config, ...dropIns.toSorted().map((file) => `${config}.d/${file}`)]) {
     const read = readHostYaml(host, path);
-    if (read.state === 'value') fromFiles = { ...fromFiles, ...toFlagValues(read.value) };
+    if (read.state === 'value') files.push({ path, values: toFlagValues(read.value) });
     else if (read.state !== 'absent') failure ??= { path, outcome: toConfigFailure(path, read) };
   }
+  const fromFiles = Object.assign({}, ...files.map(({ values }) => values)) as Settings;
   const dataDir = flags['data-dir'] ?? flags.d ?? fromFiles['data-dir'] ?? getVariable('DATA_DIR');
   const settings: Settings = { ...fromFiles, ...flags, ...(dataDir !== undefined && { 'data-dir': dataDir }) };
-  return { settings, config, failure };
+  return { settings, config, failure, files, unit };
 }
+
+/** Finds a `cluster-reset`, or an `etcd-arg` with force-new-cluster, that the next start of the server would apply. */
+export function findRancherForcedStart(host: HostFiles, product: RancherProduct): ForcedStart | undefined {
+  const { settings, files, unit } = readRancherSettings(host, product);
+  const args = unit?.args ?? [];
+  const inUnit = { kind: 'flag', file: unit?.execStart.file, isInUnit: true } as const;
+  if (isTrueSetting(readFlags(args)['cluster-reset'])) return { ...inUnit, option: 'cluster-reset' };
+  if (isTrueSetting(settings['cluster-reset'])) {
+    const file = files.findLast(({ values }) => values['cluster-reset'] !== undefined)?.path;
+    return { kind: 'config-key', file, option: 'cluster-reset' };
+  }
+  if (args.some(hasForcingArg)) return { ...inUnit, option: 'etcd-arg' };
+  // A later file replaces the list, unless its key ends with a plus sign.
+  const first = files.findLastIndex(({ values }) => values['etcd-arg'] !== undefined);
+  const forcing = files
+    .slice(Math.max(first, 0))
+    .find(({ values }) => hasForcingArg(`${values['etcd-arg']},${values['etcd-arg+']}`));
+  return forcing && { kind: 'config-key', file: forcing.path, option: 'etcd-arg' };
+}
+
+const hasForcingArg = (text: string): boolean => /(^|[,=])-*force-new-cluster=true(,|$)/i.test(text);

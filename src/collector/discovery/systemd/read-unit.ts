@@ -4,7 +4,14 @@ import { parseExecStart, parseUnitAssignments, parseUnitEnvFile, splitUnitValue 
 
 /** A service's expanded command line and its environment. */
 export type SystemdUnit = {
+  readonly name: string;
   readonly path: string;
+  /** The unit and its drop-ins. */
+  readonly files: readonly string[];
+  /** The effective `ExecStart=` as written, and the file that has it. */
+  readonly execStart: { readonly line: string; readonly file: string };
+  /** Lowest priority first. */
+  readonly variableSources: readonly VariableSource[];
   readonly args: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
   readonly workingDir: string;
@@ -16,6 +23,13 @@ export type SystemdUnit = {
   readonly missingFile?: string | undefined;
   /** The first file that we lack permission to read. */
   readonly deniedFile?: string | undefined;
+};
+
+/** Variables and the file that sets them. Unlike a unit, an environment file is read again at each start. */
+export type VariableSource = {
+  readonly file: string;
+  readonly variables: Readonly<Record<string, string>>;
+  readonly isEnvFile: boolean;
 };
 
 /** Reads a service and its drop-ins. Returns undefined if the service is absent or masked. */
@@ -30,25 +44,33 @@ export function readUnit(host: HostFiles, requestedName: string): SystemdUnit | 
       if (read.state === 'denied') denied.push(file);
       return read.state === 'text' ? [{ file, text: read.text }] : [];
     });
-  const settings = parseServiceSection(readFiles([path, ...dropIns]).map(({ text }) => text));
+  const settings = parseServiceSection(readFiles([path, ...dropIns]));
   const specifiers = createSpecifiers(host, name, path);
   const expand = (text: string) => expandSpecifiers(text, specifiers) ?? [];
-  const getValues = (key: string) => settings.get(key) ?? [];
+  const getValues = (key: string) => settings.get(key)?.map(({ value }) => value) ?? [];
 
-  const inlineVariables = getValues('Environment')
-    .flatMap((value) => splitUnitValue(value, true))
-    .flatMap(expand)
-    .flatMap(parseVariable);
+  const inlineSources = (settings.get('Environment') ?? []).flatMap(({ file, value }) =>
+    splitUnitValue(value, true)
+      .flatMap(expand)
+      .flatMap(parseVariable)
+      .map((variables) => ({ file, variables, isEnvFile: false })),
+  );
   const expandFiles = (value: string) =>
     [expand(value.replace(/^-/, ''))].flat().flatMap((pattern) => globHostFiles(host, pattern));
   const files = getValues('EnvironmentFile').flatMap(expandFiles);
   const read = readFiles(files);
-  const variables = [...inlineVariables, ...read.map(({ text }) => parseUnitEnvFile(text))];
-  const environment = Object.assign({}, ...variables) as Record<string, string>;
+  const fileSources = read.map(({ file, text }) => ({ file, variables: parseUnitEnvFile(text), isEnvFile: true }));
+  const variableSources = [...inlineSources, ...fileSources];
+  const environment = Object.assign({}, ...variableSources.map(({ variables }) => variables)) as Record<string, string>;
+  const { value: line = '', file = path } = settings.get('ExecStart')?.at(-1) ?? {};
   const directory = getValues('WorkingDirectory').flatMap(expand).at(-1)?.replace(/^-/, '');
   return {
+    name,
     path,
-    args: parseExecStart(getValues('ExecStart').at(-1) ?? '', { expand, environment }),
+    files: [path, ...dropIns],
+    execStart: { line, file },
+    variableSources,
+    args: parseExecStart(line, { expand, environment }),
     environment,
     workingDir: directory?.startsWith('/') ? directory : '/',
     user: getValues('DynamicUser').length > 0 ? undefined : getValues('User').flatMap(expand).at(-1),
@@ -61,10 +83,11 @@ export function readUnit(host: HostFiles, requestedName: string): SystemdUnit | 
 }
 
 /** Collects the values of each key in `[Service]`. An empty value resets the list. */
-function parseServiceSection(texts: readonly string[]): ReadonlyMap<string, readonly string[]> {
-  const settings = new Map<string, readonly string[]>();
-  for (const { section, key, value } of texts.flatMap(parseUnitAssignments))
-    if (section === 'Service') settings.set(key, value === '' ? [] : [...(settings.get(key) ?? []), value]);
+function parseServiceSection(files: readonly { readonly file: string; readonly text: string }[]) {
+  const settings = new Map<string, readonly { readonly file: string; readonly value: string }[]>();
+  for (const { file, text } of files)
+    for (const { section, key, value } of parseUnitAssignments(text))
+      if (section === 'Service') settings.set(key, value === '' ? [] : [...(settings.get(key) ?? []), { file, value }]);
   return settings;
 }
 

@@ -1,3 +1,4 @@
+import type { SettingKind } from '../../sample/next-start.ts';
 import { compareVersions, toMinorVersion } from '../../sample/versions.ts';
 
 /** Flags that only some releases from 3.4 on accept. `name=value` stands for one value or feature gate. */
@@ -96,8 +97,6 @@ export function findFlagReplacement(flag: string, versions: readonly string[]): 
   const [name = ''] = replacement?.split('=') ?? [];
   return versions.every((version) => isFlagAccepted(name, version)) ? replacement : undefined;
 }
-
-export type SettingKind = 'flag' | 'variable' | 'config-key';
 
 /**
  * What a release does with a setting that it does not accept. Unknown variables and config keys are ignored, which

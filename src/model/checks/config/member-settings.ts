@@ -5,7 +5,7 @@ import { findDifferences } from '../../view/member-differences.ts';
 import { findQuotaMismatch } from '../../view/quota.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type Check, isSubjectDown, listMissingMetrics, listUnmeasured } from '../check.ts';
-import { reportRestartRisks } from './restart-risks.ts';
+import { describeForcedStart, findForcedStart } from './forced-start.ts';
 
 const flagCheckDefaults: Pick<Check, 'unmeasured' | 'notApplicable' | 'isInconclusive'> = {
   unmeasured: (facts) => listUnmeasured(facts, ({ sample }) => (sample.flags ? undefined : noFlagsReason)),
@@ -54,15 +54,31 @@ export const electionTimeoutCheck: Check = {
   },
 };
 
+/** A command line alone is not enough, because a variable can set it too. */
+const hasReadSettings = ({ sample }: MemberView): boolean =>
+  sample.host?.nextStart !== undefined || findForcedStart(sample) !== undefined;
+
+function explainUnreadSettings(member: MemberView): string | undefined {
+  if (hasReadSettings(member)) return undefined;
+  return member.sample.flags
+    ? "only the command line is known; the environment needs etcdoc on the member's host"
+    : noFlagsReason;
+}
+
 export const forceNewClusterCheck: Check = {
   id: 'force-new-cluster',
   title: 'started with --force-new-cluster',
-  inputs: 'the command line of each member, from /debug/vars or its process',
-  ...flagCheckDefaults,
-  evaluateMember: (member, _, facts) => {
-    if (!member.sample.flags?.forcesNewCluster) return undefined;
+  inputs: 'the flags, environment and config file of a local member; the command line of the others, from /debug/vars',
+  unmeasured: (facts) => listUnmeasured(facts, explainUnreadSettings),
+  notApplicable: (members) =>
+    members.some((member) => member.sample.flags || hasReadSettings(member)) ? undefined : noFlagsReason,
+  isInconclusive: isSubjectDown,
+  evaluateMember: ({ sample }) => {
+    const forced = findForcedStart(sample);
+    if (forced === undefined) return undefined;
+    const { text, remedy } = describeForcedStart(forced);
     const source = 'etcd configuration: an unsafe flag, meant for a single start';
-    return reportRestartRisks('force-new-cluster', member, facts, source);
+    return { severity: 'warning', text: `it ${text}`, remedy: `${capitalize(remedy)}.`, source };
   },
 };
 

@@ -56,13 +56,7 @@ export function listLatentFaults({ sample }: MemberView, { members, at }: Facts,
 type RiskRule = (member: MemberView, facts: Facts) => RestartRisk | undefined;
 
 /** Worst first. */
-const rules: readonly RiskRule[] = [
-  checkStorage,
-  checkForceNewCluster,
-  checkOwnCertificate,
-  checkPeersCertificates,
-  checkCaFiles,
-];
+const rules: readonly RiskRule[] = [checkStorage, checkOwnCertificate, checkPeersCertificates, checkCaFiles];
 
 const dataLoss = { check: 'restart-risk', canRejoin: 'no', losesData: true } as const;
 const storageRisks: Readonly<Record<VolatileData['storage'], Omit<RestartRisk, 'id' | 'remedy'>>> = {
@@ -100,19 +94,6 @@ function checkStorage({ sample }: MemberView, { members }: Facts): RestartRisk |
       : `stop etcd, copy its data directory to a volume and start it there. If stopping removes the container, ${rebuild}`;
   const remedy = `Save a snapshot on persistent storage. Then ${fix}`;
   return { id: storage, evidence: `etcd has its files open in ${path}`, remedy, ...storageRisks[storage] };
-}
-
-/** Only the running command line is known. If the flag has been removed since, a restart is safe. */
-function checkForceNewCluster({ sample }: MemberView): RestartRisk | undefined {
-  if (!sample.flags?.forcesNewCluster) return undefined;
-  return {
-    id: 'force-new-cluster',
-    check: 'force-new-cluster',
-    canRejoin: 'unknown',
-    text: 'it was started with --force-new-cluster, which drops all other members at every start',
-    remedy:
-      'Remove the flag from its unit or manifest, then restart etcd. The change is visible only after that restart',
-  };
 }
 
 /** The CA names of K3s, RKE2 and kOps, which reissue expired certificates when they start. */
@@ -221,7 +202,7 @@ export const restartRiskCheck: Check = {
 };
 
 /** One warning for all the restart risks of a member that belong to this check. */
-export function reportRestartRisks(
+function reportRestartRisks(
   check: CheckId,
   member: MemberView,
   facts: Facts,

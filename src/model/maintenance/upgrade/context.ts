@@ -1,8 +1,8 @@
 import type { ClusterConditions } from '../../checks/config/conditions.ts';
-import type { SettingKind } from '../../checks/config/etcd-flags.ts';
 import type { Commands } from '../../commands/commands.ts';
 import type { DistributionId } from '../../commands/distributions.ts';
 import type { Step } from '../../core/step.ts';
+import type { SettingKind } from '../../sample/next-start.ts';
 import type { Facts } from '../../view/facts.ts';
 
 /** What was read about a member in addition to the samples. It holds no setting's value and no key. */

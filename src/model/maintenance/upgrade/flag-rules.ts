@@ -3,11 +3,11 @@ import {
   findFlagReplacement,
   getSettingEffect,
   isFlagAccepted,
-  type SettingKind,
   versionedFlags,
 } from '../../checks/config/etcd-flags.ts';
 import { getDistributionUpgrade } from '../../checks/config/upgrade-facts.ts';
 import { getDistributionProfile } from '../../commands/distributions.ts';
+import type { SettingKind } from '../../sample/next-start.ts';
 import {
   liveCheckRemedy,
   type UpgradeContext,

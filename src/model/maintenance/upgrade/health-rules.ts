@@ -18,6 +18,7 @@ const releasedIds: Readonly<Partial<Record<ProblemId, string>>> = {
   'degraded-member': 'health',
   'no-status': 'health',
   divergence: 'health',
+  'force-new-cluster': 'restart-risk',
 };
 
 function checkCluster({ facts }: UpgradeContext) {

@@ -1,0 +1,192 @@
+import { basename } from 'node:path';
+import type { DistributionId } from '../../model/commands/distributions.ts';
+import { type SettingKind, type SettingOrigin, toVariableName } from '../../model/sample/next-start.ts';
+import { parseContainerRun } from './containers.ts';
+import { distributionProbes, isSameDataDir } from './discover.ts';
+import { probeUnit } from './distributions/host-services.ts';
+import { evaluateProcess, probeProcesses } from './distributions/process.ts';
+import type { EtcdServer } from './etcd-server.ts';
+import type { HostFiles } from './host-files.ts';
+import { isUntrusted } from './process-owner.ts';
+import { openProcessRoot, readEtcdProcess, readProcessPlacement } from './processes.ts';
+import { readUnit, type SystemdUnit, type VariableSource } from './systemd/read-unit.ts';
+
+/** One description of how etcd is started: a unit, a manifest, a distribution's files or the running process. */
+export type Launch = {
+  readonly id: DistributionId;
+  readonly path: string;
+  readonly server: EtcdServer;
+  /** False for a wrapper script, or a file that is only known by its usual location. Either can have more settings. */
+  readonly isComplete: boolean;
+  readonly unit?: SystemdUnit | undefined;
+  /** The file that has the command line. */
+  readonly flagFile?: string | undefined;
+  /** Lowest priority first. */
+  readonly variableSources: readonly VariableSource[];
+  /** The host path of the config file that etcd reads instead of flags and variables. */
+  readonly configFile?: string | undefined;
+};
+
+export type NextStart = {
+  /** The best description of the next start. */
+  readonly launch: Launch;
+  /** What the host's files say, even if they are incomplete. */
+  readonly configured: Launch | undefined;
+  readonly running: Launch | undefined;
+};
+
+/** Identifies a local etcd. `dataDir` includes the host root. */
+export type NextStartQuery = { readonly dataDir?: string | undefined; readonly pid?: number | undefined };
+
+/** Decides which settings a local etcd reads when it starts again. Call it inside `runBlockingReads`. */
+export function readNextStart(host: HostFiles, query: NextStartQuery): NextStart | undefined {
+  const running = findRunning(host, query);
+  const configured = findConfigured(host, query.dataDir ?? running?.server.dataDir, query.pid ?? running?.server.pid);
+  if (configured?.isComplete) return { launch: configured, configured, running };
+  // Whatever a wrapper adds is visible only in the process.
+  const launch = running ?? configured;
+  return launch && { launch, configured, running };
+}
+
+/**
+ * Lists the places that give a setting a value. Beside a config file, etcd ignores flags and variables. Two results
+ * are a conflict: etcd does not start with both a flag and a variable for one setting.
+ */
+export function listSettingUses(launch: Launch, name: string): readonly (SettingOrigin & { readonly value: string })[] {
+  const { flags, environment, configFile } = launch.server.sources ?? {};
+  const use = (kind: SettingKind, value: string | undefined, file: string | undefined) =>
+    value === undefined ? [] : [{ kind, file, value }];
+  if (configFile !== undefined) return use('config-key', configFile[name], launch.configFile);
+  return [
+    ...use('flag', flags?.[name], findFlagFile(launch, name)),
+    ...use('variable', environment?.[name] || undefined, findVariableSource(launch, name)?.file),
+  ];
+}
+
+export const findVariableSource = ({ variableSources }: Launch, name: string): VariableSource | undefined =>
+  variableSources.findLast(({ variables }) => Object.hasOwn(variables, toVariableName(name)));
+
+/** A unit can take flags from a variable, such as Debian's `$DAEMON_ARGS`. */
+function findFlagFile({ unit, flagFile, variableSources }: Launch, name: string): string | undefined {
+  const pattern = new RegExp(`(^|[\\s"'])--?${name}($|[\\s"'=])`);
+  if (unit === undefined || pattern.test(unit.execStart.line)) return flagFile;
+  const source = variableSources.findLast(({ variables }) =>
+    Object.values(variables).some((text) => pattern.test(text)),
+  );
+  return source?.file ?? flagFile;
+}
+
+function findRunning(host: HostFiles, { dataDir, pid }: NextStartQuery): Launch | undefined {
+  const given = pid === undefined ? undefined : readEtcdProcess(host, pid);
+  if (pid !== undefined && given === undefined) return undefined;
+  const server = given
+    ? evaluateProcess(host, given).server
+    : probeProcesses(host).find(({ outcome }) => !isUntrusted(outcome) && hasDataDir(outcome.server, dataDir))?.outcome
+        .server;
+  if (server?.pid === undefined) return undefined;
+  const isOnHost = openProcessRoot(host, { pid: server.pid, args: [] }) === host;
+  return {
+    id: 'process',
+    path: `/proc/${server.pid}/cmdline`,
+    server,
+    isComplete: server.sources?.environment !== undefined || server.sources?.configFile !== undefined,
+    variableSources: [],
+    configFile: isOnHost ? server.sources?.config?.path : undefined,
+  };
+}
+
+/**
+ * How each distribution's file relates to a start. `manager` generates the settings from a config of its own,
+ * `command` holds the whole command line, and `usual` is a file that a script or an unknown service could read.
+ */
+const fileRoles: Readonly<Partial<Record<DistributionId, 'manager' | 'command' | 'usual'>>> = {
+  rke2: 'manager',
+  k3s: 'manager',
+  k0s: 'manager',
+  minikube: 'command',
+  kind: 'command',
+  'eks-anywhere': 'command',
+  kubeadm: 'command',
+  'k8s-snap': 'command',
+  microk8s: 'command',
+  kubespray: 'usual',
+  'kubespray-events': 'usual',
+  etcdadm: 'usual',
+  debian: 'usual',
+  'red-hat': 'usual',
+  'config-file': 'usual',
+};
+
+function findConfigured(host: HostFiles, dataDir: string | undefined, pid: number | undefined): Launch | undefined {
+  const placement = pid === undefined ? undefined : readProcessPlacement(host, pid);
+  // A process that was started by hand can be in any unit, such as that of sshd.
+  const own = placement?.unit?.includes('etcd') ? readUnitLaunch(host, placement.unit) : undefined;
+  if (own?.isComplete) return own;
+  const managed = findFileLaunch(host, dataDir, ['manager', 'command']);
+  if (managed !== undefined || placement?.isPod) return managed;
+  const unit = own ?? readUnitLaunch(host, 'etcd.service');
+  if (hasDataDir(unit?.server, dataDir)) return unit;
+  const usual = findFileLaunch(host, dataDir, ['usual']);
+  return usual ? { ...usual, unit: own?.unit } : own;
+}
+
+function findFileLaunch(host: HostFiles, dataDir: string | undefined, roles: readonly string[]): Launch | undefined {
+  for (const { id, probe } of distributionProbes) {
+    const role = fileRoles[id];
+    if (role === undefined || !roles.includes(role)) continue;
+    const { path, outcome } = probe(host).find((location) => hasDataDir(location.outcome.server, dataDir)) ?? {};
+    const server = outcome?.server;
+    if (path === undefined || server === undefined) continue;
+    const { environment = {}, config } = server.sources ?? {};
+    const variables = Object.fromEntries(
+      Object.entries(environment).map(([name, text]) => [toVariableName(name), text]),
+    );
+    return {
+      id,
+      path,
+      server,
+      isComplete: role === 'command' || (role === 'manager' && config !== undefined),
+      flagFile: role === 'command' ? path : undefined,
+      variableSources: [{ file: path, variables, isEnvFile: role === 'usual' && id !== 'etcdadm' }],
+      configFile: config?.path,
+    };
+  }
+  return undefined;
+}
+
+function readUnitLaunch(host: HostFiles, name: string): Launch | undefined {
+  const unit = readUnit(host, name);
+  const location = unit && probeUnit(host, unit);
+  const server = location?.outcome.server;
+  if (unit === undefined || server === undefined) return undefined;
+  const container = parseContainerRun(host, unit.args, unit.environment);
+  const inContainer = container?.variableSources.map(({ file, variables }) => ({
+    file: file ?? unit.execStart.file,
+    variables,
+    isEnvFile: file !== undefined,
+  }));
+  return {
+    id: 'systemd',
+    path: location?.path ?? unit.path,
+    server,
+    isComplete: container !== undefined || startsEtcdDirectly(host, unit),
+    unit,
+    flagFile: unit.execStart.file,
+    variableSources: inContainer ?? unit.variableSources,
+    configFile: server.sources?.config?.path,
+  };
+}
+
+/** etcd itself is far larger. */
+const maxScriptBytes = 1 << 18;
+
+/** kubespray installs a script under the name etcd. */
+function startsEtcdDirectly(host: HostFiles, { args }: SystemdUnit): boolean {
+  const program = args.find((arg) => /^etcd[\d.v-]*$/.test(basename(arg)) || arg.startsWith('-'));
+  if (program === undefined || program.startsWith('-')) return false;
+  const isSmall = (host.stat(program)?.size ?? 0) < maxScriptBytes;
+  return !(isSmall && host.text(program)?.startsWith('#!'));
+}
+
+const hasDataDir = (server: EtcdServer | undefined, dataDir: string | undefined): boolean =>
+  server?.dataDir !== undefined && dataDir !== undefined && isSameDataDir(server.dataDir, dataDir);

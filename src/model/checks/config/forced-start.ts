@@ -1,0 +1,52 @@
+import type { ForcedStart } from '../../sample/next-start.ts';
+import type { MemberSample } from '../../sample/sample.ts';
+
+/** Prefers the settings that were read on the member's host. Its command line says nothing about later edits. */
+export function findForcedStart({ host, flags }: MemberSample): ForcedStart | undefined {
+  if (host?.nextStart !== undefined) return host.nextStart.forced;
+  return flags?.forcesNewCluster ? { kind: 'flag', file: undefined } : undefined;
+}
+
+/** A config file is read again at each start, even where its path on the host is unknown. */
+export const isForcedStartCertain = ({ kind, file, needsReload }: ForcedStart): boolean =>
+  file !== undefined || (kind === 'config-key' && !needsReload);
+
+/** `text` is a predicate for the member: "has ...". */
+export function describeForcedStart(forced: ForcedStart): { readonly text: string; readonly remedy: string } {
+  const setting = formatForcedSetting(forced);
+  const effect = 'which drops all other members at every start';
+  if (isForcedStartCertain(forced)) {
+    const file = forced.file ?? 'its config file';
+    return {
+      text: `has ${setting} in ${file}, ${effect}`,
+      remedy: `remove ${setting} from ${file}${nextStep(forced)}`,
+    };
+  }
+  const text = `was started with ${setting}, ${effect}`;
+  if (forced.needsReload)
+    return {
+      text: `${text}; its files no longer have it, but systemd can still hold the old unit`,
+      remedy: 'run systemctl daemon-reload on its host. If this message remains, restart etcd there',
+    };
+  return {
+    text,
+    remedy: `remove ${setting} from the unit, manifest or script that starts etcd, then restart etcd. The change is visible only after that restart`,
+  };
+}
+
+const plainSettings = {
+  flag: '--force-new-cluster',
+  variable: 'ETCD_FORCE_NEW_CLUSTER',
+  'config-key': 'force-new-cluster',
+};
+
+function formatForcedSetting({ kind, option }: ForcedStart): string {
+  if (option === undefined) return plainSettings[kind];
+  return option === 'cluster-reset' ? option : `force-new-cluster under ${option}`;
+}
+
+function nextStep({ option, isInUnit }: ForcedStart): string {
+  if (isInUnit) return ', then run systemctl daemon-reload';
+  // The distribution keeps passing the old value to etcd until it restarts itself.
+  return option === undefined || option === 'cluster-reset' ? '' : ', then restart the service that reads that file';
+}
