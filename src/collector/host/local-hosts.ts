@@ -69,10 +69,12 @@ export function createLocalHosts(connection: Partial<LocalConnection>) {
   const detectNewRuns = async ({ members }: ClusterSample) => {
     dropUnlistedIds(runs, members);
     let processes: readonly ProcessStat[] | undefined;
+    // A status-only poll has no start times. Without a data directory, only the port identifies the local member.
+    const needsListener = connection.dataDir === undefined && members.every(isScrapeSkipped);
     const lookups = members.map(async (member) => {
       const page = member.metrics?.relay === undefined ? member.metrics : undefined;
       const startTime = page && getStartTime(page.set);
-      if (!runs.has(member.id) && member.metrics === undefined && hasSlowResponse(member)) {
+      if (!runs.has(member.id) && member.metrics === undefined && (needsListener || hasSlowResponse(member))) {
         processes ??= listEtcdProcessStats(host);
         runs.set(member.id, { startedAt: undefined, local: await matchByListener(host, processes, member) });
       }

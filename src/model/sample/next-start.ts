@@ -8,7 +8,7 @@ export type SettingOrigin = {
   readonly file: string | undefined;
 };
 
-/** What a local member's settings mean for its next start. An empty object says that they were read and are harmless. */
+/** The risks in the settings of a local member. An empty object means that they were read and have none. */
 export type NextStartSample = { readonly forced?: ForcedStart | undefined };
 
 /** The settings through which a distribution passes force-new-cluster to etcd. */
