@@ -1,13 +1,16 @@
 import { basename, join } from 'node:path';
 import { readFlags } from '../../collector/discovery/command-line.ts';
 import type { EtcdSettings } from '../../collector/discovery/evaluate-settings.ts';
+import { openHost } from '../../collector/discovery/host-files.ts';
 import { listServerEntries } from '../../collector/discovery/local-etcd.ts';
+import { type NextStart, readNextStart } from '../../collector/discovery/next-start.ts';
 import {
   canSeePath,
   detectVisibility,
   explainInvisible,
   type Visibility,
 } from '../../collector/discovery/visibility.ts';
+import { inspectNextStart } from '../../collector/host/forced-start.ts';
 import { isConfiguredByFlags } from '../../collector/host/start-flags.ts';
 import { createScraper } from '../../collector/metrics/scrape.ts';
 import { parseCmdline } from '../../collector/poll/start-flags.ts';
@@ -17,11 +20,13 @@ import { type DataLocation, findWalOwner } from '../../collector/wal/wal-files.t
 import { pickVersionedFlags } from '../../model/checks/config/etcd-flags.ts';
 import type { UpgradeEvidence } from '../../model/maintenance/upgrade/context.ts';
 import { needsV2Check } from '../../model/maintenance/upgrade/v2-rules.ts';
-import type { SettingKind } from '../../model/sample/next-start.ts';
+import { isTrueSetting, type SettingKind } from '../../model/sample/next-start.ts';
 import type { MemberSample } from '../../model/sample/sample.ts';
 import type { ClusterView } from '../../model/view/view.ts';
+import { runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { readV2Leftovers } from './v2-leftovers.ts';
+import { listRejectedValues } from './validate-settings.ts';
 
 /** `values` can hold credentials, and must not leave this file. */
 type RawSettings = {
@@ -52,16 +57,20 @@ export async function collectUpgradeEvidence(view: ClusterView, target: string, 
   const locations = await locateMembers(connection, view.clusterId);
   const visibility = detectVisibility(connection);
   const evidence = new Map<string, UpgradeEvidence>();
-  for (const [index, { id, status }] of samples.entries()) {
+  for (const [index, { id, status, host }] of samples.entries()) {
     const [location, response] = [locations.get(id), responses[index]];
-    const all = [...(location ? await readLocalSettings(hostRoot, location) : []), ...(response?.settings ?? [])];
+    const next = location && (await runBlockingReads(() => readNextStart(openHost(hostRoot), location)));
+    const local = location ? await readLocalSettings(hostRoot, location, next) : [];
+    const all = [...local, ...(response?.settings ?? [])];
     const effective = all.filter(({ values }) => values['config-file'] === undefined);
     const running = effective.find(({ isRunning, values }) => isRunning && values['snapshot-count']);
     evidence.set(id, {
       settings: all.map(({ kind, from, values }) => ({ kind, from, flags: pickVersionedFlags(values) })),
+      rejected: listRejectedValues(next, response?.settings[0]?.values, target),
+      forced: location && !host?.nextStart ? (await inspectNextStart(hostRoot, location))?.forced : undefined,
       isConfiguredElsewhere: response?.settings.some(({ values }) => !isConfiguredByFlags(values)),
       snapshotCount: Number(running?.values['snapshot-count']) || undefined,
-      servesV2: response?.servesV2 || effective.some(({ values }) => /^(1|t|true)$/i.test(values['enable-v2'] ?? '')),
+      servesV2: response?.servesV2 || effective.some(({ values }) => isTrueSetting(values['enable-v2'])),
       ...(location && needsV2 && (await readData(location, Number(status?.appliedIndex ?? 0), visibility))),
     });
   }
@@ -88,8 +97,11 @@ async function locateMembers(connection: LocalConnection, clusterId: string | un
   return locations;
 }
 
-async function readLocalSettings(hostRoot: string | undefined, { dataDir }: DataLocation): Promise<RawSettings[]> {
-  return (await listServerEntries(hostRoot, dataDir)).flatMap(({ path: from, server: { pid, sources = {} } }) => {
+async function readLocalSettings(hostRoot: string | undefined, { dataDir }: DataLocation, next: NextStart | undefined) {
+  const entries = await listServerEntries(hostRoot, dataDir);
+  // Discovery knows only etcd.service.
+  const otherUnit = next?.configured?.unit && next.configured.unit.name !== 'etcd.service' ? [next.configured] : [];
+  return [...entries, ...otherUnit].flatMap(({ path: from, server: { pid, sources = {} } }): RawSettings[] => {
     const { flags = {}, environment, configFile } = sources;
     const isRunning = pid !== undefined;
     // A file without flags says nothing about the command line, which a wrapper script can build.

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { readFlags } from '../../../src/collector/discovery/command-line.ts';
+import { listRejectedValues } from '../../../src/inspect/upgrade/validate-settings.ts';
 import { pickVersionedFlags } from '../../../src/model/checks/config/etcd-flags.ts';
 import type { DistributionId } from '../../../src/model/commands/distributions.ts';
 import type { UpgradeEvidence, V2Leftovers } from '../../../src/model/maintenance/upgrade/context.ts';
@@ -48,6 +49,7 @@ const set = (kind: SettingKind, name: string, value = 'true'): Case => ({
 const noUsers = { page: { etcd_debugging_auth_revision: 1 } };
 const unread = { remote: { settings: [] } };
 const bare = { settings: [commandLine], isConfiguredElsewhere: true };
+const proxy = { 'discovery-fallback': 'proxy' };
 const corruptCheck = 'experimental-initial-corrupt-check';
 const skipCheck = set('flag', 'v2-deprecation', 'write-only-skip-check');
 
@@ -105,6 +107,14 @@ test.each<[from: string, to: string, expected: string, Case]>([
   ['3.6.17', '3.7', 'yes distribution-flag', { ...set('flag', corruptCheck), distribution: 'talos' }],
   ['3.6.17', '3.7', 'unknown removed-flag', { ...set('flag', corruptCheck), distribution: 'openshift' }],
   ['3.5.32', '3.6', 'no removed-flag', set('variable', 'v2-deprecation', 'not-yet')],
+  ['3.5.32', '3.6', 'no rejected-value', { remote: { rejected: listRejectedValues(undefined, proxy, '3.6.17') } }],
+  [
+    '3.5.32',
+    '3.6',
+    'yes',
+    { remote: { rejected: listRejectedValues(undefined, { ...proxy, 'config-file': '/a' }, '3.6.17') } },
+  ],
+  ['3.5.32', '3.6', 'no restart-risk', { local: { forced: { kind: 'variable', file: '/a' } } }],
   ['3.4.45', '3.5.7', 'no removed-flag', { ...set('flag', 'tls-min-version'), ...noUsers }],
   ['3.7.4', '3.6', 'no removed-flag downgrade-disabled', set('flag', 'feature-gates', 'A=true,PriorityRequest=true')],
 

@@ -1,13 +1,18 @@
 import type { ClusterConditions } from '../../checks/config/conditions.ts';
+import type { RejectedValue } from '../../checks/config/rejected-values.ts';
 import type { Commands } from '../../commands/commands.ts';
 import type { DistributionId } from '../../commands/distributions.ts';
 import type { Step } from '../../core/step.ts';
-import type { SettingKind } from '../../sample/next-start.ts';
+import type { ForcedStart, SettingKind, SettingOrigin } from '../../sample/next-start.ts';
 import type { Facts } from '../../view/facts.ts';
 
 /** What was read about a member in addition to the samples. It holds no setting's value and no key. */
 export type UpgradeEvidence = {
   readonly settings: readonly SettingsSource[];
+  /** The values in effect that the target release rejects. */
+  readonly rejected?: readonly (RejectedValue & SettingOrigin)[] | undefined;
+  /** Set only if the samples lack the member's settings, because its process was not identified. */
+  readonly forced?: ForcedStart | undefined;
   /** Its command line was read, and leaves the configuration to the environment or a config file. */
   readonly isConfiguredElsewhere?: boolean | undefined;
   /** `--snapshot-count` of the running process, if it is known to be set. */

@@ -7,7 +7,7 @@ import {
 } from '../../checks/config/etcd-flags.ts';
 import { getDistributionUpgrade } from '../../checks/config/upgrade-facts.ts';
 import { getDistributionProfile } from '../../commands/distributions.ts';
-import type { SettingKind } from '../../sample/next-start.ts';
+import { type SettingKind, toVariableName } from '../../sample/next-start.ts';
 import {
   liveCheckRemedy,
   type UpgradeContext,
@@ -18,7 +18,12 @@ import {
 
 const { no, unknown, note } = upgradeReasons;
 
-export const flagRules: readonly UpgradeRule[] = [checkRemovedSettings, checkFlagCoverage, checkUnreadSettings];
+export const flagRules: readonly UpgradeRule[] = [
+  checkRemovedSettings,
+  checkRejectedValues,
+  checkFlagCoverage,
+  checkUnreadSettings,
+];
 
 /** Whether the member's command line, where any unknown flag is fatal, was checked. */
 export function getFlagCoverage(
@@ -81,10 +86,21 @@ function explainSetting({ flag, kind }: SettingUse, uses: readonly SettingUse[],
   return unknown('removed-flag', `${text}; ${name} rewrites its own flags, but keeps those that you added`, ifCustom);
 }
 
+function checkRejectedValues({ members, target }: UpgradeContext) {
+  const uses = members.flatMap((member) => (member.rejected ?? []).map((value) => ({ ...value, member })));
+  const groups = Map.groupBy(uses, ({ name, kind, problem }) => `${formatSetting(name, kind)} ${problem}`);
+  return [...groups].map(([setting, group]) => {
+    const labels = joinLabels([...new Set(group.map(({ member }) => member))]);
+    const files = [...new Set(group.flatMap(({ file }) => file ?? []))];
+    const text = `${target} does not start with ${setting}, as on ${labels}${files.length > 0 ? ` (${joinNames(files)})` : ''}`;
+    return no('rejected-value', text, `${group[0]?.remedy}, and restart one member at a time`);
+  });
+}
+
 function formatSetting(flag: string, kind: SettingKind): string {
   if (kind === 'flag') return `--${flag}`;
   if (kind === 'config-key') return `the config key ${flag}`;
-  return `ETCD_${flag.replace(/^[^=]+/, (name) => name.toUpperCase().replaceAll('-', '_'))}`;
+  return flag.replace(/^[^=]+/, toVariableName);
 }
 
 function checkFlagCoverage(context: UpgradeContext) {

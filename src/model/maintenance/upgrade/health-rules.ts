@@ -1,4 +1,5 @@
 import { plural } from '../../../util/format.ts';
+import { describeForcedStart, isForcedStartCertain } from '../../checks/config/forced-start.ts';
 import { listRestartRisks } from '../../checks/config/restart-risks.ts';
 import type { ProblemId } from '../cluster-problems.ts';
 import { listGateProblems } from '../gates.ts';
@@ -6,7 +7,7 @@ import { type UpgradeContext, type UpgradeRule, upgradeReasons } from './context
 
 const { no, unknown, note } = upgradeReasons;
 
-export const healthRules: readonly UpgradeRule[] = [checkCluster, checkLearners, checkRestartRisks];
+export const healthRules: readonly UpgradeRule[] = [checkCluster, checkLearners, checkRestartRisks, checkForcedStarts];
 
 /** The JSON output has one id for each of these groups of problems. */
 const releasedIds: Readonly<Partial<Record<ProblemId, string>>> = {
@@ -31,6 +32,14 @@ function checkCluster({ facts }: UpgradeContext) {
       voters === needed &&
       note('downtime', `with ${plural(voters, '# voter')}, etcd is unavailable during each restart`),
   ];
+}
+
+function checkForcedStarts({ members }: UpgradeContext) {
+  return members.map(({ label, forced }) => {
+    if (forced === undefined) return undefined;
+    const { text, remedy } = describeForcedStart(forced);
+    return (isForcedStartCertain(forced) ? no : unknown)('restart-risk', `${label} ${text}`, remedy);
+  });
 }
 
 function checkLearners({ facts }: UpgradeContext) {
