@@ -1,9 +1,11 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
-import { parseShellVariables, readFlags } from '../../collector/discovery/command-line.ts';
+import { locateClusterSettings } from '../../collector/discovery/cluster-settings.ts';
+import { readFlags } from '../../collector/discovery/command-line.ts';
 import { type RancherProduct, readRancherSettings } from '../../collector/discovery/distributions/rancher.ts';
 import { existsOnHost, type HostFiles, openHost } from '../../collector/discovery/host-files.ts';
 import { type LocalEtcdSearch, listServerEntries } from '../../collector/discovery/local-etcd.ts';
+import { readNextStart } from '../../collector/discovery/next-start.ts';
 import { readUnit } from '../../collector/discovery/systemd/read-unit.ts';
 import { canSeePath, detectVisibility } from '../../collector/discovery/visibility.ts';
 import { findQueriedEtcd, type LocalConnection } from '../../collector/wal/local-connection.ts';
@@ -47,9 +49,10 @@ export async function readLocalMember(connection: LocalConnection): Promise<Loca
 
   const dataDir = resolve(etcd.dataDir).replace(/\/member$/, '');
   const { walDir, distribution, pid, logs = [] } = etcd;
-  const entries = await listServerEntries(hostRoot, dataDir);
-  const settings = entries[0]?.server.settings ?? {};
   const files = openHost(hostRoot);
+  const next = await runBlockingReads(() => readNextStart(files, { dataDir }));
+  // Some distributions build their settings in, and only discovery knows those.
+  const { settings = {} } = (next?.launch ?? (await listServerEntries(hostRoot, dataDir))[0])?.server ?? {};
   const host: RescueHost = {
     dataDir: stripHostRoot(dataDir, hostRoot),
     walDir: walDir && stripHostRoot(walDir, hostRoot),
@@ -58,8 +61,10 @@ export async function readLocalMember(connection: LocalConnection): Promise<Loca
     initialMembers: parseInitialCluster(settings['initial-cluster'] ?? ''),
     pid,
     // A process that was started by hand can be in any unit, such as that of sshd.
-    unit: logs.flatMap((log) => ('unit' in log && log.unit.includes('etcd') ? log.unit : []))[0],
-    envFile: entries.map(({ path }) => path).find((path) => setsCluster(files, path, settings['initial-cluster'])),
+    unit:
+      next?.configured?.unit?.name ??
+      logs.flatMap((log) => ('unit' in log && log.unit.includes('etcd') ? log.unit : []))[0],
+    clusterSettings: next && (await runBlockingReads(() => locateClusterSettings(files, next))),
     rancher: distribution === 'rke2' || distribution === 'k3s' ? readRancherSetup(files, distribution) : undefined,
   };
   return { hostRoot, dataDir, walDir, distribution, host };
@@ -85,17 +90,6 @@ function parseInitialCluster(text: string): RescueHost['initialMembers'] {
     name,
     peerUrls: matches.map(([, , url = '']) => url),
   }));
-}
-
-/** Whether this environment file is the source of the effective --initial-cluster. */
-function setsCluster(files: HostFiles, path: string, initialCluster: string | undefined): boolean {
-  const {
-    ETCD_INITIAL_CLUSTER,
-    ETCD_INITIAL_ADVERTISE_PEER_URLS: urls,
-    ETCD_CONFIG_FILE,
-  } = parseShellVariables(files.text(path) ?? '');
-  const usesConfig = ETCD_CONFIG_FILE || readFlags(readUnit(files, 'etcd.service')?.args ?? [])['config-file'];
-  return urls !== undefined && initialCluster !== undefined && ETCD_INITIAL_CLUSTER === initialCluster && !usesConfig;
 }
 
 function readRancherSetup(files: HostFiles, product: RancherProduct): RancherSetup {

@@ -1,6 +1,7 @@
 import type { DistributionId } from '../commands/distributions.ts';
 import type { ConnectionSettings } from '../commands/etcdctl.ts';
 import type { Level } from '../core/severity.ts';
+import type { SettingOrigin } from '../sample/next-start.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import type { ClusterView } from '../view/view.ts';
 import { type DataFile, findOwnRecord, listNamedMembers } from './data-file.ts';
@@ -30,8 +31,8 @@ export type RescueHost = {
   readonly pid?: number | undefined;
   /** The systemd unit of the process. */
   readonly unit?: string | undefined;
-  /** Set if etcd takes its cluster settings from the ETCD_* variables in this file. */
-  readonly envFile?: string | undefined;
+  /** Where etcd reads initial-cluster and its state. For a manual edit, `mention` replaces `file`. */
+  readonly clusterSettings?: (SettingOrigin & { readonly mention?: string }) | undefined;
   readonly rancher?: RancherSetup | undefined;
 };
 
