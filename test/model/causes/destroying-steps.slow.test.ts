@@ -64,6 +64,9 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
   // Settings, flags and connectivity
   ...[
     'Remove it from --endpoints',
+    'remove the setting $',
+    'remove that setting',
+    'remove that gate',
     'Remove the endpoint from the list',
     "Remove etcd's CPU limit",
     'remove its CPU limit',
@@ -71,7 +74,6 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
     'replace all --experimental-* settings',
     'replace --debug, --log-output',
     'Remove the flag after one start',
-    'Remove the flag from its unit',
     'restore --listen-peer-urls',
     'Restore the network between',
     'to restore quorum',
@@ -105,6 +107,8 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
   ['the cluster was recreated without it', noStep],
   ['The alarm list is empty', noStep],
   ['started with --force-new-cluster', noStep],
+  ['force-new-cluster under $', noStep],
+  ['set to an empty value', noStep],
   ['the database is empty', noStep],
   ['remove a member or change a data directory until you know which cluster is in use', warns],
   ['restore data until you know', warns],

@@ -18,7 +18,7 @@ function viewWith(nextStart: NextStartSample | undefined, isChecked = true) {
 
 test('a leftover setting blocks every drain and the upgrade, even if muted, but not a recovery', () => {
   const view = viewWith({ forced: { kind: 'flag', file: '/etc/a.conf', isInUnit: true } }, false);
-  const remedy = 'remove --force-new-cluster from /etc/a.conf, then run systemctl daemon-reload';
+  const remedy = 'remove the setting --force-new-cluster from /etc/a.conf, then run systemctl daemon-reload';
   expect(assessDrains(view)).toMatchObject(Array(3).fill({ answer: 'no', first: [remedy] }));
   const { reasons } = assessUpgrade(view, '3.6', { evidence: undefined });
   expect(reasons).toContainEqual(expect.objectContaining({ id: 'restart-risk', answer: 'no', remedy }));

@@ -19,7 +19,7 @@ export function describeForcedStart(forced: ForcedStart): { readonly text: strin
     const file = forced.file ?? 'its config file';
     return {
       text: `has ${setting} in ${file}, ${effect}`,
-      remedy: `remove ${setting} from ${file}${nextStep(forced)}`,
+      remedy: `remove the setting ${setting} from ${file}${nextStep(forced)}`,
     };
   }
   const text = `was started with ${setting}, ${effect}`;
@@ -30,7 +30,7 @@ export function describeForcedStart(forced: ForcedStart): { readonly text: strin
     };
   return {
     text,
-    remedy: `remove ${setting} from the unit, manifest or script that starts etcd, then restart etcd. The change is visible only after that restart`,
+    remedy: `remove the setting ${setting} from the unit, manifest or script that starts etcd, then restart etcd. The change is visible only after that restart`,
   };
 }
 

@@ -39,7 +39,7 @@ const from35 = { since: '3.5.0' };
 const from36 = { since: '3.6.0' };
 const only36 = { since: '3.6.0', until: '3.7.0' };
 const before37 = { since: '3.4.0', until: '3.7.0' };
-const remove = 'remove it';
+const remove = 'remove that setting';
 
 /**
  * The differences in validation between releases. Most need a variable or config key that the running release still
@@ -125,7 +125,7 @@ const valueRules: readonly ValueRule[] = [
     until: '3.6.0',
     name: 'enable-v2',
     problem: 'set together with a v2-deprecation other than not-yet',
-    remedy: 'remove one of the two',
+    remedy: 'remove that setting or v2-deprecation',
     matches: (value, { values }) => isTrueSetting(value) && (values['v2-deprecation'] || 'not-yet') !== 'not-yet',
   },
   ...['tls-min-version', 'tls-max-version'].map(
