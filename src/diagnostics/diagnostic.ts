@@ -41,7 +41,7 @@ export type HostInput = {
   readonly backupThresholds?: CheckThresholds | undefined;
 };
 
-export type HostContext = HostInput & Pick<DiagnosticContext, 'confirmed' | 'signal'>;
+export type HostContext = HostInput & Pick<DiagnosticContext, 'confirmed' | 'signal' | 'client'>;
 
 /** Where the local etcd has its files, ports and process. */
 export type EtcdLocation = {

@@ -1,6 +1,6 @@
 import { canSeePath, detectVisibility, explainInvisible, hasNoAddress } from '../collector/discovery/visibility.ts';
 import { parseEndpoint } from '../collector/transport/endpoint.ts';
-import { createMemberClients } from '../collector/transport/member-clients.ts';
+import { createMemberClients, type MemberClients } from '../collector/transport/member-clients.ts';
 import { findQueriedEtcd, type LocalConnection, toDataLocation } from '../collector/wal/local-connection.ts';
 import { findWalOwner, resolveWalDirectory } from '../collector/wal/wal-files.ts';
 import { type AskUser, type ConsentPrompt, type GuardedRun, requireConsent } from '../model/core/consent.ts';
@@ -83,7 +83,10 @@ async function planRun(diagnostic: Diagnostic, options: DiagnosticInput): Promis
     }
     const text = await diagnostic.getPrompt?.(input);
     const confirmed = text !== undefined;
-    const run: DiagnosticRun = (signal) => streamEvents(diagnostic, diagnostic.run({ ...input, confirmed, signal }));
+    const run: DiagnosticRun = async function* (signal) {
+      using clients = openClientsLazily(view, connection);
+      yield* streamEvents(diagnostic, diagnostic.run({ ...input, confirmed, signal, client: clients.client }));
+    };
     return { prompt: toPrompt(text), run };
   }
   if (connection.kubernetes?.isOnlySource) {
@@ -105,6 +108,16 @@ async function planRun(diagnostic: Diagnostic, options: DiagnosticInput): Promis
       yield* streamEvents(diagnostic, running);
     },
   };
+}
+
+/** A host diagnostic must also run while no member is known, or the certificates are unusable. */
+function openClientsLazily(view: ClusterView | undefined, connection: LocalConnection) {
+  let clients: MemberClients | undefined;
+  const client = (memberId: string) => {
+    clients ??= createMemberClients(view ?? { members: [] }, connection);
+    return clients.client(memberId);
+  };
+  return toDisposable({ client, close: () => clients?.close() });
 }
 
 const toPrompt = (text: string | undefined): ConsentPrompt | undefined => (text === undefined ? undefined : { text });

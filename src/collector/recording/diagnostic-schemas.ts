@@ -1,6 +1,13 @@
 import * as z from 'zod';
 import type { AutoDiagnostics, DiskHog, KeyspaceSample, LoggedStall } from '../../model/sample/auto-diagnostics.ts';
-import type { BackupFile, BackupSample } from '../../model/sample/backup-sample.ts';
+import type {
+  BackupFile,
+  BackupSample,
+  RecordedFailure,
+  RecordedSnapshot,
+  ServerRecords,
+  SnapshotRecords,
+} from '../../model/sample/backup-sample.ts';
 import {
   type LoggedExit,
   type LoggedRun,
@@ -83,6 +90,22 @@ const keyspace = z.object({
 } satisfies FieldSchemas<KeyspaceSample>);
 
 const backupFile = z.object({ at: zTime, text: zText } satisfies FieldSchemas<BackupFile>);
+const recordedSnapshot = z.object({ at: zTime, name: zText } satisfies FieldSchemas<RecordedSnapshot>);
+const recordedFailure = z.object({ at: zTime, reason: zText } satisfies FieldSchemas<RecordedFailure>);
+const serverRecords = z.object({
+  memberId: zText,
+  node: zText,
+  saved: recordedSnapshot.optional(),
+  uploaded: recordedSnapshot.optional(),
+  saveFailure: recordedFailure.optional(),
+  uploadFailure: recordedFailure.optional(),
+} satisfies FieldSchemas<ServerRecords>);
+const snapshotRecords = z.object({
+  product: z.enum(['rke2', 'k3s']),
+  localId: zText.optional(),
+  servers: z.array(serverRecords),
+  problem: zText.optional(),
+} satisfies FieldSchemas<SnapshotRecords>);
 const backups = z.object({
   scannedAt: zTime.optional(),
   directory: zText.optional(),
@@ -96,6 +119,7 @@ const backups = z.object({
   unverified: backupFile.optional(),
   rejected: backupFile.optional(),
   problem: zText.optional(),
+  records: snapshotRecords.optional(),
 } satisfies FieldSchemas<BackupSample>);
 
 const diskHog = z.object({

@@ -27,7 +27,7 @@ export function createAutoDiagnostics(baseConnection: LocalConnection, waitMs = 
   ];
   const running = new Map<Watcher, Promise<void>>();
   const closing = new AbortController();
-  if (backups !== undefined) watchers.push(watchBackups(backups, findServers, closing.signal));
+  if (backups !== undefined) watchers.push(watchBackups(backups, connection, findServers, closing.signal));
   let isFirst = true;
 
   const run = async (watcher: Watcher, sample: ClusterSample) => {

@@ -1,11 +1,13 @@
+import type { Connection } from '../../collector/transport/connection.ts';
 import { getBackupLocations } from '../../model/commands/distributions.ts';
 import type { BackupSample } from '../../model/sample/backup-sample.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
 import { findFileSystem } from '../../system/guarded-fs/file-systems.ts';
 import { errorMessage } from '../../text/errors.ts';
+import type { RecordPoller } from '../backup/read-records.ts';
 import type { BackupScanner } from '../backup/scan-process.ts';
 import type { EtcdLocation } from '../diagnostic.ts';
-import type { FindServers } from './local-servers.ts';
+import type { FindServers, LocalServer } from './local-servers.ts';
 import type { Watcher } from './watcher.ts';
 
 export type BackupWatch = {
@@ -20,26 +22,32 @@ const scanEvery = { samples: 20, seconds: 300 };
 /** Scans the directory that the user named, or the distribution's own. Guessed directories do not count. */
 export function watchBackups(
   { directory, host }: BackupWatch,
+  connection: Connection,
   findServers: FindServers,
   closing: AbortSignal,
 ): Watcher {
   const isExplicit = directory !== undefined;
   // A pending result keeps the alert firing across a reload.
   let backups: BackupSample | undefined = { isExplicit };
-  let local: { readonly clusterId: string | undefined; readonly location: EtcdLocation | undefined } | undefined;
+  let local: { readonly clusterId: string | undefined; readonly server: LocalServer | undefined } | undefined;
   let scanner: BackupScanner | undefined;
+  let pollRecords: RecordPoller | undefined;
   let lastRunMono = Number.NEGATIVE_INFINITY;
 
   const scan = async (sample: ClusterSample): Promise<BackupSample | undefined> => {
     const { clusterId, members, unasked = [] } = sample;
     // A search reads all processes, so it is repeated only for a new cluster.
     if (local === undefined || (clusterId !== undefined && clusterId !== local.clusterId))
-      local = { clusterId, location: (await findServers(sample))[0]?.location };
-    const { location = { root: '/', clientPorts: [] } } = local;
+      local = { clusterId, server: (await findServers(sample))[0] };
+    const location: EtcdLocation = local.server?.location ?? { root: '/', clientPorts: [] };
     if (!isExplicit && !hasOwnBackupDirectory(location)) return undefined;
     scanner ??= (await import('../backup/scan-process.ts')).createBackupScanner(closing);
     const memberIds = clusterId === undefined ? undefined : [...members, ...unasked].map(({ id }) => id);
-    return scanner({ location, backups: directory, memberIds });
+    const files = await scanner({ location, backups: directory, memberIds });
+    const product = location.distribution ?? connection.distribution;
+    if ((product !== 'rke2' && product !== 'k3s') || connection.skipNodes) return files;
+    pollRecords ??= (await import('../backup/read-records.ts')).createRecordPoller(connection, closing);
+    return { ...files, records: await pollRecords(product, sample, local.server?.memberId) };
   };
 
   return {

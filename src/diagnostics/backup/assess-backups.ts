@@ -1,9 +1,17 @@
 import { describeBackupAge, findBackupAgeBreach } from '../../model/checks/storage/backup-age.ts';
+import {
+  describeCopy,
+  explainUnverifiedUploads,
+  findNewestCopy,
+  listRecordProblems,
+} from '../../model/checks/storage/snapshot-records.ts';
 import { type Level, levelRank } from '../../model/core/severity.ts';
 import { summarizeNames } from '../../model/files/archive.ts';
 import type { CheckThresholds } from '../../model/metrics/thresholds.ts';
+import type { SnapshotRecords } from '../../model/sample/backup-sample.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { formatDuration } from '../../util/format.ts';
+import { hourMs } from '../../util/time.ts';
 import { hasSnapshotName, type SnapshotSearch } from './find-snapshots.ts';
 import { type BackupSettings, findScheduleGap } from './settings.ts';
 import { type CheckedSnapshot, findRejection, type NonSnapshot } from './verify-backup.ts';
@@ -25,6 +33,8 @@ export type BackupEvidence = Omit<SnapshotSearch, 'snapshots'> & {
   /** Where the distribution stores its backups, if not on this host. */
   readonly elsewhere: string | undefined;
   readonly settings: BackupSettings | undefined;
+  /** Only on RKE2 and K3s. */
+  readonly records: SnapshotRecords | undefined;
   readonly thresholds: CheckThresholds | undefined;
   /** The device ID of etcd's data directory. */
   readonly dataDevice: number | undefined;
@@ -33,7 +43,12 @@ export type BackupEvidence = Omit<SnapshotSearch, 'snapshots'> & {
   readonly at: number;
 };
 
-export type BackupProblem = { readonly level: Exclude<Level, 'ok'>; readonly text: string; readonly overdue?: true };
+export type BackupProblem = {
+  readonly level: Exclude<Level, 'ok'>;
+  readonly text: string;
+  readonly overdue?: true;
+  readonly remedy?: string;
+};
 
 const unknown = (text: string): BackupProblem => ({ level: 'unknown', text });
 const warning = (text: string): BackupProblem => ({ level: 'warning', text });
@@ -56,19 +71,57 @@ function explainRejection({ path, changedAt, database }: CheckedSnapshot, { view
 
 /** Returns the problems, most severe first. */
 export function assessBackups(evidence: BackupEvidence): readonly BackupProblem[] {
-  const intact = evidence.checked.find(({ state }) => state === 'whole');
-  const { hungDirectory } = evidence;
-  const hang =
-    hungDirectory === undefined ? undefined : unknown(`the file system of ${hungDirectory} is not responding`);
-  if (intact === undefined) return [hang ?? explainNoneIntact(evidence)];
-  const newest = findNewestBackup(evidence);
-  return [hang, explainRejection(intact, evidence), ...rules.map((rule) => newest && rule(evidence, newest))]
+  return [...assessFiles(evidence), ...assessRecords(evidence)]
     .filter((problem) => problem !== undefined)
     .toSorted((a, b) => levelRank[b.level] - levelRank[a.level]);
 }
 
+/** The newest snapshot on another server or in S3, if it is recent. */
+export function findRecentCopy(evidence: BackupEvidence) {
+  const copy = findNewestCopy(evidence.records);
+  return copy !== undefined && isRecent(evidence, copy.at) ? copy : undefined;
+}
+
+const isRecent = ({ settings, thresholds, at }: BackupEvidence, time: number): boolean =>
+  findBackupAgeBreach((at - time) / 1000, findScheduleGap(settings), thresholds) === undefined;
+
+function assessRecords(evidence: BackupEvidence): readonly BackupProblem[] {
+  const { records, settings, at: now } = evidence;
+  if (records === undefined) return [];
+  const usesS3 = settings?.bucket !== undefined;
+  const unverified = explainUnverifiedUploads(records);
+  if (unverified !== undefined) return usesS3 ? [unknown(unverified)] : [];
+  const isUploadDue = usesS3 && settings.schedule !== undefined;
+  const problems = listRecordProblems(records, { now, isUploadDue, isRecent: (at) => isRecent(evidence, at) });
+  return problems.map(({ node, text, remedy }) => ({ ...warning(node ? `on ${node}, ${text}` : text), remedy }));
+}
+
+/** This host lacks a recent intact snapshot. That matters less if the cluster has one elsewhere. */
+function weighAgainstCopy(problem: BackupProblem, evidence: BackupEvidence): BackupProblem | undefined {
+  const { explicitDir, settings, checked, at } = evidence;
+  const copy = findRecentCopy(evidence);
+  if (copy === undefined) return problem;
+  const recorded = describeCopy(copy, at);
+  if (problem.level === 'unknown' || explicitDir !== undefined)
+    return { ...problem, text: `${problem.text}; ${recorded}` };
+  const isDisabled = settings !== undefined && settings.schedule === undefined;
+  if (isDisabled && (problem.overdue || checked.length === 0)) return undefined;
+  const place = checked.length === 0 ? '' : 'on this server, ';
+  return warning(`${place}${problem.text}; ${recorded}`);
+}
+
+function assessFiles(evidence: BackupEvidence): readonly (BackupProblem | undefined)[] {
+  const intact = evidence.checked.find(({ state }) => state === 'whole');
+  const { hungDirectory } = evidence;
+  const hang =
+    hungDirectory === undefined ? undefined : unknown(`the file system of ${hungDirectory} is not responding`);
+  if (intact === undefined) return [weighAgainstCopy(hang ?? explainNoneIntact(evidence), evidence)];
+  const newest = findNewestBackup(evidence);
+  return [hang, explainRejection(intact, evidence), ...rules.map((rule) => newest && rule(evidence, newest))];
+}
+
 function explainNoneIntact(evidence: BackupEvidence): BackupProblem {
-  const { checked, uncheckedCount, denied, partlySearched, explicitDir, elsewhere, settings } = evidence;
+  const { checked, uncheckedCount, denied, partlySearched, explicitDir, elsewhere, settings, records } = evidence;
   const unverified = checked.find(({ state }) => state === 'unread');
   if (unverified !== undefined)
     return unknown(`it is unknown whether an intact snapshot exists: ${unverified.path} was not verified`);
@@ -82,14 +135,16 @@ function explainNoneIntact(evidence: BackupEvidence): BackupProblem {
       uncheckedCount > 0 ? `the newest ${checked.length} snapshots are all damaged` : 'no snapshot is intact',
     );
   const where = explicitDir === undefined ? 'on this host' : `in ${explicitDir}`;
-  if (settings?.bucket !== undefined) return unknown(`no snapshot was found ${where}; S3 was not checked`);
+  if (settings?.bucket !== undefined && records?.problem !== undefined)
+    return unknown(`no snapshot was found ${where}; S3 was not checked`);
   if (elsewhere !== undefined) return unknown(`no snapshot was found on this host: ${elsewhere}`);
   return critical(`no snapshot was found ${where}`);
 }
 
 /** Each rule checks the newest intact snapshot. */
 const rules: readonly Rule[] = [
-  ({ settings, thresholds, checked, at }, { changedAt }) => {
+  (evidence, { changedAt }) => {
+    const { settings, thresholds, checked, at } = evidence;
     const gap = findScheduleGap(settings);
     const findBreach = (time: number) => findBackupAgeBreach((at - time) / 1000, gap, thresholds);
     const [age, breach] = [(at - changedAt) / 1000, findBreach(changedAt)];
@@ -97,7 +152,7 @@ const rules: readonly Rule[] = [
     const fresh = checked.find((file) => file.state === 'unread' && findBreach(file.changedAt) === undefined);
     if (fresh !== undefined)
       return unknown(`${fresh.path} was not verified, and the newest verified snapshot is ${formatDuration(age)} old`);
-    return { level: breach.severity, text: describeBackupAge(age, gap), overdue: true };
+    return weighAgainstCopy({ level: breach.severity, text: describeBackupAge(age, gap), overdue: true }, evidence);
   },
   ({ checked: [first] }) =>
     first?.state === 'damaged' ? warning('the newest snapshot is damaged; only an older one is intact') : undefined,
@@ -113,10 +168,13 @@ const rules: readonly Rule[] = [
       'the newest intact snapshot is ahead of this cluster: the cluster was restored since, or the snapshot is from another one',
     );
   },
-  ({ dataDevice, settings, view }, { device }) => {
-    // Every K3s and RKE2 server takes its own snapshots.
-    const hasCopies = settings !== undefined && (view?.members.length ?? 0) > 1;
-    if (settings?.bucket !== undefined || hasCopies || dataDevice !== device) return undefined;
-    return warning("the snapshots are on the same disk as etcd's data: keep a copy elsewhere");
+  (evidence, { device, changedAt }) => {
+    const { dataDevice, records } = evidence;
+    if (dataDevice !== device) return undefined;
+    const copy = findNewestCopy(records);
+    if (copy !== undefined && (isRecent(evidence, copy.at) || copy.at > changedAt - hourMs)) return undefined;
+    const advice =
+      records?.problem === undefined ? ': keep a copy elsewhere' : ', and copies elsewhere are not verified';
+    return warning(`the snapshots are on the same disk as etcd's data${advice}`);
   },
 ];

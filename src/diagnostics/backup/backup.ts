@@ -1,17 +1,28 @@
 import { canSeePath, explainInvisible } from '../../collector/discovery/visibility.ts';
+import { findWalOwner } from '../../collector/wal/wal-files.ts';
 import { tryStatPath } from '../../inspect/walk.ts';
+import { describeCopy } from '../../model/checks/storage/snapshot-records.ts';
 import { createCommands } from '../../model/commands/commands.ts';
 import { getBackupLocations } from '../../model/commands/distributions.ts';
 import { addManualSteps, prefixStep, type Step } from '../../model/core/step.ts';
 import { summarizeNames } from '../../model/files/archive.ts';
+import type { SnapshotRecords } from '../../model/sample/backup-sample.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { canBlockOn, runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
 import { formatBytes, formatDuration, formatInteger, orDash } from '../../util/format.ts';
 import { capitalize } from '../../util/strings.ts';
 import { formatIsoTime } from '../../util/time.ts';
-import { type Conclusion, createProgress, type Diagnostic, type EtcdLocation } from '../diagnostic.ts';
-import { assessBackups, type BackupEvidence, findNewestBackup } from './assess-backups.ts';
+import {
+  type Conclusion,
+  createProgress,
+  type Diagnostic,
+  type EtcdLocation,
+  type HostContext,
+} from '../diagnostic.ts';
+import { assessBackups, type BackupEvidence, findNewestBackup, findRecentCopy } from './assess-backups.ts';
+import { describeRecords, toRecordsData } from './describe-records.ts';
 import { findSnapshots } from './find-snapshots.ts';
+import { readSnapshotRecords } from './read-records.ts';
 import { type BackupSettings, findInvisibleConfig, listBackupDirs, readBackupSettings } from './settings.ts';
 import { type CheckedSnapshot, type NonSnapshot, verifyBackup } from './verify-backup.ts';
 
@@ -26,7 +37,7 @@ export const backupDiagnostic: Diagnostic = {
   title: 'Backup freshness and integrity',
   effect: 'read',
   needs: 'host',
-  help: `Finds snapshots in the distribution's backup directory on this host, or in --backups DIR, and verifies the newest ones for up to ${maxVerifySeconds} seconds. Writes nothing and sends no request to etcd.`,
+  help: `Finds snapshots in the distribution's backup directory on this host, or in --backups DIR, and verifies the newest ones for up to ${maxVerifySeconds} seconds. On RKE2 and K3s, also reads from etcd which snapshots and S3 uploads each server has recorded. Writes nothing.`,
   hasNamedFiles: ({ backups }) => backups !== undefined,
   async *run(context) {
     const { location, backups, view, signal } = context;
@@ -53,6 +64,8 @@ export const backupDiagnostic: Diagnostic = {
       if (findNewestBackup({ checked, view, at: Date.now() }) !== undefined)
         deadline = Math.min(deadline, performance.now() + extraVerifySeconds * 1000);
     }
+    const records = await readRecords(context);
+    if (signal.aborted) return undefined;
     const elsewhere = backups === undefined ? getBackupLocations(location.distribution).remoteHint : undefined;
     const evidence: BackupEvidence = {
       checked,
@@ -66,6 +79,7 @@ export const backupDiagnostic: Diagnostic = {
       inconclusive: backups === undefined ? explainInconclusive(location, invisible) : undefined,
       elsewhere,
       settings,
+      records,
       thresholds: context.backupThresholds,
       dataDevice: readDataDevice(location),
       view,
@@ -74,6 +88,15 @@ export const backupDiagnostic: Diagnostic = {
     return concludeBackup(evidence, location);
   },
 };
+
+async function readRecords({ location, view, client, signal }: HostContext): Promise<SnapshotRecords | undefined> {
+  const { distribution: product, dataDir, walDir } = location;
+  if (product !== 'rke2' && product !== 'k3s') return undefined;
+  const owner = dataDir === undefined ? undefined : await findWalOwner({ dataDir, walDir });
+  const [members, unasked] = [view?.members.map(({ sample }) => sample) ?? [], view?.unpolled];
+  const localId = owner?.memberId;
+  return readSnapshotRecords({ product, members, unasked, localId, signal, getClient: ({ id }) => client(id) });
+}
 
 /** Returns why finding no snapshot would not prove that the member's host has none. */
 function explainInconclusive(location: EtcdLocation, invisible: readonly string[]): string | undefined {
@@ -95,25 +118,26 @@ function readDataDevice(location: EtcdLocation): number | undefined {
 export type BackupData = ReturnType<typeof concludeBackup>['data'];
 
 function concludeBackup(evidence: BackupEvidence, location: EtcdLocation) {
-  const { checked, uncheckedCount, directories, settings, view, at } = evidence;
-  const [first, ...others] = assessBackups(evidence);
+  const { checked, uncheckedCount, directories, settings, records, view, at } = evidence;
+  const problems = assessBackups(evidence);
+  const [first, ...others] = problems;
   const intact = findNewestBackup(evidence);
   return {
     verdict: first?.level ?? 'ok',
-    summary:
-      first?.text ??
-      `the newest snapshot${intact === checked[0] ? '' : ' that was verified'} is intact and ${formatAge(intact, at)} old${formatKeyCount(intact)}`,
+    summary: first?.text ?? summarizeSuccess(evidence, intact),
     table: {
       columns: ['AGE', 'SIZE', 'STATE', 'CHECKSUM', 'REVISION', 'KEYS', 'FILE'],
       rows: checked.map((snapshot) => toRow(snapshot, at)),
     },
     notes: [
       ...others.map(({ text }) => `${capitalize(text)}.`),
+      ...new Set(problems.map(({ remedy }) => remedy)),
       ...checked.map(({ path, reason, fix }) =>
         fix ? prefixStep(path, fix) : reason !== undefined && `${path}: ${reason}`,
       ),
       ...describeSkipped(evidence),
       describeLag(intact, view),
+      ...describeRecords(evidence),
       settings && describeSettings(settings),
       `Searched: ${directories.join(', ') || 'nothing'}${uncheckedCount > 0 ? `; not shown: ${uncheckedCount} older` : ''}.`,
       ...buildNextSteps(location, view),
@@ -125,9 +149,19 @@ function concludeBackup(evidence: BackupEvidence, location: EtcdLocation) {
       more: uncheckedCount,
       notSearched: [...evidence.invisible, ...evidence.denied, ...evidence.partlySearched],
       settings: settings ?? null,
-      points: [first, ...others].filter((problem) => problem !== undefined),
+      records: toRecordsData(records),
+      points: problems,
     },
   } satisfies Conclusion;
+}
+
+function summarizeSuccess(evidence: BackupEvidence, intact: CheckedSnapshot | undefined): string {
+  const { checked, settings, at } = evidence;
+  const copy = findRecentCopy(evidence);
+  const isDisabled = settings !== undefined && settings.schedule === undefined;
+  if (isDisabled && copy !== undefined && copy.at > (intact?.changedAt ?? 0))
+    return `scheduled snapshots are disabled on this server; ${describeCopy(copy, at)}`;
+  return `the newest snapshot${intact === checked[0] ? '' : ' that was verified'} is intact and ${formatAge(intact, at)} old${formatKeyCount(intact)}`;
 }
 
 const stateLabels = { whole: 'intact', damaged: 'damaged', unread: 'not verified' };
@@ -175,10 +209,10 @@ function describeLag(snapshot: CheckedSnapshot | undefined, view: ClusterView | 
 }
 
 function describeSettings({ schedule, kept, bucket }: BackupSettings): string {
-  const copies = bucket === undefined ? 'not copied to S3' : `copied to S3${bucket && `, bucket ${bucket}`}`;
+  const s3 = bucket === undefined ? 'S3 is not configured' : `S3 is configured${bucket && `, bucket ${bucket}`}`;
   return schedule === undefined
-    ? `Scheduled snapshots are disabled. Manual snapshots are ${copies}.`
-    : `Snapshots are scheduled at ${schedule} (cron), ${kept} are retained, and they are ${copies}.`;
+    ? `Scheduled snapshots are disabled. ${s3}.`
+    : `Snapshots are scheduled at ${schedule} (cron), and ${kept} are retained. ${s3}.`;
 }
 
 function buildNextSteps({ distribution, dataDir }: EtcdLocation, view: ClusterView | undefined): Step[] {

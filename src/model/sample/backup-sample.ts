@@ -22,7 +22,34 @@ export type BackupSample = {
   readonly rejected?: BackupFile | undefined;
   /** Why the directory was not searched completely. */
   readonly problem?: string | undefined;
+  /** Only on RKE2 and K3s. */
+  readonly records?: SnapshotRecords | undefined;
 };
+
+/** What the servers of RKE2 or K3s state in their ETCDSnapshotFile objects. No file behind them is verified. */
+export type SnapshotRecords = {
+  readonly product: 'rke2' | 'k3s';
+  /** The member on this host, if it is known. */
+  readonly localId?: string | undefined;
+  /** One for each member. Empty if `problem` is set. */
+  readonly servers: readonly ServerRecords[];
+  /** Why the objects could not be read. */
+  readonly problem?: string | undefined;
+};
+
+export type ServerRecords = {
+  readonly memberId: string;
+  readonly node: string;
+  /** The newest snapshot on the server's disk, and the newest that it uploaded to S3. */
+  readonly saved?: RecordedSnapshot | undefined;
+  readonly uploaded?: RecordedSnapshot | undefined;
+  /** Set only if no success followed. */
+  readonly saveFailure?: RecordedFailure | undefined;
+  readonly uploadFailure?: RecordedFailure | undefined;
+};
+
+export type RecordedSnapshot = { readonly at: number; readonly name: string };
+export type RecordedFailure = { readonly at: number; readonly reason: string };
 
 /** `text` names the file and what is wrong with it. */
 export type BackupFile = { readonly at: number; readonly text: string };

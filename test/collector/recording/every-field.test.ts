@@ -220,6 +220,21 @@ const sample: EveryField<ClusterSample> = {
       intactAt: 2,
       unverified: { at: 3, text: 'a.gpg: encrypted' },
       rejected: { at: 4, text: 'b.db is damaged' },
+      records: {
+        product: 'rke2',
+        localId: 'a1',
+        servers: [
+          {
+            memberId: 'a1',
+            node: 'cp-1',
+            saved: { at: 1, name: 'a' },
+            uploaded: { at: 2, name: 'b' },
+            saveFailure: { at: 3, reason: 'no space left on device' },
+            uploadFailure: { at: 4, reason: 'Access Denied.' },
+          },
+        ],
+        problem: 'they are encrypted',
+      },
       problem: 'permission denied',
     },
     diskHog: { memberId: 'a1', pid: 27, name: 'dd', bytesPerSecond: 31_457_280 },

@@ -12,6 +12,7 @@ import { keyBucket, usualBuckets } from '../../inspect/stored.ts';
 import { compressors, compressWith, createArchive } from '../../lab/file-formats.ts';
 import { healthyView } from '../../model/views.ts';
 import { fakeContext, runAll } from '../fake-context.ts';
+import { type StoredRecord, serveRecords, storeRecord } from './stored-records.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-backup-'));
 const root = join(directory, 'host');
@@ -44,8 +45,10 @@ function write(path: string, content: string | Buffer, ageHours = 1): void {
   utimesSync(file, at, at);
 }
 
-const run = async (place: Partial<EtcdLocation> = {}, backups?: string) => {
-  const context = { ...fakeContext(view), location: { root, clientPorts: [], ...place }, backups };
+const run = async (place: Partial<EtcdLocation> = {}, backups?: string, stored?: readonly StoredRecord[]) => {
+  const base = fakeContext(view);
+  const client = stored ? (id: string) => ({ ...base.client(id), ...serveRecords(stored) }) : base.client;
+  const context = { ...base, client, location: { root, clientPorts: [], ...place }, backups };
   const { result } = await runAll(backupDiagnostic, context);
   if (result === undefined) throw new Error('it gives a result');
   return { ...result, states: result.table?.rows.map(([, , state]) => state) };
@@ -62,10 +65,10 @@ describe('on an RKE2 host', () => {
     );
     write(`${snapshots}/etcd-snapshot-cp-1-1766390400`, whole, 3);
     const fresh = await run(rke2);
-    expect(fresh).toMatchObject({ verdict: 'ok', summary: 'the newest snapshot is intact and 3h00m old: 40 keys' });
+    expect(fresh).toMatchObject({ verdict: 'unknown', summary: expect.stringMatching(/^S3 uploads are not verified/) });
     expect(fresh.table?.rows[0]?.slice(2, 6)).toEqual(['intact', 'right', '40', '40']);
     expect(fresh.notes).toContain(
-      'Snapshots are scheduled at 0 */6 * * * (cron), 5 are retained, and they are copied to S3, bucket safe.',
+      'Snapshots are scheduled at 0 */6 * * * (cron), and 5 are retained. S3 is configured, bucket safe.',
     );
     expect(fresh.notes).toContain('Take one now: etcdoc snapshot backup.db');
     expect(fresh.notes).toContain('by hand: rke2 etcd-snapshot save');
@@ -76,6 +79,36 @@ describe('on an RKE2 host', () => {
       verdict: 'warning',
       summary: 'the newest intact snapshot is 8h00m old, and one is due every 6h00m',
     });
+  });
+
+  test('only a recorded copy silences the same-disk warning', async () => {
+    config('etcd-s3: true\n');
+    write(`${snapshots}/etcd-snapshot-cp-1-1766390400`, whole);
+    const place = { ...rke2, dataDir: join(root, snapshots, '../etcd') };
+    mkdirSync(place.dataDir);
+    expect((await run(place)).summary).toMatch(/same disk .* copies elsewhere are not verified$/);
+    const none = await run(place, undefined, [storeRecord('a', 1)]);
+    expect(none.summary).toMatch(/same disk .* keep a copy elsewhere$/);
+    expect(none.notes).toContain('S3 is configured, but no upload is recorded.');
+    expect(await run(place, undefined, [storeRecord('b', 1, { s3: true })])).toMatchObject({
+      verdict: 'ok',
+      summary: 'the newest snapshot is intact and 1h00m old: 40 keys',
+    });
+  });
+
+  test('a recorded copy lowers the verdict, but is never the newest file', async () => {
+    const uploaded = [storeRecord('b', 1, { s3: true })];
+    config('{}');
+    expect(await run(rke2, undefined, uploaded)).toMatchObject({
+      verdict: 'warning',
+      summary: 'no snapshot was found on this host; b recorded an S3 upload 1h00m ago (file not verified)',
+      data: { newest: null, snapshots: [] },
+    });
+    expect((await run(rke2, root, uploaded)).verdict).toBe('critical');
+    expect((await run(rke2, undefined, [storeRecord('b', 14, { s3: true })])).verdict).toBe('critical');
+    config('etcd-disable-snapshots: true\n');
+    expect((await run(rke2, undefined, uploaded)).summary).toMatch(/^scheduled snapshots are disabled on this server/);
+    expect((await run({ distribution: 'kubeadm' }, undefined, uploaded)).data).toMatchObject({ records: null });
   });
 
   test('the configuration can name another directory', async () => {
@@ -190,8 +223,8 @@ describe('the newest intact snapshot is flagged', () => {
       verdict: 'warning',
       summary: "the snapshots are on the same disk as etcd's data: keep a copy elsewhere",
     });
-    // Three servers of RKE2 have three of them.
-    expect((await run({ dataDir: directory, distribution: 'rke2' }, join(root, 'mine'))).verdict).toBe('ok');
+    // The other servers of RKE2 have copies only if they recorded them.
+    expect((await run({ dataDir: directory, distribution: 'rke2' }, join(root, 'mine'))).verdict).toBe('warning');
   });
 });
 

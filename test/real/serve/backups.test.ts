@@ -6,6 +6,7 @@ import { type FileVerdicts, scanBackups } from '../../../src/diagnostics/backup/
 import { createBackupScanner } from '../../../src/diagnostics/backup/scan-process.ts';
 import { runProgram } from '../../cli/program.ts';
 import { type RunningDaemon, startDaemon } from '../../daemon/start-daemon.ts';
+import { storeRecord } from '../../diagnostics/backup/stored-records.ts';
 import { startCluster } from '../../lab/cluster.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { saveSnapshot } from '../../lab/snapshots.ts';
@@ -92,6 +93,20 @@ describe('the daemon', () => {
     const withoutConfig = await serve();
     expect(await eventually(() => readAgeHours(withoutConfig))).toBe(50);
     expect(await readMetrics(withoutConfig)).not.toMatch(/^etcdoc_finding_active.*backup-age/m);
+  });
+
+  test('alerts on a failed S3 upload of RKE2 until a later one is recorded', async () => {
+    const [db, url] = ['/var/lib/rancher/rke2/server/db', cluster.endpoints[0]];
+    write(`${db}/etcd/config`, `data-dir: ${db}/etcd\nlisten-client-urls: ${url}\nadvertise-client-urls: ${url}\n`);
+    write('etc/rancher/rke2/config.yaml', 'etcd-s3: true\n');
+    write(`${db}/snapshots/etcd-snapshot-cp-1-1766390400`, snapshot, 1);
+    const { name: node, api } = cluster.members[0] ?? expect.fail('no member');
+    const put = ({ key, value }: ReturnType<typeof storeRecord>) => api.put(key, Buffer.from(value));
+    await put(storeRecord(node, 2, { s3: true, nodeName: 's3', error: 'bucket safe does not exist' }));
+    const daemon = await serve();
+    expect((await waitForAlert(daemon, 'firing')).message).toMatch(/upload failed 2h00m ago: bucket safe does not/);
+    await put(storeRecord(node, 0, { s3: true }));
+    await waitForAlert(daemon, 'resolved');
   });
 
   test('alerts if a named directory is missing', async () => {
