@@ -1,10 +1,13 @@
-import type { Step } from '../model/core/step.ts';
-import type { RescueGuide, SourceRow, Stage } from '../model/recovery/guide.ts';
+import { findNextStage, type RescueGuide, type SourceRow, type Stage, type StageId } from '../model/recovery/guide.ts';
+import type { RescueStep } from '../model/recovery/steps/step-record.ts';
 import { cleanLines, formatJson, type PrintableText } from '../text/clean.ts';
+import { getReportWidth } from '../text/report-width.ts';
+import { measureWidth } from '../text/width.ts';
 import { formatInteger } from '../util/format.ts';
-import { capitalize } from '../util/strings.ts';
+import { sum } from '../util/math.ts';
 import { formatIsoTime } from '../util/time.ts';
-import { wrapParagraph, wrapParagraphs, wrapStep } from './text-layout.ts';
+import { formatRescueSteps } from './rescue-steps.ts';
+import { wrapFacts, wrapParagraph, wrapParagraphs } from './text-layout.ts';
 
 type Result = RescueGuide['result'];
 
@@ -24,28 +27,137 @@ const resultLabels: Readonly<Record<Result, string>> = {
   unknown: 'UNKNOWN: ',
 };
 
-export function formatGuideText(guide: RescueGuide): PrintableText {
-  const { result, headline, evidence = [], advice = [], sources = [], cautions = [], stages = [], notes = [] } = guide;
-  const next = stages.find(({ isDone }) => !isDone);
-  const isLastResort = advice.length > 0 && stages.length > 0;
-  const section = (title: string, body: string) => body && `${title}\n${body}`;
-  const sections = [
-    wrapParagraph(headline, resultLabels[result]) + wrapParagraphs(evidence, '  - '),
-    section(isLastResort ? 'TRY THIS FIRST' : 'WHAT TO DO', formatSteps(advice, '  ')),
-    section('DATA', sources.map(formatSource).join('')),
-    section('CAUTION', wrapParagraphs(cautions, '  - ')),
-    section(
-      isLastResort ? 'ONLY IF THAT FAILS' : 'STEPS',
-      stages.map((stage) => formatStage(stage, getStageState(stage, stages))).join(''),
-    ),
-    section('NOTES', formatSteps(notes, '  ')),
-    next &&
-      guide.rerun &&
-      wrapParagraph(`${next.title}.`, 'Next: ') +
-        formatSteps([{ where: 'to verify each step', command: guide.rerun }], ''),
-  ];
-  return cleanLines(sections.filter(Boolean).join('\n'));
+/** A terminal has at least 24 rows, and the prompt takes one. */
+const maxRows = 23;
+
+/** How much is printed besides the headline and the next step. */
+type Detail = {
+  readonly plan: 'list' | 'line' | 'none';
+  readonly sources: 'all' | 'chosen' | 'none';
+  readonly maxCautions: number;
+  readonly hasEvidence: boolean;
+  readonly hasNotes: boolean;
+  readonly hasGaps: boolean;
+  readonly isDense: boolean;
+};
+
+const fullDetail: Detail = {
+  ...{ plan: 'list', sources: 'all', maxCautions: Number.POSITIVE_INFINITY },
+  ...{ hasEvidence: true, hasNotes: true, hasGaps: true, isDense: false },
+};
+
+/** Applied in this order until the text fits. */
+const reductions: readonly Partial<Detail>[] = [
+  { plan: 'line' },
+  { hasNotes: false },
+  { hasEvidence: false },
+  { maxCautions: 2 },
+  { hasGaps: false },
+  { sources: 'chosen' },
+  { maxCautions: 1 },
+  { isDense: true },
+  { maxCautions: 0 },
+  { sources: 'none' },
+  { plan: 'none' },
+];
+
+export function formatGuideText(guide: RescueGuide, showsAll = false): PrintableText {
+  if (showsAll) return cleanLines(joinSections(listAllSections(guide), true));
+  let detail = fullDetail;
+  const format = () => joinSections(listScreenSections(guide, detail), detail.hasGaps);
+  for (const reduction of reductions) if (countRows(format()) > maxRows) detail = { ...detail, ...reduction };
+  return cleanLines(format());
 }
+
+function listAllSections(guide: RescueGuide): string[] {
+  const { advice = [], stages = [], notes = [], rerun } = guide;
+  const isLastResort = advice.length > 0 && stages.length > 0;
+  const formatStage = (stage: Stage) =>
+    formatStageTitle(stage, stages) + (stage.isDone ? '' : formatRescueSteps(stage.steps, '        '));
+  return [
+    ...listSituation(guide, fullDetail),
+    section(isLastResort ? 'TRY THIS FIRST' : 'WHAT TO DO', formatRescueSteps(advice, '  ')),
+    ...listDataSections(guide, fullDetail),
+    section(isLastResort ? 'ONLY IF THAT FAILS' : 'STEPS', stages.map(formatStage).join('')),
+    section('NOTES', formatRescueSteps(notes, '  ')),
+    rerun === undefined ? '' : formatRescueSteps([{ where: 'to verify each step', command: rerun }], ''),
+  ];
+}
+
+/** The next step comes last, so that it is on the screen even if the rest does not fit. */
+function listScreenSections(guide: RescueGuide, detail: Detail): string[] {
+  const { advice = [], stages = [], notes = [], begin, rerun } = guide;
+  const { isDense } = detail;
+  const next = findNextStage(guide);
+  if (next === undefined)
+    return [
+      ...listSituation(guide, { ...detail, hasEvidence: detail.hasEvidence || guide.sources === undefined }),
+      ...listDataSections(guide, { ...detail, sources: 'all' }),
+      detail.plan === 'list' ? formatPlan(stages, detail) : '',
+      section('WHAT TO DO', formatRescueSteps([...advice, ...notes], '  ', { isDense, isBrief: true })),
+    ];
+  const context = [...listSituation(guide, detail), ...listDataSections(guide, detail)];
+  if (begin !== undefined)
+    return [
+      ...context,
+      section('NEXT', formatRescueSteps(advice, '  ', { isDense, isBrief: true })),
+      section('ONLY IF THAT FAILS', formatPlan(stages, detail, '  ') + formatRescueSteps(begin, '  ', { isDense })),
+    ];
+  const reminder = detail.maxCautions > 0 ? advice.filter((step) => typeof step === 'string').slice(0, 1) : [];
+  const again = { where: 'then run this again, or add --all for the whole plan', command: rerun ?? '' };
+  return [
+    ...context,
+    wrapParagraphs(
+      reminder.map((text) => `${text}.`),
+      'Better, if it is possible: ',
+    ),
+    detail.hasNotes ? section('NOTES', formatRescueSteps(notes, '  ')) : '',
+    formatPlan(stages, detail),
+    wrapParagraph(next.title, 'NEXT: ') + formatRescueSteps(next.steps, '', { isDense }),
+    rerun === undefined ? '' : formatRescueSteps([isDense ? { ...again, where: 'then' } : again], '', { isDense }),
+  ];
+}
+
+const listSituation = ({ result, headline, evidence = [] }: RescueGuide, { hasEvidence }: Detail): string[] => [
+  wrapParagraph(headline, resultLabels[result]) + (hasEvidence ? wrapParagraphs(evidence, '  - ') : ''),
+];
+
+function listDataSections({ sources = [], cautions = [] }: RescueGuide, detail: Detail): string[] {
+  const rows = sources.filter(({ isChosen }) => detail.sources === 'all' || (isChosen && detail.sources === 'chosen'));
+  const shown = cautions.slice(0, detail.maxCautions);
+  const more = shown.length < cautions.length ? ` (${cautions.length - shown.length} more with --all)` : '';
+  return [section('DATA', rows.map(formatSource).join('')), section(`CAUTION${more}`, wrapParagraphs(shown, '  - '))];
+}
+
+const stageNames: Partial<Record<StageId, string>> = {
+  tool: 'install tool',
+  fence: 'stop',
+  hash: 'compare',
+  unforce: 'fix settings',
+  'change-host': 'change host',
+  'put-back': 'put back',
+};
+
+function formatPlan(stages: readonly Stage[], { plan }: Detail, indent = ''): string {
+  if (plan === 'none' || stages.length < 2) return '';
+  if (plan === 'list') return stages.map((stage) => formatStageTitle(stage, stages)).join('');
+  const names = stages.map(({ id, isDone }) => `${stageNames[id] ?? id}${isDone ? ' (done)' : ''}`);
+  return wrapFacts(names, `${indent}Plan: `);
+}
+
+const section = (title: string, body: string): string => body && `${title}\n${body}`;
+
+const joinSections = (sections: readonly string[], hasGaps: boolean): string =>
+  sections.filter(Boolean).join(hasGaps ? '\n' : '');
+
+/** A quoted argument is never split, so the terminal wraps it. */
+const countRows = (text: string): number =>
+  sum(
+    text
+      .trimEnd()
+      .split('\n')
+      .map((line) => Math.max(1, Math.ceil(measureWidth(line) / getReportWidth()))),
+  );
 
 export function formatGuideJson(problem: string, guide: RescueGuide, at: number): PrintableText {
   const { result, evidence = [], advice = [], sources = [], cautions = [], stages = [], notes = [] } = guide;
@@ -56,6 +168,7 @@ export function formatGuideJson(problem: string, guide: RescueGuide, at: number)
     result,
     exitCode: guideExitCodes[result],
     summary: guide.headline,
+    next: findNextStage(guide)?.id ?? null,
     evidence,
     advice: advice.map(toStepJson),
     sources: sources.map(({ isChosen, index = null, revision = null, ...rest }) => ({
@@ -77,14 +190,15 @@ export function formatGuideJson(problem: string, guide: RescueGuide, at: number)
   return formatJson(json, 2);
 }
 
-const toStepJson = (step: Step) =>
-  typeof step === 'string'
-    ? { where: null, command: null, text: step }
-    : { where: step.where ?? null, command: step.command, text: step.remark ?? null };
+function toStepJson(step: RescueStep) {
+  if (typeof step === 'string') return { where: null, command: null, text: step };
+  const json = { where: step.where ?? null, command: step.command, text: step.remark ?? null };
+  return 'effect' in step ? { ...json, effect: step.effect, undo: step.undo } : json;
+}
 
 function getStageState(stage: Stage, stages: readonly Stage[]): 'done' | 'next' | 'then' {
   if (stage.isDone) return 'done';
-  return stage === stages.find(({ isDone }) => !isDone) ? 'next' : 'then';
+  return stage === findNextStage({ stages }) ? 'next' : 'then';
 }
 
 function formatSource({ name, index, revision, isChosen, loss }: SourceRow): string {
@@ -92,28 +206,5 @@ function formatSource({ name, index, revision, isChosen, loss }: SourceRow): str
   return wrapParagraph(`${name}: ${position}${loss}`, isChosen ? '  use   ' : '  -     ');
 }
 
-const formatStage = ({ title, steps, isDone }: Stage, state: string): string =>
-  wrapParagraph(title, `  ${state}  `) + (isDone ? '' : formatSteps(steps, '        '));
-
-/** A command gets lines of its own, so that it can be selected and pasted as a whole. */
-function formatSteps(steps: readonly Step[], indent: string): string {
-  const formatOne = (step: Step) => {
-    if (typeof step === 'string') return wrapParagraph(capitalize(step) + (step.endsWith('.') ? '' : '.'), indent);
-    const { where, remark, command } = step;
-    const title = `${capitalize(where ?? 'run here')}${remark === undefined ? '' : ` (${remark})`}:`;
-    const intro = wrapParagraph(title, indent);
-    const lines = command.match(chainedCommand) ?? [];
-    return (
-      intro +
-      lines
-        .map((line, index) =>
-          wrapStep({ command: line }, indent + (lines[index - 1]?.endsWith('; then ') ? '    ' : '  ')),
-        )
-        .join('')
-    );
-  };
-  return steps.map(formatOne).join('');
-}
-
-/** Matches up to and including the next unquoted `&&` or `then`, after which a shell continues on the next line. */
-const chainedCommand = /(?:'[^']*'|"[^"]*"|\\.|[^'"\\])+?(?:&& |; then |$)/g;
+const formatStageTitle = (stage: Stage, stages: readonly Stage[]): string =>
+  wrapParagraph(stage.title, `  ${getStageState(stage, stages)}  `);

@@ -33,7 +33,9 @@ export function createRescueCommand(): Command {
     .option('--from <path>', 'quorum: restore this snapshot or data directory instead of the newest data')
     .option('--backups <dir>', 'quorum: the directory that contains the snapshots')
     .option('--peer-url <urls>', 'the peer URL of the member to add or restore, if it is unknown', parsePeerUrls)
-    .option('--new-host', 'member: its host is new or was reinstalled');
+    .option('--new-host', 'member: its host is new or was reinstalled')
+    .option('--undo', 'quorum: show the way back to the old cluster')
+    .option('--all', 'quorum, member: print all steps, not only the next one');
   return configureAction(command, async () => runRescue, {
     examples: [
       ['Free space and disarm the NOSPACE alarm', 'etcdoc rescue nospace'],
@@ -41,7 +43,7 @@ export function createRescueCommand(): Command {
       ['On a healthy host, show how to replace cp-2', 'etcdoc rescue member cp-2'],
     ],
     notes: [
-      'quorum and member change nothing. They print the steps for your distribution and exit with 1 while steps remain. Run them again to verify each step.',
+      'quorum and member change nothing. They print the next step for your distribution and exit with 1 while steps remain. Run them again after each step.',
       'nospace compacts, defragments all members, disarms NOSPACE and verifies that writes work. It deletes no key. If a member is down, it needs --without, and one more failure can then cost quorum. On a terminal it shows its plan and asks. Elsewhere it needs --yes.',
     ],
   });
@@ -55,6 +57,8 @@ async function runRescue(problem: string, args: readonly string[], flags: Rescue
     ['--backups', flags.backups, 'quorum'],
     ['--peer-url', flags.peerUrl, 'member', 'quorum'],
     ['--new-host', flags.newHost, 'member'],
+    ['--undo', flags.undo, 'quorum'],
+    ['--all', flags.all, 'quorum', 'member'],
   ] as const;
   for (const [flag, value, ...problems] of owners)
     if (value !== undefined && !problems.some((owner) => owner === problem))

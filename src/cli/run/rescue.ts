@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import type { LocalConnection } from '../../collector/wal/local-connection.ts';
-import { compareMemberHashes, probeMembers, searchBackups } from '../../diagnostics/recovery/observe.ts';
+import { compareMemberHashes, probeMembers, probeOccupant, searchBackups } from '../../diagnostics/recovery/observe.ts';
 import { createDataFileReader, readRescueFiles, readWorkFiles } from '../../diagnostics/recovery/read-files.ts';
 import { type LocalMember, readLocalMember } from '../../diagnostics/recovery/read-host.ts';
 import { readHostPrograms } from '../../diagnostics/recovery/read-programs.ts';
@@ -9,12 +9,13 @@ import { sampleFeed } from '../../loop/measure.ts';
 import { timings } from '../../model/core/timings.ts';
 import { findOwnRecord, listNamedMembers } from '../../model/recovery/data-file.ts';
 import { isRebuilt, listFormerMembers, type RescueFiles } from '../../model/recovery/evidence.ts';
+import { planUndo } from '../../model/recovery/go-back.ts';
 import type { RescueGuide } from '../../model/recovery/guide.ts';
 import { checkCluster, explainNoMemberList } from '../../model/recovery/member-safety.ts';
 import { findMemberSubjects } from '../../model/recovery/member-subject.ts';
-import { sh } from '../../model/recovery/procedures/procedure.ts';
 import { planMemberRescue } from '../../model/recovery/rescue-member.ts';
 import { planQuorumRescue } from '../../model/recovery/rescue-quorum.ts';
+import { sh } from '../../model/recovery/steps/shell.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { formatGuideJson, formatGuideText, guideExitCodes } from '../../report/rescue-guide.ts';
 import { raceAbort } from '../../system/deadline.ts';
@@ -33,6 +34,8 @@ export type GuideFlags = ActionFlags & {
   readonly backups?: string | undefined;
   readonly peerUrl?: readonly string[] | undefined;
   readonly newHost?: boolean | undefined;
+  readonly all?: boolean | undefined;
+  readonly undo?: boolean | undefined;
 };
 
 /** `paths` are further data directories or snapshots to compare. */
@@ -45,12 +48,10 @@ export async function runRescueQuorum(paths: readonly string[], flags: GuideFlag
     show('checking the members ...');
     const stored = [...(files.local?.members ?? []), ...listFormerMembers(files)];
     const [view, probed] = await Promise.all([sampleSettledView(connection), probeMembers(connection, stored)]);
-    const evidence = { ...base, view, files, probed, peerUrls: flags.peerUrl };
-    if (view?.quorum.state === 'ok') {
-      const isComparable = isRebuilt(files) && view.clusterId !== undefined;
-      const hashes = isComparable ? await compareMemberHashes({ view, connection }, signal) : undefined;
-      return planQuorumRescue({ ...evidence, hashes });
-    }
+    const evidence = { ...base, view, files, probed, peerUrls: flags.peerUrl, backupDir: backups };
+    if (flags.undo) return planUndo(evidence);
+    if (view?.quorum.state === 'ok' && view.clusterId !== undefined && isRebuilt(files))
+      return planQuorumRescue({ ...evidence, hashes: await compareMemberHashes({ view, connection }, signal) });
     show('verifying backups ...');
     const found = await searchBackups(
       {
@@ -61,8 +62,9 @@ export async function runRescueQuorum(paths: readonly string[], flags: GuideFlag
       signal,
     );
     const backup = found.path === undefined ? undefined : await read(found.path);
-    // A host without data knows its peers only from what it is about to restore. They can still have quorum.
-    const others = local && stored.length === 0 ? [files.from, ...files.given, backup].flatMap(listNamedMembers) : [];
+    // A host that has lost its data knows its peers only from what it is about to restore. They can still have quorum.
+    const isAlone = local !== undefined && new Set(stored.map(({ id }) => id)).size <= 1 && view?.quorum.state !== 'ok';
+    const others = isAlone ? [files.from, ...files.given, backup].flatMap(listNamedMembers) : [];
     const all = [...probed, ...(await probeMembers(connection, others))];
     return planQuorumRescue({ ...evidence, probed: all, backup: backup ?? found.summary });
   });
@@ -73,7 +75,8 @@ function pinLocalCluster(connection: LocalConnection, files: RescueFiles): Local
   if (!isRebuilt(files)) return connection;
   const own = [files.local, files.work?.copy].flatMap((file) => findOwnRecord(file)?.clientUrls ?? []).slice(0, 1);
   const isDiscovered = !connection.hasExplicitEndpoints && connection.distribution !== undefined;
-  return { ...connection, peers: undefined, endpoints: isDiscovered || own.length === 0 ? connection.endpoints : own };
+  const endpoints = isDiscovered || own.length === 0 ? connection.endpoints : own;
+  return { ...connection, peers: undefined, endpoints, trustedEndpoints: [...connection.endpoints, ...endpoints] };
 }
 
 export const runRescueMember = (name: string, flags: GuideFlags): Promise<number> =>
@@ -82,8 +85,9 @@ export const runRescueMember = (name: string, flags: GuideFlags): Promise<number
     const files = { work, local: work && local && (await read(local.dataDir, local.walDir)), given: [] };
     const connection = pinLocalCluster(session.connection, files);
     show('checking the members ...');
-    const view = await sampleSettledView(connection);
-    if (view?.clusterId === undefined) return explainNoMemberList({ ...base, view });
+    const former = isRebuilt(files) ? listFormerMembers(files) : [];
+    const [view, probed] = await Promise.all([sampleSettledView(connection), probeMembers(connection, former)]);
+    if (view?.clusterId === undefined) return explainNoMemberList({ ...base, view }, name);
     const refusal = checkCluster({ ...base, view });
     if (refusal !== undefined) return refusal;
 
@@ -94,8 +98,8 @@ export const runRescueMember = (name: string, flags: GuideFlags): Promise<number
       isNewHost: flags.newHost === true,
       snapshotPath,
       snapshot: await read(snapshotPath),
-      formerMembers: listFormerMembers(files),
-      isRegrowing: isRebuilt(files),
+      files,
+      probed,
     };
     const [subject, ...others] = findMemberSubjects(evidence, name, flags.peerUrl);
     if (subject === undefined) {
@@ -105,7 +109,9 @@ export const runRescueMember = (name: string, flags: GuideFlags): Promise<number
     if (others.length > 0) throw new UsageError(`${name} matches several members`, 'use the member id');
     const isServing = subject.listed?.sample.status?.learner === false;
     const hashes = isServing ? await compareMemberHashes({ view, connection }, signal) : undefined;
-    return planMemberRescue({ ...evidence, hashes }, subject);
+    const peer = view.members.find(({ sample }) => sample.status !== undefined)?.sample;
+    const occupant = isServing ? undefined : await probeOccupant(connection, subject.sample, peer);
+    return planMemberRescue({ ...evidence, hashes, occupant }, subject);
   });
 
 const windowSeconds = 1;
@@ -133,14 +139,18 @@ async function printGuide(
     const progress = openProgress();
     const planning = openSession(plan, flags, progress).then((session) => makeGuide(session, signal));
     const guide = await raceAbort(signal, planning).finally(progress.clear);
-    await print(flags.output === 'json' ? formatGuideJson(problem, guide, Date.now()) : formatGuideText(guide));
+    await print(
+      flags.output === 'json'
+        ? formatGuideJson(problem, guide, Date.now())
+        : formatGuideText(guide, flags.all === true),
+    );
     return guideExitCodes[guide.result];
   });
 }
 
 async function openSession(plan: ConnectionPlan, flags: GuideFlags, progress: ReturnType<typeof openProgress>) {
   const connection = await createConnector(plan)();
-  const [local, programs] = await Promise.all([readLocalMember(connection), readHostPrograms()]);
+  const [local, programs] = await Promise.all([readLocalMember(connection), readHostPrograms(connection.hostRoot)]);
   const base = {
     distribution: local ? local.distribution : plan.distribution,
     connection: { ...plan.connection, dataDir: local?.host.dataDir },

@@ -7,6 +7,8 @@ export type Connection = {
   readonly endpoints: readonly string[];
   /** Whether the user set the endpoints. If so, any that belong to no member are reported. */
   readonly hasExplicitEndpoints?: boolean | undefined;
+  /** The configured endpoints, if `endpoints` was narrowed since. They decide where a password can be sent. */
+  readonly trustedEndpoints?: readonly string[] | undefined;
   /** Where to get the member list while none of `endpoints` responds. */
   readonly peers?: ConfiguredPeers | undefined;
   /** The member at the discovered endpoints, for as long as it serves no member list. */

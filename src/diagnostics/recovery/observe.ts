@@ -22,12 +22,27 @@ export const probeMembers = (connection: LocalConnection, members: readonly Stor
       try {
         using client = toDisposable(createEtcdClient(endpoint, createClientContext(connection)));
         const { from, status } = await client.status(connection.commandTimeoutMs);
-        return { ...member, endpoint, status, clusterId: from.clusterId };
+        return { ...member, endpoint, status, clusterId: from.clusterId, respondingId: from.memberId };
       } catch (error) {
         return { ...member, endpoint, statusError: toSampleError(error) };
       }
     }),
   );
+
+/** Probes the host of a member that is being replaced. If its client URL is unknown, it presumably is like `peer`'s. */
+export async function probeOccupant(
+  connection: LocalConnection,
+  member: StoredMember,
+  peer: StoredMember | undefined,
+): Promise<ProbedMember | undefined> {
+  const host = URL.parse(member.peerUrls[0] ?? '')?.hostname;
+  const url = URL.parse(peer?.clientUrls[0] ?? '');
+  const canGuess = host !== undefined && url !== null && url.hostname !== host && !isLoopback(url.hostname);
+  if (canGuess) url.hostname = host;
+  const clientUrls = member.clientUrls.length === 0 && canGuess ? [url.origin] : member.clientUrls;
+  const [probed] = await probeMembers(connection, [{ ...member, clientUrls }]);
+  return probed;
+}
 
 /** The loopback URL of a remote member would lead to the local one. Snapshots of older 3.5 releases have no URL. */
 function pickClientUrl({ clientUrls, peerUrls }: StoredMember): string | undefined {

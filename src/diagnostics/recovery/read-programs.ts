@@ -1,12 +1,14 @@
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
+import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { HostPrograms } from '../../model/recovery/evidence.ts';
+import { tryOr } from '../../system/try-or.ts';
 import { quoteShellArg } from '../../util/strings.ts';
 
 /** Asks the installed etcd tools for their versions. sudo often drops /usr/local/bin from the PATH. */
-export async function readHostPrograms(): Promise<HostPrograms> {
+export async function readHostPrograms(hostRoot = '/'): Promise<HostPrograms> {
   const commands = ['etcdutl', '/usr/local/bin/etcdutl', 'etcdctl', '/usr/local/bin/etcdctl'];
   const tools = (await Promise.all(commands.map(readToolVersion))).flat();
   const isOnPath = (process.env.PATH ?? '').split(':').some((directory) => existsSync(join(directory, 'etcdoc')));
@@ -14,12 +16,21 @@ export async function readHostPrograms(): Promise<HostPrograms> {
   return {
     etcdoc: isOnPath ? 'etcdoc' : self.map(quoteShellArg).join(' '),
     isRoot: process.getuid?.() === 0,
+    addresses: hostRoot === '/' ? listOwnAddresses() : undefined,
     hasEtcdctl: tools.some(({ command }) => command === 'etcdctl'),
     // etcdctl 3.6 no longer restores snapshots.
     restoreTools: tools.filter(({ command, version }) => command.endsWith('utl') || /^3\.[45]\./.test(version)),
     arch: process.arch === 'x64' ? 'amd64' : process.arch,
   };
 }
+
+/** IPv4 first. A link-local address has a scope, and so does not identify a host. */
+const listOwnAddresses = (): string[] =>
+  Object.values(tryOr(networkInterfaces, {}))
+    .flatMap((items) => items ?? [])
+    .filter(({ internal, scopeid }) => !internal && !scopeid)
+    .toSorted((a, b) => a.family.localeCompare(b.family))
+    .map(({ address }) => address);
 
 async function readToolVersion(command: string): Promise<HostPrograms['restoreTools']> {
   try {

@@ -18,4 +18,4 @@ export function tokenizeStep(step: Step): { readonly text: string; readonly endi
 }
 
 /** Matches shell arguments, whose quoted parts can contain spaces. */
-const shellArgPattern = /(?:'[^']*'|"[^"]*"|\\.|[^ ])+/g;
+const shellArgPattern = /(?:'[^']*'|"(?:[^"\\]|\\.)*"|\\.|[^ ])+/g;

@@ -13,6 +13,8 @@ export type DataFile = {
   readonly databasePath: string;
   /** The path for another run of etcdoc, which includes any host root. */
   readonly argument: string;
+  /** Likewise, for a separate WAL directory. */
+  readonly walArgument?: string | undefined;
   readonly database?: DatabaseSummary | undefined;
   readonly wal?: WalSummary | undefined;
   readonly members: readonly StoredMember[];

@@ -49,6 +49,8 @@ export type HostPrograms = {
   /** The command that runs this program, which is often not on the PATH. */
   readonly etcdoc: string;
   readonly isRoot: boolean;
+  /** The IP addresses of this host, or undefined if etcdoc runs in a container and sees only its files. */
+  readonly addresses: readonly string[] | undefined;
   readonly hasEtcdctl: boolean;
   /** The installed programs that can restore a snapshot. */
   readonly restoreTools: readonly { readonly command: string; readonly version: string }[];
@@ -68,6 +70,7 @@ export const getRescuePaths = (dataDir: string) => ({
   workDir: `${dataDir}-rescue`,
   snapshot: `${dataDir}-rescue/snapshot.db`,
   beforeReplay: `${dataDir}-rescue/before-replay`,
+  givenUpPrefix: `${dataDir}-rescue/given-up-`,
   // A symbolic link to the data that was restored.
   source: `${dataDir}-rescue/source`,
   // On the data directory's file system, which is often a mount of its own, so that a rename installs it.
@@ -82,33 +85,58 @@ export type RescueFiles = {
   /** The paths on the command line, and that of --from. */
   readonly given: readonly DataFile[];
   readonly from?: DataFile | undefined;
+  /** Undefined if it could not be measured. */
+  readonly disk?: DiskUsage | undefined;
+};
+
+export type DiskUsage = {
+  /** The size of the member's files, including a separate WAL directory. */
+  readonly dataBytes: number;
+  /** An incomplete copy in the work directory, which the next attempt deletes. */
+  readonly partBytes: number;
+  readonly freeBytes: number;
+  /** Set only if the work directory is on another file system than the data. */
+  readonly workFreeBytes?: number | undefined;
 };
 
 type WorkFiles = {
   readonly ageSeconds: number;
+  readonly inode: bigint;
   readonly copy?: DataFile | undefined;
   /** Whether etcd has written to its database since the copy. */
   readonly isCopyStale?: boolean | undefined;
   readonly hasReplayed?: boolean | undefined;
   readonly source?: DataFile | undefined;
   readonly snapshot?: DataFile | undefined;
+  /** Snapshots of newer data that appeared after the restore. Saving one is the decision to give that data up. */
+  readonly givenUp?: readonly DataFile[] | undefined;
 };
 
 /** A member from a data directory, with the response at its client URL. */
-export type ProbedMember = MemberSample & { readonly clusterId?: string | undefined };
+export type ProbedMember = MemberSample & {
+  readonly clusterId?: string | undefined;
+  /** The member that responded, which can be another one than `id`. */
+  readonly respondingId?: string | undefined;
+};
 
-export type QuorumEvidence = RescueEvidence & {
+export type FileEvidence = RescueEvidence & {
   readonly files: RescueFiles;
-  /** The value of --peer-url. */
-  readonly peerUrls?: readonly string[] | undefined;
   readonly probed: readonly ProbedMember[];
+};
+
+export type QuorumEvidence = FileEvidence & {
+  /** The values of --peer-url and --backups. */
+  readonly peerUrls?: readonly string[] | undefined;
+  readonly backupDir?: string | undefined;
   /** The newest intact backup, or why there is none. */
   readonly backup?: DataFile | string | undefined;
 };
 
-/** The members of the cluster before it was rebuilt. */
-export const listFormerMembers = ({ work }: RescueFiles) =>
-  listNamedMembers([work?.copy, work?.snapshot, work?.source].find((file) => file?.members.length));
+/** The members before the rebuild. A copy with a single member can be of a cluster that had started empty. */
+export function listFormerMembers({ work }: RescueFiles) {
+  const files = [work?.copy, work?.snapshot, work?.source].filter((file) => file?.members.length);
+  return listNamedMembers(files.find((file) => file?.members.length !== 1) ?? files[0]);
+}
 
 /** Whether the local data directory belongs to a newer cluster than the data in the work directory. */
 export function isRebuilt(files: RescueFiles): boolean {

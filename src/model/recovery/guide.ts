@@ -1,4 +1,5 @@
-import { isPresent, type Optional, type Step } from '../core/step.ts';
+import { isPresent, type Optional } from '../core/step.ts';
+import type { RescueStep } from './steps/step-record.ts';
 
 /** What `rescue quorum` and `rescue member` print. Each run derives it again from the cluster and the files. */
 export type RescueGuide = {
@@ -6,12 +7,15 @@ export type RescueGuide = {
   readonly headline: string;
   readonly evidence?: readonly string[] | undefined;
   /** What to try before the stages, or instead of them. */
-  readonly advice?: readonly Step[] | undefined;
+  readonly advice?: readonly RescueStep[] | undefined;
+  /** Set while the advice is the next step: how to begin the stages if it fails. */
+  readonly begin?: readonly RescueStep[] | undefined;
   /** Newest first. */
   readonly sources?: readonly SourceRow[] | undefined;
+  /** The most important first. */
   readonly cautions?: readonly string[] | undefined;
   readonly stages?: readonly Stage[] | undefined;
-  readonly notes?: readonly Step[] | undefined;
+  readonly notes?: readonly RescueStep[] | undefined;
   /** The command that verifies progress. */
   readonly rerun?: string | undefined;
 };
@@ -29,9 +33,9 @@ export type SourceRow = {
 
 export type RebuildStageId = 'tool' | 'snapshot' | 'copy' | 'restore' | 'install' | 'start';
 
-type StageId =
+export type StageId =
   | RebuildStageId
-  | ('change-host' | 'archive' | 'replay' | 'fence' | 'rejoin')
+  | ('change-host' | 'archive' | 'replay' | 'fence' | 'unforce' | 'rejoin' | 'put-back')
   | ('remove' | 'unblock' | 'add' | 'join' | 'promote' | 'hash' | 'disarm');
 
 /** Steps with one result that etcdoc can observe. */
@@ -39,18 +43,21 @@ export type Stage<Id extends StageId = StageId> = {
   readonly id: Id;
   readonly title: string;
   readonly isDone: boolean;
-  readonly steps: readonly Step[];
+  readonly steps: readonly RescueStep[];
 };
 
 export const createStage = <Id extends StageId>(
   id: Id,
   title: string,
-  steps: readonly Optional<Step>[],
+  steps: readonly Optional<RescueStep>[],
   isDone = false,
 ): Stage<Id> => ({ id, title, isDone, steps: steps.filter(isPresent) });
 
 export const stopRescue = (
   result: 'nothing' | 'refused' | 'unknown',
   headline: string,
-  ...advice: readonly Optional<Step>[]
+  ...advice: readonly Optional<RescueStep>[]
 ): RescueGuide => ({ result, headline, advice: advice.filter(isPresent) });
+
+export const findNextStage = ({ stages = [] }: Pick<RescueGuide, 'stages'>): Stage | undefined =>
+  stages.find(({ isDone }) => !isDone);

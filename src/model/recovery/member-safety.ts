@@ -15,11 +15,11 @@ import type { ClusterView, MemberView } from '../view/view.ts';
 import type { HashComparison, RescueEvidence } from './evidence.ts';
 import { type RescueGuide, stopRescue } from './guide.ts';
 import type { ReplacementEvidence } from './member-subject.ts';
-import { sh } from './procedures/procedure.ts';
 import { buildEtcdocCommand, findAccessDenial } from './shared-steps.ts';
+import { sh } from './steps/shell.ts';
 
-export const explainNoMemberList = (evidence: RescueEvidence): RescueGuide =>
-  findAccessDenial(evidence) ??
+export const explainNoMemberList = (evidence: RescueEvidence, name: string): RescueGuide =>
+  findAccessDenial(evidence, sh`rescue member ${name}`) ??
   stopRescue(
     'unknown',
     `${capitalize(explainNoMember(evidence.view, evidence.connection.endpoints ?? []))}.`,

@@ -2,18 +2,17 @@ import type { MemberSample } from '../sample/sample.ts';
 import { selectMembersByName } from '../view/members.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import type { DataFile } from './data-file.ts';
-import type { RescueEvidence } from './evidence.ts';
+import { type FileEvidence, listFormerMembers, type ProbedMember } from './evidence.ts';
 import { toStableName, toUnpolledSample } from './shared-steps.ts';
 
-export type ReplacementEvidence = RescueEvidence & {
+export type ReplacementEvidence = FileEvidence & {
   readonly view: ClusterView;
   readonly isNewHost: boolean;
   /** The snapshot of the first stage. It also remembers the member after its removal. */
   readonly snapshotPath: string;
   readonly snapshot: DataFile | undefined;
-  /** The members before `rescue quorum` rebuilt the cluster. */
-  readonly formerMembers: readonly Partial<MemberSample>[];
-  readonly isRegrowing: boolean;
+  /** What responds on the host of the member to replace, whichever cluster it belongs to. */
+  readonly occupant?: ProbedMember | undefined;
 };
 
 /** The member to replace. `listed` is its current entry, which has no name between `member add` and its first start. */
@@ -25,7 +24,8 @@ export function findMemberSubjects(
   name: string,
   urls?: readonly string[],
 ): MemberSubject[] {
-  const { view, snapshot, formerMembers, host } = evidence;
+  const { view, snapshot, files, host } = evidence;
+  const formerMembers = listFormerMembers(files);
   // A member that has not started has no name, but its address can identify its node.
   const toSubject = (listed: MemberView) => {
     const { sample } = listed;

@@ -1,22 +1,25 @@
-import { joinLabels, plural } from '../../util/format.ts';
+import { formatInteger, joinLabels, plural } from '../../util/format.ts';
 import { getDistributionProfile } from '../commands/distributions.ts';
 import { isPresent, type Optional, onHost, type Step } from '../core/step.ts';
 import { isUnstarted } from '../sample/access.ts';
-import { countUnapplied, countUncommitted, type DataFile, findOwnRecord, getFileRevision } from './data-file.ts';
-import { getRescuePaths, isRebuilt, type QuorumEvidence, type RescueFiles, type RescueHost } from './evidence.ts';
+import { countUnapplied, countUncommitted, type DataFile, findOwnRecord } from './data-file.ts';
+import { getRescuePaths, isRebuilt, type QuorumEvidence } from './evidence.ts';
 import { createStage, type RescueGuide, type Stage, stopRescue } from './guide.ts';
-import { revisionBump } from './procedures/etcd-tools.ts';
-import { chainCommands, createWorkDir, moveAside, type RescueTarget, sh } from './procedures/procedure.ts';
-import { pickProcedure } from './procedures/procedures.ts';
-import { createFenceStage, describeClientRestart, formatRejoinTitle, warnAboutOldMembers } from './regrow.ts';
+import { formatRevisions } from './old-cluster.ts';
+import { listRebuildStages, type Rebuild } from './rebuild-stages.ts';
+import { describeClientRestart, formatRejoinTitle, maxRestoreSeconds, warnAboutOldMembers } from './regrow.ts';
 import {
   buildEtcdocCommand,
-  buildSnapshotCommand,
   createHashStage,
+  formatFileArguments,
+  toLocalTarget,
   toRescueTarget,
   toUnpolledSample,
 } from './shared-steps.ts';
 import { checkSource, type DataSource, listDataSources, toSourceRows } from './sources.ts';
+import { assessSpace } from './space.ts';
+import { chainCommands, sh } from './steps/shell.ts';
+import type { RescueStep, RescueTarget } from './steps/step-record.ts';
 
 /** Picks the data, and lists the stages that create a new cluster from it. The headline adds to that of the outage. */
 export function planRebuild(
@@ -37,35 +40,54 @@ export function planRebuild(
   const hasShell = getDistributionProfile(evidence.distribution).wrapCommand === undefined;
   const host = hasShell ? evidence.host : { dataDir: '/var/lib/etcd', peerUrls: [], initialMembers: [] };
   const guide = { result: 'planned', headline: '', sources: toSourceRows(sources, source) } as const;
-  const cautions = listDataCautions(evidence, members, sources, source);
-  if (host === undefined || (hasShell && !canRestoreHere(source, from)))
-    return { ...guide, cautions, stages: [createChangeHostStage(evidence, source)] };
-  const self = hasShell
-    ? findSelf(evidence, members)
-    : (members.find(({ sample }) => sample === source.member) ??
-      findSelf(evidence, members) ??
-      running[0] ??
-      members[0]);
+  const unseen = members.filter(
+    ({ sample }) => !isUnstarted(sample) && !sources.some(({ member }) => member === sample),
+  );
+  const cautions = listDataCautions(evidence, { source, sources, unseen });
+  if (host === undefined || (hasShell && !canRestoreHere(source, from))) {
+    const stage = createChangeHostStage(evidence, source);
+    return { ...guide, cautions, stages: [stage], begin: stage.steps };
+  }
+  const self = hasShell ? findSelf(evidence, members) : pickRemoteSelf(evidence, source, members, running);
   if (self === undefined) return { ...guide, ...unknownMember };
 
   const isOther = ({ sample }: RescueTarget) => sample.id !== self.sample.id && !isUnstarted(sample);
   const [others, stillRunning] = [members.filter(isOther), running.filter(isOther)];
   const isRunning = running.length > stillRunning.length || host.pid !== undefined;
-  const pinned = from ?? (source.isLocal ? undefined : source.file);
+  const loss = describeLoss({ source, sources, unseen });
+  const rebuild = { host, self, source, stillRunning, isRunning, hasShell, loss, rerun: buildRerun(evidence) };
+  const stages = listRebuildStages(evidence, rebuild);
+  const space = assessSpace(evidence, source, stages);
+  if (space.refusal !== undefined) return { ...guide, ...space.refusal, cautions };
   return {
     ...guide,
-    cautions: [...cautions, ...warnAboutOldMembers(others)],
+    evidence: space.evidence,
+    begin: listBeginSteps(evidence, rebuild, stages),
+    cautions: [!hasShell && untrackedCaution, ...cautions, ...warnAboutOldMembers(others)].filter(isPresent),
     stages: [
-      ...listStages(evidence, { host, self, source, stillRunning, isRunning, hasShell }),
+      ...stages,
       ...(others.length > 0 ? [createStage('rejoin', `${formatRejoinTitle(others)} (etcdoc rescue member)`, [])] : []),
       createHashStage(evidence, false),
     ],
     // Without a shell there is no work directory, so a later run cannot tell that a restore took place.
-    notes: [adviseUncommitted(evidence, source.file), !hasShell && describeClientRestart(evidence, false)].filter(
-      isPresent,
-    ),
-    rerun: buildRerun(evidence, pinned),
+    notes: [adviseUncommitted(evidence, source), !hasShell && describeClientRestart(evidence, false)].filter(isPresent),
+    rerun: rebuild.rerun,
   };
+}
+
+const untrackedCaution = 'etcdoc cannot see which of these steps are done. Print them all with --all.';
+
+/** Creating the work directory is the decision to rebuild. Returns undefined once that is made. */
+function listBeginSteps(evidence: QuorumEvidence, rebuild: Rebuild, [first]: readonly Stage[]) {
+  const { host, hasShell, rerun } = rebuild;
+  const { work } = evidence.files;
+  if (!hasShell) return [{ where: 'print the steps', command: `${rerun} --all` }];
+  if (work === undefined) {
+    const command = chainCommands(sh`mkdir -m 700 ${getRescuePaths(host.dataDir).workDir}`, rerun);
+    return [{ where: 'begin the rebuild', command }] satisfies RescueStep[];
+  }
+  const isEarlier = isRebuilt(evidence.files) || work.ageSeconds > maxRestoreSeconds;
+  return isEarlier && first?.id === 'archive' ? first.steps : undefined;
 }
 
 /** Without a member's data directory to read, finding no data does not mean that it is lost. */
@@ -92,8 +114,15 @@ const unknownMember = stopRescue(
   'Pass its peer URL with --peer-url. If its WAL has a separate directory, pass that with --wal-dir',
 );
 
-function buildRerun(evidence: QuorumEvidence, from: DataFile | undefined): string {
-  const args = [from && sh`--from ${from.argument}`, evidence.peerUrls && sh`--peer-url ${evidence.peerUrls.join()}`];
+/** Repeats the question rather than the answer, so that each run chooses the data again. */
+function buildRerun(evidence: QuorumEvidence): string {
+  const { files, peerUrls, backupDir } = evidence;
+  const args = [
+    ...files.given.map(({ argument }) => sh`${argument}`),
+    files.from && sh`--from ${files.from.argument}`,
+    backupDir && sh`--backups ${backupDir}`,
+    peerUrls && sh`--peer-url ${peerUrls.join()}`,
+  ];
   return buildEtcdocCommand(evidence, ['rescue quorum', ...args.filter(isPresent)].join(' '));
 }
 
@@ -114,8 +143,17 @@ function findSelf(evidence: QuorumEvidence, members: readonly RescueTarget[]): R
   const sample = listed?.sample ?? toUnpolledSample(record ?? {});
   // etcd replaces the name with its own --name when it starts.
   const [name, peerUrls] = [host?.name ?? (sample.name || 'restored'), urls.length > 0 ? urls : sample.peerUrls];
-  return peerUrls.length > 0 ? toRescueTarget(evidence, { ...sample, name, peerUrls }) : undefined;
+  return peerUrls.length > 0 ? toLocalTarget(evidence, { ...sample, name, peerUrls }) : undefined;
 }
+
+/** Where the steps run through an API, any member can be rebuilt. */
+const pickRemoteSelf = (
+  evidence: QuorumEvidence,
+  source: DataSource,
+  members: readonly RescueTarget[],
+  running: readonly RescueTarget[],
+): RescueTarget | undefined =>
+  members.find(({ sample }) => sample === source.member) ?? findSelf(evidence, members) ?? running[0] ?? members[0];
 
 function createChangeHostStage(evidence: QuorumEvidence, { member, file, kind }: DataSource): Stage {
   const label = member ? toRescueTarget(evidence, member).label : "a member's host";
@@ -138,123 +176,55 @@ function createChangeHostStage(evidence: QuorumEvidence, { member, file, kind }:
   ]);
 }
 
-function listDataCautions(
-  { backup, files, programs, host }: QuorumEvidence,
-  members: readonly RescueTarget[],
-  sources: readonly DataSource[],
-  { file, name, kind }: DataSource,
-): string[] {
-  const unseen = members.filter(
-    ({ sample }) => !isUnstarted(sample) && !sources.some(({ member }) => member === sample),
-  );
+type DataChoice = {
+  readonly source: DataSource;
+  readonly sources: readonly DataSource[];
+  /** The members whose data was not compared. */
+  readonly unseen: readonly RescueTarget[];
+};
+
+function findNewerSource({ source, sources }: DataChoice): DataSource | undefined {
+  const isNewer = ({ revision = 0, problem }: DataSource) => problem === undefined && revision > (source.revision ?? 0);
+  return source.revision === undefined ? undefined : sources.find(isNewer);
+}
+
+function describeLoss(choice: DataChoice): string {
+  const { source, unseen } = choice;
+  if (source.revision === undefined) return `All writes after ${source.name} are given up.`;
+  const end = `Writes after revision ${formatInteger(source.revision)}`;
+  const newer = findNewerSource(choice);
+  if (newer !== undefined)
+    return `${end} are given up, though ${newer.name} has ${formatInteger(newer.revision ?? 0)}.`;
+  if (unseen.length > 0) return `${end} that only ${joinLabels(unseen, 'or')} has are given up.`;
+  return `${end} are given up, if there were any.`;
+}
+
+function listDataCautions({ backup, files, programs, host }: QuorumEvidence, choice: DataChoice): string[] {
+  const { source, unseen } = choice;
+  const { file, name, kind, revision = 0 } = source;
+  const newer = findNewerSource(choice);
   const unapplied = file && kind !== 'member' ? countUnapplied(file) : 0;
   const uncommitted = file ? countUncommitted(file) : 0;
   const formatEntries = (count: number) => plural(count, '# WAL entry', '# WAL entries');
   return [
+    newer &&
+      `${newer.name} is at revision ${formatInteger(newer.revision ?? 0)}, and ${name} at ${formatInteger(revision)}. This restore gives up ${formatRevisions((newer.revision ?? 0) - revision)}.`,
     host && !programs.isRoot && `The steps write next to ${host.dataDir}, which usually needs root.`,
     unseen.length > 0 &&
       `The data of ${joinLabels(unseen)} was not compared and can be newer. If it is still readable, pass a copy of each data directory as an argument.`,
-    typeof backup === 'string' && files.from === undefined && `No backup was compared: ${backup}.`,
-    unapplied > 0 && `The database of ${name} lacks ${formatEntries(unapplied)}. A restore reads only the database.`,
     uncommitted > 0 &&
       `A restore drops ${formatEntries(uncommitted)} that ${name} did not see committed. The old leader could have acknowledged such writes.`,
+    unapplied > 0 && `The database of ${name} lacks ${formatEntries(unapplied)}. A restore reads only the database.`,
+    typeof backup === 'string' && files.from === undefined && `No backup was compared: ${backup}.`,
   ].filter(isPresent);
 }
 
-function adviseUncommitted({ programs }: QuorumEvidence, file: DataFile | undefined): Optional<Step> {
+function adviseUncommitted({ programs }: QuorumEvidence, { file }: DataSource): Optional<Step> {
   if (file === undefined || countUncommitted(file) === 0) return undefined;
   const first = Math.max(file.wal?.committed ?? 0, file.database?.index ?? 0) + 1;
   return {
     where: 'before the restore, list the uncommitted entries',
-    command: programs.etcdoc + sh` entries ${file.argument} --from-index ${String(first)}`,
+    command: `${programs.etcdoc} entries ${formatFileArguments(file)} --from-index ${first}`,
     remark: 'add -o json --show-value to save their values',
   };
-}
-
-type Rebuild = {
-  readonly host: RescueHost;
-  readonly self: RescueTarget;
-  readonly source: DataSource;
-  /** The other members that are running. */
-  readonly stillRunning: readonly RescueTarget[];
-  readonly isRunning: boolean;
-  readonly hasShell: boolean;
-};
-
-function listStages(evidence: QuorumEvidence, rebuild: Rebuild): Stage[] {
-  const { host, self, source, stillRunning, isRunning, hasShell } = rebuild;
-  const { files, programs } = evidence;
-  const { local, restored } = files;
-  const procedure = pickProcedure(evidence);
-  const paths = getRescuePaths(host.dataDir);
-  const isOutdated = isWorkOutdated(files);
-  const work = isOutdated ? undefined : files.work;
-  const from = source.isLocal ? undefined : source.file;
-
-  const canSnapshot = hasShell && !from && self.sample.status?.learner === false;
-  const isSaved = !from && work?.snapshot?.isRestorable === true && getFileRevision(work.snapshot) === source.revision;
-  const snapshot = buildSnapshotCommand(evidence, paths.snapshot, stillRunning.length > 0 ? self : undefined);
-  const isCopied = work !== undefined && (local === undefined || work.copy !== undefined);
-  const isRestored = isCopied && isRestoredFrom(restored, source.file);
-  const hasSnapshot = isSaved || canSnapshot;
-  const stages: Optional<Stage>[] = [
-    isOutdated &&
-      createStage('archive', `Move ${paths.workDir} aside, because its copy does not match the current data`, [
-        onHost(self, moveAside(paths.workDir)),
-      ]),
-    hasSnapshot &&
-      createStage(
-        'snapshot',
-        `Save a snapshot of ${self.label}`,
-        [onHost(self, chainCommands(createWorkDir(host), snapshot))],
-        isSaved,
-      ),
-    stillRunning.length > 0 && hasShell && createFenceStage(evidence, stillRunning),
-    ...procedure
-      .rebuild({
-        self,
-        host,
-        programs,
-        local,
-        from,
-        hasSnapshot,
-        hasRestored: restored !== undefined,
-        isCopied,
-        isRunning,
-      })
-      .map((stage) => (stage.id === 'restore' ? { ...stage, isDone: isRestored } : stage)),
-  ];
-  const replay = isSaved || (files.work?.hasReplayed && isCopied) ? undefined : createReplayStage(evidence, rebuild);
-  // Later commands are withheld, so that nobody stops etcd again before it has applied its WAL.
-  const rest = stages.filter(isPresent).map((stage) => (replay ? { ...stage, steps: [] } : stage));
-  return replay ? [replay, ...rest] : rest;
-}
-
-/** etcd writes its database up to 100 ms after its WAL, and applies the difference at startup, even without quorum. */
-function createReplayStage(evidence: QuorumEvidence, { self, host, source, isRunning, hasShell }: Rebuild) {
-  const { file, isLocal } = source;
-  if (!isLocal || !hasShell || !file || file.isDamaged || isRunning || countUnapplied(file) === 0) return undefined;
-  const { service } = pickProcedure(evidence);
-  const copy = getRescuePaths(host.dataDir).beforeReplay;
-  return createStage('replay', `Start etcd on ${self.label} once, so that it applies its WAL`, [
-    onHost(self, chainCommands(createWorkDir(host), sh`cp -aLT ${host.dataDir}/member ${copy}`, service?.start)),
-    service === undefined && `Start etcd on ${self.label} with the same settings as before`,
-    sh`If it cannot start, give up those entries with --from ${copy}/snap/db`,
-  ]);
-}
-
-/** The work directory is from an earlier recovery, or its copy is stale or damaged. */
-function isWorkOutdated(files: RescueFiles): boolean {
-  const { local, work } = files;
-  return (
-    isRebuilt(files) ||
-    work?.isCopyStale === true ||
-    (local?.isRestorable === true && work?.copy?.isRestorable === false)
-  );
-}
-
-function isRestoredFrom(restored: DataFile | undefined, source: DataFile | undefined): boolean {
-  if (!restored?.database || !restored.wal || restored.isDamaged || !source?.database) return false;
-  const bump = restored.database.revision - source.database.revision;
-  return bump === 0 || bump === revisionBump;
 }

@@ -1,10 +1,10 @@
 import { formatInteger, joinLabels } from '../../util/format.ts';
 import { createCommands } from '../commands/commands.ts';
 import { getDistributionProfile } from '../commands/distributions.ts';
-import { isPresent, onHost, prefixStep } from '../core/step.ts';
+import { isPresent, prefixStep } from '../core/step.ts';
 import { isVoter } from '../view/quorum.ts';
 import type { ClusterView } from '../view/view.ts';
-import { findOwnRecord, getFileRevision } from './data-file.ts';
+import { findOwnRecord } from './data-file.ts';
 import {
   getRescuePaths,
   listFormerMembers,
@@ -14,19 +14,32 @@ import {
   type RescueHost,
 } from './evidence.ts';
 import { createStage, type RescueGuide, type Stage, stopRescue } from './guide.ts';
-import { revisionBump } from './procedures/etcd-tools.ts';
-import { createStartStage, moveAside, type RescueTarget, sh } from './procedures/procedure.ts';
+import {
+  describeOutcome,
+  fenceOldCluster,
+  listOldMembers,
+  measureRestore,
+  type RestoreProgress,
+} from './old-cluster.ts';
+import { createStartStage } from './procedures/common-steps.ts';
 import { pickProcedure } from './procedures/procedures.ts';
+import { createArchiveStep } from './service-steps.ts';
 import {
   buildEtcdocCommand,
   createDisarmStage,
   createHashStage,
+  createUnforceStage,
+  sharesPeerUrl,
+  toLocalTarget,
   toRescueTarget,
   toUnpolledSample,
 } from './shared-steps.ts';
+import { sh } from './steps/shell.ts';
+import type { RescueTarget } from './steps/step-record.ts';
+import { findAddressChange } from './survivors.ts';
 
 /** An outage that is found later than this after the copy is a new one. */
-const maxRestoreSeconds = 86_400;
+export const maxRestoreSeconds = 86_400;
 
 /** The stages after the restore. Returns undefined if the rebuilt cluster has to be rebuilt again. */
 export function planRegrowth(evidence: QuorumEvidence): RescueGuide | undefined {
@@ -36,33 +49,47 @@ export function planRegrowth(evidence: QuorumEvidence): RescueGuide | undefined 
   const hasQuorum = evidence.view?.quorum.state === 'ok' && evidence.view.clusterId === local.wal?.clusterId;
   const view = hasQuorum ? evidence.view : undefined;
   const isAlone = local.members.filter(({ learner }) => !learner).length === 1;
-  if (view === undefined && (!isAlone || local.isDamaged || work.ageSeconds > maxRestoreSeconds)) return undefined;
+  const isStillStarting = isAlone && !local.isDamaged && work.ageSeconds <= maxRestoreSeconds;
+  if (view === undefined && !isStillStarting) return undefined;
 
-  const [before, now] = [getFileRevision(findOriginal(files)) ?? 0, Number(view?.revision ?? getFileRevision(local))];
-  if (now < before) return refuseMissingData(host, now, before);
+  const progress = measureRestore(evidence);
+  if (progress.current < progress.restored) return refuseMissingData(host, progress);
+  const refusal = checkRestoredIdentity(evidence, host);
+  if (refusal !== undefined) return refusal;
 
   const listed = view?.members.find(({ id }) => id === local.wal?.memberId)?.sample;
-  const self = toRescueTarget(
+  const self = toLocalTarget(
     evidence,
     listed ?? toUnpolledSample({ ...findOwnRecord(local), name: findOwnName(evidence) }),
   );
   const missing = listMissingVoters(evidence, view, self);
-  const stages = listStages(evidence, { view, self, missing });
-  const isDone = stages.every((stage) => stage.isDone);
-  const { workDir } = getRescuePaths(host.dataDir);
+  const stages = listStages(evidence, { host, view, self, missing });
+  const headline = formatHeadline(view, stages);
+  const restartClients = describeClientRestart(evidence, progress.isBumped);
+  if (stages.every((stage) => stage.isDone))
+    return {
+      result: 'done',
+      headline,
+      evidence: describeOutcome(evidence),
+      stages,
+      notes: [
+        restartClients,
+        'Take a new backup. The directories whose names end in old-TIME have all keys and values, and the only copy of any write that was given up. Delete them only if you do not need those',
+        prefixStep('to end this recovery', createArchiveStep(self, host, work.inode), ', '),
+      ],
+    };
   return {
-    result: isDone ? 'done' : 'planned',
-    headline: formatHeadline(view, stages),
-    cautions: warnAboutOldMembers(missing),
+    result: 'planned',
+    headline,
+    evidence: describeOutcome(evidence),
+    cautions: [...warnAboutNewAddresses(evidence, missing), ...warnAboutOldMembers(missing)],
     stages,
     notes: [
       view
-        ? describeClientRestart(evidence, now - before >= revisionBump)
+        ? restartClients
         : prefixStep('if it does not start', createCommands(evidence.distribution).logs(self), ', '),
-      isDone && onHost(self, moveAside(workDir), 'ends this recovery'),
-      isDone && 'Take a new backup. Then delete the directories named *.old-*, which contain all keys and values',
-    ].filter(isPresent),
-    rerun: isDone ? undefined : buildEtcdocCommand(evidence, 'rescue quorum'),
+    ],
+    rerun: buildEtcdocCommand(evidence, 'rescue quorum'),
   };
 }
 
@@ -76,9 +103,6 @@ function asksForOtherData({ from, local, work }: RescueFiles): boolean {
 const findOwnName = ({ host, files }: QuorumEvidence): string =>
   findOwnRecord(files.local)?.name || host?.name || findOwnRecord(files.work?.copy)?.name || 'this host';
 
-const findOriginal = ({ from, local, work }: RescueFiles) =>
-  [work?.source, from === local ? undefined : from, work?.copy, work?.snapshot].find((file) => file?.isRestorable);
-
 export const formatRejoinTitle = (members: readonly RescueTarget[]): string =>
   `Add ${joinLabels(members) || 'the other members'} again${members.length > 1 ? ', one at a time' : ''}`;
 
@@ -90,13 +114,30 @@ function formatHeadline(view: ClusterView | undefined, stages: readonly Stage[])
   return `${state}: ${healthy}/${voters} voters up.`;
 }
 
-function refuseMissingData({ dataDir }: RescueHost, now: number, before: number): RescueGuide {
+function refuseMissingData({ dataDir }: RescueHost, { current, restored }: RestoreProgress): RescueGuide {
   const { workDir } = getRescuePaths(dataDir);
   return stopRescue(
     'refused',
-    `The new cluster is at revision ${formatInteger(now)}, but the old data reaches ${formatInteger(before)}.`,
+    `The new cluster is at revision ${formatInteger(current)}, but the old data reaches ${formatInteger(restored)}.`,
     'If you restored an older snapshot on purpose, pass it with --from',
     `Otherwise etcd probably started with an empty data directory. Stop it, rename ${workDir}, and pass the new path with --from`,
+  );
+}
+
+/** Refuses a restore that gave this host the peer URL of another member. */
+function checkRestoredIdentity(evidence: QuorumEvidence, host: RescueHost): RescueGuide | undefined {
+  const { files } = evidence;
+  const own = findOwnRecord(files.local);
+  if (own === undefined || host.peerUrls.length === 0 || sharesPeerUrl(own, host)) return undefined;
+  const owner = listFormerMembers(files).find((member) => sharesPeerUrl(member, own));
+  if (owner === undefined || owner.name === host.name || owner.id === files.work?.copy?.wal?.memberId) return undefined;
+  return stopRescue(
+    'refused',
+    `The restored member has the peer URL of ${owner.name}, but this host has ${host.peerUrls.join()}. The steps ran on the wrong host.`,
+    {
+      where: `go back, and then run rescue quorum on ${owner.name}`,
+      command: buildEtcdocCommand(evidence, 'rescue quorum --undo'),
+    },
   );
 }
 
@@ -104,34 +145,38 @@ function refuseMissingData({ dataDir }: RescueHost, now: number, before: number)
 function listMissingVoters(evidence: QuorumEvidence, view: ClusterView | undefined, self: RescueTarget) {
   const former = listFormerMembers(evidence.files).filter(({ learner, name }) => !learner && name !== '');
   const voters = view?.members.filter(isVoter).map(({ sample }) => toRescueTarget(evidence, sample)) ?? [self];
-  const isSame = (a: RescueTarget, b: RescueTarget) =>
-    a.label === b.label || a.sample.peerUrls.some((url) => b.sample.peerUrls.includes(url));
-  return (voters.length >= former.length ? [] : former)
+  if (voters.length >= former.length) return [];
+  // If this host has moved, its settings are more recent than the member list.
+  const configured = findAddressChange(evidence) ? (evidence.host?.initialMembers ?? []) : [];
+  return former
+    .map((member) => ({ ...member, ...configured.find(({ name }) => name === member.name) }))
     .map((member) => toRescueTarget(evidence, toUnpolledSample(member)))
-    .filter((member) => !voters.some((voter) => isSame(voter, member)));
+    .filter(
+      (member) => !voters.some(({ label, sample }) => label === member.label || sharesPeerUrl(sample, member.sample)),
+    );
 }
 
 type Regrowth = {
+  readonly host: RescueHost;
   /** Undefined until the new cluster has quorum. */
   readonly view: ClusterView | undefined;
   readonly self: RescueTarget;
   readonly missing: readonly RescueTarget[];
 };
 
-function listStages(evidence: QuorumEvidence, { view, self, missing }: Regrowth): Stage[] {
-  const { files, probed } = evidence;
+function listStages(evidence: QuorumEvidence, { host, view, self, missing }: Regrowth): Stage[] {
+  const { files } = evidence;
   const { service } = pickProcedure(evidence);
-  const revived = probed
-    .filter(({ clusterId }) => clusterId !== undefined && clusterId !== files.local?.wal?.clusterId)
-    .map((member) => toRescueTarget(evidence, member));
+  const oldMembers = listOldMembers(evidence);
   const rejoin = missing.map(({ label, sample }) => ({
     command: buildEtcdocCommand(evidence, sh`rescue member ${label} --peer-url ${sample.peerUrls.join()}`),
   }));
   return [
     files.work?.copy && createStage('copy', `Copy the old data to ${files.work.copy.path}`, [], true),
     createStage('install', 'Restore the data as a new cluster', [], true),
-    createStartStage(self, service?.start, view !== undefined),
-    revived.length > 0 && createFenceStage(evidence, revived),
+    { ...createStartStage(self, host, service?.start), isDone: view !== undefined },
+    oldMembers.length > 0 && fenceOldCluster(evidence, oldMembers),
+    view && createUnforceStage(view),
     view && createDisarmStage(evidence, view),
     listFormerMembers(files).length > 1 &&
       createStage('rejoin', formatRejoinTitle(missing), rejoin, missing.length === 0),
@@ -139,19 +184,17 @@ function listStages(evidence: QuorumEvidence, { view, self, missing }: Regrowth)
   ].filter(isPresent);
 }
 
-export function createFenceStage(evidence: RescueEvidence, members: readonly RescueTarget[]): Stage {
-  const { service } = pickProcedure(evidence);
-  return createStage('fence', `Stop the old cluster on ${joinLabels(members)}`, [
-    service
-      ? onHost(`on ${joinLabels(members)}`, service.stop)
-      : `Stop etcd on ${joinLabels(members)}, and make sure that nothing restarts it`,
-  ]);
+function warnAboutNewAddresses(evidence: QuorumEvidence, missing: readonly RescueTarget[]): string[] {
+  if (missing.length === 0 || findAddressChange(evidence) === undefined) return [];
+  return [
+    `The address of this host has changed. Check that --peer-url has the current address of ${joinLabels(missing)}.`,
+  ];
 }
 
 export function warnAboutOldMembers(members: readonly RescueTarget[]): string[] {
   if (members.length < 2) return [];
   return [
-    `Keep clients away from ${joinLabels(members)} until they have rejoined: power them off, or remove them from the load balancer. With their old data they can form a second cluster, whose writes are lost.`,
+    `Keep clients away from ${joinLabels(members)} until they have rejoined. With their old data they can form a second cluster, whose writes are lost.`,
   ];
 }
 

@@ -1,153 +1,218 @@
-import { joinLabels } from '../../util/format.ts';
-import { createCommands } from '../commands/commands.ts';
-import { isPresent, onHost, type Step } from '../core/step.ts';
-import { isHostUnreachable, isUnstarted, lacksAddress, seesLeader } from '../sample/access.ts';
+import { formatInteger, joinLabels } from '../../util/format.ts';
+import { isPresent } from '../core/step.ts';
+import { seesLeader } from '../sample/access.ts';
 import type { MemberSample } from '../sample/sample.ts';
-import { explainNoMember, sortMembers } from '../view/members.ts';
+import { explainNoMember } from '../view/members.ts';
 import { describeUnqueriedVoters, listUnqueriedVoters } from '../view/quorum.ts';
-import { getRecoverableIndex, listNamedMembers } from './data-file.ts';
+import { describeCopies, findDoubtingCopy, formatVotersAndRevision } from './backup-doubts.ts';
+import { type DataFile, getFileRevision } from './data-file.ts';
 import { isRebuilt, type QuorumEvidence } from './evidence.ts';
 import { type RescueGuide, stopRescue } from './guide.ts';
-import { type RescueTarget, sh } from './procedures/procedure.ts';
-import { pickProcedure } from './procedures/procedures.ts';
+import { questionRestore } from './old-cluster.ts';
 import { planRebuild } from './rebuild.ts';
 import { planRegrowth } from './regrow.ts';
 import {
   buildEtcdocCommand,
   buildInspectCommand,
   findAccessDenial,
-  formatMemberPairs,
+  isMemberRunning,
   toRescueTarget,
-  toUnpolledSample,
 } from './shared-steps.ts';
+import { sh } from './steps/shell.ts';
+import type { RescueStep, RescueTarget } from './steps/step-record.ts';
+import {
+  adviseStart,
+  describeMemberState,
+  findAddressChange,
+  isMemberStopped,
+  lacksData,
+  listClusterMembers,
+  listStartSteps,
+} from './survivors.ts';
 
 /** Decides whether the cluster has to be rebuilt, and how far that has come. */
 export function planQuorumRescue(evidence: QuorumEvidence): RescueGuide {
-  const regrowth = isRebuilt(evidence.files) ? (findAccessDenial(evidence) ?? planRegrowth(evidence)) : undefined;
-  if (regrowth !== undefined) return regrowth;
-  const members = listMembers(evidence).map((member) => toRescueTarget(evidence, member));
-  const stop =
-    findSecondCluster(evidence, members) ?? findQuorum(evidence, members) ?? findBlindSpot(evidence, members);
-  if (stop !== undefined) return stop;
+  if (isRebuilt(evidence.files)) {
+    const guide = questionRestore(evidence) ?? findAccessDenial(evidence, 'rescue quorum') ?? planRegrowth(evidence);
+    if (guide !== undefined) return guide;
+  }
+  const members = listClusterMembers(evidence).map((member) => toRescueTarget(evidence, member));
+  return (
+    findSecondCluster(evidence, members) ??
+    findQuorum(evidence, members) ??
+    findBlindSpot(evidence, members) ??
+    planOutage(evidence, members)
+  );
+}
 
+function planOutage(evidence: QuorumEvidence, members: readonly RescueTarget[]): RescueGuide {
+  const { local, from } = evidence.files;
   const voters = members.filter(({ sample }) => !sample.learner);
-  const running = voters.filter(({ sample }) => isRunning(sample));
+  const allRunning = members.filter(({ sample }) => isMemberRunning(sample));
+  const running = voters.filter((voter) => allRunning.includes(voter));
   const needed = Math.floor(voters.length / 2) + 1;
-  const states = voters.map(({ label, sample }) => `${label} ${describeState(sample)}`);
+  const states = members.map(({ label, sample }) => `${label} ${describeMemberState(sample)}`);
   if (running.length >= needed) return { ...refuseWhileRunning(evidence, running), evidence: states };
 
   const missing = voters.filter((voter) => !running.includes(voter));
-  const advice = adviseStart(evidence, members, missing, needed - running.length);
-  const { local, from } = evidence.files;
-  if (voters.length === 1 && local?.isRestorable && local.wal && !local.isDamaged && from === undefined)
-    return stopRescue(
-      'refused',
-      'The only member is down, but its data is intact, so there is nothing to rebuild.',
-      ...advice,
-      'To go back to an older state instead, pass a snapshot with --from',
-    );
-  const unverified = missing.filter(({ sample }) => !isStopped(sample));
+  const self = missing.find(({ sample }) => sample.id === local?.wal?.memberId && !lacksData(evidence, sample));
+  const isSelfEnough = self !== undefined && running.length + 1 >= needed && local?.isRestorable === true;
+  if (isSelfEnough && from === undefined) return adviseLocalStart(evidence, { self, local, running });
+
+  const advice = [...adviseOldAddresses(evidence), ...adviseStart(evidence, members, missing, needed - running.length)];
+  const unverified = missing.filter(({ sample }) => !isMemberStopped(sample));
   const isProven = unverified.length < needed;
   const partition = `Confirm that etcd is stopped on ${joinLabels(unverified)}. If it is only unreachable from here, a restore creates a second cluster.`;
-  const plan = planRebuild(
-    evidence,
-    members,
-    members.filter(({ sample }) => isRunning(sample)),
-  );
+  const { begin, ...plan } = planRebuild(evidence, members, allRunning);
   const count = `${running.length}/${voters.length} voters ${isProven ? 'running' : 'reachable'}, ${needed} needed`;
+  const canReturn = advice.length > 0 && members.length > 1;
   return {
     ...plan,
     headline: `${isProven ? 'Quorum is lost' : 'No quorum is visible from here'}: ${count}. ${plan.headline}`.trimEnd(),
-    evidence: states,
+    evidence: [...states, ...(plan.evidence ?? [])],
     cautions: [...(isProven ? [] : [partition]), ...(plan.cautions ?? [])],
     advice: [...advice, ...(plan.advice ?? [])],
+    begin: canReturn ? begin : undefined,
   };
 }
 
-/** A restarted survivor serves no member list, so the files stand in for it. */
-function listMembers({ view, probed, files, backup }: QuorumEvidence): readonly MemberSample[] {
-  if (view?.clusterId !== undefined)
-    return sortMembers(view.members).map(
-      ({ sample }) => (lacksAddress(sample) && probed.find(({ id }) => id === sample.id)) || sample,
-    );
-  const known = [files.local, ...files.given, files.work?.copy, files.from, typeof backup === 'object' && backup]
-    .filter(isPresent)
-    .filter(({ members }) => members.length > 0);
-  const related = known.filter(({ wal }) => wal !== undefined && wal.clusterId === known[0]?.wal?.clusterId);
-  const [newest = known[0]] = related.toSorted((a, b) => (getRecoverableIndex(b) ?? 0) - (getRecoverableIndex(a) ?? 0));
-  return listNamedMembers(newest).map(
-    (member) => probed.find(({ id }) => id === member.id) ?? toUnpolledSample(member),
-  );
+function adviseOldAddresses(evidence: QuorumEvidence): string[] {
+  const change = findAddressChange(evidence);
+  if (change === undefined) return [];
+  return [
+    `The address of this host has changed from ${change.from} to ${change.to}, but the members look for each other at their old addresses. Give a majority of the hosts their old addresses back, and nothing is lost`,
+  ];
 }
 
-/** A member that accepts connections is running, even if it then stays silent or rejects us. */
-function isRunning({ status, metrics, statusError }: MemberSample): boolean {
-  if (status !== undefined || metrics !== undefined) return true;
-  return (
-    !isHostUnreachable(statusError) && ['timeout', 'tls', 'auth', 'rpc', 'reset'].includes(statusError?.kind ?? '')
-  );
-}
+type LocalStart = { readonly self: RescueTarget; readonly local: DataFile; readonly running: readonly RescueTarget[] };
 
-const isStopped = (member: MemberSample): boolean => member.statusError?.code === 'port-closed' || isUnstarted(member);
-
-function describeState(member: MemberSample): string {
-  const { status, statusError } = member;
-  if (status !== undefined) return 'responds, and sees no leader';
-  if (isUnstarted(member)) return `was added at ${member.peerUrls.join()}, but never started`;
-  if (statusError === undefined) return 'was not contacted';
-  if (!isRunning(member)) return isStopped(member) ? 'is not running' : `is unreachable: ${statusError.text}`;
-  return statusError.kind === 'timeout'
-    ? 'is running but serves no clients: it is waiting for its peers, or frozen'
-    : `is running, but its state is unknown: ${statusError.text}`;
-}
-
-function findSecondCluster({ view, files, probed }: QuorumEvidence, members: readonly RescueTarget[]) {
-  const own = files.local?.wal?.clusterId;
-  if (own !== undefined && view?.clusterId !== undefined && own !== view.clusterId)
+/** The local data is intact, and this member alone is missing for quorum. */
+function adviseLocalStart(evidence: QuorumEvidence, { self, local, running }: LocalStart): RescueGuide {
+  const start = [`Start etcd on ${self.label} with the existing data`, ...listStartSteps(evidence, [self])];
+  if (running.length > 0)
     return stopRescue(
       'refused',
-      `${files.local?.path} belongs to cluster ${own}, but cluster ${view.clusterId} responds.`,
-      ...secondClusterAdvice,
+      `etcd is running on ${joinLabels(running)}, so quorum returns without a rebuild once ${self.label} starts. Nothing is lost.`,
+      ...start,
+      `If ${self.label} cannot start, run this command on ${joinLabels(running, 'or')}`,
+      suggestUndo(evidence),
     );
-  const foreign = members.filter(
-    ({ sample }) =>
-      sample.statusError?.kind === 'cluster-mismatch' ||
-      probed.some(({ id, clusterId = own }) => id === sample.id && own !== undefined && clusterId !== own),
-  );
-  if (foreign.length === 0) return undefined;
-  return stopRescue('refused', `A different cluster responds on ${joinLabels(foreign)}.`, ...secondClusterAdvice);
+  const revision = getFileRevision(local) ?? 0;
+  const facts = [
+    `it has ${formatVotersAndRevision(local.members, revision)}`,
+    ...describeCopies(evidence, local.members),
+  ];
+  const doubt = findDoubtingCopy(evidence, local.members, revision);
+  const guide = doubt
+    ? stopRescue(
+        'unknown',
+        `The only member is down, and ${doubt.path} has newer data.`,
+        suggestRestore(evidence, doubt, 'to restore that, and give up any write that only this member has'),
+        `To keep the data of this member instead, start etcd on ${self.label}`,
+      )
+    : stopRescue(
+        'refused',
+        'The only member is down, but its data is intact, so there is nothing to rebuild.',
+        ...start,
+        'To go back to an older state instead, pass a snapshot with --from',
+      );
+  return { ...guide, evidence: facts };
 }
 
-const secondClusterAdvice = [
-  'If the cluster was already rebuilt there, stop the old members, and run this command on the rebuilt one',
-  'If that etcd lost its data and started empty, stop it and run this command again',
-];
+const suggestRestore = (evidence: QuorumEvidence, { argument }: DataFile, where: string): RescueStep => ({
+  where,
+  command: buildEtcdocCommand(evidence, sh`rescue quorum --from ${argument}`),
+});
+
+const suggestUndo = (evidence: QuorumEvidence): RescueStep | undefined =>
+  evidence.files.work && {
+    where: 'to end the rebuild that was begun here',
+    command: buildEtcdocCommand(evidence, 'rescue quorum --undo'),
+  };
+
+/** Only the host of a rebuild knows what it was restored from, so no side is stopped from here. */
+function findSecondCluster({ view, files, probed }: QuorumEvidence, members: readonly RescueTarget[]) {
+  const own = files.local?.wal?.clusterId ?? view?.clusterId;
+  const isForeign = ({ sample }: RescueTarget) =>
+    sample.statusError?.kind === 'cluster-mismatch' ||
+    probed.some(({ id, clusterId = own }) => id === sample.id && own !== undefined && clusterId !== own);
+  const foreign = members.filter(isForeign);
+  const isViewForeign = view?.clusterId !== undefined && view.clusterId !== own;
+  if (!isViewForeign && foreign.length === 0) return undefined;
+  const guide = stopRescue(
+    'refused',
+    isViewForeign
+      ? `${files.local?.path} belongs to cluster ${own}, but cluster ${view.clusterId} responds.`
+      : `A different cluster responds on ${joinLabels(foreign)}.`,
+    'Do not stop or empty any member yet, because each side can hold writes that the other lacks',
+    'If the cluster was rebuilt there, run this command on that host. It compares both sides, and offers the way back',
+    'If that etcd lost its data and started empty, save a snapshot of it, stop it and run this command again',
+  );
+  const revision = getFileRevision(files.local);
+  const sides = probed.map(
+    ({ name, clusterId, status }) =>
+      status && `${name} is in cluster ${clusterId}, at revision ${formatInteger(Number(status.revision))}`,
+  );
+  const stored =
+    revision !== undefined && `the data on this host is of cluster ${own}, at revision ${formatInteger(revision)}`;
+  return { ...guide, evidence: [...new Set([stored, ...sides].filter(isPresent))] };
+}
 
 function findQuorum(evidence: QuorumEvidence, members: readonly RescueTarget[]): RescueGuide | undefined {
   const { view, files } = evidence;
-  const samples = [...members, ...(view?.members ?? [])].map(({ sample }) => sample);
-  if (!samples.some(seesLeader)) return undefined;
+  const listed = members.map(({ sample }) => sample);
+  const samples = [...listed, ...(view?.members ?? []).map(({ sample }) => sample)];
+  // A learner never campaigns, so it keeps a leader that is long gone.
+  if (!samples.some((sample) => !sample.learner && seesLeader(sample))) return undefined;
   if (view?.clusterId !== undefined && view.quorum.state !== 'ok')
     return stopRescue('unknown', 'Too few voters respond, but one still sees a leader.', 'Run this command again');
-  if (files.from !== undefined)
-    return stopRescue(
+
+  const revision = findNewestRevision(samples);
+  const size = revision === undefined ? 'its revision is unknown' : formatVotersAndRevision(listed, revision);
+  const copies = describeCopies(evidence, listed);
+  if (files.from !== undefined) {
+    const guide = stopRescue(
       'refused',
-      'The cluster has quorum, so a restore would create a second cluster.',
+      `The cluster has quorum (${size}), so a restore would create a second cluster.`,
       'To discard all writes since that snapshot, stop etcd on all members and run this command again',
     );
+    return { ...guide, evidence: copies };
+  }
+  const doubt = findDoubtingCopy(evidence, listed, revision ?? Number.POSITIVE_INFINITY);
+  if (doubt !== undefined) {
+    const guide = stopRescue(
+      'unknown',
+      `The cluster has quorum, but possibly not the right data: ${size}.`,
+      'If it started without its data, or was restored from an older snapshot by mistake, stop etcd on its members',
+      suggestRestore(evidence, doubt, 'then restore the backup, which gives up any write that only this cluster has'),
+      'If this is the intended data, take a new backup',
+    );
+    return { ...guide, evidence: copies };
+  }
   const down = members.filter(({ sample }) => sample.statusError !== undefined && seesLeader(sample) !== true);
-  return stopRescue(
+  const guide = stopRescue(
     'nothing',
-    'The cluster has quorum. Do not restore anything.',
-    ...down.flatMap((member) => [
-      ...listStartSteps(evidence, [member]),
-      {
-        where: `only if ${member.label} cannot come back with its data`,
-        command: buildEtcdocCommand(evidence, sh`rescue member ${member.label}`),
-      },
-    ]),
-    { where: 'to compare the data of all members', command: buildEtcdocCommand(evidence, 'diagnose hashkv') },
+    `The cluster has quorum: ${size}. Do not restore anything.`,
+    ...listStartSteps(
+      evidence,
+      down.filter(({ sample }) => !lacksData(evidence, sample)),
+    ),
+    ...down.map(({ label }) => ({
+      where: `only if ${label} cannot come back with its data`,
+      command: buildEtcdocCommand(evidence, sh`rescue member ${label}`),
+    })),
+    isRebuilt(files) ? undefined : suggestUndo(evidence),
+    down.length === 0 && {
+      where: 'to compare the data of all members',
+      command: buildEtcdocCommand(evidence, 'diagnose hashkv'),
+    },
   );
+  return { ...guide, evidence: copies };
+}
+
+function findNewestRevision(samples: readonly MemberSample[]): number | undefined {
+  const revisions = samples.flatMap(({ status }) => (status ? Number(status.revision) : []));
+  return revisions.length === 0 ? undefined : Math.max(...revisions);
 }
 
 function findBlindSpot({ view, files, connection, host, programs }: QuorumEvidence, members: readonly RescueTarget[]) {
@@ -187,59 +252,4 @@ function refuseWhileRunning(evidence: QuorumEvidence, running: readonly RescueTa
       : 'Fix the network or the certificates, and restart any member that is frozen',
     'If a member is beyond repair, stop it and run this command again',
   );
-}
-
-function adviseStart(
-  evidence: QuorumEvidence,
-  members: readonly RescueTarget[],
-  missing: readonly RescueTarget[],
-  count: number,
-): Step[] {
-  const { local } = evidence.files;
-  const unstarted = missing.find(({ sample }) => isUnstarted(sample));
-  if (unstarted && count === 1) {
-    const joining = { ...unstarted.sample, name: 'NAME' };
-    const cluster = formatMemberPairs(
-      members.map(({ sample }) => (sample === unstarted.sample ? joining : sample)),
-      joining,
-    );
-    return [
-      sh`Start an empty etcd with --name=NAME --initial-advertise-peer-urls=${joining.peerUrls.join()} --initial-cluster-state=existing --initial-cluster=${cluster}. Quorum then returns, and nothing is lost`,
-      ...adviseStart(
-        evidence,
-        members,
-        missing.filter(({ sample }) => !isUnstarted(sample)),
-        count,
-      ),
-    ];
-  }
-  const lacksData = ({ sample }: RescueTarget) =>
-    local
-      ? local.isDamaged && sample.id === local.wal?.memberId
-      : sample.name === evidence.host?.name || sample.peerUrls.some((url) => evidence.peerUrls?.includes(url));
-  const startable = missing.filter((member) => !isUnstarted(member.sample) && !lacksData(member));
-  const repair = local?.isDamaged
-    ? [
-        {
-          where: 'check first whether the local data can be repaired',
-          command: buildInspectCommand(evidence.programs, local),
-        },
-      ]
-    : [];
-  if (startable.length < count) return repair;
-  const subset = count === 1 ? joinLabels(startable, 'or') : `${count} of ${joinLabels(startable)}`;
-  const names = count === startable.length ? joinLabels(startable) : subset;
-  return [
-    `Start etcd on ${names} with the existing data. Quorum then returns by itself, and nothing is lost. Do not start a member whose data is gone`,
-    ...listStartSteps(evidence, startable),
-    ...repair,
-  ];
-}
-
-function listStartSteps(evidence: QuorumEvidence, members: readonly RescueTarget[]): Step[] {
-  const [first] = members;
-  const { service, revive = service?.start } = pickProcedure(evidence);
-  if (first === undefined) return [];
-  const logs = createCommands(evidence.distribution).logs(first);
-  return revive ? [onHost(members.length > 1 ? 'on those hosts' : first, revive), logs] : [logs];
 }

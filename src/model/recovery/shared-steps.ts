@@ -1,23 +1,31 @@
+import { parseUrlHost } from '../../util/address.ts';
+import { joinLabels } from '../../util/format.ts';
 import { capitalize } from '../../util/strings.ts';
 import { getDistributionProfile } from '../commands/distributions.ts';
 import { appendEtcdocFlags } from '../commands/etcdctl.ts';
-import { isPresent } from '../core/step.ts';
-import { getMemberLabel } from '../sample/access.ts';
+import { isPresent, type Optional } from '../core/step.ts';
+import { listForcedMembers } from '../maintenance/forced-cluster.ts';
+import { getMemberLabel, isHostUnreachable } from '../sample/access.ts';
 import { explainDenial, listAuthErrors } from '../sample/connection-errors.ts';
 import { guessNodeNames } from '../sample/kubernetes-sample.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { isAlarmActive } from '../view/alarms.ts';
 import type { ClusterView } from '../view/view.ts';
 import type { DataFile } from './data-file.ts';
-import type { HostPrograms, RescueEvidence } from './evidence.ts';
-import { createStage, type RescueGuide, type Stage, stopRescue } from './guide.ts';
-import { type RescueTarget, sh } from './procedures/procedure.ts';
+import type { HostPrograms, RescueEvidence, RescueHost } from './evidence.ts';
+import { createStage, type RescueGuide, type Stage, type StageId, stopRescue } from './guide.ts';
+import { type Precondition, requireNextStage } from './steps/preconditions.ts';
+import { sh } from './steps/shell.ts';
+import type { RescueTarget } from './steps/step-record.ts';
 
 export const buildEtcdocCommand = ({ flags, programs }: RescueEvidence, args: string): string =>
   `${programs.etcdoc} ${args} ${flags}`.trimEnd();
 
-export const buildInspectCommand = ({ etcdoc }: HostPrograms, { argument }: DataFile): string =>
-  etcdoc + sh` inspect ${argument}`;
+export const formatFileArguments = ({ argument, walArgument }: DataFile): string =>
+  walArgument === undefined ? sh`${argument}` : sh`${argument} --wal-dir ${walArgument}`;
+
+export const buildInspectCommand = ({ etcdoc }: HostPrograms, file: DataFile): string =>
+  `${etcdoc} inspect ${formatFileArguments(file)}`;
 
 /** Connects through one member instead of the usual endpoints. */
 export function buildEtcdocCommandVia(
@@ -28,11 +36,23 @@ export function buildEtcdocCommandVia(
   return appendEtcdocFlags(`${programs.etcdoc} ${args}`, connection, [via.sample.endpoint]);
 }
 
-/** A member that rejects us is running, but its state is unknown. */
-export function findAccessDenial({ view }: RescueEvidence): RescueGuide | undefined {
+/** A member that rejects us is running, but its state is unknown. `args` repeat the command. */
+export function findAccessDenial(evidence: RescueEvidence, args: string): RescueGuide | undefined {
+  const { view, connection, programs } = evidence;
   const [error] = view === undefined ? [] : listAuthErrors(view);
-  const denial = error && explainDenial(error);
-  return denial && stopRescue('unknown', `${capitalize(denial.reason)}.`, denial.remedy);
+  if (error === undefined) return undefined;
+  const { reason, remedy } = explainDenial(error);
+  const guide = { ...stopRescue('unknown', `${capitalize(reason)}.`, remedy), evidence: [error.text] };
+  const urls = view?.members.flatMap(({ sample }) => sample.clientUrls.slice(0, 1)) ?? [];
+  if (error.code !== 'password-withheld' || urls.length === 0) return guide;
+  const command = appendEtcdocFlags(`${programs.etcdoc} ${args}`, connection, urls);
+  return { ...guide, advice: [{ where: 'if it is safe to send the password to these addresses', command }] };
+}
+
+/** `command` is the one that verifies progress. On the host of a container, it would not work. */
+export function requireSamePlan({ programs }: RescueEvidence, command: string, id: StageId): Optional<Precondition> {
+  const rescue = `${programs.etcdoc} rescue`;
+  return programs.addresses && requireNextStage(`${rescue} -o json${command.slice(rescue.length)}`, id);
 }
 
 /** A restore or a replacement keeps the alarms, which block writes. */
@@ -43,6 +63,18 @@ export function createDisarmStage(evidence: RescueEvidence, view: ClusterView): 
   ].filter(isPresent);
   const steps = commands.map((args) => ({ command: buildEtcdocCommand(evidence, args) }));
   return steps.length === 0 ? undefined : createStage('disarm', 'Clear the alarm that blocks writes', steps);
+}
+
+/** The next restart of such a member would drop all others. */
+export function createUnforceStage(view: ClusterView): Stage | undefined {
+  const forced = listForcedMembers(view);
+  if (forced.length === 0) return undefined;
+  const title = `Remove force-new-cluster from the settings of ${joinLabels(forced.map(({ member }) => member))}`;
+  return createStage(
+    'unforce',
+    title,
+    forced.flatMap(({ reason, remedy }) => [reason, remedy]),
+  );
 }
 
 /** RKE2 and K3s name a member after its node, plus a suffix that changes when it rejoins. */
@@ -56,6 +88,29 @@ export const toRescueTarget = (evidence: RescueEvidence, sample: MemberSample): 
   sample,
 });
 
+/** The local member. Behind NAT, its peer URL names no address of this host. */
+export function toLocalTarget(evidence: RescueEvidence, sample: MemberSample): RescueTarget {
+  const { addresses = [] } = evidence.programs;
+  const host = parseUrlHost(sample.peerUrls[0] ?? '') ?? '';
+  return { ...toRescueTarget(evidence, sample), address: addresses.includes(host) ? host : addresses[0] };
+}
+
+/** A member that accepts connections is running, even if it then stays silent or rejects us. */
+export function isMemberRunning({ status, metrics, statusError }: MemberSample): boolean {
+  if (status !== undefined || metrics !== undefined) return true;
+  if (statusError === undefined || isHostUnreachable(statusError)) return false;
+  return ['timeout', 'tls', 'auth', 'rpc', 'reset'].includes(statusError.kind);
+}
+
+export const sharesPeerUrl = (a: Pick<MemberSample, 'peerUrls'>, b: Pick<MemberSample, 'peerUrls'>): boolean =>
+  a.peerUrls.some((url) => b.peerUrls.includes(url));
+
+/** A path that contains the local member's name is different on another host. */
+export function hasSamePaths({ name = '', dataDir, walDir = '', unit = '' }: RescueHost, otherName: string): boolean {
+  const toWords = (text: string) => ` ${text.replace(/[^a-z\d]+/gi, ' ')} `;
+  return name === '' || name === otherName || !toWords([dataDir, walDir, unit].join()).includes(toWords(name));
+}
+
 /** For a member that is known only from a file. */
 export const toUnpolledSample = (member: Partial<MemberSample>): MemberSample => ({
   ...{ id: '', name: '', peerUrls: [], clientUrls: [], learner: false },
@@ -63,11 +118,10 @@ export const toUnpolledSample = (member: Partial<MemberSample>): MemberSample =>
   ...member,
 });
 
-/** `only` pins the member, where another one could be behind or corrupt. */
-export function buildSnapshotCommand(evidence: RescueEvidence, file: string, only: RescueTarget | undefined): string {
-  const args = sh`snapshot ${file} --replace`;
-  if (only === undefined) return buildEtcdocCommand(evidence, args);
-  return buildEtcdocCommandVia(evidence, `${args} --no-expand`, only);
+/** `args` are the file and its flags. `only` pins the member, where another one could be behind or corrupt. */
+export function buildSnapshotCommand(evidence: RescueEvidence, args: string, only: RescueTarget | undefined): string {
+  if (only === undefined) return buildEtcdocCommand(evidence, `snapshot ${args}`);
+  return buildEtcdocCommandVia(evidence, `snapshot ${args} --no-expand`, only);
 }
 
 /** The comparison counts only once the cluster has all of its members. */

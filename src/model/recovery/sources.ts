@@ -6,8 +6,8 @@ import { isAlarmActive } from '../view/alarms.ts';
 import { countUnapplied, type DataFile, findOwnRecord, getFileRevision, getRecoverableIndex } from './data-file.ts';
 import type { QuorumEvidence } from './evidence.ts';
 import { type SourceRow, stopRescue } from './guide.ts';
-import { sh } from './procedures/procedure.ts';
 import { buildInspectCommand } from './shared-steps.ts';
+import { sh } from './steps/shell.ts';
 
 export type DataSource = Omit<SourceRow, 'isChosen' | 'loss'> & {
   readonly file?: DataFile | undefined;

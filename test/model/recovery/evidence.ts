@@ -17,6 +17,7 @@ export const host = { dataDir: '/srv/etcd', name: 'a', peerUrls: ['https://a:238
 export const programs = {
   etcdoc: 'etcdoc',
   isRoot: true,
+  addresses: ['10.0.0.11'],
   hasEtcdctl: false,
   restoreTools: [{ command: 'etcdutl', version: '3.5.26' }],
   arch: 'amd64',
@@ -86,8 +87,8 @@ export function planMember(
     isNewHost: false,
     snapshotPath: '/srv/before.db',
     snapshot: undefined,
-    formerMembers: [],
-    isRegrowing: false,
+    files: { given: [] },
+    probed: [],
   };
   const evidence = { ...base, ...defaults, view: viewWith(members), ...changes };
   const [subject = expect.fail()] = findMemberSubjects(evidence, name, peerUrl ? [peerUrl] : undefined);

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type DistributionId, distributionProfiles } from '../../../src/model/commands/distributions.ts';
 import { createStage } from '../../../src/model/recovery/guide.ts';
-import { chainCommands, runIfExists, sh } from '../../../src/model/recovery/procedures/procedure.ts';
+import { chainCommands, runIfExists, sh } from '../../../src/model/recovery/steps/shell.ts';
 import { formatGuideText } from '../../../src/report/rescue-guide.ts';
 import { commandsOf, dataDirOf, host as defaultHost, planMember, planQuorum, viewWith } from './evidence.ts';
 
@@ -17,7 +17,12 @@ function planAll(distribution: DistributionId, isProvisioned = false) {
   const dataDir = dataDirs[distribution] ?? '/var/lib/etcd';
   const config = `/etc/rancher/${distribution}/config.yaml`;
   const rancher = { config, binDir: '/usr/local/bin/', hasUnitSettings: distribution === 'k3s', isProvisioned };
-  const host = { ...defaultHost, dataDir, envFile: '/etc/default/etcd', rancher };
+  const host = {
+    ...defaultHost,
+    dataDir,
+    clusterSettings: { kind: 'variable', file: '/etc/default/etcd' } as const,
+    rancher,
+  };
   const setup = { distribution, host, connection: { dataDir } };
   const status = { leaderId: undefined, raftIndex: 100n, revision: 100n };
   const view = viewWith({ a: { status }, b: 'down', c: 'down' });
@@ -33,7 +38,9 @@ function planAll(distribution: DistributionId, isProvisioned = false) {
 test.each(['systemd', 'kubeadm', 'rke2', 'k3s', 'talos', 'openshift', 'k0s'] as const)(
   'the steps on %s',
   async (id) => {
-    const texts = Object.entries(planAll(id)).map(([name, guide]) => `=== rescue ${name}\n${formatGuideText(guide)}`);
+    const texts = Object.entries(planAll(id)).map(
+      ([name, guide]) => `=== rescue ${name}\n${formatGuideText(guide, true)}`,
+    );
     await expect(texts.join('\n')).toMatchFileSnapshot(`../../goldens/rescue/${id}.txt`);
   },
 );
@@ -43,7 +50,7 @@ test('every command on every distribution is valid shell and deletes no file', (
   expect(new Set(guides.map(({ result }) => result))).toEqual(new Set(['planned']));
   const script = guides.flatMap(commandsOf).join('\n');
   execFileSync('sh', ['-n'], { input: script });
-  expect(script).not.toMatch(/\brm |undefined/);
+  expect(script).not.toMatch(/\brm (?!-rf \S+\.part )|undefined/);
 });
 
 test('a cluster that Rancher provisioned is left to Rancher', () =>
@@ -53,8 +60,11 @@ test('a command passes any value unchanged after it was wrapped for the terminal
   const unit = fc.constantFrom(...' \'"\\$`;#*x', ' && ', '; then ', '$(echo x)', 'a-long-word-that-fills-the-line');
   const property = fc.property(fc.array(fc.string({ unit }), { minLength: 1 }), (values) => {
     const command = chainCommands(...values.map((value) => runIfExists('/', sh`printf '%s\\n' ${value}`)));
-    const text = formatGuideText({ result: 'planned', headline: '', stages: [createStage('copy', '', [{ command }])] });
-    const input = text.slice(text.indexOf('if ['));
+    const text = formatGuideText(
+      { result: 'planned', headline: '', stages: [createStage('copy', '', [{ command }])] },
+      true,
+    );
+    const input = text.slice(text.indexOf('{ ['));
     expect(execFileSync('sh', { input, encoding: 'utf8' })).toBe(values.map((value) => `${value}\n`).join(''));
   });
   fc.assert(property, { numRuns: 50 });

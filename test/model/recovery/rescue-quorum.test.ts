@@ -3,9 +3,9 @@ import type { RescueGuide } from '../../../src/model/recovery/guide.ts';
 import { commandsOf, dataDirOf, host, nextOf, planQuorum, probe, programs, snapshotAt, viewWith } from './evidence.ts';
 
 const waiting = { status: false, error: 'timeout' } as const;
-const work = { ageSeconds: 60, copy: dataDirOf('a', 100, { path: '/srv/etcd-rescue' }) };
+const work = { ageSeconds: 60, inode: 7n, copy: dataDirOf('a', 100, { path: '/srv/etcd-rescue' }) };
 const rebuiltAt = (revision: number, names = 'a') =>
-  dataDirOf('a', 1, { names, database: { revision }, wal: { clusterId: 'new' } });
+  dataDirOf('a', 1, { names, database: { revision }, wal: { clusterId: 'e2' } });
 const damaged = dataDirOf('a', 100, { isDamaged: true, isRestorable: false });
 
 test.each<[string, string, ...Parameters<typeof planQuorum>]>([
@@ -18,10 +18,11 @@ test.each<[string, string, ...Parameters<typeof planQuorum>]>([
     {},
     { probed: probe({ a: waiting, b: { status: false, error: 'tls' } }) },
   ],
-  ['another host has rebuilt the cluster', 'refused', {}, { probed: probe({ b: { clusterId: 'new' } }) }],
+  ['another host has rebuilt the cluster', 'refused', {}, { probed: probe({ b: { clusterId: 'e2' } }) }],
   ['--from is given despite quorum', 'refused', { from: snapshotAt(50) }, { view: viewWith({}) }],
   ['quorum returned after the copy', 'nothing', { work }, { view: viewWith({}) }],
-  ['another member is still running', 'fence', {}, { probed: probe({ b: waiting }) }],
+  ['another member runs, and the local one can start', 'refused', {}, { probed: probe({ b: waiting }) }],
+  ['another member runs despite --from', 'fence', { from: snapshotAt(50) }, { probed: probe({ b: waiting }) }],
   ['the data cannot be read', 'unknown', { local: dataDirOf('a', 100, { isUnreadable: true }) }],
   [
     'the WAL could be elsewhere',
@@ -92,7 +93,7 @@ test('the newest data wins, and the others say what they lose', () => {
     '10m00s old; loses 90 entries (90 revisions)',
   ]);
   expect(commandsOf(guide).join()).toContain('snapshot restore /mnt/b/member/snap/db');
-  expect(guide.rerun).toBe('etcdoc rescue quorum --from /mnt/b');
+  expect(guide.rerun).toBe('etcdoc rescue quorum /mnt/b');
 });
 
 test('a backup wins over a member that has been down for longer', () =>
@@ -120,6 +121,6 @@ test.each([
 
 test('the recovery is not done while a restored alarm blocks writes', () => {
   const status = { revision: 1_000_000_100n, errors: ['memberID:1 alarm:NOSPACE '] };
-  const view = { ...viewWith({ a: { status }, b: 'gone', c: 'gone' }), clusterId: 'new' };
+  const view = { ...viewWith({ a: { status }, b: 'gone', c: 'gone' }), clusterId: 'e2' };
   expect(nextOf(planQuorum({ work, local: rebuiltAt(1_000_000_100) }, { view }))).toBe('disarm');
 });

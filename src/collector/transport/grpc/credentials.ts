@@ -107,7 +107,7 @@ export type PasswordRule = (endpoint: URL, local?: TcpAddress) => WithholdReason
  * leaves this machine only if a configured endpoint is remote too.
  */
 export function createPasswordRule(connection: Pick<Connection, 'endpoints'> & Partial<Connection>): PasswordRule {
-  const { endpoints, untrustedUser, hostRoot, tls } = connection;
+  const { trustedEndpoints: endpoints = connection.endpoints, untrustedUser, hostRoot, tls } = connection;
   const trustHint = 'if you trust it, pass it with --endpoints';
   if (untrustedUser !== undefined)
     return () => `the password is not sent to an address taken from a process of ${untrustedUser}: ${trustHint}`;

@@ -3,22 +3,17 @@ import { buildTalosctl } from '../../commands/endpoint.ts';
 import { onHost, type Step } from '../../core/step.ts';
 import { getRescuePaths } from '../evidence.ts';
 import { createStage } from '../guide.ts';
+import { chainCommands, moveAside, moveDataAside, runIfExists, sh } from '../steps/shell.ts';
+import { type RescueTarget, renderStep } from '../steps/step-record.ts';
 import {
-  chainCommands,
-  copyData,
   createCopyStage,
   createWorkDir,
-  moveAside,
-  moveDataAside,
-  prepareInstall,
-  type RebuildContext,
-  type RecoveryProcedure,
-  type RescueTarget,
-  requireHost,
-  runIfExists,
-  sh,
+  describeCopy,
+  linkSource,
+  undoRebuild,
   waitForKubelet,
-} from './procedure.ts';
+} from './common-steps.ts';
+import type { RebuildContext, RecoveryProcedure } from './procedure.ts';
 
 /** The reset wipes the node, so all copies go to the host where talosctl runs. */
 export const talosProcedure: RecoveryProcedure = {
@@ -87,11 +82,14 @@ export const openShiftProcedure: RecoveryProcedure = {
     return [
       commands.etcdctl(via, 'member remove', target.sample.id),
       !isNewHost &&
-        onHost(
-          target,
-          chainCommands(requireHost(target), stop, waitForKubelet, moveDataAside({ dataDir: '/var/lib/etcd' })),
-          'if the host is up',
-        ),
+        renderStep({
+          host: target,
+          paths: { dataDir: '/var/lib/etcd' },
+          commands: [stop, waitForKubelet, ...moveDataAside({ dataDir: '/var/lib/etcd' })],
+          remark: 'if the host is up',
+          effect: 'This stops etcd and renames its data.',
+          undo: 'Rename both back.',
+        }),
     ];
   },
   join: ({ target: { label }, isNewHost }) => [
@@ -120,7 +118,7 @@ export const k0sProcedure: RecoveryProcedure = {
     const { workDir } = getRescuePaths(host.dataDir);
     const backup = chainCommands(createWorkDir(host), sh`k0s backup --save-path ${workDir}`);
     const isServing = self.sample.status !== undefined && from === undefined;
-    const copy = createCopyStage(context, chainCommands(isServing && backup, k0sProcedure.service?.stop));
+    const copy = createCopyStage(context, { stop: chainCommands(isServing && backup, k0sProcedure.service?.stop) });
     if (from === undefined && !hasSnapshot)
       return [
         copy,
@@ -134,10 +132,13 @@ export const k0sProcedure: RecoveryProcedure = {
     return [
       copy,
       createStage('install', 'Restore the k0s backup', [
-        onHost(
-          self,
-          chainCommands(`tar -tzf ${archive} > /dev/null`, prepareInstall(context), moveData, `k0s restore ${archive}`),
-        ),
+        renderStep({
+          host: self,
+          paths: host,
+          commands: [`tar -tzf ${archive} > /dev/null`, linkSource(context), moveData, `k0s restore ${archive}`],
+          effect: context.loss,
+          undo: undoRebuild,
+        }),
       ]),
       createStage('start', `Start k0s on ${self.label}`, [onHost(self, 'k0s start')]),
     ];
@@ -151,11 +152,12 @@ export const k0sProcedure: RecoveryProcedure = {
   join: ({ target, via, isNewHost }) => [
     !isNewHost && onHost(target, 'systemctl cat k0scontroller', 'note its flags'),
     !isNewHost &&
-      onHost(
-        target,
-        chainCommands(requireHost(target), 'systemctl stop k0scontroller', 'k0s reset', 'reboot'),
-        'deletes all k0s data on this host',
-      ),
+      renderStep({
+        host: target,
+        commands: ['systemctl stop k0scontroller', 'k0s reset', 'reboot'],
+        effect: 'This deletes all k0s data on this host.',
+        undo: 'There is none.',
+      }),
     onHost(via, '(umask 077; k0s token create --role=controller --expiry=1h > /root/k0s-token)'),
     `Copy /root/k0s-token to ${target.label}. Without a token it would create a second cluster`,
     onHost(target, 'k0s install controller --token-file /root/k0s-token && k0s start', 'add the original flags'),
@@ -181,6 +183,14 @@ const createLiveCopyStage = (context: RebuildContext) =>
   createStage(
     'copy',
     `Copy the data of ${context.self.label}`,
-    [onHost(context.self, copyData(context))],
+    [
+      renderStep({
+        host: context.self,
+        paths: context.host,
+        ...describeCopy(context),
+        effect: 'The data does not change.',
+        undo: undoRebuild,
+      }),
+    ],
     context.isCopied,
   );

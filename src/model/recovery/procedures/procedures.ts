@@ -1,7 +1,8 @@
 import { getDistributionProfile } from '../../commands/distributions.ts';
 import type { RescueEvidence } from '../evidence.ts';
-import { createPlainProcedure, kubeadmProcedure } from './etcd-tools.ts';
+import { kubeadmProcedure } from './kubeadm.ts';
 import { createGuideProcedure, k0sProcedure, openShiftProcedure, talosProcedure } from './managed.ts';
+import { createPlainProcedure } from './plain.ts';
 import type { RecoveryProcedure } from './procedure.ts';
 import { createRancherProcedure } from './rancher.ts';
 

@@ -1,0 +1,110 @@
+import { joinLabels } from '../../util/format.ts';
+import { isPresent } from '../core/step.ts';
+import { findOwnRecord, listNamedMembers } from './data-file.ts';
+import { isRebuilt, type QuorumEvidence, type RescueHost } from './evidence.ts';
+import { createStage, type RescueGuide, type Stage, stopRescue } from './guide.ts';
+import { formatRevisions, measureRestore } from './old-cluster.ts';
+import { pickProcedure } from './procedures/procedures.ts';
+import { createArchiveStep, createReviveStep } from './service-steps.ts';
+import { buildEtcdocCommand, toLocalTarget, toRescueTarget, toUnpolledSample } from './shared-steps.ts';
+import { requireNoPath, requireOwner } from './steps/preconditions.ts';
+import { moveDataAside, putBackMember, toShellPaths, waitForExit } from './steps/shell.ts';
+import { type RescueTarget, renderStep } from './steps/step-record.ts';
+
+/** The way back to the old cluster from any stage of a rebuild. */
+export function planUndo(evidence: QuorumEvidence): RescueGuide {
+  const { host, files, probed } = evidence;
+  const { work, local } = files;
+  const check = { where: 'to check the cluster', command: buildEtcdocCommand(evidence, 'rescue quorum') };
+  if (host === undefined)
+    return stopRescue(
+      'unknown',
+      "No member's data is visible from here.",
+      'Run this command as root where the rebuild began',
+    );
+  if (work === undefined) return stopRescue('nothing', 'No rebuild is in progress on this host.', check);
+
+  const record = findOwnRecord(local) ?? findOwnRecord(work.copy);
+  const name = record?.name || host.name || 'this host';
+  const self = toLocalTarget(evidence, toUnpolledSample({ peerUrls: host.peerUrls, ...record, name }));
+  const archive = createStage('archive', 'End the rebuild', [createArchiveStep(self, host, work.inode)]);
+  const guide = { result: 'planned', rerun: buildEtcdocCommand(evidence, 'rescue quorum --undo') } as const;
+  if (local === undefined && work.copy !== undefined)
+    return {
+      ...guide,
+      headline: 'The data was moved aside.',
+      stages: [createPutBackStage(evidence, host, self), archive],
+    };
+  if (!isRebuilt(files)) {
+    const canStart = local !== undefined && !local.isDamaged;
+    const start = createStage(
+      'start',
+      `Start etcd on ${self.label} with its old data`,
+      [createReviveStep(evidence, [self]) ?? 'Start it with the same settings as before'],
+      local?.database?.lock !== undefined || host.pid !== undefined,
+    );
+    return {
+      ...guide,
+      headline: 'This host has no restored data in place.',
+      stages: canStart ? [start, archive] : [archive],
+    };
+  }
+
+  const rejoined = listNamedMembers(local)
+    .filter(({ id, name }) => id !== local?.wal?.memberId && name !== '')
+    .map((member) => toRescueTarget(evidence, toUnpolledSample(member)));
+  const isServing = ({ sample }: RescueTarget) =>
+    probed.some(({ id, clusterId }) => id === sample.id && clusterId === local?.wal?.clusterId);
+  const isBack = ({ sample }: RescueTarget) => probed.some(({ id, clusterId }) => id === sample.id && clusterId);
+  const silent = rejoined.filter((member) => !isBack(member));
+  const { written } = measureRestore(evidence);
+  return {
+    ...guide,
+    headline: `Going back gives up ${formatRevisions(written)} written since the restore. Restart all clients afterwards.`,
+    cautions: [
+      silent.length > 0 &&
+        `It is unknown whether the old data is back on ${joinLabels(silent)}. A member that still has the new data must stay off until rescue member replaces it.`,
+    ].filter(isPresent),
+    stages: [
+      ...[...rejoined.filter(isServing), self].map((member) =>
+        createPutBackStage(evidence, host, member, member === self && work.copy === undefined),
+      ),
+      archive,
+    ],
+  };
+}
+
+function createPutBackStage(
+  evidence: QuorumEvidence,
+  host: RescueHost,
+  member: RescueTarget,
+  hadNoData = false,
+): Stage {
+  const { service, putBack = putBackMember } = pickProcedure(evidence);
+  const { local } = evidence.files;
+  const newClusterId = local?.wal?.clusterId;
+  const failure = 'this is not the data of the new cluster';
+  const step = renderStep({
+    host: member,
+    paths: host,
+    requires: [
+      newClusterId === undefined
+        ? requireNoPath(toShellPaths(host).database, failure)
+        : requireOwner(host, [newClusterId], failure),
+    ],
+    commands: [
+      service?.stop,
+      waitForExit(host),
+      ...(hadNoData ? moveDataAside(host) : [...putBack(host, newClusterId), service?.start]),
+    ],
+    effect: hadNoData
+      ? 'This moves the new data aside, with the only copy of its writes. This host had no data before, so keep etcd stopped and replace it with rescue member.'
+      : 'This moves the new data aside, with the only copy of its writes, and starts the old data. If there is none, etcd stays stopped.',
+    undo: 'Stop etcd, and pass the data that was moved aside with --from.',
+  });
+  return createStage('put-back', `${hadNoData ? 'Stop the new cluster' : 'Put the old data back'} on ${member.label}`, [
+    service === undefined &&
+      `Stop etcd on ${member.label} before this step${hadNoData ? '' : ', and start it afterwards'}`,
+    step,
+  ]);
+}

@@ -1,0 +1,72 @@
+import { quoteShellArg } from '../../../util/strings.ts';
+import { isPresent, type Optional } from '../../core/step.ts';
+import { getRescuePaths, type RescueHost } from '../evidence.ts';
+
+/** A template tag that quotes every interpolated value for the shell. */
+export const sh = (parts: TemplateStringsArray, ...values: readonly string[]): string =>
+  String.raw({ raw: parts }, ...values.map((value) => quoteShellArg(value) || "''"));
+
+/** Joins commands so that a failure stops the rest. */
+export const chainCommands = (...commands: readonly Optional<string>[]): string =>
+  commands.filter(isPresent).join(' && ');
+
+export type DataPaths = Pick<RescueHost, 'dataDir' | 'walDir'>;
+
+/** A member's paths as shell words. They use the variable `d`, which a step sets to its data directory. */
+export function toShellPaths({ dataDir, walDir }: DataPaths) {
+  const data = quoteShellArg(dataDir) === dataDir ? '$d' : '"$d"';
+  const separateWal = walDir === undefined ? undefined : quoteShellArg(walDir);
+  return {
+    ...getRescuePaths(data),
+    data,
+    member: `${data}/member`,
+    database: `${data}/member/snap/db`,
+    wal: separateWal ?? `${data}/member/wal`,
+    separateWal,
+  };
+}
+
+/** `path` is a shell word, here and below. */
+export const runIfExists = (path: string, command: string): string => `{ [ ! -e ${path} ] || ${command}; }`;
+
+/** No step deletes data. */
+export const moveAside = (path: string, time = '$(date +%s)'): string => `mv -T ${path} ${path}.old-${time}`;
+
+/** etcd locks its database for as long as it runs. A kubelet stops it asynchronously. */
+export function waitForExit(paths: DataPaths): string {
+  const { database } = toShellPaths(paths);
+  return runIfExists(database, `flock --verbose -w 120 ${database} true`);
+}
+
+/** Moves `member` rather than the data directory, which is often a mount point. A separate WAL gets the same suffix. */
+export function moveDataAside(paths: DataPaths): string[] {
+  const { member, separateWal } = toShellPaths(paths);
+  if (separateWal === undefined) return [runIfExists(member, moveAside(member))];
+  return ['t=$(date +%s)', ...[member, separateWal].map((path) => runIfExists(path, moveAside(path, '$t')))];
+}
+
+/** The inverse of `moveDataAside`. It skips the data of the new cluster, and fails if no other data was moved aside. */
+export function putBackMember(paths: DataPaths, newClusterId: string | undefined): string[] {
+  const { member, separateWal } = toShellPaths(paths);
+  const wal = separateWal === undefined ? '"$o"/wal' : `${separateWal}.old-\${o##*-}`;
+  const skipNew = newClusterId === undefined ? '' : `${testWalOwner(wal, [newClusterId])} || `;
+  return [
+    ...moveDataAside(paths),
+    `s=$(for o in ${member}.old-*; do ${skipNew}echo \${o##*-}; done | tail -1)`,
+    ...[member, separateWal].filter(isPresent).map((path) => `mv -T ${path}.old-"$s" ${path}`),
+  ];
+}
+
+/** Succeeds if the WAL directory belongs to one of these members or clusters. Each WAL file starts with both ids. */
+export function testWalOwner(wal: string, ids: readonly string[]): string {
+  const patterns = ids.map((id) => `-e ${encodeVarintPrefix(id)}`).join(' ');
+  return `od -An -tx1 -w64 -N64 ${wal}/*.wal 2>&- | tr -d ' ' | grep -q ${patterns}`;
+}
+
+/** The first six bytes of a hexadecimal id as a protobuf varint, which are 42 of its bits. */
+function encodeVarintPrefix(id: string): string {
+  let hex = '';
+  for (let rest = BigInt(`0x${id}`); hex.length < 12 && rest > 0n; rest >>= 7n)
+    hex += ((rest & 127n) | (rest > 127n ? 128n : 0n)).toString(16).padStart(2, '0');
+  return hex;
+}

@@ -1,0 +1,63 @@
+import { parseUrlHost } from '../../../util/address.ts';
+import type { CommandTarget } from '../../commands/endpoint.ts';
+import { type CommandStep, isPresent, type Optional, type Step } from '../../core/step.ts';
+import type { MemberSample } from '../../sample/sample.ts';
+import type { Precondition } from './preconditions.ts';
+import { type DataPaths, sh } from './shell.ts';
+
+/** A member, labeled with the name of its host. `address` identifies that host if the peer URL does not. */
+export type RescueTarget = CommandTarget & { readonly sample: MemberSample; readonly address?: string | undefined };
+
+/** A step that changes something. */
+export type StepRecord = {
+  /** A member, on whose host alone the step runs, or a place in free text. If omitted, it runs where etcdoc ran. */
+  readonly host?: RescueTarget | string | undefined;
+  /** A test that recognizes the member's host by its settings instead of its address. */
+  readonly hostTest?: string | undefined;
+  /** Set if the step uses `toShellPaths`. */
+  readonly paths?: DataPaths | undefined;
+  readonly requires?: readonly Optional<Precondition>[] | undefined;
+  readonly commands: readonly Optional<string>[];
+  readonly remark?: string | undefined;
+  /** What the step changes, and how to take that back. Both are full sentences. */
+  readonly effect: string;
+  readonly undo: string;
+};
+
+/** `statements` are the parts of `command`, each with its separator. */
+export type GuardedStep = CommandStep &
+  Pick<StepRecord, 'effect' | 'undo'> & { readonly statements: readonly string[] };
+
+export type RescueStep = Step | GuardedStep;
+
+/**
+ * Turns the preconditions into guards, which all run before the first command. The parentheses keep `exit` from closing
+ * the operator's shell, and a block that is pasted only in part from running.
+ */
+export function renderStep(record: StepRecord): GuardedStep {
+  const { host, hostTest, paths, requires = [], remark, effect, undo } = record;
+  const isMember = typeof host === 'object';
+  const guards = [isMember && requireHost(host, hostTest), ...requires].filter(isPresent);
+  const setup = [guards.length > 0 && defineFail, paths && sh`d=${paths.dataDir};`].filter(isPresent).join(' ');
+  const commands = record.commands
+    .filter(isPresent)
+    .map((command, index, all) => (index < all.length - 1 ? `${command} &&` : command));
+  const statements =
+    setup === ''
+      ? commands
+      : [
+          `(${setup}`,
+          ...guards.map(({ test, failure }) => test + sh` || fail ${failure};`),
+          ...commands.with(-1, `${commands.at(-1)})`),
+        ];
+  const where = isMember ? `on ${host.label}` : host;
+  return { where, needsShell: isMember, command: statements.join(' '), statements, remark, effect, undo };
+}
+
+const defineFail = 'fail() { echo "Not run: $1"; exit 1; };';
+
+function requireHost({ label, sample, address }: RescueTarget, test: string | undefined): Precondition {
+  const host = address ?? parseUrlHost(sample.peerUrls[0] ?? '') ?? '';
+  const resolved = /^[\d.]+$|:/.test(host) ? sh`${host}` : sh`$(getent ahosts ${host} | sed 's/ .*//;q')`;
+  return { test: test ?? `ip -o a show to ${resolved} | grep -q .`, failure: `this is not the host of ${label}` };
+}

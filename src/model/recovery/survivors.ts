@@ -1,0 +1,122 @@
+import { isLoopback, parseUrlHost } from '../../util/address.ts';
+import { joinLabels } from '../../util/format.ts';
+import { createCommands } from '../commands/commands.ts';
+import { isPresent } from '../core/step.ts';
+import { isUnstarted, lacksAddress } from '../sample/access.ts';
+import type { MemberSample } from '../sample/sample.ts';
+import { sortMembers } from '../view/members.ts';
+import { findLargerPast } from './backup-doubts.ts';
+import { findOwnRecord, getRecoverableIndex, listNamedMembers } from './data-file.ts';
+import type { QuorumEvidence } from './evidence.ts';
+import { createReviveStep } from './service-steps.ts';
+import {
+  buildInspectCommand,
+  formatMemberPairs,
+  isMemberRunning,
+  sharesPeerUrl,
+  toUnpolledSample,
+} from './shared-steps.ts';
+import { sh } from './steps/shell.ts';
+import type { RescueStep, RescueTarget } from './steps/step-record.ts';
+
+/** A restarted survivor serves no member list, so the files stand in for it. */
+export function listClusterMembers(evidence: QuorumEvidence): readonly MemberSample[] {
+  const { view, probed, files, backup, host } = evidence;
+  if (view?.clusterId !== undefined)
+    return sortMembers(view.members).map(
+      ({ sample }) => (lacksAddress(sample) && probed.find(({ id }) => id === sample.id)) || sample,
+    );
+  const known = [files.local, ...files.given, files.work?.copy, files.from, typeof backup === 'object' && backup]
+    .filter(isPresent)
+    .filter(({ members }) => members.length > 0);
+  const related = known.filter(({ wal }) => wal !== undefined && wal.clusterId === known[0]?.wal?.clusterId);
+  const [newest = known[0]] = related.toSorted((a, b) => (getRecoverableIndex(b) ?? 0) - (getRecoverableIndex(a) ?? 0));
+  const runsElsewhere = host?.pid !== undefined && findAddressChange(evidence) !== undefined;
+  return listNamedMembers(findLargerPast(evidence, newest?.members ?? []) ?? newest).map((member) => {
+    const sample = probed.find(({ id }) => id === member.id) ?? toUnpolledSample(member);
+    if (!runsElsewhere || member.id !== files.local?.wal?.memberId) return sample;
+    return { ...sample, statusError: { kind: 'timeout', text: 'it has no quorum' } };
+  });
+}
+
+/** Compares the peer URLs in the settings of this host with those that the old cluster has for it. */
+export function findAddressChange({ host, files }: QuorumEvidence): { from: string; to: string } | undefined {
+  const record = findOwnRecord(files.work?.copy) ?? findOwnRecord(files.local);
+  const isReachable = host?.peerUrls.some((url) => !isLoopback(parseUrlHost(url) ?? ''));
+  if (record === undefined || host === undefined || !isReachable || sharesPeerUrl(record, host)) return undefined;
+  return { from: record.peerUrls.join(), to: host.peerUrls.join() };
+}
+
+export const isMemberStopped = (member: MemberSample): boolean =>
+  member.statusError?.code === 'port-closed' || isUnstarted(member);
+
+export function describeMemberState(member: MemberSample): string {
+  const { status, statusError } = member;
+  if (status !== undefined) return member.learner ? 'responds, but is a learner' : 'responds, and sees no leader';
+  if (isUnstarted(member)) return `was added at ${member.peerUrls.join()}, but never started`;
+  if (statusError === undefined) return 'was not contacted';
+  if (isMemberStopped(member)) return 'is not running';
+  if (!isMemberRunning(member)) return `is unreachable: ${statusError.text}`;
+  if (statusError.kind === 'timeout') return 'is running but serves no clients: it is waiting for its peers, or frozen';
+  return `is running, but its state is unknown: ${statusError.text}`;
+}
+
+/** How quorum can return without a rebuild, if `count` of the `missing` voters start. */
+export function adviseStart(
+  evidence: QuorumEvidence,
+  members: readonly RescueTarget[],
+  missing: readonly RescueTarget[],
+  count: number,
+): RescueStep[] {
+  const { local } = evidence.files;
+  const unstarted = missing.find(({ sample }) => isUnstarted(sample));
+  const first = unstarted && count === 1 ? [adviseFirstStart(members, unstarted)] : [];
+  const repair = local?.isDamaged
+    ? [
+        {
+          where: 'check first whether the local data can be repaired',
+          command: buildInspectCommand(evidence.programs, local),
+        },
+      ]
+    : [];
+  const startable = missing.filter(({ sample }) => !isUnstarted(sample) && !lacksData(evidence, sample));
+  if (startable.length < count) return [...first, ...repair];
+  return [
+    ...first,
+    `Start etcd on ${formatChoice(startable, count)} with the existing data. Quorum then returns, and nothing is lost`,
+    ...listStartSteps(evidence, startable),
+    ...repair,
+  ];
+}
+
+function adviseFirstStart(members: readonly RescueTarget[], unstarted: RescueTarget): string {
+  const joining = { ...unstarted.sample, name: 'NAME' };
+  const samples = members.map(({ sample }) => (sample === unstarted.sample ? joining : sample));
+  const cluster = formatMemberPairs(samples, joining);
+  return sh`Start an empty etcd with --name=NAME --initial-advertise-peer-urls=${joining.peerUrls.join()} --initial-cluster-state=existing --initial-cluster=${cluster}. Quorum then returns, and nothing is lost`;
+}
+
+function formatChoice(members: readonly RescueTarget[], count: number): string {
+  if (count === members.length) return joinLabels(members);
+  return count === 1 ? joinLabels(members, 'or') : `${count} of ${joinLabels(members)}`;
+}
+
+/** Only known of the local member. */
+export function lacksData(evidence: QuorumEvidence, sample: MemberSample): boolean {
+  const { files, host, peerUrls = [] } = evidence;
+  const { local } = files;
+  const isConfiguredHere = sample.name === host?.name || sharesPeerUrl(sample, { peerUrls });
+  if (local === undefined) return isConfiguredHere;
+  if (findLargerPast(evidence, local.members) !== undefined)
+    return isConfiguredHere || sample.id === local.wal?.memberId;
+  return local.isDamaged && sample.id === local.wal?.memberId;
+}
+
+export function listStartSteps(evidence: QuorumEvidence, members: readonly RescueTarget[]): RescueStep[] {
+  const [first] = members;
+  if (first === undefined) return [];
+  return [
+    createReviveStep(evidence, members) ?? 'Do not start a member whose data is gone',
+    createCommands(evidence.distribution).logs(first),
+  ];
+}

@@ -1,0 +1,49 @@
+import type { RescueStep } from '../model/recovery/steps/step-record.ts';
+import { clean } from '../text/clean.ts';
+import { getReportWidth } from '../text/report-width.ts';
+import { measureWidth } from '../text/width.ts';
+import { capitalize } from '../util/strings.ts';
+import { wrapParagraph, wrapStep } from './text-layout.ts';
+
+type StepStyle = {
+  /** Saves rows: statements share a line where they fit. */
+  readonly isDense?: boolean;
+  /** Omits the effect and the undo, where the text before the step says as much. */
+  readonly isBrief?: boolean;
+};
+
+/** A command gets lines of its own, so that it can be selected and pasted as a whole. */
+export const formatRescueSteps = (steps: readonly RescueStep[], indent: string, style: StepStyle = {}): string =>
+  steps.map((step) => formatRescueStep(step, indent, style)).join('');
+
+function formatRescueStep(step: RescueStep, indent: string, { isDense = false, isBrief = false }: StepStyle): string {
+  if (typeof step === 'string') return wrapParagraph(capitalize(step) + (step.endsWith('.') ? '' : '.'), indent);
+  const { where, remark, command } = step;
+  const isGuarded = 'statements' in step;
+  const description = isGuarded && !isBrief ? `${step.effect} Undo: ${uncapitalize(step.undo)}` : '';
+  const title = `${capitalize(where ?? 'run here')}${remark === undefined ? '' : ` (${remark})`}:`;
+  const intro = isDense ? [`${description} ${title}`] : [description, title].filter(Boolean);
+  const statements = isGuarded ? step.statements : [command];
+  const lines = (isDense ? [statements.join(' ')] : statements).map((text) =>
+    formatStatement(text, `${indent}  `, isDense),
+  );
+  return intro.map((text) => wrapParagraph(text, indent)).join('') + lines.join('');
+}
+
+const uncapitalize = (text: string): string => text.charAt(0).toLowerCase() + text.slice(1);
+
+/** Prefers the line breaks that need no backslash. */
+function formatStatement(statement: string, indent: string, isDense: boolean): string {
+  const continued = isDense ? indent : `${indent}  `;
+  const lines: string[] = [];
+  for (const clause of clean(statement).match(clausePattern) ?? []) {
+    const joined = `${lines.at(-1)}${clause}`;
+    const width = getReportWidth() - (lines.length > 1 ? continued : indent).length;
+    if (lines.length > 0 && measureWidth(joined.trimEnd()) <= width) lines[lines.length - 1] = joined;
+    else lines.push(clause);
+  }
+  return lines.map((command, index) => wrapStep({ command }, index > 0 ? continued : indent)).join('');
+}
+
+/** Matches up to and including the next unquoted `&&`, `||`, `|` or `;`, after which a line can end. */
+const clausePattern = /(?:'[^']*'|"(?:[^"\\]|\\.)*"|\\.|[^'"\\])+?(?:&& |\| |; |$)/g;
