@@ -7,7 +7,7 @@ import { formatInteger } from '../util/format.ts';
 import { sum } from '../util/math.ts';
 import { formatIsoTime } from '../util/time.ts';
 import { formatRescueSteps } from './rescue-steps.ts';
-import { wrapFacts, wrapParagraph, wrapParagraphs } from './text-layout.ts';
+import { wrapFacts, wrapParagraph, wrapParagraphs, wrapStep } from './text-layout.ts';
 
 type Result = RescueGuide['result'];
 
@@ -36,6 +36,8 @@ type Detail = {
   readonly sources: 'all' | 'chosen' | 'none';
   readonly maxCautions: number;
   readonly hasEvidence: boolean;
+  /** The advice, once the stages have begun. */
+  readonly hasReminder: boolean;
   readonly hasNotes: boolean;
   readonly hasGaps: boolean;
   readonly isDense: boolean;
@@ -43,30 +45,37 @@ type Detail = {
 
 const fullDetail: Detail = {
   ...{ plan: 'list', sources: 'all', maxCautions: Number.POSITIVE_INFINITY },
-  ...{ hasEvidence: true, hasNotes: true, hasGaps: true, isDense: false },
+  ...{ hasEvidence: true, hasReminder: true, hasNotes: true, hasGaps: true, isDense: false },
 };
 
-/** Applied in this order until the text fits. */
-const reductions: readonly Partial<Detail>[] = [
+const leastDetail: Detail = {
+  ...{ plan: 'none', sources: 'none', maxCautions: 0 },
+  ...{ hasEvidence: false, hasReminder: false, hasNotes: false, hasGaps: false, isDense: true },
+};
+
+/** The most important first. Each is added if it still fits. */
+const additions: readonly Partial<Detail>[] = [
   { plan: 'line' },
-  { hasNotes: false },
-  { hasEvidence: false },
-  { maxCautions: 2 },
-  { hasGaps: false },
   { sources: 'chosen' },
+  { isDense: false },
   { maxCautions: 1 },
-  { isDense: true },
-  { maxCautions: 0 },
-  { sources: 'none' },
-  { plan: 'none' },
+  { sources: 'all' },
+  { hasReminder: true },
+  { hasEvidence: true },
+  { hasGaps: true },
+  { maxCautions: 2 },
+  { maxCautions: Number.POSITIVE_INFINITY },
+  { hasNotes: true },
+  { plan: 'list' },
 ];
 
 export function formatGuideText(guide: RescueGuide, showsAll = false): PrintableText {
   if (showsAll) return cleanLines(joinSections(listAllSections(guide), true));
-  let detail = fullDetail;
-  const format = () => joinSections(listScreenSections(guide, detail), detail.hasGaps);
-  for (const reduction of reductions) if (countRows(format()) > maxRows) detail = { ...detail, ...reduction };
-  return cleanLines(format());
+  const format = (detail: Detail) => joinSections(listScreenSections(guide, detail), detail.hasGaps);
+  let detail = leastDetail;
+  for (const addition of additions)
+    if (countRows(format({ ...detail, ...addition })) <= maxRows) detail = { ...detail, ...addition };
+  return cleanLines(format(detail));
 }
 
 function listAllSections(guide: RescueGuide): string[] {
@@ -103,8 +112,7 @@ function listScreenSections(guide: RescueGuide, detail: Detail): string[] {
       section('NEXT', formatRescueSteps(advice, '  ', { isDense, isBrief: true })),
       section('ONLY IF THAT FAILS', formatPlan(stages, detail, '  ') + formatRescueSteps(begin, '  ', { isDense })),
     ];
-  const reminder = detail.maxCautions > 0 ? advice.filter((step) => typeof step === 'string').slice(0, 1) : [];
-  const again = { where: 'then run this again, or add --all for the whole plan', command: rerun ?? '' };
+  const reminder = detail.hasReminder ? advice.filter((step) => typeof step === 'string').slice(0, 1) : [];
   return [
     ...context,
     wrapParagraphs(
@@ -114,7 +122,9 @@ function listScreenSections(guide: RescueGuide, detail: Detail): string[] {
     detail.hasNotes ? section('NOTES', formatRescueSteps(notes, '  ')) : '',
     formatPlan(stages, detail),
     wrapParagraph(next.title, 'NEXT: ') + formatRescueSteps(next.steps, '', { isDense }),
-    rerun === undefined ? '' : formatRescueSteps([isDense ? { ...again, where: 'then' } : again], '', { isDense }),
+    rerun === undefined
+      ? ''
+      : wrapStep({ where: 'Then run', command: rerun, remark: isDense ? undefined : '--all shows more' }),
   ];
 }
 

@@ -6,7 +6,7 @@ import { capitalize } from '../util/strings.ts';
 import { wrapParagraph, wrapStep } from './text-layout.ts';
 
 type StepStyle = {
-  /** Saves rows: statements share a line where they fit. */
+  /** Saves rows: the commands of a block share a line where they fit. */
   readonly isDense?: boolean;
   /** Omits the effect and the undo, where the text before the step says as much. */
   readonly isBrief?: boolean;
@@ -19,30 +19,34 @@ export const formatRescueSteps = (steps: readonly RescueStep[], indent: string, 
 function formatRescueStep(step: RescueStep, indent: string, { isDense = false, isBrief = false }: StepStyle): string {
   if (typeof step === 'string') return wrapParagraph(capitalize(step) + (step.endsWith('.') ? '' : '.'), indent);
   const { where, remark, command } = step;
-  const isGuarded = 'statements' in step;
+  const isGuarded = 'body' in step;
   const description = isGuarded && !isBrief ? `${step.effect} Undo: ${uncapitalize(step.undo)}` : '';
   const title = `${capitalize(where ?? 'run here')}${remark === undefined ? '' : ` (${remark})`}:`;
   const intro = isDense ? [`${description} ${title}`] : [description, title].filter(Boolean);
-  const statements = isGuarded ? step.statements : [command];
-  const lines = (isDense ? [statements.join(' ')] : statements).map((text) =>
-    formatStatement(text, `${indent}  `, isDense),
-  );
+  const { prelude, body } = isGuarded ? step : { prelude: [], body: [command] };
+  const statements = [...prelude, ...(isDense ? packLines(body, `${indent}  `) : body)];
+  const lines = statements.map((text) => formatStatement(text, `${indent}  `));
   return intro.map((text) => wrapParagraph(text, indent)).join('') + lines.join('');
 }
 
 const uncapitalize = (text: string): string => text.charAt(0).toLowerCase() + text.slice(1);
 
 /** Prefers the line breaks that need no backslash. */
-function formatStatement(statement: string, indent: string, isDense: boolean): string {
-  const continued = isDense ? indent : `${indent}  `;
+function formatStatement(statement: string, indent: string): string {
+  const continued = `${indent}  `;
+  const [first = '', ...rest] = packLines(clean(statement).match(clausePattern) ?? [], indent, continued);
+  return wrapStep({ command: first }, indent) + rest.map((command) => wrapStep({ command }, continued)).join('');
+}
+
+function packLines(parts: readonly string[], indent: string, continued = indent): string[] {
   const lines: string[] = [];
-  for (const clause of clean(statement).match(clausePattern) ?? []) {
-    const joined = `${lines.at(-1)}${clause}`;
+  for (const part of parts.map((text) => text.trim())) {
+    const joined = `${lines.at(-1)} ${part}`;
     const width = getReportWidth() - (lines.length > 1 ? continued : indent).length;
-    if (lines.length > 0 && measureWidth(joined.trimEnd()) <= width) lines[lines.length - 1] = joined;
-    else lines.push(clause);
+    if (lines.length > 0 && measureWidth(joined) <= width) lines[lines.length - 1] = joined;
+    else lines.push(part);
   }
-  return lines.map((command, index) => wrapStep({ command }, index > 0 ? continued : indent)).join('');
+  return lines;
 }
 
 /** Matches up to and including the next unquoted `&&`, `||`, `|` or `;`, after which a line can end. */

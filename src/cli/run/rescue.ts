@@ -15,6 +15,7 @@ import { checkCluster, explainNoMemberList } from '../../model/recovery/member-s
 import { findMemberSubjects } from '../../model/recovery/member-subject.ts';
 import { planMemberRescue } from '../../model/recovery/rescue-member.ts';
 import { planQuorumRescue } from '../../model/recovery/rescue-quorum.ts';
+import { sharesPeerUrl } from '../../model/recovery/shared-steps.ts';
 import { sh } from '../../model/recovery/steps/shell.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { formatGuideJson, formatGuideText, guideExitCodes } from '../../report/rescue-guide.ts';
@@ -110,7 +111,8 @@ export const runRescueMember = (name: string, flags: GuideFlags): Promise<number
     const isServing = subject.listed?.sample.status?.learner === false;
     const hashes = isServing ? await compareMemberHashes({ view, connection }, signal) : undefined;
     const peer = view.members.find(({ sample }) => sample.status !== undefined)?.sample;
-    const occupant = isServing ? undefined : await probeOccupant(connection, subject.sample, peer);
+    const known = probed.find((member) => sharesPeerUrl(member, subject.sample) && member.endpoint !== '');
+    const occupant = isServing ? undefined : (known ?? (await probeOccupant(connection, subject.sample, peer)));
     return planMemberRescue({ ...evidence, hashes, occupant }, subject);
   });
 

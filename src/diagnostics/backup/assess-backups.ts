@@ -1,6 +1,6 @@
 import { describeBackupAge, findBackupAgeBreach } from '../../model/checks/storage/backup-age.ts';
 import {
-  describeCopy,
+  describeRecordedCopy,
   explainUnverifiedUploads,
   findNewestCopy,
   listRecordProblems,
@@ -101,7 +101,7 @@ function weighAgainstCopy(problem: BackupProblem, evidence: BackupEvidence): Bac
   const { explicitDir, settings, checked, at } = evidence;
   const copy = findRecentCopy(evidence);
   if (copy === undefined) return problem;
-  const recorded = describeCopy(copy, at);
+  const recorded = describeRecordedCopy(copy, at);
   if (problem.level === 'unknown' || explicitDir !== undefined)
     return { ...problem, text: `${problem.text}; ${recorded}` };
   const isDisabled = settings !== undefined && settings.schedule === undefined;

@@ -1,7 +1,7 @@
 import { canSeePath, explainInvisible } from '../../collector/discovery/visibility.ts';
 import { findWalOwner } from '../../collector/wal/wal-files.ts';
 import { tryStatPath } from '../../inspect/walk.ts';
-import { describeCopy } from '../../model/checks/storage/snapshot-records.ts';
+import { describeRecordedCopy } from '../../model/checks/storage/snapshot-records.ts';
 import { createCommands } from '../../model/commands/commands.ts';
 import { getBackupLocations } from '../../model/commands/distributions.ts';
 import { addManualSteps, prefixStep, type Step } from '../../model/core/step.ts';
@@ -160,7 +160,7 @@ function summarizeSuccess(evidence: BackupEvidence, intact: CheckedSnapshot | un
   const copy = findRecentCopy(evidence);
   const isDisabled = settings !== undefined && settings.schedule === undefined;
   if (isDisabled && copy !== undefined && copy.at > (intact?.changedAt ?? 0))
-    return `scheduled snapshots are disabled on this server; ${describeCopy(copy, at)}`;
+    return `scheduled snapshots are disabled on this server; ${describeRecordedCopy(copy, at)}`;
   return `the newest snapshot${intact === checked[0] ? '' : ' that was verified'} is intact and ${formatAge(intact, at)} old${formatKeyCount(intact)}`;
 }
 

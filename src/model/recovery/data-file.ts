@@ -29,8 +29,9 @@ export type DataFile = {
 
 export function toDataFile(inspection: Inspection, ageSeconds: number, toHostPath: (path: string) => string): DataFile {
   const { database, wal } = getReadableParts(inspection);
-  const { level } = assessInspection(inspection);
-  const member = inspection.kind === 'member' ? inspection.member : undefined;
+  // Files with the wrong owner are intact.
+  const member = inspection.kind === 'member' ? { ...inspection.member, ownerMismatch: undefined } : undefined;
+  const { level } = assessInspection(member ? { ...inspection, kind: 'member', member } : inspection);
   const parts = inspection.kind === 'unread' ? [inspection.why] : [member?.database, member?.log];
   const isIntact = (database && member ? assessDatabase(database).level : level) !== 'critical';
   return {

@@ -170,7 +170,8 @@ export function describeOutcome(evidence: FileEvidence): string[] {
   return [
     `restored: ${origin} at ${revision}`,
     ...dropped.map(
-      (file) => `given up: the writes up to revision ${formatInteger(getFileRevision(file) ?? 0)} in ${file.path}`,
+      (file) =>
+        `given up: the later writes up to revision ${formatInteger(getFileRevision(file) ?? 0)} in ${file.path}`,
     ),
     others.length > 0 &&
       `given up: any write after ${revision} that only the old data of ${joinLabels(others, 'or')} has`,

@@ -11,7 +11,6 @@ import { describeClientRestart, formatRejoinTitle, maxRestoreSeconds, warnAboutO
 import {
   buildEtcdocCommand,
   createHashStage,
-  formatFileArguments,
   toLocalTarget,
   toRescueTarget,
   toUnpolledSample,
@@ -61,8 +60,7 @@ export function planRebuild(
   if (space.refusal !== undefined) return { ...guide, ...space.refusal, cautions };
   return {
     ...guide,
-    evidence: space.evidence,
-    begin: listBeginSteps(evidence, rebuild, stages),
+    begin: listBeginSteps(evidence, rebuild, stages, space.summary),
     cautions: [!hasShell && untrackedCaution, ...cautions, ...warnAboutOldMembers(others)].filter(isPresent),
     stages: [
       ...stages,
@@ -70,7 +68,11 @@ export function planRebuild(
       createHashStage(evidence, false),
     ],
     // Without a shell there is no work directory, so a later run cannot tell that a restore took place.
-    notes: [adviseUncommitted(evidence, source), !hasShell && describeClientRestart(evidence, false)].filter(isPresent),
+    notes: [
+      adviseUncommitted(evidence, source),
+      space.summary && `The remaining steps need ${space.summary}`,
+      !hasShell && describeClientRestart(evidence, false),
+    ].filter(isPresent),
     rerun: rebuild.rerun,
   };
 }
@@ -78,13 +80,18 @@ export function planRebuild(
 const untrackedCaution = 'etcdoc cannot see which of these steps are done. Print them all with --all.';
 
 /** Creating the work directory is the decision to rebuild. Returns undefined once that is made. */
-function listBeginSteps(evidence: QuorumEvidence, rebuild: Rebuild, [first]: readonly Stage[]) {
+function listBeginSteps(
+  evidence: QuorumEvidence,
+  rebuild: Rebuild,
+  [first]: readonly Stage[],
+  space: string | undefined,
+) {
   const { host, hasShell, rerun } = rebuild;
   const { work } = evidence.files;
   if (!hasShell) return [{ where: 'print the steps', command: `${rerun} --all` }];
   if (work === undefined) {
     const command = chainCommands(sh`mkdir -m 700 ${getRescuePaths(host.dataDir).workDir}`, rerun);
-    return [{ where: 'begin the rebuild', command }] satisfies RescueStep[];
+    return [{ where: 'begin the rebuild', command, remark: space && `needs ${space}` }] satisfies RescueStep[];
   }
   const isEarlier = isRebuilt(evidence.files) || work.ageSeconds > maxRestoreSeconds;
   return isEarlier && first?.id === 'archive' ? first.steps : undefined;
@@ -224,7 +231,7 @@ function adviseUncommitted({ programs }: QuorumEvidence, { file }: DataSource): 
   const first = Math.max(file.wal?.committed ?? 0, file.database?.index ?? 0) + 1;
   return {
     where: 'before the restore, list the uncommitted entries',
-    command: `${programs.etcdoc} entries ${formatFileArguments(file)} --from-index ${first}`,
+    command: programs.etcdoc + sh` entries ${file.walArgument ?? file.argument} --from-index ${String(first)}`,
     remark: 'add -o json --show-value to save their values',
   };
 }

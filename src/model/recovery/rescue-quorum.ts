@@ -69,7 +69,7 @@ function planOutage(evidence: QuorumEvidence, members: readonly RescueTarget[]):
   return {
     ...plan,
     headline: `${isProven ? 'Quorum is lost' : 'No quorum is visible from here'}: ${count}. ${plan.headline}`.trimEnd(),
-    evidence: [...states, ...(plan.evidence ?? [])],
+    evidence: states,
     cautions: [...(isProven ? [] : [partition]), ...(plan.cautions ?? [])],
     advice: [...advice, ...(plan.advice ?? [])],
     begin: canReturn ? begin : undefined,

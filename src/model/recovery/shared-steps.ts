@@ -21,11 +21,11 @@ import type { RescueTarget } from './steps/step-record.ts';
 export const buildEtcdocCommand = ({ flags, programs }: RescueEvidence, args: string): string =>
   `${programs.etcdoc} ${args} ${flags}`.trimEnd();
 
-export const formatFileArguments = ({ argument, walArgument }: DataFile): string =>
-  walArgument === undefined ? sh`${argument}` : sh`${argument} --wal-dir ${walArgument}`;
-
-export const buildInspectCommand = ({ etcdoc }: HostPrograms, file: DataFile): string =>
-  `${etcdoc} inspect ${formatFileArguments(file)}`;
+export function buildInspectCommand({ etcdoc }: HostPrograms, { argument, walArgument }: DataFile): string {
+  return (
+    etcdoc + (walArgument === undefined ? sh` inspect ${argument}` : sh` inspect ${argument} --wal-dir ${walArgument}`)
+  );
+}
 
 /** Connects through one member instead of the usual endpoints. */
 export function buildEtcdocCommandVia(

@@ -16,13 +16,13 @@ export function measureSteps({ disk, local }: RescueFiles, source: DataSource) {
   };
 }
 
-type SpaceVerdict = { readonly evidence: readonly string[]; readonly refusal?: RescueGuide | undefined };
+type SpaceVerdict = { readonly summary?: string | undefined; readonly refusal?: RescueGuide | undefined };
 
 /** Adds up the remaining stages, so that the rebuild does not begin if it cannot finish. */
 export function assessSpace(evidence: QuorumEvidence, source: DataSource, stages: readonly Stage[]): SpaceVerdict {
   const { files, host } = evidence;
   const { disk, local, work } = files;
-  if (disk === undefined || host === undefined) return { evidence: [] };
+  if (disk === undefined || host === undefined) return {};
   const isPending = (id: StageId) => stages.some((stage) => stage.id === id && !stage.isDone);
   const sizes = measureSteps(files, source);
   let workBytes = 0;
@@ -42,15 +42,15 @@ export function assessSpace(evidence: QuorumEvidence, source: DataSource, stages
           { path: workDir, needed: workBytes && workBytes + walFileBytes, free: disk.workFreeBytes },
         ];
   const describe = ({ path, needed, free }: (typeof disks)[number]) =>
-    `needs ${formatBytes(needed)} of space for ${path}, and ${formatBytes(free)} is free`;
+    `${formatBytes(needed)}${disks.length > 1 ? ` for ${path}` : ' of space'}, and ${formatBytes(free)} is free`;
   const short = disks.find(({ needed, free }) => needed > free);
-  if (short === undefined)
-    return { evidence: disks.filter(({ needed }) => needed > 0).map((item) => `a rebuild ${describe(item)}`) };
+  const used = disks.filter(({ needed }) => needed > 0);
+  if (short === undefined) return { summary: used.length > 0 ? used.map(describe).join('; ') : undefined };
 
   const elsewhere = '/OTHER_DISK/etcd-rescue';
   const refusal = stopRescue(
     'refused',
-    `A rebuild ${describe(short)}.`,
+    `A rebuild needs ${describe(short)}.`,
     disk.partBytes > 0 &&
       `Delete ${workDir}/member.part, which is an incomplete copy of ${formatBytes(disk.partBytes)}`,
     dataBytes > disk.freeBytes
@@ -64,5 +64,5 @@ export function assessSpace(evidence: QuorumEvidence, source: DataSource, stages
           ),
         },
   );
-  return { evidence: [], refusal };
+  return { refusal };
 }

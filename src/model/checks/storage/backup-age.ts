@@ -4,7 +4,12 @@ import { type CheckThresholds, findBreachedLevel, hasThresholds } from '../../me
 import { type BackupSample, getBackupAgeSeconds } from '../../sample/backup-sample.ts';
 import type { Facts } from '../../view/facts.ts';
 import { type Check, type CheckFinding, markUnmeasured, toMemberSubject } from '../check.ts';
-import { describeCopy, explainUnverifiedUploads, findNewestCopy, listRecordProblems } from './snapshot-records.ts';
+import {
+  describeRecordedCopy,
+  explainUnverifiedUploads,
+  findNewestCopy,
+  listRecordProblems,
+} from './snapshot-records.ts';
 
 const daySeconds = 86_400;
 /** The tolerated delay of a scheduled snapshot. */
@@ -84,7 +89,7 @@ function assessScan(facts: Facts): ScanAssessment {
 function addRecentCopy(finding: CheckFinding, backups: BackupSample, facts: Facts): CheckFinding {
   const copy = findNewestCopy(backups.records);
   if (copy === undefined || findBreachAtScan(facts, copy.at) !== undefined) return finding;
-  const text = `on this server, ${finding.text}; ${describeCopy(copy, facts.at)}`;
+  const text = `on this server, ${finding.text}; ${describeRecordedCopy(copy, facts.at)}`;
   // A user who names a directory relies on that directory, whatever other copies exist.
   if (backups.isExplicit || finding.severity === 'warning') return { ...finding, text };
   return { ...finding, text, severity: 'warning', threshold: undefined };

@@ -37,7 +37,7 @@ export function findNewestCopy(records: SnapshotRecords | undefined): SnapshotCo
   return copies.sort((a, b) => b.at - a.at)[0];
 }
 
-export const describeCopy = ({ at, node, isUpload }: SnapshotCopy, now: number): string =>
+export const describeRecordedCopy = ({ at, node, isUpload }: SnapshotCopy, now: number): string =>
   `${node} recorded ${isUpload ? 'an S3 upload' : 'a snapshot'} ${formatRecordAge(at, now)} (file not verified)`;
 
 export const formatRecordAge = (at: number, now: number): string =>

@@ -16,7 +16,7 @@ import { type GuardedStep, type RescueTarget, renderStep, type StepRecord } from
 import type { EtcdService, JoinContext, RebuildContext } from './procedure.ts';
 
 /** The undo of every step of a rebuild. That command derives the way back from the current state. */
-export const undoRebuild = 'Run this command with --undo.';
+export const undoRebuild = 'Run etcdoc rescue quorum --undo.';
 
 /**
  * The kubelet rereads its manifests every 20 seconds. Until then it can restart a crashed etcd with the old settings,
@@ -88,8 +88,8 @@ export function createCopyStage(
 }
 
 /** What must hold before the local data is replaced. */
-export const listInstallPreconditions = ({ host, requireNext }: RebuildContext): Optional<Precondition>[] => [
-  requireCopied(host),
+export const listInstallPreconditions = ({ host, local, requireNext }: RebuildContext): Optional<Precondition>[] => [
+  local?.database ? requireCopied(host) : requireSameData({ host, local }),
   requireStopped(host),
   requireNext('install'),
 ];
@@ -154,7 +154,7 @@ export function createJoinStep(context: JoinContext, join: Join): GuardedStep {
 
 /** The step moves the data directory that this host has, but the target's settings can name another one. */
 export const requireSameDataDir = ({ host, target }: JoinContext, test: string): Optional<Precondition> =>
-  host?.name !== target.sample.name && { test, failure: 'the data is elsewhere; run etcdoc rescue member here' };
+  host?.name !== target.sample.name && { test, failure: 'the data is elsewhere; run etcdoc here' };
 
 /** The data on the target's host is not that of the member which takes its place. */
 export function requireOldMember({ newId, formerIds }: JoinContext, paths: DataPaths): Optional<Precondition> {

@@ -16,7 +16,7 @@ export const requireNoPath = (path: string, failure: string): Precondition => ({
 
 /** A member that starts without data can create a second cluster. */
 export const requireData = (paths: DataPaths): Precondition =>
-  requirePath(toShellPaths(paths).database, 'this host has no data to start with');
+  requirePath(toShellPaths(paths).database, 'this host has no data');
 
 export const requireFreeSpace = (path: string, bytes: number): Precondition => ({
   test: `[ $(df -k --output=avail ${path} | tail -1) -gt ${Math.ceil(bytes / 1024)} ]`,
@@ -44,13 +44,13 @@ export function requireStopped(paths: DataPaths, failure = 'etcd is running'): P
 export function requireCopied(paths: DataPaths): Precondition {
   const { database, workDir } = toShellPaths(paths);
   return {
-    test: `[ ! -e ${database} ] || cmp -s ${database} ${workDir}/member/snap/db`,
-    failure: 'the data has changed since the copy',
+    test: `cmp -s ${database} ${workDir}/member/snap/db`,
+    failure: 'the data has changed',
   };
 }
 
 /** Plans again with `command`, which prints JSON. Only this notices that a member on another host has returned. */
 export const requireNextStage = (command: string, id: string): Precondition => ({
   test: `${command} | grep -q '"next": "${id}"'`,
-  failure: 'this is not the next step',
+  failure: 'the plan changed',
 });

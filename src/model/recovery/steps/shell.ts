@@ -12,7 +12,7 @@ export const chainCommands = (...commands: readonly Optional<string>[]): string 
 
 export type DataPaths = Pick<RescueHost, 'dataDir' | 'walDir'>;
 
-/** A member's paths as shell words. They use the variable `d`, which a step sets to its data directory. */
+/** A member's paths as shell words. They use the variables that `definePaths` sets. */
 export function toShellPaths({ dataDir, walDir }: DataPaths) {
   const data = quoteShellArg(dataDir) === dataDir ? '$d' : '"$d"';
   const separateWal = walDir === undefined ? undefined : quoteShellArg(walDir);
@@ -20,11 +20,15 @@ export function toShellPaths({ dataDir, walDir }: DataPaths) {
     ...getRescuePaths(data),
     data,
     member: `${data}/member`,
-    database: `${data}/member/snap/db`,
+    database: data.replace('$d', '$db'),
     wal: separateWal ?? `${data}/member/wal`,
     separateWal,
   };
 }
+
+/** Sets the variables that `script` uses. */
+export const definePaths = ({ dataDir }: DataPaths, script: string): string =>
+  sh`d=${dataDir};` + (script.includes('$db') ? ' db=$d/member/snap/db;' : '');
 
 /** `path` is a shell word, here and below. */
 export const runIfExists = (path: string, command: string): string => `{ [ ! -e ${path} ] || ${command}; }`;

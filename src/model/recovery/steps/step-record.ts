@@ -3,7 +3,7 @@ import type { CommandTarget } from '../../commands/endpoint.ts';
 import { type CommandStep, isPresent, type Optional, type Step } from '../../core/step.ts';
 import type { MemberSample } from '../../sample/sample.ts';
 import type { Precondition } from './preconditions.ts';
-import { type DataPaths, sh } from './shell.ts';
+import { type DataPaths, definePaths, sh } from './shell.ts';
 
 /** A member, labeled with the name of its host. `address` identifies that host if the peer URL does not. */
 export type RescueTarget = CommandTarget & { readonly sample: MemberSample; readonly address?: string | undefined };
@@ -24,9 +24,9 @@ export type StepRecord = {
   readonly undo: string;
 };
 
-/** `statements` are the parts of `command`, each with its separator. */
+/** `command` consists of the statements in `prelude`, which change nothing, and those in `body`. */
 export type GuardedStep = CommandStep &
-  Pick<StepRecord, 'effect' | 'undo'> & { readonly statements: readonly string[] };
+  Pick<StepRecord, 'effect' | 'undo'> & { readonly prelude: readonly string[]; readonly body: readonly string[] };
 
 export type RescueStep = Step | GuardedStep;
 
@@ -38,23 +38,19 @@ export function renderStep(record: StepRecord): GuardedStep {
   const { host, hostTest, paths, requires = [], remark, effect, undo } = record;
   const isMember = typeof host === 'object';
   const guards = [isMember && requireHost(host, hostTest), ...requires].filter(isPresent);
-  const setup = [guards.length > 0 && defineFail, paths && sh`d=${paths.dataDir};`].filter(isPresent).join(' ');
+  const checks = guards.map(({ test, failure }) => test + sh` || die ${failure};`);
   const commands = record.commands
     .filter(isPresent)
     .map((command, index, all) => (index < all.length - 1 ? `${command} &&` : command));
-  const statements =
-    setup === ''
-      ? commands
-      : [
-          `(${setup}`,
-          ...guards.map(({ test, failure }) => test + sh` || fail ${failure};`),
-          ...commands.with(-1, `${commands.at(-1)})`),
-        ];
+  const variables = paths && definePaths(paths, [...checks, ...commands].join());
+  const setup = [guards.length > 0 && defineDie, variables].filter(isPresent).join(' ');
+  const prelude = setup === '' ? [] : [`(${setup}`, ...checks];
+  const body = setup === '' ? commands : commands.with(-1, `${commands.at(-1)})`);
   const where = isMember ? `on ${host.label}` : host;
-  return { where, needsShell: isMember, command: statements.join(' '), statements, remark, effect, undo };
+  return { where, needsShell: isMember, command: [...prelude, ...body].join(' '), prelude, body, remark, effect, undo };
 }
 
-const defineFail = 'fail() { echo "Not run: $1"; exit 1; };';
+const defineDie = 'die() { echo "Not run: $1"; exit 1; };';
 
 function requireHost({ label, sample, address }: RescueTarget, test: string | undefined): Precondition {
   const host = address ?? parseUrlHost(sample.peerUrls[0] ?? '') ?? '';
