@@ -39,22 +39,24 @@ type Detail = {
   /** The advice, once the stages have begun. */
   readonly hasReminder: boolean;
   readonly hasNotes: boolean;
+  readonly hasRerun: boolean;
   readonly hasGaps: boolean;
   readonly isDense: boolean;
 };
 
 const fullDetail: Detail = {
   ...{ plan: 'list', sources: 'all', maxCautions: Number.POSITIVE_INFINITY },
-  ...{ hasEvidence: true, hasReminder: true, hasNotes: true, hasGaps: true, isDense: false },
+  ...{ hasEvidence: true, hasReminder: true, hasNotes: true, hasRerun: true, hasGaps: true, isDense: false },
 };
 
 const leastDetail: Detail = {
   ...{ plan: 'none', sources: 'none', maxCautions: 0 },
-  ...{ hasEvidence: false, hasReminder: false, hasNotes: false, hasGaps: false, isDense: true },
+  ...{ hasEvidence: false, hasReminder: false, hasNotes: false, hasRerun: false, hasGaps: false, isDense: true },
 };
 
 /** The most important first. Each is added if it still fits. */
 const additions: readonly Partial<Detail>[] = [
+  { hasRerun: true },
   { plan: 'line' },
   { sources: 'chosen' },
   { isDense: false },
@@ -103,28 +105,25 @@ function listScreenSections(guide: RescueGuide, detail: Detail): string[] {
       ...listSituation(guide, { ...detail, hasEvidence: detail.hasEvidence || guide.sources === undefined }),
       ...listDataSections(guide, { ...detail, sources: 'all' }),
       detail.plan === 'list' ? formatPlan(stages, detail) : '',
-      section('WHAT TO DO', formatRescueSteps([...advice, ...notes], '  ', { isDense, isBrief: true })),
+      section('WHAT TO DO', formatRescueSteps([...advice, ...notes], '', { isDense, isBrief: true })),
     ];
   const context = [...listSituation(guide, detail), ...listDataSections(guide, detail)];
   if (begin !== undefined)
     return [
       ...context,
-      section('NEXT', formatRescueSteps(advice, '  ', { isDense, isBrief: true })),
-      section('ONLY IF THAT FAILS', formatPlan(stages, detail, '  ') + formatRescueSteps(begin, '  ', { isDense })),
+      section('NEXT', formatRescueSteps(advice, '', { isDense, isBrief: true })),
+      section('ONLY IF THAT FAILS', formatPlan(stages, detail) + formatRescueSteps(begin, '', { isDense })),
     ];
   const reminder = detail.hasReminder ? advice.filter((step) => typeof step === 'string').slice(0, 1) : [];
   return [
     ...context,
-    wrapParagraphs(
-      reminder.map((text) => `${text}.`),
-      'Better, if it is possible: ',
-    ),
+    wrapParagraphs(reminder.map((text) => `Still better: ${text}.`)),
     detail.hasNotes ? section('NOTES', formatRescueSteps(notes, '  ')) : '',
     formatPlan(stages, detail),
     wrapParagraph(next.title, 'NEXT: ') + formatRescueSteps(next.steps, '', { isDense }),
-    rerun === undefined
-      ? ''
-      : wrapStep({ where: 'Then run', command: rerun, remark: isDense ? undefined : '--all shows more' }),
+    detail.hasRerun && rerun !== undefined
+      ? wrapStep({ where: 'Then run', command: rerun, remark: isDense ? undefined : '--all shows more' })
+      : '',
   ];
 }
 
@@ -148,11 +147,11 @@ const stageNames: Partial<Record<StageId, string>> = {
   'put-back': 'put back',
 };
 
-function formatPlan(stages: readonly Stage[], { plan }: Detail, indent = ''): string {
+function formatPlan(stages: readonly Stage[], { plan }: Detail): string {
   if (plan === 'none' || stages.length < 2) return '';
   if (plan === 'list') return stages.map((stage) => formatStageTitle(stage, stages)).join('');
   const names = stages.map(({ id, isDone }) => `${stageNames[id] ?? id}${isDone ? ' (done)' : ''}`);
-  return wrapFacts(names, `${indent}Plan: `);
+  return wrapFacts(names, 'Plan: ');
 }
 
 const section = (title: string, body: string): string => body && `${title}\n${body}`;

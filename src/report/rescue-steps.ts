@@ -1,3 +1,4 @@
+import { tokenizeStep } from '../model/commands/tokenize-step.ts';
 import type { RescueStep } from '../model/recovery/steps/step-record.ts';
 import { clean } from '../text/clean.ts';
 import { getReportWidth } from '../text/report-width.ts';
@@ -35,7 +36,13 @@ const uncapitalize = (text: string): string => text.charAt(0).toLowerCase() + te
 function formatStatement(statement: string, indent: string): string {
   const continued = `${indent}  `;
   const [first = '', ...rest] = packLines(clean(statement).match(clausePattern) ?? [], indent, continued);
-  return wrapStep({ command: first }, indent) + rest.map((command) => wrapStep({ command }, continued)).join('');
+  return wrapLine(first, indent) + rest.map((line) => wrapLine(line, continued)).join('');
+}
+
+/** The terminal has to wrap an argument that is too long anyway, so line breaks around it would only add rows. */
+function wrapLine(command: string, indent: string): string {
+  const isTooLong = tokenizeStep({ command }).some(({ text }) => measureWidth(indent + text) > getReportWidth());
+  return isTooLong ? `${indent}${command}\n` : wrapStep({ command }, indent);
 }
 
 function packLines(parts: readonly string[], indent: string, continued = indent): string[] {

@@ -27,3 +27,6 @@ export function parseUrlPort(url: string | undefined, defaultPort: number): stri
 }
 
 export const stripUrlScheme = (url: string): string => url.replace(/^[a-z]+:\/\//i, '');
+
+/** `host` has no brackets and no port. */
+export const isIpAddress = (host: string): boolean => /^[\d.]+$|:/.test(host);

@@ -96,7 +96,7 @@ function findPhase({ view, hashes }: ReplacementEvidence, { listed, sample }: Me
 
 function describePhase({ hashes }: ReplacementEvidence, phase: Phase, listed: MemberView | undefined): string {
   if (listed === undefined) return 'is not in the member list';
-  if (phase === 'join') return 'was added as a learner and has not started yet';
+  if (phase === 'join') return 'was added, but has not started';
   if (phase === 'promote') return 'has joined as a learner';
   if (isHashOutlier(hashes, listed)) return 'holds different data than the other members';
   return findVoterProblem(listed)?.text ?? 'is unhealthy';

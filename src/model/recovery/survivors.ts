@@ -1,4 +1,4 @@
-import { isLoopback, parseUrlHost } from '../../util/address.ts';
+import { isIpAddress, parseUrlHost } from '../../util/address.ts';
 import { joinLabels } from '../../util/format.ts';
 import { createCommands } from '../commands/commands.ts';
 import { isPresent } from '../core/step.ts';
@@ -39,11 +39,13 @@ export function listClusterMembers(evidence: QuorumEvidence): readonly MemberSam
   });
 }
 
-/** Compares the peer URLs in the settings of this host with those that the old cluster has for it. */
-export function findAddressChange({ host, files }: QuorumEvidence): { from: string; to: string } | undefined {
+/** Settings that merely differ from the member list prove nothing, because etcd reads them only at the first start. */
+export function findAddressChange({ host, files, programs }: QuorumEvidence): { from: string; to: string } | undefined {
   const record = findOwnRecord(files.work?.copy) ?? findOwnRecord(files.local);
-  const isReachable = host?.peerUrls.some((url) => !isLoopback(parseUrlHost(url) ?? ''));
-  if (record === undefined || host === undefined || !isReachable || sharesPeerUrl(record, host)) return undefined;
+  if (record === undefined || host === undefined) return undefined;
+  const isHere = (url: string) => programs.addresses?.includes(parseUrlHost(url) ?? '');
+  const isGone = (url: string) => isIpAddress(parseUrlHost(url) ?? '') && !isHere(url);
+  if (!host.peerUrls.some(isHere) || !record.peerUrls.every(isGone)) return undefined;
   return { from: record.peerUrls.join(), to: host.peerUrls.join() };
 }
 

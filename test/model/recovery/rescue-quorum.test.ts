@@ -6,6 +6,8 @@ const waiting = { status: false, error: 'timeout' } as const;
 const work = { ageSeconds: 60, inode: 7n, copy: dataDirOf('a', 100, { path: '/srv/etcd-rescue' }) };
 const rebuiltAt = (revision: number, names = 'a') =>
   dataDirOf('a', 1, { names, database: { revision }, wal: { clusterId: 'e2' } });
+const restoredOnA = { path: host.dataDir, database: { revision: 1_000_000_100 }, wal: { clusterId: 'e2' } };
+const disk = { dataBytes: 500e6, partBytes: 0 };
 const damaged = dataDirOf('a', 100, { isDamaged: true, isRestorable: false });
 
 test.each<[string, string, ...Parameters<typeof planQuorum>]>([
@@ -79,6 +81,26 @@ test.each<[string, string, ...Parameters<typeof planQuorum>]>([
     { work, local: rebuiltAt(1_000_000_100) },
     { view: viewWith({}) },
   ],
+  [
+    'the restored data has the peer URL of b',
+    'refused',
+    { work, local: dataDirOf('b', 1, { ...restoredOnA, names: 'b' }) },
+  ],
+  ['the disk is too full for a copy', 'refused', { disk: { ...disk, freeBytes: 400e6 } }],
+  ['the copy goes to another disk', 'copy', { disk: { ...disk, freeBytes: 400e6, workFreeBytes: 900e6 } }],
+  ['an incomplete copy takes the space', 'copy', { disk: { ...disk, freeBytes: 400e6, partBytes: 300e6 } }],
+  ['only a learner still sees a leader', 'change-host', {}, { probed: probe({ b: { learner: true } }) }],
+  ['a backup is older than the cluster', 'nothing', {}, { view: viewWith({}), backup: snapshotAt(1) }],
+  ['a backup is newer than the cluster', 'unknown', {}, { view: viewWith({}), backup: snapshotAt(1e8) }],
+  ['a newer backup is foreign', 'nothing', {}, { view: viewWith({}), backup: snapshotAt(1e8, { names: 'xyz' }) }],
+  ['the only voter had peers', 'unknown', {}, { view: viewWith({ b: 'gone', c: 'gone' }), backup: snapshotAt(1) }],
+  ['the only member is down', 'refused', { local: dataDirOf('a', 100, { names: 'a' }) }],
+  [
+    'the only member is older than its backup',
+    'unknown',
+    { local: dataDirOf('a', 3, { names: 'a' }) },
+    { backup: snapshotAt(50, { names: 'a' }) },
+  ],
   ['etcd started empty', 'refused', { work, local: rebuiltAt(1) }],
   ['the rebuilt cluster lost quorum too', 'archive', { work, local: rebuiltAt(1_000_000_200, 'abc') }],
 ])('%s: %s', (_, expected, ...input) => expect(nextOf(planQuorum(...input))).toBe(expected));
@@ -123,4 +145,29 @@ test('the recovery is not done while a restored alarm blocks writes', () => {
   const status = { revision: 1_000_000_100n, errors: ['memberID:1 alarm:NOSPACE '] };
   const view = { ...viewWith({ a: { status }, b: 'gone', c: 'gone' }), clusterId: 'e2' };
   expect(nextOf(planQuorum({ work, local: rebuiltAt(1_000_000_100) }, { view }))).toBe('disarm');
+});
+
+test('an OK names the voters and the revision, and those of the backup', () => {
+  const status = { revision: 70n };
+  const guide = planQuorum(
+    {},
+    { view: viewWith({ a: { status }, b: { status }, c: { status } }), backup: snapshotAt(57) },
+  );
+  expect(guide.headline).toContain('3 voters at revision 70');
+  expect(guide.evidence).toEqual(['/backup/etcd.db has 3 voters at revision 57 (10m00s old)']);
+});
+
+test('--from says how much newer data it gives up', () =>
+  expect(planQuorum({ from: snapshotAt(60) }).cautions?.[0]).toMatch(/at revision 100, .* gives up 40 revisions/));
+
+test('a peer URL in the settings is a new address only if the old one has left this host', () => {
+  const local = dataDirOf('a', 100);
+  const planAt = (stored: string, addresses: string[]) => {
+    const members = local.members.map((member) => ({ ...member, peerUrls: [`https://${stored}:2380`] }));
+    const changes = { host: { ...host, peerUrls: ['https://10.0.0.21:2380'] }, programs: { ...programs, addresses } };
+    return planQuorum({ local: { ...local, members } }, changes).advice?.[0];
+  };
+  expect(planAt('10.0.0.11', ['10.0.0.21'])).toMatch(/has changed/);
+  expect(planAt('10.0.0.11', ['10.0.0.21', '10.0.0.11'])).toMatch(/^Start/);
+  expect(planAt('etcd.example.com', ['10.0.0.21'])).toMatch(/^Start/);
 });

@@ -12,9 +12,13 @@ describe.concurrent('rescue member', () => {
     await machines.powerOff('m1');
     const { stages } = await expectNext('etcdoc rescue member m1', 'snapshot');
     const join = stages.find(({ id }) => id === 'join')?.steps[0]?.command ?? '';
-    expect(await machines.tryOn('m2', join)).toMatchObject({ code: 1, stdout: 'This is not the host of m1\n' });
+    expect(await machines.tryOn('m2', join)).toMatchObject({
+      code: 1,
+      stdout: 'Not run: this is not the host of m1\n',
+    });
     await follow('etcdoc rescue member m1', ...replacement);
     await expectNext('etcdoc rescue member m1', 'done');
+    expect(await machines.tryOn('m1', join)).toMatchObject({ code: 1, stdout: 'Not run: it has already rejoined\n' });
     expect(await readKeys('m1')).toBe(await readKeys('m2'));
   });
 

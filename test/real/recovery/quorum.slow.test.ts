@@ -34,7 +34,7 @@ describe.concurrent('rescue quorum', () => {
 
     await Promise.all(['m2', 'm3'].map(machines.powerOn));
     await machines.retryOn('m2', 'etcdctl put stray write');
-    await expectNext(rescue, 'fence');
+    expect((await expectNext(rescue, 'refused')).summary).toMatch(/^The old cluster on m2 and m3 is at revision/);
     await machines.retryOn('m1', 'etcdctl put new write');
     expect(await readKeys('m1')).toBe(`${keys}new\nwrite\n`);
   });

@@ -1,4 +1,4 @@
-import { parseUrlHost } from '../../../util/address.ts';
+import { isIpAddress, parseUrlHost } from '../../../util/address.ts';
 import type { CommandTarget } from '../../commands/endpoint.ts';
 import { type CommandStep, isPresent, type Optional, type Step } from '../../core/step.ts';
 import type { MemberSample } from '../../sample/sample.ts';
@@ -54,6 +54,6 @@ const defineDie = 'die() { echo "Not run: $1"; exit 1; };';
 
 function requireHost({ label, sample, address }: RescueTarget, test: string | undefined): Precondition {
   const host = address ?? parseUrlHost(sample.peerUrls[0] ?? '') ?? '';
-  const resolved = /^[\d.]+$|:/.test(host) ? sh`${host}` : sh`$(getent ahosts ${host} | sed 's/ .*//;q')`;
+  const resolved = isIpAddress(host) ? sh`${host}` : sh`$(getent ahosts ${host} | sed 's/ .*//;q')`;
   return { test: test ?? `ip -o a show to ${resolved} | grep -q .`, failure: `this is not the host of ${label}` };
 }

@@ -1,0 +1,106 @@
+import { expect, test } from 'vitest';
+import type { RescueFiles } from '../../../src/model/recovery/evidence.ts';
+import { planUndo } from '../../../src/model/recovery/go-back.ts';
+import { idOf } from '../samples.ts';
+import {
+  commandsOf,
+  dataDirOf,
+  host,
+  nextOf,
+  planMember,
+  planQuorum,
+  probe,
+  programs,
+  snapshotAt,
+  viewWith,
+} from './evidence.ts';
+
+const copy = dataDirOf('a', 100, { path: '/srv/etcd-rescue' });
+const oldId = copy.wal?.clusterId ?? '';
+const work = { ageSeconds: 60, inode: 7n, copy };
+const rebuiltWith = (names: string) =>
+  dataDirOf('a', 1, { names, database: { revision: 1_000_000_107 }, wal: { clusterId: 'e2' } });
+const local = rebuiltWith('a');
+const status = { revision: 1_000_000_107n };
+const view = { ...viewWith({ a: { status }, b: 'gone', c: 'gone' }), clusterId: 'e2' };
+const returned = (revision: bigint, clusterId = oldId) => probe({ b: { clusterId, status: { revision } } });
+const savedAt = (revision: number, ageSeconds: number) => ({
+  work: { ...work, givenUp: [snapshotAt(revision, { names: 'bc', path: '/srv/given-up.db', ageSeconds })] },
+});
+const plan = (files: Partial<RescueFiles>, probed = probe()) => planQuorum({ work, local, ...files }, { view, probed });
+
+test.each<[string, string, ...Parameters<typeof plan>]>([
+  ['no old member runs', 'rejoin', {}],
+  ['an old member is not newer', 'fence', {}, returned(100n)],
+  ['an old member reveals nothing', 'fence', {}, probe({ b: { status: false, error: 'timeout' } })],
+  ['an old member is newer', 'refused', {}, returned(101n)],
+  ['a copy of an old member is newer', 'refused', { given: [dataDirOf('b', 101)] }],
+  ['another cluster has writes', 'refused', {}, returned(5n, 'f3')],
+  ['the newer data was saved', 'fence', savedAt(584, 86_400), returned(584n)],
+  ['it has moved on since it was just saved', 'fence', savedAt(584, 30), returned(590n)],
+  ['it has moved on since it was saved long ago', 'refused', savedAt(584, 86_400), returned(590n)],
+])('after the restore, %s: %s', (_, expected, ...input) => expect(nextOf(plan(...input))).toBe(expected));
+
+test('the choice has both revisions and what each way loses, also in rescue member', () => {
+  const guide = plan({}, returned(584n));
+  expect(guide.headline).toContain('revision 584');
+  expect(guide.evidence).toEqual(['restored from revision 100', '7 revisions written since the restore']);
+  expect(guide.advice).toMatchObject([
+    { where: expect.stringContaining('give up 7 revisions'), command: 'etcdoc rescue quorum --undo' },
+    { where: expect.stringContaining('give up 484 revisions'), command: expect.stringContaining('https://b:2379') },
+  ]);
+  expect(planMember({}, { view, files: { work, local, given: [] }, probed: returned(584n) }, ['b'])).toEqual(guide);
+});
+
+test('DONE says what was restored and what was given up', () => {
+  const whole = { ...viewWith({ a: { status }, b: { status }, c: { status } }), clusterId: 'e2' };
+  const hashes = { level: 'ok', summary: 'equal', byMember: new Map() } as const;
+  const guide = planQuorum({ local: rebuiltWith('abc'), ...savedAt(584, 600) }, { view: whole, hashes });
+  expect(guide.result).toBe('done');
+  expect(guide.evidence).toEqual([
+    'restored: the data of this host at revision 100',
+    'given up: the later writes up to revision 584 in /srv/given-up.db',
+    'given up: any write after revision 100 that only the old data of b or c has',
+  ]);
+});
+
+test('rescue member stops whatever else runs on the host, but not the new member', () => {
+  const c = { name: '', clientUrls: [], status: false, page: false, learner: true } as const;
+  const [, occupant] = returned(5n, 'f3');
+  const planWith = (respondingId: string) =>
+    planMember({ c }, { occupant: occupant && { ...occupant, respondingId } }, ['c', 'https://c:2380']);
+  expect(nextOf(planWith(idOf('b')))).toBe('fence');
+  expect(nextOf(planWith(idOf('c')))).toBe('join');
+});
+
+const undo = (files: Partial<RescueFiles>, probed = probe()) =>
+  planUndo({
+    ...{ view: undefined, distribution: 'systemd', connection: {}, flags: '', host, programs, probed },
+    files: { given: [], ...files },
+  });
+
+test.each<[string, string[], ...Parameters<typeof undo>]>([
+  ['nothing was begun', [], { local: dataDirOf('a', 100) }],
+  [
+    'the data was copied',
+    ['Start etcd on a with its old data', 'End the rebuild'],
+    { work, local: dataDirOf('a', 100) },
+  ],
+  ['the install was cut off', ['Put the old data back on a', 'End the rebuild'], { work }],
+  ['the data was restored', ['Put the old data back on a', 'End the rebuild'], { work, local }],
+  [
+    'b has rejoined',
+    ['Put the old data back on b', 'Put the old data back on a', 'End the rebuild'],
+    { work, local: rebuiltWith('ab') },
+    returned(1n, 'e2'),
+  ],
+])('the way back when %s', (_, titles, ...input) =>
+  expect(undo(...input).stages?.map(({ title }) => title) ?? []).toEqual(titles),
+);
+
+test('the way back does not start a host that had no data', () => {
+  const source = snapshotAt(100, { names: 'bc' });
+  const guide = undo({ work: { ...work, copy: undefined, source }, local });
+  expect(nextOf(guide)).toBe('put-back');
+  expect(commandsOf(guide).join()).not.toContain('systemctl start');
+});
