@@ -1,7 +1,7 @@
 import { joinLabels } from '../../util/format.ts';
-import { isPresent } from '../core/step.ts';
+import { isPresent, prefixStep } from '../core/step.ts';
 import { findOwnRecord, listNamedMembers } from './data-file.ts';
-import { isRebuilt, type QuorumEvidence, type RescueHost } from './evidence.ts';
+import { isRebuilt, listFormerMembers, type QuorumEvidence, type RescueHost } from './evidence.ts';
 import { createStage, type RescueGuide, type Stage, stopRescue } from './guide.ts';
 import { formatRevisions, measureRestore } from './old-cluster.ts';
 import { pickProcedure } from './procedures/procedures.ts';
@@ -9,13 +9,17 @@ import { createArchiveStep, createReviveStep } from './service-steps.ts';
 import { buildEtcdocCommand, toLocalTarget, toRescueTarget, toUnpolledSample } from './shared-steps.ts';
 import { requireNoPath, requireOwner } from './steps/preconditions.ts';
 import { moveDataAside, putBackMember, toShellPaths, waitForExit } from './steps/shell.ts';
-import { type RescueTarget, renderStep } from './steps/step-record.ts';
+import { type RescueStep, type RescueTarget, renderStep } from './steps/step-record.ts';
 
 /** The way back to the old cluster from any stage of a rebuild. */
 export function planUndo(evidence: QuorumEvidence): RescueGuide {
   const { host, files, probed } = evidence;
   const { work, local } = files;
   const check = { where: 'to check the cluster', command: buildEtcdocCommand(evidence, 'rescue quorum') };
+  const { manualUndo } = pickProcedure(evidence);
+  const refuse = (end?: RescueStep) =>
+    stopRescue('refused', 'etcdoc cannot undo a restore on this distribution.', manualUndo, end);
+  if (host === undefined && manualUndo !== undefined) return refuse();
   if (host === undefined)
     return stopRescue(
       'unknown',
@@ -27,7 +31,9 @@ export function planUndo(evidence: QuorumEvidence): RescueGuide {
   const record = findOwnRecord(local) ?? findOwnRecord(work.copy);
   const name = record?.name || host.name || 'this host';
   const self = toLocalTarget(evidence, toUnpolledSample({ peerUrls: host.peerUrls, ...record, name }));
-  const archive = createStage('archive', 'End the rebuild', [createArchiveStep(self, host, work.inode)]);
+  const archiveStep = createArchiveStep(self, host, work.inode);
+  if (manualUndo !== undefined) return refuse(prefixStep('to end the rebuild', archiveStep, ', '));
+  const archive = createStage('archive', 'End the rebuild', [archiveStep]);
   const guide = { result: 'planned', rerun: buildEtcdocCommand(evidence, 'rescue quorum --undo') } as const;
   if (local === undefined && work.copy !== undefined)
     return {
@@ -81,7 +87,10 @@ function createPutBackStage(
   hadNoData = false,
 ): Stage {
   const { service, putBack = putBackMember } = pickProcedure(evidence);
-  const { local } = evidence.files;
+  const { local, work } = evidence.files;
+  const oldIds = [work?.copy?.wal?.memberId, ...listFormerMembers(evidence.files).map(({ id }) => id)].filter(
+    isPresent,
+  );
   const newClusterId = local?.wal?.clusterId;
   const failure = 'this is not the data of the new cluster';
   const step = renderStep({
@@ -95,7 +104,7 @@ function createPutBackStage(
     commands: [
       service?.stop,
       waitForExit(host),
-      ...(hadNoData ? moveDataAside(host) : [...putBack(host, newClusterId), service?.start]),
+      ...(hadNoData ? moveDataAside(host) : [...putBack(host, newClusterId, [...new Set(oldIds)]), service?.start]),
     ],
     effect: hadNoData
       ? 'This moves the new data aside, with the only copy of its writes. This host had no data before, so keep etcd stopped and replace it with rescue member.'

@@ -58,6 +58,8 @@ function createContext(evidence: QuorumEvidence, rebuild: Rebuild): RebuildConte
     hasSnapshot: canSnapshot || hasCurrentSnapshot(files, source),
     hasRestored: restored !== undefined && !isOutdated,
     hasWorkDir: work !== undefined,
+    hasWorkDisk: files.disk?.workFreeBytes !== undefined,
+    alarms: source.kind === 'member' ? evidence.view?.alarms.map(({ type }) => type) : source.file?.database?.alarms,
     isCopied: work !== undefined && (local === undefined || work.copy !== undefined),
     requireNext: (id) => hasShell && requireSamePlan(evidence, rerun, id),
   };

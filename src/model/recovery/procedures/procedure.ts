@@ -21,8 +21,13 @@ export type RecoveryProcedure = {
   /**
    * Commands that move the data of a stopped member aside, and put back what `rebuild` or `join` replaced: the newest
    * old data that is not of the given new cluster. They fail if there is none. Defaults to `putBackMember`.
+   * `oldIds` are the members of the old cluster.
    */
-  readonly putBack?: ((paths: DataPaths, newClusterId: string | undefined) => readonly string[]) | undefined;
+  readonly putBack?:
+    | ((paths: DataPaths, newClusterId: string | undefined, oldIds: readonly string[]) => readonly string[])
+    | undefined;
+  /** What `--undo` says instead, where the distribution's own tools replace the data. */
+  readonly manualUndo?: string | undefined;
 };
 
 /** Commands that stop and start etcd on a host. They are safe to repeat. */
@@ -47,6 +52,10 @@ export type RebuildContext = {
   /** Whether an earlier restore left its output behind. */
   readonly hasRestored: boolean;
   readonly hasWorkDir: boolean;
+  /** Whether the work directory is on another file system than the data. */
+  readonly hasWorkDisk: boolean;
+  /** The alarms in the data to restore, or undefined if they could not be read. */
+  readonly alarms: readonly string[] | undefined;
   readonly isCopied: boolean;
   readonly isRunning: boolean;
   /** The free space that a copy of the local data needs, and a restore. Both leave room for etcd to start. */
