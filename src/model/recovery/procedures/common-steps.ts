@@ -163,3 +163,17 @@ export function requireOldMember({ newId, formerIds }: JoinContext, paths: DataP
   if (newId !== undefined) return requireOtherOwner(paths, newId, failure);
   return formerIds.length > 0 && { test: `[ ! -e ${wal} ] || ${testWalOwner(wal, formerIds)}`, failure };
 }
+
+/** Ends the effect of a step that would harm a member which has rejoined, if `guard` is not available. */
+export const warnIfUnguarded = (guard: Optional<Precondition>): string =>
+  guard ? '' : ' Never run it after the rejoin: it cannot check that.';
+
+/** Space for a restore, and for a second copy of its database in the work directory. The data directory can be gone. */
+export function requireRestoreSpace(context: RebuildContext, hasExtraCopy: boolean): Precondition[] {
+  const { host, from, local, hasWorkDisk, restoreBytes } = context;
+  const extraBytes = hasExtraCopy ? ((from ?? local)?.database?.fileBytes ?? 0) : 0;
+  const { workDir, data } = toShellPaths(host);
+  if (!hasWorkDisk) return [requireFreeSpace(workDir, restoreBytes + extraBytes)];
+  const forData = requireFreeSpace(local ? data : `$(dirname ${data})`, restoreBytes);
+  return extraBytes > 0 ? [forData, requireFreeSpace(`${workDir}/`, extraBytes)] : [forData];
+}

@@ -16,6 +16,8 @@ export type StepRecord = {
   readonly hostTest?: string | undefined;
   /** Set if the step uses `toShellPaths`. */
   readonly paths?: DataPaths | undefined;
+  /** A path that occurs several times. The block spells it once, in the variable `s`. */
+  readonly longPath?: string | undefined;
   readonly requires?: readonly Optional<Precondition>[] | undefined;
   readonly commands: readonly Optional<string>[];
   readonly remark?: string | undefined;
@@ -35,15 +37,18 @@ export type RescueStep = Step | GuardedStep;
  * the operator's shell, and a block that is pasted only in part from running.
  */
 export function renderStep(record: StepRecord): GuardedStep {
-  const { host, hostTest, paths, requires = [], remark, effect, undo } = record;
+  const { host, hostTest, paths, longPath, requires = [], remark, effect, undo } = record;
   const isMember = typeof host === 'object';
   const guards = [isMember && requireHost(host, hostTest), ...requires].filter(isPresent);
-  const checks = guards.map(({ test, failure }) => test + sh` || die ${failure};`);
+  const shorten = (text: string) =>
+    longPath === undefined ? text : `${text} `.replaceAll(sh` ${longPath} `, () => ' "$s" ').trimEnd();
+  const checks = guards.map(({ test, failure }) => shorten(test) + sh` || die ${failure};`);
   const commands = record.commands
     .filter(isPresent)
+    .map(shorten)
     .map((command, index, all) => (index < all.length - 1 ? `${command} &&` : command));
   const variables = paths && definePaths(paths, [...checks, ...commands].join());
-  const setup = [guards.length > 0 && defineDie, variables].filter(isPresent).join(' ');
+  const setup = [guards.length > 0 && defineDie, variables, longPath !== undefined && sh`s=${longPath};`].filter(isPresent).join(' ');
   const prelude = setup === '' ? [] : [`(${setup}`, ...checks];
   const body = setup === '' ? commands : commands.with(-1, `${commands.at(-1)})`);
   const where = isMember ? `on ${host.label}` : host;
