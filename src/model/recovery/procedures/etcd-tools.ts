@@ -1,4 +1,4 @@
-import { getOwn } from '../../../util/json.ts';
+import { findLatestPatch } from '../../checks/config/advisories.ts';
 import { isPresent, onHost } from '../../core/step.ts';
 import { compareVersions, toMinorVersion } from '../../sample/versions.ts';
 import { getRescuePaths } from '../evidence.ts';
@@ -95,22 +95,30 @@ function createInstallStep(context: RebuildContext): GuardedStep {
   });
 }
 
-/** A data directory records only the minor version. */
-const toolReleases: Readonly<Record<string, string>> = { '3.4': '3.4.37', '3.5': '3.5.26', '3.6': '3.6.11' };
-
 /** Prefers an installed program of the data's minor version. kubeadm's etcd image has no etcdutl. */
 function pickRestoreTool({ self, programs, local, from }: RebuildContext) {
   const known = self.sample.status?.version ?? local?.database?.clusterVersion ?? from?.database?.clusterVersion;
   const minor = /^3\.\d+/.exec(known ?? '')?.[0];
   const installed = programs.restoreTools.find(({ version }) => !minor || toMinorVersion(version) === minor);
   if (installed) return { ...installed, stage: undefined };
-  const version = getOwn(toolReleases, minor ?? '3.5') ?? `${minor}.0`;
+  // A data directory records only the minor version.
+  const version = findLatestPatch(minor ?? '3.5') ?? `${minor}.0`;
   const program = minor === '3.4' ? 'etcdctl' : 'etcdutl';
   const archive = `etcd-v${version}-linux-${programs.arch}`;
-  const url = `https://github.com/etcd-io/etcd/releases/download/v${version}/${archive}.tar.gz`;
-  const download = `curl -fL ${url} | tar -xzo -C /usr/local/bin --strip-components=1 ${archive}/${program}`;
-  const stage = createStage('tool', `Install ${program} ${toMinorVersion(version)}`, [
-    onHost(self, download, 'or copy it there from another host'),
-  ]);
+  const install = renderStep({
+    host: self,
+    commands: [
+      'cd "$(mktemp -d)"',
+      `u=https://github.com/etcd-io/etcd/releases/download/v${version}`,
+      `a=${archive}`,
+      'curl -fL -O $u/$a.tar.gz -O $u/SHA256SUMS',
+      'grep -F $a.tar.gz SHA256SUMS | sha256sum -c',
+      `tar -xzof $a.tar.gz --backup=numbered -C /usr/local/bin --strip-components=1 $a/${program}`,
+    ],
+    remark: 'or copy it there from another host',
+    effect: `This verifies the download and installs /usr/local/bin/${program}. An existing file is kept as ${program}.~N~.`,
+    undo: 'Delete the new file.',
+  });
+  const stage = createStage('tool', `Install ${program} ${toMinorVersion(version)}`, [install]);
   return { command: `/usr/local/bin/${program}`, version, stage };
 }
