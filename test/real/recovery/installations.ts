@@ -36,6 +36,7 @@ export const installations = {
     listFiles: (settings) => ({
       '/etc/rancher/rke2/config.yaml': 'server: https://10.77.0.99:9345\n',
       '/var/lib/rancher/rke2/server/token': 'lab\n',
+      [`${rke2Data}/name`]: `${settings.name}\n`,
       [`${rke2Data}/config`]: toLines(settings, (name, value) => `${name}: ${value}`),
     }),
   },
@@ -64,14 +65,23 @@ export const standIns = {
       $running &
     done`,
   'rke2-killall.sh': 'systemctl stop rke2-server',
-  // Like RKE2, this restores with the hash check, an empty token and the old revision.
+  // Like RKE2, this restores with the hash check, an empty token and the old revision, and then waits for a write.
+  // Like some of its releases, it cannot open a .zip.
   rke2: `
     set -e
     for flag; do case $flag in --cluster-reset-restore-path=*) file=\${flag#*=} ;; esac; done
-    mv ${rke2Data} ${rke2Data}-old-1
-    get() { sed -n "s/^$1: //p" ${rke2Data}-old-1/config; }
+    case $file in *.zip) exit 1 ;; esac
+    old=${rke2Data}-old-$(date +%s)
+    mv ${rke2Data} $old
+    get() { sed -n "s/^$1: //p" $old/config; }
     url=$(get initial-advertise-peer-urls)
     etcdutl snapshot restore "$file" --data-dir ${rke2Data} --name "$(get name)" --initial-cluster-token= \\
       --initial-cluster "$(get name)=$url" --initial-advertise-peer-urls "$url"
-    cp ${rke2Data}-old-1/config ${rke2Data}`,
+    cp $old/config ${rke2Data}
+    echo reset > ${rke2Data}/name
+    etcd --config-file ${rke2Data}/config >> /var/lib/etcd.log 2>&1 &
+    until etcdctl put rke2/apiaddresses '' 2>> /var/lib/reset.log; do sleep 0.5; done
+    etcdctl del rke2/apiaddresses
+    kill $!
+    wait`,
 };

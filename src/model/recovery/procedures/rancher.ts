@@ -1,125 +1,118 @@
 import { joinHostPort, parseUrlHost } from '../../../util/address.ts';
-import { getRancherRoot } from '../../commands/distributions.ts';
-import { isPresent, type Optional, onHost, prefixStep } from '../../core/step.ts';
-import { getRescuePaths, type RescueHost } from '../evidence.ts';
-import { createStage, type RebuildStageId, type Stage } from '../guide.ts';
-import { moveAside, runIfExists, sh, toShellPaths } from '../steps/shell.ts';
-import { type RescueStep, renderStep } from '../steps/step-record.ts';
-import {
-  createCopyStage,
-  createJoinStep,
-  createStartStage,
-  linkSource,
-  listInstallPreconditions,
-  undoRebuild,
-} from './common-steps.ts';
-import type { JoinContext, RebuildContext, RecoveryProcedure } from './procedure.ts';
+import { quoteShellArg } from '../../../util/strings.ts';
+import type { Optional } from '../../core/step.ts';
+import type { RescueHost } from '../evidence.ts';
+import { requireNoPath, requirePath } from '../steps/preconditions.ts';
+import { sh, toShellPaths } from '../steps/shell.ts';
+import { type GuardedStep, type RescueStep, renderStep } from '../steps/step-record.ts';
+import { createJoinStep, createRemoveStep, requireOldMember, warnIfUnguarded } from './common-steps.ts';
+import { moveMemberFiles, putBackDirectory } from './old-directories.ts';
+import type { JoinContext, RecoveryProcedure } from './procedure.ts';
+import { listResetStages } from './rancher-reset.ts';
+import { describeRancherServer, type RancherServer } from './rancher-server.ts';
 
-type Product = 'rke2' | 'k3s';
+const dropInName = 'zz-rejoin.yaml';
 
-export function createRancherProcedure(product: Product, host: RescueHost | undefined): RecoveryProcedure {
-  const server = describeServer(product, host);
+export function createRancherProcedure(product: 'rke2' | 'k3s', host: RescueHost | undefined): RecoveryProcedure {
+  const server = describeRancherServer(product, host);
   return {
     service: server,
     rebuild: (context) => listResetStages(server, context),
-    remove: ({ target, via, commands }) => {
-      const removeMember = commands.etcdctl(via, 'member remove', target.sample.id);
-      if (target.sample.name === '') return [removeMember];
-      const deleteNode = commands.kubectl(sh`delete node ${target.label}`).command;
-      return [
-        onHost(via, deleteNode, 'also removes the member; labels that were set by hand are lost'),
-        prefixStep('only if the member is still listed after a minute', removeMember, ', '),
-      ];
-    },
-    join: (context) => listJoinSteps(server, context),
+    remove: (context) => listRemovalSteps(server, context),
+    join: (context) => (context.isNewHost ? listNewHostSteps(server, context) : listRejoinSteps(server, context)),
     addsMember: () => true,
+    // A reset renames the whole data directory, so what a rejoin left inside the current one is newer.
+    putBack: (paths, _, oldIds) => {
+      const { data } = toShellPaths(paths);
+      return putBackDirectory(paths, [`${data}-old`, `${data}/old`], oldIds);
+    },
   };
 }
 
-type Server = ReturnType<typeof describeServer>;
-
-function describeServer(product: Product, host: RescueHost | undefined) {
-  const unit = product === 'rke2' ? 'rke2-server' : 'k3s';
-  const root = getRancherRoot(product, host?.dataDir);
-  const isMoved = root !== getRancherRoot(product, undefined);
-  const { binDir = '', config = `/etc/rancher/${product}/config.yaml` } = host?.rancher ?? {};
-  // Stopping the RKE2 unit leaves etcd running.
-  const killAll = (isMoved ? sh`RKE2_DATA_DIR=${root} ` : '') + sh`${`${binDir}rke2-killall.sh`}`;
-  const stop = product === 'rke2' ? killAll : `systemctl stop ${unit}`;
-  const scope = product === 'rke2' ? 'all pods on this host' : undefined;
-  return { product, unit, root, isMoved, binDir, config, scope, stop, start: `systemctl start --no-block ${unit}` };
-}
-
-/** A reset without a snapshot uses --force-new-cluster, after which members that join can hold different data. */
-function listResetStages(server: Server, context: RebuildContext): Stage<RebuildStageId>[] {
-  const { self, host, from, hasSnapshot } = context;
-  const { workDir, snapshot } = getRescuePaths(host.dataDir);
-  const database = from?.databasePath ?? (hasSnapshot ? snapshot : `${workDir}/member/snap/db`);
-  // The reset requires the SHA-256 trailer that a database from a data directory lacks.
-  const lacksHash = from ? from.database?.checksum === 'none' : !hasSnapshot;
-  const file = lacksHash ? `${workDir}/restore.db` : database;
-  const reset = [
-    sh`${server.binDir + server.product} server --cluster-reset --cluster-reset-restore-path=${file} --etcd-s3=false`,
-    // The reset refuses to run while `server:` is set, and a flag overrides the config file.
-    '--server=',
-    server.isMoved && sh`--data-dir=${server.root}`,
-  ];
-  const step = renderStep({
-    host: self,
-    paths: host,
-    requires: listInstallPreconditions(context),
-    commands: [
-      lacksHash && sh`cp ${database} ${file} && openssl dgst -sha256 -binary ${database} >> ${file}`,
-      // The reset moves the data away before it validates the snapshot.
-      context.programs.etcdoc + sh` inspect ${file}`,
-      linkSource(context),
-      reset.filter(isPresent).join(' '),
-    ],
-    effect: `This renames the old data to etcd-old-TIME, and restores. ${context.loss}`,
-    undo: undoRebuild,
-  });
+/** A server that notices its removal drops its data when systemd restarts it, and can then create a second cluster. */
+function listRemovalSteps(server: RancherServer, context: JoinContext): Optional<RescueStep>[] {
+  const { target, via, isNewHost } = context;
+  if (target.sample.name === '') return [createRemoveStep(context)];
+  const stop =
+    !isNewHost &&
+    renderStep({
+      host: target,
+      paths: server.paths,
+      requires: [requireOldMember(context, server.paths)],
+      commands: [...writeDropIn(server, context), server.stop],
+      remark: 'if up',
+      effect: `This adds ${dropInName} and stops ${server.scope ?? 'etcd'}.`,
+      undo: 'Start it.',
+    });
+  const areNodesKnown = via.sample.node !== undefined;
+  if (areNodesKnown && target.sample.node === undefined) return [stop, createRemoveStep(context)];
   return [
-    // The token decrypts the certificates in the snapshot.
-    createCopyStage(context, server, sh`cp -p ${server.root}/server/token ${workDir}/`),
-    createStage('install', 'Reset the cluster to one member with this data', [
-      host.rancher?.hasUnitSettings === true &&
-        onHost(self, `systemctl cat ${server.unit}`, 'give the reset the same flags and variables, except --server'),
-      from && 'If this host was reinstalled, first set "token:" in its configuration to that of the old cluster',
-      step,
-      `If the reset fails, rename ${host.dataDir}-old-TIME back to ${host.dataDir} before any start`,
-    ]),
-    createStartStage(self, host, server.start),
+    stop,
+    createDeleteNodeStep(context, 'remove', 'This deletes the member, the Node and its labels.'),
+    !areNodesKnown && `If it stays listed for a minute, run etcdctl member remove ${target.sample.id}`,
   ];
 }
+
+function createDeleteNodeStep(context: JoinContext, stage: 'remove' | 'join', effect: string): GuardedStep {
+  const { target, via, commands, requireNext } = context;
+  const stillPlanned = requireNext(stage);
+  return renderStep({
+    host: `on ${via.label}`,
+    requires: [stillPlanned],
+    commands: [commands.kubectl(sh`delete node ${target.label} --ignore-not-found`).command],
+    effect: effect + warnIfUnguarded(stillPlanned),
+    undo: 'Rejoin it.',
+  });
+}
+
+const toServerUrl = ({ product }: RancherServer, { via }: JoinContext): string =>
+  `https://${joinHostPort(parseUrlHost(via.sample.peerUrls[0] ?? '') ?? via.label, product === 'rke2' ? 9345 : 6443)}`;
 
 /** Without data, `server:` and a token, a server creates a new cluster. The first server usually sets neither. */
-function listJoinSteps(server: Server, context: JoinContext): Optional<RescueStep>[] {
-  const { target, via, commands, isNewHost } = context;
-  const { product, root, config } = server;
-  const address = parseUrlHost(via.sample.peerUrls[0] ?? '') ?? via.label;
-  const url = `https://${joinHostPort(address, product === 'rke2' ? 9345 : 6443)}`;
-  const [token, dropIn, data] = [`${config}.token`, `${config}.d/zz-rejoin.yaml`, `${root}/server/db/etcd`];
-  const paths = { dataDir: data };
-  const { data: directory } = toShellPaths(paths);
-  const configure = [
-    sh`mkdir -p ${config}.d`,
-    isNewHost ? sh`chmod 600 ${token}` : sh`cp -p ${root}/server/token ${token}`,
-    sh`printf '%s\\n' ${`server: ${url}`} ${`token-file: ${token}`} > ${dropIn}`,
+function writeDropIn(server: RancherServer, context: JoinContext): string[] {
+  const config = quoteShellArg(server.config) === server.config ? '$c' : '"$c"';
+  return [
+    sh`c=${server.config}`,
+    `mkdir -p ${config}.d`,
+    context.isNewHost ? `chmod 600 ${config}.token` : `cp -p ${server.token} ${config}.token`,
+    `{ echo ${sh`${`server: ${toServerUrl(server, context)}`}`}; echo "token-file: $c.token"; } > ${config}.d/${dropInName}`,
   ];
+}
+
+function listRejoinSteps(server: RancherServer, context: JoinContext): Optional<RescueStep>[] {
+  const { paths, product } = server;
   const step = createJoinStep(context, {
     paths,
     service: server,
-    configure: { commands: configure, file: dropIn },
-    move: { commands: [runIfExists(directory, moveAside(directory))], to: 'etcd.old-TIME' },
+    configure: { commands: writeDropIn(server, context), file: dropInName },
+    move: { commands: moveMemberFiles(paths, `${toShellPaths(paths).data}/old`), to: 'etcd/old-TIME' },
   });
-  const deleteNode = commands.kubectl(sh`delete node ${target.label} --ignore-not-found`).command;
   return [
-    isNewHost && onHost(via, deleteNode, 'deletes the old node password'),
-    isNewHost &&
-      `Install the same ${product} release and configuration on ${target.label} and enable ${server.unit}, but do not start it. Copy ${root}/server/token from ${via.label} to ${token} there`,
-    !isNewHost && `If ${target.label} has created a cluster of its own, reinstall it and use --new-host instead`,
-    product === 'k3s' && `If its unit has a --server flag, change that to ${url}, because it overrides the config file`,
+    'If it has created a cluster of its own, reinstall it and add --new-host',
+    // A flag overrides the config file.
+    product === 'k3s' && `If its unit has --server, change that to ${toServerUrl(server, context)}`,
     step,
-    `Once it has joined, set "server:" and the token in its regular configuration, and delete ${dropIn}`,
+  ];
+}
+
+function listNewHostSteps(server: RancherServer, context: JoinContext): Optional<RescueStep>[] {
+  const { target, via, newId } = context;
+  const { product, root, config, paths, unit } = server;
+  const start = renderStep({
+    host: target,
+    paths,
+    requires: [
+      requireNoPath(toShellPaths(paths).member, 'it was started before'),
+      requirePath(sh`${config}.token`, 'copy the token first'),
+    ],
+    commands: [...writeDropIn(server, context), `systemctl enable --now --no-block ${unit}`],
+    effect: `This adds ${dropInName} and starts the server.`,
+    undo: 'Delete its Node.',
+  });
+  return [
+    // Once the new server is a member, the Node can be its own.
+    newId === undefined && createDeleteNodeStep(context, 'join', 'This deletes the old Node and its password.'),
+    `Install the same ${product} release and configuration on ${target.label}, but do not start it. Copy ${root}/server/token from ${via.label} to ${config}.token`,
+    start,
   ];
 }

@@ -1,0 +1,93 @@
+import type { DistributionId } from '../../../src/model/commands/distributions.ts';
+import type { DataFile } from '../../../src/model/recovery/data-file.ts';
+import type { QuorumEvidence, RescueFiles } from '../../../src/model/recovery/evidence.ts';
+import { planUndo } from '../../../src/model/recovery/go-back.ts';
+import type { RescueGuide } from '../../../src/model/recovery/guide.ts';
+import { type MemberPlans, samplesUntil, viewOf } from '../causes/views.ts';
+import { dataDirOf, planMember, planQuorum, programs, snapshotAt } from './evidence.ts';
+
+const dataDirs: Partial<Record<DistributionId, string>> = {
+  rke2: '/var/lib/rancher/rke2/server/db/etcd',
+  k3s: '/var/lib/rancher/k3s/server/db/etcd',
+  k0s: '/var/lib/k0s/etcd',
+};
+
+const identify = (letter: string) => {
+  const number = letter.charCodeAt(0) - 96;
+  return { name: `cp-${number}-1a2b3c4d`, peerUrls: [`https://192.168.100.10${number}:2380`] };
+};
+
+const withAddresses = (file: DataFile): DataFile => ({
+  ...file,
+  members: file.members.map((member) => ({ ...member, ...identify(member.name) })),
+});
+
+const viewWithAddresses = (plans: ReturnType<MemberPlans>) =>
+  viewOf(
+    samplesUntil(10, () => plans).map((sample) => ({
+      ...sample,
+      members: sample.members.map((member) => ({ ...member, ...identify(member.name) })),
+    })),
+  );
+
+/** The guides of both commands at each stage, for three members with addresses and names of a usual length. `root` prefixes the paths. */
+export function planEveryStage(distribution: DistributionId, root = ''): Record<string, RescueGuide> {
+  const dataDir = root + (dataDirs[distribution] ?? '/var/lib/etcd');
+  const config = `${root}/etc/rancher/${distribution}/config.yaml`;
+  const rancher = { config, binDir: '/usr/local/bin/', hasUnitSettings: distribution === 'k3s', isProvisioned: false };
+  const host = { ...identify('a'), dataDir, initialMembers: [], rancher };
+  const setup = {
+    ...{ distribution, host, connection: { dataDir }, flags: '' },
+    programs: { ...programs, addresses: ['192.168.100.101'] },
+  };
+  const revision = 123_456_789;
+  const data = (path: string, alarms: string[] = []) =>
+    withAddresses(dataDirOf('a', revision, { path, database: { alarms, fileBytes: root ? 4096 : 2 ** 31 } }));
+  const local = data(dataDir);
+  const work = { ageSeconds: 60, inode: 12_345_678n };
+  const copied = { ...work, copy: data(`${dataDir}-rescue`) };
+  const saved = withAddresses(snapshotAt(revision, { ageSeconds: 5 }));
+  const backup = dataDir.replace(/etcd$/, 'snapshots/etcd-snapshot-cp-1-1767225600.zip');
+  const paths = { k0s: `${root}/root/k0s_backup_1.tar.gz`, openshift: `${root}/backup/snapshot_1.db` };
+  const path = paths[distribution as keyof typeof paths] ?? backup;
+  const from = withAddresses(
+    snapshotAt(revision - 9, { path, databasePath: path, isPacked: distribution !== 'talos' && !path.endsWith('.db') }),
+  );
+  const status = { leaderId: undefined, raftIndex: BigInt(revision), revision: BigInt(revision) };
+  const view = viewWithAddresses({ a: { status }, b: 'down', c: 'down' });
+  const probed = local.members.map((member) => ({ ...member, endpoint: '' }));
+  const quorum = (files: Partial<RescueFiles>, changes: Partial<QuorumEvidence> = {}) =>
+    planQuorum({ local, ...files }, { ...setup, probed, ...changes });
+  const reset = withAddresses(
+    dataDirOf('a', revision, { path: dataDir, names: 'a', wal: { clusterId: 'fedcba9876543210' } }),
+  );
+  const undo = (files: Partial<RescueFiles>) =>
+    planUndo({ ...setup, view: undefined, probed, files: { given: [], work: copied, ...files } });
+  const subject = [identify('c').name, identify('c').peerUrls[0]] as [string, string];
+  const member = (plans: Parameters<typeof planMember>[0], changes: Parameters<typeof planMember>[1] = {}) =>
+    planMember({}, { ...setup, view: viewWithAddresses(plans), snapshot: saved, ...changes }, subject);
+  const removed = { c: 'gone' } as const;
+  const regrowing = {
+    given: [],
+    local: reset,
+    work: copied,
+  };
+  return {
+    begin: quorum({}, { view }),
+    snapshot: quorum({ work }, { view }),
+    'copy while running': quorum({ work: { ...work, snapshot: saved } }, { view }),
+    copy: quorum({ work }),
+    'restore a snapshot': quorum({ work: { ...copied, snapshot: saved } }),
+    'restore the data': quorum({ work: copied }),
+    'restore with an alarm': quorum({ local: data(dataDir, ['NOSPACE']), work: copied }),
+    'restore a backup': quorum({ work: copied, from }),
+    start: quorum({ local: reset, work: copied }),
+    undo: undo({ local: reset }),
+    'undo without data': undo({}),
+    'save before the removal': member({ c: 'down' }, { snapshot: undefined }),
+    remove: member({ c: 'down' }),
+    join: member(removed),
+    'join after a rebuild': member(removed, { files: regrowing }),
+    'join a new host': member(removed, { isNewHost: true }),
+  };
+}
