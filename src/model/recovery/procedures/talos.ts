@@ -34,7 +34,7 @@ function listBootstrapStages({ self, from, programs, loss }: RebuildContext): St
       `mv ${copy}.part ${copy}`,
     ],
     effect: `This creates ${copy} in the current directory. The node does not change.`,
-    undo: 'Delete that directory.',
+    undo: 'None is needed.',
   });
   const wipe = renderStep({
     requires: [
