@@ -59,7 +59,16 @@ const variables = new Set([
 const otherFlags = new Set([
   // Recovery steps: kubeadm, kubectl, crictl, k0s, K3s, systemctl and tar
   ...['--upload-certs', '--certificate-key', '--print-join-command', '--ignore-not-found', '--type', '--label'],
-  ...['--expiry', '--peer-address', '--server', '--no-block', '--strip-components'],
+  ...[
+    '--expiry',
+    '--peer-address',
+    '--server',
+    '--no-block',
+    '--strip-components',
+    '--backup',
+    '--config-out',
+    '--now',
+  ],
   // etcd
   ...['--advertise-client-urls', '--auto-compaction-mode', '--auto-compaction-retention', '--cert-file'],
   ...[

@@ -58,7 +58,7 @@ const createQuorumRestoreStep = (context: RebuildContext): GuardedStep =>
     undo: noUndo,
   });
 
-/** The script takes the last snapshot and the last archive of a directory, and reads the archive after it moved the data. */
+/** The script takes the last snapshot and archive of a directory, and reads the archive after it moved the data. */
 function createBackupRestoreStep(context: RebuildContext, { path }: DataFile): GuardedStep {
   const { self, host, loss } = context;
   const [, directory = '', suffix = ''] = /^(.*)\/(?:snapshot(.*)\.db|[^/]*)$/.exec(path) ?? [];
