@@ -59,16 +59,8 @@ const variables = new Set([
 const otherFlags = new Set([
   // Recovery steps: kubeadm, kubectl, crictl, k0s, K3s, systemctl and tar
   ...['--upload-certs', '--certificate-key', '--print-join-command', '--ignore-not-found', '--type', '--label'],
-  ...[
-    '--expiry',
-    '--peer-address',
-    '--server',
-    '--no-block',
-    '--strip-components',
-    '--backup',
-    '--config-out',
-    '--now',
-  ],
+  ...['--expiry', '--peer-address', '--server', '--no-block', '--strip-components', '--backup', '--config-out'],
+  ...['--now', '--follow-symlinks', '--include', '--output'],
   // etcd
   ...['--advertise-client-urls', '--auto-compaction-mode', '--auto-compaction-retention', '--cert-file'],
   ...[

@@ -148,11 +148,11 @@ function describeOldData(evidence: FileEvidence, members: readonly OldMember[]):
   const source = `the restored revision ${formatInteger(restored)}`;
   const silent = members.filter(({ revision }) => revision === undefined);
   if (silent.length > 0)
-    return `The data of ${joinLabels(silent)} cannot be compared from here. If etcdoc inspect there shows more than ${source}, it has writes that the restore lacks, and --undo goes back to it.`;
+    return `The data of ${joinLabels(silent)} cannot be compared from here. If etcdoc inspect there shows more than ${source}, it has writes that the restore lacks. To keep those, run etcdoc rescue quorum --undo.`;
   const newest = Math.max(...members.map(({ revision }) => revision ?? 0));
   const state = `Its data is at revision ${formatInteger(newest)}`;
   if (newest <= restored) return `${state}, which is not newer than ${source}.`;
-  return `${state}. The writes after ${source} are given up, and --undo goes back to them.`;
+  return `${state}. The writes after ${source} are given up. To keep them, run etcdoc rescue quorum --undo.`;
 }
 
 /** What was restored, and what the cluster lacks for certain or possibly. */

@@ -13,6 +13,7 @@ import { listReplacementStages, type Phase } from './member-stages.ts';
 import type { MemberSubject, ReplacementEvidence } from './member-subject.ts';
 import { questionRestore } from './old-cluster.ts';
 import type { JoinContext } from './procedures/procedure.ts';
+import { pickProcedure } from './procedures/procedures.ts';
 import {
   buildEtcdocCommand,
   buildEtcdocCommandVia,
@@ -126,10 +127,11 @@ function concludeReplacement(evidence: ReplacementEvidence, member: MemberView):
     stages: [hash, ...remaining],
     rerun: remaining.length > 0 ? buildEtcdocCommand(evidence, sh`rescue member ${label}`) : undefined,
     notes: [
+      pickProcedure(evidence).afterJoin,
       isRebuilt(evidence.files)
         ? { where: 'continue the recovery', command: buildEtcdocCommand(evidence, 'rescue quorum') }
         : 'To replace a healthy member, prepare it with etcdoc drain-ready, stop it and run this command again',
-    ],
+    ].filter(isPresent),
   };
 }
 

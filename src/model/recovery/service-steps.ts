@@ -65,7 +65,7 @@ export function createArchiveStep(self: RescueTarget, host: RescueHost, inode: b
     paths: host,
     requires: [{ test: `[ "$(stat -Lc %i ${workDir})" = ${inode} ]`, failure: 'it was already moved' }],
     commands: [runIfExists(restored, moveAside(restored)), moveAside(workDir)],
-    effect: `This renames ${getRescuePaths(host.dataDir).workDir}, so etcdoc forgets that rebuild.`,
+    effect: `This renames ${getRescuePaths(host.dataDir).workDir}, so later runs ignore that rebuild.`,
     undo: 'Rename it back.',
   });
 }

@@ -100,7 +100,7 @@ test.each(versions)(
     const steps = view.causes.find(({ cause }) => cause === 'cluster-mismatch')?.next ?? [];
     const [rescue = ''] = steps.flatMap((step) => commandOf(step) ?? []);
     const follow = await createRescueFollower(cluster);
-    await follow(rescue, lost, ['snapshot', 'remove', 'add', 'join', 'promote']);
+    await follow(rescue, lost, ['snapshot', 'remove', 'fence', 'add', 'join', 'promote']);
     await watched.untilView('the member back', ({ members }) =>
       members.some(({ label, role, health }) => label === lost.name && role !== 'learner' && health === 'ok'),
     );

@@ -38,6 +38,7 @@ export async function createRescueFollower({ directory, options }: LabCluster) {
     for (const stage of stages) {
       const steps = await expectNext(rescue, stage);
       for (const { command } of steps) if (command !== null) await paste(command);
+      if (stage === 'fence') await kill9(member);
       if (stage === 'join') await restartEmpty(member, steps.map(({ text }) => text).join('\n'));
     }
     await expectNext(rescue, 'done');

@@ -16,6 +16,8 @@ export type RecoveryProcedure = {
   readonly remove?: ((context: JoinContext) => readonly Optional<RescueStep>[]) | undefined;
   /** Stops etcd on the target, moves its data aside and starts it as a member of the existing cluster. */
   readonly join: (context: JoinContext) => readonly Optional<RescueStep>[];
+  /** What is left to clean up once the member has joined. */
+  readonly afterJoin?: string | undefined;
   /** Whether `join` also adds and promotes the member. */
   readonly addsMember: (isNewHost: boolean) => boolean;
   /**

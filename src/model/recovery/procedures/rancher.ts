@@ -21,6 +21,7 @@ export function createRancherProcedure(product: 'rke2' | 'k3s', host: RescueHost
     remove: (context) => listRemovalSteps(server, context),
     join: (context) => (context.isNewHost ? listNewHostSteps(server, context) : listRejoinSteps(server, context)),
     addsMember: () => true,
+    afterJoin: `If that host has ${server.config}.d/${dropInName}, move "server:" and the token to its regular configuration, and delete the file`,
     // A reset renames the whole data directory, so what a rejoin left inside the current one is newer.
     putBack: (paths, _, oldIds) => {
       const { data } = toShellPaths(paths);

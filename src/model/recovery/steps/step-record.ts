@@ -48,7 +48,9 @@ export function renderStep(record: StepRecord): GuardedStep {
     .map(shorten)
     .map((command, index, all) => (index < all.length - 1 ? `${command} &&` : command));
   const variables = paths && definePaths(paths, [...checks, ...commands].join());
-  const setup = [guards.length > 0 && defineDie, variables, longPath !== undefined && sh`s=${longPath};`].filter(isPresent).join(' ');
+  const setup = [guards.length > 0 && defineDie, variables, longPath !== undefined && sh`s=${longPath};`]
+    .filter(isPresent)
+    .join(' ');
   const prelude = setup === '' ? [] : [`(${setup}`, ...checks];
   const body = setup === '' ? commands : commands.with(-1, `${commands.at(-1)})`);
   const where = isMember ? `on ${host.label}` : host;
