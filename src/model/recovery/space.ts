@@ -7,12 +7,15 @@ import { chainCommands, sh } from './steps/shell.ts';
 /** etcd preallocates each WAL file, and while it runs also the next one. */
 const walFileBytes = 64_000_000;
 
+/** The database grows in steps of 16 MiB. */
+const growthBytes = 32 * 2 ** 20;
+
 /** The free space that each step needs, including room for etcd to start afterwards. */
 export function measureSteps({ disk, local }: RescueFiles, source: DataSource) {
   return {
     snapshotBytes: (local?.database?.fileBytes ?? 0) + walFileBytes,
     copyBytes: Math.max(0, (disk?.dataBytes ?? 0) - (disk?.partBytes ?? 0)) + walFileBytes,
-    restoreBytes: (source.file?.database?.fileBytes ?? 0) + 2 * walFileBytes,
+    restoreBytes: (source.file?.database?.fileBytes ?? 0) + 2 * walFileBytes + growthBytes,
   };
 }
 

@@ -19,10 +19,10 @@ import {
 import { sh } from './steps/shell.ts';
 import type { RescueStep, RescueTarget } from './steps/step-record.ts';
 
-/** A restarted survivor serves no member list, so the files stand in for it. */
+/** Neither a learner nor a restarted survivor serves a member list, so the files stand in for them. */
 export function listClusterMembers(evidence: QuorumEvidence): readonly MemberSample[] {
   const { view, probed, files, backup, host } = evidence;
-  if (view?.clusterId !== undefined)
+  if (view?.clusterId !== undefined && view.members.some(({ sample }) => !sample.learner))
     return sortMembers(view.members).map(
       ({ sample }) => (lacksAddress(sample) && probed.find(({ id }) => id === sample.id)) || sample,
     );

@@ -171,3 +171,10 @@ test('a peer URL in the settings is a new address only if the old one has left t
   expect(planAt('10.0.0.11', ['10.0.0.21', '10.0.0.11'])).toMatch(/^Start/);
   expect(planAt('etcd.example.com', ['10.0.0.21'])).toMatch(/^Start/);
 });
+
+test('a learner that lists only itself still gets the advice to start the voters', () => {
+  const view = viewWith({ a: { learner: true }, b: 'gone', c: 'gone' });
+  const guide = planQuorum({}, { view, probed: probe({ a: { learner: true } }) });
+  expect(guide.headline).toContain('0/2 voters');
+  expect(guide.advice?.[0]).toMatch(/^Start etcd on b and c/);
+});
