@@ -9,7 +9,16 @@ import { programsInPath } from '../programs-in-path.ts';
 import { runLine } from '../run-line.ts';
 import { type Installation, installations, standIns } from './installations.ts';
 
-type Options = { version: EtcdVersion; installation?: keyof typeof installations; token?: string; size?: number };
+type Options = {
+  version: EtcdVersion;
+  installation?: keyof typeof installations;
+  token?: string;
+  size?: number;
+  /** Further flags of etcd, without the dashes. */
+  flags?: Record<string, string>;
+  /** Variables for every command. */
+  env?: Record<string, string>;
+};
 
 export type Machines = Awaited<ReturnType<typeof startMachines>>;
 
@@ -17,7 +26,8 @@ export type Machines = Awaited<ReturnType<typeof startMachines>>;
  * Starts the members m1, m2, ... on machines with their own network, processes, /etc and /var/lib. As with kubeadm,
  * m1 creates the cluster alone, so its configuration would create a cluster again.
  */
-export async function startMachines({ version, installation: kind = 'systemd', token, size = 3 }: Options) {
+export async function startMachines(options: Options) {
+  const { version, installation: kind = 'systemd', token, size = 3, flags, env } = options;
   const { hosts, directory, stop } = await openHosts(size);
   const installation: Installation = installations[kind];
   const PATH = await programsInPath(directory, version, standIns);
@@ -26,7 +36,7 @@ export async function startMachines({ version, installation: kind = 'systemd', t
   const pids = await Promise.all(hosts.map((host, index) => boot(host, join(directory, `m${index + 1}`))));
 
   const tryOn = (name: string, command: string) =>
-    runLine(`nsenter -t ${pids[names.indexOf(name)]} -n -m -p sh -c ${quoteShellArg(command)}`, { PATH });
+    runLine(`nsenter -t ${pids[names.indexOf(name)]} -n -m -p sh -c ${quoteShellArg(command)}`, { ...env, PATH });
   const on = async (name: string, command: string) => {
     const { code, stdout, stderr } = await tryOn(name, command);
     expect(code, `on ${name}: ${command}\n${stdout}${stderr}`).toBe(0);
@@ -51,6 +61,7 @@ export async function startMachines({ version, installation: kind = 'systemd', t
       // The member list is then partly in a raft snapshot and partly in the WAL.
       'snapshot-count': '8',
       ...(token && { 'initial-cluster-token': token }),
+      ...flags,
     };
     for (const [path, text] of Object.entries(installation.listFiles(settings))) {
       mkdirSync(dirname(join(directory, name, path)), { recursive: true });
@@ -61,7 +72,10 @@ export async function startMachines({ version, installation: kind = 'systemd', t
     await powerOn(name);
     await retryOn(name, `etcdctl put joined/${name} yes`);
   }
-  return { names, on, tryOn, retryOn, powerOn, powerOff, dataDir: installation.dataDir, [Symbol.asyncDispose]: stop };
+  /** Where this process sees a path under a machine's /etc or /var/lib. */
+  const locate = (name: string, path: string) => join(directory, name, path);
+  const { dataDir } = installation;
+  return { names, on, tryOn, retryOn, powerOn, powerOff, locate, dataDir, [Symbol.asyncDispose]: stop };
 }
 
 /** Returns the PID of the machine's first process. */

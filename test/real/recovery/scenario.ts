@@ -1,0 +1,53 @@
+import { createHash } from 'node:crypto';
+import { type EtcdVersion, filterTestable, releases } from '../../lab/binaries.ts';
+
+export type Dice = ReturnType<typeof createDice>;
+
+/** Each `stream` is independent, so that a retry in one part of a run does not change the choices of another. */
+export function createDice(seed: number, stream: string) {
+  let count = 0;
+  const draw = () => createHash('sha256').update(`${seed}/${stream}/${count++}`).digest().readUInt32BE() / 2 ** 32;
+  const between = (min: number, max: number) => min + Math.floor(draw() * (max - min + 1));
+  const pick = <T>(choices: readonly T[]) => choices[between(0, choices.length - 1)] as T;
+  return { between, pick, chance: (probability: number) => draw() < probability };
+}
+
+/** A lost host boots after this many actions of the operator, counted from the outage or from the restore. */
+export type Return = { readonly host: string; readonly since: 'outage' | 'restore'; readonly actions: number };
+
+export type Scenario = {
+  readonly seed: number;
+  readonly version: EtcdVersion;
+  readonly survivor: string;
+  readonly isBehind: boolean;
+  readonly state: 'running' | 'restarted' | 'stopped' | 'killed';
+  /** A host that is not listed stays off until a block is due on it. */
+  readonly returns: readonly Return[];
+  readonly tiredTurns: number;
+  /** The answer when a guide asks to choose a side. */
+  readonly side: 'go back' | 'keep';
+};
+
+export function drawScenario(seed: number): Scenario {
+  const { between, pick, chance } = createDice(seed, 'scenario');
+  const names = ['m1', 'm2', 'm3'];
+  const survivor = pick(names);
+  const lost = names.filter((name) => name !== survivor);
+  const returning = pick([[], [pick(lost)], lost, lost, lost]);
+  // An early return usually ends the outage before the restore, so most are late.
+  const drawReturn = (host: string): Return =>
+    chance(0.2)
+      ? { host, since: 'outage', actions: between(2, 10) }
+      : { host, since: 'restore', actions: between(0, 6) };
+  const versions = filterTestable(...releases);
+  return {
+    seed,
+    version: versions[seed % versions.length] ?? '3.5',
+    survivor,
+    isBehind: chance(0.5),
+    state: pick(['running', 'running', 'restarted', 'stopped', 'killed'] as const),
+    returns: returning.map(drawReturn),
+    tiredTurns: between(4, 18),
+    side: pick(['go back', 'keep'] as const),
+  };
+}

@@ -1,0 +1,61 @@
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import { startMachines } from './machines.ts';
+import { causeOutage } from './outage.ts';
+import { createReferee } from './referee.ts';
+import { drawScenario, type Scenario } from './scenario.ts';
+import { createTiredOperator } from './tired-operator.ts';
+
+// ETCDOC_TEST_RUNS=50 runs 50 seeds from ETCDOC_TEST_SEED on, five at a time unless --maxConcurrency is given.
+// A seed fixes the choices but not the timing of etcd, so a repeated run can differ. ETCDOC_TEST_TRACE=1 prints all traces.
+const { seed: firstSeed = 1 } = fc.readConfigureGlobal();
+const runs = Number(process.env.ETCDOC_TEST_RUNS || 3);
+const scenarios = Array.from({ length: runs }, (_, index) => drawScenario(firstSeed + index));
+
+describe.concurrent('a tired operator', () => {
+  test.each(scenarios)('loses no write without a warning, seed $seed', async (scenario) => {
+    const startedAt = performance.now();
+    const getSeconds = () => ((performance.now() - startedAt) / 1000).toFixed(0);
+    const trace: string[] = [];
+    const { faults, facts } = await recover(scenario, (line) => trace.push(`${getSeconds().padStart(4)} s ${line}`));
+
+    const { seed, version, survivor, isBehind, state } = scenario;
+    const setup = `etcd ${version}, ${survivor} ${isBehind ? 'behind' : 'current'} and ${state}`;
+    const summary = [`seed ${seed} ${faults.length > 0 ? 'FAILED' : 'ok'}`, `${getSeconds()} s`, setup, ...facts];
+    const hasTrace = faults.length > 0 || Boolean(process.env.ETCDOC_TEST_TRACE);
+    process.stdout.write(`${[summary.join(' | '), ...(hasTrace ? trace : [])].join('\n')}\n`);
+    expect(faults, `repeat with ETCDOC_TEST_SEED=${seed} ETCDOC_TEST_RUNS=1`).toEqual([]);
+  });
+});
+
+async function recover(scenario: Scenario, log: (line: string) => void) {
+  await using machines = await startMachines({
+    version: scenario.version,
+    flags: { 'election-timeout': '500' },
+    // Each guide waits this long for a member that was started without quorum.
+    env: { ETCDOC_COMMAND_TIMEOUT: '2s', NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE ?? '' },
+  });
+  const outage = await causeOutage(machines, scenario, log);
+  const referee = createReferee(machines, outage, scenario.seed, log);
+  const operator = createTiredOperator({ scenario, names: machines.names, outage, referee, log });
+  let outcome = 'no end';
+  try {
+    await operator.workTired();
+    const { result, cluster } = await operator.workCarefully();
+    const missing = await referee.judgeOutcome(cluster);
+    const old = missing.filter((entry) => entry.cluster === outage.oldCluster).length;
+    outcome = `${result}, gave up ${old} old and ${missing.length - old} new of ${outage.ledger.length} keys`;
+  } catch (error) {
+    referee.addFault(error instanceof Error ? error.message : String(error));
+  }
+  const list = (items: Iterable<string>) => [...items].join(', ') || 'none';
+  const facts = [
+    outcome,
+    `rebuilds: ${outage.origins.size}`,
+    `splits: ${referee.countSplits()}`,
+    `returned: ${list(outage.returned)}`,
+    `side: ${list(operator.sides)}`,
+    `mistakes: ${list(operator.mistakes)}`,
+  ];
+  return { faults: referee.faults, facts };
+}

@@ -1,0 +1,185 @@
+import { type Block, isGuideCommand, type JsonGuide, listStageBlocks, rescueQuorum, toBlocks } from './guide-json.ts';
+import type { Outage } from './outage.ts';
+import type { Referee } from './referee.ts';
+import { createDice, type Scenario } from './scenario.ts';
+
+type Setting = {
+  readonly scenario: Scenario;
+  readonly names: readonly string[];
+  readonly outage: Outage;
+  readonly referee: Referee;
+  readonly log: (line: string) => void;
+};
+
+/** A recovery without mistakes takes about 20 guides. */
+const maxCarefulTurns = 60;
+const maxSameGuides = 6;
+
+/** Someone who knows only what the guides print, and on which hosts a rebuild was done. */
+export function createTiredOperator({ scenario, names, outage, referee, log }: Setting) {
+  const { between, chance, pick } = createDice(scenario.seed, 'operator');
+  const mistakes: string[] = [];
+  const sides = new Set<string>();
+  /** The terminal's scrollback. */
+  const printed = new Map<string, Block>();
+  const started = new Set<string>();
+  let home = scenario.survivor;
+  let place = { host: home, command: rescueQuorum };
+  let last: { block: Block; host: string } | undefined;
+  let due: readonly Block[] = [];
+  let later: readonly Block[] = [];
+  let hasSeenDone = false;
+
+  const isChange = ({ effect }: Block) => effect !== undefined;
+  const isMainGuide = () => / rescue quorum\b/.test(place.command) && !place.command.includes('--undo');
+  const isLastGuide = ({ result }: JsonGuide) => isMainGuide() && (result === 'done' || result === 'nothing');
+  const goTo = (host: string, command = rescueQuorum) => {
+    place = { host, command };
+  };
+
+  async function read(isCareful: boolean): Promise<JsonGuide> {
+    const { host, command } = place;
+    const guide = await referee.read(host, command, isCareful);
+    due = listStageBlocks(guide, 'next', host);
+    later = listStageBlocks(guide, 'then', host).filter(isChange);
+    const others = [...toBlocks(guide.advice, 'advice', host), ...toBlocks(guide.notes, 'note', host)];
+    for (const block of [...due, ...others].filter(isChange)) printed.set(block.command, block);
+    hasSeenDone ||= isMainGuide() && guide.result === 'done';
+    return guide;
+  }
+
+  /** A host starts its old etcd when it boots, so the guide is run again before anything is pasted there. */
+  async function perform(blocks: readonly Block[]) {
+    for (const block of blocks) {
+      const off = block.hosts.filter((host) => !outage.isPowered(host));
+      for (const host of off) await outage.boot(host);
+      if (off.length > 0) return;
+      if (isGuideCommand(block)) return goTo(block.hosts[0] ?? place.host, block.command);
+      for (const host of block.hosts) {
+        await referee.paste(block, host);
+        printed.set(block.command, block);
+        last = { block, host };
+      }
+    }
+  }
+
+  /** Does what the guide says. Lost hosts cannot be started at will, so an outage leads to its stages. */
+  async function follow(guide: JsonGuide) {
+    if (guide.next !== null) {
+      goTo(place.host, guide.rerun ?? place.command);
+      await perform(due);
+      if (guide.next === 'change-host') home = place.host;
+      return;
+    }
+    if (!isMainGuide() && (guide.result === 'done' || guide.result === 'nothing')) return goTo(place.host);
+    if (guide.result !== 'done') await followAdvice(guide);
+  }
+
+  async function followAdvice(guide: JsonGuide) {
+    const advice = toBlocks(guide.advice, 'advice', place.host);
+    const undo = advice.find(({ command }) => command.includes(' --undo'));
+    const keep = advice.find(({ command }) => command.includes(' snapshot '));
+    if (undo && keep) {
+      sides.add(scenario.side);
+      return perform([scenario.side === 'keep' ? { ...keep, label: 'keep' } : undo]);
+    }
+    // A member that a start has not brought back is replaced.
+    const start = advice.find(isChange);
+    const attempt = `${guide.summary.replace(/revision [\d,]+/, '')} ${start?.hosts}`;
+    if (start && !started.has(attempt)) {
+      if (start.hosts.every(outage.isPowered)) started.add(attempt);
+      return perform([start]);
+    }
+    const rebuilt = [...outage.origins.values()].findLast((host) => host !== place.host);
+    if (rebuilt && guide.advice.some(({ text }) => /run this command on that host/.test(text ?? ''))) {
+      home = rebuilt;
+      return goTo(home);
+    }
+    const nested = advice.find((block) => isGuideCommand(block) && !block.command.includes(' --from '));
+    if (nested) await perform([nested]);
+  }
+
+  async function misplace(mistake: string, block: Block | undefined, hosts = block?.hosts ?? []) {
+    const host = pick(hosts.filter(outage.isPowered));
+    if (block === undefined || host === undefined) return false;
+    mistakes.push(`${mistake} ${block.label}`);
+    await referee.paste(block, host, mistake);
+    printed.set(block.command, block);
+    last = { block, host };
+    return true;
+  }
+
+  /** Follows another guide for a few steps, and then returns to the first one. */
+  async function stray(mistake: string, host: string | undefined, command: string) {
+    if (host === undefined) return false;
+    const steps = between(0, 3);
+    mistakes.push(`${mistake} for ${steps} steps`);
+    log(`strays: ${mistake}`);
+    goTo(host, command);
+    if (steps === 0) await read(false);
+    for (let step = 0; step < steps; step++) await follow(await read(false));
+    if (chance(0.3)) await misplace('early', pick(later));
+    goTo(home);
+    return true;
+  }
+
+  const listOthers = (hosts: readonly string[]) => names.filter((name) => !hosts.includes(name));
+  const repeat = () => misplace('twice', last?.block, last && [last.host]);
+  const pasteLate = () => misplace('late', pick([...printed.values()]));
+  const skipAhead = () => misplace('early', pick(later));
+  const pasteElsewhere = () => {
+    const block = pick([...due.filter(isChange), ...(chance(0.5) ? printed.values() : [])]);
+    return misplace('misplaced', block, listOthers(block?.hosts ?? []));
+  };
+  const changeHost = () => stray('other host', pick(listOthers([home]).filter(outage.isPowered)), rescueQuorum);
+  const beginUndo = () => stray('undo', home, `${rescueQuorum} --undo`);
+  const pastes = [repeat, pasteLate, skipAhead, pasteElsewhere];
+  const slips = [...pastes, ...pastes, ...pastes, pasteLate, changeHost, changeHost, beginUndo];
+
+  /** Not every mistake is possible at every moment. */
+  async function slip() {
+    for (let attempt = 0; attempt < 5; attempt++) if (await pick(slips)()) return;
+  }
+
+  async function workTired() {
+    for (let turn = 0; turn < scenario.tiredTurns; turn++) {
+      const guide = await read(false);
+      const isOver = isLastGuide(guide);
+      if (chance(0.15)) await skipAhead();
+      else await follow(guide);
+      for (let count = isOver ? 3 : pick([0, 1, 1, 2]); count > 0; count--) await slip();
+      if (isOver) return;
+    }
+  }
+
+  /** Only the host of a rebuild can say that it is done, and what was given up. */
+  async function confirmEnd({ result }: JsonGuide, cluster: string) {
+    const origin = outage.origins.get(cluster);
+    if (origin === undefined && result === 'done') referee.addFault('DONE, but the old cluster serves');
+    if (origin === undefined || hasSeenDone) return result;
+    goTo(origin);
+    const guide = await read(true);
+    if (guide.result !== 'done') referee.addFault(`the rebuild ended without DONE: ${guide.summary}`);
+    return guide.result;
+  }
+
+  /** Returns the last result and the final cluster. Throws if the guides do not lead to one. */
+  async function workCarefully() {
+    log('--- the operator is careful from here on');
+    goTo(home);
+    const seen: string[] = [];
+    while (seen.length < maxCarefulTurns) {
+      const guide = await read(true);
+      const cluster = isLastGuide(guide) ? await referee.findWholeCluster() : undefined;
+      if (cluster !== undefined) return { result: await confirmEnd(guide, cluster), cluster };
+      const state = `${guide.next ?? guide.result}: ${guide.summary.replace(/revision [\d,]+/g, 'revision N')}`;
+      seen.push(state);
+      if (seen.filter((other) => other === state).length > maxSameGuides)
+        throw new Error(`the guide does not lead on from ${state}\n${JSON.stringify(guide.advice)}`);
+      await follow(guide);
+    }
+    throw new Error(`the recovery has not ended after ${maxCarefulTurns} guides`);
+  }
+
+  return { mistakes, sides, workTired, workCarefully };
+}
