@@ -48,6 +48,7 @@ export function drawScenario(seed: number): Scenario {
     state: pick(['running', 'running', 'restarted', 'stopped', 'killed'] as const),
     returns: returning.map(drawReturn),
     tiredTurns: between(4, 18),
-    side: pick(['go back', 'keep'] as const),
+    // Alternating lets the few seeds of CI cover both.
+    side: seed % 2 === 1 ? 'keep' : 'go back',
   };
 }
