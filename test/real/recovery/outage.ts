@@ -42,6 +42,7 @@ export async function causeOutage(machines: Machines, scenario: Scenario, log: (
   const actions = { outage: 0, restore: -1 };
   let attempts = 0;
   let settled = '';
+  let latest: HostState[] = [];
 
   async function write(host: string): Promise<boolean> {
     const key = `ledger/${++attempts}/key`;
@@ -53,7 +54,13 @@ export async function causeOutage(machines: Machines, scenario: Scenario, log: (
     return true;
   }
 
-  const readHosts = () => Promise.all([...powered].sort().map((name) => readHost(machines, name)));
+  /** An etcd that was started without quorum never answers, so only one that has answered gets more time. */
+  async function readHosts(): Promise<HostState[]> {
+    const getSeconds = (name: string) => (latest.some((host) => host.name === name && host.cluster) ? 2 : 0.4);
+    latest = await Promise.all([...powered].sort().map((name) => readHost(machines, name, getSeconds(name))));
+    return latest;
+  }
+
   const before = await eventually(async () => {
     const hosts = await readHosts();
     return hosts.every(isServingVoter) && hosts;
@@ -145,10 +152,9 @@ export async function causeOutage(machines: Machines, scenario: Scenario, log: (
 export const callApi = (path: string, request: object, seconds: number): string =>
   `curl -s -m ${seconds} -d '${JSON.stringify(request)}' http://127.0.0.1:2379/v3/${path}`;
 
-async function readHost(machines: Machines, name: string): Promise<HostState> {
+async function readHost(machines: Machines, name: string, seconds: number): Promise<HostState> {
   const files = `echo "$(pgrep -ox supervise)"; echo "$(stat -c %i ${machines.dataDir}/member)"`;
-  // An etcd that was started without quorum accepts the connection and never answers.
-  const { code, stdout } = await machines.tryOn(name, `${files}; ${callApi('maintenance/status', {}, 0.5)}`);
+  const { code, stdout } = await machines.tryOn(name, `${files}; ${callApi('maintenance/status', {}, seconds)}`);
   const [service = '', data = '', json] = stdout.split('\n');
   const { header, leader = '0', isLearner = false } = JSON.parse((code === 0 && json) || '{}');
   return {

@@ -38,6 +38,9 @@ export function createReferee(machines: Machines, outage: Outage, seed: number, 
     if (stdout === '') throw new Error(`${command} on ${host} printed no guide and exited with ${code}: ${stderr}`);
     const guide: JsonGuide = JSON.parse(stdout);
     const isPlain = / rescue quorum\b/.test(command) && !command.includes('--undo');
+    const running = hosts.filter(({ service }) => service !== '').length;
+    if (isPlain && guide.result === 'done' && running < machines.names.length)
+      addFault(`DONE on ${host}, but etcd runs on only ${running} hosts`);
     if (!isPlain || !listSplitHosts(hosts).includes(host)) return guide;
     checkedSplits.add(describeSplit(host, hosts));
     const isReported = /\b(old|another|different) cluster\b|but cluster \w+ responds/i.test(guide.summary);

@@ -24,6 +24,8 @@ export type Scenario = {
   /** A host that is not listed stays off until a block is due on it. */
   readonly returns: readonly Return[];
   readonly tiredTurns: number;
+  /** The turns before the first mistake. Without them, few mistakes would hit the stages after the restore. */
+  readonly alertTurns: number;
   /** The answer when a guide asks to choose a side. */
   readonly side: 'go back' | 'keep';
 };
@@ -47,7 +49,8 @@ export function drawScenario(seed: number): Scenario {
     isBehind: chance(0.5),
     state: pick(['running', 'running', 'restarted', 'stopped', 'killed'] as const),
     returns: returning.map(drawReturn),
-    tiredTurns: between(4, 18),
+    tiredTurns: between(4, 14),
+    alertTurns: pick([0, 0, 5, 8]),
     // Alternating lets the few seeds of CI cover both.
     side: seed % 2 === 1 ? 'keep' : 'go back',
   };

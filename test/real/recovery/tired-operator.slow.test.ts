@@ -13,17 +13,21 @@ const runs = Number(process.env.ETCDOC_TEST_RUNS || 3);
 const scenarios = Array.from({ length: runs }, (_, index) => drawScenario(firstSeed + index));
 
 describe.concurrent('a tired operator', () => {
-  test.each(scenarios)('loses no write without a warning, seed $seed', async (scenario) => {
+  test.for(scenarios)('loses no write without a warning, seed $seed', async (scenario, { onTestFinished }) => {
     const startedAt = performance.now();
     const getSeconds = () => ((performance.now() - startedAt) / 1000).toFixed(0);
     const trace: string[] = [];
+    // This also runs after a timeout, or if the machines do not start.
+    onTestFinished(({ task }) => {
+      const isWanted = task.result?.state === 'fail' || Boolean(process.env.ETCDOC_TEST_TRACE);
+      if (isWanted) process.stdout.write(`trace of seed ${scenario.seed}\n${trace.join('\n')}\n`);
+    });
     const { faults, facts } = await recover(scenario, (line) => trace.push(`${getSeconds().padStart(4)} s ${line}`));
 
     const { seed, version, survivor, isBehind, state } = scenario;
     const setup = `etcd ${version}, ${survivor} ${isBehind ? 'behind' : 'current'} and ${state}`;
     const summary = [`seed ${seed} ${faults.length > 0 ? 'FAILED' : 'ok'}`, `${getSeconds()} s`, setup, ...facts];
-    const hasTrace = faults.length > 0 || Boolean(process.env.ETCDOC_TEST_TRACE);
-    process.stdout.write(`${[summary.join(' | '), ...(hasTrace ? trace : [])].join('\n')}\n`);
+    process.stdout.write(`${summary.join(' | ')}\n`);
     expect(faults, `repeat with ETCDOC_TEST_SEED=${seed} ETCDOC_TEST_RUNS=1`).toEqual([]);
   });
 });
@@ -33,7 +37,7 @@ async function recover(scenario: Scenario, log: (line: string) => void) {
     version: scenario.version,
     flags: { 'election-timeout': '500' },
     // Each guide waits this long for a member that was started without quorum.
-    env: { ETCDOC_COMMAND_TIMEOUT: '2s', NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE ?? '' },
+    env: { ETCDOC_COMMAND_TIMEOUT: '3s', NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE ?? '' },
   });
   const outage = await causeOutage(machines, scenario, log);
   const referee = createReferee(machines, outage, scenario.seed, log);

@@ -63,9 +63,20 @@ export function createTiredOperator({ scenario, names, outage, referee, log }: S
     }
   }
 
-  /** Does what the guide says. Lost hosts cannot be started at will, so an outage leads to its stages. */
+  /** Returns false if this start has already been tried in the same situation. */
+  async function tryStart(guide: JsonGuide, start: Block): Promise<boolean> {
+    const attempt = `${describeGuide(guide)} ${start.hosts}`;
+    if (started.has(attempt)) return false;
+    if (start.hosts.every(outage.isPowered)) started.add(attempt);
+    await perform([start]);
+    return true;
+  }
+
+  /** Does what the guide says. While a lost host is off, the advice to start it fails, and the stages are next. */
   async function follow(guide: JsonGuide) {
     if (guide.next !== null) {
+      const start = toBlocks(guide.advice, 'advice', place.host).find(isChange);
+      if (start?.hosts.every(outage.isPowered) && (await tryStart(guide, start))) return;
       goTo(place.host, guide.rerun ?? place.command);
       await perform(due);
       if (guide.next === 'change-host') home = place.host;
@@ -85,11 +96,7 @@ export function createTiredOperator({ scenario, names, outage, referee, log }: S
     }
     // A member that a start has not brought back is replaced.
     const start = advice.find(isChange);
-    const attempt = `${guide.summary.replace(/revision [\d,]+/, '')} ${start?.hosts}`;
-    if (start && !started.has(attempt)) {
-      if (start.hosts.every(outage.isPowered)) started.add(attempt);
-      return perform([start]);
-    }
+    if (start && (await tryStart(guide, start))) return;
     const rebuilt = [...outage.origins.values()].findLast((host) => host !== place.host);
     if (rebuilt && guide.advice.some(({ text }) => /run this command on that host/.test(text ?? ''))) {
       home = rebuilt;
@@ -142,6 +149,11 @@ export function createTiredOperator({ scenario, names, outage, referee, log }: S
   }
 
   async function workTired() {
+    for (let turn = 0; turn < scenario.alertTurns; turn++) {
+      const guide = await read(false);
+      await follow(guide);
+      if (isLastGuide(guide)) break;
+    }
     for (let turn = 0; turn < scenario.tiredTurns; turn++) {
       const guide = await read(false);
       const isOver = isLastGuide(guide);
@@ -172,7 +184,7 @@ export function createTiredOperator({ scenario, names, outage, referee, log }: S
       const guide = await read(true);
       const cluster = isLastGuide(guide) ? await referee.findWholeCluster() : undefined;
       if (cluster !== undefined) return { result: await confirmEnd(guide, cluster), cluster };
-      const state = `${guide.next ?? guide.result}: ${guide.summary.replace(/revision [\d,]+/g, 'revision N')}`;
+      const state = describeGuide(guide);
       seen.push(state);
       if (seen.filter((other) => other === state).length > maxSameGuides)
         throw new Error(`the guide does not lead on from ${state}\n${JSON.stringify(guide.advice)}`);
@@ -183,3 +195,7 @@ export function createTiredOperator({ scenario, names, outage, referee, log }: S
 
   return { mistakes, sides, workTired, workCarefully };
 }
+
+/** Stays the same while clients write. */
+const describeGuide = ({ next, result, summary }: JsonGuide): string =>
+  `${next ?? result}: ${summary.replace(/revision [\d,]+/g, 'revision N')}`;
