@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { type EtcdVersion, filterTestable, releases } from '../../lab/binaries.ts';
+import { type EtcdVersion, filterTestable } from '../../lab/binaries.ts';
 
 export type Dice = ReturnType<typeof createDice>;
 
@@ -41,17 +41,23 @@ export function drawScenario(seed: number): Scenario {
     chance(0.2)
       ? { host, since: 'outage', actions: between(2, 10) }
       : { host, since: 'restore', actions: between(0, 6) };
-  const versions = filterTestable(...releases);
+  // The lab's other releases have no etcdutl.
+  const versions = filterTestable('3.4', '3.5', '3.6', '3.7');
   return {
     seed,
-    version: versions[seed % versions.length] ?? '3.5',
+    // The offset pairs each release with both sides.
+    version: versions[(seed + Math.floor(seed / 4)) % versions.length] ?? '3.5',
     survivor,
     isBehind: chance(0.5),
     state: pick(['running', 'running', 'restarted', 'stopped', 'killed'] as const),
-    returns: returning.map(drawReturn),
+    returns: alignReturns(returning.map(drawReturn), createDice(seed, 'together').chance(0.5)),
     tiredTurns: between(4, 14),
     alertTurns: pick([0, 0, 5, 8]),
     // Alternating lets the few seeds of CI cover both.
     side: seed % 2 === 1 ? 'keep' : 'go back',
   };
 }
+
+/** Hosts that return together form the old cluster again before a guide can stop the first one. */
+const alignReturns = (returns: readonly Return[], isTogether: boolean): readonly Return[] =>
+  isTogether ? returns.map((own) => ({ ...own, ...returns[0], host: own.host })) : returns;

@@ -40,6 +40,8 @@ export function createTiredOperator({ scenario, names, outage, referee, log }: S
   async function read(isCareful: boolean): Promise<JsonGuide> {
     const { host, command } = place;
     const guide = await referee.read(host, command, isCareful);
+    const needsDownload = guide.stages.some(({ id }) => id === 'tool');
+    if (needsDownload) throw new Error(`the guide finds no restore tool on ${host}, and the test downloads nothing`);
     due = listStageBlocks(guide, 'next', host);
     later = listStageBlocks(guide, 'then', host).filter(isChange);
     const others = [...toBlocks(guide.advice, 'advice', host), ...toBlocks(guide.notes, 'note', host)];
