@@ -108,7 +108,10 @@ export function createReferee(machines: Machines, outage: Outage, seed: number, 
     const changes = [...before, ...after].filter((entry) => before.has(entry) !== after.has(entry));
     if (refusal && changes.length > 0) addFault(`${what} says "${refusal}", but changed ${changes.join(', ')}`);
     const isMoved = changes.some((entry) => entry.endsWith(` inode ${state?.data}`));
-    if (mistake && state && isServingVoter(state) && isMoved) moves.push({ cluster: state.cluster, what });
+    if (mistake === undefined || state === undefined || !isServingVoter(state) || !isMoved) return;
+    // Going back is meant to move such data, so it is judged by the cluster that remains.
+    if (block.label === 'put-back') moves.push({ cluster: state.cluster, what });
+    else addFault(`${what} moved the data of a serving voter`);
   }
 
   /** Returns the cluster, if all hosts are its voters and it has no other member. */

@@ -1,8 +1,6 @@
 import { createHash } from 'node:crypto';
 import { type EtcdVersion, filterTestable } from '../../lab/binaries.ts';
 
-export type Dice = ReturnType<typeof createDice>;
-
 /** Each `stream` is independent, so that a retry in one part of a run does not change the choices of another. */
 export function createDice(seed: number, stream: string) {
   let count = 0;
@@ -13,7 +11,7 @@ export function createDice(seed: number, stream: string) {
 }
 
 /** A lost host boots after this many actions of the operator, counted from the outage or from the restore. */
-export type Return = { readonly host: string; readonly since: 'outage' | 'restore'; readonly actions: number };
+type Return = { readonly host: string; readonly since: 'outage' | 'restore'; readonly actions: number };
 
 export type Scenario = {
   readonly seed: number;
