@@ -4,7 +4,7 @@ import { getDistributionProfile } from '../commands/distributions.ts';
 import { isPresent, prefixStep } from '../core/step.ts';
 import { isVoter } from '../view/quorum.ts';
 import type { ClusterView } from '../view/view.ts';
-import { findOwnRecord } from './data-file.ts';
+import { findOwnRecord, listNamedMembers } from './data-file.ts';
 import {
   getRescuePaths,
   listFormerMembers,
@@ -14,6 +14,7 @@ import {
   type RescueHost,
 } from './evidence.ts';
 import { createStage, type RescueGuide, type Stage, stopRescue } from './guide.ts';
+import { isParticipating } from './member-safety.ts';
 import {
   describeOutcome,
   fenceOldCluster,
@@ -23,12 +24,13 @@ import {
 } from './old-cluster.ts';
 import { createStartStage } from './procedures/common-steps.ts';
 import { pickProcedure } from './procedures/procedures.ts';
-import { createArchiveStep } from './service-steps.ts';
+import { createArchiveStep, createReviveStep } from './service-steps.ts';
 import {
   buildEtcdocCommand,
   createDisarmStage,
   createHashStage,
   createUnforceStage,
+  isMemberRunning,
   sharesPeerUrl,
   toLocalTarget,
   toRescueTarget,
@@ -36,7 +38,7 @@ import {
 } from './shared-steps.ts';
 import { sh } from './steps/shell.ts';
 import type { RescueTarget } from './steps/step-record.ts';
-import { findAddressChange } from './survivors.ts';
+import { describeMemberState, findAddressChange } from './survivors.ts';
 
 /** An outage that is found later than this after the copy is a new one. */
 export const maxRestoreSeconds = 86_400;
@@ -50,7 +52,7 @@ export function planRegrowth(evidence: QuorumEvidence): RescueGuide | undefined 
   const view = hasQuorum ? evidence.view : undefined;
   const isAlone = local.members.filter(({ learner }) => !learner).length === 1;
   const isStillStarting = isAlone && !local.isDamaged && work.ageSeconds <= maxRestoreSeconds;
-  if (view === undefined && !isStillStarting) return undefined;
+  if (view === undefined && !isStillStarting) return isAlone ? undefined : explainInterruption(evidence, host);
 
   const progress = measureRestore(evidence);
   if (progress.current < progress.restored) return refuseMissingData(host, progress);
@@ -90,6 +92,43 @@ export function planRegrowth(evidence: QuorumEvidence): RescueGuide | undefined 
         : prefixStep('if it does not start', createCommands(evidence.distribution).logs(self), ', '),
     ],
     rerun: buildEtcdocCommand(evidence, 'rescue quorum'),
+  };
+}
+
+/** The new cluster has lost quorum. Returns undefined if that is a new outage rather than a part of this recovery. */
+function explainInterruption(evidence: QuorumEvidence, host: RescueHost): RescueGuide | undefined {
+  const { files, probed } = evidence;
+  const { local, work } = files;
+  const own = findOwnRecord(local);
+  if (local === undefined || work === undefined || own === undefined || local.isDamaged) return undefined;
+  const oldMembers = listOldMembers(evidence);
+  const voters = listNamedMembers(local)
+    .filter(({ learner }) => !learner)
+    .map((member) => toRescueTarget(evidence, probed.find(({ id }) => id === member.id) ?? toUnpolledSample(member)));
+  const isComplete = voters.length >= listFormerMembers(files).filter(({ learner }) => !learner).length;
+  const isRecent = work.ageSeconds <= maxRestoreSeconds;
+  if (oldMembers.length === 0 && (isComplete || !isRecent)) return undefined;
+
+  const isOld = ({ sample }: RescueTarget) => oldMembers.some((member) => sharesPeerUrl(member.sample, sample));
+  const describe = (voter: RescueTarget) =>
+    isOld(voter) ? 'runs with its old data' : describeMemberState(voter.sample);
+  const stopped = voters.filter(({ sample }) => !isMemberRunning(sample));
+  const self = toLocalTarget(evidence, toUnpolledSample(own));
+  const guide = stopRescue(
+    'refused',
+    'The new cluster has no quorum, and the recovery is not finished. If a member is only slow, run this command again.',
+    createReviveStep(evidence, stopped),
+    {
+      where: 'to go back to the old cluster, or if you have begun to',
+      command: buildEtcdocCommand(evidence, 'rescue quorum --undo'),
+    },
+  );
+  const again =
+    'to rebuild from the new data instead, stop etcd on all other hosts and note which are still to be added; then';
+  return {
+    ...guide,
+    evidence: voters.map((voter) => `${voter.label} ${describe(voter)}`),
+    notes: [prefixStep(again, createArchiveStep(self, host, work.inode), ', ')],
   };
 }
 
@@ -176,12 +215,28 @@ function listStages(evidence: QuorumEvidence, { host, view, self, missing }: Reg
     createStage('install', 'Restore the data as a new cluster', [], true),
     { ...createStartStage(self, host, service?.start), isDone: view !== undefined },
     oldMembers.length > 0 && fenceOldCluster(evidence, oldMembers),
+    view && createRepairStage(evidence, view),
     view && createUnforceStage(view),
     view && createDisarmStage(evidence, view),
     listFormerMembers(files).length > 1 &&
       createStage('rejoin', formatRejoinTitle(missing), rejoin, missing.length === 0),
     createHashStage(evidence, view !== undefined && missing.length === 0),
   ].filter(isPresent);
+}
+
+/** A voter that has rejoined can fail again, or can have its old data back from an unfinished --undo. */
+function createRepairStage(evidence: QuorumEvidence, view: ClusterView): Stage | undefined {
+  const down = view.members.filter(
+    (member) => isVoter(member) && member.sample.statusError && !isParticipating(view, member),
+  );
+  if (down.length === 0) return undefined;
+  return createStage('unblock', `Bring ${joinLabels(down)} back`, [
+    'Start or repair it. If you have begun to go back to the old cluster, continue with --undo instead',
+    ...down.map(({ label }) => ({
+      where: `only if ${label} cannot come back with the new data`,
+      command: buildEtcdocCommand(evidence, sh`rescue member ${label}`),
+    })),
+  ]);
 }
 
 function warnAboutNewAddresses(evidence: QuorumEvidence, missing: readonly RescueTarget[]): string[] {

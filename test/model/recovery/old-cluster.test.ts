@@ -73,6 +73,24 @@ test('rescue member stops whatever else runs on the host, but not the new member
   expect(nextOf(planWith(idOf('c')))).toBe('join');
 });
 
+test.each([
+  ['b is stopped', probe(), 2],
+  ['b waits with its old data', probe({ b: { status: false, error: 'timeout' } }), 1],
+])('a rebuild that loses quorum because %s is not forgotten', (_, probed, steps) => {
+  const { result, advice = [] } = planQuorum(
+    { work, local: rebuiltWith('ab') },
+    { probed: probed.with(0, probe({ a: {} })[0] as never) },
+  );
+  expect(result).toBe('refused');
+  expect(advice).toHaveLength(steps);
+  expect(advice.at(-1)).toMatchObject({ command: 'etcdoc rescue quorum --undo' });
+});
+
+test('a voter that fails after it has rejoined gets a step', () => {
+  const degraded = { ...viewWith({ a: { status }, b: { status }, c: 'down' }), clusterId: 'e2' };
+  expect(nextOf(planQuorum({ work, local: rebuiltWith('abc') }, { view: degraded }))).toBe('unblock');
+});
+
 const undo = (files: Partial<RescueFiles>, probed = probe()) =>
   planUndo({
     ...{ view: undefined, distribution: 'systemd', connection: {}, flags: '', host, programs, probed },
