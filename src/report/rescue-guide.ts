@@ -3,7 +3,7 @@ import type { RescueStep } from '../model/recovery/steps/step-record.ts';
 import { cleanLines, formatJson, type PrintableText } from '../text/clean.ts';
 import { getReportWidth } from '../text/report-width.ts';
 import { measureWidth } from '../text/width.ts';
-import { formatInteger } from '../util/format.ts';
+import { formatInteger, plural } from '../util/format.ts';
 import { sum } from '../util/math.ts';
 import { formatIsoTime } from '../util/time.ts';
 import { formatRescueSteps } from './rescue-steps.ts';
@@ -97,7 +97,7 @@ function listAllSections(guide: RescueGuide): string[] {
 
 /** The next step comes last, so that it is on the screen even if the rest does not fit. */
 function listScreenSections(guide: RescueGuide, detail: Detail): string[] {
-  const { advice = [], stages = [], notes = [], begin, rerun } = guide;
+  const { advice = [], stages = [], notes = [], begin } = guide;
   const { isDense } = detail;
   const next = findNextStage(guide);
   if (next === undefined)
@@ -121,10 +121,16 @@ function listScreenSections(guide: RescueGuide, detail: Detail): string[] {
     detail.hasNotes ? section('NOTES', formatRescueSteps(notes, '  ')) : '',
     formatPlan(stages, detail),
     wrapParagraph(next.title, 'NEXT: ') + formatRescueSteps(next.steps, '', { isDense }),
-    detail.hasRerun && rerun !== undefined
-      ? wrapStep({ where: 'Then run', command: rerun, remark: isDense ? undefined : '--all shows more' })
-      : '',
+    formatRerun(guide, detail),
   ];
+}
+
+function formatRerun({ rerun, cautions = [] }: RescueGuide, { hasRerun, isDense, maxCautions }: Detail): string {
+  if (!hasRerun || rerun === undefined) return '';
+  const step = { where: 'Then run', command: rerun };
+  if (isDense) return wrapStep(step);
+  const areCautionsHidden = maxCautions === 0 && cautions.length > 0;
+  return wrapStep({ ...step, remark: `--all shows ${areCautionsHidden ? plural(cautions, '# caution') : 'more'}` });
 }
 
 const listSituation = ({ result, headline, evidence = [] }: RescueGuide, { hasEvidence }: Detail): string[] => [
@@ -180,6 +186,7 @@ export function formatGuideJson(problem: string, guide: RescueGuide, at: number)
     next: findNextStage(guide)?.id ?? null,
     evidence,
     advice: advice.map(toStepJson),
+    begin: guide.begin?.map(toStepJson) ?? null,
     sources: sources.map(({ isChosen, index = null, revision = null, ...rest }) => ({
       ...rest,
       index,

@@ -103,19 +103,21 @@ function adviseLocalStart(evidence: QuorumEvidence, { self, local, running }: Lo
     ...describeCopies(evidence, local.members),
   ];
   const doubt = findDoubtingCopy(evidence, local.members, revision);
-  const guide = doubt
-    ? stopRescue(
-        'unknown',
-        `The only member is down, and ${doubt.path} has newer data.`,
-        suggestRestore(evidence, doubt, 'to restore that, and give up any write that only this member has'),
-        `To keep the data of this member instead, start etcd on ${self.label}`,
-      )
-    : stopRescue(
-        'refused',
-        'The only member is down, but its data is intact, so there is nothing to rebuild.',
-        ...start,
-        'To go back to an older state instead, pass a snapshot with --from',
-      );
+  if (doubt !== undefined) {
+    const guide = stopRescue(
+      'unknown',
+      `The only member is down, and ${doubt.path} has newer data.`,
+      suggestRestore(evidence, doubt, 'to restore that, and give up any write that only this member has'),
+      `To keep the data of this member instead, start etcd on ${self.label}`,
+    );
+    return { ...guide, evidence: facts };
+  }
+  const guide = stopRescue(
+    'refused',
+    'The only member is down, but its data is intact, so there is nothing to rebuild.',
+    ...start,
+    'To go back to an older state instead, pass a snapshot with --from',
+  );
   return { ...guide, evidence: facts };
 }
 

@@ -113,7 +113,7 @@ describe("the API server's client certificate", () => {
   test('is not called rejected while a connection can be older than the expiry', () => {
     const { headline, effect } = diagnose(build([file(beginning - minute)]));
     expect(headline).toBe("The API server's client certificate has expired.");
-    expect(effect).not.toMatch(/work/);
+    expect(effect).not.toContain('work');
   });
 
   test('is rejected if the local etcd started after the expiry', () => {
