@@ -6,7 +6,13 @@ import { createStage, type RescueGuide, type Stage, stopRescue } from './guide.t
 import { formatRevisions, measureRestore } from './old-cluster.ts';
 import { pickProcedure } from './procedures/procedures.ts';
 import { createArchiveStep, createReviveStep } from './service-steps.ts';
-import { buildEtcdocCommand, toLocalTarget, toRescueTarget, toUnpolledSample } from './shared-steps.ts';
+import {
+  buildEtcdocCommand,
+  requireSamePlan,
+  toLocalTarget,
+  toRescueTarget,
+  toUnpolledSample,
+} from './shared-steps.ts';
 import { requireNoPath, requireOwner } from './steps/preconditions.ts';
 import { moveDataAside, putBackMember, toShellPaths, waitForExit } from './steps/shell.ts';
 import { type RescueStep, type RescueTarget, renderStep } from './steps/step-record.ts';
@@ -31,10 +37,12 @@ export function planUndo(evidence: QuorumEvidence): RescueGuide {
   const record = findOwnRecord(local) ?? findOwnRecord(work.copy);
   const name = record?.name || host.name || 'this host';
   const self = toLocalTarget(evidence, toUnpolledSample({ peerUrls: host.peerUrls, ...record, name }));
-  const archiveStep = createArchiveStep(self, host, work.inode);
-  if (manualUndo !== undefined) return refuse(prefixStep('to end the rebuild', archiveStep, ', '));
-  const archive = createStage('archive', 'End the rebuild', [archiveStep]);
+  if (manualUndo !== undefined)
+    return refuse(prefixStep('to end the rebuild', createArchiveStep(self, host, work.inode), ', '));
   const guide = { result: 'planned', rerun: buildEtcdocCommand(evidence, 'rescue quorum --undo') } as const;
+  // While restored data is in place, the work directory is the only record of the members that it lacks.
+  const isBack = requireSamePlan(evidence, guide.rerun, 'archive');
+  const archive = createStage('archive', 'End the rebuild', [createArchiveStep(self, host, work.inode, isBack)]);
   if (local === undefined && work.copy !== undefined)
     return {
       ...guide,
@@ -61,8 +69,8 @@ export function planUndo(evidence: QuorumEvidence): RescueGuide {
     .map((member) => toRescueTarget(evidence, toUnpolledSample(member)));
   const isServing = ({ sample }: RescueTarget) =>
     probed.some(({ id, clusterId }) => id === sample.id && clusterId === local?.wal?.clusterId);
-  const isBack = ({ sample }: RescueTarget) => probed.some(({ id, clusterId }) => id === sample.id && clusterId);
-  const silent = rejoined.filter((member) => !isBack(member));
+  const responds = ({ sample }: RescueTarget) => probed.some(({ id, clusterId }) => id === sample.id && clusterId);
+  const silent = rejoined.filter((member) => !responds(member));
   const { written } = measureRestore(evidence);
   return {
     ...guide,

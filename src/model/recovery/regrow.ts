@@ -31,6 +31,7 @@ import {
   createHashStage,
   createUnforceStage,
   isMemberRunning,
+  requireSamePlan,
   sharesPeerUrl,
   toLocalTarget,
   toRescueTarget,
@@ -123,12 +124,13 @@ function explainInterruption(evidence: QuorumEvidence, host: RescueHost): Rescue
       command: buildEtcdocCommand(evidence, 'rescue quorum --undo'),
     },
   );
+  const isStillStuck = requireSamePlan(evidence, buildEtcdocCommand(evidence, 'rescue quorum'), 'refused');
   const again =
     'to rebuild from the new data instead, stop etcd on all other hosts and note which are still to be added; then';
   return {
     ...guide,
     evidence: voters.map((voter) => `${voter.label} ${describe(voter)}`),
-    notes: [prefixStep(again, createArchiveStep(self, host, work.inode), ', ')],
+    notes: [prefixStep(again, createArchiveStep(self, host, work.inode, isStillStuck), ', ')],
   };
 }
 

@@ -58,12 +58,17 @@ export function createFenceStage(evidence: RescueEvidence, members: readonly Res
 }
 
 /** A work directory that is created later has another inode, because this one is only renamed. */
-export function createArchiveStep(self: RescueTarget, host: RescueHost, inode: bigint): GuardedStep {
+export function createArchiveStep(
+  self: RescueTarget,
+  host: RescueHost,
+  inode: bigint,
+  isDue?: Optional<Precondition>,
+): GuardedStep {
   const { workDir, restored } = toShellPaths(host);
   return renderStep({
     host: self,
     paths: host,
-    requires: [{ test: `[ "$(stat -Lc %i ${workDir})" = ${inode} ]`, failure: 'it was already moved' }],
+    requires: [{ test: `[ "$(stat -Lc %i ${workDir})" = ${inode} ]`, failure: 'it was already moved' }, isDue],
     commands: [runIfExists(restored, moveAside(restored)), moveAside(workDir)],
     effect: `This renames ${getRescuePaths(host.dataDir).workDir}, so later runs ignore that rebuild.`,
     undo: 'Rename it back.',

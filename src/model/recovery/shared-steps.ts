@@ -14,7 +14,7 @@ import type { ClusterView } from '../view/view.ts';
 import type { DataFile } from './data-file.ts';
 import type { HostPrograms, RescueEvidence, RescueHost } from './evidence.ts';
 import { createStage, type RescueGuide, type Stage, type StageId, stopRescue } from './guide.ts';
-import { type Precondition, requireNextStage } from './steps/preconditions.ts';
+import { type Precondition, requireGuideField } from './steps/preconditions.ts';
 import { sh } from './steps/shell.ts';
 import type { RescueTarget } from './steps/step-record.ts';
 
@@ -50,9 +50,14 @@ export function findAccessDenial(evidence: RescueEvidence, args: string): Rescue
 }
 
 /** `command` is the one that verifies progress. On the host of a container, it would not work. */
-export function requireSamePlan({ programs }: RescueEvidence, command: string, id: StageId): Optional<Precondition> {
+export function requireSamePlan(
+  { programs }: RescueEvidence,
+  command: string,
+  expected: StageId | 'refused',
+): Optional<Precondition> {
   const rescue = `${programs.etcdoc} rescue`;
-  return programs.addresses && requireNextStage(`${rescue} -o json${command.slice(rescue.length)}`, id);
+  const asJson = `${rescue} -o json${command.slice(rescue.length)}`;
+  return programs.addresses && requireGuideField(asJson, expected === 'refused' ? 'result' : 'next', expected);
 }
 
 /** A restore or a replacement keeps the alarms, which block writes. */

@@ -122,3 +122,6 @@ test('the way back does not start a host that had no data', () => {
   expect(nextOf(guide)).toBe('put-back');
   expect(commandsOf(guide).join()).not.toContain('systemctl start');
 });
+
+test('the last step of the way back does not run before the others', () =>
+  expect(commandsOf(undo({ work, local })).at(-1)).toContain(`quorum --undo | grep -q '"next": "archive"'`));

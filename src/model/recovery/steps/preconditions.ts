@@ -50,7 +50,7 @@ export function requireCopied(paths: DataPaths): Precondition {
 }
 
 /** Plans again with `command`, which prints JSON. Only this notices that a member on another host has returned. */
-export const requireNextStage = (command: string, id: string): Precondition => ({
-  test: `${command} | grep -q '"next": "${id}"'`,
+export const requireGuideField = (command: string, field: 'next' | 'result', value: string): Precondition => ({
+  test: `${command} | grep -q '"${field}": "${value}"'`,
   failure: 'the plan changed',
 });
