@@ -161,7 +161,7 @@ function createJoinContext(
     isRegrowing: isRebuilt(files),
     newId,
     formerIds: [...new Set(formerIds)].filter((id) => id !== newId),
-    requireNext: (id) => via.sample.name === host?.name && requireSamePlan(evidence, rerun, id),
+    requireNext: (id, runsHere) => (runsHere || via.sample.name === host?.name) && requireSamePlan(evidence, rerun, id),
   };
 }
 

@@ -73,3 +73,8 @@ test('says that a member behind a firewall is alive before it plans its removal'
   expect(advice?.[0]).toMatch(/firewall/);
   expect(planMember({ c }).advice).toBeUndefined();
 });
+
+test('a removal from a workstation first checks that it is still needed', () => {
+  const [remove] = commandsOf(planMember({ c: 'down' }, { host: undefined, snapshot: snapshotAt(100) }));
+  expect(remove).toMatch(/"next": "remove".* member remove /);
+});

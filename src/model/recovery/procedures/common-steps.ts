@@ -114,12 +114,12 @@ export function createStartStage(self: RescueTarget, paths: DataPaths, start: st
 
 export function createRemoveStep({ target, via, commands, requireNext }: JoinContext): GuardedStep {
   const { where, command } = commands.etcdctl(via, 'member remove', target.sample.id);
-  const stillPlanned = requireNext('remove');
+  const stillPlanned = requireNext('remove', where === undefined);
   return renderStep({
     host: stillPlanned && where !== undefined ? `on ${via.label}` : where,
     requires: [stillPlanned],
     commands: [command],
-    effect: `The cluster then rejects the data of ${target.label}, which stays on its disk.`,
+    effect: `The cluster then rejects the data of ${target.label}, which stays on its disk.${warnIfUnguarded(stillPlanned)}`,
     undo: 'There is none, except to add it again without that data.',
   });
 }

@@ -83,6 +83,6 @@ export type JoinContext = {
   /** The id that the cluster has given the new member, and the known ids of the members that it replaces. */
   readonly newId: string | undefined;
   readonly formerIds: readonly string[];
-  /** A precondition for a step on `via`, or where etcdoc ran: a new run still plans this stage next. */
-  readonly requireNext: (id: 'remove' | 'join') => Optional<Precondition>;
+  /** A new run still plans this stage next. The step must run where etcdoc did, which by default means on `via`. */
+  readonly requireNext: (id: 'remove' | 'join', runsHere?: boolean) => Optional<Precondition>;
 };
