@@ -94,7 +94,7 @@ describe.concurrent('rescue quorum on a distribution', () => {
     const install = (await expectNext(rescue, 'install')).stages.find(({ id }) => id === 'install')?.steps[0]?.command;
     await machines.on('m1', `printf '%4096s' >> ${database} && touch -d '+1 minute' ${database}`);
     expect((await machines.tryOn('m1', install ?? '')).code, 'a stale copy must not be installed').toBe(1);
-    await follow(rescue, 'archive', 'copy', 'install', 'start');
+    await follow(rescue, 'archive', 'copy', 'restore', 'install', 'start');
     expect(await readKeys('m1')).toBe(keys);
   });
 

@@ -119,7 +119,7 @@ export function createRemoveStep({ target, via, commands, requireNext }: JoinCon
     host: stillPlanned && where !== undefined ? `on ${via.label}` : where,
     requires: [stillPlanned],
     commands: [command],
-    effect: `The cluster then rejects the data of ${target.label}, which stays on its disk.${warnIfUnguarded(stillPlanned)}`,
+    effect: `The cluster then rejects the data of ${target.label}, which stays on its disk.${stillPlanned ? '' : ' Do not run it if the member has recovered since.'}`,
     undo: 'There is none, except to add it again without that data.',
   });
 }

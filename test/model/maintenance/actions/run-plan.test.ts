@@ -1,10 +1,12 @@
+import { statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { MakePlan } from '../../../../src/actions/run-action.ts';
 import { EtcdError } from '../../../../src/collector/transport/etcd-error.ts';
 import { planDefragmentation } from '../../../../src/model/actions/defrag.ts';
 import { planDisarm } from '../../../../src/model/actions/disarm.ts';
 import { planCompaction, planMoveLeader } from '../../../../src/model/actions/single-step.ts';
+import { guardedFs } from '../../../../src/system/guarded-fs/guarded-fs.ts';
 import { alarmErrors } from '../member-states.ts';
 import { defragAll, failWithTimeout, planFor, prepare, runAction, startFakeCluster } from './fake-cluster.ts';
 
@@ -91,6 +93,9 @@ describe('a defragmentation', () => {
   });
 
   test('skips the local member if its disk has no space for the copy', async () => {
+    // Fake timers can pass the deadline of a real asynchronous call.
+    const statfs = vi.spyOn(guardedFs, 'statfs').mockImplementation(async (path) => statfsSync(path));
+    onTestFinished(() => statfs.mockRestore());
     const tooLarge = () => ({ status: { dbSizeBytes: 2e15, dbInUseBytes: 1e15 } });
     const cluster = startFakeCluster();
     cluster.localMember = 'b';
