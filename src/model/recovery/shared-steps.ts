@@ -49,7 +49,7 @@ export function findAccessDenial(evidence: RescueEvidence, args: string): Rescue
   return { ...guide, advice: [{ where: 'if it is safe to send the password to these addresses', command }] };
 }
 
-/** `command` is the one that verifies progress. On the host of a container, it would not work. */
+/** Reruns `command` as a guard. There is no guard if etcdoc runs in a container, because the host cannot run it. */
 export function requireSamePlan(
   { programs }: RescueEvidence,
   command: string,

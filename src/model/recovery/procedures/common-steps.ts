@@ -154,7 +154,7 @@ export function createJoinStep(context: JoinContext, join: Join): GuardedStep {
 
 /** The step moves the data directory that this host has, but the target's settings can name another one. */
 export const requireSameDataDir = ({ host, target }: JoinContext, test: string): Optional<Precondition> =>
-  host?.name !== target.sample.name && { test, failure: 'the data is elsewhere; plan on this host' };
+  host?.name !== target.sample.name && { test, failure: 'this host uses another data directory' };
 
 /** The data on the target's host is not that of the member which takes its place. */
 export function requireOldMember({ newId, formerIds }: JoinContext, paths: DataPaths): Optional<Precondition> {
