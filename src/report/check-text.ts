@@ -34,7 +34,7 @@ import {
   formatMemberUrls,
   statusColumns,
 } from './table.ts';
-import { wrapParagraph, wrapParagraphs, wrapStep } from './text-layout.ts';
+import { wrapParagraph, wrapParagraphs, wrapStep, wrapSteps } from './text-layout.ts';
 
 /** The full text report of `check`. */
 export const formatCheckReport: ViewFormatter = (fullView, { failOn, from, disabled, verbose }) => {
@@ -147,7 +147,7 @@ function formatCauseBlock(cause: Cause, index: number): string {
     wrapParagraph(`${formatCause(cause)} [${cause.cause}, ${cause.confidence} confidence]`, prefix),
     formatLabeled('why:', cause.evidence.slice(0, 6).join('; ')),
     formatLabeled('', cause.against),
-    ...cause.next.map((text, i) => formatLabeled(i === 0 ? 'do:' : '-', text)),
+    wrapSteps(cause.next, `${indent}do:    `),
     formatLabeled("don't:", cause.dont),
   ].join('');
 }

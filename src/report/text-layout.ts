@@ -16,6 +16,10 @@ export const wrapParagraphs = (texts: readonly string[], prefix = ''): string =>
 export const wrapStep = (step: Step, prefix = ''): string =>
   wrapPieces(tokenizeStep(mapStep(step, clean, clean)), clean(prefix));
 
+/** Wraps numbered steps. `label` starts the first line, and the other lines are indented by its width. */
+export const wrapSteps = (steps: readonly Step[], label: string): string =>
+  steps.map((step, i) => wrapStep(step, `${i === 0 ? label : ' '.repeat(label.length)}${i + 1}. `)).join('');
+
 /** Joins facts with commas, and breaks lines only between facts. */
 export const wrapFacts = (facts: readonly string[], prefix = ''): string =>
   wrapPieces(
