@@ -67,7 +67,7 @@ function diagnoseFrame(view: ClusterView, facts: FrameFacts): Diagnosis {
   const headline = 'The last sample was healthy. The current state is unknown.';
   return {
     ...diagnosis,
-    badge: { label: 'UNKNOWN', level: 'unknown' },
+    badge: { label: 'UNKNOWN', level: 'unknown', color: 'gray' },
     headline,
     brief: 'The current state is unknown',
     short: undefined,

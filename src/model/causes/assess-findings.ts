@@ -163,6 +163,7 @@ function toCause(
     headline,
     brief,
     effect: effect !== undefined && canStateEffect(context, definition) ? effect : undefined,
+    affectsClients: cause.affectsClients,
     why: [...evidence.flatMap((reason) => (isDetail(reason) ? [] : reason)), against].filter(isPresent),
     do: mainSteps,
     exports: mainSteps.some((step) => typeof step === 'object' && step.needsExports) ? exports : undefined,

@@ -40,6 +40,7 @@ export type PossibleCause = {
   readonly brief?: string | undefined;
   /** Shown only while `assessService` says that reads and writes work, unless `hasOutageEffect` is set. */
   readonly effect?: string | undefined;
+  readonly affectsClients?: boolean | undefined;
   /** Strongest first. If empty, the texts of the supporting findings are used. */
   readonly evidence: readonly Optional<Detailed<string>>[];
   /** The alternative that was ruled out, such as "not a crash: ...". */

@@ -11,6 +11,9 @@ export type ProblemTraits = {
   readonly reportsDowntime?: true | undefined;
 };
 
+/** What a finding means for clients. A `delay` reaches all of them only if the leader or a majority has it. */
+export type ClientImpact = 'failure' | 'delay';
+
 export type ClusterStateId =
   | 'unreachable'
   | 'no-quorum'

@@ -16,7 +16,7 @@ import { assessService } from '../view/service.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { type Problem, rankProblems } from './problems.ts';
 import type { Badge, StateDefinition } from './state-definition.ts';
-import { findClusterState, healthyBadge } from './states.ts';
+import { findClusterState, toBadge } from './states.ts';
 
 /** The summary at the top of the screen and of reports: state, problem, impact, evidence and advice. */
 export type Diagnosis = {
@@ -60,7 +60,7 @@ function diagnose(view: ClusterView): Diagnosis {
     const heading = override === undefined ? describeHealthy(view) : { headline: override };
     return {
       ...base,
-      badge: healthyBadge,
+      badge: toBadge(view, state),
       ...heading,
       effect: view.kubernetes ? needsNodeShell : '',
       notes: notes.filter((note) => note !== unused),
@@ -68,13 +68,13 @@ function diagnose(view: ClusterView): Diagnosis {
   }
   if (state.level !== 'ok') return { ...diagnoseProblems(view, state, notes), goOn: stage?.goOn };
   const effect = [stage?.detail, describeEffect(state, view)].filter(Boolean).join(' ');
-  const badge = { label: state.label, level: state.level };
+  const badge = toBadge(view, state);
   const headline = stage?.headline ?? state.headline(view);
   return { ...base, badge, headline, brief: stage?.brief, effect, goOn: stage?.goOn };
 }
 
 function diagnoseProblems(view: ClusterView, state: StateDefinition, notes: readonly string[]): Diagnosis {
-  const badge: Badge = { label: state.label, level: state.level, reason: state.reason };
+  const badge = toBadge(view, state);
   const problems = rankProblems(view, state.id);
   const [first] = problems;
   // If requests fail or a voter is lost, the state describes the effect better than the problem does.

@@ -16,13 +16,17 @@ export const badgeLabels = [
   'HEALTHY',
 ] as const;
 
+export type StateColor = 'red' | 'orange' | 'green' | 'blue' | 'gray';
+
 export type Badge = {
   readonly label: (typeof badgeLabels)[number];
   readonly level: Level;
   readonly reason?: string | undefined;
+  /** Decided by `pickStateColor`. The label and the level do not imply it. */
+  readonly color: StateColor;
 };
 
-export type StateDefinition = Badge & {
+export type StateDefinition = Omit<Badge, 'color'> & {
   readonly applies: (view: ClusterView) => boolean;
   /** Checks and causes that explain this state name it by this id. */
   readonly id?: ClusterStateId;
@@ -32,6 +36,12 @@ export type StateDefinition = Badge & {
   readonly headline: (view: ClusterView) => string;
   /** Describes the requests that still work. */
   readonly stillWorks: string | ((view: ClusterView) => string);
+  /** Whether the state itself shows that clients are affected now. An `outage` always does. */
+  readonly affectsClients?: (view: ClusterView) => boolean;
+  /** Whether the state is due to etcdoc's own connection, and so says nothing about clients. */
+  readonly isUnobserved?: (view: ClusterView) => boolean;
+  /** The cluster itself is healthy, or its downtime is planned. */
+  readonly isInformational?: true;
   /** Describes the requests that fail. The alert of `check` gives the start time. */
   readonly outage?: { readonly text: string; readonly check: CheckId } | undefined;
 };

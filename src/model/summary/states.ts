@@ -17,6 +17,7 @@ import {
 } from '../view/quorum.ts';
 import { assessService, describeService } from '../view/service.ts';
 import type { Alarm, ClusterView } from '../view/view.ts';
+import { pickStateColor } from './impact.ts';
 import type { Badge, StateDefinition } from './state-definition.ts';
 import { assessCluster } from './verdict.ts';
 
@@ -45,6 +46,7 @@ const clusterStates: readonly StateDefinition[] = [
     level: 'critical',
     // Without a member list, these members could be cut off from a majority that still accepts writes.
     applies: (view) => listLeaderlessEndpoints(view).length > 0,
+    affectsClients: () => true,
     keepsHeadline: true,
     headline: (view) => `${describeLeaderlessEndpoints(view)}.`,
     stillWorks: 'No writes or logins through these endpoints. The member list needs a login, so quorum is unknown.',
@@ -55,6 +57,8 @@ const clusterStates: readonly StateDefinition[] = [
     // A member that rejects our credentials has responded.
     applies: (view) => view.members.every(({ access }) => access === 'down') && findDenialReason(view) === undefined,
     id: 'unreachable',
+    affectsClients: (view) => !failsOnlyLocally(view),
+    isUnobserved: failsOnlyLocally,
     headline: () => 'All members are unreachable.',
     stillWorks: (view) =>
       assessService(view) === 'no-connection' ? describeService(view) : 'The state of etcd is unknown.',
@@ -129,6 +133,8 @@ const clusterStates: readonly StateDefinition[] = [
       healthy + unknown < needed &&
       !members.some(({ sample }) => isUnobservable(sample)),
     id: 'too-few-voters',
+    // A leader that stays in office has a majority, even if etcdoc cannot reach it.
+    affectsClients: ({ quorum }) => quorum.state !== 'ok',
     keepsHeadline: true,
     headline: ({ quorum: { healthy, voters, needed } }) =>
       `Only ${healthy} of ${voters} voters ${plural(healthy, 'is', 'are')} healthy, ${needed} needed.`,
@@ -137,6 +143,7 @@ const clusterStates: readonly StateDefinition[] = [
   {
     label: 'MAINTENANCE',
     level: 'ok',
+    isInformational: true,
     // Listed before the states that a planned reboot alone would trigger.
     applies: (view) => findActiveMaintenance(view) !== undefined && isHealthyExceptReboot(view),
     headline: () => 'Nodes are in maintenance.',
@@ -165,19 +172,18 @@ const clusterStates: readonly StateDefinition[] = [
   },
   {
     label: 'UNHEALTHY',
-    // Red is reserved for problems that affect clients.
     level: 'warning',
     applies: (view) => assessCluster(view).verdict === 'unhealthy',
     id: 'unhealthy',
     headline: () => 'A check has failed.',
-    stillWorks: describeService,
+    stillWorks: describeServiceAndTolerance,
   },
   {
     label: 'DEGRADED',
     level: 'warning',
     applies: (view) => assessCluster(view).verdict === 'degraded',
     headline: () => 'A check has failed.',
-    stillWorks: describeService,
+    stillWorks: describeServiceAndTolerance,
   },
   {
     label: 'UNKNOWN',
@@ -221,6 +227,7 @@ const clusterStates: readonly StateDefinition[] = [
   {
     label: 'NOTICE',
     level: 'unknown',
+    isInformational: true,
     applies: ({ fallbackReason }) => fallbackReason !== undefined,
     keepsHeadline: true,
     headline: () => "Only one member's metrics are visible. They show no problem.",
@@ -229,12 +236,25 @@ const clusterStates: readonly StateDefinition[] = [
   {
     label: 'NOTICE',
     level: 'unknown',
+    isInformational: true,
     applies: ({ causes }) => causes.some((cause) => findCauseDefinition(cause)?.states?.includes('notice')),
     id: 'notice',
     headline: () => 'The cluster is healthy, but needs attention.',
     stillWorks: 'The cluster itself is healthy.',
   },
 ];
+
+/** Adds "6/7 members up. Tolerates 2 more failures." if members are missing and the others are known to serve. */
+function describeServiceAndTolerance(view: ClusterView): string {
+  const { members, quorum, kubernetes } = view;
+  const up = members.filter(({ access }) => access !== 'down').length;
+  // The nodes that a kubeconfig shows are not the member list.
+  const isCountKnown = areMembersKnown(view) && kubernetes === undefined && quorum.unknown === undefined;
+  const hasUnobservable = members.some(({ sample }) => isUnobservable(sample));
+  if (up === members.length || !isCountKnown || hasUnobservable || quorum.canLose === 0) return describeService(view);
+  const tolerance = `Tolerates ${plural(quorum.canLose, '# more failure')}.`;
+  return `${describeService(view)} ${up}/${members.length} members up. ${tolerance}`;
+}
 
 /** A member that only its peers can reach still votes, so the margin is unknown. */
 function describeMargin({ causes, members }: ClusterView): string {
@@ -243,6 +263,12 @@ function describeMargin({ causes, members }: ClusterView): string {
       access === 'down' && causes.some(({ cause, subject }) => cause === 'partition' && subject === id),
   );
   return hidden ? `Clients cannot reach ${hidden.label} from here.` : 'If one more voter fails, writes stop.';
+}
+
+/** Whether every error could be due to etcdoc's own host, addresses or certificates. */
+function failsOnlyLocally({ members, endpoints }: ClusterView): boolean {
+  const errors = [...members.map(({ sample }) => sample.statusError), ...endpoints.map(({ error }) => error)];
+  return errors.every((error) => error?.kind === 'local' || error?.kind === 'address' || error?.kind === 'tls');
 }
 
 const canSeeCluster = (view: ClusterView): boolean =>
@@ -260,13 +286,15 @@ function hasAlarm(type: Alarm['type']) {
   return ({ alarms }: ClusterView): boolean => alarms.some((alarm) => alarm.type === type);
 }
 
-export function getBadge(view: ClusterView): Badge {
-  const { label, level, reason } = findClusterState(view) ?? healthyBadge;
-  return { label, level, reason };
+export const getBadge = (view: ClusterView): Badge => toBadge(view, findClusterState(view));
+
+/** `state` is undefined for a healthy cluster. */
+export function toBadge(view: ClusterView, state: StateDefinition | undefined): Badge {
+  const color = pickStateColor(view, state);
+  if (state === undefined) return { label: 'HEALTHY', level: 'ok', color };
+  return { label: state.label, level: state.level, reason: state.reason, color };
 }
 
 /** The worst state that applies. Returns undefined for a healthy cluster. */
 export const findClusterState = (view: ClusterView): StateDefinition | undefined =>
   clusterStates.find(({ applies }) => applies(view));
-
-export const healthyBadge: Badge = { label: 'HEALTHY', level: 'ok' };

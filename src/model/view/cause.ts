@@ -94,6 +94,8 @@ export type Cause = {
   readonly brief?: string | undefined;
   /** Says what still works and what is at risk. Undefined if the cluster state makes that clear. */
   readonly effect?: string | undefined;
+  /** Whether the evidence shows that clients are affected now, beyond what its findings show. */
+  readonly affectsClients?: boolean | undefined;
   /** The reasons in short sentences, the strongest first. */
   readonly why: readonly string[];
   /** The immediate steps, in order. */

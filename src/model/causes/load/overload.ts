@@ -63,6 +63,7 @@ function explainOverload(
       ? `${member.label} is busy with large reads: it sends ${formatBytes(sent)}/s to clients.`
       : `${member.label} is overloaded${writer ? `: ${describeWriter(writer)}` : ''}.`,
     brief: `${member.label} is ${hasLargeReads ? 'busy with large reads' : 'overloaded'}`,
+    affectsClients: isSlow && isLeader,
     effect: isSlow
       ? 'Reads and writes work, but requests take longer than 100 ms.'
       : 'Reads and writes work. That rate exceeds a gigabit link.',

@@ -3,6 +3,7 @@ import { getPeerHost } from '../../commands/endpoint.ts';
 import type { Reading } from '../../core/reading.ts';
 import { isBreached } from '../../core/severity.ts';
 import { onHost } from '../../core/step.ts';
+import { countsTowardsQuorum } from '../../view/quorum.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type CauseContext, type CauseDefinition, slowLeaderChecks } from '../cause-definition.ts';
 import { findMaxIfHealthy, getFindings } from '../evidence.ts';
@@ -30,6 +31,7 @@ export const slowNetwork: CauseDefinition = {
       ...locateSlowLinks(context, slow, links),
       confidence: observations < 2 ? 'low' : observations < 4 || isDiskSlow ? 'medium' : 'high',
       cpuSymptom: 'slow peer round trips',
+      affectsClients: isQuorumDistant(context, slow),
       effect: 'Reads and writes work, but every write needs a round trip.',
       support,
       severity: slow.some(({ rtt }) => rtt.level === 'critical') ? 'critical' : 'warning',
@@ -60,6 +62,14 @@ function listLinks({ view }: CauseContext): Link[] {
       return rtt?.value === undefined ? [] : [{ from, to, rtt }];
     }),
   );
+}
+
+/** Whether the leader needs a link with a critical RTT to reach a majority. */
+function isQuorumDistant({ view: { leader, quorum } }: CauseContext, slow: readonly Link[]): boolean {
+  const distant = slow.filter(
+    ({ from, to, rtt }) => from.id === leader.id && rtt.level === 'critical' && countsTowardsQuorum(to),
+  );
+  return distant.length > 0 && quorum.healthy + (quorum.unknown ?? 0) - distant.length < quorum.needed;
 }
 
 /** Names the slow link, or the member that all slow links share. */

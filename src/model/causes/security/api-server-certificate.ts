@@ -49,6 +49,7 @@ export function explainApiServerExpiry(
     ...base,
     headline: apiServerRejectedHeadline,
     brief: "The API server's client certificate has expired",
+    affectsClients: true,
     effect: 'An API server with this certificate can neither read nor write.',
     consequences: ['leases-stale', ...(findExpiredClient(context) ? (['log-warning'] as const) : [])],
     steps: [...base.steps, 'If the API server does not reconnect, restart it'],

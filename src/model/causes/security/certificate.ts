@@ -64,6 +64,7 @@ function explainTlsErrors(context: CauseContext): PossibleCause | undefined {
     severity: isUnreachable ? 'critical' : undefined,
     headline: capitalize(headline, [...names, 'etcdoc', "etcdoc's"]),
     effect,
+    affectsClients: code === 'client-cert-expired' && sharesExpiredFile(context),
     dont,
     support: [
       ...getFindings(context, ['cert-expiry']).filter(hasExpired),

@@ -53,6 +53,7 @@ function explainDivergence(context: CauseContext): PossibleCause | [] {
     headline: outlier
       ? `${outlier.label} holds different data than the other members.`
       : `${joinLabels(diverged)} hold different data.`,
+    affectsClients: true,
     effect: 'Clients get different results depending on the member.',
     dont: outlier ? 'take another voter down, or make it the leader' : 'take a voter down',
     support: diverged.flatMap(({ id }) => getFindings(context, ['revision-lag'], id)),

@@ -31,6 +31,7 @@ export const defragmentation: CauseDefinition = {
       confidence: 'high',
       headline: `${brief}: ${plural(members, 'its', 'their')} clients wait until that finishes.`,
       brief,
+      affectsClients: members.some(({ id }) => id === context.view.leader.id),
       effect: `Requests through ${joinLabels(members)} are blocked.`,
       dont: 'restart it, or take another member down',
       support,

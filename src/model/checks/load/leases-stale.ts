@@ -23,6 +23,7 @@ export const leasesStaleCheck: Check = {
   title: 'Kubernetes leases not renewed',
   diagnostic: 'clients',
   inputs: "the leases of the API servers, scheduler, controller manager and the members' nodes; the revision",
+  clientImpact: 'failure',
   effect: 'Kubernetes is not writing to etcd.',
   evaluate: (facts, { moment }) => {
     const seconds = measureLeaseAge(moment.sample);

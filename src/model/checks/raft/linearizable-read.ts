@@ -8,6 +8,8 @@ export const linearizableReadCheck: Check = {
   title: 'linearizable read',
   tags: ['heartbeat', 'election', 'slow-leader'],
   diagnostic: 'health',
+  // A read that failed has no duration.
+  clientImpact: ({ value }) => (value === undefined ? 'failure' : 'delay'),
   effect: 'Linearizable reads through it fail or are slow.',
   chart: 'answer-time',
   inputs: 'linearizableReadSeconds',

@@ -1,7 +1,7 @@
 import type { Unit } from '../../../util/format.ts';
 import type { CheckId } from '../../core/check-id.ts';
 import type { DiagnosticId } from '../../core/diagnostic.ts';
-import type { CheckTag, ProblemTraits } from '../../core/traits.ts';
+import type { CheckTag, ClientImpact, ProblemTraits } from '../../core/traits.ts';
 import type { MetricQuery } from '../query.ts';
 
 /** The definition of a metric, shared by the parser, the screen, the checks, /metrics and the docs. */
@@ -59,6 +59,11 @@ export type CheckTraits = ProblemTraits & {
   readonly tags?: readonly CheckTag[] | undefined;
   /** The impact on clients. */
   readonly effect?: string | undefined;
+  /** Set if a finding is evidence that clients are affected. It decides the color of the cluster's state. */
+  readonly clientImpact?:
+    | ClientImpact
+    | ((finding: { readonly value?: number | undefined }) => ClientImpact)
+    | undefined;
   /** How long the finding must last before it becomes an alert. Defaults to 0. */
   readonly forSeconds?: number | undefined;
   /** The daemon reports a warning only once it outlasts the window, which a few slow observations cannot cause. */

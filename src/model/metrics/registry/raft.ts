@@ -62,6 +62,7 @@ export const raftMetrics = {
     levels: { warning: 100, critical: 1000 },
     check: {
       id: 'proposals-pending',
+      clientImpact: 'delay',
       tags: ['request', 'load', 'slow-leader'],
       diagnostic: 'disk',
       remedy: "Check the leader's disk and the write load: proposals arrive faster than they are committed.",
@@ -77,6 +78,7 @@ export const raftMetrics = {
     levels: { warning: 0.1, critical: 5, minEvents: 5 },
     check: {
       id: 'proposals-failed',
+      clientImpact: 'failure',
       tags: ['request', 'slow-leader'],
       diagnostic: 'logs',
       effect: 'Some writes fail.',

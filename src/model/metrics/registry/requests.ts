@@ -32,6 +32,7 @@ export const requestMetrics = {
     levels: { warning: 0.01, critical: 0.05, minEvents: 5 },
     check: {
       id: 'grpc-failed',
+      clientImpact: 'failure',
       tags: ['request', 'server-error'],
       diagnostic: 'logs',
       effect: 'Some requests fail.',
@@ -56,6 +57,7 @@ export const requestMetrics = {
     levels: { warning: 0.15, critical: 3 },
     check: {
       id: 'grpc-slow',
+      clientImpact: 'delay',
       tags: ['request', 'load', 'slow-leader'],
       diagnostic: 'clients',
       chart: 'slow-requests',

@@ -115,6 +115,7 @@ export const diskMetrics = {
     levels: { warning: 0.01, critical: 0.5 },
     check: {
       id: 'wal-fsync-p99',
+      clientImpact: 'delay',
       tags: ['latency'],
       diagnostic: 'disk',
       chart: 'fsync',
@@ -133,6 +134,7 @@ export const diskMetrics = {
     levels: { warning: 0.025, critical: 0.25 },
     check: {
       id: 'backend-commit-p99',
+      clientImpact: 'delay',
       tags: ['latency'],
       diagnostic: 'disk',
       chart: 'commit',
