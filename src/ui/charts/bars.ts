@@ -6,17 +6,17 @@ import { findBreachedLevel, getMetricLevels, hasThresholds } from '../../model/m
 import type { Trend, TrendRequest } from '../../model/metrics/trends.ts';
 import { isRebooting } from '../../model/view/reboots.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
-import { clamp } from '../../util/math.ts';
 import type { Display, PaneContext, Span, Tone } from '../pane.ts';
-import { span } from '../widgets/row.ts';
-import { countBuckets, scaleValue, type TimeScale, type ValueScale } from './scales.ts';
+import { type ChartColumn, drawColumns } from './columns.ts';
+import { countBuckets, type TimeScale } from './time-scale.ts';
+import { getHeight, stepsPerRow, type ValueScale } from './value-scales.ts';
 
 /** The history of one member's metric, with the data that colors its bars. */
 export type Bars = {
   readonly trend: Trend;
   readonly levels: Levels;
   readonly breaches: readonly Breach[];
-  /** Failed polls are red from this time on (epoch ms). */
+  /** Failed polls are critical from this time on (epoch ms). */
   readonly downSince: number;
 };
 
@@ -39,28 +39,15 @@ export function selectBars(context: PaneContext, member: MemberView, source: Bar
 export const hasNoBars = ({ trend }: Bars): boolean =>
   trend.values.findLast((value) => value !== undefined) === undefined && !trend.failed.includes(true);
 
-/** Draws bars that are `rows` high, top row first. A measured zero still gets the lowest glyph. */
-export function drawBars(bars: Bars, time: TimeScale, scale: ValueScale, rows: number, { glyphs }: Display): Span[][] {
+/** Draws bars on a scale, top row first. */
+export function drawBars(bars: Bars, time: TimeScale, scale: ValueScale, display: Display): Span[][] {
   const { values, failed } = bars.trend;
-  // A single row keeps healthy values low, so that the rows of a table do not touch.
-  const thresholdHeight = rows === 1 ? 0.25 : 0.5;
-  const lines = Array.from({ length: rows }, (): { text: string; tone: Tone }[] => [{ text: '', tone: 'plain' }]);
-  values.forEach((value, bucket) => {
-    // The oldest bucket can be cut off at the left edge.
-    const columns = Math.min(time.stretch, time.columns - (values.length - 1 - bucket) * time.stretch);
-    const isGap = value === undefined || failed[bucket];
-    const eighths = isGap ? 0 : Math.max(1, Math.ceil(scaleValue(value, scale, thresholdHeight) * rows * 8));
-    const tone = eighths > 0 || failed[bucket] ? pickBucketTone(bars, bucket, time) : 'plain';
-    for (let row = 0; row < rows; row++) {
-      const below = (rows - 1 - row) * 8;
-      const glyph = failed[bucket] && below === 0 ? failedGlyph : ramps[glyphs].charAt(clamp(eighths - below, 0, 8));
-      const run = lines[row]?.at(-1);
-      // A blank has no color, so it never splits a run.
-      if (run && (glyph === ' ' || run.tone === tone)) run.text += glyph.repeat(columns);
-      else lines[row]?.push({ text: glyph.repeat(columns), tone });
-    }
+  const buckets = values.map((value, bucket): ChartColumn => {
+    if (failed[bucket]) return { height: 0, sign: failedGlyph, tone: pickBucketTone(bars, bucket, time) };
+    if (value === undefined) return undefined;
+    return { height: getHeight(value, scale), tone: pickBucketTone(bars, bucket, time) };
   });
-  return lines.map((runs) => runs.filter(({ text }) => text !== '').map(({ text, tone }) => span(text, tone)));
+  return drawColumns(buckets, time, scale.steps / stepsPerRow, display);
 }
 
 /** A bar has an alert's color only if it is over the threshold and the alert fired, so colors agree with the badge. */
@@ -73,8 +60,6 @@ function pickBucketTone({ trend, levels, breaches, downSince }: Bars, bucket: nu
   const breach = breaches.find(({ since, until }) => since < to && until >= from);
   return breach === undefined ? 'spike' : breach.isCritical ? severity : 'warning';
 }
-
-const ramps: Readonly<Record<Display['glyphs'], string>> = { ascii: ' __..::##', block: ' ▁▂▃▄▅▆▇█' };
 
 /** The slow observations that raise an alert come shortly before it. */
 const leadSeconds = 15;
@@ -100,7 +85,7 @@ function listBreaches(view: ClusterView, member: MemberView, source: BarSource, 
   return [{ since, until: forever, isCritical: level === 'critical' }, ...alerted];
 }
 
-/** Failed polls are red only during an outage that is still going on and is not planned. */
+/** Failed polls are critical only during an outage that is still going on and is not planned. */
 function findDownSince(view: ClusterView, member: MemberView): number {
   const isDown = member.access === 'down' && isBreached(member.level) && !isRebooting(view, member);
   if (!isDown) return forever;

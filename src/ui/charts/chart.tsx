@@ -1,31 +1,60 @@
+import { Box } from 'ink';
 import type { ReactElement } from 'react';
 import { isInRegistry } from '../../model/metrics/custom-metrics.ts';
 import { capitalize } from '../../util/strings.ts';
+import { orderMembers } from '../members/order.ts';
 import type { PaneContext } from '../pane.ts';
-import { getChart, type PlacedChart } from './charts.ts';
-import { LineChart, selectDatabase, selectMemberSeries, selectReads, selectWrites } from './line-chart.tsx';
-import { StripChart, selectStrips } from './strip-chart.tsx';
+import type { PaneId } from '../state.ts';
+import { getChart, hasAnyMetrics, type PlacedChart } from './charts.ts';
+import { LineChart, selectDatabase, selectMemberLines } from './line-chart.tsx';
+import { RateChart, selectReads, selectWrites } from './rate-chart.tsx';
+import { type MetricChart, StripChart, selectStrips } from './strip-chart.tsx';
 
-/** The minimum height at which writes and reads each get a chart. */
-export const minRowsForReads = 11;
+/** The height of a rate or a line, including its title. */
+export const minChartRows = 4;
+
+/** From this height on, writes and reads each get a chart, with a blank line between them. */
+export const minRowsForReads = 10;
 
 export function Chart({ context, placed }: { context: PaneContext; placed: PlacedChart }): ReactElement {
-  const { view, state, rows } = context;
-  const { metric, title } = getChart(view, placed.chart);
-  if (metric !== undefined) {
-    // A metric from the config file keeps the user's spelling.
-    const chart = { pane: placed.pane, metric, title: isInRegistry(metric) ? capitalize(title) : title };
-    const member = state.zoomed ? view.members.find(({ id }) => id === state.selectedId) : undefined;
-    if (member) return <LineChart {...selectMemberSeries(context, chart, member)} />;
-    return <StripChart {...selectStrips(context, chart)} />;
-  }
+  const { metric, title } = getChart(context.view, placed.chart);
+  // A metric from the config file keeps the user's spelling.
+  if (metric !== undefined)
+    return renderMetric(context, {
+      pane: placed.pane,
+      metric,
+      title: isInRegistry(metric) ? capitalize(title) : title,
+    });
   if (placed.chart === 'database') return <LineChart {...selectDatabase(context, placed.pane)} />;
-  if (rows < minRowsForReads) return <LineChart {...selectWrites(context, placed.pane, true)} />;
-  const writesRows = Math.floor(rows / 2);
+  return renderLoad(context, placed.pane);
+}
+
+/** A zoomed chart has a line for the selected member, or for each member if they fit. */
+function renderMetric(context: PaneContext, chart: MetricChart): ReactElement {
+  const { view, state, rows } = context;
+  const selected = view.members.filter(({ id }) => id === state.selectedId);
+  const members = selected.length > 0 ? selected : orderMembers(view, state);
+  const fitsLines = members.length > 0 && rows >= members.length * minChartRows;
+  if (!state.zoomed || !fitsLines) return <StripChart {...selectStrips(context, chart)} />;
   return (
     <>
-      <LineChart {...selectWrites({ ...context, rows: writesRows }, placed.pane, false)} />
-      <LineChart {...selectReads({ ...context, rows: rows - writesRows })} />
+      {selectMemberLines(context, chart, members).map(({ id, ...line }) => (
+        <LineChart key={id} {...line} />
+      ))}
+      {rows % members.length > 0 && <Box height={rows % members.length} />}
+    </>
+  );
+}
+
+function renderLoad(context: PaneContext, pane: PaneId): ReactElement {
+  const { view, rows } = context;
+  if (rows < minRowsForReads || !hasAnyMetrics(view)) return <RateChart {...selectWrites(context, pane, true)} />;
+  const readsRows = Math.floor((rows - 1) * 0.45);
+  return (
+    <>
+      <RateChart {...selectWrites({ ...context, rows: rows - 1 - readsRows }, pane, false)} />
+      <Box height={1} />
+      <RateChart {...selectReads({ ...context, rows: readsRows })} />
     </>
   );
 }

@@ -7,7 +7,7 @@ import { measureWidth } from '../../text/width.ts';
 import type { PaneContext } from '../pane.ts';
 import type { PaneId, UiState } from '../state.ts';
 import { sanitize } from '../widgets/row.ts';
-import { fitTimeScale, maxSpanSeconds, type TimeScale } from './scales.ts';
+import { fitTimeScale, maxSpanSeconds, type TimeScale } from './time-scale.ts';
 
 type ChartDefinition = {
   readonly title: string;
@@ -54,11 +54,14 @@ const defaultCharts: readonly ChartId[] = [
 
 /** Assigns charts to the four chart panes. The main chart is the user's choice, or else follows the current problem. */
 export function placeCharts(view: ClusterView, diagnosis: Diagnosis, state: UiState): readonly PlacedChart[] {
-  const hasMetrics = view.members.some(({ access }) => access === 'full' || access === 'metrics-only');
+  const hasMetrics = hasAnyMetrics(view);
   const main = state.chart ?? diagnosis.chart;
   const others = defaultCharts.filter((id) => id !== main && (hasMetrics || charts[id].withoutMetrics));
   return chartPanes.map((pane, index) => ({ pane, chart: others[index - 1] ?? main }));
 }
+
+export const hasAnyMetrics = ({ members }: ClusterView): boolean =>
+  members.some(({ access }) => access === 'full' || access === 'metrics-only');
 
 /** Returns the next chart. After the last one, the main chart follows the current problem again. */
 export function pickNextChart(view: ClusterView, chart: AnyChart | undefined): AnyChart | undefined {

@@ -2,97 +2,77 @@ import { isDeepStrictEqual } from 'node:util';
 import { plot } from 'asciichart';
 import { memo, type ReactElement } from 'react';
 import { isBreached } from '../../model/core/severity.ts';
-import { type AnyMetricId, getMetric, getReading } from '../../model/metrics/custom-metrics.ts';
+import { getMetric, getReading } from '../../model/metrics/custom-metrics.ts';
 import type { MemberView } from '../../model/view/view.ts';
-import { formatBytes, formatPerSecond, formatRatio, type Unit } from '../../util/format.ts';
+import { formatBytes, formatRatio, type Unit } from '../../util/format.ts';
+import { clamp } from '../../util/math.ts';
 import { type Area, type Display, type Line, type PaneContext, pickArea, type Span, type Tone } from '../pane.ts';
 import type { PaneId } from '../state.ts';
-import { formatRounded, formatWithUnit, isIdle } from '../widgets/format.ts';
+import { formatCoarseAge, formatRounded, formatWithUnit } from '../widgets/format.ts';
 import { Lines } from '../widgets/lines.tsx';
 import { appendDetails, cell, drawTitle, row, sanitize, span, type TitleDetail } from '../widgets/row.ts';
-import { selectTimeScale } from './charts.ts';
-import {
-  type BucketValues,
-  countBuckets,
-  fitLinearScale,
-  scaleValue,
-  spreadBuckets,
-  type TimeScale,
-} from './scales.ts';
+import { type Series, selectSeries } from './series.ts';
 import type { MetricChart } from './strip-chart.tsx';
+import { spreadBuckets } from './time-scale.ts';
+import { type BucketValues, findHighest, fitRange, type ValueRange } from './value-scales.ts';
 
-export type LineChartProps = {
+type LineChartProps = PlotProps & { readonly title: readonly Span[] };
+
+type PlotProps = {
   readonly area: Area;
-  /** The lines above the plot. */
-  readonly heading: readonly (readonly Span[])[];
   readonly series: Series;
-};
-
-export type Series = {
-  /** The values of one or more members, which are combined bucket by bucket. */
-  readonly parts: readonly BucketValues[];
-  readonly combine: 'sum' | 'max';
-  readonly time: TimeScale;
-  readonly unit: Unit;
-  /** The top of the scale. Without it, the scale fits the values. */
-  readonly max?: number | undefined;
+  /** Without it, the range fits the values. */
+  readonly range?: ValueRange | undefined;
   readonly tone: Tone;
 };
 
-/** Keeps a few requests per second from filling the chart. */
-const minRateScale = 5;
-
-/** Plots one series from zero. The plot is redrawn only when a bucket closes, and the heading with every sample. */
-export const LineChart = memo(function LineChart({ area, heading, series }: LineChartProps): ReactElement {
+/** Plots one series as a line. The plot is redrawn only when a bucket closes, and the title with every sample. */
+export const LineChart = memo(function LineChart({ area, title, ...plotProps }: LineChartProps): ReactElement {
   return (
     <>
-      <Lines area={{ ...area, rows: heading.length }} lines={heading.map((spans) => row(area.columns, spans))} />
-      <Plot area={{ ...area, rows: area.rows - heading.length }} series={series} />
+      <Lines area={{ ...area, rows: 1 }} lines={[row(area.columns, title)]} />
+      <Plot area={{ ...area, rows: area.rows - 1 }} {...plotProps} />
     </>
   );
 }, isDeepStrictEqual);
 
-export const Plot = memo(function Plot({ area, series }: Omit<LineChartProps, 'heading'>): ReactElement {
-  return <Lines area={area} lines={drawPlot(series, area)} />;
+const Plot = memo(function Plot(props: PlotProps): ReactElement {
+  return <Lines area={props.area} lines={drawPlot(props)} />;
 }, isDeepStrictEqual);
 
-export function drawPlot(series: Series, { rows, columns, display }: Area): Line[] {
-  const { time, unit, tone } = series;
-  const values = combineParts(series);
-  const max = series.max ?? fitLinearScale(values, unit === 'perSecond' ? minRateScale : 0).max;
-  const maxLabel = formatRounded(max, unit === 'perSecond' ? 'count' : unit);
-  const levels = spreadBuckets(roundToRows(values, max, rows, unit === 'perSecond'), time);
-  const getRowText = plotLevels(levels, display);
+export function drawPlot({ area: { rows, columns, display }, series, range, tone }: PlotProps): Line[] {
+  const { values, time, unit } = series;
+  if (findHighest(values) === undefined) return [];
+  const { min, max } = range ?? fitRange(values, unit);
+  const toLevel = (value: number | undefined) => {
+    const level = Math.round((((value ?? Number.NaN) - min) / (max - min)) * (rows - 1));
+    return Number.isNaN(level) ? undefined : clamp(level, 0, rows - 1);
+  };
+  const getRowText = plotLevels(spreadBuckets(values.map(toLevel), time), display);
+  const labels = new Map([
+    [0, formatLimit(min, unit)],
+    [rows - 1, formatLimit(max, unit)],
+  ]);
   return Array.from({ length: rows }, (_, index) => {
     const level = rows - 1 - index;
-    const label = level === 0 ? '0' : index === 0 ? maxLabel : '';
-    return row(columns, [cell(`${label} `, columns - time.columns, 'dim', 'right'), span(getRowText(level), tone)]);
+    const label = cell(`${labels.get(level) ?? ''} `, columns - time.columns, 'dim', 'right');
+    return row(columns, [label, span(getRowText(level), tone)]);
   });
 }
 
-/**
- * A line stays on its row until the value is most of a row away, so a steady value between two rows does not zigzag. A
- * rate is on the base row only if it is zero, because a low rate must not look like an outage.
- */
-function roundToRows(values: BucketValues, max: number, rows: number, isRate: boolean): BucketValues {
-  let level: number | undefined;
-  return values.map((value) => {
-    if (value === undefined || Number.isNaN(value)) return undefined;
-    const exact = scaleValue(value, { max }) * (rows - 1);
-    if (!level || exact === 0 || Math.abs(exact - level) > 0.8) level = Math.round(exact);
-    if (isRate && exact > 0) level = Math.max(1, level);
-    return level;
-  });
-}
+const prefixes = { bytes: ['B', 'K', 'M', 'G', 'T'], count: ['', 'k', 'M', 'G', 'T'] } as const;
 
-function combineParts({ parts, combine }: Series): BucketValues {
-  const totals = new Array<number | undefined>(parts[0]?.length ?? 0).fill(undefined);
-  for (const values of parts)
-    values.forEach((value, bucket) => {
-      const total = totals[bucket] ?? 0;
-      if (value !== undefined) totals[bucket] = combine === 'sum' ? total + value : Math.max(total, value);
-    });
-  return totals;
+/** The ends of a narrow range need three digits to differ. */
+function formatLimit(value: number, unit: Unit): string {
+  if (value === 0) return '0';
+  const toDigits = (scaled: number) => String(Number(scaled.toPrecision(scaled < 1000 ? 3 : 4)));
+  if (unit === 'ratio' || unit === 'cores') return `${toDigits(value * 100)}%`;
+  if (unit === 'seconds' && value < 1) return `${toDigits(value * 1000)}ms`;
+  if (unit === 'seconds') return value < 1000 ? `${toDigits(value)}s` : formatRounded(value, unit);
+  const isBytes = unit === 'bytes' || unit === 'bytesPerSecond';
+  const base = isBytes ? 1024 : 1000;
+  const power = clamp(Math.floor(Math.log(value) / Math.log(base) + 1e-9), 0, 4);
+  return toDigits(value / base ** power) + prefixes[isBytes ? 'bytes' : 'count'][power];
 }
 
 /** asciichart reserves these columns for its own axis. */
@@ -123,41 +103,32 @@ function plotLevels(levels: BucketValues, { glyphs }: Display): (level: number) 
   };
 }
 
-/** `showsReads` adds the read rate to the title, for screens without a reads chart. */
-export function selectWrites(context: PaneContext, pane: PaneId, showsReads: boolean): LineChartProps {
-  const { view, columns } = context;
-  const baseline = isIdle(context) ? undefined : view.baselineWritesPerSecond;
-  const details: TitleDetail[] = [
-    { variants: baseline === undefined ? [] : [`usually ${formatPerSecond(baseline)}`], tone: 'dim' },
-    { variants: showsReads ? [`Reads ${formatRate(view.totals.rangesPerSecond)}`] : [], tone: 'plain' },
-  ];
-  const title = [...drawTitle(context, pane, 'Writes'), span(' '), drawWriteRate(context)];
-  // Every member applies all writes.
-  const series = selectSeries(context, 'writesPerSecond', view.members);
-  return { area: pickArea(context), heading: [appendDetails(title, details, columns)], series };
-}
-
-export function selectReads(context: PaneContext): LineChartProps {
-  const title = [span('    Reads', 'bold'), span(` ${formatRate(context.view.totals.rangesPerSecond)}`)];
-  // Each member counts the reads that it served.
-  const series = { ...selectSeries(context, 'rangesPerSecond', context.view.members), combine: 'sum' as const };
-  return { area: pickArea(context), heading: [[], title], series };
-}
-
-/** The rate covers ten seconds, so it would still show writes for a while after they have stopped. */
-export function drawWriteRate(context: PaneContext): Span {
-  if (context.diagnosis.badge.label === 'NO WRITES') return span('failing', 'critical');
-  return span(isIdle(context) ? 'idle' : formatRate(context.view.totals.writesPerSecond));
-}
-
-export const formatRate = (rate: number | undefined): string => (rate === undefined ? '-' : formatPerSecond(rate));
-
-/** Shows the largest database against its quota. */
+/** Shows the largest database. The file never shrinks by itself, so its size is drawn only if that is the problem. */
 export function selectDatabase(context: PaneContext, pane: PaneId): LineChartProps {
-  const { view, state, columns } = context;
+  const { view, diagnosis } = context;
   const getSize = ({ readings }: MemberView) => readings.dbSizeBytes.value ?? -1;
   const [largest] = view.members.toSorted((a, b) => getSize(b) - getSize(a));
-  const { dbSizeBytes, quotaBytes, quotaUsedRatio, dbGrowthBytesPerSecond } = largest?.readings ?? {};
+  const { dbSizeBytes, dbInUseBytes, quotaUsedRatio } = largest?.readings ?? {};
+  if (largest === undefined || dbSizeBytes?.value === undefined) return selectDatabaseSize(context, pane, largest);
+  const isProblem = diagnosis.chart === 'database' || isBreached(quotaUsedRatio?.level ?? 'ok');
+  if (isProblem || dbInUseBytes?.value === undefined) return selectDatabaseSize(context, pane, largest);
+  const title = [...drawTitle(context, pane, 'Database in use'), span(` ${formatBytes(dbInUseBytes.value)}`)];
+  const age = largest.readings.secondsSinceCompaction.value;
+  const details: TitleDetail[] = [
+    { variants: [`of ${formatBytes(dbSizeBytes.value)} on disk`], tone: 'dim' },
+    { variants: age === undefined ? [] : [`compacted ${formatCoarseAge(age)} ago`], tone: 'dim' },
+  ];
+  return {
+    area: pickArea(context),
+    title: appendDetails(title, details, context.columns),
+    series: selectSeries(context, 'dbInUseBytes', [largest]),
+    tone: 'series',
+  };
+}
+
+/** A database that is nearly full is drawn against its quota. */
+function selectDatabaseSize(context: PaneContext, pane: PaneId, member: MemberView | undefined): LineChartProps {
+  const { dbSizeBytes, dbInUseBytes, quotaBytes, quotaUsedRatio, dbGrowthBytesPerSecond } = member?.readings ?? {};
   const [size, quota, used] = [dbSizeBytes?.value, quotaBytes?.value, quotaUsedRatio?.value];
   const level = quotaUsedRatio && isBreached(quotaUsedRatio.level) ? quotaUsedRatio.level : undefined;
   const share = quota === undefined || used === undefined ? '' : ` of ${formatBytes(quota)} (${formatRatio(used)})`;
@@ -168,32 +139,39 @@ export function selectDatabase(context: PaneContext, pane: PaneId): LineChartPro
   const growth = (dbGrowthBytesPerSecond?.value ?? 0) * 3600;
   const details: TitleDetail[] = [
     { variants: growth >= 1024 ? [`growing ${formatBytes(growth)}/h`] : [], tone: 'dim' },
+    { variants: dbInUseBytes?.value === undefined ? [] : [`${formatBytes(dbInUseBytes.value)} in use`], tone: 'dim' },
   ];
-  const series = selectSeries(context, 'dbSizeBytes', largest ? [largest] : []);
+  const isNearQuota = quota !== undefined && level !== undefined && !context.state.autoScale;
   return {
     area: pickArea(context),
-    heading: [appendDetails(title, details, columns)],
-    series: { ...series, max: state.autoScale ? undefined : quota, tone: level ?? 'series' },
+    title: appendDetails(title, details, context.columns),
+    series: selectSeries(context, 'dbSizeBytes', member ? [member] : []),
+    range: isNearQuota ? { min: 0, max: quota } : undefined,
+    tone: level ?? 'series',
   };
 }
 
-/** Shows one member's metric on a linear scale. */
-export function selectMemberSeries(context: PaneContext, chart: MetricChart, member: MemberView): LineChartProps {
-  const { view, display } = context;
+/** Shows each member's metric as a line. They share a range, so that they can be compared. */
+export function selectMemberLines(
+  context: PaneContext,
+  chart: MetricChart,
+  members: readonly MemberView[],
+): (LineChartProps & { readonly id: string })[] {
+  const { view, display, rows } = context;
   const { unit } = getMetric(view, chart.metric);
-  const { value, level } = getReading(member, chart.metric);
-  const tone: Tone | undefined = isBreached(level) ? level : undefined;
-  const title = sanitize(`${chart.title} of ${member.label}`, display);
-  return {
-    area: pickArea(context),
-    heading: [[...drawTitle(context, chart.pane, title), span(` ${formatWithUnit(value, unit)}`, tone)]],
-    series: { ...selectSeries(context, chart.metric, [member]), tone: tone ?? 'series' },
-  };
-}
-
-function selectSeries(context: PaneContext, metric: AnyMetricId, members: readonly MemberView[]): Series {
-  const time = selectTimeScale(context);
-  const request = { metric, columns: countBuckets(time), secondsPerColumn: time.bucketSeconds, isClosed: true };
-  const parts = members.map(({ id }) => context.trend({ ...request, memberId: id }).values);
-  return { parts, combine: 'max', time, unit: getMetric(context.view, metric).unit, tone: 'series' };
+  const lines = members.map((member) => {
+    const { value, level } = getReading(member, chart.metric);
+    const tone: Tone | undefined = isBreached(level) ? level : undefined;
+    const title = drawTitle(context, chart.pane, sanitize(`${chart.title} of ${member.label}`, display));
+    return {
+      id: member.id,
+      area: { ...pickArea(context), rows: Math.floor(rows / members.length) },
+      title: [...title, span(` ${formatWithUnit(value, unit)}`, tone)],
+      series: selectSeries(context, chart.metric, [member]),
+      tone: tone ?? ('series' as const),
+    };
+  });
+  const values = lines.flatMap(({ series }) => series.values);
+  const range = fitRange(values, unit);
+  return lines.map((line) => ({ ...line, range }));
 }

@@ -5,7 +5,7 @@ import { isBreached } from '../../model/core/severity.ts';
 import { type AnyMetricId, getMetric, getReading } from '../../model/metrics/custom-metrics.ts';
 import { findBreachedLevel, getMetricLevels } from '../../model/metrics/thresholds.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
-import { formatCount } from '../../util/format.ts';
+import { formatCount, type Unit } from '../../util/format.ts';
 import { pickVisibleMembers } from '../members/order.ts';
 import { type Area, type Line, type PaneContext, pickArea, type Span } from '../pane.ts';
 import type { PaneId } from '../state.ts';
@@ -14,13 +14,19 @@ import { Lines } from '../widgets/lines.tsx';
 import { appendDetails, cell, drawTitle, row, sanitize, span, type TitleDetail } from '../widgets/row.ts';
 import { type BarSource, type Bars, drawBars, hasNoBars, selectBars } from './bars.ts';
 import { selectTimeScale } from './charts.ts';
-import { findHighest, fitLinearScale, getThresholdScale, type TimeScale, type ValueScale } from './scales.ts';
+import type { TimeScale } from './time-scale.ts';
+import { findHighest, fitLinearScale, fitStripScale, stepsPerRow, type ValueScale } from './value-scales.ts';
 
 export type MetricChart = { readonly pane: PaneId; readonly metric: AnyMetricId; readonly title: string };
 
 type StripChartProps = { readonly area: Area; readonly title: readonly Span[]; readonly plot: StripPlot };
 
-type StripPlot = { readonly strips: readonly Strip[]; readonly time: TimeScale; readonly scale: ValueScale };
+type StripPlot = {
+  readonly strips: readonly Strip[];
+  readonly time: TimeScale;
+  readonly scale: ValueScale;
+  readonly unit: Unit;
+};
 
 /** `note` explains why a strip has no bars. */
 type Strip = { readonly label: string; readonly bars: Bars; readonly note: string | undefined };
@@ -35,19 +41,26 @@ export const StripChart = memo(function StripChart({ area, title, plot }: StripC
   );
 }, isDeepStrictEqual);
 
-export const Strips = memo(function Strips({ area, plot }: Omit<StripChartProps, 'title'>): ReactElement {
+const Strips = memo(function Strips({ area, plot }: Omit<StripChartProps, 'title'>): ReactElement {
   return <Lines area={area} lines={drawStrips(plot, area)} />;
 }, isDeepStrictEqual);
 
-function drawStrips({ strips, time, scale }: StripPlot, { columns, rows, display }: Area): Line[] {
-  const maxHeight = Math.floor(rows / Math.max(1, strips.length));
-  // With an even height, the threshold lies between two rows.
-  const height = maxHeight < 2 ? 1 : maxHeight - (maxHeight % 2);
-  return strips.flatMap(({ label, bars, note }) =>
-    drawBars(bars, time, scale, height, display).map((spans, index) => {
-      const isBase = index === height - 1;
-      const margin = cell(isBase ? sanitize(label, display) : '', columns - time.columns - 1);
-      return row(columns, [margin, span(' '), ...(isBase && note ? [span(note, 'dim')] : spans)]);
+function drawStrips({ strips, time, scale, unit }: StripPlot, { columns, display }: Area): Line[] {
+  const marginColumns = columns - time.columns - 1;
+  const threshold = scale.kind === 'log' ? scale.threshold : undefined;
+  // The threshold lies between two rows. Its label is on the upper one.
+  const thresholdRow = threshold && (scale.steps - threshold.step) / stepsPerRow - 1;
+  const thresholdLabel = threshold ? `>${formatRounded(threshold.value, unit)}` : '';
+  return strips.flatMap(({ label, bars, note }, position) =>
+    drawBars(bars, time, scale, display).map((spans, index, { length }) => {
+      if (index === length - 1)
+        return row(columns, [
+          cell(sanitize(label, display), marginColumns),
+          span(' '),
+          ...(note ? [span(note, 'dim')] : spans),
+        ]);
+      const isLabeled = position === 0 && index === thresholdRow && thresholdLabel.length <= marginColumns;
+      return row(columns, [cell(isLabeled ? thresholdLabel : '', marginColumns, 'dim', 'right'), span(' '), ...spans]);
     }),
   );
 }
@@ -60,26 +73,39 @@ export function selectStrips(context: PaneContext, chart: MetricChart): StripCha
     sources: view.members.map((member): StripSource => ({ member, reading: getReading(member, metric) })),
   };
   const time = selectTimeScale(context);
+  const status = describeReadings(context, metric, sources);
   const strips = pickVisibleMembers(view, state, rows - 1).flatMap((member) => {
     const source = sources.find((candidate) => candidate.member === member);
     if (source === undefined) return [];
     const bars = selectBars(context, member, { metric, memberId: member.id, ...source.link, isClosed: true }, time);
-    return { label: member.label, bars, note: hasNoBars(bars) ? describeGap(context, source.reading) : undefined };
+    const note = hasNoBars(bars) ? describeGap(context, source.reading) : undefined;
+    return { label: member.label, bars, note: note === status.variants[0] ? undefined : note };
   });
-  const peak = findHighest(strips.map(({ bars }) => findHighest(bars.trend.values))) ?? 0;
-  const scale =
-    (state.autoScale ? undefined : getThresholdScale(getMetricLevels(view, metric))) ?? fitLinearScale([peak]);
   const { unit } = getMetric(view, metric);
-  // A bucket is shorter than the readings' window, so its peak is higher and is labeled with its own duration.
-  const range =
-    scale.threshold === undefined
-      ? [`scale 0-${formatRounded(scale.max, unit)}`]
-      : peak > Math.max(scale.threshold, ...sources.map(({ reading }) => 1.1 * (reading.value ?? 0)))
-        ? [`worst ${time.bucketSeconds}s: ${formatRounded(peak, unit)}`]
-        : [];
-  const details = [describeReadings(context, metric, sources), { variants: range, tone: 'dim' as const }];
+  const values = strips.flatMap(({ bars }) => bars.trend.values);
+  const height = Math.max(1, Math.floor((rows - 1) / Math.max(1, strips.length)));
+  const scale = state.autoScale
+    ? fitLinearScale(values, height)
+    : fitStripScale(values, height, unit, getMetricLevels(view, metric));
   const spans = drawTitle(context, chart.pane, sanitize(title, display));
-  return { area: pickArea(context), title: appendDetails(spans, details, columns), plot: { strips, time, scale } };
+  const details = [status, ...describeScale(scale, findHighest(values), unit)];
+  return {
+    area: pickArea(context),
+    title: appendDetails(spans, details, columns),
+    plot: { strips, time, scale, unit },
+  };
+}
+
+/** An empty chart has no scale to state. */
+function describeScale(scale: ValueScale, peak: number | undefined, unit: Unit): TitleDetail[] {
+  if (peak === undefined) return [];
+  const max = formatRounded(scale.max, unit);
+  const peakDetail: TitleDetail = { variants: [`peak ${formatRounded(peak, unit)}`], tone: 'dim' };
+  if (scale.kind === 'linear') return [{ variants: [`0 to ${max}`], tone: 'dim', isRequired: true }, peakDetail];
+  const min = formatRounded(scale.min, unit);
+  const shortMin = min.endsWith(' ms') && max.endsWith(' ms') ? min.slice(0, -' ms'.length) : min;
+  const variants = [`${shortMin} to ${max}, log scale`, `log ${shortMin}-${max}`];
+  return [{ variants, tone: 'dim', isRequired: true }, peakDetail];
 }
 
 /** `link` is set if the strip shows what another member measures. */
@@ -119,24 +145,36 @@ function describeReadings(context: PaneContext, metric: AnyMetricId, sources: re
   const { member, reading, value } = worst;
   const name = sanitize(member.label, display);
   const threshold = levels.warning ?? levels.critical;
-  if (threshold === undefined) return { variants: [`highest ${format(value)} (${name})`], tone: 'dim' };
+  if (threshold === undefined) return { variants: [`now up to ${format(value)} (${name})`], tone: 'dim' };
   const breachText = `${levels.below ? 'under' : 'over'} ${format(threshold)}`;
   if (isBreached(reading.level)) {
     const breach = `${name}: ${format(value)} ${levels.below ? '<' : '>'} ${format(threshold)}`;
     return { variants: [breach, `${name}: ${format(value)}`], tone: reading.level };
   }
-  if (findBreachedLevel(value, levels)) return { variants: explainExcess(reading, name, breachText), tone: 'dim' };
+  if (findBreachedLevel(value, levels))
+    return { variants: explainExcess(reading, name, breachText, observationNames[metric] ?? 'calls'), tone: 'dim' };
   const unknown = sources.length - measured.length;
-  const withinText = `now ${levels.below ? 'over' : 'under'} ${format(threshold)}`;
-  const summary = unknown === 0 ? `OK: ${withinText}` : `${withinText}, ${unknown} not measured`;
-  return { variants: [summary], tone: 'dim' };
+  const withinText = `${levels.below ? 'over' : 'under'} ${format(threshold)}`;
+  const variants = unknown === 0 ? [`now ${withinText}`] : [`${unknown} of ${sources.length} not measured`];
+  return { variants, tone: 'dim' };
 }
 
-function explainExcess({ slow, observations }: Reading, name: string, breachText: string): string[] {
+const observationNames: Readonly<Partial<Record<AnyMetricId, string>>> = {
+  walFsyncP99: 'fsyncs',
+  backendCommitP99: 'commits',
+};
+
+function explainExcess({ slow, observations }: Reading, name: string, breachText: string, noun: string): string[] {
   if (slow === undefined || observations === undefined)
     return [`${name} is ${breachText}, not confirmed`, 'not confirmed'];
   // The threshold can lie inside a histogram bucket, whose observations can be on either side.
-  const share = `${slow.count} of ${formatCount(observations)} ${slow.isExact ? '' : 'confirmed '}${breachText}`;
-  const rule = `(warns at ${slow.needed})`;
-  return [`OK: ${share} on ${name} ${rule}`, `OK: ${share} ${rule}`, `OK: ${slow.count} slow ${rule}`];
+  const count = `${slow.count}${slow.isExact ? '' : '+'}`;
+  const share = `${count} of ${formatCount(observations)} ${noun} ${breachText}`;
+  const rule = `warns at ${slow.needed}`;
+  return [
+    `${name}: ${share}, ${rule}`,
+    `${share}, ${rule}`,
+    `${count} slow ${noun}, ${rule}`,
+    `${count} slow, ${rule}`,
+  ];
 }

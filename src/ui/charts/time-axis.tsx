@@ -7,7 +7,7 @@ import { formatElapsed } from '../widgets/format.ts';
 import { Lines } from '../widgets/lines.tsx';
 import { row, sanitize, span } from '../widgets/row.ts';
 import { selectTimeScale } from './charts.ts';
-import { getColumnSeconds, type TimeScale } from './scales.ts';
+import { getColumnSeconds, type TimeScale } from './time-scale.ts';
 
 type TimeAxisProps = { readonly area: Area; readonly time: TimeScale; readonly marks: readonly Label[] };
 

@@ -17,8 +17,9 @@ import type { ClusterView, MemberRole, MemberView } from '../../model/view/view.
 import { fitText, measureWidth } from '../../text/width.ts';
 import { formatBytes, formatDuration, formatRatio, formatSeconds } from '../../util/format.ts';
 import { drawBars, hasNoBars, selectBars } from '../charts/bars.ts';
-import { fitLinearScale, fitTimeScale, getColumnSeconds, getThresholdScale, maxSpanSeconds } from '../charts/scales.ts';
-import type { Display, PaneContext, Span, Tone } from '../pane.ts';
+import { fitTimeScale, maxSpanSeconds } from '../charts/time-scale.ts';
+import { fitStripScale } from '../charts/value-scales.ts';
+import type { Display, Line, PaneContext, Span, Tone } from '../pane.ts';
 import { describeGap, formatBareReading, formatElapsed, formatWithUnit, isIdle } from '../widgets/format.ts';
 import { cell, clippedSpan, sanitize, span } from '../widgets/row.ts';
 import { hasSparkline, type MemberColumn, optionalColumns, quotaColumns, stepColumns } from './columns.ts';
@@ -32,33 +33,47 @@ export const formatColumnHeader = ({ key, header }: MemberColumn): string =>
 export const formatValueHead = (column: MemberColumn): string =>
   fitText(formatColumnHeader(column), column.width, 'right');
 
-/** Returns the column header of a sparkline and its value, such as `FSYNC p99, 4m`. */
+/** Returns the column header of a sparkline and its value. It names the window of the value: `FSYNC p99 (1m)`. */
 export function formatSparkHead({ view }: PaneContext, column: MemberColumn, columns: number): string {
-  const seconds = columns * getColumnSeconds(fitTimeScale(view, columns, maxSpanSeconds.sparkline));
   const title = `${formatColumnHeader(column)} p99`;
-  const withSpan = `${title}, ${formatElapsed(Math.max(60, seconds - (seconds % 60)))}`;
+  const withWindow = `${title} (${formatElapsed(view.windowSeconds)})`;
   const maxWidth = columns + column.width;
-  return fitText(withSpan.length <= maxWidth ? withSpan : title, maxWidth);
+  return fitText(withWindow.length <= maxWidth ? withWindow : title, maxWidth);
 }
 
-/** Unlike the charts, a sparkline includes the open bucket, because its buckets are long. */
-export function drawSparkline(context: PaneContext, member: MemberView, metric: MetricId, columns: number): Span[] {
+/**
+ * Returns the sparkline of each member by id, all on one scale. Unlike the charts, a sparkline includes the open
+ * bucket, because its buckets are long.
+ */
+export function drawSparklines(
+  context: PaneContext,
+  members: readonly MemberView[],
+  metric: MetricId,
+  columns: number,
+): ReadonlyMap<string, Line> {
   const { view, display } = context;
   const time = fitTimeScale(view, columns, maxSpanSeconds.sparkline);
-  const bars = selectBars(context, member, { metric, memberId: member.id }, time);
-  const { unknown } = member.readings[metric];
-  if (unknown?.reason !== 'no-observations' && hasNoBars(bars)) {
-    const reason = describeGap(context, member.readings[metric]) ?? '';
-    return [cell(measureWidth(reason) <= columns ? reason : '', columns, 'dim')];
-  }
-  const scale = getThresholdScale(getMetricLevels(view, metric)) ?? fitLinearScale(bars.trend.values);
-  return drawBars(bars, time, scale, 1, display).flat();
+  const all = members.map((member) => ({
+    member,
+    bars: selectBars(context, member, { metric, memberId: member.id }, time),
+  }));
+  const values = all.flatMap(({ bars }) => bars.trend.values);
+  const scale = fitStripScale(values, 1, 'seconds', getMetricLevels(view, metric));
+  return new Map(
+    all.map(({ member, bars }) => {
+      const reading = member.readings[metric];
+      if (reading.unknown?.reason === 'no-observations' || !hasNoBars(bars))
+        return [member.id, drawBars(bars, time, scale, display).flat()];
+      const reason = describeGap(context, reading) ?? '';
+      return [member.id, [cell(measureWidth(reason) <= columns ? reason : '', columns, 'dim')]];
+    }),
+  );
 }
 
 /** Returns a member's value in a column. A value beyond a threshold ends in `!` or `!!`. */
 export function drawValue(context: PaneContext, member: MemberView, column: MemberColumn): Span {
   if (hasSparkline(column) && getReading(member, column.key).unknown?.reason === 'no-observations' && isIdle(context))
-    return span('idle', 'dim');
+    return span(`idle${' '.repeat(markerColumns)}`, 'dim');
   const { text, tone } = selectContent(member, column, context.display);
   return clippedSpan(text, column.width, tone);
 }
@@ -73,12 +88,14 @@ function selectContent(member: MemberView, column: MemberColumn, display: Displa
   const mark = getSeverityMarker(reading.level);
   const isWide = column.key === 'quotaUsedRatio' && column.width === quotaColumns;
   const text = isWide ? formatDatabase(member) : formatReading(reading, column.entry, hasSparkline(column));
-  // Keep a blank between a sparkline and its value.
-  const maxWidth = column.width - Number(hasSparkline(column));
-  const short = measureWidth(text + mark) > maxWidth && !isWide ? text.replace(/\.\d+/, '') : text;
+  // The values next to a sparkline stay aligned when they get a marker.
+  if (hasSparkline(column)) return span(text + mark.padEnd(markerColumns), pickTone(reading));
+  const short = measureWidth(text + mark) > column.width && !isWide ? text.replace(/\.\d+/, '') : text;
   // The marker before the name also shows the severity, so drop a `!` rather than a digit.
-  return span(short + mark.slice(0, Math.max(1, maxWidth - measureWidth(short))), pickTone(reading));
+  return span(short + mark.slice(0, Math.max(1, column.width - measureWidth(short))), pickTone(reading));
 }
+
+const markerColumns = '!!'.length;
 
 function formatReading(reading: Reading, { unit, column }: MetricEntry, hasUnit: boolean): string {
   if (reading.value === undefined) return formatBareReading(reading, unit);

@@ -59,13 +59,13 @@ export const stepColumns = 'rebooting >1m38s'.length;
 export const drainColumns = 'SAFE TO DRAIN'.length;
 /** The width of the quota column when it also shows both sizes. */
 export const quotaColumns = '999M / 8.0G 100%!!'.length;
-const sparkValueColumns = ' 127 ms!'.length;
+const sparkValueColumns = ' 127 ms!!'.length;
 const gap = 2;
 const drainWeight = 89;
 
 /** The sparklines shrink to make room for a column, but only as far as its weight justifies. */
 const getMinSpark = (weight: number): number =>
-  weight >= drainWeight ? 7 : weight >= 85 ? 12 : weight >= 60 ? 15 : 24;
+  weight >= drainWeight ? 7 : weight >= 85 ? 12 : weight >= 60 ? 13 : 24;
 
 /** Both sparklines are always shown. The other columns follow by weight, after those that the user switched on. */
 export function fitTableShape(

@@ -20,7 +20,7 @@ import {
   drawNodeStep,
   drawRole,
   drawSafeToDrain,
-  drawSparkline,
+  drawSparklines,
   drawValue,
   formatSparkHead,
   formatValueHead,
@@ -104,9 +104,21 @@ export function selectMembers(context: PaneContext): MembersProps {
   const shape = fitTableShape(view, context.columns, state.columns, display);
   const members = pickVisibleMembers(view, state, rows - 1);
   const columns = buildTableColumns(context, shape, orderMembers(view, state).length - members.length);
-  const maintenance = findActiveMaintenance(view);
-  return { area, columns, rows: members.map((member) => buildMemberRow(context, member, shape, columns, maintenance)) };
+  const sparklines = new Map(
+    shape.columns.filter(hasSparkline).map(({ key }) => [key, drawSparklines(context, members, key, shape.spark)]),
+  );
+  const table = { shape, columns, sparklines, maintenance: findActiveMaintenance(view) };
+  return { area, columns, rows: members.map((member) => buildMemberRow(context, member, table)) };
 }
+
+/** What all rows have in common. */
+type TableParts = {
+  readonly shape: TableShape;
+  readonly columns: readonly TableColumn[];
+  /** By column and member id. */
+  readonly sparklines: ReadonlyMap<string, ReadonlyMap<string, Line>>;
+  readonly maintenance: RollingMaintenance | undefined;
+};
 
 export function buildTableColumns(context: PaneContext, shape: TableShape, hiddenCount = 0): TableColumn[] {
   const leftAligned = (key: string, head: string, columns: number, gap: number): TableColumn[] =>
@@ -131,18 +143,17 @@ export function buildTableColumns(context: PaneContext, shape: TableShape, hidde
 function buildMemberRow(
   context: PaneContext,
   member: MemberView,
-  shape: TableShape,
-  columns: readonly TableColumn[],
-  maintenance: RollingMaintenance | undefined,
+  { shape, columns, sparklines, maintenance }: TableParts,
 ): TableRow {
   const { view } = context;
+  const getSparkline = (key: string) => sparklines.get(key)?.get(member.id) ?? [];
   const cells: Record<string, Line> = { name: drawName(context, member, shape), role: [drawRole(member, shape.role)] };
   if (maintenance) cells.step = [drawNodeStep(view, member, maintenance)];
   const problem = isRebooting(view, member) && maintenance ? undefined : describeProblem(member);
   if (problem !== undefined) {
     // The first sparkline stays, because it shows when the member stopped responding.
     const spark = shape.columns.slice(0, 1).find(hasSparkline);
-    if (spark) cells[spark.key] = drawSparkline(context, member, spark.key, shape.spark);
+    if (spark) cells[spark.key] = getSparkline(spark.key);
     const filled = columns.filter(({ key }) => key in cells);
     const used = sumBy(filled, ({ key, head, gap }) => gap + (key === spark?.key ? shape.spark : measureSpans(head)));
     const line = drawNote(context, member, problem, context.columns - used);
@@ -151,10 +162,7 @@ function buildMemberRow(
   for (const column of shape.columns) {
     const value = drawValue(context, member, column);
     cells[column.key] = hasSparkline(column)
-      ? [
-          ...drawSparkline(context, member, column.key, shape.spark),
-          cell(value.text, column.width, value.tone, 'right'),
-        ]
+      ? [...getSparkline(column.key), cell(value.text, column.width, value.tone, 'right')]
       : [value];
   }
   if (shape.hasDrain) cells.safe = [drawSafeToDrain(view, member)];
@@ -212,7 +220,8 @@ function describeProblem(member: MemberView): string | undefined {
   if (state.kind === 'unknown')
     return { denied: problem, 'no-address': 'address unknown', 'local-error': 'not queried' }[state.reason];
   if (member.access !== 'down') return undefined;
-  if (isHostUnreachable(sample.statusError)) return 'host unreachable';
+  // A firewall looks the same as a host that is down.
+  if (isHostUnreachable(sample.statusError)) return 'unreachable';
   const { kind, text } = sample.statusError ?? sample.metricsError ?? { kind: 'other', text: 'no response' };
   return errorLabels[kind] ?? text;
 }

@@ -9,7 +9,7 @@ import type { Finding } from '../../model/view/finding.ts';
 import { fitText, measureWidth, wrapText } from '../../text/width.ts';
 import { clamp, sumBy } from '../../util/math.ts';
 import { formatClock } from '../../util/time.ts';
-import { drawWriteRate, formatRate } from '../charts/line-chart.tsx';
+import { drawWriteRate, formatRate } from '../charts/rate-chart.tsx';
 import { type Area, type Display, type Line, type PaneContext, pickArea, type Span, type Tone } from '../pane.ts';
 import { Lines } from '../widgets/lines.tsx';
 import { drawMarker, type Marker, severityToMarker } from '../widgets/markers.ts';

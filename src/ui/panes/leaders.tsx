@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { memo, type ReactElement } from 'react';
 import { selectTimeScale } from '../charts/charts.ts';
-import { countBuckets, spreadBuckets, type TimeScale } from '../charts/scales.ts';
 import { drawAxis } from '../charts/time-axis.tsx';
+import { countBuckets, spreadBuckets, type TimeScale } from '../charts/time-scale.ts';
 import { type Area, type Line, type PaneContext, pickArea, type Span } from '../pane.ts';
 import { Lines } from '../widgets/lines.tsx';
 import { cell, drawTitle, row, sanitize, span } from '../widgets/row.ts';

@@ -47,6 +47,13 @@ export function formatElapsed(seconds: number | undefined): string {
   return formatDuration(Math.max(0, seconds)).replace(/(?<=[mhd])00[smh]$/, '');
 }
 
+/** Omits the seconds, so that the text does not change with every sample: `<1m`, `12m`, `4h05m`, `211d`. */
+export function formatCoarseAge(seconds: number): string {
+  if (seconds < 60) return '<1m';
+  const unit = seconds < 10 * 86_400 ? 60 : 86_400;
+  return formatElapsed(seconds - (seconds % unit));
+}
+
 /** Formats a value as alerts do, but CPU as a percentage like the table. */
 export const formatRounded = (value: number, unit: Unit): string =>
   formatValue(value, unit === 'cores' ? 'ratio' : unit);

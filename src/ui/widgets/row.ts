@@ -1,7 +1,7 @@
 import { clean, cleanAscii, joinPrintable, type PrintableText } from '../../text/clean.ts';
 import { fitText, measureWidth, wrapText } from '../../text/width.ts';
 import { sumBy } from '../../util/math.ts';
-import { type Display, getPaneDigit, type Line, type PaneContext, type Span, type Tone } from '../pane.ts';
+import type { Display, Line, PaneContext, Span, Tone } from '../pane.ts';
 import type { PaneId } from '../state.ts';
 
 /** Makes external text printable on this terminal. Call it before measuring, truncating or wrapping the text. */
@@ -81,21 +81,31 @@ function append(line: Span[], next: Span): void {
   else line.push(next);
 }
 
-/** Returns a pane's title with the digit that focuses it. The brackets keep the digit from reading as a count. */
-export function drawTitle({ state }: Pick<PaneContext, 'state'>, pane: PaneId, title: string): Span[] {
-  const key = `[${getPaneDigit(pane)}] `;
-  return state.focus === pane ? [span(key + title, 'selected')] : [span(key, 'dim'), span(title, 'bold')];
-}
+/** Returns a pane's title, which is highlighted while the pane has the focus. */
+export const drawTitle = ({ state }: Pick<PaneContext, 'state'>, pane: PaneId, title: string): Span[] => [
+  span(title, state.focus === pane ? 'selected' : 'bold'),
+];
 
 /** A part of a title line. Its variants are ordered longest first. */
-export type TitleDetail = { readonly variants: readonly string[]; readonly tone: Span['tone'] };
+export type TitleDetail = {
+  readonly variants: readonly string[];
+  readonly tone: Span['tone'];
+  /** The details before this one leave room for its shortest variant. */
+  readonly isRequired?: boolean;
+};
 
 /** Appends the longest variant of each detail that fits. A detail is omitted rather than truncated. */
 export function appendDetails(title: readonly Span[], details: readonly TitleDetail[], columns: number): Span[] {
   const spans = [...title];
-  for (const { variants, tone } of details) {
-    const text = variants.find((variant) => measureSpans(spans) + separator.length + measureWidth(variant) <= columns);
-    if (text) spans.push(span(separator), span(text, tone));
+  const measureReserve = ({ variants, isRequired }: TitleDetail) =>
+    isRequired ? separator.length + measureWidth(variants.at(-1) ?? '') : 0;
+  let remaining = columns - measureSpans(title) - sumBy(details, measureReserve);
+  for (const detail of details) {
+    remaining += measureReserve(detail);
+    const text = detail.variants.find((variant) => separator.length + measureWidth(variant) <= remaining);
+    if (!text) continue;
+    spans.push(span(separator), span(text, detail.tone));
+    remaining -= separator.length + measureWidth(text);
   }
   return spans;
 }

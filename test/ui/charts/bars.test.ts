@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { Alert } from '../../../src/model/view/finding.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { drawBars, selectBars } from '../../../src/ui/charts/bars.ts';
+import { fitStripScale } from '../../../src/ui/charts/value-scales.ts';
 import { at, downMember } from '../../model/views.ts';
 import { colorLook } from '../drawn.ts';
 import { member, slowDisk, stage, textOf, tonesOf, trendOf, view } from '../panes/stage.ts';
@@ -18,17 +19,17 @@ function draw(shown: ClusterView, values: Values, { failed = [] as number[], row
   const time = { columns: values.length * stretch, bucketSeconds: 10, stretch };
   const context = stage({ view: shown, trend: trendOf(values, failed) });
   const bars = selectBars(context, subject, { metric: 'walFsyncP99', memberId: subject.id }, time);
-  return drawBars(bars, time, { threshold: 0.01, max: 0.5 }, rows, colorLook);
+  return drawBars(bars, time, fitStripScale(values, rows, 'seconds', bars.levels), colorLook);
 }
 
 describe('the height', () => {
   test('of a strip reaches the upper row only above the threshold', () => {
     const lines = draw(calm(), [0, 0.005, 0.01, 0.0101, 0.5, 9], { rows: 2 });
-    expect(textOf(lines)).toEqual(['   ▁██', '▁▄████']);
+    expect(textOf(lines)).toEqual(['   ▁▅█', '▁▇████']);
   });
 
   test('of a sparkline stays low up to the threshold', () => {
-    expect(textOf(draw(calm(), [0.001, 0.01, 0.0101, 0.5]))).toEqual(['▁▂▃█']);
+    expect(textOf(draw(calm(), [0.001, 0.01, 0.0101, 0.5]))).toEqual(['▁▃▄█']);
   });
 
   test('is blank for a gap and x for a failed poll', () => {

@@ -13,25 +13,22 @@ const withFsync = (walFsyncP99: Reading, changes = {}) => {
 test('each member has a strip, and only a slow one reaches its upper row', () => {
   const trend = (request: TrendRequest) => trendOf([0.004, request.memberId === 'd2034aa1' ? 0.038 : 0.004])(request);
   expect(drawChart('fsync', { view: slowDisk(), trend }).map((line) => line.replace(/ +/g, ' '))).toEqual([
-    '[3] WAL fsync p99 cp-3: 38 ms > 10 ms',
-    ...['', 'cp-1 ▄▄', '', 'cp-2 ▄▄', ' ▃', 'cp-3 ▄█'],
+    'WAL fsync p99 cp-3: 38 ms > 10 ms 0.5 to 500 ms, log scale peak 38 ms',
+    ...['>10 ms', 'cp-1 ▆▆', '', 'cp-2 ▆▆', ' ▃', 'cp-3 ▆█'],
   ]);
 });
 
 const spike = { value: 0.024, level: 'unknown', observations: 150 } as const;
 
 test.each<[Reading, string]>([
-  [{ value: 0.004, level: 'ok' }, 'OK: now under 10 ms'],
-  [{ ...spike, slow: { count: 2, needed: 5, isExact: true } }, 'OK: 2 of 150 over 10 ms on cp-1 (warns at 5)'],
-  [
-    { ...spike, slow: { count: 2, needed: 5, isExact: false } },
-    'OK: 2 of 150 confirmed over 10 ms on cp-1 (warns at 5)',
-  ],
+  [{ value: 0.004, level: 'ok' }, 'now under 10 ms'],
+  [{ ...spike, slow: { count: 2, needed: 5, isExact: true } }, 'cp-1: 2 of 150 fsyncs over 10 ms, warns at 5'],
+  [{ ...spike, slow: { count: 2, needed: 5, isExact: false } }, 'cp-1: 2+ of 150 fsyncs over 10 ms, warns at 5'],
   [spike, 'cp-1 is over 10 ms, not confirmed'],
   [{ level: 'unknown', unknown: { reason: 'no-metrics' } }, 'no metrics'],
   [{ level: 'unknown', unknown: { reason: 'no-observations' } }, 'no activity'],
 ])('the title explains %j', (reading, expected) => {
-  expect(drawChart('fsync', { view: withFsync(reading) })[0]).toBe(`[3] WAL fsync p99   ${expected}`);
+  expect(drawChart('fsync', { view: withFsync(reading) })[0]).toBe(`WAL fsync p99   ${expected}`);
 });
 
 test('a cluster without writes is idle', () => {
@@ -39,17 +36,24 @@ test('a cluster without writes is idle', () => {
     { level: 'unknown', unknown: { reason: 'no-observations' } },
     { totals: { writesPerSecond: 0 } },
   );
-  expect(drawChart('fsync', { view: idle, rows: 2 })).toEqual(['[3] WAL fsync p99   idle', 'cp-1   idle']);
+  expect(drawChart('fsync', { view: idle, rows: 2 })).toEqual(['WAL fsync p99   idle', 'cp-1']);
 });
 
 test('the title is not OK while a member is unknown', () => {
   const [unknown] = withFsync({ level: 'unknown', unknown: { reason: 'down' } }).members;
   const shown = view([member('b', 'cp-2'), ...(unknown ? [unknown] : [])]);
-  expect(drawChart('fsync', { view: shown })[0]).toBe('[3] WAL fsync p99   now under 10 ms, 1 not measured');
+  expect(drawChart('fsync', { view: shown })[0]).toBe('WAL fsync p99   1 of 2 not measured');
 });
 
-test('labels an earlier peak with its window, and a scale without a threshold with its maximum', () => {
+test('the title has the scale and the peak', () => {
   const given = { view: withFsync({ value: 0.004, level: 'ok' }), trend: trendOf([0.122, 0.004]) };
-  expect(drawChart('fsync', given)[0]).toMatch(/ worst 6s: 122 ms$/);
-  expect(drawChart('fsync', { ...given, state: { ...calmState, autoScale: true } })[0]).toMatch(/ scale 0-200 ms$/);
+  expect(drawChart('fsync', given)[0]).toMatch(/ 0.5 to 500 ms, log scale {3}peak 122 ms$/);
+  expect(drawChart('fsync', { ...given, state: { ...calmState, autoScale: true } })[0]).toMatch(/ 0 to 150 ms /);
+});
+
+test('a narrow title keeps both the scale and the reason why no alert fires', () => {
+  const shown = withFsync({ ...spike, slow: { count: 2, needed: 5, isExact: true } });
+  expect(drawChart('fsync', { view: shown, trend: trendOf([0.024]), columns: 56 })[0]).toBe(
+    'WAL fsync p99   2 slow, warns at 5   log 0.5-500 ms',
+  );
 });

@@ -35,6 +35,7 @@ test.each([
     { value: 0.0229, level: 'unknown' },
     'plain:23 ms',
   ],
+  ['with both signs next to three digits', 'walFsyncP99', { value: 0.662, level: 'critical' }, 'critical:662 ms!!'],
   ['per hour for what grows', 'dbGrowthBytesPerSecond', { value: 1024, level: 'ok' }, 'plain:3.5M'],
   ['as a time for how long it runs', 'uptimeSeconds', { value: 71, level: 'ok' }, 'plain:1m11s'],
   ['as a share', 'quotaUsedRatio', { value: 0.26, level: 'ok' }, 'plain:26%'],
