@@ -63,6 +63,8 @@ export type Display = {
   readonly colors: 'none' | '16' | '256';
   /** The default is dark. */
   readonly background?: Background | undefined;
+  /** Red means that clients are affected now. Without it, critical tones are orange. */
+  readonly showsRed?: boolean | undefined;
 };
 
 export type Background = 'dark' | 'light' | 'unknown';
@@ -80,5 +82,3 @@ export const panes: readonly { readonly id: PaneId; readonly digit: string; read
   { id: 'leaders', digit: '9', title: 'leaders' },
   { id: 'writers', digit: '0', title: 'writers' },
 ];
-
-export const getPaneDigit = (pane: PaneId): string => panes.find(({ id }) => id === pane)?.digit ?? '';

@@ -4,10 +4,17 @@ import type { Background, Display, Line, Tone } from './pane.ts';
 type Styles = Readonly<Partial<Record<Tone, (text: string) => string>>>;
 
 /** Returns the line with the escape sequences of its tones. */
-export function paintLine(line: Line, { colors, background = 'dark' }: Display): string {
+export function paintLine(line: Line, { colors, background = 'dark', showsRed }: Display): string {
   const styles = colors === 'none' ? monochrome : themes[colors][background];
-  return line.reduce((painted, { text, tone }) => painted + (styles[tone]?.(text) ?? text), '');
+  let painted = '';
+  for (const { text, tone } of line) {
+    const shown = showsRed ? tone : (withoutRed[tone] ?? tone);
+    painted += styles[shown]?.(text) ?? text;
+  }
+  return painted;
 }
+
+const withoutRed: Readonly<Partial<Record<Tone, Tone>>> = { critical: 'warning', 'badge-critical': 'badge-warning' };
 
 // The color level is already decided, so chalk must not detect it again.
 const basic = new Chalk({ level: 1 });

@@ -22,7 +22,7 @@ function luminance(color: string): number {
 /** Returns the tones whose contrast on a terminal of this color is below the minimum. */
 function listFaintTones(tones: readonly Tone[], background: Background, terminal: string, minimum: number) {
   return tones.flatMap((tone) => {
-    const painted = paintLine([span('x', tone)], { glyphs: 'block', colors: '256', background });
+    const painted = paintLine([span('x', tone)], { glyphs: 'block', colors: '256', background, showsRed: true });
     const colorOf = (pattern: RegExp) => {
       const number = pattern.exec(painted)?.[1];
       return number === undefined ? undefined : resolveColor(terminalThemes.dark, Number(number), false);
@@ -54,4 +54,13 @@ test.each(['#000000', terminalThemes.dark.background, '#ffffff'])(
 
 test('the dark theme would fail on white', () => {
   expect(listFaintTones(['warning'], 'dark', '#ffffff', 4.5)).toHaveLength(1);
+});
+
+test.each(['16', '256'] as const)('with %s colors, critical is orange unless clients are affected', (colors) => {
+  const paint = (tone: Tone, showsRed: boolean) => paintLine([span('x', tone)], { glyphs: 'block', colors, showsRed });
+  expect([paint('critical', false), paint('badge-critical', false)]).toEqual([
+    paint('warning', false),
+    paint('badge-warning', false),
+  ]);
+  expect(paint('critical', true)).not.toBe(paint('warning', true));
 });

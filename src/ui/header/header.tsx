@@ -44,16 +44,16 @@ const minColumnsForPadding = 72;
 
 const proceedTones: Readonly<Record<MaintenanceSignal['word'], Tone>> = {
   GO: 'badge-ok',
-  WAIT: 'badge-warning',
+  WAIT: 'badge-caution',
   STOP: 'badge-critical',
 };
 
-/** These states override the color of their level. */
-const stateTones: Readonly<Partial<Record<Diagnosis['badge']['label'], Tone>>> = {
-  MAINTENANCE: 'badge-planned',
-  NOTICE: 'badge-planned',
-  DEGRADED: 'badge-caution',
-  UNHEALTHY: 'badge-critical',
+const badgeTones: Readonly<Record<Diagnosis['badge']['color'], Tone>> = {
+  red: 'badge-critical',
+  orange: 'badge-warning',
+  green: 'badge-ok',
+  blue: 'badge-planned',
+  gray: 'badge-unknown',
 };
 
 /** The verdict, whether a maintenance can proceed, and the impact next to the leader-change counter. */
@@ -213,8 +213,8 @@ const drawProceedBadge = ({ word }: MaintenanceSignal, columns: number, isPast: 
   span(padBadge(word, columns), isPast ? 'badge-unknown' : proceedTones[word]);
 
 export function drawStateBadge(
-  { badge: { label, level }, goOn }: Pick<Diagnosis, 'badge' | 'goOn'>,
+  { badge: { label, color }, goOn }: Pick<Diagnosis, 'badge' | 'goOn'>,
   columns: number,
 ): Span {
-  return span(padBadge(label, goOn ? columns : 0), stateTones[label] ?? `badge-${level}`);
+  return span(padBadge(label, goOn ? columns : 0), badgeTones[color]);
 }
