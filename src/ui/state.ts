@@ -48,7 +48,7 @@ export type UiState = {
 /** `name` keeps the view's own order. */
 export type SortColumn = 'name' | 'health' | 'role' | 'id' | 'version' | 'age' | AnyMetricId;
 
-/** `weight` combines writes and bytes. */
+/** `weight` sorts by writes, or by bytes if those are the load. */
 export const writerSorts = ['weight', 'writes', 'bytes', 'deletes', 'writer', 'resource'] as const;
 export type WriterSort = (typeof writerSorts)[number];
 

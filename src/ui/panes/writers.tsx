@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { memo, type ReactElement } from 'react';
 import { defaultWindowSeconds } from '../../model/core/option-values.ts';
 import type { AnyChart } from '../../model/view/cause.ts';
+import { minWriterShare } from '../../model/view/writes.ts';
 import { describeWriteTarget, type WriterView } from '../../model/view/writes-view.ts';
 import { measureWidth } from '../../text/width.ts';
 import { formatBytes, formatPerSecond, formatRatio } from '../../util/format.ts';
@@ -11,13 +12,13 @@ import { type Area, type Line, type PaneContext, pickArea, type Span, type Tone 
 import type { WriterSort } from '../state.ts';
 import { formatElapsed } from '../widgets/format.ts';
 import { Lines } from '../widgets/lines.tsx';
-import { appendDetails, cell, drawText, drawTitle, row, sanitize, span } from '../widgets/row.ts';
-import { getWriterCursor, isHeavy, type ListedWriter, orderWriters } from '../widgets/writer-list.ts';
+import { cell, drawText, drawTitle, measureSpans, row, sanitize, span } from '../widgets/row.ts';
+import { getWriterCursor, isHeavy, type ListedWriter, orderWriters, pickWriteMeasure } from '../widgets/writer-list.ts';
 
 type WritersProps = {
   readonly area: Area;
   readonly title: readonly Span[];
-  /** Only the zoomed pane has column headers, which show the sort order. */
+  /** Only the zoomed pane is a table. Its headers show the sort order. */
   readonly sort: WriterSort | undefined;
   readonly writers: readonly WriterRow[];
   /** A line below the writers, or instead of them. */
@@ -25,12 +26,15 @@ type WritersProps = {
 };
 
 type WriterRow = {
-  readonly name: string;
+  /** Undefined if the WAL names no writer. */
+  readonly name: string | undefined;
   /** Descriptions of the written resources, longest first. */
   readonly resources: readonly string[];
   readonly share: string;
   readonly rate: string;
   readonly bytes: string;
+  /** The rate or the bytes, whichever ranks the writers, and its fraction of the highest one. */
+  readonly measure: { readonly text: string; readonly fraction: number };
   readonly tone: Tone;
 };
 
@@ -58,39 +62,54 @@ export function selectWriters(context: PaneContext): WritersProps {
   const cursor = getWriterCursor(ordered, state);
   context.onScrolled?.('writers', cursor);
   const first = clamp(cursor - listRows + 1, 0, ordered.length - listRows);
+  const shownSort = state.writers.sort === 'weight' ? pickWriteMeasure(view.writes) : state.writers.sort;
+  const measure = (writer: WriterView) => (shownSort === 'bytes' ? writer.bytesPerSecond : writer.writesPerSecond);
+  const highest = Math.max(0, ...ordered.map(measure));
   const writers = ordered.slice(first, first + listRows).map((writer, index): WriterRow => {
     const isSelected = state.focus === 'writers' && first + index === cursor;
+    const [rate, bytes] = [formatPerSecond(writer.writesPerSecond), formatBytes(writer.bytesPerSecond * 60)];
     return {
-      name: writer.writer ?? 'unknown',
-      resources: listResources(writer, state.zoomed),
+      name: writer.writer,
+      resources: listResources(writer, context),
       share: formatRatio(writer.share),
-      rate: formatPerSecond(writer.writesPerSecond),
-      bytes: formatBytes(writer.bytesPerSecond * 60),
+      rate,
+      bytes,
+      measure: { text: shownSort === 'bytes' ? `${bytes}/min` : rate, fraction: measure(writer) / (highest || 1) },
       tone: isSelected ? 'selected' : hasStopped(writer) ? 'dim' : 'plain',
     };
   });
-  const sort = state.zoomed && writers.length > 0 ? state.writers.sort : undefined;
+  const sort = state.zoomed && writers.length > 0 ? shownSort : undefined;
   return { area: pickArea(context), title: selectTitle(context, ordered.length), sort, writers, note };
 }
 
-/** Unless zoomed, the resource is shown only for a heavy or unnamed writer. */
-function listResources(writer: ListedWriter, isZoomed: boolean): readonly string[] {
-  if (!isZoomed && writer.writer !== undefined && !isHeavy(writer)) return [];
+/** From this width on, a row has room for the name, the resource and the bar. */
+const minColumnsForResources = 60;
+
+/** In a narrow pane, the resource is shown only for an unnamed writer, or for the main one during a burst or problem. */
+function listResources(writer: ListedWriter, { state, columns, diagnosis }: PaneContext): readonly string[] {
+  const isNotable = diagnosis.badge.level !== 'ok' || diagnosis.notes.length > 0;
+  const isCulprit = isNotable && isHeavy(writer) && writer.share >= minWriterShare;
+  if (!state.zoomed && columns < minColumnsForResources && writer.writer !== undefined && !isCulprit) return [];
   return writer.isMerged ? [`mostly ${writer.resource}`] : [describeWriteTarget(writer), writer.resource];
 }
 
 function selectTitle(context: PaneContext, count: number): Span[] {
-  const { view, state, columns, display } = context;
+  const { view, state, columns, display, diagnosis } = context;
   const { writes } = view;
   const label = writes && haveAllStopped(writes.writers) ? 'Recent writers' : 'Top writers';
   const title = drawTitle(context, 'writers', label);
-  const withDetail = (...variants: readonly string[]) => appendDetails(title, [{ variants, tone: 'dim' }], columns);
+  const withDetail = (...variants: readonly string[]) => {
+    const available = columns - measureSpans(title);
+    const text = variants.find((variant) => measureWidth(variant) + 2 <= available) ?? '';
+    return [...title, cell(text, available, 'dim', 'right')];
+  };
   if (state.filter !== '') return withDetail(`${count} with ${sanitize(state.filter, display)}`);
   if (writes === undefined || writes.seconds === 0) return title;
   const window = state.windowSeconds > defaultWindowSeconds ? ` over ${formatElapsed(state.windowSeconds)}` : '';
-  const total = `${formatPerSecond(writes.total.writesPerSecond)} total`;
-  const bytes = state.zoomed || isHeavy(writes.total) ? `, ${formatBytes(writes.total.bytesPerSecond * 60)}/min` : '';
-  return withDetail(total + bytes + window, total + window);
+  const rate = formatPerSecond(writes.total.writesPerSecond);
+  // The WAL holds proposals, including those that etcd then rejects.
+  if (diagnosis.badge.label === 'NO WRITES') return withDetail(`${rate} attempted${window}`, `${rate} attempted`);
+  return withDetail(`${rate}, ${formatBytes(writes.total.bytesPerSecond * 60)}/min${window}`, rate + window);
 }
 
 function selectNote({ view: { writes }, state }: PaneContext, count: number): WritersProps['note'] {
@@ -107,44 +126,83 @@ function selectNote({ view: { writes }, state }: PaneContext, count: number): Wr
   return others < 0.05 ? undefined : dim(`and others, ${formatPerSecond(others)}`);
 }
 
-/** A writer with less than one write per second is silent in most samples, so it never counts as stopped. */
-const hasStopped = ({ nowPerSecond, writesPerSecond }: WriterView): boolean =>
-  nowPerSecond === 0 && writesPerSecond >= 1;
+/** A light writer is silent in many samples, so it never counts as stopped. */
+const hasStopped = (writer: WriterView): boolean =>
+  writer.nowPerSecond === 0 && writer.writesPerSecond >= minSteadyRate;
+
+const minSteadyRate = 5;
 
 const haveAllStopped = (writers: readonly WriterView[]): boolean =>
-  writers.some(hasStopped) && writers.every((writer) => hasStopped(writer) || writer.writesPerSecond < 1);
+  writers.some(hasStopped) && writers.every((writer) => hasStopped(writer) || writer.writesPerSecond < minSteadyRate);
 
-/** Names get space first. A resource is omitted rather than truncated. */
-function drawWriters({ area: { columns, display }, title, sort, writers, note }: WritersProps): Line[] {
-  const isWide = columns >= 76;
-  const textColumns = columns - (isWide ? 24 : sort ? 9 : 7);
-  const maxNameWidth = Math.max(6, ...writers.map(({ name }) => measureWidth(sanitize(name, display))));
-  const nameColumns = Math.min(maxNameWidth + 2, textColumns);
-  const drawValues = (share: Span, rate: Span, bytes: Span): Span[] => [
-    ...(isWide ? [cell(share.text, 7, share.tone, 'right')] : []),
-    cell(rate.text, isWide ? 9 : columns - textColumns, rate.tone, 'right'),
-    ...(isWide ? [cell(bytes.text, 8, bytes.tone, 'right')] : []),
-  ];
-  const head = (text: string, ...sorts: readonly WriterSort[]) =>
-    span(text, sort && sorts.includes(sort) ? 'accent' : 'dim');
-  const heads = [
-    head('WRITER'.padEnd(nameColumns), 'writer'),
-    head('RESOURCE'.padEnd(textColumns - nameColumns).slice(0, textColumns - nameColumns), 'resource'),
-    ...drawValues(head('SHARE'), head('WRITES/s', 'writes', 'weight', 'deletes'), head('B/min', 'bytes')),
-  ];
-  const lines = writers.map(({ name, resources, share, rate, bytes, tone }) => {
-    const cleaned = sanitize(name, display);
-    // Without column headers, a short name leaves more room for its resource.
-    const used = sort ? nameColumns : Math.min(measureWidth(cleaned) + 2, textColumns);
+function drawWriters(props: WritersProps): Line[] {
+  const { area, title, sort, note } = props;
+  const { columns, display } = area;
+  const notes = note ? drawText(sanitize(note.text, display), columns, note.tone) : [];
+  return [row(columns, title), ...(sort ? drawTable(props) : drawBarList(props)), ...notes];
+}
+
+const barColumns = 10;
+
+/** A bar gives way to the text of its row, and a resource is omitted rather than truncated. */
+function drawBarList({ area: { columns, display }, writers }: WritersProps): Line[] {
+  const hasNames = writers.some(({ name }) => name !== undefined);
+  const valueColumns = 1 + Math.max(5, ...writers.map(({ measure }) => measure.text.length));
+  const textColumns = columns - valueColumns;
+  const glyph = display.glyphs === 'ascii' ? '#' : '▇';
+  const labels = writers.map(({ name, resources }) => sanitize(hasNames ? (name ?? 'unknown') : resources[0], display));
+  // A narrow pane has no room to align the resources.
+  const alignedColumns = columns < minColumnsForResources ? 0 : Math.max(...labels.map(measureWidth));
+  return writers.map(({ name, resources, measure, tone }, index) => {
     const texts = resources.map((text) => sanitize(text, display));
-    const resource =
-      texts.find((text) => used + measureWidth(text) <= textColumns) ?? (sort ? (texts.at(-1) ?? '') : '');
+    const label = labels[index] ?? '';
+    const labelColumns = Math.min(Math.max(measureWidth(label), Math.min(alignedColumns, columns >> 1)), textColumns);
+    const findResource = (width: number) => texts.find((text) => labelColumns + 2 + measureWidth(text) <= width);
+    const resource = hasNames ? (findResource(textColumns - barColumns - 1) ?? findResource(textColumns)) : undefined;
+    const isUnnamed = hasNames && name === undefined;
+    const text = [
+      cell(label, labelColumns, isUnnamed && tone === 'plain' ? 'dim' : tone),
+      span(resource === undefined ? '' : `  ${resource}`, isUnnamed ? 'plain' : 'dim'),
+    ];
+    const padding = textColumns - measureSpans(text) - barColumns;
+    const bar = padding > 0 ? glyph.repeat(Math.max(1, Math.round(measure.fraction * barColumns))) : '';
     return row(columns, [
-      cell(cleaned, used, tone),
-      cell(resource, textColumns - used, sort ? 'plain' : 'dim'),
-      ...drawValues(span(share), span(rate), span(bytes)),
+      ...text,
+      cell(' '.repeat(Math.max(0, padding)) + bar, padding + barColumns, 'series'),
+      cell(measure.text, valueColumns, 'plain', 'right'),
     ]);
   });
-  const notes = note ? drawText(sanitize(note.text, display), columns, note.tone) : [];
-  return [row(columns, title), ...(sort ? [row(columns, heads)] : []), ...lines, ...notes];
+}
+
+/** Names get space first. Without Kubernetes or etcd users there are none, and their column is left out. */
+function drawTable({ area: { columns, display }, sort, writers }: WritersProps): Line[] {
+  const isWide = columns >= 76;
+  const textColumns = columns - (isWide ? 24 : 9);
+  const names = writers.map(({ name }) => sanitize(name ?? 'unknown', display));
+  const hasNames = writers.some(({ name }) => name !== undefined);
+  const nameColumns = hasNames ? Math.min(Math.max(6, ...names.map(measureWidth)) + 2, textColumns) : 0;
+  const drawCells = (name: Span, resource: Span, share: Span, rate: Span, bytes: Span): Line =>
+    row(columns, [
+      cell(name.text, nameColumns, name.tone),
+      cell(resource.text, textColumns - nameColumns, resource.tone),
+      ...(isWide ? [cell(share.text, 7, share.tone, 'right')] : []),
+      cell(rate.text, 9, rate.tone, 'right'),
+      ...(isWide ? [cell(bytes.text, 8, bytes.tone, 'right')] : []),
+    ]);
+  const head = (text: string, ...sorts: readonly WriterSort[]) =>
+    span(text, sort && sorts.includes(sort) ? 'accent' : 'dim');
+  const heads = drawCells(
+    head('WRITER', 'writer'),
+    head('RESOURCE', 'resource'),
+    head('SHARE'),
+    head('WRITES/s', 'writes', 'deletes'),
+    head('B/min', 'bytes'),
+  );
+  const lines = writers.map(({ resources, share, rate, bytes, tone }, index) => {
+    const texts = resources.map((text) => sanitize(text, display));
+    const resource = texts.find((text) => nameColumns + measureWidth(text) <= textColumns) ?? texts.at(-1) ?? '';
+    const name = span(names[index] ?? '', tone);
+    return drawCells(name, span(resource, hasNames ? 'plain' : tone), span(share), span(rate), span(bytes));
+  });
+  return [heads, ...lines];
 }

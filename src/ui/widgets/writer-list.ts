@@ -1,6 +1,6 @@
 import { weighWrites } from '../../model/sample/writes-sample.ts';
 import type { ClusterView } from '../../model/view/view.ts';
-import type { WriteRates, WriterView } from '../../model/view/writes-view.ts';
+import type { WriteRates, WriterView, WritesView } from '../../model/view/writes-view.ts';
 import type { UiState, WriterSort } from '../state.ts';
 
 /** A lower rate would be shown as 0/s. */
@@ -17,7 +17,7 @@ export function orderWriters({ writes }: ClusterView, state: UiState): readonly 
   const matching = showsAll
     ? listed.filter((entry) => toSearchText(entry).includes(query))
     : mergeByWriter(listed).filter((entry) => entry.writesPerSecond >= minRate);
-  const sortKey = !showsAll && writers.sort === 'weight' ? getStableWeight : sortKeys[writers.sort];
+  const sortKey = sortKeys[writers.sort === 'weight' ? pickWriteMeasure(writes) : writers.sort];
   const direction = writers.inverted ? -1 : 1;
   return matching
     .map((writer) => ({ writer, value: sortKey(writer), name: `${writer.writer} ${writer.resource}` }))
@@ -54,23 +54,27 @@ const toSearchText = ({ resource, writer = '', namespaces }: WriterView) =>
 const compare = (a: number | string, b: number | string): number =>
   typeof a === 'string' ? a.localeCompare(String(b)) : Number(b) - a;
 
-/** Weights are rounded to powers of 1.5, so that similar writers do not keep swapping places. */
-const logStep = Math.log(1.5);
-const roundWeight = (weight: number) => Math.round(Math.log(Math.max(1e-6, weight)) / logStep);
-
 /** Whether the rates are well above what an idle Kubernetes writes. */
 export const isHeavy = ({ writesPerSecond, bytesPerSecond }: WriteRates): boolean =>
   weighWrites(writesPerSecond, bytesPerSecond) >= 5;
 
-/** Light writers fall into three bands and are listed by name, because their rates constantly overtake each other. */
-function getStableWeight(writer: WriterView): number {
-  if (isHeavy(writer)) return roundWeight(weighWrites(writer.writesPerSecond, writer.bytesPerSecond));
-  return [0.2, 2].filter((rate) => writer.writesPerSecond >= rate).length;
+/** The share of the total weight that a writer of large values needs, so that bytes rank the writers. */
+const minByteWeightShare = 0.6;
+
+/** Writers are ranked by rate, unless that would hide a heavy writer of few but large values. */
+export function pickWriteMeasure(writes: WritesView | undefined): 'writes' | 'bytes' {
+  const [heaviest] = writes?.writers ?? [];
+  if (writes === undefined || heaviest === undefined || !isHeavy(heaviest) || heaviest.share >= 0.5) return 'writes';
+  const { writesPerSecond, bytesPerSecond } = writes.total;
+  const share = weighWrites(0, heaviest.bytesPerSecond) / weighWrites(writesPerSecond, bytesPerSecond);
+  return share >= minByteWeightShare ? 'bytes' : 'writes';
 }
 
-const sortKeys: Readonly<Record<WriterSort, (entry: WriterView) => number | string>> = {
-  weight: ({ writesPerSecond, bytesPerSecond }) => roundWeight(weighWrites(writesPerSecond, bytesPerSecond)),
-  writes: ({ writesPerSecond }) => writesPerSecond,
+/** Rates that look the same on the screen count as equal, so that their writers do not keep swapping places. */
+const roundRate = (rate: number): number => (rate < 9.95 ? Number(rate.toFixed(1)) : Math.round(rate));
+
+const sortKeys: Readonly<Record<Exclude<WriterSort, 'weight'>, (entry: WriterView) => number | string>> = {
+  writes: ({ writesPerSecond }) => roundRate(writesPerSecond),
   bytes: ({ bytesPerSecond }) => bytesPerSecond,
   deletes: ({ deletesPerSecond }) => deletesPerSecond,
   writer: ({ writer }) => writer ?? '~',

@@ -34,17 +34,35 @@ const order = (lines: readonly string[]) => {
   return lines.slice(from, from + 4).map((line) => line.trim().split(/ {2,}/).slice(0, 2).join(': '));
 };
 
-test('next to the charts, each writer has one row with its whole name', () => {
+test('next to the charts, each writer has one row with its whole name, sorted by rate', () => {
   const manager = row('leases', 'kube-controller-manager', 1);
   const lines = shown(writesOf([...busy.writers, manager, row('masterleases', undefined, 1)]));
-  const at = lines.findIndex((line) => line.includes('[0] Top writers'));
+  const at = lines.findIndex((line) => line.includes('Top writers'));
   expect(lines.slice(at + 1, at + 6).map((line) => line.slice(80).replace(/ +/g, ' '))).toEqual([
-    'label-sync configmaps in ci 50/s',
-    'kubelet mostly nodes 2.5/s',
-    'unknown pods 4/s',
-    'kube-apiserver 0.5/s',
-    'kube-controller-manager 0.5/s',
+    'label-sync ▇▇▇▇▇▇▇▇▇▇ 50/s',
+    'unknown pods ▇ 4/s',
+    'kubelet ▇ 2.5/s',
+    'kube-apiserver ▇ 0.5/s',
+    'kube-controller-manager ▇ 0.5/s',
   ]);
+});
+
+/** The rows of the pane next to the charts. */
+function listed(writes: WritesSample): string[] {
+  const lines = shown(writes);
+  const at = lines.findIndex((line) => line.includes('Top writers'));
+  return lines.slice(at + 1, at + 1 + writes.writers.length).map((line) => line.slice(80).replace(/[ ▇]+/g, ' '));
+}
+
+test('a writer of few but large values comes first, and the rows then show bytes', () => {
+  const writes = writesOf([row('leases', 'kubelet', 20), row('configmaps', 'backup', 2, { bytes: 2 ** 21 })]);
+  expect(listed(writes)).toEqual(['backup 60M/min', 'kubelet 352K/min']);
+});
+
+test('without any named writer, the rows have only the prefix', () => {
+  const writes = writesOf([2, 8].map((puts) => row(`/app/${puts}/`, undefined, puts, { namespace: undefined })));
+  expect(listed(writes)).toEqual(['/app/8/ 4/s', '/app/2/ 1/s']);
+  expect(shown(writes, alone, 100)[4]).toMatch(/^RESOURCE /);
 });
 
 test('the heading refers to the past once all frequent writers have stopped', () => {
@@ -57,18 +75,18 @@ test('the heading refers to the past once all frequent writers have stopped', ()
       });
     return screenOf(monitor, 120, 40, { focus: 'members' });
   };
-  expect(after(busy)).toMatch(/writers {3}\d+\/s total/);
-  expect(after(writesOf([]))).toMatch(/Recent writers {3}\d+\/s total/);
+  expect(after(busy)).toMatch(/Top writers +\d+\/s, /);
+  expect(after(writesOf([]))).toMatch(/Recent writers +\d+\/s, /);
 });
 
 describe('alone on the screen', () => {
   test('it says who writes what, where, how often and how much', () => {
-    expect(shown(busy, alone, 100)[3]).toBe('[0] Top writers   57/s total, 7.6M/min');
+    expect(shown(busy, alone, 100)[3]).toMatch(/^Top writers +57\/s, 7.6M\/min$/);
     expect(order(shown(busy, alone, 100))).toEqual([
       'label-sync: configmaps in ci',
-      'kubelet: nodes',
       'unknown: pods, deleted, in web and ci',
       'kubelet: leases in kube-node-lease',
+      'kubelet: nodes',
     ]);
   });
 
