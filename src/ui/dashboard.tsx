@@ -8,17 +8,19 @@ import { Pane } from './error-boundaries.tsx';
 import { createPaneContext, type Frame } from './frame.ts';
 import { Header, selectHeader } from './header/header.tsx';
 import { Connecting, Status } from './header/status.tsx';
-import { gutter, hasFooter, type Layout, type Stack } from './layout.ts';
+import { hasFooter, type Layout } from './layout.ts';
 import { Members, selectMembers } from './members/members.tsx';
 import { Overlay } from './overlays/overlays.tsx';
 import type { PaneContext } from './pane.ts';
 import { Alerts, selectAlerts } from './panes/alerts.tsx';
+import { Cluster, selectCluster } from './panes/cluster.tsx';
 import { Endpoints, selectEndpoints } from './panes/endpoints.tsx';
 import { Events, selectEvents } from './panes/events.tsx';
 import { Footer, selectFooter } from './panes/footer.tsx';
 import { Leaders, selectLeaders } from './panes/leaders.tsx';
 import { MaintenancePane, selectMaintenance } from './panes/maintenance.tsx';
 import { selectWriters, Writers } from './panes/writers.tsx';
+import { gutter, type Stack } from './stacks.ts';
 import type { PaneId } from './state.ts';
 
 type FrameProps = { readonly frame: Frame };
@@ -108,8 +110,10 @@ function PaneStack({ frame, stack: { columns, slots } }: FrameProps & { readonly
   );
 }
 
-function renderPane(pane: PaneId, context: PaneContext, { needs }: Frame): ReactElement | undefined {
+function renderPane(pane: PaneId, context: PaneContext, { needs, figures }: Frame): ReactElement | undefined {
   switch (pane) {
+    case 'cluster':
+      return <Cluster {...selectCluster(context, figures)} />;
     case 'events':
       return <Events {...selectEvents(context)} />;
     case 'writers':

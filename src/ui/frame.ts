@@ -4,18 +4,20 @@ import { blankView, type ClusterView } from '../model/view/view.ts';
 import { placeCharts } from './charts/charts.ts';
 import { type FrameFacts, isStale } from './header/freshness.ts';
 import type { Host } from './host.ts';
-import { computeLayout, getSideColumns, type LayoutNeeds } from './layout.ts';
+import { computeLayout, type LayoutNeeds } from './layout.ts';
 import type { Display, PaneContext } from './pane.ts';
 import { countAlertRows } from './panes/alerts.tsx';
+import { listClusterFigures } from './panes/cluster.tsx';
 import { countEndpointRows } from './panes/endpoints.tsx';
 import { countMaintenanceRows } from './panes/maintenance.tsx';
 import { getWritersPriority } from './panes/writers.tsx';
+import { getSideColumns, usualWriters } from './stacks.ts';
 import type { UiState } from './state.ts';
 
 /** Everything that one frame is drawn from. The same frame always looks the same. */
 export type Frame = ReturnType<typeof buildFrame> & Pick<PaneContext, 'onScrolled'>;
 
-export function buildFrame(host: Host, state: UiState, display: Display, columns: number, rows: number) {
+export function buildFrame(host: Host, state: UiState, terminal: Display, columns: number, rows: number) {
   const { monitor } = host;
   const pausedSample = state.paused;
   const fullView = pausedSample === undefined ? monitor.latest : monitor.viewAt(pausedSample);
@@ -31,6 +33,7 @@ export function buildFrame(host: Host, state: UiState, display: Display, columns
   };
   const shown = view ?? blankView;
   const diagnosis = diagnoseFrame(shown, facts);
+  const display: Display = { ...terminal, showsRed: diagnosis.badge.color === 'red' };
   const context: PaneContext = {
     view: shown,
     diagnosis,
@@ -43,6 +46,7 @@ export function buildFrame(host: Host, state: UiState, display: Display, columns
     canAct: host.actionsDisabledReason === undefined,
   };
   const hasMembers = shown.members.length > 0;
+  const figures = listClusterFigures(shown);
   const needs: LayoutNeeds = {
     members: hasMembers ? Math.min(shown.members.length, maxMemberRows) : countEndpointRows(context, host),
     hasProceedLine: diagnosis.goOn !== undefined,
@@ -50,9 +54,13 @@ export function buildFrame(host: Host, state: UiState, display: Display, columns
     charts: hasMembers ? placeCharts(shown, diagnosis, state) : [],
     maintenance: countMaintenanceRows({ ...context, columns: getSideColumns(columns) }),
     writers: getWritersPriority(context),
+    hasManyWriters:
+      new Set(shown.writes?.writers.map(({ writer, resource }) => writer ?? resource)).size > usualWriters,
+    figures: figures.length,
+    isCalm: diagnosis.do.length === 0 && diagnosis.badge.label !== 'MAINTENANCE',
   };
   const layout = computeLayout(columns, rows, needs, state);
-  return { view, diagnosis, state, facts, columns, rows, display, context, needs, layout, host };
+  return { view, diagnosis, state, facts, columns, rows, display, context, figures, needs, layout, host };
 }
 
 /** With more members, the table scrolls. */

@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { AnyChart } from '../../src/model/view/cause.ts';
-import { computeLayout, gutter, type Layout, type LayoutNeeds, listVisiblePanes } from '../../src/ui/layout.ts';
+import { computeLayout, type Layout, type LayoutNeeds, listVisiblePanes } from '../../src/ui/layout.ts';
 import { panes } from '../../src/ui/pane.ts';
+import { gutter } from '../../src/ui/stacks.ts';
 import { initialState, type UiState } from '../../src/ui/state.ts';
 
 const sum = (numbers: readonly number[]) => numbers.reduce((all, one) => all + one, 0);
@@ -16,9 +17,13 @@ const healthy: LayoutNeeds = {
   charts: place('load', 'fsync', 'database', 'commit'),
   maintenance: 0,
   writers: 'normal',
+  hasManyWriters: false,
+  figures: 7,
+  isCalm: true,
 };
 const slowDisk: LayoutNeeds = {
   ...healthy,
+  isCalm: false,
   alerts: { min: 2, compact: 5, full: 7 },
   charts: place('fsync', 'load', 'database', 'commit'),
 };
@@ -81,19 +86,25 @@ function sketch(columns: number, rows: number, needs: LayoutNeeds, state: Partia
 
 describe('space', () => {
   test.each([
-    [120, 40, healthy, 'fsync commit load | events writers'],
-    [200, 50, healthy, 'fsync commit load database | events writers'],
-    [120, 40, { ...healthy, members: 5 }, 'fsync load | events writers'],
+    [120, 40, healthy, 'fsync load database | cluster writers events'],
+    [200, 50, healthy, 'fsync commit load database | cluster writers events'],
+    [120, 40, { ...healthy, members: 5 }, 'fsync load database | cluster writers events'],
+    [
+      120,
+      40,
+      { ...slowDisk, charts: place('commit', 'load', 'fsync', 'database') },
+      'fsync commit load | writers events',
+    ],
     [
       120,
       40,
       { ...slowDisk, charts: place('behind', 'load', 'fsync', 'database') },
-      'behind fsync load | events writers',
+      'behind fsync load | writers events',
     ],
-    [80, 24, healthy, 'load events'],
+    [80, 24, healthy, 'load cluster events'],
     [80, 24, slowDisk, 'fsync events'],
-    [80, 24, { ...slowDisk, writers: 'urgent' }, 'events writers'],
-    [100, 15, healthy, 'events'],
+    [80, 24, { ...slowDisk, writers: 'urgent' }, 'writers events'],
+    [100, 15, healthy, 'cluster events'],
     [80, 12, slowDisk, ''],
     [55, 40, healthy, undefined],
     [200, 8, healthy, undefined],
@@ -102,8 +113,8 @@ describe('space', () => {
   });
 
   test('goes to the main chart alone in the wide layout, and to no chart in the compact one', () => {
-    expect(sketch(120, 40, slowDisk, { density: 'wide' })).toBe('fsync | events writers');
-    expect(sketch(120, 40, slowDisk, { density: 'compact' })).toBe('events writers');
+    expect(sketch(120, 40, slowDisk, { density: 'wide' })).toBe('fsync | writers events');
+    expect(sketch(120, 40, slowDisk, { density: 'compact' })).toBe('writers events');
   });
 
   test('is kept for the first step, even if members must scroll', () => {

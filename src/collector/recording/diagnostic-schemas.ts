@@ -136,5 +136,6 @@ export const autoDiagnosticsSchema = z.object({
   starts: z.array(start).optional(),
   keyspace: keyspace.optional(),
   backups: backups.optional(),
+  snapshotFileAt: zTime.optional(),
   diskHog: diskHog.optional(),
 } satisfies FieldSchemas<AutoDiagnostics>);

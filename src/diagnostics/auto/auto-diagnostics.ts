@@ -7,6 +7,7 @@ import { type BackupWatch, watchBackups } from './watch-backups.ts';
 import { watchDiskHog } from './watch-disk-hog.ts';
 import { watchKeyspace } from './watch-keyspace.ts';
 import { watchExits, watchStalls } from './watch-log.ts';
+import { watchSnapshotFiles } from './watch-snapshot-files.ts';
 import { watchWarnings } from './watch-warnings.ts';
 import type { Watcher } from './watcher.ts';
 
@@ -18,6 +19,7 @@ const timeoutMs = 10_000;
  */
 export function createAutoDiagnostics(baseConnection: LocalConnection, waitMs = 0, backups?: BackupWatch) {
   const { connection, findServers } = createLocalServers(baseConnection);
+  const { distribution } = connection;
   const watchers = [
     watchExits(findServers),
     watchWarnings(findServers),
@@ -28,6 +30,9 @@ export function createAutoDiagnostics(baseConnection: LocalConnection, waitMs = 
   const running = new Map<Watcher, Promise<void>>();
   const closing = new AbortController();
   if (backups !== undefined) watchers.push(watchBackups(backups, connection, findServers, closing.signal));
+  // Only the screen shows the snapshot files, so a command that waits for the watchers skips them.
+  else if (waitMs === 0 && (distribution === 'rke2' || distribution === 'k3s'))
+    watchers.push(watchSnapshotFiles(findServers));
   let isFirst = true;
 
   const run = async (watcher: Watcher, sample: ClusterSample) => {

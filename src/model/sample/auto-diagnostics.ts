@@ -13,6 +13,8 @@ export type AutoDiagnostics = {
   readonly starts?: readonly UnfinishedStart[] | undefined;
   readonly keyspace?: KeyspaceSample | undefined;
   readonly backups?: BackupSample | undefined;
+  /** When the newest local snapshot of RKE2 or K3s was taken, according to its name. The file is not verified. */
+  readonly snapshotFileAt?: number | undefined;
   readonly diskHog?: DiskHog | undefined;
 };
 

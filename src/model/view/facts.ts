@@ -87,6 +87,8 @@ export function deriveFacts(
     lockProgress: moment.changes('lock').at(-1)?.value,
     lockProblem: sample.lockProblem,
     backups: sample.diagnostics?.backups,
+    snapshotFileAt: sample.diagnostics?.snapshotFileAt,
+    certificates: sample.certificates,
     backupThresholds: getBackupThresholds(thresholds),
     explicitEndpoints: sample.given,
     writes: deriveWrites(moment, getWritesWindow(windowSeconds)),

@@ -16,6 +16,7 @@ export const paneIds = [
   'may',
   'leaders',
   'writers',
+  'cluster',
 ] as const;
 
 export type ColumnId = AnyMetricId | 'version' | 'id' | 'age';

@@ -14,7 +14,13 @@ import type { Access } from '../sample/access.ts';
 import type { RaisedAlarm } from '../sample/alarms.ts';
 import type { BackupSample } from '../sample/backup-sample.ts';
 import type { LockProblem, MaintenanceLock } from '../sample/lock-sample.ts';
-import type { EndpointSample, KubernetesSource, MemberSample, UnpolledMember } from '../sample/sample.ts';
+import type {
+  CertificateSample,
+  EndpointSample,
+  KubernetesSource,
+  MemberSample,
+  UnpolledMember,
+} from '../sample/sample.ts';
 import type { Cause } from './cause.ts';
 import type { ControlPlaneView } from './control-plane.ts';
 import type { Alert, EventEntry, Finding, UnmeasuredCheck } from './finding.ts';
@@ -74,6 +80,10 @@ export type ClusterView = {
   readonly waitingIds?: readonly string[] | undefined;
   /** Set only in the daemon, and only if a backup directory is known. */
   readonly backups?: BackupSample | undefined;
+  /** See `AutoDiagnostics`. */
+  readonly snapshotFileAt?: number | undefined;
+  /** The certificates in local files. Each member's sample has those that it serves. */
+  readonly certificates?: readonly CertificateSample[] | undefined;
   readonly explicitEndpoints?: readonly string[] | undefined;
   /** Undefined if no member's WAL can be read. */
   readonly writes?: WritesView | undefined;

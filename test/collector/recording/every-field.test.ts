@@ -237,6 +237,7 @@ const sample: EveryField<ClusterSample> = {
       },
       problem: 'permission denied',
     },
+    snapshotFileAt: 1_790_000_000_000,
     diskHog: { memberId: 'a1', pid: 27, name: 'dd', bytesPerSecond: 31_457_280 },
     diskStalls: [{ memberId: 'a', at: 1, seconds: 8 }],
     warnings: [

@@ -1,0 +1,165 @@
+import type { AnyChart } from '../model/view/cause.ts';
+import { clamp } from '../util/math.ts';
+import { minChartRows, minRowsForReads } from './charts/chart.tsx';
+import type { PlacedChart } from './charts/charts.ts';
+import type { PaneId, UiState } from './state.ts';
+
+/** What the panes below the alerts need. */
+export type StackNeeds = {
+  readonly members: number;
+  /** The main chart comes first. */
+  readonly charts: readonly PlacedChart[];
+  readonly maintenance: number;
+  /** Writers are `urgent` when they explain the current problem. */
+  readonly writers: 'none' | 'normal' | 'urgent';
+  /** Whether there are more writers than `usualWriters`. */
+  readonly hasManyWriters: boolean;
+  /** The number of figures in the Cluster block. */
+  readonly figures: number;
+  /** Without advice or a maintenance, the Cluster block outranks older events. */
+  readonly isCalm: boolean;
+};
+
+/** A column of panes, separated by blank lines. */
+export type Stack = { readonly columns: number; readonly slots: readonly Slot[] };
+
+/** The time axis takes one more row below the last chart. */
+type Slot = { readonly pane: PaneId; readonly rows: number; readonly hasAxis: boolean };
+
+/** Asks for a pane to be at least `min` and at most `max` rows high. Later requests can make it higher. */
+type RowRequest = readonly [pane: PaneId, min: number, max?: number];
+
+/** Blank columns between stacks. */
+export const gutter = 3;
+
+const minTwoStackColumns = 100;
+const minEventRows = 3;
+const minWriterRows = 4;
+
+/** The side of a wide screen has room for this many writers, whether or not they exist. */
+export const usualWriters = 5;
+
+/** These charts keep their order, whichever is the main one. Any other main chart goes above them. */
+const fixedOrder: readonly AnyChart[] = ['fsync', 'commit', 'load'];
+
+/** Events come last, because they take the remaining rows. */
+const textPanes: readonly PaneId[] = ['cluster', 'may', 'writers', 'events'];
+
+/** Returns the width of the stack that holds the events. */
+export const getSideColumns = (columns: number): number =>
+  columns < minTwoStackColumns ? columns : clamp(Math.floor(columns / 3), 40, 64);
+
+/** Lays out what is below the alerts: the charts next to the other panes if both fit, and otherwise one stack. */
+export function layOutStacks(columns: number, rows: number, needs: StackNeeds, state: UiState): readonly Stack[] {
+  const shown = needs.charts.filter(({ pane }) => !state.hidden.includes(pane));
+  const charts = shown.slice(0, { normal: shown.length, wide: 1, compact: 0 }[state.density]);
+  const allocate = (requests: readonly RowRequest[]) => allocateRows(rows, requests, charts, state.hidden);
+  const chartRequests = requestCharts(charts, needs.members, rows, state);
+  const { main, others, growth } = chartRequests;
+  const left = columns < minTwoStackColumns ? [] : allocate([...main, ...others, ...growth]);
+  if (left.length === 0) return [{ columns, slots: allocate(requestOneStack(needs, chartRequests, rows, state)) }];
+  const side = allocate(requestSide(needs, rows));
+  if (side.length === 0) return [{ columns, slots: left }];
+  return [
+    { columns: columns - getSideColumns(columns) - gutter, slots: left },
+    { columns: getSideColumns(columns), slots: side },
+  ];
+}
+
+const requestWriters = ({ writers }: StackNeeds, min: number, max: number): RowRequest[] =>
+  writers === 'none' ? [] : [['writers', min, max]];
+
+const requestEssentials = (needs: StackNeeds): RowRequest[] => [
+  ['events', 1, minEventRows],
+  ...(needs.writers === 'urgent' ? requestWriters(needs, 3, minWriterRows) : []),
+];
+
+/** The writers have one of two heights, so that the events rarely move when a client starts to write. */
+function requestSide(needs: StackNeeds, rows: number): RowRequest[] {
+  const cluster: RowRequest[] = needs.figures === 0 ? [] : [['cluster', 1 + needs.figures]];
+  return [
+    ...requestEssentials(needs),
+    ['may', needs.maintenance],
+    ...(needs.isCalm ? cluster : []),
+    ...requestWriters(needs, minWriterRows, 1 + usualWriters),
+    ['events', 1, needs.isCalm ? 6 : 10],
+    ...requestWriters(needs, minWriterRows, needs.hasManyWriters ? Math.floor(rows / 3) : 0),
+    ...cluster,
+    ['events', 1, rows],
+  ];
+}
+
+/** The figures of the Cluster block share one or two lines here. */
+function requestOneStack(needs: StackNeeds, charts: ChartRequests, rows: number, { density }: UiState): RowRequest[] {
+  const cluster: RowRequest[] = needs.isCalm && needs.figures > 0 ? [['cluster', 1, Math.min(2, needs.figures)]] : [];
+  return [
+    ...requestEssentials(needs),
+    ...charts.main,
+    ['may', needs.maintenance],
+    ...cluster,
+    ['events', 1, needs.isCalm ? minEventRows : 4],
+    ...(density === 'wide' ? charts.growth : []),
+    ...charts.others,
+    ...requestWriters(needs, minWriterRows, 6),
+    ['events', 1, 6],
+    ...charts.growth,
+    ['events', 1, rows],
+  ];
+}
+
+type ChartRequests = ReturnType<typeof requestCharts>;
+
+/** Commit gets strips only with room to spare, or as the main chart, because it usually repeats fsync. */
+function requestCharts(charts: readonly PlacedChart[], members: number, rows: number, { density }: UiState) {
+  const isSingle = ({ chart }: PlacedChart) => chart === 'load' || chart === 'database';
+  const strips = ({ pane }: PlacedChart, height: number): RowRequest => [pane, 1 + height * members];
+  const requestUsual = (placed: PlacedChart): RowRequest =>
+    isSingle(placed) ? [placed.pane, minChartRows, minChartRows + 1] : strips(placed, 2);
+  const findCharts = (chart: AnyChart) => charts.filter((placed) => placed.chart === chart);
+  const requestGrowth = (placed: PlacedChart): RowRequest[] => {
+    if (!isSingle(placed)) return (density === 'wide' ? [3, 4, 6, 8] : [3, 4]).map((height) => strips(placed, height));
+    const maxRows = placed.chart === 'load' ? 19 : 9;
+    return [[placed.pane, minChartRows, density === 'wide' ? rows : maxRows]];
+  };
+  return {
+    main: charts
+      .slice(0, 1)
+      .flatMap((placed) => [...(isSingle(placed) ? [] : [strips(placed, 1)]), requestUsual(placed)]),
+    others: [
+      ...[...findCharts('fsync'), ...findCharts('load')].map(requestUsual),
+      ...findCharts('load').map(({ pane }): RowRequest => [pane, minRowsForReads]),
+      ...charts.filter(({ chart }) => !fixedOrder.includes(chart)).map(requestUsual),
+      ...findCharts('load').map(({ pane }): RowRequest => [pane, minRowsForReads, minRowsForReads + 3]),
+      ...findCharts('commit').map(requestUsual),
+    ],
+    growth: charts.flatMap(requestGrowth),
+  };
+}
+
+/** Serves the requests in order, and skips those that do not fit. */
+function allocateRows(
+  rows: number,
+  requests: readonly RowRequest[],
+  charts: readonly PlacedChart[],
+  hidden: readonly PaneId[],
+): Slot[] {
+  const heights = new Map<PaneId, number>();
+  const isChart = (pane: PaneId) => charts.some((placed) => placed.pane === pane);
+  let remaining = rows;
+  for (const [pane, min, max = min] of requests) {
+    const current = heights.get(pane) ?? 0;
+    const needsAxis = isChart(pane) && ![...heights.keys()].some(isChart);
+    const overhead = current > 0 ? 0 : Number(heights.size > 0) + Number(needsAxis);
+    const height = Math.min(max, current + remaining - overhead);
+    if (hidden.includes(pane) || height < min || height <= current) continue;
+    remaining -= height - current + overhead;
+    heights.set(pane, height);
+  }
+  const rank = (placed: PlacedChart) => {
+    const index = fixedOrder.indexOf(placed.chart);
+    return index < 0 && placed !== charts[0] ? fixedOrder.length : index;
+  };
+  const order = [...charts.toSorted((a, b) => rank(a) - rank(b)).map(({ pane }) => pane), ...textPanes];
+  const panes = order.filter((pane) => heights.has(pane));
+  return panes.map((pane) => ({ pane, rows: heights.get(pane) ?? 0, hasAxis: pane === panes.findLast(isChart) }));
+}

@@ -1,0 +1,97 @@
+import { createElement } from 'react';
+import { describe, expect, test } from 'vitest';
+import { createMonitor } from '../../../src/model/monitor.ts';
+import type { ClusterSample } from '../../../src/model/sample/sample.ts';
+import { Cluster, listClusterFigures, selectCluster } from '../../../src/ui/panes/cluster.tsx';
+import { beginning, idOf, type MemberPlan, sampleOf } from '../../model/samples.ts';
+import { linesOfPane } from '../drawn.ts';
+import { stage } from './stage.ts';
+
+const [hour, day] = [3600, 86_400];
+
+/** A member that started `uptime` seconds before the first sample, and has counted this many leader changes. */
+const started = (uptime: number, changes: number, page = {}): MemberPlan => ({
+  page: {
+    process_start_time_seconds: beginning / 1000 - uptime,
+    etcd_server_leader_changes_seen_total: changes,
+    ...page,
+  },
+});
+
+/** Returns the view after two minutes of these samples. The first member is the leader. */
+function viewOf(members: (seconds: number) => Record<string, MemberPlan>, more: Partial<ClusterSample> = {}) {
+  const monitor = createMonitor({ windowSeconds: 60 });
+  const push = (seconds: number) =>
+    monitor.push({ ...sampleOf({ seconds, interval: 10, members: members(seconds) }), ...more });
+  for (let seconds = 0; seconds < 120; seconds += 10) push(seconds);
+  return push(120);
+}
+
+const figuresOf = (...args: Parameters<typeof viewOf>) =>
+  Object.fromEntries(listClusterFigures(viewOf(...args)).map(({ label, value }) => [label, value]));
+
+const counts = {
+  etcd_debugging_mvcc_keys_total: 18_204,
+  etcd_debugging_mvcc_watcher_total: 400,
+  etcd_debugging_lease_granted_total: 50,
+  etcd_debugging_lease_revoked_total: 4,
+  etcd_debugging_lease_ttl_total_sum: 3000,
+};
+const full = () => ({ a: started(3 * day, 1, counts), b: started(3 * day, 1, counts), c: started(hour, 1, counts) });
+const files = {
+  certificates: [{ what: 'client', notAfter: beginning + 211.5 * day * 1000 }],
+  diagnostics: { snapshotFileAt: beginning - 4 * hour * 1000 },
+};
+
+function draw(columns: number, rows: number): string[] {
+  const view = viewOf(full, files);
+  const props = selectCluster(stage({ view, columns, rows }), listClusterFigures(view));
+  return linesOfPane(createElement(Cluster, props), columns);
+}
+
+test('next to the charts, each figure has a row', () => {
+  expect(draw(40, 8).map((line) => line.replace(/ {2,}/, ': ').replace(/term \d+/, 'term N'))).toEqual([
+    'Cluster',
+    'keys: 18,204',
+    expect.stringMatching(/^revision: [\d,]+$/),
+    'watchers: 1,200',
+    'leases: at least 46',
+    'leader for: about 3d or more (term N)',
+    'first cert expires: in 211d',
+    'newest backup: 4h02m ago (local file)',
+  ]);
+});
+
+test('a single line keeps the most important figures whole', () => {
+  expect(draw(60, 1)[0]).toMatch(/^Cluster {3}keys 18,204 {3}leader for about 3d or more \(term \d+\)$/);
+});
+
+test('unknown figures are left out, and a partial count is a lower bound', () => {
+  expect(Object.keys(figuresOf(() => ({ a: {}, b: {}, c: {} })))).toEqual(['revision', 'leader for']);
+  expect(figuresOf(() => ({ ...full(), c: {} })).watchers).toBe('at least 800');
+});
+
+test('the first certificate to expire can be a file or one that a member serves', () => {
+  const expiringIn = (days: number) => () => ({ a: { servingCertNotAfter: beginning + days * day * 1000 } });
+  expect(figuresOf(expiringIn(40.5), files)['first cert expires']).toBe('in 40d');
+  expect(figuresOf(expiringIn(900), files)['first cert expires']).toBe('in 211d');
+  expect(figuresOf(expiringIn(-2), files)['first cert expired']).toBe('2d ago');
+});
+
+describe("the leader's tenure", () => {
+  const tenureOf = (members: Parameters<typeof viewOf>[0]) => figuresOf(members)['leader for']?.replace(/ \(.*/, '');
+
+  test('is exact after an observed election', () => {
+    const elect = (seconds: number) => ({ status: { leaderId: idOf(seconds < 60 ? 'a' : 'b') } });
+    expect(tenureOf((seconds) => ({ a: elect(seconds), b: elect(seconds), c: elect(seconds) }))).toBe('1m');
+  });
+
+  test.each([
+    ['every member has known other leaders', [day, 2], [day, 3], [day, 2], 'at least 2m'],
+    ['one member has known only this leader', [day, 2], [day, 3], [hour, 1], 'about 1h02m or more'],
+    ['that member had to wait for a quorum', [hour, 1], [hour, 1], [day, 1], 'about 1h02m or more'],
+    ['the leader started last', [hour, 1], [day, 1], [day, 1], 'about 1h02m or more'],
+  ] as const)('when %s', (_, a, b, c, expected) => {
+    expect(tenureOf(() => ({ a: started(...a), b: started(...b), c: started(...c) }))).toBe(expected);
+  });
+});
