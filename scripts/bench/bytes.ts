@@ -1,7 +1,7 @@
 import { startLoad } from '../../test/lab/load.ts';
 import { step } from '../steps.ts';
 import { type BenchLab, buildTopFlags } from './bench-lab.ts';
-import type { Measurement } from './measurement.ts';
+import { getMean, type Measurement } from './measurement.ts';
 import { openProbe } from './probe.ts';
 import { measureTop } from './usage.ts';
 
@@ -10,7 +10,8 @@ const sizes = [
   { columns: 120, rows: 40 },
   { columns: 200, rows: 50 },
 ] as const;
-const period = { warmUpSeconds: 8, seconds: 20 };
+/** Long enough for the charts to scroll and to change their time scale. */
+const period = { warmUpSeconds: 8, seconds: 120 };
 
 /** Measures the bytes that `top` sends to terminals of three sizes, on an idle and on a busy cluster. */
 export async function* benchBytes(lab: BenchLab): AsyncGenerator<Measurement> {
@@ -21,12 +22,10 @@ export async function* benchBytes(lab: BenchLab): AsyncGenerator<Measurement> {
       stack.defer(startLoad(cluster, { putsPerSecond: 150, rangesPerSecond: 200, seconds: 600 }).stop);
     const probes = sizes.map((size) => stack.use(openProbe(['top', ...buildTopFlags(cluster)], size)));
     const usages = await step(`  ${state}`, () => Promise.all(probes.map((probe) => measureTop(probe, 3, period))));
-    for (const [index, { columns, rows }] of sizes.entries())
-      yield {
-        label: `top, bytes per refresh, ${columns}x${rows}, ${state}`,
-        unit: 'B',
-        values: usages[index]?.bytes ?? [],
-        budget: columns === 80 && state === 'idle' ? 400 : undefined,
-      };
+    for (const [index, { columns, rows }] of sizes.entries()) {
+      const values = usages[index]?.bytes ?? [];
+      const label = `top, bytes per refresh, ${columns}x${rows}, ${state}`;
+      yield { label, unit: 'B', values, budget: 1000, statistic: 'mean', note: `mean ${getMean(values).toFixed(0)}` };
+    }
   }
 }

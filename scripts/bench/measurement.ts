@@ -1,3 +1,5 @@
+import { sum } from '../../src/util/math.ts';
+
 /** One row of the result table. `budget` is the maximum allowed value. */
 export type Measurement = {
   readonly label: string;
@@ -5,7 +7,7 @@ export type Measurement = {
   readonly values: readonly number[];
   readonly budget?: number | undefined;
   /** The statistic that is compared with the budget. Default: median. */
-  readonly statistic?: 'median' | 'p95' | 'max' | undefined;
+  readonly statistic?: 'median' | 'mean' | 'p95' | 'max' | undefined;
   readonly note?: string | undefined;
 };
 
@@ -14,6 +16,8 @@ export function pickQuantile(values: readonly number[], quantile: number): numbe
   const sorted = values.toSorted((a, b) => a - b);
   return sorted[Math.max(0, Math.ceil(quantile * sorted.length) - 1)] ?? Number.NaN;
 }
+
+export const getMean = (values: readonly number[]): number => sum(values) / values.length;
 
 /** Expresses `values` as multiples of the median of a reference that was measured alongside them. */
 export function toRatio(
@@ -35,7 +39,7 @@ export function toRatio(
 
 /** Returns an empty string if there are values but no budget. */
 export function formatBudgetVerdict({ values, budget, statistic = 'median' }: Measurement): string {
-  const value = pickQuantile(values, { median: 0.5, p95: 0.95, max: 1 }[statistic]);
+  const value = statistic === 'mean' ? getMean(values) : pickQuantile(values, { median: 0.5, p95: 0.95, max: 1 }[statistic]);
   if (Number.isNaN(value)) return 'not measured';
   if (budget === undefined) return '';
   return value <= budget ? 'ok' : `over by ${formatNumber(value - budget)}`;

@@ -69,8 +69,8 @@ export function layOutStacks(columns: number, rows: number, needs: StackNeeds, s
 const requestWriters = ({ writers }: StackNeeds, min: number, max: number): RowRequest[] =>
   writers === 'none' ? [] : [['writers', min, max]];
 
-const requestEssentials = (needs: StackNeeds): RowRequest[] => [
-  ['events', 1, minEventRows],
+const requestEssentials = (needs: StackNeeds, eventRows: number): RowRequest[] => [
+  ['events', 1, eventRows],
   ...(needs.writers === 'urgent' ? requestWriters(needs, 3, minWriterRows) : []),
 ];
 
@@ -78,7 +78,7 @@ const requestEssentials = (needs: StackNeeds): RowRequest[] => [
 function requestSide(needs: StackNeeds, rows: number): RowRequest[] {
   const cluster: RowRequest[] = needs.figures === 0 ? [] : [['cluster', 1 + needs.figures]];
   return [
-    ...requestEssentials(needs),
+    ...requestEssentials(needs, minEventRows),
     ['may', needs.maintenance],
     ...(needs.isCalm ? cluster : []),
     ...requestWriters(needs, minWriterRows, 1 + usualWriters),
@@ -93,7 +93,8 @@ function requestSide(needs: StackNeeds, rows: number): RowRequest[] {
 function requestOneStack(needs: StackNeeds, charts: ChartRequests, rows: number, { density }: UiState): RowRequest[] {
   const cluster: RowRequest[] = needs.isCalm && needs.figures > 0 ? [['cluster', 1, Math.min(2, needs.figures)]] : [];
   return [
-    ...requestEssentials(needs),
+    // Two rows of events have no title, which leaves room for the Cluster line in a low pane.
+    ...requestEssentials(needs, cluster.length > 0 ? 2 : minEventRows),
     ...charts.main,
     ['may', needs.maintenance],
     ...cluster,
