@@ -7,7 +7,7 @@ import { type Levels, type MetricId, metricRegistry } from '../../model/metrics/
 import { findBreachedLevel, getMetricLevels } from '../../model/metrics/thresholds.ts';
 import { type Access, getMetricsRoute, getUniqueLabel, isStatusDenied } from '../../model/sample/access.ts';
 import { getAlarmName, noMemberId } from '../../model/sample/alarms.ts';
-import type { MetricsSample } from '../../model/sample/sample.ts';
+import type { ErrorKind, MetricsSample } from '../../model/sample/sample.ts';
 import { describeControlPlane } from '../../model/view/control-plane.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import { formatCount, formatInteger, formatSeconds, formatValue } from '../../util/format.ts';
@@ -65,7 +65,7 @@ function listPeerFields(member: MemberView, { view, display, host: { monitor }, 
     .filter(({ id }) => id !== member.id)
     .map((peer) => {
       const { value, observations, level } = view.rtt[member.id]?.[peer.id] ?? {};
-      const count = observations === undefined ? '' : `  of ${observations} observations`;
+      const count = observations === undefined ? '' : `  over ${observations} probes`;
       const spread = measureRttSpread(monitor, state.paused ?? monitor.newest, member.id, peer.id);
       const range = spread
         ? `; recently ${formatSeconds(spread.min)} to ${formatSeconds(spread.max)}, standard deviation ${formatSeconds(spread.deviation)}`
@@ -106,7 +106,7 @@ function drawHistogram(
   if (!window) return [row(columns, [span(title, 'bold'), span('  no observations in the window', 'dim')])];
   const { bounds, counts } = window.buckets;
   const total = sum(counts);
-  const caption = `${formatCount(total)} observations in ${formatElapsed(window.seconds)}${total < 100 ? ', few' : ''}`;
+  const caption = `${formatCount(total)} observations in ${formatElapsed(window.seconds)}${total < 100 ? ' (small sample)' : ''}`;
   const head = row(columns, [span(title, 'bold'), span(`  ${caption}`, 'dim')]);
   const quantileSpans = quantiles.flatMap((q) => {
     const value = computeQuantile(window.buckets, q)?.value;
@@ -161,7 +161,7 @@ function listIdentityFields(member: MemberView, view: ClusterView, display: Disp
     ['version', `${sanitize(member.version, display)}${storage ? ` (storage ${sanitize(storage, display)})` : ''}`],
     ['client URLs', joinValues(sample.clientUrls, display)],
     ['peer URLs', joinValues(sample.peerUrls, display)],
-    ['Status errors', sample.status ? joinValues(sample.status.errors, display) || 'none' : ''],
+    ['reported errors', sample.status ? joinValues(sample.status.errors, display) || 'none' : ''],
   ];
 }
 
@@ -180,7 +180,7 @@ function listNodeFields({ sample }: MemberView, { at }: ClusterView, display: Di
 
 function listAccessFields(member: MemberView, { display, now }: PaneContext): PageField[] {
   const { sample } = member;
-  const { metrics, statusError, metricsError, tunnelError, linearizable, servingCertNotAfter } = sample;
+  const { statusError, tunnelError, linearizable, servingCertNotAfter } = sample;
   const status = sample.status
     ? `responded in ${formatValue(sample.status.rttSeconds, 'seconds')}`
     : formatError(statusError, display);
@@ -194,14 +194,9 @@ function listAccessFields(member: MemberView, { display, now }: PaneContext): Pa
   return [
     ['access', formatAccess(member)],
     ['endpoint', sanitize(sample.endpoint, display)],
-    ['Status', status],
+    ['gRPC status', status],
     ['linearizable read', `${read}${age}`],
-    [
-      'metrics from',
-      metrics
-        ? `${formatMetricsSource(metrics, member.relayAgeSeconds, display)}  ${formatValue(metrics.bytes, 'bytes')} in ${formatValue(metrics.seconds, 'seconds')}`
-        : ['nowhere', formatError(metricsError, display)].filter(Boolean).join(': '),
-    ],
+    ['metrics', formatScrape(member, display)],
     ...(tunnelError ? [['port-forward', sanitize(tunnelError.text, display)] satisfies PageField] : []),
     ['last response', member.ageSeconds === undefined ? 'never' : `${formatElapsed(member.ageSeconds)} ago`],
     ['serving certificate', formatCertExpiry(servingCertNotAfter, now)],
@@ -236,10 +231,10 @@ const hostMetricIds = Object.keys(hostMetrics) as readonly MetricId[];
 
 function listHostFields(member: MemberView, display: Display): PageField[] {
   const { host } = member.sample;
-  if (host === undefined) return [['not read', 'needs etcdoc on that host']];
-  const daemon = host.from && formatDaemon(host.from, display);
+  if (host === undefined) return [['source', 'none: needs etcdoc on that host']];
+  const source = host.from ? formatDaemon(host.from, display) : 'local';
   const measured = hostMetricIds.filter((id) => member.readings[id].value !== undefined);
-  return [['read', daemon ? `by ${daemon}` : 'here'], ...listMetricFields(member, measured)];
+  return [['source', source], ...listMetricFields(member, measured)];
 }
 
 /** The API servers, scheduler and controller manager. Empty if etcd holds no leases for them. */
@@ -279,6 +274,12 @@ const routeLabels: Readonly<Record<ReturnType<typeof getMetricsRoute>, string>> 
   'port-forward': 'full: gRPC, and metrics through a Kubernetes port-forward',
 };
 
+function formatScrape({ sample: { metrics, metricsError }, relayAgeSeconds }: MemberView, display: Display): string {
+  if (metrics === undefined) return formatError(metricsError, display) || 'unavailable';
+  const source = formatMetricsSource(metrics, relayAgeSeconds, display);
+  return `${source} (${formatValue(metrics.bytes, 'bytes')} in ${formatValue(metrics.seconds, 'seconds')})`;
+}
+
 /** Relayed metrics also name the daemon, their age and the URL that the daemon scrapes. */
 function formatMetricsSource({ from, relay }: MetricsSample, ageSeconds: number | undefined, display: Display): string {
   if (relay === undefined) return sanitize(from, display);
@@ -291,13 +292,32 @@ const formatDaemon = (url: string, display: Display): string =>
   `the etcdoc daemon at ${sanitize(URL.parse(url)?.host ?? url, display)}`;
 
 function formatCertExpiry(notAfter: number | undefined, now: number): string {
-  if (notAfter === undefined) return 'not seen';
+  if (notAfter === undefined) return 'unknown';
   const seconds = (notAfter - now) / 1000;
   return `${seconds > 0 ? `expires in ${formatElapsed(seconds)}` : `EXPIRED ${formatElapsed(-seconds)} ago`}, ${formatDayTime(notAfter)}`;
 }
 
-function formatError(error: { readonly kind: string; readonly text: string } | undefined, display: Display): string {
-  return error ? `${error.kind}: ${sanitize(error.text, display)}` : '';
+/** Only an error without any response is called unreachable. */
+const errorLabels: Readonly<Record<ErrorKind, string>> = {
+  refused: 'unreachable',
+  dns: 'unreachable',
+  reset: 'connection lost',
+  timeout: 'timed out',
+  tls: 'TLS error',
+  auth: 'access denied',
+  rpc: 'gRPC error',
+  http: 'HTTP error',
+  parse: 'invalid response',
+  'too-large': 'response too large',
+  'cluster-mismatch': 'wrong cluster',
+  unstarted: 'not started',
+  local: 'local error',
+  address: 'address unknown',
+  other: 'failed',
+};
+
+function formatError(error: { readonly kind: ErrorKind; readonly text: string } | undefined, display: Display): string {
+  return error ? `${errorLabels[error.kind]}: ${sanitize(error.text, display)}` : '';
 }
 
 function joinValues(texts: readonly string[], display: Display): string {

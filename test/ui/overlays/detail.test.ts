@@ -41,7 +41,7 @@ describe('the metrics source', () => {
   };
 
   test('shows the address, size and time', () => {
-    expect(detailOf({}, { metrics: read })).toMatch(/metrics from +http:\/\/cp-1:2381\/metrics 180K in 4 ms/);
+    expect(detailOf({}, { metrics: read })).toMatch(/metrics +http:\/\/cp-1:2381\/metrics \(180K in 4 ms\)/);
   });
 
   test('lists the attempts when none responds', () => {
@@ -49,10 +49,13 @@ describe('the metrics source', () => {
       { access: 'api-only' },
       { metricsError: { kind: 'http', text: 'http://cp-1:2381/metrics: 403' } },
     );
-    expect(text).toContain('nowhere: http: http://cp-1:2381/metrics: 403');
+    expect(text).toContain('HTTP error: http://cp-1:2381/metrics: 403');
     expect(text).toContain('api-only: gRPC is reachable, metrics are not');
-    expect(text).toMatch(/serving certificate +not seen/);
-    expect(detailOf({}, {})).toMatch(/metrics from +nowhere$/m);
+    expect(text).toMatch(/serving certificate +unknown/);
+    expect(detailOf({}, {})).toMatch(/metrics +unavailable$/m);
+    expect(detailOf({}, { metricsError: { kind: 'refused', text: 'port 2381' } })).toMatch(
+      /metrics +unreachable: port/,
+    );
   });
 
   test("shows a peer daemon with the data's age and origin", () => {
@@ -61,7 +64,7 @@ describe('the metrics source', () => {
       { relayAgeSeconds: 6 },
       { metrics: { ...read, from: 'http://10.0.0.12:8080/member', relay } },
     );
-    expect(text).toMatch(/metrics from +the etcdoc daemon at 10\.0\.0\.12:8080, 6s old; it scrapes/);
+    expect(text).toMatch(/metrics +the etcdoc daemon at 10\.0\.0\.12:8080, 6s old; it scrapes/);
     expect(text).toContain('http://127.0.0.1:2381/metrics\\x1b[2J');
     expect(text).toContain('full: gRPC, and metrics from the etcdoc daemon on its host');
   });
@@ -71,7 +74,7 @@ test('round trips to its peers are a dash where unknown, never a zero', () => {
   const members = ['a', 'b', 'c'].map((id) => member(id, `cp-${id}`));
   const rtt = { a: { b: { ...reading(0.061, 'warning'), observations: 40 } } };
   const text = detail({ view: view(members, { rtt }) });
-  expect(text).toMatch(/^ {2}cp-b +61\.0 ms ! of 40 observations$/m);
+  expect(text).toMatch(/^ {2}cp-b +61\.0 ms ! over 40 probes$/m);
   expect(text).toMatch(/^ {2}cp-c +-$/m);
 });
 
@@ -91,11 +94,12 @@ test("a wide screen shows all the narrow layout's content in two columns", () =>
 });
 
 test('shows the available host stats and their source', () => {
-  expect(detailOf({}, {})).toMatch(/^Host\n {2}not read +needs etcdoc on that host/m);
+  expect(detailOf({}, {})).toMatch(/^Host\n {2}source +none: needs etcdoc on that host/m);
   const readings = { ...member('a', 'cp-1').readings, hostCpuRatio: { value: 0.97, level: 'ok' } as const };
   const text = detailOf({ readings }, { host: { upSeconds: 1, from: 'http://10.0.0.11:8080/member' } });
-  expect(text).toMatch(/^Host\n {2}read +by the etcdoc daemon at 10.0.0.11:8080\n {2}host CPU used +97%$/m);
+  expect(text).toMatch(/^Host\n {2}source +the etcdoc daemon at 10.0.0.11:8080\n {2}host CPU used +97%$/m);
   expect(text).not.toContain('host CPU steal');
+  expect(detailOf({}, { host: { upSeconds: 1 } })).toMatch(/^ {2}source +local$/m);
 });
 
 test('shows the control plane if its leases are in etcd', () => {
