@@ -6,17 +6,25 @@ import { formatDiagnosticUsage } from '../src/model/core/diagnostic.ts';
 import { metricIds, metricRegistry } from '../src/model/metrics/registry.ts';
 import { columnIds, viewKeys, viewOptions } from '../src/model/view/view-options.ts';
 import { listKeyHelp } from '../src/ui/keys/keymap.ts';
+import { panes } from '../src/ui/pane.ts';
 import { formatDuration, formatValue } from '../src/util/format.ts';
 
 const root = new URL('../', import.meta.url);
 
 /** Table renderers by marker name. Each reads the same definitions as the program. */
 export const pageTables: Readonly<Record<string, () => string>> = {
-  keys: () =>
-    renderTable(
-      ['Key', 'Action'],
-      listKeyHelp().map(({ keys, help }) => [keys.split(' ').map(code).join(' '), help]),
-    ),
+  keys: () => {
+    const renderKeys = (title: string, isMain: boolean) =>
+      renderTable(
+        [title, 'Action', 'Aliases'],
+        listKeyHelp()
+          .filter(({ summary }) => (summary !== undefined) === isMain)
+          .map(({ key, help, aliases }) => [code(key), help, aliases.map(code).join(' ')]),
+      );
+    const digits = panes.flatMap(({ digit, title }) => (digit ? [`${code(digit)} ${title}`] : []));
+    const tables = [renderKeys('Main keys', true), renderKeys('More keys', false)];
+    return [...tables, `Pane digits: ${digits.join(', ')}.`].join('\n\n');
+  },
   view: () =>
     renderTable(
       ['Key', 'Default', 'Values', 'Description'],

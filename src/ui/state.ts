@@ -17,6 +17,10 @@ export type UiState = {
   readonly focus: PaneId;
   readonly hidden: readonly PaneId[];
   readonly zoomed: boolean;
+  /** The panes that were hidden before a digit first changed that. Esc leaves them hidden. */
+  readonly hiddenByConfig?: readonly PaneId[] | undefined;
+  /** Set if the previous key was a pane's digit. */
+  readonly lastDigit?: string | undefined;
   /** Holds a member ID, so that the selection survives sorting and membership changes. */
   readonly selectedId?: string | undefined;
   readonly sort: { readonly column: SortColumn; readonly inverted: boolean };
@@ -91,7 +95,8 @@ export type MetricsOverlay = Omit<LogOverlay, 'kind'> & {
 
 export type OverlayState =
   | { readonly kind: 'none' }
-  | { readonly kind: 'actionRun' | 'help' | 'detail' | 'advice' | 'view' }
+  | { readonly kind: 'actionRun' | 'detail' | 'advice' | 'view' }
+  | { readonly kind: 'help'; readonly isSecondPage?: boolean }
   | LogOverlay
   | MetricsOverlay
   /** Menus. */

@@ -36,8 +36,8 @@ test('n and N go through the matches of a filter', async () => {
 
 test('one key press scrolls up from the bottom of a long page', async () => {
   const terminal = await openReplay(keyRecording);
-  terminal.send('?');
-  const top = await terminal.until(showsHelp, 'help');
+  terminal.send('?\t');
+  const top = await terminal.until((screen) => screen.includes('page 2 of 2'), 'the second page of the help');
   terminal.send('G');
   const bottom = await terminal.until((screen) => screen !== top && !/more lines below/.test(screen), 'its end');
   terminal.send('k');

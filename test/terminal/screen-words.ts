@@ -38,7 +38,7 @@ export function showsFrame(screen: string): boolean {
 }
 
 /** Whether help lies over the screen. */
-export const showsHelp = (screen: string): boolean => /^Help$/m.test(screen);
+export const showsHelp = (screen: string): boolean => /^Help\b/m.test(screen);
 
 /** Whether the log of all that happened lies over the screen. */
 export const showsLog = (screen: string): boolean => /^Event log /m.test(screen);

@@ -71,13 +71,13 @@ describe('the keymap', () => {
   });
 
   test('describes each key for help and README', () => {
-    for (const { keys, help, group } of listKeyHelp()) {
-      expect(keys).not.toBe('');
+    for (const { key, help, group } of listKeyHelp()) {
+      expect(key).not.toBe('');
       expect(help.length).toBeGreaterThan(3);
       expect(group).not.toBe('');
     }
-    expect(listKeyHelp().find(({ help }) => help === 'sample now')).toEqual({
-      keys: 'r',
+    expect(listKeyHelp().find(({ help }) => help === 'sample now')).toMatchObject({
+      key: 'r',
       help: 'sample now',
       group: 'time',
     });

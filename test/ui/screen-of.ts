@@ -1,6 +1,6 @@
 import type { Host } from '../../src/ui/host.ts';
 import { createScreen } from '../../src/ui/screen.ts';
-import { initialState } from '../../src/ui/state.ts';
+import { initialState, type UiState } from '../../src/ui/state.ts';
 import { at, clusterView } from '../model/views.ts';
 import { hostOf } from './host.ts';
 import { scenarios } from './scenarios.ts';
@@ -10,12 +10,18 @@ export const healthy = scenarios['slow-disk'] ?? clusterView([]);
 export const past = Array.from({ length: 30 }, (_, index) => ({ ...healthy, at: at - (29 - index) * 2000 }));
 
 /** A screen around these views, and what it asks of its host and of its tools when keys are pressed. */
-export function screenOf({ columns = 120, rows = 40, views = past, ...given }: Partial<Host> & Partial<Size> = {}) {
+export function screenOf({
+  columns = 120,
+  rows = 40,
+  views = past,
+  state,
+  ...given
+}: Partial<Host> & Partial<Size> = {}) {
   const asked: string[] = [];
   const recorded = hostOf(monitorOf(views), given);
   const screen = createScreen(recorded.host, {
     display: { glyphs: 'ascii', colors: 'none' },
-    state: initialState,
+    state: { ...initialState, ...state },
     columns,
     rows,
     tools: {
@@ -32,4 +38,9 @@ export function screenOf({ columns = 120, rows = 40, views = past, ...given }: P
   return { ...recorded, screen, press, tools: asked };
 }
 
-type Size = { readonly columns: number; readonly rows: number; readonly views: typeof past };
+type Size = {
+  readonly columns: number;
+  readonly rows: number;
+  readonly views: typeof past;
+  readonly state: Partial<UiState>;
+};

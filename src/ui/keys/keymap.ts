@@ -8,6 +8,10 @@ export type KeyBinding = {
   /** Names as returned by `parseKeyNames`, with the primary key first. */
   readonly keys: readonly string[];
   readonly help: string;
+  /** Puts the key on the first page of the help, with this text. The other keys are on the second page. */
+  readonly summary?: string;
+  /** Replaces the names of keys that are not aliases of each other. */
+  readonly label?: string;
   /** A function if the action depends on which of the keys was pressed. */
   readonly action: UiAction | ((key: string) => UiAction);
   readonly guard?: KeyGuard;
@@ -32,11 +36,9 @@ const openOverlay = (overlay: OverlayState): UiAction => ({ kind: 'overlay', ove
 const openPrompt = (purpose: PromptState['purpose']): UiAction => openOverlay({ kind: 'prompt', purpose, text: '' });
 
 const generalKeys: readonly KeyBinding[] = [
-  { keys: ['?', 'h', 'f1'], help: 'this help', action: openOverlay({ kind: 'help' }) },
-  { keys: ['q', 'ctrl-c', 'f10'], help: 'quit', action: { kind: 'quit' } },
-  { keys: ['esc'], help: 'go back: close, cancel, unzoom, clear the filter, return to live', action: { kind: 'back' } },
   {
     keys: ['D'],
+    summary: 'diagnose',
     help: 'list the diagnostics; a letter runs one, and Enter runs the one for the current problem',
     action: { kind: 'diagnostics' },
     guard: (_, { mode, diagnostics }) =>
@@ -44,10 +46,24 @@ const generalKeys: readonly KeyBinding[] = [
   },
   {
     keys: ['X'],
+    summary: 'run an action',
     help: 'run the advised action or choose one; it shows its plan and asks first (--allow-actions)',
     action: { kind: 'act' },
     guard: (_, { actionsDisabledReason }) => actionsDisabledReason,
   },
+  {
+    keys: ['esc'],
+    summary: 'back; return to live',
+    help: 'go back: close, cancel, unzoom, clear the filter, return to live, show hidden panes',
+    action: { kind: 'back' },
+  },
+  {
+    keys: ['?', 'h', 'f1'],
+    summary: 'help',
+    help: 'show or close the help; Tab turns the page',
+    action: openOverlay({ kind: 'help' }),
+  },
+  { keys: ['q', 'ctrl-c', 'f10'], summary: 'quit', help: 'quit', action: { kind: 'quit' } },
   { keys: ['ctrl-l'], help: 'redraw the screen', action: { kind: 'repaint' } },
   {
     keys: ['ctrl-z'],
@@ -55,35 +71,48 @@ const generalKeys: readonly KeyBinding[] = [
     action: { kind: 'suspend' },
     guard: (_, { suspend }) => (suspend ? undefined : 'job control is not available'),
   },
-  { keys: ['H'], help: 'show a one-line or full header', action: { kind: 'header' } },
-  {
-    keys: ['v'],
-    help: 'change the layout: normal, wide (larger charts), compact (no charts)',
-    action: { kind: 'density' },
-  },
 ];
 
 const timeKeys: readonly KeyBinding[] = [
   {
     keys: ['space', 'p', 'Z', 'z'],
+    summary: 'pause or resume',
     help: 'pause or resume the display; live polling continues',
     action: { kind: 'pause' },
     guard: requireSample,
   },
-  { keys: ['[', 'T'], help: 'one sample back', action: { kind: 'step', samples: -1 }, guard: requireOlder },
-  { keys: [']', 't'], help: 'one sample forward', action: { kind: 'step', samples: 1 }, guard: requireNewer },
+  {
+    keys: ['[', 'T'],
+    summary: 'step back or forward',
+    help: 'one sample back',
+    action: { kind: 'step', samples: -1 },
+    guard: requireOlder,
+  },
+  {
+    keys: [']', 't'],
+    summary: 'step back or forward',
+    help: 'one sample forward',
+    action: { kind: 'step', samples: 1 },
+    guard: requireNewer,
+  },
   { keys: ['{'], help: 'ten samples back', action: { kind: 'step', samples: -10 }, guard: requireOlder },
   { keys: ['}'], help: 'ten samples forward', action: { kind: 'step', samples: 10 }, guard: requireNewer },
-  { keys: ['b'], help: 'jump to a time: 14:01, 14:01:30, -5m', action: openPrompt('jump'), guard: requireSample },
+  {
+    keys: ['b'],
+    summary: 'jump to a time',
+    help: 'jump to a time: 14:01, 14:01:30, -5m',
+    action: openPrompt('jump'),
+    guard: requireSample,
+  },
   {
     keys: ['L'],
-    help: 'return to live; End does the same while paused',
+    help: 'return to live',
     action: { kind: 'live' },
     guard: ({ paused }) => (paused === undefined ? 'already live' : undefined),
   },
   {
     keys: ['+', '='],
-    help: 'longer interval (0.5 1 2 5 10 30 s); in replay, faster (0.5 1 2 5 10 30 60)',
+    help: 'longer interval; in replay, faster',
     action: { kind: 'interval', by: 1 },
     guard: requireUnfinished,
   },
@@ -98,66 +127,98 @@ const timeKeys: readonly KeyBinding[] = [
 ];
 
 const paneKeys: readonly KeyBinding[] = [
-  { keys: ['tab', 'right'], help: 'next pane', action: { kind: 'focusNext' } },
-  { keys: ['shift-tab', 'left'], help: 'previous pane', action: { kind: 'focusPrevious' } },
-  {
-    keys: ['1', '2', '3', '4', '5', '6', '7', '8', '9', '0'],
-    help: 'focus that pane; press again to hide it',
-    action: (digit) => ({ kind: 'focusDigit', digit }),
-  },
-  { keys: ['e'], help: 'zoom the focused pane', action: { kind: 'zoom' } },
-  { keys: ['up', 'k'], help: 'up in the focused pane', action: { kind: 'move', by: 'up' } },
-  { keys: ['down', 'j'], help: 'down in the focused pane', action: { kind: 'move', by: 'down' } },
-  { keys: ['pageup'], help: 'page up', action: { kind: 'move', by: 'pageUp' } },
-  { keys: ['pagedown'], help: 'page down', action: { kind: 'move', by: 'pageDown' } },
-  { keys: ['home', 'g'], help: 'go to the top', action: { kind: 'move', by: 'top' } },
-  { keys: ['G'], help: 'go to the bottom', action: { kind: 'move', by: 'bottom' } },
-  { keys: ['end'], help: 'go to the bottom; while paused, return to live', action: { kind: 'end' } },
-];
-
-const memberKeys: readonly KeyBinding[] = [
   {
     keys: ['enter'],
+    summary: 'details and all steps',
     help: 'open the selected problem, member, chart or event; on an alert, run the matching diagnostic',
     action: { kind: 'open' },
     guard: (_, __, { view }) =>
       view && view.members.length + view.causes.length > 0 ? undefined : 'no member is known yet',
   },
+  {
+    keys: ['up', 'k'],
+    summary: 'select or scroll',
+    help: 'up in the focused pane',
+    action: { kind: 'move', by: 'up' },
+  },
+  {
+    keys: ['down', 'j'],
+    summary: 'select or scroll',
+    help: 'down in the focused pane',
+    action: { kind: 'move', by: 'down' },
+  },
+  { keys: ['tab', 'right'], summary: 'next pane', help: 'next pane', action: { kind: 'focusNext' } },
+  { keys: ['shift-tab', 'left'], help: 'previous pane', action: { kind: 'focusPrevious' } },
+  {
+    keys: ['1', '2', '3', '4', '5', '6', '7', '8', '9', '0'],
+    label: '0-9',
+    help: 'focus a pane; press twice to hide it',
+    action: (digit) => ({ kind: 'focusDigit', digit }),
+  },
+  { keys: ['e'], summary: 'zoom the pane', help: 'zoom the focused pane', action: { kind: 'zoom' } },
+  { keys: ['pageup'], help: 'page up', action: { kind: 'move', by: 'pageUp' } },
+  { keys: ['pagedown'], help: 'page down', action: { kind: 'move', by: 'pageDown' } },
+  { keys: ['home', 'g'], help: 'go to the top', action: { kind: 'move', by: 'top' } },
+  { keys: ['G'], help: 'go to the bottom', action: { kind: 'move', by: 'bottom' } },
+  { keys: ['end'], help: 'go to the bottom; if paused, return to live', action: { kind: 'end' } },
+];
+
+const memberKeys: readonly KeyBinding[] = [
   { keys: ['s', '>'], help: 'sort by the next column', action: { kind: 'sort', by: 1 } },
   { keys: ['<'], help: 'sort by the previous column', action: { kind: 'sort', by: -1 } },
   { keys: ['I'], help: 'reverse the sort order', action: { kind: 'invert' } },
   { keys: ['f'], help: 'choose columns', action: openOverlay({ kind: 'columns', cursor: 0 }) },
   {
     keys: ['W'],
+    summary: 'top writers',
     help: "zoom the writers pane; s sorts, / filters, Enter lists a writer's keys",
     action: { kind: 'zoomPane', pane: 'writers' },
   },
 ];
 
 const chartKeys: readonly KeyBinding[] = [
-  { keys: ['w'], help: 'change the window for p99 and rates: 30 s, 1 m, 5 m, 15 m', action: { kind: 'window' } },
+  { keys: ['H'], help: 'show a one-line or full header', action: { kind: 'header' } },
+  {
+    keys: ['v'],
+    help: 'layout: normal, large charts or no charts',
+    action: { kind: 'density' },
+  },
+  { keys: ['w'], help: 'window for p99 and rates: 30s, 1m, 5m, 15m', action: { kind: 'window' } },
   {
     keys: ['c'],
+    summary: 'next chart',
     help: 'show the next metric in the main chart; after the last, follow the current problem',
     action: { kind: 'chart' },
   },
   {
     keys: ['M'],
-    help: "browse etcd's metrics; / filters, Enter shows series, y copies a config line",
+    help: "browse all of etcd's metrics",
     action: openOverlay({ kind: 'metrics' }),
     guard: requireSample,
   },
-  { keys: ['A'], help: 'scale charts by thresholds or by visible values', action: { kind: 'autoScale' } },
+  { keys: ['A'], help: 'scale by thresholds or by visible values', action: { kind: 'autoScale' } },
 ];
 
 const eventKeys: readonly KeyBinding[] = [
   {
+    keys: ['l'],
+    summary: 'event log',
+    help: 'open the event log; Enter shows details, b jumps to that time',
+    action: { kind: 'log' },
+  },
+  {
+    keys: ['/'],
+    summary: 'filter events',
+    help: 'filter events, and members if there are more than seven',
+    action: openPrompt('filter'),
+  },
+  {
     keys: ['m'],
+    summary: 'mark this moment',
     help: 'add a mark to the events and the recording; type a name or just press Enter',
     action: openPrompt('mark'),
     guard: requireLive,
   },
-  { keys: ['/'], help: 'filter events, and members if there are more than seven', action: openPrompt('filter') },
   { keys: ['n'], help: 'next match', action: { kind: 'match', by: 1 }, guard: requireFilter },
   { keys: ['N'], help: 'previous match', action: { kind: 'match', by: -1 }, guard: requireFilter },
   {
@@ -169,46 +230,45 @@ const eventKeys: readonly KeyBinding[] = [
         ? undefined
         : 'no alert needs acknowledging',
   },
-  { keys: ['x'], help: 'hide or show resolved events; the event log keeps them', action: { kind: 'ongoingOnly' } },
-  { keys: ['l'], help: 'open the event log; Enter shows details, b jumps to that time', action: { kind: 'log' } },
+  { keys: ['x'], help: 'hide or show resolved events', action: { kind: 'ongoingOnly' } },
 ];
 
 const outputKeys: readonly KeyBinding[] = [
   {
     keys: ['y'],
+    summary: 'copy the screen',
     help: "copy the screen's text to the clipboard (OSC 52) and to a file",
     action: { kind: 'copy' },
     guard: (state, ...rest) => (state.overlay.kind === 'view' ? undefined : requireSample(state, ...rest)),
   },
   {
     keys: ['o'],
-    help: 'write the sample as JSON and the screen as text',
+    help: 'save the sample (JSON) and the screen (text)',
     action: { kind: 'write' },
     guard: requireSample,
   },
   {
     keys: ['O'],
-    help: 'write an HTML report of the maintenance, or of all history',
+    help: 'save an HTML report',
     action: { kind: 'report' },
     guard: requireSample,
   },
   { keys: ['R'], help: 'start or stop a recording', action: { kind: 'record' }, guard: requireLive },
   {
     keys: ['V'],
-    help: 'show the current view settings as config lines; y copies them',
+    help: 'show the view settings as config lines',
     action: openOverlay({ kind: 'view' }),
   },
 ];
 
 /** In the order of the help. */
 const groups: Readonly<Record<string, readonly KeyBinding[]>> = {
-  general: generalKeys,
-  time: timeKeys,
   panes: paneKeys,
-  members: memberKeys,
-  charts: chartKeys,
+  'members and writers': memberKeys,
+  'charts and layout': chartKeys,
   events: eventKeys,
-  output: outputKeys,
+  time: timeKeys,
+  general: [...outputKeys, ...generalKeys],
 };
 
 export const keymap = Object.entries(groups).flatMap(([group, bindings]) =>
@@ -223,8 +283,18 @@ export function findKeyBinding(key: string): KeyBinding | undefined {
   return byKey.get(key);
 }
 
-export function listKeyHelp(): readonly { keys: string; help: string; group: string }[] {
-  return keymap.map(({ keys, help, group }) => ({ keys: keys.map(formatKeyName).join(' '), help, group }));
+/** A key as the help and the docs show it. */
+export type KeyHelp = Pick<KeyBinding, 'help' | 'summary'> & {
+  readonly key: string;
+  readonly aliases: readonly string[];
+  readonly group: string;
+};
+
+export function listKeyHelp(): readonly KeyHelp[] {
+  return keymap.map(({ keys, label, ...binding }) => {
+    const [key = '', ...aliases] = label === undefined ? keys.map(formatKeyName) : [label];
+    return { ...binding, key, aliases };
+  });
 }
 
 const displayNames: Readonly<Record<string, string>> = {

@@ -1,84 +1,193 @@
-import { measureWidth, wrapText } from '../../text/width.ts';
+import type { Badge } from '../../model/summary/state-definition.ts';
+import { measureWidth } from '../../text/width.ts';
+import { clamp, sumBy } from '../../util/math.ts';
+import { capitalize } from '../../util/strings.ts';
 import { failedGlyph } from '../charts/bars.ts';
 import { listKeyHelp } from '../keys/keymap.ts';
 import { formatColumnHeader } from '../members/cells.ts';
 import { fitTableShape } from '../members/columns.ts';
-import type { Line, PaneContext } from '../pane.ts';
+import { type Line, type PaneContext, panes, type Span, type Tone } from '../pane.ts';
 import { drawMarker, type Marker } from '../widgets/markers.ts';
-import { cell, drawText, drawTwoBlocks, row, sanitize, span } from '../widgets/row.ts';
+import { appendDetails, cell, drawText, measureSpans, row, sanitize, span } from '../widgets/row.ts';
 import { drawPage, type OverlayProps } from './page.ts';
 
-type HelpItem = { readonly name: string; readonly help: string };
+type HelpItem = readonly [name: string, help: string];
 
-/** In the order in which a new user needs them. */
-const essentialKeys: readonly HelpItem[] = [
-  { name: 'Enter', help: 'show all steps and evidence; on a member, show its details' },
-  { name: 'Up Down', help: 'select a member' },
-  { name: 'Esc', help: 'go back, or return to live' },
-  { name: 'Space', help: 'pause or resume the display; polling continues' },
-  { name: '[ ]', help: 'step one sample back or forward; { } step ten' },
-  { name: 'D', help: 'list the diagnostics; a letter runs one' },
-  { name: 'm', help: 'add a mark to the timeline' },
-  { name: 'l', help: 'open the event log; / filters it' },
-  { name: 'q', help: 'quit' },
-];
+/** A run of spans that is never split across lines. */
+type Phrase = readonly Span[];
 
-/** Draws the essential keys, the table's legend and all keys by group, in two columns on a wide screen. */
+/** The first page has the main keys and the legend, and fits 80x24. The second page has everything else. */
 export function drawHelp(props: OverlayProps): Line[] {
-  const { state, columns } = props;
-  const keys = Map.groupBy(listKeyHelp(), ({ group }) => group);
-  const drawBasics = (blockWidth: number) => [
-    ...essentialKeys.flatMap((item) => drawItem(item, blockWidth)),
-    row(blockWidth, []),
-    row(blockWidth, [span('Member table', 'bold')]),
-    ...listColumnHelp(props).flatMap((item) => drawItem(item, blockWidth)),
-    ...drawLegend(props, blockWidth),
-    ...(blockWidth === columns ? [row(blockWidth, [])] : []),
-  ];
-  const drawAllKeys = (blockWidth: number) =>
-    [...keys].flatMap(([group, rows]) => [
-      row(blockWidth, [span(`All keys: ${group}`, 'bold')]),
-      ...rows.flatMap(({ keys: name, help }) => drawItem({ name, help }, blockWidth)),
-    ]);
-  const lines = drawTwoBlocks(columns, 140, (blockWidth) => [drawBasics(blockWidth), drawAllKeys(blockWidth)]);
-  return drawPage('Help', lines, state.overlayScroll ?? 0, props);
+  const { state, columns, rows } = props;
+  const blank = row(columns, []);
+  const basics = [...drawMainKeys(columns), blank, ...drawLegend(props)];
+  const withTable = [...basics, blank, ...drawTableHelp(props, columns)];
+  const hasRoomForTable = withTable.length < rows;
+  const isSecondPage = state.overlay.kind === 'help' && state.overlay.isSecondPage === true;
+  const firstPage = hasRoomForTable ? withTable : basics;
+  const lines = isSecondPage ? drawSecondPage(props, !hasRoomForTable) : firstPage;
+  const variants = isSecondPage
+    ? ['page 2 of 2; Tab shows the main keys', 'page 2 of 2']
+    : ['page 1 of 2; Tab shows more keys, the panes and the states', 'page 1 of 2; Tab shows more'];
+  const title = row(columns, appendDetails([span('Help', 'bold')], [{ variants, tone: 'dim' }], columns));
+  return drawPage('Help', lines, state.overlayScroll ?? 0, props).with(0, title);
 }
 
-const nameColumns = 14;
+/** The width of the first page's key names, and of its legend labels. */
+const labelColumns = 9;
+const mainKeyColumns = { min: 33, max: 40 };
 
-function drawItem({ name, help }: HelpItem, columns: number): Line[] {
-  const indent = Math.max(nameColumns, measureWidth(name) + 2);
-  return wrapText(help, columns - 2 - indent).map((text, index) =>
-    row(columns, [span('  '), cell(index === 0 ? name : '', index === 0 ? indent : nameColumns, 'key'), span(text)]),
+/** Keys with the same summary share a line. */
+function drawMainKeys(columns: number): Line[] {
+  const mainKeys = listKeyHelp().filter(({ summary }) => summary !== undefined);
+  const items = [...Map.groupBy(mainKeys, ({ summary = '' }) => summary)].map(
+    ([summary, keys]): HelpItem => [keys.map(({ key }) => key).join(' '), summary],
+  );
+  const count = clamp(Math.floor(columns / mainKeyColumns.min), 1, 3);
+  const width = Math.min(mainKeyColumns.max, Math.floor(columns / count));
+  const blocks = items.map((item) => drawItem(item, labelColumns, width));
+  return joinStacks(
+    splitEvenly(blocks, count).map((stack) => stack.flat()),
+    width,
+    columns,
   );
 }
 
-/** Covers only the columns that are currently visible. */
-function listColumnHelp({ view, columns, state, display }: PaneContext): HelpItem[] {
-  return fitTableShape(view, columns, state.columns, display).columns.map((column) => ({
-    name: formatColumnHeader(column),
-    help: sanitize(column.entry?.help ?? column.title, display),
-  }));
+function drawLegend({ display, columns }: PaneContext): Line[] {
+  const marker = (name: Marker, meaning: string): Phrase => [drawMarker(name, 'bold', display), span(meaning)];
+  const sign = (text: string, meaning: string, tone: Tone = 'bold'): Phrase => [span(text, tone), span(` ${meaning}`)];
+  const label = (text: string) => [span('  '), cell(text, labelColumns, 'dim')];
+  const members = [
+    marker('healthy', 'healthy'),
+    marker('attention', 'needs attention'),
+    marker('down', 'down'),
+    marker('planned', 'planned reboot'),
+    marker('unknown', 'unknown'),
+  ];
+  const values = [
+    sign('!', 'warning'),
+    sign('!!', 'critical'),
+    sign('-', 'unknown'),
+    sign('...', 'needs more history'),
+  ];
+  const colors = [
+    sign('red:', 'clients are affected now', 'critical'),
+    sign('orange:', 'needs attention', 'warning'),
+    sign('green:', 'healthy', 'ok'),
+    sign('blue:', 'planned or past', 'accent'),
+  ];
+  const scales = 'Rates are filled from zero. Latency strips use a log scale, which each title states.';
+  const bars = [
+    sign(`${failedGlyph}:`, 'failed poll'),
+    sign('blank:', 'no data'),
+    sign('gray:', 'spike without an alert', 'dim'),
+  ];
+  return [
+    ...drawPhrases(members, columns, label('Members')),
+    ...drawPhrases(values, columns, label('Values')),
+    ...drawPhrases(colors, columns, label('Colors')),
+    ...drawPhrases(bars, columns, label('Charts')),
+    ...drawText(scales, columns, 'plain', label('')),
+  ];
 }
 
-const symbols: readonly HelpItem[] = [
-  { name: failedGlyph, help: 'no response at that time; a blank means no data' },
-  { name: 'bars', help: 'green is within the threshold, gray is a spike without an alert, orange or red is an alert' },
-  { name: '-  ...', help: 'unknown; needs more history' },
-];
+/** Covers only the columns that are currently visible. */
+function drawTableHelp({ view, columns, state, display }: PaneContext, width: number): Line[] {
+  const items = fitTableShape(view, columns, state.columns, display).columns.map(
+    (column): HelpItem => [formatColumnHeader(column), sanitize(column.entry?.help ?? column.title, display)],
+  );
+  return drawSection('Member table', items, width, 'plain');
+}
 
-function drawLegend({ display }: PaneContext, columns: number): Line[] {
-  const markers: readonly (readonly [Marker, string])[] = [
-    ['healthy', 'healthy'],
-    ['attention', 'needs attention; ! and !! follow a value beyond its warning or critical threshold'],
-    ['down', 'down or stopped'],
-    ['planned', 'planned reboot: its node is cordoned'],
-    ['unknown', 'reachable, but its health is unknown'],
+const stateHelp: Readonly<Record<Badge['label'], string>> = {
+  HEALTHY: 'no problem was found',
+  NOTICE: 'healthy, but something needs attention',
+  MAINTENANCE: 'nodes are drained or rebooted as planned',
+  DEGRADED: 'a warning is active',
+  UNHEALTHY: 'a critical finding is active',
+  'AT RISK': 'no failure tolerated, or writes unverified',
+  'NO WRITES': 'writes fail',
+  'NO ANSWER': 'all members are unreachable',
+  UNKNOWN: 'too little could be measured',
+};
+
+const minSectionColumns = 50;
+
+function drawSecondPage(props: PaneContext, hasTable: boolean): Line[] {
+  const { columns } = props;
+  const count = clamp(Math.floor(columns / minSectionColumns), 1, 3);
+  const width = Math.floor(columns / count);
+  const inner = count > 1 ? width - 2 : width;
+  const keys = listKeyHelp();
+  const otherKeys = keys.filter(({ summary }) => summary === undefined);
+  const groups = [...Map.groupBy(otherKeys, ({ group }) => group)].map(([group, members]) =>
+    drawSection(
+      capitalize(group),
+      members.map(({ key, help }) => [key, help]),
+      inner,
+    ),
+  );
+  const digits = panes.flatMap(({ digit, title }) => (digit ? [[span(digit, 'key'), span(` ${title}`)]] : []));
+  const aliases = keys.flatMap(({ key, aliases }) =>
+    aliases.length > 0 ? [[span(aliases.join(' '), 'key'), span(' for ', 'dim'), span(key)]] : [],
+  );
+  const sections = [
+    [drawHeading('Pane digits', inner), ...drawPhrases(digits, inner, [span('  ')])],
+    ...groups,
+    [drawHeading('Aliases', inner), ...drawPhrases(aliases, inner, [span('  ')])],
+    drawSection('States', Object.entries(stateHelp), inner, 'plain'),
+    ...(hasTable ? [drawTableHelp(props, inner)] : []),
   ];
-  const padding = span(' '.repeat(nameColumns - 2));
-  const drawPrefix = (marker: Marker) => [span('  '), drawMarker(marker, 'plain', display), padding];
-  return [
-    ...markers.flatMap(([marker, help]) => drawText(help, columns, 'plain', drawPrefix(marker))),
-    ...symbols.flatMap((item) => drawItem(item, columns)),
-  ];
+  const spaced = sections.map((lines) => [row(inner, []), ...lines]);
+  return joinStacks(
+    splitEvenly(spaced, count).map((stack) => stack.flat().slice(1)),
+    width,
+    columns,
+  );
+}
+
+const drawHeading = (title: string, columns: number): Line => row(columns, [span(title, 'bold')]);
+
+function drawSection(title: string, items: readonly HelpItem[], columns: number, tone: Tone = 'key'): Line[] {
+  const nameColumns = Math.max(11, ...items.map(([name]) => measureWidth(name) + 2));
+  return [drawHeading(title, columns), ...items.flatMap((item) => drawItem(item, nameColumns, columns, tone))];
+}
+
+const drawItem = ([name, help]: HelpItem, nameColumns: number, columns: number, tone: Tone = 'key'): Line[] =>
+  drawText(help, columns, 'plain', [span('  '), cell(name, nameColumns, tone)]);
+
+/** Fills lines with phrases. `prefix` starts the first line, and blanks of the same width start the rest. */
+function drawPhrases(phrases: readonly Phrase[], columns: number, prefix: readonly Span[]): Line[] {
+  const separator = span('   ');
+  const lines: Span[][] = [];
+  for (const phrase of phrases) {
+    const last = lines.at(-1);
+    if (last === undefined) lines.push([...prefix, ...phrase]);
+    else if (measureSpans([...last, separator, ...phrase]) <= columns) last.push(separator, ...phrase);
+    else lines.push([cell('', measureSpans(prefix)), ...phrase]);
+  }
+  return lines.map((spans) => row(columns, spans));
+}
+
+/** Splits blocks into `count` stacks of similar height, and keeps their order. */
+function splitEvenly(blocks: readonly Line[][], count: number): Line[][][] {
+  const height = sumBy(blocks, ({ length }) => length) / count;
+  const stacks = Array.from({ length: count }, (): Line[][] => []);
+  let top = 0;
+  for (const lines of blocks) {
+    stacks[Math.floor((top + lines.length / 2) / height)]?.push(lines);
+    top += lines.length;
+  }
+  return stacks;
+}
+
+/** Draws stacks of lines side by side, each in `width` columns. */
+function joinStacks(stacks: readonly Line[][], width: number, columns: number): Line[] {
+  const height = Math.max(...stacks.map(({ length }) => length));
+  return Array.from({ length: height }, (_, index) =>
+    row(
+      columns,
+      stacks.flatMap((lines) => row(width, lines[index] ?? [])),
+    ),
+  );
 }

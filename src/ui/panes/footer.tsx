@@ -4,8 +4,9 @@ import { measureWidth } from '../../text/width.ts';
 import type { Frame } from '../frame.ts';
 import { formatSpeed } from '../header/freshness.ts';
 import type { Area, Line, Span, Tone } from '../pane.ts';
+import { listPanesHiddenByDigit } from '../reduce/navigation.ts';
 import { findBreachDiagnostic } from '../reduce/overlay.ts';
-import { getOpenPrompt, type OverlayState, type PromptState } from '../state.ts';
+import { getOpenPrompt, type OverlayState, type PromptState, type UiState } from '../state.ts';
 import { Lines } from '../widgets/lines.tsx';
 import { cell, measureSpans, row, sanitize, span } from '../widgets/row.ts';
 
@@ -49,16 +50,17 @@ export function drawFooter({ area, prompt, message, keys }: FooterProps): Line {
 }
 
 /** Returns the keys that are useful now, most important first. */
-function listKeys({ state, host, diagnosis, view }: Frame): readonly KeyHint[] {
-  const { overlay, paused, selectedId, focus, filter } = state;
+function listKeys({ state, host, diagnosis, view, columns }: Frame): readonly KeyHint[] {
+  const { overlay, paused, selectedId, focus } = state;
   if (overlay.kind !== 'none') return listOverlayKeys(overlay, state.actionRun?.question !== undefined);
   if (view === undefined) return [['?', 'help'], quit];
   const available = host.diagnostics.map(({ id }) => id);
   const diagnostic = findBreachDiagnostic(state, view, available)?.id;
   const showsSteps = focus === 'advice' || (focus === 'members' && diagnosis.badge.level !== 'ok' && !selectedId);
   const enterLabel = showsSteps ? 'all steps' : diagnostic ? `diagnose ${diagnostic}` : 'details';
-  const resume = host.mode === 'replay' ? 'resume' : 'back to live';
-  const escLabel = state.zoomed ? 'back' : filter !== '' ? 'clear filter' : paused === undefined ? undefined : resume;
+  const escLabel = describeEsc(state, host);
+  const isReplay = host.mode === 'replay';
+  const isWide = columns >= minWideColumns;
   const speed = `speed x${formatSpeed(host.replay?.speed ?? 1)}`;
   const when = (condition: boolean, ...keys: readonly KeyHint[]) => (condition ? keys : []);
   return [
@@ -71,18 +73,29 @@ function listKeys({ state, host, diagnosis, view }: Frame): readonly KeyHint[] {
     ...when(host.actionsDisabledReason === undefined, ['X', 'act']),
     ...when(focus !== 'writers', ['Enter', enterLabel]),
     ['l', 'events'],
-    ...when(paused === undefined, ['Space', 'pause'], ['[ ]', 'rewind']),
-    ['W', 'writers'],
-    ...when(host.mode === 'live', ['m', 'mark']),
-    ['+ -', host.mode === 'replay' ? speed : `every ${host.intervalSeconds} s`],
-    ['Tab', 'pane'],
-    ['y', 'copy'],
+    ...when(isWide, ['W', 'writers']),
+    ...when(paused === undefined, ['Space', 'pause']),
+    ...when(paused === undefined && (isWide || isReplay), ['[ ]', 'rewind']),
+    ...when(isReplay, ['+ -', speed]),
   ];
+}
+
+/** A narrower footer has fewer keys. */
+const minWideColumns = 120;
+
+/** Follows the order in which Esc undoes things. */
+function describeEsc(state: UiState, { mode }: Frame['host']): string | undefined {
+  if (state.zoomed) return 'back';
+  if (state.filter !== '') return 'clear filter';
+  if (state.paused !== undefined) return mode === 'replay' ? 'resume' : 'back to live';
+  return listPanesHiddenByDigit(state).length > 0 ? 'unhide panes' : undefined;
 }
 
 function listOverlayKeys(overlay: Exclude<OverlayState, { kind: 'none' }>, isConfirming: boolean): readonly KeyHint[] {
   // While the user types a confirmation, `q` is text and does not quit.
   if (overlay.kind === 'actionRun' && isConfirming) return confirmKeys;
+  if (overlay.kind === 'help' && overlay.isSecondPage)
+    return [back, quit, ['Tab', 'main keys'], ...scrollKeys.slice(1)];
   const hints = overlay.kind === 'diagnostic' && overlay.question !== undefined ? runKeys : overlayKeys[overlay.kind];
   return hints.toSpliced(1, 0, quit);
 }
@@ -97,7 +110,7 @@ const runKeys: readonly KeyHint[] = [run, back];
 const confirmKeys: readonly KeyHint[] = [run, ['Esc', 'cancel']];
 
 const overlayKeys: Readonly<Record<Exclude<OverlayState['kind'], 'none'>, readonly KeyHint[]>> = {
-  help: scrollKeys,
+  help: [back, ['Tab', 'more keys'], ['Up Down', 'scroll']],
   detail: scrollKeys,
   advice: [...scrollKeys, ['y', 'copy']],
   log: [back, ['Enter', 'open, close'], ['b', 'jump'], ['/', 'filter'], ['y', 'copy']],

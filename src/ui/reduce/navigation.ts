@@ -3,7 +3,7 @@ import { parseTimeOfDay, resolveTimeOfDay } from '../../util/time.ts';
 import { listAllColumns } from '../members/columns.ts';
 import { findSelectedIndex, orderMembers } from '../members/order.ts';
 import { panes } from '../pane.ts';
-import { type PaneId, type UiState, withMessage } from '../state.ts';
+import { type PaneId, type UiState, withMessage, withOverlay } from '../state.ts';
 import type { Motion, ReducerContext, Reducers } from './action.ts';
 import { moveFamilyCursor, moveLogCursor } from './expandable-lists.ts';
 
@@ -12,7 +12,7 @@ export const navigationReducers: Reducers = {
   end: (state, _, context) => (state.paused === undefined ? move(state, 'bottom', context) : resumeLive(state)),
   focusNext: (state, _, context) => focusBy(state, 1, context),
   focusPrevious: (state, _, context) => focusBy(state, -1, context),
-  focusDigit: (state, { digit }, context) => focusDigit(state, digit, context),
+  focusDigit: (state, { digit }, context) => ({ ...focusDigit(state, digit, context), lastDigit: digit }),
   zoomPane(state, { pane }) {
     const isZoomed = state.zoomed && state.focus === pane;
     return { ...state, overlay: { kind: 'none' }, focus: isZoomed ? 'members' : pane, zoomed: !isZoomed };
@@ -80,23 +80,36 @@ function scrollPane(state: UiState, pane: PaneId, to: number): UiState {
 }
 
 function focusBy(state: UiState, by: 1 | -1, { visiblePanes }: ReducerContext): UiState {
+  const { overlay } = state;
+  if (overlay.kind === 'help') return withOverlay(state, { kind: 'help', isSecondPage: !overlay.isSecondPage });
   const index = visiblePanes.indexOf(state.focus);
   const next = visiblePanes[(index + by + visiblePanes.length) % visiblePanes.length];
   return next === undefined ? state : { ...state, focus: next };
 }
 
+/** Only a second press in a row hides a pane, because a pane can have the focus without the user choosing it. */
 function focusDigit(state: UiState, digit: string, { visiblePanes }: ReducerContext): UiState {
   const pane = panes.find((other) => other.digit === digit);
   if (!pane) return state;
   const { id, title } = pane;
-  if (state.hidden.includes(id)) return { ...state, hidden: state.hidden.filter((other) => other !== id), focus: id };
+  const { hidden, hiddenByConfig = hidden } = state;
+  if (hidden.includes(id))
+    return { ...state, hiddenByConfig, hidden: hidden.filter((other) => other !== id), focus: id };
   if (state.focus === id && !state.zoomed) {
-    const message = { text: `${title} hidden; ${digit} undoes this`, tone: 'ok' } as const;
-    return { ...state, hidden: [...state.hidden, id], focus: id === 'members' ? 'events' : 'members', message };
+    if (state.lastDigit !== digit) return withMessage(state, `${title} focused; ${digit} again hides this pane`);
+    const focus = id === 'members' ? 'events' : 'members';
+    return withMessage(
+      { ...state, hiddenByConfig, hidden: [...hidden, id], focus },
+      `${title} hidden; ${digit} undoes this`,
+    );
   }
   if (state.zoomed || visiblePanes.includes(id)) return { ...state, focus: id };
   return withMessage({ ...state, focus: id, zoomed: true }, `${title} zoomed; Esc goes back`);
 }
+
+/** Returns the hidden panes that Esc brings back. */
+export const listPanesHiddenByDigit = ({ hidden, hiddenByConfig = hidden }: UiState): PaneId[] =>
+  hidden.filter((id) => !hiddenByConfig.includes(id));
 
 export function resumeLive({ paused: _, ...state }: UiState): UiState {
   return state;

@@ -12,7 +12,7 @@ import { getWriterCursor, orderWriters } from '../widgets/writer-list.ts';
 import type { ReducerContext, Reducers } from './action.ts';
 import { openAction } from './action-run.ts';
 import { openEventLog, updateBrowser } from './expandable-lists.ts';
-import { resumeLive } from './navigation.ts';
+import { listPanesHiddenByDigit, resumeLive } from './navigation.ts';
 
 const noOverlay = { kind: 'none' } as const;
 
@@ -109,6 +109,9 @@ function goBack(state: UiState, context: ReducerContext): UiState {
   if (state.zoomed) return { ...state, zoomed: false };
   if (state.filter !== '') return { ...state, filter: '' };
   if (state.paused !== undefined) return resumeLive(state);
+  const restored = listPanesHiddenByDigit(state);
+  if (restored.length > 0)
+    return { ...state, hidden: state.hidden.filter((id) => !restored.includes(id)), focus: 'members' };
   const { selectedId: _, ...others } = state;
   return { ...others, focus: 'members' };
 }

@@ -29,5 +29,7 @@ const reducers: Reducers = {
 export function reduce(state: UiState, action: UiAction, context: ReducerContext): UiState {
   // TypeScript cannot correlate the action's kind with its reducer.
   const reducer = reducers[action.kind] as ((...args: Parameters<typeof reduce>) => UiState) | undefined;
-  return reducer?.(state, action, context) ?? state;
+  const next = reducer?.(state, action, context) ?? state;
+  if (action.kind === 'focusDigit' || next.lastDigit === undefined) return next;
+  return { ...next, lastDigit: undefined };
 }

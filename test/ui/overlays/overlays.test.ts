@@ -1,12 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { listKeyHelp } from '../../../src/ui/keys/keymap.ts';
-import { fitTableShape, optionalColumns } from '../../../src/ui/members/columns.ts';
+import { optionalColumns } from '../../../src/ui/members/columns.ts';
 import { overlays } from '../../../src/ui/overlays/overlays.tsx';
 import { drawPage, drawPageAtCursor, type OverlayProps } from '../../../src/ui/overlays/page.ts';
 import type { OverlayState } from '../../../src/ui/state.ts';
 import { row, span } from '../../../src/ui/widgets/row.ts';
-import { calmState, event, member, screen, slowDisk, textOf, tonesOf, view, wrongSizes } from '../panes/stage.ts';
+import { calmState, event, member, textOf, tonesOf, view, wrongSizes } from '../panes/stage.ts';
 import { overlayStage } from './stage.ts';
 
 type Shown = Exclude<OverlayState, { kind: 'none' | 'prompt' }>;
@@ -14,6 +13,7 @@ type Shown = Exclude<OverlayState, { kind: 'none' | 'prompt' }>;
 /** Each overlay once, as the person sees it after a key or two. */
 const shown: readonly Shown[] = [
   ...(['help', 'detail', 'advice', 'log', 'metrics', 'view'] as const).map((kind) => ({ kind })),
+  { kind: 'help', isSecondPage: true },
   { kind: 'columns', cursor: 3 },
   { kind: 'diagnostics', cursor: 1 },
   { kind: 'actions', cursor: 1 },
@@ -28,7 +28,7 @@ function draw(overlay: Shown, given: Partial<OverlayProps> = {}) {
 }
 
 test('every overlay is covered', () => {
-  expect(shown.map(({ kind }) => kind).toSorted()).toEqual(Object.keys(overlays).toSorted());
+  expect([...new Set(shown.map(({ kind }) => kind))].toSorted()).toEqual(Object.keys(overlays).toSorted());
 });
 
 describe.each(shown)('the overlay $kind', (overlay) => {
@@ -54,36 +54,6 @@ describe.each(shown)('the overlay $kind', (overlay) => {
 
   test('renders without members', () => {
     expect(wrongSizes(draw(overlay, { view: view([]) }), overlayStage())).toEqual([]);
-  });
-});
-
-describe('help', () => {
-  const wide = { columns: 160, rows: 300 };
-
-  test('opens with the nine essential keys, even at 80x24', () => {
-    const names = textOf(draw({ kind: 'help' })).map((line) => line.slice(2, 16).trim());
-    expect(names.slice(1, 10)).toEqual(['Enter', 'Up Down', 'Esc', 'Space', '[ ]', 'D', 'm', 'l', 'q']);
-  });
-
-  test('describes every visible column', () => {
-    for (const columns of [60, 80, 120]) {
-      const lines = textOf(draw({ kind: 'help' }, { columns, rows: 300 }));
-      const { columns: table } = fitTableShape(slowDisk(), columns, {}, { glyphs: 'ascii', colors: 'none' });
-      expect(table.length).toBeGreaterThan(1);
-      for (const { header } of table)
-        expect(
-          lines.filter((line) => line.startsWith(`  ${header.toUpperCase()} `) && /\S$/.test(line.trimEnd())),
-        ).toHaveLength(1);
-    }
-  });
-
-  test('has every key', () => {
-    const text = screen(draw({ kind: 'help' }, wide));
-    for (const { keys } of listKeyHelp()) expect(text).toContain(`  ${keys} `);
-  });
-
-  test.each([60, 80, 139, 140, 200])('truncates nothing at %i columns', (columns) => {
-    expect(screen(draw({ kind: 'help' }, { columns, rows: 300 }))).not.toContain('~');
   });
 });
 

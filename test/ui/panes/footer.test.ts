@@ -35,6 +35,7 @@ test.each<[string, Partial<UiState>, string]>([
   ['a filter', { filter: 'cp', paused: 0 }, 'Esc clear filter'],
   ['a filter while it is live', { filter: 'cp' }, 'Esc clear filter'],
   ['the past', { paused: 0 }, 'Esc back to live'],
+  ['hidden panes', { hidden: ['events'], hiddenByConfig: [] }, 'Esc unhide panes'],
 ])('the footer shows what Esc does next: it undoes %s', (_, state, expected) => {
   const text = footerOf(state).map(({ text }) => text);
   expect(text.join('')).toMatch(new RegExp(`^\\? help   q quit   ${expected}(   |$)`));
@@ -43,4 +44,12 @@ test.each<[string, Partial<UiState>, string]>([
 test.each([60, 80, 100])('shows the help, quit and diagnostics keys at %i columns', (columns) => {
   const text = footerOf({}, columns).map(({ text }) => text);
   expect(text.join('')).toMatch(/^\? help {3}q quit {3}D diagnose {3}Enter details/);
+});
+
+test.each([
+  [100, '? help   q quit   D diagnose   Enter details   l events   Space pause'],
+  [200, '? help   q quit   D diagnose   Enter details   l events   W writers   Space pause   [ ] rewind'],
+])('shows only the most used keys at %i columns', (columns, expected) => {
+  const text = footerOf({}, columns).map(({ text }) => text);
+  expect(text.join('').trimEnd()).toBe(expected);
 });

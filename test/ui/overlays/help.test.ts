@@ -1,0 +1,60 @@
+import { expect, test } from 'vitest';
+import { renderScreenText } from '../../../src/ui/dashboard.tsx';
+import { listKeyHelp } from '../../../src/ui/keys/keymap.ts';
+import { formatColumnHeader } from '../../../src/ui/members/cells.ts';
+import { fitTableShape } from '../../../src/ui/members/columns.ts';
+import { drawHelp } from '../../../src/ui/overlays/help.ts';
+import { calmState, screen, slowDisk } from '../panes/stage.ts';
+import { screenOf } from '../screen-of.ts';
+import { overlayStage } from './stage.ts';
+
+const drawPage = (isSecondPage: boolean, columns: number, rows: number) =>
+  screen(drawHelp(overlayStage({ columns, rows, state: { ...calmState, overlay: { kind: 'help', isSecondPage } } })));
+
+test('the first page fits 80x24, even below the three header lines of a maintenance', () => {
+  const text = drawPage(false, 80, 19);
+  expect(text).not.toContain('more lines');
+  expect(text).toMatch(/^Help .*Tab shows more/);
+  expect(text).toMatch(/failed poll[\s\S]*log scale/);
+});
+
+test('all main keys are in sight at 100x15', () => {
+  const text = drawPage(false, 100, 10);
+  for (const { summary = '' } of listKeyHelp()) expect(text).toContain(summary);
+});
+
+test('the second page has the other keys, the aliases, the digits and the states', () => {
+  const [first, second] = [drawPage(false, 99, 300), drawPage(true, 99, 300)];
+  for (const { key, aliases, help, summary } of listKeyHelp()) {
+    if (aliases.length > 0) expect(second).toContain(`${aliases.join(' ')} for ${key}`);
+    if (summary !== undefined) continue;
+    expect(second).toContain(help);
+    expect(first).not.toContain(`  ${help}`);
+  }
+  expect(second).toMatch(/2 members[\s\S]*AT RISK/);
+});
+
+test('the second page fits 120x40', () => {
+  expect(drawPage(true, 120, 36)).not.toContain('more lines');
+});
+
+test.each([60, 66, 80, 116, 120, 174, 200])('describes each column once and cuts nothing at %i columns', (columns) => {
+  const text = drawPage(false, columns, 300) + drawPage(true, columns, 300);
+  expect(text).not.toContain('~');
+  for (const column of fitTableShape(slowDisk(), columns, {}, { glyphs: 'ascii', colors: 'none' }).columns)
+    expect(text.split(`\n  ${formatColumnHeader(column)}  `)).toHaveLength(2);
+});
+
+test('Tab turns the page and leaves the focus alone, and the help always opens on the first page', () => {
+  const { press, screen: store } = screenOf({ columns: 80, rows: 24 });
+  const show = (...keys: string[]) => {
+    press(...keys);
+    return renderScreenText(store.frame());
+  };
+  expect(show('?')).toContain('page 1 of 2');
+  expect(show('tab')).toContain('page 2 of 2');
+  expect(show('G')).toContain('Member table');
+  expect(show('left')).toContain('page 1 of 2');
+  expect(press('tab', '?')).toMatchObject({ overlay: { kind: 'none' }, focus: 'members' });
+  expect(show('?')).toContain('page 1 of 2');
+});
