@@ -1,24 +1,29 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { keepDataInMemory } from './data-in-memory.ts';
 import type { GalleryFault } from './faults/catalogue.ts';
 import { buildIfStale } from './fresh-build.ts';
-import { type GalleryOptions, parseGalleryOptions } from './gallery/options.ts';
+import { drawRecording } from './gallery/draw-recording.ts';
+import { formatPictureName, type GalleryOptions, parseGalleryOptions } from './gallery/options.ts';
 import { type FaultRun, runGalleryFault } from './gallery/run-fault.ts';
 import { type FaultResult, renderTimesPage } from './gallery/times.ts';
 import { captureScreen, renderScreenSvg } from './picture/screen-svg.ts';
 import { parseOrExit, printStatus, step } from './steps.ts';
 
-// Injects faults into real clusters and takes screenshots of `etcdoc top` at each terminal size:
-// STATE-SIZE.svg during the fault, and STATE-after-SIZE.svg a minute after recovery.
+// Injects faults into real clusters and takes screenshots of `etcdoc top` at each terminal size and in each theme:
+// FAULT-SIZE-THEME.svg during the fault, and FAULT-after-SIZE-THEME.svg a minute after recovery.
 // times.md shows how soon the headline was correct. Slow disks need strace.
-// gallery.ts [STATE...] --out DIR [--sizes 80x24,...] [--runs N] [--calm SECONDS] [--light] [--record]
-// --record also saves STATE.ndjson.gz. test/fixtures/gallery has these for states without a recorded incident.
+// gallery.ts [FAULT...] --out DIR [--sizes 80x24,...] [--themes dark,light] [--runs N] [--calm SECONDS] [--record]
+// gallery.ts [FAULT|FILE...] --replay --out DIR [--sizes 80x24,...] [--themes dark,light]
+// --replay needs no cluster. It draws each state of the recorded faults and Kubernetes recordings, in seconds.
+// --record also saves FAULT.ndjson.gz. test/fixtures/gallery has these for faults without a recorded incident.
 
 keepDataInMemory();
 const options = parseOrExit('gallery', () => parseGalleryOptions(process.argv.slice(2)));
-await buildIfStale();
 mkdirSync(options.directory, { recursive: true });
+for (const file of options.recordings) await step(basename(file), () => drawRecording(file, options));
+if (options.faults.length === 0) process.exit(0);
+await buildIfStale();
 const results: FaultResult[] = [];
 for (const fault of options.faults) {
   results.push(await repeatFault(fault, options));
@@ -31,20 +36,21 @@ process.exit(failed.length > 0 ? 1 : 0);
 
 async function repeatFault(
   fault: GalleryFault,
-  { sizes, directory, runs, baselineSeconds, theme, record }: GalleryOptions,
+  { looks, directory, runs, baselineSeconds, record }: GalleryOptions,
 ): Promise<FaultResult> {
   const { name, description } = fault;
   const completedRuns: FaultRun[] = [];
   try {
     for (let run = 1; run <= runs; run += 1) {
-      const draw: Parameters<typeof runGalleryFault>[1]['draw'] = (terminal, { columns, rows }, phase) => {
-        const file = `${name}${phase === 'after' ? '-after' : ''}-${columns}x${rows}.svg`;
-        const appearance = { title: `etcdoc top: ${description}`, theme };
+      const draw: Parameters<typeof runGalleryFault>[1]['draw'] = (terminal, look, phase) => {
+        const { columns, rows } = look.size;
+        const file = formatPictureName(phase === 'after' ? `${name}-after` : name, look);
+        const appearance = { title: `etcdoc top: ${description}`, theme: look.theme };
         writeFileSync(join(directory, file), renderScreenSvg(captureScreen(terminal, columns, rows), appearance));
       };
       // Only the first run takes screenshots. Later runs just repeat the timing.
       const recording = record && run === 1 ? join(directory, `${name}.ndjson.gz`) : undefined;
-      const runOptions = { sizes: run === 1 ? sizes : [], baselineSeconds, theme, draw, recording };
+      const runOptions = { looks: run === 1 ? looks : [], baselineSeconds, draw, recording };
       completedRuns.push(
         await step(`${name}, run ${run} of ${runs}: ${description}`, () => runGalleryFault(fault, runOptions)),
       );

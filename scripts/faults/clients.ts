@@ -3,10 +3,15 @@ import { startLoad } from '../../test/lab/load.ts';
 import { leakLeases, pickMember, sendOversizedWrites } from '../../test/lab/misbehaving-clients.ts';
 import { sleep } from '../../test/lab/wait.ts';
 import { fillDatabase, fillPrefix } from './data.ts';
-import type { Fault, Faults } from './fault.ts';
+import type { Faults } from './fault.ts';
 
 export const clientFaults = {
-  runaway: { ...createRunawayWriter(runawayWorkload.perSecond), isInDemo: true },
+  runaway: {
+    description: `a client writes the same ${runawayWorkload.objects} objects ${runawayWorkload.perSecond} times per second`,
+    inject: async (cluster) => ({ recover: startKubernetesLoad(cluster, [runawayWorkload]).stop }),
+    headline: () => /^DEGRADED label-sync writes configmaps in ci/,
+    isInDemo: true,
+  },
   'furious-client': {
     description: 'a client sends 1,500 writes/s to keys outside Kubernetes',
     inject: async (cluster) => ({ recover: startLoad(cluster, { putsPerSecond: 1500, seconds: 60 }).stop }),
@@ -42,12 +47,3 @@ export const clientFaults = {
     expected: { cause: 'requests-refused', allowsInfo: true },
   },
 } satisfies Faults;
-
-/** A busier cluster needs a higher rate for the writer to stand out. */
-export function createRunawayWriter(perSecond: number): Fault {
-  return {
-    description: `a client writes the same ${runawayWorkload.objects} objects ${perSecond} times per second`,
-    inject: async (cluster) => ({ recover: startKubernetesLoad(cluster, [{ ...runawayWorkload, perSecond }]).stop }),
-    headline: () => /^DEGRADED label-sync writes configmaps in ci/,
-  };
-}

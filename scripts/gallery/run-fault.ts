@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { defaultIntervalSeconds } from '../../src/model/core/option-values.ts';
 import { startKubernetesLoad } from '../../test/lab/kubernetes-load.ts';
 import { startLoad } from '../../test/lab/load.ts';
@@ -6,9 +7,9 @@ import type { Terminal } from '../../test/terminal/terminal.ts';
 import { buildTopFlags } from '../bench/bench-lab.ts';
 import type { GalleryFault } from '../faults/catalogue.ts';
 import { type ActiveFault, healthyHeadline, injectFault, startFaultCluster } from '../faults/fault.ts';
-import type { Appearance } from '../picture/canvas.ts';
-import { closeTop, openTop, type Size } from '../picture/top.ts';
+import { closeTop, openTop } from '../picture/top.ts';
 import { findStreakStart, type HeadlineChange, type HeadlineWatch, watchHeadline } from './headline.ts';
+import type { Look } from './options.ts';
 
 /** Timeout for the expected headline. Also the delay between recovery and the second screenshot. */
 const timeoutSeconds = 60;
@@ -18,8 +19,8 @@ const evidenceSeconds = 8;
 const settleSeconds = 15;
 /** Makes a fault start and end at a random point between two samples. */
 const sleepJitter = () => sleep(Math.random() * defaultIntervalSeconds * 1000);
-/** The headline is always watched at this size, even if no screenshot uses it. */
-const watchedSize: Size = { columns: 120, rows: 40 };
+/** The headline is always watched on this terminal, even if no screenshot uses it. */
+const watchedLook: Look = { size: { columns: 120, rows: 40 }, theme: 'dark' };
 
 /** A fault can leave a NOTICE behind, such as leaked leases or a proxy in the environment. */
 const recoveredHeadline = /^(HEALTHY|NOTICE) /;
@@ -35,19 +36,18 @@ export type FaultRun = {
 };
 
 export type FaultRunOptions = {
-  readonly sizes: readonly Size[];
-  readonly theme: Appearance['theme'];
+  readonly looks: readonly Look[];
   /** How long the cluster stays healthy before the fault. */
   readonly baselineSeconds: number;
   /** The file to write the recording to. */
   readonly recording?: string | undefined;
-  readonly draw: (terminal: Terminal, size: Size, phase: 'during' | 'after') => void;
+  readonly draw: (terminal: Terminal, look: Look, phase: 'during' | 'after') => void;
 };
 
-/** Injects a fault into a new cluster, with `etcdoc top` running on a terminal of each size. */
+/** Injects a fault into a new cluster, with `etcdoc top` running on a terminal of each size and theme. */
 export async function runGalleryFault(
   fault: GalleryFault,
-  { sizes, theme, baselineSeconds, draw, recording }: FaultRunOptions,
+  { looks, baselineSeconds, draw, recording }: FaultRunOptions,
 ): Promise<FaultRun> {
   const cluster = await startFaultCluster(fault);
   const load = startLoad(cluster, { putsPerSecond: 15, rangesPerSecond: 40, ...fault.load, seconds: 3_600 });
@@ -63,17 +63,17 @@ export async function runGalleryFault(
   }
   const openedAt = performance.now();
   const flags = buildTopFlags(cluster, active?.endpoints);
-  const open = (size: Size, ...extraFlags: readonly string[]) => ({
-    size,
-    terminal: openTop([...flags, ...extraFlags], size, theme, active?.env),
+  const open = (look: Look, ...extraFlags: readonly string[]) => ({
+    look,
+    terminal: openTop([...flags, ...extraFlags], look.size, look.theme, active?.env),
   });
-  const watched = open(watchedSize, ...(recording === undefined ? [] : ['--record', recording]));
-  const screenshotTargets = sizes.map((size) => (isSameSize(size, watchedSize) ? watched : open(size)));
+  const watched = open(watchedLook, ...(recording === undefined ? [] : ['--record', recording]));
+  const screenshotTargets = looks.map((look) => (isDeepStrictEqual(look, watchedLook) ? watched : open(look)));
   const watch = watchHeadline(watched.terminal);
   const drawAll = async (phase: 'during' | 'after') => {
-    for (const { terminal, size } of screenshotTargets) {
+    for (const { terminal, look } of screenshotTargets) {
       await terminal.until(() => true, 'a whole frame');
-      draw(terminal, size, phase);
+      draw(terminal, look, phase);
     }
   };
   try {
@@ -87,7 +87,7 @@ export async function runGalleryFault(
     await sleepJitter();
     await active.recover();
     const endedAt = performance.now();
-    await sleep((sizes.length > 0 ? timeoutSeconds : settleSeconds) * 1000);
+    await sleep((looks.length > 0 ? timeoutSeconds : settleSeconds) * 1000);
     await drawAll('after');
     const clearedAt = findStreakStart(watch.changes, recoveredHeadline);
     const marks = [
@@ -119,5 +119,3 @@ async function waitForBaseline(watch: HeadlineWatch, seconds: number): Promise<v
   await sleep(seconds * 1000);
   await sleepJitter();
 }
-
-const isSameSize = (a: Size, b: Size) => a.columns === b.columns && a.rows === b.rows;

@@ -1,9 +1,11 @@
-import type { Frame } from './camera.ts';
-import { type Appearance, getCanvasWidth, padding, renderCanvas } from './canvas.ts';
+import { type Appearance, getCanvasWidth, padding, renderCanvas, type Screen } from './canvas.ts';
 import { terminalThemes } from './colors.ts';
 import { cell } from './mark.ts';
 import { formatSvgNumber } from './paths.ts';
 import { renderRowSvg } from './row-svg.ts';
+
+/** `seconds` is how long the animation shows the frame. */
+export type Frame = { readonly screen: Screen; readonly seconds: number };
 
 /**
  * Lays the frames out on a strip that CSS moves one frame at a time. It needs no script, so it plays in an <img>.

@@ -25,7 +25,10 @@ export async function playMaintenance(cluster: LabCluster, terminal: Terminal): 
     if (rebootedCount > 0) return sleep(rebootMs / 2);
     await sleep(rebootMs);
     await reboot.recover();
+    // The kubelet confirms a reboot with a new boot ID.
+    const bootId = crypto.randomUUID();
+    await kubernetes.putNode(member.name, 'cordoned', { bootId });
     await waitForScreen(/can be uncordoned/);
-    await kubernetes.putNode(member.name, 'ready');
+    await kubernetes.putNode(member.name, 'ready', { bootId });
   }
 }

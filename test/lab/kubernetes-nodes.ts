@@ -10,6 +10,7 @@ export type NodeState = 'ready' | 'cordoned' | 'lost' | 'cordoned-lost';
 export type NodeOptions = {
   readonly cordonedAt?: number;
   readonly address?: string;
+  readonly bootId?: string;
   readonly roles?: readonly string[];
 };
 
@@ -56,12 +57,13 @@ export function createFakeKubernetes(cluster: LabCluster, prefix = '/registry') 
 export function encodeNode(
   name: string,
   state: NodeState,
-  { cordonedAt, address, roles }: NodeOptions = {},
+  { cordonedAt, address, bootId, roles }: NodeOptions = {},
 ): Uint8Array {
   const edits: Edit[] = [[[1, 1], () => [name]]];
   if (cordonedAt !== undefined) edits.push([[1, 17], (others) => [...others, encodeCordonEntry(cordonedAt)]]);
   if (address !== undefined)
     edits.push([[3, 5], () => [encodePair('InternalIP', address), encodePair('Hostname', name)]]);
+  if (bootId !== undefined) edits.push([[3, 7, 3], () => [bootId]]);
   if (roles !== undefined)
     edits.push([[1, 11], () => roles.map((role) => encodePair(`node-role.kubernetes.io/${role}`, 'true'))]);
   // Uses cp-1, because the cp-2 fixtures have the taints of a lost node in every state.

@@ -1,0 +1,78 @@
+import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { LabCluster } from '../../test/lab/lab-cluster.ts';
+import { sleep } from '../../test/lab/wait.ts';
+import { buildTopFlags } from '../bench/bench-lab.ts';
+import { canKeepDataInMemory } from '../data-in-memory.ts';
+import { startFaultCluster } from '../faults/fault.ts';
+import { printStatus, step } from '../steps.ts';
+import { seedCluster, startClusterLoad } from './cluster-load.ts';
+import type { Moment, Scene } from './scenes.ts';
+import { closeTop, openTop } from './top.ts';
+
+/** Epoch milliseconds. */
+export type MomentTimes = Partial<Record<Moment, number>>;
+
+/** Keeps the latency of seeding out of the recordings. */
+const settleMs = 4_000;
+
+/** Plays the scenes, and returns those that were recorded. A failure keeps the previous recording. */
+export async function recordScenes(scenes: readonly Scene[], directory: string): Promise<Scene[]> {
+  mkdirSync(directory, { recursive: true });
+  const clusters = await step('Starting a cluster for each scene', () => Promise.all(scenes.map(startSceneCluster)));
+  const recorded: Scene[] = [];
+  const record = async ({ scene, cluster }: SceneCluster) => {
+    try {
+      await recordScene(scene, cluster, directory);
+      recorded.push(scene);
+      printStatus(`recorded ${scene.name} after ${Math.round(process.uptime())} s`);
+    } catch (error) {
+      printStatus(`${scene.name} failed: ${error instanceof Error ? error.message : error}`);
+    }
+  };
+  // The long scene on the disk runs beside the others. Three loaded clusters at once would overload two cores.
+  const lanes = Map.groupBy(clusters, ({ scene }) => scene.usesDisk).values();
+  await Promise.all(
+    Array.from(lanes, async (lane) => {
+      for (const sceneCluster of lane) await record(sceneCluster);
+    }),
+  );
+  return recorded;
+}
+
+export const getRecordingFile = ({ name }: Scene, directory: string): string => join(directory, `${name}.ndjson.gz`);
+
+export const readMomentTimes = (scene: Scene, directory: string): MomentTimes =>
+  JSON.parse(readFileSync(getTimesFile(scene, directory), 'utf8'));
+
+const getTimesFile = ({ name }: Scene, directory: string): string => join(directory, `${name}.json`);
+
+type SceneCluster = { readonly scene: Scene; readonly cluster: LabCluster };
+
+async function startSceneCluster(scene: Scene): Promise<SceneCluster> {
+  const inMemory = !scene.usesDisk && canKeepDataInMemory();
+  const cluster = await startFaultCluster({ cluster: { version: '3.6', tls: 'mtls', inMemory }, prepare: seedCluster });
+  return { scene, cluster };
+}
+
+async function recordScene(scene: Scene, cluster: LabCluster, directory: string): Promise<void> {
+  const load = startClusterLoad(cluster);
+  await sleep(settleMs);
+  const partialFile = join(directory, `${scene.name}.partial.ndjson.gz`);
+  rmSync(partialFile, { force: true });
+  const terminal = openTop([...buildTopFlags(cluster), '--record', partialFile], { columns: 120, rows: 40 }, 'dark');
+  const times: MomentTimes = {};
+  const note = (moment: Moment) => {
+    times[moment] = Date.now();
+  };
+  try {
+    await scene.play({ cluster, load, terminal, note });
+    note('end');
+  } finally {
+    await closeTop(terminal);
+    load.stop();
+    await cluster.stop();
+  }
+  renameSync(partialFile, getRecordingFile(scene, directory));
+  writeFileSync(getTimesFile(scene, directory), JSON.stringify(times));
+}

@@ -1,0 +1,132 @@
+import type { CauseId } from '../../src/model/view/cause.ts';
+import { createFakeKubernetes } from '../../test/lab/kubernetes-nodes.ts';
+import type { LabCluster } from '../../test/lab/lab-cluster.ts';
+import { sleep } from '../../test/lab/wait.ts';
+import type { Terminal } from '../../test/terminal/terminal.ts';
+import { faults } from '../faults/catalogue.ts';
+import { healthyHeadline, injectFault } from '../faults/fault.ts';
+import type { ClusterLoad } from './cluster-load.ts';
+import { playMaintenance } from './maintenance.ts';
+import { extractHeadline, type Size } from './top.ts';
+
+/** A run on a cluster of its own, and the pictures that are drawn from its recording. */
+export type Scene = {
+  readonly name: string;
+  /** The only problem that the pictures should show. */
+  readonly cause: CauseId;
+  /** A real disk gives the fsync charts a shape. Clusters that share a disk slow each other down, so the rest use tmpfs. */
+  readonly usesDisk?: true;
+  readonly play: (stage: Stage) => Promise<void>;
+  readonly pictures: readonly Picture[];
+};
+
+/** `terminal` shows the `top` that records the scene. */
+export type Stage = {
+  readonly cluster: LabCluster;
+  readonly load: ClusterLoad;
+  readonly terminal: Terminal;
+  /** Names the current time, so that a picture can refer to it. */
+  readonly note: (moment: Moment) => void;
+};
+
+export type Moment = 'healthy' | 'incident' | 'end';
+
+export type Picture = {
+  readonly file: string;
+  readonly title: string;
+  readonly size: Size;
+  readonly moment: Moment;
+  /** Animates the time between two moments. `moment` is then the frame for viewers without animation. */
+  readonly animation?: readonly [from: Moment, to: Moment];
+};
+
+const slowDiskTitle = 'etcdoc top: one member has a slow disk';
+
+export const scenes: readonly Scene[] = [
+  {
+    name: 'slow-disk',
+    cause: 'slow-disk',
+    usesDisk: true,
+    play: playSlowDisk,
+    pictures: [
+      {
+        file: 'top-healthy.svg',
+        title: 'etcdoc top: a healthy cluster after a rollout',
+        size: { columns: 120, rows: 40 },
+        moment: 'healthy',
+      },
+      { file: 'top-120x40.svg', title: slowDiskTitle, size: { columns: 120, rows: 40 }, moment: 'incident' },
+      { file: 'top-80x24.svg', title: slowDiskTitle, size: { columns: 80, rows: 24 }, moment: 'incident' },
+      {
+        file: 'top.svg',
+        title: 'etcdoc top: the disk of a member becomes slow and recovers',
+        size: { columns: 100, rows: 30 },
+        moment: 'incident',
+        animation: ['healthy', 'end'],
+      },
+    ],
+  },
+  {
+    name: 'writers',
+    cause: 'runaway-writer',
+    play: playRunawayWriter,
+    pictures: [
+      {
+        file: 'top-writers.svg',
+        title: 'etcdoc top: a client writes the same objects repeatedly',
+        size: { columns: 100, rows: 30 },
+        moment: 'end',
+      },
+    ],
+  },
+  {
+    name: 'maintenance',
+    cause: 'planned-reboot',
+    play: playReboots,
+    pictures: [
+      {
+        file: 'top-maintenance.svg',
+        title: 'etcdoc top: a cordoned node reboots',
+        size: { columns: 120, rows: 30 },
+        moment: 'end',
+      },
+    ],
+  },
+];
+
+/** The healthy part lasts until the charts are nearly full. */
+async function playSlowDisk({ cluster, load, terminal, note }: Stage): Promise<void> {
+  await sleep(150_000);
+  await load.rollOut();
+  await sleep(66_000);
+  note('healthy');
+  await sleep(4_000);
+  const slowDisk = await injectFault(faults['slow-disk-follower'], cluster);
+  await waitForHeadline(terminal, /slow disk/);
+  await sleep(26_000);
+  note('incident');
+  await slowDisk.recover();
+  await waitForHeadline(terminal, healthyHeadline);
+  await sleep(8_000);
+}
+
+/** etcdoc needs a baseline to detect a runaway writer. */
+async function playRunawayWriter({ cluster, terminal, note }: Stage): Promise<void> {
+  await sleep(80_000);
+  note('healthy');
+  const runaway = await injectFault(faults.runaway, cluster);
+  await waitForHeadline(terminal, /label-sync writes/);
+  await sleep(16_000);
+  void runaway.recover();
+}
+
+async function playReboots({ cluster, terminal, note }: Stage): Promise<void> {
+  await createFakeKubernetes(cluster).addNodes();
+  await sleep(20_000);
+  note('healthy');
+  await playMaintenance(cluster, terminal);
+}
+
+async function waitForHeadline(terminal: Terminal, pattern: RegExp): Promise<void> {
+  await terminal.until((screen) => pattern.test(extractHeadline(screen)), `a headline like ${pattern}`, 90_000);
+}
