@@ -15,7 +15,7 @@ import { parseOrExit, printStatus, step } from './steps.ts';
 // times.md shows how soon the headline was correct. Slow disks need strace.
 // gallery.ts [FAULT...] --out DIR [--sizes 80x24,...] [--themes dark,light] [--runs N] [--calm SECONDS] [--record]
 // gallery.ts [FAULT|FILE...] --replay --out DIR [--sizes 80x24,...] [--themes dark,light]
-// --replay needs no cluster. It draws each state of the recorded faults and Kubernetes recordings, in seconds.
+// --replay needs no cluster. It draws each state of the recorded faults and Kubernetes recordings.
 // --record also saves FAULT.ndjson.gz. test/fixtures/gallery has these for faults without a recorded incident.
 
 keepDataInMemory();

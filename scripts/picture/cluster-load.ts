@@ -36,7 +36,7 @@ type Writer = readonly [name: string, resource: Resource, usual: number, rollout
 
 const writers: readonly Writer[] = [
   ['kubelet', resources.nodeLeases, 4, 0],
-  ['kubelet', resources.pods, 4, 36],
+  ['kubelet', resources.pods, 4, 54],
   ['kubelet', resources.events, 2, 20],
   ['argocd-controller', resources.applications, 5, 0],
   ['argocd-controller', resources.deployments, 0, 2],

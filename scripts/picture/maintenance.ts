@@ -16,7 +16,7 @@ export async function playMaintenance(cluster: LabCluster, terminal: Terminal): 
   for (const [rebootedCount, member] of cluster.members.filter((candidate) => candidate !== leader).entries()) {
     const pods = Array.from({ length: 14 }, (_, index) => `api-${member.name}-${index}`);
     await waitForScreen(/Safe to take down: |GO .* is next/);
-    await kubernetes.putNode(member.name, 'cordoned');
+    await kubernetes.putNode(member.name, 'cordoned', { bootId: crypto.randomUUID() });
     for (const pod of pods) await kubernetes.evictPod(pod, member.name);
     await waitForScreen(/pods are left/);
     for (const pod of pods) await kubernetes.deletePod(pod);

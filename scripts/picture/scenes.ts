@@ -21,7 +21,7 @@ export type Scene = {
 };
 
 /** `terminal` shows the `top` that records the scene. */
-export type Stage = {
+type Stage = {
   readonly cluster: LabCluster;
   readonly load: ClusterLoad;
   readonly terminal: Terminal;
@@ -94,11 +94,11 @@ export const scenes: readonly Scene[] = [
   },
 ];
 
-/** The healthy part lasts until the charts are nearly full. */
+/** The healthy part ends when the charts at 120 columns are nearly full, just before their time scale changes. */
 async function playSlowDisk({ cluster, load, terminal, note }: Stage): Promise<void> {
-  await sleep(150_000);
+  await sleep(104_000);
   await load.rollOut();
-  await sleep(66_000);
+  await sleep(54_000);
   note('healthy');
   await sleep(4_000);
   const slowDisk = await injectFault(faults['slow-disk-follower'], cluster);
