@@ -12,7 +12,7 @@ import { formatStep, isPresent, type Step } from '../model/core/step.ts';
 import { clean, cleanLines, formatJson, type PrintableText } from '../text/clean.ts';
 import { formatBytes, formatSeconds } from '../util/format.ts';
 import { formatIsoTime, formatRfc3339 } from '../util/time.ts';
-import { wrapParagraph, wrapStep } from './text-layout.ts';
+import { wrapBareCommand, wrapParagraph } from './text-layout.ts';
 
 export function formatPlan({ title, steps, skipped = [], cautions }: ActionPlan): PrintableText {
   const [first, ...others] = steps;
@@ -65,8 +65,8 @@ export function formatNoPlan(action: string, { kind, reason, advice }: NoPlan): 
 function formatWithAdvice(text: string, advice: Step | undefined, prefix: string): string {
   if (advice === undefined) return wrapParagraph(text, prefix);
   if (typeof advice === 'string') return wrapParagraph(`${text}; ${advice}`, prefix);
-  const { where, ...command } = advice;
-  return wrapParagraph(where === undefined ? `${text}:` : `${text}; ${where}:`, prefix) + wrapStep(command, '  ');
+  const { where } = advice;
+  return wrapParagraph(where === undefined ? `${text}:` : `${text}; ${where}:`, prefix) + wrapBareCommand(advice, 2);
 }
 
 /** `planned` results from --dry-run, and `declined` from a missing confirmation. */

@@ -5,7 +5,7 @@ import { formatCause } from '../model/view/cause.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { clean, cleanLines, type PrintableText } from '../text/clean.ts';
 import { formatDuration } from '../util/format.ts';
-import { wrapParagraph, wrapStep } from './text-layout.ts';
+import { wrapParagraph, wrapSteps } from './text-layout.ts';
 
 const answerLabels: Readonly<Record<DrainAnswer, string>> = {
   yes: 'YES',
@@ -20,19 +20,18 @@ export function formatNoMember(view: ClusterView): PrintableText {
   const [denial] = listAuthErrors(view);
   if (denial !== undefined) {
     const { reason, remedy } = explainDenial(denial);
-    return cleanLines(wrapParagraph(reason, 'UNKNOWN: ') + formatPrerequisite(remedy));
+    return cleanLines(wrapParagraph(reason, 'UNKNOWN: ') + formatPrerequisites([remedy]));
   }
   const [worst] = view.causes;
   const detail = worst === undefined ? '' : `. ${formatCause(worst)}`;
-  const [first] = worst?.next ?? [];
-  const advice = first === undefined ? '' : formatPrerequisite(first);
+  const advice = formatPrerequisites(worst?.next.slice(0, 1) ?? []);
   return cleanLines(wrapParagraph(`no member was found${detail}`, 'UNKNOWN: ') + advice);
 }
 
 export function formatDrainAnswers(drains: readonly DrainAssessment[], isForAll: boolean): PrintableText {
   const answers = drains.flatMap(({ label, leader, answer, reasons, first }) => [
     wrapParagraph(`${answerLabels[answer]}, ${reasons.join('; ')}`, `${label}${leader ? ' (leader)' : ''}: `),
-    ...first.map(formatPrerequisite),
+    formatPrerequisites(first),
   ]);
   // Explains exit code 0 although the leader has no yes. It has no verdict word, because scripts can match those.
   if (isForAll && getDrainExitCode(drains, isForAll) === 0)
@@ -44,8 +43,8 @@ export function formatDrainAnswers(drains: readonly DrainAssessment[], isForAll:
 export function formatDrainProgress(drain: DrainAssessment): PrintableText {
   const { label, answer, brief, secondsLeft, isTransient, first } = drain;
   const remaining = secondsLeft === undefined ? '' : `; ${formatDuration(secondsLeft)} left`;
-  const steps = first.filter((step) => !isTransient || typeof step === 'object').map(formatPrerequisite);
-  return cleanLines([clean(`${label}: ${answerLabels[answer]}, ${brief}${remaining}`), '\n', ...steps].join(''));
+  const steps = formatPrerequisites(first.filter((step) => !isTransient || typeof step === 'object'));
+  return cleanLines([clean(`${label}: ${answerLabels[answer]}, ${brief}${remaining}`), '\n', steps].join(''));
 }
 
-const formatPrerequisite = (step: Step): string => wrapStep(step, '  first: ');
+const formatPrerequisites = (steps: readonly Step[]): string => wrapSteps(steps, '  first: ');

@@ -1,17 +1,21 @@
-import { type DiagnosticEntry, type DiagnosticResult, formatDiagnosticUsage } from '../model/core/diagnostic.ts';
+import {
+  type DiagnosticEntry,
+  type DiagnosticResult,
+  formatDiagnosticUsage,
+  listDiagnosticNotes,
+} from '../model/core/diagnostic.ts';
 import { severityLabels } from '../model/core/severity.ts';
-import { formatStep } from '../model/core/step.ts';
 import type { ExitCode } from '../model/summary/verdict.ts';
 import { cleanLines, formatJson, type PrintableText } from '../text/clean.ts';
 import { formatIsoTime } from '../util/time.ts';
 import { formatAlignedTable, wrapParagraph, wrapStep } from './text-layout.ts';
 
 export function formatDiagnosticResult(result: DiagnosticResult): PrintableText {
-  const { table, notes, commands = [] } = result;
+  const { table } = result;
   const parts = [
     wrapParagraph(result.summary, `${severityLabels[result.verdict]} ${result.id}: `),
     table && table.rows.length > 0 ? formatAlignedTable(table) : '',
-    ...notes.map((note) => wrapStep(commands.find((step) => formatStep(step) === note) ?? note, '- ')),
+    ...listDiagnosticNotes(result).map((note) => wrapStep(note, '- ')),
   ];
   if (result.document === undefined) return cleanLines(parts.join(''));
   // Comment out the summary, so that the output is valid YAML even with several results.

@@ -1,10 +1,10 @@
-import { tokenizeStep } from '../model/commands/tokenize-step.ts';
 import type { RescueStep } from '../model/recovery/steps/step-record.ts';
 import { clean } from '../text/clean.ts';
 import { getReportWidth } from '../text/report-width.ts';
+import { tokenizeCommand, wrapCommand } from '../text/step-lines.ts';
 import { measureWidth } from '../text/width.ts';
 import { capitalize } from '../util/strings.ts';
-import { wrapParagraph, wrapStep } from './text-layout.ts';
+import { wrapParagraph } from './text-layout.ts';
 
 type StepStyle = {
   /** Saves rows: the commands of a block share a line where they fit. */
@@ -41,8 +41,9 @@ function formatStatement(statement: string, indent: string): string {
 
 /** The terminal has to wrap an argument that is too long anyway, so line breaks around it would only add rows. */
 function wrapLine(command: string, indent: string): string {
-  const isTooLong = tokenizeStep({ command }).some(({ text }) => measureWidth(indent + text) > getReportWidth());
-  return isTooLong ? `${indent}${command}\n` : wrapStep({ command }, indent);
+  const isTooLong = tokenizeCommand(command).some(({ text }) => measureWidth(indent + text) > getReportWidth());
+  const lines = isTooLong ? [command] : wrapCommand(command, getReportWidth() - indent.length);
+  return lines.map((line) => `${indent}${line}\n`).join('');
 }
 
 function packLines(parts: readonly string[], indent: string, continued = indent): string[] {

@@ -1,7 +1,8 @@
-import { tokenizeStep } from '../model/commands/tokenize-step.ts';
-import { mapStep, type Step } from '../model/core/step.ts';
+import { numberSteps } from '../model/core/number-steps.ts';
+import { type CommandStep, formatComment, mapStep, type Step } from '../model/core/step.ts';
 import { clean } from '../text/clean.ts';
 import { getReportWidth } from '../text/report-width.ts';
+import { layOutCommand, layOutStep, type StepLine } from '../text/step-lines.ts';
 import { fillLines, fitText, measureWidth, type TextPiece, toWordPieces } from '../text/width.ts';
 import { sum } from '../util/math.ts';
 
@@ -12,13 +13,28 @@ export const wrapParagraph = (text: string, prefix = ''): string =>
 export const wrapParagraphs = (texts: readonly string[], prefix = ''): string =>
   texts.map((text) => wrapParagraph(text, prefix)).join('');
 
-/** Wraps a step so that its command can still be pasted. */
-export const wrapStep = (step: Step, prefix = ''): string =>
-  wrapPieces(tokenizeStep(mapStep(step, clean, clean)), clean(prefix));
+/** Wraps a single step, which has no number. */
+export const wrapStep = (step: Step, prefix = ''): string => wrapSteps([step], prefix);
 
-/** Wraps numbered steps. `label` starts the first line, and the other lines are indented by its width. */
-export const wrapSteps = (steps: readonly Step[], label: string): string =>
-  steps.map((step, i) => wrapStep(step, `${i === 0 ? label : ' '.repeat(label.length)}${i + 1}. `)).join('');
+/** Wraps numbered steps so that each command can be pasted. `label` starts the first line, and indents the others. */
+export function wrapSteps(steps: readonly Step[], label: string): string {
+  const first = clean(label);
+  const indent = ' '.repeat(measureWidth(first));
+  return numberSteps(steps.map((step) => mapStep(step, clean, clean)))
+    .flatMap((part, i) => layOutStep({ ...part, label: (i === 0 ? first : indent) + part.label }, getReportWidth()))
+    .map(formatStepLine)
+    .join('');
+}
+
+/** Wraps texts below one label. */
+export const wrapLabeled = (texts: readonly string[], label: string): string =>
+  texts.map((text, i) => wrapParagraph(text, i === 0 ? label : ' '.repeat(label.length))).join('');
+
+/** Wraps a command that the line above it has already introduced. */
+export const wrapBareCommand = ({ command, remark = '' }: CommandStep, indent: number): string =>
+  layOutCommand(clean(command), formatComment(clean(remark)), indent, getReportWidth())
+    .map(formatStepLine)
+    .join('');
 
 /** Joins facts with commas, and breaks lines only between facts. */
 export const wrapFacts = (facts: readonly string[], prefix = ''): string =>
@@ -26,6 +42,8 @@ export const wrapFacts = (facts: readonly string[], prefix = ''): string =>
     facts.map((fact, i) => ({ text: clean(fact) + (i < facts.length - 1 ? ',' : ''), ending: '' })),
     clean(prefix),
   );
+
+const formatStepLine = ({ prefix, text, comment }: StepLine): string => `${prefix}${text}${comment}\n`;
 
 function wrapPieces(pieces: readonly TextPiece[], prefix: string): string {
   const indent = ' '.repeat(measureWidth(prefix));

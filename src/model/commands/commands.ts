@@ -262,7 +262,7 @@ const plainCopiesHint = 'with unencrypted copies of the TLS files (see etcdoc en
 /** Without a known endpoint, etcdctl runs on the member's host. If that is ambiguous, the user fills one in. */
 function locateStep(member: Addressable): Pick<CommandStep, 'where' | 'remark'> {
   const { endpoint } = member.sample;
-  if (endpoint === endpointPlaceholder) return { remark: "replace ENDPOINT with the member's client URL" };
+  if (endpoint === endpointPlaceholder) return { remark: 'replace ENDPOINT with the client URL of the member' };
   const host = getApiEndpoint(member) === undefined ? parseUrlHost(endpoint) : undefined;
   return host === undefined || isLoopback(host) ? {} : { where: `on ${host}` };
 }

@@ -154,5 +154,5 @@ export function insertExportsStep(
     typeof step === 'object' && step.needsExports === true && isShown(step.short ?? '');
   const index = exports === undefined ? -1 : steps.findIndex(needsExports);
   if (exports === undefined || index < 0) return { steps, index };
-  return { steps: steps.toSpliced(index, 0, { command: exports, remark: 'once per shell' }), index };
+  return { steps: steps.toSpliced(index, 0, { command: exports, remark: 'once per shell', role: 'setup' }), index };
 }

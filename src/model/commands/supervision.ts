@@ -30,7 +30,7 @@ export const createSupervisionSteps = ({ supervisor, wrapCommand }: Distribution
   },
   supervisorStatus: (target) =>
     supervisor && 'program' in supervisor && supervisor.statusCommand
-      ? onHost(target, supervisor.statusCommand, `${supervisor.program} must be running and have etcd's manifest`)
+      ? onHost(target, supervisor.statusCommand, `${supervisor.program} must be running and have the etcd manifest`)
       : undefined,
   restartEtcd: (target, condition) => {
     if (supervisor === undefined) return `Restart etcd on ${target.label} ${condition}`;

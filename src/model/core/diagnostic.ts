@@ -1,5 +1,5 @@
 import type { Level } from './severity.ts';
-import type { CommandStep } from './step.ts';
+import { type CommandStep, formatStep, type Step } from './step.ts';
 
 /** In display order. The ids are separate from the implementations so that --help does not load those. */
 export const diagnosticIds = [
@@ -67,3 +67,7 @@ export type DiagnosticResult = {
   /** The machine-readable result, for -o json. */
   readonly data: unknown;
 };
+
+/** Returns the notes, with each command as a step so that it can be printed on its own line. */
+export const listDiagnosticNotes = ({ notes, commands = [] }: DiagnosticResult): Step[] =>
+  notes.map((note) => commands.find((step) => formatStep(step) === note) ?? note);

@@ -17,6 +17,8 @@ export type CommandStep = {
   readonly remark?: string | undefined;
   /** The etcdoc action that performs this step. */
   readonly action?: SuggestedAction | undefined;
+  /** `setup` prepares the shell for the next command, and `manual` is an alternative to the previous step. */
+  readonly role?: 'setup' | 'manual' | undefined;
   /** The equivalent commands without etcdoc. */
   readonly byHand?: readonly CommandStep[] | undefined;
 };
@@ -42,18 +44,32 @@ export const addRemark = (step: CommandStep, remark: string): CommandStep => ({
   remark: step.remark === undefined ? remark : `${step.remark}; ${remark}`,
 });
 
-/** Formats a step on one line, for JSON and logs: `on cp-1: iostat -x 1 (await and %util)`. */
+/** Formats a step on one line, for JSON and logs: `on cp-1: iostat -x 1  # await and %util`. */
 export function formatStep(step: Step): string {
   if (typeof step === 'string') return step;
   const { where, command, remark } = step;
-  return `${where === undefined ? '' : `${where}: `}${command}${remark === undefined ? '' : ` (${remark})`}`;
+  return `${where === undefined ? '' : `${where}: `}${command}${remark ? `  # ${formatComment(remark)}` : ''}`;
+}
+
+/**
+ * Makes a remark harmless in a shell that does not treat `#` as a comment, such as an interactive zsh. Nothing in the
+ * result can start another command, redirect output or leave a quote open. Remarks can contain member names.
+ */
+export function formatComment(remark: string): string {
+  const text = remark
+    .replace(/\s*[;(]\s*/g, ', ')
+    .replace(/[)`$|&<>!\n]|\\(?![a-z])/g, '')
+    .replace(/^, /, '');
+  const quotes = text.match(/['"]/g) ?? [];
+  const isBalanced = quotes.length % 2 === 0 && new Set(quotes).size <= 1;
+  return isBalanced ? text : text.replace(/['"]/g, '');
 }
 
 /** Inserts the manual equivalent after each step that uses etcdoc. */
 export const addManualSteps = (steps: readonly Step[]): readonly Step[] =>
   steps.flatMap((step) => [step, ...(typeof step === 'string' ? [] : (step.byHand ?? []).map(markAsManual))]);
 
-const markAsManual = (step: CommandStep): CommandStep => prefixStep('by hand', step, ', ');
+const markAsManual = (step: CommandStep): CommandStep => ({ ...prefixStep('by hand', step, ', '), role: 'manual' });
 
 /** Puts text in front of the step's `where`. */
 export const prefixStep = (prefix: string, step: CommandStep, separator = ': '): CommandStep => ({

@@ -1,5 +1,4 @@
 import type { Level } from '../../model/core/severity.ts';
-import type { Step } from '../../model/core/step.ts';
 import type { ArchiveInfo } from '../../model/files/archive.ts';
 import type { FileAssessment } from '../../model/files/assessment.ts';
 import type { FileComparison } from '../../model/files/compare.ts';
@@ -10,7 +9,7 @@ import type { ExitCode } from '../../model/summary/verdict.ts';
 import { cleanLines, formatJson, type PrintableText } from '../../text/clean.ts';
 import { formatBytes, formatInteger, plural } from '../../util/format.ts';
 import { formatIsoTime } from '../../util/time.ts';
-import { formatAlignedTable, wrapFacts, wrapParagraph, wrapStep } from '../text-layout.ts';
+import { formatAlignedTable, wrapFacts, wrapLabeled, wrapParagraph, wrapSteps } from '../text-layout.ts';
 import { formatDatabaseUsage, formatWalUsage, type TableDetail } from './usage-tables.ts';
 
 const levelLabels: Readonly<Record<Level, string>> = {
@@ -32,10 +31,8 @@ export function formatInspectReport(
 
 function formatAssessment({ level, headline, notes, steps: first = [] }: FileAssessment): string {
   const steps = [...new Set([...first, ...notes.flatMap((note) => note.steps ?? [])])];
-  const formatLabeled = (label: string, texts: readonly Step[]) =>
-    texts.map((text, i) => wrapStep(text, (i === 0 ? label : '').padEnd(6))).join('');
   const reasons = notes.map(({ text }) => text);
-  const explanation = formatLabeled('why', reasons) + formatLabeled('do', steps);
+  const explanation = wrapLabeled(reasons, 'why   ') + wrapSteps(steps, 'do    ');
   return wrapParagraph(headline, `${levelLabels[level]}  `) + (explanation === '' ? '' : `\n${explanation}`);
 }
 

@@ -7,7 +7,7 @@ import { type MetricId, metricRegistry } from '../../model/metrics/registry.ts';
 import { cleanLines, type PrintableText } from '../../text/clean.ts';
 import { formatValue } from '../../util/format.ts';
 import { quoteShellArg } from '../../util/strings.ts';
-import { formatAlignedTable, wrapParagraph, wrapStep } from '../text-layout.ts';
+import { formatAlignedTable, wrapLabeled, wrapParagraph, wrapSteps } from '../text-layout.ts';
 
 export type SavedReport = SavedAssessment & {
   /** The arguments that had saved output, and the files in them that were used. */
@@ -44,14 +44,14 @@ export function formatSavedReport(report: SavedReport, isVerbose: boolean): Prin
       limit(gaps)
         .map((gap) => wrapParagraph(gap, '?     '))
         .join('') +
-      formatLabeled('do    ', listSteps(report)),
+      wrapSteps(listSteps(report), 'do    '),
     formatMembers(members),
     formatTotals(members.filter(({ hasPage }) => hasPage)),
     [
-      formatLabeled('saved output  ', limit(files.map((file) => describeFile(file, members)))),
-      formatLabeled('skipped       ', limit(skippedPaths)),
-      formatLabeled('etcdctl log   ', limit(clientErrors)),
-      formatLabeled('not checked   ', [notChecked.join(', ')]),
+      wrapLabeled(limit(files.map((file) => describeFile(file, members))), 'saved output  '),
+      wrapLabeled(limit(skippedPaths), 'skipped       '),
+      wrapLabeled(limit(clientErrors), 'etcdctl log   '),
+      wrapLabeled([notChecked.join(', ')], 'not checked   '),
     ].join(''),
   ];
   return cleanLines(sections.filter(Boolean).join('\n'));
@@ -117,9 +117,6 @@ const listNextSteps = ({ level, logPaths }: SavedReport): readonly Step[] =>
       command: `etcdoc diagnose logs --log-file ${quoteShellArg(path)}`,
     })),
   ].filter(isPresent);
-
-const formatLabeled = (label: string, texts: readonly Step[]): string =>
-  texts.map((text, i) => wrapStep(text, i === 0 ? label : ' '.repeat(label.length))).join('');
 
 function formatMembers(members: readonly AssessedMember[]): string {
   const headers = gauges.map((id) => metricRegistry[id].column?.header.toUpperCase() ?? id);

@@ -1,12 +1,12 @@
 import { screenActions } from '../../model/actions/actions.ts';
-import { formatActionSummary, type StepOutcome } from '../../model/actions/outcome.ts';
+import type { StepOutcome } from '../../model/actions/outcome.ts';
 import { type ActionPlan, isPlan, type NoPlan } from '../../model/actions/plan.ts';
 import { describePlanStep } from '../../model/actions/steps.ts';
 import type { ConsentPrompt } from '../../model/core/consent.ts';
-import { formatStep } from '../../model/core/step.ts';
 import { fitText } from '../../text/width.ts';
 import type { Line, Tone } from '../pane.ts';
 import { drawText, row, sanitize, span } from '../widgets/row.ts';
+import { drawSteps } from '../widgets/steps.ts';
 import { drawMenuItem, drawPage, type OverlayProps } from './page.ts';
 
 export function drawActionMenu(props: OverlayProps): Line[] {
@@ -38,7 +38,8 @@ export function drawActionRun(props: OverlayProps): Line[] {
   if (result !== undefined)
     lines.push(
       row(columns, []),
-      ...drawItem('', formatActionSummary(result), props, result.status === 'done' ? 'ok' : 'critical'),
+      ...drawItem('', result.summary, props, result.status === 'done' ? 'ok' : 'critical'),
+      ...drawSteps(result.next === undefined ? [] : [result.next], 'Next: ', props),
     );
   const title = planned !== undefined && isPlan(planned) ? planned.title : id;
   return drawPage(`Action: ${sanitize(title, props.display)}`, lines, state.overlayScroll ?? 0, props);
@@ -57,7 +58,7 @@ const drawNoPlan = ({ kind, reason, advice }: NoPlan, props: OverlayProps): Line
   ...(kind === 'nothing'
     ? drawItem('', `There is nothing to do: ${reason}.`, props, 'ok')
     : drawItem('', `Nothing was changed: ${reason}.`, props, 'warning')),
-  ...(advice === undefined ? [] : drawItem('', `First: ${formatStep(advice)}.`, props)),
+  ...(advice === undefined ? [] : drawSteps([advice], 'First: ', props)),
 ];
 
 function drawConfirmation({ text, confirm }: ConsentPrompt, typed: string, { columns, display }: OverlayProps): Line[] {

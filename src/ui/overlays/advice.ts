@@ -1,16 +1,14 @@
-import { tokenizeStep } from '../../model/commands/tokenize-step.ts';
 import type { UnknownValue } from '../../model/core/reading.ts';
-import { mapStep, type Step } from '../../model/core/step.ts';
 import { metricIds, metricRegistry } from '../../model/metrics/registry.ts';
 import { type Cause, isExplained } from '../../model/view/cause.ts';
 import type { Finding } from '../../model/view/finding.ts';
 import type { ClusterView } from '../../model/view/view.ts';
-import { fillLines, fitText, measureWidth } from '../../text/width.ts';
 import { joinLabelsWithCommas } from '../../util/format.ts';
-import type { Display, Line, PaneContext, Tone } from '../pane.ts';
+import type { Line, PaneContext, Tone } from '../pane.ts';
 import { formatElapsed, formatMissing } from '../widgets/format.ts';
 import { drawMarker, severityToMarker } from '../widgets/markers.ts';
 import { drawText, row, sanitize, span } from '../widgets/row.ts';
+import { drawSteps } from '../widgets/steps.ts';
 import { drawPage, type OverlayProps } from './page.ts';
 
 /** Draws every problem, worst first, with all evidence and steps. The commands here need no exported variables. */
@@ -33,18 +31,18 @@ function drawExports({ view, columns, display }: PaneContext): Line[] {
   const exports = view.causes.find((cause) => cause.exports !== undefined)?.exports;
   if (exports === undefined) return [];
   const where = 'run once per shell, before the short commands on the main screen';
-  return [...drawStep('', { where, command: exports }, display, columns), row(columns, [])];
+  return [...drawSteps([{ where, command: exports }], formatLabel(''), { columns, display }), row(columns, [])];
 }
 
 function drawCause(cause: Cause, props: PaneContext): Line[] {
-  const { columns, display } = props;
+  const { columns } = props;
   const confidenceNote = cause.confidence === 'high' ? '' : ` (${cause.confidence} confidence)`;
   return [
     drawHeadline(cause, `${cause.headline}${confidenceNote}`, props),
     ...drawItem('', cause.effect ?? '', props),
     ...cause.evidence.flatMap((text, index) => drawItem(index === 0 ? 'why' : '', text, props, 'dim')),
     ...drawItem('', cause.against ?? '', props, 'dim'),
-    ...cause.next.flatMap((step, index) => drawStep(index === 0 ? 'do' : '', step, display, columns)),
+    ...drawSteps(cause.next, formatLabel('do'), props),
     ...drawItem("don't", cause.dont ?? '', props),
     row(columns, []),
   ];
@@ -54,7 +52,7 @@ function drawFinding(finding: Finding, props: PaneContext): Line[] {
   const name = finding.subject === 'cluster' ? '' : `${finding.subjectName}: `;
   return [
     drawHeadline(finding, `${name}${finding.text}`, props),
-    ...(finding.remedy === '' ? [] : drawStep('do', finding.remedy, props.display, props.columns)),
+    ...(finding.remedy === '' ? [] : drawSteps([finding.remedy], formatLabel('do'), props)),
     ...drawItem('by', finding.source, props, 'dim'),
     row(props.columns, []),
   ];
@@ -66,38 +64,9 @@ function drawHeadline({ severity }: Pick<Finding, 'severity'>, text: string, { c
 }
 
 const drawItem = (label: string, text: string, { columns, display }: PaneContext, tone: Tone = 'plain'): Line[] =>
-  drawText(sanitize(text, display), columns, tone, [span(`  ${label}`.padEnd(8), 'dim')]);
+  drawText(sanitize(text, display), columns, tone, [span(formatLabel(label), 'dim')]);
 
-/** Wraps a step so that its command can still be pasted: a continued line ends in `\`. */
-function drawStep(label: string, step: Step, display: Display, columns: number): Line[] {
-  const indent = 8;
-  const continuation = typeof step === 'string' ? '' : '\\';
-  const clean = (text: string) => sanitize(text, display);
-  return fillLines(tokenizeStep(mapStep(step, clean, clean)), columns - indent)
-    .map(({ text, ending }, index, { length }) => `${text}${index < length - 1 ? ending : ''}`)
-    .flatMap((line) => breakLine(line, columns - indent, columns, continuation))
-    .map((text, index) =>
-      index > 0 && text.startsWith('\r')
-        ? row(columns, [span(text.slice(1))])
-        : row(columns, [span(`  ${index === 0 ? label : ''}`.padEnd(indent), 'dim'), span(text)]),
-    );
-}
-
-/** Splits an overlong word. A leading `\r` marks lines that must not be indented, so that a shell can rejoin them. */
-function breakLine(line: string, maxWidth: number, columns: number, continuation: string): string[] {
-  if (measureWidth(line) <= maxWidth) return [line];
-  const part = fitText(line, maxWidth - 2 * continuation.length, 'left', '').trimEnd();
-  if (part === '') return [line];
-  // A backslash is literal inside single quotes, so close them before the break and reopen them after it.
-  const quote = continuation !== '' && hasOpenSingleQuote(part) ? "'" : '';
-  const [next = '', ...rest] = breakLine(quote + line.slice(part.length), columns, columns, continuation);
-  return [part + quote + continuation, `\r${next}`, ...rest];
-}
-
-function hasOpenSingleQuote(line: string): boolean {
-  const [, open = ''] = /^(?:[^'"\\]|\\.|'[^']*'|"(?:[^"\\]|\\.)*")*(.?)/s.exec(line) ?? [];
-  return open === "'";
-}
+const formatLabel = (label: string): string => `  ${label}`.padEnd(8);
 
 /** Lists the checked metrics that members lack, one line per reason. */
 function describeUnmeasured(view: ClusterView): string[] {

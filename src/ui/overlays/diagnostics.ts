@@ -1,10 +1,11 @@
-import type { DiagnosticEvent, DiagnosticResult } from '../../model/core/diagnostic.ts';
+import { type DiagnosticEvent, type DiagnosticResult, listDiagnosticNotes } from '../../model/core/diagnostic.ts';
 import { shortenNamesInText } from '../../model/view/short-names.ts';
 import { fitText, measureWidth } from '../../text/width.ts';
 import { clamp } from '../../util/math.ts';
 import { diagnosticLetters } from '../keys/keymap.ts';
 import type { Line } from '../pane.ts';
 import { drawText, row, sanitize, span } from '../widgets/row.ts';
+import { drawSteps } from '../widgets/steps.ts';
 import { drawMenuItem, drawPage, type OverlayProps } from './page.ts';
 
 /** Lists each diagnostic with its effect on etcd. The selected row also shows the help, which states the cost. */
@@ -57,8 +58,8 @@ export function drawDiagnosticRun(props: OverlayProps): Line[] {
 function drawHostNote(id: string, subject: string | undefined, { host, view, columns, display }: OverlayProps): Line[] {
   const member = view.members.find((entry) => entry.id === subject);
   if (member === undefined || host.diagnostics.find((entry) => entry.id === id)?.needs !== 'host') return [];
-  const text = `This inspects the local host. If ${member.label} runs elsewhere, run it there: etcdoc diagnose ${id}`;
-  return [...drawText(sanitize(text, display), columns, 'dim'), row(columns, [])];
+  const where = `This inspects the local host. If ${member.label} runs elsewhere, run it there`;
+  return [...drawSteps([{ where, command: `etcdoc diagnose ${id}` }], '', { columns, display }), row(columns, [])];
 }
 
 const drawConfirmation = (question: string, { columns, display }: OverlayProps): Line[] => [
@@ -98,7 +99,7 @@ function drawResult(result: DiagnosticResult, { columns, display, view }: Overla
     ...drawText(format(result.summary), columns, 'plain', [span(label, tone), span('  ')]),
     row(columns, []),
     ...(result.table ? drawTable(result.table, columns, format) : []),
-    ...result.notes.flatMap((note) => drawText(sanitize(note, display), columns, 'plain', [span('- ')])),
+    ...listDiagnosticNotes(result).flatMap((note) => drawSteps([note], '- ', { columns, display })),
   ];
 }
 

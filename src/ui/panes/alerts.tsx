@@ -1,19 +1,16 @@
 import { isDeepStrictEqual } from 'node:util';
 import { memo, type ReactElement } from 'react';
 import { findCheck } from '../../model/checks/custom-thresholds.ts';
-import { insertExportsStep } from '../../model/commands/etcdctl.ts';
-import { listForms, trimPeriod } from '../../model/core/message.ts';
-import { mapStep, type Step, toShortStep } from '../../model/core/step.ts';
-import type { Diagnosis } from '../../model/summary/diagnosis.ts';
+import { listForms } from '../../model/core/message.ts';
 import type { Finding } from '../../model/view/finding.ts';
-import { fitText, measureWidth, wrapText } from '../../text/width.ts';
-import { clamp, sumBy } from '../../util/math.ts';
+import { measureWidth } from '../../text/width.ts';
 import { formatClock } from '../../util/time.ts';
 import { drawWriteRate, formatRate } from '../charts/rate-chart.tsx';
-import { type Area, type Display, type Line, type PaneContext, pickArea, type Span, type Tone } from '../pane.ts';
+import { type Area, type Line, type PaneContext, pickArea, type Span, type Tone } from '../pane.ts';
 import { Lines } from '../widgets/lines.tsx';
 import { drawMarker, type Marker, severityToMarker } from '../widgets/markers.ts';
 import { drawTitle, measureSpans, row, sanitize, span } from '../widgets/row.ts';
+import { type Advice, countAdviceRows, drawAdvice, selectAdvice } from './advice.ts';
 
 type AlertsProps = {
   readonly area: Area;
@@ -30,28 +27,9 @@ type Breach = {
   readonly since: string;
 };
 
-export type Advice = Pick<Diagnosis, 'why' | 'do' | 'exports' | 'dont'> & {
-  /** The headlines of the other problems. */
-  readonly others: readonly string[];
-  readonly canAct: boolean;
-  readonly maxSteps: number;
-};
-
-/** One reason or step. It is never truncated, and lower ranks get rows first. */
-type AdviceEntry = { readonly rank: number; readonly group: AdviceGroup; readonly lines: readonly (readonly Span[])[] };
-type AdviceGroup = keyof typeof groupTones;
-
 /** Applies while the pane shares the screen with others. */
 const maxBreachRows = 4;
 const heightStep = 4;
-
-const groupTones = { why: 'dim', do: 'bold', also: 'dim', "don't": 'warning' } as const satisfies Record<string, Tone>;
-const ranks = { firstStep: 0, firstReason: 1, dont: 2, others: 3, laterStep: 4, laterReason: 20 };
-const labelColumns = 6;
-const maxReasons = 2;
-
-/** More steps would be a wall of text next to the other panes. */
-const maxSteps = 4;
 
 /** The threshold breaches, and what to do about them. */
 export const Alerts = memo(function Alerts(props: AlertsProps): ReactElement {
@@ -152,120 +130,4 @@ function drawInline(title: readonly Span[], breaches: readonly Breach[], { colum
     spans.push(span('  '), drawMarker(marker, tone, display), span(text, tone === 'dim' ? tone : 'plain'));
   }
   return row(columns, spans);
-}
-
-export function selectAdvice({ diagnosis, state, canAct = false }: PaneContext): Advice {
-  const { why, do: steps, exports, dont, others } = diagnosis;
-  const headlines = others.map(({ headline }) => headline);
-  return { why, do: steps, exports, dont, others: headlines, canAct, maxSteps: state.zoomed ? steps.length : maxSteps };
-}
-
-/** Returns the rows of the first step, and of all advice. */
-export function countAdviceRows(advice: Advice, area: Area): { readonly first: number; readonly all: number } {
-  const entries = listEntries(advice, area);
-  const first = entries.find(({ rank }) => rank === ranks.firstStep)?.lines.length ?? 0;
-  return { first, all: sumBy(entries, ({ lines }) => lines.length) };
-}
-
-/** Draws `why`, `do` and `don't` in at most `area.rows` lines. */
-export function drawAdvice(advice: Advice, area: Area): Line[] {
-  const entries = listEntries(advice, area);
-  const visible = new Set<AdviceEntry>();
-  let remaining = area.rows;
-  let isStepMissing = false;
-  for (const entry of entries.toSorted((a, b) => a.rank - b.rank)) {
-    // A later step can be wrong without the one before it.
-    if (entry.lines.length > remaining || (entry.group === 'do' && isStepMissing))
-      isStepMissing ||= entry.group === 'do';
-    else {
-      visible.add(entry);
-      remaining -= entry.lines.length;
-    }
-  }
-  let previous: AdviceGroup | undefined;
-  return entries
-    .filter((entry) => visible.has(entry))
-    .flatMap(({ group, lines }) =>
-      lines.map((spans) => {
-        const label = group === previous ? '' : group;
-        previous = group;
-        return row(area.columns, [span(label.padEnd(labelColumns), groupTones[group]), ...spans]);
-      }),
-    );
-}
-
-function listEntries(advice: Advice, { columns, display }: Area): readonly AdviceEntry[] {
-  const wrap = (group: AdviceGroup, rank: number, text: string | undefined, tone?: Tone): AdviceEntry[] => {
-    const lines = wrapText(sanitize(text, display), columns - labelColumns).map((line) => [span(line, tone)]);
-    return lines.length === 0 ? [] : [{ rank, group, lines }];
-  };
-  // A single extra step is shown, because the "more steps" line would take its row anyway.
-  const shown = advice.do.length > advice.maxSteps + 1 ? advice.maxSteps : advice.do.length;
-  const more = advice.do.length - shown;
-  const [first, ...later] = advice.why.slice(0, maxReasons);
-  return [
-    ...wrap('why', ranks.firstReason, first),
-    ...later.flatMap((reason) => wrap('why', ranks.laterReason, reason, 'dim')),
-    ...listSteps({ ...advice, do: advice.do.slice(0, shown) }, display, columns),
-    ...wrap('do', ranks.laterStep + shown + 1, more > 0 ? `Enter shows ${more} more steps` : undefined, 'dim'),
-    ...wrap("don't", ranks.dont, advice.dont),
-    ...wrap('also', ranks.others, advice.others.slice(0, 3).map(trimPeriod).join('; ')),
-  ];
-}
-
-/** Aligns the steps in three columns: location, command and purpose. A location also applies to the steps below it. */
-function listSteps(advice: Advice, display: Display, columns: number): AdviceEntry[] {
-  const steps = rankSteps(advice, display, columns);
-  const hasKey = advice.canAct && steps.some(({ hasAction }) => hasAction);
-  const drawActionKey = (hasAction: boolean): Span[] => (hasKey ? [span(hasAction ? 'X ' : '  ', 'key')] : []);
-  const locationColumns = Math.max(0, ...steps.map(({ where, command }) => (command === '' ? 0 : measureWidth(where))));
-  // Remarks are aligned unless a long command is in the way.
-  const getCommandWidth = (hasLocation: boolean) => {
-    const group = steps.filter(({ where }) => (where !== '') === hasLocation);
-    return Math.max(0, ...group.map(({ command }) => measureWidth(command)).filter((width) => width < columns / 2));
-  };
-  const available = columns - labelColumns - (hasKey ? 2 : 0);
-  return steps.map(({ where, command, remark, rank, hasAction }, index): AdviceEntry => {
-    const entry = (...lines: readonly Span[][]): AdviceEntry => ({
-      rank,
-      group: 'do',
-      lines: lines.map((spans, line) => [...drawActionKey(hasAction && line === 0), ...spans]),
-    });
-    if (command === '')
-      return entry(
-        ...wrapText(where, available).map((text) => [
-          measureWidth(text) > available ? span('Enter shows the rest', 'key') : span(text),
-        ]),
-      );
-    const indent = where === '' ? 0 : locationColumns + 2;
-    const location = span(fitText(where === steps[index - 1]?.where ? '' : where, indent));
-    const maxWidth = available - indent;
-    if (measureWidth(command) > maxWidth)
-      return measureWidth(command) <= available
-        ? entry([span(`${where}:`)], [span(command, 'bold')])
-        : entry([location, span('Enter shows the command', 'key')]);
-    const padded = fitText(command, clamp(getCommandWidth(where !== ''), measureWidth(command), maxWidth));
-    const purpose = measureWidth(padded) + 3 + measureWidth(remark) <= maxWidth ? `   ${remark}` : '';
-    return entry([location, span(padded, 'bold'), span(purpose, 'dim')]);
-  });
-}
-
-/** A step without a command has all its text in `where`. */
-function splitStep(step: Step, display: Display) {
-  const clean = (text: string) => sanitize(text, display);
-  const shown = mapStep(toShortStep(step), clean, clean);
-  if (typeof shown === 'string') return { where: shown, command: '', remark: '', hasAction: false };
-  const { where = '', command, remark = '', action } = shown;
-  return { where, command, remark, hasAction: action !== undefined };
-}
-
-/** The step that exports variables ranks just behind the first command that needs them. */
-function rankSteps(advice: Advice, display: Display, columns: number) {
-  const fits = (command: string) => labelColumns + measureWidth(command) <= columns;
-  const { steps, index: at } = insertExportsStep(advice.do, advice.exports, fits);
-  const getRank = (index: number) => (index === 0 ? ranks.firstStep : ranks.laterStep + index);
-  return steps.map((step, index) => ({
-    ...splitStep(step, display),
-    rank: index === at ? getRank(at) + 0.5 : getRank(at >= 0 && index > at ? index - 1 : index),
-  }));
 }

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { onHost } from '../../../src/model/core/step.ts';
 import type { Cause } from '../../../src/model/view/cause.ts';
 import type { PaneContext } from '../../../src/ui/pane.ts';
-import { countAdviceRows, drawAdvice, selectAdvice } from '../../../src/ui/panes/alerts.tsx';
+import { countAdviceRows, drawAdvice, selectAdvice } from '../../../src/ui/panes/advice.ts';
 import { causeOf } from '../../model/cause-of.ts';
 import { member, slowDisk, stage, textOf, tonesOf, view } from './stage.ts';
 

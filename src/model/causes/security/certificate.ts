@@ -174,7 +174,7 @@ function adviseOnTlsError(code: ErrorCode | undefined, context: TlsContext): Tls
 
 const where = 'on a node of the cluster';
 const discover: Step = { where, command: 'etcdoc discover', remark: 'shows the CA and the client certificate to use' };
-const readLog: Step = { where, command: 'etcdoc diagnose logs', remark: "shows etcd's reason" };
+const readLog: Step = { where, command: 'etcdoc diagnose logs', remark: 'shows the reason' };
 const noRestart = 'etcd loads it without a restart';
 const restartForCa = 'one at a time. etcd reads --trusted-ca-file only at startup';
 const peerCaCaution = 'If the peer CA was replaced too, a restarted member stays out until a majority has restarted';

@@ -99,7 +99,7 @@ function explainSlowDisk(context: CauseContext, member: MemberView, measured: re
       {
         ...onHost(member, 'etcdoc diagnose disk', 'shows disk utilization and other writers'),
         byHand: [
-          onHost(member, 'iostat -x 1', "await and %util of etcd's disk"),
+          onHost(member, 'iostat -x 1', 'await and %util of the etcd disk'),
           onHost(member, 'pidstat -d 1', 'shows other writers'),
         ],
       },
