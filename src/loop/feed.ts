@@ -2,7 +2,7 @@ import type { PollerOptions } from '../collector/poll/poller.ts';
 import type { ReplayOptions } from '../collector/recording/replay.ts';
 import type { Connection } from '../collector/transport/connection.ts';
 import type { ClusterSample, Source } from '../model/sample/sample.ts';
-import { errorMessage, UsageError, withUsageErrors } from '../text/errors.ts';
+import { toUsageError, withUsageErrors } from '../text/errors.ts';
 
 /** A source and its controls. Controls that do not apply to the source do nothing. */
 export type Feed = {
@@ -98,6 +98,6 @@ async function* readWithUsageErrors(source: Source): AsyncGenerator<ClusterSampl
   try {
     yield* source;
   } catch (error) {
-    throw new UsageError('--replay', errorMessage(error));
+    throw toUsageError(error, '--replay');
   }
 }

@@ -106,7 +106,7 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
       rules,
       levelOverrides,
       alertDelays: rules === undefined ? thresholds?.alertDelays : undefined,
-      connectionFlags: options.connection?.envFlags,
+      connectionFlags: commands.connectionFlags,
       ...assessFindings(context, { thresholds, hasRuleSet: rules !== undefined }),
       unmeasured,
       alerts: currentAlerts,

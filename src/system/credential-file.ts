@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join, parse, resolve } from 'node:path';
 import { quoteShellArg } from '../util/strings.ts';
 import { createFileKindError, detectFileKind } from './input/file-kinds.ts';
-import { describeFileError } from './input/input-error.ts';
+import { describeFileError, type FileFix } from './input/input-error.ts';
 import { decodeText, hasTooManyLines, isText, maxSmallFileLines } from './input/text.ts';
 import { isWritable, readRegularFile } from './regular-file.ts';
 
@@ -13,8 +13,11 @@ export const toCredentialFile = (path: string | undefined, from?: string): Crede
   path === undefined ? undefined : { path, from };
 
 /** `problem` is phrased to follow the path, as in `is empty`. */
-export const createFileError = ({ path, from }: CredentialFile, problem: string, remedy?: string): Error =>
-  joinError(from, `${path} ${problem}`, remedy);
+export function createFileError({ path, from }: CredentialFile, problem: string, remedy?: string | FileFix): Error {
+  if (typeof remedy !== 'object') return joinError(from, `${path} ${problem}`, remedy);
+  const { where, command } = remedy;
+  return Object.assign(joinError(from, `${path} ${problem}`, where, command), { command });
+}
 
 const joinError = (...parts: readonly (string | undefined)[]): Error =>
   new Error(parts.filter((part) => part !== undefined).join(': '));
@@ -37,7 +40,7 @@ export function readCredentialFile(file: CredentialFile): Buffer {
   const fixCommand = command.includes('PLAIN')
     ? addPrivateUmask(command.replace(/FILE|PLAIN/g, fillPlaceholder))
     : `mkdir -m 700 ${outputPath} && (cd ${outputPath} && ${command.replace('FILE', () => quoteShellArg(resolve(file.path)))})`;
-  throw createFileError(file, `is ${kind.name}`, `${instruction}: ${fixCommand}`);
+  throw createFileError(file, `is ${kind.name}`, { where: instruction, command: fixCommand });
 }
 
 function readBytes({ path, from }: CredentialFile): Buffer {

@@ -9,24 +9,37 @@ export class UsageError extends Error {
   }
 }
 
+/** Keeps the original error as the cause. `source` is the flag or file that the error is about. */
+export const toUsageError = (cause: unknown, source?: string): UsageError =>
+  Object.assign(new UsageError(source, errorMessage(cause)), { cause });
+
 /** Calls `open` and rethrows any error as a UsageError. */
 export function withUsageErrors<T>(open: () => T): T {
   try {
     return open();
   } catch (error) {
-    throw new UsageError(errorMessage(error));
+    throw toUsageError(error);
   }
 }
 
+/** An error can end in a command and name it in its `command` field, or in that of its cause. It gets its own line. */
 export function formatErrorLine(error: unknown): PrintableText {
   const text = error instanceof Error ? error.message || error.name : String(error);
-  return cleanLines(
-    `etcdoc: ${clean(
-      redactSecrets(text)
+  const command = findCommand(error);
+  const hasCommand = command !== undefined && text.endsWith(command);
+  const lines = hasCommand ? [text.slice(0, -command.length), command] : [text];
+  const toLine = (line: string) =>
+    clean(
+      redactSecrets(line)
         .trim()
         .replace(/\s*\n\s*/g, ' '),
-    )}\n`,
-  );
+    );
+  return cleanLines(`etcdoc: ${lines.map(toLine).join('\n  ')}\n`);
+}
+
+function findCommand(error: unknown): string | undefined {
+  if (!(error instanceof Error)) return undefined;
+  return 'command' in error && typeof error.command === 'string' ? error.command : findCommand(error.cause);
 }
 
 export function errorMessage(error: unknown): string {

@@ -54,7 +54,7 @@ const wrong = "it's wrong";
 const flagOf = { ca: '--cacert', cert: '--cert', key: '--key' };
 
 function expectMended({ cwd, shell, etcdoc, etcdctl }: Place, role: Role, said: string): void {
-  const [, command = expect.fail(said)] = /: ((?:\(umask|openssl|mkdir|cat) .*)\n$/.exec(said) ?? [];
+  const [, command = expect.fail(said)] = /:\s+((?:\(umask|openssl|mkdir|cat) .*)\n$/.exec(said) ?? [];
   const [before, original] = [readdirSync(cwd), readFileSync(join(cwd, wrong))];
   shell(command);
   expect(readFileSync(join(cwd, wrong))).toEqual(original);
@@ -74,7 +74,7 @@ function refusalOf({ shell, etcdoc }: Place, role: Role, make: string): string {
   shell(`{ ${make.replaceAll('FILE', role)}; } > "${wrong}"`);
   const { status, stdout, stderr } = etcdoc('check', role, wrong);
   expect({ status, stdout }).toEqual({ status: 2, stdout: '' });
-  expect(stderr).toMatch(new RegExp(`^etcdoc: ${flagOf[role]}: ${wrong} [^\n]+\n$`));
+  expect(stderr).toMatch(new RegExp(`^etcdoc: ${flagOf[role]}: ${wrong} [^\n]+\n(  [^\n]+\n)?$`));
   if (!compared.has(make)) expect(etcdoc('check', role, wrong, forms[1]).stderr).toBe(stderr);
   compared.add(make);
   return stderr;

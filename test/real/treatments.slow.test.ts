@@ -77,15 +77,12 @@ function check(...flags: string[]): Promise<Ended> {
   return runProgram(['check', '--window', '1', '--endpoints', endpoint, ...files, ...flags], { cwd: dirname(ca) });
 }
 
-/** The steps of a cause in a report for people, with the line breaks they were printed with. */
-function stepsOf(report: string, cause: string): string[] {
+/** The commands of a cause in a report for people, with their line breaks and without their comments. */
+function commandsOf(report: string, cause: string): string[] {
   const [, text = ''] = new RegExp(String.raw`\[${cause},[^]*?\n([^]*?)\n(?:  \d+\. |\n)`).exec(report) ?? [];
-  return text.split(/^ +(?:do:|-) +/m).slice(1);
+  const commands = text.match(/(?<=^ +)(?:[A-Z_]+=\S+ (?:\\\n +)?)+etcd(?:ctl|oc)\b(?:\\\n|[^#\n])*/gm) ?? [];
+  return commands.map((command) => command.trim());
 }
-
-/** What of a printed step is for the shell, as it was printed. */
-const printedCommand = (step: string): string | undefined =>
-  /^(?:by hand: +|by hand:\n +)?((?:[A-Z_]+=\S+ (?:\\\n +)?)+etcd(?:ctl|oc)\b[^(]*)/.exec(step)?.[1]?.trim();
 
 const statusOf = async (member: LabMember) => (await member.api.status()).dbSize;
 
@@ -232,14 +229,13 @@ test('printed etcdoc commands target the same cluster', async () => {
 // After the members that come and go: one that joins later reads all these writes again, and reaches its quota by them.
 test('the printed steps free a full database', async () => {
   await fillQuota(cluster);
-  const steps = await eventually(
+  const commands = await eventually(
     async () => {
-      const found = stepsOf((await check()).stdout, 'quota-exhausted');
+      const found = commandsOf((await check()).stdout, 'quota-exhausted');
       return found.length > 0 && found;
     },
     { label: 'a report of the full database' },
   );
-  const commands = steps.flatMap((step) => printedCommand(step) ?? []);
   const [rescue = '', ...others] = commands;
   expect(rescue.replaceAll(/ \\\n +/g, ' ')).toMatch(/ etcdoc rescue nospace$/);
   expect(others.filter((command) => command.includes('etcdctl'))).toHaveLength(3);

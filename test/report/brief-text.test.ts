@@ -11,7 +11,7 @@ const linesOf = (view: ClusterView) => formatBriefReport(view, { failOn: 'critic
 /** The sentence, `do` and its first command, `don't`, and a line of each member: what has to be there of a real fault. */
 describe('a real fault fits on a terminal of 24 lines with the prompt', () => {
   test.each([
-    ['slow-disk', 34, /^DEGRADED {2}cp-2 has a slow disk\.$/, 'do    on cp-2: etcdoc diagnose disk'],
+    ['slow-disk', 34, /^DEGRADED {2}cp-2 has a slow disk\.$/, 'do    On cp-2:'],
     ['member-killed', 16, /^AT RISK {2}cp-1 is unreachable/, 'do    Start etcd on cp-1'],
     ['quorum-lost-and-regained', 18, /^NO WRITES {2}Quorum is lost/, 'do    Start etcd on cp-1 or cp-2'],
     ['nospace', 14, /^NO WRITES {2}The database is full/, 'do    Delete unneeded keys'],

@@ -62,7 +62,7 @@ describe('Enter on a breach', () => {
   test('runs the diagnostic shown in the footer, which states the host it inspects', async () => {
     const { seenAfter, started } = await live('slow-disk', 34);
     expect(seenAfter('7')).toContain('Enter diagnose disk');
-    expect(seenAfter('enter')).toContain('If cp-2 runs elsewhere, run it there: etcdoc diagnose disk');
+    expect(seenAfter('enter')).toMatch(/If cp-2 runs elsewhere, run it there: *\n +etcdoc diagnose disk/);
     expect(started).toEqual(['disk']);
   });
 

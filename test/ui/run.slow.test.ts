@@ -177,6 +177,6 @@ describe('on a terminal', () => {
     const shown = await open({}, ['broken-pane']);
     await shown.until((screen) => screen.includes('cannot be shown: no trend today'), 'the failure in its pane');
     expect(showsFrame(shown.screen())).toBe(true);
-    expect(shown.screen()).toMatch(/^do +on cp-3 {2}iostat[\s\S]*^14:01 . cp-3 WAL fsync/m);
+    expect(shown.screen()).toMatch(/^do +On cp-3: *\n +iostat[\s\S]*^14:01 . cp-3 WAL fsync/m);
   });
 });

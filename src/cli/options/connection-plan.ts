@@ -190,14 +190,18 @@ function buildCommandSettings(
     user: pickUserName(raw),
     srv: discoverySrv !== undefined,
     endpoints: plan.endpoints,
-    envFlags: formatEnvFlags(raw, plan),
+    envFlags: formatEnvFlags(raw, plan, [...clusterKeys, ...credentialKeys]),
+    otherFlags: formatEnvFlags(raw, plan, [...clusterKeys.filter((key) => key !== 'endpoints'), ...credentialKeys]),
     exportedEndpoints: countExportedEndpoints(raw),
   };
 }
 
 /** Reproduces the flags that select the cluster, with absolute paths and without the password. */
-function formatEnvFlags(raw: RawConnection, { endpoints, configFile }: CommandTarget): string {
-  const keys = [...clusterKeys, ...credentialKeys];
+function formatEnvFlags(
+  raw: RawConnection,
+  { endpoints, configFile }: CommandTarget,
+  keys: readonly (keyof RawConnection)[],
+): string {
   const args = keys.flatMap((key) => {
     const { from, value = '' } = raw[key] ?? {};
     const { flag = '' }: SettingDefinition = allSettings[key];

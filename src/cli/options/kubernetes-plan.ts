@@ -1,7 +1,7 @@
 import { delimiter, join, resolve } from 'node:path';
 import type { KubernetesAccess } from '../../collector/transport/connection.ts';
 import { listKubeconfigs } from '../../model/commands/distributions.ts';
-import { errorMessage, UsageError } from '../../text/errors.ts';
+import { toUsageError, UsageError } from '../../text/errors.ts';
 import { findSecrets, noteSecrets } from '../../text/secrets.ts';
 import { getHomeDirectory } from '../process/environment.ts';
 import type { DiscoveryResult } from './discovery.ts';
@@ -64,7 +64,7 @@ export async function logInToKubernetes(access: KubernetesAccess | undefined): P
   try {
     login.readContext();
   } catch (error) {
-    throw new UsageError(errorMessage(error));
+    throw toUsageError(error);
   }
   // The samples report a failed login.
   await login.getCredentials(true).catch(() => undefined);

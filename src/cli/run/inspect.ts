@@ -96,8 +96,10 @@ async function scanPaths(paths: readonly string[], walDir: string | undefined): 
 
 function assessPath({ path, inspection, scan }: ScannedPath): InspectedFile {
   if (inspection !== undefined) return { inspection, assessment: assessInspection(inspection) };
+  const command = `etcdoc diagnose logs --log-file ${quoteShellArg(path)}`;
   const advice = scan.hasLogs
-    ? `it contains only etcd logs: etcdoc diagnose logs --log-file ${quoteShellArg(path)}`
+    ? `it contains only etcd logs: ${command}`
     : 'it contains no etcd files: pass a data directory, a WAL directory, a database, a snapshot or saved output';
-  throw new UsageError(path, suggestNearbyPaths(path, 'etcdoc inspect', { several: true }) ?? advice);
+  const error = new UsageError(path, suggestNearbyPaths(path, 'etcdoc inspect', { several: true }) ?? advice);
+  throw Object.assign(error, { command });
 }

@@ -5,7 +5,7 @@ import { createMonitor } from '../../model/monitor.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
 import { createPeriod } from '../../model/summary/period/period.ts';
 import { type PeriodFormat, renderPeriodReport } from '../../report/period/period-report.ts';
-import { errorMessage, UsageError } from '../../text/errors.ts';
+import { toUsageError, UsageError } from '../../text/errors.ts';
 import { dayMs, formatDayTime, formatIsoTime, hourMs, resolveTimeOfDay } from '../../util/time.ts';
 import { readConfigFile } from '../options/config-file.ts';
 import type { TimeOrClock } from '../options/parsers.ts';
@@ -69,7 +69,7 @@ async function* readWithProgress(path: string): AsyncGenerator<ClusterSample> {
       yield sample;
     }
   } catch (error) {
-    throw new UsageError(errorMessage(error));
+    throw toUsageError(error);
   } finally {
     progress.clear();
   }

@@ -40,10 +40,11 @@ export async function* openRecordingFiles(path: string): AsyncGenerator<Recordin
 const isSavedOutput = ({ head }: InputFile): boolean =>
   isText(head) && hasSavedOutput(decodeText(head.subarray(0, savedOutputHeadLength)));
 
-const createSavedOutputError = (path: string): Error =>
-  new NotRecordingError(
-    `${path}: not an etcdoc recording, but a /metrics page or etcdctl output: read it with etcdoc inspect ${quoteShellArg(path)}`,
-  );
+function createSavedOutputError(path: string): Error {
+  const command = `etcdoc inspect ${quoteShellArg(path)}`;
+  const reason = `${path}: not an etcdoc recording, but a /metrics page or etcdctl output`;
+  return Object.assign(new NotRecordingError(`${reason}: read it with ${command}`), { command });
+}
 
 async function* openInOrder(path: string, parts: readonly PartLocation[]): AsyncGenerator<RecordingFile, void> {
   // An archive is reopened only if its files are out of order.
@@ -193,9 +194,10 @@ export async function* readRecordedLines(
 }
 
 function toRecordingReadError(name: string, cause: unknown): Error {
-  const hint =
-    getErrnoCode(cause) === 'EISDIR' ? `: for a support bundle, use etcdoc inspect ${quoteShellArg(name)}` : '';
-  return new Error(`cannot read the recording ${name}: ${describeFileError(cause)}${hint}`, { cause });
+  const reason = `cannot read the recording ${name}: ${describeFileError(cause)}`;
+  if (getErrnoCode(cause) !== 'EISDIR') return new Error(reason, { cause });
+  const command = `etcdoc inspect ${quoteShellArg(name)}`;
+  return Object.assign(new Error(`${reason}: for a support bundle, use ${command}`, { cause }), { command });
 }
 
 export const damagedLineAdvice = 'it was edited or damaged: use the unmodified recording, or delete this line';

@@ -29,6 +29,7 @@ import {
   toEtcdctlFlags,
   toFlagsWithPassword,
 } from './etcdctl.ts';
+import { pickContactMember, toLiveConnection, withEndpoint } from './live-connection.ts';
 import { listProxiedHosts } from './proxy.ts';
 import { createSupervisionSteps, type SupervisionSteps } from './supervision.ts';
 
@@ -66,6 +67,8 @@ export type Commands = SupervisionSteps & {
   readonly rescueQuorum: (condition: string) => CommandStep;
   /** Whether etcdoc discovers the local member, and so needs no endpoint. */
   readonly discoversLocalMember: boolean;
+  /** The flags with which another etcdoc command reaches this cluster now. */
+  readonly connectionFlags: string | undefined;
   /** The hosts that etcdctl in this shell would reach through a proxy, and the variable that sets the proxy. */
   readonly proxied: { readonly variable: string; readonly hosts: readonly string[] } | undefined;
   /** The command that exports the ETCDCTL_* variables. Undefined if they are already set or not needed. */
@@ -76,14 +79,20 @@ export type CommandContext = { readonly members: readonly MemberView[] } & Revis
 
 export function createCommands(
   distribution: DistributionId | undefined,
-  connection: ConnectionSettings = {},
+  initial: ConnectionSettings = {},
   { members, ...revisions }: CommandContext = { members: [] },
 ): Commands {
   const profile = getDistributionProfile(distribution);
   const toAddressable = createEndpointResolver(members);
   const voters = listVotersLeaderLast(members);
-  const leader = voters.at(-1) ?? placeholderTarget;
+  const contact = pickContactMember(members) ?? placeholderTarget;
+  const live = toLiveConnection(initial, members, distribution !== undefined);
+  // A distribution's files outlast its local member and lead to the others. The flags of a process are gone with it.
+  const isDiscovered = distribution !== undefined && (distribution !== 'process' || live === initial);
+  const connection = isDiscovered ? initial : live;
   const proxiedHosts = listProxiedMemberHosts(connection, members);
+  // While no member responds, the initial endpoints are the best guess.
+  const fallbackFlags = contact === placeholderTarget && !connection.needsNodeShell ? (connection.envFlags ?? '') : '';
   const onNode = connection.needsNodeShell ? { where: 'on an etcd node' } : {};
 
   /** Builds one etcdctl command that contacts the targets in order. */
@@ -138,37 +147,43 @@ export function createCommands(
   function buildManualCompact(): readonly CommandStep[] {
     const { revision, compactRevision = 0 } = revisions;
     if (profile.nativeCommand !== undefined || revision === undefined || revision <= compactRevision) return [];
-    return [etcdctl([leader], `compaction --physical ${revision}`, [longTimeoutFlag])];
+    return [etcdctl([contact], `compaction --physical ${revision}`, [longTimeoutFlag])];
   }
 
   /** On a known distribution, etcdoc discovers the endpoints and files again, so only the user must be passed. */
-  function etcdoc(args: string, remark?: string, via: CommandTarget = leader): CommandStep {
+  function etcdoc(args: string, remark?: string, via?: CommandTarget): CommandStep {
     const short = `etcdoc ${args}`;
-    if (distribution !== undefined) {
+    if (isDiscovered) {
       const variables = formatEtcdctlEnv(toEtcdctlFlags({ user: connection.user }, []));
       return { command: `${variables} ${short}`.trimStart(), remark };
     }
-    const target = toAddressable(via);
+    const target = toAddressable(via ?? contact);
     const endpoint = getApiEndpoint(target);
-    if (endpoint === undefined) return { ...onNode, command: short, remark };
+    if (endpoint === undefined) return { ...onNode, command: `${short} ${fallbackFlags}`.trimEnd(), remark };
     const flags = [['endpoints', quoteShellArg(endpoint)] as const, ...toEtcdctlFlags(connection, [endpoint])];
-    return { remark, ...locateStep(target), command: `${formatEtcdctlEnv(flags)} ${short}`, ...toShortForm(short) };
+    const command = `${formatEtcdctlEnv(flags)} ${short}`;
+    const shortForm = via === undefined ? toShortForm(short, connection) : toPinnedShortForm(short, endpoint);
+    return { remark, ...locateStep(target), command, ...shortForm };
   }
 
-  function toShortForm(command: string): Pick<CommandStep, 'short' | 'needsExports'> {
-    const { envFlags = '' } = connection;
-    const fitsInline = envFlags.length <= maxInlineFlagsLength;
-    return { short: fitsInline ? `${command} ${envFlags}`.trimEnd() : command, needsExports: !fitsInline };
+  /** The exports list every voter, so the endpoint stays in a command that is about one member. */
+  function toPinnedShortForm(command: string, endpoint: string): ShortForm {
+    if (connection.endpoints === undefined) return toShortForm(command, connection);
+    if (connection.srv) return {};
+    const form = toShortForm(command, withEndpoint(connection, endpoint));
+    return form.needsExports ? { ...form, short: `${command} --endpoints ${quoteShellArg(endpoint)}` } : form;
   }
 
   /** Uses flags, because a guide repeats them in its own commands. Variables in front of it would be lost. */
-  function toGuide(where: string, args: string, via: CommandTarget | undefined): CommandStep {
+  function toGuide(where: string, args: string, candidates: readonly MemberView[]): CommandStep {
     const short = `etcdoc rescue ${args}`;
     if (onNode.where) return { where: `${where}, ${onNode.where}`, command: short };
-    if (distribution !== undefined) return { where, command: appendEtcdocFlags(short, { user: connection.user }, []) };
+    if (isDiscovered) return { where, command: appendEtcdocFlags(short, { user: connection.user }, []) };
+    const via = pickContactMember(candidates);
     const endpoint = via && getApiEndpoint(toAddressable(via));
     const endpoints = endpoint === undefined ? (connection.endpoints ?? []) : [endpoint];
-    return { where, command: appendEtcdocFlags(short, connection, endpoints), ...toShortForm(short) };
+    const shortForm = toShortForm(short, toLiveConnection(connection, candidates, distribution !== undefined));
+    return { where, command: appendEtcdocFlags(short, connection, endpoints), ...shortForm };
   }
 
   function toAction(args: string, action: SuggestedAction, remark: string | undefined, byHand: readonly CommandStep[]) {
@@ -177,7 +192,7 @@ export function createCommands(
 
   const buildManualCleanup = () => [...buildManualCompact(), ...buildManualDefrag()];
   const buildManualDisarm = () => [
-    addRemark(buildMemberCommand(leader, 'alarm disarm'), 'disarms all alarms, so check that no other is active'),
+    addRemark(buildMemberCommand(contact, 'alarm disarm'), 'disarms all alarms, so check that no other is active'),
   ];
   const kubectl = (args: string, remark?: string): CommandStep => ({
     ...(!profile.addsMembers && profile.kubectl === undefined && { where: 'on Kubernetes' }),
@@ -198,7 +213,7 @@ export function createCommands(
     compact: (remark) => toAction('compact', { id: 'compact' }, remark, buildManualCompact()),
     moveLeader: (to, remark) =>
       toAction(`move-leader ${quoteShellArg(to.label)}`, { id: 'move-leader', member: to.id }, remark, [
-        buildMemberCommand(leader, 'move-leader', to.id),
+        buildMemberCommand(contact, 'move-leader', to.id),
       ]),
     snapshot: (member) => ({
       ...etcdoc('snapshot backup.db', undefined, member),
@@ -233,19 +248,28 @@ export function createCommands(
       toGuide(
         condition,
         `member ${quoteShellArg(name)}${peerUrls ? ` --peer-url ${quoteShellArg(peerUrls)}` : ''}`,
-        voters.findLast(({ label }) => label !== name),
+        // The guide stops this member, and repeats its own flags afterward.
+        members.filter(({ id, label }) => label !== name && id !== name),
       ),
-    rescueQuorum: (condition) => toGuide(condition, 'quorum', voters.at(-1)),
-    discoversLocalMember: distribution !== undefined,
+    rescueQuorum: (condition) => toGuide(condition, 'quorum', members),
+    discoversLocalMember: isDiscovered,
+    connectionFlags: connection.envFlags,
     proxied:
       connection.proxy && proxiedHosts.length > 0
         ? { variable: connection.proxy.variable, hosts: proxiedHosts }
         : undefined,
     exports:
       profile.etcdctl === undefined && profile.nativeCommand === undefined
-        ? buildExportsCommand(connection, members)
+        ? buildExportsCommand(live, members)
         : undefined,
   };
+}
+
+type ShortForm = Pick<CommandStep, 'short' | 'needsExports'>;
+
+function toShortForm(command: string, { envFlags = '' }: ConnectionSettings): ShortForm {
+  const fitsInline = envFlags.length <= maxInlineFlagsLength;
+  return { short: fitsInline ? `${command} ${envFlags}`.trimEnd() : command, needsExports: !fitsInline };
 }
 
 /** Longer connection flags would not fit on one line with the command. */

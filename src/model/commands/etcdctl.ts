@@ -22,6 +22,8 @@ export type ConnectionSettings = {
   readonly endpoints?: readonly string[] | undefined;
   /** The flags, if any, that `etcdoc env` needs to find the same cluster, ready for the shell. */
   readonly envFlags?: string | undefined;
+  /** `envFlags` without `--endpoints`. */
+  readonly otherFlags?: string | undefined;
   /** The number of endpoints that the parent shell exports, or 0 if it lacks any variable that etcdctl needs. */
   readonly exportedEndpoints?: number | undefined;
   readonly proxy?: ShellProxy | undefined;
@@ -124,15 +126,11 @@ export function buildExportsCommand(
 ): string | undefined {
   const { endpoints = [], envFlags = '', exportedEndpoints = 0 } = connection;
   const voters = listVotersLeaderLast(members);
-  const hasVoters = exportedEndpoints > 0 && (voters.length === 0 || voters.length === exportedEndpoints);
-  if (hasVoters && listProxiedMemberHosts(connection, members).length === 0) return undefined;
-  const [reachable] = voters.flatMap((member) => getApiEndpoint(member) ?? []);
   const unreachable = members.flatMap((member) => (member.access === 'down' ? (getApiEndpoint(member) ?? []) : []));
-  // If all initial endpoints are down, `etcdoc env` must start from a member that was discovered later.
-  const areAllDown = endpoints.length > 0 && endpoints.every((endpoint) => unreachable.includes(endpoint));
-  if (reachable === undefined || !areAllDown) return `eval "$(${`etcdoc env ${envFlags}`.trimEnd()})"`;
-  const flags = [...toEndpointFlags(quoteShellArg(reachable)), ...toEtcdctlFlags(connection, [reachable])];
-  return `eval "$(${formatEtcdctlEnv(flags)} etcdoc env)"`;
+  const hasAllVoters = voters.length === exportedEndpoints && !endpoints.some((one) => unreachable.includes(one));
+  const hasVoters = exportedEndpoints > 0 && (voters.length === 0 || hasAllVoters);
+  if (hasVoters && listProxiedMemberHosts(connection, members).length === 0) return undefined;
+  return `eval "$(${`etcdoc env ${envFlags}`.trimEnd()})"`;
 }
 
 /** The hosts of reachable members that etcdctl would contact through the shell's proxy. */

@@ -42,10 +42,8 @@ function continuesPrevious(steps: readonly Step[], index: number): boolean {
   if (typeof previous !== 'object' || step === undefined) return false;
   if (previous.role === 'setup') return true;
   if (previous.where !== step.where || previous.role !== step.role) return false;
-  // It must be clear which command an action or a manual equivalent replaces.
-  const next = steps[index + 1];
-  const hasEquivalent = step.role !== 'manual' && typeof next === 'object' && next.role === 'manual';
-  return !hasEquivalent && previous.action === undefined && step.action === undefined;
+  // It must be clear which command a key performs.
+  return previous.action === undefined && step.action === undefined;
 }
 
 /** Skips a setup command, which runs wherever the next command does. */

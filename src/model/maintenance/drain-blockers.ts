@@ -1,4 +1,5 @@
 import { joinLabels, plural } from '../../util/format.ts';
+import { quoteShellArg } from '../../util/strings.ts';
 import { listRestartRisks } from '../checks/config/restart-risks.ts';
 import type { Step } from '../core/step.ts';
 import { lacksAddress } from '../sample/access.ts';
@@ -166,7 +167,7 @@ function checkNodes({ facts, member, others }: DrainContext): Blocker | undefine
 }
 
 /** In an idle cluster, a hung disk or a link that drops large packets has no visible effect. */
-function checkWriteEvidence({ facts, healthy }: DrainContext): Blocker | undefined {
+function checkWriteEvidence({ facts, member, healthy }: DrainContext): Blocker | undefined {
   const { needed } = facts.quorum;
   const verified = healthy.filter((other) => !other.isDiskUnverified && !isRecentlyStarted(other));
   const unverified = healthy.filter((other) => other.isDiskUnverified);
@@ -186,7 +187,8 @@ function checkWriteEvidence({ facts, healthy }: DrainContext): Blocker | undefin
   const reason = `the cluster is idle, so ${problem}`;
   const remedy = {
     where: 'try again when clients write, or run a write test',
-    command: 'etcdoc check --can-drain NAME --write-test',
+    command:
+      `etcdoc check --can-drain ${quoteShellArg(member.label)} --write-test ${facts.connectionFlags ?? ''}`.trimEnd(),
   };
   return { ...unknown('write-evidence', reason, remedy, true), brief: 'cluster is idle, disks not verified' };
 }

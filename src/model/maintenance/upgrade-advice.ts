@@ -68,7 +68,7 @@ function reportNextUpgrade(view: ClusterView, cluster: Cluster): Finding[] {
     cluster.owner === undefined
       ? `upgrade to the latest ${to} (${findLatestPatch(to)} or later)`
       : `upgrade ${cluster.owner}, which bundles etcd`;
-  const remedy = `Verify with etcdoc check --upgrade-to ${to}, then ${upgrade}.`;
+  const remedy = { where: `Verify first, then ${upgrade}`, command: `etcdoc check --upgrade-to ${to}` };
   return [toFinding({ text: `before upgrading to ${to}: ${steps.join('; ')}`, remedy, source: `${source} (${date})` })];
 }
 

@@ -13,10 +13,13 @@ export class InputError extends Error {
   /** The message without the fix. */
   readonly reason: string;
   readonly fix: FileFix | undefined;
+  /** The end of the message that can be pasted. */
+  readonly command: string | undefined;
 
   constructor(kind: InputError['kind'], reason: string, fix?: FileFix) {
-    const remark = fix?.remark ? ` (${fix.remark})` : '';
-    super(fix === undefined ? reason : `${reason}: ${fix.where}: ${fix.command}${remark}`);
+    const command = fix?.remark === undefined ? fix?.command : `${fix.command}  # ${fix.remark}`;
+    super(fix === undefined ? reason : `${reason}: ${fix.where}: ${command}`);
+    this.command = command;
     this.reason = reason;
     this.fix = fix;
     this.name = 'InputError';

@@ -1,4 +1,5 @@
 import { addPrivateUmask, type CredentialFile, findUnusedPath, quotePathArgument } from '../credential-file.ts';
+import type { FileFix } from '../input/input-error.ts';
 import { decodeText, isText } from '../input/text.ts';
 import { isBase64, isCertificateBlock, isKeyBlock, type PemBlock, parsePemBlocks, readDerSequence } from './blocks.ts';
 
@@ -174,9 +175,16 @@ const defaultRemedies = {
   key: "pass the certificate's private key, whose first line ends with PRIVATE KEY-----",
 } as const;
 
-export function suggestPemRemedy(file: CredentialFile, role: PemRole, format: CredentialFormat | undefined): string {
+export function suggestPemRemedy(
+  file: CredentialFile,
+  role: PemRole,
+  format: CredentialFormat | undefined,
+): string | FileFix {
   if (format?.convert === undefined || !format.roles.includes(role)) return defaultRemedies[role];
   const command = `${format.convert(quotePathArgument(file.path), role, file)} > ${findUnusedPath(file, role, '.pem')}`;
   const canHoldKey = format.roles.includes('key');
-  return `${format.remedy ?? 'convert it, and use the new file'}: ${canHoldKey ? addPrivateUmask(command) : command}`;
+  return {
+    where: format.remedy ?? 'convert it, and use the new file',
+    command: canHoldKey ? addPrivateUmask(command) : command,
+  };
 }

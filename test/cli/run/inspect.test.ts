@@ -124,7 +124,7 @@ describe('the report', () => {
     const { code, stdout } = await runProgram(['inspect', 'backup.xz'], { cwd: folder, env: { PATH: folder } });
     expect(code).toBe(3);
     expect(stdout).toMatch(
-      /^UNKNOWN {2}Not verified: it is an xz file.\n\ndo +unpack it first: xz -dc backup.xz > PLAIN/,
+      /^UNKNOWN {2}Not verified: it is an xz file.\n\ndo +Unpack it first:\n +xz -dc backup.xz > PLAIN/,
     );
   });
 

@@ -353,7 +353,7 @@ describe('causes', () => {
   test('never move the leader to a slow disk, and warn that writes wait if quorum needs one', () => {
     const slow = (at: number) => ({ page: slowPage(at, 0.128, 0.256) });
     const [ofLeader] = viewAfter(20, (at) => ({ a: slow(at), b: slow(at), c: { page: pageAfter(at) } })).causes;
-    expect(textsOf(ofLeader?.next).join()).toContain('etcdoc move-leader c (takes this disk out of the write path)');
+    expect(textsOf(ofLeader?.next).join()).toContain('etcdoc move-leader c  # takes this disk out of the write path');
     const [ofFollower] = viewAfter(20, (at) => ({ a: { page: pageAfter(at) }, b: slow(at), c: slow(at) })).causes;
     expect(ofFollower?.effect).toBe('Reads work. Every write waits for a slow disk.');
   });
@@ -456,8 +456,8 @@ describe('causes', () => {
       all((at) => ({ page: pageAfter(at), status: nospace })),
     ).causes;
     expect(textsOf(cause?.next)).toEqual([
-      'ETCDCTL_ENDPOINTS=https://a:2379 etcdoc disarm (restores writes)',
-      'by hand: ETCDCTL_ENDPOINTS=https://a:2379 etcdctl alarm disarm (disarms all alarms, so check that no other is active)',
+      'ETCDCTL_ENDPOINTS=https://a:2379 etcdoc disarm  # restores writes',
+      'by hand: ETCDCTL_ENDPOINTS=https://a:2379 etcdctl alarm disarm  # disarms all alarms, so check that no other is active',
       'Keep watching the database size',
     ]);
   });
@@ -489,7 +489,7 @@ describe('causes', () => {
     expect(textsOf(cause?.next).filter((step) => step.includes('etcdctl'))).toEqual([
       `by hand: ETCDCTL_ENDPOINTS=https://a:2379 ${long} etcdctl compaction --physical 900`,
       `by hand: ETCDCTL_ENDPOINTS=https://b:2379,https://c:2379,https://a:2379 ${long} etcdctl defrag`,
-      'by hand: ETCDCTL_ENDPOINTS=https://a:2379 etcdctl alarm disarm (disarms all alarms, so check that no other is active)',
+      'by hand: ETCDCTL_ENDPOINTS=https://a:2379 etcdctl alarm disarm  # disarms all alarms, so check that no other is active',
     ]);
   });
   test("use the distribution's commands", () => {

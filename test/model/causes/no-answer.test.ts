@@ -24,7 +24,7 @@ test('when all members vanish, the headline says that quorum is unconfirmed, not
     expect(textsOf(cause?.next.slice(0, 3))).toEqual([
       'Start etcd on at least 2 of the 3 voters with their existing data',
       'on a: ps -fC etcd,k3s-server',
-      'on a: etcdoc diagnose logs (shows errors and the last exit reason)',
+      'on a: etcdoc diagnose logs  # shows errors and the last exit reason',
     ]);
     expect(cause?.evidence.at(-1)).toMatch(/^last response /);
   }
@@ -67,7 +67,7 @@ test('one failing endpoint implies nothing about other members', () => {
   expect(cause?.headline).toBe('The endpoint is unreachable, and other members are unknown.');
   expect(textsOf(cause?.next)).toEqual([
     'on this host: systemctl status rke2-server',
-    'on this host: etcdoc diagnose logs (shows errors and the last exit reason)',
+    'on this host: etcdoc diagnose logs  # shows errors and the last exit reason',
     'by hand, on this host: tail -n 200 /var/log/pods/kube-system_etcd-*/etcd/*.log',
     'Try other members with --endpoints: one reachable member is enough to find the rest',
     'if too few members can come back: etcdoc rescue quorum',
@@ -81,7 +81,9 @@ test('several endpoints, and names that do not resolve', () => {
     evidence: [expect.any(String), '1 refused: it says refused; 1 timed out: it says timeout'],
   });
   const [cause] = loud(unlisted(failing('https://cp-1:2379', 'dns')));
-  expect(textsOf(cause?.next)[0]).toBe('from here: getent hosts cp-1 (fix DNS, or pass IP addresses with --endpoints)');
+  expect(textsOf(cause?.next)[0]).toBe(
+    'from here: getent hosts cp-1  # fix DNS, or pass IP addresses with --endpoints',
+  );
 });
 
 test.each(['tls', 'auth', 'reset', 'http', 'cluster-mismatch'] as const)(

@@ -21,8 +21,8 @@ function lostWith(left: Partial<StatusSample>) {
 
 test('the first step is the fix, and the second saves the remaining data', () => {
   expect(lostWith({}).first).toBe('Start etcd on a or b to restore quorum');
-  expect(lostWith({}).second).toBe('Back up c now with etcdoc snapshot: it still has all its data');
-  expect(lostWith({ revision: 470n }).second).toMatch(/^Back up c now.*all but the last 30 revisions$/);
+  expect(lostWith({}).second).toMatch(/^Back up c now, while it has all its data: .*c:2379 etcdoc snapshot/);
+  expect(lostWith({ revision: 470n }).second).toMatch(/^Back up c now.*all but the last 30 revisions: /);
 });
 
 const leaderless = { status: { leaderId: undefined } };

@@ -33,7 +33,7 @@ describe('with WAL access, the cause names the writer', () => {
     );
     expect(textsOf(cause?.do)).toEqual([
       'Stop or throttle label-sync',
-      'on Kubernetes: kubectl get all -A | grep label-sync (finds where it runs)',
+      'on Kubernetes: kubectl get all -A | grep label-sync  # finds where it runs',
     ]);
   });
 

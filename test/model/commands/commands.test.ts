@@ -81,7 +81,7 @@ describe('a command', () => {
     expect(textOf(member('8e9e05c5', 'http://127.0.0.1:2381/metrics'))).toBe('etcdctl alarm disarm');
     const beside = [12379, 22379].map((port) => member(`${port}`, `http://127.0.0.1:${port}/metrics`));
     expect(textOf(beside[0] as MemberView, beside)).toBe(
-      "ETCDCTL_ENDPOINTS=ENDPOINT etcdctl alarm disarm (replace ENDPOINT with the member's client URL)",
+      'ETCDCTL_ENDPOINTS=ENDPOINT etcdctl alarm disarm  # replace ENDPOINT with the client URL of the member',
     );
   });
 });
@@ -151,7 +151,7 @@ describe('the exports for short commands', () => {
     expect(exportsOf(given)).toBe(`eval "$(etcdoc env ${given.envFlags})"`);
     expect(exportsOf(given, [down])).toBe(`eval "$(etcdoc env ${given.envFlags})"`);
     expect(exportsOf(given, [down, ...others])).toBe(
-      `eval "$(ETCDCTL_ENDPOINTS=https://10.0.0.13:2379 ${files} etcdoc env)"`,
+      `eval "$(etcdoc env --endpoints https://10.0.0.13:2379 --cacert=${pki.ca} --cert=${pki.cert} --key=${pki.key})"`,
     );
   });
 
@@ -161,8 +161,8 @@ describe('the exports for short commands', () => {
     const { steps, index: place } = insertExportsStep([logs(one), rescue('why')], exports);
     expect(place).toBe(1);
     expect(textsOf(steps.map(toShortStep)).slice(1)).toEqual([
-      `eval "$(etcdoc env ${envFlags})" (once per shell)`,
-      'etcdoc rescue nospace (why)',
+      `eval "$(etcdoc env ${envFlags})"  # once per shell`,
+      'etcdoc rescue nospace  # why',
     ]);
     // A few flags fit behind the command, and what etcdoc finds by itself it finds again.
     const few = createCommands(undefined, { ...pki, envFlags: '--cacert /pki/ca.crt' }, ofVoters).rescue('why');

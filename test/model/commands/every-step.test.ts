@@ -1,11 +1,10 @@
 import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { type DistributionId, distributionProfiles } from '../../../src/model/commands/distributions.ts';
-import type { CommandStep, Step } from '../../../src/model/core/step.ts';
+import { type CommandStep, formatStep, type Step } from '../../../src/model/core/step.ts';
 import { type CauseId, causeIds } from '../../../src/model/view/cause.ts';
 import { incidents } from '../causes/incidents.ts';
 import { replayForDistributions } from '../causes/views.ts';
-import { textsOf } from '../steps.ts';
 import { calledBy, programs } from './programs.ts';
 
 type Node = { readonly programs: string; readonly units?: string; readonly paths?: string };
@@ -65,6 +64,10 @@ function labelOf(on: readonly string[]): string {
   return others.length < on.length ? `[all but ${others.join(' ')}] ` : `[${on.join(' ')}] `;
 }
 
+/** A command gets its own line, where `golden-commands.test.ts` finds it. */
+const formatEntry = (step: Step): string =>
+  typeof step === 'string' ? step : `${step.where ?? 'run'}:\n    ${formatStep({ ...step, where: undefined })}`;
+
 type Printed = { readonly id: CauseId; readonly steps: readonly Step[] };
 
 /** Every step of every cause, as each distribution has it; undefined is one that is not known. */
@@ -85,7 +88,7 @@ test('every step for every cause and distribution is listed in a table', async (
   const table = causeIds.flatMap((id) => {
     const places = new Map<string, string[]>();
     for (const [distribution = 'unknown', causes] of printed)
-      for (const text of new Set(causes.flatMap((one) => (one.id === id ? textsOf(one.steps) : []))))
+      for (const text of new Set(causes.flatMap((one) => (one.id === id ? one.steps.map(formatEntry) : []))))
         places.set(text, [...(places.get(text) ?? []), distribution]);
     const rows = [...places].map(([text, on]) => `  ${labelOf(on)}${text}`);
     return [id, ...rows, ''];

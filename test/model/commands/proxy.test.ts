@@ -52,7 +52,7 @@ describe('in a shell with a proxy', () => {
     const { badge, why, do: steps } = getDiagnosis(view);
     expect([badge.label, assessCluster(view, 'warning').exitCode]).toEqual(['NOTICE', 0]);
     expect(why.join()).toMatch(/context deadline exceeded.*does not cover b and c/);
-    expect(steps.map(formatStep)).toEqual(['eval "$(etcdoc env)" (adds the members to NO_PROXY)']);
+    expect(steps.map(formatStep)).toEqual(['eval "$(etcdoc env)"  # adds the members to NO_PROXY']);
     expect(JSON.stringify(view.causes)).not.toContain('secret');
   });
 

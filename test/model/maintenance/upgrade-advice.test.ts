@@ -33,7 +33,10 @@ test('reports 3.6 prerequisites once, with source and date, without degrading he
       text: expect.stringMatching(
         /^before upgrading to 3\.6: upgrade all members to 3\.5\.32 or later \(at least 3\.5\.26\), because .*v2 data/,
       ),
-      remedy: 'Verify with etcdoc check --upgrade-to 3.6, then upgrade to the latest 3.6 (3.6.17 or later).',
+      remedy: {
+        where: 'Verify first, then upgrade to the latest 3.6 (3.6.17 or later)',
+        command: 'etcdoc check --upgrade-to 3.6',
+      },
       source: expect.stringMatching(/zombie_members_upgrade \(2025-12-21\)$/),
     },
   ]);
@@ -76,7 +79,7 @@ test('advises upgrading the distribution that bundles etcd, and omits flags that
   expect(advised(all('3.5.30'), 'kubespray')[0]?.text).toContain('ETCD_ENABLE_V2');
   const [advice] = advised(all('3.5.16'), 'rke2');
   expect(advice?.text).not.toContain('--enable-v2');
-  expect(advice?.remedy).toBe('Verify with etcdoc check --upgrade-to 3.6, then upgrade RKE2, which bundles etcd.');
+  expect(advice?.remedy).toMatchObject({ where: 'Verify first, then upgrade RKE2, which bundles etcd' });
   const [faults] = known(all('3.5.16'), 'kubeadm');
   expect(faults?.remedy).toBe('Upgrade kubeadm to a release with etcd 3.5.37 or later.');
   expect(faults?.text).not.toMatch(/Kubernetes|--client-crl-file/);

@@ -76,7 +76,7 @@ test('the error says what to do if the decompressor is missing', async () => {
   await expect(decompressWith('no-such-xz', none, refusal).next()).rejects.toMatchObject({
     kind: 'refused',
     message:
-      'it is an xz file: unpack it first: xz -dc FILE (etcdoc does that automatically if no-such-xz is installed)',
+      'it is an xz file: unpack it first: xz -dc FILE  # etcdoc does that automatically if no-such-xz is installed',
   });
 });
 

@@ -13,9 +13,9 @@ const pageOf = (shown: ClusterView, columns = 80) =>
   screen(overlays.advice(overlayStage({ view: shown, columns, rows: 80 })));
 const pageAbout = (cause: Partial<Cause>, columns?: number) => pageOf(slowDisk({ causes: [causeOf(cause)] }), columns);
 
-/** What `etcdctl` is given when a person pastes what stands behind "do". */
+/** What `etcdctl` is given when a person pastes what stands below "do". */
 function calledWith(page: string, last: string): string[] {
-  const [, pasted = ''] = new RegExp(`^  do {4}(.*?${last})$`, 'ms').exec(page) ?? [];
+  const [, pasted = ''] = new RegExp(`^  do {4}Run: *\\n(.*?${last})$`, 'ms').exec(page) ?? [];
   const script = `etcdctl() { printf '%s\\n' "$ETCDCTL_CACERT" "$ETCDCTL_ENDPOINTS" "$@"; }; ${pasted}`;
   return execFileSync('sh', ['-c', script], { encoding: 'utf8' }).split('\n').slice(0, -1);
 }
@@ -45,7 +45,7 @@ test('a cause has all its evidence and all its steps, however long', () => {
   const text = pageAbout({ evidence, next, against: 'not only the network', dont: 'restart cp-1', confidence: 'low' });
   for (const said of [...evidence, ...next, 'not only the network', 'low confidence']) expect(text).toContain(said);
   expect(text).toMatch(/^ {2}why {3}the evidence number one$/m);
-  expect(text).toMatch(/^ {2}do {4}do the step number one$/m);
+  expect(text).toMatch(/^ {2}do {4}1\. do the step number one$/m);
   expect(text).toMatch(/^ {2}don't {1}restart cp-1$/m);
   expect(text).not.toContain('~');
 });

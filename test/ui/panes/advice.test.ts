@@ -30,23 +30,20 @@ test('says why, what to do and what not to do', () => {
   expect(seen({ why, do: steps, dont: 'drain cp-1 or cp-2' })).toEqual([
     'why   WAL fsync p99 38 ms, usually 4 ms',
     '      the others 4 ms',
-    'do    on cp-3  iostat -x 1    look at await and %util',
-    '               pidstat -d 1   who writes',
-    '      Move it.',
+    'do    1. On cp-3:',
+    '           iostat -x 1  # look at await and %util',
+    '           pidstat -d 1  # who writes',
+    '      2. Move it.',
     "don't drain cp-1 or cp-2",
   ]);
 });
 
-test('aligns remarks, except after a long command', () => {
-  const logs = 'journalctl -u etcd --since -1h --no-pager';
-  expect(seen({ do: [onHost(cp3, 'iostat -x 1', 'its disk'), onHost(cp3, logs, 'its log')] }).slice(0, 2)).toEqual([
-    'do    on cp-3  iostat -x 1   its disk',
-    `               ${logs}   its log`,
-  ]);
+test('a first command stays in one row, with its host as the comment', () => {
+  expect(seen({ do: [onHost(cp3, 'iostat -x 1'), 'Do that.'] }, 80, 1)).toEqual(['      iostat -x 1  # On cp-3']);
 });
 
 test('highlights warnings and commands', () => {
-  const [first, second] = draw(adviceOn({ do: [onHost(cp3, 'iostat -x 1')], dont: 'drain cp-1' }));
+  const [, first, second] = draw(adviceOn({ do: [onHost(cp3, 'iostat -x 1')], dont: 'drain cp-1' }));
   expect(tonesOf(first)).toContain('bold:iostat -x 1');
   expect(tonesOf(second)[0]).toBe("warning:don't");
 });
@@ -70,24 +67,25 @@ describe('a command', () => {
     expect(whole.size).toBe(2);
   });
 
-  test('follows the shell exports it needs, which are omitted if space is short', () => {
+  test('follows the shell exports it needs, and is never shown without them', () => {
     const disarm = { command: longCommand, short: 'etcdctl alarm disarm', needsExports: true };
     const steps = { do: ['Do this first.', disarm], exports: 'eval "$(etcdoc env)"' };
     expect(seen(steps)).toEqual([
-      'do    Do this first.',
-      '      eval "$(etcdoc env)"   once per shell',
-      '      etcdctl alarm disarm',
+      'do    1. Do this first.',
+      '      2. Run:',
+      '           eval "$(etcdoc env)"  # once per shell',
+      '           etcdctl alarm disarm',
     ]);
-    expect(seen(steps, 80, 2)[1]).toContain('alarm disarm');
-    expect(seen({ ...steps, exports: longCommand })[1]).toBe('      Enter shows the command');
+    expect(seen(steps, 80, 3)).toEqual(['do    1. Do this first.', '      Enter: 1 more step']);
+    expect(seen({ ...steps, exports: longCommand })[1]).toBe('      2. Run: Enter shows the exports to run first');
   });
 });
 
 test('a small pane keeps the first reason, the first step and the warning', () => {
   const cause = { why: ['one', 'two'], do: ['Do this.', 'Do that.'], dont: 'do nothing' };
-  expect(seen(cause, 80, 3)).toEqual(['why   one', 'do    Do this.', "don't do nothing"]);
-  expect(seen(cause, 80, 1)).toEqual(['do    Do this.']);
-  expect(seen(cause, 80, 2)).toEqual(['why   one', 'do    Do this.']);
+  expect(seen(cause, 80, 3)).toEqual(['why   one', 'do    1. Do this.', "don't do nothing"]);
+  expect(seen(cause, 80, 1)).toEqual(['do    1. Do this.']);
+  expect(seen(cause, 80, 2)).toEqual(['why   one', 'do    1. Do this.']);
   expect(seen(cause, 80, 0)).toEqual([]);
 });
 
@@ -106,12 +104,15 @@ test('lists other problems', () => {
 test('never truncates a sentence or shows a step without the previous one', () => {
   const long = 'Stop every client that writes, unless it is the API server.';
   expect(seen({ why: [long], do: ['Do this.'], dont: 'restart' }, 40, 2)).toEqual(['do    Do this.', "don't restart"]);
-  expect(seen({ do: ['Do this.', long, 'Do that.'] }, 40, 2)).toEqual(['do    Do this.']);
+  expect(seen({ do: ['Do this.', long, 'Do that.'] }, 40, 2)).toEqual([
+    'do    1. Do this.',
+    '      Enter: 2 more steps',
+  ]);
 });
 
 test('a long procedure shows its first steps and counts the rest', () => {
   const lines = seen({ do: [1, 2, 3, 4, 5, 6, 7].map((step) => `Step ${step}.`) });
-  expect(lines.slice(3)).toEqual(['      Step 4.', '      Enter shows 3 more steps']);
+  expect(lines.slice(2)).toEqual(['      3. Step 3.', '      Enter: 4 more steps']);
 });
 
 test('requests one row per line, and none for a healthy cluster', () => {

@@ -25,7 +25,7 @@ const moments: readonly Moment[] = [
     says: [
       /^ DEGRADED {2}cp-2 has a slow disk/,
       /^▲ cp-2 .*\d+ ms!/m,
-      /^do +on cp-2 +etcdoc diagnose disk/m,
+      /^do +(1\. )?On cp-2: *\n +etcdoc diagnose disk/m,
       /▲ cp-2: slow disk/,
     ],
   },
@@ -33,7 +33,12 @@ const moments: readonly Moment[] = [
     recording: 'member-killed',
     at: 16,
     moment: 'down',
-    says: [/^ AT RISK {2}cp-1 is unreachable/, /^■ cp-1 .*connection refused/m, /^do +Start etcd on cp-1/m, /^don't /m],
+    says: [
+      /^ AT RISK {2}cp-1 is unreachable/,
+      /^■ cp-1 .*connection refused/m,
+      /^do +1\. Start etcd on cp-1/m,
+      /^don't /m,
+    ],
   },
   { recording: 'member-killed', at: 29, moment: 'back', says: [/^ HEALTHY /, /● cp-1 restarted/] },
   {
@@ -76,5 +81,5 @@ describe.each(moments)('$recording, $moment', ({ recording, at, moment, says }) 
 });
 
 test('a small screen keeps the first step for a database that is full of live data', async () => {
-  expect(screenOf(await playTo('nospace', 14), 60, 12)).toMatch(/\ndo +Delete unneeded keys/);
+  expect(screenOf(await playTo('nospace', 14), 60, 12)).toMatch(/\ndo +1\. Delete unneeded keys/);
 });

@@ -1,5 +1,5 @@
 import { formatInteger, joinLabels, plural } from '../../../util/format.ts';
-import { addRemark, onHost, type Step } from '../../core/step.ts';
+import { addRemark, onHost, prefixStep, type Step } from '../../core/step.ts';
 import { measureMemberStreak } from '../../history/member-history.ts';
 import { formatObservedDuration } from '../../history/streak.ts';
 import { hasResponded, isHostUnreachable, isLearner, isLostByPeers, isOnThisHost } from '../../sample/access.ts';
@@ -154,13 +154,11 @@ function adviseBackup(context: CauseContext, down: readonly MemberView[]): Possi
   const lostRevisions = findMaxRevision(context, down) - revision;
   // Without --no-expand, the command could pick a member that is slightly behind.
   const snapshot = commands.etcdoc(`snapshot${others.length > 0 ? ' --no-expand' : ''} backup.db`, undefined, survivor);
-  // With discovery, etcdoc uses the member on the host where it runs.
-  const backup = commands.discoversLocalMember ? { ...snapshot, where: `on ${label}` } : snapshot;
   const contents = lostRevisions > 0n ? `all but the last ${formatInteger(lostRevisions)} revisions` : 'all its data';
-  return [
-    `Back up ${label} now with etcdoc snapshot: it still has ${contents}`,
-    detail(addRemark(backup, `up to revision ${formatInteger(revision)}; works without quorum`)),
-  ];
+  // With discovery, etcdoc uses the member on the host where it runs.
+  const host = commands.discoversLocalMember ? `on ${label}` : snapshot.where;
+  const backup = prefixStep(`Back up ${label} now, while it has ${contents}`, { ...snapshot, where: host }, '. Run ');
+  return [addRemark(backup, `up to revision ${formatInteger(revision)}`)];
 }
 
 /** How far back to look for the last revision of a member that is down. */

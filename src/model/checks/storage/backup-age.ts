@@ -124,7 +124,10 @@ function describeOverdue(backups: BackupSample, at: number) {
     value,
     unit: 'seconds',
     text: file === undefined ? result : `${result}; ${file.text}`,
-    remedy: `Take a snapshot now, then check the backup job and its free disk space. For details, run etcdoc diagnose backup --backups ${quoteShellArg(directory)}`,
+    remedy: {
+      where: 'Take a snapshot now, then check the backup job and its free disk space. For details, run',
+      command: `etcdoc diagnose backup --backups ${quoteShellArg(directory)}`,
+    },
     source: 'a restore loses every write since the snapshot',
   } as const;
 }
