@@ -7,7 +7,7 @@ import { formatInteger, plural } from '../util/format.ts';
 import { sum } from '../util/math.ts';
 import { formatIsoTime } from '../util/time.ts';
 import { formatRescueSteps } from './rescue-steps.ts';
-import { wrapBareCommand, wrapFacts, wrapParagraph, wrapParagraphs, wrapStep } from './text-layout.ts';
+import { wrapBareCommand, wrapFacts, wrapParagraph, wrapParagraphs } from './text-layout.ts';
 
 type Result = RescueGuide['result'];
 
@@ -127,11 +127,10 @@ function listScreenSections(guide: RescueGuide, detail: Detail): string[] {
 
 function formatRerun({ rerun, cautions = [] }: RescueGuide, { hasRerun, isDense, maxCautions }: Detail): string {
   if (!hasRerun || rerun === undefined) return '';
-  // A heading would take a row from the details.
-  if (isDense) return wrapBareCommand({ command: rerun, remark: 'run this afterward' }, 0);
   const areCautionsHidden = maxCautions === 0 && cautions.length > 0;
-  const remark = `--all shows ${areCautionsHidden ? plural(cautions, '# caution') : 'more'}`;
-  return wrapStep({ where: 'then run', command: rerun, remark });
+  const more = isDense ? '' : `; --all shows ${areCautionsHidden ? plural(cautions, '# caution') : 'more'}`;
+  // A heading would take a row from the details.
+  return wrapBareCommand({ command: rerun, remark: `then run this${more}` }, 0);
 }
 
 const listSituation = ({ result, headline, evidence = [] }: RescueGuide, { hasEvidence }: Detail): string[] => [

@@ -30,7 +30,7 @@ describe('a real fault fits on a terminal of 24 lines with the prompt', () => {
 test('shell setup precedes the first command that needs it', async () => {
   const reach = { envFlags: '--cacert /etc/etcd/pki/ca.crt --cert /etc/etcd/client.crt' };
   const text = linesOf((await playTo('nospace', 14, 30, {}, reach)).latest ?? clusterView([])).join('\n');
-  expect(text).toMatch(/^do {4}Delete .*\n +eval [\s\S]*\n +etcdoc diagnose keyspace /m);
+  expect(text).toMatch(/^do {4}(1\. )?Delete [\s\S]*\n +eval [\s\S]*\n +etcdoc diagnose keyspace /m);
 });
 
 test.each(Object.entries(scenarios))('%s starts with the headline and fits on the screen', (_, view) => {

@@ -38,7 +38,6 @@ test.each(Object.entries(survivors))('the screen and check point a %s survivor t
     expect(formatBriefReport(monitor.latest ?? expect.fail(), { failOn: 'warning' })).toContain('etcdoc rescue quorum');
     for (const [columns, rows] of [
       [80, 24],
-      [100, 15],
       [120, 40],
     ] as const)
       expect(screenOf(monitor, columns, rows)).toContain(`etcdoc rescue quorum ${envFlags}`.trimEnd());

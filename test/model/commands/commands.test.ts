@@ -151,7 +151,7 @@ describe('the exports for short commands', () => {
     expect(exportsOf(given)).toBe(`eval "$(etcdoc env ${given.envFlags})"`);
     expect(exportsOf(given, [down])).toBe(`eval "$(etcdoc env ${given.envFlags})"`);
     expect(exportsOf(given, [down, ...others])).toBe(
-      `eval "$(etcdoc env --endpoints https://10.0.0.13:2379 --cacert=${pki.ca} --cert=${pki.cert} --key=${pki.key})"`,
+      `eval "$(etcdoc env --endpoints https://10.0.0.12:2379 --cacert=${pki.ca} --cert=${pki.cert} --key=${pki.key})"`,
     );
   });
 

@@ -63,7 +63,7 @@ test('explained findings are not repeated, and unexplained ones have their own r
 
 test('shows the exports for short commands once', () => {
   const text = pageAbout({ exports: 'eval "$(etcdoc env)"', next: [{ command: 'etcdctl defrag' }] });
-  expect(text.replace(/ \\\n +/g, ' ').split('on the main screen: eval "$(etcdoc env)"')).toHaveLength(2);
+  expect(text.replace(/\s+/g, ' ').split('on the main screen: eval "$(etcdoc env)"')).toHaveLength(2);
 });
 
 describe('an unmeasured check', () => {

@@ -2,9 +2,9 @@ import { spawnSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 
-const goldens = globSync('{goldens,ui/goldens}/**/*.txt', { cwd: `${import.meta.dirname}/..` }).map((name) => ({
+const goldens = globSync('{goldens,ui/goldens}/**/*.txt', { cwd: import.meta.dirname }).map((name) => ({
   name,
-  text: readFileSync(`${import.meta.dirname}/../${name}`, 'utf8'),
+  text: readFileSync(`${import.meta.dirname}/${name}`, 'utf8'),
 }));
 
 const programs =
@@ -27,7 +27,8 @@ function findCommands(text: string): string[] {
   const commands: string[] = [];
   for (let index = 0; index < lines.length; index++) {
     const [previous = '', line = ''] = [lines[index - 1], lines[index]];
-    const hasHeading = previous.endsWith(':') && !/^\S.*\d.*known:$/.test(previous);
+    // A version introduces a case of the upgrade advice.
+    const hasHeading = previous.endsWith(':') && !/^\d+\.\d/.test(previous);
     const isIndented = hasHeading && countBlanks(line) === findTextColumn(previous) + 2;
     const isAlone = startsWithCommand.test(line) && (hasHeading || line.includes('  # '));
     if (!isIndented && !isAlone) continue;
