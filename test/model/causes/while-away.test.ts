@@ -18,7 +18,7 @@ test('suggests the command that clears a full database on the responding members
     /etcdoc rescue nospace .*\n(.*\n)*by hand: .*etcdctl defrag/,
   );
   const steps = stepsWith('quota-exhausted', 19e6, nospace, 'c');
-  expect(steps).toContain('etcdoc rescue nospace --without c (');
+  expect(steps).toContain('etcdoc rescue nospace --without c  # ');
   expect(steps).not.toMatch(/etcdctl.* (defrag|compaction|alarm disarm)/);
   expect(stepsWith('quota-exhausted', 19e6, nospace, 'b', 'c')).toContain(
     'Bring b and c back first: compaction needs quorum',

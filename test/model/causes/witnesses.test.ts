@@ -139,7 +139,7 @@ describe('a local process', () => {
   test.each(['hung', {}] as const)('that is stopped is named, with the others %o', (others) =>
     expect(summarize(viewAfter(20, (at) => ({ a: others, b: others, c: local(at, 'stopped') })))).toEqual([
       'c is frozen: its process (pid 77) is stopped.',
-      'on c: kill -CONT 77 (resumes it)',
+      'on c: kill -CONT 77  # resumes it',
     ]),
   );
 
