@@ -130,7 +130,7 @@ function formatRerun({ rerun, cautions = [] }: RescueGuide, { hasRerun, isDense,
   const areCautionsHidden = maxCautions === 0 && cautions.length > 0;
   const more = isDense ? '' : `; --all shows ${areCautionsHidden ? plural(cautions, '# caution') : 'more'}`;
   // A heading would take a row from the details.
-  return wrapBareCommand({ command: rerun, remark: `then run this${more}` }, 0);
+  return wrapBareCommand({ command: rerun, remark: `run next${more}` }, 0);
 }
 
 const listSituation = ({ result, headline, evidence = [] }: RescueGuide, { hasEvidence }: Detail): string[] => [

@@ -77,7 +77,9 @@ test('reports a forgotten enabled downgrade with the command to cancel it', () =
   );
   expect(toldOf(view)).toEqual({ findings: ['warning downgrade-enabled'], causes: ['warning downgrade-in-progress'] });
   expect(view.findings[0]?.text).toBe('a downgrade to 3.5 is enabled, but no member runs 3.5');
-  expect(textsOf(view.causes[0]?.next)[0]).toMatch(/^ETCDCTL_ENDPOINTS=https:\/\/a:2379 etcdctl downgrade cancel {2}# /);
+  expect(textsOf(view.causes[0]?.next)[0]).toMatch(
+    /^ETCDCTL_ENDPOINTS=https:\/\/a:2379 etcdctl downgrade cancel {2}# /,
+  );
   expect(
     toldOf(
       viewAfter(
