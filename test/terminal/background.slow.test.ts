@@ -16,7 +16,7 @@ test.each([
       env: { COLORFGBG: color === orange.dark ? '0;15' : undefined },
     });
     await top.until((screen) => cellAt(top, '▲ cp-2')?.foreground === color && showsFrame(screen), 'the theme');
-    expect(top.screen()).toMatch(/MEMBER[\s\S]*\[1\] Alerts/);
+    expect(top.screen()).toMatch(/MEMBER[\s\S]*Alerts/);
   },
 );
 

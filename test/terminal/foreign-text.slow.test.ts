@@ -136,8 +136,8 @@ test('a hostile name does not shift the columns to its right', async () => {
     }
   }
   // What happened stands beside the charts, with a gap between them.
-  const events = lines.findIndex((line) => line.endsWith('   [7] Events'));
-  const first = lines[events]?.indexOf('[7]') ?? 0;
+  const events = lines.findIndex((line) => line.endsWith('   Events'));
+  const first = lines[events]?.indexOf('Events') ?? 0;
   for (let row = events + 1; row < 38; row += 1) expect(shown(row, first - 1), lines[row]).toBe('');
   expect(shown(events + 1, first)).toMatch(/\d/);
   expect(shown(0, 119), 'line 1 is right-aligned').not.toBe('');

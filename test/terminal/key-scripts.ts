@@ -9,10 +9,10 @@ const end = await endOf(keyRecording);
 
 /** The titles of the panes that have room at this size, by digit. */
 const titles: Readonly<Record<string, string>> = {
-  1: '[1] Alerts',
-  3: '[3] WAL fsync',
-  4: '[4] Writes',
-  7: '[7] Events',
+  1: 'Alerts',
+  3: 'WAL fsync',
+  4: 'Writes',
+  7: 'Events',
 };
 const focusedOn = (terminal: Terminal) =>
   Object.keys(titles).filter((digit) => cellAt(terminal, titles[digit] ?? '')?.inverse);
@@ -110,7 +110,7 @@ export const keyScripts: Readonly<Record<string, readonly Press[]>> = {
     ['5', noRoom],
     ['e', whole],
     ['6', noRoom],
-    ['9', /\[9\] Leaders\ncp-1 +▇+\n/],
+    ['9', /Leaders\ncp-1 +▇+\n/],
     ['esc', whole],
     ['8', /drain[\s\S]*zoomed; Esc goes back/],
     ['esc', whole],
@@ -166,7 +166,7 @@ export const keyScripts: Readonly<Record<string, readonly Press[]>> = {
     // The last commits alone were slower.
     ['w', /^. cp-2 .* 254 ms! [\s\S]*window 30 s/m],
     ['w', /^. cp-2 .* 253 ms! [\s\S]*window 60 s/m],
-    ['c', /^\[4\] WAL fsync [\s\S]*^\[3\] Writes [\s\S]*chart: reads and writes/m],
+    ['c', /^WAL fsync [\s\S]*^Writes [\s\S]*chart: reads and writes/m],
     ['A', /scale by visible values/],
     ['A', /scale by thresholds/],
   ],

@@ -71,7 +71,7 @@ export function listMissingPanes(screen: string): string[] {
     table: /^ {2}(MEMBER|\+\d+) /.test(head),
     sparklines: /FSYNC p99.*COMMIT p99/.test(head),
     counter: /leader changes \(\S+\): (\d+|-)$/.test(lines[1 + shift] ?? ''),
-    alerts: lines.slice(4 + shift).some((line) => line.startsWith('[1] Alerts: ')),
+    alerts: lines.slice(4 + shift).some((line) => line.startsWith('Alerts: ')),
   };
   return Object.entries(found).flatMap(([pane, isThere]) => (isThere ? [] : pane));
 }

@@ -47,7 +47,7 @@ const effects: readonly Effect[] = [
   { keys: 'l', does: 'the whole log', shows: /^(?:== EVENT LOG|What happened, all of it|Event log) /m },
   { keys: 'R', does: 'record', shows: /a replay is a recording already|R: not available in replay/ },
   { keys: 'V', does: 'the view for the config file', shows: /for the config file$|^Current view settings$/m },
-  { keys: 'W', does: 'who writes', shows: /^(?:who writes|writers|\[0\] Top writers)$/m, undo: 'stays' },
+  { keys: 'W', does: 'who writes', shows: /^(?:who writes|writers|(?:\[0\] )?Top writers)$/m, undo: 'stays' },
   {
     keys: 'enter',
     does: 'everything about the trouble',
@@ -71,17 +71,17 @@ const effects: readonly Effect[] = [
 const panes: Readonly<Record<string, RegExp>> = {
   'what is wrong': /^why |[=-] 6 DIAGNOSIS/m,
   members: /\bMEMBER\b/,
-  'fsync p99': /^fsync p99 |^\[\d\] WAL fsync|[=-] [13] WAL fsync/m,
-  'commit p99': /^commit p99 |^\[\d\] Backend commit|[=-] 2 backend commit/m,
+  'fsync p99': /^fsync p99 |^(?:\[\d\] )?WAL fsync|[=-] [13] WAL fsync/m,
+  'commit p99': /^commit p99 |^(?:\[\d\] )?Backend commit|[=-] 2 backend commit/m,
   'round trips': /[=-] 4 PEER RTT/,
   'apply backlog': /[=-] 8 apply backlog/,
   load: /[=-] 0 LOAD/,
-  'reads and writes': /^reads |^\[\d\] Writes /m,
-  database: /^database |^\[\d\] Database /m,
-  'what happened': /^what happened|^events|\[7\] Events|[=-] 7 EVENTS/m,
+  'reads and writes': /^reads |^(?:\[\d\] )?Writes /m,
+  database: /^database |^(?:\[\d\] )?Database /m,
+  'what happened': /^what happened|^events|\bEvents$|[=-] 7 EVENTS/m,
   'what one may do': /take down/,
-  'who led': /^leaders, last|^\[9\] Leaders|[=-] 5 LEADER/m,
-  'who writes': /^(?:who writes|writers|\[0\] Top writers)$/m,
+  'who led': /^leaders, last|^(?:\[9\] )?Leaders|[=-] 5 LEADER/m,
+  'who writes': /^(?:who writes|writers|(?:\[0\] )?Top writers)$/m,
 };
 
 /** What the keys of the screen do, and which pane each digit stands for. */

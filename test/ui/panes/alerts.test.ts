@@ -12,8 +12,8 @@ test('a healthy cluster takes one line, which has the rates if no chart does', (
   const healthy = clusterView([memberView('cp-1', { role: 'leader' })], {
     totals: { writesPerSecond: 2.7 },
   });
-  expect(screen(draw({ view: healthy }))).toBe('[1] Alerts: none active');
-  expect(screen(draw({ view: healthy }, true))).toBe('[1] Alerts: none active   Writes 2.7/s   Reads -');
+  expect(screen(draw({ view: healthy }))).toBe('Alerts: none active');
+  expect(screen(draw({ view: healthy }, true))).toBe('Alerts: none active   Writes 2.7/s   Reads -');
 });
 
 test('each breach has a line if there is room', () => {
@@ -22,7 +22,7 @@ test('each breach has a line if there is room', () => {
       .split('\n')
       .slice(0, 3),
   ).toEqual([
-    '[1] Alerts: 2 active',
+    'Alerts: 2 active',
     '! cp-3: WAL fsync p99 38.2 ms > 10 ms   since 14:01:48',
     '! cp-3: backend commit p99 61.0 ms > 25 ms   since 14:01:50',
   ]);
@@ -31,7 +31,7 @@ test('each breach has a line if there is room', () => {
 test('breaches share the title line before the advice loses a line', () => {
   const lines = screen(draw({ rows: compact })).split('\n');
   expect(lines[0]).toBe(
-    '[1] Alerts: 2 active  ! cp-3: WAL fsync p99 38.2 ms > 10 ms  ! cp-3: commit p99 61.0 ms > 25 ms',
+    'Alerts: 2 active  ! cp-3: WAL fsync p99 38.2 ms > 10 ms  ! cp-3: commit p99 61.0 ms > 25 ms',
   );
   expect(lines).toHaveLength(compact);
 });
@@ -47,5 +47,5 @@ test('a breach whose alert has not fired is pending, and an acknowledged one is 
 });
 
 test('the focused pane has an inverse title', () => {
-  expect(tonesOf(draw({ state: { ...calmState, focus: 'advice' } })[0])[0]).toBe('selected:[1] Alerts');
+  expect(tonesOf(draw({ state: { ...calmState, focus: 'advice' } })[0])[0]).toBe('selected:Alerts');
 });

@@ -34,7 +34,7 @@ describe('an ongoing entry', () => {
       { text: 'down', severity: 'critical' },
     );
     expect(seen({ view }).map((line) => line.replace(/ +/g, ' '))).toEqual([
-      '[7] Events',
+      'Events',
       '14:01:21 X down 50s, ongoing',
       '14:01:21 ! slow 50s, ongoing',
       '14:01:21 o over 49s',

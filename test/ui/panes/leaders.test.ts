@@ -12,7 +12,7 @@ test("each member's bar shows when it was leader, and no bar means no leader", (
   ];
   const shown = view(members, { leader: { changes: 1, coveredSeconds: 400, spans } });
   expect(screen(drawLeaders(selectLeaders(stage({ view: shown, columns: 43 })))).split('\n')).toEqual([
-    '[9] Leaders',
+    'Leaders',
     `cp-1   ${'#'.repeat(16)}`,
     `cp-2   ${'#'.repeat(11).padStart(36)}`,
     'cp-3',
