@@ -6,6 +6,15 @@ import { timings } from '../core/timings.ts';
 import { findLastRestart } from '../history/member-history.ts';
 import type { CauseId } from '../view/cause.ts';
 import type { Finding } from '../view/finding.ts';
+import {
+  type Absence,
+  describeAbsences,
+  describeEarlierAbsence,
+  findCommonSpan,
+  haveEndedTogether,
+  haveStartedTogether,
+  trackAbsences,
+} from './absences.ts';
 import { buildLabel, describeWritePause, formatWholeSeconds, listOrCount, measurePauseSince } from './labels.ts';
 import {
   type EntryLabel,
@@ -15,6 +24,7 @@ import {
   raiseSeverity,
   type TimelineTick,
 } from './open-entry.ts';
+import { describeEndedOutage, getOutageSpan, getOutageTitle, type Outage, trackOutages } from './outages.ts';
 
 /** The topic for members that are down, hung or restarting, and for the resulting quorum loss. */
 export const downtimeTopic = 'absent';
@@ -24,6 +34,8 @@ type Downtime = {
   readonly names: Set<string>;
   readonly restarts: Map<string, number>;
   readonly causes: Set<CauseId>;
+  readonly absences: Absence[];
+  readonly outages: Outage[];
   /** The downtime began before the first sample. */
   readonly preexisting: boolean;
   /** Too few voters were healthy in some sample, even if the rest still reported a leader. */
@@ -43,30 +55,30 @@ export function createDowntimeTracker(entries: EntryStore) {
   const downtimes = new WeakMap<OpenEntry, Downtime>();
   return (entry: OpenEntry, findings: readonly Finding[], tick: TimelineTick): void => {
     const downtime = getOrCreate(downtimes, entry, () => createDowntime(entry.at === tick.moment.earlier(0)?.at));
-    const down = findings.filter(isMemberDown).map(({ subjectName }) => subjectName);
-    recordSample(downtime, entry, down, tick);
+    recordSample(downtime, entry, findings.filter(isMemberDown), tick);
+    const outage = trackOutages(downtime.outages, entry, entries, tick);
     if (entry.endedAt === undefined) {
-      entry.label = describeOngoing(down, findings, tick);
+      entry.label = outage
+        ? describeOngoingOutage(outage, downtime, findings)
+        : describeOngoing(downtime, findings, tick);
       return;
     }
     downtime.maxSeconds = (entry.endedAt - entry.at) / 1000;
-    // etcdoc had seen no member yet, and its first requests can be slow on a busy or booting host.
-    if (
-      downtime.preexisting &&
-      downtime.names.size === 0 &&
-      isOutage(downtime) &&
-      downtime.maxSeconds <= timings.startSeconds
-    ) {
+    if (isSlowFirstResponse(downtime)) {
+      absorbOutages(downtime.outages, entry, entries);
       entry.severity = 'info';
       entry.label = buildLabel(`first response after ${formatWholeSeconds(downtime.maxSeconds)}`, []);
       return;
     }
-    downtime.pauseSeconds =
-      downtime.preexisting || downtime.causes.has('no-answer') ? undefined : measurePause(entry, downtime, tick);
+    downtime.pauseSeconds = measurePause(entry, downtime, tick);
+    if (isOutage(downtime)) {
+      entry.label = concludeOutages(downtime, entry, entries, tick) ?? entry.label;
+      return;
+    }
     const earlier = [...entries.all].findLast((other) => other.topic === downtimeTopic && other !== entry);
     const before = earlier && isRecentEntry(earlier, entry.at, rollingRestartMs) ? downtimes.get(earlier) : undefined;
     if (!earlier || !before || !canMerge(before, downtime)) {
-      entry.label = describeEnded(downtime, tick) ?? entry.label;
+      entry.label = describeEnded(downtime, tick) ?? { ...entry.label, span: undefined };
       return;
     }
     mergeDowntime(before, downtime);
@@ -82,16 +94,26 @@ const createDowntime = (preexisting: boolean): Downtime => ({
   names: new Set(),
   restarts: new Map(),
   causes: new Set(),
+  absences: [],
+  outages: [],
   count: 1,
   maxSeconds: 0,
   pauseSeconds: undefined,
 });
 
+/** etcdoc had seen no member yet, and its first requests can be slow on a busy or booting host. */
+const isSlowFirstResponse = (downtime: Downtime): boolean =>
+  downtime.preexisting &&
+  downtime.names.size === 0 &&
+  isOutage(downtime) &&
+  downtime.maxSeconds <= timings.startSeconds;
+
 const isMemberDown = ({ check, subjectType }: Finding): boolean => check === 'member-down' && subjectType === 'member';
 
-function recordSample(downtime: Downtime, { events }: OpenEntry, down: readonly string[], tick: TimelineTick): void {
+function recordSample(downtime: Downtime, { events }: OpenEntry, down: readonly Finding[], tick: TimelineTick): void {
   downtime.lostQuorum ||= tick.view.quorum.healthy + (tick.view.quorum.unknown ?? 0) < tick.view.quorum.needed;
-  for (const name of down) downtime.names.add(name);
+  for (const { subjectName } of down) downtime.names.add(subjectName);
+  trackAbsences(downtime.absences, down, tick);
   for (const { cause } of tick.view.causes)
     if (findCauseDefinition({ cause })?.reportsDowntime) downtime.causes.add(cause);
   for (const { category, subject = '', subjectName = '' } of tick.events.filter((event) => events.includes(event))) {
@@ -103,18 +125,20 @@ function recordSample(downtime: Downtime, { events }: OpenEntry, down: readonly 
 }
 
 /** An election between two samples pauses writes unnoticed, so a measured pause of zero then means unknown. */
-function measurePause({ at, events }: OpenEntry, { lostQuorum }: Downtime, { moment }: TimelineTick) {
+function measurePause({ at, events }: OpenEntry, downtime: Downtime, { moment }: TimelineTick) {
+  const { lostQuorum, preexisting, causes } = downtime;
+  if (preexisting || causes.has('no-answer')) return undefined;
   const seconds = measurePauseSince(at, moment);
   const couldMissPause = lostQuorum || at === moment.at || events.some(({ category }) => category === 'leader');
   return seconds === 0 && couldMissPause ? undefined : seconds;
 }
 
-const isOutage = ({ causes }: Downtime): boolean => causes.has('quorum-lost') || causes.has('no-answer');
+const isOutage = ({ outages }: Downtime): boolean => outages.length > 0;
 
 /** Whether `next` continues a rolling restart with one new member, or repeats the same single member. */
 function canMerge(before: Downtime, next: Downtime): boolean {
   const [name, other] = next.names;
-  if (name === undefined || other !== undefined || isOutage(before) || isOutage(next)) return false;
+  if (name === undefined || other !== undefined || isOutage(before)) return false;
   return !before.preexisting && before.names.size === (before.names.has(name) ? 1 : before.count);
 }
 
@@ -130,43 +154,83 @@ function mergeDowntime(target: Downtime, source: Downtime): void {
   target.pauseSeconds = sum === 0 && pauses.includes(undefined) ? undefined : sum;
 }
 
-function describeOngoing(down: readonly string[], findings: readonly Finding[], { view }: TimelineTick): EntryLabel {
-  const causes = view.causes.filter(({ cause }) => findCauseDefinition({ cause })?.reportsDowntime);
-  const hasCause = (id: CauseId) => causes.some(({ cause }) => cause === id);
-  const subject = listOrCount(down, 'members');
-  if (hasCause('no-answer')) return buildLabel('cluster unreachable', []);
-  if (hasCause('quorum-lost')) return buildLabel('quorum lost', [down.length > 0 && `${subject} down`, 'no writes']);
-  if (down.length === 0) return buildLabel(trimPeriod(causes[0]?.headline ?? findings[0]?.text ?? ''), []);
-  const state = hasCause('member-down') ? 'down' : 'not responding';
-  const finding = findings.find(isMemberDown);
-  return buildLabel(`${subject} ${state}`, [finding?.shorter?.[0] ?? finding?.text]);
+const listDown = (findings: readonly Finding[]): readonly string[] =>
+  findings.filter(isMemberDown).map(({ subjectName }) => subjectName);
+
+function describeOngoingOutage(outage: Outage, { absences }: Downtime, findings: readonly Finding[]): EntryLabel {
+  const down = listDown(findings);
+  const effects = [down.length > 0 && `${listOrCount(down, 'members')} down`, 'no writes'];
+  const details = [...(outage.cause === 'quorum-lost' ? effects : []), describeEarlierAbsence(absences, outage.at)];
+  return { ...buildLabel(getOutageTitle(outage), details), span: getOutageSpan(outage) };
 }
 
-function describeEnded(downtime: Downtime, { view }: TimelineTick): EntryLabel | undefined {
-  const { names, restarts, causes } = downtime;
-  const isAll = names.size > 1 && view.members.every(({ label }) => names.has(label));
-  const subject = isAll ? `all ${names.size} members` : listOrCount(names, 'members');
-  const hasRestarted = names.size > 0 && restarts.size === names.size;
-  const writes =
-    causes.has('quorum-lost') && !downtime.pauseSeconds ? 'writes stopped' : describeWritePause(downtime.pauseSeconds);
-  if (isOutage(downtime) && !(isAll && hasRestarted)) {
-    if (!causes.has('quorum-lost'))
-      return buildLabel(hasRestarted ? `${subject} restarted` : 'cluster was unreachable', []);
-    return buildLabel('quorum was lost', [names.size > 0 && `${subject} down`, writes]);
+function describeOngoing({ absences }: Downtime, findings: readonly Finding[], { view }: TimelineTick): EntryLabel {
+  const causes = view.causes.filter(({ cause }) => findCauseDefinition({ cause })?.reportsDowntime);
+  const down = listDown(findings);
+  if (down.length === 0) return buildLabel(trimPeriod(causes[0]?.headline ?? findings[0]?.text ?? ''), []);
+  const state = causes.some(({ cause }) => cause === 'member-down') ? 'down' : 'not responding';
+  const finding = findings.find(isMemberDown);
+  const span = findCommonSpan(absences, down);
+  const earlier = span && down.length > 1 && describeEarlierAbsence(absences, span.at);
+  const details = [earlier, finding?.shorter?.[0] ?? finding?.text];
+  return { ...buildLabel(`${listOrCount(down, 'members')} ${state}`, details), span };
+}
+
+/** Names the entry after its last quorum loss, or else its last outage. Other outages keep their own entries. */
+function concludeOutages(
+  downtime: Downtime,
+  entry: OpenEntry,
+  entries: EntryStore,
+  tick: TimelineTick,
+): EntryLabel | undefined {
+  const { outages, absences } = downtime;
+  const loss = outages.findLast(({ cause }) => cause === 'quorum-lost');
+  // When all members restart, the first one back has no quorum until the next has started.
+  const isPartOfStart = loss === undefined || (includesAll(downtime, tick) && loss.seconds <= timings.startSeconds);
+  if (hasRestarted(downtime) && haveStartedTogether(absences) && isPartOfStart) {
+    absorbOutages(outages, entry, entries);
+    return describeEnded(downtime, tick);
   }
-  return names.size === 0 ? undefined : describeRecovered(downtime, subject, writes);
+  const main = loss ?? outages.at(-1);
+  if (main === undefined) return undefined;
+  absorbOutages([main], entry, entries);
+  // Members that were only out of sight are not known to have been down.
+  const known = loss || hasRestarted(downtime) ? absences : absences.filter(({ at }) => at < main.at);
+  return describeEndedOutage(main, describeAbsences(known));
+}
+
+function absorbOutages(outages: readonly Outage[], target: OpenEntry, entries: EntryStore): void {
+  for (const { entry } of outages) if (entry) entries.merge(entry, target);
+}
+
+const includesAll = ({ names }: Downtime, { view }: TimelineTick): boolean =>
+  names.size > 1 && view.members.every(({ label }) => names.has(label));
+
+const hasRestarted = ({ names, restarts }: Downtime): boolean => names.size > 0 && restarts.size === names.size;
+
+function describeEnded(downtime: Downtime, tick: TimelineTick): EntryLabel | undefined {
+  const { names, absences, version, count, pauseSeconds } = downtime;
+  if (names.size === 0) return undefined;
+  const subject = includesAll(downtime, tick) ? `all ${names.size} members` : listOrCount(names, 'members');
+  const lostQuorum = downtime.causes.has('quorum-lost');
+  const writes = lostQuorum && !pauseSeconds ? 'writes stopped' : describeWritePause(pauseSeconds);
+  const isStaggered = names.size > 1 && count === 1 && !(haveStartedTogether(absences) && haveEndedTogether(absences));
+  if (!isStaggered) return describeRecovered(downtime, subject, writes);
+  // "m1 and m2 were down" would give both the duration of the whole entry.
+  const short = hasRestarted(downtime) ? `${subject} restarted` : `downtime of ${subject}`;
+  return buildLabel(short, [version && `now ${version}`, ...describeAbsences(absences), writes]);
 }
 
 function describeRecovered(downtime: Downtime, subject: string, writes: string | undefined): EntryLabel {
   const { names, restarts, causes, version, count, maxSeconds } = downtime;
-  const hasRestarted = restarts.size === names.size;
+  const isRestart = hasRestarted(downtime);
   const state = `${plural(names.size, 'was', 'were')} ${causes.has('member-down') ? 'down' : 'unresponsive'}`;
-  const times = names.size > 1 ? 1 : hasRestarted ? Math.max(...restarts.values()) : count;
-  const short = `${subject} ${hasRestarted ? 'restarted' : state}${times > 1 ? ` ${times} times` : ''}`;
+  const times = names.size > 1 ? 1 : isRestart ? Math.max(...restarts.values()) : count;
+  const short = `${subject} ${isRestart ? 'restarted' : state}${times > 1 ? ` ${times} times` : ''}`;
   const manner = names.size === 1 ? '' : count > 1 ? ' one by one' : ' at once';
   const duration =
     maxSeconds > 0 &&
     times <= count &&
-    `${hasRestarted ? 'down' : 'lasted'} ${downtime.preexisting ? 'at least ' : count > 1 ? 'up to ' : ''}${formatWholeSeconds(maxSeconds)}`;
+    `${isRestart ? 'down' : 'lasted'} ${downtime.preexisting ? 'at least ' : count > 1 ? 'up to ' : ''}${formatWholeSeconds(maxSeconds)}`;
   return buildLabel(short, [version && `now ${version}`, duration, writes], `${short}${manner}`);
 }

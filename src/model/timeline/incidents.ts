@@ -7,7 +7,7 @@ import { timings } from '../core/timings.ts';
 import type { Cause } from '../view/cause.ts';
 import type { Alert, EventEntry } from '../view/finding.ts';
 import { createDowntimeTracker, downtimeTopic } from './downtime.ts';
-import { describeIncident, type IncidentSummary, summarizeIncident } from './labels.ts';
+import { describeIncident, type IncidentSummary, markIntermittent, summarizeIncident } from './labels.ts';
 import type { MaintenanceTimeline } from './maintenance.ts';
 import { addEvents, type EntryStore, type OpenEntry, raiseSeverity, type TimelineTick } from './open-entry.ts';
 
@@ -26,6 +26,8 @@ type Assignment = { readonly entry: OpenEntry; readonly at: number; readonly sev
 
 /** A cause can be identified this long after its first alerts. */
 const lateCauseMs = 30_000;
+/** A shorter pause is within the accuracy of an entry's duration. */
+const minPauseMs = 5000;
 const electionTopics: readonly string[] = [downtimeTopic, 'partition', 'entries-not-stored'];
 const memberDownChecks: ReadonlySet<string> = new Set(['member-down', 'planned-reboot', ...downtimeChecks]);
 
@@ -34,6 +36,8 @@ export function createIncidentTracker(entries: EntryStore, maintenances: Mainten
   /** Ongoing entries by topic. */
   const open = new Map<string, OpenEntry>();
   const summaries = new WeakMap<OpenEntry, IncidentSummary>();
+  /** Entries that were continued after a pause. */
+  const intermittent = new WeakSet<OpenEntry>();
   const updateDowntime = createDowntimeTracker(entries);
   let activeAlerts = new Map<OpenEntry | undefined, Alert[]>();
 
@@ -45,6 +49,8 @@ export function createIncidentTracker(entries: EntryStore, maintenances: Mainten
       electionTopics.includes(topic) &&
       entries.findRecent('leader-flapping', at, timings.failoverSeconds * 1000);
     if (election && election.kind === 'note') entries.merge(election, entry);
+    const pauseMs = existing?.kind === 'incident' ? at - (existing.endedAt ?? at) : 0;
+    if (pauseMs > minPauseMs) intermittent.add(entry);
     entry.kind = 'incident';
     open.set(topic, entry);
     return entry;
@@ -90,12 +96,16 @@ export function createIncidentTracker(entries: EntryStore, maintenances: Mainten
     const before = assignments.get(alert.key);
     const isInfo = alert.finding.severity === 'info';
     const severity = cause?.severity ?? 'info';
+    // Writes work until the alarm is raised, however long the database has been almost full.
+    const precedesCause = cause?.cause === 'quota-exhausted' && alert.check !== 'alarm-nospace';
     const isExplainedLate =
+      !precedesCause &&
       (cause !== undefined || entry.kind === 'maintenance') &&
       before?.entry.kind === 'incident' &&
       at - before.entry.at <= lateCauseMs &&
       compareSeverity(severity, before.severity) <= 0;
-    const since = isExplainedLate ? before.at : before || alert.flaps > 0 || isInfo ? at : alert.raisedAt;
+    const joinedAt = before || alert.flaps > 0 || isInfo || precedesCause ? at : alert.raisedAt;
+    const since = isExplainedLate ? before.at : joinedAt;
     assignments.set(alert.key, { entry, at: since, severity });
     if (entry.kind === 'incident') entry.at = Math.min(entry.at, since);
     if (entry.kind === 'incident' && alert.preexisting && alert.raisedAt <= entry.at) entry.preexisting = true;
@@ -128,7 +138,8 @@ export function createIncidentTracker(entries: EntryStore, maintenances: Mainten
       const summary = summarizeIncident(causes, findings, summaries.get(entry));
       summaries.set(entry, summary);
       const isMeasured = problems.length > 0 && (causes.length > 0 || summary.cause === undefined);
-      entry.label = describeIncident(isMeasured ? summarizeIncident(causes, findings) : summary);
+      const label = describeIncident(isMeasured ? summarizeIncident(causes, findings) : summary);
+      entry.label = intermittent.has(entry) ? markIntermittent(label) : label;
     }
   }
 

@@ -112,6 +112,12 @@ export function describeIncident({ cause, names, findings }: IncidentSummary): E
   return { text, shorter, ...label };
 }
 
+/** The duration of a problem that came and went includes the pauses, so every form of its label says so. */
+export function markIntermittent(label: EntryLabel): EntryLabel {
+  const mark = (text: string): string => `${text} (on and off)`;
+  return { ...label, text: mark(label.text), shorter: label.shorter?.map(mark), short: mark(label.short) };
+}
+
 const abbreviate = ({ text, shorter }: Finding): string => shorter?.[0] ?? text;
 
 export const getCheckTitle = (check: CheckId | undefined): string => (check && findCheck(check)?.title) ?? '';

@@ -11,7 +11,14 @@ import {
 import type { EventEntry } from '../view/finding.ts';
 import { isDrainUnfinished, isRebooting } from '../view/reboots.ts';
 import { buildLabel, describeWritePause, formatWholeSeconds, measurePauseSince } from './labels.ts';
-import { type EntryLabel, type EntryStore, type OpenEntry, raiseSeverity, type TimelineTick } from './open-entry.ts';
+import {
+  type EntryLabel,
+  type EntryStore,
+  type OpenEntry,
+  raiseSeverity,
+  type TimelineTick,
+  type TimeSpan,
+} from './open-entry.ts';
 
 /** Keeps one timeline entry for each maintenance of a member's node. */
 export type MaintenanceTimeline = {
@@ -99,7 +106,8 @@ function relabelEnded(maintenance: Maintenance, { view }: TimelineTick): boolean
 function abandonMaintenance({ entry, name, steps }: Maintenance, { view, moment }: TimelineTick): void {
   entry.endedAt = view.at;
   if (!moment.member(steps.memberId)) entry.label = buildLabel(`${name} cordoned and removed`, []);
-  else if (isStillDown(steps)) entry.label = buildLabel(`${name} did not come back`, []);
+  else if (isStillDown(steps))
+    entry.label = { ...buildLabel(`${name} did not come back`, []), span: getDownSpan(steps, view.at) };
 }
 
 function updateMaintenance(state: Maintenance, steps: NodeMaintenance, { view, moment }: TimelineTick): void {
@@ -126,7 +134,7 @@ function updateMaintenance(state: Maintenance, steps: NodeMaintenance, { view, m
 }
 
 function describeMaintenance(maintenance: Maintenance): EntryLabel {
-  const { name, steps, entry } = maintenance;
+  const { name, steps } = maintenance;
   const uncordoned = steps.uncordonedAt !== undefined && 'uncordoned';
   const drained = steps.drainedAt !== undefined && 'drained';
   if (steps.isUnplanned) return buildLabel(`${name} cordoned`, ['it had already failed', uncordoned]);
@@ -138,6 +146,16 @@ function describeMaintenance(maintenance: Maintenance): EntryLabel {
       describeInterruption(steps),
       uncordoned && (steps.isUnconfirmed ? uncordoned : 'uncordoned without a reboot'),
     ]);
+  return { ...describeWhileDown(maintenance), span: getDownSpan(steps, undefined) };
+}
+
+/** The entry lasts from the cordon to the uncordon, but a label that names the reboot gets the time of the reboot. */
+function getDownSpan({ downAt, wasAlreadyDown }: NodeMaintenance, endedAt: number | undefined): TimeSpan | undefined {
+  return downAt === undefined ? undefined : { at: downAt, endedAt, preexisting: wasAlreadyDown };
+}
+
+function describeWhileDown(maintenance: Maintenance): EntryLabel {
+  const { name, steps, entry } = maintenance;
   if (entry.severity !== 'info') return buildLabel(`${name} down`, ['the reboot is not going as planned']);
   if (maintenance.isDrainUnfinished) return buildLabel(`${name} down while cordoned`, ['its node is not drained']);
   const formatStep = (step: string, at: number | undefined) => at !== undefined && `${step} ${formatClock(at)}`;
@@ -145,7 +163,7 @@ function describeMaintenance(maintenance: Maintenance): EntryLabel {
     formatStep('cordoned', steps.cordonedAt) || 'cordoned',
     formatStep('drained', steps.drainedAt),
     steps.wasAlreadyDown ? 'down before etcdoc started' : formatStep('down', steps.downAt),
-    uncordoned,
+    steps.uncordonedAt !== undefined && 'uncordoned',
   ]);
 }
 
@@ -160,11 +178,17 @@ function describeReboot({ name, steps, entry, pauseSeconds, leader, lostQuorum }
   const hasHandedOver = steps.wasLeader && leader !== undefined && leader !== name;
   const event = steps.hasRebooted ? `${name} rebooted` : `etcd restarted on ${name}`;
   const asPlanned = steps.hasRebooted ? ' as planned' : '';
-  const label = buildLabel(`${event}${entry.severity === 'info' ? asPlanned : ' with an alert'}`, [
+  const isOpen = isMaintenanceOpen(steps);
+  const title = isOpen
+    ? `${name} still cordoned after ${steps.hasRebooted ? 'its reboot' : 'etcd restarted'}`
+    : `${event}${entry.severity === 'info' ? asPlanned : ' with an alert'}`;
+  const label = buildLabel(title, [
     seconds !== undefined && `down ${formatWholeSeconds(seconds)}`,
     // An election between two samples pauses writes unnoticed.
     !((steps.wasLeader || lostQuorum) && pauseSeconds === 0) && describeWritePause(pauseSeconds),
   ]);
-  const details = [hasHandedOver && `leader moved to ${leader}`, isMaintenanceOpen(steps) && 'still cordoned'];
-  return { short: label.short, text: [label.text, ...details].filter(Boolean).join('; '), shorter: listForms(label) };
+  const text = hasHandedOver ? `${label.text}; leader moved to ${leader}` : label.text;
+  const shorter = listForms(label);
+  if (isOpen) return { text, shorter, short: `${name} still cordoned` };
+  return { text, shorter, short: title, span: getDownSpan(steps, steps.backAt) };
 }

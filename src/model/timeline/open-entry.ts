@@ -11,7 +11,12 @@ export type TimelineTick = {
   readonly events: readonly EventEntry[];
 };
 
-export type EntryLabel = Pick<TimelineEntry, 'text' | 'shorter' | 'short' | 'cause'>;
+export type TimeSpan = Required<Pick<TimelineEntry, 'at' | 'endedAt' | 'preexisting'>>;
+
+export type EntryLabel = Pick<TimelineEntry, 'text' | 'shorter' | 'short' | 'cause'> & {
+  /** The time of the thing that the label names, if the entry groups more than that. The timeline shows this time. */
+  readonly span?: TimeSpan | undefined;
+};
 
 /** A timeline entry that later samples can still change. Concurrent events with the same `topic` share one. */
 export type OpenEntry = {

@@ -31,7 +31,8 @@ export function createTimelineBuilder(): (tick: TimelineTick) => readonly Timeli
       const before = snapshots.get(entry);
       if (before && isSame(before, entry, alertKeys)) return before;
       const { topic: _, label, ...rest } = entry;
-      const snapshot = { ...rest, ...label, alertKeys };
+      const { span, ...texts } = label;
+      const snapshot = { ...rest, ...texts, ...span, alertKeys };
       snapshots.set(entry, snapshot);
       hasChanged = true;
       return snapshot;
@@ -58,10 +59,12 @@ export function createTimelineBuilder(): (tick: TimelineTick) => readonly Timeli
   };
 }
 
-const comparedFields = ['kind', 'at', 'preexisting', 'endedAt', 'severity', 'events'] as const;
+const comparedFields = ['kind', 'severity', 'events'] as const;
+const spanFields = ['at', 'preexisting', 'endedAt'] as const;
 
 const isSame = (snapshot: TimelineEntry, entry: OpenEntry, alertKeys: readonly string[]): boolean =>
   comparedFields.every((field) => snapshot[field] === entry[field]) &&
+  spanFields.every((field) => snapshot[field] === (entry.label.span ?? entry)[field]) &&
   snapshot.text === entry.label.text &&
   snapshot.alertKeys?.join() === alertKeys.join();
 

@@ -8,7 +8,10 @@ export type TimelineEntry = {
   readonly id: string;
   /** `load` is a drain, rollout or burst. `incident` is a cause or an alert. `note` is anything else. */
   readonly kind: 'maintenance' | 'load' | 'incident' | 'mark' | 'note';
-  /** Epoch ms. `endedAt` equals this for an instantaneous entry, and is undefined for an ongoing one. */
+  /**
+   * When the thing that `short` names began, in epoch ms. Related events can be earlier or later. `endedAt` equals this
+   * for an instantaneous entry, and is undefined for an ongoing one.
+   */
   readonly at: number;
   /** Whether the entry could have begun before monitoring did. */
   readonly preexisting?: boolean | undefined;

@@ -110,7 +110,7 @@ function describeAlert(alert: Alert, { view, state, display, now }: PaneContext)
     text: sanitize(text, display),
     shorter: shorter.map((variant) => sanitize(variant, display)),
     cause: isOngoing ? sanitize(formatCauseNote(alert.finding, view.causes), display) : '',
-    durationText: isOngoing ? `${elapsed}, ongoing` : 'just resolved',
+    durationText: isOngoing ? `${elapsed}, ${alert.flaps > 0 ? 'on and off' : 'ongoing'}` : 'just resolved',
     worst: formatWorst(alert),
   };
 }

@@ -136,7 +136,7 @@ describe('a login that is refused for lack of a leader', () => {
 
 test.each([
   [2, 'first response after 2s'],
-  [30, 'cluster was unreachable'],
+  [30, 'cluster unreachable for at least 30s'],
 ])('no response for the first %s s is logged as "%s"', (seconds, text) => {
   const endpoints = [{ endpoint: 'http://a:2379', error: { kind: 'timeout', text: 'timed out' } }] as const;
   const hide = (sample: ClusterSample) => ({ ...sample, clusterId: undefined, members: [], endpoints });

@@ -14,7 +14,7 @@ describe('a maintenance of two nodes of a real Kubernetes', () => {
       '19:08:50 cp-2, cp-3: slow disk, WAL fsync p99 24 ms > 10 ms; backend commit p99 63 ms > 25 ms',
       '19:07:58 etcd restarted on cp-1: down 44s; leader moved to cp-3',
       '19:07:28 deployments rolled out in 4 namespaces: no impact, 106 writes/s, 46x the usual rate',
-      '19:05:55 etcd restarted on cp-2: down 50s, writes continued',
+      '19:06:04 etcd restarted on cp-2: down 50s, writes continued',
       '19:05:03 w-01 and w-02 drained: no impact, 70 writes/s, 30x the usual rate',
       '19:03:45 etcdoc started: 3 members, interval 2s',
     ]);
@@ -51,7 +51,7 @@ test.each([
   ['incidents/hang', ['cp-1 was unresponsive: lasted 9s']],
   ['incidents/rolling-restart', ['all 3 members restarted one by one']],
   ['incidents/rolling-upgrade', ['all 3 members restarted one by one: now 3.5.16']],
-  ['incidents/lost-quorum', ['quorum was lost: cp-1 and cp-2 down, no writes for']],
+  ['incidents/lost-quorum', ['quorum lost for 6s; cp-1 and cp-2 down 7s']],
   ['incidents/nospace', ['database full: no writes']],
   ['incidents/partition-healed', ['cp-2: partition']],
   ['incidents/hung-disk', ['cp-2: replication stalled']],

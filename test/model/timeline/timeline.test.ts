@@ -65,7 +65,7 @@ describe('node maintenance', () => {
 
   test('lasts until the uncordon', () => {
     expect(linesAfter(50, { cordoned: [10, 60], down: [20, 40] })).toEqual([
-      'info, still: b rebooted as planned: down 20s, writes continued; still cordoned',
+      'info, still: b still cordoned after its reboot: down 20s, writes continued',
     ]);
   });
 
@@ -115,7 +115,7 @@ describe('node maintenance', () => {
   test('that loses quorum does not claim that writes continued', () => {
     expect(linesAfter(90, { cordoned: [10, 80], down: [20, 70], otherDown: [30, 50] })).toEqual([
       'critical: b rebooted with an alert: down 50s, no writes for 20s',
-      'critical: quorum was lost: b and c down, no writes for 20s',
+      'critical: quorum lost for 20s; c down 20s; writes stopped',
     ]);
   });
 
