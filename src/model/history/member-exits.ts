@@ -118,7 +118,13 @@ function assessExits(moment: Moment, id: string): ExitSeries {
   return { observed, repeated, isLoop, isOngoing };
 }
 
-type Run = { readonly evidence: MemberExit['evidence']; readonly from: Moment; to: Moment };
+type Run = {
+  readonly evidence: MemberExit['evidence'];
+  readonly from: Moment;
+  to: Moment;
+  /** Whether there is evidence of a new start. A late reply or an outdated page also looks like a run. */
+  readonly isNew: boolean;
+};
 
 type Scan = {
   observed: MemberExit[];
@@ -127,6 +133,10 @@ type Scan = {
   /** The state at the start of the scan. A long run clears it. */
   initial?: { readonly moment: Moment; readonly isDown: boolean } | undefined;
   previous?: Observation | undefined;
+  /** What identified the process that last responded. */
+  process?: ProcessIdentity | undefined;
+  /** The peers that have lost the member since its last exit, with their disconnect counts at that time. */
+  readonly lostBy: Map<string, number>;
 };
 
 /** Finds the exits since the member's last long run. */
@@ -135,7 +145,7 @@ function scanHistory(moment: Moment, id: string): Scan {
     moment.memberChanges(id, 'comeback').map(({ value }) => [value.sampleNumber, value.outcome]),
   );
   const starts = moment.column(startColumn, id);
-  const scan: Scan = { observed: [] };
+  const scan: Scan = { observed: [], lostBy: new Map() };
   for (const past of moment.past(crashLoopExits * maxBackoffSeconds)) {
     const { sampleNumber } = past;
     const outcome = outcomes.get(sampleNumber);
@@ -160,15 +170,39 @@ function advanceScan(scan: Scan, moment: Moment, now: Observation, outcome: Come
   // Earlier releases recorded "no route" as a closed port, so a host that was off looks like a port that flaps.
   if (now.evidence === 'responses') scan.observed = scan.observed.filter(({ evidence }) => evidence !== 'port');
   const isDown = now.evidence === undefined && (now.port === 'refuses' || now.port === 'resets');
-  const unseen = isDown && previous?.evidence === undefined ? countUnseenExits(previous, now) : 0;
+  const unseen = isDown && previous?.evidence === undefined ? countUnseenExits(scan, moment, now) : 0;
   const hasExited = isDown && (run?.evidence !== 'port' || now.port === 'refuses');
   if (run?.evidence === 'port' && (unseen > 0 || wasHostOff(run, now))) scan.run = undefined;
   else if (run && (hasExited || (hasRestarted && run.evidence === 'responses'))) recordExit(scan, run, moment, isDown);
   for (let count = 0; count < unseen; count++)
     scan.observed.push({ mono: moment.mono, evidence: 'peers', ranSeconds: 0 });
   if (previous === undefined) scan.initial = { moment, isDown };
-  scan.run = startOrExtendRun(scan, moment, now);
+  scan.run = startOrExtendRun(scan, moment, now, hasRestarted || isNewStart(scan, now));
+  rememberObservation(scan, now);
+}
+
+function rememberObservation(scan: Scan, now: Observation): void {
   scan.previous = now;
+  if (now.process) {
+    scan.process = {
+      start: now.process.start ?? scan.process?.start,
+      connection: now.process.connection ?? scan.process?.connection,
+    };
+    scan.lostBy.clear();
+  }
+  for (const [peer, count] of now.disconnects) if (!now.connectedPeers?.includes(peer)) scan.lostBy.set(peer, count);
+}
+
+/** Whether the observation cannot stem from the process that has exited. */
+function isNewStart(
+  { process: before, lostBy }: Scan,
+  { evidence, process, connectedPeers, disconnects }: Observation,
+): boolean {
+  if (evidence === 'peers')
+    return connectedPeers?.some((peer) => (disconnects.get(peer) ?? 0) >= (lostBy.get(peer) ?? Infinity)) ?? false;
+  if (process === undefined) return false;
+  if (process.start !== undefined && before?.start !== undefined) return process.start !== before.start;
+  return process.connection === undefined || process.connection !== before?.connection;
 }
 
 /** A port that stays silent for longer than a start takes belongs to a host that is off. */
@@ -180,20 +214,23 @@ function recordExit(scan: Scan, run: Run, { mono }: Moment, isDown: boolean): vo
   if (ranSeconds >= recoverySeconds) [scan.observed, scan.initial] = [[], undefined];
   // The last page of an exiting process can look like the first page of a new one.
   const isSameExit = isDown && ranSeconds === 0 && scan.observed.at(-1)?.mono === run.from.mono;
-  if (!isSameExit) scan.observed.push({ mono, evidence: run.evidence, ranSeconds });
+  if (!isSameExit && (run.isNew || scan.observed.length === 0))
+    scan.observed.push({ mono, evidence: run.evidence, ranSeconds });
   scan.run = undefined;
 }
 
-function startOrExtendRun({ run, previous }: Scan, moment: Moment, now: Observation): Run | undefined {
+function startOrExtendRun({ run, previous }: Scan, moment: Moment, now: Observation, isNew: boolean): Run | undefined {
   if (run !== undefined)
     return {
       evidence: run.evidence === 'responses' ? run.evidence : (now.evidence ?? run.evidence),
       from: run.from,
       to: moment,
+      isNew: run.isNew || isNew,
     };
-  const hasPortOpened = previous?.port === 'refuses' && (now.port === 'silent' || now.port === 'resets');
+  // A timeout does not show an open port: on a busy host, even a refusal can arrive too late.
+  const hasPortOpened = previous?.port === 'refuses' && now.port === 'resets';
   const evidence = now.evidence ?? (hasPortOpened ? 'port' : undefined);
-  return evidence && { evidence, from: moment, to: moment };
+  return evidence && { evidence, from: moment, to: moment, isNew: isNew || evidence === 'port' };
 }
 
 /** When a member's process started: 0 if unknown, and undefined if the member did not respond. */
@@ -210,13 +247,21 @@ type Observation = {
   readonly disconnects: ReadonlyMap<string, number>;
   /** The ids of the peers that still report a connection. */
   readonly connectedPeers?: readonly string[];
+  /** Set if the member responded. */
+  readonly process?: ProcessIdentity;
 };
+
+/** The start time of a process, and the time at which etcdoc connected to it. A restart changes both. */
+type ProcessIdentity = { readonly start: number | undefined; readonly connection: number | undefined };
 
 const responding: Observation = { evidence: 'responses', port: 'silent', disconnects: new Map() };
 
 function observeProcess({ sample: { members } }: Moment, id: string): Observation {
   const member = members.find((candidate) => candidate.id === id);
-  if (member !== undefined && hasResponded(member)) return responding;
+  if (member !== undefined && hasResponded(member)) {
+    const start = member.metrics && getStartTime(member.metrics.set);
+    return { ...responding, process: { start, connection: member.status?.connectedMono } };
+  }
   const peers = members.filter((peer) => peer.id !== id && peer.metrics !== undefined);
   return {
     evidence: hasConnectedPeer(members, id) ? 'peers' : undefined,
@@ -235,10 +280,15 @@ function classifyPort(error: SampleError | undefined): Observation['port'] {
 /** Bounds the work, because the counter is external input. */
 const maxUnseenExits = 100;
 
+/** Peers can still be counting the disconnects of an exit for this long after the member's last response failed. */
+const settleSeconds = 3;
+
 /** The member was down in both samples, so new disconnects come from short runs, unless a peer noticed an exit late. */
-function countUnseenExits(before: Observation | undefined, now: Observation): number {
+function countUnseenExits({ previous: before, observed }: Scan, moment: Moment, now: Observation): number {
+  const last = observed.at(-1);
+  const isSettling = last?.evidence === 'responses' && moment.secondsSince(last) <= settleSeconds;
   const increases = [...now.disconnects].map(([peer, count]) => {
-    const late = before?.connectedPeers?.includes(peer) ? 1 : 0;
+    const late = isSettling || before?.connectedPeers?.includes(peer) ? maxDisconnectsPerExit : 0;
     return count - (before?.disconnects.get(peer) ?? count) - late;
   });
   return Math.min(maxUnseenExits, estimateExits(increases));

@@ -35,7 +35,7 @@ describe('a member that is never up when sampled', () => {
 
   test('is no longer crash-looping once its supervisor gives up', () => {
     const said = story(samplesUntil(60, endingAt([4, 6, 8, 10])));
-    expect(said.slice(-2)).toEqual(['8 c keeps restarting.', '42 c is down and possibly crash-looping.']);
+    expect(said.slice(-2)).toEqual(['10 c keeps restarting.', '42 c is down and possibly crash-looping.']);
   });
 
   test.each([
@@ -78,7 +78,7 @@ test('a member that alternately responds, hangs and refuses keeps one diagnosis 
     return at < 40 && at % 8 >= 4 ? (at % 8 === 4 ? 'down' : 'hung') : startedAt(start, at);
   };
   const said = story(samplesUntil(70, (at) => ({ c: plan(at) })));
-  expect(said.slice(-2)).toEqual(['20 c keeps restarting.', well.replace('0', '54')]);
+  expect(said.slice(-2)).toEqual(['20 c keeps restarting.', well.replace('0', '56')]);
 });
 
 test.each<[string, (at: number) => MemberPlan | 'down' | 'hung']>([

@@ -84,10 +84,13 @@ function explainDownMember(context: CauseContext, member: MemberView): PossibleC
     against: isPortClosed ? 'not frozen: its host refuses connections immediately' : undefined,
     steps:
       mayBeLooping && !exhaustion
-        ? listCrashSteps(context, member)
+        ? [adviseStart(conclusion, isLoop), ...listCrashSteps(context, member)]
         : [...(exhaustion?.steps ?? []), ...conclusion.steps, !isRetired && adviseIfGone(context, member, isRecent)],
   };
 }
+
+/** While a crash loop is only a guess, starting etcd remains the first step. */
+const adviseStart = ({ id, steps }: MemberConclusion, isLoop: boolean) => id === 'not-running' && !isLoop && steps[0];
 
 const formatBrief = ({ label, state }: MemberView, isDown: boolean): string | undefined =>
   state.kind === 'stopping' ? undefined : `${label} is ${isDown ? 'down' : 'unreachable'}`;

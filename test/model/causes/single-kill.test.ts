@@ -1,0 +1,89 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { createMonitor } from '../../../src/model/monitor.ts';
+import type { ClusterSample } from '../../../src/model/sample/sample.ts';
+import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
+import { idOf, type MemberPlan, pageAfter } from '../samples.ts';
+import { textsOf } from '../steps.ts';
+import { havingLost, refusing } from './troubles/member-down.ts';
+import { samplesUntil, viewOf } from './views.ts';
+
+const killedAt = 10;
+const activePeer = { [`etcd_network_active_peers{Local="x",Remote="${idOf('c')}"}`]: 1 };
+const connected = (at: number, times = 0) => havingLost(at, 'c', times, activePeer);
+const running = (at: number): MemberPlan => ({ status: { connectedMono: 1 }, page: pageAfter(at) });
+
+/** What a poll of the killed member can return on a busy host. */
+const polls = {
+  refused: refusing,
+  timeout: { ...refusing, error: 'timeout' },
+  reset: { ...refusing, error: 'reset' },
+  'late status': { ...running(killedAt), page: false },
+  'late page': { ...running(killedAt), status: false },
+} satisfies Record<string, MemberPlan>;
+
+type Poll = keyof typeof polls;
+/** How a peer reports the exit: disconnects so far, `connected` before it has noticed, or `no page`. */
+type Report = number | 'connected' | 'no page';
+
+/** c is killed and never starts again. Each list covers the samples from the kill on, and its last item repeats. */
+function afterKill(c: readonly Poll[], a: readonly Report[], b: readonly Report[]): ClusterSample[] {
+  return samplesUntil(44, (at) => {
+    if (at < killedAt) return { a: connected(at), b: connected(at), c: running(at) };
+    const pick = <T>(items: readonly T[]): T => items[Math.min((at - killedAt) / 2, items.length - 1)] as T;
+    const toPlan = (report: Report): MemberPlan => {
+      if (report === 'no page') return { page: false };
+      return report === 'connected' ? connected(at) : havingLost(at, 'c', report);
+    };
+    return { a: toPlan(pick(a)), b: toPlan(pick(b)), c: polls[pick(c)] };
+  });
+}
+
+function expectOneExit(samples: readonly ClusterSample[]): void {
+  const monitor = createMonitor({ windowSeconds: 60 });
+  const diagnoses = samples.map((sample) => getDiagnosis(monitor.push(sample)));
+  for (const { headline, why } of diagnoses)
+    expect([headline, ...why].join()).not.toMatch(/crash-loop|keeps restarting|exited \d+ times|opened and closed/);
+  expect(diagnoses.at(-1)?.headline).toBe('c is down.');
+  expect(textsOf(diagnoses.at(-1)?.do)[0]).toMatch(/^Start etcd on c/);
+}
+
+test.each<[string, Poll[], Report[], Report[]]>([
+  ['a peer counts the exit twice', ['refused'], ['connected', 2], [1]],
+  ['a peer counts it again in the next sample', ['refused'], [1, 2], [1]],
+  ['a page has the lost link before the counter', ['refused'], [0, 1], [0, 1]],
+  ['only the slower peer has a page', ['refused'], [1, 'no page', 1], ['connected', 'connected', 1]],
+  ['a peer returns an outdated page', ['refused'], [1, 1, 'connected', 1], [1, 1, 'no page', 1]],
+  ['refusals and timeouts alternate', Array(15).fill(['refused', 'timeout']).flat().slice(0, 11), [1], [1]],
+  ['replies arrive late', ['refused', 'late status', 'refused', 'late status', 'refused'], [1], [1]],
+])('one kill is one exit if %s', (_, c, a, b) => expectOneExit(afterKill(c, a, b)));
+
+test('one kill is one exit in any mix of late and failed polls', () => {
+  const poll = fc.constantFrom(...(Object.keys(polls) as Poll[]));
+  const reports = fc
+    .tuple(fc.nat(3), fc.integer({ min: 1, max: 3 }), fc.array(fc.boolean(), { minLength: 6, maxLength: 6 }))
+    .map(([delay, times, gaps]): Report[] => [
+      ...gaps.map((hasGap, index): Report => {
+        if (hasGap) return 'no page';
+        return index < delay ? 'connected' : times;
+      }),
+      times,
+    ]);
+  fc.assert(
+    fc.property(fc.array(poll, { maxLength: 6 }), reports, reports, (c, a, b) =>
+      expectOneExit(afterKill([...c, 'refused'], a, b)),
+    ),
+    { numRuns: 40 },
+  );
+});
+
+test('a peer that connects again shows a second start, and starting etcd remains the first step', () => {
+  const samples = samplesUntil(24, (at) => {
+    const times = Number(at >= killedAt) + Number(at >= 22);
+    const peer = at < killedAt || at === 20 ? connected(at, times) : havingLost(at, 'c', times);
+    return { a: peer, b: peer, c: at < killedAt ? running(at) : refusing };
+  });
+  const diagnosis = getDiagnosis(viewOf(samples));
+  expect(diagnosis.headline).toBe('c is down and possibly crash-looping.');
+  expect(textsOf(diagnosis.do)[0]).toMatch(/^Start etcd on c/);
+});
