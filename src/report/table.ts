@@ -3,6 +3,7 @@ import { hasNoQuota, type Reading } from '../model/core/reading.ts';
 import { getSeverityMarker, severityLabels } from '../model/core/severity.ts';
 import { type MetricId, metricRegistry } from '../model/metrics/registry.ts';
 import { hasNoLeader, isQuorumUnobservable } from '../model/view/quorum.ts';
+import { formatHealth } from '../model/view/reboots.ts';
 import { shortenViewNames } from '../model/view/short-names.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
 import { clean, cleanLines } from '../text/clean.ts';
@@ -65,7 +66,7 @@ type Column = {
   readonly header: string;
   readonly width: number;
   readonly align: 'left' | 'right';
-  readonly formatCell: (member: MemberView) => string;
+  readonly formatCell: (member: MemberView, view: ClusterView) => string;
 };
 
 const createMetricColumn = (id: MetricId, width: number): Column => ({
@@ -91,8 +92,7 @@ const commit = createMetricColumn('backendCommitP99', 8);
 const defaultColumns: readonly Column[] = [
   name,
   role,
-  // A completed restart is not a health problem.
-  { header: 'HEALTH', width: 9, align: 'left', formatCell: ({ health }) => (health === 'RESTARTED' ? 'ok' : health) },
+  { header: 'HEALTH', width: 9, align: 'left', formatCell: (member, view) => formatHealth(view, member) },
   version,
   ...sizes,
   fsync,
@@ -116,7 +116,7 @@ export function formatMemberTable(view: ClusterView, requested = defaultColumns)
   const header = columns.map(({ header, width, align }) => fitText(header, width, align));
   const { members } = shortenViewNames(view);
   const rows = members.map((member) =>
-    columns.map(({ formatCell, width, align }) => fitText(formatCell(member), width, align)),
+    columns.map(({ formatCell, width, align }) => fitText(formatCell(member, view), width, align)),
   );
   return [header, ...rows].map((row) => `${row.join(' ').trimEnd()}\n`).join('');
 }

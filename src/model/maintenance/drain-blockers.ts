@@ -184,6 +184,12 @@ function checkWriteEvidence({ facts, member, healthy }: DrainContext): Blocker |
   const problem = `the ${plural(unverified, 'disk')} of ${joinLabels(unverified)} ${plural(unverified, 'is', 'are')} not verified`;
   if (facts.isHistoryShort)
     return { ...pending('write-evidence', `${problem} yet`), brief: 'still checking the disks' };
+  // A working control plane renews its leases every few seconds, so it is never idle.
+  if (facts.controlPlane !== undefined) {
+    const remedy = 'find out why the API server is not writing (etcdoc check), then try again';
+    const blocker = unknown('write-evidence', `Kubernetes is not writing to etcd, so ${problem}`, remedy, true);
+    return { ...blocker, brief: 'Kubernetes is not writing, disks not verified' };
+  }
   const reason = `the cluster is idle, so ${problem}`;
   const remedy = {
     where: 'try again when clients write, or run a write test',

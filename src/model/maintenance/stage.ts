@@ -3,7 +3,7 @@ import { findCordonConflict } from '../checks/host/nodes.ts';
 import type { Message } from '../core/message.ts';
 import { getDowntimeSeconds, isRebootInDoubt, isStillDown, type NodeMaintenance } from '../history/node-maintenance.ts';
 import { isUnavailable } from '../view/member-state.ts';
-import { isVoter } from '../view/quorum.ts';
+import { isVoter, listOtherAvailableVoters, listUnqueriedVoters } from '../view/quorum.ts';
 import {
   findOpenMaintenance,
   formatRebootDowntime,
@@ -13,6 +13,7 @@ import {
 } from '../view/reboots.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { assessDrain, type DrainAssessment } from './can-drain.ts';
+import { findDrainBlockers } from './drain-blockers.ts';
 import { findActiveMaintenance, isOnlyLocalMember, isPossiblyDone, type RollingMaintenance } from './progress.ts';
 
 /** Whether to continue a maintenance. `WAIT` clears by itself or with the next step. `STOP` needs intervention. */
@@ -74,21 +75,50 @@ const go = (text: string, ...shorter: string[]): MaintenanceSignal => ({ word: '
 const wait = (text: string, ...shorter: string[]): MaintenanceSignal => ({ word: 'WAIT', text, shorter });
 const stop = (text: string): MaintenanceSignal => ({ word: 'STOP', text });
 
-const waitForUncordon = (label: string): MaintenanceSignal =>
-  wait(`Keep the other nodes up until ${label} is uncordoned.`, 'Keep the other nodes up.');
+/**
+ * "Keep cp-1 and cp-3 up", then shorter forms. A node that is not named reads as free, so no form names only some.
+ * Empty if no other voter is up.
+ */
+function listKeepOthersForms(view: ClusterView, member: MemberView): readonly string[] {
+  const others = listOtherAvailableVoters(view.members, member);
+  const general = 'Keep the others up';
+  if (listUnqueriedVoters(view).length > 0) return [general];
+  if (others.length === 0) return [];
+  const named = `Keep ${joinLabels(others)} up`;
+  return named.length > general.length ? [named, general] : [named];
+}
+
+/** Waits until `member` meets the condition, such as "is back". */
+function keepOthersUntil(view: ClusterView, member: MemberView, condition: string): MaintenanceSignal {
+  const forms = listKeepOthersForms(view, member);
+  const until = `until ${member.label} ${condition}.`;
+  const [text = `Wait ${until}`, ...shorter] = forms.map((form) => `${form} ${until}`);
+  return wait(text, ...shorter, ...forms.map((form) => `${form}.`));
+}
+
+/** An instruction for a node that is up, in one or more forms. The other nodes must stay up meanwhile. */
+function waitOnNode(view: ClusterView, member: MemberView, ...instructions: readonly string[]): MaintenanceSignal {
+  const keep = listKeepOthersForms(view, member);
+  const forms = instructions.flatMap((instruction) => keep.map((form) => `${instruction} ${form}.`));
+  const [text = '', ...shorter] = keep.length === 0 ? instructions : [...forms, keepAll];
+  return wait(text, ...shorter);
+}
+
+const keepAll = 'Keep all nodes up.';
 
 function describeBeforeReboot({ view, member, steps }: NodeContext): MaintenanceStage {
   const { label } = member;
   const { podsLeft = 0, hasAllPods, lastPods = [], evictedAt } = member.sample.node ?? {};
   const drain = assessDrain(view, member);
   const detail = isOnlyLocalMember(view, member) ? `This monitor runs on ${label} and will stop with it.` : undefined;
-  if (steps.isUpgrade) return { headline: `${label} is being upgraded.`, goOn: waitForUncordon(label) };
+  if (steps.isUpgrade)
+    return { headline: `${label} is being upgraded.`, goOn: keepOthersUntil(view, member, 'is uncordoned') };
   if (steps.drainedAt !== undefined) {
     const moveFirst = `Move the leader, then reboot ${label}`;
     const signal = drain.leader
       ? go(`${moveFirst}: ${formatMoveLeader(view)}`, `${moveFirst}.`)
       : go(`Reboot ${label} now.`);
-    return { headline: `${label} is drained.`, detail, goOn: toBlockedSignal(drain) ?? signal };
+    return { headline: `${label} is drained.`, detail, goOn: toBlockedSignal(view, drain) ?? signal };
   }
   const state = `${label} is ${evictedAt === undefined ? 'cordoned' : 'being drained'}`;
   if (podsLeft === 0)
@@ -97,8 +127,13 @@ function describeBeforeReboot({ view, member, steps }: NodeContext): Maintenance
       detail,
       // A countdown would suggest that the node is safe to reboot when it ends.
       goOn:
-        (drain.secondsLeft === undefined ? toBlockedSignal(drain) : undefined) ??
-        wait(`Reboot ${label} only after kubectl drain has finished.`),
+        (drain.secondsLeft === undefined ? toBlockedSignal(view, drain) : undefined) ??
+        waitOnNode(
+          view,
+          member,
+          `Reboot ${label} only after kubectl drain has finished.`,
+          `Reboot ${label} only after the drain.`,
+        ),
     };
   const left = `${hasAllPods ? '' : 'at least '}${plural(podsLeft, '# pod is', '# pods are')} left`;
   const eviction =
@@ -109,34 +144,42 @@ function describeBeforeReboot({ view, member, steps }: NodeContext): Maintenance
     headline: `${state}: ${left}.`,
     brief: state,
     detail: [names, detail ?? eviction].filter(Boolean).join(' '),
-    goOn: wait(evictedAt === undefined ? `Drain ${label} before any reboot.` : `Do not reboot ${label} yet.`),
+    goOn: waitOnNode(
+      view,
+      member,
+      evictedAt === undefined ? `Drain ${label} before any reboot.` : `Do not reboot ${label} yet.`,
+    ),
   };
 }
 
-function describeWhileDown({ view, member, steps, next }: NodeContext): MaintenanceStage {
+function describeWhileDown({ view, member, steps }: NodeContext): MaintenanceStage {
   const { label } = member;
   if (!isRebooting(view, member)) return { headline: `${label} is down.`, goOn: stopUntilBack(member) };
   // If the cluster tolerates another failure, the drain gate does not require the minute of uptime.
   const until = view.quorum.voters - 1 > view.quorum.needed ? 'is back and uncordoned' : 'has been back for 1 minute';
-  const keepUp = `Keep ${next?.label ?? 'the others'} up`;
   if (isDrainUnfinished(member, steps)) {
     const down = `${label} has been down ${formatRebootDowntime(view, steps)}`;
-    const goOn = wait(`${keepUp} until ${label} is back.`, `${keepUp}.`);
+    const goOn = keepOthersUntil(view, member, 'is back');
     return { headline: `${down}, and its node is not drained.`, brief: down, goOn };
   }
   const state = `${label} is ${steps.isUpgrade ? 'restarting' : 'rebooting'} as planned`;
   return {
     headline: `${state}, down ${formatRebootProgress(view, steps)}.`,
     brief: `${state}, down ${formatRebootDowntime(view, steps)}`,
-    goOn: wait(`${keepUp} until ${label} ${until}.`, `${keepUp}.`),
+    goOn: keepOthersUntil(view, member, until),
   };
 }
 
 /** The kubelet reports a boot up to a minute after etcd is back, so this stage can still turn into a reboot. */
-function describeDoubt({ member: { label }, steps }: NodeContext): MaintenanceStage {
+function describeDoubt({ view, member, steps }: NodeContext): MaintenanceStage {
+  const { label } = member;
   const brief = steps.isUnconfirmed ? `${label} responds again` : `etcd restarted on ${label}`;
   const doubt = steps.isUnconfirmed ? 'no restart is confirmed' : 'the node has not reported a reboot';
-  return { headline: `${brief}, but ${doubt}.`, brief, goOn: wait(`Uncordon ${label} when its maintenance is done.`) };
+  return {
+    headline: `${brief}, but ${doubt}.`,
+    brief,
+    goOn: waitOnNode(view, member, `Uncordon ${label} when its maintenance is done.`),
+  };
 }
 
 function describeAfterReboot({ view, member, steps, next }: NodeContext): MaintenanceStage {
@@ -144,8 +187,11 @@ function describeAfterReboot({ view, member, steps, next }: NodeContext): Mainte
   const downSeconds = getDowntimeSeconds(steps);
   const back = `${label} is back${downSeconds === undefined ? '' : ` after ${formatDuration(Math.round(downSeconds))}`}`;
   if (sample.node?.ready === false)
-    return { headline: `${back}; its node is not ready yet.`, goOn: wait(`Uncordon ${label} when its node is ready.`) };
-  if (steps.isUpgrade) return { headline: `${back}.`, goOn: waitForUncordon(label) };
+    return {
+      headline: `${back}; its node is not ready yet.`,
+      goOn: waitOnNode(view, member, `Uncordon ${label} when its node is ready.`),
+    };
+  if (steps.isUpgrade) return { headline: `${back}.`, goOn: keepOthersUntil(view, member, 'is uncordoned') };
   // The headline is not an instruction, because the line below it can say WAIT for the next node.
   const headline = `${back} and can be uncordoned.`;
   if (next !== undefined) return { headline, brief: `${label} can be uncordoned`, goOn: assessNextNode(view, next) };
@@ -174,7 +220,7 @@ function describeBetweenNodes(view: ClusterView, maintenance: RollingMaintenance
 function assessNextNode(view: ClusterView, next: MemberView): MaintenanceSignal {
   if (isUnavailable(next)) return stopUntilBack(next);
   const drain = assessDrain(view, next);
-  const blocked = toBlockedSignal(drain);
+  const blocked = toBlockedSignal(view, drain);
   if (blocked) return blocked;
   const text = `${next.label} is next.`;
   if (isOnlyLocalMember(view, next))
@@ -185,12 +231,18 @@ function assessNextNode(view: ClusterView, next: MemberView): MaintenanceSignal 
 
 const stopUntilBack = ({ label }: MemberView) => stop(`Bring ${label} back before you take another node down.`);
 
-/** Returns undefined if the member is safe to stop. */
-function toBlockedSignal(drain: DrainAssessment): MaintenanceSignal | undefined {
-  const { label, answer, isTransient, brief, secondsLeft } = drain;
-  if (answer === 'yes' || answer === 'after') return undefined;
-  if (secondsLeft !== undefined) return wait(`Keep ${label} up for another ${formatDuration(secondsLeft)}.`);
-  return { word: isTransient ? 'WAIT' : 'STOP', text: `Keep ${label} up: ${brief}.`, shorter: [`Keep ${label} up.`] };
+/** Returns undefined if the member is safe to stop. Otherwise it names every voter that the drain gate holds. */
+function toBlockedSignal(view: ClusterView, drain: DrainAssessment): MaintenanceSignal | undefined {
+  const { memberId, blockers, isTransient, brief, secondsLeft } = drain;
+  if (blockers.length === 0) return undefined;
+  const isHeld = (member: MemberView): boolean =>
+    isVoter(member) && !isUnavailable(member) && findDrainBlockers(view, member).length > 0;
+  const held = view.members.filter((member) => member.id === memberId || isHeld(member));
+  const names = listUnqueriedVoters(view).length > 0 ? 'all nodes' : joinLabels(held);
+  const detail = secondsLeft === undefined ? `: ${brief}` : ` for another ${formatDuration(secondsLeft)}`;
+  const text = `Keep ${names} up${detail}.`;
+  const shorter = names.length > 'all nodes'.length ? [`Keep all nodes up${detail}.`, keepAll] : [`Keep ${names} up.`];
+  return { word: isTransient || secondsLeft !== undefined ? 'WAIT' : 'STOP', text, shorter };
 }
 
 /** Names no successor, because the best candidate changes from sample to sample. */

@@ -35,6 +35,14 @@ export const isRebooting = ({ findings }: Pick<ClusterView, 'findings'>, { id }:
 export const isDrainUnfinished = ({ sample }: MemberView, { isUpgrade }: NodeMaintenance): boolean =>
   !isUpgrade && (sample.node?.podsLeft ?? 0) > 0;
 
+/** The HEALTH column of text reports. A host that reboots as planned does not respond, but it is not hung. */
+export function formatHealth(view: ClusterView, member: MemberView): string {
+  const steps = isRebooting(view, member) ? findOpenMaintenance(view, member) : undefined;
+  if (steps) return isDrainUnfinished(member, steps) ? 'DOWN' : 'REBOOTING';
+  // A completed restart is not a health problem.
+  return member.health === 'RESTARTED' ? 'ok' : member.health;
+}
+
 export const measureRebootSeconds = ({ at }: RebootFacts, { downAt = at }: NodeMaintenance): number =>
   Math.max(0, at - downAt) / 1000;
 

@@ -31,15 +31,15 @@ describe('three nodes in turn', () => {
 
   test.each([
     [18, calm],
-    [20, 'MAINTENANCE b is being drained: 14 pods are left. | WAIT Do not reboot b yet. | 00'],
-    [32, 'MAINTENANCE b is being drained: 2 pods are left. | WAIT Do not reboot b yet. | 00'],
+    [20, 'MAINTENANCE b is being drained: 14 pods are left. | WAIT Do not reboot b yet. Keep a and c up. | 00'],
+    [32, 'MAINTENANCE b is being drained: 2 pods are left. | WAIT Do not reboot b yet. Keep a and c up. | 00'],
     [40, 'MAINTENANCE b is drained. | GO Reboot b now. | 00'],
-    [114, 'MAINTENANCE b is back after 50s and can be uncordoned. | WAIT Keep c up for another 46s. | 00'],
-    [158, 'MAINTENANCE 1 of 3 nodes is done. | WAIT Keep c up for another 2s. | 00'],
+    [114, 'MAINTENANCE b is back after 50s and can be uncordoned. | WAIT Keep a and c up for another 46s. | 00'],
+    [158, 'MAINTENANCE 1 of 3 nodes is done. | WAIT Keep a and c up for another 2s. | 00'],
     [160, 'MAINTENANCE 1 of 3 nodes is done. | GO c is next. | 00'],
     [
       270,
-      'MAINTENANCE c is rebooting as planned, down for 40s; b took 50s. | WAIT Keep a up until c has been back for 1 minute. | 01',
+      'MAINTENANCE c is rebooting as planned, down for 40s; b took 50s. | WAIT Keep a and b up until c has been back for 1 minute. | 01',
     ],
     [622, 'MAINTENANCE a is drained. | GO Move the leader, then reboot a: etcdoc move-leader | 00'],
     [690, 'MAINTENANCE a is back after 50s and can be uncordoned. | GO Uncordon a. It is the last node. | 00'],
@@ -68,13 +68,13 @@ describe('three nodes in turn', () => {
   });
 
   test('the next one waits for the uncordon', () => {
-    expect(saidAt(200, { b: { ...rebooting, back: 40 } })).toContain('WAIT Keep c up: b is still cordoned.');
+    expect(saidAt(200, { b: { ...rebooting, back: 40 } })).toContain('WAIT Keep a and c up: b is still cordoned.');
   });
 });
 
 test('with five members the next is safe to stop at the uncordon, as announced during the reboot', () => {
   const five: Hour = { b: { cordoned: 100, down: 110, back: 130, uncordoned: 140 }, d: {}, e: {} };
-  expect(saidAt(120, five)).toContain('WAIT Keep c up until b is back and uncordoned.');
+  expect(saidAt(120, five)).toContain('WAIT Keep a, c, d and e up until b is back and uncordoned.');
   expect(saidAt(140, five)).toContain('GO c is next.');
 });
 
@@ -186,10 +186,10 @@ test('a real Kubernetes recording, at each maintenance step', async () => {
   const moments = {
     '19:05:20': calm,
     '19:06:02':
-      'MAINTENANCE cp-2 is cordoned; pods left: unknown. | WAIT Reboot cp-2 only after kubectl drain has finished. | 00',
-    '19:06:44': 'MAINTENANCE cp-2 is rebooting as planned, down for 40s. | WAIT Keep cp-3 up',
-    '19:06:56': 'MAINTENANCE cp-2 is back after 50s and can be uncordoned. | WAIT Keep cp-3 up for another',
-    '19:07:40': 'MAINTENANCE 1 of 3 nodes is done. | WAIT Keep cp-3 up for another 12s. | 00',
+      'MAINTENANCE cp-2 is cordoned; pods left: unknown. | WAIT Reboot cp-2 only after kubectl drain has finished. Keep cp-1 and cp-3 up. | 00',
+    '19:06:44': 'MAINTENANCE cp-2 is rebooting as planned, down for 40s. | WAIT Keep cp-1 and cp-3 up',
+    '19:06:56': 'MAINTENANCE cp-2 is back after 50s and can be uncordoned. | WAIT Keep cp-1 and cp-3 up for another',
+    '19:07:40': 'MAINTENANCE 1 of 3 nodes is done. | WAIT Keep cp-1 and cp-3 up for another 12s. | 00',
     '19:07:54': 'MAINTENANCE 1 of 3 nodes is done. | GO cp-3 is next. | 00',
     '19:08:20': 'MAINTENANCE cp-1 is rebooting as planned, down for 22s; cp-2 took 50s. | WAIT',
     '19:08:48': 'MAINTENANCE 2 of 3 nodes are done. | WAIT',

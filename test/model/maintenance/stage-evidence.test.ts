@@ -35,7 +35,9 @@ test.each([paused, unseen, restarted])('a blocked drain stays blocked when the m
   expect(describeStage(24, { podsLeft: 1, back })).toMatch(
     /^b has been down for 4s, and its node is not drained. WAIT/,
   );
-  expect(describeStage(40, { podsLeft: 1, back })).toBe('b is being drained: 1 pod is left. WAIT Do not reboot b yet.');
+  expect(describeStage(40, { podsLeft: 1, back })).toBe(
+    'b is being drained: 1 pod is left. WAIT Do not reboot b yet. Keep a and c up.',
+  );
   expect(listPastReboots(viewAt(40, { podsLeft: 1, back }))).toEqual([]);
 });
 
