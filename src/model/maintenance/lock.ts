@@ -1,7 +1,6 @@
 import { formatDuration } from '../../util/format.ts';
 import { quoteShellArg } from '../../util/strings.ts';
 import { formatClock } from '../../util/time.ts';
-import type { ActionId } from '../core/option-values.ts';
 import type { Step } from '../core/step.ts';
 import { timings } from '../core/timings.ts';
 import type { LockProgress } from '../history/lock-progress.ts';
@@ -48,23 +47,18 @@ export function isLockObsolete(lock: MaintenanceLock, facts: Facts): boolean {
 export const findLockProgress = (lock: MaintenanceLock, { lockProgress }: Facts): LockProgress | undefined =>
   lockProgress && isSameLock(lockProgress.lock, lock) ? lockProgress : undefined;
 
-const actionNouns: Readonly<Partial<Record<ActionId, string>>> = {
-  defrag: 'defragmentation',
-  compact: 'compaction',
-  disarm: 'disarming',
-  'move-leader': 'leader transfer',
-};
-
 type LockDescription = { readonly brief: string; readonly reason: string; readonly release: Step };
 
 /** Describes who holds a lock, until when, and how to release it. */
 export function describeLock(lock: MaintenanceLock, facts: Facts): LockDescription {
   const { action, by, since, isPermanent } = lock;
   const name = findLockedName(lock, facts);
-  const holder = `by ${by} since ${formatMinute(since)}`;
   const isPrepared = name !== undefined && isPreparedLock(lock);
-  const activity = name === undefined ? (actionNouns[action as ActionId] ?? action) : `${action} for ${name}`;
-  const brief = isPrepared ? `${name} is prepared to be taken down ${holder}` : `${activity} ${holder}`;
+  const command = `etcdoc ${action}${name === undefined ? '' : ` for ${name}`}`;
+  const activity = isPermanent ? `${command} on host ${by} took the lock` : `${command} is running on host ${by}`;
+  const brief = isPrepared
+    ? `${name} is prepared to be taken down by etcdoc on host ${by} since ${formatMinute(since)}`
+    : activity;
   if (isPermanent)
     return {
       brief,
@@ -74,7 +68,7 @@ export function describeLock(lock: MaintenanceLock, facts: Facts): LockDescripti
   if (isPrepared) return describePreparedLock(lock, facts, name, brief);
   return {
     brief,
-    reason: `${brief}, until that run finishes`,
+    reason: `${brief} (since ${formatMinute(since)}), and holds the lock until it finishes`,
     release: `wait for it, or stop that run on ${by} to release the lock`,
   };
 }

@@ -124,8 +124,12 @@ function describeTolerance(view: ClusterView): string {
   const drains = listDrains(view).filter(({ memberId }) =>
     members.some((member) => member.id === memberId && isVoter(member)),
   );
-  const refusal = drains.every((drain) => drain.answer === 'no') ? drains[0] : undefined;
-  return refusal ? `Not safe to take one down: ${refusal.brief}` : `Tolerates ${plural(quorum.canLose, '# failure')}`;
+  // The lock does not reduce the fault tolerance, and the line below the headline names its holder.
+  const refusals = drains.map(({ blockers }) => blockers.find(({ id, answer }) => answer === 'no' && id !== 'lock'));
+  const refusal = refusals.includes(undefined) ? undefined : refusals[0];
+  return refusal
+    ? `Not safe to take one down: ${refusal.brief ?? refusal.reason}`
+    : `Tolerates ${plural(quorum.canLose, '# failure')}`;
 }
 
 const formatMembers = (members: readonly MemberView[]): string =>

@@ -1,10 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { decodeLock, encodeLock } from '../../../src/collector/transport/lock-key.ts';
 import { formatStep } from '../../../src/model/core/step.ts';
-import { assessDrains } from '../../../src/model/maintenance/can-drain.ts';
+import { assessDrains, summarizeSafeToStop } from '../../../src/model/maintenance/can-drain.ts';
 import { describeLock, isLockObsolete, toPreparedLock } from '../../../src/model/maintenance/lock.ts';
 import type { MaintenanceLock } from '../../../src/model/sample/lock-sample.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
+import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { type MemberPlans, samplesUntil, viewAfter, viewOf } from '../causes/views.ts';
 import { beginning, idOf, pageAfter, writesOf } from '../samples.ts';
 
@@ -40,10 +41,14 @@ const viewWithLock = (
 const isSpent = (...args: Parameters<typeof viewWithLock>) => isLockObsolete(args[0], viewWithLock(...args));
 
 test.each([
-  [defrag, /^defragmentation by cp-2 since \d\d:\d\d, until that run finishes$/, 'stop that run on cp-2'],
+  [
+    defrag,
+    /^etcdoc defrag is running on host cp-2 \(since \d\d:\d\d\), and holds the lock until it finishes$/,
+    'stop that run on cp-2',
+  ],
   [
     prepare(),
-    /^b is prepared .* by cp-2 since .*restarted \(\d\d:\d\d at the latest\)$/,
+    /^b is prepared .* on host cp-2 since .*restarted \(\d\d:\d\d at the latest\)$/,
     'etcdoc drain-ready b --release',
   ],
   [legacy, /restarted \(for 20m00s at most\)$/, 'etcdoc drain-ready b --release'],
@@ -52,6 +57,14 @@ test.each([
   const described = describeLock(lock, view);
   expect(described.reason).toMatch(reason);
   expect(formatStep(described.release)).toContain(release);
+});
+
+test('a running action is named once, below the headline', () => {
+  const locked = viewWithLock(defrag, () => ({}), { from: 0, to: 20 });
+  expect(getDiagnosis(locked).headline).toBe('3/3 members up. Tolerates 1 failure.');
+  expect(summarizeSafeToStop(locked).text).toBe(
+    'Not safe to take a member down: etcdoc defrag is running on host cp-2.',
+  );
 });
 
 test.each<[string, MemberPlans, string, boolean]>([

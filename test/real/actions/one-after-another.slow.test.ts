@@ -32,7 +32,7 @@ test("a killed run's lock expires, and the next run waits for it", async () => {
   expect(JSON.parse(await reserved())).toMatchObject({ action: 'defrag', by: expect.any(String) });
   const { code, stdout } = await program.run(['defrag', '--cluster']);
   expect(code, stdout).toBe(0);
-  expect(stdout).toMatch(/^\S+Z waiting defragmentation by \S+ since \d\d:\d\d, until .*release/m);
+  expect(stdout).toMatch(/^\S+Z waiting etcdoc defrag is running on host \S+ \(since \d\d:\d\d\), .*release/m);
   expect(oneAtATime(cluster)).toBe(4);
   expect(await reserved()).toBe('');
 });

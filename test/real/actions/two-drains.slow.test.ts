@@ -38,7 +38,9 @@ test('of two simultaneous drains one proceeds, and the other reports which it wa
   const { code, stdout } = (await other?.ended) ?? expect.fail('the cluster has two followers');
   // The winner holds the lock while it waits for the uptime, and after its approval.
   const { name } = winner.member;
-  expect(stdout).toMatch(new RegExp(`(drain-ready for ${name}|${name} is prepared to be taken down) by \\S+ since `));
+  expect(stdout).toMatch(
+    new RegExp(`(drain-ready for ${name} is running|${name} is prepared to be taken down by etcdoc) on host `),
+  );
   expect(code).toBe(130);
   [first, second] = [winner.member, other?.member ?? winner.member];
 });
