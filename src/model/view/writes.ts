@@ -4,7 +4,7 @@ import { sumBy } from '../../util/math.ts';
 import { defaultWindowSeconds } from '../core/option-values.ts';
 import type { Moment } from '../history/moment.ts';
 import { hasResponded } from '../sample/access.ts';
-import { listActiveAlarms } from '../sample/alarms.ts';
+import { hasAlarm, listActiveAlarms } from '../sample/alarms.ts';
 import { findHighestStatus } from '../sample/raft-status.ts';
 import type { ClusterSample } from '../sample/sample.ts';
 import {
@@ -199,6 +199,8 @@ const minWriterWeight = 10;
 
 /** Returns the writer that dominates by writes or bytes, or undefined if none does or the load is low. */
 export function findMainWriter(moment: Moment): WriterView | undefined {
+  // During an alarm, the WAL shows attempts, which etcd rejects.
+  if (hasAlarm(moment.sample)) return undefined;
   const writes = deriveRecentWrites(moment);
   const [first] = writes?.writers ?? [];
   if (writes === undefined || first === undefined) return undefined;

@@ -27,6 +27,8 @@ describe('with WAL access, the cause names the writer', () => {
       { resource: 'leases', puts: 4 },
     ]);
     expect(cause?.headline).toBe('label-sync writes configmaps in ci at 800/s: >99% of all writes, 27M/min.');
+    expect(cause?.why[0]).toMatch(/at \d+x the usual rate of /);
+    expect(cause?.why.join()).not.toContain('of the quota');
     expect(cause?.why).toContain('50 objects repeatedly, such as /registry/configmaps/ci/labels-7');
     expect(cause?.explains.map(({ text }) => text)).toContainEqual(
       expect.stringMatching(/^label-sync writes configmaps in ci at 800\/s \(\S+\/s total, usually \S+\/s\)$/),
@@ -44,9 +46,10 @@ describe('with WAL access, the cause names the writer', () => {
     ]).flatMap(({ why }) => why);
     expect(
       said.filter((text) =>
-        /^configmaps in ci by label-sync: 1\.7M\/min, >99% of the bytes written in \d+s$/.test(text),
+        /^label-sync (wrote|sent) >99% of the bytes in the last \d+s: configmaps in ci \(1\.7M\/min/.test(text),
       ),
-    ).not.toEqual([]);
+    ).toContain(said[0]);
+    expect(said[0]?.includes('including rejected writes')).toBe(id === 'quota-exhausted');
   });
 
   test('overload', () => {
@@ -80,7 +83,7 @@ test('deletes are not blamed for filling the database', () => {
     { ...sync, writer: 'cleaner', deletes: 900 },
     { ...sync, puts: 100 },
   ]).flatMap(({ why }) => why);
-  expect(said.join(' ')).toMatch(/configmaps in ci by label-sync: 1\.7M\/min, >?\d+% of the bytes written/);
+  expect(said.join(' ')).toMatch(/label-sync wrote >?\d+% of the bytes .*: configmaps in ci \(1\.7M\/min\)/);
 });
 
 test('names no writer when many write equally', () => {

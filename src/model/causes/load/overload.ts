@@ -10,6 +10,14 @@ import type { CauseContext, CauseDefinition, PossibleCause } from '../cause-defi
 import { getFindings, isOverThreshold, listReadingTexts, suggestClientCheck } from '../evidence.ts';
 import { adviseRateLimit, adviseStopWriter, explainGatewayWriter } from './writer-advice.ts';
 
+const loadMetrics = [
+  'slowApplyPerSecond',
+  'clientSentBytesPerSecond',
+  'rangesPerSecond',
+  'cpuCores',
+  'proposalsPending',
+] as const;
+
 export const loadChecks = listChecksTagged('load');
 
 const minSlowAppliesPerSecond = 0.1;
@@ -71,14 +79,12 @@ function explainOverload(
     ownConsequences: ['follower-lag', 'heartbeat-failures', 'linearizable-read', 'backend-commit-p99', 'grpc-failed'],
     consequences: isLeader ? ['leader-changes', 'no-leader', 'proposals-pending', 'slow-read-index'] : [],
     evidence: [
-      ...listReadingTexts(member, [
-        'slowApplyPerSecond',
-        'clientSentBytesPerSecond',
-        'rangesPerSecond',
-        'cpuCores',
-        'proposalsPending',
-      ]),
       writer && `${describeWriter(writer)}: ${formatWriterShare(writer)}`,
+      // A reading of zero would argue against an overload.
+      ...listReadingTexts(
+        member,
+        loadMetrics.filter((metric) => member.readings[metric].value !== 0),
+      ),
       gateway,
       ...(explainCpuUsage(context.moment, member, context.view)?.elevated ?? []).slice(0, 2).map(describeCalls),
     ],

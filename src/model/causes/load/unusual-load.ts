@@ -1,10 +1,15 @@
-import { formatBytes, formatPerSecond, formatRatio, formatSeconds } from '../../../util/format.ts';
+import { formatBytes, formatInteger, formatPerSecond, formatRatio, formatSeconds } from '../../../util/format.ts';
 import { capitalize } from '../../../util/strings.ts';
 import { formatClock } from '../../../util/time.ts';
 import { findRunawayRate, isRewritingSameKeys } from '../../checks/load/write-rate.ts';
 import { describeRepeats } from '../../checks/members/log-warning.ts';
 import { hasNoQuota } from '../../core/reading.ts';
-import { describeRateChange, getRateOverTime, measureRateStreak } from '../../history/rate-over-time.ts';
+import {
+  describeRateChange,
+  getRateOverTime,
+  measureRateStreak,
+  type RateOverTime,
+} from '../../history/rate-over-time.ts';
 import type { MemberSample } from '../../sample/sample.ts';
 import { sumSeries } from '../../sample/series-index.ts';
 import { maxKeysPerWriter } from '../../sample/writes-sample.ts';
@@ -67,10 +72,11 @@ export const clientsGone: CauseDefinition = {
     if (rate === undefined || rate.current >= maxIdleRate || hasWarnings(context)) return [];
     // Without watchers, this applies even after the idle rate has become the baseline.
     const isUnused = hasLostAllWatchers(context);
-    const seconds = measureRateStreak(
+    const streakSeconds = measureRateStreak(
       rate,
       (value) => value < maxIdleRate && (isUnused || value < rate.baseline / idleFactor),
     );
+    const seconds = excludeOutage(context, streakSeconds, isUnused ? minIdleSeconds : reconnectSeconds);
     if (seconds < minIdleSeconds || (rate.baseline < 1 && !isUnused)) return [];
     return {
       severity: 'info',
@@ -85,6 +91,20 @@ export const clientsGone: CauseDefinition = {
     };
   },
 };
+
+/** The longest backoff of a gRPC client between two connection attempts. */
+const reconnectSeconds = 120;
+
+/** Removes an outage from an idle period. Returns 0 until the clients have had `graceSeconds` to return after it. */
+function excludeOutage({ moment }: CauseContext, idleSeconds: number, graceSeconds: number): number {
+  const changes = moment.changes('writes');
+  const last = changes.at(-1);
+  if (last === undefined || changes.length === 1) return idleSeconds;
+  const writableSeconds = last.value === 'ok' ? moment.secondsSince(last) : 0;
+  // The rate is measured in blocks, so the idle period can seem to begin just after the outage.
+  if (writableSeconds > idleSeconds + minIdleSeconds) return idleSeconds;
+  return writableSeconds < graceSeconds ? 0 : Math.min(idleSeconds, writableSeconds);
+}
 
 function explainStaleLeases(context: CauseContext, stale: Finding): PossibleCause {
   const { view, moment, commands } = context;
@@ -174,7 +194,6 @@ export const runawayWriter: CauseDefinition = {
     const stopSteps = adviseStopWriter(context, writer);
     const showClients = busiest && suggestClientCheck(busiest.member);
     const gateway = explainGatewayWriter(writer);
-    const baseline = rate && formatPerSecond(rate.baseline);
     return {
       confidence: hasJumped ? (load.length > 0 ? 'high' : 'medium') : 'low',
       severity: 'warning',
@@ -184,12 +203,12 @@ export const runawayWriter: CauseDefinition = {
       support,
       consequences: [...loadChecks, 'growth-forecast'],
       evidence: [
-        writer && baseline !== undefined && `the usual rate is ${baseline}`,
+        runaway ? describeJump(runaway, isRewriting) : load[0]?.text,
         gateway,
         writer && describeKeys(writer, isRewriting),
         leader && describeQuota(leader),
-        detail(rate && describeRateChange(rate, formatPerSecond, ' revisions')),
-        detail(load[0]?.text),
+        detail(runaway && describeRateChange(runaway, formatPerSecond, ' revisions')),
+        detail(runaway && load[0]?.text),
         detail(busiest && `${busiest.member.label} receives the most client traffic, ${formatBytes(busiest.value)}/s`),
         detail(growth && growth.value > 0 && `the database grows by ${formatBytes(growth.value * 60)}/min`),
       ],
@@ -224,8 +243,20 @@ function describeWriteRate(rate: ReturnType<typeof findRunawayRate>, load: reado
   return `The write rate is above ${load.some(({ isCustomThreshold }) => isCustomThreshold) ? 'your threshold' : 'what etcd is designed for'}.`;
 }
 
-function describeQuota({ readings }: MemberView): string {
-  const { value } = readings.quotaUsedRatio;
+/** "the same keys are rewritten, 23x the usual rate of 2.2/s" */
+function describeJump({ current, baseline }: RateOverTime, isRewriting: boolean): string {
+  const comparison =
+    baseline < maxIdleRate
+      ? 'in a cluster that is usually idle'
+      : `at ${formatInteger(Math.round(current / baseline))}x the usual rate of ${formatPerSecond(baseline)}`;
+  return `${isRewriting ? 'the same keys are rewritten' : 'clients write'} ${comparison}`;
+}
+
+/** With less of the quota in use, the figure would argue against the alert. */
+const minQuotaRatio = 0.5;
+
+function describeQuota({ readings }: MemberView): string | undefined {
+  const { value = 0 } = readings.quotaUsedRatio;
   if (hasNoQuota(readings.quotaUsedRatio)) return 'no quota is set: the database can fill the disk';
-  return `${value === undefined ? 'an unknown share' : formatRatio(value)} of the quota is used`;
+  return value < minQuotaRatio ? undefined : `${formatRatio(value)} of the quota is already used`;
 }

@@ -1,6 +1,7 @@
 import { formatBytes, formatDuration, formatRatio, plural } from '../../../util/format.ts';
 import { quoteShellArg } from '../../../util/strings.ts';
 import type { Optional, Step } from '../../core/step.ts';
+import { hasAlarm } from '../../sample/alarms.ts';
 import type { KeyspaceSample } from '../../sample/auto-diagnostics.ts';
 import { gatewayWriter } from '../../sample/writes-sample.ts';
 import { deriveWrites, minWriterShare } from '../../view/writes.ts';
@@ -28,10 +29,10 @@ const writeWindowSeconds = 600;
 /** In a shorter window, a single large object would appear to be filling the database. */
 const minWriteWindowSeconds = 4;
 
-/** Describes the largest contents of the database and its main writer, if known. */
-export function describeSpaceUse(context: CauseContext): string | undefined {
+/** Describes the main writer of the database and then its largest contents, as far as they are known. */
+export function describeSpaceUse(context: CauseContext): readonly Optional<string>[] {
   const keyspace = context.moment.sample.diagnostics?.keyspace;
-  return [keyspace && describeContents(keyspace), describeMainWriter(context)].filter(Boolean).join('; ') || undefined;
+  return [describeMainWriter(context), keyspace && describeContents(keyspace)];
 }
 
 /** Pages are only partly filled, so even a database with a single resource is larger than its keys and values. */
@@ -47,7 +48,7 @@ function describeContents({ resource, keys, bytes, totalBytes, secrets, inUseByt
   return `current keys take ${formatShare(totalBytes)}, so the rest is probably old revisions${unread}`;
 }
 
-/** For example, "configmaps in ci by label-sync: 13M/min, 81% of the bytes written in 10m". */
+/** For example, "label-sync wrote 81% of the bytes in the last 10m: configmaps in ci (13M/min)". */
 function describeMainWriter({ moment }: CauseContext): string | undefined {
   const writes = deriveWrites(moment, writeWindowSeconds);
   // Skip writers that mostly delete, because they free space.
@@ -57,8 +58,13 @@ function describeMainWriter({ moment }: CauseContext): string | undefined {
   const totalRate = growers.reduce((sum, { bytesPerSecond }) => sum + bytesPerSecond, writes.others.bytesPerSecond);
   const share = first.bytesPerSecond / totalRate;
   if (share < minWriterShare) return undefined;
-  const byWriter = first.writer === undefined ? '' : ` by ${first.writer}`;
-  return `${describeWriteTarget(first)}${byWriter}: ${formatBytes(first.bytesPerSecond * 60)}/min, ${formatRatio(share)} of the bytes written in ${formatDuration(writes.seconds)}`;
+  // The WAL also contains the writes that etcd rejects because of an alarm.
+  const isAttempted = hasAlarm(moment.sample);
+  const target = describeWriteTarget(first);
+  const rate = `${formatBytes(first.bytesPerSecond * 60)}/min${isAttempted ? ', including rejected writes' : ''}`;
+  const amount = `${formatRatio(share)} of the bytes in the last ${formatDuration(writes.seconds)}`;
+  if (first.writer === undefined) return `${target} received ${amount} (${rate})`;
+  return `${first.writer} ${isAttempted ? 'sent' : 'wrote'} ${amount}: ${target} (${rate})`;
 }
 
 type Steps = readonly Optional<Detailed<Step>>[];

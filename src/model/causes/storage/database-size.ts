@@ -75,7 +75,7 @@ function adviseRescue(context: CauseContext, member: MemberView, overrideSteps: 
     headline: 'The database is full: etcd rejects all writes.',
     brief: 'The database is full',
     dont: 'disarm before you defragment: the alarm comes back immediately',
-    evidence: [describeQuotaUse(member), describeSpaceUse(context), reason],
+    evidence: [...describeSpaceUse(context), describeQuotaUse(member), reason],
     steps: [
       ...(isAllLive ? [deleteOrRaise, commands.keyspace()] : []),
       ...(overrideSteps ?? [commands.rescue(remark)]),
@@ -126,9 +126,10 @@ export const quotaNearlyFull: CauseDefinition = {
       support,
       consequences: spaceChecks,
       evidence: [
-        describeQuotaUse(member),
-        fullIn && `${fullIn} at the current growth rate`,
-        describeSpaceUse(context),
+        ...describeSpaceUse(context),
+        fullIn && describeGrowth(member),
+        // A forecast can fire while most of the quota is still free.
+        isUrgent ? describeQuotaUse(member) : detail(describeQuotaUse(member)),
         ...context.view.members.flatMap(describeSize).map(detail),
       ],
       against: mostlyFree ? 'not live data: most of the file is unused' : undefined,
@@ -170,7 +171,7 @@ export const noCompaction: CauseDefinition = {
       evidence: [
         support[0]?.text,
         retained !== undefined && `${formatInteger(retained)} revisions retained`,
-        growth && describeReading(growth.member, 'dbGrowthBytesPerSecond'),
+        growth !== undefined && growth.value > 0 && describeReading(growth.member, 'dbGrowthBytesPerSecond'),
       ],
       steps: [
         hasKubernetesData(context)
@@ -214,6 +215,11 @@ function describeQuotaUse({ label, readings }: MemberView): string | undefined {
   const quota = quotaBytes.value === undefined ? '' : ` of its ${formatBytes(quotaBytes.value)} quota`;
   const data = dbInUseRatio.value === undefined ? '' : `; ${formatRatio(dbInUseRatio.value)} of that is in use`;
   return `${label} uses ${formatBytes(dbSizeBytes.value)}${quota}${data}`;
+}
+
+function describeGrowth({ label, readings }: MemberView): string | undefined {
+  const { value = 0 } = readings.dbGrowthBytesPerSecond;
+  return value > 0 ? `the database of ${label} grows by ${formatBytes(value * 60)}/min` : undefined;
 }
 
 function describeSize(member: MemberView): string[] {

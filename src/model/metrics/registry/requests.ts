@@ -16,7 +16,10 @@ export const failedCodes = [
 /** Watch and keep-alive streams end as Canceled or Unavailable when their client leaves, which is not a failure. */
 const withoutStreams = { grpc_type: { not: ['bidi_stream'] } } as const;
 
-export const failedCalls = { ...withoutStreams, grpc_code: failedCodes };
+/** etcd refuses a membership change until it is safe, and tools such as `kubeadm join` retry until then. */
+const membershipMethods = ['MemberAdd', 'MemberPromote', 'MemberRemove'];
+
+export const failedCalls = { ...withoutStreams, grpc_method: { not: membershipMethods }, grpc_code: failedCodes };
 
 /** The request types that clients wait for. The others are internal, or rare and always slow. */
 const clientRequestTypes = ['Range', 'ReadonlyTxn', 'Put', 'DeleteRange', 'Txn', 'LeaseGrant'];
@@ -40,7 +43,7 @@ export const requestMetrics = {
       source: 'etcd mixin etcdHighNumberOfFailedGRPCRequests (1 %, 5 %)',
       forSeconds: 60,
     },
-    help: 'Share of gRPC calls that failed with a server error. Streams that clients cancel are not counted.',
+    help: 'Share of gRPC calls that failed with a server error. Streams that clients cancel and refused membership changes are not counted.',
   },
   grpcP99: {
     title: 'gRPC p99',
