@@ -173,7 +173,7 @@ describe('the timeline', () => {
     ['06:57', '07:03', []],
     ['07:13', '07:15', ['quorum lost for ']],
     ['07:15', '07:25', ['quorum lost for 5']],
-    ['07:25', '07:27', ['all 3 members restarted at once: down 24s']],
+    ['07:25', '07:27', ['quorum lost for 20s; cp-1 down 24s, cp-2 down 22s, cp-3 down 18s']],
     ['07:27:30', '07:28', ['w-01, w-02 and w-03 drained']],
     ['07:28', '07:56', ['w-06 drained']],
   ])('of a real Kubernetes recording from %s to %s has the entries %j', (from, to, texts) => {

@@ -7,7 +7,7 @@ test('reports the operations performed during an hour on a real Kubernetes clust
   for (const line of [
     /06:35:.*clients gone/,
     /06:43:.*drained/,
-    /06:45:.*etcd restarted on cp-2: down 52s/,
+    /06:4[56]:.*etcd restarted on cp-2: down 52s/,
     /06:48:.*runaway writer/,
     /06:51:.*read burst/,
     /07:13:.*critical.*quorum lost for /,

@@ -39,7 +39,7 @@ test('writes that an alarm rejects are not presented as stored', () => {
   const view = viewOf(
     samplesUntil(
       20,
-      all(() => ({ status: { errors } })),
+      all(() => ({ status: { errors, dbSizeBytes: 2.15e9 } })),
     ).map((sample) => ({ ...sample, writes })),
   );
   expect(view.causes[0]?.why[0]).toMatch(/^sync sent .* including rejected writes\)$/);
