@@ -6,7 +6,7 @@ import { formatWholeSeconds, listOrCount } from './labels.ts';
 import type { TimelineTick, TimeSpan } from './open-entry.ts';
 
 /** One uninterrupted period in which a member was down. */
-export type Absence = {
+export type MemberAbsence = {
   readonly id: string;
   readonly name: string;
   readonly at: number;
@@ -15,7 +15,7 @@ export type Absence = {
 };
 
 /** Starts an absence for each new member-down finding, and ends those of the members that are back. */
-export function trackAbsences(absences: Absence[], down: readonly Finding[], tick: TimelineTick): void {
+export function trackAbsences(absences: MemberAbsence[], down: readonly Finding[], tick: TimelineTick): void {
   const { at, members } = tick.view;
   const isDown = (id: string): boolean =>
     down.some(({ subject }) => subject === id) || members.some((member) => member.id === id && isUnavailable(member));
@@ -30,7 +30,7 @@ export function trackAbsences(absences: Absence[], down: readonly Finding[], tic
 }
 
 /** The time for which all of these members have been down. */
-export function findCommonSpan(absences: readonly Absence[], names: readonly string[]): TimeSpan | undefined {
+export function findCommonSpan(absences: readonly MemberAbsence[], names: readonly string[]): TimeSpan | undefined {
   const latest = listOngoing(absences)
     .filter(({ name }) => names.includes(name))
     .toSorted((a, b) => a.at - b.at)
@@ -39,19 +39,19 @@ export function findCommonSpan(absences: readonly Absence[], names: readonly str
 }
 
 /** "m1 down since 14:01:20", for the member that has been down longest, if that began well before `at`. */
-export function describeEarlierAbsence(absences: readonly Absence[], at: number): string | undefined {
+export function describeEarlierAbsence(absences: readonly MemberAbsence[], at: number): string | undefined {
   const [first] = listOngoing(absences).toSorted((a, b) => a.at - b.at);
   if (first === undefined || isSimultaneous([first.at, at])) return undefined;
   return `${first.name} down since ${first.preexisting ? 'before ' : ''}${formatClock(first.at)}`;
 }
 
 /** "m1 down 1m36s", "m2 and m3 down 45s": each member's longest finished absence, longest first. */
-export function describeAbsences(absences: readonly Absence[]): readonly string[] {
+export function describeAbsences(absences: readonly MemberAbsence[]): readonly string[] {
   const finished = absences
     .filter(({ endedAt }) => endedAt !== undefined)
     .toSorted((a, b) => getSeconds(b) - getSeconds(a));
   const longest = finished.filter((absence) => finished.find(({ id }) => id === absence.id) === absence);
-  const formatLength = (absence: Absence): string => {
+  const formatLength = (absence: MemberAbsence): string => {
     const duration = qualifyDuration(formatWholeSeconds(getSeconds(absence)), absence.preexisting);
     const times = finished.filter(({ id }) => id === absence.id).length;
     return times > 1 ? `${times} times, up to ${duration}` : duration;
@@ -62,10 +62,10 @@ export function describeAbsences(absences: readonly Absence[]): readonly string[
   });
 }
 
-export const haveStartedTogether = (absences: readonly Absence[]): boolean =>
+export const haveStartedTogether = (absences: readonly MemberAbsence[]): boolean =>
   isSimultaneous(absences.map(({ at }) => at));
 
-export const haveEndedTogether = (absences: readonly Absence[]): boolean =>
+export const haveEndedTogether = (absences: readonly MemberAbsence[]): boolean =>
   isSimultaneous(absences.flatMap(({ endedAt }) => endedAt ?? []));
 
 /** Bounds the memory of a member that flaps while another stays down. */
@@ -76,13 +76,13 @@ const simultaneousMs = 5000;
 
 const isSimultaneous = (times: readonly number[]): boolean => Math.max(...times) - Math.min(...times) <= simultaneousMs;
 
-const listOngoing = (absences: readonly Absence[]): readonly Absence[] =>
+const listOngoing = (absences: readonly MemberAbsence[]): readonly MemberAbsence[] =>
   absences.filter(({ endedAt }) => endedAt === undefined);
 
-const getSeconds = ({ at, endedAt = at }: Absence): number => (endedAt - at) / 1000;
+const getSeconds = ({ at, endedAt = at }: MemberAbsence): number => (endedAt - at) / 1000;
 
 /** The finding can be older than its entry, for example if it belonged to a planned reboot at first. */
-function startAbsence({ subject: id, subjectName: name }: Finding, { view, moment }: TimelineTick): Absence {
+function startAbsence({ subject: id, subjectName: name }: Finding, { view, moment }: TimelineTick): MemberAbsence {
   const access = moment.memberChanges(id, 'access').at(-1);
   const alert = view.alerts.find(
     ({ check, subject, clearedAt, flaps }) =>

@@ -1,18 +1,18 @@
 import { getOrCreate, incrementCount } from '../../util/collections.ts';
 import { plural } from '../../util/format.ts';
 import { findCauseDefinition } from '../causes/causes.ts';
-import { trimPeriod } from '../core/message.ts';
+import { listForms, trimPeriod } from '../core/message.ts';
 import { timings } from '../core/timings.ts';
 import { findLastRestart } from '../history/member-history.ts';
 import type { CauseId } from '../view/cause.ts';
 import type { Finding } from '../view/finding.ts';
 import {
-  type Absence,
   describeAbsences,
   describeEarlierAbsence,
   findCommonSpan,
   haveEndedTogether,
   haveStartedTogether,
+  type MemberAbsence,
   trackAbsences,
 } from './absences.ts';
 import { buildLabel, describeWritePause, formatWholeSeconds, listOrCount, measurePauseSince } from './labels.ts';
@@ -34,7 +34,7 @@ type Downtime = {
   readonly names: Set<string>;
   readonly restarts: Map<string, number>;
   readonly causes: Set<CauseId>;
-  readonly absences: Absence[];
+  readonly absences: MemberAbsence[];
   readonly outages: Outage[];
   /** The downtime began before the first sample. */
   readonly preexisting: boolean;
@@ -196,7 +196,10 @@ function concludeOutages(
   absorbOutages([main], entry, entries);
   // Members that were only out of sight are not known to have been down.
   const known = loss || hasRestarted(downtime) ? absences : absences.filter(({ at }) => at < main.at);
-  return describeEndedOutage(main, describeAbsences(known));
+  const label = describeEndedOutage(main, describeAbsences(known));
+  if (!includesAll(downtime, tick) || !hasRestarted(downtime)) return label;
+  const text = `${label.text}; all ${downtime.names.size} members restarted`;
+  return { ...label, text, shorter: listForms(label) };
 }
 
 function absorbOutages(outages: readonly Outage[], target: OpenEntry, entries: EntryStore): void {
