@@ -3,7 +3,7 @@ import { qualifyDuration } from '../history/streak.ts';
 import type { Finding } from '../view/finding.ts';
 import { isUnavailable } from '../view/member-state.ts';
 import { formatWholeSeconds, listOrCount } from './labels.ts';
-import type { TimelineTick, TimeSpan } from './open-entry.ts';
+import type { EntrySpan, TimelineTick } from './open-entry.ts';
 
 /** One uninterrupted period in which a member was down. */
 export type MemberAbsence = {
@@ -30,7 +30,7 @@ export function trackAbsences(absences: MemberAbsence[], down: readonly Finding[
 }
 
 /** The time for which all of these members have been down. */
-export function findCommonSpan(absences: readonly MemberAbsence[], names: readonly string[]): TimeSpan | undefined {
+export function findCommonSpan(absences: readonly MemberAbsence[], names: readonly string[]): EntrySpan | undefined {
   const latest = listOngoing(absences)
     .filter(({ name }) => names.includes(name))
     .toSorted((a, b) => a.at - b.at)

@@ -24,7 +24,7 @@ import {
   raiseSeverity,
   type TimelineTick,
 } from './open-entry.ts';
-import { describeEndedOutage, getOutageSpan, getOutageTitle, type Outage, trackOutages } from './outages.ts';
+import { getOutageSpan, getOutageTitle, labelEndedOutage, type Outage, trackOutages } from './outages.ts';
 
 /** The topic for members that are down, hung or restarting, and for the resulting quorum loss. */
 export const downtimeTopic = 'absent';
@@ -196,7 +196,7 @@ function concludeOutages(
   absorbOutages([main], entry, entries);
   // Members that were only out of sight are not known to have been down.
   const known = loss || hasRestarted(downtime) ? absences : absences.filter(({ at }) => at < main.at);
-  const label = describeEndedOutage(main, describeAbsences(known));
+  const label = labelEndedOutage(main, describeAbsences(known));
   if (!includesAll(downtime, tick) || !hasRestarted(downtime)) return label;
   const text = `${label.text}; all ${downtime.names.size} members restarted`;
   return { ...label, text, shorter: listForms(label) };

@@ -13,11 +13,11 @@ import { isDrainUnfinished, isRebooting } from '../view/reboots.ts';
 import { buildLabel, describeWritePause, formatWholeSeconds, measurePauseSince } from './labels.ts';
 import {
   type EntryLabel,
+  type EntrySpan,
   type EntryStore,
   type OpenEntry,
   raiseSeverity,
   type TimelineTick,
-  type TimeSpan,
 } from './open-entry.ts';
 
 /** Keeps one timeline entry for each maintenance of a member's node. */
@@ -150,7 +150,7 @@ function describeMaintenance(maintenance: Maintenance): EntryLabel {
 }
 
 /** The entry lasts from the cordon to the uncordon, but a label that names the reboot gets the time of the reboot. */
-function getDownSpan({ downAt, wasAlreadyDown }: NodeMaintenance, endedAt: number | undefined): TimeSpan | undefined {
+function getDownSpan({ downAt, wasAlreadyDown }: NodeMaintenance, endedAt: number | undefined): EntrySpan | undefined {
   return downAt === undefined ? undefined : { at: downAt, endedAt, preexisting: wasAlreadyDown };
 }
 

@@ -11,11 +11,11 @@ export type TimelineTick = {
   readonly events: readonly EventEntry[];
 };
 
-export type TimeSpan = Required<Pick<TimelineEntry, 'at' | 'endedAt' | 'preexisting'>>;
+export type EntrySpan = Required<Pick<TimelineEntry, 'at' | 'endedAt' | 'preexisting'>>;
 
 export type EntryLabel = Pick<TimelineEntry, 'text' | 'shorter' | 'short' | 'cause'> & {
   /** The time of the thing that the label names, if the entry groups more than that. The timeline shows this time. */
-  readonly span?: TimeSpan | undefined;
+  readonly span?: EntrySpan | undefined;
 };
 
 /** A timeline entry that later samples can still change. Concurrent events with the same `topic` share one. */

@@ -3,11 +3,11 @@ import { formatWholeSeconds } from './labels.ts';
 import {
   addEvents,
   type EntryLabel,
+  type EntrySpan,
   type EntryStore,
   isRecentEntry,
   type OpenEntry,
   type TimelineTick,
-  type TimeSpan,
 } from './open-entry.ts';
 
 /** The part of a downtime in which the whole cluster failed. A recurrence soon afterwards continues it. */
@@ -48,7 +48,7 @@ export function trackOutages(
   return outages.at(-1);
 }
 
-export const getOutageSpan = ({ at, preexisting, entry }: Outage): TimeSpan => ({
+export const getOutageSpan = ({ at, preexisting, entry }: Outage): EntrySpan => ({
   at,
   endedAt: entry?.endedAt,
   preexisting,
@@ -59,7 +59,7 @@ export function getOutageTitle({ cause, count }: Outage): string {
 }
 
 /** "quorum lost for 1m00s; m1 down 1m36s, m2 down 45s; writes stopped" */
-export function describeEndedOutage(outage: Outage, absences: readonly string[]): EntryLabel {
+export function labelEndedOutage(outage: Outage, absences: readonly string[]): EntryLabel {
   const { cause, count, seconds, preexisting } = outage;
   const isQuorum = cause === 'quorum-lost';
   const title = getOutageTitle(outage);
@@ -93,7 +93,7 @@ function endOutage(outage: Outage, parent: OpenEntry, entries: EntryStore, at: n
   entry.severity = parent.severity;
   outage.entry = entry;
   outage.seconds += (at - outage.lastAt) / 1000;
-  entry.label = describeEndedOutage(outage, []);
+  entry.label = labelEndedOutage(outage, []);
   addEvents(
     entry,
     parent.events.filter((event) => event.at >= outage.at),
