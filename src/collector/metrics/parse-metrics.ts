@@ -34,7 +34,7 @@ function parseNewPage(page: Buffer, families: ReadonlySet<string>, previous: Pag
   const { set, valueStarts } = readSeries(page, families, previous);
   // The history keeps old shapes alive, so the WeakMap would not free their templates.
   if (previous) templates.delete(previous);
-  const template = createPageTemplate(page, valueStarts, sparseFamily);
+  const template = createPageTemplate(page, set.values, valueStarts, sparseFamily);
   if (template) templates.set(set.shape, { families, template });
   return set;
 }

@@ -232,6 +232,19 @@ describe('successive pages from a member', () => {
     );
   });
 
+  test('match a fresh parse while values change and change back (property)', () => {
+    const value = fc.constantFrom('0', '0', '0', '7', '70', '1.5e+06');
+    const page = fc
+      .tuple(value, value, value)
+      .map(([a, other, b]) => `etcd_a{n="a"} ${a}\nother ${other}\netcd_a{n="b"} ${b}\n`);
+    fc.assert(
+      fc.property(page, fc.array(page), (first, pages) => {
+        const { shape } = parse(first);
+        for (const next of pages) expect(entries(parse(next, shape))).toEqual(entries(parse(next)));
+      }),
+    );
+  });
+
   test('match a fresh parse for any pages (property)', () => {
     const page = fc
       .uniqueArray(fc.tuple(fc.integer({ min: 0, max: 12 }), fc.integer({ min: 0, max: 3 })), {
