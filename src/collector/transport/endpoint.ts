@@ -1,3 +1,4 @@
+import { memoizeRecent } from '../../util/collections.ts';
 import { EtcdError } from './etcd-error.ts';
 
 /** Defaults to http and strips credentials. Throws an EtcdError if the endpoint is invalid. */
@@ -16,9 +17,7 @@ export function parseEndpoint(text: string): URL {
 }
 
 /** A key that is the same for every spelling of one endpoint. */
-export function toEndpointKey(text: string): string {
-  return URL.parse(text)?.origin ?? text;
-}
+export const toEndpointKey = memoizeRecent((text: string): string => URL.parse(text)?.origin ?? text, 64);
 
 /** Drops the user, password and query, which can be secrets and must never be shown or stored. */
 export const toRedactedUrl = ({ origin, pathname }: URL): string => `${origin}${pathname}`;

@@ -17,7 +17,7 @@ export function createPageBuffer() {
         buffer.copy(larger, 0, 0, bytes);
         buffer = larger;
       }
-      chunk.copy(buffer, bytes);
+      buffer.set(chunk, bytes);
       bytes += chunk.length;
       return bytes;
     },

@@ -1,6 +1,8 @@
+import type { X509Certificate } from 'node:crypto';
 import { knownAlarms } from '../../../model/sample/alarms.ts';
 import type { StatusSample } from '../../../model/sample/sample.ts';
 import { shorten, shortenAll } from '../../../text/shorten.ts';
+import { memoizeRecent } from '../../../util/collections.ts';
 import { StalledConnectionError, sendHedged } from '../hedged-request.ts';
 import type { KeyWrite } from '../key-write.ts';
 import { readCommonName } from '../tls-errors.ts';
@@ -133,14 +135,8 @@ export function createEtcdClient(endpoint: string, context: MemberContext) {
       return { hash, compactRevision, hashRevision };
     },
     /** In ms since epoch. Undefined before the first TLS connection. */
-    servingCertNotAfter: () => {
-      const date = Date.parse(link.certificate()?.validTo ?? '');
-      return Number.isNaN(date) ? undefined : date;
-    },
-    servingCertName: () => {
-      const certificate = link.certificate();
-      return certificate && readCommonName(certificate);
-    },
+    servingCertNotAfter: () => describeCertificate(link.certificate()).notAfter,
+    servingCertName: () => describeCertificate(link.certificate()).name,
     close,
   };
 }
@@ -198,3 +194,9 @@ function toListedMember(member: MemberMessage): ListedMember {
 function toPositive(value: bigint): number | undefined {
   return value > 0n ? Math.min(Number(value), Number.MAX_SAFE_INTEGER) : undefined;
 }
+
+/** Every poll asks, and the certificate changes only with the connection. */
+const describeCertificate = memoizeRecent((certificate: X509Certificate | undefined) => {
+  const date = Date.parse(certificate?.validTo ?? '');
+  return { notAfter: Number.isNaN(date) ? undefined : date, name: certificate && readCommonName(certificate) };
+}, 16);

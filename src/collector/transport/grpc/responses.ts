@@ -1,4 +1,5 @@
 import { BinaryReader, WireType } from '@bufbuild/protobuf/wire';
+import { memoizeRecent } from '../../../util/collections.ts';
 
 /** Decodes one protobuf field. `read` gets the value so far, so that repeated fields can accumulate. */
 export type FieldDecoder<T> = {
@@ -56,20 +57,25 @@ function repeated<T>(number: number, readOne: (reader: BinaryReader) => T): Fiel
 }
 
 function readFrom<F extends MessageSchema>(reader: BinaryReader, length: number, fields: F): Decoded<F> {
-  const names = Object.keys(fields);
-  const decoded = Object.fromEntries(names.map((name) => [name, fields[name]?.createDefault()]));
+  const byNumber = indexFields(fields);
+  const decoded: Record<string, unknown> = {};
+  for (const { name, field } of byNumber.values()) decoded[name] = field.createDefault();
   const end = reader.pos + length;
   if (end > reader.len) throw new Error('the message is truncated');
   while (reader.pos < end) {
     const [number, wire] = reader.tag();
-    const name = names.find((key) => fields[key]?.number === number);
-    const field = name === undefined ? undefined : fields[name];
-    if (name === undefined || field?.wire !== wire) reader.skip(wire, number);
-    else decoded[name] = field.read(reader, decoded[name]);
+    const known = byNumber.get(number);
+    if (known?.field.wire !== wire) reader.skip(wire, number);
+    else decoded[known.name] = known.field.read(reader, decoded[known.name]);
   }
   if (reader.pos > end) throw new Error('a field is longer than its message');
   return decoded as Decoded<F>;
 }
+
+const indexFields = memoizeRecent(
+  (fields: MessageSchema) => new Map(Object.entries(fields).map(([name, field]) => [field.number, { name, field }])),
+  32,
+);
 
 // etcd's responses, with the names and numbers of etcd.proto. A test compares the two. Building them from that file
 // with the protobuf library would take longer than polling all members.
