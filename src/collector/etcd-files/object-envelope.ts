@@ -1,6 +1,6 @@
 import { isRecord } from '../../util/json.ts';
 import { hasBytePrefix } from './keys.ts';
-import { decodeUtf8, readBytesField, readStringField } from './protobuf-fields.ts';
+import { decodeUtf8, noBytes, readFieldPair } from './protobuf-fields.ts';
 
 /** An object as kube-apiserver stores it; the first field of `raw` is its metadata. */
 export type ProtobufObject = { readonly apiVersion: string; readonly kind: string; readonly raw: Uint8Array };
@@ -48,10 +48,9 @@ export const isProtobufObject = (value: Uint8Array): boolean => hasBytePrefix(va
  */
 export function readProtobufObject(value: Uint8Array): ProtobufObject | undefined {
   if (!isProtobufObject(value)) return undefined;
-  const envelope = value.subarray(magic.length);
-  const type = readBytesField(envelope, 1);
-  const raw = readBytesField(envelope, 2);
-  const kind = type === undefined ? '' : readStringField(type, 2);
-  if (type === undefined || raw === undefined || kind === '') return undefined;
-  return { apiVersion: readStringField(type, 1), kind, raw };
+  const [type, raw] = readFieldPair(value.subarray(magic.length));
+  if (type === undefined) return undefined;
+  const [apiVersion = noBytes, kindBytes = noBytes] = readFieldPair(type);
+  const kind = decodeUtf8(kindBytes);
+  return raw === undefined || kind === '' ? undefined : { apiVersion: decodeUtf8(apiVersion), kind, raw };
 }

@@ -3,6 +3,8 @@ import { BinaryReader, WireType } from '@bufbuild/protobuf/wire';
 /** The bytes of a string or nested message, or a varint. */
 export type FieldValue = Uint8Array | number;
 
+export const noBytes: Uint8Array = new Uint8Array();
+
 /**
  * Visits the fields of a protobuf message in wire order without copying, so that callers can skip large or secret
  * values. Throws if the message is malformed.
@@ -17,13 +19,22 @@ export function forEachField(message: Uint8Array, visit: (number: number, value:
   }
 }
 
-/** If the field is repeated, the last occurrence wins, as in the two readers below. */
+/** If the field is repeated, the last occurrence wins, as in the readers below. */
 export function readBytesField(message: Uint8Array, field: number): Uint8Array | undefined {
   let found: Uint8Array | undefined;
   forEachField(message, (number, value) => {
     if (number === field && typeof value !== 'number') found = value;
   });
   return found;
+}
+
+/** Reads fields 1 and 2 in one pass, such as a key and its value. */
+export function readFieldPair(message: Uint8Array): readonly (Uint8Array | undefined)[] {
+  const pair: (Uint8Array | undefined)[] = [undefined, undefined];
+  forEachField(message, (number, value) => {
+    if (number <= 2 && typeof value !== 'number') pair[number - 1] = value;
+  });
+  return pair;
 }
 
 export function readNumberField(message: Uint8Array, field: number): number | undefined {
@@ -36,7 +47,7 @@ export function readNumberField(message: Uint8Array, field: number): number | un
 
 /** Returns '' if the field is missing. */
 export const readStringField = (message: Uint8Array, field: number): string =>
-  decodeUtf8(readBytesField(message, field) ?? new Uint8Array());
+  decodeUtf8(readBytesField(message, field) ?? noBytes);
 
 /** Returns field 1 if the message starts with it, without scanning the rest. */
 export function readFirstField(message: Uint8Array): Uint8Array | undefined {

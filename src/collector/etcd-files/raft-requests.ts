@@ -1,6 +1,14 @@
 import { decodeMessage, uint64 } from '../transport/grpc/responses.ts';
 import type { KeyWrite } from '../transport/key-write.ts';
-import { decodeUtf8, type FieldValue, forEachField, readBytesField, readStringField } from './protobuf-fields.ts';
+import {
+  decodeUtf8,
+  type FieldValue,
+  forEachField,
+  noBytes,
+  readBytesField,
+  readFieldPair,
+  readStringField,
+} from './protobuf-fields.ts';
 import type { RaftEntry } from './wal-file.ts';
 
 /** The writes in a raft entry, and the user who sent them if auth is enabled. */
@@ -13,7 +21,6 @@ export type KeyOperation = {
   readonly branch: 'then' | 'else' | undefined;
 };
 
-const noBytes = new Uint8Array();
 /** Transactions can be nested, but etcd itself never nests them deeper than this. */
 const maxDepth = 8;
 
@@ -28,8 +35,9 @@ export function readRequest(data: Uint8Array): RaftRequest {
 
 /** A put has key=1 and value=2. A delete has key=1. */
 export function decodeWrite({ kind, message }: KeyOperation): KeyWrite {
-  const [key, bytes] = [readBytesField(message, 1) ?? noBytes, message.length];
-  return kind === 'put' ? { kind, key, value: readBytesField(message, 2) ?? noBytes, bytes } : { kind, key, bytes };
+  const [key = noBytes, value = noBytes] = readFieldPair(message);
+  const bytes = message.length;
+  return kind === 'put' ? { kind, key, value, bytes } : { kind, key, bytes };
 }
 
 type OperationVisitor = (operation: KeyOperation) => void;
