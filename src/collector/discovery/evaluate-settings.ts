@@ -116,7 +116,7 @@ function filterFiles(
   const byPath = new Map<string, CertificateFile>();
   for (const [label, file] of files) {
     const path = nonEmpty(file);
-    if (path === undefined || !matches(path) || byPath.has(host.path(path))) continue;
+    if (path === undefined || byPath.has(host.path(path)) || !matches(path)) continue;
     byPath.set(host.path(path), { what: label, path: host.path(path) });
   }
   return [...byPath.values()];

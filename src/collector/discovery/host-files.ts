@@ -3,6 +3,7 @@ import {
   closeSync,
   constants,
   fstatSync,
+  lstatSync,
   openSync,
   readdirSync,
   readlinkSync,
@@ -14,6 +15,8 @@ import { join } from 'node:path';
 import { HungError } from '../../system/guarded-fs/call-queue.ts';
 import { canBlockOn } from '../../system/guarded-fs/guarded-fs.ts';
 import { decodeText } from '../../system/input/text.ts';
+import { tryOr } from '../../system/try-or.ts';
+import { clamp } from '../../util/math.ts';
 
 export type HostReadFailure =
   | { readonly state: 'absent' }
@@ -25,6 +28,7 @@ export type FileRead = { readonly state: 'text'; readonly text: string } | HostR
 export type HostFiles = ReturnType<typeof openHost>;
 
 const maxFileBytes = 1 << 20;
+const pageBytes = 4096;
 
 /** `root` is where the host's `/` is mounted. */
 export function openHost(root = '/') {
@@ -33,7 +37,8 @@ export function openHost(root = '/') {
   const readText = (hostPath: string): FileRead => {
     if (isKernelFile(hostPath)) return readBounded(path(hostPath), String);
     const file = path(hostPath);
-    return canBlockOn(file) ? readBounded(file, decodeText) : hungFailure;
+    if (!canBlockOn(file)) return hungFailure;
+    return isAbsent(file) ? { state: 'absent' } : readBounded(file, decodeText);
   };
   /** Throws for a file on a hung file system, which then counts as absent. */
   const toGuardedPath = (hostPath: string, file = path(hostPath)) =>
@@ -52,7 +57,9 @@ export function openHost(root = '/') {
     /** Checks read permission without opening the file, as private keys require. */
     checkAccess: (hostPath: string) => {
       try {
-        accessSync(toGuardedPath(hostPath), constants.R_OK);
+        const file = toGuardedPath(hostPath);
+        if (isAbsent(file)) return 'absent';
+        accessSync(file, constants.R_OK);
         return 'readable';
       } catch (error) {
         return toReadFailure(error).state === 'denied' ? 'denied' : 'absent';
@@ -61,9 +68,9 @@ export function openHost(root = '/') {
     /** Returns an empty list if the directory is absent or unreadable. */
     list: (hostPath: string) => orUndefined(() => readdirSync(toGuardedPath(hostPath))) ?? [],
     stat: (hostPath: string): (Pick<Stats, 'uid' | 'mode'> & Partial<Pick<Stats, 'size' | 'ctimeMs'>>) | undefined =>
-      orUndefined(() => statSync(toGuardedPath(hostPath))),
+      orUndefined(() => statSync(toGuardedPath(hostPath), ignoreAbsent)),
     /** Returns the target of a symlink, or undefined if the path is not a readable symlink. */
-    readLink: (hostPath: string) => orUndefined(() => readlinkSync(toGuardedPath(hostPath, join(root, hostPath)))),
+    readLink: (hostPath: string) => orUndefined(() => readSymlink(toGuardedPath(hostPath, join(root, hostPath)))),
   };
 }
 
@@ -94,13 +101,23 @@ function throwIfHung(file: string): string {
   return file;
 }
 
+/** Most paths that discovery tries are absent, and an exception costs much more than the system call. */
+const ignoreAbsent = { throwIfNoEntry: false } as const;
+
+/** False after any other error, which the caller's own system call then reports. */
+const isAbsent = (file: string): boolean => tryOr(() => statSync(file, ignoreAbsent) === undefined, false);
+
+const readSymlink = (file: string): string | undefined =>
+  lstatSync(file, ignoreAbsent)?.isSymbolicLink() ? readlinkSync(file) : undefined;
+
 function readBounded(file: string, decode: (bytes: Buffer) => string): FileRead {
   let handle: number | undefined;
   try {
     // Without O_NONBLOCK, opening a pipe would wait for its writer.
     handle = openSync(file, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOCTTY);
-    if (!fstatSync(handle).isFile()) return { state: 'unusable', reason: 'is not a regular file' };
-    const buffer = Buffer.alloc(64 * 1024);
+    const stat = fstatSync(handle);
+    if (!stat.isFile()) return { state: 'unusable', reason: 'is not a regular file' };
+    const buffer = Buffer.allocUnsafe(clamp(stat.size, pageBytes, 16 * pageBytes));
     const chunks: Buffer[] = [];
     // Files in /proc report a size of 0, so read until EOF.
     for (let total = 0; ; ) {
@@ -147,7 +164,7 @@ function resolveInRoot(root: string, path: string): string {
       continue;
     }
     const file = join(root, ...resolved, part);
-    const target = isKernelFile(path) || canBlockOn(file) ? orUndefined(() => readlinkSync(file)) : undefined;
+    const target = isKernelFile(path) || canBlockOn(file) ? orUndefined(() => readSymlink(file)) : undefined;
     if (target === undefined) {
       resolved.push(part);
       continue;

@@ -121,7 +121,8 @@ type UnitFiles = {
 
 /** Returns undefined if the unit is absent or masked. */
 function findUnitFiles(host: HostFiles, requestedName: string): UnitFiles | undefined {
-  const path = findUnitPath(host, requestedName) ?? findUnitPath(host, toTemplateName(requestedName));
+  const template = toTemplateName(requestedName);
+  const path = findUnitPath(host, requestedName) ?? (template && findUnitPath(host, template));
   if (path === undefined || isMasked(host, path)) return undefined;
   const name = resolveAlias(host, path) ?? requestedName;
   const names = [...new Set([name, requestedName])];
@@ -141,7 +142,7 @@ function findUnitFiles(host: HostFiles, requestedName: string): UnitFiles | unde
   return { name, path, dropIns: dropIns.filter((file) => !isMasked(host, file)) };
 }
 
-const findUnitPath = (host: HostFiles, name: string | undefined): string | undefined =>
+const findUnitPath = (host: HostFiles, name: string): string | undefined =>
   unitDirs.map((directory) => `${directory}/${name}`).find((file) => host.readLink(file) ?? host.stat(file));
 
 /** Maps `etcd@a.service` to `etcd@.service`. */

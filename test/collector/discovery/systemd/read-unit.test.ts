@@ -27,6 +27,11 @@ const own = '/etc/systemd/system';
 const vendor = '/usr/lib/systemd/system';
 const start = (words: string) => `[Service]\nExecStart=/usr/bin/etcd ${words}\n`;
 
+test('a unit that is no instance has no template to search for', () => {
+  place({ [`${own}/undefined`]: start('--a') });
+  expect(read()).toBeUndefined();
+});
+
 describe('command arguments', () => {
   test.each([
     ['a comment within continued lines is no part of it', '--a=A \\\n# --a=B \\\n; --a=C\n --b=1', ['--a=A', '--b=1']],
