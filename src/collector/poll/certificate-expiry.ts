@@ -1,17 +1,21 @@
 import type { CertificateSample } from '../../model/sample/sample.ts';
 import { readCertificates, readTrustedCas, type TrustedCas } from '../../system/pem/pem-files.ts';
 import { errorMessage } from '../../text/errors.ts';
+import { getOrCreate } from '../../util/collections.ts';
 import { hourMs } from '../../util/time.ts';
 import type { CertificateFile } from '../discovery/candidate.ts';
 import { apiServerRole, isCaBundle } from '../discovery/certificate-roles.ts';
 import { openHost } from '../discovery/host-files.ts';
 
 /** Skips unreadable files. A file that the API server shares with etcdoc or etcd keeps its first label. */
-export function readCertificateExpiries(files: readonly CertificateFile[]): CertificateSample[] {
+export function readCertificateExpiries(
+  files: readonly CertificateFile[],
+  read = createExpiryReader(),
+): CertificateSample[] {
   const apiServerPath = files.find(({ what }) => what === apiServerRole)?.path;
   return files.flatMap(({ what, path }, index) => {
     if (what === apiServerRole && files.findIndex((file) => file.path === path) < index) return [];
-    const { expiries } = readExpiries({ what, path });
+    const { expiries } = read({ what, path });
     // A chain expires with its leaf. A CA bundle expires with its newest CA, because old ones stay for old clients.
     const notAfter = isCaBundle(what) ? Math.max(...expiries) : expiries[0];
     if (notAfter === undefined || !Number.isFinite(notAfter)) return [];
@@ -19,9 +23,12 @@ export function readCertificateExpiries(files: readonly CertificateFile[]): Cert
   });
 }
 
-export function listUnreadableCertificates(files: readonly CertificateFile[]): { path: string; text: string }[] {
+export function listUnreadableCertificates(
+  files: readonly CertificateFile[],
+  read = createExpiryReader(),
+): { path: string; text: string }[] {
   return files.flatMap(({ what, path }) => {
-    const { problem } = readExpiries({ what, path });
+    const { problem } = read({ what, path });
     return problem === undefined ? [] : [{ path, text: `${what} ${problem}` }];
   });
 }
@@ -40,8 +47,9 @@ export function watchCertificates(files: readonly CertificateFile[]) {
     /** Returns undefined if there are no certificates. */
     getExpiries: (): readonly CertificateSample[] | undefined => {
       if (performance.now() >= dueAt) {
-        expiries = readCertificateExpiries(files);
-        problems = listUnreadableCertificates(files).map(({ text }) => `${text}; its expiry is not monitored`);
+        const read = createExpiryReader();
+        expiries = readCertificateExpiries(files, read);
+        problems = listUnreadableCertificates(files, read).map(({ text }) => `${text}; its expiry is not monitored`);
         dueAt = performance.now() + pickCacheMs(expiries);
       }
       return expiries.length > 0 ? expiries : undefined;
@@ -60,7 +68,15 @@ function pickCacheMs(expiries: readonly CertificateSample[]): number {
   return msLeft < 30 * 24 * hourMs ? Math.min(msLeft, 60_000) : hourMs;
 }
 
-function readExpiries({ what, path }: CertificateFile): { expiries: readonly number[]; problem?: string } {
+type FileExpiries = { readonly expiries: readonly number[]; readonly problem?: string };
+
+/** Parses each file once, although one CA usually has several roles. */
+function createExpiryReader(): (file: CertificateFile) => FileExpiries {
+  const cache = new Map<string, FileExpiries>();
+  return (file) => getOrCreate(cache, `${isCaBundle(file.what)} ${file.path}`, () => readExpiries(file));
+}
+
+function readExpiries({ what, path }: CertificateFile): FileExpiries {
   // Another user's process can name any path, so only a small regular file is read.
   const file = openHost().read(path);
   if (file.state !== 'text')
