@@ -1,4 +1,4 @@
-import { getOrCreate } from '../../util/collections.ts';
+import { getOrCreate, memoizeRecent } from '../../util/collections.ts';
 import { formatBytes, formatPerSecond, formatRatio } from '../../util/format.ts';
 import { sumBy } from '../../util/math.ts';
 import { defaultWindowSeconds } from '../core/option-values.ts';
@@ -30,7 +30,13 @@ export const getWritesWindow = (windowSeconds: number): number =>
   windowSeconds > defaultWindowSeconds ? windowSeconds : Math.min(windowSeconds, recentWritesSeconds);
 
 /** Returns undefined if no WAL is read. */
-export function deriveWrites(moment: Moment, seconds: number): WritesView | undefined {
+export const deriveWrites = (moment: Moment, seconds: number): WritesView | undefined =>
+  getOrCreate(getCache(moment), seconds, () => measureWrites(moment, seconds));
+
+/** The view, the causes and the timeline request the same windows. */
+const getCache = memoizeRecent<Moment, Map<number, WritesView | undefined>>(() => new Map(), 1);
+
+function measureWrites(moment: Moment, seconds: number): WritesView | undefined {
   const { sample } = moment;
   if (sample.writes === undefined) return undefined;
   // A sample covers the writes before it, so exclude the one that is exactly `seconds` old.
