@@ -1,3 +1,4 @@
+import { getOrCreate, memoizeRecent } from '../../../util/collections.ts';
 import { timings } from '../../core/timings.ts';
 import type { Moment } from '../../history/moment.ts';
 import { getPageSpanBetween, sumIncrease } from '../../history/page-span.ts';
@@ -37,7 +38,13 @@ export type Witnesses = {
   readonly process: EtcdProcess | undefined;
 };
 
-export function collectWitnesses(context: CauseContext, member: MemberView): Witnesses {
+export const collectWitnesses = (context: CauseContext, member: MemberView): Witnesses =>
+  getOrCreate(getCache(context), member, () => askWitnesses(context, member));
+
+/** Several causes ask about the same member. */
+const getCache = memoizeRecent<CauseContext, Map<MemberView, Witnesses>>(() => new Map(), 1);
+
+function askWitnesses(context: CauseContext, member: MemberView): Witnesses {
   const { moment, view } = context;
   const { id, sample } = member;
   const outage = listOutageMoments(moment, id);
