@@ -42,6 +42,8 @@ function reportDisagreement(
   readClaim: ClaimReader,
   claimsLeader: (member: MemberSample) => boolean = () => false,
 ): CheckFinding | undefined {
+  // Without two different claims now, the history need not be read.
+  if (new Set(members.flatMap(({ sample }) => readClaim(sample) ?? [])).size < 2) return undefined;
   const claims = members.flatMap(({ id, label, sample }) => {
     const claim = readClaim(sample);
     const isSame = (member: MemberSample) => readClaim(member) === claim;
