@@ -21,15 +21,12 @@ type OpenSocketOptions = {
 
 type OpenedSocket = { readonly socket: Socket; readonly certificate: X509Certificate | undefined };
 
-/** A smaller buffer than a metrics page makes the socket pause and resume while it receives one. */
-const highWaterMark = 512 * 1024;
-
 /** Connects without a proxy, and verifies the server's certificate for https. Rejects with an EtcdError. */
 export function openSocket(url: URL, options: OpenSocketOptions): Promise<OpenedSocket> {
   const { tls, timeoutMs, protocol, signal, onDial } = options;
   onDial?.(true);
   return new Promise((resolve, reject) => {
-    const target = { ...toSocketTarget(url, timeoutMs), highWaterMark };
+    const target = toSocketTarget(url, timeoutMs);
     const socket =
       url.protocol === 'https:' ? openTlsSocket(target, tls, protocol) : connectTcp({ ...target, noDelay: true });
     let connected = false;
