@@ -1,34 +1,50 @@
 import { severityLabels } from '../model/core/severity.ts';
+import { badgeLabels, type StateColor } from '../model/summary/state-definition.ts';
 import type { PrintableText } from '../text/clean.ts';
 
-const ansiCodes: Readonly<Record<string, string>> = {
-  UNHEALTHY: '1;31',
-  DEGRADED: '1;33',
-  HEALTHY: '1;32',
-  UNKNOWN: '1;35',
-  MAINTENANCE: '1;36',
-  NOTICE: '1;36',
-  GO: '1;32',
-  WAIT: '1;33',
-  STOP: '1;31',
-  'AT RISK': '1;33',
-  'NO WRITES': '1;31',
-  'NO ANSWER': '1;31',
-  "don't": '1;31',
-  DAMAGED: '1;31',
-  WARNING: '1;33',
-  [severityLabels.ok]: '1;32',
-  [severityLabels.critical]: '31',
-  [severityLabels.warning]: '33',
-  PART: '33',
-  PASS: '32',
+const ansiColors: Readonly<Record<StateColor, string>> = {
+  red: '31',
+  orange: '33',
+  green: '32',
+  blue: '36',
+  gray: '39',
 };
-const labelPattern = new RegExp(`^((?: {2}(?:\\d+\\. )?)?)(${Object.keys(ansiCodes).join('|')})(?=[ :,])`, 'gm');
 
-/** Colors the severity labels and makes the section titles bold. */
-export function colorizeReport(report: PrintableText): PrintableText {
+const labelColors: Readonly<Record<string, StateColor>> = {
+  GO: 'green',
+  WAIT: 'orange',
+  STOP: 'red',
+  "don't": 'red',
+  DAMAGED: 'red',
+  WARNING: 'orange',
+  [severityLabels.ok]: 'green',
+  [severityLabels.critical]: 'red',
+  [severityLabels.warning]: 'orange',
+  PART: 'orange',
+  PASS: 'green',
+};
+/** These repeat down a list, so they are not bold. */
+const listLabels: ReadonlySet<string> = new Set([severityLabels.critical, severityLabels.warning, 'PART', 'PASS']);
+
+const labelPattern = new RegExp(`^((?: {2}(?:\\d+\\. )?)?)(${Object.keys(labelColors).join('|')})(?=[ :,])`, 'gm');
+const statePattern = new RegExp(`^(?:${badgeLabels.join('|')})(?=[ :,\\n])`);
+
+/**
+ * Colors the labels and makes the section titles bold. `stateColor` is the color of the cluster's state, with which the
+ * report starts. Unless it is red, no label is. A report about files has no such state.
+ */
+export function colorizeReport(report: PrintableText, stateColor?: StateColor): PrintableText {
+  const canBeRed = stateColor === undefined || stateColor === 'red';
+  const paintLabel = (label: string) => {
+    const color = labelColors[label] ?? 'gray';
+    return paint(label, color === 'red' && !canBeRed ? 'orange' : color, !listLabels.has(label));
+  };
   const text = report
-    .replace(labelPattern, (_, prefix: string, label: string) => `${prefix}\x1b[${ansiCodes[label]}m${label}\x1b[0m`)
+    .replace(statePattern, (label) => paint(label, stateColor ?? 'gray', true))
+    .replace(labelPattern, (_, prefix: string, label: string) => prefix + paintLabel(label))
     .replace(/^[A-Z]+(?: [A-Z]+)*$/gm, '\x1b[1m$&\x1b[0m');
   return text as PrintableText;
 }
+
+const paint = (text: string, color: StateColor, isBold: boolean): string =>
+  `\x1b[${isBold ? '1;' : ''}${ansiColors[color]}m${text}\x1b[0m`;

@@ -23,15 +23,16 @@ export function explainMissingData(
 ): readonly string[] {
   const lines: string[] = [];
   const denial = view.members.length === 0 ? findDenialReason(view) : undefined;
-  if (denial !== undefined) lines.push(`Nothing was measured: ${denial}.`);
-  else if (view.kubernetes !== undefined) lines.push(onlyKubernetes);
+  // The brief report gives the reason, and a cause has better advice.
+  if (view.members.length === 0 && (denial !== undefined || view.causes.length > 0)) return [];
+  if (view.kubernetes !== undefined) lines.push(onlyKubernetes);
   else if (listLeaderlessEndpoints(view).length > 0) lines.push('Nothing was measured: the login needs a leader.');
   else if (view.members.length === 0) lines.push(noMember);
   // If the member list is known, each member gets its own line below.
   else if (view.clusterId === undefined && !view.members.some(hasApi)) lines.push(withoutApi);
   if (samples === 1 && view.members.length > 0) lines.push(oneSample);
   const limited = view.members.filter(({ access }) => access !== (view.kubernetes ? 'metrics-only' : 'full'));
-  lines.push(...groupByText(limited.map((member) => describeAccessProblem(view, member))));
+  lines.push(...groupByText(limited.flatMap((member) => describeAccessProblem(view, member))));
   if (verbose) return [...lines, ...limited.flatMap(describeMetricsAttempts), ...describeUnknownReadings(view)];
   return view.members.some(({ access }) => access !== 'down')
     ? [...lines, ...describeUnmeasuredChecks(view, results)]
@@ -49,12 +50,12 @@ const oneSample =
 
 const hasApi = ({ access }: MemberView): boolean => access === 'full' || access === 'api-only';
 
-/** Explains why a member is only partly measured, or refers to the finding that does. */
+/** Explains why a member is only partly measured, unless a finding does. */
 function describeAccessProblem(view: ClusterView, { id, label, access, problem, sample }: MemberView) {
   if (isStatusDenied(sample)) return { name: label, text: problem ?? access };
   const hasFinding = view.findings.some(({ subject, check }) => subject === id && accessChecks.has(check));
-  const missing = missingByAccess[access];
-  return { name: label, text: hasFinding ? `${missing} (see FINDINGS)` : (problem ?? access) };
+  if (!hasFinding) return { name: label, text: problem ?? access };
+  return access === 'down' ? [] : { name: label, text: missingByAccess[access] };
 }
 
 /** The error of each metrics URL, if the finding has only a summary. */
@@ -63,11 +64,10 @@ function describeMetricsAttempts({ label, access, sample }: MemberView): string 
   return access === 'api-only' && text !== summarizeMetricsError(sample) ? `${label}: tried ${text}` : [];
 }
 
-const missingByAccess: Readonly<Record<Access, string>> = {
+const missingByAccess: Readonly<Record<Exclude<Access, 'down'>, string>> = {
   full: 'nothing',
   'api-only': 'no disk latency, RTT or rates',
   'metrics-only': 'no Status (revision, indexes, alarms)',
-  down: 'not measured',
 };
 const accessChecks = new Set<CheckId>(['member-down', 'member-unstarted', 'metrics-unavailable']);
 

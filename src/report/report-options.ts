@@ -19,6 +19,8 @@ export type ReportOptions = {
   readonly connection?: ConnectionSettings | undefined;
   /** Disabled checks, with the reason. */
   readonly disabled?: ReadonlyMap<CheckId, string> | undefined;
+  /** The view is from a single Status call, so it has no latencies or rates. */
+  readonly quick?: boolean | undefined;
   /** Includes the checks that passed. */
   readonly verbose?: boolean | undefined;
 };
@@ -48,12 +50,16 @@ export type ReportOrigin = {
 };
 
 /** Formats the last line of a text report. */
-export function formatReportOrigin(from: ReportOrigin, { windowSeconds }: { readonly windowSeconds: number }): string {
+export function formatReportOrigin(
+  from: ReportOrigin,
+  { windowSeconds }: { readonly windowSeconds: number },
+  result?: string,
+): string {
   const source = `${from.recorded ? 'recording' : 'asked'} ${from.asked.join(', ')}`;
   const origin = from.origin === undefined ? '' : ` (${from.origin})`;
   const samples = plural(from.samples, '# sample');
   const rules = from.rules === 'etcdoc' ? '' : `, rules ${from.rules}`;
   return wrapParagraph(
-    `etcdoc ${from.etcdoc} on ${from.host}: ${source}${origin}, ${samples}, window ${windowSeconds} s${rules}`,
+    `etcdoc ${from.etcdoc} on ${from.host}: ${source}${origin}, ${samples}, window ${windowSeconds} s${rules}${result === undefined ? '' : `, ${result}`}`,
   );
 }

@@ -8,7 +8,7 @@ import { shortenViewNames } from '../model/view/short-names.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
 import { clean, cleanLines } from '../text/clean.ts';
 import { getReportWidth } from '../text/report-width.ts';
-import { fitText } from '../text/width.ts';
+import { fitText, measureWidth } from '../text/width.ts';
 import { formatValue, plural } from '../util/format.ts';
 import { sumBy } from '../util/math.ts';
 import { formatRfc3339 } from '../util/time.ts';
@@ -27,7 +27,7 @@ export function formatEndpointErrors(view: ClusterView, prefix = '?    '): strin
   return wrapParagraphs([...endpoints, ...(view.notices ?? [])], prefix);
 }
 
-export function formatFindingLines(view: ClusterView): string {
+function formatFindingLines(view: ClusterView): string {
   return view.findings
     .map((finding) => {
       const note = formatCauseNote(finding, view.causes);
@@ -37,7 +37,7 @@ export function formatFindingLines(view: ClusterView): string {
     .join('');
 }
 
-export function formatClusterSummary(view: ClusterView): string {
+function formatClusterSummary(view: ClusterView): string {
   const { leader } = view;
   const facts = [
     ...describeQuorum(view),
@@ -133,13 +133,15 @@ function dropToFit(requested: readonly Column[]): readonly Column[] {
 
 /** Lists each member's advertised URLs. Returns '' if the member list is unknown. */
 export function formatMemberUrls(view: ClusterView): string {
-  return shortenViewNames(view)
-    .members.map(({ label, sample: { name: memberName, peerUrls, clientUrls } }) => {
+  const { members } = shortenViewNames(view);
+  const labelWidth = Math.min(name.width, Math.max(0, ...members.map(({ label }) => measureWidth(clean(label)))));
+  return members
+    .map(({ label, sample: { name: memberName, peerUrls, clientUrls } }) => {
       const fullName = label.startsWith(memberName) ? [] : [`name ${memberName}`];
       const facts = [...fullName, ...peerUrls.map((url) => `peer ${url}`), ...clientUrls.map((url) => `client ${url}`)];
       return peerUrls.length === 0
         ? ''
-        : wrapParagraph(facts.join(', '), `${fitText(clean(label), name.width, 'left')} `);
+        : wrapParagraph(facts.join(', '), `  ${fitText(clean(label), labelWidth, 'left')}  `);
     })
     .join('');
 }

@@ -52,6 +52,7 @@ export function createTopCommand(): Command {
     examples: [
       ['Monitor the cluster of this node; press ? for keys', 'sudo etcdoc top'],
       ['Sample every five seconds, with rates over five minutes', 'etcdoc top -d 5 -w 5m'],
+      ['Print one line for the tmux status bar', 'etcdoc top -b -n 1 -o status'],
       ['Export three samples as CSV', 'etcdoc top -b -n 3 -o csv > cp.csv'],
       ['Replay a recording', 'etcdoc top --replay night.ndjson --speed 10'],
     ],
@@ -83,7 +84,7 @@ export function createCheckCommand(): Command {
     .addOption(upgradeTo)
     .option('--backups <dir>', 'with --upgrade-to, the snapshot directory; discovered by default')
     .option('-v, --verbose', 'show all details and the result of every check')
-    .addOption(new Option('--brief', 'print at most 23 lines (the default on a terminal)').conflicts('verbose'))
+    .addOption(new Option('--brief', 'omit the details, as on a terminal: at most 23 lines').conflicts('verbose'))
     .option('--color <when>', colorChoices.join(', '), asEnum(colorChoices)('--color'), 'auto')
     .option('--replay <file>', 'check the end of a recording')
     .option('--at <time>', 'check the recording at this time', asTime('--at'));

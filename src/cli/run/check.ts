@@ -7,14 +7,19 @@ import { rttAssessmentSeconds } from '../../model/metrics/evaluate-round-trip.ts
 import type { MonitorOptions } from '../../model/monitor.ts';
 import { listDisabledChecks } from '../../model/rules/rule-sets.ts';
 import { hasConnectedPeer } from '../../model/sample/peer-link-state.ts';
+import { getBadge } from '../../model/summary/states.ts';
 import { assessCluster, type ExitCode, type FailOn, needsMoreSamples } from '../../model/summary/verdict.ts';
 import { blankView, type ClusterView, type MemberView } from '../../model/view/view.ts';
 import { formatCheckJson } from '../../report/check-json.ts';
-import { formatBriefReport, formatCheckReport, formatQuickReport } from '../../report/check-text.ts';
+import { formatBriefReport, formatCheckReport, formatTerminalReport } from '../../report/check-text.ts';
 import { colorizeReport } from '../../report/colorize.ts';
 import { formatNoSample, formatNoSampleJson } from '../../report/no-sample.ts';
-import { adjustExitCode, type ReportOptions, type ReportOrigin } from '../../report/report-options.ts';
-import type { PrintableText } from '../../text/clean.ts';
+import {
+  adjustExitCode,
+  type ReportOptions,
+  type ReportOrigin,
+  type ViewFormatter,
+} from '../../report/report-options.ts';
 import { UsageError } from '../../text/errors.ts';
 import type { ConnectionPlan } from '../options/connection-plan.ts';
 import { autoDiagnose, createConnector, readConnection } from '../options/read-connection.ts';
@@ -73,15 +78,14 @@ async function runFullCheck(context: CheckContext): Promise<ExitCode> {
   const { flags, plan } = context;
   const enrich = autoDiagnose(Math.min(2000, plan.commandTimeoutMs / 2));
   const measurement = await measureWindow(context, { extension: confirmProblems, enrich });
-  const formatText = isBrief(flags) ? formatBriefReport : formatCheckReport;
-  return printResult(context, measurement, createReporter(flags, formatText));
+  return printResult(context, measurement, createReporter(flags));
 }
 
 async function runQuickCheck(context: CheckContext): Promise<ExitCode> {
   const { flags, plan, settings } = context;
   const view = await sampleFeed(createQuickFeed(plan), { ...settings, samples: 1, timeoutMs: undefined });
   const measurement = { view, samples: view === undefined ? 0 : 1 };
-  return printResult(context, measurement, createReporter(flags, flags.brief ? formatBriefReport : formatQuickReport));
+  return printResult(context, measurement, createReporter(flags));
 }
 
 async function runCanDrain(context: CheckContext, member: string): Promise<ExitCode> {
@@ -158,7 +162,7 @@ async function measureReplay(path: string, until: number | undefined, settings: 
 }
 
 async function printResult({ flags, plan, settings }: CheckContext, { view, samples }: SampledView, report: Reporter) {
-  const { failOn, once, output, verbose } = flags;
+  const { failOn, once, output, quick, verbose } = flags;
   const from = describeOrigin(plan, flags, { view, samples });
   if (view === undefined) {
     const attempt = { at: Date.now(), windowSeconds: settings.windowSeconds, from, once };
@@ -169,13 +173,14 @@ async function printResult({ flags, plan, settings }: CheckContext, { view, samp
   const disabled = listDisabledChecks(settings.thresholds, flags.rules);
   const brief = output === 'text' && verbose !== true;
   const viewWithAdvice = disabled.has('version-advisory') ? view : addUpgradeAdvice(view, { distribution, brief });
-  return report(viewWithAdvice, { failOn, once, from, distribution, connection, disabled, verbose });
+  return report(viewWithAdvice, { failOn, once, from, distribution, connection, disabled, quick, verbose });
 }
 
-function createReporter(flags: CheckFlags, formatText: (...args: Parameters<Reporter>) => PrintableText): Reporter {
+function createReporter(flags: CheckFlags): Reporter {
   return async (view, options) => {
-    const report = (flags.output === 'json' ? formatCheckJson : formatText)(view, options);
-    await print(flags.output === 'text' && shouldUseColor(flags.color) ? colorizeReport(report) : report);
+    const report = pickFormatter(flags)(view, options);
+    const hasColor = flags.output === 'text' && shouldUseColor(flags.color);
+    await print(hasColor ? colorizeReport(report, getBadge(view).color) : report);
     return assessCluster(view, flags.failOn).exitCode;
   };
 }
@@ -198,9 +203,12 @@ function describeOrigin(
   };
 }
 
-/** A terminal gets the brief report by default, except with another rule set. */
-const isBrief = ({ brief, verbose, rules }: CheckFlags): boolean =>
-  brief === true || (process.stdout.isTTY === true && verbose !== true && rules === 'etcdoc');
+/** A terminal gets no details by default, except for the findings of another rule set. */
+function pickFormatter({ output, brief, verbose, rules }: CheckFlags): ViewFormatter {
+  if (output === 'json') return formatCheckJson;
+  if (process.stdout.isTTY !== true) return brief ? formatBriefReport : formatCheckReport;
+  return brief || (!verbose && rules === 'etcdoc') ? formatTerminalReport : formatCheckReport;
+}
 
 /** Whether every endpoint refuses the connection or the TLS handshake. Waiting would not change that. */
 const isRefusedEverywhere = ({ members, endpoints }: ClusterView): boolean =>

@@ -12,7 +12,7 @@ import { assessCluster } from '../../model/summary/verdict.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import type { SavedViewSettings } from '../../model/view/view-options.ts';
 import type { FormatId } from '../../report/format-id.ts';
-import { batchFormatters } from '../../report/formats.ts';
+import { batchFormatters, formatColoredStatus } from '../../report/formats.ts';
 import { waitAtMost } from '../../system/deadline.ts';
 import { UsageError } from '../../text/errors.ts';
 import type { Host } from '../../ui/host.ts';
@@ -24,6 +24,7 @@ import { autoDiagnose, createConnector, readConnection } from '../options/read-c
 import type { ConnectionFlags } from '../options/shared-flags.ts';
 import { printError } from '../process/standard-output.ts';
 import { runBatch } from './batch.ts';
+import { shouldUseColor } from './color.ts';
 import { createQuickFeed } from './quick-feed.ts';
 import type { RecordingSwitch } from './recording-switch.ts';
 import type { ReportFile } from './report-file.ts';
@@ -104,7 +105,7 @@ async function runMonitor(flags: TopFlags, report?: ReportFile): Promise<number>
   });
 
   async function runInBatchMode(): Promise<number> {
-    const { format, count, isSingleLine } = planBatch(flags);
+    const { format, count, isLine, isSingleLine } = planBatch(flags);
     const exitCode = await runBatch({
       session,
       monitor,
@@ -112,7 +113,7 @@ async function runMonitor(flags: TopFlags, report?: ReportFile): Promise<number>
       count,
       from: flags.at,
       // A status bar that reads a stream of lines should not start empty.
-      fromFirstSample: quick || (replay === undefined && format === batchFormatters.line && count === undefined),
+      fromFirstSample: quick || (replay === undefined && isLine && count === undefined),
       isReady: isSingleLine ? createDiskDataTest() : undefined,
     });
     // An incomplete recording is an error if `--record` requested it.
@@ -168,12 +169,16 @@ function explainDisabledActions({ allowActions }: TopFlags, { endpoints }: Conne
 }
 
 function planBatch({ quick, replay, ...flags }: TopFlags) {
-  const format = batchFormatters[flags.output ?? (quick ? 'line' : 'table')];
+  const output = flags.output ?? (quick ? 'line' : 'table');
+  const isLine = isLineFormat(output);
+  const hasColor = output === 'status' && shouldUseColor(flags.color ?? 'auto');
+  const format = hasColor ? formatColoredStatus : batchFormatters[output];
   const count = flags.count ?? (quick || !(process.stdout.isTTY || flags.batch) ? 1 : undefined);
-  const isSingleLine =
-    format === batchFormatters.line && count === 1 && flags.interval === undefined && !quick && replay === undefined;
-  return { format, count, isSingleLine };
+  const isSingleLine = isLine && count === 1 && flags.interval === undefined && !quick && replay === undefined;
+  return { format, count, isLine, isSingleLine };
 }
+
+const isLineFormat = (output: FormatId): boolean => output === 'line' || output === 'status';
 
 function pickLiveFeed(flags: TopFlags, plan: ConnectionPlan, interval: number, onScreen: boolean): OpenFeed {
   if (flags.quick) return createQuickFeed(plan);
@@ -186,7 +191,7 @@ function pickLiveFeed(flags: TopFlags, plan: ConnectionPlan, interval: number, o
 }
 
 function validateQuickFlags({ output = 'line', count = 1 }: TopFlags): void {
-  if (output !== 'line')
+  if (!isLineFormat(output))
     throw new UsageError(`--output ${output}`, '--quick prints one line', 'use etcdoc check --quick');
   if (count !== 1) throw new UsageError(`--count ${count}`, '--quick prints one line', 'remove one of the two flags');
 }

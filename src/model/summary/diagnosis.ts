@@ -36,6 +36,8 @@ export type Diagnosis = {
   readonly chart: AnyChart;
   /** Member id, or 'cluster'. */
   readonly subject: string;
+  /** The cause or finding that the evidence and the advice come from. */
+  readonly source?: Problem['source'] | undefined;
   /** The remaining problems, worst first. */
   readonly others: readonly Problem[];
   /** One sentence for each harmless activity, such as a write burst or an upgrade. */
@@ -86,9 +88,9 @@ function diagnoseProblems(view: ClusterView, state: StateDefinition, notes: read
     isAbsence && view.members.some((member) => member.id === subject && member.access === 'down');
   const down = isUnreachable(first) ? problems.filter(isUnreachable) : [];
   const others = problems.filter((other) => other !== first && !down.includes(other) && other.severity !== 'info');
-  const { why, do: steps, exports, chart, subject, headline, brief, short } = first;
+  const { why, do: steps, exports, chart, subject, source, headline, brief, short } = first;
   const dont = first.dont ?? others.find(({ id }) => id === 'planned-reboot')?.dont;
-  const diagnosis = { badge, effect, why, do: steps, exports, dont, chart, subject, others, notes };
+  const diagnosis = { badge, effect, why, do: steps, exports, dont, chart, subject, source, others, notes };
   if (state.keepsHeadline && !first.explainsState) return { ...diagnosis, headline: state.headline(view) };
   if (down.length < 2) return { ...diagnosis, headline, brief, short };
   const names = joinNames(down.map((other) => findLabelById(view.members, other.subject)));

@@ -24,6 +24,7 @@ export type Problem = Pick<
   'headline' | 'brief' | 'effect' | 'why' | 'do' | 'exports' | 'dont' | 'severity' | 'subject'
 > & {
   readonly id: CauseId | CheckId;
+  readonly source: Cause | Finding;
   readonly chart: AnyChart;
   readonly diagnostic: DiagnosticId | undefined;
   readonly isAbsence: boolean | undefined;
@@ -43,6 +44,7 @@ export function rankProblems(view: ClusterView, state: ClusterStateId | undefine
       ...cause,
       ...pickTraits(findCauseDefinition(cause), state),
       id: cause.cause,
+      source: cause,
       severity: cause.effectiveSeverity ?? cause.severity,
       short: formatShortTitle(cause, formatCauseTitle(cause)),
     }))
@@ -101,6 +103,7 @@ function toProblem(
   return {
     ...pickTraits(traits, state),
     id: check,
+    source: finding,
     severity,
     subject,
     headline: `${trimPeriod(addSubject(text))}.`,

@@ -9,7 +9,7 @@ import { hasNoLeader, hasOnlyLearners, isQuorumUnobservable } from '../view/quor
 import type { ClusterView } from '../view/view.ts';
 import { getBadge } from './states.ts';
 
-/** The cluster in one line, for status bars. Scripts read fields by position, so never move the first five. */
+/** The cluster in one line, for scripts. They read fields by position, so never change the first five. */
 export function formatStatusLine(view: ClusterView): string {
   const { quorum, leader, freshness } = view;
   const state = { ok: 'OK', lost: 'LOST', unknown: '?' }[quorum.state];

@@ -206,8 +206,8 @@ p { margin: .35em 0 }
 .warning { border-color: #946000; background: #fdf5e3 }
 .critical { border-color: #b3261e; background: #fcefee }
 .answer { margin: .6em 0 1.1em; padding: .7em .9em; border-width: 0 0 0 5px; border-style: solid; font-size: 1.3em }
-b.warning { color: #946000 }
-b.critical { color: #b3261e }
+b.warning, b.critical { color: #946000 }
+body:has(.answer.critical) b.critical { color: #b3261e }
 section { overflow-x: auto }
 table { width: 100%; border-collapse: collapse }
 th, td { padding: .3em 1.6em .3em 0; border-bottom: 1px solid #e1e5ea; text-align: left; vertical-align: top; white-space: nowrap }
@@ -226,7 +226,8 @@ text { font-size: 11.5px; fill: #566270; stroke: #fff; stroke-width: 3; paint-or
 .answers { fill: #c9dcee }
 .work { fill: #b5dcc5 }
 .leads { fill: #5b96cc }
-.away, .fail { fill: #8f1d17 }
+.away { fill: #946000 }
+.fail { fill: #8f1d17 }
 .planned { fill: #fff; stroke: #39434e }
 .cordon { fill: #f0b93a }
 .shade { fill: #f0b93a; opacity: .13 }

@@ -237,10 +237,14 @@ function formatPeriodSummary(period: Period): string {
   return `In ${formatDuration(seconds)}${missing}, ${parts.join('; ')}.`;
 }
 
-/** Returns the worst severity in the period. Unknown data loss or write availability counts as a warning. */
+/**
+ * Critical, which the page shows in red, needs evidence that clients were affected: lost writes, or an outage. Unknown
+ * data loss or write availability counts as a warning.
+ */
 function getPeriodSeverity({ timeline, data, writes }: Period): Severity {
   const worst = sortBySeverity(timeline)[0]?.severity ?? 'info';
-  if (data.kind === 'rolled-back' || worst === 'critical') return 'critical';
+  if (data.kind === 'rolled-back' || (worst === 'critical' && writes.unavailable.count > 0)) return 'critical';
+  if (worst === 'critical') return 'warning';
   return data.kind === 'intact' && writes.wasKnown && writes.unavailable.count === 0 ? worst : 'warning';
 }
 

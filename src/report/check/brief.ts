@@ -1,0 +1,195 @@
+import { type Diagnosis, getDiagnosis } from '../../model/summary/diagnosis.ts';
+import { listPendingChecks, listUnconfirmed } from '../../model/summary/unconfirmed.ts';
+import type { Finding } from '../../model/view/finding.ts';
+import type { ClusterView, MemberView } from '../../model/view/view.ts';
+import { describeWriteTarget, type WritesView } from '../../model/view/writes-view.ts';
+import { getReportWidth } from '../../text/report-width.ts';
+import { formatPerSecond, formatRatio, plural } from '../../util/format.ts';
+import { joinFirstFew } from '../../util/strings.ts';
+import { formatRfc3339 } from '../../util/time.ts';
+import { listCheckResults } from '../check-results.ts';
+import type { ReportOptions } from '../report-options.ts';
+import { formatMemberTable, statusColumns } from '../table.ts';
+import { wrapLabeled, wrapParagraph, wrapParagraphs } from '../text-layout.ts';
+import { type NumberedAdvice, numberAdvice, wrapAdviceRange } from './numbered-advice.ts';
+
+/** The start of every text report of `check`, and a record of what it says, so that the details can leave that out. */
+export type Brief = {
+  readonly text: string;
+  readonly diagnosis: Diagnosis;
+  readonly sentences: readonly string[];
+  readonly members: readonly MemberView[];
+  readonly advice: NumberedAdvice;
+  /** The number of the last step shown, or 0. */
+  readonly lastStep: number;
+};
+
+/** Items of one kind. If space runs out, a block keeps its first items. */
+type Block = {
+  /** A blank line separates groups. */
+  readonly group: number;
+  /** One for each item. Items with a higher rank are dropped first. */
+  readonly ranks: readonly number[];
+  readonly format: (count: number) => string;
+  readonly sentences?: readonly string[];
+};
+
+/** With the hint at the details and the shell prompt, this fills a 24-line terminal. */
+const maxLines = 22;
+const maxMembers = 9;
+
+/** Has the same diagnosis as the screen. */
+export function buildBrief(view: ClusterView, options: ReportOptions): Brief {
+  const diagnosis = getDiagnosis(view);
+  const { badge, headline, effect, why, dont, others, notes, goOn } = diagnosis;
+  const advice = numberAdvice(diagnosis);
+  const members = pickMembers(view);
+  const steps = createStepsBlock(advice);
+  const table = createTextBlock(3, 5, formatMembers(view, members, options));
+  const advisories = view.findings.filter(isInfoAdvisory).map(({ text }) => text);
+  const also = others.map((other) => other.headline);
+  const blocks: readonly Block[] = [
+    createListBlock(1, [0], [headline], `${badge.label}  `),
+    createListBlock(1, [0.5], [goOn?.text], `${goOn?.word.padEnd(badge.label.length)}  `),
+    createListBlock(1, [1], [effect]),
+    createTextBlock(1, 1.2, formatNotConfirmed(view)),
+    createListBlock(1, [8], notes),
+    createListBlock(2, [2, 7], why, 'why   '),
+    steps,
+    createListBlock(2, [4], [dont], "don't "),
+    table,
+    createListBlock(4, [7.5], [describeMainWriter(view.writes)], 'load  '),
+    createListBlock(4, [5.1], also, 'also  '),
+    createTextBlock(4, 5.05, formatNotChecked(view, options)),
+    {
+      ...createListBlock(4, [9], advisories),
+      format: (count) => wrapParagraph(`Advisories: ${advisories.slice(0, count).join('; ')}.`),
+    },
+    createTextBlock(4, 1.5, wrapParagraph(describeScope(view, options))),
+  ];
+  const shown = fitBlocks(blocks);
+  const countShown = (block: Block) => shown.find((entry) => entry.block === block)?.count ?? 0;
+  return {
+    text: joinBlocks(shown),
+    diagnosis,
+    sentences: shown.flatMap(({ block, count }) => block.sentences?.slice(0, count) ?? []),
+    members: countShown(table) === 0 ? [] : members,
+    advice,
+    lastStep: countShown(steps),
+  };
+}
+
+/** Informational advisories are the same in every report, so they come after the measurements. */
+export const isInfoAdvisory = ({ check, severity }: Finding): boolean =>
+  check === 'version-advisory' && severity === 'info';
+
+type ShownBlock = { readonly block: Block; readonly count: number; readonly text: string };
+
+/** Adds items in the order of their ranks while they fit. The headline stays, however narrow the terminal is. */
+function fitBlocks(blocks: readonly Block[]): readonly ShownBlock[] {
+  const items = blocks.flatMap(({ ranks }, index) => ranks.map((rank, i) => ({ index, rank, count: i + 1 })));
+  let shown = blocks.map((block) => ({ block, count: 0, text: '' }));
+  for (const { index, rank, count } of items.toSorted((a, b) => a.rank - b.rank)) {
+    const entry = shown[index];
+    if (entry?.count !== count - 1) continue;
+    const extended = shown.with(index, { ...entry, count, text: entry.block.format(count) });
+    if (rank === 0 || joinBlocks(extended).split('\n').length - 1 <= maxLines) shown = extended;
+  }
+  return shown;
+}
+
+function joinBlocks(shown: readonly ShownBlock[]): string {
+  const groups = Map.groupBy(shown, ({ block }) => block.group);
+  const texts = [...groups.values()].map((group) => group.map(({ text }) => text).join(''));
+  return texts.filter((text) => text !== '').join('\n');
+}
+
+function createTextBlock(group: number, rank: number, text: string): Block {
+  return { group, ranks: text === '' ? [] : [rank], format: () => text };
+}
+
+function createListBlock(
+  group: number,
+  [firstRank, laterRank = firstRank]: readonly [number, number?],
+  texts: readonly (string | undefined)[],
+  label = '',
+): Block {
+  const sentences = texts.flatMap((text) => text || []);
+  const ranks = sentences.map((_, i) => (i === 0 ? firstRank : laterRank));
+  return { group, ranks, sentences, format: (count) => wrapLabeled(sentences.slice(0, count), label) };
+}
+
+/** A list that stops halfway says so, because it would otherwise read as the whole fix. */
+function createStepsBlock(advice: NumberedAdvice): Block {
+  const formatRest = (count: number) =>
+    count < advice.lastImmediate ? `      and ${plural(advice.last - count, '# more step')}\n` : '';
+  return {
+    group: 2,
+    ranks: Array.from({ length: advice.lastImmediate }, (_, i) => (i === 0 ? 3 : 6)),
+    format: (count) => wrapAdviceRange(advice, 1, count, 'do    ') + formatRest(count),
+  };
+}
+
+/** In a large cluster, only the unhealthy members, if there are any. */
+function pickMembers({ members }: ClusterView): readonly MemberView[] {
+  if (members.length <= maxMembers) return members;
+  const unhealthy = members.filter(({ level }) => level !== 'ok');
+  return (unhealthy.length > 0 ? unhealthy : members).slice(0, maxMembers);
+}
+
+function formatMembers(view: ClusterView, members: readonly MemberView[], { quick }: ReportOptions): string {
+  if (members.length === 0) return '';
+  const omitted = view.members.length - members.length;
+  const table = formatMemberTable({ ...view, members }, quick ? statusColumns : undefined);
+  return omitted === 0 ? table : `${table}and ${omitted} more\n`;
+}
+
+/** Possible problems that need a longer window. */
+const formatNotConfirmed = (view: ClusterView): string =>
+  wrapParagraphs(
+    listUnconfirmed(view).map(
+      ({ text, windowSeconds }) => `Not confirmed: ${text}. Use --window ${windowSeconds} to check it.`,
+    ),
+  );
+
+/** One line for all checks that could not run. */
+function formatNotChecked(view: ClusterView, { disabled, quick }: ReportOptions): string {
+  if (view.members.every(({ access }) => access === 'down')) return '';
+  if (quick) return wrapParagraph('Not checked: latencies and rates. Run etcdoc check without --quick for these.');
+  const results = listCheckResults(view, disabled);
+  const unknown = results.flatMap(({ check, state }) => (state === 'unknown' ? check.title : []));
+  const titles = [...new Set([...listPendingChecks(view), ...unknown])];
+  const lines = [3, 2, 1].map((maxTitles) => `Not checked: ${joinFirstFew(titles, maxTitles)}.`);
+  const line = lines.find(({ length }) => length <= getReportWidth()) ?? lines.at(-1) ?? '';
+  return titles.length === 0 ? '' : wrapParagraph(line);
+}
+
+/** "Checked cluster 99aa4484c3b1f0d2 (etcd 3.6.5) at 2026-12-17T06:49:40Z.", for the reader of a ticket. */
+function describeScope(view: ClusterView, { from }: ReportOptions): string {
+  const { clusterId, members, versions, rules, at } = view;
+  const source = clusterId === undefined && members.length > 0 ? 'only the metrics of ' : '';
+  const version = versions.length === 0 ? '' : ` (etcd ${versions.join(', ')})`;
+  const ruleSet = rules === undefined ? '' : ` by the ${rules} rules`;
+  const verb = from?.recorded ? 'Replayed' : 'Checked';
+  return `${verb} ${source}${nameCluster(view)}${version}${ruleSet} at ${formatRfc3339(at)}.`;
+}
+
+function nameCluster({ clusterId, kubernetes, endpoints, members }: ClusterView): string {
+  if (clusterId !== undefined) return `cluster ${clusterId}`;
+  if (kubernetes !== undefined) return `context ${kubernetes.context}`;
+  const names = members.length > 0 ? members.map(({ label }) => label) : endpoints.map(({ endpoint }) => endpoint);
+  return joinFirstFew(names, 1) || 'no endpoint';
+}
+
+/** An idle Kubernetes cluster writes less than this. */
+const minWritesPerSecond = 10;
+
+/** For example, "52/s writes, 95% of them configmaps in ci by label-sync". Returns undefined for an idle cluster. */
+function describeMainWriter(writes: WritesView | undefined): string | undefined {
+  const [first] = writes?.writers ?? [];
+  if (writes === undefined || first === undefined) return undefined;
+  const { writesPerSecond } = writes.total;
+  if (writesPerSecond < minWritesPerSecond) return undefined;
+  const author = first.writer === undefined ? '' : ` by ${first.writer}`;
+  return `${formatPerSecond(writesPerSecond)} writes, ${formatRatio(first.share)} of them ${describeWriteTarget(first)}${author}`;
+}

@@ -1,0 +1,86 @@
+import { maxNamedEndpoints } from '../../model/checks/network/endpoints.ts';
+import { assessCluster } from '../../model/summary/verdict.ts';
+import type { ClusterView } from '../../model/view/view.ts';
+import { describeWriteTarget, type WritesView } from '../../model/view/writes-view.ts';
+import { clean } from '../../text/clean.ts';
+import { formatBytes, formatPerSecond, formatRatio } from '../../util/format.ts';
+import { formatCheckList, listCheckResults } from '../check-results.ts';
+import { formatControlPlane } from '../control-plane-report.ts';
+import { explainMissingData } from '../missing-data.ts';
+import { adjustExitCode, formatReportOrigin, type ReportOptions } from '../report-options.ts';
+import { formatEndpointErrors, formatMemberTable, formatMemberUrls, statusColumns } from '../table.ts';
+import { wrapFacts, wrapParagraph, wrapParagraphs } from '../text-layout.ts';
+import type { Brief } from './brief.ts';
+import { formatProblemDetails } from './problem-details.ts';
+
+export const detailsHint = 'Run etcdoc check -v for details.';
+
+/** What the brief report left out. For a healthy cluster that is only its notes, unless `verbose` is set. */
+export function formatCheckDetails(view: ClusterView, brief: Brief, options: ReportOptions): string {
+  const { disabled, from, quick, verbose = false } = options;
+  const { causes, findings, advisories } = formatProblemDetails(view, brief, verbose);
+  const members = view.members.filter((member) => !brief.members.includes(member));
+  const table = members.length === 0 ? '' : formatMemberTable({ ...view, members }, quick ? statusColumns : undefined);
+  const first = formatSection('MEMBERS', table) + formatSection('CAUSES', causes) + formatSection('FINDINGS', findings);
+  if (!verbose && brief.diagnosis.badge.label === 'HEALTHY' && view.rules === undefined) {
+    const notes = first + formatSection('NOT MEASURED', formatEndpointErrors(view, '  '));
+    return `${notes}${notes === '' ? '' : '\n'}${wrapParagraph(detailsHint)}`;
+  }
+  const results = listCheckResults(view, disabled);
+  const gaps = quick ? [] : explainMissingData(view, results, from?.samples, verbose);
+  return [
+    first,
+    formatSection('WRITERS', formatTopWriters(view.writes)),
+    formatSection('CLUSTER', formatRaftState(view) + formatMemberUrls(view)),
+    formatSection('CONTROL PLANE', verbose ? formatControlPlane(view) : ''),
+    formatSection('NOT MEASURED', formatUnreportedEndpoints(view) + wrapParagraphs(gaps, '  ')),
+    formatSection('ADVISORIES', advisories),
+    formatSection('CHECKS', verbose ? formatCheckList(view, results) : ''),
+    from ? `\n${formatReportOrigin(from, view, describeExitCode(view, brief, options))}` : '',
+  ].join('');
+}
+
+const formatSection = (title: string, text: string): string => (text === '' ? '' : `\n${title}\n${text}`);
+
+/** Adds the verdict of the JSON output and the metrics if the state has another name. */
+function describeExitCode(view: ClusterView, { diagnosis }: Brief, options: ReportOptions): string {
+  const { verdict, exitCode } = assessCluster(view, options.failOn);
+  const meaning = verdict.toUpperCase() === diagnosis.badge.label ? '' : ` (${verdict})`;
+  return `exit code ${adjustExitCode(exitCode, options)}${meaning}`;
+}
+
+/** Omits what is unknown. */
+function formatRaftState({ clusterId, quorum, term, revision, freshness }: ClusterView): string {
+  const facts = [
+    clusterId !== undefined && quorum.voters > 0 && `quorum needs ${quorum.needed} of ${quorum.voters}`,
+    term !== undefined && `term ${term}`,
+    revision !== undefined && `revision ${revision}`,
+  ].filter((fact) => fact !== false);
+  if (facts.length === 0) return '';
+  return wrapFacts(freshness.state === 'stale' ? [...facts, 'data stale'] : facts, '  ');
+}
+
+/** Omits the endpoints that a finding already reports. */
+function formatUnreportedEndpoints(view: ClusterView): string {
+  const isListed = view.members.length === 0 && view.findings.some(({ check }) => check === 'endpoint-down');
+  const endpoints = isListed ? view.endpoints.slice(maxNamedEndpoints) : view.endpoints;
+  return formatEndpointErrors({ ...view, endpoints }, '  ');
+}
+
+const maxWriters = 5;
+
+/** One line per top writer, such as "  50/s   95%   15M/min  label-sync: configmaps in ci". */
+function formatTopWriters(writes: WritesView | undefined): string {
+  if (writes === undefined) return '';
+  const lines = writes.writers.slice(0, maxWriters).map((writer) => {
+    const { writesPerSecond, bytesPerSecond, share } = writer;
+    const stats = [
+      formatPerSecond(writesPerSecond).padStart(7),
+      formatRatio(share).padStart(6),
+      `${formatBytes(bytesPerSecond * 60).padStart(6)}/min`,
+    ];
+    const author = clean(writer.writer ?? '-');
+    return `  ${stats.join(' ')}  ${author}: ${clean(describeWriteTarget(writer))}\n`;
+  });
+  return lines.join('') + (writes.problem === undefined ? '' : wrapParagraph(writes.problem, '  '));
+}

@@ -1,0 +1,53 @@
+import { insertExportsStep } from '../../model/commands/etcdctl.ts';
+import { numberSteps, type StepPart } from '../../model/core/number-steps.ts';
+import { formatStep, mapStep, prefixStep, type Step, toShortStep } from '../../model/core/step.ts';
+import type { Diagnosis } from '../../model/summary/diagnosis.ts';
+import { clean } from '../../text/clean.ts';
+import { getReportWidth } from '../../text/report-width.ts';
+import { layOutStep } from '../../text/step-lines.ts';
+import { wrapSteps } from '../text-layout.ts';
+
+/** The steps for the main problem as one list, which the brief report starts and the details continue. */
+export type NumberedAdvice = {
+  readonly steps: readonly Step[];
+  /** One for each of `steps`. Several can share a number. */
+  readonly parts: readonly StepPart[];
+  /** The last number of the immediate steps, and of all steps. */
+  readonly lastImmediate: number;
+  readonly last: number;
+};
+
+export function numberAdvice({ do: advice, exports, source }: Diagnosis): NumberedAdvice {
+  const immediate = insertExportsStep(advice, exports).steps.map(toShortStep);
+  const known = new Set(advice.map(formatStep));
+  const all = source !== undefined && 'cause' in source ? source.next : [];
+  const further = all.filter((step) => !known.has(formatStep(step)) && !isManual(step));
+  const steps = [...immediate, ...further];
+  const parts = numberSteps(steps.map((step) => mapStep(step, clean, clean)));
+  return { steps, parts, lastImmediate: parts[immediate.length - 1]?.number ?? 0, last: parts.at(-1)?.number ?? 0 };
+}
+
+const isManual = (step: Step): boolean => typeof step === 'object' && step.role === 'manual';
+
+/** Wraps the steps with the numbers `first` to `last`, in the layout of `wrapSteps`. */
+export function wrapAdviceRange({ parts }: NumberedAdvice, first: number, last: number, label: string): string {
+  return parts
+    .filter(({ number }) => number >= first && number <= last)
+    .map((part, i) => ({ ...part, label: (i === 0 ? label : ' '.repeat(label.length)) + part.label }))
+    .flatMap((part) => layOutStep(part, getReportWidth()))
+    .map(({ prefix, text, comment }) => `${prefix}${text}${comment}\n`)
+    .join('');
+}
+
+/** Wraps the equivalents without etcdoc, each with the number of the step that it replaces. */
+export function wrapManualAdvice({ steps, parts, last }: NumberedAdvice, indent: string): string {
+  const texts = steps.map((step, index) => {
+    if (typeof step === 'string' || step.byHand === undefined) return '';
+    const heading = last === 1 ? 'by hand' : `step ${parts[index]?.number} by hand`;
+    return wrapSteps(
+      step.byHand.map((manual) => ({ ...prefixStep(heading, manual, ', '), role: 'manual' })),
+      indent,
+    );
+  });
+  return texts.join('');
+}

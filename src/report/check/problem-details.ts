@@ -1,0 +1,133 @@
+import { getAlertDelay } from '../../model/alerts/alert-delay.ts';
+import { formatCauseTitle } from '../../model/causes/causes.ts';
+import { findCheck } from '../../model/checks/custom-thresholds.ts';
+import { trimPeriod } from '../../model/core/message.ts';
+import { severityLabels } from '../../model/core/severity.ts';
+import { formatStep, isPresent, type Optional, type Step } from '../../model/core/step.ts';
+import { describeAlertDelay } from '../../model/summary/problems.ts';
+import { type Cause, isExplained } from '../../model/view/cause.ts';
+import type { Finding } from '../../model/view/finding.ts';
+import type { ClusterView } from '../../model/view/view.ts';
+import { wrapLabeled, wrapParagraph, wrapSteps } from '../text-layout.ts';
+import { type Brief, isInfoAdvisory } from './brief.ts';
+import { wrapAdviceRange, wrapManualAdvice } from './numbered-advice.ts';
+
+type ProblemDetails = Readonly<Record<'causes' | 'findings' | 'advisories', string>>;
+
+type DetailsContext = {
+  readonly view: ClusterView;
+  readonly brief: Brief;
+  readonly verbose: boolean;
+  /** The sentences that the report has printed so far, as `toKey` returns them. */
+  readonly printed: string[];
+  /** The lists of steps that it has printed so far. */
+  readonly printedSteps: Set<string>;
+};
+
+const indent = ' '.repeat('  CRIT '.length);
+const toLabel = (name: string): string => indent + name.padEnd(6);
+
+/** Lists every cause and finding with its id, and with the evidence and steps that the report has not printed yet. */
+export function formatProblemDetails(view: ClusterView, brief: Brief, verbose: boolean): ProblemDetails {
+  const context = { view, brief, verbose, printed: brief.sentences.map(toKey), printedSteps: new Set<string>() };
+  const { source } = brief.diagnosis;
+  // The main cause comes first, so that its steps follow those of the brief report.
+  const causes = view.causes.toSorted((a, b) => Number(b === source) - Number(a === source));
+  const findings = view.findings.filter((finding) => verbose || !causes.some((cause) => isEvidenceOf(cause, finding)));
+  return {
+    causes: causes.map((cause) => formatCause(cause, context)).join(''),
+    findings: formatFindings(
+      findings.filter((finding) => !isInfoAdvisory(finding)),
+      context,
+    ),
+    advisories: formatFindings(findings.filter(isInfoAdvisory), context),
+  };
+}
+
+/** A cause's evidence restates the findings that point to it, so their ids are enough. */
+const isEvidenceOf = (cause: Cause, finding: Finding): boolean =>
+  cause.because.includes(finding.check) && isExplained(finding, [cause]);
+
+/** Ignores the capital letter and the period that a text gets as a sentence. The blanks mark its word boundaries. */
+const toKey = (text: string): string => ` ${trimPeriod(text).toLowerCase()} `;
+
+/** Returns the texts that the report does not contain yet, and notes them as printed. */
+function takeNew(texts: readonly Optional<string>[], { printed }: DetailsContext): string[] {
+  return texts.filter(isPresent).filter((text) => {
+    const key = toKey(text);
+    if (text === '' || printed.some((other) => other.includes(key))) return false;
+    printed.push(key);
+    return true;
+  });
+}
+
+/** Omits a list of steps only as a whole, because a step can depend on those before it. */
+function formatNewSteps(steps: readonly Step[], { printedSteps }: DetailsContext): string {
+  const key = steps.map(formatStep).join('\n');
+  if (printedSteps.has(key)) return '';
+  printedSteps.add(key);
+  return wrapSteps(steps, toLabel('do'));
+}
+
+/** Continues the steps of the brief report. */
+function formatRemainingSteps(steps: readonly Step[], { brief: { advice, lastStep }, printedSteps }: DetailsContext) {
+  printedSteps.add(steps.map(formatStep).join('\n'));
+  return wrapAdviceRange(advice, lastStep + 1, advice.last, toLabel('do')) + wrapManualAdvice(advice, toLabel(''));
+}
+
+function formatCause(cause: Cause, context: DetailsContext): string {
+  const { diagnosis } = context.brief;
+  const isMain = cause === diagnosis.source;
+  const title = `${cause.subject === 'cluster' ? '' : `${cause.subjectName}: `}${formatCauseTitle(cause)}`;
+  const [headline] = takeNew([cause.headline], context);
+  // The brief report has the impact on the whole cluster, which a lesser cause's effect could contradict.
+  const effect = diagnosis.badge.color === 'red' && !isMain ? [] : takeNew([cause.effect], context);
+  const heading = headline === undefined ? title : trimPeriod([headline, ...effect].join(' '));
+  const checks = new Set(cause.explains.filter((finding) => isEvidenceOf(cause, finding)).map(({ check }) => check));
+  const evidence = [...(headline === undefined ? effect : []), ...takeNew([...cause.evidence, cause.against], context)];
+  return [
+    wrapParagraph(`${heading} [${cause.cause}, ${cause.confidence} confidence]`, formatSeverity(cause)),
+    context.verbose || checks.size === 0 ? '' : wrapParagraph(`[${[...checks].join('] [')}]`, toLabel('from')),
+    wrapLabeled(evidence, toLabel('why')),
+    isMain ? formatRemainingSteps(cause.next, context) : formatNewSteps(cause.next, context),
+    wrapLabeled(takeNew([cause.dont], context), toLabel("don't")),
+  ].join('');
+}
+
+const formatSeverity = ({ severity }: Cause | Finding): string => `  ${severityLabels[severity].padEnd(4)} `;
+
+/** Findings that differ only in the member share their lines. */
+function formatFindings(findings: readonly Finding[], context: DetailsContext): string {
+  const groups = [...Map.groupBy(findings, ({ check, severity, text }) => `${check} ${severity} ${text}`).values()];
+  return groups.map((group, index) => formatFindingGroup(group, groups[index + 1]?.[0], context)).join('');
+}
+
+function formatFindingGroup(group: readonly Finding[], next: Finding | undefined, context: DetailsContext): string {
+  const { view, brief, verbose, printed } = context;
+  const [first] = group;
+  if (first === undefined) return '';
+  const isMain = group.some((finding) => finding === brief.diagnosis.source);
+  const names = group.map(({ subjectName }) => subjectName).join(', ');
+  const subject = first.subject === 'cluster' ? '' : `${first.subjectName}: `;
+  const isPrinted = printed.some((other) => other.includes(toKey(subject + first.text)));
+  const text = isPrinted ? (findCheck(first.check)?.title ?? first.check) : first.text;
+  const delay = isMain ? undefined : getAlertDelay(first, view);
+  const evidence = isMain ? brief.diagnosis.why : (first.unexplained?.evidence ?? []);
+  const steps = [first.unexplained?.step, first.remedy !== '' && first.remedy].filter(isPresent);
+  const hasOwnSteps = !isExplained(first, view.causes) && !isSetupAdvice(first, context);
+  const hasSource = verbose && first.source !== '' && !(next?.check === first.check && next.source === first.source);
+  return [
+    wrapParagraph(
+      `${names}: ${text}${delay ? `; ${describeAlertDelay(delay)}` : ''} [${first.check}]`,
+      formatSeverity(first),
+    ),
+    wrapLabeled(takeNew(evidence, context), toLabel('why')),
+    isMain ? formatRemainingSteps(steps, context) : '',
+    hasOwnSteps ? formatNewSteps(steps, context) : '',
+    hasSource ? wrapParagraph(first.source, `${indent}source: `) : '',
+  ].join('');
+}
+
+/** Unexposed metrics are the default on RKE2 and K3s, so a healthy report only mentions them. */
+const isSetupAdvice = ({ check }: Finding, { brief, verbose }: DetailsContext): boolean =>
+  check === 'metrics-unavailable' && !verbose && brief.diagnosis.badge.label === 'HEALTHY';
