@@ -50,16 +50,12 @@ export type ReportOrigin = {
 };
 
 /** Formats the last line of a text report. */
-export function formatReportOrigin(
-  from: ReportOrigin,
-  { windowSeconds }: { readonly windowSeconds: number },
-  result?: string,
-): string {
+export function formatReportOrigin(from: ReportOrigin, { windowSeconds }: { readonly windowSeconds: number }): string {
   const source = `${from.recorded ? 'recording' : 'asked'} ${from.asked.join(', ')}`;
   const origin = from.origin === undefined ? '' : ` (${from.origin})`;
   const samples = plural(from.samples, '# sample');
   const rules = from.rules === 'etcdoc' ? '' : `, rules ${from.rules}`;
   return wrapParagraph(
-    `etcdoc ${from.etcdoc} on ${from.host}: ${source}${origin}, ${samples}, window ${windowSeconds} s${rules}${result === undefined ? '' : `, ${result}`}`,
+    `etcdoc ${from.etcdoc} on ${from.host}: ${source}${origin}, ${samples}, window ${windowSeconds} s${rules}`,
   );
 }

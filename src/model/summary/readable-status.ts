@@ -47,6 +47,7 @@ function describeAbsence(view: ClusterView, member: MemberView): string {
   if (isRebooting(view, member)) return 'rebooting';
   const { kind } = member.state;
   if (kind === 'hung') return 'not responding';
+  if (kind === 'down' && member.sample.statusError?.code !== 'port-closed') return 'unreachable';
   return kind === 'never-started' ? 'never started' : kind;
 }
 

@@ -23,7 +23,7 @@ export function formatCheckDetails(view: ClusterView, brief: Brief, options: Rep
   const table = members.length === 0 ? '' : formatMemberTable({ ...view, members }, quick ? statusColumns : undefined);
   const first = formatSection('MEMBERS', table) + formatSection('CAUSES', causes) + formatSection('FINDINGS', findings);
   if (!verbose && brief.diagnosis.badge.label === 'HEALTHY' && view.rules === undefined) {
-    const notes = first + formatSection('NOT MEASURED', formatEndpointErrors(view, '  '));
+    const notes = first + formatSection('NOT MEASURED', formatEndpointErrors(view, bullet));
     return `${notes}${notes === '' ? '' : '\n'}${wrapParagraph(detailsHint)}`;
   }
   const results = listCheckResults(view, disabled);
@@ -33,20 +33,22 @@ export function formatCheckDetails(view: ClusterView, brief: Brief, options: Rep
     formatSection('WRITERS', formatTopWriters(view.writes)),
     formatSection('CLUSTER', formatRaftState(view) + formatMemberUrls(view)),
     formatSection('CONTROL PLANE', verbose ? formatControlPlane(view) : ''),
-    formatSection('NOT MEASURED', formatUnreportedEndpoints(view) + wrapParagraphs(gaps, '  ')),
+    formatSection('NOT MEASURED', formatUnreportedEndpoints(view) + wrapParagraphs(gaps, bullet)),
     formatSection('ADVISORIES', advisories),
     formatSection('CHECKS', verbose ? formatCheckList(view, results) : ''),
-    from ? `\n${formatReportOrigin(from, view, describeExitCode(view, brief, options))}` : '',
+    from ? `\n${formatExitCode(view, brief, options)}${formatReportOrigin(from, view)}` : '',
   ].join('');
 }
 
+const bullet = '  - ';
+
 const formatSection = (title: string, text: string): string => (text === '' ? '' : `\n${title}\n${text}`);
 
-/** Adds the verdict of the JSON output and the metrics if the state has another name. */
-function describeExitCode(view: ClusterView, { diagnosis }: Brief, options: ReportOptions): string {
+/** States such as AT RISK and NO WRITES are kinds of unhealthy, which the reader cannot tell from their names. */
+function formatExitCode(view: ClusterView, { diagnosis }: Brief, options: ReportOptions): string {
   const { verdict, exitCode } = assessCluster(view, options.failOn);
-  const meaning = verdict.toUpperCase() === diagnosis.badge.label ? '' : ` (${verdict})`;
-  return `exit code ${adjustExitCode(exitCode, options)}${meaning}`;
+  const meaning = verdict === 'unhealthy' && diagnosis.badge.label !== 'UNHEALTHY' ? ' (unhealthy)' : '';
+  return `Exit code ${adjustExitCode(exitCode, options)}${meaning}.\n`;
 }
 
 /** Omits what is unknown. */
@@ -64,7 +66,7 @@ function formatRaftState({ clusterId, quorum, term, revision, freshness }: Clust
 function formatUnreportedEndpoints(view: ClusterView): string {
   const isListed = view.members.length === 0 && view.findings.some(({ check }) => check === 'endpoint-down');
   const endpoints = isListed ? view.endpoints.slice(maxNamedEndpoints) : view.endpoints;
-  return formatEndpointErrors({ ...view, endpoints }, '  ');
+  return formatEndpointErrors({ ...view, endpoints }, bullet);
 }
 
 const maxWriters = 5;

@@ -40,14 +40,11 @@ export function wrapAdviceRange({ parts }: NumberedAdvice, first: number, last: 
 }
 
 /** Wraps the equivalents without etcdoc, each with the number of the step that it replaces. */
-export function wrapManualAdvice({ steps, parts, last }: NumberedAdvice, indent: string): string {
-  const texts = steps.map((step, index) => {
-    if (typeof step === 'string' || step.byHand === undefined) return '';
+export function wrapManualAdvice({ steps, parts, last }: NumberedAdvice, label: string): string {
+  const manual = steps.flatMap((step, index) => {
+    if (typeof step === 'string') return [];
     const heading = last === 1 ? 'by hand' : `step ${parts[index]?.number} by hand`;
-    return wrapSteps(
-      step.byHand.map((manual) => ({ ...prefixStep(heading, manual, ', '), role: 'manual' })),
-      indent,
-    );
+    return (step.byHand ?? []).map((other): Step => ({ ...prefixStep(heading, other, ', '), role: 'manual' }));
   });
-  return texts.join('');
+  return wrapSteps(manual, label);
 }

@@ -1,11 +1,12 @@
 import { getAlertDelay } from '../../model/alerts/alert-delay.ts';
-import { formatCauseTitle } from '../../model/causes/causes.ts';
+import { findCauseDefinition, formatCauseTitle } from '../../model/causes/causes.ts';
 import { findCheck } from '../../model/checks/custom-thresholds.ts';
 import { trimPeriod } from '../../model/core/message.ts';
-import { severityLabels } from '../../model/core/severity.ts';
+import { compareSeverity, type Severity, severityLabels } from '../../model/core/severity.ts';
 import { formatStep, isPresent, type Optional, type Step } from '../../model/core/step.ts';
 import { describeAlertDelay } from '../../model/summary/problems.ts';
-import { type Cause, isExplained } from '../../model/view/cause.ts';
+import { findClusterState } from '../../model/summary/states.ts';
+import type { Cause } from '../../model/view/cause.ts';
 import type { Finding } from '../../model/view/finding.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { wrapLabeled, wrapParagraph, wrapSteps } from '../text-layout.ts';
@@ -44,21 +45,39 @@ export function formatProblemDetails(view: ClusterView, brief: Brief, verbose: b
   };
 }
 
-/** A cause's evidence restates the findings that point to it, so their ids are enough. */
-const isEvidenceOf = (cause: Cause, finding: Finding): boolean =>
-  cause.because.includes(finding.check) && isExplained(finding, [cause]);
+/** A suspected restart is as severe as its findings here, as it is in the headline. */
+const getSeverity = (cause: Cause): Severity => cause.effectiveSeverity ?? cause.severity;
+
+const isExplainedBy = (cause: Cause, finding: Finding): boolean =>
+  cause.explains.includes(finding) && compareSeverity(getSeverity(cause), finding.severity) <= 0;
+
+/** A cause's evidence restates the findings that point to it, and the members that it misses, so ids are enough. */
+function isEvidenceOf(cause: Cause, finding: Finding): boolean {
+  if (!isExplainedBy(cause, finding)) return false;
+  if (cause.because.includes(finding.check)) return true;
+  return findCauseDefinition(cause)?.reportsDowntime === true && findCheck(finding.check)?.reportsDowntime === true;
+}
+
+/** The impact line of the brief report already says that one more failure stops writes. */
+const isStatedAsImpact = ({ check }: Finding, view: ClusterView): boolean =>
+  check === 'quorum-margin' && findClusterState(view)?.id === 'no-tolerance';
 
 /** Ignores the capital letter and the period that a text gets as a sentence. The blanks mark its word boundaries. */
 const toKey = (text: string): string => ` ${trimPeriod(text).toLowerCase()} `;
 
 /** Returns the texts that the report does not contain yet, and notes them as printed. */
-function takeNew(texts: readonly Optional<string>[], { printed }: DetailsContext): string[] {
+function takeNew(texts: readonly Optional<string>[], { printed }: Pick<DetailsContext, 'printed'>): string[] {
   return texts.filter(isPresent).filter((text) => {
     const key = toKey(text);
     if (text === '' || printed.some((other) => other.includes(key))) return false;
     printed.push(key);
     return true;
   });
+}
+
+/** Evidence often omits its subject, so the same words under another problem are another fact. */
+function takeNewEvidence(texts: readonly Optional<string>[], isMain: boolean, context: DetailsContext): string[] {
+  return takeNew(texts, isMain ? context : { printed: [] });
 }
 
 /** Omits a list of steps only as a whole, because a step can depend on those before it. */
@@ -72,7 +91,8 @@ function formatNewSteps(steps: readonly Step[], { printedSteps }: DetailsContext
 /** Continues the steps of the brief report. */
 function formatRemainingSteps(steps: readonly Step[], { brief: { advice, lastStep }, printedSteps }: DetailsContext) {
   printedSteps.add(steps.map(formatStep).join('\n'));
-  return wrapAdviceRange(advice, lastStep + 1, advice.last, toLabel('do')) + wrapManualAdvice(advice, toLabel(''));
+  const remaining = wrapAdviceRange(advice, lastStep + 1, advice.last, toLabel('do'));
+  return remaining + wrapManualAdvice(advice, toLabel(remaining === '' ? 'do' : ''));
 }
 
 function formatCause(cause: Cause, context: DetailsContext): string {
@@ -84,9 +104,12 @@ function formatCause(cause: Cause, context: DetailsContext): string {
   const effect = diagnosis.badge.color === 'red' && !isMain ? [] : takeNew([cause.effect], context);
   const heading = headline === undefined ? title : trimPeriod([headline, ...effect].join(' '));
   const checks = new Set(cause.explains.filter((finding) => isEvidenceOf(cause, finding)).map(({ check }) => check));
-  const evidence = [...(headline === undefined ? effect : []), ...takeNew([...cause.evidence, cause.against], context)];
+  const evidence = [
+    ...(headline === undefined ? effect : []),
+    ...takeNewEvidence([...cause.evidence, cause.against], isMain, context),
+  ];
   return [
-    wrapParagraph(`${heading} [${cause.cause}, ${cause.confidence} confidence]`, formatSeverity(cause)),
+    wrapParagraph(`${heading} [${cause.cause}, ${cause.confidence} confidence]`, formatSeverity(getSeverity(cause))),
     context.verbose || checks.size === 0 ? '' : wrapParagraph(`[${[...checks].join('] [')}]`, toLabel('from')),
     wrapLabeled(evidence, toLabel('why')),
     isMain ? formatRemainingSteps(cause.next, context) : formatNewSteps(cause.next, context),
@@ -94,7 +117,7 @@ function formatCause(cause: Cause, context: DetailsContext): string {
   ].join('');
 }
 
-const formatSeverity = ({ severity }: Cause | Finding): string => `  ${severityLabels[severity].padEnd(4)} `;
+const formatSeverity = (severity: Severity): string => `  ${severityLabels[severity].padEnd(4)} `;
 
 /** Findings that differ only in the member share their lines. */
 function formatFindings(findings: readonly Finding[], context: DetailsContext): string {
@@ -107,21 +130,22 @@ function formatFindingGroup(group: readonly Finding[], next: Finding | undefined
   const [first] = group;
   if (first === undefined) return '';
   const isMain = group.some((finding) => finding === brief.diagnosis.source);
-  const names = group.map(({ subjectName }) => subjectName).join(', ');
   const subject = first.subject === 'cluster' ? '' : `${first.subjectName}: `;
-  const isPrinted = printed.some((other) => other.includes(toKey(subject + first.text)));
+  const isPrinted =
+    isStatedAsImpact(first, view) || printed.some((other) => other.includes(toKey(subject + first.text)));
   const text = isPrinted ? (findCheck(first.check)?.title ?? first.check) : first.text;
+  const names = isPrinted && subject === '' ? '' : `${group.map(({ subjectName }) => subjectName).join(', ')}: `;
   const delay = isMain ? undefined : getAlertDelay(first, view);
   const evidence = isMain ? brief.diagnosis.why : (first.unexplained?.evidence ?? []);
   const steps = [first.unexplained?.step, first.remedy !== '' && first.remedy].filter(isPresent);
-  const hasOwnSteps = !isExplained(first, view.causes) && !isSetupAdvice(first, context);
+  const hasOwnSteps = !view.causes.some((cause) => isExplainedBy(cause, first)) && !isSetupAdvice(first, context);
   const hasSource = verbose && first.source !== '' && !(next?.check === first.check && next.source === first.source);
   return [
     wrapParagraph(
-      `${names}: ${text}${delay ? `; ${describeAlertDelay(delay)}` : ''} [${first.check}]`,
-      formatSeverity(first),
+      `${names}${text}${delay ? `; ${describeAlertDelay(delay)}` : ''} [${first.check}]`,
+      formatSeverity(first.severity),
     ),
-    wrapLabeled(takeNew(evidence, context), toLabel('why')),
+    wrapLabeled(takeNewEvidence(evidence, isMain, context), toLabel('why')),
     isMain ? formatRemainingSteps(steps, context) : '',
     hasOwnSteps ? formatNewSteps(steps, context) : '',
     hasSource ? wrapParagraph(first.source, `${indent}source: `) : '',
