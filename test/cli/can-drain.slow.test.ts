@@ -97,7 +97,7 @@ test('check prints the cause first', async () => {
     '--at',
     new Date((await lostAt()) + 12_000).toISOString(),
   ]);
-  expect(stdout.indexOf('quorum lost: ')).toBeGreaterThan(0);
+  expect(stdout.indexOf('[quorum-lost]')).toBeGreaterThan(0);
   expect(stdout.indexOf('CAUSES')).toBeLessThan(stdout.indexOf('FINDINGS'));
 });
 

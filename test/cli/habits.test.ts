@@ -39,7 +39,8 @@ describe('the check report', () => {
     expect(linesOf(brief).length).toBeLessThanOrEqual(24);
     expect(linesOf(full).length).toBeGreaterThan(24);
     expect(brief.stdout).toMatch(/^MEMBER /m);
-    expect(brief.stdout).toMatch(/^do +Start etcd on cp-1 or cp-2 to restore quorum$/m);
+    expect(brief.stdout).toMatch(/^do +1\. Start etcd on cp-1 or cp-2 to restore quorum$/m);
+    expect(full.stdout.slice(0, brief.stdout.length)).toBe(brief.stdout);
   });
 });
 

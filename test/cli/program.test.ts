@@ -161,7 +161,7 @@ describe('check', () => {
 
   test('reports member addresses and what is known about their release', async () => {
     const { stdout } = await runProgram(['check', '-v', '--replay', recording]);
-    expect(stdout).toMatch(/\nMEMBERS\n.*\nADDRESSES\n\S+ +peer http.*\nADVISORIES\n/s);
+    expect(stdout).toMatch(/\nMEMBER .*\nCLUSTER\n.*\n +\S+ +peer http.*\nADVISORIES\n/s);
     expect(stdout).not.toContain('FINDINGS');
     const { members } = JSON.parse((await runProgram(['check', '--replay', recording, '-o', 'json'])).stdout);
     expect(stdout).toContain(`peer ${members[0].peerUrls[0]}, client ${members[0].clientUrls[0]}`);
@@ -170,7 +170,7 @@ describe('check', () => {
   test('exits with 3 and a reason if no member is reachable', async () => {
     const { code, stdout } = await runProgram(['check', '--window', '0.5', ...nowhere]);
     expect(code).toBe(3);
-    expect(stdout).toMatch(/^UNKNOWN/);
+    expect(stdout).toMatch(/^NO ANSWER/);
     expect(stdout).toContain('http://127.0.0.1:1');
     const json = await runProgram(['check', '--window', '0.5', '-o', 'json'], {
       env: { ETCDCTL_ENDPOINTS: '127.0.0.1:1' },

@@ -93,7 +93,7 @@ describe('on a node', () => {
     await patiently(async () => {
       const { text } = await checkText(...onNode(), '--no-kubeconfig', '--daemon-port', '0', '--config', config);
       expect(text).toMatch(
-        /^HEALTHY.* INFO cp-1, cp-2, cp-3: no metrics: not exposed to this host \[metrics-unavailable\] (?!do:)/,
+        /^HEALTHY.* INFO cp-1, cp-2, cp-3: no metrics: not exposed to this host \[metrics-unavailable\] (?!do )/,
       );
       expect(text).not.toMatch(/refused|0a1b2c3d/);
     });

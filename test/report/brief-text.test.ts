@@ -1,24 +1,24 @@
 import { describe, expect, test } from 'vitest';
 import type { ClusterView } from '../../src/model/view/view.ts';
-import { formatBriefReport } from '../../src/report/check-text.ts';
+import { formatTerminalReport } from '../../src/report/check-text.ts';
 import { measureWidth } from '../../src/text/width.ts';
 import { clusterView, memberView } from '../model/views.ts';
 import { playTo } from '../ui/replay/replay.ts';
 import { scenarios } from '../ui/scenarios.ts';
 
-const linesOf = (view: ClusterView) => formatBriefReport(view, { failOn: 'critical' }).split('\n').slice(0, -1);
+const linesOf = (view: ClusterView) => formatTerminalReport(view, { failOn: 'critical' }).split('\n').slice(0, -1);
 
 /** The sentence, `do` and its first command, `don't`, and a line of each member: what has to be there of a real fault. */
 describe('a real fault fits on a terminal of 24 lines with the prompt', () => {
   test.each([
-    ['slow-disk', 34, /^DEGRADED {2}cp-2 has a slow disk\.$/, 'do    On cp-2:'],
-    ['member-killed', 16, /^AT RISK {2}cp-1 is unreachable/, 'do    Start etcd on cp-1'],
-    ['quorum-lost-and-regained', 18, /^NO WRITES {2}Quorum is lost/, 'do    Start etcd on cp-1 or cp-2'],
-    ['nospace', 14, /^NO WRITES {2}The database is full/, 'do    Delete unneeded keys'],
+    ['slow-disk', 34, /^DEGRADED {2}cp-2 has a slow disk\.$/, 'etcdoc diagnose disk'],
+    ['member-killed', 16, /^AT RISK {2}cp-1 is unreachable/, 'do    1. Start etcd on cp-1'],
+    ['quorum-lost-and-regained', 18, /^NO WRITES {2}Quorum is lost/, 'do    1. Start etcd on cp-1 or cp-2'],
+    ['nospace', 14, /^NO WRITES {2}The database is full/, 'do    1. Delete unneeded keys'],
   ])('%s', async (recording, seconds, sentence, step) => {
     const lines = linesOf((await playTo(recording, seconds)).latest ?? clusterView([]));
     expect(lines[0]).toMatch(sentence);
-    expect(lines.some((line) => line.startsWith(step))).toBe(true);
+    expect(lines.some((line) => line.trimStart().startsWith(step))).toBe(true);
     expect(lines.some((line) => line.startsWith("don't "))).toBe(true);
     expect(lines.filter((line) => /^cp-\d /.test(line))).toHaveLength(3);
     expect(lines.at(-1)).toBe('Run etcdoc check -v for details.');
@@ -30,7 +30,7 @@ describe('a real fault fits on a terminal of 24 lines with the prompt', () => {
 test('shell setup precedes the first command that needs it', async () => {
   const reach = { envFlags: '--cacert /etc/etcd/pki/ca.crt --cert /etc/etcd/client.crt' };
   const text = linesOf((await playTo('nospace', 14, 30, {}, reach)).latest ?? clusterView([])).join('\n');
-  expect(text).toMatch(/^do {4}(1\. )?Delete [\s\S]*\n +eval [\s\S]*\n +etcdoc diagnose keyspace /m);
+  expect(text).toMatch(/^do {4}1\. Delete .*\n +2\. .*\n +eval [\s\S]*\n +etcdoc diagnose keyspace /m);
 });
 
 test.each(Object.entries(scenarios))('%s starts with the headline and fits on the screen', (_, view) => {

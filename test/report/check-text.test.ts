@@ -22,9 +22,9 @@ const answering = (metrics: boolean, status: boolean) =>
 describe('the report', () => {
   test('starts with the verdict and lists the worst findings first', () => {
     const report = text(troubledView(), { from });
-    expect(report).toMatch(/^UNHEALTHY: 1 critical, 2 warning, 0 info\n/);
-    expect(sections(report)).toEqual(['MEMBERS', 'CAUSES', 'FINDINGS', 'ADDRESSES', 'NOT MEASURED']);
-    expect(report.indexOf('CRIT c is hung')).toBeLessThan(report.indexOf('WARN b'));
+    expect(report).toMatch(/^AT RISK {2}c is not responding/);
+    expect(sections(report)).toEqual(['CAUSES', 'FINDINGS', 'CLUSTER', 'NOT MEASURED']);
+    expect(report).toMatch(/^CAUSES\n {2}CRIT c: .*^ {2}WARN b/ms);
   });
 
   test('ends with the host, endpoints, sample count and window', () => {
@@ -106,8 +106,7 @@ describe('an unmeasured check does not pass', () => {
     const view = { ...answering(true, false), clusterId: undefined };
     expect(state(view, 'alarm-nospace')).toBe('unknown');
     const report = text(view);
-    expect(report).toMatch(/ \(metrics only\):/);
-    expect(report).toContain('member list unknown');
+    expect(report).toMatch(/^Checked only the metrics of a /m);
     expect(report).toContain('The API');
     const { cluster } = JSON.parse(formatCheckJson(view, { failOn: 'critical' }));
     expect(cluster).toMatchObject({ members: 1, voters: null, quorum: null, canLose: null });
@@ -115,7 +114,7 @@ describe('an unmeasured check does not pass', () => {
 
   test('with no responding member', () => {
     const report = text(answering(false, false));
-    expect(report).toMatch(/^UNKNOWN: all members are unreachable, so quorum cannot be confirmed\n/);
+    expect(report).toMatch(/^NO ANSWER {2}The only member is unreachable\.\n/);
     const passed = listCheckResults(answering(false, false)).filter(
       ({ state }) => state === 'pass' || state === 'part',
     );
@@ -124,14 +123,14 @@ describe('an unmeasured check does not pass', () => {
 
   test('with no known member or endpoint responding, giving each reason once', () => {
     const known = text(createMonitor({ windowSeconds: 60 }).push(threeAt(0, { a: 'down', b: 'down', c: 'down' })));
-    expect(known.replace(/\s+/g, ' ')).toContain('quorum unknown, leader unknown');
+    expect(known).toContain('The state of etcd is unknown.');
     expect(known).not.toContain('The API');
     const error = { kind: 'refused', text: 'connection refused' } as const;
     const endpoints = ['https://a:2379', 'https://b:2379'].map((endpoint) => ({ endpoint, error }));
     const sample = { ...sampleOf({ seconds: 0, members: {}, endpoints }), clusterId: undefined };
     const none = text(createMonitor({ windowSeconds: 60 }).push(sample));
-    expect(none.match(/https:\/\/b:2379: connection/g)).toHaveLength(1);
-    expect(none).toContain('1. CRIT All 2 endpoints are unreachable.');
+    expect(none.match(/b:2379: connection/g)).toHaveLength(1);
+    expect(none).toMatch(/^NO ANSWER {2}All 2 endpoints are unreachable\./);
   });
 });
 
@@ -163,16 +162,18 @@ test('members with the same message share a line', () => {
   const view = lastView(() => ({ a: {}, b: {}, c: {} }));
   const report = text(view);
   expect(report).toMatch(/^ {2}INFO a, b, c: no metrics/m);
-  expect(report).not.toContain('do: ');
-  expect(text(view, { verbose: true }).match(/^ {7}do: Expose/gm)).toHaveLength(1);
-  expect(text(view, { verbose: true })).toContain('a, b, c: no disk latency, RTT or rates (see FINDINGS)');
+  expect(report).not.toContain('Expose');
+  expect(text(view, { verbose: true }).match(/^ {7}do {4}Expose/gm)).toHaveLength(1);
+  expect(text(view, { verbose: true })).toContain('a, b, c: no disk latency, RTT or rates');
 });
 
 test('colors only repeat what the text says', () => {
   const plain = text(troubledView(), { verbose: true });
-  const drawn = colorizeReport(plain);
-  expect(drawn).toContain('\x1b[1;31mUNHEALTHY\x1b[0m: 1 critical');
+  const drawn = colorizeReport(plain, 'red');
+  expect(drawn).toContain('\x1b[1;31mAT RISK\x1b[0m  c ');
   expect(drawn).toContain('  \x1b[31mCRIT\x1b[0m c: hung');
+  expect(colorizeReport(plain, 'orange')).toContain('\x1b[1;33mAT RISK\x1b[0m  c ');
+  expect(colorizeReport(plain, 'orange')).not.toContain('31m');
   expect(drawn).toContain('\x1b[1mNOT MEASURED\x1b[0m\n');
   expect(stripVTControlCharacters(drawn)).toBe(plain);
 });

@@ -19,7 +19,7 @@ export function formatReadableStatus(view: ClusterView): string {
     countMembersUp(view),
     ...describeMissingMembers(view),
     badge.reason ?? nameMainProblem(view),
-    view.freshness.state === 'stale' && 'stale data',
+    view.freshness.state === 'stale' && view.members.some(({ access }) => access !== 'down') && 'stale data',
     fsync && `fsync ${formatSeconds(fsync.value).replace(' ', '')}`,
     quota && `db ${formatRatio(quota.value)}`,
   ];

@@ -1,8 +1,8 @@
-import { maxNamedEndpoints } from '../../model/checks/network/endpoints.ts';
 import { assessCluster } from '../../model/summary/verdict.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { describeWriteTarget, type WritesView } from '../../model/view/writes-view.ts';
 import { clean } from '../../text/clean.ts';
+import { stripUrlScheme } from '../../util/address.ts';
 import { formatBytes, formatPerSecond, formatRatio } from '../../util/format.ts';
 import { formatCheckList, listCheckResults } from '../check-results.ts';
 import { formatControlPlane } from '../control-plane-report.ts';
@@ -33,7 +33,7 @@ export function formatCheckDetails(view: ClusterView, brief: Brief, options: Rep
     formatSection('WRITERS', formatTopWriters(view.writes)),
     formatSection('CLUSTER', formatRaftState(view) + formatMemberUrls(view)),
     formatSection('CONTROL PLANE', verbose ? formatControlPlane(view) : ''),
-    formatSection('NOT MEASURED', formatUnreportedEndpoints(view) + wrapParagraphs(gaps, bullet)),
+    formatSection('NOT MEASURED', formatUnreportedEndpoints(view, brief.text + first) + wrapParagraphs(gaps, bullet)),
     formatSection('ADVISORIES', advisories),
     formatSection('CHECKS', verbose ? formatCheckList(view, results) : ''),
     from ? `\n${formatExitCode(view, brief, options)}${formatReportOrigin(from, view)}` : '',
@@ -62,10 +62,12 @@ function formatRaftState({ clusterId, quorum, term, revision, freshness }: Clust
   return wrapFacts(freshness.state === 'stale' ? [...facts, 'data stale'] : facts, '  ');
 }
 
-/** Omits the endpoints that a finding already reports. */
-function formatUnreportedEndpoints(view: ClusterView): string {
-  const isListed = view.members.length === 0 && view.findings.some(({ check }) => check === 'endpoint-down');
-  const endpoints = isListed ? view.endpoints.slice(maxNamedEndpoints) : view.endpoints;
+/** Omits the endpoints whose address and error `printed` already contains. */
+function formatUnreportedEndpoints(view: ClusterView, printed: string): string {
+  const text = printed.replace(/\s+/g, ' ');
+  const endpoints = view.endpoints.filter(
+    ({ endpoint, error }) => !(text.includes(stripUrlScheme(endpoint)) && text.includes(error.text)),
+  );
   return formatEndpointErrors({ ...view, endpoints }, bullet);
 }
 

@@ -84,7 +84,7 @@ test('check starts a line with the same label as top for every cause', () => {
     const view = viewOf(samples);
     const { label } = getDiagnosis(view).badge;
     expect(formatCheckReport(view, { failOn: 'critical' }).split('\n').slice(0, 3).join('\n')).toMatch(
-      new RegExp(`^${label}[:,]`, 'm'),
+      new RegExp(`^${label}  `),
     );
   }
 });

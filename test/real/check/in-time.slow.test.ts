@@ -79,7 +79,7 @@ describe('check does not hang', () => {
       try {
         const result = await checkedText('--endpoints', cluster.endpoints.join(','), ...flags);
         expect(result.code).toBe(3);
-        expect(result.stdout).toMatch(/^UNKNOWN: /);
+        expect(result.stdout).toMatch(/^(UNKNOWN|NO ANSWER)\b/);
         for (const endpoint of cluster.endpoints) expect(result.stdout).toContain(new URL(endpoint).host);
       } finally {
         for (const member of cluster.members) resume(member);
@@ -104,6 +104,6 @@ describe('without quorum', () => {
         expect(report.members).toContainEqual(expect.objectContaining({ name, source: 'down' }));
     });
     const { stdout } = await checkedText(...asked);
-    for (const { name } of others) expect(stdout).toMatch(new RegExp(`NOT MEASURED[^]*${name}`));
+    for (const { name } of others) expect(stdout).toMatch(new RegExp(`^${name} .* DOWN `, 'm'));
   });
 });

@@ -45,9 +45,8 @@ describe('only a metrics URL, as on a node with unreadable certificates', () => 
     });
     const { code, stdout } = await checkUntilVerdict('HEALTHY', '-v', ...asked);
     expect(code).toBe(0);
-    expect(stdout).toMatch(/^HEALTHY \(metrics only\): /);
+    expect(stdout).toMatch(/^Checked only the metrics of /m);
     const seen = stdout.replaceAll(/\n +/g, ' ');
-    expect(seen).toContain('member list unknown');
     expect(seen).toContain(why);
     expect(seen).toContain('The API is unreachable, so other members');
     expect(seen).toMatch(/Pass a member with --endpoints, and --cacert, --cert and --key/);
@@ -86,12 +85,12 @@ describe('only gRPC: HTTP is elsewhere, as on RKE2 and K3s', () => {
     });
     const { code, stdout } = await checkUntilVerdict('HEALTHY', '-v', ...asked, ...config);
     expect(code).toBe(0);
-    expect(stdout).toMatch(/^HEALTHY: 0 critical, 0 warning, \d info/);
+    expect(stdout).toMatch(/^HEALTHY {2}3\/3 members up/);
     const seen = stdout.replaceAll(/\n +/g, ' ');
-    expect(seen).toContain('m1, m2, m3: no disk latency, RTT or rates (see FINDINGS)');
+    expect(seen).toContain('m1, m2, m3: no disk latency, RTT or rates');
     expect(seen).toMatch(/wal-fsync-p99; .*its metrics cannot be read/);
     expect(seen).toContain(
-      'do: Expose the metrics with --listen-metrics-urls (etcd-expose-metrics: true on RKE2 and K3s), pass',
+      'do    Expose the metrics with --listen-metrics-urls (etcd-expose-metrics: true on RKE2 and K3s), pass',
     );
     expect(seen).not.toContain(tls.key);
   });

@@ -1,0 +1,73 @@
+import { describe, expect, test } from 'vitest';
+import { getBadge } from '../../src/model/summary/states.ts';
+import { blankView, type ClusterView } from '../../src/model/view/view.ts';
+import { formatBriefReport, formatCheckReport, formatTerminalReport } from '../../src/report/check-text.ts';
+import { colorizeReport } from '../../src/report/colorize.ts';
+import { batchFormatters } from '../../src/report/formats.ts';
+import { troubledView } from '../model/views.ts';
+import { playTo } from '../ui/replay/replay.ts';
+
+const options = { failOn: 'critical' } as const;
+const replayTo = async (name: string, seconds: number) => (await playTo(name, seconds)).latest ?? blankView;
+
+const views: Readonly<Record<string, ClusterView>> = {
+  healthy: await replayTo('healthy-3', 19),
+  killed: await replayTo('member-killed', 16),
+  'quorum lost': await replayTo('quorum-lost-and-regained', 18),
+  nospace: await replayTo('nospace', 14),
+  'slow follower': await replayTo('slow-disk', 34),
+  'two faults': troubledView(),
+};
+
+describe.each(Object.entries(views))('%s', (_, view) => {
+  const brief = formatBriefReport(view, options);
+  const full = formatCheckReport(view, options);
+
+  test('every form starts with the brief text, and no hint precedes details', () => {
+    const verbose = formatCheckReport(view, { ...options, verbose: true });
+    for (const text of [full, verbose]) expect(text.slice(0, brief.length)).toBe(brief);
+    expect(formatTerminalReport(view, options)).toBe(`${brief}Run etcdoc check -v for details.\n`);
+    expect(full).not.toMatch(/for details\.\n./s);
+  });
+
+  test('has one verdict, names the cluster, and has the id of every problem', () => {
+    expect(full.match(/\b(?:UNHEALTHY|HEALTHY|DEGRADED|AT RISK|NO WRITES)\b/g)).toEqual([getBadge(view).label]);
+    expect(brief).toMatch(/^Checked cluster \w+ \(etcd [\d.]+\) at \S+Z\.$/m);
+    for (const { cause } of view.causes) expect(full).toContain(`[${cause},`);
+    for (const { check, severity } of view.findings) if (severity !== 'info') expect(full).toContain(`[${check}]`);
+  });
+
+  test('the details repeat no line of the brief text', () => {
+    const details = full.slice(brief.length);
+    const sentences = brief
+      .split('\n')
+      .map((line) => line.replace(/^(?:[A-Z ]+|why|do|don't|also)? {2,}(?:\d\. )?/, ''));
+    expect(sentences.filter((line) => line.length > 30 && details.includes(line))).toEqual([]);
+  });
+
+  test('is red only if the state is', () => {
+    const { color } = getBadge(view);
+    expect(colorizeReport(full, color).includes('31m')).toBe(color === 'red');
+  });
+});
+
+test('the details continue the step numbers of the brief text', () => {
+  const report = formatCheckReport(views['quorum lost'] ?? blankView, options);
+  const numbers = [...report.matchAll(/^ *(?:do)? +(\d)\. /gm)].map(([, number]) => Number(number));
+  expect(numbers.length).toBeGreaterThan(3);
+  expect(numbers).toEqual(numbers.map((_, index) => index + 1));
+});
+
+test.each([
+  ['healthy', /^HEALTHY 3\/3 up, fsync [\d.]+ms, db \S+%\n$/],
+  ['killed', /^AT RISK 2\/3 up, cp-1 down, fsync /],
+  ['quorum lost', /^NO WRITES 1\/3 up, cp-1 and cp-2 down, no quorum, /],
+  ['nospace', /^NO WRITES 3\/3 up, database full, /],
+  ['slow follower', /^DEGRADED 3\/3 up, slow disk cp-2, /],
+])('-o status: %s', (name, expected) => {
+  expect(batchFormatters.status(views[name] ?? blankView, options)).toMatch(expected);
+});
+
+test('-o status claims no member count without a member list', () => {
+  expect(batchFormatters.status(blankView, options)).toBe('NO ANSWER\n');
+});
