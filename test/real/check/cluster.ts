@@ -13,7 +13,8 @@ export async function checkedText(...args: string[]): Promise<Ended> {
   expect(ended.stderr).toBe('');
   // An address that is longer than a line is not broken.
   const wide = ended.stdout.split('\n').filter((line) => measureWidth(line) > 80 && /\S\s+\S/.test(line.trim()));
-  expect(wide).toEqual([]);
+  // A quoted argument is never wrapped, because it would no longer paste.
+  expect(wide.filter((line) => !line.includes('"$(etcdoc env '))).toEqual([]);
   expect(ended.stdout).not.toContain('\x1b');
   return ended;
 }
