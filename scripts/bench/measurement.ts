@@ -39,7 +39,8 @@ export function toRatio(
 
 /** Returns an empty string if there are values but no budget. */
 export function formatBudgetVerdict({ values, budget, statistic = 'median' }: Measurement): string {
-  const value = statistic === 'mean' ? getMean(values) : pickQuantile(values, { median: 0.5, p95: 0.95, max: 1 }[statistic]);
+  const value =
+    statistic === 'mean' ? getMean(values) : pickQuantile(values, { median: 0.5, p95: 0.95, max: 1 }[statistic]);
   if (Number.isNaN(value)) return 'not measured';
   if (budget === undefined) return '';
   return value <= budget ? 'ok' : `over by ${formatNumber(value - budget)}`;

@@ -24,7 +24,7 @@ async function checkWith(close: (home: string, file: string) => void) {
 
 test('an inaccessible directory counts as having no config file', async () => {
   const { ended } = await checkWith((home) => chmodSync(home, 0));
-  expect(ended).toMatchObject({ code: 3, stderr: '', stdout: expect.stringMatching(/^NO ANSWER/) });
+  expect(ended).toMatchObject({ code: 3, stderr: '', stdout: expect.stringMatching(/^UNKNOWN/) });
 });
 
 test('an unreadable config file is not silently skipped', async () => {

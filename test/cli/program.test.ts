@@ -170,7 +170,7 @@ describe('check', () => {
   test('exits with 3 and a reason if no member is reachable', async () => {
     const { code, stdout } = await runProgram(['check', '--window', '0.5', ...nowhere]);
     expect(code).toBe(3);
-    expect(stdout).toMatch(/^NO ANSWER/);
+    expect(stdout).toMatch(/^UNKNOWN/);
     expect(stdout).toContain('http://127.0.0.1:1');
     const json = await runProgram(['check', '--window', '0.5', '-o', 'json'], {
       env: { ETCDCTL_ENDPOINTS: '127.0.0.1:1' },

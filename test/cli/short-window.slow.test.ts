@@ -38,7 +38,7 @@ test('a hanging metrics page does not block the check', async () => {
   const config = await configOf([pageOf('a1', true)], Number.POSITIVE_INFINITY);
   const flags = ['--window', '0.5', '--command-timeout', '1s'];
   const { code, stdout } = await runProgram(['check', '--config', config, ...flags]);
-  expect({ code, stdout }).toMatchObject({ code: 3, stdout: expect.stringMatching(/^(UNKNOWN|NO ANSWER)\b/) });
+  expect({ code, stdout }).toMatchObject({ code: 3, stdout: expect.stringMatching(/^UNKNOWN: /) });
 });
 
 test('watches a leaderless voter until an election is ruled out', async () => {

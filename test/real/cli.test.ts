@@ -69,5 +69,5 @@ test('without the certificate nothing can be measured, and that is exit code 3',
   const { env } = here();
   const { code, stdout } = await runProgram(['check', '--window', '0.5', '--endpoints', env.ETCDCTL_ENDPOINTS ?? '']);
   expect(code).toBe(3);
-  expect(stdout).toMatch(/^NO ANSWER/);
+  expect(stdout).toMatch(/^UNKNOWN/);
 });

@@ -116,8 +116,8 @@ describe.each(filterTestable('3.4', '3.5', '3.6.11', '3.6', '3.7'))('etcd %s wit
       const isTold = order.indexOf(is) >= order.indexOf(audience);
       await patiently(async () => {
         const { code, stdout } = await runProgram(['check', '--quick', ...(reach[who] ?? [])]);
-        expect({ who, code, word: stdout.split('  ')[0] }).toEqual(
-          isTold ? { who, code: 1, word: 'NO WRITES' } : { who, code: 3, word: 'UNKNOWN' },
+        expect({ who, code, word: /^\w+/.exec(stdout)?.[0] }).toEqual(
+          isTold ? { who, code: 1, word: 'UNHEALTHY' } : { who, code: 3, word: 'UNKNOWN' },
         );
         expect(stdout).not.toMatch(/writes work/i);
         if (isTold) expect(stdout).toContain(kind);

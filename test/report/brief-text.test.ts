@@ -11,10 +11,10 @@ const linesOf = (view: ClusterView) => formatTerminalReport(view, { failOn: 'cri
 /** The sentence, `do` and its first command, `don't`, and a line of each member: what has to be there of a real fault. */
 describe('a real fault fits on a terminal of 24 lines with the prompt', () => {
   test.each([
-    ['slow-disk', 34, /^DEGRADED {2}cp-2 has a slow disk\.$/, 'etcdoc diagnose disk'],
-    ['member-killed', 16, /^AT RISK {2}cp-1 is unreachable/, 'do    1. Start etcd on cp-1'],
-    ['quorum-lost-and-regained', 18, /^NO WRITES {2}Quorum is lost/, 'do    1. Start etcd on cp-1 or cp-2'],
-    ['nospace', 14, /^NO WRITES {2}The database is full/, 'do    1. Delete unneeded keys'],
+    ['slow-disk', 34, /^DEGRADED: cp-2 has a slow disk\.$/, 'etcdoc diagnose disk'],
+    ['member-killed', 16, /^UNHEALTHY: cp-1 is unreachable/, 'do    1. Start etcd on cp-1'],
+    ['quorum-lost-and-regained', 18, /^UNHEALTHY: Quorum is lost/, 'do    1. Start etcd on cp-1 or cp-2'],
+    ['nospace', 14, /^UNHEALTHY: The database is full/, 'do    1. Delete unneeded keys'],
   ])('%s', async (recording, seconds, sentence, step) => {
     const lines = linesOf((await playTo(recording, seconds)).latest ?? clusterView([]));
     expect(lines[0]).toMatch(sentence);

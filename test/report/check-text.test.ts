@@ -22,7 +22,7 @@ const answering = (metrics: boolean, status: boolean) =>
 describe('the report', () => {
   test('starts with the verdict and lists the worst findings first', () => {
     const report = text(troubledView(), { from });
-    expect(report).toMatch(/^AT RISK {2}c is not responding/);
+    expect(report).toMatch(/^UNHEALTHY: c is not responding/);
     expect(sections(report)).toEqual(['CAUSES', 'FINDINGS', 'CLUSTER', 'NOT MEASURED']);
     expect(report).toMatch(/^CAUSES\n {2}CRIT c: .*^ {2}WARN b/ms);
   });
@@ -106,7 +106,7 @@ describe('an unmeasured check does not pass', () => {
     const view = { ...answering(true, false), clusterId: undefined };
     expect(state(view, 'alarm-nospace')).toBe('unknown');
     const report = text(view);
-    expect(report).toMatch(/^Checked only the metrics of a /m);
+    expect(report).toMatch(/^\w+ \(metrics only\):/);
     expect(report).toContain('The API');
     const { cluster } = JSON.parse(formatCheckJson(view, { failOn: 'critical' }));
     expect(cluster).toMatchObject({ members: 1, voters: null, quorum: null, canLose: null });
@@ -114,7 +114,7 @@ describe('an unmeasured check does not pass', () => {
 
   test('with no responding member', () => {
     const report = text(answering(false, false));
-    expect(report).toMatch(/^NO ANSWER {2}The only member is unreachable\.\n/);
+    expect(report).toMatch(/^UNKNOWN: The only member is unreachable\.\n/);
     const passed = listCheckResults(answering(false, false)).filter(
       ({ state }) => state === 'pass' || state === 'part',
     );
@@ -130,7 +130,7 @@ describe('an unmeasured check does not pass', () => {
     const sample = { ...sampleOf({ seconds: 0, members: {}, endpoints }), clusterId: undefined };
     const none = text(createMonitor({ windowSeconds: 60 }).push(sample));
     expect(none.match(/b:2379: connection/g)).toHaveLength(1);
-    expect(none).toMatch(/^NO ANSWER {2}All 2 endpoints are unreachable\./);
+    expect(none).toMatch(/^UNKNOWN: All 2 endpoints are unreachable\./);
   });
 });
 
@@ -170,9 +170,9 @@ test('members with the same message share a line', () => {
 test('colors only repeat what the text says', () => {
   const plain = text(troubledView(), { verbose: true });
   const drawn = colorizeReport(plain, 'red');
-  expect(drawn).toContain('\x1b[1;31mAT RISK\x1b[0m  c ');
+  expect(drawn).toContain('\x1b[1;31mUNHEALTHY\x1b[0m: c ');
   expect(drawn).toContain('  \x1b[31mCRIT\x1b[0m c: hung');
-  expect(colorizeReport(plain, 'orange')).toContain('\x1b[1;33mAT RISK\x1b[0m  c ');
+  expect(colorizeReport(plain, 'orange')).toContain('\x1b[1;33mUNHEALTHY\x1b[0m: c ');
   expect(colorizeReport(plain, 'orange')).not.toContain('31m');
   expect(drawn).toContain('\x1b[1mNOT MEASURED\x1b[0m\n');
   expect(stripVTControlCharacters(drawn)).toBe(plain);

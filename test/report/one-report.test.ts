@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { getBadge } from '../../src/model/summary/states.ts';
+import { assessCluster } from '../../src/model/summary/verdict.ts';
 import { blankView, type ClusterView } from '../../src/model/view/view.ts';
 import { formatBriefReport, formatCheckReport, formatTerminalReport } from '../../src/report/check-text.ts';
 import { colorizeReport } from '../../src/report/colorize.ts';
@@ -30,8 +31,10 @@ describe.each(Object.entries(views))('%s', (_, view) => {
     expect(full).not.toMatch(/for details\.\n./s);
   });
 
-  test('has one verdict, names the cluster, and has the id of every problem', () => {
-    expect(full.match(/\b(?:UNHEALTHY|HEALTHY|DEGRADED|AT RISK|NO WRITES)\b/g)).toEqual([getBadge(view).label]);
+  test('has one verdict as its first word, names the cluster, and has the id of every problem', () => {
+    const verdict = assessCluster(view).verdict.toUpperCase();
+    expect(full.match(/\b(?:UNHEALTHY|HEALTHY|DEGRADED|AT RISK|NO WRITES)\b/g)).toEqual([verdict]);
+    expect(full.split(':')[0]).toBe(verdict);
     expect(brief).toMatch(/^Checked cluster \w+ \(etcd [\d.]+\) at \S+Z\.$/m);
     for (const { cause } of view.causes) expect(full).toContain(`[${cause},`);
     for (const { check, severity } of view.findings) if (severity !== 'info') expect(full).toContain(`[${check}]`);
@@ -41,7 +44,7 @@ describe.each(Object.entries(views))('%s', (_, view) => {
     const details = full.slice(brief.length);
     const sentences = brief
       .split('\n')
-      .map((line) => line.replace(/^(?:[A-Z ]+|why|do|don't|also)? {2,}(?:\d\. )?/, ''));
+      .map((line) => line.replace(/^(?:[A-Z]+: |(?:why|do|don't|also)? {2,})(?:\d\. )?/, ''));
     expect(sentences.filter((line) => line.length > 30 && details.includes(line))).toEqual([]);
   });
 

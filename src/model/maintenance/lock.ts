@@ -59,11 +59,12 @@ export function describeLock(lock: MaintenanceLock, facts: Facts): LockDescripti
   const brief = isPrepared
     ? `${name} is prepared to be taken down by etcdoc on host ${by} since ${formatMinute(since)}`
     : activity;
+  const exports = `eval "$(${`etcdoc env ${facts.connectionFlags ?? ''}`.trimEnd()})"`;
   if (isPermanent)
     return {
       brief,
       reason: `${brief}, and the key ${lockKeyName} never expires because it has no lease`,
-      release: { where: 'if the lock is not needed, delete it', command: `etcdctl del ${lockKeyName}` },
+      release: { where: 'if the lock is not needed, delete it', command: `${exports} && etcdctl del ${lockKeyName}` },
     };
   if (isPrepared) return describePreparedLock(lock, facts, name, brief);
   return {

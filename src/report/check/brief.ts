@@ -1,8 +1,10 @@
 import { type Diagnosis, getDiagnosis } from '../../model/summary/diagnosis.ts';
+import { getBadge } from '../../model/summary/states.ts';
 import { listPendingChecks, listUnconfirmed } from '../../model/summary/unconfirmed.ts';
+import { assessCluster } from '../../model/summary/verdict.ts';
 import type { Finding } from '../../model/view/finding.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
-import { describeWriteTarget, type WritesView } from '../../model/view/writes-view.ts';
+import { describeWriteTarget } from '../../model/view/writes-view.ts';
 import { getReportWidth } from '../../text/report-width.ts';
 import { formatPerSecond, formatRatio, plural } from '../../util/format.ts';
 import { joinFirstFew } from '../../util/strings.ts';
@@ -41,7 +43,7 @@ const maxMembers = 9;
 /** Has the same diagnosis as the screen. */
 export function buildBrief(view: ClusterView, options: ReportOptions): Brief {
   const diagnosis = getDiagnosis(view);
-  const { badge, headline, effect, why, dont, others, notes, goOn } = diagnosis;
+  const { headline, effect, why, dont, others, notes, goOn } = diagnosis;
   const advice = numberAdvice(diagnosis);
   const members = pickMembers(view);
   const steps = createStepsBlock(advice);
@@ -49,8 +51,8 @@ export function buildBrief(view: ClusterView, options: ReportOptions): Brief {
   const advisories = view.findings.filter(isInfoAdvisory).map(({ text }) => text);
   const also = others.map((other) => other.headline);
   const blocks: readonly Block[] = [
-    createListBlock(1, [0], [headline], `${badge.label}  `),
-    createListBlock(1, [0.5], [goOn?.text], `${goOn?.word.padEnd(badge.label.length)}  `),
+    createListBlock(1, [0], [headline], `${formatVerdict(view, options)}: `),
+    createListBlock(1, [0.5], [goOn?.text], `${goOn?.word}: `),
     createListBlock(1, [1], [effect]),
     createTextBlock(1, 1.2, formatNotConfirmed(view)),
     createListBlock(1, [8], notes),
@@ -58,7 +60,7 @@ export function buildBrief(view: ClusterView, options: ReportOptions): Brief {
     steps,
     createListBlock(2, [4], [dont], "don't "),
     table,
-    createListBlock(4, [7.5], [describeMainWriter(view.writes)], 'load  '),
+    createListBlock(4, [7.5], [describeMainWriter(view)], 'load  '),
     createListBlock(4, [5.1], also, 'also  '),
     createTextBlock(4, 5.05, formatNotChecked(view, options)),
     {
@@ -77,6 +79,22 @@ export function buildBrief(view: ClusterView, options: ReportOptions): Brief {
     advice,
     lastStep: countShown(steps),
   };
+}
+
+/**
+ * Scripts read the first word, so it is the verdict and not the state on the screen, such as NO WRITES. The impact line
+ * says what that state means.
+ */
+function formatVerdict(view: ClusterView, { quick }: ReportOptions): string {
+  const { label, level } = getBadge(view);
+  const { verdict } = assessCluster(view);
+  if (verdict === 'unknown') return 'UNKNOWN';
+  // The report must not start with HEALTHY if the user has to act. The verdict of another rule set stands on its own.
+  const isContradicted = verdict === 'healthy' && level !== 'ok' && view.rules === undefined;
+  const word = isContradicted || label === 'NOTICE' ? label : verdict.toUpperCase();
+  if (quick) return `${word} (quick check)`;
+  const ruleSet = view.rules === undefined ? '' : ` by the ${view.rules} rules`;
+  return `${word}${ruleSet}${view.clusterId === undefined && view.members.length > 0 ? ' (metrics only)' : ''}`;
 }
 
 /** Informational advisories are the same in every report, so they come after the measurements. */
@@ -166,12 +184,9 @@ function formatNotChecked(view: ClusterView, { disabled, quick }: ReportOptions)
 
 /** "Checked cluster 99aa4484c3b1f0d2 (etcd 3.6.5) at 2026-12-17T06:49:40Z.", for the reader of a ticket. */
 function describeScope(view: ClusterView, { from }: ReportOptions): string {
-  const { clusterId, members, versions, rules, at } = view;
-  const source = clusterId === undefined && members.length > 0 ? 'only the metrics of ' : '';
+  const { versions, at } = view;
   const version = versions.length === 0 ? '' : ` (etcd ${versions.join(', ')})`;
-  const ruleSet = rules === undefined ? '' : ` by the ${rules} rules`;
-  const verb = from?.recorded ? 'Replayed' : 'Checked';
-  return `${verb} ${source}${nameCluster(view)}${version}${ruleSet} at ${formatRfc3339(at)}.`;
+  return `${from?.recorded ? 'Replayed' : 'Checked'} ${nameCluster(view)}${version} at ${formatRfc3339(at)}.`;
 }
 
 function nameCluster({ clusterId, kubernetes, endpoints, members }: ClusterView): string {
@@ -185,11 +200,12 @@ function nameCluster({ clusterId, kubernetes, endpoints, members }: ClusterView)
 const minWritesPerSecond = 10;
 
 /** For example, "52/s writes, 95% of them configmaps in ci by label-sync". Returns undefined for an idle cluster. */
-function describeMainWriter(writes: WritesView | undefined): string | undefined {
+function describeMainWriter({ writes, alarms }: ClusterView): string | undefined {
   const [first] = writes?.writers ?? [];
   if (writes === undefined || first === undefined) return undefined;
   const { writesPerSecond } = writes.total;
   if (writesPerSecond < minWritesPerSecond) return undefined;
   const author = first.writer === undefined ? '' : ` by ${first.writer}`;
-  return `${formatPerSecond(writesPerSecond)} writes, ${formatRatio(first.share)} of them ${describeWriteTarget(first)}${author}`;
+  const noun = alarms.length > 0 ? 'attempted writes' : 'writes';
+  return `${formatPerSecond(writesPerSecond)} ${noun}, ${formatRatio(first.share)} of them ${describeWriteTarget(first)}${author}`;
 }

@@ -36,7 +36,7 @@ export function formatCheckDetails(view: ClusterView, brief: Brief, options: Rep
     formatSection('NOT MEASURED', formatUnreportedEndpoints(view, brief.text + first) + wrapParagraphs(gaps, bullet)),
     formatSection('ADVISORIES', advisories),
     formatSection('CHECKS', verbose ? formatCheckList(view, results) : ''),
-    from ? `\n${formatExitCode(view, brief, options)}${formatReportOrigin(from, view)}` : '',
+    from ? `\n${formatExitCode(view, options)}${formatReportOrigin(from, view)}` : '',
   ].join('');
 }
 
@@ -44,12 +44,8 @@ const bullet = '  - ';
 
 const formatSection = (title: string, text: string): string => (text === '' ? '' : `\n${title}\n${text}`);
 
-/** States such as AT RISK and NO WRITES are kinds of unhealthy, which the reader cannot tell from their names. */
-function formatExitCode(view: ClusterView, { diagnosis }: Brief, options: ReportOptions): string {
-  const { verdict, exitCode } = assessCluster(view, options.failOn);
-  const meaning = verdict === 'unhealthy' && diagnosis.badge.label !== 'UNHEALTHY' ? ' (unhealthy)' : '';
-  return `Exit code ${adjustExitCode(exitCode, options)}${meaning}.\n`;
-}
+const formatExitCode = (view: ClusterView, options: ReportOptions): string =>
+  `Exit code ${adjustExitCode(assessCluster(view, options.failOn).exitCode, options)}.\n`;
 
 /** Omits what is unknown. */
 function formatRaftState({ clusterId, quorum, term, revision, freshness }: ClusterView): string {

@@ -110,7 +110,7 @@ function formatCause(cause: Cause, context: DetailsContext): string {
   ];
   return [
     wrapParagraph(`${heading} [${cause.cause}, ${cause.confidence} confidence]`, formatSeverity(getSeverity(cause))),
-    context.verbose || checks.size === 0 ? '' : wrapParagraph(`[${[...checks].join('] [')}]`, toLabel('from')),
+    context.verbose || checks.size === 0 ? '' : wrapParagraph(`[${[...checks].join('] [')}]`, toLabel('check')),
     wrapLabeled(evidence, toLabel('why')),
     isMain ? formatRemainingSteps(cause.next, context) : formatNewSteps(cause.next, context),
     wrapLabeled(takeNew([cause.dont], context), toLabel("don't")),

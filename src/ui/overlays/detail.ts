@@ -9,6 +9,7 @@ import { type Access, getMetricsRoute, getUniqueLabel, isStatusDenied } from '..
 import { getAlarmName, noMemberId } from '../../model/sample/alarms.ts';
 import type { ErrorKind, MetricsSample } from '../../model/sample/sample.ts';
 import { describeControlPlane } from '../../model/view/control-plane.ts';
+import { formatHealth } from '../../model/view/reboots.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import { formatCount, formatInteger, formatSeconds, formatValue } from '../../util/format.ts';
 import { sum } from '../../util/math.ts';
@@ -143,7 +144,7 @@ function formatBoundMs(seconds: number): string {
 function listStateFields(member: MemberView, view: ClusterView, display: Display): PageField[] {
   const alarms = view.alarms.filter(({ memberId }) => [member.id, noMemberId].includes(memberId)).map(getAlarmName);
   return [
-    ['state', `${member.health}${member.problem ? `: ${sanitize(member.problem, display)}` : ''}`],
+    ['state', `${formatHealth(view, member)}${member.problem ? `: ${sanitize(member.problem, display)}` : ''}`],
     ['role', member.role],
     ...listNodeFields(member, view, display),
     ['alarms', alarms.join(', ') || (member.sample.status ? 'none' : 'unknown')],

@@ -4,6 +4,8 @@ import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
+import { assessCluster } from '../../../src/model/summary/verdict.ts';
+import { shortenViewNames } from '../../../src/model/view/short-names.ts';
 import { buildCheckReport } from '../../../src/report/check-json.ts';
 import { formatCheckReport } from '../../../src/report/check-text.ts';
 import { incidents } from '../causes/incidents.ts';
@@ -79,13 +81,13 @@ test('hides minor findings while a member is down', () => {
   expect(getDiagnosis(view)).toMatchObject({ headline: 'c is down.', others: [] });
 });
 
-test('check starts a line with the same label as top for every cause', () => {
+test('check has the same headline as top for every cause, after one verdict', () => {
   for (const samples of Object.values(incidents).flat()) {
     const view = viewOf(samples);
-    const { label } = getDiagnosis(view).badge;
-    expect(formatCheckReport(view, { failOn: 'critical' }).split('\n').slice(0, 3).join('\n')).toMatch(
-      new RegExp(`^${label}  `),
-    );
+    const [, verdict, rest = ''] = /^([A-Z ]+)[^:]*: (.*)/s.exec(formatCheckReport(view, { failOn: 'critical' })) ?? [];
+    const { headline, badge } = getDiagnosis(shortenViewNames(view));
+    expect([badge.label, assessCluster(view).verdict.toUpperCase()]).toContain(verdict?.trim());
+    expect(rest.replace(/\s+/g, ' ').slice(0, headline.length)).toBe(headline);
   }
 });
 

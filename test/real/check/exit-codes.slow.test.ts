@@ -64,7 +64,7 @@ describe('0: healthy', () => {
     patiently(async () => {
       const { code, stdout } = await runProgram([once, ...reach]);
       expect(code).toBe(0);
-      expect(stdout).toMatch(/^HEALTHY {2}/);
+      expect(stdout).toMatch(/^HEALTHY: /);
     }),
   );
 });
@@ -97,9 +97,9 @@ describe('1: a critical finding', () => {
         );
         expect(report.causes[0]).toMatchObject({ cause: 'member-down', subject: gone.name });
       });
-      const { code, stdout } = await checkUntilVerdict('AT RISK', ...reach);
+      const { code, stdout } = await checkUntilVerdict('UNHEALTHY', ...reach);
       expect(code).toBe(1);
-      expect(stdout).toMatch(/^Exit code 1 \(unhealthy\)\.$/m);
+      expect(stdout).toMatch(/^UNHEALTHY: .*^Exit code 1\.$/ms);
       expect(stdout.indexOf('CAUSES')).toBeLessThan(stdout.indexOf('FINDINGS'));
       expect(stdout.indexOf('FINDINGS')).toBeGreaterThan(stdout.indexOf('MEMBER '));
     } finally {
@@ -140,7 +140,7 @@ describe('3: nothing could be measured', () => {
     const url = await pickRefusedUrl();
     const { code, stdout } = await checkedText('--endpoints', url, '--window', '0.5');
     expect(code).toBe(3);
-    expect(stdout).toMatch(/^NO ANSWER {2}/);
+    expect(stdout).toMatch(/^UNKNOWN: /);
     expect(stdout).toContain(new URL(url).host);
     expect(await checkedJson('--endpoints', url, '--window', '0.5')).toMatchObject({ verdict: 'unknown', exitCode: 3 });
   });

@@ -79,7 +79,7 @@ describe('check does not hang', () => {
       try {
         const result = await checkedText('--endpoints', cluster.endpoints.join(','), ...flags);
         expect(result.code).toBe(3);
-        expect(result.stdout).toMatch(/^(UNKNOWN|NO ANSWER)\b/);
+        expect(result.stdout).toMatch(/^UNKNOWN: /);
         for (const endpoint of cluster.endpoints) expect(result.stdout).toContain(new URL(endpoint).host);
       } finally {
         for (const member of cluster.members) resume(member);

@@ -51,7 +51,7 @@ test('with the report in a file the progress stays on the terminal', async () =>
     expect(screen).not.toContain('measuring');
     expect(terminal.takeOutput()).toMatch(/measuring: sample \d of 2/);
     const report = readFileSync(file, 'utf8');
-    expect(report).toMatch(/^(HEALTHY|DEGRADED|UNHEALTHY) {2}/);
+    expect(report).toMatch(/^(HEALTHY|DEGRADED|UNHEALTHY): /);
     expect(report).not.toMatch(/measuring|\r/);
     expect(report).not.toContain('\x1b');
   } finally {

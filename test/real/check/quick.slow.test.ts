@@ -27,7 +27,7 @@ afterAll(() => cluster?.stop());
 test('prints a line per member and does not call unmeasured values healthy', async () => {
   const { code, stdout } = await checkUntilVerdict('HEALTHY', ...reach);
   expect(code).toBe(0);
-  expect(stdout).toMatch(/^HEALTHY {2}3\/3 members up\. Disk latency is unknown\./);
+  expect(stdout).toMatch(/^HEALTHY \(quick check\): 3\/3 members up\. Disk latency is unknown\./);
   for (const { name } of cluster.members)
     expect(stdout).toMatch(new RegExp(`^${name} +(leader|follower) +up +3\\.`, 'm'));
   expect(stdout.replaceAll('\n', ' ')).toContain(
@@ -74,13 +74,13 @@ test('reports a certificate from another CA and makes no claim about the cluster
   const stranger = writePem(cluster.directory, 'stranger', await issueClientCert(await createAuthority('another CA')));
   const others = ['--cert', join(stranger.cert), '--key', join(stranger.key)];
   const { code, stdout } = await runProgram(['check', ...reach.slice(0, 5), ...others]);
-  expect({ code, first: stdout.split('  ')[0] }).toEqual({ code: 3, first: 'NO ANSWER' });
+  expect({ code, first: stdout.split(':')[0] }).toEqual({ code: 3, first: 'UNKNOWN' });
   expect(stdout).toMatch(/certificate/);
 });
 
 test('reports a missing etcd with the same exit code as check', async () => {
   const { code, stdout } = await checkedText('--quick', '--endpoints', await pickRefusedUrl());
-  expect({ code, first: stdout.split('  ')[0] }).toEqual({ code: 3, first: 'NO ANSWER' });
+  expect({ code, first: stdout.split(':')[0] }).toEqual({ code: 3, first: 'UNKNOWN' });
   expect(stdout).toContain('connection refused');
 });
 

@@ -45,7 +45,7 @@ describe('only a metrics URL, as on a node with unreadable certificates', () => 
     });
     const { code, stdout } = await checkUntilVerdict('HEALTHY', '-v', ...asked);
     expect(code).toBe(0);
-    expect(stdout).toMatch(/^Checked only the metrics of /m);
+    expect(stdout).toMatch(/^HEALTHY \(metrics only\): /);
     const seen = stdout.replaceAll(/\n +/g, ' ');
     expect(seen).toContain(why);
     expect(seen).toContain('The API is unreachable, so other members');
@@ -85,7 +85,7 @@ describe('only gRPC: HTTP is elsewhere, as on RKE2 and K3s', () => {
     });
     const { code, stdout } = await checkUntilVerdict('HEALTHY', '-v', ...asked, ...config);
     expect(code).toBe(0);
-    expect(stdout).toMatch(/^HEALTHY {2}3\/3 members up/);
+    expect(stdout).toMatch(/^HEALTHY: 3\/3 members up/);
     const seen = stdout.replaceAll(/\n +/g, ' ');
     expect(seen).toContain('m1, m2, m3: no disk latency, RTT or rates');
     expect(seen).toMatch(/wal-fsync-p99; .*its metrics cannot be read/);

@@ -30,9 +30,7 @@ test('each breach has a line if there is room', () => {
 
 test('breaches share the title line before the advice loses a line', () => {
   const lines = screen(draw({ rows: compact })).split('\n');
-  expect(lines[0]).toBe(
-    'Alerts: 2 active  ! cp-3: WAL fsync p99 38.2 ms > 10 ms  ! cp-3: commit p99 61.0 ms > 25 ms',
-  );
+  expect(lines[0]).toBe('Alerts: 2 active  ! cp-3: WAL fsync p99 38.2 ms > 10 ms  ! cp-3: commit p99 61.0 ms > 25 ms');
   expect(lines).toHaveLength(compact);
 });
 

@@ -53,7 +53,7 @@ const moments: readonly Moment[] = [
     moment: 'lost',
     says: [/^ NO WRITES {2}Quorum is lost: 2 of 3/, /^■ cp-1 /m, /^▲ cp-3 .*no leader/m],
   },
-  { recording: 'quorum-lost-and-regained', at: 32, moment: 'regained', says: [/^ HEALTHY /, /● quorum was lost/] },
+  { recording: 'quorum-lost-and-regained', at: 32, moment: 'regained', says: [/^ HEALTHY /, /● quorum (was )?lost/] },
   {
     recording: 'nospace',
     at: 14,

@@ -128,7 +128,7 @@ function explainStaleLeases(context: CauseContext, stale: Finding): PossibleCaus
       rejected && "Check that etcd's CA signed the API server's --etcd-certfile, and that its --etcd-cafile is that CA",
       rejected && commands.apiServer.renewCertificate,
       ...commands.apiServer.inspect,
-      !rejected && commands.etcdoc('diagnose logs', "shows whether etcd rejects the API server's certificate"),
+      !rejected && commands.etcdoc('diagnose logs', 'shows whether etcd rejects the certificate of the API server'),
       certificate === undefined && "Check the expiry of the API server's --etcd-certfile",
       detail('If etcd has only just recovered, wait: the kubelet delays a restart by up to five minutes'),
     ],

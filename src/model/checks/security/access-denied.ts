@@ -26,7 +26,7 @@ export const accessDeniedCheck: Check = {
 function describeUnmeasured({ members }: Facts): Pick<CheckFinding, 'severity' | 'text'> {
   const statusDenied = members.filter(({ sample }) => isStatusDenied(sample));
   const fullyDenied = members.filter(({ sample }) => isFullyDenied(sample));
-  if (fullyDenied.length === members.length) return { severity: 'warning', text: 'not measured' };
+  if (fullyDenied.length === members.length) return { severity: 'warning', text: 'nothing was measured' };
   if (fullyDenied.length > 0) return { severity: 'warning', text: `${joinLabels(fullyDenied)} not measured` };
   if (areAlarmsHidden(members.map(({ sample }) => sample)))
     return { severity: 'warning', text: 'alarms, term and revision not measured' };
