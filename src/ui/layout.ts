@@ -64,7 +64,8 @@ function layOutPanes(columns: number, rows: number, body: number, needs: LayoutN
   const isHidden = (pane: PaneId) => state.hidden.includes(pane);
   const requested = isHidden('advice') ? { min: 0, compact: 0, full: 0 } : needs.alerts;
   const table = isHidden('members') ? 1 : fitTable(needs, body - requested.min);
-  const tableGap = Number(body - table > clamp(requested.compact, 1, 4));
+  // In a low pane, a line of advice is worth more than the blank line.
+  const tableGap = Number(body - table > clamp(requested.compact, 1, 8));
   const available = body - table - tableGap;
   const alerts = Math.min(available, rows >= 30 ? requested.full : requested.compact);
   const alertsGap = Number(alerts > 0 && available - alerts > (alerts > 1 ? 1 : 4));

@@ -35,7 +35,7 @@ test('shell setup precedes the first command that needs it', async () => {
 
 test.each(Object.entries(scenarios))('%s starts with the headline and fits on the screen', (_, view) => {
   const lines = linesOf(view);
-  expect(lines[0]).toMatch(/^[A-Z]+( [A-Z]+)? {2}\S/);
+  expect(lines[0]).toMatch(/^[A-Z]+: \S/);
   expect(lines.length).toBeLessThanOrEqual(23);
 });
 

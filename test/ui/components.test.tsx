@@ -4,6 +4,7 @@ import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import { Plot } from '../../src/ui/charts/line-chart.tsx';
+import { RatePlot } from '../../src/ui/charts/rate-chart.tsx';
 import { Strips } from '../../src/ui/charts/strip-chart.tsx';
 import { TimeAxis } from '../../src/ui/charts/time-axis.tsx';
 import { Dashboard } from '../../src/ui/dashboard.tsx';
@@ -11,13 +12,14 @@ import { buildFrame } from '../../src/ui/frame.ts';
 import { Header } from '../../src/ui/header/header.tsx';
 import { Members } from '../../src/ui/members/members.tsx';
 import { Alerts } from '../../src/ui/panes/alerts.tsx';
+import { Cluster } from '../../src/ui/panes/cluster.tsx';
 import { Events } from '../../src/ui/panes/events.tsx';
 import { Footer } from '../../src/ui/panes/footer.tsx';
 import { initialState, type UiState } from '../../src/ui/state.ts';
 import { colorLook } from './drawn.ts';
 import { hostOf } from './host.ts';
 
-const panes = { Header, Members, Alerts, Strips, Plot, TimeAxis, Events, Footer };
+const panes = { Header, Members, Alerts, Strips, RatePlot, Plot, Cluster, TimeAxis, Events, Footer };
 
 const samples: ClusterSample[] = [];
 for await (const sample of readSamples('test/fixtures/recordings/healthy-3.ndjson.gz')) samples.push(sample);
@@ -58,5 +60,5 @@ test('a quiet sample renders the charts only when a bucket closes, and never the
   const frames = samples.slice(-4).map((sample) => next({}, sample));
   const count = (name: string) => frames.filter((rendered) => rendered.includes(name)).length;
   expect(['Header', 'Strips', 'Alerts', 'Events', 'Footer', 'TimeAxis'].map(count)).toEqual([4, 1, 0, 0, 0, 0]);
-  expect(count('Plot')).toBeLessThanOrEqual(2);
+  expect(['RatePlot', 'Plot'].map(count)).toEqual([1, 1]);
 });

@@ -48,7 +48,7 @@ export const linesOfPane = (pane: ReactElement, columns: number): string[] =>
 
 /** Whether text that was painted with `colorLook` has the color of this tone. */
 export function hasTone(text: string, tone: Tone): boolean {
-  const color = paintLine([span('x', tone)], colorLook)
+  const color = paintLine([span('x', tone)], { ...colorLook, showsRed: true })
     .match(/[34]8;5;\d+m/g)
     ?.at(-1);
   if (color === undefined) throw new Error(`${tone} has no color`);

@@ -70,7 +70,7 @@ describe('the past', () => {
 describe.each([40, 60, 80, 120, 200])('at %d columns', (columns) => {
   test.each([
     ['healthy-3', ' HEALTHY ', 'badge-ok', /3\/3 members up/],
-    ['slow-disk', ' DEGRADED ', 'badge-caution', /cp-3 has a slow disk/],
+    ['slow-disk', ' DEGRADED ', 'badge-warning', /cp-3 has a slow disk/],
     ['down', ' AT RISK ', 'badge-warning', /cp-3|Member down/],
     ['quorum-lost', ' NO WRITES ', 'badge-critical', /\w/],
     ['nospace', ' NO WRITES ', 'badge-critical', /NOSPACE/],

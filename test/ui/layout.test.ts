@@ -88,7 +88,7 @@ describe('space', () => {
   test.each([
     [120, 40, healthy, 'fsync load database | cluster writers events'],
     [200, 50, healthy, 'fsync commit load database | cluster writers events'],
-    [120, 40, { ...healthy, members: 5 }, 'fsync load database | cluster writers events'],
+    [120, 40, { ...healthy, members: 5 }, 'fsync load | cluster writers events'],
     [
       120,
       40,

@@ -24,7 +24,7 @@ test.each([
 ])('a planned reboot at %ix%i has nothing red', async (columns, rows) => {
   const screen = painted(rebooting(columns, rows));
   const [first = '', second = ''] = screen.split('\n');
-  expect([hasTone(first, 'badge-planned'), hasTone(second, 'badge-warning')]).toEqual([true, true]);
+  expect([hasTone(first, 'badge-planned'), hasTone(second, 'badge-caution')]).toEqual([true, true]);
   expect([hasTone(screen, 'critical'), hasTone(screen, 'warning')]).toEqual([false, false]);
   await expect(`${renderScreenText(rebooting(columns, rows))}\n`).toMatchFileSnapshot(
     `goldens/maintenance-${columns}x${rows}.txt`,

@@ -42,7 +42,7 @@ describe('the columns', () => {
     for (let columns = 56; columns <= 200; columns += 3) {
       const wanted = { quotaUsedRatio: false };
       const [head = '', line = ''] = table(view, columns, 3, { columns: wanted });
-      expect(head).toMatch(/ FSYNC p99, \dm +COMMIT p99, \dm/);
+      expect(head).toMatch(/ FSYNC p99 \(1m\) +COMMIT p99( \(1m\))?/);
       const count = fitTableShape(view, columns, wanted, look).columns.length - 2;
       if (count > 0) expect([columns, ...ends(head).slice(-count)]).toEqual([columns, ...ends(line).slice(-count)]);
     }
@@ -61,7 +61,7 @@ describe('a line', () => {
       health: 'SLOW',
       readings: readingsOf({ walFsyncP99: 0.0382, backendCommitP99: 0.3 }),
     });
-    expect(rowOf(slow)).toMatch(/^! cp-3 .* 38 ms! +300 ms! /);
+    expect(rowOf(slow)).toMatch(/^! cp-3 .* 38 ms! +300 ms!! /);
   });
 
   test('says why a member has no numbers and since when, and keeps that at every width', () => {

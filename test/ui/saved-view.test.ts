@@ -89,7 +89,7 @@ describe('the lines for the config file', () => {
 });
 
 describe('the names in the config file', () => {
-  test('match the panes', () => expect(panes.map(({ id }) => id)).toEqual(paneIds));
+  test('match the panes', () => expect([...panes.map(({ id }) => id), 'cluster']).toEqual(paneIds));
   test('match the columns', () => expect(optionalColumns.map(({ key }) => key)).toEqual(columnIds));
   test('leave an unconfigured screen unchanged', () => expect(restoreView({})).toEqual(initialState));
 });

@@ -36,7 +36,7 @@ export const LineChart = memo(function LineChart({ area, title, ...plotProps }: 
   );
 }, isDeepStrictEqual);
 
-const Plot = memo(function Plot(props: PlotProps): ReactElement {
+export const Plot = memo(function Plot(props: PlotProps): ReactElement {
   return <Lines area={props.area} lines={drawPlot(props)} />;
 }, isDeepStrictEqual);
 

@@ -31,7 +31,10 @@ export const RateChart = memo(function RateChart({ isZoomed, ...props }: RateCha
   );
 }, isDeepStrictEqual);
 
-const RatePlot = memo(function RatePlot({ area, series }: Pick<RateChartProps, 'area' | 'series'>): ReactElement {
+export const RatePlot = memo(function RatePlot({
+  area,
+  series,
+}: Pick<RateChartProps, 'area' | 'series'>): ReactElement {
   return <Lines area={area} lines={drawRates(series, area)} />;
 }, isDeepStrictEqual);
 

@@ -41,7 +41,7 @@ export const StripChart = memo(function StripChart({ area, title, plot }: StripC
   );
 }, isDeepStrictEqual);
 
-const Strips = memo(function Strips({ area, plot }: Omit<StripChartProps, 'title'>): ReactElement {
+export const Strips = memo(function Strips({ area, plot }: Omit<StripChartProps, 'title'>): ReactElement {
   return <Lines area={area} lines={drawStrips(plot, area)} />;
 }, isDeepStrictEqual);
 

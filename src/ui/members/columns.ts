@@ -65,7 +65,7 @@ const drainWeight = 89;
 
 /** The sparklines shrink to make room for a column, but only as far as its weight justifies. */
 const getMinSpark = (weight: number): number =>
-  weight >= drainWeight ? 7 : weight >= 85 ? 12 : weight >= 60 ? 13 : 24;
+  weight >= drainWeight ? 7 : weight >= 85 ? 11 : weight >= 60 ? 13 : 24;
 
 /** Both sparklines are always shown. The other columns follow by weight, after those that the user switched on. */
 export function fitTableShape(

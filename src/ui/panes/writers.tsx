@@ -86,8 +86,9 @@ export function selectWriters(context: PaneContext): WritersProps {
 const minColumnsForResources = 60;
 
 /** In a narrow pane, the resource is shown only for an unnamed writer, or for the main one during a burst or problem. */
-function listResources(writer: ListedWriter, { state, columns, diagnosis }: PaneContext): readonly string[] {
-  const isNotable = diagnosis.badge.level !== 'ok' || diagnosis.notes.length > 0;
+function listResources(writer: ListedWriter, context: PaneContext): readonly string[] {
+  const { state, columns, diagnosis } = context;
+  const isNotable = getWritersPriority(context) === 'urgent' || diagnosis.notes.length > 0;
   const isCulprit = isNotable && isHeavy(writer) && writer.share >= minWriterShare;
   if (!state.zoomed && columns < minColumnsForResources && writer.writer !== undefined && !isCulprit) return [];
   return writer.isMerged ? [`mostly ${writer.resource}`] : [describeWriteTarget(writer), writer.resource];

@@ -27,7 +27,7 @@ describe('when etcd restricts Status to the root role', () => {
     expect(assessCluster(view)).toEqual({ verdict: 'unknown', exitCode: 3 });
     const { badge, headline, do: steps } = getDiagnosis(view);
     expect(badge.label).toBe('UNKNOWN');
-    expect(headline).toBe('Status requires the root role (--user): not measured.');
+    expect(headline).toBe('Status requires the root role (--user): nothing was measured.');
     expect(steps.join()).toContain('--user');
     expect(severeOf(view)).toEqual(['access-denied cluster']);
     expect(view.causes).toEqual([]);
@@ -89,8 +89,8 @@ describe('when etcd requires a user even for the member list', () => {
   };
 
   test.each<[ErrorCode, string]>([
-    ['user-required', 'Authentication is required, but no user was given (--user): not measured.'],
-    ['wrong-password', 'The user or password is wrong (--user): not measured.'],
+    ['user-required', 'Authentication is required, but no user was given (--user): nothing was measured.'],
+    ['wrong-password', 'The user or password is wrong (--user): nothing was measured.'],
   ])('%s', (code, headline) => {
     const view = viewOf(code);
     expect(getDiagnosis(view)).toMatchObject({ badge: { label: 'UNKNOWN' }, headline });

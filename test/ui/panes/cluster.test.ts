@@ -92,6 +92,6 @@ describe("the leader's tenure", () => {
     ['that member had to wait for a quorum', [hour, 1], [hour, 1], [day, 1], 'about 1h02m or more'],
     ['the leader started last', [hour, 1], [day, 1], [day, 1], 'about 1h02m or more'],
   ] as const)('when %s', (_, a, b, c, expected) => {
-    expect(tenureOf(() => ({ a: started(...a), b: started(...b), c: started(...c) }))).toBe(expected);
+    expect(tenureOf(() => ({ a: started(a[0], a[1]), b: started(b[0], b[1]), c: started(c[0], c[1]) }))).toBe(expected);
   });
 });

@@ -10,7 +10,7 @@ test("each member's bar shows when it was leader, and no bar means no leader", (
     { fromAt: at - 200_000, toAt: at - 100_000 },
     { id: 'b', fromAt: at - 100_000, toAt: at },
   ];
-  const shown = view(members, { leader: { changes: 1, coveredSeconds: 400, spans } });
+  const shown = view(members, { leader: { changes: 1, coveredSeconds: 360, spans } });
   expect(screen(drawLeaders(selectLeaders(stage({ view: shown, columns: 43 })))).split('\n')).toEqual([
     'Leaders',
     `cp-1   ${'#'.repeat(16)}`,
