@@ -11,7 +11,7 @@ import { listClusterFigures } from './panes/cluster.tsx';
 import { countEndpointRows } from './panes/endpoints.tsx';
 import { countMaintenanceRows } from './panes/maintenance.tsx';
 import { getWritersPriority } from './panes/writers.tsx';
-import { getSideColumns, usualWriters } from './stacks.ts';
+import { getSideColumns } from './stacks.ts';
 import type { UiState } from './state.ts';
 
 /** Everything that one frame is drawn from. The same frame always looks the same. */
@@ -54,8 +54,7 @@ export function buildFrame(host: Host, state: UiState, terminal: Display, column
     charts: hasMembers ? placeCharts(shown, diagnosis, state) : [],
     maintenance: countMaintenanceRows({ ...context, columns: getSideColumns(columns) }),
     writers: getWritersPriority(context),
-    hasManyWriters:
-      new Set(shown.writes?.writers.map(({ writer, resource }) => writer ?? resource)).size > usualWriters,
+    writerCount: new Set(shown.writes?.writers.map(({ writer, resource }) => writer ?? resource)).size,
     figures: figures.length,
     isCalm: diagnosis.do.length === 0 && diagnosis.badge.label !== 'MAINTENANCE',
   };

@@ -12,8 +12,7 @@ export type StackNeeds = {
   readonly maintenance: number;
   /** Writers are `urgent` when they explain the current problem. */
   readonly writers: 'none' | 'normal' | 'urgent';
-  /** Whether there are more writers than `usualWriters`. */
-  readonly hasManyWriters: boolean;
+  readonly writerCount: number;
   /** The number of figures in the Cluster block. */
   readonly figures: number;
   /** Without advice or a maintenance, the Cluster block outranks older events. */
@@ -35,9 +34,8 @@ export const gutter = 3;
 const minTwoStackColumns = 100;
 const minEventRows = 3;
 const minWriterRows = 4;
-
-/** The side of a wide screen has room for this many writers, whether or not they exist. */
-export const usualWriters = 5;
+const usualWriterRows = 6;
+const writerRowsStep = 3;
 
 /** These charts keep their order, whichever is the main one. Any other main chart goes above them. */
 const fixedOrder: readonly AnyChart[] = ['fsync', 'commit', 'load'];
@@ -74,16 +72,17 @@ const requestEssentials = (needs: StackNeeds, eventRows: number): RowRequest[] =
   ...(needs.writers === 'urgent' ? requestWriters(needs, 3, minWriterRows) : []),
 ];
 
-/** The writers have one of two heights, so that the events rarely move when a client starts to write. */
+/** The writers grow in steps, so that the events rarely move when a client starts to write. */
 function requestSide(needs: StackNeeds, rows: number): RowRequest[] {
+  const writerRows = Math.ceil((1 + needs.writerCount) / writerRowsStep) * writerRowsStep;
   const cluster: RowRequest[] = needs.figures === 0 ? [] : [['cluster', 1 + needs.figures]];
   return [
     ...requestEssentials(needs, minEventRows),
     ['may', needs.maintenance],
     ...(needs.isCalm ? cluster : []),
-    ...requestWriters(needs, minWriterRows, 1 + usualWriters),
+    ...requestWriters(needs, minWriterRows, usualWriterRows),
     ['events', 1, needs.isCalm ? 6 : 10],
-    ...requestWriters(needs, minWriterRows, needs.hasManyWriters ? Math.floor(rows / 3) : 0),
+    ...requestWriters(needs, minWriterRows, Math.min(writerRows, Math.floor(rows / 3))),
     ...cluster,
     ['events', 1, rows],
   ];

@@ -17,7 +17,7 @@ const healthy: LayoutNeeds = {
   charts: place('load', 'fsync', 'database', 'commit'),
   maintenance: 0,
   writers: 'normal',
-  hasManyWriters: false,
+  writerCount: 4,
   figures: 7,
   isCalm: true,
 };

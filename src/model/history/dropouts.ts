@@ -35,9 +35,14 @@ export function findDropouts(moment: Moment, id: string): DropoutSeries | undefi
 function listDropouts(moment: Moment, id: string): readonly Dropout[] {
   const run = moment.memberChanges(id, 'comeback').findLast(({ value }) => value.outcome === 'restarted');
   const changes = moment.memberChanges(id, 'absence').slice(-100);
+  const access = moment.memberChanges(id, 'access');
+  const wasDownBefore = (start: number) =>
+    access.findLast(({ sampleNumber }) => sampleNumber < start)?.value === 'down';
   let dropouts: Dropout[] = [];
   for (const [index, { value: absence, at, sampleNumber }] of changes.entries()) {
     if (absence === undefined || changes[index - 1]?.value !== undefined) continue;
+    // A member that refused connections until now was not back. A rebooting host can alternate between both errors.
+    if (wasDownBefore(sampleNumber)) continue;
     if (run !== undefined && at < run.at + timings.startSeconds * 1000) continue;
     const end = changes.slice(index).find(({ value }) => value === undefined) ?? moment;
     const seconds = (end.at - at) / 1000;

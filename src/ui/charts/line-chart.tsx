@@ -11,7 +11,7 @@ import type { PaneId } from '../state.ts';
 import { formatCoarseAge, formatRounded, formatWithUnit } from '../widgets/format.ts';
 import { Lines } from '../widgets/lines.tsx';
 import { appendDetails, cell, drawTitle, row, sanitize, span, type TitleDetail } from '../widgets/row.ts';
-import { type Series, selectSeries } from './series.ts';
+import { type Series, selectChartSeries } from './series.ts';
 import type { MetricChart } from './strip-chart.tsx';
 import { spreadBuckets } from './time-scale.ts';
 import { type BucketValues, findHighest, fitRange, type ValueRange } from './value-scales.ts';
@@ -121,7 +121,7 @@ export function selectDatabase(context: PaneContext, pane: PaneId): LineChartPro
   return {
     area: pickArea(context),
     title: appendDetails(title, details, context.columns),
-    series: selectSeries(context, 'dbInUseBytes', [largest]),
+    series: selectChartSeries(context, 'dbInUseBytes', [largest]),
     tone: 'series',
   };
 }
@@ -145,8 +145,8 @@ function selectDatabaseSize(context: PaneContext, pane: PaneId, member: MemberVi
   return {
     area: pickArea(context),
     title: appendDetails(title, details, context.columns),
-    series: selectSeries(context, 'dbSizeBytes', member ? [member] : []),
-    range: isNearQuota ? { min: 0, max: quota } : undefined,
+    series: selectChartSeries(context, 'dbSizeBytes', member ? [member] : []),
+    range: isNearQuota ? { min: 0, max: Math.max(quota, size ?? 0) } : undefined,
     tone: level ?? 'series',
   };
 }
@@ -167,7 +167,7 @@ export function selectMemberLines(
       id: member.id,
       area: { ...pickArea(context), rows: Math.floor(rows / members.length) },
       title: [...title, span(` ${formatWithUnit(value, unit)}`, tone)],
-      series: selectSeries(context, chart.metric, [member]),
+      series: selectChartSeries(context, chart.metric, [member]),
       tone: tone ?? ('series' as const),
     };
   });

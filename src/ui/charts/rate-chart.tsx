@@ -9,7 +9,7 @@ import { Lines } from '../widgets/lines.tsx';
 import { appendDetails, cell, drawTitle, row, span, type TitleDetail } from '../widgets/row.ts';
 import { type ChartColumn, drawColumns } from './columns.ts';
 import { LineChart } from './line-chart.tsx';
-import { type Series, selectSeries } from './series.ts';
+import { type Series, selectChartSeries } from './series.ts';
 import { findHighest, fitRateScale, getHeight, listFinite } from './value-scales.ts';
 
 type RateChartProps = {
@@ -58,7 +58,7 @@ function drawRates({ values, time }: Series, { rows, columns, display }: Area): 
 export function selectWrites(context: PaneContext, pane: PaneId, showsReads: boolean): RateChartProps {
   const { view, columns, state } = context;
   // Every member applies all writes.
-  const series = selectSeries(context, 'writesPerSecond', view.members);
+  const series = selectChartSeries(context, 'writesPerSecond', view.members);
   const { writesPerSecond, rangesPerSecond } = view.totals;
   const details: TitleDetail[] = [
     ...describeHistory(series, writesPerSecond, isIdle(context) ? undefined : view.baselineWritesPerSecond),
@@ -74,7 +74,7 @@ const minUsualBuckets = 10;
 export function selectReads(context: PaneContext): RateChartProps {
   const { view, columns, state } = context;
   // Each member counts only the reads that it served.
-  const series = selectSeries(context, 'rangesPerSecond', view.members, 'sum');
+  const series = selectChartSeries(context, 'rangesPerSecond', view.members, 'sum');
   const serving = view.members.filter(({ access }) => access !== 'down');
   const rates = serving.flatMap(({ readings }) => readings.rangesPerSecond.value ?? []);
   const rate = rates.length === 0 ? undefined : sum(rates);

@@ -10,7 +10,7 @@ import type { BucketValues } from './value-scales.ts';
 export type Series = { readonly values: BucketValues; readonly time: TimeScale; readonly unit: Unit };
 
 /** Combines the members' values bucket by bucket. A bucket is a gap only if no member has a value. */
-export function selectSeries(
+export function selectChartSeries(
   context: PaneContext,
   metric: AnyMetricId,
   members: readonly MemberView[],

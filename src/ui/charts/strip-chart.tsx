@@ -170,7 +170,9 @@ function explainExcess({ slow, observations }: Reading, name: string, breachText
   // The threshold can lie inside a histogram bucket, whose observations can be on either side.
   const count = `${slow.count}${slow.isExact ? '' : '+'}`;
   const share = `${count} of ${formatCount(observations)} ${noun} ${breachText}`;
-  const rule = `warns at ${slow.needed}`;
+  // A p99 also needs more than 1% of the observations.
+  const needed = Math.max(slow.needed, Math.floor(observations / 100) + 1);
+  const rule = slow.count < needed ? `warns at ${needed}` : 'not confirmed';
   return [
     `${name}: ${share}, ${rule}`,
     `${share}, ${rule}`,

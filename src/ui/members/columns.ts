@@ -65,7 +65,7 @@ const drainWeight = 89;
 
 /** The sparklines shrink to make room for a column, but only as far as its weight justifies. */
 const getMinSpark = (weight: number): number =>
-  weight >= drainWeight ? 7 : weight >= 85 ? 11 : weight >= 60 ? 13 : 24;
+  weight >= drainWeight ? 7 : weight >= 85 ? 10 : weight >= 60 ? 13 : 24;
 
 /** Both sparklines are always shown. The other columns follow by weight, after those that the user switched on. */
 export function fitTableShape(
@@ -107,8 +107,10 @@ export function fitTableShape(
 }
 
 function resize(column: MemberColumn, columns: number): MemberColumn {
-  if (column.key === 'quotaUsedRatio' && columns >= 110)
-    return { ...column, header: 'DB / quota', width: quotaColumns };
+  if (column.key === 'quotaUsedRatio')
+    return columns < 110
+      ? { ...column, width: '100%!!'.length }
+      : { ...column, header: 'DB / quota', width: quotaColumns };
   return hasSparkline(column) ? { ...column, width: sparkValueColumns } : column;
 }
 

@@ -85,7 +85,7 @@ export function selectWriters(context: PaneContext): WritersProps {
 /** From this width on, a row has room for the name, the resource and the bar. */
 const minColumnsForResources = 60;
 
-/** In a narrow pane, the resource is shown only for an unnamed writer, or for the main one during a burst or problem. */
+/** A narrow pane has the resource only of an unnamed writer, or of the main one during a burst or problem. */
 function listResources(writer: ListedWriter, context: PaneContext): readonly string[] {
   const { state, columns, diagnosis } = context;
   const isNotable = getWritersPriority(context) === 'urgent' || diagnosis.notes.length > 0;

@@ -42,6 +42,12 @@ describe('maintenance on Kubernetes', () => {
   const findViewAt = (views: readonly ClusterView[], time: string) =>
     views.findLast(({ at }) => clock(at) <= time) ?? expect.fail(`no sample before ${time}`);
 
+  test('a rebooting host that alternates between refusing and timing out is not flapping', async () => {
+    const causes = (await replay('kubernetes/long-reboot')).flatMap((view) => view.causes.map(({ cause }) => cause));
+    expect(causes).toContain('planned-reboot');
+    expect(causes).not.toContain('member-flapping');
+  });
+
   test('a drain blocked by a disruption budget gets no GO, and the local node goes last', async () => {
     const views = await replay('kubernetes/blocked-drain');
     const whileCordoned = views.filter(({ at }) => clock(at) >= '13:52:34' && clock(at) < '13:53:47').map(getDiagnosis);

@@ -24,6 +24,10 @@ test.each<[Reading, string]>([
   [{ value: 0.004, level: 'ok' }, 'now under 10 ms'],
   [{ ...spike, slow: { count: 2, needed: 5, isExact: true } }, 'cp-1: 2 of 150 fsyncs over 10 ms, warns at 5'],
   [{ ...spike, slow: { count: 2, needed: 5, isExact: false } }, 'cp-1: 2+ of 150 fsyncs over 10 ms, warns at 5'],
+  [
+    { ...spike, observations: 2000, slow: { count: 14, needed: 5, isExact: false } },
+    'cp-1: 14+ of 2k fsyncs over 10 ms, warns at 21',
+  ],
   [spike, 'cp-1 is over 10 ms, not confirmed'],
   [{ level: 'unknown', unknown: { reason: 'no-metrics' } }, 'no metrics'],
   [{ level: 'unknown', unknown: { reason: 'no-observations' } }, 'no activity'],

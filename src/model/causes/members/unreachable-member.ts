@@ -196,7 +196,7 @@ const listStartSteps = ({ context: { commands }, member, isRecent }: Case): read
   commands.startEtcd({ hosts: member.label, isRecent }),
   commands.processStatus(member),
   commands.logs(member),
-  commands.supervisorStatus(member) ?? 'If it crashes again or its data is gone, its log shows why',
+  commands.supervisorStatus(member) ?? 'If it exits again, fix the error that its log shows',
 ];
 
 const describeTraffic = ({ receivingPeers: peers }: Witnesses): string | undefined =>

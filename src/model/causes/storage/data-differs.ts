@@ -1,4 +1,5 @@
 import { formatInteger, joinLabels } from '../../../util/format.ts';
+import { prefixStep } from '../../core/step.ts';
 import { getDisarmCorruptArgs, isAlarmActive } from '../../view/alarms.ts';
 import { hasIssue } from '../../view/member-state.ts';
 import type { CauseContext, CauseDefinition, PossibleCause } from '../cause-definition.ts';
@@ -30,7 +31,7 @@ export const dataDiffers: CauseDefinition = {
       steps: [
         commands.etcdoc('diagnose hashkv', 'shows which member differs'),
         commands.rescueMember('for that member, only if all others agree', 'NAME'),
-        commands.etcdoc(getDisarmCorruptArgs(view), 'disarms the alarm, only if all members agree'),
+        prefixStep('only if all members agree', commands.etcdoc(getDisarmCorruptArgs(view), 'disarms the alarm'), ', '),
       ],
     };
   },

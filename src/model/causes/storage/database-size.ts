@@ -4,7 +4,7 @@ import { listChecksTagged } from '../../checks/checks.ts';
 import { fragmentationThresholds } from '../../checks/storage/database-size.ts';
 import type { CheckId } from '../../core/check-id.ts';
 import { hasNoQuota } from '../../core/reading.ts';
-import type { Step } from '../../core/step.ts';
+import { prefixStep, type Step } from '../../core/step.ts';
 import { formatAlarm, isAlarmActive, listAlarmsExceptNospace } from '../../view/alarms.ts';
 import type { Finding } from '../../view/finding.ts';
 import { countToleratedFailures, listUnavailableVoters } from '../../view/quorum.ts';
@@ -70,7 +70,7 @@ function adviseRescue(context: CauseContext, member: MemberView, overrideSteps: 
   const { commands, view } = context;
   const isAllLive = overrideSteps === undefined && isBeyondRescue(member, view);
   const reason = isAllLive ? onlyLiveData : 'only defragmentation frees unused space';
-  const remark = `${isAllLive ? 'only after that; ' : ''}frees space member by member, then disarms the alarm`;
+  const rescue = commands.rescue('frees space member by member, then disarms the alarm');
   return {
     headline: 'The database is full: etcd rejects all writes.',
     brief: 'The database is full',
@@ -78,7 +78,7 @@ function adviseRescue(context: CauseContext, member: MemberView, overrideSteps: 
     evidence: [...describeSpaceUse(context), describeQuotaUse(member), reason],
     steps: [
       ...(isAllLive ? [deleteOrRaise, commands.keyspace()] : []),
-      ...(overrideSteps ?? [commands.rescue(remark)]),
+      ...(overrideSteps ?? [isAllLive ? prefixStep('only after that, run', rescue, ', ') : rescue]),
       // Defragmentation does not free live data, so the next writes would fill the database again.
       ...(isMostlyFree(member) || isAllLive ? [] : [stopAndDelete, commands.keyspace()]),
     ],

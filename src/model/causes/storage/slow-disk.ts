@@ -48,6 +48,13 @@ export const slowDisk: CauseDefinition = {
 /** A commit also needs CPU time, so a slow commit alone does not prove a slow disk. */
 const hasFastFsync = ({ readings }: MemberView): boolean => readings.walFsyncP99.level === 'ok';
 
+/** In the first seconds of a slow disk, these are still too few to raise the p99 of the window. */
+const hasSlowFsyncs = ({
+  readings: {
+    walFsyncP99: { slow },
+  },
+}: MemberView): boolean => slow !== undefined && slow.count >= slow.needed;
+
 const getFsync = ({ readings }: MemberView): number => readings.walFsyncP99.value ?? 0;
 
 const hasOutlier = (slow: readonly MemberView[]): boolean =>
@@ -77,9 +84,10 @@ function explainSlowDisk(context: CauseContext, member: MemberView, measured: re
     ...(isWithinDefaults(support)
       ? describeCustomBreach(`The disk of ${member.label} is`)
       : {
-          headline: hasFastFsync(member)
-            ? `${member.label} commits slowly, although its fsync is fast.`
-            : `${member.label} ${confidence === 'low' && slowCommit !== slowFsync ? 'possibly ' : ''}has a slow disk.`,
+          headline:
+            hasFastFsync(member) && !hasSlowFsyncs(member)
+              ? `${member.label} commits slowly, although its fsync is fast.`
+              : `${member.label} ${confidence === 'low' && slowCommit !== slowFsync ? 'possibly ' : ''}has a slow disk.`,
           effect: describeEffect(context, member),
           dont: warnAgainstDrain(context, member),
         }),
