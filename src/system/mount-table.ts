@@ -41,10 +41,12 @@ const unescapeOctal = (text: string) =>
 
 /** Finds the mount that contains a path. A later mount hides an earlier one at the same mount point. */
 export function findMountForPath(mounts: readonly MountInfo[], path: string): MountInfo | undefined {
-  const containsPath = ({ mountPoint }: MountInfo) =>
-    mountPoint === '/' || path === mountPoint || path.startsWith(`${mountPoint}/`);
-  return mounts
-    .filter(containsPath)
-    .toSorted((a, b) => a.mountPoint.length - b.mountPoint.length)
-    .at(-1);
+  let found: MountInfo | undefined;
+  for (const mount of mounts) {
+    const { mountPoint } = mount;
+    if (mountPoint.length < (found?.mountPoint.length ?? 0)) continue;
+    const isBelow = path.startsWith(mountPoint) && (path[mountPoint.length] ?? '/') === '/';
+    if (isBelow || mountPoint === '/') found = mount;
+  }
+  return found;
 }

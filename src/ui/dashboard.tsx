@@ -22,6 +22,7 @@ import { MaintenancePane, selectMaintenance } from './panes/maintenance.tsx';
 import { selectWriters, Writers } from './panes/writers.tsx';
 import { gutter, type Stack } from './stacks.ts';
 import type { PaneId } from './state.ts';
+import { blankLine } from './widgets/lines.tsx';
 
 type FrameProps = { readonly frame: Frame };
 
@@ -97,13 +98,15 @@ function PaneStack({ frame, stack: { columns, slots } }: FrameProps & { readonly
     <Box flexDirection="column" flexShrink={0}>
       {slots.map(({ pane, rows, hasAxis }, index) => (
         <Fragment key={pane}>
-          {index > 0 && <Box height={1} />}
+          {index > 0 && blankLine}
           <Pane name={pane} context={createPaneContext(frame, columns, rows)}>
             {(context) => renderPane(pane, context, frame)}
           </Pane>
-          <Pane name="time axis" context={createPaneContext(frame, columns, Number(hasAxis))}>
-            {(context) => <TimeAxis {...selectTimeAxis(context)} />}
-          </Pane>
+          {hasAxis && (
+            <Pane name="time axis" context={createPaneContext(frame, columns, 1)}>
+              {(context) => <TimeAxis {...selectTimeAxis(context)} />}
+            </Pane>
+          )}
         </Fragment>
       ))}
     </Box>

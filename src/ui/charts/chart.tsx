@@ -5,6 +5,7 @@ import { capitalize } from '../../util/strings.ts';
 import { orderMembers } from '../members/order.ts';
 import type { PaneContext } from '../pane.ts';
 import type { PaneId } from '../state.ts';
+import { blankLine } from '../widgets/lines.tsx';
 import { getChart, hasAnyMetrics, type PlacedChart } from './charts.ts';
 import { LineChart, selectDatabase, selectMemberLines } from './line-chart.tsx';
 import { RateChart, selectReads, selectWrites } from './rate-chart.tsx';
@@ -53,7 +54,7 @@ function renderLoad(context: PaneContext, pane: PaneId): ReactElement {
   return (
     <>
       <RateChart {...selectWrites({ ...context, rows: rows - 1 - readsRows }, pane, false)} />
-      <Box height={1} />
+      {blankLine}
       <RateChart {...selectReads({ ...context, rows: readsRows })} />
     </>
   );

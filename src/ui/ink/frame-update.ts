@@ -25,15 +25,15 @@ function updateRow(writer: TerminalWriter, row: number, previous: string, line: 
     writer.writeLine(row, line);
     return;
   }
-  const end = Math.max(shown.text.length, next.text.length);
-  for (let column = 0; column < end; column += 1) {
-    if (isSameCell(shown, column, next, column)) continue;
+  let changed = listChangedColumns(shown, next, 0);
+  for (let index = 0; index < changed.length; index += 1) {
+    const column = changed[index] ?? 0;
     if (column >= next.text.length) {
       writer.moveTo(row, column);
       writer.writeControl(eraseRow);
       return;
     }
-    const shift = findShift(shown, next, column);
+    const shift = changed.length - index < minShiftedCells ? undefined : findShift(shown, next, changed, index);
     if (shift === undefined) writer.writeCell(row, column, next);
     else {
       writer.moveTo(row, column);
@@ -44,8 +44,16 @@ function updateRow(writer: TerminalWriter, row: number, previous: string, line: 
         writer.writeControl(insertCells(shift.by));
       }
       shown = applyShift(shown, column, shift);
+      [changed, index] = [listChangedColumns(shown, next, column + shift.length), -1];
     }
   }
+}
+
+function listChangedColumns(shown: Cells, next: Cells, from: number): number[] {
+  const changed: number[] = [];
+  const end = Math.max(shown.text.length, next.text.length);
+  for (let column = from; column < end; column += 1) if (!isSameCell(shown, column, next, column)) changed.push(column);
+  return changed;
 }
 
 /** `length` cells move `by` columns to the left. */
@@ -53,19 +61,24 @@ type Shift = { readonly by: number; readonly length: number };
 
 /** A shift takes fewer bytes than this many changed cells. */
 const minShiftedCells = 5;
-/** The width of the widest bucket, which occurs with a short history on a very wide terminal. */
-const maxShift = 12;
+/** The widths that a bucket can have. The widest occurs with a short history on a very wide terminal. */
+const shiftWidths = [1, 2, 3, 4, 6, 8, 12];
 
-/** Charts scroll left by one bucket at a time. Finds the shift at this cell that saves the most, if any pays off. */
-function findShift(shown: Cells, next: Cells, from: number): Shift | undefined {
+/** Charts scroll left by one bucket at a time. Finds the shift at a changed cell that saves the most, if any pays off. */
+function findShift(shown: Cells, next: Cells, changed: readonly number[], index: number): Shift | undefined {
+  const from = changed[index] ?? 0;
   let best: Shift | undefined;
   let maxSaved = minShiftedCells - 1;
-  for (let by = 1; by <= maxShift; by++) {
+  for (const by of shiftWidths) {
+    // A shift must reach this cell to save more than the best one, and most fail right there.
+    const last = changed[index + maxSaved];
+    if (last === undefined) break;
+    if (!isSameCell(shown, last + by, next, last)) continue;
     let end = from;
-    let saved = 0;
-    for (; end + by < shown.text.length && end < next.text.length && isSameCell(shown, end + by, next, end); end++)
-      if (!isSameCell(shown, end, next, end)) saved += 1;
-    if (saved > maxSaved) [best, maxSaved] = [{ by, length: end - from }, saved];
+    while (end + by < shown.text.length && end < next.text.length && isSameCell(shown, end + by, next, end)) end += 1;
+    if (end <= last) continue;
+    while ((changed[index + maxSaved] ?? end) < end) maxSaved += 1;
+    best = { by, length: end - from };
   }
   return best;
 }

@@ -75,10 +75,12 @@ function placeText(rows: Piece[][], { x, y: top, text, transformers }: Write, cl
   if (!isSimple) return false;
   for (const [index, line] of lines.entries()) {
     const y = top + index;
-    const end = x + line.width;
     if (clips.some((clip) => y < (clip.y1 ?? y) || y >= (clip.y2 ?? y + 1))) continue;
-    if (x < 0 || clips.some((clip) => x < (clip.x1 ?? x) || end > (clip.x2 ?? end))) return false;
     const styled = transformers.reduce((changed, transform) => transform(changed, index), line.text);
+    // `Lines` has placeholders of one cell below its first line.
+    const width = index === 0 || styled === line.text ? line.width : (measureCached(styled).lines[0]?.width ?? 0);
+    const end = x + width;
+    if (x < 0 || clips.some((clip) => x < (clip.x1 ?? x) || end > (clip.x2 ?? end))) return false;
     if (!insertPiece(rows[y], { x, end, text: styled })) return false;
   }
   return true;
@@ -111,7 +113,7 @@ export type TextBlock = {
 };
 
 /** Somewhat more than the number of texts on a large screen. */
-const maxCachedTexts = 200;
+const maxCachedTexts = 300;
 let currentCache = new Map<string, TextBlock>();
 let previousCache = new Map<string, TextBlock>();
 

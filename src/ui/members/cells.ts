@@ -42,8 +42,8 @@ export function formatSparkHead({ view }: PaneContext, column: MemberColumn, col
 }
 
 /**
- * Returns the sparkline of each member by id, all on one scale. Unlike the charts, a sparkline includes the open
- * bucket, because its buckets are long.
+ * Returns the sparkline of each member by id, all on one scale. Its buckets are long, so it includes the open one
+ * in the first minute, and whenever something is going on.
  */
 export function drawSparklines(
   context: PaneContext,
@@ -51,11 +51,12 @@ export function drawSparklines(
   metric: MetricId,
   columns: number,
 ): ReadonlyMap<string, Line> {
-  const { view, display } = context;
+  const { view, display, diagnosis } = context;
   const time = fitTimeScale(view, columns, maxSpanSeconds.sparkline);
+  const isClosed = diagnosis.badge.label === 'HEALTHY' && view.leader.coveredSeconds >= 60;
   const all = members.map((member) => ({
     member,
-    bars: selectBars(context, member, { metric, memberId: member.id }, time),
+    bars: selectBars(context, member, { metric, memberId: member.id, isClosed }, time),
   }));
   const values = all.flatMap(({ bars }) => bars.trend.values);
   const scale = fitStripScale(values, 1, 'seconds', getMetricLevels(view, metric));

@@ -151,7 +151,10 @@ function drawBarList({ area: { columns, display }, writers }: WritersProps): Lin
   const valueColumns = 1 + Math.max(5, ...writers.map(({ measure }) => measure.text.length));
   const textColumns = columns - valueColumns;
   const glyph = display.glyphs === 'ascii' ? '#' : '▇';
-  const labels = writers.map(({ name, resources }) => sanitize(hasNames ? (name ?? 'unknown') : resources[0], display));
+  const labels = writers.map(({ name, resources }) => {
+    const texts = (hasNames ? [name ?? 'unknown'] : resources).map((text) => sanitize(text, display));
+    return texts.find((text) => measureWidth(text) < textColumns - barColumns) ?? texts.at(-1) ?? '';
+  });
   // A narrow pane has no room to align the resources.
   const alignedColumns = columns < minColumnsForResources ? 0 : Math.max(...labels.map(measureWidth));
   return writers.map(({ name, resources, measure, tone }, index) => {

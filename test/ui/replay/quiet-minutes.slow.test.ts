@@ -63,7 +63,7 @@ describe('over five quiet minutes', () => {
 
   // When a column is full, all of them move by one: the only change of what is past.
   test.each([
-    ['sparklines', 4, 7, 20, 33, 10],
+    ['sparklines', 4, 7, 20, 32, 10],
     ['chart', 11, 15, 12, 80, 0],
   ])('only the newest column of the %s changes until a new one begins', (_, top, bottom, left, right, minMoves) => {
     const charts = frames.map((lines) => lines.slice(top, bottom).map((line) => line.padEnd(80).slice(left, right)));
