@@ -8,10 +8,10 @@ export type BucketValues = readonly (number | undefined)[];
 /** The vertical scale of filled columns. Each row has eight `steps`. */
 export type ValueScale = LinearScale | LogScale;
 
-export type LinearScale = { readonly kind: 'linear'; readonly steps: number; readonly max: number };
+type LinearScale = { readonly kind: 'linear'; readonly steps: number; readonly max: number };
 
 /** The parts below and above the threshold are scaled separately, so that the threshold keeps its height. */
-export type LogScale = {
+type LogScale = {
   readonly kind: 'log';
   readonly steps: number;
   readonly min: number;
