@@ -81,7 +81,7 @@ function requestSide(needs: StackNeeds, rows: number): RowRequest[] {
     ['may', needs.maintenance],
     ...(needs.isCalm ? cluster : []),
     ...requestWriters(needs, minWriterRows, usualWriterRows),
-    ['events', 1, needs.isCalm ? 6 : 10],
+    ['events', 1, needs.isCalm ? 6 : 8],
     ...requestWriters(needs, minWriterRows, Math.min(writerRows, Math.floor(rows / 3))),
     ...cluster,
     ['events', 1, rows],

@@ -46,7 +46,9 @@ export function drawPlot({ area: { rows, columns, display }, series, range, tone
   const { min, max } = range ?? fitRange(values, unit);
   const toLevel = (value: number | undefined) => {
     const level = Math.round((((value ?? Number.NaN) - min) / (max - min)) * (rows - 1));
-    return Number.isNaN(level) ? undefined : clamp(level, 0, rows - 1);
+    // A low rate must not look like an outage.
+    const minLevel = unit === 'perSecond' && min === 0 && value ? 1 : 0;
+    return Number.isNaN(level) ? undefined : clamp(level, minLevel, rows - 1);
   };
   const getRowText = plotLevels(spreadBuckets(values.map(toLevel), time), display);
   const labels = new Map([
@@ -159,10 +161,11 @@ export function selectMemberLines(
 ): (LineChartProps & { readonly id: string })[] {
   const { view, display, rows } = context;
   const { unit } = getMetric(view, chart.metric);
-  const lines = members.map((member) => {
+  const lines = members.map((member, index) => {
     const { value, level } = getReading(member, chart.metric);
     const tone: Tone | undefined = isBreached(level) ? level : undefined;
-    const title = drawTitle(context, chart.pane, sanitize(`${chart.title} of ${member.label}`, display));
+    const text = sanitize(`${chart.title} of ${member.label}`, display);
+    const title = index === 0 ? drawTitle(context, chart.pane, text) : [span(text, 'bold')];
     return {
       id: member.id,
       area: { ...pickArea(context), rows: Math.floor(rows / members.length) },

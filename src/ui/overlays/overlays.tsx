@@ -16,7 +16,10 @@ import { drawWriterDetail } from './writer.ts';
 /** The open overlay. It is not memoized, because overlays also read from the host. */
 export function Overlay(props: OverlayProps): ReactElement | undefined {
   const { kind } = props.state.overlay;
-  return kind === 'none' || kind === 'prompt' ? undefined : <Lines area={props} lines={overlays[kind](props)} />;
+  if (kind === 'none' || kind === 'prompt') return undefined;
+  // The legend of the help shows red in every state.
+  const area = kind === 'help' ? { ...props, display: { ...props.display, showsRed: true } } : props;
+  return <Lines area={area} lines={overlays[kind](props)} />;
 }
 
 /** A prompt has no entry, because the footer draws it. */

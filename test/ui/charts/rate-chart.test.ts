@@ -46,6 +46,12 @@ test('a zoomed rate is a line', () => {
   expect(lines[1]).toMatch(/^ +100 +╭─*╮$/);
 });
 
+test('a zoomed rate is on the bottom row only at zero', () => {
+  const given = { trend: trendOf([200, 1, 1, 0]), state: { ...calmState, zoomed: true } };
+  const lines = drawChart('load', { view: view(members), rows: 5, ...given });
+  expect(squeeze(lines.slice(3))).toEqual([expect.stringMatching(/^ ╰─+╮$/), expect.stringMatching(/^ 0 ╰─*$/)]);
+});
+
 test.each([
   ['unknown', {}, 'Writes -   Reads -'],
   ['idle', { totals: { writesPerSecond: 0, rangesPerSecond: 0 } }, 'Writes idle   Reads 0/s'],

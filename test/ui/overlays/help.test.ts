@@ -4,6 +4,7 @@ import { listKeyHelp } from '../../../src/ui/keys/keymap.ts';
 import { formatColumnHeader } from '../../../src/ui/members/cells.ts';
 import { fitTableShape } from '../../../src/ui/members/columns.ts';
 import { drawHelp } from '../../../src/ui/overlays/help.ts';
+import { colorLook, frameAt, hasTone, painted } from '../drawn.ts';
 import { calmState, screen, slowDisk } from '../panes/stage.ts';
 import { screenOf } from '../screen-of.ts';
 import { overlayStage } from './stage.ts';
@@ -57,4 +58,10 @@ test('Tab turns the page and leaves the focus alone, and the help always opens o
   expect(show('left')).toContain('page 1 of 2');
   expect(press('tab', '?')).toMatchObject({ overlay: { kind: 'none' }, focus: 'members' });
   expect(show('?')).toContain('page 1 of 2');
+});
+
+test('the legend shows red although no client is affected', () => {
+  const paint = (kind: 'help' | 'none') =>
+    painted(frameAt(slowDisk(), { look: colorLook, state: { overlay: { kind } } }));
+  expect([hasTone(paint('help'), 'critical'), hasTone(paint('none'), 'critical')]).toEqual([true, false]);
 });
