@@ -92,8 +92,8 @@ function requestSide(needs: StackNeeds, rows: number): RowRequest[] {
 function requestOneStack(needs: StackNeeds, charts: ChartRequests, rows: number, { density }: UiState): RowRequest[] {
   const cluster: RowRequest[] = needs.isCalm && needs.figures > 0 ? [['cluster', 1, Math.min(2, needs.figures)]] : [];
   return [
-    // Two rows of events have no title, which leaves room for the Cluster line in a low pane.
-    ...requestEssentials(needs, cluster.length > 0 ? 2 : minEventRows),
+    // Two rows of events have no title, which leaves room for the main chart or the Cluster line in a low pane.
+    ...requestEssentials(needs, 2),
     ...charts.main,
     ['may', needs.maintenance],
     ...cluster,

@@ -61,7 +61,7 @@ test('top shows custom metrics as columns and a chart, and lists every family', 
   const flags = flagsWith('c.yaml', `${ownMetrics}view: { chart: putCalls }`);
   const terminal = await openTop([...flags, '-d', '0.5'], { columns: 140, rows: 40 });
   const shows = (pattern: RegExp) => terminal.until((screen) => pattern.test(screen), String(pattern));
-  await shows(/MEMBER .* routines +putCalls[\s\S]*^\[3\] putCalls .*\d\/s/m);
+  await shows(/MEMBER .* routines +putCalls[\s\S]*^putCalls .*\d\/s/m);
   terminal.send('M/msg received\r');
   await shows(/^\+ grpc_server_msg_received_total +rate +[1-9][\d.]*\/s/m);
   terminal.send('G\r');

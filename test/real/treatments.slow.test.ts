@@ -77,12 +77,9 @@ function check(...flags: string[]): Promise<Ended> {
   return runProgram(['check', '--window', '1', '--endpoints', endpoint, ...files, ...flags], { cwd: dirname(ca) });
 }
 
-/** The commands of a cause in a report for people, with their line breaks and without their comments. */
-function commandsOf(report: string, cause: string): string[] {
-  const [, text = ''] = new RegExp(String.raw`\[${cause},[^]*?\n([^]*?)\n(?:  \d+\. |\n)`).exec(report) ?? [];
-  const commands = text.match(/(?<=^ +)(?:[A-Z_]+=\S+ (?:\\\n +)?)+etcd(?:ctl|oc)\b(?:\\\n|[^#\n])*/gm) ?? [];
-  return commands.map((command) => command.trim());
-}
+/** The commands in a report that start with `start`, with their line breaks and without their comments. */
+const findCommands = (report: string, start: string): string[] =>
+  report.match(new RegExp(String.raw`(?<=^ *)${start}(?:\\\n|[^#\n])*`, 'gm'))?.map((line) => line.trim()) ?? [];
 
 const statusOf = async (member: LabMember) => (await member.api.status()).dbSize;
 
@@ -229,19 +226,20 @@ test('printed etcdoc commands target the same cluster', async () => {
 // After the members that come and go: one that joins later reads all these writes again, and reaches its quota by them.
 test('the printed steps free a full database', async () => {
   await fillQuota(cluster);
-  const commands = await eventually(
+  const report = await eventually(
     async () => {
-      const found = commandsOf((await check()).stdout, 'quota-exhausted');
-      return found.length > 0 && found;
+      const { stdout } = await check();
+      return stdout.includes('[quota-exhausted,') && stdout;
     },
     { label: 'a report of the full database' },
   );
-  const [rescue = '', ...others] = commands;
-  expect(rescue.replaceAll(/ \\\n +/g, ' ')).toMatch(/ etcdoc rescue nospace$/);
-  expect(others.filter((command) => command.includes('etcdctl'))).toHaveLength(3);
+  const [[setup], [rescue]] = [findCommands(report, 'eval '), findCommands(report, 'etcdoc rescue nospace')];
+  expect(findCommands(report, 'ETCDCTL_ENDPOINTS=').filter((command) => command.includes('etcdctl'))).toHaveLength(3);
   // What is in it is wanted: first of all it has to go.
   expect(await paste('etcdctl del etcdoc-lab/fill --prefix')).toMatchObject({ code: 0 });
-  expect(await paste(`${rescue} --yes`)).toMatchObject({ code: 0 });
+  // The shell has nothing exported, so the printed lines alone must reach the cluster.
+  const { PATH = '', HOME = '' } = exported;
+  expect(await runLine(`${setup}\n${rescue} --yes`, { PATH, HOME }), report).toMatchObject({ code: 0 });
 
   for (const member of cluster.members) {
     expect((await member.api.status()).errors).toEqual([]);

@@ -57,8 +57,8 @@ async function expectChecked(reach: readonly string[], why: string | undefined):
         why === undefined ? { code: 0, word: 'HEALTHY' } : { code: 3, word: 'UNKNOWN' },
       );
       if (why === undefined) continue;
-      expect(said).toContain(`${why} (--user): `);
-      expect(said).toContain('not measured');
+      expect(said.toLowerCase()).toContain(`${why.toLowerCase()} (--user): `);
+      expect(said).toMatch(/not(hing was)? measured/);
       expect(said).not.toMatch(lies);
     }
   });

@@ -22,7 +22,7 @@ const isAscii = (text: string) => [...text].every((character) => character < '\x
 const wide = { columns: 120, rows: 40 };
 
 test('a 256-color UTF-8 terminal gets bar and line charts, and colors only repeat the text', async () => {
-  const terminal = await openReplay(fixture('slow-disk'), [], wide);
+  const terminal = await openReplay(fixture('slow-disk'), [], { ...wide, rows: 50 });
   expect(terminal.screen()).toMatch(/[▁▂▃▄▅▆▇█]/);
   expect(terminal.screen()).toContain('───');
   expect(palettes(terminal.takeOutput())).toEqual(new Set([256]));
@@ -76,7 +76,7 @@ test('LANG=C: every byte is ASCII in overlays and zoomed charts too', async () =
 test.each([
   ['--glyphs block in a locale of C', ['--glyphs', 'block'], { LANG: 'C' }, /[▁▂▃▄▅▆▇█]/],
   ['--glyphs braille', ['--glyphs', 'braille'], {}, /[▁▂▃▄▅▆▇█]/],
-  ['--glyphs ascii', ['--glyphs', 'ascii'], {}, /cp-2 +follower +_+:+ +\d/],
+  ['--glyphs ascii', ['--glyphs', 'ascii'], {}, /cp-2 +follower +_+\*+ +\d/],
 ] as const)('%s draws charts with those glyphs', async (_, args, env, expected) => {
   const terminal = await openReplay(fixture('slow-disk'), args, { ...wide, env });
   expect(terminal.screen()).toMatch(expected);

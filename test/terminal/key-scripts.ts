@@ -10,7 +10,7 @@ const end = await endOf(keyRecording);
 /** The titles of the panes that have room at this size, by digit. */
 const titles: Readonly<Record<string, string>> = {
   1: 'Alerts',
-  3: 'WAL fsync',
+  3: 'WAL fsync p99   ',
   4: 'Writes',
   7: 'Events',
 };
@@ -153,7 +153,7 @@ export const keyScripts: Readonly<Record<string, readonly Press[]>> = {
     ['f', /^Columns /m],
     ['down', /^> \[~\] commit/m],
     ['space', /^> \[ \] commit/m],
-    ['f', /MEMBER .* FSYNC p99, \S+ +LAG/],
+    ['f', /MEMBER .* FSYNC p99 \S+ +LAG/],
     ['f', /^Columns /m],
     ['down', /^> \[ \] commit/m],
     ['enter', /^> \[x\] commit/m],

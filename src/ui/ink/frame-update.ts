@@ -64,7 +64,7 @@ const minShiftedCells = 5;
 /** The widths that a bucket can have. The widest occurs with a short history on a very wide terminal. */
 const shiftWidths = [1, 2, 3, 4, 6, 8, 12];
 
-/** Charts scroll left by one bucket at a time. Finds the shift at a changed cell that saves the most, if any pays off. */
+/** Charts scroll left by one bucket at a time. Finds the shift at this cell that saves the most, if any pays off. */
 function findShift(shown: Cells, next: Cells, changed: readonly number[], index: number): Shift | undefined {
   const from = changed[index] ?? 0;
   let best: Shift | undefined;

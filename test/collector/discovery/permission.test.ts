@@ -66,7 +66,7 @@ test('check reports unreadable files and its fallback', async () => {
   const { stdout } = runAsNobody(args);
   chmodSync(join(root, 'var/lib/rancher/rke2/server'), 0o700);
   expect(stdout.replace(/\s+/g, ' ')).toContain(
-    'http://127.0.0.1:2379: connection refused (nothing is listening on 127.0.0.1:2379) (from the default, because discovery found no etcd: RKE2 is possibly installed: permission denied: /var/lib/rancher/rke2/server/db/etcd/config: run as root)',
+    'connection refused (nothing is listening on 127.0.0.1:2379) (from the default, because discovery found no etcd: RKE2 is possibly installed: permission denied: /var/lib/rancher/rke2/server/db/etcd/config: run as root)',
   );
 });
 

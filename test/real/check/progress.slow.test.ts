@@ -29,7 +29,7 @@ test('on a terminal, shows a one-line countdown and clears it before the report'
     const { code } = await terminal.exited;
     expect([0, 1]).toContain(code);
     const screen = terminal.screen();
-    expect(screen).toMatch(/^(HEALTHY|DEGRADED|UNHEALTHY) {2}/);
+    expect(screen).toMatch(/^(HEALTHY|DEGRADED|UNHEALTHY): /);
     expect(screen).toContain(lastLine);
     expect(screen).not.toContain('measuring');
     // The output still has the progress, which a stalled test could miss on the screen.

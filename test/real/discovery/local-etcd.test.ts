@@ -31,7 +31,7 @@ test('shows writers from a separate WAL directory given only the endpoint', asyn
   const top = await openTop(apart.cluster, ['--host-root', '/']);
   onTestFinished(top.stop);
   top.send('W');
-  await top.shows(/writers +[\d.]+\/s total/);
+  await top.shows(/writers +[\d.]+\/s, /);
 });
 
 test('behind a proxy selects the instance whose WAL matches the responding cluster', async () => {

@@ -24,7 +24,7 @@ test("a slow disk is marked only in its member's columns and chart", async () =>
     row(name, 'attention', '.* \\d+ ms! .* \\d+ ms! '),
     ...othersOf(cluster, follower).map((other) => row(other.name, 'well', '[^!\\n]*$')),
     // The chart is drawn by the bound of the configuration too.
-    new RegExp(`^\\[3\\] WAL fsync p99 +${name}: \\d+ ms > 128 ms`, 'm'),
+    new RegExp(`^WAL fsync p99 +${name}: \\d+ ms > 128 ms`, 'm'),
   );
   await top.logs(event(name, 'attention'));
   await pressAll(top, [

@@ -42,7 +42,7 @@ async function onScreen(
 
 test('without the flag the screen only says how to allow actions', () =>
   onScreen([], async (terminal) => {
-    expect(terminal.screen()).not.toMatch(/ X etcdctl/);
+    expect(terminal.screen()).not.toMatch(/press X/);
     terminal.send('X');
     await terminal.until((screen) => screen.includes('X: start etcdoc top with --allow-actions'), 'how to allow it');
     expect(await isFull()).toBe(true);
@@ -50,7 +50,10 @@ test('without the flag the screen only says how to allow actions', () =>
 
 test('with the flag, a key recovers a full database while the screen keeps updating', () =>
   onScreen(['--allow-actions'], async (terminal) => {
-    await terminal.until((screen) => screen.includes(' X etcdoc rescue nospace'), 'the key beside the step');
+    await terminal.until(
+      (screen) => /or press X:\n(?: +eval .*\n)? +etcdoc rescue nospace/.test(screen),
+      'the key beside the step',
+    );
     terminal.send('X');
     const asked = await terminal.until((screen) => screen.includes('To confirm, type'), 'the plan and its question');
     expect(asked).toMatch(/^\d\. defragment m\d: /m);

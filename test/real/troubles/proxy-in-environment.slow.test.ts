@@ -30,7 +30,7 @@ test('etcdoc reports that etcdctl fails behind the proxy, and its step fixes tha
   expect(failed.stderr).toContain('context deadline exceeded');
   const { stdout } = await runLine(check, env);
   expect(stdout).not.toContain('secret');
-  const [step = ''] = causesIn(stdout).map(({ next }) => next[0]?.replace(/ \([^(]*\)$/, ''));
+  const [step = ''] = causesIn(stdout).map(({ next }) => next[0]?.replace(/ +# .*/, ''));
   const after = await runLine(`${step} && etcdctl member list >&2 && ${check}`, env);
   expect(after.stderr).toContain('started');
   expect(causesIn(after.stdout)).toEqual([]);

@@ -34,8 +34,10 @@ test('a member without its WAL crash-loops, and rejoins after the printed steps'
 
   const keepsRestarting = async () => {
     const { stdout } = await runProgram(['check', '--window', '3', ...flags]);
-    const [command] = /etcdoc rescue member .*--key=\S+/.exec(stdout.replaceAll(/ ?\\\n */g, ' ')) ?? [];
-    return /^AT RISK/m.test(stdout) && stdout.includes('only if its data is permanently lost') && command;
+    // The report has the flags in the line that exports them.
+    const [, connection, rescue] = /etcdoc env ([^)]+)\)".*?(etcdoc rescue member \S+)/s.exec(stdout) ?? [];
+    const command = rescue !== undefined && `${rescue} ${connection}`;
+    return /If one more voter fails.*Only if its data is permanently lost/s.test(stdout) && command;
   };
   const rescue = await eventually(keepsRestarting, { label: 'the command that replaces the member' });
   await stop();
