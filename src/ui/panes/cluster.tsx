@@ -48,8 +48,9 @@ export function listClusterFigures(view: ClusterView): readonly ClusterFigure[] 
 function describeWatchers({ members }: ClusterView): string | undefined {
   const serving = members.filter(({ access }) => access !== 'down');
   const counts = serving.flatMap(({ readings }) => readings.watchers.value ?? []);
-  if (counts.length === 0) return undefined;
-  return `${counts.length < serving.length ? 'at least ' : ''}${formatInteger(sum(counts))}`;
+  const total = sum(counts);
+  if (counts.length > 0 && counts.length === serving.length) return formatInteger(total);
+  return total === 0 ? undefined : `at least ${formatInteger(total)}`;
 }
 
 function describeTenure(view: ClusterView): { label: string; value: string | undefined } {

@@ -69,6 +69,8 @@ test('a single line keeps the most important figures whole', () => {
 test('unknown figures are left out, and a partial count is a lower bound', () => {
   expect(Object.keys(figuresOf(() => ({ a: {}, b: {}, c: {} })))).toEqual(['revision', 'leader for']);
   expect(figuresOf(() => ({ ...full(), c: {} })).watchers).toBe('at least 800');
+  const unwatched = started(hour, 1, { etcd_debugging_mvcc_watcher_total: 0 });
+  expect(figuresOf(() => ({ a: unwatched, b: {}, c: {} })).watchers).toBeUndefined();
 });
 
 test('the first certificate to expire can be a file or one that a member serves', () => {
