@@ -1,4 +1,4 @@
-import { numberSteps } from '../model/core/number-steps.ts';
+import { numberSteps, type StepPart } from '../model/core/number-steps.ts';
 import { type CommandStep, formatComment, mapStep, type Step } from '../model/core/step.ts';
 import { clean } from '../text/clean.ts';
 import { getReportWidth } from '../text/report-width.ts';
@@ -17,10 +17,14 @@ export const wrapParagraphs = (texts: readonly string[], prefix = ''): string =>
 export const wrapStep = (step: Step, prefix = ''): string => wrapSteps([step], prefix);
 
 /** Wraps numbered steps so that each command can be pasted. `label` starts the first line, and indents the others. */
-export function wrapSteps(steps: readonly Step[], label: string): string {
+export const wrapSteps = (steps: readonly Step[], label: string): string =>
+  wrapStepParts(numberSteps(steps.map((step) => mapStep(step, clean, clean))), label);
+
+/** Like `wrapSteps`, for steps that are already sanitized and numbered. */
+export function wrapStepParts(parts: readonly StepPart[], label: string): string {
   const first = clean(label);
   const indent = ' '.repeat(measureWidth(first));
-  return numberSteps(steps.map((step) => mapStep(step, clean, clean)))
+  return parts
     .flatMap((part, i) => layOutStep({ ...part, label: (i === 0 ? first : indent) + part.label }, getReportWidth()))
     .map(formatStepLine)
     .join('');

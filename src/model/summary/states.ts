@@ -133,7 +133,7 @@ const clusterStates: readonly StateDefinition[] = [
       healthy + unknown < needed &&
       !members.some(({ sample }) => isUnobservable(sample)),
     id: 'too-few-voters',
-    // A leader that stays in office has a majority, even if etcdoc cannot reach it.
+    // A member that remains the leader has a majority, even if etcdoc cannot reach it.
     affectsClients: ({ quorum }) => quorum.state !== 'ok',
     keepsHeadline: true,
     headline: ({ quorum: { healthy, voters, needed } }) =>

@@ -4,7 +4,7 @@ import { isVoter } from './quorum.ts';
 import type { ClusterView, MemberView } from './view.ts';
 
 /**
- * For how long the leader has been in office. etcd does not report that, so it is `exact` only after an observed
+ * How long ago the current leader was elected. etcd does not report that, so it is `exact` only after an observed
  * election. Otherwise it is a lower bound, which was either `observed` or `estimated` from the members' uptimes.
  */
 export type LeaderTenure = { readonly seconds: number; readonly basis: 'exact' | 'observed' | 'estimated' };

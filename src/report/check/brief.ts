@@ -36,7 +36,7 @@ type Block = {
   readonly sentences?: readonly string[];
 };
 
-/** With the hint at the details and the shell prompt, this fills a 24-line terminal. */
+/** With the hint about `-v` and the shell prompt, this fills a 24-line terminal. */
 const maxLines = 22;
 const maxMembers = 9;
 

@@ -3,9 +3,7 @@ import { numberSteps, type StepPart } from '../../model/core/number-steps.ts';
 import { formatStep, mapStep, prefixStep, type Step, toShortStep } from '../../model/core/step.ts';
 import type { Diagnosis } from '../../model/summary/diagnosis.ts';
 import { clean } from '../../text/clean.ts';
-import { getReportWidth } from '../../text/report-width.ts';
-import { layOutStep } from '../../text/step-lines.ts';
-import { wrapSteps } from '../text-layout.ts';
+import { wrapStepParts, wrapSteps } from '../text-layout.ts';
 
 /** The steps for the main problem as one list, which the brief report starts and the details continue. */
 export type NumberedAdvice = {
@@ -29,14 +27,10 @@ export function numberAdvice({ do: advice, exports, source }: Diagnosis): Number
 
 const isManual = (step: Step): boolean => typeof step === 'object' && step.role === 'manual';
 
-/** Wraps the steps with the numbers `first` to `last`, in the layout of `wrapSteps`. */
+/** Wraps the steps with the numbers `first` to `last`. */
 export function wrapAdviceRange({ parts }: NumberedAdvice, first: number, last: number, label: string): string {
-  return parts
-    .filter(({ number }) => number >= first && number <= last)
-    .map((part, i) => ({ ...part, label: (i === 0 ? label : ' '.repeat(label.length)) + part.label }))
-    .flatMap((part) => layOutStep(part, getReportWidth()))
-    .map(({ prefix, text, comment }) => `${prefix}${text}${comment}\n`)
-    .join('');
+  const range = parts.filter(({ number }) => number >= first && number <= last);
+  return wrapStepParts(range, label);
 }
 
 /** Wraps the equivalents without etcdoc, each with the number of the step that it replaces. */

@@ -48,8 +48,12 @@ function drawRates({ values, time }: Series, { rows, columns, display }: Area): 
     return { height: Math.max(minHeight, getHeight(value, scale)), tone: 'series' };
   });
   const top = formatCount(scale.max) + ((findHighest(values) ?? 0) > scale.max ? '+' : '');
+  const labels = new Map([
+    [rows - 1, '0'],
+    [0, top],
+  ]);
   return drawColumns(buckets, time, rows, display).map((spans, index) => {
-    const label = [top, ...new Array<string>(Math.max(0, rows - 2)).fill(''), '0'][index];
+    const label = labels.get(index) ?? '';
     return row(columns, [cell(`${label} `, columns - time.columns, 'dim', 'right'), ...spans]);
   });
 }
