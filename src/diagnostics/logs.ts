@@ -12,7 +12,7 @@ import { sumBy } from '../util/math.ts';
 import { joinFirstFew, quoteShellArg } from '../util/strings.ts';
 import { formatDayTime, toIsoOrNull } from '../util/time.ts';
 import { describeClusterNow, describeNearbyEvent } from './cluster-notes.ts';
-import type { Conclusion, Diagnostic, HostContext } from './diagnostic.ts';
+import type { Conclusion, Diagnostic, HostInput } from './diagnostic.ts';
 import { buildApiServerNotes, toApiServerData } from './server-log/api-server.ts';
 import { assessLog, buildLogRows, formatOccurrences, type LogSummaryRow } from './server-log/assess.ts';
 import { type LogEvidence, type MemberEvidence, readLogEvidence, slowApiServerKind } from './server-log/evidence.ts';
@@ -58,7 +58,7 @@ export const logsDiagnostic: Diagnostic = {
       openFiles: (path, options) => tapSavedOutput(openInputFiles(path, options), path, scan),
     });
     if (evidence === undefined) return undefined;
-    const conclusion = conclude(evidence, context);
+    const conclusion = concludeLogs(evidence, context);
     if (scan.texts.length === 0) return conclusion;
     const { assessSavedOutput } = await import('../inspect/saved/assess.ts');
     const saved = assessSavedOutput(scan.texts);
@@ -85,7 +85,7 @@ function withSavedOutput(conclusion: Conclusion, saved: SavedOutputResult, paths
     : { ...conclusion, summary: `${summary}; saved output: ${saved.headline}`, notes: [...notes, note] };
 }
 
-function conclude(evidence: LogEvidence, context: HostContext): Conclusion {
+export function concludeLogs(evidence: LogEvidence, context: HostInput): Conclusion {
   const { kinds, apiServer, read } = evidence;
   const { log } = context;
   const isSameCluster = isLogFromCluster(read, context);
@@ -171,7 +171,7 @@ function conclude(evidence: LogEvidence, context: HostContext): Conclusion {
   };
 }
 
-function describeExitSources({ location }: HostContext, isExitMissing: boolean): string | false {
+function describeExitSources({ location }: HostInput, isExitMissing: boolean): string | false {
   if (!canSeeJournal(location.visibility))
     return `Exits and errors that only systemd or the kernel logged are unknown: ${invisibleJournal}.`;
   return (
@@ -235,21 +235,21 @@ function formatLabel({ id, label }: MemberEvidence, view: ClusterView | undefine
 }
 
 /** A restart can be missing from the log: a new container has a new log, and the log level can hide a start. */
-function isRunning({ id }: MemberEvidence, view: ClusterView | undefined, { log, location }: HostContext): boolean {
+function isRunning({ id }: MemberEvidence, view: ClusterView | undefined, { log, location }: HostInput): boolean {
   const member = view?.members.find((other) => other.id === id);
   if (member !== undefined && member.access !== 'down') return true;
   if (log.files !== undefined) return false;
   return location.pid !== undefined || (view?.members.every(({ access }) => access !== 'down') ?? false);
 }
 
-function isServing({ id }: MemberEvidence, view: ClusterView | undefined, { log }: HostContext): boolean {
+function isServing({ id }: MemberEvidence, view: ClusterView | undefined, { log }: HostInput): boolean {
   const member = view?.members.find((other) => other.id === id);
   const candidates = member ? [member] : log.files === undefined ? (view?.members ?? []) : [];
   return candidates.length > 0 && candidates.every(({ sample }) => sample.status !== undefined);
 }
 
 /** Whether the etcd that wrote this log is unreachable and has no visible process. */
-function isDown({ id }: MemberEvidence, view: ClusterView | undefined, { log, location }: HostContext): boolean {
+function isDown({ id }: MemberEvidence, view: ClusterView | undefined, { log, location }: HostInput): boolean {
   const isLocalLog = log.files === undefined;
   if (isLocalLog && location.pid !== undefined) return false;
   const member = view?.members.find((other) => other.id === id);
@@ -266,7 +266,7 @@ const toCells = (title: string, { count, first, last, longestSeconds }: LineStat
 ];
 
 /** Applies only to a member that is down and still listed under the ID in its log. */
-function adviseRejoin(view: ClusterView | undefined, id: string | undefined, { location }: HostContext): Step[] {
+function adviseRejoin(view: ClusterView | undefined, id: string | undefined, { location }: HostInput): Step[] {
   const member = view?.members.find((other) => other.id === id && other.sample.status === undefined);
   if (view === undefined || member === undefined) return [];
   const commands = createCommands(location.distribution, {}, view);

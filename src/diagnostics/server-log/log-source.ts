@@ -17,6 +17,8 @@ export type LogSource = {
   /** Known only for regular files. */
   readonly bytes?: number | undefined;
   readonly isLocal: boolean;
+  /** Set if the source stands for several files, not all of which need to be etcd's. */
+  readonly isMixed?: boolean | undefined;
   readonly open: (options: OpenOptions) => AsyncIterable<LogContent> | Iterable<LogContent>;
 };
 

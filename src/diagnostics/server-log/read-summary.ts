@@ -3,7 +3,7 @@ import { plural } from '../../util/format.ts';
 import { sumBy } from '../../util/math.ts';
 import { joinFirstFew } from '../../util/strings.ts';
 import { formatDayTime, toIsoOrNull } from '../../util/time.ts';
-import type { Conclusion, HostContext, LogSelection } from '../diagnostic.ts';
+import type { Conclusion, HostInput, LogSelection } from '../diagnostic.ts';
 import { journalAccessHint } from './journal.ts';
 import type { UnparsedReason } from './parse/log-entry.ts';
 import type { LogReadResult } from './read.ts';
@@ -121,7 +121,7 @@ export function findLogEnd({ to }: LogReadResult, log: LogSelection, times: read
 export const isNearLogEnd = (at: number | undefined, end: number): boolean => (at ?? end) >= end - recentMs;
 
 /** A file can come from any cluster, so the live state is shown only if the log belongs to the monitored one. */
-export function isLogFromCluster({ members }: LogReadResult, { view, log }: HostContext): boolean {
+export function isLogFromCluster({ members }: LogReadResult, { view, log }: HostInput): boolean {
   if (log.files === undefined) return true;
   if (members.some((member) => view?.members.some(({ id }) => id === member.id))) return true;
   const clusters = members.flatMap(({ clusterId }) => clusterId ?? []);

@@ -11,7 +11,7 @@ import {
   findServerLog,
   getLogLocations,
 } from './find-logs.ts';
-import { type FileOpener, type LogSource, readLogSources, type SourcesRead } from './log-source.ts';
+import { type FileOpener, type FoundLogs, type LogSource, readLogSources, type SourcesRead } from './log-source.ts';
 import { createMemberTracker, getFileOrigin, type LogMember, type LogWriter, toLogMember } from './members.ts';
 import { type ClientProgram, createClientLineReader, isKnownClient } from './parse/client-lines.ts';
 import type { LogLine, OtherEntry, ServerLogEntry, UnparsedReason } from './parse/log-entry.ts';
@@ -56,6 +56,8 @@ export type LogReadResult = SourcesRead & {
 export type LogReadOptions = Pick<HostContext, 'location' | 'log' | 'signal'> & {
   /** Opens the paths that the user passed. */
   readonly openFiles?: FileOpener | undefined;
+  /** Replaces those paths, if the caller opens them. */
+  readonly found?: FoundLogs | undefined;
 };
 
 /** `log` is the name of the file. */
@@ -84,7 +86,7 @@ type LocatedEntry = {
 
 /** Reads the specified files, or else the local log (by default the last day). Returns undefined if canceled. */
 export async function* readServerLog(
-  { location, log, signal, openFiles }: LogReadOptions,
+  { location, log, signal, openFiles, found }: LogReadOptions,
   listener: ServerLogListener,
 ): AsyncGenerator<Progress, LogReadResult | undefined> {
   const { files, since: requested } = log;
@@ -97,7 +99,8 @@ export async function* readServerLog(
     sources,
     gaps = [],
     limitNote,
-  } = files === undefined ? await runBlockingReads(findLocal) : expandLogPaths(files, openFiles);
+  } = files === undefined ? await runBlockingReads(findLocal) : (found ?? expandLogPaths(files, openFiles));
+  const isMixed = sources.length > 1 || sources[0]?.isMixed === true;
   const tally = createTally(listener, units);
   const [withLines, unconfirmed] = [new Set<string>(), new Set<string>()];
   const programs = new Set<ClientProgram>();
@@ -126,7 +129,7 @@ export async function* readServerLog(
         if (entry.kind !== 'client' || isKnownClient(entry.line.program)) withLines.add(name);
         emit({ entry, log: name, origin: files === undefined ? '' : (input.source ?? fileOrigin), at: previousAt });
       };
-      const isOneOfMany = files !== undefined && (sources.length > 1 || archivePath !== undefined);
+      const isOneOfMany = files !== undefined && (isMixed || archivePath !== undefined);
       const onPending = (isPending: boolean) => (isPending ? unconfirmed.add(name) : unconfirmed.delete(name));
       return isOneOfMany ? createEtcdFilter(archivePath ?? name, forward, onPending) : forward;
     });

@@ -13,6 +13,16 @@ export type SavedRecord =
       /** Text formats round the sizes, and omit the revision and a follower's leader. */
       readonly isExact: boolean;
     }
+  | {
+      readonly kind: 'hash';
+      readonly endpoint: string;
+      readonly id: string | undefined;
+      /** In decimal. */
+      readonly hash: string;
+      /** Not every format and release prints these. */
+      readonly revision?: number | undefined;
+      readonly compactRevision?: number | undefined;
+    }
   | { readonly kind: 'status-error'; readonly endpoint: string; readonly error: string }
   | {
       readonly kind: 'health';
