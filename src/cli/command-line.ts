@@ -1,10 +1,11 @@
+import { existsSync } from 'node:fs';
 import { Command, CommanderError } from 'commander';
 import { actionIds } from '../model/core/option-values.ts';
 import { cleanLines } from '../text/clean.ts';
 import { UsageError } from '../text/errors.ts';
 import { limitReportWidth } from '../text/report-width.ts';
 import { noteSecretsLazily, redactSecrets } from '../text/secrets.ts';
-import { findClosestMatch } from '../util/strings.ts';
+import { findClosestMatch, quoteShellArg } from '../util/strings.ts';
 import { commands } from './commands/commands.ts';
 import { getCommandHint, getFlagHint } from './options/etcdctl-hints.ts';
 import { addHelp, configureHelp, type HelpSections } from './options/help.ts';
@@ -131,6 +132,9 @@ function moveCommandFirst(argv: readonly string[], isTerminal: boolean): string[
 
 function unknownCommandError(arg: string, names: readonly string[]): UsageError {
   const closest = findClosestMatch(arg, names);
+  // A folder can have the name of an etcdctl command, or of a mistyped one.
+  const isFile = existsSync(arg) && (/[/.]/.test(arg) || (closest ?? getCommandHint(arg)) === undefined);
+  if (isFile) return new UsageError(`${arg} is not a command`, `to read it, use etcdoc inspect ${quoteShellArg(arg)}`);
   const hint = getCommandHint(arg) ?? (closest === undefined ? 'see etcdoc --help' : `did you mean ${closest}?`);
   return new UsageError(`unknown command ${arg}`, hint);
 }

@@ -55,7 +55,7 @@ export const logsDiagnostic: Diagnostic = {
     const scan = createBundleScan();
     const evidence = yield* readLogEvidence({
       ...context,
-      openFiles: (path, options) => tapSavedOutput(openInputFiles(path, options), path, scan),
+      openFiles: (path, options) => tapSavedOutput(openInputFiles(path, options), scan),
     });
     if (evidence === undefined) return undefined;
     const conclusion = concludeLogs(evidence, context);

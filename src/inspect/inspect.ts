@@ -53,12 +53,17 @@ async function inspectFile(path: string, { onProgress, tap }: InspectOptions): P
   if (isWalFile(name)) return { path, kind: 'log', log: await readWal(dirname(path), [name], onProgress) };
   if (raftSnapshotName.test(name)) {
     const text = 'This is a raft snapshot, which has no keys. Pass its data directory instead.';
-    return { path, kind: 'unread', why: { broken: false, text } };
+    return { path, kind: 'unread', why: { broken: false, isOtherKind: true, text } };
   }
   const snapshot = await readSnapshot(path, { onProgress, tap });
   if (snapshot.kind !== 'none') return { path, ...snapshot };
   const { state, text, steps } = snapshot.failure;
-  const failure = { broken: state === 'damaged', text: `${capitalize(text)}.`, steps };
+  const failure = {
+    broken: state === 'damaged',
+    ...(state === 'other' && { isOtherKind: true }),
+    text: `${capitalize(text)}.`,
+    steps,
+  };
   return { path, kind: 'unread', why: failure, packed: snapshot.packed };
 }
 

@@ -1,23 +1,16 @@
-import { basename, dirname, join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { hasBoltPages } from '../collector/etcd-files/bolt/meta.ts';
 import { detectFileKind } from '../system/input/file-kinds.ts';
 import { plural } from '../util/format.ts';
 import { quoteShellArg } from '../util/strings.ts';
 import { readFirstPages, tryStatPath, type WalkEntry, walkDirectory } from './walk.ts';
 
-/** Whether the command accepts several paths, and whether it accepts snapshots. */
-type PathSupport = { readonly several?: boolean; readonly snapshots?: boolean };
-
 const maxSuggestionDepth = 4;
-const maxSuggestedPaths = 7;
 
 /** Suggests a corrected command for the etcd data in or around a directory. Returns undefined if there is none. */
-export function suggestNearbyPaths(directory: string, command: string, accepts: PathSupport = {}): string | undefined {
-  const { several = false, snapshots = true } = accepts;
+export function suggestNearbyPaths(directory: string, command: string, { snapshots = true } = {}): string | undefined {
   const formatCommand = (paths: readonly string[]) => [command, ...paths.map(quoteShellArg)].join(' ');
-  const parent = resolve(directory, '..');
-  if (basename(resolve(directory)) === 'snap' && basename(parent) === 'member')
-    return `it is part of a data directory: ${formatCommand([join(directory, '../..')])}`;
+  if (isSnapDirectory(directory)) return `it is part of a data directory: ${formatCommand([join(directory, '../..')])}`;
   const members: string[] = [];
   const files: WalkEntry[] = [];
   const shouldEnter = (folder: WalkEntry) => folder.depth < maxSuggestionDepth && !isMemberDirectory(folder);
@@ -26,7 +19,7 @@ export function suggestNearbyPaths(directory: string, command: string, accepts: 
     else if (snapshots && entry.stat.isFile() && isPossibleSnapshot(entry)) files.push(entry);
   }
   const [newest] = files.toSorted((a, b) => b.stat.mtimeMs - a.stat.mtimeMs);
-  const suggested = members.toSorted().slice(0, several ? maxSuggestedPaths : 1);
+  const suggested = members.toSorted().slice(0, 1);
   const qualifier = suggested.length < members.length ? ', including' : '';
   const hints = [
     members.length > 0 &&
@@ -36,6 +29,8 @@ export function suggestNearbyPaths(directory: string, command: string, accepts: 
   ];
   return hints.filter((text) => text !== false).join(' ; ') || undefined;
 }
+
+export const isSnapDirectory = (path: string): boolean => resolve(path).endsWith('/member/snap');
 
 const isMemberDirectory = ({ name, path }: WalkEntry): boolean =>
   name === 'member' && ['snap', 'wal'].some((part) => tryStatPath(join(path, part)) !== undefined);

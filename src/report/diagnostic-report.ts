@@ -11,15 +11,18 @@ import { formatIsoTime } from '../util/time.ts';
 import { formatAlignedTable, wrapParagraph, wrapStep } from './text-layout.ts';
 
 export function formatDiagnosticResult(result: DiagnosticResult): PrintableText {
-  const { table } = result;
-  const parts = [
-    wrapParagraph(result.summary, `${severityLabels[result.verdict]} ${result.id}: `),
-    table && table.rows.length > 0 ? formatAlignedTable(table) : '',
-    ...listDiagnosticNotes(result).map((note) => wrapStep(note, '- ')),
-  ];
-  if (result.document === undefined) return cleanLines(parts.join(''));
+  const headline = wrapParagraph(result.summary, `${severityLabels[result.verdict]} ${result.id}: `);
+  const text = headline + formatDiagnosticDetails(result);
+  if (result.document === undefined) return cleanLines(text);
   // Comment out the summary, so that the output is valid YAML even with several results.
-  return cleanLines(`${parts.join('').replace(/^(?=.)/gm, '# ')}---\n${result.document}`);
+  return cleanLines(`${text.replace(/^(?=.)/gm, '# ')}---\n${result.document}`);
+}
+
+/** Formats the table and the notes. */
+export function formatDiagnosticDetails(result: DiagnosticResult): string {
+  const { table } = result;
+  const notes = listDiagnosticNotes(result).map((note) => wrapStep(note, '- '));
+  return (table && table.rows.length > 0 ? formatAlignedTable(table) : '') + notes.join('');
 }
 
 export function formatDiagnosticList(entries: readonly DiagnosticEntry[]): PrintableText {

@@ -23,6 +23,8 @@ export type ReportOptions = {
   readonly quick?: boolean | undefined;
   /** Includes the checks that passed. */
   readonly verbose?: boolean | undefined;
+  /** The caller has already printed the verdict and the headline. */
+  readonly omitHeadline?: boolean | undefined;
 };
 
 /** Formats a view, with a trailing newline. `isFirst` is false for the later views of a series. */

@@ -13,7 +13,7 @@ import {
 import { colorChoices, keyOrders } from '../../model/core/option-values.ts';
 import { UsageError } from '../../text/errors.ts';
 import { parseDuration } from '../../util/duration.ts';
-import { suggestValue } from '../../util/strings.ts';
+import { quoteShellArg, suggestValue } from '../../util/strings.ts';
 import { addHelp } from '../options/help.ts';
 import {
   asCount,
@@ -54,7 +54,7 @@ export function createDiagnoseCommand(): Command {
     .option('--yes', 'skip the confirmation')
     .option(
       '--log-file <file>',
-      'logs: server log files, directories, archives or -; discovered by default',
+      'logs: server log files, directories, archives or -, also as arguments; discovered by default',
       (file: string, previous: readonly string[] = []) => [...previous, file],
     )
     .option(
@@ -69,12 +69,13 @@ export function createDiagnoseCommand(): Command {
       ['List the diagnostics', 'etcdoc diagnose'],
       ['Find what fills the database', 'etcdoc diagnose keyspace'],
       ['Check that all members hold the same data', 'etcdoc diagnose hashkv'],
-      ['Analyze a server log', 'etcdoc diagnose logs --log-file etcd.log'],
+      ['Analyze a server log', 'etcdoc diagnose logs etcd.log'],
     ],
   });
   return addConnectionFlags(command).action(async (args: readonly string[], flags: DiagnoseFlags & EncodeFlags) => {
-    const { requested, files } = parseDiagnoseArgs(args, flags.logFile !== undefined);
+    const { requested, files } = parseDiagnoseArgs(args);
     rejectUnusedOptions(command, requested);
+    const logFile = [...(flags.logFile ?? []), ...files];
     if (flags.encode || flags.encoding) {
       const file = pickFileToEncode(requested, flags);
       process.exitCode = await (await import('../run/encode-object.ts')).runEncodeCommand(file, flags.encoding);
@@ -82,7 +83,7 @@ export function createDiagnoseCommand(): Command {
     }
     const { runDiagnoseCommand, printDiagnosticList } = await import('../run/diagnose.ts');
     if (requested.length === 0) await printDiagnosticList(flags);
-    else process.exitCode = await runDiagnoseCommand(requested, { ...flags, logFile: flags.logFile?.concat(files) });
+    else process.exitCode = await runDiagnoseCommand(requested, { ...flags, ...(logFile.length > 0 && { logFile }) });
   });
 }
 
@@ -121,14 +122,16 @@ function rejectUnusedOptions(command: Command, requested: readonly DiagnosticReq
   }
 }
 
-/** Splits the arguments into diagnostics and the extra files from a shell glob after `--log-file`. */
-function parseDiagnoseArgs(args: readonly string[], takesFiles: boolean) {
+/** Splits the arguments into diagnostics and log files. */
+function parseDiagnoseArgs(args: readonly string[]) {
+  const takesFiles = diagnosticsByOption.logFile?.some((id) => args.includes(id));
   const [requested, files]: [DiagnosticRequest[], string[]] = [[], []];
   const rest = args.values();
   for (const arg of rest) {
     const id = diagnosticIds.find((candidate) => candidate === arg);
     const name = id && diagnosticArguments[id];
-    if (id === undefined) files.push(takesFiles && (existsSync(arg) || /[/.]/.test(arg)) ? arg : rejectUnknownId(arg));
+    if (id === undefined)
+      files.push(takesFiles && (existsSync(arg) || /[/.]|^-$/.test(arg)) ? arg : rejectUnknownId(arg));
     else if (name === undefined) requested.push({ id });
     else {
       const argument = rest.next().value;
@@ -141,7 +144,7 @@ function parseDiagnoseArgs(args: readonly string[], takesFiles: boolean) {
 
 function rejectUnknownId(id: string): never {
   const isFile = /[/.]/.test(id) && existsSync(id);
-  const hint = isFile ? 'pass a log with --log-file' : suggestValue(id, diagnosticIds);
+  const hint = isFile ? `to read that file, use etcdoc inspect ${quoteShellArg(id)}` : suggestValue(id, diagnosticIds);
   throw new UsageError(`unknown diagnostic ${id}`, hint);
 }
 
@@ -250,24 +253,24 @@ const asRaftIndex: SettingParser<number> = (from) => (text) => {
 export function createInspectCommand(): Command {
   const follow = new Option('-f, --follow', 'print WAL entries as they are written (names and sizes only)');
   const command = new Command('inspect')
-    .description('verify snapshots, data directories and saved output')
-    .argument('<path...>', 'snapshots, databases, WALs, data directories or saved output')
+    .description('give one verdict on logs, pastes, snapshots or bundles')
+    .argument('<path...>', 'any files, folders or archives about etcd, or - for a pipe')
     .addOption(createOutputOption())
-    .option('-v, --verbose', 'list all resources and writers, and report on each path')
+    .option('-v, --verbose', 'report on each part, and list all resources and writers')
     .option('--wal-dir <dir>', 'WAL directory, if etcd uses --wal-dir')
     .addOption(follow.conflicts(['verbose', 'walDir']))
     .option('--color <when>', colorChoices.join(', '), asEnum(colorChoices)('--color'), 'auto');
   addHelp(command, {
     examples: [
+      ['Find out what a support bundle or a log shows', 'etcdoc inspect bundle.tar.gz'],
+      ['Read a ticket from the clipboard', 'pbpaste | etcdoc inspect -'],
       ['Verify a snapshot and see what is in it', 'etcdoc inspect backup.db'],
-      ['Read it from a pipe', 'gpg -d backup.db.gpg | etcdoc inspect -'],
       ['Check whether a member can start from its files', 'etcdoc inspect /var/lib/etcd'],
       ['Find the copy with the newest data', 'etcdoc inspect cp-1.db cp-2/etcd cp-3/etcd'],
-      ['Check the etcdctl output and metrics in a support bundle', 'etcdoc inspect bundle.tar.gz'],
     ],
     notes: [
-      'A snapshot can be compressed, or inside a zip or tar archive. If such a snapshot is larger than 128 MiB, only its length and checksum are verified.',
-      "Saved output is a /metrics page, the output of etcdctl endpoint status, endpoint health, member list or alarm list, or a folder or archive of them. Its latencies and counts are totals since the member's start.",
+      'etcdoc reads server logs, the output of etcdctl and talosctl etcd, /metrics pages, recordings, snapshots, databases, WALs and data directories. The verdict is the worst of all parts, and is not OK if a part could not be read.',
+      'If a compressed or archived snapshot is larger than 128 MiB, only its length and checksum are verified.',
       'The options from --key on filter the output of --follow. For past entries, use etcdoc entries.',
       'Nothing is written, no request is sent to etcd, and no value is printed. The numbers of a running database are approximate. For exact ones, inspect a snapshot (etcdoc snapshot FILE).',
     ],
@@ -275,7 +278,7 @@ export function createInspectCommand(): Command {
       ['0', 'the files are intact, or show no critical problem'],
       ['1', 'the files are damaged, or show a critical problem'],
       ['2', 'invalid usage, or the files do not exist'],
-      ['3', "unknown: the files are unreadable, incomplete or not etcd's, or changed while they were read"],
+      ['3', "unknown: the files are empty, unreadable, incomplete or not etcd's, or changed while they were read"],
     ],
   });
   return addEntryFilters(command).action(async (paths: readonly string[], flags: InspectFlags & EntriesFlags) => {

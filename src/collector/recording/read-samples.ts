@@ -54,7 +54,7 @@ const addNotice = (sample: ClusterSample, notice: string): ClusterSample => ({
 });
 
 /** In a compressed file each sample is held back until the next, so that the last one can report a truncation. */
-async function* readFileSamples(content: InputFile, skip?: SkipLine): AsyncGenerator<ClusterSample, void> {
+export async function* readFileSamples(content: InputFile, skip?: SkipLine): AsyncGenerator<ClusterSample, void> {
   const { name, formats } = content;
   let parseLine: ((line: RecordedLine) => ClusterSample | undefined) | undefined;
   let pending: ClusterSample | undefined;
@@ -87,7 +87,7 @@ function parseHeader(name: string, { number, value }: RecordedLine): RecordingHe
   if (sample !== undefined || shape !== undefined)
     throw new Error(`${location}: the start of the recording is missing: use the whole file`);
   if (Array.isArray(value)) throw new NotRecordingError(`${location}: ${jsonArrayAdvice}`);
-  const hint = level === undefined ? '' : ', but a log: read it with etcdoc diagnose logs --log-file FILE';
+  const hint = level === undefined ? '' : ', but a log: read it with etcdoc inspect FILE';
   throw new NotRecordingError(`${location}: not an etcdoc recording${hint}`);
 }
 

@@ -2,7 +2,7 @@ import { prefixStep, type Step } from '../../model/core/step.ts';
 import { getErrnoCode } from '../../system/errno.ts';
 import { createFileKindError, signatureBytes } from '../../system/input/file-kinds.ts';
 import { describeFileError, InputError } from '../../system/input/input-error.ts';
-import { type InputFile, openInputFiles } from '../../system/input/input-files.ts';
+import { getInputName, type InputFile, openInputFiles } from '../../system/input/input-files.ts';
 import type { OpenOptions } from '../../system/input/open-file.ts';
 import { decodeTextStream, isText } from '../../system/input/text.ts';
 import { sumBy } from '../../util/math.ts';
@@ -41,7 +41,7 @@ export const createFileSource = (
   isLocal: boolean,
   openFiles: FileOpener = openInputFiles,
 ): LogSource => ({
-  name: path === '-' ? 'standard input' : path,
+  name: getInputName(path),
   bytes,
   isLocal,
   open: (options) => openFiles(path, options),

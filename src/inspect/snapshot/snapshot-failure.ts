@@ -54,7 +54,7 @@ const textKinds: readonly TextKind[] = [
   {
     pattern: /"level": ?"|\d [DINWEC] \| /,
     name: 'a log',
-    step: (file) => ({ where: 'to read it', command: `etcdoc diagnose logs --log-file ${file}` }),
+    step: (file) => ({ where: 'to read it', command: `etcdoc inspect ${file}` }),
   },
   { pattern: /^\s*[{[]\s*["{]/, name: 'a JSON document' },
   { pattern: /^(?:---|(?:#.*\n|\n)*[\w.-]+:(?: .*)?\n[ \w.-]+:)/, name: 'a YAML document' },

@@ -10,6 +10,7 @@ export const defaultIntervalSeconds = 2;
 
 /** The window for rates and percentiles. */
 export const defaultWindowSeconds = 60;
+export const defaultCheckWindowSeconds = 5;
 
 /** The cluster actions, in display order. */
 export const actionIds = ['defrag', 'rescue', 'compact', 'disarm', 'move-leader', 'snapshot', 'drain-ready'] as const;

@@ -28,26 +28,20 @@ export function summarizeNames(names: readonly string[]): string {
   return joinNames(more > 1 ? [...names.slice(0, maxListedNames), `${formatInteger(more)} more`] : names);
 }
 
-/** Reports damage to the archive, and the parts of it that were not verified. */
+/** Reports damage to the archive. */
 export function listArchiveNotes(archive: ArchiveInfo | undefined, snapshot?: DatabaseOutline): FileNote[] {
-  if (archive === undefined) return [];
-  const { entry, fault, others, closed, logFiles } = archive;
-  const steps = ['to check the rest, unpack the archive and inspect its files'];
-  const toInfo = (text: string): FileNote => ({ severity: 'info', text, steps });
-  const notes: (FileNote | false)[] = [
-    fault !== undefined && {
-      // A correct checksum proves that the damage comes after the snapshot.
-      severity: snapshot?.checksum === 'right' ? 'warning' : 'critical',
-      text: `The file cannot be fully unpacked: ${fault}.`,
-      steps: damagedSnapshotSteps,
-    },
-    others.length > 0 &&
-      toInfo(
-        `The archive has ${others.length + 1} snapshots. Only ${entry} was verified, not ${summarizeNames(others)}.`,
-      ),
-    closed.length > 0 && toInfo(`Not verified, because it cannot be opened here: ${summarizeNames(closed)}.`),
-    logFiles > 0 &&
-      toInfo('The archive also contains a WAL, which was not verified. Whether a member can start from it is unknown.'),
-  ];
-  return notes.filter((note) => note !== false);
+  if (archive?.fault === undefined) return [];
+  // A correct checksum proves that the damage comes after the snapshot.
+  const severity = snapshot?.checksum === 'right' ? 'warning' : 'critical';
+  return [{ severity, text: `The file cannot be fully unpacked: ${archive.fault}.`, steps: damagedSnapshotSteps }];
+}
+
+/** Describes the etcd data in an archive that was not verified, phrased to follow the archive's name. */
+export function listUnverifiedData({ entry, others, closed, logFiles }: ArchiveInfo): string[] {
+  const advice = 'unpack the archive and inspect the folder';
+  return [
+    others.length > 0 && `only ${entry} was verified, not ${summarizeNames(others)}: ${advice}`,
+    closed.length > 0 && `${summarizeNames(closed)} cannot be opened here: ${advice}`,
+    logFiles > 0 && `its WAL was not verified, so a member possibly cannot start from it: ${advice}`,
+  ].filter((text) => text !== false);
 }

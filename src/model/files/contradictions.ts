@@ -9,7 +9,10 @@ export type ClusterClaim = {
   readonly leader?: { readonly id: string; readonly term: number } | undefined;
 };
 
-export type Contradiction = FileNote & { readonly id: 'different-leaders' | 'different-clusters' };
+export type Contradiction = FileNote & {
+  readonly id: 'different-leaders' | 'different-clusters';
+  readonly severity: 'warning' | 'critical';
+};
 
 /** Reports sources that cannot describe the same cluster. Sources from different times can agree despite that. */
 export function findContradictions(claims: readonly ClusterClaim[]): Contradiction[] {

@@ -6,6 +6,13 @@ import type { ClusterView } from '../view/view.ts';
 
 export type ClusterVerdict = 'healthy' | 'degraded' | 'unhealthy' | 'unknown';
 
+export const verdictLevels: Readonly<Record<ClusterVerdict, Level>> = {
+  healthy: 'ok',
+  degraded: 'warning',
+  unhealthy: 'critical',
+  unknown: 'unknown',
+};
+
 /** The lowest severity that leads to exit code 1. */
 export type FailOn = 'warning' | 'critical';
 

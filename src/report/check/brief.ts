@@ -51,7 +51,7 @@ export function buildBrief(view: ClusterView, options: ReportOptions): Brief {
   const advisories = view.findings.filter(isInfoAdvisory).map(({ text }) => text);
   const also = others.map((other) => other.headline);
   const blocks: readonly Block[] = [
-    createListBlock(1, [0], [headline], `${formatVerdict(view, options)}: `),
+    createListBlock(1, [0], options.omitHeadline ? [] : [headline], `${formatVerdict(view, options)}: `),
     createListBlock(1, [0.5], [goOn?.text], `${goOn?.word}: `),
     createListBlock(1, [1], [effect]),
     createTextBlock(1, 1.2, formatNotConfirmed(view)),

@@ -5,35 +5,31 @@ import type { FileComparison } from '../../model/files/compare.ts';
 import type { Checksum, DatabaseOutline, DatabaseSummary } from '../../model/files/database.ts';
 import { type DataDirSummary, getReadableParts, type Inspection } from '../../model/files/inspection.ts';
 import type { WalSummary } from '../../model/files/wal.ts';
-import type { ExitCode } from '../../model/summary/verdict.ts';
-import { cleanLines, formatJson, type PrintableText } from '../../text/clean.ts';
 import { formatBytes, formatInteger, plural } from '../../util/format.ts';
-import { formatIsoTime } from '../../util/time.ts';
 import { formatAlignedTable, wrapFacts, wrapLabeled, wrapParagraph, wrapSteps } from '../text-layout.ts';
 import { formatDatabaseUsage, formatWalUsage, type TableDetail } from './usage-tables.ts';
 
-const levelLabels: Readonly<Record<Level, string>> = {
+export const fileLevelLabels: Readonly<Record<Level, string>> = {
   ok: 'OK',
   warning: 'WARNING',
   critical: 'DAMAGED',
   unknown: 'UNKNOWN',
 };
 
-export function formatInspectReport(
-  inspection: Inspection,
-  assessment: FileAssessment,
-  detail: TableDetail,
-): PrintableText {
-  return cleanLines(
-    [formatAssessment(assessment), '\n', formatFileStats(inspection), formatUsageTables(inspection, detail)].join(''),
-  );
+export type InspectedFile = { readonly inspection: Inspection; readonly assessment: FileAssessment };
+
+export function formatInspectReport(file: InspectedFile, detail: TableDetail): string {
+  const { level, headline } = file.assessment;
+  return `${wrapParagraph(headline, `${fileLevelLabels[level]}  `)}\n${formatFileDetails(file, detail)}`;
 }
 
-function formatAssessment({ level, headline, notes, steps: first = [] }: FileAssessment): string {
+/** Formats everything below the headline. */
+export function formatFileDetails({ inspection, assessment }: InspectedFile, detail: TableDetail): string {
+  const { notes, steps: first = [] } = assessment;
   const steps = [...new Set([...first, ...notes.flatMap((note) => note.steps ?? [])])];
   const reasons = notes.map(({ text }) => text);
   const explanation = wrapLabeled(reasons, 'why   ') + wrapSteps(steps, 'do    ');
-  return wrapParagraph(headline, `${levelLabels[level]}  `) + (explanation === '' ? '' : `\n${explanation}`);
+  return (explanation && `${explanation}\n`) + formatFileStats(inspection) + formatUsageTables(inspection, detail);
 }
 
 function formatUsageTables(inspection: Inspection, detail: TableDetail): string {
@@ -43,12 +39,12 @@ function formatUsageTables(inspection: Inspection, detail: TableDetail): string 
   return (database ? formatDatabaseUsage(database, options) : '') + (wal ? formatWalUsage(wal, options) : '');
 }
 
-/** Reports which of several files has the newest data, with one row per file. */
-export function formatFileComparison({ level, headline, positions }: FileComparison): PrintableText {
+/** Formats one row per file, newest first. */
+export function formatFileComparison({ positions }: FileComparison): string {
   const formatOptional = (value: number | undefined) => (value === undefined ? '-' : formatInteger(value));
   const hasSeveralClusters = new Set(positions.flatMap(({ clusterId }) => clusterId ?? [])).size > 1;
   const rows = positions.map((position) => [
-    levelLabels[position.level],
+    fileLevelLabels[position.level],
     formatOptional(position.committed),
     formatOptional(position.term),
     formatOptional(position.revision),
@@ -56,21 +52,7 @@ export function formatFileComparison({ level, headline, positions }: FileCompari
     position.path,
   ]);
   const columns = ['STATE', 'COMMITTED', 'TERM', 'REVISION', ...(hasSeveralClusters ? ['CLUSTER'] : []), 'PATH'];
-  return cleanLines(`${wrapParagraph(headline, `${levelLabels[level]}  `)}\n${formatAlignedTable({ columns, rows })}`);
-}
-
-export type InspectedFile = { readonly inspection: Inspection; readonly assessment: FileAssessment };
-
-export function formatInspectJson(
-  results: readonly InspectedFile[],
-  comparison: FileComparison | undefined,
-  at: number,
-  exitCode: ExitCode,
-  savedOutput?: object,
-): PrintableText {
-  const files: object[] = results.map((file) => ({ ...file.inspection, judgement: file.assessment }));
-  if (savedOutput) files.push(savedOutput);
-  return formatJson({ schema: 'etcdoc.inspect/v1', at: formatIsoTime(at), exitCode, comparison, files }, 2);
+  return formatAlignedTable({ columns, rows });
 }
 
 type StatRow = readonly [label: string, ...facts: string[]];

@@ -34,9 +34,8 @@ type Origin = Pick<InputFile, 'name' | 'entry' | 'formats' | 'mtimeMs'> & {
  */
 export function openInputFiles(path: string, options: OpenOptions = {}): AsyncGenerator<InputFile, void> {
   const mtimeMs = path === standardInput ? undefined : readMtime(path);
-  const name = path === standardInput ? 'standard input' : path;
   const origin = {
-    name,
+    name: getInputName(path),
     entry: undefined,
     formats: [],
     mtimeMs,
@@ -44,6 +43,8 @@ export function openInputFiles(path: string, options: OpenOptions = {}): AsyncGe
   };
   return unpack(streamRawBytes(path, options), origin, options);
 }
+
+export const getInputName = (path: string): string => (path === standardInput ? 'standard input' : path);
 
 /** Returns undefined unless the path is a regular file. */
 function readMtime(path: string): number | undefined {

@@ -1,0 +1,134 @@
+import { normalize } from 'node:path';
+import { isPresent } from '../../../model/core/step.ts';
+import { assessInspection } from '../../../model/files/assess.ts';
+import type { FileComparison } from '../../../model/files/compare.ts';
+import { findContradictions } from '../../../model/files/contradictions.ts';
+import type { Inspection } from '../../../model/files/inspection.ts';
+import type { ReportPart } from '../../../report/files/combined-report.ts';
+import type { InspectedFile } from '../../../report/files/inspect-report.ts';
+import { wrapSteps } from '../../../report/text-layout.ts';
+import { getInputName } from '../../../system/input/input-files.ts';
+import { buildDataPart } from './data-part.ts';
+import type { Inputs, OpenedPath } from './read-inputs.ts';
+import type { TextResults } from './text-readers.ts';
+
+export type CollectedParts = {
+  /** In the order of the JSON output. */
+  readonly parts: readonly ReportPart[];
+  /** The same parts, with those first that are more likely to name the cause. */
+  readonly ranked: readonly ReportPart[];
+  readonly comparison: FileComparison | undefined;
+  readonly unread: readonly string[];
+  readonly skipped: readonly string[];
+};
+
+/** Turns what the readers found into the parts of one report, and accounts for every file. */
+export async function collectParts(
+  inputs: Inputs,
+  paths: readonly string[],
+  isVerbose: boolean,
+): Promise<CollectedParts> {
+  const texts = await inputs.texts.finish();
+  const { log, saved } = await assessTexts(inputs, texts, paths, isVerbose);
+  const { recordings, reports } = texts;
+  const textParts = [saved, log, ...recordings, ...reports].filter(isPresent);
+  const used = new Set([...texts.used, ...(log?.files ?? []), ...(saved?.files ?? [])]);
+  const reported = inputs.opened.filter((path) => needsDataReport(path, texts, used, textParts.length > 0));
+  const files = reported.map((path) => assessPath(path, texts));
+  const data = buildDataPart(files, isVerbose);
+  const parts = [data, ...textParts].filter(isPresent);
+  const conflicts = buildConflictParts(parts);
+  const unused = [...texts.files.keys()].filter((name) => !used.has(name));
+  const isUnreadLog = (name: string) => texts.files.get(name)?.isExpectedLog === true;
+  const isReported = (name: string) => files.some(({ inspection }) => isInPath(name, inspection.path));
+  // The report on a damaged snapshot already has the error of its archive.
+  const damaged = files.flatMap(({ inspection, assessment }) => (assessment.level === 'critical' ? inspection : []));
+  return {
+    parts: [...parts, ...conflicts],
+    ranked: [...conflicts, data, ...recordings, log, saved, ...reports].filter(isPresent),
+    comparison: data?.comparison,
+    unread: [
+      ...texts.unread,
+      ...inputs.opened.flatMap(({ inspection, error }) => (damaged.includes(inspection) ? [] : (error ?? []))),
+      ...unused.filter(isUnreadLog).map((name) => `${name}: no line in it is known to be etcd's: inspect it alone`),
+    ],
+    skipped: unused.filter((name) => !isUnreadLog(name) && !isReported(name)),
+  };
+}
+
+async function assessTexts(inputs: Inputs, texts: TextResults, paths: readonly string[], isVerbose: boolean) {
+  const findPaths = (names: readonly string[]) => paths.filter((path) => names.some((name) => isInPath(name, path)));
+  const log = texts.log && (await import('./log-part.ts')).buildLogPart(texts.log, paths);
+  const context = {
+    findPaths,
+    paths,
+    logPaths: findPaths(log?.hasEvidence ? log.files : []),
+    unread: [...texts.unread, ...inputs.opened.flatMap(({ error }) => error ?? [])],
+  };
+  const { texts: savedTexts } = inputs.texts.scan;
+  const saved =
+    savedTexts.length === 0
+      ? undefined
+      : (await import('./saved-part.ts')).buildSavedPart(savedTexts, context, isVerbose);
+  const backupPaths = findPaths(
+    inputs.opened.flatMap(({ inspection, hasData }) => (hasData ? getInputName(inspection.path) : [])),
+  );
+  // Backup scripts put a member list next to the snapshot. It says nothing about health, and is not meant to.
+  const isBackupNote = saved?.level === 'unknown' && findPaths(saved.files).every((path) => backupPaths.includes(path));
+  const isAlone =
+    saved === undefined && texts.recordings.length + texts.reports.length === 0 && backupPaths.length === 0;
+  // The log of a client that says nothing about etcd still has a hint where etcd's own log is.
+  const isLogRelevant = log?.hasEvidence || (isAlone && (texts.log?.read.programs.length ?? 0) > 0);
+  return { log: isLogRelevant ? log : undefined, saved: isBackupNote ? undefined : saved };
+}
+
+/** Whether a file is a path itself, or is in that archive or folder. */
+function isInPath(name: string, path: string): boolean {
+  const own = getInputName(path);
+  const folder = `${normalize(path).replace(/\/$/, '')}/`;
+  if (name === own || name.endsWith(` in ${own}`)) return true;
+  return folder === './' || name.startsWith(folder) || name.includes(` in ${folder}`);
+}
+
+/** A path without etcd data gets a report that says what it is, unless another reader has made sense of the input. */
+function needsDataReport(
+  { inspection: { path }, hasData }: OpenedPath,
+  texts: TextResults,
+  used: ReadonlySet<string>,
+  hasOtherParts: boolean,
+): boolean {
+  if (hasData) return true;
+  if ([...used].some((name) => isInPath(name, path))) return false;
+  return !hasOtherParts || texts.files.get(getInputName(path))?.isText !== true;
+}
+
+function assessPath({ inspection, hasData }: OpenedPath, texts: TextResults): InspectedFile {
+  const { path } = inspection;
+  // An empty file is a damaged snapshot only if its name says that it is one.
+  if (hasData || texts.files.get(getInputName(path))?.isEmpty !== true)
+    return { inspection, assessment: assessInspection(inspection) };
+  const steps = [
+    'If a command printed nothing, repeat it with 2>&1. etcdctl alarm list prints nothing if there is no alarm.',
+  ];
+  const empty: Inspection = { path, kind: 'unread', why: { broken: false, text: 'The input is empty.', steps } };
+  return { inspection: empty, assessment: assessInspection(empty) };
+}
+
+/** Each reader reports the contradictions among its own files. */
+function buildConflictParts(parts: readonly ReportPart[]): ReportPart[] {
+  const claims = parts.flatMap(({ claims = [] }) => (findContradictions(claims).length > 0 ? [] : claims));
+  return findContradictions(claims).map(({ id, severity: level, text, steps = [] }) => ({
+    title: 'Contradiction',
+    level,
+    headline: `${text}.`,
+    details: wrapSteps(steps, 'do    '),
+    json: [
+      {
+        path: claims[0]?.source,
+        kind: 'contradiction',
+        contradiction: { id, claims },
+        judgement: { level, headline: `${text}.`, steps },
+      },
+    ],
+  }));
+}

@@ -1,0 +1,50 @@
+import { levelRank } from '../../../model/core/severity.ts';
+import { compareFiles, type FileComparison } from '../../../model/files/compare.ts';
+import type { ClusterClaim } from '../../../model/files/contradictions.ts';
+import { getReadableParts } from '../../../model/files/inspection.ts';
+import type { PartVerdict } from '../../../model/files/verdict.ts';
+import type { ReportPart } from '../../../report/files/combined-report.ts';
+import {
+  fileLevelLabels,
+  formatFileComparison,
+  formatFileDetails,
+  formatInspectReport,
+  type InspectedFile,
+} from '../../../report/files/inspect-report.ts';
+
+export type DataPart = ReportPart & { readonly comparison?: FileComparison | undefined };
+
+/** Reports on snapshots, databases, WALs and data directories, and compares them if there are several. */
+export function buildDataPart(files: readonly InspectedFile[], verbose: boolean): DataPart | undefined {
+  const [worst] = files.toSorted((a, b) => levelRank[b.assessment.level] - levelRank[a.assessment.level]);
+  if (worst === undefined) return undefined;
+  const common = {
+    title: 'Data',
+    json: files.map(({ inspection, assessment }) => ({ ...inspection, judgement: assessment })),
+    claims: files.flatMap(listClaims),
+  };
+  if (files.length === 1) {
+    const { level, headline } = worst.assessment;
+    const details = formatFileDetails(worst, { verbose });
+    return { ...common, level, label: fileLevelLabels[level], headline, details };
+  }
+  const comparison = compareFiles(files);
+  const { level, headline } = addWorstFile(comparison, worst);
+  const reports = verbose ? files.map((file) => formatInspectReport(file, { verbose })) : [];
+  const details = [formatFileComparison(comparison), ...reports].join('\n');
+  const isIncomplete = [comparison, ...files.map(({ assessment }) => assessment)].some(isUnknown);
+  return { ...common, level, label: fileLevelLabels[level], headline, details, comparison, isIncomplete };
+}
+
+const isUnknown = ({ level }: PartVerdict): boolean => level === 'unknown';
+
+/** The comparison passes if one copy is usable, but the verdict is about all of them. */
+function addWorstFile(comparison: FileComparison, { inspection, assessment }: InspectedFile): PartVerdict {
+  if (levelRank[assessment.level] <= levelRank[comparison.level]) return comparison;
+  return { level: assessment.level, headline: `${inspection.path}: ${assessment.headline} ${comparison.headline}` };
+}
+
+function listClaims({ inspection }: InspectedFile): ClusterClaim[] {
+  const clusterId = getReadableParts(inspection).wal?.clusterId;
+  return clusterId === undefined ? [] : [{ source: inspection.path, clusterId }];
+}

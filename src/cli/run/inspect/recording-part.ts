@@ -1,0 +1,80 @@
+import { defaultCheckWindowSeconds } from '../../../model/core/option-values.ts';
+import type { Level } from '../../../model/core/severity.ts';
+import { createMonitor } from '../../../model/monitor.ts';
+import type { ClusterSample } from '../../../model/sample/sample.ts';
+import { getDiagnosis } from '../../../model/summary/diagnosis.ts';
+import { assessCluster, verdictLevels } from '../../../model/summary/verdict.ts';
+import type { Alert } from '../../../model/view/finding.ts';
+import { shortenViewNames } from '../../../model/view/short-names.ts';
+import type { ClusterView } from '../../../model/view/view.ts';
+import { buildCheckReport } from '../../../report/check-json.ts';
+import { formatBriefReport } from '../../../report/check-text.ts';
+import type { ReportPart } from '../../../report/files/combined-report.ts';
+import { wrapStep } from '../../../report/text-layout.ts';
+import { createGarbageCollection } from '../../../system/garbage-collection.ts';
+import { errorMessage } from '../../../text/errors.ts';
+import { quoteShellArg } from '../../../util/strings.ts';
+import { formatDayTime } from '../../../util/time.ts';
+
+export { readFileSamples, readSamples } from '../../../collector/recording/read-samples.ts';
+
+/** `error` says why the recording was not read to its end. */
+export type RecordingResult = { readonly part?: ReportPart | undefined; readonly error?: string | undefined };
+
+/** Gives the verdict of `check --replay`. As in a log, a critical problem that has ended is a warning. */
+export async function assessRecording(
+  samples: AsyncIterable<ClusterSample>,
+  name: string,
+  path: string,
+): Promise<RecordingResult> {
+  const monitor = createMonitor({ windowSeconds: defaultCheckWindowSeconds });
+  const collectGarbage = createGarbageCollection();
+  let lastCritical: Alert | undefined;
+  let error: string | undefined;
+  try {
+    for await (const sample of samples) {
+      const { alerts } = monitor.push(sample);
+      lastCritical = alerts.find((alert) => alert.severity === 'critical' && !alert.clearedAt) ?? lastCritical;
+      collectGarbage();
+    }
+  } catch (cause) {
+    error = errorMessage(cause);
+  }
+  const view = monitor.latest;
+  if (view === undefined) return { error: error ?? `${name}: the recording has no samples` };
+  return { part: buildPart(view, lastCritical, name, path), error };
+}
+
+function buildPart(view: ClusterView, lastCritical: Alert | undefined, name: string, path: string): ReportPart {
+  const options = { failOn: 'critical', omitHeadline: true } as const;
+  const atEnd = verdictLevels[assessCluster(view).verdict];
+  const diagnosis = getDiagnosis(shortenViewNames(view)).headline;
+  const earlier = atEnd === 'critical' ? undefined : lastCritical;
+  const level: Level = earlier === undefined ? atEnd : 'warning';
+  const headline = earlier === undefined ? diagnosis : `${describeEarlier(earlier)} At the end: ${diagnosis}`;
+  const step = { where: `For the timeline of ${name}`, command: `etcdoc report ${quoteShellArg(path)}` };
+  const { clusterId, leader } = view;
+  const term = leader.spans.at(-1)?.term;
+  const isLed = leader.id !== undefined && term !== undefined && leader.spans.at(-1)?.id === leader.id;
+  return {
+    title: 'Recording',
+    level,
+    headline,
+    isIncomplete: atEnd === 'unknown',
+    details: formatBriefReport(view, options) + wrapStep(step),
+    json: [
+      {
+        path,
+        kind: 'recording',
+        recording: { name, check: buildCheckReport(view, options) },
+        judgement: { level, headline },
+      },
+    ],
+    claims: [{ source: name, clusterId, leader: isLed ? { id: leader.id, term: Number(term) } : undefined }],
+  };
+}
+
+function describeEarlier({ raisedAt, finding }: Alert): string {
+  const subject = finding.subjectType === 'cluster' ? '' : `${finding.subjectName}: `;
+  return `A critical problem began at ${formatDayTime(raisedAt)} and has ended (${subject}${finding.text}).`;
+}

@@ -1,0 +1,46 @@
+import { assessSavedOutput } from '../../../inspect/saved/assess.ts';
+import type { SavedText } from '../../../inspect/saved/detect.ts';
+import type { ReportPart } from '../../../report/files/combined-report.ts';
+import { formatSavedReport, toSavedJson } from '../../../report/files/saved-report.ts';
+
+export type SavedPart = ReportPart & {
+  /** The files that it is based on. */
+  readonly files: readonly string[];
+};
+
+type SavedContext = {
+  /** Returns the arguments that contain these files. */
+  readonly findPaths: (files: readonly string[]) => readonly string[];
+  readonly logPaths: readonly string[];
+  readonly paths: readonly string[];
+  readonly unread: readonly string[];
+};
+
+/** Assesses the saved output of all paths together. Returns undefined if there is none. */
+export function buildSavedPart(
+  texts: readonly SavedText[],
+  { findPaths, logPaths, paths, unread }: SavedContext,
+  isVerbose: boolean,
+): SavedPart | undefined {
+  const result = assessSavedOutput(texts);
+  if (result === undefined) return undefined;
+  const { level, headline, gaps, files } = result;
+  const used = findPaths(files);
+  const skippedPaths = paths.filter((path) => !used.includes(path) && !logPaths.includes(path));
+  // Scripts read the level and the gaps of this entry, and not the verdict on all parts.
+  const json = toSavedJson({
+    ...(unread.length === 0 ? result : (assessSavedOutput(texts, unread) ?? result)),
+    paths: used,
+    logPaths,
+    skippedPaths,
+  });
+  return {
+    title: 'Saved output',
+    level,
+    headline: `${headline}.`,
+    isIncomplete: gaps.length > 0,
+    details: formatSavedReport({ ...result, paths: used, logPaths: [], skippedPaths: [] }, isVerbose),
+    json: [json],
+    files,
+  };
+}

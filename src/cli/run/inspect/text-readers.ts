@@ -1,0 +1,168 @@
+import { basename } from 'node:path';
+import type { LogEvidence } from '../../../diagnostics/server-log/evidence.ts';
+import { type BundleScan, collectSavedOutput, createBundleScan, isConfigFile } from '../../../inspect/saved/collect.ts';
+import { formatStep } from '../../../model/core/step.ts';
+import { bundleFiles } from '../../../model/files/bundle-layout.ts';
+import type { ReportPart } from '../../../report/files/combined-report.ts';
+import { createFileKindError } from '../../../system/input/file-kinds.ts';
+import { describeFileError } from '../../../system/input/input-error.ts';
+import type { InputFile } from '../../../system/input/input-files.ts';
+import { decodeText, isText } from '../../../system/input/text.ts';
+import { shorten } from '../../../text/shorten.ts';
+import type { LogReader } from './log-part.ts';
+
+/** `path` is the file or archive on disk. `isNamed` means that the user named this very file. */
+type FileOrigin = { readonly path: string; readonly isNamed: boolean };
+
+type SeenFile = {
+  readonly isEmpty?: boolean;
+  readonly isText?: boolean;
+  /** Whether it should be etcd's log, so that it must not be skipped. */
+  readonly isExpectedLog?: boolean;
+};
+
+export type TextResults = {
+  readonly log: LogEvidence | undefined;
+  readonly recordings: readonly ReportPart[];
+  /** The saved JSON reports of etcdoc itself. */
+  readonly reports: readonly ReportPart[];
+  /** The files of the recordings and reports, and those that are listed as unread. */
+  readonly used: ReadonlySet<string>;
+  /** All files other than etcd's data and config files. */
+  readonly files: ReadonlyMap<string, SeenFile>;
+  readonly unread: readonly string[];
+};
+
+export type TextReaders = {
+  readonly scan: BundleScan;
+  /** Returns the file. If a reader has consumed it, only its head is left. */
+  readonly read: (file: InputFile, origin: FileOrigin) => Promise<InputFile>;
+  readonly addUnread: (text: string) => void;
+  readonly addSkipped: (name: string) => void;
+  readonly finish: () => Promise<TextResults>;
+};
+
+/** These bound the memory for an archive of countless files. */
+const [maxFiles, maxUnread, maxParts] = [50_000, 1000, 20];
+const maxReportBytes = 16 * 2 ** 20;
+
+/** A bundle has the same facts in its recording and in the JSON of its diagnostics. */
+const repeatedFiles: ReadonlySet<string> = new Set([
+  bundleFiles.contents,
+  bundleFiles.checkText,
+  bundleFiles.checkJson,
+  bundleFiles.diagnosticsText,
+]);
+
+/** Matches `etcd.log.1`, a container's `etcd/0.log` and the pod logs of Rancher's collector. */
+const etcdLogName = /(?:^|\/)(?:etcd(?:[-_]?\d+)?\.log|etcd\/\d+\.log|kube-system-etcd-)[^/]*$/;
+
+/** These can hold a log or a ticket. */
+const documentKinds: ReadonlySet<string> = new Set(['journal', 'utf-32', 'rtf', 'pdf']);
+
+/** Each reader is loaded when its first file arrives, so that verifying a snapshot loads none. */
+export function createTextReaders(paths: readonly string[], isMixed: boolean): TextReaders {
+  const scan = createBundleScan();
+  const files = new Map<string, SeenFile>();
+  const [used, unread] = [new Set<string>(), new Set<string>()];
+  const parts = new Map<string, { readonly part: ReportPart; readonly number: number }>();
+  let logReader: LogReader | undefined;
+  const addUnread = (text: string) => void (unread.size < maxUnread && unread.add(shorten(text)));
+  const readOwnFile = async (file: InputFile, origin: FileOrigin, { key, number }: OwnFile) => {
+    used.add(file.name);
+    // The last part of a rotated recording has its end.
+    if (number < (parts.get(key)?.number ?? 0)) return;
+    if (parts.size >= maxParts && !parts.has(key))
+      return addUnread(`${file.name}: there are more than ${maxParts} recordings and reports: pass fewer at a time`);
+    const { part, error } = await (number > 0 ? readRecording : readReport)(file, origin);
+    if (part !== undefined) parts.set(key, { part, number });
+    if (error !== undefined) addUnread(error);
+  };
+  const readText = async (file: InputFile, origin: FileOrigin) => {
+    const own = identifyOwnFile(file);
+    if (own !== undefined) return readOwnFile(file, origin, own);
+    logReader ??= (await import('./log-part.ts')).openLogReader(paths, isMixed);
+    // A ticket can have both a log and the output of a command.
+    await logReader.read(await collectSavedOutput(file, scan));
+  };
+  return {
+    scan,
+    addUnread,
+    addSkipped: (name) => void files.set(name, {}),
+    async read(file, origin) {
+      const { name, entry = name, kind, head } = file;
+      if (!origin.isNamed && (isConfigFile(entry) || repeatedFiles.has(basename(entry)))) return file;
+      if (files.size >= maxFiles) {
+        addUnread(`${origin.path}: only the first ${maxFiles} files were read: unpack it and pass a part`);
+        return file;
+      }
+      const isEmpty = head.length === 0;
+      files.set(name, {
+        isEmpty,
+        isText: kind === undefined && isText(head),
+        isExpectedLog: !isEmpty && (isMixed || file.entry !== undefined) && etcdLogName.test(entry),
+      });
+      if (kind !== undefined) {
+        const isRelevant = kind.isContainer === true || documentKinds.has(kind.id);
+        if (!isRelevant || origin.isNamed) return file;
+        addUnread(`${name}: ${createFileKindError(kind).message}`);
+        used.add(name);
+        return file;
+      }
+      let isConsumed = false;
+      async function* consume(): AsyncGenerator<Buffer, void> {
+        isConsumed = true;
+        yield* file.bytes;
+      }
+      await readText({ ...file, bytes: consume() }, origin);
+      return isConsumed ? { ...file, bytes: replayHead(head) } : file;
+    },
+    async finish() {
+      const log = await logReader?.finish();
+      for (const gap of [...scan.gaps, ...(log?.read.failures ?? [])]) addUnread(formatStep(gap));
+      const select = (isRecording: boolean) =>
+        [...parts.values()].flatMap(({ part, number }) => (number > 0 === isRecording ? part : []));
+      return { log, recordings: select(true), reports: select(false), used, files, unread: [...unread] };
+    },
+  };
+}
+
+async function* replayHead(head: Buffer): AsyncGenerator<Buffer, void> {
+  yield head;
+}
+
+/** `key` is the same for all parts of a recording. `number` is the part, or 0 for a report. */
+type OwnFile = { readonly key: string; readonly number: number };
+
+function identifyOwnFile({ name, head }: InputFile): OwnFile | undefined {
+  const start = isText(head.subarray(0, 16)) ? decodeText(head.subarray(0, 512)) : '';
+  if (/^\s*\{\s*"schema": *"etcdoc\.(?:check|diagnose)\/v1"/.test(start)) return { key: name, number: 0 };
+  const [header] = /^\s*[[\s]*\{[^{}]*"etcdoc": *"etcdoc\/recording\/[^{}]*/m.exec(start) ?? [];
+  if (header === undefined) return undefined;
+  const readNumber = (field: string) => new RegExp(`"${field}": *(\\d+)`).exec(header)?.[1];
+  return { key: readNumber('run') ?? name, number: Math.max(1, Number(readNumber('part') ?? 1)) };
+}
+
+async function readRecording(file: InputFile, { path, isNamed }: FileOrigin) {
+  const { assessRecording, readFileSamples, readSamples } = await import('./recording-part.ts');
+  // A regular file can have rotated parts next to it.
+  const samples = isNamed && file.mtimeMs !== undefined ? readSamples(path) : readFileSamples(file);
+  return assessRecording(samples, file.name, path);
+}
+
+async function readReport({ name, bytes }: InputFile, { path }: FileOrigin) {
+  const { buildReportPart } = await import('./report-part.ts');
+  const chunks: Buffer[] = [];
+  let length = 0;
+  try {
+    for await (const chunk of bytes) {
+      length += chunk.length;
+      if (length > maxReportBytes) return { error: `${name}: it is too large for a report of etcdoc` };
+      chunks.push(chunk);
+    }
+  } catch (error) {
+    return { error: `${name}: ${describeFileError(error)}` };
+  }
+  const part = buildReportPart(decodeText(Buffer.concat(chunks)), name, path);
+  return part ? { part } : { error: `${name}: it is a report of etcdoc, but truncated or edited` };
+}
