@@ -47,7 +47,17 @@ export async function askedOfCluster(cluster: LabCluster): Promise<Offered> {
   for (const command of commands) {
     const words = command.replace('MEMBER', name).replace('LOG', logFile).replaceAll('DATA', dataDir).split(' ');
     const readsFilesOnly = /^(inspect|entries) | --file /.test(command);
-    const { stdout } = await runProgram([...words, '-o', 'json', ...(readsFilesOnly ? [] : connection)]);
+    const run = async () => (await runProgram([...words, '-o', 'json', ...(readsFilesOnly ? [] : connection)])).stdout;
+    let stdout = await run();
+    // The last write has the field `pending`, unless a slow follower received it together with its commit.
+    for (
+      let retries = 0;
+      retries < 10 && command.startsWith('entries') && !stdout.includes('"pending"');
+      retries += 1
+    ) {
+      await member.api.put('registry/of/this/test', object);
+      stdout = await run();
+    }
     // A release without this command offers nothing here.
     if (stdout.startsWith('{')) offered[command] = fieldNamesOf(parseJsonOutput(stdout));
   }
