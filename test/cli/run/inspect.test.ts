@@ -30,6 +30,7 @@ file('cut.db', database.subarray(0, 8192));
 file('backup.db.gz', gzipSync(database));
 file('state.db', `SQLite format 3\0${' '.repeat(9999)}`);
 file('empty.db', '');
+file('empty.txt', '');
 file('notes.txt', 'buy milk\n'.repeat(99));
 mkdirSync(join(folder, 'nothing'));
 makeDataDirectory(join(folder, 'cp-1'), { applied: 20 });
@@ -114,6 +115,21 @@ describe('the report', () => {
     `);
   });
 
+  test.each([
+    ['all', ['all/a', 'all/b']],
+    ['k3s', ['k3s/etcd', 'k3s/snapshots/on-demand-1']],
+  ])('on the folder %s compares all data in it', async (path, found) => {
+    const { code, stdout } = await inspect('-o', 'json', path);
+    expect(JSON.parse(stdout).files.map((entry: { path: string }) => entry.path)).toEqual(found);
+    expect(code).toBe(0);
+  });
+
+  test('on several inputs begins with the worst of them', async () => {
+    const { code, stdout } = await inspect('copied.db', 'cut.db');
+    expect(stdout.replace(/\s+/g, ' ')).toMatch(/^DAMAGED cut\.db: .* copied\.db has the newest data/);
+    expect(code).toBe(1);
+  });
+
   test('does not pass if any input is unreadable', async () => {
     expect((await inspect('copied.db', '/dev/zero')).code).toBe(3);
     expect((await inspect('copied.db', '/dev/zero', 'empty.db')).code).toBe(1);
@@ -159,6 +175,8 @@ describe('a bad file', () => {
 
   test.each([
     ['empty.db', 1, 'DAMAGED  The file is empty.'],
+    ['empty.txt', 3, 'UNKNOWN  The input is empty.'],
+    ['nothing', 3, 'UNKNOWN  The input has no etcd log, saved output, recording or etcd data.'],
     ['notes.txt', 3, 'UNKNOWN  It is a text file, not an etcd snapshot.'],
     ['backup.db.gz', 0, 'OK  This database is intact: 60 keys at revision 60.'],
     ['state.db', 3, 'UNKNOWN  It is an SQLite database, which K3s uses when it does not run etcd, not'],
@@ -174,17 +192,7 @@ describe('a bad file', () => {
 
   test.each([
     [['cp-1/member/snap'], 'cp-1/member/snap: it is part of a data directory: etcdoc inspect cp-1'],
-    [['all'], 'all: it contains 2 data directories: etcdoc inspect all/a all/b'],
-    [['k3s/snapshots'], 'k3s/snapshots: it contains a possible snapshot: etcdoc inspect k3s/snapshots/on-demand-1'],
-    [
-      ['k3s'],
-      'k3s: it contains 1 data directory: etcdoc inspect k3s/etcd ; it contains a possible snapshot: etcdoc inspect k3s/snapshots/on-demand-1',
-    ],
     [['nowhere.db'], 'nowhere.db: no such file or directory: check the path'],
-    [
-      ['nothing'],
-      'nothing: it contains no etcd files: pass a data directory, a WAL directory, a database, a snapshot or saved output',
-    ],
     [['--follow', 'nothing'], '--follow: there is no WAL in nothing: pass a data directory or a WAL directory'],
     [['--follow', 'copied.db'], '--follow: there is no WAL in copied.db: pass a data directory or a WAL directory'],
     [['copied.db', '--wal-dir', 'cp-1'], '--wal-dir: it applies to a data directory: copied.db is not one'],

@@ -5,7 +5,6 @@ import { isBreached } from '../../../model/core/severity.ts';
 import { formatDiagnosticDetails } from '../../../report/diagnostic-report.ts';
 import type { ReportPart } from '../../../report/files/combined-report.ts';
 import type { InputFile } from '../../../system/input/input-files.ts';
-import { capitalize } from '../../../util/strings.ts';
 
 export type LogReader = {
   /** Resolves when the file has been read, or rejected as another kind of file. */
@@ -70,7 +69,7 @@ export function buildLogPart(evidence: LogEvidence, paths: readonly string[]): L
   const read = { ...evidence.read, names: evidence.read.etcdLogs, nonLogs: [] };
   const result = toDiagnosticResult('logs', concludeLogs({ ...evidence, read }, createInput(paths)));
   const { verdict: level, summary, table, notes, data } = result;
-  const headline = `${capitalize(summary)}.`;
+  const headline = `${summary}.`;
   return {
     title: 'Log',
     level,

@@ -12,6 +12,7 @@ import { formatBriefReport } from '../../../report/check-text.ts';
 import type { ReportPart } from '../../../report/files/combined-report.ts';
 import { wrapStep } from '../../../report/text-layout.ts';
 import { createGarbageCollection } from '../../../system/garbage-collection.ts';
+import { standardInput } from '../../../system/input/open-file.ts';
 import { errorMessage } from '../../../text/errors.ts';
 import { quoteShellArg } from '../../../util/strings.ts';
 import { formatDayTime } from '../../../util/time.ts';
@@ -51,8 +52,8 @@ function buildPart(view: ClusterView, lastCritical: Alert | undefined, name: str
   const diagnosis = getDiagnosis(shortenViewNames(view)).headline;
   const earlier = atEnd === 'critical' ? undefined : lastCritical;
   const level: Level = earlier === undefined ? atEnd : 'warning';
-  const headline = earlier === undefined ? diagnosis : `${describeEarlier(earlier)} At the end: ${diagnosis}`;
-  const step = { where: `For the timeline of ${name}`, command: `etcdoc report ${quoteShellArg(path)}` };
+  const headline = earlier === undefined ? diagnosis : addEarlierProblem(diagnosis, atEnd, earlier);
+  const step = { where: 'For its timeline', command: `etcdoc report ${quoteShellArg(path)}` };
   const { clusterId, leader } = view;
   const term = leader.spans.at(-1)?.term;
   const isLed = leader.id !== undefined && term !== undefined && leader.spans.at(-1)?.id === leader.id;
@@ -61,7 +62,7 @@ function buildPart(view: ClusterView, lastCritical: Alert | undefined, name: str
     level,
     headline,
     isIncomplete: atEnd === 'unknown',
-    details: formatBriefReport(view, options) + wrapStep(step),
+    details: formatBriefReport(view, options) + (path === standardInput ? '' : wrapStep(step)),
     json: [
       {
         path,
@@ -74,7 +75,9 @@ function buildPart(view: ClusterView, lastCritical: Alert | undefined, name: str
   };
 }
 
-function describeEarlier({ raisedAt, finding }: Alert): string {
+function addEarlierProblem(diagnosis: string, atEnd: Level, { raisedAt, finding }: Alert): string {
   const subject = finding.subjectType === 'cluster' ? '' : `${finding.subjectName}: `;
-  return `A critical problem began at ${formatDayTime(raisedAt)} and has ended (${subject}${finding.text}).`;
+  const problem = `${formatDayTime(raisedAt)} (${subject}${finding.text})`;
+  if (atEnd !== 'ok') return `${diagnosis} A critical problem began earlier, at ${problem}.`;
+  return `The cluster recovered from a critical problem that began at ${problem}. ${diagnosis}`;
 }

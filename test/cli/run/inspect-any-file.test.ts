@@ -1,0 +1,185 @@
+import { createHash } from 'node:crypto';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { afterAll, describe, expect, test } from 'vitest';
+import { collectParts } from '../../../src/cli/run/inspect/collect-parts.ts';
+import { readInputs } from '../../../src/cli/run/inspect/read-inputs.ts';
+import { decideFilesVerdict } from '../../../src/model/files/verdict.ts';
+import { boltBytes } from '../../collector/etcd-files/write-bolt.ts';
+import { makeDataDirectory } from '../../inspect/data-directory.ts';
+import { keyBucket, usualBuckets } from '../../inspect/stored.ts';
+import { createArchive } from '../../lab/file-formats.ts';
+import { runProgram } from '../program.ts';
+
+const fixtures = join(import.meta.dirname, '../../fixtures');
+const read = (name: string) => readFileSync(join(fixtures, name));
+const root = mkdtempSync(join(tmpdir(), 'inspect-'));
+afterAll(() => rmSync(root, { recursive: true, force: true }));
+
+type Files = Record<string, Buffer | string>;
+
+async function inspect(...paths: string[]) {
+  const inputs = await readInputs(paths, { walDir: undefined, trackRead: () => () => {} });
+  const { ranked, unread, skipped } = await collectParts(inputs, paths, false);
+  return { ...decideFilesVerdict(ranked, unread.length), unread, skipped };
+}
+
+function writeFolder(files: Files) {
+  const folder = mkdtempSync(join(root, 'input-'));
+  for (const [name, content] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), content);
+  }
+  return folder;
+}
+
+const writeOne = (name: string, content: Buffer | string) => join(writeFolder({ [name]: content }), name);
+
+const savedOutput: Record<string, string> = JSON.parse(gunzipSync(read('saved-output/etcdctl.json.gz')).toString());
+const selectOutput = (prefix: string): Files =>
+  Object.fromEntries(
+    Object.entries(savedOutput).flatMap(([name, text]) =>
+      name.startsWith(prefix) ? [[name.slice(prefix.length), text]] : [],
+    ),
+  );
+
+const startLine = (clusterId: string) =>
+  `{"level":"info","ts":"2026-12-30T09:44:00.000Z","caller":"etcdserver/raft.go:530","msg":"restarting local member","cluster-id":"${clusterId}","local-member-id":"69bf96e42f54a219","commit-index":9}\n`;
+const quietLog =
+  '{"level":"info","ts":"2026-12-30T09:45:00.000Z","caller":"mvcc/kvstore_compaction.go:66","msg":"finished scheduled compaction","compact-revision":40,"took":"1.2ms"}\n';
+const crashLog = read('files/01-crash-plain.log');
+const database = boltBytes({ ...usualBuckets, key: keyBucket([{ key: 'a', value: 'v' }]) });
+const snapshot = Buffer.concat([database, createHash('sha256').update(database).digest()]);
+const healthy: Files = {
+  ...selectOutput('3.5/healthy/table/'),
+  'etcd.log': quietLog,
+  'snapshot.db': snapshot,
+  'notes.txt': 'The cluster was slow on Monday.\n',
+};
+const recording = (name: string) => read(`recordings/${name}.ndjson.gz`);
+const diagnosis = (verdict: string) =>
+  JSON.stringify({ schema: 'etcdoc.diagnose/v1', results: [{ id: 'hashkv', verdict, summary: 'the hashes differ' }] });
+
+describe.each<[string, (files: Files) => string]>([
+  ['a folder', writeFolder],
+  ['a tar.gz', (files) => writeOne('ticket', gzipSync(createArchive('tar', files)))],
+  ['a zip in a folder', (files) => writeFolder({ 'attached/ticket.zip': createArchive('zip', files) })],
+])('%s', (_, pack) => {
+  test('is OK if all parts are, and names what it skipped', async () => {
+    const { level, exitCode, parts } = await inspect(pack({ ...healthy, 'r.gz': recording('healthy-3') }));
+    expect(parts.map(({ title }) => title)).toEqual(['Data', 'Recording', 'Log', 'Saved output']);
+    expect({ level, exitCode }).toEqual({ level: 'ok', exitCode: 0 });
+  });
+
+  test.each<[string, Files, string, string]>([
+    ['a crash in a rotated log', { 'cp-2/etcd.log.1.gz': gzipSync(crashLog) }, 'critical', 'Log'],
+    ['an alarm', selectOutput('3.5/nospace/table/'), 'critical', 'Saved output'],
+    ['a truncated snapshot', { 'snapshot.db': snapshot.subarray(0, 9000) }, 'critical', 'Data'],
+    ['a slow disk in a recording', { 'r.gz': recording('slow-disk') }, 'warning', 'Recording'],
+    ['a saved diagnostic', { 'result.json': diagnosis('critical') }, 'critical', 'Saved report'],
+    [
+      'the log of another cluster',
+      { 'etcd.log': startLine('abc') + quietLog, ...selectOutput('3.5/healthy/json/') },
+      'warning',
+      'Contradiction',
+    ],
+  ])('takes its verdict from %s', async (_, files, level, title) => {
+    const verdict = await inspect(pack({ ...healthy, ...files }));
+    expect([verdict.level, verdict.source?.title]).toEqual([level, title]);
+  });
+
+  test.each<[string, Buffer | string]>([
+    ['logs.7z', Buffer.from('377abcaf271c0004', 'hex')],
+    ['system.journal', 'LPKSHHRH\0\0'],
+    ['ticket.pdf', '%PDF-1.7\n'],
+    ['etcd.log.2.gz', gzipSync(quietLog.repeat(50)).subarray(0, -12)],
+    ['etcd.log.3', 'lines in a format\nthat no reader knows\n'],
+    ['cut.json', diagnosis('ok').slice(0, -20)],
+    ['edited.ndjson', `${gunzipSync(recording('healthy-3'))}edited\n`],
+  ])('is not OK while %s is unread', async (name, content) => {
+    const { level, exitCode, unread } = await inspect(pack({ ...healthy, [name]: content }));
+    expect({ level, exitCode }).toEqual({ level: 'unknown', exitCode: 3 });
+    expect(unread.join()).toContain(name);
+  });
+});
+
+test('a folder names the files that have nothing about etcd', async () => {
+  const folder = writeFolder({ ...healthy, 'screen.png': Buffer.from('89504e470d0a', 'hex'), 'Thumbs.db': '\0\x01' });
+  const { level, skipped } = await inspect(folder);
+  expect(skipped).toEqual(['Thumbs.db', 'notes.txt', 'screen.png'].map((name) => join(folder, name)));
+  expect(level).toBe('ok');
+});
+
+test('a member list does not change the verdict on a backup', async () => {
+  const files = { 'snapshot.db': snapshot, 'snapshot.db.sha256': 'abc\n', memberlist: String(healthy.memberlist) };
+  expect(await inspect(writeFolder(files))).toMatchObject({ level: 'ok', exitCode: 0 });
+});
+
+test("a log under a snapshot's name is not a valid backup", async () => {
+  expect(await inspect(writeOne('backup.db', quietLog))).toMatchObject({ level: 'unknown', exitCode: 3 });
+});
+
+test.each<[string, Files]>([
+  ['a WAL', { 'member/snap/db': database, 'member/wal/0000000000000000-0000000000000000.wal': 'wal' }],
+  ['a second snapshot', { 'a.db': snapshot, 'b.db': snapshot }],
+])('an archive is not OK while %s in it is not verified', async (_, files) => {
+  const { level, unread } = await inspect(writeOne('backup.tar', createArchive('tar', files)));
+  expect({ level, unread }).toEqual({ level: 'unknown', unread: [expect.stringContaining('unpack the archive')] });
+});
+
+test('a log next to a data directory counts, but an old backup in it does not', async () => {
+  const folder = writeFolder({ 'old.db': snapshot.subarray(0, 9000) });
+  makeDataDirectory(folder, { applied: 20 });
+  expect((await inspect(folder)).level).toBe('ok');
+  writeFileSync(join(folder, 'etcd.log'), crashLog);
+  expect(await inspect(folder)).toMatchObject({ level: 'critical', source: { title: 'Log' } });
+});
+
+test.each([
+  ['a log first', `${quietLog.repeat(2000)}${savedOutput['3.5/nospace/table/endpointstatus']}`, 'Saved output'],
+  ['a table first', `${savedOutput['3.5/healthy/table/endpointstatus']}\nThen:\n${crashLog}`, 'Log'],
+])('a ticket with %s is read to its end', async (_, text, title) => {
+  expect(await inspect(writeOne('ticket.md', text))).toMatchObject({ level: 'critical', source: { title } });
+});
+
+test('an outage that ends within a recording is a warning', async () => {
+  const { level, headline } = await inspect(join(fixtures, 'recordings/quorum-lost-and-regained.ndjson.gz'));
+  expect({ level, headline }).toEqual({ level: 'warning', headline: expect.stringMatching(/recovered.*quorum lost/) });
+});
+
+describe('the command line', () => {
+  const cwd = join(fixtures, 'files');
+
+  test('begins with one verdict, and lists the other parts below it', async () => {
+    const { code, stdout } = await runProgram(['inspect', 'bundle-crash-in-log.tar.gz'], { cwd });
+    expect(stdout).toMatch(/^CRIT {2}disk full: etcd exited.*\n\nalso {2}OK {2}Saved output: /s);
+    expect(code).toBe(1);
+  });
+
+  test('has the same verdict in JSON', async () => {
+    const { stdout } = await runProgram(['inspect', '-o', 'json', 'bundle-crash-in-log.tar.gz'], { cwd });
+    expect(JSON.parse(stdout)).toMatchObject({
+      exitCode: 1,
+      judgement: { level: 'critical', unread: [] },
+      files: [
+        { kind: 'saved-output', judgement: { level: 'ok' } },
+        { kind: 'server-log', judgement: { level: 'critical' } },
+      ],
+    });
+  });
+
+  test('reports an empty pipe as unknown', async () => {
+    const { code, stdout } = await runProgram(['inspect', '-']);
+    expect([code, stdout.split('\n')[0]]).toEqual([3, 'UNKNOWN  The input is empty.']);
+  });
+
+  test.each([[['bare-mismatch.log']], [['rolling-restart']], [['diagnose', 'bare-mismatch.log']]])(
+    'points from %j to inspect',
+    async (args) => {
+      const { code, stderr } = await runProgram(args, { cwd });
+      expect([code, stderr]).toEqual([2, expect.stringContaining(`etcdoc inspect ${args.at(-1)}`)]);
+    },
+  );
+});
