@@ -116,7 +116,7 @@ async function peek(chunks: AsyncIterator<Buffer>): Promise<Pick<InputFile, 'hea
   return { head, bytes: replay() };
 }
 
-const createFailingStream = (error: unknown): AsyncIterable<Buffer> => ({
+export const createFailingStream = (error: unknown): AsyncIterable<Buffer> => ({
   [Symbol.asyncIterator]: () => ({ next: () => Promise.reject(error) }),
 });
 

@@ -1,12 +1,18 @@
 import { basename } from 'node:path';
 import type { LogEvidence } from '../../../diagnostics/server-log/evidence.ts';
-import { type BundleScan, collectSavedOutput, createBundleScan, isConfigFile } from '../../../inspect/saved/collect.ts';
+import {
+  addSavedText,
+  type BundleScan,
+  collectSavedOutput,
+  createBundleScan,
+  isConfigFile,
+} from '../../../inspect/saved/collect.ts';
 import { formatStep } from '../../../model/core/step.ts';
 import { bundleFiles } from '../../../model/files/bundle-layout.ts';
 import type { ReportPart } from '../../../report/files/combined-report.ts';
 import { createFileKindError } from '../../../system/input/file-kinds.ts';
 import { describeFileError } from '../../../system/input/input-error.ts';
-import type { InputFile } from '../../../system/input/input-files.ts';
+import { createFailingStream, type InputFile } from '../../../system/input/input-files.ts';
 import { decodeText, isText } from '../../../system/input/text.ts';
 import { shorten } from '../../../text/shorten.ts';
 import type { LogReader } from './log-part.ts';
@@ -78,6 +84,24 @@ export function createTextReaders(paths: readonly string[], isMixed: boolean): T
     if (part !== undefined) parts.set(key, { part, number });
     if (error !== undefined) addUnread(error);
   };
+  const reject = (name: string, { isNamed }: FileOrigin, error: unknown) => {
+    // A file that the user named gets a report of its own, with the remedy.
+    if (isNamed) return;
+    addUnread(`${name}: ${describeFileError(error)}`);
+    used.add(name);
+  };
+  /** A file also has no head if its first read failed. */
+  const readEmptyFile = async (file: InputFile, origin: FileOrigin): Promise<InputFile> => {
+    try {
+      for await (const _ of file.bytes);
+      files.set(file.name, { isEmpty: true, isText: true });
+      addSavedText({ name: file.name, text: '' }, scan);
+      return file;
+    } catch (error) {
+      reject(file.name, origin, error);
+      return { ...file, bytes: createFailingStream(error) };
+    }
+  };
   const readText = async (file: InputFile, origin: FileOrigin) => {
     const own = identifyOwnFile(file);
     if (own !== undefined) return readOwnFile(file, origin, own);
@@ -96,17 +120,11 @@ export function createTextReaders(paths: readonly string[], isMixed: boolean): T
         addUnread(`${origin.path}: only the first ${maxFiles} files were read: unpack it and pass a part`);
         return file;
       }
-      const isEmpty = head.length === 0;
-      files.set(name, {
-        isEmpty,
-        isText: kind === undefined && isText(head),
-        isExpectedLog: !isEmpty && (isMixed || file.entry !== undefined) && etcdLogName.test(entry),
-      });
+      if (head.length === 0) return readEmptyFile(file, origin);
+      const isExpectedLog = (isMixed || file.entry !== undefined) && etcdLogName.test(entry);
+      files.set(name, { isText: kind === undefined && isText(head), isExpectedLog });
       if (kind !== undefined) {
-        const isRelevant = kind.isContainer === true || documentKinds.has(kind.id);
-        if (!isRelevant || origin.isNamed) return file;
-        addUnread(`${name}: ${createFileKindError(kind).message}`);
-        used.add(name);
+        if (kind.isContainer || documentKinds.has(kind.id)) reject(name, origin, createFileKindError(kind));
         return file;
       }
       let isConsumed = false;
