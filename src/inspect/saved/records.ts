@@ -13,6 +13,17 @@ export type SavedRecord =
       /** Text formats round the sizes, and omit the revision and a follower's leader. */
       readonly isExact: boolean;
     }
+  /** A status row whose id or another required cell is masked, cut off or absent. Its alarms are a separate record. */
+  | {
+      readonly kind: 'partial-status';
+      readonly id: string | undefined;
+      readonly endpoint: string;
+      readonly status: { readonly [Field in keyof StatusSample]?: StatusSample[Field] | undefined };
+      readonly isLeader: boolean | undefined;
+      readonly isExact: boolean;
+    }
+  /** A row of the member list whose id is masked. */
+  | ({ readonly kind: 'masked-member' } & Pick<MemberSample, 'name' | 'peerUrls' | 'clientUrls' | 'learner'>)
   | {
       readonly kind: 'hash';
       readonly endpoint: string;
