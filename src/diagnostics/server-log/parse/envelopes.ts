@@ -1,50 +1,43 @@
+import {
+  createLinePrefixes,
+  isoTimeSource as isoTime,
+  type LinePrefix,
+  nameSource as name,
+  sinceBootSource as sinceBoot,
+  timeSource as time,
+} from '../../../system/input/lines/prefixes.ts';
 import { crashPrefix } from './crash.ts';
 import { type LogObject, parseStringLiteral } from './json-text.ts';
 import { applyWriterNames, type LineMeta, type WriterNames } from './line-meta.ts';
-import { monthSource } from './months.ts';
 import { classifyProgram } from './programs.ts';
 import { parseQuotedCell } from './table.ts';
 import { findTimestamp } from './timestamp.ts';
 
 const raw = String.raw;
-const clock = raw`\d\d:\d\d:\d\d(?:[.,]\d{1,9})?`;
-const isoTime = raw`\d{4}-\d\d-\d\d[T ]${clock}(?:Z|[+-]\d\d:?\d\d)?`;
-const time = raw`(?:${isoTime}|${monthSource} {1,3}(?:\d?\d(?:,? \d{4}(?: @)?)? ${clock}|\d{4}-\d\d-\d\d ${clock} [\w+-]{1,6})|\d{10}(?:\.\d{1,9}|\d{3,9})?)`;
-const sinceBoot = raw`\[ {0,9}\d{1,9}\.\d{6}(?: <[ \d.*]{1,20}>| {1,20})?\]`;
-const name = raw`[\w][\w.-]{0,252}`;
 /** The start of a log line. Envelopes that look like ordinary words must be followed by this. */
 const lineStart = raw`(?:\{\s?"|${time}\s|raft\d{4}/|[IWEF]\d{4} \d\d:|\[pod/|time="|${crashPrefix})`;
 
-type Envelope = {
-  /** The groups `time`, `stream` and those of `WriterNames` are copied to the line's metadata. */
-  readonly regex: RegExp;
-  /** Applies only if no outer envelope has named a program. */
-  readonly isOuter?: boolean;
+/** The groups `time`, `stream` and those of `WriterNames` are copied to the line's metadata. */
+type Envelope = LinePrefix & {
   /** Extracts the content. The default is the rest of the line. */
   readonly unwrap?: (rest: string, meta: LineMeta, match: RegExpExecArray) => string | LogObject | undefined;
 };
 
 const anchor = (source: string) => new RegExp(`^${source}`);
 
+const prefixes = createLinePrefixes(lineStart, crashPrefix);
+
 /** The wrappers that tools add to a line. The first match is stripped, and the content is matched again. */
 const envelopes: readonly Envelope[] = [
-  // containerd and CRI-O.
   {
-    regex: anchor(`(?<time>${isoTime}) (?<stream>std(?:err|out)) (?<mark>[FP])(?: |$)`),
+    ...prefixes.cri,
     unwrap(rest, meta, { groups }) {
       meta.isPartial = groups?.mark === 'P';
       return rest;
     },
   },
-  // journalctl's short formats, and syslog.
-  {
-    regex: anchor(
-      raw`(?:<\d{1,3}>)?(?:(?<time>${time})|${sinceBoot}) (?!${crashPrefix}|Trace\[)(?:(?<host>[\w<*][\w.<>*-]{0,252}) |(?=\S{1,99}\[\d|kernel:|etcd:))(?!${crashPrefix})(?<program>[\w(/][\w.@/()\\-]{0,199})(?:\[(?<pid>\d{1,10})\])?:(?: |$)`,
-    ),
-    unwrap: unwrapSyslog,
-  },
-  // The same with the time and host cut off.
-  { regex: anchor(raw`(?<program>[a-z][\w.-]{1,40})\[(?<pid>\d{1,10})\]: `), isOuter: true, unwrap: unwrapSyslog },
+  { ...prefixes.syslog, unwrap: unwrapSyslog },
+  { ...prefixes.process, unwrap: unwrapSyslog },
   // RFC 5424 syslog.
   {
     regex: anchor(
@@ -52,12 +45,10 @@ const envelopes: readonly Envelope[] = [
     ),
     unwrap: unwrapSyslog,
   },
-  // kubectl logs --prefix.
-  { regex: anchor(raw`\[pod/(?<pod>${name})/(?<container>${name})\](?: |$)`) },
+  prefixes.kubectl,
   // Fluentd in a file.
   { regex: anchor(raw`(?<time>${isoTime})\t\S{1,999}\t(?=\{")`) },
-  // kubectl logs --timestamps, logcli, Grafana's download as text.
-  { regex: anchor(raw`\[?(?<time>${time})\]?(?: \| |[ \t]|$)(?![CEWNIDT] ?(?:[|>$\u2026.]|$))`) },
+  prefixes.timestamp,
   // The labels of logcli.
   {
     regex: anchor(raw`\{(?:\w{1,99}="(?:[^"\\]|\\.){0,999}"(?:, )?){0,99}\} +`),
@@ -69,8 +60,7 @@ const envelopes: readonly Envelope[] = [
       return rest;
     },
   },
-  // docker compose and goreman; docker service logs.
-  { regex: anchor(raw`(?:\d\d:\d\d:\d\d +)?(?<container>\w[\w.-]{1,252})(?:@${name})? +\|(?: |$)`) },
+  prefixes.compose,
   // docker compose's message about a container exit.
   { regex: anchor(raw`(?<container>\w[\w.-]{1,252}) (?=exited with code \d)`) },
   // k0s, which quotes each line of its child processes inside one of its own.
@@ -83,13 +73,8 @@ const envelopes: readonly Envelope[] = [
   { regex: anchor(raw`\S{1,999}: \[(?<time>[\d.]{10,20}), (?=\{")`) },
   // journalctl -o json-seq and json-sse.
   { regex: anchor(raw`(?:\x1e|data: )(?=\{)`) },
-  // grep with -H, -n, -A and -B.
-  {
-    regex: anchor(raw`(?:\d{1,12}[:-]|(?<path>[\w./@~+-]{1,999}?)(?::\d{1,12}:|-\d{1,12}-|:))(?=${lineStart})`),
-    isOuter: true,
-  },
-  // talosctl logs.
-  { regex: anchor(raw`(?!panic: )(?<host>[\w.:-]{1,253}): (?=${lineStart})`), isOuter: true },
+  prefixes.grep,
+  prefixes.host,
   // stern, with or without the namespace.
   {
     regex: anchor(raw`(?:${name} )??(?<pod>${name}) (?<container>${name}) (?=${lineStart}| {0,9}etcd \[flags\])`),

@@ -1,5 +1,6 @@
+import { createNesting, findJsonToken } from '../../../system/input/lines/json-nesting.ts';
 import { isRecord, tryParseJson } from '../../../util/json.ts';
-import { createNesting, findJsonToken, parseLeadingObject } from './json-text.ts';
+import { parseLeadingObject } from './json-text.ts';
 import {
   type BlockParser,
   createLineMeta,

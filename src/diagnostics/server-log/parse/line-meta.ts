@@ -66,13 +66,3 @@ export type BlockParser = {
   readonly consume: (line: string, lineNumber: number) => boolean;
   readonly end: () => void;
 };
-
-// biome-ignore lint/suspicious/noControlCharactersInRegex: ANSI sequences start with ESC
-const ansiSequence = /(?:\x1b|#033)\[[\d;?]{0,40}[A-Za-z]/g;
-
-/** Removes ANSI colors, and replaces the non-breaking spaces that wikis insert. */
-export function stripFormatting(text: string): string {
-  const stripped =
-    text.includes('\x1b') || (text.includes('#') && text.includes('#033[')) ? text.replace(ansiSequence, '') : text;
-  return stripped.includes('\u00a0') ? stripped.replaceAll('\u00a0', ' ') : stripped;
-}

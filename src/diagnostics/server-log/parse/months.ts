@@ -1,8 +1,5 @@
 import { getOrCreate } from '../../../util/collections.ts';
 
-/** Regex source for a month as journalctl prints it in any locale: `Mar`, `oct.`, `de març`, `3月` or `Thg 3`. */
-export const monthSource = String.raw`(?:Thg \d\d?|(?:de )?[A-Za-z\u00c0-\u1fff][A-Za-z\u00c0-\u1fff\u2019.]{2,9}|\d\d?[\u6708\uc6d4])`;
-
 const english = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 /** If a name has several meanings, the first language wins. */
 const languages = 'en de fr es pt it nl ru pl tr uk sv nb fi cs sk hu ro el id ca de-AT th he ar'.split(' ');

@@ -1,3 +1,5 @@
+import { createQuoteStripper, stripFormatting } from '../../../system/input/lines/markup.ts';
+import { createWrapJoiner } from '../../../system/input/lines/wrap-joiner.ts';
 import { isLineStart } from './envelopes.ts';
 import { createJsonDocument, isJsonDocumentStart, type JsonDocument } from './json-document.ts';
 import {
@@ -6,17 +8,18 @@ import {
   type LineMeta,
   type LogRecordHandler,
   maxLogLineChars,
-  stripFormatting,
   takeLineHead,
 } from './line-meta.ts';
 import { createTableParser, parseTableHeader } from './table.ts';
 import type { Unwrapper } from './unwrap.ts';
-import { createWrapJoiner, detectWrapWidth, minWrapWidth } from './wrapped.ts';
+import { detectWrapWidth, logWrapRules } from './wrapped.ts';
 
 export type ChunkSink = { readonly write: (chunk: string) => void; readonly end: () => void };
 
 /** Lines are batched to detect the width at which a terminal wrapped them. */
 const batchLines = 256;
+/** The rest of a longer run of blank lines is only counted. */
+const maxBlankLines = 256;
 /** A few lines of description can precede a table header. */
 const maxHeaderLine = 20;
 
@@ -25,13 +28,14 @@ const nulRun = '\0'.repeat(8);
 
 /** Splits text into records. Most are one line, some span several, and one line of JSON can hold millions. */
 export function createRecordSplitter(unwrapper: Unwrapper): ChunkSink {
-  const joiner = createWrapJoiner((line, number) => unwrapper.addLine(line, createLineMeta(number)));
+  const joiner = createWrapJoiner(logWrapRules, (line, number) => unwrapper.addLine(line, createLineMeta(number)));
   let block: BlockParser | undefined;
   let width: number | undefined;
   let lines: string[] = [];
   let [size, lineNumber] = [0, 0];
   let partial = '';
-  let [isQuote, previousLength] = [false, 0];
+  const stripQuote = createQuoteStripper((text) => isLineStart(text) || text.includes('"level"'));
+  let blankLines = 0;
   /** Receives the chunks of a line that is too long to buffer. */
   let overflow: Pick<JsonDocument, 'write' | 'end'> | undefined;
 
@@ -75,21 +79,22 @@ export function createRecordSplitter(unwrapper: Unwrapper): ChunkSink {
     partial = '';
   }
 
+  function addLine(line: string): void {
+    blankLines = line.length < 9 && line.trim() === '' ? blankLines + 1 : 0;
+    if (blankLines > maxBlankLines) {
+      if (lines.length > 0) flushBatch();
+      lineNumber += 1;
+      return;
+    }
+    lines.push(line);
+    size += line.length;
+    if (lines.length >= batchLines || size > maxLogLineChars) flushBatch();
+  }
+
   function endLine(): void {
     if (overflow === undefined) {
       const line = stripFormatting(partial.includes(nulRun) ? partial.replace(/\0{8,}/g, '') : partial);
-      // Email and Markdown quote with `>`, but the continuation of a wrapped line can start with it too.
-      const quoted = line.startsWith('>') ? line.replace(/^(?:> ?){1,9}/, '') : undefined;
-      isQuote =
-        quoted !== undefined &&
-        (isQuote ||
-          previousLength < minWrapWidth ||
-          (quoted !== '' && isLineStart(quoted)) ||
-          quoted.includes('"level"'));
-      previousLength = line.length;
-      lines.push(isQuote ? (quoted ?? line) : line);
-      size += line.length;
-      if (lines.length >= batchLines || size > maxLogLineChars) flushBatch();
+      addLine(stripQuote(line));
     }
     overflow?.end();
     overflow = undefined;

@@ -1,5 +1,6 @@
+import { monthSource } from '../../../system/input/lines/prefixes.ts';
 import { dayMs, hourMs } from '../../../util/time.ts';
-import { monthSource, parseMonth } from './months.ts';
+import { parseMonth } from './months.ts';
 
 /** A timestamp as written, which can lack its year and time zone. */
 export type LogTimestamp = {

@@ -1,3 +1,4 @@
+import { stripFormatting } from '../../../system/input/lines/markup.ts';
 import { isLineStart, stripEnvelope, stripUnknownPrefix } from './envelopes.ts';
 import {
   classifyTruncation,
@@ -13,7 +14,6 @@ import {
   type LogRecordHandler,
   type LogTextHandler,
   maxLogLineChars,
-  stripFormatting,
   takeLineHead,
 } from './line-meta.ts';
 import type { LogProgram } from './programs.ts';

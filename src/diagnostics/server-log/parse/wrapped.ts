@@ -1,9 +1,8 @@
+import { minWrapWidth, type WrappedRows, type WrapRules } from '../../../system/input/lines/wrap-joiner.ts';
 import { logPatterns } from '../patterns/server.ts';
 import { isLineStart } from './envelopes.ts';
-import { createNesting, findJsonToken, type JsonNesting } from './json-text.ts';
 import { maxLogLineChars } from './line-meta.ts';
 
-export const minWrapWidth = 40;
 const maxWrapWidth = 500;
 
 /** Returns the width at which a terminal wrapped these lines, or undefined if they do not look wrapped. */
@@ -20,54 +19,16 @@ export function detectWrapWidth(lines: readonly string[], previous: number | und
   return width >= minWrapWidth && count >= (width % 10 === 0 || width === 132 ? 1 : 2) ? width : undefined;
 }
 
-/** Rejoins lines that a terminal has wrapped. JSON continues until it is closed, and text if it fills the width. */
-export function createWrapJoiner(emit: (line: string, lineNumber: number) => void) {
-  let rows: string[] = [];
-  let [firstLine, size, scanned, wrapWidth] = [0, 0, 0, 0];
-  let json: JsonNesting | undefined;
+/** JSON continues until it is closed, and text if it fills the width. */
+export const logWrapRules: WrapRules = { maxLength: maxLogLineChars, isContinuation, joinRows };
 
-  /** Scans each row once, and only when a possible continuation follows. */
-  function isJsonOpen(): boolean {
-    for (; scanned < rows.length; scanned++) {
-      const row = json === undefined && rows[scanned - 1]?.endsWith('{') ? `{${rows[scanned]}` : (rows[scanned] ?? '');
-      const start = json === undefined ? row.indexOf('{"') : 0;
-      if (start < 0) continue;
-      json ??= createNesting();
-      scanUntilClosed(row, start, json);
-    }
-    return json !== undefined && json.depth > 0;
-  }
-
-  return {
-    /** Buffers a line until the next one shows whether it continues. */
-    begin(line: string, lineNumber: number): void {
-      rows = [line];
-      firstLine = lineNumber;
-      size = line.length;
-      scanned = 0;
-      json = undefined;
-    },
-    /** Returns whether the line continues the buffered one. */
-    consume(line: string, width: number | undefined): boolean {
-      const last = rows.at(-1);
-      if (last === undefined || size > maxLogLineChars || line.startsWith('{"level"')) return false;
-      const isValue = line.startsWith('{"') && /":\[?$/.test(last.slice(-3)) && !rows[0]?.includes(line.slice(0, 6));
-      if (isLineStart(line) && !isValue) return false;
-      // Copying drops a space at the end of a row.
-      const isFull = width !== undefined && (last.length === width || last.length === width - 1);
-      if (isJsonOpen() ? line.includes('{"level":') : !isFull || json !== undefined) return false;
-      rows.push(line);
-      size += line.length;
-      wrapWidth = width ?? Math.max(rows[0]?.length ?? 0, rows[1]?.length ?? 0);
-      return true;
-    },
-    end() {
-      const buffered = rows;
-      if (buffered.length > 1 && !isJsonOpen()) emit(joinRows(buffered, wrapWidth), firstLine);
-      else for (const [index, row] of buffered.entries()) emit(row, firstLine + index);
-      rows = [];
-    },
-  };
+function isContinuation(line: string, { rows, getJsonState, isFull }: WrappedRows): boolean {
+  if (line.startsWith('{"level"')) return false;
+  const last = rows.at(-1) ?? '';
+  const isValue = line.startsWith('{"') && /":\[?$/.test(last.slice(-3)) && !rows[0]?.includes(line.slice(0, 6));
+  if (isLineStart(line) && !isValue) return false;
+  const json = getJsonState();
+  return json === 'open' ? !line.includes('{"level":') : json === 'none' && isFull();
 }
 
 /**
@@ -81,11 +42,6 @@ function joinRows(rows: readonly string[], width: number): string {
   if (hasKnownPattern(atWidth)) return atWidth;
   const atSpaces = join(() => true);
   return hasKnownPattern(atSpaces) ? atSpaces : atWidth;
-}
-
-function scanUntilClosed(row: string, start: number, nesting: JsonNesting): void {
-  let index = findJsonToken(row, start, nesting);
-  while (index >= 0 && nesting.depth > 0) index = findJsonToken(row, index + 1, nesting);
 }
 
 function hasKnownPattern(line: string): boolean {
