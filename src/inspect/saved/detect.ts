@@ -1,18 +1,45 @@
-import { hasSavedOutput } from '../../collector/etcd-files/saved-output.ts';
+import { serverFamilyPattern } from '../../collector/etcd-files/saved-output.ts';
+import { isLogLine } from './line-kinds.ts';
 
 /** `name` is a path or an `InputFile` name, such as `etcd/alarmlist in bundle.tar.gz`. */
 export type SavedText = { readonly name: string; readonly text: string };
 
-/** Whether a file is worth parsing as saved output. `head` is its decoded start, ideally 64 KiB. */
-export const isLikelySavedOutput = (head: string, name: string): boolean =>
-  hasSavedOutput(head) || hasCommandName(name) || (/metrics/i.test(getFileName(name)) && head.startsWith('# HELP '));
+/** Whether a file is worth parsing as saved output. All of `text` is searched, which can be the file's start. */
+export const isLikelySavedOutput = (text: string, name: string): boolean =>
+  hasCommandName(name) || (/metrics/i.test(getFileName(name)) && text.startsWith('# HELP ')) || hasOutputMarker(text);
+
+/** Parts of output that survive any prefix and most wrapping. The parser decides whether they are output. */
+const markers = [
+  new RegExp(`${serverFamilyPattern.source.replace('\\w+', '\\w{1,200}')}(?:\\{.{0,500}\\})? +-?\\d`),
+  /ENDPOINT[\s|\u2502]|DB SIZE|RAFT (?:TERM|INDEX|NO LEADER)|PEER (?:ADDRS|URLS)|NODE\s{1,60}MEMBER|MEMBER\s{1,40}ALARM/,
+  /started ?[,|\u2502](?<=[\da-fxX*>] {0,20}[,|\u2502] {1,9}(?:un)?started ?.)/,
+  /[,|\u2502] {1,9}\d\.\d{1,2}\.\d{1,3}[-\w.]{0,20} ?[,|\u2502]|B \(\d{1,3}\.\d\d%\)|B {0,9}[,|\u2502] {1,9}(?:true|false)/,
+  /:\d{2,5}(?:, | {1,40}[|\u2502] {1,9})(?:\d{5}|true|false|[\da-f]{12})/,
+  / is (?:healthy: s|unhealthy)|Failed to get the (?:status|hash)|Error: (?:etcdserver|unhealthy cluster)/,
+  /memberID"?:|alarm: ?(?:NOSPACE|CORRUPT)|Active Alarm|database space exceeded|etcdserver: (?:no leader|corrupt)/,
+  /\[\{"[Ee]ndpoint":|"(?:Status|HashKV)": ?\{|"(?:peerURLs|raftIndex|alarms)":|"health": ?"?(?:true|false)/,
+  /"(?:ClusterID|Endpoint|DBSize|PeerURL|AlarmType)" : |\](?:linearizable_read|serializable_read|data_corruption) /,
+];
+
+/** Logs quote the same words, and do not count. */
+export function hasOutputMarker(text: string): boolean {
+  const marker = new RegExp(markers.map(({ source }) => source).join('|'), 'g');
+  for (let match = marker.exec(text); match !== null; match = marker.exec(text)) {
+    const start = text.lastIndexOf('\n', match.index) + 1;
+    if (!isLogLine(text.slice(start, start + 400).split('\n', 1)[0] ?? '')) return true;
+    marker.lastIndex = text.indexOf('\n', match.index) + 1 || text.length;
+  }
+  return false;
+}
 
 /** Collectors name a file after its command. Only the name identifies an empty list or a failed command. */
 export const hasCommandName = (name: string): boolean =>
-  /(?:endpoint[-_]?(?:status|health)|(?:member|alarm)[-_]?list)(?:\.(?:txt|json|out))?(?: in |$)/i.test(name);
+  /(?:endpoint[-_]?(?:status|health|hashkv)|(?:member|alarm)[-_]?list)(?:\.(?:txt|json|out))?(?: in |$)/i.test(name);
 
 export const hasAlarmListName = (name: string): boolean =>
   /alarm(?:s|[-_]?list)?(?:\.(?:txt|json|out))?(?: in |$)/i.test(name);
+
+export const hasDisarmName = (name: string): boolean => /disarm/i.test(getFileName(name));
 
 /** Identifies the folder of a file, including the archive that contains it. */
 export const getFolderKey = (name: string): string => name.replace(getFileName(name), '');

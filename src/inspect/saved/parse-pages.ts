@@ -4,6 +4,7 @@ import { collectedFamilies } from '../../model/metrics/registry.ts';
 import { listSeries, type MetricSet } from '../../model/sample/metric-set.ts';
 import { sumSeries } from '../../model/sample/series-index.ts';
 import { errorMessage } from '../../text/errors.ts';
+import { maxTextLength } from '../../text/shorten.ts';
 import { getOrCreate } from '../../util/collections.ts';
 import type { SavedRecord } from './records.ts';
 
@@ -17,18 +18,24 @@ export function parseSavedPages(lines: readonly string[]): readonly SavedRecord[
   const last = lines.at(-1) ?? '';
   // Pasted text often lacks the last newline. A page ends with promhttp, and some values are evidently whole.
   const isCut = /^(?:[a-z]+_|# (?:HELP|TYPE))/.test(last) && !/^promhttp_|(?:e[-+]\d\d|_leader [01])$/.test(last);
-  const records = [...splitPages(isCut ? lines.slice(0, -1) : lines)].flatMap(([instance, pages]) =>
-    pages.flatMap((page) => parsePage(page, instance)),
+  const pages = [...splitPages(isCut ? lines.slice(0, -1) : lines)].flatMap(([instance, list]) =>
+    list.filter(hasServerSeries).map((page) => ({ page, instance })),
   );
+  const records = pages.slice(0, maxPages).flatMap(({ page, instance }) => parsePage(page, instance));
+  if (pages.length > maxPages) records.push({ kind: 'gap', reason: `it has more than ${maxPages} metrics pages` });
   return isCut && records.length > 0 ? [...records, { kind: 'gap', reason: 'the metrics page is truncated' }] : records;
 }
+
+const maxPages = 200;
+
+const hasServerSeries = (page: Page): boolean => [...page.keys()].some((key) => key.search(serverFamilyPattern) === 0);
 
 /** A repeated series starts the next page. An export from Prometheus has an `instance` label instead. */
 function splitPages(lines: readonly string[]): ReadonlyMap<string, readonly Page[]> {
   const byInstance = new Map<string, Page[]>();
   for (const line of lines) {
     const [, key, value = ''] = seriesLinePattern.exec(line) ?? [];
-    if (key === undefined) continue;
+    if (key === undefined || key.length > maxTextLength) continue;
     const pages = getOrCreate(byInstance, /[{, ]instance="([^"]*)"/.exec(key)?.[1] ?? '', () => []);
     if (pages.at(-1)?.has(key) !== false) pages.push(new Map());
     pages.at(-1)?.set(key, value);
@@ -45,9 +52,7 @@ const requiredFamilies = [
 ];
 
 function parsePage(page: Page, endpoint: string): readonly SavedRecord[] {
-  const keys = [...page.keys()];
-  if (!keys.some((key) => key.search(serverFamilyPattern) === 0)) return [];
-  const series = dropCutHistograms(keys).map((key) => `${key} ${page.get(key)}\n`);
+  const series = [...page].map(([key, value]) => `${key} ${value}\n`);
   try {
     const set = parseMetrics(Buffer.from(series.join('')), collectedFamilies);
     const label = listSeries(set, 'etcd_server_id')[0]?.labels.server_id ?? '';
@@ -59,12 +64,6 @@ function parsePage(page: Page, endpoint: string): readonly SavedRecord[] {
   } catch (error) {
     return [{ kind: 'gap', reason: `the metrics page is incomplete or damaged (${errorMessage(error)})` }];
   }
-}
-
-/** Without its slowest buckets, a histogram would look fast. */
-function dropCutHistograms(keys: readonly string[]): readonly string[] {
-  const present = new Set(keys);
-  return keys.filter((key) => present.has(key.replace(/\ble="[^"]*"/, 'le="+Inf"')));
 }
 
 /** Programs that only link the server, such as the gRPC proxy, expose its metrics as zeros. */

@@ -13,7 +13,7 @@ export type SavedRecord =
       /** Text formats round the sizes, and omit the revision and a follower's leader. */
       readonly isExact: boolean;
     }
-  /** A status row whose id or another required cell is masked, cut off or absent. Its alarms are a separate record. */
+  /** A status row whose id or another required cell is masked, cut off or absent.  */
   | {
       readonly kind: 'partial-status';
       readonly id: string | undefined;

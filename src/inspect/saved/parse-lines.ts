@@ -1,0 +1,214 @@
+import { createNesting, findJsonToken } from '../../system/input/lines/json-nesting.ts';
+import { shorten } from '../../text/shorten.ts';
+import type { PastedLine } from './join-rows.ts';
+import { endpointSource, isBorderLine, isCommandLine } from './line-kinds.ts';
+import { createRowGap } from './parse-cells.ts';
+import { isFieldLine, parseFieldLines } from './parse-fields.ts';
+import { parseEtcdctlJson } from './parse-json.ts';
+import {
+  findDecisiveMessages,
+  findJsonMessages,
+  findReportedMessages,
+  parseClientWarning,
+  parseProbeReply,
+} from './parse-messages.ts';
+import { seriesLinePattern } from './parse-pages.ts';
+import { parseSimpleLine } from './parse-rows.ts';
+import {
+  hasTableBars,
+  isCellContinuation,
+  parseBarredRow,
+  parseEtcdTableHeader,
+  parseSpacedRow,
+  type TableHeader,
+} from './parse-table.ts';
+import type { SavedRecord } from './records.ts';
+import { maxRowLength } from './select-rows.ts';
+
+/** `isLoose` marks a message that was found in text that could not be parsed. */
+export type FoundRecord = { readonly record: SavedRecord; readonly run: number; readonly isLoose: boolean };
+
+/** What the earlier lines say about the next one. */
+type Context = {
+  header?: TableHeader | undefined;
+  /** The command whose output follows. */
+  command: string;
+  /** Within YAML or a script. */
+  isSource: boolean;
+};
+
+/** `end` is the index of the next line. `isWhole` marks the entire output of a command. */
+type Block = {
+  readonly found: readonly SavedRecord[] | undefined;
+  readonly loose?: readonly SavedRecord[];
+  readonly end?: number;
+  readonly isWhole?: boolean;
+};
+
+/** Parses everything but metrics. `command` is what the name of the file says about its first lines. */
+export function* parsePastedLines(lines: readonly PastedLine[], command: string): Generator<FoundRecord, void> {
+  const context: Context = { command, isSource: false };
+  let [index, run, writer] = [0, 0, ''];
+  for (let line = lines[0]; line !== undefined; line = lines[index]) {
+    if (line.writer !== writer && line.text !== '' && !line.isLog) [writer, run] = [line.writer, run + 1];
+    const { found, loose = [], end = index + 1, isWhole } = parseBlock(line, lines, index, context);
+    for (const record of dropDisarmed(found ?? [], context, line)) yield { record, run, isLoose: false };
+    for (const record of dropDisarmed(loose, context, line)) yield { record, run, isLoose: true };
+    if (isWhole || found === undefined) run += 1;
+    index = end;
+  }
+}
+
+/** `alarm disarm` prints the alarms that it has ended, in the format of `alarm list`. */
+function dropDisarmed(
+  records: readonly SavedRecord[],
+  context: Context,
+  { number }: PastedLine,
+): readonly SavedRecord[] {
+  if (records.length === 0 || !/\balarm\s+disarm\b/.test(context.command)) return records;
+  if (records.some(({ kind }) => !['alarms', 'cluster', 'client-error'].includes(kind))) {
+    context.command = '';
+    return records;
+  }
+  const gap: SavedRecord = { kind: 'gap', reason: `the alarm in line ${number} is either listed or disarmed` };
+  return /\balarm\s+list\b/.test(context.command) ? [gap] : [];
+}
+
+function parseBlock(line: PastedLine, lines: readonly PastedLine[], index: number, context: Context): Block {
+  const { text } = line;
+  const place = `line ${line.number}`;
+  if (line.isLog) return { found: line.isSyslog ? [] : parseClientWarning(text) };
+  if (text === '' || /^\w{1,12}$/.test(text) || seriesLinePattern.test(text)) return { found: [] };
+  if (isBorderLine(text)) return { found: undefined };
+  if (/^(?:#!\/|(?:- )?(?:alert|expr|apiVersion|groups|tasks):(?: |$))/.test(text)) context.isSource = true;
+  if (isCommandLine(text)) return parseCommand(text, context);
+  if (/^[[{] *(?:["{]|$)/.test(text)) return parseJson(lines, index, context);
+  if (isFieldLine(text)) return parseFields(lines, index);
+  const header = parseEtcdTableHeader(text);
+  if (header !== undefined) {
+    context.header = header;
+    return { found: undefined };
+  }
+  let end = index + 1;
+  while (hasTableBars(text) && end < index + 50 && isCellContinuation(lines[end]?.text ?? '')) end += 1;
+  // Ansible prints each line of output as a string.
+  const rows = lines.slice(index, end).map((row) => shorten(row.text).replace(/^"(.*?) ?",?$/, '$1'));
+  const found = parseRows(rows, place, context);
+  if (found === undefined) return { ...parseOtherText(line, rows.join(' '), context), end };
+  const isUnread = found.some(({ kind }) => kind === 'gap');
+  return { found, loose: isUnread ? findDecisiveMessages(rows.join(' ')) : [], end };
+}
+
+function parseRows(rows: readonly string[], place: string, context: Context): readonly SavedRecord[] | undefined {
+  const [text = ''] = rows;
+  const { header, command, isSource } = context;
+  if (hasTableBars(text))
+    return parseBarredRow(rows, /^[|\u2502]|\|.*\|/.test(text) || header?.kind === 'hash' ? header : undefined, place);
+  if (isSource && text.startsWith('alarm:')) return undefined;
+  return parseSimpleLine(text, place) ?? parseProbeReply(text, findUrl(command)) ?? parseSpacedRow(text, header, place);
+}
+
+function parseCommand(text: string, context: Context): Block {
+  // A comment or a Markdown heading starts like root's prompt.
+  const isComment = text.startsWith('#') && !/ctl |curl /.test(text);
+  if (/^\S*[@$]/.test(text)) context.isSource = false;
+  context.header = undefined;
+  context.command = shorten(text);
+  // Markdown joins a command and its output if they are not in a code block.
+  const isJoined = !isComment && !context.isSource && text.includes('etcdctl');
+  return { found: undefined, loose: isJoined ? findReportedMessages(context.command, '') : [] };
+}
+
+const findUrl = (command: string): string =>
+  /https?:\/\/[^\s/'"$]+(?=\/(?:health|readyz|livez))/.exec(command)?.[0] ?? '';
+
+function parseOtherText({ text: whole, number, hasTime, isSyslog }: PastedLine, text: string, context: Context): Block {
+  const endpoint = findUrl(context.command);
+  const isRow = unreadOutput.test(text) || (context.header !== undefined && rowStart.test(text));
+  context.header = isRow ? context.header : undefined;
+  // The end of a long command can be on a line of its own.
+  if (!/^(?:output|result|returns|prints)\W*$/i.test(text))
+    context.command = /(?:^|--.* )alarm disarm$/.test(text) ? text : '';
+  if (failedCommand.test(text)) {
+    const loose = context.isSource ? [] : findDecisiveMessages(text);
+    const isGap = loose.length === 0 && !isSyslog && !text.startsWith('Error: unhealthy cluster');
+    return { found: isGap ? [{ kind: 'gap', reason: `a command failed (${text})` }] : undefined, loose };
+  }
+  // A line with a time that is not output is some program's log.
+  if (context.isSource || ((hasTime || isSyslog || /^.{0,40}\d\d:\d\d:\d\d/.test(text)) && !isRow))
+    return { found: undefined };
+  if (!isRow) return { found: undefined, loose: findReportedMessages(whole, endpoint) };
+  return {
+    found: [createRowGap(`line ${number}`)],
+    loose: findDecisiveMessages(whole.length > text.length ? whole : text, endpoint),
+  };
+}
+
+const failedCommand =
+  /^(?:Error: |error (?:getting (?:status|members|alarms)|from node )|WARNING: \d+ errors? occurred)/;
+const rowStart = new RegExp(`^(?:${endpointSource}|[\\d.]{7,15}|[\\da-f]{12,16})(?:\\s|$)`);
+
+/** A dropped row could be the unhealthy one. */
+const unreadOutput = new RegExp(
+  [
+    String.raw`^[|\u2502] *(?:https?:\S{1,300}|[\d.]{7,15}:\d{2,5}) *(?:[|\u2502] *(?:[\da-f]{1,16}|true|false)? *(?:[|\u2502] *(?:\d\.|$)|$)|$)`,
+    String.raw`^memberID:(?!\S{1,30}\s+alarm:\w+\s+\w)|^Failed to get the (?:status|hash)|^${endpointSource}(?: is (?:un)?h\w*:?(?: [sf]\w*)?$|, [\da-f]{1,16}(?:,|$))`,
+    String.raw`[\da-f]{12} ?[,|\u2502] +(?:(?:un)?started|\d\.\d+\.\d)|\d [kMG]?B *[,|\u2502] +(?:true|false)\b`,
+    String.raw`"(?:Status|HashKV)\\?": ?\{|"(?:raftIndex|raftTerm|peerURLs)\\?":|"health\\?": ?(?:true|false)`,
+  ].join('|'),
+);
+
+function parseFields(lines: readonly PastedLine[], start: number): Block {
+  const fields: string[] = [];
+  let end = start;
+  for (let line = lines[end]; line !== undefined && line.writer === lines[start]?.writer; line = lines[++end]) {
+    if (isFieldLine(line.text)) fields.push(line.text);
+    else if (line.text !== '') break;
+  }
+  return { found: parseFieldLines(fields, `the output from line ${lines[start]?.number}`), end, isWhole: true };
+}
+
+function parseJson(lines: readonly PastedLine[], start: number, context: Context): Block {
+  const { documents, end } = readJsonDocuments(lines, start);
+  const place = `line ${lines[start]?.number}`;
+  const [found, loose]: [SavedRecord[], SavedRecord[]] = [[], []];
+  const endpoint = findUrl(context.command);
+  for (const json of documents) {
+    const records = parseDocument(json, place, context.command);
+    found.push(...(records ?? []));
+    if (records?.some(({ kind }) => kind === 'gap') !== false) loose.push(...findJsonMessages(json, endpoint));
+  }
+  return { found, loose, end, isWhole: true };
+}
+
+function parseDocument(json: string, place: string, command: string): readonly SavedRecord[] | undefined {
+  if (/\balarm\s+list\b/.test(command) && isEmptyAlarmList(json)) return [{ kind: 'alarms', alarms: [] }];
+  const reply = parseProbeReply(json, findUrl(command));
+  // A query can turn off the checks for a leader and for alarms.
+  if (reply !== undefined) return command.includes('/health?') && json.includes('"true"') ? [] : reply;
+  return parseEtcdctlJson(json, place) ?? (unreadJson.test(json) ? [createRowGap(place)] : undefined);
+}
+
+const unreadJson =
+  /^[[\s]{0,99}\{\s*(?:"[Ee]ndpoint": ?"[^"]{0,300}"?,?\s*(?:"(?:Status|HashKV|health)"|$)|(?:"header": ?\{[^{}]{0,500}\},\s*)?"(?:members|alarms)": ?\[\s*\{\s*"(?:ID|memberID|alarm)")/;
+
+export const isEmptyAlarmList = (text: string): boolean => /^(?:\{\s*(?:"header":\s*\{[^{}]*\}\s*)?\})?$/.test(text);
+
+/** Reads to the closing bracket, or to a line that cannot continue the document. curl prints several in one line. */
+function readJsonDocuments(lines: readonly PastedLine[], start: number): { documents: string[]; end: number } {
+  const documents: string[] = [];
+  const nesting = createNesting();
+  let [end, open] = [start, ''];
+  do {
+    const text = lines[end]?.text ?? '';
+    let from = 0;
+    for (let at = findJsonToken(text, 0, nesting); at >= 0; at = findJsonToken(text, at + 1, nesting)) {
+      if (nesting.depth > 0 || documents.length >= 50) continue;
+      documents.push((open + text.slice(from, at + 1)).trim());
+      [from, open] = [at + 1, ''];
+    }
+    if (nesting.depth > 0) open += `${text.slice(from)}\n`;
+    end += 1;
+  } while (nesting.depth > 0 && open.length < maxRowLength && /^(?:["\]}]|[[{]$|$)/.test(lines[end]?.text ?? '.'));
+  return { documents: open === '' ? documents : [...documents, open], end };
+}
