@@ -10,7 +10,7 @@ export const isLikelySavedOutput = (text: string, name: string): boolean =>
 
 /** Parts of output that survive any prefix and most wrapping. The parser decides whether they are output. */
 const markers = [
-  new RegExp(`${serverFamilyPattern.source.replace('\\w+', '\\w{1,200}')}(?:\\{.{0,500}\\})? +-?\\d`),
+  new RegExp(`\\b${serverFamilyPattern.source.replace('\\w+', '\\w{1,200}')}(?:\\{.{0,500}\\})? +-?\\d`),
   /ENDPOINT[\s|\u2502]|DB SIZE|RAFT (?:TERM|INDEX|NO LEADER)|PEER (?:ADDRS|URLS)|NODE\s{1,60}MEMBER|MEMBER\s{1,40}ALARM/,
   /started ?[,|\u2502](?<=[\da-fxX*>] {0,20}[,|\u2502] {1,9}(?:un)?started ?.)/,
   /[,|\u2502] {1,9}\d\.\d{1,2}\.\d{1,3}[-\w.]{0,20} ?[,|\u2502]|B \(\d{1,3}\.\d\d%\)|B {0,9}[,|\u2502] {1,9}(?:true|false)/,

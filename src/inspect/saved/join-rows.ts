@@ -74,31 +74,30 @@ export function joinPastedRows(rows: readonly PastedRow[], width: number | undef
 
   function joinRows(parts: readonly string[], rowWidth: number): string {
     const isTable = /^[|\u2502]/.test(head);
-    const full = isTable ? (table?.width ?? firstLength) : rowWidth;
+    const full = isTable ? (table?.width ?? firstRow.length) : rowWidth;
     return parts.map((part, index) => (part.length < full && index < parts.length - 1 ? `${part} ` : part)).join('');
   }
 
   const unprefix = createPrefixStripper();
-  let firstLength = 0;
+  let [firstRow, first] = ['', unprefix('')];
   const joiner = createWrapJoiner({ maxLength: maxRowLength, isContinuation, joinRows }, (joined, number) => {
-    const line = unprefix(stripCodeMarks(joined));
-    const text = stripCodeMarks(line.text.trim()).trim();
+    const { text: content, writer, hasTime, isSyslog } = joined === firstRow ? first : unprefix(stripCodeMarks(joined));
+    const text = stripCodeMarks(content.trim()).trim();
     if (isBorderLine(text))
-      table = { bars: countCorners(text), width: joined.length > firstLength ? firstLength : 999 };
+      table = { bars: countCorners(text), width: joined.length > firstRow.length ? firstRow.length : 999 };
     else if (!/^[|\u2502]|^$/.test(text)) table = undefined;
     const isLog = isLogLine(joined);
     const promptAt = isLog ? -1 : findGluedPrompt(text);
     for (const part of promptAt > 0 ? [text.slice(0, promptAt).trimEnd(), text.slice(promptAt)] : [text])
-      lines.push({ ...line, text: part.includes('://') ? redactUrls(part) : part, number, isLog });
+      lines.push({ text: /[@?]/.test(part) ? redactUrls(part) : part, writer, hasTime, isSyslog, number, isLog });
   });
   for (const { text, number } of rows) {
     if (joiner.consume(text, width)) continue;
     joiner.end();
     joiner.begin(text, number);
-    const first = stripCodeMarks(text);
-    const content = unprefix(first).text;
-    [prefix, head] = [first.slice(0, first.length - content.length), content.trimStart()];
-    firstLength = text.length;
+    const bare = stripCodeMarks(text);
+    [firstRow, first] = [text, unprefix(bare)];
+    [prefix, head] = [bare.slice(0, bare.length - first.text.length), first.text.trimStart()];
   }
   joiner.end();
   return lines;

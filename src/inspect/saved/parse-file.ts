@@ -12,7 +12,7 @@ type Budget = { rows: number; records: number; retryChars: number };
 /** Finds all output in the files, between any prompts, prose, logs and Markdown. An unrelated file has no records. */
 export function parseSavedFiles(texts: readonly SavedText[]): readonly LocatedRecord[] {
   // Enough for over 100 metrics pages.
-  const budget = { rows: 250_000, records: 20_000, retryChars: 8 * 2 ** 20 };
+  const budget = { rows: 250_000, records: 20_000, retryChars: 16 * 2 ** 20 };
   return texts.flatMap((text) => parseSavedFile(text, budget));
 }
 
@@ -47,7 +47,9 @@ type Reading = {
 function readBestWay(rows: readonly PastedRow[], command: string, budget: Budget): Reading {
   let best = readRows(rows, undefined, command, budget);
   const length = countChars(rows);
-  if (length > budget.retryChars) return best;
+  // A row costs as much as about 100 characters.
+  const cost = length + 100 * rows.length;
+  if (cost > budget.retryChars / 4) return best;
   const unprefixed = stripRowPrefixes(rows);
   const guesses = [
     ...guessWrapWidths(rows).map((guess) => ({ rows, ...guess })),
@@ -56,8 +58,8 @@ function readBestWay(rows: readonly PastedRow[], command: string, budget: Budget
       : []),
   ];
   for (const guess of guesses) {
-    if (length > budget.retryChars) break;
-    budget.retryChars -= length;
+    if (cost > budget.retryChars) break;
+    budget.retryChars -= cost;
     const reading = readRows(guess.rows, guess.width, command, budget);
     const gain = rateReading(reading) - rateReading(best);
     if (gain > 0 || (gain === 0 && guess.isLikely && reading.lines.length < best.lines.length)) best = reading;
