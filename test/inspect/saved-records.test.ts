@@ -80,6 +80,8 @@ describe.each(['3.4.23', '3.5.16', '3.5.30', '3.6.17', '3.7.4'])('etcdctl %s', (
       '`etcdctl alarm disarm`\n```',
     ])
       expect(parse(`${command}\n${disarmed}`)).toEqual([]);
+    expect(listKinds(`$ etcdctl alarm disarm\n${disarmed}\n${disarmed}`)).toEqual(['gap']);
+    expect(parse(`${'word\n'.repeat(9)}$ etcdctl alarm disarm\n${disarmed}`)).toEqual([]);
     expect(parse(disarmed, 'etcd/alarm-disarm.txt')).toEqual([]);
     expect(listAlarms(`$ etcdctl alarm disarm\n${disarmed}$ etcdctl alarm list\n${disarmed}`)).toEqual(['NOSPACE']);
     expect(listKinds(`$ etcdctl alarm disarm; etcdctl alarm list\n${disarmed}`)).toEqual(['gap']);
@@ -153,6 +155,13 @@ describe('a table', () => {
     expect(records.slice(0, 2)).toMatchObject([{ kind: 'partial-status', status }, { kind: 'gap' }]);
   });
 
+  test('is read under each host of Ansible, and an omission is a gap', () => {
+    expect(listKinds(`a | CHANGED | rc=0 >>\n${table}b | CHANGED | rc=0 >>\n${table}`)).toEqual(
+      Array(6).fill('status'),
+    );
+    expect(listKinds(`${rows[0]}\n${rows[1]}\n...\n`)).toEqual(['status', 'gap']);
+  });
+
   test('of members with masked ids keeps their names', () =>
     expect(parse('xxxx, started, cp-1, https://a:2380, https://a:2379, false\n')).toMatchObject([
       { kind: 'masked-member', name: 'cp-1' },
@@ -164,6 +173,7 @@ test.each([
   'etcdctl alarm list shows `memberID:12 alarm:NOSPACE`. What should I do?',
   'Error from server: rpc error: code = Unknown desc = etcdserver: mvcc: database space exceeded',
   'memberID:xxxx alarm:NOSPACE',
+  '$ kubectl apply -f a\nerror: etcdserver: mvcc: database space exceeded',
   'cp-1: alarm:NOSPACE',
   '| ... | alarm:NOSPACE |',
   '{"error":"etcdserver: mvcc: database space exceeded","code":8}',
@@ -210,6 +220,24 @@ test('log lines around output change nothing, wrapped or not', () => {
   for (const width of [61, 80, 97, 120, 9999])
     expect(listKinds(wrap(ticket, width)), String(width)).toEqual(['status', 'status', 'status']);
 });
+
+test('a metrics page is the same with a prefix or wrapped', () => {
+  const page = get('3.6/down/pages/m1.txt');
+  const read = (text: string) =>
+    parse(text).map((record) => (record.kind === 'page' ? [...record.set.values] : record));
+  for (const text of [prefix(page, 'cp-1: '), wrap(page, 80), wrap(page, 63, true)])
+    expect(read(text)).toEqual(read(page));
+});
+
+test('an alarm counts after more rows than are kept', () => {
+  const text = `${'a:2379, 12345\n'.repeat(21_000)}memberID:1 alarm:NOSPACE\n`;
+  expect(parse(text).slice(19_999)).toMatchObject([{ kind: 'hash' }, { kind: 'alarms' }, { kind: 'gap' }]);
+});
+
+test.each(['a', '| ', '+-', '[', '{"a":', 'a@', 'a_b{', 'a:1 is unhealthy '])(
+  'a huge line of %j hides no alarm',
+  (part) => expect(listAlarms(`${part.repeat(300_000)}\nmemberID:1 alarm:NOSPACE\n`)).toEqual(['NOSPACE']),
+);
 
 describe('pasted output', () => {
   const texts = Object.entries(outputs).flatMap(([name, text]) => (/pages|disarm/.test(name) ? [] : text));

@@ -21,15 +21,19 @@ const markers = [
   /"(?:ClusterID|Endpoint|DBSize|PeerURL|AlarmType)" : |\](?:linearizable_read|serializable_read|data_corruption) /,
 ];
 
+const marker = new RegExp(markers.map(({ source }) => source).join('|'), 'g');
+
 /** Logs quote the same words, and do not count. */
 export function hasOutputMarker(text: string): boolean {
-  const marker = new RegExp(markers.map(({ source }) => source).join('|'), 'g');
+  marker.lastIndex = 0;
   for (let match = marker.exec(text); match !== null; match = marker.exec(text)) {
     const start = text.lastIndexOf('\n', match.index) + 1;
     if (!isLogLine(text.slice(start, start + 400).split('\n', 1)[0] ?? '')) return true;
     marker.lastIndex = text.indexOf('\n', match.index) + 1 || text.length;
   }
-  return false;
+  // Wrapping can split the only marker of a short paste.
+  const rows = text.length <= 4096 ? text.split('\n').filter((row) => !isLogLine(row)) : [];
+  return marker.test(rows.join(''));
 }
 
 /** Collectors name a file after its command. Only the name identifies an empty list or a failed command. */

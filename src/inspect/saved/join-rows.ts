@@ -1,5 +1,5 @@
 import { stripCodeMarks } from '../../system/input/lines/markup.ts';
-import { createWrapJoiner, type WrappedRows } from '../../system/input/lines/wrap-joiner.ts';
+import { createWrapJoiner, minWrapWidth, type WrappedRows } from '../../system/input/lines/wrap-joiner.ts';
 import { redactUrls } from '../../text/clean.ts';
 import {
   findGluedPrompt,
@@ -36,11 +36,14 @@ export function guessWrapWidths(rows: readonly PastedRow[]): readonly WidthGuess
   const widths = new Set([longest, ...lengths.slice(0, 2).flatMap((length) => [length, length + 1])]);
   return [...widths].map((width) => {
     const count = (counts.get(width) ?? 0) + (counts.get(width - 1) ?? 0);
-    return { width, isLikely: width >= longest && count >= (width % 10 === 0 ? 1 : 2) };
+    return {
+      width,
+      isLikely: width >= Math.max(longest, minWrapWidth) && count >= (commonWidths.includes(width) ? 1 : 2),
+    };
   });
 }
 
-/** Joins wrapped rows and strips their prefixes. JSON and tables show where they continue, and other lines need `width`. */
+/** Joins wrapped rows and strips their prefixes. JSON and tables show where they continue. Other lines need `width`. */
 export function joinPastedRows(rows: readonly PastedRow[], width: number | undefined): PastedLine[] {
   const lines: PastedLine[] = [];
   /** The number of bars in a row of the current table, and the width at which its border was wrapped. */
@@ -53,7 +56,7 @@ export function joinPastedRows(rows: readonly PastedRow[], width: number | undef
     const { rows: parts, getJsonState } = wrapped;
     const last = parts.at(-1) ?? '';
     if (parts.length > maxParts && getJsonState() !== 'open') return false;
-    if (prefix !== '' && `${row} `.startsWith(prefix)) return false;
+    if (prefix !== '' && row.startsWith(prefix.trimEnd())) return false;
     if (isBorderLine(head)) return continuesBorder(row, last);
     if (/^[|\u2502]/.test(head)) return continuesTableRow(row, [head, ...parts.slice(1)], table?.bars);
     if (row.trim() === '') return false;
@@ -64,6 +67,7 @@ export function joinPastedRows(rows: readonly PastedRow[], width: number | undef
 
   function continuesText(row: string, last: string, isFull: boolean): boolean {
     if (/^ ?alarm:/.test(row) && /memberID:\d+$/.test(last.slice(-40))) return true;
+    if (row.length > (width ?? 0)) return false;
     // The rest of a metric's name looks like a metric.
     return (isFull || isPadded(last)) && (!isPastedLineStart(row) || /^\w+$|^# [HT]\w+ \w*$/.test(last));
   }
@@ -126,6 +130,7 @@ function createPrefixStripper(): (row: string) => UnprefixedLine {
 }
 
 const maxParts = 40;
+const commonWidths = [80, 100, 120, 132, 160, 200];
 
 const endsWithCorner = (row: string): boolean => /[+|\u2510\u2524\u2518]/.test(row.trimEnd().slice(-1));
 const countBars = (row: string): number => row.split(/[|\u2502]/, 99).length - 1;

@@ -104,4 +104,4 @@ export const isPastedLineStart = (text: string): boolean =>
   /^(?:```|~~~|\{(?:code|noformat|quote)|`[[{|+])/.test(text) ||
   isCommandLine(text) ||
   findPrefix(text) !== undefined ||
-  /^(?:[IWEF]\d{4} \d\d:|time="|raft\d{4}\/|\d{4}-\d\d-\d\d[ T]\d\d:)/.test(text);
+  /^(?:[IWEF]\d{4} \d\d:|time="|[Ee]rror(?:: | from )|raft\d{4}\/|\d{4}-\d\d-\d\d[ T]\d\d:)/.test(text);

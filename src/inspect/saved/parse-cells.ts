@@ -65,7 +65,7 @@ export function findRowKind(columns: readonly (string | undefined)[]): RowKind |
 export type RowOrigin = { readonly place: string; readonly isExact?: boolean; readonly isOldClient?: boolean };
 
 /** Uses the cells that are there, and adds a gap if one that the verdict needs is not. */
-export function parseCells(kind: RowKind, cells: RowCells, origin: RowOrigin): readonly SavedRecord[] {
+export function parseRowCells(kind: RowKind, cells: RowCells, origin: RowOrigin): readonly SavedRecord[] {
   const read = (column: ColumnName) => (hasCellForm(column, cells[column]) ? cells[column] : undefined);
   const { endpoint = '', took = '', errors = '' } = cells;
   const memberId = trimId(read('id'));

@@ -1,5 +1,5 @@
 import { shorten } from '../../text/shorten.ts';
-import { type ColumnName, createRowGap, findRowKind, parseCells, type RowCells } from './parse-cells.ts';
+import { type ColumnName, createRowGap, findRowKind, parseRowCells, type RowCells } from './parse-cells.ts';
 import type { SavedRecord } from './records.ts';
 
 const fieldLine = /^"([A-Z]\w{1,30})" :(?: |$)/;
@@ -36,7 +36,7 @@ export function parseFieldLines(lines: readonly string[], place: string): readon
     const kind = findRowKind(Object.keys(cells));
     // etcdctl omits the client URLs of a member that never started.
     if (kind === 'member' && seen.has('IsLearner')) cells.clientUrls ??= '';
-    if (kind !== undefined) records.push(...parseCells(kind, cells, { place, isExact: true }));
+    if (kind !== undefined) records.push(...parseRowCells(kind, cells, { place, isExact: true }));
     else if (['Endpoint', 'Name', 'Errors', 'Leader'].some((field) => seen.has(field)))
       records.push(createRowGap(place));
     if (kind !== undefined && clusterId !== undefined) records.push({ kind: 'cluster', clusterId });

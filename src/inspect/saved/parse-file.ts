@@ -72,13 +72,17 @@ const countChars = (rows: readonly PastedRow[]): number => rows.reduce((sum, { t
 function readRows(rows: readonly PastedRow[], width: number | undefined, command: string, budget: Budget): Reading {
   const lines = joinPastedRows(rows, width);
   const found: FoundRecord[] = [];
-  let [isComplete, lateAlarms] = [true, 0];
   for (const item of parsePastedLines(lines, command)) {
-    isComplete &&= found.length < budget.records;
-    if (isComplete) found.push(item);
-    else if (lateAlarms < 10 && listAlarms(item.record).length > 0) lateAlarms += Math.sign(found.push(item));
+    if (found.length < budget.records) found.push(item);
+    else return { lines, found: [...found, ...findLastAlarms(lines, command)], isComplete: false };
   }
-  return { lines, found, isComplete };
+  return { lines, found, isComplete: true };
+}
+
+/** An alarm counts even beyond the budget. */
+function findLastAlarms(lines: readonly PastedLine[], command: string): readonly FoundRecord[] {
+  const candidates = lines.filter(({ text }) => /alarm|space exceeded/i.test(text)).slice(-20);
+  return [...parsePastedLines(candidates, command)].filter(({ record }) => listAlarms(record).length > 0).slice(0, 20);
 }
 
 /** Rows that were parsed count for a reading, and signs of damage against it. */
@@ -89,6 +93,7 @@ function rateReading({ found }: Reading): number {
   for (const { record, isLoose } of found) {
     const isDamaged =
       record.kind === 'gap' ||
+      (record.kind === 'health' && record.error === '' && record.seconds === undefined) ||
       (record.kind === 'status' && record.status.errors.some(isOdd)) ||
       listAlarms(record).some(({ type }) => type === 'UNKNOWN');
     if (isDamaged) rating -= 2;

@@ -2,7 +2,7 @@ import { knownAlarms, parseAlarms } from '../../model/sample/alarms.ts';
 import { createNesting, findJsonToken } from '../../system/input/lines/json-nesting.ts';
 import { shorten, shortenAll } from '../../text/shorten.ts';
 import { getNested, isRecord, tryParseJson } from '../../util/json.ts';
-import { createRowGap, parseCells } from './parse-cells.ts';
+import { createRowGap, parseRowCells } from './parse-cells.ts';
 import { type SavedRecord, toHealthRecord } from './records.ts';
 
 type JsonObject = Readonly<Record<string, unknown>>;
@@ -85,7 +85,7 @@ function parseStatus(endpoint: string, fields: JsonObject, place: string): reado
     learner: toCell(fields.isLearner) ?? omitted('false'),
     errors: Array.isArray(errors) ? toTexts(errors).join(', ') : omitted(''),
   };
-  return [...parseCells('status', cells, { place, isExact: true }), ...parseCluster(header)];
+  return [...parseRowCells('status', cells, { place, isExact: true }), ...parseCluster(header)];
 }
 
 function parseHash(endpoint: string, fields: JsonObject, place: string): readonly SavedRecord[] {
@@ -97,7 +97,7 @@ function parseHash(endpoint: string, fields: JsonObject, place: string): readonl
     revision: toCell(fields.hash_revision ?? getNested(header, 'revision')),
     compactRevision: toCell(fields.compact_revision),
   };
-  return [...parseCells('hash', cells, { place }), ...parseCluster(header)];
+  return [...parseRowCells('hash', cells, { place }), ...parseCluster(header)];
 }
 
 function parseMember(member: JsonObject, isDecimalId: boolean, place: string): readonly SavedRecord[] {
@@ -105,7 +105,7 @@ function parseMember(member: JsonObject, isDecimalId: boolean, place: string): r
   const { ID, name, peerURLs, clientURLS, clientURLs = clientURLS, isLearner } = member;
   const urls = { peerUrls: toTexts(peerURLs).join(), clientUrls: toTexts(clientURLs).join() };
   const cells = { id: toId(ID, isDecimalId), name: toText(name), ...urls, learner: String(isLearner === true) };
-  return parseCells('member', cells, { place });
+  return parseRowCells('member', cells, { place });
 }
 
 function parseAlarm({ memberID, alarm = 0 }: JsonObject) {

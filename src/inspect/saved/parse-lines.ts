@@ -35,6 +35,8 @@ type Context = {
   command: string;
   /** Within YAML or a script. */
   isSource: boolean;
+  /** A blank line after the output of `alarm disarm` can be its end. */
+  disarm?: 'printing' | 'over' | undefined;
 };
 
 /** `end` is the index of the next line. `isWhole` marks the entire output of a command. */
@@ -51,6 +53,7 @@ export function* parsePastedLines(lines: readonly PastedLine[], command: string)
   let [index, run, writer] = [0, 0, ''];
   for (let line = lines[0]; line !== undefined; line = lines[index]) {
     if (line.writer !== writer && line.text !== '' && !line.isLog) [writer, run] = [line.writer, run + 1];
+    if (line.text === '') context.disarm &&= 'over';
     const { found, loose = [], end = index + 1, isWhole } = parseBlock(line, lines, index, context);
     for (const record of dropDisarmed(found ?? [], context, line)) yield { record, run, isLoose: false };
     for (const record of dropDisarmed(loose, context, line)) yield { record, run, isLoose: true };
@@ -71,7 +74,9 @@ function dropDisarmed(
     return records;
   }
   const gap: SavedRecord = { kind: 'gap', reason: `the alarm in line ${number} is either listed or disarmed` };
-  return /\balarm\s+list\b/.test(context.command) ? [gap] : [];
+  if (!records.some(({ kind }) => kind === 'alarms')) return [];
+  context.disarm ??= 'printing';
+  return context.disarm === 'over' || /\balarm\s+list\b/.test(context.command) ? [gap] : [];
 }
 
 function parseBlock(line: PastedLine, lines: readonly PastedLine[], index: number, context: Context): Block {
@@ -79,7 +84,8 @@ function parseBlock(line: PastedLine, lines: readonly PastedLine[], index: numbe
   const place = `line ${line.number}`;
   if (line.isLog) return { found: line.isSyslog ? [] : parseClientWarning(text) };
   if (text === '' || /^\w{1,12}$/.test(text) || seriesLinePattern.test(text)) return { found: [] };
-  if (isBorderLine(text)) return { found: undefined };
+  if (isBorderLine(text) || ansibleHeading.test(text)) return { found: undefined };
+  if (context.header !== undefined && omission.test(text)) return { found: [createRowGap(place)] };
   if (/^(?:#!\/|(?:- )?(?:alert|expr|apiVersion|groups|tasks):(?: |$))/.test(text)) context.isSource = true;
   if (isCommandLine(text)) return parseCommand(text, context);
   if (/^[[{] *(?:["{]|$)/.test(text)) return parseJson(lines, index, context);
@@ -99,6 +105,9 @@ function parseBlock(line: PastedLine, lines: readonly PastedLine[], index: numbe
   return { found, loose: isUnread ? findDecisiveMessages(rows.join(' ')) : [], end };
 }
 
+const ansibleHeading = /^\S{1,253} \| [A-Z]{6,7} \| rc=\d{1,3} >>$/;
+const omission = /^[[<(]?(?:\.{3,9}|\u2026|snip|truncated)[\]>)]?$/;
+
 function parseRows(rows: readonly string[], place: string, context: Context): readonly SavedRecord[] | undefined {
   const [text = ''] = rows;
   const { header, command, isSource } = context;
@@ -112,8 +121,7 @@ function parseCommand(text: string, context: Context): Block {
   // A comment or a Markdown heading starts like root's prompt.
   const isComment = text.startsWith('#') && !/ctl |curl /.test(text);
   if (/^\S*[@$]/.test(text)) context.isSource = false;
-  context.header = undefined;
-  context.command = shorten(text);
+  [context.header, context.disarm, context.command] = [undefined, undefined, shorten(text)];
   // Markdown joins a command and its output if they are not in a code block.
   const isJoined = !isComment && !context.isSource && text.includes('etcdctl');
   return { found: undefined, loose: isJoined ? findReportedMessages(context.command, '') : [] };
@@ -153,7 +161,8 @@ const unreadOutput = new RegExp(
   [
     String.raw`^[|\u2502] *(?:https?:\S{1,300}|[\d.]{7,15}:\d{2,5}) *(?:[|\u2502] *(?:[\da-f]{1,16}|true|false)? *(?:[|\u2502] *(?:\d\.|$)|$)|$)`,
     String.raw`^memberID:(?!\S{1,30}\s+alarm:\w+\s+\w)|^Failed to get the (?:status|hash)|^${endpointSource}(?: is (?:un)?h\w*:?(?: [sf]\w*)?$|, [\da-f]{1,16}(?:,|$))`,
-    String.raw`[\da-f]{12} ?[,|\u2502] +(?:(?:un)?started|\d\.\d+\.\d)|\d [kMG]?B *[,|\u2502] +(?:true|false)\b`,
+    String.raw`[,|\u2502](?<=[\da-f]{12} ?.) +(?:(?:un)?started|\d\.\d+\.\d)|\d [kMG]?B *[,|\u2502] +(?:true|false)\b`,
+    String.raw`^[\d.]{7,15} {2,40}[\da-f]{16}(?: |$)`,
     String.raw`"(?:Status|HashKV)\\?": ?\{|"(?:raftIndex|raftTerm|peerURLs)\\?":|"health\\?": ?(?:true|false)`,
   ].join('|'),
 );

@@ -18,7 +18,7 @@ export function parseProbeReply(text: string, endpoint: string): readonly SavedR
 const toAlarms = (text: string): SavedRecord => ({ kind: 'alarms', alarms: parseAlarms(text) });
 
 const unhealthy = new RegExp(
-  `(${endpointSource}) is unhealthy\\b:? ?(?:failed to [\\w ]{1,40}: )?([^"\`|\\\\]{0,300})`,
+  `(${endpointSource}|(?<=member )[\\da-f]{12,16}) is unhealthy\\b:? ?(?:failed to [\\w ]{1,40}: )?([^"\`|\\\\]{0,300})`,
   'g',
 );
 const alarmText = /(?:\bmemberID: ?(\S{1,30})\s{1,99})?\balarm: ?(NOSPACE|CORRUPT)\b/g;
@@ -58,7 +58,7 @@ const report =
 
 /** What programs print around a message, or nothing but the message. */
 const frame =
-  /memberID:|\b(?:Error|error|ERROR|err)\b.{0,9}[:=]|desc = |[|\u2502]|\d is unhealthy|^\W{0,3}(?:[\w.-]{0,60}\d[\w.-]{0,60}: )?(?:etcdserver: |mvcc: |alarm:|Active Alarm|RAFT NO|database space|"health)[^.]{0,40}$|\{\\?"health/;
+  /memberID:|\b(?:Error|error|ERROR|err)\b.{0,9}[:=]|desc = |[|\u2502]|[\da-f] is unhealthy|^\W{0,3}(?:[\w.-]{0,60}\d[\w.-]{0,60}: )?(?:etcdserver: |mvcc: |alarm:|Active Alarm|RAFT NO|database space|"health)[^.]{0,40}$|\{\\?"health/;
 
 /** Finds such messages in a line that can be anything: damaged output, a description, a manual or a script. */
 export function findReportedMessages(line: string, endpoint: string): readonly SavedRecord[] {
@@ -66,13 +66,13 @@ export function findReportedMessages(line: string, endpoint: string): readonly S
   if (records.length === 0) return records;
   const head = line.slice(0, 4000);
   // A condition in another sentence does not apply to the message.
-  const sentence =
+  const clause =
     head.split(/(?<=[a-z`)][.?!]) (?=[A-Z])/).find((part) => findDecisiveMessages(part).length > 0) ?? head;
-  if (code.test(head) || hypothetical.test(sentence)) return [];
-  return frame.test(sentence) || report.test(sentence) ? records : [];
+  if (code.test(head) || hypothetical.test(clause)) return [];
+  return frame.test(clause) || report.test(clause) ? records : [];
 }
 
-/** Finds such messages in JSON that is no whole response of etcd. A record with a time is a log's, and a rule has none. */
+/** Finds such messages in the error fields of damaged or unknown JSON, unless it is a log record or a rule. */
 export function findJsonMessages(json: string, endpoint: string): readonly SavedRecord[] {
   if (/"(?:@?timestamp|time|ts|at|level|msg|expr|apiVersion)" ?:/.test(json)) return [];
   const values = json.match(

@@ -1,5 +1,5 @@
 import { parseAlarms } from '../../model/sample/alarms.ts';
-import { createRowGap, hasCellForm, parseCells, type RowCells } from './parse-cells.ts';
+import { createRowGap, hasCellForm, parseRowCells, type RowCells } from './parse-cells.ts';
 import { type SavedRecord, toHealthRecord } from './records.ts';
 
 /** Parses a line of etcdctl's simple format or of its stderr. Returns undefined for any other line. */
@@ -36,14 +36,14 @@ function parseKnownRow(cells: readonly string[], place: string, isCut: boolean):
     const member = { id: first, state: second, name: third, peerUrls: fourth, clientUrls, learner };
     if (!hasCellForm('id', first) && !hasCellForm('peerUrls', fourth)) return undefined;
     const isOldClient = cells.length === 5 && !isCut && /:\d{4,5}$/.test(clientUrls || fourth || '');
-    return parseCells('member', member, { place, isOldClient });
+    return parseRowCells('member', member, { place, isOldClient });
   }
   const isEndpoint = first.includes(':') && hasCellForm('endpoint', first);
   if (isEndpoint && hasCellForm('health', second) && /^\d/.test(third ?? '') && cells.length <= 4)
-    return parseCells('health', { endpoint: first, health: second, took: third, errors: fourth }, { place });
+    return parseRowCells('health', { endpoint: first, health: second, took: third, errors: fourth }, { place });
   const isHash = /^\d{5,10}$/.test(second ?? '') && (third === undefined || hasCellForm('revision', third));
   if (isEndpoint && isHash && cells.length <= 3)
-    return parseCells('hash', { endpoint: first, hash: second, revision: third }, { place });
+    return parseRowCells('hash', { endpoint: first, hash: second, revision: third }, { place });
   return parseStatusRow(cells, place, isCut);
 }
 
@@ -69,7 +69,7 @@ function parseStatusRow(cells: readonly string[], place: string, isCut: boolean)
   const errors = raft.length > 3 ? rest.join(', ').replace(/(memberID:\d+), /g, '$1 ') : undefined;
   const flags =
     isOldClient || hasCellForm('learner', learner) ? { isLeader, learner, term, raftIndex, appliedIndex } : {};
-  return parseCells(
+  return parseRowCells(
     'status',
     { ...names, ...flags, dbSize, inUse, quota, downgradeTo, errors },
     { place, isOldClient },

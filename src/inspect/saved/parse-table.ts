@@ -4,7 +4,7 @@ import {
   createRowGap,
   findRowKind,
   hasCellForm,
-  parseCells,
+  parseRowCells,
   type RowCells,
   type RowKind,
 } from './parse-cells.ts';
@@ -50,7 +50,7 @@ export function parseEtcdTableHeader(line: string): TableHeader | undefined {
   if (line.length > 2000 || !/ENDPOINT|MEMBER|\bID\b|DB ?SIZE|RAFT|LEADER/.test(line) || /[a-z]{3}/.test(line))
     return undefined;
   const titles = hasTableBars(line) ? splitBars(line.replaceAll('||', '|')).cells : splitTitles(line);
-  const columns = titles.map((title) => columnsByTitle.get(title.replace(/[\s*_]/g, '')));
+  const columns = titles.map((cell) => columnsByTitle.get(cell.replace(/[\s*_]/g, '')));
   const kind = findRowKind(columns);
   return kind && { kind, columns };
 }
@@ -94,11 +94,14 @@ export function parseBarredRow(
   const isWhole = cells.length === header?.columns.length;
   if (header !== undefined && named !== undefined && (isWhole || (cells.length < header.columns.length && isCut))) {
     if (countReadable(named) === 0) return [createRowGap(place)];
-    return [...parseNamedRow(named, header, place, isCut), ...(isCut && !isWhole ? [createRowGap(place)] : [])];
+    return addGap(parseNamedRow(named, header, place, isCut), isCut, place);
   }
   const found = parseRowByForm(cells, place, isCut);
-  return header === undefined ? found : [...(found ?? []), createRowGap(place)];
+  return header === undefined ? found : addGap(found ?? [], true, place);
 }
+
+const addGap = (records: readonly SavedRecord[], isDamaged: boolean, place: string): readonly SavedRecord[] =>
+  isDamaged && !records.some(({ kind }) => kind === 'gap') ? [...records, createRowGap(place)] : records;
 
 const nameCells = (cells: readonly string[], { columns }: TableHeader): RowCells =>
   Object.fromEntries(columns.flatMap((column, index) => (column === undefined ? [] : [[column, cells[index]]])));
@@ -109,7 +112,7 @@ const countReadable = (cells: RowCells): number =>
 function parseNamedRow(cells: RowCells, { kind, columns }: TableHeader, place: string, isCut: boolean) {
   const last = kind === 'status' ? 'raftIndex' : 'clientUrls';
   const isOldClient = !isCut && columns.at(-1) === last && !columns.includes('learner') && !columns.includes('errors');
-  return parseCells(kind, cells, { place, isOldClient });
+  return parseRowCells(kind, cells, { place, isOldClient });
 }
 
 const talosStatus = parseEtcdTableHeader(

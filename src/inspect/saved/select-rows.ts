@@ -15,7 +15,8 @@ export function selectRows(text: string, budget: { rows: number }): { rows: Past
   const rows: PastedRow[] = [];
   const stripQuote = createQuoteStripper((line) => isPastedLineStart(line.trimStart()));
   // Nearly every line of output has one of these.
-  const outputMark = /[,:_|+\u2500-\u253c"([\]{}]|\d\.\d|NOSPACE|CORRUPT|exceeded|leader|NODE|MEMBER|ENDPOINT/g;
+  const outputMark =
+    /[,:_|+\u2500-\u253c"([\]{}]|\d\.\d|NOSPACE|CORRUPT|alarm|ctl |exceeded|leader|NODE|MEMBER|ENDPOINT/g;
   let [number, plainRows, logRows, indent, markAt] = [1, 0, 0, -1, -1];
   for (let start = 0; start <= text.length; number += 1) {
     if (budget.rows <= 0) return { rows: [...rows, { text: '', number }], rest: text.slice(start) };
