@@ -18,7 +18,7 @@ const outputSource = `(?:${[
 
 const outputStart = new RegExp(`^${outputSource}`);
 
-export const isOutputStart = (text: string): boolean => outputStart.test(text);
+const isOutputStart = (text: string): boolean => outputStart.test(text);
 
 const logLine =
   /\{ ?\\?"(?:level|log|ts|__CURSOR)\\?" ?:|"caller\\?":|\d [CEWNIDT] \| |\b[IWEF]\d{4} \d\d:\d\d|\blevel=[a-z]|\braft\d{4}\/|\d(?:Z|\d{3})\s{1,8}(?:debug|info|warn|error|fatal)\s|(?:\d\d:\d\d\S{0,20} (?:\S{1,253} )?|^)(?:etcd|k3s|rke2|systemd|kernel|kubelet)(?:\[\d{1,10}\]|(?<!^\w{1,9})): /;

@@ -61,8 +61,7 @@ function readBestWay(rows: readonly PastedRow[], command: string, budget: Budget
     if (cost > budget.retryChars) break;
     budget.retryChars -= cost;
     const reading = readRows(guess.rows, guess.width, command, budget);
-    const gain = rateReading(reading) - rateReading(best);
-    if (gain > 0 || (gain === 0 && guess.isLikely && reading.lines.length < best.lines.length)) best = reading;
+    if (isBetterReading(reading, best, guess.isLikely)) best = reading;
   }
   return best;
 }
@@ -85,22 +84,32 @@ function findLastAlarms(lines: readonly PastedLine[], command: string): readonly
   return [...parsePastedLines(candidates, command)].filter(({ record }) => listAlarms(record).length > 0).slice(0, 20);
 }
 
-/** Rows that were parsed count for a reading, and signs of damage against it. */
-function rateReading({ found }: Reading): number {
-  const isOdd = (error: string) =>
-    !/^(?:memberID:\d+\s+)?alarm:(?:NOSPACE|CORRUPT)$|^etcdserver: no leader$/.test(error);
-  let rating = 0;
-  for (const { record, isLoose } of found) {
-    const isDamaged =
-      record.kind === 'gap' ||
-      (record.kind === 'health' && record.error === '' && record.seconds === undefined) ||
-      (record.kind === 'status' && record.status.errors.some(isOdd)) ||
-      listAlarms(record).some(({ type }) => type === 'UNKNOWN');
-    if (isDamaged) rating -= 2;
-    else if (!isLoose) rating += listAlarms(record).length > 0 ? 2 : 1;
-  }
-  return rating;
+/** A wrong guess can hide a gap, so an unlikely one must make more output readable. */
+function isBetterReading(reading: Reading, best: Reading, isLikely: boolean): boolean {
+  const [next, last] = [rateReading(reading), rateReading(best)];
+  const gain = next.readable - next.damaged - (last.readable - last.damaged);
+  if (!isLikely) return gain > 0 && next.readable > last.readable;
+  return gain > 0 || (gain === 0 && reading.lines.length < best.lines.length);
 }
+
+function rateReading({ found }: Reading): { readable: number; damaged: number } {
+  let [readable, damaged] = [0, 0];
+  for (const { record, isLoose } of found) {
+    if (isDamaged(record)) damaged += 2;
+    else if (!isLoose && record.kind !== 'partial-status') {
+      const hasEnd = listAlarms(record).length > 0 || (record.kind === 'health' && record.seconds !== undefined);
+      readable += hasEnd ? 2 : 1;
+    }
+  }
+  return { readable, damaged };
+}
+
+const knownError = /^(?:memberID:\d+\s+)?alarm:(?:NOSPACE|CORRUPT)$|^etcdserver: no leader$/;
+
+const isDamaged = (record: SavedRecord): boolean =>
+  record.kind === 'gap' ||
+  (record.kind === 'status' && record.status.errors.some((error) => !knownError.test(error))) ||
+  listAlarms(record).some(({ type }) => type === 'UNKNOWN');
 
 function listAlarms(record: SavedRecord): readonly RaisedAlarm[] {
   if (record.kind === 'alarms') return record.alarms;

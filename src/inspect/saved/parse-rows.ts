@@ -12,7 +12,8 @@ export function parseSimpleLine(line: string, place: string): readonly SavedReco
   if (endpoint !== undefined) return [{ kind: 'status-error', endpoint, error }];
   if (/^(?:memberID:\d+\s+)?alarm:[A-Z\d_]+$/.test(line)) return [{ kind: 'alarms', alarms: parseAlarms(line) }];
   if (!line.includes(', ')) return undefined;
-  const cells = line.split(/,(?: |$)/, 99).map((cell) => cell.trim());
+  // A comma without a space separates the URLs of one cell.
+  const cells = line.split(/,(?!https?:|unixs?:)/, 99).map((cell) => cell.trim());
   return parseRowByForm(cells, place, false);
 }
 
