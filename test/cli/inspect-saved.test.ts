@@ -13,10 +13,9 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 const healthy = 'https://a:2379 is healthy: successfully committed proposal: took = 2ms\n';
 const alarm = readFileSync(join(cwd, 'rancher-bundle/etcd/alarmlist'), 'utf8');
 
-test('a bundle with a NOSPACE alarm is critical, and points to its logs', async () => {
+test('a bundle with a NOSPACE alarm is critical', async () => {
   const { code, stdout } = await runProgram(['inspect', 'rancher-bundle'], { cwd });
   expect(stdout).toMatch(/^CRIT {2}Alarm NOSPACE raised by 192.0.2.11:2379/);
-  expect(stdout.replace(/[\s\\]+/g, ' ')).toContain('not checked: etcdoc diagnose logs --log-file rancher-bundle');
   expect(code).toBe(1);
 });
 

@@ -1,32 +1,45 @@
 import type { SavedCluster, SavedMember } from '../../model/files/saved-cluster.ts';
+import { compareSavedRows } from '../../model/files/saved-comparison.ts';
+import { findDuplicateIds } from '../../model/files/saved-identity.ts';
 import { getStartTime } from '../../model/history/process-start.ts';
-import { hasNoData, isUnstarted } from '../../model/sample/access.ts';
+import { getUniqueLabel, hasNoData, isUnstarted } from '../../model/sample/access.ts';
 import { parseAlarms, type RaisedAlarm, readMetricAlarms } from '../../model/sample/alarms.ts';
 import { createShape, type MetricSet } from '../../model/sample/metric-set.ts';
 import { type MemberSample, maxPolledMembers, type StatusSample } from '../../model/sample/sample.ts';
 import { sumSeries } from '../../model/sample/series-index.ts';
-import { createIdResolver, groupByMember, type RecordGroup } from './group-records.ts';
+import { buildSavedEvidence } from './build-evidence.ts';
+import { explainTimeouts, findClientCause, listClientFailures } from './client-failures.ts';
+import { createIdResolver, groupByMember, type IdResolver, type RecordGroup, splitByServer } from './group-records.ts';
 import { type LocatedRecord, type RecordOfKind, selectRecords } from './records.ts';
 
 /** Matching records to members takes quadratic time. */
 const maxRecords = 2000;
 
-/** Merges all records. The newest figures of a member are used, but an alarm or failure in any output counts. */
+/** Compares and merges all records. The newest figures of a member are used, but an alarm or failure in any output counts. */
 export function buildSavedCluster(allRecords: readonly LocatedRecord[], readGaps: readonly string[]): SavedCluster {
-  const records = allRecords.slice(-maxRecords);
+  const records = explainTimeouts(allRecords.slice(-maxRecords));
   const resolveId = createIdResolver(records);
-  const groups = groupByMember(records, resolveId);
+  const merged = groupByMember(records, resolveId);
+  const evidence = buildSavedEvidence(records, merged, resolveId);
+  const duplicates = findDuplicateIds(evidence);
+  const groups = merged.flatMap((group) =>
+    duplicates.some(({ id }) => id === group.id) ? splitByServer(group) : group,
+  );
   const members = groups.slice(0, maxPolledMembers).map((group) => buildMember(group, records, resolveId));
-  const clusterIds = unique(selectRecords(records, 'cluster').map(({ clusterId }) => resolveId(clusterId)));
-  const lists = [...Map.groupBy(selectRecords(records, 'member'), ({ file }) => file).values()];
-  const identified = groups.filter(({ isIdentified }) => isIdentified);
+  const hasMemberList = evidence.lists.length > 0;
+  const samples = members.map(({ sample }) => sample);
+  const getLabel = (id: string) => {
+    const sample = samples.find((member) => member.id === id);
+    return sample ? getUniqueLabel(samples, sample) : id;
+  };
   const alarms = allRecords.flatMap(listAlarms).map((alarm) => ({ ...alarm, memberId: resolveId(alarm.memberId) }));
   const isTooMuch = allRecords.length > maxRecords || groups.length > maxPolledMembers;
   return {
-    members: lists.length > 0 ? dropAliases(members) : members,
-    clusterIds,
-    hasMemberList: lists.length > 0,
-    hasUnlistedMember: lists.some((list) => unique(list.map(({ id }) => resolveId(id))).length < identified.length),
+    members: hasMemberList ? dropAliases(members) : members,
+    clusterIds: evidence.clusterIds,
+    hasMemberList,
+    comparison: compareSavedRows(evidence, duplicates, getLabel),
+    clientFailures: listClientFailures(records),
     alarms: [...new Map(alarms.map((alarm) => [JSON.stringify(alarm), alarm])).values()],
     hasAlarmList: records.some(({ kind }) => kind === 'alarms' || kind === 'status'),
     clientErrors: unique(selectRecords(records, 'client-error').map(({ error }) => error)),
@@ -41,8 +54,6 @@ export function buildSavedCluster(allRecords: readonly LocatedRecord[], readGaps
 const unique = (texts: readonly string[]): string[] => [...new Set(texts)];
 
 const activeAlarms = /^Active Alarm\(s\):(.*)/;
-/** These errors say nothing about the member's health. */
-const denial = /user name is empty|permission denied|authentication failed|invalid auth token|fetch the alarm list/;
 const learnerRefusal = /not supported for learner/;
 
 function listAlarms(record: LocatedRecord): readonly RaisedAlarm[] {
@@ -60,12 +71,10 @@ function listAlarms(record: LocatedRecord): readonly RaisedAlarm[] {
 
 function listGaps(record: LocatedRecord): readonly string[] {
   if (record.kind === 'gap') return [record.reason];
-  if (record.kind === 'status')
-    return record.status.errors
-      .filter((error) => !/alarm|no leader/.test(error))
-      .map((error) => `${record.endpoint} reports an unknown error (${error})`);
-  const isDenied = (record.kind === 'health' || record.kind === 'status-error') && denial.test(record.error);
-  return isDenied ? [`${record.endpoint} rejected the request (${record.error})`] : [];
+  if (record.kind !== 'status') return [];
+  return record.status.errors
+    .filter((error) => !/alarm|no leader/.test(error))
+    .map((error) => `${record.endpoint} reports an unknown error (${error})`);
 }
 
 /** If every listed member has data, another healthy endpoint is a second address of one of them. */
@@ -79,22 +88,20 @@ const seesLeaderSet: MetricSet = { shape: createShape(['etcd_server_has_leader']
 
 const toMetrics = (set: MetricSet) => ({ from: '', seconds: 0, bytes: 0, mono: 0, set });
 
-function buildMember(
-  group: RecordGroup,
-  all: readonly LocatedRecord[],
-  resolveId: (id: string) => string,
-): SavedMember {
+function buildMember(group: RecordGroup, all: readonly LocatedRecord[], resolveId: IdResolver): SavedMember {
   const { id, isIdentified, label, records } = group;
   const listed = selectRecords(records, 'member').at(-1);
   const row = selectRecords(records, 'status').toSorted(compareStatuses).at(-1);
   const page = selectRecords(records, 'page').toSorted(comparePages).at(-1)?.set;
   const probes = selectRecords(records, 'health');
   const passed = probes.filter(({ error }) => error === '' || activeAlarms.test(error));
-  const isFailure = ({ error }: { error: string }) => !denial.test(error) && !learnerRefusal.test(error);
+  const isFailure = ({ error }: { error: string }) =>
+    findClientCause(error) === undefined && !learnerRefusal.test(error);
   const failedProbe = probes.find((probe) => !passed.includes(probe) && isFailure(probe));
   const failed = selectRecords(records, 'status-error').find(isFailure) ?? failedProbe;
   const set = page ?? (passed.length > 0 ? seesLeaderSet : undefined);
   const seconds = passed.flatMap((probe) => probe.seconds ?? []).toSorted((a, b) => b - a)[0];
+  const isPageLeader = page !== undefined && sumSeries(page, 'etcd_server_is_leader') === 1;
   const sample: MemberSample = {
     id,
     name: listed?.name ?? label,
@@ -109,6 +116,7 @@ function buildMember(
   return {
     sample: explainNoData(sample, failed?.error),
     isIdentified,
+    isOwnLeader: row?.status.leaderId ? resolveId(row.status.leaderId) === id.split('#')[0] : !row && isPageLeader,
     hasPage: page !== undefined,
     files: unique(records.map(({ file }) => file)),
     statusOrigin: row && { file: row.file, run: row.run, position: all.indexOf(row), isExact: row.isExact },
@@ -138,7 +146,7 @@ function completeStatus(
   { status, isExact }: StatusRow,
   rows: readonly StatusRow[],
   page: MetricSet | undefined,
-  resolveId: (id: string) => string,
+  resolveId: IdResolver,
 ): StatusSample {
   if (isExact) return { ...status, leaderId: status.leaderId && resolveId(status.leaderId) };
   // A term has at most one leader. A member that sees none says so in its errors.

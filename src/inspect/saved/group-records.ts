@@ -1,3 +1,4 @@
+import { roundIdLikeJq } from '../../model/files/saved-evidence.ts';
 import { isLoopback, parseUrlHost, stripUrlScheme } from '../../util/address.ts';
 import { getOrCreate } from '../../util/collections.ts';
 import { getFolderKey } from './detect.ts';
@@ -11,24 +12,25 @@ export type RecordGroup = {
   readonly records: LocatedRecord[];
 };
 
-/** jq before 1.7 rounds 64-bit ids. The returned function restores an id that other output has in full. */
-export function createIdResolver(records: readonly LocatedRecord[]): (id: string) => string {
-  const round = (id: string) => BigInt(String(Number(`0x${id.slice(0, 16)}`))).toString(16);
+export type IdResolver = (id: string) => string;
+
+/** The returned function restores a rounded id that other output has in full. */
+export function createIdResolver(records: readonly LocatedRecord[]): IdResolver {
   const ids = records.flatMap((record) => (record.kind === 'cluster' ? record.clusterId : (getId(record) ?? [])));
-  const exact = new Map(ids.filter((id) => round(id) !== id).map((id) => [round(id), id]));
+  const exact = new Map(ids.filter((id) => roundIdLikeJq(id) !== id).map((id) => [roundIdLikeJq(id), id]));
   return (id) => exact.get(id) ?? id;
 }
 
 /** Groups by member id. Health lines, errors and excerpts of a page have none, and are matched by their endpoint. */
-export function groupByMember(records: readonly LocatedRecord[], resolveId: (id: string) => string): RecordGroup[] {
+export function groupByMember(records: readonly LocatedRecord[], resolveId: IdResolver): RecordGroup[] {
   const groups = new Map<string, RecordGroup>();
   const known = { statuses: selectRecords(records, 'status'), listed: selectRecords(records, 'member') };
   for (const [index, record] of records.entries()) {
-    if (record.kind !== 'member' && !('endpoint' in record)) continue;
-    const address = record.kind === 'member' ? '' : toAddress(record.endpoint);
+    if (!isAboutMember(record)) continue;
+    const address = record.kind === 'member' ? '' : toSavedAddress(record.endpoint);
     const found = getId(record) ?? findId(address, record.file, known);
     const id = found && resolveId(found);
-    const key = id ?? `${address || index} ${isLocal(address) ? getFolderKey(record.file) : ''}`;
+    const key = id ?? `${address || index} ${isLocalAddress(address) ? getFolderKey(record.file) : ''}`;
     const label = address || (id === undefined ? 'member' : '');
     const create = () => ({ id: id ?? `#${groups.size + 1}`, isIdentified: id !== undefined, label, records: [] });
     getOrCreate(groups, key, create).records.push(record);
@@ -36,24 +38,50 @@ export function groupByMember(records: readonly LocatedRecord[], resolveId: (id:
   return [...groups.values()];
 }
 
+/** Splits the records of an id that several servers use. The later parts get a suffix, because ids must be unique. */
+export function splitByServer(group: RecordGroup): RecordGroup[] {
+  const servers = Map.groupBy(group.records.filter(hasFigures), getServerKey);
+  const keys = [...servers.keys()];
+  const findKey = (record: LocatedRecord) => keys.find((key) => key === getServerKey(record)) ?? keys[0];
+  // A name would not tell the servers apart.
+  const records = group.records.filter(({ kind }) => kind !== 'member');
+  return keys.map((key, index) => ({
+    ...group,
+    id: index === 0 ? group.id : `${group.id}#${index}`,
+    label: key,
+    records: records.filter((record) => findKey(record) === key),
+  }));
+}
+
+export const getServerKey = (record: LocatedRecord): string =>
+  (isAboutMember(record) && record.kind !== 'member' && toSavedAddress(record.endpoint)) || record.file;
+
+const hasFigures = ({ kind }: LocatedRecord): boolean => kind === 'status' || kind === 'page';
+
+/** A hash says nothing about a member's health, and is only compared. */
+const isAboutMember = (
+  record: LocatedRecord,
+): record is RecordOfKind<'member' | 'status' | 'page' | 'health' | 'status-error'> =>
+  hasFigures(record) || record.kind === 'member' || record.kind === 'health' || record.kind === 'status-error';
+
 const getId = (record: LocatedRecord): string | undefined => ('id' in record ? record.id : undefined);
 
 type KnownMembers = { statuses: readonly RecordOfKind<'status'>[]; listed: readonly RecordOfKind<'member'>[] };
 
 /** The nearest output decides, because a loopback address is a different member in each node's bundle. */
 function findId(address: string, file: string, { statuses, listed }: KnownMembers): string | undefined {
-  const same = statuses.filter(({ endpoint }) => toAddress(endpoint) === address);
+  const same = statuses.filter(({ endpoint }) => toSavedAddress(endpoint) === address);
   const candidates = [
     same.filter((status) => status.file === file),
-    same.filter((status) => !isLocal(address) || getFolderKey(status.file) === getFolderKey(file)),
-    listed.filter(({ clientUrls }) => clientUrls.some((url) => toAddress(url) === address)),
+    same.filter((status) => !isLocalAddress(address) || getFolderKey(status.file) === getFolderKey(file)),
+    listed.filter(({ clientUrls }) => clientUrls.some((url) => toSavedAddress(url) === address)),
   ];
   return candidates.find((matches) => new Set(matches.map(({ id }) => id)).size === 1)?.[0]?.id;
 }
 
-const toAddress = (url: string): string =>
+export const toSavedAddress = (url: string): string =>
   stripUrlScheme(url)
     .replace(/\/$/, '')
     .replace(/^localhost:/, '127.0.0.1:');
 
-const isLocal = (address: string): boolean => isLoopback(parseUrlHost(`http://${address}`) ?? '');
+export const isLocalAddress = (address: string): boolean => isLoopback(parseUrlHost(`http://${address}`) ?? '');

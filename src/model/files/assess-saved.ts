@@ -1,28 +1,36 @@
 import { formatBytes, formatCount, joinLabels, plural } from '../../util/format.ts';
-import { capitalize } from '../../util/strings.ts';
+import { capitalize, joinFirstFew } from '../../util/strings.ts';
 import { isBreached, type Level } from '../core/severity.ts';
 import { isPresent } from '../core/step.ts';
 import { type MetricId, metricRegistry } from '../metrics/registry.ts';
 import { createLevelsLookup } from '../metrics/thresholds.ts';
 import { hasResponded, isUnstarted, seesLeader } from '../sample/access.ts';
 import type { Facts } from '../view/facts.ts';
-import type { Finding } from '../view/finding.ts';
 import type { MemberView } from '../view/view.ts';
 import { getNotesLevel } from './assessment.ts';
+import type { ClusterClaim } from './contradictions.ts';
 import { deriveSavedFacts, type SavedCluster, type SavedMember } from './saved-cluster.ts';
-import { listLostPeers, listSavedFindings } from './saved-findings.ts';
+import { assessClientFailures } from './saved-connection.ts';
+import { listDistinct, type OpenQuestion, type SavedFinding } from './saved-evidence.ts';
+import { groupSharedFindings, listLostPeers, listSavedFindings, rankSavedFindings } from './saved-findings.ts';
 
 export type SavedAssessment = {
   readonly level: Level;
   /** One line, without a final period. */
   readonly headline: string;
-  readonly findings: readonly Finding[];
+  readonly findings: readonly SavedFinding[];
+  /** The first `gaps`, with their steps. If there is no problem, the first one is the headline. */
+  readonly questions: readonly OpenQuestion[];
   /** What the files leave open. Any gap rules out the level `ok`. */
   readonly gaps: readonly string[];
   /** What this kind of output cannot show. */
   readonly notChecked: readonly string[];
   readonly clientErrors: readonly string[];
   readonly members: readonly AssessedMember[];
+  /** One claim for all the output, to compare with other files. Empty if the output contradicts itself. */
+  readonly claims: readonly ClusterClaim[];
+  /** Whether the files prove which alarms are active. */
+  readonly hasAlarmList: boolean;
 };
 
 export type AssessedMember = Omit<SavedMember, 'sample'> &
@@ -33,51 +41,107 @@ export type AssessedMember = Omit<SavedMember, 'sample'> &
 export function assessSavedCluster(saved: SavedCluster): SavedAssessment {
   const getLevels = createLevelsLookup(undefined);
   const { facts, moment } = deriveSavedFacts(saved, getLevels);
-  const findings = listSavedFindings(saved, facts, moment, getLevels);
+  const client = assessClientFailures(saved.clientFailures);
+  const findings = rankSavedFindings([...listSavedFindings(saved, facts, moment, getLevels), ...client.findings]);
+  const questions = [...saved.comparison.questions, ...client.questions];
   const members = facts.members.flatMap((view) =>
-    saved.members.filter(({ sample }) => sample.id === view.id).map((member) => assessMember(member, view)),
+    saved.members.filter(({ sample }) => sample.id === view.id).map((member) => assessMember(member, view, saved)),
   );
   const unknown = members.filter(({ state }) => state === 'unknown');
   const gaps = [
+    ...questions.map(({ text }) => text),
     ...saved.gaps,
     members.length === 0 && 'the files have no status, health or metrics of any member',
     saved.hasMemberList &&
+      members.length > 0 &&
       members.every(({ role }) => role === 'follower' || role === 'learner') &&
       'no member is the leader',
     unknown.length > 0 && `the files do not show the health of ${joinLabels(unknown)}`,
-    ...facts.members.flatMap((member) => listOpenQuestions(member, facts, saved)),
+    ...facts.members.flatMap((member) => listUnclearFigures(member, facts, saved)),
   ].filter(isPresent);
   const worst = getNotesLevel(findings);
   return {
     level: worst === 'ok' && gaps.length > 0 ? 'unknown' : worst,
-    headline: buildHeadline(findings, gaps, facts),
+    headline: buildHeadline({ findings, questions, gaps, members }, saved, facts),
     findings,
+    questions,
     gaps,
     notChecked: listNotChecked(facts, saved),
     clientErrors: saved.clientErrors,
     members,
+    claims: saved.comparison.claims,
+    hasAlarmList: saved.hasAlarmList,
   };
 }
 
-export const describeSavedFinding = ({ subjectType, subjectName, text }: Finding): string =>
+export const describeSavedFinding = ({ subjectType, subjectName, text }: SavedFinding): string =>
   subjectType === 'cluster' ? text : `${subjectName}: ${text}`;
 
-function buildHeadline(findings: readonly Finding[], gaps: readonly string[], { members, clusterId }: Facts): string {
-  const [first, ...others] = findings.filter(({ severity }) => severity !== 'info');
-  if (first !== undefined) {
-    const text = first.subjectType === 'cluster' ? capitalize(first.text) : describeSavedFinding(first);
-    return others.length === 0 ? text : `${text} (and ${plural(others, '# more problem')})`;
-  }
-  if (gaps.length > 0) return 'The saved output shows no problem, but is not enough to confirm health';
-  const scope = clusterId === undefined ? '; any other members are unknown' : '';
-  return `No problem found in the saved output of ${plural(members, '# member')}${scope}`;
+/** Turns a finding that several members share into one. */
+export function mergeSharedFindings(findings: readonly SavedFinding[], memberCount: number): SavedFinding[] {
+  return groupSharedFindings(findings).flatMap((group) => {
+    const names = listDistinct(group, ({ subjectName }) => subjectName);
+    const subjectName = names.length > 1 && names.length === memberCount ? 'every member' : joinFirstFew(names, 5);
+    return group.slice(0, 1).map((finding) => ({ ...finding, subjectName }));
+  });
 }
 
-function assessMember(member: SavedMember, view: MemberView): AssessedMember {
-  const { id, label, version, readings, startedAt, sample } = view;
-  const hasRole = sample.status !== undefined || sample.metrics?.set.shape.families.has('etcd_server_is_leader');
-  const role = view.role === 'follower' && !hasRole ? 'unknown' : view.role;
+function buildHeadline(
+  { findings, questions, gaps, members }: Pick<SavedAssessment, 'findings' | 'questions' | 'gaps' | 'members'>,
+  { comparison }: SavedCluster,
+  { clusterId }: Facts,
+): string {
+  const [first, ...others] = mergeSharedFindings(findings, members.length).filter(
+    ({ severity }) => severity !== 'info',
+  );
+  if (first !== undefined) {
+    const text = toSentence(describeSavedFinding(first), members);
+    return others.length === 0 ? text : `${text} (and ${plural(others, '# more problem')})`;
+  }
+  if (questions[0] !== undefined) return toSentence(questions[0].text, members);
+  const hasOtherHashes = findings.some(({ check }) => check === 'hash-mismatch');
+  if (members.every(({ state }) => state === 'unknown')) {
+    if (comparison.areHashesEqual) return "The hashes are equal, but the files do not show any member's health";
+    if (hasOtherHashes) return "The hashes cannot be compared, and the files do not show any member's health";
+    return "No member's health could be read from the saved output";
+  }
+  if (gaps.length > 0) return 'The saved output shows no problem, but is not enough to confirm health';
+  return [
+    `No problem found in the saved output of ${plural(members, '# member')}`,
+    comparison.areHashesEqual && 'the hashes are equal',
+    hasOtherHashes && 'the hashes cannot be compared because of writes',
+    clusterId === undefined && 'any other members are unknown',
+  ]
+    .filter(isPresent)
+    .join('; ');
+}
+
+const toSentence = (text: string, members: readonly AssessedMember[]): string =>
+  /^(?:etcd|https?:)/.test(text)
+    ? text
+    : capitalize(
+        text,
+        members.map(({ label }) => label),
+      );
+
+function assessMember(member: SavedMember, view: MemberView, { comparison }: SavedCluster): AssessedMember {
+  const { label, version, readings, startedAt } = view;
+  // Servers with the same id have a suffix.
+  const id = member.isIdentified ? (view.id.split('#')[0] ?? '') : view.id;
+  const role = getRole(member, view, comparison.hasRivalLeaders);
   return { ...member, id, label, version, readings, startedAt, role, state: getState(member) };
+}
+
+function getRole(
+  { isOwnLeader }: SavedMember,
+  { role, sample }: MemberView,
+  hasRivalLeaders: boolean,
+): MemberView['role'] {
+  if (role !== 'follower') return role;
+  // Without a dispute, it led an earlier term, and its present role is unknown.
+  if (isOwnLeader) return hasRivalLeaders ? 'leader' : 'unknown';
+  const hasRole = sample.status !== undefined || sample.metrics?.set.shape.families.has('etcd_server_is_leader');
+  return hasRole ? role : 'unknown';
 }
 
 function getState({ sample, failure }: SavedMember): AssessedMember['state'] {
@@ -90,7 +154,7 @@ function getState({ sample, failure }: SavedMember): AssessedMember['state'] {
 const defaultQuotaBytes = 2 * 2 ** 30;
 
 /** Figures that are a problem or harmless, depending on something that the files lack. */
-function listOpenQuestions(member: MemberView, { members, alarms }: Facts, saved: SavedCluster): readonly string[] {
+function listUnclearFigures(member: MemberView, { members, alarms }: Facts, saved: SavedCluster): readonly string[] {
   const { label, readings, sample } = member;
   const isHigh = (id: MetricId, value: number) => value > (metricRegistry[id].levels?.warning ?? Infinity);
   const size = readings.dbSizeBytes.value ?? 0;
@@ -105,6 +169,7 @@ function listOpenQuestions(member: MemberView, { members, alarms }: Facts, saved
       alarms.length === 0 &&
       `${label}: the database (${formatBytes(size)}) is near the default quota of 2 GiB, and its actual quota is unknown`,
     isHigh('raftIndexLag', lag) &&
+      !saved.comparison.isSplit &&
       !isBreached(readings.raftIndexLag.level) &&
       `${label}: lags by ${formatCount(lag)} entries, or its status was saved earlier than the others`,
     lost.length > 0 && `${label}: no connection to peer ${lost.join(', ')} (unreachable, or removed from the cluster)`,

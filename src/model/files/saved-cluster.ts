@@ -14,6 +14,7 @@ import type { MemberSample } from '../sample/sample.ts';
 import { deriveAlarms } from '../view/alarms.ts';
 import { deriveFacts, type Facts } from '../view/facts.ts';
 import type { MemberView } from '../view/view.ts';
+import type { SavedComparison } from './saved-comparison.ts';
 
 /** What saved metrics pages and etcdctl output say about a cluster. */
 export type SavedCluster = {
@@ -21,8 +22,8 @@ export type SavedCluster = {
   /** Only JSON output has a cluster id. */
   readonly clusterIds: readonly string[];
   readonly hasMemberList: boolean;
-  /** Whether a member list lacks a member that other output has. */
-  readonly hasUnlistedMember: boolean;
+  readonly comparison: SavedComparison;
+  readonly clientFailures: readonly ClientFailure[];
   readonly alarms: readonly RaisedAlarm[];
   /** Whether any output would show all active alarms. */
   readonly hasAlarmList: boolean;
@@ -31,10 +32,21 @@ export type SavedCluster = {
   readonly gaps: readonly string[];
 };
 
+/** A request that failed because of etcdctl's connection or credentials. */
+export type ClientFailure = {
+  readonly cause: 'tls' | 'certificate' | 'expired' | 'credentials';
+  readonly endpoint: string | undefined;
+  readonly error: string;
+  /** Whether other endpoints in the same file responded, and this one never did. */
+  readonly isOnlyThis: boolean;
+};
+
 export type SavedMember = {
   readonly sample: MemberSample;
   /** False if the output has no member id, so that the sample has a placeholder. */
   readonly isIdentified: boolean;
+  /** Whether its newest output says that it leads. */
+  readonly isOwnLeader: boolean;
   readonly hasPage: boolean;
   readonly files: readonly string[];
   readonly statusOrigin: StatusOrigin | undefined;
@@ -65,7 +77,8 @@ export function deriveSavedFacts(saved: SavedCluster, getLevels: LevelsLookup): 
     hasRevisions || !sample.status ? sample : { ...sample, status: { ...sample.status, revision: 0n } },
   );
   // In a sample, a cluster id means that the members are exactly those of the member list.
-  const isListed = saved.hasMemberList && !hasMixedMembers(saved) && saved.members.every((one) => one.isIdentified);
+  const isListed =
+    saved.hasMemberList && !saved.comparison.hasMixedMembers && saved.members.every((one) => one.isIdentified);
   const clusterId = isListed ? (saved.clusterIds[0] ?? 'unknown') : undefined;
   const sample = { at: 0, mono: 0, intervalSeconds: 1, clusterId, members: samples, endpoints: [] };
   const moment = createHistory().push(sample);
@@ -81,9 +94,6 @@ export function deriveSavedFacts(saved: SavedCluster, getLevels: LevelsLookup): 
   const quorum = isListed ? facts.quorum : { ...facts.quorum, voters: 0 };
   return { moment, facts: { ...facts, members, quorum, alarms: deriveAlarms(sample, saved.alarms) } };
 }
-
-export const hasMixedMembers = ({ clusterIds, hasUnlistedMember }: SavedCluster): boolean =>
-  clusterIds.length > 1 || hasUnlistedMember;
 
 const noReading: Reading = { level: 'unknown', unknown: { reason: 'not-read' } };
 
@@ -122,7 +132,7 @@ function findWorstRtt(context: MetricContext): number | undefined {
 function isLagReliable(id: string, saved: SavedCluster): boolean {
   const { sample, statusOrigin: own } = saved.members.find((member) => member.sample.id === id) ?? {};
   const others = saved.members.filter((member) => member.sample !== sample && member.statusOrigin);
-  if (own === undefined || others.length === 0 || saved.clusterIds.length > 1) return false;
+  if (own === undefined || others.length === 0 || saved.comparison.isSplit) return false;
   const hasTimeout = saved.members.some(({ failure }) => failure?.command === 'status');
   return others.every(
     ({ sample: { status }, statusOrigin: other }) =>

@@ -1,5 +1,5 @@
 import { joinLabels } from '../../util/format.ts';
-import { clusterSubject, sharedRemedies, toMemberSubject } from '../checks/check.ts';
+import { sharedRemedies, toMemberSubject } from '../checks/check.ts';
 import { evaluateChecks } from '../checks/evaluate-checks.ts';
 import { peerRemedy } from '../checks/network/peer-disconnected.ts';
 import { createCommands } from '../commands/commands.ts';
@@ -15,13 +15,19 @@ import type { Finding } from '../view/finding.ts';
 import { leaderChangeThreshold } from '../view/leadership.ts';
 import { hasIssue } from '../view/member-state.ts';
 import type { MemberView } from '../view/view.ts';
-import { hasMixedMembers, type SavedCluster, type SavedMember, sinceStartMetrics } from './saved-cluster.ts';
+import { type SavedCluster, type SavedMember, sinceStartMetrics } from './saved-cluster.ts';
+import { groupRows, type SavedFinding, savedSource } from './saved-evidence.ts';
 
 /** These report on etcdoc's own connections. */
 const disabledChecks = { 'endpoint-down': false, 'address-unknown': false } as const;
 
-/** Runs the regular checks, and adds the member states that they report only after several samples. Worst first. */
-export function listSavedFindings(saved: SavedCluster, facts: Facts, moment: Moment, getLevels: LevelsLookup) {
+/** Runs the regular checks, and adds the member states that they report only after several samples. */
+export function listSavedFindings(
+  saved: SavedCluster,
+  facts: Facts,
+  moment: Moment,
+  getLevels: LevelsLookup,
+): SavedFinding[] {
   const commands = createCommands(undefined, undefined, facts);
   const findSaved = (id: string) => saved.members.find(({ sample }) => sample.id === id);
   const checked = evaluateChecks(facts, { moment, getLevels, commands }, { checks: disabledChecks })
@@ -31,12 +37,33 @@ export function listSavedFindings(saved: SavedCluster, facts: Facts, moment: Mom
     .map((finding) => reword(finding, findSaved(finding.subject)));
   const states = facts.members
     .flatMap((member) => listStateFindings(member, findSaved(member.id), facts))
-    .filter(({ check }) => !checked.some((other) => other.check === check && other.subjectType === 'cluster'))
-    .filter(({ check }) => check !== 'revision-lag' || saved.clusterIds.length <= 1);
-  const all = [...(hasMixedMembers(saved) ? [reportMixedMembers(saved)] : []), ...checked, ...states];
-  // The first finding is the headline, and unused space does no harm by itself.
-  const rank = ({ check }: Finding) => Number(check === 'fragmentation');
-  return sortBySeverity(all.toSorted((a, b) => rank(a) - rank(b)));
+    .filter(({ check }) => !checked.some((other) => other.check === check && other.subjectType === 'cluster'));
+  const others = [...checked, ...states].filter((finding) => !isExplained(finding, saved));
+  return [...saved.comparison.findings, ...others];
+}
+
+/** Sorts worst first. Within a severity, the findings that tell least about this incident come last. */
+export function rankSavedFindings(findings: readonly SavedFinding[]): SavedFinding[] {
+  const shared = groupSharedFindings(findings).filter((group) => group.length > 1);
+  const rank = (finding: SavedFinding) => {
+    if (finding.severity === 'critical') return 0;
+    // These do no harm by themselves.
+    const isMinor = finding.check === 'fragmentation' || finding.check === 'version-advisory';
+    return 2 * Number(isMinor) + Number(shared.some((group) => group.includes(finding)));
+  };
+  return sortBySeverity(findings.toSorted((a, b) => rank(a) - rank(b)));
+}
+
+/** Groups the findings that differ only in their member. */
+export const groupSharedFindings = (findings: readonly SavedFinding[]): SavedFinding[][] =>
+  groupRows(findings, ({ check, severity, text }) => `${check} ${severity} ${text}`);
+
+/** Whether a contradiction is the real reason for the finding. */
+function isExplained({ check, subject }: Finding, { comparison, members }: SavedCluster): boolean {
+  if (comparison.isSplit) return ['split-view', 'revision-lag', 'version-skew', 'member-differs'].includes(check);
+  if (check === 'revision-lag') return comparison.findings.some((other) => other.check === check);
+  // A former leader's row is from before the election.
+  return check === 'split-view' && members.some(({ sample, isOwnLeader }) => sample.id === subject && isOwnLeader);
 }
 
 /** The ids of the peers to which a member's page shows no connection. */
@@ -57,8 +84,6 @@ function reword(finding: Finding, member: SavedMember | undefined): Finding {
   const isTotal = sinceStartMetrics.some((id) => metricRegistry[id].check?.id === finding.check);
   return isTotal ? { ...finding, text: `${finding.text} since its start` } : finding;
 }
-
-const source = 'saved output';
 
 function listStateFindings(member: MemberView, saved: SavedMember | undefined, { members, leader }: Facts): Finding[] {
   const { sample, readings } = member;
@@ -81,12 +106,6 @@ function listStateFindings(member: MemberView, saved: SavedMember | undefined, {
         text: `is at term ${sample.status?.term} and does not follow the leader ${leader.name}`,
         remedy: peerRemedy,
       },
-    member.mayHaveDiverged && {
-      check: 'revision-lag',
-      severity: 'warning',
-      text: `revision ${sample.status?.revision} contradicts the other members, so its data possibly differs`,
-      remedy: sharedRemedies['alarm-corrupt'],
-    },
     hasResponded(sample) &&
       saved?.failure?.command === 'status' && {
         check: 'member-down',
@@ -108,17 +127,5 @@ function listStateFindings(member: MemberView, saved: SavedMember | undefined, {
       remedy: sharedRemedies['leader-changes'],
     },
   ];
-  return findings.filter(isPresent).map((finding) => ({ ...finding, ...toMemberSubject(member), source }));
+  return findings.filter(isPresent).map((finding) => ({ ...finding, ...toMemberSubject(member), source: savedSource }));
 }
-
-const reportMixedMembers = ({ clusterIds }: SavedCluster): Finding => ({
-  ...clusterSubject,
-  check: 'cluster-mismatch',
-  severity: clusterIds.length > 1 ? 'critical' : 'warning',
-  text:
-    clusterIds.length > 1
-      ? `the output is from ${clusterIds.length} different clusters (${clusterIds.join(', ')})`
-      : 'a member list lacks members that other output has: the membership changed, or these are different clusters',
-  remedy: "Inspect each node's files separately. Members of one cluster must report the same member list.",
-  source,
-});

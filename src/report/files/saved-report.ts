@@ -1,12 +1,16 @@
 import { hasNoQuota } from '../../model/core/reading.ts';
 import { getSeverityMarker, isBreached, severityLabels } from '../../model/core/severity.ts';
 import { formatStep, isPresent, type Step } from '../../model/core/step.ts';
-import { type AssessedMember, describeSavedFinding, type SavedAssessment } from '../../model/files/assess-saved.ts';
+import {
+  type AssessedMember,
+  describeSavedFinding,
+  mergeSharedFindings,
+  type SavedAssessment,
+} from '../../model/files/assess-saved.ts';
 import { sinceStartMetrics } from '../../model/files/saved-cluster.ts';
 import { type MetricId, metricRegistry } from '../../model/metrics/registry.ts';
 import { cleanLines, type PrintableText } from '../../text/clean.ts';
 import { formatValue } from '../../util/format.ts';
-import { quoteShellArg } from '../../util/strings.ts';
 import { formatAlignedTable, wrapLabeled, wrapParagraph, wrapSteps } from '../text-layout.ts';
 
 export type SavedReport = SavedAssessment & {
@@ -34,14 +38,15 @@ export function formatSavedReport(report: SavedReport, isVerbose: boolean): Prin
   const max = isVerbose ? Infinity : 6;
   const limit = (texts: readonly string[]) =>
     texts.length > max ? [...texts.slice(0, max), `and ${texts.length - max} more (use -v)`] : texts;
-  // The headline is the first problem.
-  const reasons = findings
+  // The headline is the first problem, or else the first question.
+  const otherGaps = gaps.slice(level === 'unknown' && report.questions.length > 0 ? 1 : 0);
+  const reasons = mergeSharedFindings(findings, members.length)
     .slice(isBreached(level) ? 1 : 0)
     .map((one) => wrapParagraph(describeSavedFinding(one), `${severityLabels[one.severity]}  `));
   const sections = [
     wrapParagraph(`${headline}.`, `${severityLabels[level]}  `),
     reasons.join('') +
-      limit(gaps)
+      limit(otherGaps)
         .map((gap) => wrapParagraph(gap, '?     '))
         .join('') +
       wrapSteps(listSteps(report), 'do    '),
@@ -98,12 +103,15 @@ function describeFile(file: string, members: readonly AssessedMember[]): string 
 }
 
 function listSteps(report: SavedReport): readonly Step[] {
-  const remedies = report.findings.filter(({ severity }) => severity !== 'info').map(({ remedy }) => remedy);
+  // Hashes that cannot be compared are no problem, but their reader needs the right command.
+  const findings = report.findings.filter(({ severity, check }) => severity !== 'info' || check === 'hash-mismatch');
+  const remedies = findings.map(({ remedy }) => remedy);
   return [...new Map(remedies.map((step) => [formatStep(step), step])).values(), ...listNextSteps(report)];
 }
 
-const listNextSteps = ({ level, logPaths }: SavedReport): readonly Step[] =>
+const listNextSteps = ({ level, questions }: SavedReport): readonly Step[] =>
   [
+    ...questions.map(({ step }) => step),
     level === 'unknown' && {
       where: "Ask for each member's whole metrics page. On the nodes of kubeadm, RKE2 and K3s",
       command: 'curl http://127.0.0.1:2381/metrics',
@@ -112,10 +120,6 @@ const listNextSteps = ({ level, logPaths }: SavedReport): readonly Step[] =>
       where: 'If etcdctl is installed (K3s has none), also ask for the output of',
       command: 'etcdctl member list; etcdctl endpoint status --cluster -w json',
     },
-    ...logPaths.map((path) => ({
-      where: 'The etcd logs were not checked',
-      command: `etcdoc diagnose logs --log-file ${quoteShellArg(path)}`,
-    })),
   ].filter(isPresent);
 
 function formatMembers(members: readonly AssessedMember[]): string {

@@ -1,0 +1,60 @@
+import type { ClientFailure } from '../../model/files/saved-cluster.ts';
+import { toSavedAddress } from './group-records.ts';
+import type { LocatedRecord, RecordOfKind } from './records.ts';
+
+type RequestRecord = RecordOfKind<'health' | 'status-error'>;
+
+/** These errors say nothing about the member's health. The first match counts. */
+const causePatterns: readonly (readonly [ClientFailure['cause'], RegExp])[] = [
+  ['credentials', /user name is empty|permission denied|authentication failed|invalid auth token|fetch the alarm list/],
+  ['expired', /certificate has expired|expired certificate/],
+  ['certificate', /x509: |bad certificate|certificate required|unknown (?:certificate )?authority/],
+  ['tls', /tls: |look like (?:a )?TLS|connection closed|\bEOF\b|connection reset|broken pipe|frame too large/],
+];
+
+export const findClientCause = (error: string): ClientFailure['cause'] | undefined =>
+  causePatterns.find(([, pattern]) => pattern.test(error))?.[0];
+
+/** etcdctl reports a failed handshake as a timeout, and logs the reason before. Replaces the timeout with that reason. */
+export function explainTimeouts(records: readonly LocatedRecord[]): readonly LocatedRecord[] {
+  let pending: RecordOfKind<'client-error'>[] = [];
+  return records.map((record) => {
+    if (pending[0]?.file !== record.file || record.kind === 'gap') pending = [];
+    if (record.kind === 'client-error') pending.push(record);
+    if (!isRequest(record) || record.error === '') return record;
+    // Each logged error explains one failure, because another endpoint can have a real timeout.
+    const address = toSavedAddress(record.endpoint);
+    const reason =
+      pending.find(({ error }) => error.includes(address)) ?? pending.find(({ error }) => !/dial tcp/.test(error));
+    pending = pending.filter((other) => other !== reason);
+    const isExplained = reason && /deadline exceeded/.test(record.error) && findClientCause(reason.error) !== undefined;
+    return isExplained ? { ...record, error: reason.error } : record;
+  });
+}
+
+/** The requests that failed for a reason on etcdctl's side. A connection that works in a later attempt is left out. */
+export function listClientFailures(records: readonly LocatedRecord[]): readonly ClientFailure[] {
+  const requests = records.filter(isRequest);
+  const failed = requests.some(({ error }) => error !== '') ? requests : listFailedCommands(records);
+  return failed.flatMap((record) => {
+    const cause = findClientCause(record.error);
+    if (cause === undefined) return [];
+    const endpoint = record.kind === 'client-error' ? undefined : record.endpoint;
+    const isOwn = (other: { endpoint: string }) => toSavedAddress(other.endpoint) === toSavedAddress(endpoint ?? '');
+    const successes = records.filter(isSuccess).filter(({ file }) => file === record.file);
+    const isRetried = records.slice(records.indexOf(record)).filter(isSuccess).some(isOwn);
+    if (isRetried && cause !== 'credentials') return [];
+    const isOnlyThis = endpoint !== undefined && successes.length > 0 && !successes.some(isOwn);
+    return { cause, endpoint, error: record.error, isOnlyThis };
+  });
+}
+
+/** A command such as `member list` fails without naming an endpoint. */
+const listFailedCommands = (records: readonly LocatedRecord[]): readonly RecordOfKind<'client-error'>[] =>
+  records.some(isSuccess) ? [] : records.filter((record) => record.kind === 'client-error');
+
+const isRequest = (record: LocatedRecord): record is RequestRecord =>
+  record.kind === 'health' || record.kind === 'status-error';
+
+const isSuccess = (record: LocatedRecord): record is RecordOfKind<'health' | 'status'> =>
+  record.kind === 'status' || (record.kind === 'health' && record.error === '');
