@@ -9,6 +9,7 @@ import { getStartTime } from '../../model/history/process-start.ts';
 import { listSeries } from '../../model/sample/metric-set.ts';
 import { sumSeries } from '../../model/sample/series-index.ts';
 import { getServerKey, type IdResolver, isLocalAddress, type RecordGroup, toSavedAddress } from './group-records.ts';
+import { type AnyStatusRecord, getNamedLeader, isStatusRecord } from './partial-status.ts';
 import { type LocatedRecord, type RecordOfKind, selectRecords } from './records.ts';
 
 /** Keeps every row, so that the model can compare what merging would hide. */
@@ -20,10 +21,10 @@ export function buildSavedEvidence(
   const owners = new Map(groups.flatMap((group) => group.records.map((record) => [record, group] as const)));
   const states = records.flatMap((record, index): SavedState[] => {
     const owner = owners.get(record);
-    if (owner === undefined || (record.kind !== 'status' && record.kind !== 'page')) return [];
+    if (owner === undefined || (!isStatusRecord(record) && record.kind !== 'page')) return [];
     const { id, isIdentified } = owner;
     const row = { ...locateRow(record), id, isIdentified, server: getServerKey(record) };
-    if (record.kind === 'status') return [{ ...row, ...readStatus(record, id, resolveId) }];
+    if (isStatusRecord(record)) return [{ ...row, ...readStatus(record, id, resolveId) }];
     return [{ ...row, ...readPage(record, id), command: `page ${index}` }];
   });
   const hashes = selectRecords(records, 'hash').map((record) => {
@@ -34,13 +35,15 @@ export function buildSavedEvidence(
   return { clusterIds, lists: listMemberLists(records, resolveId), states, hashes };
 }
 
-function locateRow({ endpoint, file, run }: RecordOfKind<'status' | 'page' | 'hash'>) {
+function locateRow({ endpoint, file, run }: RecordOfKind<'status' | 'partial-status' | 'page' | 'hash'>) {
   const address = toSavedAddress(endpoint);
   return { address, isLocal: isLocalAddress(address), command: `${run} ${file}` };
 }
 
-function readStatus({ status }: RecordOfKind<'status'>, id: string, resolveId: IdResolver) {
-  const leaderId = status.leaderId && resolveId(status.leaderId);
+function readStatus(record: AnyStatusRecord, id: string, resolveId: IdResolver) {
+  const { status } = record;
+  const named = getNamedLeader(record, id);
+  const leaderId = named && resolveId(named);
   return {
     origin: 'status',
     leaderId,

@@ -1,5 +1,6 @@
 import type { ClientFailure } from '../../model/files/saved-cluster.ts';
 import { toSavedAddress } from './group-records.ts';
+import { isStatusRecord } from './partial-status.ts';
 import type { LocatedRecord, RecordOfKind } from './records.ts';
 
 type RequestRecord = RecordOfKind<'health' | 'status-error'>;
@@ -56,5 +57,5 @@ const listFailedCommands = (records: readonly LocatedRecord[]): readonly RecordO
 const isRequest = (record: LocatedRecord): record is RequestRecord =>
   record.kind === 'health' || record.kind === 'status-error';
 
-const isSuccess = (record: LocatedRecord): record is RecordOfKind<'health' | 'status'> =>
-  record.kind === 'status' || (record.kind === 'health' && record.error === '');
+const isSuccess = (record: LocatedRecord): record is RecordOfKind<'health' | 'status' | 'partial-status'> =>
+  isStatusRecord(record) || (record.kind === 'health' && record.error === '');

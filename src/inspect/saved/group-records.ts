@@ -1,7 +1,8 @@
 import { roundIdLikeJq } from '../../model/files/saved-evidence.ts';
 import { isLoopback, parseUrlHost, stripUrlScheme } from '../../util/address.ts';
-import { getOrCreate } from '../../util/collections.ts';
+import { getOrCreate, incrementCount } from '../../util/collections.ts';
 import { getFolderKey } from './detect.ts';
+import { type AnyStatusRecord, isStatusRecord } from './partial-status.ts';
 import { type LocatedRecord, type RecordOfKind, selectRecords } from './records.ts';
 
 /** The records about one member. `id` is a placeholder unless `isIdentified`. `label` stands in for a missing name. */
@@ -21,17 +22,23 @@ export function createIdResolver(records: readonly LocatedRecord[]): IdResolver 
   return (id) => exact.get(id) ?? id;
 }
 
-/** Groups by member id. Health lines, errors and excerpts of a page have none, and are matched by their endpoint. */
+/** Groups by member id. Health lines, errors, masked rows and excerpts have none, and are matched by their endpoint. */
 export function groupByMember(records: readonly LocatedRecord[], resolveId: IdResolver): RecordGroup[] {
   const groups = new Map<string, RecordGroup>();
-  const known = { statuses: selectRecords(records, 'status'), listed: selectRecords(records, 'member') };
+  const statuses = records.filter(isStatusRecord).filter(({ id }) => id !== undefined);
+  const known = { statuses, listed: selectRecords(records, 'member') };
+  const maskedRows = new Map<string, number>();
   for (const [index, record] of records.entries()) {
     if (!isAboutMember(record)) continue;
-    const address = record.kind === 'member' ? '' : toSavedAddress(record.endpoint);
+    const address = getAddress(record);
     const found = getId(record) ?? findId(address, record.file, known);
     const id = found && resolveId(found);
-    const key = id ?? `${address || index} ${isLocalAddress(address) ? getFolderKey(record.file) : ''}`;
-    const label = address || (id === undefined ? 'member' : '');
+    // If the endpoints are masked too, only their order tells the rows of a command apart.
+    const rowKey = `${record.kind} ${address} ${record.run} ${record.file}`;
+    const repeats = maskedRows.get(rowKey) ?? 0;
+    if (record.kind === 'partial-status' || record.kind === 'masked-member') incrementCount(maskedRows, rowKey);
+    const key = id ?? `${address || index} ${repeats} ${isLocalAddress(address) ? getFolderKey(record.file) : ''}`;
+    const label = (record.kind === 'member' ? '' : address) || (id === undefined ? 'member' : '');
     const create = () => ({ id: id ?? `#${groups.size + 1}`, isIdentified: id !== undefined, label, records: [] });
     getOrCreate(groups, key, create).records.push(record);
   }
@@ -53,20 +60,22 @@ export function splitByServer(group: RecordGroup): RecordGroup[] {
   }));
 }
 
-export const getServerKey = (record: LocatedRecord): string =>
-  (isAboutMember(record) && record.kind !== 'member' && toSavedAddress(record.endpoint)) || record.file;
+export const getServerKey = (record: LocatedRecord): string => getAddress(record) || record.file;
 
-const hasFigures = ({ kind }: LocatedRecord): boolean => kind === 'status' || kind === 'page';
+function getAddress(record: LocatedRecord): string {
+  if (record.kind === 'masked-member') return toSavedAddress(record.clientUrls[0] ?? '');
+  return toSavedAddress(('endpoint' in record && record.endpoint) || '');
+}
+
+const hasFigures = (record: LocatedRecord): boolean => isStatusRecord(record) || record.kind === 'page';
 
 /** A hash says nothing about a member's health, and is only compared. */
-const isAboutMember = (
-  record: LocatedRecord,
-): record is RecordOfKind<'member' | 'status' | 'page' | 'health' | 'status-error'> =>
-  hasFigures(record) || record.kind === 'member' || record.kind === 'health' || record.kind === 'status-error';
+const isAboutMember = (record: LocatedRecord): boolean =>
+  hasFigures(record) || ['member', 'masked-member', 'health', 'status-error'].includes(record.kind);
 
 const getId = (record: LocatedRecord): string | undefined => ('id' in record ? record.id : undefined);
 
-type KnownMembers = { statuses: readonly RecordOfKind<'status'>[]; listed: readonly RecordOfKind<'member'>[] };
+type KnownMembers = { statuses: readonly AnyStatusRecord[]; listed: readonly RecordOfKind<'member'>[] };
 
 /** The nearest output decides, because a loopback address is a different member in each node's bundle. */
 function findId(address: string, file: string, { statuses, listed }: KnownMembers): string | undefined {

@@ -9,10 +9,11 @@ import type { Facts } from '../view/facts.ts';
 import type { MemberView } from '../view/view.ts';
 import { getNotesLevel } from './assessment.ts';
 import type { ClusterClaim } from './contradictions.ts';
-import { deriveSavedFacts, type SavedCluster, type SavedMember } from './saved-cluster.ts';
+import { deriveSavedFacts, getReportedId, type SavedCluster, type SavedMember } from './saved-cluster.ts';
 import { assessClientFailures } from './saved-connection.ts';
 import { listDistinct, type OpenQuestion, type SavedFinding } from './saved-evidence.ts';
 import { groupSharedFindings, listLostPeers, listSavedFindings, rankSavedFindings } from './saved-findings.ts';
+import { assessExcerpts } from './saved-histograms.ts';
 
 export type SavedAssessment = {
   readonly level: Level;
@@ -42,11 +43,14 @@ export function assessSavedCluster(saved: SavedCluster): SavedAssessment {
   const getLevels = createLevelsLookup(undefined);
   const { facts, moment } = deriveSavedFacts(saved, getLevels);
   const client = assessClientFailures(saved.clientFailures);
-  const findings = rankSavedFindings([...listSavedFindings(saved, facts, moment, getLevels), ...client.findings]);
-  const questions = [...saved.comparison.questions, ...client.questions];
+
   const members = facts.members.flatMap((view) =>
     saved.members.filter(({ sample }) => sample.id === view.id).map((member) => assessMember(member, view, saved)),
   );
+  const disk = assessExcerpts(members);
+  const checked = listSavedFindings(saved, facts, moment, getLevels);
+  const findings = rankSavedFindings([...checked, ...client.findings, ...disk.findings]);
+  const questions = [...saved.comparison.questions, ...client.questions, ...disk.questions];
   const unknown = members.filter(({ state }) => state === 'unknown');
   const gaps = [
     ...questions.map(({ text }) => text),
@@ -126,8 +130,7 @@ const toSentence = (text: string, members: readonly AssessedMember[]): string =>
 
 function assessMember(member: SavedMember, view: MemberView, { comparison }: SavedCluster): AssessedMember {
   const { label, version, readings, startedAt } = view;
-  // Servers with the same id have a suffix.
-  const id = member.isIdentified ? (view.id.split('#')[0] ?? '') : view.id;
+  const id = getReportedId(view.id);
   const role = getRole(member, view, comparison.hasRivalLeaders);
   return { ...member, id, label, version, readings, startedAt, role, state: getState(member) };
 }

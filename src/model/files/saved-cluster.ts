@@ -15,6 +15,7 @@ import { deriveAlarms } from '../view/alarms.ts';
 import { deriveFacts, type Facts } from '../view/facts.ts';
 import type { MemberView } from '../view/view.ts';
 import type { SavedComparison } from './saved-comparison.ts';
+import type { HistogramExcerpt } from './saved-histograms.ts';
 
 /** What saved metrics pages and etcdctl output say about a cluster. */
 export type SavedCluster = {
@@ -48,6 +49,7 @@ export type SavedMember = {
   /** Whether its newest output says that it leads. */
   readonly isOwnLeader: boolean;
   readonly hasPage: boolean;
+  readonly excerpts: readonly HistogramExcerpt[];
   readonly files: readonly string[];
   readonly statusOrigin: StatusOrigin | undefined;
   /** An `etcdctl endpoint` command that failed for this member. */
@@ -61,6 +63,9 @@ type StatusOrigin = {
   readonly position: number;
   readonly isExact: boolean;
 };
+
+/** Removes the suffix that keeps servers with the same id apart. A placeholder stays as it is. */
+export const getReportedId = (id: string): string => id.replace(/(?<=.)#\d+$/, '');
 
 /** Whether a query needs counters but no duration, so that one page answers it for the time since the start. */
 function isSinceStart(query: MetricQuery): boolean {

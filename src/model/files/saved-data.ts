@@ -45,7 +45,7 @@ export function compareSavedSizes(states: readonly SavedState[], getLabel: Label
     const hasSameRevision = larger.some((other) => measureChange(other, row, 'revision') >= 0);
     const isSuspect = !hasSameRevision && (hasInUse || isNearlyEmptyFile(size, peerSize));
     const others = plural(larger, 'another member', `${larger.length} other members`);
-    const figures = `its database ${hasInUse ? 'uses' : 'file is'} ${formatBytes(size)}, against ${formatBytes(peerSize)} on ${others} at a similar raft index`;
+    const figures = `database ${hasInUse ? 'uses' : 'file is'} ${formatBytes(size)}, against ${formatBytes(peerSize)} on ${others} at a similar raft index`;
     const harmless = hasInUse ? 'it was just compacted and defragmented' : 'only this member was defragmented';
     return [
       {
@@ -53,7 +53,7 @@ export function compareSavedSizes(states: readonly SavedState[], getLabel: Label
         check: 'size-mismatch',
         severity: isSuspect ? 'warning' : 'info',
         text: isSuspect
-          ? `${figures}: it possibly lacks data, unless ${harmless}`
+          ? `${figures}, so it possibly lacks data, unless ${harmless}`
           : `${figures}, which is normal if ${harmless}; otherwise compare the hashes`,
         remedy: { where: 'Compare the hashes of all members', command: 'etcdctl endpoint hashkv --cluster -w json' },
         source: savedSource,
@@ -105,7 +105,7 @@ function reportRevision({ row, rival, isProven }: Suspect, getLabel: LabelLookup
     severity: isProven ? 'critical' : 'warning',
     value: Math.abs(gap),
     threshold: 0,
-    text: `its data ${isProven ? 'has' : 'has possibly'} diverged: it is ${distance} ${index}`,
+    text: `data ${isProven ? 'has' : 'has possibly'} diverged, as it is ${distance} ${index}`,
     remedy: sharedRemedies['alarm-corrupt'],
     source: savedSource,
   };

@@ -34,15 +34,20 @@ const listLeaders = (rows: readonly SavedState[]): string[] => listDistinct(rows
 /** Raft elects at most one leader per term. */
 function findRivalsInTerm(claims: readonly SavedState[], getLabel: LabelLookup): Conflict | undefined {
   const statuses = claims.filter(({ term }) => term !== undefined);
-  const rows = groupRows(statuses, ({ term }) => term).find((group) => listLeaders(group).length > 1);
+  // A masked id can be any of the known ones.
+  const rows = groupRows(statuses, ({ term, isIdentified }) => `${term} ${isIdentified}`).find(
+    (group) => listLeaders(group).length > 1,
+  );
   if (rows === undefined) return undefined;
   const names = listLeaders(rows).map((leaderId) => {
     const followers = rows.filter((row) => row.leaderId === leaderId && !row.isLeader);
     const witnesses = listDistinct(followers, ({ id }) => getLabel(id));
     return getLabel(leaderId) + (witnesses.length > 0 ? ` according to ${joinFirstFew(witnesses, 3, ' and ')}` : '');
   });
-  const text = `${names.length} leaders in term ${rows[0]?.term} (${joinFirstFew(names, 5)}), so the members are not one cluster`;
-  return { severity: 'critical', text };
+  const text = `${names.length} leaders in term ${rows[0]?.term} (${joinFirstFew(names, 5)})`;
+  if (names.length === 2 && rows.some(({ isLocal, isIdentified }) => isLocal && !isIdentified))
+    return { severity: 'warning', text: `${text}: these are separate clusters, or two addresses of one member` };
+  return { severity: 'critical', text: `${text}, so these are separate clusters` };
 }
 
 /** A leader that lost its quorum steps down within an election timeout. */
@@ -59,7 +64,8 @@ function findRivalsInCommand(claims: readonly SavedState[], getLabel: LabelLooku
 
 function findRivalHistories(claims: readonly SavedState[], getLabel: LabelLookup): Conflict | undefined {
   const leaders = claims.filter(({ isLeader, origin }) => isLeader && origin === 'status');
-  if (!hasPair(leaders, (a, b) => a.id !== b.id && hasOtherHistory(a, b))) return undefined;
+  if (!hasPair(leaders, (a, b) => a.id !== b.id && a.isIdentified === b.isIdentified && hasOtherHistory(a, b)))
+    return undefined;
   const text = `${describeLeaders(leaders, getLabel)}, and a later term has a lower raft index: these are separate clusters, unless one was restored`;
   return { severity: 'critical', text };
 }
