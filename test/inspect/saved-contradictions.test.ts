@@ -149,7 +149,7 @@ test.each<Case>([
   ],
   ['masked ids', 'ok', ['a', 'b', 'c'].map((id) => masked(id))],
   ['masked ids and a list', 'ok', list('abc'), ['a', 'b', 'c'].map((id) => masked(id))],
-  ['a row without its errors', 'unknown', [masked('a', {}, { errors: undefined })]],
+  ['a follower without its errors', 'unknown', [masked('b', {}, { errors: undefined })]],
   ['a cut row without a leader', 'critical no-leader', [masked('b', {}, { term: undefined, errors: ['no leader'] })]],
   [
     'an alarm without a member',
@@ -196,6 +196,7 @@ describe('hashes', () => {
     ['with a revision that goes back', 'warning hash-mismatch', hashes('112', [51, 51, 47])],
     ['with a revision that can be a write', 'unknown', idle, hashes('122', [47, 51, 51])],
     ['with revisions under load', 'ok', busy, hashes('123', [5, 9, 8])],
+    ['with one odd revision under load', 'unknown', busy, hashes('112', [5, 5, 6])],
     ['without revisions while idle', 'warning hash-mismatch', idle, hashes('112')],
     ['without revisions or status', 'warning hash-mismatch', hashes('121')],
     ['that all differ under load', 'ok', busy, hashes('123')],
@@ -263,6 +264,7 @@ describe('an excerpt of a histogram', () => {
     ['with many slow calls', 'critical wal-fsync-p99', excerpt({ 0.512: 900, 1.024: 1000 })],
     ['with few slow calls', 'unknown', excerpt({ 0.064: 9999, 0.128: 10_000 })],
     ['of the fast buckets', 'unknown', excerpt({ 0.001: 9000, 0.002: 10_000 })],
+    ['without its middle', 'unknown', excerpt({ 0.001: 10, 4.096: 10_000, '+Inf': 10_000 })],
     ['of the last buckets', 'unknown', excerpt({ 4.096: 10_000, '+Inf': 10_000 })],
   ])('%s is %s', expectVerdict);
 });

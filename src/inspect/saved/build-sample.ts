@@ -8,7 +8,7 @@ import { buildSavedEvidence } from './build-evidence.ts';
 import { activeAlarmsPattern, buildSavedMember, listWholeStatuses, toSavedMetrics } from './build-member.ts';
 import { explainTimeouts, listClientFailures } from './client-failures.ts';
 import { createIdResolver, groupByMember, splitByServer } from './group-records.ts';
-import { isStatusRecord, toWholeStatus } from './partial-status.ts';
+import { isStatusRecord } from './partial-status.ts';
 import { type LocatedRecord, selectRecords } from './records.ts';
 
 /** Matching records to members takes quadratic time. */
@@ -41,9 +41,7 @@ export function buildSavedCluster(allRecords: readonly LocatedRecord[], readGaps
     comparison: compareSavedRows(evidence, duplicates, getLabel),
     clientFailures: listClientFailures(records),
     alarms: [...new Map(alarms.map((alarm) => [JSON.stringify(alarm), alarm])).values()],
-    hasAlarmList: records.some(
-      (record) => record.kind === 'alarms' || (isStatusRecord(record) && record.status.errors !== undefined),
-    ),
+    hasAlarmList: hasAlarmList(records),
     clientErrors: unique(selectRecords(records, 'client-error').map(({ error }) => error)),
     gaps: unique([
       ...readGaps,
@@ -54,6 +52,13 @@ export function buildSavedCluster(allRecords: readonly LocatedRecord[], readGaps
 }
 
 const unique = (texts: readonly string[]): string[] => [...new Set(texts)];
+
+/** Any status lists all alarms, unless the reader noted that its command's output is incomplete. */
+function hasAlarmList(records: readonly LocatedRecord[]): boolean {
+  const incomplete = new Set(selectRecords(records, 'gap').map(({ file, run }) => `${run} ${file}`));
+  const statuses = records.filter(isStatusRecord).filter(({ file, run }) => !incomplete.has(`${run} ${file}`));
+  return records.some(({ kind }) => kind === 'alarms') || statuses.some(({ status }) => status.errors !== undefined);
+}
 
 function listAlarms(record: LocatedRecord): readonly RaisedAlarm[] {
   if (record.kind === 'alarms') return record.alarms;
@@ -71,10 +76,9 @@ function listAlarms(record: LocatedRecord): readonly RaisedAlarm[] {
 function listGaps(record: LocatedRecord): readonly string[] {
   if (record.kind === 'gap') return [record.reason];
   if (!isStatusRecord(record)) return [];
-  const errors = (record.status.errors ?? [])
+  return (record.status.errors ?? [])
     .filter((error) => !/alarm|no leader/.test(error))
     .map((error) => `${record.endpoint} reports an unknown error (${error})`);
-  return toWholeStatus(record, '') ? errors : [...errors, 'a status row lacks cells that could show a problem'];
 }
 
 /** If every listed member has data, another healthy endpoint is a second address of one of them. */

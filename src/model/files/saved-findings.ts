@@ -38,7 +38,9 @@ export function listSavedFindings(
   const states = facts.members
     .flatMap((member) => listStateFindings(member, findSaved(member.id), facts))
     .filter(({ check }) => !checked.some((other) => other.check === check && other.subjectType === 'cluster'));
-  const others = [...checked, ...states].filter((finding) => !isExplained(finding, saved));
+  const others = [...checked, ...states]
+    .filter((finding) => !isExplained(finding, saved))
+    .map((finding) => addTlsHint(finding, saved));
   return [...saved.comparison.findings, ...others];
 }
 
@@ -83,6 +85,15 @@ function reword(finding: Finding, member: SavedMember | undefined): Finding {
     return { ...finding, text: `endpoint health failed: ${member.failure.error}` };
   const isTotal = sinceStartMetrics.some((id) => metricRegistry[id].check?.id === finding.check);
   return isTotal ? { ...finding, text: `${finding.text} since its start` } : finding;
+}
+
+/** Without its log, etcdctl's timeout looks the same for a failed handshake as for a member that is down. */
+function addTlsHint(finding: Finding, { members, clientErrors }: SavedCluster): Finding {
+  const isUnexplained = clientErrors.length === 0 && !members.some(({ sample }) => hasResponded(sample));
+  const hasTimeout = members.some(({ failure }) => failure?.error.includes('deadline exceeded'));
+  if (finding.check !== 'member-down' || !isUnexplained || !hasTimeout) return finding;
+  const hint = "No endpoint responded, so rule out etcdctl's TLS options first (https://, --cacert, --cert, --key).";
+  return { ...finding, remedy: `${hint} ${sharedRemedies['member-down']}` };
 }
 
 function listStateFindings(member: MemberView, saved: SavedMember | undefined, { members, leader }: Facts): Finding[] {

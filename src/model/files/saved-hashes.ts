@@ -98,13 +98,14 @@ function explainRevisions(rows: readonly SavedHash[], activity: Activity, isOneC
   const revisions = listDistinct(rows, ({ revision }) => revision);
   if (revisions.length === 1) return ['unknown', ', but so do the compact revisions, so they cannot be compared'];
   const figures = `revisions ${joinFirstFew(revisions.map(formatInteger), 5, ' / ')}`;
-  const isSteady = activity !== 'writes' && countHashes(rows) < rows.length;
-  const maxDrop = isSteady ? 0 : maxCaughtUpLag;
+  const hasMajority = countHashes(rows) < rows.length;
+  const maxDrop = hasMajority && activity !== 'writes' ? 0 : maxCaughtUpLag;
   // Writes only raise the revision of the members that are asked later.
   if (isOneCommand && hasPair(rows, (earlier, later) => (earlier.revision ?? 0) - (later.revision ?? 0) > maxDrop))
     return ['warning', ` (${figures}): a member that was asked later has a lower revision, so it lags or has diverged`];
   const isClose = Math.max(...revisions) - Math.min(...revisions) <= maxCaughtUpLag;
-  const hasWrites = activity === 'writes' || (activity === 'unknown' && !isSteady) || revisions.length > 2;
+  // One odd hash is also what --rev gives for a diverged member, if the output has only the current revisions.
+  const hasWrites = !hasMajority && (activity === 'writes' || revisions.length > 2);
   return [hasWrites && isClose ? 'info' : 'unknown', ` (${figures}), which writes can explain`];
 }
 

@@ -15,22 +15,23 @@ const histograms = {
   backendCommitP99: { family: 'etcd_disk_backend_commit_duration_seconds_bucket', calls: 'backend commits' },
 } as const;
 
-/** Removes the histograms that lack their first or last bucket from a page. */
+/** Removes the histograms that lack buckets from a page, and returns those of the disk. */
 export function extractExcerpts(page: MetricSet): { set: MetricSet; excerpts: readonly HistogramExcerpt[] } {
   const excerpts = (['walFsyncP99', 'backendCommitP99'] as const).flatMap((metric): HistogramExcerpt[] => {
     const buckets = listSeries(page, histograms[metric].family)
       .map(({ labels: { le }, value }) => ({ seconds: le === '+Inf' ? Infinity : Number(le), count: value }))
       .filter(({ seconds }) => seconds > 0)
       .toSorted((a, b) => a.seconds - b.seconds);
-    const [first] = buckets;
-    if (first === undefined) return [];
-    const hasStart = first.seconds <= diskMetrics[metric].levels.warning || first.count === 0;
-    return hasStart && buckets.at(-1)?.seconds === Infinity ? [] : [{ metric, buckets }];
+    return buckets.length === 0 || isWhole({ metric, buckets }) ? [] : [{ metric, buckets }];
   });
-  if (excerpts.length === 0) return { set: page, excerpts };
-  const isKept = (key = '') => !excerpts.some(({ metric }) => key.startsWith(histograms[metric].family));
-  const values = page.values.filter((_, index) => isKept(page.shape.keys[index]));
-  return { set: { shape: createShape(page.shape.keys.filter(isKept)), values }, excerpts };
+  const { keys } = page.shape;
+  const present = new Set(keys);
+  // Without its slowest buckets, any histogram would look fast.
+  const isKept = (key = '') =>
+    present.has(key.replace(/\ble="[^"]*"/, 'le="+Inf"')) &&
+    !excerpts.some(({ metric }) => key.startsWith(histograms[metric].family));
+  const values = page.values.filter((_, index) => isKept(keys[index]));
+  return { set: { shape: createShape(keys.filter(isKept)), values }, excerpts };
 }
 
 type ExcerptOwner = { readonly id: string; readonly label: string; readonly excerpts: readonly HistogramExcerpt[] };
@@ -71,4 +72,17 @@ export function assessExcerpts(members: readonly ExcerptOwner[]) {
     });
   }
   return { findings, questions };
+}
+
+/** etcd doubles the bounds of these buckets, up to this one. */
+const maxBoundSeconds = 8.192;
+
+/** A missing bucket does not matter if it is empty or below the threshold. */
+function isWhole({ metric, buckets }: HistogramExcerpt): boolean {
+  const hasHole = buckets.some(({ seconds, count }, index) => {
+    const previous = buckets[index - 1] ?? { seconds: 0, count: 0 };
+    const isNext = Math.min(seconds, maxBoundSeconds) <= 2.5 * previous.seconds;
+    return !isNext && count > previous.count && seconds > diskMetrics[metric].levels.warning;
+  });
+  return !hasHole && buckets.at(-1)?.seconds === Infinity;
 }
