@@ -121,6 +121,7 @@ describe('leaders', () => {
     ['after and before an election', 'ok', [leader('b', { term: 3, index: 9001 })], [leader('a')]],
     ['on a page at the same index', 'critical split-view', idle, leaderPage('b', 9000)],
     ['on two pages', 'warning split-view', leaderPage('a', 5), leaderPage('b', 9)],
+    ['on three pages', 'critical split-view', leaderPage('a', 5), leaderPage('b', 9), leaderPage('c', 7)],
     ['on a page and in the status', 'ok', idle, leaderPage('a', 9500)],
   ])('%s are %s', expectVerdict);
 
@@ -173,6 +174,8 @@ describe('the data of members', () => {
     ['with a small file and equal hashes', 'ok', sizes(1.4e9, 1.4e9, 20e3), hashes('111')],
     ['after one defragmentation', 'ok', sizes(1.4e9, 1.4e9, 9e7)],
     ['after two defragmentations', 'ok', sizes(1.4e9, 9e6, 9e6)],
+    ['just after a compaction', 'ok', inUse(12e6, 13e6, 434e3)],
+    ['with two nearly empty files', 'warning size-mismatch size-mismatch', sizes(1.4e9, 20e3, 20e3)],
     ['with denser pages', 'ok', inUse(1e9, 1e9, 5.5e8)],
   ])('%s is %s', expectVerdict);
 
@@ -199,6 +202,12 @@ describe('hashes', () => {
     ['with one odd revision under load', 'unknown', busy, hashes('112', [5, 5, 6])],
     ['without revisions while idle', 'warning hash-mismatch', idle, hashes('112')],
     ['without revisions or status', 'warning hash-mismatch', hashes('121')],
+    [
+      'with masked endpoints',
+      'warning hash-mismatch',
+      idle,
+      hashes('112').map((row) => ({ ...row, endpoint: 'xxx:2379' })),
+    ],
     ['that all differ under load', 'ok', busy, hashes('123')],
     ['of which one differs under load', 'unknown', busy, hashes('112')],
     ['that are equal in each command', 'ok', idle, hashes('111'), hashes('222')],

@@ -65,7 +65,7 @@ const seesLeaderSet: MetricSet = { shape: createShape(['etcd_server_has_leader']
 type RequestResults = Pick<MemberSample, 'linearizable'> &
   Pick<SavedMember, 'failure'> & { readonly endpoint: string | undefined; readonly hasPassed: boolean };
 
-const learnerRefusal = /not supported for learner/;
+export const learnerRefusal = /not supported for learner/;
 
 function readRequests(records: readonly LocatedRecord[]): RequestResults {
   const probes = selectRecords(records, 'health');

@@ -5,7 +5,13 @@ import { getUniqueLabel, hasNoData } from '../../model/sample/access.ts';
 import { parseAlarms, type RaisedAlarm, readMetricAlarms } from '../../model/sample/alarms.ts';
 import { maxPolledMembers } from '../../model/sample/sample.ts';
 import { buildSavedEvidence } from './build-evidence.ts';
-import { activeAlarmsPattern, buildSavedMember, listWholeStatuses, toSavedMetrics } from './build-member.ts';
+import {
+  activeAlarmsPattern,
+  buildSavedMember,
+  learnerRefusal,
+  listWholeStatuses,
+  toSavedMetrics,
+} from './build-member.ts';
 import { explainTimeouts, listClientFailures } from './client-failures.ts';
 import { createIdResolver, groupByMember, splitByServer } from './group-records.ts';
 import { isStatusRecord } from './partial-status.ts';
@@ -74,7 +80,7 @@ function listAlarms(record: LocatedRecord): readonly RaisedAlarm[] {
 }
 
 function listGaps(record: LocatedRecord): readonly string[] {
-  if (record.kind === 'gap') return [record.reason];
+  if (record.kind === 'gap') return learnerRefusal.test(record.reason) ? [] : [record.reason];
   if (!isStatusRecord(record)) return [];
   return (record.status.errors ?? [])
     .filter((error) => !/alarm|no leader/.test(error))

@@ -38,12 +38,13 @@ export function compareSavedSizes(states: readonly SavedState[], getLabel: Label
   return rows.flatMap((row): SavedFinding[] => {
     const peers = rows.filter((other) => Math.abs(measureChange(row, other, 'appliedIndex')) <= maxCaughtUpLag);
     const larger = peers.filter((other) => getSize(other) >= Math.max(minLargeBytes, minSizeRatio * getSize(row)));
-    // A file that is larger than most others is just fragmented.
-    if (larger.length === 0 || (!hasInUse && larger.length < peers.length / 2)) return [];
+    if (larger.length === 0) return [];
     const [size, peerSize] = [getSize(row), Math.min(...larger.map(getSize))];
-    // A member that lost its data also has a lower revision.
+    const isMinority = larger.length >= peers.length / 2;
     const hasSameRevision = larger.some((other) => measureChange(other, row, 'revision') >= 0);
-    const isSuspect = !hasSameRevision && (hasInUse || isNearlyEmptyFile(size, peerSize));
+    const isSuspect = isBeyondDefrag({ size, peerSize, hasInUse, isMinority, hasSameRevision });
+    // A database that is larger than most others is just fragmented.
+    if (!isSuspect && !isMinority) return [];
     const others = plural(larger, 'another member', `${larger.length} other members`);
     const figures = `database ${hasInUse ? 'uses' : 'file is'} ${formatBytes(size)}, against ${formatBytes(peerSize)} on ${others} at a similar raft index`;
     const harmless = hasInUse ? 'it was just compacted and defragmented' : 'only this member was defragmented';
@@ -66,9 +67,18 @@ export function compareSavedSizes(states: readonly SavedState[], getLabel: Label
 const minSizeRatio = 4;
 const minLargeBytes = 1e6;
 
-/** Defragmentation rarely shrinks a large file this much, or leaves one without data. */
-const isNearlyEmptyFile = (size: number, peerSize: number): boolean =>
-  peerSize >= 50 * size && (peerSize >= 100e6 || size <= 50e3);
+type SizeGap = Readonly<
+  Record<'size' | 'peerSize', number> & Record<'hasInUse' | 'isMinority' | 'hasSameRevision', boolean>
+>;
+
+/** On an idle member, the size in use still includes compacted pages. A large cluster is rarely idle. */
+function isBeyondDefrag({ size, peerSize, hasInUse, isMinority, hasSameRevision }: SizeGap): boolean {
+  const isTiny = size * 50 <= peerSize;
+  const isNearlyEmpty = isTiny && size <= 100e3;
+  // A member that lost its data normally has a lower revision too.
+  if (peerSize < 100e6) return isNearlyEmpty && !hasSameRevision;
+  return isNearlyEmpty || (isTiny && isMinority) || (hasInUse && !hasSameRevision);
+}
 
 /** A restore resets the term and index, but keeps the revision. A busy member's page is not a consistent state. */
 function areComparable(a: SavedState, b: SavedState): boolean {
@@ -84,11 +94,13 @@ function measureExcess(row: SavedState, other: SavedState): number {
   return Math.abs(gap) > entries ? gap - Math.sign(gap) * entries : 0;
 }
 
+const maxRaceRevisions = 100;
+
 /** etcd does not read the revision and the index atomically, so writes can cause a small gap. */
 function isBeyondRace(row: SavedState, rivals: readonly SavedState[]): boolean {
   const excess = Math.min(...rivals.map((other) => Math.abs(measureExcess(row, other))));
   const idle = rivals.filter(({ appliedIndex }) => appliedIndex === row.appliedIndex);
-  return excess > maxCaughtUpLag || (excess > 1 && listDistinct(idle, ({ id }) => id).length > 1);
+  return excess > maxRaceRevisions || (excess > 1 && listDistinct(idle, ({ id }) => id).length > 1);
 }
 
 type Suspect = { readonly row: SavedState; readonly rival: SavedState; readonly isProven: boolean };

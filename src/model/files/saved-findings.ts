@@ -32,6 +32,11 @@ export function listSavedFindings(
   const findSaved = (id: string) => saved.members.find(({ sample }) => sample.id === id);
   const checked = evaluateChecks(facts, { moment, getLevels, commands }, { checks: disabledChecks })
     .findings.filter((finding) => !assumesPolling(finding, facts))
+    // A learner rejects most requests by design.
+    .filter(
+      ({ check, subject }) =>
+        check !== 'grpc-failed' || !facts.members.some(({ id, role }) => id === subject && role === 'learner'),
+    )
     // Only a member list has real names.
     .filter(({ check }) => check !== 'same-name' || facts.clusterId !== undefined)
     .map((finding) => reword(finding, findSaved(finding.subject)));

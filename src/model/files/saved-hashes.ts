@@ -52,9 +52,12 @@ type Activity = 'writes' | 'idle' | 'unknown';
 
 const countHashes = (rows: readonly SavedHash[]): number => listDistinct(rows, ({ hash }) => hash).length;
 
-/** A loopback address can be another member in each command. */
+/** A masked or balanced address can be another member in each row, and a loopback address in each command. */
 const hasSeveralMembers = (rows: readonly SavedHash[]): boolean =>
-  listDistinct(rows, ({ id, address, isLocal, command }) => id ?? (isLocal ? address + command : address)).length > 1;
+  hasPair(rows, (a, b) => a.command === b.command || a.address !== b.address || a.id !== b.id || (a.isLocal && !a.id));
+
+const hasMajorityHash = (rows: readonly SavedHash[]): boolean =>
+  groupRows(rows, ({ hash }) => hash).some((group) => group.length > rows.length / 2);
 
 function findActivity(states: readonly SavedState[]): Activity {
   const statuses = states.filter(({ origin }) => origin === 'status');
@@ -98,7 +101,7 @@ function explainRevisions(rows: readonly SavedHash[], activity: Activity, isOneC
   const revisions = listDistinct(rows, ({ revision }) => revision);
   if (revisions.length === 1) return ['unknown', ', but so do the compact revisions, so they cannot be compared'];
   const figures = `revisions ${joinFirstFew(revisions.map(formatInteger), 5, ' / ')}`;
-  const hasMajority = countHashes(rows) < rows.length;
+  const hasMajority = hasMajorityHash(rows);
   const maxDrop = hasMajority && activity !== 'writes' ? 0 : maxCaughtUpLag;
   // Writes only raise the revision of the members that are asked later.
   if (isOneCommand && hasPair(rows, (earlier, later) => (earlier.revision ?? 0) - (later.revision ?? 0) > maxDrop))
@@ -111,7 +114,7 @@ function explainRevisions(rows: readonly SavedHash[], activity: Activity, isOneC
 
 function explainBareHashes(rows: readonly SavedHash[], activity: Activity): Explanation {
   const caveat = 'this output has no revision, so writes can explain that';
-  const hasMajority = countHashes(rows) < rows.length;
+  const hasMajority = hasMajorityHash(rows);
   if (activity === 'idle')
     return ['warning', `, although all members are at the same raft index: the data has probably diverged (${caveat})`];
   if (activity === 'writes') return [hasMajority ? 'unknown' : 'info', `: ${caveat}, and the status shows writes`];
@@ -121,6 +124,6 @@ function explainBareHashes(rows: readonly SavedHash[], activity: Activity): Expl
 function describeHashes(rows: readonly SavedHash[], getLabel: LabelLookup): string {
   const toLabel = ({ id, address }: SavedHash) => (id === undefined || getLabel(id) === id ? address : getLabel(id));
   const [most = [], ...others] = groupRows(rows, ({ hash }) => hash).toSorted((a, b) => b.length - a.length);
-  if (most.length <= rows.length / 2) return `the hashes of ${joinFirstFew(rows.map(toLabel), 5)} differ`;
+  if (!hasMajorityHash(rows)) return `the hashes of ${joinFirstFew(rows.map(toLabel), 5)} differ`;
   return `the hash of ${joinFirstFew(others.flat().map(toLabel), 5)} differs from the other ${most.length}`;
 }

@@ -99,7 +99,8 @@ function areProbablySeparateLeaders(rows: readonly SavedState[]): boolean {
   const hosts = remote.length > 0 ? remote : statuses;
   const addresses = listDistinct(hosts, ({ address }) => address);
   const hasSeveralIndexes = listDistinct(hosts, ({ raftIndex }) => raftIndex).length > 1;
-  if (addresses.length > 2) return true;
+  // Pages have no address, but the start times of their processes.
+  if (addresses.length > 2 || listDistinct(rows, ({ startedAt }) => startedAt).length > 2) return true;
   if (addresses.length > 1 && hasSeveralIndexes && rows[0]?.id === defaultMemberId) return true;
   return hasPair(statuses, (earlier, later) => {
     const maxChange = Math.min(maxEntriesBetweenRows, (earlier.raftIndex ?? 0) / 2);

@@ -75,6 +75,13 @@ function findRivalPages(states: readonly SavedState[], getLabel: LabelLookup): C
   const identified = states.filter(({ isIdentified }) => isIdentified);
   const pages = identified.filter(({ origin, isLeader }) => origin === 'page' && isLeader);
   const elected = listLeaders(identified.filter(({ origin }) => origin === 'status'));
+  const unelected = listLeaders(pages)
+    .filter((id) => !elected.includes(id))
+    .map(getLabel);
+  if (unelected.length > 2) {
+    const text = `${unelected.length} leaders in the metrics pages (${joinFirstFew(unelected, 5)}), so these are probably separate clusters`;
+    return { severity: 'critical', text };
+  }
   const rivals = pages.flatMap((page) => {
     const others = identified.filter(({ leaderId }) => leaderId !== undefined && leaderId !== page.id);
     const simultaneous = others.find((other) => measureChange(page, other, 'raftIndex') === 0);
