@@ -4,6 +4,7 @@ import { buildSavedCluster } from '../../src/inspect/saved/build-sample.ts';
 import { parseSavedFiles } from '../../src/inspect/saved/parse-file.ts';
 import type { SavedRecord } from '../../src/inspect/saved/records.ts';
 import { assessSavedCluster } from '../../src/model/files/assess-saved.ts';
+import { roundIdLikeJq } from '../../src/model/files/saved-evidence.ts';
 import { createShape } from '../../src/model/sample/metric-set.ts';
 import type { StatusSample } from '../../src/model/sample/sample.ts';
 import { formatSavedReport, toSavedJson } from '../../src/report/files/saved-report.ts';
@@ -119,6 +120,13 @@ describe('leaders', () => {
     ['with masked ids', 'critical split-view', ['a', 'b'].map((id) => masked(id, { host: 'xxx', leader: id }))],
     ['before and after an election', 'ok', [leader('a')], [leader('b', { term: 3, index: 9001 })]],
     ['after and before an election', 'ok', [leader('b', { term: 3, index: 9001 })], [leader('a')]],
+    [
+      'that only jq tells apart',
+      'ok',
+      ...['c6c7ebb7fc57f4de', roundIdLikeJq('c6c7ebb7fc57f4de')].map((id) => [
+        status('b', { revision: 1, leader: id }),
+      ]),
+    ],
     ['on a page at the same index', 'critical split-view', idle, leaderPage('b', 9000)],
     ['on two pages', 'warning split-view', leaderPage('a', 5), leaderPage('b', 9)],
     ['on three pages', 'critical split-view', leaderPage('a', 5), leaderPage('b', 9), leaderPage('c', 7)],
@@ -201,7 +209,8 @@ describe('hashes', () => {
     ['with revisions under load', 'ok', busy, hashes('123', [5, 9, 8])],
     ['with one odd revision under load', 'unknown', busy, hashes('112', [5, 5, 6])],
     ['without revisions while idle', 'warning hash-mismatch', idle, hashes('112')],
-    ['without revisions or status', 'warning hash-mismatch', hashes('121')],
+    ['in an order that writes do not give', 'warning hash-mismatch', hashes('121')],
+    ['without revisions or status', 'unknown', hashes('112')],
     [
       'with masked endpoints',
       'warning hash-mismatch',

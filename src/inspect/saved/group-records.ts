@@ -18,6 +18,7 @@ export type IdResolver = (id: string) => string;
 /** The returned function restores a rounded id that other output has in full. */
 export function createIdResolver(records: readonly LocatedRecord[]): IdResolver {
   const ids = records.flatMap((record) => (record.kind === 'cluster' ? record.clusterId : (getId(record) ?? [])));
+  ids.push(...records.filter(isStatusRecord).flatMap(({ status }) => status.leaderId ?? []));
   const exact = new Map(ids.filter((id) => roundIdLikeJq(id) !== id).map((id) => [roundIdLikeJq(id), id]));
   return (id) => exact.get(id) ?? id;
 }

@@ -118,7 +118,12 @@ function explainBareHashes(rows: readonly SavedHash[], activity: Activity): Expl
   if (activity === 'idle')
     return ['warning', `, although all members are at the same raft index: the data has probably diverged (${caveat})`];
   if (activity === 'writes') return [hasMajority ? 'unknown' : 'info', `: ${caveat}, and the status shows writes`];
-  return hasMajority ? ['warning', `: the data has possibly diverged, but ${caveat}`] : ['unknown', `, but ${caveat}`];
+  // After a write, an earlier hash does not return.
+  const hasReturned = rows.some(
+    ({ hash }, index) => hash !== rows[index - 1]?.hash && rows.findIndex((row) => row.hash === hash) < index,
+  );
+  if (hasReturned) return ['warning', `: the data has possibly diverged, but ${caveat} if a member lags`];
+  return ['unknown', hasMajority ? `: the data has possibly diverged, but ${caveat}` : `, but ${caveat}`];
 }
 
 function describeHashes(rows: readonly SavedHash[], getLabel: LabelLookup): string {

@@ -47,7 +47,8 @@ function findRivalsInTerm(claims: readonly SavedState[], getLabel: LabelLookup):
   const text = `${names.length} leaders in term ${rows[0]?.term} (${joinFirstFew(names, 5)})`;
   if (names.length === 2 && rows.some(({ isLocal, isIdentified }) => isLocal && !isIdentified))
     return { severity: 'warning', text: `${text}: these are separate clusters, or two addresses of one member` };
-  return { severity: 'critical', text: `${text}, so these are separate clusters` };
+  const caveat = listDistinct(rows, ({ command }) => command).length > 1 ? ', unless one was restored in between' : '';
+  return { severity: 'critical', text: `${text}, so these are separate clusters${caveat}` };
 }
 
 /** A leader that lost its quorum steps down within an election timeout. */
