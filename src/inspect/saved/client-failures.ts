@@ -1,5 +1,6 @@
 import type { ClientFailure } from '../../model/files/saved-cluster.ts';
-import { toSavedAddress } from './group-records.ts';
+import { getFolderKey } from './detect.ts';
+import { isLocalAddress, toSavedAddress } from './group-records.ts';
 import { isStatusRecord } from './partial-status.ts';
 import type { LocatedRecord, RecordOfKind } from './records.ts';
 
@@ -37,17 +38,24 @@ export function explainTimeouts(records: readonly LocatedRecord[]): readonly Loc
 export function listClientFailures(records: readonly LocatedRecord[]): readonly ClientFailure[] {
   const requests = records.filter(isRequest);
   const failed = requests.some(({ error }) => error !== '') ? requests : listFailedCommands(records);
+  const successes = records.filter(isSuccess);
+  const lastSuccesses = new Map(successes.map((record) => [getTarget(record), records.indexOf(record)]));
+  const filesWithSuccess = new Set(successes.map(({ file }) => file));
   return failed.flatMap((record) => {
     const cause = findClientCause(record.error);
     if (cause === undefined) return [];
-    const endpoint = record.kind === 'client-error' ? undefined : record.endpoint;
-    const isOwn = (other: { endpoint: string }) => toSavedAddress(other.endpoint) === toSavedAddress(endpoint ?? '');
-    const successes = records.filter(isSuccess).filter(({ file }) => file === record.file);
-    const isRetried = records.slice(records.indexOf(record)).filter(isSuccess).some(isOwn);
-    if (isRetried && cause !== 'credentials') return [];
-    const isOnlyThis = endpoint !== undefined && successes.length > 0 && !successes.some(isOwn);
+    const endpoint = (record.kind !== 'client-error' && record.endpoint) || undefined;
+    const lastSuccess = (record.kind === 'client-error' ? undefined : lastSuccesses.get(getTarget(record))) ?? -1;
+    if (lastSuccess > records.indexOf(record) && cause !== 'credentials') return [];
+    const isOnlyThis = endpoint !== undefined && lastSuccess < 0 && filesWithSuccess.has(record.file);
     return { cause, endpoint, error: record.error, isOnlyThis };
   });
+}
+
+/** A loopback address is a different member in each node's bundle. */
+function getTarget({ endpoint, file }: { readonly endpoint: string; readonly file: string }): string {
+  const address = toSavedAddress(endpoint);
+  return isLocalAddress(address) ? `${address} ${getFolderKey(file)}` : address;
 }
 
 /** A command such as `member list` fails without naming an endpoint. */

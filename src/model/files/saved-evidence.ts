@@ -70,9 +70,14 @@ export const measureChange = (
   field: 'term' | 'raftIndex' | 'appliedIndex' | 'revision' | 'sizeBytes' | 'startedAt',
 ): number => (to[field] ?? Number.NaN) - (from[field] ?? Number.NaN);
 
-/** Whether any two rows pass the test. It gets the row that was read first as `earlier`. */
+/** Bounds the work for a loop that printed thousands of rows. A contradiction shows in nearby rows too. */
+const maxPairDistance = 100;
+
+/** Whether any two nearby rows pass the test. It gets the row that was read first as `earlier`. */
 export const hasPair = <Row>(rows: readonly Row[], test: (earlier: Row, later: Row) => boolean): boolean =>
-  rows.some((later, end) => rows.some((earlier, index) => index < end && test(earlier, later)));
+  rows.some((later, end) =>
+    rows.slice(Math.max(0, end - maxPairDistance), end).some((earlier) => test(earlier, later)),
+  );
 
 /** Whether one row has the higher term but fewer entries. A new term starts with all committed entries. */
 export const hasOtherHistory = (a: SavedState, b: SavedState): boolean =>
