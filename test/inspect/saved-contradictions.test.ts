@@ -303,3 +303,15 @@ test('does not say that unread output shows no problem', () =>
     headline: "No member's health could be read from the saved output",
     hasAlarmList: false,
   }));
+
+test.each([
+  ['hashkv-table.txt', 'warning hash-mismatch', /hash of 127.0.0.1:14220 differs.*writes can explain/],
+  ['hashkv.json', 'warning hash-mismatch', /hash of 127.0.0.1:14220 differs.*51 \/ 47/],
+  ['one-database-nearly-empty.txt', 'warning size-mismatch', /^192.0.2.13:2379: .*20K.*defragmented/],
+  ['health-without-tls.txt', 'unknown', /^etcdctl's TLS options.*connection closed/],
+  ['fsync-buckets-excerpt.txt', 'warning wal-fsync-p99', /223 WAL fsyncs .*over 64 ms, and 1 over 4.1 s/],
+  ['alarm-masked-ids.txt', 'critical alarm-nospace', /^Alarm NOSPACE/],
+  ['talos-status.txt', 'ok', /^No problem found/],
+])('%s is %s', (name, verdict, headline) =>
+  expect(assessFixture(name)).toMatchObject({ verdict, headline: expect.stringMatching(headline) }),
+);
