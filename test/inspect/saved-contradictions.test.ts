@@ -266,6 +266,11 @@ describe("etcdctl's own failure", () => {
   ])('%s is %s', expectVerdict);
 });
 
+test('a timeout of every endpoint suggests TLS options first', () =>
+  expect(assess([{ kind: 'status-error', endpoint: 'a:2379', error: 'context deadline exceeded' }]).text).toMatch(
+    /^CRIT.* do No endpoint responded.*TLS/,
+  ));
+
 describe('an excerpt of a histogram', () => {
   const excerpt = (buckets: Record<string, number>) =>
     page(

@@ -17,7 +17,7 @@ const causePatterns: readonly (readonly [ClientFailure['cause'], RegExp])[] = [
 export const findClientCause = (error: string): ClientFailure['cause'] | undefined =>
   causePatterns.find(([, pattern]) => pattern.test(error))?.[0];
 
-/** etcdctl reports a failed handshake as a timeout, and logs the reason before. Replaces the timeout with that reason. */
+/** etcdctl reports a failed handshake as a timeout, and logs the reason first. Puts that reason in its place. */
 export function explainTimeouts(records: readonly LocatedRecord[]): readonly LocatedRecord[] {
   let pending: RecordOfKind<'client-error'>[] = [];
   return records.map((record) => {

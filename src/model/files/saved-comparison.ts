@@ -12,11 +12,11 @@ import {
   type SavedState,
   savedSource,
 } from './saved-evidence.ts';
-import { compareSavedHashes, type HashComparison } from './saved-hashes.ts';
+import { compareSavedHashes, type SavedHashComparison } from './saved-hashes.ts';
 import { compareMemberships, type DuplicateId, reportDuplicateId } from './saved-identity.ts';
 import { compareLeaders } from './saved-leaders.ts';
 
-export type SavedComparison = Pick<HashComparison, 'findings' | 'questions'> & {
+export type SavedComparison = Pick<SavedHashComparison, 'findings' | 'questions'> & {
   /** Whether the rows are probably from several clusters, so that their figures cannot be compared. */
   readonly isSplit: boolean;
   /** Whether the members are in dispute, so that the quorum is unknown. */
@@ -58,7 +58,7 @@ export function compareSavedRows(
 const coversAllMembers = ({ states, hashes }: SavedEvidence): boolean =>
   listDistinct(hashes, ({ id, address }) => id ?? address).length >= listDistinct(states, ({ id }) => id).length;
 
-/** The figures of a page and a status row are shown as one member, which misleads if they are of different processes. */
+/** A page and a status row are shown as one member, which misleads if they are of different processes. */
 function compareVersions(states: readonly SavedState[], getLabel: LabelLookup): SavedFinding[] {
   return groupRows(states, ({ id }) => id).flatMap((rows): SavedFinding[] => {
     const [pages = [], statuses = []] = (['page', 'status'] as const).map((wanted) =>

@@ -2,7 +2,7 @@ import { joinFirstFew } from '../../util/strings.ts';
 import type { ClientFailure } from './saved-cluster.ts';
 import { groupRows, listDistinct, type OpenQuestion, type SavedFinding, savedSource } from './saved-evidence.ts';
 
-/** etcdctl's own failures leave the members' health open. They are a problem only if its options cannot explain them. */
+/** etcdctl's own failures leave the members' health open. Only those that no option explains are problems. */
 export function assessClientFailures(failures: readonly ClientFailure[]) {
   const isProblem = ({ cause, isOnlyThis }: ClientFailure) =>
     cause === 'expired' || (isOnlyThis && cause !== 'credentials');

@@ -86,7 +86,7 @@ function areComparable(a: SavedState, b: SavedState): boolean {
   return a.appliedIndex === b.appliedIndex && a.raftIndex === a.appliedIndex && b.raftIndex === b.appliedIndex;
 }
 
-/** The revisions by which `row` is ahead (negative: behind), beyond one for each entry that only it can have applied. */
+/** The revisions by which `row` is ahead (negative: behind), beyond one for each entry between the two rows. */
 function measureExcess(row: SavedState, other: SavedState): number {
   const gap = measureChange(other, row, 'revision');
   const [high, low] = gap > 0 ? [row, other] : [other, row];

@@ -94,7 +94,8 @@ function reword(finding: Finding, member: SavedMember | undefined): Finding {
 
 /** Without its log, etcdctl's timeout looks the same for a failed handshake as for a member that is down. */
 function addTlsHint(finding: Finding, { members, clientErrors }: SavedCluster): Finding {
-  const isUnexplained = clientErrors.length === 0 && !members.some(({ sample }) => hasResponded(sample));
+  const hasDialError = clientErrors.some((error) => error.includes('dial '));
+  const isUnexplained = !hasDialError && !members.some(({ sample }) => hasResponded(sample));
   const hasTimeout = members.some(({ failure }) => failure?.error.includes('deadline exceeded'));
   if (finding.check !== 'member-down' || !isUnexplained || !hasTimeout) return finding;
   const hint = "No endpoint responded, so rule out etcdctl's TLS options first (https://, --cacert, --cert, --key).";

@@ -18,14 +18,14 @@ import {
 } from './saved-evidence.ts';
 
 /** `areEqual` is set if hashes were compared, and no difference is left to explain. */
-export type HashComparison = {
+export type SavedHashComparison = {
   readonly areEqual: boolean;
   readonly findings: readonly SavedFinding[];
   readonly questions: readonly OpenQuestion[];
 };
 
 /** Compares the rows of each `endpoint hashkv` command, and those of all commands that asked one endpoint. */
-export function compareSavedHashes({ hashes, states }: SavedEvidence, getLabel: LabelLookup): HashComparison {
+export function compareSavedHashes({ hashes, states }: SavedEvidence, getLabel: LabelLookup): SavedHashComparison {
   const commands = groupRows(hashes, ({ command }) => command);
   const singles = commands.filter((rows) => rows.length === 1).flat();
   const sets = [...commands, singles].filter(hasSeveralMembers);
