@@ -140,7 +140,10 @@ function parseOtherText({ text: whole, number, hasTime, isSyslog }: PastedLine, 
   if (failedCommand.test(text)) {
     const loose = context.isSource ? [] : findDecisiveMessages(text);
     const isGap = loose.length === 0 && !isSyslog && !text.startsWith('Error: unhealthy cluster');
-    return { found: isGap ? [{ kind: 'gap', reason: `a command failed (${text})` }] : undefined, loose };
+    if (!isGap) return { found: undefined, loose };
+    const gap: SavedRecord = { kind: 'gap', reason: `a command failed (${text})` };
+    const error = /etcdserver: .*|x509: .*|tls: .*/.exec(text)?.[0];
+    return { found: error === undefined ? [gap] : [{ kind: 'client-error', error }, gap], loose };
   }
   // A line with a time that is not output is some program's log.
   if (context.isSource || ((hasTime || isSyslog || /^.{0,40}\d\d:\d\d:\d\d/.test(text)) && !isRow))

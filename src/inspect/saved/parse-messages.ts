@@ -86,6 +86,8 @@ export function parseClientWarning(line: string): readonly SavedRecord[] {
   const start = line.indexOf('retrying of unary invoker failed');
   const warning = start < 0 ? '' : line.slice(start, start + 1500);
   const error = (/transport: ([^"\\]{1,300})/.exec(warning) ??
-    /connection error: (?!.*desc = )([^"\\]{1,300})/.exec(warning))?.[1];
+    /(?:connection|balancer) error: (?:desc = \\?")?(?!.*(?:connection error: |desc = ))([^"\\]{1,300})/.exec(
+      warning,
+    ))?.[1];
   return error === undefined ? [] : [{ kind: 'client-error', error }];
 }
