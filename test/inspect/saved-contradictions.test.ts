@@ -7,7 +7,7 @@ import { assessSavedCluster } from '../../src/model/files/assess-saved.ts';
 import { roundIdLikeJq } from '../../src/model/files/saved-evidence.ts';
 import { createShape } from '../../src/model/sample/metric-set.ts';
 import type { StatusSample } from '../../src/model/sample/sample.ts';
-import { formatSavedReport, toSavedJson } from '../../src/report/files/saved-report.ts';
+import { formatSavedDetails, toSavedJson } from '../../src/report/files/saved-report.ts';
 
 /** Each list is the output of one command. */
 function assess(...commands: readonly (readonly SavedRecord[])[]) {
@@ -15,7 +15,7 @@ function assess(...commands: readonly (readonly SavedRecord[])[]) {
   const result = assessSavedCluster(buildSavedCluster(records, []));
   const report = { ...result, files: [], paths: [], logPaths: [], skippedPaths: [] };
   const checks = result.findings.filter(({ severity }) => severity !== 'info').map(({ check }) => check);
-  const text = formatSavedReport(report, false).replace(/\s+/g, ' ');
+  const text = `${result.headline}. ${formatSavedDetails(report, false)}`.replace(/\s+/g, ' ');
   return { ...result, verdict: [result.level, ...checks].join(' '), text, json: toSavedJson(report) };
 }
 

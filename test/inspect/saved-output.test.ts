@@ -5,7 +5,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { assessSavedOutput } from '../../src/inspect/saved/assess.ts';
 import { isLikelySavedOutput } from '../../src/inspect/saved/detect.ts';
-import { formatSavedReport } from '../../src/report/files/saved-report.ts';
+import { formatSavedDetails } from '../../src/report/files/saved-report.ts';
 
 const readFixture = (path: string) => readFileSync(new URL(`../fixtures/${path}`, import.meta.url));
 const readPage = (name: string) => gunzipSync(readFixture(`metrics/${name}.txt.gz`)).toString();
@@ -179,7 +179,7 @@ test.each([
 
 test('asks for the metrics page with curl if a K3s bundle has no etcd data', () => {
   const result = assessSavedOutput([{ name: 'etcd/memberlist.json', text: '' }]) ?? expect.fail('no result');
-  const text = formatSavedReport({ ...result, paths: [], logPaths: [], skippedPaths: [] }, false);
+  const text = formatSavedDetails(result, false);
   expect(text).toContain('curl http://127.0.0.1:2381/metrics');
 });
 

@@ -1,24 +1,32 @@
 import { savedOutputHeadLength } from '../../collector/etcd-files/saved-output.ts';
-import { describeFileError } from '../../system/input/input-error.ts';
 import type { InputFile } from '../../system/input/input-files.ts';
 import { decodeText, isText } from '../../system/input/text.ts';
+import { clamp } from '../../util/math.ts';
 import { hasAlarmListName, isLikelySavedOutput, type SavedText } from './detect.ts';
 
 /** The saved output among the files that were read. */
 export type BundleScan = {
   readonly texts: SavedText[];
-  /** The parts that could not be read, each with its name and the reason. */
-  readonly gaps: string[];
+  /** The files of which only the start was kept. */
+  readonly truncated: Set<string>;
+  /** The first file that was dropped, because the others had used up the memory. */
+  dropped?: string | undefined;
   bytesLeft: number;
+  /** How much more can be searched beyond the heads of the files. */
+  searchBytesLeft: number;
 };
 
 const maxFileBytes = 16 * 2 ** 20;
+/** A ticket can have a long log before its output. The search takes about 25 ms per MiB. */
+const maxSearchBytes = 2 ** 20;
 
 /** Backups and must-gathers have thousands of these. */
 export const isConfigFile = (path: string): boolean => /\.(?:ya?ml|pem|crt|key|conf)$/.test(path);
 
-export function createBundleScan(): BundleScan {
-  return { texts: [], gaps: [], bytesLeft: 4 * maxFileBytes };
+/** Without `searchesFurther`, output must start within the head of a file. */
+export function createBundleScan({ searchesFurther = false } = {}): BundleScan {
+  const searchBytesLeft = searchesFurther ? 32 * maxSearchBytes : 0;
+  return { texts: [], truncated: new Set(), bytesLeft: 4 * maxFileBytes, searchBytesLeft };
 }
 
 /** Collects saved output while passing every file on unchanged, because a pipe can be read only once. */
@@ -34,7 +42,7 @@ export async function collectSavedOutput(file: InputFile, scan: BundleScan): Pro
   return file.kind === undefined && isText(file.head) ? { ...file, bytes: await scanText(file, scan) } : file;
 }
 
-/** Reads the head of a text, and all of it if it is saved output. Returns the whole stream again. */
+/** Reads the head of a text, and all of it if it is saved output. Returns the whole stream again, with its error. */
 async function scanText({ name, bytes }: InputFile, scan: BundleScan): Promise<AsyncIterable<Buffer>> {
   const source = bytes[Symbol.asyncIterator]();
   const chunks: Buffer[] = [];
@@ -52,17 +60,21 @@ async function scanText({ name, bytes }: InputFile, scan: BundleScan): Promise<A
       }
     } catch (error) {
       end = { error };
-      scan.gaps.push(`${name}: ${describeFileError(error)}`);
     }
     return decodeText(Buffer.concat(chunks, Math.min(length, limit)));
   }
-  let text = await readUpTo(savedOutputHeadLength);
-  if (end === undefined && isLikelySavedOutput(text, name)) {
+  const searched = clamp(scan.searchBytesLeft, savedOutputHeadLength, maxSearchBytes);
+  const head = await readUpTo(searched);
+  scan.searchBytesLeft -= head.length;
+  if (length === 0 && end?.error === undefined) addEmptyFile(name, scan);
+  else if (length > 0 && isLikelySavedOutput(head, name)) {
     const limit = Math.min(maxFileBytes, scan.bytesLeft);
-    text = await readUpTo(limit);
-    if (length > limit) scan.gaps.push(`${name}: it is too large to read in full`);
+    const text = length <= Math.min(searched, limit) ? head : await readUpTo(limit);
+    scan.bytesLeft -= text.length;
+    if (limit > 0) scan.texts.push({ name, text });
+    if (length > limit && limit < maxFileBytes) scan.dropped ??= name;
+    else if (length > limit) scan.truncated.add(name);
   }
-  if (length > 0 || end?.error === undefined) addSavedText({ name, text }, scan);
   return (async function* replay() {
     yield* chunks;
     if (end?.error !== undefined) throw end.error;
@@ -70,8 +82,13 @@ async function scanText({ name, bytes }: InputFile, scan: BundleScan): Promise<A
   })();
 }
 
-export function addSavedText({ name, text }: SavedText, scan: BundleScan): void {
-  if (!isLikelySavedOutput(text, name) && !(text === '' && hasAlarmListName(name))) return;
-  scan.texts.push({ name, text });
-  scan.bytesLeft = Math.max(savedOutputHeadLength, scan.bytesLeft - text.length);
+/** Only its name can say that an empty file is an empty list or a failed command. */
+export function addEmptyFile(name: string, scan: BundleScan): void {
+  if (hasAlarmListName(name) || isLikelySavedOutput('', name)) scan.texts.push({ name, text: '' });
 }
+
+/** `files` turned out to have saved output. A large log that only resembles it is not a gap. */
+export const listScanGaps = ({ truncated, dropped }: BundleScan, files: readonly string[]): string[] => [
+  ...files.filter((name) => truncated.has(name)).map((name) => `${name}: it is too large to read in full`),
+  ...(dropped === undefined ? [] : [`${dropped}: there is too much saved output to read it all: pass fewer files`]),
+];

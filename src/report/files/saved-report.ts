@@ -9,14 +9,15 @@ import {
 } from '../../model/files/assess-saved.ts';
 import { sinceStartMetrics } from '../../model/files/saved-cluster.ts';
 import { type MetricId, metricRegistry } from '../../model/metrics/registry.ts';
-import { cleanLines, type PrintableText } from '../../text/clean.ts';
 import { formatValue } from '../../util/format.ts';
 import { formatAlignedTable, wrapLabeled, wrapParagraph, wrapSteps } from '../text-layout.ts';
 
-export type SavedReport = SavedAssessment & {
-  /** The arguments that had saved output, and the files in them that were used. */
+/** `files` has the names of the files that were used. */
+type SavedResult = SavedAssessment & { readonly files: readonly string[] };
+
+type SavedReport = SavedResult & {
+  /** The arguments that had saved output. */
   readonly paths: readonly string[];
-  readonly files: readonly string[];
   /** The arguments that have server logs, and those that have nothing of use. */
   readonly logPaths: readonly string[];
   readonly skippedPaths: readonly string[];
@@ -33,8 +34,9 @@ const totals: readonly (readonly [MetricId, string])[] = [
 
 const totalsNote = "These figures are totals since each member's start, not current values.";
 
-export function formatSavedReport(report: SavedReport, isVerbose: boolean): PrintableText {
-  const { level, headline, findings, gaps, members, files, skippedPaths, clientErrors, notChecked } = report;
+/** Formats everything below the headline. */
+export function formatSavedDetails(report: SavedResult, isVerbose: boolean): string {
+  const { level, findings, gaps, members, files, clientErrors, notChecked } = report;
   const max = isVerbose ? Infinity : 6;
   const limit = (texts: readonly string[]) =>
     texts.length > max ? [...texts.slice(0, max), `and ${texts.length - max} more (use -v)`] : texts;
@@ -44,7 +46,6 @@ export function formatSavedReport(report: SavedReport, isVerbose: boolean): Prin
     .slice(isBreached(level) ? 1 : 0)
     .map((one) => wrapParagraph(describeSavedFinding(one), `${severityLabels[one.severity]}  `));
   const sections = [
-    wrapParagraph(`${headline}.`, `${severityLabels[level]}  `),
     reasons.join('') +
       limit(otherGaps)
         .map((gap) => wrapParagraph(gap, '?     '))
@@ -54,12 +55,11 @@ export function formatSavedReport(report: SavedReport, isVerbose: boolean): Prin
     formatTotals(members.filter(({ hasPage }) => hasPage)),
     [
       wrapLabeled(limit(files.map((file) => describeFile(file, members))), 'saved output  '),
-      wrapLabeled(limit(skippedPaths), 'skipped       '),
       wrapLabeled(limit(clientErrors), 'etcdctl log   '),
       wrapLabeled([notChecked.join(', ')], 'not checked   '),
     ].join(''),
   ];
-  return cleanLines(sections.filter(Boolean).join('\n'));
+  return sections.filter(Boolean).join('\n');
 }
 
 /** An entry of `files` in `inspect -o json`. */
@@ -102,14 +102,14 @@ function describeFile(file: string, members: readonly AssessedMember[]): string 
   return only && others.length === 0 && members.length > 1 ? `${file} (${only.label})` : file;
 }
 
-function listSteps(report: SavedReport): readonly Step[] {
+function listSteps(report: SavedResult): readonly Step[] {
   // Hashes that cannot be compared are no problem, but their reader needs the right command.
   const findings = report.findings.filter(({ severity, check }) => severity !== 'info' || check === 'hash-mismatch');
   const remedies = findings.map(({ remedy }) => remedy);
   return [...new Map(remedies.map((step) => [formatStep(step), step])).values(), ...listNextSteps(report)];
 }
 
-const listNextSteps = ({ level, questions }: SavedReport): readonly Step[] =>
+const listNextSteps = ({ level, questions }: SavedResult): readonly Step[] =>
   [
     ...questions.map(({ step }) => step),
     level === 'unknown' && {

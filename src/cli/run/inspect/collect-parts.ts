@@ -1,4 +1,5 @@
 import { normalize } from 'node:path';
+import { listScanGaps } from '../../../inspect/saved/collect.ts';
 import { isPresent } from '../../../model/core/step.ts';
 import { assessInspection } from '../../../model/files/assess.ts';
 import type { FileComparison } from '../../../model/files/compare.ts';
@@ -49,6 +50,7 @@ export async function collectParts(
     comparison: data?.comparison,
     unread: [
       ...texts.unread,
+      ...listScanGaps(inputs.texts.scan, saved?.files ?? []),
       ...inputs.opened.flatMap(({ inspection, error }) => (damaged.includes(inspection) ? [] : (error ?? []))),
       ...unused.filter(isUnreadLog).map((name) => `${name}: no line in it is known to be etcd's: inspect it alone`),
     ],
@@ -65,11 +67,9 @@ async function assessTexts(inputs: Inputs, texts: TextResults, paths: readonly s
     logPaths: findPaths(log?.hasEvidence ? log.files : []),
     unread: [...texts.unread, ...inputs.opened.flatMap(({ error }) => error ?? [])],
   };
-  const { texts: savedTexts } = inputs.texts.scan;
+  const { scan } = inputs.texts;
   const saved =
-    savedTexts.length === 0
-      ? undefined
-      : (await import('./saved-part.ts')).buildSavedPart(savedTexts, context, isVerbose);
+    scan.texts.length === 0 ? undefined : (await import('./saved-part.ts')).buildSavedPart(scan, context, isVerbose);
   const backupPaths = findPaths(
     inputs.opened.flatMap(({ inspection, hasData }) => (hasData ? getInputName(inspection.path) : [])),
   );

@@ -5,7 +5,7 @@ import { isWalFile } from '../../../collector/etcd-files/wal-file.ts';
 import { inspectPath } from '../../../inspect/inspect.ts';
 import { listFolder } from '../../../inspect/list-folder.ts';
 import type { OnProgress } from '../../../inspect/progress.ts';
-import { addSavedText, isConfigFile } from '../../../inspect/saved/collect.ts';
+import { addEmptyFile, isConfigFile } from '../../../inspect/saved/collect.ts';
 import { tryStatPath } from '../../../inspect/walk.ts';
 import { listUnverifiedData } from '../../../model/files/archive.ts';
 import type { Inspection } from '../../../model/files/inspection.ts';
@@ -63,7 +63,7 @@ function listPaths(directory: string, isDataDirectory: boolean, texts: TextReade
     if (isConfigFile(name) || name.startsWith('._') || (isDataDirectory && !canBeText(path))) return [];
     if (stat.size > 0 || hasDataName(name)) return [path];
     // The kernel's files have no size, and reading some of them blocks.
-    addSavedText({ name: path, text: '' }, texts.scan);
+    addEmptyFile(path, texts.scan);
     return [];
   });
   return isDataDirectory ? paths : [...dataPaths, ...paths];

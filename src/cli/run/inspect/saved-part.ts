@@ -1,11 +1,12 @@
 import { assessSavedOutput } from '../../../inspect/saved/assess.ts';
-import type { SavedText } from '../../../inspect/saved/detect.ts';
+import { type BundleScan, listScanGaps } from '../../../inspect/saved/collect.ts';
 import type { ReportPart } from '../../../report/files/combined-report.ts';
-import { formatSavedReport, toSavedJson } from '../../../report/files/saved-report.ts';
+import { formatSavedDetails, toSavedJson } from '../../../report/files/saved-report.ts';
 
 export type SavedPart = ReportPart & {
   /** The files that it is based on. */
   readonly files: readonly string[];
+  readonly hasAlarmList: boolean;
 };
 
 type SavedContext = {
@@ -18,13 +19,15 @@ type SavedContext = {
 
 /** Assesses the saved output of all paths together. Returns undefined if there is none. */
 export function buildSavedPart(
-  texts: readonly SavedText[],
-  { findPaths, logPaths, paths, unread }: SavedContext,
+  scan: BundleScan,
+  { findPaths, logPaths, paths, unread: unreadFiles }: SavedContext,
   isVerbose: boolean,
 ): SavedPart | undefined {
+  const { texts } = scan;
   const result = assessSavedOutput(texts);
   if (result === undefined) return undefined;
   const { level, headline, gaps, files } = result;
+  const unread = [...unreadFiles, ...listScanGaps(scan, files)];
   const used = findPaths(files);
   const skippedPaths = paths.filter((path) => !used.includes(path) && !logPaths.includes(path));
   // Scripts read the level and the gaps of this entry, and not the verdict on all parts.
@@ -39,8 +42,10 @@ export function buildSavedPart(
     level,
     headline: `${headline}.`,
     isIncomplete: gaps.length > 0,
-    details: formatSavedReport({ ...result, paths: used, logPaths: [], skippedPaths: [] }, isVerbose),
+    details: formatSavedDetails(result, isVerbose),
     json: [json],
+    claims: result.claims,
     files,
+    hasAlarmList: result.hasAlarmList,
   };
 }

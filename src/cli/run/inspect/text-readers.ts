@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import type { LogEvidence } from '../../../diagnostics/server-log/evidence.ts';
 import {
-  addSavedText,
+  addEmptyFile,
   type BundleScan,
   collectSavedOutput,
   createBundleScan,
@@ -68,7 +68,7 @@ const documentKinds: ReadonlySet<string> = new Set(['journal', 'utf-32', 'rtf', 
 
 /** Each reader is loaded when its first file arrives, so that verifying a snapshot loads none. */
 export function createTextReaders(paths: readonly string[], isMixed: boolean): TextReaders {
-  const scan = createBundleScan();
+  const scan = createBundleScan({ searchesFurther: true });
   const files = new Map<string, SeenFile>();
   const [used, unread] = [new Set<string>(), new Set<string>()];
   const parts = new Map<string, { readonly part: ReportPart; readonly number: number }>();
@@ -95,7 +95,7 @@ export function createTextReaders(paths: readonly string[], isMixed: boolean): T
     try {
       for await (const _ of file.bytes);
       files.set(file.name, { isEmpty: true, isText: true });
-      addSavedText({ name: file.name, text: '' }, scan);
+      addEmptyFile(file.name, scan);
       return file;
     } catch (error) {
       reject(file.name, origin, error);
@@ -137,7 +137,7 @@ export function createTextReaders(paths: readonly string[], isMixed: boolean): T
     },
     async finish() {
       const log = await logReader?.finish();
-      for (const gap of [...scan.gaps, ...(log?.read.failures ?? [])]) addUnread(formatStep(gap));
+      for (const gap of log?.read.failures ?? []) addUnread(formatStep(gap));
       const select = (isRecording: boolean) =>
         [...parts.values()].flatMap(({ part, number }) => (number > 0 === isRecording ? part : []));
       return { log, recordings: select(true), reports: select(false), used, files, unread: [...unread] };
