@@ -35,7 +35,7 @@ import {
   summarizeLogGaps,
   toLogReadData,
 } from './server-log/read-summary.ts';
-import { createSlowRequestTally, parseSlowRequest, type SlowRequests } from './server-log/slow-requests.ts';
+import { createSlowRequestTally, listAdvice, parseSlowRequest, type SlowRequests } from './server-log/slow-requests.ts';
 
 type SlowGroups = ReadonlyMap<string, SlowRequests>;
 
@@ -54,7 +54,6 @@ const maxResources = 8;
 const loginResource = 'logins';
 const loginAdvice =
   'Each login runs bcrypt, which is CPU-intensive. Make the client reuse its token, or use client certificates.';
-const listAdvice = 'Paginate large lists, or replace them with a watch.';
 
 export const clientsDiagnostic: Diagnostic = {
   id: 'clients',

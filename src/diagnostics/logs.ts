@@ -5,6 +5,7 @@ import { adviseReplacement } from '../model/causes/members/join-steps.ts';
 import { createCommands } from '../model/commands/commands.ts';
 import { isBreached } from '../model/core/severity.ts';
 import { addRemark, type Step, toShortStep } from '../model/core/step.ts';
+import { type Contradiction, findContradictions } from '../model/files/contradictions.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { openInputFiles } from '../system/input/input-files.ts';
 import { formatSeconds, orDash, plural } from '../util/format.ts';
@@ -15,13 +16,14 @@ import { describeClusterNow, describeNearbyEvent } from './cluster-notes.ts';
 import type { Conclusion, Diagnostic, HostInput } from './diagnostic.ts';
 import { buildApiServerNotes, toApiServerData } from './server-log/api-server.ts';
 import { assessLog, buildLogRows, formatOccurrences, type LogSummaryRow } from './server-log/assess.ts';
+import { listLogClaims } from './server-log/claims.ts';
 import { type LogEvidence, type MemberEvidence, readLogEvidence, slowApiServerKind } from './server-log/evidence.ts';
-import { describeServerExit, type ServerExit } from './server-log/exits.ts';
+import { describeServerExit, exitKinds, type ServerExit } from './server-log/exits.ts';
 import { formatExampleLine, formatExitLine } from './server-log/format-line.ts';
 import { invisibleJournal } from './server-log/journal.ts';
 import { type LineStats, mergeLineStats } from './server-log/line-stats.ts';
 import { restartedKind, unfinishedStartKind } from './server-log/member-tally.ts';
-import { unknownClient } from './server-log/parse/client-lines.ts';
+import { unknownClient } from './server-log/parse/client-programs.ts';
 import { fatalPattern, otherErrorPattern, otherWarningPattern } from './server-log/patterns/fallbacks.ts';
 import { pickAdvice } from './server-log/patterns/match-pattern.ts';
 import { dataLostPattern, startPattern } from './server-log/patterns/server.ts';
@@ -32,6 +34,8 @@ import {
   isLogFromCluster,
   toLogReadData,
 } from './server-log/read-summary.ts';
+import { overlappingStopsKind } from './server-log/restarts.ts';
+import { adviseOnStop } from './server-log/stops.ts';
 
 const maxUnknownRows = 5;
 const maxExits = 20;
@@ -43,6 +47,10 @@ const unexplained = {
   verdict: 'unknown',
   summary: 'etcd is unreachable, and its log does not show why: it was possibly killed',
 } as const;
+
+/** A log alone cannot show that there is no alarm. */
+export const alarmsNotChecked =
+  'Alarms were not checked: etcd 3.6 and later can raise NOSPACE without logging it. Run etcdctl alarm list, or etcdoc check.';
 
 export const logsDiagnostic: Diagnostic = {
   id: 'logs',
@@ -59,10 +67,14 @@ export const logsDiagnostic: Diagnostic = {
     });
     if (evidence === undefined) return undefined;
     const conclusion = concludeLogs(evidence, context);
-    if (scan.texts.length === 0) return conclusion;
-    const { assessSavedOutput } = await import('../inspect/saved/assess.ts');
-    const saved = assessSavedOutput(scan.texts);
-    return saved ? withSavedOutput(conclusion, saved, context.log.files ?? []) : conclusion;
+    const saved =
+      scan.texts.length === 0 ? undefined : (await import('../inspect/saved/assess.ts')).assessSavedOutput(scan.texts);
+    const result = saved ? withSavedOutput(conclusion, saved, context.log.files ?? []) : conclusion;
+    const isLive =
+      isLogFromCluster(evidence.read, context) && context.view?.members.some(({ sample }) => sample.status);
+    const hasAlarmList = scan.texts.some(({ name }) => /alarm[^/]*$/i.test(name));
+    if (result.verdict !== 'ok' || isLive || hasAlarmList) return result;
+    return { ...result, notes: [alarmsNotChecked, ...result.notes] };
   },
 };
 
@@ -100,7 +112,8 @@ export function concludeLogs(evidence: LogEvidence, context: HostInput): Conclus
   const rows = buildLogRows({ ...evidence, members }, findLogEnd(read, log, lastTimes), down);
   const assessment = assessLog(rows, evidence, down);
   const isUnexplained = assessment.verdict === 'ok' && members.some((member) => isDown(member, view, context));
-  const { verdict, summary } = isUnexplained ? unexplained : assessment;
+  const contradictions = findContradictions(listLogClaims(evidence));
+  const { verdict, summary } = withContradiction(isUnexplained ? unexplained : assessment, contradictions[0]);
   const getMemberName = ({ label }: MemberEvidence) => (members.length > 1 ? label : null);
   const exits = members
     .flatMap((member) => member.exits.map((exit) => ({ ...exit, member: getMemberName(member) })))
@@ -119,7 +132,7 @@ export function concludeLogs(evidence: LogEvidence, context: HostInput): Conclus
     if (pattern.isFallback) return [`${example.program ?? 'etcd'} logged ${formatOccurrences(count)}: ${quoted}`];
     if (severity === 'info') return [];
     const explanation = `${pattern.title}: ${explainRow(row, view)}`;
-    if (pattern === restartedKind || pattern === startPattern) return [explanation];
+    if (pattern === restartedKind || pattern === startPattern || pattern === overlappingStopsKind) return [explanation];
     if (pattern === slowApiServerKind) return [explanation, ...buildApiServerNotes(apiServer)];
     const lost =
       pattern === dataLostPattern && isRecent ? members.find((member) => member.kinds.has(dataLostPattern)) : undefined;
@@ -136,12 +149,16 @@ export function concludeLogs(evidence: LogEvidence, context: HostInput): Conclus
       columns: ['MESSAGE', 'COUNT', 'FIRST', 'LAST', 'LONGEST'],
       rows: shown.flatMap((row) => [
         toCells(row.pattern.title, row),
-        ...row.byMember.slice(0, maxMemberRows).map((stats) => toCells(`  on ${stats.label}`, stats)),
+        ...row.byMember
+          .slice(0, row.severity === 'info' ? 0 : maxMemberRows)
+          .map((stats) => toCells(`  on ${stats.label}`, stats)),
       ]),
     },
     notes: [
       ...buildLogGapNotes(read),
+      ...contradictions.flatMap(({ steps = [] }) => steps),
       ...shown.flatMap(buildRowNotes),
+      !rows.some(({ pattern, advice }) => pattern === exitKinds.stopped && advice) && adviseOnStop(down),
       hidden.length > 0 && `-o json lists ${plural(hidden.length, '# more message')} that etcdoc does not know.`,
       ...(read.lines === 0 ? locateEtcdLog(evidence) : []),
       ...(kinds.has(slowApiServerKind) ? [] : buildApiServerNotes(apiServer)),
@@ -165,10 +182,22 @@ export function concludeLogs(evidence: LogEvidence, context: HostInput): Conclus
         told: describeServerExit(exit),
         member: exit.member,
       })),
+      contradictions: contradictions.map(({ id, severity, text }) => ({ id, severity, text })),
       endsDown: down.length > 0,
       apiServer: toApiServerData(apiServer),
     },
   };
+}
+
+type Assessment = Pick<Conclusion, 'verdict' | 'summary'>;
+
+/** A contradiction comes first, unless the log has a worse problem. */
+function withContradiction({ verdict, summary }: Assessment, contradiction: Contradiction | undefined): Assessment {
+  if (contradiction === undefined) return { verdict, summary };
+  const text = contradiction.text.replace(/^The /, 'the ');
+  if (verdict === 'critical') return { verdict, summary: `${summary}; ${text}` };
+  const severity = contradiction.severity === 'critical' ? 'critical' : 'warning';
+  return { verdict: severity, summary: verdict === 'ok' ? text : `${text}; ${summary}` };
 }
 
 function describeExitSources({ location }: HostInput, isExitMissing: boolean): string | false {

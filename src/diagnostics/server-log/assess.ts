@@ -1,3 +1,4 @@
+import { basename } from 'node:path';
 import { describeProbe, formatExitAdvice } from '../../model/commands/exit-advice.ts';
 import type { Level, Severity } from '../../model/core/severity.ts';
 import { findLoggedLoop } from '../../model/history/logged-loop.ts';
@@ -10,12 +11,17 @@ import { exitKinds } from './exits.ts';
 import { formatExitLine, getMessageWithError } from './format-line.ts';
 import { addLineStats, type LineStats } from './line-stats.ts';
 import { minBurstStarts, restartedKind, unfinishedStartKind } from './member-tally.ts';
-import { clientExitPattern } from './patterns/clients.ts';
+import { findClientProgram } from './parse/client-programs.ts';
+import { clientExitPattern, managerFailedKind } from './patterns/clients.ts';
 import { failureWords, fatalPattern } from './patterns/fallbacks.ts';
 import type { LogKind } from './patterns/log-pattern.ts';
-import { startPattern } from './patterns/server.ts';
+import { noLeaderPattern, startPattern } from './patterns/server.ts';
+import { describeQuorumLoss, listQuorumLosses } from './quorum.ts';
 import { type RankedRow, rankRows } from './rank.ts';
 import { explainEmptyLog, isNearLogEnd, recentLogLabel, summarizeLogGaps } from './read-summary.ts';
+import { describeRestarts, overlappingStopsKind } from './restarts.ts';
+import { describeLargeResponses, listAdvice } from './slow-requests.ts';
+import { describeStop } from './stops.ts';
 
 /** One kind of message, with its assessment. */
 export type LogSummaryRow = RankedRow & {
@@ -26,6 +32,8 @@ export type LogSummaryRow = RankedRow & {
   readonly name: string;
   /** Replaces the advice of the pattern. */
   readonly advice?: string | undefined;
+  /** The problem rules out OK, however long ago it was. */
+  readonly isLasting?: boolean | undefined;
 };
 
 export const formatOccurrences = (count: number): string => (count === 1 ? 'once' : `${count} times`);
@@ -36,6 +44,9 @@ export function buildLogRows(evidence: LogEvidence, end: number, down: readonly 
   const kinds = new Map(evidence.kinds);
   for (const { unfinishedStart } of members)
     if (unfinishedStart) addLineStats(kinds, unfinishedStartKind, unfinishedStart);
+  const losses = listQuorumLosses(members);
+  const [loss] = losses;
+  if (loss !== undefined && !kinds.has(noLeaderPattern)) kinds.set(noLeaderPattern, loss.campaigns);
   const isPerMember = members.length > 1 && !read.isInterleaved;
   const formatScope = (list: readonly { readonly label: string }[]) => (isPerMember ? formatMembers(list) : '');
   // The start limit is not a reason, so the exit before it counts.
@@ -61,23 +72,76 @@ export function buildLogRows(evidence: LogEvidence, end: number, down: readonly 
       byMember: byMember.toSorted((a, b) => b.count - a.count),
       ...describeRow(pattern, stats, formatScope(byMember)),
     };
-    const inPod = members.find(
-      ({ exits, history }) => exits.at(-1)?.kind === pattern && history.containerRestarts !== undefined,
-    );
-    if (inPod !== undefined) return withKubelet(row, inPod, formatScope([inPod]));
-    const [looping] = members.toSorted((a, b) => (b.lastBurst?.to ?? 0) - (a.lastBurst?.to ?? 0));
-    if (pattern === startPattern && looping?.lastBurst !== undefined) {
-      const { count, from, to } = looping.lastBurst;
-      const description = `etcd started ${count} times within ${formatDuration((to - from) / 1000)}${formatScope([looping])}`;
-      const name = isNearLogEnd(to, end) ? description : `${description}, until ${formatDayTime(to)}`;
-      return { ...row, severity: 'warning', isRecent: isNearLogEnd(to, end), description, name };
+    if (pattern === noLeaderPattern && loss !== undefined) {
+      const scope = formatScope(losses.map(({ member }) => member));
+      return { ...row, severity: 'critical', ...describeQuorumLoss(loss, scope, members) };
     }
-    const counter = Math.max(0, ...members.map(({ restartCounter = 0 }) => restartCounter));
-    if (pattern !== restartedKind || counter + 1 < minBurstStarts) return row;
-    const description = `systemd's restart counter is at ${counter}${formatScope(members.filter((member) => member.restartCounter === counter))}`;
-    return { ...row, severity: 'warning', description, name: description };
+    if (stats.quoted !== undefined) return withQuote(row, stats.quoted);
+    if (stats.exits?.hasRecovered !== undefined) return withRecovery(row, stats.exits);
+    const large = describeLargeResponses(stats);
+    if (large !== undefined) return { ...row, description: `${row.description}: ${large}`, advice: largeAdvice };
+    return withRestarts(row, members, end, formatScope);
   });
-  return rankRows(rows);
+  const ranked = rankRows(rows);
+  return loss === undefined ? ranked : putQuorumFirst(ranked);
+}
+
+/** Adds how often the kubelet or systemd restarted etcd to the rows about its starts and exits. */
+function withRestarts(
+  row: LogSummaryRow,
+  members: readonly MemberEvidence[],
+  end: number,
+  formatScope: (members: readonly MemberEvidence[]) => string,
+): LogSummaryRow {
+  const { pattern } = row;
+  const inPod = members.find(
+    ({ exits, history }) => exits.at(-1)?.kind === pattern && history.containerRestarts !== undefined,
+  );
+  if (inPod !== undefined) return withKubelet(row, inPod, formatScope([inPod]));
+  const [looping] = members.toSorted((a, b) => (b.lastBurst?.to ?? 0) - (a.lastBurst?.to ?? 0));
+  if (pattern === startPattern && looping?.lastBurst !== undefined) {
+    const { count, from, to } = looping.lastBurst;
+    const description = `etcd started ${count} times within ${formatDuration((to - from) / 1000)}${formatScope([looping])}`;
+    const name = isNearLogEnd(to, end) ? description : `${description}, until ${formatDayTime(to)}`;
+    return { ...row, severity: 'warning', isRecent: isNearLogEnd(to, end), isLasting: true, description, name };
+  }
+  const counter = Math.max(0, ...members.map(({ restartCounter = 0 }) => restartCounter));
+  if (pattern !== restartedKind || counter + 1 < minBurstStarts) return row;
+  const description = `systemd's restart counter is at ${counter}${formatScope(members.filter((member) => member.restartCounter === counter))}`;
+  return { ...row, severity: 'warning', description, name: description };
+}
+
+const largeAdvice = `These requests were probably slow because of their size. ${listAdvice} To find the client, run etcdoc diagnose clients.`;
+
+/** An unreachable peer is how quorum is lost rather than why, and the row of the lost quorum names the peers. */
+function putQuorumFirst(rows: readonly LogSummaryRow[]): LogSummaryRow[] {
+  const index = rows.findIndex(({ pattern }) => pattern === noLeaderPattern);
+  const target = rows.findIndex(({ pattern }) => pattern.id === 'peer-lost' || pattern === noLeaderPattern);
+  const row = rows[index];
+  if (row === undefined) return [...rows];
+  const explainedBy = row.explainedBy?.id === 'peer-lost' ? undefined : row.explainedBy;
+  return rows.toSpliced(index, 1).toSpliced(target, 0, { ...row, explainedBy });
+}
+
+/** A message in a longer text can be an example, or long past. */
+function withQuote(row: LogSummaryRow, { file, isExcerpt }: NonNullable<LineStats['quoted']>): LogSummaryRow {
+  const { pattern, example } = row;
+  const problem = pattern.describe?.(getMessageWithError(example), example) ?? row.name;
+  const name = isExcerpt ? row.name : `possibly ${row.name}`;
+  const description = `${isExcerpt ? problem : name} (quoted in ${basename(file)}: ${formatExitLine(example)})`;
+  const severity = isExcerpt && pattern.severity === 'critical' && !pattern.isTransient ? 'critical' : 'warning';
+  return { ...row, severity, name, description, isLasting: true };
+}
+
+/** The exit of a program that manages etcd is a current problem until that program has started successfully. */
+function withRecovery(row: LogSummaryRow, exits: NonNullable<LineStats['exits']>): LogSummaryRow {
+  const { hasRecovered, restartCounter, line } = exits;
+  const isCounted = restartCounter !== undefined && !line.fields.counter;
+  const counter = isCounted ? `; systemd's restart counter is at ${restartCounter}` : '';
+  if (hasRecovered)
+    return { ...row, severity: 'warning', isLasting: true, description: `${row.description}, but started again later` };
+  const isRecent = row.isRecent || row.severity === 'critical';
+  return { ...row, isRecent, isLasting: true, description: row.description + counter };
 }
 
 /** Adds the kubelet's part to the row of a container's last exit. Its log files cover only the last two runs. */
@@ -103,13 +167,11 @@ const maxExcerptLines = 20;
 function decideSeverity(pattern: LogKind, stats: LineStats, lines: number): Severity {
   const { count, first = 0, last = 0, example, exits } = stats;
   if (pattern === unfinishedStartKind) return last - first >= stuckStartMs ? 'critical' : 'warning';
-  if (exits?.line.program !== undefined) return isTool(exits.line.program) ? 'warning' : 'critical';
+  if (exits?.line.program !== undefined) return findClientProgram(exits.line.program)?.isTool ? 'warning' : 'critical';
   if (count >= (pattern.minCount ?? 1)) return pattern.severity;
   const isFailure = !pattern.isFallback || example.fields.error !== undefined || failureWords.test(example.message);
   return pattern.severity === 'critical' || (lines <= maxExcerptLines && isFailure) ? 'warning' : 'info';
 }
-
-const isTool = (program: string): boolean => program === 'etcdctl' || program === 'etcdutl';
 
 function describeRow(pattern: LogKind, stats: LineStats, scope: string): Pick<LogSummaryRow, 'description' | 'name'> {
   const { count, example, exits, longestSeconds } = stats;
@@ -120,13 +182,14 @@ function describeRow(pattern: LogKind, stats: LineStats, scope: string): Pick<Lo
   const times = formatOccurrences(count) + scope;
   if (pattern === unfinishedStartKind)
     return { name, description: `etcd did not finish starting${scope} (last line: ${formatExitLine(example)})` };
+  if (pattern === overlappingStopsKind) return { name, description: example.message };
   if (exits !== undefined) {
     const reason = formatExitLine(exits.line);
     if (pattern === exitKinds.failed) return { name, description: `${name} ${times} (last line: ${reason})` };
     const exited = `${exits.line.program ?? 'etcd'} exited`;
     const counted = `${exited} ${formatOccurrences(exits.count)}${scope}`;
     const explained = `${counted} (${formatLastReason(exits)})`;
-    if (pattern === fatalPattern || pattern === clientExitPattern)
+    if (pattern === fatalPattern || pattern === clientExitPattern || pattern === managerFailedKind)
       return { name: `${exited} (${reason})`, description: explained };
     return { name: `${name} (${exited})`, description: `${statement ?? name}: ${subject ? counted : explained}` };
   }
@@ -154,7 +217,7 @@ const maxNames = 5;
 /** Recent problems keep their severity, and older ones are at most warnings. An incomplete read is never ok. */
 export function assessLog(
   rows: readonly LogSummaryRow[],
-  { read, members }: LogEvidence,
+  { read, members, restarts }: LogEvidence,
   down: readonly MemberEvidence[],
 ): Pick<Conclusion, 'verdict' | 'summary'> {
   const level = decideLevel(rows, down);
@@ -172,7 +235,8 @@ export function assessLog(
     first?.description,
     others.length > 0 && `also: ${listNames(others)}`,
     down.length > 0 &&
-      `the log ends with etcd ${down.every(isStopped) ? 'stopped' : 'down'}${members.length > 1 ? formatMembers(down) : ''}`,
+      `the log ends with etcd ${down.every(isStopped) ? 'stopped' : 'down'}${members.length > 1 ? formatMembers(down) : ''}${describeStop(down)}`,
+    isQuiet && restarts.length > 0 && describeRestarts(restarts),
     earlier.length > 0 && `earlier: ${listNames(earlier)}`,
     !isQuiet && missing,
   ];
@@ -187,7 +251,7 @@ const isStopped = ({ finalExit }: MemberEvidence): boolean => finalExit?.kind ==
 
 function decideLevel(rows: readonly LogSummaryRow[], down: readonly MemberEvidence[]): Level {
   if (!down.every(isStopped) || rows.some((row) => row.severity === 'critical' && row.isRecent)) return 'critical';
-  const isWarning = ({ severity, isRecent, pattern }: LogSummaryRow) =>
-    severity === 'critical' || (severity === 'warning' && (isRecent || pattern === startPattern));
+  const isWarning = ({ severity, isRecent, isLasting }: LogSummaryRow) =>
+    severity === 'critical' || (severity === 'warning' && (isRecent || isLasting === true));
   return down.length > 0 || rows.some(isWarning) ? 'warning' : 'ok';
 }

@@ -22,18 +22,36 @@ import type { LogMember, LogWriter } from './members.ts';
 import { createClientLineReader } from './parse/client-lines.ts';
 import type { OtherEntry } from './parse/log-entry.ts';
 import type { LogKind } from './patterns/log-pattern.ts';
+import { forcedClusterPattern, startPattern } from './patterns/server.ts';
+import { createQuoteLog } from './quotes.ts';
+import type { RaftState } from './raft-state.ts';
 import { type LogReadOptions, type LogReadResult, readOtherLog, readServerLog, resolveLocalSince } from './read.ts';
+import { type CleanRestart, createPlannedTest, overlappingStopsKind, reviewRestarts } from './restarts.ts';
 
 /** Combines etcd's log with what systemd, the container runtime, the kernel and etcd's clients report. */
 export type LogEvidence = {
   /** Totals over all members and clients. */
   readonly kinds: ReadonlyMap<LogKind, LineStats>;
   readonly members: readonly MemberEvidence[];
+  readonly writers: readonly WriterEvidence[];
+  /** The restarts that the logs of all members show to be harmless. */
+  readonly restarts: readonly CleanRestart[];
   readonly apiServer: ApiServerSummary;
   readonly read: LogReadResult;
 };
 
 export type MemberEvidence = Pick<LogMember, 'label' | 'id'> & MemberLogSummary;
+
+/** The lines of a member in one pod, host or file. Times are in epoch ms, or 0 without timestamps. */
+export type WriterEvidence = Readonly<LogWriter> & {
+  readonly label: string;
+  readonly from: number;
+  readonly to: number;
+  readonly startedAt: number | undefined;
+  /** Whether it started with --force-new-cluster. */
+  readonly isForced: boolean;
+  readonly raft: RaftState;
+};
 
 export const slowApiServerKind: LogKind = {
   id: 'api-server-slow',
@@ -50,12 +68,14 @@ export async function* readLogEvidence(options: LogReadOptions): AsyncGenerator<
   const resolveKind = createKindResolver();
   const clientLog = createClientLog(createKindResolver());
   const apiServerLog = createApiServerLog(options);
+  const quoteLog = createQuoteLog();
   let order = 0;
   const serverLog = yield* readServerLog(options, {
     onLine: (line, writer, log) => tallyLine(getTally(writer), line, { log, order: ++order }, resolveKind),
     onEvent: (event, at, writer, log) => tallyEvent(getTally(writer), event, at, { log, order: ++order }),
     onTrace: apiServerLog.addLine,
     ...(options.log.tail === undefined && { onClientLine: clientLog.addLine }),
+    ...(options.log.files !== undefined && { onOtherLine: quoteLog.addLine }),
   });
   if (serverLog === undefined) return undefined;
   const listenTo = (program: string) => {
@@ -79,17 +99,40 @@ export async function* readLogEvidence(options: LogReadOptions): AsyncGenerator<
   const apiServer = yield* apiServerLog.finish(listenTo('kube-apiserver'));
   if (options.signal.aborted) return undefined;
   const bootedAt = options.log.files === undefined ? findBootTime(options.location) : undefined;
-  const members = serverLog.members.map(({ label, id, writers }) => {
-    const parts = [...writers.flatMap((writer) => tallies.get(writer) ?? []), hostTally];
-    const summary = summarizeTallies(parts, findServingTime(writers, tallies));
+  const logs = serverLog.members.map((member) => ({
+    ...member,
+    parts: [...member.writers.flatMap((writer) => tallies.get(writer) ?? []), hostTally],
+  }));
+  const { planned, overlap } = reviewRestarts(serverLog.isInterleaved ? [] : logs);
+  const members = logs.map(({ label, id, writers, parts }) => {
+    const summary = summarizeTallies(parts, findServingTime(writers, tallies), createPlannedTest(planned));
     return { label, id, ...summary, history: { ...summary.history, bootedAt } };
   });
-  const kinds = new Map<LogKind, LineStats>();
-  for (const counted of [...members.map((member) => member.kinds), clientLog.finish(serverLog)])
+  const kinds = new Map<LogKind, LineStats>(overlap && [[overlappingStopsKind, overlap]]);
+  const clientKinds = clientLog.finish(serverLog, Math.max(0, ...members.map(({ servingAt }) => servingAt)));
+  for (const counted of [...members.map((member) => member.kinds), clientKinds])
     for (const [kind, stats] of counted) addLineStats(kinds, kind, stats);
   for (const slow of apiServer.slow)
     addLineStats(kinds, slowApiServerKind, { ...slow, example: toLogLine(formatApiRequest(slow), slow.last) });
-  return { kinds, members, apiServer, read: { ...serverLog, notes } };
+  const quotes = quoteLog
+    .finish(serverLog.etcdLogs, serverLog.lines + kinds.size === 0)
+    .filter(({ kind }) => !kinds.has(kind));
+  for (const { kind, stats } of quotes) addLineStats(kinds, kind, stats);
+  const etcdLogs = [...new Set([...serverLog.etcdLogs, ...quotes.flatMap(({ stats }) => stats.quoted?.file ?? [])])];
+  const writers = serverLog.members.flatMap((member) => listWriters(member, tallies));
+  return { kinds, members, writers, restarts: planned, apiServer, read: { ...serverLog, etcdLogs, notes } };
+}
+
+function listWriters({ label, writers }: LogMember, tallies: ReadonlyMap<LogWriter, MemberTally>): WriterEvidence[] {
+  const hasOneOrigin = writers.every(({ origin }) => origin === writers[0]?.origin);
+  return writers.flatMap((writer) => {
+    const tally = tallies.get(writer);
+    if (tally === undefined || !writer.hasLines) return [];
+    const { kinds, raft, firstAt = 0, newest } = tally;
+    const times = { from: firstAt, to: newest?.at ?? 0, startedAt: kinds.get(startPattern)?.last };
+    const isForced = kinds.has(forcedClusterPattern);
+    return [{ ...writer, ...times, label: hasOneOrigin ? label : writer.origin, isForced, raft }];
+  });
 }
 
 /** A node in a container, as with kind, boots when its first process starts. */

@@ -9,7 +9,7 @@ import type { LogKind } from './patterns/log-pattern.ts';
 
 /** One source's report of an exit of etcd's process. */
 export type ExitReport = {
-  readonly source: 'etcd' | 'systemd' | 'the container runtime' | 'the kernel';
+  readonly source: 'etcd' | 'systemd' | 'the container runtime' | 'the kernel' | 'Talos' | 'k0s' | 'etcd-manager';
   /** An exit has at most one report per role, so a repeated role belongs to the next exit. */
   readonly role: 'warned' | 'logged' | 'printed' | 'cause' | 'exit' | 'result' | 'status' | 'kill';
   /** Epoch ms. */
@@ -20,6 +20,8 @@ export type ExitReport = {
   readonly text: string;
   /** The fatal line, if etcd logged one. */
   readonly line?: LogLine | undefined;
+  /** The signal that etcd logged, such as `SIGTERM`. */
+  readonly signal?: string | undefined;
   /** The line that etcd logged before this report. */
   readonly lastLine?: LogLine | undefined;
   /** The name of the log, and the report's position in reading order. */
@@ -272,13 +274,19 @@ function parseOomKill(line: string, at: number | undefined): ServiceEvent | unde
 
 const stopSignal = /^received signal; shutting down|^(?:pkg\/)?osutil: received \w+ signal, shutting down/;
 /** etcd logs these as warnings, but exits afterwards. */
-const fatalWarning = /^(?:failed to verify flags|failed to start etcd|server error$|etcdmain: error verifying flags)/;
+const fatalWarning =
+  /^(?:failed to verify flags|failed to start(?: etcd|$)|failed to bootstrap; |server error$|etcdmain: error verifying flags|(?:etcdmain: )?--initial-cluster (?:must include|has ))/;
+
+/** Go's names for the signals that etcd handles. */
+const signalNames: Readonly<Record<string, string>> = { terminated: 'SIGTERM', interrupt: 'SIGINT' };
 
 /** Returns a report if this etcd line announces an exit. */
 export function toExitReport(line: LogLine, kind: LogKind | undefined): ExitReport | undefined {
   const { at, level, message } = line;
-  if (stopSignal.test(message))
-    return { source: 'etcd', role: 'logged', at, kind: stopped, text: 'received a signal to stop' };
+  if (stopSignal.test(message)) {
+    const signal = signalNames[/terminated|interrupt/.exec(line.fields.signal ?? message)?.[0] ?? ''];
+    return { source: 'etcd', role: 'logged', at, kind: stopped, text: 'received a signal to stop', signal };
+  }
   if (level !== 'fatal' && !fatalWarning.test(message)) return undefined;
   const role = level !== 'fatal' ? 'warned' : /^(?:panic|fatal error): /.test(message) ? 'printed' : 'logged';
   const copy = structuredClone(line);

@@ -21,7 +21,7 @@ export const getPeerId = ({ message, fields }: LogLine): string | undefined =>
 
 /** etcd logs these for any error at startup. "discovery failed" rarely has to do with discovery. */
 const genericExit =
-  /^(?:discovery failed|listener failed|failed to start etcd|failed to verify flags|server error|execute job failed)$/;
+  /^(?:discovery failed|listener failed|failed to start(?: etcd)?|failed to verify flags|server error|execute job failed)$/;
 
 /** Fields that name what an error is about. Others can hold keys or secrets. */
 const subjectField = /(?:^|-)(?:path|dir|file|address|url|flag|variable|version)$/;

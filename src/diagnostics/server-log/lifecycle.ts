@@ -40,7 +40,7 @@ export const startupMs = 120_000;
 /** Some log formats have only whole seconds. */
 const precisionMs = 1000;
 /** After connecting, the prober still reports its last result, and a new member has yet to learn the member list. */
-const settleMs = 6000;
+export const settleMs = 6000;
 const settling = /prober|health check|failed to find (?:local node|remote peer|member)/;
 /** An election can take a few rounds. */
 const electionMs = 10_000;
@@ -48,8 +48,12 @@ const connectionError = /rafthttp|dial|conn|stream|EOF|timeout|timed out|deadlin
 /** A rolling restart moves the leader at most this often within `startupMs`. */
 const maxTransfers = 3;
 
+export const isConnectionError = (line: LogLine): boolean => connectionError.test(getMessageWithError(line));
+
+export type RoutineTest = (kind: LogKind, line: LogLine) => boolean;
+
 /** Tests whether a transient message belongs to a shutdown, a leadership transfer or a successful start. */
-export function createRoutineTest(milestones: readonly Milestone[]): (kind: LogKind, line: LogLine) => boolean {
+export function createRoutineTest(milestones: readonly Milestone[]): RoutineTest {
   const byType = Map.groupBy(milestones, ({ type }) => type);
   const list = (type: Milestone['type'], from: number, to: number): readonly Milestone[] =>
     byType.get(type)?.filter(({ at }) => at >= from && at <= to) ?? [];
@@ -78,7 +82,7 @@ export function createRoutineTest(milestones: readonly Milestone[]): (kind: LogK
   return ({ id }, line) => {
     const { at } = line;
     if (at === undefined) return id === 'no-leader' && byType.has('elected');
-    if (id === 'other-error' && !connectionError.test(getMessageWithError(line))) return false;
+    if (id === 'other-error' && !isConnectionError(line)) return false;
     if (list('stop', at - maxShutdownMs, at).some((stop) => !has('start', stop.at, at))) return true;
     if (id === 'no-leader' && (has('elected', at, at + electionMs) || has('stop', at, at + electionMs))) return true;
     if (id === 'lost-leader') return isTransfer(at);

@@ -13,8 +13,22 @@ export type LineStats = {
   readonly longestSeconds?: number | undefined;
   /** The line with the longest duration, or else the newest. */
   readonly example: LogLine;
-  /** How many of the lines were exits, and the reason for the last one. `isMixed` is set if reasons differ. */
-  readonly exits?: { readonly count: number; readonly line: LogLine; readonly isMixed?: boolean } | undefined;
+  readonly exits?: ExitStats | undefined;
+  /** How many of the lines were about a large response, and the largest one. */
+  readonly large?: { readonly count: number; readonly bytes: number; readonly line: LogLine } | undefined;
+  /** Set if the message was not part of a log line. `isExcerpt` is set if the file has little else. */
+  readonly quoted?: { readonly file: string; readonly isExcerpt: boolean } | undefined;
+};
+
+/** How many of the lines were exits, and the reason for the last one. */
+type ExitStats = {
+  readonly count: number;
+  readonly line: LogLine;
+  /** Set if the reasons differ. */
+  readonly isMixed?: boolean | undefined;
+  /** For a program that manages etcd: whether it started successfully after its last exit, and systemd's counter. */
+  readonly hasRecovered?: boolean | undefined;
+  readonly restartCounter?: number | undefined;
 };
 
 /** Returns the row that a line belongs to. */
@@ -57,6 +71,8 @@ export function mergeLineStats(current: LineStats | undefined, added: LineStats)
     longestSeconds: isLonger ? added.longestSeconds : current.longestSeconds,
     example: isLonger || isNewer ? added.example : current.example,
     exits: mergeExits(current.exits, added.exits),
+    large: mergeLarge(current.large, added.large),
+    quoted: added.quoted?.isExcerpt ? added.quoted : (current.quoted ?? added.quoted),
   };
 }
 
@@ -68,7 +84,15 @@ const extendSeries = ({ since }: LineStats, earlier: LineStats): number | undefi
 function mergeExits(a: LineStats['exits'], b: LineStats['exits']): LineStats['exits'] {
   if (a === undefined || b === undefined) return a ?? b;
   const isMixed = a.isMixed || b.isMixed || getMessageWithError(a.line) !== getMessageWithError(b.line);
-  return { isMixed, count: a.count + b.count, line: (b.line.at ?? 0) >= (a.line.at ?? 0) ? b.line : a.line };
+  // One host's recovery does not end the problem of another.
+  const isSecond = a.hasRecovered === b.hasRecovered ? (b.line.at ?? 0) >= (a.line.at ?? 0) : b.hasRecovered !== true;
+  return { ...(isSecond ? b : a), isMixed, count: a.count + b.count };
+}
+
+function mergeLarge(a: LineStats['large'], b: LineStats['large']): LineStats['large'] {
+  if (a === undefined || b === undefined) return a ?? b;
+  const { bytes, line } = b.bytes > a.bytes ? b : a;
+  return { count: a.count + b.count, bytes, line };
 }
 
 const minDefined = (a: number | undefined, b: number | undefined) =>

@@ -10,17 +10,20 @@ import {
   type ServiceEvent,
   toExitReport,
 } from './exits.ts';
-import { createRoutineTest, type Milestone, toMilestone } from './lifecycle.ts';
+import { createRoutineTest, type Milestone, type RoutineTest, toMilestone } from './lifecycle.ts';
 import { addLineStats, type KindResolver, type LineStats, toLineStats, toLogLine } from './line-stats.ts';
 import type { LogLine } from './parse/log-entry.ts';
-import { clientFailures, type LogKind } from './patterns/log-pattern.ts';
+import { clientFailures, type LogKind, type LogPattern } from './patterns/log-pattern.ts';
 import { extractLoggedSeconds, matchLogPattern } from './patterns/match-pattern.ts';
 import { startPattern } from './patterns/server.ts';
+import { createRaftState, mergeRaftStates, type RaftState, trackElection, trackPeer } from './raft-state.ts';
 import { findProbeEvidence, isFailedCheck, listRuns } from './runs.ts';
+import { readLargeResponse } from './slow-requests.ts';
 
 /** Accumulates one member's lines while the log is read. */
 export type MemberTally = {
   readonly kinds: Map<LogKind, LineStats>;
+  readonly raft: RaftState;
   reports: ExitReport[];
   starts: number[];
   milestones: Milestone[];
@@ -29,12 +32,15 @@ export type MemberTally = {
   /** Transient messages, which are counted once the milestones around them are known. */
   pending: { readonly kind: LogKind; readonly line: LogLine }[];
   lastStart?: Position | undefined;
-  /** The member's newest line, and the one that was read last. */
+  /** The time of its oldest line. */
+  firstAt?: number | undefined;
+  /** The member's newest line, and the one that was read last. Hints that follow an error are skipped for that. */
   newest?: LogLine | undefined;
   previous?: LogLine | undefined;
   /** When it last logged that it was serving, and last handled a request or a compaction. */
   servingAt?: number | undefined;
   activeAt?: number | undefined;
+  compactedAt?: number | undefined;
   /** The highest value that systemd logged. */
   restartCounter?: number | undefined;
 };
@@ -43,6 +49,10 @@ export type MemberLogSummary = Pick<MemberTally, 'restartCounter'> & {
   readonly kinds: ReadonlyMap<LogKind, LineStats>;
   /** The time of its last line. */
   readonly lastAt: number;
+  /** When it last began to serve clients, and last applied a compaction; 0 if unknown. */
+  readonly servingAt: number;
+  readonly compactedAt: number;
+  readonly raft: RaftState;
   /** The most recent exits, oldest first. */
   readonly exits: readonly ServerExit[];
   readonly history: LoggedRuns;
@@ -94,6 +104,7 @@ const suppressedKind: LogKind = {
 
 export const createMemberTally = (): MemberTally => ({
   kinds: new Map(),
+  raft: createRaftState(),
   reports: [],
   starts: [],
   milestones: [],
@@ -113,14 +124,23 @@ export function tallyLine(tally: MemberTally, line: LogLine, place: Place, resol
   trackLastLine(tally, line);
   const milestone = toMilestone(line);
   if (milestone !== undefined) addMilestone(tally, milestone);
+  if (line.level !== 'warning') trackElection(tally.raft, line);
+  if (milestone?.type === 'peerActive') trackPeer(tally.raft, line, 'connectedAt');
   if (pattern === undefined) return;
+  if (pattern.id === 'peer-lost') trackPeer(tally.raft, line, 'lostAt');
   if (at !== undefined && isFailedCheck(line)) addFailedCheck(tally, at);
   if (pattern === startPattern) addStart(tally, { at, ...place });
-  if (!pattern.isTransient) addLineStats(tally.kinds, pattern, toLineStats(line, extractLoggedSeconds(pattern, line)));
+  if (!pattern.isTransient) addLineStats(tally.kinds, pattern, measureLine(pattern, line));
   else if (tally.pending.push({ kind: resolveKind(pattern, line), line }) >= maxPending) {
     const oldest = tally.pending.sort((a, b) => (a.line.at ?? 0) - (b.line.at ?? 0)).splice(0, maxPending / 2);
     countPending(tally.kinds, oldest, tally.milestones);
   }
+}
+
+function measureLine(pattern: LogPattern, line: LogLine): LineStats {
+  const stats = toLineStats(line, extractLoggedSeconds(pattern, line));
+  const bytes = pattern.id === 'slow-apply' || pattern.id === 'slow-request' ? readLargeResponse(line) : undefined;
+  return bytes === undefined ? stats : { ...stats, large: { count: 1, bytes, line } };
 }
 
 export function tallyEvent(tally: MemberTally, event: ServiceEvent, at: number | undefined, place: Place): void {
@@ -147,12 +167,20 @@ export function addExitReport(tally: MemberTally, report: ExitReport): void {
 }
 
 /** Merges the tallies of one member's files. `servingAt` is when it last finished a start. */
-export function summarizeTallies(parts: readonly MemberTally[], servingAt: number): MemberLogSummary {
+export function summarizeTallies(
+  parts: readonly MemberTally[],
+  servingAt: number,
+  isPlanned: RoutineTest,
+): MemberLogSummary {
   const kinds = new Map<LogKind, LineStats>();
   const milestones = parts.flatMap((part) => part.milestones);
   for (const part of parts) {
     for (const [kind, stats] of part.kinds) addLineStats(kinds, kind, stats);
-    countPending(kinds, part.pending, milestones);
+    countPending(
+      kinds,
+      part.pending.filter(({ kind, line }) => !isPlanned(kind, line)),
+      milestones,
+    );
   }
   const exits = groupExitReports(parts.flatMap(({ reports }) => reports));
   for (const exit of exits) countExit(kinds, exit);
@@ -183,6 +211,9 @@ export function summarizeTallies(parts: readonly MemberTally[], servingAt: numbe
         parts.flatMap(({ failedChecks }) => failedChecks),
       ),
     lastAt: Math.max(0, ...parts.map(({ newest }) => newest?.at ?? 0)),
+    servingAt,
+    compactedAt: Math.max(0, ...parts.map(({ compactedAt = 0 }) => compactedAt)),
+    raft: mergeRaftStates(parts.map(({ raft }) => raft)),
     exits: exits.slice(-maxExits),
     lastBurst: findLastBurst(starts),
     finalExit,
@@ -204,15 +235,23 @@ function findUnfinishedStart(parts: readonly MemberTally[], startedAt: number, l
   return line && { ...toLineStats(line), first: startedAt };
 }
 
+/** etcd follows some errors with advice, which is not the reason for its exit. */
+const hint =
+  /^(?:etcdmain: )?(?:forgot to |if you want |[Pp]lease |But etcd |or use |do not reuse |check data dir |When listening on |the data-dir used by )/;
+
 function trackLastLine(tally: MemberTally, line: LogLine): void {
-  const { at = 0 } = line;
+  const { at = 0, message } = line;
+  if (at >= (tally.newest?.at ?? 0)) tally.newest = line;
+  if (at > 0 && at < (tally.firstAt ?? Number.POSITIVE_INFINITY)) tally.firstAt = at;
+  if (at > (tally.activeAt ?? 0) && activity.test(message)) {
+    tally.activeAt = at;
+    if (line.level === 'info') tally.compactedAt = at;
+  } else if (hint.test(message)) return;
   const report = tally.reports.at(-1);
   // In a reversed log, the last line before an exit is read after it.
   if (report !== undefined && report.lastLine === undefined && at <= (report.at ?? 0))
     tally.reports[tally.reports.length - 1] = withLastLine(report, line);
   tally.previous = line;
-  if (at >= (tally.newest?.at ?? 0)) tally.newest = line;
-  if (at > (tally.activeAt ?? 0) && activity.test(line.message)) tally.activeAt = at;
 }
 
 function withLastLine(report: ExitReport, line: LogLine | undefined): ExitReport {

@@ -7,7 +7,9 @@ export type LogWriter = {
   readonly origin: string;
   name?: string | undefined;
   id?: string | undefined;
+  /** The latest cluster ID, and when it was logged. */
   clusterId?: string | undefined;
+  clusterAt?: number | undefined;
   /** False if only systemd or the kernel wrote lines. */
   hasLines?: boolean | undefined;
 };
@@ -58,13 +60,20 @@ export function createMemberTracker() {
       const name = message === 'starting an etcd server' ? fields.name : undefined;
       const rejectedId = line.level === 'fatal' ? bootstrapped.exec(fields.error ?? message)?.[1] : undefined;
       const writer = identify(identify(previous, 'name', name), 'id', readMemberId(line) ?? id ?? rejectedId);
-      writer.clusterId = fields['cluster-id'] ?? clusterId ?? writer.clusterId;
+      setCluster(writer, fields['cluster-id'] ?? clusterId, line.at);
       writer.hasLines = true;
       return writer;
     },
     members: (): readonly LogMember[] => groupWriters(writers),
     isMixed: (): boolean => [...switches.values()].some((count) => count > maxSwitches),
   };
+}
+
+/** A starting member logs 0 until it has read its WAL. */
+function setCluster(writer: LogWriter, clusterId: string | undefined, at = 0): void {
+  if (clusterId === undefined || clusterId === '0' || at < (writer.clusterAt ?? 0)) return;
+  writer.clusterId = clusterId;
+  writer.clusterAt = at;
 }
 
 /** A few messages log the ID as a decimal number, which JSON parsing rounds. */

@@ -69,6 +69,7 @@ const outages = ['no-leader', 'not-published'];
 function canCause(cause: RankedRow, effect: RankedRow): boolean {
   const { explains } = cause.pattern;
   if (explains === undefined || !(effect.pattern.isFallback || explains.includes(effect.pattern.id))) return false;
+  if (isAgainstJoinOrder(cause, effect)) return false;
   const isOutage = outages.includes(effect.pattern.id);
   if (isOutage && cause.example.message.endsWith('on client endpoint')) return false;
   const { first, last, longestSeconds = 0 } = cause;
@@ -79,6 +80,19 @@ function canCause(cause: RankedRow, effect: RankedRow): boolean {
     (effect.last ?? first) >= first - longestSeconds * 1000 - effectDelayMs &&
     (effect.first ?? last) <= last + effectDelayMs
   );
+}
+
+/**
+ * A server that cannot reach the others fails to join. If it was rejected, or cannot reach only its own etcd, which
+ * starts after the join, the failed join is the cause instead.
+ */
+function isAgainstJoinOrder(cause: RankedRow, effect: RankedRow): boolean {
+  const join = [cause, effect].find(({ pattern }) => pattern.id === 'join-failed');
+  const network = [cause, effect].find(({ pattern }) => pattern.id === 'client-unreachable');
+  if (join === undefined || network === undefined) return false;
+  const isLocal = /(?:127\.0\.0\.1|\[::1\]|localhost):\d+: (?:connect|read)/.test(network.example.message);
+  const isRejected = /duplicate node name|already exists|too many learner/.test(join.example.message);
+  return cause !== (isLocal || isRejected ? join : network);
 }
 
 /** Whether the worst or latest line of `effect` coincides with the first, worst or last line of the cause. */

@@ -13,9 +13,11 @@ import {
 } from './find-logs.ts';
 import { type FileOpener, type FoundLogs, type LogSource, readLogSources, type SourcesRead } from './log-source.ts';
 import { createMemberTracker, getFileOrigin, type LogMember, type LogWriter, toLogMember } from './members.ts';
-import { type ClientProgram, createClientLineReader, isKnownClient } from './parse/client-lines.ts';
+import { createClientLineReader } from './parse/client-lines.ts';
+import { type ClientProgram, isKnownClient } from './parse/client-programs.ts';
 import type { LogLine, OtherEntry, ServerLogEntry, UnparsedReason } from './parse/log-entry.ts';
 import { canBeApiTrace } from './parse/programs.ts';
+import { parseSupervisorEvent, withSupervisorTime } from './supervisors.ts';
 
 /** Lines that look like etcd's but failed to parse for one reason, with the position of the first. */
 type UnparsedLines = {
@@ -68,6 +70,8 @@ export type ServerLogListener = {
   readonly onTrace: (line: OtherLine) => void;
   /** Receives what other programs say about etcd. `origin` is their pod, host or file. */
   readonly onClientLine?: (line: LogLine, origin: string) => void;
+  /** Receives every line that is not etcd's, in case it quotes a message. */
+  readonly onOtherLine?: (entry: OtherEntry, log: string) => void;
 };
 
 /** The start of the window for local logs, in epoch ms. */
@@ -86,20 +90,16 @@ type LocatedEntry = {
 
 /** Reads the specified files, or else the local log (by default the last day). Returns undefined if canceled. */
 export async function* readServerLog(
-  { location, log, signal, openFiles, found }: LogReadOptions,
+  options: LogReadOptions,
   listener: ServerLogListener,
 ): AsyncGenerator<Progress, LogReadResult | undefined> {
+  const { location, log, signal } = options;
   const { files, since: requested } = log;
   const locations = files === undefined ? getLogLocations(location) : [];
   const units = locations.flatMap((source) => ('unit' in source ? source.unit : []));
   let since =
     files === undefined || (requested && 'at' in requested) ? resolveLocalSince(log) : Number.NEGATIVE_INFINITY;
-  const findLocal = () => findServerLog(locations, location, since, log.tail);
-  const {
-    sources,
-    gaps = [],
-    limitNote,
-  } = files === undefined ? await runBlockingReads(findLocal) : (found ?? expandLogPaths(files, openFiles));
+  const { sources, gaps = [], limitNote } = await findSources(options, since);
   const isMixed = sources.length > 1 || sources[0]?.isMixed === true;
   const tally = createTally(listener, units);
   const [withLines, unconfirmed] = [new Set<string>(), new Set<string>()];
@@ -117,12 +117,13 @@ export async function* readServerLog(
       let previousAt: number | undefined;
       const readClientLine = createClientLineReader(archivePath ?? name, (program) => programs.add(program));
       const select = (entry: ServerLogEntry): LocatedEntry['entry'] | undefined => {
-        if (entry.kind !== 'other' || canBeApiTrace(entry.text) || parseServiceEvent(entry, units)) return entry;
+        if (entry.kind !== 'other' || canBeApiTrace(entry.text) || parseEvent(entry, units)) return entry;
+        if ((entry.at ?? since) >= since) listener.onOtherLine?.(entry, name);
         const line = listener.onClientLine && readClientLine(entry);
         return line && { kind: 'client', line };
       };
       const forward = (input: ServerLogEntry) => {
-        const entry = select(input);
+        const entry = select(withSupervisorTime(input));
         previousAt = getEntryTime(entry ?? input) ?? previousAt;
         lastAt = Math.max(lastAt, previousAt ?? 0);
         if (entry === undefined) return;
@@ -166,6 +167,14 @@ export async function* readServerLog(
   };
 }
 
+async function findSources({ location, log, openFiles, found }: LogReadOptions, since: number): Promise<FoundLogs> {
+  if (log.files !== undefined) return found ?? expandLogPaths(log.files, openFiles);
+  return await runBlockingReads(() => findServerLog(getLogLocations(location), location, since, log.tail));
+}
+
+const parseEvent = (line: OtherLine, units: readonly string[]): ServiceEvent | undefined =>
+  parseSupervisorEvent(line) ?? parseServiceEvent(line, units);
+
 const getEntryTime = (entry: LocatedEntry['entry']) => ('line' in entry ? entry.line.at : entry.at);
 
 const keepFinite = (at: number) => (Number.isFinite(at) ? at : undefined);
@@ -176,7 +185,7 @@ function createTally(listener: ServerLogListener, units: readonly string[]) {
   const unread = new Map<UnparsedReason, UnparsedLines>();
   let [lines, truncated, dropped, from, to] = [0, 0, 0, Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
   const addOther = (entry: OtherLine, log: string, origin: string, at: number | undefined) => {
-    const event = parseServiceEvent({ ...entry, at }, units);
+    const event = parseEvent({ ...entry, at }, units);
     if (event?.type === 'dropped') dropped += event.count;
     if (event === undefined) listener.onTrace(entry);
     else listener.onEvent?.(event, at, getWriter(origin), log);

@@ -2,6 +2,8 @@ import { parseKeyScope } from '../../collector/etcd-files/keys.ts';
 import { shorten } from '../../text/shorten.ts';
 import { getOrCreate, incrementCount } from '../../util/collections.ts';
 import { parseDuration } from '../../util/duration.ts';
+import { formatBytes, formatInteger } from '../../util/format.ts';
+import type { LineStats } from './line-stats.ts';
 import type { LogLine } from './parse/log-entry.ts';
 
 /** A slow request from etcd's server log. */
@@ -49,6 +51,24 @@ export function parseSlowRequest(line: LogLine): LoggedRequest | undefined {
   const request = parseRequestStats(line);
   // At debug level, etcd logs every request.
   return line.level === 'debug' && request.seconds < slowSeconds ? undefined : request;
+}
+
+export const listAdvice = 'Paginate large lists, or replace them with a watch.';
+
+/** The size of the response to a slow request, if it is 1 MB or more. This is much cheaper than parsing the request. */
+export function readLargeResponse({ fields, message }: LogLine): number | undefined {
+  const size =
+    fields['response size'] ?? /range_response_count:\d+ size:(\d{7,15})/.exec(fields.response ?? message)?.[1];
+  return size !== undefined && size.length >= 7 ? Number(size) || undefined : undefined;
+}
+
+/** Names the largest response, unless such responses are too rare to explain the slow requests. */
+export function describeLargeResponses({ count, large, example }: LineStats): string | undefined {
+  if (large === undefined || (large.count < count / 2 && readLargeResponse(example) === undefined)) return undefined;
+  const { resource = 'no key', key, count: keys = 0 } = parseSlowRequest(large.line) ?? {};
+  const share = large.count === count ? 'large responses' : `${formatInteger(large.count)} with large responses`;
+  const range = keys > 1 ? `${formatInteger(keys)} keys from ${key}` : key;
+  return `${share}, up to ${formatBytes(large.bytes)} for ${resource}${key === undefined ? '' : ` (${range})`}`;
 }
 
 /** Since 3.5, etcd logs the total time for serving a request. */

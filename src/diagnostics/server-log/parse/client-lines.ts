@@ -1,75 +1,27 @@
 import { shorten } from '../../../text/shorten.ts';
+import {
+  type ClientProgram,
+  clientConnected,
+  clientPrograms,
+  findClientProgram,
+  isKnownClient,
+  unknownClient,
+} from './client-programs.ts';
 import { parseLevel } from './formats.ts';
 import { parseLeadingObject, parseStringLiteral } from './json-text.ts';
 import { copyString } from './line-meta.ts';
 import type { LogLine, OtherEntry } from './log-entry.ts';
+import { isProse } from './prose.ts';
 import { findTimestamp } from './timestamp.ts';
-
-/** A program that runs or uses etcd. */
-export type ClientProgram = {
-  readonly name: string;
-  /** Matches the name of its process, container or log file. */
-  readonly label?: RegExp | undefined;
-  /** Matches lines that only this program logs. */
-  readonly signature: RegExp;
-  /** Where etcd's own log is. */
-  readonly etcdLog: string;
-};
-
-const podLog = 'in /var/log/pods/kube-system_etcd-*/etcd/';
-const serviceLog = 'on the etcd hosts: journalctl -u etcd, or the log of its container';
-
-/** The first match wins. K3s comes before the API server, which it embeds. */
-const clientPrograms: readonly ClientProgram[] = [
-  {
-    name: 'RKE2',
-    label: /^rke2(?:-server)?(?:$|\.)/,
-    signature: /Starting rke2|\/v1-rke2\/|Pod for etcd/,
-    etcdLog: `${podLog} on a server node`,
-  },
-  {
-    name: 'K3s',
-    label: /^k3s(?:-server)?(?:$|\.)|^k3d-.*-server-\d/,
-    signature: /Starting k3s|\/v1-k3s\//,
-    etcdLog: 'part of the log of a server with embedded etcd: journalctl -u k3s',
-  },
-  {
-    name: 'K3s or RKE2',
-    signature:
-      /Managed etcd cluster|Connected to etcd v|Defragmenting etcd database|data store connection|test etcd connection|starting kubernetes: |learner management|-k3s\d\/|etcd cluster join failed/i,
-    etcdLog: `in journalctl -u k3s on K3s, and ${podLog} on RKE2`,
-  },
-  {
-    name: 'the API server',
-    label: /kube-apiserver(?!-operator)/,
-    signature:
-      /apiserver received an error|external host was not specified|storage (?:factory|backend)|admission controller\(s\)| (?:cacher|storage_decorator)\.go:\d|^Trace\[\d/,
-    etcdLog: `${podLog} on a control-plane node, or in journalctl -u etcd on an external etcd host`,
-  },
-  {
-    name: 'Patroni',
-    label: /patroni|spilo/,
-    signature: /list of machines|waiting on etcd|new etcd server|Lock owner: |\bDCS\b|\bpatroni[./]|Request to server /,
-    etcdLog: serviceLog,
-  },
-  { name: 'etcdctl', signature: /\bETCDCTL_[A-Z]|\/etcdctl\/|failed to commit proposal/, etcdLog: serviceLog },
-  { name: 'etcdutl', signature: /\betcdutl\//, etcdLog: serviceLog },
-];
-
-export const unknownClient: ClientProgram = { name: 'an etcd client', signature: /^/, etcdLog: serviceLog };
-
-/** A client logs this once it has connected, so its earlier errors were part of a normal start. */
-export const clientConnected =
-  /data store connection OK|ETCD server is now running|Connection to etcd is ready|(?:k3s|rke2) is up and running|Serving securely on \S{0,45}443/;
 
 const etcdPort = /:(?:[123]?2379|400[12])\b/;
 const aboutEtcd =
   /etcdserver: |etcd-client|retry_interceptor|\betcd(?:-readiness)? (?:check )?failed|storage (?:factory|backend)|client: etcd /;
 const mentionsEtcd = /(?<![\w/.-])etcd(?![/.-])|data store|tombstone file|\bDCS\b|:2379\b/i;
 const canBeRelevant =
-  /etcd|2379|:400[12]|data store|tombstone|DCS|storage |fata|^F\d|^Error|election lost|command failed|retry_int|up and running|securely/i;
+  /etcd|2379|:400[12]|data store|tombstone|DCS|storage |fata|^F\d|^Error|election lost|command failed|retry_int|up and running|securely|execution phase|MICROSHIFT READY|initialized successfully|has joined the|Finished building/i;
 /** These log command lines and unit names. */
-const ignoredPrograms = ['systemd', 'kernel', 'sudo', 'CRON'];
+const ignoredPrograms = new Set<string | undefined>(['systemd', 'kernel', 'sudo', 'CRON']);
 /** A program reveals itself early, and a bundle has many logs of other programs. */
 const maxUnidentifiedLines = 500;
 
@@ -83,30 +35,71 @@ export function createClientLineReader(path: string, onProgram: (program: Client
   );
   let [lines, hasMentionedEtcd] = [0, false];
   const joinGrpcError = createGrpcErrorJoiner();
-  const identify = (text: string, label: string | undefined): string => {
-    if (label === undefined) author ??= findBySignature(text);
-    const program = label === undefined ? author : (findByLabel(label) ?? findBySignature(text));
-    if (program !== undefined) onProgram(program);
+  const identify = (text: string, label: string | undefined, isLogLine: boolean): string => {
+    if (label === undefined) author ??= findBySignature(text, isLogLine);
+    const program = label === undefined ? author : (findByLabel(label) ?? findBySignature(text, isLogLine));
+    if (program !== undefined && (isLogLine || program.isTool)) onProgram(program);
     return program?.name ?? label ?? unknownClient.name;
   };
-  return (entry: OtherEntry): LogLine | undefined => {
+  const readLine = (entry: OtherEntry): LogLine | undefined => {
     const text = joinGrpcError(entry.text.slice(0, 4000));
-    const isRelevant = canBeRelevant.test(text) && !ignoredPrograms.includes(entry.program ?? '');
+    const isRelevant = canBeRelevant.test(text) && !isIgnoredProgram(entry.program);
     lines += 1;
     if (!isRelevant && lines > maxUnidentifiedLines) return undefined;
-    const program = identify(text, entry.program);
-    const line = isRelevant ? parseClientLine(text) : undefined;
+    const isLogLine = !isPlainLine(text) || (isStamped(entry) && !isProse(text));
+    const program = identify(text, entry.program, isLogLine);
+    if (!isRelevant) return undefined;
+    const line = parseLastWords(text) ?? parseProgramLine(text, program, isLogLine);
     if (line === undefined) return undefined;
-    const isOutcome = line.level === 'fatal' && isRelatedExit(text, program, hasMentionedEtcd);
-    if (!isOutcome && !isAboutEtcd(text, program)) return undefined;
+    const name = line.program ?? program;
+    const isOutcome = line.level === 'fatal' && isRelatedExit(text, name, hasMentionedEtcd);
+    if (!isOutcome && !isAboutEtcd(text, name)) return undefined;
     hasMentionedEtcd = true;
-    return { ...line, at: line.at ?? entry.at, program };
+    return { ...line, at: line.at ?? entry.at, program: name };
   };
+  return (entry: OtherEntry): LogLine | undefined => parseUnitLine(entry) ?? readLine(entry);
 }
 
-/** The errors of any other program could be about another etcd. */
-export const isKnownClient = (program: string | undefined): boolean =>
-  clientPrograms.some(({ name }) => name === program);
+export const isIgnoredProgram = (program: string | undefined): boolean => ignoredPrograms.has(program);
+
+/** Whether the text has no log format. Metrics, tables, YAML and prose can contain the words of any error. */
+export const isPlainLine = (text: string): boolean => !logFormat.test(text);
+
+const isStamped = ({ at, program, text }: OtherEntry): boolean =>
+  (at ?? program) !== undefined || /^\W?\d{4}[-/]\d\d[-/]\d\d.\d\d:\d\d:\d\d/.test(text);
+
+const exitOnly = clientPrograms.filter(({ lastWords, isTool }) => lastWords !== undefined && isTool);
+
+/** A tool's last line identifies it, whatever else the file has. */
+function parseLastWords(text: string): LogLine | undefined {
+  const tool = exitOnly.find(({ lastWords }) => lastWords?.test(text));
+  return tool && { ...toFatalLine(text, tool), program: tool.name };
+}
+
+function parseProgramLine(text: string, name: string, isLogLine: boolean): LogLine | undefined {
+  const program = findClientProgram(name);
+  if (isLogLine && program?.lastWords?.test(text)) return toFatalLine(text, program);
+  return isLogLine || (program?.managesEtcd && clientConnected.test(text)) ? parseClientLine(text) : undefined;
+}
+
+const toFatalLine = (text: string, { lastWords = /^/ }: ClientProgram): LogLine => ({
+  level: 'fatal',
+  message: simplifyClientMessage(text.replace(lastWords, '')),
+  fields: {},
+});
+
+/** etcd is the main process of the other managers' units, so `parseServiceEvent` reads those. */
+const managerUnit =
+  /^(?:(?<unit>rke2-server|microshift)\.service: (?:Scheduled restart job, )?(?<failure>Main process exited, code=\w+, status=(?!0\b|15\b).{1,30}|Failed with result '.{1,30}'|restart counter is at (?<counter>\d{1,9}))|(?<action>Stopping|Starting) (?:rke2-server\.service|Rancher Kubernetes Engine v2 \(server\)))/;
+
+/** `fields.systemd` is `failure`, `Stopping` or `Starting`. */
+function parseUnitLine({ text, at, program = 'systemd' }: OtherEntry): LogLine | undefined {
+  const groups = program === 'systemd' ? managerUnit.exec(text)?.groups : undefined;
+  if (groups === undefined) return undefined;
+  const { unit = 'rke2', failure = '', counter = '', action = 'failure' } = groups;
+  const fields = { systemd: action, counter };
+  return { at, level: 'info', message: copyString(failure), fields, program: findByLabel(unit)?.name };
+}
 
 function isAboutEtcd(text: string, program: string): boolean {
   if (aboutEtcd.test(text) || clientConnected.test(text)) return true;
@@ -116,9 +109,10 @@ function isAboutEtcd(text: string, program: string): boolean {
   return isKnownClient(program) || program === unknownClient.name ? mentionsEtcd.test(text) : etcdPort.test(text);
 }
 
-/** Any exit of K3s also ends its embedded etcd. */
-const isRelatedExit = (text: string, program: string, hasMentionedEtcd: boolean): boolean =>
-  program === 'K3s' || ((hasMentionedEtcd || isKnownClient(program)) && /deadline exceeded|election lost/.test(text));
+function isRelatedExit(text: string, program: string, hasMentionedEtcd: boolean): boolean {
+  if (findClientProgram(program)?.managesEtcd) return true;
+  return (hasMentionedEtcd || isKnownClient(program)) && /deadline exceeded|election lost/.test(text);
+}
 
 /** Some gRPC releases spread the address over several lines. This moves it to the last one, which has the error. */
 function createGrpcErrorJoiner(): (text: string) => string {
@@ -128,14 +122,15 @@ function createGrpcErrorJoiner(): (text: string) => string {
     address = found ?? address;
     const end = text.indexOf('}. Err: ');
     if (end < 0) return found === undefined && !text.includes('"ServerName": ') ? text : '';
-    return text.includes('addrConn')
+    return text.includes('addrConn') || address === ''
       ? text
       : `WARNING: grpc: addrConn.createTransport failed to connect to {${address} ${text.slice(end)}`;
   };
 }
 
 const findByLabel = (name: string) => clientPrograms.find(({ label }) => label?.test(name));
-const findBySignature = (text: string) => clientPrograms.find(({ signature }) => signature.test(text));
+const findBySignature = (text: string, isLogLine: boolean) =>
+  clientPrograms.find(({ signature, isTool }) => (isLogLine || isTool) && signature.test(text));
 
 const klog = /^([IWEF])\d{4} [\d:.]{8,20} +\d+ \S+\] /;
 /** Each regex captures the level and ends where the message starts. */
@@ -150,6 +145,11 @@ const formats = [
   /^[\d :.-]{19,30} ([CEWNI]) \| /,
 ];
 
+/** Those formats, except for the bare error of a command. Also JSON with a message, and an API server's trace. */
+const logFormat = new RegExp(
+  `^(?!Error: )(?:${formats.map(({ source }) => source.slice(1)).join('|')}|\\{.*"msg" ?:|Trace\\[\\d)`,
+);
+
 function parseClientLine(text: string): LogLine | undefined {
   if (text.startsWith('{')) return parseJsonLine(text);
   const [head = '', levelName = 'info'] = formats.map((format) => format.exec(text)).find(Boolean) ?? [];
@@ -158,7 +158,7 @@ function parseClientLine(text: string): LogLine | undefined {
   const level = /^"(?:command failed|leaderelection lost)"/.test(rest) ? 'fatal' : parseLevel(levelName);
   // A command line can contain any word, and secrets.
   if (level === 'debug' || /^\s|^Running |^FLAG: /.test(message)) return undefined;
-  return { level, message: simplify(message), fields: {} };
+  return { level, message: simplifyClientMessage(message), fields: {} };
 }
 
 function unquote(text: string): string {
@@ -174,7 +174,7 @@ function parseJsonLine(text: string): LogLine | undefined {
   return {
     at: time?.offsetMs === undefined ? undefined : time.clockMs - time.offsetMs,
     level: parseLevel(typeof level === 'string' ? level : 'info'),
-    message: simplify(parts.join(': ')),
+    message: simplifyClientMessage(parts.join(': ')),
     fields: {},
   };
 }
@@ -184,5 +184,13 @@ const grpcWrappers =
   /\[core\] ?|\[Channel #[^\]]{1,40}\] ?|grpc: addrConn\.createTransport |rpc error: code = \w+ desc = |(?:latest balancer|last connection|connection) error: (?:desc = )?|transport: /g;
 const grpcAddress = /\{ {0,9}(?:"?Addr"?: ")?([^\s"]{1,300})[ "].{0,500}?\}\. Err ?: ?/;
 
-const simplify = (message: string): string =>
-  copyString(shorten(message.replace(grpcAddress, '$1: ').replace(grpcWrappers, '').trim()));
+export const simplifyClientMessage = (message: string): string =>
+  copyString(
+    shorten(
+      message
+        .replace(grpcAddress, '$1: ')
+        .replace(/^\}\. Err: /, '')
+        .replace(grpcWrappers, '')
+        .trim(),
+    ),
+  );

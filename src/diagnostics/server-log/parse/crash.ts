@@ -37,7 +37,7 @@ const traceMarkers = [
   /\s|#011|$/,
   /goroutine \d+ |created by |runtime stack:|runtime: |unexpected fault address|panic during panic|exit status \d|PC=0x/,
   /[\w./@%-]{1,200}(?:\.\(\*?[\w.[\]]{1,99}\)[\w.-]{1,99})?\(.{0,300}\)$|\S{1,300}\.(?:go|s):\d+(?: |$)|\w{1,6} +0x[\da-f]+$/,
-  /[Uu]sage\b|[A-Z][\w ()-]{1,60}:$|--?[a-z]|etcd (?:\[flags\]|--|gateway$|grpc-proxy$)|CAUTIOUS|\[[\w.]{1,12} blob data\]/,
+  /[Uu]sage\b|[A-Z][\w ()-]{1,60}:$|--?[a-z](?![\w-]{0,60} (?:must|is|has|cannot|requires) )|etcd (?:\[flags\]|--|gateway$|grpc-proxy$)|CAUTIOUS|\[[\w.]{1,12} blob data\]/,
 ];
 const traceLine = new RegExp(`^(?:${traceMarkers.map(({ source }) => source).join('|')})`);
 

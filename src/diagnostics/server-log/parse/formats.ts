@@ -149,7 +149,7 @@ function collectFields(object: LogObject): Record<string, string> {
 }
 
 const etcdLike =
-  /^\[[\w.]{1,12} blob data\]$|\blevel(?:&quot;|[\\"'\u201c\u201d]){1,9} ?(?::|=>)|\d\d:\d\d\.\d{6}\s{1,9}[CEWNID]\b|^\{\\{0,9}"l(?:e(?:v(?:el?)?)?)?\W{0,4}$/;
+  /^\[[\w.]{1,12} blob data\]$|(?<![\w-])level(?:&quot;|[\\"'\u201c\u201d]){1,9} ?(?::|=>)|\d\d:\d\d\.\d{6}\s{1,9}[CEWNID]\b|^\{\\{0,9}"l(?:e(?:v(?:el?)?)?)?\W{0,4}$/;
 
 /** Detects a line that matches no format but might still be etcd's. */
 export function detectUnparsedLine(text: string, meta: LineMeta): ParsedLogLine | undefined {

@@ -1,6 +1,6 @@
 import type { LogLine } from '../parse/log-entry.ts';
 import { failureWords } from './fallbacks.ts';
-import { clientFailures, joinRegexes, type LogPattern, peerLoss } from './log-pattern.ts';
+import { clientExits, clientFailures, joinRegexes, type LogKind, type LogPattern, peerLoss } from './log-pattern.ts';
 import { logPatterns } from './server.ts';
 
 /** A client logs these errors in the same words as etcd. */
@@ -20,6 +20,14 @@ export const clientExitPattern: LogPattern = {
   regex: /^/,
   severity: 'critical',
   advice: "The error is this program's, not etcd's. Fix it, and run etcdoc check to see whether etcd is healthy.",
+};
+
+export const managerFailedKind: LogKind = {
+  id: 'manager-failed',
+  title: 'service failed',
+  severity: 'critical',
+  advice:
+    'The program that manages etcd exited, and the log has no fatal line from it. Look at its last lines before that, and at the kernel log for an OOM kill.',
 };
 
 /** What K3s, RKE2, the API server, Patroni and other clients log about etcd. The first match wins. */
@@ -88,7 +96,7 @@ const clientPatterns: readonly LogPattern[] = [
     title: 'TLS handshake failed',
     regex: /x509: |\btls: |SSLError|HTTP response to HTTPS client/,
     severity: 'warning',
-    explains: clientFailures,
+    explains: ['join-failed', ...clientFailures],
     advice:
       'Check the CA, certificate and URL scheme that the client uses. For details, run etcdoc check with the same endpoint and files.',
   },
@@ -107,7 +115,7 @@ const clientPatterns: readonly LogPattern[] = [
       /connection (?:refused|reset)|no route to host|network is unreachable|dial tcp .{1,99} timeout|ConnectTimeout/i,
     severity: 'warning',
     isTransient: true,
-    explains: ['client-timeout', 'client-exit', 'lease-lost'],
+    explains: ['join-failed', 'client-timeout', ...clientExits],
     advice: 'Check that etcd is running and listens on that address, and that no firewall blocks it.',
   },
   {
@@ -117,7 +125,7 @@ const clientPatterns: readonly LogPattern[] = [
     severity: 'warning',
     isTransient: true,
     minCount: 3,
-    explains: ['client-exit', 'lease-lost'],
+    explains: clientExits,
     advice: 'etcd was slow, had no leader or was not running. To find out which, run etcdoc check on its host.',
   },
 ];
@@ -139,9 +147,12 @@ const harmless = joinRegexes(
   /can only promote a learner member|(?:127\.0\.0\.1|\[::1\]):(?:644[34]|9345)\b(?!.*etcdserver: )/,
 );
 
+export const matchKnownClientPattern = (text: string): LogPattern | undefined =>
+  clientPatterns.find(({ regex }) => regex.test(text));
+
 /** K3s and Patroni log many failures at level info, so the words count as well as the level. */
 export function matchClientPattern(text: string, level: LogLine['level']): LogPattern | undefined {
-  const pattern = clientPatterns.find(({ regex }) => regex.test(text));
+  const pattern = matchKnownClientPattern(text);
   if (level === 'fatal') return pattern ?? logPatterns.find(({ regex }) => regex.test(text)) ?? clientExitPattern;
   if (harmless.test(text)) return undefined;
   return pattern ?? (level !== 'info' || failureWords.test(text) ? otherClientErrorPattern : undefined);

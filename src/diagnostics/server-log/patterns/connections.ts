@@ -9,7 +9,7 @@ const expiredPattern: LogPattern = {
   title: 'certificate expired',
   regex: new RegExp(expiry),
   severity: 'critical',
-  explains: ['peer-tls', 'no-leader', ...noService],
+  explains: ['peer-tls', 'no-leader', 'join-failed', ...noService],
   describe: describeExpiry,
   variants: [
     {
@@ -27,7 +27,7 @@ const unresolvedNamePattern: LogPattern = {
   regex: /\blookup [\w.-]{1,253}(?: on \S{1,99})?: |failed (?:to resolve|resolving) (?:URL )?host/i,
   severity: 'warning',
   isTransient: true,
-  explains: peerLoss,
+  explains: ['join-failed', ...peerLoss],
   describe: (text) => /(?:lookup|resolv\w+ host) ([\w.-]{1,253})/.exec(text)?.[1]?.concat(' does not resolve'),
   advice:
     "Fix the DNS record or the name in the URL. In Kubernetes, a member's name resolves only while its pod exists, and its headless Service needs publishNotReadyAddresses.",

@@ -39,8 +39,9 @@ export type LogPattern = {
 /** The kind of a result row, which need not come from a log message. */
 export type LogKind = Omit<LogPattern, 'regex'>;
 
-// Values for `explains`, which must not form a cycle.
-export const clientFailures = ['client-unreachable', 'client-timeout', 'client-exit', 'lease-lost'];
+// Values for `explains`, which must not form a cycle that `canCause` does not break.
+export const clientExits = ['client-exit', 'manager-failed', 'lease-lost'];
+export const clientFailures = ['client-unreachable', 'client-timeout', ...clientExits];
 export const slowRequests = ['slow-read-index', 'slow-apply', 'slow-request', 'api-server-slow', ...clientFailures];
 export const failedStart = ['unfinished-start', 'service-timeout', ...clientFailures];
 export const noService = ['not-published', 'slow-read-index', ...failedStart];

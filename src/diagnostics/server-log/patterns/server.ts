@@ -28,6 +28,49 @@ export const startPattern: LogPattern = {
     'Each line is one start of the process. For an unplanned start, the preceding lines show why etcd exited. If they show nothing, it was killed: by the OOM killer (dmesg | grep -i oom) or after a failed probe.',
 };
 
+export const lostLeaderPattern: LogPattern = {
+  id: 'lost-leader',
+  isMeasured: true,
+  isTransient: true,
+  title: 'leader lost',
+  regex: /lost leader \w+ at term/i,
+  severity: 'warning',
+  advice:
+    'The leader stepped down, or sent no heartbeat within the election timeout. Writes through this member wait until it has a leader again. If the others kept their leader, check the network, and that --heartbeat-interval and --election-timeout match on all members.',
+};
+
+export const noLeaderPattern: LogPattern = {
+  id: 'no-leader',
+  isMeasured: true,
+  title: 'election without a winner',
+  regex: /is starting a new election at term/,
+  severity: 'critical',
+  minCount: 3,
+  isTransient: true,
+  explains: [...noService, ...slowRequests],
+  advice:
+    'The member asked for votes and got no majority, so it cannot serve requests. Check that the other members are running and that their peer ports are reachable: etcdoc diagnose network.',
+};
+
+export const lostQuorumPattern: LogPattern = {
+  id: 'lost-quorum',
+  isMeasured: true,
+  explains: ['lost-leader', ...noService, ...slowRequests],
+  title: 'leader without quorum',
+  regex: /stepped down to follower since quorum is not active/i,
+  severity: 'warning',
+  advice:
+    'The leader heard from too few voters within the election timeout. Writes stop until a new leader is elected.',
+};
+
+export const forcedClusterPattern: LogPattern = {
+  id: 'forced-new-cluster',
+  title: 'started with --force-new-cluster',
+  regex: /forcing restart (?:of )?member/,
+  severity: 'warning',
+  advice: 'This start removed all other members. Remove the flag after one start, or the next start will do so again.',
+};
+
 /** The first match wins, so more specific patterns come first. */
 export const logPatterns: readonly LogPattern[] = [
   {
@@ -222,38 +265,9 @@ export const logPatterns: readonly LogPattern[] = [
     duration: { fields: ['clock-drift', 'rtt'], text: /too high \[([^\s\]]+)/, minSeconds: 1 },
     advice: 'The clocks of two members differ by more than a second. Run chronyc tracking on both hosts.',
   },
-  {
-    id: 'lost-leader',
-    isMeasured: true,
-    isTransient: true,
-    title: 'leader lost',
-    regex: /lost leader \w+ at term/i,
-    severity: 'warning',
-    advice:
-      'The leader stepped down, or sent no heartbeat within the election timeout. Writes through this member wait until it has a leader again. If the others kept their leader, check the network, and that --heartbeat-interval and --election-timeout match on all members.',
-  },
-  {
-    id: 'no-leader',
-    isMeasured: true,
-    title: 'election without a winner',
-    regex: /is starting a new election at term/,
-    severity: 'critical',
-    minCount: 3,
-    isTransient: true,
-    explains: [...noService, ...slowRequests],
-    advice:
-      'The member asked for votes and got no majority, so it cannot serve requests. Check that the other members are running and that their peer ports are reachable: etcdoc diagnose network.',
-  },
-  {
-    id: 'lost-quorum',
-    isMeasured: true,
-    explains: ['lost-leader', ...noService, ...slowRequests],
-    title: 'leader without quorum',
-    regex: /stepped down to follower since quorum is not active/i,
-    severity: 'warning',
-    advice:
-      'The leader heard from too few voters within the election timeout. Writes stop until a new leader is elected.',
-  },
+  lostLeaderPattern,
+  noLeaderPattern,
+  lostQuorumPattern,
   ...connectionPatterns,
   {
     id: 'not-published',
@@ -266,14 +280,7 @@ export const logPatterns: readonly LogPattern[] = [
     advice:
       'The member could not publish itself to the cluster in time, and serves no clients until it does. Either there was no leader, or its messages do not reach the leader. See the rows about peers and certificates.',
   },
-  {
-    id: 'forced-new-cluster',
-    title: 'started with --force-new-cluster',
-    regex: /forcing restart (?:of )?member/,
-    severity: 'warning',
-    advice:
-      'This start removed all other members. Remove the flag after one start, or the next start will do so again.',
-  },
+  forcedClusterPattern,
   {
     id: 'snapshot',
     title: 'snapshot transfer',

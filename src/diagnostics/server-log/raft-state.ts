@@ -1,0 +1,80 @@
+import { getOrCreate } from '../../util/collections.ts';
+import { getMessageWithError, getPeerId } from './format-line.ts';
+import { copyString } from './parse/line-meta.ts';
+import type { LogLine } from './parse/log-entry.ts';
+
+/**
+ * The latest that a member logged about elections and its peers. Times are in epoch ms, or 0 in a log without
+ * timestamps. They decide what is latest, because lines come in any order.
+ */
+export type RaftState = {
+  leader?: { readonly at: number; readonly id: string; readonly term: number } | undefined;
+  /** The last election that this member won, if the time is etcd's own and has a zone. */
+  victory?: { readonly at: number; readonly term: number } | undefined;
+  /** Its last request for votes. `logTerm` is the term of its last entry. */
+  campaign?: { readonly at: number; readonly term: number; readonly logTerm: number; readonly line: LogLine };
+  readonly peers: Map<string, PeerState>;
+};
+
+type PeerEvent = 'connectedAt' | 'lostAt' | 'askedAt' | 'answeredAt';
+export type PeerState = { [event in PeerEvent]?: number } & { host?: string };
+
+/** IDs are untrusted input, so their number is capped. */
+const maxPeers = 50;
+
+export const createRaftState = (): RaftState => ({ peers: new Map() });
+
+const raftMessage =
+  /(?:elected leader|changed leader from \w+ to) (?<leader>\w{1,16}) at|(?<won>became leader) at|\[logterm: (?<logTerm>\d+), index: \d+\] sent Msg(?<pre>Pre)?Vote request to (?<asked>\w{1,16}) at|received Msg(?:Pre)?VoteResp (?:rejection )?from (?<answered>\w{1,16}) at/;
+
+export function trackElection(state: RaftState, line: LogLine): void {
+  const { message, at = 0 } = line;
+  const index = message.indexOf(' at term ');
+  if (index < 0) return;
+  const { leader, won, logTerm, pre, asked, answered } = raftMessage.exec(message)?.groups ?? {};
+  const term = Number.parseInt(message.slice(index + ' at term '.length), 10);
+  if (Number.isNaN(term)) return;
+  if (leader !== undefined && isLater({ at, term }, state.leader)) state.leader = { at, id: leader, term };
+  if (won !== undefined && line.fields.caller !== undefined && isLater({ at, term }, state.victory))
+    state.victory = { at, term };
+  if (answered !== undefined) notePeer(state, answered, 'answeredAt', at);
+  if (asked === undefined) return;
+  notePeer(state, asked, 'askedAt', at);
+  // A pre-vote does not raise the term.
+  if (pre === undefined && isLater({ at, term }, state.campaign))
+    state.campaign = { at, term, logTerm: Number(logTerm), line };
+}
+
+export function trackPeer(state: RaftState, line: LogLine, event: 'connectedAt' | 'lostAt'): void {
+  const id = getPeerId(line);
+  const peer = id === undefined ? undefined : notePeer(state, id, event, line.at ?? 0);
+  if (peer === undefined || peer.host !== undefined || event !== 'lostAt') return;
+  const host = /dial tcp (\S{1,260}?:\d+): /.exec(getMessageWithError(line))?.[1];
+  if (host !== undefined) peer.host = copyString(host);
+}
+
+export function mergeRaftStates(states: readonly RaftState[]): RaftState {
+  const merged = createRaftState();
+  for (const { leader, victory, campaign, peers } of states) {
+    if (leader && isLater(leader, merged.leader)) merged.leader = leader;
+    if (victory && isLater(victory, merged.victory)) merged.victory = victory;
+    if (campaign && isLater(campaign, merged.campaign)) merged.campaign = campaign;
+    for (const [id, { host, ...times }] of peers)
+      for (const [event, at] of Object.entries(times)) {
+        const peer = notePeer(merged, id, event as PeerEvent, at);
+        if (peer !== undefined && host !== undefined) peer.host = host;
+      }
+  }
+  return merged;
+}
+
+type Moment = { readonly at: number; readonly term: number };
+
+const isLater = (a: Moment, b: Moment | undefined): boolean => b === undefined || (a.at - b.at || a.term - b.term) >= 0;
+
+function notePeer({ peers }: RaftState, id: string, event: PeerEvent, at: number): PeerState | undefined {
+  if (peers.size >= maxPeers && !peers.has(id)) return undefined;
+  const peer = getOrCreate(peers, id, (): PeerState => ({}));
+  peer[event] = Math.max(peer[event] ?? 0, at);
+  return peer;
+}
