@@ -37,7 +37,7 @@ describe('systemd output', () => {
     expect(summary).toMatch(new RegExp(`^${title} once; the log ends with etcd down`));
   });
 
-  test.each(['etcd-backup', 'etcdoc', 'docker', 'backup-etcd', 'rke2-server'])(
+  test.each(['etcd-backup', 'etcdoc', 'docker', 'backup-etcd', 'rke2-agent'])(
     'for %s is not attributed to etcd',
     async (name) => {
       const log = etcd(0) + unit(9, [...failed, 'Scheduled restart job, restart counter is at 9.'], name);

@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { alarmsNotChecked } from '../../src/diagnostics/logs.ts';
 import { at, diagnosed, quiet, said, slow, start } from './named-log.ts';
 
 const fixtures = join(import.meta.dirname, '../fixtures/log-verdicts');
@@ -136,14 +137,18 @@ describe('a start, a stop or an election', () => {
       stop + warn(61, 'peer became inactive', peer),
       /^warning the log ends with etcd stopped$/,
     ],
-    ['without a winner', campaigns, /^critical election without a winner 3 times/],
-    ['with a late winner', campaigns + said(100, 'raft.node: 1 elected leader 2'), /^critical election without/],
+    ['without a winner', campaigns, /^critical no quorum since at least .*: 3 elections without a winner$/],
+    [
+      'with a late winner',
+      campaigns + said(100, 'raft.node: 1 elected leader 2 at term 3'),
+      /^critical no quorum for 2s from/,
+    ],
     [
       'that a later stall cannot have caused',
       campaigns + said(50, '1 is starting a new election at term 2') + slow(51),
-      /^critical election without/,
+      /^critical no quorum since/,
     ],
-    ['during a port scan', campaigns + warn(0, 'rejected connection on client endpoint'), /^critical election without/],
+    ['during a port scan', campaigns + warn(0, 'rejected connection on client endpoint'), /^critical no quorum since/],
     ['with a disk error', stop + said(61, 'failed to close WAL', {}, 'error') + start(70), /^warning .*close WAL/],
     ['with a winner', campaigns + elected, /^ok/],
     ['after a timeout', said(3, '1 became pre-candidate at term 2') + lost, /^warning leader lost/],
@@ -156,7 +161,7 @@ describe('a start, a stop or an election', () => {
   });
 
   test('is not explained if it is routine', async () => {
-    expect((await diagnosed(start(0) + elected)).notes).toEqual([expect.stringMatching(/^Read: /)]);
+    expect((await diagnosed(start(0) + elected)).notes).toEqual([alarmsNotChecked, expect.stringMatching(/^Read: /)]);
   });
 });
 

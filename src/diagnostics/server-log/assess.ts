@@ -138,6 +138,8 @@ function withRecovery(row: LogSummaryRow, exits: NonNullable<LineStats['exits']>
   const { hasRecovered, restartCounter, line } = exits;
   const isCounted = restartCounter !== undefined && !line.fields.counter;
   const counter = isCounted ? `; systemd's restart counter is at ${restartCounter}` : '';
+  // The other lines of the row can show that the problem goes on.
+  if (hasRecovered && row.count > exits.count) return { ...row, isLasting: true };
   if (hasRecovered)
     return { ...row, severity: 'warning', isLasting: true, description: `${row.description}, but started again later` };
   const isRecent = row.isRecent || row.severity === 'critical';

@@ -1,4 +1,5 @@
 import type { ClusterClaim } from '../../model/files/contradictions.ts';
+import { formatIsoTime } from '../../util/time.ts';
 import type { LogEvidence, WriterEvidence } from './evidence.ts';
 import { mergeRaftStates, type RaftState } from './raft-state.ts';
 
@@ -8,7 +9,9 @@ type LatestRun = Pick<RaftState, 'leader' | 'victory'> & {
   /** Its IDs and names. */
   readonly identities: readonly string[];
   readonly clusterId: string | undefined;
+  /** Its start, or else its first line. */
   readonly from: number;
+  readonly hasStart: boolean;
   readonly to: number;
 };
 
@@ -20,9 +23,9 @@ export function listLogClaims({ writers }: LogEvidence): ClusterClaim[] {
   const latest = runs.filter((run) => !isReplaced(run));
   const claims = latest.map((run): ClusterClaim => {
     const { source, clusterId, leader } = run;
-    const twins = latest.filter((other) => isTwin(run, other));
-    const id =
-      twins.length > 0 ? `${leader?.id} elected at ${new Date(run.victory?.at ?? 0).toISOString()}` : leader?.id;
+    const id = latest.some((other) => isTwin(run, other))
+      ? `${leader?.id} running since ${formatIsoTime(run.from)}`
+      : leader?.id;
     return { source, clusterId, leader: leader && id !== undefined ? { id, term: leader.term } : undefined };
   });
   return claims.filter(({ clusterId, leader }) => (clusterId ?? leader) !== undefined);
@@ -54,12 +57,18 @@ function toLatestRun(writers: readonly WriterEvidence[]): LatestRun {
     leader: isCurrent ? leader : undefined,
     victory: isCurrent && victory?.term === leader?.term ? victory : undefined,
     from,
+    hasStart: startedAt > 0,
     to: Math.max(...writers.map(({ to }) => to)),
   };
 }
 
+/** Two copies of a log without time zones can be read with different offsets. */
+const zoneStepMs = 15 * 60_000;
+
 /** Hosts that start with default flags have the same member ID. One member cannot win the same term twice. */
 function isTwin(a: LatestRun, b: LatestRun): boolean {
   if (a.victory === undefined || b.victory === undefined || a.leader?.id !== b.leader?.id) return false;
-  return a.victory.term === b.victory.term && a.victory.at !== b.victory.at;
+  const isApart = (first: number, second: number) => (first - second) % zoneStepMs !== 0;
+  const hasOtherStart = a.hasStart && b.hasStart && isApart(a.from, b.from);
+  return a.victory.term === b.victory.term && (hasOtherStart || isApart(a.victory.at, b.victory.at));
 }

@@ -31,6 +31,8 @@ type ServiceState = {
   readonly stops: number[];
   readonly starts: number[];
   readyAt?: number | undefined;
+  /** The failure of its unit that was counted last. */
+  failedAt?: number | undefined;
   /** In a log without timestamps, whether an exit was read after the last successful start. */
   isExitLast?: boolean | undefined;
   restartCounter?: number | undefined;
@@ -125,18 +127,32 @@ function isRequestedRestart({ stops, starts, readyAt = 0 }: ServiceState, at: nu
   return readyAt > at && stops.some(isStopping);
 }
 
-/** A client usually starts before etcd is ready. A timeout that etcd itself returned is not part of that. */
+const isDetail = ({ example }: LineStats): boolean => !example.message.startsWith('Main process');
+
+/** systemd reports one failure in up to three lines, and the one with the exit code is the most informative. */
+function isRepeatedFailure(service: ServiceState, stats: LineStats): boolean {
+  const { at = 0 } = stats.example;
+  if (isDetail(stats) && service.failedAt !== undefined && Math.abs(at - service.failedAt) <= sameExitMs) return true;
+  service.failedAt = at;
+  return false;
+}
+
 function countPending({ kinds, pending, connections, services }: ClientTally, count: number): void {
-  for (const [kind, stats] of pending.splice(0, count)) {
-    const { at = 0, message, program, fields } = stats.example;
-    const service = stats.exits && services.get(program);
-    if (service !== undefined && isRequestedRestart(service, at)) continue;
-    // systemd reports one failure in up to three lines, and the first is the most informative.
-    const lastFailure = kind === managerFailedKind ? kinds.get(kind) : undefined;
-    const isRepeat = lastFailure !== undefined && Math.abs(at - (lastFailure.last ?? 0)) <= sameExitMs;
-    if (isRepeat && (fields.counter || message.startsWith('Failed with'))) continue;
-    const isStarting = kind.isTransient && connections.some((time) => time >= at && time <= at + startupMs);
-    if (!isStarting || service !== undefined || message.includes('etcdserver: request timed out'))
-      addLineStats(kinds, kind, stats);
+  const batch = pending
+    .splice(0, count)
+    .sort(([, a], [, b]) => (a.last ?? 0) - (b.last ?? 0) || Number(isDetail(a)) - Number(isDetail(b)));
+  for (const [kind, stats] of batch) {
+    const service = stats.exits && services.get(stats.example.program);
+    if (service === undefined) {
+      if (!isPartOfStart(kind, stats.example, connections)) addLineStats(kinds, kind, stats);
+    } else if (!isRequestedRestart(service, stats.last ?? 0)) {
+      if (kind !== managerFailedKind || !isRepeatedFailure(service, stats)) addLineStats(kinds, kind, stats);
+    }
   }
+}
+
+/** A client usually starts before etcd is ready. A timeout that etcd itself returned is not part of that. */
+function isPartOfStart(kind: LogKind, { at = 0, message }: LogLine, connections: readonly number[]): boolean {
+  if (!kind.isTransient || message.includes('etcdserver: request timed out')) return false;
+  return connections.some((time) => time >= at && time <= at + startupMs);
 }

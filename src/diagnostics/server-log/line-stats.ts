@@ -85,7 +85,8 @@ function mergeExits(a: LineStats['exits'], b: LineStats['exits']): LineStats['ex
   if (a === undefined || b === undefined) return a ?? b;
   const isMixed = a.isMixed || b.isMixed || getMessageWithError(a.line) !== getMessageWithError(b.line);
   // One host's recovery does not end the problem of another.
-  const isSecond = a.hasRecovered === b.hasRecovered ? (b.line.at ?? 0) >= (a.line.at ?? 0) : b.hasRecovered !== true;
+  const rank = ({ hasRecovered }: ExitStats) => [true, undefined, false].indexOf(hasRecovered);
+  const isSecond = (rank(b) - rank(a) || (b.line.at ?? 0) - (a.line.at ?? 0)) >= 0;
   return { ...(isSecond ? b : a), isMixed, count: a.count + b.count };
 }
 

@@ -1,4 +1,4 @@
-import { formatDuration, formatInteger, joinLabels } from '../../util/format.ts';
+import { formatDuration, formatInteger, joinLabels, plural } from '../../util/format.ts';
 import { formatDayTime } from '../../util/time.ts';
 import type { MemberEvidence } from './evidence.ts';
 import { type LineStats, toLineStats } from './line-stats.ts';
@@ -46,7 +46,10 @@ export function describeQuorumLoss(loss: QuorumLoss, scope: string, members: rea
     failedTerms !== undefined &&
       `about ${formatInteger(failedTerms)} elections without a winner (term ${formatInteger(member.raft.campaign?.term ?? 0)})`,
   ].filter((fact) => fact !== false);
-  return { name, description: `${name}: ${facts.join(', and ') || 'its elections have no winner'}` };
+  return {
+    name,
+    description: `${name}: ${facts.join(', and ') || plural(loss.campaigns.count, '# election without a winner', '# elections without a winner')}`,
+  };
 }
 
 function findQuorumLoss(member: MemberEvidence): QuorumLoss | undefined {
@@ -57,13 +60,9 @@ function findQuorumLoss(member: MemberEvidence): QuorumLoss | undefined {
   if (campaigns === undefined) return undefined;
   const { count, last = 0, since: firstCampaign = 0 } = campaigns;
   const electedAt = raft.leader?.at ?? Number.NEGATIVE_INFINITY;
-  const outage = { member, campaigns, failedTerms, since: firstCampaign || undefined };
   const hasRepeated = count >= (noLeaderPattern.minCount ?? 1);
   // A filter can hide the election, but a compaction needs a leader too.
-  if (electedAt >= last || member.compactedAt > last) {
-    const until = electedAt >= last && electedAt - last <= maxDelayMs ? electedAt : last;
-    return hasRepeated ? { ...outage, until, isStartKnown: true, missingPeers: [] } : undefined;
-  }
+  if (electedAt >= last || member.compactedAt > last) return hasRepeated ? toPastLoss(member, campaigns) : undefined;
   const findOnset = (kind: LogKind) => {
     const at = kinds.get(kind)?.last ?? 0;
     return at > Math.max(0, electedAt) && Math.abs(firstCampaign - at) <= maxDelayMs ? at : undefined;
@@ -73,12 +72,21 @@ function findQuorumLoss(member: MemberEvidence): QuorumLoss | undefined {
   const onset = steppedDownAt ?? findOnset(lostLeaderPattern);
   const peers = [...raft.peers].map(([id, peer]) => ({ id, ...peer }));
   return {
-    ...outage,
+    member,
+    campaigns,
+    failedTerms,
     since: (onset ?? Math.max(firstCampaign, electedAt)) || undefined,
     until: undefined,
     isStartKnown: (onset ?? findOnset(startPattern)) !== undefined || firstCampaign - electedAt <= maxDelayMs,
-    missingPeers: peers.filter((peer) => isMissing(peer, last)),
+    missingPeers: peers.filter((peer) => isMissing(peer, last)).toSorted((a, b) => a.id.localeCompare(b.id)),
   };
+}
+
+function toPastLoss(member: MemberEvidence, campaigns: LineStats): QuorumLoss {
+  const { since, last = 0 } = campaigns;
+  const electedAt = member.raft.leader?.at ?? 0;
+  const until = electedAt >= last && electedAt - last <= maxDelayMs ? electedAt : last;
+  return { member, campaigns, since, until, isStartKnown: true, failedTerms: undefined, missingPeers: [] };
 }
 
 function formatPeriod({ since, until, isStartKnown, failedTerms }: QuorumLoss): string {

@@ -44,7 +44,7 @@ const structured = /^(?:[{[+]|[\w./-]{1,99}"? ?[:=] |\w{1,99}(?:\{| [\d.e+-]+$)|
 const machineText = /\b[0-9a-f]{15,16}\b|\b(?:dial|listen) tcp|\b(?:x509|tls|etcdserver): |\d\.\d{3,9}m?s\b/;
 
 /** A ticket is short. Later lines are searched only for decisive messages. */
-const maxTicketLines = 500;
+const maxTicketLines = 200;
 /** Someone picked the lines of a file this short. */
 const maxExcerptLines = 20;
 const maxFiles = 1000;
@@ -80,7 +80,9 @@ export function createQuoteLog() {
         const hasLog = etcdLogs.includes(name);
         const isExcerpt = lines <= maxExcerptLines && !hasProse;
         const isAccepted = ([kind]: readonly [LogKind, LineStats]) =>
-          isAllThereIs ? isExcerpt || mentionsEtcd : hasLog && kind.severity === 'critical' && !kind.isTransient;
+          isAllThereIs
+            ? isExcerpt || (mentionsEtcd && lines <= maxTicketLines)
+            : hasLog && kind.severity === 'critical' && !kind.isTransient;
         const quoted = { file: name, isExcerpt };
         return [...decisive, ...[...possible].filter(isAccepted)].map(([kind, stats]) => ({
           kind,

@@ -9,7 +9,7 @@ import type { LogLine } from './parse/log-entry.ts';
  */
 export type RaftState = {
   leader?: { readonly at: number; readonly id: string; readonly term: number } | undefined;
-  /** The last election that this member won, if the time is etcd's own and has a zone. */
+  /** The last election that this member won, if the time is etcd's own. */
   victory?: { readonly at: number; readonly term: number } | undefined;
   /** Its last request for votes. `logTerm` is the term of its last entry. */
   campaign?: { readonly at: number; readonly term: number; readonly logTerm: number; readonly line: LogLine };
@@ -35,7 +35,7 @@ export function trackElection(state: RaftState, line: LogLine): void {
   const term = Number.parseInt(message.slice(index + ' at term '.length), 10);
   if (Number.isNaN(term)) return;
   if (leader !== undefined && isLater({ at, term }, state.leader)) state.leader = { at, id: leader, term };
-  if (won !== undefined && line.fields.caller !== undefined && isLater({ at, term }, state.victory))
+  if (won !== undefined && line.level !== 'unknown' && isLater({ at, term }, state.victory))
     state.victory = { at, term };
   if (answered !== undefined) notePeer(state, answered, 'answeredAt', at);
   if (asked === undefined) return;

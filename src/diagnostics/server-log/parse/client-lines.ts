@@ -38,7 +38,7 @@ export function createClientLineReader(path: string, onProgram: (program: Client
   const identify = (text: string, label: string | undefined, isLogLine: boolean): string => {
     if (label === undefined) author ??= findBySignature(text, isLogLine);
     const program = label === undefined ? author : (findByLabel(label) ?? findBySignature(text, isLogLine));
-    if (program !== undefined && (isLogLine || program.isTool)) onProgram(program);
+    if (program !== undefined && (isLogLine || text.startsWith('go.etcd.io/'))) onProgram(program);
     return program?.name ?? label ?? unknownClient.name;
   };
   const readLine = (entry: OtherEntry): LogLine | undefined => {
@@ -52,6 +52,7 @@ export function createClientLineReader(path: string, onProgram: (program: Client
     const line = parseLastWords(text) ?? parseProgramLine(text, program, isLogLine);
     if (line === undefined) return undefined;
     const name = line.program ?? program;
+    if (line.program !== undefined) onProgram(findClientProgram(name) ?? unknownClient);
     const isOutcome = line.level === 'fatal' && isRelatedExit(text, name, hasMentionedEtcd);
     if (!isOutcome && !isAboutEtcd(text, name)) return undefined;
     hasMentionedEtcd = true;
