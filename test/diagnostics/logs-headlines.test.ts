@@ -143,6 +143,7 @@ describe('text that is not a log', () => {
       'Our members log this:\n> request cluster ID mismatch (got dfc9373077e01b35 want 3b7efc3170756a6b)',
       'cluster id mismatch',
     ],
+    ['My log says: the member has been permanently removed from the cluster', 'member removed'],
     ['Now I get x509: certificate has expired or is not yet valid', 'certificate expired'],
   ])('counts as a guess if it quotes a decisive message: %s', async (text, title) => {
     for (const input of [`${healthy}\n${text}\n`, `My etcd is broken, and I do not know why.\n${text}\n`]) {

@@ -55,8 +55,8 @@ export const toLogLine = (message: string, at?: number): LogLine => ({ at, level
 export const addLineStats = (kinds: Map<LogKind, LineStats>, kind: LogKind, stats: LineStats): void =>
   void kinds.set(kind, mergeLineStats(kinds.get(kind), stats));
 
-export function toLineStats(line: LogLine, longestSeconds?: number): LineStats {
-  return { count: 1, first: line.at, last: line.at, since: line.at, longestSeconds, example: line };
+export function toLineStats(line: LogLine, longestSeconds?: number, large?: LineStats['large']): LineStats {
+  return { count: 1, first: line.at, last: line.at, since: line.at, longestSeconds, example: line, large };
 }
 
 export function mergeLineStats(current: LineStats | undefined, added: LineStats): LineStats {

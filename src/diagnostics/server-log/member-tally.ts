@@ -138,9 +138,9 @@ export function tallyLine(tally: MemberTally, line: LogLine, place: Place, resol
 }
 
 function measureLine(pattern: LogPattern, line: LogLine): LineStats {
-  const stats = toLineStats(line, extractLoggedSeconds(pattern, line));
   const bytes = pattern.id === 'slow-apply' || pattern.id === 'slow-request' ? readLargeResponse(line) : undefined;
-  return bytes === undefined ? stats : { ...stats, large: { count: 1, bytes, line } };
+  const large = bytes === undefined ? undefined : { count: 1, bytes, line };
+  return toLineStats(line, extractLoggedSeconds(pattern, line), large);
 }
 
 export function tallyEvent(tally: MemberTally, event: ServiceEvent, at: number | undefined, place: Place): void {

@@ -23,7 +23,7 @@ type QuotingFile = {
 const decisiveMessage = new RegExp(
   joinRegexes(
     /mvcc: database space exceeded|etcdserver: (?:no space|corrupt cluster)|alarm (?:NOSPACE|CORRUPT) raised/,
-    /request cluster ID mismatch|cluster ID mismatch(?: \(|, got |: peer\[)|has been permanently removed from the cluster/,
+    /request cluster ID mismatch|cluster ID mismatch(?= \(|, got |: peer\[)|the member has been permanently removed from the cluster/,
     /tocommit\(\d+\) is out of range|member [0-9a-f]{8,16} has already been bootstrapped|found data inconsistency with peers/,
     /walpb: crc mismatch|wal: (?:crc mismatch|max entry size limit exceeded)|freepages: failed to get all reachable pages/,
     /failed to find (?:database snapshot file|\[SNAPSHOT-INDEX\])|member\/(?:wal|snap)\S{0,99}: no space left on device/,
@@ -41,7 +41,8 @@ const example = /\b(?:if you|in case|for example|such as)\b|\be\.g\./i;
 /** JSON, YAML, a metric, or a row of etcdctl that starts with an endpoint. */
 const structured = /^(?:[{[+]|[\w./-]{1,99}"? ?[:=] |\w{1,99}(?:\{| [\d.e+-]+$)|\S{1,300}:\d+[ ,:])/;
 /** What a program writes and a person does not. */
-const machineText = /\b[0-9a-f]{15,16}\b|\b(?:dial|listen) tcp|\b(?:x509|tls|etcdserver): |\d\.\d{3,9}m?s\b/;
+const machineText =
+  /\b[0-9a-f]{15,16}\b|\b(?:dial|listen) tcp|\b(?:x509|tls|etcdserver): |\d\.\d{3,9}s\b|\d\.\d{1,9}ms\b/;
 
 /** A ticket is short. Later lines are searched only for decisive messages. */
 const maxTicketLines = 200;
@@ -111,7 +112,7 @@ function findQuote(text: string, regex: RegExp): string | undefined {
   const isTitle = /^#+ [\W]*(?:Error: )?(?:etcdserver: )?$/.test(before);
   if (example.test(before) || (nonMessage.test(before.trimStart()) && !isTitle)) return undefined;
   const [rest = ''] = text.slice(match.index + match[0].length).split(/[`"\u201d]|\\n|[.;] /, 1);
-  return match[0] + (/^[:,]? ?[([]|^ or is not yet|^[gw]\w+ [0-9a-f]{8}/.test(rest) ? rest : '');
+  return match[0] + (/^[:,]? ?[([]|^(?: or is not yet|, got |: peer\[)/.test(rest) ? rest : '');
 }
 
 function listPossibleMessages(text: string): readonly string[] {

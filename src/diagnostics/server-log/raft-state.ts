@@ -25,7 +25,7 @@ const maxPeers = 50;
 export const createRaftState = (): RaftState => ({ peers: new Map() });
 
 const raftMessage =
-  /(?:elected leader|changed leader from \w+ to) (?<leader>\w{1,16}) at|(?<won>became leader) at|\[logterm: (?<logTerm>\d+), index: \d+\] sent Msg(?<pre>Pre)?Vote request to (?<asked>\w{1,16}) at|received Msg(?:Pre)?VoteResp (?:rejection )?from (?<answered>\w{1,16}) at/;
+  /(?:elected leader|changed leader from \w+ to) (?<leader>\w{1,16}) at|(?<won>became leader) at|\[logterm: (?<logTerm>\d+), index: \d+\] sent (?:Msg(?<pre>Pre)?V|v)ote request to (?<asked>\w{1,16}) at|received (?:Msg(?:Pre)?VoteResp|vote) (?:rejection )?from (?<answered>\w{1,16}) at/;
 
 export function trackElection(state: RaftState, line: LogLine): void {
   const { message, at = 0 } = line;

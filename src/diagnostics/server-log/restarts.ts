@@ -42,9 +42,12 @@ export const overlappingStopsKind: LogKind = {
 /** The clocks of healthy members differ by less than this, and some formats have only whole seconds. */
 const skewMs = 2000;
 
+/** Bounds the work, which is quadratic. A cluster has far fewer members. */
+const maxMembers = 20;
+
 /** One member cannot tell the clean stop of a peer from a crash. The peer's own log can. */
 export function reviewRestarts(logs: readonly MemberLog[]): RestartReview {
-  if (logs.length < 2) return { planned: [], overlap: undefined };
+  if (logs.length < 2 || logs.length > maxMembers) return { planned: [], overlap: undefined };
   const milestones = new Map(logs.map(({ id, parts }) => [id, sortMilestones(parts)]));
   const restarts = logs.flatMap(listCleanRestarts).toSorted((a, b) => a.stoppedAt - b.stoppedAt);
   const listContacts = (id: string, { startedAt, servingAt }: CleanRestart, withinMs = startupMs) => {

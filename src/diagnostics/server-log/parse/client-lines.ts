@@ -18,8 +18,12 @@ const etcdPort = /:(?:[123]?2379|400[12])\b/;
 const aboutEtcd =
   /etcdserver: |etcd-client|retry_interceptor|\betcd(?:-readiness)? (?:check )?failed|storage (?:factory|backend)|client: etcd /;
 const mentionsEtcd = /(?<![\w/.-])etcd(?![/.-])|data store|tombstone file|\bDCS\b|:2379\b/i;
-const canBeRelevant =
-  /etcd|2379|:400[12]|data store|tombstone|DCS|storage |fata|^F\d|^Error|election lost|command failed|retry_int|up and running|securely|execution phase|MICROSHIFT READY|initialized successfully|has joined the|Finished building/i;
+/** A quick test for every line. One regex for short and long words together is several times slower. */
+const relevantWords = [
+  /[Ee]tcd|ETCD|2379|:400[12]|DCS|fata|FATA/,
+  /data store|tombstone|storage [bf]|election lost|command failed|retry_int|up and running|securely on|SHIFT READY/,
+  /^(?:F\d|[Ee]rror|ERROR|Your Kubernetes|This node has joined|INFO\[\d+\] Finished building)/,
+];
 /** These log command lines and unit names. */
 const ignoredPrograms = new Set<string | undefined>(['systemd', 'kernel', 'sudo', 'CRON']);
 /** A program reveals itself early, and a bundle has many logs of other programs. */
@@ -43,7 +47,7 @@ export function createClientLineReader(path: string, onProgram: (program: Client
   };
   const readLine = (entry: OtherEntry): LogLine | undefined => {
     const text = joinGrpcError(entry.text.slice(0, 4000));
-    const isRelevant = canBeRelevant.test(text) && !isIgnoredProgram(entry.program);
+    const isRelevant = relevantWords.some((regex) => regex.test(text)) && !isIgnoredProgram(entry.program);
     lines += 1;
     if (!isRelevant && lines > maxUnidentifiedLines) return undefined;
     const isLogLine = !isPlainLine(text) || (isStamped(entry) && !isProse(text));

@@ -39,7 +39,7 @@ export const clientPrograms: readonly ClientProgram[] = [
   {
     name: 'K3s or RKE2',
     signature:
-      /Managed etcd cluster|Connected to etcd v|Defragmenting etcd database|data store connection|test etcd connection|starting kubernetes: |preparing server: |reconcile with local datastore|learner management|-k3s\d\/|etcd cluster join failed/i,
+      /Managed etcd cluster|Connected to etcd v|Defragmenting etcd database|data store connection|test etcd connection|starting kubernetes: |preparing server: |reconcile with (?:local datastore|temporary etcd)|learner management|-k3s\d\/|etcd cluster join failed/i,
     etcdLog: `in journalctl -u k3s on K3s, and ${podLog} on RKE2`,
     managesEtcd: true,
   },

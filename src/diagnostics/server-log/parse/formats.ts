@@ -164,6 +164,7 @@ export function detectUnparsedLine(text: string, meta: LineMeta): ParsedLogLine 
 
 function stringify(value: unknown): string {
   if (typeof value === 'string') return value;
+  if (typeof value === 'number') return String(value);
   try {
     return JSON.stringify(value);
   } catch {
