@@ -57,7 +57,8 @@ export function createRoutineTest(milestones: readonly Milestone[]): RoutineTest
   const byType = Map.groupBy(milestones, ({ type }) => type);
   const list = (type: Milestone['type'], from: number, to: number): readonly Milestone[] =>
     byType.get(type)?.filter(({ at }) => at >= from && at <= to) ?? [];
-  const has = (type: Milestone['type'], from: number, to: number) => list(type, from, to).length > 0;
+  const has = (type: Milestone['type'], from: number, to: number) =>
+    byType.get(type)?.some(({ at }) => at >= from && at <= to) ?? false;
 
   function isTransfer(at: number): boolean {
     const from = at - precisionMs;

@@ -122,6 +122,11 @@ export function tallyLine(tally: MemberTally, line: LogLine, place: Place, resol
     return;
   }
   trackLastLine(tally, line);
+  // Slow requests are most of a long log, and say nothing else.
+  if (pattern?.id === 'slow-apply' || pattern?.id === 'slow-request') {
+    addLineStats(tally.kinds, pattern, measureRequest(pattern, line));
+    return;
+  }
   const milestone = toMilestone(line);
   if (milestone !== undefined) addMilestone(tally, milestone);
   if (line.level !== 'warning') trackElection(tally.raft, line);
@@ -130,15 +135,15 @@ export function tallyLine(tally: MemberTally, line: LogLine, place: Place, resol
   if (pattern.id === 'peer-lost') trackPeer(tally.raft, line, 'lostAt');
   if (at !== undefined && isFailedCheck(line)) addFailedCheck(tally, at);
   if (pattern === startPattern) addStart(tally, { at, ...place });
-  if (!pattern.isTransient) addLineStats(tally.kinds, pattern, measureLine(pattern, line));
+  if (!pattern.isTransient) addLineStats(tally.kinds, pattern, toLineStats(line, extractLoggedSeconds(pattern, line)));
   else if (tally.pending.push({ kind: resolveKind(pattern, line), line }) >= maxPending) {
     const oldest = tally.pending.sort((a, b) => (a.line.at ?? 0) - (b.line.at ?? 0)).splice(0, maxPending / 2);
     countPending(tally.kinds, oldest, tally.milestones);
   }
 }
 
-function measureLine(pattern: LogPattern, line: LogLine): LineStats {
-  const bytes = pattern.id === 'slow-apply' || pattern.id === 'slow-request' ? readLargeResponse(line) : undefined;
+function measureRequest(pattern: LogPattern, line: LogLine): LineStats {
+  const bytes = readLargeResponse(line);
   const large = bytes === undefined ? undefined : { count: 1, bytes, line };
   return toLineStats(line, extractLoggedSeconds(pattern, line), large);
 }

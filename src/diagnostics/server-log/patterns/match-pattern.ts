@@ -13,7 +13,10 @@ export function matchLogPattern(line: LogLine): LogPattern | undefined {
   // Debug lines are harmless and include every request, so only slow requests are kept.
   if (level === 'debug' && parseSlowRequest(line) === undefined) return undefined;
   let text = message;
-  for (const value of [fields.alarm, fields.reason, fields.error, fields.panic]) if (value) text += ` ${value}`;
+  if (fields.alarm) text += ` ${fields.alarm}`;
+  if (fields.reason) text += ` ${fields.reason}`;
+  if (fields.error) text += ` ${fields.error}`;
+  if (fields.panic) text += ` ${fields.panic}`;
   if (program !== undefined) return matchClientPattern(text, level);
   const cached = cache.get(text);
   if (cached?.level === level) return cached.pattern;
