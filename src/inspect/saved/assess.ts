@@ -4,7 +4,7 @@ import type { SavedText } from './detect.ts';
 import { parseSavedFiles } from './parse-file.ts';
 
 /** `files` has the names of the files that were used. The texts are not sanitized yet. */
-export type SavedOutputResult = SavedAssessment & { readonly files: readonly string[] };
+export type SavedOutputResult = SavedAssessment & { readonly files: readonly string[]; readonly isFullyRead: boolean };
 
 /**
  * Runs the checks on saved output of one cluster. Returns undefined if no file has any. `gaps` describes input that the
@@ -17,5 +17,6 @@ export function assessSavedOutput(
   const records = parseSavedFiles(texts);
   if (records.length === 0) return undefined;
   const files = [...new Set(records.map(({ file }) => file))];
-  return { ...assessSavedCluster(buildSavedCluster(records, gaps)), files };
+  const isFullyRead = records.every(({ kind }) => kind !== 'gap');
+  return { ...assessSavedCluster(buildSavedCluster(records, gaps)), files, isFullyRead };
 }

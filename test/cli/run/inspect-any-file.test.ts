@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
@@ -116,6 +116,71 @@ test('a member list does not change the verdict on a backup', async () => {
   const files = { 'snapshot.db': snapshot, 'snapshot.db.sha256': 'abc\n', memberlist: String(healthy.memberlist) };
   expect(await inspect(writeFolder(files))).toMatchObject({ level: 'ok', exitCode: 0 });
 });
+
+test('a truncated status next to a backup does', async () => {
+  const endpointstatus = String(healthy.endpointstatus).slice(0, 560);
+  expect((await inspect(writeFolder({ 'snapshot.db': snapshot, endpointstatus }))).level).toBe('unknown');
+});
+
+test("a log that could be etcd's is not skipped, unless another one is etcd's", async () => {
+  const files = {
+    ...selectOutput('3.5/healthy/table/'),
+    'node.log': '{"level":"fatal","ts":1.5,"caller":"a/b.go:1","msg":"failed"}\n',
+  };
+  expect((await inspect(writeFolder(files))).unread).toEqual([expect.stringContaining('node.log')]);
+  expect((await inspect(writeFolder({ ...files, 'etcd.log': quietLog }))).level).toBe('ok');
+});
+
+test.each([
+  ['alarm-inline-code.txt', 'critical', /Alarm NOSPACE/],
+  ['alarm-masked-ids.txt', 'critical', /Alarm NOSPACE/],
+  ['alarm-prompt-after-json.txt', 'critical', /Alarm NOSPACE/],
+  ['alarm-wrapped.txt', 'critical', /Alarm NOSPACE/],
+  ['bare-expired.log', 'critical', /certificate expired on 2023-12-03/],
+  ['bare-mismatch.log', 'critical', /cluster id mismatch/],
+  ['bundle-crash-in-log.tar.gz', 'critical', /^disk full/],
+  ['bundle-etcd-down.tar.gz', 'critical', /^disk full/],
+  ['fsync-buckets-excerpt.txt', 'warning', /223 WAL fsyncs/],
+  ['hashkv-table.txt', 'warning', /hash of 127.0.0.1:14220 differs.*writes can explain/],
+  ['hashkv.json', 'warning', /hash of 127.0.0.1:14220 differs/],
+  ['health-without-tls.txt', 'unknown', /TLS options/],
+  ['healthy-metrics.txt', 'ok', /No problem found/],
+  ['hint-after-error.log', 'critical', /--initial-cluster must include/],
+  ['join-no-route.log', 'critical', /^[^;]*no route to host/],
+  ['journal-for-inspect.log', 'critical', /^member removed/],
+  ['large-lists.log', 'warning', /large responses.*secrets/],
+  ['no-quorum-short.log', 'critical', /^no quorum.*34,925/],
+  ['nospace-3.6-silent.log', 'ok', /alarms were not checked/],
+  ['one-database-nearly-empty.txt', 'warning', /192.0.2.13:2379.*possibly lacks data/],
+  ['quorum-lost.log', 'critical', /^no quorum since 2026-12-30 09:44.*687cc27540025880 and cb4198b1a262ec31/],
+  ['revision-differs.txt', 'critical', /data has diverged/],
+  ['rke2-crash-loop.log', 'critical', /^RKE2 exited.*newer than datastore/],
+  ['rke2-fatal-only.log', 'critical', /^RKE2 exited.*newer than datastore/],
+  ['rolling-restart', 'ok', /clean rolling restart/],
+  ['same-id-three-leaders.json', 'critical', /separate clusters/],
+  ['same-id-three-leaders.txt', 'critical', /separate clusters/],
+  ['sigterm-after-start.log', 'warning', /SIGTERM, 5s after it began to serve/],
+  ['talos-status.txt', 'ok', /No problem found/],
+  ['three-leaders.txt', 'critical', /^3 leaders/],
+])('%s is %s', async (name, level, headline) => {
+  expect(await inspect(join(fixtures, 'files', name))).toMatchObject({
+    level,
+    headline: expect.stringMatching(headline),
+  });
+});
+
+test.each(['3.4', '3.5', '3.6', '3.7'])(
+  'the healthy output of etcd %s is OK, and its metrics are not a log',
+  async (version) => {
+    for (const format of ['table', 'simple', 'json'])
+      expect(await inspect(writeFolder(selectOutput(`${version}/healthy/${format}/`)))).toMatchObject({
+        level: 'ok',
+        skipped: [],
+      });
+    const page = readdirSync(join(fixtures, 'metrics')).find((name) => name.startsWith(version)) ?? '';
+    expect((await inspect(join(fixtures, 'metrics', page))).parts.map(({ title }) => title)).toEqual(['Saved output']);
+  },
+);
 
 test("a log under a snapshot's name is not a valid backup", async () => {
   expect(await inspect(writeOne('backup.db', quietLog))).toMatchObject({ level: 'unknown', exitCode: 3 });

@@ -40,7 +40,7 @@ export async function collectParts(
   const parts = [data, ...textParts].filter(isPresent);
   const conflicts = buildConflictParts(parts);
   const unused = [...texts.files.keys()].filter((name) => !used.has(name));
-  const isUnreadLog = (name: string) => texts.files.get(name)?.isExpectedLog === true;
+  const unreadLogs = listUnreadLogs(unused, texts, paths);
   const isReported = (name: string) => files.some(({ inspection }) => isInPath(name, inspection.path));
   // The report on a damaged snapshot already has the error of its archive.
   const damaged = files.flatMap(({ inspection, assessment }) => (assessment.level === 'critical' ? inspection : []));
@@ -52,34 +52,46 @@ export async function collectParts(
       ...texts.unread,
       ...listScanGaps(inputs.texts.scan, saved?.files ?? []),
       ...inputs.opened.flatMap(({ inspection, error }) => (damaged.includes(inspection) ? [] : (error ?? []))),
-      ...unused.filter(isUnreadLog).map((name) => `${name}: no line in it is known to be etcd's: inspect it alone`),
+      ...[...unreadLogs].map((name) => `${name}: no line shows that it is etcd's log: if it is, inspect it alone`),
     ],
-    skipped: unused.filter((name) => !isUnreadLog(name) && !isReported(name)),
+    skipped: unused.filter((name) => !unreadLogs.has(name) && !isReported(name)),
   };
 }
 
 async function assessTexts(inputs: Inputs, texts: TextResults, paths: readonly string[], isVerbose: boolean) {
   const findPaths = (names: readonly string[]) => paths.filter((path) => names.some((name) => isInPath(name, path)));
-  const log = texts.log && (await import('./log-part.ts')).buildLogPart(texts.log, paths);
-  const context = {
-    findPaths,
-    paths,
-    logPaths: findPaths(log?.hasEvidence ? log.files : []),
-    unread: [...texts.unread, ...inputs.opened.flatMap(({ error }) => error ?? [])],
-  };
-  const { scan } = inputs.texts;
+  const {
+    opened,
+    texts: { scan },
+  } = inputs;
+  const unread = [...texts.unread, ...opened.flatMap(({ error }) => error ?? [])];
+  const context = { findPaths, paths, logPaths: findPaths(texts.log?.read.etcdLogs ?? []), unread };
   const saved =
     scan.texts.length === 0 ? undefined : (await import('./saved-part.ts')).buildSavedPart(scan, context, isVerbose);
-  const backupPaths = findPaths(
-    inputs.opened.flatMap(({ inspection, hasData }) => (hasData ? getInputName(inspection.path) : [])),
+  const dataPaths = findPaths(
+    opened.flatMap(({ inspection, hasData }) => (hasData ? getInputName(inspection.path) : [])),
   );
+  const log =
+    texts.log &&
+    (await import('./log-part.ts')).buildLogPart(texts.log, {
+      paths,
+      isAlone: saved === undefined && texts.recordings.length + texts.reports.length + dataPaths.length === 0,
+      areAlarmsKnown: saved?.hasAlarmList === true || texts.recordings.some(({ level }) => level !== 'unknown'),
+      hasClientErrors: saved?.hasClientErrors === true,
+    });
   // Backup scripts put a member list next to the snapshot. It says nothing about health, and is not meant to.
-  const isBackupNote = saved?.level === 'unknown' && findPaths(saved.files).every((path) => backupPaths.includes(path));
-  const isAlone =
-    saved === undefined && texts.recordings.length + texts.reports.length === 0 && backupPaths.length === 0;
-  // The log of a client that says nothing about etcd still has a hint where etcd's own log is.
-  const isLogRelevant = log?.hasEvidence || (isAlone && (texts.log?.read.programs.length ?? 0) > 0);
-  return { log: isLogRelevant ? log : undefined, saved: isBackupNote ? undefined : saved };
+  const isBackupNote = saved?.lacksOnlyHealth && findPaths(saved.files).every((path) => dataPaths.includes(path));
+  return { log, saved: isBackupNote ? undefined : saved };
+}
+
+/**
+ * Lists the unused files that should be etcd's log. Other Go programs have the same format, so the format counts only
+ * if the user named the file, or if no other log is etcd's.
+ */
+function listUnreadLogs(unused: readonly string[], { files, log }: TextResults, paths: readonly string[]): Set<string> {
+  const named = new Set(paths.map(getInputName));
+  const similar = new Set(log?.read.unconfirmed.filter((name) => named.has(name) || log.read.lines === 0));
+  return new Set(unused.filter((name) => files.get(name)?.isExpectedLog || similar.has(name)));
 }
 
 /** Whether a file is a path itself, or is in that archive or folder. */

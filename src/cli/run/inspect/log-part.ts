@@ -1,7 +1,9 @@
 import { type HostInput, runToEnd, toDiagnosticResult } from '../../../diagnostics/diagnostic.ts';
-import { concludeLogs } from '../../../diagnostics/logs.ts';
+import { alarmsNotChecked, concludeLogs } from '../../../diagnostics/logs.ts';
+import { listLogClaims } from '../../../diagnostics/server-log/claims.ts';
 import { type LogEvidence, readLogEvidence } from '../../../diagnostics/server-log/evidence.ts';
-import { isBreached } from '../../../model/core/severity.ts';
+import { unknownClient } from '../../../diagnostics/server-log/parse/client-programs.ts';
+import { isBreached, type Level } from '../../../model/core/severity.ts';
 import { formatDiagnosticDetails } from '../../../report/diagnostic-report.ts';
 import type { ReportPart } from '../../../report/files/combined-report.ts';
 import type { InputFile } from '../../../system/input/input-files.ts';
@@ -60,23 +62,46 @@ export function openLogReader(paths: readonly string[], isMixed: boolean): LogRe
 export type LogPart = ReportPart & {
   /** The files that it is based on. */
   readonly files: readonly string[];
-  /** False if the files only look like the logs of a program that uses etcd, and say nothing about it. */
-  readonly hasEvidence: boolean;
 };
 
-export function buildLogPart(evidence: LogEvidence, paths: readonly string[]): LogPart {
-  // `inspect` lists the skipped and unread files of all readers itself.
-  const read = { ...evidence.read, names: evidence.read.etcdLogs, nonLogs: [] };
-  const result = toDiagnosticResult('logs', concludeLogs({ ...evidence, read }, createInput(paths)));
+/** What the other readers found. */
+export type LogContext = {
+  readonly paths: readonly string[];
+  readonly isAlone: boolean;
+  readonly areAlarmsKnown: boolean;
+  /** Whether the saved output has the warnings of etcdctl, together with the result of its command. */
+  readonly hasClientErrors: boolean;
+};
+
+/** Returns undefined if the files say nothing about etcd, or only repeat the saved output. */
+export function buildLogPart(evidence: LogEvidence, context: LogContext): LogPart | undefined {
+  const { paths, areAlarmsKnown } = context;
+  // `inspect` lists the skipped files of all readers itself.
+  const read = { ...evidence.read, names: evidence.read.etcdLogs, nonLogs: [], unconfirmed: [] };
+  const conclusion = concludeLogs({ ...evidence, read }, createInput(paths));
+  if (!isRelevant(evidence, conclusion.verdict, context)) return undefined;
+  const lacksAlarms = conclusion.verdict === 'ok' && !areAlarmsKnown;
+  const result = toDiagnosticResult('logs', {
+    ...conclusion,
+    notes: [lacksAlarms && alarmsNotChecked, ...conclusion.notes],
+  });
   const { verdict: level, summary, table, notes, data } = result;
-  const headline = `${summary}.`;
+  const headline = `${summary}${lacksAlarms ? '; alarms were not checked' : ''}.`;
   return {
     title: 'Log',
     level,
     headline,
     details: formatDiagnosticDetails(result),
     json: [{ path: paths[0], kind: 'server-log', serverLog: { table, data }, judgement: { level, headline, notes } }],
+    claims: listLogClaims(evidence),
     files: read.etcdLogs,
-    hasEvidence: isBreached(level) || read.lines > 0 || read.unparsed.length > 0,
   };
+}
+
+function isRelevant({ read, kinds }: LogEvidence, level: Level, { isAlone, hasClientErrors }: LogContext): boolean {
+  if (read.lines > 0 || read.unparsed.length > 0) return true;
+  // The log of a client that says nothing about etcd still gets a hint where etcd's own log is.
+  if (!isBreached(level)) return isAlone && read.programs.length > 0;
+  const tools: readonly unknown[] = ['etcdctl', unknownClient.name];
+  return !hasClientErrors || [...kinds.values()].some(({ example }) => !tools.includes(example.program));
 }

@@ -7,6 +7,9 @@ export type SavedPart = ReportPart & {
   /** The files that it is based on. */
   readonly files: readonly string[];
   readonly hasAlarmList: boolean;
+  readonly hasClientErrors: boolean;
+  /** Whether all of it was read and shows no problem, but too little to confirm health. */
+  readonly lacksOnlyHealth: boolean;
 };
 
 type SavedContext = {
@@ -47,5 +50,7 @@ export function buildSavedPart(
     claims: result.claims,
     files,
     hasAlarmList: result.hasAlarmList,
+    hasClientErrors: result.clientErrors.length > 0,
+    lacksOnlyHealth: level === 'unknown' && result.isFullyRead && result.questions.length === 0,
   };
 }
