@@ -32,7 +32,9 @@ export function findContradictions(claims: readonly ClusterClaim[]): Contradicti
     const steps = [
       'Unless the files are from before and after a restore, these are separate clusters. Compare the member list on each host, and snapshot each one before you change anything.',
     ];
-    return [{ id: 'different-leaders', severity: 'critical', text, steps }];
+    // Without the cluster IDs, somebody can simply have mixed up the files of two clusters.
+    const severity = group.every(({ clusterId }) => clusterId !== undefined) ? 'critical' : 'warning';
+    return [{ id: 'different-leaders', severity, text, steps }];
   });
 }
 

@@ -53,7 +53,8 @@ const crashLog = read('files/01-crash-plain.log');
 const database = boltBytes({ ...usualBuckets, key: keyBucket([{ key: 'a', value: 'v' }]) });
 const snapshot = Buffer.concat([database, createHash('sha256').update(database).digest()]);
 const healthy: Files = {
-  ...selectOutput('3.5/healthy/table/'),
+  // The other formats name a leader, which would contradict the recordings.
+  endpointhealth: savedOutput['3.5/healthy/table/endpointhealth'] ?? '',
   'etcd.log': quietLog,
   'snapshot.db': snapshot,
   'notes.txt': 'The cluster was slow on Monday.\n',
@@ -113,12 +114,12 @@ test('a folder names the files that have nothing about etcd', async () => {
 });
 
 test('a member list does not change the verdict on a backup', async () => {
-  const files = { 'snapshot.db': snapshot, 'snapshot.db.sha256': 'abc\n', memberlist: String(healthy.memberlist) };
+  const files = { 'snapshot.db': snapshot, 'snapshot.db.sha256': 'abc\n', memberlist: String(savedOutput['3.5/healthy/table/memberlist']) };
   expect(await inspect(writeFolder(files))).toMatchObject({ level: 'ok', exitCode: 0 });
 });
 
 test('a truncated status next to a backup does', async () => {
-  const endpointstatus = String(healthy.endpointstatus).slice(0, 560);
+  const endpointstatus = String(savedOutput['3.5/healthy/table/endpointstatus']).slice(0, 560);
   expect((await inspect(writeFolder({ 'snapshot.db': snapshot, endpointstatus }))).level).toBe('unknown');
 });
 
@@ -219,7 +220,7 @@ describe('the command line', () => {
 
   test('begins with one verdict, and lists the other parts below it', async () => {
     const { code, stdout } = await runProgram(['inspect', 'bundle-crash-in-log.tar.gz'], { cwd });
-    expect(stdout).toMatch(/^CRIT {2}disk full: etcd exited.*\n\nalso {2}OK {2}Saved output: /s);
+    expect(stdout).toMatch(/^CRIT {2}disk full: etcd exited.*\n\nalso {2}.*OK {2}Saved output: /s);
     expect(code).toBe(1);
   });
 
@@ -231,6 +232,8 @@ describe('the command line', () => {
       files: [
         { kind: 'saved-output', judgement: { level: 'ok' } },
         { kind: 'server-log', judgement: { level: 'critical' } },
+        // The tables in this fixture are from another cluster than its log.
+        { kind: 'contradiction', judgement: { level: 'warning' } },
       ],
     });
   });

@@ -46,7 +46,7 @@ export async function collectParts(
   const damaged = files.flatMap(({ inspection, assessment }) => (assessment.level === 'critical' ? inspection : []));
   return {
     parts: [...parts, ...conflicts],
-    ranked: [...conflicts, data, ...recordings, log, saved, ...reports].filter(isPresent),
+    ranked: [data, ...recordings, log, saved, ...conflicts, ...reports].filter(isPresent),
     comparison: data?.comparison,
     unread: [
       ...texts.unread,
