@@ -68,7 +68,7 @@ const passwordPatterns = [
 ];
 
 function findTokens(text: string): string[] {
-  const base64 = (text.match(/[\w+/-]{20,}=*/g) ?? []).filter(isRandom);
+  const base64 = (text.match(/[\w+/-]{20,}=*/g) ?? []).filter(isRandomText);
   // Hashes are common in the names of directories, files and hosts.
   if (/\/|\.[a-z][a-z\d]{1,7}(?::\d+)?$/.test(text)) return base64;
   const singleCase = text.match(/[a-z\d]{32,}|\b[a-z\d]{6}\.[a-z\d]{16}$|^[\da-f]{8}-[\da-f-]{27}$/gi) ?? [];
@@ -76,7 +76,7 @@ function findTokens(text: string): string[] {
 }
 
 /** Base64 switches between upper case, lower case and digits at 6 of 10 characters. Names do so far less often. */
-function isRandom(text: string): boolean {
+export function isRandomText(text: string): boolean {
   const share = (pattern: RegExp) => (text.match(pattern)?.length ?? 0) / text.length;
   return share(/[A-Z]/g) > 0.18 && share(/[a-z]/g) > 0.15 && share(/[A-Z]+|[a-z]+|\d+/g) - share(/[/_-]/g) > 0.33;
 }

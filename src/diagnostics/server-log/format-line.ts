@@ -1,5 +1,5 @@
 import type { ClusterView } from '../../model/view/view.ts';
-import { redactUrls } from '../../text/clean.ts';
+import { redactLogText } from '../../text/redact-log.ts';
 import type { LogLine } from './parse/log-entry.ts';
 
 const peerFields = ['remote-peer-id', 'peer-id', 'remote-member-id', 'remote-snapshot-sender-id'];
@@ -51,13 +51,9 @@ export function formatExampleLine({ message, fields }: LogLine, view: ClusterVie
   return quoteLogText(text);
 }
 
-/** Old releases and some clients log tokens, passwords and the environment. */
-const credential =
-  /((?:password|secret|token)\w{0,20}(?:=|\\?["']?: ?(?=\\?["'])|(?<=auth token): )|--(?:password|token) |--user[ =][^\s:]{1,99}:|\bK10(?=[0-9a-f]{64}))(?:\\?"[^"]*"?|'[^']*'?|\S+)/gi;
-
 /** Removes credentials and shortens the text. A long text keeps its end, where a Go error has its cause. */
 export function quoteLogText(raw: string, maxLength = 240): string {
-  const text = redactUrls(raw).replace(credential, '$1...');
+  const text = redactLogText(raw);
   if (text.length <= maxLength) return text;
   const kept = maxLength > 100 ? maxLength / 2 : 0;
   return `${text.slice(0, maxLength - kept)}...${text.slice(text.length - kept)}`;
