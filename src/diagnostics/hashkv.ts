@@ -19,6 +19,7 @@ export const hashKvDiagnostic: Extract<Diagnostic, { needs: 'members'; effect: '
   id: 'hashkv',
   title: 'Data consistency',
   effect: 'read',
+  isHeavy: true,
   needs: 'members',
   help: 'Compares the hash of the whole keyspace at one revision. Each member reads its database once, which takes seconds per GiB.',
   async *run(context) {

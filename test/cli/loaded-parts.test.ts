@@ -36,6 +36,7 @@ test.each([
   ['a report on files', 'src/cli/run/inspect.ts', heavy],
   ['a report on a snapshot', 'src/cli/run/inspect.ts', /model\/checks\/checks|saved\/parse/],
   ['a report on saved output', 'src/cli/run/inspect-saved.ts', heavy],
+  ['a report without a bundle', 'src/cli/run/check.ts', /tar-stream|bundle/],
   ['a diagnostic', 'src/cli/run/diagnose.ts', /cborg|definitions\.json/],
   ['top', 'src/cli/run/top.ts', /\/period\//],
   ['a report on a recording', 'src/cli/run/report.ts', /node_modules\/(undici|react|ink)\//],

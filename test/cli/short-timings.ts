@@ -8,6 +8,7 @@ const scaled = [
   'idleClusterSeconds',
   'lockLeaseSeconds',
   'growthWatchSeconds',
+  'bundleSeconds',
 ] as const;
 
 /** The timings of the test build, in which long waits take a quarter of the time. */

@@ -94,6 +94,31 @@ describe.skipIf(isolationRefused !== undefined)('the journal', () => {
     expect(result.data.kinds).toContainEqual(expect.objectContaining({ id: 'not-a-member', program: 'RKE2' }));
   });
 
+  test('a bundle on K3s has the lines of etcd and the exit of the unit, but nothing else of its journal', async () => {
+    const directory = '/var/lib/rancher/k3s/server/db/etcd';
+    await shell(`mkdir -p ${directory}; echo 'listen-client-urls: ${endpoint}' > ${directory}/config`);
+    onTestFinished(async () => void (await shell(`rm ${directory}/config`)));
+    const script = `echo kubelet zqplanted; exec /usr/bin/etcd ${flags} --logger zap --initial-cluster-token zqplanted`;
+    await shell(
+      `systemd-run --unit k3s -p SyslogIdentifier=k3s sh -c '${script.replace('/run/etcd', '/run/k3s-etcd')}'`,
+    );
+    await untilJournalHas('k3s', 'ready to serve client requests');
+    await shell('kill -KILL "$(systemctl show --value -p MainPID k3s)"');
+    await untilJournalHas('k3s', 'Failed with result');
+    await untilJournalHas('k3s', 'zqplanted');
+    expect(await shell('TZ=Asia/Tokyo etcdoc bundle /run/b.tgz')).toContain('etcd.log');
+    expect(await shell('tar xOf /run/b.tgz')).not.toContain('zqplanted');
+    const judge = async (source: string) => {
+      const [{ verdict, summary, table }] = JSON.parse(
+        await shell(`etcdoc diagnose logs -w 0.5 -o json ${source}`),
+      ).results;
+      return { verdict, summary, table };
+    };
+    const onNode = await judge('');
+    expect(onNode.summary).toMatch(/^killed once/);
+    expect(await judge('--log-file /run/b.tgz')).toEqual(onNode);
+  });
+
   test('reports each start with a bad flag, and systemd giving up, in every output format', async () => {
     const again = '-p Restart=always -p RestartSec=1 -p StartLimitBurst=3 -p StartLimitIntervalSec=1h';
     await shell(`systemd-run --unit etcd-main ${again} /usr/bin/etcd --no-such-flag`);

@@ -11,7 +11,7 @@ import {
   createSnapshotCommand,
 } from './maintain.ts';
 import { createCheckCommand, createServeCommand, createTopCommand } from './monitor.ts';
-import { createRecordCommand, createReportCommand } from './record.ts';
+import { createBundleCommand, createRecordCommand, createReportCommand } from './record.ts';
 import { createCompletionCommand, createDiscoverCommand, createEnvCommand } from './setup.ts';
 
 type CommandFactories = Readonly<Record<string, () => Command>>;
@@ -34,7 +34,7 @@ const groups: Readonly<Record<string, CommandFactories>> = {
     rescue: createRescueCommand,
     snapshot: createSnapshotCommand,
   },
-  Record: { record: createRecordCommand, report: createReportCommand },
+  Record: { record: createRecordCommand, report: createReportCommand, bundle: createBundleCommand },
   'Set up': { discover: createDiscoverCommand, env: createEnvCommand, completion: createCompletionCommand },
 };
 

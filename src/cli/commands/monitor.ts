@@ -1,6 +1,7 @@
 import { Command, Option } from 'commander';
 import {
   colorChoices,
+  defaultCheckSeconds,
   defaultIntervalSeconds,
   defaultWindowSeconds,
   glyphChoices,
@@ -73,7 +74,12 @@ export function createCheckCommand(): Command {
   const command = new Command('check')
     .description('check the cluster once and print a report')
     .addOption(createOutputOption())
-    .option('-w, --window <seconds>', 'time between the first and the last sample', asSeconds(0.5)('--window'), 5)
+    .option(
+      '-w, --window <seconds>',
+      'time between the first and the last sample',
+      asSeconds(0.5)('--window'),
+      defaultCheckSeconds,
+    )
     .addOption(quick.conflicts(['window', 'canDrain', 'writeTest', 'rules', 'replay']))
     .addOption(createFailOnOption())
     .option('--once', 'use only two exit codes: 0 if healthy, 1 otherwise')

@@ -1,4 +1,5 @@
 import { Command } from 'commander';
+import { timings } from '../../model/core/timings.ts';
 import { addHelp } from '../options/help.ts';
 import { asCount, asEnum, asSeconds, asTimeOrClock } from '../options/parsers.ts';
 import { addConnectionFlags } from '../options/shared-flags.ts';
@@ -27,7 +28,7 @@ export function createRecordCommand(): Command {
 export function createReportCommand(): Command {
   const command = new Command('report')
     .description('summarize a recording on one page')
-    .argument('<recording>', 'a file from record or top --record')
+    .argument('<recording>', 'a file from record, top --record or bundle')
     .option('-o, --output <format>', 'text, md or html', asEnum(['text', 'md', 'html'])('--output'), 'text')
     .option('--from <time>', 'start at this time', asTimeOrClock('--from'))
     .option('--to <time>', 'stop at this time', asTimeOrClock('--to'))
@@ -48,4 +49,27 @@ export function createReportCommand(): Command {
     ],
   });
   return setRunner(command, async () => (await import('../run/report.ts')).runReportCommand);
+}
+
+export function createBundleCommand(): Command {
+  const command = new Command('bundle')
+    .description('collect one archive to send to support')
+    .argument('[file]', 'a new tar.gz file, or - for standard output (default: etcdoc-TIME-HOST.tar.gz)');
+  addHelp(command, {
+    examples: [
+      ['Collect a bundle on an etcd node, even if etcd is down', 'sudo etcdoc bundle'],
+      ['Fetch one over SSH', 'ssh cp-1 sudo etcdoc bundle - > cp-1.tar.gz'],
+      ['Read it on another machine', 'etcdoc inspect cp-1.tar.gz'],
+    ],
+    notes: [
+      `A bundle has the report of check, a ${timings.bundleSeconds}-second recording, the read-only diagnostics and the last day of the server log. It takes about a minute. Diagnostics that read a whole database run only on a healthy cluster.`,
+      'It has host names, addresses and key names, but no stored values, private keys, passwords or tokens. Only its owner can read the file.',
+    ],
+    exitCodes: [
+      ['0', 'the bundle was written, whatever the health of the cluster'],
+      ['2', 'invalid usage, or the file exists or cannot be created'],
+      ['3', 'the bundle could not be written'],
+    ],
+  });
+  return setRunner(addConnectionFlags(command), async () => (await import('../run/bundle.ts')).runBundleCommand);
 }

@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import { createWindowFeed, type OpenEnricher } from '../../loop/feed.ts';
 import { type SampledView, type SamplingExtension, sampleFeed } from '../../loop/measure.ts';
-import type { ColorChoice, RulesOption } from '../../model/core/option-values.ts';
+import { type ColorChoice, defaultCheckSeconds, type RulesOption } from '../../model/core/option-values.ts';
 import { addUpgradeAdvice } from '../../model/maintenance/upgrade-advice.ts';
 import { rttAssessmentSeconds } from '../../model/metrics/evaluate-round-trip.ts';
 import type { MonitorOptions } from '../../model/monitor.ts';
@@ -47,7 +47,11 @@ export type CheckFlags = ConnectionFlags &
     readonly color: ColorChoice;
   };
 
-type CheckContext = { readonly flags: CheckFlags; readonly plan: ConnectionPlan; readonly settings: MonitorOptions };
+export type CheckContext = {
+  readonly flags: CheckFlags;
+  readonly plan: ConnectionPlan;
+  readonly settings: MonitorOptions;
+};
 type Reporter = (view: ClusterView, options: ReportOptions) => Promise<ExitCode>;
 
 type SamplingPolicy = {
@@ -66,6 +70,23 @@ export async function runCheckCommand(flags: CheckFlags): Promise<number> {
     return 1;
   }
 }
+
+/** The settings of a `check` without options, so that `check --replay` judges a recording the same way. */
+export const createDefaultCheck = (flags: ConnectionFlags): Promise<CheckContext> =>
+  createContext({
+    ...flags,
+    window: defaultCheckSeconds,
+    failOn: 'critical',
+    rules: 'etcdoc',
+    color: 'never',
+    output: 'text',
+    verbose: true,
+  });
+
+export const formatCheckFiles = (context: CheckContext, view: ClusterView, samples: number) => ({
+  text: formatCheckReport(...prepareReport(context, view, samples)),
+  json: formatCheckJson(...prepareReport(context, view, samples)),
+});
 
 function dispatch(context: CheckContext): Promise<ExitCode> {
   const { canDrain, upgradeTo, quick } = context.flags;
@@ -161,19 +182,27 @@ async function measureReplay(path: string, until: number | undefined, settings: 
   return measureRecording(path, { ...settings, until }).finally(progress.clear);
 }
 
-async function printResult({ flags, plan, settings }: CheckContext, { view, samples }: SampledView, report: Reporter) {
+async function printResult(context: CheckContext, { view, samples }: SampledView, report: Reporter) {
+  if (view !== undefined) return report(...prepareReport(context, view, samples));
+  const { flags, plan, settings } = context;
+  const from = describeOrigin(plan, flags, { view, samples });
+  const attempt = { at: Date.now(), windowSeconds: settings.windowSeconds, from, once: flags.once };
+  await print(flags.output === 'json' ? formatNoSampleJson(attempt) : formatNoSample(attempt));
+  return assessCluster(undefined, flags.failOn).exitCode;
+}
+
+function prepareReport(
+  { flags, plan, settings }: CheckContext,
+  view: ClusterView,
+  samples: number,
+): [ClusterView, ReportOptions] {
   const { failOn, once, output, quick, verbose } = flags;
   const from = describeOrigin(plan, flags, { view, samples });
-  if (view === undefined) {
-    const attempt = { at: Date.now(), windowSeconds: settings.windowSeconds, from, once };
-    await print(output === 'json' ? formatNoSampleJson(attempt) : formatNoSample(attempt));
-    return assessCluster(undefined, failOn).exitCode;
-  }
   const { distribution, connection } = plan;
   const disabled = listDisabledChecks(settings.thresholds, flags.rules);
   const brief = output === 'text' && verbose !== true;
   const viewWithAdvice = disabled.has('version-advisory') ? view : addUpgradeAdvice(view, { distribution, brief });
-  return report(viewWithAdvice, { failOn, once, from, distribution, connection, disabled, quick, verbose });
+  return [viewWithAdvice, { failOn, once, from, distribution, connection, disabled, quick, verbose }];
 }
 
 function createReporter(flags: CheckFlags): Reporter {

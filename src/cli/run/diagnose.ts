@@ -98,18 +98,26 @@ export async function runDiagnoseCommand(
   });
 }
 
+/** Turns a failure, or the reason for not running, into a result. Rejects only if canceled. */
+export async function runForResult(
+  diagnostic: Diagnostic,
+  run: DiagnosticRun | string,
+  cancelled: AbortSignal,
+  show: (text: string) => void,
+): Promise<DiagnosticResult> {
+  const result =
+    typeof run === 'string' ? toFailedResult(diagnostic, run) : await runOne(diagnostic, run, cancelled, show);
+  // Without a verdict, the summary is an error message, which can quote an argument.
+  return result.verdict === 'unknown' ? { ...result, summary: redactSecrets(result.summary) } : result;
+}
+
 type PreparedRun = readonly [diagnostic: Diagnostic, runOrReason: DiagnosticRun | string];
 
 async function runAll(prepared: readonly PreparedRun[], flags: DiagnoseFlags, cancelled: AbortSignal): Promise<number> {
   const progress = openProgress();
   const results: DiagnosticResult[] = [];
   for (const [diagnostic, run] of prepared) {
-    const raw =
-      typeof run === 'string'
-        ? toFailedResult(diagnostic, run)
-        : await runOne(diagnostic, run, cancelled, progress.show).finally(progress.clear);
-    // Without a verdict, the summary is an error message, which can quote an argument.
-    const result = raw.verdict === 'unknown' ? { ...raw, summary: redactSecrets(raw.summary) } : raw;
+    const result = await runForResult(diagnostic, run, cancelled, progress.show).finally(progress.clear);
     if (flags.output === 'text')
       await print(cleanLines(`${results.length > 0 ? '\n' : ''}${formatDiagnosticResult(result)}`));
     results.push(result);

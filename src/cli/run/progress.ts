@@ -15,6 +15,8 @@ export function openProgress() {
   };
   return {
     show,
+    /** Like `show`, but prints a line if there is no terminal. */
+    announce: (text: string) => (isEnabled ? show(text) : void stderr.write(`${clean(text)}\n`)),
     trackRead: (path: string) => (bytes: number) => show(`reading ${path}: ${formatBytes(bytes)} ...`),
     clear: () => {
       if (isVisible) stderr.write(`\r${' '.repeat(getWidth())}\r`);

@@ -86,11 +86,7 @@ export function openRecorder(path: string, options: RecorderOptions = {}) {
     rmSync(oldest.path);
     notify(`${oldest.path} was deleted: a recording keeps its newest ${maxFiles} files`);
   };
-  const shapeId = ({ shape }: MetricSet): number =>
-    getOrCreate(shapes, shape, () => {
-      writeLine({ shape: shapes.size, keys: shape.keys });
-      return shapes.size;
-    });
+  const shapeId = (set: MetricSet): number => getShapeId(shapes, set, writeLine);
   const closeFile = () => {
     if (!isOpen) return;
     isOpen = false;
@@ -138,6 +134,23 @@ export function openRecorder(path: string, options: RecorderOptions = {}) {
     problem: () => problem,
   };
 }
+
+/** A whole recording of a few samples, without a file. */
+export function formatRecording(samples: readonly ClusterSample[]): string {
+  const startedAt = samples[0]?.at ?? Date.now();
+  const lines: object[] = [{ etcdoc: recordingFormat, startedAt, run: startedAt, part: 1 }];
+  const shapes = new Map<PageShape, number>();
+  const shapeId = (set: MetricSet) => getShapeId(shapes, set, (line) => lines.push(line));
+  for (const sample of samples) lines.push({ sample: toRecordedSample(sample, shapeId) });
+  return lines.map((line) => formatJson(line)).join('');
+}
+
+/** Writes the keys of a metrics page the first time that a file needs them. */
+const getShapeId = (shapes: Map<PageShape, number>, { shape }: MetricSet, writeLine: (line: object) => void): number =>
+  getOrCreate(shapes, shape, () => {
+    writeLine({ shape: shapes.size, keys: shape.keys });
+    return shapes.size;
+  });
 
 type RotatedFile = { readonly path: string; readonly ino: number };
 

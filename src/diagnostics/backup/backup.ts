@@ -36,6 +36,7 @@ export const backupDiagnostic: Diagnostic = {
   id: 'backup',
   title: 'Backup freshness and integrity',
   effect: 'read',
+  isHeavy: true,
   needs: 'host',
   help: `Finds snapshots in the distribution's backup directory on this host, or in --backups DIR, and verifies the newest ones for up to ${maxVerifySeconds} seconds. On RKE2 and K3s, also reads from etcd which snapshots and S3 uploads each server has recorded. Writes nothing.`,
   hasNamedFiles: ({ backups }) => backups !== undefined,

@@ -48,6 +48,7 @@ export const keyspaceDiagnostic: Diagnostic = {
   id: 'keyspace',
   title: 'Largest resources',
   effect: 'read',
+  isHeavy: true,
   needs: 'members',
   help: 'Counts keys by resource and namespace on one member, preferably a follower, and reads up to about 100 MiB of values for their size.',
   run: (context) => callAnyMember(context, (member) => scanKeyspace(member, context)),

@@ -1,9 +1,10 @@
 import { readdirSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { globHostFiles, openHost } from '../../collector/discovery/host-files.ts';
 import { canSeeJournal, canSeePath, explainInvisible } from '../../collector/discovery/visibility.ts';
 import type { ServerLogLocation } from '../../model/commands/distribution-profile.ts';
 import { getDistributionProfile } from '../../model/commands/distributions.ts';
+import { bundleFiles } from '../../model/files/bundle-layout.ts';
 import { canBlockOn, guardRead } from '../../system/guarded-fs/guarded-fs.ts';
 import { describeFileError } from '../../system/input/input-error.ts';
 import { openInputFiles } from '../../system/input/input-files.ts';
@@ -19,6 +20,8 @@ const defaultMaxBytes = 64 * 1024 * 1024;
 /** These limits apply to directories, because the user could pass `/`. */
 const maxDirEntries = 20_000;
 const maxDepth = 12;
+
+export const kernelLogFiles = ['/var/log/kern.log*', '/var/log/kernel.log*'];
 
 let isStdinConsumed = false;
 
@@ -116,9 +119,17 @@ async function* skipPartialLine(bytes: AsyncIterable<Buffer>): AsyncGenerator<Bu
   }
 }
 
+/** The reports in a bundle quote errors and log lines, which must not be counted as a log. */
+const skipBundleReports = (openFiles: FileOpener): FileOpener =>
+  async function* (path, options) {
+    const { log, recording, ...reports } = bundleFiles;
+    for await (const file of openFiles(path, options))
+      if (!Object.values<string>(reports).includes(basename(file.entry ?? path))) yield file;
+  };
+
 /** Expands directories recursively, and deduplicates files by inode. */
-export function expandLogPaths(paths: readonly string[], openFiles?: FileOpener): FoundLogs {
-  const toSource = (path: string, bytes?: number) => createFileSource(path, bytes, false, openFiles);
+export function expandLogPaths(paths: readonly string[], openFiles: FileOpener = openInputFiles): FoundLogs {
+  const toSource = (path: string, bytes?: number) => createFileSource(path, bytes, false, skipBundleReports(openFiles));
   const sources: LogSource[] = [];
   const gaps = new Set<string>();
   const seen = new Set<string>();

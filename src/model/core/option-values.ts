@@ -26,3 +26,6 @@ export const rulesOptions = ['etcdoc', 'mixin', 'platform9', 'legacy'] as const;
 
 export type RulesOption = (typeof rulesOptions)[number];
 export type RuleSetId = Exclude<RulesOption, 'etcdoc'>;
+
+/** The default `--window` of `check`. */
+export const defaultCheckSeconds = 5;

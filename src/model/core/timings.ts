@@ -38,4 +38,8 @@ export const timings = {
   drainLockSeconds: 1200,
   /** How long `rescue nospace` measures growth. This is long enough to find the busiest writer. */
   growthWatchSeconds: 15,
+  /** How long `bundle` records. */
+  bundleSeconds: 30,
+  /** How long `bundle` waits for one diagnostic, or for the copy of the log. */
+  bundlePartSeconds: 45,
 } as const;

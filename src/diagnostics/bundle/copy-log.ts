@@ -1,0 +1,172 @@
+import { getDistributionProfile } from '../../model/commands/distributions.ts';
+import { formatStep } from '../../model/core/step.ts';
+import { bundleFiles } from '../../model/files/bundle-layout.ts';
+import { runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
+import { formatBytes } from '../../util/format.ts';
+import { concludeUnknown, type Diagnostic, type EtcdLocation, type HostContext, type Progress } from '../diagnostic.ts';
+import { createApiServerLog, parseTrace } from '../server-log/api-server.ts';
+import { type ExitReport, exitKinds, parseServiceEvent } from '../server-log/exits.ts';
+import {
+  describeMissingLog,
+  explainInvisibleLog,
+  findServerLog,
+  getLogLocations,
+  kernelLogFiles,
+} from '../server-log/find-logs.ts';
+import { readHostExits } from '../server-log/host-exits.ts';
+import { findJournal, journalAccessHint } from '../server-log/journal.ts';
+import { readLogSources } from '../server-log/log-source.ts';
+import { createClientLineReader } from '../server-log/parse/client-lines.ts';
+import type { ServerLogEntry } from '../server-log/parse/log-entry.ts';
+import { readOtherLog, resolveLocalSince } from '../server-log/read.ts';
+import {
+  formatClientRecord,
+  formatContainerExit,
+  formatEtcdRecord,
+  formatGapRecord,
+  formatProgramRecord,
+} from './log-records.ts';
+
+export type LogFileCopy = { readonly name: string; readonly text: string; readonly lines: number };
+
+/** `order` breaks ties between equal times. `file` is set for the lines of etcd's own log. */
+type CopiedLine = {
+  readonly at: number;
+  readonly order: number;
+  readonly text: string;
+  readonly file?: string | undefined;
+};
+
+const maxCopyChars = 16 * 2 ** 20;
+
+/** Has the form of a diagnostic, so that it finds the log of the same etcd. `data` is a list of `LogFileCopy`. */
+export const logCopier: Diagnostic = {
+  id: 'server log',
+  title: 'Redacted copy of the server log',
+  effect: 'read',
+  needs: 'host',
+  help: 'Copies the lines that the log analysis uses.',
+  async *run(context) {
+    const tail = createTail();
+    const gaps = yield* copyServerLog(context, tail.add);
+    const notes = [...gaps, ...(yield* copyHostLogs(context, tail.add))];
+    if (context.signal.aborted) return undefined;
+    const { lines, isCut } = tail.finish();
+    if (lines.length === 0) return concludeUnknown(notes.join(' '));
+    const cut = isCut && `Only the newest ${formatBytes(maxCopyChars)} are included.`;
+    return { verdict: 'ok', summary: '', notes: [...notes, cut], data: splitIntoFiles(lines) };
+  },
+};
+
+type AddLine = (line: CopiedLine) => void;
+
+/** Returns what is missing. */
+async function* copyServerLog(context: HostContext, add: AddLine): AsyncGenerator<Progress, readonly string[]> {
+  const { location, log, signal } = context;
+  const [locations, since] = [getLogLocations(location), resolveLocalSince(log)];
+  const { sources, limitNote } = await runBlockingReads(() => findServerLog(locations, location, since));
+  if (sources.length === 0) return [explainInvisibleLog(locations, location) ?? describeMissingLog(locations)];
+  // A journal is read newest first.
+  const isJournal = sources.some(({ bytes }) => bytes === undefined);
+  let [count, hasOlder] = [0, false];
+  const { failures } = yield* readLogSources(sources, signal, ({ name }) => {
+    const format = createRecordFormatter(name, location);
+    const file = /\/(etcd\/\d+\.log)[^/]*$/.exec(name)?.[1] ?? bundleFiles.log;
+    let at: number | undefined;
+    return (entry) => {
+      at = (entry.kind === 'etcd' ? entry.line.at : entry.at) ?? at;
+      const isOld = (at ?? since) < since;
+      hasOlder ||= isOld;
+      const text = isOld ? undefined : format(entry, at);
+      if (text === undefined) return;
+      count += 1;
+      add({ at: at ?? 0, order: isJournal ? -count : count, text, file });
+    };
+  });
+  const gaps = [...failures.map(formatStep), ...(limitNote === undefined || hasOlder ? [] : [limitNote])];
+  if (count > 0) for (const gap of gaps) add({ at: Date.now(), order: 0, text: formatGapRecord(gap, undefined) });
+  if (count > 0 || gaps.length > 0) return gaps;
+  const hint = isJournal && process.geteuid?.() !== 0 ? `; ${journalAccessHint}` : '';
+  return [`No line from the last day is in ${sources.map(({ name }) => name).join(', ')}${hint}.`];
+}
+
+/** Adds the exits that the runtime and the kernel report, and what RKE2 and the API server say about etcd. */
+async function* copyHostLogs(context: HostContext, add: AddLine): AsyncGenerator<Progress, readonly string[]> {
+  const { location, log } = context;
+  const since = resolveLocalSince(log);
+  let order = 0;
+  const addText = (text: string | undefined, at = 0) => text !== undefined && add({ at, order: ++order, text });
+  const copyFrom = (program: string) => {
+    const format = createRecordFormatter(program, location, program);
+    return (entry: Extract<ServerLogEntry, { kind: 'other' }>) => void addText(format(entry, entry.at), entry.at);
+  };
+  const exitNotes = yield* readHostExits(context, (report) => addText(formatRuntimeReport(report), report.at));
+  yield* readOtherLog(kernelLogFiles, context, copyFrom('kernel'), findJournal(undefined, location, since));
+  const { supervisorUnit: unit } = getDistributionProfile(location.distribution);
+  const supervisor =
+    unit === undefined
+      ? undefined
+      : yield* readOtherLog([], context, copyFrom(unit), findJournal(unit, location, since));
+  const apiServer = yield* createApiServerLog(context).finish(copyFrom('kube-apiserver'));
+  return [...exitNotes, ...(supervisor?.notes ?? []), ...apiServer.notes];
+}
+
+function formatRuntimeReport({ source, exitCode, kind, at }: ExitReport): string | undefined {
+  if (source !== 'the container runtime' || exitCode === undefined) return undefined;
+  if (kind === exitKinds.outOfMemory) return formatContainerExit(exitCode, 'OOMKilled', at);
+  return formatContainerExit(exitCode, kind === exitKinds.stopped && exitCode === 255 ? 'Unknown' : undefined, at);
+}
+
+/** The formatter returns undefined for a line that the log analysis does not use, such as most of K3s's. */
+function createRecordFormatter(name: string, location: EtcdLocation, program?: string) {
+  const units = getLogLocations(location).flatMap((source) => ('unit' in source ? source.unit : []));
+  const readClientLine = createClientLineReader(name, () => {});
+  const defaultApp = program ?? (location.distribution === 'k3s' ? 'k3s' : undefined);
+  return (entry: ServerLogEntry, at: number | undefined): string | undefined => {
+    if (entry.kind === 'etcd') return formatEtcdRecord({ ...entry.line, at });
+    if (entry.kind === 'unparsed') return formatGapRecord('etcdoc could not parse this line', at);
+    if (parseServiceEvent(entry, units) !== undefined) return formatProgramRecord(entry.program, entry.text, at);
+    const app = entry.program ?? defaultApp;
+    if (parseTrace(entry.text) !== undefined) return formatProgramRecord(app, entry.text, at);
+    const line = program === 'kernel' ? undefined : readClientLine(entry);
+    return line && formatClientRecord(app, { ...line, at: line.at ?? at });
+  };
+}
+
+/** Keeps the newest lines, whatever order they come in. */
+function createTail() {
+  let lines: CopiedLine[] = [];
+  let [chars, isCut] = [0, false];
+  const trim = () => {
+    lines.sort((a, b) => a.at - b.at || a.order - b.order);
+    let first = 0;
+    for (; chars > maxCopyChars; first += 1) chars -= lines[first]?.text.length ?? 0;
+    isCut ||= first > 0;
+    lines = lines.slice(first);
+  };
+  return {
+    add(line: CopiedLine): void {
+      lines.push(line);
+      chars += line.text.length;
+      if (chars > 1.25 * maxCopyChars) trim();
+    },
+    finish() {
+      trim();
+      return { lines, isCut };
+    },
+  };
+}
+
+/**
+ * The logs of a container that has restarted keep the kubelet's names, because those are its restart count. A line of
+ * another program joins the file that etcd was writing at the time.
+ */
+function splitIntoFiles(lines: readonly CopiedLine[]): readonly LogFileCopy[] {
+  const hasRestarted = lines.some(({ file }) => file !== undefined && file !== 'etcd/0.log');
+  let current = lines.find(({ file }) => file !== undefined)?.file ?? bundleFiles.log;
+  const files = Map.groupBy(lines, ({ file }) => {
+    current = file ?? current;
+    return hasRestarted ? current : bundleFiles.log;
+  });
+  return [...files].map(([name, own]) => ({ name, text: own.map(({ text }) => text).join(''), lines: own.length }));
+}
