@@ -29,7 +29,7 @@ export function formatBundleSummary(bundle: Bundle, path: string, bytes: number)
 }
 
 const privacyNote =
-  'The bundle has host names, addresses, file paths, user names and key names. It has no stored values, private keys, passwords or tokens: etcdoc collects none, and removes them from the log. A secret in a log message is found only by its label or form, so read the log before you publish the bundle.';
+  'The bundle has host names, addresses, file paths, user names and key names, but no stored values, private keys, passwords or tokens. In the text of a log message, a secret can be recognized only by its label or form, so read the log before you publish the bundle.';
 
 function formatSections({ files, gaps }: Bundle): readonly string[] {
   const width = Math.max(0, ...files.map(({ name }) => name.length));

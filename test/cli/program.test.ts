@@ -66,7 +66,7 @@ describe('without a terminal', () => {
   test('prints help without arguments', async () => {
     const { code, stdout, stderr } = await runProgram([]);
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
-    for (const word of ['top', 'check', 'diagnose', 'record', 'completion', 'Examples:'])
+    for (const word of ['top', 'check', 'diagnose', 'record', 'bundle', 'completion', 'Examples:'])
       expect(stdout).toContain(word);
   });
 
@@ -315,7 +315,7 @@ describe('completion', () => {
   test.each(['zsh', 'fish'])('lists every command for %s', async (shell) => {
     const { code, stdout } = await runProgram(['completion', shell]);
     expect(code).toBe(0);
-    for (const word of ['top', 'check', 'diagnose', 'record', 'completion', 'hashkv', 'discovery-srv'])
+    for (const word of ['top', 'check', 'diagnose', 'record', 'bundle', 'completion', 'hashkv', 'discovery-srv'])
       expect(stdout).toContain(word);
   });
 });

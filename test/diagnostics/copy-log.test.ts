@@ -83,6 +83,7 @@ describe('secrets', () => {
       said(1, `got ${secret}`, {}, 'debug'),
       journal('k3s', `I0304 10:00:01.000000 7 kubelet.go:1] ${secret}`),
       journal('k3s', `time="${at(1)}" level=info msg="Running kube-apiserver --etcd-servers=a ${secret}"`),
+      journal('systemd', `Started etcd.service - /bin/start ${secret}`),
       journal('etcd', `+ echo ${secret}`),
       `{"level":"warn","caller":"etcdserver/util.go:1","${secret}\n`,
     ].join('');
@@ -117,11 +118,11 @@ test('the logs of a restarted container keep its restart count, and the exit tha
 
 test('a long log is cut to its end', async () => {
   const fields = Object.fromEntries([...'abcdefghij'].map((name) => [`${name}-path`, 'x '.repeat(900)]));
-  const filler = Array.from({ length: 950 }, (_, index) => said(index + 1, 'compact tree index', fields));
+  const filler = Array.from({ length: 500 }, (_, index) => said(index + 1, 'compact tree index', fields));
   const { data, notes } = await runOnHost(logCopier, { 'etcd.log': start(0) + filler.join('') }, inFile);
   const [{ text } = expect.fail('no file')] = data as LogFileCopy[];
-  expect(notes).toEqual(['Only the newest 16M are included.']);
-  expect([text.length <= 16 * 2 ** 20, text.includes(at(950)), text.includes(at(0))]).toEqual([true, true, false]);
+  expect(notes).toEqual(['Only the newest 8.0M are included.']);
+  expect([text.length <= 8 * 2 ** 20, text.includes(at(500)), text.includes(at(0))]).toEqual([true, true, false]);
 });
 
 test('a missing log is explained', async () => {

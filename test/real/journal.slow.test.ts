@@ -98,21 +98,20 @@ describe.skipIf(isolationRefused !== undefined)('the journal', () => {
     const directory = '/var/lib/rancher/k3s/server/db/etcd';
     await shell(`mkdir -p ${directory}; echo 'listen-client-urls: ${endpoint}' > ${directory}/config`);
     onTestFinished(async () => void (await shell(`rm ${directory}/config`)));
-    const script = `echo kubelet zqplanted; exec /usr/bin/etcd ${flags} --logger zap --initial-cluster-token zqplanted`;
-    await shell(
-      `systemd-run --unit k3s -p SyslogIdentifier=k3s sh -c '${script.replace('/run/etcd', '/run/k3s-etcd')}'`,
-    );
-    await untilJournalHas('k3s', 'ready to serve client requests');
+    const etcd = `/usr/bin/etcd ${flags.replace('/run/etcd', directory)} --logger zap --initial-cluster-token zqplanted`;
+    await shell(`echo 'echo kubelet zqplanted; exec ${etcd}' > /run/k3s.sh`);
+    await shell("systemd-run --unit k3s --description 'Lightweight Kubernetes' -p SyslogIdentifier=k3s sh /run/k3s.sh");
+    await untilJournalHas('k3s', 'serving client traffic');
     await shell('kill -KILL "$(systemctl show --value -p MainPID k3s)"');
     await untilJournalHas('k3s', 'Failed with result');
     await untilJournalHas('k3s', 'zqplanted');
-    expect(await shell('TZ=Asia/Tokyo etcdoc bundle /run/b.tgz')).toContain('etcd.log');
+    expect(await shell(`TZ=Asia/Tokyo etcdoc bundle /run/b.tgz --endpoints ${endpoint}`)).toContain('etcd.log');
     expect(await shell('tar xOf /run/b.tgz')).not.toContain('zqplanted');
     const judge = async (source: string) => {
       const [{ verdict, summary, table }] = JSON.parse(
-        await shell(`etcdoc diagnose logs -w 0.5 -o json ${source}`),
+        await shell(`etcdoc diagnose logs --endpoints ${endpoint} -w 0.5 -o json ${source}`),
       ).results;
-      return { verdict, summary, table };
+      return { verdict, summary, rows: table.rows.toSorted() };
     };
     const onNode = await judge('');
     expect(onNode.summary).toMatch(/^killed once/);

@@ -47,7 +47,7 @@ export type CheckFlags = ConnectionFlags &
     readonly color: ColorChoice;
   };
 
-export type CheckContext = {
+export type CheckSetup = {
   readonly flags: CheckFlags;
   readonly plan: ConnectionPlan;
   readonly settings: MonitorOptions;
@@ -72,7 +72,7 @@ export async function runCheckCommand(flags: CheckFlags): Promise<number> {
 }
 
 /** The settings of a `check` without options, so that `check --replay` judges a recording the same way. */
-export const createDefaultCheck = (flags: ConnectionFlags): Promise<CheckContext> =>
+export const createDefaultCheck = (flags: ConnectionFlags): Promise<CheckSetup> =>
   createContext({
     ...flags,
     window: defaultCheckSeconds,
@@ -83,38 +83,38 @@ export const createDefaultCheck = (flags: ConnectionFlags): Promise<CheckContext
     verbose: true,
   });
 
-export const formatCheckFiles = (context: CheckContext, view: ClusterView, samples: number) => ({
+export const formatCheckFiles = (context: CheckSetup, view: ClusterView, samples: number) => ({
   text: formatCheckReport(...prepareReport(context, view, samples)),
   json: formatCheckJson(...prepareReport(context, view, samples)),
 });
 
-function dispatch(context: CheckContext): Promise<ExitCode> {
+function dispatch(context: CheckSetup): Promise<ExitCode> {
   const { canDrain, upgradeTo, quick } = context.flags;
   if (upgradeTo !== undefined) return runUpgradeTo(context, upgradeTo);
   if (canDrain !== undefined) return runCanDrain(context, canDrain);
   return quick ? runQuickCheck(context) : runFullCheck(context);
 }
 
-async function runFullCheck(context: CheckContext): Promise<ExitCode> {
+async function runFullCheck(context: CheckSetup): Promise<ExitCode> {
   const { flags, plan } = context;
   const enrich = autoDiagnose(Math.min(2000, plan.commandTimeoutMs / 2));
   const measurement = await measureWindow(context, { extension: confirmProblems, enrich });
   return printResult(context, measurement, createReporter(flags));
 }
 
-async function runQuickCheck(context: CheckContext): Promise<ExitCode> {
+async function runQuickCheck(context: CheckSetup): Promise<ExitCode> {
   const { flags, plan, settings } = context;
   const view = await sampleFeed(createQuickFeed(plan), { ...settings, samples: 1, timeoutMs: undefined });
   const measurement = { view, samples: view === undefined ? 0 : 1 };
   return printResult(context, measurement, createReporter(flags));
 }
 
-async function runCanDrain(context: CheckContext, member: string): Promise<ExitCode> {
+async function runCanDrain(context: CheckSetup, member: string): Promise<ExitCode> {
   const drainCheck = (await import('./can-drain.ts')).createDrainCheck(member, context.flags, context.plan);
   return printResult(context, await measureWindow(context, drainCheck), drainCheck.printAnswer);
 }
 
-async function runUpgradeTo(context: CheckContext, target: string): Promise<ExitCode> {
+async function runUpgradeTo(context: CheckSetup, target: string): Promise<ExitCode> {
   const { flags, plan } = context;
   const report = await (await import('./upgrade-to.ts')).createUpgradeReporter(target, flags, plan);
   const isNeeded = (latest: ClusterView) =>
@@ -128,7 +128,7 @@ async function runUpgradeTo(context: CheckContext, target: string): Promise<Exit
   );
 }
 
-async function createContext(flags: CheckFlags): Promise<CheckContext> {
+async function createContext(flags: CheckFlags): Promise<CheckSetup> {
   const drainFlag = flags.writeTest === true ? '--write-test' : flags.wait !== undefined && '--wait';
   if (drainFlag && (flags.canDrain === undefined || flags.replay !== undefined))
     throw new UsageError(drainFlag, 'it needs --can-drain on a live cluster', 'remove it');
@@ -150,7 +150,7 @@ async function createContext(flags: CheckFlags): Promise<CheckContext> {
 }
 
 /** Samples the cluster for `--window`, or reads the recording given with `--replay`. */
-async function measureWindow({ flags, plan, settings }: CheckContext, policy: SamplingPolicy): Promise<SampledView> {
+async function measureWindow({ flags, plan, settings }: CheckSetup, policy: SamplingPolicy): Promise<SampledView> {
   if (flags.replay !== undefined) return measureReplay(flags.replay, flags.at, settings);
   const sampleCount = flags.window < rttAssessmentSeconds ? 2 : 3;
   const intervalSeconds = flags.window / (sampleCount - 1);
@@ -182,7 +182,7 @@ async function measureReplay(path: string, until: number | undefined, settings: 
   return measureRecording(path, { ...settings, until }).finally(progress.clear);
 }
 
-async function printResult(context: CheckContext, { view, samples }: SampledView, report: Reporter) {
+async function printResult(context: CheckSetup, { view, samples }: SampledView, report: Reporter) {
   if (view !== undefined) return report(...prepareReport(context, view, samples));
   const { flags, plan, settings } = context;
   const from = describeOrigin(plan, flags, { view, samples });
@@ -192,7 +192,7 @@ async function printResult(context: CheckContext, { view, samples }: SampledView
 }
 
 function prepareReport(
-  { flags, plan, settings }: CheckContext,
+  { flags, plan, settings }: CheckSetup,
   view: ClusterView,
   samples: number,
 ): [ClusterView, ReportOptions] {

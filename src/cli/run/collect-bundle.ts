@@ -22,14 +22,14 @@ import { errorMessage } from '../../text/errors.ts';
 import { redactSecrets } from '../../text/secrets.ts';
 import { plural } from '../../util/format.ts';
 import { autoDiagnose, createConnector } from '../options/read-connection.ts';
-import { type CheckContext, formatCheckFiles } from './check.ts';
+import { type CheckSetup, formatCheckFiles } from './check.ts';
 import { runForResult } from './diagnose.ts';
 import { openProgress } from './progress.ts';
 
 type Task = { readonly cancelled: AbortSignal; readonly show: (text: string) => void };
 
 /** A part that fails becomes a gap with its reason. Rejects only if canceled, or if there is no address to try. */
-export async function collectBundle(check: CheckContext, cancelled: AbortSignal): Promise<Bundle> {
+export async function collectBundle(check: CheckSetup, cancelled: AbortSignal): Promise<Bundle> {
   const connection = await raceAbort(cancelled, createConnector(check.plan)());
   const progress = openProgress();
   const runStep = <Result>(title: string, work: (task: Task) => Promise<Result>): Promise<Result> => {
@@ -52,7 +52,7 @@ export async function collectBundle(check: CheckContext, cancelled: AbortSignal)
 }
 
 async function recordCluster(
-  check: CheckContext,
+  check: CheckSetup,
   connection: LocalConnection,
   { cancelled, show }: Task,
 ): Promise<Bundle & Pick<DiagnosticInput, 'view'>> {
@@ -139,7 +139,8 @@ async function runDiagnostics(input: DiagnosticInput, task: Task): Promise<Bundl
 
 function explainSkip({ effect, needs, isHeavy }: Diagnostic, view: ClusterView | undefined): string | undefined {
   if (effect === 'write') return 'a bundle runs nothing that writes';
-  if (needs === 'members' && !view?.members.length) return 'no member is reachable';
+  if (needs === 'members' && view === undefined) return 'the cluster could not be queried';
+  if (needs === 'members' && view?.members.length === 0) return 'no member is reachable';
   if (isHeavy && assessCluster(view).verdict !== 'healthy') return 'too much load unless the cluster is healthy';
   return undefined;
 }

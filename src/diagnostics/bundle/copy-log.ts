@@ -25,6 +25,7 @@ import {
   formatEtcdRecord,
   formatGapRecord,
   formatProgramRecord,
+  formatServiceRecord,
 } from './log-records.ts';
 
 export type LogFileCopy = { readonly name: string; readonly text: string; readonly lines: number };
@@ -37,7 +38,7 @@ type CopiedLine = {
   readonly file?: string | undefined;
 };
 
-const maxCopyChars = 16 * 2 ** 20;
+const maxCopyChars = 8 * 2 ** 20;
 
 /** Has the form of a diagnostic, so that it finds the log of the same etcd. `data` is a list of `LogFileCopy`. */
 export const logCopier: Diagnostic = {
@@ -124,8 +125,8 @@ function createRecordFormatter(name: string, location: EtcdLocation, program?: s
   const defaultApp = program ?? (location.distribution === 'k3s' ? 'k3s' : undefined);
   return (entry: ServerLogEntry, at: number | undefined): string | undefined => {
     if (entry.kind === 'etcd') return formatEtcdRecord({ ...entry.line, at });
-    if (entry.kind === 'unparsed') return formatGapRecord('etcdoc could not parse this line', at);
-    if (parseServiceEvent(entry, units) !== undefined) return formatProgramRecord(entry.program, entry.text, at);
+    if (entry.kind === 'unparsed') return formatGapRecord('a line that could not be parsed', at);
+    if (parseServiceEvent(entry, units) !== undefined) return formatServiceRecord(entry.program, entry.text, at);
     const app = entry.program ?? defaultApp;
     if (parseTrace(entry.text) !== undefined) return formatProgramRecord(app, entry.text, at);
     const line = program === 'kernel' ? undefined : readClientLine(entry);

@@ -35,7 +35,10 @@ export function formatEtcdRecord(line: LogLine): string | undefined {
   return formatJson({ level: level === 'warning' ? 'warn' : level, ts, msg, ...Object.fromEntries(kept) });
 }
 
-/** A line of systemd, the kernel or the API server. */
+/** A line of systemd or the kernel. The description of a transient unit is its command line. */
+export const formatServiceRecord = (app: string | undefined, text: string, at: number | undefined): string =>
+  formatProgramRecord(app, text.replace(/(?<=\.(?:service|scope)) - .*/s, '.'), at);
+
 export const formatProgramRecord = (app: string | undefined, text: string, at: number | undefined): string =>
   formatJson({ time: formatTime(at), app, message: redact(text) });
 
