@@ -94,6 +94,30 @@ describe.skipIf(isolationRefused !== undefined)('the journal', () => {
     expect(result.data.kinds).toContainEqual(expect.objectContaining({ id: 'not-a-member', program: 'RKE2' }));
   });
 
+  test('a bundle on K3s has the lines of etcd and the exit of the unit, but nothing else of its journal', async () => {
+    const directory = '/var/lib/rancher/k3s/server/db/etcd';
+    await shell(`mkdir -p ${directory}; echo 'listen-client-urls: ${endpoint}' > ${directory}/config`);
+    onTestFinished(async () => void (await shell(`rm ${directory}/config`)));
+    const etcd = `/usr/bin/etcd ${flags.replace('/run/etcd', directory)} --logger zap --initial-cluster-token zqplanted`;
+    await shell(`echo 'echo kubelet zqplanted; exec ${etcd}' > /run/k3s.sh`);
+    await shell("systemd-run --unit k3s --description 'Lightweight Kubernetes' -p SyslogIdentifier=k3s sh /run/k3s.sh");
+    await untilJournalHas('k3s', 'serving client traffic');
+    await shell('kill -KILL "$(systemctl show --value -p MainPID k3s)"');
+    await untilJournalHas('k3s', 'Failed with result');
+    await untilJournalHas('k3s', 'zqplanted');
+    expect(await shell(`TZ=Asia/Tokyo etcdoc bundle /run/b.tgz --endpoints ${endpoint}`)).toContain('etcd.log');
+    expect(await shell('tar xOf /run/b.tgz')).not.toContain('zqplanted');
+    const judge = async (source: string) => {
+      const [{ verdict, summary, table }] = JSON.parse(
+        await shell(`etcdoc diagnose logs --endpoints ${endpoint} -w 0.5 -o json ${source}`),
+      ).results;
+      return { verdict, summary, rows: table.rows.toSorted() };
+    };
+    const onNode = await judge('');
+    expect(onNode.summary).toMatch(/^killed once/);
+    expect(await judge('--log-file /run/b.tgz')).toEqual(onNode);
+  });
+
   test('reports each start with a bad flag, and systemd giving up, in every output format', async () => {
     const again = '-p Restart=always -p RestartSec=1 -p StartLimitBurst=3 -p StartLimitIntervalSec=1h';
     await shell(`systemd-run --unit etcd-main ${again} /usr/bin/etcd --no-such-flag`);

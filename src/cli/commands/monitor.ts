@@ -1,7 +1,7 @@
 import { Command, Option } from 'commander';
 import {
   colorChoices,
-  defaultCheckWindowSeconds,
+  defaultCheckSeconds,
   defaultIntervalSeconds,
   defaultWindowSeconds,
   glyphChoices,
@@ -78,7 +78,7 @@ export function createCheckCommand(): Command {
       '-w, --window <seconds>',
       'time between the first and the last sample',
       asSeconds(0.5)('--window'),
-      defaultCheckWindowSeconds,
+      defaultCheckSeconds,
     )
     .addOption(quick.conflicts(['window', 'canDrain', 'writeTest', 'rules', 'replay']))
     .addOption(createFailOnOption())

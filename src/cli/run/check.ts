@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import { createWindowFeed, type OpenEnricher } from '../../loop/feed.ts';
 import { type SampledView, type SamplingExtension, sampleFeed } from '../../loop/measure.ts';
-import type { ColorChoice, RulesOption } from '../../model/core/option-values.ts';
+import { type ColorChoice, defaultCheckSeconds, type RulesOption } from '../../model/core/option-values.ts';
 import { addUpgradeAdvice } from '../../model/maintenance/upgrade-advice.ts';
 import { rttAssessmentSeconds } from '../../model/metrics/evaluate-round-trip.ts';
 import type { MonitorOptions } from '../../model/monitor.ts';
@@ -47,7 +47,11 @@ export type CheckFlags = ConnectionFlags &
     readonly color: ColorChoice;
   };
 
-type CheckContext = { readonly flags: CheckFlags; readonly plan: ConnectionPlan; readonly settings: MonitorOptions };
+export type CheckSetup = {
+  readonly flags: CheckFlags;
+  readonly plan: ConnectionPlan;
+  readonly settings: MonitorOptions;
+};
 type Reporter = (view: ClusterView, options: ReportOptions) => Promise<ExitCode>;
 
 type SamplingPolicy = {
@@ -67,33 +71,50 @@ export async function runCheckCommand(flags: CheckFlags): Promise<number> {
   }
 }
 
-function dispatch(context: CheckContext): Promise<ExitCode> {
+/** The settings of a `check` without options, so that `check --replay` judges a recording the same way. */
+export const createDefaultCheck = (flags: ConnectionFlags): Promise<CheckSetup> =>
+  createContext({
+    ...flags,
+    window: defaultCheckSeconds,
+    failOn: 'critical',
+    rules: 'etcdoc',
+    color: 'never',
+    output: 'text',
+    verbose: true,
+  });
+
+export const formatCheckFiles = (context: CheckSetup, view: ClusterView, samples: number) => ({
+  text: formatCheckReport(...prepareReport(context, view, samples)),
+  json: formatCheckJson(...prepareReport(context, view, samples)),
+});
+
+function dispatch(context: CheckSetup): Promise<ExitCode> {
   const { canDrain, upgradeTo, quick } = context.flags;
   if (upgradeTo !== undefined) return runUpgradeTo(context, upgradeTo);
   if (canDrain !== undefined) return runCanDrain(context, canDrain);
   return quick ? runQuickCheck(context) : runFullCheck(context);
 }
 
-async function runFullCheck(context: CheckContext): Promise<ExitCode> {
+async function runFullCheck(context: CheckSetup): Promise<ExitCode> {
   const { flags, plan } = context;
   const enrich = autoDiagnose(Math.min(2000, plan.commandTimeoutMs / 2));
   const measurement = await measureWindow(context, { extension: confirmProblems, enrich });
   return printResult(context, measurement, createReporter(flags));
 }
 
-async function runQuickCheck(context: CheckContext): Promise<ExitCode> {
+async function runQuickCheck(context: CheckSetup): Promise<ExitCode> {
   const { flags, plan, settings } = context;
   const view = await sampleFeed(createQuickFeed(plan), { ...settings, samples: 1, timeoutMs: undefined });
   const measurement = { view, samples: view === undefined ? 0 : 1 };
   return printResult(context, measurement, createReporter(flags));
 }
 
-async function runCanDrain(context: CheckContext, member: string): Promise<ExitCode> {
+async function runCanDrain(context: CheckSetup, member: string): Promise<ExitCode> {
   const drainCheck = (await import('./can-drain.ts')).createDrainCheck(member, context.flags, context.plan);
   return printResult(context, await measureWindow(context, drainCheck), drainCheck.printAnswer);
 }
 
-async function runUpgradeTo(context: CheckContext, target: string): Promise<ExitCode> {
+async function runUpgradeTo(context: CheckSetup, target: string): Promise<ExitCode> {
   const { flags, plan } = context;
   const report = await (await import('./upgrade-to.ts')).createUpgradeReporter(target, flags, plan);
   const isNeeded = (latest: ClusterView) =>
@@ -107,7 +128,7 @@ async function runUpgradeTo(context: CheckContext, target: string): Promise<Exit
   );
 }
 
-async function createContext(flags: CheckFlags): Promise<CheckContext> {
+async function createContext(flags: CheckFlags): Promise<CheckSetup> {
   const drainFlag = flags.writeTest === true ? '--write-test' : flags.wait !== undefined && '--wait';
   if (drainFlag && (flags.canDrain === undefined || flags.replay !== undefined))
     throw new UsageError(drainFlag, 'it needs --can-drain on a live cluster', 'remove it');
@@ -129,7 +150,7 @@ async function createContext(flags: CheckFlags): Promise<CheckContext> {
 }
 
 /** Samples the cluster for `--window`, or reads the recording given with `--replay`. */
-async function measureWindow({ flags, plan, settings }: CheckContext, policy: SamplingPolicy): Promise<SampledView> {
+async function measureWindow({ flags, plan, settings }: CheckSetup, policy: SamplingPolicy): Promise<SampledView> {
   if (flags.replay !== undefined) return measureReplay(flags.replay, flags.at, settings);
   const sampleCount = flags.window < rttAssessmentSeconds ? 2 : 3;
   const intervalSeconds = flags.window / (sampleCount - 1);
@@ -161,19 +182,27 @@ async function measureReplay(path: string, until: number | undefined, settings: 
   return measureRecording(path, { ...settings, until }).finally(progress.clear);
 }
 
-async function printResult({ flags, plan, settings }: CheckContext, { view, samples }: SampledView, report: Reporter) {
+async function printResult(context: CheckSetup, { view, samples }: SampledView, report: Reporter) {
+  if (view !== undefined) return report(...prepareReport(context, view, samples));
+  const { flags, plan, settings } = context;
+  const from = describeOrigin(plan, flags, { view, samples });
+  const attempt = { at: Date.now(), windowSeconds: settings.windowSeconds, from, once: flags.once };
+  await print(flags.output === 'json' ? formatNoSampleJson(attempt) : formatNoSample(attempt));
+  return assessCluster(undefined, flags.failOn).exitCode;
+}
+
+function prepareReport(
+  { flags, plan, settings }: CheckSetup,
+  view: ClusterView,
+  samples: number,
+): [ClusterView, ReportOptions] {
   const { failOn, once, output, quick, verbose } = flags;
   const from = describeOrigin(plan, flags, { view, samples });
-  if (view === undefined) {
-    const attempt = { at: Date.now(), windowSeconds: settings.windowSeconds, from, once };
-    await print(output === 'json' ? formatNoSampleJson(attempt) : formatNoSample(attempt));
-    return assessCluster(undefined, failOn).exitCode;
-  }
   const { distribution, connection } = plan;
   const disabled = listDisabledChecks(settings.thresholds, flags.rules);
   const brief = output === 'text' && verbose !== true;
   const viewWithAdvice = disabled.has('version-advisory') ? view : addUpgradeAdvice(view, { distribution, brief });
-  return report(viewWithAdvice, { failOn, once, from, distribution, connection, disabled, quick, verbose });
+  return [viewWithAdvice, { failOn, once, from, distribution, connection, disabled, quick, verbose }];
 }
 
 function createReporter(flags: CheckFlags): Reporter {

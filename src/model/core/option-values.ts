@@ -10,7 +10,6 @@ export const defaultIntervalSeconds = 2;
 
 /** The window for rates and percentiles. */
 export const defaultWindowSeconds = 60;
-export const defaultCheckWindowSeconds = 5;
 
 /** The cluster actions, in display order. */
 export const actionIds = ['defrag', 'rescue', 'compact', 'disarm', 'move-leader', 'snapshot', 'drain-ready'] as const;
@@ -27,3 +26,6 @@ export const rulesOptions = ['etcdoc', 'mixin', 'platform9', 'legacy'] as const;
 
 export type RulesOption = (typeof rulesOptions)[number];
 export type RuleSetId = Exclude<RulesOption, 'etcdoc'>;
+
+/** The default `--window` of `check`. */
+export const defaultCheckSeconds = 5;

@@ -1,4 +1,4 @@
-import { defaultCheckWindowSeconds } from '../../../model/core/option-values.ts';
+import { defaultCheckSeconds } from '../../../model/core/option-values.ts';
 import type { Level } from '../../../model/core/severity.ts';
 import { createMonitor } from '../../../model/monitor.ts';
 import type { ClusterSample } from '../../../model/sample/sample.ts';
@@ -28,7 +28,7 @@ export async function assessRecording(
   name: string,
   path: string,
 ): Promise<RecordingResult> {
-  const monitor = createMonitor({ windowSeconds: defaultCheckWindowSeconds });
+  const monitor = createMonitor({ windowSeconds: defaultCheckSeconds });
   const collectGarbage = createGarbageCollection();
   let lastCritical: Alert | undefined;
   let error: string | undefined;
