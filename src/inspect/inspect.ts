@@ -53,14 +53,14 @@ async function inspectFile(path: string, { onProgress, tap }: InspectOptions): P
   if (isWalFile(name)) return { path, kind: 'log', log: await readWal(dirname(path), [name], onProgress) };
   if (raftSnapshotName.test(name)) {
     const text = 'This is a raft snapshot, which has no keys. Pass its data directory instead.';
-    return { path, kind: 'unread', why: { broken: false, isOtherKind: true, text } };
+    return { path, kind: 'unread', why: { broken: false, fileType: 'a raft snapshot', text } };
   }
   const snapshot = await readSnapshot(path, { onProgress, tap });
   if (snapshot.kind !== 'none') return { path, ...snapshot };
-  const { state, text, steps } = snapshot.failure;
+  const { state, text, steps, fileType } = snapshot.failure;
   const failure = {
     broken: state === 'damaged',
-    ...(state === 'other' && { isOtherKind: true }),
+    fileType,
     text: `${capitalize(text)}.`,
     steps,
   };

@@ -16,6 +16,8 @@ export type SnapshotFailure = {
   /** Phrased to follow the file name. */
   readonly text: string;
   readonly steps: readonly Step[];
+  /** What an `other` file is, such as `a text file`. */
+  readonly fileType?: string | undefined;
 };
 
 /** Formats the reason and the first step as one line. */
@@ -29,7 +31,7 @@ export function failAsDamaged(text: string): SnapshotFailure {
 const defaultAdvice = 'pass a snapshot, a database or a data directory';
 
 export function failAsOtherFile(fileType: string, step: Step = defaultAdvice): SnapshotFailure {
-  return { state: 'other', text: `it is ${fileType}, not an etcd snapshot`, steps: [step] };
+  return { state: 'other', text: `it is ${fileType}, not an etcd snapshot`, steps: [step], fileType };
 }
 
 /** The fix becomes a step, so that it can be pasted. */
@@ -48,7 +50,7 @@ const textKinds: readonly TextKind[] = [
   {
     pattern: /^\{.{0,200}"etcdoc\/recording\//,
     name: 'an etcdoc recording',
-    step: (file) => ({ where: 'to read it', command: `etcdoc report ${file}` }),
+    step: (file) => ({ where: 'to read it', command: `etcdoc inspect ${file}` }),
   },
   { pattern: /^-----BEGIN [A-Z ]{0,30}(?:CERTIFICATE|KEY)/m, name: 'a certificate or a key' },
   {

@@ -15,8 +15,8 @@ export type Inspection = { readonly path: string; readonly packed?: ArchiveInfo 
 /** Why a file gave no data. `broken` distinguishes a corrupt file from an inaccessible one. */
 export type UnreadableFile = {
   readonly broken: boolean;
-  /** Set if it is known not to be a database, snapshot or WAL of etcd. */
-  readonly isOtherKind?: boolean | undefined;
+  /** What it is, if it is known not to be a database, snapshot or WAL of etcd. */
+  readonly fileType?: string | undefined;
   readonly text: string;
   readonly steps?: readonly Step[] | undefined;
 };

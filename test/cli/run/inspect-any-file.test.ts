@@ -114,7 +114,11 @@ test('a folder names the files that have nothing about etcd', async () => {
 });
 
 test('a member list does not change the verdict on a backup', async () => {
-  const files = { 'snapshot.db': snapshot, 'snapshot.db.sha256': 'abc\n', memberlist: String(savedOutput['3.5/healthy/table/memberlist']) };
+  const files = {
+    'snapshot.db': snapshot,
+    'snapshot.db.sha256': 'abc\n',
+    memberlist: String(savedOutput['3.5/healthy/table/memberlist']),
+  };
   expect(await inspect(writeFolder(files))).toMatchObject({ level: 'ok', exitCode: 0 });
 });
 
@@ -126,7 +130,7 @@ test('a truncated status next to a backup does', async () => {
 test("a log that could be etcd's is not skipped, unless another one is etcd's", async () => {
   const files = {
     ...selectOutput('3.5/healthy/table/'),
-    'node.log': '{"level":"fatal","ts":1.5,"caller":"a/b.go:1","msg":"failed"}\n',
+    'node.log': '{"level":"error","ts":"2026-12-30T09:45:00.000Z","caller":"a/b.go:1","msg":"failed"}\n',
   };
   expect((await inspect(writeFolder(files))).unread).toEqual([expect.stringContaining('node.log')]);
   expect((await inspect(writeFolder({ ...files, 'etcd.log': quietLog }))).level).toBe('ok');

@@ -4,7 +4,7 @@ import { isPresent } from '../../../model/core/step.ts';
 import { assessInspection } from '../../../model/files/assess.ts';
 import type { FileComparison } from '../../../model/files/compare.ts';
 import { findContradictions } from '../../../model/files/contradictions.ts';
-import type { Inspection } from '../../../model/files/inspection.ts';
+import type { Inspection, UnreadableFile } from '../../../model/files/inspection.ts';
 import type { ReportPart } from '../../../report/files/combined-report.ts';
 import type { InspectedFile } from '../../../report/files/inspect-report.ts';
 import { wrapSteps } from '../../../report/text-layout.ts';
@@ -114,16 +114,26 @@ function needsDataReport(
   return !hasOtherParts || texts.files.get(getInputName(path))?.isText !== true;
 }
 
-function assessPath({ inspection, hasData }: OpenedPath, texts: TextResults): InspectedFile {
-  const { path } = inspection;
-  // An empty file is a damaged snapshot only if its name says that it is one.
-  if (hasData || texts.files.get(getInputName(path))?.isEmpty !== true)
-    return { inspection, assessment: assessInspection(inspection) };
-  const steps = [
-    'If a command printed nothing, repeat it with 2>&1. etcdctl alarm list prints nothing if there is no alarm.',
-  ];
-  const empty: Inspection = { path, kind: 'unread', why: { broken: false, text: 'The input is empty.', steps } };
-  return { inspection: empty, assessment: assessInspection(empty) };
+function assessPath({ inspection: found, hasData }: OpenedPath, texts: TextResults): InspectedFile {
+  // Only the name of an empty or foreign file can say that it was meant to be a snapshot.
+  const why = hasData || found.kind !== 'unread' ? undefined : explainUnusedFile(found, texts);
+  const inspection: Inspection = why === undefined ? found : { path: found.path, kind: 'unread', why };
+  return { inspection, assessment: assessInspection(inspection) };
+}
+
+function explainUnusedFile(
+  { path, why }: Inspection & { kind: 'unread' },
+  texts: TextResults,
+): UnreadableFile | undefined {
+  if (texts.files.get(getInputName(path))?.isEmpty) {
+    const step =
+      'If a command printed nothing, repeat it with 2>&1. etcdctl alarm list prints nothing if there is no alarm.';
+    return { broken: false, text: 'The input is empty.', steps: [step] };
+  }
+  if (why.fileType === undefined) return undefined;
+  const step =
+    "Pass etcd's log, the output of etcdctl, a metrics page, a recording, a snapshot or a data directory, as saved on the host.";
+  return { ...why, text: `Nothing about etcd was found in it: it is ${why.fileType}.`, steps: [step] };
 }
 
 /** Each reader reports the contradictions among its own files. */

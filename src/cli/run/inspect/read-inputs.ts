@@ -102,7 +102,7 @@ async function openPath(
   if (isNamed) return { inspection, hasData: !hasFiles, error };
   if (error !== undefined) texts.addUnread(error);
   if (hasFiles) return undefined;
-  if (inspection.why.isOtherKind) texts.addSkipped(path);
+  if (inspection.why.fileType) texts.addSkipped(path);
   else texts.addUnread(`${path}: ${inspection.why.text}`);
   return undefined;
 }
