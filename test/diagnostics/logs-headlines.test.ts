@@ -74,6 +74,11 @@ describe('a program that manages etcd', () => {
       stopping + systemd(9, 'Starting rke2-server.service') + fatal(12) + ready(30),
       /^warning RKE2/,
     ],
+    [
+      'that logs a sentence',
+      by('rke2', 9, 'this server is not a member of the etcd cluster'),
+      /^critical server not in member list/,
+    ],
     ['that runs', ready(9), /^ok/],
     [
       'MicroShift',

@@ -50,7 +50,7 @@ export function createClientLineReader(path: string, onProgram: (program: Client
     const isRelevant = relevantWords.some((regex) => regex.test(text)) && !isIgnoredProgram(entry.program);
     lines += 1;
     if (!isRelevant && lines > maxUnidentifiedLines) return undefined;
-    const isLogLine = !isPlainLine(text) || (isStamped(entry) && !isProse(text));
+    const isLogLine = !isPlainLine(text) || hasLogPrefix(entry);
     const program = identify(text, entry.program, isLogLine);
     if (!isRelevant) return undefined;
     const line = parseLastWords(text) ?? parseProgramLine(text, program, isLogLine);
@@ -70,8 +70,12 @@ export const isIgnoredProgram = (program: string | undefined): boolean => ignore
 /** Whether the text has no log format. Metrics, tables, YAML and prose can contain the words of any error. */
 export const isPlainLine = (text: string): boolean => !logFormat.test(text);
 
-const isStamped = ({ at, program, text }: OtherEntry): boolean =>
-  (at ?? program) !== undefined || /^\W?\d{4}[-/]\d\d[-/]\d\d.\d\d:\d\d:\d\d/.test(text);
+/** A time or a name alone can also start a line of a ticket. */
+function hasLogPrefix({ at, program, text }: OtherEntry): boolean {
+  if (at !== undefined && program !== undefined) return true;
+  const hasEither = (at ?? program) !== undefined || /^\W?\d{4}[-/]\d\d[-/]\d\d.\d\d:\d\d:\d\d/.test(text);
+  return hasEither && !isProse(text);
+}
 
 const exitOnly = clientPrograms.filter(({ lastWords, isTool }) => lastWords !== undefined && isTool);
 
