@@ -72,8 +72,7 @@ export const logsDiagnostic: Diagnostic = {
     const result = saved ? withSavedOutput(conclusion, saved, context.log.files ?? []) : conclusion;
     const isLive =
       isLogFromCluster(evidence.read, context) && context.view?.members.some(({ sample }) => sample.status);
-    const hasAlarmList = scan.texts.some(({ name }) => /alarm[^/]*$/i.test(name));
-    if (result.verdict !== 'ok' || isLive || hasAlarmList) return result;
+    if (result.verdict !== 'ok' || isLive || saved?.hasAlarmList) return result;
     return { ...result, notes: [alarmsNotChecked, ...result.notes] };
   },
 };
@@ -194,7 +193,7 @@ type Assessment = Pick<Conclusion, 'verdict' | 'summary'>;
 /** A contradiction comes first, unless the log has a worse problem. */
 function withContradiction({ verdict, summary }: Assessment, contradiction: Contradiction | undefined): Assessment {
   if (contradiction === undefined) return { verdict, summary };
-  const text = contradiction.text.replace(/^The /, 'the ');
+  const text = contradiction.text;
   if (verdict === 'critical') return { verdict, summary: `${summary}; ${text}` };
   const severity = contradiction.severity === 'critical' ? 'critical' : 'warning';
   return { verdict: severity, summary: verdict === 'ok' ? text : `${text}; ${summary}` };

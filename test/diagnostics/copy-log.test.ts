@@ -95,26 +95,30 @@ describe('secrets', () => {
   });
 });
 
-test('the logs of a restarted container keep its restart count, and the exit that only the runtime saw', async () => {
-  const id = 'a'.repeat(64);
-  const run = (secondsAgo: number) =>
-    podLine(secondsAgo, 'info', 'starting an etcd server') +
-    podLine(secondsAgo - 1, 'info', 'ready to serve client requests');
-  const files = {
-    [`${podDirectory}/3.log`]: run(100),
-    [`${podDirectory}/4.log`]: run(20),
-    [`var/log/containers/etcd-c_kube-system_etcd-${id}.log`]: '',
-    [`var/lib/containerd/io.containerd.grpc.v1.cri/containers/${id}/status`]: JSON.stringify({
-      FinishedAt: (Date.now() - 50_000) * 1e6,
-      ExitCode: 137,
-    }),
-  };
-  const copied = await copy(files, { distribution: 'kubeadm' });
-  expect(Object.keys(copied)).toEqual(['etcd/3.log', 'etcd/4.log']);
-  const onNode = await runOnHost(logsDiagnostic, files, { distribution: 'kubeadm' });
-  expect(onNode.summary).toContain('restart count 4');
-  expect(await diagnosed(copied)).toMatchObject({ verdict: onNode.verdict, summary: onNode.summary });
-});
+test.each(['Error', 'OOMKilled', 'Unknown'])(
+  'the logs of a container keep its restart count, and its exit as %s',
+  async (reason) => {
+    const id = 'a'.repeat(64);
+    const run = (secondsAgo: number) =>
+      podLine(secondsAgo, 'info', 'starting an etcd server') +
+      podLine(secondsAgo - 1, 'info', 'ready to serve client requests');
+    const files = {
+      [`${podDirectory}/3.log`]: run(100),
+      [`${podDirectory}/4.log`]: run(20),
+      [`var/log/containers/etcd-c_kube-system_etcd-${id}.log`]: '',
+      [`var/lib/containerd/io.containerd.grpc.v1.cri/containers/${id}/status`]: JSON.stringify({
+        FinishedAt: (Date.now() - 50_000) * 1e6,
+        ExitCode: reason === 'Unknown' ? 255 : 137,
+        Reason: reason,
+      }),
+    };
+    const copied = await copy(files, { distribution: 'kubeadm' });
+    expect(Object.keys(copied)).toEqual(['etcd/3.log', 'etcd/4.log']);
+    const onNode = await runOnHost(logsDiagnostic, files, { distribution: 'kubeadm' });
+    if (reason === 'Error') expect(onNode.summary).toContain('restart count 4');
+    expect(await diagnosed(copied)).toMatchObject({ verdict: onNode.verdict, summary: onNode.summary });
+  },
+);
 
 test('a long log is cut to its end', async () => {
   const fields = Object.fromEntries([...'abcdefghij'].map((name) => [`${name}-path`, 'x '.repeat(900)]));

@@ -31,6 +31,7 @@ const unpack = (path: string, name = '*'): string =>
   execFileSync('tar', ['xOf', path, '--wildcards', `*/${name}`], { encoding: 'utf8', maxBuffer: 2 ** 26 });
 
 type Report = { readonly verdict: string; readonly causes: readonly { cause: string; subject: string }[] };
+type Inspected = { readonly judgement: { headline: string }; readonly files: { recording?: { check: Report } }[] };
 const pickCause = ({ verdict, causes: [first] }: Report) => ({ verdict, cause: first?.cause, subject: first?.subject });
 
 test('a bundle of each of five faults names the same cause as check, after the cluster is gone', async () => {
@@ -70,6 +71,9 @@ test('a bundle of each of five faults names the same cause as check, after the c
   for (const [path, live] of bundles) {
     const { stdout } = await runProgram(['check', '--replay', path, '-o', 'json'], { cwd });
     expect(pickCause(JSON.parse(stdout))).toEqual(live);
+    const inspected: Inspected = JSON.parse((await runProgram(['inspect', path, '-o', 'json'], { cwd })).stdout);
+    expect(inspected.files.flatMap(({ recording }) => (recording ? pickCause(recording.check) : []))).toEqual([live]);
+    expect(inspected.judgement.headline).toContain(JSON.parse(stdout).diagnosis.headline);
   }
   const [path = ''] = bundles.keys();
   for (const args of [

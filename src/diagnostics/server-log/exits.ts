@@ -244,10 +244,10 @@ const killedByKernel = /\bKilled process (\d{1,9}) \((etcd|k3s-server)\)(?:.{0,9
 export function parseServiceEvent(line: OtherLine, units: readonly string[] = []): ServiceEvent | undefined {
   const { text, program, at } = line;
   if ((program ?? 'kernel') === 'kernel' && text.includes('Killed process ')) return parseOomKill(text, at);
-  const [exited, code] = (text.startsWith('exited ') && /^exited with code (\d{1,3})/.exec(text)) || [];
+  const [exited, code, reason] = (text.startsWith('exited ') && containerExit.exec(text)) || [];
   if (exited !== undefined && program !== undefined && classifyProgram(program).kind === 'etcd') {
     const exitCode = Number(code);
-    const kind = classifyExitCode(exitCode);
+    const kind = classifyContainerExit(exitCode, reason);
     return toExitEvent({ role: 'exit', at, exitCode, kind, text: exited }, 'the container runtime');
   }
   // Between fork and exec, systemd logs as `(etcd)`.
@@ -298,4 +298,12 @@ export function toExitReport(line: LogLine, kind: LogKind | undefined): ExitRepo
     text: '',
     line: copy,
   };
+}
+
+const containerExit = /^exited with code (\d{1,3})(?: \((\w{1,20})\))?/;
+
+/** `reason` is the container runtime's. It reports `Unknown` for a container that ended with its host. */
+export function classifyContainerExit(exitCode: number, reason: unknown): LogKind {
+  if (reason === 'OOMKilled') return exitKinds.outOfMemory;
+  return reason === 'Unknown' ? exitKinds.stopped : classifyExitCode(exitCode);
 }

@@ -5,7 +5,7 @@ import { hasEtcdFields, hasEtcdPackage, isEtcdStackOrUsage } from './parse/progr
 const etcdMessages = /^(?:slow fdatasync|apply request took too long|starting an etcd server|raft\.node: )/;
 
 /** The format alone proves nothing, because other Go programs log the same JSON and panic the same way. */
-function isProofOfEtcd(entry: ServerLogEntry): boolean {
+export function isProofOfEtcd(entry: ServerLogEntry): boolean {
   if (entry.kind === 'other') return isEtcdStackOrUsage(entry.text);
   if (isNamedAfterEtcd(entry.source ?? '')) return true;
   if (entry.kind === 'unparsed') return false;
@@ -14,7 +14,7 @@ function isProofOfEtcd(entry: ServerLogEntry): boolean {
 }
 
 /** Matches `etcd.log` and `kube-system_etcd-cp-1_0a/etcd/0.log`, but not `etcd-backup.log` or `etcd-bundle/x.log`. */
-function isNamedAfterEtcd(name: string): boolean {
+export function isNamedAfterEtcd(name: string): boolean {
   const segments = name.replace(/\/\d+\.log[^/]*$/, '').split('/');
   return /etcd(?!oc|ctl|[-_](?:backup|snapshot|defrag|operator|druid))/.test(segments.at(-1) ?? '');
 }

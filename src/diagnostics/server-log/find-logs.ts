@@ -4,7 +4,7 @@ import { globHostFiles, openHost } from '../../collector/discovery/host-files.ts
 import { canSeeJournal, canSeePath, explainInvisible } from '../../collector/discovery/visibility.ts';
 import type { ServerLogLocation } from '../../model/commands/distribution-profile.ts';
 import { getDistributionProfile } from '../../model/commands/distributions.ts';
-import { bundleFiles } from '../../model/files/bundle-layout.ts';
+import { bundleReports } from '../../model/files/bundle-layout.ts';
 import { canBlockOn, guardRead } from '../../system/guarded-fs/guarded-fs.ts';
 import { describeFileError } from '../../system/input/input-error.ts';
 import { openInputFiles } from '../../system/input/input-files.ts';
@@ -122,9 +122,7 @@ async function* skipPartialLine(bytes: AsyncIterable<Buffer>): AsyncGenerator<Bu
 /** The reports in a bundle quote errors and log lines, which must not be counted as a log. */
 const skipBundleReports = (openFiles: FileOpener): FileOpener =>
   async function* (path, options) {
-    const { log, recording, ...reports } = bundleFiles;
-    for await (const file of openFiles(path, options))
-      if (!Object.values<string>(reports).includes(basename(file.entry ?? path))) yield file;
+    for await (const file of openFiles(path, options)) if (!bundleReports.has(basename(file.entry ?? path))) yield file;
   };
 
 /** Expands directories recursively, and deduplicates files by inode. */

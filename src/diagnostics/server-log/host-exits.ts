@@ -4,15 +4,14 @@ import type { ServerLogLocation } from '../../model/commands/distribution-profil
 import { getNested, tryParseJson } from '../../util/json.ts';
 import { maxDateMs } from '../../util/time.ts';
 import type { EtcdLocation, Progress } from '../diagnostic.ts';
-import { classifyExitCode, type ExitReport, exitKinds, type OtherLine, parseServiceEvent } from './exits.ts';
-import { getLogLocations } from './find-logs.ts';
+import { classifyContainerExit, type ExitReport, type OtherLine, parseServiceEvent } from './exits.ts';
+import { getLogLocations, kernelLogFiles } from './find-logs.ts';
 import { findJournal } from './journal.ts';
 import { parseLogTime } from './parse/log-entry.ts';
 import { type LogReadOptions, readOtherLog, resolveLocalSince } from './read.ts';
 
 type ContainerStatus = { readonly at: unknown; readonly exitCode: unknown; readonly reason: unknown };
 
-const kernelFiles = ['/var/log/kern.log*', '/var/log/kernel.log*'];
 const podLogs = /^\/var\/log\/pods\/([^/_]+)_([^/_]+)\/([^/]+)\//;
 
 /** Reads etcd's exits from the local container runtime and kernel log. Returns notes on unreadable sources. */
@@ -32,7 +31,7 @@ export async function* readHostExits(
     if (event?.type === 'exit' && event.report.source === 'the kernel') onReport(event.report);
   };
   const journal = findJournal(undefined, location, since, log.tail?.lines);
-  const { notes } = yield* readOtherLog(kernelFiles, options, onKernelLine, journal);
+  const { notes } = yield* readOtherLog(kernelLogFiles, options, onKernelLine, journal);
   return [...denied, ...notes];
 }
 
@@ -91,9 +90,7 @@ function readContainerExit(host: HostFiles, location: EtcdLocation, id: string):
 
 function statusToReport({ at, exitCode, reason }: ContainerStatus, id: string): ExitReport | undefined {
   if (typeof at !== 'number' || !(at > 0 && at < maxDateMs) || typeof exitCode !== 'number') return undefined;
-  // `Unknown` means that containerd did not see the exit, as after a reboot.
-  const { outOfMemory, stopped } = exitKinds;
-  const kind = reason === 'OOMKilled' ? outOfMemory : reason === 'Unknown' ? stopped : classifyExitCode(exitCode);
+  const kind = classifyContainerExit(exitCode, reason);
   const suffix = typeof reason === 'string' && /^\w{1,40}$/.test(reason) ? ` (${reason})` : '';
   const text = `container ${id.slice(0, 13)} exited with code ${exitCode}${suffix}`;
   return { source: 'the container runtime', role: 'status', at, exitCode, kind, text };

@@ -3,7 +3,7 @@ import { runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
 import { dayMs } from '../../util/time.ts';
 import type { HostContext, LogSelection, Progress } from '../diagnostic.ts';
 import { type OtherLine, parseServiceEvent, type ServiceEvent } from './exits.ts';
-import { createEtcdFilter, createTailWindow } from './filters.ts';
+import { createEtcdFilter, createTailWindow, isNamedAfterEtcd, isProofOfEtcd } from './filters.ts';
 import {
   describeMissingLog,
   expandLogPaths,
@@ -32,6 +32,8 @@ export type LogReadResult = SourcesRead & {
   readonly etcdLogs: readonly string[];
   /** The files that were ignored because another Go program could have written them. */
   readonly unconfirmed: readonly string[];
+  /** Whether a line or the name of a file shows that etcd wrote it. A single file is read even without that. */
+  readonly isConfirmed: boolean;
   /** The hosts and clients of etcd whose lines were seen. */
   readonly programs: readonly ClientProgram[];
   /** The number of etcd lines, and how many of them are truncated. */
@@ -104,7 +106,7 @@ export async function* readServerLog(
   const tally = createTally(listener, units);
   const [withLines, unconfirmed] = [new Set<string>(), new Set<string>()];
   const programs = new Set<ClientProgram>();
-  let [older, lastAt] = [0, 0];
+  let [older, lastAt, isConfirmed] = [0, 0, false];
   const drop = () => {
     older += 1;
   };
@@ -114,6 +116,7 @@ export async function* readServerLog(
       const fileOrigin = getFileOrigin(
         archivePath === undefined ? name : `${name.slice(`${archivePath} in `.length)}/${archivePath}`,
       );
+      isConfirmed ||= isNamedAfterEtcd(archivePath ?? name);
       let previousAt: number | undefined;
       const readClientLine = createClientLineReader(archivePath ?? name, (program) => programs.add(program));
       const select = (entry: ServerLogEntry): LocatedEntry['entry'] | undefined => {
@@ -123,6 +126,7 @@ export async function* readServerLog(
         return line && { kind: 'client', line };
       };
       const forward = (input: ServerLogEntry) => {
+        isConfirmed ||= input.kind === 'etcd' && isProofOfEtcd(input);
         const entry = select(withSupervisorTime(input));
         previousAt = getEntryTime(entry ?? input) ?? previousAt;
         lastAt = Math.max(lastAt, previousAt ?? 0);
@@ -155,6 +159,7 @@ export async function* readServerLog(
     ...read,
     ...counts,
     lastAt,
+    isConfirmed,
     programs: [...programs],
     etcdLogs: [...withLines],
     unconfirmed: [...unconfirmed],

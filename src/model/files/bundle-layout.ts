@@ -8,3 +8,12 @@ export const bundleFiles = {
   recording: 'recording.ndjson',
   log: 'etcd.log',
 } as const;
+
+/** These repeat what the recording and the log show. Only the JSON of the diagnostics has more. */
+export const bundleReports: ReadonlySet<string> = new Set([
+  bundleFiles.contents,
+  bundleFiles.checkText,
+  bundleFiles.checkJson,
+  bundleFiles.diagnosticsText,
+  bundleFiles.diagnosticsJson,
+]);

@@ -18,7 +18,7 @@ export type Contradiction = FileNote & {
 export function findContradictions(claims: readonly ClusterClaim[]): Contradiction[] {
   const clusters = groupSources(claims, ({ clusterId }) => clusterId);
   if (clusters.length > 1) {
-    const text = `The files are from ${clusters.length} clusters: ${describeGroups(clusters)}`;
+    const text = `the files are from ${clusters.length} clusters: ${describeGroups(clusters)}`;
     const steps = [
       'If these members should form one cluster, compare their --initial-cluster and data directories. Otherwise, pass the files of each cluster separately.',
     ];
@@ -28,7 +28,7 @@ export function findContradictions(claims: readonly ClusterClaim[]): Contradicti
   return [...Map.groupBy(claims, ({ leader }) => leader?.term)].flatMap(([term, group]): Contradiction[] => {
     const leaders = groupSources(group, ({ leader }) => leader?.id);
     if (leaders.length < 2) return [];
-    const text = `The files name ${leaders.length} leaders for term ${term}: ${describeGroups(leaders)}`;
+    const text = `the files name ${leaders.length} leaders for term ${term}: ${describeGroups(leaders)}`;
     const steps = [
       'Unless the files are from before and after a restore, these are separate clusters. Compare the member list on each host, and snapshot each one before you change anything.',
     ];

@@ -187,6 +187,12 @@ test.each(['3.4', '3.5', '3.6', '3.7'])(
   },
 );
 
+test('the quiet log of another Go program is not OK', async () => {
+  const line = '{"level":"info","ts":"2026-12-30T09:45:00.000Z","caller":"a/b.go:1","msg":"reconciled"}\n';
+  expect((await inspect(writeOne('pod.log', line))).level).toBe('unknown');
+  expect((await inspect(writeOne('pod.log', line + quietLog))).level).toBe('ok');
+});
+
 test("a log under a snapshot's name is not a valid backup", async () => {
   expect(await inspect(writeOne('backup.db', quietLog))).toMatchObject({ level: 'unknown', exitCode: 3 });
 });

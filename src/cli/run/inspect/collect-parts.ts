@@ -9,6 +9,7 @@ import type { ReportPart } from '../../../report/files/combined-report.ts';
 import type { InspectedFile } from '../../../report/files/inspect-report.ts';
 import { wrapSteps } from '../../../report/text-layout.ts';
 import { getInputName } from '../../../system/input/input-files.ts';
+import { capitalize } from '../../../util/strings.ts';
 import { buildDataPart } from './data-part.ts';
 import type { Inputs, OpenedPath } from './read-inputs.ts';
 import type { TextResults } from './text-readers.ts';
@@ -142,14 +143,14 @@ function buildConflictParts(parts: readonly ReportPart[]): ReportPart[] {
   return findContradictions(claims).map(({ id, severity: level, text, steps = [] }) => ({
     title: 'Contradiction',
     level,
-    headline: `${text}.`,
+    headline: `${capitalize(text)}.`,
     details: wrapSteps(steps, 'do    '),
     json: [
       {
         path: claims[0]?.source,
         kind: 'contradiction',
         contradiction: { id, claims },
-        judgement: { level, headline: `${text}.`, steps },
+        judgement: { level, headline: `${capitalize(text)}.`, steps },
       },
     ],
   }));

@@ -99,6 +99,8 @@ export function buildLogPart(evidence: LogEvidence, context: LogContext): LogPar
 }
 
 function isRelevant({ read, kinds }: LogEvidence, level: Level, { isAlone, hasClientErrors }: LogContext): boolean {
+  // The quiet log of another Go program must not pass as etcd's.
+  if (level === 'ok') return read.isConfirmed;
   if (read.lines > 0 || read.unparsed.length > 0) return true;
   // The log of a client that says nothing about etcd still gets a hint where etcd's own log is.
   if (!isBreached(level)) return isAlone && read.programs.length > 0;

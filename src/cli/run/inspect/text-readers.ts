@@ -8,7 +8,7 @@ import {
   isConfigFile,
 } from '../../../inspect/saved/collect.ts';
 import { formatStep } from '../../../model/core/step.ts';
-import { bundleFiles } from '../../../model/files/bundle-layout.ts';
+import { bundleFiles, bundleReports } from '../../../model/files/bundle-layout.ts';
 import type { ReportPart } from '../../../report/files/combined-report.ts';
 import { createFileKindError } from '../../../system/input/file-kinds.ts';
 import { describeFileError } from '../../../system/input/input-error.ts';
@@ -52,13 +52,7 @@ export type TextReaders = {
 const [maxFiles, maxUnread, maxParts] = [50_000, 1000, 20];
 const maxReportBytes = 16 * 2 ** 20;
 
-/** A bundle has the same facts in its recording and in the JSON of its diagnostics. */
-const repeatedFiles: ReadonlySet<string> = new Set([
-  bundleFiles.contents,
-  bundleFiles.checkText,
-  bundleFiles.checkJson,
-  bundleFiles.diagnosticsText,
-]);
+const isRepeatedReport = (name: string): boolean => bundleReports.has(name) && name !== bundleFiles.diagnosticsJson;
 
 /** Matches `etcd.log.1`, a container's `etcd/0.log` and the pod logs of Rancher's collector. */
 const etcdLogName = /(?:^|\/)(?:etcd(?:[-_]?\d+)?\.log|etcd\/\d+\.log|kube-system-etcd-)[^/]*$/;
@@ -115,7 +109,7 @@ export function createTextReaders(paths: readonly string[], isMixed: boolean): T
     addSkipped: (name) => void files.set(name, {}),
     async read(file, origin) {
       const { name, entry = name, kind, head } = file;
-      if (!origin.isNamed && (isConfigFile(entry) || repeatedFiles.has(basename(entry)))) return file;
+      if (!origin.isNamed && (isConfigFile(entry) || isRepeatedReport(basename(entry)))) return file;
       if (files.size >= maxFiles) {
         addUnread(`${origin.path}: only the first ${maxFiles} files were read: unpack it and pass a part`);
         return file;
