@@ -141,9 +141,10 @@ function guessAuthor({ level, ts }: LogObject, fields: LogLine['fields']): Parse
 function collectFields(object: LogObject): Record<string, string> {
   const fields: Record<string, string> = {};
   for (const name in object) {
-    if (name === 'level' || name === 'ts' || name === 'msg' || name === 'logger' || object[name] === undefined)
-      continue;
-    fields[name] = redact(stringify(object[name]));
+    if (name === 'level' || name === 'ts' || name === 'msg' || name === 'logger') continue;
+    const value = object[name];
+    if (typeof value === 'number') fields[name] = String(value);
+    else if (value !== undefined) fields[name] = redact(stringify(value));
   }
   return fields;
 }

@@ -45,7 +45,17 @@ const etcdFields = ['local-member-id', 'remote-peer-id', 'etcd-version', 'expect
 
 /** Whether only etcd logs a line with these fields. */
 export const hasEtcdFields = (fields: Readonly<Record<string, string>>): boolean =>
-  caller.test(fields.caller ?? '') || etcdFields.some((name) => fields[name] !== undefined);
+  isEtcdCaller(fields.caller ?? '') || etcdFields.some((name) => fields[name] !== undefined);
+
+/** A long log repeats a few callers. */
+const knownCallers = new Set<string>();
+
+function isEtcdCaller(text: string): boolean {
+  if (knownCallers.has(text)) return true;
+  const isEtcd = caller.test(text);
+  if (isEtcd && knownCallers.size < 500) knownCallers.add(text);
+  return isEtcd;
+}
 
 /** For lines that could not be parsed. */
 export const hasEtcdCaller = (text: string): boolean => callerInText.test(text);

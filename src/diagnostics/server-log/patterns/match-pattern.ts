@@ -36,8 +36,10 @@ export const pickAdvice = ({ variants, advice }: LogKind, example: LogLine): str
 export function extractLoggedSeconds({ duration }: LogPattern, { message, fields }: LogLine): number | undefined {
   if (duration === undefined) return undefined;
   const toSeconds = (text: string | undefined) => {
-    const seconds = (parseDuration(text ?? '') ?? Number.NaN) / 1000;
-    return seconds >= (duration.minSeconds ?? 0) ? seconds : undefined;
+    if (text === undefined) return undefined;
+    // Nearly all durations in a long log are in ms, which needs no regex.
+    const seconds = ((text.endsWith('ms') && +text.slice(0, -2)) || (parseDuration(text) ?? Number.NaN)) / 1000;
+    return seconds >= (duration.minSeconds ?? 0) && Number.isFinite(seconds) ? seconds : undefined;
   };
   for (const name of duration.fields) {
     const seconds = toSeconds(fields[name]);
