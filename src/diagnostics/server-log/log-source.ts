@@ -4,7 +4,7 @@ import { createFileKindError, signatureBytes } from '../../system/input/file-kin
 import { describeFileError, InputError } from '../../system/input/input-error.ts';
 import { getInputName, type InputFile, openInputFiles } from '../../system/input/input-files.ts';
 import type { OpenOptions } from '../../system/input/open-file.ts';
-import { decodeTextStream, isText } from '../../system/input/text.ts';
+import { decodeTextStream, isText, isTextWithZeros } from '../../system/input/text.ts';
 import { sumBy } from '../../util/math.ts';
 import { quoteShellArg } from '../../util/strings.ts';
 import { awaitWithProgress, createProgress, type Progress } from '../diagnostic.ts';
@@ -169,10 +169,4 @@ function explainNonLog(content: LogContent): string | undefined {
   if (isText(head) || isTextWithZeros(head) || (head.every((byte) => byte === 0) && /\.log\b/.test(entry ?? name)))
     return undefined;
   return name.endsWith('.wal') ? `it is an etcd WAL file: etcdoc inspect ${path}` : 'it is not a text file';
-}
-
-/** Power loss and some exports leave NUL bytes in a log. */
-function isTextWithZeros(head: Buffer): boolean {
-  const rest = head.toString().replaceAll('\0', '');
-  return rest.length >= 64 && !/[^\P{Cc}\t\r\n]/u.test(rest);
 }

@@ -1,6 +1,6 @@
 import { savedOutputHeadLength } from '../../collector/etcd-files/saved-output.ts';
 import type { InputFile } from '../../system/input/input-files.ts';
-import { decodeText, isText } from '../../system/input/text.ts';
+import { decodeText, isText, isTextWithZeros } from '../../system/input/text.ts';
 import { clamp } from '../../util/math.ts';
 import { hasAlarmListName, isLikelySavedOutput, type SavedText } from './detect.ts';
 
@@ -39,7 +39,8 @@ export async function* tapSavedOutput(
 
 /** Returns the file with its whole content still to be read. */
 export async function collectSavedOutput(file: InputFile, scan: BundleScan): Promise<InputFile> {
-  return file.kind === undefined && isText(file.head) ? { ...file, bytes: await scanText(file, scan) } : file;
+  const isCandidate = file.kind === undefined && (isText(file.head) || isTextWithZeros(file.head.subarray(0, 4096)));
+  return isCandidate ? { ...file, bytes: await scanText(file, scan) } : file;
 }
 
 /** Reads the head of a text, and all of it if it is saved output. Returns the whole stream again, with its error. */
@@ -61,7 +62,7 @@ async function scanText({ name, bytes }: InputFile, scan: BundleScan): Promise<A
     } catch (error) {
       end = { error };
     }
-    return decodeText(Buffer.concat(chunks, Math.min(length, limit)));
+    return decodeText(Buffer.concat(chunks, Math.min(length, limit))).replaceAll('\0', '');
   }
   const searched = clamp(scan.searchBytesLeft, savedOutputHeadLength, maxSearchBytes);
   const head = await readUpTo(searched);

@@ -70,9 +70,10 @@ function judgeDifference(rows: readonly SavedHash[], activity: Activity, getLabe
   const isOneCommand = listDistinct(rows, ({ command }) => command).length === 1;
   const revisions = listDistinct(rows, ({ revision }) => revision);
   // With --rev, older releases print only the current revision. Equal hashes at different revisions reveal that.
-  const isPinned = isOneCommand && hasPair(rows, (a, b) => a.hash === b.hash && a.revision !== b.revision);
+  const dated = rows.filter(({ revision }) => revision !== undefined);
+  const isPinned = isOneCommand && hasPair(dated, (a, b) => a.hash === b.hash && a.revision !== b.revision);
   const comparable = groupRows(
-    rows.filter(({ revision }) => revision !== undefined),
+    dated,
     ({ revision, compactRevision }) => `${isPinned || revision} ${compactRevision}`,
   ).find((group) => countHashes(group) > 1 && hasSeveralMembers(group));
   if (comparable) {

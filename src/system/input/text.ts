@@ -22,6 +22,12 @@ function detectEncoding(head: Buffer): Encoding {
 /** Whether the first bytes of a file look like text in a supported encoding. */
 export const isText = (head: Buffer): boolean => detectEncoding(head) !== 'utf-8' || !head.includes(0);
 
+/** Power loss and some exports leave NUL bytes in a text. */
+export function isTextWithZeros(head: Buffer): boolean {
+  const rest = head.toString().replaceAll('\0', '');
+  return rest.length >= 64 && !/[^\P{Cc}\t\r\n]/u.test(rest);
+}
+
 /** Whether a file is UTF-8 or UTF-16, so that decoding needs no guess. */
 export const isUnicode = (bytes: Buffer): boolean => detectEncoding(bytes) !== 'utf-8' || isUtf8(bytes);
 

@@ -77,6 +77,12 @@ describe.each<[string, (files: Files) => string]>([
   test.each<[string, Files, string, string]>([
     ['a crash in a rotated log', { 'cp-2/etcd.log.1.gz': gzipSync(crashLog) }, 'critical', 'Log'],
     ['an alarm', selectOutput('3.5/nospace/table/'), 'critical', 'Saved output'],
+    [
+      'an alarm with a NUL byte',
+      { paste: `\0${savedOutput['3.5/nospace/table/endpointstatus']}` },
+      'critical',
+      'Saved output',
+    ],
     ['a truncated snapshot', { 'snapshot.db': snapshot.subarray(0, 9000) }, 'critical', 'Data'],
     ['a slow disk in a recording', { 'r.gz': recording('slow-disk') }, 'warning', 'Recording'],
     ['a saved diagnostic', { 'result.json': diagnosis('critical') }, 'critical', 'Saved report'],
