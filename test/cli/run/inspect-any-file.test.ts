@@ -226,6 +226,22 @@ test.each([
   expect(await inspect(writeOne('ticket.md', text))).toMatchObject({ level: 'critical', source: { title } });
 });
 
+test("a bundle's verdict ignores its backups and the diagnostics that did not apply, but a saved report's does not", async () => {
+  const results = [
+    { id: 'health', verdict: 'ok', summary: 'all serve' },
+    { id: 'backup', verdict: 'critical', summary: 'no snapshot' },
+    { id: 'disk', verdict: 'unknown', summary: 'on tmpfs' },
+  ];
+  const json = JSON.stringify({ schema: 'etcdoc.diagnose/v1', results });
+  const inBundle = await inspect(writeFolder({ 'etcdoc-diagnose.json': json, 'etcdoc-check.txt': 'alarm:NOSPACE\n' }));
+  expect(inBundle).toMatchObject({
+    exitCode: 0,
+    level: 'ok',
+    headline: expect.stringContaining('backup: no snapshot'),
+  });
+  expect((await inspect(writeOne('result.json', json))).level).toBe('critical');
+});
+
 test('an outage that ends within a recording is a warning', async () => {
   const { level, headline } = await inspect(join(fixtures, 'recordings/quorum-lost-and-regained.ndjson.gz'));
   expect({ level, headline }).toEqual({ level: 'warning', headline: expect.stringMatching(/recovered.*quorum lost/) });

@@ -32,7 +32,10 @@ export async function collectParts(
 ): Promise<CollectedParts> {
   const texts = await inputs.texts.finish();
   const { log, saved } = await assessTexts(inputs, texts, paths, isVerbose);
-  const { recordings, reports } = texts;
+  const { recordings } = texts;
+  const reports: (ReportPart | undefined)[] = [];
+  for (const report of texts.reports)
+    reports.push((await import('./report-part.ts')).buildReportPart(report, log?.level));
   const textParts = [saved, log, ...recordings, ...reports].filter(isPresent);
   const used = new Set([...texts.used, ...(log?.files ?? []), ...(saved?.files ?? [])]);
   const reported = inputs.opened.filter((path) => needsDataReport(path, texts, used, textParts.length > 0));

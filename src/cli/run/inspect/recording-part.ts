@@ -50,8 +50,10 @@ function buildPart(view: ClusterView, lastCritical: Alert | undefined, name: str
   const options = { failOn: 'critical', omitHeadline: true } as const;
   const atEnd = verdictLevels[assessCluster(view).verdict];
   const diagnosis = getDiagnosis(shortenViewNames(view)).headline;
-  const earlier = atEnd === 'critical' ? undefined : lastCritical;
-  const level: Level = earlier === undefined ? atEnd : 'warning';
+  const isActive = view.alerts.some(({ key, clearedAt }) => key === lastCritical?.key && clearedAt === undefined);
+  const earlier = atEnd === 'critical' || isActive ? undefined : lastCritical;
+  // Unreachable endpoints leave the cluster's state unknown, but they are a problem.
+  const level: Level = atEnd === 'critical' || lastCritical === undefined ? atEnd : 'warning';
   const headline = earlier === undefined ? diagnosis : addEarlierProblem(diagnosis, atEnd, earlier);
   const step = { where: 'For its timeline', command: `etcdoc report ${quoteShellArg(path)}` };
   const { clusterId, leader } = view;

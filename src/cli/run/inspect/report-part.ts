@@ -1,4 +1,6 @@
+import { basename } from 'node:path';
 import { isBreached, type Level, levelRank, severityLabels } from '../../../model/core/severity.ts';
+import { bundleFiles } from '../../../model/files/bundle-layout.ts';
 import { verdictLevels } from '../../../model/summary/verdict.ts';
 import type { ReportPart } from '../../../report/files/combined-report.ts';
 import { wrapLabeled, wrapParagraph } from '../../../report/text-layout.ts';
@@ -7,32 +9,55 @@ import { getNested, getOwn, tryParseJson } from '../../../util/json.ts';
 
 type SavedResult = { readonly id: string; readonly level: Level; readonly summary: string; readonly notes: string[] };
 
+/** A saved `check -o json` or `diagnose -o json`. `path` is the file or archive on disk. */
+export type SavedJsonReport = {
+  readonly name: string;
+  readonly path: string;
+  readonly results: readonly SavedResult[];
+};
+
 const maxItems = 50;
 
-/** Repeats the verdict of a saved `check -o json` or `diagnose -o json`. Returns undefined if the text is neither. */
-export function buildReportPart(text: string, name: string, path: string): ReportPart | undefined {
+/** Returns no results if the text is not such a report. */
+export function parseJsonReport(text: string): readonly SavedResult[] {
   const report = tryParseJson(text);
-  const results = toList(getNested(report, 'results')).flatMap(readDiagnostic).concat(readCheck(report));
-  // A diagnostic that could not run on the user's host says nothing about the others.
-  const rank = ({ level }: SavedResult) => (level === 'unknown' ? -1 : levelRank[level]);
-  const sorted = results.toSorted((a, b) => rank(b) - rank(a));
-  const [worst] = sorted;
+  return toList(getNested(report, 'results')).flatMap(readDiagnostic).concat(readCheck(report));
+}
+
+/** Repeats the verdict of a report. `logLevel` is the verdict on the logs that came with it. */
+export function buildReportPart(report: SavedJsonReport, logLevel: Level | undefined): ReportPart | undefined {
+  const { name, path, results } = report;
+  const isRepeated = ({ id, level }: SavedResult) =>
+    id === 'logs' && logLevel !== undefined && (level === 'unknown' || levelRank[level] <= levelRank[logLevel]);
+  // A bundle runs every diagnostic. Some do not apply to its host, and missing backups are not ill health.
+  const isBundle = basename(name.split(' in ', 1)[0] ?? '') === bundleFiles.diagnosticsJson;
+  const isAside = ({ id, level }: SavedResult) => isBundle && (level === 'unknown' || id === 'backup');
+  const shown = results
+    .filter((result) => !isRepeated(result))
+    .toSorted((a, b) => levelRank[b.level] - levelRank[a.level]);
+  const counted = shown.filter((result) => !isAside(result));
+  const [worst] = counted;
   if (worst === undefined) return undefined;
-  const { level, id, summary } = worst;
-  const ran = sorted.filter((result) => result.level !== 'unknown').map((result) => result.id);
-  const headline = level === 'ok' ? `No problem was found by ${ran.join(', ')}.` : `${id}: ${summary}`;
+  const { level } = worst;
+  const asides = shown.filter((result) => isAside(result) && isBreached(result.level));
+  const main = level === 'ok' ? `No problem was found by ${counted.map(({ id }) => id).join(', ')}` : describe(worst);
+  const headline = `${[main, ...asides.map((result) => `${describe(result)} (not part of the verdict)`)].join('; ')}.`;
   return {
     title: 'Saved report',
     level,
     headline,
-    details: sorted.map(formatResult).join('') + wrapLabeled([name], 'Read: '),
+    isIncomplete: counted.some((result) => result.level === 'unknown'),
+    details: shown.map(formatResult).join('') + wrapLabeled([name], 'Read: '),
     json: [{ path, kind: 'report', report: { name, results }, judgement: { level, headline } }],
   };
 }
 
-const formatResult = ({ id, level, summary, notes }: SavedResult): string =>
-  wrapParagraph(`${id}: ${summary}`, `  ${severityLabels[level]} `) +
-  (isBreached(level) ? notes.map((note) => wrapParagraph(note, '  - ')).join('') : '');
+const describe = ({ id, summary }: SavedResult): string =>
+  `${id}: ${summary.endsWith('.') ? summary.slice(0, -1) : summary}`;
+
+const formatResult = (result: SavedResult): string =>
+  wrapParagraph(describe(result), `  ${severityLabels[result.level]} `) +
+  (isBreached(result.level) ? result.notes.map((note) => wrapParagraph(note, '  - ')).join('') : '');
 
 function readDiagnostic(result: unknown): SavedResult[] {
   const [id, level, summary] = ['id', 'verdict', 'summary'].map((key) => toText(getNested(result, key)));

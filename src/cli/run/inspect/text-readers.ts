@@ -16,6 +16,7 @@ import { createFailingStream, type InputFile } from '../../../system/input/input
 import { decodeText, isText } from '../../../system/input/text.ts';
 import { shorten } from '../../../text/shorten.ts';
 import type { LogReader } from './log-part.ts';
+import type { SavedJsonReport } from './report-part.ts';
 
 /** `path` is the file or archive on disk. `isNamed` means that the user named this very file. */
 type FileOrigin = { readonly path: string; readonly isNamed: boolean };
@@ -30,8 +31,7 @@ type SeenFile = {
 export type TextResults = {
   readonly log: LogEvidence | undefined;
   readonly recordings: readonly ReportPart[];
-  /** The saved JSON reports of etcdoc itself. */
-  readonly reports: readonly ReportPart[];
+  readonly reports: readonly SavedJsonReport[];
   /** The files of the recordings and reports, and those that are listed as unread. */
   readonly used: ReadonlySet<string>;
   /** All files other than etcd's data and config files. */
@@ -65,17 +65,23 @@ export function createTextReaders(paths: readonly string[], isMixed: boolean): T
   const scan = createBundleScan({ searchesFurther: true });
   const files = new Map<string, SeenFile>();
   const [used, unread] = [new Set<string>(), new Set<string>()];
-  const parts = new Map<string, { readonly part: ReportPart; readonly number: number }>();
+  const recordings = new Map<string, { readonly part: ReportPart; readonly number: number }>();
+  const reports: SavedJsonReport[] = [];
   let logReader: LogReader | undefined;
   const addUnread = (text: string) => void (unread.size < maxUnread && unread.add(shorten(text)));
-  const readOwnFile = async (file: InputFile, origin: FileOrigin, { key, number }: OwnFile) => {
+  const readOwnFile = async (file: InputFile, origin: FileOrigin, own: OwnFile) => {
     used.add(file.name);
-    // The last part of a rotated recording has its end.
-    if (number < (parts.get(key)?.number ?? 0)) return;
-    if (parts.size >= maxParts && !parts.has(key))
+    const earlier = own.kind === 'recording' ? recordings.get(own.run) : undefined;
+    if (recordings.size + reports.length >= maxParts && earlier === undefined)
       return addUnread(`${file.name}: there are more than ${maxParts} recordings and reports: pass fewer at a time`);
-    const { part, error } = await (number > 0 ? readRecording : readReport)(file, origin);
-    if (part !== undefined) parts.set(key, { part, number });
+    if (own.kind === 'report') {
+      const report = await readReport(file, origin);
+      return typeof report === 'string' ? addUnread(report) : void reports.push(report);
+    }
+    // The last part of a rotated recording has its end.
+    if (own.number < (earlier?.number ?? 0)) return;
+    const { part, error } = await readRecording(file, origin);
+    if (part !== undefined) recordings.set(own.run, { part, number: own.number });
     if (error !== undefined) addUnread(error);
   };
   const reject = (name: string, { isNamed }: FileOrigin, error: unknown) => {
@@ -132,9 +138,14 @@ export function createTextReaders(paths: readonly string[], isMixed: boolean): T
     async finish() {
       const log = await logReader?.finish();
       for (const gap of log?.read.failures ?? []) addUnread(formatStep(gap));
-      const select = (isRecording: boolean) =>
-        [...parts.values()].flatMap(({ part, number }) => (number > 0 === isRecording ? part : []));
-      return { log, recordings: select(true), reports: select(false), used, files, unread: [...unread] };
+      return {
+        log,
+        recordings: [...recordings.values()].map(({ part }) => part),
+        reports,
+        used,
+        files,
+        unread: [...unread],
+      };
     },
   };
 }
@@ -143,16 +154,18 @@ async function* replayHead(head: Buffer): AsyncGenerator<Buffer, void> {
   yield head;
 }
 
-/** `key` is the same for all parts of a recording. `number` is the part, or 0 for a report. */
-type OwnFile = { readonly key: string; readonly number: number };
+/** `run` is the same for all parts of a rotated recording. */
+type OwnFile =
+  | { readonly kind: 'report' }
+  | { readonly kind: 'recording'; readonly run: string; readonly number: number };
 
 function identifyOwnFile({ name, head }: InputFile): OwnFile | undefined {
   const start = isText(head.subarray(0, 16)) ? decodeText(head.subarray(0, 512)) : '';
-  if (/^\s*\{\s*"schema": *"etcdoc\.(?:check|diagnose)\/v1"/.test(start)) return { key: name, number: 0 };
+  if (/^\s*\{\s*"schema": *"etcdoc\.(?:check|diagnose)\/v1"/.test(start)) return { kind: 'report' };
   const [header] = /^\s*[[\s]*\{[^{}]*"etcdoc": *"etcdoc\/recording\/[^{}]*/m.exec(start) ?? [];
   if (header === undefined) return undefined;
   const readNumber = (field: string) => new RegExp(`"${field}": *(\\d+)`).exec(header)?.[1];
-  return { key: readNumber('run') ?? name, number: Math.max(1, Number(readNumber('part') ?? 1)) };
+  return { kind: 'recording', run: readNumber('run') ?? name, number: Number(readNumber('part') ?? 1) };
 }
 
 async function readRecording(file: InputFile, { path, isNamed }: FileOrigin) {
@@ -162,19 +175,19 @@ async function readRecording(file: InputFile, { path, isNamed }: FileOrigin) {
   return assessRecording(samples, file.name, path);
 }
 
-async function readReport({ name, bytes }: InputFile, { path }: FileOrigin) {
-  const { buildReportPart } = await import('./report-part.ts');
+/** Returns the report, or the reason why it is unreadable. */
+async function readReport({ name, bytes }: InputFile, { path }: FileOrigin): Promise<SavedJsonReport | string> {
   const chunks: Buffer[] = [];
   let length = 0;
   try {
     for await (const chunk of bytes) {
       length += chunk.length;
-      if (length > maxReportBytes) return { error: `${name}: it is too large for a report of etcdoc` };
+      if (length > maxReportBytes) return `${name}: it is too large for a report of etcdoc`;
       chunks.push(chunk);
     }
   } catch (error) {
-    return { error: `${name}: ${describeFileError(error)}` };
+    return `${name}: ${describeFileError(error)}`;
   }
-  const part = buildReportPart(decodeText(Buffer.concat(chunks)), name, path);
-  return part ? { part } : { error: `${name}: it is a report of etcdoc, but truncated or edited` };
+  const results = (await import('./report-part.ts')).parseJsonReport(decodeText(Buffer.concat(chunks)));
+  return results.length > 0 ? { name, path, results } : `${name}: it is a report of etcdoc, but truncated or edited`;
 }
