@@ -1,6 +1,7 @@
 import { sumBy } from '../../util/math.ts';
-import type { LogEntryHandler, ServerLogEntry } from './parse/log-entry.ts';
+import type { LogEntryHandler, LogLine, ServerLogEntry } from './parse/log-entry.ts';
 import { hasEtcdFields, hasEtcdPackage, isEtcdStackOrUsage } from './parse/programs.ts';
+import { decisiveMessage } from './quotes.ts';
 
 const etcdMessages = /^(?:slow fdatasync|apply request took too long|starting an etcd server|raft\.node: )/;
 
@@ -10,8 +11,10 @@ export function isProofOfEtcd(entry: ServerLogEntry): boolean {
   if (isNamedAfterEtcd(entry.source ?? '')) return true;
   if (entry.kind === 'unparsed') return false;
   const { fields, message } = entry.line;
-  return hasEtcdFields(fields) || hasEtcdPackage(message) || etcdMessages.test(message);
+  return hasEtcdFields(fields) || hasEtcdPackage(message) || etcdMessages.test(message) || isDecisive(entry.line);
 }
+
+const isDecisive = ({ level, message }: LogLine): boolean => level === 'fatal' && decisiveMessage.test(message);
 
 /** Matches `etcd.log` and `kube-system_etcd-cp-1_0a/etcd/0.log`, but not `etcd-backup.log` or `etcd-bundle/x.log`. */
 export function isNamedAfterEtcd(name: string): boolean {

@@ -20,7 +20,7 @@ type QuotingFile = {
 };
 
 /** The patterns also match what people write about a fault, such as "data inconsistency". These do not. */
-const decisiveMessage = new RegExp(
+export const decisiveMessage = new RegExp(
   joinRegexes(
     /mvcc: database space exceeded|etcdserver: (?:no space|corrupt cluster)|alarm (?:NOSPACE|CORRUPT) raised/,
     /request cluster ID mismatch|cluster ID mismatch(?= \(|, got |: peer\[)|the member has been permanently removed from the cluster/,

@@ -58,7 +58,7 @@ const report =
 
 /** What programs print around a message, or nothing but the message. */
 const frame =
-  /memberID:|\b(?:Error|error|ERROR|err)\b.{0,9}[:=]|desc = |[|\u2502]|[\da-f] is unhealthy|^\W{0,3}(?:[\w.-]{0,60}\d[\w.-]{0,60}: )?(?:etcdserver: |mvcc: |alarm:|Active Alarm|RAFT NO|database space|"health)[^.]{0,40}$|\{\\?"health/;
+  /memberID:|\b(?:Error|error|ERROR|err)\b.{0,9}[:=]|desc = |: etcdserver: |[|\u2502]|[\da-f] is unhealthy|^\W{0,3}(?:[\w.-]{0,60}\d[\w.-]{0,60}: )?(?:etcdserver: |mvcc: |alarm:|Active Alarm|RAFT NO|database space|"health)[^.]{0,40}$|\{\\?"health/;
 
 /** Finds such messages in a line that can be anything: damaged output, a description, a manual or a script. */
 export function findReportedMessages(line: string, endpoint: string): readonly SavedRecord[] {

@@ -83,6 +83,21 @@ describe.each<[string, (files: Files) => string]>([
       'critical',
       'Saved output',
     ],
+    [
+      "kubectl's error",
+      {
+        'ticket.md':
+          'It is read-only since this morning.\nError from server: etcdserver: mvcc: database space exceeded\n',
+      },
+      'critical',
+      'Saved output',
+    ],
+    [
+      'a quoted panic',
+      { 'ticket.txt': 'panic: freepages: failed to get all reachable pages (page 3: multiple references)\n' },
+      'critical',
+      'Log',
+    ],
     ['a truncated snapshot', { 'snapshot.db': snapshot.subarray(0, 9000) }, 'critical', 'Data'],
     ['a slow disk in a recording', { 'r.gz': recording('slow-disk') }, 'warning', 'Recording'],
     ['a saved diagnostic', { 'result.json': diagnosis('critical') }, 'critical', 'Saved report'],
