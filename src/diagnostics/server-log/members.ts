@@ -56,11 +56,11 @@ export function createMemberTracker() {
       const previous = getOrCreate(current, origin, () => create(origin));
       if (line === undefined) return previous;
       const { fields, message } = line;
-      const [, id, clusterId] = legacyStart.exec(message) ?? [];
+      const start = message.startsWith('etcdserver: ') ? legacyStart.exec(message) : null;
       const name = message === 'starting an etcd server' ? fields.name : undefined;
       const rejectedId = line.level === 'fatal' ? bootstrapped.exec(fields.error ?? message)?.[1] : undefined;
-      const writer = identify(identify(previous, 'name', name), 'id', readMemberId(line) ?? id ?? rejectedId);
-      setCluster(writer, fields['cluster-id'] ?? clusterId, line.at);
+      const writer = identify(identify(previous, 'name', name), 'id', readMemberId(line) ?? start?.[1] ?? rejectedId);
+      setCluster(writer, fields['cluster-id'] ?? start?.[2], line.at);
       writer.hasLines = true;
       return writer;
     },
@@ -79,7 +79,7 @@ function setCluster(writer: LogWriter, clusterId: string | undefined, at = 0): v
 /** A few messages log the ID as a decimal number, which JSON parsing rounds. */
 function readMemberId({ fields }: LogLine): string | undefined {
   const id = fields['local-member-id'];
-  return id !== undefined && /^\d{17,}$/.test(id) ? undefined : id;
+  return id !== undefined && id.length > 16 && /^\d+$/.test(id) ? undefined : id;
 }
 
 const legacyStart = /^etcdserver: (?:re)?starting member ([0-9a-f]+) in cluster ([0-9a-f]+)/;

@@ -1,4 +1,4 @@
-import { createQuoteStripper, stripFormatting } from '../../../system/input/lines/markup.ts';
+import { createQuoteStripper, hasFormatting, stripFormatting } from '../../../system/input/lines/markup.ts';
 import { createWrapJoiner } from '../../../system/input/lines/wrap-joiner.ts';
 import { isLineStart } from './envelopes.ts';
 import { createJsonDocument, isJsonDocumentStart, type JsonDocument } from './json-document.ts';
@@ -91,11 +91,8 @@ export function createRecordSplitter(unwrapper: Unwrapper): ChunkSink {
     if (lines.length >= batchLines || size > maxLogLineChars) flushBatch();
   }
 
-  function endLine(): void {
-    if (overflow === undefined) {
-      const line = stripFormatting(partial.includes(nulRun) ? partial.replace(/\0{8,}/g, '') : partial);
-      addLine(stripQuote(line));
-    }
+  function endLine(isClean = false): void {
+    if (overflow === undefined) addLine(stripQuote(isClean ? partial : cleanLine(partial)));
     overflow?.end();
     overflow = undefined;
     partial = '';
@@ -103,10 +100,12 @@ export function createRecordSplitter(unwrapper: Unwrapper): ChunkSink {
 
   return {
     write(chunk) {
+      // One search of a chunk is much cheaper than one per line. Its first line can start in an earlier chunk.
+      const isClean = !hasFormatting(chunk) && !chunk.includes('\0');
       let from = 0;
       for (let end = chunk.indexOf('\n'); end >= 0; end = chunk.indexOf('\n', from)) {
         add(chunk.slice(from, end));
-        endLine();
+        endLine(isClean && from > 0);
         from = end + 1;
       }
       add(chunk.slice(from));
@@ -119,6 +118,8 @@ export function createRecordSplitter(unwrapper: Unwrapper): ChunkSink {
     },
   };
 }
+
+const cleanLine = (line: string): string => stripFormatting(line.includes(nulRun) ? line.replace(/\0{8,}/g, '') : line);
 
 const journalHeader = /^(?:__CURSOR=|__REALTIME_TIMESTAMP=|[A-Z][a-z]{2} (\d{4}-\d\d-\d\d [\d:.]{8,18} \S{1,9}) \[s=)/;
 const journalField = /^(?: {4})?([A-Z_][A-Z\d_]{1,63})(=|$)/;

@@ -3,12 +3,12 @@ import { minWrapWidth } from './wrap-joiner.ts';
 // biome-ignore lint/suspicious/noControlCharactersInRegex: ANSI sequences start with ESC
 const ansiSequence = /(?:\x1b|#033)\[[\d;?]{0,40}[A-Za-z]/g;
 
+export const hasFormatting = (text: string): boolean =>
+  text.includes('\x1b') || text.includes('\u00a0') || (text.includes('#') && text.includes('#033['));
+
 /** Removes ANSI colors, and replaces the non-breaking spaces that wikis insert. */
-export function stripFormatting(text: string): string {
-  const stripped =
-    text.includes('\x1b') || (text.includes('#') && text.includes('#033[')) ? text.replace(ansiSequence, '') : text;
-  return stripped.includes('\u00a0') ? stripped.replaceAll('\u00a0', ' ') : stripped;
-}
+export const stripFormatting = (text: string): string =>
+  hasFormatting(text) ? text.replace(ansiSequence, '').replaceAll('\u00a0', ' ') : text;
 
 /** Returns a function that removes the `>` of email and Markdown from each line of a text in turn. */
 export function createQuoteStripper(isLineStart: (text: string) => boolean): (line: string) => string {
