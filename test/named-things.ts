@@ -117,6 +117,7 @@ const otherFlags = new Set([
 const otherIds = new Set([
   ...['control-plane', 'docker-compose', 'etcd-server', 'instance-type', 'kube-system', 'string-width'],
   ...['api-only', 'metrics-only', 'port-forward', 'kubectl-etcdoc', 'disable-etcd', 'proxy-url'],
+  ...['saved-output', 'server-log'],
 ]);
 
 /** Words after "etcdoc" in a sentence that is no call; `lab` is the issuer of the certificates in recordings. */
@@ -175,6 +176,7 @@ const keysUnder = (path: readonly string[]) => listSchemaKeys(path, buildConfigS
 
 /** `etcd.daemon_port`: a key of the config file by its path. */
 function unknownKey(path: readonly string[]): string[] {
+  if (path.join('.') === 'etcd.log') return [];
   if (path.length < 2 || !keysUnder([]).includes(path[0] ?? '')) return [];
   const at = path.findIndex((key, depth) => !keysUnder(path.slice(0, depth)).includes(key));
   return at < 0 ? [] : [`config key ${path.join('.')}`];

@@ -122,8 +122,8 @@ describe('a program that manages etcd', () => {
 describe('text that is not a log', () => {
   test.each([
     ['metrics', read('healthy-metrics.txt')],
-    ['a table', '| https://192.0.2.1:2379 | 8e9e05c52164694d | 3.5.9 | etcdserver: no leader |\n'],
-    ['a row', 'https://192.0.2.1:2379, 8e9e05c52164694d, 3.5.9, 20 kB, etcdserver: no leader\n'],
+    ['a table', '| https://192.0.2.1:2379 | 8e9e05c52164694d | 3.5.9 | etcdserver: request timed out |\n'],
+    ['a row', 'https://192.0.2.1:2379, 8e9e05c52164694d, 3.5.9, 20 kB, etcdserver: request timed out\n'],
     ['JSON', '[{"target":"https://192.0.2.1:2379","error":"etcdserver: request timed out"}]\n'],
     ['settings', '{\n  "name": "etcd-1",\n  "log-level": "info"\n}\n'],
     [

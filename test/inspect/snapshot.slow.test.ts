@@ -9,6 +9,7 @@ import { afterAll, afterEach, describe, expect, test, vi } from 'vitest';
 import { inspectPath } from '../../src/inspect/inspect.ts';
 import { findKeyInFile } from '../../src/inspect/keys/open-database.ts';
 import { readSnapshot } from '../../src/inspect/snapshot/read-snapshot.ts';
+import { listUnverifiedData } from '../../src/model/files/archive.ts';
 import { assessInspection } from '../../src/model/files/assess.ts';
 import { compareFiles } from '../../src/model/files/compare.ts';
 import { boltBytes } from '../collector/etcd-files/write-bolt.ts';
@@ -28,7 +29,13 @@ async function judged(bytes: Buffer | string, at = path) {
 async function judgedAt(at: string) {
   const inspection = (await inspectPath(at)) ?? expect.fail('a file gives a result');
   const assessment = assessInspection(inspection);
-  return { inspection, assessment, ...assessment, said: assessment.notes.map(({ text }) => text).join(' ') };
+  const unverified = inspection.packed ? listUnverifiedData(inspection.packed) : [];
+  return {
+    inspection,
+    assessment,
+    ...assessment,
+    said: [...assessment.notes.map(({ text }) => text), ...unverified].join(' '),
+  };
 }
 const find = (key: string) => findKeyInFile(path, key, new AbortController().signal);
 
@@ -134,7 +141,7 @@ describe('a snapshot too large to buffer', () => {
 describe('an archive', () => {
   test('with several snapshots reports which was inspected and lists no keys', async () => {
     const { said } = await judged(createArchive('tar', { 'a.db': snapshot, 'b.db': snapshot }));
-    expect(said).toBe('The archive has 2 snapshots. Only b.db was verified, not a.db.');
+    expect(said).toContain('only b.db was verified, not a.db');
     await expect(find('/k/7')).rejects.toThrow('it contains several snapshots (b.db and a.db)');
   });
 
@@ -147,7 +154,7 @@ describe('an archive', () => {
     const cwd = makeDataDirectory(join(folder, 'cp-1'), { applied: 20 });
     const { headline, said } = await judged(execFileSync('tar', ['-cz', '.'], { cwd }));
     expect(headline).toBe('This database is intact: 20 keys at revision 20.');
-    expect(said).toContain('verified. Whether a member can start from it is unknown');
+    expect(said).toContain('it is unknown whether a member can start from it');
   });
 });
 

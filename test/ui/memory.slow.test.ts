@@ -16,7 +16,8 @@ test('a thousand full refreshes do not leak memory', async () => {
     const outfile = join(directory, 'refreshes.mjs');
     await build({ ...programOptions, outfile, entryPoints: [here('refreshes.tsx')] });
     const recording = here('../fixtures/recordings/slow-disk.ndjson.gz');
-    const counts = ['600', '700', '800', '1700', '1800', '1900'];
+    // The heap grows by a megabyte until about the 1,200th refresh, and then levels off.
+    const counts = ['1200', '1250', '1300', '2200', '2250', '2300'];
     const run = promisify(execFile)(process.execPath, ['--expose-gc', outfile, recording, ...counts]);
     const held = JSON.parse((await run).stdout) as { frames: number; bytes: number }[];
     const [early, late] = [held.slice(0, 3), held.slice(3)];

@@ -269,7 +269,7 @@ export function createInspectCommand(): Command {
       ['Find the copy with the newest data', 'etcdoc inspect cp-1.db cp-2/etcd cp-3/etcd'],
     ],
     notes: [
-      'etcdoc reads server logs, the output of etcdctl and talosctl etcd, /metrics pages, recordings, snapshots, databases, WALs and data directories. The verdict is the worst of all parts, and is not OK if a part could not be read.',
+      'It reads server logs, the output of etcdctl and talosctl etcd, /metrics pages, recordings, snapshots, databases, WALs and data directories. The verdict is the worst of all parts, and is not OK if a part could not be read.',
       'If a compressed or archived snapshot is larger than 128 MiB, only its length and checksum are verified.',
       'The options from --key on filter the output of --follow. For past entries, use etcdoc entries.',
       'Nothing is written, no request is sent to etcd, and no value is printed. The numbers of a running database are approximate. For exact ones, inspect a snapshot (etcdoc snapshot FILE).',

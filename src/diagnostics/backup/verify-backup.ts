@@ -3,12 +3,13 @@ import { readSnapshot, type SnapshotResult } from '../../inspect/snapshot/read-s
 import { formatSnapshotFailure } from '../../inspect/snapshot/snapshot-failure.ts';
 import { readFirstPages } from '../../inspect/walk.ts';
 import { type CommandStep, prefixStep } from '../../model/core/step.ts';
-import { listArchiveNotes, summarizeNames } from '../../model/files/archive.ts';
+import { listArchiveNotes, listUnverifiedData, summarizeNames } from '../../model/files/archive.ts';
 import { assessInspection } from '../../model/files/assess.ts';
 import type { Checksum, DatabaseSummary } from '../../model/files/database.ts';
 import { getErrnoCode } from '../../system/errno.ts';
 import { describeFileError } from '../../system/input/input-error.ts';
 import { formatBytes } from '../../util/format.ts';
+import { capitalize } from '../../util/strings.ts';
 import { hourMs } from '../../util/time.ts';
 import type { SnapshotCandidate } from './find-snapshots.ts';
 
@@ -95,6 +96,10 @@ function assessSnapshot(path: string, snapshot: SnapshotResult): Verification {
     const reason = database?.changed ? 'it changed while it was read' : `${headline} ${notes.at(-1)?.text}`;
     return { state: 'unread', reason, checksum };
   }
-  const remarks = listArchiveNotes(snapshot.packed, outline).map(({ text }) => text);
+  const { packed } = snapshot;
+  const remarks = [
+    ...listArchiveNotes(packed, outline).map(({ text }) => text),
+    ...(packed ? listUnverifiedData(packed) : []).map((text) => `${capitalize(text)}.`),
+  ];
   return { state: 'whole', reason: remarks.join(' ') || undefined, checksum, database };
 }

@@ -68,7 +68,7 @@ const isKnownMessage = (line: LogLine): boolean =>
 const textField =
   /(?:^|[- ])(?:caller|stacktrace|error|panic|reason|alarm|signal|prefix|type|method|job|user|names?|ids?|from|to|remote|host|addr|address(?:es)?|urls?|endpoints?|target|path|dir|file|filename|os|arch|flag|version|sha|size|state|status|mode|attributes|detail|steps|start|end|time|output|traffic|cluster)$/;
 /** Numbers, durations, booleans and member IDs. */
-const plainValue = /^(?:-?\d{1,20}(?:\.\d+)?|(?:\d{1,9}(?:\.\d+)?(?:[nµum]?s|[mh])){1,3}|true|false|null|\[\]|)$/;
+const plainValue = /^(?:-?\d{1,20}(?:\.\d+)?|(?:\d{1,9}(?:\.\d+)?(?:[n\u00b5um]?s|[mh])){1,3}|true|false|null|\[\]|)$/;
 
 function redactField(name: string, value: string): string {
   if (isSecretName(name)) return omitted;

@@ -41,7 +41,7 @@ export function listUnverifiedData({ entry, others, closed, logFiles }: ArchiveI
   const advice = 'unpack the archive and inspect the folder';
   return [
     others.length > 0 && `only ${entry} was verified, not ${summarizeNames(others)}: ${advice}`,
-    closed.length > 0 && `${summarizeNames(closed)} cannot be opened here: ${advice}`,
-    logFiles > 0 && `its WAL was not verified, so a member possibly cannot start from it: ${advice}`,
+    closed.length > 0 && `it has files that cannot be opened here (${summarizeNames(closed)}): ${advice}`,
+    logFiles > 0 && `its WAL was not verified, so it is unknown whether a member can start from it: ${advice}`,
   ].filter((text) => text !== false);
 }

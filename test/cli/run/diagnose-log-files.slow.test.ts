@@ -69,7 +69,7 @@ test.each([
 });
 
 test.each([
-  ['logs a.log', 'unknown diagnostic a.log: pass a log with --log-file'],
+  ['health a.log', 'unknown diagnostic a.log: to read that file, use etcdoc inspect a.log'],
   ['lgos --log-file a.log', 'unknown diagnostic lgos: '],
   ['logs --log-file a.log c.log', '--log-file: cannot read c.log: no such file'],
   ['logs --log-file=', '--log-file: the path is empty: pass a file'],
@@ -77,6 +77,12 @@ test.each([
   const cwd = directoryOf({ 'a.log': slow(0) });
   const { code, stderr } = await runProgram(['diagnose', ...words.split(' '), ...nobody], { cwd });
   expect({ code, stderr }).toEqual({ code: 2, stderr: expect.stringContaining(told) });
+});
+
+test('diagnose logs takes a file as an argument', async () => {
+  const cwd = directoryOf({ 'a.log': slow(0) });
+  const { stdout } = await runProgram(['diagnose', 'logs', 'a.log', ...nobody], { cwd });
+  expect(stdout).toContain('Read: a.log: 1 line from etcd');
 });
 
 test('memory does not grow with the log', async () => {

@@ -31,6 +31,7 @@ const noStep = 'it tells what is, and is no step';
  * would be wrong, and let the text itself say so.
  */
 const reviewed: readonly (readonly [part: string, why: string])[] = [
+  ['Unless the files are from before and after a restore', noStep],
   // A member that is removed
   ['Only if its log shows none, stop it and replace it', 'a learner has a copy and no vote'],
   ['Only if the member is not needed, remove it', 'it never started, so that no data is there'],

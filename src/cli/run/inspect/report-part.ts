@@ -41,7 +41,7 @@ export function buildReportPart(report: SavedJsonReport, logLevel: Level | undef
   const { level } = worst;
   const asides = shown.filter((result) => isAside(result) && isBreached(result.level));
   const main = level === 'ok' ? `No problem was found by ${counted.map(({ id }) => id).join(', ')}` : describe(worst);
-  const headline = `${[main, ...asides.map((result) => `${describe(result)} (not part of the verdict)`)].join('; ')}.`;
+  const headline = [main, ...asides.map((result) => `${describe(result)} (not part of the verdict)`)].join('; ');
   return {
     title: 'Saved report',
     level,
@@ -52,8 +52,7 @@ export function buildReportPart(report: SavedJsonReport, logLevel: Level | undef
   };
 }
 
-const describe = ({ id, summary }: SavedResult): string =>
-  `${id}: ${summary.endsWith('.') ? summary.slice(0, -1) : summary}`;
+const describe = ({ id, summary }: SavedResult): string => `${id}: ${summary}`;
 
 const formatResult = (result: SavedResult): string =>
   wrapParagraph(describe(result), `  ${severityLabels[result.level]} `) +
