@@ -12,6 +12,7 @@ import { fileErrorMessages, readRegularFile } from '../system/regular-file.ts';
 import { errorMessage } from '../text/errors.ts';
 import { capitalize } from '../util/strings.ts';
 import { readDatabase } from './database/read-database.ts';
+import { hasMemberData } from './list-folder.ts';
 import type { OnProgress } from './progress.ts';
 import { detectForeignFile, readSnapshot } from './snapshot/read-snapshot.ts';
 import type { UnpackOptions } from './snapshot/unpack-snapshot.ts';
@@ -41,7 +42,12 @@ export async function inspectPath(path: string, options: InspectOptions = {}): P
 /** Throws if the directory is not readable. */
 function isMemberDirectory(directory: string): boolean {
   try {
-    return readdirSync(directory).some((name) => name === 'snap' || name === 'wal');
+    const names = readdirSync(directory);
+    const parts = names.filter((name) => name === 'snap' || name === 'wal');
+    if (parts.length === 0) return false;
+    return (
+      parts.length === 2 || names.length === 1 || basename(resolve(directory)) === 'member' || hasMemberData(directory)
+    );
   } catch (error) {
     if (['ENOENT', 'ENOTDIR'].includes(getErrnoCode(error))) return false;
     throw error;

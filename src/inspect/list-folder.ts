@@ -31,11 +31,11 @@ export function listFolder(directory: string): FolderListing {
 }
 
 /** Prometheus also has a folder named `wal`, and Ubuntu one named `snap`. */
-const hasMemberData = (path: string): boolean =>
+export const hasMemberData = (path: string): boolean =>
   tryStatPath(join(path, 'snap/db'))?.isFile() === true ||
   tryOr(() => listWalFiles(join(path, 'wal')).length > 0, false);
 
 /** These hold most files of a must-gather or sos report. `.metadata` describes the snapshots of K3s and RKE2. */
 const isUnrelatedFolder = ({ name, path }: WalkEntry): boolean =>
-  /^(?:cluster-scoped-resources|proc|sys|node_modules|\.git|\.metadata|__MACOSX)$/.test(name) ||
+  /^(?:cluster-scoped-resources|proc|sys|lost\+found|node_modules|\.git|\.metadata|__MACOSX)$/.test(name) ||
   (basename(dirname(path)) === 'namespaces' && !/etcd|kube-system/.test(name));

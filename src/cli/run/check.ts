@@ -71,7 +71,7 @@ export async function runCheckCommand(flags: CheckFlags): Promise<number> {
   }
 }
 
-/** The settings of a `check` without options, so that `check --replay` judges a recording the same way. */
+/** The settings of a `check` without options, so that `check --replay` gives the same verdict. */
 export const createDefaultCheck = (flags: ConnectionFlags): Promise<CheckSetup> =>
   createContext({
     ...flags,

@@ -54,7 +54,7 @@ export const formatContainerExit = (exitCode: number, reason: string | undefined
     message: `exited with code ${exitCode}${reason === undefined ? '' : ` (${reason})`}`,
   });
 
-/** Reads as an unparsed line of etcd, so that a copy with a gap is not judged OK. */
+/** Reads as an unparsed line of etcd, so that a copy with a gap cannot be OK. */
 export const formatGapRecord = (reason: string, at: number | undefined): string =>
   formatJson({ ts: formatTime(at) ?? '', app: 'etcd', omitted: redact(reason) });
 

@@ -38,7 +38,7 @@ export type DiagnosticEntry = {
   readonly effect: 'read' | 'write';
   /** `members` must be reachable. `host` reads local files, even while etcd is down. `nothing` uses only its input. */
   readonly needs: 'members' | 'host' | 'nothing';
-  /** Set if it reads a whole database, or much of one, which a struggling cluster or disk can feel. */
+  /** Set if it reads a whole database, or much of one, which adds load to the cluster or its disk. */
   readonly isHeavy?: boolean | undefined;
   /** See `diagnosticArguments`. */
   readonly argument?: string | undefined;

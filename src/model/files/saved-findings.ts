@@ -49,7 +49,7 @@ export function listSavedFindings(
   return [...saved.comparison.findings, ...others];
 }
 
-/** Sorts worst first. Within a severity, the findings that tell least about this incident come last. */
+/** Sorts worst first. Within a severity, general findings come after those about this incident. */
 export function rankSavedFindings(findings: readonly SavedFinding[]): SavedFinding[] {
   const shared = groupSharedFindings(findings).filter((group) => group.length > 1);
   const rank = (finding: SavedFinding) => {

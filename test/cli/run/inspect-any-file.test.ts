@@ -134,6 +134,19 @@ test('a folder names the files that have nothing about etcd', async () => {
   expect(level).toBe('ok');
 });
 
+test('the usual leftovers of a collector do not change an OK', async () => {
+  const { level, unread } = await inspect(
+    writeFolder({
+      ...selectOutput('3.5/healthy/table/'),
+      'podlogs/kube-system-etcd-cp-1': quietLog,
+      'podlogs/kube-system-etcd-cp-1-previous':
+        'Error from server (BadRequest): previous terminated container "etcd" in pod "etcd-cp-1" not found\n',
+      'snap/README': 'This directory presents installed snap packages.\n',
+    }),
+  );
+  expect({ level, unread }).toEqual({ level: 'ok', unread: [] });
+});
+
 test('a member list does not change the verdict on a backup', async () => {
   const files = {
     'snapshot.db': snapshot,

@@ -54,8 +54,12 @@ const maxReportBytes = 16 * 2 ** 20;
 
 const isRepeatedReport = (name: string): boolean => bundleReports.has(name) && name !== bundleFiles.diagnosticsJson;
 
-/** Matches `etcd.log.1`, a container's `etcd/0.log` and the pod logs of Rancher's collector. */
-const etcdLogName = /(?:^|\/)(?:etcd(?:[-_]?\d+)?\.log|etcd\/\d+\.log|kube-system-etcd-)[^/]*$/;
+/**
+ * Matches `etcd.log.1`, a container's `etcd/0.log` and the pod logs of Rancher's collector. If a pod has never
+ * restarted, its `-previous` file has only an error of kubectl.
+ */
+const etcdLogName =
+  /(?:^|\/)(?:etcd(?:[-_]?\d+)?\.log|etcd\/\d+\.log|kube-system-etcd-(?!backup|snapshot|defrag|[^/]*-previous$))[^/]*$/;
 
 /** These can hold a log or a ticket. */
 const documentKinds: ReadonlySet<string> = new Set(['journal', 'utf-32', 'rtf', 'pdf']);
