@@ -49,3 +49,14 @@ export function dropUnlistedIds(byId: Map<string, unknown>, listed: readonly { r
 export function incrementCount<Key>(counts: Map<Key, number>, key: Key): void {
   counts.set(key, (counts.get(key) ?? 0) + 1);
 }
+
+/** The distinct values of the items, without `undefined`. */
+export const listDistinct = <Item, Value>(
+  items: readonly Item[],
+  getValue: (item: Item) => Value | undefined,
+): Value[] => [...new Set(items.map(getValue))].filter((value) => value !== undefined);
+
+/** Like `Map.groupBy`, without the keys. */
+export const listGroups = <Item>(items: readonly Item[], getKey: (item: Item) => unknown): Item[][] => [
+  ...Map.groupBy(items, getKey).values(),
+];

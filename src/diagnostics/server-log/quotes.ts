@@ -10,7 +10,7 @@ import { logPatterns } from './patterns/server.ts';
 
 /** The messages of one file that are not part of a log line, as in a ticket. */
 type QuotingFile = {
-  /** Only etcd words these this way, so they count wherever they appear. */
+  /** These messages are specific to etcd, so they count wherever they appear. */
   readonly decisive: Map<LogKind, LineStats>;
   /** These only match a pattern, and could be about anything. */
   readonly possible: Map<LogKind, LineStats>;
@@ -40,13 +40,13 @@ const nonMessage = /^(?:[|$]|\/\/)|(?:^|\s)#\s|\bgrep\b|\|[=~] /;
 const example = /\b(?:if you|in case|for example|such as)\b|\be\.g\./i;
 /** JSON, YAML, a metric, or a row of etcdctl that starts with an endpoint. */
 const structured = /^(?:[{[+]|[\w./-]{1,99}"? ?[:=] |\w{1,99}(?:\{| [\d.e+-]+$)|\S{1,300}:\d+[ ,:])/;
-/** What a program writes and a person does not. */
+/** Marks of program output that do not occur in prose. */
 const machineText =
   /\b[0-9a-f]{15,16}\b|\b(?:dial|listen) tcp|\b(?:x509|tls|etcdserver): |\d\.\d{3,9}s\b|\d\.\d{1,9}ms\b/;
 
 /** A ticket is short. Later lines are searched only for decisive messages. */
 const maxTicketLines = 200;
-/** Someone picked the lines of a file this short. */
+/** A file this short is an excerpt that somebody selected. */
 const maxExcerptLines = 20;
 const maxFiles = 1000;
 
@@ -75,13 +75,13 @@ export function createQuoteLog() {
       else if (isEarly && entry.program === undefined && isPlainLine(text))
         addQuote(file.possible, listPossibleMessages(text), entry.at);
     },
-    /** `etcdLogs` are the files with log lines, and `isAllThereIs` is set if nothing was read from any. */
-    finish(etcdLogs: readonly string[], isAllThereIs: boolean): readonly Quote[] {
+    /** `etcdLogs` are the files with log lines, and `isOnlyEvidence` is set if nothing was read from any. */
+    finish(etcdLogs: readonly string[], isOnlyEvidence: boolean): readonly Quote[] {
       return [...files].flatMap(([name, { decisive, possible, lines, hasProse, mentionsEtcd }]) => {
         const hasLog = etcdLogs.includes(name);
         const isExcerpt = lines <= maxExcerptLines && !hasProse;
         const isAccepted = ([kind]: readonly [LogKind, LineStats]) =>
-          isAllThereIs
+          isOnlyEvidence
             ? isExcerpt || (mentionsEtcd && lines <= maxTicketLines)
             : hasLog && kind.severity === 'critical' && !kind.isTransient;
         const quoted = { file: name, isExcerpt };

@@ -68,9 +68,10 @@ export function mergeRaftStates(states: readonly RaftState[]): RaftState {
   return merged;
 }
 
-type Moment = { readonly at: number; readonly term: number };
+type TermTime = { readonly at: number; readonly term: number };
 
-const isLater = (a: Moment, b: Moment | undefined): boolean => b === undefined || (a.at - b.at || a.term - b.term) >= 0;
+const isLater = (a: TermTime, b: TermTime | undefined): boolean =>
+  b === undefined || (a.at - b.at || a.term - b.term) >= 0;
 
 function notePeer({ peers }: RaftState, id: string, event: PeerEvent, at: number): PeerState | undefined {
   if (peers.size >= maxPeers && !peers.has(id)) return undefined;

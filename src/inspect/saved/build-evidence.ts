@@ -1,13 +1,8 @@
-import {
-  groupRows,
-  listDistinct,
-  type SavedEvidence,
-  type SavedMemberList,
-  type SavedState,
-} from '../../model/files/saved-evidence.ts';
+import type { SavedEvidence, SavedMemberList, SavedState } from '../../model/files/saved-evidence.ts';
 import { getStartTime } from '../../model/history/process-start.ts';
 import { listSeries } from '../../model/sample/metric-set.ts';
 import { sumSeries } from '../../model/sample/series-index.ts';
+import { listDistinct, listGroups } from '../../util/collections.ts';
 import { getServerKey, type IdResolver, isLocalAddress, type RecordGroup, toSavedAddress } from './group-records.ts';
 import { type AnyStatusRecord, getNamedLeader, isStatusRecord } from './partial-status.ts';
 import { type LocatedRecord, type RecordOfKind, selectRecords } from './records.ts';
@@ -81,7 +76,7 @@ function readPage({ set }: RecordOfKind<'page'>, id: string) {
 function listMemberLists(records: readonly LocatedRecord[], resolveId: IdResolver): SavedMemberList[] {
   // An unreadable row splits a list into two runs.
   const damaged = new Set(selectRecords(records, 'gap').map(({ file }) => file));
-  const commands = groupRows(
+  const commands = listGroups(
     selectRecords(records, 'member'),
     ({ file, run }) => `${damaged.has(file) || run} ${file}`,
   );

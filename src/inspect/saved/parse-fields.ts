@@ -8,19 +8,32 @@ const fieldLine = /^"([A-Z]\w{1,30})" :(?: |$)/;
 export const isFieldLine = (line: string): boolean => fieldLine.test(line);
 
 /** Other fields are never read, because `get` prints keys and values in this format too. */
-const columnsByField = new Map<string, ColumnName>(
-  Object.entries({
-    ...({ Endpoint: 'endpoint', MemberID: 'id', ID: 'id', Name: 'name', Version: 'version' } as const),
-    ...({ DBSize: 'dbSize', DBSizeInUse: 'inUse', DBSizeQuota: 'quota', Leader: 'leader' } as const),
-    ...({ IsLearner: 'learner', RaftTerm: 'term', RaftIndex: 'raftIndex', RaftAppliedIndex: 'appliedIndex' } as const),
-    ...({
-      Revision: 'revision',
-      HashRevision: 'revision',
-      Hash: 'hash',
-      DowngradeTargetVersion: 'downgradeTo',
-    } as const),
-    ...({ PeerURL: 'peerUrls', ClientURL: 'clientUrls', AlarmType: 'alarm' } as const),
-    ...({ Health: 'health', Took: 'took', Error: 'errors', Errors: 'errors' } as const),
+const columnsByField = new Map(
+  Object.entries<ColumnName>({
+    Endpoint: 'endpoint',
+    MemberID: 'id',
+    ID: 'id',
+    Name: 'name',
+    Version: 'version',
+    DBSize: 'dbSize',
+    DBSizeInUse: 'inUse',
+    DBSizeQuota: 'quota',
+    Leader: 'leader',
+    IsLearner: 'learner',
+    RaftTerm: 'term',
+    RaftIndex: 'raftIndex',
+    RaftAppliedIndex: 'appliedIndex',
+    Revision: 'revision',
+    HashRevision: 'revision',
+    Hash: 'hash',
+    DowngradeTargetVersion: 'downgradeTo',
+    PeerURL: 'peerUrls',
+    ClientURL: 'clientUrls',
+    AlarmType: 'alarm',
+    Health: 'health',
+    Took: 'took',
+    Error: 'errors',
+    Errors: 'errors',
   }),
 );
 

@@ -127,7 +127,7 @@ function dropRepeats(found: readonly FoundRecord[]): readonly FoundRecord[] {
     record.kind === 'status' || record.kind === 'partial-status' ? record.status : [],
   );
   const seen = new Set<string>(statuses.flatMap(({ errors }) => errors ?? []));
-  // Nor does a reply that passed.
+  // A passed health reply without an endpoint would also count as another member.
   if (statuses.length > 0) seen.add('');
   return found.filter(({ record, isLoose }) => {
     if (record.kind === 'alarms' && isLoose)

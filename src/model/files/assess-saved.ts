@@ -1,3 +1,4 @@
+import { listDistinct } from '../../util/collections.ts';
 import { formatBytes, formatCount, joinLabels, plural } from '../../util/format.ts';
 import { capitalize, joinFirstFew } from '../../util/strings.ts';
 import { isBreached, type Level } from '../core/severity.ts';
@@ -11,7 +12,7 @@ import { getNotesLevel } from './assessment.ts';
 import type { ClusterClaim } from './contradictions.ts';
 import { deriveSavedFacts, getReportedId, type SavedCluster, type SavedMember } from './saved-cluster.ts';
 import { assessClientFailures } from './saved-connection.ts';
-import { listDistinct, type OpenQuestion, type SavedFinding } from './saved-evidence.ts';
+import type { OpenQuestion, SavedFinding } from './saved-evidence.ts';
 import { groupSharedFindings, listLostPeers, listSavedFindings, rankSavedFindings } from './saved-findings.ts';
 import { assessExcerpts } from './saved-histograms.ts';
 

@@ -1,11 +1,10 @@
+import { listDistinct, listGroups } from '../../util/collections.ts';
 import { joinFirstFew } from '../../util/strings.ts';
 import { toMemberSubject } from '../checks/check.ts';
 import type { ClusterClaim } from './contradictions.ts';
 import { compareSavedRevisions, compareSavedSizes } from './saved-data.ts';
 import {
-  groupRows,
   type LabelLookup,
-  listDistinct,
   roundIdLikeJq,
   type SavedEvidence,
   type SavedFinding,
@@ -60,7 +59,7 @@ const coversAllMembers = ({ states, hashes }: SavedEvidence): boolean =>
 
 /** A page and a status row are shown as one member, which misleads if they are of different processes. */
 function compareVersions(states: readonly SavedState[], getLabel: LabelLookup): SavedFinding[] {
-  return groupRows(states, ({ id }) => id).flatMap((rows): SavedFinding[] => {
+  return listGroups(states, ({ id }) => id).flatMap((rows): SavedFinding[] => {
     const [pages = [], statuses = []] = (['page', 'status'] as const).map((wanted) =>
       listDistinct(rows, ({ origin, version }) => (origin === wanted ? version : undefined)),
     );

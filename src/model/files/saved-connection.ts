@@ -1,12 +1,13 @@
+import { listDistinct, listGroups } from '../../util/collections.ts';
 import { joinFirstFew } from '../../util/strings.ts';
 import type { ClientFailure } from './saved-cluster.ts';
-import { groupRows, listDistinct, type OpenQuestion, type SavedFinding, savedSource } from './saved-evidence.ts';
+import { type OpenQuestion, type SavedFinding, savedSource } from './saved-evidence.ts';
 
 /** etcdctl's own failures leave the members' health open. Only those that no option explains are problems. */
 export function assessClientFailures(failures: readonly ClientFailure[]) {
   const isProblem = ({ cause, isOnlyThis }: ClientFailure) =>
     cause === 'expired' || (isOnlyThis && cause !== 'credentials');
-  const groupByCause = (selected: readonly ClientFailure[]) => groupRows(selected, ({ cause }) => cause);
+  const groupByCause = (selected: readonly ClientFailure[]) => listGroups(selected, ({ cause }) => cause);
   return {
     findings: groupByCause(failures.filter(isProblem)).flatMap(reportFailures),
     questions: groupByCause(failures.filter((failure) => !isProblem(failure))).flatMap(askAboutFailures),

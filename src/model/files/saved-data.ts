@@ -1,15 +1,8 @@
+import { listDistinct, listGroups } from '../../util/collections.ts';
 import { formatBytes, formatInteger, plural } from '../../util/format.ts';
 import { sharedRemedies, toMemberSubject } from '../checks/check.ts';
 import { maxCaughtUpLag } from '../sample/raft-status.ts';
-import {
-  groupRows,
-  type LabelLookup,
-  listDistinct,
-  measureChange,
-  type SavedFinding,
-  type SavedState,
-  savedSource,
-} from './saved-evidence.ts';
+import { type LabelLookup, measureChange, type SavedFinding, type SavedState, savedSource } from './saved-evidence.ts';
 
 /** Members that applied the same entries have the same revision. Reports those that contradict the majority. */
 export function compareSavedRevisions(states: readonly SavedState[], getLabel: LabelLookup): SavedFinding[] {
@@ -23,7 +16,7 @@ export function compareSavedRevisions(states: readonly SavedState[], getLabel: L
     if (listDistinct(peers, ({ id }) => id).length === 1 && measureExcess(row, rival) > 0) return [];
     return [{ row, rival, isProven: isBeyondRace(row, rivals) }];
   });
-  return groupRows(suspects, ({ row }) => row.id).flatMap((group) => {
+  return listGroups(suspects, ({ row }) => row.id).flatMap((group) => {
     const suspect = group.find(({ isProven }) => isProven) ?? group[0];
     return suspect ? reportRevision(suspect, getLabel) : [];
   });
@@ -32,7 +25,7 @@ export function compareSavedRevisions(states: readonly SavedState[], getLabel: L
 /** Reports a database that is far smaller than all others at about the same index. */
 export function compareSavedSizes(states: readonly SavedState[], getLabel: LabelLookup): SavedFinding[] {
   const newest = states.toSorted((a, b) => (a.appliedIndex ?? 0) - (b.appliedIndex ?? 0));
-  const hasInUse = groupRows(newest, ({ id }) => id).every((rows) => rows.some(({ inUseBytes }) => inUseBytes));
+  const hasInUse = listGroups(newest, ({ id }) => id).every((rows) => rows.some(({ inUseBytes }) => inUseBytes));
   const getSize = (row: SavedState) => (hasInUse ? row.inUseBytes : row.sizeBytes) ?? 0;
   const rows = [...new Map(newest.filter(getSize).map((row) => [row.id, row])).values()];
   return rows.flatMap((row): SavedFinding[] => {

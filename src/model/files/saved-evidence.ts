@@ -83,14 +83,5 @@ export const hasPair = <Row>(rows: readonly Row[], test: (earlier: Row, later: R
 export const hasOtherHistory = (a: SavedState, b: SavedState): boolean =>
   measureChange(a, b, 'term') * measureChange(a, b, 'raftIndex') < 0;
 
-export const listDistinct = <Item, Value>(
-  items: readonly Item[],
-  getValue: (item: Item) => Value | undefined,
-): Value[] => [...new Set(items.map(getValue))].filter((value) => value !== undefined);
-
-export const groupRows = <Row>(rows: readonly Row[], getKey: (row: Row) => unknown): Row[][] => [
-  ...Map.groupBy(rows, getKey).values(),
-];
-
 export const separateClustersRemedy =
   'Run etcdctl member list against each endpoint, and compare --initial-cluster on the hosts. Snapshot each one before you change anything, because each can have its own data.';

@@ -1,3 +1,4 @@
+import { listGroups } from '../../util/collections.ts';
 import { joinLabels } from '../../util/format.ts';
 import { sharedRemedies, toMemberSubject } from '../checks/check.ts';
 import { evaluateChecks } from '../checks/evaluate-checks.ts';
@@ -16,7 +17,7 @@ import { leaderChangeThreshold } from '../view/leadership.ts';
 import { hasIssue } from '../view/member-state.ts';
 import type { MemberView } from '../view/view.ts';
 import { type SavedCluster, type SavedMember, sinceStartMetrics } from './saved-cluster.ts';
-import { groupRows, type SavedFinding, savedSource } from './saved-evidence.ts';
+import { type SavedFinding, savedSource } from './saved-evidence.ts';
 
 /** These report on etcdoc's own connections. */
 const disabledChecks = { 'endpoint-down': false, 'address-unknown': false } as const;
@@ -63,7 +64,7 @@ export function rankSavedFindings(findings: readonly SavedFinding[]): SavedFindi
 
 /** Groups the findings that differ only in their member. */
 export const groupSharedFindings = (findings: readonly SavedFinding[]): SavedFinding[][] =>
-  groupRows(findings, ({ check, severity, text }) => `${check} ${severity} ${text}`);
+  listGroups(findings, ({ check, severity, text }) => `${check} ${severity} ${text}`);
 
 /** Whether a contradiction is the real reason for the finding. */
 function isExplained({ check, subject }: Finding, { comparison, members }: SavedCluster): boolean {

@@ -1,3 +1,4 @@
+import { listDistinct, listGroups } from '../../util/collections.ts';
 import { formatInteger } from '../../util/format.ts';
 import { joinFirstFew } from '../../util/strings.ts';
 import { clusterSubject, sharedRemedies } from '../checks/check.ts';
@@ -5,10 +6,8 @@ import type { Severity } from '../core/severity.ts';
 import type { Step } from '../core/step.ts';
 import { maxCaughtUpLag } from '../sample/raft-status.ts';
 import {
-  groupRows,
   hasPair,
   type LabelLookup,
-  listDistinct,
   type OpenQuestion,
   type SavedEvidence,
   type SavedFinding,
@@ -26,12 +25,12 @@ export type SavedHashComparison = {
 
 /** Compares the rows of each `endpoint hashkv` command, and those of all commands that asked one endpoint. */
 export function compareSavedHashes({ hashes, states }: SavedEvidence, getLabel: LabelLookup): SavedHashComparison {
-  const commands = groupRows(hashes, ({ command }) => command);
+  const commands = listGroups(hashes, ({ command }) => command);
   const singles = commands.filter((rows) => rows.length === 1).flat();
   const sets = [...commands, singles].filter(hasSeveralMembers);
   const differing = sets.filter((rows) => countHashes(rows) > 1);
   const activity = findActivity(states);
-  const verdicts = differing.map((rows) => judgeDifference(rows, activity, getLabel));
+  const verdicts = differing.map((rows) => assessDifference(rows, activity, getLabel));
   // Equal hashes in one command answer the question that writes left open in another.
   const hasEqualSet = differing.length < sets.length;
   const worst = levels.flatMap((level) => verdicts.filter((verdict) => verdict.level === level))[0];
@@ -57,22 +56,22 @@ const hasSeveralMembers = (rows: readonly SavedHash[]): boolean =>
   hasPair(rows, (a, b) => a.command === b.command || a.address !== b.address || a.id !== b.id || (a.isLocal && !a.id));
 
 const hasMajorityHash = (rows: readonly SavedHash[]): boolean =>
-  groupRows(rows, ({ hash }) => hash).some((group) => group.length > rows.length / 2);
+  listGroups(rows, ({ hash }) => hash).some((group) => group.length > rows.length / 2);
 
 function findActivity(states: readonly SavedState[]): Activity {
   const statuses = states.filter(({ origin }) => origin === 'status');
   const countIndexes = (rows: readonly SavedState[]) => listDistinct(rows, ({ raftIndex }) => raftIndex).length;
-  if (groupRows(statuses, ({ command }) => command).some((rows) => countIndexes(rows) > 1)) return 'writes';
+  if (listGroups(statuses, ({ command }) => command).some((rows) => countIndexes(rows) > 1)) return 'writes';
   return statuses.length > 1 && countIndexes(statuses) === 1 ? 'idle' : 'unknown';
 }
 
-function judgeDifference(rows: readonly SavedHash[], activity: Activity, getLabel: LabelLookup): Verdict {
+function assessDifference(rows: readonly SavedHash[], activity: Activity, getLabel: LabelLookup): Verdict {
   const isOneCommand = listDistinct(rows, ({ command }) => command).length === 1;
   const revisions = listDistinct(rows, ({ revision }) => revision);
   // With --rev, older releases print only the current revision. Equal hashes at different revisions reveal that.
   const dated = rows.filter(({ revision }) => revision !== undefined);
   const isPinned = isOneCommand && hasPair(dated, (a, b) => a.hash === b.hash && a.revision !== b.revision);
-  const comparable = groupRows(
+  const comparable = listGroups(
     dated,
     ({ revision, compactRevision }) => `${isPinned || revision} ${compactRevision}`,
   ).find((group) => countHashes(group) > 1 && hasSeveralMembers(group));
@@ -129,7 +128,7 @@ function explainBareHashes(rows: readonly SavedHash[], activity: Activity): Expl
 
 function describeHashes(rows: readonly SavedHash[], getLabel: LabelLookup): string {
   const toLabel = ({ id, address }: SavedHash) => (id === undefined || getLabel(id) === id ? address : getLabel(id));
-  const [most = [], ...others] = groupRows(rows, ({ hash }) => hash).toSorted((a, b) => b.length - a.length);
+  const [most = [], ...others] = listGroups(rows, ({ hash }) => hash).toSorted((a, b) => b.length - a.length);
   if (!hasMajorityHash(rows)) return `the hashes of ${joinFirstFew(rows.map(toLabel), 5)} differ`;
   return `the hash of ${joinFirstFew(others.flat().map(toLabel), 5)} differs from the other ${most.length}`;
 }

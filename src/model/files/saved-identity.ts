@@ -1,13 +1,12 @@
+import { listDistinct, listGroups } from '../../util/collections.ts';
 import { formatInteger, plural } from '../../util/format.ts';
 import { joinFirstFew } from '../../util/strings.ts';
 import { clusterSubject } from '../checks/check.ts';
 import type { Severity } from '../core/severity.ts';
 import {
-  groupRows,
   hasOtherHistory,
   hasPair,
   type LabelLookup,
-  listDistinct,
   measureChange,
   type SavedEvidence,
   type SavedFinding,
@@ -23,7 +22,7 @@ export type DuplicateId = { readonly id: string; readonly severity: Severity; re
 /** One member also repeats its id: behind a load balancer, at a second address, or in a later command. */
 export function findDuplicateIds({ states, lists }: SavedEvidence): DuplicateId[] {
   const hasPeers = listDistinct(states, ({ id }) => id).length > 1 || lists.some(({ members }) => members.length > 1);
-  return groupRows(states, ({ id }) => id).flatMap((rows): DuplicateId[] => {
+  return listGroups(states, ({ id }) => id).flatMap((rows): DuplicateId[] => {
     const id = rows[0]?.id ?? '';
     if (hasPair(rows, areDifferentServers)) return [{ id, severity: 'critical', rows }];
     const isLikely = hasPair(rows, areProbablyDifferentServers) || (!hasPeers && areProbablySeparateLeaders(rows));
@@ -118,7 +117,7 @@ function describeListConflict({ lists, states, hashes }: SavedEvidence, getLabel
     return `the member lists disagree (${joinFirstFew(texts, 3, '; ')}): ${explanation}`;
   }
   const listed = lists.flatMap(({ members }) => members);
-  const [moved] = groupRows(listed, ({ id }) => id).find((rows) => listDistinct(rows, ({ urls }) => urls)[1]) ?? [];
+  const [moved] = listGroups(listed, ({ id }) => id).find((rows) => listDistinct(rows, ({ urls }) => urls)[1]) ?? [];
   if (moved) return `the member lists disagree on the URLs of member ${moved.id}: ${explanation}`;
   const identified = states.filter(({ isIdentified }) => isIdentified);
   const named = [...identified.flatMap(({ id, leaderId }) => [id, leaderId]), ...hashes.map(({ id }) => id)];

@@ -1,12 +1,11 @@
+import { listDistinct, listGroups } from '../../util/collections.ts';
 import { joinFirstFew } from '../../util/strings.ts';
 import { clusterSubject } from '../checks/check.ts';
 import type { Severity } from '../core/severity.ts';
 import {
-  groupRows,
   hasOtherHistory,
   hasPair,
   type LabelLookup,
-  listDistinct,
   measureChange,
   type SavedFinding,
   type SavedState,
@@ -35,7 +34,7 @@ const listLeaders = (rows: readonly SavedState[]): string[] => listDistinct(rows
 function findRivalsInTerm(claims: readonly SavedState[], getLabel: LabelLookup): Conflict | undefined {
   const statuses = claims.filter(({ term }) => term !== undefined);
   // A masked id can be any of the known ones.
-  const rows = groupRows(statuses, ({ term, isIdentified }) => `${term} ${isIdentified}`).find(
+  const rows = listGroups(statuses, ({ term, isIdentified }) => `${term} ${isIdentified}`).find(
     (group) => listLeaders(group).length > 1,
   );
   if (rows === undefined) return undefined;
@@ -54,7 +53,7 @@ function findRivalsInTerm(claims: readonly SavedState[], getLabel: LabelLookup):
 /** A leader that lost its quorum steps down within an election timeout. */
 function findRivalsInCommand(claims: readonly SavedState[], getLabel: LabelLookup): Conflict | undefined {
   const leaders = claims.filter(({ isLeader }) => isLeader);
-  const rows = groupRows(leaders, ({ command }) => command).find((group) => listLeaders(group).length > 1);
+  const rows = listGroups(leaders, ({ command }) => command).find((group) => listLeaders(group).length > 1);
   if (rows === undefined) return undefined;
   const text = `${describeLeaders(rows, getLabel)} in one command`;
   const isSuccessor = (a: SavedState, b: SavedState) => measureChange(a, b, 'term') > 0 && !hasOtherHistory(a, b);
