@@ -1,4 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { expect, test } from 'vitest';
 import { createProgram } from '../src/cli/command-line.ts';
 import { unknownInPage, unknownNames } from './named-things.ts';
@@ -52,12 +53,11 @@ test('everything named in the help exists', () => {
   expect(texts.flatMap((text) => unknownNames(text))).toEqual([]);
 });
 
-test.each(readdirSync(new URL('docs', root)).filter((file) => file.endsWith('.md')))(
-  'everything named in docs/%s exists',
-  (file) => {
-    expect(unknownInPage(read(`docs/${file}`), 'docs/')).toEqual([]);
-  },
-);
+const docsFiles = readdirSync(new URL('docs', root), { recursive: true, encoding: 'utf8' });
+
+test.each(docsFiles.filter((file) => file.endsWith('.md')))('everything named in docs/%s exists', (file) => {
+  expect(unknownInPage(read(`docs/${file}`), `${dirname(`docs/${file}`)}/`)).toEqual([]);
+});
 
 test('everything named in the README exists', () => {
   expect(unknownInPage(read('README.md'), '')).toEqual([]);

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 
-const page = readFileSync(new URL('../../docs/upgrades.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../docs/maintenance.md', import.meta.url), 'utf8');
 const script = /### kured.*?```sh\n(.*?)```/s.exec(page)?.[1] ?? '';
 
 /** Runs the documented script with only these stubs on its PATH. */

@@ -6,7 +6,7 @@ import { decodeUtf8 } from '../etcd-files/protobuf-fields.ts';
 import { toPrefixRange } from '../transport/grpc/key-ranges.ts';
 import type { ReadValues } from './node-keys.ts';
 
-/** docs/maintenance.md states these limits. */
+/** docs/reference/reboots.md states these limits. */
 const limits = { pods: 5000, bytes: 64 * 2 ** 20, podsPerPage: 50, rereadsPerSample: 20, namedPods: 2, waitMs: 300 };
 
 type TrackedPod = PodState & { readonly key: Uint8Array; readonly revision: bigint };
