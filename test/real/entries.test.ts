@@ -172,7 +172,8 @@ test('--show-value prints the exact bytes, but nothing that could be a Secret', 
 
 test('the documented examples of --show-value work', async () => {
   await member.api.put('/app/a', 'xyz');
-  const examples = readFileSync('docs/reference/data.md', 'utf8').match(/^etcdoc entries .* --show-value \|\n.*/gm) ?? [];
+  const examples =
+    readFileSync('docs/reference/data.md', 'utf8').match(/^etcdoc entries .* --show-value \|\n.*/gm) ?? [];
   const program = `etcdoc() { ${(await programCommand()).join(' ')} "$@"; }`;
   const script = [program, ...examples].join('\n').replaceAll('/var/lib/etcd', member.dataDir);
   const { stdout } = await runLine(script, { PATH: process.env.PATH ?? '' });
