@@ -20,6 +20,8 @@ export type AlertNotification = {
   /** The member's client endpoint. Undefined for cluster alerts. */
   readonly endpoint?: string | undefined;
   readonly cause?: Cause | undefined;
+  /** The URL of the alert's runbook section. The daemon adds it. */
+  readonly runbook?: string | undefined;
 };
 
 /** A periodic signal that the daemon is running. */

@@ -5,6 +5,7 @@ import {
   type ThresholdCheckId,
   toThresholdId,
 } from '../core/check-id.ts';
+import type { RunbookSection } from '../core/runbook.ts';
 import { type AnyMetricId, isInRegistry } from '../metrics/custom-metrics.ts';
 import { type MetricId, metricIds, metricRegistry } from '../metrics/registry.ts';
 import { hasThresholds, type LevelOverrides, type Thresholds } from '../metrics/thresholds.ts';
@@ -23,6 +24,12 @@ export function listChecks(overrides: LevelOverrides | undefined): readonly Chec
 export const findCheck = (id: CheckId): Check | undefined =>
   isThresholdId(id) ? createThresholdCheck(id) : checksById.get(id);
 
+export function getCheckRunbook(id: CheckId): RunbookSection {
+  const check = findCheck(id);
+  if (!check) throw new Error(`no check ${id}`);
+  return check.runbook;
+}
+
 const checksById = new Map(checks.map((check) => [check.id, check]));
 
 /** The checks that a threshold on this metric affects. */
@@ -34,7 +41,12 @@ export const customThresholdRemedy = "Find the start in the metric's chart, and 
 const configSource = 'your threshold in the config file';
 
 const createThresholdCheck = (id: ThresholdCheckId): Check =>
-  createLevelCheck(getThresholdMetric(id) as AnyMetricId, { id, remedy: customThresholdRemedy, source: configSource });
+  createLevelCheck(getThresholdMetric(id) as AnyMetricId, {
+    id,
+    runbook: 'your-own-threshold',
+    remedy: customThresholdRemedy,
+    source: configSource,
+  });
 
 function toCheckId(metric: AnyMetricId): CheckId {
   const entry = isInRegistry(metric) ? metricRegistry[metric] : undefined;

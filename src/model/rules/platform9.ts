@@ -94,5 +94,6 @@ export const platform9Rules: readonly Rule[] = [
     forSeconds: 0,
     expr: compare(delayed('kube_job_status_failed'), '>', 0),
     valueText: 'backup jobs failed',
+    runbook: 'backups',
   },
 ];

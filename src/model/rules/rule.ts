@@ -1,7 +1,9 @@
 import type { Unit } from '../../util/format.ts';
 import { sharedRemedies } from '../checks/check.ts';
+import { getCheckRunbook } from '../checks/custom-thresholds.ts';
 import type { CheckId } from '../core/check-id.ts';
 import type { RuleSetId } from '../core/option-values.ts';
+import type { RunbookSection } from '../core/runbook.ts';
 import { type MetricEntry, metricIds, metricRegistry } from '../metrics/registry.ts';
 import type { Expression } from './expression.ts';
 
@@ -18,6 +20,8 @@ export type Rule = {
   readonly unit?: Unit | undefined;
   /** Overrides the remedy of the check. */
   readonly remedy?: string | undefined;
+  /** Overrides the runbook section of the check in the Prometheus rule. */
+  readonly runbook?: RunbookSection | undefined;
 };
 
 export type RuleSet = { readonly id: RuleSetId; readonly title: string; readonly rules: readonly Rule[] };
@@ -38,6 +42,8 @@ export const getDefaultRuleRemedy = (check: CheckId): string =>
   ruleRemedies[check] ?? findMetric(check)?.check?.remedy ?? 'Check the members that it names.';
 
 export const getRuleRemedy = ({ remedy, check }: Rule): string => remedy ?? getDefaultRuleRemedy(check);
+
+export const getRuleRunbook = ({ runbook, check }: Rule): RunbookSection => runbook ?? getCheckRunbook(check);
 
 export function describeRuleValue({ check, valueText, unit }: Rule): { readonly title: string; readonly unit: Unit } {
   const metric = valueText === undefined ? findMetric(check) : undefined;

@@ -9,6 +9,7 @@ const maxQuotaBytes = 8 * 2 ** 30;
 export const largeQuotaCheck: Check = {
   id: 'large-quota',
   title: 'quota above 8 GiB',
+  runbook: 'database-full',
   inputs: 'quotaBytes',
   metric: 'quotaBytes',
   evaluateMember: ({ readings: { quotaBytes } }) => {
@@ -34,6 +35,7 @@ const nearRatio = 0.8;
 export const manyWatchersCheck: Check = {
   id: 'many-watchers',
   title: 'near 50,000 watchers',
+  runbook: 'leaks',
   diagnostic: 'clients',
   inputs: 'watchers',
   metric: 'watchers',

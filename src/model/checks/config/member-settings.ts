@@ -37,6 +37,7 @@ function findSlowHeartbeatPeers(member: MemberView, { members }: Facts): readonl
 export const electionTimeoutCheck: Check = {
   id: 'election-timeout',
   title: 'election timeout too short',
+  runbook: 'configuration-risks',
   inputs: '--heartbeat-interval and --election-timeout of each member, from /debug/vars or its process',
   ...flagCheckDefaults,
   evaluateMember: (member, _, facts) => {
@@ -68,6 +69,7 @@ function explainUnreadSettings(member: MemberView): string | undefined {
 export const forceNewClusterCheck: Check = {
   id: 'force-new-cluster',
   title: 'started with --force-new-cluster',
+  runbook: 'configuration-risks',
   inputs: 'the flags, environment and config file of a local member; the command line of the others, from /debug/vars',
   unmeasured: (facts) => listUnmeasured(facts, explainUnreadSettings),
   notApplicable: (members) =>
@@ -86,6 +88,7 @@ export const forceNewClusterCheck: Check = {
 export const memberDiffersCheck: Check = {
   id: 'member-differs',
   title: 'member differs',
+  runbook: 'configuration-risks',
   inputs: 'the quota, the tuning flags and all sizes and counts of each member',
   // A rolling change of the configuration passes through this state.
   forSeconds: 900,

@@ -192,6 +192,7 @@ const needsHost = "needs etcdoc on the member's host, with access to the etcd pr
 export const restartRiskCheck: Check = {
   id: 'restart-risk',
   title: 'restart risk',
+  runbook: 'configuration-risks',
   inputs: "the open data files, mounts and CA files of each member's process",
   evaluateMember: (member, _, facts) =>
     member.sample.host?.startFiles &&

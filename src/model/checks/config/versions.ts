@@ -28,6 +28,7 @@ const skewMessages: Readonly<Record<VersionDirection | 'unknown', SkewMessages>>
 export const versionSkewCheck: Check = {
   id: 'version-skew',
   title: 'version skew',
+  runbook: 'versions',
   inputs: 'Status of the members',
   evaluate: (facts, { moment }) => {
     const { versions } = facts;
@@ -50,6 +51,7 @@ export const versionSkewCheck: Check = {
 export const downgradeEnabledCheck: Check = {
   id: 'downgrade-enabled',
   title: 'downgrade enabled',
+  runbook: 'versions',
   inputs: 'downgradeInfo in the Status of each member (3.6)',
   // An administrator who has just enabled it needs time to replace the first member.
   forSeconds: 900,
@@ -73,6 +75,7 @@ export const downgradeEnabledCheck: Check = {
 export const versionAdvisoryCheck: Check = {
   id: 'version-advisory',
   title: 'version advisory',
+  runbook: 'versions',
   inputs: 'version of each member and a dated table of advisories',
   evaluateMember: ({ version }, { moment }, facts) => {
     // Advisories on an upgrade between two versions do not apply to a downgrade.

@@ -14,6 +14,7 @@ type OffsetRange = { readonly low: number; readonly high: number };
 export const clockSkewCheck: Check = {
   id: 'clock-skew',
   title: 'clock skew',
+  runbook: 'host-resources',
   inputs: 'Date header of /metrics of each member',
   thresholdUnit: 'seconds',
   formatPassed: ({ sample: { metrics } }) =>

@@ -32,6 +32,7 @@ const nodeCheckDefaults: Pick<Check, 'unmeasured' | 'notApplicable'> = {
 export const plannedRebootCheck: Check = {
   id: 'planned-reboot',
   title: 'planned reboot',
+  runbook: 'member-down',
   states: ['no-tolerance'],
   inputs: 'Status of each member and its node',
   thresholdUnit: 'seconds of downtime, learned unless set',
@@ -86,6 +87,7 @@ export function findRebootBlocker(facts: Facts, { id }: MemberView): string | un
 export const nodesCordonedCheck: Check = {
   id: 'nodes-cordoned',
   title: 'second node cordoned',
+  runbook: 'member-down',
   states: ['no-tolerance', 'cordons'],
   inputs: 'the nodes of the voters',
   ...nodeCheckDefaults,
@@ -133,6 +135,7 @@ const hasNoNodes = (members: readonly MemberView[]): boolean =>
 export const nodeRolesCheck: Check = {
   id: 'node-roles',
   title: 'members and control-plane nodes',
+  runbook: 'membership',
   inputs: 'member list; nodes with the etcd role, or else the control-plane role; their leases and peer ports',
   evaluate: (facts) => {
     const { controlPlane, members } = facts;

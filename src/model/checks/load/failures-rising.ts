@@ -12,6 +12,7 @@ import { type Check, lacksMetrics, listMissingMetrics } from '../check.ts';
 export const failuresRisingCheck: Check = {
   id: 'failures-rising',
   title: 'failure counter rising',
+  runbook: 'errors-reported-by-etcd',
   tags: ['request', 'server-error'],
   diagnostic: 'logs',
   inputs:

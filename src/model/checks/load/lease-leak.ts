@@ -11,6 +11,7 @@ const source = 'well-behaved clients revoke about as many leases as they request
 export const leaseLeakCheck: Check = {
   id: 'lease-leak',
   title: 'lease leak',
+  runbook: 'leaks',
   diagnostic: 'clients',
   inputs:
     'growth of granted minus revoked leases (etcd_debugging_lease_granted_total, etcd_debugging_lease_revoked_total, etcd_debugging_lease_ttl_total)',

@@ -21,6 +21,7 @@ const unchangedSeconds = 45;
 export const leasesStaleCheck: Check = {
   id: 'leases-stale',
   title: 'Kubernetes leases not renewed',
+  runbook: 'clients-failing',
   diagnostic: 'clients',
   inputs: "the leases of the API servers, scheduler, controller manager and the members' nodes; the revision",
   clientImpact: 'failure',

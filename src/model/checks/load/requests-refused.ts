@@ -22,6 +22,7 @@ import { evaluateConditions } from '../config/conditions.ts';
 export const requestsRefusedCheck: Check = {
   id: 'requests-refused',
   title: 'requests rejected',
+  runbook: 'clients-failing',
   diagnostic: 'clients',
   inputs:
     'grpc_server_handled_total by method and code; keepalives that renewed no lease; watches that ended without an event',

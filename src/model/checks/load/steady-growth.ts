@@ -13,6 +13,7 @@ import { type Check, lacksMetrics, listMissingMetrics, markUnmeasured } from '..
 export const steadyGrowthCheck: Check = {
   id: 'steady-growth',
   title: 'steady growth',
+  runbook: 'leaks',
   inputs:
     'watchers, watch streams, pending events, file descriptors, read transactions, goroutines, keys, memory and the data directory, over 30 seconds to 30 minutes',
   clearSeconds: 60,

@@ -10,6 +10,7 @@ import type { Check } from '../check.ts';
 export const unusualCpuCheck: Check = {
   id: 'unusual-cpu',
   title: 'unusual CPU use',
+  runbook: 'slow-requests',
   inputs:
     "cpuCores and grpc_server_handled_total by method, compared with the member's past and with the other members",
   metric: 'cpuCores',

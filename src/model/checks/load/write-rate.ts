@@ -25,6 +25,7 @@ const runawayFactor = 5;
 export const unusualWritesCheck: Check = {
   id: 'unusual-writes',
   title: 'unusual writes',
+  runbook: 'runaway-writer',
   diagnostic: 'writers',
   inputs: 'revisions per second now and before, etcd_debugging_mvcc_keys_total, etcd_mvcc_delete_total',
   outlastsWindow: true,
@@ -106,6 +107,7 @@ const loadThresholds = { info: 1000, warning: 8000 };
 export const writeLoadCheck: Check = {
   id: 'write-load',
   title: 'write load',
+  runbook: 'runaway-writer',
   diagnostic: 'writers',
   inputs: 'proposalsCommittedPerSecond of the whole cluster',
   levels: { warning: loadThresholds.warning },

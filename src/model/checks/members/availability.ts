@@ -27,6 +27,7 @@ import {
 export const memberDownCheck: Check = {
   id: 'member-down',
   title: 'member down',
+  runbook: 'member-down',
   reportsDowntime: true,
   diagnostic: 'health',
   states: ['no-leader', 'no-tolerance'],
@@ -92,6 +93,7 @@ function describeUnavailable(member: MemberView, { clusterId }: Facts): Omit<Che
 export const memberRestartedCheck: Check = {
   id: 'member-restarted',
   title: 'member restarted',
+  runbook: 'member-down',
   diagnostic: 'logs',
   inputs: 'process_start_time_seconds and counters; version',
   omitsEvents: true,
@@ -115,6 +117,7 @@ export const memberRestartedCheck: Check = {
 export const metricsUnavailableCheck: Check = {
   id: 'metrics-unavailable',
   title: 'metrics unavailable',
+  runbook: 'etcdoc-cannot-see-the-cluster',
   inputs: '/metrics of each member',
   forSeconds: 10,
   evaluateMember: (member, { moment, localId }) => {

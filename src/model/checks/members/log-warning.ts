@@ -12,6 +12,7 @@ import { type Check, isSubjectDown, markUnmeasured } from '../check.ts';
 export const logWarningCheck: Check = {
   id: 'log-warning',
   title: 'repeated warning in the local log',
+  runbook: 'errors-reported-by-etcd',
   diagnostic: 'logs',
   inputs: 'the last minute of the server log of a local member',
   effect: "etcd serves etcdoc's requests, but other clients or peers can be affected.",

@@ -18,6 +18,7 @@ const maxVoters = 7;
 export const evenMembersCheck: Check = {
   id: 'even-members',
   title: 'even number of voters',
+  runbook: 'membership',
   inputs: 'member list',
   evaluate: ({ quorum: { voters }, clusterId }, { moment }) => {
     if (clusterId === undefined || voters === 0 || voters % 2 === 1) return [];
@@ -54,6 +55,7 @@ function isGrowing(moment: Moment): boolean {
 export const tooManyMembersCheck: Check = {
   id: 'too-many-members',
   title: 'too many voters',
+  runbook: 'membership',
   inputs: 'member list',
   levels: { warning: maxVoters },
   evaluate: ({ quorum: { voters }, clusterId }, { thresholds }) => {
@@ -87,6 +89,7 @@ export const describeLearners = (learners: readonly MemberView[]): string =>
 export const learnerCheck: Check = {
   id: 'learner',
   title: 'learner',
+  runbook: 'membership',
   inputs: 'Status of the member, raftIndexLag, its start time',
   evaluateMember: (member, context, { members }) => {
     if (!isRespondingLearner(member)) return undefined;
@@ -113,6 +116,7 @@ export const learnerCheck: Check = {
 export const learnerStuckCheck: Check = {
   id: 'learner-stuck',
   title: 'learner stuck',
+  runbook: 'member-lagging',
   diagnostic: 'health',
   chart: 'behind',
   inputs: 'raft index in the Status of the learner, over five minutes',
@@ -161,6 +165,7 @@ const isRespondingLearner = ({ role, sample }: MemberView): boolean =>
 export const memberUnstartedCheck: Check = {
   id: 'member-unstarted',
   title: 'member never started',
+  runbook: 'membership',
   inputs: 'member list',
   forSeconds: 60,
   evaluateMember: (member, { commands, moment }, facts) => {
@@ -209,6 +214,7 @@ export const isSendingToPeers = (moment: Moment, id: string): boolean =>
 export const sameNameCheck: Check = {
   id: 'same-name',
   title: 'duplicate member name',
+  runbook: 'configuration-risks',
   inputs: 'member list',
   evaluate: (facts) => {
     const groups = findDuplicateNames(facts).map(([name, members]) => `${members.length} members are named ${name}`);

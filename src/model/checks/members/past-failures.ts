@@ -11,6 +11,7 @@ import { type Check, listMissingMetrics } from '../check.ts';
 export const pastFailuresCheck: Check = {
   id: 'past-trouble',
   title: 'past trouble',
+  runbook: 'slow-disk',
   inputs:
     'fsyncs and commits above 2 s, time spent on defragmentation, and all failure counters since the start of each member',
   omitsEvents: true,

@@ -8,6 +8,7 @@ import { type Check, sharedRemedies } from '../check.ts';
 export const repeatedFailureCheck: Check = {
   id: 'repeated-failure',
   title: 'repeated failures',
+  runbook: 'member-down',
   diagnostic: 'logs',
   inputs: "each member's restarts and interruptions; the restart count and previous logs of a local member",
   evaluateMember: ({ id, state }, { moment }) => {

@@ -9,6 +9,7 @@ export const nodeShellAdvice = 'Run etcdoc on an etcd node, where it does not de
 export const addressUnknownCheck: Check = {
   id: 'address-unknown',
   title: 'no reachable address',
+  runbook: 'etcdoc-cannot-see-the-cluster',
   diagnostic: 'health',
   inputs: 'client URLs in the member list, the member id behind each address, etcd_network_active_peers',
   evaluate: ({ members, kubernetes }) => {

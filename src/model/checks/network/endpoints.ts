@@ -21,6 +21,7 @@ import { nodeShellAdvice } from './address-unknown.ts';
 export const endpointDownCheck: Check = {
   id: 'endpoint-down',
   title: 'cluster unreachable',
+  runbook: 'etcdoc-cannot-see-the-cluster',
   diagnostic: 'health',
   states: ['unreachable'],
   inputs: 'the given or discovered endpoints, and all members',
@@ -54,6 +55,7 @@ export const endpointDownCheck: Check = {
 export const staleCheck: Check = {
   id: 'stale',
   title: 'stale data',
+  runbook: 'etcdoc-cannot-see-the-cluster',
   states: ['unreachable'],
   inputs: 'responses of all members',
   evaluate: ({ freshness, members, kubernetes }, { moment }) => {
@@ -90,6 +92,7 @@ function reportAllUnreachable(members: readonly MemberView[]): CheckFinding | []
 export const clusterMismatchCheck: Check = {
   id: 'cluster-mismatch',
   title: 'endpoint of another cluster',
+  runbook: 'membership',
   inputs: 'cluster id of each endpoint, and voters and revision of each cluster',
   evaluate: (facts) => {
     // member-down reports a member whose address another cluster has taken over.
@@ -144,6 +147,7 @@ export const maxNamedEndpoints = 3;
 export const unlistedEndpointCheck: Check = {
   id: 'unlisted-endpoint',
   title: 'endpoint not in the member list',
+  runbook: 'membership',
   inputs: 'the given endpoints and the member list',
   forSeconds: 10,
   evaluate: (facts, { moment }) => {

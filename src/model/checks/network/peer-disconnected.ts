@@ -25,6 +25,7 @@ const downtimeGraceSeconds = 90;
 export const peerDisconnectedCheck: Check = {
   id: 'peer-disconnected',
   title: 'peer disconnected',
+  runbook: 'peer-network',
   tags: ['link', 'absence'],
   diagnostic: 'network',
   chart: 'round-trip',

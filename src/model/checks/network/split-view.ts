@@ -14,6 +14,7 @@ const steadySeconds = 3;
 export const splitViewCheck: Check = {
   id: 'split-view',
   title: 'members disagree',
+  runbook: 'peer-network',
   tags: ['election'],
   diagnostic: 'health',
   inputs: 'leader and term in the Status of each member; etcd_network_known_peers (3.6)',

@@ -10,6 +10,7 @@ import { describeIncomingSnapshot } from '../storage/in-flight.ts';
 export const followerLagCheck: Check = {
   id: 'follower-lag',
   title: 'follower lag',
+  runbook: 'member-lagging',
   tags: ['lag'],
   diagnostic: 'network',
   chart: 'behind',
@@ -36,6 +37,7 @@ export const followerLagCheck: Check = {
 export const revisionLagCheck: Check = {
   id: 'revision-lag',
   title: 'revision lag',
+  runbook: 'member-lagging',
   tags: ['lag'],
   diagnostic: 'health',
   chart: 'behind',
@@ -81,6 +83,7 @@ function measureRevisionGap({ id, sample: { status } }: MemberView, { members }:
 export const noNewEntryCheck: Check = {
   id: 'no-new-entry',
   title: 'replication stalled',
+  runbook: 'member-lagging',
   tags: ['lag'],
   diagnostic: 'health',
   chart: 'behind',
@@ -110,6 +113,7 @@ export const noNewEntryCheck: Check = {
 export const nothingCommittedCheck: Check = {
   id: 'nothing-committed',
   title: 'commits stalled',
+  runbook: 'member-lagging',
   diagnostic: 'health',
   states: ['no-commits'],
   inputs: 'etcd_server_proposals_pending and the committed index of the leader, over three seconds',

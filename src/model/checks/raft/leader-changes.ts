@@ -34,6 +34,7 @@ const windowSeconds = leaderChangeThreshold.seconds;
 export const leaderChangesCheck: Check = {
   id: 'leader-changes',
   title: 'leader changes',
+  runbook: 'leader-changes',
   tags: ['absence', 'slow-leader'],
   diagnostic: 'network',
   inputs: 'Status of the members; leaderChanges',
@@ -89,6 +90,7 @@ const lossExpirySeconds = 150;
 export const leaderLostCheck: Check = {
   id: 'leader-lost',
   title: 'member keeps losing the leader',
+  runbook: 'leader-changes',
   diagnostic: 'network',
   inputs: 'leader changes counted by each member, the term and start times; Status if there are no metrics',
   evaluateMember: (member, { moment }, { members }) => {

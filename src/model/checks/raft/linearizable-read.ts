@@ -6,6 +6,7 @@ import { type Check, type CheckContext, type CheckFinding, listMissingReadings, 
 export const linearizableReadCheck: Check = {
   id: 'linearizable-read',
   title: 'linearizable read',
+  runbook: 'slow-requests',
   tags: ['heartbeat', 'election', 'slow-leader'],
   diagnostic: 'health',
   // A read that failed has no duration.

@@ -19,6 +19,7 @@ import { type Check, sharedRemedies } from '../check.ts';
 export const quorumLostCheck: Check = {
   id: 'quorum-lost',
   title: 'quorum lost',
+  runbook: 'no-quorum',
   diagnostic: 'health',
   states: ['no-quorum'],
   inputs: 'Status of the voters',
@@ -50,6 +51,7 @@ export const quorumLostCheck: Check = {
 export const quorumMarginCheck: Check = {
   id: 'quorum-margin',
   title: 'no fault tolerance',
+  runbook: 'member-down',
   tags: ['absence', 'election'],
   diagnostic: 'health',
   inputs: 'Status of the voters',
@@ -88,6 +90,7 @@ export const quorumMarginCheck: Check = {
 export const noLeaderCheck: Check = {
   id: 'no-leader',
   title: 'no leader',
+  runbook: 'no-quorum',
   tags: ['absence', 'election', 'slow-leader'],
   diagnostic: 'health',
   inputs: 'Status of the members',

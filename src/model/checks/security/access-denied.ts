@@ -7,6 +7,7 @@ import type { Check, CheckFinding } from '../check.ts';
 export const accessDeniedCheck: Check = {
   id: 'access-denied',
   title: 'access denied',
+  runbook: 'etcdoc-cannot-see-the-cluster',
   states: ['denied'],
   inputs: 'authentication errors from etcd',
   // Any change to users or roles invalidates our token until we authenticate again.

@@ -16,6 +16,7 @@ import { type CertificateFault, findCertificateFaults, isSelfSigned } from './ce
 export const peerCertificateCheck: Check = {
   id: 'peer-certificate',
   title: 'peer certificate',
+  runbook: 'tls-errors',
   diagnostic: 'logs',
   states: ['unreachable', 'no-quorum', 'no-tolerance'],
   inputs: "the certificate on each member's peer port, and the CAs that the port accepts",

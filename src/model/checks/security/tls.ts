@@ -12,6 +12,7 @@ const daySeconds = 86_400;
 export const certExpiryCheck: Check = {
   id: 'cert-expiry',
   title: 'certificate expiry',
+  runbook: 'certificate-expiry',
   inputs: "each member's serving and peer certificates, the client's, and files that discovery found",
   thresholdUnit: 'seconds left',
   formatPassed: ({ sample: { servingCertNotAfter } }, at) =>
@@ -82,6 +83,7 @@ function reportExpiry(
 export const clientUrlCheck: Check = {
   id: 'client-url-without-tls',
   title: 'client URL without TLS',
+  runbook: 'configuration-risks',
   inputs: 'the client URLs in the member list, and the endpoints in use',
   evaluateMember: (member, _, { members }) => {
     const urls = findPlaintextUrls(member.sample.clientUrls);

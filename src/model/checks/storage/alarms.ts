@@ -8,6 +8,7 @@ import { type Check, sharedRemedies } from '../check.ts';
 import { affectsVersion, type KnownBug } from '../config/bug.ts';
 
 type AlarmDefinition = ProblemTraits &
+  Pick<Check, 'runbook'> &
   Readonly<Record<'title' | 'remedy' | 'source', string>> & { readonly effect: (facts: Facts) => string };
 
 /** One finding for the whole cluster: all members refuse writes, whichever of them raised the alarm. */
@@ -34,6 +35,7 @@ const createAlarmCheck = (
 
 export const alarmNospaceCheck = createAlarmCheck('alarm-nospace', 'NOSPACE', {
   title: 'alarm NOSPACE',
+  runbook: 'database-full',
   diagnostic: 'keyspace',
   states: ['nospace'],
   effect: (facts) => `no writes; ${describeNospaceImpact(facts)}`,
@@ -43,6 +45,7 @@ export const alarmNospaceCheck = createAlarmCheck('alarm-nospace', 'NOSPACE', {
 
 export const alarmCorruptCheck = createAlarmCheck('alarm-corrupt', 'CORRUPT', {
   title: 'alarm CORRUPT',
+  runbook: 'data-inconsistency',
   diagnostic: 'hashkv',
   states: ['corrupt'],
   effect: () => 'no writes; members disagree on data',
@@ -52,6 +55,7 @@ export const alarmCorruptCheck = createAlarmCheck('alarm-corrupt', 'CORRUPT', {
 
 export const alarmUnknownCheck = createAlarmCheck('alarm-unknown', 'UNKNOWN', {
   title: 'unknown alarm',
+  runbook: 'errors-reported-by-etcd',
   diagnostic: 'health',
   states: ['unknown-alarm'],
   effect: () => 'etcdoc does not know this alarm, and etcd possibly rejects writes',

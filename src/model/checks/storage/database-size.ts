@@ -25,6 +25,7 @@ export const isFragmented = (inUseRatio: number, inUseBytes: number): boolean =>
 export const fragmentationCheck: Check = {
   id: 'fragmentation',
   title: 'fragmentation',
+  runbook: 'fragmentation-and-compaction',
   diagnostic: 'defrag-plan',
   chart: 'database',
   inputs: 'dbInUseRatio, dbInUseBytes, dbSizeBytes',
@@ -57,6 +58,7 @@ const minCriticalQuotaRatio = 0.5;
 export const growthForecastCheck: Check = {
   id: 'growth-forecast',
   title: 'growth forecast',
+  runbook: 'database-full',
   diagnostic: 'writers',
   chart: 'database',
   inputs: 'dbInUseBytes over ten minutes to four hours, quotaBytes',
@@ -105,6 +107,7 @@ const minRevisions = 1000;
 export const compactionCheck: Check = {
   id: 'compaction-stalled',
   title: 'compaction stalled',
+  runbook: 'fragmentation-and-compaction',
   diagnostic: 'logs',
   chart: 'database',
   inputs: 'secondsSinceCompaction, revision and compacted revision, uptimeSeconds',

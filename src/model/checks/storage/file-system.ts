@@ -12,6 +12,7 @@ export const freeSpaceThresholds = { warning: 512 * mebibyte, critical: 128 * me
 export const diskSpaceCheck: Check = {
   id: 'disk-space',
   title: 'low disk space',
+  runbook: 'host-resources',
   diagnostic: 'disk',
   inputs: "free space under the data directory and the WAL, read on each member's host",
   levels: freeSpaceThresholds,
@@ -45,6 +46,7 @@ const isFreeSpaceKnown = ({ sample }: MemberView): boolean => getFreeDiskBytes(s
 export const fileSystemHungCheck: Check = {
   id: 'file-system-hung',
   title: 'hung file system',
+  runbook: 'slow-disk',
   inputs:
     "the duration of etcdoc's own reads of the data directory, the WAL and the server log on this host (limit: 2 s)",
   clearSeconds: 10,

@@ -7,6 +7,7 @@ import { type Check, listMissingMetrics, sharedRemedies } from '../check.ts';
 export const defragInFlightCheck: Check = {
   id: 'defrag-in-flight',
   title: 'defragmentation in progress',
+  runbook: 'fragmentation-and-compaction',
   inputs: 'defragInFlight',
   metric: 'defragInFlight',
   evaluateMember: (member) => {
@@ -24,6 +25,7 @@ export const defragInFlightCheck: Check = {
 export const snapshotInFlightCheck: Check = {
   id: 'snapshot-in-flight',
   title: 'snapshot transfer',
+  runbook: 'member-lagging',
   inputs:
     'snapshotsInFlight, etcd_network_snapshot_receive_inflights_total, etcd_server_snapshot_apply_in_progress_total',
   evaluateMember: (member) => {

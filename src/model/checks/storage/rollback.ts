@@ -7,6 +7,7 @@ import { type Check, markUnmeasuredIfNoApi } from '../check.ts';
 export const rollbackCheck: Check = {
   id: 'went-back',
   title: 'data rolled back',
+  runbook: 'data-inconsistency',
   states: ['no-tolerance', 'unhealthy'],
   inputs: 'revision, etcd_debugging_mvcc_keys_total and the member list, now and in earlier samples',
   evaluate: (_, { moment }) => {

@@ -1,6 +1,7 @@
 import type { Unit } from '../../../util/format.ts';
 import type { CheckId } from '../../core/check-id.ts';
 import type { DiagnosticId } from '../../core/diagnostic.ts';
+import type { RunbookSection } from '../../core/runbook.ts';
 import type { CheckTag, ClientImpact, ProblemTraits } from '../../core/traits.ts';
 import type { MetricQuery } from '../query.ts';
 
@@ -56,6 +57,8 @@ export type LevelCheck = CheckTraits & {
 
 /** How the findings of a check are ranked, inhibited and turned into alerts. */
 export type CheckTraits = ProblemTraits & {
+  /** The section of docs/runbooks.md that its alerts link to. */
+  readonly runbook: RunbookSection;
   readonly tags?: readonly CheckTag[] | undefined;
   /** The impact on clients. */
   readonly effect?: string | undefined;

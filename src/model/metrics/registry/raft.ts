@@ -30,6 +30,7 @@ export const raftMetrics = {
     levels: { warning: 500, critical: 5000 },
     check: {
       id: 'apply-backlog',
+      runbook: 'slow-requests',
       tags: ['load', 'lag'],
       diagnostic: 'clients',
       chart: 'backlog',
@@ -62,6 +63,7 @@ export const raftMetrics = {
     levels: { warning: 100, critical: 1000 },
     check: {
       id: 'proposals-pending',
+      runbook: 'slow-requests',
       clientImpact: 'delay',
       tags: ['request', 'load', 'slow-leader'],
       diagnostic: 'disk',
@@ -78,6 +80,7 @@ export const raftMetrics = {
     levels: { warning: 0.1, critical: 5, minEvents: 5 },
     check: {
       id: 'proposals-failed',
+      runbook: 'leader-changes',
       clientImpact: 'failure',
       tags: ['request', 'slow-leader'],
       diagnostic: 'logs',
@@ -108,6 +111,7 @@ export const raftMetrics = {
     levels: { warning: 0.1, minEvents: 5 },
     check: {
       id: 'slow-apply',
+      runbook: 'slow-requests',
       tags: ['request', 'load'],
       diagnostic: 'clients',
       chart: 'slow-requests',
@@ -125,6 +129,7 @@ export const raftMetrics = {
     levels: { warning: 0.1, minEvents: 5 },
     check: {
       id: 'slow-read-index',
+      runbook: 'slow-requests',
       tags: ['request', 'load', 'slow-leader'],
       diagnostic: 'network',
       chart: 'slow-requests',
@@ -142,6 +147,7 @@ export const raftMetrics = {
     levels: { warning: 0.1, minEvents: 5 },
     check: {
       id: 'heartbeat-failures',
+      runbook: 'leader-changes',
       tags: ['heartbeat', 'slow-leader'],
       diagnostic: 'network',
       chart: 'round-trip',

@@ -35,6 +35,7 @@ export const requestMetrics = {
     levels: { warning: 0.01, critical: 0.05, minEvents: 5 },
     check: {
       id: 'grpc-failed',
+      runbook: 'clients-failing',
       clientImpact: 'failure',
       tags: ['request', 'server-error'],
       diagnostic: 'logs',
@@ -60,6 +61,7 @@ export const requestMetrics = {
     levels: { warning: 0.15, critical: 3 },
     check: {
       id: 'grpc-slow',
+      runbook: 'slow-requests',
       clientImpact: 'delay',
       tags: ['request', 'load', 'slow-leader'],
       diagnostic: 'clients',
@@ -121,6 +123,7 @@ export const requestMetrics = {
     levels: { warning: 100 },
     check: {
       id: 'slow-watchers',
+      runbook: 'slow-requests',
       diagnostic: 'clients',
       remedy: "Look for clients that watch old revisions or read slowly, and check this member's CPU and network.",
       source: 'etcd tracks lagging watchers as unsynced',

@@ -14,6 +14,7 @@ export const databaseMetrics = {
     column: { header: 'size', width: 5, weight: 25 },
     check: {
       id: 'db-size',
+      runbook: 'database-full',
       diagnostic: 'keyspace',
       chart: 'database',
       remedy: 'Find what is growing, then free space (etcdoc defrag --cluster).',
@@ -52,6 +53,7 @@ export const databaseMetrics = {
     levels: { warning: 0.8, critical: 0.95 },
     check: {
       id: 'quota-used',
+      runbook: 'database-full',
       diagnostic: 'keyspace',
       chart: 'database',
       remedy:
@@ -115,6 +117,7 @@ export const diskMetrics = {
     levels: { warning: 0.01, critical: 0.5 },
     check: {
       id: 'wal-fsync-p99',
+      runbook: 'slow-disk',
       clientImpact: 'delay',
       tags: ['latency'],
       diagnostic: 'disk',
@@ -134,6 +137,7 @@ export const diskMetrics = {
     levels: { warning: 0.025, critical: 0.25 },
     check: {
       id: 'backend-commit-p99',
+      runbook: 'slow-disk',
       clientImpact: 'delay',
       tags: ['latency'],
       diagnostic: 'disk',
