@@ -18,6 +18,7 @@ spec:
           annotations:
             summary: "etcd: members down {{ $value | humanize }}{{ with $labels.instance }} on {{ . }}{{ end }}."
             description: Check the member's process, log and network. Do not stop another voter.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#member-down'
         - alert: etcdInsufficientMembers
           expr: sum without (instance) (up{job=~".*etcd.*"} == bool 1) < ((count without (instance) (up{job=~".*etcd.*"}) + 1) / 2)
           for: 3m
@@ -26,6 +27,7 @@ spec:
           annotations:
             summary: "etcd: members up {{ $value | humanize }}{{ with $labels.instance }} on {{ . }}{{ end }}."
             description: Start the missing voters first. Only if their data is permanently lost, rebuild the cluster from the newest data (etcdoc rescue quorum).
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#no-quorum'
         - alert: etcdNoLeader
           expr: etcd_server_has_leader{job=~".*etcd.*"} == 0
           for: 1m
@@ -34,6 +36,7 @@ spec:
           annotations:
             summary: "etcd: leader seen {{ $value | humanize }}{{ with $labels.instance }} on {{ . }}{{ end }}."
             description: If it lasts longer than an election, check the peer network and the voters that are down.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#no-quorum'
         - alert: etcdHighNumberOfLeaderChanges
           expr: increase((max without (instance) (etcd_server_leader_changes_seen_total{job=~".*etcd.*"}) or (absent(etcd_server_leader_changes_seen_total{job=~".*etcd.*"}) * 0))[15m:1m]) >= 4
           for: 5m
@@ -42,6 +45,7 @@ spec:
           annotations:
             summary: "etcd: leader changes in 15 min {{ $value | humanize }}{{ with $labels.instance }} on {{ . }}{{ end }}."
             description: "If nobody moved the leader, check its disk, its CPU and the peer network: late heartbeats cause elections."
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#leader-changes'
         - alert: etcdHighNumberOfFailedGRPCRequests
           expr: ((sum without (grpc_type, grpc_code) (rate(grpc_server_handled_total{job=~".*etcd.*", grpc_code=~"Unknown|FailedPrecondition|ResourceExhausted|Internal|Unavailable|DataLoss|DeadlineExceeded"}[5m])) * 100) / sum without (grpc_type, grpc_code) (rate(grpc_server_handled_total{job=~".*etcd.*"}[5m]))) > 1
           for: 10m
@@ -50,6 +54,7 @@ spec:
           annotations:
             summary: "etcd: percent of gRPC calls that failed {{ $value | humanize }}{{ with $labels.instance }} on {{ . }}{{ end }}."
             description: Check quorum, quota and disk first, because they cause most failures. Then check which method fails.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#clients-failing'
         - alert: etcdHighNumberOfFailedGRPCRequests
           expr: ((sum without (grpc_type, grpc_code) (rate(grpc_server_handled_total{job=~".*etcd.*", grpc_code=~"Unknown|FailedPrecondition|ResourceExhausted|Internal|Unavailable|DataLoss|DeadlineExceeded"}[5m])) * 100) / sum without (grpc_type, grpc_code) (rate(grpc_server_handled_total{job=~".*etcd.*"}[5m]))) > 5
           for: 5m
@@ -58,6 +63,7 @@ spec:
           annotations:
             summary: "etcd: percent of gRPC calls that failed {{ $value | humanize }}{{ with $labels.instance }} on {{ . }}{{ end }}."
             description: Check quorum, quota and disk first, because they cause most failures. Then check which method fails.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#clients-failing'
         - alert: etcdGRPCRequestsSlow
           expr: histogram_quantile(0.99, sum without (grpc_type) (rate(grpc_server_handling_seconds_bucket{job=~".*etcd.*", grpc_type="unary", grpc_method!="Defragment"}[5m]))) > 0.15
           for: 10m
@@ -66,6 +72,7 @@ spec:
           annotations:
             summary: "etcd: gRPC p99 {{ $value | humanizeDuration }}{{ with $labels.instance }} on {{ . }}{{ end }}."
             description: Check this member's disk and CPU, then look for clients with large ranges and transactions.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#slow-requests'
         - alert: etcdMemberCommunicationSlow
           expr: histogram_quantile(0.99, rate(etcd_network_peer_round_trip_time_seconds_bucket{job=~".*etcd.*"}[5m])) > 0.15
           for: 10m
@@ -74,6 +81,7 @@ spec:
           annotations:
             summary: "etcd: peer RTT p99 {{ $value | humanizeDuration }}{{ with $labels.instance }} on {{ . }}{{ end }}."
             description: Check the network between the members for loss, saturation and distance. Raise the heartbeat interval and election timeout only if the latency is permanent.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#peer-network'
         - alert: etcdHighNumberOfFailedProposals
           expr: rate(etcd_server_proposals_failed_total{job=~".*etcd.*"}[15m]) > 5
           for: 15m
@@ -82,6 +90,7 @@ spec:
           annotations:
             summary: "etcd: proposals failed {{ $value | humanize }}{{ with $labels.instance }} on {{ . }}{{ end }}."
             description: "Check leader changes and quorum: proposals fail while no leader can commit them."
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#leader-changes'
         - alert: etcdHighFsyncDurations
           expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket{job=~".*etcd.*"}[5m])) > 0.5
           for: 10m
@@ -90,6 +99,7 @@ spec:
           annotations:
             summary: "etcd: WAL fsync p99 {{ $value | humanizeDuration }}{{ with $labels.instance }} on {{ . }}{{ end }}."
             description: Check that member's disk (iostat -x 1) for other writers and for a failing or network-backed volume.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#slow-disk'
         - alert: etcdHighFsyncDurations
           expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket{job=~".*etcd.*"}[5m])) > 1
           for: 10m
@@ -98,6 +108,7 @@ spec:
           annotations:
             summary: "etcd: WAL fsync p99 {{ $value | humanizeDuration }}{{ with $labels.instance }} on {{ . }}{{ end }}."
             description: Check that member's disk (iostat -x 1) for other writers and for a failing or network-backed volume.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#slow-disk'
         - alert: etcdHighCommitDurations
           expr: histogram_quantile(0.99, rate(etcd_disk_backend_commit_duration_seconds_bucket{job=~".*etcd.*"}[5m])) > 0.25
           for: 10m
@@ -106,6 +117,7 @@ spec:
           annotations:
             summary: "etcd: backend commit p99 {{ $value | humanizeDuration }}{{ with $labels.instance }} on {{ . }}{{ end }}."
             description: Check that member's disk. If WAL fsync is fast, look for large writes or heavy reads.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#slow-disk'
         - alert: etcdDatabaseQuotaLowSpace
           expr: ((last_over_time(etcd_mvcc_db_total_size_in_bytes{job=~".*etcd.*"}[5m]) / last_over_time(etcd_server_quota_backend_bytes{job=~".*etcd.*"}[5m])) * 100) > 95
           for: 10m
@@ -114,6 +126,7 @@ spec:
           annotations:
             summary: "etcd: percent of the quota used {{ $value | humanize }}{{ with $labels.instance }} on {{ . }}{{ end }}."
             description: Find what is growing, then free space (etcdoc defrag --cluster). Raise the quota only if you need the data.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#database-full'
         - alert: etcdExcessiveDatabaseGrowth
           expr: predict_linear(etcd_mvcc_db_total_size_in_bytes{job=~".*etcd.*"}[4h], 14400) > (etcd_server_quota_backend_bytes{job=~".*etcd.*"} > 0)
           for: 10m
@@ -122,6 +135,7 @@ spec:
           annotations:
             summary: "etcd: database size in four hours {{ $value | humanize1024 }}{{ with $labels.instance }} on {{ . }}{{ end }}."
             description: Find the writer and verify that compaction is running, then free space (etcdoc defrag --cluster).
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#database-full'
         - alert: etcdDatabaseHighFragmentationRatio
           expr: ((last_over_time(etcd_mvcc_db_total_size_in_use_in_bytes{job=~".*etcd.*"}[5m]) / last_over_time(etcd_mvcc_db_total_size_in_bytes{job=~".*etcd.*"}[5m])) < 0.5) and (etcd_mvcc_db_total_size_in_use_in_bytes{job=~".*etcd.*"} > 104857600)
           for: 10m
@@ -130,3 +144,4 @@ spec:
           annotations:
             summary: "etcd: database in use {{ $value | humanizePercentage }}{{ with $labels.instance }} on {{ . }}{{ end }}."
             description: Defragment during low traffic, one member at a time, the leader last (etcdoc defrag --cluster).
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#fragmentation-and-compaction'

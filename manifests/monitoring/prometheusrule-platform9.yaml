@@ -18,6 +18,7 @@ spec:
           annotations:
             summary: "etcd: member up {{ $value | humanize }}{{ with $labels.instance }} on {{ . }}{{ end }}."
             description: Check the member's process, log and network. Do not stop another voter.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#member-down'
         - alert: EtcdInsufficientMembers
           expr: (count by (cluster) (etcd_server_id{job=~".*etcd.*"} offset 5m) % 2) == 0
           for: 1m
@@ -26,6 +27,7 @@ spec:
           annotations:
             summary: "etcd: an even number of members expose metrics; members modulo 2 is {{ $value | humanize }}{{ with $labels.instance }} on {{ . }}{{ end }}."
             description: If a member is down, bring it back and do not add one meanwhile. Only if all are healthy, add or remove one to get an odd number of voters.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#membership'
         - alert: EtcdNoLeader
           expr: etcd_server_has_leader{job=~".*etcd.*"} offset 5m == 0
           for: 1m
@@ -34,6 +36,7 @@ spec:
           annotations:
             summary: "etcd: leader seen {{ $value | humanize }}{{ with $labels.instance }} on {{ . }}{{ end }}."
             description: If it lasts longer than an election, check the peer network and the voters that are down.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#no-quorum'
         - alert: EtcdHighNumberOfLeaderChanges
           expr: increase(etcd_server_leader_changes_seen_total{job=~".*etcd.*"}[10m] offset 5m) > 2
           labels:
@@ -41,6 +44,7 @@ spec:
           annotations:
             summary: "etcd: leader changes in 10 min {{ $value | humanize }}{{ with $labels.instance }} on {{ . }}{{ end }}."
             description: "If nobody moved the leader, check its disk, its CPU and the peer network: late heartbeats cause elections."
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#leader-changes'
         - alert: EtcdHighNumberOfFailedGRPCRequests
           expr: (sum by (grpc_service, grpc_method) (rate(grpc_server_handled_total{job=~".*etcd.*", grpc_code!="OK"}[1m] offset 5m)) / sum by (grpc_service, grpc_method) (rate(grpc_server_handled_total{job=~".*etcd.*"}[1m] offset 5m))) > 0.01
           for: 2m
@@ -49,6 +53,7 @@ spec:
           annotations:
             summary: "etcd: gRPC calls that failed {{ $value | humanizePercentage }}{{ with $labels.instance }} on {{ . }}{{ end }}."
             description: Check quorum, quota and disk first, because they cause most failures. Then check which method fails.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#clients-failing'
         - alert: EtcdHighNumberOfFailedProposals
           expr: increase(etcd_server_proposals_failed_total{job=~".*etcd.*"}[1h]) > 5
           for: 2m
@@ -57,6 +62,7 @@ spec:
           annotations:
             summary: "etcd: proposals failed in an hour {{ $value | humanize }}{{ with $labels.instance }} on {{ . }}{{ end }}."
             description: "Check leader changes and quorum: proposals fail while no leader can commit them."
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#leader-changes'
         - alert: EtcdHighFsyncDurations
           expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket{job=~".*etcd.*"}[1m] offset 5m)) > 0.5
           for: 2m
@@ -65,6 +71,7 @@ spec:
           annotations:
             summary: "etcd: WAL fsync p99 {{ $value | humanizeDuration }}{{ with $labels.instance }} on {{ . }}{{ end }}."
             description: Check that member's disk (iostat -x 1) for other writers and for a failing or network-backed volume.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#slow-disk'
         - alert: EtcdHighCommitDurations
           expr: histogram_quantile(0.99, rate(etcd_disk_backend_commit_duration_seconds_bucket{job=~".*etcd.*"}[1m] offset 5m)) > 0.25
           for: 2m
@@ -73,6 +80,7 @@ spec:
           annotations:
             summary: "etcd: backend commit p99 {{ $value | humanizeDuration }}{{ with $labels.instance }} on {{ . }}{{ end }}."
             description: Check that member's disk. If WAL fsync is fast, look for large writes or heavy reads.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#slow-disk'
         - alert: EtcdBackupJobFailed
           expr: kube_job_status_failed{job_name=~"etcd-backup.*"} offset 5m > 0
           labels:
@@ -80,3 +88,4 @@ spec:
           annotations:
             summary: "etcd: backup jobs failed {{ $value | humanize }}{{ with $labels.instance }} on {{ . }}{{ end }}."
             description: Check the log of the job.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#backups'

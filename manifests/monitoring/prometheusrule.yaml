@@ -15,401 +15,481 @@ spec:
           annotations:
             summary: "etcd, {{ $labels.member }}: member down."
             description: Check the member's process, log and network. Do not stop another voter.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#member-down'
         - alert: EtcdMemberUnstarted
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="member-unstarted", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: member never started."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#membership'
         - alert: EtcdQuorumLost
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="quorum-lost", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: quorum lost."
             description: Start the missing voters first. Only if their data is permanently lost, rebuild the cluster from the newest data (etcdoc rescue quorum).
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#no-quorum'
         - alert: EtcdQuorumMargin
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="quorum-margin", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: no fault tolerance."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#member-down'
         - alert: EtcdNoLeader
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="no-leader", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: no leader."
             description: If it lasts longer than an election, check the peer network and the voters that are down.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#no-quorum'
         - alert: EtcdLeaderChanges
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="leader-changes", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: leader changes."
             description: "If nobody moved the leader, check its disk, its CPU and the peer network: late heartbeats cause elections."
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#leader-changes'
         - alert: EtcdSplitView
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="split-view", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: members disagree."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#peer-network'
         - alert: EtcdEvenMembers
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="even-members", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: even number of voters."
             description: "Add a member to get an odd number of voters. Or remove one: a permanently lost member if there is one, otherwise only while all are healthy."
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#membership'
         - alert: EtcdTooManyMembers
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="too-many-members", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: too many voters."
             description: "Remove members one at a time until five or seven remain: permanently lost ones first, others only while all are healthy."
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#membership'
         - alert: EtcdNodeRoles
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="node-roles", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: members and control-plane nodes."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#membership'
         - alert: EtcdClientUrlWithoutTls
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="client-url-without-tls", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: client URL without TLS."
             description: Use https in --advertise-client-urls and --listen-client-urls, then restart the member.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#configuration-risks'
         - alert: EtcdLearnerStuck
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="learner-stuck", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: learner stuck."
             description: A learner also stalls while it receives a snapshot. Only if its log shows none, stop it and replace it (etcdoc rescue member NAME).
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#member-lagging'
         - alert: EtcdLearner
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="learner", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: learner."
             description: Promote it once it has caught up. K3s and RKE2 do that automatically.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#membership'
         - alert: EtcdWalFsyncP99
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="wal-fsync-p99", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: WAL fsync p99."
             description: Check that member's disk (iostat -x 1) for other writers and for a failing or network-backed volume.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#slow-disk'
         - alert: EtcdBackendCommitP99
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="backend-commit-p99", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: backend commit p99."
             description: Check that member's disk. If WAL fsync is fast, look for large writes or heavy reads.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#slow-disk'
         - alert: EtcdPeerRttP99
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="peer-rtt-p99", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: mean peer RTT."
             description: Check the network between the members for loss, saturation and distance. Raise the heartbeat interval and election timeout only if the latency is permanent.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#peer-network'
         - alert: EtcdPeerDisconnected
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="peer-disconnected", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: peer disconnected."
             description: Check the peer port between the members in both directions.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#peer-network'
         - alert: EtcdGrpcFailed
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="grpc-failed", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: gRPC failed."
             description: Check quorum, quota and disk first, because they cause most failures. Then check which method fails.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#clients-failing'
         - alert: EtcdGrpcSlow
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="grpc-slow", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: gRPC p99."
             description: Check this member's disk and CPU, then look for clients with large ranges and transactions.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#slow-requests'
         - alert: EtcdProposalsPending
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="proposals-pending", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: proposals pending."
             description: "Check the leader's disk and the write load: proposals arrive faster than they are committed."
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#slow-requests'
         - alert: EtcdProposalsFailed
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="proposals-failed", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: proposals failed."
             description: "Check leader changes and quorum: proposals fail while no leader can commit them."
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#leader-changes'
         - alert: EtcdApplyBacklog
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="apply-backlog", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: apply backlog."
             description: "Reduce the load on this member, and look for the cause of slow applies: large ranges, a slow disk or CPU starvation."
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#slow-requests'
         - alert: EtcdSlowApply
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="slow-apply", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: slow applies."
             description: Check this member's disk and CPU, and search its log for large ranges and transactions ("took too long").
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#slow-requests'
         - alert: EtcdSlowReadIndex
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="slow-read-index", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: slow read indexes."
             description: "Check the leader and the connection to it: it is slow to confirm reads."
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#slow-requests'
         - alert: EtcdHeartbeatFailures
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="heartbeat-failures", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: heartbeat failures."
             description: "Check the leader's disk and CPU: its heartbeats are late, so followers could start an election."
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#leader-changes'
         - alert: EtcdNoNewEntry
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="no-new-entry", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: replication stalled."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#member-lagging'
         - alert: EtcdNothingCommitted
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="nothing-committed", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: commits stalled."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#member-lagging'
         - alert: EtcdFollowerLag
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="follower-lag", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: follower lag."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#member-lagging'
         - alert: EtcdRevisionLag
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="revision-lag", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: revision lag."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#member-lagging'
         - alert: EtcdLinearizableRead
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="linearizable-read", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: linearizable read."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#slow-requests'
         - alert: EtcdAlarmNospace
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="alarm-nospace", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: alarm NOSPACE."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#database-full'
         - alert: EtcdAlarmCorrupt
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="alarm-corrupt", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: alarm CORRUPT."
             description: Compare the data of all members (etcdoc diagnose hashkv). Replace a member only if it differs and all others agree (etcdoc rescue member NAME).
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#data-inconsistency'
         - alert: EtcdAlarmUnknown
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="alarm-unknown", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: unknown alarm."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#errors-reported-by-etcd'
         - alert: EtcdQuotaUsed
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="quota-used", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: quota used."
             description: Find what is growing, then free space (etcdoc defrag --cluster). Raise the quota only if you need the data.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#database-full'
         - alert: EtcdDbSize
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="db-size", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: database size."
             description: Find what is growing, then free space (etcdoc defrag --cluster).
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#database-full'
         - alert: EtcdLargeQuota
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="large-quota", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: quota above 8 GiB."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#database-full'
         - alert: EtcdGrowthForecast
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="growth-forecast", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: growth forecast."
             description: Find the writer and verify that compaction is running, then free space (etcdoc defrag --cluster).
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#database-full'
         - alert: EtcdFragmentation
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="fragmentation", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: fragmentation."
             description: Defragment during low traffic, one member at a time, the leader last (etcdoc defrag --cluster).
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#fragmentation-and-compaction'
         - alert: EtcdDefragInFlight
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="defrag-in-flight", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: defragmentation in progress."
             description: Wait for it to finish before you touch another member.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#fragmentation-and-compaction'
         - alert: EtcdCompactionStalled
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="compaction-stalled", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: compaction stalled."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#fragmentation-and-compaction'
         - alert: EtcdFdUsage
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="fd-usage", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: file descriptors used."
             description: Raise the limit (LimitNOFILE), and look for clients that leak connections.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#host-resources'
         - alert: EtcdMemberRestarted
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="member-restarted", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: member restarted."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#member-down'
         - alert: EtcdVersionSkew
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="version-skew", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: version skew."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#versions'
         - alert: EtcdDowngradeEnabled
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="downgrade-enabled", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: downgrade enabled."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#versions'
         - alert: EtcdVersionAdvisory
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="version-advisory", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: version advisory."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#versions'
         - alert: EtcdCertExpiry
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="cert-expiry", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: certificate expiry."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#certificate-expiry'
         - alert: EtcdClockSkew
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="clock-skew", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: clock skew."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#host-resources'
         - alert: EtcdWriteLoad
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="write-load", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: write load."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#runaway-writer'
         - alert: EtcdUnusualWrites
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="unusual-writes", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: unusual writes."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#runaway-writer'
         - alert: EtcdMetricsUnavailable
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="metrics-unavailable", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: metrics unavailable."
             description: Check the log of the job.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#etcdoc-cannot-see-the-cluster'
         - alert: EtcdSnapshotInFlight
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="snapshot-in-flight", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: snapshot transfer."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#member-lagging'
         - alert: EtcdSlowWatchers
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="slow-watchers", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: slow watchers."
             description: Look for clients that watch old revisions or read slowly, and check this member's CPU and network.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#slow-requests'
         - alert: EtcdManyWatchers
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="many-watchers", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: near 50,000 watchers."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#leaks'
         - alert: EtcdClusterMismatch
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="cluster-mismatch", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: endpoint of another cluster."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#membership'
         - alert: EtcdEndpointDown
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="endpoint-down", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: cluster unreachable."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#etcdoc-cannot-see-the-cluster'
         - alert: EtcdAccessDenied
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="access-denied", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: access denied."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#etcdoc-cannot-see-the-cluster'
         - alert: EtcdUnlistedEndpoint
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="unlisted-endpoint", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: endpoint not in the member list."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#membership'
         - alert: EtcdStale
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="stale", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: stale data."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#etcdoc-cannot-see-the-cluster'
         - alert: EtcdNodesCordoned
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="nodes-cordoned", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: second node cordoned."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#member-down'
         - alert: EtcdAddressUnknown
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="address-unknown", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: no reachable address."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#etcdoc-cannot-see-the-cluster'
         - alert: EtcdPeerCertificate
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="peer-certificate", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: peer certificate."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#tls-errors'
         - alert: EtcdRestartRisk
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="restart-risk", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: restart risk."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#configuration-risks'
         - alert: EtcdLeaseLeak
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="lease-leak", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: lease leak."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#leaks'
         - alert: EtcdLeaderLost
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="leader-lost", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: member keeps losing the leader."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#leader-changes'
         - alert: EtcdDiskSpace
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="disk-space", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: low disk space."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#host-resources'
         - alert: EtcdWentBack
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="went-back", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: data rolled back."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#data-inconsistency'
         - alert: EtcdSameName
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="same-name", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: duplicate member name."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#configuration-risks'
         - alert: EtcdFailuresRising
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="failures-rising", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: failure counter rising."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#errors-reported-by-etcd'
         - alert: EtcdSteadyGrowth
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="steady-growth", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: steady growth."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#leaks'
         - alert: EtcdMemberDiffers
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="member-differs", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: member differs."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#configuration-risks'
         - alert: EtcdUnusualCpu
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="unusual-cpu", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: unusual CPU use."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#slow-requests'
         - alert: EtcdPastTrouble
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="past-trouble", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: past trouble."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#slow-disk'
         - alert: EtcdElectionTimeout
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="election-timeout", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: election timeout too short."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#configuration-risks'
         - alert: EtcdForceNewCluster
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="force-new-cluster", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: started with --force-new-cluster."
             description: Check the members that it names.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#configuration-risks'
         - alert: EtcdFileSystemHung
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="file-system-hung", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: hung file system."
             description: Check the disk, server or FUSE daemon behind the mount, and the kernel log (dmesg). Keep etcd's data on a local disk.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#slow-disk'
         - alert: EtcdBackupAge
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="backup-age", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: no recent backup."
             description: Take a snapshot now, then check the backup job, its free disk space and that etcdoc can read its directory.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#backups'
         - alert: EtcdLogWarning
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="log-warning", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: repeated warning in the local log."
             description: Run etcdoc diagnose logs on the host of this member.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#errors-reported-by-etcd'
         - alert: EtcdRepeatedFailure
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="repeated-failure", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: repeated failures."
             description: Run etcdoc check on the host of this member. Do not stop another voter.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#member-down'
         - alert: EtcdLeasesStale
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="leases-stale", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: Kubernetes leases not renewed."
             description: Check that the API server is running, then its log and its client certificate for etcd.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#clients-failing'
         - alert: EtcdLimit
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check=~"limit-.+", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: a metric crossed your threshold ({{ $labels.check }})."
             description: Find the start in the metric's chart, and check what changed at that time.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#your-own-threshold'
     - name: etcdoc-itself
       rules:
         - alert: EtcdocAbsent
@@ -421,6 +501,7 @@ spec:
           annotations:
             summary: No etcdoc instance is being scraped, so etcd is not monitored.
             description: Check the pods of the etcdoc DaemonSet, and that Prometheus lists them as targets.
+            runbook_url: '{{ with query "last_over_time(etcdoc_runbook_info{source=''setting''}[1d])" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#etcdoc-itself'
         - alert: EtcdocGone
           expr: max by (namespace, cluster, instance, node) (max_over_time(etcdoc_build_info[1h])) unless on (instance) etcdoc_build_info
           for: 10m
@@ -429,6 +510,7 @@ spec:
           annotations:
             summary: etcdoc at {{ $labels.instance }} is no longer being scraped.
             description: Check its pod and node. If the node was removed, this alert resolves within an hour.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#etcdoc-itself'
         - alert: EtcdocSilent
           expr: etcdoc_status{status="stale"} == 1
           for: 2m
@@ -437,6 +519,7 @@ spec:
           annotations:
             summary: etcdoc at {{ $labels.instance }} cannot reach etcd.
             description: Check etcd on that host, then the pod's log, which shows why each poll failed.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#etcdoc-cannot-see-the-cluster'
         - alert: EtcdocLoopFails
           expr: increase(etcdoc_loop_errors_total[15m]) > 0
           labels:
@@ -444,6 +527,7 @@ spec:
           annotations:
             summary: The polling loop of etcdoc at {{ $labels.instance }} has errors.
             description: This is a problem in etcdoc itself. Its log shows which step failed and why.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#etcdoc-itself'
         - alert: EtcdocReloadFailed
           expr: increase(etcdoc_reloads_total{result="failed"}[15m]) > 0
           labels:
@@ -451,6 +535,7 @@ spec:
           annotations:
             summary: etcdoc at {{ $labels.instance }} failed to reload its configuration.
             description: The new configuration is invalid, and the old one stays in use. The pod's log names the line.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#etcdoc-itself'
         - alert: EtcdocOutputFails
           expr: sum without (result) (increase(etcdoc_output_notices_total{result=~"failed|dropped"}[15m])) > 0
           labels:
@@ -458,6 +543,7 @@ spec:
           annotations:
             summary: Alerts from etcdoc at {{ $labels.instance }} are not reaching {{ $labels.output }}.
             description: Check that receiver and the network. The pod's log shows why each attempt failed.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#etcdoc-itself'
         - alert: EtcdocLinesDropped
           expr: increase(etcdoc_lines_dropped_total[15m]) > 0 or etcdoc_lines_stuck_seconds > 60
           labels:
@@ -465,3 +551,4 @@ spec:
           annotations:
             summary: Alert lines of etcdoc at {{ $labels.instance }} are delayed or dropped.
             description: The reader of the pod's standard output is slow or stuck, or its disk is full.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#etcdoc-itself'

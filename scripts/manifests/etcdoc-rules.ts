@@ -1,9 +1,10 @@
 import { toAlertName } from '../../src/daemon/outputs/alertmanager.ts';
 import { checks, nonAlertingChecks } from '../../src/model/checks/checks.ts';
-import { customThresholdRemedy } from '../../src/model/checks/custom-thresholds.ts';
+import { customThresholdRemedy, getCheckRunbook } from '../../src/model/checks/custom-thresholds.ts';
 import { type CheckId, checkIds, toThresholdId } from '../../src/model/core/check-id.ts';
 import { getDefaultRuleRemedy } from '../../src/model/rules/rule.ts';
 import { type AlertingRule, buildPrometheusRule } from './rule-object.ts';
+import { buildRunbookTemplate, lastConfiguredPages } from './runbook-link.ts';
 
 /** Builds one rule per etcdoc check, plus the rules that monitor etcdoc itself. */
 export function buildEtcdocRules() {
@@ -29,6 +30,7 @@ function buildCheckRule(id: CheckId): AlertingRule {
     annotations: {
       summary: `etcd, {{ $labels.member }}: ${title}.`,
       description: getDefaultRuleRemedy(id),
+      runbook_url: buildRunbookTemplate(getCheckRunbook(id)),
     },
   };
 }
@@ -40,6 +42,7 @@ const thresholdRule: AlertingRule = {
   annotations: {
     summary: 'etcd, {{ $labels.member }}: a metric crossed your threshold ({{ $labels.check }}).',
     description: customThresholdRemedy,
+    runbook_url: buildRunbookTemplate(getCheckRunbook(toThresholdId('any'))),
   },
 };
 
@@ -53,6 +56,7 @@ const selfMonitoringRules: readonly AlertingRule[] = [
     annotations: {
       summary: 'No etcdoc instance is being scraped, so etcd is not monitored.',
       description: 'Check the pods of the etcdoc DaemonSet, and that Prometheus lists them as targets.',
+      runbook_url: buildRunbookTemplate('etcdoc-itself', lastConfiguredPages),
     },
   },
   {
@@ -63,6 +67,7 @@ const selfMonitoringRules: readonly AlertingRule[] = [
     annotations: {
       summary: 'etcdoc at {{ $labels.instance }} is no longer being scraped.',
       description: 'Check its pod and node. If the node was removed, this alert resolves within an hour.',
+      runbook_url: buildRunbookTemplate('etcdoc-itself'),
     },
   },
   {
@@ -73,6 +78,7 @@ const selfMonitoringRules: readonly AlertingRule[] = [
     annotations: {
       summary: 'etcdoc at {{ $labels.instance }} cannot reach etcd.',
       description: "Check etcd on that host, then the pod's log, which shows why each poll failed.",
+      runbook_url: buildRunbookTemplate('etcdoc-cannot-see-the-cluster'),
     },
   },
   {
@@ -82,6 +88,7 @@ const selfMonitoringRules: readonly AlertingRule[] = [
     annotations: {
       summary: 'The polling loop of etcdoc at {{ $labels.instance }} has errors.',
       description: 'This is a problem in etcdoc itself. Its log shows which step failed and why.',
+      runbook_url: buildRunbookTemplate('etcdoc-itself'),
     },
   },
   {
@@ -91,6 +98,7 @@ const selfMonitoringRules: readonly AlertingRule[] = [
     annotations: {
       summary: 'etcdoc at {{ $labels.instance }} failed to reload its configuration.',
       description: "The new configuration is invalid, and the old one stays in use. The pod's log names the line.",
+      runbook_url: buildRunbookTemplate('etcdoc-itself'),
     },
   },
   {
@@ -100,6 +108,7 @@ const selfMonitoringRules: readonly AlertingRule[] = [
     annotations: {
       summary: 'Alerts from etcdoc at {{ $labels.instance }} are not reaching {{ $labels.output }}.',
       description: "Check that receiver and the network. The pod's log shows why each attempt failed.",
+      runbook_url: buildRunbookTemplate('etcdoc-itself'),
     },
   },
   {
@@ -109,6 +118,7 @@ const selfMonitoringRules: readonly AlertingRule[] = [
     annotations: {
       summary: 'Alert lines of etcdoc at {{ $labels.instance }} are delayed or dropped.',
       description: "The reader of the pod's standard output is slow or stuck, or its disk is full.",
+      runbook_url: buildRunbookTemplate('etcdoc-itself'),
     },
   },
 ];

@@ -12,16 +12,21 @@ export function generateManifests(): Readonly<Record<string, string>> {
   const dashboardJson = `${JSON.stringify(buildDashboard(), null, 2)}\n`;
   return {
     'etcdoc.yaml': concatBaseManifests(),
-    'monitoring/prometheusrule.yaml': toYaml(buildEtcdocRules()),
-    ...Object.fromEntries(
-      ruleSets
-        // The checks of the Go etcdoc were never Prometheus rules.
-        .filter(({ id }) => id !== 'legacy')
-        .map((set) => [`monitoring/prometheusrule-${set.id}.yaml`, toYaml(buildRuleSetManifest(set))]),
-    ),
+    ...Object.fromEntries(buildRuleFiles().map(({ path, object }) => [path, toYaml(object)])),
     'monitoring/dashboard.json': dashboardJson,
     'monitoring/dashboard.yaml': toYaml(buildDashboardConfigMap(JSON.stringify(buildDashboard()))),
   };
+}
+
+/** The PrometheusRule objects, with their paths under manifests/. */
+export function buildRuleFiles() {
+  return [
+    { path: 'monitoring/prometheusrule.yaml', object: buildEtcdocRules() },
+    ...ruleSets
+      // The checks of the Go etcdoc were never Prometheus rules.
+      .filter(({ id }) => id !== 'legacy')
+      .map((set) => ({ path: `monitoring/prometheusrule-${set.id}.yaml`, object: buildRuleSetManifest(set) })),
+  ];
 }
 
 /** Concatenates the base manifests in kustomization order. */

@@ -4,7 +4,7 @@ export type AlertingRule = {
   readonly expr: string;
   readonly for?: string | undefined;
   readonly labels?: Readonly<Record<string, string>> | undefined;
-  readonly annotations: Readonly<Record<string, string>>;
+  readonly annotations: Readonly<Record<'summary' | 'description' | 'runbook_url', string>>;
 };
 
 type RuleGroup = { readonly name: string; readonly rules: readonly AlertingRule[] };

@@ -1,7 +1,14 @@
-import { describeRuleValue, getRuleRemedy, type Rule, type RuleSet } from '../../src/model/rules/rule.ts';
+import {
+  describeRuleValue,
+  getRuleRemedy,
+  getRuleRunbook,
+  type Rule,
+  type RuleSet,
+} from '../../src/model/rules/rule.ts';
 import type { Unit } from '../../src/util/format.ts';
 import { formatPromDuration, toPromql } from './promql.ts';
 import { type AlertingRule, buildPrometheusRule } from './rule-object.ts';
+import { buildRunbookTemplate } from './runbook-link.ts';
 
 /** Converts a third-party rule set for a Prometheus that scrapes etcd directly. */
 export function buildRuleSetManifest({ id, rules }: RuleSet) {
@@ -18,6 +25,7 @@ function toAlertingRule(rule: Rule): AlertingRule {
     annotations: {
       summary: `etcd: ${title} {{ $value | ${humanizeFunctions[unit]} }}{{ with $labels.instance }} on {{ . }}{{ end }}.`,
       description: getRuleRemedy(rule),
+      runbook_url: buildRunbookTemplate(getRuleRunbook(rule)),
     },
   };
 }

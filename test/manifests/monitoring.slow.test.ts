@@ -149,6 +149,7 @@ describe("the rules for etcdoc's metrics", () => {
                   exp_annotations: {
                     summary: 'etcd, cp-3: WAL fsync p99.',
                     description: ownRules.find(({ alert }) => alert === 'EtcdWalFsyncP99')?.annotations?.description,
+                    runbook_url: 'docs/runbooks.md#slow-disk',
                   },
                 },
               ],
@@ -170,7 +171,9 @@ describe("the rules for etcdoc's metrics", () => {
     const fires = (eval_time: string, alertname: string, labels: Record<string, string>) => {
       const { labels: severity, annotations = {} } = about(alertname);
       const filled = (text: string) =>
-        text.replace(/\{\{ \$labels\.(\w+) \}\}/g, (_, label: string) => labels[label] ?? '');
+        text
+          .replace(/^\{\{ with query .*\{\{ end \}\}/, 'docs/runbooks.md')
+          .replace(/\{\{ \$labels\.(\w+) \}\}/g, (_, label: string) => labels[label] ?? '');
       return {
         eval_time,
         alertname,
@@ -228,6 +231,72 @@ describe("the rules for etcdoc's metrics", () => {
     expect(await testRules(own.spec, tests)).toBe('');
     const late = tests.map((one) => ({ ...one, alert_rule_test: [fires('1m', 'EtcdocAbsent', {})] }));
     expect(await testRules(own.spec, late)).toContain('FAILED');
+  });
+});
+
+describe('the runbook link', () => {
+  const page = (host: string, values: string, source = 'daemon') => ({
+    series: `etcdoc_runbook_info{url="http://${host}/runbooks",source="${source}",instance="${host}"}`,
+    values,
+  });
+  /** Drops the other annotations, because promtool compares all of them. */
+  const keepLinks = ({ spec }: RuleObject) => ({
+    groups: spec.groups.map((group) => ({
+      ...group,
+      rules: group.rules.map((rule) => ({ ...rule, annotations: { runbook_url: rule.annotations?.runbook_url } })),
+    })),
+  });
+  const linksTo = (runbook_url: string, eval_time: string, alertname: string, exp_labels: object) => ({
+    eval_time,
+    alertname,
+    exp_alerts: [{ exp_labels, exp_annotations: { runbook_url } }],
+  });
+
+  test('moves to a running daemon, and outlives all daemons only if it was configured', async () => {
+    const down = { severity: 'critical', check: 'member-down', member: 'cp-1' };
+    const absent = { severity: 'critical', namespace: 'kube-system' };
+    const tests = [
+      {
+        interval: '30s',
+        input_series: [
+          page('b', '1x60 stale'),
+          page('a', '1x10 stale'),
+          { series: 'etcdoc_build_info{instance="a"}', values: '1x10 stale' },
+          { series: 'etcdoc_build_info{instance="b"}', values: '1x60 stale' },
+          { series: 'etcdoc_alert_active{check="member-down",severity="critical",member="cp-1"}', values: '1x60' },
+        ],
+        alert_rule_test: [
+          linksTo('http://a/runbooks#member-down', '2m', 'EtcdMemberDown', down),
+          linksTo('http://b/runbooks#member-down', '6m', 'EtcdMemberDown', down),
+          linksTo('http://b/runbooks#etcdoc-itself', '20m', 'EtcdocGone', { severity: 'warning', instance: 'a' }),
+          linksTo('docs/runbooks.md#etcdoc-itself', '40m', 'EtcdocAbsent', absent),
+        ],
+      },
+      {
+        interval: '30s',
+        input_series: [page('wiki', '1x10 stale', 'setting')],
+        alert_rule_test: [linksTo('http://wiki/runbooks#etcdoc-itself', '40m', 'EtcdocAbsent', absent)],
+      },
+    ];
+    expect(await testRules(keepLinks(own), tests)).toBe('');
+  });
+
+  test.each([
+    ['mixin', 'etcdNoLeader'],
+    ['platform9', 'EtcdNoLeader'],
+  ])('of the %s rules works with and without a daemon', async (id, alertname) => {
+    const labels = { severity: 'critical', job: 'etcd' };
+    const tests = [
+      {
+        interval: '30s',
+        input_series: [page('a', '1x20 stale'), { series: 'etcd_server_has_leader{job="etcd"}', values: '0x40' }],
+        alert_rule_test: [
+          linksTo('http://a/runbooks#no-quorum', '8m', alertname, labels),
+          linksTo('docs/runbooks.md#no-quorum', '15m', alertname, labels),
+        ],
+      },
+    ];
+    expect(await testRules(keepLinks(ruleObject(`prometheusrule-${id}`)), tests)).toBe('');
   });
 });
 
