@@ -64,6 +64,7 @@ const parts: readonly ConfigPart[] = [
   reloadable('boot_wait', 'bootWaitSeconds'),
   reloadable('report_every', 'reportSeconds'),
   reloadable('peers', 'peers'),
+  reloadable('runbook_url', 'runbookUrl'),
   reloadable('log format and level', 'logFormat', 'logLevel'),
   restartOnly('listen', 'listen'),
   restartOnly('metrics', 'metrics'),

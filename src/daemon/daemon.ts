@@ -22,11 +22,19 @@ import {
   isLoopStalled,
   toAlertCountKey,
 } from './state/daemon-state.ts';
+import { formatRunbookLink, type RunbookPage } from './state/runbook-url.ts';
 import type { ServeSettings } from './state/settings.ts';
 
 export type DaemonSettings = Pick<
   ServeSettings,
-  'scope' | 'intervalSeconds' | 'windowSeconds' | 'repeatSeconds' | 'heartbeatSeconds' | 'bootWaitSeconds' | 'rules'
+  | 'scope'
+  | 'intervalSeconds'
+  | 'windowSeconds'
+  | 'repeatSeconds'
+  | 'heartbeatSeconds'
+  | 'bootWaitSeconds'
+  | 'rules'
+  | 'runbookUrl'
 > &
   Pick<MonitorOptions, 'thresholds' | 'distribution' | 'connection'>;
 
@@ -58,6 +66,7 @@ export function createDaemon(options: DaemonOptions) {
   const getLocalId = () => state.localId;
   let monitor = buildMonitor(settings, getLocalId);
   let lastMono = clock().mono;
+  let ownRunbookPage: RunbookPage | undefined;
 
   const secondsSinceSample = () => (clock().mono - lastMono) / 1000;
   const state: DaemonState & { sample: ClusterSample | undefined; localId: string | undefined } = {
@@ -79,13 +88,21 @@ export function createDaemon(options: DaemonOptions) {
       return state.sample && monitor.latest;
     },
     get firing() {
-      return notifier.firing;
+      return notifier.firing.map(addRunbook);
+    },
+    get runbookPage(): RunbookPage | undefined {
+      return settings.runbookUrl === undefined ? ownRunbookPage : { url: settings.runbookUrl, source: 'setting' };
     },
   };
 
+  function addRunbook(notification: AlertNotification): AlertNotification {
+    const page = state.runbookPage;
+    return { ...notification, runbook: page && formatRunbookLink(page, notification.alert.check) };
+  }
+
   function report({ changes, reported }: NotificationBatch, others: readonly Notification[] = []) {
     counters.countAlerts(changes);
-    const batch = [...reported, ...others];
+    const batch = [...reported.map(addRunbook), ...others];
     if (batch.length > 0) options.report(batch);
   }
 
@@ -126,6 +143,10 @@ export function createDaemon(options: DaemonOptions) {
       notifier.setRepeatSeconds(next.repeatSeconds);
       heartbeat.setInterval(next.heartbeatSeconds);
       if (needsNewMonitor) monitor = copyHistory(monitor, buildMonitor(next, getLocalId));
+    },
+    /** Call this before the first sample. The URL is known only once the listener has its port. */
+    setOwnRunbookUrl(url: string) {
+      ownRunbookPage = { url, source: 'daemon' };
     },
     /** Call this when the connection changes, because it could lead to another cluster. */
     resetLocalId() {

@@ -14,6 +14,7 @@ import {
 } from './configuration.ts';
 import { type HttpListener, type ListenerOptions, openListener } from './http/listener.ts';
 import type { LineSink } from './log/line-queue.ts';
+import { buildOwnRunbookUrl } from './state/runbook-url.ts';
 import type { ServeSettings } from './state/settings.ts';
 
 type DaemonProgram = {
@@ -38,6 +39,7 @@ export async function runDaemon(program: DaemonProgram): Promise<void> {
   outputs.open(configuration.outputs, daemon.state);
   const options = toListenerOptions(program.version, configuration.settings);
   const listener = await openListener(options, daemon.state, { memberPage: memberPage.text });
+  daemon.setOwnRunbookUrl(buildOwnRunbookUrl(listener.address, options.tls !== undefined));
   logStart(program.version, components, listener);
 
   const stopChecks = startPeriodicChecks(components, listener);

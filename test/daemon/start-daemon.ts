@@ -19,6 +19,7 @@ export type Line = {
   readonly endpoint?: string | null;
   readonly cause?: string;
   readonly next?: string;
+  readonly runbook?: string;
   readonly status?: string;
   readonly listen?: string;
 };

@@ -63,6 +63,7 @@ export function readServeSettings(
     tokenFrom: raw.tokenFile?.from,
     peers: parseSetting(raw, 'peers'),
     backups: parseSetting(raw, 'backups'),
+    runbookUrl: parseSetting(raw, 'runbookUrl'),
   };
 }
 

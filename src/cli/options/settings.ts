@@ -14,6 +14,7 @@ import {
   normalizeMetricsUrl,
   type SettingParser,
 } from './parsers.ts';
+import { asRunbookUrl } from './runbook-url.ts';
 
 export type SettingDefinition = {
   /** In commander's syntax. Undefined for a config-only setting. */
@@ -173,7 +174,10 @@ const daemonSettings = {
   metrics: { flag: '--no-metrics', help: 'do not serve /metrics', parser: asBoolean, default: 'true' },
   tlsCertFile: { flag: '--tls-cert-file <file>', help: 'certificate for serving HTTPS' },
   tlsKeyFile: { flag: '--tls-key-file <file>', help: 'key for serving HTTPS' },
-  tokenFile: { flag: '--token-file <file>', help: 'bearer token required for all pages except /livez and /readyz' },
+  tokenFile: {
+    flag: '--token-file <file>',
+    help: 'bearer token required for all pages except /livez, /readyz and /runbooks',
+  },
   peers: {
     flag: '--peers <name>',
     help: 'DNS name of all daemon hosts, so that only one reports cluster alerts even without a member list',
@@ -188,6 +192,11 @@ const daemonSettings = {
   backups: {
     flag: '--backups <dir>',
     help: 'alert if this directory has no recent snapshot; discovered on K3s and RKE2',
+  },
+  runbookUrl: {
+    flag: '--runbook-url <url>',
+    help: "page that alerts link to; defaults to this daemon's /runbooks",
+    parser: asRunbookUrl,
   },
 } as const satisfies Record<string, SettingSpec>;
 

@@ -16,7 +16,7 @@ export type ListenerOptions = {
   readonly listen: ListenAddress;
   readonly version: string;
   readonly tls?: ListenerTlsFiles | undefined;
-  /** If set, every page except the probes requires the bearer token in this file. */
+  /** If set, every page except the probes and the runbooks requires the bearer token in this file. */
   readonly tokenFile?: string | undefined;
   readonly tokenFrom?: string | undefined;
   /** Whether to serve /metrics. Defaults to true. */

@@ -79,8 +79,13 @@ export function collectDaemonMetrics(daemonState: DaemonState, runtime: RuntimeI
   ];
 }
 
-function collectAlertMetrics({ firing, totals, view }: DaemonState): readonly ExportedFamily[] {
+function collectAlertMetrics({ firing, totals, view, runbookPage }: DaemonState): readonly ExportedFamily[] {
   return [
+    gaugeFamily(
+      'etcdoc_runbook_info',
+      'The runbook page that alerts link to; always 1.',
+      runbookPage ? [[runbookPage, 1]] : [],
+    ),
     gaugeFamily(
       'etcdoc_alert_active',
       'Firing alerts. Resolved alerts have no series.',

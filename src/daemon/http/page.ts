@@ -35,7 +35,7 @@ export type PageResponse = {
 export type HttpPage = {
   readonly path: string;
   readonly description: string;
-  /** Needs no token, because kubelet probes send none. */
+  /** Needs no token, because kubelet probes and browsers send none. Such a page must not show cluster data. */
   readonly isPublic?: true | undefined;
   /** Counts toward the limit on in-flight responses. */
   readonly isLarge?: true | undefined;

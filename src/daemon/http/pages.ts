@@ -6,6 +6,7 @@ import { joinLabelsWithCommas } from '../../util/format.ts';
 import { formatIsoTime } from '../../util/time.ts';
 import { formatFiring } from '../log/daemon-log.ts';
 import { type DaemonState, getHealthStatus } from '../state/daemon-state.ts';
+import { runbooksPath } from '../state/runbook-url.ts';
 import { contentTypes, type HttpPage, memberHeader, type PageData, type PageResponse, silentHeader } from './page.ts';
 
 export const daemonPages: readonly HttpPage[] = [
@@ -58,6 +59,12 @@ export const daemonPages: readonly HttpPage[] = [
         ? unavailable('no sample of a local member yet\n')
         : { status: 200, type: contentTypes.json, body };
     },
+  },
+  {
+    path: runbooksPath,
+    description: 'what to do about each alert',
+    isPublic: true,
+    render: async () => (await import('./runbooks-page.ts')).runbooksResponse,
   },
 ];
 
@@ -125,7 +132,7 @@ function renderHealth(status: Heartbeat['status'], { sample, firing }: DaemonSta
 }
 
 function toHealthAlert(notification: AlertNotification) {
-  const { alert, severity, cause } = notification;
+  const { alert, severity, cause, runbook } = notification;
   return {
     check: alert.check,
     metric: getCheckMetric(alert.check),
@@ -134,5 +141,6 @@ function toHealthAlert(notification: AlertNotification) {
     member: alert.subjectName,
     since: formatIsoTime(alert.raisedAt),
     ...(cause && { cause: cause.cause }),
+    runbook,
   };
 }

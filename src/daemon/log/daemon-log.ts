@@ -73,7 +73,7 @@ export function toDaemonLogEntry(notification: Notification, node: string): Daem
 }
 
 function toAlertEntry(notification: AlertNotification, node: string): DaemonLogEntry {
-  const { alert, state, occasion, severity, cause } = notification;
+  const { alert, state, occasion, severity, cause, runbook } = notification;
   const { value, threshold } = alert.finding;
   const prefix = alert.subject === 'cluster' ? '' : `${alert.subjectName}: `;
   const message = `${prefix}${formatMessage(notification)}`;
@@ -101,11 +101,13 @@ function toAlertEntry(notification: AlertNotification, node: string): DaemonLogE
       cause: cause?.cause,
       causeText: cause && formatCause(cause),
       next,
+      runbook,
     },
     text: [
       `${state} ${severity} ${alert.check} ${message}`,
       ...(firing && cause ? [`cause: ${formatCause(cause)}`] : []),
       ...(next === undefined ? [] : [`next: ${next}`]),
+      ...(runbook === undefined ? [] : [`runbook: ${runbook}`]),
     ].join(' | '),
   };
 }

@@ -176,7 +176,7 @@ function buildAlertLabels(
 }
 
 function buildAnnotations(notification: AlertNotification, node: string) {
-  const { alert, cause, endpoint } = notification;
+  const { alert, cause, endpoint, runbook } = notification;
   const { finding } = alert;
   return omitEmpty({
     summary: summarizeAlert(notification, node),
@@ -191,6 +191,7 @@ function buildAnnotations(notification: AlertNotification, node: string) {
     endpoint: endpoint && toSafeText(endpoint),
     node: toSafeText(node),
     source: toSafeText(finding.source),
+    runbook_url: runbook,
   });
 }
 

@@ -107,13 +107,14 @@ export function toKubeEvent(
   regarding: ObjectRef,
   { node, instance }: { node: string; instance: string },
 ) {
-  const { alert, state, occasion, at, cause } = notification;
+  const { alert, state, occasion, at, cause, runbook } = notification;
   const hash = createHash('sha256')
     .update(JSON.stringify([node, alert.key, state, occasion, at]))
     .digest('hex');
   const firing = state === 'firing';
   const causeSuffix = firing && cause ? `; ${toSafeText(`${cause.cause}: ${formatCause(cause)}`)}` : '';
   const note = `${notification.severity} ${alert.check}: ${summarizeAlert(notification, node)}${causeSuffix}`;
+  const link = runbook === undefined ? '' : `; runbook: ${runbook}`;
   return {
     apiVersion: 'events.k8s.io/v1',
     kind: 'Event',
@@ -125,7 +126,7 @@ export function toKubeEvent(
     action: firing ? 'Alert' : 'Resolve',
     reason: firing ? 'EtcdAlert' : 'EtcdAlertResolved',
     regarding,
-    note: truncateToBytes(note, maxNoteBytes),
+    note: `${truncateToBytes(note, maxNoteBytes - Buffer.byteLength(link))}${link}`,
     type: firing ? 'Warning' : 'Normal',
   } as const;
 }

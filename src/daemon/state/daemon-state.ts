@@ -4,6 +4,7 @@ import type { ClusterSample, ErrorKind } from '../../model/sample/sample.ts';
 import { assessCluster } from '../../model/summary/verdict.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { sumBy } from '../../util/math.ts';
+import type { RunbookPage } from './runbook-url.ts';
 
 /** The loop writes this state. Pages and outputs only read it. */
 export type DaemonState = {
@@ -22,6 +23,8 @@ export type DaemonState = {
   readonly secondsSinceSample: () => number;
   /** Firing alerts, worst first, including those about the daemon itself. */
   readonly firing: readonly AlertNotification[];
+  /** Without the setting, undefined until the daemon listens. */
+  readonly runbookPage?: RunbookPage | undefined;
   readonly totals: DaemonTotals;
 };
 

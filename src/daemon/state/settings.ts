@@ -40,4 +40,6 @@ export type ServeSettings = {
   readonly peers: string | undefined;
   /** The snapshot directory, if the user named one. */
   readonly backups?: string | undefined;
+  /** The page that alerts link to, if not the daemon's own. */
+  readonly runbookUrl?: string | undefined;
 };

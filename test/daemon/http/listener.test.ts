@@ -86,7 +86,7 @@ describe('a token', () => {
   const status = async (url: string, path: string, authorization?: string) =>
     (await fetch(`${url}${path}`, authorization === undefined ? {} : { headers: { authorization } })).status;
 
-  test('is needed for every page except the probes', async () => {
+  test('is needed for every page except the probes and the runbooks', async () => {
     writeFileSync(file(), 'right\n');
     const { url, traffic } = await listenerFor(daemonStateOf(healthyView()), {
       tokenFile: file(),

@@ -145,6 +145,15 @@ test('an Event matches the Kubernetes API type', () => {
   expect(typed.kind).toBe('Event');
 });
 
+test('a long note is cut before the runbook link', () => {
+  const regarding = { kind: 'Node', apiVersion: 'v1', name: 'a', uid: 'a' } as const;
+  const runbook = 'http://10.0.0.11:8080/runbooks#slow-disk';
+  const notification = { ...noticeOf({ text: 'x'.repeat(2000) }), runbook };
+  const { note } = toKubeEvent(notification, regarding, { node: 'a', instance: 'b' });
+  expect(note).toHaveLength(1024);
+  expect(note.slice(note.indexOf('x...'))).toBe(`x...; runbook: ${runbook}`);
+});
+
 describe('rejects the configuration outside a cluster or with missing prerequisites', () => {
   test.each<[string, KubernetesEventsConfig, Readonly<Record<string, string>>, string]>([
     [
