@@ -1,10 +1,5 @@
-import {
-  describeRuleValue,
-  getRuleRemedy,
-  getRuleRunbook,
-  type Rule,
-  type RuleSet,
-} from '../../src/model/rules/rule.ts';
+import { getCheckRunbook } from '../../src/model/checks/custom-thresholds.ts';
+import { describeRuleValue, getRuleRemedy, type Rule, type RuleSet } from '../../src/model/rules/rule.ts';
 import type { Unit } from '../../src/util/format.ts';
 import { formatPromDuration, toPromql } from './promql.ts';
 import { type AlertingRule, buildPrometheusRule } from './rule-object.ts';
@@ -25,7 +20,7 @@ function toAlertingRule(rule: Rule): AlertingRule {
     annotations: {
       summary: `etcd: ${title} {{ $value | ${humanizeFunctions[unit]} }}{{ with $labels.instance }} on {{ . }}{{ end }}.`,
       description: getRuleRemedy(rule),
-      runbook_url: buildRunbookTemplate(getRuleRunbook(rule)),
+      runbook_url: buildRunbookTemplate(rule.runbook ?? getCheckRunbook(rule.check)),
     },
   };
 }

@@ -4,7 +4,6 @@ import { describe, expect, test } from 'vitest';
 import { addAlertLines, regenerateRunbooks, renderRunbooksHtml } from '../../scripts/runbooks.ts';
 import { getCheckRunbook } from '../../src/model/checks/custom-thresholds.ts';
 import { checkIds, toThresholdId } from '../../src/model/core/check-id.ts';
-import { getRuleRunbook } from '../../src/model/rules/rule.ts';
 import { ruleSets } from '../../src/model/rules/rule-sets.ts';
 import { runProgram } from '../cli/program.ts';
 
@@ -22,7 +21,7 @@ test('the page and its HTML match the output of npm run generate', () => {
 test('every check and rule has a section, and only the one about etcdoc itself has neither', () => {
   const used = [
     ...[...checkIds, toThresholdId('watchers')].map(getCheckRunbook),
-    ...ruleSets.flatMap(({ rules }) => rules.map(getRuleRunbook)),
+    ...ruleSets.flatMap(({ rules }) => rules.map(({ runbook, check }) => runbook ?? getCheckRunbook(check))),
   ];
   expect([...new Set(used), 'etcdoc-itself'].sort()).toEqual(anchors.toSorted());
 });

@@ -1,6 +1,5 @@
 import type { Unit } from '../../util/format.ts';
 import { sharedRemedies } from '../checks/check.ts';
-import { getCheckRunbook } from '../checks/custom-thresholds.ts';
 import type { CheckId } from '../core/check-id.ts';
 import type { RuleSetId } from '../core/option-values.ts';
 import type { RunbookSection } from '../core/runbook.ts';
@@ -42,8 +41,6 @@ export const getDefaultRuleRemedy = (check: CheckId): string =>
   ruleRemedies[check] ?? findMetric(check)?.check?.remedy ?? 'Check the members that it names.';
 
 export const getRuleRemedy = ({ remedy, check }: Rule): string => remedy ?? getDefaultRuleRemedy(check);
-
-export const getRuleRunbook = ({ runbook, check }: Rule): RunbookSection => runbook ?? getCheckRunbook(check);
 
 export function describeRuleValue({ check, valueText, unit }: Rule): { readonly title: string; readonly unit: Unit } {
   const metric = valueText === undefined ? findMetric(check) : undefined;

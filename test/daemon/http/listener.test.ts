@@ -99,7 +99,7 @@ describe('a token', () => {
       expect(await status(url, path, 'Bearer right')).toBe(200);
       expect(await status(url, path, 'bearer right')).toBe(200);
     }
-    for (const path of ['/livez', '/readyz']) expect(await status(url, path)).toBe(200);
+    for (const path of ['/livez', '/readyz', '/runbooks']) expect(await status(url, path)).toBe(200);
     expect(traffic.rejections.get('unauthorized')).toBe(32);
     expect((await fetch(`${url}/metrics`)).headers.get('www-authenticate')).toBe('Bearer');
   });
