@@ -2,6 +2,7 @@ import type { Unit } from '../../util/format.ts';
 import { sharedRemedies } from '../checks/check.ts';
 import type { CheckId } from '../core/check-id.ts';
 import type { RuleSetId } from '../core/option-values.ts';
+import type { RunbookSection } from '../core/runbook.ts';
 import { type MetricEntry, metricIds, metricRegistry } from '../metrics/registry.ts';
 import type { Expression } from './expression.ts';
 
@@ -18,6 +19,8 @@ export type Rule = {
   readonly unit?: Unit | undefined;
   /** Overrides the remedy of the check. */
   readonly remedy?: string | undefined;
+  /** Overrides the runbook section of the check in the Prometheus rule. */
+  readonly runbook?: RunbookSection | undefined;
 };
 
 export type RuleSet = { readonly id: RuleSetId; readonly title: string; readonly rules: readonly Rule[] };
