@@ -1,16 +1,10 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { pageTables, regeneratePages } from '../../scripts/page-tables.ts';
 import { regenerateVersionedFiles } from '../../scripts/version-in-files.ts';
 
 const root = new URL('../../', import.meta.url);
 const readme = readFileSync(new URL('README.md', root), 'utf8');
 const scripts = JSON.parse(readFileSync(new URL('package.json', root), 'utf8')).scripts as Record<string, string>;
-const pages = regeneratePages();
-
-test.each(pages)('the tables in $path are up to date: npm run generate', ({ text, generated }) => {
-  expect(text).toBe(generated);
-});
 
 test.each(regenerateVersionedFiles())(
   '$path names the version of package.json: npm run generate',
@@ -18,11 +12,6 @@ test.each(regenerateVersionedFiles())(
     expect(text).toBe(generated);
   },
 );
-
-test('every generated table appears on a page', () => {
-  const text = pages.map((page) => page.text).join('');
-  for (const name of Object.keys(pageTables)) expect(text).toContain(`<!-- generated:${name} -->`);
-});
 
 test('every file and npm script named in the README exists', () => {
   const files = [...readme.matchAll(/`((?:src|test|scripts|docs|recordings)\/[\w./-]+)`|\]\(([\w./-]+)\)/g)];

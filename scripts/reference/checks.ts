@@ -1,0 +1,66 @@
+import { toAlertName } from '../../src/daemon/outputs/alertmanager.ts';
+import { causeDefinitions } from '../../src/model/causes/causes.ts';
+import type { Check } from '../../src/model/checks/check.ts';
+import { checks, thresholdChecks } from '../../src/model/checks/checks.ts';
+import { metricIds, metricRegistry } from '../../src/model/metrics/registry.ts';
+import type { Rule } from '../../src/model/rules/rule.ts';
+import { ruleSets } from '../../src/model/rules/rule-sets.ts';
+import { legacyCauseIds } from '../../src/model/view/cause.ts';
+import { toPromql } from '../manifests/promql.ts';
+import { code, joinParts, type PageBlocks, renderCodeBlock, renderTable, toMarkdown } from './markdown.ts';
+import { formatExact, renderLevels } from './thresholds.ts';
+
+export const checkBlocks: PageBlocks = {
+  checks: () =>
+    renderTable(
+      ['Check', 'Alert', 'Title', 'Delay', 'Based on'],
+      checks.map((check) => [
+        code(check.id),
+        check.neverAlerts ? 'none' : code(toAlertName(check.id)),
+        toMarkdown(check.title),
+        renderDelay(check),
+        toMarkdown(check.inputs),
+      ]),
+    ),
+  thresholds: () =>
+    renderTable(
+      ['Check', 'Warning', 'Critical', 'Value'],
+      checks.filter(({ id }) => thresholdChecks.includes(id)).map(renderThresholds),
+    ),
+  causes: () =>
+    renderTable(
+      ['Cause', 'Title', 'Evidence'],
+      causeDefinitions.map(({ id, title, inputs }) => {
+        const formerId = legacyCauseIds[id];
+        const name = formerId === undefined ? code(id) : `${code(id)}, also reported as ${code(formerId)}`;
+        return [name, toMarkdown(title), toMarkdown(inputs)];
+      }),
+    ),
+  ...Object.fromEntries(ruleSets.map(({ id, rules }) => [id, () => renderRules(rules)])),
+};
+
+const renderDelay = ({ forSeconds, outlastsWindow }: Check): string =>
+  [forSeconds && formatExact(forSeconds, 'seconds'), outlastsWindow && 'window'].filter(Boolean).join(', ');
+
+function renderThresholds({ id, levels, thresholdUnit }: Check): readonly string[] {
+  const metric = metricIds.find((name) => (metricRegistry[name].check?.id ?? metricRegistry[name].checkedBy) === id);
+  if (metric === undefined) return [code(id), ...renderLevels(levels, 'count'), toMarkdown(thresholdUnit ?? '')];
+  return [code(id), ...renderLevels(metricRegistry[metric].levels, metricRegistry[metric].unit), code(metric)];
+}
+
+const renderRules = (rules: readonly Rule[]): string =>
+  joinParts([
+    renderTable(
+      ['Rule', 'Severity', 'For', 'Reported as'],
+      rules.map(({ alert, severity, forSeconds, check }) => [
+        code(alert),
+        severity,
+        formatExact(forSeconds, 'seconds'),
+        code(check),
+      ]),
+    ),
+    renderCodeBlock(
+      'promql',
+      rules.map(({ alert, severity, expr }) => `# ${alert}, ${severity}\n${toPromql(expr, () => [])}`).join('\n'),
+    ),
+  ]);

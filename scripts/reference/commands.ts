@@ -1,0 +1,71 @@
+import type { Command, Option } from 'commander';
+import { createProgram } from '../../src/cli/command-line.ts';
+import { type HelpSections, readHelp } from '../../src/cli/options/help.ts';
+import { connectionKeys } from '../../src/cli/options/settings.ts';
+import { diagnosticEntries } from '../../src/diagnostics/diagnostics.ts';
+import { type DiagnosticEntry, formatDiagnosticUsage } from '../../src/model/core/diagnostic.ts';
+import {
+  code,
+  codeList,
+  joinParts,
+  type PageBlocks,
+  renderCodeBlock,
+  renderSentence,
+  renderTable,
+  toMarkdown,
+  wrapParagraph,
+} from './markdown.ts';
+import { renderSettings } from './settings.ts';
+
+export const commandBlocks: PageBlocks = {
+  index: () =>
+    renderTable(
+      ['Group', 'Command', 'Purpose'],
+      createProgram().commands.map((command) => [
+        command.helpGroup().replace(/:$/, ''),
+        `[${code(command.name())}](#etcdoc-${command.name()})`,
+        toMarkdown(command.summary() || command.description()),
+      ]),
+    ),
+  commands: () => joinParts(createProgram().commands.map(renderCommand)),
+  connection: () => renderSettings(connectionKeys, 'Flag'),
+  diagnostics: () => joinParts(diagnosticEntries.map(renderDiagnostic)),
+};
+
+function renderCommand(command: Command): string {
+  const { examples, notes = [] } = readHelp(command);
+  const own = command.options.filter((option) => !isConnectionOption(option));
+  const hidden = own.filter((option) => option.hidden).map(({ flags }) => flags);
+  return joinParts([
+    `## etcdoc ${command.name()}`,
+    renderSentence(command.description()),
+    renderCodeBlock('text', command.createHelp().commandUsage(command)),
+    renderTable(
+      ['Argument', 'Description'],
+      command.registeredArguments.map((argument) => [code(argument.name()), toMarkdown(argument.description)]),
+    ),
+    renderOptions(own.filter((option) => !option.hidden)),
+    command.options.some(isConnectionOption) ? 'It also takes the [connection options](#connection-options).' : '',
+    hidden.length === 0 ? '' : wrapParagraph(`Compatibility options: ${codeList(hidden)}.`),
+    renderExamples(examples),
+    ...notes.map((note) => wrapParagraph(toMarkdown(note))),
+  ]);
+}
+
+const isConnectionOption = ({ helpGroupHeading, hidden }: Option): boolean =>
+  helpGroupHeading === 'Connection options:' && !hidden;
+
+const renderOptions = (options: readonly Option[]): string =>
+  renderTable(
+    ['Option', 'Description'],
+    options.map(({ flags, description, defaultValue }) => [
+      code(flags),
+      toMarkdown(defaultValue === undefined ? description : `${description} (default: ${defaultValue})`),
+    ]),
+  );
+
+const renderExamples = (examples: HelpSections['examples'] = []): string =>
+  renderCodeBlock('sh', examples.map(([purpose, ...lines]) => [`# ${purpose}`, ...lines].join('\n')).join('\n\n'));
+
+const renderDiagnostic = (entry: DiagnosticEntry): string =>
+  joinParts([`### diagnose ${formatDiagnosticUsage(entry)}`, renderSentence(`${entry.title}. ${entry.help}`)]);
