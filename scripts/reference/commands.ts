@@ -10,6 +10,7 @@ import {
   joinParts,
   type PageBlocks,
   renderCodeBlock,
+  renderListItem,
   renderSentence,
   renderTable,
   toMarkdown,
@@ -35,7 +36,6 @@ export const commandBlocks: PageBlocks = {
 function renderCommand(command: Command): string {
   const { examples, notes = [] } = readHelp(command);
   const own = command.options.filter((option) => !isConnectionOption(option));
-  const hidden = own.filter((option) => option.hidden).map(({ flags }) => flags);
   return joinParts([
     `## etcdoc ${command.name()}`,
     renderSentence(command.description()),
@@ -46,9 +46,9 @@ function renderCommand(command: Command): string {
     ),
     renderOptions(own.filter((option) => !option.hidden)),
     command.options.some(isConnectionOption) ? 'It also takes the [connection options](#connection-options).' : '',
-    hidden.length === 0 ? '' : wrapParagraph(`Compatibility options: ${codeList(hidden)}.`),
     renderExamples(examples),
     ...notes.map((note) => wrapParagraph(toMarkdown(note))),
+    renderHiddenOptions(own.filter((option) => option.hidden)),
   ]);
 }
 
@@ -58,11 +58,20 @@ const isConnectionOption = ({ helpGroupHeading, hidden }: Option): boolean =>
 const renderOptions = (options: readonly Option[]): string =>
   renderTable(
     ['Option', 'Description'],
-    options.map(({ flags, description, defaultValue }) => [
-      code(flags),
-      toMarkdown(defaultValue === undefined ? description : `${description} (default: ${defaultValue})`),
-    ]),
+    options.map((option) => [code(option.flags), toMarkdown(describeOption(option))]),
   );
+
+const describeOption = ({ description, defaultValue }: Option): string =>
+  defaultValue === undefined ? description : `${description} (default: ${defaultValue})`;
+
+/** Options with the same description share one item. */
+function renderHiddenOptions(options: readonly Option[]): string {
+  if (options.length === 0) return '';
+  const items = [...Map.groupBy(options, (option) => describeOption(option))].map(([description, same]) =>
+    renderListItem(`${codeList(same.map(({ flags }) => flags))}: ${toMarkdown(description)}`),
+  );
+  return `Compatibility options:\n\n${items.join('\n')}`;
+}
 
 const renderExamples = (examples: HelpSections['examples'] = []): string =>
   renderCodeBlock('sh', examples.map(([purpose, ...lines]) => [`# ${purpose}`, ...lines].join('\n')).join('\n\n'));

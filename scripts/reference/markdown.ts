@@ -34,15 +34,18 @@ export const renderSentence = (phrase: string): string =>
 const maxColumns = 120;
 
 /** Never breaks inside a code span, or before a word that would start a list, a quote or a heading. */
-export function wrapParagraph(markdown: string): string {
+export function wrapParagraph(markdown: string, columns = maxColumns): string {
   const lines: string[] = [];
   for (const [words] of markdown.matchAll(/(?:`[^`]*`|\S| (?=[-+>#=]|\d+[.)]))+/g)) {
     const last = lines.at(-1);
-    if (last !== undefined && last.length + 1 + words.length <= maxColumns) lines[lines.length - 1] += ` ${words}`;
+    if (last !== undefined && last.length + 1 + words.length <= columns) lines[lines.length - 1] += ` ${words}`;
     else lines.push(words);
   }
   return lines.join('\n');
 }
+
+export const renderListItem = (markdown: string): string =>
+  `- ${wrapParagraph(markdown, maxColumns - 2).replaceAll('\n', '\n  ')}`;
 
 /** Returns an empty string if there are no rows. */
 export function renderTable(header: readonly string[], rows: readonly (readonly string[])[]): string {

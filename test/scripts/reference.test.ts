@@ -166,10 +166,10 @@ describe('Markdown', () => {
 
   test.each(['+', '1.', '#', '>', '`a b`'])('wrapping before %s keeps one paragraph', (word) => {
     for (const length of [117, 120]) {
-      const wrapped = wrapParagraph(`a ${'x'.repeat(length - 2)} ${word} more`);
+      const wrapped = wrapParagraph(`a ${'x'.repeat(length - 6)} yyy ${word} more`);
       expect(marked.lexer(wrapped).map(({ type }) => type)).toEqual(['paragraph']);
       expect(wrapped).toContain(word);
-      expect(Math.max(...wrapped.split('\n').map((line) => line.length))).toBeLessThanOrEqual(123);
+      expect(Math.max(...wrapped.split('\n').map((line) => line.length))).toBeLessThanOrEqual(120);
     }
   });
 
