@@ -1,0 +1,80 @@
+import type { Command, Option } from 'commander';
+import { createProgram } from '../../src/cli/command-line.ts';
+import { type HelpSections, readHelp } from '../../src/cli/options/help.ts';
+import { connectionKeys } from '../../src/cli/options/settings.ts';
+import { diagnosticEntries } from '../../src/diagnostics/diagnostics.ts';
+import { type DiagnosticEntry, formatDiagnosticUsage } from '../../src/model/core/diagnostic.ts';
+import {
+  code,
+  codeList,
+  joinParts,
+  type PageBlocks,
+  renderCodeBlock,
+  renderListItem,
+  renderSentence,
+  renderTable,
+  toMarkdown,
+  wrapParagraph,
+} from './markdown.ts';
+import { renderSettings } from './settings.ts';
+
+export const commandBlocks: PageBlocks = {
+  index: () =>
+    renderTable(
+      ['Group', 'Command', 'Purpose'],
+      createProgram().commands.map((command) => [
+        command.helpGroup().replace(/:$/, ''),
+        `[${code(command.name())}](#etcdoc-${command.name()})`,
+        toMarkdown(command.summary() || command.description()),
+      ]),
+    ),
+  commands: () => joinParts(createProgram().commands.map(renderCommand)),
+  connection: () => renderSettings(connectionKeys, 'Flag'),
+  diagnostics: () => joinParts(diagnosticEntries.map(renderDiagnostic)),
+};
+
+function renderCommand(command: Command): string {
+  const { examples, notes = [] } = readHelp(command);
+  const own = command.options.filter((option) => !isConnectionOption(option));
+  return joinParts([
+    `## etcdoc ${command.name()}`,
+    renderSentence(command.description()),
+    renderCodeBlock('text', command.createHelp().commandUsage(command)),
+    renderTable(
+      ['Argument', 'Description'],
+      command.registeredArguments.map((argument) => [code(argument.name()), toMarkdown(argument.description)]),
+    ),
+    renderOptions(own.filter((option) => !option.hidden)),
+    command.options.some(isConnectionOption) ? 'It also takes the [connection options](#connection-options).' : '',
+    renderExamples(examples),
+    ...notes.map((note) => wrapParagraph(toMarkdown(note))),
+    renderHiddenOptions(own.filter((option) => option.hidden)),
+  ]);
+}
+
+const isConnectionOption = ({ helpGroupHeading, hidden }: Option): boolean =>
+  helpGroupHeading === 'Connection options:' && !hidden;
+
+const renderOptions = (options: readonly Option[]): string =>
+  renderTable(
+    ['Option', 'Description'],
+    options.map((option) => [code(option.flags), toMarkdown(describeOption(option))]),
+  );
+
+const describeOption = ({ description, defaultValue }: Option): string =>
+  defaultValue === undefined ? description : `${description} (default: ${defaultValue})`;
+
+/** Options with the same description share one item. */
+function renderHiddenOptions(options: readonly Option[]): string {
+  if (options.length === 0) return '';
+  const items = [...Map.groupBy(options, (option) => describeOption(option))].map(([description, same]) =>
+    renderListItem(`${codeList(same.map(({ flags }) => flags))}: ${toMarkdown(description)}`),
+  );
+  return `Compatibility options:\n\n${items.join('\n')}`;
+}
+
+const renderExamples = (examples: HelpSections['examples'] = []): string =>
+  renderCodeBlock('sh', examples.map(([purpose, ...lines]) => [`# ${purpose}`, ...lines].join('\n')).join('\n\n'));
+
+const renderDiagnostic = (entry: DiagnosticEntry): string =>
+  joinParts([`### diagnose ${formatDiagnosticUsage(entry)}`, renderSentence(`${entry.title}. ${entry.help}`)]);
