@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, lstatSync, mkdirSync, rmSync } from 'node:fs';
+import { existsSync, lstatSync, mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import { basename, join } from 'node:path';
 
 // npm runs this after `npm ci` and before packing, which includes installs from git.
@@ -12,10 +12,18 @@ const run = (file, ...args) => execFileSync(file, args, { stdio: 'inherit' });
 if (isClone && global === 'true' && !existsSync('node_modules')) prepareClone();
 // There is nothing to do without the dev dependencies.
 if (existsSync('node_modules/patch-package')) {
+  linkNode();
   const node = existsSync('node_modules/.bin/node') ? 'node_modules/.bin/node' : process.execPath;
   run(node, 'node_modules/patch-package/index.js');
   // The image build installs dependencies before it copies the sources.
   if (existsSync('src')) run(node, 'scripts/build.ts');
+}
+
+/** npm 10 deletes this link when it skips the Node.js of the other architecture, whose command has the same name. */
+function linkNode() {
+  const target = `node-${process.platform}-${process.arch}/bin/node`;
+  if (existsSync('node_modules/.bin/node') || !existsSync(`node_modules/${target}`)) return;
+  symlinkSync(`../${target}`, 'node_modules/.bin/node');
 }
 
 /**
