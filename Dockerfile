@@ -17,10 +17,13 @@ COPY scripts scripts
 RUN npm ci --ignore-scripts && npm exec patch-package
 COPY src src
 ARG TARGETARCH
-RUN npm run build:binary ${TARGETARCH:-host} \
+# --build-arg BUILD_FLAGS=--no-aot builds without Bun's experimental ahead-of-time compiler.
+ARG BUILD_FLAGS
+RUN npm run build:binary -- ${TARGETARCH:-host} $BUILD_FLAGS \
+  && if [ -d dist/no-aot ]; then cd dist/no-aot; else cd dist; fi \
   && mkdir -p /image/usr/local/bin /image/usr/share/doc/etcdoc \
-  && cp dist/etcdoc-linux-* /image/usr/local/bin/etcdoc \
-  && cp LICENSE dist/THIRD-PARTY-NOTICES /image/usr/share/doc/etcdoc/
+  && cp etcdoc-linux-* /image/usr/local/bin/etcdoc \
+  && cp /src/LICENSE THIRD-PARTY-NOTICES /image/usr/share/doc/etcdoc/
 
 FROM $RUNTIME_IMAGE
 COPY --from=build /image/ /

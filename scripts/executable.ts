@@ -14,6 +14,11 @@ export const architectures = {
 
 export type Architecture = keyof typeof architectures;
 
+export type BuildOptions = {
+  /** False turns off Bun's ahead-of-time compiler, which is experimental. */
+  readonly allowAot: boolean;
+};
+
 const run = promisify(execFile);
 const root = join(import.meta.dirname, '..');
 const cache = join(root, '.cache');
@@ -26,6 +31,7 @@ export async function buildExecutable(
   outfile: string,
   architecture: Architecture = getHostArchitecture(),
   plugins: readonly Plugin[] = [],
+  options: BuildOptions = { allowAot: true },
 ): Promise<Metafile> {
   await mkdir(cache, { recursive: true });
   const directory = await mkdtemp(join(cache, 'executable-'));
@@ -48,7 +54,7 @@ export async function buildExecutable(
       ...['build', '--compile', '--format=esm', '--splitting', '--minify-syntax', '--minify-whitespace'],
       // Files in the working directory could otherwise set environment variables and load code.
       ...['--no-compile-autoload-dotenv', '--no-compile-autoload-bunfig'],
-      ...(await buildCompilerFlags(architecture)),
+      ...(await buildCompilerFlags(architecture, options)),
       `--outfile=${executable}`,
       './etcdoc.js',
     ];
@@ -63,10 +69,10 @@ export async function buildExecutable(
 
 /**
  * Most functions run a few times per poll, which is too rare for a JIT to pay off, so they are compiled ahead of time.
- * Bun can do that only for the host. A cross-compiled executable gets bytecode and a JIT that starts late.
+ * Bun can do that only for the host. Any other executable gets bytecode and a JIT that starts late.
  */
-async function buildCompilerFlags(architecture: Architecture): Promise<readonly string[]> {
-  if (architecture === getHostArchitecture()) return ['--aot'];
+async function buildCompilerFlags(architecture: Architecture, options: BuildOptions): Promise<readonly string[]> {
+  if (usesAot(architecture, options)) return ['--aot'];
   return [
     ...['--bytecode', '--compile-jit-policy=40'],
     `--target=${architectures[architecture].target}`,
@@ -74,10 +80,14 @@ async function buildCompilerFlags(architecture: Architecture): Promise<readonly 
   ];
 }
 
-export const describeBuild = (architecture: Architecture): string =>
-  architecture === getHostArchitecture()
-    ? 'compiled ahead of time'
-    : `cross-compiled (a build on an ${architecture} machine uses less CPU and memory)`;
+const usesAot = (architecture: Architecture, { allowAot }: BuildOptions): boolean =>
+  allowAot && architecture === getHostArchitecture();
+
+export function describeBuild(architecture: Architecture, options: BuildOptions): string {
+  if (usesAot(architecture, options)) return 'compiled ahead of time';
+  if (!options.allowAot) return 'bytecode, without the ahead-of-time compiler';
+  return `cross-compiled (a build on an ${architecture} machine uses less CPU and memory)`;
+}
 
 export function getHostArchitecture(): Architecture {
   const { platform, arch } = process;

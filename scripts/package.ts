@@ -1,24 +1,22 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { type Architecture, architectures } from './executable.ts';
+import { parseBuildArguments } from './build-arguments.ts';
 import { formats } from './package/formats.ts';
 import { makeRelease } from './package/release.ts';
 import { refuseReusedVersion } from './release/released-versions.ts';
-import { printStatus } from './steps.ts';
+import { parseOrExit, printStatus } from './steps.ts';
 
 // Builds the release files in dist/ for the architectures in the arguments (default: all).
+// --no-aot builds without Bun's experimental ahead-of-time compiler, in dist/no-aot/.
 
-const supported = Object.keys(architectures) as Architecture[];
-const requested = process.argv.slice(2) as Architecture[];
-const unknown = requested.filter((name) => !supported.includes(name));
-if (unknown.length > 0) fail(`no such architecture: ${unknown.join(', ')}; there are ${supported.join(', ')}`);
+const request = parseOrExit('package', () => parseBuildArguments(process.argv.slice(2), process.env));
 const missing = formats.filter(({ tool: [program] }) => spawnSync(program, ['--version']).error !== undefined);
 if (missing.length > 0) fail(`missing: apt-get install ${missing.map(({ tool: [, name] }) => name).join(' ')}`);
 await refuseReusedVersion();
 
-const directory = join(import.meta.dirname, '../dist');
-for (const file of await makeRelease(directory, requested.length > 0 ? requested : supported, readCommitDate()))
+const directory = join(import.meta.dirname, '..', request.directory);
+for (const file of await makeRelease(directory, request.architectures, readCommitDate(), request))
   printStatus(`${((await stat(file)).size / 1e6).toFixed(1).padStart(6)} MB  ${basename(file)}`);
 
 /** Using the commit date as the timestamp makes the build reproducible. */

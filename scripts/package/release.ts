@@ -3,7 +3,7 @@ import { createReadStream } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { type Architecture, buildExecutable, describeBuild } from '../executable.ts';
+import { type Architecture, type BuildOptions, buildExecutable, describeBuild } from '../executable.ts';
 import { readRuntimeVersions, runtimeParts } from '../runtime-parts.ts';
 import { step } from '../steps.ts';
 import { listBundledPackages, renderExecutableNotices } from '../third-party-notices.ts';
@@ -18,6 +18,7 @@ export async function makeRelease(
   directory: string,
   architectures: readonly Architecture[],
   date: Date,
+  options: BuildOptions,
 ): Promise<readonly string[]> {
   const { version, description } = JSON.parse(await readFile(join(import.meta.dirname, '../../package.json'), 'utf8'));
   const versions = await readRuntimeVersions();
@@ -30,8 +31,8 @@ export async function makeRelease(
   let [sbom, notices] = ['', ''];
   for (const architecture of architectures) {
     const executable = join(directory, `etcdoc-linux-${architecture}`);
-    const title = `${basename(executable)}, ${describeBuild(architecture)}`;
-    const metafile = await step(title, () => buildExecutable(executable, architecture));
+    const title = `${basename(executable)}, ${describeBuild(architecture, options)}`;
+    const metafile = await step(title, () => buildExecutable(executable, architecture, [], options));
     artifacts.push(executable);
     const licences = [...runtimeParts, ...listBundledPackages(metafile)].flatMap(({ licence }) =>
       licence.split(' AND '),
