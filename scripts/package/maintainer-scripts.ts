@@ -37,13 +37,29 @@ if [ -n "$files$npm$settings" ]; then
   echo "  systemctl daemon-reload; systemctl try-restart etcdoc.service; hash -r"
 fi`;
 
+/**
+ * Without SSE 4.2, the x64 executable crashes before it can print anything. The install continues, because the files
+ * can be meant for another machine, as in an image build.
+ */
+export const warnAboutOldCpu = `if [ "$(uname -m 2>/dev/null)" = x86_64 ] && grep -q '^flags' /proc/cpuinfo 2>/dev/null &&
+  ! grep -qw sse4_2 /proc/cpuinfo; then
+  {
+    echo 'etcdoc: warning: this CPU lacks SSE 4.2, so etcdoc will crash with "Illegal instruction".'
+    echo '  The usual cause is a virtual machine with the CPU type kvm64 or qemu64.'
+    echo '  Set the CPU type to x86-64-v2 or host, then power the machine off and on.'
+    echo '  Or install the npm package of etcdoc, which runs on Node.js without SSE 4.2.'
+  } >&2
+fi`;
+
+const warnings = `${warnAboutManualInstall}\n${warnAboutOldCpu}`;
+
 const debianScript = (body: string) => `#!/bin/sh\nset -e\n${body}\n`;
 const when = (condition: string, body: string) => `if ${condition}; then\n${body}\nfi`;
 
 /** dpkg maintainer scripts by file name. */
 export const debianScripts = {
   postinst: debianScript(
-    when('[ "$1" = configure ]', [reloadUnits, when('[ -n "$2" ]', restart), warnAboutManualInstall].join('\n')),
+    when('[ "$1" = configure ]', [reloadUnits, when('[ -n "$2" ]', restart), warnings].join('\n')),
   ),
   prerm: debianScript(when('[ "$1" = remove ]', stopAndDisable)),
   postrm: debianScript(`${reloadUnits}\n${when('[ "$1" = purge ]', 'rm -rf /etc/etcdoc')}`),
@@ -51,7 +67,7 @@ export const debianScripts = {
 
 /** RPM scriptlets by section name. `$1` is the number of versions installed after the transaction. */
 export const rpmScripts = {
-  post: `${reloadUnits}\n${warnAboutManualInstall}`,
+  post: `${reloadUnits}\n${warnings}`,
   preun: when('[ "$1" -eq 0 ]', stopAndDisable),
   postun: `${reloadUnits}\n${when('[ "$1" -ge 1 ]', restart)}`,
 };

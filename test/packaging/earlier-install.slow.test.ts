@@ -68,6 +68,13 @@ onHost.each(['deb', 'rpm'] as const)('a %s over an install by hand says what to 
   expect(await shell(`etcdoc --version; ${enabled}`)).toBe('7.0.1\nenabled\nenabled\n');
 });
 
+onHost.each(['deb', 'rpm'] as const)('a %s warns about a CPU without SSE 4.2, and still installs', async (kind) => {
+  await shell(`echo 'flags : fpu sse sse2 pni' >/mnt/cpuinfo && mount --bind /mnt/cpuinfo /proc/cpuinfo`);
+  const output = await shell(`exec 2>&1; ${install[kind](await packageOf('7.0.0', kind))}`);
+  expect(output.includes('lacks SSE 4.2')).toBe(process.arch === 'x64');
+  expect(await shell('etcdoc --version')).toBe('7.0.0\n');
+});
+
 onHost('a program that npm installed is removed by npm', async () => {
   const folder = '/usr/local/lib/node_modules/etcdoc';
   await shell(`mkdir -p ${folder} && touch ${folder}/x && ln -s ${folder}/x /usr/local/bin/etcdoc`);
