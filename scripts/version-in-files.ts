@@ -1,6 +1,7 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { version } from '../src/cli/process/version.ts';
+import { listCheckoutFiles } from './package/documents.ts';
 
 const root = join(import.meta.dirname, '..');
 
@@ -9,12 +10,10 @@ const versionPattern = /(?<=\betcdoc[:_-]|app\.kubernetes\.io\/version: |image\.
 
 /** Returns every file that mentions the version, with its current text and the text updated from package.json. */
 export function regenerateVersionedFiles() {
-  const pages = readdirSync(join(root, 'docs')).filter((name) => name.endsWith('.md'));
-  const manifests = readdirSync(join(root, 'manifests'), { recursive: true, encoding: 'utf8' });
   return [
     ...['README.md', 'Dockerfile', 'docker-compose.yml'],
-    ...pages.map((name) => `docs/${name}`),
-    ...manifests.filter((name) => name.endsWith('.yaml')).map((name) => `manifests/${name}`),
+    ...listCheckoutFiles('docs').filter((path) => path.endsWith('.md')),
+    ...listCheckoutFiles('manifests').filter((path) => path.endsWith('.yaml')),
   ]
     .sort()
     .map((path) => ({ path, text: readFileSync(join(root, path), 'utf8') }))

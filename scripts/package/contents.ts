@@ -4,6 +4,7 @@ import { gzipSync } from 'node:zlib';
 import { createProgram } from '../../src/cli/command-line.ts';
 import { completionScripts } from '../../src/cli/run/completion.ts';
 import { configExample } from './config-example.ts';
+import { listDocuments } from './documents.ts';
 import { renderManPage } from './man-page.ts';
 
 /** `path` is relative to the install prefix unless it starts with a slash. */
@@ -23,13 +24,6 @@ export type InstallPaths = {
 
 export type Release = { readonly version: string; readonly date: Date; readonly notices: string };
 
-/** The user documentation in docs/. Developer pages are not shipped. */
-const pages = [
-  ...['actions.md', 'checks.md', 'connecting.md', 'containers.md', 'daemon.md', 'kubernetes.md'],
-  ...['keys.md', 'limits.md', 'maintenance.md', 'objects.md', 'recording.md', 'screen.md'],
-  ...['recovery.md', 'upgrades.md'],
-];
-
 const root = join(import.meta.dirname, '../..');
 const read = (path: string) => readFileSync(join(root, path), 'utf8');
 
@@ -44,7 +38,9 @@ export function listPackageFiles(
   const dropIns = readdirSync(join(root, 'systemd')).filter((name) => name.endsWith('.conf'));
   // The units in systemd/ search PATH, but a packaged unit must run the package's executable.
   const renderUnit = (name: string) =>
-    read(`systemd/${name}`).replace(/\/bin\/sh -c 'exec etcdoc ([^']*)'/g, `${prefix}/bin/etcdoc $1`);
+    read(`systemd/${name}`)
+      .replace(/\/bin\/sh -c 'exec etcdoc ([^']*)'/g, `${prefix}/bin/etcdoc $1`)
+      .replaceAll('file:/usr/share/', `file:${prefix}/share/`);
   return [
     // Unlike the gzip command, zlib stores no timestamp or file name.
     { path: 'share/man/man1/etcdoc.1.gz', content: gzipSync(renderManPage(program, version, date), { level: 9 }) },
@@ -55,8 +51,8 @@ export function listPackageFiles(
     ...dropIns.map((name) => ({ path: `share/doc/etcdoc/${name}`, content: renderUnit(name) })),
     { path: '/etc/etcdoc/config.yaml', content: configExample(), isConfig: true },
     { path: '/etc/etcdoc/etcdoc.env', content: read('systemd/etcdoc.env'), isConfig: true },
-    { path: 'share/doc/etcdoc/CHANGELOG.md', content: read('CHANGELOG.md') },
-    ...pages.map((name) => ({ path: `share/doc/etcdoc/${name}`, content: read(`docs/${name}`) })),
+    // The layout is that of the checkout, so relative links work.
+    ...listDocuments().map((path) => ({ path: `share/doc/etcdoc/${path}`, content: readFileSync(join(root, path)) })),
     // Container images that strip documentation keep this directory.
     { path: 'share/licenses/etcdoc/LICENSE', content: read('LICENSE') },
     { path: 'share/licenses/etcdoc/THIRD-PARTY-NOTICES', content: notices },

@@ -2,6 +2,7 @@ import { execFile } from 'node:child_process';
 import { chmod, mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
+import { gzipSync } from 'node:zlib';
 import type { Architecture } from '../executable.ts';
 import { type InstallPaths, listPackageFiles, type PackageFile, type Release } from './contents.ts';
 import { debianScripts, rpmScripts } from './maintainer-scripts.ts';
@@ -34,6 +35,8 @@ type PackageJob = PackageInput & {
 const longDescription = `It shows quorum, the leader, disk latency and recent events, explains
 problems, and serves alerts and metrics. Monitoring is read-only.
 Maintenance commands, such as defrag, change the cluster on request.`;
+
+const maintainer = 'The authors of etcdoc';
 
 const debianNames = { x64: 'amd64', arm64: 'arm64' } as const satisfies Record<Architecture, string>;
 const rpmNames = { x64: 'x86_64', arm64: 'aarch64' } as const satisfies Record<Architecture, string>;
@@ -80,18 +83,25 @@ export async function buildPackage(format: PackageFormat, input: PackageInput, d
 }
 
 async function packDebian(job: PackageJob): Promise<void> {
-  const { tree, version, architecture, description, licence, date, outfile, files } = job;
+  const { tree, version, architecture, description, date, outfile, files } = job;
   const control = join(tree, 'DEBIAN');
   const kilobytes = Number(
     (await run(job, 'du', ['--summarize', '--apparent-size', '--block-size=1k', tree])).split('\t')[0],
   );
   await mkdir(control);
-  await writeFile(join(tree, 'usr/share/doc/etcdoc/copyright'), renderDebianCopyright(licence));
+  const documents = {
+    copyright: renderDebianCopyright(job),
+    'changelog.gz': gzipSync(renderDebianChangelog(job), { level: 9 }),
+  };
+  for (const [name, content] of Object.entries(documents)) {
+    await writeFile(join(tree, 'usr/share/doc/etcdoc', name), content);
+    await chmod(join(tree, 'usr/share/doc/etcdoc', name), 0o644);
+  }
   const fields = {
     Package: 'etcdoc',
     Version: version,
     Architecture: debianNames[architecture],
-    Maintainer: 'The authors of etcdoc',
+    Maintainer: maintainer,
     'Installed-Size': kilobytes,
     Depends: 'libc6 (>= 2.17)',
     Section: 'admin',
@@ -112,7 +122,6 @@ async function packDebian(job: PackageJob): Promise<void> {
 async function packRpm(job: PackageJob): Promise<void> {
   const { tree, work, version, architecture, description, licence, date, outfile, files } = job;
   await setTimes(tree, date);
-  const directories = ['/etc/etcdoc', '/usr/share/doc/etcdoc', '/usr/share/licenses/etcdoc'];
   const fileLines = files.map(
     ({ path, isConfig }) => `${isConfig ? '%config(noreplace) ' : ''}${toInstalledPath(path)}`,
   );
@@ -140,7 +149,9 @@ cp -al ${tree}/. %{buildroot}/
 %files
 %defattr(-,root,root,-)
 /usr/bin/etcdoc
-${directories.map((path) => `%dir ${path}`).join('\n')}
+${listOwnDirectories(files)
+  .map((path) => `%dir ${path}`)
+  .join('\n')}
 ${fileLines.join('\n')}
 ${Object.entries(rpmScripts)
   .map(([name, script]) => `%${name}\n${script}`)
@@ -167,17 +178,34 @@ async function packArchive(job: PackageJob): Promise<void> {
   await run(job, 'tar', [...flags, '-C', work, '-cf', outfile, name]);
 }
 
-const renderDebianCopyright = (
-  licence: string,
-) => `Format: https://www.debian.org/doc/packaging-manuals/copyright-format/1.0/
+/** Debian requires a changelog in its own format. The address in the last line is empty, because the project has none. */
+const renderDebianChangelog = ({ version, date }: Release) => `etcdoc (${version}) unstable; urgency=medium
+
+  * See /usr/share/doc/etcdoc/CHANGELOG.md.
+
+ -- ${maintainer} <>  ${date.toUTCString().replace('GMT', '+0000')}
+`;
+
+const renderDebianCopyright = ({
+  licence,
+  date,
+}: PackageInput) => `Format: https://www.debian.org/doc/packaging-manuals/copyright-format/1.0/
 
 Files: *
-Copyright: the authors of etcdoc, and those whom /usr/share/licenses/etcdoc/THIRD-PARTY-NOTICES names
+Copyright: ${date.getUTCFullYear()} the authors of etcdoc, and those whom /usr/share/licenses/etcdoc/THIRD-PARTY-NOTICES names
 License: ${licence}
  The texts are in /usr/share/licenses/etcdoc.
 `;
 
 const toInstalledPath = (path: string) => (path.startsWith('/') ? path : `/usr/${path}`);
+
+/** rpm removes only the directories that a package lists. */
+function listOwnDirectories(files: readonly PackageFile[]): readonly string[] {
+  const listParents = (path: string): string[] => (path === '/' ? [] : [...listParents(dirname(path)), dirname(path)]);
+  const parents = new Set(files.flatMap(({ path }) => listParents(toInstalledPath(path))));
+  return [...parents].filter((path) => path.split('/').includes('etcdoc'));
+}
+
 const listConfigPaths = (files: readonly PackageFile[]) =>
   files.flatMap(({ path, isConfig }) => (isConfig ? path : []));
 

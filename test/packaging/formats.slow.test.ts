@@ -62,12 +62,19 @@ describe.each([
     const inDeb = run('dpkg-deb', '--contents', deb);
     const inRpm = run('rpm', '--query', '--list', '--verbose', '--package', red);
     const elsewhere = filesOf(inRpm).map((line) => line.replace('zsh/site-functions', 'zsh/vendor-completions'));
-    expect(filesOf(inDeb).filter((line) => !line.endsWith('/doc/etcdoc/copyright'))).toEqual(elsewhere);
+    expect(filesOf(inDeb).filter((line) => !/\/doc\/etcdoc\/(copyright|changelog\.gz)$/.test(line))).toEqual(elsewhere);
     expect(filesOf(inRpm)).toContain('-rwxr-xr-x /usr/bin/etcdoc');
     expect(filesOf(inRpm).filter((line) => !line.startsWith('-rw-r--r-- '))).toHaveLength(1);
     for (const line of `${inDeb}${inRpm}`.trim().split('\n')) expect(line).toMatch(/ root(\/| +)root /);
 
     const unit = `${basename(archive, '.tar.gz')}/lib/systemd/system/etcdoc.service`;
-    expect(run('tar', '-xzOf', archive, unit)).toContain('\nExecStart=/usr/local/bin/etcdoc serve');
+    const unitText = run('tar', '-xzOf', archive, unit);
+    expect(unitText).toContain('\nExecStart=/usr/local/bin/etcdoc serve');
+    expect(unitText).toContain('\nDocumentation=file:/usr/local/share/doc/etcdoc/docs/');
+
+    const readChangelog = 'dpkg-deb --fsys-tarfile "$1" | tar -xO ./usr/share/doc/etcdoc/changelog.gz | gunzip';
+    expect(run('sh', '-c', readChangelog, 'sh', deb)).toMatch(
+      /^etcdoc \(1\.2\.3\) .*\n -- .*> {2}Thu, 17 Dec 2026 10:00:00 \+0000\n$/s,
+    );
   });
 });
