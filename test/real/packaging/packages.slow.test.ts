@@ -6,6 +6,7 @@ import { getHostArchitecture } from '../../../scripts/executable.ts';
 import { buildPackage, formats } from '../../../scripts/package/formats.ts';
 import { version } from '../../../src/cli/process/version.ts';
 import { programFile, readBuildVersion } from '../../cli/program.ts';
+import { findDeadLinks, readTree } from '../../packaging/links.ts';
 import { openTerminal } from '../../terminal/terminal.ts';
 import { type CopiedHost, copyHost } from './copied-host.ts';
 import { isolationRefused } from './isolation.ts';
@@ -50,6 +51,13 @@ onHost('dpkg installs the package: the program, its manual, its unit, disabled',
     'etcdoc-certificates.path',
   );
   expect(verified.stderr.split('\n').filter((line) => line.includes('etcdoc'))).toEqual([]);
+});
+
+onHost('every link in the installed documentation resolves', async () => {
+  await shell('cp -r /usr/share/doc/etcdoc /mnt/installed');
+  const tree = readTree(join(directory, 'installed'));
+  expect([...tree.keys()]).toEqual(expect.arrayContaining(['README.md', 'docs/architecture.md', 'docs/top.svg']));
+  expect(findDeadLinks(tree)).toEqual([]);
 });
 
 onHost('bash, fish and zsh complete its commands', async () => {
