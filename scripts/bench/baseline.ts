@@ -4,13 +4,14 @@ import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { resolveCachePath } from '../../test/lab/cache.ts';
 import { removeDirectory } from '../../test/lab/children.ts';
+import { releaseCommits } from '../../test/released/commits.ts';
 import { getHostArchitecture } from '../executable.ts';
 import { step } from '../steps.ts';
 import { createScratchDirectory } from './bench-lab.ts';
 import { executable } from './program.ts';
 
-/** The release that the goals for CPU time and memory refer to. */
-export const baseline = { version: '0.8.0', commit: 'aae1fea' } as const;
+/** The last release that test/released records. CPU time, memory and start-up time must not regress from it. */
+export const baseline = findLastRelease();
 
 export type Executables = { readonly current: string; readonly old: string };
 
@@ -24,6 +25,14 @@ let copies: Promise<Executables> | undefined;
 export function prepareExecutables(): Promise<Executables> {
   copies ??= ensureBaseline().then((old) => ({ current: copyExecutable(executable), old: copyExecutable(old) }));
   return copies;
+}
+
+function findLastRelease(): { readonly version: string; readonly commit: string } {
+  const releases = releaseCommits.map((commit) => {
+    const manifest = join(import.meta.dirname, '../../test/released', commit, 'manifests/base/daemonset.yaml');
+    return { commit, version: /image: etcdoc:(\S+)/.exec(readFileSync(manifest, 'utf8'))?.[1] ?? '' };
+  });
+  return releases.reduce((a, b) => (a.version.localeCompare(b.version, 'en', { numeric: true }) > 0 ? a : b));
 }
 
 function copyExecutable(file: string): string {

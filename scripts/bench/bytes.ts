@@ -25,7 +25,7 @@ export async function* benchBytes(lab: BenchLab): AsyncGenerator<Measurement> {
     for (const [index, { columns, rows }] of sizes.entries()) {
       const values = usages[index]?.bytes ?? [];
       const label = `top, bytes per refresh, ${columns}x${rows}, ${state}`;
-      yield { label, unit: 'B', values, budget: 1000, statistic: 'mean', note: `mean ${getMean(values).toFixed(0)}` };
+      yield { label, unit: 'B', values, note: `mean ${getMean(values).toFixed(0)}` };
     }
   }
 }

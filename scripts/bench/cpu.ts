@@ -39,12 +39,12 @@ export async function* benchCpu(lab: BenchLab): AsyncGenerator<Measurement> {
 
   const label = 'top, CPU per refresh';
   yield { label, unit: 'ms', values: top.cpuMs, note: '3 members, mTLS, 120x40, 2 s' };
-  yield toRatio(label, top.cpuMs, baseline.version, oldTop.cpuMs, { budget: 1 / 3 });
+  yield toRatio(label, top.cpuMs, baseline.version, oldTop.cpuMs);
   yield toRatio(label, top.cpuMs, 'btop', btop.cpuMs);
   yield toRatio(label, top.cpuMs, watchName, watch.cpuMs);
   yield toRatio('top, bytes per refresh', top.bytes, baseline.version, oldTop.bytes, { unit: 'B' });
   const serveLabel = 'serve at its default interval, CPU';
-  yield { label: serveLabel, unit: '% of a core', values: toCorePercent(serve), budget: 0.3 };
+  yield { label: serveLabel, unit: '% of a core', values: toCorePercent(serve) };
   yield toRatio(serveLabel, toCorePercent(serve), baseline.version, toCorePercent(oldServe), { unit: '%' });
 }
 

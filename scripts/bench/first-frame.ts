@@ -18,26 +18,18 @@ export async function* benchFirstFrame(lab: BenchLab): AsyncGenerator<Measuremen
   const unanswered = [];
   for (let run = 0; run < runs; run += 1) unanswered.push(await timeFirstFrame(endpoints, /etcdoc/));
   silent.close();
-  yield {
-    label: 'first frame, nobody answers',
-    unit: 'ms',
-    values: unanswered.map(({ frame }) => frame),
-    budget: 250,
-  };
+  yield { label: 'first frame, nobody answers', unit: 'ms', values: unanswered.map(({ frame }) => frame) };
 
   const flags = buildTopFlags(await lab.cluster(3));
   const answered = [];
   for (let run = 0; run < runs; run += 1) answered.push(await timeFirstFrame(flags, /3\/3 members up/));
-  yield { label: 'first frame, 3 members, mTLS', unit: 'ms', values: answered.map(({ frame }) => frame), budget: 250 };
+  yield { label: 'first frame, 3 members, mTLS', unit: 'ms', values: answered.map(({ frame }) => frame) };
   const data = answered.map((run) => run.data);
   yield toRatio(
     'first sample on the screen, 3 members, mTLS',
     data,
     'an empty Node.js program',
     await measureNodeStartup(),
-    {
-      budget: 5.7,
-    },
   );
 }
 

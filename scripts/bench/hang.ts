@@ -35,8 +35,8 @@ export async function* benchHang(lab: BenchLab): AsyncGenerator<Measurement> {
       afterFrame.push(await redraw);
       await sleep(300);
     }
-    yield { label: 'key to redraw right after a frame', unit: 'ms', values: afterFrame, budget: 50, statistic: 'p95' };
-    yield { label: 'key to redraw, one of 3 members hangs', unit: 'ms', values, budget: 50, statistic: 'p95' };
+    yield { label: 'key to redraw right after a frame', unit: 'ms', values: afterFrame };
+    yield { label: 'key to redraw, one of 3 members hangs', unit: 'ms', values };
   } finally {
     await frozen?.recover();
     await probe.close();

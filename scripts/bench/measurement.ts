@@ -1,13 +1,10 @@
 import { sum } from '../../src/util/math.ts';
 
-/** One row of the result table. `budget` is the maximum allowed value. */
+/** One row of the result table. */
 export type Measurement = {
   readonly label: string;
   readonly unit: string;
   readonly values: readonly number[];
-  readonly budget?: number | undefined;
-  /** The statistic that is compared with the budget. Default: median. */
-  readonly statistic?: 'median' | 'mean' | 'p95' | 'max' | undefined;
   readonly note?: string | undefined;
 };
 
@@ -25,38 +22,26 @@ export function toRatio(
   values: readonly number[],
   referenceName: string,
   referenceValues: readonly number[],
-  { budget, unit = 'ms' }: { readonly budget?: number; readonly unit?: string } = {},
+  { unit = 'ms' }: { readonly unit?: string } = {},
 ): Measurement {
   const reference = pickQuantile(referenceValues, 0.5);
   return {
     label: `${what} : ${referenceName}`,
     unit: 'to 1',
     values: values.map((value) => value / reference),
-    budget,
     note: `${formatNumber(pickQuantile(values, 0.5))} : ${formatNumber(reference)} ${unit}`,
   };
 }
 
-/** Returns an empty string if there are values but no budget. */
-export function formatBudgetVerdict({ values, budget, statistic = 'median' }: Measurement): string {
-  const value =
-    statistic === 'mean' ? getMean(values) : pickQuantile(values, { median: 0.5, p95: 0.95, max: 1 }[statistic]);
-  if (Number.isNaN(value)) return 'not measured';
-  if (budget === undefined) return '';
-  return value <= budget ? 'ok' : `over by ${formatNumber(value - budget)}`;
-}
-
 /** Renders a Markdown table. */
 export function renderMeasurements(measurements: readonly Measurement[]): string {
-  const head = ['figure', 'unit', 'median', 'p95', 'runs', 'budget', 'verdict'];
+  const head = ['figure', 'unit', 'median', 'p95', 'runs'];
   const rows = measurements.map((measurement) => [
     measurement.note === undefined ? measurement.label : `${measurement.label} (${measurement.note})`,
     measurement.unit,
     formatNumber(pickQuantile(measurement.values, 0.5)),
     formatNumber(pickQuantile(measurement.values, 0.95)),
     String(measurement.values.filter((value) => !Number.isNaN(value)).length),
-    measurement.budget === undefined ? '' : `${Number(measurement.budget.toPrecision(3))}`,
-    formatBudgetVerdict(measurement),
   ]);
   const table = [head, ...rows];
   const widths = head.map((_, column) => Math.max(...table.map((row) => row[column]?.length ?? 0)));

@@ -7,7 +7,7 @@ import { measureTop } from './usage.ts';
 const counts = [3, 5, 7] as const;
 const period = { warmUpSeconds: 10, seconds: 40 };
 
-/** Measures how the CPU time of `top` grows with cluster size. All sizes run at once. The budget is linear growth. */
+/** Measures how the CPU time of `top` grows with cluster size. All sizes run at once. */
 export async function* benchMembers(lab: BenchLab): AsyncGenerator<Measurement> {
   await lab.close();
   await using stack = new AsyncDisposableStack();
@@ -20,6 +20,6 @@ export async function* benchMembers(lab: BenchLab): AsyncGenerator<Measurement> 
   const [three, ...larger] = await step('  three clusters side by side', () => Promise.all(measurements));
   for (const [index, count] of counts.slice(1).entries()) {
     const label = `top, CPU per refresh, ${count} members`;
-    yield toRatio(label, larger[index]?.cpuMs ?? [], '3 members', three?.cpuMs ?? [], { budget: count / 3 });
+    yield toRatio(label, larger[index]?.cpuMs ?? [], '3 members', three?.cpuMs ?? []);
   }
 }

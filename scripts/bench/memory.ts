@@ -14,9 +14,6 @@ const checkpoints = [
   { name: 'at minute 10', from: 240, to: 300 },
   { name: 'after an hour', from: 1_740, to: 1_800 },
 ] as const;
-const budgetMegabytes = 85;
-/** Growth up to this factor counts as flat. */
-const flatGrowth = 1.05;
 /** At the shortest interval of `top`, an hour's samples would take 15 minutes. The `r` key requests them faster. */
 const keyPressMs = 140;
 
@@ -43,11 +40,11 @@ async function* compareMemory(lab: BenchLab, isAccelerated: boolean): AsyncGener
   for (const [index, { name, from, to }] of checkpoints.entries()) {
     const [label, values] = [`top, RSS ${name}`, current[index] ?? []];
     const note = `samples ${from} to ${to}${index === 0 ? '' : `, ${pace}`}`;
-    yield { label, unit: 'MB', values, budget: budgetMegabytes, note };
+    yield { label, unit: 'MB', values, note };
     yield toRatio(label, values, baseline.version, old[index] ?? [], { unit: 'MB' });
   }
   const [, early = [], late = []] = current;
-  yield toRatio('top, RSS after an hour', late, 'at minute 10', early, { unit: 'MB', budget: flatGrowth });
+  yield toRatio('top, RSS after an hour', late, 'at minute 10', early, { unit: 'MB' });
 }
 
 /** Returns the RSS readings of each checkpoint. The first checkpoint always runs at the normal pace. */

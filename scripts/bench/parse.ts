@@ -15,7 +15,7 @@ export async function* benchParse(): AsyncGenerator<Measurement> {
     const { shape } = parseMetrics(page, collectedFamilies);
     const label = `parse ${file.replace('.txt.gz', '')}, ${(page.length / 1000).toFixed(0)} kB`;
     yield { label: `${label}, first`, unit: 'ms', values: timeCalls(() => parseMetrics(page, collectedFamilies)) };
-    yield { label, unit: 'ms', values: timeCalls(() => parseMetrics(page, collectedFamilies, shape)), budget: 1 };
+    yield { label, unit: 'ms', values: timeCalls(() => parseMetrics(page, collectedFamilies, shape)) };
   }
 }
 

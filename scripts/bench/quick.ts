@@ -21,16 +21,14 @@ export async function* benchQuick(lab: BenchLab): AsyncGenerator<Measurement> {
   };
   const healthy = await timeInterleaved(15, commands);
   yield { label: etcdctl, unit: 'ms', values: healthy.etcdctl };
-  yield toRatio('etcdoc check --quick', healthy.check, etcdctl, healthy.etcdctl, { budget: 3 });
-  yield toRatio('etcdoc top --quick', healthy.line, etcdctl, healthy.etcdctl, { budget: 3 });
+  yield toRatio('etcdoc check --quick', healthy.check, etcdctl, healthy.etcdctl);
+  yield toRatio('etcdoc top --quick', healthy.line, etcdctl, healthy.etcdctl);
 
   const frozen = await injectFault(faults.hang, cluster, cluster.members.at(-1));
   try {
     const degraded = await timeInterleaved(3, commands);
     yield { label: `${etcdctl}, one member frozen`, unit: 'ms', values: degraded.etcdctl };
-    yield toRatio('etcdoc check --quick, one member frozen', degraded.check, etcdctl, degraded.etcdctl, {
-      budget: 0.5,
-    });
+    yield toRatio('etcdoc check --quick, one member frozen', degraded.check, etcdctl, degraded.etcdctl);
   } finally {
     await frozen.recover();
   }

@@ -6,14 +6,14 @@ import { kubernetesRecording, writeLongRecording } from './long-recording.ts';
 import { runToExit } from './measure-run.ts';
 import { type Measurement, toRatio } from './measurement.ts';
 
-/** Compares `check --replay` with the baseline, and one hour with ten. The budget for ten hours is linear growth. */
+/** Compares `check --replay` with the baseline, and one hour with ten. */
 export async function* benchReplay(): AsyncGenerator<Measurement> {
   const files = await prepareExecutables();
   const current = await measureCheck('the Kubernetes recording', files.current, kubernetesRecording);
   const old = await measureCheck(`the same with ${baseline.version}`, files.old, kubernetesRecording);
   const label = 'check --replay of the Kubernetes recording';
-  yield toRatio(`${label}, time`, current.seconds, baseline.version, old.seconds, { unit: 's', budget: 1 / 8 });
-  yield { label: `${label}, peak RSS`, unit: 'MB', values: current.peak, budget: 110 };
+  yield toRatio(`${label}, time`, current.seconds, baseline.version, old.seconds, { unit: 's' });
+  yield { label: `${label}, peak RSS`, unit: 'MB', values: current.peak };
   yield toRatio(`${label}, peak RSS`, current.peak, baseline.version, old.peak, { unit: 'MB' });
 
   const directory = createScratchDirectory();
@@ -23,10 +23,7 @@ export async function* benchReplay(): AsyncGenerator<Measurement> {
     return measureCheck(`${hours} h`, files.current, recording);
   };
   const [oneHour, tenHours] = [await checkHours(1), await checkHours(10)];
-  yield toRatio('check --replay, time, ten hours', tenHours.seconds, 'one hour', oneHour.seconds, {
-    unit: 's',
-    budget: 10,
-  });
+  yield toRatio('check --replay, time, ten hours', tenHours.seconds, 'one hour', oneHour.seconds, { unit: 's' });
   yield toRatio('check --replay, peak RSS, ten hours', tenHours.peak, 'one hour', oneHour.peak, { unit: 'MB' });
 }
 

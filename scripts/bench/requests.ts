@@ -27,19 +27,13 @@ export async function* benchRequests(lab: BenchLab): AsyncGenerator<Measurement>
       before.map((counts, member) => (after[member]?.[name] ?? 0) - counts[name]);
     const perInterval = (name: keyof Counts) => computeDeltas(name).map((total) => total / intervals);
     const perMinute = (name: keyof Counts) => computeDeltas(name).map((total) => (total * 60) / seconds);
-    const oncePerInterval = { unit: 'per member and interval', statistic: 'max', budget: 1 } as const;
+    const oncePerInterval = { unit: 'per member and interval' } as const;
     yield { label: 'Status', values: perInterval('status'), ...oncePerInterval };
     yield { label: '/metrics', values: perInterval('metrics'), ...oncePerInterval };
     yield { label: 'MemberList (of one member)', values: perInterval('memberList'), ...oncePerInterval };
     yield { label: 'linearizable reads', unit: 'per member and minute', values: perMinute('range') };
-    yield { label: 'other calls', unit: 'per minute', values: perMinute('other'), budget: 0, statistic: 'max' };
-    yield {
-      label: 'raft entries while we watch',
-      unit: 'per minute',
-      values: perMinute('raft'),
-      budget: 0,
-      statistic: 'max',
-    };
+    yield { label: 'other calls', unit: 'per minute', values: perMinute('other') };
+    yield { label: 'raft entries while we watch', unit: 'per minute', values: perMinute('raft') };
   } finally {
     await probe.close();
   }

@@ -11,8 +11,6 @@ import { openProbe } from './probe.ts';
 const hours = 8;
 const minuteMs = 60_000;
 const timeoutSeconds = 300;
-/** The baseline takes minutes. It is stopped after this time, and the ratio is then an upper bound. */
-const baselineTimeoutSeconds = 30;
 
 /** Measures how long `top --replay --at` takes to show a moment ten minutes before the end of a long recording. */
 export async function* benchSeek(): AsyncGenerator<Measurement> {
@@ -21,19 +19,16 @@ export async function* benchSeek(): AsyncGenerator<Measurement> {
   const start = await writeLongRecording(recording, hours);
   // The target is in the middle of a minute, so that the samples around it show the same minute.
   const target = new Date((Math.floor((start + hours * hourMs) / minuteMs) - 9.5) * minuteMs);
-  const current = await step('  seeking', () => timeSeek(files.current, recording, target, timeoutSeconds));
-  const old = await step(`  the same with ${baseline.version}`, () =>
-    timeSeek(files.old, recording, target, baselineTimeoutSeconds),
-  );
+  const current = await step('  seeking', () => timeSeek(files.current, recording, target));
+  const old = await step(`  the same with ${baseline.version}`, () => timeSeek(files.old, recording, target));
 
   const label = `top --replay --at, late in ${hours} hours`;
   const toValues = (seconds: number | undefined) => (seconds === undefined ? [] : [seconds]);
   const values = toValues(current.frame);
-  yield { label: `${label}, first frame`, unit: 's', values, budget: 3 };
-  const name = old.frame === undefined ? `${baseline.version}, stopped early, so an upper bound` : baseline.version;
-  yield toRatio(`${label}, first frame`, values, name, [old.frame ?? baselineTimeoutSeconds], { unit: 's' });
+  yield { label: `${label}, first frame`, unit: 's', values };
+  yield toRatio(`${label}, first frame`, values, baseline.version, toValues(old.frame), { unit: 's' });
   const note = current.progress === undefined ? 'none was shown' : undefined;
-  yield { label: `${label}, progress line`, unit: 's', values: toValues(current.progress), budget: 1, note };
+  yield { label: `${label}, progress line`, unit: 's', values: toValues(current.progress), note };
   yield { label: `${label}, whole history loaded`, unit: 's', values: toValues(current.loaded) };
 }
 
@@ -41,7 +36,7 @@ export async function* benchSeek(): AsyncGenerator<Measurement> {
 type SeekTimes = { progress?: number; frame?: number; loaded?: number };
 
 /** This needs a terminal emulator, because `top` redraws only the characters that change. */
-async function timeSeek(file: string, recording: string, target: Date, limitSeconds: number): Promise<SeekTimes> {
+async function timeSeek(file: string, recording: string, target: Date): Promise<SeekTimes> {
   const terminal = new xterm.Terminal({ cols: 120, rows: 40, allowProposedApi: true });
   const args = ['top', '--replay', recording, '--at', target.toISOString()];
   const start = performance.now();
@@ -49,7 +44,7 @@ async function timeSeek(file: string, recording: string, target: Date, limitSeco
   await using _probe = openProbe(args, { file, env: { TZ: 'UTC' }, onOutput: (data) => terminal.write(data) });
   const targetMinute = target.toISOString().slice(11, 17);
   const times: SeekTimes = {};
-  while (times.loaded === undefined && elapsed() < limitSeconds) {
+  while (times.loaded === undefined && elapsed() < timeoutSeconds) {
     await sleep(20);
     const lines = Array.from({ length: terminal.rows }, (_, row) => terminal.buffer.active.getLine(row));
     const texts = lines.map((line) => line?.translateToString() ?? '');

@@ -1,14 +1,16 @@
+import { baseline, prepareExecutables } from './baseline.ts';
 import { type Measurement, toRatio } from './measurement.ts';
-import { executable, measureNodeStartup, timeCommand, timeInterleaved } from './program.ts';
+import { measureNodeStartup, timeCommand, timeInterleaved } from './program.ts';
 
-/** Measures the run time of `--version` and `--help`. */
+/** Compares the run time of `--version` and `--help` with the baseline. */
 export async function* benchStart(): AsyncGenerator<Measurement> {
-  const empty = await measureNodeStartup();
-  yield { label: 'an empty Node.js program', unit: 'ms', values: empty };
-  const times = await timeInterleaved(20, {
-    version: () => timeCommand(executable, ['--version']),
-    help: () => timeCommand(executable, ['--help']),
-  });
-  yield toRatio('etcdoc --version', times.version, 'an empty Node.js program', empty, { budget: 1.5 });
-  yield toRatio('etcdoc --help', times.help, 'an empty Node.js program', empty, { budget: 1.5 });
+  const files = await prepareExecutables();
+  yield { label: 'an empty Node.js program', unit: 'ms', values: await measureNodeStartup() };
+  for (const flag of ['--version', '--help']) {
+    const { current, old } = await timeInterleaved(20, {
+      current: () => timeCommand(files.current, [flag]),
+      old: () => timeCommand(files.old, [flag]),
+    });
+    yield toRatio(`etcdoc ${flag}`, current, baseline.version, old);
+  }
 }

@@ -33,9 +33,9 @@ export async function measureUsage(probe: Probe | undefined, { warmUpSeconds, se
   return { cpuMs: [(last.cpuMs - first.cpuMs) / bytes.length], bytes };
 }
 
-/** Waits until `top` shows that all members are up. The second alternative matches the baseline release. */
+/** Waits until `top` shows that all members are up. */
 export const waitForMembers = (probe: Probe, members: number): Promise<number> =>
-  probe.waitFor(new RegExp(`${members}/${members} members up|All ${members} members answer`));
+  probe.waitFor(new RegExp(`${members}/${members} members up`));
 
 /** Measures `top` from its first data. */
 export async function measureTop(probe: Probe, members: number, period: Period): Promise<Usage> {

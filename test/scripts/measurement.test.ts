@@ -1,11 +1,5 @@
 import { expect, test } from 'vitest';
-import {
-  formatBudgetVerdict,
-  type Measurement,
-  pickQuantile,
-  renderMeasurements,
-  toRatio,
-} from '../../scripts/bench/measurement.ts';
+import { type Measurement, pickQuantile, renderMeasurements, toRatio } from '../../scripts/bench/measurement.ts';
 
 const figure = (values: number[], more: Partial<Measurement> = {}): Measurement => ({
   label: 'x',
@@ -21,36 +15,18 @@ test('quantiles are measured values, not interpolated', () => {
   expect(pickQuantile([], 0.5)).toBeNaN();
 });
 
-test('a budget is met, missed by a stated amount, or not measured', () => {
-  expect(formatBudgetVerdict(figure([1, 2, 300], { budget: 2 }))).toBe('ok');
-  expect(formatBudgetVerdict(figure([1, 2, 300], { budget: 2, statistic: 'max' }))).toBe('over by 298');
-  expect(formatBudgetVerdict(figure([], { budget: 2 }))).toBe('not measured');
-  expect(formatBudgetVerdict(figure([1]))).toBe('');
-});
-
 test('the table has one row per measurement', () => {
-  const lines = renderMeasurements([figure([1.234, 5, 1000], { budget: 4, note: 'why' })]).split('\n');
-  expect(lines[2]?.split('|').map((cell) => cell.trim())).toEqual([
-    '',
-    'x (why)',
-    'ms',
-    '5',
-    '1000',
-    '3',
-    '4',
-    'over by 1',
-    '',
-  ]);
+  const lines = renderMeasurements([figure([1.234, 5, 1000], { note: 'why' })]).split('\n');
+  expect(lines[2]?.split('|').map((cell) => cell.trim())).toEqual(['', 'x (why)', 'ms', '5', '1000', '3', '']);
 });
 
 test('a ratio compares with the other median and reports both', () => {
-  const compared = toRatio('a', [10, 20, 90], 'b', [9, 10, 50], { budget: 1.5 });
+  const compared = toRatio('a', [10, 20, 90], 'b', [9, 10, 50]);
   expect(compared).toMatchObject({ label: 'a : b', unit: 'to 1', values: [1, 2, 9], note: '20 : 10 ms' });
-  expect(formatBudgetVerdict(compared)).toBe('over by 0.500');
 });
 
 test('a ratio to a program that is missing is not measured', () => {
   const compared = toRatio('a', [10], 'b', [], { unit: 'MB' });
   expect(compared.note).toBe('10 : - MB');
-  expect(formatBudgetVerdict(compared)).toBe('not measured');
+  expect(renderMeasurements([compared])).toMatch(/\| - +\| - +\| 0 +\|\n$/);
 });
