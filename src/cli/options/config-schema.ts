@@ -5,16 +5,18 @@ import { checkIds } from '../../model/core/check-id.ts';
 import { type MetricId, metricIds, metricRegistry } from '../../model/metrics/registry.ts';
 import { type SavedViewSettings, type ViewKey, viewKeys, viewOptions } from '../../model/view/view-options.ts';
 import { errorMessage } from '../../text/errors.ts';
+import type { Unit } from '../../util/format.ts';
 import { customMetricSchema } from './custom-metric-schema.ts';
 import { asSeconds } from './parsers.ts';
 import { allSettings, type ConfigType, legacySettings, legacyThresholds, type SettingDefinition } from './settings.ts';
+import { findCheckUnit, getLegacyUnit } from './threshold-units.ts';
+import { explainBadThreshold, parseThreshold } from './threshold-values.ts';
 
 const settingText = z.union([z.string(), z.array(z.string())]);
-const threshold = z.number().nonnegative();
 const waitShape = { for: buildSecondsSchema(0).optional() };
 
 /** The critical threshold must not trigger before the warning. `below` means that low values are bad. */
-const buildLevelsSchema = (below: boolean) =>
+const buildLevelsSchema = (below: boolean, threshold: z.ZodType<number>) =>
   z
     .strictObject({ warning: threshold.optional(), critical: threshold.optional(), ...waitShape })
     .refine(
@@ -22,8 +24,17 @@ const buildLevelsSchema = (below: boolean) =>
       `has a critical threshold that triggers before the warning: set it ${below ? 'below' : 'above'} the warning`,
     );
 type LevelsSchema = ReturnType<typeof buildLevelsSchema>;
-const [upperLevels, lowerLevels] = [buildLevelsSchema(false), buildLevelsSchema(true)];
-const levelsSchema = (below: boolean): LevelsSchema => (below ? lowerLevels : upperLevels);
+
+/** Building a schema is slow, so thresholds of the same kind share one. */
+const levelsSchemas = new Map<string, LevelsSchema>();
+
+function levelsSchema(below: boolean, unit: Unit = 'count'): LevelsSchema {
+  const key = `${unit} ${below}`;
+  const schema = levelsSchemas.get(key) ?? buildLevelsSchema(below, buildThresholdSchema(unit));
+  levelsSchemas.set(key, schema);
+  return schema;
+}
+
 const isOrdered = (warning: number, critical: number, below: boolean) =>
   below ? critical <= warning : critical >= warning;
 
@@ -59,23 +70,30 @@ const outputs = Object.fromEntries(
 ) as OutputsShape;
 
 /** The properties of a custom metric that the rest of the schema depends on. */
-export type CustomMetricRef = { readonly name: string; readonly below: boolean };
+export type CustomMetricRef = { readonly name: string; readonly below: boolean; readonly unit?: Unit | undefined };
 
-const legacyKeys = legacyThresholds.map(({ key }) => key);
+const legacyShape = Object.fromEntries(
+  legacyThresholds.map((legacy) => [legacy.key, buildThresholdSchema(getLegacyUnit(legacy)).optional()]),
+) as Record<(typeof legacyThresholds)[number]['key'], z.ZodOptional<z.ZodType<number>>>;
+
 const thresholdsSchema = (customMetrics: readonly CustomMetricRef[]) =>
   z.strictObject({
-    ...optional(legacyKeys, threshold),
+    ...legacyShape,
     metrics: z
       .strictObject({
-        ...optionalEach<string, LevelsSchema>(metricIds, (id) => levelsSchema(isLowBad(id as MetricId))),
-        ...Object.fromEntries(customMetrics.map(({ name, below }) => [name, levelsSchema(below).optional()])),
+        ...optionalEach<string, LevelsSchema>(metricIds, (id) =>
+          levelsSchema(isLowBad(id as MetricId), metricRegistry[id as MetricId].unit),
+        ),
+        ...Object.fromEntries(
+          customMetrics.map(({ name, below, unit }) => [name, levelsSchema(below, unit).optional()]),
+        ),
       })
       .optional(),
     checks: z
       .strictObject({
         ...optional(checkIds, z.union([z.literal(false), z.strictObject(waitShape)])),
         ...optionalEach(thresholdChecks, (id) =>
-          z.union([z.literal(false), levelsSchema(lowerThresholdChecks.includes(id))]),
+          z.union([z.literal(false), levelsSchema(lowerThresholdChecks.includes(id), findCheckUnit(id))]),
         ),
       })
       .optional(),
@@ -127,5 +145,14 @@ function buildSecondsSchema(min: number): z.ZodType<number> {
       context.addIssue({ code: 'custom', message: errorMessage(error) });
       return z.NEVER;
     }
+  });
+}
+
+function buildThresholdSchema(unit: Unit): z.ZodType<number> {
+  return z.unknown().transform((input, context) => {
+    const text = typeof input === 'object' ? '' : String(input);
+    const value = parseThreshold(text, unit);
+    if (value === undefined) context.addIssue({ code: 'custom', message: explainBadThreshold(text, unit) });
+    return value ?? z.NEVER;
   });
 }

@@ -3,20 +3,23 @@ import { UsageError } from '../../text/errors.ts';
 import type { Environment } from '../process/environment.ts';
 import { asBoolean, asMilliseconds, type SettingParser } from './parsers.ts';
 import type { SettingSpec, SettingValue } from './settings.ts';
+import { parseThreshold } from './threshold-values.ts';
 import { readVariable } from './user-input.ts';
 
 /** etcd-defrag's variables are supported so that existing jobs keep working. */
 export const defragEnvPrefix = 'ETCD_DEFRAG_';
 
 const asBytes: SettingParser<number> = (from) => (text) => {
-  if (/^[1-9]\d{0,15}$/.test(text)) return Number(text);
-  throw new UsageError(from, `invalid size "${text}"`, 'use bytes, such as 8589934592');
+  const bytes = parseThreshold(text, 'bytes') ?? 0;
+  // A plain fraction is a size whose unit is missing.
+  if (bytes >= 1 && bytes < 1e16 && !/^[\d.]*\.\d*$/.test(text)) return Math.round(bytes);
+  throw new UsageError(from, `invalid size "${text}"`, 'use a size such as 8GiB or 8589934592');
 };
 
 const asRatio: SettingParser<number> = (from) => (text) => {
-  const value = Number(text);
-  if (text.trim() !== '' && value > 0 && value < 1) return value;
-  throw new UsageError(from, `invalid ratio "${text}"`, 'use a number between 0 and 1, such as 0.9');
+  const value = parseThreshold(text, 'ratio') ?? 0;
+  if (value > 0 && value < 1) return value;
+  throw new UsageError(from, `invalid ratio "${text}"`, 'use a number between 0 and 1, such as 0.9 or 90%');
 };
 
 const asPause: SettingParser<number> = (from) => (text) => (/^0[a-z]*$/.test(text) ? 0 : asMilliseconds(from)(text));

@@ -1,11 +1,13 @@
 import type * as z from 'zod';
 import { thresholdChecks } from '../../model/checks/checks.ts';
+import { inferUnit } from '../../model/metrics/custom-metrics.ts';
 import { UsageError } from '../../text/errors.ts';
 import { findClosestMatch, suggestValue } from '../../util/strings.ts';
 import type { Environment } from '../process/environment.ts';
 import { buildConfigSchema, type ConfigSchema, type CustomMetricRef, customMetricsSchema } from './config-schema.ts';
 import { convertConfig, listSchemaKeys } from './config-values.ts';
-import { validateMetricName } from './custom-metric-schema.ts';
+import { customMetricSchema, validateMetricName } from './custom-metric-schema.ts';
+import { toMetricQuery } from './threshold-units.ts';
 import { getNumberHint } from './user-input.ts';
 import { parseYamlTree, quotingHint, type YamlEntry } from './yaml-tree.ts';
 
@@ -60,7 +62,9 @@ function listCustomMetrics(content: unknown, locate: (path: string) => string): 
   return Object.entries(metrics ?? {}).map(([name, metric]) => {
     const problem = validateMetricName(name);
     if (problem !== undefined) throw new UsageError(locate(`metrics.${name}`), problem);
-    return { name, below: metric?.below === true };
+    // The full schema reports an invalid definition.
+    const { data } = customMetricSchema.safeParse(metric);
+    return { name, below: metric?.below === true, unit: data && (data.unit ?? inferUnit(toMetricQuery(data))) };
   });
 }
 

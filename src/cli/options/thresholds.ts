@@ -6,7 +6,6 @@ import {
   createCustomMetric,
   getMetric,
 } from '../../model/metrics/custom-metrics.ts';
-import { gauge, type MetricQuery, quantile, rate, ratio } from '../../model/metrics/query.ts';
 import { type Levels, type MetricId, metricRegistry } from '../../model/metrics/registry.ts';
 import {
   type CheckThresholds,
@@ -15,11 +14,13 @@ import {
   type Thresholds,
 } from '../../model/metrics/thresholds.ts';
 import { UsageError } from '../../text/errors.ts';
+import type { Unit } from '../../util/format.ts';
 import type { Environment } from '../process/environment.ts';
-import type { CustomMetricConfig } from './custom-metric-schema.ts';
 import type { Config } from './parse-config.ts';
 import { legacyThresholds } from './settings.ts';
-import { getNumberHint, parseFiniteNumber, readVariable } from './user-input.ts';
+import { getLegacyUnit, toMetricQuery } from './threshold-units.ts';
+import { explainBadThreshold, parseThreshold } from './threshold-values.ts';
+import { readVariable } from './user-input.ts';
 
 type ThresholdConfig = Pick<Levels, 'warning' | 'critical'> & { readonly for?: number | undefined };
 
@@ -54,7 +55,8 @@ function readLegacyThresholds(env: Environment, config: Config | undefined) {
   };
   const checks: Partial<Record<CheckId, false | CheckThresholds>> = {};
   for (const legacy of legacyThresholds) {
-    const value = readNumberVariable(env, legacy.variable) ?? config?.thresholds?.[legacy.key];
+    const value =
+      readThresholdVariable(env, legacy.variable, getLegacyUnit(legacy)) ?? config?.thresholds?.[legacy.key];
     if (value === undefined) continue;
     if ('metric' in legacy) setCritical(legacy.metric, value);
     else checks[legacy.check] = { critical: value, criticalWithinSeconds: legacy.withinSeconds };
@@ -68,26 +70,17 @@ const listEntries = <Key extends string, Value>(record: object | undefined) =>
 const dropEmpty = <T extends object>(part: T | undefined): T | undefined =>
   Object.keys(part ?? {}).length === 0 ? undefined : part;
 
-function readNumberVariable(env: Environment, variable: string): number | undefined {
+function readThresholdVariable(env: Environment, variable: string, unit: Unit): number | undefined {
   const text = readVariable(env, variable);
   if (text === undefined) return undefined;
-  const value = parseFiniteNumber(text) ?? -1;
-  if (value < 0) throw new UsageError(variable, `invalid number "${text}"`, getNumberHint(text));
+  const value = parseThreshold(text, unit);
+  if (value === undefined) throw new UsageError(variable, `"${text}" ${explainBadThreshold(text, unit)}`);
   return value;
 }
 
 function buildCustomMetrics(config: Config['metrics']): CustomMetrics | undefined {
   const entries = Object.entries(config ?? {}).flatMap(([name, metric]) =>
-    metric ? [[name, createCustomMetric(name, toQuery(metric), metric.unit, metric.below === true)]] : [],
+    metric ? [[name, createCustomMetric(name, toMetricQuery(metric), metric.unit, metric.below === true)]] : [],
   );
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
-}
-
-function toQuery(config: CustomMetricConfig): MetricQuery {
-  const [numerator, denominator] = config.ratio ?? [];
-  if (numerator && denominator) return ratio(toQuery(numerator), toQuery(denominator));
-  if (config.rate !== undefined) return rate(config.rate, config.where);
-  if (config.gauge !== undefined) return gauge(config.gauge, config.where);
-  const histogram = (config.of ?? '').replace(/_bucket$/, '');
-  return quantile((config.percentile ?? 0) / 100, histogram, undefined, config.where);
 }

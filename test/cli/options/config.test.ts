@@ -55,12 +55,12 @@ describe('a config file', () => {
     [
       'not a number',
       'thresholds:\n  max_pending_proposals: many\n',
-      'etcdoc: c.yaml line 2 (thresholds.max_pending_proposals): is not a number: use a number without a unit',
+      'etcdoc: c.yaml line 2 (thresholds.max_pending_proposals): is not a count: use 500, 1.5k or 2M',
     ],
     [
-      'a number with a unit',
-      'thresholds:\n  fsync_latency_seconds: 10ms\n',
-      'etcdoc: c.yaml line 2 (thresholds.fsync_latency_seconds): is not a number: use a number without a unit',
+      'a number with the wrong unit',
+      'thresholds:\n  fsync_latency_seconds: 5GiB\n',
+      'etcdoc: c.yaml line 2 (thresholds.fsync_latency_seconds): is not a duration: use 20ms, 2s, 5m or 30d',
     ],
     [
       'a negative number',
@@ -147,7 +147,7 @@ describe('thresholds', () => {
 
   test('name the variable when not numeric', () => {
     expect(lineOf(() => readThresholds({ MAX_PENDING_PROPOSALS: '1e999' }, undefined))).toBe(
-      'etcdoc: MAX_PENDING_PROPOSALS: invalid number "1e999": use a number without a unit',
+      'etcdoc: MAX_PENDING_PROPOSALS: "1e999" is not a count: use 500, 1.5k or 2M',
     );
   });
 });
