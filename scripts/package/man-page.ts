@@ -1,8 +1,10 @@
 import type { Command, Option } from 'commander';
 import { listConfigCandidates } from '../../src/cli/options/config-file.ts';
-import { readHelp } from '../../src/cli/options/help.ts';
+import { describeOption, readHelp } from '../../src/cli/options/help.ts';
 import { listVariableNames } from '../../src/cli/options/read-settings.ts';
 import { allSettings, type SettingDefinition, type SettingKey } from '../../src/cli/options/settings.ts';
+import { diagnosticEntries } from '../../src/diagnostics/diagnostics.ts';
+import { formatDiagnosticUsage } from '../../src/model/core/diagnostic.ts';
 import { bold, entry, escapeRoff, italic, paragraph, section, subsection } from './roff.ts';
 
 /** Renders etcdoc(1) from the commands' help and the setting definitions. */
@@ -23,6 +25,8 @@ export function renderManPage(program: Command, version: string, date: Date): st
       ...renderCommand(command),
       ...(readHelp(command).notes ?? []).map((note) => paragraph(escapeRoff(note))),
     ]),
+    section('Diagnostics'),
+    ...diagnosticEntries.flatMap(renderDiagnostic),
     ...[...groupSharedOptions(program)].flatMap(([heading, options]) => [
       section(toGroupName(heading)),
       ...options.map(renderOption),
@@ -45,9 +49,7 @@ export function renderManPage(program: Command, version: string, date: Date): st
       return codes.length === 0 ? [] : [subsection(`etcdoc ${command.name()}`), ...codes];
     }),
     section('Examples'),
-    ...[program, ...commands]
-      .flatMap((command) => readHelp(command).examples ?? [])
-      .map(([purpose, ...lines]) => entry(escapeRoff(purpose), lines.map((line) => bold(line.trim())).join('\n.br\n'))),
+    ...[program, ...commands].flatMap((command) => readHelp(command).examples ?? []).map(renderExample),
     section('See also'),
     `${bold('etcdctl')}(1), ${bold('etcd')}(1), ${bold('systemctl')}(1)`,
   ];
@@ -56,7 +58,8 @@ export function renderManPage(program: Command, version: string, date: Date): st
 
 function renderCommand(command: Command): readonly string[] {
   const help = command.createHelp();
-  const options = help.visibleOptions(command);
+  // The man page also documents the options that the default help hides.
+  const options = [...new Set([...command.options, ...help.visibleOptions(command)])];
   const groups = new Set(options.flatMap(({ helpGroupHeading }) => helpGroupHeading ?? []));
   const argumentEntries = command.registeredArguments.map((argument) =>
     entry(italic(argument.name()), escapeRoff(argument.description)),
@@ -71,6 +74,20 @@ function renderCommand(command: Command): readonly string[] {
     ),
   ];
 }
+
+function renderDiagnostic(diagnostic: (typeof diagnosticEntries)[number]): readonly string[] {
+  const { summary, help, flags = [], examples } = diagnostic;
+  return [
+    subsection(`diagnose ${formatDiagnosticUsage(diagnostic)}`),
+    escapeRoff(summary),
+    paragraph(escapeRoff(help)),
+    ...(flags.length === 0 ? [] : [paragraph(`Options: ${flags.map(bold).join(', ')}.`)]),
+    ...examples.map(renderExample),
+  ];
+}
+
+const renderExample = ([purpose, ...lines]: readonly [string, ...string[]]): string =>
+  entry(escapeRoff(purpose), lines.map((line) => bold(line.trim())).join('\n.br\n'));
 
 /** Groups the options that several commands share by their help heading. */
 function groupSharedOptions(program: Command): ReadonlyMap<string, readonly Option[]> {
@@ -92,9 +109,7 @@ function renderOption(option: Option): string {
   const flags = option.flags
     .split(/(<[^>]+>|\[[^\]]+\])/)
     .map((part) => (/^[<[]/.test(part) ? italic(part) : bold(part)));
-  const defaultNote =
-    option.defaultValue === undefined || option.isBoolean() ? '' : ` (default: ${option.defaultValue})`;
-  return entry(flags.join(''), escapeRoff(option.description + defaultNote));
+  return entry(flags.join(''), escapeRoff(describeOption(option)));
 }
 
 function renderSetting(key: SettingKey): string {

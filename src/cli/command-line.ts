@@ -1,17 +1,23 @@
-import { existsSync } from 'node:fs';
 import { Command, CommanderError } from 'commander';
 import { actionIds } from '../model/core/option-values.ts';
 import { cleanLines } from '../text/clean.ts';
 import { UsageError } from '../text/errors.ts';
 import { limitReportWidth } from '../text/report-width.ts';
-import { noteSecretsLazily, redactSecrets } from '../text/secrets.ts';
-import { findClosestMatch, quoteShellArg } from '../util/strings.ts';
+import { noteSecretsLazily } from '../text/secrets.ts';
 import { commands } from './commands/commands.ts';
-import { getCommandHint, getFlagHint } from './options/etcdctl-hints.ts';
+import { findHelpRequest, formatHelpTopic, hasHelpFlag } from './commands/help-topics.ts';
+import {
+  rejectOutputName,
+  rejectSubcommandWords,
+  translateCommanderError,
+  unknownCommandError,
+} from './commands/usage-errors.ts';
+import { isSubcommandWord } from './options/etcdctl-hints.ts';
 import { addHelp, configureHelp, type HelpSections } from './options/help.ts';
+import { appendHelpPointer, formatHelpCommand, pointToHelp } from './options/help-pointer.ts';
+import { closeSwitches, findOperands } from './options/operands.ts';
 import { asSeconds } from './options/parsers.ts';
-import { findSecretArguments, listFlags, splitFlag } from './options/secret-arguments.ts';
-import { formatConnectionHelp } from './options/shared-flags.ts';
+import { findSecretArguments } from './options/secret-arguments.ts';
 import { exitOnSignalIfPid1 } from './process/signals.ts';
 import { print } from './process/standard-output.ts';
 import { version } from './process/version.ts';
@@ -22,19 +28,40 @@ const signalHandlingCommands: ReadonlySet<string> = new Set(['serve', 'record', 
 export async function runCommandLine(argv: readonly string[]): Promise<void> {
   // This needs the flags of all commands, so it runs only when an error is printed.
   noteSecretsLazily(() => findSecretArguments(argv, createProgram(), process.env));
-  const args = chooseCommand(argv, process.stdout.isTTY === true);
-  if (!signalHandlingCommands.has(args[0] ?? '')) exitOnSignalIfPid1();
-  const columns = (process.stdout.isTTY ? process.stdout.columns : Number(process.env.COLUMNS)) || 80;
-  // These two write reports to files and logs, where the terminal width is irrelevant.
-  if (args[0] !== 'top' && args[0] !== 'serve') limitReportWidth(columns);
-  if (args[0] === 'help' && args[1] === 'connection')
-    return void (await print(cleanLines(formatConnectionHelp(columns))));
+  let topic: string[] = [];
   try {
-    await createProgram(args[0], columns).parseAsync(args, { from: 'user' });
+    const args = chooseCommand(argv, process.stdout.isTTY === true);
+    topic = args.slice(0, 1).filter((name) => Object.hasOwn(commands, name));
+    await runCommand(args);
   } catch (error) {
     // Commander also throws after it prints help or the version.
-    if (!(error instanceof CommanderError)) throw error;
+    if (!(error instanceof CommanderError)) throw appendHelpPointer(error, formatHelpCommand(...topic));
   }
+}
+
+async function runCommand([name = '', ...given]: readonly string[]): Promise<void> {
+  if (!signalHandlingCommands.has(name)) exitOnSignalIfPid1();
+  const columns = (process.stdout.isTTY ? process.stdout.columns : Number(process.env.COLUMNS)) || 80;
+  // These two write reports to files and logs, where the terminal width is irrelevant.
+  if (name !== 'top' && name !== 'serve') limitReportWidth(columns);
+  const request = findHelpRequest([name, ...given]);
+  if (request !== undefined) {
+    const text = await formatHelpTopic(request, (topic) => createProgram(topic, columns), columns);
+    return void (await print(cleanLines(text)));
+  }
+  const program = createProgram(name, columns);
+  const command = program.commands.find((candidate) => candidate.name() === name);
+  const args = closeSwitches(given, command?.options ?? []);
+  if (command !== undefined && !hasHelpFlag(args)) rejectSubcommandWords(command, args);
+  let isParsed = false;
+  program.hook('preAction', (_, action) => {
+    isParsed = true;
+    const { record } = action.opts();
+    if (typeof record === 'string') rejectOutputName('--record', [record]);
+  });
+  await program.parseAsync([name, ...args], { from: 'user' }).catch((error: unknown) => {
+    throw !isParsed && error instanceof UsageError ? pointToHelp(error) : error;
+  });
 }
 
 const help: HelpSections = {
@@ -46,7 +73,9 @@ const help: HelpSections = {
       '  --cert client.crt --key client.key',
     ],
   ],
-  notes: ['Run etcdoc help COMMAND for its options, and etcdoc help connection for the connection options.'],
+  notes: [
+    'Run etcdoc help COMMAND for its options, etcdoc help connection for the connection options, and etcdoc help config for the config file.',
+  ],
 };
 
 /** Includes all commands by default. Parsing throws a UsageError, or a CommanderError after help or the version. */
@@ -55,7 +84,7 @@ export function createProgram(commandName?: string, columns = 80): Command {
     .description('top for etcd: monitor, diagnose and maintain etcd clusters')
     .version(version, '-V, --version', 'print the version')
     .commandsGroup('Help:')
-    .helpCommand('help [command]', 'print help for a command, or for "connection"');
+    .helpCommand('help [command]', 'print help for a command, "connection" or "config"');
   addHelp(program, help);
   // Help and completion need all commands.
   const selected = commandName === undefined || commandName === 'completion' ? undefined : commands[commandName];
@@ -72,20 +101,7 @@ export function createProgram(commandName?: string, columns = 80): Command {
 
 function rethrowAsUsageError(error: CommanderError, command: Command): never {
   if (error.exitCode === 0 || error.code === 'commander.help') throw error;
-  const text = error.message.replace(/^error: /, '').replace(/\.$/, '');
-  const [, unknownFlag] = /^unknown option '(.*)'/s.exec(text) ?? [];
-  if (unknownFlag !== undefined) {
-    const { name, closest } = splitFlag(unknownFlag, listFlags([command]));
-    const hint = getFlagHint(name) ?? (closest === undefined ? 'see etcdoc --help' : `Did you mean ${closest}?`);
-    throw new UsageError(`unknown option '${name}'`, hint);
-  }
-  const helpHint = `see etcdoc ${command.name()} --help`;
-  if (error.code === 'commander.excessArguments') {
-    const arg = command.args[command.registeredArguments.length] ?? '';
-    const hint = redactSecrets(arg) === arg ? helpHint : 'use --user NAME:PASSWORD, and quote a password with spaces';
-    throw new UsageError(command.name(), `unexpected argument "${arg}"`, hint);
-  }
-  throw new UsageError(text, error.code === 'commander.missingArgument' ? helpHint : 'see etcdoc --help');
+  throw translateCommanderError(error, command);
 }
 
 const globalFlags = new Set(['-h', '--help', '-V', '--version']);
@@ -121,22 +137,18 @@ function moveCommandFirst(argv: readonly string[], isTerminal: boolean): string[
   if (first === undefined) return isTerminal ? ['top'] : ['help'];
   if (globalFlags.has(first) || names.includes(first)) return args;
   if ((first === '-v' || first === 'version') && args.length === 1) return ['--version'];
-  if (!first.startsWith('-')) throw unknownCommandError(first, names);
-  const commandIndex = args.findIndex((arg, index) => Object.hasOwn(commands, arg) && !isFlagValue(args, index, arg));
+  const listWords = (start: number) =>
+    findOperands(args.slice(start), commands.top?.().options ?? []).map((index) => args[start + index] ?? '');
+  if (!first.startsWith('-')) throw unknownCommandError(listWords(0), names);
+  const commandIndex = args.findIndex((arg, index) => names.includes(arg) && !isFlagValue(args, index, arg));
+  const strayIndex = args.findIndex((arg, index) => !arg.startsWith('-') && /^[^-]|=/.test(args[index - 1] ?? ''));
   const command = args[commandIndex];
-  if (command !== undefined) return [command, ...args.toSpliced(commandIndex, 1)];
-  const stray = args.find((arg, index) => !arg.startsWith('-') && /^[^-]|=/.test(args[index - 1] ?? ''));
-  if (stray !== undefined) throw unknownCommandError(stray, names);
+  // In `--endpoints URL alarm disarm`, the command is `alarm`.
+  const isSecondWord = strayIndex >= 0 && strayIndex < commandIndex && isSubcommandWord(args[strayIndex] ?? '');
+  if (command === 'help' && !isSecondWord) return args.slice(commandIndex);
+  if (command !== undefined && !isSecondWord) return [command, ...args.toSpliced(commandIndex, 1)];
+  if (strayIndex >= 0) throw unknownCommandError(listWords(strayIndex), names);
   return ['top', ...args];
-}
-
-function unknownCommandError(arg: string, names: readonly string[]): UsageError {
-  const closest = findClosestMatch(arg, names);
-  // A folder can have the name of an etcdctl command, or of a mistyped one.
-  const isFile = existsSync(arg) && (/[/.]/.test(arg) || (closest ?? getCommandHint(arg)) === undefined);
-  if (isFile) return new UsageError(`${arg} is not a command`, `to read it, use etcdoc inspect ${quoteShellArg(arg)}`);
-  const hint = getCommandHint(arg) ?? (closest === undefined ? 'see etcdoc --help' : `did you mean ${closest}?`);
-  return new UsageError(`unknown command ${arg}`, hint);
 }
 
 /** Whether the argument at `index` is the value of the preceding flag of `top` or `command`. */

@@ -58,9 +58,12 @@ const loginAdvice =
 export const clientsDiagnostic: Diagnostic = {
   id: 'clients',
   title: 'Connected clients, slow and rejected requests',
+  summary: 'list connected clients, and slow and rejected requests',
   effect: 'read',
   needs: 'host',
   help: "Reads the connections to the client port from this host's kernel, and slow requests from the logs of etcd and the API server. Shows rejected requests from the metrics. Sends no request to etcd.",
+  flags: ['--log-file', '--since'],
+  examples: [['List the clients of the member on this host', 'sudo etcdoc diagnose clients']],
   hasNamedFiles: ({ log }) => log.files !== undefined,
   async *run(context) {
     const { location, signal } = context;

@@ -6,9 +6,15 @@ import type { Conclusion, Diagnostic } from './diagnostic.ts';
 export const defragPlanDiagnostic: Diagnostic = {
   id: 'defrag-plan',
   title: 'Defragmentation plan',
+  summary: 'show how much space a defragmentation frees',
   effect: 'read',
   needs: 'members',
   help: 'Uses the current sizes and sends no request to etcd.',
+  examples: [
+    ['Show the plan', 'etcdoc diagnose defrag-plan'],
+    ['Show the steps that defrag would run', 'etcdoc defrag --cluster --dry-run'],
+  ],
+  isHidden: true,
   run: async ({ view }) => conclude(planDefrag(view)),
 };
 

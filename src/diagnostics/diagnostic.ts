@@ -4,7 +4,13 @@ import type { WritingClient } from '../collector/transport/grpc/writing-client.t
 import type { LocalConnection } from '../collector/wal/local-connection.ts';
 import type { ServerLogLocation } from '../model/commands/distribution-profile.ts';
 import type { DistributionId } from '../model/commands/distributions.ts';
-import type { DiagnosticEntry, DiagnosticEvent, DiagnosticResult, LoadSize } from '../model/core/diagnostic.ts';
+import type {
+  DiagnosticEntry,
+  DiagnosticEvent,
+  DiagnosticPage,
+  DiagnosticResult,
+  LoadSize,
+} from '../model/core/diagnostic.ts';
 import { formatStep, isPresent, type Optional, type Step } from '../model/core/step.ts';
 import type { CheckThresholds } from '../model/metrics/thresholds.ts';
 import type { ClusterView } from '../model/view/view.ts';
@@ -162,6 +168,7 @@ type HostReadOptions = {
  * tell the user that it left something behind.
  */
 export type Diagnostic = DiagnosticEntry &
+  DiagnosticPage &
   (
     | (ReadRun<'members', DiagnosticContext> & { readonly getPrompt?: GetPrompt<MembersInput> })
     | (WriteRun<'members', WritingContext> & { readonly getPrompt: GetPrompt<MembersInput> })
@@ -170,10 +177,11 @@ export type Diagnostic = DiagnosticEntry &
     | ReadRun<'nothing', Pick<HostContext, 'signal'>>
   );
 
-export type DiagnosticWithArgument = DiagnosticEntry & {
-  readonly argument: string | undefined;
-  readonly create: (argument: string, options: ArgumentOptions) => Diagnostic;
-};
+export type DiagnosticWithArgument = DiagnosticEntry &
+  DiagnosticPage & {
+    readonly argument: string | undefined;
+    readonly create: (argument: string, options: ArgumentOptions) => Diagnostic;
+  };
 
 export type ArgumentOptions = {
   readonly showValue: boolean;

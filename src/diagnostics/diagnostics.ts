@@ -1,4 +1,9 @@
-import { type DiagnosticEntry, type DiagnosticId, diagnosticIds } from '../model/core/diagnostic.ts';
+import {
+  type DiagnosticEntry,
+  type DiagnosticId,
+  type DiagnosticPage,
+  diagnosticIds,
+} from '../model/core/diagnostic.ts';
 import { backupDiagnostic } from './backup/backup.ts';
 import { clientsDiagnostic } from './clients.ts';
 import { defragPlanDiagnostic } from './defrag-plan.ts';
@@ -31,7 +36,9 @@ const diagnosticsById: Readonly<Record<DiagnosticId, Diagnostic | DiagnosticWith
 };
 
 /** In display order. */
-export const diagnosticEntries: readonly DiagnosticEntry[] = diagnosticIds.map((id) => diagnosticsById[id]);
+export const diagnosticEntries: readonly (DiagnosticEntry & DiagnosticPage)[] = diagnosticIds.map(
+  (id) => diagnosticsById[id],
+);
 
 /** The diagnostics that take no argument. */
 export const diagnostics: readonly Diagnostic[] = diagnosticIds.flatMap((id) => {

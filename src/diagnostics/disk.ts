@@ -55,9 +55,11 @@ const busyBytesPerSecond = 1024 * 1024;
 export const diskDiagnostic: Diagnostic = {
   id: 'disk',
   title: 'Disk activity and competing writers',
+  summary: 'find the processes that compete with etcd for its disk',
   effect: 'read',
   needs: 'host',
   help: `Watches the WAL disk on this host, and the processes that write to it, for ${watchSeconds} seconds. Writes nothing and sends no request to etcd.`,
+  examples: [['Watch the disk of the member on this host', 'sudo etcdoc diagnose disk']],
   async *run({ location, view, signal }) {
     const lookup = findWalDevice(location);
     if ('problem' in lookup) return concludeUnknown(lookup.problem);

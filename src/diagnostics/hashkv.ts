@@ -18,10 +18,12 @@ const hashDeadlineFactor = 12;
 export const hashKvDiagnostic: Extract<Diagnostic, { needs: 'members'; effect: 'read' }> = {
   id: 'hashkv',
   title: 'Data consistency',
+  summary: 'verify that all members hold the same data',
   effect: 'read',
   isHeavy: true,
   needs: 'members',
   help: 'Compares the hash of the whole keyspace at one revision. Each member reads its database once, which takes seconds per GiB.',
+  examples: [['Compare the hashes of all voters', 'etcdoc diagnose hashkv']],
   async *run(context) {
     const voters = context.view.members.filter((member) => member.role !== 'learner' && member.role !== 'unstarted');
     const revisions = yield* callEachMember(voters, context, (member) =>

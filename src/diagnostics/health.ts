@@ -18,9 +18,11 @@ type MemberHealth = {
 export const healthDiagnostic: Diagnostic = {
   id: 'health',
   title: 'Member health',
+  summary: 'test that each member responds and serves reads',
   effect: 'read',
   needs: 'members',
   help: 'Sends each member a Status call, a serializable read and a linearizable read (one round of heartbeats each). No key is read. If Status is denied, it requests the alarm list (one raft entry each).',
+  examples: [['Test every member', 'etcdoc diagnose health']],
   async *run(context) {
     const started = context.view.members.filter((member) => member.role !== 'unstarted');
     const results = yield* callEachMember(started, context, (member) => probeMember(member, context));

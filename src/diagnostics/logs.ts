@@ -55,9 +55,15 @@ export const alarmsNotChecked =
 export const logsDiagnostic: Diagnostic = {
   id: 'logs',
   title: 'Server log analysis',
+  summary: "find problems and exit reasons in etcd's server log",
   effect: 'read',
   needs: 'host',
   help: "Reads the server log of the local etcd (by default the last day), its last exit reason, and slow requests in the API server's log. Works while etcd is down.",
+  flags: ['--log-file', '--since'],
+  examples: [
+    ['Analyze the last two hours on this host', 'sudo etcdoc diagnose logs --since 2h'],
+    ['Analyze a file', 'etcdoc diagnose logs etcd.log'],
+  ],
   hasNamedFiles: ({ log }) => log.files !== undefined,
   async *run(context) {
     const scan = createBundleScan();

@@ -27,9 +27,11 @@ const readCalls = 3;
 export const networkDiagnostic: Diagnostic = {
   id: 'network',
   title: 'Network latency',
+  summary: 'measure the latency to and between the members',
   effect: 'read',
   needs: 'members',
   help: `Sends each member ${statusCalls} Status calls and ${readCalls} linearizable reads (one round of heartbeats each; no key is read), and shows the peer RTTs that the members measured.`,
+  examples: [['Measure the round trips', 'etcdoc diagnose network']],
   async *run(context) {
     const started = context.view.members.filter((member) => member.role !== 'unstarted');
     const enqueue = createSerialQueue();

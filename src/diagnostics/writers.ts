@@ -32,9 +32,15 @@ const maxWatchBytes = 200 * 2 ** 20;
 export const writersDiagnostic: Diagnostic = {
   id: 'writers',
   title: 'Top writers',
+  summary: 'find who writes the most, and to which keys',
   effect: 'read',
   needs: 'members',
   help: `Reads the WAL on this host for ${minSeconds} s (or a longer --window), at no cost to etcd. Without a local WAL, it asks whether to watch all keys on one member, which then sends every write with its value (200M at most).`,
+  flags: ['--window', '--yes'],
+  examples: [
+    ["Read the WAL on a member's host", 'sudo etcdoc diagnose writers'],
+    ['Measure for a minute', 'sudo etcdoc diagnose writers --window 1m'],
+  ],
   async getPrompt({ view, connection }) {
     const { location, reason: problem } = await findLocalWal(connection, view.clusterId);
     const reason = location === undefined ? explainNoWal(connection, problem) : await checkWal(location, view);

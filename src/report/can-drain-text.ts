@@ -47,4 +47,13 @@ export function formatDrainProgress(drain: DrainAssessment): PrintableText {
   return cleanLines([clean(`${label}: ${answerLabels[answer]}, ${brief}${remaining}`), '\n', steps].join(''));
 }
 
+/** Tells a user who waits for the leader that waiting is not enough. */
+export const formatLeaderWait = ({ label }: DrainAssessment): PrintableText =>
+  cleanLines(
+    wrapParagraph(
+      `${label} gets no yes while it is the leader. Run etcdoc move-leader, or use etcdoc check --can-drain all.`,
+      '  note: ',
+    ),
+  );
+
 const formatPrerequisites = (steps: readonly Step[]): string => wrapSteps(steps, '  first: ');

@@ -1,5 +1,6 @@
 import {
   type DiagnosticEntry,
+  type DiagnosticPage,
   type DiagnosticResult,
   formatDiagnosticUsage,
   listDiagnosticNotes,
@@ -25,11 +26,15 @@ export function formatDiagnosticDetails(result: DiagnosticResult): string {
   return (table && table.rows.length > 0 ? formatAlignedTable(table) : '') + notes.join('');
 }
 
-export function formatDiagnosticList(entries: readonly DiagnosticEntry[]): PrintableText {
-  const usageWidth = Math.max(...entries.map((entry) => formatDiagnosticUsage(entry).length));
-  const formatEntry = (entry: DiagnosticEntry) =>
-    wrapParagraph(`${entry.title}. ${entry.help}`, `${formatDiagnosticUsage(entry).padEnd(usageWidth)}  `);
-  return cleanLines(entries.map(formatEntry).join(''));
+export function formatDiagnosticList(entries: readonly (DiagnosticEntry & DiagnosticPage)[]): PrintableText {
+  const listed = entries.filter(({ isHidden }) => !isHidden);
+  const usageWidth = Math.max(...listed.map((entry) => formatDiagnosticUsage(entry).length));
+  const lines = listed.map((entry) =>
+    wrapParagraph(entry.summary, `${formatDiagnosticUsage(entry).padEnd(usageWidth)}  `),
+  );
+  const footer =
+    'Run etcdoc help diagnose ID for the cost and the options of one diagnostic, and etcdoc help diagnose --all for all of them.';
+  return cleanLines(`${lines.join('')}\n${wrapParagraph(footer)}`);
 }
 
 /** Each result has its evidence both as numbers under `data` and as a table. */

@@ -88,6 +88,26 @@ describe('on a running member', () => {
     expect(stderr).toContain('unknown member foo');
   });
 
+  test('snapshot save FILE saves, and so does snapshot FILE', async () => {
+    for (const [name, ...words] of [['saved.db', 'save'], ['status']]) {
+      const file = join(directory, name ?? '');
+      expect((await run('snapshot', ...words, file)).code).toBe(0);
+      expect((await runProgram(['inspect', file])).code).toBe(0);
+    }
+  });
+
+  test('compact in a pipe asks for --yes', async () => {
+    await cluster.members[0]?.api.put('a', 'x');
+    expect(await run('compact')).toMatchObject({ code: 2, stderr: 'etcdoc: compact needs confirmation: add --yes\n' });
+  });
+
+  test('entries without a path reads the WAL of the local member', async () => {
+    await cluster.members[0]?.api.put('/found/without/a/path', 'x');
+    const env = { ETCDOC_ENDPOINTS: cluster.endpoints.join(), ETCDOC_HOST_ROOT: '/' };
+    const { code, stdout } = await runProgram(['entries', '--prefix', '/found/'], { env });
+    expect([code, stdout]).toEqual([0, expect.stringContaining('/found/without/a/path')]);
+  });
+
   test('record compresses a file named .gz', async () => {
     const file = join(directory, 'short.ndjson.gz');
     expect((await run('record', file, '--duration', '2', '--interval', '0.5')).code).toBe(0);

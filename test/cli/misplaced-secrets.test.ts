@@ -19,7 +19,7 @@ const key = createHash('shake256', { outputLength: 301 }).update('made up').dige
 const nowhere = 'https://127.0.0.1:1';
 
 test.each([
-  ['check --passwrd=Hunter2', "unknown option '--passwrd': Did you mean --password?"],
+  ['check --passwrd=Hunter2', "unknown option '--passwrd': did you mean --password?"],
   ['check -pHunter2', "unknown option '-p'"],
   ['check --passwordHunter2', "unknown option '--password'"],
   ['check --user root --Hunter2', 'unknown option'],
@@ -32,7 +32,7 @@ test.each([
   ['disarm --user root Hunter2', 'unknown value <redacted>'],
   ['check --endpoints root:Hunter2', '--endpoints: invalid endpoint root:<redacted>'],
   ['check --cacert https://root:Hunter2@a', '--cacert: no such file, and the value looks like a key'],
-  ['check --frobnicate', "unknown option '--frobnicate': see etcdoc --help"],
+  ['check --frobnicate', "unknown option '--frobnicate' (see etcdoc check --help)"],
   ['check cp-1', 'check: unexpected argument "cp-1"'],
   ['check --user root:Hunter2 --cacert ca.crt', '--cacert: cannot read ca.crt'],
 ])('%s', async (line, error) => {

@@ -22,30 +22,45 @@ describe('a usage error prints one line and exits with 2', () => {
   const config = join(directory, 'config.yaml');
   writeFileSync(config, 'etcd:\n  endpoint: a\n');
   test.each([
-    [['chek'], 'etcdoc: unknown command chek: did you mean check?\n'],
+    [['chek'], 'etcdoc: unknown command chek: did you mean check? (see etcdoc check --help)\n'],
     [
       ['top', '--intervall', '3'],
-      'etcdoc: unknown option ‘--intervall’: Did you mean --interval?\n'.replace(/[‘’]/g, "'"),
+      'etcdoc: unknown option ‘--intervall’: did you mean --interval? (see etcdoc top --help)\n'.replace(/[‘’]/g, "'"),
     ],
-    [['top', '-d', '0.1'], 'etcdoc: --interval: 0.1 is too short: use 0.5 or more\n'],
-    [['top', '-o', 'jsn'], 'etcdoc: --output: unknown value jsn: did you mean json?\n'],
+    [['top', '-d', '0.1'], 'etcdoc: --interval: 0.1 is too short: use 0.5 or more (see etcdoc top --help)\n'],
+    [['top', '-o', 'jsn'], 'etcdoc: --output: unknown value jsn: did you mean json? (see etcdoc top --help)\n'],
     [['top', '--at', '2026-11-21T14:00:00Z'], 'etcdoc: --at: it applies only to a replay: add --replay FILE\n'],
     [['check', '--cacert', '/nope'], 'etcdoc: --cacert: cannot read /nope: no such file, check the path\n'],
-    [['check', '--config', config], `etcdoc: ${config} line 2 (etcd.endpoint): unknown key: did you mean endpoints?\n`],
+    [
+      ['check', '--config', config],
+      `etcdoc: ${config} line 2 (etcd.endpoint): unknown key: did you mean endpoints? (see etcdoc help config)\n`,
+    ],
     [['check', '--config', '/nope.yaml'], 'etcdoc: --config: cannot read /nope.yaml: no such file, check the path\n'],
     [
       ['check', '--user', 'root'],
       'etcdoc: --user: no password for root: set ETCDCTL_PASSWORD, because there is no terminal to prompt on\n',
     ],
     [['check', '--replay', '/nope'], 'etcdoc: --replay: cannot read the recording /nope: no such file\n'],
-    [['diagnose', 'helth'], 'etcdoc: unknown diagnostic helth: did you mean health?\n'],
-    [['diagnose', 'health', 'object'], 'etcdoc: diagnose object: KEY is missing: use diagnose object KEY\n'],
+    [
+      ['diagnose', 'helth'],
+      'etcdoc: unknown diagnostic helth: did you mean health? (see etcdoc diagnose health --help)\n',
+    ],
+    [
+      ['diagnose', 'health', 'object'],
+      'etcdoc: diagnose object: KEY is missing: use diagnose object KEY (see etcdoc diagnose object --help)\n',
+    ],
     [
       ['record', '/nope/x'],
       'etcdoc: record: cannot record to /nope/x: its directory does not exist: choose a new file\n',
     ],
-    [['completion', 'constructor'], 'etcdoc: unknown shell constructor: valid values are bash, zsh, fish\n'],
-    [['completion', 'tcsh'], 'etcdoc: unknown shell tcsh: valid values are bash, zsh, fish\n'],
+    [
+      ['completion', 'constructor'],
+      'etcdoc: unknown shell constructor: valid values are bash, zsh, fish (see etcdoc completion --help)\n',
+    ],
+    [
+      ['completion', 'tcsh'],
+      'etcdoc: unknown shell tcsh: valid values are bash, zsh, fish (see etcdoc completion --help)\n',
+    ],
   ])('%j', async (args, stderr) => {
     expect(await runProgram(args)).toEqual({ code: 2, stdout: '', stderr });
   });

@@ -56,6 +56,9 @@ describe('check --rules', () => {
   });
   test('rejects an unknown rule set', async () => {
     const { code, stderr } = await runProgram(['check', '--rules', 'mixins']);
-    expect([code, stderr]).toEqual([2, 'etcdoc: --rules: unknown value mixins: did you mean mixin?\n']);
+    expect([code, stderr]).toEqual([
+      2,
+      'etcdoc: --rules: unknown value mixins: did you mean mixin? (see etcdoc check --help)\n',
+    ]);
   });
 });

@@ -23,7 +23,7 @@ test('without a terminal, fails with a one-line hint unless --yes is set', async
   const { code, stdout, stderr } = await runProgram(writers());
   expect({ code, stdout }).toEqual({ code: 2, stdout: '' });
   expect(stderr).toMatch(
-    /^etcdoc: there is no terminal to prompt on: add --yes to confirm: .*watching all keys .*for 10 s.*\n$/,
+    /^etcdoc: diagnose writers needs confirmation: add --yes\. .*watching all keys .*for 10 s.*\n$/,
   );
   const agreed = await runProgram([...writers(), '--yes']);
   expect(agreed.code).toBe(0);

@@ -13,6 +13,12 @@ export type Exception = {
 /** One row for each decision. Who adds one breaks what somebody has built: first look for a way to keep both. */
 export const exceptions: readonly Exception[] = [
   {
+    releases: ['03346d7', 'aae1fea'],
+    part: 'command line',
+    what: /^commands \/ entries \/ arguments \/ <path>$/,
+    why: 'The argument is now optional, so the help shows [path]. A path works as before.',
+  },
+  {
     releases: ['0e779bd', 'aae1fea'],
     part: 'command line',
     what: /^commands \/ rescue \/ arguments \/ <from>$/,

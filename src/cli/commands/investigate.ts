@@ -1,8 +1,6 @@
-import { existsSync } from 'node:fs';
 import { Command, Option } from 'commander';
 import type { DiagnosticRequest } from '../../diagnostics/diagnostics.ts';
 import {
-  type DiagnosticId,
   diagnosticArguments,
   diagnosticIds,
   formatDiagnosticUsage,
@@ -13,8 +11,7 @@ import {
 import { colorChoices, keyOrders } from '../../model/core/option-values.ts';
 import { UsageError } from '../../text/errors.ts';
 import { parseDuration } from '../../util/duration.ts';
-import { quoteShellArg, suggestValue } from '../../util/strings.ts';
-import { addHelp } from '../options/help.ts';
+import { addHelp, setBriefDescription } from '../options/help.ts';
 import {
   asCount,
   asEnum,
@@ -25,12 +22,7 @@ import {
   type SettingParser,
   type TimeOrClock,
 } from '../options/parsers.ts';
-import {
-  addConnectionFlags,
-  createEnumOption,
-  createFailOnOption,
-  createOutputOption,
-} from '../options/shared-flags.ts';
+import { addConnectionFlags, createFailOnOption, createOutputOption } from '../options/shared-flags.ts';
 import type { DiagnoseFlags } from '../run/diagnose.ts';
 import type { EntriesFlags } from '../run/entries.ts';
 import type { InspectFlags } from '../run/inspect.ts';
@@ -45,34 +37,17 @@ export function createDiagnoseCommand(): Command {
     .addOption(createOutputOption())
     .addOption(createFailOnOption())
     .option('-w, --window <seconds>', 'how long to measure rates first', asSeconds(0.5)('--window'), 1)
-    .option('--file <file>', 'object: read from this snapshot, database or data directory')
-    .option('--show-value', 'object: print the whole object, except for Secrets')
-    .option('--encode', 'object: convert a YAML or JSON file (or -) to its stored form')
-    .addOption(createEnumOption('--encoding <name>', 'object: format for --encode', objectEncodings))
-    .addOption(createEnumOption('--load <size>', 'perf: load size', loadSizes).default('s'))
-    .option('--duration <time>', 'perf: how long to write, such as 30s (60s)', asSeconds(1)('--duration'))
-    .option('--yes', 'skip the confirmation')
-    .option(
-      '--log-file <file>',
-      'logs: server log files, directories, archives or -, also as arguments; discovered by default',
-      (file: string, previous: readonly string[] = []) => [...previous, file],
-    )
-    .option(
-      '--since <time>',
-      'logs: how far back to read, such as 2h or 2026-12-01 (one day; with --log-file everything, and 2h counts from the end of the log)',
-      asSince('--since'),
-    )
-    .option('--compare <file>', 'keyspace: compare with an earlier -o json result or a recording')
-    .option('--backups <dir>', 'backup: snapshot directory; discovered by default');
+    .option('--yes', 'skip the confirmation');
+  for (const option of createDiagnosticOptions()) command.addOption(option);
   addHelp(command, {
     examples: [
-      ['List the diagnostics', 'etcdoc diagnose'],
       ['Find what fills the database', 'etcdoc diagnose keyspace'],
       ['Check that all members hold the same data', 'etcdoc diagnose hashkv'],
       ['Analyze a server log', 'etcdoc diagnose logs etcd.log'],
     ],
   });
   return addConnectionFlags(command).action(async (args: readonly string[], flags: DiagnoseFlags & EncodeFlags) => {
+    const { parseDiagnoseArgs, rejectUnusedOptions } = await import('../run/diagnose-arguments.ts');
     const { requested, files } = parseDiagnoseArgs(args);
     rejectUnusedOptions(command, requested);
     const logFile = [...(flags.logFile ?? []), ...files];
@@ -87,6 +62,38 @@ export function createDiagnoseCommand(): Command {
   });
 }
 
+/** Each diagnostic lists its own options in its `flags`. Its page shows them without the prefix. */
+function createDiagnosticOptions(): Option[] {
+  const create = (owner: string, flags: string, text: string) =>
+    setBriefDescription(new Option(flags, `${owner}: ${text}`), text);
+  return [
+    create('object', '--file <file>', 'read from this snapshot, database or data directory'),
+    create('object', '--show-value', 'print the whole object, except for Secrets'),
+    create('object', '--encode', 'convert a YAML or JSON file (or -) to its stored form'),
+    create('object', '--encoding <name>', `format for --encode: ${objectEncodings.join(', ')}`).argParser(
+      asEnum(objectEncodings)('--encoding'),
+    ),
+    create('perf', '--load <size>', `load size: ${loadSizes.join(', ')}`)
+      .argParser(asEnum(loadSizes)('--load'))
+      .default('s'),
+    create('perf', '--duration <time>', 'how long to write, such as 30s (default: 60s)').argParser(
+      asSeconds(1)('--duration'),
+    ),
+    create(
+      'logs, clients',
+      '--log-file <file>',
+      'server log files, directories, archives or -, also as arguments (default: discovered)',
+    ).argParser((file: string, previous: readonly string[] = []) => [...previous, file]),
+    create(
+      'logs, clients',
+      '--since <time>',
+      'how far back to read, such as 2h or 2026-12-01; with --log-file, 2h counts from the end of the log (default: one day, or all of --log-file)',
+    ).argParser(asSince('--since')),
+    create('keyspace', '--compare <file>', 'compare with an earlier -o json result or a recording'),
+    create('backup', '--backups <dir>', 'snapshot directory (default: discovered)'),
+  ];
+}
+
 type EncodeFlags = { readonly encode?: boolean | undefined; readonly encoding?: ObjectEncoding | undefined };
 
 /** `--encode` writes binary data to stdout, so it cannot be combined with other output. */
@@ -99,60 +106,11 @@ function pickFileToEncode(requested: readonly DiagnosticRequest[], flags: Diagno
   return file;
 }
 
-const diagnosticsByOption: Readonly<Record<string, readonly DiagnosticId[]>> = {
-  file: ['object'],
-  showValue: ['object'],
-  encode: ['object'],
-  encoding: ['object'],
-  load: ['perf'],
-  duration: ['perf'],
-  logFile: ['logs', 'clients'],
-  since: ['logs', 'clients'],
-  compare: ['keyspace'],
-  backups: ['backup'],
-};
-
-/** An option without effect is an error, because the user would assume that it was applied. */
-function rejectUnusedOptions(command: Command, requested: readonly DiagnosticRequest[]): void {
-  for (const [name, ids] of Object.entries(diagnosticsByOption)) {
-    if (command.getOptionValueSource(name) !== 'cli' || requested.some(({ id }) => ids.includes(id))) continue;
-    const option = command.options.find((candidate) => candidate.attributeName() === name)?.long ?? name;
-    const hint = `remove it, or run ${ids.join(' or ')}`;
-    throw new UsageError(option, `it applies only to diagnose ${ids.join(' and ')}`, hint);
-  }
-}
-
-/** Splits the arguments into diagnostics and log files. */
-function parseDiagnoseArgs(args: readonly string[]) {
-  const takesFiles = diagnosticsByOption.logFile?.some((id) => args.includes(id));
-  const [requested, files]: [DiagnosticRequest[], string[]] = [[], []];
-  const rest = args.values();
-  for (const arg of rest) {
-    const id = diagnosticIds.find((candidate) => candidate === arg);
-    const name = id && diagnosticArguments[id];
-    if (id === undefined)
-      files.push(takesFiles && (existsSync(arg) || /[/.]|^-$/.test(arg)) ? arg : rejectUnknownId(arg));
-    else if (name === undefined) requested.push({ id });
-    else {
-      const argument = rest.next().value;
-      if (!argument) throw new UsageError(`diagnose ${id}`, `${name} is missing`, `use diagnose ${id} ${name}`);
-      requested.push({ id, argument });
-    }
-  }
-  return { requested, files };
-}
-
-function rejectUnknownId(id: string): never {
-  const isFile = /[/.]/.test(id) && existsSync(id);
-  const hint = isFile ? `to read that file, use etcdoc inspect ${quoteShellArg(id)}` : suggestValue(id, diagnosticIds);
-  throw new UsageError(`unknown diagnostic ${id}`, hint);
-}
-
 export function createKeysCommand(): Command {
   const keyOptions = ['long', 'sort', 'deleted'];
   const command = new Command('keys')
     .description('list keys in the cluster or in a snapshot')
-    .argument('[prefix]', 'a key prefix or a Kubernetes resource; all keys by default')
+    .argument('[prefix]', 'a key prefix or a Kubernetes resource (default: all keys)')
     .option('-l, --long', 'show size, writes and revision; with --file also versions and their total size')
     .option('--sort <by>', `${keyOrders.join(', ')}; numbers sort largest first`, asEnum(keyOrders)('--sort'), 'key')
     .option('--limit <count>', 'print at most this many keys', asCount('--limit'))
@@ -200,7 +158,7 @@ function validateKeysFlags(prefix: string | undefined, { file, buckets, bucket, 
 export function createEntriesCommand(): Command {
   const command = new Command('entries')
     .description('list or follow WAL entries')
-    .argument('<path>', 'a data directory or WAL directory; the member can be running')
+    .argument('[path]', 'a data directory or WAL directory; the member can be running (default: discovered)')
     .option('-f, --follow', 'print new entries as they are written; add --from to include past ones')
     .addOption(createOutputOption('text, or json with one entry per line'))
     .option('--show-value', 'with -o json, add each value in base64, except for Secrets');
@@ -214,7 +172,7 @@ export function createEntriesCommand(): Command {
         'List the writes to a resource in a period',
         'etcdoc entries /var/lib/etcd --prefix configmaps/ci --from 14:00 --to 14:05',
       ],
-      ['Follow one writer', 'etcdoc entries /var/lib/etcd --follow --writer kubectl-edit'],
+      ['Follow one writer on this node', 'sudo etcdoc entries --follow --writer kubectl-edit'],
     ],
     notes: [
       'The WAL of one member contains every write to the cluster. --key also matches range deletes and lease expiry. No request is sent to etcd, and values are printed only with --show-value.',
@@ -251,7 +209,10 @@ const asRaftIndex: SettingParser<number> = (from) => (text) => {
 };
 
 export function createInspectCommand(): Command {
-  const follow = new Option('-f, --follow', 'print WAL entries as they are written (names and sizes only)');
+  const follow = new Option(
+    '-f, --follow',
+    'print WAL entries as they are written (names and sizes only); the options from --key on filter them',
+  ).hideHelp();
   const command = new Command('inspect')
     .description('give one verdict on logs, pastes, snapshots or bundles')
     .argument('<path...>', 'any files, folders or archives about etcd, or - for a pipe')
@@ -271,7 +232,7 @@ export function createInspectCommand(): Command {
     notes: [
       'It reads server logs, the output of etcdctl and talosctl etcd, /metrics pages, recordings, snapshots, databases, WALs and data directories. The verdict is the worst of all parts, and is not OK if a part could not be read.',
       'If a compressed or archived snapshot is larger than 128 MiB, only its length and checksum are verified.',
-      'The options from --key on filter the output of --follow. For past entries, use etcdoc entries.',
+      'To list or follow the entries of a WAL, use etcdoc entries.',
       'Nothing is written, no request is sent to etcd, and no value is printed. The numbers of a running database are approximate. For exact ones, inspect a snapshot (etcdoc snapshot FILE).',
     ],
     exitCodes: [
@@ -281,7 +242,8 @@ export function createInspectCommand(): Command {
       ['3', "unknown: the files are empty, unreadable, incomplete or not etcd's, or changed while they were read"],
     ],
   });
-  return addEntryFilters(command).action(async (paths: readonly string[], flags: InspectFlags & EntriesFlags) => {
+  for (const option of addEntryFilters(new Command()).options) command.addOption(option.hideHelp());
+  return command.action(async (paths: readonly string[], flags: InspectFlags & EntriesFlags) => {
     const [first = '', ...others] = paths;
     if (flags.follow !== true) {
       rejectFilters(command);

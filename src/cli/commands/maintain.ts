@@ -2,6 +2,7 @@ import { Command, Option } from 'commander';
 import { UsageError } from '../../text/errors.ts';
 import { addDefragFlags } from '../options/defrag-settings.ts';
 import { addHelp, type HelpSections } from '../options/help.ts';
+import { pointToHelp } from '../options/help-pointer.ts';
 import { asEnum, asSeconds, asTimeOrAge } from '../options/parsers.ts';
 import { addActionFlags, addConnectionFlags } from '../options/shared-flags.ts';
 import { splitCommaList } from '../options/user-input.ts';
@@ -62,7 +63,7 @@ async function runRescue(problem: string, args: readonly string[], flags: Rescue
   ] as const;
   for (const [flag, value, ...problems] of owners)
     if (value !== undefined && !problems.some((owner) => owner === problem))
-      throw new UsageError(flag, `it applies only to rescue ${problems.join(' and ')}`, 'remove it');
+      throw pointToHelp(new UsageError(flag, `it applies only to rescue ${problems.join(' and ')}`, 'remove it'));
   if (problem === 'quorum') return (await import('../run/rescue.ts')).runRescueQuorum(args, flags);
   const [name] = args;
   if (problem === 'nospace') {
@@ -85,7 +86,7 @@ const parsePeerUrls = (text: string): string[] =>
 export function createCompactCommand(): Command {
   const command = new Command('compact')
     .description('compact old revisions')
-    .argument('[revision]', 'the oldest revision to keep; the latest by default', parseRevision);
+    .argument('[revision]', 'the oldest revision to keep (default: the latest)', parseRevision);
   return configureAction(command, async () => (await load()).runCompact, {
     examples: [['Compact to the latest revision', 'etcdoc compact']],
     notes: [confirmationNote],
@@ -97,7 +98,7 @@ export function createDisarmCommand(): Command {
     previous.concat(asEnum(['nospace', 'corrupt'])('disarm')(text.toLowerCase()).toUpperCase());
   const command = new Command('disarm')
     .description('disarm an alarm once its cause is fixed')
-    .argument('[alarms...]', 'nospace, corrupt or both; nospace by default', addAlarm);
+    .argument('[alarms...]', 'nospace, corrupt or both (default: nospace)', addAlarm);
   return configureAction(command, async () => (await load()).runDisarm, {
     examples: [
       ['Disarm NOSPACE after freeing space', 'etcdoc disarm'],
@@ -113,7 +114,7 @@ export function createDisarmCommand(): Command {
 export function createMoveLeaderCommand(): Command {
   const command = new Command('move-leader')
     .description('move the leader to another voter')
-    .argument('[to]', 'name or id of the new leader; the healthiest follower by default');
+    .argument('[to]', 'name or id of the new leader (default: the healthiest follower)');
   return configureAction(command, async () => (await load()).runMoveLeader, {
     examples: [
       ['Move the leader to the healthiest follower', 'etcdoc move-leader'],
@@ -126,11 +127,14 @@ export function createMoveLeaderCommand(): Command {
 export function createSnapshotCommand(): Command {
   const command = new Command('snapshot')
     .description('save a snapshot of the database')
+    .usage('[options] [save] <file>')
     .argument('<file>', 'the file to write, or - for standard output')
     .option('--replace', 'replace an existing file once the new snapshot is verified');
+  // The optional word `save` makes the file the second operand.
+  command.allowExcessArguments().hook('preAction', skipSaveWord);
   return configureAction(command, async () => (await load()).runSnapshot, {
     examples: [
-      ['Save a verified snapshot', 'etcdoc snapshot backup.db'],
+      ['Save a verified snapshot', 'etcdoc snapshot save backup.db'],
       [
         'Compress it, and delete it on failure',
         'set -o pipefail; etcdoc snapshot - | gzip > backup.db.gz || rm backup.db.gz',
@@ -138,9 +142,18 @@ export function createSnapshotCommand(): Command {
     ],
     notes: [
       'A snapshot changes nothing in etcd, so there is no confirmation. The file gets its final name only after its checksum is verified.',
+      'To verify a snapshot, use etcdoc inspect FILE. To restore one, use etcdoc rescue quorum --from FILE.',
       'With -, all text goes to stderr, including that of -o json. The snapshot is complete only if the exit code is 0.',
     ],
   });
+}
+
+function skipSaveWord(command: Command): void {
+  const { args } = command;
+  const [file, excess] = args[0] === 'save' && args.length > 1 ? args.slice(1) : args;
+  if (excess !== undefined)
+    throw pointToHelp(new UsageError('snapshot', `unexpected argument "${excess}"`, 'pass one file'));
+  command.processedArgs[0] = file;
 }
 
 export function createDrainReadyCommand(): Command {
@@ -154,7 +167,7 @@ export function createDrainReadyCommand(): Command {
       'with --wait, also accept a restart after this time or age, such as 10m',
       asTimeOrAge('--since'),
     )
-    .option('--timeout <time>', 'maximum time to wait', asSeconds(1)('--timeout'), 1800);
+    .option('--timeout <time>', 'maximum time to wait, in seconds or with a unit', asSeconds(1)('--timeout'), 1800);
   return configureAction(command, async () => (await load()).runDrainReady, {
     examples: [
       ['Before the reboot, wait until it is safe and move the leader', 'etcdoc drain-ready cp-1 --yes'],
@@ -162,7 +175,7 @@ export function createDrainReadyCommand(): Command {
     ],
     notes: [
       'The command takes the maintenance lock, which blocks other actions until the member is back, for 20 minutes at most. --wait also releases it, and accepts only a proven restart since the approval, its own start or --since.',
-      'docs/maintenance.md has a complete script for a rolling reboot.',
+      'For a rolling reboot, run both examples for one member at a time, and stop if either fails.',
       confirmationNote,
     ],
   });
@@ -178,12 +191,16 @@ const ignoredFlags = [
 
 export function createDefragCommand(): Command {
   const command = new Command('defrag')
-    .description('defragment members to free disk space')
+    .description('compact all history, then defragment to free disk space')
     .version(version, '--version', 'print the version');
   addHelp(addDefragFlags(addActionFlags(command)), {
     examples: [
-      ['Defragment all members', 'etcdoc defrag --cluster'],
-      ['Only members that use over 80% of their quota', "etcdoc defrag --cluster --defrag-rule 'dbQuotaUsage > 0.8'"],
+      ['Compact all history, then defragment all members', 'etcdoc defrag --cluster'],
+      ['Keep the history, and only defragment', 'etcdoc defrag --cluster --compaction=false'],
+      [
+        'Compact, then defragment only members that use over 80% of their quota',
+        "etcdoc defrag --cluster --defrag-rule 'dbQuotaUsage > 0.8'",
+      ],
     ],
     notes: [
       'Members are defragmented one at a time, the leader last, and each must catch up before the next starts. Nothing starts while a voter is missing. The health, id, leader, revision, term, index and size of each member are printed before and after.',
@@ -199,6 +216,7 @@ export function createDefragCommand(): Command {
   addConnectionFlags(command);
   // Match the flag syntax of etcdctl and etcd-defrag.
   const findOption = (name: string) => command.options.find(({ long }) => long === name);
+  findOption('--version')?.hideHelp();
   const srv = findOption('--discovery-srv');
   if (srv !== undefined) Object.assign(srv, { short: '-d', flags: `-d, ${srv.flags}` });
   Object.assign(findOption('--insecure-skip-tls-verify') ?? {}, { optional: true });

@@ -9,7 +9,15 @@ import {
 } from '../../model/core/option-values.ts';
 import { formatIds } from '../../report/format-id.ts';
 import { addHelp } from '../options/help.ts';
-import { asCount, asEnum, asEtcdVersion, asSeconds, asSpeed, asTime } from '../options/parsers.ts';
+import {
+  asCount,
+  asEnum,
+  asEtcdVersion,
+  asReplayTime,
+  asSeconds,
+  asSpeed,
+  type TimeOrClock,
+} from '../options/parsers.ts';
 import { addFlags } from '../options/read-settings.ts';
 import { daemonKeys } from '../options/settings.ts';
 import {
@@ -42,11 +50,16 @@ export function createTopCommand(): Command {
     .option('--record <file>', 'also record the samples to a file, like etcdoc record')
     .option('--report <file>', 'write a report (.html, .md or .txt) after each maintenance and on exit')
     .option('--replay <file>', 'play a recording instead of polling a cluster')
-    .option('--at <time>', 'start the replay at this time', asTime('--at'))
+    .option('--at <time>', 'start the replay at this time, such as 13:54:30 (UTC)', asReplayTime('--at'))
     .option('--speed <factor>', 'replay speed', asSpeed('--speed'), 1)
     // These two defaults are applied later, so that the config file can override them.
-    .addOption(createEnumOption('--color <when>', 'use color', colorChoices, ' (default: auto)'))
-    .addOption(createEnumOption('--glyphs <style>', 'chart characters', glyphChoices, ' (default: auto)'))
+    .addOption(createEnumOption('--color <when>', 'use color', colorChoices, { suffix: ' (default: auto)' }))
+    .addOption(
+      createEnumOption('--glyphs <style>', 'chart characters', glyphChoices, {
+        suffix: ' (default: auto)',
+        hidden: ['braille'],
+      }),
+    )
     .option('--allow-actions', 'enable the X key, which runs actions after confirmation')
     .option('--no-alt-screen', 'keep the last screen on the terminal after exit');
   addHelp(command, {
@@ -58,10 +71,22 @@ export function createTopCommand(): Command {
       ['Replay a recording', 'etcdoc top --replay night.ndjson --speed 10'],
     ],
   });
+  command.hook('preAction', resolveReplayTime);
   return setRunner(addConnectionFlags(command), async () => (await import('../run/top.ts')).runTopCommand);
 }
 
-const createRulesOption = () => createEnumOption('--rules <set>', 'alert rule set', rulesOptions).default('etcdoc');
+/** Gives a time of day in `--at` the date of the recording, so that the commands get a timestamp. */
+async function resolveReplayTime(command: Command): Promise<void> {
+  const { at, replay } = command.opts<{ at?: TimeOrClock; replay?: string }>();
+  if (typeof at !== 'object' || replay === undefined) return;
+  const { findTimeInRecording } = await import('../run/recording-time.ts');
+  command.setOptionValue('at', await findTimeInRecording(replay, at.msOfDay, '--at'));
+}
+
+const createRulesOption = () =>
+  createEnumOption('--rules <set>', 'alert rule set', rulesOptions, { hidden: ['platform9', 'legacy'] }).default(
+    'etcdoc',
+  );
 
 export function createCheckCommand(): Command {
   const quick = new Option('--quick', 'take a single sample: quorum, leader, alarms and sizes, but no rates');
@@ -82,28 +107,28 @@ export function createCheckCommand(): Command {
     )
     .addOption(quick.conflicts(['window', 'canDrain', 'writeTest', 'rules', 'replay']))
     .addOption(createFailOnOption())
-    .option('--once', 'use only two exit codes: 0 if healthy, 1 otherwise')
+    .addOption(new Option('--once', 'use only two exit codes: 0 if healthy, 1 otherwise').hideHelp())
     .addOption(createRulesOption())
     .option('--can-drain <member>', 'check whether a member (name, node, id or all) is safe to take down now')
     .option('--wait <time>', 'with --can-drain, wait up to this long for a yes, such as 10m', asSeconds(1)('--wait'))
     .option('--write-test', 'with --can-drain, send test writes that change nothing, to verify the disks')
     .addOption(upgradeTo)
-    .option('--backups <dir>', 'with --upgrade-to, the snapshot directory; discovered by default')
+    .option('--backups <dir>', 'with --upgrade-to, the snapshot directory (default: discovered)')
     .option('-v, --verbose', 'show all details and the result of every check')
     .addOption(new Option('--brief', 'omit the details, as on a terminal: at most 23 lines').conflicts('verbose'))
     .option('--color <when>', colorChoices.join(', '), asEnum(colorChoices)('--color'), 'auto')
     .option('--replay <file>', 'check the end of a recording')
-    .option('--at <time>', 'check the recording at this time', asTime('--at'));
+    .option('--at <time>', 'check the recording at this time, such as 13:54:30 (UTC)', asReplayTime('--at'));
   addHelp(command, {
     examples: [
       ['Check the cluster of this node', 'etcdoc check'],
       ['Get a report that fits on one screen', 'watch etcdoc check --brief'],
-      ['Wait until cp-2 is safe to take down', 'etcdoc check --can-drain cp-2 --wait 10m'],
+      ['Before a drain, wait until any one member is safe to take down', 'etcdoc check --can-drain all --wait 10m'],
       ['Check whether the cluster is ready for etcd 3.6', 'sudo etcdoc check --upgrade-to 3.6'],
     ],
     notes: [
       'A voter that sees no leader while others do is watched for a few more seconds, because it could be an election.',
-      'With --can-drain, the leader gets a yes only after etcdoc move-leader. With --wait, interim answers go to stderr and the last one sets the exit code.',
+      'With --can-drain NAME, the leader gets a yes only after etcdoc move-leader, so use --can-drain all in a script that runs on every node. With --wait, interim answers go to stderr and the last one sets the exit code.',
       'A hung disk shows only when something is written. Without two writes in 15 seconds, --can-drain answers UNKNOWN. --write-test then deletes a nonexistent key a few times. Members without metrics report no uptime and are watched for a minute first.',
       "Run --upgrade-to as root on a member's host, so that it can read that member's settings and data.",
     ],
@@ -114,9 +139,10 @@ export function createCheckCommand(): Command {
       ],
       ['1', 'a finding at or above --fail-on; with --can-drain or --upgrade-to, no or not yet'],
       ['2', 'invalid usage or configuration, or an unknown member'],
-      ['3', 'unknown, or the result could not be written; 1 with --once'],
+      ['3', 'unknown, or the result could not be written'],
     ],
   });
+  command.hook('preAction', resolveReplayTime);
   return setRunner(addConnectionFlags(command), async () => (await import('../run/check.ts')).runCheckCommand);
 }
 

@@ -3,6 +3,7 @@ import { cleanLines } from '../../text/clean.ts';
 import { UsageError } from '../../text/errors.ts';
 import { getOwn } from '../../util/json.ts';
 import { addHelp } from '../options/help.ts';
+import { pointToHelp } from '../options/help-pointer.ts';
 import { asEnum } from '../options/parsers.ts';
 import { addFlags } from '../options/read-settings.ts';
 import { addConnectionFlags, createOutputOption } from '../options/shared-flags.ts';
@@ -29,7 +30,7 @@ export function createDiscoverCommand(): Command {
 export function createEnvCommand(): Command {
   const command = new Command('env')
     .description('print the connection as ETCDCTL_* variables')
-    .option('--shell <shell>', 'sh or fish; by default the calling shell', asEnum(['sh', 'fish'])('--shell'));
+    .option('--shell <shell>', 'sh or fish (default: the calling shell)', asEnum(['sh', 'fish'])('--shell'));
   addHelp(command, {
     examples: [
       ['Use etcdctl without flags in bash, zsh or sh', 'eval "$(etcdoc env)"'],
@@ -52,7 +53,8 @@ export function createCompletionCommand(): Command {
     .argument('<shell>', shells.join(', '))
     .action(async (shell: string, _flags: unknown, command: Command) => {
       const script = getOwn(completionScripts, shell);
-      if (script === undefined) throw new UsageError(`unknown shell ${shell}`, `valid values are ${shells.join(', ')}`);
+      if (script === undefined)
+        throw pointToHelp(new UsageError(`unknown shell ${shell}`, `valid values are ${shells.join(', ')}`));
       await print(cleanLines(script(command.parent ?? command)));
     });
 }

@@ -6,6 +6,7 @@ import { readSmallText } from '../../system/input/text.ts';
 import { isWritable } from '../../system/regular-file.ts';
 import { UsageError } from '../../text/errors.ts';
 import { type Environment, getHomeDirectory } from '../process/environment.ts';
+import { pointToHelp } from './help-pointer.ts';
 import type { Config } from './parse-config.ts';
 import { getReadErrorHint } from './readable-files.ts';
 import { readVariable } from './user-input.ts';
@@ -17,7 +18,12 @@ export async function readConfigFile(flag: string | undefined, env: Environment)
     if (text === undefined) continue;
     // The packaged config file has only comments. Avoid loading the YAML parser and the schema for it.
     if (!/^[^\S\n]*[^\s#]/m.test(text)) return undefined;
-    return (await import('./parse-config.ts')).parseConfig(text, file, env);
+    const { parseConfig } = await import('./parse-config.ts');
+    try {
+      return parseConfig(text, file, env);
+    } catch (error) {
+      throw error instanceof UsageError ? pointToHelp(error, 'etcdoc help config') : error;
+    }
   }
   return undefined;
 }

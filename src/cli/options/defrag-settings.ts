@@ -1,4 +1,4 @@
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { UsageError } from '../../text/errors.ts';
 import type { Environment } from '../process/environment.ts';
 import { asBoolean, asMilliseconds, type SettingParser } from './parsers.ts';
@@ -35,7 +35,11 @@ const definitions = {
     help: 'defragment only members that match, such as "dbQuotaUsage > 0.8 || dbSizeFree > 200*1024*1024"; other variables: dbSize, dbSizeInUse, dbQuota',
     default: '',
   },
-  compaction: { flag: '--compaction [bool]', help: 'compact old revisions first (true)', ...on },
+  compaction: {
+    flag: '--compaction [bool]',
+    help: 'compact all history first; --compaction=false keeps it (default: true)',
+    ...on,
+  },
   moveLeader: {
     flag: '--move-leader [bool]',
     help: 'move the leader before defragmenting it, so that leases keep being renewed',
@@ -43,12 +47,12 @@ const definitions = {
   },
   continueOnError: {
     flag: '--continue-on-error [bool]',
-    help: 'continue after skipping a member, for example for lack of disk space; a missing voter or a failed defragmentation always stops the run (true)',
+    help: 'continue after skipping a member, for example for lack of disk space; a missing voter or a failed defragmentation always stops the run (default: true)',
     ...on,
   },
   waitBetweenDefrags: {
     flag: '--wait-between-defrags <duration>',
-    help: 'pause after each member and after moving the leader (0s)',
+    help: 'pause after each member and after moving the leader (default: 0s)',
     parser: asPause,
     default: '0s',
   },
@@ -59,13 +63,13 @@ const definitions = {
   },
   disalarmThreshold: {
     flag: '--disalarm-threshold <ratio>',
-    help: 'highest quota usage at which to disarm (0.9)',
+    help: 'highest quota usage at which to disarm (default: 0.9)',
     parser: asRatio,
     default: '0.9',
   },
   etcdStorageQuotaBytes: {
     flag: '--etcd-storage-quota-bytes <bytes>',
-    help: 'quota for the rule; by default that of the members',
+    help: 'quota for the rule (default: that of the members)',
     parser: asBytes,
   },
   excludeLocalhost: {
@@ -80,13 +84,13 @@ const definitions = {
   },
   keepaliveTime: {
     flag: '--keepalive-time <duration>',
-    help: 'ping interval during defragmentation, at least 10s',
+    help: 'ping interval during defragmentation, at least 10s (default: 10s)',
     parser: asMilliseconds,
     default: '10s',
   },
   keepaliveTimeout: {
     flag: '--keepalive-timeout <duration>',
-    help: 'timeout for each ping (6s)',
+    help: 'timeout for each ping (default: 6s)',
     parser: asMilliseconds,
     default: '6s',
   },
@@ -104,8 +108,12 @@ type DefragKey = keyof typeof definitions;
 export type DefragFlags = { readonly [Key in DefragKey]?: string | boolean | undefined };
 export type DefragSettings = { readonly [Key in DefragKey]: SettingValue<(typeof definitions)[Key]> };
 
+/** The default help lists only these. The others exist for jobs that were written for etcdctl or etcd-defrag. */
+const mainKeys: readonly DefragKey[] = ['cluster', 'defragRule', 'compaction', 'moveLeader'];
+
 export function addDefragFlags(command: Command): Command {
-  for (const { flag, help } of Object.values(definitions)) command.option(flag, help);
+  for (const [key, { flag, help }] of Object.entries(definitions))
+    command.addOption(new Option(flag, help).hideHelp(!mainKeys.includes(key as DefragKey)));
   return command;
 }
 

@@ -5,7 +5,8 @@ import { findSecrets } from '../../text/secrets.ts';
 import { parseDuration } from '../../util/duration.ts';
 import { suggestValue } from '../../util/strings.ts';
 import { dayMs, parseTimeOfDay } from '../../util/time.ts';
-import { getValueHint } from './etcdctl-hints.ts';
+import { findEquivalentFormat, getValueHint } from './etcdctl-hints.ts';
+import { pointToHelp } from './help-pointer.ts';
 import {
   getNumberHint,
   matchChoice,
@@ -46,7 +47,8 @@ export const asMilliseconds: SettingParser<number> = (from) => (text) => {
 };
 
 export const asCount: SettingParser<number> = (from) => (text) => {
-  if (!/^[1-9]\d{0,8}$/.test(text)) throw new UsageError(from, `invalid count "${text}"`, 'use a positive integer');
+  if (!/^[1-9]\d{0,8}$/.test(text))
+    throw new UsageError(from, `invalid count "${text}"`, getValueHint(from, text) ?? 'use a positive integer');
   return Number(text);
 };
 
@@ -71,8 +73,10 @@ export const asEnum =
   (from) =>
   (text) => {
     const found = matchChoice(text, choices);
-    if (found === undefined) throw new UsageError(from, `unknown value ${text}`, suggestValue(text, choices));
-    return found;
+    if (found !== undefined) return found;
+    const format = from === '--output' ? findEquivalentFormat(text, choices) : undefined;
+    const hint = format === undefined ? suggestValue(text, choices) : `use -o ${format}`;
+    throw pointToHelp(new UsageError(from, `unknown value ${text}`, hint));
   };
 
 /** Parses a comma-separated list and removes duplicates. */
@@ -100,7 +104,7 @@ export const asSpeed: SettingParser<number> = (from) => (text) => {
 };
 
 /** Parses RFC 3339 or Unix seconds to ms since the epoch. */
-export const asTime: SettingParser<number> = (from) => (text) => {
+const asTime: SettingParser<number> = (from) => (text) => {
   const at = /^\d{9,11}(\.\d+)?$/.test(text) ? Number(text) * 1000 : Date.parse(text);
   if (Number.isNaN(at)) throw new UsageError(from, `invalid time "${text}"`, 'use the format 2026-11-21T14:02:11Z');
   return at;
@@ -119,6 +123,10 @@ export const asTimeOrClock: SettingParser<TimeOrClock> = (from) => (text) => {
   if (timestampPattern.test(text)) return asTime(from)(text);
   throw new UsageError(from, `invalid time "${text}"`, 'use 14:02 (UTC) or 2026-11-21T14:02:11Z');
 };
+
+/** Like `asTimeOrClock`, but accepts every date format of `asTime`. */
+export const asReplayTime: SettingParser<TimeOrClock> = (from) => (text) =>
+  (/^\d\d?:[\d:]+Z?$/.test(text) || Number.isNaN(Date.parse(text)) ? asTimeOrClock : asTime)(from)(text);
 
 /** Like `asTime`, but also accepts an age with a unit, such as 10m. */
 export const asTimeOrAge: SettingParser<number> = (from) => (text) => {

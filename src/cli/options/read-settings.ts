@@ -33,11 +33,14 @@ export const isFromFlag = (setting: RawSetting | undefined): boolean => setting?
 
 export function addFlags(command: Command, keys: readonly SettingKey[]): Command {
   for (const key of keys) {
-    const { flag, help, default: defaultValue = '' }: SettingDefinition = allSettings[key];
-    if (flag !== undefined) command.option(flag, help.replace('DEFAULT', defaultValue));
+    const setting: SettingDefinition = allSettings[key];
+    if (setting.flag !== undefined) command.option(setting.flag, describeSettingHelp(setting));
   }
   return command;
 }
+
+export const describeSettingHelp = ({ help, default: defaultValue = '' }: SettingDefinition): string =>
+  help.replace('(DEFAULT', '(default: DEFAULT').replace('DEFAULT', defaultValue);
 
 /** Precedence: flag, ETCDOC_*, variables with `envPrefix`, ETCDCTL_*, config file, the Go etcdoc's names. */
 export function readSettings<Key extends SettingKey>(

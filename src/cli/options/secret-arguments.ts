@@ -2,7 +2,7 @@ import type { Command, Option } from 'commander';
 import { findSecrets } from '../../text/secrets.ts';
 import { findClosestMatch } from '../../util/strings.ts';
 import type { Environment } from '../process/environment.ts';
-import { getFlagHint } from './etcdctl-hints.ts';
+import { getFlagHint, isSubcommandWord } from './etcdctl-hints.ts';
 import { listVariableNames } from './read-settings.ts';
 import { getFlagKind } from './user-input.ts';
 
@@ -65,7 +65,7 @@ const dashes = /^[-\u2010-\u2015\u2212]+(?!$)/;
 
 function findFlagSecrets(arg: string, flags: readonly string[], followsCredentials: boolean): string[] {
   const { name, value, closest } = splitFlag(arg, flags);
-  const isFlag = !followsCredentials || closest !== undefined || getFlagHint(name) !== undefined;
+  const isFlag = !followsCredentials || closest !== undefined || getFlagHint(name, [...flags, '-o']) !== undefined;
   // A password can start with a dash. If its next letter is a short flag, errors quote only the rest.
   return isFlag ? [value, ...findSecrets(arg)] : [arg, name, value, arg.slice(2)];
 }
@@ -85,8 +85,9 @@ function* pairFlags(args: readonly string[], program: Command): Generator<{ opti
   }
 }
 
-/** Whether an argument is a command, or a word that the help lists, such as the id of a diagnostic. */
+/** Whether an argument is a command here or in a related tool, or a word that the help lists. */
 const isListedWord = (arg: string, program: Command): boolean =>
+  isSubcommandWord(arg) ||
   program.commands.some(
     (command) =>
       command.name() === arg ||

@@ -1,5 +1,5 @@
 import { Command, Option } from 'commander';
-import { addHelp, configureHelp } from './help.ts';
+import { addHelp, configureHelp, setBriefDescription } from './help.ts';
 import { asEnum } from './parsers.ts';
 import { addFlags, type FlagValues, getFlagName } from './read-settings.ts';
 import { type ConnectionKey, connectionKeys } from './settings.ts';
@@ -16,7 +16,8 @@ export type ConnectionFlags = FlagValues<ConnectionKey> & {
 };
 
 export function addConnectionFlags(command: Command): Command {
-  addAllFlags(command);
+  // Later options, such as --help, are not part of that group.
+  addAllFlags(command).optionsGroup('');
   const rare = connectionKeys.filter((key) => !commonKeys.includes(key)).map(getFlagName);
   return addHelp(command, { omittedFlags: rare, footer: 'Run etcdoc help connection for more connection options.' });
 }
@@ -26,7 +27,7 @@ const commonKeys: readonly ConnectionKey[] = ['endpoints', 'cacert', 'cert', 'ke
 const addAllFlags = (command: Command): Command =>
   addFlags(command.optionsGroup('Connection options:'), connectionKeys).option(
     '--config <file>',
-    'config file (~/.config/etcdoc/config.yaml or /etc/etcdoc/config.yaml)',
+    'config file (default: ~/.config/etcdoc/config.yaml or /etc/etcdoc/config.yaml)',
   );
 
 export function formatConnectionHelp(columns: number): string {
@@ -61,9 +62,24 @@ export const addActionFlags = (command: Command): Command =>
     .option('--dry-run [bool]', 'show the plan without changing anything')
     .option('--yes', 'skip the confirmation');
 
+type EnumHelp = {
+  /** Follows the choices. */
+  readonly suffix?: string;
+  /** These choices work, but only `--all` lists them. */
+  readonly hidden?: readonly string[];
+};
+
 /** The help text lists the choices after `label`. */
-export function createEnumOption(flags: string, label: string, choices: readonly string[], suffix = ''): Option {
-  const option = new Option(flags, `${label}: ${choices.join(', ')}${suffix}`);
+export function createEnumOption(
+  flags: string,
+  label: string,
+  choices: readonly string[],
+  help: EnumHelp = {},
+): Option {
+  const { suffix = '', hidden } = help;
+  const describe = (listed: readonly string[]) => `${label}: ${listed.join(', ')}${suffix}`;
+  const option = new Option(flags, describe(choices));
+  if (hidden) setBriefDescription(option, describe(choices.filter((choice) => !hidden.includes(choice))));
   return option.argParser(asEnum(choices)(`--${option.name()}`));
 }
 

@@ -8,15 +8,27 @@ export const canPrompt = (): boolean => process.stdin.isTTY === true && process.
 /** Whether a user could be present, even if the output is redirected. */
 export const isAttended = (): boolean => process.stdin.isTTY === true;
 
+type PromptSubject = {
+  /** The command that asks, such as `compact`. */
+  readonly command: string;
+  /** Set if the output already says what the command would do. */
+  readonly isPlanShown?: boolean | undefined;
+};
+
 /** The user confirms by typing the requested word, or `y` if there is none. Enter alone declines. */
-export function createTerminalPrompt(assumeYes: boolean, cancelled: AbortSignal): AskUser {
+export function createTerminalPrompt(
+  { command, isPlanShown }: PromptSubject,
+  assumeYes: boolean,
+  cancelled: AbortSignal,
+): AskUser {
   return async ({ text: question, confirm }) => {
     const { stderr } = process;
     if (assumeYes) {
       stderr.write(cleanLines(`${question} Confirmed by --yes.\n`));
       return true;
     }
-    if (!canPrompt()) throw new UsageError('there is no terminal to prompt on', 'add --yes to confirm', question);
+    if (!canPrompt())
+      throw new UsageError(`${command} needs confirmation`, isPlanShown ? 'add --yes' : `add --yes. ${question}`);
     const prompt =
       confirm === undefined ? 'Continue? [y/N] ' : `To confirm, type ${confirm.word} (${confirm.description}): `;
     stderr.write(cleanLines(`${question} ${prompt}`));

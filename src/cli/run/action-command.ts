@@ -107,7 +107,8 @@ async function planAndRun(context: RunContext): Promise<RunOutcome> {
   if (flags.output === 'json' && flags.yes !== true && plan.confirm !== undefined && canPrompt())
     process.stderr.write(formatPlan(plan));
   const skipsPrompt = command.runsUnattended && !isAttended();
-  const prompt = skipsPrompt ? async () => true : createTerminalPrompt(flags.yes === true, cancelled);
+  const subject = { command: command.action, isPlanShown: flags.output === 'text' };
+  const prompt = skipsPrompt ? async () => true : createTerminalPrompt(subject, flags.yes === true, cancelled);
   const run = await prepared.confirm(prompt).catch(failBeforeRun);
   if (run === undefined) {
     await output.writeText(cleanLines('Nothing was changed.\n'));

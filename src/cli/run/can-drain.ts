@@ -8,7 +8,12 @@ import type { ExitCode } from '../../model/summary/verdict.ts';
 import { isUnavailable } from '../../model/view/member-state.ts';
 import { isVoter } from '../../model/view/quorum.ts';
 import type { ClusterView } from '../../model/view/view.ts';
-import { formatDrainAnswers, formatDrainProgress, formatNoMember } from '../../report/can-drain-text.ts';
+import {
+  formatDrainAnswers,
+  formatDrainProgress,
+  formatLeaderWait,
+  formatNoMember,
+} from '../../report/can-drain-text.ts';
 import { buildCheckReport, formatCheckJson, toDrainJson } from '../../report/check-json.ts';
 import { adjustExitCode, type ReportOptions } from '../../report/report-options.ts';
 import { formatJson, redactUrls } from '../../text/clean.ts';
@@ -40,6 +45,7 @@ export function createDrainCheck(name: string, { wait, writeTest, output }: Drai
   let lastResult: WriteProbe | undefined;
   let probeEndedAt = 0;
   let probeCount = 0;
+  let hasNamedLeader = false;
 
   /** With `--write-test`, only the first sample after a probe can give a yes. */
   const refine: SamplingExtension['refine'] = (view, sampleNow) => {
@@ -96,6 +102,10 @@ export function createDrainCheck(name: string, { wait, writeTest, output }: Drai
     const text = drain === undefined ? formatNoMember(view) : formatDrainProgress(drain);
     if (reason !== lastReason) process.stderr.write(`${formatClock(view.at)} ${redactUrls(text)}`);
     lastReason = reason;
+    if (!isAll && drain?.leader && view.quorum.voters > 1 && !hasNamedLeader) {
+      hasNamedLeader = true;
+      process.stderr.write(formatLeaderWait(drain));
+    }
     return true;
   }
 

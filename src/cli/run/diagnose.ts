@@ -87,10 +87,10 @@ export async function runDiagnoseCommand(
       backupThresholds: getBackupThresholds(thresholds),
       baseline,
     };
-    const prompt = createTerminalPrompt(flags.yes === true, cancelled);
     // Prompt for everything first, so that the user does not have to wait between prompts.
     const prepared: PreparedRun[] = [];
     for (const diagnostic of chosen) {
+      const prompt = createTerminalPrompt({ command: `diagnose ${diagnostic.id}` }, flags.yes === true, cancelled);
       const isUnreachable = problem !== undefined && diagnostic.needs === 'members';
       prepared.push([diagnostic, isUnreachable ? problem : await tryPrepare(diagnostic, input, prompt, cancelled)]);
     }

@@ -18,7 +18,7 @@ import {
   walEntryHeader,
 } from '../../report/files/wal-entries.ts';
 import { getErrnoCode } from '../../system/errno.ts';
-import { clean, joinPrintable, type PrintableText } from '../../text/clean.ts';
+import { clean, cleanLines, joinPrintable, type PrintableText } from '../../text/clean.ts';
 import { UsageError } from '../../text/errors.ts';
 import { dayMs, hourMs, resolveTimeOfDay } from '../../util/time.ts';
 import { asEnum, asList, type TimeOrClock } from '../options/parsers.ts';
@@ -47,8 +47,11 @@ export type EntriesFlags = FilterFlags & {
 
 type EntryFormat = { readonly header: PrintableText; readonly formatEntry: (entry: DetailedEntry) => PrintableText };
 
-export const runEntriesCommand = (path: string, flags: EntriesFlags): Promise<number> =>
-  printEntries(path, flags, { header: timedEntryHeader, formatEntry: formatTimedEntry });
+export async function runEntriesCommand(given: string | undefined, flags: EntriesFlags): Promise<number> {
+  const path = given ?? (await (await import('./local-wal.ts')).findLocalWalPath());
+  if (given === undefined) process.stderr.write(cleanLines(`Reading the WAL in ${path}\n`));
+  return printEntries(path, flags, { header: timedEntryHeader, formatEntry: formatTimedEntry });
+}
 
 /** `etcdoc inspect --follow`, whose lines have no time. */
 export const runFollowCommand = (path: string, flags: EntriesFlags): Promise<number> =>

@@ -18,6 +18,7 @@ import { redactSecrets } from '../../text/secrets.ts';
 import { formatInteger, joinNames } from '../../util/format.ts';
 import { quoteShellArg } from '../../util/strings.ts';
 import { resolveDatabaseFlag } from '../options/database-flag.ts';
+import { isSubcommandWord } from '../options/etcdctl-hints.ts';
 import type { ConnectionFlags } from '../options/shared-flags.ts';
 import { print, printError } from '../process/standard-output.ts';
 import { openProgress } from './progress.ts';
@@ -77,7 +78,9 @@ function printKeys(list: KeyList, query: KeyListQuery, columns: 'names' | 'clust
   const { source, revision, pages } = list;
   const header = { schema: 'etcdoc.keys/v1', source, revision, prefixes: query.prefixes.map(escapeKey) };
   const prefixText = header.prefixes.join('') === '' ? '' : ` with the prefix ${joinNames(header.prefixes, 'or')}`;
-  const emptyNote = `No keys found${prefixText}${flags.after === undefined ? '' : ` after ${flags.after}`}.`;
+  // A prefix such as `list` is valid, but is more likely a habit from another tool.
+  const hint = header.prefixes.some(isSubcommandWord) ? ' To list all keys, run etcdoc keys without a prefix.' : '';
+  const emptyNote = `No keys found${prefixText}${flags.after === undefined ? '' : ` after ${flags.after}`}.${hint}`;
   return printList<ListedKey>(
     {
       pages,

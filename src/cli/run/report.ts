@@ -6,12 +6,13 @@ import type { ClusterSample } from '../../model/sample/sample.ts';
 import { createPeriod } from '../../model/summary/period/period.ts';
 import { type PeriodFormat, renderPeriodReport } from '../../report/period/period-report.ts';
 import { toUsageError, UsageError } from '../../text/errors.ts';
-import { dayMs, formatDayTime, formatIsoTime, hourMs, resolveTimeOfDay } from '../../util/time.ts';
+import { dayMs, formatDayTime, formatIsoTime, resolveTimeOfDay } from '../../util/time.ts';
 import { readConfigFile } from '../options/config-file.ts';
 import type { TimeOrClock } from '../options/parsers.ts';
 import { readThresholds } from '../options/thresholds.ts';
 import { print } from '../process/standard-output.ts';
 import { openProgress } from './progress.ts';
+import { findTimeInRecording } from './recording-time.ts';
 
 type ReportFlags = {
   readonly output: PeriodFormat;
@@ -41,22 +42,15 @@ export async function runReportCommand(path: string, flags: ReportFlags): Promis
   return 0;
 }
 
-/** Users pick round times, which can be slightly before the first sample. */
-const slackMs = hourMs;
-
 /** A time of day means its first occurrence in the recording, or after a `--from` that has a date. */
 async function resolveRange(path: string, flags: ReportFlags): Promise<{ readonly from: number; readonly to: number }> {
   const { from = Number.NEGATIVE_INFINITY, to = Number.POSITIVE_INFINITY } = flags;
-  if (typeof from === 'number' && typeof to === 'number') return { from, to };
-  const earliest = typeof from === 'number' && Number.isFinite(from) ? from : (await readStartTime(path)) - slackMs;
-  const toEpochMs = (time: TimeOrClock) =>
-    typeof time === 'number' ? time : resolveTimeOfDay(time.msOfDay, earliest + dayMs - 1);
-  return { from: toEpochMs(from), to: toEpochMs(to) };
-}
-
-async function readStartTime(path: string): Promise<number> {
-  for await (const { at } of readWithProgress(path)) return at;
-  throw noSampleError(path, undefined, undefined);
+  const resolve = async (time: TimeOrClock, flag: string) => {
+    if (typeof time === 'number') return time;
+    if (typeof from === 'number' && Number.isFinite(from)) return resolveTimeOfDay(time.msOfDay, from + dayMs - 1);
+    return findTimeInRecording(path, time.msOfDay, flag);
+  };
+  return { from: await resolve(from, '--from'), to: await resolve(to, '--to') };
 }
 
 async function* readWithProgress(path: string): AsyncGenerator<ClusterSample> {

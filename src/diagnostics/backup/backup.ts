@@ -35,10 +35,16 @@ const extraVerifySeconds = 5;
 export const backupDiagnostic: Diagnostic = {
   id: 'backup',
   title: 'Backup freshness and integrity',
+  summary: 'verify that the newest snapshots are recent and intact',
   effect: 'read',
   isHeavy: true,
   needs: 'host',
   help: `Finds snapshots in the distribution's backup directory on this host, or in --backups DIR, and verifies the newest ones for up to ${maxVerifySeconds} seconds. On RKE2 and K3s, also reads from etcd which snapshots and S3 uploads each server has recorded. Writes nothing.`,
+  flags: ['--backups'],
+  examples: [
+    ["Verify the distribution's snapshots", 'sudo etcdoc diagnose backup'],
+    ['Verify those in a directory', 'sudo etcdoc diagnose backup --backups /var/backups/etcd'],
+  ],
   hasNamedFiles: ({ backups }) => backups !== undefined,
   async *run(context) {
     const { location, backups, view, signal } = context;

@@ -44,9 +44,11 @@ const maxCopyChars = 8 * 2 ** 20;
 export const logCopier: Diagnostic = {
   id: 'server log',
   title: 'Redacted copy of the server log',
+  summary: 'copy the server log into a bundle',
   effect: 'read',
   needs: 'host',
   help: 'Copies the lines that the log analysis uses.',
+  examples: [],
   async *run(context) {
     const tail = createTail();
     const gaps = yield* copyServerLog(context, tail.add);

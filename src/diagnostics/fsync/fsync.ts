@@ -14,9 +14,12 @@ const maxSize = formatBytes(maxProbeWrites * probeWriteBytes);
 export const fsyncDiagnostic: Diagnostic = {
   id: 'fsync',
   title: 'Disk fsync benchmark',
+  summary: 'benchmark the fsync latency of the WAL disk (writes a file)',
   effect: 'write',
   needs: 'host',
   help: `Writes up to ${maxSize} to a file on the WAL disk of this host for ${probeSeconds} s, the way etcd writes its WAL, and removes the file. Asks first, because it competes with etcd for the disk.`,
+  flags: ['--window', '--yes'],
+  examples: [['Test the disk of the member on this host', 'sudo etcdoc diagnose fsync']],
   getPrompt({ location }) {
     const target = findProbeTarget(location);
     if ('problem' in target) return undefined;

@@ -47,10 +47,20 @@ const minKeysForBreakdown = 50;
 export const keyspaceDiagnostic: Diagnostic = {
   id: 'keyspace',
   title: 'Largest resources',
+  summary: 'find what fills the database, by resource and namespace',
   effect: 'read',
   isHeavy: true,
   needs: 'members',
   help: 'Counts keys by resource and namespace on one member, preferably a follower, and reads up to about 100 MiB of values for their size.',
+  flags: ['--compare'],
+  examples: [
+    ['Find the largest resources', 'etcdoc diagnose keyspace'],
+    [
+      'Save the result, and see later what has grown',
+      'etcdoc diagnose keyspace -o json > before.json',
+      'etcdoc diagnose keyspace --compare before.json',
+    ],
+  ],
   run: (context) => callAnyMember(context, (member) => scanKeyspace(member, context)),
 };
 

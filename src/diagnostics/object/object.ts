@@ -15,10 +15,16 @@ import { createDatabaseSource, createEtcdctlSource, type ObjectSource } from './
 const entry = {
   id: 'object',
   title: 'Stored Kubernetes object',
+  summary: 'show who owns and who changed a Kubernetes object',
   effect: 'read',
   needs: 'members',
   argument: diagnosticArguments.object,
   help: 'Reads one key and shows as YAML who owns the object and who changed it when. Use - to read the output of etcdctl get, or --file to read a snapshot. --show-value prints the whole object, except for Secrets. --encode converts it back to its stored form.',
+  flags: ['--file', '--show-value', '--encode', '--encoding'],
+  examples: [
+    ['Show who changed a pod', 'etcdoc diagnose object /registry/pods/shop/web-1'],
+    ['Print it from a snapshot', 'etcdoc diagnose object /registry/pods/shop/web-1 --file backup.db --show-value'],
+  ],
 } as const;
 
 export const objectDiagnostic: DiagnosticWithArgument = {

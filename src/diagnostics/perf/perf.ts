@@ -30,9 +30,15 @@ const maxQuotaRatio = 0.7;
 export const perfDiagnostic: Diagnostic = {
   id: 'perf',
   title: 'Write throughput benchmark',
+  summary: 'benchmark the write throughput of the cluster (writes keys)',
   effect: 'write',
   needs: 'members',
   help: `Writes a load like etcdctl check perf (--load s, m, l or xl: 150, 1000, 8000 or 15000 puts/s, for ${defaultSeconds} s or --duration), names the bottleneck and deletes its keys. Asks first. Refuses if the cluster is unhealthy, an alarm is active or more than 70% of the quota is used.`,
+  flags: ['--load', '--duration', '--yes'],
+  examples: [
+    ['Run the smallest load', 'etcdoc diagnose perf'],
+    ['Write 1000 puts/s for 30 seconds', 'etcdoc diagnose perf --load m --duration 30s'],
+  ],
   getPrompt({ view, load }) {
     const { size, seconds, bytes } = planLoad(load);
     if (findLoadBlocker(view, bytes) !== undefined) return undefined;

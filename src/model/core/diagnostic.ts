@@ -20,6 +20,8 @@ export const diagnosticIds = [
 
 export type DiagnosticId = (typeof diagnosticIds)[number];
 
+export const isDiagnosticId = (word: string): word is DiagnosticId => diagnosticIds.some((id) => id === word);
+
 /** The positional argument that follows a diagnostic's id, as shown in help. */
 export const diagnosticArguments: Readonly<Partial<Record<DiagnosticId, string>>> = { object: 'KEY' };
 
@@ -44,6 +46,17 @@ export type DiagnosticEntry = {
   readonly argument?: string | undefined;
   /** One sentence on the requests that the diagnostic sends, and their cost. */
   readonly help: string;
+};
+
+/** What the command line's help says about a diagnostic, besides `help`. */
+export type DiagnosticPage = {
+  /** One line for the list of diagnostics. */
+  readonly summary: string;
+  /** The options of `etcdoc diagnose` that belong to this diagnostic. */
+  readonly flags?: readonly string[] | undefined;
+  readonly examples: readonly (readonly [purpose: string, ...lines: string[]])[];
+  /** Set if another command does the same. The diagnostic works, but only `--all` lists it. */
+  readonly isHidden?: boolean | undefined;
 };
 
 /** For example, `object KEY`. */

@@ -43,7 +43,7 @@ describe('the command', () => {
     [['--endpoints', 'http://a:2379', 'chek'], 'unknown command chek: did you mean check?'],
     [['--endpoints=http://a:2379', 'member', 'list'], 'unknown command member: use etcdoc check'],
     [['endpoint', 'status'], 'unknown command endpoint: use etcdoc check'],
-    [['toString'], 'unknown command toString: see etcdoc --help'],
+    [['toString'], 'unknown command toString'],
   ])('%j gets a suggestion', (words, error) => {
     expect(() => chooseCommand(words, true)).toThrow(error);
   });

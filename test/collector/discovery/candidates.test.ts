@@ -244,7 +244,7 @@ test.each([
     ['check', '--host-root', '/etc/hostname'],
     "etcdoc: --host-root: /etc/hostname is not a directory: pass the directory where the host's / is mounted\n",
   ],
-  [['discover', '-o', 'yaml'], 'etcdoc: --output: unknown value yaml: valid values are text, json\n'],
+  [['discover', '-o', 'yaml'], 'etcdoc: --output: unknown value yaml: use -o json (see etcdoc discover --help)\n'],
 ])('usage error %j', async (args, stderr) => {
   expect(await runProgram(args)).toEqual({ code: 2, stdout: '', stderr });
 });

@@ -23,9 +23,7 @@ describe('confirmation', () => {
     const { code, stdout, stderr } = await program.run(['move-leader']);
     expect(code).toBe(2);
     expect(stdout).toMatch(new RegExp(`^Plan: move the leader from ${leader.name} to m\\d\n`));
-    expect(stderr).toMatch(
-      /^etcdoc: there is no terminal to prompt on: add --yes to confirm: Move the leader from .*\n$/,
-    );
+    expect(stderr).toMatch(/^etcdoc: move-leader needs confirmation: add --yes\n$/);
     expect(await waitForLeader(cluster)).toBe(leader);
   });
 

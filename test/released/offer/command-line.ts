@@ -13,7 +13,8 @@ export async function commandLine(): Promise<Offered> {
 }
 
 async function commandOf(name: string): Promise<Offered> {
-  const { stdout } = await runProgram([name, '--help']);
+  // With --all, the help includes hidden flags. A release that has no --all ignores it after --help.
+  const { stdout } = await runProgram([name, '--help', '--all']);
   const [, words = ''] = /^Usage: etcdoc \S+ ?(.*)$/m.exec(stdout) ?? [];
   const connection = stdout.includes('help connection') ? (await runProgram(['help', 'connection'])).stdout : '';
   const rows = [stdout, connection].flatMap((help) =>

@@ -70,7 +70,7 @@ async function keysUnder(config: string, path: readonly string[]): Promise<Offer
   const unknown = path.reduceRight<unknown>((inner, name) => ({ [name]: inner }), { 'no-such-key': 1 });
   writeFileSync(config, dump(unknown));
   const { stderr } = await runProgram(['check', '--config', config]);
-  const [, known] = /(?:known|valid values) are (.*)/.exec(stderr) ?? [];
+  const [, known] = /(?:known|valid values) are (.*?)(?: \(see .*)?$/m.exec(stderr) ?? [];
   if (known === undefined) throw new Error(`no keys are named for ${path.join('.')}: ${stderr}`);
   const inside = path.length === 0 ? mappings : path.length === 1 ? (mappingsInside[path[0] ?? ''] ?? []) : [];
   const keys = known.split(', ');

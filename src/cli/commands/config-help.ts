@@ -1,0 +1,115 @@
+import { Command } from 'commander';
+import { outputIds } from '../../daemon/outputs/outputs.ts';
+import { checks } from '../../model/checks/checks.ts';
+import { type Levels, metricIds, metricRegistry } from '../../model/metrics/registry.ts';
+import { viewKeys, viewOptions } from '../../model/view/view-options.ts';
+import { formatValue, type Unit } from '../../util/format.ts';
+import { listConfigCandidates } from '../options/config-file.ts';
+import { buildConfigSchema } from '../options/config-schema.ts';
+import { listSchemaKeys } from '../options/config-values.ts';
+import { addHelp, configureHelp, type HelpList } from '../options/help.ts';
+import { describeSettingHelp } from '../options/read-settings.ts';
+import { allSettings, type SettingDefinition } from '../options/settings.ts';
+import { findCheckUnit } from '../options/threshold-units.ts';
+import { parseThreshold, thresholdSyntax } from '../options/threshold-values.ts';
+
+type Row = HelpList[1][number];
+
+/** `etcdoc help config`, from the same tables as the schema of the file. */
+export function formatConfigHelp(columns: number): string {
+  const files = listConfigCandidates(undefined, { HOME: '~' }).map(({ file }) => file);
+  const command = new Command('etcdoc')
+    .usage('COMMAND [--config FILE]')
+    .description('keys of the YAML config file')
+    .helpOption(false);
+  addHelp(command, {
+    details: `etcdoc reads the file that --config or ETCDOC_CONFIG names, or else ${files.join(' or ')}. A flag overrides a variable, which overrides the file.`,
+    examples: [
+      [
+        'Set the cluster, change a threshold, delay one alert and disable another',
+        'etcd:',
+        '  endpoints: https://10.0.0.11:2379',
+        'thresholds:',
+        '  metrics:',
+        '    walFsyncP99: { warning: 20ms, critical: 1s }',
+        '  checks:',
+        '    member-down: { for: 5m }',
+        '    learner: false',
+      ],
+    ],
+    lists: [...listSettings(), ...listThresholds(), customMetricKeys, ['view:', viewKeys.map(describeViewKey)]],
+    notes: [
+      'A threshold without a unit is in seconds, bytes or a ratio of 1. K, M and G after a size are powers of 1024, as etcdoc prints them, and KB, MB and GB are powers of 1000.',
+      `These checks have no thresholds, and take only false or for: ${checks.flatMap(({ id }) => (findCheckUnit(id) ? [] : id)).join(', ')}.`,
+    ],
+  });
+  return command.configureHelp(configureHelp(columns)).helpInformation();
+}
+
+function listSettings(): HelpList[] {
+  const schema = buildConfigSchema([]);
+  const outputs = outputIds.map(
+    (id): Row => [id, `alert output, with the keys ${listSchemaKeys(['serve', id], schema).join(', ')}`],
+  );
+  const groups = Map.groupBy(Object.values<SettingDefinition>(allSettings), ({ config }) => config.split('.')[0]);
+  return [...groups].map(([group, settings]) => [
+    `${group}:`,
+    [...settings.map(describeSettingKey), ...(group === 'serve' ? outputs : [])],
+  ]);
+}
+
+function describeSettingKey(setting: SettingDefinition): Row {
+  const { flag = '', config, configType } = setting;
+  const key = config.split('.')[1] ?? '';
+  const text = describeSettingHelp(setting);
+  if (typeof configType === 'object') return [key, `${text}: ${configType.join(', ')} (default: ${setting.default})`];
+  if (flag.includes(' ')) return [key, text];
+  // The help describes the flag, which can be the negation of the key.
+  return [key, `${flag.startsWith('--no-') === key.startsWith('no_')}: ${text}`];
+}
+
+function listThresholds(): HelpList[] {
+  const metrics = metricIds.map((id): Row => {
+    const { title, unit, levels } = metricRegistry[id];
+    return [id, describeThreshold(title, unit, levels)];
+  });
+  const ownChecks = checks.flatMap(({ id, title, levels }): Row[] => {
+    const unit = findCheckUnit(id);
+    const metric = metricIds.find((name) => (metricRegistry[name].check?.id ?? metricRegistry[name].checkedBy) === id);
+    if (unit === undefined) return [];
+    return [[id, metric === undefined ? describeThreshold(title, unit, levels) : `same as the metric ${metric}`]];
+  });
+  return [
+    ['thresholds.metrics (each takes warning, critical and for):', metrics],
+    ['thresholds.checks (each takes the same, or false):', ownChecks],
+  ];
+}
+
+function describeThreshold(title: string, unit: Unit, levels: Levels = {}): string {
+  const defaults = (['warning', 'critical'] as const).flatMap((level) => {
+    const value = levels[level];
+    return value === undefined ? [] : `${level} ${levels.below ? 'below ' : ''}${formatExactly(value, unit)}`;
+  });
+  return defaults.length > 0 ? `${title} (default: ${defaults.join(', ')})` : `${title}; ${thresholdSyntax[unit].noun}`;
+}
+
+/** Falls back to the plain number if the unit would round it, so that a default can be copied into the file. */
+function formatExactly(value: number, unit: Unit): string {
+  const text = formatValue(value, unit);
+  return parseThreshold(text, unit) === value ? text : String(value);
+}
+
+const customMetricKeys: HelpList = [
+  'metrics.NAME (a custom metric, for thresholds.metrics and view):',
+  [
+    ['gauge', 'a metric family whose current value is shown'],
+    ['rate', 'a counter family whose increase per second is shown'],
+    ['percentile, of', 'a percentile, such as 99, and its histogram family'],
+    ['ratio', 'a list of two of the above; the first is divided by the second'],
+    ['where', 'the series to sum: a value, a list or { not: VALUE } for each label'],
+    ['unit', `${Object.keys(thresholdSyntax).join(', ')} (default: inferred from the name)`],
+    ['below', 'true: low values are bad'],
+  ],
+];
+
+const describeViewKey = (key: (typeof viewKeys)[number]): Row => [key, viewOptions[key].help];
