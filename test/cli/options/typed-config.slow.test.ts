@@ -197,9 +197,9 @@ test.each([
   ['view: {}\n\nthresholds.metrics.keys.warn: 1', 'line 3 (thresholds.metrics.keys.warn): unknown key: did you mean'],
   [
     '\nthresholds.metrics.keys.warning: 0,02',
-    'line 2 (thresholds.metrics.keys.warning): is not a number: use a decimal point',
+    'line 2 (thresholds.metrics.keys.warning): is not a count: use a decimal point',
   ],
-  ['thresholds.max_db_size_bytes: 1.000,5', 'is not a number: use a decimal point'],
+  ['thresholds.max_db_size_bytes: 1.000,5', 'is not a size: use a decimal point'],
   ['view.interval: 0,5', 'invalid duration "0,5": use a decimal point'],
   ['interval: 5', 'line 1 (interval): unknown key: move it under serve: or view:'],
   ['etcd: { cacrt: "" }', 'line 1 (etcd.cacrt): unknown key'],
