@@ -42,6 +42,9 @@ test.each([
   ['disarm list', 'use etcdoc check', 'check --help'],
   // Flags and values
   ['check --json', 'use -o json', 'check --help'],
+  ['report --json a.db', 'use -o FORMAT', 'report --help'],
+  ['keys pods shop', 'it takes one argument, which is a key prefix', 'keys --help'],
+  ['defrag cp-1', 'select members with --endpoints or --cluster', 'defrag --help'],
   ['check --ca x', 'use --cacert', 'check --help'],
   ['check 10.0.0.11:2379', 'use --endpoints 10.0.0.11:2379', 'check --help'],
   ['check --speed 5', 'it belongs to etcdoc top', 'top --help'],

@@ -84,7 +84,9 @@ function unknownFlagError(arg: string, command: Command): UsageError {
   const flags = command.options.flatMap(({ long, short }) => [long ?? [], short ?? []].flat());
   const { name, closest } = splitFlag(arg, listFlags([command]));
   const isOperand = getOperandRole(command) !== undefined && pathFlags.includes(name);
-  const advice = isOperand ? 'pass the path as an argument, without a flag' : getFlagHint(name, flags);
+  const advice = isOperand
+    ? 'pass the path as an argument, without a flag'
+    : getFlagHint(name === '--json' && !printsJson(command) ? '--format' : name, flags);
   const suggestion = closest && { text: `did you mean ${closest}?`, help: findFlagHelp(command, closest) };
   const equivalent = flags.find((flag) => advice === `use ${flag}`);
   const hint = advice
@@ -92,6 +94,9 @@ function unknownFlagError(arg: string, command: Command): UsageError {
     : (explainForeignFlag(name, command) ?? (suggestion || undefined));
   return toError([`unknown option '${name}'`], hint);
 }
+
+const printsJson = ({ options }: Command): boolean =>
+  options.some(({ long, description }) => long === '--output' && description.includes('json'));
 
 function explainForeignFlag(flag: string, command: Command): Hint | undefined {
   const owners = Object.values(commands)
@@ -114,8 +119,12 @@ function explainExcessArgument(arg: string, command: Command): Hint | undefined 
   if (redactSecrets(arg) !== arg) return { text: 'use --user NAME:PASSWORD, and quote a password with spaces' };
   if (isAddress(arg) && flags.includes('--endpoints')) return { text: `use --endpoints ${arg}` };
   if (/\.ndjson(\.gz)?$/.test(arg) && flags.includes('--replay')) return { text: `use --replay ${toOperand(arg)}` };
-  const isOnlyOperand = command.registeredArguments.length === 0;
-  return isOnlyOperand && existsSync(arg) ? suggestCommand(`inspect ${toOperand(arg)}`, ' to read it') : undefined;
+  const last = command.registeredArguments.at(-1);
+  if (last !== undefined) return { text: `it takes one argument, which is ${last.description}` };
+  if (existsSync(arg)) return suggestCommand(`inspect ${toOperand(arg)}`, ' to read it');
+  return {
+    text: flags.includes('--cluster') ? 'select members with --endpoints or --cluster' : 'it takes only options',
+  };
 }
 
 /** Derives the role from the placeholder: a command writes a `file`, and reads a `path` or a `recording`. */

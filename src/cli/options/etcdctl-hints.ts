@@ -151,7 +151,7 @@ const flagAdvice: readonly (readonly [flags: string, advice: string])[] = [
   ['-A, --all-namespaces', 'remove it, all namespaces are included'],
   ['--watch', 'use etcdoc top'],
   ['--insecure-transport', "remove it, the endpoint's http:// or https:// decides that"],
-  ['--insecure-discovery, --keepalive-time, --keepalive-timeout, --debug', 'remove it'],
+  ['--insecure-discovery, --keepalive-time, --keepalive-timeout, --debug, --physical', 'remove it'],
 ];
 
 const formatEquivalents: Readonly<Record<string, readonly string[]>> = {
