@@ -4,10 +4,11 @@ import { buildCheckJsonSchema } from '../src/report/schema/check-v1.ts';
 import { renderCsvColumnsFile } from './csv-columns-file.ts';
 import { generateManifests } from './manifests/files.ts';
 import { regeneratePages } from './reference/pages.ts';
+import { regenerateRunbooks } from './runbooks.ts';
 import { printStatus } from './steps.ts';
 import { regenerateVersionedFiles } from './version-in-files.ts';
 
-// Generates the tables in docs/reference/, the report schema, the CSV column order and files in manifests/.
+// Generates docs/reference/, the runbooks' alert lists, the report schema, the CSV column order and manifests/.
 
 const write = (path: string, text: string) => {
   writeFileSync(new URL(`../${path}`, import.meta.url), text);
@@ -17,6 +18,7 @@ const write = (path: string, text: string) => {
 // Version numbers are updated first, because other files are generated from these files.
 for (const { path, text, generated } of regenerateVersionedFiles()) if (generated !== text) write(path, generated);
 for (const { path, generated } of await regeneratePages()) write(path, generated);
+for (const { path, generated } of regenerateRunbooks()) write(path, generated);
 write('src/report/csv-columns.ts', renderCsvColumnsFile(csvMetricColumns));
 write('schema/check-v1.schema.json', `${JSON.stringify(buildCheckJsonSchema(), null, 2)}\n`);
 for (const [path, text] of Object.entries(generateManifests())) write(`manifests/${path}`, text);

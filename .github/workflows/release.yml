@@ -44,7 +44,9 @@ jobs:
       - run: scripts/release.sh "$GITHUB_REF_NAME" --dry-run
       - run: buildah login --username "$GITHUB_ACTOR" --password-stdin ghcr.io <<<"$GH_TOKEN"
       - name: Push the image
-        run: scripts/push-image.sh "ghcr.io/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}"
+        run: >-
+          scripts/push-image.sh "ghcr.io/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}"
+          --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
       # This is the only step that cannot be repeated, so it comes last.
       - name: Publish the release
         run: scripts/release.sh "$GITHUB_REF_NAME"

@@ -1,3 +1,5 @@
+import { findCheckUnit, findSharedMetric } from '../../src/cli/options/threshold-units.ts';
+import { thresholdSyntax } from '../../src/cli/options/threshold-values.ts';
 import { toAlertName } from '../../src/daemon/outputs/alertmanager.ts';
 import { causeDefinitions } from '../../src/model/causes/causes.ts';
 import type { Check } from '../../src/model/checks/check.ts';
@@ -13,11 +15,12 @@ import { formatExact, renderLevels } from './thresholds.ts';
 export const checkBlocks: PageBlocks = {
   checks: () =>
     renderTable(
-      ['Check', 'Alert', 'Title', 'Delay', 'Based on'],
+      ['Check', 'Alert', 'Title', 'Runbook', 'Delay', 'Based on'],
       checks.map((check) => [
         code(check.id),
         check.neverAlerts ? 'none' : code(toAlertName(check.id)),
         toMarkdown(check.title),
+        `[${check.runbook}](../runbooks.md#${check.runbook})`,
         renderDelay(check),
         toMarkdown(check.inputs),
       ]),
@@ -43,9 +46,11 @@ const renderDelay = ({ forSeconds, outlastsWindow }: Check): string =>
   [forSeconds && formatExact(forSeconds, 'seconds'), outlastsWindow && 'window'].filter(Boolean).join(', ');
 
 function renderThresholds({ id, levels, thresholdUnit }: Check): readonly string[] {
-  const metric = metricIds.find((name) => (metricRegistry[name].check?.id ?? metricRegistry[name].checkedBy) === id);
-  if (metric === undefined) return [code(id), ...renderLevels(levels, 'count'), toMarkdown(thresholdUnit ?? '')];
-  return [code(id), ...renderLevels(metricRegistry[metric].levels, metricRegistry[metric].unit), code(metric)];
+  const metric = findSharedMetric(id);
+  const unit = findCheckUnit(id) ?? 'count';
+  if (metric === undefined)
+    return [code(id), ...renderLevels(levels, unit), toMarkdown(thresholdUnit ?? thresholdSyntax[unit].noun)];
+  return [code(id), ...renderLevels(metricRegistry[metric].levels, unit), code(metric)];
 }
 
 const renderRules = (rules: readonly Rule[]): string =>

@@ -1,9 +1,9 @@
 import type { Command, Option } from 'commander';
 import { createProgram } from '../../src/cli/command-line.ts';
-import { type HelpSections, readHelp } from '../../src/cli/options/help.ts';
+import { describeOption, type HelpSections, readHelp } from '../../src/cli/options/help.ts';
 import { connectionKeys } from '../../src/cli/options/settings.ts';
 import { diagnosticEntries } from '../../src/diagnostics/diagnostics.ts';
-import { type DiagnosticEntry, formatDiagnosticUsage } from '../../src/model/core/diagnostic.ts';
+import { type DiagnosticEntry, type DiagnosticPage, formatDiagnosticUsage } from '../../src/model/core/diagnostic.ts';
 import {
   code,
   codeList,
@@ -61,9 +61,6 @@ const renderOptions = (options: readonly Option[]): string =>
     options.map((option) => [code(option.flags), toMarkdown(describeOption(option))]),
   );
 
-const describeOption = ({ description, defaultValue }: Option): string =>
-  defaultValue === undefined ? description : `${description} (default: ${defaultValue})`;
-
 /** Options with the same description share one item. */
 function renderHiddenOptions(options: readonly Option[]): string {
   if (options.length === 0) return '';
@@ -76,5 +73,17 @@ function renderHiddenOptions(options: readonly Option[]): string {
 const renderExamples = (examples: HelpSections['examples'] = []): string =>
   renderCodeBlock('sh', examples.map(([purpose, ...lines]) => [`# ${purpose}`, ...lines].join('\n')).join('\n\n'));
 
-const renderDiagnostic = (entry: DiagnosticEntry): string =>
-  joinParts([`### diagnose ${formatDiagnosticUsage(entry)}`, renderSentence(`${entry.title}. ${entry.help}`)]);
+const renderDiagnostic = ({
+  summary,
+  help,
+  flags = [],
+  examples,
+  ...usage
+}: DiagnosticEntry & DiagnosticPage): string =>
+  joinParts([
+    `### diagnose ${formatDiagnosticUsage(usage)}`,
+    renderSentence(summary),
+    renderSentence(help),
+    flags.length === 0 ? '' : `[Options](#etcdoc-diagnose): ${codeList(flags)}.`,
+    renderExamples(examples),
+  ]);

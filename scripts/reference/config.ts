@@ -8,6 +8,7 @@ import {
   legacySettings,
   legacyThresholds,
 } from '../../src/cli/options/settings.ts';
+import { thresholdSyntax } from '../../src/cli/options/threshold-values.ts';
 import { deliveryLimits } from '../../src/daemon/outputs/delivery.ts';
 import { type OutputKey, outputDefinitions, outputIds } from '../../src/daemon/outputs/outputs.ts';
 import { chartIds } from '../../src/model/core/traits.ts';
@@ -38,7 +39,11 @@ export const configBlocks: PageBlocks = {
   },
   daemon: () => renderSettings(daemonKeys, 'Config key'),
   outputs: () => renderTable(['Config key', 'Default', 'Description'], outputIds.flatMap(listOutputRows)),
-  units: () => wrapParagraph(`The units are ${codeList(units)}.`),
+  units: () =>
+    renderTable(
+      ['Unit', 'Examples'],
+      units.map((unit) => [code(unit), thresholdSyntax[unit].examples]),
+    ),
   view: () =>
     joinParts([
       renderTable(['Config key', 'Default', 'Values', 'Description'], viewKeys.map(renderViewRow)),

@@ -33,9 +33,12 @@ async function collectFamilies(): Promise<ExportedFamilies> {
   processMetrics.close();
   const runtime = { version: '0.0.0', traffic, process: processMetrics.families() };
   const totals = { ...noTotals, outputs: new Map([['webhook', { sent: 1, failed: 0, dropped: 0 }]]) };
+  const runbookPage = { url: 'http://10.0.0.11:8080/runbooks', source: 'daemon' } as const;
   return {
     cluster: mergeSeries(views.flatMap((view) => buildViewFamilies(view))),
-    daemon: mergeSeries(views.flatMap((view) => collectDaemonMetrics(daemonStateOf(view, { totals }), runtime))),
+    daemon: mergeSeries(
+      views.flatMap((view) => collectDaemonMetrics(daemonStateOf(view, { totals, runbookPage }), runtime)),
+    ),
   };
 }
 

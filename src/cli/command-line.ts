@@ -66,6 +66,7 @@ async function runCommand([name = '', ...given]: readonly string[]): Promise<voi
 
 const help: HelpSections = {
   examples: [
+    ['Watch a built-in recording, without a cluster', 'etcdoc demo'],
     ['Monitor the etcd of this node', 'sudo etcdoc'],
     [
       'Check any cluster once',

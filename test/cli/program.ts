@@ -138,7 +138,7 @@ function sourcesHash(): string {
   hash.update(JSON.stringify(shortTimings)).update(readFileSync(join(root, 'scripts/release/released-versions.json')));
   for (const folder of ['src', 'scripts']) {
     for (const path of readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).sort()) {
-      if (/\.tsx?$/.test(path)) hash.update(path).update(readFileSync(join(root, folder, path)));
+      if (/\.(tsx?|json)$/.test(path)) hash.update(path).update(readFileSync(join(root, folder, path)));
     }
   }
   return hash.digest('hex').slice(0, 16);

@@ -99,6 +99,11 @@ describe.each(['snapshot', 'record', 'bundle'])('%s', (name) => {
   });
 });
 
+test.each([['backup'], ['save', 'backup']])('snapshot takes backup as a file name: %s', (...args) => {
+  const [command = expect.fail()] = createProgram('snapshot').commands;
+  expect(() => rejectSubcommandWords(command, args)).not.toThrow();
+});
+
 test.each([
   ['--dry-run a.db', '--dry-run=true a.db'],
   ['--dry-run false a.db', '--dry-run false a.db'],

@@ -10,7 +10,7 @@ import { listSchemaKeys } from '../options/config-values.ts';
 import { addHelp, configureHelp, type HelpList } from '../options/help.ts';
 import { describeSettingHelp } from '../options/read-settings.ts';
 import { allSettings, type SettingDefinition } from '../options/settings.ts';
-import { findCheckUnit } from '../options/threshold-units.ts';
+import { findCheckUnit, findSharedMetric } from '../options/threshold-units.ts';
 import { parseThreshold, thresholdSyntax } from '../options/threshold-values.ts';
 
 type Row = HelpList[1][number];
@@ -75,7 +75,7 @@ function listThresholds(): HelpList[] {
   });
   const ownChecks = checks.flatMap(({ id, title, levels }): Row[] => {
     const unit = findCheckUnit(id);
-    const metric = metricIds.find((name) => (metricRegistry[name].check?.id ?? metricRegistry[name].checkedBy) === id);
+    const metric = findSharedMetric(id);
     if (unit === undefined) return [];
     return [[id, metric === undefined ? describeThreshold(title, unit, levels) : `same as the metric ${metric}`]];
   });

@@ -17,8 +17,16 @@ const exitCodes: HelpSections['exitCodes'] = [
   ['0', 'done, or nothing to do'],
   ['1', 'refused, failed or not confirmed'],
   ['2', 'invalid usage or configuration'],
-  ['3', 'all members are unreachable'],
+  ['3', 'all members are unreachable, or the member list, the alarms or the lock cannot be read'],
   ['130', 'interrupted by Ctrl-C (143 for SIGTERM, 129 for a closed terminal)'],
+];
+
+const rescueExitCodes: HelpSections['exitCodes'] = [
+  ['0', 'done, or nothing to do'],
+  ['1', 'steps remain, or the plan was refused, failed or not confirmed'],
+  ['2', 'invalid usage or configuration'],
+  ['3', 'etcdoc cannot see enough to decide'],
+  ...exitCodes.slice(-1),
 ];
 
 const confirmationNote =
@@ -47,6 +55,7 @@ export function createRescueCommand(): Command {
       'quorum and member change nothing. They print the next step for your distribution and exit with 1 while steps remain. Run them again after each step.',
       'nospace compacts, defragments all members, disarms NOSPACE and verifies that writes work. It deletes no key. If a member is down, it needs --without, and one more failure can then cost quorum. On a terminal it shows its plan and asks. Elsewhere it needs --yes.',
     ],
+    exitCodes: rescueExitCodes,
   });
 }
 
@@ -206,12 +215,7 @@ export function createDefragCommand(): Command {
       'Members are defragmented one at a time, the leader last, and each must catch up before the next starts. Nothing starts while a voter is missing. The health, id, leader, revision, term, index and size of each member are printed before and after.',
       'On a terminal, defrag shows its plan and asks. Elsewhere it runs without --yes, so that a CronJob can use it. It accepts the flags of etcdctl defrag and etcd-defrag, and the ETCD_DEFRAG_* variables.',
     ],
-    exitCodes: [
-      ['0', 'done, or nothing to do'],
-      ['1', 'a member failed, the cluster was unhealthy, or the plan was not confirmed'],
-      ['2', 'invalid usage or configuration'],
-      ['3', 'all members are unreachable'],
-    ],
+    exitCodes,
   });
   addConnectionFlags(command);
   // Match the flag syntax of etcdctl and etcd-defrag.
@@ -226,7 +230,7 @@ export function createDefragCommand(): Command {
 }
 
 const configureAction = (command: Command, loadRunner: Parameters<typeof setRunner>[1], help: HelpSections): Command =>
-  setRunner(addConnectionFlags(addHelp(addActionFlags(command), { ...help, exitCodes })), loadRunner);
+  setRunner(addConnectionFlags(addHelp(addActionFlags(command), { exitCodes, ...help })), loadRunner);
 
 function parseRevision(text: string): bigint {
   if (/^[1-9]\d{0,17}$/.test(text)) return BigInt(text);

@@ -56,7 +56,8 @@ export function rejectSubcommandWords(command: Command, args: readonly string[])
 
 /** `source` is the command or flag that would write a file named by the first word. */
 export function rejectOutputName(source: string, [word = '', ...rest]: readonly string[]): void {
-  if (!isCommandWord(word)) return;
+  // No tool has `snapshot backup`, and a backup job that uses this file name must keep working.
+  if (!isCommandWord(word) || (source === 'snapshot' && word === 'backup')) return;
   const isCommand = Object.hasOwn(commands, source);
   const own = isCommand
     ? suggestCommand(`${source}${source === 'snapshot' ? ' save' : ''} ${toOperand(rest[0])}`)

@@ -168,7 +168,7 @@ const daemonSettings = {
   },
   reportEvery: {
     flag: '--report-every <time>',
-    help: 'print the check report at this interval (never)',
+    help: 'print the check report at this interval (default: never)',
     parser: asSeconds(1),
   },
   metrics: { flag: '--no-metrics', help: 'do not serve /metrics', parser: asBoolean, default: 'true' },
