@@ -68,7 +68,15 @@ export async function seedCluster(cluster: LabCluster): Promise<void> {
 
 /** Watches, writes, reads and compacts until stopped. */
 export function startClusterLoad(cluster: LabCluster): ClusterLoad {
-  const sessions = cluster.members.map(({ clientUrl }) => openWatches(cluster, clientUrl));
+  let sessions: ClientHttp2Session[] = [];
+  // An API server watches again after its member has restarted.
+  const watch = () => {
+    sessions = cluster.members.map(({ clientUrl }, index) => {
+      const session = sessions[index];
+      return session === undefined || session.destroyed ? openWatches(cluster, clientUrl) : session;
+    });
+  };
+  watch();
   let rolloutAt = Number.NEGATIVE_INFINITY;
   let sequence = 0;
   let tickedAt = performance.now() / 1000;
@@ -95,6 +103,7 @@ export function startClusterLoad(cluster: LabCluster): ClusterLoad {
   };
   const timers = [
     setInterval(sendRequests, tickMs),
+    setInterval(watch, 2_000),
     setInterval(() => compact().catch(ignoreFailure), compactionSeconds * 1000),
   ];
   return {

@@ -1,34 +1,66 @@
 import { createFakeKubernetes } from '../../test/lab/kubernetes-nodes.ts';
 import type { LabCluster } from '../../test/lab/lab-cluster.ts';
 import { waitForLeader } from '../../test/lab/leadership.ts';
+import type { LabMember } from '../../test/lab/member.ts';
 import { sleep } from '../../test/lab/wait.ts';
 import type { Terminal } from '../../test/terminal/terminal.ts';
 import { faults } from '../faults/catalogue.ts';
-import { injectFault } from '../faults/fault.ts';
+import { injectFault, listOthers } from '../faults/fault.ts';
 
-const rebootMs = 30_000;
+/** The steps of one node's reboot. Each resolves when the screen allows the next one. */
+export type NodeReboot = {
+  readonly waitForTurn: () => Promise<void>;
+  readonly drain: () => Promise<void>;
+  /** Resolves after `downMs`, with a function that boots the node again. */
+  readonly shutDown: (downMs: number) => Promise<() => Promise<void>>;
+  readonly uncordon: () => Promise<void>;
+};
+
+export const rebootMs = 30_000;
 
 /** Drains and reboots each follower's node when the screen allows it. Returns while the second node is down. */
 export async function playMaintenance(cluster: LabCluster, terminal: Terminal): Promise<void> {
+  for (const [rebootedCount, member] of listOthers(cluster, await waitForLeader(cluster)).entries()) {
+    const reboot = planNodeReboot(cluster, terminal, member);
+    await reboot.waitForTurn();
+    await reboot.drain();
+    const boot = await reboot.shutDown(rebootedCount > 0 ? rebootMs / 2 : rebootMs);
+    if (rebootedCount > 0) return;
+    await boot();
+    await reboot.uncordon();
+  }
+}
+
+export function planNodeReboot(cluster: LabCluster, terminal: Terminal, member: LabMember): NodeReboot {
   const kubernetes = createFakeKubernetes(cluster);
-  const waitForScreen = (pattern: RegExp) => terminal.until((screen) => pattern.test(screen), `${pattern}`, 120_000);
-  const leader = await waitForLeader(cluster);
-  for (const [rebootedCount, member] of cluster.members.filter((candidate) => candidate !== leader).entries()) {
-    const pods = Array.from({ length: 14 }, (_, index) => `api-${member.name}-${index}`);
-    await waitForScreen(/Safe to take down: |GO .* is next/);
-    await kubernetes.putNode(member.name, 'cordoned', { bootId: crypto.randomUUID() });
-    for (const pod of pods) await kubernetes.evictPod(pod, member.name);
-    await waitForScreen(/pods are left/);
-    for (const pod of pods) await kubernetes.deletePod(pod);
-    await waitForScreen(/GO +Reboot/);
-    const reboot = await injectFault(faults.crash, cluster, member);
-    if (rebootedCount > 0) return sleep(rebootMs / 2);
-    await sleep(rebootMs);
-    await reboot.recover();
-    // The kubelet confirms a reboot with a new boot ID.
-    const bootId = crypto.randomUUID();
+  const waitForScreen = async (pattern: RegExp) => {
+    await terminal.until((screen) => pattern.test(screen), `${pattern}`, 180_000);
+  };
+  const pods = Array.from({ length: 14 }, (_, index) => `api-${member.name}-${index}`);
+  // The kubelet confirms a reboot with a new boot ID.
+  const [oldBootId, bootId] = [crypto.randomUUID(), crypto.randomUUID()];
+  const boot = async (recover: () => Promise<void>) => {
+    await recover();
     await kubernetes.putNode(member.name, 'cordoned', { bootId });
     await waitForScreen(/can be uncordoned/);
-    await kubernetes.putNode(member.name, 'ready', { bootId });
-  }
+  };
+  return {
+    waitForTurn: () => waitForScreen(/Safe to take down: |GO .* is next/),
+    drain: async () => {
+      await kubernetes.putNode(member.name, 'cordoned', { bootId: oldBootId });
+      for (const pod of pods) await kubernetes.evictPod(pod, member.name);
+      await waitForScreen(/pods are left/);
+      for (const pod of pods) {
+        await kubernetes.deletePod(pod);
+        await sleep(500);
+      }
+      await waitForScreen(/GO +Reboot/);
+    },
+    shutDown: async (downMs) => {
+      const { recover } = await injectFault(faults.crash, cluster, member);
+      await sleep(downMs);
+      return () => boot(recover);
+    },
+    uncordon: () => kubernetes.putNode(member.name, 'ready', { bootId }),
+  };
 }

@@ -7,21 +7,23 @@ import { canKeepDataInMemory } from '../data-in-memory.ts';
 import { startFaultCluster } from '../faults/fault.ts';
 import { printStatus, step } from '../steps.ts';
 import { seedCluster, startClusterLoad } from './cluster-load.ts';
-import type { Moment, Scene } from './scenes.ts';
+import type { Script } from './scenes.ts';
 import { closeTop, openTop } from './top.ts';
 
 /** Epoch milliseconds. */
-export type MomentTimes = Partial<Record<Moment, number>>;
+export type MomentTimes = Partial<Record<string, number>>;
+
+type Scene = Script<string>;
 
 /** Keeps the latency of seeding out of the recordings. */
 const settleMs = 4_000;
 
 /** Plays the scenes, and returns those that were recorded. A failure keeps the previous recording. */
-export async function recordScenes(scenes: readonly Scene[], directory: string): Promise<Scene[]> {
+export async function recordScenes<T extends Scene>(scenes: readonly T[], directory: string): Promise<T[]> {
   mkdirSync(directory, { recursive: true });
   const clusters = await step('Starting a cluster for each scene', () => Promise.all(scenes.map(startSceneCluster)));
-  const recorded: Scene[] = [];
-  const record = async ({ scene, cluster }: SceneCluster) => {
+  const recorded: T[] = [];
+  const record = async ({ scene, cluster }: SceneCluster<T>) => {
     try {
       await recordScene(scene, cluster, directory);
       recorded.push(scene);
@@ -47,22 +49,23 @@ export const readMomentTimes = (scene: Scene, directory: string): MomentTimes =>
 
 const getTimesFile = ({ name }: Scene, directory: string): string => join(directory, `${name}.json`);
 
-type SceneCluster = { readonly scene: Scene; readonly cluster: LabCluster };
+type SceneCluster<T> = { readonly scene: T; readonly cluster: LabCluster };
 
-async function startSceneCluster(scene: Scene): Promise<SceneCluster> {
+async function startSceneCluster<T extends Scene>(scene: T): Promise<SceneCluster<T>> {
   const inMemory = !scene.usesDisk && canKeepDataInMemory();
   const cluster = await startFaultCluster({ cluster: { version: '3.6', tls: 'mtls', inMemory }, prepare: seedCluster });
   return { scene, cluster };
 }
 
 async function recordScene(scene: Scene, cluster: LabCluster, directory: string): Promise<void> {
+  await scene.prepare?.(cluster);
   const load = startClusterLoad(cluster);
   await sleep(settleMs);
   const partialFile = join(directory, `${scene.name}.partial.ndjson.gz`);
   rmSync(partialFile, { force: true });
   const terminal = openTop([...buildTopFlags(cluster), '--record', partialFile], { columns: 120, rows: 40 }, 'dark');
   const times: MomentTimes = {};
-  const note = (moment: Moment) => {
+  const note = (moment: string) => {
     times[moment] = Date.now();
   };
   try {

@@ -9,24 +9,30 @@ import type { ClusterLoad } from './cluster-load.ts';
 import { playMaintenance } from './maintenance.ts';
 import { extractHeadline, type Size } from './top.ts';
 
-/** A run on a cluster of its own, and the pictures that are drawn from its recording. */
-export type Scene = {
+/** A recorded run on a cluster of its own. `Name` lists the moments that it notes. */
+export type Script<Name extends string> = {
   readonly name: string;
-  /** The only problem that the pictures should show. */
-  readonly cause: CauseId;
   /** A real disk gives the fsync charts a shape. Clusters that share a disk slow each other down, so the rest use tmpfs. */
   readonly usesDisk?: true;
-  readonly play: (stage: Stage) => Promise<void>;
+  /** Runs before the recording starts. */
+  readonly prepare?: (cluster: LabCluster) => Promise<void>;
+  readonly play: (stage: Stage<Name>) => Promise<void>;
+};
+
+/** A run, and the pictures that are drawn from its recording. */
+export type Scene = Script<Moment> & {
+  /** The only problem that the pictures should show. */
+  readonly cause: CauseId;
   readonly pictures: readonly Picture[];
 };
 
 /** `terminal` shows the `top` that records the scene. */
-type Stage = {
+export type Stage<Name extends string = Moment> = {
   readonly cluster: LabCluster;
   readonly load: ClusterLoad;
   readonly terminal: Terminal;
   /** Names the current time, so that a picture can refer to it. */
-  readonly note: (moment: Moment) => void;
+  readonly note: (moment: Name) => void;
 };
 
 export type Moment = 'healthy' | 'incident' | 'end';
@@ -127,6 +133,6 @@ async function playReboots({ cluster, terminal, note }: Stage): Promise<void> {
   await playMaintenance(cluster, terminal);
 }
 
-async function waitForHeadline(terminal: Terminal, pattern: RegExp): Promise<void> {
+export async function waitForHeadline(terminal: Terminal, pattern: RegExp): Promise<void> {
   await terminal.until((screen) => pattern.test(extractHeadline(screen)), `a headline like ${pattern}`, 90_000);
 }
