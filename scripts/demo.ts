@@ -10,7 +10,6 @@ import { parseOrExit, printStatus, step } from './steps.ts';
 
 // Runs `etcdoc top` against a lightly loaded three-member cluster on loopback, and stops the cluster on exit.
 
-const recording = new URL('../recordings/demo.ndjson.gz', import.meta.url).pathname;
 const options = parseOrExit('demo', () => parseDemoOptions(process.argv.slice(2)));
 const isTerminal = process.stdout.isTTY === true;
 const batchFlags = isTerminal ? [] : ['-b', '-n', '3', '-d', '1'];
@@ -18,8 +17,8 @@ const batchFlags = isTerminal ? [] : ['-b', '-n', '3', '-d', '1'];
 await buildIfStale();
 const cluster = await startDemoCluster(options);
 if (cluster === undefined) {
-  printStatus(`Replaying ${recording.slice(recording.lastIndexOf('recordings/'))} instead.`);
-  process.exitCode = await runProgram(['top', '--replay', recording, ...batchFlags, ...options.topArgs]);
+  printStatus('Running etcdoc demo instead, which plays a recording.');
+  process.exitCode = await runProgram(['demo']);
 } else {
   const loads = [
     startLoad(cluster, { putsPerSecond: 0, rangesPerSecond: 25, seconds: 3_600 }),

@@ -9,16 +9,12 @@ import { startRecording } from './recorder.ts';
 /** A timeline of faults that is recorded from start to end. */
 type Scenario = Pick<Fault, 'aliases' | 'cluster' | 'load' | 'prepare'> & {
   readonly name: string;
-  /** Relative to the repository root. */
-  readonly directory: string;
   readonly intervalSeconds?: number;
   readonly play: (cluster: LabCluster, mark: (text: string) => void) => Promise<void>;
 };
 
-/** The demo replays this when no etcd is available. */
-const demo: Scenario = {
-  name: 'demo',
-  directory: 'recordings',
+const slowDiskAndPowerOff: Scenario = {
+  name: 'slow-disk-and-power-off',
   load: { putsPerSecond: 25, rangesPerSecond: 40 },
   intervalSeconds: 2,
   play: async (cluster, mark) => {
@@ -44,7 +40,7 @@ const demo: Scenario = {
 };
 
 export const scenarios: readonly Scenario[] = [
-  demo,
+  slowDiskAndPowerOff,
   ...catalogue.flatMap((fault) => (fault.recording ? [createScenario(fault, fault.recording)] : [])),
 ];
 
@@ -68,7 +64,6 @@ function createScenario(fault: NamedFault, { name, cluster: overrides, seconds }
     ...fault,
     name,
     aliases: listNames(fault).filter((alias) => alias !== name),
-    directory: 'test/fixtures/recordings',
     cluster: { ...fault.cluster, ...overrides },
     play: async (cluster) => {
       await sleep(seconds.before * 1000);

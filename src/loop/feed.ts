@@ -81,10 +81,10 @@ export const createStatusFeed = (connect: Connect): OpenFeed =>
 export const maxResponseMs = 2000;
 
 export const createReplayFeed =
-  (file: string, options: ReplayOptions): OpenFeed =>
+  (recording: string | Source, options: ReplayOptions): OpenFeed =>
   async () => {
     const { createReplay } = await import('../collector/recording/replay.ts');
-    const replay = createReplay(file, options);
+    const replay = createReplay(recording, options);
     return {
       source: { [Symbol.asyncIterator]: () => readWithUsageErrors(replay) },
       setInterval: () => {},

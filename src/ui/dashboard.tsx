@@ -6,6 +6,7 @@ import { Chart } from './charts/chart.tsx';
 import { selectTimeAxis, TimeAxis } from './charts/time-axis.tsx';
 import { Pane } from './error-boundaries.tsx';
 import { createPaneContext, type Frame } from './frame.ts';
+import { DemoBanner } from './header/demo-banner.tsx';
 import { Header, selectHeader } from './header/header.tsx';
 import { Connecting, Status } from './header/status.tsx';
 import { hasFooter, type Layout } from './layout.ts';
@@ -31,6 +32,22 @@ type FrameProps = { readonly frame: Frame };
  * Box has a width, because Ink would keep using the old one after a resize.
  */
 export function Dashboard({ frame }: FrameProps): ReactElement {
+  if (frame.host.getDemoCaption === undefined) return <Panes frame={frame} />;
+  return (
+    <Box flexDirection="column">
+      <DemoBanner frame={frame} />
+      <Panes frame={frame} />
+    </Box>
+  );
+}
+
+/** Returns the screen as text, for files and the clipboard. */
+export function renderScreenText(frame: Frame): string {
+  const drawn = renderToString(<Dashboard frame={frame} />, { columns: frame.columns });
+  return stripVTControlCharacters(drawn).replace(/ +$/gm, '');
+}
+
+function Panes({ frame }: FrameProps): ReactElement {
   const { layout, columns, rows } = frame;
   if (!hasFooter(columns, rows)) return <Status frame={frame} rows={rows} />;
   return (
@@ -41,12 +58,6 @@ export function Dashboard({ frame }: FrameProps): ReactElement {
       <Footer {...selectFooter(frame)} />
     </Box>
   );
-}
-
-/** Returns the screen as text, for files and the clipboard. */
-export function renderScreenText(frame: Frame): string {
-  const drawn = renderToString(<Dashboard frame={frame} />, { columns: frame.columns });
-  return stripVTControlCharacters(drawn).replace(/ +$/gm, '');
 }
 
 function Body({ frame, layout }: FrameProps & { readonly layout: Layout }): ReactElement {

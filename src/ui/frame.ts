@@ -17,8 +17,10 @@ import type { UiState } from './state.ts';
 /** Everything that one frame is drawn from. The same frame always looks the same. */
 export type Frame = ReturnType<typeof buildFrame> & Pick<PaneContext, 'onScrolled'>;
 
-export function buildFrame(host: Host, state: UiState, terminal: Display, columns: number, rows: number) {
+export function buildFrame(host: Host, state: UiState, terminal: Display, columns: number, terminalRows: number) {
   const { monitor } = host;
+  // The banner of the demo takes the first row.
+  const rows = host.getDemoCaption ? terminalRows - 1 : terminalRows;
   const pausedSample = state.paused;
   const fullView = pausedSample === undefined ? monitor.latest : monitor.viewAt(pausedSample);
   const view = fullView && host.replay?.seek?.hasPreview !== false ? shortenViewNames(fullView) : undefined;

@@ -1,6 +1,7 @@
 import type { ActionEvent } from '../model/actions/outcome.ts';
 import type { AskUser } from '../model/core/consent.ts';
 import type { DiagnosticEntry, DiagnosticEvent } from '../model/core/diagnostic.ts';
+import type { Message } from '../model/core/message.ts';
 import type { ActionId, ColorChoice, GlyphChoice } from '../model/core/option-values.ts';
 import type { MetricPages } from '../model/metrics/families.ts';
 import type { Monitor } from '../model/monitor.ts';
@@ -54,6 +55,8 @@ export type Host = {
   readonly replay?:
     | { readonly speed: number; readonly ended: boolean; readonly seek?: SeekProgress | undefined }
     | undefined;
+  /** Set only in `etcdoc demo`: says what happens at this time of the recording. */
+  readonly getDemoCaption?: ((at: number) => Message | undefined) | undefined;
   /** The config file for screen settings, whether it has a `view:` section, and the color and glyph settings. */
   readonly config?:
     | { readonly file: string; readonly hasView: boolean; readonly color: ColorChoice; readonly glyphs: GlyphChoice }

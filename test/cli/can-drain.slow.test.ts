@@ -5,7 +5,7 @@ import { checkReportShape } from '../report/check-shape.ts';
 import { runProgram } from './program.ts';
 
 const root = join(import.meta.dirname, '../..');
-const demo = join(root, 'recordings/demo.ndjson.gz');
+const demo = join(root, 'test/fixtures/recordings/slow-disk-and-power-off.ndjson.gz');
 const lost = join(root, 'test/fixtures/recordings/quorum-lost-and-regained.ndjson.gz');
 
 /** Seconds into the demo: all is well, and a member is gone. */

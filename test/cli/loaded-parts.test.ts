@@ -56,3 +56,10 @@ test('Kubernetes schemas are loaded only to show or encode an object', () => {
     'src/diagnostics/object/conclusion.ts',
   ]);
 });
+
+test('only the demo loads its recording', () => {
+  const parts = Object.values(metafile.outputs).flatMap(({ entryPoint }) => entryPoint ?? []);
+  expect(parts.filter((part) => loadedWith(part).includes('src/cli/run/demo/recording.json'))).toEqual([
+    'src/cli/run/demo.ts',
+  ]);
+});

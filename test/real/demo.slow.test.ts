@@ -33,8 +33,8 @@ test('without an etcd binary, the demo prints a one-line notice and replays the 
     const { code, stdout, stderr } = await run(demo, { ...env, ETCD_BIN_3_4: '', ETCD_BIN_3_5: '' });
     expect({ code, stderr }).toMatchObject({ code: 0 });
     expect(stderr.split('\n').filter((line) => line.startsWith('etcd was not found '))).toHaveLength(1);
-    expect(stderr).toContain('Replaying recordings/demo.ndjson.gz');
-    expect(stdout.match(/quorum 3\/3 ok/g)).toHaveLength(3);
+    expect(stderr).toContain('Running etcdoc demo instead');
+    expect(stdout.match(/DEMO RECORDING/g)).toHaveLength(4);
   } finally {
     rmSync(empty, { recursive: true, force: true });
   }

@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import { normalizeFlags } from '../options/user-input.ts';
+import { createDemoCommand } from './demo.ts';
 import { createDiagnoseCommand, createEntriesCommand, createInspectCommand, createKeysCommand } from './investigate.ts';
 import {
   createCompactCommand,
@@ -18,7 +19,7 @@ type CommandFactories = Readonly<Record<string, () => Command>>;
 
 /** The commands by task, in help order. Each one loads its implementation only when it runs. */
 const groups: Readonly<Record<string, CommandFactories>> = {
-  Monitor: { top: createTopCommand, check: createCheckCommand, serve: createServeCommand },
+  Monitor: { top: createTopCommand, check: createCheckCommand, serve: createServeCommand, demo: createDemoCommand },
   Investigate: {
     diagnose: createDiagnoseCommand,
     keys: createKeysCommand,

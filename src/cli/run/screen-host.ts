@@ -16,7 +16,7 @@ import { createSeek, type Seek } from './seek.ts';
 
 type ScreenHostOptions = Pick<
   Host,
-  'monitor' | 'mode' | 'endpoints' | 'intervalSeconds' | 'config' | 'actionsDisabledReason'
+  'monitor' | 'mode' | 'endpoints' | 'intervalSeconds' | 'config' | 'actionsDisabledReason' | 'getDemoCaption'
 > & {
   readonly session: Session;
   /** The speed of a replay. */
@@ -119,6 +119,7 @@ export function createScreenHost(options: ScreenHostOptions): ScreenHost {
       return exitMessages;
     },
     config: options.config,
+    getDemoCaption: options.getDemoCaption,
     suspend: process.platform === 'win32' ? undefined : suspend,
   };
 }

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ClusterSample } from '../../model/sample/sample.ts';
+import type { ClusterSample, Source } from '../../model/sample/sample.ts';
 import { readSamples } from './read-samples.ts';
 
 export type ReplayOptions = {
@@ -9,6 +9,8 @@ export type ReplayOptions = {
   readonly onReached?: (() => void) | undefined;
   /** A multiple of real time, 1 by default. 0 pauses, and Infinity never waits. */
   readonly speed?: number | undefined;
+  /** Multiplies the speed after the sample at this time. */
+  readonly getPace?: ((at: number) => number) | undefined;
 };
 
 /** How often a paused replay wakes up. */
@@ -18,7 +20,8 @@ const idleMs = 60_000;
 const maxGapMs = 60_000;
 
 /** A source that can be iterated once. Iterating throws, with the line number, if the recording is invalid. */
-export function createReplay(path: string, options: ReplayOptions = {}) {
+export function createReplay(recording: string | Source, options: ReplayOptions = {}) {
+  const { getPace = () => 1 } = options;
   let speed = options.speed ?? 1;
   let closed = false;
   let waiting = new AbortController();
@@ -39,11 +42,11 @@ export function createReplay(path: string, options: ReplayOptions = {}) {
   async function* samples(): AsyncGenerator<ClusterSample, void> {
     let previous: ClusterSample | undefined;
     let isSeeking = true;
-    for await (const sample of readSamples(path)) {
+    for await (const sample of typeof recording === 'string' ? readSamples(recording) : recording) {
       if (sample.at >= (options.at ?? Number.NEGATIVE_INFINITY)) {
         if (isSeeking) options.onReached?.();
         isSeeking = false;
-        if (previous !== undefined) await waitFor(sample.mono - previous.mono);
+        if (previous !== undefined) await waitFor((sample.mono - previous.mono) / getPace(previous.at));
       }
       if (closed) return;
       yield sample;
