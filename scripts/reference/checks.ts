@@ -4,7 +4,7 @@ import { toAlertName } from '../../src/daemon/outputs/alertmanager.ts';
 import { causeDefinitions } from '../../src/model/causes/causes.ts';
 import type { Check } from '../../src/model/checks/check.ts';
 import { checks, thresholdChecks } from '../../src/model/checks/checks.ts';
-import { metricIds, metricRegistry } from '../../src/model/metrics/registry.ts';
+import { metricRegistry } from '../../src/model/metrics/registry.ts';
 import type { Rule } from '../../src/model/rules/rule.ts';
 import { ruleSets } from '../../src/model/rules/rule-sets.ts';
 import { legacyCauseIds } from '../../src/model/view/cause.ts';

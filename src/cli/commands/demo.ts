@@ -10,7 +10,7 @@ export function createDemoCommand(): Command {
       ['Print one report for each scene', 'etcdoc demo | cat'],
     ],
     notes: [
-      'The screen is that of etcdoc top. Space pauses, [ and ] rewind, + and - change the speed, and q quits.',
+      'The screen is that of etcdoc top. Space pauses, [ and ] step back and forward, + and - change the speed, and q quits.',
       'The recording is from a real etcd cluster with simulated Kubernetes nodes and load, and plays faster than real time. The demo opens no connection and ignores the config file.',
     ],
     exitCodes: [
