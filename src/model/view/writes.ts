@@ -40,9 +40,21 @@ function measureWrites(moment: Moment, seconds: number): WritesView | undefined 
   const { sample } = moment;
   if (sample.writes === undefined) return undefined;
   // A sample covers the writes before it, so exclude the one that is exactly `seconds` old.
-  const samples = moment.past(seconds - 0.001).map((past) => past.sample);
-  const { unread, ...rates } = sumWrites(samples.flatMap(({ writes }) => writes ?? []));
+  const moments = moment.past(seconds - 0.001);
+  const samples = moments.map((past) => past.sample);
+  const counted = samples.slice(moments.findLastIndex(isCatchingUp) + 1);
+  const { unread, ...rates } = sumWrites(counted.flatMap(({ writes }) => writes ?? []));
   return { memberId: sample.writes.memberId, ...rates, problem: findWalProblem(sample, samples, unread) };
+}
+
+/** A WAL that was stalled gets all the entries that it missed at once. They are not the writes of that interval. */
+function isCatchingUp({ sample, previous }: Moment): boolean {
+  const before = previous?.previous;
+  if (previous === undefined || before === undefined) return false;
+  const index = previous.sample.writes?.index;
+  // Most samples fail this test, which allocates nothing.
+  if (index !== before.sample.writes?.index || index === sample.writes?.index) return false;
+  return isWalStalled([before.sample, previous.sample]);
 }
 
 /** A larger lag is no longer a normal delay: the member is probably partitioned from the leader. */

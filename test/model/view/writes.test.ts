@@ -66,6 +66,14 @@ describe('the WAL of a member that is down', () => {
     expect(writesAfter(samples)?.problem).toBeUndefined();
     expect(writesAfter([...samples, ofMember(56, 52, true)])?.problem).toMatch(/its member is down or cut off$/);
   });
+  test('does not count the entries that it missed as new writes when it is back', () => {
+    const written = (index: number, puts: number) => ({
+      reached: index,
+      writes: writesOf([row('a', { puts })], { index }),
+    });
+    const samples = [at(50, 50), at(60, 50), at(70, 50), written(580, 530), written(590, 10)];
+    expect(writesAfter(samples)?.total.writesPerSecond).toBe(5);
+  });
   test.each([
     ['a moment behind', [at(50, 50), at(50, 50), at(52, 50)]],
     ['always somewhat behind', [at(50, 50), at(52, 50), at(54, 52)]],
