@@ -9,6 +9,6 @@ export function readCodeBlocks(page: string, language: string): string[] {
 
 /** Whether `output` has the lines of `excerpt` in order. A line of three dots stands for any number of lines. */
 export function matchesExcerpt(output: string, excerpt: string): boolean {
-  const toPattern = (line: string) => (line === '...' ? '(?:.*\n)*?' : `${RegExp.escape(line)}\n`);
+  const toPattern = (line: string) => (line === '...' ? '(?:.*\n)*?' : `${line.replaceAll(/[^\w ]/g, '\\$&')}\n`);
   return new RegExp(`^${excerpt.split('\n').map(toPattern).join('')}$`).test(output);
 }

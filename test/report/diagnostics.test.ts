@@ -41,13 +41,13 @@ describe('a result', () => {
     });
   });
 
-  test('list names each diagnostic once', () => {
-    for (const { id } of diagnosticEntries)
+  test('list names each diagnostic once, unless it is hidden', () => {
+    for (const { id, isHidden } of diagnosticEntries)
       expect(
         formatDiagnosticList(diagnosticEntries)
           .split('\n')
           .filter((line) => line.startsWith(`${id} `)),
-      ).toHaveLength(1);
+      ).toHaveLength(isHidden ? 0 : 1);
   });
 });
 

@@ -13,7 +13,7 @@ import { setRunner } from './set-runner.ts';
 
 const load = () => import('../run/maintenance.ts');
 
-const exitCodes: HelpSections['exitCodes'] = [
+const exitCodes: NonNullable<HelpSections['exitCodes']> = [
   ['0', 'done, or nothing to do'],
   ['1', 'refused, failed or not confirmed'],
   ['2', 'invalid usage or configuration'],
@@ -21,7 +21,7 @@ const exitCodes: HelpSections['exitCodes'] = [
   ['130', 'interrupted by Ctrl-C (143 for SIGTERM, 129 for a closed terminal)'],
 ];
 
-const rescueExitCodes: HelpSections['exitCodes'] = [
+const rescueExitCodes: NonNullable<HelpSections['exitCodes']> = [
   ['0', 'done, or nothing to do'],
   ['1', 'steps remain, or the plan was refused, failed or not confirmed'],
   ['2', 'invalid usage or configuration'],

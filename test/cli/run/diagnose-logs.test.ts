@@ -95,10 +95,13 @@ test('reads a pipe to EOF even if the writer starts later', async () => {
 });
 
 test.each([
-  [['health', '--load', 'xl'], '--load: it applies only to diagnose perf: remove it, or run perf'],
+  [
+    ['health', '--load', 'xl'],
+    '--load: it applies only to diagnose perf: remove it, or run perf (see etcdoc diagnose perf --help)',
+  ],
   [
     ['health', '--since', '2h'],
-    '--since: it applies only to diagnose logs and clients: remove it, or run logs or clients',
+    '--since: it applies only to diagnose logs and clients: remove it, or run logs or clients (see etcdoc diagnose logs --help)',
   ],
 ])('an option that has no effect is a usage error: %j', async (args, said) => {
   const { code, stderr } = await runProgram(['diagnose', ...args, ...nobody]);
