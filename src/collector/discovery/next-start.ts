@@ -4,10 +4,9 @@ import { type SettingKind, type SettingOrigin, toVariableName } from '../../mode
 import { parseContainerRun } from './containers.ts';
 import { distributionProbes, isSameDataDir } from './discover.ts';
 import { probeUnit } from './distributions/host-services.ts';
-import { evaluateProcess, probeProcesses } from './distributions/process.ts';
+import { listTrustedServers, readProcessServer } from './distributions/process.ts';
 import type { EtcdServer } from './etcd-server.ts';
 import type { HostFiles } from './host-files.ts';
-import { isUntrusted } from './process-owner.ts';
 import { openProcessRoot, readEtcdProcess, readProcessPlacement } from './processes.ts';
 import { readUnit, type SystemdUnit, type VariableSource } from './systemd/read-unit.ts';
 
@@ -80,9 +79,8 @@ function findRunning(host: HostFiles, { dataDir, pid }: NextStartQuery): Launch 
   const given = pid === undefined ? undefined : readEtcdProcess(host, pid);
   if (pid !== undefined && given === undefined) return undefined;
   const server = given
-    ? evaluateProcess(host, given).server
-    : probeProcesses(host).find(({ outcome }) => !isUntrusted(outcome) && hasDataDir(outcome.server, dataDir))?.outcome
-        .server;
+    ? readProcessServer(host, given)
+    : listTrustedServers(host).find((candidate) => hasDataDir(candidate, dataDir));
   if (server?.pid === undefined) return undefined;
   const isOnHost = openProcessRoot(host, { pid: server.pid, args: [] }) === host;
   return {

@@ -80,13 +80,16 @@ async function hasHiddenListener(host: HostFiles, { peerUrls }: MemberSample, pa
 }
 
 /** Lists the sockets that listen on these addresses, as they are named in `/proc/PID/fd`. */
-const listSockets = (addresses: readonly TcpAddress[]): readonly string[] =>
-  ['tcp', 'tcp6']
+function listSockets(addresses: readonly TcpAddress[]): readonly string[] {
+  // Reading a table takes the kernel several milliseconds, and a remote member has no local address.
+  if (addresses.length === 0) return [];
+  return ['tcp', 'tcp6']
     .flatMap((table) => [...readListeningSockets(`/proc/self/net/${table}`)])
     .filter(({ local }) =>
       addresses.some(({ address, port }) => port === local.port && [address, '0.0.0.0', '::'].includes(local.address)),
     )
     .map(({ inode }) => `socket:[${inode}]`);
+}
 
 const ownsSocket = (host: HostFiles, pid: number, sockets: readonly string[]): boolean =>
   listOpenFiles(host, pid).some((file) => sockets.includes(file));

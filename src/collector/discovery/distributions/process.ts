@@ -1,7 +1,8 @@
 import { isAbsolute, join } from 'node:path';
 import type { DiscoveryOutcome, DistributionProbe, ProbedLocation } from '../candidate.ts';
 import { readFlags } from '../command-line.ts';
-import { type EtcdSettings, evaluateRead, resolveEtcdSettings } from '../evaluate-settings.ts';
+import { type EtcdServer, toEtcdServer } from '../etcd-server.ts';
+import { type EtcdSettings, evaluateRead, resolveEtcdSettings, type SettingsRead } from '../evaluate-settings.ts';
 import { existsOnHost, type HostFiles } from '../host-files.ts';
 import { isUntrusted, readProcessOwner, withOwner } from '../process-owner.ts';
 import { findProcesses, isInSameNamespace, openProcessRoot, type Process, readEtcdEnvironment } from '../processes.ts';
@@ -10,9 +11,7 @@ import { findProcesses, isInSameNamespace, openProcessRoot, type Process, readEt
 export const runningProcess: DistributionProbe = { id: 'process', probe: probeProcesses };
 
 export function probeProcesses(host: HostFiles, limit?: number): ProbedLocation[] {
-  // An etcd in a container is less likely to be this host's member.
-  const inContainer = (etcd: Process) => Number(openProcessRoot(host, etcd) !== host);
-  const processes = findProcesses(host, 'etcd', limit).toSorted((a, b) => inContainer(a) - inContainer(b));
+  const processes = rankProcesses(host, limit);
   if (processes.length === 0)
     return [{ path: '/proc/*/cmdline', outcome: { state: 'absent', reason: 'no etcd process is running' } }];
   const locations = processes.map((etcd) => ({
@@ -22,7 +21,41 @@ export function probeProcesses(host: HostFiles, limit?: number): ProbedLocation[
   return locations.toSorted((a, b) => Number(isUntrusted(a.outcome)) - Number(isUntrusted(b.outcome)));
 }
 
-export function evaluateProcess(host: HostFiles, process: Process): DiscoveryOutcome {
+/** Lists the running servers whose owner is trusted, in the order of `probeProcesses`. */
+export const listTrustedServers = (host: HostFiles): readonly EtcdServer[] =>
+  rankProcesses(host).flatMap((etcd) => {
+    const server = readProcessServer(host, etcd);
+    return server && readProcessOwner(host, etcd, server.settings['data-dir']).trusted ? server : [];
+  });
+
+function rankProcesses(host: HostFiles, limit?: number): readonly Process[] {
+  // An etcd in a container is less likely to be this host's member.
+  const inContainer = (etcd: Process) => Number(openProcessRoot(host, etcd) !== host);
+  return findProcesses(host, 'etcd', limit).toSorted((a, b) => inContainer(a) - inContainer(b));
+}
+
+function evaluateProcess(host: HostFiles, process: Process): DiscoveryOutcome {
+  const read = readProcessSettings(host, process);
+  if (read.state !== 'settings') return read;
+  const sameNetwork = isInSameNamespace(host, process.pid, 'net');
+  const owner = readProcessOwner(host, process, read.settings['data-dir']);
+  const outcome = withOwner(owner, evaluateRead(read.files, read, { sameNetwork }));
+  return outcome.server === undefined ? outcome : { ...outcome, server: { ...outcome.server, pid: process.pid } };
+}
+
+/** Reads only the settings, which costs much less than finding a client certificate. */
+export function readProcessServer(host: HostFiles, process: Process): EtcdServer | undefined {
+  const read = readProcessSettings(host, process);
+  if (read.state !== 'settings') return undefined;
+  const sameNetwork = isInSameNamespace(host, process.pid, 'net');
+  const server = toEtcdServer(read.files, read.settings, { sameNetwork, sources: read.sources });
+  return server && { ...server, pid: process.pid };
+}
+
+/** `files` is the file system as the process sees it. */
+type ProcessSettings = Extract<SettingsRead, { state: 'settings' }> & { readonly files: HostFiles };
+
+function readProcessSettings(host: HostFiles, process: Process): ProcessSettings | DiscoveryOutcome {
   const environment = readEtcdEnvironment(host, process);
   const flags = readFlags(process.args.slice(1));
   // Settings that the flags lack could be in the environment.
@@ -40,10 +73,7 @@ export function evaluateProcess(host: HostFiles, process: Process): DiscoveryOut
       return { state: 'denied', reason: `permission denied: /proc/${process.pid}/root` };
     return { ...effective.outcome, unreadEtcd: canBlockDiscovery(host, process) ? 'running' : undefined };
   }
-  const sameNetwork = isInSameNamespace(host, process.pid, 'net');
-  const owner = readProcessOwner(host, process, effective.settings['data-dir']);
-  const outcome = withOwner(owner, evaluateRead(files, effective, { sameNetwork }));
-  return outcome.server === undefined ? outcome : { ...outcome, server: { ...outcome.server, pid: process.pid } };
+  return { ...effective, files };
 }
 
 const firstLoginUid = 1000;
