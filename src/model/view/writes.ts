@@ -47,14 +47,14 @@ function measureWrites(moment: Moment, seconds: number): WritesView | undefined 
   return { memberId: sample.writes.memberId, ...rates, problem: findWalProblem(sample, samples, unread) };
 }
 
-/** A WAL that was stalled gets all the entries that it missed at once. They are not the writes of that interval. */
+/** A WAL that fell an interval behind gets the entries that it missed in a burst. They are not new writes. */
 function isCatchingUp({ sample, previous }: Moment): boolean {
   const before = previous?.previous;
-  if (previous === undefined || before === undefined) return false;
-  const index = previous.sample.writes?.index;
-  // Most samples fail this test, which allocates nothing.
-  if (index !== before.sample.writes?.index || index === sample.writes?.index) return false;
-  return isWalStalled([before.sample, previous.sample]);
+  const from = previous?.sample.writes?.index;
+  if (previous === undefined || before === undefined || from === undefined) return false;
+  if (from >= getMaxRaftIndex(before.sample)) return false;
+  const newEntries = getMaxRaftIndex(sample) - getMaxRaftIndex(previous.sample);
+  return (sample.writes?.index ?? from) - from > 2 * newEntries;
 }
 
 /** A larger lag is no longer a normal delay: the member is probably partitioned from the leader. */

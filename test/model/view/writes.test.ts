@@ -67,11 +67,11 @@ describe('the WAL of a member that is down', () => {
     expect(writesAfter([...samples, ofMember(56, 52, true)])?.problem).toMatch(/its member is down or cut off$/);
   });
   test('does not count the entries that it missed as new writes when it is back', () => {
-    const written = (index: number, puts: number) => ({
-      reached: index,
+    const written = (reached: number, index: number, puts: number) => ({
+      reached,
       writes: writesOf([row('a', { puts })], { index }),
     });
-    const samples = [at(50, 50), at(60, 50), at(70, 50), written(580, 530), written(590, 10)];
+    const samples = [at(500, 50), at(510, 50), written(520, 300, 250), written(530, 530, 230), written(540, 540, 10)];
     expect(writesAfter(samples)?.total.writesPerSecond).toBe(5);
   });
   test.each([
