@@ -1,9 +1,9 @@
 import { cpSync, readdirSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
-const left = ['.git', '.cache', '.reports', 'dist', 'node_modules', 'recordings', 'test'];
+const left = ['.git', '.cache', '.reports', 'dist', 'node_modules'];
 
-/** A checkout in another folder, without git and tests, with its packages elsewhere: what npm writes there disturbs nobody. */
+/** Copies the checkout without its git history, and links its packages, so that npm can write to the copy. */
 export function copyCheckout(directory: string): void {
   for (const name of readdirSync('.').filter((name) => !left.includes(name)))
     cpSync(name, join(directory, name), { recursive: true });

@@ -59,7 +59,7 @@ test('a modified tree builds as a dev version; only packaging rejects the releas
   // A number that was never published can be recorded again.
   expect(npm('run', 'release-version', '--', '--again').status).toBe(0);
   // The image is built from the program's sources alone.
-  for (const path of ['manifests', 'schema', 'systemd', 'docs', 'tsconfig.json'])
+  for (const path of ['manifests', 'schema', 'systemd', 'docs', 'test', 'tsconfig.json'])
     rmSync(inCopy(path), { recursive: true });
   expect(buildAndGetVersion()).toBe('7.0.0\n');
 });

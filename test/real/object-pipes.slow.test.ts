@@ -84,7 +84,10 @@ test.each([
   [['object', 'nowhere.yaml', '--encode'], '--encode: cannot read nowhere.yaml: no such file, check the path'],
   [['object', '-', '--encode'], '--encode: standard input is empty'],
   [['object', '-', '--encoding', 'cbor'], '--encoding: it applies only with --encode: remove it, or add --encode'],
-  [['health', '--encode'], '--encode: it applies only to diagnose object: remove it, or run object'],
+  [
+    ['health', '--encode'],
+    '--encode: it applies only to diagnose object: remove it, or run object (see etcdoc diagnose object --help)',
+  ],
   [
     ['health', 'object', '-', '--encode'],
     '--encode: it takes one file and prints no report: use diagnose object FILE --encode',
