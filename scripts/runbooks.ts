@@ -4,10 +4,10 @@ import { posix } from 'node:path';
 import { slug } from 'github-slugger';
 import { Marked } from 'marked';
 import { buildRuleFiles } from './manifests/files.ts';
+import { wrapParagraph } from './reference/markdown.ts';
 
 const pagePath = 'docs/runbooks.md';
 const htmlPath = 'src/daemon/http/runbooks.json';
-const maxColumns = 120;
 
 /** Returns the page with the current alert names in each section, and the HTML that the daemon serves. */
 export function regenerateRunbooks(): readonly { readonly path: string; readonly generated: string }[] {
@@ -38,12 +38,10 @@ export function addAlertLines(page: string, links: readonly AlertLink[]): string
   const completed = sections.map((text, index) => {
     const names = new Set(links.filter(({ section }) => section === anchors[index]).map(({ alert }) => `\`${alert}\``));
     if (names.size === 0) throw new Error(`no alert links to ${pagePath}#${anchors[index]}`);
-    return `${text.replace(/^Alerts: .*\n(?:.+\n)*/m, '').trimEnd()}\n\n${wrap(`Alerts: ${[...names].join(', ')}`)}\n`;
+    return `${text.replace(/^Alerts: .*\n(?:.+\n)*/m, '').trimEnd()}\n\n${wrapParagraph(`Alerts: ${[...names].join(', ')}`)}\n`;
   });
   return `${intro}${completed.join('\n')}`;
 }
-
-const wrap = (text: string): string => text.replace(new RegExp(`(.{1,${maxColumns}})(?: |$)`, 'g'), '$1\n').trimEnd();
 
 const style = [
   ':root{color-scheme:light dark}',

@@ -3,7 +3,7 @@ import type { RunbookSection } from '../../src/model/core/runbook.ts';
 /** A daemon that is down has no series, so the link leads to one that is running. */
 const scrapedPages = 'etcdoc_runbook_info';
 
-/** For when no daemon is left: their own pages are gone too, but a URL from `--runbook-url` still works. */
+/** If all daemons are down, their pages are unreachable, but a URL from `--runbook-url` still works. */
 export const lastConfiguredPages = "last_over_time(etcdoc_runbook_info{source='setting'}[1d])";
 
 /**

@@ -2,7 +2,7 @@ import { isDiagnosticId } from '../../model/core/diagnostic.ts';
 import { getOwn } from '../../util/json.ts';
 import { formatHelpCommand } from './help-pointer.ts';
 
-// What users of etcdctl, etcdutl, kubectl, k3s and talosctl type, and what etcdoc has for it.
+// Maps the commands and flags of etcdctl, etcdutl, kubectl, k3s and talosctl to their etcdoc equivalents.
 
 /** What to do instead, and the command that prints its help. */
 export type Hint = { readonly text: string; readonly help?: string | undefined };

@@ -7,7 +7,7 @@ import { span } from '../widgets/row.ts';
 
 const label = ' DEMO RECORDING';
 
-/** The line above the screen of `etcdoc demo`. It has the color of the past, and no overlay or message covers it. */
+/** The line above the screen of `etcdoc demo`. No overlay or message covers it. */
 export function DemoBanner({ frame: { host, view, columns, display } }: { readonly frame: Frame }): ReactElement {
   const caption = view && host.getDemoCaption?.(view.at);
   const forms = [...(caption ? listForms(caption) : []).map((text) => `${label}  ${text}`), label];
