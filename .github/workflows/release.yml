@@ -1,30 +1,38 @@
-# Tests, builds and publishes a release and an image for a tag such as v1.2.3. Each command also runs on plain Debian 12.
+# Tests, builds and publishes a release and an image for a tag such as v1.2.3. Each command also runs on plain
+# Debian 12. Unlike run.yml, it restores no cache, so nothing from another run can reach the release.
 name: release
 on:
   push:
     tags: ["v*"]
-permissions:
-  contents: write
-  packages: write
+permissions: {}
+concurrency:
+  group: release-${{ github.ref }}
 jobs:
   release:
+    permissions:
+      contents: write
+      packages: write
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     container:
       image: node:24-bookworm
-      # The tests start containers, freeze processes and slow disks down.
-      options: --privileged
+      # --init reaps the processes that the tests orphan. Privileges let them start containers and slow disks down.
+      # Many test clusters keep their data in /dev/shm, and a single member needs more than the default 64 MB.
+      options: --init --shm-size=4g --privileged
     defaults:
       run:
         shell: bash
     env:
-      GH_TOKEN: ${{ github.token }}
       BUILDAH_ISOLATION: chroot
       STORAGE_DRIVER: vfs
     steps:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+        with:
+          # A test runs an earlier release from its commit.
+          fetch-depth: 0
+          persist-credentials: false
       - name: Trust the checkout, which belongs to another user than this container's
-        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+        run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - name: Check the tag against the version and the changelog
         run: scripts/release.sh "$GITHUB_REF_NAME" --notes
       - name: Install Go, which builds etcd 3.6 and 3.7 for the tests
@@ -32,7 +40,7 @@ jobs:
         with:
           go-version-file: test/lab/servers/3.7/go.mod
           cache: false
-      - name: Install micromamba, which provides kube-apiserver for the tests
+      - name: Install micromamba, which provides kube-apiserver and actionlint for the tests
         uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with:
           init-shell: none
@@ -43,6 +51,8 @@ jobs:
       - run: npm run package
       - run: scripts/release.sh "$GITHUB_REF_NAME" --dry-run
       - run: buildah login --username "$GITHUB_ACTOR" --password-stdin ghcr.io <<<"$GH_TOKEN"
+        env:
+          GH_TOKEN: ${{ github.token }}
       - name: Push the image
         run: >-
           scripts/push-image.sh "ghcr.io/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}"
@@ -50,3 +60,5 @@ jobs:
       # This is the only step that cannot be repeated, so it comes last.
       - name: Publish the release
         run: scripts/release.sh "$GITHUB_REF_NAME"
+        env:
+          GH_TOKEN: ${{ github.token }}
