@@ -1,0 +1,79 @@
+# Runs one command in a fresh checkout on Debian 12. Every job of ci.yml and nightly.yml calls this workflow.
+name: run
+on:
+  workflow_call:
+    inputs:
+      command:
+        description: The shell command, which runs as root after `npm ci`
+        type: string
+        required: true
+      tools:
+        description: The tier (live or packaging) whose tools the command needs. They require a privileged container.
+        type: string
+        default: ""
+      micromamba:
+        description: Whether the command takes programs from conda-forge
+        type: boolean
+        default: false
+      seed:
+        description: The seed of the property tests
+        type: string
+        default: ""
+      timeout-minutes:
+        description: A limit that only a hung command reaches
+        type: number
+        default: 15
+permissions:
+  contents: read
+jobs:
+  run:
+    runs-on: ubuntu-24.04
+    timeout-minutes: ${{ inputs.timeout-minutes }}
+    container:
+      image: node:24-bookworm
+      # --init reaps the processes that the tests orphan. Privileges let them start containers and slow disks down.
+      # Many test clusters keep their data in /dev/shm, and a single member needs more than the default 64 MB.
+      options: --init --shm-size=4g ${{ inputs.tools && '--privileged' }}
+    defaults:
+      run:
+        shell: bash
+    env:
+      BUILDAH_ISOLATION: chroot
+      STORAGE_DRIVER: vfs
+      ETCDOC_TEST_SEED: ${{ inputs.seed }}
+    steps:
+      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+        with:
+          # A test runs an earlier release from its commit.
+          fetch-depth: 0
+          persist-credentials: false
+      - name: Trust the checkout, which belongs to another user than this container's
+        run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - name: Install Go, which builds etcd 3.6 and 3.7
+        if: inputs.tools
+        uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+        with:
+          go-version-file: test/lab/servers/3.7/go.mod
+          cache: false
+      - name: Cache the etcd servers
+        if: inputs.tools
+        uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+        with:
+          path: ~/.cache/etcdoc-lab
+          key: lab-${{ inputs.tools }}-${{ hashFiles('test/lab/servers/**/go.sum', 'test/lab/servers/go.sh') }}
+      - name: Install the Debian packages
+        if: inputs.tools
+        run: .ci/install "$TIER"
+        env:
+          TIER: ${{ inputs.tools }}
+      - name: Install micromamba
+        if: inputs.micromamba
+        uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        with:
+          init-shell: none
+          generate-run-shell: false
+      - run: npm ci
+      - name: Print the seed
+        if: inputs.seed
+        run: echo "To repeat this run, set ETCDOC_TEST_SEED=$ETCDOC_TEST_SEED" | tee -a "$GITHUB_STEP_SUMMARY"
+      - run: ${{ inputs.command }}
