@@ -1,0 +1,68 @@
+# There is no entry for Docker. The Dockerfile names its base images in build arguments, which Dependabot does not read,
+# and their tags move to the newest patch release by themselves.
+version: 2
+updates:
+  - package-ecosystem: npm
+    directory: /
+    schedule:
+      interval: weekly
+    # Compromised releases are usually withdrawn within days. Security updates do not wait.
+    cooldown:
+      default-days: 7
+    groups:
+      # An update of these needs `npm run generate`.
+      protobuf:
+        patterns: ["@bufbuild/*"]
+      minor-and-patch:
+        update-types: [minor, patch]
+        exclude-patterns:
+          - "@bufbuild/*"
+          # The build patches or trims these, and fails on any other version until someone has reviewed those changes.
+          # Each gets its own pull request, so that it does not block the group.
+          - "@kubernetes/client-node"
+          - ink
+          - ink-table
+          - undici
+    ignore:
+      # The types follow the major version of Node.js in scripts/runtimes.
+      - dependency-name: "@types/node"
+        update-types: ["version-update:semver-major"]
+
+  # These packages are locked in the root's package-lock.json, which Dependabot does not update from this directory.
+  # `npm ci` fails until you run `npm install` on the branch of the pull request and commit the lock file.
+  - package-ecosystem: npm
+    directory: /scripts/runtimes
+    schedule:
+      interval: weekly
+    cooldown:
+      default-days: 7
+    groups:
+      bun:
+        patterns: ["@oven/bun-*"]
+      node:
+        patterns: [node-linux-*]
+    ignore:
+      # A new major version also changes the Dockerfile and the workflows' image.
+      - dependency-name: node-linux-*
+        update-types: ["version-update:semver-major"]
+
+  - package-ecosystem: github-actions
+    directory: /
+    schedule:
+      interval: monthly
+    cooldown:
+      default-days: 7
+    groups:
+      actions:
+        patterns: ["*"]
+
+  # These modules pin the etcd releases that the tests run, including an old one, and the servers are not shipped.
+  # Without this entry, Dependabot would still propose security updates for them.
+  - package-ecosystem: gomod
+    directories: [/test/lab/servers/*]
+    schedule:
+      interval: monthly
+    open-pull-requests-limit: 0
+    ignore:
+      - dependency-name: "*"
+        versions: [">= 0"]
