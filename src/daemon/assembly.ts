@@ -126,14 +126,14 @@ function createSessions(options: Pick<SessionOptions, 'monitor' | 'onError'>) {
   };
 }
 
-/** Logs the `check` report at the second sample, when rates are available, and then every `reportSeconds`. */
+/** Logs the `check` report at the second sample, when rates are available, and then every `reportEverySeconds`. */
 export function createPeriodicReport() {
   let samples = 0;
   let lastMono: number | undefined;
   return {
     takeDue(view: ClusterView, mono: number, { settings, thresholds, plan }: DaemonConfig): DaemonLogEntry | undefined {
       samples += 1;
-      const seconds = settings.reportSeconds;
+      const seconds = settings.reportEverySeconds;
       if (seconds === undefined || samples < 2) return undefined;
       if (!isDue(mono, lastMono, seconds, settings.intervalSeconds)) return undefined;
       lastMono = mono;

@@ -5,9 +5,17 @@ import type { OpenFeed } from '../loop/feed.ts';
 import type { DistributionId } from '../model/commands/distributions.ts';
 import type { ConnectionSettings } from '../model/commands/etcdctl.ts';
 import type { Thresholds } from '../model/metrics/thresholds.ts';
+import { toSnakeCase } from '../util/snake-case.ts';
 import type { DaemonSettings } from './daemon.ts';
 import type { OutputsConfig } from './outputs/outputs.ts';
-import type { ServeSettings } from './state/settings.ts';
+import {
+  type DaemonField,
+  type DaemonSetting,
+  daemonFields,
+  daemonSettings,
+  type ServeSettings,
+  toSettingName,
+} from './state/settings.ts';
 
 export type DaemonConfig = {
   readonly settings: ServeSettings;
@@ -32,54 +40,36 @@ export function toBackupWatch({ settings: { backups }, thresholds }: Pick<Daemon
   return { directory: backups && resolve(backups), host: getDaemonNodeName() };
 }
 
+/** A part of the configuration, as named in reload messages. */
 type ConfigPart = {
   readonly name: string;
   readonly select: (configuration: DaemonConfig) => unknown;
-  /** The settings that keep their value until a restart. */
-  readonly restartKeys?: readonly (keyof ServeSettings)[];
 };
 
-const reloadable = (name: string, ...keys: readonly (keyof ServeSettings)[]): ConfigPart => ({
-  name,
-  select: ({ settings }) => keys.map((key) => settings[key]),
-});
-
-const restartOnly = (name: string, ...keys: readonly (keyof ServeSettings)[]): ConfigPart => ({
-  ...reloadable(name, ...keys),
-  restartKeys: keys,
-});
-
-/** The parts of the configuration, as named in reload messages. */
-const parts: readonly ConfigPart[] = [
+/** Each of these also covers the settings of the same part name, which count as changed only if they change it. */
+const computedParts: readonly ConfigPart[] = [
   { name: 'thresholds', select: ({ thresholds }) => thresholds ?? null },
   { name: 'connection', select: ({ plan }) => plan },
   { name: 'outputs', select: ({ outputs }) => outputs },
   { name: 'backups', select: toBackupWatch },
-  reloadable('rules', 'rules'),
-  reloadable('scope', 'scope'),
-  reloadable('interval', 'intervalSeconds'),
-  reloadable('window', 'windowSeconds'),
-  reloadable('repeat', 'repeatSeconds'),
-  reloadable('heartbeat', 'heartbeatSeconds'),
-  reloadable('boot_wait', 'bootWaitSeconds'),
-  reloadable('report_every', 'reportSeconds'),
-  reloadable('peers', 'peers'),
-  reloadable('runbook_url', 'runbookUrl'),
-  reloadable('log format and level', 'logFormat', 'logLevel'),
-  restartOnly('listen', 'listen'),
-  restartOnly('metrics', 'metrics'),
-  restartOnly('tls_cert_file, tls_key_file, token_file', 'tlsCertFile', 'tlsKeyFile', 'tokenFile'),
 ];
+
+const appliedFields = daemonFields.filter((field) => daemonSettings[field].reload === 'apply');
+const restartFields = daemonFields.filter((field) => daemonSettings[field].reload === 'restart');
+
+const appliedParts: readonly ConfigPart[] = [
+  ...computedParts,
+  ...groupIntoParts(appliedFields).filter((part) => !computedParts.some(({ name }) => name === part.name)),
+];
+const restartParts = groupIntoParts(restartFields);
 
 /** The names of the changed parts. The `deferred` ones need a restart. */
 export type ConfigChanges = { readonly applied: readonly string[]; readonly deferred: readonly string[] };
 
 export function diffConfigs(old: DaemonConfig, next: DaemonConfig): ConfigChanges {
-  const changed = parts.filter(({ select }) => serialize(select(old)) !== serialize(select(next)));
-  return {
-    applied: changed.filter((part) => !part.restartKeys).map(({ name }) => name),
-    deferred: changed.filter((part) => part.restartKeys).map(({ name }) => name),
-  };
+  const listChanged = (parts: readonly ConfigPart[]): string[] =>
+    parts.filter(({ select }) => serialize(select(old)) !== serialize(select(next))).map(({ name }) => name);
+  return { applied: listChanged(appliedParts), deferred: listChanged(restartParts) };
 }
 
 /** Omits the source locations, so that moving a line in the config file is not a change. */
@@ -88,6 +78,19 @@ const serialize = (part: unknown): string =>
 
 /** Returns the new configuration, but keeps the old values of settings that need a restart. */
 export function mergeReloadable(old: DaemonConfig, next: DaemonConfig): DaemonConfig {
-  const retained = parts.flatMap((part) => part.restartKeys ?? []).map((key) => [key, old.settings[key]]);
+  const retained = restartFields.map((field) => [field, old.settings[field]]);
   return { ...next, settings: { ...next.settings, ...Object.fromEntries(retained) } };
+}
+
+/** The rule set comes first, then the other single settings in the order of the table, then the groups. */
+function groupIntoParts(fields: readonly DaemonField[]): ConfigPart[] {
+  const rank = (group: readonly DaemonField[]): number => (group.includes('rules') ? 0 : group.length);
+  return [...Map.groupBy(fields, getPartName)]
+    .toSorted(([, a], [, b]) => rank(a) - rank(b))
+    .map(([name, group]) => ({ name, select: ({ settings }) => group.map((field) => settings[field]) }));
+}
+
+function getPartName(field: DaemonField): string {
+  const { part }: DaemonSetting = daemonSettings[field];
+  return part ?? toSnakeCase(toSettingName(field));
 }

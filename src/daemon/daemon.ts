@@ -25,18 +25,7 @@ import {
 import { formatRunbookLink, type RunbookPage } from './state/runbook-url.ts';
 import type { ServeSettings } from './state/settings.ts';
 
-export type DaemonSettings = Pick<
-  ServeSettings,
-  | 'scope'
-  | 'intervalSeconds'
-  | 'windowSeconds'
-  | 'repeatSeconds'
-  | 'heartbeatSeconds'
-  | 'bootWaitSeconds'
-  | 'rules'
-  | 'runbookUrl'
-> &
-  Pick<MonitorOptions, 'thresholds' | 'distribution' | 'connection'>;
+export type DaemonSettings = ServeSettings & Pick<MonitorOptions, 'thresholds' | 'distribution' | 'connection'>;
 
 export type DaemonOptions = {
   readonly settings: DaemonSettings;

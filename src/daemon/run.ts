@@ -58,7 +58,8 @@ export async function runDaemon(program: DaemonProgram): Promise<void> {
 }
 
 function toListenerOptions(version: string, settings: ServeSettings): ListenerOptions {
-  const { listen, tlsCertFile: cert, tlsKeyFile: key, tokenFile, metrics, certFrom, keyFrom, tokenFrom } = settings;
+  const { listen, tlsCertFile: cert, tlsKeyFile: key, tokenFile, metrics, sources } = settings;
+  const { tlsCertFile: certFrom, tlsKeyFile: keyFrom, tokenFile: tokenFrom } = sources;
   const tls = cert !== undefined && key !== undefined ? { cert, key, certFrom, keyFrom } : undefined;
   return { listen, version, tls, tokenFile, tokenFrom, metrics };
 }

@@ -1,41 +1,134 @@
-import { expect, test } from 'vitest';
-import { readServeSettings } from '../../src/cli/options/daemon-configuration.ts';
-import { type DaemonConfig, diffConfigs, mergeReloadable } from '../../src/daemon/configuration.ts';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Command } from 'commander';
+import { afterAll, describe, expect, expectTypeOf, test } from 'vitest';
+import { readDaemonConfig, readServeSettings } from '../../src/cli/options/daemon-configuration.ts';
+import { addFlags, getFlagName, listVariableNames } from '../../src/cli/options/read-settings.ts';
+import { allSettings, daemonKeys } from '../../src/cli/options/settings.ts';
+import { type DaemonConfig, diffConfigs, mergeReloadable, toDaemonSettings } from '../../src/daemon/configuration.ts';
+import {
+  type DaemonField,
+  type DaemonSetting,
+  daemonFields,
+  daemonSettings,
+  type ServeSettings,
+  type SettingTypes,
+  toSettingName,
+} from '../../src/daemon/state/settings.ts';
+import { toSnakeCase } from '../../src/util/snake-case.ts';
 
-const old = {
-  settings: readServeSettings({}, {}, undefined),
-  plan: { endpoints: ['http://a:2379'] },
-  thresholds: undefined,
-  outputs: {},
-} as unknown as DaemonConfig;
+const directory = mkdtempSync(join(tmpdir(), 'etcdoc-reload-'));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-const withSetting = (key: string): DaemonConfig => ({ ...old, settings: { ...old.settings, [key]: 'another' } });
+/** Without a daemon port, the listener's settings do not also change the connection to the peer daemons. */
+const baseKeys = { 'etcd.daemon_port': '0', 'serve.tls_cert_file': '/old.crt', 'serve.tls_key_file': '/old.key' };
 
-test('the same configuration has no changes', () => {
-  expect(diffConfigs(old, structuredClone(old))).toEqual({ applied: [], deferred: [] });
+/** Reads a config file as the daemon does. It opens no connection. */
+function readConfig(keys: Readonly<Record<string, string>> = {}, firstLines = ''): Promise<DaemonConfig> {
+  const config = join(directory, 'config.yaml');
+  writeFileSync(config, firstLines + JSON.stringify({ ...baseKeys, ...keys }));
+  return readDaemonConfig({ endpoints: '127.0.0.1:1', config });
+}
+
+const old = await readConfig();
+
+type Change = { readonly text: string; readonly value: unknown };
+
+const changesByType: Readonly<Record<Exclude<keyof SettingTypes, 'switch'>, Change>> = {
+  seconds: { text: '77m', value: 4620 },
+  listenAddress: { text: '127.0.0.1:77', value: { host: '127.0.0.1', port: 77 } },
+  hostName: { text: 'peers.example', value: 'peers.example' },
+  runbookUrl: { text: 'https://wiki.example', value: 'https://wiki.example/' },
+};
+
+/** Returns a valid value that differs from the default. */
+function pickChange({ type, default: defaultText }: DaemonSetting): Change {
+  if (type === undefined) return { text: '/changed', value: '/changed' };
+  if (type === 'switch') return { text: String(defaultText !== 'true'), value: defaultText !== 'true' };
+  if (typeof type === 'string') return changesByType[type];
+  const choice = type.find((text) => text !== defaultText) ?? '';
+  return { text: choice, value: choice };
+}
+
+const getConfigKey = (field: DaemonField): string => allSettings[toSettingName(field)].config;
+
+/** The code that can read a setting, without the table itself. */
+const daemonCode = readdirSync('src/daemon', { recursive: true, encoding: 'utf8' })
+  .filter((path) => path.endsWith('.ts') && path !== 'state/settings.ts')
+  .map((path) => join('src/daemon', path))
+  .concat('src/cli/options/daemon-configuration.ts')
+  .map((path) => readFileSync(path, 'utf8'))
+  .join('\n');
+
+describe.each(daemonFields)('the setting %s', (field) => {
+  const row: DaemonSetting = daemonSettings[field];
+  const name = toSettingName(field);
+  const { text, value } = pickChange(row);
+
+  test(row.reload === 'apply' ? 'is applied by a reload' : 'keeps its value until a restart', async () => {
+    const next = await readConfig({ [getConfigKey(field)]: text });
+    expect(old.settings[field]).not.toEqual(value);
+    expect(toDaemonSettings(next)[field]).toEqual(value);
+
+    const part = row.part ?? toSnakeCase(name);
+    const reloaded = toDaemonSettings(mergeReloadable(old, next));
+    expect({ ...diffConfigs(old, next), value: reloaded[field] }).toEqual(
+      row.reload === 'apply'
+        ? { applied: [part], deferred: [], value }
+        : { applied: [], deferred: [part], value: old.settings[field] },
+    );
+  });
+
+  if (row.flag !== undefined)
+    test('can be set by its flag and by its variable', () => {
+      const env = { ETCDOC_TLS_CERT_FILE: '/old.crt', ETCDOC_TLS_KEY_FILE: '/old.key' };
+      const parseFlags = (...args: string[]) =>
+        addFlags(new Command().exitOverride(), daemonKeys).parse(args, { from: 'user' }).opts();
+      const flags = row.type === 'switch' ? parseFlags(getFlagName(name)) : parseFlags(getFlagName(name), text);
+      expect(readServeSettings(flags, env, undefined)[field]).toEqual(value);
+      const [variable = ''] = listVariableNames(name);
+      expect(readServeSettings(parseFlags(), { ...env, [variable]: text }, undefined)[field]).toEqual(value);
+    });
+
+  test('is used by the daemon', () => {
+    expect(new RegExp(`\\b${field}\\b`).test(daemonCode), `no code in src/daemon reads ${field}`).toBe(true);
+  });
 });
 
-test('moving a line in the config file is not a change', () => {
-  expect(diffConfigs(old, withSetting('certFrom'))).toEqual({ applied: [], deferred: [] });
+test('a row must have a reload behavior, and gives its type to the value', () => {
+  expectTypeOf<{ flag: string; help: string }>().not.toExtend<DaemonSetting>();
+  expectTypeOf<ServeSettings['scope']>().toEqualTypeOf<'local' | 'cluster'>();
+  expectTypeOf<ServeSettings['intervalSeconds']>().toEqualTypeOf<number>();
+  expectTypeOf<ServeSettings['tokenFile']>().toEqualTypeOf<string | undefined>();
 });
 
-test.each(Object.keys(old.settings).filter((key) => !key.endsWith('From')))(
-  'a changed %s applies immediately, or keeps its old value and is reported as needing a restart',
-  (key) => {
-    const fresh = withSetting(key);
-    const { applied, deferred } = diffConfigs(old, fresh);
-    expect(applied.length + deferred.length).toBe(1);
-    const { settings } = mergeReloadable(old, fresh);
-    expect(settings).toEqual(deferred.length > 0 ? old.settings : fresh.settings);
-  },
-);
+test('the same configuration has no changes', async () => {
+  expect(diffConfigs(old, await readConfig())).toEqual({ applied: [], deferred: [] });
+});
 
-test('only the settings of the listener need a restart', () => {
-  const waits = Object.keys(old.settings).filter((key) => diffConfigs(old, withSetting(key)).deferred.length > 0);
-  expect(waits.sort()).toEqual(['listen', 'metrics', 'tlsCertFile', 'tlsKeyFile', 'tokenFile']);
-  const { plan } = { plan: { endpoints: ['http://b:2379'] } } as unknown as DaemonConfig;
-  expect(diffConfigs(old, { ...old, plan, outputs: { webhook: { url: 'http://h' } } })).toEqual({
-    applied: ['connection', 'outputs'],
-    deferred: [],
+test('moving a line in the config file is not a change', async () => {
+  const moved = await readConfig({}, '\n\n');
+  expect(moved.settings.sources.tlsCertFile).toContain('line 3');
+  expect(diffConfigs(old, moved)).toEqual({ applied: [], deferred: [] });
+});
+
+test('a reload names the changed parts in a fixed order', async () => {
+  const next = await readConfig({
+    'logging.level': 'warn',
+    'serve.token_file': '/token',
+    'serve.metrics': 'false',
+    'serve.listen': ':77',
+    'serve.boot_wait': '1m',
+    'serve.scope': 'cluster',
+    'serve.rules': pickChange(daemonSettings.rules).text,
+    'serve.backups': '/backups',
+    'serve.webhook.url': 'http://hook.example',
+    'etcd.dial_timeout': '7s',
+    'thresholds.checks.learner': 'false',
+  });
+  expect(diffConfigs(old, next)).toEqual({
+    applied: ['thresholds', 'connection', 'outputs', 'backups', 'rules', 'scope', 'boot_wait', 'log format and level'],
+    deferred: ['listen', 'metrics', 'tls_cert_file, tls_key_file, token_file'],
   });
 });

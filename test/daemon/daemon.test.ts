@@ -1,15 +1,12 @@
 import { describe, expect, test } from 'vitest';
+import { readServeSettings } from '../../src/cli/options/daemon-configuration.ts';
 import { createDaemon, type DaemonOptions, type DaemonSettings } from '../../src/daemon/daemon.ts';
 import { getHealthStatus } from '../../src/daemon/state/daemon-state.ts';
 import type { Notification } from '../../src/model/alerts/notification.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import { beginning, idOf, type MemberPlan, pageAfter, sampleOf, threeAt } from '../model/samples.ts';
 
-const settings: DaemonSettings = {
-  ...{ scope: 'local', intervalSeconds: 15, windowSeconds: 60, repeatSeconds: 300, heartbeatSeconds: 3600 },
-  bootWaitSeconds: 180,
-  rules: 'etcdoc',
-};
+const settings: DaemonSettings = readServeSettings({}, {}, undefined);
 
 /** A daemon beside member c whose clock is that of the samples, and what it said. */
 function daemonBesideC(change: Partial<DaemonSettings> = {}, peers?: DaemonOptions['peers'], uptimeAtStart = 86_400) {

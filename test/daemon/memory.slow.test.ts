@@ -1,6 +1,7 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
+import { readServeSettings } from '../../src/cli/options/daemon-configuration.ts';
 import { parseMetrics } from '../../src/collector/metrics/parse-metrics.ts';
 import { createDaemon } from '../../src/daemon/daemon.ts';
 import { formatLogLine, toDaemonLogEntry } from '../../src/daemon/log/daemon-log.ts';
@@ -43,15 +44,7 @@ test('after half a day of samples the daemon uses no more memory than after its 
   // A reader that stalls for good is part of the day.
   const lines = createLineQueue({ write: () => false, once: () => {} }, String, 50);
   const daemon = createDaemon({
-    settings: {
-      scope: 'local',
-      intervalSeconds,
-      windowSeconds: 60,
-      repeatSeconds: 300,
-      heartbeatSeconds: 3600,
-      bootWaitSeconds: 180,
-      rules: 'etcdoc',
-    },
+    settings: { ...readServeSettings({}, {}, undefined), intervalSeconds },
     ...{ node: 'cp-1', findLocalId: ({ members }) => members[0]?.id, peers: undefined, lines },
     report: (notices: readonly Notification[]) => {
       said += notices.length;

@@ -1,12 +1,12 @@
 import { type DaemonConfig, toBackupWatch } from '../../daemon/configuration.ts';
 import { type OutputsConfig, outputIds } from '../../daemon/outputs/outputs.ts';
-import type { ServeSettings } from '../../daemon/state/settings.ts';
+import { daemonFields, type ServeSettings, toSettingName } from '../../daemon/state/settings.ts';
 import { createLiveFeed } from '../../loop/feed.ts';
 import type { Environment } from '../process/environment.ts';
 import type { ConnectionPlan } from './connection-plan.ts';
 import type { Config } from './parse-config.ts';
 import { autoDiagnose, createConnector, readConnection } from './read-connection.ts';
-import { type FlagValues, parseSetting, readSettings } from './read-settings.ts';
+import { type FlagValues, getFlagName, parseSetting, readSettings } from './read-settings.ts';
 import { checkKeyPair } from './readable-files.ts';
 import { type DaemonKey, daemonKeys } from './settings.ts';
 import type { ConnectionFlags } from './shared-flags.ts';
@@ -20,8 +20,7 @@ export async function readDaemonConfig(flags: ServeFlags): Promise<DaemonConfig 
   // Commands in alerts run in another shell, without the daemon's user, password and proxy variables.
   const connection = { ...plan.connection, user: plan.user?.name.split(':')[0], proxy: undefined };
   // A daemon runs for months, so it uses the distribution's admin credentials only on request.
-  const usesKubernetes =
-    plan.kubernetes?.isChosen || parseSetting(readSettings(['portForward'], flags, process.env, config), 'portForward');
+  const usesKubernetes = plan.kubernetes?.isChosen || settings.portForward;
   const daemonPlan = {
     ...plan,
     connection,
@@ -38,33 +37,17 @@ export function readServeSettings(
   env: Environment,
   config: Config | undefined,
 ): ServeSettings {
-  // Commander sets `metrics` to true if `--no-metrics` is absent.
-  const values = { ...flags, metrics: flags.metrics === true ? undefined : flags.metrics };
-  const raw = readSettings(daemonKeys, values, env, config);
+  const raw = readSettings(daemonKeys, dropAbsentNegations(flags), env, config);
   checkKeyPair(raw.tlsCertFile, raw.tlsKeyFile, '--tls-cert-file', '--tls-key-file');
-  return {
-    scope: parseSetting(raw, 'scope'),
-    listen: parseSetting(raw, 'listen'),
-    intervalSeconds: parseSetting(raw, 'interval'),
-    windowSeconds: parseSetting(raw, 'window'),
-    logFormat: parseSetting(raw, 'logFormat'),
-    logLevel: parseSetting(raw, 'logLevel'),
-    repeatSeconds: parseSetting(raw, 'repeat'),
-    heartbeatSeconds: parseSetting(raw, 'heartbeat'),
-    bootWaitSeconds: parseSetting(raw, 'bootWait'),
-    rules: parseSetting(raw, 'rules'),
-    reportSeconds: parseSetting(raw, 'reportEvery'),
-    metrics: parseSetting(raw, 'metrics'),
-    tlsCertFile: parseSetting(raw, 'tlsCertFile'),
-    tlsKeyFile: parseSetting(raw, 'tlsKeyFile'),
-    tokenFile: parseSetting(raw, 'tokenFile'),
-    certFrom: raw.tlsCertFile?.from,
-    keyFrom: raw.tlsKeyFile?.from,
-    tokenFrom: raw.tokenFile?.from,
-    peers: parseSetting(raw, 'peers'),
-    backups: parseSetting(raw, 'backups'),
-    runbookUrl: parseSetting(raw, 'runbookUrl'),
-  };
+  const values = daemonFields.map((field) => [field, parseSetting(raw, toSettingName(field))]);
+  const sources = daemonFields.map((field) => [field, raw[toSettingName(field)]?.from]);
+  return { ...Object.fromEntries(values), sources: Object.fromEntries(sources) };
+}
+
+/** Commander sets `metrics` to true if `--no-metrics` is absent, which would override the variable and the file. */
+function dropAbsentNegations(flags: FlagValues<DaemonKey>): FlagValues<DaemonKey> {
+  const isAbsent = (key: DaemonKey): boolean => getFlagName(key).startsWith('--no-') && flags[key] === true;
+  return Object.fromEntries(daemonKeys.filter((key) => !isAbsent(key)).map((key) => [key, flags[key]]));
 }
 
 /** Peer daemons are assumed to use this daemon's port and token, unless configured otherwise. */

@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { toSnakeCase } from '../../util/snake-case.ts';
 import type { Environment } from '../process/environment.ts';
 import type { Config } from './parse-config.ts';
 import {
@@ -8,7 +9,6 @@ import {
   type SettingDefinition,
   type SettingKey,
   type SettingValue,
-  toSnakeCase,
 } from './settings.ts';
 import { getFlagKind, isListFlag, readVariable, splitCommaList } from './user-input.ts';
 

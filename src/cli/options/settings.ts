@@ -1,7 +1,16 @@
-import { defaultDaemonPort, logFormats, logLevels } from '../../daemon/state/settings.ts';
+import {
+  type DaemonField,
+  type DaemonSetting,
+  daemonFields,
+  daemonSettings,
+  defaultDaemonPort,
+  type SettingName,
+  type SettingTypes,
+  toSettingName,
+} from '../../daemon/state/settings.ts';
 import type { CheckId } from '../../model/core/check-id.ts';
-import { rulesOptions } from '../../model/core/option-values.ts';
 import type { MetricId } from '../../model/metrics/registry.ts';
+import { toSnakeCase } from '../../util/snake-case.ts';
 import {
   asBoolean,
   asDaemonPort,
@@ -104,119 +113,42 @@ const connectionSettings = {
   noNodes: { flag: '--no-nodes', help: 'do not read Kubernetes nodes', parser: asBoolean, default: 'false' },
 } as const satisfies Record<string, SettingSpec>;
 
-const daemonSettings = {
-  scope: {
-    flag: '--scope <scope>',
-    help: 'local for one daemon per member, cluster for a single daemon (DEFAULT)',
-    parser: asEnum(['local', 'cluster']),
-    default: 'local',
-  },
-  listen: {
-    flag: '--listen <addr:port>',
-    help: 'address for /health, /metrics and the other pages (DEFAULT)',
-    parser: asListenAddress,
-    default: `0.0.0.0:${defaultDaemonPort}`,
-  },
-  interval: {
-    flag: '--interval <seconds>',
-    help: 'time between samples, at least 0.5 (DEFAULT)',
-    parser: asSeconds(0.5),
-    default: '15',
-  },
-  window: {
-    flag: '--window <seconds>',
-    help: 'window for rates and percentiles (DEFAULT)',
-    parser: asSeconds(1),
-    default: '60',
-  },
-  logLevel: {
-    config: 'logging.level',
-    configType: logLevels,
-    help: 'lowest level to print',
-    parser: asEnum(logLevels),
-    default: 'debug',
-  },
-  logFormat: {
-    flag: '--log-format <format>',
-    help: 'json, logfmt or text (DEFAULT)',
-    parser: asEnum(logFormats),
-    default: 'json',
-  },
-  repeat: {
-    flag: '--repeat <time>',
-    help: 'repeat interval for alerts (DEFAULT)',
-    parser: asSeconds(1),
-    default: '5m',
-  },
-  heartbeat: {
-    flag: '--heartbeat <time>',
-    help: 'interval of heartbeat lines (DEFAULT)',
-    parser: asSeconds(1),
-    default: '1h',
-  },
-  bootWait: {
-    flag: '--boot-wait <time>',
-    help: 'how long to wait for the local etcd after a boot before alerting (DEFAULT)',
-    parser: asSeconds(0),
-    default: '3m',
-  },
-  rules: {
-    flag: '--rules <set>',
-    help: 'alert rule set, as for check (DEFAULT)',
-    parser: asEnum(rulesOptions),
-    default: 'etcdoc',
-  },
-  reportEvery: {
-    flag: '--report-every <time>',
-    help: 'print the check report at this interval (default: never)',
-    parser: asSeconds(1),
-  },
-  metrics: { flag: '--no-metrics', help: 'do not serve /metrics', parser: asBoolean, default: 'true' },
-  tlsCertFile: { flag: '--tls-cert-file <file>', help: 'certificate for serving HTTPS' },
-  tlsKeyFile: { flag: '--tls-key-file <file>', help: 'key for serving HTTPS' },
-  tokenFile: {
-    flag: '--token-file <file>',
-    help: 'bearer token required for all pages except /livez, /readyz and /runbooks',
-  },
-  peers: {
-    flag: '--peers <name>',
-    help: 'DNS name of all daemon hosts, so that only one reports cluster alerts even without a member list',
-    parser: asHostName,
-  },
-  portForward: {
-    flag: '--port-forward',
-    help: "read unreachable metrics through Kubernetes, with the distribution's kubeconfig",
-    parser: asBoolean,
-    default: 'false',
-  },
-  backups: {
-    flag: '--backups <dir>',
-    help: 'alert if this directory has no recent snapshot; discovered on K3s and RKE2',
-  },
-  runbookUrl: {
-    flag: '--runbook-url <url>',
-    help: "page that alerts link to; defaults to this daemon's /runbooks",
-    parser: asRunbookUrl,
-  },
-} as const satisfies Record<string, SettingSpec>;
+/** The daemon cannot import the parsers, so its rows name a type instead. */
+const parsersByType: {
+  readonly [Type in keyof SettingTypes]: (row: DaemonSetting) => SettingParser<SettingTypes[Type]>;
+} = {
+  seconds: ({ minSeconds = 0 }) => asSeconds(minSeconds),
+  switch: () => asBoolean,
+  listenAddress: () => asListenAddress,
+  hostName: () => asHostName,
+  runbookUrl: () => asRunbookUrl,
+};
+
+function toSettingSpec(row: DaemonSetting): SettingSpec {
+  const { type, flag } = row;
+  if (type === undefined) return row;
+  if (typeof type === 'string') return { ...row, parser: parsersByType[type](row) };
+  // Without a flag, only the config file's help and errors can list the choices.
+  return { ...row, parser: asEnum(type), ...(flag === undefined && { configType: type }) };
+}
+
+const daemonSpecs = Object.fromEntries(
+  daemonFields.map((field) => [toSettingName(field), toSettingSpec(daemonSettings[field])]),
+) as Record<DaemonKey, SettingSpec>;
 
 /** Flags, variables, config keys and help are all generated from these definitions. */
-export const allSettings = { ...addConfigKeys('etcd', connectionSettings), ...addConfigKeys('serve', daemonSettings) };
+export const allSettings = { ...addConfigKeys('etcd', connectionSettings), ...addConfigKeys('serve', daemonSpecs) };
 
 export type SettingValue<Spec> =
   | (Spec extends { readonly parser: (from: string) => (text: string) => infer T } ? T : string)
   | (Spec extends { readonly default: string } ? never : undefined);
 
 export type ConnectionKey = keyof typeof connectionSettings;
-export type DaemonKey = keyof typeof daemonSettings;
+export type DaemonKey = SettingName<DaemonField>;
 export type SettingKey = keyof typeof allSettings;
 
 export const connectionKeys = Object.keys(connectionSettings) as readonly ConnectionKey[];
-export const daemonKeys = Object.keys(daemonSettings) as readonly DaemonKey[];
-
-export function toSnakeCase(key: string): string {
-  return key.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
-}
+export const daemonKeys = Object.keys(daemonSpecs) as readonly DaemonKey[];
 
 function addConfigKeys<Specs extends Record<string, SettingSpec>>(group: string, specs: Specs) {
   const addKey = ([key, spec]: [string, SettingSpec]) => [key, { config: `${group}.${toSnakeCase(key)}`, ...spec }];

@@ -29,7 +29,7 @@ describe('the daemon', () => {
       rules: 'etcdoc',
       metrics: true,
       logLevel: 'debug',
-      reportSeconds: undefined,
+      reportEverySeconds: undefined,
     });
   });
 
@@ -62,7 +62,7 @@ describe('the daemon', () => {
   });
   test.each(withDefault)('defaults $key to the value in the help: $value', ({ key, value, help }) => {
     expect(help).toMatch(/\(DEFAULT\)$/);
-    expect(settings({ [key]: value })).toEqual(settings());
+    expect(settings({ [key]: value })).toEqual({ ...settings(), sources: expect.anything() });
   });
 
   test('has a default for every required setting', () => expect(withDefault.length).toBeGreaterThan(6));
@@ -122,7 +122,7 @@ describe('config keys from the Go etcdoc', () => {
       listen: { host: '0.0.0.0', port: 8081 },
       logLevel: 'warn',
       logFormat: 'text',
-      reportSeconds: 21_600,
+      reportEverySeconds: 21_600,
     });
   });
 
@@ -132,7 +132,7 @@ describe('config keys from the Go etcdoc', () => {
       metrics: true,
       listen: { port: 9 },
       logFormat: 'json',
-      reportSeconds: 3600,
+      reportEverySeconds: 3600,
     });
   });
 
