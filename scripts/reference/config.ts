@@ -1,4 +1,5 @@
 import type * as z from 'zod';
+import { customMetricKeyHelp } from '../../src/cli/options/custom-metric-schema.ts';
 import { listVariableNames } from '../../src/cli/options/read-settings.ts';
 import {
   allSettings,
@@ -9,8 +10,11 @@ import {
   legacyThresholds,
 } from '../../src/cli/options/settings.ts';
 import { thresholdSyntax } from '../../src/cli/options/threshold-values.ts';
+import { defaultResendSeconds } from '../../src/daemon/outputs/alertmanager.ts';
 import { deliveryLimits } from '../../src/daemon/outputs/delivery.ts';
+import { defaultEventObject } from '../../src/daemon/outputs/kubernetes-events.ts';
 import { type OutputKey, outputDefinitions, outputIds } from '../../src/daemon/outputs/outputs.ts';
+import { daemonFields, daemonSettings, toSettingName } from '../../src/daemon/state/settings.ts';
 import { chartIds } from '../../src/model/core/traits.ts';
 import { metricIds, metricRegistry } from '../../src/model/metrics/registry.ts';
 import { columnIds, paneIds, type ViewKey, viewKeys, viewOptions } from '../../src/model/view/view-options.ts';
@@ -30,6 +34,11 @@ import { formatExact } from './thresholds.ts';
 
 export const configBlocks: PageBlocks = {
   connection: () => renderSettings(connectionKeys, 'Config key'),
+  restart: () => {
+    const fields = daemonFields.filter((field) => daemonSettings[field].reload === 'restart');
+    const keys = codeList(fields.map((field) => allSettings[toSettingName(field)].config));
+    return wrapParagraph(`A change to one of these keys needs a restart, which the daemon logs: ${keys}.`);
+  },
   etcdctl2: () => {
     const ignored = codeList(etcdctl2Variables.map(({ variable }) => variable));
     const current = codeList(etcdctl2Variables.flatMap(({ setting }) => listVariableNames(setting).slice(-1)));
@@ -43,6 +52,11 @@ export const configBlocks: PageBlocks = {
     renderTable(
       ['Unit', 'Examples'],
       units.map((unit) => [code(unit), thresholdSyntax[unit].examples]),
+    ),
+  'custom-metric': () =>
+    renderTable(
+      ['Key', 'Description'],
+      customMetricKeyHelp.map(({ keys, help }) => [codeList(keys), help]),
     ),
   view: () =>
     joinParts([
@@ -71,13 +85,13 @@ const outputFields: Readonly<Record<OutputField, { readonly help: string; readon
   urls: { help: 'one URL or a list; each gets every alert' },
   url: { help: 'receives one POST per notification' },
   labels: { help: 'labels to add to every alert' },
-  resend_seconds: { help: 'how often firing alerts are sent again', default: '60' },
+  resend_seconds: { help: 'how often firing alerts are sent again', default: String(defaultResendSeconds) },
   username: { help: 'user for basic authentication; needs `password_file`' },
   password_file: { help: 'file with the password of `username`' },
   bearer_token_file: { help: 'file with a bearer token; cannot be combined with `username`' },
   ca_file: { help: "CA of the receiver's certificate, instead of the system's CAs" },
   timeout_seconds: { help: 'timeout of each request', default: String(deliveryLimits.timeoutMs / 1000) },
-  object: { help: "what the Events are about: `node`, or `pod` for etcdoc's pod", default: 'node' },
+  object: { help: "what the Events are about: `node`, or `pod` for etcdoc's pod", default: defaultEventObject },
 };
 
 function listOutputRows(output: OutputKey): readonly (readonly string[])[] {

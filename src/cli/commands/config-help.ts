@@ -7,6 +7,7 @@ import { formatValue, type Unit } from '../../util/format.ts';
 import { listConfigCandidates } from '../options/config-file.ts';
 import { buildConfigSchema } from '../options/config-schema.ts';
 import { listSchemaKeys } from '../options/config-values.ts';
+import { customMetricKeyHelp } from '../options/custom-metric-schema.ts';
 import { addHelp, configureHelp, type HelpList } from '../options/help.ts';
 import { describeSettingHelp } from '../options/read-settings.ts';
 import { allSettings, type SettingDefinition } from '../options/settings.ts';
@@ -101,15 +102,7 @@ function formatExactly(value: number, unit: Unit): string {
 
 const customMetricKeys: HelpList = [
   'metrics.NAME (a custom metric, for thresholds.metrics and view):',
-  [
-    ['gauge', 'a metric family whose current value is shown'],
-    ['rate', 'a counter family whose increase per second is shown'],
-    ['percentile, of', 'a percentile, such as 99, and its histogram family'],
-    ['ratio', 'a list of two of the above; the first is divided by the second'],
-    ['where', 'the series to sum: a value, a list or { not: VALUE } for each label'],
-    ['unit', `${Object.keys(thresholdSyntax).join(', ')} (default: inferred from the name)`],
-    ['below', 'true: low values are bad'],
-  ],
+  customMetricKeyHelp.map(({ keys, help }) => [keys.join(', '), help]),
 ];
 
 const describeViewKey = (key: (typeof viewKeys)[number]): Row => [key, viewOptions[key].help];

@@ -32,6 +32,19 @@ export const customMetricSchema = z
   })
   .superRefine((query, context) => addIssue(query.ratio ? validateRatio(query) : validateQuery(query), context));
 
+type KeyHelp = { readonly keys: readonly (keyof typeof customMetricSchema.shape)[]; readonly help: string };
+
+/** Describes the keys for `etcdoc help config` and the reference. */
+export const customMetricKeyHelp: readonly KeyHelp[] = [
+  { keys: ['gauge'], help: 'a metric family whose current value is shown' },
+  { keys: ['rate'], help: 'a counter family whose increase per second is shown' },
+  { keys: ['percentile', 'of'], help: 'a percentile, such as 99, and its histogram family' },
+  { keys: ['ratio'], help: 'a list of two of the above; the first is divided by the second' },
+  { keys: ['where'], help: 'the series to sum: a value, a list or { not: VALUE } for each label' },
+  { keys: ['unit'], help: `${units.join(', ')} (default: inferred from the name)` },
+  { keys: ['below'], help: 'true: low values are bad' },
+];
+
 type QueryConfig = z.infer<z.ZodObject<typeof queryShape>>;
 export type CustomMetricConfig = QueryConfig & { readonly ratio?: readonly QueryConfig[] | undefined };
 

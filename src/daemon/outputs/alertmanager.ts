@@ -45,6 +45,8 @@ export const alertmanagerSchema = z
 
 export type AlertmanagerConfig = z.infer<typeof alertmanagerSchema>;
 
+export const defaultResendSeconds = 60;
+
 /** An alert expires after this many resend intervals, which tolerates three lost resends in a row. */
 const expiryIntervals = 4;
 const batchSize = 64;
@@ -63,7 +65,7 @@ type SentAlert = {
 /** Sends alerts when they change, and periodically while they fire, because Alertmanager expires them otherwise. */
 export function openAlertmanager(config: AlertmanagerConfig, context: OutputContext): AlertOutput {
   checkReceiver('alertmanager', config);
-  const { resend_seconds: resendSeconds = 60 } = config;
+  const { resend_seconds: resendSeconds = defaultResendSeconds } = config;
   // The Prometheus Operator restricts each route of an AlertmanagerConfig to alerts with its namespace label.
   const extraLabels: Labels = { namespace: context.environment.POD_NAMESPACE ?? '', ...config.labels };
   const resendMs = resendSeconds * 1000;

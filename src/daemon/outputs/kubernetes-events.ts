@@ -16,6 +16,8 @@ export const kubernetesEventsSchema = z.strictObject({ object: z.enum(['node', '
 
 export type KubernetesEventsConfig = z.infer<typeof kubernetesEventsSchema>;
 
+export const defaultEventObject = 'node';
+
 const defaultAccountDir = '/var/run/secrets/kubernetes.io/serviceaccount';
 
 /** The API server deletes an Event after an hour, so a firing alert gets a new one before then. */
@@ -34,7 +36,7 @@ export function openKubernetesEvents(config: KubernetesEventsConfig, context: Ou
   const directory = context.serviceAccountDir ?? defaultAccountDir;
   const account = { bearer_token_file: join(directory, 'token'), ca_file: join(directory, 'ca.crt') };
   const server = getApiServerUrl(environment);
-  const regarding = buildObjectRef(config.object ?? 'node', context);
+  const regarding = buildObjectRef(config.object ?? defaultEventObject, context);
   checkReceiver(id, account);
   const url = new URL(`/apis/events.k8s.io/v1/namespaces/${getEventNamespace(regarding)}/events`, server);
   const reporter = { node, instance: environment.POD_NAME || node };
