@@ -2,6 +2,7 @@ import { type Command, Option } from 'commander';
 import { UsageError } from '../../text/errors.ts';
 import type { Environment } from '../process/environment.ts';
 import { asBoolean, asMilliseconds, type SettingParser } from './parsers.ts';
+import { describeSettingHelp } from './read-settings.ts';
 import type { SettingSpec, SettingValue } from './settings.ts';
 import { parseThreshold } from './threshold-values.ts';
 import { readVariable } from './user-input.ts';
@@ -37,7 +38,7 @@ const definitions = {
   },
   compaction: {
     flag: '--compaction [bool]',
-    help: 'compact all history first; --compaction=false keeps it (default: true)',
+    help: 'compact all history first; --compaction=false keeps it (DEFAULT)',
     ...on,
   },
   moveLeader: {
@@ -47,12 +48,12 @@ const definitions = {
   },
   continueOnError: {
     flag: '--continue-on-error [bool]',
-    help: 'continue after skipping a member, for example for lack of disk space; a missing voter or a failed defragmentation always stops the run (default: true)',
+    help: 'continue after skipping a member, for example for lack of disk space; a missing voter or a failed defragmentation always stops the run (DEFAULT)',
     ...on,
   },
   waitBetweenDefrags: {
     flag: '--wait-between-defrags <duration>',
-    help: 'pause after each member and after moving the leader (default: 0s)',
+    help: 'pause after each member and after moving the leader (DEFAULT)',
     parser: asPause,
     default: '0s',
   },
@@ -63,7 +64,7 @@ const definitions = {
   },
   disalarmThreshold: {
     flag: '--disalarm-threshold <ratio>',
-    help: 'highest quota usage at which to disarm (default: 0.9)',
+    help: 'highest quota usage at which to disarm (DEFAULT)',
     parser: asRatio,
     default: '0.9',
   },
@@ -84,13 +85,13 @@ const definitions = {
   },
   keepaliveTime: {
     flag: '--keepalive-time <duration>',
-    help: 'ping interval during defragmentation, at least 10s (default: 10s)',
+    help: 'ping interval during defragmentation, at least 10s (DEFAULT)',
     parser: asMilliseconds,
     default: '10s',
   },
   keepaliveTimeout: {
     flag: '--keepalive-timeout <duration>',
-    help: 'timeout for each ping (default: 6s)',
+    help: 'timeout for each ping (DEFAULT)',
     parser: asMilliseconds,
     default: '6s',
   },
@@ -112,8 +113,10 @@ export type DefragSettings = { readonly [Key in DefragKey]: SettingValue<(typeof
 const mainKeys: readonly DefragKey[] = ['cluster', 'defragRule', 'compaction', 'moveLeader'];
 
 export function addDefragFlags(command: Command): Command {
-  for (const [key, { flag, help }] of Object.entries(definitions))
-    command.addOption(new Option(flag, help).hideHelp(!mainKeys.includes(key as DefragKey)));
+  for (const [key, setting] of Object.entries(definitions))
+    command.addOption(
+      new Option(setting.flag, describeSettingHelp(setting)).hideHelp(!mainKeys.includes(key as DefragKey)),
+    );
   return command;
 }
 

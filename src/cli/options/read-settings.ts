@@ -8,6 +8,7 @@ import {
   legacySettings,
   type SettingDefinition,
   type SettingKey,
+  type SettingSpec,
   type SettingValue,
 } from './settings.ts';
 import { getFlagKind, isListFlag, readVariable, splitCommaList } from './user-input.ts';
@@ -39,7 +40,7 @@ export function addFlags(command: Command, keys: readonly SettingKey[]): Command
   return command;
 }
 
-export const describeSettingHelp = ({ help, default: defaultValue = '' }: SettingDefinition): string =>
+export const describeSettingHelp = ({ help, default: defaultValue = '' }: SettingSpec): string =>
   help.replace('(DEFAULT', '(default: DEFAULT').replace('DEFAULT', defaultValue);
 
 /** Precedence: flag, ETCDOC_*, variables with `envPrefix`, ETCDCTL_*, config file, the Go etcdoc's names. */
