@@ -2,7 +2,14 @@ import * as z from 'zod';
 import { UsageError } from '../../text/errors.ts';
 import type { Environment } from '../process/environment.ts';
 import { allSettings, type SettingDefinition } from './settings.ts';
-import { matchChoice, normalizeInput, parseBoolean, parseFiniteNumber, type TextKind } from './user-input.ts';
+import {
+  getFlagKind,
+  matchChoice,
+  normalizeInput,
+  parseBoolean,
+  parseFiniteNumber,
+  type TextKind,
+} from './user-input.ts';
 import { quotingHint, type YamlEntry, type YamlNode, type YamlScalar } from './yaml-tree.ts';
 
 /** The converted content of a config file, and the YAML entry for each dotted path. */
@@ -93,10 +100,13 @@ const canBeEmpty = (path: readonly string[]) => isLabelMatcher(path) || path.joi
 
 function getTextKind(path: readonly string[], schema: unknown): TextKind {
   if (!canAccept(schema, z.ZodString)) return 'text';
-  const key = path.findLast((part) => !/^\d+$/.test(part)) ?? '';
-  if (key === 'password') return 'password';
-  if (key === 'user' || key === 'username') return 'user';
-  return /_(file|dir|root)$|^backups$/.test(key) ? 'path' : 'text';
+  const keys = path.filter((part) => !/^\d+$/.test(part));
+  const setting = Object.values<SettingDefinition>(allSettings).find(({ config }) => config === keys.join('.'));
+  if (setting !== undefined) return getFlagKind(setting.flag);
+  // The keys of the outputs have no flags.
+  const key = keys.at(-1) ?? '';
+  if (key === 'username') return 'user';
+  return key.endsWith('_file') ? 'path' : 'text';
 }
 
 const canAccept = (schema: unknown, type: typeof z.ZodArray | typeof z.ZodString): boolean =>

@@ -180,6 +180,15 @@ test('every flag has a config key of the same name in its group', () => {
   }
 });
 
+test('a config key is a path if its flag takes a file or a directory', () => {
+  const settings = Object.values<SettingDefinition>(allSettings).filter(({ flag = '' }) => /<(file|dir)>/.test(flag));
+  expect(settings.map(({ config }) => config)).toContain('etcd.kubeconfig');
+  for (const { config } of settings) {
+    expect(parse(`${config}: ~/x`).getValue(config), config).toBe('/home/ann/x');
+    expect(parse(`${config}: x`).getValue(config), config).toBe('/etc/e/x');
+  }
+});
+
 test('accepts quoted values', () => {
   expect(planOf('etcd: { insecure_skip_tls_verify: "true", daemon_port: "0" }')).toMatchObject({
     tls: { insecureSkipVerify: true },
