@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { toSnakeCase } from '../../util/snake-case.ts';
 import type { Environment } from '../process/environment.ts';
 import type { Config } from './parse-config.ts';
 import {
@@ -7,8 +8,8 @@ import {
   legacySettings,
   type SettingDefinition,
   type SettingKey,
+  type SettingSpec,
   type SettingValue,
-  toSnakeCase,
 } from './settings.ts';
 import { getFlagKind, isListFlag, readVariable, splitCommaList } from './user-input.ts';
 
@@ -39,7 +40,7 @@ export function addFlags(command: Command, keys: readonly SettingKey[]): Command
   return command;
 }
 
-export const describeSettingHelp = ({ help, default: defaultValue = '' }: SettingDefinition): string =>
+export const describeSettingHelp = ({ help, default: defaultValue = '' }: SettingSpec): string =>
   help.replace('(DEFAULT', '(default: DEFAULT').replace('DEFAULT', defaultValue);
 
 /** Precedence: flag, ETCDOC_*, variables with `envPrefix`, ETCDCTL_*, config file, the Go etcdoc's names. */
