@@ -31,6 +31,7 @@ import {
   findLogEnd,
   isLogFromCluster,
   isNearLogEnd,
+  type LogReadData,
   recentLogLabel,
   summarizeLogGaps,
   toLogReadData,
@@ -55,7 +56,21 @@ const loginResource = 'logins';
 const loginAdvice =
   'Each login runs bcrypt, which is CPU-intensive. Make the client reuse its token, or use client certificates.';
 
-export const clientsDiagnostic: Diagnostic = {
+type ClientRow = { readonly name: string; readonly connections: number; readonly slow: SlowRequests | null };
+
+type LocalClientsData = LogReadData & {
+  readonly connections: number | null;
+  readonly clients: readonly ClientRow[];
+  readonly resources: readonly (SlowRequests & { readonly name: string })[];
+  readonly apiServer: ReturnType<typeof toApiServerData>;
+  readonly refused: Rejections['counted'];
+  readonly refusedInLog: Rejections['logged'];
+};
+
+/** Away from etcd's host, only the metrics are available. */
+type ClientsData = LocalClientsData | Pick<LocalClientsData, 'refused'>;
+
+export const clientsDiagnostic: Diagnostic<ClientsData> = {
   id: 'clients',
   title: 'Connected clients, slow and rejected requests',
   summary: 'list connected clients, and slow and rejected requests',
@@ -120,7 +135,7 @@ const isGateway = ({ process }: ClientConnection, { pid }: EtcdLocation): boolea
 const formatClient = (address: string, process: string | undefined) =>
   process === undefined ? address : `${address} ${process}`;
 
-function conclude(evidence: ClientEvidence, { view, location, log }: HostContext): Conclusion {
+function conclude(evidence: ClientEvidence, { view, location, log }: HostContext): Conclusion<ClientsData> {
   const { connections, byClient, byResource, apiServer, rejections, read, isSameCluster } = evidence;
   const byName = Map.groupBy(connections ?? [], ({ from, process }) => formatClient(from.address, process?.name));
   const countConnections = (name: string) => byName.get(name)?.length ?? 0;

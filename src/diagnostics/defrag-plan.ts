@@ -3,7 +3,7 @@ import { formatBytes, orDash } from '../util/format.ts';
 import { sumBy } from '../util/math.ts';
 import type { Conclusion, Diagnostic } from './diagnostic.ts';
 
-export const defragPlanDiagnostic: Diagnostic = {
+export const defragPlanDiagnostic: Diagnostic<DefragPlan> = {
   id: 'defrag-plan',
   title: 'Defragmentation plan',
   summary: 'show how much space a defragmentation frees',
@@ -18,7 +18,7 @@ export const defragPlanDiagnostic: Diagnostic = {
   run: async ({ view }) => conclude(planDefrag(view)),
 };
 
-function conclude(plan: DefragPlan): Conclusion {
+function conclude(plan: DefragPlan): Conclusion<DefragPlan> {
   const { steps, skipped, warnings } = plan;
   const freedBytes = sumBy(steps, (step) => step.returnsBytes);
   const hasMembers = steps.length + skipped.length > 0;

@@ -116,33 +116,35 @@ export async function runToEnd<T>(run: AsyncGenerator<unknown, T>): Promise<T> {
 }
 
 /** Notes can be conditional (`condition && note`); the unmet ones are dropped. */
-export type Conclusion = Omit<DiagnosticResult, 'id' | 'notes' | 'commands'> & {
+export type Conclusion<Data> = Omit<DiagnosticResult<Data>, 'id' | 'notes' | 'commands'> & {
   readonly notes: readonly Optional<Step>[];
 };
 
-export function concludeUnknown(summary: string): Omit<DiagnosticResult, 'id'> {
+export function concludeUnknown(summary: string): Omit<DiagnosticResult<never>, 'id'> {
   return { verdict: 'unknown', summary, notes: [], data: null };
 }
 
 /** Returns undefined if canceled. A quick diagnostic reports no progress and returns a plain promise. */
-export type PendingConclusion = AsyncGenerator<Progress, Conclusion | undefined> | Promise<Conclusion | undefined>;
+export type PendingConclusion<Data> =
+  | AsyncGenerator<Progress, Conclusion<Data> | undefined>
+  | Promise<Conclusion<Data> | undefined>;
 
 /** Yields the progress events of a run, followed by its result. */
-export async function* streamEvents(
+export async function* streamEvents<Data>(
   { id }: DiagnosticEntry,
-  run: PendingConclusion,
-): AsyncGenerator<DiagnosticEvent, void> {
+  run: PendingConclusion<Data>,
+): AsyncGenerator<DiagnosticEvent<Data>, void> {
   const conclusion = 'then' in run ? await run : yield* run;
   if (conclusion !== undefined) yield { kind: 'result', result: toDiagnosticResult(id, conclusion) };
 }
 
-export function toDiagnosticResult(id: string, conclusion: Conclusion): DiagnosticResult {
+export function toDiagnosticResult<Data>(id: string, conclusion: Conclusion<Data>): DiagnosticResult<Data> {
   const notes = conclusion.notes.filter(isPresent);
   const commands = notes.filter((note) => typeof note !== 'string');
   return { id, ...conclusion, notes: notes.map(formatStep), ...(commands.length > 0 && { commands }) };
 }
 
-type Run<Context> = (context: Context) => PendingConclusion;
+type Run<Context, Data> = (context: Context) => PendingConclusion<Data>;
 
 /**
  * Returns the confirmation prompt, or undefined if none is needed. In one or two sentences, the prompt states what is
@@ -150,37 +152,48 @@ type Run<Context> = (context: Context) => PendingConclusion;
  */
 type GetPrompt<Subject> = (subject: Subject) => string | undefined | Promise<string | undefined>;
 
-type ReadRun<Needs, Context> = { readonly effect: 'read'; readonly needs: Needs; readonly run: Run<Context> };
-type WriteRun<Needs, Context> = { readonly effect: 'write'; readonly needs: Needs; readonly run: Run<Context> };
+type ReadRun<Needs, Context, Data> = {
+  readonly effect: 'read';
+  readonly needs: Needs;
+  readonly run: Run<Context, Data>;
+};
+type WriteRun<Needs, Context, Data> = {
+  readonly effect: 'write';
+  readonly needs: Needs;
+  readonly run: Run<Context, Data>;
+};
 
 /** Gives a partial result if the monitored etcd was not found on this host. */
-type RunRemote = (view: ClusterView, reason: string) => Conclusion | undefined;
+type RunRemote<Data> = (view: ClusterView, reason: string) => Conclusion<Data> | undefined;
 
-type HostReadOptions = {
+type HostReadOptions<Data> = {
   readonly getPrompt?: GetPrompt<HostInput>;
-  readonly runRemote?: RunRemote;
+  readonly runRemote?: RunRemote<Data>;
   /** Whether the user named the files to read, so that the diagnostic needs no local etcd. */
   readonly hasNamedFiles?: (input: HostInput) => boolean;
 };
 
 /**
  * A check that runs on demand. A diagnostic that writes must have a prompt. A canceled run returns a conclusion only to
- * tell the user that it left something behind.
+ * tell the user that it left something behind. `Data` is the type of its result's `data`.
  */
-export type Diagnostic = DiagnosticEntry &
+export type Diagnostic<Data = unknown> = DiagnosticEntry &
   DiagnosticPage &
   (
-    | (ReadRun<'members', DiagnosticContext> & { readonly getPrompt?: GetPrompt<MembersInput> })
-    | (WriteRun<'members', WritingContext> & { readonly getPrompt: GetPrompt<MembersInput> })
-    | (ReadRun<'host', HostContext> & HostReadOptions)
-    | (WriteRun<'host', HostContext> & { readonly getPrompt: GetPrompt<HostInput> })
-    | ReadRun<'nothing', Pick<HostContext, 'signal'>>
+    | (ReadRun<'members', DiagnosticContext, Data> & { readonly getPrompt?: GetPrompt<MembersInput> })
+    | (WriteRun<'members', WritingContext, Data> & { readonly getPrompt: GetPrompt<MembersInput> })
+    | (ReadRun<'host', HostContext, Data> & HostReadOptions<Data>)
+    | (WriteRun<'host', HostContext, Data> & { readonly getPrompt: GetPrompt<HostInput> })
+    | ReadRun<'nothing', Pick<HostContext, 'signal'>, Data>
   );
 
-export type DiagnosticWithArgument = DiagnosticEntry &
+/** A diagnostic that only reads from the members, so that an action can run it with its own clients. */
+export type MemberDiagnostic<Data> = Extract<Diagnostic<Data>, { needs: 'members'; effect: 'read' }>;
+
+export type DiagnosticWithArgument<Data = unknown> = DiagnosticEntry &
   DiagnosticPage & {
     readonly argument: string | undefined;
-    readonly create: (argument: string, options: ArgumentOptions) => Diagnostic;
+    readonly create: (argument: string, options: ArgumentOptions) => Diagnostic<Data>;
   };
 
 export type ArgumentOptions = {

@@ -52,7 +52,19 @@ const watchSeconds = 5;
 /** A lower rate cannot keep a disk busy. */
 const busyBytesPerSecond = 1024 * 1024;
 
-export const diskDiagnostic: Diagnostic = {
+type DiskData = {
+  readonly dataDir: string;
+  readonly device: string;
+  readonly seconds: number;
+  readonly syncSeconds: number | null;
+  readonly layers: DiskEvidence['layers'];
+  readonly writers: readonly DiskWriter[];
+  /** The number of processes whose I/O counters could not be read. */
+  readonly unread: number;
+  readonly waited: IoPressure | null;
+};
+
+export const diskDiagnostic: Diagnostic<DiskData> = {
   id: 'disk',
   title: 'Disk activity and competing writers',
   summary: 'find the processes that compete with etcd for its disk',
@@ -98,7 +110,7 @@ export const diskDiagnostic: Diagnostic = {
   },
 };
 
-export function concludeDisk(evidence: DiskEvidence): Conclusion {
+export function concludeDisk(evidence: DiskEvidence): Conclusion<DiskData> {
   const { dataDir, dataDisk, device, seconds, layers, writers, deniedProcesses, hiddenProcesses, ioPressure, view } =
     evidence;
   const latency = computeSyncSeconds(layers);
@@ -153,7 +165,10 @@ export function concludeDisk(evidence: DiskEvidence): Conclusion {
 const describeWrite = ({ label }: BlockDevice, seconds: number | undefined): string | undefined =>
   seconds === undefined ? undefined : `a write to ${label} takes ${formatSeconds(seconds)}`;
 
-const toWriterTable = (writers: readonly DiskWriter[], formatRate: (bytes: number) => string): Conclusion['table'] => ({
+const toWriterTable = (
+  writers: readonly DiskWriter[],
+  formatRate: (bytes: number) => string,
+): Conclusion<DiskData>['table'] => ({
   columns: ['PROCESS', 'PID', 'WRITES', 'SAME DISK', 'FILE'],
   rows: writers.map(({ name, pid, bytes, isEtcd, onSameDisk, file }) => [
     isEtcd && name !== 'etcd' ? `${name} (etcd)` : name,

@@ -1,7 +1,7 @@
 import { isAlarmActive } from '../model/view/alarms.ts';
 import type { MemberView } from '../model/view/view.ts';
 import { joinLabels, plural } from '../util/format.ts';
-import type { Conclusion, Diagnostic, DiagnosticContext } from './diagnostic.ts';
+import type { Conclusion, DiagnosticContext, MemberDiagnostic } from './diagnostic.ts';
 import { type CallResult, callEachMember, joinResultLabels, type MemberResult, tryCall } from './member-calls.ts';
 
 type Hash = { readonly hash: number; readonly hashRevision: bigint; readonly compactRevision: bigint };
@@ -14,8 +14,19 @@ type HashGroup = readonly (readonly string[])[];
 /** HashKV reads the whole database, so it gets a multiple of the normal deadline. */
 const hashDeadlineFactor = 12;
 
+type MemberHashData = { readonly member: string; readonly name: string } & (
+  | { readonly hash: number; readonly hashRevision: string; readonly compactRevision: string }
+  | { readonly error: string }
+);
+
+type HashKvData = {
+  /** Null if no voter reported its revision. */
+  readonly revision: string | null;
+  readonly members: readonly MemberHashData[];
+};
+
 /** Compares the hashes of all voters at the highest revision that every one of them has. */
-export const hashKvDiagnostic: Extract<Diagnostic, { needs: 'members'; effect: 'read' }> = {
+export const hashKvDiagnostic: MemberDiagnostic<HashKvData> = {
   id: 'hashkv',
   title: 'Data consistency',
   summary: 'verify that all members hold the same data',
@@ -50,7 +61,10 @@ export const hashKvDiagnostic: Extract<Diagnostic, { needs: 'members'; effect: '
 };
 
 /** A member that lost its latest writes still has a matching hash. The gap shows only while writes are blocked. */
-function checkLostWrites(conclusion: Conclusion, revisions: readonly MemberResult<CallResult<bigint>>[]): Conclusion {
+function checkLostWrites(
+  conclusion: Conclusion<HashKvData>,
+  revisions: readonly MemberResult<CallResult<bigint>>[],
+): Conclusion<HashKvData> {
   const sides = [...Map.groupBy(revisions, ({ value }) => value.value)].map(
     ([revision, matching]) => `${joinLabels(matching.map(({ member }) => member))} at ${revision}`,
   );
@@ -70,7 +84,7 @@ async function fetchRevision(member: MemberView, { client, deadlineMs, signal }:
   return (await client(member.id).status(deadlineMs, signal)).status.revision;
 }
 
-function concludeUnreachable(results: readonly MemberResult<CallResult<bigint>>[]): Conclusion {
+function concludeUnreachable(results: readonly MemberResult<CallResult<bigint>>[]): Conclusion<HashKvData> {
   return {
     verdict: 'unknown',
     summary: 'no voter reported its revision',
@@ -79,7 +93,11 @@ function concludeUnreachable(results: readonly MemberResult<CallResult<bigint>>[
   };
 }
 
-function conclude(revision: bigint, results: readonly HashResult[], { view }: DiagnosticContext): Conclusion {
+function conclude(
+  revision: bigint,
+  results: readonly HashResult[],
+  { view }: DiagnosticContext,
+): Conclusion<HashKvData> {
   const groups = compareHashes(results, revision);
   const failed = results.filter(({ value }) => value.error !== undefined);
   const mismatched = groups.filter((group) => group.length > 1);
@@ -127,7 +145,7 @@ function summarize(
   return `${plural(count, '# member returned a hash', '# members have the same hash')} at revision ${revision}${missing}`;
 }
 
-function toMemberData({ member, value }: HashResult) {
+function toMemberData({ member, value }: HashResult): MemberHashData {
   const identity = { member: member.id, name: member.label };
   if (value.error !== undefined) return { ...identity, error: value.error };
   const { hash, hashRevision, compactRevision } = value.value;

@@ -15,7 +15,21 @@ type MemberHealth = {
   readonly errors: readonly string[] | undefined;
 };
 
-export const healthDiagnostic: Diagnostic = {
+type MemberHealthData = {
+  readonly member: string;
+  readonly name: string;
+  readonly statusSeconds: number | null;
+  readonly serializableSeconds: number | null;
+  readonly linearizableSeconds: number | null;
+  /** The alarms and errors that the member reports. */
+  readonly errors: readonly string[];
+  /** The errors of the calls that failed. */
+  readonly failures: readonly string[];
+};
+
+type HealthData = readonly MemberHealthData[];
+
+export const healthDiagnostic: Diagnostic<HealthData> = {
   id: 'health',
   title: 'Member health',
   summary: 'test that each member responds and serves reads',
@@ -45,7 +59,7 @@ async function probeMember(member: MemberView, context: DiagnosticContext): Prom
   return { status, serializable, linearizable, errors: status.value?.errors ?? alarms?.value };
 }
 
-function conclude(results: readonly MemberResult<MemberHealth>[], { view }: DiagnosticContext): Conclusion {
+function conclude(results: readonly MemberResult<MemberHealth>[], { view }: DiagnosticContext): Conclusion<HealthData> {
   const unstarted = view.members.filter((member) => member.role === 'unstarted');
   const withProblems = results.filter(({ value }) => listProblems(value).length > 0);
   const rejecting = withProblems.filter(({ value }) => hasOnlyAuthErrors(value));
@@ -121,7 +135,10 @@ function summarize(
   return `${subject} serializable and linearizable reads${others}`;
 }
 
-function toMemberData(member: MemberView, { status, serializable, linearizable, errors = [] }: MemberHealth) {
+function toMemberData(
+  member: MemberView,
+  { status, serializable, linearizable, errors = [] }: MemberHealth,
+): MemberHealthData {
   return {
     member: member.id,
     name: member.label,

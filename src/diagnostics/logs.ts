@@ -32,6 +32,7 @@ import {
   buildLogReadNotes,
   findLogEnd,
   isLogFromCluster,
+  type LogReadData,
   toLogReadData,
 } from './server-log/read-summary.ts';
 import { overlappingStopsKind } from './server-log/restarts.ts';
@@ -52,7 +53,33 @@ const unexplained = {
 export const alarmsNotChecked =
   'Alarms were not checked: etcd 3.6 and later can raise NOSPACE without logging it. Run etcdctl alarm list, or etcdoc check.';
 
-export const logsDiagnostic: Diagnostic = {
+type ExitData = {
+  readonly at: string | null;
+  readonly id: ServerExit['kind']['id'];
+  readonly exitCode: number | null;
+  /** The description of the exit. */
+  readonly told: string;
+  /** Null if the log is from a single member. */
+  readonly member: string | null;
+};
+
+type MessageData = ReturnType<typeof toStatsData>;
+
+type LogsData = LogReadData & {
+  readonly lines: number;
+  readonly from: string | null;
+  readonly to: string | null;
+  readonly kinds: ReturnType<typeof toKindData>;
+  readonly otherErrors: readonly MessageData[];
+  readonly otherWarnings: readonly MessageData[];
+  readonly otherClientErrors: readonly MessageData[];
+  readonly endings: readonly ExitData[];
+  readonly contradictions: readonly Pick<Contradiction, 'id' | 'severity' | 'text'>[];
+  readonly endsDown: boolean;
+  readonly apiServer: ReturnType<typeof toApiServerData>;
+};
+
+export const logsDiagnostic: Diagnostic<LogsData> = {
   id: 'logs',
   title: 'Server log analysis',
   summary: "find problems and exit reasons in etcd's server log",
@@ -84,7 +111,11 @@ export const logsDiagnostic: Diagnostic = {
 };
 
 /** A bundle's logs can be quiet while its alarm list is not. Saved output never improves the verdict. */
-function withSavedOutput(conclusion: Conclusion, saved: SavedOutputResult, paths: readonly string[]): Conclusion {
+function withSavedOutput(
+  conclusion: Conclusion<LogsData>,
+  saved: SavedOutputResult,
+  paths: readonly string[],
+): Conclusion<LogsData> {
   const { verdict, summary, notes } = conclusion;
   const note = {
     where: `for a report on the saved output in ${joinFirstFew(saved.files, 3)}`,
@@ -102,7 +133,7 @@ function withSavedOutput(conclusion: Conclusion, saved: SavedOutputResult, paths
     : { ...conclusion, summary: `${summary}; saved output: ${saved.headline}`, notes: [...notes, note] };
 }
 
-export function concludeLogs(evidence: LogEvidence, context: HostInput): Conclusion {
+export function concludeLogs(evidence: LogEvidence, context: HostInput): Conclusion<LogsData> {
   const { kinds, apiServer, read } = evidence;
   const { log } = context;
   const isSameCluster = isLogFromCluster(read, context);
@@ -194,7 +225,7 @@ export function concludeLogs(evidence: LogEvidence, context: HostInput): Conclus
   };
 }
 
-type Assessment = Pick<Conclusion, 'verdict' | 'summary'>;
+type Assessment = Pick<Conclusion<LogsData>, 'verdict' | 'summary'>;
 
 /** A contradiction comes first, unless the log has a worse problem. */
 function withContradiction({ verdict, summary }: Assessment, contradiction: Contradiction | undefined): Assessment {

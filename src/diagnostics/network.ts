@@ -24,7 +24,19 @@ type Enqueue = <T>(work: () => Promise<T>) => Promise<T>;
 const statusCalls = 5;
 const readCalls = 3;
 
-export const networkDiagnostic: Diagnostic = {
+type MemberRttData = {
+  readonly member: string;
+  readonly name: string;
+  readonly statusSeconds: readonly number[];
+  readonly leaderSeconds: number | null;
+  readonly error: string | null;
+  /** By member ID of the peer. */
+  readonly peerRttP99Seconds: Readonly<Record<string, number | null>>;
+};
+
+type NetworkData = readonly MemberRttData[];
+
+export const networkDiagnostic: Diagnostic<NetworkData> = {
   id: 'network',
   title: 'Network latency',
   summary: 'measure the latency to and between the members',
@@ -78,7 +90,7 @@ async function measureRtt(member: MemberView, context: DiagnosticContext, enqueu
   }
 }
 
-function conclude(results: readonly RttResult[], view: ClusterView): Conclusion {
+function conclude(results: readonly RttResult[], view: ClusterView): Conclusion<NetworkData> {
   const members = results.map(({ member }) => member);
   const links = estimateLeaderLinks(results);
   const slowest = [...links, ...listPeerLinks(view, members)].toSorted((a, b) => b.seconds - a.seconds)[0];

@@ -35,32 +35,35 @@ export type DiagnosticInput = {
 };
 
 /** A run opens and closes its own connections. */
-export type DiagnosticRun = (signal: AbortSignal) => AsyncGenerator<DiagnosticEvent>;
+export type DiagnosticRun<Data = unknown> = (signal: AbortSignal) => AsyncGenerator<DiagnosticEvent<Data>>;
 
 const defaultClientPort = 2379;
 
 /** The only way to run a diagnostic, so that no prompt can be skipped. Returns undefined if the user declines. */
-export async function prepareDiagnostic(
-  diagnostic: Diagnostic,
+export async function prepareDiagnostic<Data>(
+  diagnostic: Diagnostic<Data>,
   input: DiagnosticInput,
   confirm: AskUser,
-): Promise<DiagnosticRun | undefined> {
+): Promise<DiagnosticRun<Data> | undefined> {
   return requireConsent(await planRun(diagnostic, input), confirm);
 }
 
 /** Runs a diagnostic that needs no confirmation, and discards its progress. */
-export async function collectDiagnosticResult(
-  diagnostic: Diagnostic,
+export async function collectDiagnosticResult<Data>(
+  diagnostic: Diagnostic<Data>,
   input: DiagnosticInput,
   signal: AbortSignal,
-): Promise<DiagnosticResult> {
+): Promise<DiagnosticResult<Data>> {
   const run = await prepareDiagnostic(diagnostic, input, async () => false);
   for await (const event of run?.(signal) ?? []) if (event.kind === 'result') return event.result;
   signal.throwIfAborted();
   throw new Error(`${diagnostic.id} returned no result`);
 }
 
-async function planRun(diagnostic: Diagnostic, options: DiagnosticInput): Promise<GuardedRun<DiagnosticRun>> {
+async function planRun<Data>(
+  diagnostic: Diagnostic<Data>,
+  options: DiagnosticInput,
+): Promise<GuardedRun<DiagnosticRun<Data>>> {
   const {
     connection,
     log = {},
@@ -83,7 +86,7 @@ async function planRun(diagnostic: Diagnostic, options: DiagnosticInput): Promis
     }
     const text = await diagnostic.getPrompt?.(input);
     const confirmed = text !== undefined;
-    const run: DiagnosticRun = async function* (signal) {
+    const run: DiagnosticRun<Data> = async function* (signal) {
       using clients = openClientsLazily(view, connection);
       yield* streamEvents(diagnostic, diagnostic.run({ ...input, confirmed, signal, client: clients.client }));
     };

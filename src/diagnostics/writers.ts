@@ -10,7 +10,7 @@ import { createWriteCounter } from '../collector/wal/write-counter.ts';
 import { gatewayWriter, gatewayWriterNote, type WritesSample } from '../model/sample/writes-sample.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
 import { sumWrites } from '../model/view/writes.ts';
-import { describeWriteTarget } from '../model/view/writes-view.ts';
+import { describeWriteTarget, type WritesView } from '../model/view/writes-view.ts';
 import { awaitWithTimeout } from '../system/deadline.ts';
 import { toDisposable } from '../system/disposable.ts';
 import { formatBytes, formatPerSecond, formatRatio } from '../util/format.ts';
@@ -18,8 +18,8 @@ import {
   awaitWithProgress,
   type Conclusion,
   createProgress,
-  type Diagnostic,
   type DiagnosticContext,
+  type MemberDiagnostic,
   type Progress,
 } from './diagnostic.ts';
 import { callAnyMember } from './member-calls.ts';
@@ -29,7 +29,9 @@ const minSeconds = 10;
 /** The watch is canceled once the member has sent this much. */
 const maxWatchBytes = 200 * 2 ** 20;
 
-export const writersDiagnostic: Diagnostic = {
+type WritersData = Pick<WritesView, 'seconds' | 'total' | 'writers'>;
+
+export const writersDiagnostic: MemberDiagnostic<WritersData> = {
   id: 'writers',
   title: 'Top writers',
   summary: 'find who writes the most, and to which keys',
@@ -120,7 +122,7 @@ async function* observeWatch(
   return { sample, source: `a watch on all keys (${member.label} sent ${formatBytes(bytes)})` };
 }
 
-function conclude({ sample, source }: Observation): Conclusion {
+function conclude({ sample, source }: Observation): Conclusion<WritersData> {
   const { seconds, total, writers: ranked, others } = sumWrites([sample]);
   const [first] = ranked;
   return {

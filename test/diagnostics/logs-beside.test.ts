@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { clientsDiagnostic } from '../../src/diagnostics/clients.ts';
+import type { Diagnostic } from '../../src/diagnostics/diagnostic.ts';
 import { logsDiagnostic } from '../../src/diagnostics/logs.ts';
 import { parseServiceEvent } from '../../src/diagnostics/server-log/exits.ts';
 import { write } from '../collector/discovery/lay-out.ts';
@@ -22,7 +23,7 @@ const ofEtcd = (rest: string, level = 'info') => `{"level":"${level}","ts":"${ag
 const quiet = ofEtcd('"msg":"quiet"');
 
 /** On the files of a host of kubeadm, or on a file with these lines. */
-async function run(lines?: readonly string[], diagnostic = logsDiagnostic, dataDir?: string) {
+async function run(lines?: readonly string[], diagnostic: Diagnostic = logsDiagnostic, dataDir?: string) {
   write(join(root, '/var/log/pods/kube-system_etcd-cp-1_0a/etcd/0.log'), `${quiet}\n`);
   const file = lines && join(root, 'named.log');
   if (file !== undefined) write(file, `${lines?.join('\n')}\n`);

@@ -8,6 +8,7 @@ import { gatewayWriter } from '../../model/sample/writes-sample.ts';
 import { formatAlarmTypes, isAlarmActive } from '../../model/view/alarms.ts';
 import { isVoter } from '../../model/view/quorum.ts';
 import type { ClusterView } from '../../model/view/view.ts';
+import { describeWriteTarget, type WriterView } from '../../model/view/writes-view.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { formatDuration, formatSeconds, plural } from '../../util/format.ts';
 import {
@@ -89,8 +90,6 @@ export const runCountKeysStep: RunStep<CountKeysStep> = async function* (_, cont
   const { view, connection, client, deadlineMs, cancelled } = context;
   const started = performance.now();
   const runContext = { view, connection, client, deadlineMs, signal: cancelled, confirmed: false, load: {} };
-  if (keyspaceDiagnostic.needs !== 'members' || keyspaceDiagnostic.effect !== 'read')
-    throw new Error('it reads members');
   for await (const event of streamEvents(keyspaceDiagnostic, keyspaceDiagnostic.run(runContext))) {
     if (event.kind === 'result') return { text: event.result.summary, seconds: getElapsedSeconds(started) };
     yield toProgress(`counting keys: ${event.text}`);
@@ -131,20 +130,22 @@ type WriterSummary = {
 
 /** Watches all keys if the WAL cannot be read. The user agreed to that as part of the plan. */
 async function findTopWriter({ view, connection, client, deadlineMs, cancelled }: StepContext): Promise<WriterSummary> {
-  if (writersDiagnostic.needs !== 'members' || writersDiagnostic.effect !== 'read') throw new Error('it reads members');
   const subject = { view, connection, load: {} };
   try {
     const confirmed = (await writersDiagnostic.getPrompt?.(subject)) !== undefined;
     const run = writersDiagnostic.run({ ...subject, confirmed, client, deadlineMs, signal: cancelled });
     for await (const event of streamEvents(writersDiagnostic, run)) {
       if (event.kind !== 'result') continue;
-      const { summary, table } = event.result;
-      const [name, resource] = table?.rows[0] ?? [];
-      const isUnidentified = name === '-' || name === gatewayWriter;
-      return { text: summary, writer: isUnidentified ? resource && `the writer of ${resource}` : name };
+      const top = event.result.data?.writers[0];
+      return { text: event.result.summary, writer: top && describeWriter(top) };
     }
     return { text: 'the search for writers was interrupted' };
   } catch (error) {
     return { text: `writers could not be identified: ${errorMessage(error)}` };
   }
+}
+
+function describeWriter(entry: WriterView): string {
+  const { writer } = entry;
+  return writer === undefined || writer === gatewayWriter ? `the writer of ${describeWriteTarget(entry)}` : writer;
 }

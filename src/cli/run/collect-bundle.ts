@@ -1,7 +1,7 @@
 import { findLocalEtcd } from '../../collector/discovery/local-etcd.ts';
 import { formatRecording } from '../../collector/recording/recorder.ts';
 import type { LocalConnection } from '../../collector/wal/local-connection.ts';
-import { type LogFileCopy, logCopier } from '../../diagnostics/bundle/copy-log.ts';
+import { logCopier } from '../../diagnostics/bundle/copy-log.ts';
 import type { Diagnostic } from '../../diagnostics/diagnostic.ts';
 import { diagnostics } from '../../diagnostics/diagnostics.ts';
 import { type DiagnosticInput, prepareDiagnostic } from '../../diagnostics/run.ts';
@@ -149,8 +149,8 @@ async function copyLog(input: DiagnosticInput, task: Task): Promise<Bundle> {
   const outcome = await runBounded(logCopier, input, task);
   const part = logCopier.id;
   if (typeof outcome === 'string') return { files: [], gaps: [{ part, reason: outcome }] };
-  if (outcome.verdict === 'unknown') return { files: [], gaps: [{ part, reason: outcome.summary }] };
-  const files = (outcome.data as readonly LogFileCopy[]).map(({ lines, ...file }) => ({
+  if (outcome.data === null) return { files: [], gaps: [{ part, reason: outcome.summary }] };
+  const files = outcome.data.map(({ lines, ...file }) => ({
     ...file,
     about: `${plural(lines, '# log line')} from and about etcd, redacted`,
   }));
@@ -158,11 +158,11 @@ async function copyLog(input: DiagnosticInput, task: Task): Promise<Bundle> {
 }
 
 /** Returns the result, or the reason why there is none. Any prompt is declined. */
-async function runBounded(
-  diagnostic: Diagnostic,
+async function runBounded<Data>(
+  diagnostic: Diagnostic<Data>,
   input: DiagnosticInput,
   { cancelled, show }: Task,
-): Promise<DiagnosticResult | string> {
+): Promise<DiagnosticResult<Data> | string> {
   const { deadline, done } = startDeadline(timings.bundlePartSeconds * 1000, cancelled, {
     timedOut: () => new Error(`not finished within ${timings.bundlePartSeconds} s`),
     stopped: () => new Error('cancelled'),

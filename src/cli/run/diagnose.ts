@@ -99,12 +99,12 @@ export async function runDiagnoseCommand(
 }
 
 /** Turns a failure, or the reason for not running, into a result. Rejects only if canceled. */
-export async function runForResult(
-  diagnostic: Diagnostic,
-  run: DiagnosticRun | string,
+export async function runForResult<Data>(
+  diagnostic: Diagnostic<Data>,
+  run: DiagnosticRun<Data> | string,
   cancelled: AbortSignal,
   show: (text: string) => void,
-): Promise<DiagnosticResult> {
+): Promise<DiagnosticResult<Data>> {
   const result =
     typeof run === 'string' ? toFailedResult(diagnostic, run) : await runOne(diagnostic, run, cancelled, show);
   // Without a verdict, the summary is an error message, which can quote an argument.
@@ -198,11 +198,11 @@ const confirmSlowDisk: SamplingExtension = {
   maxMs: 4000,
 };
 
-function toFailedResult({ id }: Diagnostic, error: unknown): DiagnosticResult {
+function toFailedResult({ id }: Diagnostic, error: unknown): DiagnosticResult<never> {
   const cause = error instanceof UsageError ? error.cause : error;
   if (!(cause instanceof InputError && cause.fix))
     return toDiagnosticResult(id, concludeUnknown(`could not run: ${errorMessage(error)}`));
-  return toDiagnosticResult(id, { ...concludeUnknown(`could not run: ${cause.reason}`), notes: [cause.fix] });
+  return toDiagnosticResult<never>(id, { ...concludeUnknown(`could not run: ${cause.reason}`), notes: [cause.fix] });
 }
 
 /** Returns the prepared run, or the reason why the diagnostic cannot run. */
@@ -222,12 +222,12 @@ async function tryPrepare(
 }
 
 /** Rejects only if canceled. */
-async function runOne(
-  diagnostic: Diagnostic,
-  run: DiagnosticRun,
+async function runOne<Data>(
+  diagnostic: Diagnostic<Data>,
+  run: DiagnosticRun<Data>,
   cancelled: AbortSignal,
   show: (text: string) => void,
-): Promise<DiagnosticResult> {
+): Promise<DiagnosticResult<Data>> {
   try {
     for await (const event of run(cancelled)) {
       if (event.kind === 'result') return event.result;

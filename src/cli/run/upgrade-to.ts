@@ -70,9 +70,9 @@ async function findBackup(view: ClusterView, connection: LocalConnection, backup
   }
 }
 
-function toBackup({ summary, data }: DiagnosticResult): UpgradeBackup {
-  const { snapshots, newest, points = [] } = (data ?? {}) as Partial<BackupData>;
-  if (snapshots === undefined) return withoutBackup(`not checked: ${summary}`);
+function toBackup({ summary, data }: DiagnosticResult<BackupData>): UpgradeBackup {
+  if (data === null) return withoutBackup(`not checked: ${summary}`);
+  const { snapshots, newest, points } = data;
   const snapshot = snapshots.find(({ path }) => path === newest);
   if (snapshot === undefined) return withoutBackup(summary);
   const problems = points.map(({ overdue, text }) => (overdue ? 'a new snapshot is overdue' : text));

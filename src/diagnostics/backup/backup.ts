@@ -32,7 +32,21 @@ const maxListedFiles = 5;
 const maxVerifySeconds = 60;
 const extraVerifySeconds = 5;
 
-export const backupDiagnostic: Diagnostic = {
+export type BackupData = {
+  readonly directories: readonly string[];
+  readonly snapshots: readonly ReturnType<typeof toSnapshotData>[];
+  /** The path of the newest intact backup. */
+  readonly newest: string | null;
+  /** The number of older snapshots that were not verified. */
+  readonly more: number;
+  readonly notSearched: readonly string[];
+  readonly settings: BackupSettings | null;
+  readonly records: ReturnType<typeof toRecordsData>;
+  /** The problems, worst first. */
+  readonly points: ReturnType<typeof assessBackups>;
+};
+
+export const backupDiagnostic: Diagnostic<BackupData> = {
   id: 'backup',
   title: 'Backup freshness and integrity',
   summary: 'verify that the newest snapshots are recent and intact',
@@ -122,9 +136,7 @@ function readDataDevice(location: EtcdLocation): number | undefined {
   return tryStatPath(dataDir)?.dev;
 }
 
-export type BackupData = ReturnType<typeof concludeBackup>['data'];
-
-function concludeBackup(evidence: BackupEvidence, location: EtcdLocation) {
+function concludeBackup(evidence: BackupEvidence, location: EtcdLocation): Conclusion<BackupData> {
   const { checked, uncheckedCount, directories, settings, records, view, at } = evidence;
   const problems = assessBackups(evidence);
   const [first, ...others] = problems;
@@ -159,7 +171,7 @@ function concludeBackup(evidence: BackupEvidence, location: EtcdLocation) {
       records: toRecordsData(records),
       points: problems,
     },
-  } satisfies Conclusion;
+  };
 }
 
 function summarizeSuccess(evidence: BackupEvidence, intact: CheckedSnapshot | undefined): string {

@@ -40,8 +40,8 @@ type CopiedLine = {
 
 const maxCopyChars = 8 * 2 ** 20;
 
-/** Has the form of a diagnostic, so that it finds the log of the same etcd. `data` is a list of `LogFileCopy`. */
-export const logCopier: Diagnostic = {
+/** Has the form of a diagnostic, so that it finds the log of the same etcd. */
+export const logCopier: Diagnostic<readonly LogFileCopy[]> = {
   id: 'server log',
   title: 'Redacted copy of the server log',
   summary: 'copy the server log into a bundle',

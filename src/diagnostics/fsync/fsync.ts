@@ -11,7 +11,16 @@ import { findProbeTarget, maxProbeRate, maxProbeWrites, probeDisk, probeSeconds,
 
 const maxSize = formatBytes(maxProbeWrites * probeWriteBytes);
 
-export const fsyncDiagnostic: Diagnostic = {
+type FsyncData = {
+  readonly directory: string;
+  readonly writes: number;
+  readonly p50Seconds: number | null;
+  readonly p99Seconds: number | null;
+  readonly p999Seconds: number | null;
+  readonly etcdP99Seconds: number | null;
+};
+
+export const fsyncDiagnostic: Diagnostic<FsyncData> = {
   id: 'fsync',
   title: 'Disk fsync benchmark',
   summary: 'benchmark the fsync latency of the WAL disk (writes a file)',
@@ -59,7 +68,10 @@ type ProbeContext = {
 };
 
 /** Applies the threshold for etcd's WAL fsyncs to `latencies`, which must be sorted. */
-export function concludeFsync(latencies: Float64Array, { directory, view, member, note }: ProbeContext): Conclusion {
+export function concludeFsync(
+  latencies: Float64Array,
+  { directory, view, member, note }: ProbeContext,
+): Conclusion<FsyncData> {
   const [p50, p99, p999] = [0.5, 0.99, 0.999].map((fraction) => pickQuantile(latencies, fraction));
   const thresholds = getMetricLevels(view ?? {}, 'walFsyncP99');
   const { level } = withLevel({ value: p99 }, thresholds);

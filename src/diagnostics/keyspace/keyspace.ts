@@ -9,8 +9,8 @@ import { formatIsoTime } from '../../util/time.ts';
 import {
   type Conclusion,
   createProgress,
-  type Diagnostic,
   type DiagnosticContext,
+  type MemberDiagnostic,
   type Progress,
 } from '../diagnostic.ts';
 import { callAnyMember, tryCall } from '../member-calls.ts';
@@ -43,8 +43,24 @@ const concurrency = 4;
 /** Groups with fewer objects are not counted by namespace. */
 const minKeysForBreakdown = 50;
 
+type KeyspaceData = {
+  readonly at: string;
+  readonly cluster: string | null;
+  readonly member: string;
+  readonly revision: string | null;
+  readonly keys: number;
+  readonly leastLeases: number | null;
+  readonly databaseBytes: number | null;
+  readonly resources: readonly Pick<MeasuredGroup, 'resource' | 'count' | 'size' | 'namespaces'>[];
+  /** Null unless the measurements prove which resource is the largest. */
+  readonly largestResource: string | null;
+  readonly nearRequestLimit: readonly LargeObject[];
+  /** The changes since the baseline, if there is one. */
+  readonly since: { readonly at: string; readonly changes: ReturnType<typeof diffKeyGroups> } | null;
+};
+
 /** Key counts come from etcd's index. Sizes require the member to send the values. */
-export const keyspaceDiagnostic: Diagnostic = {
+export const keyspaceDiagnostic: MemberDiagnostic<KeyspaceData> = {
   id: 'keyspace',
   title: 'Largest resources',
   summary: 'find what fills the database, by resource and namespace',
@@ -64,7 +80,10 @@ export const keyspaceDiagnostic: Diagnostic = {
   run: (context) => callAnyMember(context, (member) => scanKeyspace(member, context)),
 };
 
-async function* scanKeyspace(member: MemberView, context: DiagnosticContext): AsyncGenerator<Progress, Conclusion> {
+async function* scanKeyspace(
+  member: MemberView,
+  context: DiagnosticContext,
+): AsyncGenerator<Progress, Conclusion<KeyspaceData>> {
   const { client, deadlineMs, signal } = context;
   const fetchKeys: FetchKeys = (range) =>
     awaitWithTimeout(client(member.id).keys(range, deadlineMs, signal), deadlineMs, signal);
@@ -117,7 +136,7 @@ function conclude(
   inUse: number | undefined,
   member: MemberView,
   context: DiagnosticContext,
-): Conclusion {
+): Conclusion<KeyspaceData> {
   const { view } = context;
   const count = sumBy(groups, (group) => group.count);
   const bytes = sumBy(groups, ({ size }) => size?.bytes ?? 0);

@@ -56,13 +56,17 @@ export type ObjectDescription = {
   readonly bodyNotShown?: string | undefined;
 };
 
+export type ObjectData =
+  | ObjectDescription
+  | { readonly objects: readonly (ObjectDescription & Pick<ObjectReport, 'notes'>)[] };
+
 export function reportObject(stored: StoredKey, showValue: boolean): ObjectReport {
   const description = describeObject(stored, showValue);
   return { description, notes: buildNotes(description, stored.value), document: formatDocument(description) };
 }
 
 /** With several keys, each key's notes become comments above its document. */
-export function concludeObjects(reports: readonly ObjectReport[]): Conclusion {
+export function concludeObjects(reports: readonly ObjectReport[]): Conclusion<ObjectData> {
   const [first] = reports;
   if (first !== undefined && reports.length === 1) {
     const { description, notes, document } = first;

@@ -9,6 +9,7 @@ import {
   type DiagnosticWithArgument,
 } from '../diagnostic.ts';
 import { callAnyMember } from '../member-calls.ts';
+import type { ObjectData } from './conclusion.ts';
 import type { StoredKey } from './etcdctl-output.ts';
 import { createDatabaseSource, createEtcdctlSource, type ObjectSource } from './source.ts';
 
@@ -27,7 +28,7 @@ const entry = {
   ],
 } as const;
 
-export const objectDiagnostic: DiagnosticWithArgument = {
+export const objectDiagnostic: DiagnosticWithArgument<ObjectData> = {
   ...entry,
   create: (key, { showValue, file }) => {
     if (key === '-') return diagnoseOfflineObject(createEtcdctlSource(file), key, showValue);
@@ -37,7 +38,11 @@ export const objectDiagnostic: DiagnosticWithArgument = {
 };
 
 /** Needs no connection to etcd. */
-export const diagnoseOfflineObject = (source: ObjectSource, key: string, showValue: boolean): Diagnostic => ({
+export const diagnoseOfflineObject = (
+  source: ObjectSource,
+  key: string,
+  showValue: boolean,
+): Diagnostic<ObjectData> => ({
   ...entry,
   needs: 'nothing',
   async run({ signal }) {
@@ -46,7 +51,7 @@ export const diagnoseOfflineObject = (source: ObjectSource, key: string, showVal
   },
 });
 
-const diagnoseLiveObject = (key: string, showValue: boolean): Diagnostic => ({
+const diagnoseLiveObject = (key: string, showValue: boolean): Diagnostic<ObjectData> => ({
   ...entry,
   async *run(context: DiagnosticContext) {
     const { client, deadlineMs, signal } = context;
@@ -63,7 +68,7 @@ async function conclude(
   stored: readonly StoredKey[],
   showValue: boolean,
   signal: AbortSignal,
-): Promise<Conclusion> {
+): Promise<Conclusion<ObjectData>> {
   if (stored.length === 0) {
     const hint = key.startsWith('/') ? '' : '; Kubernetes keys start with /registry/';
     return concludeUnknown(key === '-' ? 'etcdctl found no key' : `key ${key} does not exist${hint}`);

@@ -52,9 +52,9 @@ function mapLeaves(value: unknown, transform: (leaf: unknown) => unknown): unkno
 export const encodeByteFields = (value: unknown): unknown =>
   mapLeaves(value, (leaf) => (leaf instanceof Uint8Array ? Buffer.from(leaf).toString('base64') : leaf));
 
-/** JSON.stringify throws on a bigint. */
-export const wrapBigInts = (value: unknown): unknown =>
-  mapLeaves(value, (leaf) => (typeof leaf === 'bigint' ? losslessJson.rawJSON(String(leaf)) : leaf));
+/** JSON.stringify throws on a bigint. `T` is preserved as long as bigints occur only in fields of type `unknown`. */
+export const wrapBigInts = <T>(value: T): T =>
+  mapLeaves(value, (leaf) => (typeof leaf === 'bigint' ? losslessJson.rawJSON(String(leaf)) : leaf)) as T;
 
 export const strictUtf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 

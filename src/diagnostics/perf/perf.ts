@@ -19,7 +19,7 @@ import {
 } from '../diagnostic.ts';
 import { bytesPerPut, createPerfKeys, perfKeyPrefix } from './keys.ts';
 import { type LoadOutcome, perfLoads, runLoad } from './load.ts';
-import { concludePerf } from './result.ts';
+import { concludePerf, type PerfData } from './result.ts';
 
 const defaultSeconds = 60;
 /** How long the members are measured before the load starts. */
@@ -27,7 +27,10 @@ const baselineSeconds = 5;
 /** The load must not fill the database beyond this share of its quota. */
 const maxQuotaRatio = 0.7;
 
-export const perfDiagnostic: Diagnostic = {
+/** A canceled run reports only the keys that it could not delete. */
+type PerfRunData = PerfData | Pick<PerfData, 'left'>;
+
+export const perfDiagnostic: Diagnostic<PerfRunData> = {
   id: 'perf',
   title: 'Write throughput benchmark',
   summary: 'benchmark the write throughput of the cluster (writes keys)',
@@ -74,7 +77,7 @@ async function* runBenchmark(
   before: ClusterView,
   watch: MemberWatch,
   context: WritingContext,
-): AsyncGenerator<Progress, Conclusion | undefined> {
+): AsyncGenerator<Progress, Conclusion<PerfRunData> | undefined> {
   const { load, signal } = context;
   const { size, seconds } = planLoad(load);
   const voters = before.members.filter(({ role }) => role === 'leader' || role === 'follower');

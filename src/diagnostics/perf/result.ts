@@ -19,6 +19,22 @@ export type PerfEvidence = {
   readonly cleanupError: string | undefined;
 };
 
+export type PerfData = {
+  readonly load: LoadSize;
+  readonly passes: boolean;
+  readonly seconds: number;
+  readonly writesPerSecond: number;
+  readonly p50Seconds: number | null;
+  readonly p99Seconds: number | null;
+  readonly slowestSeconds: number | null;
+  /** The number of failed puts by error message. */
+  readonly errors: Readonly<Record<string, number>>;
+  readonly limit: NonNullable<ReturnType<typeof findBottleneck>> | null;
+  readonly stopped: string | null;
+  /** A message about keys that could not be deleted. */
+  readonly left: string | null;
+};
+
 /** The pass criteria of `etcdctl check perf`. */
 const minThroughputRatio = 0.9;
 const maxLatencySeconds = 0.5;
@@ -31,7 +47,7 @@ const comparedMetrics = [
   'cpuCores',
 ] as const satisfies readonly MetricId[];
 
-export function concludePerf(evidence: PerfEvidence): Conclusion {
+export function concludePerf(evidence: PerfEvidence): Conclusion<PerfData> {
   const { size, outcome, before, during, clientCores, stopReason, cleanupError } = evidence;
   const { latencies, errors, seconds } = outcome;
   const target = perfLoads[size].perSecond;

@@ -9,7 +9,7 @@ import { toUnpolledSample } from '../../model/recovery/shared-steps.ts';
 import type { SampleError } from '../../model/sample/sample.ts';
 import { toDisposable } from '../../system/disposable.ts';
 import { isLoopback, parseUrlHost } from '../../util/address.ts';
-import { type BackupData, backupDiagnostic } from '../backup/backup.ts';
+import { backupDiagnostic } from '../backup/backup.ts';
 import { hashKvDiagnostic } from '../hashkv.ts';
 import { collectDiagnosticResult, type DiagnosticInput } from '../run.ts';
 
@@ -69,19 +69,16 @@ async function probePeer(
   return { kind: 'rpc', text: 'its client URL is unknown (pass it with --endpoints)' };
 }
 
-type MemberHash = { readonly member: string; readonly hash?: number; readonly compactRevision?: string };
-
 export async function compareMemberHashes(input: DiagnosticInput, signal: AbortSignal): Promise<HashComparison> {
   const { verdict, summary, data } = await collectDiagnosticResult(hashKvDiagnostic, input, signal);
-  const hashes = (data as { members: readonly MemberHash[] }).members.filter(({ hash }) => hash !== undefined);
+  const hashes = data?.members.filter((member) => 'hash' in member) ?? [];
   const areComparable = new Set(hashes.map(({ compactRevision }) => compactRevision)).size === 1;
-  const byMember = new Map(areComparable ? hashes.map(({ member, hash = 0 }) => [member, hash]) : []);
+  const byMember = new Map(areComparable ? hashes.map(({ member, hash }) => [member, hash]) : []);
   return { level: verdict, summary, byMember };
 }
 
 /** Returns the path of the newest intact backup, and the diagnostic's summary. */
 export async function searchBackups(input: DiagnosticInput, signal: AbortSignal) {
   const { summary, data } = await collectDiagnosticResult(backupDiagnostic, input, signal);
-  const { newest, snapshots = [] } = (data ?? {}) as Partial<BackupData>;
-  return { summary, path: newest ?? snapshots.find(({ state }) => state === 'whole')?.path };
+  return { summary, path: data?.newest ?? data?.snapshots.find(({ state }) => state === 'whole')?.path };
 }

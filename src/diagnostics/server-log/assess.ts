@@ -221,7 +221,7 @@ export function assessLog(
   rows: readonly LogSummaryRow[],
   { read, members, restarts }: LogEvidence,
   down: readonly MemberEvidence[],
-): Pick<Conclusion, 'verdict' | 'summary'> {
+): Pick<Conclusion<never>, 'verdict' | 'summary'> {
   const level = decideLevel(rows, down);
   const missing = summarizeLogGaps(read);
   if (level === 'ok' && read.lines === 0) return { verdict: 'unknown', summary: explainEmptyLog(read) };

@@ -29,7 +29,7 @@ export function summarizeLogGaps({ unparsed, dropped, failures }: LogReadResult)
 const maxListed = 5;
 const formatList = (names: readonly string[]): string => joinFirstFew(names, maxListed);
 
-export const buildLogGapNotes = ({ unparsed, dropped, failures }: LogReadResult): Conclusion['notes'] => [
+export const buildLogGapNotes = ({ unparsed, dropped, failures }: LogReadResult): Conclusion<never>['notes'] => [
   ...unparsed.map(
     ({ reason, count, log, line }) =>
       `Not counted: ${plural(count, '# line')} from etcd, ${count === 1 ? '' : 'starting at '}line ${line} of ${log}, ${unparsedAdvice[reason]}.`,
@@ -92,6 +92,8 @@ function describeWindow({ window: { since, older, end }, lines }: LogReadResult,
     return `Counted from ${formatDayTime(since)}, which is earlier than --since asks for, because a pipe cannot be buffered until its end. Pass a file, or give --since a date.`;
   return `--since counts back from the end of the log, ${formatDayTime(end)}: ${ignored}.`;
 }
+
+export type LogReadData = ReturnType<typeof toLogReadData>;
 
 export const toLogReadData = (read: LogReadResult) => ({
   files: read.etcdLogs,

@@ -64,11 +64,12 @@ export const formatDiagnosticUsage = ({ id, argument }: Pick<DiagnosticEntry, 'i
   argument === undefined ? id : `${id} ${argument}`;
 
 /** A running diagnostic yields any number of progress events, then one result. */
-export type DiagnosticEvent =
+export type DiagnosticEvent<Data = unknown> =
   | { readonly kind: 'progress'; readonly done: number; readonly total: number; readonly text: string }
-  | { readonly kind: 'result'; readonly result: DiagnosticResult };
+  | { readonly kind: 'result'; readonly result: DiagnosticResult<Data> };
 
-export type DiagnosticResult = {
+/** Logic reads only `verdict` and `data`. The other fields are for display. */
+export type DiagnosticResult<Data = unknown> = {
   readonly id: string;
   readonly verdict: Level;
   readonly summary: string;
@@ -79,8 +80,8 @@ export type DiagnosticResult = {
   readonly commands?: readonly CommandStep[] | undefined;
   /** YAML that is printed verbatim. The rest of the result then becomes comments around it. */
   readonly document?: string | undefined;
-  /** The machine-readable result, for -o json. */
-  readonly data: unknown;
+  /** The machine-readable result, for callers and -o json. Null if the diagnostic could not run. */
+  readonly data: Data | null;
 };
 
 /** Returns the notes, with each command as a step so that it can be printed on its own line. */
