@@ -24,7 +24,12 @@ export function createJournalSource(
   // -k would be limited to the current boot.
   const match = unit === undefined ? ['_TRANSPORT=kernel'] : ['-u', unit];
   const filter = [...match, '--since', `@${Math.max(0, Math.floor(since / 1000))}`];
-  return { name, isLocal: true, open: ({ signal }) => [{ name, bytes: readJournal(filter, root, maxLines, signal) }] };
+  return {
+    name,
+    unit,
+    isLocal: true,
+    open: ({ signal }) => [{ name, bytes: readJournal(filter, root, maxLines, signal) }],
+  };
 }
 
 /** Like `createJournalSource`, but empty if the host has no journal or it is not visible. */

@@ -3,7 +3,7 @@ import { getErrnoCode } from '../../system/errno.ts';
 import { createFileKindError, signatureBytes } from '../../system/input/file-kinds.ts';
 import { describeFileError, InputError } from '../../system/input/input-error.ts';
 import { getInputName, type InputFile, openInputFiles } from '../../system/input/input-files.ts';
-import type { OpenOptions } from '../../system/input/open-file.ts';
+import { type OpenOptions, standardInput } from '../../system/input/open-file.ts';
 import { decodeTextStream, isText, isTextWithZeros } from '../../system/input/text.ts';
 import { sumBy } from '../../util/math.ts';
 import { quoteShellArg } from '../../util/strings.ts';
@@ -17,6 +17,8 @@ export type LogSource = {
   /** Known only for regular files. */
   readonly bytes?: number | undefined;
   readonly isLocal: boolean;
+  /** Set for the journal of a systemd unit. */
+  readonly unit?: string | undefined;
   /** Set if the source stands for several files, not all of which need to be etcd's. */
   readonly isMixed?: boolean | undefined;
   readonly open: (options: OpenOptions) => AsyncIterable<LogContent> | Iterable<LogContent>;
@@ -162,7 +164,7 @@ function explainNonLog(content: LogContent): string | undefined {
     return kind.isContainer || ['journal', 'utf-32'].includes(kind.id) ? undefined : createFileKindError(kind).message;
   const head = content.head?.subarray(0, signatureBytes);
   if (head === undefined) return undefined;
-  const path = entry === undefined && name !== 'standard input' ? quoteShellArg(name) : 'FILE';
+  const path = entry === undefined && name !== getInputName(standardInput) ? quoteShellArg(name) : 'FILE';
   if (head.toString('hex', 16, 20) === 'edda0ced') return `it is a database or a snapshot: etcdoc inspect ${path}`;
   if (head.includes('"etcdoc/recording/')) return `it is a recording: etcdoc top --replay ${path}`;
   // After logrotate's copytruncate, a log can start with NUL bytes.

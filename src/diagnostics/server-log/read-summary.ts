@@ -59,10 +59,7 @@ export function buildLogReadNotes(read: LogReadResult, members: readonly { label
   const isEmpty = etcdLogs.length + failures.length === 0;
   return [
     ...read.notes,
-    isEmpty &&
-      names.some((name) => name.startsWith('the journal of ')) &&
-      process.geteuid?.() !== 0 &&
-      `The journal possibly has more: ${journalAccessHint}.`,
+    isEmpty && read.hasJournal && process.geteuid?.() !== 0 && `The journal possibly has more: ${journalAccessHint}.`,
     truncated > 0 &&
       `${plural(truncated, '# line')} ${plural(truncated, 'is', 'are')} truncated, so some figures can be missing. Use journalctl --no-pager.`,
     describeWindow(read, log),

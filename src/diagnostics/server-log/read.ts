@@ -34,6 +34,8 @@ export type LogReadResult = SourcesRead & {
   readonly unconfirmed: readonly string[];
   /** Whether a line or the name of a file shows that etcd wrote it. A single file is read even without that. */
   readonly isConfirmed: boolean;
+  /** Whether the journal of a systemd unit was read. */
+  readonly hasJournal: boolean;
   /** The hosts and clients of etcd whose lines were seen. */
   readonly programs: readonly ClientProgram[];
   /** The number of etcd lines, and how many of them are truncated. */
@@ -160,6 +162,7 @@ export async function* readServerLog(
     ...counts,
     lastAt,
     isConfirmed,
+    hasJournal: sources.some(({ name, unit }) => unit !== undefined && read.names.includes(name)),
     programs: [...programs],
     etcdLogs: [...withLines],
     unconfirmed: [...unconfirmed],

@@ -125,35 +125,39 @@ const listNextSteps = ({ level, questions }: SavedResult): readonly Step[] =>
 function formatMembers(members: readonly AssessedMember[]): string {
   const headers = gauges.map((id) => metricRegistry[id].column?.header.toUpperCase() ?? id);
   return formatTable(['ROLE', 'STATE', 'VERSION', ...headers], members, (member) => [
-    member.role === 'unknown' ? '-' : member.role,
+    member.role === 'unknown' ? undefined : member.role,
     member.state,
-    member.version?.slice(0, 16) ?? '-',
+    member.version?.slice(0, 16),
     ...gauges.map((id) => formatCell(member, id)),
   ]);
 }
 
 function formatTotals(members: readonly AssessedMember[]): string {
   const table = formatTable(['STARTED', ...totals.map(([, header]) => header)], members, (member) => [
-    formatStart(member.startedAt)?.slice(0, 10) ?? '-',
+    formatStart(member.startedAt)?.slice(0, 10),
     ...totals.map(([id]) => formatCell(member, id)),
   ]);
   return table && wrapParagraph(totalsNote) + table;
 }
 
+/** Undefined if the member has no value. */
+type Cell = string | undefined;
+
 /** Omits the columns for which no member has a value. */
 function formatTable(
   headers: readonly string[],
   members: readonly AssessedMember[],
-  toCells: (member: AssessedMember) => readonly string[],
+  toCells: (member: AssessedMember) => readonly Cell[],
 ): string {
   const rows = members.map((member) => [member.label, ...toCells(member)]);
-  const dropEmpty = (cells: readonly string[]) => cells.filter((_, i) => rows.some((row) => row[i] !== '-'));
+  const dropEmpty = (cells: readonly Cell[]) =>
+    cells.filter((_, i) => rows.some((row) => row[i] !== undefined)).map((cell) => cell ?? '-');
   const columns = dropEmpty(['MEMBER', ...headers]);
   return columns.length < 2 ? '' : formatAlignedTable({ columns, rows: rows.map(dropEmpty) });
 }
 
-function formatCell({ readings }: AssessedMember, id: MetricId): string {
+function formatCell({ readings }: AssessedMember, id: MetricId): Cell {
   const { value, level } = readings[id];
-  if (value === undefined) return hasNoQuota(readings[id]) ? 'none' : '-';
+  if (value === undefined) return hasNoQuota(readings[id]) ? 'none' : undefined;
   return formatValue(value, metricRegistry[id].unit) + getSeverityMarker(level);
 }
