@@ -114,10 +114,8 @@ export async function* readServerLog(
   };
   const addIfInWindow = (located: LocatedEntry) => ((located.at ?? since) < since ? drop() : tally.add(located));
   const readAll = (emit: (located: LocatedEntry) => void) =>
-    readLogSources(sources, signal, ({ name, entry: archivePath }) => {
-      const fileOrigin = getFileOrigin(
-        archivePath === undefined ? name : `${name.slice(`${archivePath} in `.length)}/${archivePath}`,
-      );
+    readLogSources(sources, signal, ({ name, entry: archivePath, archive }) => {
+      const fileOrigin = getFileOrigin(archivePath === undefined ? name : `${archive}/${archivePath}`);
       isConfirmed ||= isNamedAfterEtcd(archivePath ?? name);
       let previousAt: number | undefined;
       const readClientLine = createClientLineReader(archivePath ?? name, (program) => programs.add(program));

@@ -1,5 +1,4 @@
 import type { ClientFailure } from '../../model/files/saved-cluster.ts';
-import { getFolderKey } from './detect.ts';
 import { isLocalAddress, toSavedAddress } from './group-records.ts';
 import { isStatusRecord } from './partial-status.ts';
 import type { LocatedRecord, RecordOfKind } from './records.ts';
@@ -53,9 +52,9 @@ export function listClientFailures(records: readonly LocatedRecord[]): readonly 
 }
 
 /** A loopback address is a different member in each node's bundle. */
-function getTarget({ endpoint, file }: { readonly endpoint: string; readonly file: string }): string {
+function getTarget({ endpoint, folder }: { readonly endpoint: string; readonly folder: string }): string {
   const address = toSavedAddress(endpoint);
-  return isLocalAddress(address) ? `${address} ${getFolderKey(file)}` : address;
+  return isLocalAddress(address) ? `${address} ${folder}` : address;
 }
 
 /** A command such as `member list` fails without naming an endpoint. */

@@ -2,7 +2,7 @@ import { savedOutputHeadLength } from '../../collector/etcd-files/saved-output.t
 import type { InputFile } from '../../system/input/input-files.ts';
 import { decodeText, isText, isTextWithZeros } from '../../system/input/text.ts';
 import { clamp } from '../../util/math.ts';
-import { hasAlarmListName, isLikelySavedOutput, type SavedText } from './detect.ts';
+import { hasAlarmListName, isLikelySavedOutput, type SavedFile, type SavedText } from './detect.ts';
 
 /** The saved output among the files that were read. */
 export type BundleScan = {
@@ -44,7 +44,7 @@ export async function collectSavedOutput(file: InputFile, scan: BundleScan): Pro
 }
 
 /** Reads the head of a text, and all of it if it is saved output. Returns the whole stream again, with its error. */
-async function scanText({ name, bytes }: InputFile, scan: BundleScan): Promise<AsyncIterable<Buffer>> {
+async function scanText({ name, entry, bytes }: InputFile, scan: BundleScan): Promise<AsyncIterable<Buffer>> {
   const source = bytes[Symbol.asyncIterator]();
   const chunks: Buffer[] = [];
   let length = 0;
@@ -67,12 +67,12 @@ async function scanText({ name, bytes }: InputFile, scan: BundleScan): Promise<A
   const searched = clamp(scan.searchBytesLeft, savedOutputHeadLength, maxSearchBytes);
   const head = await readUpTo(searched);
   scan.searchBytesLeft -= head.length;
-  if (length === 0 && end?.error === undefined) addEmptyFile(name, scan);
-  else if (length > 0 && isLikelySavedOutput(head, name)) {
+  if (length === 0 && end?.error === undefined) addEmptyFile({ name, entry }, scan);
+  else if (length > 0 && isLikelySavedOutput(head, entry ?? name)) {
     const limit = Math.min(maxFileBytes, scan.bytesLeft);
     const text = length <= Math.min(searched, limit) ? head : await readUpTo(limit);
     scan.bytesLeft -= text.length;
-    if (limit > 0) scan.texts.push({ name, text });
+    if (limit > 0) scan.texts.push({ name, entry, text });
     if (length > limit && limit < maxFileBytes) scan.dropped ??= name;
     else if (length > limit) scan.truncated.add(name);
   }
@@ -84,8 +84,9 @@ async function scanText({ name, bytes }: InputFile, scan: BundleScan): Promise<A
 }
 
 /** Only its name can say that an empty file is an empty list or a failed command. */
-export function addEmptyFile(name: string, scan: BundleScan): void {
-  if (hasAlarmListName(name) || isLikelySavedOutput('', name)) scan.texts.push({ name, text: '' });
+export function addEmptyFile({ name, entry }: SavedFile, scan: BundleScan): void {
+  const path = entry ?? name;
+  if (hasAlarmListName(path) || isLikelySavedOutput('', path)) scan.texts.push({ name, entry, text: '' });
 }
 
 /** `files` turned out to have saved output. A large log that only resembles it is not a gap. */

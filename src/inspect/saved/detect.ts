@@ -1,12 +1,14 @@
 import { serverFamilyPattern } from '../../collector/etcd-files/saved-output.ts';
 import { isLogLine } from './line-kinds.ts';
 
-/** `name` is a path or an `InputFile` name, such as `etcd/alarmlist in bundle.tar.gz`. */
-export type SavedText = { readonly name: string; readonly text: string };
+/** `name` is for display, such as `etcd/alarmlist in bundle.tar.gz`. `entry` is the path inside the archive, if any. */
+export type SavedFile = { readonly name: string; readonly entry?: string | undefined };
+
+export type SavedText = SavedFile & { readonly text: string };
 
 /** Whether a file is worth parsing as saved output. All of `text` is searched, which can be the file's start. */
-export const isLikelySavedOutput = (text: string, name: string): boolean =>
-  hasCommandName(name) || (/metrics/i.test(getFileName(name)) && text.startsWith('# HELP ')) || hasOutputMarker(text);
+export const isLikelySavedOutput = (text: string, path: string): boolean =>
+  hasCommandName(path) || (/metrics/i.test(getFileName(path)) && text.startsWith('# HELP ')) || hasOutputMarker(text);
 
 /** Parts of output that survive any prefix and most wrapping. The parser decides whether they are output. */
 const markers = [
@@ -37,15 +39,14 @@ export function hasOutputMarker(text: string): boolean {
 }
 
 /** Collectors name a file after its command. Only the name identifies an empty list or a failed command. */
-export const hasCommandName = (name: string): boolean =>
-  /(?:endpoint[-_]?(?:status|health|hashkv)|(?:member|alarm)[-_]?list)(?:\.(?:txt|json|out))?(?: in |$)/i.test(name);
+export const hasCommandName = (path: string): boolean =>
+  /(?:endpoint[-_]?(?:status|health|hashkv)|(?:member|alarm)[-_]?list)(?:\.(?:txt|json|out))?$/i.test(path);
 
-export const hasAlarmListName = (name: string): boolean =>
-  /alarm(?:s|[-_]?list)?(?:\.(?:txt|json|out))?(?: in |$)/i.test(name);
+export const hasAlarmListName = (path: string): boolean => /alarm(?:s|[-_]?list)?(?:\.(?:txt|json|out))?$/i.test(path);
 
-export const hasDisarmName = (name: string): boolean => /disarm/i.test(getFileName(name));
+export const hasDisarmName = (path: string): boolean => /disarm/i.test(getFileName(path));
 
 /** Identifies the folder of a file, including the archive that contains it. */
-export const getFolderKey = (name: string): string => name.replace(getFileName(name), '');
+export const getFolderKey = ({ name, entry = name }: SavedFile): string => name.replace(getFileName(entry), '');
 
-const getFileName = (name: string): string => name.split(' in ', 1)[0]?.split('/').at(-1) ?? '';
+const getFileName = (path: string): string => path.split('/').at(-1) ?? '';

@@ -1,7 +1,6 @@
 import { roundIdLikeJq } from '../../model/files/saved-evidence.ts';
 import { isLoopback, parseUrlHost, stripUrlScheme } from '../../util/address.ts';
 import { getOrCreate, incrementCount } from '../../util/collections.ts';
-import { getFolderKey } from './detect.ts';
 import { type AnyStatusRecord, isStatusRecord } from './partial-status.ts';
 import { type LocatedRecord, type RecordOfKind, selectRecords } from './records.ts';
 
@@ -32,13 +31,13 @@ export function groupByMember(records: readonly LocatedRecord[], resolveId: IdRe
   for (const [index, record] of records.entries()) {
     if (!isAboutMember(record)) continue;
     const address = getAddress(record);
-    const found = getId(record) ?? findId(address, record.file, known);
+    const found = getId(record) ?? findId(address, record, known);
     const id = found && resolveId(found);
     // If the endpoints are masked too, only their order tells the rows of a command apart.
     const rowKey = `${record.kind} ${address} ${record.run} ${record.file}`;
     const repeats = maskedRows.get(rowKey) ?? 0;
     if (record.kind === 'partial-status' || record.kind === 'masked-member') incrementCount(maskedRows, rowKey);
-    const key = id ?? `${address || index} ${repeats} ${isLocalAddress(address) ? getFolderKey(record.file) : ''}`;
+    const key = id ?? `${address || index} ${repeats} ${isLocalAddress(address) ? record.folder : ''}`;
     const label = (record.kind === 'member' ? '' : address) || (id === undefined ? 'member' : '');
     const create = () => ({ id: id ?? `#${groups.size + 1}`, isIdentified: id !== undefined, label, records: [] });
     getOrCreate(groups, key, create).records.push(record);
@@ -79,11 +78,15 @@ const getId = (record: LocatedRecord): string | undefined => ('id' in record ? r
 type KnownMembers = { statuses: readonly AnyStatusRecord[]; listed: readonly RecordOfKind<'member'>[] };
 
 /** The nearest output decides, because a loopback address is a different member in each node's bundle. */
-function findId(address: string, file: string, { statuses, listed }: KnownMembers): string | undefined {
+function findId(
+  address: string,
+  { file, folder }: LocatedRecord,
+  { statuses, listed }: KnownMembers,
+): string | undefined {
   const same = statuses.filter(({ endpoint }) => toSavedAddress(endpoint) === address);
   const candidates = [
     same.filter((status) => status.file === file),
-    same.filter((status) => !isLocalAddress(address) || getFolderKey(status.file) === getFolderKey(file)),
+    same.filter((status) => !isLocalAddress(address) || status.folder === folder),
     listed.filter(({ clientUrls }) => clientUrls.some((url) => toSavedAddress(url) === address)),
   ];
   return candidates.find((matches) => new Set(matches.map(({ id }) => id)).size === 1)?.[0]?.id;

@@ -1,5 +1,12 @@
 import { noMemberId, parseAlarms, type RaisedAlarm } from '../../model/sample/alarms.ts';
-import { hasAlarmListName, hasCommandName, hasDisarmName, hasOutputMarker, type SavedText } from './detect.ts';
+import {
+  getFolderKey,
+  hasAlarmListName,
+  hasCommandName,
+  hasDisarmName,
+  hasOutputMarker,
+  type SavedText,
+} from './detect.ts';
 import { guessWrapWidths, joinPastedRows, type PastedLine, stripRowPrefixes } from './join-rows.ts';
 import { type FoundRecord, isEmptyAlarmList, parsePastedLines } from './parse-lines.ts';
 import { parseSavedPages } from './parse-pages.ts';
@@ -16,12 +23,14 @@ export function parseSavedFiles(texts: readonly SavedText[]): readonly LocatedRe
   return texts.flatMap((text) => parseSavedFile(text, budget));
 }
 
-function parseSavedFile({ name, text }: SavedText, budget: Budget): readonly LocatedRecord[] {
-  const locate = (record: SavedRecord, run = 0): LocatedRecord => ({ ...record, file: name, run });
+function parseSavedFile({ name, entry, text }: SavedText, budget: Budget): readonly LocatedRecord[] {
+  const path = entry ?? name;
+  const folder = getFolderKey({ name, entry });
+  const locate = (record: SavedRecord, run = 0): LocatedRecord => ({ ...record, file: name, folder, run });
   const locateGap = (reason: string) => locate({ kind: 'gap', reason });
-  if (hasAlarmListName(name) && isEmptyAlarmList(text.trim())) return [locate({ kind: 'alarms', alarms: [] })];
+  if (hasAlarmListName(path) && isEmptyAlarmList(text.trim())) return [locate({ kind: 'alarms', alarms: [] })];
   const { rows, rest } = selectRows(text, budget);
-  const { lines, found, isComplete } = readBestWay(rows, hasDisarmName(name) ? 'alarm disarm' : '', budget);
+  const { lines, found, isComplete } = readBestWay(rows, hasDisarmName(path) ? 'alarm disarm' : '', budget);
   budget.records -= found.length;
   const records = [
     ...parseSavedPages(lines.map((line) => (line.isLog ? '' : line.text))).map((record) => locate(record)),
@@ -33,7 +42,7 @@ function parseSavedFile({ name, text }: SavedText, budget: Budget): readonly Loc
   const hasOutput = records.some(({ kind }) => kind !== 'client-error');
   if (!isComplete || (rest !== '' && (hasOutput || hasOutputMarker(rest))))
     return [...records, locateGap('it has too many lines to read in full')];
-  if (hasOutput || !hasCommandName(name)) return hasOutput ? records : [];
+  if (hasOutput || !hasCommandName(path)) return hasOutput ? records : [];
   return [...records, locateGap('it has no etcdctl output in table, simple, fields or JSON format')];
 }
 

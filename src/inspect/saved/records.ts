@@ -49,8 +49,13 @@ export type SavedRecord =
   /** Output that is missing or unreadable. `reason` is phrased to follow the file name. */
   | { readonly kind: 'gap'; readonly reason: string };
 
-/** Records of a file with the same `run` come from one command. */
-export type LocatedRecord = SavedRecord & { readonly file: string; readonly run: number };
+export type LocatedRecord = SavedRecord & {
+  readonly file: string;
+  /** Equal for the files in one folder of one archive. */
+  readonly folder: string;
+  /** Records of a file with the same `run` come from one command. */
+  readonly run: number;
+};
 
 export type RecordOfKind<Kind extends SavedRecord['kind']> = Extract<LocatedRecord, { readonly kind: Kind }>;
 

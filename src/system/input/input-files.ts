@@ -11,6 +11,8 @@ export type InputFile = {
   readonly name: string;
   /** The path inside the archive, if any. */
   readonly entry: string | undefined;
+  /** The display name of that archive. */
+  readonly archive?: string | undefined;
   /** The compression and archive formats, outermost first, such as `['gzip', 'tar']`. */
   readonly formats: readonly string[];
   /** Undefined for a pipe. */
@@ -23,7 +25,7 @@ export type InputFile = {
   readonly bytes: AsyncIterable<Buffer>;
 };
 
-type Origin = Pick<InputFile, 'name' | 'entry' | 'formats' | 'mtimeMs'> & {
+type Origin = Pick<InputFile, 'name' | 'entry' | 'archive' | 'formats' | 'mtimeMs'> & {
   /** Set only if the stream is the raw content of a regular file. */
   readonly path: string | undefined;
 };
@@ -92,7 +94,8 @@ async function* unpackEach(
   for await (const { name, mtimeMs, bytes } of entries) {
     // Skip the metadata files that macOS adds to archives.
     if (/(?:^|\/)(?:__MACOSX\/|\._)/.test(name)) continue;
-    yield* unpack(bytes, { ...archive, name: `${name} in ${archive.name}`, entry: name, mtimeMs }, options);
+    const origin = { ...archive, name: `${name} in ${archive.name}`, entry: name, archive: archive.name, mtimeMs };
+    yield* unpack(bytes, origin, options);
   }
 }
 

@@ -311,3 +311,15 @@ describe('the command line', () => {
     },
   );
 });
+
+test('a folder name that resembles "ENTRY in ARCHIVE" does not change how its files are read', async () => {
+  const report = JSON.stringify({
+    schema: 'etcdoc.diagnose/v1',
+    results: [
+      { id: 'health', verdict: 'ok', summary: 'all 3 members serve reads' },
+      { id: 'backup', verdict: 'critical', summary: 'no snapshot was found' },
+    ],
+  });
+  for (const folder of ['outage', 'outage in prod'])
+    expect(await inspect(writeOne(`${folder}/diagnostics.json`, report))).toMatchObject({ level: 'ok' });
+});

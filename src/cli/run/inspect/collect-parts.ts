@@ -45,7 +45,7 @@ export async function collectParts(
   const conflicts = buildConflictParts(parts);
   const unused = [...texts.files.keys()].filter((name) => !used.has(name));
   const unreadLogs = listUnreadLogs(unused, texts, paths);
-  const isReported = (name: string) => files.some(({ inspection }) => isInPath(name, inspection.path));
+  const isReported = (name: string) => files.some(({ inspection }) => isInPath(name, inspection.path, texts));
   // The report on a damaged snapshot already has the error of its archive.
   const damaged = files.flatMap(({ inspection, assessment }) => (assessment.level === 'critical' ? inspection : []));
   return {
@@ -63,7 +63,8 @@ export async function collectParts(
 }
 
 async function assessTexts(inputs: Inputs, texts: TextResults, paths: readonly string[], isVerbose: boolean) {
-  const findPaths = (names: readonly string[]) => paths.filter((path) => names.some((name) => isInPath(name, path)));
+  const findPaths = (names: readonly string[]) =>
+    paths.filter((path) => names.some((name) => isInPath(name, path, texts)));
   const {
     opened,
     texts: { scan },
@@ -72,9 +73,7 @@ async function assessTexts(inputs: Inputs, texts: TextResults, paths: readonly s
   const context = { findPaths, paths, logPaths: findPaths(texts.log?.read.etcdLogs ?? []), unread };
   const saved =
     scan.texts.length === 0 ? undefined : (await import('./saved-part.ts')).buildSavedPart(scan, context, isVerbose);
-  const dataPaths = findPaths(
-    opened.flatMap(({ inspection, hasData }) => (hasData ? getInputName(inspection.path) : [])),
-  );
+  const dataPaths = findPaths(opened.flatMap(({ inspection, hasData }) => (hasData ? inspection.path : [])));
   const log =
     texts.log &&
     (await import('./log-part.ts')).buildLogPart(texts.log, {
@@ -99,11 +98,10 @@ function listUnreadLogs(unused: readonly string[], { files, log }: TextResults, 
 }
 
 /** Whether a file is a path itself, or is in that archive or folder. */
-function isInPath(name: string, path: string): boolean {
-  const own = getInputName(path);
+function isInPath(name: string, path: string, { diskPaths }: TextResults): boolean {
+  const diskPath = diskPaths.get(name) ?? name;
   const folder = `${normalize(path).replace(/\/$/, '')}/`;
-  if (name === own || name.endsWith(` in ${own}`)) return true;
-  return folder === './' || name.startsWith(folder) || name.includes(` in ${folder}`);
+  return diskPath === path || folder === './' || diskPath.startsWith(folder);
 }
 
 /** A path without etcd data gets a report that says what it is, unless another reader has made sense of the input. */
@@ -114,7 +112,7 @@ function needsDataReport(
   hasOtherParts: boolean,
 ): boolean {
   if (hasData) return true;
-  if ([...used].some((name) => isInPath(name, path))) return false;
+  if ([...used].some((name) => isInPath(name, path, texts))) return false;
   return !hasOtherParts || texts.files.get(getInputName(path))?.isText !== true;
 }
 

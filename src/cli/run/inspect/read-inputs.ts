@@ -63,7 +63,7 @@ function listPaths(directory: string, isDataDirectory: boolean, texts: TextReade
     if (isConfigFile(name) || name.startsWith('._') || (isDataDirectory && !canBeText(path))) return [];
     if (stat.size > 0 || hasDataName(name)) return [path];
     // The kernel's files have no size, and reading some of them blocks.
-    addEmptyFile(path, texts.scan);
+    addEmptyFile({ name: path }, texts.scan);
     return [];
   });
   return isDataDirectory ? paths : [...dataPaths, ...paths];

@@ -12,6 +12,8 @@ type SavedResult = { readonly id: string; readonly level: Level; readonly summar
 /** A saved `check -o json` or `diagnose -o json`. `path` is the file or archive on disk. */
 export type SavedJsonReport = {
   readonly name: string;
+  /** The path inside the archive, if any. */
+  readonly entry: string | undefined;
   readonly path: string;
   readonly results: readonly SavedResult[];
 };
@@ -26,11 +28,11 @@ export function parseJsonReport(text: string): readonly SavedResult[] {
 
 /** Repeats the verdict of a report. `logLevel` is the verdict on the logs that came with it. */
 export function buildReportPart(report: SavedJsonReport, logLevel: Level | undefined): ReportPart | undefined {
-  const { name, path, results } = report;
+  const { name, entry, path, results } = report;
   const isRepeated = ({ id, level }: SavedResult) =>
     id === 'logs' && logLevel !== undefined && (level === 'unknown' || levelRank[level] <= levelRank[logLevel]);
   // A bundle runs every diagnostic. Some do not apply to its host, and missing backups are not ill health.
-  const isBundle = basename(name.split(' in ', 1)[0] ?? '') === bundleFiles.diagnosticsJson;
+  const isBundle = basename(entry ?? name) === bundleFiles.diagnosticsJson;
   const isAside = ({ id, level }: SavedResult) => isBundle && (level === 'unknown' || id === 'backup');
   const shown = results
     .filter((result) => !isRepeated(result))

@@ -36,6 +36,8 @@ export type TextResults = {
   readonly used: ReadonlySet<string>;
   /** All files other than etcd's data and config files. */
   readonly files: ReadonlyMap<string, SeenFile>;
+  /** The path on disk of each file that was read, by name. For an archive entry, it is that of the archive. */
+  readonly diskPaths: ReadonlyMap<string, string>;
   readonly unread: readonly string[];
 };
 
@@ -68,6 +70,7 @@ const documentKinds: ReadonlySet<string> = new Set(['journal', 'utf-32', 'rtf', 
 export function createTextReaders(paths: readonly string[], isMixed: boolean): TextReaders {
   const scan = createBundleScan({ searchesFurther: true });
   const files = new Map<string, SeenFile>();
+  const diskPaths = new Map<string, string>();
   const [used, unread] = [new Set<string>(), new Set<string>()];
   const recordings = new Map<string, { readonly part: ReportPart; readonly number: number }>();
   const reports: SavedJsonReport[] = [];
@@ -99,7 +102,7 @@ export function createTextReaders(paths: readonly string[], isMixed: boolean): T
     try {
       for await (const _ of file.bytes);
       files.set(file.name, { isEmpty: true, isText: true });
-      addEmptyFile(file.name, scan);
+      addEmptyFile(file, scan);
       return file;
     } catch (error) {
       reject(file.name, origin, error);
@@ -124,6 +127,7 @@ export function createTextReaders(paths: readonly string[], isMixed: boolean): T
         addUnread(`${origin.path}: only the first ${maxFiles} files were read: unpack it and pass a part`);
         return file;
       }
+      diskPaths.set(name, origin.path);
       if (head.length === 0) return readEmptyFile(file, origin);
       const isExpectedLog = (isMixed || file.entry !== undefined) && etcdLogName.test(entry);
       files.set(name, { isText: kind === undefined && isText(head), isExpectedLog });
@@ -148,6 +152,7 @@ export function createTextReaders(paths: readonly string[], isMixed: boolean): T
         reports,
         used,
         files,
+        diskPaths,
         unread: [...unread],
       };
     },
@@ -180,7 +185,7 @@ async function readRecording(file: InputFile, { path, isNamed }: FileOrigin) {
 }
 
 /** Returns the report, or the reason why it is unreadable. */
-async function readReport({ name, bytes }: InputFile, { path }: FileOrigin): Promise<SavedJsonReport | string> {
+async function readReport({ name, entry, bytes }: InputFile, { path }: FileOrigin): Promise<SavedJsonReport | string> {
   const chunks: Buffer[] = [];
   let length = 0;
   try {
@@ -193,5 +198,7 @@ async function readReport({ name, bytes }: InputFile, { path }: FileOrigin): Pro
     return `${name}: ${describeFileError(error)}`;
   }
   const results = (await import('./report-part.ts')).parseJsonReport(decodeText(Buffer.concat(chunks)));
-  return results.length > 0 ? { name, path, results } : `${name}: it is a report of etcdoc, but truncated or edited`;
+  return results.length > 0
+    ? { name, entry, path, results }
+    : `${name}: it is a report of etcdoc, but truncated or edited`;
 }
