@@ -99,7 +99,7 @@ function detectKind({ name, path }: WalkEntry, isForEtcd: boolean, isDedicated: 
   if (bytes !== undefined && hasBoltPages(bytes)) return name === 'db' && findFileLock(path) ? undefined : 'database';
   if (!isForEtcd) return undefined;
   const kind = bytes && detectFileKind(bytes);
-  if (kind?.isContainer) return kind.name.endsWith('encrypted') ? 'encrypted' : 'compressed';
+  if (kind?.isContainer) return kind.isEncrypted ? 'encrypted' : 'compressed';
   if (archiveName.test(name)) return 'compressed';
   if (bytes === undefined || databaseName.test(name)) return 'database';
   // Some encrypted formats have no magic number.

@@ -11,6 +11,7 @@ export type FileKind = {
   readonly remedy?: FileFix | string;
   /** True for compressed, archived and encrypted files. */
   readonly isContainer?: boolean;
+  readonly isEncrypted?: boolean;
 };
 
 /** Enough to match every signature. */
@@ -30,6 +31,7 @@ const encrypted = (id: string, signature: RegExp, command: string, remark?: stri
   signature,
   remedy: { where: 'decrypt it first', command, remark },
   isContainer: true,
+  isEncrypted: true,
 });
 
 /** File types that users can pass, other than plain text and etcd databases. */

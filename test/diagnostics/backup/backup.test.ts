@@ -275,6 +275,11 @@ describe('in an explicit directory', () => {
     });
   });
 
+  test('an encrypted snapshot has the kind "encrypted" in JSON', async () => {
+    write('mine/new.age', encrypted);
+    expect((await named()).data).toMatchObject({ snapshots: [{ kind: 'encrypted' }] });
+  });
+
   test('a recent uninspected snapshot is reported as neither intact nor missing', async () => {
     write('mine/new.age', encrypted);
     write('mine/old.db', whole, 5);
