@@ -3,7 +3,7 @@ import { shorten } from '../../text/shorten.ts';
 import { isRecord } from '../../util/json.ts';
 import { maxDateMs } from '../../util/time.ts';
 import { readObjectEnvelope } from './object-envelope.ts';
-import { decodeUtf8, type FieldValue, forEachField, readNumberField } from './protobuf-fields.ts';
+import { decodeUtf8, type FieldValue, forEachField, readBytesField, readNumberField } from './protobuf-fields.ts';
 
 // Field numbers come from generated.proto in k8s.io/api (core/v1, coordination/v1) and k8s.io/apimachinery (meta/v1).
 // Every parser returns undefined for a value that it cannot read.
@@ -36,6 +36,15 @@ export const parseNodeAddresses = (value: Uint8Array): readonly string[] | undef
   parseObjectAs(value, 'Node', (node) =>
     getListField(getStatus(node), 'addresses', 5).map((item) => getStringField(item, 'address', 2)),
   );
+
+/** Reads metadata (1), creationTimestamp (8) and seconds (1), and returns epoch ms. */
+export function parseNodeCreation(node: Uint8Array): number | undefined {
+  const stored = readObjectEnvelope(node);
+  const metadata = stored.encoding === 'protobuf' ? readBytesField(stored.raw, 1) : undefined;
+  const time = metadata && readBytesField(metadata, 8);
+  const at = 1000 * ((time && readNumberField(time, 1)) ?? 0);
+  return at > 0 && at <= maxDateMs ? at : undefined;
+}
 
 /** Returns epoch ms. */
 export const parseLeaseRenewal = (value: Uint8Array): number | undefined =>

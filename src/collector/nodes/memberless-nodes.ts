@@ -3,10 +3,12 @@ import type { MemberlessNode, RoleNodes } from '../../model/sample/kubernetes-sa
 import type { ClusterSample } from '../../model/sample/sample.ts';
 import { getUrlPort, isLoopback, joinHostPort } from '../../util/address.ts';
 import { getOrCreate } from '../../util/collections.ts';
-import { maxDateMs } from '../../util/time.ts';
-import { parseLeaseRenewal, parseNodeAddresses, parseNodeState } from '../etcd-files/kubernetes-objects.ts';
-import { readObjectEnvelope } from '../etcd-files/object-envelope.ts';
-import { readBytesField, readNumberField } from '../etcd-files/protobuf-fields.ts';
+import {
+  parseLeaseRenewal,
+  parseNodeAddresses,
+  parseNodeCreation,
+  parseNodeState,
+} from '../etcd-files/kubernetes-objects.ts';
 import { isEtcdPeerPort, probePeerPort } from '../transport/port-probe.ts';
 import { type ReadValues, toNodeKey, toNodeLeaseKey } from './node-keys.ts';
 
@@ -79,15 +81,6 @@ function guessEtcdUrls(node: Uint8Array, { members: [member] }: ClusterSample): 
     if (address === undefined || !listed?.protocol.startsWith('http') || isLoopback(listed.hostname)) return [];
     return URL.parse(`${listed.protocol}//${joinHostPort(address, getUrlPort(listed))}`) ?? [];
   });
-}
-
-/** Reads metadata (1), creationTimestamp (8) and seconds (1), and returns epoch ms. */
-function parseNodeCreation(node: Uint8Array): number | undefined {
-  const stored = readObjectEnvelope(node);
-  const metadata = stored.encoding === 'protobuf' ? readBytesField(stored.raw, 1) : undefined;
-  const time = metadata && readBytesField(metadata, 8);
-  const at = 1000 * ((time && readNumberField(time, 1)) ?? 0);
-  return at > 0 && at <= maxDateMs ? at : undefined;
 }
 
 const probeTimeoutMs = 1500;
