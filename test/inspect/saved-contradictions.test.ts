@@ -11,7 +11,7 @@ import { formatSavedDetails, toSavedJson } from '../../src/report/files/saved-re
 
 /** Each list is the output of one command. */
 function assess(...commands: readonly (readonly SavedRecord[])[]) {
-  const records = commands.flatMap((rows, run) => rows.map((row) => ({ ...row, file: 'paste', run })));
+  const records = commands.flatMap((rows, run) => rows.map((row) => ({ ...row, file: 'paste', folder: '', run })));
   const result = assessSavedCluster(buildSavedCluster(records, []));
   const report = { ...result, files: [], paths: [], logPaths: [], skippedPaths: [] };
   const checks = result.findings.filter(({ severity }) => severity !== 'info').map(({ check }) => check);

@@ -321,5 +321,5 @@ test('a folder name that resembles "ENTRY in ARCHIVE" does not change how its fi
     ],
   });
   for (const folder of ['outage', 'outage in prod'])
-    expect(await inspect(writeOne(`${folder}/diagnostics.json`, report))).toMatchObject({ level: 'ok' });
+    expect(await inspect(writeOne(`${folder}/etcdoc-diagnose.json`, report))).toMatchObject({ level: 'ok' });
 });
