@@ -1,5 +1,4 @@
 import { hostname } from 'node:os';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { KeyWithValue } from '../collector/transport/grpc/etcd-client.ts';
 import { isAlarmRefusal, isDenied } from '../collector/transport/grpc/rpc-errors.ts';
 import { decodeLock, encodeLock, lockKey } from '../collector/transport/lock-key.ts';
@@ -16,6 +15,7 @@ import { hasIssue, isUnavailable } from '../model/view/member-state.ts';
 import { isVoter } from '../model/view/quorum.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
 import { errorMessage } from '../text/errors.ts';
+import { pause } from './pause.ts';
 
 export type LockContext = Pick<MemberClients, 'client' | 'writer'> & {
   readonly getView: () => ClusterView;
@@ -124,7 +124,7 @@ export function createLock(plan: ActionPlan, context: LockContext) {
       if (isDrain || !wasRead || !(isDenied(error) || isAlarmRefusal(error)))
         return notChecked(`cannot check whether another run is changing the cluster: ${errorMessage(error)}`);
       // The lock is free, and recovery must work even if no key can be written. Jitter separates simultaneous runs.
-      if (isDisruptive(step)) await sleep(Math.random() * maxJitterMs);
+      if (isDisruptive(step)) await pause(Math.random() * maxJitterMs);
       return passed;
     }
   }
@@ -148,7 +148,7 @@ export function createLock(plan: ActionPlan, context: LockContext) {
     async *acquire(step: PlanStep): AsyncGenerator<ActionEvent, GuardResult> {
       if (!plan.steps.some(isDisruptive)) return passed;
       const giveUpAt = performance.now() + (drainStep?.seconds ?? defaultWaitSeconds) * 1000;
-      for (let failures = 0; ; await sleep(1000).then(refresh)) {
+      for (let failures = 0; ; await pause(1000).then(refresh)) {
         const result = await tryAcquire(step);
         if (result.kind === 'passed') return result;
         failures = result.kind === 'not-checked' ? failures + 1 : 0;

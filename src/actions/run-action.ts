@@ -1,5 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-import type { MemberWatch } from '../collector/poll/watch-members.ts';
+import { type MemberWatch, watchMembers } from '../collector/poll/watch-members.ts';
 import type { Connection } from '../collector/transport/connection.ts';
 import { isDenied } from '../collector/transport/grpc/rpc-errors.ts';
 import { createMemberClients } from '../collector/transport/member-clients.ts';
@@ -37,6 +36,7 @@ import { readLocalDisk } from './disk-space.ts';
 import { checkSameCluster, guardStep } from './guard-step.ts';
 import { createLeaseClockReader } from './lease-clock.ts';
 import { createLock, LockDeniedError } from './lock.ts';
+import { pause } from './pause.ts';
 import {
   runCompareStep,
   runCountKeysStep,
@@ -60,15 +60,24 @@ export type PreparedAction = {
   readonly confirm: (ask: AskUser) => Promise<ActionRun | undefined>;
 };
 
+/** How an action reaches the cluster. Tests pass an in-memory cluster instead. */
+export type ActionIo = {
+  readonly watchMembers: typeof watchMembers;
+  readonly createMemberClients: typeof createMemberClients;
+};
+
+const networkIo: ActionIo = { watchMembers, createMemberClients };
+
 /** Samples the cluster and builds a plan. Waits briefly for transient blockers to clear. */
 export async function prepareAction(
   makePlan: MakePlan,
   configured: LocalConnection,
   signal: AbortSignal,
   options: ActionOptions = {},
+  io: ActionIo = networkIo,
 ): Promise<PreparedAction | NoPlan> {
   const connection = await resolveLocalDirectories(configured);
-  using watch = toDisposable(watchCluster(connection, signal));
+  using watch = toDisposable(watchCluster(connection, signal, { startWatch: io.watchMembers }));
   const disk = await readLocalDisk(connection);
   const { view, value } = await sampleUntil(
     watch,
@@ -80,7 +89,7 @@ export async function prepareAction(
   const prompt = plan.confirm && { text: `${capitalize(plan.title)}.`, confirm: plan.confirm };
   return {
     plan,
-    confirm: (ask) => requireConsent({ prompt, run: runPlan(plan, view.clusterId, connection, options) }, ask),
+    confirm: (ask) => requireConsent({ prompt, run: runPlan(plan, view.clusterId, connection, options, io) }, ask),
   };
 }
 
@@ -108,11 +117,12 @@ export const runPlan = (
   clusterId: string | undefined,
   connection: Connection,
   options: ActionOptions,
+  io: ActionIo = networkIo,
 ): ActionRun =>
   async function* (cancelled) {
     const outcomes: StepOutcome[] = [];
     const deadlineMs = connection.commandTimeoutMs;
-    const { clients, watch, getView, refresh, close } = followCluster(plan, clusterId, connection);
+    const { clients, watch, getView, refresh, close } = followCluster(plan, clusterId, connection, io);
     const lock = createLock(plan, { ...clients, getView, refresh: () => refresh(0), cancelled, deadlineMs });
     const startedMono = performance.now();
     const shared = { ...clients, lock, connection, options, cancelled, deadlineMs, startedMono, outcomes, refresh };
@@ -212,19 +222,23 @@ async function* pauseBetweenSteps({
   const { pauseMs = 0 } = options;
   if (pauseMs === 0) return;
   yield toProgress(`waiting ${formatDuration(pauseMs / 1000)} as requested`);
-  await sleep(pauseMs, undefined, { signal: cancelled }).catch(() => undefined);
+  await pause(pauseMs, cancelled);
 }
 
 /** Samples the cluster on demand. The clients and the lock always see the latest view. */
-function followCluster(plan: ActionPlan, clusterId: string | undefined, connection: Connection) {
+function followCluster(plan: ActionPlan, clusterId: string | undefined, connection: Connection, io: ActionIo) {
   let last: { readonly view: ClusterView; readonly mono: number } | undefined;
-  const clients = createMemberClients({ members: [], clusterId }, connection);
+  const clients = io.createMemberClients({ members: [], clusterId }, connection);
   const awaitedId = plan.steps.find((step) => step.kind === 'back')?.member.id;
   const clocks = createLeaseClockReader({ ...clients, deadlineMs: connection.commandTimeoutMs }, awaitedId);
   // Reading a lease clock is a write, so only a run that takes the lock does it.
   const needsClocks = awaitedId !== undefined || plan.steps.some(isDisruptive);
   const closing = new AbortController();
-  const members = watchCluster(connection, closing.signal, plan.excludedMembers, clocks.addTo);
+  const members = watchCluster(connection, closing.signal, {
+    excluded: plan.excludedMembers,
+    enrich: clocks.addTo,
+    startWatch: io.watchMembers,
+  });
   const getView = (): ClusterView => {
     if (last === undefined) throw new Error('the cluster has not been sampled');
     return last.view;
@@ -243,7 +257,7 @@ function followCluster(plan: ActionPlan, clusterId: string | undefined, connecti
   };
   const refresh: StepContext['refresh'] = async (afterMs = 250) => {
     const waitMs = (last?.mono ?? Number.NEGATIVE_INFINITY) + afterMs - performance.now();
-    if (waitMs > 0) await sleep(waitMs);
+    if (waitMs > 0) await pause(waitMs);
     return sampleNow();
   };
   const close = async (): Promise<void> => {

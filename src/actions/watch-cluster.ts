@@ -1,19 +1,24 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type MemberWatch, watchMembers } from '../collector/poll/watch-members.ts';
 import type { Connection } from '../collector/transport/connection.ts';
 import type { NamedMember } from '../model/actions/plan.ts';
 import { omitMembers } from '../model/actions/preconditions.ts';
 import type { ClusterSample } from '../model/sample/sample.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
+import { pause } from './pause.ts';
+
+type WatchOptions = {
+  readonly excluded?: readonly NamedMember[] | undefined;
+  readonly enrich?: (sample: ClusterSample) => ClusterSample;
+  readonly startWatch?: typeof watchMembers;
+};
 
 /** Watches the members during an action. Their labels are unique, and excluded members are left out. */
 export function watchCluster(
   connection: Connection,
   signal: AbortSignal,
-  excluded: readonly NamedMember[] = [],
-  enrich?: (sample: ClusterSample) => ClusterSample,
+  { excluded = [], enrich, startWatch = watchMembers }: WatchOptions = {},
 ): MemberWatch {
-  const watch = watchMembers(connection, { windowSeconds: 5, signal, enrich });
+  const watch = startWatch(connection, { windowSeconds: 5, signal, enrich });
   const omitExcluded = async (pending: Promise<ClusterView | undefined>) => {
     const view = await pending;
     return view && omitMembers(view, excluded);
@@ -45,7 +50,7 @@ export async function sampleUntil<T>(
     const isSettled = failing.every((id) => failingBefore.includes(id));
     if ((isAcceptable(value) && isSettled) || performance.now() > giveUpAt) return { view, value };
     failingBefore = failing;
-    await sleep(retryDelayMs);
+    await pause(retryDelayMs);
   }
 }
 
