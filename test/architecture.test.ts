@@ -15,6 +15,7 @@ import {
   type Sources,
   type Violation,
 } from './architecture-rules.ts';
+import { lex } from './source-lexer.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
@@ -28,6 +29,24 @@ function readSources(folder: string): Sources {
 }
 
 const problems = (violations: readonly Violation[]) => violations.map(({ path, problem }) => `${path}: ${problem}`);
+
+/** Only the files that print a diagnostic's result need its table. */
+const tableRenderers = ['src/report/diagnostic-report.ts', 'src/ui/overlays/diagnostics.ts'];
+
+/** Callers of a diagnostic read its typed `data`. */
+function findUntypedResultUses(sources: Sources): Violation[] {
+  return Object.entries(sources).flatMap(([path, text]) => {
+    if (!listImports(text).some((specifier) => /\/diagnostics\/|\/diagnostic\.ts$/.test(specifier))) return [];
+    const { code } = lex(text);
+    const found = [
+      /(?:\bconst \w+|\)): Diagnostic(?:WithArgument)? =|Diagnostic\w*<unknown>/.test(code) &&
+        'defines a diagnostic without the type of its data',
+      /\bdata(?: \?\? [^()]*\))? as /.test(code) && "casts a diagnostic's data",
+      /\btable\??\.(?:rows|columns)\b/.test(code) && !tableRenderers.includes(path) && "reads a diagnostic's table",
+    ];
+    return found.filter((problem) => problem !== false).map((problem) => ({ path, problem }));
+  });
+}
 
 describe('this project', () => {
   const sources = readSources('src');
@@ -43,6 +62,7 @@ describe('this project', () => {
   test('keeps the model and util pure', () => expect(problems(findImpureCode(sources))).toEqual([]));
   test('has no import cycles, including type imports', () => expect(problems(findImportCycles(sources))).toEqual([]));
   test('never searches or edits its own messages', () => expect(problems(findProseSearches(sources))).toEqual([]));
+  test('uses only the typed data of a diagnostic', () => expect(problems(findUntypedResultUses(sources))).toEqual([]));
   test('has unique export names', () => expect(problems(findDuplicateExports(sources))).toEqual([]));
   test('wraps its comments', () => expect(problems(findLongComments(sources))).toEqual([]));
   test('has small files', () => expect(problems(findLongFiles(sources))).toEqual([]));
@@ -193,6 +213,19 @@ test.each([
 ])('the rule against searching messages: %s has %i violations', (text, count) =>
   expect(findProseSearches({ 'src/ui/a.ts': text })).toHaveLength(count),
 );
+
+test.each([
+  ['export const a: Diagnostic = {};', 1],
+  ['const create = (): Diagnostic => ({});', 1],
+  ['const { members } = result.data as HashData;', 1],
+  ['const { newest } = (data ?? {}) as Partial<BackupData>;', 1],
+  ['const [name] = table?.rows[0] ?? [];', 1],
+  ['export const a: Diagnostic<HashData> = {};', 0],
+  ['const [top] = result.data?.writers ?? [];', 0],
+])('the rule for the results of diagnostics: %s has %i violations', (code, count) => {
+  const text = `import { run } from '../diagnostics/run.ts';\n${code}`;
+  expect(findUntypedResultUses({ 'src/actions/a.ts': text })).toHaveLength(count);
+});
 
 describe('import cycles', () => {
   test('are detected in type imports, once each', () => {
