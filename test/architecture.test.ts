@@ -36,7 +36,7 @@ const tableRenderers = ['src/report/diagnostic-report.ts', 'src/ui/overlays/diag
 /** Callers of a diagnostic read its typed `data`. */
 function findUntypedResultUses(sources: Sources): Violation[] {
   return Object.entries(sources).flatMap(([path, text]) => {
-    if (!listImports(text).some((specifier) => /\/diagnostics\/|\/diagnostic\.ts$/.test(specifier))) return [];
+    if (![path, ...listImports(text)].some((name) => /\/diagnostics\/|\/diagnostic\.ts$/.test(name))) return [];
     const { code } = lex(text);
     const found = [
       /(?:\bconst \w+|\)): Diagnostic(?:WithArgument)? =|Diagnostic\w*<unknown>/.test(code) &&
@@ -225,6 +225,7 @@ test.each([
 ])('the rule for the results of diagnostics: %s has %i violations', (code, count) => {
   const text = `import { run } from '../diagnostics/run.ts';\n${code}`;
   expect(findUntypedResultUses({ 'src/actions/a.ts': text })).toHaveLength(count);
+  expect(findUntypedResultUses({ 'src/diagnostics/a.ts': code })).toHaveLength(count);
 });
 
 describe('import cycles', () => {
