@@ -29,7 +29,7 @@ export function summarizeLogGaps({ unparsed, dropped, failures }: LogReadResult)
 const maxListed = 5;
 const formatList = (names: readonly string[]): string => joinFirstFew(names, maxListed);
 
-export const buildLogGapNotes = ({ unparsed, dropped, failures }: LogReadResult): Conclusion['notes'] => [
+export const buildLogGapNotes = ({ unparsed, dropped, failures }: LogReadResult): Conclusion<never>['notes'] => [
   ...unparsed.map(
     ({ reason, count, log, line }) =>
       `Not counted: ${plural(count, '# line')} from etcd, ${count === 1 ? '' : 'starting at '}line ${line} of ${log}, ${unparsedAdvice[reason]}.`,
@@ -59,10 +59,7 @@ export function buildLogReadNotes(read: LogReadResult, members: readonly { label
   const isEmpty = etcdLogs.length + failures.length === 0;
   return [
     ...read.notes,
-    isEmpty &&
-      names.some((name) => name.startsWith('the journal of ')) &&
-      process.geteuid?.() !== 0 &&
-      `The journal possibly has more: ${journalAccessHint}.`,
+    isEmpty && read.hasJournal && process.geteuid?.() !== 0 && `The journal possibly has more: ${journalAccessHint}.`,
     truncated > 0 &&
       `${plural(truncated, '# line')} ${plural(truncated, 'is', 'are')} truncated, so some figures can be missing. Use journalctl --no-pager.`,
     describeWindow(read, log),
@@ -92,6 +89,8 @@ function describeWindow({ window: { since, older, end }, lines }: LogReadResult,
     return `Counted from ${formatDayTime(since)}, which is earlier than --since asks for, because a pipe cannot be buffered until its end. Pass a file, or give --since a date.`;
   return `--since counts back from the end of the log, ${formatDayTime(end)}: ${ignored}.`;
 }
+
+export type LogReadData = ReturnType<typeof toLogReadData>;
 
 export const toLogReadData = (read: LogReadResult) => ({
   files: read.etcdLogs,
