@@ -18,7 +18,7 @@ import { lex } from './source-lexer.ts';
 const root = new URL('../', import.meta.url);
 const program = createProgram();
 
-/** The flags of each command of etcdoc. */
+/** The flags of each etcdoc command. */
 const commandFlags = new Map(
   program.commands.map((command) => [
     command.name(),
@@ -38,7 +38,7 @@ const ids = new Set<string>([
   ...commandFlags.keys(),
 ]);
 
-/** Metrics of the registry, and those that a file of the exposition names as a whole string. */
+/** The registry's metrics, and every string literal in the code that writes the metrics page. */
 const metrics = new Set([
   ...metricIds.map(toExportedName),
   ...['src/report/metrics/', 'src/daemon/http/'].flatMap((folder) =>
@@ -55,7 +55,7 @@ const variables = new Set([
   ...(readFileSync(new URL('docker-compose.yml', root), 'utf8').match(/ETCDOC_\w+/g) ?? []),
 ]);
 
-/** Flags of other programs that our texts recommend. A flag that is neither here nor one of etcdoc's is taken for a mistake. */
+/** Flags of other programs that etcdoc's texts mention. Any other flag that etcdoc lacks counts as a mistake. */
 const otherFlags = new Set([
   // Recovery steps: kubeadm, kubectl, crictl, k0s, K3s, systemctl and tar
   ...['--upload-certs', '--certificate-key', '--print-join-command', '--ignore-not-found', '--type', '--label'],
@@ -87,7 +87,7 @@ const otherFlags = new Set([
   ...['--key-file', '--trusted-ca-file', '--peer-trusted-ca-file', '--peer-cert-allowed-cn'],
   ...['--client-crl-file', '--listen-client-http-urls', '--max-request-bytes'],
   ...['--max-txn-ops', '--auth-token-ttl', '--grpc-keepalive-min-time'],
-  // what etcd had in earlier releases: --enable-v2 is read up to its digit
+  // Earlier etcd releases. The flag pattern stops at a digit, so --enable-v2 appears as --enable-v.
   ...['--enable-v', '--proxy', '--log-output', '--log-package-levels', '--logger', '--next-cluster-version-compatible'],
   // kube-apiserver
   ...['--etcd-cafile', '--etcd-certfile', '--etcd-compaction-interval', '--etcd-servers', '--v'],
@@ -98,7 +98,7 @@ const otherFlags = new Set([
   ...['--recover-skip-hash-check', '--save-path', '--role', '--force', '--cpus', '--include'],
   // k3s, rke2
   ...['--cluster-reset', '--cluster-reset-restore-path', '--kubeconfig'],
-  // --etcd-s3 of k3s and rke2 is read up to its digit; kubeadm
+  // k3s and rke2 (--etcd-s3, without its digit), kubeadm
   ...['--etcd-s', '--control-plane'],
   ...[
     '--physical',
@@ -113,24 +113,30 @@ const otherFlags = new Set([
   ],
 ]);
 
-/** Names in code spans of the docs that are no ids of a check, cause, diagnostic or command; those of headers and containers begin with etcdoc-. */
+/**
+ * Hyphenated names in the docs' code spans that are not etcdoc ids. Header and container names start with `etcdoc-` and
+ * need no entry.
+ */
 const otherIds = new Set([
   ...['control-plane', 'docker-compose', 'etcd-server', 'instance-type', 'kube-system', 'string-width'],
   ...['api-only', 'metrics-only', 'port-forward', 'kubectl-etcdoc', 'disable-etcd', 'proxy-url'],
   ...['saved-output', 'server-log'],
 ]);
 
-/** Words after "etcdoc" in a sentence that is no call; `lab` is the issuer of the certificates in recordings. */
+/** Words that follow "etcdoc" in prose and are not commands. `lab` comes from the certificate issuer in recordings. */
 const proseWords = new Set(
   `alerts as can cannot connects daemon derived did does first if in is itself keeps lab never on or ran saw says searched
   started version`.split(/\s+/),
 );
 
-/** What a text names of etcdoc and is not there: "command hotkeys", "flag --foo of check". `isCode` where each word is typed. */
+/**
+ * Lists the metrics, variables, diagnostics, commands and flags that a text mentions but etcdoc lacks, such as "command
+ * hotkeys". With `isCode`, flags outside an etcdoc command are ignored.
+ */
 export function unknownNames(text: string, isCode = false): string[] {
   const unknown: string[] = [];
-  const expectIn = (known: { has(name: string): boolean }, name: string, what: string) => {
-    if (!known.has(name)) unknown.push(`${what} ${name}`);
+  const expectIn = (known: { has(name: string): boolean }, name: string, kind: string) => {
+    if (!known.has(name)) unknown.push(`${kind} ${name}`);
   };
   for (const [name] of text.matchAll(/\betcdoc_[a-z]\w*[a-z0-9]/g)) expectIn(metrics, name, 'metric');
   for (const [name] of text.matchAll(/\bETCDOC_[A-Z][A-Z_]*[A-Z]/g)) expectIn(variables, name, 'variable');
@@ -152,7 +158,7 @@ export function unknownNames(text: string, isCode = false): string[] {
   return unknown;
 }
 
-/** The same for a page in Markdown that lies in `folder`: its code, ids, examples of the config file, and the files that it names. */
+/** Lists the unknown names in a Markdown page in `folder`: in its code, ids, config examples and file references. */
 export function unknownInPage(page: string, folder: string): string[] {
   const blocks = [...page.matchAll(/```(\w*)\n([\s\S]*?)```/g)];
   const spans = [...page.replaceAll(/```[\s\S]*?```/g, '').matchAll(/`([^`\n]+)`/g)].map(([, span = '']) => span);
@@ -166,28 +172,28 @@ export function unknownInPage(page: string, folder: string): string[] {
       (span) =>
         /^[a-z]+(-[a-z0-9]+)+$/.test(span) && !span.startsWith('etcdoc-') && !ids.has(span) && !otherIds.has(span),
     ),
-    ...spans.flatMap((span) => unknownKey(span.replace(/:.*/, '').split('.'))),
-    ...blocks.flatMap(([, language, text = '']) => (language === 'yaml' ? unknownKeys(text) : [])),
+    ...spans.flatMap((span) => findUnknownKey(span.replace(/:.*/, '').split('.'))),
+    ...blocks.flatMap(([, language, text = '']) => (language === 'yaml' ? findUnknownYamlKeys(text) : [])),
     ...files.filter((file) => !existsSync(new URL(file, root))).map((file) => `file ${file}`),
   ];
 }
 
-const keysUnder = (path: readonly string[]) => listSchemaKeys(path, buildConfigSchema([]));
+const listKeysUnder = (path: readonly string[]) => listSchemaKeys(path, buildConfigSchema([]));
 
-/** `etcd.daemon_port`: a key of the config file by its path. */
-function unknownKey(path: readonly string[]): string[] {
+/** Checks a dotted config key, such as `etcd.daemon_port`. */
+function findUnknownKey(path: readonly string[]): string[] {
   if (path.join('.') === 'etcd.log') return [];
-  if (path.length < 2 || !keysUnder([]).includes(path[0] ?? '')) return [];
-  const at = path.findIndex((key, depth) => !keysUnder(path.slice(0, depth)).includes(key));
+  if (path.length < 2 || !listKeysUnder([]).includes(path[0] ?? '')) return [];
+  const at = path.findIndex((key, depth) => !listKeysUnder(path.slice(0, depth)).includes(key));
   return at < 0 ? [] : [`config key ${path.join('.')}`];
 }
 
-/** An example of the config file, told by its first key. */
-function unknownKeys(text: string): string[] {
-  if (!keysUnder([]).includes(/^(\w+):/m.exec(text)?.[1] ?? '')) return [];
+/** Checks a YAML block if its first key shows that it is an example of the config file. */
+function findUnknownYamlKeys(text: string): string[] {
+  if (!listKeysUnder([]).includes(/^(\w+):/m.exec(text)?.[1] ?? '')) return [];
   const content = load(text) as { readonly metrics?: object };
-  const own = Object.keys(content.metrics ?? {}).map((name) => ({ name, below: false }));
-  const issues = buildConfigSchema(own).safeParse(content).error?.issues ?? [];
+  const customMetrics = Object.keys(content.metrics ?? {}).map((name) => ({ name, below: false }));
+  const issues = buildConfigSchema(customMetrics).safeParse(content).error?.issues ?? [];
   return issues.flatMap((issue) =>
     issue.code === 'unrecognized_keys' ? issue.keys.map((key) => `config key ${key}`) : [],
   );

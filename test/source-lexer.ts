@@ -1,6 +1,6 @@
 /**
- * A source file reduced to what a rule needs: code without comments, where the n-th string literal reads `"n"`, and templates, in which
- * each expression reads `${}`.
+ * The parts of a source file that the rules need. `code` has no comments, and its n-th string literal is replaced by
+ * `"n"`. In `templates`, each expression is replaced by `${}`.
  */
 export type Lexed = {
   readonly code: string;
@@ -9,55 +9,55 @@ export type Lexed = {
 };
 
 /**
- * Splits TypeScript into code, strings, templates and the rest. Regular expressions are dropped; of templates the code keeps the
- * expressions. Quotes that no quote on their line closes are text between JSX tags and are dropped too.
+ * Splits TypeScript into code, strings and templates. The code keeps the expressions of templates, but not regular
+ * expressions. A quote that is not closed on its line is JSX text, and is dropped.
  */
 export function lex(text: string): Lexed {
   const strings: string[] = [];
   const templates: string[] = [];
-  /** Templates whose end has not come, the innermost last. */
-  const open: string[] = [];
+  /** The unterminated templates, innermost last. */
+  const openTemplates: string[] = [];
   const braces: ('brace' | 'template')[] = [];
   let code = '';
   let at = 0;
-  const take = (pattern: RegExp): RegExpExecArray | null => {
+  const consume = (pattern: RegExp): RegExpExecArray | null => {
     pattern.lastIndex = at;
     const match = pattern.exec(text);
     if (match !== null) at += match[0].length;
     return match;
   };
-  const templateText = (): void => {
-    const chunk = take(templateChunk)?.[0] ?? '';
-    const text = (open.pop() ?? '') + chunk;
+  const readTemplateText = (): void => {
+    const chunk = consume(templateChunk)?.[0] ?? '';
+    const text = (openTemplates.pop() ?? '') + chunk;
     if (chunk.endsWith('${')) {
       braces.push('template');
-      open.push(`${text}}`);
+      openTemplates.push(`${text}}`);
     } else templates.push(text.replace(/`$/, ''));
   };
   while (at < text.length) {
-    code += take(plainCode)?.[0] ?? '';
-    if (take(comment) !== null) {
+    code += consume(plainCode)?.[0] ?? '';
+    if (consume(comment) !== null) {
       code += ' ';
       continue;
     }
-    const quoted = take(string);
+    const quoted = consume(string);
     if (quoted !== null) {
       code += `"${strings.length}"`;
       strings.push(quoted[1] ?? quoted[2] ?? '');
       continue;
     }
-    if (regexMayStart(code) && take(regex) !== null) {
+    if (canStartRegex(code) && consume(regex) !== null) {
       code += ' 0 ';
       continue;
     }
     const character = text[at++] ?? '';
     if (character === '`') {
-      open.push('');
-      templateText();
+      openTemplates.push('');
+      readTemplateText();
     } else if (character === '{') braces.push('brace');
     else if (character === '}' && braces.pop() === 'template') {
       code += ' ';
-      templateText();
+      readTemplateText();
       continue;
     }
     code += character.replace(/["'`]/, ' ');
@@ -71,8 +71,8 @@ const string = /'((?:[^'\\\n]|\\[\s\S])*)'|"((?:[^"\\\n]|\\[\s\S])*)"/y;
 const templateChunk = /(?:[^`\\$]|\\[\s\S]|\$(?!\{))*(?:`|\$\{|$)/y;
 const regex = /\/(?![*/])(?:[^/\\[\n]|\\.|\[(?:[^\]\\\n]|\\.)*\])+\/[a-z]*/y;
 
-/** A slash after a value divides; after an operator or a keyword it opens a regular expression. */
-function regexMayStart(code: string): boolean {
+/** A slash after a value is a division. After an operator or a keyword, it starts a regular expression. */
+function canStartRegex(code: string): boolean {
   const before = code.slice(-40).trimEnd();
   return (
     before === '' ||

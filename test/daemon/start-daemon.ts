@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { programCommand } from '../cli/program.ts';
 import { eventually } from '../lab/wait.ts';
 
-/** One line of the daemon; the fields that tests look at. */
+/** The fields of a daemon log line that tests read. */
 export type Line = {
   readonly time: string;
   readonly level: string;
@@ -24,58 +24,58 @@ export type Line = {
   readonly listen?: string;
 };
 
-/** The daemon as a process of its own. */
+/** A daemon that runs in a child process. */
 export type RunningDaemon = {
   readonly pid: number;
-  /** Where its pages are. */
+  /** The base URL of the HTTP listener. */
   readonly url: string;
-  /** Every line so far that is JSON. */
+  /** The parsed stdout lines so far. */
   readonly lines: readonly Line[];
   readonly stderr: () => string;
-  readonly until: (what: string, wanted: (line: Line) => boolean, timeoutMs?: number) => Promise<Line>;
+  readonly until: (description: string, matches: (line: Line) => boolean, timeoutMs?: number) => Promise<Line>;
   readonly signal: (signal: NodeJS.Signals) => void;
   readonly hangUp: () => void;
-  /** Ends it, and gives its exit code. */
+  /** Signals the daemon, and returns its exit code. */
   readonly stop: (signal?: NodeJS.Signals) => Promise<number | null>;
 };
 
 const emptyHost = join(fileURLToPath(new URL('../..', import.meta.url)), '.cache', 'empty-host');
 
-/** Starts `etcdoc serve` on a free port and waits until it listens; `--listen` among the arguments takes the place of that port. */
+/** Starts `etcdoc serve` and waits until it listens. It uses a free port unless `args` contains `--listen`. */
 export async function startDaemon(
   args: readonly string[],
   env: Readonly<Record<string, string>> = {},
 ): Promise<RunningDaemon> {
   mkdirSync(emptyHost, { recursive: true });
-  const own = args.includes('--listen') ? [] : ['--listen', '127.0.0.1:0'];
-  const [file, ...words] = await programCommand('serve', ...own, ...args);
-  const child = spawn(file, words, {
+  const listenArgs = args.includes('--listen') ? [] : ['--listen', '127.0.0.1:0'];
+  const [file, ...commandArgs] = await programCommand('serve', ...listenArgs, ...args);
+  const child = spawn(file, commandArgs, {
     env: {
       PATH: process.env.PATH,
       ...{ HOME: '/nonexistent', XDG_CONFIG_HOME: '/nonexistent', ETCDOC_HOST_ROOT: emptyHost },
-      // The machine of the tests may have just booted.
+      // Disable the wait after a boot, because the test machine might have just booted.
       ETCDOC_BOOT_WAIT: '0',
       ...env,
     },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   const lines: Line[] = [];
-  let [rest, stderr] = ['', ''];
+  let [partialLine, stderr] = ['', ''];
   child.stdout.setEncoding('utf8').on('data', (text: string) => {
-    const parts = `${rest}${text}`.split('\n');
-    rest = parts.pop() ?? '';
+    const parts = `${partialLine}${text}`.split('\n');
+    partialLine = parts.pop() ?? '';
     lines.push(...parts.map((line) => JSON.parse(line)));
   });
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
     stderr += text;
   });
-  // What it has said last may be read only after it has exited.
-  const ended = new Promise<number | null>((resolve) => child.on('close', resolve));
+  // Wait for `close`, not `exit`: the last output can arrive after the process has exited.
+  const closed = new Promise<number | null>((resolve) => child.on('close', resolve));
   const killAtExit = () => child.kill('SIGKILL');
   process.once('exit', killAtExit);
-  const until: RunningDaemon['until'] = (what, wanted, timeoutMs) =>
-    eventually(() => lines.find(wanted), {
-      label: `${what} (stderr: ${stderr}; said ${lines
+  const until: RunningDaemon['until'] = (description, matches, timeoutMs) =>
+    eventually(() => lines.find(matches), {
+      label: `${description} (stderr: ${stderr}; last lines: ${lines
         .slice(-6)
         .map((line) => JSON.stringify(line))
         .join('\n')})`,
@@ -96,7 +96,7 @@ export async function startDaemon(
     stop: async (signal = 'SIGTERM') => {
       child.kill(signal);
       child.stdout.resume();
-      const code = await ended;
+      const code = await closed;
       process.off('exit', killAtExit);
       return code;
     },

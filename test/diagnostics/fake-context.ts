@@ -11,7 +11,7 @@ import type { DiagnosticEvent, DiagnosticResult } from '../../src/model/core/dia
 import type { ClusterView } from '../../src/model/view/view.ts';
 import { idOf, memberOf } from '../model/samples.ts';
 
-/** What one fake member answers; `never` makes it accept and stay silent, `error` makes it refuse. */
+/** The responses of a fake member. With `never`, its calls hang. With `error`, they fail with that message. */
 export type FakeMember = {
   readonly revision?: bigint;
   readonly hash?: number;
@@ -19,24 +19,24 @@ export type FakeMember = {
   readonly errors?: readonly string[];
   readonly never?: boolean;
   readonly error?: string;
-  /** Wants a password that it does not get. */
+  /** Fails every call with an authentication error. */
   readonly locked?: boolean;
   readonly linearizableError?: string;
-  /** Answers Status to everybody and reads only to users, as etcd does with authentication on. */
+  /** Fails only reads with an authentication error, as etcd does for an anonymous client when auth is enabled. */
   readonly readsLocked?: boolean;
 };
 
 export type FakeContext = WritingContext &
   HostContext & {
-    /** Revisions that hashes were asked at. */
+    /** The revision of each HashKV call. */
     readonly asked: bigint[];
     readonly cancel: () => void;
   };
 
-/** A context of fake members by name; those that are not named answer well at revision 100. */
+/** Builds a diagnostic context with fake members, by name. Unlisted members are healthy and at revision 100. */
 export function fakeContext(view: ClusterView, members: Readonly<Record<string, FakeMember>> = {}): FakeContext {
-  const asked: bigint[] = [];
-  const cancelling = new AbortController();
+  const hashedRevisions: bigint[] = [];
+  const controller = new AbortController();
   return {
     view,
     connection: {
@@ -48,19 +48,20 @@ export function fakeContext(view: ClusterView, members: Readonly<Record<string, 
       expand: true,
     },
     confirmed: true,
-    client: (id) => fakeClient(Object.entries(members).find(([name]) => idOf(name) === id)?.[1] ?? {}, asked),
+    client: (id) =>
+      createFakeClient(Object.entries(members).find(([name]) => idOf(name) === id)?.[1] ?? {}, hashedRevisions),
     location: { root: '/nonexistent', clientPorts: [2379] },
     log: {},
     load: {},
-    writer: () => expect.unreachable('nothing is written to a fake member'),
-    signal: cancelling.signal,
+    writer: () => expect.unreachable('a fake member does not accept writes'),
+    signal: controller.signal,
     deadlineMs: 50,
-    asked,
-    cancel: () => cancelling.abort(),
+    asked: hashedRevisions,
+    cancel: () => controller.abort(),
   };
 }
 
-/** Runs to the end: progress events, and the result if there was one. */
+/** Runs a diagnostic to completion, and returns its progress events and its result, if any. */
 export async function runAll(
   diagnostic: Diagnostic,
   context: WritingContext & HostContext,
@@ -74,36 +75,39 @@ export async function runAll(
   return { progress, result };
 }
 
-function fakeClient(member: FakeMember, asked: bigint[]): EtcdClient {
-  const answer = <T>(value: T): Promise<T> => {
+function createFakeClient(member: FakeMember, hashedRevisions: bigint[]): EtcdClient {
+  const respond = <T>(value: T): Promise<T> => {
     if (member.never) return new Promise(() => {});
     if (member.locked) return Promise.reject(new EtcdError('auth', 'user name is empty'));
     return member.error === undefined ? Promise.resolve(value) : Promise.reject(new Error(member.error));
   };
   const revision = member.revision ?? 100n;
   const status = memberOf('a', {}, 0).status;
-  if (!status) throw new Error('the sample of a healthy member has a status');
+  if (!status) throw new Error('expected a status in the sample of a healthy member');
   return {
     endpoint: 'http://fake:2379',
     status: () =>
-      answer({ from: { clusterId: '1', memberId: '1' }, status: { ...status, revision, errors: member.errors ?? [] } }),
-    memberList: () => Promise.reject(new Error('not asked by diagnostics')),
-    alarmList: () => answer(member.errors ?? []),
-    read: (how) =>
+      respond({
+        from: { clusterId: '1', memberId: '1' },
+        status: { ...status, revision, errors: member.errors ?? [] },
+      }),
+    memberList: () => Promise.reject(new Error('unexpected memberList call on a fake member')),
+    alarmList: () => respond(member.errors ?? []),
+    read: (consistency) =>
       member.readsLocked
         ? Promise.reject(new EtcdError('auth', 'user name is empty'))
-        : how === 'linearizable' && member.linearizableError !== undefined
+        : consistency === 'linearizable' && member.linearizableError !== undefined
           ? Promise.reject(new Error(member.linearizableError))
-          : answer({ seconds: 0.002, revision }),
-    keys: () => answer({ count: 0, keys: [] }),
-    get: () => answer(undefined),
-    getLinearizable: () => answer({ seconds: 0.002, found: undefined }),
-    values: () => Promise.reject(new Error('no diagnostic reads nodes')),
-    watch: () => answer(undefined),
-    snapshot: () => answer(undefined),
+          : respond({ seconds: 0.002, revision }),
+    keys: () => respond({ count: 0, keys: [] }),
+    get: () => respond(undefined),
+    getLinearizable: () => respond({ seconds: 0.002, found: undefined }),
+    values: () => Promise.reject(new Error('unexpected values call on a fake member')),
+    watch: () => respond(undefined),
+    snapshot: () => respond(undefined),
     hashKv: (at) => {
-      asked.push(at);
-      return answer({ hash: member.hash ?? 7, hashRevision: at, compactRevision: member.compactRevision ?? 10n });
+      hashedRevisions.push(at);
+      return respond({ hash: member.hash ?? 7, hashRevision: at, compactRevision: member.compactRevision ?? 10n });
     },
     servingCertNotAfter: () => undefined,
     servingCertName: () => undefined,

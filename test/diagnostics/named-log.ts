@@ -8,7 +8,7 @@ import type { DiagnosticResult } from '../../src/model/core/diagnostic.ts';
 import { healthyView } from '../model/views.ts';
 import { fakeContext, runAll } from './fake-context.ts';
 
-/** A moment so many seconds after the beginning of a log of another day. */
+/** Returns the ISO time `seconds` after the start of the test logs, which is a fixed date in the past. */
 export const at = (seconds: number): string => new Date(Date.UTC(2025, 2, 4, 10) + seconds * 1000).toISOString();
 
 export const said = (seconds: number, msg: string, fields: object = {}, level = 'info'): string =>
@@ -21,7 +21,7 @@ export const start = (seconds: number, name?: string): string =>
 
 type Files = Readonly<Record<string, string | Buffer>>;
 
-/** A directory with these files, for one test. */
+/** Creates a temporary directory with these files, and removes it after the test. */
 export function directoryOf(files: Files): string {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-named-'));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
@@ -32,7 +32,10 @@ export function directoryOf(files: Files): string {
   return directory;
 }
 
-/** What is made of a text, or of a directory with these files, that may be of any cluster. The paths are without the directory. */
+/**
+ * Runs a diagnostic on one log text or on a directory of files, without selecting a cluster. Paths in the result are
+ * relative to that directory.
+ */
 export async function diagnosed(
   files: Files | string,
   log: LogSelection = {},

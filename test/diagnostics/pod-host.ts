@@ -13,13 +13,13 @@ import { directoryOf } from './named-log.ts';
 
 export const podDirectory = 'var/log/pods/kube-system_etcd-c_1/etcd';
 
-/** A line of etcd in the format of the container runtime. */
+/** Formats an etcd log line in the CRI format of the container runtime. */
 export function podLine(secondsAgo: number, level: string, msg: string, fields = {}) {
   const ts = new Date(Date.now() - secondsAgo * 1000).toISOString();
   return `${ts} stderr F ${JSON.stringify({ level, ts, caller: 'etcdmain/etcd.go:1', msg, ...fields })}\n`;
 }
 
-/** A member whose process started this long ago. The local one is `c`. */
+/** Builds a member with this uptime. The local member is `c`. */
 export function runningMember(name: string, uptimeSeconds = 3600): MemberSample {
   const page = pageAfter(0, { process_start_time_seconds: Date.now() / 1000 - uptimeSeconds });
   return { ...memberOf(name, { page }, 0), ...(name === 'c' && { id: 'abc' }) };
@@ -32,7 +32,7 @@ export const stoppedMember = (name: string): MemberSample => ({
   statusError: { kind: 'refused', code: 'port-closed', text: 'connection refused' },
 });
 
-/** A kubeadm node with these files, on which the automatic diagnostics run. */
+/** Creates a kubeadm node with these files, and runs the automatic diagnostics on it. */
 export function createPodHost(files: Record<string, string>) {
   const root = directoryOf(files);
   mkdirSync(join(root, podDirectory), { recursive: true });

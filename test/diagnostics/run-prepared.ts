@@ -2,14 +2,14 @@ import type { Diagnostic } from '../../src/diagnostics/diagnostic.ts';
 import { type DiagnosticInput, prepareDiagnostic } from '../../src/diagnostics/run.ts';
 import type { DiagnosticResult } from '../../src/model/core/diagnostic.ts';
 
-/** Runs a diagnostic as the program does, and agrees to what it asks. Gives its result and its question. */
+/** Runs a diagnostic as the program does, and confirms its prompt. Returns the prompt's text and the result. */
 export async function runPrepared(
   diagnostic: Diagnostic,
-  subject: DiagnosticInput,
+  input: DiagnosticInput,
   signal = new AbortController().signal,
 ): Promise<{ readonly question: string | undefined; readonly result: DiagnosticResult | undefined }> {
   let question: string | undefined;
-  const run = await prepareDiagnostic(diagnostic, subject, async ({ text }) => {
+  const run = await prepareDiagnostic(diagnostic, input, async ({ text }) => {
     question = text;
     return true;
   });

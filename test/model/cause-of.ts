@@ -1,7 +1,7 @@
 import type { Cause } from '../../src/model/view/cause.ts';
 
-/** A cause about member cp-3 that says nothing but what is given. */
-export function causeOf(given: Partial<Cause> = {}): Cause {
+/** Builds a cause for the member cp-3, with no evidence or advice by default. */
+export function causeOf(overrides: Partial<Cause> = {}): Cause {
   return {
     cause: 'partition',
     severity: 'critical',
@@ -16,6 +16,6 @@ export function causeOf(given: Partial<Cause> = {}): Cause {
     explains: [],
     evidence: [],
     next: [],
-    ...given,
+    ...overrides,
   };
 }

@@ -1,7 +1,7 @@
 import type { MetricSet } from '../../src/model/sample/metric-set.ts';
 import { getHistogramIndex, sumSeries } from '../../src/model/sample/series-index.ts';
 
-/** A histogram as its page gives it: cumulative counts per upper bound, the last of which is Infinity. */
+/** Reads a histogram as the page exposes it: a cumulative count for each upper bound. The last bound is Infinity. */
 export function histogramOf(set: MetricSet, family: string) {
   const index = getHistogramIndex(set.shape, family);
   if (!index) return undefined;

@@ -1,7 +1,7 @@
 import { lastAdvisoryReview } from '../../src/model/checks/config/advisories.ts';
 import { toMinorVersion } from '../../src/model/sample/versions.ts';
 
-/** Every release of etcd from 3.4.0 to the newest that is known, lowest first. */
+/** Every etcd release from 3.4.0 to the newest known one, in ascending order. */
 export const everyRelease: readonly string[] = lastAdvisoryReview.releases.flatMap((newest) => {
   const minor = toMinorVersion(newest);
   const last = Number(newest.slice(minor.length + 1));

@@ -17,40 +17,40 @@ import type {
 
 import type { WriterSample, WritesSample } from '../../src/model/sample/writes-sample.ts';
 
-/** A page as plain numbers: exposition keys, and histograms as counts per upper bound (not cumulative; the last is beyond all). */
+/** A metrics page as plain numbers, keyed by series. A histogram is given as its buckets. */
 export type Page = Readonly<Record<string, number | Buckets>>;
 
-/** Observations per bucket: `{ 0.001: 5, 0.002: 1, Infinity: 0 }`. */
+/** Non-cumulative observation counts by upper bound, such as `{ 0.001: 5, 0.002: 1, Infinity: 0 }`. */
 export type Buckets = Readonly<Record<string, number>>;
 
-/** What a test says about a member; everything else is that of a healthy follower. */
+/** The fields of a member that a test sets. The defaults describe a healthy member whose leader is `a`. */
 export type MemberPlan = {
   readonly id?: string;
   readonly name?: string;
   readonly learner?: boolean;
   readonly clientUrls?: readonly string[];
-  /** false: Status fails with `error`. */
+  /** If false, the Status call fails with `error`. */
   readonly status?: Partial<StatusSample> | false;
-  /** undefined or false: no metrics. */
+  /** If undefined or false, the member has no metrics. */
   readonly page?: Page | false;
   readonly error?: ErrorKind;
   readonly errorCode?: ErrorCode;
   readonly linearizable?: LinearizableSample;
-  /** Monotonic ms of the page, when it is not that of the sample. */
+  /** The monotonic time of the page in ms. Defaults to that of the sample. */
   readonly mono?: number;
   readonly clock?: ClockSample;
   readonly relay?: Relay;
   readonly servingCertNotAfter?: number;
   readonly host?: HostSample;
-  /** Its node, which has its name and is ready unless more is said. */
+  /** The member's Kubernetes node. By default it has the member's name and is ready. */
   readonly node?: Partial<MemberNode>;
 };
 
-/** What a test says about a sample: seconds since the beginning, and its members by name. */
+/** The fields of a sample that a test sets: its time in seconds since `startTimeMs`, and its members by name. */
 export type SamplePlan = {
   readonly seconds: number;
   readonly members: Readonly<Record<string, MemberPlan>>;
-  /** Seconds by which the wall clock is off. */
+  /** The offset of the wall clock, in seconds. */
   readonly wallOff?: number;
   readonly interval?: number;
   readonly endpoints?: readonly EndpointSample[];
@@ -60,28 +60,27 @@ export type SamplePlan = {
   readonly clusterId?: string;
 };
 
-/** Wall ms of second 0. */
+/** The wall-clock time of second 0. */
 export const beginning = Date.UTC(2026, 10, 21, 14, 0, 0);
 
-/** Ids of the members called a, b, c...: real ones are 64 bits in hex. */
+/** Returns the 64-bit hexadecimal ID of the member named a, b, c and so on. */
 export const idOf = (name: string): string => `8e9e05c52164694${name.charCodeAt(0).toString(16).at(-1)}`;
 
-/** What was written in two seconds, 600 bytes at a time. */
+/** Builds the WAL statistics of a two-second interval. By default, each write has 600 bytes. */
 export function writesOf(
   writers: readonly (Partial<WriterSample> & Pick<WriterSample, 'resource'>)[],
   changes: Partial<WritesSample> = {},
 ): WritesSample {
-  const whole = writers.map(
+  const completed = writers.map(
     ({ puts = 0, deletes = 0, bytes = 600 * (puts + deletes), keys = [], objects = 1, ...rest }) => {
       return { ...rest, puts, deletes, bytes, objects, keys };
     },
   );
-  return { seconds: 2, memberId: idOf('a'), writers: whole, others: { puts: 0, deletes: 0, bytes: 0 }, ...changes };
+  return { seconds: 2, memberId: idOf('a'), writers: completed, others: { puts: 0, deletes: 0, bytes: 0 }, ...changes };
 }
 
 const monoStart = 1_000_000;
 
-/** One sample from plain numbers. */
 export function sampleOf(plan: SamplePlan): ClusterSample {
   const mono = monoStart + plan.seconds * 1000;
   return {
@@ -97,13 +96,12 @@ export function sampleOf(plan: SamplePlan): ClusterSample {
   };
 }
 
-/** One member from plain numbers. */
 export function memberOf(name: string, plan: MemberPlan, mono: number): MemberSample {
   const id = plan.id ?? idOf(name);
-  const down = plan.status === false;
+  const isDown = plan.status === false;
   const kind = plan.error ?? 'refused';
   const text = errorTexts[kind] ?? `connect ECONNREFUSED 10.0.0.1:2379`;
-  const code = plan.errorCode ?? usualCodes[kind];
+  const code = plan.errorCode ?? defaultCodes[kind];
   return {
     id,
     name: plan.name ?? name,
@@ -111,9 +109,9 @@ export function memberOf(name: string, plan: MemberPlan, mono: number): MemberSa
     peerUrls: [`https://${name}:2380`],
     clientUrls: plan.clientUrls ?? [`https://${name}:2379`],
     learner: plan.learner ?? false,
-    ...(down
+    ...(isDown
       ? { statusError: { kind, text, ...(code && { code }) } }
-      : { status: statusOf(plan.status || {}, mono, plan.learner) }),
+      : { status: makeStatus(plan.status || {}, mono, plan.learner) }),
     ...(plan.page
       ? {
           metrics: {
@@ -134,7 +132,7 @@ export function memberOf(name: string, plan: MemberPlan, mono: number): MemberSa
   };
 }
 
-const usualCodes: Readonly<Partial<Record<ErrorKind, ErrorCode>>> = {
+const defaultCodes: Readonly<Partial<Record<ErrorKind, ErrorCode>>> = {
   refused: 'port-closed',
   auth: 'permission-denied',
 };
@@ -144,8 +142,8 @@ const errorTexts: Readonly<Partial<Record<ErrorKind, string>>> = {
   auth: 'etcdserver: permission denied',
 };
 
-/** Something is written each second, as in every cluster of Kubernetes. */
-function statusOf(status: Partial<StatusSample>, mono: number, learner = false): StatusSample {
+/** The raft index advances every second, because a Kubernetes cluster is never idle. */
+function makeStatus(status: Partial<StatusSample>, mono: number, learner = false): StatusSample {
   const entries = 1000n + BigInt(Math.max(0, Math.floor((mono - monoStart) / 1000)));
   return {
     version: '3.5.16',
@@ -165,7 +163,7 @@ function statusOf(status: Partial<StatusSample>, mono: number, learner = false):
 
 const shapes = new Map<string, PageShape>();
 
-/** A page as the parser would give it; pages with the same keys share their shape. */
+/** Converts a page to the parser's output. Pages with the same keys share one shape. */
 export function setOf(page: Page): MetricSet {
   const keys: string[] = [];
   const values: number[] = [];
@@ -192,13 +190,13 @@ function addHistogram(key: string, buckets: Buckets, keys: string[], values: num
     keys.push(`${name}_bucket{${labels ? `${labels},` : ''}le="${bound === 'Infinity' ? '+Inf' : bound}"}`);
     values.push(cumulative);
   }
-  const where = labels ? `{${labels}}` : '';
-  keys.push(`${name}_sum${where}`, `${name}_count${where}`);
+  const labelSuffix = labels ? `{${labels}}` : '';
+  keys.push(`${name}_sum${labelSuffix}`, `${name}_count${labelSuffix}`);
   values.push(sum, cumulative);
 }
 
-/** A healthy member's page `seconds` after its start: 100 fsyncs and 50 commits a second, all fast. */
-export function pageAfter(seconds: number, over: Page = {}): Page {
+/** Builds a healthy member's page at `seconds`, with 100 fast fsyncs and 50 fast commits per second. */
+export function pageAfter(seconds: number, overrides: Page = {}): Page {
   return {
     process_start_time_seconds: beginning / 1000 - 3600,
     process_cpu_seconds_total: 10 + seconds * 0.05,
@@ -210,36 +208,47 @@ export function pageAfter(seconds: number, over: Page = {}): Page {
     etcd_server_quota_backend_bytes: 2147483648,
     etcd_mvcc_put_total: seconds * 10,
     etcd_mvcc_range_total: seconds * 100,
-    ...over,
+    ...overrides,
   };
 }
 
-/** Three healthy members a (leader), b and c at `seconds`, with what a test changes: `down` for one that refuses connections. */
+/**
+ * Builds a sample of the healthy members a (the leader), b and c. In `overrides`, a `down` member refuses connections,
+ * a `hung` one times out, and a `gone` one is not in the member list.
+ */
 export function threeAt(
   seconds: number,
-  over: Readonly<Record<string, MemberPlan | 'down' | 'hung' | 'gone'>> = {},
+  overrides: Readonly<Record<string, MemberPlan | 'down' | 'hung' | 'gone'>> = {},
   plan: Partial<SamplePlan> = {},
 ): ClusterSample {
   const members: Record<string, MemberPlan> = {};
-  for (const name of new Set(['a', 'b', 'c', ...Object.keys(over)])) {
-    const wanted = over[name] ?? {};
-    if (wanted === 'gone') continue;
-    if (wanted === 'down' || wanted === 'hung') {
-      members[name] = { status: false, page: false, error: wanted === 'hung' ? 'timeout' : 'refused' };
-    } else members[name] = { page: pageAfter(seconds), ...wanted };
+  for (const name of new Set(['a', 'b', 'c', ...Object.keys(overrides)])) {
+    const member = overrides[name] ?? {};
+    if (member === 'gone') continue;
+    if (member === 'down' || member === 'hung') {
+      members[name] = { status: false, page: false, error: member === 'hung' ? 'timeout' : 'refused' };
+    } else members[name] = { page: pageAfter(seconds), ...member };
   }
   return sampleOf({ seconds, members, ...plan });
 }
 
-/** Round trips to one peer that its two probers have written down after `seconds`: at 2, 18, 34 and so on. */
+/** Counts the RTT observations for one peer after `seconds`. Its two probers each add one at 2, 18, 34 and so on. */
 export const roundTripsAfter = (seconds: number): number => 2 * Math.floor((seconds + 14) / 16);
 
-/** A calm host of two processors after `seconds`; `perSecond` says which counters grow by something else, `now` what else is so. */
-export function hostAfter(seconds: number, perSecond: HostStats = {}, now: Partial<HostSample> = {}): HostSample {
-  const calm: HostStats = { cpuSeconds: 2, busySeconds: 0.2, stolenSeconds: 0, ioWaitSeconds: 0.02, swappedPages: 0 };
+/**
+ * Builds an idle two-core host at `seconds`. `perSecond` overrides the counter rates, and `overrides` the other fields.
+ */
+export function hostAfter(seconds: number, perSecond: HostStats = {}, overrides: Partial<HostSample> = {}): HostSample {
+  const idle: HostStats = { cpuSeconds: 2, busySeconds: 0.2, stolenSeconds: 0, ioWaitSeconds: 0.02, swappedPages: 0 };
   const etcd: HostStats = { etcdWaitSeconds: 0.005, etcdTurns: 100, etcdThrottles: 0, etcdMajorFaults: 0 };
-  const grown = Object.entries({ ...calm, ...etcd, ...perSecond }).flatMap(([name, rate]) =>
+  const counters = Object.entries({ ...idle, ...etcd, ...perSecond }).flatMap(([name, rate]) =>
     rate === undefined ? [] : [[name, rate * (1000 + seconds)]],
   );
-  return { upSeconds: 5000 + seconds, etcdStartSeconds: 40, etcdSwappedBytes: 0, ...Object.fromEntries(grown), ...now };
+  return {
+    upSeconds: 5000 + seconds,
+    etcdStartSeconds: 40,
+    etcdSwappedBytes: 0,
+    ...Object.fromEntries(counters),
+    ...overrides,
+  };
 }

@@ -1,7 +1,7 @@
 import { formatStep, type Step } from '../../src/model/core/step.ts';
 
-/** The command of a step; undefined for one that is told in words. */
+/** Returns the command of a step, or undefined for a step that is only text. */
 export const commandOf = (step: Step): string | undefined => (typeof step === 'string' ? undefined : step.command);
 
-/** The steps as JSON and the log have them. */
+/** Formats steps as they appear in JSON output and in the log. */
 export const textsOf = (steps: readonly Step[] = []): readonly string[] => steps.map(formatStep);

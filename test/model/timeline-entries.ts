@@ -1,7 +1,7 @@
 import type { TimelineEntry } from '../../src/model/view/timeline-entry.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
 
-/** A view that is made by hand, with one happening for each of its events unless it has some. */
+/** Adds one timeline entry for each event to a synthetic view, unless the view already has a timeline. */
 export function withHappenings(view: ClusterView): ClusterView {
   const timeline = view.events.map((event, index): TimelineEntry => {
     const alert = view.alerts.find(({ key, clearedAt }) => key === event.alertKey && clearedAt === undefined);

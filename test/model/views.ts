@@ -9,12 +9,12 @@ import type { ClusterView, MemberView } from '../../src/model/view/view.ts';
 import { type MemberPlan, memberOf, type Page, sampleOf } from './samples.ts';
 import { withHappenings } from './timeline-entries.ts';
 
-/** The moment of every made-up view, wall ms. */
+/** The wall-clock time of every synthetic view. */
 export const at = Date.UTC(2026, 10, 21, 14, 2, 11);
 
-const mebi = 2 ** 20;
+const mebibyte = 2 ** 20;
 
-const usual: Readonly<Partial<Record<MetricId, number>>> = {
+const healthyValues: Readonly<Partial<Record<MetricId, number>>> = {
   walFsyncP99: 0.0041,
   backendCommitP99: 0.0098,
   raftIndexLag: 0,
@@ -28,12 +28,12 @@ const usual: Readonly<Partial<Record<MetricId, number>>> = {
   slowApplyPerSecond: 0,
   heartbeatFailuresPerSecond: 0,
   peerRttP99: 0.0009,
-  peerSentBytesPerSecond: 0.4 * mebi,
-  peerReceivedBytesPerSecond: 1.2 * mebi,
-  dbSizeBytes: 2150 * mebi,
-  dbInUseBytes: 1311 * mebi,
+  peerSentBytesPerSecond: 0.4 * mebibyte,
+  peerReceivedBytesPerSecond: 1.2 * mebibyte,
+  dbSizeBytes: 2150 * mebibyte,
+  dbInUseBytes: 1311 * mebibyte,
   dbInUseRatio: 0.61,
-  quotaBytes: 8192 * mebi,
+  quotaBytes: 8192 * mebibyte,
   quotaUsedRatio: 0.262,
   dbGrowthBytesPerSecond: 320,
   keys: 48_100,
@@ -44,55 +44,60 @@ const usual: Readonly<Partial<Record<MetricId, number>>> = {
   deletesPerSecond: 12,
   writesPerSecond: 322,
   cpuCores: 0.031,
-  residentBytes: 412 * mebi,
+  residentBytes: 412 * mebibyte,
   openFdsRatio: 0.02,
   uptimeSeconds: 271,
   statusRttSeconds: 0.0012,
 };
 
-/** A reading whose level follows from the registry's bounds. */
+/** Builds a reading whose level follows from the registry's thresholds. */
 export function readingOf(id: MetricId, value: number | undefined, unknown?: UnknownValue): Reading {
   if (value === undefined) return { level: 'unknown', unknown: unknown ?? { reason: 'not-asked' } };
   const { level } = withLevel({ value }, metricRegistry[id].levels);
   return { value, level, observations: 1204, windowSeconds: id === 'dbGrowthBytesPerSecond' ? 1800 : 60 };
 }
 
-/** Readings of a healthy member but for what is given; `undefined` takes a number away. */
+/**
+ * Builds the readings of a healthy member. An override of `undefined` makes that reading unknown. With `unknown`, every
+ * reading without an override is unknown for that reason.
+ */
 export function readingsOf(
-  given: Readonly<Partial<Record<MetricId, number | undefined>>> = {},
+  overrides: Readonly<Partial<Record<MetricId, number | undefined>>> = {},
   unknown?: UnknownValue,
 ): Record<MetricId, Reading> {
-  const values: Readonly<Partial<Record<MetricId, number | undefined>>> = unknown ? given : { ...usual, ...given };
-  // What has bounds and is not named here is well: a new metric must not make every healthy member unmeasured.
-  const calm = (id: MetricId) => (unknown || id in given || metricRegistry[id].levels === undefined ? undefined : 0);
-  return Object.fromEntries(metricIds.map((id) => [id, readingOf(id, values[id] ?? calm(id), unknown)])) as Record<
-    MetricId,
-    Reading
-  >;
+  const values: Readonly<Partial<Record<MetricId, number | undefined>>> = unknown
+    ? overrides
+    : { ...healthyValues, ...overrides };
+  // Unlisted metrics with thresholds default to 0, so that a new metric does not make healthy members unmeasured.
+  const getDefault = (id: MetricId) =>
+    unknown || id in overrides || metricRegistry[id].levels === undefined ? undefined : 0;
+  return Object.fromEntries(
+    metricIds.map((id) => [id, readingOf(id, values[id] ?? getDefault(id), unknown)]),
+  ) as Record<MetricId, Reading>;
 }
 
-const degraded = (issue: MemberIssue): MemberState => ({ kind: 'degraded', issues: [issue] });
+const makeDegradedState = (issue: MemberIssue): MemberState => ({ kind: 'degraded', issues: [issue] });
 const statesByHealth: Partial<Record<MemberView['health'], MemberState>> = {
   DOWN: { kind: 'down' },
   HUNG: { kind: 'hung' },
   STARTING: { kind: 'starting', phase: 'waiting-for-peers' },
   UNSTARTED: { kind: 'never-started' },
-  CORRUPT: degraded('corrupt'),
-  DEFRAG: degraded('defragmenting'),
-  NOLEADER: degraded('no-leader'),
-  STALLED: degraded('stalled'),
-  SLOW: degraded('slow'),
-  LAG: degraded('lagging'),
+  CORRUPT: makeDegradedState('corrupt'),
+  DEFRAG: makeDegradedState('defragmenting'),
+  NOLEADER: makeDegradedState('no-leader'),
+  STALLED: makeDegradedState('stalled'),
+  SLOW: makeDegradedState('slow'),
+  LAG: makeDegradedState('lagging'),
 };
 
-/** A member that is well but for what is given. */
-export function memberView(label: string, given: Partial<MemberView> = {}): MemberView {
-  const id = given.id ?? `8e9e05c5${label.length.toString(16)}${hash(label)}`;
+/** Builds the view of a member, which is healthy by default. */
+export function memberView(label: string, overrides: Partial<MemberView> = {}): MemberView {
+  const id = overrides.id ?? `8e9e05c5${label.length.toString(16)}${hashText(label)}`;
   return {
     id,
     label,
     role: 'follower',
-    state: statesByHealth[given.health ?? 'ok'] ?? { kind: 'up' },
+    state: statesByHealth[overrides.health ?? 'ok'] ?? { kind: 'up' },
     health: 'ok',
     level: 'ok',
     access: 'full',
@@ -101,12 +106,12 @@ export function memberView(label: string, given: Partial<MemberView> = {}): Memb
     startedAt: at - 271_000,
     readings: readingsOf(),
     alarms: [],
-    sample: memberSample(id, label),
-    ...given,
+    sample: makeMemberSample(id, label),
+    ...overrides,
   };
 }
 
-/** A member that does not answer. */
+/** Builds the view of an unreachable member. */
 export function downMember(label: string, problem = 'connect ECONNREFUSED 10.0.0.13:2379'): MemberView {
   return memberView(label, {
     role: 'unknown',
@@ -120,10 +125,13 @@ export function downMember(label: string, problem = 'connect ECONNREFUSED 10.0.0
   });
 }
 
-/** A view of these members; quorum, leader, rtt and totals follow from them unless given. All that answer name the leader. */
-export function clusterView(some: readonly MemberView[], given: Partial<ClusterView> = {}): ClusterView {
-  const leaderId = some.find(({ role }) => role === 'leader')?.id;
-  const members = leaderId === undefined ? some : some.map((member) => following(member, leaderId));
+/**
+ * Builds a view of these members, and derives its quorum, leader and RTTs from them unless they are overridden. Each
+ * member's status names that leader.
+ */
+export function clusterView(memberViews: readonly MemberView[], overrides: Partial<ClusterView> = {}): ClusterView {
+  const leaderId = memberViews.find(({ role }) => role === 'leader')?.id;
+  const members = leaderId === undefined ? memberViews : memberViews.map((member) => withLeader(member, leaderId));
   const voters = members.filter(({ role }) => role !== 'learner');
   const healthy = voters.filter(({ access }) => access !== 'down').length;
   const needed = Math.floor(voters.length / 2) + 1;
@@ -183,17 +191,17 @@ export function clusterView(some: readonly MemberView[], given: Partial<ClusterV
     causes: [],
     alerts: [],
     events: [{ at: at - 3_600_000, kind: 'INFO', text: 'watching started, interval 2 s, window 60 s' }],
-    ...given,
+    ...overrides,
   });
 }
 
-function following(member: MemberView, leaderId: string): MemberView {
+function withLeader(member: MemberView, leaderId: string): MemberView {
   const { status } = member.sample;
-  const isMadeUp = status?.leaderId === madeUpLeader;
-  return isMadeUp ? { ...member, sample: { ...member.sample, status: { ...status, leaderId } } } : member;
+  const isPlaceholder = status?.leaderId === placeholderLeaderId;
+  return isPlaceholder ? { ...member, sample: { ...member.sample, status: { ...status, leaderId } } } : member;
 }
 
-/** A finding with its alert and event, as the model words them. */
+/** Builds the finding, alert and event for a metric that crossed its warning threshold `seconds` ago. */
 export function breach(
   member: MemberView,
   metric: MetricId,
@@ -226,14 +234,14 @@ export function breach(
   };
 }
 
-/** Named by a member until it stands in a view with a leader. */
-const madeUpLeader = 'b71f2c10aa01';
+/** The leader ID in a member's status until the member is added to a view that has a leader. */
+const placeholderLeaderId = 'b71f2c10aa01';
 
-/** The sample behind a member that is well. */
-function memberSample(id: string, name: string): MemberSample {
+/** Builds the sample of a healthy member. */
+function makeMemberSample(id: string, name: string): MemberSample {
   const status = {
-    ...{ version: '3.6.4', leaderId: madeUpLeader, term: 42n, raftIndex: 9_000_000n, appliedIndex: 9_000_000n },
-    ...{ revision: 8_412_771n, dbSizeBytes: 2150 * mebi, dbInUseBytes: undefined, rttSeconds: 0.0012 },
+    ...{ version: '3.6.4', leaderId: placeholderLeaderId, term: 42n, raftIndex: 9_000_000n, appliedIndex: 9_000_000n },
+    ...{ revision: 8_412_771n, dbSizeBytes: 2150 * mebibyte, dbInUseBytes: undefined, rttSeconds: 0.0012 },
   };
   const { metrics, ...sample } = memberOf(name, { id, status, page: {} }, 0);
   return {
@@ -245,45 +253,48 @@ function memberSample(id: string, name: string): MemberSample {
   };
 }
 
-function hash(text: string): string {
+function hashText(text: string): string {
   let sum = 7;
   for (const character of text) sum = (sum * 31 + (character.codePointAt(0) ?? 0)) >>> 0;
   return sum.toString(16);
 }
 
-/** A page of a busy member after `seconds`: 100 fsyncs a second, nearly all below `fsync` seconds. */
-const page = (seconds: number, fsync: number): Page => ({
+/** Builds the page of a busy member at `seconds`, with 100 fsyncs per second that take up to `fsync` seconds each. */
+const makeBusyPage = (seconds: number, fsync: number): Page => ({
   etcd_disk_wal_fsync_duration_seconds: { 0.001: 0, [fsync]: 100 * seconds, Infinity: 0 },
   etcd_disk_backend_commit_duration_seconds: { 0.001: 0, 0.004: 10 * seconds, Infinity: 0 },
-  etcd_server_quota_backend_bytes: 2048 * mebi,
+  etcd_server_quota_backend_bytes: 2048 * mebibyte,
   etcd_server_has_leader: 1,
   process_start_time_seconds: 1_795_269_000,
   process_cpu_seconds_total: 0.25 * seconds,
 });
 
-/** Three members: a leads, b has a slow disk and an unkind name, c does not answer. Ten seconds of history. */
+/**
+ * Builds a view with ten seconds of history: a is the leader, b has a slow disk and an escape sequence in its name, and
+ * c times out.
+ */
 export function troubledView(name = 'b\x1b[2Jb'): ClusterView {
   return lastView((seconds) => ({
-    a: { page: page(seconds, 0.002) },
-    b: { name, page: page(seconds, 0.064) },
+    a: { page: makeBusyPage(seconds, 0.002) },
+    b: { name, page: makeBusyPage(seconds, 0.064) },
     c: { status: false, error: 'timeout' },
   }));
 }
 
-/** Three members that are well. */
+/** Builds a view of three healthy members. */
 export function healthyView(): ClusterView {
   return lastView((seconds) => ({
-    a: { page: page(seconds, 0.002) },
-    b: { page: page(seconds, 0.002) },
-    c: { page: page(seconds, 0.002) },
+    a: { page: makeBusyPage(seconds, 0.002) },
+    b: { page: makeBusyPage(seconds, 0.002) },
+    c: { page: makeBusyPage(seconds, 0.002) },
   }));
 }
 
-/** The view after samples at 0, 2 ... 10 s of members that depend on the time. */
+/** Returns the view after samples at 0, 2, ... 10 seconds. `members` receives that time plus 100 seconds. */
 export function lastView(members: (seconds: number) => Readonly<Record<string, MemberPlan>>): ClusterView {
   const monitor = createMonitor({ windowSeconds: 60 });
   for (let seconds = 0; seconds <= 10; seconds += 2)
     monitor.push(sampleOf({ seconds, members: members(seconds + 100) }));
-  if (!monitor.latest) throw new Error('a monitor with samples has a view');
+  if (!monitor.latest) throw new Error('the monitor has no view');
   return monitor.latest;
 }

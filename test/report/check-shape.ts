@@ -8,49 +8,57 @@ import { type CheckV1, checkV1 } from '../../src/report/schema/check-v1.ts';
 
 const root = join(import.meta.dirname, '../..');
 const file = 'schema/check-v1.schema.json';
-const schemaIn = (folder: string): z.core.JSONSchema.JSONSchema => JSON.parse(readFileSync(join(folder, file), 'utf8'));
+const readSchema = (folder: string): z.core.JSONSchema.JSONSchema =>
+  JSON.parse(readFileSync(join(folder, file), 'utf8'));
 
-/** The JSON Schema that is published, as it lies in the repository. */
-export const published = schemaIn(root);
-const today = z.fromJSONSchema(published);
-/** Programs that were written for an earlier release hold the report to the schema of that. */
-const earlier = globSync(join(root, 'test/released/*/schema')).map((path) =>
-  z.fromJSONSchema(schemaIn(join(path, '..'))),
+/** The published JSON Schema, as it is committed in the repository. */
+export const published = readSchema(root);
+const currentSchema = z.fromJSONSchema(published);
+/** Consumers of an earlier release validate the report against that release's schema. */
+const earlierSchemas = globSync(join(root, 'test/released/*/schema')).map((path) =>
+  z.fromJSONSchema(readSchema(join(path, '..'))),
 );
 
-/** What of a value the published schemas forbid, those of earlier releases too: not all of these know a look without a window. */
+/**
+ * Validates a report against the current and all earlier published schemas. A report without a window skips the earlier
+ * ones, because some of them do not allow it.
+ */
 export function publishedProblems(value: unknown): string[] {
   const isQuick = (value as Partial<CheckV1> | undefined)?.windowSeconds === 0;
-  return [today, ...(isQuick ? [] : earlier)].flatMap((schema) => problemsOf(schema.safeParse(value).error));
+  return [currentSchema, ...(isQuick ? [] : earlierSchemas)].flatMap((schema) =>
+    formatIssues(schema.safeParse(value).error),
+  );
 }
 
-/** What of a value is not as `etcdoc.check/v1` promises: by the published schema, by the strict one, and in its names. Empty when all is. */
+/**
+ * Lists a report's violations of `etcdoc.check/v1`: against the published schemas, the strict schema and the known ids.
+ */
 export function checkReportShape(value: unknown): string[] {
-  const problems = [...publishedProblems(value), ...problemsOf(checkV1.safeParse(value).error)];
-  return problems.length > 0 ? problems : unknownNames(value as CheckV1);
+  const problems = [...publishedProblems(value), ...formatIssues(checkV1.safeParse(value).error)];
+  return problems.length > 0 ? problems : findUnknownIds(value as CheckV1);
 }
 
-function problemsOf(error: z.core.$ZodError | undefined): string[] {
+function formatIssues(error: z.core.$ZodError | undefined): string[] {
   return (error?.issues ?? []).map(({ path, message }) => `${path.join('.')}: ${message}`);
 }
 
-function unknownNames({ members, findings, causes, unmeasured }: CheckV1): string[] {
+function findUnknownIds({ members, findings, causes, unmeasured }: CheckV1): string[] {
   const checks = [...findings, ...unmeasured]
     .map(({ check }) => check)
     .concat(causes.flatMap(({ because }) => because));
-  const strangers = [
-    ...without(checks, checkIds),
-    ...without(
+  const unknownIds = [
+    ...excludeKnown(checks, checkIds),
+    ...excludeKnown(
       causes.map(({ cause }) => cause),
       allCauseIds,
     ),
-    ...without(
+    ...excludeKnown(
       members.flatMap(({ readings }) => Object.keys(readings)),
       metricIds,
     ),
   ];
-  return strangers.map((name) => `${name}: no such name`);
+  return unknownIds.map((name) => `${name}: no such name`);
 }
 
-const without = (names: readonly string[], known: readonly string[]): string[] =>
+const excludeKnown = (names: readonly string[], known: readonly string[]): string[] =>
   names.filter((name) => !known.includes(name));

@@ -1,6 +1,6 @@
 import type { Cell } from '../terminal/terminal.ts';
 
-/** Cells with these characters, plain but for what `style` says. */
+/** Builds one terminal cell for each character. The cells are unstyled by default. */
 export function cellsOf(text: string, style: Partial<Cell> = {}): Cell[] {
   return [...text].map((character) => ({
     text: character,

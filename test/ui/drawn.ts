@@ -15,26 +15,26 @@ import { monitorOf } from './shown-monitor.ts';
 export const plainLook: Display = { glyphs: 'ascii', colors: 'none' };
 export const colorLook: Display = { glyphs: 'block', colors: '256' };
 
-type Given = {
+type FrameOptions = {
   readonly columns?: number;
   readonly rows?: number;
   readonly look?: Display;
   readonly state?: Partial<UiState>;
   readonly host?: Partial<Host>;
-  /** What was seen before. */
+  /** Earlier views, oldest first. */
   readonly before?: readonly ClusterView[];
 };
 
-/** The frame of a view; at 80x24 in ASCII unless told otherwise. */
-export function frameAt(view: ClusterView | undefined, given: Given = {}): Frame {
-  const { columns = 80, rows = 24, look = plainLook, state, host, before = [] } = given;
+/** Builds the frame of a view. The default is 80x24 in ASCII. */
+export function frameAt(view: ClusterView | undefined, options: FrameOptions = {}): Frame {
+  const { columns = 80, rows = 24, look = plainLook, state, host, before = [] } = options;
   const monitor = monitorOf(view === undefined ? [] : [...before, view]);
   return buildFrame(hostOf(monitor, host).host, { ...initialState, ...state }, look, columns, rows);
 }
 
-/** What a person reads: the lines without the blanks at their ends. */
-export const seen = (view: ClusterView | undefined, given: Given = {}): string =>
-  renderScreenText(frameAt(view, given));
+/** Returns the screen as plain text, without trailing spaces. */
+export const seen = (view: ClusterView | undefined, options: FrameOptions = {}): string =>
+  renderScreenText(frameAt(view, options));
 
 /** Returns the screen with its escape sequences. */
 export const painted = (frame: Frame): string =>
@@ -46,7 +46,7 @@ export const linesOfPane = (pane: ReactElement, columns: number): string[] =>
     .split('\n')
     .map((line) => line.trimEnd());
 
-/** Whether text that was painted with `colorLook` has the color of this tone. */
+/** Whether text that was painted with `colorDisplay` has the color of this tone. */
 export function hasTone(text: string, tone: Tone): boolean {
   const color = paintLine([span('x', tone)], { ...colorLook, showsRed: true })
     .match(/[34]8;5;\d+m/g)

@@ -3,11 +3,11 @@ import type { Monitor } from '../../src/model/monitor.ts';
 import type { Host } from '../../src/ui/host.ts';
 import { at } from '../model/views.ts';
 
-/** What the screen asked for, in order, beside a host that does nothing else. */
+/** A fake host, the calls that the screen made to it in order, and a function that notifies its subscribers. */
 export type RecordedHost = { readonly host: Host; readonly asked: string[]; readonly tick: () => void };
 
-/** A host around a monitor; `given` replaces what a test needs otherwise. */
-export function hostOf(monitor: Monitor, given: Partial<Host> = {}): RecordedHost {
+/** Builds a fake host for a monitor. */
+export function hostOf(monitor: Monitor, overrides: Partial<Host> = {}): RecordedHost {
   const asked: string[] = [];
   const listeners = new Set<() => void>();
   const host: Host = {
@@ -34,7 +34,7 @@ export function hostOf(monitor: Monitor, given: Partial<Host> = {}): RecordedHos
     metricPages: () => buildMetricPages([], new Map(), []),
     actionsDisabledReason: 'no action is allowed here',
     async *runAction() {},
-    ...given,
+    ...overrides,
   };
   return {
     host,

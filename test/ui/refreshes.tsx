@@ -8,16 +8,20 @@ import { createScreen } from '../../src/ui/screen.ts';
 import { initialState } from '../../src/ui/state.ts';
 import { hostOf } from './host.ts';
 
-/** The whole screen as a program of its own, a sample after the other without a pause: what is on its heap after so many refreshes. */
+/**
+ * Runs the whole screen in a separate process, feeds it samples without waiting for the poll interval, and prints the
+ * heap size after each given number of refreshes.
+ * Usage: refreshes RECORDING COUNT...
+ */
 const [recording = '', ...counts] = process.argv.slice(2);
 const [columns, rows] = [120, 40];
-const ringOfMinutes = 3 * 120;
+const historyCapacity = 3 * 120;
 
 let frames = 0;
 const stdout = Object.assign(
   new Writable({
     write(chunk: Buffer, _, done) {
-      // A frame is written between two marks of its own.
+      // Ignore the short escape sequences that Ink writes before and after each frame.
       if (chunk.length > 20) frames += 1;
       done();
     },
@@ -27,17 +31,17 @@ const stdout = Object.assign(
 
 const samples: ClusterSample[] = [];
 for await (const sample of readSamples(recording)) samples.push(sample);
-const monitor = createMonitor({ windowSeconds: 60, memberSamples: ringOfMinutes });
+const monitor = createMonitor({ windowSeconds: 60, memberSamples: historyCapacity });
 const { host, tick } = hostOf(monitor, { now: () => monitor.latest?.at ?? 0 });
-const nothing = () => undefined;
+const noop = () => undefined;
 const screen = createScreen(host, {
   display: { glyphs: 'block', colors: '16' },
   state: initialState,
   columns,
   rows,
-  tools: { quit: nothing, repaint: nothing, suspend: nothing, renderText: () => '' },
+  tools: { quit: noop, repaint: noop, suspend: noop, renderText: () => '' },
 });
-const app = render(<App screen={screen} readsKeys={false} onStart={nothing} onResize={nothing} />, {
+const app = render(<App screen={screen} readsKeys={false} onStart={noop} onResize={noop} />, {
   stdout,
   interactive: true,
   incrementalRendering: true,
@@ -45,30 +49,32 @@ const app = render(<App screen={screen} readsKeys={false} onStart={nothing} onRe
   maxFps: 1000,
 });
 
-/** The recording again and again, each time later by its length, the counters where they were. */
-function sampleOf(number: number): ClusterSample {
+/**
+ * Loops over the recording. Each pass shifts the times by the recording's length, and leaves the counters unchanged.
+ */
+function getLoopedSample(number: number): ClusterSample {
   const sample = samples[number % samples.length];
   const [first, last] = [samples[0], samples.at(-1)];
-  if (!sample || !first || !last) throw new Error('an empty recording');
-  const later = Math.floor(number / samples.length) * (last.mono - first.mono + 2000);
+  if (!sample || !first || !last) throw new Error('the recording is empty');
+  const shiftMs = Math.floor(number / samples.length) * (last.mono - first.mono + 2000);
   const members = sample.members.map(({ metrics, ...member }) => ({
     ...member,
-    metrics: metrics && { ...metrics, mono: metrics.mono + later },
+    metrics: metrics && { ...metrics, mono: metrics.mono + shiftMs },
   }));
-  return { ...sample, at: sample.at + later, mono: sample.mono + later, members };
+  return { ...sample, at: sample.at + shiftMs, mono: sample.mono + shiftMs, members };
 }
 
-const held: { refreshes: number; frames: number; bytes: number }[] = [];
+const measurements: { refreshes: number; frames: number; bytes: number }[] = [];
 for (let number = 0, next = 0; next < counts.length; number += 1) {
-  monitor.push(sampleOf(number));
+  monitor.push(getLoopedSample(number));
   tick();
-  // The frame is drawn in its own turn, and the next a millisecond later at the earliest.
+  // Let Ink draw the frame, which it does asynchronously and at most once per millisecond.
   await new Promise((resolve) => setTimeout(resolve, 1));
   if (number + 1 < Number(counts[next])) continue;
   globalThis.gc?.();
-  held.push({ refreshes: number + 1, frames, bytes: process.memoryUsage().heapUsed });
+  measurements.push({ refreshes: number + 1, frames, bytes: process.memoryUsage().heapUsed });
   next += 1;
 }
 app.unmount();
-process.stdout.write(JSON.stringify(held));
+process.stdout.write(JSON.stringify(measurements));
 process.exit();

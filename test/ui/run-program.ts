@@ -5,7 +5,7 @@ import { hostOf } from './host.ts';
 import { scenarios } from './scenarios.ts';
 import { monitorOf } from './shown-monitor.ts';
 
-/** The screen around a made-up cluster, as a program of its own: what it is told to do wrong is its argument. */
+/** Runs the screen on a synthetic cluster in a separate process. The argument names a fault to inject. */
 const fault = process.argv[2];
 const monitor = monitorOf([scenarios['slow-disk'] ?? clusterView([])]);
 const broken =
@@ -29,10 +29,14 @@ const { host } = hostOf(broken, {
     if (fault === 'reject') void Promise.reject(new Error('rejected outside'));
   },
 });
-const use = detectTerminal({
+const terminal = detectTerminal({
   env: process.env,
   stdoutIsTerminal: process.stdout.isTTY,
   stdinIsTerminal: process.stdin.isTTY,
 });
-const reason = await runScreen(host, { display: use.display, readsKeys: use.readsKeys, alternateScreen: true });
+const reason = await runScreen(host, {
+  display: terminal.display,
+  readsKeys: terminal.readsKeys,
+  alternateScreen: true,
+});
 console.log(`left: ${reason}`);

@@ -3,8 +3,8 @@ import type { ClusterView, MemberView } from '../../src/model/view/view.ts';
 import { causeOf } from '../model/cause-of.ts';
 import { at, breach, clusterView, downMember, memberView, readingsOf } from '../model/views.ts';
 
-/** `count` healthy members cp-1, cp-2 (the leader), ... */
-function membersOf(count: number): MemberView[] {
+/** Builds `count` healthy members named cp-1, cp-2 and so on. The leader is cp-2, or cp-1 if it is alone. */
+function makeMembers(count: number): MemberView[] {
   return Array.from({ length: count }, (_, index) =>
     memberView(`cp-${index + 1}`, {
       ...(index === (count > 1 ? 1 : 0) ? { role: 'leader', startedAt: at - 532_800_000 } : {}),
@@ -39,7 +39,7 @@ const slowDisk = causeOf({
   next: [{ where: 'on cp-3', command: 'iostat -x 1', remark: "await and %util of etcd's disk" }],
 });
 
-function trouble(
+function makeClusterProblem(
   check: Finding['check'],
   severity: Finding['severity'],
   text: string,
@@ -64,15 +64,15 @@ function trouble(
   };
 }
 
-const [first, second, third] = membersOf(3) as [MemberView, MemberView, MemberView];
+const [first, second, third] = makeMembers(3) as [MemberView, MemberView, MemberView];
 const nospace = { memberId: third.id, memberName: third.label, type: 'NOSPACE' } as const;
 
-/** The states of a cluster that the goldens show, by name. */
+/** The cluster states that the golden files show, by name. */
 export const scenarios: Readonly<Record<string, ClusterView>> = {
-  'healthy-1': clusterView(membersOf(1)),
+  'healthy-1': clusterView(makeMembers(1)),
   'healthy-3': clusterView([first, second, third]),
-  'healthy-5': clusterView(membersOf(5)),
-  'healthy-7': clusterView(membersOf(7)),
+  'healthy-5': clusterView(makeMembers(5)),
+  'healthy-7': clusterView(makeMembers(7)),
   'slow-disk': clusterView([first, second, slow], {
     findings: breaches.map(({ finding }) => finding),
     causes: [slowDisk],
@@ -85,7 +85,12 @@ export const scenarios: Readonly<Record<string, ClusterView>> = {
   }),
   down: clusterView(
     [first, second, downMember('cp-3')],
-    trouble('member-down', 'critical', 'cp-3 is unreachable: connect ECONNREFUSED 10.0.0.13:2379', 'Start it again.'),
+    makeClusterProblem(
+      'member-down',
+      'critical',
+      'cp-3 is unreachable: connect ECONNREFUSED 10.0.0.13:2379',
+      'Start it again.',
+    ),
   ),
   'quorum-lost': clusterView(
     [
@@ -94,7 +99,12 @@ export const scenarios: Readonly<Record<string, ClusterView>> = {
       downMember('cp-3'),
     ],
     {
-      ...trouble('quorum-lost', 'critical', '1 of 3 voters is healthy, 2 are needed', 'Bring one member back first.'),
+      ...makeClusterProblem(
+        'quorum-lost',
+        'critical',
+        '1 of 3 voters is healthy, 2 are needed',
+        'Bring one member back first.',
+      ),
       revisionPerSecond: 0,
     },
   ),
@@ -110,7 +120,12 @@ export const scenarios: Readonly<Record<string, ClusterView>> = {
         readings: readingsOf({ quotaUsedRatio: 1 }),
       },
     ],
-    trouble('alarm-nospace', 'critical', 'NOSPACE alarm on cp-3: writes are refused', 'Compact, defragment, disarm.'),
+    makeClusterProblem(
+      'alarm-nospace',
+      'critical',
+      'NOSPACE alarm on cp-3: writes are refused',
+      'Compact, defragment, disarm.',
+    ),
   ),
   learner: clusterView([
     first,

@@ -9,25 +9,25 @@ import { monitorOf } from './shown-monitor.ts';
 export const healthy = scenarios['slow-disk'] ?? clusterView([]);
 export const past = Array.from({ length: 30 }, (_, index) => ({ ...healthy, at: at - (29 - index) * 2000 }));
 
-/** A screen around these views, and what it asks of its host and of its tools when keys are pressed. */
+/** Creates a screen for these views, and records its calls to the host and to the terminal tools. */
 export function screenOf({
   columns = 120,
   rows = 40,
   views = past,
   state,
-  ...given
-}: Partial<Host> & Partial<Size> = {}) {
-  const asked: string[] = [];
-  const recorded = hostOf(monitorOf(views), given);
-  const screen = createScreen(recorded.host, {
+  ...overrides
+}: Partial<Host> & Partial<ScreenOptions> = {}) {
+  const toolCalls: string[] = [];
+  const fakeHost = hostOf(monitorOf(views), overrides);
+  const screen = createScreen(fakeHost.host, {
     display: { glyphs: 'ascii', colors: 'none' },
     state: { ...initialState, ...state },
     columns,
     rows,
     tools: {
-      quit: () => asked.push('quit'),
-      repaint: () => asked.push('repaint'),
-      suspend: () => asked.push('suspend'),
+      quit: () => toolCalls.push('quit'),
+      repaint: () => toolCalls.push('repaint'),
+      suspend: () => toolCalls.push('suspend'),
       renderText: () => 'line 1\nline 2',
     },
   });
@@ -35,10 +35,10 @@ export function screenOf({
     for (const key of keys) screen.press(key);
     return screen.frame().state;
   };
-  return { ...recorded, screen, press, tools: asked };
+  return { ...fakeHost, screen, press, tools: toolCalls };
 }
 
-type Size = {
+type ScreenOptions = {
   readonly columns: number;
   readonly rows: number;
   readonly views: typeof past;

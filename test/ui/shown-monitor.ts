@@ -3,12 +3,12 @@ import type { Monitor } from '../../src/model/monitor.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
 import { at } from '../model/views.ts';
 
-/** A trend that wobbles around the member's reading, the same on every run. */
-function wavyTrend(view: ClusterView | undefined): (request: TrendRequest) => Trend {
+/** Returns a deterministic trend that varies between 70% and 100% of the member's reading. */
+function makeWavyTrend(view: ClusterView | undefined): (request: TrendRequest) => Trend {
   return ({ metric, memberId, columns, secondsPerColumn }) => {
-    const now = view?.members.find(({ id }) => id === memberId)?.readings[metric]?.value;
+    const current = view?.members.find(({ id }) => id === memberId)?.readings[metric]?.value;
     const values = Array.from({ length: columns }, (_, column) =>
-      now === undefined ? undefined : now * (0.7 + 0.3 * Math.abs(Math.sin(column))),
+      current === undefined ? undefined : current * (0.7 + 0.3 * Math.abs(Math.sin(column))),
     );
     return {
       startAt: at - columns * secondsPerColumn * 1000,
@@ -18,12 +18,12 @@ function wavyTrend(view: ClusterView | undefined): (request: TrendRequest) => Tr
   };
 }
 
-/** A monitor that holds ready-made views, oldest first. */
+/** Builds a read-only monitor from prebuilt views, oldest first. */
 export function monitorOf(views: readonly ClusterView[]): Monitor {
   const clamp = (number: number) => Math.max(0, Math.min(views.length - 1, number));
   return {
     push() {
-      throw new Error('this monitor only shows');
+      throw new Error('the fake monitor does not accept samples');
     },
     get latest() {
       return views.at(-1);
@@ -40,7 +40,7 @@ export function monitorOf(views: readonly ClusterView[]): Monitor {
         0,
         views.findLastIndex((view) => view.at <= time),
       ),
-    trend: (request, number) => wavyTrend(number === undefined ? views.at(-1) : views[clamp(number)])(request),
+    trend: (request, number) => makeWavyTrend(number === undefined ? views.at(-1) : views[clamp(number)])(request),
     setWindow() {},
     sampleAt: () => undefined,
   };

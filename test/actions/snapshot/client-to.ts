@@ -3,7 +3,7 @@ import { createTokenCache } from '../../../src/collector/transport/grpc/credenti
 import { createEtcdClient, type EtcdClient } from '../../../src/collector/transport/grpc/etcd-client.ts';
 import { openTlsStore } from '../../../src/collector/transport/tls-store.ts';
 
-/** A client of one member, as a command would have it. */
+/** Creates a client for one member in the same way as a command does. */
 export function clientTo(endpoint: string, { tls, user }: Partial<Connection> = {}): EtcdClient {
   const store = openTlsStore({ insecureSkipVerify: false, ...tls });
   return createEtcdClient(endpoint, { dialTimeoutMs: 2_000, tls: store, tokens: createTokenCache(user) });

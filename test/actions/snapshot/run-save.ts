@@ -4,17 +4,18 @@ import { type SaveOptions, saveSnapshot } from '../../../src/actions/snapshot-tr
 import { errorMessage } from '../../../src/text/errors.ts';
 import { clientTo } from './client-to.ts';
 
-// Saves a snapshot in a process of its own, which the test can limit, stop and kill. ENDPOINT PATH OPTIONS
+// Saves a snapshot in a separate process, which the test can limit, stop and kill.
+// Usage: run-save.ts ENDPOINT PATH OPTIONS_JSON
 
 const [endpoint = '', path = '', options = '{}'] = process.argv.slice(2);
 const client = clientTo(endpoint);
 const notices: string[] = [];
 const onWarning = (text: string) => notices.push(text);
-const ended = await saveSnapshot(client, path, { ...(JSON.parse(options) as SaveOptions), onWarning }).then(
+const outcome = await saveSnapshot(client, path, { ...(JSON.parse(options) as SaveOptions), onWarning }).then(
   (saved) => ({ saved }),
   (error) => ({ error: errorMessage(error) }),
 );
 client.close();
 // getrusage() would include the memory of the test process that forked this one.
 const peakBytes = Number(/VmHWM:\s+(\d+)/.exec(readFileSync('/proc/self/status', 'utf8'))?.[1]) * 1024;
-console.log(JSON.stringify({ ...ended, notices, left: readdirSync(dirname(path)), peakBytes }));
+console.log(JSON.stringify({ ...outcome, notices, left: readdirSync(dirname(path)), peakBytes }));

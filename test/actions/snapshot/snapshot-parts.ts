@@ -3,23 +3,23 @@ import { encodeMessage } from '../../lab/protobuf.ts';
 
 export type Sent = {
   readonly content: Buffer;
-  /** The SHA-256 of the content without it. */
+  /** Defaults to the SHA-256 of `content`. */
   readonly checksum?: Uint8Array | undefined;
-  /** What the first part says is still to come, where that is not true. */
+  /** Overrides the remaining byte count in the first chunk. */
   readonly claimed?: number | undefined;
-  /** Called with the bytes that were sent, before each part; the member waits for it. */
+  /** Called before each chunk with the number of bytes sent so far. The stream awaits the result. */
   readonly before?: ((sentBytes: number) => unknown) | undefined;
 };
 
-/** The answers of a member to Snapshot: its database in parts of 32 KiB, and the checksum. */
+/** Yields the responses to a Snapshot call: the database in chunks of 32 KiB, and then the checksum. */
 export async function* snapshotParts({ content, checksum, claimed, before }: Sent): AsyncGenerator<Uint8Array> {
-  const partBytes = 32 * 1024;
-  for (let at = 0; at < content.length; at += partBytes) {
-    await before?.(at);
-    const blob = content.subarray(at, at + partBytes);
-    const remaining = content.length - at - blob.length;
+  const chunkBytes = 32 * 1024;
+  for (let offset = 0; offset < content.length; offset += chunkBytes) {
+    await before?.(offset);
+    const blob = content.subarray(offset, offset + chunkBytes);
+    const remaining = content.length - offset - blob.length;
     yield encodeMessage([
-      [2, at === 0 ? (claimed ?? remaining) : remaining],
+      [2, offset === 0 ? (claimed ?? remaining) : remaining],
       [3, blob],
     ]);
   }

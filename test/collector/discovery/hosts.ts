@@ -1,17 +1,17 @@
-/** A host of the fixtures: what its tree lacks (certificates, processes), and what discovery must say of it. */
+/** A fixture host: the certificates and processes to add to its file tree, and the expected discovery result. */
 export type HostRow = {
   readonly tree: string;
-  /** Certificate of an authority. */
+  /** The path of the CA certificate. */
   readonly ca?: string | undefined;
-  /** Stems of pairs that clients may use; `.pem` pairs end in `-key.pem`. */
+  /** The paths of client key pairs, without `.crt` and `.key`. For `NAME.pem`, the key is `NAME-key.pem`. */
   readonly clients?: readonly string[] | undefined;
-  /** Stems of pairs for servers alone. */
+  /** The paths of server-only key pairs, in the same form as `clients`. */
   readonly servers?: readonly string[] | undefined;
   readonly processes?: readonly HostProcess[] | undefined;
-  readonly found?: Expected | undefined;
-  /** Part of what a person is told to do when nothing was found. */
+  readonly found?: ExpectedDiscovery | undefined;
+  /** The expected advice if discovery finds no etcd. */
   readonly advice?: string | undefined;
-  /** Words of the text output. */
+  /** Substrings that the text output must contain. */
   readonly says?: readonly string[] | undefined;
 };
 
@@ -19,13 +19,13 @@ export type HostProcess = {
   readonly pid: number;
   readonly words: readonly string[];
   readonly environment?: readonly string[] | undefined;
-  /** Name spaces, by default those of the host's first process. */
+  /** The mount namespace. Defaults to that of PID 1. */
   readonly ns?: string | undefined;
-  /** Who runs it, by default root. */
+  /** Defaults to root. */
   readonly uid?: number | undefined;
 };
 
-type Expected = {
+type ExpectedDiscovery = {
   readonly distribution: string;
   readonly path: string;
   readonly endpoints: readonly string[];
@@ -34,73 +34,73 @@ type Expected = {
   readonly key?: string;
   readonly dataDir?: string;
   readonly walDir?: string;
-  /** What of which the end is known, in order. */
+  /** The labels of the certificates whose expiry is reported, in order. */
   readonly certificates?: readonly string[];
 };
 
 const loopback = ['https://127.0.0.1:2379'];
 const plainMetrics = 'http://127.0.0.1:2381/metrics';
-const rancher = (data: string) => `${data}/server/tls/etcd`;
-const pair = (stem: string) => ({ cert: `${stem}.crt`, key: `${stem}.key` });
+const rancherTlsDir = (dataDir: string) => `${dataDir}/server/tls/etcd`;
+const toKeyPair = (stem: string) => ({ cert: `${stem}.crt`, key: `${stem}.key` });
 const kubeadmPki = '/etc/kubernetes/pki/etcd';
 const talosFlags = ['--listen-client-urls=https://10.0.0.5:2379', '--cert-file=/system/secrets/etcd/server.crt'];
 
-/** One row per tree. */
+/** One row for each directory in test/fixtures/hosts. */
 export const hosts: readonly HostRow[] = [
   {
     tree: 'rke2',
-    ca: `${rancher('/var/lib/rancher/rke2')}/server-ca.crt`,
+    ca: `${rancherTlsDir('/var/lib/rancher/rke2')}/server-ca.crt`,
     clients: ['client', 'server-client', 'peer-server-client'].map(
-      (name) => `${rancher('/var/lib/rancher/rke2')}/${name}`,
+      (name) => `${rancherTlsDir('/var/lib/rancher/rke2')}/${name}`,
     ),
     found: {
       distribution: 'RKE2',
       path: '/var/lib/rancher/rke2/server/db/etcd/config',
       endpoints: loopback,
       metricsUrls: [plainMetrics, 'https://127.0.0.1:2382/metrics'],
-      ...pair(`${rancher('/var/lib/rancher/rke2')}/client`),
+      ...toKeyPair(`${rancherTlsDir('/var/lib/rancher/rke2')}/client`),
       dataDir: '/var/lib/rancher/rke2/server/db/etcd',
       certificates: ['CA', 'client certificate', 'server certificate', 'peer certificate'],
     },
   },
   {
     tree: 'rke2-moved',
-    ca: `${rancher('/srv/rke2')}/server-ca.crt`,
-    clients: [`${rancher('/srv/rke2')}/client`],
+    ca: `${rancherTlsDir('/srv/rke2')}/server-ca.crt`,
+    clients: [`${rancherTlsDir('/srv/rke2')}/client`],
     found: {
       distribution: 'RKE2',
       path: '/srv/rke2/server/db/etcd/config',
       endpoints: ['https://[::1]:2379'],
       metricsUrls: ['http://[::1]:2381/metrics', 'https://[::1]:2382/metrics'],
-      ...pair(`${rancher('/srv/rke2')}/client`),
+      ...toKeyPair(`${rancherTlsDir('/srv/rke2')}/client`),
       dataDir: '/srv/rke2/server/db/etcd',
     },
   },
   {
     tree: 'k3s',
-    ca: `${rancher('/var/lib/rancher/k3s')}/server-ca.crt`,
-    // Before client.crt there was only the server's.
-    clients: [`${rancher('/var/lib/rancher/k3s')}/server-client`],
+    ca: `${rancherTlsDir('/var/lib/rancher/k3s')}/server-ca.crt`,
+    // Older releases have no client.crt, only the server's certificate.
+    clients: [`${rancherTlsDir('/var/lib/rancher/k3s')}/server-client`],
     found: {
       distribution: 'K3s',
       path: '/var/lib/rancher/k3s/server/db/etcd/config',
       endpoints: loopback,
       metricsUrls: [plainMetrics, 'https://127.0.0.1:2382/metrics'],
-      ...pair(`${rancher('/var/lib/rancher/k3s')}/server-client`),
+      ...toKeyPair(`${rancherTlsDir('/var/lib/rancher/k3s')}/server-client`),
       dataDir: '/var/lib/rancher/k3s/server/db/etcd',
       certificates: ['CA', 'client certificate'],
     },
   },
   {
     tree: 'k3s-moved-by-unit',
-    ca: `${rancher('/data/k3s')}/server-ca.crt`,
-    clients: [`${rancher('/data/k3s')}/client`],
+    ca: `${rancherTlsDir('/data/k3s')}/server-ca.crt`,
+    clients: [`${rancherTlsDir('/data/k3s')}/client`],
     found: {
       distribution: 'K3s',
       path: '/data/k3s/server/db/etcd/config',
       endpoints: loopback,
       metricsUrls: [plainMetrics, 'https://127.0.0.1:2382/metrics'],
-      ...pair(`${rancher('/data/k3s')}/client`),
+      ...toKeyPair(`${rancherTlsDir('/data/k3s')}/client`),
       dataDir: '/data/k3s/server/db/etcd',
     },
   },
@@ -115,7 +115,7 @@ export const hosts: readonly HostRow[] = [
       distribution: 'K3s with external etcd',
       path: '/etc/rancher/k3s/config.yaml',
       endpoints: ['https://10.1.0.1:2379', 'https://10.1.0.2:2379', 'https://10.1.0.3:2379'],
-      ...pair('/etc/k3s-etcd/client'),
+      ...toKeyPair('/etc/k3s-etcd/client'),
     },
   },
   {
@@ -129,7 +129,7 @@ export const hosts: readonly HostRow[] = [
       path: '/etc/kubernetes/manifests/etcd.yaml',
       endpoints: loopback,
       metricsUrls: [plainMetrics],
-      ...pair(`${kubeadmPki}/healthcheck-client`),
+      ...toKeyPair(`${kubeadmPki}/healthcheck-client`),
       dataDir: '/var/lib/etcd',
       certificates: ['CA', 'client certificate', 'server certificate', 'peer certificate'],
     },
@@ -143,7 +143,7 @@ export const hosts: readonly HostRow[] = [
       path: '/etc/kubernetes/manifests/etcd.yaml',
       endpoints: loopback,
       metricsUrls: [plainMetrics],
-      ...pair('/etc/kubernetes/pki/apiserver-etcd-client'),
+      ...toKeyPair('/etc/kubernetes/pki/apiserver-etcd-client'),
       dataDir: '/var/lib/etcd',
     },
   },
@@ -156,7 +156,7 @@ export const hosts: readonly HostRow[] = [
       path: '/etc/kubernetes/manifests/etcd.yaml',
       endpoints: loopback,
       metricsUrls: [plainMetrics],
-      ...pair('/var/lib/minikube/certs/etcd/healthcheck-client'),
+      ...toKeyPair('/var/lib/minikube/certs/etcd/healthcheck-client'),
       dataDir: '/var/lib/minikube/etcd',
     },
   },
@@ -169,7 +169,7 @@ export const hosts: readonly HostRow[] = [
       path: '/etc/kubernetes/static-pods/etcd.yaml',
       endpoints: loopback,
       metricsUrls: [plainMetrics],
-      ...pair('/var/lib/kubeadm/pki/etcd/healthcheck-client'),
+      ...toKeyPair('/var/lib/kubeadm/pki/etcd/healthcheck-client'),
       dataDir: '/var/lib/etcd',
     },
   },
@@ -182,7 +182,7 @@ export const hosts: readonly HostRow[] = [
       distribution: 'k0s',
       path: '/var/lib/k0s/pki/etcd/ca.crt',
       endpoints: loopback,
-      ...pair('/var/lib/k0s/pki/apiserver-etcd-client'),
+      ...toKeyPair('/var/lib/k0s/pki/apiserver-etcd-client'),
       dataDir: '/var/lib/k0s/etcd',
       certificates: ['CA', 'client certificate', 'server certificate', 'peer certificate'],
     },
@@ -196,7 +196,7 @@ export const hosts: readonly HostRow[] = [
       path: '/opt/k0s/data/pki/etcd/ca.crt',
       endpoints: loopback,
       metricsUrls: [plainMetrics],
-      ...pair('/opt/k0s/data/pki/apiserver-etcd-client'),
+      ...toKeyPair('/opt/k0s/data/pki/apiserver-etcd-client'),
       dataDir: '/opt/k0s/data/etcd',
     },
   },
@@ -209,7 +209,7 @@ export const hosts: readonly HostRow[] = [
       distribution: 'k0s with external etcd',
       path: '/etc/k0s/k0s.yaml',
       endpoints: ['https://10.2.0.1:2379', 'https://10.2.0.2:2379'],
-      ...pair('/etc/pki/etcd/client'),
+      ...toKeyPair('/etc/pki/etcd/client'),
     },
   },
   {
@@ -249,7 +249,7 @@ export const hosts: readonly HostRow[] = [
       distribution: 'etcdadm',
       path: '/etc/etcd/etcdctl.env',
       endpoints: loopback,
-      ...pair('/etc/etcd/pki/etcdctl-etcd-client'),
+      ...toKeyPair('/etc/etcd/pki/etcdctl-etcd-client'),
       dataDir: '/var/lib/etcd',
       certificates: ['CA', 'client certificate', 'server certificate'],
     },
@@ -263,7 +263,7 @@ export const hosts: readonly HostRow[] = [
       path: '/etc/kubernetes/static-pod-resources/etcd-certs/configmaps/etcd-scripts/etcd.env',
       endpoints: ['https://10.0.0.71:2379', 'https://10.0.0.72:2379', 'https://10.0.0.73:2379'],
       metricsUrls: [71, 72, 73].map((last) => `https://10.0.0.${last}:9978/metrics`),
-      ...pair('/etc/kubernetes/static-pod-resources/etcd-certs/secrets/etcd-all-certs/etcd-peer-master-0'),
+      ...toKeyPair('/etc/kubernetes/static-pod-resources/etcd-certs/secrets/etcd-all-certs/etcd-peer-master-0'),
       dataDir: '/var/lib/etcd',
       certificates: ['CA', 'client certificate'],
     },
@@ -277,7 +277,7 @@ export const hosts: readonly HostRow[] = [
       path: '/etc/kubernetes/manifests/etcd-main-control-plane-a.manifest',
       endpoints: ['https://127.0.0.1:4001'],
       metricsUrls: ['http://127.0.0.1:2382/metrics'],
-      ...pair('/srv/kubernetes/kube-apiserver/etcd-client'),
+      ...toKeyPair('/srv/kubernetes/kube-apiserver/etcd-client'),
     },
     says: ['  found     kOps (events)'],
   },
@@ -291,7 +291,7 @@ export const hosts: readonly HostRow[] = [
       distribution: 'Talos',
       path: '/proc/612/cmdline',
       endpoints: ['https://10.0.0.5:2379'],
-      ...pair('/system/secrets/etcd/admin'),
+      ...toKeyPair('/system/secrets/etcd/admin'),
       dataDir: '/var/lib/etcd',
     },
   },
@@ -303,7 +303,7 @@ export const hosts: readonly HostRow[] = [
       distribution: 'MicroShift',
       path: '/var/lib/microshift/certs/etcd-signer/ca.crt',
       endpoints: loopback,
-      ...pair('/var/lib/microshift/certs/etcd-signer/apiserver-etcd-client/client'),
+      ...toKeyPair('/var/lib/microshift/certs/etcd-signer/apiserver-etcd-client/client'),
       dataDir: '/var/lib/microshift/etcd',
     },
   },
@@ -315,7 +315,7 @@ export const hosts: readonly HostRow[] = [
       distribution: 'Canonical Kubernetes',
       path: '/var/snap/k8s/common/args/etcd',
       endpoints: loopback,
-      ...pair(`${kubeadmPki}/server`),
+      ...toKeyPair(`${kubeadmPki}/server`),
       dataDir: '/var/snap/k8s/common/var/lib/etcd/data',
     },
   },
@@ -328,7 +328,7 @@ export const hosts: readonly HostRow[] = [
       distribution: 'MicroK8s',
       path: '/var/snap/microk8s/current/args/etcd',
       endpoints: ['https://127.0.0.1:12379'],
-      ...pair('/var/snap/microk8s/current/certs/server'),
+      ...toKeyPair('/var/snap/microk8s/current/certs/server'),
       dataDir: '/var/snap/microk8s/common/var/run/etcd',
     },
   },
@@ -351,7 +351,7 @@ export const hosts: readonly HostRow[] = [
       distribution: 'systemd',
       path: '/etc/default/etcd',
       endpoints: ['https://127.0.0.1:4379'],
-      ...pair('/etc/etcd/pki/client'),
+      ...toKeyPair('/etc/etcd/pki/client'),
       dataDir: '/srv/etcd/data',
       walDir: '/srv/fast/etcd',
     },
@@ -386,7 +386,7 @@ export const hosts: readonly HostRow[] = [
       distribution: 'systemd',
       path: '/etc/etcd/etcd.conf',
       endpoints: loopback,
-      ...pair('/etc/etcd/server'),
+      ...toKeyPair('/etc/etcd/server'),
       dataDir: '/var/lib/etcd/rhel.etcd',
     },
   },
@@ -417,7 +417,7 @@ export const hosts: readonly HostRow[] = [
       distribution: 'kube-apiserver',
       path: '/etc/kubernetes/manifests/kube-apiserver.yaml',
       endpoints: ['https://10.3.0.1:2379', 'https://10.3.0.2:2379', 'https://10.3.0.3:2379'],
-      ...pair('/etc/kubernetes/pki/apiserver-etcd-client'),
+      ...toKeyPair('/etc/kubernetes/pki/apiserver-etcd-client'),
     },
   },
 ];

@@ -4,17 +4,17 @@ import { fileURLToPath } from 'node:url';
 import { type Authority, createAuthority, issueClientCert, issueServerCert, type Pem } from '../../lab/certificates.ts';
 import type { HostProcess, HostRow } from './hosts.ts';
 
-let issued: Promise<{ readonly authority: Authority; readonly client: Pem; readonly server: Pem }> | undefined;
+let certificates: Promise<{ readonly authority: Authority; readonly client: Pem; readonly server: Pem }> | undefined;
 
-/** Puts the tree of a row under `root`, with certificates made for it and the processes that it has. */
+/** Copies a fixture's file tree to `root`, and adds its certificates and processes. */
 export async function layOut(
   root: string,
   { tree, ca, clients = [], servers = [], processes = [] }: HostRow,
 ): Promise<void> {
   const fixture = fileURLToPath(new URL(`../../fixtures/hosts/${tree}`, import.meta.url));
   cpSync(fixture, root, { recursive: true });
-  issued ??= issue();
-  const { authority, client, server } = await issued;
+  certificates ??= issueCertificates();
+  const { authority, client, server } = await certificates;
   if (ca !== undefined) write(join(root, ca), authority.pem);
   for (const [stems, pem] of [[clients, client] as const, [servers, server] as const]) {
     for (const stem of stems) {
@@ -26,16 +26,16 @@ export async function layOut(
     }
   }
   if (processes.length > 0) layOutProcess(root, { pid: 1, words: ['/sbin/init'] });
-  for (const one of processes) layOutProcess(root, one);
+  for (const hostProcess of processes) layOutProcess(root, hostProcess);
 }
 
-/** A process as /proc shows it. */
+/** Writes the /proc entry of a process under `root`. */
 export function layOutProcess(root: string, { pid, words, environment = [], ns = 'host', uid = 0 }: HostProcess): void {
   const directory = join(root, 'proc', String(pid));
-  const ended = (list: readonly string[]) => list.map((word) => `${word}\0`).join('');
+  const joinWithNul = (list: readonly string[]) => list.map((word) => `${word}\0`).join('');
   write(join(directory, 'comm'), `${(words[0] ?? '').split('/').at(-1)?.slice(0, 15)}\n`);
-  write(join(directory, 'cmdline'), ended(words));
-  write(join(directory, 'environ'), ended(environment));
+  write(join(directory, 'cmdline'), joinWithNul(words));
+  write(join(directory, 'environ'), joinWithNul(environment));
   write(join(directory, 'status'), `Name:\tetcd\nUid:\t${uid}\t${uid}\t${uid}\t${uid}\n`);
   mkdirSync(join(directory, 'ns'), { recursive: true });
   symlinkSync(`mnt:[${ns}]`, join(directory, 'ns', 'mnt'));
@@ -46,7 +46,7 @@ export function write(file: string, text: string): void {
   writeFileSync(file, text);
 }
 
-async function issue() {
+async function issueCertificates() {
   const authority = await createAuthority('etcdoc host CA');
   const server = await issueServerCert(authority, { usage: ['server'] });
   return { authority, server, client: await issueClientCert(authority) };

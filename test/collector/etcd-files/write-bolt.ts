@@ -1,11 +1,11 @@
-/** The buckets of a database with their entries, in the order of their keys. */
+/** The entries of each bucket, sorted by key. */
 export type Buckets = Readonly<Record<string, readonly (readonly [key: Buffer, value: Buffer])[]>>;
 
-type Shape = {
+type BoltOptions = {
   readonly pageBytes?: number;
-  /** Entries on a leaf page and pages below a branch page. */
+  /** The maximum number of entries in a leaf page, and of children in a branch page. */
   readonly perPage?: number;
-  /** Pages that the list of free pages names. Without it none is written, as etcd has it. */
+  /** The page IDs in the freelist. By default no freelist is written, as in etcd. */
   readonly free?: readonly number[];
 };
 
@@ -13,26 +13,31 @@ type Element = { readonly key: Buffer; readonly value: Buffer; readonly page?: n
 
 const flags = { branch: 1, leaf: 2, freelist: 16 } as const;
 
-/** The bytes of a bbolt database with these buckets. Buckets of up to two entries lie inside the root, as bbolt has it. */
-export function boltBytes(buckets: Buckets, { pageBytes = 4096, perPage = 8, free }: Shape = {}): Buffer {
+/**
+ * Encodes a bbolt database. Buckets with up to two entries are inlined in the root page, as small buckets are in bbolt.
+ */
+export function boltBytes(buckets: Buckets, { pageBytes = 4096, perPage = 8, free }: BoltOptions = {}): Buffer {
   const pages: Buffer[] = [];
-  /** The number of the first page behind those that are written. */
-  let next = 2;
+  /** Pages 0 and 1 are the meta pages. */
+  let nextPageId = 2;
 
-  const add = (kind: keyof typeof flags, elements: readonly Element[]): number => {
-    const id = next;
-    const page = pageOf(kind, elements, id, pageBytes);
+  const addPage = (kind: keyof typeof flags, elements: readonly Element[]): number => {
+    const id = nextPageId;
+    const page = encodePage(kind, elements, id, pageBytes);
     pages.push(page);
-    next += page.length / pageBytes;
+    nextPageId += page.length / pageBytes;
     return id;
   };
 
-  const tree = (elements: readonly Element[]): number => {
-    let level = groups(elements, perPage).map((group) => ({ key: firstKey(group), page: add('leaf', group) }));
+  const addTree = (elements: readonly Element[]): number => {
+    let level = splitIntoGroups(elements, perPage).map((group) => ({
+      key: getFirstKey(group),
+      page: addPage('leaf', group),
+    }));
     while (level.length > 1)
-      level = groups(level, perPage).map((group) => ({
-        key: firstKey(group),
-        page: add(
+      level = splitIntoGroups(level, perPage).map((group) => ({
+        key: getFirstKey(group),
+        page: addPage(
           'branch',
           group.map(({ key, page }) => ({ key, page, value: Buffer.alloc(0) })),
         ),
@@ -46,53 +51,55 @@ export function boltBytes(buckets: Buckets, { pageBytes = 4096, perPage = 8, fre
       const elements = entries.map(([key, value]) => ({ key, value }));
       const header = Buffer.alloc(16);
       const isInline = elements.length <= 2;
-      if (!isInline) header.writeUInt32LE(tree(elements), 0);
-      const value = isInline ? Buffer.concat([header, pageOf('leaf', elements, 0, 1)]) : header;
+      if (!isInline) header.writeUInt32LE(addTree(elements), 0);
+      const value = isInline ? Buffer.concat([header, encodePage('leaf', elements, 0, 1)]) : header;
       return { key: Buffer.from(name), value, isBucket: true };
     });
-  const root = add('leaf', roots);
+  const root = addPage('leaf', roots);
   const freelist =
     free === undefined
       ? undefined
-      : add(
+      : addPage(
           'freelist',
           free.map((page) => ({ key: Buffer.alloc(0), value: Buffer.alloc(0), page })),
         );
-  const metas = [0, 1].map((id) => metaOf({ id, pageBytes, root, freelist, pages: next, transaction: 10 + id }));
+  const metas = [0, 1].map((id) =>
+    encodeMetaPage({ id, pageBytes, root, freelist, pages: nextPageId, transaction: 10 + id }),
+  );
   return Buffer.concat([...metas, ...pages]);
 }
 
-function groups<T>(all: readonly T[], size: number): T[][] {
-  return Array.from({ length: Math.max(1, Math.ceil(all.length / size)) }, (_, at) =>
-    all.slice(at * size, (at + 1) * size),
+function splitIntoGroups<T>(items: readonly T[], size: number): T[][] {
+  return Array.from({ length: Math.max(1, Math.ceil(items.length / size)) }, (_, at) =>
+    items.slice(at * size, (at + 1) * size),
   );
 }
 
-const firstKey = (elements: readonly { readonly key: Buffer }[]): Buffer => elements[0]?.key ?? Buffer.alloc(0);
+const getFirstKey = (elements: readonly { readonly key: Buffer }[]): Buffer => elements[0]?.key ?? Buffer.alloc(0);
 
-function pageOf(kind: keyof typeof flags, elements: readonly Element[], id: number, pageBytes: number): Buffer {
-  const heads: Buffer[] = [];
+function encodePage(kind: keyof typeof flags, elements: readonly Element[], id: number, pageBytes: number): Buffer {
+  const headers: Buffer[] = [];
   const contents: Buffer[] = [];
   let at = 16 + elements.length * 16;
   for (const [index, { key, value, page, isBucket }] of elements.entries()) {
-    const head = Buffer.alloc(kind === 'freelist' ? 8 : 16);
+    const elementHeader = Buffer.alloc(kind === 'freelist' ? 8 : 16);
     const position = at - (16 + index * 16);
-    if (kind === 'freelist') head.writeUInt32LE(page ?? 0, 0);
+    if (kind === 'freelist') elementHeader.writeUInt32LE(page ?? 0, 0);
     else if (kind === 'branch') {
-      head.writeUInt32LE(position, 0);
-      head.writeUInt32LE(key.length, 4);
-      head.writeUInt32LE(page ?? 0, 8);
+      elementHeader.writeUInt32LE(position, 0);
+      elementHeader.writeUInt32LE(key.length, 4);
+      elementHeader.writeUInt32LE(page ?? 0, 8);
     } else {
-      head.writeUInt32LE(isBucket ? 1 : 0, 0);
-      head.writeUInt32LE(position, 4);
-      head.writeUInt32LE(key.length, 8);
-      head.writeUInt32LE(value.length, 12);
+      elementHeader.writeUInt32LE(isBucket ? 1 : 0, 0);
+      elementHeader.writeUInt32LE(position, 4);
+      elementHeader.writeUInt32LE(key.length, 8);
+      elementHeader.writeUInt32LE(value.length, 12);
     }
-    heads.push(head);
+    headers.push(elementHeader);
     contents.push(key, value);
     at += key.length + value.length;
   }
-  const content = Buffer.concat([Buffer.alloc(16), ...heads, ...contents]);
+  const content = Buffer.concat([Buffer.alloc(16), ...headers, ...contents]);
   const length = Math.ceil(content.length / pageBytes);
   content.writeUInt32LE(id, 0);
   content.writeUInt16LE(flags[kind], 8);
@@ -110,7 +117,7 @@ type Meta = {
   readonly transaction: number;
 };
 
-function metaOf({ id, pageBytes, root, freelist, pages, transaction }: Meta): Buffer {
+function encodeMetaPage({ id, pageBytes, root, freelist, pages, transaction }: Meta): Buffer {
   const page = Buffer.alloc(pageBytes);
   page.writeUInt32LE(id, 0);
   page.writeUInt16LE(4, 8);

@@ -1,26 +1,25 @@
 import { crc32c } from '../../../src/collector/etcd-files/crc32c.ts';
 import { field, numberField } from './protobuf-fields.ts';
 
-/** What one record of a log holds. */
 export type LoggedRecord =
   | { readonly entry: number; readonly term?: number; readonly type?: number; readonly data?: Buffer }
   | { readonly committed: number; readonly term?: number }
   | { readonly snapshot: number }
   | { readonly member: number; readonly cluster: number };
 
-/** A file of etcd's write-ahead log, with room for more behind the records; `crc` is the checksum that the file before ended with. */
+/** Encodes a WAL file, with preallocated space after the records. `crc` is the last checksum of the previous file. */
 export function logBytes(records: readonly LoggedRecord[], crc = 0): { readonly bytes: Buffer; readonly crc: number } {
-  const frames = [frameOf(4, Buffer.alloc(0), crc)];
-  let last = crc;
+  const frames = [encodeFrame(4, Buffer.alloc(0), crc)];
+  let lastCrc = crc;
   for (const record of records) {
-    const [type, data] = dataOf(record);
-    last = crc32c(data, last);
-    frames.push(frameOf(type, data, last));
+    const [type, data] = encodeRecord(record);
+    lastCrc = crc32c(data, lastCrc);
+    frames.push(encodeFrame(type, data, lastCrc));
   }
-  return { bytes: Buffer.concat([...frames, Buffer.alloc(2048)]), crc: last };
+  return { bytes: Buffer.concat([...frames, Buffer.alloc(2048)]), crc: lastCrc };
 }
 
-function dataOf(record: LoggedRecord): [type: number, data: Buffer] {
+function encodeRecord(record: LoggedRecord): [type: number, data: Buffer] {
   if ('entry' in record) {
     const { entry, term = 1, type = 0, data } = record;
     const numbers = [numberField(1, type), numberField(2, term), numberField(3, entry)];
@@ -32,16 +31,18 @@ function dataOf(record: LoggedRecord): [type: number, data: Buffer] {
   return [1, Buffer.concat([numberField(1, record.member), numberField(2, record.cluster)])];
 }
 
-/** The length, with the number of padding bytes in its highest byte, and the record on 8 bytes. */
-function frameOf(type: number, data: Buffer, crc: number): Buffer {
+/**
+ * A frame is the length, with the padding size in its top byte, and then the record padded to a multiple of 8 bytes.
+ */
+function encodeFrame(type: number, data: Buffer, crc: number): Buffer {
   const record = Buffer.concat([numberField(1, type), numberField(2, crc), field(3, data)]);
   const padding = (8 - (record.length % 8)) % 8;
-  const head = Buffer.alloc(8);
-  head.writeUInt32LE(record.length);
-  head.writeUInt8(padding === 0 ? 0 : 0x80 | padding, 7);
-  return Buffer.concat([head, record, Buffer.alloc(padding)]);
+  const header = Buffer.alloc(8);
+  header.writeUInt32LE(record.length);
+  header.writeUInt8(padding === 0 ? 0 : 0x80 | padding, 7);
+  return Buffer.concat([header, record, Buffer.alloc(padding)]);
 }
 
-/** The request of a put. */
+/** Encodes an InternalRaftRequest that holds a put. */
 export const putRequest = (key: string, value: string): Buffer =>
   field(4, Buffer.concat([field(1, Buffer.from(key)), field(2, Buffer.from(value))]));

@@ -4,7 +4,7 @@ import { gunzipSync } from 'node:zlib';
 
 const directory = join(import.meta.dirname, '../../fixtures/metrics');
 
-/** Real pages of each etcd release, leader and follower, by `3.4.23-leader` and so on. */
+/** Real metrics pages of a leader and a follower for each etcd release, with keys such as `3.4.23-leader`. */
 export const fixturePages: ReadonlyMap<string, string> = new Map(
   readdirSync(directory)
     .filter((file) => file.endsWith('.txt.gz'))

@@ -6,11 +6,14 @@ import { fixturePages } from '../metrics/fixture-pages.ts';
 
 export const clusterId = 'cdf818194e3a8c32';
 export const set = parseMetrics(Buffer.from(fixturePages.get('3.5.30-leader') ?? ''), collectedFamilies);
-/** The member that the page names itself. */
+/** The ID of the member that served the page. */
 export const memberId = findPageMemberId(set) ?? '';
 
-/** A sample of three members as the daemon beside the first took it, `mono` by its clock; `change` is what differs in the first. */
-export function daemonSample(mono: number, change: Partial<MemberSample> = {}): ClusterSample {
+/**
+ * Builds a sample of three members, as the first member's daemon takes it at its monotonic time `mono`. `overrides`
+ * applies to all members, but the other two keep their IDs.
+ */
+export function daemonSample(mono: number, overrides: Partial<MemberSample> = {}): ClusterSample {
   const member: MemberSample = {
     id: memberId,
     name: 'cp-1',
@@ -19,7 +22,7 @@ export function daemonSample(mono: number, change: Partial<MemberSample> = {}): 
     clientUrls: ['https://10.0.0.11:2379'],
     learner: false,
     metrics: { from: 'http://127.0.0.1:2381/metrics', seconds: 0.004, bytes: 190_000, mono: mono + 5, set },
-    ...change,
+    ...overrides,
   };
   return {
     at: 1_763_733_600_000 + mono,

@@ -15,8 +15,8 @@ export const noTotals: DaemonTotals = {
 
 export type MutableDaemonState = { -readonly [K in keyof DaemonState]: DaemonState[K] };
 
-/** A daemon that has just looked at this view, or has not looked yet. */
-export function daemonStateOf(view?: ClusterView, daemonState: Partial<DaemonState> = {}): MutableDaemonState {
+/** Builds the state of a daemon that has just derived `view`. Without a view, the daemon has not polled yet. */
+export function daemonStateOf(view?: ClusterView, overrides: Partial<DaemonState> = {}): MutableDaemonState {
   return {
     intervalSeconds: 2,
     scope: 'cluster',
@@ -31,14 +31,14 @@ export function daemonStateOf(view?: ClusterView, daemonState: Partial<DaemonSta
     view,
     localId: view?.members[0]?.id,
     secondsSinceSample: () => 0.5,
-    firing: view ? noticesOf(view) : [],
+    firing: view ? listNotifications(view) : [],
     totals: noTotals,
-    ...daemonState,
+    ...overrides,
   };
 }
 
-/** Every active alert of a view as a daemon that waits for nothing says it. */
-function noticesOf(view: ClusterView): AlertNotification[] {
+/** Returns a notification for each active alert, as a daemon without an alert delay sends it. */
+function listNotifications(view: ClusterView): AlertNotification[] {
   return view.alerts
     .filter(({ clearedAt }) => clearedAt === undefined)
     .map((alert) => ({

@@ -2,7 +2,7 @@ import { onTestFinished } from 'vitest';
 import { type HttpListener, type ListenerOptions, openListener } from '../../../src/daemon/http/listener.ts';
 import type { DaemonState } from '../../../src/daemon/state/daemon-state.ts';
 
-/** A listener on a port that the system chooses, closed after the test. */
+/** Opens a listener on a free port, and closes it after the test. */
 export async function listenerFor(
   daemonState: DaemonState,
   {

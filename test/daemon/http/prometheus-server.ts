@@ -6,14 +6,14 @@ import { findFreePort } from '../../lab/ports.ts';
 import { eventually } from '../../lab/wait.ts';
 
 export type PrometheusServer = {
-  /** The result of an instant query: labels and value of each series. */
+  /** Runs an instant query, and returns the labels and value of each series. */
   readonly query: (promql: string) => Promise<{ labels: Record<string, string>; value: number }[]>;
   readonly get: (path: string) => Promise<unknown>;
   readonly end: () => Promise<void>;
 };
 
-/** A real Prometheus server that scrapes one listener. `scrape` is further YAML of the job. */
-export async function startPrometheus(target: string, scrape: readonly string[] = []): Promise<PrometheusServer> {
+/** Starts a real Prometheus server that scrapes `target`. `jobLines` are extra YAML lines for the scrape job. */
+export async function startPrometheus(target: string, jobLines: readonly string[] = []): Promise<PrometheusServer> {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-prometheus-'));
   removeAtExit(directory);
   const config = join(directory, 'prometheus.yml');
@@ -23,7 +23,7 @@ export async function startPrometheus(target: string, scrape: readonly string[] 
     'scrape_configs:',
     '  - job_name: etcdoc',
     `    static_configs: [{ targets: ['${target}'] }]`,
-    ...scrape.map((line) => `    ${line}`),
+    ...jobLines.map((line) => `    ${line}`),
   ];
   writeFileSync(config, `${lines.join('\n')}\n`);
   const log = join(directory, 'log');
@@ -49,10 +49,10 @@ export async function startPrometheus(target: string, scrape: readonly string[] 
   };
   const failFast = () => {
     if (hasExited(child))
-      throw new Error(`prometheus (Debian package prometheus) ended: ${readFileSync(log, 'utf8').slice(-2000)}`);
+      throw new Error(`prometheus (Debian package prometheus) exited: ${readFileSync(log, 'utf8').slice(-2000)}`);
   };
   try {
-    await eventually(() => get('/api/v1/status/buildinfo'), { label: 'prometheus answers', failFast });
+    await eventually(() => get('/api/v1/status/buildinfo'), { label: 'Prometheus to respond', failFast });
   } catch (error) {
     await end();
     throw error;

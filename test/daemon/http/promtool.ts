@@ -1,11 +1,11 @@
 import { execFile } from 'node:child_process';
 
-/** What `promtool check metrics` complains about; '' when it has nothing to say. */
+/** Returns the output of `promtool check metrics`, which is empty for a valid page. */
 export function promtoolComplaints(text: string): Promise<string> {
   return new Promise((resolve) => {
     const child = execFile('promtool', ['check', 'metrics'], (error, stdout, stderr) => {
-      const said = `${stdout}${stderr}`.trim();
-      resolve(said === '' && error ? `promtool failed: ${error.message}` : said);
+      const output = `${stdout}${stderr}`.trim();
+      resolve(output === '' && error ? `promtool failed: ${error.message}` : output);
     });
     child.stdin?.on('error', () => {});
     child.stdin?.end(text);

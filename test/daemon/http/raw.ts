@@ -1,31 +1,31 @@
 import { connect, type Socket } from 'node:net';
 
-/** What a listener sends back to these bytes, until it closes the connection or `quietMs` pass without a byte. */
+/** Sends raw bytes, and returns the response once the listener closes the connection or pauses for `quietMs`. */
 export function exchange(port: number, bytes: string | Buffer, quietMs = 100): Promise<string> {
   return new Promise((resolve) => {
     const socket = connect({ host: '127.0.0.1', port });
-    let answer = '';
-    let quiet: NodeJS.Timeout | undefined;
-    const done = () => {
-      clearInterval(quiet);
+    let response = '';
+    let quietTimer: NodeJS.Timeout | undefined;
+    const finish = () => {
+      clearInterval(quietTimer);
       socket.destroy();
-      resolve(answer);
+      resolve(response);
     };
     socket.setEncoding('latin1');
     socket.on('connect', () => socket.write(bytes));
     socket.on('data', (chunk: string) => {
-      answer += chunk;
-      clearInterval(quiet);
-      // In small steps: a pause of this whole process is none of the listener's.
-      let steps = 5;
-      quiet = setInterval(() => --steps === 0 && done(), quietMs / steps);
+      response += chunk;
+      clearInterval(quietTimer);
+      // Count several short ticks, so that a stall of this process is not mistaken for a pause of the listener.
+      let ticksLeft = 5;
+      quietTimer = setInterval(() => --ticksLeft === 0 && finish(), quietMs / ticksLeft);
     });
     socket.on('error', () => {});
-    socket.on('close', done);
+    socket.on('close', finish);
   });
 }
 
-/** A connection that is open, from one of the addresses of this host, with what was received on it so far. */
+/** Opens a connection from the local address `from` and leaves it open. `received` returns the data so far. */
 export function hold(port: number, bytes = '', from = '127.0.0.1'): Promise<Socket & { received: () => string }> {
   return new Promise((resolve, reject) => {
     const socket = connect({ host: '127.0.0.1', port, localAddress: from });

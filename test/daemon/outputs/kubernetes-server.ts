@@ -9,55 +9,56 @@ import { removeAtExit, removeDirectory } from '../../lab/children.ts';
 import { listen } from '../../lab/listen.ts';
 
 export type KubernetesServer = {
-  /** What the kubelet gives a pod: where the server is, and the folder with token and CA. */
+  /** The variables in which the kubelet passes the API server's address to a pod. */
   readonly environment: Readonly<Record<string, string>>;
+  /** The directory with the token and the CA certificate. */
   readonly serviceAccount: string;
   readonly events: () => readonly Event[];
-  /** What was refused, in the server's words. */
+  /** The status code and message of each rejected request. */
   readonly refusals: readonly string[];
-  /** Puts another token in the folder, the only one that is good from now on. */
+  /** Writes a new token to the service account directory. The server then accepts only this token. */
   readonly renewToken: (token: string) => void;
-  /** Answers so many requests with 500 after it has done what they ask: the answer is what fails. */
+  /** Makes the next `requests` valid requests store their Event and then fail with status 500. */
   readonly failAfterwards: (requests: number) => void;
   readonly close: () => Promise<void>;
 };
 
 /**
- * A stand-in for the Kubernetes API server, over TLS, which takes Events and nothing else. Debian has no kube-apiserver: this one keeps
- * the rules that the real one has for objects of events.k8s.io/v1, and refuses fields that the type does not know.
+ * Starts a fake Kubernetes API server that accepts only Events, over TLS. Debian has no kube-apiserver, so this server
+ * applies the real validation rules for events.k8s.io/v1 and rejects unknown fields.
  */
 export async function startKubernetes(): Promise<KubernetesServer> {
   const serviceAccount = mkdtempSync(join(tmpdir(), 'etcdoc-account-'));
   removeAtExit(serviceAccount);
   const authority = await createAuthority();
   writeAuthority(serviceAccount, authority);
-  let good = 'first-token';
+  let validToken = 'first-token';
   const renewToken = (token: string) => {
-    good = token;
+    validToken = token;
     writeFileSync(join(serviceAccount, 'token'), token);
   };
-  renewToken(good);
+  renewToken(validToken);
   writeFileSync(join(serviceAccount, 'ca.crt'), authority.pem);
   const stored = new Map<string, Event>();
   const refusals: string[] = [];
   let failures = 0;
 
   const server = createServer(await issueServerCert(authority), async (request, response) => {
-    const answer = (code: number, body: object) =>
+    const respond = (code: number, body: object) =>
       void response.writeHead(code, { 'content-type': 'application/json' }).end(JSON.stringify(body));
     const refuse = (code: number, message: string) => {
       refusals.push(`${code} ${message}`);
-      answer(code, { kind: 'Status', apiVersion: 'v1', status: 'Failure', message, code });
+      respond(code, { kind: 'Status', apiVersion: 'v1', status: 'Failure', message, code });
     };
-    const text = await textOf(request);
-    if (request.headers.authorization !== `Bearer ${good}`) return refuse(401, 'Unauthorized');
+    const text = await readBody(request);
+    if (request.headers.authorization !== `Bearer ${validToken}`) return refuse(401, 'Unauthorized');
     const namespace = /^\/apis\/events\.k8s\.io\/v1\/namespaces\/([^/?]+)\/events$/.exec(request.url ?? '')?.[1];
     if (request.method !== 'POST' || namespace === undefined)
       return refuse(404, 'the server could not find the requested resource');
     if (request.headers['content-type'] !== 'application/json') return refuse(415, 'unsupported media type');
     const event = JSON.parse(text) as Event;
-    const wrong = mistakesIn(event, namespace);
-    if (wrong.length > 0) return refuse(422, `Event is invalid: ${wrong.join(', ')}`);
+    const violations = validateEvent(event, namespace);
+    if (violations.length > 0) return refuse(422, `Event is invalid: ${violations.join(', ')}`);
     const name = `${namespace}/${event.metadata?.name}`;
     if (stored.has(name)) return refuse(409, `events.events.k8s.io "${name}" already exists`);
     stored.set(name, event);
@@ -65,7 +66,7 @@ export async function startKubernetes(): Promise<KubernetesServer> {
       failures -= 1;
       return refuse(500, 'etcdserver: request timed out');
     }
-    answer(201, event);
+    respond(201, event);
   });
   const listening = await listen(server, 'https');
   return {
@@ -82,7 +83,7 @@ export async function startKubernetes(): Promise<KubernetesServer> {
   };
 }
 
-async function textOf(request: IncomingMessage): Promise<string> {
+async function readBody(request: IncomingMessage): Promise<string> {
   let text = '';
   for await (const chunk of request.setEncoding('utf8')) text += chunk;
   return text;
@@ -102,10 +103,11 @@ const fields: Readonly<Record<keyof Event, true>> = {
 const referenceFields = ['apiVersion', 'fieldPath', 'kind', 'name', 'namespace', 'resourceVersion', 'uid'];
 const subdomain = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/;
 
-/** What the API server would say of an Event that is created. */
-function mistakesIn(event: Event, namespace: string): string[] {
+/** Returns the names of the API server's validation rules that a new Event violates. */
+function validateEvent(event: Event, namespace: string): string[] {
   const { metadata, regarding, note = '', type = '', deprecatedSource } = event;
-  const text = (value: string | undefined, most: number) => value !== undefined && value !== '' && value.length <= most;
+  const isValidText = (value: string | undefined, maxLength: number) =>
+    value !== undefined && value !== '' && value.length <= maxLength;
   const rules: readonly (readonly [string, boolean])[] = [
     ['unknown field', Object.keys(event).every((key) => Object.hasOwn(fields, key))],
     ['unknown field of regarding', Object.keys(regarding ?? {}).every((key) => referenceFields.includes(key))],
@@ -117,9 +119,9 @@ function mistakesIn(event: Event, namespace: string): string[] {
       'reportingController',
       /^([a-z0-9.-]+\/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$/.test(event.reportingController ?? ''),
     ],
-    ['reportingInstance', text(event.reportingInstance, 128)],
-    ['action', text(event.action, 128)],
-    ['reason', text(event.reason, 128)],
+    ['reportingInstance', isValidText(event.reportingInstance, 128)],
+    ['action', isValidText(event.action, 128)],
+    ['reason', isValidText(event.reason, 128)],
     ['note', Buffer.byteLength(note) <= 1024],
     ['type', type === 'Normal' || type === 'Warning'],
     [
@@ -130,5 +132,5 @@ function mistakesIn(event: Event, namespace: string): string[] {
     ['deprecated fields', deprecatedSource === undefined && event.deprecatedCount === undefined],
     ['deprecated times', (event.deprecatedFirstTimestamp ?? event.deprecatedLastTimestamp) === undefined],
   ];
-  return rules.filter(([, kept]) => !kept).map(([name]) => name);
+  return rules.filter(([, isValid]) => !isValid).map(([name]) => name);
 }

@@ -4,7 +4,7 @@ import type { AlertNotification } from '../../../src/model/alerts/notification.t
 import type { CheckId } from '../../../src/model/core/check-id.ts';
 import type { Severity } from '../../../src/model/core/severity.ts';
 
-type NoticePlan = {
+type NotificationPlan = {
   readonly check?: CheckId;
   readonly subject?: string;
   readonly name?: string;
@@ -18,8 +18,8 @@ type NoticePlan = {
   readonly findingGone?: boolean;
 };
 
-/** A notice of an alert; about a slow disk of member cp-1 unless told otherwise. */
-export function noticeOf(plan: NoticePlan = {}): AlertNotification {
+/** Builds an alert notification. The default is a slow disk on the member cp-1. */
+export function noticeOf(plan: NotificationPlan = {}): AlertNotification {
   const { check = 'wal-fsync-p99', subject = '8e9e05c52164694d', severity = 'warning', occasion = 'raised' } = plan;
   const { at = Date.now(), raisedAt = at - 5_000 } = plan;
   const subjectName = plan.name ?? (subject === 'cluster' ? 'cluster' : 'cp-1');
@@ -28,7 +28,7 @@ export function noticeOf(plan: NoticePlan = {}): AlertNotification {
     ...{ check, severity, subject, subjectName, value: 0.0382, threshold: 0.01, unit: 'seconds' as const },
     ...{ text: plan.text ?? 'WAL fsync p99 38 ms > 10 ms', remedy: 'give etcd a faster disk', source: 'etcd FAQ' },
   };
-  const over = occasion === 'cleared';
+  const isResolved = occasion === 'cleared';
   const key = `${check} ${subject}`;
   const alert = {
     key,
@@ -40,17 +40,17 @@ export function noticeOf(plan: NoticePlan = {}): AlertNotification {
     forSeconds: 30,
     flaps: 0,
     finding,
-    ...(over && { clearedAt: at }),
+    ...(isResolved && { clearedAt: at }),
   };
   return {
-    ...{ kind: 'alert', at, state: over ? 'resolved' : 'firing', occasion, alert, severity },
-    // A subject that is named is no member: the cluster, an endpoint, a file.
+    ...{ kind: 'alert', at, state: isResolved ? 'resolved' : 'firing', occasion, alert, severity },
+    // An explicit subject is not a member. It is the cluster, an endpoint or a file.
     ...{ isFindingGone: plan.findingGone, memberId: plan.subject === undefined ? subject : undefined },
     ...{ endpoint: plan.endpoint ?? 'https://10.0.0.11:2379', cause: plan.cause },
   };
 }
 
-/** A cause with foreign text in it. */
+/** A slow disk on cp-1, which is the cause of the default notification. */
 export const slowDisk: NonNullable<AlertNotification['cause']> = {
   ...{ cause: 'slow-disk', severity: 'warning', subject: '8e9e05c52164694d', subjectName: 'cp-1', confidence: 'high' },
   ...{ because: ['wal-fsync-p99'], explains: [], evidence: ['p99 38 ms'] },
@@ -58,7 +58,7 @@ export const slowDisk: NonNullable<AlertNotification['cause']> = {
   ...{ headline: 'cp-1 has a slow disk.', why: ['p99 38 ms'], do: [], chart: 'fsync' },
 };
 
-/** The daemon around an output: a node, a known cluster of one member, nothing firing. */
+/** Builds the context of an output: one node and a one-member cluster. By default, no alert is firing. */
 export function contextOf(
   changes: Partial<OutputContext> = {},
   firing: () => readonly AlertNotification[] = () => [],

@@ -13,7 +13,7 @@ type RecordOptions = {
 
 const startSeconds = Math.floor(Date.now() / 1000);
 
-/** An ETCDSnapshotFile as kube-apiserver stores it. Every field that must not be kept contains "hidden". */
+/** Builds an ETCDSnapshotFile as kube-apiserver stores it. Every field that etcdoc must discard contains "hidden". */
 export function storeRecord(node: string, ageHours: number, options: RecordOptions = {}): StoredRecord {
   const { s3 = false, error, nodeName = node, suffix = '', size = error === undefined ? '8192032' : '0' } = options;
   const seconds = startSeconds - ageHours * 3600;
@@ -41,7 +41,7 @@ export function storeRecord(node: string, ageHours: number, options: RecordOptio
   return { key: `/registry/k3s.cattle.io/etcdsnapshotfiles/${name}`, value: JSON.stringify(object) };
 }
 
-/** A client of an etcd that holds only these keys. */
+/** Returns a fake client for an etcd that holds only these keys. */
 export function serveRecords(stored: readonly StoredRecord[]): Pick<EtcdClient, 'values'> {
   return {
     values: async ({ key, end, limit, want }) => {

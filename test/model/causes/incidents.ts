@@ -30,24 +30,27 @@ import { all, type MemberPlans, peersPage, rttPage, samplesUntil, slowPage } fro
 
 type Incident = readonly ClusterSample[];
 
-const incident = (seconds: number, course: MemberPlans, plan?: (seconds: number) => Partial<SamplePlan>): Incident =>
-  samplesUntil(seconds, course, plan);
+const makeIncident = (seconds: number, plans: MemberPlans, plan?: (seconds: number) => Partial<SamplePlan>): Incident =>
+  samplesUntil(seconds, plans, plan);
 
-const refused: MemberPlan = { status: false, page: false, error: 'tls' };
+const tlsFailure: MemberPlan = { status: false, page: false, error: 'tls' };
 const nospace = { errors: [`memberID:${BigInt(`0x${idOf('b')}`)} alarm:NOSPACE `] };
-const blind = { leaderId: undefined, errors: ['etcdserver: no leader'] };
-/** What each member runs; a star is for a downgrade that is enabled. */
-const running =
+const leaderless = { leaderId: undefined, errors: ['etcdserver: no leader'] };
+/** Gives each member an etcd version. A trailing `*` means that a downgrade is enabled. */
+const withVersions =
   (...versions: readonly string[]): MemberPlans =>
   (at) =>
     Object.fromEntries(
-      versions.map((said, index): [string, MemberPlan] => {
-        const downgradeTo = said.endsWith('*') ? '3.5.0' : undefined;
-        return ['abc'.charAt(index), { page: pageAfter(at), status: { version: said.replace('*', ''), downgradeTo } }];
+      versions.map((version, index): [string, MemberPlan] => {
+        const downgradeTo = version.endsWith('*') ? '3.5.0' : undefined;
+        return [
+          'abc'.charAt(index),
+          { page: pageAfter(at), status: { version: version.replace('*', ''), downgradeTo } },
+        ];
       }),
     );
-/** The leader, which sends 5,000 bytes a second to each of the others, and whose log is at this entry. */
-const leading = (at: number, entry: number, pending = 0): MemberPlan => ({
+/** Plans a leader that has appended `entry` entries, and sends 5,000 bytes per second to each follower. */
+const planLeader = (at: number, entry: number, pending = 0): MemberPlan => ({
   page: pageAfter(at, {
     [`etcd_network_peer_sent_bytes_total{To="${idOf('b')}"}`]: at * 5000,
     [`etcd_network_peer_sent_bytes_total{To="${idOf('c')}"}`]: at * 5000,
@@ -55,38 +58,38 @@ const leading = (at: number, entry: number, pending = 0): MemberPlan => ({
   }),
   status: { raftIndex: 1000n + BigInt(entry), appliedIndex: 1000n + BigInt(entry) },
 });
-/** A follower at which this share of it arrives. Without new entries no fsync ends. */
-const following = (at: number, entry: number, share = 1): MemberPlan => ({
+/** Plans a follower that receives `share` of the leader's traffic. It completes one fsync for each new entry. */
+const planFollower = (at: number, entry: number, share = 1): MemberPlan => ({
   page: pageAfter(at, {
     [`etcd_network_peer_received_bytes_total{From="${idOf('a')}"}`]: at * 5000 * share,
     etcd_disk_wal_fsync_duration_seconds: { 0.002: entry, Infinity: 0 },
   }),
   status: { raftIndex: 1000n + BigInt(entry), appliedIndex: 1000n + BigInt(entry) },
 });
-const quota = (bytes: number) => ({ etcd_server_quota_backend_bytes: bytes });
-const writing = (perSecond: (seconds: number) => number): MemberPlans => {
+const makeQuotaPage = (bytes: number) => ({ etcd_server_quota_backend_bytes: bytes });
+const withWriteRate = (perSecond: (seconds: number) => number): MemberPlans => {
   const revisionAt = (at: number): number => (at <= 0 ? 900 : revisionAt(at - 2) + 2 * perSecond(at));
   return all((at) => ({
     page: pageAfter(at, { etcd_network_client_grpc_received_bytes_total: 100 * revisionAt(at) }),
     status: { revision: BigInt(revisionAt(at)) },
   }));
 };
-const unlisted = (endpoint: string, kind: ErrorKind): Incident => [
+const makeFailedEndpoint = (endpoint: string, kind: ErrorKind): Incident => [
   {
     ...sampleOf({ seconds: 0, members: {}, endpoints: [{ endpoint, error: { kind, text: kind } }] }),
     clusterId: undefined,
   },
 ];
 
-/** The same with a log that is read: one client writes config maps of Kubernetes. */
-const writtenBy = (writer: string, samples: Incident): Incident =>
+/** Adds WAL statistics in which one client writes Kubernetes ConfigMaps. */
+const withWriter = (writer: string, samples: Incident): Incident =>
   samples.map((sample) => ({
     ...sample,
     writes: writesOf([{ resource: 'configmaps', namespace: 'ci', writer, puts: 1600 }]),
   }));
 
-/** Beside them an etcd called d answers as a cluster of its own with this revision. */
-const besideOneOf = (revision: bigint) => (): Partial<SamplePlan> => {
+/** Adds the endpoint d, which belongs to a separate one-member cluster at this revision. */
+const withOtherCluster = (revision: bigint) => (): Partial<SamplePlan> => {
   const [endpoint, peerUrl] = ['https://d:2379', 'https://d:2380'];
   const error = { kind: 'cluster-mismatch', text: `${endpoint} belongs to another cluster (5)` } as const;
   return {
@@ -94,13 +97,13 @@ const besideOneOf = (revision: bigint) => (): Partial<SamplePlan> => {
   };
 };
 
-/** The leader applies slowly, on a host like this. */
-const lateOn = (perSecond: HostStats, now: HostStats = {}): Incident =>
-  incident(80, (at) => ({
-    a: { page: pageAfter(at, { etcd_server_slow_apply_total: at }), host: hostAfter(at, perSecond, now) },
+/** Simulates slow applies on the leader, with these host statistics. */
+const makeSlowApplies = (perSecond: HostStats, gauges: HostStats = {}): Incident =>
+  makeIncident(80, (at) => ({
+    a: { page: pageAfter(at, { etcd_server_slow_apply_total: at }), host: hostAfter(at, perSecond, gauges) },
   }));
 
-/** How each cause comes about in three members, in as many ways as it has steps to print. */
+/** Sample sequences that produce each cause, with one sequence for each variant of its advice. */
 export const incidents: Readonly<Record<CauseId, readonly Incident[]>> = {
   ...generalIncidents,
   ...witnessIncidents,
@@ -108,7 +111,7 @@ export const incidents: Readonly<Record<CauseId, readonly Incident[]>> = {
   'member-starting': memberStarting,
   'peer-certificate': peerCertificate,
   'restart-risk': [
-    incident(4, (at) => ({
+    makeIncident(4, (at) => ({
       c: {
         page: pageAfter(at),
         host: hostAfter(at, {}, { startFiles: { volatileData: { storage: 'overlay', path: '/data' } } }),
@@ -125,58 +128,58 @@ export const incidents: Readonly<Record<CauseId, readonly Incident[]>> = {
   'went-back': wentBack,
   'same-name': sameName,
   'slow-disk': [
-    incident(20, (at) => ({ a: { page: slowPage(at, 0.064, 0.128) } })),
-    incident(
+    makeIncident(20, (at) => ({ a: { page: slowPage(at, 0.064, 0.128) } })),
+    makeIncident(
       20,
       all((at) => ({ page: slowPage(at, 0.064, 0.128) })),
     ),
-    incident(20, (at) => {
-      const upTo = (index: number) => ({ raftIndex: BigInt(index), appliedIndex: BigInt(index) });
-      const well = { page: pageAfter(at), status: upTo(9000 + at) };
-      return { a: well, b: well, c: { page: false, status: upTo(1000 + at) } };
+    makeIncident(20, (at) => {
+      const makeStatus = (index: number) => ({ raftIndex: BigInt(index), appliedIndex: BigInt(index) });
+      const healthy = { page: pageAfter(at), status: makeStatus(9000 + at) };
+      return { a: healthy, b: healthy, c: { page: false, status: makeStatus(1000 + at) } };
     }),
   ],
   'busy-host': [
-    lateOn({ busySeconds: 2, etcdWaitSeconds: 4 }),
-    lateOn({ etcdWaitSeconds: 4, etcdThrottles: 9 }),
-    lateOn({ swappedPages: 4000, etcdMajorFaults: 200 }, { etcdSwappedBytes: 3e8 }),
-    lateOn({ stolenSeconds: 1 }),
+    makeSlowApplies({ busySeconds: 2, etcdWaitSeconds: 4 }),
+    makeSlowApplies({ etcdWaitSeconds: 4, etcdThrottles: 9 }),
+    makeSlowApplies({ swappedPages: 4000, etcdMajorFaults: 200 }, { etcdSwappedBytes: 3e8 }),
+    makeSlowApplies({ stolenSeconds: 1 }),
   ],
   'planned-reboot': [
-    incident(40, (at) => ({
+    makeIncident(40, (at) => ({
       b: { ...(at < 10 ? { page: pageAfter(at) } : { status: false }), node: { cordoned: at > 2 } },
     })),
   ],
   'nodes-cordoned': [
-    incident(10, (at) => ({
+    makeIncident(10, (at) => ({
       b: { page: pageAfter(at), node: { cordoned: at > 2 } },
       c: { page: pageAfter(at), node: { cordoned: at > 6 } },
     })),
   ],
   'slow-network': [
-    incident(70, (at) => ({
+    makeIncident(70, (at) => ({
       a: { page: rttPage(at, ['c'], 0.2048) },
       b: { page: rttPage(at, ['c'], 0.2048) },
       c: { page: rttPage(at, ['a', 'b'], 0.2048) },
     })),
   ],
   partition: [
-    incident(20, (at) => (at < 6 ? {} : { c: { page: pageAfter(at), status: blind } })),
-    incident(60, (at) =>
+    makeIncident(20, (at) => (at < 6 ? {} : { c: { page: pageAfter(at), status: leaderless } })),
+    makeIncident(60, (at) =>
       at < 10
         ? {}
         : { a: { page: peersPage(at, { b: 1, c: 1 }) }, b: { page: peersPage(at, { a: 1, c: 1 }) }, c: 'down' },
     ),
-    incident(
+    makeIncident(
       40,
-      all((at) => ({ page: pageAfter(at), status: at < 6 ? {} : blind })),
+      all((at) => ({ page: pageAfter(at), status: at < 6 ? {} : leaderless })),
     ),
-    incident(60, (at) => ({
+    makeIncident(60, (at) => ({
       a: { page: peersPage(at, { b: 1, c: 1 }) },
       b: { page: peersPage(at, { a: 1, c: at < 10 ? 1 : 0 }) },
       c: { page: peersPage(at, { a: 1, b: at < 10 ? 1 : 0 }) },
     })),
-    incident(20, (at) => ({
+    makeIncident(20, (at) => ({
       a: { page: peersPage(at, { b: 1, c: 0 }) },
       b: { page: peersPage(at, { a: 1, c: 0 }) },
       c: { page: peersPage(at, { a: 1, b: 1 }) },
@@ -184,8 +187,8 @@ export const incidents: Readonly<Record<CauseId, readonly Incident[]>> = {
   ],
   'member-down': [
     ...memberEnds,
-    incident(40, (at) => (at < 10 ? {} : { c: 'down' })),
-    incident(70, (at) => ({
+    makeIncident(40, (at) => (at < 10 ? {} : { c: 'down' })),
+    makeIncident(70, (at) => ({
       c: {
         page: pageAfter(at, {
           process_start_time_seconds: beginning / 1000 + Math.floor(at / 20) * 20,
@@ -194,17 +197,17 @@ export const incidents: Readonly<Record<CauseId, readonly Incident[]>> = {
       },
     })),
   ],
-  'member-flapping': [incident(70, (at) => (at % 30 >= 10 && at % 30 < 20 ? { c: 'hung' } : {}))],
-  'member-hung': [incident(30, (at) => (at < 10 ? {} : { c: 'hung' }))],
+  'member-flapping': [makeIncident(70, (at) => (at % 30 >= 10 && at % 30 < 20 ? { c: 'hung' } : {}))],
+  'member-hung': [makeIncident(30, (at) => (at < 10 ? {} : { c: 'hung' }))],
   'no-answer': [
-    incident(30, (at) => (at < 10 ? {} : { a: 'hung', b: 'hung', c: 'hung' })),
-    unlisted('https://localhost:2379', 'dns'),
+    makeIncident(30, (at) => (at < 10 ? {} : { a: 'hung', b: 'hung', c: 'hung' })),
+    makeFailedEndpoint('https://localhost:2379', 'dns'),
   ],
   'quorum-lost': [
-    incident(30, (at) => (at < 10 ? {} : { a: 'down', b: 'down', c: { page: pageAfter(at), status: blind } })),
+    makeIncident(30, (at) => (at < 10 ? {} : { a: 'down', b: 'down', c: { page: pageAfter(at), status: leaderless } })),
   ],
   'leader-flapping': [
-    incident(
+    makeIncident(
       40,
       all((at) => ({
         page: pageAfter(at, { etcd_server_heartbeat_send_failures_total: 0 }),
@@ -213,39 +216,39 @@ export const incidents: Readonly<Record<CauseId, readonly Incident[]>> = {
     ),
   ],
   'quota-exhausted': [
-    incident(
+    makeIncident(
       4,
-      all((at) => ({ page: pageAfter(at, quota(19e6)), status: nospace })),
+      all((at) => ({ page: pageAfter(at, makeQuotaPage(19e6)), status: nospace })),
     ),
-    incident(
+    makeIncident(
       4,
       all((at) => ({ page: pageAfter(at), status: nospace })),
     ),
   ],
   'data-differs': [
-    incident(
+    makeIncident(
       4,
       all((at) => ({ page: pageAfter(at), status: { errors: ['alarm:CORRUPT '] } })),
     ),
   ],
   'quota-soon': [
-    incident(
+    makeIncident(
       4,
-      all((at) => ({ page: pageAfter(at, quota(22e6)) })),
+      all((at) => ({ page: pageAfter(at, makeQuotaPage(22e6)) })),
     ),
-    incident(
+    makeIncident(
       4,
-      all((at) => ({ page: pageAfter(at, quota(19e6)) })),
+      all((at) => ({ page: pageAfter(at, makeQuotaPage(19e6)) })),
     ),
   ],
   fragmentation: [
-    incident(
+    makeIncident(
       4,
       all((at) => ({ page: pageAfter(at), status: { dbSizeBytes: 900e6, dbInUseBytes: 200e6 } })),
     ),
   ],
   'no-compaction': [
-    incident(
+    makeIncident(
       10,
       all((at) => ({
         page: pageAfter(at, { etcd_debugging_mvcc_compact_revision: -1 }),
@@ -254,20 +257,20 @@ export const incidents: Readonly<Record<CauseId, readonly Incident[]>> = {
     ),
   ],
   'runaway-writer': [
-    incident(
+    makeIncident(
       60,
-      writing((at) => (at <= 40 ? 20 : 800)),
+      withWriteRate((at) => (at <= 40 ? 20 : 800)),
     ),
-    writtenBy(
+    withWriter(
       'label-sync',
-      incident(
+      makeIncident(
         60,
-        writing((at) => (at <= 40 ? 20 : 800)),
+        withWriteRate((at) => (at <= 40 ? 20 : 800)),
       ),
     ),
   ],
   overload: [
-    incident(20, (at) => ({
+    makeIncident(20, (at) => ({
       b: {
         page: pageAfter(at, {
           etcd_server_slow_apply_total: at * 2,
@@ -275,18 +278,22 @@ export const incidents: Readonly<Record<CauseId, readonly Incident[]>> = {
         }),
       },
     })),
-    incident(20, (at) => ({
+    makeIncident(20, (at) => ({
       a: { page: pageAfter(at, { etcd_server_slow_apply_total: at * 2, process_cpu_seconds_total: at * 1.9 }) },
     })),
   ],
   'entries-not-stored': [
-    incident(30, (at) => ({ a: leading(at, at), b: following(at, at), c: following(at, 0, 0.05) })),
-    incident(30, (at) => ({ a: leading(at, at), b: following(at, at), c: following(at, 0) })),
-    incident(30, (at) => ({ a: leading(at, at), b: following(at, at), c: { ...following(at, 0), page: false } })),
-    incident(30, (at) => ({ a: leading(at, 0, 1), b: following(at, 0, 0.05), c: following(at, 0, 0.05) })),
+    makeIncident(30, (at) => ({ a: planLeader(at, at), b: planFollower(at, at), c: planFollower(at, 0, 0.05) })),
+    makeIncident(30, (at) => ({ a: planLeader(at, at), b: planFollower(at, at), c: planFollower(at, 0) })),
+    makeIncident(30, (at) => ({
+      a: planLeader(at, at),
+      b: planFollower(at, at),
+      c: { ...planFollower(at, 0), page: false },
+    })),
+    makeIncident(30, (at) => ({ a: planLeader(at, 0, 1), b: planFollower(at, 0, 0.05), c: planFollower(at, 0, 0.05) })),
   ],
   'learner-stalled': [
-    incident(40, (at) => {
+    makeIncident(40, (at) => {
       const status = { raftIndex: BigInt(1000 + at * 50), appliedIndex: BigInt(1000 + at * 50) };
       const member = { page: pageAfter(at), status };
       const d = { learner: true, page: pageAfter(at), status: { raftIndex: 900n, appliedIndex: 900n } };
@@ -294,39 +301,43 @@ export const incidents: Readonly<Record<CauseId, readonly Incident[]>> = {
     }),
   ],
   'clock-drift': [
-    incident(2, (at) => {
-      const clock = (offsetSeconds: number) => ({ page: pageAfter(at), clock: { offsetSeconds, errorSeconds: 0.5 } });
-      return { a: clock(0), b: clock(0), c: clock(5) };
+    makeIncident(2, (at) => {
+      const withClockOffset = (offsetSeconds: number) => ({
+        page: pageAfter(at),
+        clock: { offsetSeconds, errorSeconds: 0.5 },
+      });
+      return { a: withClockOffset(0), b: withClockOffset(0), c: withClockOffset(5) };
     }),
   ],
   certificate: [
-    incident(2, () => ({ c: { ...refused, errorCode: 'server-cert-expired' } })),
-    incident(2, () => ({ a: refused, b: refused, c: refused })),
+    makeIncident(2, () => ({ c: { ...tlsFailure, errorCode: 'server-cert-expired' } })),
+    makeIncident(2, () => ({ a: tlsFailure, b: tlsFailure, c: tlsFailure })),
   ],
-  'upgrade-in-progress': [incident(10, running('3.5.30', '3.6.14', '3.5.30'))],
-  'downgrade-in-progress': [incident(10, running('3.6.14*', '3.6.14*', '3.6.14*'))],
+  'upgrade-in-progress': [makeIncident(10, withVersions('3.5.30', '3.6.14', '3.5.30'))],
+  'downgrade-in-progress': [makeIncident(10, withVersions('3.6.14*', '3.6.14*', '3.6.14*'))],
   'cluster-mismatch': [
-    incident(
+    makeIncident(
       4,
       () => ({}),
       () => ({ endpoints: [{ endpoint: 'http://x:2379', error: { kind: 'cluster-mismatch', text: 'of another' } }] }),
     ),
-    // Empty, and in no list; added to this one; in the place of a member; and one that may be the cluster that is meant.
-    incident(4, () => ({}), besideOneOf(1n)),
-    incident(
+    // The other cluster is: empty and not in the member list; empty and added as a member; empty and at a member's
+    // address; full of data, so it could be the intended cluster.
+    makeIncident(4, () => ({}), withOtherCluster(1n)),
+    makeIncident(
       4,
       () => ({ d: { name: '', clientUrls: [], status: false, page: false, learner: true } }),
-      besideOneOf(1n),
+      withOtherCluster(1n),
     ),
-    incident(
+    makeIncident(
       4,
       () => ({ d: { learner: true, status: false, page: false, error: 'cluster-mismatch' } }),
-      besideOneOf(1n),
+      withOtherCluster(1n),
     ),
-    incident(4, () => ({}), besideOneOf(90_000n)),
+    makeIncident(4, () => ({}), withOtherCluster(90_000n)),
   ],
   restart: [
-    incident(30, (at) => ({
+    makeIncident(30, (at) => ({
       c: {
         page: pageAfter(
           at,
@@ -336,13 +347,13 @@ export const incidents: Readonly<Record<CauseId, readonly Incident[]>> = {
     })),
   ],
   'write-burst': [
-    incident(
+    makeIncident(
       60,
-      writing((at) => (at <= 40 ? 2 : 60)),
+      withWriteRate((at) => (at <= 40 ? 2 : 60)),
     ),
   ],
   'read-burst': [
-    incident(
+    makeIncident(
       60,
       all((at) => ({
         page: pageAfter(at, {
@@ -352,9 +363,9 @@ export const incidents: Readonly<Record<CauseId, readonly Incident[]>> = {
     ),
   ],
   'clients-gone': [
-    incident(
+    makeIncident(
       90,
-      writing((at) => (at <= 50 ? 20 : 0)),
+      withWriteRate((at) => (at <= 50 ? 20 : 0)),
     ),
   ],
 };

@@ -4,10 +4,10 @@ import type { Cause } from '../../../src/model/view/cause.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { idOf, type MemberPlan, type Page, pageAfter, roundTripsAfter, type SamplePlan, threeAt } from '../samples.ts';
 
-/** What a test changes in three healthy members at a second. */
+/** Returns, for a given second, how the members differ from three healthy ones. */
 export type MemberPlans = (seconds: number) => Readonly<Record<string, MemberPlan | 'down' | 'hung' | 'gone'>>;
 
-/** The view after samples every two seconds. */
+/** Returns the view after one sample every two seconds, from second 0 to `seconds`. */
 export function viewAfter(
   seconds: number,
   plans: MemberPlans,
@@ -17,7 +17,7 @@ export function viewAfter(
   return viewOf(samplesUntil(seconds, plans, plan), options);
 }
 
-/** A sample every two seconds. */
+/** Builds one sample every two seconds, from second 0 to `seconds`. */
 export function samplesUntil(
   seconds: number,
   plans: MemberPlans,
@@ -28,7 +28,7 @@ export function samplesUntil(
   return samples;
 }
 
-/** The view after these samples. */
+/** Returns the view after the last sample. */
 export function viewOf(samples: readonly ClusterSample[], options: Partial<MonitorOptions> = {}): ClusterView {
   const monitor = createMonitor({ windowSeconds: 60, ...options });
   for (const sample of samples) monitor.push(sample);
@@ -49,22 +49,22 @@ export function replayForDistributions(samples: readonly ClusterSample[]) {
   };
 }
 
-/** "slow-disk c high". */
+/** Summarizes each cause as its id, subject and confidence, such as "slow-disk c high". */
 export const named = (causes: readonly Cause[]): string[] =>
   causes.map(({ cause, subjectName, confidence }) => `${cause} ${subjectName} ${confidence}`);
 
-/** Those above info. */
+/** Returns the causes with a severity above info. */
 export const loud = (view: ClusterView): Cause[] => view.causes.filter(({ severity }) => severity !== 'info');
 
-/** A page whose disk takes `fsync` and `commit` seconds. */
-export const slowPage = (seconds: number, fsync: number, commit: number, over: Page = {}): Page =>
+/** Builds a page on which WAL fsyncs take `fsync` seconds and backend commits take `commit` seconds. */
+export const slowPage = (seconds: number, fsync: number, commit: number, overrides: Page = {}): Page =>
   pageAfter(seconds, {
     etcd_disk_wal_fsync_duration_seconds: { [fsync / 2]: 0, [fsync]: seconds * 50, Infinity: 0 },
     etcd_disk_backend_commit_duration_seconds: { [commit / 2]: 0, [commit]: seconds * 20, Infinity: 0 },
-    ...over,
+    ...overrides,
   });
 
-/** A page with this round trip to each of these members. */
+/** Builds a page with an RTT of `rtt` seconds to the members in `to`, and of 1 ms to the others. */
 export const rttPage = (seconds: number, to: readonly string[], rtt: number) =>
   pageAfter(
     seconds,
@@ -77,7 +77,7 @@ export const rttPage = (seconds: number, to: readonly string[], rtt: number) =>
       ]),
     ),
   );
-/** A page that says which peers are connected. */
+/** Builds a page that reports each peer as connected (1) or disconnected (0). */
 export const peersPage = (seconds: number, active: Readonly<Record<string, number>>) =>
   pageAfter(
     seconds,
@@ -85,7 +85,7 @@ export const peersPage = (seconds: number, active: Readonly<Record<string, numbe
       Object.entries(active).map(([to, value]) => [`etcd_network_active_peers{Local="x",Remote="${idOf(to)}"}`, value]),
     ),
   );
-/** Every member the same. */
+/** Applies the same plan to all three members. */
 export const all =
-  (of: (seconds: number) => MemberPlan): MemberPlans =>
-  (seconds) => ({ a: of(seconds), b: of(seconds), c: of(seconds) });
+  (planMember: (seconds: number) => MemberPlan): MemberPlans =>
+  (seconds) => ({ a: planMember(seconds), b: planMember(seconds), c: planMember(seconds) });

@@ -5,7 +5,7 @@ import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import type { Finding, UnmeasuredCheck } from '../../../src/model/view/finding.ts';
 import { threeAt } from '../samples.ts';
 
-/** What a monitor says at the end of some samples. */
+/** Returns the view after the last sample, with optional custom thresholds. */
 export function viewOf(samples: readonly ClusterSample[], thresholds?: Thresholds) {
   const monitor = createMonitor({ windowSeconds: 60, thresholds });
   for (const sample of samples) monitor.push(sample);
@@ -13,24 +13,24 @@ export function viewOf(samples: readonly ClusterSample[], thresholds?: Threshold
   return monitor.latest;
 }
 
-/** What one check says at the end of some samples. */
+/** Returns the findings of one check after the last sample. */
 export const findingsBy = (
   check: CheckId,
   samples: readonly ClusterSample[],
   thresholds?: Thresholds,
 ): readonly Finding[] => viewOf(samples, thresholds).findings.filter((finding) => finding.check === check);
 
-/** What one check could not look at. */
+/** Returns the subjects that one check could not measure after the last sample. */
 export const unmeasuredBy = (check: CheckId, samples: readonly ClusterSample[]): readonly UnmeasuredCheck[] =>
-  viewOf(samples).unmeasured?.filter((one) => one.check === check) ?? [];
+  viewOf(samples).unmeasured?.filter((unmeasured) => unmeasured.check === check) ?? [];
 
-/** Three members every `step` seconds up to and with `seconds`; `plan` says what each moment changes. */
+/** Samples three members every `step` seconds, from 0 to `seconds` inclusive. `plan` overrides their state. */
 export const every = (
   step: number,
   seconds: number,
   plan: (seconds: number) => Parameters<typeof threeAt>[1],
-  more: Parameters<typeof threeAt>[2] = {},
+  samplePlan: Parameters<typeof threeAt>[2] = {},
 ): readonly ClusterSample[] =>
   Array.from({ length: Math.floor(seconds / step) + 1 }, (_, i) =>
-    threeAt(i * step, plan(i * step), { interval: step, ...more }),
+    threeAt(i * step, plan(i * step), { interval: step, ...samplePlan }),
   );

@@ -1,57 +1,57 @@
-/** How a command is tried that calls a program: `run` on a real cluster as printed, else read by a shell, with the reason. */
-type Followed = 'run' | 'run where it is installed' | { readonly onlyRead: string };
+/** How a printed command is tested: it runs on a real cluster, or a shell only parses it for the given reason. */
+type TestMode = 'run' | 'run where it is installed' | { readonly parseOnlyReason: string };
 
-const noHost = { onlyRead: 'shows what no test machine has: etcd as a service, a slow disk, another host' };
-const noKubernetes = { onlyRead: 'needs a Kubernetes of this distribution' };
+const needsHost = { parseOnlyReason: 'needs etcd as a service, a slow disk or another host' };
+const needsKubernetes = { parseOnlyReason: 'needs a Kubernetes cluster of this distribution' };
 
-/** Every program that a step can call. test/real/printed-commands.slow.test.ts goes by it. */
-export const programs: Readonly<Record<string, Followed>> = {
-  chronyc: noHost,
-  crictl: noHost,
+/** Every program that a step can call. The test of printed commands runs a command only if this table allows it. */
+export const programs: Readonly<Record<string, TestMode>> = {
+  chronyc: needsHost,
+  crictl: needsHost,
   df: 'run where it is installed',
-  dmesg: noHost,
-  eksctl: noKubernetes,
+  dmesg: needsHost,
+  eksctl: needsKubernetes,
   etcdctl: 'run',
   etcdoc: 'run',
   etcdutl: 'run where it is installed',
   eval: 'run',
   getent: 'run where it is installed',
-  iostat: noHost,
-  ip: noHost,
-  iptables: noHost,
-  journalctl: noHost,
-  k0s: noKubernetes,
-  k3s: noKubernetes,
-  k8s: noKubernetes,
-  kill: noHost,
-  kubeadm: noKubernetes,
-  kubectl: noKubernetes,
-  microk8s: noKubernetes,
-  ls: noHost,
-  mtr: noHost,
-  nft: noHost,
-  mv: noKubernetes,
+  iostat: needsHost,
+  ip: needsHost,
+  iptables: needsHost,
+  journalctl: needsHost,
+  k0s: needsKubernetes,
+  k3s: needsKubernetes,
+  k8s: needsKubernetes,
+  kill: needsHost,
+  kubeadm: needsKubernetes,
+  kubectl: needsKubernetes,
+  microk8s: needsKubernetes,
+  ls: needsHost,
+  mtr: needsHost,
+  nft: needsHost,
+  mv: needsKubernetes,
   nc: 'run where it is installed',
-  oc: noKubernetes,
+  oc: needsKubernetes,
   openssl: 'run where it is installed',
-  pidstat: noHost,
-  ping: noHost,
+  pidstat: needsHost,
+  ping: needsHost,
   ps: 'run where it is installed',
-  rke2: noKubernetes,
-  'rke2-killall.sh': noKubernetes,
+  rke2: needsKubernetes,
+  'rke2-killall.sh': needsKubernetes,
   ss: 'run where it is installed',
-  sudo: noKubernetes,
-  systemctl: noHost,
-  tail: noHost,
-  talosctl: noKubernetes,
-  timedatectl: noHost,
-  top: noHost,
+  sudo: needsKubernetes,
+  systemctl: needsHost,
+  tail: needsHost,
+  talosctl: needsKubernetes,
+  timedatectl: needsHost,
+  top: needsHost,
 };
 
-/** What any shell has beside them. */
-const everywhere = ['date', 'grep', 'head', 'hostname', 'sed', 'sort', 'stty', 'tail', 'trap', 'uniq'];
+/** Standard tools that every host has. */
+const standardTools = ['date', 'grep', 'head', 'hostname', 'sed', 'sort', 'stty', 'tail', 'trap', 'uniq'];
 
-/** The programs that a command calls on the host, without those that it calls in a pod. */
+/** Lists the programs that a command calls on the host, except for standard tools. Calls inside a pod are ignored. */
 export function calledBy(command: string): readonly string[] {
   const bare = command
     .replaceAll(/'[^']*'/g, "''")
@@ -61,5 +61,5 @@ export function calledBy(command: string): readonly string[] {
     .split(/\|\|?|;|&&|\$\(/)
     .map((call) => call.trim().replace(/^["']?(?:[A-Z_]+=\S* )*(?:timeout \d+ )?/, ''));
   const called = calls.map((call) => (/^[\w./-]+/.exec(call)?.[0] ?? '').replace(/^.*\//, ''));
-  return [...new Set(called)].filter((name) => name !== '' && !everywhere.includes(name));
+  return [...new Set(called)].filter((name) => name !== '' && !standardTools.includes(name));
 }

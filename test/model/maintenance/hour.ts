@@ -2,18 +2,21 @@ import type { MemberNode } from '../../../src/model/sample/kubernetes-sample.ts'
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { beginning, idOf, type MemberPlan, pageAfter, sampleOf } from '../samples.ts';
 
-/** The seconds at which the steps of a node come; one that is not given never does. With `drained` the log shows its pods. */
+/**
+ * The second at which a node reaches each step of a reboot. An omitted step never happens. With `drained`, the samples
+ * also report the node's pod evictions.
+ */
 export type Course = Readonly<Partial<Record<'cordoned' | 'drained' | 'down' | 'back' | 'uncordoned', number>>> & {
   readonly node?: (seconds: number) => Partial<MemberNode>;
   readonly hangs?: boolean;
 };
 
-/** By member; a leads until `handsOver`, then b. */
+/** The reboot schedule of each member, by name. */
 export type Hour = Readonly<Record<string, Course>>;
 
 export const wallAt = (seconds: number): number => beginning + seconds * 1000;
 
-const from = (start: number): Course => ({
+const scheduleReboot = (start: number): Course => ({
   cordoned: start,
   drained: start + 14,
   down: start + 30,
@@ -21,36 +24,43 @@ const from = (start: number): Course => ({
   uncordoned: start + 100,
 });
 
-/** All three in turn, the leader last. */
-export const wholeHour = { b: from(20), c: from(200), a: from(600) } satisfies Hour;
+/** Reboots all three members in turn, the leader last. */
+export const wholeHour = { b: scheduleReboot(20), c: scheduleReboot(200), a: scheduleReboot(600) } satisfies Hour;
 
-/** The samples of members a, b, c and all others that are named, from second `first` to second `last`. */
-export function hourUntil(last: number, hour: Hour = wholeHour, { first = 0, handsOver = 626 } = {}): ClusterSample[] {
+/**
+ * Builds the samples from second `first` to second `last`, for a, b, c and any other scheduled member. The leader is
+ * `a` until second `handsOver`, and then `b`.
+ */
+export function hourUntil(
+  last: number,
+  schedules: Hour = wholeHour,
+  { first = 0, handsOver = 626 } = {},
+): ClusterSample[] {
   const samples: ClusterSample[] = [];
   for (let seconds = first; seconds <= last; seconds += 2) {
     const status = seconds < handsOver ? {} : { leaderId: idOf('b'), term: 3n };
-    const members = Object.entries({ a: {}, b: {}, c: {}, ...hour }).map(([name, course]) => [
+    const members = Object.entries({ a: {}, b: {}, c: {}, ...schedules }).map(([name, schedule]) => [
       name,
-      { status, ...planAt(seconds, course) },
+      { status, ...planMemberAt(seconds, schedule) },
     ]);
     samples.push(sampleOf({ seconds, members: Object.fromEntries(members) }));
   }
   return samples;
 }
 
-function planAt(seconds: number, course: Course): MemberPlan {
+function planMemberAt(seconds: number, schedule: Course): MemberPlan {
   const isPast = (step: number | undefined): step is number => step !== undefined && seconds >= step;
-  const { drained, back } = course;
-  const cordoned = isPast(course.cordoned) && !isPast(course.uncordoned);
+  const { drained, back } = schedule;
+  const cordoned = isPast(schedule.cordoned) && !isPast(schedule.uncordoned);
   const pods = cordoned &&
     drained !== undefined && {
       podsLeft: Math.max(0, drained - seconds),
       hasAllPods: true,
       evictedAt: wallAt(Math.min(seconds, drained)),
     };
-  const node = { cordoned, bootId: isPast(back) ? 'second' : 'first', ...pods, ...course.node?.(seconds) };
+  const node = { cordoned, bootId: isPast(back) ? 'second' : 'first', ...pods, ...schedule.node?.(seconds) };
   if (isPast(back))
     return { node, page: pageAfter(seconds - back, { process_start_time_seconds: wallAt(back) / 1000 }) };
-  if (isPast(course.down)) return { node, status: false, error: course.hangs ? 'timeout' : 'refused' };
+  if (isPast(schedule.down)) return { node, status: false, error: schedule.hangs ? 'timeout' : 'refused' };
   return { node, page: pageAfter(seconds) };
 }

@@ -13,7 +13,7 @@ export const alarmErrors = (name: string, type: 'NOSPACE' | 'CORRUPT'): string[]
 const withMetrics = (metrics: Page) => (seconds: number) => ({ page: pageAfter(seconds, metrics) });
 const unreachable = { status: false, page: false } as const;
 
-/** What a member reports in each state, by the seconds since the first sample. */
+/** What a member reports in each state, as a function of the seconds since the first sample. */
 export const memberStates = {
   healthy: () => ({}),
   learner: () => ({ learner: true }),

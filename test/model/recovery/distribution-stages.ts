@@ -22,7 +22,7 @@ const withAddresses = (file: DataFile): DataFile => ({
   members: file.members.map((member) => ({ ...member, ...identify(member.name) })),
 });
 
-const viewWithAddresses = (plans: ReturnType<MemberPlans>) =>
+const makeViewWithAddresses = (plans: ReturnType<MemberPlans>) =>
   viewOf(
     samplesUntil(10, () => plans).map((sample) => ({
       ...sample,
@@ -30,7 +30,10 @@ const viewWithAddresses = (plans: ReturnType<MemberPlans>) =>
     })),
   );
 
-/** The guides of both commands at each stage, for three members with addresses and names of a usual length. `root` prefixes the paths. */
+/**
+ * Plans the guides of both rescue commands at each stage, for three members whose names and addresses have a realistic
+ * length. `root` is a prefix for the paths.
+ */
 export function planEveryStage(distribution: DistributionId, root = ''): Record<string, RescueGuide> {
   const dataDir = root + (dataDirs[distribution] ?? '/var/lib/etcd');
   const config = `${root}/etc/rancher/${distribution}/config.yaml`;
@@ -41,11 +44,11 @@ export function planEveryStage(distribution: DistributionId, root = ''): Record<
     programs: { ...programs, addresses: ['192.168.100.101'] },
   };
   const revision = 123_456_789;
-  const data = (path: string, alarms: string[] = []) =>
+  const makeData = (path: string, alarms: string[] = []) =>
     withAddresses(dataDirOf('a', revision, { path, database: { alarms, fileBytes: root ? 4096 : 2 ** 31 } }));
-  const local = data(dataDir);
+  const local = makeData(dataDir);
   const work = { ageSeconds: 60, inode: 12_345_678n };
-  const copied = { ...work, copy: data(`${dataDir}-rescue`) };
+  const copied = { ...work, copy: makeData(`${dataDir}-rescue`) };
   const saved = withAddresses(snapshotAt(revision, { ageSeconds: 5 }));
   const backup = dataDir.replace(/etcd$/, 'snapshots/etcd-snapshot-cp-1-1767225600.zip');
   const paths = { k0s: `${root}/root/k0s_backup_1.tar.gz`, openshift: `${root}/backup/snapshot_1.db` };
@@ -54,18 +57,18 @@ export function planEveryStage(distribution: DistributionId, root = ''): Record<
     snapshotAt(revision - 9, { path, databasePath: path, isPacked: distribution !== 'talos' && !path.endsWith('.db') }),
   );
   const status = { leaderId: undefined, raftIndex: BigInt(revision), revision: BigInt(revision) };
-  const view = viewWithAddresses({ a: { status }, b: 'down', c: 'down' });
+  const view = makeViewWithAddresses({ a: { status }, b: 'down', c: 'down' });
   const probed = local.members.map((member) => ({ ...member, endpoint: '' }));
-  const quorum = (files: Partial<RescueFiles>, changes: Partial<QuorumEvidence> = {}) =>
+  const planQuorumStage = (files: Partial<RescueFiles>, changes: Partial<QuorumEvidence> = {}) =>
     planQuorum({ local, ...files }, { ...setup, probed, ...changes });
   const reset = withAddresses(
     dataDirOf('a', revision, { path: dataDir, names: 'a', wal: { clusterId: 'fedcba9876543210' } }),
   );
-  const undo = (files: Partial<RescueFiles>) =>
+  const planUndoStage = (files: Partial<RescueFiles>) =>
     planUndo({ ...setup, view: undefined, probed, files: { given: [], work: copied, ...files } });
   const subject = [identify('c').name, identify('c').peerUrls[0]] as [string, string];
   const member = (plans: Parameters<typeof planMember>[0], changes: Parameters<typeof planMember>[1] = {}) =>
-    planMember({}, { ...setup, view: viewWithAddresses(plans), snapshot: saved, ...changes }, subject);
+    planMember({}, { ...setup, view: makeViewWithAddresses(plans), snapshot: saved, ...changes }, subject);
   const removed = { c: 'gone' } as const;
   const regrowing = {
     given: [],
@@ -73,17 +76,17 @@ export function planEveryStage(distribution: DistributionId, root = ''): Record<
     work: copied,
   };
   return {
-    begin: quorum({}, { view }),
-    snapshot: quorum({ work }, { view }),
-    'copy while running': quorum({ work: { ...work, snapshot: saved } }, { view }),
-    copy: quorum({ work }),
-    'restore a snapshot': quorum({ work: { ...copied, snapshot: saved } }),
-    'restore the data': quorum({ work: copied }),
-    'restore with an alarm': quorum({ local: data(dataDir, ['NOSPACE']), work: copied }),
-    'restore a backup': quorum({ work: copied, from }),
-    start: quorum({ local: reset, work: copied }),
-    undo: undo({ local: reset }),
-    'undo without data': undo({}),
+    begin: planQuorumStage({}, { view }),
+    snapshot: planQuorumStage({ work }, { view }),
+    'copy while running': planQuorumStage({ work: { ...work, snapshot: saved } }, { view }),
+    copy: planQuorumStage({ work }),
+    'restore a snapshot': planQuorumStage({ work: { ...copied, snapshot: saved } }),
+    'restore the data': planQuorumStage({ work: copied }),
+    'restore with an alarm': planQuorumStage({ local: makeData(dataDir, ['NOSPACE']), work: copied }),
+    'restore a backup': planQuorumStage({ work: copied, from }),
+    start: planQuorumStage({ local: reset, work: copied }),
+    undo: planUndoStage({ local: reset }),
+    'undo without data': planUndoStage({}),
     'save before the removal': member({ c: 'down' }, { snapshot: undefined }),
     remove: member({ c: 'down' }),
     join: member(removed),

@@ -33,7 +33,7 @@ type FileOptions = Partial<Omit<DataFile, 'database' | 'wal'>> & {
   names?: string;
 };
 
-/** A snapshot of the members a, b and c. Its revision equals its raft index. */
+/** Builds a snapshot of the members a, b and c. Its revision equals its raft index. */
 export const snapshotAt = (
   index: number,
   { database, wal: _, names = 'abc', ...rest }: FileOptions = {},

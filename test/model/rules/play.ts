@@ -4,34 +4,34 @@ import { createRuleAlerts } from '../../../src/model/rules/rule-findings.ts';
 import { createSeriesStore } from '../../../src/model/rules/series-store.ts';
 import type { Labels } from '../../../src/model/sample/metric-set.ts';
 
-/** One series: a value per step; undefined where it is not there. */
+/** A time series with one value for each step. Undefined marks a gap. */
 export type Series = {
   readonly name: string;
   readonly labels: Labels;
   readonly values: readonly (number | undefined)[];
 };
 
-/** An alert at one step, as Prometheus' ALERTS series has it. */
+/** An alert at one step, as in Prometheus' ALERTS series. */
 export type PlayedAlert = { readonly state: 'pending' | 'firing'; readonly labels: Labels };
 
-/** A scene: series of equal length at one step. */
+/** A test case: series of equal length with a common step. */
 export type Scene = { readonly name: string; readonly stepSeconds: number; readonly series: readonly Series[] };
 
-/** The values of a function of the step. */
-export const steps = (count: number, of: (step: number) => number | undefined): readonly (number | undefined)[] =>
-  Array.from({ length: count }, (_, step) => of(step));
+/** Builds `count` values from a function of the step number. */
+export const steps = (count: number, valueAt: (step: number) => number | undefined): readonly (number | undefined)[] =>
+  Array.from({ length: count }, (_, step) => valueAt(step));
 
-/** Which alerts each step has, the first at time 0. */
+/** Evaluates the rules at each step, starting at time 0, and returns the alerts of every step. */
 export function play(rules: readonly Rule[], { series, stepSeconds }: Scene): readonly (readonly PlayedAlert[])[] {
-  const reach = new Map<string, number>();
-  for (const { expr } of rules) collectLookbacks(expr, 0, reach);
-  const store = createSeriesStore(reach);
+  const lookbacks = new Map<string, number>();
+  for (const { expr } of rules) collectLookbacks(expr, 0, lookbacks);
+  const store = createSeriesStore(lookbacks);
   const alertsAt = createRuleAlerts(rules);
   const count = Math.max(...series.map(({ values }) => values.length));
   return Array.from({ length: count }, (_, step) => {
     const at = step * stepSeconds * 1000;
-    const values = series.flatMap(({ name, labels, values: all }) => {
-      const value = all[step];
+    const values = series.flatMap(({ name, labels, values: seriesValues }) => {
+      const value = seriesValues[step];
       return value === undefined ? [] : [{ name, labels, value }];
     });
     store.push({ at, targets: [{ labels: {}, values }] });
@@ -42,7 +42,7 @@ export function play(rules: readonly Rule[], { series, stepSeconds }: Scene): re
   });
 }
 
-/** Minutes from the beginning at which an alert fires, in runs: "24-40". */
+/** Returns the time of each step at which the alert fires, in minutes from the start. */
 export function firing(rules: readonly Rule[], scene: Scene, alert: string): readonly number[] {
   return play(rules, scene).flatMap((alerts, step) =>
     alerts.some(({ state, labels }) => state === 'firing' && labels.alertname === alert)

@@ -8,7 +8,7 @@ import { formatClock } from '../../../src/util/time.ts';
 const formatSpan = ({ at, endedAt }: TimelineEntry, now: number): string =>
   formatDuration(Math.max(1, Math.round(((endedAt ?? now) - at) / 1000)));
 
-/** The rule: an entry has the start and the duration of the thing that its shortest form names. */
+/** Asserts that each timeline entry has the start and the duration of the event that its short text names. */
 export function expectDurationsOfNamedThings(view: ClusterView): void {
   for (const entry of view.timeline ?? []) {
     if (entry.endedAt === undefined) expectOngoing(entry, view);
@@ -21,7 +21,7 @@ function expectOngoing({ short, text, at }: TimelineEntry, view: ClusterView): v
   const outage = view.quorum.state === 'lost' ? 'quorum lost' : 'database full';
   if (since && short === outage) expect(formatClock(at), text).toBe(since);
   if (!/ (down|not responding|rebooting as planned)$/.test(short)) return;
-  // No member that is named has responded since the entry began.
+  // None of the named members has responded since the entry began.
   for (const { label, ageSeconds, access } of view.members)
     if (access === 'down' && ageSeconds !== undefined && short.split(' ').includes(label))
       expect((view.at - at) / 1000, text).toBeLessThanOrEqual(ageSeconds + 5);

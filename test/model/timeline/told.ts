@@ -6,15 +6,15 @@ import type { TimelineEntry } from '../../../src/model/view/timeline-entry.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { clock } from '../watch-recording.ts';
 
-/** A monitor at the end of a recording of test/fixtures. */
-export async function played(name: string, change = (sample: ClusterSample) => sample): Promise<Monitor> {
+/** Replays a recording from test/fixtures into a new monitor. */
+export async function played(name: string, transform = (sample: ClusterSample) => sample): Promise<Monitor> {
   const monitor = createMonitor({ windowSeconds: 60 });
   for await (const sample of readSamples(join(import.meta.dirname, `../../fixtures/${name}.ndjson.gz`)))
-    monitor.push(change(sample));
+    monitor.push(transform(sample));
   return monitor;
 }
 
-/** What happened after the start, oldest first, without marks. */
+/** Returns the timeline entries, oldest first, without marks and without the entry for etcdoc's start. */
 export const told = (view: ClusterView | undefined): TimelineEntry[] =>
   (view?.timeline ?? []).filter(({ kind, short }) => kind !== 'mark' && short !== 'etcdoc started').reverse();
 

@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { build } from 'esbuild';
 import { bundleOptions } from '../../../scripts/program-options.ts';
 
-/** What the program draws with. */
+/** The exports of the bundle that the tests render with. */
 export type Bundled = Pick<typeof import('ink'), 'render' | 'Text'> &
   Pick<typeof import('react'), 'createElement'> &
   Pick<typeof import('../../../src/ui/app.tsx'), 'App' | 'autowrapOff'>;
@@ -19,7 +19,7 @@ const contents = `
 /** Bundled CommonJS modules need `require`. */
 const banner = { js: "const require = process.getBuiltinModule('module').createRequire(import.meta.url);" };
 
-/** Ink as it is in the program, with src/ui/ink in the place of parts of it. */
+/** Bundles Ink as the build does, with the replacement modules from src/ui/ink. */
 export async function bundledInk(): Promise<Bundled> {
   const directory = await mkdtemp(join(tmpdir(), 'etcdoc-ink-'));
   try {

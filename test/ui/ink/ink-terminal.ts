@@ -6,10 +6,10 @@ export type Size = readonly [columns: number, rows: number];
 
 /** A terminal on which Ink draws frames of text. */
 export type InkTerminal = {
-  /** As the program does it. */
+  /** Resizes and clears the terminal in the same way as the program. */
   readonly resize: (size: Size) => Promise<void>;
   readonly draw: (lines: readonly string[]) => Promise<void>;
-  /** Gives what the cells showed, row by row. */
+  /** Returns the final content and style of each cell, row by row. */
   readonly close: () => Promise<string[][]>;
 };
 
@@ -17,7 +17,7 @@ const eraseScreen = '\u001b[H\u001b[2J';
 
 export function openInk({ render, Text, createElement, autowrapOff }: Bundled, [columns, rows]: Size): InkTerminal {
   const emulator = new xterm.Terminal({ cols: columns, rows, allowProposedApi: true, convertEol: true });
-  const received = () => new Promise<void>((resolve) => emulator.write('', resolve));
+  const flushEmulator = () => new Promise<void>((resolve) => emulator.write('', resolve));
   const stdout = Object.assign(
     new Writable({
       decodeStrings: false,
@@ -29,8 +29,8 @@ export function openInk({ render, Text, createElement, autowrapOff }: Bundled, [
     { columns, rows, isTTY: true },
   ) as unknown as NodeJS.WriteStream;
   let paints = 0;
-  const frame = (text: string) => createElement(Text, { key: paints, wrap: 'truncate' }, text);
-  const app = render(frame(''), {
+  const makeFrame = (text: string) => createElement(Text, { key: paints, wrap: 'truncate' }, text);
+  const app = render(makeFrame(''), {
     stdout,
     interactive: true,
     incrementalRendering: true,
@@ -41,7 +41,7 @@ export function openInk({ render, Text, createElement, autowrapOff }: Bundled, [
   stdout.write(autowrapOff);
   return {
     async resize([newColumns, newRows]) {
-      await received();
+      await flushEmulator();
       emulator.resize(newColumns, newRows);
       Object.assign(stdout, { columns: newColumns, rows: newRows });
       stdout.emit('resize');
@@ -50,12 +50,12 @@ export function openInk({ render, Text, createElement, autowrapOff }: Bundled, [
       paints += 1;
     },
     async draw(lines) {
-      app.rerender(frame(lines.join('\n')));
+      app.rerender(makeFrame(lines.join('\n')));
       await app.waitUntilRenderFlush();
     },
     async close() {
-      await received();
-      const cells = cellsOf(emulator);
+      await flushEmulator();
+      const cells = readCells(emulator);
       app.unmount();
       emulator.dispose();
       return cells;
@@ -63,17 +63,17 @@ export function openInk({ render, Text, createElement, autowrapOff }: Bundled, [
   };
 }
 
-function cellsOf({ cols, rows, buffer }: xterm.Terminal): string[][] {
+function readCells({ cols, rows, buffer }: xterm.Terminal): string[][] {
   return Array.from({ length: rows }, (_, row) =>
     Array.from({ length: cols }, (_, column) => {
       const cell = buffer.active.getLine(row)?.getCell(column);
       if (!cell) return 'none';
-      const ground = `${cell.getBgColorMode()}:${cell.getBgColor()} ${cell.isInverse()}`;
+      const background = `${cell.getBgColorMode()}:${cell.getBgColor()} ${cell.isInverse()}`;
       const text = cell.getChars().trim();
-      // Of a blank only the background is seen.
-      if (text === '' && !cell.isInverse()) return ground;
-      const ink = `${cell.getFgColorMode()}:${cell.getFgColor()} ${cell.isBold()} ${cell.isDim()}`;
-      return `${text} ${cell.getWidth()} ${ink} ${cell.isUnderline()} ${ground}`;
+      // A blank cell shows only its background.
+      if (text === '' && !cell.isInverse()) return background;
+      const foreground = `${cell.getFgColorMode()}:${cell.getFgColor()} ${cell.isBold()} ${cell.isDim()}`;
+      return `${text} ${cell.getWidth()} ${foreground} ${cell.isUnderline()} ${background}`;
     }),
   );
 }

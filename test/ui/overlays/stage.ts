@@ -7,8 +7,8 @@ import { at } from '../../model/views.ts';
 import { slowDisk, stage } from '../panes/stage.ts';
 import { monitorOf } from '../shown-monitor.ts';
 
-const never = () => {
-  throw new Error('an overlay only shows');
+const failOnCall = () => {
+  throw new Error('an overlay must not call this host method');
 };
 
 export function hostOf(view: ClusterView, samples: readonly ClusterSample[] = [], changes: Partial<Host> = {}): Host {
@@ -20,22 +20,22 @@ export function hostOf(view: ClusterView, samples: readonly ClusterSample[] = []
   };
   return {
     monitor,
-    subscribe: () => never,
+    subscribe: () => failOnCall,
     endpoints: [],
     mode: 'live',
     intervalSeconds: 2,
     now: () => at,
-    setInterval: never,
-    sampleNow: never,
-    mark: never,
+    setInterval: failOnCall,
+    sampleNow: failOnCall,
+    mark: failOnCall,
     watchMetricPages: () => () => undefined,
     metricPages: () => buildMetricPages([], new Map(), []),
     actionsDisabledReason: undefined,
-    runAction: never,
-    writeSample: never,
-    writeReport: never,
-    copy: never,
-    toggleRecording: never,
+    runAction: failOnCall,
+    writeSample: failOnCall,
+    writeReport: failOnCall,
+    copy: failOnCall,
+    toggleRecording: failOnCall,
     recording: undefined,
     diagnostics: [
       {
@@ -60,7 +60,7 @@ export function hostOf(view: ClusterView, samples: readonly ClusterSample[] = []
         help: 'Rewrites the database; the member serves nothing meanwhile.',
       },
     ],
-    runDiagnostic: never,
+    runDiagnostic: failOnCall,
     ...changes,
   };
 }

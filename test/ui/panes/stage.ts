@@ -17,7 +17,7 @@ export function reading(value: number | undefined, level: Level = 'ok'): Reading
   return { value, level };
 }
 
-const quiet: Partial<Record<MetricId, number>> = {
+const healthyValues: Partial<Record<MetricId, number>> = {
   walFsyncP99: 0.0041,
   backendCommitP99: 0.0098,
   applyBacklog: 0,
@@ -38,19 +38,19 @@ export function member(id: string, label: string, changes: Partial<MemberView> =
     metricIds.map((metric) => [
       metric,
       {
-        value: quiet[metric],
-        level: quiet[metric] === undefined ? 'unknown' : 'ok',
+        value: healthyValues[metric],
+        level: healthyValues[metric] === undefined ? 'unknown' : 'ok',
         windowSeconds: metric === 'dbGrowthBytesPerSecond' ? 1800 : 60,
       },
     ]),
   ) as Record<MetricId, Reading>;
-  // Nothing was asked of it: what the panes show comes from the readings.
+  // The sample has no status or metrics, because the panes show only the readings.
   const { name, endpoint, peerUrls, clientUrls, learner } = memberOf(label, { id }, 0);
   const sample = { id, name, endpoint, peerUrls, clientUrls, learner };
   return memberView(label, { id, readings, startedAt: undefined, sample, ...changes });
 }
 
-/** Members of which the second leads. */
+/** Builds a view of these members, with the second one as the leader. */
 export function view(members: readonly MemberView[], changes: Partial<ClusterView> = {}): ClusterView {
   const { id, label: name } = members[1] ?? {};
   const since = at - 240_000;
@@ -67,16 +67,22 @@ export function view(members: readonly MemberView[], changes: Partial<ClusterVie
   });
 }
 
-/** A trend that ends now: `values` in seconds at the right, gaps before. */
+/**
+ * Builds a trend that ends now, with `values` in the rightmost columns and gaps before them. `failed` holds negative
+ * column indexes, counted from the right.
+ */
 export function trendOf(values: readonly (number | undefined)[], failed: readonly number[] = []) {
   return (request: TrendRequest): Trend => {
     const pad = Math.max(0, request.columns - values.length);
-    const shown = [...Array.from({ length: pad }, () => undefined), ...values.slice(-request.columns || values.length)];
-    const cut = request.columns === 0 ? [] : shown;
+    const padded = [
+      ...Array.from({ length: pad }, () => undefined),
+      ...values.slice(-request.columns || values.length),
+    ];
+    const visible = request.columns === 0 ? [] : padded;
     return {
       startAt: at - request.columns * request.secondsPerColumn * 1000,
-      values: cut,
-      failed: cut.map((_, index) => failed.includes(index - cut.length)),
+      values: visible,
+      failed: visible.map((_, index) => failed.includes(index - visible.length)),
     };
   };
 }
@@ -96,7 +102,7 @@ export function stage(changes: Partial<PaneContext> & { readonly view: ClusterVi
   };
 }
 
-/** The cluster of the design: three members, the third with a slow disk. */
+/** Builds a view of three members, the third of which has a slow disk. */
 export function slowDisk(changes: Partial<ClusterView> = {}): ClusterView {
   const cp3 = member('d2034aa1', 'cp-3', { health: 'SLOW', level: 'warning' });
   const slow = {
@@ -111,7 +117,10 @@ export function slowDisk(changes: Partial<ClusterView> = {}): ClusterView {
   const members = [member('8e9e05c5', 'cp-1'), member('b71f2c10', 'cp-2', { role: 'leader' }), slow];
   return view(members, {
     findings: [fsyncFinding, commitFinding],
-    alerts: [alert(fsyncFinding, at - 23_000, [0.004, 0.0714]), alert(commitFinding, at - 21_000, [0.0091, 0.118])],
+    alerts: [
+      makeAlert(fsyncFinding, at - 23_000, [0.004, 0.0714]),
+      makeAlert(commitFinding, at - 21_000, [0.0091, 0.118]),
+    ],
     events: [
       event('WARN', at - 21_000, 'cp-3', commitFinding.text, 'backend-commit-p99 d2034aa1'),
       event('WARN', at - 23_000, 'cp-3', fsyncFinding.text, 'wal-fsync-p99 d2034aa1'),
@@ -146,7 +155,7 @@ const commitFinding: Finding = {
   shorter: ['commit p99 61.0 ms > 25 ms', 'commit p99 61.0 ms'],
 };
 
-function alert(finding: Finding, raisedAt: number, [min, max]: readonly number[]): Alert {
+function makeAlert(finding: Finding, raisedAt: number, [min, max]: readonly number[]): Alert {
   const { check, subject, subjectName, severity } = finding;
   return {
     key: `${check} ${subject}`,
@@ -164,12 +173,12 @@ function alert(finding: Finding, raisedAt: number, [min, max]: readonly number[]
 
 export function event(
   kind: EventEntry['kind'],
-  when: number,
+  timeMs: number,
   subjectName: string | undefined,
   text: string,
   alertKey?: string,
 ): EventEntry {
-  return { at: when, kind, subject: subjectName, subjectName, text, alertKey };
+  return { at: timeMs, kind, subject: subjectName, subjectName, text, alertKey };
 }
 
 export const textOf = (lines: readonly Line[]) => lines.map((line) => line.map(({ text }) => text).join(''));
@@ -178,13 +187,13 @@ export const screen = (lines: readonly Line[]) =>
     .map((line) => line.trimEnd())
     .join('\n');
 
-/** What is wrong with the size of a block; empty when each line has exactly its width. */
+/** Lists the differences between the size of a rendered pane and the rows and columns of its context. */
 export function wrongSizes(lines: readonly Line[], { rows, columns }: PaneContext): string[] {
-  const wrong = lines.flatMap((line, index) => {
-    const taken = line.reduce((sum, { text }) => sum + measureWidth(text), 0);
-    return taken === columns ? [] : [`line ${index} has ${taken} of ${columns}`];
+  const errors = lines.flatMap((line, index) => {
+    const width = line.reduce((sum, { text }) => sum + measureWidth(text), 0);
+    return width === columns ? [] : [`line ${index} has ${width} of ${columns}`];
   });
-  return lines.length === rows ? wrong : [`${lines.length} of ${rows} lines`, ...wrong];
+  return lines.length === rows ? errors : [`${lines.length} of ${rows} lines`, ...errors];
 }
 
 export const tonesOf = (line: Line | undefined) => (line ?? []).map(({ text, tone }) => `${tone}:${text.trim()}`);

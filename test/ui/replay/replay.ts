@@ -9,7 +9,7 @@ import { hostOf } from '../host.ts';
 
 const recordings = join(import.meta.dirname, '../../fixtures/recordings');
 
-/** Plays a recording as fast as it goes, up to `seconds` after its first sample, into a monitor; `names` calls its members otherwise. */
+/** Replays the first `seconds` of a recording into a new monitor at full speed. `names` renames members. */
 export async function playTo(
   recording: string,
   seconds: number,
@@ -29,7 +29,7 @@ export async function playTo(
   return monitor;
 }
 
-/** What `etcdoc top --replay` shows of a monitor at this size, without colours. */
+/** Returns the screen that `etcdoc top --replay` shows for a monitor at this size, without colors. */
 export function screenOf(monitor: Monitor, columns: number, rows: number, state: Partial<UiState> = {}): string {
   const { host } = hostOf(monitor, {
     mode: 'replay',
@@ -37,6 +37,6 @@ export function screenOf(monitor: Monitor, columns: number, rows: number, state:
     intervalSeconds: 1,
     now: () => monitor.latest?.at ?? 0,
   });
-  const look = { glyphs: 'block', colors: 'none' } as const;
-  return renderScreenText(buildFrame(host, { ...initialState, windowSeconds: 30, ...state }, look, columns, rows));
+  const display = { glyphs: 'block', colors: 'none' } as const;
+  return renderScreenText(buildFrame(host, { ...initialState, windowSeconds: 30, ...state }, display, columns, rows));
 }

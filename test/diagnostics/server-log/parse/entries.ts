@@ -1,30 +1,30 @@
 import type { LogLine, ServerLogEntry } from '../../../../src/diagnostics/server-log/parse/log-entry.ts';
 import { createEntryReader, type LogOrigin } from '../../../../src/diagnostics/server-log/parse/read-entries.ts';
 
-const named: LogOrigin = { isLocal: false, changedAt: Date.parse('2026-12-24T00:00:00Z') };
+const defaultOrigin: LogOrigin = { isLocal: false, changedAt: Date.parse('2026-12-24T00:00:00Z') };
 
-/** What is read of a log that comes whole, or in these pieces. */
+/** Parses a log that arrives as one string or in chunks. */
 export function read(
   text: string | readonly string[],
-  origin = named,
+  origin = defaultOrigin,
 ): { entries: ServerLogEntry[]; notes: readonly string[] } {
   const entries: ServerLogEntry[] = [];
   const reader = createEntryReader(origin, (entry) => entries.push(entry));
-  for (const piece of [text].flat()) reader.write(piece);
+  for (const chunk of [text].flat()) reader.write(chunk);
   reader.end();
   return { entries, notes: reader.notes() };
 }
 
 export const entriesOf = (...lines: readonly string[]): ServerLogEntry[] => read(`${lines.join('\n')}\n`).entries;
 
-/** The lines of etcd among these. */
+/** Returns only the lines that etcd wrote. */
 export const etcdLines = (...lines: readonly string[]): LogLine[] =>
   entriesOf(...lines).flatMap((entry) => (entry.kind === 'etcd' ? entry.line : []));
 
-/** One line by itself; undefined when it is not etcd's. */
+/** Parses a single line. Returns undefined if etcd did not write it. */
 export const readLine = (text: string): LogLine | undefined => etcdLines(text)[0];
 
-/** All but the lines of other programs, each in a few words. */
+/** Summarizes each entry in a short string, and skips the lines of other programs. */
 export const gistOf = (entries: readonly ServerLogEntry[]): string[] =>
   entries.flatMap((entry) => {
     if (entry.kind === 'other') return [];

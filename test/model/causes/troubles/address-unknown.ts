@@ -2,7 +2,7 @@ import type { ClusterSample } from '../../../../src/model/sample/sample.ts';
 import type { MemberPlan } from '../../samples.ts';
 import { peersPage, samplesUntil } from '../views.ts';
 
-/** Only a answers, and is connected to the others. */
+/** Simulates a cluster in which only `a` is reachable, although it is connected to both peers. */
 export function onlyOneAnswers(plan: MemberPlan = {}): ClusterSample[] {
   const unknown: MemberPlan = { ...plan, status: false, page: false, error: 'address' };
   return samplesUntil(20, (at) => ({ a: { ...plan, page: peersPage(at, { b: 1, c: 1 }) }, b: unknown, c: unknown }));

@@ -2,7 +2,7 @@ import type { ClusterSample, ErrorKind } from '../../../../src/model/sample/samp
 import type { SamplePlan } from '../../samples.ts';
 import { samplesUntil } from '../views.ts';
 
-/** These hosts were given beside that of a, and fail. */
+/** Adds a failing endpoint for each letter of `hosts` to the configured endpoint of `a`. */
 export function givenBeside(hosts: string, kind: ErrorKind = 'refused'): Partial<SamplePlan> {
   const failing = [...hosts].map((host) => `https://${host}:2379`);
   const endpoints = failing.map((endpoint) => ({ endpoint, error: { kind, text: kind } }));

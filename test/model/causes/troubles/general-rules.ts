@@ -1,7 +1,7 @@
 import { idOf, type MemberPlan, type Page, pageAfter } from '../../samples.ts';
 import { type MemberPlans, peersPage, samplesUntil } from '../views.ts';
 
-/** Healthy members, of which one has these extra metrics. */
+/** Plans healthy members, and adds these metrics to the page of the named one. */
 export const withPage =
   (name: string, page: (at: number) => Page, plan: MemberPlan = {}): MemberPlans =>
   (at) => ({ [name]: { page: pageAfter(at, page(at)), ...plan } });
@@ -48,7 +48,7 @@ export const generalIncidents = {
   'not-catching-up': [
     connected.map((sample) => ({
       ...sample,
-      members: sample.members.map((one) => (one.status ? one : { ...one, peerPort })),
+      members: sample.members.map((member) => (member.status ? member : { ...member, peerPort })),
     })),
   ],
   'quota-differs': [

@@ -2,11 +2,11 @@ import type { ClusterSample } from '../../../../src/model/sample/sample.ts';
 import { type Page, pageAfter } from '../../samples.ts';
 import { all, samplesUntil } from '../views.ts';
 
-/** The counters of a member after so many leases that live so long. */
-export const leasesPage = (granted: number, ended: number, liveSeconds: number): Page => ({
+/** Builds the lease counters of a member. Every lease has the same TTL. */
+export const leasesPage = (granted: number, revoked: number, ttlSeconds: number): Page => ({
   etcd_debugging_lease_granted_total: granted,
-  etcd_debugging_lease_revoked_total: ended,
-  etcd_debugging_lease_ttl_total_sum: granted * liveSeconds,
+  etcd_debugging_lease_revoked_total: revoked,
+  etcd_debugging_lease_ttl_total_sum: granted * ttlSeconds,
 });
 
 export const leaseLeak: readonly (readonly ClusterSample[])[] = [

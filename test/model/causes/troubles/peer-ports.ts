@@ -2,9 +2,9 @@ import type { PeerCertificate, PeerPortSample } from '../../../../src/model/samp
 import type { ClusterSample, EndpointSample } from '../../../../src/model/sample/sample.ts';
 import { beginning, sampleOf } from '../../samples.ts';
 
-const day = 86_400_000;
+const dayMs = 86_400_000;
 
-/** The peer port of a member that is well, with a certificate that is good but for `changes`. */
+/** Builds the peer port of a healthy member. `changes` applies to its otherwise valid certificate. */
 export const portOf = (name: string, changes: Partial<PeerCertificate> = {}): PeerPortSample => ({
   at: beginning,
   url: `https://${name}:2380`,
@@ -16,20 +16,20 @@ export const portOf = (name: string, changes: Partial<PeerCertificate> = {}): Pe
     names: [name],
     fitsHost: true,
     usages: ['serverAuth', 'clientAuth'],
-    notBefore: beginning - day,
-    notAfter: beginning + 300 * day,
+    notBefore: beginning - dayMs,
+    notAfter: beginning + 300 * dayMs,
     isOfOurCa: true,
     ...changes,
   },
 });
 
-/** The same of one that serves no client. */
+/** Builds the peer port of a member that does not serve clients yet. */
 export const waitingPort = (name: string, changes: Partial<PeerCertificate> = {}): PeerPortSample => ({
   ...portOf(name, changes),
   clientState: 'silent',
 });
 
-/** The samples with these peer ports, by the names of their members, from second `from` on. */
+/** Adds peer ports, keyed by member name, to the samples from second `from` on. */
 export const withPorts = (
   samples: readonly ClusterSample[],
   ports: Readonly<Record<string, PeerPortSample>>,
@@ -41,7 +41,10 @@ export const withPorts = (
       : { ...sample, members: sample.members.map((member) => ({ ...member, peerPort: ports[member.name] })) },
   );
 
-/** No member list: each endpoint refuses, or is silent beside this peer port. */
+/**
+ * Builds a sample without a member list. Each endpoint refuses the connection, or times out and optionally has a peer
+ * port.
+ */
 export function unlisted(ports: Readonly<Record<string, PeerPortSample | 'refused' | 'silent'>>): ClusterSample[] {
   const endpoints = Object.entries(ports).map(
     ([name, port]): EndpointSample => ({

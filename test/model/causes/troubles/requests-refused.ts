@@ -2,18 +2,18 @@ import type { ClusterSample } from '../../../../src/model/sample/sample.ts';
 import { type Page, pageAfter } from '../../samples.ts';
 import { samplesUntil } from '../views.ts';
 
-/** The counter of calls that ended with a code. */
+/** Builds the counter of the gRPC calls that returned `code`. */
 export const callsPage = (method: string, code: string, count: number): Page => ({
   [`grpc_server_handled_total{grpc_code="${code}",grpc_method="${method}",grpc_type="unary"}`]: count,
 });
 
-const refusing = (...calls: readonly (readonly [method: string, code: string])[]): readonly ClusterSample[] =>
+const simulateRefusals = (...calls: readonly (readonly [method: string, code: string])[]): readonly ClusterSample[] =>
   samplesUntil(20, (at) => ({
     b: { page: pageAfter(at, Object.assign({}, ...calls.map(([method, code]) => callsPage(method, code, at * 7)))) },
   }));
 
 export const requestsRefused: readonly (readonly ClusterSample[])[] = [
-  refusing(['Txn', 'InvalidArgument']),
-  refusing(['Authenticate', 'InvalidArgument'], ['Range', 'PermissionDenied'], ['Range', 'Unauthenticated']),
-  refusing(['Put', 'NotFound'], ['LeaseGrant', 'OutOfRange'], ['Range', 'OutOfRange']),
+  simulateRefusals(['Txn', 'InvalidArgument']),
+  simulateRefusals(['Authenticate', 'InvalidArgument'], ['Range', 'PermissionDenied'], ['Range', 'Unauthenticated']),
+  simulateRefusals(['Put', 'NotFound'], ['LeaseGrant', 'OutOfRange'], ['Range', 'OutOfRange']),
 ];

@@ -1,7 +1,7 @@
 import type { ClusterSample } from '../../../../src/model/sample/sample.ts';
 import { samplesUntil } from '../views.ts';
 
-/** The same samples, in which every member has the name that etcd gives without --name. */
+/** Renames every member to `default`, the name that etcd uses without --name. */
 export const namedAlike = (samples: readonly ClusterSample[]): readonly ClusterSample[] =>
   samples.map((sample) => ({ ...sample, members: sample.members.map((member) => ({ ...member, name: 'default' })) }));
 

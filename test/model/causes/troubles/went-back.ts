@@ -2,16 +2,16 @@ import type { ClusterSample } from '../../../../src/model/sample/sample.ts';
 import { type MemberPlan, pageAfter, sampleOf } from '../../samples.ts';
 import { all, samplesUntil } from '../views.ts';
 
-/** A member whose log has so many entries, with this revision and so many keys. */
+/** Plans a member with this raft index, revision and key count. */
 export const holding = (at: number, entries: number, revision: number, keys: number): MemberPlan => ({
   page: pageAfter(at, { etcd_debugging_mvcc_keys_total: keys }),
   status: { raftIndex: BigInt(entries), appliedIndex: BigInt(entries), revision: BigInt(revision) },
 });
 
-type Holds = readonly [entries: number, revision: number, keys: number];
+type StoreState = readonly [entries: number, revision: number, keys: number];
 
-/** Three members that hold 170 keys at revision 171, and from second 10 on something else. */
-export const becoming = (after: Holds, seconds = 20): readonly ClusterSample[] =>
+/** Simulates three members that hold 170 keys at revision 171, and change to the state `after` at second 10. */
+export const becoming = (after: StoreState, seconds = 20): readonly ClusterSample[] =>
   samplesUntil(
     seconds,
     all((at) => holding(at, ...(at < 10 ? ([200, 171, 170] as const) : after))),

@@ -14,7 +14,7 @@ export const changeMember = (
     members: sample.members.map((member) => (member.name === name ? { ...member, ...change } : member)),
   }));
 
-/** Three healthy members, and the day-old control-plane node d that renews its lease. */
+/** Simulates three healthy members and the day-old control-plane node d, which renews its lease but has no member. */
 export const besideNode = (node: Partial<MemberlessNode> = {}): ClusterSample[] =>
   samplesUntil(
     4,

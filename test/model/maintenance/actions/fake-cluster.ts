@@ -218,7 +218,10 @@ function createLockStore() {
     },
     /** Ends all leases, as if none had been renewed in time. */
     expire: () => leases.clear(),
-    /** Gives the lock to another process, which has prepared the named member or else is defragmenting. 0 seconds means no lease. */
+    /**
+     * Gives the lock to another process, which has prepared `member` for a drain or else is defragmenting. With 0
+     * seconds, the lock has no lease.
+     */
     giveToOther(seconds: number, member?: string) {
       const action = member === undefined ? 'defrag' : 'drain-ready';
       const value = encodeLock({ action, by: 'other', since: Date.now(), memberId: member && idOf(member) });
