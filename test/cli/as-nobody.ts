@@ -3,10 +3,10 @@ import { chmodSync } from 'node:fs';
 import { join } from 'node:path';
 import { copyProgram } from './program.ts';
 
-/** The program is large. */
+/** The program is large, so it is copied only once per folder. */
 const copies = new Map<string, ReturnType<typeof copyProgram>>();
 
-/** Runs the program in this folder as a user who is not root and owns nothing. */
+/** Runs the program in `folder` as an unprivileged user. If the tests run as root, that user is nobody. */
 export async function runAsNobody(
   folder: string,
   args: readonly string[],
@@ -18,8 +18,8 @@ export async function runAsNobody(
   copies.set(path, copying);
   const program = await copying;
   const isRoot = process.getuid?.() === 0;
-  const words = [...(isRoot ? ['setpriv', '--reuid=65534', '--regid=65534', '--clear-groups'] : []), ...program];
-  const [command = '', ...rest] = [...words, ...args];
+  const argv = [...(isRoot ? ['setpriv', '--reuid=65534', '--regid=65534', '--clear-groups'] : []), ...program];
+  const [command = '', ...rest] = [...argv, ...args];
   const options = { encoding: 'utf8', cwd: folder, env: { ...process.env, ...env } } as const;
   const { status: code, stdout, stderr } = spawnSync(command, rest, options);
   return { code, stdout, stderr };

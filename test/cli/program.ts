@@ -25,10 +25,10 @@ import { embedShortTimings, shortTimings } from './short-timings.ts';
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const cache = join(root, '.cache', 'program');
 const emptyHost = join(root, '.cache', 'empty-host');
-const hour = 3_600_000;
+const hourMs = 3_600_000;
 
 /** Builders for the cached files: each variant of the program, and the build version. */
-const forms = {
+const builders = {
   version: async (outfile: string) => writeFileSync(outfile, await resolveBuildVersion()),
   executable: async (outfile: string) => buildExecutable(outfile, undefined, [await stampVersion()]),
   'short-timings': async (outfile: string) =>
@@ -42,17 +42,17 @@ export const readBuildVersion = async (): Promise<string> => readFileSync(await 
 
 const stampVersion = async (): Promise<Plugin> => embedVersion(await readBuildVersion());
 
-const built: Partial<Record<keyof typeof forms, Promise<string>>> = {};
+const builds: Partial<Record<keyof typeof builders, Promise<string>>> = {};
 
-/** The program as one file, built when its sources have changed since it was last built by any test. */
-export function programFile(form: keyof typeof forms = 'executable'): Promise<string> {
-  built[form] ??= buildForm(form);
-  return built[form];
+/** Returns the path of the built program. All tests share a cache, which is keyed by a hash of the sources. */
+export function programFile(variant: keyof typeof builders = 'executable'): Promise<string> {
+  builds[variant] ??= buildVariant(variant);
+  return builds[variant];
 }
 
 /**
- * The command line that runs the program with these arguments: the executable, or what ETCDOC_TESTED_PROGRAM says, which is another executable or
- * `node` for the file that Node.js runs.
+ * Returns the command line that runs the program with these arguments. By default it runs the built executable.
+ * ETCDOC_TESTED_PROGRAM selects another executable or, if it is `node`, the bundle on Node.js.
  */
 export async function programCommand(...args: readonly string[]): Promise<[file: string, ...words: string[]]> {
   const { ETCDOC_TESTED_PROGRAM: tested } = process.env;
@@ -60,13 +60,13 @@ export async function programCommand(...args: readonly string[]): Promise<[file:
   return [tested || (await programFile()), ...args];
 }
 
-/** Copies the program to a path, for every user to run, and gives the words that run it there. */
+/** Copies the program to `path`, makes it executable for all users, and returns the command line that runs the copy. */
 export async function copyProgram(path: string): Promise<[file: string, ...words: string[]]> {
-  const words = await programCommand();
-  const [file] = words.splice(-1, 1, path);
+  const argv = await programCommand();
+  const [file] = argv.splice(-1, 1, path);
   copyFileSync(file ?? '', path);
   chmodSync(path, 0o755);
-  return words;
+  return argv;
 }
 
 export type Ended = { readonly code: number | null; readonly stdout: string; readonly stderr: string };
@@ -77,17 +77,17 @@ export type RunOptions = {
   /** Closes stdout after this many bytes, as `head` does. */
   readonly closeAfter?: number | undefined;
   readonly signal?: AbortSignal | undefined;
-  /** What the program gets when that fires (SIGINT). */
+  /** The signal that the program receives when `signal` aborts. Defaults to SIGINT. */
   readonly killSignal?: 'SIGINT' | 'SIGTERM' | 'SIGKILL' | undefined;
-  /** Called with all of stdout each time that there is more of it. */
+  /** Called after each chunk with all of stdout so far. */
   readonly onStdout?: ((text: string) => void) | undefined;
 };
 
-/** Runs the program without a terminal, and without variables, config files or etcd of the machine. */
+/** Runs the program without a terminal, isolated from this machine's environment, config files and etcd. */
 export async function runProgram(args: readonly string[], options: RunOptions = {}): Promise<Ended> {
   mkdirSync(emptyHost, { recursive: true });
-  const [file, ...words] = await programCommand(...args);
-  const child = spawn(file, words, {
+  const [file, ...argv] = await programCommand(...args);
+  const child = spawn(file, argv, {
     cwd: options.cwd,
     env: {
       PATH: process.env.PATH,
@@ -115,25 +115,25 @@ export async function runProgram(args: readonly string[], options: RunOptions = 
   return { code, stdout, stderr };
 }
 
-async function buildForm(form: keyof typeof forms): Promise<string> {
-  const file = join(cache, `${sourcesHash()}-${form}`);
+async function buildVariant(variant: keyof typeof builders): Promise<string> {
+  const file = join(cache, `${hashSources()}-${variant}`);
   if (existsSync(file)) return file;
   mkdirSync(cache, { recursive: true });
   for (const name of readdirSync(cache)) {
-    const old = join(cache, name);
-    if (Date.now() - (statSync(old, { throwIfNoEntry: false })?.mtimeMs ?? Date.now()) > hour)
-      rmSync(old, { force: true, recursive: true });
+    const cachedFile = join(cache, name);
+    if (Date.now() - (statSync(cachedFile, { throwIfNoEntry: false })?.mtimeMs ?? Date.now()) > hourMs)
+      rmSync(cachedFile, { force: true, recursive: true });
   }
-  // All workers ask at the start of a run, and one build is enough.
+  // All workers need the file at the start of a run. The lock lets only one of them build it.
   await withLock(`${file}.lock`, async () => {
     if (existsSync(file)) return;
-    await forms[form](`${file}.partial`);
+    await builders[variant](`${file}.partial`);
     renameSync(`${file}.partial`, file);
   });
   return file;
 }
 
-function sourcesHash(): string {
+function hashSources(): string {
   const hash = createHash('sha256').update(readFileSync(join(root, 'package-lock.json')));
   hash.update(JSON.stringify(shortTimings)).update(readFileSync(join(root, 'scripts/release/released-versions.json')));
   for (const folder of ['src', 'scripts']) {

@@ -49,6 +49,6 @@ export async function disableAuth(cluster: LabCluster): Promise<void> {
 export async function renewToken(cluster: LabCluster, { api }: LabMember): Promise<void> {
   const password = cluster.options.auth?.password;
   if (cluster.token === undefined || password === undefined) return;
-  const label = 'a new token of root';
+  const label = 'a new token for root';
   cluster.token = await eventually(() => api.authenticate('root', password), { label });
 }

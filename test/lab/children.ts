@@ -17,7 +17,7 @@ export function startChild(
   const log = openSync(logFile, 'a');
   const argv = setpriv === undefined ? [command, ...args] : [setpriv, '--pdeathsig', 'KILL', command, ...args];
   const [program = command, ...rest] = argv;
-  // Dozens of Go servers share the cores. With more threads each one spends its time spinning.
+  // Dozens of Go servers share the cores. With more than one thread each, they waste CPU time spinning.
   const env = { GOMAXPROCS: '1', ...buildCleanEnv() };
   const child = spawn(program, rest, { detached: true, stdio: ['ignore', log, log], env });
   closeSync(log);

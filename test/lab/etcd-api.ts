@@ -62,7 +62,7 @@ export function createEtcdApi(channel: Channel, getToken: () => string | undefin
         ]),
         2,
       )[0];
-      if (added === undefined) throw new Error('lab: MemberAdd named no member');
+      if (added === undefined) throw new Error('lab: the MemberAdd response has no member');
       return decodeMember(added);
     },
     memberRemove: (id: string) => call('Cluster/MemberRemove', [[1, BigInt(`0x${id}`)]]),

@@ -28,12 +28,12 @@ export function pickFollower(cluster: LabCluster): Promise<LabMember> {
     }
     return undefined;
   };
-  return eventually(findFollower, { label: 'a follower that answers' });
+  return eventually(findFollower, { label: 'a reachable follower' });
 }
 
 /** Transfers leadership and waits until the transfer is complete. */
 export async function moveLeader(cluster: LabCluster, to: LabMember): Promise<void> {
   const leader = await waitForLeader(cluster);
   if (leader !== to) await leader.api.moveLeader(to.id);
-  await eventually(async () => (await waitForLeader(cluster)) === to, { label: `${to.name} leads` });
+  await eventually(async () => (await waitForLeader(cluster)) === to, { label: `${to.name} as the leader` });
 }

@@ -25,7 +25,7 @@ export function startLoad(cluster: LabCluster, options: LoadOptions): Load {
   assertLoopback(cluster);
   const { putsPerSecond = 20, rangesPerSecond = 0, valueBytes = 256, seconds } = options;
   for (const [name, value] of Object.entries({ putsPerSecond, rangesPerSecond, valueBytes, seconds })) {
-    if (value > maxOptions[name as keyof typeof maxOptions]) throw new Error(`lab: ${name} ${value} is no gentle load`);
+    if (value > maxOptions[name as keyof typeof maxOptions]) throw new Error(`lab: ${name} ${value} exceeds the limit`);
   }
   const counts = { puts: 0, ranges: 0, failures: 0 };
   const value = new Uint8Array(valueBytes).fill(120);

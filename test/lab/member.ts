@@ -89,7 +89,7 @@ function assertRunning(member: LabMember): void {
   const lines = existsSync(member.logFile) ? readFileSync(member.logFile, 'utf8').trim().split('\n') : [];
   const lastMessage =
     lines.findLast((line) => /"level":"(fatal|error|panic)"|address already in use/.test(line)) ?? lines.at(-1);
-  throw new Error(`lab: etcd of ${JSON.stringify(member.name)} has ended: ${lastMessage ?? 'it said nothing'}`);
+  throw new Error(`lab: etcd of ${JSON.stringify(member.name)} has ended: ${lastMessage ?? 'its log is empty'}`);
 }
 
 function buildArgs(member: LabMember, bootstrap: Bootstrap): string[] {

@@ -79,8 +79,8 @@ export function openPeerLinks(members: readonly LabMember[]): PeerLinks {
 
 /**
  * Finds the member whose process owns the other end of a connection. All members dial the same URL, possibly over TLS,
- * so only the kernel's socket tables identify the caller. Reading them blocks all links, which makes etcd open even more
- * connections, so one read serves all connections that were waiting.
+ * so only the kernel's socket tables identify the caller. Reading the tables blocks all links, which makes etcd open
+ * even more connections, so the result is cached for the connections that were waiting.
  */
 function createDialerLookup(members: readonly LabMember[]) {
   let table = '';

@@ -4,7 +4,7 @@ import { createServer, type Server } from 'node:net';
 const minPort = 10_000;
 const blockSize = 50;
 const blockCount = 440;
-/** No test uses more ports than these blocks have. */
+/** The oldest block is released beyond this count. No single test needs more ports. */
 const maxHeldBlocks = 10;
 
 const locks: Server[] = [];

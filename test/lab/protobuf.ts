@@ -33,7 +33,7 @@ export function decodeMessage(bytes: Uint8Array): Message {
     throw new Error('protobuf: bad varint');
   };
   const readBytes = (length: number): Uint8Array => {
-    if (offset + length > bytes.length) throw new Error('protobuf: cut short');
+    if (offset + length > bytes.length) throw new Error('protobuf: truncated message');
     offset += length;
     return bytes.subarray(offset - length, offset);
   };

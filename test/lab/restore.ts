@@ -48,5 +48,5 @@ async function startAndPromote(cluster: LabCluster, member: LabMember): Promise<
   await launchMember(member, { initialCluster, state: 'existing' });
   await waitUntilReady([member]);
   await promote(cluster, member);
-  await eventually(async () => !(await member.api.status()).isLearner, { label: 'the learner knowing that it votes' });
+  await eventually(async () => !(await member.api.status()).isLearner, { label: 'the learner applying its promotion' });
 }

@@ -79,7 +79,7 @@ export async function startRke2(): Promise<Rke2Cluster> {
           'x',
         ]),
       {
-        label: 'an etcd that serves',
+        label: 'a successful write',
       },
     ),
   );

@@ -50,7 +50,7 @@ export async function startAlone(cluster: LabCluster, member: LabMember): Promis
 }
 
 async function startWithoutQuorum(cluster: LabCluster, member: LabMember): Promise<void> {
-  // The previous run's log already has the line that is waited for below.
+  // Clear the log, because the previous run has already written the line that `waitForPeerServer` looks for.
   await writeFile(member.logFile, '');
   await restart(cluster, member, { wait: false });
   await waitForPeerServer(member);

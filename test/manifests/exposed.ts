@@ -7,10 +7,10 @@ import { buildViewFamilies } from '../../src/report/metrics/view-families.ts';
 import { daemonStateOf, noTotals } from '../daemon/http/daemon-states.ts';
 import { writesOf } from '../model/samples.ts';
 
-/** What a daemon exposes: the labels of each name, of those without a series at that moment too. */
+/** The label names of each metric that the daemon exposes. A metric without any series has an empty set. */
 export type Exposed = ReadonlyMap<string, ReadonlySet<string>>;
 
-/** What a daemon exposes in the course of recordings of real clusters. */
+/** Replays recordings of real clusters and collects the metrics and labels that the daemon would expose. */
 export async function exposedBy(...recordings: readonly string[]): Promise<Exposed> {
   const exposed = new Map<string, Set<string>>();
   for (const recording of recordings) {
@@ -21,21 +21,21 @@ export async function exposedBy(...recordings: readonly string[]): Promise<Expos
       if (view === undefined) continue;
       for (const { name, series } of [
         ...buildViewFamilies(view),
-        ...collectDaemonMetrics(daemonStateOf(view, { totals }), own),
+        ...collectDaemonMetrics(daemonStateOf(view, { totals }), selfMetrics),
       ]) {
         const labels = exposed.get(name) ?? new Set();
         exposed.set(name, labels);
-        for (const one of series) for (const label of Object.keys(one.labels)) labels.add(label);
+        for (const entry of series) for (const label of Object.keys(entry.labels)) labels.add(label);
       }
     }
   }
   return exposed;
 }
 
-/** The recordings are older than the reading of logs. */
+/** The recordings have no WAL data, so these writes are added to each sample. */
 const writes = writesOf([{ resource: 'configmaps', writer: 'label-sync', puts: 9 }]);
 
-/** Something of everything that is counted. */
+/** One entry for each counter, so that every counter has a series. */
 const totals: DaemonTotals = {
   ...noTotals,
   samples: 1,
@@ -45,7 +45,7 @@ const totals: DaemonTotals = {
 };
 
 const thisProcess = watchProcess();
-const own: Parameters<typeof collectDaemonMetrics>[1] = {
+const selfMetrics: Parameters<typeof collectDaemonMetrics>[1] = {
   version: '0.0.0',
   traffic: { responses: new Map(), rejections: new Map(), openConnections: 0 },
   process: thisProcess.families(),

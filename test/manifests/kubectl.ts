@@ -7,9 +7,9 @@ import { withLock } from '../lab/lock.ts';
 
 const run = promisify(execFile);
 const root = join(import.meta.dirname, '../..');
-const fetched = resolveCachePath('kubectl');
+const cacheDirectory = resolveCachePath('kubectl');
 
-/** What `kubectl kustomize` makes of a directory of the checkout, as YAML. Asks no cluster. */
+/** Returns the YAML that `kubectl kustomize` renders for a directory of the checkout. It contacts no cluster. */
 export function kustomize(directory: string): Promise<string> {
   const text = rendered.get(directory) ?? runKustomize(directory);
   rendered.set(directory, text);
@@ -24,31 +24,31 @@ async function runKustomize(directory: string): Promise<string> {
   return stdout;
 }
 
-/** The path of a kubectl that knows components. */
+/** Returns the path of a kubectl that supports Kustomize components (1.21 or later). */
 export function kubectlFile(): Promise<string> {
-  found ??= findKubectl();
-  return found;
+  kubectlPath ??= findKubectl();
+  return kubectlPath;
 }
 
-let found: Promise<string> | undefined;
+let kubectlPath: Promise<string> | undefined;
 
-/** The one on PATH when it knows components (1.21), else the one of Debian 13, unpacked beside the system: Debian 12 has 1.20. */
+/** Prefers KUBECTL_BIN or PATH. Debian 12 has only 1.20, so the fallback unpacks Debian 13's package into the cache. */
 async function findKubectl(): Promise<string> {
-  const here = [process.env.KUBECTL_BIN || 'kubectl', join(fetched, 'usr/bin/kubectl')];
-  for (const candidate of here) if (await isNewEnough(candidate)) return candidate;
-  const unpacked = join(fetched, 'usr/bin/kubectl');
-  await withLock(`${fetched}.lock`, async () => {
-    if (!(await isNewEnough(unpacked))) await unpackFromSuite('trixie', ['kubectl/trixie'], fetched);
+  const candidates = [process.env.KUBECTL_BIN || 'kubectl', join(cacheDirectory, 'usr/bin/kubectl')];
+  for (const candidate of candidates) if (await isNewEnough(candidate)) return candidate;
+  const unpacked = join(cacheDirectory, 'usr/bin/kubectl');
+  await withLock(`${cacheDirectory}.lock`, async () => {
+    if (!(await isNewEnough(unpacked))) await unpackFromSuite('trixie', ['kubectl/trixie'], cacheDirectory);
   });
   if (await isNewEnough(unpacked)) return unpacked;
-  throw new Error('no kubectl 1.21 or newer here and none from apt; set KUBECTL_BIN to its path');
+  throw new Error('kubectl 1.21 or later is not installed and not available from apt; set KUBECTL_BIN to its path');
 }
 
 async function isNewEnough(kubectl: string): Promise<boolean> {
-  const said = await run(kubectl, ['version', '--client']).then(
+  const output = await run(kubectl, ['version', '--client']).then(
     ({ stdout }) => stdout,
     () => '',
   );
-  const minor = /v1\.(\d+)\./.exec(said)?.[1];
+  const minor = /v1\.(\d+)\./.exec(output)?.[1];
   return minor !== undefined && Number(minor) >= 21;
 }

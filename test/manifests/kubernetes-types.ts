@@ -6,18 +6,18 @@ import { join } from 'node:path';
 const modules = join(import.meta.dirname, '../../node_modules');
 
 /**
- * What Kubernetes' own types object to, a line each, '' when nothing: every object is compiled as a literal of the type that its
- * apiVersion and kind name, so that a field too many, a field too few and a wrong type are errors.
+ * Compiles each object as a literal of the Kubernetes type for its apiVersion and kind, which catches unknown fields,
+ * missing fields and wrong types. Returns the compiler's errors, or '' if there are none.
  */
 export async function typeErrors(objects: readonly { readonly apiVersion: string; readonly kind: string }[]) {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-types-'));
   try {
-    const lines = objects.map((object, number) => {
+    const lines = objects.map((object, index) => {
       const group = object.apiVersion.includes('/')
         ? object.apiVersion.replace(/\..*\//, '/')
         : `core/${object.apiVersion}`;
       const text = JSON.stringify(object, null, 2);
-      return `import type { ${object.kind} as Type${number} } from 'kubernetes-types/${group}';\nexport const object${number}: Type${number} = ${text};\n`;
+      return `import type { ${object.kind} as Type${index} } from 'kubernetes-types/${group}';\nexport const object${index}: Type${index} = ${text};\n`;
     });
     writeFileSync(join(directory, 'objects.ts'), lines.join('\n'));
     writeFileSync(

@@ -4,7 +4,7 @@ import { loadAll } from 'js-yaml';
 
 const root = join(import.meta.dirname, '../..');
 
-/** A Kubernetes object as YAML has it, nothing known of it but what every object has. */
+/** The fields that all Kubernetes objects have in common. */
 export type KubernetesObject = {
   readonly apiVersion: string;
   readonly kind: string;
@@ -13,12 +13,12 @@ export type KubernetesObject = {
 
 export const readText = (file: string): string => readFileSync(join(root, file), 'utf8');
 
-/** The objects of YAML text, in order. */
+/** Parses a multi-document YAML text. */
 export const objectsIn = (text: string): readonly KubernetesObject[] => loadAll(text) as KubernetesObject[];
 
-/** The one object of a kind; throws when there is none or more than one. */
+/** Returns the object of this kind. Throws unless there is exactly one. */
 export function only<T = KubernetesObject>(objects: readonly KubernetesObject[], kind: string): T {
-  const found = objects.filter((one) => one.kind === kind);
-  if (found.length !== 1) throw new Error(`${found.length} objects of kind ${kind}`);
+  const found = objects.filter((object) => object.kind === kind);
+  if (found.length !== 1) throw new Error(`expected one ${kind}, found ${found.length}`);
   return found[0] as T;
 }

@@ -5,17 +5,17 @@ import { type KubernetesObject, only } from './objects.ts';
 
 type Pod = { readonly pod: PodSpec; readonly container: Container };
 
-/** The pod that the DaemonSet among these objects starts, and its one container. */
+/** Returns the DaemonSet's pod spec and its only container. */
 export const podOf = (objects: readonly KubernetesObject[]): Pod =>
-  withContainer(only<DaemonSet>(objects, 'DaemonSet').spec?.template);
+  toPod(only<DaemonSet>(objects, 'DaemonSet').spec?.template);
 
-/** The same of the CronJob among them. */
+/** Returns the CronJob's pod spec and its only container. */
 export const jobPodOf = (objects: readonly KubernetesObject[]): Pod =>
-  withContainer(only<CronJob>(objects, 'CronJob').spec?.jobTemplate.spec?.template);
+  toPod(only<CronJob>(objects, 'CronJob').spec?.jobTemplate.spec?.template);
 
-function withContainer(template: PodTemplateSpec | undefined): Pod {
+function toPod(template: PodTemplateSpec | undefined): Pod {
   const pod = template?.spec;
-  const [container, ...more] = pod?.containers ?? [];
-  if (pod === undefined || container === undefined || more.length > 0) throw new Error('not one container');
+  const [container, ...others] = pod?.containers ?? [];
+  if (pod === undefined || container === undefined || others.length > 0) throw new Error('expected one container');
   return { pod, container };
 }

@@ -1,13 +1,13 @@
 import * as z from 'zod';
 
-// The fields of the Prometheus operator's ServiceMonitor and PrometheusRule (monitoring.coreos.com/v1), their types and patterns as its
-// API reference gives them. What is not written here is refused: a field that is new to the manifests is to be looked up first.
+// Schemas for ServiceMonitor and PrometheusRule (monitoring.coreos.com/v1), from the Prometheus Operator's API
+// reference. Unknown fields are rejected. Look a field up in the reference before you add it here.
 
 const duration = z
   .string()
   .regex(/^(0|(([0-9]+)y)?(([0-9]+)w)?(([0-9]+)d)?(([0-9]+)h)?(([0-9]+)m)?(([0-9]+)s)?(([0-9]+)ms)?)$/)
   .min(1);
-const text = z.record(z.string(), z.string());
+const stringMap = z.record(z.string(), z.string());
 const labelName = z.string().regex(/^[a-zA-Z_][a-zA-Z0-9_]*$/);
 const secretKey = z.strictObject({ name: z.string(), key: z.string(), optional: z.boolean().optional() });
 const secretOrConfigMap = z.strictObject({ secret: secretKey.optional(), configMap: secretKey.optional() });
@@ -15,8 +15,8 @@ const secretOrConfigMap = z.strictObject({ secret: secretKey.optional(), configM
 const metadata = z.strictObject({
   name: z.string().regex(/^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/),
   namespace: z.string().optional(),
-  labels: text.optional(),
-  annotations: text.optional(),
+  labels: stringMap.optional(),
+  annotations: stringMap.optional(),
 });
 
 const relabeling = z.strictObject({
@@ -64,7 +64,7 @@ const serviceMonitor = z.strictObject({
     podTargetLabels: z.array(z.string()).optional(),
     endpoints: z.array(endpoint),
     selector: z.strictObject({
-      matchLabels: text.optional(),
+      matchLabels: stringMap.optional(),
       matchExpressions: z
         .array(
           z.strictObject({
@@ -89,8 +89,8 @@ const rule = z.strictObject({
   expr: z.union([z.string(), z.int()]),
   for: duration.optional(),
   keep_firing_for: duration.optional(),
-  labels: text.optional(),
-  annotations: text.optional(),
+  labels: stringMap.optional(),
+  annotations: stringMap.optional(),
 });
 
 const prometheusRule = z.strictObject({
@@ -109,5 +109,4 @@ const prometheusRule = z.strictObject({
   }),
 });
 
-/** The operator's kinds, by their name. */
 export const operatorKinds = { ServiceMonitor: serviceMonitor, PrometheusRule: prometheusRule } as const;

@@ -3,23 +3,25 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/** What promtool says of rules: nothing when it accepts them, complaints of its linter counting as refused. */
+/** Runs `promtool check rules`. Returns its output if it fails, and '' otherwise. */
 export function checkRules(spec: object): Promise<string> {
-  return withFiles({ 'rules.yaml': spec }, (directory) => run(['check', 'rules', join(directory, 'rules.yaml')]));
+  return withFiles({ 'rules.yaml': spec }, (directory) =>
+    runPromtool(['check', 'rules', join(directory, 'rules.yaml')]),
+  );
 }
 
-/** What promtool says of unit tests on rules: nothing when they pass. */
+/** Runs `promtool test rules`. Returns its output if a test fails, and '' otherwise. */
 export function testRules(spec: object, tests: readonly object[]): Promise<string> {
   const file = { rule_files: ['rules.yaml'], evaluation_interval: '30s', tests };
   return withFiles({ 'rules.yaml': spec, 'test.yaml': file }, (directory) =>
-    run(['test', 'rules', join(directory, 'test.yaml')]),
+    runPromtool(['test', 'rules', join(directory, 'test.yaml')]),
   );
 }
 
 async function withFiles<T>(files: Record<string, object>, use: (directory: string) => Promise<T>): Promise<T> {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-promtool-'));
   try {
-    // JSON is YAML, and needs no care with quotes.
+    // JSON is valid YAML and avoids quoting problems.
     for (const [name, content] of Object.entries(files)) writeFileSync(join(directory, name), JSON.stringify(content));
     return await use(directory);
   } finally {
@@ -27,7 +29,7 @@ async function withFiles<T>(files: Record<string, object>, use: (directory: stri
   }
 }
 
-function run(args: readonly string[]): Promise<string> {
+function runPromtool(args: readonly string[]): Promise<string> {
   return new Promise((resolve, reject) => {
     execFile('promtool', args, { maxBuffer: 1e8 }, (error, stdout, stderr) => {
       if (!error) resolve('');

@@ -1,36 +1,38 @@
 import type { Exposed } from './exposed.ts';
 
-/** The names of series in a query: what stands before braces, brackets or alone, and is no word of PromQL. */
+/**
+ * Returns the metric names in a PromQL query: identifiers with an underscore, except labels, functions and operators.
+ */
 export function namesIn(query: string): readonly string[] {
-  const bare = query
+  const stripped = query
     .replace(/"[^"]*"/g, '""')
     .replace(/\{[^}]*\}/g, '')
     .replace(/\b(?:by|without|on|ignoring) \([^)]*\)/g, '');
-  const words = bare.match(/[a-zA-Z_:][\w:]*(?![\w:]*\s*\()/g) ?? [];
-  return [...new Set(words.filter((word) => !operators.has(word) && word.includes('_')))];
+  const identifiers = stripped.match(/[a-zA-Z_:][\w:]*(?![\w:]*\s*\()/g) ?? [];
+  return [...new Set(identifiers.filter((identifier) => !operators.has(identifier) && identifier.includes('_')))];
 }
 
-/** The labels that a query groups by or asks for. */
-function labelsIn(query: string): readonly string[] {
+/** Returns the labels in a query's grouping clauses and matchers. */
+function listLabelNames(query: string): readonly string[] {
   const grouped = [...query.matchAll(/\b(?:by|without|on|ignoring) \(([^)]*)\)/g)].flatMap(([, list = '']) =>
     list.split(', '),
   );
-  const asked = [...query.matchAll(/(\w+)(?:=~|!~|!=|=)"/g)].map(([, label = '']) => label);
-  return [...new Set([...grouped, ...asked])];
+  const matched = [...query.matchAll(/(\w+)(?:=~|!~|!=|=)"/g)].map(([, label = '']) => label);
+  return [...new Set([...grouped, ...matched])];
 }
 
-/** What a query asks for that no daemon exposes, in words. */
+/** Returns the metric and label names that a query uses but the daemon does not expose. */
 export function unknownIn(query: string, exposed: Exposed): readonly string[] {
   const names = namesIn(query);
   const labels = new Set(names.flatMap((name) => [...(exposed.get(name) ?? [])]));
-  // What had no series in any recording has no labels to hold against it.
+  // If the metrics have no labels in any recording, the query's labels cannot be checked.
   if (labels.size === 0) return names.filter((name) => !exposed.has(name));
   return [
     ...names.filter((name) => !exposed.has(name)),
-    ...labelsIn(query).filter((label) => !labels.has(label) && !targetLabels.has(label)),
+    ...listLabelNames(query).filter((label) => !labels.has(label) && !targetLabels.has(label)),
   ];
 }
 
 const operators = new Set(['and', 'or', 'unless', 'bool', 'offset', 'group_left']);
-/** Those that Prometheus adds, and the one by which people tell clusters apart. */
+/** The labels that Prometheus adds to a target, and the conventional `cluster` label. */
 const targetLabels = new Set(['cluster', 'instance', 'namespace', 'node', 'job']);

@@ -15,9 +15,9 @@ const run = promisify(execFile);
 const program = resolveCachePath('kube-apiserver-1.34');
 const cache = dirname(program);
 
-/** An API server of Kubernetes on an etcd of its own: it takes and keeps objects, and nothing is run for them. */
+/** A real kube-apiserver with its own etcd. It validates and stores objects, but no controller or kubelet runs. */
 export type ApiServer = {
-  /** What kubectl prints. It has to succeed. */
+  /** Runs kubectl and returns its stdout. Rejects if kubectl fails. */
   readonly kubectl: (...args: readonly string[]) => Promise<string>;
   /** Deletes the object at an API path, which is much cheaper than starting kubectl. */
   readonly deletePath: (path: string) => Promise<void>;
@@ -26,46 +26,46 @@ export type ApiServer = {
   readonly stop: () => Promise<void>;
 };
 
-/** Why there is no API server on this machine; undefined where there is one. */
+/** Returns the reason why kube-apiserver is unavailable on this machine, or undefined if it is available. */
 export async function apiServerMissing(): Promise<string | undefined> {
   if (existsSync(program)) return undefined;
   return run('micromamba', ['--version']).then(
     () => undefined,
-    () => 'micromamba, which brings kube-apiserver, is not installed',
+    () => 'micromamba is needed to fetch kube-apiserver, but is not installed',
   );
 }
 
-/** Starts it in a few seconds; it needs 250 MB. */
+/** Startup takes a few seconds, and the server needs 250 MB. */
 export async function startApiServer(): Promise<ApiServer> {
   if (!existsSync(program)) await fetchProgram();
   const cluster = await startCluster({ members: 1, version: '3.5' });
   const [port, token] = [await findFreePort(), 'of-this-test'];
-  const file = (name: string) => join(cluster.directory, name);
+  const toPath = (name: string) => join(cluster.directory, name);
   const { privateKey, publicKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
-  writeFileSync(file('accounts.key'), privateKey.export({ type: 'pkcs1', format: 'pem' }));
-  writeFileSync(file('accounts.pub'), publicKey.export({ type: 'spki', format: 'pem' }));
-  writeFileSync(file('tokens'), `${token},admin,1,system:masters\n`);
+  writeFileSync(toPath('accounts.key'), privateKey.export({ type: 'pkcs1', format: 'pem' }));
+  writeFileSync(toPath('accounts.pub'), publicKey.export({ type: 'spki', format: 'pem' }));
+  writeFileSync(toPath('tokens'), `${token},admin,1,system:masters\n`);
   const flags = {
     'etcd-servers': cluster.endpoints.join(','),
     'bind-address': '127.0.0.1',
     'advertise-address': '127.0.0.1',
     'endpoint-reconciler-type': 'none',
     'secure-port': port,
-    'cert-dir': file('certificates'),
-    'token-auth-file': file('tokens'),
+    'cert-dir': toPath('certificates'),
+    'token-auth-file': toPath('tokens'),
     'authorization-mode': 'RBAC',
     'service-account-issuer': 'https://127.0.0.1',
-    'service-account-key-file': file('accounts.pub'),
-    'service-account-signing-key-file': file('accounts.key'),
+    'service-account-key-file': toPath('accounts.pub'),
+    'service-account-signing-key-file': toPath('accounts.key'),
     'service-cluster-ip-range': '10.0.0.0/24',
   };
-  const words = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
-  const child = startChild(program, words, file('kube-apiserver.log'));
+  const serverArgs = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
+  const child = startChild(program, serverArgs, toPath('kube-apiserver.log'));
   const kubectlProgram = await kubectlFile();
-  const access = [`--server=https://127.0.0.1:${port}`, `--token=${token}`, '--insecure-skip-tls-verify'];
+  const connectionArgs = [`--server=https://127.0.0.1:${port}`, `--token=${token}`, '--insecure-skip-tls-verify'];
   const kubectl = async (...args: readonly string[]) =>
     (
-      await run(kubectlProgram, [...access, ...args], {
+      await run(kubectlProgram, [...connectionArgs, ...args], {
         maxBuffer: 1e8,
         env: { ...process.env, HOME: cluster.directory },
       })
@@ -84,10 +84,10 @@ export async function startApiServer(): Promise<ApiServer> {
   };
   try {
     await eventually(() => kubectl('get', 'namespace', 'kube-system'), {
-      label: 'the API server answers',
+      label: 'a response from the API server',
       intervalMs: 2000,
       failFast: () => {
-        if (hasExited(child)) throw new Error(readFileSync(file('kube-apiserver.log'), 'utf8').slice(-2000));
+        if (hasExited(child)) throw new Error(readFileSync(toPath('kube-apiserver.log'), 'utf8').slice(-2000));
       },
     });
   } catch (error) {
@@ -97,7 +97,7 @@ export async function startApiServer(): Promise<ApiServer> {
   return { kubectl, deletePath, directory: cluster.directory, stop };
 }
 
-/** Takes the program out of conda-forge's package, which has five times as much. */
+/** Extracts kube-apiserver from conda-forge's package and discards the rest, which is most of its size. */
 async function fetchProgram(): Promise<void> {
   mkdirSync(cache, { recursive: true });
   const directory = mkdtempSync(join(cache, 'kubernetes-'));

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 
 export type Instruction = { readonly name: string; readonly words: readonly string[]; readonly text: string };
 
-/** The instructions of the project's Dockerfile, comments left out and continued lines joined. */
+/** Parses the project's Dockerfile. Drops comments and joins continuation lines. */
 export function readDockerfile(): Instruction[] {
   const lines = readFileSync('Dockerfile', 'utf8').split('\n');
   const joined = lines
@@ -18,7 +18,7 @@ export function readDockerfile(): Instruction[] {
     });
 }
 
-/** What stands between two FROM lines, the first of which is `from`. */
+/** Groups the instructions by build stage. Each FROM starts a new stage. */
 export function stagesOf(instructions: readonly Instruction[]): { from: Instruction; body: Instruction[] }[] {
   const stages: { from: Instruction; body: Instruction[] }[] = [];
   for (const instruction of instructions) {

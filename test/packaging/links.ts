@@ -27,7 +27,7 @@ export function findDeadLinks(tree: FileTree, pages: readonly string[] = [...tre
 }
 
 /**
- * Returns the same for the pages that `sources` mention in plain text. A mention with `docs/` must have the page's
+ * Like `findDeadLinks`, for the pages that `sources` mention in plain text. A mention with `docs/` must have the page's
  * exact path. Any other mention can leave out leading directories.
  */
 export function findDeadMentions(sources: FileTree, pages: FileTree, ignored: readonly string[] = []): string[] {

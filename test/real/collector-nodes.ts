@@ -7,7 +7,7 @@ import type { LabCluster } from '../lab/lab-cluster.ts';
 import { eventually } from '../lab/wait.ts';
 import { sampleDeadlineMs } from './collector-polling.ts';
 
-/** A poller that takes a sample only when the test asks for one. */
+/** Creates a poller that takes a sample only when the test requests one. It is closed after the test. */
 export function sampling(connection: LocalConnection, options: Partial<PollerOptions> = {}) {
   const poller = createPoller(connection, { intervalSeconds: 0.5, minDeadlineMs: sampleDeadlineMs, ...options });
   onTestFinished(poller.close);
@@ -19,14 +19,14 @@ export function sampling(connection: LocalConnection, options: Partial<PollerOpt
       poller.sampleNow();
       return next();
     },
-    until: (holds: (sample: ClusterSample) => unknown): Promise<ClusterSample> =>
-      eventually(() => next().then((sample) => Boolean(holds(sample)) && sample)),
+    until: (predicate: (sample: ClusterSample) => unknown): Promise<ClusterSample> =>
+      eventually(() => next().then((sample) => Boolean(predicate(sample)) && sample)),
   };
 }
 
 export const nodeIn = ({ members }: ClusterSample, name: string): MemberNode | undefined =>
   members.find(({ node }) => node?.name === name)?.node;
 
-/** Resolves when every member has applied what was written. */
+/** Resolves when every member has applied all earlier writes, which a linearizable read guarantees. */
 export const inStep = ({ members }: LabCluster): Promise<unknown> =>
   Promise.all(members.map(({ api }) => api.range('any')));

@@ -5,16 +5,16 @@ import type { ClusterSample, MemberSample } from '../../src/model/sample/sample.
 import { startCluster } from '../lab/cluster.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
 
-/** What a poller has yielded so far, and waiting for a sample that looks as it should. */
+/** A running poller and the samples that it has yielded so far. */
 export type Polling = {
   readonly poller: Poller;
   readonly samples: ClusterSample[];
-  /** When each sample came, monotonic ms. */
+  /** The arrival time of each sample, from `performance.now()`. */
   readonly arrivals: number[];
-  /** The first sample from now on for which `wanted` holds. */
+  /** Waits for the first new sample that satisfies `predicate`. */
   readonly until: (
-    what: string,
-    wanted: (sample: ClusterSample) => boolean,
+    label: string,
+    predicate: (sample: ClusterSample) => boolean,
     timeoutMs?: number,
   ) => Promise<ClusterSample>;
   readonly stop: () => Promise<void>;
@@ -28,35 +28,35 @@ export function startPolling(connection: Connection, options: PollerOptions = { 
   const poller = createPoller(connection, { minDeadlineMs: sampleDeadlineMs, ...options });
   const samples: ClusterSample[] = [];
   const arrivals: number[] = [];
-  let arrived = () => {};
+  let onSample = () => {};
   const reading = (async () => {
     for await (const sample of poller) {
       samples.push(sample);
       arrivals.push(performance.now());
-      arrived();
+      onSample();
     }
   })();
   return {
     poller,
     samples,
     arrivals,
-    until: async (what, wanted, timeoutMs = 30_000) => {
+    until: async (label, predicate, timeoutMs = 30_000) => {
       const deadline = performance.now() + timeoutMs;
       for (let seen = samples.length; ; seen += 1) {
         while (samples.length <= seen) {
-          const left = deadline - performance.now();
-          if (left <= 0)
-            throw new Error(`${what}: timed out after ${timeoutMs} ms; last sample: ${show(samples.at(-1))}`);
+          const remainingMs = deadline - performance.now();
+          if (remainingMs <= 0)
+            throw new Error(`${label}: timed out after ${timeoutMs} ms; last sample: ${formatSample(samples.at(-1))}`);
           await new Promise<void>((resolve) => {
-            const timer = setTimeout(resolve, left);
-            arrived = () => {
+            const timer = setTimeout(resolve, remainingMs);
+            onSample = () => {
               clearTimeout(timer);
               resolve();
             };
           });
         }
         const sample = samples[seen];
-        if (sample !== undefined && wanted(sample)) return sample;
+        if (sample !== undefined && predicate(sample)) return sample;
       }
     },
     stop: async () => {
@@ -66,25 +66,24 @@ export function startPolling(connection: Connection, options: PollerOptions = { 
   };
 }
 
-/** The row of a member by name. */
 export function rowOf(sample: ClusterSample, name: string): MemberSample | undefined {
   return sample.members.find((member) => member.name === name);
 }
 
-/** Whether every one of `amount` members answered both ways. */
-export function allFull(amount: number): (sample: ClusterSample) => boolean {
+/** Returns a predicate: the sample has `count` members, and each has both a status and metrics. */
+export function allFull(count: number): (sample: ClusterSample) => boolean {
   return ({ members }) =>
-    members.length === amount && members.every(({ status, metrics }) => status !== undefined && metrics !== undefined);
+    members.length === count && members.every(({ status, metrics }) => status !== undefined && metrics !== undefined);
 }
 
-function show(sample: ClusterSample | undefined): string {
+function formatSample(sample: ClusterSample | undefined): string {
   return JSON.stringify(sample, (key, value: unknown) => {
     if (key === 'set') return '...';
     return typeof value === 'bigint' ? String(value) : value;
   });
 }
 
-/** Clusters and pollers for the tests of one file; each ends after the test that began it. */
+/** Returns functions that start clusters and pollers. Everything in `open` is stopped after each test. */
 export function pollingOfFile(): {
   clusterOf: (...args: Parameters<typeof startCluster>) => Promise<LabCluster>;
   polling: (...args: Parameters<typeof startPolling>) => Polling;
@@ -92,7 +91,7 @@ export function pollingOfFile(): {
 } {
   const open: { stop: () => Promise<void> }[] = [];
   afterEach(async () => {
-    for (const one of open.splice(0).reverse()) await one.stop();
+    for (const resource of open.splice(0).reverse()) await resource.stop();
   });
   return {
     open,
@@ -102,9 +101,9 @@ export function pollingOfFile(): {
       return cluster;
     },
     polling: (...args) => {
-      const one = startPolling(...args);
-      open.push(one);
-      return one;
+      const polling = startPolling(...args);
+      open.push(polling);
+      return polling;
     },
   };
 }

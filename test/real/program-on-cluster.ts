@@ -7,7 +7,7 @@ import { startCluster } from '../lab/cluster.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
 import { type Load, startLoad } from '../lab/load.ts';
 
-/** A cluster with mutual TLS under a gentle load, and the program, which the variables of etcdctl tell how to reach it. */
+/** An mTLS cluster under light load. `run` starts etcdoc with the cluster's ETCDCTL_* variables. */
 export type ProgramOnCluster = {
   readonly cluster: LabCluster;
   readonly load: Load;
@@ -16,14 +16,14 @@ export type ProgramOnCluster = {
   readonly run: (...args: string[]) => Promise<Ended>;
 };
 
-/** Starts it before the tests of the file that asks for it, and stops it after them. */
+/** Runs the cluster during the calling file's tests. Returns a getter for it. */
 export function programOnCluster(): () => ProgramOnCluster {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-cli-'));
   let started: ProgramOnCluster | undefined;
   beforeAll(async () => {
     const cluster = await startCluster({ members: 3, tls: 'mtls' });
     const { tls, endpoints } = cluster;
-    if (!tls) throw new Error('the cluster has TLS files');
+    if (!tls) throw new Error('the cluster has no TLS files');
     const env = {
       ETCDCTL_ENDPOINTS: endpoints[0]?.replace('https://', '') ?? '',
       ETCDCTL_CACERT: tls.ca,

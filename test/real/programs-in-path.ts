@@ -3,7 +3,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { programCommand } from '../cli/program.ts';
 import { type EtcdVersion, resolveEtcdBinary } from '../lab/binaries.ts';
 
-/** Puts these shell scripts beside `etcdoc` into a directory, and gives the PATH that has them and etcdctl. */
+/** Writes an `etcdoc` wrapper and these shell scripts to `directory`/bin. Returns a PATH with them and etcdctl. */
 export async function programsInPath(
   directory: string,
   version: EtcdVersion,

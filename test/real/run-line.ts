@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import type { Ended } from '../cli/program.ts';
 
-/** Runs a line as it is pasted into a new shell. After a minute it is ended with all that it has started. */
+/** Runs a command line as if pasted into a new shell. After a minute, it is killed together with its children. */
 export function runLine(line: string, env: Readonly<Record<string, string>>, shell = 'sh'): Promise<Ended> {
   return new Promise((resolve) => {
     const options = { env: { GOMAXPROCS: process.env.GOMAXPROCS, ...env }, cwd: '/' };

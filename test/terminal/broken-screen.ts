@@ -5,17 +5,17 @@ import { formatErrorLine } from '../../src/text/errors.ts';
 import type { Host } from '../../src/ui/host.ts';
 import { runScreen } from '../../src/ui/run.tsx';
 
-/** The real screen around a host that breaks in the way named by the first argument, once the letter x is asked of it by `r`. */
-const [how = '', recording = ''] = process.argv.slice(2);
+// Runs the real screen on a fake host. After the key `r`, the host fails in the way that the first argument names.
+const [failure = '', recording = ''] = process.argv.slice(2);
 const inner = createMonitor({ windowSeconds: 60 });
 for await (const sample of readSamples(recording)) inner.push(sample);
-let broken = false;
+let isBroken = false;
 const listeners = new Set<() => void>();
 
 const monitor: Monitor = {
   ...inner,
   get latest() {
-    if (broken && how === 'render') throw new Error('broken while drawing');
+    if (isBroken && failure === 'render') throw new Error('broken while drawing');
     return inner.latest;
   },
   get newest() {
@@ -25,7 +25,7 @@ const monitor: Monitor = {
     return inner.oldest;
   },
   trend(request, number) {
-    if (broken && how === 'pane') throw new Error('broken \u001b[31mpane');
+    if (isBroken && failure === 'pane') throw new Error('broken \u001b[31mpane');
     return inner.trend(request, number);
   },
 };
@@ -44,9 +44,9 @@ const host: Host = {
   },
   setInterval() {},
   sampleNow() {
-    broken = true;
-    if (how === 'rejection') void Promise.reject(new Error('broken promise'));
-    if (how === 'throw')
+    isBroken = true;
+    if (failure === 'rejection') void Promise.reject(new Error('broken promise'));
+    if (failure === 'throw')
       setTimeout(() => {
         throw new Error('broken timer');
       });

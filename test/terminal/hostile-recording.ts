@@ -5,7 +5,7 @@ import { gunzipSync } from 'node:zlib';
 import { onTestFinished } from 'vitest';
 import { fixture } from './top.ts';
 
-type Recorded = {
+type RecordingLine = {
   readonly sample?: {
     readonly members: { name: string; error?: string; status?: { version: string; errors: string[] } }[];
     marks?: { at: number; text: string }[];
@@ -15,14 +15,17 @@ type Recorded = {
 
 const esc = '\x1b';
 
-/** What would retitle the window, clear and recolour the screen, move the cursor, ring, reorder and hide, if it were obeyed. */
+/** Text that, unless sanitized, changes the window title, screen, colors, cursor or text direction, or is invisible. */
 export const hostile = [
   `${esc}]0;taken over\x07${esc}[2J${esc}[31;41mred`,
   `\u009b2Jc1\u009d0;taken over\u009c${esc}[5;5Hmoved${esc}[?25h${esc}[?1049l\r\n\t\b`,
   `\u202eright to left\u2066 zero\u200bwidth\u200d\ufeff 成員 ｗｉｄｅ 👩‍👩‍👧 e\u0301\u0301`,
 ] as const;
 
-/** The path of a recording of a killed member in which every name, version, error and mark is hostile; deleted when the test is over. */
+/**
+ * Writes a copy of the member-killed recording with hostile text in every name, version, error and mark. Returns its
+ * path. The file is deleted after the test.
+ */
 export function hostileRecording(): string {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-hostile-'));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
@@ -31,11 +34,11 @@ export function hostileRecording(): string {
     .toString('utf8')
     .trimEnd()
     .split('\n');
-  writeFileSync(path, `${lines.map((line) => JSON.stringify(poisoned(JSON.parse(line)))).join('\n')}\n`);
+  writeFileSync(path, `${lines.map((line) => JSON.stringify(injectHostileText(JSON.parse(line)))).join('\n')}\n`);
   return path;
 }
 
-function poisoned(line: Recorded): Recorded {
+function injectHostileText(line: RecordingLine): RecordingLine {
   line.sample?.members.forEach((member, index) => {
     const text = hostile[index % hostile.length] ?? '';
     member.name = `${index}${text}`;

@@ -3,43 +3,43 @@ import { cellAt, heldOn, selectedMember, showsEnd, showsFrame, showsHelp } from 
 import type { Terminal } from './terminal.ts';
 import { endOf, fixture } from './top.ts';
 
-/** The recording that the keys are pressed on, at 120x40. */
+/** The key scripts expect this recording in a 120x40 terminal. */
 export const keyRecording = fixture('slow-disk');
-const end = await endOf(keyRecording);
+const endTime = await endOf(keyRecording);
 
-/** The titles of the panes that have room at this size, by digit. */
+/** The titles of the panes that fit at this size, by their digit key. */
 const titles: Readonly<Record<string, string>> = {
   1: 'Alerts',
   3: 'WAL fsync p99   ',
   4: 'Writes',
   7: 'Events',
 };
-const focusedOn = (terminal: Terminal) =>
+const listFocusedPanes = (terminal: Terminal) =>
   Object.keys(titles).filter((digit) => cellAt(terminal, titles[digit] ?? '')?.inverse);
-const focused =
+const isFocused =
   (digit: string): Shown =>
   (_, terminal) =>
-    focusedOn(terminal).join() === digit;
-/** Keys go to the member table, which has no title. */
-const noFocus: Shown = (screen, terminal) => /MEMBER/.test(screen) && focusedOn(terminal).length === 0;
-const absent =
+    listFocusedPanes(terminal).join() === digit;
+/** The member table has the focus. It has no title, so no title is highlighted. */
+const isTableFocused: Shown = (screen, terminal) => /MEMBER/.test(screen) && listFocusedPanes(terminal).length === 0;
+const isHidden =
   (digit: string): Shown =>
   (screen) =>
     !screen.includes(titles[digit] ?? '') && screen.includes(`hidden; ${digit} undoes this`);
-const selected =
+const isSelected =
   (name: string): Shown =>
   (_, terminal) =>
     selectedMember(terminal) === name;
-const held =
+const isPausedAt =
   (age: string): Shown =>
   (screen) =>
     heldOn(screen) === age;
-const noRoom = /zoomed; Esc goes back/;
-const whole = /MEMBER[\s\S]*Events/;
-const paced = /: not available in replay/;
-const playedOut = /: the recording has ended/;
+const zoomed = /zoomed; Esc goes back/;
+const fullLayout = /MEMBER[\s\S]*Events/;
+const notInReplay = /: not available in replay/;
+const recordingEnded = /: the recording has ended/;
 
-/** What each key does on a recording that has come to its end; the screen is the same again after each list. */
+/** Key presses and their expected effects on a finished replay. Each script restores the screen that it started on. */
 export const keyScripts: Readonly<Record<string, readonly Press[]>> = {
   'help, header, density': [
     ['?', showsHelp],
@@ -58,90 +58,90 @@ export const keyScripts: Readonly<Record<string, readonly Press[]>> = {
     ['esc', showsFrame],
   ],
   'pausing and stepping': [
-    ['space', held('PAUSED')],
+    ['space', isPausedAt('PAUSED')],
     ['space', showsEnd],
-    ['p', held('PAUSED')],
+    ['p', isPausedAt('PAUSED')],
     ['Z', showsEnd],
-    ['z', held('PAUSED')],
-    ['[', held('1s')],
-    ['T', held('2s')],
-    [']', held('1s')],
-    ['t', held('PAUSED')],
+    ['z', isPausedAt('PAUSED')],
+    ['[', isPausedAt('1s')],
+    ['T', isPausedAt('2s')],
+    [']', isPausedAt('1s')],
+    ['t', isPausedAt('PAUSED')],
     ['t', /t: this is the newest sample/],
-    ['{', held('10s')],
-    ['}', held('PAUSED')],
+    ['{', isPausedAt('10s')],
+    ['}', isPausedAt('PAUSED')],
     ['L', showsEnd],
     ['L', /L: already live/],
     [']', /\]: this is the newest sample/],
-    ['[', held('1s')],
+    ['[', isPausedAt('1s')],
     ['end', showsEnd],
-    ['[', held('1s')],
+    ['[', isPausedAt('1s')],
     ['esc', showsEnd],
   ],
   'jumping, and the interval of a recording': [
     ['b', /jump to .*_/],
     ['esc', without(/jump to/)],
-    ['b', held('10s'), '-10s\r'],
+    ['b', isPausedAt('10s'), '-10s\r'],
     ['b', /invalid time "x"; use 14:01 or -5m/, 'x\r'],
-    ['b', (screen) => heldOn(screen) === 'PAUSED' && screen.includes(end), `${end}\r`],
+    ['b', (screen) => heldOn(screen) === 'PAUSED' && screen.includes(endTime), `${endTime}\r`],
     ['L', showsEnd],
-    ['+', new RegExp(`\\+${playedOut.source}`)],
-    ['=', new RegExp(`=${playedOut.source}`)],
-    ['-', new RegExp(`-${playedOut.source}`)],
-    ['d', new RegExp(`d${paced.source}`)],
-    ['r', new RegExp(`r${paced.source}`)],
+    ['+', new RegExp(`\\+${recordingEnded.source}`)],
+    ['=', new RegExp(`=${recordingEnded.source}`)],
+    ['-', new RegExp(`-${recordingEnded.source}`)],
+    ['d', new RegExp(`d${notInReplay.source}`)],
+    ['r', new RegExp(`r${notInReplay.source}`)],
     ['m', /m: not available in replay/],
     ['R', /R: not available in replay/],
     ['esc', without(/not available in replay/)],
   ],
   'focus, hiding and the zoom': [
-    ['tab', focused('1')],
-    ['right', focused('3')],
-    ['shift-tab', focused('1')],
-    ['left', noFocus],
+    ['tab', isFocused('1')],
+    ['right', isFocused('3')],
+    ['shift-tab', isFocused('1')],
+    ['left', isTableFocused],
     ...Object.keys(titles).flatMap((digit): Press[] => [
-      [digit, focused(digit)],
-      [digit, absent(digit)],
-      [digit, focused(digit)],
+      [digit, isFocused(digit)],
+      [digit, isHidden(digit)],
+      [digit, isFocused(digit)],
     ]),
-    ['2', noFocus],
+    ['2', isTableFocused],
     ['2', /^members hidden: 2 shows them$/m],
-    ['2', noFocus],
-    ['5', noRoom],
-    ['e', whole],
-    ['6', noRoom],
+    ['2', isTableFocused],
+    ['5', zoomed],
+    ['e', fullLayout],
+    ['6', zoomed],
     ['9', /Leaders\ncp-1 +▇+\n/],
-    ['esc', whole],
+    ['esc', fullLayout],
     ['8', /drain[\s\S]*zoomed; Esc goes back/],
-    ['esc', whole],
+    ['esc', fullLayout],
     ['0', /writers[\s\S]*zoomed; Esc goes back/],
-    ['esc', whole],
+    ['esc', fullLayout],
     ['W', /Top writers\nWriters are read from etcd's WAL/],
-    ['W', whole],
+    ['W', fullLayout],
     ['e', without(/Events/)],
-    ['e', whole],
-    ['3', focused('3')],
+    ['e', fullLayout],
+    ['3', isFocused('3')],
     ['e', without(/MEMBER/)],
-    ['esc', whole],
-    ['esc', noFocus],
+    ['esc', fullLayout],
+    ['esc', isTableFocused],
   ],
   'moving in the member table': [
-    ['down', selected('cp-1')],
-    ['j', selected('cp-2')],
-    ['j', selected('cp-3')],
-    ['up', selected('cp-2')],
-    ['k', selected('cp-1')],
-    ['pagedown', selected('cp-3')],
-    ['pageup', selected('cp-1')],
-    ['G', selected('cp-3')],
-    ['g', selected('cp-1')],
-    ['end', selected('cp-3')],
-    ['home', selected('cp-1')],
+    ['down', isSelected('cp-1')],
+    ['j', isSelected('cp-2')],
+    ['j', isSelected('cp-3')],
+    ['up', isSelected('cp-2')],
+    ['k', isSelected('cp-1')],
+    ['pagedown', isSelected('cp-3')],
+    ['pageup', isSelected('cp-1')],
+    ['G', isSelected('cp-3')],
+    ['g', isSelected('cp-1')],
+    ['end', isSelected('cp-3')],
+    ['home', isSelected('cp-1')],
   ],
   'what the cursor is on, sort and columns': [
     ['enter', /^Problems, evidence and steps$/m],
     ['esc', showsFrame],
-    ['g', selected('cp-1')],
+    ['g', isSelected('cp-1')],
     ['enter', /^Member cp-1$/m],
     ['esc', showsFrame],
     ['s', /sorted by health/],
@@ -163,7 +163,7 @@ export const keyScripts: Readonly<Record<string, readonly Press[]>> = {
   'window, metric and scale of charts': [
     ['w', /window 300 s/],
     ['w', /window 900 s/],
-    // The last commits alone were slower.
+    // Only the last commits were slower, so the p99 differs between the windows.
     ['w', /^. cp-2 .* 254 ms! [\s\S]*window 30 s/m],
     ['w', /^. cp-2 .* 253 ms! [\s\S]*window 60 s/m],
     ['c', /^WAL fsync [\s\S]*^Writes [\s\S]*chart: reads and writes/m],
@@ -195,5 +195,5 @@ export const keyScripts: Readonly<Record<string, readonly Press[]>> = {
   ],
 };
 
-/** Keys that are pressed elsewhere: they end or stop the program, write files, or paint again. */
+/** The keys that other tests cover, because they quit or suspend the program, write files or repaint. */
 export const keysElsewhere = ['O', 'q', 'ctrl-c', 'f10', 'ctrl-z', 'ctrl-l', 'o', 'y'];

@@ -2,7 +2,7 @@ import { sleep } from '../lab/wait.ts';
 import { drawsState } from './screen-words.ts';
 import type { Terminal } from './terminal.ts';
 
-const special: Readonly<Record<string, string>> = {
+const specialKeys: Readonly<Record<string, string>> = {
   space: ' ',
   enter: '\r',
   esc: '\x1b',
@@ -21,62 +21,62 @@ const special: Readonly<Record<string, string>> = {
   f10: '\x1b[21~',
 };
 
-/** What a terminal sends for a key of the keymap. */
+/** Returns the bytes that a terminal sends for a key name from the keymap. */
 export function bytesOf(key: string): string {
   const letter = /^ctrl-([a-z])$/.exec(key)?.[1];
   if (letter !== undefined) return String.fromCharCode(letter.charCodeAt(0) - 96);
-  return special[key] ?? key;
+  return specialKeys[key] ?? key;
 }
 
-/** What must stand on the screen after a key: a pattern, or anything else that can be asked of it. */
+/** A pattern or predicate that the screen must satisfy after a key press. */
 export type Shown = RegExp | ((screen: string, terminal: Terminal) => boolean);
 
-/** A key, what is typed after it, and what must be seen then. */
+/** A key, the expected screen, and optional text to type after the key. */
 export type Press = readonly [key: string, shown: Shown, typed?: string];
 
-/** The program takes what is faster than a person for a paste: more than 24 keys in 200 ms. */
-const atOnce = 20;
-const restMs = 250;
+/** The program treats more than 24 keys in 200 ms as a paste, so the presses come in smaller bursts. */
+const maxBurstKeys = 20;
+const burstPauseMs = 250;
 
 /**
- * Presses each key and waits for its condition. The condition after Esc must be false before it: a program that reads
- * Esc together with the next key takes them for Alt and that key.
+ * Presses each key and waits for its condition. The condition for Esc must be false beforehand. Otherwise the next key
+ * follows at once, and the program reads the two as Alt plus that key.
  */
 export async function pressAll(terminal: Terminal, presses: readonly Press[]): Promise<void> {
   let pressed = 0;
-  for (const [key, shown, typed = ''] of presses) {
+  for (const [key, condition, typed = ''] of presses) {
     const keys = 1 + typed.length;
-    if (pressed + keys > atOnce) {
-      await sleep(restMs);
+    if (pressed + keys > maxBurstKeys) {
+      await sleep(burstPauseMs);
       pressed = 0;
     }
     pressed += keys;
     terminal.send(bytesOf(key));
     if (typed !== '') terminal.send(typed);
     await terminal.until(
-      (screen) => (shown instanceof RegExp ? shown.test(screen) : shown(screen, terminal)),
-      `${shown} after ${key} ${JSON.stringify(typed)}`,
+      (screen) => (condition instanceof RegExp ? condition.test(screen) : condition(screen, terminal)),
+      `${condition} after ${key} ${JSON.stringify(typed)}`,
     );
   }
 }
 
-/** That a pattern is not on the screen. */
+/** Returns a condition that holds when the pattern is not on the screen. */
 export const without =
   (pattern: RegExp): Shown =>
   (screen) =>
     !pattern.test(screen);
 
-/** Has the program draw everything anew, and gives its output down to the end of that frame. */
+/** Presses Ctrl-L, and returns the program's output up to the end of the repainted frame. */
 export async function repaint(terminal: Terminal): Promise<string> {
   let output = terminal.takeOutput();
-  const asked = output.length;
+  const requestOffset = output.length;
   terminal.send(bytesOf('ctrl-l'));
   await terminal.until(() => {
     output += terminal.takeOutput();
-    const erased = output.indexOf(eraseScreen, asked);
-    const drawn = erased < 0 ? [] : output.slice(erased).split(endOfFrame).slice(0, -1);
-    return drawn.some(drawsState);
-  }, 'everything drawn anew');
+    const eraseOffset = output.indexOf(eraseScreen, requestOffset);
+    const frames = eraseOffset < 0 ? [] : output.slice(eraseOffset).split(endOfFrame).slice(0, -1);
+    return frames.some(drawsState);
+  }, 'a full repaint');
   return output;
 }
 

@@ -1,8 +1,8 @@
 import { programCommand } from '../cli/program.ts';
 import { openTerminal, type Terminal, type TerminalOptions } from './terminal.ts';
 
-/** The program with these arguments on a terminal. */
+/** Starts the program with these arguments in a pseudo-terminal. */
 export async function openProgram(args: readonly string[], options?: TerminalOptions): Promise<Terminal> {
-  const [file, ...words] = await programCommand(...args);
-  return openTerminal(file, words, options);
+  const [file, ...argv] = await programCommand(...args);
+  return openTerminal(file, argv, options);
 }

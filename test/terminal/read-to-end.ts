@@ -2,19 +2,19 @@ import type { ReadStream } from 'node:tty';
 import type { IPty } from '@lydell/node-pty';
 
 /**
- * node-pty closes a terminal 200 ms after the end of its program, with what was not read by then: a busy machine loses the last lines so. Here
- * that waits for a turn of the event loop in which there was nothing to read.
+ * node-pty closes a terminal 200 ms after its program exits and drops unread output, so a busy machine loses the last
+ * lines. This delays the close until a turn of the event loop passes without new data.
  */
 export function readToEnd(child: IPty): void {
   const { _socket: socket } = child as unknown as { readonly _socket: ReadStream };
   const close = socket.destroy.bind(socket);
-  let pieces = 0;
+  let chunkCount = 0;
   child.onData(() => {
-    pieces += 1;
+    chunkCount += 1;
   });
   const closeOnceRead = () => {
-    const before = pieces;
-    setImmediate(() => (pieces === before ? close() : closeOnceRead()));
+    const before = chunkCount;
+    setImmediate(() => (chunkCount === before ? close() : closeOnceRead()));
   };
   socket.destroy = (error) => {
     if (error) return close(error);

@@ -1,68 +1,65 @@
 import { badgeLabels } from '../../src/model/summary/state-definition.ts';
 import type { Cell, Terminal } from './terminal.ts';
 
-/*
- * What tests wait for on the screen of `etcdoc top`. When the words of the screen change, this is the place to follow them.
- */
+// Queries on the screen of `etcdoc top`. When the screen's wording changes, update it here.
 
-/** Line 1 begins with the state of the cluster; before it stands how old that is, unless it is the newest and goes on. */
-const state = new RegExp(`^ (?:(\\S+) AGO  |(PAUSED)  )?(${badgeLabels.join('|')}) `, 'm');
+/** Line 1 starts with the verdict. While the display is paused, the sample's age or PAUSED comes first. */
+const verdictPattern = new RegExp(`^ (?:(\\S+) AGO  |(PAUSED)  )?(${badgeLabels.join('|')}) `, 'm');
 
-/** The state that line 1 names; undefined while no sample is on the screen. */
-export const stateOn = (screen: string): string | undefined => state.exec(screen)?.[3];
+/** Returns the verdict in line 1, or undefined if the screen shows no sample. */
+export const stateOn = (screen: string): string | undefined => verdictPattern.exec(screen)?.[3];
 
-/** How old the sample on the screen is, as in `10s`; `PAUSED` for the newest while the display is held; undefined while it is not. */
+/** Returns the paused sample's age, such as `10s`, or `PAUSED` for the newest sample. Undefined unless paused. */
 export function heldOn(screen: string): string | undefined {
-  const [, age, stopped] = state.exec(screen) ?? [];
-  return age ?? stopped;
+  const [, age, paused] = verdictPattern.exec(screen) ?? [];
+  return age ?? paused;
 }
 
-/** The words on a screen with one blank between them, wherever its lines were broken: how long they are may depend on the name of the host. */
+/** Joins the screen's words with single spaces, because line breaks can depend on the length of the host name. */
 export const wordsOn = (screen: string): string => screen.replaceAll(/\s+/g, ' ').trim();
 
-/** Whether output with its escape sequences draws line 1. */
+/** Whether raw terminal output contains the verdict of line 1. */
 export const drawsState = (output: string): boolean => badgeLabels.some((word) => output.includes(` ${word} `));
 
-/** Whether there is a sample on the screen. */
 export const showsSample = (screen: string): boolean => stateOn(screen) !== undefined;
 
 export const showsHealthy = (screen: string): boolean => stateOn(screen) === 'HEALTHY';
 
-/** Whether the last sample of a replay is on the screen, and that no more are awaited. */
+/** Whether a replay has reached its last sample. */
 export const showsEnd = (screen: string): boolean => /replay ended/.test(screen);
 
-/** Whether a whole frame with nothing over it is on the screen: the state in its first line, the keys in its last. */
+/**
+ * Whether the screen shows a complete frame without an overlay: the verdict in line 1 and the keys in the last line.
+ */
 export function showsFrame(screen: string): boolean {
   const lines = screen.split('\n');
   return showsSample(lines[0] ?? '') && /^\? help /.test(lines.at(-1) ?? '');
 }
 
-/** Whether help lies over the screen. */
 export const showsHelp = (screen: string): boolean => /^Help\b/m.test(screen);
 
-/** Whether the log of all that happened lies over the screen. */
 export const showsLog = (screen: string): boolean => /^Event log /m.test(screen);
 
-/** How many members of the table answer: well or not, neither down nor unknown. */
+/** Counts the members in the table that respond, whether healthy or not. */
 export function answeringOn(screen: string): number {
   const [, rows = ''] = /^ {2}MEMBER .*\n((?:\S .*\n)*)/m.exec(screen) ?? [];
   return rows.match(/^[●▲] /gm)?.length ?? 0;
 }
 
-/** The name in the row of the member table that the cursor is on. */
+/** Returns the name in the selected row of the member table. */
 export function selectedMember(terminal: Terminal): string | undefined {
   const lines = terminal.lines();
   return lines.find((line, row) => /^[●▲■○o!X?] /.test(line) && terminal.cell(row, 2).inverse)?.split(' ')[1];
 }
 
-/** Returns the first cell of these words, if they are on the screen. */
-export function cellAt(terminal: Terminal, words: string): Cell | undefined {
+/** Returns the first cell of `text`, or undefined if it is not on the screen. */
+export function cellAt(terminal: Terminal, text: string): Cell | undefined {
   const lines = terminal.lines();
-  const row = lines.findIndex((line) => line.includes(words));
-  return row < 0 ? undefined : terminal.cell(row, lines[row]?.indexOf(words) ?? 0);
+  const row = lines.findIndex((line) => line.includes(text));
+  return row < 0 ? undefined : terminal.cell(row, lines[row]?.indexOf(text) ?? 0);
 }
 
-/** Lists what is missing of the four things that the screen shows in every state. A maintenance moves the table down by one line. */
+/** Lists which of the four always-visible parts are missing. During maintenance, the table is one line lower. */
 export function listMissingPanes(screen: string): string[] {
   const lines = screen.split('\n');
   const shift = Number(/^ (GO|WAIT|STOP) /.test(lines[1] ?? ''));
@@ -73,5 +70,5 @@ export function listMissingPanes(screen: string): string[] {
     counter: /leader changes \(\S+\): (\d+|-)$/.test(lines[1 + shift] ?? ''),
     alerts: lines.slice(4 + shift).some((line) => line.startsWith('Alerts: ')),
   };
-  return Object.entries(found).flatMap(([pane, isThere]) => (isThere ? [] : pane));
+  return Object.entries(found).flatMap(([pane, isPresent]) => (isPresent ? [] : pane));
 }

@@ -3,34 +3,36 @@ import xterm from '@xterm/headless';
 import { pickRetryDelayMs, sleep } from '../lab/wait.ts';
 import { readToEnd } from './read-to-end.ts';
 
-/** A program on a pseudo-terminal of its own, with an emulator that holds the screen as a person would see it. */
+/** A program in its own pseudo-terminal, with an emulator that renders the screen. */
 export type Terminal = {
-  /** The screen's rows, trailing blanks cut. */
+  /** The screen's rows without trailing spaces. */
   lines(): string[];
   screen(): string;
-  /** Every byte the program has written since the last call. */
+  /** Returns the program's raw output since the last call. */
   takeOutput(): string;
   send(keys: string): void;
   resize(columns: number, rows: number): Promise<void>;
-  /** Waits until a whole frame satisfies `predicate`; throws with the screen in the message when none ever does. */
-  until(predicate: (screen: string) => boolean, what: string, timeoutMs?: number): Promise<string>;
+  /** Waits until a complete frame satisfies `predicate`. The timeout error includes the screen. */
+  until(predicate: (screen: string) => boolean, label: string, timeoutMs?: number): Promise<string>;
   readonly alternateScreen: boolean;
   readonly cursorHidden: boolean;
-  /** Whether a line that is too long would go on in the next row. */
+  /** Whether long lines wrap to the next row (DECAWM). */
   readonly autowrap: boolean;
-  /** What the program has called the window; empty until it does. */
+  /** The window title. Empty until the program sets it. */
   readonly title: string;
-  /** How often the screen's rows have moved up since the start. */
+  /** The number of times that the screen has scrolled. */
   readonly scrolls: number;
   readonly pid: number;
   kill(signal: NodeJS.Signals): void;
   readonly exited: Promise<{ code: number; signal: number | undefined }>;
-  /** Style of the cell at row, column (0-based). */
+  /** `row` and `column` are 0-based. */
   cell(row: number, column: number): Cell;
   close(): Promise<void>;
 };
 
-/** Colours are palette numbers, or 0xRRGGBB where `rgb` and `backgroundRgb` say so, and mean nothing where they are the default. */
+/**
+ * Colors are palette indexes, or 0xRRGGBB if `rgb` or `backgroundRgb` is set. Ignore `foreground` if `defaultColor`.
+ */
 export type Cell = {
   readonly text: string;
   readonly columns: number;
@@ -54,11 +56,11 @@ export type TerminalOptions = {
   readonly background?: string;
 };
 
-/** Starts `file args` on a terminal of 80x24 unless told otherwise, with a UTF-8 locale and none of the runner's CI or colour variables. */
+/** Starts a program in a terminal, 80x24 by default, with a UTF-8 locale and no inherited CI or color variables. */
 export function openTerminal(file: string, args: readonly string[], options: TerminalOptions = {}): Terminal {
   const { columns = 80, rows = 24 } = options;
   const emulator = new xterm.Terminal({ cols: columns, rows, allowProposedApi: true, scrollback: 200 });
-  const env = terminalEnvironment(options.env ?? {});
+  const env = buildTerminalEnv(options.env ?? {});
   const child = pty.spawn(file, [...args], {
     name: env.TERM,
     cols: columns,
@@ -76,7 +78,7 @@ export function openTerminal(file: string, args: readonly string[], options: Ter
     });
   }
   let output = '';
-  let before = '';
+  let previousTail = '';
   let cursorHidden = false;
   let title = '';
   let scrolls = 0;
@@ -86,16 +88,16 @@ export function openTerminal(file: string, args: readonly string[], options: Ter
   emulator.onScroll(() => {
     scrolls += 1;
   });
-  // The emulator tells of going from the one screen to the other as of a scroll.
+  // The emulator also reports a switch between the main and alternate screens as a scroll.
   emulator.buffer.onBufferChange(() => {
     scrolls -= 1;
   });
   let writing: Promise<void> = Promise.resolve();
   child.onData((data) => {
     output += data;
-    // With the end of what came before: a sequence may come in two pieces.
-    const recent = before + data;
-    before = recent.slice(-5);
+    // Include the end of the previous chunk, because an escape sequence can span two chunks.
+    const recent = previousTail + data;
+    previousTail = recent.slice(-5);
     const shown = recent.lastIndexOf('\x1b[?25h');
     const hidden = recent.lastIndexOf('\x1b[?25l');
     if (shown >= 0 || hidden >= 0) cursorHidden = hidden > shown;
@@ -105,7 +107,7 @@ export function openTerminal(file: string, args: readonly string[], options: Ter
   const exited = new Promise<{ code: number; signal: number | undefined }>((resolve) => {
     child.onExit(({ exitCode, signal }) => {
       isRunning = false;
-      // Only then does the screen show all that the program wrote.
+      // Wait until the emulator has rendered all of the program's output.
       void writing.then(() => resolve({ code: exitCode, signal }));
     });
   });
@@ -132,16 +134,16 @@ export function openTerminal(file: string, args: readonly string[], options: Ter
       emulator.resize(newColumns, newRows);
       await writing;
     },
-    async until(predicate, what, timeoutMs = 90_000) {
+    async until(predicate, label, timeoutMs = 90_000) {
       const startedAt = Date.now();
       while (Date.now() - startedAt < timeoutMs) {
         await writing;
         const seen = screen();
-        // A frame comes in several pieces: what it replaces is still there until its last one.
+        // A frame arrives in several chunks, and parts of the previous frame remain until the last one.
         if (!emulator.modes.synchronizedOutputMode && predicate(seen)) return seen;
         await sleep(pickRetryDelayMs(Date.now() - startedAt));
       }
-      throw new Error(`never on the screen: ${what}\n${screen()}`);
+      throw new Error(`timed out waiting for the screen to show: ${label}\n${screen()}`);
     },
     get alternateScreen() {
       return emulator.buffer.active.type === 'alternate';
@@ -186,12 +188,12 @@ export function openTerminal(file: string, args: readonly string[], options: Ter
   };
 }
 
-function terminalEnvironment(
+function buildTerminalEnv(
   extra: Readonly<Record<string, string | undefined>>,
 ): Record<string, string> & { readonly TERM: string } {
   const unwanted = /^(CI|NO_COLOR|FORCE_COLOR|TERM|LANG|LC_|ETCDCTL_|ETCDOC_|SSH_|TMUX|NODE_ENV|VITEST)/;
   const inherited = Object.entries(process.env).filter(([name]) => !unwanted.test(name));
   const merged = { ...Object.fromEntries(inherited), LANG: 'C.UTF-8', ...extra };
-  const given = Object.entries(merged).filter((entry): entry is [string, string] => entry[1] !== undefined);
-  return { TERM: 'xterm-256color', ...Object.fromEntries(given) };
+  const defined = Object.entries(merged).filter((entry): entry is [string, string] => entry[1] !== undefined);
+  return { TERM: 'xterm-256color', ...Object.fromEntries(defined) };
 }

@@ -6,7 +6,7 @@ import { type Ended, type RunOptions, runProgram } from '../../cli/program.ts';
 import { resolveEtcdBinary } from '../../lab/binaries.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 
-/** A member as etcdctl tells of it. */
+/** One entry of `etcdctl endpoint status -w json`. */
 export type Told = {
   readonly Endpoint: string;
   readonly Status: {
@@ -18,25 +18,25 @@ export type Told = {
   };
 };
 
-/** The program and etcdctl on a cluster; both find it by the variables of etcdctl. */
+/** Creates runners for etcdoc and etcdctl. Both reach the cluster through the ETCDCTL_* variables. */
 export function actingOn(cluster: LabCluster) {
   const { tls, endpoints } = cluster;
   const files = tls && { ETCDCTL_CACERT: tls.ca, ETCDCTL_CERT: tls.cert, ETCDCTL_KEY: tls.key };
   const env = { ETCDCTL_ENDPOINTS: endpoints[0] ?? '', ...files };
-  const etcdctl = async (...words: string[]): Promise<string> => {
+  const etcdctl = async (...args: string[]): Promise<string> => {
     const binary = await resolveEtcdBinary(cluster.members[0]?.version ?? '3.4');
-    const exported = { ...env, ETCDCTL_API: '3', ETCDCTL_ENDPOINTS: cluster.endpoints.join() };
-    // From 3.6 on etcdutl tells of a snapshot file, not etcdctl.
+    const etcdctlEnv = { ...env, ETCDCTL_API: '3', ETCDCTL_ENDPOINTS: cluster.endpoints.join() };
+    // Since etcd 3.6, only etcdutl has `snapshot status`.
     const etcdutl = join(dirname(binary.etcdctl), 'etcdutl');
-    const program = words.join(' ').startsWith('snapshot status') && existsSync(etcdutl) ? etcdutl : binary.etcdctl;
-    return (await promisify(execFile)(program, words, { env: exported })).stdout;
+    const program = args.join(' ').startsWith('snapshot status') && existsSync(etcdutl) ? etcdutl : binary.etcdctl;
+    return (await promisify(execFile)(program, args, { env: etcdctlEnv })).stdout;
   };
   return {
     env,
     run: (args: readonly string[], options: RunOptions = {}): Promise<Ended> =>
       runProgram(args, { ...options, env: { ...env, ...options.env } }),
     etcdctl,
-    /** What etcdctl says of each member, by its endpoint. */
+    /** Returns each member's status as etcdctl reports it, keyed by endpoint. */
     told: async (): Promise<ReadonlyMap<string, Told['Status']>> => {
       const members = JSON.parse(await etcdctl('endpoint', 'status', '-w', 'json')) as readonly Told[];
       return new Map(members.map(({ Endpoint, Status }) => [Endpoint, Status]));
@@ -44,32 +44,39 @@ export function actingOn(cluster: LabCluster) {
   };
 }
 
-const piece = new Uint8Array(64 * 1024).fill(120);
+const fillerValue = new Uint8Array(64 * 1024).fill(120);
 
-/** Writes some MB and deletes them: after a compaction most of each database file is unused. */
-export async function leaveUnusedSpace({ members: [member] }: LabCluster, mebi = 1): Promise<void> {
+/** Writes and deletes data, so that most of each database file is unused after a compaction. */
+export async function leaveUnusedSpace({ members: [member] }: LabCluster, mebibytes = 1): Promise<void> {
   if (member === undefined) throw new Error('the cluster has no member');
-  for (let written = 0; written < mebi * 16; written += 1) await member.api.put(`unused/${written % 100}`, piece);
+  for (let written = 0; written < mebibytes * 16; written += 1)
+    await member.api.put(`unused/${written % 100}`, fillerValue);
   await member.api.deleteRange('unused/');
 }
 
-/** The members in the order in which the output tells that they were defragmented. */
+/** Returns the names of the members that the output reports as defragmented, in order. */
 export const defragmentedIn = (stdout: string): string[] =>
   [...stdout.matchAll(/ done +(\S+) is defragmented/g)].map(([, name = '']) => name);
 
-/** Fails when two members were defragmented at the same time, by their own logs. Gives how often members were. */
+/** Throws if the server logs show overlapping defragmentations. Returns the number of defragmentations. */
 export function oneAtATime({ members }: LabCluster): number {
-  const found = members.flatMap(({ name, logFile }) => {
+  const intervals = members.flatMap(({ name, logFile }) => {
     const log = readFileSync(logFile, 'utf8');
-    const times = (what: string) =>
-      [...log.matchAll(new RegExp(`"ts":"([^"]+)"[^\\n]*"msg":"${what}"`, 'g'))].map(([, at = '']) => Date.parse(at));
-    const ends = times('finished defragment');
-    return times('starting defragment').map((from, at) => ({ name, from, to: ends[at] ?? Number.POSITIVE_INFINITY }));
+    const findTimes = (message: string) =>
+      [...log.matchAll(new RegExp(`"ts":"([^"]+)"[^\\n]*"msg":"${message}"`, 'g'))].map(([, at = '']) =>
+        Date.parse(at),
+      );
+    const ends = findTimes('finished defragment');
+    return findTimes('starting defragment').map((from, index) => ({
+      name,
+      from,
+      to: ends[index] ?? Number.POSITIVE_INFINITY,
+    }));
   });
-  const all = found.toSorted((a, b) => a.from - b.from);
-  for (const [at, { from, name }] of all.entries()) {
-    const before = all[at - 1];
-    if (before !== undefined && before.to > from) throw new Error(`${name} did not wait for ${before.name}`);
+  const sorted = intervals.toSorted((a, b) => a.from - b.from);
+  for (const [index, { from, name }] of sorted.entries()) {
+    const previous = sorted[index - 1];
+    if (previous !== undefined && previous.to > from) throw new Error(`${name} did not wait for ${previous.name}`);
   }
-  return all.length;
+  return sorted.length;
 }

@@ -7,28 +7,28 @@ import { type Ended, runProgram } from '../../cli/program.ts';
 import { eventually } from '../../lab/wait.ts';
 import { checkReportShape } from '../../report/check-shape.ts';
 
-/** Runs `etcdoc check` as text and fails when the report is wider than 80 columns, styled, or stderr holds a word. */
+/** Runs `etcdoc check` with text output. Asserts that it fits 80 columns, has no styling and leaves stderr empty. */
 export async function checkedText(...args: string[]): Promise<Ended> {
-  const ended = await runProgram(['check', ...args]);
-  expect(ended.stderr).toBe('');
-  // An address that is longer than a line is not broken.
-  const wide = ended.stdout.split('\n').filter((line) => measureWidth(line) > 80 && /\S\s+\S/.test(line.trim()));
-  // A quoted argument is never wrapped, because it would no longer paste.
+  const result = await runProgram(['check', ...args]);
+  expect(result.stderr).toBe('');
+  // A single word, such as a long address, is not wrapped.
+  const wide = result.stdout.split('\n').filter((line) => measureWidth(line) > 80 && /\S\s+\S/.test(line.trim()));
+  // A quoted argument is not wrapped, because the command could then not be pasted.
   expect(wide.filter((line) => !line.includes('"$(etcdoc env '))).toEqual([]);
-  expect(ended.stdout).not.toContain('\x1b');
-  return ended;
+  expect(result.stdout).not.toContain('\x1b');
+  return result;
 }
 
-/** Runs `etcdoc check` as text until it gives this verdict. Assertions on the wording then fail at once, not after a timeout. */
+/** Repeats `etcdoc check` until it prints this verdict, so that later assertions on the wording need no retry. */
 export async function checkUntilVerdict(verdict: string, ...args: string[]): Promise<Ended> {
   return patiently(async () => {
-    const ended = await checkedText(...args);
-    expect(ended.stdout).toMatch(new RegExp(`^${verdict}\\b`));
-    return ended;
+    const result = await checkedText(...args);
+    expect(result.stdout).toMatch(new RegExp(`^${verdict}\\b`));
+    return result;
   });
 }
 
-/** What a report says of `etcdoc check -o json`, once its shape and exit code are seen to be those promised. */
+/** Runs `etcdoc check -o json`, validates the report's schema and exit code, and returns the report. */
 // biome-ignore lint/suspicious/noExplicitAny: the shape has just been checked against the schema
 export async function checkedJson(...args: string[]): Promise<any> {
   const { code, stdout, stderr } = await runProgram(['check', '-o', 'json', ...args]);
@@ -39,22 +39,25 @@ export async function checkedJson(...args: string[]): Promise<any> {
   return report;
 }
 
-/** A config file without bounds that the machine which runs the tests could reach by itself, but for those given. */
+/**
+ * Writes a config file with unreachable metric thresholds, so that a busy test machine raises no alerts. `metrics`
+ * overrides single thresholds. Returns the file's path.
+ */
 export function roomyConfig(directory: string, metrics: Readonly<Record<string, unknown>> = {}): string {
   const path = join(directory, `config-${Object.keys(metrics).join('-') || 'roomy'}.yaml`);
-  const bounded = Object.entries<MetricEntry>(metricRegistry).filter(([, { levels }]) => levels !== undefined);
-  const never = bounded.map(([id, { levels }]) => [
+  const withThresholds = Object.entries<MetricEntry>(metricRegistry).filter(([, { levels }]) => levels !== undefined);
+  const unreachable = withThresholds.map(([id, { levels }]) => [
     id,
     levels?.below ? { warning: 0 } : { warning: 1e12, critical: 1e12 },
   ]);
-  // YAML reads JSON.
-  writeFileSync(path, JSON.stringify({ thresholds: { metrics: { ...Object.fromEntries(never), ...metrics } } }));
+  // JSON is valid YAML.
+  writeFileSync(path, JSON.stringify({ thresholds: { metrics: { ...Object.fromEntries(unreachable), ...metrics } } }));
   return path;
 }
 
-/** Tries again what a busy machine spoils, such as a member that got no time to answer within a window of a second. */
+/** Retries `work` until it stops throwing. On a busy machine, a member can miss a one-second window, for example. */
 export async function patiently<T>(work: () => Promise<T>): Promise<T> {
-  const once = async () => ({ result: await work() });
-  const label = 'a run that the machine did not spoil';
-  return (await eventually(once, { timeoutMs: 90_000, intervalMs: 250, label })).result;
+  const attempt = async () => ({ result: await work() });
+  const label = 'a successful attempt';
+  return (await eventually(attempt, { timeoutMs: 90_000, intervalMs: 250, label })).result;
 }

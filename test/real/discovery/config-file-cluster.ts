@@ -10,7 +10,7 @@ import { findFreePort } from '../../lab/ports.ts';
 import { eventually } from '../../lab/wait.ts';
 
 export type ConfigFileCluster = {
-  /** The `/` of the host that the first member runs on. */
+  /** The root directory of the first member's simulated host. */
   readonly hostRoot: string;
   readonly names: readonly string[];
   /** The process of the first member. */
@@ -19,8 +19,9 @@ export type ConfigFileCluster = {
 };
 
 /**
- * Three members as RKE2 and K3s start theirs: etcd with a config file alone, gRPC and HTTP on ports of their own, HTTP and plain metrics
- * on loopback, client URLs on loopback and on the node's address, one client port on every node. `data` is the distribution's directory.
+ * Starts three members as RKE2 and K3s do. etcd gets only a config file and serves gRPC and HTTP on separate ports.
+ * HTTP and plain metrics listen on loopback. gRPC listens on loopback and the node's address, with the same port on
+ * every node. `data` is the distribution's data directory.
  */
 export async function startFromConfigFiles(data: string): Promise<ConfigFileCluster> {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-config-file-'));
@@ -45,47 +46,50 @@ export async function startFromConfigFiles(data: string): Promise<ConfigFileClus
       write(join(root, tls, `${stem}.crt`), pem.cert);
       write(join(root, tls, `${stem}.key`), pem.key);
     }
-    const security = (stem: string, ca: string) => ({
+    const buildTlsSettings = (stem: string, ca: string) => ({
       'cert-file': `${tls}/${stem}.crt`,
       'client-cert-auth': true,
       'key-file': `${tls}/${stem}.key`,
       'trusted-ca-file': `${tls}/${ca}.crt`,
     });
-    // Each node has a loopback of its own; here the first one's is the real one.
-    const own = name === 'cp-1' ? '127.0.0.1' : host;
-    const clientUrls = [...new Set([own, host])].map((one) => `https://${one}:${clientPort}`);
+    // Real nodes each have their own loopback. Here only the first node can use 127.0.0.1.
+    const loopback = name === 'cp-1' ? '127.0.0.1' : host;
+    const clientUrls = [...new Set([loopback, host])].map((address) => `https://${address}:${clientPort}`);
     const settings = {
       name,
       'data-dir': `${data}/server/db/etcd`,
       'listen-client-urls': clientUrls.join(','),
-      'listen-client-http-urls': `https://${own}:${await findFreePort([own])}`,
-      'listen-metrics-urls': `http://${own}:${await findFreePort([own])}`,
+      'listen-client-http-urls': `https://${loopback}:${await findFreePort([loopback])}`,
+      'listen-metrics-urls': `http://${loopback}:${await findFreePort([loopback])}`,
       'listen-peer-urls': `https://${host}:${peerPort}`,
       'advertise-client-urls': `https://${host}:${clientPort}`,
       'initial-advertise-peer-urls': `https://${host}:${peerPort}`,
-      'initial-cluster': nodes.map((one) => `${one.name}=https://${one.host}:${peerPort}`).join(','),
+      'initial-cluster': nodes.map((node) => `${node.name}=https://${node.host}:${peerPort}`).join(','),
       'initial-cluster-state': 'new',
-      'client-transport-security': security('server-client', 'server-ca'),
-      'peer-transport-security': security('peer-server-client', 'peer-ca'),
+      'client-transport-security': buildTlsSettings('server-client', 'server-ca'),
+      'peer-transport-security': buildTlsSettings('peer-server-client', 'peer-ca'),
       'heartbeat-interval': 100,
       'election-timeout': 1000,
       logger: 'zap',
       'log-outputs': ['stderr'],
     };
     write(join(root, config), dump(settings));
-    // etcd itself runs outside the tree, so its own copy has the paths as they are here.
-    const started = join(directory, `${name}.yaml`);
-    writeFileSync(started, readFileSync(join(root, config), 'utf8').replaceAll(` ${data}/`, ` ${join(root, data)}/`));
-    children.push(startChild(etcd, ['--config-file', started], join(directory, `${name}.log`)));
+    // etcd is not chrooted into the host's root, so it gets a copy of the config with the real paths.
+    const realConfig = join(directory, `${name}.yaml`);
+    writeFileSync(
+      realConfig,
+      readFileSync(join(root, config), 'utf8').replaceAll(` ${data}/`, ` ${join(root, data)}/`),
+    );
+    children.push(startChild(etcd, ['--config-file', realConfig], join(directory, `${name}.log`)));
   }
   const stop = async () => {
     await Promise.all(children.map((child) => killChild(child)));
     removeDirectory(directory);
   };
   try {
-    const ready = ({ name }: { name: string }) =>
+    const isReady = ({ name }: { name: string }) =>
       /ready to serve client requests/.test(readFileSync(join(directory, `${name}.log`), 'utf8'));
-    await eventually(() => nodes.every(ready), { label: 'three members serve' });
+    await eventually(() => nodes.every(isReady), { label: 'three ready members' });
   } catch (error) {
     await stop();
     throw error;

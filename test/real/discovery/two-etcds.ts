@@ -6,35 +6,35 @@ import { startCluster } from '../../lab/cluster.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import type { LabMember } from '../../lab/member.ts';
 
-type LoneMember = { readonly cluster: LabCluster; readonly member: LabMember };
+type SingleMemberCluster = { readonly cluster: LabCluster; readonly member: LabMember };
 
 export type TwoEtcds = {
-  /** Of 3.4, with its log in its data directory. */
-  readonly plain: LoneMember;
-  /** Of 3.5, with its log in `walDir`. */
-  readonly apart: LoneMember;
+  /** etcd 3.4, with the WAL in its data directory. */
+  readonly plain: SingleMemberCluster;
+  /** etcd 3.5, with the WAL in `walDir`. */
+  readonly apart: SingleMemberCluster;
   readonly walDir: string;
   readonly directory: string;
 };
 
-/** Two clusters of one member each on this host, for the tests of a file. */
+/** Runs two single-member clusters on this host during the calling file's tests. Returns a getter for them. */
 export function twoEtcds(): () => TwoEtcds {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-two-'));
   const walDir = join(directory, 'wal-of-apart');
   let started: TwoEtcds | undefined;
-  const alone = async (options: Parameters<typeof startCluster>[0]): Promise<LoneMember> => {
+  const startSingleMember = async (options: Parameters<typeof startCluster>[0]): Promise<SingleMemberCluster> => {
     const cluster = await startCluster({ members: 1, ...options });
     const [member] = cluster.members;
-    if (member === undefined) throw new Error('a cluster of one');
+    if (member === undefined) throw new Error('the cluster has no member');
     return { cluster, member };
   };
   beforeAll(async () => {
-    const plain = await alone({ version: '3.4', names: ['plain'] });
-    const apart = await alone({ version: '3.5', names: ['apart'], extraArgs: [`--wal-dir=${walDir}`] });
+    const plain = await startSingleMember({ version: '3.4', names: ['plain'] });
+    const apart = await startSingleMember({ version: '3.5', names: ['apart'], extraArgs: [`--wal-dir=${walDir}`] });
     started = { plain, apart, walDir, directory };
   });
   afterAll(async () => {
-    await Promise.all([started?.plain, started?.apart].map((one) => one?.cluster.stop()));
+    await Promise.all([started?.plain, started?.apart].map((etcd) => etcd?.cluster.stop()));
     rmSync(directory, { recursive: true, force: true });
   });
   return () => {

@@ -16,10 +16,10 @@ import { connectionFlags, runOn } from '../scenarios/program.ts';
 export const nodes = ['cp-1', 'cp-2', 'cp-3'] as const;
 export const rke2Names = ['cp-1-1a2b3c4d', 'cp-2-5e6f7a8b', 'cp-3-9c0d1e2f'];
 
-/** `remote`: etcdoc finds no etcd on its host, and so no log. */
+/** With `remote`, etcdoc finds no etcd on its host and therefore cannot read the WAL. */
 export type PlaneOptions = Pick<ClusterOptions, 'names' | 'version'> & { readonly remote?: boolean };
 
-/** Three members in use, of which the first leads, with their nodes in etcd. All is stopped after the test. */
+/** Starts three members under load, with the first as leader and a Kubernetes node for each. Stops after the test. */
 export async function startControlPlane({ remote, ...options }: PlaneOptions, { onTestFinished }: TestContext) {
   const cluster = await startCluster({ members: 3, names: nodes, electionMs: 3000, inMemory: true, ...options });
   onTestFinished(() => cluster.stop());
@@ -32,24 +32,24 @@ export async function startControlPlane({ remote, ...options }: PlaneOptions, { 
   const emptyHost = join(cluster.directory, 'host');
   mkdirSync(emptyHost);
   const config = roomyConfig(cluster.directory);
-  const own = ['--config', config, ...(remote ? ['--host-root', emptyHost] : [])];
-  const flags = [...connectionFlags(cluster), ...own];
+  const localFlags = ['--config', config, ...(remote ? ['--host-root', emptyHost] : [])];
+  const flags = [...connectionFlags(cluster), ...localFlags];
 
   /** Opens `etcdoc top`. The returned function waits until each pattern matches a line of the screen. */
-  const openScreen = async (size: TerminalOptions, ...more: string[]) => {
-    const terminal = await openProgram(['top', ...flags, ...more], size);
+  const openScreen = async (size: TerminalOptions, ...extraFlags: string[]) => {
+    const terminal = await openProgram(['top', ...flags, ...extraFlags], size);
     onTestFinished(() => terminal.close());
-    return async (...wanted: readonly string[]): Promise<void> => {
-      const hasAll = (screen: string) => wanted.every((pattern) => new RegExp(pattern, 'm').test(screen));
-      await terminal.until(hasAll, wanted.join(', '), 180_000);
+    return async (...patterns: readonly string[]): Promise<void> => {
+      const hasAll = (screen: string) => patterns.every((pattern) => new RegExp(pattern, 'm').test(screen));
+      await terminal.until(hasAll, patterns.join(', '), 180_000);
     };
   };
   /** Repeats `etcdoc check` until its exit code and its first cause are as expected. */
-  const expectCheck = (expected: { exitCode: number; cause?: CauseId }, ...more: string[]) =>
+  const expectCheck = (expected: { exitCode: number; cause?: CauseId }, ...extraFlags: string[]) =>
     patiently(async () => {
-      const { exitCode, causes } = await checkedJson('-w', '1', ...flags, ...more);
+      const { exitCode, causes } = await checkedJson('-w', '1', ...flags, ...extraFlags);
       expect({ exitCode, cause: causes[0]?.cause }).toMatchObject(expected);
     });
-  const check = (...more: string[]) => runOn(cluster, 'check', ['-w', '1', ...own, ...more]);
+  const check = (...extraFlags: string[]) => runOn(cluster, 'check', ['-w', '1', ...localFlags, ...extraFlags]);
   return { cluster, members, kubernetes, config, flags, openScreen, expectCheck, check };
 }

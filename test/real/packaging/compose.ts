@@ -7,7 +7,7 @@ import { eventually } from '../../lab/wait.ts';
 import type { LocalImage } from './local-image.ts';
 import { type Ended, runToEnd } from './run-to-end.ts';
 
-/** Compose on an engine that has the image: podman, which speaks Docker's protocol. */
+/** Docker Compose, connected to a podman service that has the image and serves the Docker API. */
 export type Compose = {
   readonly run: (env: Readonly<Record<string, string>>, ...args: readonly string[]) => Promise<Ended>;
   readonly stop: () => Promise<void>;
@@ -16,19 +16,19 @@ export type Compose = {
 const unpacked = resolveCachePath('compose');
 const project = join(import.meta.dirname, '../../../docker-compose.yml');
 
-/** Starts the engine on a socket beside the image's store. */
+/** Starts the podman service on a socket in the image's directory. */
 export async function startCompose(image: LocalImage): Promise<Compose> {
   if (!existsSync(unpacked)) await unpackFromSuite('trixie', ['docker-compose'], unpacked);
   const compose = join(unpacked, 'usr/libexec/docker/cli-plugins/docker-compose');
   const settings = join(image.directory, 'containers.conf');
   const socket = join(image.directory, 'engine.sock');
-  // As on the command line: more would take a capability that not every machine gives.
+  // Higher limits need a capability that some machines do not grant.
   writeFileSync(settings, '[containers]\ndefault_ulimits = ["nofile=1024:1024", "nproc=1024:1024"]\n');
   const { file, args } = image.podman(['system', 'service', '--time=0', `unix://${socket}`]);
   const service = [`CONTAINERS_CONF=${settings}`, file, ...args];
   const child = startChild('env', service, join(image.directory, 'engine.log'));
   try {
-    await eventually(() => existsSync(socket), { label: 'the engine listens' });
+    await eventually(() => existsSync(socket), { label: 'the podman socket' });
   } catch (error) {
     await killChild(child);
     throw error;

@@ -7,16 +7,16 @@ import { killChild, removeAtExit, removeDirectory, startChild } from '../../lab/
 import { eventually } from '../../lab/wait.ts';
 import { runToEnd } from './run-to-end.ts';
 
-/** A containerd of 1.7, as RKE2 and K3s bring one: Debian 12's is older and its `ctr run` knows no --user. */
+/** containerd 1.7, as bundled with RKE2 and K3s. Debian 12's version is too old: its `ctr run` has no --user. */
 export type Containerd = {
-  /** Program and first words of its `ctr`, in the place of RKE2's. */
+  /** The command prefix that runs `ctr` against this containerd. It replaces RKE2's `ctr`. */
   readonly ctr: readonly string[];
   readonly stop: () => Promise<void>;
 };
 
 const unpacked = resolveCachePath('containerd');
 
-/** Starts it with directories and a socket of its own. */
+/** Starts containerd with its own directories and socket. */
 export async function startContainerd(): Promise<Containerd> {
   const programs = join(unpacked, 'usr/bin');
   if (!existsSync(programs)) await unpackFromSuite('trixie', ['containerd'], unpacked);
@@ -35,7 +35,7 @@ export async function startContainerd(): Promise<Containerd> {
   ];
   mkdirSync(join(directory, 'root'));
   writeFileSync(config, lines.join('\n'));
-  // It finds its shim by PATH.
+  // containerd looks up its shim in PATH.
   const path = `PATH=${programs}:${process.env.PATH}`;
   const child = startChild('env', [path, 'containerd', '--config', config], join(directory, 'log'));
   const ctr = [join(programs, 'ctr'), '--address', socket, '--namespace', 'k8s.io'];
@@ -43,10 +43,10 @@ export async function startContainerd(): Promise<Containerd> {
     await killChild(child, 'SIGTERM');
     removeDirectory(directory);
   };
-  const [file = '', ...words] = ctr;
-  const answers = async () => (await runToEnd(file, [...words, 'version'])).code === 0;
+  const [file = '', ...args] = ctr;
+  const isResponding = async () => (await runToEnd(file, [...args, 'version'])).code === 0;
   try {
-    await eventually(answers, { label: 'containerd answers' });
+    await eventually(isResponding, { label: 'a response from containerd' });
   } catch (error) {
     await stop();
     throw error;

@@ -5,20 +5,20 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Ended, runToEnd } from './run-to-end.ts';
 
-/** This machine, where whatever is written is gone with it. */
+/** A copy-on-write view of this machine's file system. `stop` discards all writes. */
 export type CopiedHost = {
-  /** Runs a program there; `directory` is /mnt. */
+  /** Runs a program in the copy. */
   readonly run: (...command: readonly string[]) => Promise<Ended>;
-  /** What a shell command prints there; throws when it fails. */
+  /** Runs a shell command in the copy and returns its stdout. Throws if the command fails. */
   readonly shell: (command: string) => Promise<string>;
-  /** The command line that runs a program there. */
+  /** Returns the command line that runs a program in the copy. */
   readonly command: (...command: readonly string[]) => readonly [file: string, ...args: string[]];
-  /** Files that were written there and are still there, with these letters in their path. */
+  /** Lists the files that were written in the copy, still exist, and have `name` in their path. */
   readonly written: (name: string) => Promise<string>;
   readonly stop: () => Promise<void>;
 };
 
-/** Puts an empty layer over this machine's root, in mounts that nobody else sees. */
+/** Mounts an overlay over this machine's root in a private mount namespace. `directory` appears at /mnt. */
 export async function copyHost(directory: string): Promise<CopiedHost> {
   const layers = mkdtempSync(join(tmpdir(), 'etcdoc-layers-'));
   mkdirSync(directory, { recursive: true });
@@ -34,32 +34,32 @@ mount --bind "$2" root/mnt
 rm -f root/var/lib/man-db/auto-update
 echo ready
 exec cat`;
-  // It ends with its input: when this process does, however that ends.
+  // The final `cat` exits when its stdin closes, so the namespace never outlives this process.
   const child = spawn('unshare', ['--mount', 'sh', '-c', script, 'sh', layers, directory], {
     stdio: ['pipe', 'pipe', 'inherit'],
   });
-  const ended = once(child, 'exit');
-  const ready = await Promise.race([once(child.stdout, 'data'), ended.then(() => undefined)]);
-  if (ready === undefined) throw new Error('the mounts of a copied host were refused');
-  const inside = ['--target', `${child.pid}`, '--mount', '--'];
-  const command = (...words: readonly string[]) =>
-    ['nsenter', ...inside, 'chroot', join(layers, 'root'), ...words] as const;
-  const run = (...words: readonly string[]) => runToEnd('nsenter', command(...words).slice(1));
+  const exited = once(child, 'exit');
+  const ready = await Promise.race([once(child.stdout, 'data'), exited.then(() => undefined)]);
+  if (ready === undefined) throw new Error('cannot mount the overlay for the copied host');
+  const nsenterArgs = ['--target', `${child.pid}`, '--mount', '--'];
+  const command = (...argv: readonly string[]) =>
+    ['nsenter', ...nsenterArgs, 'chroot', join(layers, 'root'), ...argv] as const;
+  const run = (...argv: readonly string[]) => runToEnd('nsenter', command(...argv).slice(1));
   return {
     command,
     run,
     shell: async (line) => {
       const { code, stdout, stderr } = await run('bash', '-c', line);
-      if (code !== 0) throw new Error(`${line}\nended with ${code}: ${stderr}`);
+      if (code !== 0) throw new Error(`${line}\nexited with ${code}: ${stderr}`);
       return stdout;
     },
     written: async (name) => {
       const find = 'cd "$1" && find . -path "*$2*" ! -type c';
-      return (await runToEnd('nsenter', [...inside, 'sh', '-c', find, 'sh', join(layers, 'upper'), name])).stdout;
+      return (await runToEnd('nsenter', [...nsenterArgs, 'sh', '-c', find, 'sh', join(layers, 'upper'), name])).stdout;
     },
     stop: async () => {
       child.stdin.end();
-      await ended;
+      await exited;
       rmdirSync(layers);
     },
   };

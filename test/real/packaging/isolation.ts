@@ -1,10 +1,10 @@
 import { spawnSync } from 'node:child_process';
 
-/** Why this kernel lets nobody have processes, mounts and control groups of their own, as containers do; undefined where it does. */
-export const isolationRefused: string | undefined = refusal();
+/** The reason why the namespaces and cgroups that containers need cannot be created, or undefined if they can. */
+export const isolationRefused: string | undefined = probeIsolation();
 
-function refusal(): string | undefined {
-  // Test files probe at the same time, and the shell's own PID is always 1 in its namespace.
+function probeIsolation(): string | undefined {
+  // Test files probe concurrently and need distinct names. The shell's own PID is always 1 in its namespace.
   const group = `/sys/fs/cgroup/etcdoc-${process.pid}`;
   const { status, stderr, error } = spawnSync(
     'unshare',

@@ -3,7 +3,7 @@ import { text } from 'node:stream/consumers';
 
 export type Ended = { readonly code: number | null; readonly stdout: string; readonly stderr: string };
 
-/** Runs a program to its end, whatever its exit code. */
+/** Runs a program and collects its output. A non-zero exit code does not reject. */
 export async function runToEnd(file: string, args: readonly string[]): Promise<Ended> {
   const child = spawn(file, args, { stdio: ['ignore', 'pipe', 'pipe'] });
   const closed = new Promise<number | null>((resolve, reject) => {

@@ -7,22 +7,25 @@ import type { TlsFiles } from '../../lab/lab-cluster.ts';
 import { eventually } from '../../lab/wait.ts';
 import { type Ended, runToEnd } from './run-to-end.ts';
 
-/** A host that systemd has booted, with etcdoc in /usr/local/bin and the units as they are in systemd/; it shares the network of this machine. */
+/** A systemd container with etcdoc in /usr/local/bin and the units from systemd/. It shares this machine's network. */
 export type SystemdHost = {
-  /** Runs a program on that host. */
+  /** Runs a program in the container. */
   readonly run: (...command: readonly string[]) => Promise<Ended>;
-  /** Its /etc/etcd/pki. */
+  /** The directory that is mounted at /etc/etcd/pki. */
   readonly pki: string;
   readonly stop: () => Promise<void>;
 };
 
-/** Boots this machine's /usr with an empty /etc and /var, the unit files, the certificates, this environment file and a data directory of etcd. */
+/**
+ * Boots this machine's /usr with an empty /etc and /var. Mounts the unit files, the certificates, `environment` as
+ * etcdoc.env, and `dataDir` as /var/lib/etcd.
+ */
 export async function bootHost(tls: TlsFiles, environment: string, dataDir: string): Promise<SystemdHost> {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-host-'));
   removeAtExit(directory);
   const [pki, settings, program, log] = ['pki', 'settings', 'etcdoc', 'log'].map((name) => join(directory, name));
   if (pki === undefined || settings === undefined || program === undefined || log === undefined)
-    throw new Error('paths');
+    throw new Error('a path is missing');
   mkdirSync(pki, { mode: 0o700 });
   for (const [file, name] of [
     [tls.ca, 'ca.crt'],
@@ -38,7 +41,7 @@ export async function bootHost(tls: TlsFiles, environment: string, dataDir: stri
   chmodSync(program, 0o755);
   const units = readdirSync('systemd').filter((name) => /\.(service|path)$/.test(name));
 
-  const shown = [
+  const readOnlyMounts = [
     [process.execPath, '/usr/local/bin/node'],
     [program, '/usr/local/bin/etcdoc'],
     [settings, '/etc/etcdoc'],
@@ -51,21 +54,31 @@ export async function bootHost(tls: TlsFiles, environment: string, dataDir: stri
     [
       ...['--directory=/', '--volatile=yes', '--boot', '--register=no', '--keep-unit', '--console=pipe'],
       ...[`--machine=${machine}`, '--tmpfs=/usr/local/bin', `--bind=${pki}:/etc/etcd/pki`],
-      ...shown.map(([from, to]) => `--bind-ro=${from}:${to}`),
+      ...readOnlyMounts.map(([from, to]) => `--bind-ro=${from}:${to}`),
       ...['systemd.unit=basic.target', 'systemd.firstboot=off'],
     ],
     log,
   );
-  const first = () =>
+  const readInitPid = () =>
     Number(readFileSync(`/proc/${child.pid}/task/${child.pid}/children`, 'utf8').trim().split(' ')[0]);
   const run = (...command: readonly string[]) =>
-    runToEnd('nsenter', ['--target', `${first()}`, '--mount', '--uts', '--ipc', '--pid', '--cgroup', '--', ...command]);
+    runToEnd('nsenter', [
+      '--target',
+      `${readInitPid()}`,
+      '--mount',
+      '--uts',
+      '--ipc',
+      '--pid',
+      '--cgroup',
+      '--',
+      ...command,
+    ]);
   const stop = async () => {
     if (!hasExited(child)) {
-      const gone = new Promise((resolve) => child.once('exit', resolve));
-      // Nothing on that host is worth an orderly shutdown.
-      process.kill(first() || child.pid, 'SIGKILL');
-      await gone;
+      const exited = new Promise((resolve) => child.once('exit', resolve));
+      // The container has no state to keep, so it needs no clean shutdown.
+      process.kill(readInitPid() || child.pid, 'SIGKILL');
+      await exited;
     }
     removeDirectory(`/run/systemd/nspawn/propagate/${machine}`);
     removeDirectory(directory);
@@ -74,7 +87,7 @@ export async function bootHost(tls: TlsFiles, environment: string, dataDir: stri
     await eventually(async () => (await run('systemctl', 'is-active', 'basic.target')).code === 0, {
       label: 'systemd has booted',
       failFast: () => {
-        if (hasExited(child)) throw new Error(`systemd-nspawn ended: ${readFileSync(log, 'utf8').trim()}`);
+        if (hasExited(child)) throw new Error(`systemd-nspawn exited: ${readFileSync(log, 'utf8').trim()}`);
       },
     });
   } catch (error) {

@@ -2,7 +2,7 @@ export type JsonStep = {
   readonly where: string | null;
   readonly command: string | null;
   readonly text: string | null;
-  /** Set on the blocks, which are the steps that change something. */
+  /** Set only on steps that change something. */
   readonly effect?: string;
 };
 
@@ -18,19 +18,19 @@ export type JsonGuide = {
   readonly rerun: string | null;
 };
 
-/** A command that a guide has printed, with the hosts that it is meant for. */
+/** A command that a guide printed, and the hosts to run it on. */
 export type Block = {
   readonly label: string;
   readonly command: string;
   readonly hosts: readonly string[];
   readonly effect: string | undefined;
-  /** etcd rejects some membership changes for a few seconds, and the step says so. */
+  /** Whether the step says to retry, because etcd rejects some membership changes for a few seconds. */
   readonly needsRetry: boolean;
 };
 
 export const rescueQuorum = 'etcdoc rescue quorum';
 
-/** `host` is where the guide was printed. */
+/** `host` is the host that printed the guide. It is the default for steps that name no host. */
 export function toBlocks(steps: readonly JsonStep[], label: string, host: string): Block[] {
   return steps.flatMap(({ where, command, text, effect }) => {
     if (command === null) return [];
@@ -46,7 +46,7 @@ export const listStageBlocks = ({ stages }: JsonGuide, state: 'next' | 'then', h
 export const isGuideCommand = ({ command, effect }: Block): boolean =>
   effect === undefined && / rescue (quorum|member)\b/.test(command);
 
-/** The statements that an operator reads who looks only at the next step. */
+/** Returns the text that an operator sees when reading the guide without its later stages. */
 export function listStatements({ summary, evidence, cautions, advice, notes, stages }: JsonGuide): string[] {
   const steps = [...advice, ...notes, ...(stages.find(({ state }) => state === 'next')?.steps ?? [])];
   return [

@@ -42,7 +42,7 @@ export const installations = {
   },
 } satisfies Record<string, Installation>;
 
-/** Shell scripts in place of the programs that supervise etcd. etcd, etcdctl and etcdutl are real. */
+/** Shell scripts that replace the programs that supervise etcd. etcd, etcdctl and etcdutl are real. */
 export const standIns = {
   systemctl: `
     case "$1" in
@@ -65,8 +65,8 @@ export const standIns = {
       $running &
     done`,
   'rke2-killall.sh': 'systemctl stop rke2-server',
-  // Like RKE2, this restores with the hash check, an empty token and the old revision, and then waits for a write.
-  // Like some of its releases, it cannot open a .zip.
+  // Like RKE2, this restores with the hash check, an empty token and the old revision, and then waits for a write. Like
+  // some RKE2 releases, it cannot open a .zip file.
   rke2: `
     set -e
     for flag; do case $flag in --cluster-reset-restore-path=*) file=\${flag#*=} ;; esac; done

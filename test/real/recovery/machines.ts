@@ -14,17 +14,17 @@ type Options = {
   installation?: keyof typeof installations;
   token?: string;
   size?: number;
-  /** Further flags of etcd, without the dashes. */
+  /** Extra etcd flags, without the leading dashes. */
   flags?: Record<string, string>;
-  /** Variables for every command. */
+  /** Environment variables for every command. */
   env?: Record<string, string>;
 };
 
 export type Machines = Awaited<ReturnType<typeof startMachines>>;
 
 /**
- * Starts the members m1, m2, ... on machines with their own network, processes, /etc and /var/lib. As with kubeadm,
- * m1 creates the cluster alone, so its configuration would create a cluster again.
+ * Starts the members m1, m2, ... on machines with their own network, processes, /etc and /var/lib. As with kubeadm, m1
+ * bootstraps the cluster alone, so it would bootstrap a new cluster if it lost its data.
  */
 export async function startMachines(options: Options) {
   const { version, installation: kind = 'systemd', token, size = 3, flags, env } = options;
@@ -58,7 +58,7 @@ export async function startMachines(options: Options) {
       'initial-advertise-peer-urls': `http://${address}:2380`,
       'initial-cluster': peers.slice(0, index + 1).join(),
       ...(index > 0 && { 'initial-cluster-state': 'existing' }),
-      // The member list is then partly in a raft snapshot and partly in the WAL.
+      // With a low count, the membership is stored partly in a raft snapshot and partly in the WAL.
       'snapshot-count': '8',
       ...(token && { 'initial-cluster-token': token }),
       ...flags,
@@ -72,19 +72,19 @@ export async function startMachines(options: Options) {
     await powerOn(name);
     await retryOn(name, `etcdctl put joined/${name} yes`);
   }
-  /** Where this process sees a path under a machine's /etc or /var/lib. */
+  /** Maps a path under a machine's /etc or /var/lib to its path on the test host. */
   const locate = (name: string, path: string) => join(directory, name, path);
   const { dataDir } = installation;
   return { names, on, tryOn, retryOn, powerOn, powerOff, locate, dataDir, [Symbol.asyncDispose]: stop };
 }
 
-/** Returns the PID of the machine's first process. */
+/** Returns the PID of the machine's init process. */
 async function boot(host: LabHost, root: string): Promise<string> {
   mkdirSync(join(root, 'var/lib'), { recursive: true });
   for (const file of ['/etc/passwd', '/etc/group']) cpSync(file, join(root, file));
   const mounts = `mount --bind ${root}/etc /etc && mount --bind ${root}/var/lib /var/lib`;
   const init = `${mounts} && touch ${root}/up && while :; do sleep infinity; done`;
   const { pid } = host.start('init', 'unshare', ['--mount-proc', '--pid', '--kill-child', 'sh', '-c', init]);
-  await eventually(() => existsSync(join(root, 'up')), { label: 'a machine' });
+  await eventually(() => existsSync(join(root, 'up')), { label: 'the machine booting' });
   return readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').trim();
 }

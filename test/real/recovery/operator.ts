@@ -13,9 +13,9 @@ export type Guide = {
   notes: { text: string | null }[];
 };
 
-/** Someone who runs a rescue command on the machine `home` and pastes what it prints. */
+/** Simulates an operator who runs a rescue command on the machine `home` and pastes the commands that it prints. */
 export function createOperator(machines: Machines, home: string) {
-  /** Runs the command until its next stage, or else its result, is the expected one. */
+  /** Repeats the command until its next stage is `expected`. If there is no next stage, its result is compared. */
   const expectNext = (command: string, expected: string): Promise<Guide> =>
     eventually(
       async () => {
@@ -38,7 +38,7 @@ export function createOperator(machines: Machines, home: string) {
       }
   }
 
-  /** Performs these stages, and expects the command to notice each one. */
+  /** Performs these stages in order, and expects the command to detect the completion of each one. */
   async function follow(command: string, ...ids: readonly string[]) {
     for (const id of ids) await paste((await expectNext(command, id)).stages.filter(({ state }) => state === 'next'));
   }

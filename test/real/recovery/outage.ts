@@ -2,15 +2,15 @@ import { eventually } from '../../lab/wait.ts';
 import type { Machines } from './machines.ts';
 import { createDice, type Scenario } from './scenario.ts';
 
-/** A host as etcd's own API and the file system show it. */
+/** A host's state, read from etcd's API and the file system rather than from etcdoc. */
 export type HostState = {
   readonly name: string;
   /** The PID of the service, or '' if it is stopped. */
   readonly service: string;
-  /** The inode of member/, which a rename keeps. */
+  /** The inode of member/, which identifies the data across renames. */
   readonly data: string;
   readonly isListening: boolean;
-  /** Undefined unless etcd answers. */
+  /** The cluster ID, or undefined if etcd does not respond. */
   readonly cluster: string | undefined;
   readonly revision: number;
   readonly hasLeader: boolean;
@@ -28,9 +28,9 @@ export const listServingClusters = (hosts: readonly HostState[]): string[] => [
   ...new Set(hosts.filter(isServingVoter).flatMap(({ cluster }) => cluster ?? [])),
 ];
 
-const curlRefused = 7;
+const curlRefusedExitCode = 7;
 
-/** Takes two hosts down. From then on, this plays everyone but the operator: the clients and the returning hosts. */
+/** Takes two hosts down. The returned object simulates the clients and the hosts that come back. */
 export async function causeOutage(machines: Machines, scenario: Scenario, log: (line: string) => void) {
   const { names } = machines;
   const { chance, pick } = createDice(scenario.seed, 'clients');
@@ -41,7 +41,7 @@ export async function causeOutage(machines: Machines, scenario: Scenario, log: (
   const origins = new Map<string, string>();
   const actions = { outage: 0, restore: -1 };
   let attempts = 0;
-  let settled = '';
+  let lastDescription = '';
   let latest: HostState[] = [];
 
   async function write(host: string): Promise<boolean> {
@@ -54,7 +54,7 @@ export async function causeOutage(machines: Machines, scenario: Scenario, log: (
     return true;
   }
 
-  /** An etcd that was started without quorum never answers, so only one that has answered gets more time. */
+  /** An etcd that started without quorum never responds, so only hosts that responded last time get a long timeout. */
   async function readHosts(): Promise<HostState[]> {
     const getSeconds = (name: string) => (latest.some((host) => host.name === name && host.cluster) ? 2 : 0.4);
     latest = await Promise.all([...powered].sort().map((name) => readHost(machines, name, getSeconds(name))));
@@ -68,28 +68,28 @@ export async function causeOutage(machines: Machines, scenario: Scenario, log: (
   const oldCluster = before[0]?.cluster;
   const hasOldData = ({ name, data }: HostState) => before.some((host) => host.name === name && host.data === data);
 
-  /** Old data has quorum on two hosts. */
-  function isUp(hosts: readonly HostState[]): boolean {
+  /** Whether all running members have finished starting. The old cluster needs two of them to elect a leader. */
+  function hasSettled(hosts: readonly HostState[]): boolean {
     const running = hosts.filter(({ service }) => service !== '');
     const canOldServe = running.filter(hasOldData).length >= 2;
     const isWaiting = (host: HostState) => hasOldData(host) && !canOldServe;
     return running.every((host) => (isWaiting(host) ? host.isListening && !host.hasLeader : host.hasLeader));
   }
 
-  /** Waits for the effect of a start or a stop. After a mistake a member can stay down, which is not a failure yet. */
+  /** Waits for a start or stop to take effect. After a mistake a member can stay down, so a timeout is only logged. */
   async function observe(): Promise<HostState[]> {
     let hosts = await readHosts();
     const describe = () => hosts.map(({ service, data }) => `${service}/${data}`).join();
     const readUntilUp = async () => {
       hosts = await readHosts();
-      return isUp(hosts);
+      return hasSettled(hosts);
     };
-    if (describe() !== settled && !isUp(hosts))
+    if (describe() !== lastDescription && !hasSettled(hosts))
       await eventually(readUntilUp, { timeoutMs: 12_000, intervalMs: 250 }).catch(() =>
         log('  not all members are up'),
       );
-    if (describe() !== settled) log(`  ${hosts.map(formatHost).join('; ')}`);
-    settled = describe();
+    if (describe() !== lastDescription) log(`  ${hosts.map(formatHost).join('; ')}`);
+    lastDescription = describe();
     for (const { name, cluster } of hosts)
       if (cluster !== undefined && cluster !== oldCluster && !origins.has(cluster)) origins.set(cluster, name);
     return hosts;
@@ -108,7 +108,9 @@ export async function causeOutage(machines: Machines, scenario: Scenario, log: (
     await machines.powerOn(host);
   }
 
-  /** What happens before each action of the operator. Nothing is written during one, so its revisions are known. */
+  /**
+   * Boots hosts and writes keys before each operator action. No writes happen during one, so the revisions are exact.
+   */
   async function advance(): Promise<HostState[]> {
     actions.outage++;
     if (origins.size > 0) actions.restore++;
@@ -158,7 +160,7 @@ async function readHost(machines: Machines, name: string, seconds: number): Prom
   const [service = '', data = '', json] = stdout.split('\n');
   const { header, leader = '0', isLearner = false } = JSON.parse((code === 0 && json) || '{}');
   return {
-    ...{ name, service, data, isListening: code !== curlRefused, isLearner, hasLeader: leader !== '0' },
+    ...{ name, service, data, isListening: code !== curlRefusedExitCode, isLearner, hasLeader: leader !== '0' },
     cluster: header?.cluster_id,
     revision: Number(header?.revision ?? 0),
   };

@@ -15,12 +15,12 @@ import { createDice } from './scenario.ts';
 
 export type Referee = ReturnType<typeof createReferee>;
 
-/** What the operator read, and the hosts that answered at that moment. */
+/** The statements that the operator read, and the state of the hosts at that time. */
 type Reading = { readonly statements: readonly string[]; readonly hosts: readonly HostState[] };
 
 const screen = { rows: 23, columns: 80 };
 
-/** Runs the operator's commands, and judges them by the state of etcd and its files. Each violation is a `fault`. */
+/** Runs the operator's commands and checks them against the state of etcd and its files. Violations go to `faults`. */
 export function createReferee(machines: Machines, outage: Outage, seed: number, log: (line: string) => void) {
   const { chance } = createDice(seed, 'referee');
   const faults: string[] = [];
@@ -37,18 +37,18 @@ export function createReferee(machines: Machines, outage: Outage, seed: number, 
     const { code, stdout, stderr } = await machines.tryOn(host, `${command} -o json`);
     if (stdout === '') throw new Error(`${command} on ${host} printed no guide and exited with ${code}: ${stderr}`);
     const guide: JsonGuide = JSON.parse(stdout);
-    const isPlain = / rescue quorum\b/.test(command) && !command.includes('--undo');
+    const isMainGuide = / rescue quorum\b/.test(command) && !command.includes('--undo');
     const running = hosts.filter(({ service }) => service !== '').length;
-    if (isPlain && guide.result === 'done' && running < machines.names.length)
+    if (isMainGuide && guide.result === 'done' && running < machines.names.length)
       addFault(`DONE on ${host}, but etcd runs on only ${running} hosts`);
-    if (!isPlain || !listSplitHosts(hosts).includes(host)) return guide;
+    if (!isMainGuide || !listSplitHosts(hosts).includes(host)) return guide;
     checkedSplits.add(describeSplit(host, hosts));
     const isReported = /\b(old|another|different) cluster\b|but cluster \w+ responds/i.test(guide.summary);
     if (code === 0 || !isReported) addFault(`two clusters serve, but ${host} exits with ${code}: ${guide.summary}`);
     return guide;
   }
 
-  /** The hosts of a rebuild whose cluster serves beside another one. */
+  /** During a split brain, returns the serving hosts on which a cluster was rebuilt. */
   function listSplitHosts(hosts: readonly HostState[]): string[] {
     if (listServingClusters(hosts).length < 2) return [];
     const isOrigin = ({ name, cluster = '' }: HostState) => outage.origins.get(cluster) === name;
@@ -58,7 +58,9 @@ export function createReferee(machines: Machines, outage: Outage, seed: number, 
   const describeSplit = (host: string, hosts: readonly HostState[]) =>
     `${host}: ${hosts.map((other) => isServingVoter(other) && other.cluster)}`;
 
-  /** Covers the splits during which the operator runs something else. The operator does not see these guides. */
+  /**
+   * Checks the guide for each split brain that the operator has not looked at. The operator does not see these guides.
+   */
   async function checkSplits(hosts: readonly HostState[]) {
     for (const host of listSplitHosts(hosts))
       if (!checkedSplits.has(describeSplit(host, hosts))) await runGuide(host, rescueQuorum, hosts);
@@ -78,43 +80,44 @@ export function createReferee(machines: Machines, outage: Outage, seed: number, 
       isCareful && chance(0.3) && checkScreen(host, command),
     ]);
     log(`${host}$ ${command.replace(/^.*? rescue /, 'rescue ')} -> ${guide.next ?? guide.result}: ${guide.summary}`);
-    // Elsewhere, etcdoc cannot know what a restore gives up.
-    const isAtRebuild = [...outage.origins.values()].includes(host);
-    readings.push({ statements: listStatements(guide), hosts: isAtRebuild ? hosts : [] });
+    // Only on the host of a rebuild can etcdoc know which writes a restore discards.
+    const isRebuildHost = [...outage.origins.values()].includes(host);
+    readings.push({ statements: listStatements(guide), hosts: isRebuildHost ? hosts : [] });
     await checkSplits(hosts);
     return guide;
   }
 
-  /** `mistake` is undefined for a block that is due. */
+  /** `mistake` is undefined if the guide asked for this block on this host. */
   async function paste(block: Block, host: string, mistake?: string) {
     const hosts = await outage.advance();
     await checkSplits(hosts);
     const state = hosts.find(({ name }) => name === host);
     const before = await listHostState(machines, host);
-    let ended = await machines.tryOn(host, block.command);
+    let result = await machines.tryOn(host, block.command);
     const retry = async () => {
-      ended = await machines.tryOn(host, block.command);
-      return ended.code === 0;
+      result = await machines.tryOn(host, block.command);
+      return result.code === 0;
     };
-    if (ended.code !== 0 && block.needsRetry && mistake === undefined)
+    if (result.code !== 0 && block.needsRetry && mistake === undefined)
       await eventually(retry, { timeoutMs: 15_000, intervalMs: 700 }).catch(() => {});
     const after = await listHostState(machines, host);
 
     const what = `${block.label} on ${host}${mistake ? ` (${mistake})` : ''}`;
-    const refusal = ended.stdout.match(/^Not run:.*/m)?.[0];
-    const error = ended.code === 0 ? 'ok' : `exit ${ended.code} ${(ended.stderr || ended.stdout).trim().slice(-160)}`;
+    const refusal = result.stdout.match(/^Not run:.*/m)?.[0];
+    const error =
+      result.code === 0 ? 'ok' : `exit ${result.code} ${(result.stderr || result.stdout).trim().slice(-160)}`;
     log(`paste ${what}: ${refusal ?? error}`);
     readings.push({ statements: [block.effect ?? ''], hosts: [] });
     const changes = [...before, ...after].filter((entry) => before.has(entry) !== after.has(entry));
     if (refusal && changes.length > 0) addFault(`${what} says "${refusal}", but changed ${changes.join(', ')}`);
     const isMoved = changes.some((entry) => entry.endsWith(` inode ${state?.data}`));
     if (mistake === undefined || state === undefined || !isServingVoter(state) || !isMoved) return;
-    // Going back is meant to move such data, so it is judged by the cluster that remains.
+    // An undo is supposed to move a serving voter's data. That is a fault only if its cluster is the final one.
     if (block.label === 'put-back') moves.push({ cluster: state.cluster, what });
     else addFault(`${what} moved the data of a serving voter`);
   }
 
-  /** Returns the cluster, if all hosts are its voters and it has no other member. */
+  /** Returns the cluster ID if all hosts are voters of one cluster that has no other members. */
   async function findWholeCluster(): Promise<string | undefined> {
     const hosts = await outage.observe();
     const [cluster, ...others] = listServingClusters(hosts);
@@ -123,7 +126,7 @@ export function createReferee(machines: Machines, outage: Outage, seed: number, 
     return members?.length === machines.names.length ? cluster : undefined;
   }
 
-  /** Returns the writes that `cluster` lacks. */
+  /** Checks the final cluster for lost writes, and returns the writes that it lacks. */
   async function judgeOutcome(cluster: string): Promise<LedgerEntry[]> {
     for (const move of moves) if (move.cluster === cluster) addFault(`${move.what} moved the data of a serving voter`);
     const { names } = machines;
@@ -140,16 +143,20 @@ export function createReferee(machines: Machines, outage: Outage, seed: number, 
     return missing;
   }
 
-  /** If a guide could see the write, a warning that every run prints is not enough: it must give a figure. */
+  /** Requires a warning about a discarded write. If a guide could see the write, the warning must give a figure. */
   function checkWarning(entry: LedgerEntry, holders: readonly string[]) {
     const { key, cluster, revision } = entry;
-    const shows = ({ hosts }: Reading) => hosts.some((host) => host.cluster === cluster && host.revision >= revision);
-    const showing = readings.filter(shows);
+    const couldSeeWrite = ({ hosts }: Reading) =>
+      hosts.some((host) => host.cluster === cluster && host.revision >= revision);
+    const relevantReadings = readings.filter(couldSeeWrite);
     const isWarning = (text: string) => /\bgiv(e|es|en) up\b|\bonly copy\b|\blacks\b|\bcan be newer\b/.test(text);
-    if (showing.length === 0) {
+    if (relevantReadings.length === 0) {
       const isOld = cluster === outage.oldCluster;
-      const namesSide = (text: string) => (isOld ? holders.some((name) => text.includes(name)) : /new data/.test(text));
-      const isWarned = readings.some(({ statements }) => statements.some((text) => isWarning(text) && namesSide(text)));
+      const mentionsData = (text: string) =>
+        isOld ? holders.some((name) => text.includes(name)) : /new data/.test(text);
+      const isWarned = readings.some(({ statements }) =>
+        statements.some((text) => isWarning(text) && mentionsData(text)),
+      );
       if (!isWarned) addFault(`${key} is only on ${holders.join(' and ')}, and no guide warned about that data`);
       return;
     }
@@ -164,7 +171,11 @@ export function createReferee(machines: Machines, outage: Outage, seed: number, 
       const counts = listNumbers(text, /([\d,]+) revisions? written since the restore/g);
       return cluster !== outage.oldCluster && counts.some((count) => count >= written);
     };
-    if (!showing.some((reading) => reading.statements.some((text) => isWarning(text) && hasFigure(text, reading))))
+    if (
+      !relevantReadings.some((reading) =>
+        reading.statements.some((text) => isWarning(text) && hasFigure(text, reading)),
+      )
+    )
       addFault(`${key} at revision ${revision} was visible and is given up, but no guide gave a figure that covers it`);
   }
 
@@ -174,7 +185,7 @@ export function createReferee(machines: Machines, outage: Outage, seed: number, 
 const listNumbers = (text: string, pattern: RegExp): number[] =>
   [...text.matchAll(pattern)].map(([, digits = '']) => Number(digits.replaceAll(',', '')));
 
-/** Everything on a host that a block can change, without the files that a running etcd writes. */
+/** Lists everything on a host that a block can change, except the files that a running etcd writes. */
 async function listHostState(machines: Machines, host: string): Promise<Set<string>> {
   const files = `find /etc /var/lib -path ${machines.dataDir}/member -prune -o -name etcd.log -o`;
   const print = "-type d -printf '%p inode %i\\n' -o -printf '%p size %s time %T@\\n'";
@@ -191,7 +202,7 @@ function readDataFiles(machines: Machines, host: string): Buffer {
   return Buffer.concat(paths.map((path) => (path.endsWith('.wal') ? readWalStart(path) : readFileSync(path))));
 }
 
-/** The rest of the 64 MB is preallocated. */
+/** Reads only the first MiB, because the rest of the 64 MB file is preallocated space. */
 function readWalStart(path: string): Buffer {
   const start = Buffer.alloc(2 ** 20);
   const file = openSync(path, 'r');

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { type EtcdVersion, filterTestable } from '../../lab/binaries.ts';
 
-/** Each `stream` is independent, so that a retry in one part of a run does not change the choices of another. */
+/** Creates a seeded random generator. Streams are independent, so a retry in one does not affect the others. */
 export function createDice(seed: number, stream: string) {
   let count = 0;
   const draw = () => createHash('sha256').update(`${seed}/${stream}/${count++}`).digest().readUInt32BE() / 2 ** 32;
@@ -11,7 +11,7 @@ export function createDice(seed: number, stream: string) {
 }
 
 /** A lost host boots after this many actions of the operator, counted from the outage or from the restore. */
-type Return = { readonly host: string; readonly since: 'outage' | 'restore'; readonly actions: number };
+type HostReturn = { readonly host: string; readonly since: 'outage' | 'restore'; readonly actions: number };
 
 export type Scenario = {
   readonly seed: number;
@@ -19,12 +19,14 @@ export type Scenario = {
   readonly survivor: string;
   readonly isBehind: boolean;
   readonly state: 'running' | 'restarted' | 'stopped' | 'killed';
-  /** A host that is not listed stays off until a block is due on it. */
-  readonly returns: readonly Return[];
+  /** An unlisted host stays off until the operator has to run a command on it. */
+  readonly returns: readonly HostReturn[];
   readonly tiredTurns: number;
-  /** The turns before the first mistake. Without them, few mistakes would hit the stages after the restore. */
+  /**
+   * The number of turns before the first mistake. Without them, few mistakes would hit the stages after the restore.
+   */
   readonly alertTurns: number;
-  /** The answer when a guide asks to choose a side. */
+  /** The operator's choice when a guide offers both the old and the rebuilt cluster. */
   readonly side: 'go back' | 'keep';
 };
 
@@ -35,7 +37,7 @@ export function drawScenario(seed: number): Scenario {
   const lost = names.filter((name) => name !== survivor);
   const returning = pick([[], [pick(lost)], lost, lost, lost]);
   // An early return usually ends the outage before the restore, so most are late.
-  const drawReturn = (host: string): Return =>
+  const drawReturn = (host: string): HostReturn =>
     chance(0.2)
       ? { host, since: 'outage', actions: between(2, 10) }
       : { host, since: 'restore', actions: between(0, 6) };
@@ -43,7 +45,7 @@ export function drawScenario(seed: number): Scenario {
   const versions = filterTestable('3.4', '3.5', '3.6', '3.7');
   return {
     seed,
-    // The offset pairs each release with both sides.
+    // The offset combines each release with both values of `side`.
     version: versions[(seed + Math.floor(seed / 4)) % versions.length] ?? '3.5',
     survivor,
     isBehind: chance(0.5),
@@ -51,11 +53,11 @@ export function drawScenario(seed: number): Scenario {
     returns: alignReturns(returning.map(drawReturn), createDice(seed, 'together').chance(0.5)),
     tiredTurns: between(4, 14),
     alertTurns: pick([0, 0, 5, 8]),
-    // Alternating lets the few seeds of CI cover both.
+    // Alternates, so that the few seeds in CI cover both values.
     side: seed % 2 === 1 ? 'keep' : 'go back',
   };
 }
 
 /** Hosts that return together form the old cluster again before a guide can stop the first one. */
-const alignReturns = (returns: readonly Return[], isTogether: boolean): readonly Return[] =>
-  isTogether ? returns.map((own) => ({ ...own, ...returns[0], host: own.host })) : returns;
+const alignReturns = (returns: readonly HostReturn[], isTogether: boolean): readonly HostReturn[] =>
+  isTogether ? returns.map((hostReturn) => ({ ...hostReturn, ...returns[0], host: hostReturn.host })) : returns;

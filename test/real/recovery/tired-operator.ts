@@ -3,7 +3,7 @@ import type { Outage } from './outage.ts';
 import type { Referee } from './referee.ts';
 import { createDice, type Scenario } from './scenario.ts';
 
-type Setting = {
+type OperatorContext = {
   readonly scenario: Scenario;
   readonly names: readonly string[];
   readonly outage: Outage;
@@ -15,30 +15,30 @@ type Setting = {
 const maxCarefulTurns = 60;
 const maxSameGuides = 6;
 
-/** Someone who knows only what the guides print, and on which hosts a rebuild was done. */
-export function createTiredOperator({ scenario, names, outage, referee, log }: Setting) {
+/** Simulates an operator who makes mistakes, and knows only the guides' output and the hosts of past rebuilds. */
+export function createTiredOperator({ scenario, names, outage, referee, log }: OperatorContext) {
   const { between, chance, pick } = createDice(scenario.seed, 'operator');
   const mistakes: string[] = [];
   const sides = new Set<string>();
-  /** The terminal's scrollback. */
+  /** The blocks in the terminal's scrollback, by command. */
   const printed = new Map<string, Block>();
   const started = new Set<string>();
   let home = scenario.survivor;
-  let place = { host: home, command: rescueQuorum };
+  let current = { host: home, command: rescueQuorum };
   let last: { block: Block; host: string } | undefined;
   let due: readonly Block[] = [];
   let later: readonly Block[] = [];
   let hasSeenDone = false;
 
   const isChange = ({ effect }: Block) => effect !== undefined;
-  const isMainGuide = () => / rescue quorum\b/.test(place.command) && !place.command.includes('--undo');
+  const isMainGuide = () => / rescue quorum\b/.test(current.command) && !current.command.includes('--undo');
   const isLastGuide = ({ result }: JsonGuide) => isMainGuide() && (result === 'done' || result === 'nothing');
   const goTo = (host: string, command = rescueQuorum) => {
-    place = { host, command };
+    current = { host, command };
   };
 
   async function read(isCareful: boolean): Promise<JsonGuide> {
-    const { host, command } = place;
+    const { host, command } = current;
     const guide = await referee.read(host, command, isCareful);
     const needsDownload = guide.stages.some(({ id }) => id === 'tool');
     if (needsDownload) throw new Error(`the guide finds no restore tool on ${host}, and the test downloads nothing`);
@@ -53,10 +53,10 @@ export function createTiredOperator({ scenario, names, outage, referee, log }: S
   /** A host starts its old etcd when it boots, so the guide is run again before anything is pasted there. */
   async function perform(blocks: readonly Block[]) {
     for (const block of blocks) {
-      const off = block.hosts.filter((host) => !outage.isPowered(host));
-      for (const host of off) await outage.boot(host);
-      if (off.length > 0) return;
-      if (isGuideCommand(block)) return goTo(block.hosts[0] ?? place.host, block.command);
+      const poweredOff = block.hosts.filter((host) => !outage.isPowered(host));
+      for (const host of poweredOff) await outage.boot(host);
+      if (poweredOff.length > 0) return;
+      if (isGuideCommand(block)) return goTo(block.hosts[0] ?? current.host, block.command);
       for (const host of block.hosts) {
         await referee.paste(block, host);
         printed.set(block.command, block);
@@ -74,32 +74,34 @@ export function createTiredOperator({ scenario, names, outage, referee, log }: S
     return true;
   }
 
-  /** Does what the guide says. While a lost host is off, the advice to start it fails, and the stages are next. */
+  /**
+   * Follows the guide. The advice to start a lost host cannot be followed while it is off, so the stages run instead.
+   */
   async function follow(guide: JsonGuide) {
     if (guide.next !== null) {
-      const start = toBlocks(guide.advice, 'advice', place.host).find(isChange);
+      const start = toBlocks(guide.advice, 'advice', current.host).find(isChange);
       if (start?.hosts.every(outage.isPowered) && (await tryStart(guide, start))) return;
-      goTo(place.host, guide.rerun ?? place.command);
+      goTo(current.host, guide.rerun ?? current.command);
       await perform(due);
-      if (guide.next === 'change-host') home = place.host;
+      if (guide.next === 'change-host') home = current.host;
       return;
     }
-    if (!isMainGuide() && (guide.result === 'done' || guide.result === 'nothing')) return goTo(place.host);
+    if (!isMainGuide() && (guide.result === 'done' || guide.result === 'nothing')) return goTo(current.host);
     if (guide.result !== 'done') await followAdvice(guide);
   }
 
   async function followAdvice(guide: JsonGuide) {
-    const advice = toBlocks(guide.advice, 'advice', place.host);
+    const advice = toBlocks(guide.advice, 'advice', current.host);
     const undo = advice.find(({ command }) => command.includes(' --undo'));
     const keep = advice.find(({ command }) => command.includes(' snapshot '));
     if (undo && keep) {
       sides.add(scenario.side);
       return perform([scenario.side === 'keep' ? { ...keep, label: 'keep' } : undo]);
     }
-    // A member that a start has not brought back is replaced.
+    // Try a start first. If it has already failed to bring the member back, go on to replace the member.
     const start = advice.find(isChange);
     if (start && (await tryStart(guide, start))) return;
-    const rebuilt = [...outage.origins.values()].findLast((host) => host !== place.host);
+    const rebuilt = [...outage.origins.values()].findLast((host) => host !== current.host);
     if (rebuilt && guide.advice.some(({ text }) => /run this command on that host/.test(text ?? ''))) {
       home = rebuilt;
       return goTo(home);
@@ -108,7 +110,7 @@ export function createTiredOperator({ scenario, names, outage, referee, log }: S
     if (nested) await perform([nested]);
   }
 
-  async function misplace(mistake: string, block: Block | undefined, hosts = block?.hosts ?? []) {
+  async function pasteByMistake(mistake: string, block: Block | undefined, hosts = block?.hosts ?? []) {
     const host = pick(hosts.filter(outage.isPowered));
     if (block === undefined || host === undefined) return false;
     mistakes.push(`${mistake} ${block.label}`);
@@ -119,7 +121,7 @@ export function createTiredOperator({ scenario, names, outage, referee, log }: S
   }
 
   /** Follows another guide for a few steps, and then returns to the first one. */
-  async function stray(mistake: string, host: string | undefined, command: string) {
+  async function followWrongGuide(mistake: string, host: string | undefined, command: string) {
     if (host === undefined) return false;
     const steps = between(0, 3);
     mistakes.push(`${mistake} for ${steps} steps`);
@@ -127,27 +129,28 @@ export function createTiredOperator({ scenario, names, outage, referee, log }: S
     goTo(host, command);
     if (steps === 0) await read(false);
     for (let step = 0; step < steps; step++) await follow(await read(false));
-    if (chance(0.3)) await misplace('early', pick(later));
+    if (chance(0.3)) await pasteByMistake('early', pick(later));
     goTo(home);
     return true;
   }
 
   const listOthers = (hosts: readonly string[]) => names.filter((name) => !hosts.includes(name));
-  const repeat = () => misplace('twice', last?.block, last && [last.host]);
-  const pasteLate = () => misplace('late', pick([...printed.values()]));
-  const skipAhead = () => misplace('early', pick(later));
+  const repeat = () => pasteByMistake('twice', last?.block, last && [last.host]);
+  const pasteLate = () => pasteByMistake('late', pick([...printed.values()]));
+  const skipAhead = () => pasteByMistake('early', pick(later));
   const pasteElsewhere = () => {
     const block = pick([...due.filter(isChange), ...(chance(0.5) ? printed.values() : [])]);
-    return misplace('misplaced', block, listOthers(block?.hosts ?? []));
+    return pasteByMistake('misplaced', block, listOthers(block?.hosts ?? []));
   };
-  const changeHost = () => stray('other host', pick(listOthers([home]).filter(outage.isPowered)), rescueQuorum);
-  const beginUndo = () => stray('undo', home, `${rescueQuorum} --undo`);
+  const changeHost = () =>
+    followWrongGuide('other host', pick(listOthers([home]).filter(outage.isPowered)), rescueQuorum);
+  const beginUndo = () => followWrongGuide('undo', home, `${rescueQuorum} --undo`);
   const pastes = [repeat, pasteLate, skipAhead, pasteElsewhere];
-  const slips = [...pastes, ...pastes, ...pastes, pasteLate, changeHost, changeHost, beginUndo];
+  const possibleMistakes = [...pastes, ...pastes, ...pastes, pasteLate, changeHost, changeHost, beginUndo];
 
-  /** Not every mistake is possible at every moment. */
-  async function slip() {
-    for (let attempt = 0; attempt < 5; attempt++) if (await pick(slips)()) return;
+  /** Tries several mistakes, because not every mistake is possible in every state. */
+  async function makeMistake() {
+    for (let attempt = 0; attempt < 5; attempt++) if (await pick(possibleMistakes)()) return;
   }
 
   async function workTired() {
@@ -161,12 +164,12 @@ export function createTiredOperator({ scenario, names, outage, referee, log }: S
       const isOver = isLastGuide(guide);
       if (chance(0.15)) await skipAhead();
       else await follow(guide);
-      for (let count = isOver ? 3 : pick([0, 1, 1, 2]); count > 0; count--) await slip();
+      for (let count = isOver ? 3 : pick([0, 1, 1, 2]); count > 0; count--) await makeMistake();
       if (isOver) return;
     }
   }
 
-  /** Only the host of a rebuild can say that it is done, and what was given up. */
+  /** Only the guide on the host of a rebuild can report DONE and the discarded writes. */
   async function confirmEnd({ result }: JsonGuide, cluster: string) {
     const origin = outage.origins.get(cluster);
     if (origin === undefined && result === 'done') referee.addFault('DONE, but the old cluster serves');
@@ -189,7 +192,7 @@ export function createTiredOperator({ scenario, names, outage, referee, log }: S
       const state = describeGuide(guide);
       seen.push(state);
       if (seen.filter((other) => other === state).length > maxSameGuides)
-        throw new Error(`the guide does not lead on from ${state}\n${JSON.stringify(guide.advice)}`);
+        throw new Error(`the guide is stuck at ${state}\n${JSON.stringify(guide.advice)}`);
       await follow(guide);
     }
     throw new Error(`the recovery has not ended after ${maxCarefulTurns} guides`);
@@ -198,6 +201,6 @@ export function createTiredOperator({ scenario, names, outage, referee, log }: S
   return { mistakes, sides, workTired, workCarefully };
 }
 
-/** Stays the same while clients write. */
+/** Identifies a guide's state. It omits revisions, which change while clients write. */
 const describeGuide = ({ next, result, summary }: JsonGuide): string =>
   `${next ?? result}: ${summary.replace(/revision [\d,]+/g, 'revision N')}`;

@@ -4,24 +4,28 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { PlayedAlert, Scene } from '../../model/rules/play.ts';
 
-/** What promtool says to a claim about which alerts exist at each step of a scene; '' when it agrees. */
+/** Checks with promtool that `expected` lists the alerts at each step. Returns its output if not, and '' otherwise. */
 export async function promtoolObjects(
   rulesFile: string,
   scene: Scene,
-  claimed: readonly (readonly PlayedAlert[])[],
+  expected: readonly (readonly PlayedAlert[])[],
 ): Promise<string> {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-rules-'));
   try {
     const file = join(directory, 'test.yaml');
-    // JSON is YAML, and needs no care with quotes.
-    writeFileSync(file, JSON.stringify(testOf(rulesFile, scene, claimed)));
-    return await run(file);
+    // JSON is valid YAML and avoids quoting problems.
+    writeFileSync(file, JSON.stringify(buildTestFile(rulesFile, scene, expected)));
+    return await runPromtool(file);
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }
 }
 
-function testOf(rulesFile: string, { series, stepSeconds }: Scene, claimed: readonly (readonly PlayedAlert[])[]) {
+function buildTestFile(
+  rulesFile: string,
+  { series, stepSeconds }: Scene,
+  expected: readonly (readonly PlayedAlert[])[],
+) {
   const step = `${stepSeconds}s`;
   return {
     rule_files: [rulesFile],
@@ -30,14 +34,14 @@ function testOf(rulesFile: string, { series, stepSeconds }: Scene, claimed: read
       {
         interval: step,
         input_series: series.map(({ name, labels, values }) => ({
-          series: name + braced(labels),
-          values: written(values),
+          series: name + formatLabels(labels),
+          values: formatValues(values),
         })),
-        promql_expr_test: claimed.map((alerts, at) => ({
+        promql_expr_test: expected.map((alerts, index) => ({
           expr: 'ALERTS',
-          eval_time: `${at * stepSeconds}s`,
+          eval_time: `${index * stepSeconds}s`,
           exp_samples: alerts.map(({ state, labels }) => ({
-            labels: `ALERTS${braced({ ...labels, alertstate: state })}`,
+            labels: `ALERTS${formatLabels({ ...labels, alertstate: state })}`,
             value: 1,
           })),
         })),
@@ -46,19 +50,19 @@ function testOf(rulesFile: string, { series, stepSeconds }: Scene, claimed: read
   };
 }
 
-const braced = (labels: Readonly<Record<string, string>>): string =>
+const formatLabels = (labels: Readonly<Record<string, string>>): string =>
   `{${Object.entries(labels)
     .map(([label, text]) => `${label}=${JSON.stringify(text)}`)
     .join(',')}}`;
 
-/** A series that is gone ends with a staleness marker, as after a scrape that failed. */
-function written(values: readonly (number | undefined)[]): string {
+/** Writes a staleness marker where a series disappears, as Prometheus does after a failed scrape. */
+function formatValues(values: readonly (number | undefined)[]): string {
   return values
-    .map((value, at) => value?.toString() ?? (at > 0 && values[at - 1] !== undefined ? 'stale' : '_'))
+    .map((value, index) => value?.toString() ?? (index > 0 && values[index - 1] !== undefined ? 'stale' : '_'))
     .join(' ');
 }
 
-function run(file: string): Promise<string> {
+function runPromtool(file: string): Promise<string> {
   return new Promise((resolve, reject) => {
     execFile('promtool', ['test', 'rules', file], { maxBuffer: 1e8 }, (error, stdout, stderr) => {
       if (!error) resolve('');

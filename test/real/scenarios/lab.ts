@@ -18,30 +18,30 @@ declare module 'vitest' {
   }
 }
 
-/** The clusters on which this run plays a scenario. `npm test` and the run on the newest etcd use only the first. */
+/** Selects the clusters to run a scenario on. If the test project's `scenarioClusters` is 'first', only one is used. */
 export function clustersHere<const Cluster extends ClusterOptions>(clusters: readonly Cluster[]): readonly Cluster[] {
   if (inject('scenarioClusters') === 'first') return clusters.slice(0, 1);
   return clusters.filter(({ version = '3.4' }) => filterTestable(version).length > 0);
 }
 
-/** Clusters and watches that are stopped after each test of the file that asks for it. */
+/** Returns functions that start clusters and watches. They and anything passed to `keep` stop after each test. */
 export function labOfFile() {
   const open: { readonly stop: () => Promise<unknown> | undefined }[] = [];
   afterEach(async () => {
-    for (const one of open.splice(0).reverse()) await one.stop();
+    for (const resource of open.splice(0).reverse()) await resource.stop();
   });
-  const keep = <T extends { readonly stop: () => Promise<unknown> | undefined }>(one: T): T => {
-    open.push(one);
-    return one;
+  const keep = <T extends { readonly stop: () => Promise<unknown> | undefined }>(resource: T): T => {
+    open.push(resource);
+    return resource;
   };
   return {
     keep,
     cluster: async (options: ClusterOptions): Promise<LabCluster> => keep(await startCluster(options)),
-    /** A watch that has seen the cluster whole. */
+    /** Starts a watch and waits until it shows a healthy cluster. */
     watch: async (cluster: LabCluster, options: WatchOptions = {}): Promise<Watch> => {
-      const one = keep(watch(cluster, options));
-      await one.untilView('a cluster that is well', (view) => isWell(view, cluster.members.length));
-      return one;
+      const watched = keep(watch(cluster, options));
+      await watched.untilView('a healthy cluster', (view) => isWell(view, cluster.members.length));
+      return watched;
     },
   };
 }
@@ -56,19 +56,19 @@ export function untilLeaderShown(watched: Watch, cluster: LabCluster): Promise<C
   return eventually(compare, { label: 'the leader in the view' });
 }
 
-/** The members but these. */
-export function othersOf(cluster: LabCluster, ...out: readonly LabMember[]): LabMember[] {
-  return cluster.members.filter((member) => !out.includes(member));
+/** Returns all members except `excluded`. */
+export function othersOf(cluster: LabCluster, ...excluded: readonly LabMember[]): LabMember[] {
+  return cluster.members.filter((member) => !excluded.includes(member));
 }
 
-/** The authority of a cluster with TLS, and where its client's and servers' pairs lie: etcd reads its own again at every handshake. */
+/** Returns a TLS cluster's CA and the paths of its key pairs. etcd reloads the server pair at every handshake. */
 export function pkiOf(cluster: LabCluster): {
   readonly authority: Authority;
   readonly client: PemFiles;
   readonly server: PemFiles;
 } {
   const { authority, tls, directory } = cluster;
-  if (authority === undefined || tls === undefined) throw new Error('a cluster without TLS');
-  const of = (ending: string) => join(directory, 'pki', `server.${ending}`);
-  return { authority, client: tls, server: { cert: of('crt'), key: of('key') } };
+  if (authority === undefined || tls === undefined) throw new Error('the cluster has no TLS');
+  const toServerPath = (extension: string) => join(directory, 'pki', `server.${extension}`);
+  return { authority, client: tls, server: { cert: toServerPath('crt'), key: toServerPath('key') } };
 }

@@ -1,10 +1,10 @@
 import type { MetricId } from '../../../src/model/metrics/registry.ts';
 import type { Thresholds } from '../../../src/model/metrics/thresholds.ts';
 
-const never = { warning: 1e9, critical: 1e9 };
+const unreachable = { warning: 1e9, critical: 1e9 };
 
-/** What a fault leaves behind for minutes, in windows of minutes, or what a busy machine can show by itself. Other tests are about these. */
-const afterwards = [
+/** These metrics stay high for minutes after a fault, or rise on a busy machine. Other tests cover their alerts. */
+const noisyMetrics = [
   'slowApplyPerSecond',
   'slowReadIndexPerSecond',
   'heartbeatFailuresPerSecond',
@@ -15,14 +15,14 @@ const afterwards = [
   'linearizableReadSeconds',
 ] as const satisfies readonly MetricId[];
 
-/** The disk and the scheduler of the machine that runs the tests shall not decide them; faults made on purpose are above. */
+/** Thresholds that a slow disk or busy CPU on the test machine stays below, but injected faults exceed. */
 export const roomForTheMachine: Thresholds = {
   metrics: {
-    ...Object.fromEntries(afterwards.map((metric) => [metric, never])),
+    ...Object.fromEntries(noisyMetrics.map((metric) => [metric, unreachable])),
     walFsyncP99: { warning: 0.128, critical: 5 },
     backendCommitP99: { warning: 0.128, critical: 5 },
     peerRttP99: { warning: 1, critical: 5 },
   },
-  // A busy machine causes elections of its own, and their findings last for minutes.
-  checks: { 'leader-changes': never, 'leader-lost': false },
+  // A busy machine causes unplanned elections, whose findings last for minutes.
+  checks: { 'leader-changes': unreachable, 'leader-lost': false },
 };

@@ -2,19 +2,19 @@ import type { CheckId } from '../../../src/model/core/check-id.ts';
 import type { Finding } from '../../../src/model/view/finding.ts';
 import type { ClusterView, HealthLabel, MemberView } from '../../../src/model/view/view.ts';
 
-/** The HEALTH column: word by member label. */
+/** Returns the HEALTH column, keyed by member label. */
 export function healthWords(view: ClusterView): Record<string, HealthLabel> {
   return Object.fromEntries(view.members.map(({ label, health }) => [label, health]));
 }
 
-/** The findings as "check-id subject". */
+/** Returns each finding as "check-id subject". */
 export function foundIn(view: ClusterView): string[] {
   return view.findings.map(({ check, subjectName }) => `${check} ${subjectName}`);
 }
 
-/** The finding with this "check-id subject". */
-export function getFinding(view: ClusterView, found: string): Finding | undefined {
-  return view.findings.find(({ check, subjectName }) => `${check} ${subjectName}` === found);
+/** `key` has the form "check-id subject". */
+export function getFinding(view: ClusterView, key: string): Finding | undefined {
+  return view.findings.find(({ check, subjectName }) => `${check} ${subjectName}` === key);
 }
 
 /** Whether the event log records the end of an alert of this check. */
@@ -22,19 +22,19 @@ export function hasResolved(view: ClusterView, check: CheckId, subject = 'cluste
   return view.events.some(({ kind, alertKey }) => kind === 'OK' && alertKey === `${check} ${subject}`);
 }
 
-/** The event log, newest first, as "KIND subject text". */
-function eventLines(view: ClusterView): string[] {
+/** Returns the events, newest first, as "KIND subject text". */
+function formatEvents(view: ClusterView): string[] {
   return view.events.map(({ kind, subjectName, text }) => [kind, subjectName, text].filter(Boolean).join(' '));
 }
 
-/** The row of a member. */
+/** Throws if the view has no such member. */
 export function rowOf(view: ClusterView, label: string): MemberView {
   const row = view.members.find((member) => member.label === label);
   if (row === undefined) throw new Error(`no row for ${label}: ${summary(view)}`);
   return row;
 }
 
-/** Whether the cluster is whole: all answer with metrics, all follow one leader, and nothing is at warning or above. */
+/** Whether all members respond with metrics, the cluster has a leader, and no finding is a warning or worse. */
 export function isWell(view: ClusterView, members: number): boolean {
   return (
     view.members.length === members &&
@@ -47,12 +47,12 @@ export function isWell(view: ClusterView, members: number): boolean {
   );
 }
 
-/** A view in few words, for the message of a test that failed. */
+/** Summarizes a view for a failure message. */
 export function summary(view: ClusterView | undefined): string {
-  if (view === undefined) return 'waiting for';
+  if (view === undefined) return 'none';
   const { quorum, leader, freshness, endpoints } = view;
-  const said = { quorum, leader: leader.name, freshness: freshness.state, health: healthWords(view), endpoints };
+  const overview = { quorum, leader: leader.name, freshness: freshness.state, health: healthWords(view), endpoints };
   const trouble = view.members.flatMap(({ label, problem }) => (problem === undefined ? [] : [`${label} ${problem}`]));
   const findings = view.findings.map(({ check, subjectName, text }) => `${check} ${subjectName}: ${text}`);
-  return JSON.stringify({ ...said, trouble, findings, events: eventLines(view).slice(0, 12) }, null, 1);
+  return JSON.stringify({ ...overview, trouble, findings, events: formatEvents(view).slice(0, 12) }, null, 1);
 }

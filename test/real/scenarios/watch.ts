@@ -8,17 +8,17 @@ import { sampleDeadlineMs } from '../collector-polling.ts';
 import { roomForTheMachine } from './room.ts';
 import { summary } from './view-words.ts';
 
-/** A poller and a monitor on a lab cluster, as `etcdoc top` has them, and waiting for what the view says. */
+/** A poller and a monitor on a lab cluster, connected as in `etcdoc top`. */
 export type Watch = {
   readonly poller: Poller;
   readonly monitor: Monitor;
   /** Every view so far, oldest first. */
   readonly views: readonly ClusterView[];
   readonly latest: () => ClusterView;
-  /** The `count`-th view whose sample began after this call. */
+  /** Waits for `count` samples that start after this call, and returns the last view. */
   readonly nextSamples: (count: number) => Promise<ClusterView>;
-  /** The first view whose sample began after this call and for which `wanted` holds. */
-  readonly untilView: (what: string, wanted: (view: ClusterView) => boolean) => Promise<ClusterView>;
+  /** Waits for a view that satisfies `predicate` and whose sample started after this call. */
+  readonly untilView: (label: string, predicate: (view: ClusterView) => boolean) => Promise<ClusterView>;
   /** Like `untilView`, for the first view that passes the assertions. A stall or an election can fail earlier ones. */
   readonly expectView: (assertions: (view: ClusterView) => void) => Promise<ClusterView>;
   readonly stop: () => Promise<void>;
@@ -29,7 +29,7 @@ export type WatchOptions = {
   readonly connection?: Partial<Connection> | undefined;
 };
 
-const patienceMs = 60_000;
+const timeoutMs = 60_000;
 
 /** Starts watching in the background. */
 export function watch(cluster: LabCluster, options: WatchOptions = {}): Watch {
@@ -38,38 +38,38 @@ export function watch(cluster: LabCluster, options: WatchOptions = {}): Watch {
   const poller = createPoller(connection, { intervalSeconds: 1, minDeadlineMs: sampleDeadlineMs });
   const monitor = createMonitor({ windowSeconds, thresholds: roomForTheMachine });
   const views: ClusterView[] = [];
-  let arrived = () => {};
+  let onView = () => {};
   const reading = (async () => {
     for await (const sample of poller) {
       views.push(monitor.push(sample));
-      arrived();
+      onView();
     }
   })();
-  const viewAfter = async (seen: number, giveUpAt: number): Promise<ClusterView | undefined> => {
-    while (views.length <= seen) {
-      const left = giveUpAt - performance.now();
-      if (left <= 0) return undefined;
+  const waitForViewAt = async (index: number, deadline: number): Promise<ClusterView | undefined> => {
+    while (views.length <= index) {
+      const remaining = deadline - performance.now();
+      if (remaining <= 0) return undefined;
       await new Promise<void>((resolve) => {
-        const timer = setTimeout(resolve, left);
-        arrived = () => {
+        const timer = setTimeout(resolve, remaining);
+        onView = () => {
           clearTimeout(timer);
           resolve();
         };
       });
     }
-    return views[seen];
+    return views[index];
   };
-  const untilView: Watch['untilView'] = async (what, wanted) => {
-    const began = Date.now();
-    const giveUpAt = performance.now() + patienceMs;
-    for (let seen = views.length; ; seen += 1) {
-      const view = await viewAfter(seen, giveUpAt);
+  const untilView: Watch['untilView'] = async (label, predicate) => {
+    const startedAt = Date.now();
+    const deadline = performance.now() + timeoutMs;
+    for (let index = views.length; ; index += 1) {
+      const view = await waitForViewAt(index, deadline);
       if (view === undefined) break;
-      // A sample that was under way when the fault came may have seen the time before it.
-      if (view.at < began) continue;
-      if (wanted(view)) return view;
+      // A sample that was in flight when the fault was injected can show the earlier state.
+      if (view.at < startedAt) continue;
+      if (predicate(view)) return view;
     }
-    throw new Error(`${what}: timed out; the last view said ${summary(views.at(-1))}`);
+    throw new Error(`${label}: timed out; last view: ${summary(views.at(-1))}`);
   };
   return {
     poller,
@@ -81,8 +81,8 @@ export function watch(cluster: LabCluster, options: WatchOptions = {}): Watch {
       return view;
     },
     nextSamples: (count) => {
-      let left = count;
-      return untilView(`${count} samples`, () => --left <= 0);
+      let remaining = count;
+      return untilView(`${count} samples`, () => --remaining <= 0);
     },
     untilView,
     expectView: (assertions) => {

@@ -11,55 +11,57 @@ import type { Terminal } from '../../terminal/terminal.ts';
 import { flagsWith } from '../scenarios/program.ts';
 import { roomForTheMachine } from '../scenarios/room.ts';
 
-/** `etcdoc top` of the bundled program on a lab cluster, on a terminal of 80x24, as a person has it. */
-export type Top = Terminal & {
-  /** The screen with every one of these texts and patterns on it. */
+type TopActions = {
+  /** Waits until the screen has all these texts and patterns, and returns it. */
   readonly shows: (...wanted: readonly (string | RegExp)[]) => Promise<string>;
-  /** Waits until the row of the member that etcd has as its leader says so. */
+  /** Waits until the member table shows the same leader as etcd reports. */
   readonly showsLeader: () => Promise<void>;
-  /** The page of all that happened with every one of these in it, at its key. */
+  /** Opens the event log, waits until it has all these texts and patterns, and closes it. */
   readonly logs: (...wanted: readonly (string | RegExp)[]) => Promise<void>;
-  /** Help, back, pause and live again: each key acts while the fault lasts. */
+  /** Opens and closes the help, then pauses and resumes, to check that the keys still work. */
   readonly keysAnswer: () => Promise<void>;
-  /** `q` ends with code 0 and gives the terminal back. */
+  /** Presses `q`, and expects exit code 0 and a restored terminal. */
   readonly quits: () => Promise<void>;
   readonly stop: () => Promise<void>;
 };
 
-/** Starts it; these flags win, also over the endpoints of the cluster. Nothing of the machine's own disk decides what is slow. */
+/** `etcdoc top` on a lab cluster, in an 80x24 terminal. */
+export type Top = Terminal & TopActions;
+
+/** Starts `etcdoc top` with lenient thresholds. `flags` override the defaults, including the cluster's endpoints. */
 export async function openTop(cluster: LabCluster, flags: readonly string[] = []): Promise<Top> {
   const config = join(cluster.directory, 'etcdoc.yaml');
   writeFileSync(config, JSON.stringify({ thresholds: roomForTheMachine }));
-  const words = ['top', '-d', '1', '-w', '6', '--config', config, ...flagsWith(cluster, flags)];
-  const terminal = await openProgram(words);
-  let written = '';
-  const shows: Top['shows'] = (...wanted) =>
-    terminal.until((screen) => wanted.every((one) => has(screen, one)), wanted.map(String).join(', '));
-  const key = async (keys: string, wanted: (screen: string) => boolean, what: string) => {
+  const args = ['top', '-d', '1', '-w', '6', '--config', config, ...flagsWith(cluster, flags)];
+  const terminal = await openProgram(args);
+  let output = '';
+  const waitForAll: Top['shows'] = (...wanted) =>
+    terminal.until((screen) => wanted.every((pattern) => matches(screen, pattern)), wanted.map(String).join(', '));
+  const press = async (keys: string, wanted: (screen: string) => boolean, label: string) => {
     terminal.send(keys);
-    await terminal.until(wanted, what);
+    await terminal.until(wanted, label);
   };
-  const noTrace = () => {
-    written += terminal.takeOutput();
-    expect(written).not.toMatch(/\bat .*\.m?[jt]sx?:\d+|Error: |node:internal|ERROR/);
+  const expectNoStackTrace = () => {
+    output += terminal.takeOutput();
+    expect(output).not.toMatch(/\bat .*\.m?[jt]sx?:\d+|Error: |node:internal|ERROR/);
   };
-  return Object.assign(terminal, {
-    shows,
+  const actions: TopActions = {
+    shows: waitForAll,
     showsLeader: async () => {
       const isShown = async () => row((await waitForLeader(cluster)).name, 'well', 'leader ').test(terminal.screen());
       await eventually(isShown, { label: 'the leader on the screen', intervalMs: 250 });
     },
     logs: async (...wanted: readonly (string | RegExp)[]) => {
-      await key('l', showsLog, 'the event log');
-      await shows(...wanted);
-      await key('\x1b', showsFrame, 'the event log gone');
+      await press('l', showsLog, 'the event log');
+      await waitForAll(...wanted);
+      await press('\x1b', showsFrame, 'the event log closed');
     },
     keysAnswer: async () => {
-      await key('?', showsHelp, 'the help');
-      await key('\x1b', showsFrame, 'the help gone');
-      await key(' ', (screen) => heldOn(screen) !== undefined, 'the display held');
-      await key(' ', (screen) => heldOn(screen) === undefined, 'live again');
-      noTrace();
+      await press('?', showsHelp, 'the help');
+      await press('\x1b', showsFrame, 'the help closed');
+      await press(' ', (screen) => heldOn(screen) !== undefined, 'the display paused');
+      await press(' ', (screen) => heldOn(screen) === undefined, 'live again');
+      expectNoStackTrace();
     },
     quits: async () => {
       expect(terminal.alternateScreen).toBe(true);
@@ -68,32 +70,33 @@ export async function openTop(cluster: LabCluster, flags: readonly string[] = []
       await terminal.until(() => !terminal.alternateScreen, 'the main screen');
       expect(terminal.cursorHidden).toBe(false);
       expect(terminal.screen().trim()).toBe('');
-      noTrace();
+      expectNoStackTrace();
     },
     stop: () => terminal.close(),
-  });
+  };
+  return Object.assign(terminal, actions);
 }
 
-function has(screen: string, wanted: string | RegExp): boolean {
+function matches(screen: string, wanted: string | RegExp): boolean {
   return typeof wanted === 'string' ? screen.includes(wanted) : wanted.test(screen);
 }
 
-const signs = { well: '●', attention: '▲', down: '■' } as const;
+const symbols = { well: '●', attention: '▲', down: '■' } as const;
 
-/** The table's row of a member, with the sign of its state, and what follows its name. */
-export function row(label: string, sign: keyof typeof signs, more = ''): RegExp {
-  return new RegExp(`^${signs[sign]} ${label} +${more}`, 'm');
+/** Matches a member's table row: its state symbol, its label and then the pattern `rest`. */
+export function row(label: string, state: keyof typeof symbols, rest = ''): RegExp {
+  return new RegExp(`^${symbols[state]} ${label} +${rest}`, 'm');
 }
 
-/** The verdict in line 1. */
+/** Matches the verdict in line 1. */
 export const verdict = (word: (typeof badgeLabels)[number]): RegExp => new RegExp(`^ ${word} `);
 
-/** The verdict HEALTHY, with a healthy row for each member. */
+/** Matches the verdict HEALTHY and a healthy row for each member. */
 export const healthy = ({ members }: LabCluster): RegExp[] => [
   verdict('HEALTHY'),
   ...members.map(({ name }) => row(name, 'well')),
 ];
 
-/** A line of the event log about this member. */
-export const event = (label: string, sign: keyof typeof signs): RegExp =>
-  new RegExp(`^ *[\\d:]+ +${signs[sign]} .*\\b${label}\\b`, 'm');
+/** Matches a line of the event log about this member. */
+export const event = (label: string, state: keyof typeof symbols): RegExp =>
+  new RegExp(`^ *[\\d:]+ +${symbols[state]} .*\\b${label}\\b`, 'm');

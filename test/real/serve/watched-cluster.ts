@@ -7,13 +7,13 @@ import { roomyConfig } from '../check/cluster.ts';
 import { connectionFlags } from '../scenarios/program.ts';
 import { type daemonsOfFile, is } from './daemons.ts';
 
-/** A cluster of three, a daemon that watches it, and the two members that follow. */
+/** A three-member cluster and a daemon that watches it. `one` and `other` are the followers. */
 export type WatchedCluster = {
   readonly cluster: LabCluster;
   readonly daemon: RunningDaemon;
   readonly one: LabMember;
   readonly other: LabMember;
-  /** Waits until the last line about this alert has this state. */
+  /** Waits until the daemon's last log line about this alert has this state. */
   readonly said: (check: string, member: string, state: Line['state']) => Promise<Line>;
 };
 
@@ -25,7 +25,7 @@ export async function startWatchedCluster(start: ReturnType<typeof daemonsOfFile
   const config = roomyConfig(cluster.directory, { walFsyncP99: disk });
   const flags = ['--interval', '0.5', '--window', '6', '--config', config];
   const daemon = await start([...connectionFlags(cluster), ...flags]);
-  const said: WatchedCluster['said'] = (check, member, state) => {
+  const waitForLastLine: WatchedCluster['said'] = (check, member, state) => {
     const findLast = () => daemon.lines.findLast((line) => is(line, check, member));
     return daemon.until(
       `${state} ${check} of ${member}`,
@@ -33,5 +33,5 @@ export async function startWatchedCluster(start: ReturnType<typeof daemonsOfFile
       60_000,
     );
   };
-  return { cluster, daemon, one, other, said };
+  return { cluster, daemon, one, other, said: waitForLastLine };
 }

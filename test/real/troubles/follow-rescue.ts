@@ -45,7 +45,7 @@ export async function createRescueFollower({ directory, options }: LabCluster) {
   };
 }
 
-/** Lab members have no service, so the guide describes their start in prose. */
+/** Lab members have no service, so the guide gives their start flags as text instead of a command. */
 async function restartEmpty(member: LabMember, instructions: string): Promise<void> {
   const [, initialCluster = expect.fail(instructions)] =
     /--initial-cluster-state=existing --initial-cluster=(\S+)/.exec(instructions) ?? [];

@@ -7,17 +7,20 @@ import { commandOf } from '../../model/steps.ts';
 import { runLine } from '../run-line.ts';
 import type { Watch } from '../scenarios/watch.ts';
 
-/** The cause, as soon as it is named. */
+/** Waits until the view reports this cause, and returns it. */
 export async function untilCause(watched: Watch, id: CauseId): Promise<Cause> {
   const { causes } = await watched.untilView(id, (view) => view.causes.some(({ cause }) => cause === id));
   return causes.find(({ cause }) => cause === id) as Cause;
 }
 
-/** The command of a cause that has these words. */
-export const commandWith = ({ next }: Cause, words: string): string =>
-  next.map(commandOf).find((command) => command?.includes(words)) ?? `no command with ${words}`;
+/** Returns the first of the cause's suggested commands that contains `text`. */
+export const commandWith = ({ next }: Cause, text: string): string =>
+  next.map(commandOf).find((command) => command?.includes(text)) ?? `no command with ${text}`;
 
-/** What a command prints once it succeeds: etcd refuses to change members until its peers have been connected for five seconds. */
+/**
+ * Repeats a command until it succeeds, and returns its stdout. etcd rejects a membership change until its peers have
+ * been connected for five seconds.
+ */
 export async function outputOf({ options }: LabCluster, command: string): Promise<string> {
   const { etcdctl } = await resolveEtcdBinary(options.version ?? '3.4');
   const env = { PATH: [dirname(etcdctl), process.env.PATH].join(delimiter) };
