@@ -1,6 +1,6 @@
 import { onTestFinished, vi } from 'vitest';
 import type { ActionOptions } from '../../../../src/actions/action-context.ts';
-import type { MakePlan } from '../../../../src/actions/run-action.ts';
+import { type ActionIo, type MakePlan, prepareAction } from '../../../../src/actions/run-action.ts';
 import { EtcdError } from '../../../../src/collector/transport/etcd-error.ts';
 import { decodeLock, encodeLock } from '../../../../src/collector/transport/lock-key.ts';
 import { planDefragmentation } from '../../../../src/model/actions/defrag.ts';
@@ -13,10 +13,11 @@ import type { ClusterView, MemberView } from '../../../../src/model/view/view.ts
 import { toLabConnection } from '../../../lab/connection.ts';
 import { beginning, idOf, writesOf } from '../../samples.ts';
 import { buildSample, type Cluster } from '../member-states.ts';
-import { loadActions } from './load-actions.ts';
-import * as io from './mocked-io.ts';
 
-const { prepareAction } = await loadActions();
+const io = {
+  watchMembers: vi.fn<ActionIo['watchMembers']>(),
+  createMemberClients: vi.fn<ActionIo['createMemberClients']>(),
+};
 
 /** Runs before a call to the named member. It can change the cluster, delay the call, or fail it by throwing. */
 type Hook = (member: string) => unknown;
@@ -140,7 +141,6 @@ export function startFakeCluster(members: Cluster = {}) {
     return Object.fromEntries(calls);
   }
 
-  io.setTimeout.mockImplementation((ms = 0) => sleep(ms / 1000));
   io.createMemberClients.mockReturnValue({ client: connect, writer: connect, setView() {}, close() {} });
   io.watchMembers.mockImplementation((_, { windowSeconds, enrich = (sample) => sample }) => {
     const monitor = createMonitor({ windowSeconds });
@@ -156,7 +156,7 @@ export function startFakeCluster(members: Cluster = {}) {
 
 /** Plans an action and leaves it unconfirmed. */
 export const prepare = (makePlan: MakePlan) =>
-  finish(prepareAction(makePlan, connection, new AbortController().signal));
+  finish(prepareAction(makePlan, connection, new AbortController().signal, {}, io));
 
 type RunOptions = ActionOptions & {
   readonly signal?: AbortSignal;
@@ -168,7 +168,7 @@ type RunOptions = ActionOptions & {
 /** Plans, confirms and runs an action. The clock has to be advanced with `finish`. */
 export async function startAction(makePlan: MakePlan, options: RunOptions = {}): Promise<ActionResult> {
   const { signal = new AbortController().signal, dataDir } = options;
-  const prepared = await prepareAction(makePlan, { ...connection, dataDir }, signal, options);
+  const prepared = await prepareAction(makePlan, { ...connection, dataDir }, signal, options, io);
   if (!('plan' in prepared)) throw new Error(`there is no plan: ${prepared.reason}`);
   options.onPlanned?.();
   const run = await prepared.confirm(async () => true);
