@@ -85,12 +85,13 @@ function Cell({ row, column, children }: CellProps): string {
   const { cells, note } = table.rows[row ?? -1] ?? { cells: { [definition.key]: definition.head } };
   const spans = cells[definition.key] ?? [];
   const padded = String(children);
-  const text = joinSpans(spans);
-  const start = padded.indexOf(text);
+  const { length } = joinSpans(spans);
+  // A column has padding only on its left, so the text ends with a right-aligned cell and follows the gap in any other.
+  const start = definition.align === 'right' ? padded.length - length : definition.gap;
   const before = [span(padded.slice(0, start)), ...spans];
   if (note?.after === definition.key) return paintLine([...before, ...note.line], table.area.display);
   if (note && table.columns.findIndex(({ key }) => key === note.after) < column) return '';
-  return paintLine([...before, span(padded.slice(start + text.length))], table.area.display);
+  return paintLine([...before, span(padded.slice(start + length))], table.area.display);
 }
 
 /** A maintenance adds columns to the table, but never displaces a sparkline. */
