@@ -20,6 +20,8 @@ const config: KnipConfig = ({ production }) => ({
   ignoreExportsUsedInFile: production === true,
   // Used by their place in node_modules; string-width is the one that Ink brings.
   ignoreDependencies: ['etcdoc-runtimes', 'patch-package', 'string-width'],
+  // This workspace has no code. test/scripts/bundle.test.ts compares its dependencies with the bundle.
+  ignoreWorkspaces: ['scripts/bundled'],
   exclude: ['binaries'],
 });
 

@@ -33,9 +33,9 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-test('npm ci --omit=dev installs nothing', async () => {
+test('npm ci --omit=dev installs no build tools and changes no file', async () => {
   await run('npm', ['ci', '--omit=dev'], { cwd: sources, env });
-  expect(existsSync(join(sources, 'node_modules/ink'))).toBe(false);
+  expect(existsSync(join(sources, 'node_modules/esbuild'))).toBe(false);
   expect((await run('git', ['status', '--short'], { cwd: sources })).stdout).toBe('');
 });
 
