@@ -1,12 +1,18 @@
+import { readdirSync } from 'node:fs';
 import { build } from 'esbuild';
 import { expect, test } from 'vitest';
-import { checkInkVersion, programOptions } from '../../scripts/program-options.ts';
+import lock from '../../package-lock.json' with { type: 'json' };
+import workspace from '../../scripts/bundled/package.json' with { type: 'json' };
+import { dependencyPatches, listVersionMismatches } from '../../scripts/dependency-patches.ts';
+import { programOptions } from '../../scripts/program-options.ts';
+import { listBundledPackages } from '../../scripts/third-party-notices.ts';
 
 const bundle = await build({
   ...programOptions,
   entryPoints: ['src/cli/main.ts'],
   outfile: 'unwritten.js',
   write: false,
+  metafile: true,
 });
 const [output] = bundle.outputFiles;
 
@@ -20,7 +26,30 @@ test('the bundle does not load embedded data with fetch', () => {
   expect(output?.text).not.toMatch(/fetch\([^)]*credentials:\s*"same-origin"/);
 });
 
-test('the build fails on an Ink version that src/ui/ink does not support', () => {
-  expect(() => checkInkVersion('8.0.1')).toThrow('8.0.1 is installed');
-  expect(() => checkInkVersion('8.0.0')).not.toThrow();
+test('npm audit --omit=dev covers every bundled package', () => {
+  const locked: Readonly<Record<string, object>> = lock.packages;
+  const paths = listBundledPackages(bundle.metafile).map(({ directory }) =>
+    directory.slice(directory.indexOf('node_modules/')),
+  );
+  expect(paths).toContain('node_modules/undici');
+  const unaudited = paths.filter((path) => locked[path] === undefined || 'dev' in locked[path]);
+  expect(unaudited, 'add these to scripts/bundled/package.json and run npm install').toEqual([]);
+});
+
+test('scripts/bundled lists only bundled packages', () => {
+  const names = listBundledPackages(bundle.metafile).map(({ name }) => name);
+  expect(Object.keys(workspace.dependencies).filter((name) => !names.includes(name))).toEqual([]);
+});
+
+test.each(dependencyPatches)('an update of $name is reported until its patch is checked', (updated) => {
+  const versions = new Map(dependencyPatches.map(({ name, version }) => [name, version])).set(updated.name, '99.0.0');
+  expect(listVersionMismatches((name) => versions.get(name) ?? '')).toEqual([
+    expect.stringContaining(`${updated.name} 99.0.0 is installed`),
+  ]);
+});
+
+test('every file in patches/ has a version check', () => {
+  const checked = dependencyPatches.map(({ name, version }) => `${name.replace('/', '+')}+${version}.patch`);
+  const files = readdirSync(new URL('../../patches', import.meta.url));
+  expect(files.filter((file) => !checked.includes(file))).toEqual([]);
 });

@@ -1,14 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { createRequire, registerHooks } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { bundleOptions, findInkReplacement } from '../../scripts/program-options.ts';
+import { findInkReplacement, patchOptions } from '../../scripts/dependency-patches.ts';
 
 registerHooks({
   // Tests render with the same Ink modules as the program.
   resolve(specifier, context, nextResolve) {
     const importer = context.parentURL ?? '';
     const isAliased = specifier === 'string-width' && importer.includes('/node_modules/');
-    const replacement = isAliased ? bundleOptions.alias[specifier] : findInkReplacement(specifier, importer);
+    const replacement = isAliased ? patchOptions.alias[specifier] : findInkReplacement(specifier, importer);
     return nextResolve(replacement === undefined ? specifier : pathToFileURL(replacement).href, context);
   },
   // Node.js runs .ts files by itself, but it cannot compile JSX.
