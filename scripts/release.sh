@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Publishes the files in dist/ (npm run package) as a GitHub release: scripts/release.sh v1.2.3 [--dry-run]
-# The tag must match the version in package.json and a section of CHANGELOG.md.
-# --dry-run runs all checks without publishing. --notes prints the changelog section and ignores dist/.
+# The tag must match the version in package.json and a section of CHANGELOG.md, and `npm run release` must have
+# recorded that version in test/released.
+# --dry-run runs all checks without publishing. --notes prints the changelog section and checks nothing else.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -20,6 +21,8 @@ if [ "${2:-}" = --notes ]; then
   echo "$notes"
   exit
 fi
+
+[ -f "test/released/$version/contract.json" ] || fail "test/released has no record of $version: npm run release makes it"
 
 cd dist
 [ -f SHA256SUMS ] || fail "dist/SHA256SUMS is missing: npm run package makes it"

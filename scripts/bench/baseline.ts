@@ -4,17 +4,18 @@ import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { resolveCachePath } from '../../test/lab/cache.ts';
 import { removeDirectory } from '../../test/lab/children.ts';
-import { releaseCommits } from '../../test/released/commits.ts';
 import { getHostArchitecture } from '../executable.ts';
+import { readReleasedVersions, version } from '../release/released-versions.ts';
 import { step } from '../steps.ts';
 import { createScratchDirectory } from './bench-lab.ts';
 import { executable } from './program.ts';
 
-/** The last release that test/released records. CPU time, memory and start-up time must not regress from it. */
-export const baseline = findLastRelease();
+/** The last release. CPU time, memory and start-up time must not regress from it. */
+export const baseline = { version, programHash: readReleasedVersions()[version]?.program ?? '' };
 
 export type Executables = { readonly current: string; readonly old: string };
 
+const checkout = join(import.meta.dirname, '../..');
 const run = promisify(execFile);
 let copies: Promise<Executables> | undefined;
 
@@ -27,14 +28,6 @@ export function prepareExecutables(): Promise<Executables> {
   return copies;
 }
 
-function findLastRelease(): { readonly version: string; readonly commit: string } {
-  const releases = releaseCommits.map((commit) => {
-    const manifest = join(import.meta.dirname, '../../test/released', commit, 'manifests/base/daemonset.yaml');
-    return { commit, version: /image: etcdoc:(\S+)/.exec(readFileSync(manifest, 'utf8'))?.[1] ?? '' };
-  });
-  return releases.reduce((a, b) => (a.version.localeCompare(b.version, 'en', { numeric: true }) > 0 ? a : b));
-}
-
 function copyExecutable(file: string): string {
   const copy = join(createScratchDirectory(), 'etcdoc');
   writeFileSync(copy, readFileSync(file), { mode: 0o755, flush: true });
@@ -42,19 +35,16 @@ function copyExecutable(file: string): string {
 }
 
 async function ensureBaseline(): Promise<string> {
-  const file = resolveCachePath(`etcdoc-${baseline.commit}-${getHostArchitecture()}`);
-  if (!existsSync(file)) await step(`  building ${baseline.version} (${baseline.commit})`, () => buildBaseline(file));
+  const file = resolveCachePath(`etcdoc-${version}-${baseline.programHash.slice(0, 7)}-${getHostArchitecture()}`);
+  if (!existsSync(file)) await step(`  building ${version}`, () => buildBaseline(file));
   return file;
 }
 
-/** Builds the commit with its own dependencies, which include its version of Bun. */
+/** Builds the release with its own dependencies, which include its version of Bun. */
 async function buildBaseline(file: string): Promise<void> {
   const cwd = createScratchDirectory();
   const archive = join(cwd, 'sources.tar');
-  const checkout = join(import.meta.dirname, '../..');
-  await run('git', ['archive', '--output', archive, baseline.commit], { cwd: checkout }).catch((cause) => {
-    throw new Error(`cannot read commit ${baseline.commit}: the benchmark needs a clone with full history`, { cause });
-  });
+  await run('git', ['archive', '--output', archive, await findReleaseCommit()], { cwd: checkout });
   // The variables of the calling npm would point the build at this checkout.
   const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^npm_(?!config_)/.test(name)));
   await run('tar', ['xf', archive], { cwd });
@@ -64,4 +54,16 @@ async function buildBaseline(file: string): Promise<void> {
   copyFileSync(join(cwd, `dist/etcdoc-linux-${getHostArchitecture()}`), `${file}.partial`);
   renameSync(`${file}.partial`, file);
   removeDirectory(cwd);
+}
+
+/** Finds the commit that recorded the hash of the release's program. */
+async function findReleaseCommit(): Promise<string> {
+  const readGit = async (...args: string[]) => (await run('git', args, { cwd: checkout })).stdout.trim();
+  // In a shallow clone, the oldest commit seems to add every line.
+  if ((await readGit('rev-parse', '--is-shallow-repository')) === 'true')
+    throw new Error('the benchmark needs a clone with full history: run git fetch --unshallow');
+  const hashes = 'scripts/release/released-versions.json';
+  const commit = await readGit('log', '-1', '--format=%H', `-S${baseline.programHash}`, '--', hashes);
+  if (commit === '') throw new Error(`release ${version} is not committed`);
+  return commit;
 }

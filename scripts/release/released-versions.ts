@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import manifest from '../../package.json' with { type: 'json' };
 import type { ProgramBundle } from '../bundle.ts';
@@ -11,7 +11,7 @@ type Hashes = Readonly<Record<string, string>>;
 
 export const { version } = manifest;
 
-/** Returns the hashes of each released version, as written by `npm run release-version`. */
+/** Returns the hashes of each released version, as written by `npm run release`. */
 export const readReleasedVersions = (): Readonly<Record<string, Hashes>> => JSON.parse(readFileSync(file, 'utf8'));
 
 export function writeReleased(version: string, hashes: Hashes): void {
@@ -27,17 +27,19 @@ export async function resolveBuildVersion(bundle?: ProgramBundle): Promise<strin
   return readReleasedVersions()[version]?.program === program ? version : `${version}+dev.${program.slice(0, 7)}`;
 }
 
-/** Exits if this checkout differs from what was already released under its version number. */
+/** Exits unless test/released records this version, and the checkout ships exactly what was recorded. */
 export async function refuseReusedVersion(): Promise<void> {
   const released = readReleasedVersions()[version];
-  const changed = released === undefined ? [] : listChangedParts(released, await hashShippedParts());
-  if (changed.length === 0) return;
-  printStatus(`etcdoc ${version} is already released, and this checkout differs from it (${changed.join(', ')}).`);
-  printStatus(
-    'Run `npm version patch` to release it under a new number, or `npm run build:binary` for a development build.',
-  );
-  process.exit(1);
+  if (released === undefined || !existsSync(join(import.meta.dirname, '../../test/released', version, 'contract.json')))
+    refuse(`etcdoc ${version} is not recorded in test/released.`);
+  const current = await hashShippedParts();
+  const changed = Object.keys(current).filter((part) => released[part] !== current[part]);
+  if (changed.length > 0)
+    refuse(`etcdoc ${version} is already released, and this checkout differs from it (${changed.join(', ')}).`);
 }
 
-export const listChangedParts = (released: Hashes, current: Hashes): readonly string[] =>
-  Object.keys(current).filter((part) => released[part] !== current[part]);
+function refuse(reason: string): never {
+  printStatus(reason);
+  printStatus('Run `npm run release` to make a release, or `npm run build:binary` for a development build.');
+  process.exit(1);
+}

@@ -8,7 +8,7 @@ import runtimes from '../runtimes/package.json' with { type: 'json' };
 const root = join(import.meta.dirname, '../..');
 
 /** Users deploy the files in these folders unchanged. */
-const shippedFolders = ['manifests', 'schema', 'systemd'];
+export const shippedFolders = ['manifests', 'schema', 'systemd'];
 
 /** A hash for each part that users get. It is the same on every machine, and ignores tests, docs and comments. */
 export async function hashShippedParts(): Promise<Readonly<Record<string, string>>> {

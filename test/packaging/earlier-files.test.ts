@@ -6,9 +6,9 @@ import { parseConfig } from '../../src/cli/options/parse-config.ts';
 import { runProgram } from '../cli/program.ts';
 import { objectsIn } from '../manifests/objects.ts';
 
-/** Files of earlier releases that lie on hosts and in clusters, and stay there when the program is a newer one. */
+/** Files of earlier releases that stay on hosts and in clusters after an upgrade. */
 const files = readdirSync('test/released', { recursive: true, encoding: 'utf8' })
-  .filter((path) => /^\w+\/(systemd|manifests)\//.test(path))
+  .filter((path) => /^[^/]+\/(systemd|manifests)\//.test(path))
   .map((path) => ({ path, text: () => readFileSync(join('test/released', path), 'utf8') }));
 
 test.each(files.filter(({ path }) => path.endsWith('systemd/config.yaml')))(

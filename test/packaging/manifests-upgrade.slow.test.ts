@@ -2,7 +2,7 @@ import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { kustomize } from '../manifests/kubectl.ts';
-import { releaseCommits } from '../released/commits.ts';
+import { recordNames } from '../released/records.ts';
 import { type ApiServer, apiServerMissing, startApiServer } from './api-server.ts';
 
 const missing = await apiServerMissing();
@@ -20,8 +20,8 @@ afterAll(async () => server?.stop());
 /** The rendered manifests of earlier releases, by the path that the docs tell users to apply. Duplicates are dropped. */
 const earlierByPath = new Map<string, string[]>();
 const seen = new Set<string>();
-for (const commit of releaseCommits) {
-  const released = `test/released/${commit}/manifests`;
+for (const name of recordNames) {
+  const released = `test/released/${name}/manifests`;
   const overlays = globSync('**/kustomization.yaml', { cwd: released })
     .filter((path) => !path.endsWith('base/kustomization.yaml'))
     .filter((path) => /^kind: Kustomization$/m.test(readFileSync(join(released, path), 'utf8')));

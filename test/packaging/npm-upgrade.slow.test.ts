@@ -8,12 +8,12 @@ import { copyCheckout } from './copied-checkout.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-npm-'));
 afterAll(() => rmSync(directory, { recursive: true }));
-// The variables of the npm that runs the tests would make the others work for it.
+// The variables of the calling npm would point these commands at this checkout.
 const inherited = Object.entries(process.env).filter(([name]) => !/^npm_(?!config_)/.test(name));
 const env = { ...Object.fromEntries(inherited), PATH: `${dirname(process.execPath)}:${process.env.PATH}` };
 const inDirectory = (path: string) => join(directory, path);
 
-/** Packs a folder and gives the path of the file. */
+/** Packs a folder and returns the path of the tarball. */
 function pack(folder: string): string {
   const words = ['pack', '--json', '--pack-destination', directory];
   const [{ filename }] = JSON.parse(execFileSync('npm', words, { cwd: folder, env, encoding: 'utf8' }));

@@ -49,6 +49,8 @@ describe('scripts/release.sh', () => {
     onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
     cpSync('scripts/release.sh', join(directory, 'scripts/release.sh'));
     mkdirSync(join(directory, 'dist'));
+    mkdirSync(join(directory, 'test/released/1.2.0'), { recursive: true });
+    writeFileSync(join(directory, 'test/released/1.2.0/contract.json'), '{}');
     writeFileSync(join(directory, 'package.json'), '{ "version": "1.2.0" }');
     writeFileSync(
       join(directory, 'CHANGELOG.md'),
@@ -74,6 +76,13 @@ describe('scripts/release.sh', () => {
     expect(release('v1.3.0')).toEqual(refusal('the tag is v1.3.0, but package.json has version 1.2.0'));
     writeFileSync(join(directory, 'CHANGELOG.md'), '# Changelog\n\n## [Unreleased]\n\n- New.\n');
     expect(release('v1.2.0')).toEqual(refusal('CHANGELOG.md has no section 1.2.0'));
+  });
+
+  test('refuses a version that test/released does not record', () => {
+    rmSync(join(directory, 'test/released/1.2.0'), { recursive: true });
+    expect(release('v1.2.0', '--dry-run')).toEqual(
+      refusal('test/released has no record of 1.2.0: npm run release makes it'),
+    );
   });
 
   test('refuses files that are missing or changed', () => {

@@ -33,9 +33,9 @@ describe('the units', () => {
     ...['without-tls.conf', 'before-systemd-247.conf', 'who-writes.conf', 'host.conf'].map((name) =>
       join('systemd', name),
     ),
-    'test/released/bc3dece/systemd/without-tls.conf',
-    'test/released/0e779bd/systemd/without-tls.conf',
-    'test/released/0e779bd/systemd/before-systemd-247.conf',
+    'test/released/0.1.0+bc3dece/systemd/without-tls.conf',
+    'test/released/0.1.0+0e779bd/systemd/without-tls.conf',
+    'test/released/0.1.0+0e779bd/systemd/before-systemd-247.conf',
   ])('are valid with the drop-in %s', (file) => {
     mkdirSync(join(directory, 'etcdoc.service.d'));
     // Earlier ones name the program by its path: any program that is here does.

@@ -1,15 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { runProgram } from '../cli/program.ts';
-import { releaseCommits } from '../released/commits.ts';
+import { recordNames } from '../released/records.ts';
 
 test.each([
   ['systemd/etcdoc.env', /^#?(ETCDOC_\w+)=/gm],
-  // Those of earlier releases lie in /etc/etcdoc, and stay there.
-  ...releaseCommits.map((commit): [string, RegExp] => [
-    `test/released/${commit}/systemd/etcdoc.env`,
-    /^#?(ETCDOC_\w+)=/gm,
-  ]),
+  // An upgrade keeps the file of the earlier release in /etc/etcdoc.
+  ...recordNames.map((name): [string, RegExp] => [`test/released/${name}/systemd/etcdoc.env`, /^#?(ETCDOC_\w+)=/gm]),
   ['docker-compose.yml', /^ +(ETCDOC_\w+):/gm],
 ])('%s names only variables that the daemon has a flag for', async (file, pattern) => {
   const help = (await runProgram(['serve', '--help'])).stdout + (await runProgram(['help', 'connection'])).stdout;

@@ -1,28 +1,36 @@
 import { spawnSync } from 'node:child_process';
-import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { hashShippedParts } from '../../scripts/release/shipped-hashes.ts';
 import { copyCheckout } from './copied-checkout.ts';
 
+// The tests are the steps of one release, and depend on their order.
+
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-version-'));
-const inCopy = (path: string) => join(directory, path);
+const inCopy = (path: string) => join(directory, 'checkout', path);
+const scratch = join(directory, 'tmp');
 afterAll(() => rmSync(directory, { recursive: true }));
 
-/** Nothing was released yet. */
-beforeAll(() => {
-  copyCheckout(directory);
-  writeFileSync(inCopy('scripts/release/released-versions.json'), '{}');
-});
+/** Replaces the recording on real clusters, which takes minutes. The compatibility tests run the same probes. */
+const fakeRecorder = `import { execFileSync } from 'node:child_process';
+import { mkdirSync, writeFileSync } from 'node:fs';
+export async function recordContract(version) {
+  mkdirSync('test/released/' + version, { recursive: true });
+  const printed = execFileSync('dist/etcdoc.js', ['--version'], { encoding: 'utf8' });
+  writeFileSync('test/released/' + version + '/contract.json', JSON.stringify(printed));
+  if (process.env.FAIL_RECORDING) throw new Error('no cluster');
+}`;
 
-function run(...words: readonly string[]) {
-  const [file = '', ...args] = words;
-  const env = { ...process.env, PATH: `${inCopy('node_modules/.bin')}:${process.env.PATH}` };
-  const { status, stdout, stderr } = spawnSync(file, args, { cwd: directory, env, encoding: 'utf8' });
-  return { status, stdout, stderr };
-}
-const npm = (...words: readonly string[]) => run('npm', '--silent', ...words);
+beforeAll(() => {
+  mkdirSync(scratch);
+  copyCheckout(inCopy('.'));
+  writeFileSync(inCopy('scripts/release/record-contract.ts'), fakeRecorder);
+  writeFileSync(inCopy('CHANGELOG.md'), '# Changelog\n\n## Unreleased\n\n- New.\n');
+  run('git', 'init', '--quiet');
+  appendFileSync(inCopy('.gitignore'), '/node_modules\n');
+});
 
 test('release artifacts have the same hashes when built in another directory', async () => {
   const print =
@@ -30,36 +38,93 @@ test('release artifacts have the same hashes when built in another directory', a
   expect(JSON.parse(run('node', '--input-type=module', '--eval', print).stdout)).toEqual(await hashShippedParts());
 });
 
-test('a modified tree builds as a dev version; only packaging rejects the released version', () => {
-  const buildAndGetVersion = () => {
-    expect(npm('run', 'build')).toEqual({ status: 0, stdout: '', stderr: '' });
-    return run('dist/etcdoc.js', '--version').stdout;
-  };
-  expect(npm('version', '7.0.0').status).toBe(0);
-  expect(readFileSync(inCopy('manifests/etcdoc.yaml'), 'utf8')).toContain('image: etcdoc:7.0.0\n');
-  expect(npm('run', 'release-version')).toMatchObject({
-    status: 1,
-    stderr: 'release: CHANGELOG.md has no section 7.0.0\n',
-  });
-  appendFileSync(inCopy('CHANGELOG.md'), '\n## 7.0.0\n\n- New.\n');
-  expect(npm('run', 'release-version').status).toBe(0);
+test('publishing refuses a version that was set by hand', () => {
+  expect(npm('version', '6.1.0', '--ignore-scripts').status).toBe(0);
+  expectPublishingRefused(/6\.1\.0 is not recorded in test\/released.*npm run release/s);
+});
 
+test('a release refuses bad arguments and uncommitted changes', () => {
+  expect(release()).toMatchObject(refusal(/usage/));
+  expect(release('major')).toMatchObject(refusal(/uncommitted changes/));
+  commitAll();
+  expect(release('--again')).toMatchObject(refusal(/has a section Unreleased/));
+});
+
+test('a failed release leaves nothing behind', () => {
+  const failed = run('env', 'FAIL_RECORDING=1', 'node', 'scripts/release.ts', 'major');
+  expect(failed).toMatchObject(refusal(/no cluster.*The checkout is unchanged/s));
+  expect(run('git', 'status', '--porcelain').stdout).toBe('');
+  expect(listClones()).toEqual([]);
+});
+
+test('a release stages the version, the changelog, the hashes and the record', () => {
+  expect(release('major')).toMatchObject({ status: 0 });
+  expect(run('git', 'status', '--porcelain').stdout).toMatch(/^(?:[AM] {2}.*\n)+$/);
+  expect(listClones()).toEqual([]);
+  expect(read('manifests/etcdoc.yaml')).toContain('image: etcdoc:7.0.0\n');
+  expect(JSON.parse(read('package-lock.json')).version).toBe('7.0.0');
+  expect(read('CHANGELOG.md')).toBe('# Changelog\n\n## 7.0.0\n\n- New.\n');
+  expect(JSON.parse(read('test/released/7.0.0/contract.json'))).toBe('7.0.0\n');
+  expect(npm('run', 'prepublishOnly').status).toBe(0);
+  commitAll();
+  expect(release('major')).toMatchObject(refusal(/has no section Unreleased/));
+});
+
+test('publishing refuses a version whose record is missing', () => {
+  rmSync(inCopy('test/released/7.0.0'), { recursive: true });
+  expectPublishingRefused(/7\.0\.0 is not recorded in test\/released/);
+  run('git', 'restore', 'test');
+});
+
+test('a modified tree builds as a development version, which cannot be published', () => {
   appendFileSync(inCopy('src/cli/main.ts'), '\n// A comment.\n');
   expect(buildAndGetVersion()).toBe('7.0.0\n');
 
   appendFileSync(inCopy('src/cli/main.ts'), "process.title = 'edited';\n");
   appendFileSync(inCopy('systemd/etcdoc.env'), '#ETCDOC_NEW=\n');
   expect(buildAndGetVersion()).toMatch(/^7\.0\.0\+dev\.[0-9a-f]{7}\n$/);
-  for (const script of ['package', 'prepublishOnly', 'release-version'])
-    expect(npm('run', script), script).toMatchObject({
-      status: 1,
-      stderr: expect.stringMatching(/7\.0\.0.*\(program, systemd\/\).*npm version patch/s),
-    });
+  expectPublishingRefused(/7\.0\.0.*\(program, systemd\/\).*npm run release/s);
+});
 
-  // A number that was never published can be recorded again.
-  expect(npm('run', 'release-version', '--', '--again').status).toBe(0);
+test('a release can be redone until it is tagged', () => {
+  commitAll();
+  run('git', 'tag', 'v7.0.0');
+  expect(release('--again')).toMatchObject(refusal(/the tag v7\.0\.0 exists/));
+  run('git', 'tag', '--delete', 'v7.0.0');
+  expect(release('--again')).toMatchObject({ status: 0 });
   // The image is built from the program's sources alone.
   for (const path of ['manifests', 'schema', 'systemd', 'docs', 'test', 'tsconfig.json'])
     rmSync(inCopy(path), { recursive: true });
   expect(buildAndGetVersion()).toBe('7.0.0\n');
 });
+
+function run(...words: readonly string[]) {
+  const [file = '', ...args] = words;
+  // A developer's git settings, such as signing and hooks, must not apply to the copy.
+  const isolated = { TMPDIR: scratch, GIT_CONFIG_GLOBAL: '/dev/null' };
+  const env = { ...process.env, ...isolated, PATH: `${inCopy('node_modules/.bin')}:${process.env.PATH}` };
+  const { status, stdout, stderr } = spawnSync(file, args, { cwd: inCopy('.'), env, encoding: 'utf8' });
+  return { status, stdout, stderr };
+}
+
+const npm = (...words: readonly string[]) => run('npm', '--silent', ...words);
+const release = (...args: readonly string[]) => run('node', 'scripts/release.ts', ...args);
+const refusal = (message: RegExp) => ({ status: 1, stderr: expect.stringMatching(message) });
+const read = (path: string) => readFileSync(inCopy(path), 'utf8');
+const listClones = () => readdirSync(scratch).filter((name) => name.startsWith('etcdoc-'));
+
+function commitAll(): void {
+  run('git', 'add', '--all');
+  const author = ['-c', 'user.name=test', '-c', 'user.email=test@example.invalid'];
+  expect(run('git', ...author, 'commit', '--quiet', '--message', 'Test').status).toBe(0);
+}
+
+function expectPublishingRefused(message: RegExp): void {
+  for (const script of ['package', 'prepublishOnly'])
+    expect(npm('run', script), script).toMatchObject(refusal(message));
+}
+
+function buildAndGetVersion(): string {
+  expect(npm('run', 'build')).toEqual({ status: 0, stdout: '', stderr: '' });
+  return run('dist/etcdoc.js', '--version').stdout;
+}

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll } from 'vitest';
 import { startCluster } from '../lab/cluster.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
-import { testIsKept } from '../released/kept.ts';
+import { testCompatibility } from '../released/compatibility.ts';
 
 let started: LabCluster | undefined;
 beforeAll(async () => {
@@ -13,6 +13,6 @@ const cluster = () => {
   return started;
 };
 
-testIsKept('settings', cluster);
-testIsKept('diagnostics', cluster);
-testIsKept('daemon', cluster);
+testCompatibility('settings', cluster);
+testCompatibility('diagnostics', cluster);
+testCompatibility('daemon', cluster);

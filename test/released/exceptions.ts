@@ -1,75 +1,75 @@
-import type { Part } from './offer/parts.ts';
+import type { Part } from './probes/parts.ts';
 
-/** Something that releases offered and that is so no longer, because it was wrong. */
+/** A deliberate break of compatibility, made because the old behavior was wrong. */
 export type Exception = {
-  /** The commits of the releases that had it. */
+  /** The records that have the old behavior, by folder name. */
   readonly releases: readonly string[];
   readonly part: Part;
-  /** The lines that the test prints for it. */
-  readonly what: RegExp;
-  readonly why: string;
+  /** Matches the lines that the test reports as removed. */
+  readonly removed: RegExp;
+  readonly reason: string;
 };
 
-/** One row for each decision. Who adds one breaks what somebody has built: first look for a way to keep both. */
+/** Each entry breaks something that users rely on. Before adding one, try to support both behaviors. */
 export const exceptions: readonly Exception[] = [
   {
-    releases: ['03346d7', 'aae1fea'],
+    releases: ['0.15.4', '0.8.0'],
     part: 'command line',
-    what: /^commands \/ entries \/ arguments \/ <path>$/,
-    why: 'The argument is now optional, so the help shows [path]. A path works as before.',
+    removed: /^commands \/ entries \/ arguments \/ <path>$/,
+    reason: 'The argument is now optional, so the help shows [path]. A path works as before.',
   },
   {
-    releases: ['0e779bd', 'aae1fea'],
+    releases: ['0.1.0+0e779bd', '0.8.0'],
     part: 'command line',
-    what: /^commands \/ rescue \/ arguments \/ <from>$/,
-    why: 'Only the placeholder in the help changed, to <problem>. The argument is still nospace.',
+    removed: /^commands \/ rescue \/ arguments \/ <from>$/,
+    reason: 'Only the placeholder in the help changed, to <problem>. The argument is still nospace.',
   },
   {
-    releases: ['0e779bd'],
+    releases: ['0.1.0+0e779bd'],
     part: 'printed',
-    what: /^top -o csv \/ (?:4[1-9]|5\d) /,
-    why: 'A new column stood among the older ones and had moved them. They are where bc3dece had them.',
+    removed: /^top -o csv \/ (?:4[1-9]|5\d) /,
+    reason: 'A new column had shifted the older ones. They are back in their original positions.',
   },
   {
-    releases: ['0e779bd'],
+    releases: ['0.1.0+0e779bd'],
     part: 'printed',
-    what: /^top -o line \/ quorum lost \/ /,
-    why: 'NO-WRITES came before the member count, which is the second word at all other times. bc3dece had it there, too.',
+    removed: /^top -o line \/ quorum lost \/ /,
+    reason: 'NO-WRITES displaced the member count, which is the second word in every other state and release.',
   },
   {
-    releases: ['bc3dece'],
+    releases: ['0.1.0+bc3dece'],
     part: 'keys',
-    what: /^panes \/ /,
-    why: 'The panes are others since 0e779bd, which gave them digits in the order of the screen. No digit can stand for a pane of both.',
+    removed: /^panes \/ /,
+    reason: 'The next release replaced the panes and numbered them in screen order. A digit cannot select both.',
   },
   {
-    releases: ['bc3dece'],
+    releases: ['0.1.0+bc3dece'],
     part: 'thresholds',
-    what: /^levels \/ cp-\d backendCommitP99: warning$/,
-    why: 'Fewer than five slow writes were enough for a warning. The number is still there, without a level.',
+    removed: /^levels \/ cp-\d backendCommitP99: warning$/,
+    reason: 'Fewer than five slow writes raised a warning. The value is still reported, without a level.',
   },
   {
-    releases: ['bc3dece'],
+    releases: ['0.1.0+bc3dece'],
     part: 'recordings',
-    what: / cause slow-disk$|^(?:busy|learner-catching-up|rolling-upgrade) \/ verdict degraded$/,
-    why: 'Fewer than five slow writes were enough to call a disk slow, beside the real trouble or where there was none.',
+    removed: / cause slow-disk$|^(?:busy|learner-catching-up|rolling-upgrade) \/ verdict degraded$/,
+    reason: 'Fewer than five slow writes marked a disk as slow, next to the real cause or on a healthy cluster.',
   },
   {
-    releases: ['bc3dece'],
+    releases: ['0.1.0+bc3dece'],
     part: 'recordings',
-    what: /^furious-client \/ verdict healthy$/,
-    why: 'A client that writes the same keys without end was named as a cause, beside the verdict "healthy".',
+    removed: /^furious-client \/ verdict healthy$/,
+    reason: 'The verdict was "healthy" although a runaway writer was reported as a cause.',
   },
   {
-    releases: ['bc3dece'],
+    releases: ['0.1.0+bc3dece'],
     part: 'recordings',
-    what: /^large-reads \/ cause overload$/,
-    why: 'The reads had ended three seconds before the end of the recording: what is over is not now.',
+    removed: /^large-reads \/ cause overload$/,
+    reason: 'The large reads stop three seconds before the recording ends, so the overload is no longer current.',
   },
   {
-    releases: ['bc3dece'],
+    releases: ['0.1.0+bc3dece'],
     part: 'recordings',
-    what: /^slow-network \/ /,
-    why: 'etcd smooths its round trips, so that one slow answer is seen for minutes: two looks have to agree. `check` says what it has not judged.',
+    removed: /^slow-network \/ /,
+    reason: 'One slow response raises the smoothed RTT for minutes, so a finding now needs two measurements.',
   },
 ];

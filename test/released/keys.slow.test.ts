@@ -1,3 +1,3 @@
-import { testIsKept } from './kept.ts';
+import { testCompatibility } from './compatibility.ts';
 
-testIsKept('keys');
+testCompatibility('keys');

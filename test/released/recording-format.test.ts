@@ -3,7 +3,7 @@ import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import { toRecordedSample } from '../../src/collector/recording/recording-format.ts';
-import { fieldsOf, parseJsonOutput } from './offer/json-fields.ts';
+import { listFields, parseJsonOutput } from './probes/json-fields.ts';
 
 test.each(globSync('test/released/*/recordings/*.gz'))('%s loads with every sample and every field', async (file) => {
   const stored = parseJsonOutput(gunzipSync(readFileSync(file)).toString()).flatMap(
@@ -12,5 +12,5 @@ test.each(globSync('test/released/*/recordings/*.gz'))('%s loads with every samp
   const loaded = await Array.fromAsync(readSamples(file), (sample) => toRecordedSample(sample, () => 0));
 
   expect(loaded).toHaveLength(stored.length);
-  expect(fieldsOf(loaded)).toEqual(expect.arrayContaining([...fieldsOf(stored)]));
+  expect(listFields(loaded)).toEqual(expect.arrayContaining([...listFields(stored)]));
 });

@@ -1,5 +1,5 @@
-import { testIsKept } from './kept.ts';
+import { testCompatibility } from './compatibility.ts';
 
-testIsKept('printed');
-testIsKept('recordings');
-testIsKept('own files');
+testCompatibility('printed');
+testCompatibility('recordings');
+testCompatibility('own files');

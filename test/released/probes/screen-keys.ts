@@ -5,22 +5,23 @@ import { removeAtExit } from '../../lab/children.ts';
 import { bytesOf } from '../../terminal/press.ts';
 import { openProgram } from '../../terminal/program.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import type { Offered } from './offered.ts';
+import type { Contract } from './contract.ts';
 
 const recording = join(import.meta.dirname, '../../fixtures/recordings/slow-disk.ndjson.gz');
 
 type Effect = {
   readonly keys: string;
+  /** Identifies the effect in the records, so it cannot be reworded. */
   readonly does: string;
-  /** What is pressed before it. */
+  /** Keys to press first. */
   readonly first?: string;
-  /** What the screens of all releases show then, whatever their words; without it any change of the screen will do. */
+  /** Matches the resulting screen in every release. If it is absent, any change of the screen counts. */
   readonly shows?: RegExp;
-  /** What takes it back (Esc); after what stays the next key gets a new screen. */
+  /** The key that reverts the effect (default: Esc). After 'stays', the program is restarted for the next key. */
   readonly undo?: string;
 };
 
-/** What keys do at the end of a recording. */
+/** The effect of each key at the end of a replay. */
 const effects: readonly Effect[] = [
   { keys: '? h', does: 'help', shows: /^(?:Help|== HELP)\b/m },
   { keys: 'v', does: 'another layout', shows: /layout: wide/, undo: 'stays' },
@@ -67,7 +68,7 @@ const effects: readonly Effect[] = [
   { keys: 'x', does: 'hide what is over', undo: 'stays' },
 ];
 
-/** What each pane is known by when it stands alone. */
+/** Text that identifies each pane when it is zoomed. The names are in the records, so they cannot be reworded. */
 const panes: Readonly<Record<string, RegExp>> = {
   'what is wrong': /^why |[=-] 6 DIAGNOSIS/m,
   members: /\bMEMBER\b/,
@@ -84,53 +85,54 @@ const panes: Readonly<Record<string, RegExp>> = {
   'who writes': /^(?:who writes|writers|(?:\[0\] )?Top writers)$/m,
 };
 
-/** What the keys of the screen do, and which pane each digit stands for. */
-export async function screenKeys(): Promise<Offered> {
-  return { effects: await effectsOfKeys(), panes: await panesByDigit() };
+/** Lists the effect of each screen key, and the pane that each digit selects. */
+export async function probeScreenKeys(): Promise<Contract> {
+  return { effects: await probeKeyEffects(), panes: await probePaneDigits() };
 }
 
-async function effectsOfKeys(): Promise<Offered> {
+async function probeKeyEffects(): Promise<Contract> {
   const found: string[] = [];
-  let terminal = await atEnd();
+  let terminal = await openFinishedReplay();
   for (const { keys, does, first, shows, undo = 'esc' } of effects)
     for (const key of keys.split(' ')) {
       const before = terminal.screen();
       press(terminal, first === undefined ? key : `${first} ${key}`);
-      const isThere = await comes(terminal, (screen) => shows?.test(screen) ?? screen !== before);
-      if (isThere) {
+      const hasEffect = await waitForScreen(terminal, (screen) => shows?.test(screen) ?? screen !== before);
+      if (hasEffect) {
         found.push(`${key}: ${does}`);
         if (undo !== 'stays') {
           press(terminal, undo);
-          if (await comes(terminal, (screen) => screen === before)) continue;
+          if (await waitForScreen(terminal, (screen) => screen === before)) continue;
         }
       }
       await terminal.close();
-      terminal = await atEnd();
+      terminal = await openFinishedReplay();
     }
   await terminal.close();
   return found;
 }
 
-async function panesByDigit(): Promise<Offered> {
+async function probePaneDigits(): Promise<Contract> {
   const found: string[] = [];
   for (const digit of '1234567890') {
-    const terminal = await atEnd();
-    // The digit of the pane that has the keys already would hide it.
+    const terminal = await openFinishedReplay();
+    // Another pane is focused first, because the digit of the focused pane would hide it.
     press(terminal, `${digit === '7' ? '1' : '7'} ${digit} n`);
-    // The answer to the second key shows that the first was read.
+    // The response to `n` proves that the digit was handled.
     await terminal.until((screen) => /no filter is set/.test(screen), `the answer to n after ${digit}`);
-    // A pane that has no place beside the others stands alone at once.
-    if (panesOn(terminal.screen()).length > 1) press(terminal, 'e');
-    if (await comes(terminal, (screen) => panesOn(screen).length === 1))
-      found.push(`${digit}: ${panesOn(terminal.screen())}`);
+    // A pane that does not fit beside the others is already zoomed.
+    if (listVisiblePanes(terminal.screen()).length > 1) press(terminal, 'e');
+    if (await waitForScreen(terminal, (screen) => listVisiblePanes(screen).length === 1))
+      found.push(`${digit}: ${listVisiblePanes(terminal.screen())}`);
     await terminal.close();
   }
   return found;
 }
 
-const panesOn = (screen: string): readonly string[] => Object.keys(panes).filter((name) => panes[name]?.test(screen));
+const listVisiblePanes = (screen: string): readonly string[] =>
+  Object.keys(panes).filter((name) => panes[name]?.test(screen));
 
-async function atEnd(): Promise<Terminal> {
+async function openFinishedReplay(): Promise<Terminal> {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-released-'));
   removeAtExit(directory);
   const terminal = await openProgram(['top', '--replay', recording, '--speed', '100000'], {
@@ -148,8 +150,8 @@ function press(terminal: Terminal, keys: string): void {
   for (const key of keys.split(' ')) terminal.send(bytesOf(key));
 }
 
-/** Whether the screen is ever so; a release that does not offer it costs these ten seconds. */
-const comes = (terminal: Terminal, wanted: (screen: string) => boolean): Promise<boolean> =>
+/** Returns false if the screen does not match within ten seconds. */
+const waitForScreen = (terminal: Terminal, wanted: (screen: string) => boolean): Promise<boolean> =>
   terminal.until(wanted, '', 10_000).then(
     () => true,
     () => false,

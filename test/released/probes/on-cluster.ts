@@ -3,10 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runProgram } from '../../cli/program.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { fieldNamesOf, parseJsonOutput } from './json-fields.ts';
-import { asSet, type Offered } from './offered.ts';
+import { type Contract, sortUnique } from './contract.ts';
+import { listFieldNames, parseJsonOutput } from './json-fields.ts';
 
-/** Commands that print JSON of a cluster, a member or its files; none of them changes anything. MEMBER, LOG and DATA stand for one member's. */
+/**
+ * Read-only commands that print JSON. MEMBER, LOG and DATA are replaced with a member's name, log and data directory.
+ */
 const commands = [
   'diagnose health',
   'diagnose hashkv',
@@ -34,16 +36,16 @@ const commands = [
   'entries DATA --prefix registry/of/this',
 ];
 
-/** The fields of what is asked of a cluster, and of a recording of it. */
-export async function askedOfCluster(cluster: LabCluster): Promise<Offered> {
+/** Lists the fields that these commands and `record` write for a live cluster. */
+export async function probeDiagnostics(cluster: LabCluster): Promise<Contract> {
   const [member] = cluster.members;
-  if (member === undefined) throw new Error('the cluster has members');
+  if (member === undefined) throw new Error('the cluster has no members');
   const { name, logFile, dataDir } = member;
-  // An object, and a key that was changed, for what is told of these alone.
+  // Some fields appear only for a Kubernetes object, or for a key with several revisions.
   const object = new TextEncoder().encode('{"kind":"ConfigMap","metadata":{"name":"test"}}');
   for (let times = 0; times < 2; times += 1) await member.api.put('registry/of/this/test', object);
   const connection = ['--endpoints', cluster.endpoints.join(',')];
-  const offered: Record<string, Offered> = {};
+  const contract: Record<string, Contract> = {};
   for (const command of commands) {
     const words = command.replace('MEMBER', name).replace('LOG', logFile).replaceAll('DATA', dataDir).split(' ');
     const readsFilesOnly = /^(inspect|entries) | --file /.test(command);
@@ -58,26 +60,26 @@ export async function askedOfCluster(cluster: LabCluster): Promise<Offered> {
       await member.api.put('registry/of/this/test', object);
       stdout = await run();
     }
-    // A release without this command offers nothing here.
-    if (stdout.startsWith('{')) offered[command] = fieldNamesOf(parseJsonOutput(stdout));
+    // A command that prints no JSON contributes no fields.
+    if (stdout.startsWith('{')) contract[command] = listFieldNames(parseJsonOutput(stdout));
   }
-  const printed = async (...args: string[]) => (await runProgram([...args, ...connection])).stdout;
+  const readOutput = async (...args: string[]) => (await runProgram([...args, ...connection])).stdout;
   return {
-    ...offered,
-    'keys as text': (await printed('keys', 'registry/of/this')).trimEnd().split('\n'),
-    env: asSet((await printed('env', '--shell', 'sh')).match(/\bETCDCTL_\w+(?==)/g) ?? []),
-    record: await recordingOf(connection),
+    ...contract,
+    'keys as text': (await readOutput('keys', 'registry/of/this')).trimEnd().split('\n'),
+    env: sortUnique((await readOutput('env', '--shell', 'sh')).match(/\bETCDCTL_\w+(?==)/g) ?? []),
+    record: await listRecordedFields(connection),
   };
 }
 
-async function recordingOf(connection: readonly string[]): Promise<Offered> {
+async function listRecordedFields(connection: readonly string[]): Promise<Contract> {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-released-'));
   try {
     const file = join(directory, 'recording.ndjson');
     const { code, stderr } = await runProgram(['record', file, '--count', '2', '--interval', '0.5', ...connection]);
     if (code !== 0) throw new Error(`nothing was recorded: ${stderr}`);
     // The host fields depend on the machine. The release's own recording covers them.
-    return fieldNamesOf(parseJsonOutput(readFileSync(file, 'utf8'))).filter((field) => !field.includes('.host.'));
+    return listFieldNames(parseJsonOutput(readFileSync(file, 'utf8'))).filter((field) => !field.includes('.host.'));
   } finally {
     rmSync(directory, { recursive: true });
   }

@@ -1,7 +1,7 @@
-import { asSet, type Offered } from './offered.ts';
+import { type Contract, sortUnique } from './contract.ts';
 
-/** Metrics with a series for each word that a label may have, from the first page on: the words are offered, too. */
-const withEveryWord = [
+/** Metrics that always export one series for each possible label value. Those values are part of the contract. */
+const enumMetrics = [
   'etcd_reliability_alerts_dispatched_total',
   'etcdoc_alerts_total',
   'etcdoc_freshness',
@@ -14,24 +14,24 @@ const withEveryWord = [
   'etcdoc_verdict',
 ];
 
-/** Labels that say what a series is about, and no word of the program. */
-const aboutWhat = ['member', 'member_id'];
+/** Labels whose values come from the cluster, not from the program. */
+const identityLabels = ['member', 'member_id'];
 
-/** The metrics of a page with their types and labels. */
-export function metricsOn(page: string): Offered {
+/** Lists the metrics of a page with their types and labels. */
+export function listMetrics(page: string): Contract {
   const types = [...page.matchAll(/^# TYPE (\S+) (\S+)$/gm)].map(([, name, type]) => `${name} is a ${type}`);
   const series = [...page.matchAll(/^(\w+)(?:\{(.*)\})? \S+/gm)].map(([, name = '', labels = '']) => ({
     name,
     labels: [...labels.matchAll(/(\w+)="((?:[^"\\]|\\.)*)"/g)].map(([, label = '', value = '']) => ({ label, value })),
   }));
   return {
-    types: asSet(types),
-    series: asSet(series.map(({ name, labels }) => `${name}{${labels.map(({ label }) => label).join(',')}}`)),
-    words: asSet(
+    types: sortUnique(types),
+    series: sortUnique(series.map(({ name, labels }) => `${name}{${labels.map(({ label }) => label).join(',')}}`)),
+    words: sortUnique(
       series
-        .filter(({ name }) => withEveryWord.includes(name))
+        .filter(({ name }) => enumMetrics.includes(name))
         .map(({ name, labels }) => {
-          const words = labels.filter(({ label }) => !aboutWhat.includes(label));
+          const words = labels.filter(({ label }) => !identityLabels.includes(label));
           return `${name}{${words.map(({ label, value }) => `${label}="${value}"`).join(',')}}`;
         }),
     ),

@@ -1,14 +1,14 @@
 import { spawn } from 'node:child_process';
 import { programFile } from '../../cli/program.ts';
 
-/** The program as Node.js runs it, for what only Node.js can tell: a release is built as that file, today's is made for the tests. */
-export async function fileForNode(): Promise<string> {
+/** Returns the path of the Node.js bundle: that of the release being recorded, or else the one built for the tests. */
+export async function resolveNodeBundle(): Promise<string> {
   const { ETCDOC_TESTED_PROGRAM: tested } = process.env;
   return tested?.endsWith('.js') ? tested : programFile('bundle.mjs');
 }
 
-/** Gives what a shell prints for a script that is its standard input; throws when it fails. */
-export function shellOutput(shell: string, script: string): Promise<string> {
+/** Pipes a script into a shell and returns its output. Rejects if the shell fails. */
+export function runShellScript(shell: string, script: string): Promise<string> {
   return new Promise((resolve, reject) => {
     const child = spawn(shell, ['-s'], { stdio: ['pipe', 'pipe', 'inherit'] });
     let output = '';
@@ -16,7 +16,7 @@ export function shellOutput(shell: string, script: string): Promise<string> {
       output += text;
     });
     child.on('error', reject);
-    child.on('close', (code) => (code === 0 ? resolve(output) : reject(new Error(`${shell} ended with ${code}`))));
+    child.on('close', (code) => (code === 0 ? resolve(output) : reject(new Error(`${shell} exited with ${code}`))));
     child.stdin.end(script);
   });
 }

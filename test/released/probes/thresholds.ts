@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { dump, load } from 'js-yaml';
 import { runProgram } from '../../cli/program.ts';
-import { type Offered, wordsAt } from './offered.ts';
+import { type Contract, getListAt } from './contract.ts';
 
 const recording = join(import.meta.dirname, '../../fixtures/recordings/slow-disk.ndjson.gz');
 
@@ -13,10 +13,10 @@ type Config = {
   };
 };
 
-/** A config file with all thresholds that a release has: a low one for each metric, and every second check turned off. */
-export function configOf(settings: Offered): string {
-  const metrics = wordsAt(settings, 'config', 'thresholds', 'metrics', 'keys');
-  const checks = wordsAt(settings, 'config', 'thresholds', 'checks', 'keys').filter((_, at) => at % 2 === 0);
+/** Renders a config file that sets a low threshold on every metric of a release and disables every second check. */
+export function renderThresholdConfig(settings: Contract): string {
+  const metrics = getListAt(settings, 'config', 'thresholds', 'metrics', 'keys');
+  const checks = getListAt(settings, 'config', 'thresholds', 'checks', 'keys').filter((_, at) => at % 2 === 0);
   const thresholds: Config['thresholds'] = {
     metrics: Object.fromEntries(metrics.map((id) => [id, { warning: 0.001 }])),
     checks: Object.fromEntries(checks.map((id) => [id, false])),
@@ -24,11 +24,11 @@ export function configOf(settings: Offered): string {
   return dump({ thresholds });
 }
 
-/** How the numbers of each member are judged with a config file, what is found, and what is not because it is turned off. */
-export async function judgedWith(config: string): Promise<Offered> {
+/** Runs `check` with a config file, and lists each reading's level, the findings and the disabled checks. */
+export async function probeThresholds(config: string): Promise<Contract> {
   const { stdout, stderr } = await runProgram(['check', '-o', 'json', '--replay', recording, '--config', config]);
   if (stdout === '') throw new Error(`${config} was not read: ${stderr}`);
-  const { members, findings }: Judged = JSON.parse(stdout);
+  const { members, findings }: CheckReport = JSON.parse(stdout);
   const { thresholds } = load(readFileSync(config, 'utf8')) as Config;
   const isOff = (id: string) => findings.every(({ check }) => check !== id);
   return {
@@ -40,7 +40,7 @@ export async function judgedWith(config: string): Promise<Offered> {
   };
 }
 
-type Judged = {
+type CheckReport = {
   readonly members: readonly {
     readonly name: string;
     readonly readings: Readonly<Record<string, { readonly level: string }>>;

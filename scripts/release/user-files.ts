@@ -8,7 +8,7 @@ import { startKubernetesLoad } from '../../test/lab/kubernetes-load.ts';
 import { createFakeKubernetes } from '../../test/lab/kubernetes-nodes.ts';
 import type { LabCluster } from '../../test/lab/lab-cluster.ts';
 import { eventually } from '../../test/lab/wait.ts';
-import { ownFiles } from '../../test/released/offer/own-files.ts';
+import { locateOwnFiles } from '../../test/released/probes/own-files.ts';
 import { openProgram } from '../../test/terminal/program.ts';
 
 /** The part of the config file that users write by hand. */
@@ -27,7 +27,7 @@ thresholds:
 
 /** Has the program under test record a node reboot on a real cluster and save its screen settings. */
 export async function writeUserFiles(releaseFolder: string): Promise<void> {
-  const { recording, config } = ownFiles(releaseFolder);
+  const { recording, config } = locateOwnFiles(releaseFolder);
   writeFileSync(config, customConfig);
   const cluster = await startCluster({ members: 3, version: '3.5', names: ['cp-1', 'cp-2', 'cp-3'] });
   const load = startKubernetesLoad(cluster);

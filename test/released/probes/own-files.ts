@@ -1,17 +1,17 @@
 import { join } from 'node:path';
 import { runProgram } from '../../cli/program.ts';
-import { fieldsOf, parseJsonOutput } from './json-fields.ts';
-import { asSet, type Offered } from './offered.ts';
+import { type Contract, sortUnique } from './contract.ts';
+import { listFields, parseJsonOutput } from './json-fields.ts';
 
-/** The recording and the config file that a release wrote itself. `scripts/released/user-files.ts` makes them. */
-export const ownFiles = (releaseFolder: string) => ({
+/** Returns the paths of the recording and the config file that a release wrote (scripts/release/user-files.ts). */
+export const locateOwnFiles = (releaseFolder: string) => ({
   recording: join(releaseFolder, 'recordings/node-reboot.ndjson.gz'),
   config: join(releaseFolder, 'saved-config.yaml'),
 });
 
-/** Replays a release's own recording with its own config file, and collects the JSON fields, CSV columns and exit codes. */
-export async function replayOwnFiles(releaseFolder: string): Promise<Offered> {
-  const { recording, config } = ownFiles(releaseFolder);
+/** Replays a release's recording with its config file, and lists the JSON fields, CSV columns and exit codes. */
+export async function replayOwnFiles(releaseFolder: string): Promise<Contract> {
+  const { recording, config } = locateOwnFiles(releaseFolder);
   const replay = async (...args: string[]): Promise<string> => {
     const { stdout, stderr } = await runProgram([...args, '--replay', recording, '--config', config]);
     if (stdout === '') throw new Error(`${args.join(' ')} printed nothing: ${stderr}`);
@@ -25,12 +25,12 @@ export async function replayOwnFiles(releaseFolder: string): Promise<Offered> {
     return `${format}: exit code ${code}${/^<!doctype html>/i.test(stdout) ? ', an HTML document' : ''}`;
   });
   return {
-    'check -o json': fieldsOf([check]),
-    'findings of custom limits': asSet(
+    'check -o json': listFields([check]),
+    'findings of custom limits': sortUnique(
       check.findings.map(({ check: id }: { check: string }) => id).filter((id: string) => id.startsWith('limit-')),
     ),
-    'top -o ndjson': fieldsOf(frames),
-    'top -o csv': asSet(header.split(',')),
+    'top -o ndjson': listFields(frames),
+    'top -o csv': sortUnique(header.split(',')),
     report: await Promise.all(reports),
   };
 }

@@ -4,14 +4,14 @@ import { kill9, restart } from '../../lab/faults.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { startLoad } from '../../lab/load.ts';
 import { eventually } from '../../lab/wait.ts';
-import { fieldNamesOf } from './json-fields.ts';
-import { metricsOn } from './metrics-page.ts';
-import { asSet, type Offered } from './offered.ts';
+import { type Contract, sortUnique } from './contract.ts';
+import { listFieldNames } from './json-fields.ts';
+import { listMetrics } from './metrics-page.ts';
 
 const pages = ['/', '/health', '/livez', '/readyz', '/metrics', '/member', '/no-such-page'];
 const methods = ['GET', 'HEAD', 'POST'];
-/** What is on the page only when etcd has written and was read from. */
-const measuredLast = [
+/** Metrics that appear only after etcd has served writes and reads. */
+const lateMetrics = [
   'etcdoc_wal_fsync_p99_seconds',
   'etcdoc_backend_commit_p99_seconds',
   'etcdoc_linearizable_read_seconds',
@@ -19,50 +19,50 @@ const measuredLast = [
   'etcdoc_peer_rtt_p99_seconds',
 ];
 
-/** The pages of the daemon and its lines, on a cluster that loses its quorum and gets it back. */
-export async function daemon(cluster: LabCluster): Promise<Offered> {
+/** Lists the daemon's routes, metrics and log fields while a cluster loses quorum and regains it. */
+export async function probeDaemon(cluster: LabCluster): Promise<Contract> {
   const args = ['--scope', 'cluster', '--interval', '0.5', '--endpoints', cluster.endpoints.join(',')];
   const logfmt = collectLines(args, 'logfmt');
   const text = collectLines(args, 'text');
   const load = startLoad(cluster, { putsPerSecond: 20, seconds: 600 });
   const running = await startDaemon(args);
-  const untilSaid = (state: Line['state']) =>
+  const waitForAlert = (state: Line['state']) =>
     running.until(`quorum-lost: ${state}`, (line) => line.check === 'quorum-lost' && line.state === state);
   try {
-    const measured = (page: string) => measuredLast.every((name) => page.includes(`\n${name}{`));
-    const metrics = await pageWith(running, '/metrics', measured);
-    const openMetrics = await pageWith(running, '/metrics', measured, asOpenMetrics);
-    const healthy = await answers(running);
+    const measured = (page: string) => lateMetrics.every((name) => page.includes(`\n${name}{`));
+    const metrics = await waitForPage(running, '/metrics', measured);
+    const openMetrics = await waitForPage(running, '/metrics', measured, openMetricsHeaders);
+    const healthy = await probeRoutes(running);
     await load.stop();
     const lost = cluster.members.slice(1);
     await Promise.all(lost.map(kill9));
-    await untilSaid('firing');
+    await waitForAlert('firing');
     await Promise.all([logfmt.waitFor(/ check=member-down .*memberId=/), text.waitFor(/ critical /)]);
     const alerting = (page: string) =>
       ['cause', 'alert', 'finding'].every((name) => page.includes(`\netcdoc_${name}_active{`));
-    const withCauses = await pageWith(running, '/metrics', alerting);
-    const openMetricsWithCauses = await pageWith(running, '/metrics', alerting, asOpenMetrics);
-    const offered = {
+    const withCauses = await waitForPage(running, '/metrics', alerting);
+    const openMetricsWithCauses = await waitForPage(running, '/metrics', alerting, openMetricsHeaders);
+    const contract = {
       'pages, healthy': healthy,
-      'pages, quorum lost': await answers(running),
-      '/health': fieldNamesOf([JSON.parse(await pageWith(running, '/health'))]),
-      '/member': Object.keys(JSON.parse(await pageWith(running, '/member'))),
-      '/metrics': metricsOn(`${metrics}${withCauses}`),
-      '/metrics as OpenMetrics': metricsOn(`${openMetrics}${openMetricsWithCauses}`),
+      'pages, quorum lost': await probeRoutes(running),
+      '/health': listFieldNames([JSON.parse(await waitForPage(running, '/health'))]),
+      '/member': Object.keys(JSON.parse(await waitForPage(running, '/member'))),
+      '/metrics': listMetrics(`${metrics}${withCauses}`),
+      '/metrics as OpenMetrics': listMetrics(`${openMetrics}${openMetricsWithCauses}`),
     };
     await Promise.all(lost.map((member) => restart(cluster, member)));
-    await untilSaid('resolved');
+    await waitForAlert('resolved');
     await Promise.all([logfmt.waitFor(/ state=resolved .*memberId=/), text.waitFor(/ resolved critical /)]);
     const others = { logfmt: await logfmt.stop(), text: await text.stop() };
     await running.stop();
-    const kinds = asSet(running.lines.map(({ msg }) => msg));
+    const kinds = sortUnique(running.lines.map(({ msg }) => msg));
     return {
-      ...offered,
+      ...contract,
       'lines as json': Object.fromEntries(
-        kinds.map((kind) => [kind, fieldNamesOf(running.lines.filter(({ msg }) => msg === kind))]),
+        kinds.map((kind) => [kind, listFieldNames(running.lines.filter(({ msg }) => msg === kind))]),
       ),
-      'lines as logfmt': asSet(others.logfmt.flatMap(keysOfLogfmt)),
-      'lines as text': asSet(others.text.map((line) => line.split(/ +/).slice(1, 3).join(' '))),
+      'lines as logfmt': sortUnique(others.logfmt.flatMap(listLogfmtKeys)),
+      'lines as text': sortUnique(others.text.map((line) => line.split(/ +/).slice(1, 3).join(' '))),
     };
   } finally {
     await load.stop();
@@ -70,13 +70,13 @@ export async function daemon(cluster: LabCluster): Promise<Offered> {
   }
 }
 
-const asOpenMetrics = { accept: 'application/openmetrics-text; version=1.0.0' };
+const openMetricsHeaders = { accept: 'application/openmetrics-text; version=1.0.0' };
 
-/** How each page answers to each method. */
-async function answers({ url }: RunningDaemon): Promise<Offered> {
-  const asked = pages.flatMap((page) => methods.map((method) => ({ page, method })));
+/** Lists the status and content type of each route for each method. */
+async function probeRoutes({ url }: RunningDaemon): Promise<Contract> {
+  const requests = pages.flatMap((page) => methods.map((method) => ({ page, method })));
   return Promise.all(
-    asked.map(async ({ page, method }) => {
+    requests.map(async ({ page, method }) => {
       const response = await fetch(`${url}${page}`, { method });
       await response.arrayBuffer();
       return `${method} ${page}: ${response.status} ${response.headers.get('content-type')}`;
@@ -84,8 +84,8 @@ async function answers({ url }: RunningDaemon): Promise<Offered> {
   );
 }
 
-/** The text of a page, as soon as it is as wanted. */
-function pageWith(
+/** Polls a page until `wanted` accepts it, and returns its text. */
+function waitForPage(
   { url }: RunningDaemon,
   page: string,
   wanted: (text: string, status: number) => boolean = () => true,
@@ -120,8 +120,8 @@ function collectLines(args: readonly string[], format: string) {
   };
 }
 
-/** The keys of a line, each behind the kind of line. */
-function keysOfLogfmt(line: string): readonly string[] {
+/** Lists the keys of a logfmt line, each prefixed with the line's `msg`. */
+function listLogfmtKeys(line: string): readonly string[] {
   const keys = line.replaceAll(/"(?:[^"\\]|\\.)*"/g, '').matchAll(/(?:^| )(\w+)=/g);
   const [, kind = ''] = / msg=(\w+)/.exec(line) ?? [];
   return [...keys].map(([, key = '']) => `${kind} ${key}`);

@@ -1,0 +1,30 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import type { LabCluster } from '../lab/lab-cluster.ts';
+import { exceptions } from './exceptions.ts';
+import { type Contract, listRemoved } from './probes/contract.ts';
+import { type Part, partsWithOwnInput, probes } from './probes/parts.ts';
+import { locateRecord, recordNames } from './records.ts';
+
+/** Tests that the program keeps one part of every release's contract, and that each exception is still needed. */
+export function testCompatibility(part: Part, cluster: () => LabCluster = failWithoutCluster): void {
+  const probe = (release: string) => probes[part]({ folder: locateRecord(release), cluster });
+  let shared: Promise<Contract> | undefined;
+  test.each(recordNames.filter((release) => part in readContract(release)))(`${part} of %s`, async (release) => {
+    shared ??= partsWithOwnInput.includes(part) ? undefined : probe(release);
+    const lines = listRemoved(readContract(release)[part], await (shared ?? probe(release)));
+    const allowed = exceptions.filter((one) => one.part === part && one.releases.includes(release));
+    const broken = lines.filter((line) => allowed.every(({ removed }) => !removed.test(line)));
+    expect(broken, 'Restore these, or explain in test/released/exceptions.ts why they were wrong').toEqual([]);
+    const unused = allowed.filter(({ removed }) => !lines.some((line) => removed.test(line)));
+    expect(unused, 'These exceptions match nothing').toEqual([]);
+  });
+}
+
+const readContract = (release: string) =>
+  JSON.parse(readFileSync(join(locateRecord(release), 'contract.json'), 'utf8'));
+
+function failWithoutCluster(): never {
+  throw new Error('this part needs a cluster');
+}
