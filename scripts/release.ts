@@ -17,7 +17,7 @@ try {
   assertReleasable(increment);
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => interrupted.abort());
   const patch = await prepareInClone(increment);
-  execFileSync('git', ['apply', '--index', '--allow-empty', '--whitespace=nowarn'], { cwd: root, input: patch });
+  execFileSync('git', ['apply', '--index', '--whitespace=nowarn'], { cwd: root, input: patch });
   const version = readVersion(root);
   printStatus(`etcdoc ${version} is staged. Commit it, run .ci/run, and push the tag v${version} to publish it.`);
 } catch (error) {
