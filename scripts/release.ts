@@ -1,4 +1,5 @@
 import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -71,11 +72,14 @@ async function prepareInClone(increment: string | undefined): Promise<string> {
   }
 }
 
-/** Runs a command and shows only its stderr. After a signal, it stops the command and waits for it to clean up. */
+/** Runs a command and shows only its stderr. A signal stops the command and everything that it started. */
 async function run(cwd: string, file: string, ...args: readonly string[]): Promise<void> {
-  const child = spawn(file, args, { cwd, stdio: ['ignore', 'ignore', 'inherit'], signal: interrupted.signal });
-  child.on('error', (error) => printStatus(error.message));
-  const code = await new Promise((resolve) => child.on('close', resolve));
+  interrupted.signal.throwIfAborted();
+  const child = spawn(file, args, { cwd, stdio: ['ignore', 'ignore', 'inherit'], detached: true });
+  const stopGroup = () => child.pid && process.kill(-child.pid, 'SIGTERM');
+  interrupted.signal.addEventListener('abort', stopGroup);
+  const [code] = await once(child, 'close');
+  interrupted.signal.removeEventListener('abort', stopGroup);
   if (code !== 0) throw new Error(`${[file, ...args].join(' ')} failed. The checkout is unchanged.`);
 }
 
