@@ -63,7 +63,7 @@ async function prepareInClone(increment: string | undefined): Promise<string> {
     writeFileSync(changelog, readFileSync(changelog, 'utf8').replace(unreleasedHeading, `## ${version}`));
     await run(clone, 'scripts/release.sh', `v${version}`, '--notes');
     await step(`Setting version ${version}`, () => run(clone, 'npm', 'run', '--silent', 'generate'));
-    await run(clone, process.execPath, 'scripts/release/record-version.ts');
+    await run(clone, process.execPath, 'scripts/record-release.ts');
     await run(clone, 'node_modules/.bin/biome', 'format', '--write', `test/released/${version}`);
     runGit(clone, 'add', '--all');
     return runGit(clone, 'diff-index', '--cached', '--binary', 'HEAD');

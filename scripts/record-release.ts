@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
-import { recordContract } from './record-contract.ts';
-import { version, writeReleased } from './released-versions.ts';
-import { hashShippedParts } from './shipped-hashes.ts';
+import { recordContract } from './release/record-contract.ts';
+import { version, writeReleased } from './release/released-versions.ts';
+import { hashShippedParts } from './release/shipped-hashes.ts';
 
 // scripts/release.ts runs this in a new process, because the modules read the version when they are imported.
 
