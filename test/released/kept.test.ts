@@ -1,7 +1,7 @@
-import { testIsKept } from './kept.ts';
+import { testCompatibility } from './compatibility.ts';
 
-testIsKept('command line');
-testIsKept('exit codes');
-testIsKept('manifests');
-testIsKept('schema');
-testIsKept('thresholds');
+testCompatibility('command line');
+testCompatibility('exit codes');
+testCompatibility('manifests');
+testCompatibility('schema');
+testCompatibility('thresholds');
