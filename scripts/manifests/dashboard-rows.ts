@@ -1,11 +1,10 @@
-import type { MetricEntry } from '../../src/model/metrics/registry/entry.ts';
 import { hostMetrics } from '../../src/model/metrics/registry/host.ts';
 import { networkMetrics } from '../../src/model/metrics/registry/network.ts';
 import { processMetrics, resourceMetrics } from '../../src/model/metrics/registry/process.ts';
 import { raftMetrics } from '../../src/model/metrics/registry/raft.ts';
 import { probeMetrics, requestMetrics } from '../../src/model/metrics/registry/requests.ts';
 import { databaseMetrics, diskMetrics } from '../../src/model/metrics/registry/storage.ts';
-import type { MetricId } from '../../src/model/metrics/registry.ts';
+import { type MetricId, metricRegistry } from '../../src/model/metrics/registry.ts';
 import { legacyCauseIds } from '../../src/model/view/cause.ts';
 import { backupAgePanel } from './backup-panel.ts';
 import {
@@ -53,11 +52,11 @@ const thirdWidth = { w: 8, h: 7 };
 
 function metricsRow(
   title: string,
-  group: Readonly<Record<string, MetricEntry>>,
+  group: Readonly<Partial<Record<MetricId, unknown>>>,
   size = thirdWidth,
   extraPanels: readonly Panel[] = [],
 ): DashboardRow {
-  const panels = Object.entries(group).map(([id, entry]) => metricPanel(id as MetricId, entry));
+  const panels = (Object.keys(group) as MetricId[]).map((id) => metricPanel(id, metricRegistry[id]));
   return { title, panels: [...panels, ...extraPanels], size: () => size };
 }
 

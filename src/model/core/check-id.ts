@@ -1,4 +1,4 @@
-/** Other tools depend on these ids, so they never change. */
+/** Every check's id, including those of the metric registry. Other tools depend on them, so they never change. */
 export const checkIds = [
   'member-down',
   'member-unstarted',

@@ -69,7 +69,10 @@ describe('parseThreshold', () => {
 });
 
 test('exactly the checks with thresholds have a unit', () =>
-  expect(checks.map(({ id }) => id).filter((id) => findCheckUnit(id) !== undefined)).toEqual(thresholdChecks));
+  expect(
+    checks.map(({ id }) => id).filter((id) => findCheckUnit(id) !== undefined),
+    'see ownUnits in src/cli/options/threshold-units.ts',
+  ).toEqual(thresholdChecks));
 
 describe('units', () => {
   const read = (text: string, env = {}) => readThresholds(env, parseConfig(text, 'c.yaml'));

@@ -56,7 +56,8 @@ const withoutMetrics: readonly CheckId[] = [
 
 describe('the table of checks', () => {
   test('has every check once', () => {
-    expect(checks.map(({ id }) => id).sort()).toEqual([...checkIds].sort());
+    const hint = 'a check needs its id in src/model/core/check-id.ts, and a registry entry or a row in checks.ts';
+    expect(checks.map(({ id }) => id).sort(), hint).toEqual([...checkIds].sort());
   });
   test('describes each check and its inputs', () => {
     for (const { title, inputs } of checks) {
@@ -70,7 +71,11 @@ describe('the table of checks', () => {
     const unmeasured = new Set(view.unmeasured?.map(({ check }) => check));
     // Only a bound that is set needs the database size, and Status tells it.
     const needed = checkIds.filter((id) => !withoutMetrics.includes(id) && id !== 'db-size');
-    expect(needed.filter((id) => !unmeasured.has(id))).toEqual([]);
+    const hint = 'a check that needs no metrics page belongs in withoutMetrics; any other must define `unmeasured`';
+    expect(
+      needed.filter((id) => !unmeasured.has(id)),
+      hint,
+    ).toEqual([]);
     for (const { text } of view.unmeasured ?? []) expect(text).not.toBe('');
   });
   test('cannot measure unreachable members', () => {

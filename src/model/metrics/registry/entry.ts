@@ -15,7 +15,7 @@ export type MetricEntry = {
   readonly levels?: Levels | undefined;
   /** Low values are bad, so configured thresholds are minimums. Entries with `levels` set `levels.below` instead. */
   readonly below?: true | undefined;
-  /** The check that turns a breached level into a finding. */
+  /** The check that turns a breached level into a finding. Its id must be listed in src/model/core/check-id.ts. */
   readonly check?: LevelCheck | undefined;
   /** A separately implemented check that uses these levels. */
   readonly checkedBy?: CheckId | undefined;
