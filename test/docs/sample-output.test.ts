@@ -5,6 +5,9 @@ import { matchesExcerpt, readCodeBlocks } from './code-blocks.ts';
 const fixtures = new URL('../fixtures/', import.meta.url).pathname;
 const slowDisk = 'incidents/slow-disk-follower.ndjson.gz';
 
+/** A recording lacks the metrics of later checks, so each new check would otherwise need an edit of the guides. */
+const maskCheckCount = (text: string): string => text.replace(/^(Not checked: .* and )\d+(?= more\.$)/m, '$1N');
+
 test.each([
   ['README.md', ['check', '--brief', '--replay', slowDisk, '--at', '2026-12-17T11:52:24Z']],
   ['docs/getting-started.md', ['check', '--brief', '--replay', 'recordings/healthy-3.ndjson.gz']],
@@ -13,7 +16,9 @@ test.each([
   ['docs/offline.md', ['report', 'recordings/member-killed.ndjson.gz']],
 ])('%s shows what the program prints for %j', async (page, args) => {
   const { stdout } = await runProgram(args, { cwd: fixtures });
-  const matching = readCodeBlocks(page, 'text').filter((excerpt) => matchesExcerpt(stdout, excerpt));
+  const matching = readCodeBlocks(page, 'text').filter((excerpt) =>
+    matchesExcerpt(maskCheckCount(stdout), maskCheckCount(excerpt)),
+  );
   expect(matching, stdout).toHaveLength(1);
 });
 
