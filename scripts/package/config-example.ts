@@ -11,10 +11,7 @@ const head = `# The etcdoc config file. Every key is commented out, so the defau
 #
 # This file is world-readable. Do not put passwords in it.`;
 
-/**
- * Renders the installed /etc/etcdoc/config.yaml. Every line is commented out, and is valid without its leading #.
- * scripts/released.ts imports this function by name from older checkouts.
- */
+/** Renders the installed /etc/etcdoc/config.yaml. Every line is commented out, and is valid without its leading #. */
 export function configExample(): string {
   const settingLines = [...groups].flatMap(([group, definitions]) => [
     '',

@@ -1,19 +1,18 @@
 import { execFile } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { Client } from 'undici';
-import { resolveCachePath } from '../lab/cache.ts';
-import { hasExited, killChild, removeDirectory, startChild } from '../lab/children.ts';
+import { hasExited, killChild, startChild } from '../lab/children.ts';
 import { startCluster } from '../lab/cluster.ts';
 import { findFreePort } from '../lab/ports.ts';
 import { eventually } from '../lab/wait.ts';
 import { kubectlFile } from '../manifests/kubectl.ts';
+import { canFetchCondaProgram, fetchCondaProgram } from './conda-forge.ts';
 
 const run = promisify(execFile);
-const program = resolveCachePath('kube-apiserver-1.34');
-const cache = dirname(program);
+const kubeApiServer = { name: 'kube-apiserver', version: '1.34', packageName: 'kubernetes-server' };
 
 /** A real kube-apiserver with its own etcd. It validates and stores objects, but no controller or kubelet runs. */
 export type ApiServer = {
@@ -28,16 +27,12 @@ export type ApiServer = {
 
 /** Returns the reason why kube-apiserver is unavailable on this machine, or undefined if it is available. */
 export async function apiServerMissing(): Promise<string | undefined> {
-  if (existsSync(program)) return undefined;
-  return run('micromamba', ['--version']).then(
-    () => undefined,
-    () => 'micromamba is needed to fetch kube-apiserver, but is not installed',
-  );
+  return (await canFetchCondaProgram(kubeApiServer)) ? undefined : 'kube-apiserver needs micromamba';
 }
 
 /** Startup takes a few seconds, and the server needs 250 MB. */
 export async function startApiServer(): Promise<ApiServer> {
-  if (!existsSync(program)) await fetchProgram();
+  const program = await fetchCondaProgram(kubeApiServer);
   const cluster = await startCluster({ members: 1, version: '3.5' });
   const [port, token] = [await findFreePort(), 'of-this-test'];
   const toPath = (name: string) => join(cluster.directory, name);
@@ -95,25 +90,4 @@ export async function startApiServer(): Promise<ApiServer> {
     throw error;
   }
   return { kubectl, deletePath, directory: cluster.directory, stop };
-}
-
-/** Extracts kube-apiserver from conda-forge's package and discards the rest, which is most of its size. */
-async function fetchProgram(): Promise<void> {
-  mkdirSync(cache, { recursive: true });
-  const directory = mkdtempSync(join(cache, 'kubernetes-'));
-  try {
-    const root = ['--root-prefix', join(directory, 'root'), '--prefix', join(directory, 'all')];
-    await run('micromamba', [
-      'create',
-      '--yes',
-      '--no-deps',
-      ...root,
-      '--channel',
-      'conda-forge',
-      'kubernetes-server=1.34',
-    ]);
-    renameSync(join(directory, 'all/bin/kube-apiserver'), program);
-  } finally {
-    removeDirectory(directory);
-  }
 }

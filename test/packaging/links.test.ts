@@ -10,7 +10,7 @@ import { formats } from '../../scripts/package/formats.ts';
 import { copyCheckout } from './copied-checkout.ts';
 import { findDeadLinks, findDeadMentions, readTree } from './links.ts';
 
-const documents = ['README.md', 'CONTRIBUTING.md', 'CHANGELOG.md', 'docs'].flatMap(listCheckoutFiles);
+const documents = ['README.md', 'CONTRIBUTING.md', 'CHANGELOG.md', 'SECURITY.md', 'docs'].flatMap(listCheckoutFiles);
 
 test('every link resolves in the repository', () => {
   const untracked = ['.git', '.cache', '.reports', 'dist', 'node_modules'];
