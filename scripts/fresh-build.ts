@@ -35,7 +35,9 @@ function findNewestMtime(paths: readonly string[]): number {
       if (!entry.isDirectory()) return entry.mtimeMs;
       const children = readdirSync(join(root, path)).map((name) => join(path, name));
       return path === 'scripts'
-        ? findNewestMtime(children.filter((name) => /build|executable|program-options|dependency-patches|notices/.test(name)))
+        ? findNewestMtime(
+            children.filter((name) => /build|executable|program-options|dependency-patches|notices/.test(name)),
+          )
         : findNewestMtime([...children, 'package.json']);
     }),
   );

@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import { parseBuildArguments } from './build-arguments.ts';
 import { formats } from './package/formats.ts';
 import { makeRelease } from './package/release.ts';
-import { refuseReusedVersion } from './release/released-versions.ts';
+import { requireRecordedRelease } from './release/released-versions.ts';
 import { parseOrExit, printStatus } from './steps.ts';
 
 // Builds the release files in dist/ for the architectures in the arguments (default: all).
@@ -13,7 +13,7 @@ import { parseOrExit, printStatus } from './steps.ts';
 const request = parseOrExit('package', () => parseBuildArguments(process.argv.slice(2), process.env));
 const missing = formats.filter(({ tool: [program] }) => spawnSync(program, ['--version']).error !== undefined);
 if (missing.length > 0) fail(`missing: apt-get install ${missing.map(({ tool: [, name] }) => name).join(' ')}`);
-await refuseReusedVersion();
+await requireRecordedRelease();
 
 const directory = join(import.meta.dirname, '..', request.directory);
 for (const file of await makeRelease(directory, request.architectures, readCommitDate(), request))

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { expect, test } from 'vitest';
 import { createProgram } from '../src/cli/command-line.ts';
-import { unknownInPage, unknownNames } from './named-things.ts';
+import { findUnknownNamesInPage, findUnknownNamesInText } from './named-things.ts';
 import { lex } from './source-lexer.ts';
 
 const root = new URL('../', import.meta.url);
@@ -17,7 +17,7 @@ test.each([
   ['set ETCDOC_ENDPOINT', ['variable ETCDOC_ENDPOINT']],
   ['etcdoc diagnose hashkv; raise --quota-backend-bytes, see etcdoc_wal_fsync_p99_seconds', []],
 ])('unknown names in "%s": %j', (text, unknown) => {
-  expect(unknownNames(text)).toEqual(unknown);
+  expect(findUnknownNamesInText(text)).toEqual(unknown);
 });
 
 test.each([
@@ -27,7 +27,7 @@ test.each([
   ['```yaml\nserve:\n  listens: x\n```', ['config key listens']],
   ['`slow-disk`, `etcd.endpoints`, `etcdoc top -b`', []],
 ])('unknown names in the page %j: %j', (page, unknown) => {
-  expect(unknownInPage(page, 'docs/')).toEqual(unknown);
+  expect(findUnknownNamesInPage(page, 'docs/')).toEqual(unknown);
 });
 
 test('every command, flag, diagnostic, metric and variable named in a message exists', () => {
@@ -39,7 +39,9 @@ test('every command, flag, diagnostic, metric and variable named in a message ex
     .filter((file) => /\.tsx?$/.test(file))
     .flatMap((file) => {
       const { strings, templates } = lex(read(file));
-      return [...strings, ...templates].flatMap((text) => unknownNames(text).map((name) => `${file}: ${name}`));
+      return [...strings, ...templates].flatMap((text) =>
+        findUnknownNamesInText(text).map((name) => `${file}: ${name}`),
+      );
     });
   expect(unknown).toEqual([]);
 });
@@ -50,15 +52,15 @@ test('everything named in the help exists', () => {
   for (const command of [program, ...program.commands])
     command.configureOutput({ writeOut: (text) => texts.push(text) }).outputHelp();
   expect(texts.length).toBeGreaterThan(program.commands.length);
-  expect(texts.flatMap((text) => unknownNames(text))).toEqual([]);
+  expect(texts.flatMap((text) => findUnknownNamesInText(text))).toEqual([]);
 });
 
 const docsFiles = readdirSync(new URL('docs', root), { recursive: true, encoding: 'utf8' });
 
 test.each(docsFiles.filter((file) => file.endsWith('.md')))('everything named in docs/%s exists', (file) => {
-  expect(unknownInPage(read(`docs/${file}`), `${dirname(`docs/${file}`)}/`)).toEqual([]);
+  expect(findUnknownNamesInPage(read(`docs/${file}`), `${dirname(`docs/${file}`)}/`)).toEqual([]);
 });
 
 test('everything named in the README exists', () => {
-  expect(unknownInPage(read('README.md'), '')).toEqual([]);
+  expect(findUnknownNamesInPage(read('README.md'), '')).toEqual([]);
 });

@@ -133,7 +133,7 @@ const proseWords = new Set(
  * Lists the metrics, variables, diagnostics, commands and flags that a text mentions but etcdoc lacks, such as "command
  * hotkeys". With `isCode`, flags outside an etcdoc command are ignored.
  */
-export function unknownNames(text: string, isCode = false): string[] {
+export function findUnknownNamesInText(text: string, isCode = false): string[] {
   const unknown: string[] = [];
   const expectIn = (known: { has(name: string): boolean }, name: string, kind: string) => {
     if (!known.has(name)) unknown.push(`${kind} ${name}`);
@@ -159,7 +159,7 @@ export function unknownNames(text: string, isCode = false): string[] {
 }
 
 /** Lists the unknown names in a Markdown page in `folder`: in its code, ids, config examples and file references. */
-export function unknownInPage(page: string, folder: string): string[] {
+export function findUnknownNamesInPage(page: string, folder: string): string[] {
   const blocks = [...page.matchAll(/```(\w*)\n([\s\S]*?)```/g)];
   const spans = [...page.replaceAll(/```[\s\S]*?```/g, '').matchAll(/`([^`\n]+)`/g)].map(([, span = '']) => span);
   const files = [
@@ -167,7 +167,7 @@ export function unknownInPage(page: string, folder: string): string[] {
     ...spans.filter((span) => /^(src|test|scripts|docs|manifests|systemd|schema)\/[\w./-]+$/.test(span)),
   ];
   return [
-    ...[...spans, ...blocks.map(([, , text = '']) => text)].flatMap((text) => unknownNames(text, true)),
+    ...[...spans, ...blocks.map(([, , text = '']) => text)].flatMap((text) => findUnknownNamesInText(text, true)),
     ...spans.filter(
       (span) =>
         /^[a-z]+(-[a-z0-9]+)+$/.test(span) && !span.startsWith('etcdoc-') && !ids.has(span) && !otherIds.has(span),

@@ -2,7 +2,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { load } from 'js-yaml';
 import { describe, expect, test } from 'vitest';
 import manifest from '../package.json' with { type: 'json' };
-import { unknownInPage } from './named-things.ts';
+import { findUnknownNamesInPage } from './named-things.ts';
 
 describe.each(globSync('.github/workflows/*'))('%s', (file) => {
   const values = listStrings(load(readFileSync(file, 'utf8')));
@@ -25,7 +25,7 @@ describe.each(globSync('.github/workflows/*'))('%s', (file) => {
 });
 
 test.each(['SECURITY.md', '.github/ISSUE_TEMPLATE/bug.yml'])('everything named in %s exists', (file) => {
-  expect(unknownInPage(readFileSync(file, 'utf8'), '')).toEqual([]);
+  expect(findUnknownNamesInPage(readFileSync(file, 'utf8'), '')).toEqual([]);
 });
 
 function listStrings(value: unknown): string[] {

@@ -2,7 +2,7 @@
  * The parts of a source file that the rules need. `code` has no comments, and its n-th string literal is replaced by
  * `"n"`. In `templates`, each expression is replaced by `${}`.
  */
-export type Lexed = {
+export type LexedSource = {
   readonly code: string;
   readonly strings: readonly string[];
   readonly templates: readonly string[];
@@ -12,7 +12,7 @@ export type Lexed = {
  * Splits TypeScript into code, strings and templates. The code keeps the expressions of templates, but not regular
  * expressions. A quote that is not closed on its line is JSX text, and is dropped.
  */
-export function lex(text: string): Lexed {
+export function lex(text: string): LexedSource {
   const strings: string[] = [];
   const templates: string[] = [];
   /** The unterminated templates, innermost last. */

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { formatInteger } from '../../src/util/format.ts';
-import { type LoggedRecord, logBytes } from '../../test/collector/etcd-files/write-wal.ts';
+import { encodeWal, type WalRecordSpec } from '../../test/collector/etcd-files/write-wal.ts';
 import { encodeProtobufObject } from '../../test/lab/kubernetes-object.ts';
 import { encodeMessage, type Field } from '../../test/lab/protobuf.ts';
 import { step } from '../steps.ts';
@@ -34,11 +34,11 @@ function writeWal(directory: string, files: number): void {
   let crc = 0;
   for (let file = 0; file < files; file += 1) {
     const first = file * entriesPerSegment + 1;
-    const records = Array.from({ length: entriesPerSegment }, (_, index): LoggedRecord[] => [
+    const records = Array.from({ length: entriesPerSegment }, (_, index): WalRecordSpec[] => [
       { entry: first + index, data: Buffer.from(encodeRequest(first + index)) },
       { committed: first + index },
     ]);
-    const written = logBytes(records.flat(), crc);
+    const written = encodeWal(records.flat(), crc);
     writeFileSync(join(directory, `${toHex(file)}-${toHex(first)}.wal`), written.bytes);
     crc = written.crc;
   }

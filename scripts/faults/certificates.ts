@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expired, expiresSoon, issueServerCert } from '../../test/lab/certificates.ts';
+import { issueServerCert, makeExpiredOptions, makeExpiringOptions } from '../../test/lab/certificates.ts';
 import { restart } from '../../test/lab/faults.ts';
 import type { LabCluster } from '../../test/lab/lab-cluster.ts';
 import { type LabMember, waitUntilReady } from '../../test/lab/member.ts';
@@ -12,7 +12,7 @@ export const certificateFaults = {
     description: 'the server certificate has expired, and a follower restarts',
     cluster: { tls: 'mtls' },
     inject: async (cluster, member) => {
-      await replaceServerCertificate(cluster, expired(1));
+      await replaceServerCertificate(cluster, makeExpiredOptions(1));
       // Open connections keep working, so the restart forces a new handshake.
       await restart(cluster, member, { wait: false });
       return { recover: () => replaceServerCertificate(cluster, {}) };
@@ -24,7 +24,7 @@ export const certificateFaults = {
     cluster: { tls: 'mtls' },
     isPreexisting: true,
     inject: async (cluster) => {
-      await replaceServerCertificate(cluster, expiresSoon(3));
+      await replaceServerCertificate(cluster, makeExpiringOptions(3));
       return { recover: () => replaceServerCertificate(cluster, {}) };
     },
     // An open connection does not show a renewed certificate, and etcdoc checks for one once a minute.

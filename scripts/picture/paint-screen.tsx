@@ -3,14 +3,14 @@ import type { Monitor } from '../../src/model/monitor.ts';
 import { Dashboard } from '../../src/ui/dashboard.tsx';
 import { buildFrame } from '../../src/ui/frame.ts';
 import { initialState } from '../../src/ui/state.ts';
-import { hostOf } from '../../test/ui/host.ts';
+import { makeFakeHost } from '../../test/ui/host.ts';
 import type { Appearance } from './canvas.ts';
 import type { Size } from './top.ts';
 
 /** Returns what a live `etcdoc top` shows for the monitor's newest sample, with escape sequences for the colors. */
 export function paintScreen(monitor: Monitor, { columns, rows }: Size, background: Appearance['theme']): string {
   const { at = 0, intervalSeconds = 0 } = monitor.latest ?? {};
-  const { host } = hostOf(monitor, { now: () => at, intervalSeconds, endpoints: [] });
+  const { host } = makeFakeHost(monitor, { now: () => at, intervalSeconds, endpoints: [] });
   const frame = buildFrame(host, initialState, { glyphs: 'block', colors: '256', background }, columns, rows);
   return renderToString(<Dashboard frame={frame} />, { columns });
 }

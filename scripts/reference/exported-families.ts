@@ -8,8 +8,8 @@ import { createMonitor } from '../../src/model/monitor.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
 import type { ExportedFamily } from '../../src/report/metrics/metric-family.ts';
 import { buildViewFamilies } from '../../src/report/metrics/view-families.ts';
-import { daemonStateOf, noTotals } from '../../test/daemon/http/daemon-states.ts';
-import { writesOf } from '../../test/model/samples.ts';
+import { makeDaemonState, zeroTotals } from '../../test/daemon/http/daemon-states.ts';
+import { makeWrites } from '../../test/model/samples.ts';
 
 /** `cluster` describes etcd, and `daemon` describes etcdoc itself. */
 type ExportedFamilies = Readonly<Record<'cluster' | 'daemon', readonly ExportedFamily[]>>;
@@ -32,12 +32,12 @@ async function collectFamilies(): Promise<ExportedFamilies> {
   const processMetrics = watchProcess();
   processMetrics.close();
   const runtime = { version: '0.0.0', traffic, process: processMetrics.families() };
-  const totals = { ...noTotals, outputs: new Map([['webhook', { sent: 1, failed: 0, dropped: 0 }]]) };
+  const totals = { ...zeroTotals, outputs: new Map([['webhook', { sent: 1, failed: 0, dropped: 0 }]]) };
   const runbookPage = { url: 'http://10.0.0.11:8080/runbooks', source: 'daemon' } as const;
   return {
     cluster: mergeSeries(views.flatMap((view) => buildViewFamilies(view))),
     daemon: mergeSeries(
-      views.flatMap((view) => collectDaemonMetrics(daemonStateOf(view, { totals, runbookPage }), runtime)),
+      views.flatMap((view) => collectDaemonMetrics(makeDaemonState(view, { totals, runbookPage }), runtime)),
     ),
   };
 }
@@ -49,7 +49,7 @@ const customMetric = 'metrics: { example: { gauge: etcd_server_has_leader } }';
 async function replayExample(): Promise<readonly ClusterView[]> {
   const thresholds = readThresholds({}, parseConfig(customMetric, 'config.yaml', {}));
   const monitor = createMonitor({ windowSeconds: 60, thresholds });
-  const writes = writesOf([{ resource: 'configmaps', puts: 1 }]);
+  const writes = makeWrites([{ resource: 'configmaps', puts: 1 }]);
   const views: ClusterView[] = [];
   for await (const sample of readSamples(fileURLToPath(recording))) {
     const members = sample.members.map((member) => ({ ...member, servingCertNotAfter: sample.at }));

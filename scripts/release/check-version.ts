@@ -1,4 +1,4 @@
-import { refuseReusedVersion } from './released-versions.ts';
+import { requireRecordedRelease } from './released-versions.ts';
 
 // npm runs this before `npm publish`.
-await refuseReusedVersion();
+await requireRecordedRelease();

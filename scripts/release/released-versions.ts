@@ -28,7 +28,7 @@ export async function resolveBuildVersion(bundle?: ProgramBundle): Promise<strin
 }
 
 /** Exits unless test/released records this version, and the checkout ships exactly what was recorded. */
-export async function refuseReusedVersion(): Promise<void> {
+export async function requireRecordedRelease(): Promise<void> {
   const released = readReleasedVersions()[version];
   if (released === undefined || !existsSync(join(import.meta.dirname, '../../test/released', version, 'contract.json')))
     refuse(`etcdoc ${version} is not recorded in test/released.`);

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { sampleUntil } from '../../src/actions/watch-cluster.ts';
 import type { ClusterView, MemberView } from '../../src/model/view/view.ts';
-import { clusterView, downMember, memberView } from '../model/views.ts';
+import { makeClusterView, makeDownMember, makeMemberView } from '../model/views.ts';
 
-const leader = memberView('m1', { role: 'leader' });
-const well = memberView('m2');
+const leader = makeMemberView('m1', { role: 'leader' });
+const well = makeMemberView('m2');
 const error = { kind: 'timeout', text: 'no response within 1500 ms' } as const;
 const withoutPage: MemberView = { ...well, sample: { ...well.sample, metrics: undefined, metricsError: error } };
 
@@ -13,7 +13,7 @@ async function looksAt(...found: readonly MemberView[]) {
   let looks = 0;
   const sampleNow = async () => {
     looks += 1;
-    return clusterView([leader, found[looks - 1] ?? found.at(-1) ?? well]);
+    return makeClusterView([leader, found[looks - 1] ?? found.at(-1) ?? well]);
   };
   const accessOf = ({ members }: ClusterView) => members[1]?.access;
   const { value } = await sampleUntil({ sampleNow }, accessOf, (access) => access !== 'down');
@@ -25,7 +25,7 @@ test('probes a healthy member once', async () => {
 });
 
 test('probes again if a member returns status but no more metrics, as it may have frozen in between', async () => {
-  expect(await looksAt(withoutPage, downMember('m2'), well)).toEqual({ looks: 3, access: 'full' });
+  expect(await looksAt(withoutPage, makeDownMember('m2'), well)).toEqual({ looks: 3, access: 'full' });
 });
 
 test('does not wait for a member that never serves metrics', async () => {

@@ -9,7 +9,7 @@ import { createScreenHost } from '../../src/cli/run/screen-host.ts';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import { createSession } from '../../src/loop/session.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
-import { sampleOf } from '../model/samples.ts';
+import { makeSample } from '../model/samples.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-files-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -64,7 +64,7 @@ describe('the clipboard', () => {
 });
 
 describe('recording', () => {
-  const sample = sampleOf({ seconds: 0, members: { a: {} } });
+  const sample = makeSample({ seconds: 0, members: { a: {} } });
 
   test('reports how much it wrote when stopped', () => {
     const path = join(directory, 'r.ndjson');
@@ -94,7 +94,7 @@ describe('the screen', () => {
 
   test('exports the sample as a recording, along with the screen contents', async () => {
     expect(await host.writeSample(0, 'screen')).toBe('there is no sample to write yet');
-    monitor.push(sampleOf({ seconds: 0, members: { a: {} } }));
+    monitor.push(makeSample({ seconds: 0, members: { a: {} } }));
     const said = await host.writeSample(0, 'screen');
     const [, text = ''] = /^wrote (etcdoc-\S+\.txt) and a matching \.ndjson$/.exec(said) ?? [];
     const samples = text.replace(/txt$/, 'ndjson');

@@ -6,12 +6,12 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startCluster } from '../lab/cluster.ts';
 import { pickRefusedUrl } from '../lab/hostile-tcp.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
-import { type Ended, runProgram } from './program.ts';
+import { type ProcessResult, runProgram } from './program.ts';
 
 // What users of etcdctl, kubectl and other command-line tools expect to work.
 
 const replay = (name: string) => ['--replay', join(import.meta.dirname, `../fixtures/recordings/${name}.ndjson.gz`)];
-const linesOf = ({ stdout }: Ended) => stdout.trimEnd().split('\n');
+const linesOf = ({ stdout }: ProcessResult) => stdout.trimEnd().split('\n');
 
 test.each(['version', '-v'])('%s prints the version', async (word) => {
   expect(await runProgram([word])).toEqual(await runProgram(['--version']));

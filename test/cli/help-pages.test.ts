@@ -9,7 +9,7 @@ import { diagnosticEntries } from '../../src/diagnostics/diagnostics.ts';
 import { checkIds } from '../../src/model/core/check-id.ts';
 import { metricIds } from '../../src/model/metrics/registry.ts';
 import { formatDiagnosticList } from '../../src/report/diagnostic-report.ts';
-import { unknownNames } from '../named-things.ts';
+import { findUnknownNamesInText } from '../named-things.ts';
 
 const readPage = (line: string): Promise<string> =>
   formatHelpTopic(findHelpRequest(line.split(' ')) ?? expect.fail(line), createProgram, 80);
@@ -57,7 +57,7 @@ describe('diagnostics', () => {
     expect(unwrap(page)).toContain(help);
     expect(listRows(page).sort()).toEqual([...flags, '--output', '--fail-on', '--help'].sort());
     expect(page).toContain(examples[0]?.[1]);
-    expect(unknownNames(page)).toEqual([]);
+    expect(findUnknownNamesInText(page)).toEqual([]);
   });
 
   test('the description of a flag names the diagnostics that have it', () => {

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { programCommand } from './program.ts';
+import { resolveProgramCommand } from './program.ts';
 
 /** A link on which no other host answers ARP, and a network that the routing table rejects. */
 const setUpNetwork = [
@@ -18,7 +18,7 @@ test.runIf(hasNamespaces)('a host that is off is reported as unreachable, not as
   const endpoints = ['http://10.9.0.2:2379', 'http://10.8.0.2:2379', 'http://127.0.0.1:2379'];
   const flags = ['--quick', '-o', 'json', '--dial-timeout', '20s', '--endpoints', endpoints.join()];
   const script = `${setUpNetwork} && exec "$@"`;
-  const command = ['--net', 'sh', '-c', script, 'sh', ...(await programCommand('check', ...flags))];
+  const command = ['--net', 'sh', '-c', script, 'sh', ...(await resolveProgramCommand('check', ...flags))];
   const { stdout } = spawnSync('unshare', command, { env: { PATH: process.env.PATH }, encoding: 'utf8' });
   expect(JSON.parse(stdout).endpoints).toEqual([
     { endpoint: endpoints[0], error: expect.stringContaining('EHOSTUNREACH') },

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { layOutProcess } from '../collector/discovery/lay-out.ts';
+import { writeProcess } from '../collector/discovery/lay-out.ts';
 import { startSilentTcp } from '../lab/hostile-tcp.ts';
 import { listen } from '../lab/listen.ts';
 import { eventually } from '../lab/wait.ts';
@@ -267,7 +267,7 @@ describe('env', () => {
   test('omits endpoints that must not receive the password', async () => {
     const host = join(directory, 'host-of-mallory');
     const words = ['etcd', '--listen-client-urls=http://127.0.0.1:1'];
-    layOutProcess(host, { pid: 7, words, uid: 4_000_002 });
+    writeProcess(host, { pid: 7, words, uid: 4_000_002 });
     const { stderr, ...ended } = await runProgram(['env', '--user', 'root:secret', '--host-root', host]);
     expect(ended).toEqual({ code: 2, stdout: '' });
     expect(stderr).toMatch(

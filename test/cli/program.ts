@@ -38,14 +38,14 @@ const builders = {
 } as const;
 
 /** The version of any build of this checkout. It is cached, because resolving it bundles the program. */
-export const readBuildVersion = async (): Promise<string> => readFileSync(await programFile('version'), 'utf8');
+export const readBuildVersion = async (): Promise<string> => readFileSync(await resolveProgramFile('version'), 'utf8');
 
 const stampVersion = async (): Promise<Plugin> => embedVersion(await readBuildVersion());
 
 const builds: Partial<Record<keyof typeof builders, Promise<string>>> = {};
 
 /** Returns the path of the built program. All tests share a cache, which is keyed by a hash of the sources. */
-export function programFile(variant: keyof typeof builders = 'executable'): Promise<string> {
+export function resolveProgramFile(variant: keyof typeof builders = 'executable'): Promise<string> {
   builds[variant] ??= buildVariant(variant);
   return builds[variant];
 }
@@ -54,22 +54,22 @@ export function programFile(variant: keyof typeof builders = 'executable'): Prom
  * Returns the command line that runs the program with these arguments. By default it runs the built executable.
  * ETCDOC_TESTED_PROGRAM selects another executable or, if it is `node`, the bundle on Node.js.
  */
-export async function programCommand(...args: readonly string[]): Promise<[file: string, ...words: string[]]> {
+export async function resolveProgramCommand(...args: readonly string[]): Promise<[file: string, ...words: string[]]> {
   const { ETCDOC_TESTED_PROGRAM: tested } = process.env;
-  if (tested === 'node') return [process.execPath, await programFile('bundle.mjs'), ...args];
-  return [tested || (await programFile()), ...args];
+  if (tested === 'node') return [process.execPath, await resolveProgramFile('bundle.mjs'), ...args];
+  return [tested || (await resolveProgramFile()), ...args];
 }
 
 /** Copies the program to `path`, makes it executable for all users, and returns the command line that runs the copy. */
 export async function copyProgram(path: string): Promise<[file: string, ...words: string[]]> {
-  const argv = await programCommand();
+  const argv = await resolveProgramCommand();
   const [file] = argv.splice(-1, 1, path);
   copyFileSync(file ?? '', path);
   chmodSync(path, 0o755);
   return argv;
 }
 
-export type Ended = { readonly code: number | null; readonly stdout: string; readonly stderr: string };
+export type ProcessResult = { readonly code: number | null; readonly stdout: string; readonly stderr: string };
 
 export type RunOptions = {
   readonly env?: Readonly<Record<string, string>> | undefined;
@@ -84,9 +84,9 @@ export type RunOptions = {
 };
 
 /** Runs the program without a terminal, isolated from this machine's environment, config files and etcd. */
-export async function runProgram(args: readonly string[], options: RunOptions = {}): Promise<Ended> {
+export async function runProgram(args: readonly string[], options: RunOptions = {}): Promise<ProcessResult> {
   mkdirSync(emptyHost, { recursive: true });
-  const [file, ...argv] = await programCommand(...args);
+  const [file, ...argv] = await resolveProgramCommand(...args);
   const child = spawn(file, argv, {
     cwd: options.cwd,
     env: {

@@ -8,7 +8,7 @@ import { text } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
 import { startFakeGrpc } from '../lab/hostile-grpc.ts';
 import { encodeMessage } from '../lab/protobuf.ts';
-import { programCommand } from './program.ts';
+import { resolveProgramCommand } from './program.ts';
 
 /** Of this process alone: the port of a name server is always the same. */
 const nameServer = `127.53.${(process.pid >> 8) & 255}.${(process.pid & 127) + 1}`;
@@ -53,7 +53,7 @@ test.runIf(mayMount)('hanging DNS lookups neither hide a healthy localhost nor d
   writeFileSync(hosts, '127.0.0.1 localhost\n');
   const mounted = 'mount --bind "$1" /etc/resolv.conf && mount --bind "$2" /etc/hosts && shift 2 && exec "$@"';
   const endpoints = `http://one.invalid:2379,http://two.invalid:2379,http://localhost:${server.port}`;
-  const check = await programCommand('check', '--window', '1', '-o', 'json', '--endpoints', endpoints);
+  const check = await resolveProgramCommand('check', '--window', '1', '-o', 'json', '--endpoints', endpoints);
   const command = ['--mount', 'sh', '-c', mounted, 'sh', resolv, hosts, ...check];
   const child = spawn('unshare', command, { env: { PATH: process.env.PATH }, stdio: ['ignore', 'pipe', 'inherit'] });
   onTestFinished(() => void child.kill('SIGKILL'));

@@ -1,9 +1,9 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { openProgram } from '../terminal/program.ts';
-import { wordsOn } from '../terminal/screen-words.ts';
+import { collapseScreenText } from '../terminal/screen-words.ts';
 import { openTerminal } from '../terminal/terminal.ts';
-import { programCommand, runProgram } from './program.ts';
+import { resolveProgramCommand, runProgram } from './program.ts';
 
 const nobody = ['--user', 'root', '--endpoints', 'http://127.0.0.1:1', '--window', '0.5'];
 
@@ -13,7 +13,7 @@ test('prompts for a password without echoing it', async () => {
     await terminal.until((screen) => screen.includes('Password for root:'), 'the prompt');
     terminal.send('hunteq\x7f2\r');
     expect((await terminal.exited).code).toBe(3);
-    expect(wordsOn(terminal.screen())).toMatch(/^Password for root: UNKNOWN: The endpoint is unreachable/);
+    expect(collapseScreenText(terminal.screen())).toMatch(/^Password for root: UNKNOWN: The endpoint is unreachable/);
     expect(terminal.takeOutput()).not.toMatch(/hunte/);
   } finally {
     await terminal.close();
@@ -59,7 +59,7 @@ test('top -n closes the UI and exits with the code for the observed health', asy
 test('a dumb terminal gets plain text', async () => {
   const args = ['top', '-n', '1', '-d', '0.5', '--endpoints', 'http://127.0.0.1:1'];
   // The pty sets TERM itself, over what its environment says.
-  const terminal = openTerminal('env', ['TERM=dumb', ...(await programCommand(...args))]);
+  const terminal = openTerminal('env', ['TERM=dumb', ...(await resolveProgramCommand(...args))]);
   try {
     expect((await terminal.exited).code).toBe(3);
     const output = terminal.takeOutput();

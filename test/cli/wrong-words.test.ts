@@ -7,7 +7,7 @@ import { commands } from '../../src/cli/commands/commands.ts';
 import { rejectSubcommandWords } from '../../src/cli/commands/usage-errors.ts';
 import { closeSwitches } from '../../src/cli/options/operands.ts';
 import { pickRefusedUrl } from '../lab/hostile-tcp.ts';
-import { unknownNames } from '../named-things.ts';
+import { findUnknownNamesInText } from '../named-things.ts';
 import { runProgram } from './program.ts';
 
 const cwd = mkdtempSync(join(tmpdir(), 'etcdoc-words-'));
@@ -90,7 +90,7 @@ describe.each(['snapshot', 'record', 'bundle'])('%s', (name) => {
     for (const word of words) {
       const error = getError('--endpoints', 'a:2379', word);
       expect(error).toContain(`./${word} writes a file of that name`);
-      expect(unknownNames(error.replace(/etcdoc (does|with) /, ''))).toEqual([]);
+      expect(findUnknownNamesInText(error.replace(/etcdoc (does|with) /, ''))).toEqual([]);
     }
   });
 

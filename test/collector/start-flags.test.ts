@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { createStartFlags, parseStartFlags } from '../../src/collector/poll/start-flags.ts';
 import type { MemberSample } from '../../src/model/sample/sample.ts';
-import { memberOf, pageAfter } from '../model/samples.ts';
+import { makeMember, makePage } from '../model/samples.ts';
 
 const pageOf = (...flags: readonly string[]) => JSON.stringify({ cmdline: ['etcd', ...flags], memstats: {} });
 const own = '--advertise-client-urls=https://a:2379';
@@ -39,7 +39,7 @@ test.each([
 ])('extracts no flags from %s', (page) => expect(parseStartFlags(page)).toBeUndefined());
 
 function member(name: string, connectedMono: number, endpoint = `https://${name}:2379`): MemberSample {
-  const sample = memberOf(name, { page: pageAfter(0), status: { connectedMono } }, 0);
+  const sample = makeMember(name, { page: makePage(0), status: { connectedMono } }, 0);
   return { ...sample, endpoint, metrics: sample.metrics && { ...sample.metrics, from: `${endpoint}/metrics` } };
 }
 

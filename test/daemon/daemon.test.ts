@@ -4,7 +4,7 @@ import { createDaemon, type DaemonOptions, type DaemonSettings } from '../../src
 import { getHealthStatus } from '../../src/daemon/state/daemon-state.ts';
 import type { Notification } from '../../src/model/alerts/notification.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
-import { beginning, idOf, type MemberPlan, pageAfter, sampleOf, threeAt } from '../model/samples.ts';
+import { type MemberPlan, makePage, makeSample, sampleCluster, startTimeMs, toMemberId } from '../model/samples.ts';
 
 const settings: DaemonSettings = readServeSettings({}, {}, undefined);
 
@@ -26,7 +26,7 @@ function daemonBesideC(change: Partial<DaemonSettings> = {}, peers?: DaemonOptio
         ),
       );
     },
-    clock: () => ({ at: beginning, mono }),
+    clock: () => ({ at: startTimeMs, mono }),
     hostUptimeSeconds: () => uptimeAtStart + mono / 1000 - 1000,
     lines: { dropped: () => 0, stuckSeconds: () => 0 },
     getOutputCounts: () => new Map(),
@@ -59,15 +59,15 @@ describe('the planned reboot of a leader, at an interval of 15 seconds', () => {
   function saidUntil(last: number, failedReadAt: number): string[] {
     const { addSample } = daemonBesideC({ scope: 'cluster' });
     return Array.from({ length: last / 15 + 1 }, (_, index) => 15 * index).flatMap((seconds) => {
-      const status = seconds > 60 ? { leaderId: idOf('b'), term: 3n } : {};
-      const well = { status, page: pageAfter(seconds), node: {} };
+      const status = seconds > 60 ? { leaderId: toMemberId('b'), term: 3n } : {};
+      const well = { status, page: makePage(seconds), node: {} };
       const node = { cordoned: seconds >= 45 };
       const error = { kind: 'other', text: 'etcdserver: leader changed' } as const;
       const hasFailed = seconds > failedReadAt && seconds <= failedReadAt + 30;
-      const read = hasFailed ? { at: beginning + failedReadAt * 1000, error } : { at: beginning, seconds: 0.002 };
+      const read = hasFailed ? { at: startTimeMs + failedReadAt * 1000, error } : { at: startTimeMs, seconds: 0.002 };
       const a: MemberPlan = seconds >= 60 ? { status: false, node } : { ...well, node };
       return addSample(
-        sampleOf({ seconds, interval: 15, members: { a, b: { ...well, linearizable: read }, c: well } }),
+        makeSample({ seconds, interval: 15, members: { a, b: { ...well, linearizable: read }, c: well } }),
       );
     });
   }
@@ -87,7 +87,7 @@ describe('a daemon that starts 20 seconds after its host, before etcd', () => {
     error: { kind: 'refused', text: 'connection refused' },
   } as const;
   const nobodyAt = (seconds: number): ClusterSample => ({
-    ...sampleOf({ seconds, interval: 15, members: {}, endpoints: [refused] }),
+    ...makeSample({ seconds, interval: 15, members: {}, endpoints: [refused] }),
     clusterId: undefined,
   });
   const alarm = expect.stringMatching(/^raised endpoint-down/);
@@ -96,7 +96,7 @@ describe('a daemon that starts 20 seconds after its host, before etcd', () => {
     const { addSample, state } = daemonBesideC({}, undefined, 20);
     expect([0, 15, 30, 45, 60].flatMap((seconds) => addSample(nobodyAt(seconds)))).toEqual(['heartbeat initializing']);
     expect(getHealthStatus(state)).toBe('initializing');
-    expect(addSample(threeAt(75))).toEqual([]);
+    expect(addSample(sampleCluster(75))).toEqual([]);
     expect(getHealthStatus(state)).toBe('healthy');
   });
 
@@ -109,8 +109,8 @@ describe('a daemon that starts 20 seconds after its host, before etcd', () => {
 
   test('stops waiting once etcd has responded', () => {
     const { addSample } = daemonBesideC({}, undefined, 20);
-    addSample(threeAt(0));
-    expect(addSample(threeAt(30, { c: 'down' }))).toContain('raised member-down c');
+    addSample(sampleCluster(0));
+    expect(addSample(sampleCluster(30, { c: 'down' }))).toContain('raised member-down c');
   });
 
   test.each([{ scope: 'cluster' }, { bootWaitSeconds: 0 }] as const)('does not wait with %o', (change) => {
@@ -122,10 +122,10 @@ describe('a daemon', () => {
   test('reports on its first sample and identifies its local member', () => {
     const { addSample, state } = daemonBesideC();
     expect(getHealthStatus(state)).toBe('initializing');
-    expect(addSample(threeAt(0))).toEqual(['heartbeat healthy']);
-    expect(state.localId).toBe(idOf('c'));
-    expect(addSample(threeAt(30, { c: 'down' }))).toContain('raised member-down c');
-    expect(state.localId).toBe(idOf('c'));
+    expect(addSample(sampleCluster(0))).toEqual(['heartbeat healthy']);
+    expect(state.localId).toBe(toMemberId('c'));
+    expect(addSample(sampleCluster(30, { c: 'down' }))).toContain('raised member-down c');
+    expect(state.localId).toBe(toMemberId('c'));
     expect(getHealthStatus(state)).toBe('unhealthy');
   });
 
@@ -133,23 +133,23 @@ describe('a daemon', () => {
     const { addSample, state } = daemonBesideC({ scope: 'cluster' });
     const denied = { status: false, page: false, error: 'auth' } as const;
     const all = { a: denied, b: denied, c: denied };
-    addSample(threeAt(0, all));
-    expect(addSample(threeAt(15, all))).toEqual(['raised access-denied cluster']);
+    addSample(sampleCluster(0, all));
+    expect(addSample(sampleCluster(15, all))).toEqual(['raised access-denied cluster']);
     expect(getHealthStatus(state)).toBe('unknown');
-    expect(addSample(threeAt(30))).toEqual(['cleared access-denied cluster']);
+    expect(addSample(sampleCluster(30))).toEqual(['cleared access-denied cluster']);
     expect(getHealthStatus(state)).toBe('healthy');
   });
 
   test('raises and repeats an alert while its loop hangs, and resolves it on the next sample', () => {
     const { addSample, wait, state } = daemonBesideC();
-    addSample(threeAt(0));
+    addSample(sampleCluster(0));
     expect(wait(45)).toEqual([]);
     expect(wait(1)).toEqual(['raised stale etcdoc']);
     expect(getHealthStatus(state)).toBe('stale');
     expect(state.firing).toHaveLength(1);
     expect(wait(100)).toEqual([]);
     expect(wait(200)).toEqual(['repeated stale etcdoc']);
-    expect(addSample(threeAt(360))).toEqual(['cleared stale etcdoc']);
+    expect(addSample(sampleCluster(360))).toEqual(['cleared stale etcdoc']);
     expect(getHealthStatus(state)).toBe('healthy');
   });
 
@@ -161,16 +161,16 @@ describe('a daemon', () => {
 
   test('leaves cluster alerts to the lowest-id daemon, but still shows and counts them', () => {
     const { addSample, state } = daemonBesideC({}, { probe: () => undefined, isAlive: () => true });
-    addSample(threeAt(0));
-    expect(addSample(threeAt(15, full))).toEqual([]);
+    addSample(sampleCluster(0));
+    expect(addSample(sampleCluster(15, full))).toEqual([]);
     expect(state.firing.map(({ alert }) => alert.check)).toContain('alarm-nospace');
     expect(state.totals.alerts.get('alarm-nospace critical')).toBe(1);
   });
 
   test('reports all alerts when scope is cluster', () => {
     const { addSample } = daemonBesideC({ scope: 'cluster' }, { probe: () => undefined, isAlive: () => true });
-    addSample(threeAt(0));
-    expect(addSample(threeAt(15, full))).toContain('raised alarm-nospace cluster');
+    addSample(sampleCluster(0));
+    expect(addSample(sampleCluster(15, full))).toContain('raised alarm-nospace cluster');
   });
 
   test('resolves only the alerts that new thresholds no longer raise', () => {
@@ -180,7 +180,7 @@ describe('a daemon', () => {
     };
     let seconds = 0;
     const next = () => {
-      const sample = threeAt(seconds, { a: { ...slow, page: pageAfter(seconds) } }, { interval: 15 });
+      const sample = sampleCluster(seconds, { a: { ...slow, page: makePage(seconds) } }, { interval: 15 });
       seconds += 15;
       return addSample(sample);
     };
@@ -197,27 +197,29 @@ describe('a daemon', () => {
     const { addSample } = daemonBesideC({ scope: 'cluster' });
     const lines: string[] = [];
     for (let seconds = 0; seconds <= 60; seconds += 15)
-      lines.push(...addSample(threeAt(seconds, { b: { page: false }, c: { page: false } }, { interval: 15 })));
+      lines.push(...addSample(sampleCluster(seconds, { b: { page: false }, c: { page: false } }, { interval: 15 })));
     expect(lines).toEqual(['heartbeat healthy', 'raised metrics-unavailable c']);
-    expect(addSample(threeAt(75, { b: { page: false } }, { interval: 15 }))).toEqual(['cleared metrics-unavailable c']);
+    expect(addSample(sampleCluster(75, { b: { page: false } }, { interval: 15 }))).toEqual([
+      'cleared metrics-unavailable c',
+    ]);
   });
 
   test('counts failed polls, except for metrics that a distribution serves only locally', () => {
     const { addSample, state } = daemonBesideC();
-    addSample(threeAt(0, { a: { page: false }, b: 'down' }));
+    addSample(sampleCluster(0, { a: { page: false }, b: 'down' }));
     expect([...state.totals.scrapeErrors]).toEqual([['refused', 1]]);
-    addSample(threeAt(15, { a: { page: false }, b: 'hung', c: { page: false } }));
+    addSample(sampleCluster(15, { a: { page: false }, b: 'hung', c: { page: false } }));
     expect([...state.totals.scrapeErrors]).toEqual([
       ['refused', 2],
       ['timeout', 1],
     ]);
-    const sample = threeAt(20);
+    const sample = sampleCluster(20);
     const never = { kind: 'unstarted', text: 'added to the cluster, but never started' } as const;
     const row = { id: '9', name: '', peerUrls: ['http://10.0.0.9:2380'], clientUrls: [], endpoint: '', learner: false };
     addSample({ ...sample, members: [...sample.members, { ...row, statusError: never, metricsError: never }] });
     expect(state.totals.scrapeErrors.has('unstarted')).toBe(false);
     const error = { kind: 'tls', text: 'unknown authority' } as const;
-    addSample(sampleOf({ seconds: 30, members: {}, endpoints: [{ endpoint: 'https://a', error }] }));
+    addSample(makeSample({ seconds: 30, members: {}, endpoints: [{ endpoint: 'https://a', error }] }));
     expect(state.totals.scrapeErrors.get('tls')).toBe(1);
   });
 });

@@ -10,7 +10,7 @@ import type { Notification } from '../../src/model/alerts/notification.ts';
 import { collectedFamilies } from '../../src/model/metrics/registry.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import { fixturePages } from '../collector/metrics/fixture-pages.ts';
-import { threeAt } from '../model/samples.ts';
+import { sampleCluster } from '../model/samples.ts';
 
 const intervalSeconds = 15;
 const day = (24 * 3600) / intervalSeconds;
@@ -59,7 +59,7 @@ test('after half a day of samples the daemon uses no more memory than after its 
     // Every ten minutes something happens: a member is gone for a minute, an alarm is raised, a disk is slow.
     const turn = number % 40 < 4 ? (Math.floor(number / 40) % 3) + 1 : 0;
     const sample = withPages(
-      threeAt(
+      sampleCluster(
         seconds,
         {
           ...(turn === 1 && { c: 'down' as const }),

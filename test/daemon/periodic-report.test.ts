@@ -3,7 +3,7 @@ import { readServeSettings } from '../../src/cli/options/daemon-configuration.ts
 import { createPeriodicReport } from '../../src/daemon/assembly.ts';
 import type { DaemonConfig } from '../../src/daemon/configuration.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
-import { type MemberPlan, threeAt } from '../model/samples.ts';
+import { type MemberPlan, sampleCluster } from '../model/samples.ts';
 
 /** The reports of a daemon that takes these samples, and at which of the seconds each came. */
 function reports(reportEvery: string | undefined, seconds: readonly number[], c: MemberPlan | 'down' = {}) {
@@ -12,7 +12,7 @@ function reports(reportEvery: string | undefined, seconds: readonly number[], c:
   const monitor = createMonitor({ windowSeconds: 60 });
   const report = createPeriodicReport();
   return seconds.flatMap((at) => {
-    const sample = threeAt(at, { c }, { interval: 15 });
+    const sample = sampleCluster(at, { c }, { interval: 15 });
     const entry = report.takeDue(monitor.push(sample), sample.mono, configuration);
     return entry ? [{ at, entry }] : [];
   });

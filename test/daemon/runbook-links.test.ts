@@ -10,7 +10,7 @@ import { formatLogLine, toDaemonLogEntry } from '../../src/daemon/log/daemon-log
 import { buildOwnRunbookUrl } from '../../src/daemon/state/runbook-url.ts';
 import { listen } from '../lab/listen.ts';
 import { eventually } from '../lab/wait.ts';
-import { noticeOf } from './outputs/notifications.ts';
+import { makeNotification } from './outputs/notifications.ts';
 import { startDaemon } from './start-daemon.ts';
 
 test("every output links to the daemon's public page, and to the configured one after a reload", async () => {
@@ -63,7 +63,7 @@ test.each([
   ['logfmt', ' runbook=http://a/runbooks#slow-disk\n'],
   ['text', ' | runbook: http://a/runbooks#slow-disk\n'],
 ] as const)('a %s line ends with the link', (format, ending) => {
-  const entry = toDaemonLogEntry({ ...noticeOf(), runbook: 'http://a/runbooks#slow-disk' }, 'node');
+  const entry = toDaemonLogEntry({ ...makeNotification(), runbook: 'http://a/runbooks#slow-disk' }, 'node');
   expect(formatLogLine(entry, format).slice(-ending.length)).toBe(ending);
 });
 

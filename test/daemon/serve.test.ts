@@ -15,7 +15,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, test } from 'vitest';
-import { programCommand, runProgram } from '../cli/program.ts';
+import { resolveProgramCommand, runProgram } from '../cli/program.ts';
 import { type Authority, createAuthority, issueServerCert, writePem } from '../lab/certificates.ts';
 import { listen } from '../lab/listen.ts';
 import { findFreePort } from '../lab/ports.ts';
@@ -201,7 +201,7 @@ describe('stdout', () => {
     const port = await findFreePort();
     const { fd, take } = fullPipe();
     const args = ['serve', ...nowhere, '--repeat', '1', '--boot-wait', '0', '--listen', `127.0.0.1:${port}`];
-    const [file, ...words] = await programCommand(...args);
+    const [file, ...words] = await resolveProgramCommand(...args);
     const child = spawn(file, words, {
       env: { PATH: process.env.PATH, HOME: '/nonexistent', XDG_CONFIG_HOME: '/nonexistent' },
       stdio: ['ignore', fd, 'ignore'],
@@ -232,7 +232,7 @@ describe('stdout', () => {
   test('that is closed does not stop the daemon', async () => {
     const daemon = await start([...nowhere, '--heartbeat', '1']);
     await daemon.until('the alert', ({ check }) => check === 'endpoint-down');
-    daemon.hangUp();
+    daemon.closeStdout();
     const before = await samplesOf(daemon.url);
     // Two seconds of them: a heartbeat at least is due meanwhile.
     await eventually(async () => (await samplesOf(daemon.url)) >= before + 5, { label: 'samples after it' });

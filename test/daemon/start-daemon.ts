@@ -2,11 +2,11 @@ import { spawn } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { programCommand } from '../cli/program.ts';
+import { resolveProgramCommand } from '../cli/program.ts';
 import { eventually } from '../lab/wait.ts';
 
 /** The fields of a daemon log line that tests read. */
-export type Line = {
+export type DaemonLogLine = {
   readonly time: string;
   readonly level: string;
   readonly msg: string;
@@ -30,11 +30,15 @@ export type RunningDaemon = {
   /** The base URL of the HTTP listener. */
   readonly url: string;
   /** The parsed stdout lines so far. */
-  readonly lines: readonly Line[];
+  readonly lines: readonly DaemonLogLine[];
   readonly stderr: () => string;
-  readonly until: (description: string, matches: (line: Line) => boolean, timeoutMs?: number) => Promise<Line>;
+  readonly until: (
+    description: string,
+    matches: (line: DaemonLogLine) => boolean,
+    timeoutMs?: number,
+  ) => Promise<DaemonLogLine>;
   readonly signal: (signal: NodeJS.Signals) => void;
-  readonly hangUp: () => void;
+  readonly closeStdout: () => void;
   /** Signals the daemon, and returns its exit code. */
   readonly stop: (signal?: NodeJS.Signals) => Promise<number | null>;
 };
@@ -48,7 +52,7 @@ export async function startDaemon(
 ): Promise<RunningDaemon> {
   mkdirSync(emptyHost, { recursive: true });
   const listenArgs = args.includes('--listen') ? [] : ['--listen', '127.0.0.1:0'];
-  const [file, ...commandArgs] = await programCommand('serve', ...listenArgs, ...args);
+  const [file, ...commandArgs] = await resolveProgramCommand('serve', ...listenArgs, ...args);
   const child = spawn(file, commandArgs, {
     env: {
       PATH: process.env.PATH,
@@ -59,7 +63,7 @@ export async function startDaemon(
     },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
-  const lines: Line[] = [];
+  const lines: DaemonLogLine[] = [];
   let [partialLine, stderr] = ['', ''];
   child.stdout.setEncoding('utf8').on('data', (text: string) => {
     const parts = `${partialLine}${text}`.split('\n');
@@ -92,7 +96,7 @@ export async function startDaemon(
     stderr: () => stderr,
     until,
     signal: (signal) => void child.kill(signal),
-    hangUp: () => void child.stdout.destroy(),
+    closeStdout: () => void child.stdout.destroy(),
     stop: async (signal = 'SIGTERM') => {
       child.kill(signal);
       child.stdout.resume();

@@ -7,10 +7,10 @@ import { sampleKeyspace } from '../../src/diagnostics/auto/sample-keyspace.ts';
 import type { FetchKeys } from '../../src/diagnostics/keyspace/find-groups.ts';
 import type { ClusterSample, MemberSample } from '../../src/model/sample/sample.ts';
 import { makeDataDirectory } from '../inspect/data-directory.ts';
-import { viewOf } from '../model/causes/views.ts';
-import { memberOf, setOf } from '../model/samples.ts';
-import { textsOf } from '../model/steps.ts';
-import { directoryOf } from './named-log.ts';
+import { makeView } from '../model/causes/views.ts';
+import { makeMember, makeMetricSet } from '../model/samples.ts';
+import { toStepTexts } from '../model/steps.ts';
+import { makeTempDirectory } from './named-log.ts';
 
 const line = (secondsAgo: number, level: string, msg: string, fields = {}) =>
   `${JSON.stringify({ level, ts: new Date(Date.now() - secondsAgo * 1000), caller: 'etcdmain/etcd.go:1', msg, ...fields })}\n`;
@@ -18,14 +18,14 @@ const fatal = (error: string, secondsAgo = 60) => line(secondsAgo, 'fatal', 'dis
 
 const error = { kind: 'refused', code: 'port-closed', text: 'connection refused' } as const;
 const unreachable = { members: [], endpoints: [{ endpoint: 'http://127.0.0.1:1', error }] };
-const local = { ...memberOf('c', {}, 0), id: 'abc' };
+const local = { ...makeMember('c', {}, 0), id: 'abc' };
 const stop = (member: MemberSample) => ({ ...member, status: undefined, metrics: undefined, statusError: error });
 const cluster = (...members: MemberSample[]) => ({ clusterId: '7', members, endpoints: [] });
-const [a, b] = [memberOf('a', {}, 0), memberOf('b', {}, 0)];
+const [a, b] = [makeMember('a', {}, 0), makeMember('b', {}, 0)];
 
 /** A host with the log and the data of member abc. */
 function createHost(log: string, walSecondsAgo = 600) {
-  const root = directoryOf({ 'etcd.log': log });
+  const root = makeTempDirectory({ 'etcd.log': log });
   const dataDir = makeDataDirectory(join(root, 'data'));
   const written = Date.now() / 1000 - walSecondsAgo;
   utimesSync(join(dataDir, 'member/wal/0000000000000001-000000000000000b.wal'), written, written);
@@ -42,8 +42,8 @@ function createHost(log: string, walSecondsAgo = 600) {
       const mono = performance.now() + samples.length * 10_000;
       samples.push(await auto.add({ at: Date.now(), mono, intervalSeconds: 10, ...parts }));
     }
-    const [cause] = viewOf(samples).causes;
-    return { headline: cause?.headline, steps: textsOf(cause?.do), ...samples.at(-1)?.diagnostics };
+    const [cause] = makeView(samples).causes;
+    return { headline: cause?.headline, steps: toStepTexts(cause?.do), ...samples.at(-1)?.diagnostics };
   };
   return { poll, root, countSearches: () => searches };
 }
@@ -111,7 +111,7 @@ describe('the exit reason', () => {
 test('keeps the latest 20 disk stalls since the member started', async () => {
   const log = Array.from({ length: 30 }, (_, at) => line(300 - 10 * at, 'warn', 'slow fdatasync', { took: `${at}s` }));
   const readStalls = async (uptimeSeconds: number) => {
-    const set = setOf({
+    const set = makeMetricSet({
       process_start_time_seconds: Date.now() / 1000 - uptimeSeconds,
       'etcd_disk_wal_fsync_duration_seconds_bucket{le="1.024"}': 5,
       'etcd_disk_wal_fsync_duration_seconds_bucket{le="+Inf"}': 7,

@@ -5,16 +5,16 @@ import { runToEnd } from '../../src/diagnostics/diagnostic.ts';
 import { buildLogRows } from '../../src/diagnostics/server-log/assess.ts';
 import { readLogEvidence } from '../../src/diagnostics/server-log/evidence.ts';
 import { findOngoingLoop } from '../../src/model/history/logged-loop.ts';
-import { diagnosed, directoryOf } from './named-log.ts';
-import { createPodHost, podDirectory, podLine, runningMember, stoppedMember } from './pod-host.ts';
+import { diagnoseLogs, makeTempDirectory } from './named-log.ts';
+import { createPodHost, makePodLine, makeRunningMember, makeStoppedMember, podDirectory } from './pod-host.ts';
 
 const started = (at: number) =>
-  podLine(at, 'info', 'starting an etcd server') + podLine(at, 'info', 'ready to serve client requests');
-const stopped = (at: number) => podLine(at, 'info', 'received signal; shutting down');
+  makePodLine(at, 'info', 'starting an etcd server') + makePodLine(at, 'info', 'ready to serve client requests');
+const stopped = (at: number) => makePodLine(at, 'info', 'received signal; shutting down');
 const failed = (at: number) =>
-  podLine(at, 'warn', 'failed to verify flags', { error: 'flag provided but not defined: -x' });
+  makePodLine(at, 'warn', 'failed to verify flags', { error: 'flag provided but not defined: -x' });
 const failedChecks = (at: number) =>
-  [30, 20, 10].map((before) => podLine(at + before, 'error', 'Health check error')).join('');
+  [30, 20, 10].map((before) => makePodLine(at + before, 'error', 'Health check error')).join('');
 /** The container's log files by restart count. The host booted long ago. */
 const toFiles = (logs: Record<number, string>) => ({
   'proc/1/stat': `1 (init) S${' 0'.repeat(18)} 0 0`,
@@ -36,10 +36,10 @@ describe('a pod that the kubelet keeps stopping', () => {
 
   test('has the same headline while it runs and while it is down', async () => {
     const up = await createPodHost(toFiles({ 3: started(30) + stopped(15), 4: started(5) })).poll(
-      runningMember('c', 5),
+      makeRunningMember('c', 5),
     );
     const down = await createPodHost(toFiles({ 3: started(45) + stopped(30), 4: started(20) + stopped(5) })).poll(
-      stoppedMember('c'),
+      makeStoppedMember('c'),
     );
     for (const diagnosis of [up, down]) {
       expect(diagnosis).toMatchObject({ headline, others: [] });
@@ -50,14 +50,14 @@ describe('a pod that the kubelet keeps stopping', () => {
   });
 
   test('is a warning of diagnose logs', async () => {
-    const { verdict, summary } = await diagnosed(toFiles({ 3: started(30) + stopped(15), 4: started(5) }));
+    const { verdict, summary } = await diagnoseLogs(toFiles({ 3: started(30) + stopped(15), 4: started(5) }));
     expect(verdict).toBe('warning');
     expect(summary).toMatch(/^etcd keeps being stopped and reports no error \(CrashLoopBackOff, restart count 4\)/);
   });
 
   test('points to the probes if it failed health checks before each stop', async () => {
     const files = toFiles({ 3: started(60) + failedChecks(15) + stopped(15), 4: started(5) });
-    const { headline, steps } = await createPodHost(files).poll(runningMember('c', 5));
+    const { headline, steps } = await createPodHost(files).poll(makeRunningMember('c', 5));
     expect(headline).toMatch(/^c keeps being stopped.*liveness probe/);
     expect(steps.join()).not.toContain('cgroup');
   });
@@ -67,20 +67,20 @@ describe('a pod that the kubelet keeps stopping', () => {
     ['it has restarted once', { 0: started(30) + stopped(15), 1: started(5) }, 5],
     ['it has run much longer since', { 3: started(125) + stopped(110), 4: started(100) }, 100],
   ])('is not reported if %s', async (_, logs, uptime) => {
-    expect((await createPodHost(toFiles(logs)).poll(runningMember('c', uptime))).checks).toEqual([]);
+    expect((await createPodHost(toFiles(logs)).poll(makeRunningMember('c', uptime))).checks).toEqual([]);
   });
 });
 
 test.each([{ 1: failed(25), 2: failed(5) }, { 2: failed(5) }])(
   'an error in a loop is named with CrashLoopBackOff: %#',
   async (logs) => {
-    const { headline } = await createPodHost(toFiles(logs as Record<number, string>)).poll(stoppedMember('c'));
+    const { headline } = await createPodHost(toFiles(logs as Record<number, string>)).poll(makeStoppedMember('c'));
     expect(headline).toBe('c keeps exiting (CrashLoopBackOff, 2 restarts): unknown flag --x.');
   },
 );
 
 test('a loop without any logged exit is still reported', async () => {
-  const { headline } = await createPodHost(toFiles({ 3: started(30), 4: started(5) })).poll(runningMember('c', 5));
+  const { headline } = await createPodHost(toFiles({ 3: started(30), 4: started(5) })).poll(makeRunningMember('c', 5));
   expect(headline).toMatch(/^c keeps restarting \(.*4 restarts\): it logs no error/);
 });
 
@@ -89,14 +89,14 @@ test.each([
   ['OOMKilled', 'c exited: OOM killed.'],
 ])('a container that was killed with the reason %s', async (reason, headline) => {
   const host = createPodHost({ ...toFiles({ 0: started(9000) }), ...killedContainer(5, reason) });
-  expect((await host.poll(stoppedMember('c'))).headline).toBe(headline);
+  expect((await host.poll(makeStoppedMember('c'))).headline).toBe(headline);
 });
 
 test('a kill by the probe ranks above the slow requests and the client exit before it', async () => {
-  const slow = podLine(150, 'warn', 'apply request took too long', { took: '1s' }).repeat(4);
+  const slow = makePodLine(150, 'warn', 'apply request took too long', { took: '1s' }).repeat(4);
   const exit =
     'F1230 20:00:00.000000 1 instance.go:232] Error creating leases: error creating storage factory: context deadline exceeded';
-  const root = directoryOf({
+  const root = makeTempDirectory({
     ...toFiles({ 0: started(9000) + slow, 1: started(2) }),
     ...killedContainer(5),
     'var/log/pods/kube-system_kube-apiserver-c_1/kube-apiserver/0.log': `${new Date(Date.now() - 140_000).toISOString()} stderr F ${exit.replace(/\d{4} [\d:]{8}/, new Date(Date.now() - 140_000).toISOString().replace(/^\d+-(\d+)-(\d+)T(.{8}).*/, '$1$2 $3'))}\n`,
@@ -110,11 +110,13 @@ test('a kill by the probe ranks above the slow requests and the client exit befo
 
 test('a new log file is read at once, however long etcd has been down', async () => {
   const host = createPodHost(toFiles({ 0: started(9000) + stopped(100) }));
-  for (let count = 0; count < 5; count++) await host.poll(stoppedMember('c'));
+  for (let count = 0; count < 5; count++) await host.poll(makeStoppedMember('c'));
   const directory = join(host.root, podDirectory.replace('_1', '_2'));
   mkdirSync(directory, { recursive: true });
   writeFileSync(join(directory, '0.log'), failed(0));
-  expect((await host.poll(stoppedMember('c'), { intervalSeconds: 1 })).headline).toBe('c exited: unknown flag --x.');
+  expect((await host.poll(makeStoppedMember('c'), { intervalSeconds: 1 })).headline).toBe(
+    'c exited: unknown flag --x.',
+  );
 });
 
 describe('runs that are no loop', () => {

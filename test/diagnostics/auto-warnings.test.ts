@@ -2,8 +2,8 @@ import { appendFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { openLogFollower } from '../../src/diagnostics/auto/follow-log.ts';
-import { directoryOf } from './named-log.ts';
-import { createPodHost, podDirectory, podLine, runningMember, stoppedMember } from './pod-host.ts';
+import { makeTempDirectory } from './named-log.ts';
+import { createPodHost, makePodLine, makeRunningMember, makeStoppedMember, podDirectory } from './pod-host.ts';
 
 const rejection = (error: string) =>
   ['rejected connection on client endpoint', { 'remote-addr': '127.0.0.1:5000', error }] as const;
@@ -14,7 +14,7 @@ const unknown = ['failed to revoke lease', { error: 'auth: invalid auth token' }
 
 /** One line per second, from `from` seconds ago until `to` seconds ago. */
 const repeat = ([msg, fields]: readonly [string, object], from = 50, to = 0) =>
-  Array.from({ length: from - to }, (_, index) => podLine(from - index, 'warn', msg, fields)).join('');
+  Array.from({ length: from - to }, (_, index) => makePodLine(from - index, 'warn', msg, fields)).join('');
 const createHost = (log: string) => createPodHost({ [`${podDirectory}/0.log`]: log });
 
 describe('a warning that a serving member keeps repeating', () => {
@@ -29,7 +29,7 @@ describe('a warning that a serving member keeps repeating', () => {
     [['request cluster ID mismatch', {}] as const, 'UNHEALTHY', 'c: cluster id mismatch', /another cluster/],
     [unknown, 'DEGRADED', 'c: failed to revoke lease: auth: invalid auth token', /etcdoc diagnose logs/],
   ])('takes the headline: %j', async (warning, badge, headline, step) => {
-    const diagnosis = await createHost(repeat(warning)).poll(runningMember('c'));
+    const diagnosis = await createHost(repeat(warning)).poll(makeRunningMember('c'));
     expect(diagnosis).toMatchObject({ badge: { label: badge }, headline: `${headline} (repeated in its log).` });
     expect(diagnosis.why[0]).toMatch(/^logged at least 50 times in 49s: /);
     expect(diagnosis.steps[0]).toMatch(step);
@@ -38,38 +38,40 @@ describe('a warning that a serving member keeps repeating', () => {
 
   test.each([
     ['it has stopped', () => repeat(expired, 55, 15)],
-    ['it was one burst', () => podLine(1, 'warn', ...expired).repeat(100)],
-    ['it is rare', () => [50, 35, 20, 5, 0].map((at) => podLine(at, 'warn', ...expired)).join('')],
+    ['it was one burst', () => makePodLine(1, 'warn', ...expired).repeat(100)],
+    ['it is rare', () => [50, 35, 20, 5, 0].map((at) => makePodLine(at, 'warn', ...expired)).join('')],
     ['a load balancer only hangs up', () => repeat(rejection('EOF'))],
     ['a check measures the same', () => repeat(['leader failed to send out heartbeat on time', {}])],
     ['it is about slow requests', () => repeat(['apply request took too long', { took: '1s', request: 'key:"/a"' }])],
     ['another member logged it', () => repeat([unknown[0], { 'local-member-id': 'def' }])],
   ])('is no finding if %s', async (_, createLog) => {
-    expect((await createHost(createLog()).poll(runningMember('c'))).checks).toEqual([]);
+    expect((await createHost(createLog()).poll(makeRunningMember('c'))).checks).toEqual([]);
   });
 
   test('is no finding if the previous process logged it', async () => {
-    expect((await createHost(repeat(expired)).poll(runningMember('c', 5))).checks).toEqual([]);
+    expect((await createHost(repeat(expired)).poll(makeRunningMember('c', 5))).checks).toEqual([]);
   });
 
   test('is no finding while a peer is down or has just started, unless it has a known meaning', async () => {
-    for (const b of [stoppedMember('b'), runningMember('b', 10)]) {
-      expect((await createHost(repeat(unknown)).poll(runningMember('c'), { b })).checks).not.toContain('log-warning');
-      expect((await createHost(repeat(expired)).poll(runningMember('c'), { b })).checks).toContain('log-warning');
+    for (const b of [makeStoppedMember('b'), makeRunningMember('b', 10)]) {
+      expect((await createHost(repeat(unknown)).poll(makeRunningMember('c'), { b })).checks).not.toContain(
+        'log-warning',
+      );
+      expect((await createHost(repeat(expired)).poll(makeRunningMember('c'), { b })).checks).toContain('log-warning');
     }
   });
 
   test('is found when it begins later', async () => {
-    const host = createHost(podLine(60, 'info', 'compact tree index'));
-    expect((await host.poll(runningMember('c'))).diagnostics).toEqual({ warnings: [] });
+    const host = createHost(makePodLine(60, 'info', 'compact tree index'));
+    expect((await host.poll(makeRunningMember('c'))).diagnostics).toEqual({ warnings: [] });
     appendFileSync(join(host.root, podDirectory, '0.log'), repeat(expired));
-    expect((await host.poll(runningMember('c'))).checks).toEqual(['log-warning']);
+    expect((await host.poll(makeRunningMember('c'))).checks).toEqual(['log-warning']);
   });
 
   test('is found by the first read of a log with 500 lines per second', async () => {
-    const second = (at: number) => podLine(at, 'warn', ...expired).repeat(500);
+    const second = (at: number) => makePodLine(at, 'warn', ...expired).repeat(500);
     const log = Array.from({ length: 60 }, (_, index) => second(59 - index)).join('');
-    const { checks, view } = await createHost(log).poll(runningMember('c'), { intervalSeconds: 1 });
+    const { checks, view } = await createHost(log).poll(makeRunningMember('c'), { intervalSeconds: 1 });
     expect(checks).toEqual(['log-warning']);
     expect(view.findings[0]?.value).toBeLessThan(1500);
   });
@@ -77,12 +79,14 @@ describe('a warning that a serving member keeps repeating', () => {
 
 test('the check has not passed without a log', async () => {
   const isUnmeasured = async (files: Record<string, string>) =>
-    (await createPodHost(files).poll(runningMember('c'))).view.unmeasured?.some(({ check }) => check === 'log-warning');
+    (await createPodHost(files).poll(makeRunningMember('c'))).view.unmeasured?.some(
+      ({ check }) => check === 'log-warning',
+    );
   expect([await isUnmeasured({}), await isUnmeasured({ [`${podDirectory}/0.log`]: '' })]).toEqual([true, false]);
 });
 
 test('the follower returns each whole line once, survives a rotation, and skips ahead in a flood', async () => {
-  const root = directoryOf({ 'etcd.log': 'one\ntw' });
+  const root = makeTempDirectory({ 'etcd.log': 'one\ntw' });
   const path = join(root, 'etcd.log');
   const follower = await openLogFollower([{ files: '/etcd.log*' }], { root, clientPorts: [] }, 60_000);
   const read = async () => (await follower?.read(new AbortController().signal)) ?? expect.fail('not read');

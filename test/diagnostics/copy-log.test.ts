@@ -5,19 +5,26 @@ import { type LogFileCopy, logCopier } from '../../src/diagnostics/bundle/copy-l
 import type { Diagnostic, EtcdLocation } from '../../src/diagnostics/diagnostic.ts';
 import { logsDiagnostic } from '../../src/diagnostics/logs.ts';
 import type { DiagnosticResult } from '../../src/model/core/diagnostic.ts';
-import { healthyView } from '../model/views.ts';
+import { makeHealthyView } from '../model/views.ts';
 import { embedUnlabeled, labeledForms, unlabeledSecrets } from '../text/planted-secrets.ts';
-import { fakeContext, runAll } from './fake-context.ts';
-import { at, diagnosed, directoryOf, quiet, said, start } from './named-log.ts';
-import { podDirectory, podLine } from './pod-host.ts';
+import { makeFakeContext, runToCompletion } from './fake-context.ts';
+import {
+  diagnoseLogs,
+  makeLogLine,
+  makeRoutineLine,
+  makeStartupLines,
+  makeTempDirectory,
+  toLogTime,
+} from './named-log.ts';
+import { makePodLine, podDirectory } from './pod-host.ts';
 
 const inFile = { logs: [{ files: '/etcd.log' }] };
 
 /** Runs on a host with these files, whatever their age. */
 async function runOnHost(diagnostic: Diagnostic, files: Record<string, string | Buffer>, where: Partial<EtcdLocation>) {
-  const location = { root: directoryOf(files), clientPorts: [], ...where };
-  const context = { ...fakeContext(healthyView()), location, log: { since: { at: 0 } } };
-  return (await runAll(diagnostic, context)).result ?? expect.fail('no result');
+  const location = { root: makeTempDirectory(files), clientPorts: [], ...where };
+  const context = { ...makeFakeContext(makeHealthyView()), location, log: { since: { at: 0 } } };
+  return (await runToCompletion(diagnostic, context)).result ?? expect.fail('no result');
 }
 
 async function copy(files: Record<string, string | Buffer>, where: Partial<EtcdLocation> = inFile) {
@@ -42,7 +49,7 @@ test.each(fixtures)('the copy of %s is judged like the original', async (path) =
   const name = /k3s/.test(path) ? 'k3s' : undefined;
   const copied = await copy({ 'etcd.log': log }, { ...inFile, distribution: name });
   for (const line of copied['etcd.log']?.trimEnd().split('\n') ?? []) JSON.parse(line);
-  expect(summarize(await diagnosed(copied))).toEqual(summarize(await diagnosed({ 'etcd.log': log })));
+  expect(summarize(await diagnoseLogs(copied))).toEqual(summarize(await diagnoseLogs({ 'etcd.log': log })));
 });
 
 describe('secrets', () => {
@@ -52,37 +59,50 @@ describe('secrets', () => {
     expect(text).not.toBe('');
     for (const planted of [secret, ...unlabeledSecrets]) expect(text).not.toContain(planted);
   };
-  const journal = (program: string, text: string) => `${at(1)} cp-1 ${program}[7]: ${text}\n`;
+  const journal = (program: string, text: string) => `${toLogTime(1)} cp-1 ${program}[7]: ${text}\n`;
   const forms: Record<string, (text: string) => string> = {
-    'a message': (text) => said(1, text),
-    'an error': (text) => said(1, 'failed to apply', { error: text }, 'warn'),
-    'a logged panic': (text) => said(1, 'execute job failed', { panic: text }, 'panic'),
-    'a printed panic': (text) => `panic: ${text}\n${quiet(2)}`,
+    'a message': (text) => makeLogLine(1, text),
+    'an error': (text) => makeLogLine(1, 'failed to apply', { error: text }, 'warn'),
+    'a logged panic': (text) => makeLogLine(1, 'execute job failed', { panic: text }, 'panic'),
+    'a printed panic': (text) => `panic: ${text}\n${makeRoutineLine(2)}`,
     'the legacy format': (text) => `2025-03-04 10:00:01.000000 W | etcdserver: ${text}\n`,
     'the output of the unit': (text) => journal('etcd', `failed: ${text}`),
     'what K3s says about etcd': (text) => journal('k3s', `level=error msg=${JSON.stringify(`etcd failed: ${text}`)}`),
-    'an exit of K3s': (text) => journal('k3s', `time="${at(1)}" level=fatal msg=${JSON.stringify(text)}`),
+    'an exit of K3s': (text) => journal('k3s', `time="${toLogTime(1)}" level=fatal msg=${JSON.stringify(text)}`),
     'partial lines of a container': (text) => {
-      const line = said(1, 'failed to apply', { error: text }, 'warn');
+      const line = makeLogLine(1, 'failed to apply', { error: text }, 'warn');
       const middle = line.length - 12;
-      return `${at(1)} stderr P ${line.slice(0, middle)}\n${at(1)} stderr F ${line.slice(middle)}`;
+      return `${toLogTime(1)} stderr P ${line.slice(0, middle)}\n${toLogTime(1)} stderr F ${line.slice(middle)}`;
     },
   };
 
   test.each(Object.entries(forms))('in %s are neither copied nor quoted', async (_, form) => {
     expectClean((await copy({ 'etcd.log': texts.map(form).join('') }))['etcd.log']);
-    for (const text of texts) expectClean(JSON.stringify(await diagnosed(form(text))));
+    for (const text of texts) expectClean(JSON.stringify(await diagnoseLogs(form(text))));
   });
 
   test('without a label are not copied from unknown fields, requests, debug lines or other programs', async () => {
     const log = [
-      said(0, 'starting an etcd server', { name: 'cp-1', args: [secret], 'initial-cluster-token': 1234567, x: secret }),
-      said(0, 'recognized and used environment variable', { 'variable-name': 'ETCD_X', 'variable-value': secret }),
-      said(0, 'unrecognized environment variable', { 'environment-variable': `ETCD_Y=${secret}` }),
-      said(1, 'failed to apply request', { request: `put:<key:"/a" other:"${secret}" lease:7 > ${secret}` }, 'warn'),
-      said(1, `got ${secret}`, {}, 'debug'),
+      makeLogLine(0, 'starting an etcd server', {
+        name: 'cp-1',
+        args: [secret],
+        'initial-cluster-token': 1234567,
+        x: secret,
+      }),
+      makeLogLine(0, 'recognized and used environment variable', {
+        'variable-name': 'ETCD_X',
+        'variable-value': secret,
+      }),
+      makeLogLine(0, 'unrecognized environment variable', { 'environment-variable': `ETCD_Y=${secret}` }),
+      makeLogLine(
+        1,
+        'failed to apply request',
+        { request: `put:<key:"/a" other:"${secret}" lease:7 > ${secret}` },
+        'warn',
+      ),
+      makeLogLine(1, `got ${secret}`, {}, 'debug'),
       journal('k3s', `I0304 10:00:01.000000 7 kubelet.go:1] ${secret}`),
-      journal('k3s', `time="${at(1)}" level=info msg="Running kube-apiserver --etcd-servers=a ${secret}"`),
+      journal('k3s', `time="${toLogTime(1)}" level=info msg="Running kube-apiserver --etcd-servers=a ${secret}"`),
       journal('systemd', `Started etcd.service - /bin/start ${secret}`),
       journal('etcd', `+ echo ${secret}`),
       `{"level":"warn","caller":"etcdserver/util.go:1","${secret}\n`,
@@ -100,8 +120,8 @@ test.each(['Error', 'OOMKilled', 'Unknown'])(
   async (reason) => {
     const id = 'a'.repeat(64);
     const run = (secondsAgo: number) =>
-      podLine(secondsAgo, 'info', 'starting an etcd server') +
-      podLine(secondsAgo - 1, 'info', 'ready to serve client requests');
+      makePodLine(secondsAgo, 'info', 'starting an etcd server') +
+      makePodLine(secondsAgo - 1, 'info', 'ready to serve client requests');
     const files = {
       [`${podDirectory}/3.log`]: run(100),
       [`${podDirectory}/4.log`]: run(20),
@@ -116,17 +136,21 @@ test.each(['Error', 'OOMKilled', 'Unknown'])(
     expect(Object.keys(copied)).toEqual(['etcd/3.log', 'etcd/4.log']);
     const onNode = await runOnHost(logsDiagnostic, files, { distribution: 'kubeadm' });
     if (reason === 'Error') expect(onNode.summary).toContain('restart count 4');
-    expect(await diagnosed(copied)).toMatchObject({ verdict: onNode.verdict, summary: onNode.summary });
+    expect(await diagnoseLogs(copied)).toMatchObject({ verdict: onNode.verdict, summary: onNode.summary });
   },
 );
 
 test('a long log is cut to its end', async () => {
   const fields = Object.fromEntries([...'abcdefghij'].map((name) => [`${name}-path`, 'x '.repeat(900)]));
-  const filler = Array.from({ length: 500 }, (_, index) => said(index + 1, 'compact tree index', fields));
-  const { data, notes } = await runOnHost(logCopier, { 'etcd.log': start(0) + filler.join('') }, inFile);
+  const filler = Array.from({ length: 500 }, (_, index) => makeLogLine(index + 1, 'compact tree index', fields));
+  const { data, notes } = await runOnHost(logCopier, { 'etcd.log': makeStartupLines(0) + filler.join('') }, inFile);
   const [{ text } = expect.fail('no file')] = data as LogFileCopy[];
   expect(notes).toEqual(['Only the newest 8.0M are included.']);
-  expect([text.length <= 8 * 2 ** 20, text.includes(at(500)), text.includes(at(0))]).toEqual([true, true, false]);
+  expect([text.length <= 8 * 2 ** 20, text.includes(toLogTime(500)), text.includes(toLogTime(0))]).toEqual([
+    true,
+    true,
+    false,
+  ]);
 });
 
 test('a missing log is explained', async () => {
@@ -135,6 +159,9 @@ test('a missing log is explained', async () => {
 });
 
 test('the reports of a bundle are not read as logs', async () => {
-  const { verdict } = await diagnosed({ 'etcd.log': start(0), 'etcdoc-diagnose.txt': said(1, 'lost', {}, 'fatal') });
+  const { verdict } = await diagnoseLogs({
+    'etcd.log': makeStartupLines(0),
+    'etcdoc-diagnose.txt': makeLogLine(1, 'lost', {}, 'fatal'),
+  });
   expect(verdict).toBe('ok');
 });

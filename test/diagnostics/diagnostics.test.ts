@@ -5,25 +5,25 @@ import { hashKvDiagnostic } from '../../src/diagnostics/hashkv.ts';
 import { healthDiagnostic } from '../../src/diagnostics/health.ts';
 import { networkDiagnostic } from '../../src/diagnostics/network.ts';
 import type { Levels } from '../../src/model/metrics/registry.ts';
-import { viewAfter } from '../model/causes/views.ts';
-import { idOf, pageAfter, roundTripsAfter } from '../model/samples.ts';
-import { healthyView, lastView } from '../model/views.ts';
-import { fakeContext, runAll } from './fake-context.ts';
-import { runPrepared } from './run-prepared.ts';
+import { simulateView } from '../model/causes/views.ts';
+import { countRoundTrips, makePage, toMemberId } from '../model/samples.ts';
+import { makeHealthyView, makeLatestView } from '../model/views.ts';
+import { makeFakeContext, runToCompletion } from './fake-context.ts';
+import { runWithConsent } from './run-prepared.ts';
 
-const view = healthyView();
-const withLearner = lastView(() => ({ a: {}, b: {}, d: { learner: true } }));
+const view = makeHealthyView();
+const withLearner = makeLatestView(() => ({ a: {}, b: {}, d: { learner: true } }));
 
 describe('every diagnostic', () => {
   test.each(diagnostics)('$id yields one result even if a member never responds', async (diagnostic) => {
-    const { result } = await runAll(diagnostic, fakeContext(view, { b: { never: true } }));
+    const { result } = await runToCompletion(diagnostic, makeFakeContext(view, { b: { never: true } }));
     expect(result?.id).toBe(diagnostic.id);
   });
 
   test.each([healthDiagnostic, hashKvDiagnostic, networkDiagnostic])(
     '$id yields progress up to the number of members',
     async (diagnostic) => {
-      const { progress } = await runAll(diagnostic, fakeContext(view));
+      const { progress } = await runToCompletion(diagnostic, makeFakeContext(view));
       expect(progress[0]).toMatchObject({ kind: 'progress', done: 0, total: 3 });
       expect(progress.at(-1)).toMatchObject({ done: 3, total: 3 });
     },
@@ -32,8 +32,8 @@ describe('every diagnostic', () => {
   test.each([healthDiagnostic, hashKvDiagnostic, networkDiagnostic])(
     '$id yields no result when canceled',
     async (diagnostic) => {
-      const context = { ...fakeContext(view, { a: { never: true } }), deadlineMs: 600_000 };
-      const running = runAll(diagnostic, context);
+      const context = { ...makeFakeContext(view, { a: { never: true } }), deadlineMs: 600_000 };
+      const running = runToCompletion(diagnostic, context);
       context.cancel();
       expect((await running).result).toBeUndefined();
     },
@@ -41,7 +41,7 @@ describe('every diagnostic', () => {
 
   test('returns JSON-serializable data', async () => {
     for (const diagnostic of diagnostics) {
-      const { result } = await runAll(diagnostic, fakeContext(view, { c: { error: 'refused' } }));
+      const { result } = await runToCompletion(diagnostic, makeFakeContext(view, { c: { error: 'refused' } }));
       expect(() => JSON.stringify(result)).not.toThrow();
     }
   });
@@ -51,7 +51,7 @@ test('does not query a member known only by its metrics page', async () => {
   const [only] = view.members;
   if (only === undefined) throw new Error('no member');
   const known = { ...only, sample: { ...only.sample, endpoint: 'http://10.0.0.11:2381/metrics' } };
-  const { result } = await runPrepared(healthDiagnostic, fakeContext({ ...view, members: [known] }));
+  const { result } = await runWithConsent(healthDiagnostic, makeFakeContext({ ...view, members: [known] }));
   expect(result).toMatchObject({
     verdict: 'unknown',
     summary: 'all members are unreachable',
@@ -61,16 +61,16 @@ test('does not query a member known only by its metrics page', async () => {
 
 describe('health', () => {
   test('is ok when all members respond to both kinds of read', async () => {
-    const { result } = await runAll(healthDiagnostic, fakeContext(view));
+    const { result } = await runToCompletion(healthDiagnostic, makeFakeContext(view));
     expect(result).toMatchObject({ verdict: 'ok', notes: [] });
     expect(result?.table?.rows).toHaveLength(3);
   });
 
   test('reports an alarm from Status and distinguishes quorum loss from a missing member', async () => {
-    const { result } = await runAll(
+    const { result } = await runToCompletion(
       healthDiagnostic,
-      fakeContext(view, {
-        a: { errors: [`memberID:${BigInt(`0x${idOf('b')}`)} alarm:NOSPACE `] },
+      makeFakeContext(view, {
+        a: { errors: [`memberID:${BigInt(`0x${toMemberId('b')}`)} alarm:NOSPACE `] },
         b: { linearizableError: 'no quorum' },
         c: { error: 'refused' },
       }),
@@ -84,44 +84,47 @@ describe('health', () => {
   });
 
   test('is unknown, with a reason, for a member that denies requests', async () => {
-    const refused = fakeContext(view, { b: { locked: true } });
-    expect((await runAll(healthDiagnostic, refused)).result).toMatchObject({
+    const refused = makeFakeContext(view, { b: { locked: true } });
+    expect((await runToCompletion(healthDiagnostic, refused)).result).toMatchObject({
       verdict: 'unknown',
       summary: 'b: health unknown, access denied',
       notes: ['b: access denied: user name is empty'],
     });
-    const alsoSick = fakeContext(view, { b: { locked: true }, c: { linearizableError: 'no quorum' } });
-    expect((await runAll(healthDiagnostic, alsoSick)).result).toMatchObject({
+    const alsoSick = makeFakeContext(view, { b: { locked: true }, c: { linearizableError: 'no quorum' } });
+    expect((await runToCompletion(healthDiagnostic, alsoSick)).result).toMatchObject({
       verdict: 'critical',
       summary: 'c: not healthy',
     });
   });
 
   test('sends no linearizable read to a learner', async () => {
-    const { result } = await runAll(
+    const { result } = await runToCompletion(
       healthDiagnostic,
-      fakeContext(withLearner, { d: { linearizableError: 'not for learners' } }),
+      makeFakeContext(withLearner, { d: { linearizableError: 'not for learners' } }),
     );
     expect(result).toMatchObject({ verdict: 'ok', notes: ['d is a learner and serves only serializable reads.'] });
   });
 
   test('is unknown when no member responds', async () => {
     const silent = { never: true };
-    const { result } = await runAll(healthDiagnostic, fakeContext(view, { a: silent, b: silent, c: silent }));
+    const { result } = await runToCompletion(
+      healthDiagnostic,
+      makeFakeContext(view, { a: silent, b: silent, c: silent }),
+    );
     expect(result?.verdict).toBe('unknown');
   });
 });
 
 describe('hashkv', () => {
   test('queries all members at the lowest revision', async () => {
-    const context = fakeContext(view, { b: { revision: 97n } });
-    const { result } = await runAll(hashKvDiagnostic, context);
-    expect(context.asked).toEqual([97n, 97n, 97n]);
+    const context = makeFakeContext(view, { b: { revision: 97n } });
+    const { result } = await runToCompletion(hashKvDiagnostic, context);
+    expect(context.hashedRevisions).toEqual([97n, 97n, 97n]);
     expect(result).toMatchObject({ verdict: 'ok', summary: '3 members have the same hash at revision 97' });
   });
 
   test('is critical when hashes differ', async () => {
-    const { result } = await runAll(hashKvDiagnostic, fakeContext(view, { c: { hash: 8 } }));
+    const { result } = await runToCompletion(hashKvDiagnostic, makeFakeContext(view, { c: { hash: 8 } }));
     expect(result).toMatchObject({
       verdict: 'critical',
       summary: 'members hold different data at revision 100: a, b vs c',
@@ -129,38 +132,41 @@ describe('hashkv', () => {
   });
 
   test('does not compare hashes of different compactions', async () => {
-    const { result } = await runAll(hashKvDiagnostic, fakeContext(view, { c: { hash: 8, compactRevision: 50n } }));
+    const { result } = await runToCompletion(
+      hashKvDiagnostic,
+      makeFakeContext(view, { c: { hash: 8, compactRevision: 50n } }),
+    );
     expect(result).toMatchObject({ verdict: 'warning', summary: 'hashes could not all be compared at revision 100' });
     expect(result?.notes.join()).toContain('compaction');
   });
 
   test('lists members that could not be compared and skips learners', async () => {
-    const context = fakeContext(withLearner, { b: { never: true } });
-    const { result } = await runAll(hashKvDiagnostic, context);
+    const context = makeFakeContext(withLearner, { b: { never: true } });
+    const { result } = await runToCompletion(hashKvDiagnostic, context);
     expect(result).toMatchObject({
       verdict: 'warning',
       summary: '1 member returned a hash at revision 100; not compared: b',
     });
     expect(result?.notes).toContain('d is a learner, which rejects this request, and is skipped.');
-    expect(context.asked).toHaveLength(1);
+    expect(context.hashedRevisions).toHaveLength(1);
   });
 
   test('is unknown without a revision', async () => {
     const down = { error: 'refused' };
-    expect((await runAll(hashKvDiagnostic, fakeContext(view, { a: down, b: down, c: down }))).result?.verdict).toBe(
-      'unknown',
-    );
+    expect(
+      (await runToCompletion(hashKvDiagnostic, makeFakeContext(view, { a: down, b: down, c: down }))).result?.verdict,
+    ).toBe('unknown');
   });
 });
 
 describe('network', () => {
   /** A view in which the round trips from a to b take `seconds`, judged by these bounds. */
   const rtt = (seconds: number, peerRttP99?: Levels) => {
-    const to = `etcd_network_peer_round_trip_time_seconds{To="${idOf('b')}"}`;
+    const to = `etcd_network_peer_round_trip_time_seconds{To="${toMemberId('b')}"}`;
     const page = (at: number) =>
-      pageAfter(at, { [to]: { [seconds / 2]: 0, [seconds]: roundTripsAfter(at), Infinity: 0 } });
+      makePage(at, { [to]: { [seconds / 2]: 0, [seconds]: countRoundTrips(at), Infinity: 0 } });
     const thresholds = peerRttP99 && { metrics: { peerRttP99 } };
-    return viewAfter(20, (at) => ({ a: { page: page(at) } }), undefined, { thresholds });
+    return simulateView(20, (at) => ({ a: { page: page(at) } }), undefined, { thresholds });
   };
 
   test.each<[number, Levels | undefined, string]>([
@@ -170,36 +176,36 @@ describe('network', () => {
     [0.4, { warning: 1, critical: 2 }, 'ok'],
     [0.001, { warning: 0.0001 }, 'warning'],
   ])('rates a round trip of %d s with thresholds %j as %s', async (seconds, levels, verdict) => {
-    const { result } = await runAll(networkDiagnostic, fakeContext(rtt(seconds, levels)));
+    const { result } = await runToCompletion(networkDiagnostic, makeFakeContext(rtt(seconds, levels)));
     expect(result?.verdict).toBe(verdict);
     expect(result?.summary).toContain('slowest link');
   });
 
   test('has a column per peer and a gap on the diagonal', async () => {
-    const { result } = await runAll(networkDiagnostic, fakeContext(rtt(0.001)));
+    const { result } = await runToCompletion(networkDiagnostic, makeFakeContext(rtt(0.001)));
     expect(result?.table?.columns.slice(5)).toEqual(['>a', '>b', '>c']);
     expect(result?.table?.rows[0]?.slice(5)).toEqual(['', '1 ms', '-']);
   });
 
   test('is not degraded when reads require authentication', async () => {
     const [a, b, c] = [{ readsLocked: true }, { readsLocked: true }, { readsLocked: true }];
-    const { result } = await runAll(networkDiagnostic, fakeContext(rtt(0.001), { a, b, c }));
+    const { result } = await runToCompletion(networkDiagnostic, makeFakeContext(rtt(0.001), { a, b, c }));
     expect(result?.verdict).toBe('ok');
     expect(result?.table?.rows.map((row) => row[4])).toEqual(['-', '-', '-']);
   });
 
   test('is critical when a member does not respond', async () => {
-    const { result } = await runAll(networkDiagnostic, fakeContext(view, { c: { never: true } }));
+    const { result } = await runToCompletion(networkDiagnostic, makeFakeContext(view, { c: { never: true } }));
     expect(result).toMatchObject({ verdict: 'critical', summary: 'c did not respond to every call' });
   });
 });
 
 test('defrag-plan sends no requests', async () => {
-  const context = { ...fakeContext(view), client: () => expect.unreachable('a member was asked') };
-  expect((await runAll(defragPlanDiagnostic, context)).result?.verdict).toBe('ok');
+  const context = { ...makeFakeContext(view), client: () => expect.unreachable('a member was asked') };
+  expect((await runToCompletion(defragPlanDiagnostic, context)).result?.verdict).toBe('ok');
 });
 
 test('the defragmentation plan labels its columns', async () => {
-  const { result } = await runAll(defragPlanDiagnostic, fakeContext(view));
+  const { result } = await runToCompletion(defragPlanDiagnostic, makeFakeContext(view));
   expect(result?.table?.columns).toEqual(['STEP', 'MEMBER', 'SIZE', 'IN USE', 'RECLAIMABLE', 'REASON']);
 });

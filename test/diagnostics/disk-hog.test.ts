@@ -7,13 +7,13 @@ import { openRecorder } from '../../src/collector/recording/recorder.ts';
 import { watchDiskHog } from '../../src/diagnostics/auto/watch-disk-hog.ts';
 import type { DiskWriter } from '../../src/diagnostics/host/disk-writers.ts';
 import { pickDiskHog } from '../../src/diagnostics/host/find-disk-hog.ts';
-import { type MemberPlans, samplesUntil, slowPage, viewOf } from '../model/causes/views.ts';
-import { hostAfter, idOf, pageAfter, threeAt } from '../model/samples.ts';
+import { type MemberPlans, makeSlowPage, makeView, simulateSamples } from '../model/causes/views.ts';
+import { makeHostSample, makePage, sampleCluster, toMemberId } from '../model/samples.ts';
 
 const mib = 2 ** 20;
 const dd: DiskWriter = { pid: 27, name: 'dd', bytes: 30 * mib, isEtcd: false, onSameDisk: true };
 const etcd: DiskWriter = { pid: 9, name: 'etcd', bytes: 50 * mib, isEtcd: true, onSameDisk: true };
-const diskHog = { memberId: idOf('a'), pid: 27, name: 'dd', bytesPerSecond: 30 * mib };
+const diskHog = { memberId: toMemberId('a'), pid: 27, name: 'dd', bytesPerSecond: 30 * mib };
 
 test('picks a process that writes much to the disk', () => {
   expect(pickDiskHog([dd], 30 * mib, 1)).toEqual({ pid: 27, name: 'dd', bytesPerSecond: 30 * mib });
@@ -33,7 +33,7 @@ test.each<[string, DiskWriter[], number]>([
 async function listRuns(plans: MemberPlans): Promise<number[]> {
   const watcher = watchDiskHog(async () => []);
   const runs: number[] = [];
-  for (const [index, sample] of samplesUntil(200, plans).entries()) {
+  for (const [index, sample] of simulateSamples(200, plans).entries()) {
     if (!watcher.observe(sample)) continue;
     runs.push(2 * index);
     await watcher.run(sample, new AbortController().signal);
@@ -41,7 +41,7 @@ async function listRuns(plans: MemberPlans): Promise<number[]> {
   return runs;
 }
 
-const slowAndLocal: MemberPlans = (at) => ({ a: { page: slowPage(at, 0.032, 0.512), host: hostAfter(at) } });
+const slowAndLocal: MemberPlans = (at) => ({ a: { page: makeSlowPage(at, 0.032, 0.512), host: makeHostSample(at) } });
 
 test('searches from the second sample of a slow local disk, and backs off', async () => {
   expect(await listRuns(slowAndLocal)).toEqual([2, 12, 32, 72, 132, 192]);
@@ -49,15 +49,17 @@ test('searches from the second sample of a slow local disk, and backs off', asyn
 
 test('does not search for a fast or a remote disk', async () => {
   const plans: MemberPlans = (at) => ({
-    a: { page: pageAfter(at), host: hostAfter(at) },
-    b: { page: slowPage(at, 0.032, 0.512) },
-    c: { page: slowPage(at, 0.032, 0.512), host: hostAfter(at, {}, { from: 'http://c:2390' }) },
+    a: { page: makePage(at), host: makeHostSample(at) },
+    b: { page: makeSlowPage(at, 0.032, 0.512) },
+    c: { page: makeSlowPage(at, 0.032, 0.512), host: makeHostSample(at, {}, { from: 'http://c:2390' }) },
   });
   expect(await listRuns(plans)).toEqual([]);
 });
 
 test('the slow disk names the process, and stopping it comes first', () => {
-  const [cause] = viewOf(samplesUntil(20, slowAndLocal).map((one) => ({ ...one, diagnostics: { diskHog } }))).causes;
+  const [cause] = makeView(
+    simulateSamples(20, slowAndLocal).map((one) => ({ ...one, diagnostics: { diskHog } })),
+  ).causes;
   expect(cause?.why).toContain('dd (pid 27) writes 30M/s to the same disk');
   expect(cause?.do[0]).toBe('Stop dd (pid 27) on a, or limit its writes');
 });
@@ -68,7 +70,7 @@ test("a recording keeps the process, and the API server's certificate", async ()
   try {
     const path = join(directory, 'recording.ndjson');
     const recorder = openRecorder(path);
-    recorder.write({ ...threeAt(0), ...added });
+    recorder.write({ ...sampleCluster(0), ...added });
     recorder.close();
     expect(await Array.fromAsync(readSamples(path))).toMatchObject([added]);
   } finally {

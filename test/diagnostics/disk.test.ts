@@ -5,10 +5,10 @@ import { expect, test } from 'vitest';
 import { openHost } from '../../src/collector/discovery/host-files.ts';
 import { computeDiskActivity, readDiskCounters } from '../../src/collector/host/disk-stats.ts';
 import { concludeDisk, type DiskEvidence, diskDiagnostic } from '../../src/diagnostics/disk.ts';
-import { slowPage, viewAfter } from '../model/causes/views.ts';
-import { idOf } from '../model/samples.ts';
-import { healthyView } from '../model/views.ts';
-import { fakeContext, runAll } from './fake-context.ts';
+import { makeSlowPage, simulateView } from '../model/causes/views.ts';
+import { toMemberId } from '../model/samples.ts';
+import { makeHealthyView } from '../model/views.ts';
+import { makeFakeContext, runToCompletion } from './fake-context.ts';
 
 const mib = 1024 * 1024;
 const busy = { writesPerSecond: 300, bytesPerSecond: 60 * mib, queue: 1.2, busy: 0.9 };
@@ -46,16 +46,16 @@ test('names the process writing to a slow disk', () => {
 
 test("is not OK on a fast device while etcd's own fsyncs are slow", () => {
   const layers = [{ label: 'sda2', ...busy, writeSeconds: 0.002 }];
-  const view = viewAfter(20, (at) => ({ a: { page: slowPage(at, 0.512, 0.512) } }));
-  expect(conclude({ layers, view, memberId: idOf('a') })).toMatchObject({
+  const view = simulateView(20, (at) => ({ a: { page: makeSlowPage(at, 0.512, 0.512) } }));
+  expect(conclude({ layers, view, memberId: toMemberId('a') })).toMatchObject({
     verdict: expect.stringMatching(/warning|critical/),
     summary: expect.stringMatching(/^etcd's fsync p99 is 5\d\d ms .*; backup \(pid 11\) writes 60M\/s$/),
   });
-  expect(conclude({ layers, view, memberId: idOf('b') }).verdict).toBe('ok');
+  expect(conclude({ layers, view, memberId: toMemberId('b') }).verdict).toBe('ok');
 });
 
 test('does not call the cluster healthy beside a slow disk', () => {
-  expect(conclude({ view: healthyView() }).notes).not.toContainEqual(expect.stringMatching(/^Now: /));
+  expect(conclude({ view: makeHealthyView() }).notes).not.toContainEqual(expect.stringMatching(/^Now: /));
 });
 
 test('does not blame writers to another disk', () => {
@@ -82,7 +82,7 @@ test('does not report a disk without writes as fast', () => {
 });
 
 test('uses configured thresholds', () => {
-  const view = { ...healthyView(), levelOverrides: { walFsyncP99: { warning: 0.05 } } };
+  const view = { ...makeHealthyView(), levelOverrides: { walFsyncP99: { warning: 0.05 } } };
   expect(conclude({ view }).verdict).toBe('ok');
 });
 
@@ -107,7 +107,7 @@ test('converts kernel counters to latencies and rates', () => {
 });
 
 test('reports that nothing is measured without a data directory', async () => {
-  expect((await runAll(diskDiagnostic, fakeContext(healthyView()))).result).toMatchObject({
+  expect((await runToCompletion(diskDiagnostic, makeFakeContext(makeHealthyView()))).result).toMatchObject({
     verdict: 'unknown',
     summary: expect.stringContaining('data directory was not found'),
   });

@@ -9,7 +9,7 @@ import {
 } from '../../src/diagnostics/diagnostic.ts';
 import type { DiagnosticEvent, DiagnosticResult } from '../../src/model/core/diagnostic.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
-import { idOf, memberOf } from '../model/samples.ts';
+import { makeMember, toMemberId } from '../model/samples.ts';
 
 /** The responses of a fake member. With `never`, its calls hang. With `error`, they fail with that message. */
 export type FakeMember = {
@@ -29,12 +29,12 @@ export type FakeMember = {
 export type FakeContext = WritingContext &
   HostContext & {
     /** The revision of each HashKV call. */
-    readonly asked: bigint[];
+    readonly hashedRevisions: bigint[];
     readonly cancel: () => void;
   };
 
 /** Builds a diagnostic context with fake members, by name. Unlisted members are healthy and at revision 100. */
-export function fakeContext(view: ClusterView, members: Readonly<Record<string, FakeMember>> = {}): FakeContext {
+export function makeFakeContext(view: ClusterView, members: Readonly<Record<string, FakeMember>> = {}): FakeContext {
   const hashedRevisions: bigint[] = [];
   const controller = new AbortController();
   return {
@@ -49,20 +49,20 @@ export function fakeContext(view: ClusterView, members: Readonly<Record<string, 
     },
     confirmed: true,
     client: (id) =>
-      createFakeClient(Object.entries(members).find(([name]) => idOf(name) === id)?.[1] ?? {}, hashedRevisions),
+      createFakeClient(Object.entries(members).find(([name]) => toMemberId(name) === id)?.[1] ?? {}, hashedRevisions),
     location: { root: '/nonexistent', clientPorts: [2379] },
     log: {},
     load: {},
     writer: () => expect.unreachable('a fake member does not accept writes'),
     signal: controller.signal,
     deadlineMs: 50,
-    asked: hashedRevisions,
+    hashedRevisions,
     cancel: () => controller.abort(),
   };
 }
 
 /** Runs a diagnostic to completion, and returns its progress events and its result, if any. */
-export async function runAll(
+export async function runToCompletion(
   diagnostic: Diagnostic,
   context: WritingContext & HostContext,
 ): Promise<{ readonly progress: DiagnosticEvent[]; readonly result: DiagnosticResult | undefined }> {
@@ -82,7 +82,7 @@ function createFakeClient(member: FakeMember, hashedRevisions: bigint[]): EtcdCl
     return member.error === undefined ? Promise.resolve(value) : Promise.reject(new Error(member.error));
   };
   const revision = member.revision ?? 100n;
-  const status = memberOf('a', {}, 0).status;
+  const status = makeMember('a', {}, 0).status;
   if (!status) throw new Error('expected a status in the sample of a healthy member');
   return {
     endpoint: 'http://fake:2379',

@@ -1,13 +1,14 @@
 import { expect, test } from 'vitest';
 import { createRejectionTally } from '../../src/diagnostics/rejections.ts';
-import { readLine } from './server-log/parse/entries.ts';
+import { parseOneLine } from './server-log/parse/entries.ts';
 
 const applied = (request: string, error: string) => ({ msg: 'failed to apply request', request, error });
 const put = 'put:<key:"/registry/pods/default/web" value_size:1 >';
 
 function refusalsIn(...lines: readonly object[]) {
   const tally = createRejectionTally();
-  for (const line of lines.flatMap((one) => readLine(JSON.stringify({ level: 'warn', ...one })) ?? [])) tally.add(line);
+  for (const line of lines.flatMap((one) => parseOneLine(JSON.stringify({ level: 'warn', ...one })) ?? []))
+    tally.add(line);
   return tally.groups();
 }
 

@@ -7,9 +7,9 @@ import { clientsDiagnostic } from '../../src/diagnostics/clients.ts';
 import type { Diagnostic } from '../../src/diagnostics/diagnostic.ts';
 import { logsDiagnostic } from '../../src/diagnostics/logs.ts';
 import { parseServiceEvent } from '../../src/diagnostics/server-log/exits.ts';
-import { write } from '../collector/discovery/lay-out.ts';
-import { healthyView } from '../model/views.ts';
-import { fakeContext, runAll } from './fake-context.ts';
+import { writeHostFile } from '../collector/discovery/lay-out.ts';
+import { makeHealthyView } from '../model/views.ts';
+import { makeFakeContext, runToCompletion } from './fake-context.ts';
 
 let root = '';
 beforeEach(() => {
@@ -24,13 +24,13 @@ const quiet = ofEtcd('"msg":"quiet"');
 
 /** On the files of a host of kubeadm, or on a file with these lines. */
 async function run(lines?: readonly string[], diagnostic: Diagnostic = logsDiagnostic, dataDir?: string) {
-  write(join(root, '/var/log/pods/kube-system_etcd-cp-1_0a/etcd/0.log'), `${quiet}\n`);
+  writeHostFile(join(root, '/var/log/pods/kube-system_etcd-cp-1_0a/etcd/0.log'), `${quiet}\n`);
   const file = lines && join(root, 'named.log');
-  if (file !== undefined) write(file, `${lines?.join('\n')}\n`);
+  if (file !== undefined) writeHostFile(file, `${lines?.join('\n')}\n`);
   const location = { root, dataDir, distribution: 'kubeadm', clientPorts: [] } as const;
   return (
-    await runAll(diagnostic, {
-      ...fakeContext(healthyView()),
+    await runToCompletion(diagnostic, {
+      ...makeFakeContext(makeHealthyView()),
       location,
       log: { files: file === undefined ? undefined : [file] },
     })
@@ -44,7 +44,7 @@ const systemd = (seconds: number, text: string) => `${ago(seconds)} cp-1 systemd
 describe('the exit reason', () => {
   const id = 'a1'.repeat(32);
   const link = (container: string) =>
-    write(join(root, `/var/log/containers/etcd-cp-1_kube-system_${container}-${id}.log`), '');
+    writeHostFile(join(root, `/var/log/containers/etcd-cp-1_kube-system_${container}-${id}.log`), '');
   const containerd = `/var/lib/containerd/io.containerd.grpc.v1.cri/containers/${id}/status`;
   const status = (ExitCode: number, Reason: string, at = now - 60_000) =>
     JSON.stringify({ Version: 'v1', FinishedAt: at * 1e6, ExitCode, Reason });
@@ -62,7 +62,7 @@ describe('the exit reason', () => {
     ],
   ])('is read from %s', async (file, text) => {
     link('etcd');
-    write(join(root, file), text);
+    writeHostFile(join(root, file), text);
     expect(await run()).toMatchObject({
       verdict: 'critical',
       summary: expect.stringMatching(/^OOM killed once; the process last exited with code 137 at /),
@@ -78,13 +78,13 @@ describe('the exit reason', () => {
     ['whose host was restarted', 'etcd', status(255, 'Unknown'), [{ id: 'stopped' }]],
   ])('a container %s is not a problem', async (_, container, text, endings) => {
     link(container);
-    write(join(root, containerd), text);
+    writeHostFile(join(root, containerd), text);
     expect(await run()).toMatchObject({ verdict: 'ok', data: { endings } });
   });
 
   test('is read from a moved RKE2 data-dir', async () => {
     link('etcd');
-    write(join(root, containerd.replace('/var/lib/', '/data/rke2/agent/')), status(137, 'OOMKilled'));
+    writeHostFile(join(root, containerd.replace('/var/lib/', '/data/rke2/agent/')), status(137, 'OOMKilled'));
     const result = await run(undefined, logsDiagnostic, join(root, '/data/rke2/server/db/etcd'));
     expect(result?.summary).toMatch(/^OOM killed once; /);
   });
@@ -106,9 +106,9 @@ describe('the exit reason', () => {
 
   test('exit code 137 is not reported as OOM without kernel evidence', async () => {
     link('etcd');
-    write(join(root, containerd), status(137, 'Error'));
+    writeHostFile(join(root, containerd), status(137, 'Error'));
     expect((await run())?.summary).toMatch(/^killed once; /);
-    write(join(root, '/var/log/kern.log'), `${killedByKernel(61)}\n${killedByKernel(30, 'java')}\n`);
+    writeHostFile(join(root, '/var/log/kern.log'), `${killedByKernel(61)}\n${killedByKernel(30, 'java')}\n`);
     const result = await run();
     expect(result?.summary).toMatch(/^OOM killed once; /);
     expect(result?.notes[0]).toContain('the kernel: out of memory, killed process 911 (etcd), which held 2.0G;');
@@ -195,7 +195,7 @@ describe('slow API server requests', () => {
 
   test('are found on the host for the last day and identify the client', async () => {
     const log = join(root, '/var/log/pods/kube-system_kube-apiserver-cp-1_0b/kube-apiserver/0.log');
-    write(log, `${[trace(48 * 3600, list, 9000), ...lines].join('\n')}\n`);
+    writeHostFile(log, `${[trace(48 * 3600, list, 9000), ...lines].join('\n')}\n`);
     expect(await run()).toMatchObject({ verdict: 'warning', data: { apiServer } });
     expect((await run(undefined, clientsDiagnostic))?.summary).toMatch(/requests are List pods by shop-operator$/);
   });

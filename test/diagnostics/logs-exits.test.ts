@@ -1,16 +1,23 @@
 import { describe, expect, test } from 'vitest';
-import { at, diagnosed, quiet, said, slow, start } from './named-log.ts';
+import {
+  diagnoseLogs,
+  makeLogLine,
+  makeRoutineLine,
+  makeSlowFsyncLine,
+  makeStartupLines,
+  toLogTime,
+} from './named-log.ts';
 
 const by = (program: string, seconds: number, text: string) =>
-  `${at(seconds).replace(/\.\d+Z/, '+0000')} cp-1 ${program}: ${text.trimEnd()}\n`;
-const etcd = (seconds: number, line = quiet(seconds)) => by('etcd[7]', seconds, line);
+  `${toLogTime(seconds).replace(/\.\d+Z/, '+0000')} cp-1 ${program}: ${text.trimEnd()}\n`;
+const etcd = (seconds: number, line = makeRoutineLine(seconds)) => by('etcd[7]', seconds, line);
 const unit = (seconds: number, texts: readonly string[], name = 'etcd') =>
   texts.map((text) => by('systemd[1]', seconds, `${name}.service: ${text}`)).join('');
 const exited = (status: string, how = 'exited') => `Main process exited, code=${how}, status=${status}`;
 const result = (word: string) => `Failed with result '${word}'.`;
 const failed = [exited('1/FAILURE'), result('exit-code')];
-const rows = async (log: Parameters<typeof diagnosed>[0]) =>
-  (await diagnosed(log)).table?.rows.map(([title, count]) => `${title} ${count}`);
+const rows = async (log: Parameters<typeof diagnoseLogs>[0]) =>
+  (await diagnoseLogs(log)).table?.rows.map(([title, count]) => `${title} ${count}`);
 
 describe('systemd output', () => {
   test.each([
@@ -32,7 +39,7 @@ describe('systemd output', () => {
     [[exited('9/KILL', 'killed'), result('signal')], 'killed'],
     [failed, 'service failed'],
   ])('%j is one exit', async (texts, title) => {
-    const { verdict, summary } = await diagnosed(etcd(0) + unit(9, texts));
+    const { verdict, summary } = await diagnoseLogs(etcd(0) + unit(9, texts));
     expect(verdict).toBe('critical');
     expect(summary).toMatch(new RegExp(`^${title} once; the log ends with etcd down`));
   });
@@ -41,22 +48,22 @@ describe('systemd output', () => {
     'for %s is not attributed to etcd',
     async (name) => {
       const log = etcd(0) + unit(9, [...failed, 'Scheduled restart job, restart counter is at 9.'], name);
-      expect(await diagnosed(log)).toMatchObject({ verdict: 'ok', table: { rows: [] } });
+      expect(await diagnoseLogs(log)).toMatchObject({ verdict: 'ok', table: { rows: [] } });
     },
   );
 
   test('is not trusted from another program', async () => {
     const log = etcd(0) + by('sudo[3]', 9, `etcd.service: ${result('oom-kill')}`);
-    expect((await diagnosed(log)).verdict).toBe('ok');
+    expect((await diagnoseLogs(log)).verdict).toBe('ok');
   });
 
   test('is parsed without a log prefix', async () => {
-    expect(await rows(`${quiet(0)}etcd.service: ${result('oom-kill')}\n`)).toEqual(['OOM killed 1']);
+    expect(await rows(`${makeRoutineLine(0)}etcd.service: ${result('oom-kill')}\n`)).toEqual(['OOM killed 1']);
   });
 
   test('raises a warning for a high restart counter', async () => {
     const counted = (count: number) =>
-      diagnosed(etcd(0) + unit(1, [`Scheduled restart job, restart counter is at ${count}.`]));
+      diagnoseLogs(etcd(0) + unit(1, [`Scheduled restart job, restart counter is at ${count}.`]));
     expect((await counted(1)).verdict).toBe('ok');
     expect(await counted(57)).toMatchObject({ verdict: 'warning', summary: "systemd's restart counter is at 57" });
   });
@@ -65,7 +72,7 @@ describe('systemd output', () => {
     const dropped = (count: number, name: string) =>
       by('systemd-journald[2]', 1, `Suppressed ${count} messages from ${name}.service`);
     expect(
-      await diagnosed(etcd(0) + dropped(43_000, 'etcd') + dropped(5, 'nginx') + dropped(120, 'etcd')),
+      await diagnoseLogs(etcd(0) + dropped(43_000, 'etcd') + dropped(5, 'nginx') + dropped(120, 'etcd')),
     ).toMatchObject({
       verdict: 'unknown',
       summary: 'journald dropped 43,120 lines; no problems in the rest',
@@ -76,12 +83,12 @@ describe('systemd output', () => {
 
 describe('an exit counts once', () => {
   const crash = (seconds: number) =>
-    etcd(seconds, said(seconds + 0.1, 'failed to open database', {}, 'panic')) +
+    etcd(seconds, makeLogLine(seconds + 0.1, 'failed to open database', {}, 'panic')) +
     etcd(seconds, 'panic: failed to open database') +
     unit(seconds, [exited('2/INVALIDARGUMENT'), result('exit-code')]);
 
   test('when etcd, Go and systemd all report it', async () => {
-    expect(await diagnosed(crash(0))).toMatchObject({
+    expect(await diagnoseLogs(crash(0))).toMatchObject({
       table: { rows: [['etcd exited', '1', '2025-03-04 10:00', '2025-03-04 10:00', '-']] },
       data: { endings: [{ id: 'fatal', exitCode: 2 }], endsDown: true },
     });
@@ -89,7 +96,7 @@ describe('an exit counts once', () => {
 
   test('when etcd is slow to stop', async () => {
     expect(
-      await rows(etcd(0, said(0, 'received signal; shutting down')) + unit(8, ['Deactivated successfully.'])),
+      await rows(etcd(0, makeLogLine(0, 'received signal; shutting down')) + unit(8, ['Deactivated successfully.'])),
     ).toEqual(['stopped 1']);
   });
 
@@ -110,19 +117,19 @@ describe('an exit counts once', () => {
 
 describe('a log that ends with etcd exiting', () => {
   const stop = (seconds: number) =>
-    said(seconds, 'received signal; shutting down') + said(seconds + 1, 'closed etcd server');
+    makeLogLine(seconds, 'received signal; shutting down') + makeLogLine(seconds + 1, 'closed etcd server');
 
   test('is reported, even for a graceful shutdown', async () => {
-    expect(await diagnosed(quiet(0) + stop(5))).toMatchObject({
+    expect(await diagnoseLogs(makeRoutineLine(0) + stop(5))).toMatchObject({
       verdict: 'warning',
       summary: 'the log ends with etcd stopped',
     });
-    expect((await diagnosed(stop(5) + start(9))).verdict).toBe('ok');
+    expect((await diagnoseLogs(stop(5) + makeStartupLines(9))).verdict).toBe('ok');
   });
 
   test('is critical however long other members keep logging', async () => {
-    const files = { 'etcd-1.log': said(0, 'gone', {}, 'fatal'), 'etcd-2.log': quiet(9000) };
-    expect(await diagnosed(files)).toMatchObject({
+    const files = { 'etcd-1.log': makeLogLine(0, 'gone', {}, 'fatal'), 'etcd-2.log': makeRoutineLine(9000) };
+    expect(await diagnoseLogs(files)).toMatchObject({
       verdict: 'critical',
       summary: expect.stringMatching(/down on etcd-1\.log$/),
     });
@@ -133,46 +140,50 @@ describe('starts', () => {
   const day = 86_400;
 
   test('are a finding if four occur within 30 minutes, regardless of log length', async () => {
-    const log = [0, day, day + 300, day + 600, day + 900, 9 * day].map((seconds) => start(seconds)).join('');
-    expect(await diagnosed(log)).toMatchObject({
+    const log = [0, day, day + 300, day + 600, day + 900, 9 * day].map((seconds) => makeStartupLines(seconds)).join('');
+    expect(await diagnoseLogs(log)).toMatchObject({
       verdict: 'warning',
       summary: expect.stringMatching(/earlier: etcd started 4 times within 15m00s, until 2025-03-05 10:15$/),
     });
-    expect((await diagnosed([0, 700, 1400, 2100, 2800].map((seconds) => start(seconds)).join(''))).verdict).toBe('ok');
+    expect(
+      (await diagnoseLogs([0, 700, 1400, 2100, 2800].map((seconds) => makeStartupLines(seconds)).join(''))).verdict,
+    ).toBe('ok');
   });
 
   const five = [1, 2, 3, 4, 5];
   test.each([
-    ['their pods', five.map((one) => start(one).replace(/^\{/gm, `[pod/etcd-${one}/etcd] {`)).join('')],
-    ['their names', five.map((one) => start(one, `m${one}`)).join('')],
-    ['their files', Object.fromEntries(five.map((one) => [`etcd-${one}.log`, start(one)]))],
+    ['their pods', five.map((one) => makeStartupLines(one).replace(/^\{/gm, `[pod/etcd-${one}/etcd] {`)).join('')],
+    ['their names', five.map((one) => makeStartupLines(one, `m${one}`)).join('')],
+    ['their files', Object.fromEntries(five.map((one) => [`etcd-${one}.log`, makeStartupLines(one)]))],
   ])('are not a finding across members distinguished by %s', async (_, log) => {
-    expect((await diagnosed(log)).verdict).toBe('ok');
+    expect((await diagnoseLogs(log)).verdict).toBe('ok');
   });
 
   test.each([
     ['kubelet', (one: number) => `kube-system_etcd-cp-1_0a/etcd/${one}.log`],
     ['logrotate', (one: number) => `etcd.log.${one}`],
   ])('in the files of %s are attributed to one member', async (_, name) => {
-    const files = Object.fromEntries(five.map((one) => [name(one), start(one)]));
-    expect((await diagnosed(files)).summary).toBe('etcd started 5 times within 4s');
+    const files = Object.fromEntries(five.map((one) => [name(one), makeStartupLines(one)]));
+    expect((await diagnoseLogs(files)).summary).toBe('etcd started 5 times within 4s');
   });
 });
 
 describe('a multi-member log', () => {
   test('attributes lines to members', async () => {
     const files = {
-      'a.log': start(0, 'm1') + slow(1),
-      'b.log': start(0, 'm2') + slow(1) + slow(2),
-      'c.log': start(0, 'm3'),
+      'a.log': makeStartupLines(0, 'm1') + makeSlowFsyncLine(1),
+      'b.log': makeStartupLines(0, 'm2') + makeSlowFsyncLine(1) + makeSlowFsyncLine(2),
+      'c.log': makeStartupLines(0, 'm3'),
     };
-    expect((await diagnosed(files)).summary).toBe('slow fdatasync 3 times on m1 and m2, longest 2 s');
+    expect((await diagnoseLogs(files)).summary).toBe('slow fdatasync 3 times on m1 and m2, longest 2 s');
     expect((await rows(files))?.slice(0, 3)).toEqual(['slow fdatasync 3', '  on m2 2', '  on m1 1']);
   });
 
   test('does not guess the member for merged lines without names', async () => {
-    const log = Array.from({ length: 60 }, (_, index) => said(index, 'tick', { 'local-member-id': `a${index % 3}` }));
-    const { summary, notes } = await diagnosed(log.join('') + slow(60));
+    const log = Array.from({ length: 60 }, (_, index) =>
+      makeLogLine(index, 'tick', { 'local-member-id': `a${index % 3}` }),
+    );
+    const { summary, notes } = await diagnoseLogs(log.join('') + makeSlowFsyncLine(60));
     expect(summary).toBe('slow fdatasync once, longest 2 s');
     expect(notes).toContainEqual(expect.stringContaining('Most lines do not'));
   });

@@ -2,19 +2,27 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { alarmsNotChecked } from '../../src/diagnostics/logs.ts';
-import { at, diagnosed, quiet, said, slow, start } from './named-log.ts';
+import {
+  diagnoseLogs,
+  makeLogLine,
+  makeRoutineLine,
+  makeSlowFsyncLine,
+  makeStartupLines,
+  toLogTime,
+} from './named-log.ts';
 
-type Input = Parameters<typeof diagnosed>[0];
+type Input = Parameters<typeof diagnoseLogs>[0];
 
 const read = (name: string) => readFileSync(join(import.meta.dirname, '../fixtures/files', name), 'utf8');
 const reverse = (log: string) => `${log.trimEnd().split('\n').reverse().join('\n')}\n`;
-const warn = (seconds: number, message: string, fields = {}) => said(seconds, message, fields, 'warn');
-const by = (program: string, seconds: number, text: string) => `${at(seconds)} cp-1 ${program}[9]: ${text.trimEnd()}\n`;
+const warn = (seconds: number, message: string, fields = {}) => makeLogLine(seconds, message, fields, 'warn');
+const by = (program: string, seconds: number, text: string) =>
+  `${toLogTime(seconds)} cp-1 ${program}[9]: ${text.trimEnd()}\n`;
 const judge = async (input: Input) => {
-  const { verdict, summary } = await diagnosed(input);
+  const { verdict, summary } = await diagnoseLogs(input);
   return `${verdict} ${summary}`;
 };
-const healthy = start(0) + quiet(5);
+const healthy = makeStartupLines(0) + makeRoutineLine(5);
 
 test.each([
   ['quorum-lost.log', /^critical no quorum since 2026-12-30 09:44: no response from peers 687c\w+ and cb41\w+;/],
@@ -48,7 +56,7 @@ describe('a program that manages etcd', () => {
     systemd(seconds, "rke2-server.service: Failed with result 'signal'.");
   const stopping = systemd(8, 'Stopping Rancher Kubernetes Engine v2 (server)...');
   const talos = (seconds: number, text: string) =>
-    `192.0.2.1: user: warning: [${at(seconds)}]: [talos] service[etcd]${text}\n`;
+    `192.0.2.1: user: warning: [${toLogTime(seconds)}]: [talos] service[etcd]${text}\n`;
   const preStage = talos(9, '(Failed): Failed to run pre stage: failed to pull image');
   const k0s = (rest: string) => by('k0s', 9, `time="2025-03-04 10:00:09" ${rest}`);
 
@@ -114,7 +122,7 @@ describe('a program that manages etcd', () => {
     ],
     ['but not any other program', fatal(9, 'containerd'), /^ok/],
   ])('%s', async (_, log, expected) => {
-    expect(await judge(by('etcd', 0, quiet(0)) + log)).toMatch(expected);
+    expect(await judge(by('etcd', 0, makeRoutineLine(0)) + log)).toMatch(expected);
     expect(await judge({ 'etcd.log': healthy, 'journal.txt': reverse(log) })).toMatch(expected);
   });
 });
@@ -153,7 +161,7 @@ describe('text that is not a log', () => {
   ])('counts as a guess if it quotes a decisive message: %s', async (text, title) => {
     for (const input of [`${healthy}\n${text}\n`, `My etcd is broken, and I do not know why.\n${text}\n`]) {
       expect(await judge(input)).toMatch(new RegExp(`^warning possibly ${title} \\(quoted in a.log: `));
-      expect(JSON.stringify(await diagnosed(input))).not.toContain('hunter2');
+      expect(JSON.stringify(await diagnoseLogs(input))).not.toContain('hunter2');
     }
   });
 
@@ -181,7 +189,7 @@ describe('the logs of all members', () => {
   test('show that a rolling restart was clean', async () => {
     for (const files of [edit((log) => log), edit(reverse)]) {
       expect(await judge(files)).toMatch(/^ok .*; clean rolling restart of m1, m2 and m3, each down for at most 9.4s$/);
-      expect((await diagnosed(files)).table?.rows).toHaveLength(4);
+      expect((await diagnoseLogs(files)).table?.rows).toHaveLength(4);
     }
   });
 
@@ -206,11 +214,11 @@ describe('the logs of all members', () => {
   ])('do not excuse %s', async (_, files, expected) => expect(await judge(files)).toMatch(expected));
 
   const run = (seconds: number, name: string, id: string, cluster: string, leader = id) =>
-    start(seconds, name) +
-    said(seconds, 'starting local member', { 'local-member-id': id, 'cluster-id': cluster }) +
-    (leader === id ? said(seconds + 1, `${id} became leader at term 2`) : '') +
-    said(seconds + 1, `raft.node: ${id} elected leader ${leader} at term 2`) +
-    quiet(seconds + 100);
+    makeStartupLines(seconds, name) +
+    makeLogLine(seconds, 'starting local member', { 'local-member-id': id, 'cluster-id': cluster }) +
+    (leader === id ? makeLogLine(seconds + 1, `${id} became leader at term 2`) : '') +
+    makeLogLine(seconds + 1, `raft.node: ${id} elected leader ${leader} at term 2`) +
+    makeRoutineLine(seconds + 100);
   const other = run(500, 'm2', 'b2', 'c2', 'a2');
 
   test.each([
@@ -255,8 +263,9 @@ describe('the headline', () => {
     });
   const k3s = (error: string, fatal: string) =>
     by('k3s', 1, `level=error msg="etcd client: dial tcp ${error}"`) +
-    by('k3s', 2, `time="${at(2)}" level=fatal msg="etcd cluster join failed: ${fatal}"`);
-  const vote = (logTerm: number) => said(1, `a1 [logterm: ${logTerm}, index: 9] sent MsgVote request to b2 at term 40`);
+    by('k3s', 2, `time="${toLogTime(2)}" level=fatal msg="etcd cluster join failed: ${fatal}"`);
+  const vote = (logTerm: number) =>
+    makeLogLine(1, `a1 [logterm: ${logTerm}, index: 9] sent MsgVote request to b2 at term 40`);
 
   test.each([
     [
@@ -266,9 +275,9 @@ describe('the headline', () => {
     ],
     ['many terms without an entry', vote(3), /^critical no quorum .*no response from peer b2, and about 37 elections/],
     ['one term without an entry', vote(39), /^ok/],
-    ['many terms, and then a leader', vote(3) + said(2, 'raft.node: a1 elected leader a1 at term 40'), /^ok/],
+    ['many terms, and then a leader', vote(3) + makeLogLine(2, 'raft.node: a1 elected leader a1 at term 40'), /^ok/],
     ['one large response among others', apply(1, '3s', 9) + apply(2, '1s', 9) + apply(3, '1s', 2e6), /longest 3 s$/],
-    ['large responses during a stall', apply(1, '3s', 2e6) + slow(2), /^warning slow fdatasync/],
+    ['large responses during a stall', apply(1, '3s', 2e6) + makeSlowFsyncLine(2), /^warning slow fdatasync/],
     [
       'a join without a local etcd',
       k3s('127.0.0.1:2379: connect: connection refused', 'timeout'),
@@ -290,13 +299,13 @@ describe('the headline', () => {
   ])('of %s', async (_, log, expected) => expect(await judge(log)).toMatch(expected));
 
   test('of an early stop comes with advice', async () => {
-    expect((await diagnosed(read('sigterm-after-start.log'))).notes[0]).toMatch(/kubelet.*cgroup driver.*probes/);
+    expect((await diagnoseLogs(read('sigterm-after-start.log'))).notes[0]).toMatch(/kubelet.*cgroup driver.*probes/);
   });
 });
 
 test('an OK says that alarms were not checked, unless their list was saved', async () => {
   const log = read('nospace-3.6-silent.log');
-  expect(await diagnosed(log)).toMatchObject({ verdict: 'ok', notes: expect.arrayContaining([alarmsNotChecked]) });
-  expect((await diagnosed({ 'etcd.log': log, 'etcd/alarmlist': '' })).notes).not.toContain(alarmsNotChecked);
-  expect((await diagnosed(slow(0))).notes).not.toContain(alarmsNotChecked);
+  expect(await diagnoseLogs(log)).toMatchObject({ verdict: 'ok', notes: expect.arrayContaining([alarmsNotChecked]) });
+  expect((await diagnoseLogs({ 'etcd.log': log, 'etcd/alarmlist': '' })).notes).not.toContain(alarmsNotChecked);
+  expect((await diagnoseLogs(makeSlowFsyncLine(0))).notes).not.toContain(alarmsNotChecked);
 });

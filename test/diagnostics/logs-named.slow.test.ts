@@ -7,20 +7,20 @@ import { clientsDiagnostic } from '../../src/diagnostics/clients.ts';
 import { logsDiagnostic } from '../../src/diagnostics/logs.ts';
 import { createTailWindow } from '../../src/diagnostics/server-log/filters.ts';
 import { compressWith, createArchive } from '../lab/file-formats.ts';
-import { healthyView } from '../model/views.ts';
-import { fakeContext, runAll } from './fake-context.ts';
-import { at, diagnosed, directoryOf, quiet, slow } from './named-log.ts';
+import { makeHealthyView } from '../model/views.ts';
+import { makeFakeContext, runToCompletion } from './fake-context.ts';
+import { diagnoseLogs, makeRoutineLine, makeSlowFsyncLine, makeTempDirectory, toLogTime } from './named-log.ts';
 
 const snapshot = readFileSync(new URL('../fixtures/files/07-snapshot.db.gz', import.meta.url));
 const picture = Buffer.from('\x89PNG\r\n\x1a\n\0\0', 'latin1');
 const run = async (...files: readonly string[]) =>
-  (await runAll(logsDiagnostic, { ...fakeContext(healthyView()), log: { files } })).result;
+  (await runToCompletion(logsDiagnostic, { ...makeFakeContext(makeHealthyView()), log: { files } })).result;
 
 describe('a bundle', () => {
   const files = {
-    'pods/kube-system_etcd-cp-1_0a/etcd/0.log': slow(9),
-    'pods/kube-system_etcd-cp-1_0a/etcd/0.log.20250304-100000.gz': compressWith('gzip', slow(1)),
-    'pods/shop_api-1_0b/api/0.log': `{"level":"error","ts":"${at(3)}","caller":"shop/a.go:1","msg":"no"}\npanic: no\n`,
+    'pods/kube-system_etcd-cp-1_0a/etcd/0.log': makeSlowFsyncLine(9),
+    'pods/kube-system_etcd-cp-1_0a/etcd/0.log.20250304-100000.gz': compressWith('gzip', makeSlowFsyncLine(1)),
+    'pods/shop_api-1_0b/api/0.log': `{"level":"error","ts":"${toLogTime(3)}","caller":"shop/a.go:1","msg":"no"}\npanic: no\n`,
     'snapshot.db.gz': snapshot,
     'screen.png': picture,
   };
@@ -30,7 +30,7 @@ describe('a bundle', () => {
     ['a tar', { 'etcd.tgz': compressWith('gzip', createArchive('tar', files)) }],
     ['a zip', { 'etcd.zip': createArchive('zip', files) }],
   ])('as %s yields the etcd lines and skips the rest', async (_, bundle) => {
-    const { summary, notes } = await diagnosed(bundle);
+    const { summary, notes } = await diagnoseLogs(bundle);
     expect(summary).toBe('slow fdatasync 2 times, longest 2 s');
     expect(notes.slice(-3)).toEqual([
       expect.stringMatching(/^Read: pods\/kube-system_etcd.*0\.log\.20250304-100000\.gz.*: 2 lines from etcd/),
@@ -40,18 +40,21 @@ describe('a bundle', () => {
   });
 
   test('with an unreadable file is not reported as problem-free', async () => {
-    const { verdict, notes } = await diagnosed({ 'etcd.log': quiet(0), 'system.journal': 'LPKSHHRH\0\0' });
+    const { verdict, notes } = await diagnoseLogs({ 'etcd.log': makeRoutineLine(0), 'system.journal': 'LPKSHHRH\0\0' });
     expect(verdict).toBe('unknown');
     expect(notes[0]).toMatch(/^system\.journal: it is a systemd journal file: .*journalctl --file /);
   });
 
   test("includes etcd's final output, regardless of file name", async () => {
-    const files = { 'm1.log': quiet(0), 'm2.log': 'flag provided but not defined: -x\nUsage:\n\n  etcd [flags]\n' };
-    expect((await diagnosed(files)).summary).toMatch(/^unknown flag --x: etcd exited once on m2\.log; /);
+    const files = {
+      'm1.log': makeRoutineLine(0),
+      'm2.log': 'flag provided but not defined: -x\nUsage:\n\n  etcd [flags]\n',
+    };
+    expect((await diagnoseLogs(files)).summary).toMatch(/^unknown flag --x: etcd exited once on m2\.log; /);
   });
 
   test('reads each file once, even through multiple links', async () => {
-    const directory = directoryOf({ 'a.log': slow(0) });
+    const directory = makeTempDirectory({ 'a.log': makeSlowFsyncLine(0) });
     symlinkSync('a.log', join(directory, 'b.log'));
     symlinkSync('.', join(directory, 'again'));
     expect((await run(directory, join(directory, 'a.log')))?.summary).toMatch(/^slow fdatasync once/);
@@ -67,14 +70,18 @@ test.each([
   [picture, 'a is not a log: it is an image'],
   [Buffer.from([1, 0, 2, 3, 0, 0]), 'a is not a log: it is not a text file'],
 ])('identifies a file that is not a log: %#', async (a, summary) => {
-  expect(await diagnosed({ a })).toMatchObject({ verdict: 'unknown', summary, notes: [] });
+  expect(await diagnoseLogs({ a })).toMatchObject({ verdict: 'unknown', summary, notes: [] });
 });
 
 describe.each([logsDiagnostic, clientsDiagnostic])('$id does not treat a lack of findings as healthy', (diagnostic) => {
-  const cut = `${slow(1).slice(0, 50)}\n`;
+  const cut = `${makeSlowFsyncLine(1).slice(0, 50)}\n`;
 
   test('if some lines could not be parsed', async () => {
-    const { verdict, notes, data } = await diagnosed(quiet(0) + cut + quiet(2) + cut + quiet(3), {}, diagnostic);
+    const { verdict, notes, data } = await diagnoseLogs(
+      makeRoutineLine(0) + cut + makeRoutineLine(2) + cut + makeRoutineLine(3),
+      {},
+      diagnostic,
+    );
     expect(verdict).toBe('unknown');
     expect(notes[0]).toMatch(/^Not counted: 2 lines from etcd, starting at line 2 of a\.log, truncated: /);
     expect(data).toMatchObject({
@@ -84,47 +91,50 @@ describe.each([logsDiagnostic, clientsDiagnostic])('$id does not treat a lack of
   });
 
   test('if a file is truncated', async () => {
-    const files = { 'a.gz': compressWith('gzip', quiet(0).repeat(9)).subarray(0, -4) };
-    expect(await diagnosed(files, {}, diagnostic)).toMatchObject({
+    const files = { 'a.gz': compressWith('gzip', makeRoutineLine(0).repeat(9)).subarray(0, -4) };
+    expect(await diagnoseLogs(files, {}, diagnostic)).toMatchObject({
       verdict: 'unknown',
       data: { notRead: [expect.stringMatching(/^a\.gz: its gzip data is truncated, or/)] },
     });
   });
 
   test('and makes no claim about a cluster that the file may not belong to', async () => {
-    const { verdict, notes } = await diagnosed(quiet(0), {}, diagnostic);
+    const { verdict, notes } = await diagnoseLogs(makeRoutineLine(0), {}, diagnostic);
     expect({ verdict, now: notes.filter((note) => note.startsWith('Now')) }).toEqual({ verdict: 'ok', now: [] });
   });
 });
 
 test('a partial last line is harmless only while the file is being written', async () => {
-  const file = join(directoryOf({ 'a.log': quiet(0) + slow(1).slice(0, 50) }), 'a.log');
+  const file = join(makeTempDirectory({ 'a.log': makeRoutineLine(0) + makeSlowFsyncLine(1).slice(0, 50) }), 'a.log');
   expect((await run(file))?.verdict).toBe('ok');
   utimesSync(file, 1e9, 1e9);
   expect((await run(file))?.verdict).toBe('unknown');
 });
 
 describe('--since', () => {
-  const log = slow(0) + slow(7000) + quiet(9000);
+  const log = makeSlowFsyncLine(0) + makeSlowFsyncLine(7000) + makeRoutineLine(9000);
 
   test('counts back from the end of all named files', async () => {
-    const { data, notes } = await diagnosed({ 'a.log': slow(0), 'b.log': log }, { since: { seconds: 3600 } });
-    expect(data).toMatchObject({ lines: 2, since: at(5400) });
+    const { data, notes } = await diagnoseLogs(
+      { 'a.log': makeSlowFsyncLine(0), 'b.log': log },
+      { since: { seconds: 3600 } },
+    );
+    expect(data).toMatchObject({ lines: 2, since: toLogTime(5400) });
     expect(notes).toContain(
       '--since counts back from the end of the log, 2025-03-04 12:30: 2 older lines are ignored.',
     );
   });
 
   test('reports when all lines are older than the cutoff', async () => {
-    expect(await diagnosed(log, { since: { at: Date.parse(at(9001)) } })).toMatchObject({
+    expect(await diagnoseLogs(log, { since: { at: Date.parse(toLogTime(9001)) } })).toMatchObject({
       verdict: 'unknown',
       notes: expect.arrayContaining([expect.stringContaining('All 3 lines from etcd are older than that (')]),
     });
   });
 
   test('is exact even if the range has more lines than fit in memory', async () => {
-    const long = Array.from({ length: 100_000 }, (_, index) => slow(index)).join('');
-    expect((await diagnosed(long, { since: { seconds: 95_000 } })).data).toMatchObject({ lines: 95_001 });
+    const long = Array.from({ length: 100_000 }, (_, index) => makeSlowFsyncLine(index)).join('');
+    expect((await diagnoseLogs(long, { since: { seconds: 95_000 } })).data).toMatchObject({ lines: 95_001 });
   });
 
   test('loses no piped lines in any order, and reports where counting began', () => {

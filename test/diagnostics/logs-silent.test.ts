@@ -1,63 +1,75 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { logsDiagnostic } from '../../src/diagnostics/logs.ts';
-import { clusterView, downMember, memberView } from '../model/views.ts';
-import { fakeContext, runAll } from './fake-context.ts';
-import { at, diagnosed, directoryOf, quiet, said, slow } from './named-log.ts';
+import { makeClusterView, makeDownMember, makeMemberView } from '../model/views.ts';
+import { makeFakeContext, runToCompletion } from './fake-context.ts';
+import {
+  diagnoseLogs,
+  makeLogLine,
+  makeRoutineLine,
+  makeSlowFsyncLine,
+  makeTempDirectory,
+  toLogTime,
+} from './named-log.ts';
 
 // Logs with a trouble in them, in forms that once passed for a log without any.
 
-const ofSystem = (program: string, text: string) => `${at(1)} cp-1 ${program}[9]: ${text.trimEnd()}\n`;
+const ofSystem = (program: string, text: string) => `${toLogTime(1)} cp-1 ${program}[9]: ${text.trimEnd()}\n`;
 const killed = (unit: string) =>
   ofSystem('systemd', `${unit}.service: Main process exited, code=killed, status=9/KILL`);
 
 test.each<[string, string, RegExp]>([
-  ['zeros of a loss of power', quiet(0) + '\0'.repeat(4000) + slow(1), /^slow fdatasync once/],
-  ['a zero behind a line', quiet(0).replace('\n', '\0\n') + slow(1), /^slow fdatasync once/],
-  ['a line that mail has wrapped', quiet(0) + slow(1).replace('slow ', 'slow\n'), /^slow fdatasync once/],
+  ['zeros of a loss of power', makeRoutineLine(0) + '\0'.repeat(4000) + makeSlowFsyncLine(1), /^slow fdatasync once/],
+  ['a zero behind a line', makeRoutineLine(0).replace('\n', '\0\n') + makeSlowFsyncLine(1), /^slow fdatasync once/],
+  [
+    'a line that mail has wrapped',
+    makeRoutineLine(0) + makeSlowFsyncLine(1).replace('slow ', 'slow\n'),
+    /^slow fdatasync once/,
+  ],
   [
     'a line behind much else, under a key that is not known',
-    `${quiet(0)}${JSON.stringify({ labels: 'x'.repeat(3000), result: { raw: slow(1) } })}\n`,
+    `${makeRoutineLine(0)}${JSON.stringify({ labels: 'x'.repeat(3000), result: { raw: makeSlowFsyncLine(1) } })}\n`,
     /^1 line could not be read/,
   ],
   [
     'a unit with a word before etcd',
-    ofSystem('etcd', quiet(0)) + killed('patroni-etcd'),
+    ofSystem('etcd', makeRoutineLine(0)) + killed('patroni-etcd'),
     /^killed once; the log ends with etcd down/,
   ],
   [
     'a container of docker compose',
-    `etcd-1  | ${quiet(0)}etcd-1 exited with code 137\n`,
+    `etcd-1  | ${makeRoutineLine(0)}etcd-1 exited with code 137\n`,
     /^killed once; the log ends with etcd down;/,
   ],
   [
     'the last words of K3s',
-    ofSystem('k3s', quiet(0)) + ofSystem('k3s', `time="${at(1)}" level=fatal msg="etcd cluster join failed"`),
+    ofSystem('k3s', makeRoutineLine(0)) +
+      ofSystem('k3s', `time="${toLogTime(1)}" level=fatal msg="etcd cluster join failed"`),
     /^failed to join: K3s exited once \(.*join failed\); the log ends with etcd down/,
   ],
   ['nothing at all', '', /^a is not a log: it is empty$/],
 ])('%s', async (_, a, summary) => {
-  const result = await diagnosed({ a });
+  const result = await diagnoseLogs({ a });
   expect(result.summary).toMatch(summary);
   expect(result.verdict).not.toBe('ok');
 });
 
 test.each([
-  ofSystem('etcd', quiet(0)) + killed('backup-etcd'),
-  `etcd-1  | ${quiet(0)}shop-1 exited with code 137\n`,
-  ofSystem('etcd', quiet(0)) + ofSystem('dockerd', `time="${at(1)}" level=fatal msg="no"`),
+  ofSystem('etcd', makeRoutineLine(0)) + killed('backup-etcd'),
+  `etcd-1  | ${makeRoutineLine(0)}shop-1 exited with code 137\n`,
+  ofSystem('etcd', makeRoutineLine(0)) + ofSystem('dockerd', `time="${toLogTime(1)}" level=fatal msg="no"`),
 ])('the same line from another program is not a problem: %#', async (a) =>
-  expect((await diagnosed({ a })).verdict).toBe('ok'),
+  expect((await diagnoseLogs({ a })).verdict).toBe('ok'),
 );
 
 test('a log that stops abruptly is not problem-free while its member is down', async () => {
-  const [up, down] = [memberView('a', { id: 'a1' }), { ...downMember('b'), id: 'b2' }];
+  const [up, down] = [makeMemberView('a', { id: 'a1' }), { ...makeDownMember('b'), id: 'b2' }];
   const verdictOf = async (id: string, given: object, pid?: number) => {
-    const root = directoryOf({ 'etcd.log': said(0, 'compact tree index', { 'local-member-id': id }) });
-    const context = { ...fakeContext(clusterView([up, down])), ...given };
+    const root = makeTempDirectory({ 'etcd.log': makeLogLine(0, 'compact tree index', { 'local-member-id': id }) });
+    const context = { ...makeFakeContext(makeClusterView([up, down])), ...given };
     const location = { root, clientPorts: [], logs: [{ files: '/etcd.log' }], pid };
     const log = 'view' in given ? { since: { at: 0 } } : { files: [join(root, 'etcd.log')] };
-    return (await runAll(logsDiagnostic, { ...context, location, log })).result?.verdict;
+    return (await runToCompletion(logsDiagnostic, { ...context, location, log })).result?.verdict;
   };
   expect([await verdictOf('a1', {}), await verdictOf('b2', {})]).toEqual(['ok', 'unknown']);
   // On its host, where nobody answers: only a process shows that it runs.

@@ -3,15 +3,23 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { alarmsNotChecked } from '../../src/diagnostics/logs.ts';
-import { at, diagnosed, quiet, said, slow, start } from './named-log.ts';
+import {
+  diagnoseLogs,
+  makeLogLine,
+  makeRoutineLine,
+  makeSlowFsyncLine,
+  makeStartupLines,
+  toLogTime,
+} from './named-log.ts';
 
 const fixtures = join(import.meta.dirname, '../fixtures/log-verdicts');
 const reverse = (log: string) => `${log.trimEnd().split('\n').reverse().join('\n')}\n`;
 const repeat = (count: number, toLine: (index: number) => string) =>
   Array.from({ length: count }, (_, index) => toLine(index)).join('');
-const warn = (seconds: number, message: string, fields = {}) => said(seconds, message, fields, 'warn');
-const by = (program: string, seconds: number, text: string) => `${at(seconds)} cp-1 ${program}[9]: ${text.trimEnd()}\n`;
-const background = repeat(30, quiet);
+const warn = (seconds: number, message: string, fields = {}) => makeLogLine(seconds, message, fields, 'warn');
+const by = (program: string, seconds: number, text: string) =>
+  `${toLogTime(seconds)} cp-1 ${program}[9]: ${text.trimEnd()}\n`;
+const background = repeat(30, makeRoutineLine);
 
 const verdicts: Record<string, [verdict: string, summary: RegExp, note: string]> = {
   'name-not-resolved': ['critical', /^db-1.peers.example does not resolve .*start not finished/, 'DNS record'],
@@ -46,7 +54,7 @@ test.each(readdirSync(fixtures))('%s has the right verdict in either order', asy
   const [verdict, summary, note] = verdicts[name.replace('.log', '')] ?? expect.fail('no expected verdict');
   const log = readFileSync(join(fixtures, name), 'utf8');
   // Only a journal is reversed, where every line has a time.
-  for (const result of [await diagnosed(log), await diagnosed(reverse(log.replace(/^\s*panic: .*/gm, '')))]) {
+  for (const result of [await diagnoseLogs(log), await diagnoseLogs(reverse(log.replace(/^\s*panic: .*/gm, '')))]) {
     expect(result.summary).toMatch(summary);
     expect(result.verdict).toBe(verdict);
     expect(result.notes.join('\n')).toContain(note);
@@ -55,31 +63,31 @@ test.each(readdirSync(fixtures))('%s has the right verdict in either order', asy
 
 test('a bundle with a quiet log and a NOSPACE alarm is critical', async () => {
   const alarms = readFileSync(join(fixtures, '../saved-output/rancher-bundle/etcd/alarmlist'));
-  const { verdict, summary, notes } = await diagnosed({ 'etcd/alarmlist': alarms, 'etcd.log': background });
+  const { verdict, summary, notes } = await diagnoseLogs({ 'etcd/alarmlist': alarms, 'etcd.log': background });
   expect(`${verdict} ${summary}`).toMatch(/^critical saved output: .*NOSPACE/);
   expect(notes[0]).toMatch(/etcd\/alarmlist.*etcdoc inspect/);
-  expect((await diagnosed({ 'etcd/alarmlist': '', 'etcd.log': background })).verdict).toBe('ok');
+  expect((await diagnoseLogs({ 'etcd/alarmlist': '', 'etcd.log': background })).verdict).toBe('ok');
 });
 
 describe('a warning without a pattern', () => {
   const failure = (seconds: number) => warn(seconds, 'failed to frobnicate', { error: `attempt ${seconds}` });
 
   test('is listed if it is rare, and a problem if it repeats or the log is an excerpt', async () => {
-    expect(await diagnosed(background + failure(1))).toMatchObject({
+    expect(await diagnoseLogs(background + failure(1))).toMatchObject({
       verdict: 'ok',
       data: { otherWarnings: [{ count: 1 }] },
     });
-    expect((await diagnosed(background + repeat(3, failure))).verdict).toBe('warning');
-    expect((await diagnosed(failure(1))).verdict).toBe('warning');
+    expect((await diagnoseLogs(background + repeat(3, failure))).verdict).toBe('warning');
+    expect((await diagnoseLogs(failure(1))).verdict).toBe('warning');
   });
 
   test('is counted in full in a long log', async () => {
-    expect((await diagnosed(repeat(2700, failure))).summary).toMatch(/ 2700 times$/);
+    expect((await diagnoseLogs(repeat(2700, failure))).summary).toMatch(/ 2700 times$/);
   });
 
   test('has one JSON kind and at most five rows, however many messages there are', async () => {
     const log = repeat(900, (index) => warn(index, `failed to ${'x'.repeat(index % 300)}`));
-    const { table, data } = await diagnosed(log);
+    const { table, data } = await diagnoseLogs(log);
     expect(table?.rows).toHaveLength(5);
     expect(data).toMatchObject({ kinds: [{ id: 'other-warning', count: 900 }] });
   });
@@ -88,43 +96,45 @@ describe('a warning without a pattern', () => {
     '2025-03-04 10:00:00.000000 W | auth: invalid auth token: hunter2.17',
     '2025-03-04 10:00:00.000000 W | etcdserver: failed to apply request "authenticate:<password:\\"hunter2\\" >"',
     '2025-03-04 10:00:00.000000 C | pkg/flags: invalid environment variable ETCD_ROOT_PASSWORD=hunter2',
-    said(0, 'conflicting variable', { 'environment-variable': 'ETCD_A=hunter2', token: 'hunter2' }, 'fatal'),
+    makeLogLine(0, 'conflicting variable', { 'environment-variable': 'ETCD_A=hunter2', token: 'hunter2' }, 'fatal'),
     by('patroni', 0, "ERROR: invalid etcd config {'password': 'a hunter2'}"),
     by('patroni', 0, 'ERROR: etcd check failed: etcdctl --user root:hunter2 --password hunter2'),
     by('patroni', 0, 'ERROR: Request to server https://root:hunter2@db-1:2379 failed'),
   ])('is quoted without credentials: %s', async (log) => {
-    const result = await diagnosed(`${log}\n`);
+    const result = await diagnoseLogs(`${log}\n`);
     expect(result.verdict).toMatch(/warning|critical/);
     expect(JSON.stringify(result)).not.toContain('hunter2');
   });
 });
 
 describe('a start, a stop or an election', () => {
-  const begin = (seconds: number) => said(seconds, 'starting an etcd server');
-  const published = (seconds: number, id: string) => said(seconds, 'published local member', { 'local-member-id': id });
+  const begin = (seconds: number) => makeLogLine(seconds, 'starting an etcd server');
+  const published = (seconds: number, id: string) =>
+    makeLogLine(seconds, 'published local member', { 'local-member-id': id });
   const peer = { 'remote-peer-id': 'a27c44d09e6b13f8' };
-  const waiting = start(0) + said(0, 'added remote peer', peer) + warn(5, 'prober detected unhealthy status', peer);
-  const joined = waiting + said(9, 'peer became active', peer);
-  const campaigns = repeat(3, (index) => said(index, '1 is starting a new election at term 2'));
-  const elected = said(4, 'raft.node: 1 elected leader 2 at term 3');
-  const voted = said(3, '1 [term: 2] received a MsgVote message with higher term from 2');
-  const lost = said(3, 'raft.node: 1 lost leader 3 at term 3') + elected;
-  const stop = said(60, 'received signal; shutting down');
+  const waiting =
+    makeStartupLines(0) + makeLogLine(0, 'added remote peer', peer) + warn(5, 'prober detected unhealthy status', peer);
+  const joined = waiting + makeLogLine(9, 'peer became active', peer);
+  const campaigns = repeat(3, (index) => makeLogLine(index, '1 is starting a new election at term 2'));
+  const elected = makeLogLine(4, 'raft.node: 1 elected leader 2 at term 3');
+  const voted = makeLogLine(3, '1 [term: 2] received a MsgVote message with higher term from 2');
+  const lost = makeLogLine(3, 'raft.node: 1 lost leader 3 at term 3') + elected;
+  const stop = makeLogLine(60, 'received signal; shutting down');
 
   test.each([
     [
       'stuck',
-      start(0) + begin(9) + said(40, 'recovering'),
+      makeStartupLines(0) + begin(9) + makeLogLine(40, 'recovering'),
       /^critical etcd did not finish starting \(last line: recovering\)$/,
     ],
-    ['cut off', begin(0) + said(1, 'recovering'), /^warning etcd did not finish starting/],
+    ['cut off', begin(0) + makeLogLine(1, 'recovering'), /^warning etcd did not finish starting/],
     [
       'stopped while stuck',
-      begin(0) + said(20, 'recovering') + stop + said(61, 'closed'),
+      begin(0) + makeLogLine(20, 'recovering') + stop + makeLogLine(61, 'closed'),
       /^critical .*line: recovering\)/,
     ],
-    ['with a new member ID', start(0) + published(1, 'a1') + begin(9) + published(30, 'b2'), /^ok/],
-    ['with a gap in the log', begin(0) + quiet(300), /^ok/],
+    ['with a new member ID', makeStartupLines(0) + published(1, 'a1') + begin(9) + published(30, 'b2'), /^ok/],
+    ['with a gap in the log', begin(0) + makeRoutineLine(300), /^ok/],
     ['before a peer has started', joined, /^ok/],
     ['with a peer that never starts', waiting, /^warning peer unreachable once/],
     [
@@ -140,41 +150,50 @@ describe('a start, a stop or an election', () => {
     ['without a winner', campaigns, /^critical no quorum since at least .*: 3 elections without a winner$/],
     [
       'with a late winner',
-      campaigns + said(100, 'raft.node: 1 elected leader 2 at term 3'),
+      campaigns + makeLogLine(100, 'raft.node: 1 elected leader 2 at term 3'),
       /^critical no quorum for 2s from/,
     ],
     [
       'that a later stall cannot have caused',
-      campaigns + said(50, '1 is starting a new election at term 2') + slow(51),
+      campaigns + makeLogLine(50, '1 is starting a new election at term 2') + makeSlowFsyncLine(51),
       /^critical no quorum since/,
     ],
     ['during a port scan', campaigns + warn(0, 'rejected connection on client endpoint'), /^critical no quorum since/],
-    ['with a disk error', stop + said(61, 'failed to close WAL', {}, 'error') + start(70), /^warning .*close WAL/],
+    [
+      'with a disk error',
+      stop + makeLogLine(61, 'failed to close WAL', {}, 'error') + makeStartupLines(70),
+      /^warning .*close WAL/,
+    ],
     ['with a winner', campaigns + elected, /^ok/],
-    ['after a timeout', said(3, '1 became pre-candidate at term 2') + lost, /^warning leader lost/],
+    ['after a timeout', makeLogLine(3, '1 became pre-candidate at term 2') + lost, /^warning leader lost/],
     ['in which it only votes', voted + lost, /^ok/],
     ['after the leader crashed', warn(1, 'peer became inactive', peer) + voted + lost, /also: leader lost/],
-    ['on request', said(3, '1 [term 2] received MsgTimeoutNow from 3') + lost, /^ok/],
+    ['on request', makeLogLine(3, '1 [term 2] received MsgTimeoutNow from 3') + lost, /^ok/],
   ])('%s', async (_, log, expected) => {
-    for (const { verdict, summary } of [await diagnosed(log), await diagnosed(reverse(log))])
+    for (const { verdict, summary } of [await diagnoseLogs(log), await diagnoseLogs(reverse(log))])
       expect(`${verdict} ${summary}`).toMatch(expected);
   });
 
   test('is not explained if it is routine', async () => {
-    expect((await diagnosed(start(0) + elected)).notes).toEqual([alarmsNotChecked, expect.stringMatching(/^Read: /)]);
+    expect((await diagnoseLogs(makeStartupLines(0) + elected)).notes).toEqual([
+      alarmsNotChecked,
+      expect.stringMatching(/^Read: /),
+    ]);
   });
 });
 
 describe('the headline', () => {
   test("is a problem at the end of one member's log, however long the others go on", async () => {
-    expect((await diagnosed({ 'etcd-1.log': slow(0), 'etcd-2.log': quiet(9000) })).summary).toMatch(/^slow fdatasync/);
+    expect(
+      (await diagnoseLogs({ 'etcd-1.log': makeSlowFsyncLine(0), 'etcd-2.log': makeRoutineLine(9000) })).summary,
+    ).toMatch(/^slow fdatasync/);
   });
 
   test('is the reason for the last exit, with its fields', async () => {
     const noise = repeat(50, (index) => warn(index, 'request cluster ID mismatch'));
     const fields = { 'current-server-version': '3.5.9', 'data-dir': '/data' };
-    const { summary, notes } = await diagnosed(
-      said(0, 'first', {}, 'fatal') + noise + said(60, 'invalid downgrade', fields, 'fatal'),
+    const { summary, notes } = await diagnoseLogs(
+      makeLogLine(0, 'first', {}, 'fatal') + noise + makeLogLine(60, 'invalid downgrade', fields, 'fatal'),
     );
     expect(summary).toMatch(
       /^etcd exited 2 times \(last: invalid downgrade \(current-server-version 3.5.9, \/data\)\)/,
@@ -192,8 +211,8 @@ describe('the headline', () => {
     ];
     return fc.assert(
       fc.asyncProperty(fc.array(fc.constantFrom(...effects), { maxLength: 60, size: 'max' }), async (messages) => {
-        const log = messages.map((message) => warn(1, message, { took: '3s' })).join('') + slow(2);
-        expect((await diagnosed(log)).summary).toMatch(/^slow fdatasync once/);
+        const log = messages.map((message) => warn(1, message, { took: '3s' })).join('') + makeSlowFsyncLine(2);
+        expect((await diagnoseLogs(log)).summary).toMatch(/^slow fdatasync once/);
       }),
       { numRuns: 20 },
     );
@@ -208,7 +227,7 @@ describe('the log of another program', () => {
     ['grpc: addrConn.createTransport failed to connect to {', '  "Addr": "127.0.0.1:2379",', `}. Err: ${error}`]
       .map((line) => by('k3s', 1, line))
       .join('');
-  const etcd = by('etcd', 0, quiet(0));
+  const etcd = by('etcd', 0, makeRoutineLine(0));
 
   test.each([
     ['without errors', connected, /^unknown .*this is the log of RKE2$/],
@@ -220,7 +239,7 @@ describe('the log of another program', () => {
     ],
     [
       'that embeds etcd',
-      `${quiet(0)}level=warning msg="Errors present on etcd cluster: memberID:1 alarm:NOSPACE"\n`,
+      `${makeRoutineLine(0)}level=warning msg="Errors present on etcd cluster: memberID:1 alarm:NOSPACE"\n`,
       /^critical quota exceeded/,
     ],
     ['with errors long before it connected', etcd + refused('rke2', -200) + connected, /^warning etcd unreachable/],
@@ -252,11 +271,12 @@ describe('the log of another program', () => {
     ],
     [
       'with a fatal error that a slow disk caused',
-      by('k3s', 1, slow(1)) + by('k3s', 9, `time="${at(9)}" level=fatal msg="leaderelection lost for k3s"`),
+      by('k3s', 1, makeSlowFsyncLine(1)) +
+        by('k3s', 9, `time="${toLogTime(9)}" level=fatal msg="leaderelection lost for k3s"`),
       /^critical slow fdatasync .*K3s exited/,
     ],
   ])('%s', async (_, log, expected) => {
-    const { verdict, summary } = await diagnosed(log);
+    const { verdict, summary } = await diagnoseLogs(log);
     expect(`${verdict} ${summary}`).toMatch(expected);
   });
 });
@@ -270,7 +290,7 @@ test.each([
   ['мая', '-05-04T'],
   ['lapkr.', 'null'],
 ])('a journal line with the month "%s" is read', async (month, date) => {
-  const { summary, data } = await diagnosed(
+  const { summary, data } = await diagnoseLogs(
     `${month} 04 09:12:05 db-1 etcd[6]: sync duration of 3s, expected less than 1s\n`,
   );
   expect(summary).toMatch(/^slow fdatasync once/);

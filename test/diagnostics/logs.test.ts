@@ -8,9 +8,9 @@ import { logsDiagnostic } from '../../src/diagnostics/logs.ts';
 import { extractLoggedSeconds, matchLogPattern } from '../../src/diagnostics/server-log/patterns/match-pattern.ts';
 import { logPatterns } from '../../src/diagnostics/server-log/patterns/server.ts';
 import type { DistributionId } from '../../src/model/commands/distributions.ts';
-import { healthyView } from '../model/views.ts';
-import { fakeContext, runAll } from './fake-context.ts';
-import { readLine } from './server-log/parse/entries.ts';
+import { makeHealthyView } from '../model/views.ts';
+import { makeFakeContext, runToCompletion } from './fake-context.ts';
+import { parseOneLine } from './server-log/parse/entries.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-logs-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -33,7 +33,7 @@ function write(path: string, text: string | Buffer): string {
 
 const run = async (log: LogSelection = {}, distribution?: DistributionId) => {
   const location = { root: join(directory, 'host'), distribution, clientPorts: [] };
-  return (await runAll(logsDiagnostic, { ...fakeContext(healthyView()), location, log })).result;
+  return (await runToCompletion(logsDiagnostic, { ...makeFakeContext(makeHealthyView()), location, log })).result;
 };
 
 describe('the log of a pod', () => {
@@ -116,7 +116,7 @@ test('reports past problems as warnings at most', async () => {
 });
 
 test('refers to members by name', async () => {
-  const view = healthyView();
+  const view = makeHealthyView();
   const [member] = view.members;
   const file = write(
     'a.log',
@@ -125,8 +125,8 @@ test('refers to members by name', async () => {
   expect((await run({ files: [file] }))?.notes[0]).toContain(`peer ${member?.label}`);
 });
 
-const older = (message: string) => readLine(`2026-12-22 07:19:19.631000 W | ${message}`);
-const newer = (rest: string) => readLine(linesOf([rest]).trim());
+const older = (message: string) => parseOneLine(`2026-12-22 07:19:19.631000 W | ${message}`);
+const newer = (rest: string) => parseOneLine(linesOf([rest]).trim());
 
 test.each([
   ['slow-fsync', older('wal: sync duration of 1.5s, expected less than 1s'), 1.5],
@@ -186,9 +186,9 @@ test.each([
     undefined,
   ],
   ['no-space', older('etcdserver: alarm NOSPACE raised by peer 2e12'), undefined],
-  ['lost-leader', readLine('raft2026/12/22 07:46:45 INFO: raft.node: 2e12 lost leader bdae at term 3'), undefined],
-  ['data-lost', readLine('panic: tocommit(11) is out of range [lastIndex(9)]'), undefined],
-  ['fatal', readLine('panic: runtime error: index out of range'), undefined],
+  ['lost-leader', parseOneLine('raft2026/12/22 07:46:45 INFO: raft.node: 2e12 lost leader bdae at term 3'), undefined],
+  ['data-lost', parseOneLine('panic: tocommit(11) is out of range [lastIndex(9)]'), undefined],
+  ['fatal', parseOneLine('panic: runtime error: index out of range'), undefined],
 ])('recognizes %s by its message', (id, line, seconds) => {
   const pattern = line && matchLogPattern(line);
   expect(pattern?.id).toBe(id);
@@ -208,7 +208,7 @@ test('a panic that Go reprints counts once', async () => {
 });
 
 describe('shows current member status alongside a log file', () => {
-  const { clusterId } = healthyView();
+  const { clusterId } = makeHealthyView();
   test.each([
     ['of their cluster', `,"cluster-id":"${clusterId}"`, true, true],
     ['of no other cluster, whoever named the members', ',"cluster-id":"5"', false, false],

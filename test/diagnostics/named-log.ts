@@ -5,24 +5,25 @@ import { expect, onTestFinished } from 'vitest';
 import type { Diagnostic, LogSelection } from '../../src/diagnostics/diagnostic.ts';
 import { logsDiagnostic } from '../../src/diagnostics/logs.ts';
 import type { DiagnosticResult } from '../../src/model/core/diagnostic.ts';
-import { healthyView } from '../model/views.ts';
-import { fakeContext, runAll } from './fake-context.ts';
+import { makeHealthyView } from '../model/views.ts';
+import { makeFakeContext, runToCompletion } from './fake-context.ts';
 
 /** Returns the ISO time `seconds` after the start of the test logs, which is a fixed date in the past. */
-export const at = (seconds: number): string => new Date(Date.UTC(2025, 2, 4, 10) + seconds * 1000).toISOString();
+export const toLogTime = (seconds: number): string => new Date(Date.UTC(2025, 2, 4, 10) + seconds * 1000).toISOString();
 
-export const said = (seconds: number, msg: string, fields: object = {}, level = 'info'): string =>
-  `${JSON.stringify({ level, ts: at(seconds), caller: 'etcdserver/server.go:1', msg, ...fields })}\n`;
+export const makeLogLine = (seconds: number, msg: string, fields: object = {}, level = 'info'): string =>
+  `${JSON.stringify({ level, ts: toLogTime(seconds), caller: 'etcdserver/server.go:1', msg, ...fields })}\n`;
 
-export const quiet = (seconds: number): string => said(seconds, 'compact tree index');
-export const slow = (seconds: number): string => said(seconds, 'slow fdatasync', { took: '2s' }, 'warn');
-export const start = (seconds: number, name?: string): string =>
-  said(seconds, 'starting an etcd server', { name }) + said(seconds, 'ready to serve client requests');
+export const makeRoutineLine = (seconds: number): string => makeLogLine(seconds, 'compact tree index');
+export const makeSlowFsyncLine = (seconds: number): string =>
+  makeLogLine(seconds, 'slow fdatasync', { took: '2s' }, 'warn');
+export const makeStartupLines = (seconds: number, name?: string): string =>
+  makeLogLine(seconds, 'starting an etcd server', { name }) + makeLogLine(seconds, 'ready to serve client requests');
 
 type Files = Readonly<Record<string, string | Buffer>>;
 
 /** Creates a temporary directory with these files, and removes it after the test. */
-export function directoryOf(files: Files): string {
+export function makeTempDirectory(files: Files): string {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-named-'));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
   for (const [name, content] of Object.entries(files)) {
@@ -36,14 +37,14 @@ export function directoryOf(files: Files): string {
  * Runs a diagnostic on one log text or on a directory of files, without selecting a cluster. Paths in the result are
  * relative to that directory.
  */
-export async function diagnosed(
+export async function diagnoseLogs(
   files: Files | string,
   log: LogSelection = {},
   diagnostic: Diagnostic = logsDiagnostic,
 ) {
-  const directory = directoryOf(typeof files === 'string' ? { 'a.log': files } : files);
+  const directory = makeTempDirectory(typeof files === 'string' ? { 'a.log': files } : files);
   const paths = (log.files ?? ['']).map((name) => join(directory, name));
-  const context = { ...fakeContext(healthyView()), log: { ...log, files: paths, isClusterImplicit: true } };
-  const { result = expect.fail('no result') } = await runAll(diagnostic, context);
+  const context = { ...makeFakeContext(makeHealthyView()), log: { ...log, files: paths, isClusterImplicit: true } };
+  const { result = expect.fail('no result') } = await runToCompletion(diagnostic, context);
   return JSON.parse(JSON.stringify(result).replaceAll(`${directory}/`, '')) as DiagnosticResult;
 }

@@ -6,27 +6,27 @@ import { createAutoDiagnostics } from '../../src/diagnostics/auto/auto-diagnosti
 import type { ClusterSample, MemberSample } from '../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../src/model/summary/diagnosis.ts';
 import { makeDataDirectory } from '../inspect/data-directory.ts';
-import { viewOf } from '../model/causes/views.ts';
-import { memberOf, pageAfter } from '../model/samples.ts';
-import { textsOf } from '../model/steps.ts';
-import { directoryOf } from './named-log.ts';
+import { makeView } from '../model/causes/views.ts';
+import { makeMember, makePage } from '../model/samples.ts';
+import { toStepTexts } from '../model/steps.ts';
+import { makeTempDirectory } from './named-log.ts';
 
 export const podDirectory = 'var/log/pods/kube-system_etcd-c_1/etcd';
 
 /** Formats an etcd log line in the CRI format of the container runtime. */
-export function podLine(secondsAgo: number, level: string, msg: string, fields = {}) {
+export function makePodLine(secondsAgo: number, level: string, msg: string, fields = {}) {
   const ts = new Date(Date.now() - secondsAgo * 1000).toISOString();
   return `${ts} stderr F ${JSON.stringify({ level, ts, caller: 'etcdmain/etcd.go:1', msg, ...fields })}\n`;
 }
 
 /** Builds a member with this uptime. The local member is `c`. */
-export function runningMember(name: string, uptimeSeconds = 3600): MemberSample {
-  const page = pageAfter(0, { process_start_time_seconds: Date.now() / 1000 - uptimeSeconds });
-  return { ...memberOf(name, { page }, 0), ...(name === 'c' && { id: 'abc' }) };
+export function makeRunningMember(name: string, uptimeSeconds = 3600): MemberSample {
+  const page = makePage(0, { process_start_time_seconds: Date.now() / 1000 - uptimeSeconds });
+  return { ...makeMember(name, { page }, 0), ...(name === 'c' && { id: 'abc' }) };
 }
 
-export const stoppedMember = (name: string): MemberSample => ({
-  ...runningMember(name),
+export const makeStoppedMember = (name: string): MemberSample => ({
+  ...makeRunningMember(name),
   status: undefined,
   metrics: undefined,
   statusError: { kind: 'refused', code: 'port-closed', text: 'connection refused' },
@@ -34,7 +34,7 @@ export const stoppedMember = (name: string): MemberSample => ({
 
 /** Creates a kubeadm node with these files, and runs the automatic diagnostics on it. */
 export function createPodHost(files: Record<string, string>) {
-  const root = directoryOf(files);
+  const root = makeTempDirectory(files);
   mkdirSync(join(root, podDirectory), { recursive: true });
   const dataDir = makeDataDirectory(join(root, 'data'));
   const longAgo = Date.now() / 1000 - 86_400;
@@ -43,16 +43,16 @@ export function createPodHost(files: Record<string, string>) {
   const auto = createAutoDiagnostics({ hostRoot: root, searchLocal } as unknown as LocalConnection, 60_000);
   onTestFinished(auto.close);
   const samples: ClusterSample[] = [];
-  async function poll(local: MemberSample, { b = runningMember('b'), intervalSeconds = 10 } = {}) {
+  async function poll(local: MemberSample, { b = makeRunningMember('b'), intervalSeconds = 10 } = {}) {
     for (let count = 0; count < 3; count++) {
       const mono = (samples.at(-1)?.mono ?? performance.now()) + intervalSeconds * 1000;
-      const members = [runningMember('a'), b, local];
+      const members = [makeRunningMember('a'), b, local];
       samples.push(await auto.add({ at: Date.now(), mono, intervalSeconds, clusterId: '7', members, endpoints: [] }));
     }
-    const view = viewOf(samples, { distribution: 'kubeadm' });
+    const view = makeView(samples, { distribution: 'kubeadm' });
     const diagnosis = getDiagnosis(view);
     const checks = view.findings.filter(({ severity }) => severity !== 'info').map(({ check }) => check);
-    return { ...diagnosis, checks, view, steps: textsOf(diagnosis.do), diagnostics: samples.at(-1)?.diagnostics };
+    return { ...diagnosis, checks, view, steps: toStepTexts(diagnosis.do), diagnostics: samples.at(-1)?.diagnostics };
   }
   return { root, poll };
 }

@@ -3,7 +3,7 @@ import { type DiagnosticInput, prepareDiagnostic } from '../../src/diagnostics/r
 import type { DiagnosticResult } from '../../src/model/core/diagnostic.ts';
 
 /** Runs a diagnostic as the program does, and confirms its prompt. Returns the prompt's text and the result. */
-export async function runPrepared(
+export async function runWithConsent(
   diagnostic: Diagnostic,
   input: DiagnosticInput,
   signal = new AbortController().signal,

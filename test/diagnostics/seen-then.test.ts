@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
 import { describeNearbyEvent } from '../../src/diagnostics/cluster-notes.ts';
 import type { EventEntry } from '../../src/model/view/finding.ts';
-import { healthyView } from '../model/views.ts';
+import { makeHealthyView } from '../model/views.ts';
 
 const at = Date.UTC(2026, 11, 21, 14, 0, 0);
 const event = (seconds: number, kind: EventEntry['kind'], text: string, subjectName?: string): EventEntry => {
   return { at: at + seconds * 1000, kind, text, subjectName };
 };
 const view = {
-  ...healthyView(),
+  ...makeHealthyView(),
   events: [
     event(25, 'OK', 'fsync p99 is well again', 'cp-1'),
     event(20, 'INFO', 'leader changed: cp-1 -> cp-2'),

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { watchSnapshotFiles } from '../../src/diagnostics/auto/watch-snapshot-files.ts';
-import { sampleOf } from '../model/samples.ts';
+import { makeSample } from '../model/samples.ts';
 
 const [config, snapshots] = ['etc/rancher/rke2/config.yaml', 'var/lib/rancher/rke2/server/db/snapshots'];
 
@@ -17,10 +17,10 @@ async function findNewest(files: Record<string, string>): Promise<number | undef
   }
   const location = { root, distribution: 'rke2', clientPorts: [] } as const;
   const watcher = watchSnapshotFiles(async () => [{ location, memberId: 'a' }]);
-  const sample = sampleOf({ seconds: 0, members: { a: {} } });
+  const sample = makeSample({ seconds: 0, members: { a: {} } });
   expect(watcher.observe(sample)).toBe(true);
   await watcher.run(sample, new AbortController().signal);
-  expect(watcher.observe(sampleOf({ seconds: 2, members: { a: {} } }))).toBe(false);
+  expect(watcher.observe(makeSample({ seconds: 2, members: { a: {} } }))).toBe(false);
   const at = watcher.report(sample)?.snapshotFileAt;
   return at && at / 1000;
 }

@@ -10,10 +10,10 @@ import { diagnostics } from '../../src/diagnostics/diagnostics.ts';
 import { concludeDisk, diskDiagnostic } from '../../src/diagnostics/disk.ts';
 import { fsyncDiagnostic } from '../../src/diagnostics/fsync/fsync.ts';
 import { logsDiagnostic } from '../../src/diagnostics/logs.ts';
-import { write } from '../collector/discovery/lay-out.ts';
-import { healthyView } from '../model/views.ts';
-import { fakeContext, runAll } from './fake-context.ts';
-import { runPrepared } from './run-prepared.ts';
+import { writeHostFile } from '../collector/discovery/lay-out.ts';
+import { makeHealthyView } from '../model/views.ts';
+import { makeFakeContext, runToCompletion } from './fake-context.ts';
+import { runWithConsent } from './run-prepared.ts';
 
 let root = '';
 beforeEach(() => {
@@ -21,9 +21,9 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
-const view = healthyView();
+const view = makeHealthyView();
 const writeLog = () =>
-  write(
+  writeHostFile(
     join(root, 'var/log/pods/kube-system_etcd-cp-1_0a/etcd/0.log'),
     `{"level":"info","ts":"${new Date().toISOString()}","caller":"etcdserver/server.go:1","msg":"quiet"}\n`,
   );
@@ -34,7 +34,7 @@ describe('in a pod', () => {
     const mounted = volumes.map((path) => root + path);
     const visibility = { kind: 'pod', volumes: mounted, seesProcesses: false, seesJournal: false } as const;
     const location = { root, visibility, clientPorts: [], ...etcd };
-    return (await runAll(diagnostic, { ...fakeContext(view), location })).result;
+    return (await runToCompletion(diagnostic, { ...makeFakeContext(view), location })).result;
   }
 
   test.each([logsDiagnostic, clientsDiagnostic, diskDiagnostic, fsyncDiagnostic, backupDiagnostic])(
@@ -90,7 +90,7 @@ describe.each([
     },
   ],
 ])('%s', (_, settings: Partial<LocalConnection>) => {
-  const connect = () => ({ ...fakeContext(view).connection, hostRoot: root, ...settings });
+  const connect = () => ({ ...makeFakeContext(view).connection, hostRoot: root, ...settings });
   const remote = {
     verdict: 'unknown',
     summary: 'no member was found on this host: run etcdoc in a shell on an etcd node',
@@ -98,18 +98,21 @@ describe.each([
 
   test.each(diagnostics.filter(({ needs }) => needs === 'host'))('$id ignores this machine', async (diagnostic) => {
     writeLog();
-    expect((await runPrepared(diagnostic, { view, connection: connect() })).result).toMatchObject(remote);
+    expect((await runWithConsent(diagnostic, { view, connection: connect() })).result).toMatchObject(remote);
   });
 
   test('--backups enables only the backup diagnostic', async () => {
     writeLog();
     const input = { view, connection: connect(), backups: root };
-    expect((await runPrepared(logsDiagnostic, input)).result).toMatchObject(remote);
-    expect((await runPrepared(backupDiagnostic, input)).result?.verdict).toBe('critical');
+    expect((await runWithConsent(logsDiagnostic, input)).result).toMatchObject(remote);
+    expect((await runWithConsent(backupDiagnostic, input)).result?.verdict).toBe('critical');
   });
 });
 
 test('having no snapshot is unknown on a host without etcd', async () => {
-  const { result } = await runAll(backupDiagnostic, { ...fakeContext(view), location: { root, clientPorts: [] } });
+  const { result } = await runToCompletion(backupDiagnostic, {
+    ...makeFakeContext(view),
+    location: { root, clientPorts: [] },
+  });
   expect(result).toMatchObject({ verdict: 'unknown', summary: expect.stringContaining('neither etcd nor a snapshot') });
 });

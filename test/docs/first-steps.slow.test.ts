@@ -1,7 +1,7 @@
 import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, type TestContext, test } from 'vitest';
-import { programCommand } from '../cli/program.ts';
+import { resolveProgramCommand } from '../cli/program.ts';
 import { startApiServer } from '../lab/api-server.ts';
 import { startCluster } from '../lab/cluster.ts';
 import { kill9 } from '../lab/faults.ts';
@@ -9,9 +9,9 @@ import { startKubernetesLoad } from '../lab/kubernetes-load.ts';
 import { createFakeKubernetes } from '../lab/kubernetes-nodes.ts';
 import { moveLeader, waitForLeader } from '../lab/leadership.ts';
 import type { LabMember } from '../lab/member.ts';
-import { patiently, roomyConfig } from '../real/check/cluster.ts';
+import { retryUntilPassing, writeLenientConfig } from '../real/check/cluster.ts';
 import { runWithShortTimings } from '../real/with-short-timings.ts';
-import { showsSample, wordsOn } from '../terminal/screen-words.ts';
+import { collapseScreenText, isSampleShown } from '../terminal/screen-words.ts';
 import { openTerminal } from '../terminal/terminal.ts';
 import { readCodeBlocks } from './code-blocks.ts';
 
@@ -39,7 +39,7 @@ test.for(['README.md', 'docs/getting-started.md'])('the commands of %s run as pr
   for (const block of readCodeBlocks(page, 'sh')) {
     const [, output] = expectedOutput.find(([command]) => command.test(block)) ?? [];
     if (output === undefined) throw new Error(`add the expected output of: ${block}`);
-    await patiently(async () => {
+    await retryUntilPassing(async () => {
       await moveLeader(cluster, cluster.members[1] as LabMember);
       expect(await runBlock(block), block).toEqual({ code: 0, text: expect.stringMatching(output) });
     });
@@ -49,7 +49,7 @@ test.for(['README.md', 'docs/getting-started.md'])('the commands of %s run as pr
   // The page's first check names the cause on a broken cluster.
   const [check = ''] = /^.*sudo etcdoc check$/m.exec(readCodeBlocks(page, 'sh').join('\n')) ?? [];
   await kill9(cluster.members[2] as LabMember);
-  await patiently(async () =>
+  await retryUntilPassing(async () =>
     expect(await runBlock(check)).toEqual({ code: 1, text: expect.stringMatching(/^UNHEALTHY: cp-3 is down/) }),
   );
 });
@@ -97,14 +97,14 @@ async function startSite({ onTestFinished }: TestContext) {
     copyFileSync(source, toPath(`${rke2}/tls/etcd/${nameOnNode}`));
   }
   api.writeKubeconfig(toPath('laptop/.kube/config'));
-  writeScript('executable', `exec ${(await programCommand()).join(' ')} "$@"`);
+  writeScript('executable', `exec ${(await resolveProgramCommand()).join(' ')} "$@"`);
   for (const path of ['cp-1/', 'usr/bin/', 'laptop/dist/']) mkdirSync(join(directory, path), { recursive: true });
   for (const [name, script] of Object.entries(createStandIns(directory))) writeScript(`stand-ins/${name}`, script);
 
   const env = {
     PATH: [toPath('stand-ins'), toPath('usr/bin'), process.env.PATH].join(':'),
     HOME: toPath('laptop'),
-    ETCDOC_CONFIG: roomyConfig(directory),
+    ETCDOC_CONFIG: writeLenientConfig(directory),
     ETCDOC_HOST_ROOT: toPath('laptop'),
   };
 
@@ -117,10 +117,10 @@ async function startSite({ onTestFinished }: TestContext) {
       void terminal.exited.then(() => {
         hasExited = true;
       });
-      const isDone = (screen: string) => hasExited || (showsSample(screen) && /cp-3 /.test(screen));
+      const isDone = (screen: string) => hasExited || (isSampleShown(screen) && /cp-3 /.test(screen));
       const screen = await terminal.until(isDone, block, 300_000);
       if (!hasExited) terminal.send('q');
-      return { code: (await terminal.exited).code, text: wordsOn(screen) };
+      return { code: (await terminal.exited).code, text: collapseScreenText(screen) };
     } finally {
       await terminal.close();
     }

@@ -6,8 +6,8 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { createKeyHashTable } from '../../src/inspect/database/key-hash-table.ts';
 import { readDatabase } from '../../src/inspect/database/read-database.ts';
 import { assessDatabase } from '../../src/model/files/assess-database.ts';
-import { type Buckets, boltBytes } from '../collector/etcd-files/write-bolt.ts';
-import { keyBucket, type StoredWrite, usualBuckets } from './stored.ts';
+import { type BoltBuckets, encodeBolt } from '../collector/etcd-files/write-bolt.ts';
+import { defaultBuckets, makeKeyBucket, type StoredWrite } from './stored.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'etcdoc-database-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -30,7 +30,7 @@ const writes: readonly StoredWrite[] = [
   { key: '/registry/pods/web/two' },
   { key: '/registry/minions/cp-1', value: 'x' },
 ];
-const database = boltBytes({ ...usualBuckets, key: keyBucket(writes) });
+const database = encodeBolt({ ...defaultBuckets, key: makeKeyBucket(writes) });
 const snapshot = Buffer.concat([database, createHash('sha256').update(database).digest()]);
 
 describe('a database', () => {
@@ -71,22 +71,22 @@ describe('a database', () => {
   });
 
   test('that was restored with --bump-revision is at the new revision', async () => {
-    const [last] = keyBucket([{ key: 'a' }], 1_000_035);
-    const bumped: Buckets[string] = [
-      ...keyBucket(writes),
+    const [last] = makeKeyBucket([{ key: 'a' }], 1_000_035);
+    const bumped: BoltBuckets[string] = [
+      ...makeKeyBucket(writes),
       [last?.[0].subarray(0, 17) ?? Buffer.alloc(0), Buffer.alloc(0)],
     ];
-    expect(await read(boltBytes({ ...usualBuckets, key: bumped }))).toMatchObject({ revision: 1_000_035, keys: 5 });
+    expect(await read(encodeBolt({ ...defaultBuckets, key: bumped }))).toMatchObject({ revision: 1_000_035, keys: 5 });
   });
 
   test('retains no stored values', async () => {
-    const secret = boltBytes({ key: keyBucket([{ key: '/registry/secrets/a/b', value: 'geheim'.repeat(9) }]) });
+    const secret = encodeBolt({ key: makeKeyBucket([{ key: '/registry/secrets/a/b', value: 'geheim'.repeat(9) }]) });
     expect(JSON.stringify(await read(secret))).not.toContain('geheim');
   });
 
   test('with an alarm is flagged', async () => {
     const alarm = Buffer.from([8, 1, 16, 1]);
-    const found = await read(boltBytes({ ...usualBuckets, alarm: [[alarm, Buffer.alloc(0)]] }));
+    const found = await read(encodeBolt({ ...defaultBuckets, alarm: [[alarm, Buffer.alloc(0)]] }));
     expect(found?.alarms).toEqual(['NOSPACE']);
     expect(found && assessDatabase(found)).toMatchObject({
       level: 'warning',
@@ -96,7 +96,7 @@ describe('a database', () => {
 
   test('with an alarm that has no member id advises comparing data before disarming', async () => {
     const alarm = Buffer.from([16, 2]);
-    const found = await read(boltBytes({ ...usualBuckets, alarm: [[alarm, Buffer.alloc(0)]] }));
+    const found = await read(encodeBolt({ ...defaultBuckets, alarm: [[alarm, Buffer.alloc(0)]] }));
     expect(found?.alarms).toEqual(['CORRUPT']);
     expect(found && assessDatabase(found).notes).toMatchObject([{ steps: [{ command: 'etcdoc diagnose hashkv' }] }]);
   });
@@ -123,7 +123,7 @@ describe('a snapshot', () => {
 
 test('aggregates keys beyond a few thousand distinct prefixes', async () => {
   const many = Array.from({ length: 20_100 }, (_, at) => ({ key: `/${at.toString(36)}/x`, value: '' }));
-  const { places = [], keys } = (await read(boltBytes({ key: keyBucket(many) }, { perPage: 50 }))) ?? {};
+  const { places = [], keys } = (await read(encodeBolt({ key: makeKeyBucket(many) }, { perPage: 50 }))) ?? {};
   expect([keys, places.length]).toEqual([20_100, 20_000]);
   expect(places.find(({ resource }) => resource === '(others)')).toMatchObject({ keys: 101, revisions: 101 });
 });

@@ -6,20 +6,21 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { inspectPath } from '../../src/inspect/inspect.ts';
 import { assessInspection } from '../../src/model/files/assess.ts';
 import { compareFiles } from '../../src/model/files/compare.ts';
-import { type Buckets, boltBytes } from '../collector/etcd-files/write-bolt.ts';
-import { textsOf } from '../model/steps.ts';
-import { entries, makeDataDirectory, type Shape } from './data-directory.ts';
-import { keyBucket, usualBuckets } from './stored.ts';
+import { type BoltBuckets, encodeBolt } from '../collector/etcd-files/write-bolt.ts';
+import { toStepTexts } from '../model/steps.ts';
+import { type DataDirectoryOptions, makeDataDirectory, makePutEntries } from './data-directory.ts';
+import { defaultBuckets, makeKeyBucket } from './stored.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'etcdoc-member-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
-const dataDirectory = (shape: Shape = {}) => makeDataDirectory(mkdtempSync(join(folder, 'etcd-')), shape);
+const dataDirectory = (shape: DataDirectoryOptions = {}) =>
+  makeDataDirectory(mkdtempSync(join(folder, 'etcd-')), shape);
 
 const judged = async (path: string) => {
   const inspection = (await inspectPath(path)) ?? expect.fail(`${path} holds nothing`);
   return { inspection, assessment: assessInspection(inspection) };
 };
-const verdict = async (shape: Shape) => {
+const verdict = async (shape: DataDirectoryOptions) => {
   const { level, headline, notes } = (await judged(dataDirectory(shape))).assessment;
   return [level, headline, ...notes.map(({ text }) => text)];
 };
@@ -39,12 +40,12 @@ describe('a member that can start', () => {
   });
 
   test('has a snapshot from the leader that is ahead of its own entries', async () => {
-    const files = [[...entries(1, 10), { snapshot: 50 }, { committed: 50 }]];
+    const files = [[...makePutEntries(1, 10), { snapshot: 50 }, { committed: 50 }]];
     expect((await verdict({ applied: 50, files, snapshots: [50] }))[0]).toBe('ok');
   });
 
   test('starts from a snapshot if the first WAL files are deleted', async () => {
-    const files = [[{ snapshot: 10 }, ...entries(11, 20), { committed: 20 }]];
+    const files = [[{ snapshot: 10 }, ...makePutEntries(11, 20), { committed: 20 }]];
     expect((await verdict({ applied: 20, files, snapshots: [10] }))[0]).toBe('ok');
     expect(await verdict({ applied: 20, files })).toEqual([
       'critical',
@@ -55,10 +56,10 @@ describe('a member that can start', () => {
 });
 
 describe('a WAL with a gap that a snapshot covers', () => {
-  const files = [[...entries(1, 10), { snapshot: 50 }, ...entries(51, 60), { committed: 60 }]];
-  const shape: Shape = { applied: 60, files, storageVersion: '3.6.0' };
+  const files = [[...makePutEntries(1, 10), { snapshot: 50 }, ...makePutEntries(51, 60), { committed: 60 }]];
+  const shape: DataDirectoryOptions = { applied: 60, files, storageVersion: '3.6.0' };
 
-  test.each<[string, Shape]>([
+  test.each<[string, DataDirectoryOptions]>([
     ['needs the file of that snapshot up to 3.6', {}],
     ['needs it whole', { snapshots: [50], brokenSnapshots: [50] }],
     ['needs that of this snapshot and no other', { snapshots: [40] }],
@@ -68,7 +69,7 @@ describe('a WAL with a gap that a snapshot covers', () => {
     expect(notes.join('\n')).toContain('The WAL continues at entry 51, and there is no usable raft snapshot');
   });
 
-  test.each<[string, Shape]>([
+  test.each<[string, DataDirectoryOptions]>([
     ['is whole with it', { snapshots: [50] }],
     ['needs no file since 3.7', { storageVersion: '3.7.0' }],
     ['may have a broken one since 3.7', { storageVersion: '3.7.0', snapshots: [50], brokenSnapshots: [50] }],
@@ -85,9 +86,14 @@ describe('a WAL with a gap that a snapshot covers', () => {
 });
 
 describe('the only member, with a database older than its raft snapshot', () => {
-  const tail = (term = 4) => [...entries(11, 15, term), { snapshot: 15 }, ...entries(16, 20, term), { committed: 20 }];
-  const head = [...entries(1, 5, 4), { snapshot: 5 }, ...entries(6, 10, 4)];
-  const advise = async (change: Shape) => {
+  const tail = (term = 4) => [
+    ...makePutEntries(11, 15, term),
+    { snapshot: 15 },
+    ...makePutEntries(16, 20, term),
+    { committed: 20 },
+  ];
+  const head = [...makePutEntries(1, 5, 4), { snapshot: 5 }, ...makePutEntries(6, 10, 4)];
+  const advise = async (change: DataDirectoryOptions) => {
     const shape = {
       isOnlyMember: true,
       snapshotTerm: 4,
@@ -96,14 +102,14 @@ describe('the only member, with a database older than its raft snapshot', () => 
       snapshots: [5, 15],
       ...change,
     };
-    return textsOf((await judged(dataDirectory(shape))).assessment.notes[0]?.steps).join('\n');
+    return toStepTexts((await judged(dataDirectory(shape))).assessment.notes[0]?.steps).join('\n');
   };
 
   test('replays its WAL after a copy', async () => {
     expect(await advise({})).toMatch(/cp -aL .* && mv \S+0f\.snap \S+\.bak\n.*entries 9 to 20/);
   });
 
-  test.each<[string, Shape]>([
+  test.each<[string, DataDirectoryOptions]>([
     ['entries are missing', { files: [tail()] }],
     ['the WAL and the snapshot differ in term', { files: [head, tail(5)] }],
     ['etcd ignores the snapshot files', { storageVersion: '3.7.0' }],
@@ -115,14 +121,18 @@ describe('the only member, with a database older than its raft snapshot', () => 
 });
 
 describe('a member that cannot start', () => {
-  test.each<[string, Shape, RegExp]>([
+  test.each<[string, DataDirectoryOptions, RegExp]>([
     ['its database is missing', {}, /database is missing/],
     ['its database is ahead of its log', { applied: 25 }, /ahead of the WAL: .* up to 25, and the WAL ends at 20/],
     ['it would answer nobody', { applied: 25, storageVersion: '3.6.0' }, /would start, and serve no clients and skip/],
-    ['a file of its log is missing', { applied: 20, files: [entries(1, 5), entries(11, 20)] }, /missing: 6 to 10/],
+    [
+      'a file of its log is missing',
+      { applied: 20, files: [makePutEntries(1, 5), makePutEntries(11, 20)] },
+      /missing: 6 to 10/,
+    ],
     [
       'its database is older than its snapshot',
-      { applied: 4, files: [[{ snapshot: 10 }, ...entries(11, 20), { committed: 20 }]], snapshots: [10] },
+      { applied: 4, files: [[{ snapshot: 10 }, ...makePutEntries(11, 20), { committed: 20 }]], snapshots: [10] },
       /too old: it ends at entry 4, and the WAL continues from 10/,
     ],
   ])('%s', async (_, shape, reason) => {
@@ -150,9 +160,9 @@ describe('a WAL', () => {
   test('reports writes, their writers and term boundaries', async () => {
     const files = [
       [
-        ...entries(1, 4),
+        ...makePutEntries(1, 4),
         { entry: 5, term: 2 },
-        ...entries(5, 6, 3),
+        ...makePutEntries(5, 6, 3),
         { entry: 7, term: 3, type: 1, data: Buffer.from('x') },
         { committed: 6, term: 3 },
       ],
@@ -231,9 +241,12 @@ test('no WAL content crashes the process', async () => {
 });
 
 describe('several directories', () => {
-  const compared = async (...shapes: readonly Shape[]) =>
+  const compared = async (...shapes: readonly DataDirectoryOptions[]) =>
     compareFiles(await Promise.all(shapes.map((shape) => judged(dataDirectory(shape)))));
-  const upTo = (last: number): Shape => ({ applied: 5, files: [[...entries(1, last), { committed: last }]] });
+  const upTo = (last: number): DataDirectoryOptions => ({
+    applied: 5,
+    files: [[...makePutEntries(1, last), { committed: last }]],
+  });
 
   test('the one with more committed entries is the newest', async () => {
     const { headline, positions } = await compared(upTo(9), upTo(12), upTo(11));
@@ -257,8 +270,8 @@ describe('several directories', () => {
   test('snapshots without a common member are not compared', async () => {
     const snapshots = ['a', 'b'].map((id) => {
       const path = join(dataDirectory(), `${id}.db`);
-      const members: Buckets[string] = [[Buffer.from(id), Buffer.from(`{"name":"of-${id}"}`)]];
-      writeFileSync(path, boltBytes({ ...usualBuckets, members, key: keyBucket([{ key: '/a', value: 'v' }]) }));
+      const members: BoltBuckets[string] = [[Buffer.from(id), Buffer.from(`{"name":"of-${id}"}`)]];
+      writeFileSync(path, encodeBolt({ ...defaultBuckets, members, key: makeKeyBucket([{ key: '/a', value: 'v' }]) }));
       return judged(path);
     });
     const { headline, level } = compareFiles(await Promise.all(snapshots));

@@ -12,10 +12,10 @@ import { readSnapshot } from '../../src/inspect/snapshot/read-snapshot.ts';
 import { listUnverifiedData } from '../../src/model/files/archive.ts';
 import { assessInspection } from '../../src/model/files/assess.ts';
 import { compareFiles } from '../../src/model/files/compare.ts';
-import { boltBytes } from '../collector/etcd-files/write-bolt.ts';
+import { encodeBolt } from '../collector/etcd-files/write-bolt.ts';
 import { compressors, compressWith, createArchive } from '../lab/file-formats.ts';
 import { makeDataDirectory } from './data-directory.ts';
-import { keyBucket, usualBuckets } from './stored.ts';
+import { defaultBuckets, makeKeyBucket } from './stored.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'etcdoc-packed-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -41,9 +41,9 @@ const find = (key: string) => findKeyInFile(path, key, new AbortController().sig
 
 const withChecksum = (bytes: Buffer) => Buffer.concat([bytes, createHash('sha256').update(bytes).digest()]);
 const databaseOf = (keys: number, valueBytes: number) =>
-  boltBytes({
-    ...usualBuckets,
-    key: keyBucket(Array.from({ length: keys }, (_, at) => ({ key: `/k/${at}`, value: 'v'.repeat(valueBytes) }))),
+  encodeBolt({
+    ...defaultBuckets,
+    key: makeKeyBucket(Array.from({ length: keys }, (_, at) => ({ key: `/k/${at}`, value: 'v'.repeat(valueBytes) }))),
   });
 const snapshot = withChecksum(databaseOf(40, 900));
 
@@ -121,7 +121,7 @@ describe('a snapshot too large to buffer', () => {
   });
 
   test("is distinguished from another program's database", async () => {
-    const other = boltBytes({ v1: keyBucket([...'abc'].map((key) => ({ key, value: 'v'.repeat(3e6) }))) });
+    const other = encodeBolt({ v1: makeKeyBucket([...'abc'].map((key) => ({ key, value: 'v'.repeat(3e6) }))) });
     expect((await judgedLarge(gzipSync(other))).headline).toContain('another program (buckets: v1)');
   });
 
@@ -169,8 +169,8 @@ test.each<[string, Buffer | string]>([
   ['SQLite', 'SQLite format 3\0'],
   ['encrypted with age', 'age-encryption.org/v1\n'],
   ['nor a file type that etcdoc knows', Buffer.from([9, 0, 200, 31, 0, 0, 7, 99])],
-  ['another program (buckets: v1)', boltBytes({ v1: [] })],
-  ['another program (buckets: v1)', gzipSync(boltBytes({ v1: [] }))],
+  ['another program (buckets: v1)', encodeBolt({ v1: [] })],
+  ['another program (buckets: v1)', gzipSync(encodeBolt({ v1: [] }))],
   ['an archive of a.txt', createArchive('zip', { 'a.txt': 'a' })],
   ['s.age in it cannot be opened', createArchive('tar', { 's.age': 'age-encryption.org/v1\n' })],
 ])('identifies a non-snapshot without calling it damaged: %s', async (words, bytes) => {

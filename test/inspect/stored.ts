@@ -1,14 +1,17 @@
-import { field } from '../collector/etcd-files/protobuf-fields.ts';
-import type { Buckets } from '../collector/etcd-files/write-bolt.ts';
+import { encodeBytesField } from '../collector/etcd-files/protobuf-fields.ts';
+import type { BoltBuckets } from '../collector/etcd-files/write-bolt.ts';
 
 /** A put, or a deletion if it has no value. */
 export type StoredWrite = { readonly key: string; readonly value?: string };
 
 /** Builds the `key` bucket with one revision for each write, starting at revision `first`. */
-export const keyBucket = (writes: readonly StoredWrite[], first = 1): Buckets[string] =>
+export const makeKeyBucket = (writes: readonly StoredWrite[], first = 1): BoltBuckets[string] =>
   writes.map(({ key, value }, at) => [
     encodeRevision(first + at, value === undefined),
-    Buffer.concat([field(1, Buffer.from(key)), ...(value === undefined ? [] : [field(5, Buffer.from(value))])]),
+    Buffer.concat([
+      encodeBytesField(1, Buffer.from(key)),
+      ...(value === undefined ? [] : [encodeBytesField(5, Buffer.from(value))]),
+    ]),
   ]);
 
 /** Encodes the main revision, `_`, the sub-revision, and `t` for a tombstone. */
@@ -30,7 +33,7 @@ const encodeUint64 = (value: number): Buffer => {
  * Builds the buckets other than `key`, for a member that has applied `index` and is compacted at revision 2. etcd
  * writes `storageVersion` since 3.6.
  */
-export const bucketsAt = (index: number, storageVersion?: string): Buckets => ({
+export const makeMetaBuckets = (index: number, storageVersion?: string): BoltBuckets => ({
   alarm: [],
   cluster: [[Buffer.from('clusterVersion'), Buffer.from('3.5.0')]],
   members: ['a', 'b', 'c'].map((name, at) => [
@@ -45,4 +48,4 @@ export const bucketsAt = (index: number, storageVersion?: string): Buckets => ({
   ],
 });
 
-export const usualBuckets = bucketsAt(90);
+export const defaultBuckets = makeMetaBuckets(90);

@@ -5,11 +5,11 @@ import { expect, test } from 'vitest';
 import {
   type Authority,
   createAuthority,
-  expired,
-  expiresSoon,
   issueClientCert,
   issueServerCert,
   issueWrongNameCert,
+  makeExpiredOptions,
+  makeExpiringOptions,
   type Pem,
 } from './certificates.ts';
 
@@ -26,7 +26,7 @@ test('each invalid certificate fails with the intended error', async () => {
   const authority = await createAuthority();
   const client = await issueClientCert(authority);
   const connectTo = async (server: Pem) => handshake(authority, server, client);
-  await expect(connectTo(await issueServerCert(authority, expired()))).rejects.toMatchObject({
+  await expect(connectTo(await issueServerCert(authority, makeExpiredOptions()))).rejects.toMatchObject({
     code: 'CERT_HAS_EXPIRED',
   });
   await expect(connectTo(await issueWrongNameCert(authority))).rejects.toMatchObject({
@@ -40,7 +40,7 @@ test('each invalid certificate fails with the intended error', async () => {
 
 test('issues certificates that expire soon, have no common name or are server-only', async () => {
   const authority = await createAuthority();
-  const soon = new X509Certificate((await issueClientCert(authority, expiresSoon(3))).cert);
+  const soon = new X509Certificate((await issueClientCert(authority, makeExpiringOptions(3))).cert);
   expect(Math.round((soon.validToDate.getTime() - Date.now()) / 86_400_000)).toBe(3);
   expect(new X509Certificate((await issueClientCert(authority, { commonName: '' })).cert).subject).not.toContain('CN=');
   expect(new X509Certificate((await issueServerCert(authority, { usage: ['server'] })).cert).keyUsage).toEqual([

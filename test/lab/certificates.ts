@@ -56,11 +56,11 @@ export function issueClientCert(authority: Authority, options: CertificateOption
   return issue(authority, { usage: ['client'], commonName: 'etcdoc-lab', names: [], ...options });
 }
 
-export function expired(daysAgo = 1): CertificateOptions {
+export function makeExpiredOptions(daysAgo = 1): CertificateOptions {
   return { fromDays: -daysAgo - 30, untilDays: -daysAgo };
 }
 
-export function expiresSoon(days = 3): CertificateOptions {
+export function makeExpiringOptions(days = 3): CertificateOptions {
   return { untilDays: days };
 }
 

@@ -5,9 +5,9 @@ import { createSession } from '../../src/loop/session.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
 import type { ClusterSample, Source } from '../../src/model/sample/sample.ts';
 import { UsageError } from '../../src/text/errors.ts';
-import { sampleOf } from '../model/samples.ts';
+import { makeSample } from '../model/samples.ts';
 
-const sample = (seconds: number) => sampleOf({ seconds, members: { a: {} } });
+const sample = (seconds: number) => makeSample({ seconds, members: { a: {} } });
 
 async function* three(): AsyncGenerator<ClusterSample> {
   for (const seconds of [0, 2, 4]) yield sample(seconds);

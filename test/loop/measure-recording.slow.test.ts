@@ -8,7 +8,7 @@ import { measureRecording } from '../../src/loop/measure-recording.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
 import { getDiagnosis } from '../../src/model/summary/diagnosis.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
-import { beginning, threeAt } from '../model/samples.ts';
+import { sampleCluster, startTimeMs } from '../model/samples.ts';
 
 const options = { windowSeconds: 5 };
 
@@ -40,9 +40,9 @@ test.each([
   const path = join(directory, 'down.ndjson');
   const recorder = openRecorder(path);
   for (let second = 0; second < 1600; second += 10)
-    recorder.write(threeAt(second, second < start ? {} : { c: 'down' }, { interval: 10 }));
+    recorder.write(sampleCluster(second, second < start ? {} : { c: 'down' }, { interval: 10 }));
   recorder.close();
   const { view } = await measureRecording(path, options);
-  expect(view?.causes[0]?.since).toBe(beginning + start * 1000);
-  expect(view?.events.some(({ at }) => at === beginning)).toBe(checksAll);
+  expect(view?.causes[0]?.since).toBe(startTimeMs + start * 1000);
+  expect(view?.events.some(({ at }) => at === startTimeMs)).toBe(checksAll);
 });

@@ -3,12 +3,12 @@ import { describe, expect, test } from 'vitest';
 import { sampleFeed } from '../../src/loop/measure.ts';
 import { assessDrains } from '../../src/model/maintenance/can-drain.ts';
 import { assessCluster, needsMoreSamples } from '../../src/model/summary/verdict.ts';
-import { type MemberPlan, pageAfter, threeAt } from '../model/samples.ts';
+import { type MemberPlan, makePage, sampleCluster } from '../model/samples.ts';
 
 /** A feed of three members, whose samples come one interval of their time after the other. */
 const feedOf = (interval: number, plan: (seconds: number) => Readonly<Record<string, MemberPlan>>) => async () => ({
   source: (async function* () {
-    for (let seconds = 0; ; seconds += interval) yield threeAt(seconds, plan(seconds), { interval });
+    for (let seconds = 0; ; seconds += interval) yield sampleCluster(seconds, plan(seconds), { interval });
   })(),
   setInterval: (seconds: number) => {
     interval = seconds;
@@ -42,7 +42,7 @@ test('reports a first sample that arrives after the time limit', async () => {
     ...(await feedOf(5, () => ({}))()),
     source: (async function* () {
       await sleep(150);
-      yield threeAt(0);
+      yield sampleCluster(0);
       await new Promise(() => undefined);
     })(),
   });
@@ -50,7 +50,7 @@ test('reports a first sample that arrives after the time limit', async () => {
 });
 
 describe('a voter that sees no leader while others have one', () => {
-  const blind = (seconds: number) => ({ c: { status: { leaderId: undefined }, page: pageAfter(seconds) } });
+  const blind = (seconds: number) => ({ c: { status: { leaderId: undefined }, page: makePage(seconds) } });
   const checked = async (windowSeconds: number, plan: Parameters<typeof feedOf>[1]) => {
     let samples = 0;
     const view = await sampleFeed(feedOf(windowSeconds, plan), {

@@ -2,13 +2,13 @@ import type { DaemonSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { ConfigMap, Service } from 'kubernetes-types/core/v1.d.ts';
 import { describe, expect, test } from 'vitest';
 import { parseConfig } from '../../src/cli/options/parse-config.ts';
-import { typeErrors } from './kubernetes-types.ts';
-import { objectsIn, only, readText } from './objects.ts';
-import { podOf } from './pods.ts';
+import { findTypeErrors } from './kubernetes-types.ts';
+import { getOnlyObject, parseObjects, readText } from './objects.ts';
+import { getDaemonSetPod } from './pods.ts';
 
-const objects = objectsIn(readText('manifests/etcdoc.yaml'));
-const { pod, container } = podOf(objects);
-const config = only<ConfigMap>(objects, 'ConfigMap').data?.['config.yaml'] ?? '';
+const objects = parseObjects(readText('manifests/etcdoc.yaml'));
+const { pod, container } = getDaemonSetPod(objects);
+const config = getOnlyObject<ConfigMap>(objects, 'ConfigMap').data?.['config.yaml'] ?? '';
 const version = (JSON.parse(readText('package.json')) as { version: string }).version;
 
 test('contains what the daemon needs and nothing that requires permissions', () => {
@@ -18,18 +18,18 @@ test('contains what the daemon needs and nothing that requires permissions', () 
 
 describe("Kubernetes' own types", () => {
   test('accept every object', async () => {
-    expect(await typeErrors(objects)).toBe('');
+    expect(await findTypeErrors(objects)).toBe('');
   });
 
   test('reject unknown fields, wrong types and missing fields', async () => {
     const spoilt = (
       change: (daemonSet: { spec: { template: { spec: Record<string, unknown> }; selector?: object } }) => void,
     ) => {
-      const copy = structuredClone(only(objects, 'DaemonSet'));
+      const copy = structuredClone(getOnlyObject(objects, 'DaemonSet'));
       change(copy as never);
       return copy;
     };
-    const errors = await typeErrors([
+    const errors = await findTypeErrors([
       spoilt(({ spec }) => Object.assign(spec.template.spec, { hostNetwrok: true })),
       spoilt(({ spec }) => Object.assign(spec.template.spec, { terminationGracePeriodSeconds: '20' })),
       spoilt(({ spec }) => {
@@ -57,10 +57,10 @@ test('the pod is unprivileged: no root, capabilities, token or write access', ()
 });
 
 test('selectors match labels', () => {
-  const { spec } = only<DaemonSet>(objects, 'DaemonSet');
+  const { spec } = getOnlyObject<DaemonSet>(objects, 'DaemonSet');
   expect(spec?.template.metadata?.labels).toMatchObject(spec?.selector.matchLabels ?? { none: '' });
   expect(spec?.template.metadata?.labels).toMatchObject(
-    only<Service>(objects, 'Service').spec?.selector ?? { none: '' },
+    getOnlyObject<Service>(objects, 'Service').spec?.selector ?? { none: '' },
   );
 });
 
@@ -71,7 +71,7 @@ test('one port everywhere: configuration, container, probes, service', () => {
   expect(ports).toEqual([{ name: 'http', containerPort: Number(listen.split(':').at(-1)) }]);
   expect(container.livenessProbe?.httpGet).toEqual({ path: '/livez', port: 'http' });
   expect(container.readinessProbe?.httpGet).toEqual({ path: '/readyz', port: 'http' });
-  const [port] = only<Service>(objects, 'Service').spec?.ports ?? [];
+  const [port] = getOnlyObject<Service>(objects, 'Service').spec?.ports ?? [];
   expect(port).toMatchObject({ name: 'http', targetPort: 'http', port: ports?.[0]?.containerPort });
 });
 
@@ -79,17 +79,20 @@ test('the configuration is valid, metrics-only and mounted at the path in the ar
   const settings = parseConfig(config, 'config.yaml');
   expect(settings.etcd).toEqual({ endpoints: [], metrics_urls: 'http://127.0.0.1:2381/metrics' });
   // In the pod's own namespace, and what a pod on the host's network asks for it too.
-  expect(settings.getValue('serve.peers')).toBe(only<Service>(objects, 'Service').metadata?.name);
+  expect(settings.getValue('serve.peers')).toBe(getOnlyObject<Service>(objects, 'Service').metadata?.name);
   expect(pod.dnsPolicy).toBe('ClusterFirstWithHostNet');
   const mount = container.volumeMounts?.find(({ name }) => name === 'config');
   expect(container.args).toEqual(['serve', '--config', `${mount?.mountPath}/config.yaml`]);
   // A file that is mounted by itself never changes in a running pod.
   expect(mount?.subPath).toBeUndefined();
-  expect(pod.volumes).toContainEqual({ name: 'config', configMap: { name: only(objects, 'ConfigMap').metadata.name } });
+  expect(pod.volumes).toContainEqual({
+    name: 'config',
+    configMap: { name: getOnlyObject(objects, 'ConfigMap').metadata.name },
+  });
 });
 
 test('references the current etcdoc version', () => {
   expect(container.image).toBe(`etcdoc:${version}`);
-  const labels = only<DaemonSet>(objects, 'DaemonSet').spec?.template.metadata?.labels;
+  const labels = getOnlyObject<DaemonSet>(objects, 'DaemonSet').spec?.template.metadata?.labels;
   expect(labels?.['app.kubernetes.io/version']).toBe(version);
 });

@@ -2,10 +2,10 @@ import { expect, test } from 'vitest';
 import type { PlacedPanel, PlacedRow } from '../../scripts/manifests/dashboard.ts';
 import { metricIds, metricRegistry } from '../../src/model/metrics/registry.ts';
 import { toExportedName } from '../../src/report/metrics/view-families.ts';
-import { exposedBy } from './exposed.ts';
-import { objectsIn, only, readText } from './objects.ts';
+import { collectExposedMetrics } from './exposed.ts';
+import { getOnlyObject, parseObjects, readText } from './objects.ts';
 import { checkRules } from './promtool.ts';
-import { namesIn, unknownIn } from './queries.ts';
+import { findUnexposedNames, listMetricNames } from './queries.ts';
 
 type Board = {
   readonly panels: readonly (PlacedRow | PlacedPanel)[];
@@ -17,8 +17,8 @@ const panels = board.panels.flatMap((one) => ('targets' in one ? [one] : one.pan
 const queries = panels.flatMap(({ title, targets }) => targets.map(({ expr }) => ({ title, expr })));
 
 test('the ConfigMap holds the dashboard', () => {
-  const { data } = only<{ data: Record<string, string> }>(
-    objectsIn(readText('manifests/monitoring/dashboard.yaml')),
+  const { data } = getOnlyObject<{ data: Record<string, string> }>(
+    parseObjects(readText('manifests/monitoring/dashboard.yaml')),
     'ConfigMap',
   );
   expect(JSON.parse(data['etcdoc.json'] ?? '')).toEqual(board);
@@ -27,7 +27,7 @@ test('the ConfigMap holds the dashboard', () => {
 test('every registry metric has a panel with its title, thresholds and description', () => {
   for (const id of metricIds) {
     const name = toExportedName(id);
-    const found = panels.filter(({ targets }) => targets.some(({ expr }) => namesIn(expr).includes(name)));
+    const found = panels.filter(({ targets }) => targets.some(({ expr }) => listMetricNames(expr).includes(name)));
     expect([id, found.map(({ title }) => title)]).toEqual([id, [metricRegistry[id].title]]);
     expect(found[0]?.description).toContain(metricRegistry[id].help);
     const { warning, critical } = metricRegistry[id].levels ?? {};
@@ -43,8 +43,8 @@ test('promtool parses every query', async () => {
 });
 
 test('every query uses only metrics and labels that the daemon exposes', async () => {
-  const exposed = await exposedBy('slow-disk.ndjson.gz', 'member-killed.ndjson.gz', 'learner.ndjson.gz');
-  for (const { title, expr } of queries) expect([title, ...unknownIn(expr, exposed)]).toEqual([title]);
+  const exposed = await collectExposedMetrics('slow-disk.ndjson.gz', 'member-killed.ndjson.gz', 'learner.ndjson.gz');
+  for (const { title, expr } of queries) expect([title, ...findUnexposedNames(expr, exposed)]).toEqual([title]);
 });
 
 test('every query variable is defined in the dashboard', () => {

@@ -3,9 +3,9 @@ import { runProgram } from '../cli/program.ts';
 import { startCluster } from '../lab/cluster.ts';
 import { fillQuota } from '../lab/quota.ts';
 import { kustomize } from './kubectl.ts';
-import { typeErrors } from './kubernetes-types.ts';
-import { objectsIn, only } from './objects.ts';
-import { jobPodOf, podOf } from './pods.ts';
+import { findTypeErrors } from './kubernetes-types.ts';
+import { getOnlyObject, parseObjects } from './objects.ts';
+import { getCronJobPod, getDaemonSetPod } from './pods.ts';
 
 // A kubectl may have to be fetched first.
 vi.setConfig({ testTimeout: 120_000 });
@@ -24,27 +24,27 @@ test('variants differ only in certificate paths and SELinux type', async () => {
 });
 
 describe.each(distributions)('defrag-cronjob/%s', (distribution) => {
-  const rendered = kustomize(`${folder}/${distribution}`).then(objectsIn);
-  const withCerts = kustomize(`manifests/with-certs/${distribution}`).then(objectsIn);
+  const rendered = kustomize(`${folder}/${distribution}`).then(parseObjects);
+  const withCerts = kustomize(`manifests/with-certs/${distribution}`).then(parseObjects);
 
   test("is accepted by Kubernetes' own types", async () => {
-    expect(await typeErrors(await rendered)).toBe('');
+    expect(await findTypeErrors(await rendered)).toBe('');
   });
 
   test('mounts the certificate that with-certs mounts, and nothing else', async () => {
-    const [own, daemon] = [jobPodOf(await rendered), podOf(await withCerts)];
+    const [own, daemon] = [getCronJobPod(await rendered), getDaemonSetPod(await withCerts)];
     const isConfig = ({ name }: { readonly name: string }) => name === 'config';
     expect(own.pod.volumes).toEqual(daemon.pod.volumes?.filter((one) => !isConfig(one)));
     expect(own.container.volumeMounts).toEqual(daemon.container.volumeMounts?.filter((one) => !isConfig(one)));
   });
 
   test('is as restricted as the with-certs pod, with its own unprivileged service account', async () => {
-    const [own, daemon] = [jobPodOf(await rendered), podOf(await withCerts)];
+    const [own, daemon] = [getCronJobPod(await rendered), getDaemonSetPod(await withCerts)];
     expect(own.pod.securityContext).toEqual(daemon.pod.securityContext);
     expect(own.container.securityContext).toEqual(daemon.container.securityContext);
     expect(own.pod.automountServiceAccountToken).toBe(false);
     expect((await rendered).map(({ kind }) => kind).sort()).toEqual(['CronJob', 'ServiceAccount']);
-    expect(own.pod.serviceAccountName).toBe(only(await rendered, 'ServiceAccount').metadata.name);
+    expect(own.pod.serviceAccountName).toBe(getOnlyObject(await rendered, 'ServiceAccount').metadata.name);
   });
 });
 
@@ -62,7 +62,7 @@ test('its command makes a full cluster writable again, if its history is compact
       '/etc/etcd-client/client.crt': cert,
       '/etc/etcd-client/client.key': key,
     };
-    const { args = [] } = jobPodOf(objectsIn(await kustomize(folder))).container;
+    const { args = [] } = getCronJobPod(parseObjects(await kustomize(folder))).container;
     const here = (arg: string) => Object.entries(places).reduce((text, [pod, lab]) => text.replace(pod, lab), arg);
     const { code, stdout } = await runProgram(args.map(here));
     expect(code, stdout).toBe(0);

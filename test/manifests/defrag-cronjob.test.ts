@@ -7,14 +7,14 @@ import type { DefragCommandFlags } from '../../src/cli/run/defrag.ts';
 import { parseDefragRule } from '../../src/model/actions/defrag-rule.ts';
 import { shouldDefragment } from '../../src/model/actions/space.ts';
 import { planDefrag } from '../../src/model/maintenance/defrag-plan.ts';
-import { lastView } from '../model/views.ts';
-import { objectsIn, only, readText } from './objects.ts';
-import { jobPodOf, podOf } from './pods.ts';
+import { makeLatestView } from '../model/views.ts';
+import { getOnlyObject, parseObjects, readText } from './objects.ts';
+import { getCronJobPod, getDaemonSetPod } from './pods.ts';
 
-const objects = objectsIn(readText('manifests/defrag-cronjob/base/cronjob.yaml'));
-const daemon = objectsIn(readText('manifests/etcdoc.yaml'));
-const { spec } = only<CronJob>(objects, 'CronJob');
-const { pod, container } = jobPodOf(objects);
+const objects = parseObjects(readText('manifests/defrag-cronjob/base/cronjob.yaml'));
+const daemon = parseObjects(readText('manifests/etcdoc.yaml'));
+const { spec } = getOnlyObject<CronJob>(objects, 'CronJob');
+const { pod, container } = getCronJobPod(objects);
 const args = container.args ?? [];
 
 /** What the command is given by these arguments; it does not run. */
@@ -55,7 +55,7 @@ test('the rule matches when defrag-plan advises a defragmentation that reclaims 
   const judged = [90, 190, 300, 900, 1600, 1700, 2000].flatMap((size) =>
     [0.02, 0.3, 0.49, 0.51, 0.8, 0.94, 0.96, 1].map((share) => {
       const status = { dbSizeBytes: size * mebi, dbInUseBytes: Math.floor(size * share * mebi) };
-      const view = lastView(() => ({ a: { status, page: { etcd_server_quota_backend_bytes: 2048 * mebi } } }));
+      const view = makeLatestView(() => ({ a: { status, page: { etcd_server_quota_backend_bytes: 2048 * mebi } } }));
       const { steps, warnings } = planDefrag(view);
       const [member] = view.members;
       const advised = steps.length > 0 && !warnings.some((text) => text.includes('almost nothing'));
@@ -75,7 +75,7 @@ test("the pod schedules on the DaemonSet's nodes, except cordoned or NotReady on
   const listTerms = ({ affinity }: typeof pod) =>
     affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
   // The API server warns about the deprecated label, which only releases without batch/v1 CronJobs need.
-  const current = listTerms(podOf(daemon).pod)?.filter((term) => !JSON.stringify(term).includes('/master'));
+  const current = listTerms(getDaemonSetPod(daemon).pod)?.filter((term) => !JSON.stringify(term).includes('/master'));
   expect(listTerms(pod)).toEqual(current);
   const tolerated = pod.tolerations?.map(({ key, operator, effect }) => ({ key, operator, effect }));
   const taints = ['control-plane', 'master', 'etcd'].map((role) => `node-role.kubernetes.io/${role}`);
@@ -83,7 +83,7 @@ test("the pod schedules on the DaemonSet's nodes, except cordoned or NotReady on
 });
 
 test("the DaemonSet's Service does not select the pod", () => {
-  const { selector = {} } = only<Service>(daemon, 'Service').spec ?? {};
+  const { selector = {} } = getOnlyObject<Service>(daemon, 'Service').spec ?? {};
   const labels = spec?.jobTemplate.spec?.template.metadata?.labels;
   expect(Object.entries(selector).every(([name, value]) => labels?.[name] === value)).toBe(false);
 });
@@ -91,6 +91,6 @@ test("the DaemonSet's Service does not select the pod", () => {
 test('references the current etcdoc version', () => {
   const { version } = JSON.parse(readText('package.json')) as { version: string };
   expect(container.image).toBe(`etcdoc:${version}`);
-  const labels = [only(objects, 'CronJob').metadata.labels, spec?.jobTemplate.spec?.template.metadata?.labels];
+  const labels = [getOnlyObject(objects, 'CronJob').metadata.labels, spec?.jobTemplate.spec?.template.metadata?.labels];
   expect(labels.map((one) => one?.['app.kubernetes.io/version'])).toEqual([version, version]);
 });

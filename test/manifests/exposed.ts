@@ -4,14 +4,14 @@ import { collectDaemonMetrics, watchProcess } from '../../src/daemon/http/metric
 import type { DaemonTotals } from '../../src/daemon/state/daemon-state.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
 import { buildViewFamilies } from '../../src/report/metrics/view-families.ts';
-import { daemonStateOf, noTotals } from '../daemon/http/daemon-states.ts';
-import { writesOf } from '../model/samples.ts';
+import { makeDaemonState, zeroTotals } from '../daemon/http/daemon-states.ts';
+import { makeWrites } from '../model/samples.ts';
 
 /** The label names of each metric that the daemon exposes. A metric without any series has an empty set. */
-export type Exposed = ReadonlyMap<string, ReadonlySet<string>>;
+export type ExposedMetrics = ReadonlyMap<string, ReadonlySet<string>>;
 
 /** Replays recordings of real clusters and collects the metrics and labels that the daemon would expose. */
-export async function exposedBy(...recordings: readonly string[]): Promise<Exposed> {
+export async function collectExposedMetrics(...recordings: readonly string[]): Promise<ExposedMetrics> {
   const exposed = new Map<string, Set<string>>();
   for (const recording of recordings) {
     const monitor = createMonitor({ windowSeconds: 60 });
@@ -21,7 +21,7 @@ export async function exposedBy(...recordings: readonly string[]): Promise<Expos
       if (view === undefined) continue;
       for (const { name, series } of [
         ...buildViewFamilies(view),
-        ...collectDaemonMetrics(daemonStateOf(view, { totals }), selfMetrics),
+        ...collectDaemonMetrics(makeDaemonState(view, { totals }), selfMetrics),
       ]) {
         const labels = exposed.get(name) ?? new Set();
         exposed.set(name, labels);
@@ -33,11 +33,11 @@ export async function exposedBy(...recordings: readonly string[]): Promise<Expos
 }
 
 /** The recordings have no WAL data, so these writes are added to each sample. */
-const writes = writesOf([{ resource: 'configmaps', writer: 'label-sync', puts: 9 }]);
+const writes = makeWrites([{ resource: 'configmaps', writer: 'label-sync', puts: 9 }]);
 
 /** One entry for each counter, so that every counter has a series. */
 const totals: DaemonTotals = {
-  ...noTotals,
+  ...zeroTotals,
   samples: 1,
   scrapeErrors: new Map([['timeout', 1]]),
   alerts: new Map([['member-down critical', 1]]),

@@ -19,13 +19,15 @@ export function kustomize(directory: string): Promise<string> {
 const rendered = new Map<string, Promise<string>>();
 
 async function runKustomize(directory: string): Promise<string> {
-  const { stdout, stderr } = await run(await kubectlFile(), ['kustomize', join(root, directory)], { maxBuffer: 1e7 });
+  const { stdout, stderr } = await run(await resolveKubectl(), ['kustomize', join(root, directory)], {
+    maxBuffer: 1e7,
+  });
   if (stderr !== '') throw new Error(`kubectl kustomize ${directory}: ${stderr}`);
   return stdout;
 }
 
 /** Returns the path of a kubectl that supports Kustomize components (1.21 or later). */
-export function kubectlFile(): Promise<string> {
+export function resolveKubectl(): Promise<string> {
   kubectlPath ??= findKubectl();
   return kubectlPath;
 }

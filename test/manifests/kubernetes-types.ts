@@ -9,7 +9,7 @@ const modules = join(import.meta.dirname, '../../node_modules');
  * Compiles each object as a literal of the Kubernetes type for its apiVersion and kind, which catches unknown fields,
  * missing fields and wrong types. Returns the compiler's errors, or '' if there are none.
  */
-export async function typeErrors(objects: readonly { readonly apiVersion: string; readonly kind: string }[]) {
+export async function findTypeErrors(objects: readonly { readonly apiVersion: string; readonly kind: string }[]) {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-types-'));
   try {
     const lines = objects.map((object, index) => {

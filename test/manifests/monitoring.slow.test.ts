@@ -8,36 +8,36 @@ import { nonAlertingChecks } from '../../src/model/checks/checks.ts';
 import { checkIds } from '../../src/model/core/check-id.ts';
 import { mixinRules } from '../../src/model/rules/mixin.ts';
 import { platform9Rules } from '../../src/model/rules/platform9.ts';
-import { play } from '../model/rules/play.ts';
-import { promtoolObjects } from '../real/rules/promtool.ts';
+import { evaluateScene } from '../model/rules/play.ts';
+import { findPromtoolMismatches } from '../real/rules/promtool.ts';
 import { scenes } from '../real/rules/scenes.ts';
-import { exposedBy } from './exposed.ts';
+import { collectExposedMetrics } from './exposed.ts';
 import { kustomize } from './kubectl.ts';
-import { typeErrors } from './kubernetes-types.ts';
-import { objectsIn, only, readText } from './objects.ts';
-import { operatorKinds } from './prometheus-operator.ts';
+import { findTypeErrors } from './kubernetes-types.ts';
+import { getOnlyObject, parseObjects, readText } from './objects.ts';
+import { operatorSchemas } from './prometheus-operator.ts';
 import { checkRules, testRules } from './promtool.ts';
-import { unknownIn } from './queries.ts';
+import { findUnexposedNames } from './queries.ts';
 
 // A kubectl may have to be fetched first.
 vi.setConfig({ testTimeout: 120_000 });
 
-type RuleObject = z.infer<(typeof operatorKinds)['PrometheusRule']>;
+type RuleObject = z.infer<(typeof operatorSchemas)['PrometheusRule']>;
 const ruleFiles = ['prometheusrule', 'prometheusrule-mixin', 'prometheusrule-platform9'];
 const ruleObject = (file: string) =>
-  only<RuleObject>(objectsIn(readText(`manifests/monitoring/${file}.yaml`)), 'PrometheusRule');
+  getOnlyObject<RuleObject>(parseObjects(readText(`manifests/monitoring/${file}.yaml`)), 'PrometheusRule');
 const own = ruleObject('prometheusrule');
 const ownRules = own.spec.groups.flatMap(({ rules }) => rules);
 
 describe.each(['monitoring', 'monitoring-rancher'])('%s', (directory) => {
-  const rendered = kustomize(`manifests/${directory}`).then(objectsIn);
+  const rendered = kustomize(`manifests/${directory}`).then(parseObjects);
 
   test('contains a ServiceMonitor, rules and a dashboard, with no unknown fields', async () => {
     const objects = await rendered;
     expect(objects.map(({ kind }) => kind).sort()).toEqual(['ConfigMap', 'PrometheusRule', 'ServiceMonitor']);
     for (const kind of ['PrometheusRule', 'ServiceMonitor'] as const)
-      expect(operatorKinds[kind].safeParse(only(objects, kind)).error).toBeUndefined();
-    expect(await typeErrors([only<{ apiVersion: string; kind: string }>(objects, 'ConfigMap')])).toBe('');
+      expect(operatorSchemas[kind].safeParse(getOnlyObject(objects, kind)).error).toBeUndefined();
+    expect(await findTypeErrors([getOnlyObject<{ apiVersion: string; kind: string }>(objects, 'ConfigMap')])).toBe('');
   });
 
   test("has the operator's selector label", async () => {
@@ -46,16 +46,16 @@ describe.each(['monitoring', 'monitoring-rancher'])('%s', (directory) => {
   });
 
   test('makes the dashboard discoverable by the sidecar and small enough for kubectl apply', async () => {
-    const { metadata } = only(await rendered, 'ConfigMap');
+    const { metadata } = getOnlyObject(await rendered, 'ConfigMap');
     expect(metadata.labels?.grafana_dashboard).toBe('1');
     expect(metadata.namespace).toBe(directory === 'monitoring' ? 'kube-system' : 'cattle-dashboards');
     // kubectl apply keeps the whole object in an annotation, which may have 256 KiB.
-    expect(JSON.stringify(JSON.stringify(only(await rendered, 'ConfigMap'))).length).toBeLessThan(200_000);
+    expect(JSON.stringify(JSON.stringify(getOnlyObject(await rendered, 'ConfigMap'))).length).toBeLessThan(200_000);
   });
 });
 
-test.each(Object.keys(operatorKinds))('rejects unknown fields and wrong types in a %s', (kind) => {
-  const schema = operatorKinds[kind as keyof typeof operatorKinds];
+test.each(Object.keys(operatorSchemas))('rejects unknown fields and wrong types in a %s', (kind) => {
+  const schema = operatorSchemas[kind as keyof typeof operatorSchemas];
   const good = kind === 'ServiceMonitor' ? monitor() : structuredClone(own);
   expect(schema.safeParse(good).error).toBeUndefined();
   expect(schema.safeParse({ ...good, spec: { ...good.spec, selektor: {} } }).success).toBe(false);
@@ -67,7 +67,7 @@ test.each(Object.keys(operatorKinds))('rejects unknown fields and wrong types in
 });
 
 test('the ServiceMonitor finds the Service, its port and its namespace', () => {
-  const service = only<Service>(objectsIn(readText('manifests/etcdoc.yaml')), 'Service');
+  const service = getOnlyObject<Service>(parseObjects(readText('manifests/etcdoc.yaml')), 'Service');
   const { spec } = monitor();
   expect(service.metadata?.labels).toMatchObject(spec.selector.matchLabels ?? { none: '' });
   expect(spec.namespaceSelector?.matchNames).toEqual([service.metadata?.namespace]);
@@ -101,7 +101,7 @@ describe.each([
       const { spec } = ruleObject(`prometheusrule-${id}`);
       // A rule's annotations are no labels of its alert: they have no part in this.
       writeFileSync(file, JSON.stringify(spec));
-      expect((await promtoolObjects(file, scene, play(rules, scene))).slice(0, 4000)).toBe('');
+      expect((await findPromtoolMismatches(file, scene, evaluateScene(rules, scene))).slice(0, 4000)).toBe('');
     } finally {
       rmSync(directory, { recursive: true, force: true });
     }
@@ -118,10 +118,11 @@ describe("the rules for etcdoc's metrics", () => {
   });
 
   test('use only metrics and labels that the daemon exposes', async () => {
-    const exposed = await exposedBy('slow-disk.ndjson.gz', 'member-killed.ndjson.gz');
-    for (const { alert, expr } of ownRules) expect([alert, ...unknownIn(String(expr), exposed)]).toEqual([alert]);
-    expect(unknownIn('etcdoc_walfsync{node="n"}', exposed)).toEqual(['etcdoc_walfsync']);
-    expect(unknownIn('max by (membr) (etcdoc_up)', exposed)).toEqual(['membr']);
+    const exposed = await collectExposedMetrics('slow-disk.ndjson.gz', 'member-killed.ndjson.gz');
+    for (const { alert, expr } of ownRules)
+      expect([alert, ...findUnexposedNames(String(expr), exposed)]).toEqual([alert]);
+    expect(findUnexposedNames('etcdoc_walfsync{node="n"}', exposed)).toEqual(['etcdoc_walfsync']);
+    expect(findUnexposedNames('max by (membr) (etcdoc_up)', exposed)).toEqual(['membr']);
   });
 
   test('deduplicate three daemons into one alert with its severity, and skip resolved ones', async () => {
@@ -301,8 +302,8 @@ describe('the runbook link', () => {
 });
 
 function monitor() {
-  return only<z.infer<(typeof operatorKinds)['ServiceMonitor']>>(
-    objectsIn(readText('manifests/monitoring/servicemonitor.yaml')),
+  return getOnlyObject<z.infer<(typeof operatorSchemas)['ServiceMonitor']>>(
+    parseObjects(readText('manifests/monitoring/servicemonitor.yaml')),
     'ServiceMonitor',
   );
 }

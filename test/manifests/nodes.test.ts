@@ -1,9 +1,9 @@
 import type { NodeSelectorRequirement, NodeSelectorTerm } from 'kubernetes-types/core/v1.d.ts';
 import { expect, test } from 'vitest';
-import { objectsIn, readText } from './objects.ts';
-import { podOf } from './pods.ts';
+import { parseObjects, readText } from './objects.ts';
+import { getDaemonSetPod } from './pods.ts';
 
-const { pod } = podOf(objectsIn(readText('manifests/etcdoc.yaml')));
+const { pod } = getDaemonSetPod(parseObjects(readText('manifests/etcdoc.yaml')));
 const terms =
   pod.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ??
   ([] as NodeSelectorTerm[]);

@@ -14,10 +14,10 @@ export type KubernetesObject = {
 export const readText = (file: string): string => readFileSync(join(root, file), 'utf8');
 
 /** Parses a multi-document YAML text. */
-export const objectsIn = (text: string): readonly KubernetesObject[] => loadAll(text) as KubernetesObject[];
+export const parseObjects = (text: string): readonly KubernetesObject[] => loadAll(text) as KubernetesObject[];
 
 /** Returns the object of this kind. Throws unless there is exactly one. */
-export function only<T = KubernetesObject>(objects: readonly KubernetesObject[], kind: string): T {
+export function getOnlyObject<T = KubernetesObject>(objects: readonly KubernetesObject[], kind: string): T {
   const found = objects.filter((object) => object.kind === kind);
   if (found.length !== 1) throw new Error(`expected one ${kind}, found ${found.length}`);
   return found[0] as T;

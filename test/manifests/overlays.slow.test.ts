@@ -4,9 +4,9 @@ import { describe, expect, test, vi } from 'vitest';
 import { parseConfig } from '../../src/cli/options/parse-config.ts';
 import { getEventNamespace } from '../../src/daemon/outputs/kubernetes-events.ts';
 import { kustomize } from './kubectl.ts';
-import { typeErrors } from './kubernetes-types.ts';
-import { objectsIn, only, readText } from './objects.ts';
-import { podOf } from './pods.ts';
+import { findTypeErrors } from './kubernetes-types.ts';
+import { getOnlyObject, parseObjects, readText } from './objects.ts';
+import { getDaemonSetPod } from './pods.ts';
 
 // A kubectl may have to be fetched first.
 vi.setConfig({ testTimeout: 120_000 });
@@ -35,7 +35,7 @@ const distributions = {
 } as const;
 
 test('the rendered base equals the single-file manifest', async () => {
-  const sorted = (text: string) => objectsIn(text).toSorted((a, b) => a.kind.localeCompare(b.kind));
+  const sorted = (text: string) => parseObjects(text).toSorted((a, b) => a.kind.localeCompare(b.kind));
   expect(sorted(await kustomize('manifests/base'))).toEqual(sorted(readText('manifests/etcdoc.yaml')));
 });
 
@@ -44,14 +44,14 @@ test('with-certs defaults to RKE2', async () => {
 });
 
 describe.each(Object.entries(distributions))('with-certs/%s', (distribution, [ca, cert, key]) => {
-  const rendered = kustomize(`manifests/with-certs/${distribution}`).then(objectsIn);
+  const rendered = kustomize(`manifests/with-certs/${distribution}`).then(parseObjects);
 
   test("is accepted by Kubernetes' own types", async () => {
-    expect(await typeErrors(await rendered)).toBe('');
+    expect(await findTypeErrors(await rendered)).toBe('');
   });
 
   test('mounts one certificate, its key and the CA certificate as separate read-only files', async () => {
-    const { pod, container } = podOf(await rendered);
+    const { pod, container } = getDaemonSetPod(await rendered);
     const hostPaths = new Map(pod.volumes?.flatMap(({ name, hostPath }) => (hostPath ? [[name, hostPath]] : [])));
     expect([...hostPaths.values()]).toEqual([ca, cert, key].map((path) => ({ path, type: 'File' })));
     const mounted = new Map(
@@ -70,13 +70,13 @@ describe.each(Object.entries(distributions))('with-certs/%s', (distribution, [ca
   test('references no CA key or directory that contains one', async () => {
     const text = JSON.stringify(await rendered);
     expect(text).not.toMatch(/ca\.key|ca-key/);
-    expect(podOf(await rendered).pod.volumes?.filter(({ hostPath }) => hostPath && hostPath.type !== 'File')).toEqual(
-      [],
-    );
+    expect(
+      getDaemonSetPod(await rendered).pod.volumes?.filter(({ hostPath }) => hostPath && hostPath.type !== 'File'),
+    ).toEqual([]);
   });
 
   test('runs as root without capabilities, in a pod as restricted as the base', async () => {
-    const { pod, container } = podOf(await rendered);
+    const { pod, container } = getDaemonSetPod(await rendered);
     expect(pod.securityContext).toEqual({
       runAsNonRoot: false,
       runAsUser: 0,
@@ -85,7 +85,7 @@ describe.each(Object.entries(distributions))('with-certs/%s', (distribution, [ca
       seccompProfile: { type: 'RuntimeDefault' },
     });
     expect(container.securityContext).toEqual(
-      podOf(objectsIn(readText('manifests/etcdoc.yaml'))).container.securityContext,
+      getDaemonSetPod(parseObjects(readText('manifests/etcdoc.yaml'))).container.securityContext,
     );
     expect(pod.automountServiceAccountToken).toBe(false);
   });
@@ -93,7 +93,7 @@ describe.each(Object.entries(distributions))('with-certs/%s', (distribution, [ca
   test('queries the local etcd over gRPC, on the port that the pod declares', async () => {
     const config = configOf(await rendered);
     expect(config.etcd).toMatchObject({ endpoints: 'https://127.0.0.1:2379' });
-    const { container } = podOf(await rendered);
+    const { container } = getDaemonSetPod(await rendered);
     expect(config.getValue('serve.listen')).toBe(`:${container.ports?.[0]?.containerPort}`);
   });
 });
@@ -106,15 +106,15 @@ const logs = {
 } as const;
 
 describe.each(Object.entries(logs))('with-writes/%s', (distribution, log) => {
-  const rendered = kustomize(`manifests/with-writes/${distribution}`).then(objectsIn);
-  const base = kustomize(`manifests/with-certs/${distribution}`).then(objectsIn);
+  const rendered = kustomize(`manifests/with-writes/${distribution}`).then(parseObjects);
+  const base = kustomize(`manifests/with-certs/${distribution}`).then(parseObjects);
 
   test("is accepted by Kubernetes' own types", async () => {
-    expect(await typeErrors(await rendered)).toBe('');
+    expect(await findTypeErrors(await rendered)).toBe('');
   });
 
   test('adds a read-only WAL mount at the expected path to the with-certs mounts', async () => {
-    const [{ pod, container }, before] = [podOf(await rendered), podOf(await base)];
+    const [{ pod, container }, before] = [getDaemonSetPod(await rendered), getDaemonSetPod(await base)];
     expect(pod.volumes).toHaveLength((before.pod.volumes?.length ?? 0) + 1);
     expect(pod.volumes).toContainEqual({ name: 'etcd-log', hostPath: { path: log, type: 'Directory' } });
     const dataDir = container.env?.find(({ name }) => name === 'ETCDOC_DATA_DIR')?.value;
@@ -126,13 +126,13 @@ describe.each(Object.entries(logs))('with-writes/%s', (distribution, log) => {
   });
 
   test('has an SELinux type that can list the WAL directory', async () => {
-    const [{ pod }, before] = [podOf(await rendered), podOf(await base)];
+    const [{ pod }, before] = [getDaemonSetPod(await rendered), getDaemonSetPod(await base)];
     const type = distribution === 'rke2' ? 'rke2_service_db_t' : 'spc_t';
     expect(pod.securityContext).toEqual({ ...before.pod.securityContext, seLinuxOptions: { type } });
   });
 
   test("can read other users' files and has no other extra privilege", async () => {
-    const [{ container }, before] = [podOf(await rendered), podOf(await base)];
+    const [{ container }, before] = [getDaemonSetPod(await rendered), getDaemonSetPod(await base)];
     const { capabilities, ...others } = container.securityContext ?? {};
     const { capabilities: dropped, ...same } = before.container.securityContext ?? {};
     expect(others).toEqual(same);
@@ -141,27 +141,27 @@ describe.each(Object.entries(logs))('with-writes/%s', (distribution, log) => {
 });
 
 describe('with-events', () => {
-  const rendered = kustomize('manifests/with-events').then(objectsIn);
+  const rendered = kustomize('manifests/with-events').then(parseObjects);
 
   test("is accepted by Kubernetes' own types", async () => {
-    expect(await typeErrors(await rendered)).toBe('');
+    expect(await findTypeErrors(await rendered)).toBe('');
   });
 
   test('only permits creating Events in the namespace of node Events', async () => {
-    const role = only<Role>(await rendered, 'Role');
+    const role = getOnlyObject<Role>(await rendered, 'Role');
     expect(role.rules).toEqual([{ apiGroups: ['events.k8s.io'], resources: ['events'], verbs: ['create'] }]);
     const node = getEventNamespace({ kind: 'Node', apiVersion: 'v1', name: 'n1', uid: 'n1' });
-    const binding = only<RoleBinding>(await rendered, 'RoleBinding');
+    const binding = getOnlyObject<RoleBinding>(await rendered, 'RoleBinding');
     expect([role.metadata?.namespace, binding.metadata?.namespace]).toEqual([node, node]);
     expect(binding.roleRef).toMatchObject({ kind: 'Role', name: role.metadata?.name });
-    const { metadata } = only(await rendered, 'ServiceAccount');
+    const { metadata } = getOnlyObject(await rendered, 'ServiceAccount');
     expect(binding.subjects).toEqual([{ kind: 'ServiceAccount', name: metadata.name, namespace: metadata.namespace }]);
   });
 
   test('enables the output in a pod that has the token and is as restricted as the base', async () => {
     expect(configOf(await rendered).serve).toMatchObject({ kubernetes_events: {}, listen: ':8080' });
-    const { pod, container } = podOf(await rendered);
-    const base = podOf(objectsIn(readText('manifests/etcdoc.yaml')));
+    const { pod, container } = getDaemonSetPod(await rendered);
+    const base = getDaemonSetPod(parseObjects(readText('manifests/etcdoc.yaml')));
     expect(pod).toMatchObject({ automountServiceAccountToken: true, serviceAccountName: 'etcdoc' });
     expect(pod.securityContext).toEqual(base.pod.securityContext);
     expect(container.securityContext).toEqual(base.container.securityContext);
@@ -169,6 +169,6 @@ describe('with-events', () => {
   });
 });
 
-function configOf(objects: Awaited<ReturnType<typeof objectsIn>>) {
-  return parseConfig(only<ConfigMap>(objects, 'ConfigMap').data?.['config.yaml'] ?? '', 'config.yaml');
+function configOf(objects: Awaited<ReturnType<typeof parseObjects>>) {
+  return parseConfig(getOnlyObject<ConfigMap>(objects, 'ConfigMap').data?.['config.yaml'] ?? '', 'config.yaml');
 }

@@ -1,17 +1,17 @@
 import type { DaemonSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { CronJob } from 'kubernetes-types/batch/v1.d.ts';
 import type { Container, PodSpec, PodTemplateSpec } from 'kubernetes-types/core/v1.d.ts';
-import { type KubernetesObject, only } from './objects.ts';
+import { getOnlyObject, type KubernetesObject } from './objects.ts';
 
 type Pod = { readonly pod: PodSpec; readonly container: Container };
 
 /** Returns the DaemonSet's pod spec and its only container. */
-export const podOf = (objects: readonly KubernetesObject[]): Pod =>
-  toPod(only<DaemonSet>(objects, 'DaemonSet').spec?.template);
+export const getDaemonSetPod = (objects: readonly KubernetesObject[]): Pod =>
+  toPod(getOnlyObject<DaemonSet>(objects, 'DaemonSet').spec?.template);
 
 /** Returns the CronJob's pod spec and its only container. */
-export const jobPodOf = (objects: readonly KubernetesObject[]): Pod =>
-  toPod(only<CronJob>(objects, 'CronJob').spec?.jobTemplate.spec?.template);
+export const getCronJobPod = (objects: readonly KubernetesObject[]): Pod =>
+  toPod(getOnlyObject<CronJob>(objects, 'CronJob').spec?.jobTemplate.spec?.template);
 
 function toPod(template: PodTemplateSpec | undefined): Pod {
   const pod = template?.spec;

@@ -109,4 +109,4 @@ const prometheusRule = z.strictObject({
   }),
 });
 
-export const operatorKinds = { ServiceMonitor: serviceMonitor, PrometheusRule: prometheusRule } as const;
+export const operatorSchemas = { ServiceMonitor: serviceMonitor, PrometheusRule: prometheusRule } as const;

@@ -1,9 +1,9 @@
-import type { Exposed } from './exposed.ts';
+import type { ExposedMetrics } from './exposed.ts';
 
 /**
  * Returns the metric names in a PromQL query: identifiers with an underscore, except labels, functions and operators.
  */
-export function namesIn(query: string): readonly string[] {
+export function listMetricNames(query: string): readonly string[] {
   const stripped = query
     .replace(/"[^"]*"/g, '""')
     .replace(/\{[^}]*\}/g, '')
@@ -22,8 +22,8 @@ function listLabelNames(query: string): readonly string[] {
 }
 
 /** Returns the metric and label names that a query uses but the daemon does not expose. */
-export function unknownIn(query: string, exposed: Exposed): readonly string[] {
-  const names = namesIn(query);
+export function findUnexposedNames(query: string, exposed: ExposedMetrics): readonly string[] {
+  const names = listMetricNames(query);
   const labels = new Set(names.flatMap((name) => [...(exposed.get(name) ?? [])]));
   // If the metrics have no labels in any recording, the query's labels cannot be checked.
   if (labels.size === 0) return names.filter((name) => !exposed.has(name));

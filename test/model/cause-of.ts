@@ -1,7 +1,7 @@
 import type { Cause } from '../../src/model/view/cause.ts';
 
 /** Builds a cause for the member cp-3, with no evidence or advice by default. */
-export function causeOf(overrides: Partial<Cause> = {}): Cause {
+export function makeCause(overrides: Partial<Cause> = {}): Cause {
   return {
     cause: 'partition',
     severity: 'critical',

@@ -6,8 +6,8 @@ import { assessDrains } from '../../src/model/maintenance/can-drain.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import { assessCluster, type ClusterVerdict } from '../../src/model/summary/verdict.ts';
 import type { CauseId } from '../../src/model/view/cause.ts';
-import { told } from './timeline/told.ts';
-import { clock, type Looker, type Seen, saidAboveInfo, watch } from './watch-recording.ts';
+import { listTimeline } from './timeline/told.ts';
+import { formatUtcTime, listAboveInfo, type WatchMode, type WatchResult, watchSamples } from './watch-recording.ts';
 
 const file = join(import.meta.dirname, '../fixtures/kubernetes/maintenance-hour.ndjson.gz');
 
@@ -88,10 +88,10 @@ function readAll(): Promise<readonly ClusterSample[]> {
   return allSamples;
 }
 
-const replays = new Map<Looker, Promise<Seen>>();
+const replays = new Map<WatchMode, Promise<WatchResult>>();
 /** Replays the whole recording once for each kind of viewer. */
-function watchHour(who: Looker): Promise<Seen> {
-  const replay = replays.get(who) ?? readAll().then((samples) => watch(samples, who));
+function watchHour(who: WatchMode): Promise<WatchResult> {
+  const replay = replays.get(who) ?? readAll().then((samples) => watchSamples(samples, who));
   replays.set(who, replay);
   return replay;
 }
@@ -101,15 +101,15 @@ afterAll(() => {
 });
 
 async function readBetween(from: string, to: string): Promise<readonly ClusterSample[]> {
-  return (await readAll()).filter(({ at }) => clock(at) >= from && clock(at) <= to);
+  return (await readAll()).filter(({ at }) => formatUtcTime(at) >= from && formatUtcTime(at) <= to);
 }
 
-const isQuiet = (at: number) => quiet.some(([from, to]) => clock(at) >= from && clock(at) < to);
+const isQuiet = (at: number) => quiet.some(([from, to]) => formatUtcTime(at) >= from && formatUtcTime(at) < to);
 
 describe.each(['screen', 'check', 'daemon'] as const)(
   'an hour of maintenance on a real Kubernetes cluster, for the %s',
   (who) => {
-    let seen: Seen;
+    let seen: WatchResult;
     beforeAll(async () => {
       seen = await watchHour(who);
     });
@@ -117,7 +117,7 @@ describe.each(['screen', 'check', 'daemon'] as const)(
     // Five seconds of an idle cluster hold too few writes to judge a disk by.
     const judged = who === 'daemon' ? [] : moments.filter(([, , , cause]) => who === 'screen' || cause !== 'slow-disk');
     test.each(judged)('%s %s: %s, %s', (utc, _what, verdict, cause, checks) => {
-      const view = seen.views.findLast((one) => clock(one.at) <= utc);
+      const view = seen.views.findLast((one) => formatUtcTime(one.at) <= utc);
       expect({ verdict: assessCluster(view).verdict, cause: view?.causes[0]?.cause }).toEqual({ verdict, cause });
       const loud = new Set(view?.findings.filter(({ severity }) => severity !== 'info').map(({ check }) => check));
       if (verdict === 'healthy') expect([...loud]).toEqual([]);
@@ -126,16 +126,16 @@ describe.each(['screen', 'check', 'daemon'] as const)(
 
     // The daemon keeps no view of each moment.
     test.each(who === 'screen' ? doings : [])('%s it reports the operation: %s', (utc, said) => {
-      const view = seen.views.findLast((one) => clock(one.at) <= utc);
+      const view = seen.views.findLast((one) => formatUtcTime(one.at) <= utc);
       expect(view?.causes[0]?.headline).toMatch(said);
     });
 
     test('no finding, cause, event or line exceeds info while the cluster is healthy', () => {
-      expect(saidAboveInfo(seen, isQuiet)).toEqual([]);
+      expect(listAboveInfo(seen, isQuiet)).toEqual([]);
     });
 
     test('no member is safe to stop just after another returns, even without its uptime', () => {
-      const at = (utc: string) => seen.views.findLast((one) => clock(one.at) <= utc);
+      const at = (utc: string) => seen.views.findLast((one) => formatUtcTime(one.at) <= utc);
       const answers = (utc: string) => assessDrains(at(utc) ?? never()).map(({ answer }) => answer);
       expect(answers('07:06:08')).toEqual(['wait', 'wait', 'yes']);
       expect(answers('07:15:30').filter((answer) => answer === 'yes')).toHaveLength(2);
@@ -149,13 +149,13 @@ describe.each(['screen', 'check', 'daemon'] as const)(
 );
 
 test.each(bursts)('an active writer is not reported as gone after a write burst: %s to %s', async (from, to) => {
-  const { views } = await watch(await readBetween(from, to), 'screen');
+  const { views } = await watchSamples(await readBetween(from, to), 'screen');
   const causes = new Set(views.flatMap((view) => view.causes.map(({ cause }) => cause)));
   expect([...causes]).not.toContain('clients-gone');
 });
 
 describe('the timeline', () => {
-  let seen: Seen;
+  let seen: WatchResult;
   beforeAll(async () => {
     seen = await watchHour('screen');
   });
@@ -177,7 +177,9 @@ describe('the timeline', () => {
     ['07:27:30', '07:28', ['w-01, w-02 and w-03 drained']],
     ['07:28', '07:56', ['w-06 drained']],
   ])('of a real Kubernetes recording from %s to %s has the entries %j', (from, to, texts) => {
-    const then = told(seen.monitor.latest).filter(({ at }) => clock(at) >= from && clock(at) < to);
+    const then = listTimeline(seen.monitor.latest).filter(
+      ({ at }) => formatUtcTime(at) >= from && formatUtcTime(at) < to,
+    );
     expect(then.map(({ text }) => text)).toEqual(texts.map((text) => expect.stringContaining(text)));
   });
 
@@ -189,8 +191,8 @@ describe('the timeline', () => {
   test('without the WAL a drain is one write burst, with no second entry for its reads', async () => {
     const timelineAt = async (start: string, from: string, to: string) => {
       const samples = (await readBetween(start, to)).map((sample) => ({ ...sample, writes: undefined }));
-      const { latest } = (await watch(samples, 'screen')).monitor;
-      return told(latest).flatMap(({ at, short }) => (clock(at) >= from ? [short] : []));
+      const { latest } = (await watchSamples(samples, 'screen')).monitor;
+      return listTimeline(latest).flatMap(({ at, short }) => (formatUtcTime(at) >= from ? [short] : []));
     };
     expect(await timelineAt('07:17', '07:27:30', '07:29')).toEqual(['write burst']);
     expect(await timelineAt('06:39', '06:51', '06:52')).toEqual(['read burst']);

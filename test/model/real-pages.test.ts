@@ -3,8 +3,8 @@ import { parseMetrics } from '../../src/collector/metrics/parse-metrics.ts';
 import { collectedFamilies, type MetricId, metricIds, metricRegistry } from '../../src/model/metrics/registry.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
 import { fixturePages } from '../collector/metrics/fixture-pages.ts';
-import { histogramOf } from './histogram-of.ts';
-import { beginning, memberOf } from './samples.ts';
+import { readRawHistogram } from './histogram-of.ts';
+import { makeMember, startTimeMs } from './samples.ts';
 
 /** What a page of 3.4.23 does not have, and what only appears with the first event of its kind. */
 const absent: Readonly<Record<string, readonly MetricId[]>> = { '3.4.23': ['secondsSinceCompaction'] };
@@ -20,10 +20,10 @@ describe.each([...fixturePages])('etcd %s', (name, text) => {
   for (const [i, page] of [start, set].entries()) {
     const mono = 1e6 + i * 2000;
     const member = {
-      ...memberOf('a', {}, mono),
+      ...makeMember('a', {}, mono),
       metrics: { from: 'x', seconds: 0.004, bytes: text.length, mono, set: page },
     };
-    monitor.push({ at: beginning + i * 2000, mono, intervalSeconds: 2, members: [member], endpoints: [] });
+    monitor.push({ at: startTimeMs + i * 2000, mono, intervalSeconds: 2, members: [member], endpoints: [] });
   }
   const member = monitor.latest?.members[0];
 
@@ -41,7 +41,7 @@ describe.each([...fixturePages])('etcd %s', (name, text) => {
 
   test('gives the lifetime p99 from its buckets', () => {
     const { value, observations, bucket } = member?.readings.walFsyncP99 ?? {};
-    const histogram = histogramOf(set, 'etcd_disk_wal_fsync_duration_seconds');
+    const histogram = readRawHistogram(set, 'etcd_disk_wal_fsync_duration_seconds');
     const rank = 0.99 * (histogram?.count ?? 0);
     const at = histogram?.counts.findIndex((count) => count >= rank) ?? -1;
     expect(observations).toBe(histogram?.count);

@@ -61,13 +61,13 @@ export type SamplePlan = {
 };
 
 /** The wall-clock time of second 0. */
-export const beginning = Date.UTC(2026, 10, 21, 14, 0, 0);
+export const startTimeMs = Date.UTC(2026, 10, 21, 14, 0, 0);
 
 /** Returns the 64-bit hexadecimal ID of the member named a, b, c and so on. */
-export const idOf = (name: string): string => `8e9e05c52164694${name.charCodeAt(0).toString(16).at(-1)}`;
+export const toMemberId = (name: string): string => `8e9e05c52164694${name.charCodeAt(0).toString(16).at(-1)}`;
 
 /** Builds the WAL statistics of a two-second interval. By default, each write has 600 bytes. */
-export function writesOf(
+export function makeWrites(
   writers: readonly (Partial<WriterSample> & Pick<WriterSample, 'resource'>)[],
   changes: Partial<WritesSample> = {},
 ): WritesSample {
@@ -76,19 +76,25 @@ export function writesOf(
       return { ...rest, puts, deletes, bytes, objects, keys };
     },
   );
-  return { seconds: 2, memberId: idOf('a'), writers: completed, others: { puts: 0, deletes: 0, bytes: 0 }, ...changes };
+  return {
+    seconds: 2,
+    memberId: toMemberId('a'),
+    writers: completed,
+    others: { puts: 0, deletes: 0, bytes: 0 },
+    ...changes,
+  };
 }
 
 const monoStart = 1_000_000;
 
-export function sampleOf(plan: SamplePlan): ClusterSample {
+export function makeSample(plan: SamplePlan): ClusterSample {
   const mono = monoStart + plan.seconds * 1000;
   return {
-    at: beginning + (plan.seconds + (plan.wallOff ?? 0)) * 1000,
+    at: startTimeMs + (plan.seconds + (plan.wallOff ?? 0)) * 1000,
     mono,
     intervalSeconds: plan.interval ?? 2,
     clusterId: plan.clusterId ?? 'cdf818194e3a8c32',
-    members: Object.entries(plan.members).map(([name, member]) => memberOf(name, member, mono)),
+    members: Object.entries(plan.members).map(([name, member]) => makeMember(name, member, mono)),
     endpoints: plan.endpoints ?? [],
     ...(plan.given ? { given: plan.given } : {}),
     ...(plan.marks ? { marks: plan.marks } : {}),
@@ -96,8 +102,8 @@ export function sampleOf(plan: SamplePlan): ClusterSample {
   };
 }
 
-export function memberOf(name: string, plan: MemberPlan, mono: number): MemberSample {
-  const id = plan.id ?? idOf(name);
+export function makeMember(name: string, plan: MemberPlan, mono: number): MemberSample {
+  const id = plan.id ?? toMemberId(name);
   const isDown = plan.status === false;
   const kind = plan.error ?? 'refused';
   const text = errorTexts[kind] ?? `connect ECONNREFUSED 10.0.0.1:2379`;
@@ -119,7 +125,7 @@ export function memberOf(name: string, plan: MemberPlan, mono: number): MemberSa
             seconds: 0.004,
             bytes: 150_000,
             mono: plan.mono ?? mono,
-            set: setOf(plan.page),
+            set: makeMetricSet(plan.page),
             ...(plan.clock ? { clock: plan.clock } : {}),
             ...(plan.relay ? { relay: plan.relay } : {}),
           },
@@ -147,7 +153,7 @@ function makeStatus(status: Partial<StatusSample>, mono: number, learner = false
   const entries = 1000n + BigInt(Math.max(0, Math.floor((mono - monoStart) / 1000)));
   return {
     version: '3.5.16',
-    leaderId: idOf('a'),
+    leaderId: toMemberId('a'),
     term: 2n,
     raftIndex: entries,
     appliedIndex: entries,
@@ -164,7 +170,7 @@ function makeStatus(status: Partial<StatusSample>, mono: number, learner = false
 const shapes = new Map<string, PageShape>();
 
 /** Converts a page to the parser's output. Pages with the same keys share one shape. */
-export function setOf(page: Page): MetricSet {
+export function makeMetricSet(page: Page): MetricSet {
   const keys: string[] = [];
   const values: number[] = [];
   for (const [key, value] of Object.entries(page)) {
@@ -196,9 +202,9 @@ function addHistogram(key: string, buckets: Buckets, keys: string[], values: num
 }
 
 /** Builds a healthy member's page at `seconds`, with 100 fast fsyncs and 50 fast commits per second. */
-export function pageAfter(seconds: number, overrides: Page = {}): Page {
+export function makePage(seconds: number, overrides: Page = {}): Page {
   return {
-    process_start_time_seconds: beginning / 1000 - 3600,
+    process_start_time_seconds: startTimeMs / 1000 - 3600,
     process_cpu_seconds_total: 10 + seconds * 0.05,
     etcd_server_has_leader: 1,
     etcd_server_is_leader: 0,
@@ -216,7 +222,7 @@ export function pageAfter(seconds: number, overrides: Page = {}): Page {
  * Builds a sample of the healthy members a (the leader), b and c. In `overrides`, a `down` member refuses connections,
  * a `hung` one times out, and a `gone` one is not in the member list.
  */
-export function threeAt(
+export function sampleCluster(
   seconds: number,
   overrides: Readonly<Record<string, MemberPlan | 'down' | 'hung' | 'gone'>> = {},
   plan: Partial<SamplePlan> = {},
@@ -227,18 +233,22 @@ export function threeAt(
     if (member === 'gone') continue;
     if (member === 'down' || member === 'hung') {
       members[name] = { status: false, page: false, error: member === 'hung' ? 'timeout' : 'refused' };
-    } else members[name] = { page: pageAfter(seconds), ...member };
+    } else members[name] = { page: makePage(seconds), ...member };
   }
-  return sampleOf({ seconds, members, ...plan });
+  return makeSample({ seconds, members, ...plan });
 }
 
 /** Counts the RTT observations for one peer after `seconds`. Its two probers each add one at 2, 18, 34 and so on. */
-export const roundTripsAfter = (seconds: number): number => 2 * Math.floor((seconds + 14) / 16);
+export const countRoundTrips = (seconds: number): number => 2 * Math.floor((seconds + 14) / 16);
 
 /**
  * Builds an idle two-core host at `seconds`. `perSecond` overrides the counter rates, and `overrides` the other fields.
  */
-export function hostAfter(seconds: number, perSecond: HostStats = {}, overrides: Partial<HostSample> = {}): HostSample {
+export function makeHostSample(
+  seconds: number,
+  perSecond: HostStats = {},
+  overrides: Partial<HostSample> = {},
+): HostSample {
   const idle: HostStats = { cpuSeconds: 2, busySeconds: 0.2, stolenSeconds: 0, ioWaitSeconds: 0.02, swappedPages: 0 };
   const etcd: HostStats = { etcdWaitSeconds: 0.005, etcdTurns: 100, etcdThrottles: 0, etcdMajorFaults: 0 };
   const counters = Object.entries({ ...idle, ...etcd, ...perSecond }).flatMap(([name, rate]) =>

@@ -1,7 +1,7 @@
 import { formatStep, type Step } from '../../src/model/core/step.ts';
 
 /** Returns the command of a step, or undefined for a step that is only text. */
-export const commandOf = (step: Step): string | undefined => (typeof step === 'string' ? undefined : step.command);
+export const getCommand = (step: Step): string | undefined => (typeof step === 'string' ? undefined : step.command);
 
 /** Formats steps as they appear in JSON output and in the log. */
-export const textsOf = (steps: readonly Step[] = []): readonly string[] => steps.map(formatStep);
+export const toStepTexts = (steps: readonly Step[] = []): readonly string[] => steps.map(formatStep);

@@ -2,7 +2,7 @@ import type { TimelineEntry } from '../../src/model/view/timeline-entry.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
 
 /** Adds one timeline entry for each event to a synthetic view, unless the view already has a timeline. */
-export function withHappenings(view: ClusterView): ClusterView {
+export function withTimeline(view: ClusterView): ClusterView {
   const timeline = view.events.map((event, index): TimelineEntry => {
     const alert = view.alerts.find(({ key, clearedAt }) => key === event.alertKey && clearedAt === undefined);
     const text = [event.subjectName, event.text].filter(Boolean).join(' ');

@@ -6,11 +6,11 @@ import type { MemberSample } from '../../src/model/sample/sample.ts';
 import type { Alert, EventEntry, Finding } from '../../src/model/view/finding.ts';
 import type { MemberIssue, MemberState } from '../../src/model/view/member-state.ts';
 import type { ClusterView, MemberView } from '../../src/model/view/view.ts';
-import { type MemberPlan, memberOf, type Page, sampleOf } from './samples.ts';
-import { withHappenings } from './timeline-entries.ts';
+import { type MemberPlan, makeMember, makeSample, type Page } from './samples.ts';
+import { withTimeline } from './timeline-entries.ts';
 
 /** The wall-clock time of every synthetic view. */
-export const at = Date.UTC(2026, 10, 21, 14, 2, 11);
+export const viewTimeMs = Date.UTC(2026, 10, 21, 14, 2, 11);
 
 const mebibyte = 2 ** 20;
 
@@ -51,7 +51,7 @@ const healthyValues: Readonly<Partial<Record<MetricId, number>>> = {
 };
 
 /** Builds a reading whose level follows from the registry's thresholds. */
-export function readingOf(id: MetricId, value: number | undefined, unknown?: UnknownValue): Reading {
+export function makeReading(id: MetricId, value: number | undefined, unknown?: UnknownValue): Reading {
   if (value === undefined) return { level: 'unknown', unknown: unknown ?? { reason: 'not-asked' } };
   const { level } = withLevel({ value }, metricRegistry[id].levels);
   return { value, level, observations: 1204, windowSeconds: id === 'dbGrowthBytesPerSecond' ? 1800 : 60 };
@@ -61,7 +61,7 @@ export function readingOf(id: MetricId, value: number | undefined, unknown?: Unk
  * Builds the readings of a healthy member. An override of `undefined` makes that reading unknown. With `unknown`, every
  * reading without an override is unknown for that reason.
  */
-export function readingsOf(
+export function makeReadings(
   overrides: Readonly<Partial<Record<MetricId, number | undefined>>> = {},
   unknown?: UnknownValue,
 ): Record<MetricId, Reading> {
@@ -72,7 +72,7 @@ export function readingsOf(
   const getDefault = (id: MetricId) =>
     unknown || id in overrides || metricRegistry[id].levels === undefined ? undefined : 0;
   return Object.fromEntries(
-    metricIds.map((id) => [id, readingOf(id, values[id] ?? getDefault(id), unknown)]),
+    metricIds.map((id) => [id, makeReading(id, values[id] ?? getDefault(id), unknown)]),
   ) as Record<MetricId, Reading>;
 }
 
@@ -91,7 +91,7 @@ const statesByHealth: Partial<Record<MemberView['health'], MemberState>> = {
 };
 
 /** Builds the view of a member, which is healthy by default. */
-export function memberView(label: string, overrides: Partial<MemberView> = {}): MemberView {
+export function makeMemberView(label: string, overrides: Partial<MemberView> = {}): MemberView {
   const id = overrides.id ?? `8e9e05c5${label.length.toString(16)}${hashText(label)}`;
   return {
     id,
@@ -103,8 +103,8 @@ export function memberView(label: string, overrides: Partial<MemberView> = {}): 
     access: 'full',
     version: '3.6.4',
     ageSeconds: 0,
-    startedAt: at - 271_000,
-    readings: readingsOf(),
+    startedAt: viewTimeMs - 271_000,
+    readings: makeReadings(),
     alarms: [],
     sample: makeMemberSample(id, label),
     ...overrides,
@@ -112,8 +112,8 @@ export function memberView(label: string, overrides: Partial<MemberView> = {}): 
 }
 
 /** Builds the view of an unreachable member. */
-export function downMember(label: string, problem = 'connect ECONNREFUSED 10.0.0.13:2379'): MemberView {
-  return memberView(label, {
+export function makeDownMember(label: string, problem = 'connect ECONNREFUSED 10.0.0.13:2379'): MemberView {
+  return makeMemberView(label, {
     role: 'unknown',
     health: 'DOWN',
     level: 'critical',
@@ -121,7 +121,7 @@ export function downMember(label: string, problem = 'connect ECONNREFUSED 10.0.0
     version: undefined,
     ageSeconds: 14,
     problem,
-    readings: readingsOf({}, { reason: 'down' }),
+    readings: makeReadings({}, { reason: 'down' }),
   });
 }
 
@@ -129,7 +129,7 @@ export function downMember(label: string, problem = 'connect ECONNREFUSED 10.0.0
  * Builds a view of these members, and derives its quorum, leader and RTTs from them unless they are overridden. Each
  * member's status names that leader.
  */
-export function clusterView(memberViews: readonly MemberView[], overrides: Partial<ClusterView> = {}): ClusterView {
+export function makeClusterView(memberViews: readonly MemberView[], overrides: Partial<ClusterView> = {}): ClusterView {
   const leaderId = memberViews.find(({ role }) => role === 'leader')?.id;
   const members = leaderId === undefined ? memberViews : memberViews.map((member) => withLeader(member, leaderId));
   const voters = members.filter(({ role }) => role !== 'learner');
@@ -137,13 +137,13 @@ export function clusterView(memberViews: readonly MemberView[], overrides: Parti
   const needed = Math.floor(voters.length / 2) + 1;
   const leader = members.find(({ role }) => role === 'leader');
   const reachable = members.filter(({ access }) => access !== 'down');
-  return withHappenings({
-    at,
+  return withTimeline({
+    at: viewTimeMs,
     intervalSeconds: 2,
     windowSeconds: 60,
     historySeconds: 240,
     clusterId: '9c1f2b71d04ae3f5',
-    freshness: { state: reachable.length === members.length ? 'complete' : 'partial', completeAt: at },
+    freshness: { state: reachable.length === members.length ? 'complete' : 'partial', completeAt: viewTimeMs },
     quorum: {
       state: healthy >= needed ? 'ok' : 'lost',
       voters: voters.length,
@@ -154,10 +154,12 @@ export function clusterView(memberViews: readonly MemberView[], overrides: Parti
     leader: {
       id: leader?.id,
       name: leader?.label,
-      since: at - 532_800_000,
+      since: viewTimeMs - 532_800_000,
       changes: 0,
       coveredSeconds: 3600,
-      spans: leader ? [{ fromAt: at - 240_000, toAt: at, id: leader.id, name: leader.label, term: 42n }] : [],
+      spans: leader
+        ? [{ fromAt: viewTimeMs - 240_000, toAt: viewTimeMs, id: leader.id, name: leader.label, term: 42n }]
+        : [],
     },
     term: 42n,
     revision: 8_412_771n,
@@ -183,14 +185,14 @@ export function clusterView(memberViews: readonly MemberView[], overrides: Parti
         Object.fromEntries(
           members
             .filter((to) => to !== from)
-            .map((to, column) => [to.id, readingOf('peerRttP99', 0.0006 + 0.0001 * (row + column))]),
+            .map((to, column) => [to.id, makeReading('peerRttP99', 0.0006 + 0.0001 * (row + column))]),
         ),
       ]),
     ),
     findings: [],
     causes: [],
     alerts: [],
-    events: [{ at: at - 3_600_000, kind: 'INFO', text: 'watching started, interval 2 s, window 60 s' }],
+    events: [{ at: viewTimeMs - 3_600_000, kind: 'INFO', text: 'watching started, interval 2 s, window 60 s' }],
     ...overrides,
   });
 }
@@ -202,7 +204,7 @@ function withLeader(member: MemberView, leaderId: string): MemberView {
 }
 
 /** Builds the finding, alert and event for a metric that crossed its warning threshold `seconds` ago. */
-export function breach(
+export function makeBreach(
   member: MemberView,
   metric: MetricId,
   seconds: number,
@@ -224,7 +226,7 @@ export function breach(
     source: check?.source ?? '',
   };
   const key = `${finding.check} ${member.id}`;
-  const raisedAt = at - seconds * 1000;
+  const raisedAt = viewTimeMs - seconds * 1000;
   const { check: id, subject, subjectName, severity, text } = finding;
   const measured = { min: value / 10, max: value * 1.87 };
   return {
@@ -243,7 +245,7 @@ function makeMemberSample(id: string, name: string): MemberSample {
     ...{ version: '3.6.4', leaderId: placeholderLeaderId, term: 42n, raftIndex: 9_000_000n, appliedIndex: 9_000_000n },
     ...{ revision: 8_412_771n, dbSizeBytes: 2150 * mebibyte, dbInUseBytes: undefined, rttSeconds: 0.0012 },
   };
-  const { metrics, ...sample } = memberOf(name, { id, status, page: {} }, 0);
+  const { metrics, ...sample } = makeMember(name, { id, status, page: {} }, 0);
   return {
     ...sample,
     endpoint: 'https://10.0.0.11:2379',
@@ -273,8 +275,8 @@ const makeBusyPage = (seconds: number, fsync: number): Page => ({
  * Builds a view with ten seconds of history: a is the leader, b has a slow disk and an escape sequence in its name, and
  * c times out.
  */
-export function troubledView(name = 'b\x1b[2Jb'): ClusterView {
-  return lastView((seconds) => ({
+export function makeTroubledView(name = 'b\x1b[2Jb'): ClusterView {
+  return makeLatestView((seconds) => ({
     a: { page: makeBusyPage(seconds, 0.002) },
     b: { name, page: makeBusyPage(seconds, 0.064) },
     c: { status: false, error: 'timeout' },
@@ -282,8 +284,8 @@ export function troubledView(name = 'b\x1b[2Jb'): ClusterView {
 }
 
 /** Builds a view of three healthy members. */
-export function healthyView(): ClusterView {
-  return lastView((seconds) => ({
+export function makeHealthyView(): ClusterView {
+  return makeLatestView((seconds) => ({
     a: { page: makeBusyPage(seconds, 0.002) },
     b: { page: makeBusyPage(seconds, 0.002) },
     c: { page: makeBusyPage(seconds, 0.002) },
@@ -291,10 +293,10 @@ export function healthyView(): ClusterView {
 }
 
 /** Returns the view after samples at 0, 2, ... 10 seconds. `members` receives that time plus 100 seconds. */
-export function lastView(members: (seconds: number) => Readonly<Record<string, MemberPlan>>): ClusterView {
+export function makeLatestView(members: (seconds: number) => Readonly<Record<string, MemberPlan>>): ClusterView {
   const monitor = createMonitor({ windowSeconds: 60 });
   for (let seconds = 0; seconds <= 10; seconds += 2)
-    monitor.push(sampleOf({ seconds, members: members(seconds + 100) }));
+    monitor.push(makeSample({ seconds, members: members(seconds + 100) }));
   if (!monitor.latest) throw new Error('the monitor has no view');
   return monitor.latest;
 }

@@ -12,21 +12,21 @@ const watchModes = {
   daemon: { windowSeconds: 60, everySeconds: 15, alertDelay: 'outlast-window' as const },
 };
 
-export type Looker = keyof typeof watchModes;
+export type WatchMode = keyof typeof watchModes;
 
 /** Every view of a replay, and every alert that the notifier reported as firing. */
-export type Seen = {
+export type WatchResult = {
   readonly monitor: Monitor;
   readonly views: readonly ClusterView[];
   readonly lines: readonly { readonly at: number; readonly check: string }[];
 };
 
 /** Processes recorded samples as the screen, `check` or the daemon would. */
-export async function watch(
+export async function watchSamples(
   samples: AsyncIterable<ClusterSample> | Iterable<ClusterSample>,
-  mode: Looker,
+  mode: WatchMode,
   thresholds?: Thresholds,
-): Promise<Seen> {
+): Promise<WatchResult> {
   const { everySeconds, ...options } = watchModes[mode];
   const monitor = createMonitor({ ...options, thresholds });
   const notifier = createNotifier(300);
@@ -49,22 +49,22 @@ export async function watch(
 /**
  * Lists the findings, causes, events and alert lines above info, each with its time, if `isIncluded` accepts that time.
  */
-export function saidAboveInfo({ views, lines }: Seen, isIncluded: (at: number) => boolean): readonly string[] {
+export function listAboveInfo({ views, lines }: WatchResult, isIncluded: (at: number) => boolean): readonly string[] {
   const messages = views
     .filter(({ at }) => isIncluded(at))
     .flatMap(({ at, findings, causes, events }) => [
       ...[...findings, ...causes.map((cause) => ({ ...cause, text: formatCause(cause) }))]
         .filter(({ severity }) => severity !== 'info')
-        .map(({ text }) => `${clock(at)} ${text}`),
+        .map(({ text }) => `${formatUtcTime(at)} ${text}`),
       ...events
         .filter(({ kind }) => kind === 'WARN' || kind === 'CRIT')
-        .map(({ text }) => `${clock(at)} event ${text}`),
+        .map(({ text }) => `${formatUtcTime(at)} event ${text}`),
     ]);
   return [
     ...messages,
-    ...lines.filter(({ at }) => isIncluded(at)).map(({ at, check }) => `${clock(at)} line ${check}`),
+    ...lines.filter(({ at }) => isIncluded(at)).map(({ at, check }) => `${formatUtcTime(at)} line ${check}`),
   ];
 }
 
 /** Formats a time as HH:MM:SS in UTC. */
-export const clock = (at: number) => new Date(at).toISOString().slice(11, 19);
+export const formatUtcTime = (at: number) => new Date(at).toISOString().slice(11, 19);

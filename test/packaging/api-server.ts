@@ -8,7 +8,7 @@ import { hasExited, killChild, startChild } from '../lab/children.ts';
 import { startCluster } from '../lab/cluster.ts';
 import { findFreePort } from '../lab/ports.ts';
 import { eventually } from '../lab/wait.ts';
-import { kubectlFile } from '../manifests/kubectl.ts';
+import { resolveKubectl } from '../manifests/kubectl.ts';
 import { canFetchCondaProgram, fetchCondaProgram } from './conda-forge.ts';
 
 const run = promisify(execFile);
@@ -26,7 +26,7 @@ export type ApiServer = {
 };
 
 /** Returns the reason why kube-apiserver is unavailable on this machine, or undefined if it is available. */
-export async function apiServerMissing(): Promise<string | undefined> {
+export async function findApiServerSkipReason(): Promise<string | undefined> {
   return (await canFetchCondaProgram(kubeApiServer)) ? undefined : 'kube-apiserver needs micromamba';
 }
 
@@ -56,7 +56,7 @@ export async function startApiServer(): Promise<ApiServer> {
   };
   const serverArgs = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
   const child = startChild(program, serverArgs, toPath('kube-apiserver.log'));
-  const kubectlProgram = await kubectlFile();
+  const kubectlProgram = await resolveKubectl();
   const connectionArgs = [`--server=https://127.0.0.1:${port}`, `--token=${token}`, '--insecure-skip-tls-verify'];
   const kubectl = async (...args: readonly string[]) =>
     (

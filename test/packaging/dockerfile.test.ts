@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { readDockerfile, stagesOf } from './dockerfile.ts';
+import { readDockerfile, splitStages } from './dockerfile.ts';
 
 const instructions = readDockerfile();
-const [build, final] = stagesOf(instructions);
+const [build, final] = splitStages(instructions);
 const ignored = readFileSync('.dockerignore', 'utf8')
   .split('\n')
   .filter((line) => line !== '' && !line.startsWith('#'));

@@ -19,7 +19,7 @@ export function readDockerfile(): Instruction[] {
 }
 
 /** Groups the instructions by build stage. Each FROM starts a new stage. */
-export function stagesOf(instructions: readonly Instruction[]): { from: Instruction; body: Instruction[] }[] {
+export function splitStages(instructions: readonly Instruction[]): { from: Instruction; body: Instruction[] }[] {
   const stages: { from: Instruction; body: Instruction[] }[] = [];
   for (const instruction of instructions) {
     if (instruction.name === 'FROM') stages.push({ from: instruction, body: [] });

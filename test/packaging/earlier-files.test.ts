@@ -4,7 +4,7 @@ import type { ConfigMap } from 'kubernetes-types/core/v1.d.ts';
 import { expect, test } from 'vitest';
 import { parseConfig } from '../../src/cli/options/parse-config.ts';
 import { runProgram } from '../cli/program.ts';
-import { objectsIn } from '../manifests/objects.ts';
+import { parseObjects } from '../manifests/objects.ts';
 
 /** Files of earlier releases that stay on hosts and in clusters after an upgrade. */
 const files = readdirSync('test/released', { recursive: true, encoding: 'utf8' })
@@ -22,7 +22,7 @@ test.each(files.filter(({ path }) => path.endsWith('systemd/config.yaml')))(
 test('the configuration in every earlier ConfigMap is still valid', () => {
   const maps = files
     .filter(({ text, path }) => path.endsWith('.yaml') && /^kind: ConfigMap$/m.test(text()))
-    .flatMap(({ path, text }) => objectsIn(text()).map((object) => ({ path, object: object as ConfigMap })));
+    .flatMap(({ path, text }) => parseObjects(text()).map((object) => ({ path, object: object as ConfigMap })));
   const configs = maps.flatMap(({ path, object }) => {
     const text = object.data?.['config.yaml'];
     return text === undefined ? [] : { path, text };

@@ -4,20 +4,20 @@ import { basename, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { buildPackage, formats } from '../../scripts/package/formats.ts';
 import { type CopiedHost, copyHost } from '../real/packaging/copied-host.ts';
-import { isolationRefused } from '../real/packaging/isolation.ts';
+import { isolationSkipReason } from '../real/packaging/isolation.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-earlier-'));
 let host: CopiedHost;
 
 beforeEach(async () => {
-  if (isolationRefused === undefined) host = await copyHost(directory);
+  if (isolationSkipReason === undefined) host = await copyHost(directory);
 });
 afterEach(async () => {
   await host?.stop();
   rmSync(directory, { recursive: true });
 });
 
-const onHost = test.skipIf(isolationRefused !== undefined);
+const onHost = test.skipIf(isolationSkipReason !== undefined);
 
 const shell = (command: string) => host.shell(command);
 

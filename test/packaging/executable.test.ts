@@ -1,16 +1,16 @@
 import { execFileSync } from 'node:child_process';
 import { closeSync, openSync, readSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { programFile } from '../cli/program.ts';
+import { resolveProgramFile } from '../cli/program.ts';
 
 test('the executable links only against libc', async () => {
-  const needed = execFileSync('ldd', [await programFile()], { encoding: 'utf8' });
+  const needed = execFileSync('ldd', [await resolveProgramFile()], { encoding: 'utf8' });
   const libraries = [...needed.matchAll(/^\s*(lib[^ ]+) =>/gm)].map(([, name]) => name);
   expect(libraries.toSorted()).toEqual(['libc.so.6', 'libdl.so.2', 'libm.so.6', 'libpthread.so.0']);
 });
 
 test('the executable needs no libc newer than 2012', async () => {
-  const file = openSync(await programFile(), 'r');
+  const file = openSync(await resolveProgramFile(), 'r');
   // An ELF file begins with the names of what it is linked with.
   const names = Buffer.alloc(2 ** 17);
   readSync(file, names);

@@ -3,9 +3,9 @@ import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { kustomize } from '../manifests/kubectl.ts';
 import { recordNames } from '../released/records.ts';
-import { type ApiServer, apiServerMissing, startApiServer } from './api-server.ts';
+import { type ApiServer, findApiServerSkipReason, startApiServer } from './api-server.ts';
 
-const missing = await apiServerMissing();
+const missing = await findApiServerSkipReason();
 let server: ApiServer;
 
 beforeAll(async () => {

@@ -4,13 +4,13 @@ import { readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
-import { programCommand } from '../cli/program.ts';
+import { resolveProgramCommand } from '../cli/program.ts';
 import { listen } from '../lab/listen.ts';
 import { eventually } from '../lab/wait.ts';
 
 /** The program in namespaces of its own, with nothing in its environment, as a container runtime or systemd may start it. */
 async function startApart(namespaces: readonly string[], args: readonly string[]) {
-  const command = [...namespaces, ...(await programCommand(...args))];
+  const command = [...namespaces, ...(await resolveProgramCommand(...args))];
   const child = spawn('unshare', command, { env: {}, stdio: ['ignore', 'pipe', 'pipe'] });
   return { child, ended: once(child, 'exit') as Promise<[number | null]>, stdout: text(child.stdout) };
 }

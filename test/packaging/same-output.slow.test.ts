@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { programFile } from '../cli/program.ts';
+import { resolveProgramFile } from '../cli/program.ts';
 
 // Bun's ahead-of-time compiler is experimental, and the unit tests do not run its code. Node.js is the reference.
 
@@ -14,9 +14,9 @@ test.each([
   ['kubernetes/node-maintenance', 'top -b -o line'],
 ])('the executable and the Node.js bundle print the same for %s: %s', async (recording, command) => {
   const args = [...command.split(' '), '--replay', `test/fixtures/${recording}.ndjson.gz`];
-  const expected = run(process.execPath, [await programFile('bundle.mjs'), ...args]);
+  const expected = run(process.execPath, [await resolveProgramFile('bundle.mjs'), ...args]);
   expect(expected.stdout).not.toBe('');
-  expect(run(await programFile('executable'), args)).toEqual(expected);
+  expect(run(await resolveProgramFile('executable'), args)).toEqual(expected);
 });
 
 function run(file: string, args: readonly string[]) {

@@ -18,8 +18,8 @@ import { resolveEtcdBinary } from '../lab/binaries.ts';
 import { startCluster } from '../lab/cluster.ts';
 import { compressors, compressWith, createArchive } from '../lab/file-formats.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
-import { programsInPath } from './programs-in-path.ts';
-import { runLine } from './run-line.ts';
+import { installPrograms } from './programs-in-path.ts';
+import { runShellLine } from './run-line.ts';
 
 describe.each(['3.4', '3.5'] as const)('snapshots of etcd %s', (version) => {
   let clusters: readonly LabCluster[] = [];
@@ -142,9 +142,9 @@ describe.each(['3.4', '3.5'] as const)('snapshots of etcd %s', (version) => {
     const { code, notes } = await diagnose();
     expect(code).toBe(1);
     const step = notes.find((note: string) => note.startsWith('Take one now: ')) ?? '';
-    const PATH = await programsInPath(clusters[0]?.directory ?? '', version);
+    const PATH = await installPrograms(clusters[0]?.directory ?? '', version);
     const line = `cd ${backups}; ${step.slice('Take one now: '.length)}`;
-    expect(await runLine(line, { PATH })).toMatchObject({ code: 0 });
+    expect(await runShellLine(line, { PATH })).toMatchObject({ code: 0 });
     expect(existsSync(join(backups, 'backup.db'))).toBe(true);
     expect((await diagnose()).verdict).toBe('ok');
   });

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { bundleFiles } from '../../src/model/files/bundle-layout.ts';
-import { programCommand, runProgram } from '../cli/program.ts';
+import { resolveProgramCommand, runProgram } from '../cli/program.ts';
 import { resolveEtcdBinary } from '../lab/binaries.ts';
 import { removeAtExit } from '../lab/children.ts';
 import { startCluster } from '../lab/cluster.ts';
@@ -16,7 +16,7 @@ import { findFreePort } from '../lab/ports.ts';
 import { fillQuota } from '../lab/quota.ts';
 import { slowDownDisk } from '../lab/slow-disk.ts';
 import { embedUnlabeled, labeledForms, unlabeledSecrets } from '../text/planted-secrets.ts';
-import { checkedJson, patiently } from './check/cluster.ts';
+import { retryUntilPassing, runJsonCheck } from './check/cluster.ts';
 import { runWithShortTimings } from './with-short-timings.ts';
 
 runWithShortTimings();
@@ -41,8 +41,8 @@ test('a bundle of each of five faults names the same cause as check, after the c
   const reach = ['--endpoints', cluster.endpoints.join()];
   const bundles = new Map<string, ReturnType<typeof pickCause>>();
   const collect = (cause: string) =>
-    patiently(async () => {
-      const live = pickCause(await checkedJson(...reach));
+    retryUntilPassing(async () => {
+      const live = pickCause(await runJsonCheck(...reach));
       expect(live.cause).toBe(cause);
       const cwd = makeDirectory();
       expect(await runProgram(['bundle', ...reach], { cwd })).toMatchObject({ code: 0 });
@@ -138,7 +138,13 @@ const closedPort = async () => ['--endpoints', `http://127.0.0.1:${await findFre
 
 test('with etcd down, a bundle on standard output says what is missing', async () => {
   const path = join(makeDirectory(), 'b.tar.gz');
-  const [file, ...args] = await programCommand('bundle', '-', ...(await closedPort()), '--host-root', makeDirectory());
+  const [file, ...args] = await resolveProgramCommand(
+    'bundle',
+    '-',
+    ...(await closedPort()),
+    '--host-root',
+    makeDirectory(),
+  );
   writeFileSync(path, execFileSync(file, args, { stdio: ['ignore', 'pipe', 'ignore'] }));
   expect(unpack(path, bundleFiles.contents).replace(/\s+/g, ' ')).toMatch(/no member is reachable.*server log/);
 });
@@ -150,7 +156,7 @@ test('an existing or unwritable path fails at once, and an interrupted run leave
     const ended = await runProgram(['bundle', path, ...reach], { cwd });
     expect(ended).toMatchObject({ code: 2, stderr: expect.stringMatching(/^etcdoc: cannot write .*\n$/) });
   }
-  const [file, ...args] = await programCommand('bundle', ...reach, '--host-root', cwd);
+  const [file, ...args] = await resolveProgramCommand('bundle', ...reach, '--host-root', cwd);
   const child = spawn(file, args, { cwd });
   child.stderr.once('data', () => child.kill('SIGINT'));
   expect(await once(child, 'exit')).toEqual([130, null]);

@@ -4,22 +4,22 @@ import { expect, test } from 'vitest';
 import { createMonitor } from '../../src/model/monitor.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import type { CheckV1 } from '../../src/report/schema/check-v1.ts';
-import { programCommand } from '../cli/program.ts';
+import { resolveProgramCommand } from '../cli/program.ts';
 import { toLabConnection } from '../lab/connection.ts';
 import { createCpuLimit } from '../lab/cpu-limit.ts';
 import { pickFollower } from '../lab/leadership.ts';
 import { startLoad } from '../lab/load.ts';
-import { pollingOfFile } from './collector-polling.ts';
+import { setUpPolling } from './collector-polling.ts';
 
-const { clusterOf, polling, open } = pollingOfFile();
+const { startTestCluster, startTestPolling, open } = setUpPolling();
 
 test.for(['before', 'after'])('reports a CPU-throttled member when monitoring since %s', async (since, { skip }) => {
-  const cluster = await clusterOf({ members: 3, version: '3.5' });
+  const cluster = await startTestCluster({ members: 3, version: '3.5' });
   const follower = await pickFollower(cluster);
   const limit = createCpuLimit(0.01) ?? skip('no control group can be made');
   open.push({ stop: async () => limit.remove() }, startLoad(cluster, { putsPerSecond: 50, seconds: 60 }));
   if (since === 'after') limit.applyTo(follower);
-  const { until } = polling(toLabConnection(cluster), { intervalSeconds: 1 });
+  const { until } = startTestPolling(toLabConnection(cluster), { intervalSeconds: 1 });
   await until('its host', ({ members }) => members.length === 3 && members.every(({ host }) => host !== undefined));
   limit.applyTo(follower);
   const monitor = createMonitor({ windowSeconds: 10 });
@@ -33,12 +33,12 @@ const inPod = ['--pid', '--fork', '--mount-proc', '--kill-child'];
 test.skipIf(spawnSync('unshare', [...inPod, 'true']).status !== 0)(
   'reports host stats but no process stats when host processes are hidden',
   async () => {
-    const cluster = await clusterOf({});
+    const cluster = await startTestCluster({});
     const [{ dataDir } = expect.fail()] = cluster.members;
     const flags = ['--endpoints', cluster.endpoints.join(), '--data-dir', dataDir, '--daemon-port', '0'];
     const words = [
       ...inPod,
-      ...(await programCommand()),
+      ...(await resolveProgramCommand()),
       'top',
       '-b',
       '-n',

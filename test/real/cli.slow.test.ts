@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { kill9, pause, restart, resume } from '../lab/faults.ts';
-import { patiently } from './check/cluster.ts';
-import { programOnCluster } from './program-on-cluster.ts';
+import { retryUntilPassing } from './check/cluster.ts';
+import { setUpProgramOnCluster } from './program-on-cluster.ts';
 
-const here = programOnCluster();
+const here = setUpProgramOnCluster();
 
 test('check and diagnose detect a frozen member without hanging', async () => {
   const { cluster, run } = here();
@@ -16,7 +16,7 @@ test('check and diagnose detect a frozen member without hanging', async () => {
     expect(JSON.parse(check.stdout).findings).toContainEqual(
       expect.objectContaining({ check: 'member-down', subject: frozen.name }),
     );
-    await patiently(async () => {
+    await retryUntilPassing(async () => {
       const diagnose = await run('diagnose', 'health', 'hashkv', '-o', 'json', '--command-timeout', '2s');
       expect(diagnose.code).toBe(1);
       const [health, hashkv] = JSON.parse(diagnose.stdout).results;

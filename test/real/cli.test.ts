@@ -3,9 +3,9 @@ import { expect, test } from 'vitest';
 import { runProgram } from '../cli/program.ts';
 import { listen } from '../lab/listen.ts';
 import { checkReportShape } from '../report/check-shape.ts';
-import { programOnCluster } from './program-on-cluster.ts';
+import { setUpProgramOnCluster } from './program-on-cluster.ts';
 
-const here = programOnCluster();
+const here = setUpProgramOnCluster();
 
 test('check finds all members from one endpoint and measures their disks', async () => {
   const { run } = here();

@@ -9,7 +9,7 @@ import { createEtcdClient } from '../../src/collector/transport/grpc/etcd-client
 import { openTlsStore } from '../../src/collector/transport/tls-store.ts';
 import { collectedFamilies } from '../../src/model/metrics/registry.ts';
 import type { MetricSet } from '../../src/model/sample/metric-set.ts';
-import { createAuthority, expired, issueClientCert, type Pem, writePem } from '../lab/certificates.ts';
+import { createAuthority, issueClientCert, makeExpiredOptions, type Pem, writePem } from '../lab/certificates.ts';
 import { startCluster } from '../lab/cluster.ts';
 import { pause, resume } from '../lab/faults.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
@@ -53,7 +53,8 @@ describe('a server that speaks TLS 1.2 at most', () => {
     ],
     [
       'one that is over',
-      async () => pairOf('over', await issueClientCert(cluster.authority ?? (await createAuthority()), expired(3))),
+      async () =>
+        pairOf('over', await issueClientCert(cluster.authority ?? (await createAuthority()), makeExpiredOptions(3))),
       /the client certificate .*over\.crt expired on \d{4}-\d\d-\d\d/,
     ],
   ])('accepts the client certificate, or the error explains why not: %s', async (_, files, text) => {

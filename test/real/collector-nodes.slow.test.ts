@@ -9,15 +9,19 @@ import type { LabCluster } from '../lab/lab-cluster.ts';
 import { pickFollower, waitForLeader } from '../lab/leadership.ts';
 import { openReadValues } from '../lab/read-values.ts';
 import { readClientTraffic } from '../lab/scrape.ts';
-import { inStep, nodeIn, sampling } from './collector-nodes.ts';
-import { pollingOfFile } from './collector-polling.ts';
+import { createSampler, findSampledNode, waitUntilApplied } from './collector-nodes.ts';
+import { setUpPolling } from './collector-polling.ts';
 
-const { clusterOf } = pollingOfFile();
+const { startTestCluster } = setUpPolling();
 const names = ['cp-1', 'cp-2', 'cp-3'];
 const seldom = { linearizableEverySeconds: 3600 };
 
 /** The Range calls of the samples of so many seconds, in which the control plane is not read. */
-async function rangesIn(seconds: number, cluster: LabCluster, samples: ReturnType<typeof sampling>): Promise<number> {
+async function rangesIn(
+  seconds: number,
+  cluster: LabCluster,
+  samples: ReturnType<typeof createSampler>,
+): Promise<number> {
   const { until } = samples;
   // A slow read through the leader is made again, and is a Range too.
   const first = await until(({ members }) => members.some(({ linearizable }) => (linearizable?.seconds ?? 1) <= 0.25));
@@ -28,46 +32,46 @@ async function rangesIn(seconds: number, cluster: LabCluster, samples: ReturnTyp
 }
 
 test('queries an idle etcd without Kubernetes once, and finds nodes added later', async () => {
-  const cluster = await clusterOf({ names });
-  const samples = sampling(toLabConnection(cluster), seldom);
+  const cluster = await startTestCluster({ names });
+  const samples = createSampler(toLabConnection(cluster), seldom);
   expect(Object.keys((await samples.next()).members[0] ?? {}).join()).not.toContain('node');
   expect(await rangesIn(9, cluster, samples)).toBe(0);
   await createFakeKubernetes(cluster).addNodes();
-  await samples.until((sample) => nodeIn(sample, 'cp-1'));
+  await samples.until((sample) => findSampledNode(sample, 'cp-1'));
 });
 
 test("does not query nodes on a member's host until that member is partitioned", async () => {
-  const cluster = await clusterOf({ members: 3, names, version: '3.5', proxyPeers: true });
+  const cluster = await startTestCluster({ members: 3, names, version: '3.5', proxyPeers: true });
   const kubernetes = createFakeKubernetes(cluster);
   await kubernetes.addNodes();
-  await inStep(cluster);
+  await waitUntilApplied(cluster);
   const local = await pickFollower(cluster);
-  const samples = sampling(toLabConnection(cluster, { dataDir: local.dataDir }), seldom);
+  const samples = createSampler(toLabConnection(cluster, { dataDir: local.dataDir }), seldom);
   await samples.next();
   const renewedAt = Date.now();
   await kubernetes.renewLease('cp-2', renewedAt);
-  await inStep(cluster);
+  await waitUntilApplied(cluster);
   expect(await rangesIn(7, cluster, samples)).toBe(0);
-  expect(nodeIn(await samples.next(), 'cp-2')?.kubeletAt).toBe(renewedAt);
+  expect(findSampledNode(await samples.next(), 'cp-2')?.kubeletAt).toBe(renewedAt);
   await kubernetes.putNode('cp-2', 'cordoned');
-  await samples.until((sample) => nodeIn(sample, 'cp-2')?.cordoned);
+  await samples.until((sample) => findSampledNode(sample, 'cp-2')?.cordoned);
   cluster.links?.partition(
     [local],
     cluster.members.filter((member) => member !== local),
   );
   await kubernetes.putNode('cp-2', 'cordoned-lost');
-  await samples.until((sample) => nodeIn(sample, 'cp-2')?.ready === false);
+  await samples.until((sample) => findSampledNode(sample, 'cp-2')?.ready === false);
 });
 
 test('the sample that shows a frozen leader includes its cordon', async () => {
-  const cluster = await clusterOf({ members: 3, names });
+  const cluster = await startTestCluster({ members: 3, names });
   const kubernetes = createFakeKubernetes(cluster);
   await kubernetes.addNodes();
-  const { next } = sampling(toLabConnection(cluster));
+  const { next } = createSampler(toLabConnection(cluster));
   await next();
   const leader = await waitForLeader(cluster);
   await kubernetes.putNode(leader.name, 'cordoned');
-  await inStep(cluster);
+  await waitUntilApplied(cluster);
   pause(leader);
   const { members } = await next().finally(() => resume(leader));
   expect(members.find(({ id }) => id === leader.id)).toMatchObject({
@@ -79,31 +83,35 @@ test('the sample that shows a frozen leader includes its cordon', async () => {
 test.each(['3.4', '3.5'] as const)(
   'reports that a user on %s cannot read nodes, and stops querying',
   async (version) => {
-    const cluster = await clusterOf({ names, version, auth: { password: 'root' } });
+    const cluster = await startTestCluster({ names, version, auth: { password: 'root' } });
     await createFakeKubernetes(cluster, '/kubernetes.io').addNodes();
     await addUser(cluster, 'monitor', 'secret');
     const connection = toLabConnection(cluster, { user: { name: 'monitor', password: 'secret' } });
-    const samples = sampling(connection, seldom);
+    const samples = createSampler(connection, seldom);
     expect((await samples.next()).members[0]?.nodeProblem).toBe('this user is not allowed to read nodes');
     expect(await rangesIn(9, cluster, samples)).toBe(0);
     const { api } = await waitForLeader(cluster);
     await api.roleAdd('nodes');
     await api.grantKeys('nodes', '/kubernetes.io/minions/');
     await api.grantRole('monitor', 'nodes');
-    expect(nodeIn(await sampling(connection).next(), 'cp-1')).toEqual({ name: 'cp-1', cordoned: false, ready: true });
+    expect(findSampledNode(await createSampler(connection).next(), 'cp-1')).toEqual({
+      name: 'cp-1',
+      cordoned: false,
+      ready: true,
+    });
   },
 );
 
 test('reports an encrypted node', async () => {
-  const cluster = await clusterOf({ names });
+  const cluster = await startTestCluster({ names });
   await cluster.members[0]?.api.put('/registry/minions/cp-1', encodeEncryptedObject(3000));
-  expect((await sampling(toLabConnection(cluster)).next()).members[0]?.nodeProblem).toBe(
+  expect((await createSampler(toLabConnection(cluster)).next()).members[0]?.nodeProblem).toBe(
     'its node is encrypted in etcd',
   );
 });
 
 test('matches a node by an address unique to one member and one node, and does not refetch unchanged nodes', async () => {
-  const cluster = await clusterOf();
+  const cluster = await startTestCluster();
   const kubernetes = createFakeKubernetes(cluster);
   const addNodes = (group: number) =>
     cluster.members[0]?.api.putAll(

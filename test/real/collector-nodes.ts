@@ -8,7 +8,7 @@ import { eventually } from '../lab/wait.ts';
 import { sampleDeadlineMs } from './collector-polling.ts';
 
 /** Creates a poller that takes a sample only when the test requests one. It is closed after the test. */
-export function sampling(connection: LocalConnection, options: Partial<PollerOptions> = {}) {
+export function createSampler(connection: LocalConnection, options: Partial<PollerOptions> = {}) {
   const poller = createPoller(connection, { intervalSeconds: 0.5, minDeadlineMs: sampleDeadlineMs, ...options });
   onTestFinished(poller.close);
   const samples = poller[Symbol.asyncIterator]();
@@ -24,9 +24,9 @@ export function sampling(connection: LocalConnection, options: Partial<PollerOpt
   };
 }
 
-export const nodeIn = ({ members }: ClusterSample, name: string): MemberNode | undefined =>
+export const findSampledNode = ({ members }: ClusterSample, name: string): MemberNode | undefined =>
   members.find(({ node }) => node?.name === name)?.node;
 
 /** Resolves when every member has applied all earlier writes, which a linearizable read guarantees. */
-export const inStep = ({ members }: LabCluster): Promise<unknown> =>
+export const waitUntilApplied = ({ members }: LabCluster): Promise<unknown> =>
   Promise.all(members.map(({ api }) => api.range('any')));

@@ -9,20 +9,20 @@ import { pickFollower, waitForLeader } from '../lab/leadership.ts';
 import { joinCluster, launchMember } from '../lab/member.ts';
 import { addLearner, addMember, promote, removeMember } from '../lab/membership.ts';
 import { eventually } from '../lab/wait.ts';
-import { allFull, pollingOfFile, rowOf, sampleDeadlineMs } from './collector-polling.ts';
+import { findMemberSample, hasFullMembers, sampleDeadlineMs, setUpPolling } from './collector-polling.ts';
 
-const { clusterOf, polling, open } = pollingOfFile();
+const { startTestCluster, startTestPolling, open } = setUpPolling();
 
 describe('a healthy cluster', () => {
   test.each([
     ['3.4', 'mtls'],
     ['3.5', 'none'],
   ] as const)('of %s (%s) is monitored from one endpoint', async (version, tls) => {
-    const cluster = await clusterOf({ members: 3, version, tls });
-    const one = polling(toLabConnection(cluster, { endpoints: cluster.endpoints.slice(1, 2) }));
+    const cluster = await startTestCluster({ members: 3, version, tls });
+    const one = startTestPolling(toLabConnection(cluster, { endpoints: cluster.endpoints.slice(1, 2) }));
     const sample = await one.until(
       'all members with one leader',
-      (next) => allFull(3)(next) && new Set(next.members.map(({ status }) => status?.leaderId)).size === 1,
+      (next) => hasFullMembers(3)(next) && new Set(next.members.map(({ status }) => status?.leaderId)).size === 1,
     );
     expect(new Set(sample.members.map(({ id }) => id))).toEqual(new Set(cluster.members.map(({ id }) => id)));
     expect(sample.endpoints).toEqual([]);
@@ -35,11 +35,11 @@ describe('a healthy cluster', () => {
   });
 
   test("merges two endpoints of one member, and rejects another cluster's endpoint with a message", async () => {
-    const [cluster, other] = [await clusterOf({ members: 1 }), await clusterOf({ members: 1 })];
+    const [cluster, other] = [await startTestCluster({ members: 1 }), await startTestCluster({ members: 1 })];
     const [url = '', foreign = ''] = [cluster.endpoints[0], other.endpoints[0]];
     const again = url.replace('127.0.0.1', 'localhost');
-    const one = polling(toLabConnection(cluster, { endpoints: [url, again, foreign, 'http://127.0.0.1:9'] }));
-    const sample = await one.until('the member', allFull(1));
+    const one = startTestPolling(toLabConnection(cluster, { endpoints: [url, again, foreign, 'http://127.0.0.1:9'] }));
+    const sample = await one.until('the member', hasFullMembers(1));
     expect(sample.members[0]?.id).toBe(cluster.members[0]?.id);
     expect(sample.endpoints).toMatchObject([
       {
@@ -54,27 +54,27 @@ describe('a healthy cluster', () => {
   });
 
   test('without expansion only the given endpoints count', async () => {
-    const cluster = await clusterOf({ members: 3 });
-    const one = polling(toLabConnection(cluster, { endpoints: cluster.endpoints.slice(0, 2), expand: false }));
-    const sample = await one.until('two members', allFull(2));
+    const cluster = await startTestCluster({ members: 3 });
+    const one = startTestPolling(toLabConnection(cluster, { endpoints: cluster.endpoints.slice(0, 2), expand: false }));
+    const sample = await one.until('two members', hasFullMembers(2));
     expect(sample.members.map(({ name }) => name).sort()).toEqual(['m1', 'm2']);
   });
 
   test('whose members advertise loopback is found by the hosts of their peer URLs', async () => {
-    const cluster = await clusterOf({ members: 3, advertise: 'loopback' });
-    const one = polling(toLabConnection(cluster, { endpoints: cluster.endpoints.slice(1, 2) }));
-    const sample = await one.until('all members', allFull(3));
-    for (const member of cluster.members) expect(rowOf(sample, member.name)?.id).toBe(member.id);
+    const cluster = await startTestCluster({ members: 3, advertise: 'loopback' });
+    const one = startTestPolling(toLabConnection(cluster, { endpoints: cluster.endpoints.slice(1, 2) }));
+    const sample = await one.until('all members', hasFullMembers(3));
+    for (const member of cluster.members) expect(findMemberSample(sample, member.name)?.id).toBe(member.id);
   });
 
   test('costs one Status and scrape per member per tick, one member list and no raft entries', async () => {
-    const cluster = await clusterOf({ members: 3, version: '3.7' });
-    const one = polling(toLabConnection(cluster), { intervalSeconds: 0.5, linearizableEverySeconds: 1 });
+    const cluster = await startTestCluster({ members: 3, version: '3.7' });
+    const one = startTestPolling(toLabConnection(cluster), { intervalSeconds: 0.5, linearizableEverySeconds: 1 });
     // The lock and the nodes are read once, after the first scrape, and a slow first read is repeated at once.
     await one.until('the first reads', ({ members }) =>
       members.some(({ linearizable }) => (linearizable?.seconds ?? Number.POSITIVE_INFINITY) <= slowReadSeconds),
     );
-    const first = await one.until('all members', allFull(3));
+    const first = await one.until('all members', hasFullMembers(3));
     const started = one.samples.indexOf(first);
     await one.until('ten more ticks', () => one.samples.length >= started + 12);
     const last = one.samples[started + 10];
@@ -105,17 +105,17 @@ describe('a healthy cluster', () => {
 
 describe('failures', () => {
   test('a frozen member does not delay the others, and is polled again after it recovers', async () => {
-    const cluster = await clusterOf({ members: 3, tls: 'mtls' });
-    const one = polling(toLabConnection(cluster));
-    await one.until('all members', allFull(3));
+    const cluster = await startTestCluster({ members: 3, tls: 'mtls' });
+    const one = startTestPolling(toLabConnection(cluster));
+    await one.until('all members', hasFullMembers(3));
     const frozen = await pickFollower(cluster);
     pause(frozen);
-    await one.until('its error', (sample) => rowOf(sample, frozen.name)?.statusError?.kind === 'timeout');
+    await one.until('its error', (sample) => findMemberSample(sample, frozen.name)?.statusError?.kind === 'timeout');
     const from = one.samples.length;
     await one.until('eight ticks', () => one.samples.length >= from + 8);
     const ticks = one.samples.slice(from, from + 8);
     for (const sample of ticks) {
-      expect(rowOf(sample, frozen.name)).toMatchObject({
+      expect(findMemberSample(sample, frozen.name)).toMatchObject({
         statusError: { kind: 'timeout' },
         metricsError: { kind: 'timeout' },
       });
@@ -127,41 +127,41 @@ describe('failures', () => {
     const waits = ticks.map(({ mono }, at) => (one.arrivals[from + at] ?? Number.POSITIVE_INFINITY) - mono);
     expect(Math.min(...waits)).toBeLessThan(sampleDeadlineMs / 2);
     resume(frozen);
-    await one.until('all members again', allFull(3));
+    await one.until('all members again', hasFullMembers(3));
   });
 
   test('a killed member fails immediately as refused, and is found again after its restart', async () => {
-    const cluster = await clusterOf({ members: 3 });
-    const one = polling(toLabConnection(cluster));
-    await one.until('all members', allFull(3));
-    const patient = polling(toLabConnection(cluster), { intervalSeconds: 60, sampleOnDisconnect: true });
-    await patient.until('all members', allFull(3));
+    const cluster = await startTestCluster({ members: 3 });
+    const one = startTestPolling(toLabConnection(cluster));
+    await one.until('all members', hasFullMembers(3));
+    const patient = startTestPolling(toLabConnection(cluster), { intervalSeconds: 60, sampleOnDisconnect: true });
+    await patient.until('all members', hasFullMembers(3));
     const killed = await pickFollower(cluster);
-    const isRefused = (next: ClusterSample) => rowOf(next, killed.name)?.statusError?.kind === 'refused';
+    const isRefused = (next: ClusterSample) => findMemberSample(next, killed.name)?.statusError?.kind === 'refused';
     const seenEarly = patient.until('its error, long before the next sample is due', isRefused);
     await kill9(killed);
     const sample = await one.until('its error', isRefused);
     await seenEarly;
-    expect(rowOf(sample, killed.name)).toMatchObject({ id: killed.id, metricsError: { kind: 'refused' } });
+    expect(findMemberSample(sample, killed.name)).toMatchObject({ id: killed.id, metricsError: { kind: 'refused' } });
     await restart(cluster, killed);
-    await one.until('all members again', allFull(3));
+    await one.until('all members again', hasFullMembers(3));
   });
 
   test('without quorum, keeps polling the survivor and reports why the linearizable read fails', async () => {
-    const cluster = await clusterOf({ members: 3 });
-    const one = polling(toLabConnection(cluster, { commandTimeoutMs: 1_000 }), {
+    const cluster = await startTestCluster({ members: 3 });
+    const one = startTestPolling(toLabConnection(cluster, { commandTimeoutMs: 1_000 }), {
       intervalSeconds: 0.5,
       linearizableEverySeconds: 1,
     });
-    await one.until('all members', allFull(3));
+    await one.until('all members', hasFullMembers(3));
     await Promise.all(cluster.members.slice(1).map(kill9));
     const sample = await one.until('no leader', (next) => {
-      const row = rowOf(next, 'm1');
+      const row = findMemberSample(next, 'm1');
       return row?.status !== undefined && row.status.leaderId === undefined && row.linearizable?.error !== undefined;
     });
     expect(sample.members).toHaveLength(3);
-    expect(rowOf(sample, 'm1')?.status?.errors).toContain('etcdserver: no leader');
-    expect(rowOf(sample, 'm1')?.metrics).toBeDefined();
+    expect(findMemberSample(sample, 'm1')?.status?.errors).toContain('etcdserver: no leader');
+    expect(findMemberSample(sample, 'm1')?.metrics).toBeDefined();
   });
 
   test('still produces samples with endpoint errors when nothing responds', async () => {
@@ -170,7 +170,7 @@ describe('failures', () => {
       metricsUrls: [],
       expand: true,
     };
-    const one = polling({
+    const one = startTestPolling({
       ...connection,
       tls: { insecureSkipVerify: false },
       dialTimeoutMs: 500,
@@ -187,11 +187,11 @@ describe('failures', () => {
 
 describe('shutdown', () => {
   test('is immediate, even while waiting for a frozen member', async () => {
-    const cluster = await clusterOf({ members: 3, tls: 'mtls' });
+    const cluster = await startTestCluster({ members: 3, tls: 'mtls' });
     // The deadline of a sample is then far beyond the timeout of this test.
     const timeouts = { commandTimeoutMs: 3_600_000, dialTimeoutMs: 3_600_000 };
-    const one = polling(toLabConnection(cluster, timeouts), { intervalSeconds: 3600 });
-    await one.until('all members', allFull(3));
+    const one = startTestPolling(toLabConnection(cluster, timeouts), { intervalSeconds: 3600 });
+    await one.until('all members', hasFullMembers(3));
     const frozen = await pickFollower(cluster);
     pause(frozen);
     one.poller.sampleNow();
@@ -204,9 +204,9 @@ describe('shutdown', () => {
 
 describe('membership changes', () => {
   test('a cluster recreated at the same addresses', async () => {
-    const cluster = await clusterOf({ members: 1 });
-    const one = polling(toLabConnection(cluster));
-    const before = await one.until('the member', allFull(1));
+    const cluster = await startTestCluster({ members: 1 });
+    const one = startTestPolling(toLabConnection(cluster));
+    const before = await one.until('the member', hasFullMembers(1));
     const [member] = cluster.members;
     if (member === undefined) throw new Error('no member');
     await kill9(member);
@@ -219,15 +219,15 @@ describe('membership changes', () => {
     await launchMember(again, { initialCluster: `${member.name}=${member.peerUrl}`, state: 'new' });
     const after = await one.until(
       'its successor',
-      (sample) => allFull(1)(sample) && sample.clusterId !== before.clusterId,
+      (sample) => hasFullMembers(1)(sample) && sample.clusterId !== before.clusterId,
     );
     expect(after.members[0]?.id).not.toBe(before.members[0]?.id);
   });
 
   test('replaced at the same URLs: the new id takes the row of the old one', async () => {
-    const cluster = await clusterOf({ members: 3 });
-    const one = polling(toLabConnection(cluster));
-    await one.until('all members', allFull(3));
+    const cluster = await startTestCluster({ members: 3 });
+    const one = startTestPolling(toLabConnection(cluster));
+    await one.until('all members', hasFullMembers(3));
     const old = await pickFollower(cluster);
     await removeMember(cluster, old);
     const { api } = await waitForLeader(cluster);
@@ -239,16 +239,16 @@ describe('membership changes', () => {
     await joinCluster(again, peers.join(','));
     const replaced = await one.until(
       'the new one',
-      (sample) => allFull(3)(sample) && rowOf(sample, old.name)?.id !== old.id,
+      (sample) => hasFullMembers(3)(sample) && findMemberSample(sample, old.name)?.id !== old.id,
     );
-    expect(rowOf(replaced, old.name)).toMatchObject({ id: added.id, endpoint: old.clientUrl });
+    expect(findMemberSample(replaced, old.name)).toMatchObject({ id: added.id, endpoint: old.clientUrl });
     expect(replaced.endpoints).toEqual([]);
   });
 
   test('added, unstarted, learner, promoted, removed', async () => {
-    const cluster = await clusterOf({ members: 3 });
-    const one = polling(toLabConnection(cluster));
-    await one.until('all members', allFull(3));
+    const cluster = await startTestCluster({ members: 3 });
+    const one = startTestPolling(toLabConnection(cluster));
+    await one.until('all members', hasFullMembers(3));
     const api = cluster.members[0]?.api;
     // Refused as "unhealthy cluster" until the peers have been connected for five seconds.
     const added = await eventually(async () => api?.memberAdd('http://127.0.0.1:9', true));
@@ -260,15 +260,21 @@ describe('membership changes', () => {
     await api?.memberRemove(added.id ?? '');
     await one.until('it gone', ({ members }) => members.length === 3);
     const learner = await addLearner(cluster, 'l1');
-    const learning = await one.until('the learner', (sample) => rowOf(sample, 'l1')?.status !== undefined);
-    expect(rowOf(learning, 'l1')).toMatchObject({ learner: true, status: { learner: true } });
-    expect(rowOf(learning, 'l1')?.metrics).toBeDefined();
+    const learning = await one.until('the learner', (sample) => findMemberSample(sample, 'l1')?.status !== undefined);
+    expect(findMemberSample(learning, 'l1')).toMatchObject({ learner: true, status: { learner: true } });
+    expect(findMemberSample(learning, 'l1')?.metrics).toBeDefined();
     await promote(cluster, learner);
-    await one.until('a voter', (sample) => rowOf(sample, 'l1')?.learner === false && allFull(4)(sample));
+    await one.until(
+      'a voter',
+      (sample) => findMemberSample(sample, 'l1')?.learner === false && hasFullMembers(4)(sample),
+    );
     const gone = await pickFollower(cluster);
     await removeMember(cluster, gone);
-    await one.until('it removed', (sample) => rowOf(sample, gone.name) === undefined && allFull(3)(sample));
+    await one.until(
+      'it removed',
+      (sample) => findMemberSample(sample, gone.name) === undefined && hasFullMembers(3)(sample),
+    );
     await addMember(cluster, 'n1');
-    await one.until('the new one', allFull(4));
+    await one.until('the new one', hasFullMembers(4));
   });
 });

@@ -66,12 +66,12 @@ export function startPolling(connection: Connection, options: PollerOptions = { 
   };
 }
 
-export function rowOf(sample: ClusterSample, name: string): MemberSample | undefined {
+export function findMemberSample(sample: ClusterSample, name: string): MemberSample | undefined {
   return sample.members.find((member) => member.name === name);
 }
 
 /** Returns a predicate: the sample has `count` members, and each has both a status and metrics. */
-export function allFull(count: number): (sample: ClusterSample) => boolean {
+export function hasFullMembers(count: number): (sample: ClusterSample) => boolean {
   return ({ members }) =>
     members.length === count && members.every(({ status, metrics }) => status !== undefined && metrics !== undefined);
 }
@@ -84,9 +84,9 @@ function formatSample(sample: ClusterSample | undefined): string {
 }
 
 /** Returns functions that start clusters and pollers. Everything in `open` is stopped after each test. */
-export function pollingOfFile(): {
-  clusterOf: (...args: Parameters<typeof startCluster>) => Promise<LabCluster>;
-  polling: (...args: Parameters<typeof startPolling>) => Polling;
+export function setUpPolling(): {
+  startTestCluster: (...args: Parameters<typeof startCluster>) => Promise<LabCluster>;
+  startTestPolling: (...args: Parameters<typeof startPolling>) => Polling;
   open: { stop: () => Promise<void> }[];
 } {
   const open: { stop: () => Promise<void> }[] = [];
@@ -95,12 +95,12 @@ export function pollingOfFile(): {
   });
   return {
     open,
-    clusterOf: async (...args) => {
+    startTestCluster: async (...args) => {
       const cluster = await startCluster(...args);
       open.push(cluster);
       return cluster;
     },
-    polling: (...args) => {
+    startTestPolling: (...args) => {
       const polling = startPolling(...args);
       open.push(polling);
       return polling;

@@ -2,11 +2,11 @@ import { expect, test } from 'vitest';
 import { startCluster } from '../lab/cluster.ts';
 import { toLabConnection } from '../lab/connection.ts';
 import { startTcpProxy } from '../lab/forward.ts';
-import { allFull, pollingOfFile } from './collector-polling.ts';
+import { hasFullMembers, setUpPolling } from './collector-polling.ts';
 
 /** Time enough for a second connection, however busy this machine is. */
 const patient = { intervalSeconds: 0.5, minDeadlineMs: 20_000 };
-const { polling, open } = pollingOfFile();
+const { startTestPolling, open } = setUpPolling();
 
 test('retries a stalled connection on a new one before completing the sample', async () => {
   const way = await startTcpProxy('http://127.0.0.1:9');
@@ -14,12 +14,12 @@ test('retries a stalled connection on a new one before completing the sample', a
   const cluster = await startCluster({ extraArgs: [`--advertise-client-urls=${way.url}`] });
   open.push(cluster);
   way.retarget(cluster.endpoints[0] ?? '');
-  const one = polling(toLabConnection(cluster, { endpoints: [way.url] }), patient);
-  await one.until('the member', allFull(1));
+  const one = startTestPolling(toLabConnection(cluster, { endpoints: [way.url] }), patient);
+  await one.until('the member', hasFullMembers(1));
   for (const time of ['first', 'second']) {
     const before = one.samples.length;
     way.blackhole();
     await one.until(`three samples after the ${time} time`, () => one.samples.length >= before + 3);
-    expect(one.samples.slice(before).every(allFull(1))).toBe(true);
+    expect(one.samples.slice(before).every(hasFullMembers(1))).toBe(true);
   }
 });

@@ -3,14 +3,14 @@ import { describe, expect, test } from 'vitest';
 import { addUser } from '../lab/auth.ts';
 import { toLabConnection } from '../lab/connection.ts';
 import { restart } from '../lab/faults.ts';
-import { allFull, pollingOfFile, rowOf } from './collector-polling.ts';
+import { findMemberSample, hasFullMembers, setUpPolling } from './collector-polling.ts';
 
-const { clusterOf, polling, open } = pollingOfFile();
+const { startTestCluster, startTestPolling, open } = setUpPolling();
 
 describe('where the metrics come from', () => {
   test('gRPC-only ports leave members api-only and list the URLs tried', async () => {
-    const cluster = await clusterOf({ members: 3, version: '3.5', splitHttp: true, tls: 'mtls' });
-    const one = polling(toLabConnection(cluster));
+    const cluster = await startTestCluster({ members: 3, version: '3.5', splitHttp: true, tls: 'mtls' });
+    const one = startTestPolling(toLabConnection(cluster));
     const sample = await one.until(
       'status of all',
       ({ members }) => members.length === 3 && members.every(({ status }) => status),
@@ -24,30 +24,30 @@ describe('where the metrics come from', () => {
   });
 
   test('matches explicit URLs to members by page content, in any order', async () => {
-    const cluster = await clusterOf({ members: 3, version: '3.5', splitHttp: true });
+    const cluster = await startTestCluster({ members: 3, version: '3.5', splitHttp: true });
     const metricsUrls = cluster.members.map(({ metricsUrl }) => metricsUrl).reverse();
     // What counts is that the first sample has all, however long this machine takes for it.
     const options = { intervalSeconds: 0.5, minDeadlineMs: 30_000 };
-    const one = polling(toLabConnection(cluster, { metricsUrls }), options);
-    const sample = await one.until('all members', allFull(3));
+    const one = startTestPolling(toLabConnection(cluster, { metricsUrls }), options);
+    const sample = await one.until('all members', hasFullMembers(3));
     expect(one.samples.indexOf(sample)).toBe(0);
     for (const { name, metricsUrl } of cluster.members) {
-      expect(rowOf(sample, name)?.metrics?.from).toBe(`${metricsUrl}/metrics`);
+      expect(findMemberSample(sample, name)?.metrics?.from).toBe(`${metricsUrl}/metrics`);
     }
   });
 
   test('prefers a dedicated metrics port to the client URL', async () => {
-    const cluster = await clusterOf({ members: 1, metricsUrls: true, tls: 'mtls' });
+    const cluster = await startTestCluster({ members: 1, metricsUrls: true, tls: 'mtls' });
     const metricsUrls = [cluster.members[0]?.metricsUrl ?? ''];
-    const one = polling(toLabConnection(cluster, { metricsUrls }));
-    const sample = await one.until('the member', allFull(1));
+    const one = startTestPolling(toLabConnection(cluster, { metricsUrls }));
+    const sample = await one.until('the member', hasFullMembers(1));
     expect(sample.members[0]?.metrics?.from).toBe(`${metricsUrls[0]}/metrics`);
   });
 });
 
 describe('other ways to reach a member', () => {
   test('an IPv6 address, through a port forwarder', async () => {
-    const cluster = await clusterOf({ members: 1 });
+    const cluster = await startTestCluster({ members: 1 });
     const target = new URL(cluster.endpoints[0] ?? '');
     const forwarder = createServer((socket) => {
       const onward = connect(Number(target.port), target.hostname);
@@ -57,15 +57,15 @@ describe('other ways to reach a member', () => {
     await new Promise<void>((resolve) => forwarder.listen(0, '::1', resolve));
     open.push({ stop: async () => void forwarder.close() });
     const endpoint = `http://[::1]:${(forwarder.address() as AddressInfo).port}`;
-    const one = polling(toLabConnection(cluster, { endpoints: [endpoint] }));
-    const sample = await one.until('the member', allFull(1));
+    const one = startTestPolling(toLabConnection(cluster, { endpoints: [endpoint] }));
+    const sample = await one.until('the member', hasFullMembers(1));
     expect(sample.members[0]).toMatchObject({ endpoint, metrics: { from: `${endpoint}/metrics` } });
   });
 
   test('a metrics page alone yields a row that shows the API as unreachable', async () => {
-    const cluster = await clusterOf({ members: 1, metricsUrls: true });
+    const cluster = await startTestCluster({ members: 1, metricsUrls: true });
     const metricsUrls = [cluster.members[0]?.metricsUrl ?? ''];
-    const one = polling(toLabConnection(cluster, { endpoints: ['http://127.0.0.1:9'], metricsUrls }));
+    const one = startTestPolling(toLabConnection(cluster, { endpoints: ['http://127.0.0.1:9'], metricsUrls }));
     const sample = await one.until('the page', ({ members }) => members[0]?.metrics !== undefined);
     expect(sample.members[0]).toMatchObject({ id: cluster.members[0]?.id, name: '', statusError: { kind: 'refused' } });
     expect(sample.clusterId).toBeUndefined();
@@ -76,15 +76,15 @@ describe('user and password', () => {
   const password = 'a secret that is not to be seen';
 
   test('renews a token that etcd no longer recognizes', async () => {
-    const cluster = await clusterOf({ members: 1, version: '3.5', auth: { password } });
-    const one = polling(toLabConnection(cluster, { user: { name: 'root', password } }));
-    await one.until('the member', allFull(1));
+    const cluster = await startTestCluster({ members: 1, version: '3.5', auth: { password } });
+    const one = startTestPolling(toLabConnection(cluster, { user: { name: 'root', password } }));
+    await one.until('the member', hasFullMembers(1));
     await one.until('a linearizable read', ({ members }) => members[0]?.linearizable?.seconds !== undefined);
     const [member] = cluster.members;
     if (member === undefined) throw new Error('no member');
     await restart(cluster, member);
     const back = one.samples.length;
-    await one.until('the member after its restart', allFull(1));
+    await one.until('the member after its restart', hasFullMembers(1));
     const later = await one.until('two more', () => one.samples.length > back + 2);
     expect(later.members[0]?.statusError).toBeUndefined();
     expect(JSON.stringify(one.samples, (_, value: unknown) => (typeof value === 'bigint' ? 0 : value))).not.toContain(
@@ -93,8 +93,8 @@ describe('user and password', () => {
   });
 
   test('reports a wrong password without printing it', async () => {
-    const cluster = await clusterOf({ members: 1, version: '3.5', auth: { password } });
-    const one = polling(toLabConnection(cluster, { user: { name: 'root', password: 'the wrong member' } }));
+    const cluster = await startTestCluster({ members: 1, version: '3.5', auth: { password } });
+    const one = startTestPolling(toLabConnection(cluster, { user: { name: 'root', password: 'the wrong member' } }));
     const sample = await one.until('the refusal', ({ endpoints }) => endpoints.length > 0);
     expect(sample.endpoints[0]?.error).toEqual({
       kind: 'auth',
@@ -105,9 +105,9 @@ describe('user and password', () => {
   });
 
   test('reports that the server requires a user', async () => {
-    const cluster = await clusterOf({ members: 1, version: '3.5', auth: { password } });
+    const cluster = await startTestCluster({ members: 1, version: '3.5', auth: { password } });
     await addUser(cluster, 'nobody', 'x');
-    const one = polling(toLabConnection(cluster));
+    const one = startTestPolling(toLabConnection(cluster));
     const sample = await one.until('a response', ({ members, endpoints }) => members.length + endpoints.length > 0);
     const [member] = sample.members;
     // Newer releases do not even tell who the members are.
@@ -119,8 +119,8 @@ describe('user and password', () => {
   });
 
   test('credentials are harmless when authentication is disabled', async () => {
-    const cluster = await clusterOf({ members: 1 });
-    const one = polling(toLabConnection(cluster, { user: { name: 'root', password } }));
-    await one.until('the member', allFull(1));
+    const cluster = await startTestCluster({ members: 1 });
+    const one = startTestPolling(toLabConnection(cluster, { user: { name: 'root', password } }));
+    await one.until('the member', hasFullMembers(1));
   });
 });

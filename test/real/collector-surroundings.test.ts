@@ -6,16 +6,16 @@ import { formatControlPlane } from '../../src/report/control-plane-report.ts';
 import { toLabConnection } from '../lab/connection.ts';
 import { kill9, restart } from '../lab/faults.ts';
 import { createFakeKubernetes } from '../lab/kubernetes-nodes.ts';
-import { sampling } from './collector-nodes.ts';
-import { pollingOfFile } from './collector-polling.ts';
+import { createSampler } from './collector-nodes.ts';
+import { setUpPolling } from './collector-polling.ts';
 
-const { clusterOf } = pollingOfFile();
+const { startTestCluster } = setUpPolling();
 
 test('a local member has host and data directory stats across restarts, and only disk stats while down', async () => {
   // The name is unique, because a process is matched by name and start time, and other tests start members too.
-  const cluster = await clusterOf({ names: ['host-stats'], quotaBytes: 16 * 2 ** 30 });
+  const cluster = await startTestCluster({ names: ['host-stats'], quotaBytes: 16 * 2 ** 30 });
   const [member = expect.fail()] = cluster.members;
-  const { until } = sampling(toLabConnection(cluster));
+  const { until } = createSampler(toLabConnection(cluster));
   const monitor = createMonitor({ windowSeconds: 10 });
   const used = Number.parseInt(execFileSync('du', ['-sB1', member.dataDir], { encoding: 'utf8' }), 10);
   await until((sample) => {
@@ -34,7 +34,7 @@ test('a local member has host and data directory stats across restarts, and only
 });
 
 test('the control plane is read without a write, unless nodes are turned off', async () => {
-  const cluster = await clusterOf({ names: ['cp-1'] });
+  const cluster = await startTestCluster({ names: ['cp-1'] });
   const [{ api } = expect.fail()] = cluster.members;
   const kubernetes = createFakeKubernetes(cluster);
   await kubernetes.addNodes(['cp-1', 'cp-2']);
@@ -48,7 +48,7 @@ test('the control plane is read without a write, unless nodes are turned off', a
   });
   await api.put('/registry/masterleases/10.0.0.11', 'x');
   const { raftIndex } = await api.status();
-  const sample = await sampling(toLabConnection(cluster)).until(({ controlPlane }) => controlPlane?.roleNodes);
+  const sample = await createSampler(toLabConnection(cluster)).until(({ controlPlane }) => controlPlane?.roleNodes);
   const view = createMonitor({ windowSeconds: 10 }).push(sample);
   expect(formatControlPlane(view).split('\n')).toEqual([
     '  API servers         10.0.0.11 is alive',
@@ -60,5 +60,5 @@ test('the control plane is read without a write, unless nodes are turned off', a
     'no member was found on node cp-2 with the control-plane role',
   );
   expect((await api.status()).raftIndex).toBe(raftIndex);
-  expect((await sampling(toLabConnection(cluster, { skipNodes: true })).next()).controlPlane).toBeUndefined();
+  expect((await createSampler(toLabConnection(cluster, { skipNodes: true })).next()).controlPlane).toBeUndefined();
 });

@@ -14,11 +14,11 @@ import {
   type Authority,
   type CertificateOptions,
   createAuthority,
-  expired,
-  expiresSoon,
   issueClientCert,
   issueServerCert,
   issueWrongNameCert,
+  makeExpiredOptions,
+  makeExpiringOptions,
   type Pem,
   writeAuthority,
   writePem,
@@ -121,7 +121,7 @@ describe.each(['3.4', '3.5'] as const)('against etcd %s with mutual TLS', (versi
   });
 
   test('reports an expired client certificate with its date', async () => {
-    const pem = await issueClientCert(authority, expired(3));
+    const pem = await issueClientCert(authority, makeExpiredOptions(3));
     const day = new Date(Date.now() - 3 * 86_400_000).toISOString().slice(0, 10);
     expectBoth(
       await failures(endpoint, client('old', pem)),
@@ -138,7 +138,7 @@ describe.each(['3.4', '3.5'] as const)('against etcd %s with mutual TLS', (versi
   test('an expired or wrong-name server certificate, which etcd reloads on each handshake', async () => {
     const [cert, key] = [readFileSync(serverFile('server.crt')), readFileSync(serverFile('server.key'))];
     try {
-      writePem(join(cluster.directory, 'pki'), 'server', await issueServerCert(authority, expired(2)));
+      writePem(join(cluster.directory, 'pki'), 'server', await issueServerCert(authority, makeExpiredOptions(2)));
       const day = new Date(Date.now() - 2 * 86_400_000).toISOString().slice(0, 10);
       expectBoth(
         await failures(endpoint, good),
@@ -158,7 +158,7 @@ describe.each(['3.4', '3.5'] as const)('against etcd %s with mutual TLS', (versi
   });
 
   test('certificate rotation skips half-written pairs and follows a swapped symlink', async () => {
-    const generation = async (name: string, lasts: CertificateOptions = expiresSoon(3)) => {
+    const generation = async (name: string, lasts: CertificateOptions = makeExpiringOptions(3)) => {
       const directory = join(cluster.directory, name);
       mkdirSync(directory);
       writePem(directory, 'client', await issueClientCert(authority, lasts));

@@ -6,12 +6,12 @@ import { startCluster } from '../lab/cluster.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
 import { type Load, startLoad } from '../lab/load.ts';
 import { openTop } from '../terminal/top.ts';
-import { connectionFlags } from './scenarios/program.ts';
-import { daemonsOfFile, is, pagesSay } from './serve/daemons.ts';
+import { buildConnectionFlags } from './scenarios/program.ts';
+import { isAlertLine, setUpDaemons, waitForAlertOnPages } from './serve/daemons.ts';
 
 let cluster: LabCluster;
 let load: Load;
-const startDaemon = daemonsOfFile();
+const startDaemon = setUpDaemons();
 beforeAll(async () => {
   cluster = await startCluster({ members: 1, tls: 'mtls' });
   load = startLoad(cluster, { putsPerSecond: 20, seconds: 600 });
@@ -30,7 +30,7 @@ metrics:
 
 function flagsWith(name: string, text: string): string[] {
   writeFileSync(join(cluster.directory, name), text);
-  return [...connectionFlags(cluster), '--config', join(cluster.directory, name)];
+  return [...buildConnectionFlags(cluster), '--config', join(cluster.directory, name)];
 }
 
 test('check fails on a threshold for a built-in or a custom metric', async () => {
@@ -49,9 +49,9 @@ test('the daemon picks up a new metric on reload and alerts after a sustained br
   const daemon = await startDaemon([...flagsWith('b.yaml', ''), '--interval', '0.5']);
   flagsWith('b.yaml', `${ownMetrics}thresholds: { metrics: { routines: { critical: 1, for: 3s } } }`);
   daemon.signal('SIGHUP');
-  const line = await daemon.until('the alert', (one) => is(one, 'limit-routines', name, 'firing'));
+  const line = await daemon.until('the alert', (one) => isAlertLine(one, 'limit-routines', name, 'firing'));
   expect(line).toMatchObject({ metric: 'routines', for: 3, threshold: 1 });
-  await pagesSay(daemon, 'limit-routines', name, true);
+  await waitForAlertOnPages(daemon, 'limit-routines', name, true);
   const page = await (await fetch(`${daemon.url}/metrics`)).text();
   expect(page).toMatch(/^etcdoc_own_metric\{.*metric="routines".*\} [1-9]/m);
   expect(page).toContain('etcdoc_alerts_total{check="limit-routines",severity="critical"} 1');

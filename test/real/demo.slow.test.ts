@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { eventually } from '../lab/wait.ts';
-import { answeringOn } from '../terminal/screen-words.ts';
+import { countRespondingMembers } from '../terminal/screen-words.ts';
 import { openTerminal } from '../terminal/terminal.ts';
-import { roomyConfig } from './check/cluster.ts';
+import { writeLenientConfig } from './check/cluster.ts';
 
 const root = join(import.meta.dirname, '../..');
 const demo = [join(root, 'scripts/demo.ts')];
@@ -17,7 +17,7 @@ test('without a terminal the demo prints three samples of a real cluster, exits 
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-demo-test-'));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
   // Whether the disk of the machine that runs the tests is fast is not what is asked.
-  const { code, stdout, stderr } = await run([...demo, '--config', roomyConfig(directory)], inheritedBy(mark));
+  const { code, stdout, stderr } = await run([...demo, '--config', writeLenientConfig(directory)], inheritedBy(mark));
   expect({ code, stderr }).toMatchObject({ code: 0 });
   expect(stdout.match(/quorum 3\/3 ok/g)).toHaveLength(3);
   for (const name of ['cp-1', 'cp-2', 'cp-3'])
@@ -45,7 +45,7 @@ test('on a terminal the demo opens the UI; q and SIGTERM stop everything it star
     const mark = `${end}-${process.pid}`;
     const terminal = openTerminal(process.execPath, [...demo, '--window', '30s'], { env: inheritedBy(mark) });
     try {
-      await terminal.until((screen) => answeringOn(screen) === 3, 'three members');
+      await terminal.until((screen) => countRespondingMembers(screen) === 3, 'three members');
       expect(terminal.alternateScreen).toBe(true);
       expect(processesWith(mark).length).toBeGreaterThan(4);
       const directories = directoriesOf(mark);

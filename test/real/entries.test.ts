@@ -2,14 +2,14 @@ import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { programCommand, runProgram } from '../cli/program.ts';
+import { resolveProgramCommand, runProgram } from '../cli/program.ts';
 import { resolveEtcdBinary } from '../lab/binaries.ts';
 import { startCluster } from '../lab/cluster.ts';
 import { encodeProtobufObject } from '../lab/kubernetes-object.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
 import type { LabMember } from '../lab/member.ts';
 import { eventually } from '../lab/wait.ts';
-import { runLine } from './run-line.ts';
+import { runShellLine } from './run-line.ts';
 
 let cluster: LabCluster;
 let member: LabMember;
@@ -174,8 +174,8 @@ test('the documented examples of --show-value work', async () => {
   await member.api.put('/app/a', 'xyz');
   const examples =
     readFileSync('docs/reference/data.md', 'utf8').match(/^etcdoc entries .* --show-value \|\n.*/gm) ?? [];
-  const program = `etcdoc() { ${(await programCommand()).join(' ')} "$@"; }`;
+  const program = `etcdoc() { ${(await resolveProgramCommand()).join(' ')} "$@"; }`;
   const script = [program, ...examples].join('\n').replaceAll('/var/lib/etcd', member.dataDir);
-  const { stdout } = await runLine(script, { PATH: process.env.PATH ?? '' });
+  const { stdout } = await runShellLine(script, { PATH: process.env.PATH ?? '' });
   expect(stdout).toMatch(/x +y +z.*kind: Pod.*manager: kubectl-edit/s);
 });

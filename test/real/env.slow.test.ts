@@ -6,8 +6,8 @@ import type { LabCluster } from '../lab/lab-cluster.ts';
 import { moveLeader, pickFollower, waitForLeader } from '../lab/leadership.ts';
 import { addLearner, removeMember } from '../lab/membership.ts';
 import { openTerminal } from '../terminal/terminal.ts';
-import { programsInPath } from './programs-in-path.ts';
-import { runLine } from './run-line.ts';
+import { installPrograms } from './programs-in-path.ts';
+import { runShellLine } from './run-line.ts';
 
 let cluster: LabCluster;
 let env: Readonly<Record<string, string>>;
@@ -16,13 +16,13 @@ beforeAll(async () => {
   cluster = await startCluster({ members: 3, version: '3.5', tls: 'mtls' });
   const { tls, endpoints, directory } = cluster;
   flags = `--endpoints ${endpoints[0]} --cacert ${tls?.ca} --cert ${tls?.cert} --key ${tls?.key}`;
-  env = { PATH: await programsInPath(directory, '3.5'), HOME: directory, ETCDOC_HOST_ROOT: directory };
+  env = { PATH: await installPrograms(directory, '3.5'), HOME: directory, ETCDOC_HOST_ROOT: directory };
 });
 afterAll(() => cluster?.stop());
 
 /** Runs a line in a shell that has variables of another connection. */
 const run = (shell: string, line: string) =>
-  runLine(line, { ...env, ETCDCTL_DISCOVERY_SRV: 'etcd.invalid', ETCDCTL_COMMAND_TIMEOUT: '3s' }, shell);
+  runShellLine(line, { ...env, ETCDCTL_DISCOVERY_SRV: 'etcd.invalid', ETCDCTL_COMMAND_TIMEOUT: '3s' }, shell);
 
 test.each([
   ['bash', (words: string) => `eval "$(etcdoc env ${words})"`],

@@ -5,7 +5,7 @@ import { createPoller } from '../../src/collector/poll/poller.ts';
 import { fsyncDiagnostic } from '../../src/diagnostics/fsync/fsync.ts';
 import { probeFileName } from '../../src/diagnostics/fsync/probe.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
-import { runPrepared } from '../diagnostics/run-prepared.ts';
+import { runWithConsent } from '../diagnostics/run-prepared.ts';
 import { startCluster } from '../lab/cluster.ts';
 import { toLabConnection } from '../lab/connection.ts';
 import { startLoad } from '../lab/load.ts';
@@ -25,7 +25,7 @@ test('the disk of a running etcd is measured beside its data, and the file is re
   poller.close();
 
   const beside = dirname(member.dataDir);
-  const run = runPrepared(fsyncDiagnostic, { view: monitor.latest, connection });
+  const run = runWithConsent(fsyncDiagnostic, { view: monitor.latest, connection });
   await eventually(() => readdirSync(beside).includes(probeFileName), { label: 'the file of the probe' });
   const { question, result } = await run;
   expect(question).toContain(`to a file in ${beside} (`);

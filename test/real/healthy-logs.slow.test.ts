@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
-import { diagnosed } from '../diagnostics/named-log.ts';
+import { diagnoseLogs } from '../diagnostics/named-log.ts';
 import { filterTestable } from '../lab/binaries.ts';
 import { startCluster } from '../lab/cluster.ts';
 import { terminate } from '../lab/faults.ts';
@@ -14,7 +14,7 @@ const slowness = ['slow-apply', 'slow-request', 'slow-read-index', 'late-heartbe
 type Row = { id: string; severity: string; count: number; example: string };
 
 async function listProblems(log: string) {
-  const { data } = await diagnosed(log);
+  const { data } = await diagnoseLogs(log);
   const { kinds, otherWarnings } = data as Record<'kinds' | 'otherWarnings', Row[]>;
   // The lab asks to add a member before etcd allows it.
   const repeated = otherWarnings
@@ -48,6 +48,6 @@ test.each(filterTestable('3.4', '3.5', '3.6', '3.7'))(
       // The local journal is read newest first.
       expect.soft(await listProblems(log.split('\n').reverse().join('\n'))).toEqual([]);
     }
-    expect((await diagnosed(stopped)).summary).toContain('the log ends with etcd stopped');
+    expect((await diagnoseLogs(stopped)).summary).toContain('the log ends with etcd stopped');
   },
 );

@@ -5,12 +5,12 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { removeAtExit } from '../lab/children.ts';
 import { findFreePort } from '../lab/ports.ts';
 import { eventually } from '../lab/wait.ts';
-import { isolationRefused } from './packaging/isolation.ts';
+import { isolationSkipReason } from './packaging/isolation.ts';
 import { bootHost, type SystemdHost } from './packaging/systemd-host.ts';
 
 // The etcd of Debian as a service of a real systemd, and what a real journal keeps of its ends.
 
-describe.skipIf(isolationRefused !== undefined)('the journal', () => {
+describe.skipIf(isolationSkipReason !== undefined)('the journal', () => {
   let host: SystemdHost;
   let endpoint = '';
   let peerUrl = '';

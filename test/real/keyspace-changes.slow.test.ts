@@ -10,7 +10,7 @@ import { startCluster } from '../lab/cluster.ts';
 import { toLabConnection } from '../lab/connection.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
 import type { LabMember } from '../lab/member.ts';
-import { watch } from './scenarios/watch.ts';
+import { startWatch } from './scenarios/watch.ts';
 
 let clusters: readonly LabCluster[] = [];
 let member: LabMember;
@@ -70,7 +70,7 @@ test('a count is compared with a recording, which shows the writes made during i
 
 test('in top the second count is compared with the first', async () => {
   const cluster = clusters[0] ?? expect.fail('there is a cluster');
-  const watched = watch(cluster);
+  const watched = startWatch(cluster);
   try {
     await watched.nextSamples(1);
     const { monitor } = watched;

@@ -5,7 +5,7 @@ import { connect } from 'node:net';
 import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { programCommand, programFile, runProgram } from '../cli/program.ts';
+import { resolveProgramCommand, resolveProgramFile, runProgram } from '../cli/program.ts';
 import { type LabApiServer, startApiServer } from '../lab/api-server.ts';
 import { startCluster } from '../lab/cluster.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
@@ -14,7 +14,7 @@ import { startLoad } from '../lab/load.ts';
 import { slowDownDisk } from '../lab/slow-disk.ts';
 import { checkReportShape } from '../report/check-shape.ts';
 import { openTerminal } from '../terminal/terminal.ts';
-import { patiently, roomyConfig } from './check/cluster.ts';
+import { retryUntilPassing, writeLenientConfig } from './check/cluster.ts';
 
 let cluster: LabCluster;
 let api: LabApiServer;
@@ -53,7 +53,7 @@ async function check(args: readonly string[], env: Record<string, string> = {}) 
 
 const allForwarded = Array(3).fill('port-forward');
 const expectForwarded = (args: readonly string[], env?: Record<string, string>) =>
-  patiently(async () => {
+  retryUntilPassing(async () => {
     const result = await check(args, env);
     expect(result.routes).toEqual(allForwarded);
     return result;
@@ -70,7 +70,7 @@ describe('on a node', () => {
 
   test("check names a slow disk on another node with the distribution's kubeconfig", async () => {
     const restore = await slowDownDisk(cluster.members[2] as never, 150);
-    await patiently(async () => {
+    await retryUntilPassing(async () => {
       const { report, routes } = await check([...onNode(), '--window', '3']);
       expect(routes).toEqual(allForwarded);
       expect(report.members[2].metricsFrom).toBe(`${api.url}/api/v1/namespaces/kube-system/pods/etcd-cp-3/portforward`);
@@ -89,8 +89,8 @@ describe('on a node', () => {
   });
 
   test('without tunnels, a healthy report has one line for the missing metrics, and uses short names', async () => {
-    const config = roomyConfig(cluster.directory);
-    await patiently(async () => {
+    const config = writeLenientConfig(cluster.directory);
+    await retryUntilPassing(async () => {
       const { text } = await checkText(...onNode(), '--no-kubeconfig', '--daemon-port', '0', '--config', config);
       expect(text).toMatch(
         /^HEALTHY.* INFO cp-1, cp-2, cp-3: no metrics: not exposed to this host \[metrics-unavailable\] (?!do )/,
@@ -129,7 +129,7 @@ describe('on a node', () => {
 
 describe('from a laptop', () => {
   test('top shows the nodes, the source of their metrics, and what needs a shell', async () => {
-    const [command, ...args] = await programCommand(
+    const [command, ...args] = await resolveProgramCommand(
       'top',
       '--kubeconfig',
       kubeconfig,
@@ -137,7 +137,7 @@ describe('from a laptop', () => {
       '0.5',
       '--allow-actions',
       '--config',
-      roomyConfig(cluster.directory),
+      writeLenientConfig(cluster.directory),
     );
     const terminal = openTerminal(command, args, { columns: 120, rows: 40, env: { HOME: cluster.directory } });
     const waitFor = (pattern: RegExp) => terminal.until((screen) => pattern.test(screen), `${pattern}`, 90_000);
@@ -163,7 +163,7 @@ describe('from a laptop', () => {
   });
 
   test('kubectl-etcdoc merges KUBECONFIG like kubectl, and runs on Node.js without /proc', async () => {
-    symlinkSync(await programFile('bundle.mjs'), toPath('kubectl-etcdoc'));
+    symlinkSync(await resolveProgramFile('bundle.mjs'), toPath('kubectl-etcdoc'));
     const other = api.writeKubeconfig(toPath('other'), { token: 'wrong' }, { server: 'https://127.0.0.1:1' });
     const env = {
       PATH: process.env.PATH,
@@ -172,7 +172,7 @@ describe('from a laptop', () => {
     };
     const script = 'mount -t tmpfs none /proc && "$@" check --window 1 -o json; true';
     const args = ['--mount', 'sh', '-c', script, 'sh', process.execPath, toPath('kubectl-etcdoc')];
-    await patiently(async () => {
+    await retryUntilPassing(async () => {
       const { stdout, stderr } = await promisify(execFile)('unshare', args, { env });
       expect(stderr).toBe('');
       expect(JSON.parse(stdout).members.map(({ metricsVia }: never) => metricsVia)).toEqual(allForwarded);
@@ -219,7 +219,7 @@ describe('from a laptop', () => {
   }
 
   test('a credential plugin runs once, gets KUBERNETES_EXEC_INFO and can prompt', async () => {
-    await patiently(async () => {
+    await retryUntilPassing(async () => {
       const output = JSON.stringify({ kind: 'ExecCredential', status: { token: api.state.token } });
       const file = writePluginConfig(
         `echo "$KUBERNETES_EXEC_INFO" >> "$RUNS"; echo 'Open the URL' >&2; echo '${output}'`,
@@ -257,7 +257,7 @@ describe('from a laptop', () => {
   ])('%j gets one sentence', async (state, sentence) => {
     const file = api.writeKubeconfig(toPath('user'), { token: api.state.token });
     Object.assign(api.state, state);
-    await patiently(async () => {
+    await retryUntilPassing(async () => {
       expect(await checkText('--kubeconfig', file)).toEqual({ code: 3, text: `UNKNOWN: ${sentence}.` });
     });
   });
@@ -318,7 +318,7 @@ describe('from a laptop', () => {
 
   test('diagnostics say that they need a node, not that members are down or backups are missing', async () => {
     const args = ['diagnose', 'health', 'keyspace', 'backup', '--window', '1', '--kubeconfig', kubeconfig];
-    await patiently(async () => {
+    await retryUntilPassing(async () => {
       const { code, stdout } = await runProgram(args);
       const results = stdout
         .trim()
@@ -330,7 +330,7 @@ describe('from a laptop', () => {
   });
 
   test('the drain answer is UNKNOWN', async () => {
-    await patiently(async () => {
+    await retryUntilPassing(async () => {
       const { code, text } = await checkText('--kubeconfig', kubeconfig, '--can-drain', 'cp-2');
       expect({ code, text }).toEqual({ code: 3, text: expect.stringMatching(/UNKNOWN.*a kubeconfig does not reach/) });
     });

@@ -2,10 +2,10 @@ import { spawnSync } from 'node:child_process';
 import { copyFileSync, mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { programCommand, programFile } from '../cli/program.ts';
+import { resolveProgramCommand, resolveProgramFile } from '../cli/program.ts';
 import { startCluster } from '../lab/cluster.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
-import { pastedPem } from '../system/pem/pasted.ts';
+import { pemVariants } from '../system/pem/pasted.ts';
 
 // Each command that a refusal prints is run, and etcdoc and etcdctl then reach a real etcd with what it has made.
 
@@ -16,7 +16,7 @@ let cluster: LabCluster;
 let forms: readonly (readonly string[])[] = [];
 beforeAll(async () => {
   cluster = await startCluster({ members: 1, tls: 'mtls' });
-  forms = [await programCommand(), [process.execPath, await programFile('bundle.mjs')]];
+  forms = [await resolveProgramCommand(), [process.execPath, await resolveProgramFile('bundle.mjs')]];
 });
 afterAll(() => cluster.stop());
 
@@ -140,7 +140,7 @@ test.each<[string, Role, string]>([
 });
 
 test.each(
-  Object.entries(pastedPem).flatMap(([name, save]) =>
+  Object.entries(pemVariants).flatMap(([name, save]) =>
     (['ca', 'key'] as const).map((role) => [name, role, save] as const),
   ),
 )('%s as %s is read, and exported only where etcdctl reads it too', (_, role, save) => {

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { load, loadAll } from 'js-yaml';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { programCommand, runProgram } from '../cli/program.ts';
+import { resolveProgramCommand, runProgram } from '../cli/program.ts';
 import { startCluster } from '../lab/cluster.ts';
 import { encodeEncryptedObject, encodeProtobufObject } from '../lab/kubernetes-object.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
@@ -34,7 +34,7 @@ afterAll(() => cluster?.stop());
 /** Runs a line as a person types it. */
 async function typed(line: string): Promise<{ code: unknown; stdout: Buffer; text: string; stderr: string }> {
   const script = `program=("$@"); etcdoc() { "\${program[@]}" "$@"; }; ${line}`;
-  const words = ['-c', script, 'bash', ...(await programCommand())];
+  const words = ['-c', script, 'bash', ...(await resolveProgramCommand())];
   const env = { PATH: process.env.PATH, HOME: '/nonexistent', ETCDCTL_ENDPOINTS: cluster.endpoints[0] };
   return new Promise((resolve) =>
     execFile('bash', words, { env, encoding: 'buffer' }, (error, stdout, stderr) =>

@@ -3,7 +3,7 @@ import { truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { load } from 'js-yaml';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { programCommand, runProgram } from '../cli/program.ts';
+import { resolveProgramCommand, runProgram } from '../cli/program.ts';
 import { startCluster } from '../lab/cluster.ts';
 import { terminate } from '../lab/faults.ts';
 import { encodeProtobufObject } from '../lab/kubernetes-object.ts';
@@ -59,7 +59,7 @@ test('reports a missing key', async () => {
 });
 
 test('a value from standard input needs no etcd', async () => {
-  const [file, ...words] = await programCommand('diagnose', 'object', '-', '--endpoints', 'http://127.0.0.1:1');
+  const [file, ...words] = await resolveProgramCommand('diagnose', 'object', '-', '--endpoints', 'http://127.0.0.1:1');
   const child = spawn(file, words, { env: { HOME: '/nonexistent' }, stdio: ['pipe', 'pipe', 'inherit'] });
   child.stdin.end(Buffer.concat([secret, Buffer.from('\n')]));
   let stdout = '';

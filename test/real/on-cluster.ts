@@ -2,20 +2,20 @@ import { createShape } from '../../src/model/sample/metric-set.ts';
 import type { ClusterSample, MemberSample } from '../../src/model/sample/sample.ts';
 import { getMaxRevision } from '../../src/model/view/revision.ts';
 import type { LabMember } from '../lab/member.ts';
-import { idOf } from '../model/samples.ts';
+import { toMemberId } from '../model/samples.ts';
 
 /**
  * Replaces the IDs and URLs of the synthetic members (a, b, c, ...) with those of real members, so that the commands
  * printed for the samples can be run. Shifts all revisions so that the last sample is at `revision`.
  */
-export function asIfOf(
+export function retargetSamples(
   samples: readonly ClusterSample[],
   members: Readonly<Record<string, LabMember>>,
   revision: bigint,
 ): ClusterSample[] {
   const replacements = Object.entries(members).flatMap(([name, { id, clientUrl, peerUrl }]) => [
-    [idOf(name), id] as const,
-    [String(BigInt(`0x${idOf(name)}`)), String(BigInt(`0x${id}`))] as const,
+    [toMemberId(name), id] as const,
+    [String(BigInt(`0x${toMemberId(name)}`)), String(BigInt(`0x${id}`))] as const,
     [`https://${name}:2379`, clientUrl] as const,
     [`https://${name}:2380`, peerUrl] as const,
   ]);

@@ -5,7 +5,7 @@ import { perfDiagnostic } from '../../src/diagnostics/perf/perf.ts';
 import type { DiagnosticInput } from '../../src/diagnostics/run.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
 import { runProgram } from '../cli/program.ts';
-import { runPrepared } from '../diagnostics/run-prepared.ts';
+import { runWithConsent } from '../diagnostics/run-prepared.ts';
 import { startCluster } from '../lab/cluster.ts';
 import { toLabConnection } from '../lab/connection.ts';
 import { kill9, pause, resume } from '../lab/faults.ts';
@@ -79,7 +79,7 @@ test('Ctrl-C midway removes the keys before exiting', async () => {
 test('killing a member midway stops the load and leaves no keys', async () => {
   const on = await start();
   const [killed, member] = on.members as [LabMember, LabMember];
-  const run = runPrepared(perfDiagnostic, await subjectOf(on, 60));
+  const run = runWithConsent(perfDiagnostic, await subjectOf(on, 60));
   await eventually(async () => (await keysOn(member)) > 50, { label: 'keys of the load' });
   await kill9(killed);
   const { result } = await run;
@@ -94,7 +94,11 @@ test('reports leftover keys with a cleanup command, and they are gone once quoru
   const cancel = new AbortController();
   const subject = await subjectOf(on, 1);
   const connection = { ...subject.connection, commandTimeoutMs: 1500 };
-  const run = runPrepared(perfDiagnostic, { ...subject, connection, load: { size: 's', seconds: 30 } }, cancel.signal);
+  const run = runWithConsent(
+    perfDiagnostic,
+    { ...subject, connection, load: { size: 's', seconds: 30 } },
+    cancel.signal,
+  );
   await eventually(async () => (await keysOn(member)) > 50, { label: 'keys of the load' });
   for (const other of others) pause(other);
   cancel.abort();

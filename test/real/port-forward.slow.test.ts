@@ -11,7 +11,7 @@ import { kill9, pause, restart, resume } from '../lab/faults.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
 import type { LabMember } from '../lab/member.ts';
 import { eventually } from '../lab/wait.ts';
-import { allFull, type Polling, rowOf, startPolling } from './collector-polling.ts';
+import { findMemberSample, hasFullMembers, type Polling, startPolling } from './collector-polling.ts';
 
 // As on RKE2, the client port serves only gRPC, and member names end in eight hex digits.
 const names = ['cp-1-0a1b2c3d', 'cp-2-1a2b3c4d', 'cp-3-2a3b4c5d'] as const;
@@ -65,11 +65,14 @@ describe('beside the etcd API', () => {
     api.state.layout = layout;
     // On a busy machine, a read could otherwise count as stalled and open another tunnel.
     const { until } = poll({ commandTimeoutMs: 60_000 });
-    const first = await until('all metrics', allFull(3));
+    const first = await until('all metrics', hasFullMembers(3));
     const requests = api.requests.length;
-    const getTime = (sample: typeof first) => rowOf(sample, names[1])?.metrics?.mono ?? 0;
+    const getTime = (sample: typeof first) => findMemberSample(sample, names[1])?.metrics?.mono ?? 0;
     const later = await until('later pages', (sample) => getTime(sample) > getTime(first) + 600);
-    expect(rowOf(later, names[1])?.metrics?.relay).toMatchObject({ pod, from: 'http://127.0.0.1:2381/metrics' });
+    expect(findMemberSample(later, names[1])?.metrics?.relay).toMatchObject({
+      pod,
+      from: 'http://127.0.0.1:2381/metrics',
+    });
     expect(api.requests).toHaveLength(requests);
     expect(api.requests.filter((request) => !request.startsWith('GET '))).toEqual([]);
     expect(new Set(listForwards().map((request) => request.split('?')[1]))).toEqual(new Set(['ports=2381']));
@@ -82,7 +85,7 @@ describe('beside the etcd API', () => {
     const [first, second] = cluster.members.map(({ metricsUrl }) => metricsUrl);
     await poll({ metricsUrls: [first ?? '', second ?? ''], hasExplicitMetricsUrls: true }).until(
       'all metrics',
-      allFull(3),
+      hasFullMembers(3),
     );
     expect(listForwards().map((request) => /pods\/([^/]+)/.exec(request)?.[1])).toEqual(['etcd-cp-3']);
   });
@@ -96,9 +99,12 @@ describe('beside the etcd API', () => {
   test("another member's page is rejected", async () => {
     api.state.nodes = api.state.nodes.map((node) => ({ ...node, metricsUrl: getMember(0).metricsUrl }));
     const { until, samples } = poll();
-    const sample = await until('the rejection', (next) => rowOf(next, names[1])?.tunnelError?.code === 'other-member');
-    expect(rowOf(sample, names[1])?.tunnelError?.text).toContain(`belongs to member ${getMember(0).id}`);
-    expect(samples.filter((next) => rowOf(next, names[1])?.metrics)).toEqual([]);
+    const sample = await until(
+      'the rejection',
+      (next) => findMemberSample(next, names[1])?.tunnelError?.code === 'other-member',
+    );
+    expect(findMemberSample(sample, names[1])?.tunnelError?.text).toContain(`belongs to member ${getMember(0).id}`);
+    expect(samples.filter((next) => findMemberSample(next, names[1])?.metrics)).toEqual([]);
   });
 
   test('a K3s node without a hostNetwork pod is reported', async () => {
@@ -124,7 +130,7 @@ describe('beside the etcd API', () => {
 
   test('a stalled tunnel is only a note, and is used again when it responds', async () => {
     const { until, samples } = poll({ commandTimeoutMs: 3_600_000 });
-    await until('all metrics', allFull(3));
+    await until('all metrics', hasFullMembers(3));
     const release = api.holdTunnels();
     await until('the stall', hasTunnelErrors(/does not respond/));
     const view = toView(samples);
@@ -132,28 +138,28 @@ describe('beside the etcd API', () => {
     expect(findings.map(({ severity }) => severity)).toEqual(['info', 'info', 'info']);
     expect(view.members.filter(isUnavailable)).toEqual([]);
     release();
-    await until('all metrics again', allFull(3));
+    await until('all metrics again', hasFullMembers(3));
     expect(listForwards()).toHaveLength(3);
   });
 
   test('a dead API server is named, and the tunnels open again when it is back', async () => {
     const { until } = poll();
-    await until('all metrics', allFull(3));
+    await until('all metrics', hasFullMembers(3));
     api.state.health = 'down';
     api.closeTunnels();
     await until('the reason', hasTunnelErrors(/^the API server at \S+ closed the connection$/));
     api.state.health = 'ok';
-    await until('all metrics again', allFull(3));
+    await until('all metrics again', hasFullMembers(3));
   });
 
   test('a killed member has no page, and gets a new tunnel when it is back', async () => {
     const { until, samples } = poll();
-    await until('all metrics', allFull(3));
+    await until('all metrics', hasFullMembers(3));
     await kill9(getMember(2));
-    await until('the member down', (sample) => rowOf(sample, names[2])?.statusError?.code === 'port-closed');
+    await until('the member down', (sample) => findMemberSample(sample, names[2])?.statusError?.code === 'port-closed');
     expect(toView(samples).members.find(({ id }) => id === getMember(2).id)?.access).toBe('down');
     await restart(cluster, getMember(2));
-    await until('all metrics again', allFull(3));
+    await until('all metrics again', hasFullMembers(3));
   });
 });
 

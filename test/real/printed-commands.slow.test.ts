@@ -7,19 +7,19 @@ import { type ConnectionSettings, etcdctlCommands, insertExportsStep } from '../
 import { toShortStep } from '../../src/model/core/step.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import { type CauseId, causeIds } from '../../src/model/view/cause.ts';
-import type { Ended } from '../cli/program.ts';
+import type { ProcessResult } from '../cli/program.ts';
 import { startCluster } from '../lab/cluster.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
 import { waitForLeader } from '../lab/leadership.ts';
 import { addLearner, removeMember } from '../lab/membership.ts';
 import { eventually } from '../lab/wait.ts';
 import { incidents } from '../model/causes/incidents.ts';
-import { viewOf } from '../model/causes/views.ts';
-import { calledBy, programs } from '../model/commands/programs.ts';
-import { commandOf } from '../model/steps.ts';
-import { asIfOf } from './on-cluster.ts';
-import { programsInPath } from './programs-in-path.ts';
-import { runLine } from './run-line.ts';
+import { makeView } from '../model/causes/views.ts';
+import { listCalledPrograms, programs } from '../model/commands/programs.ts';
+import { getCommand } from '../model/steps.ts';
+import { retargetSamples } from './on-cluster.ts';
+import { installPrograms } from './programs-in-path.ts';
+import { runShellLine } from './run-line.ts';
 import { runWithShortTimings } from './with-short-timings.ts';
 
 runWithShortTimings();
@@ -30,7 +30,7 @@ const agreedTo = (command: string): string =>
   command.replace(/\betcdoc (rescue nospace|disarm|defrag|compact|move-leader)\b.*$/, '$& --yes');
 
 /** How commands end that do not end with code 0 and any output. */
-const endings: readonly (readonly [words: string, ending: Partial<Ended>])[] = [
+const endings: readonly (readonly [words: string, ending: Partial<ProcessResult>])[] = [
   [' watch ', { code: 0, stdout: expect.stringMatching(/^ *\d+ "Key" : "written$/m) }],
   [' compaction ', { stdout: expect.stringMatching(/^compacted revision \d+$/m) }],
   // etcdctl has it since 3.6, of which there is no package.
@@ -69,10 +69,10 @@ describe.each(['3.4', '3.5'] as const)('with etcd and etcdctl %s', (version) => 
   let connection: ConnectionSettings;
 
   beforeAll(async () => {
-    for (const kind of ran) if (calledBy(kind).includes('etcdctl')) ran.delete(kind);
+    for (const kind of ran) if (listCalledPrograms(kind).includes('etcdctl')) ran.delete(kind);
     cluster = await startCluster({ members: 3, version, tls: 'mtls' });
     const { directory, endpoints, tls } = cluster;
-    env = { PATH: await programsInPath(directory, version), HOME: directory, ETCDOC_HOST_ROOT: directory };
+    env = { PATH: await installPrograms(directory, version), HOME: directory, ETCDOC_HOST_ROOT: directory };
     const flags = { endpoints: endpoints[0], cacert: tls?.ca, cert: tls?.cert, key: tls?.key };
     ({ connection } = planConnection(readSettings(connectionKeys, flags, {}, undefined)));
     await writeMuch();
@@ -97,15 +97,15 @@ describe.each(['3.4', '3.5'] as const)('with etcd and etcdctl %s', (version) => 
     const d = cluster.members.find(({ name }) => name === 'late') ?? (isLate && (await addLearner(cluster, 'late')));
     if (b === undefined || c === undefined) throw new Error('fewer than three members');
     const { revision } = await a.api.status();
-    const view = viewOf(asIfOf(samples, { a, b, c, ...(d && { d }) }, revision), { connection });
+    const view = makeView(retargetSamples(samples, { a, b, c, ...(d && { d }) }, revision), { connection });
     const cause = view.causes.find((one) => one.cause === id);
     if (cause === undefined) throw new Error(`${id} did not come about`);
     const exports = cause.exports === undefined ? '' : `${cause.exports}; `;
     const { index: firstExported } = insertExportsStep(cause.do, cause.exports);
     const short = cause.do
-      .map((step) => commandOf(toShortStep(step)))
+      .map((step) => getCommand(toShortStep(step)))
       .map((command, index) => command && (index < firstExported ? '' : exports) + command);
-    const all = [...short, ...cause.next.map((step) => commandOf(step))];
+    const all = [...short, ...cause.next.map((step) => getCommand(step))];
     const names: Readonly<Record<string, string>> = { a: a.name, b: b.name, c: c.name };
     return all.map(
       (command) =>
@@ -122,7 +122,7 @@ describe.each(['3.4', '3.5'] as const)('with etcd and etcdctl %s', (version) => 
 
   /** Runs a command, and does what has to follow before others can run. */
   async function follow(command: string) {
-    const ended = await runLine(`cd ${cluster.directory}; ${command}`, env);
+    const ended = await runShellLine(`cd ${cluster.directory}; ${command}`, env);
     const [, ending] = endings.find(([words]) => new RegExp(words).test(command)) ?? [undefined, { code: 0 }];
     expect(ended, `${command}\n${ended.stderr}${ended.stdout}`).toMatchObject(ending);
     if (/ compaction |etcdoc (rescue nospace|defrag|compact)\b/.test(command)) await writeMuch();
@@ -171,7 +171,7 @@ const isInstalled = (program: string): boolean => {
 
 /** Whether all programs that a command calls can be run here. */
 const canRun = (command: string): boolean =>
-  calledBy(command).every((program) => {
+  listCalledPrograms(command).every((program) => {
     const how = programs[program];
     return how === 'run' || how === undefined || (typeof how === 'string' && isInstalled(program));
   });

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll } from 'vitest';
-import { type Ended, runProgram } from '../cli/program.ts';
+import { type ProcessResult, runProgram } from '../cli/program.ts';
 import { startCluster } from '../lab/cluster.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
 import { type Load, startLoad } from '../lab/load.ts';
@@ -13,11 +13,11 @@ export type ProgramOnCluster = {
   readonly load: Load;
   readonly env: Readonly<Record<string, string>>;
   readonly directory: string;
-  readonly run: (...args: string[]) => Promise<Ended>;
+  readonly run: (...args: string[]) => Promise<ProcessResult>;
 };
 
 /** Runs the cluster during the calling file's tests. Returns a getter for it. */
-export function programOnCluster(): () => ProgramOnCluster {
+export function setUpProgramOnCluster(): () => ProgramOnCluster {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-cli-'));
   let started: ProgramOnCluster | undefined;
   beforeAll(async () => {

@@ -1,17 +1,17 @@
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
-import { programCommand } from '../cli/program.ts';
+import { resolveProgramCommand } from '../cli/program.ts';
 import { type EtcdVersion, resolveEtcdBinary } from '../lab/binaries.ts';
 
 /** Writes an `etcdoc` wrapper and these shell scripts to `directory`/bin. Returns a PATH with them and etcdctl. */
-export async function programsInPath(
+export async function installPrograms(
   directory: string,
   version: EtcdVersion,
   scripts: Readonly<Record<string, string>> = {},
 ): Promise<string> {
   const programs = join(directory, 'bin');
   mkdirSync(programs);
-  const etcdoc = `exec ${(await programCommand()).join(' ')} "$@"`;
+  const etcdoc = `exec ${(await resolveProgramCommand()).join(' ')} "$@"`;
   for (const [name, script] of Object.entries({ etcdoc, ...scripts })) {
     writeFileSync(join(programs, name), `#!/bin/sh\n${script}\n`);
     chmodSync(join(programs, name), 0o755);

@@ -4,9 +4,9 @@ import { join, resolve } from 'node:path';
 import { expect, test } from 'vitest';
 import { runProgram } from '../cli/program.ts';
 import { createFakeKubernetes } from '../lab/kubernetes-nodes.ts';
-import { programOnCluster } from './program-on-cluster.ts';
+import { setUpProgramOnCluster } from './program-on-cluster.ts';
 
-const started = programOnCluster();
+const started = setUpProgramOnCluster();
 
 /** The last release that knows no nodes; a shallow clone does not have it. */
 const release = 'aac2c3fc';

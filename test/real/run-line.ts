@@ -1,8 +1,12 @@
 import { execFile } from 'node:child_process';
-import type { Ended } from '../cli/program.ts';
+import type { ProcessResult } from '../cli/program.ts';
 
 /** Runs a command line as if pasted into a new shell. After a minute, it is killed together with its children. */
-export function runLine(line: string, env: Readonly<Record<string, string>>, shell = 'sh'): Promise<Ended> {
+export function runShellLine(
+  line: string,
+  env: Readonly<Record<string, string>>,
+  shell = 'sh',
+): Promise<ProcessResult> {
   return new Promise((resolve) => {
     const options = { env: { GOMAXPROCS: process.env.GOMAXPROCS, ...env }, cwd: '/' };
     execFile('timeout', ['60', shell, '-c', line], options, (error, stdout, stderr) =>

@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { type SaveOptions, saveSnapshot } from '../../src/actions/snapshot-transfer.ts';
 import type { Connection } from '../../src/collector/transport/connection.ts';
-import { clientTo } from '../actions/snapshot/client-to.ts';
+import { createTestClient } from '../actions/snapshot/client-to.ts';
 import { addUser, enableAuth } from '../lab/auth.ts';
 import { resolveEtcdBinary } from '../lab/binaries.ts';
 import { startCluster } from '../lab/cluster.ts';
@@ -38,7 +38,7 @@ describe.each([
   afterAll(() => cluster?.stop());
 
   function save(change: SaveOptions = {}, user?: Connection['user']) {
-    const client = clientTo(member.clientUrl, { tls: { insecureSkipVerify: false, ...cluster.tls }, user });
+    const client = createTestClient(member.clientUrl, { tls: { insecureSkipVerify: false, ...cluster.tls }, user });
     onTestFinished(() => client.close());
     return saveSnapshot(client, path, change);
   }

@@ -4,7 +4,7 @@ import { createCommands } from '../../src/model/commands/commands.ts';
 import type { DistributionId } from '../../src/model/commands/distributions.ts';
 import type { EtcdctlCommand } from '../../src/model/commands/etcdctl.ts';
 import type { MemberView } from '../../src/model/view/view.ts';
-import { type Ended, runProgram } from '../cli/program.ts';
+import { type ProcessResult, runProgram } from '../cli/program.ts';
 import { enableAuth } from '../lab/auth.ts';
 import { resolveEtcdBinary } from '../lab/binaries.ts';
 import { startCluster } from '../lab/cluster.ts';
@@ -15,8 +15,8 @@ import { addLearner, killRemovedMember } from '../lab/membership.ts';
 import { fillQuota } from '../lab/quota.ts';
 import { eventually } from '../lab/wait.ts';
 import { openTerminal } from '../terminal/terminal.ts';
-import { programsInPath } from './programs-in-path.ts';
-import { runLine } from './run-line.ts';
+import { installPrograms } from './programs-in-path.ts';
+import { runShellLine } from './run-line.ts';
 import { runWithShortTimings } from './with-short-timings.ts';
 
 runWithShortTimings();
@@ -33,7 +33,7 @@ beforeAll(async () => {
   const { etcdctl } = await resolveEtcdBinary(version);
   const inPod = `exec env -i PATH=${dirname(etcdctl)}:/usr/bin`;
   const endpoints = cluster.endpoints.join(',');
-  const path = await programsInPath(cluster.directory, version, {
+  const path = await installPrograms(cluster.directory, version, {
     // In the place of a pod: its files under their own names, and nothing of this shell.
     crictl: `[ "$1 $2" = "ps -q" ] && exec echo c0ffee
 [ "$1 $2" = "exec c0ffee" ] || exit 9
@@ -66,11 +66,11 @@ function filesOf({ tls }: LabCluster) {
 }
 
 /** Runs a line as it was printed. */
-const paste = (line: string, more: Readonly<Record<string, string>> = {}): Promise<Ended> =>
-  runLine(line, { ...exported, ...more });
+const paste = (line: string, more: Readonly<Record<string, string>> = {}): Promise<ProcessResult> =>
+  runShellLine(line, { ...exported, ...more });
 
 /** `etcdoc check` as a person runs it who stands beside the certificates. */
-function check(...flags: string[]): Promise<Ended> {
+function check(...flags: string[]): Promise<ProcessResult> {
   const { ca, cert, key } = filesOf(cluster);
   const files = ['--cacert', basename(ca), '--cert', basename(cert), '--key', basename(key)];
   const [endpoint = ''] = cluster.endpoints;
@@ -89,7 +89,7 @@ const viewOf = ({ name, clientUrl }: LabMember) => ({ label: name, sample: { end
 const untilVoter = ({ api }: LabMember) =>
   eventually(async () => !(await api.status()).isLearner, { label: 'a learner that is a voter' });
 
-type Told = (treatment: EtcdctlCommand, ...words: readonly string[]) => Promise<Ended>;
+type Told = (treatment: EtcdctlCommand, ...words: readonly string[]) => Promise<ProcessResult>;
 
 /** What each treatment promises; the member it is given leads. */
 const promises: Readonly<Record<EtcdctlCommand, (told: Told) => unknown>> = {
@@ -239,7 +239,7 @@ test('the printed steps free a full database', async () => {
   expect(await paste('etcdctl del etcdoc-lab/fill --prefix')).toMatchObject({ code: 0 });
   // The shell has nothing exported, so the printed lines alone must reach the cluster.
   const { PATH = '', HOME = '' } = exported;
-  expect(await runLine(`${setup}\n${rescue} --yes`, { PATH, HOME }), report).toMatchObject({ code: 0 });
+  expect(await runShellLine(`${setup}\n${rescue} --yes`, { PATH, HOME }), report).toMatchObject({ code: 0 });
 
   for (const member of cluster.members) {
     expect((await member.api.status()).errors).toEqual([]);

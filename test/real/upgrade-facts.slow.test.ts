@@ -10,7 +10,7 @@ import { collectedFamilies } from '../../src/model/metrics/registry.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
 import { type EtcdVersion, filterTestable, resolveEtcdBinary } from '../lab/binaries.ts';
 import { startCluster } from '../lab/cluster.ts';
-import { memberOf, sampleOf } from '../model/samples.ts';
+import { makeMember, makeSample } from '../model/samples.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-upgrade-'));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -68,7 +68,7 @@ test.for<EtcdVersion>(['3.4', '3.5', '3.6', '3.7'])('etcd %s shows whether it ha
     const cluster = await startCluster({ members: 1, version, ...(auth && { auth }) });
     try {
       const page = Buffer.from(await (await fetch(`${cluster.endpoints[0]}/metrics`)).arrayBuffer());
-      const sample = sampleOf({ seconds: 0, members: { a: {} } });
+      const sample = makeSample({ seconds: 0, members: { a: {} } });
       const metrics = {
         from: 'x',
         seconds: 0,
@@ -76,7 +76,7 @@ test.for<EtcdVersion>(['3.4', '3.5', '3.6', '3.7'])('etcd %s shows whether it ha
         mono: sample.mono,
         set: parseMetrics(page, collectedFamilies),
       };
-      const members = [{ ...memberOf('a', {}, sample.mono), metrics }];
+      const members = [{ ...makeMember('a', {}, sample.mono), metrics }];
       const view = createMonitor({ windowSeconds: 60 }).push({ ...sample, members });
       expect(evaluateConditions(view)).toMatchObject({ users: auth !== undefined, single: true, several: false });
     } finally {

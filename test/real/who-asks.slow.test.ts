@@ -4,8 +4,8 @@ import { filterTestable } from '../lab/binaries.ts';
 import { issueClientCert, writePem } from '../lab/certificates.ts';
 import { startCluster } from '../lab/cluster.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
-import { patiently } from './check/cluster.ts';
-import { daemonsOfFile } from './serve/daemons.ts';
+import { retryUntilPassing } from './check/cluster.ts';
+import { setUpDaemons } from './serve/daemons.ts';
 
 /** Whom etcd tells its Status when it has users. */
 type Audience = 'all' | 'users' | 'root';
@@ -49,7 +49,7 @@ function audienceOf(version: string): Audience {
 
 /** `check` calls the cluster healthy, or says why nobody can tell; with one look, which reads no metrics, and with two. */
 async function expectChecked(reach: readonly string[], why: string | undefined): Promise<void> {
-  await patiently(async () => {
+  await retryUntilPassing(async () => {
     for (const look of [['--quick'], ['--window', '2']]) {
       const { code, stdout } = await runProgram(['check', ...look, ...reach]);
       const said = stdout.replaceAll(/\s+/g, ' ');
@@ -65,7 +65,7 @@ async function expectChecked(reach: readonly string[], why: string | undefined):
 }
 
 const order: readonly string[] = ['nobody', 'all', 'users', 'root'];
-const daemon = daemonsOfFile();
+const daemon = setUpDaemons();
 
 describe.each(filterTestable('3.4', '3.5', '3.6.11', '3.6', '3.7'))('etcd %s with users', (version) => {
   let cluster: LabCluster;
@@ -114,7 +114,7 @@ describe.each(filterTestable('3.4', '3.5', '3.6.11', '3.6', '3.7'))('etcd %s wit
     await expect(api.put('key', 'value')).rejects.toThrow(/etcdserver/);
     for (const { who, is } of askers) {
       const isTold = order.indexOf(is) >= order.indexOf(audience);
-      await patiently(async () => {
+      await retryUntilPassing(async () => {
         const { code, stdout } = await runProgram(['check', '--quick', ...(reach[who] ?? [])]);
         expect({ who, code, word: /^\w+/.exec(stdout)?.[0] }).toEqual(
           isTold ? { who, code: 1, word: 'UNHEALTHY' } : { who, code: 3, word: 'UNKNOWN' },
@@ -128,7 +128,7 @@ describe.each(filterTestable('3.4', '3.5', '3.6.11', '3.6', '3.7'))('etcd %s wit
       ['check', '--window', '1'],
       ['diagnose', 'health'],
     ])
-      await patiently(async () => {
+      await retryUntilPassing(async () => {
         const ran = await runProgram([...command, ...(reach['a user without a role'] ?? [])]);
         expect(ran).toMatchObject({ code: 1, stdout: expect.stringContaining(kind) });
       });
@@ -149,7 +149,7 @@ describe.each(filterTestable('3.4', '3.5', '3.6.11', '3.6', '3.7'))('etcd %s wit
   test('a daemon without the root role reports no member down and claims only what it knows', async () => {
     const running = await daemon(['--interval', '1s', ...(reach['a user without a role'] ?? [])]);
     const told = audience === 'root' ? 'unknown' : 'healthy';
-    await patiently(async () => {
+    await retryUntilPassing(async () => {
       const health = (await (await fetch(`${running.url}/health`)).json()) as {
         status: string;
         alerts: { check: string }[];

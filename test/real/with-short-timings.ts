@@ -1,10 +1,10 @@
 import { beforeAll, vi } from 'vitest';
-import { programFile } from '../cli/program.ts';
+import { resolveProgramFile } from '../cli/program.ts';
 
 /** Makes the calling file's tests run the executable with shortened waits. Call it before registering other hooks. */
 export function runWithShortTimings(): void {
   beforeAll(async () => {
-    vi.stubEnv('ETCDOC_TESTED_PROGRAM', await programFile('short-timings'));
+    vi.stubEnv('ETCDOC_TESTED_PROGRAM', await resolveProgramFile('short-timings'));
     return () => vi.unstubAllEnvs();
   });
 }

@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import type { ClusterView } from '../../src/model/view/view.ts';
 import { formatTerminalReport } from '../../src/report/check-text.ts';
 import { measureWidth } from '../../src/text/width.ts';
-import { clusterView, memberView } from '../model/views.ts';
-import { playTo } from '../ui/replay/replay.ts';
+import { makeClusterView, makeMemberView } from '../model/views.ts';
+import { replayUntil } from '../ui/replay/replay.ts';
 import { scenarios } from '../ui/scenarios.ts';
 
 const linesOf = (view: ClusterView) => formatTerminalReport(view, { failOn: 'critical' }).split('\n').slice(0, -1);
@@ -16,7 +16,7 @@ describe('a real fault fits on a terminal of 24 lines with the prompt', () => {
     ['quorum-lost-and-regained', 18, /^UNHEALTHY: Quorum is lost/, 'do    1. Start etcd on cp-1 or cp-2'],
     ['nospace', 14, /^UNHEALTHY: The database is full/, 'do    1. Delete unneeded keys'],
   ])('%s', async (recording, seconds, sentence, step) => {
-    const lines = linesOf((await playTo(recording, seconds)).latest ?? clusterView([]));
+    const lines = linesOf((await replayUntil(recording, seconds)).latest ?? makeClusterView([]));
     expect(lines[0]).toMatch(sentence);
     expect(lines.some((line) => line.trimStart().startsWith(step))).toBe(true);
     expect(lines.some((line) => line.startsWith("don't "))).toBe(true);
@@ -29,7 +29,7 @@ describe('a real fault fits on a terminal of 24 lines with the prompt', () => {
 
 test('shell setup precedes the first command that needs it', async () => {
   const reach = { envFlags: '--cacert /etc/etcd/pki/ca.crt --cert /etc/etcd/client.crt' };
-  const text = linesOf((await playTo('nospace', 14, 30, {}, reach)).latest ?? clusterView([])).join('\n');
+  const text = linesOf((await replayUntil('nospace', 14, 30, {}, reach)).latest ?? makeClusterView([])).join('\n');
   expect(text).toMatch(/^do {4}1\. Delete .*\n +2\. .*\n +eval [\s\S]*\n +etcdoc diagnose keyspace /m);
 });
 
@@ -41,14 +41,14 @@ test.each(Object.entries(scenarios))('%s starts with the headline and fits on th
 
 test('with many members, lists the unhealthy ones and counts the rest', () => {
   const members = Array.from({ length: 30 }, (_, index) =>
-    memberView(`m${index}`, index === 20 ? { level: 'critical', health: 'DOWN' } : {}),
+    makeMemberView(`m${index}`, index === 20 ? { level: 'critical', health: 'DOWN' } : {}),
   );
-  const lines = linesOf(clusterView(members));
+  const lines = linesOf(makeClusterView(members));
   expect(lines.filter((line) => /^m\d/.test(line))).toEqual([expect.stringMatching(/^m20 .* DOWN/)]);
   expect(lines).toContain('and 29 more');
 });
 
 test('a finished restart is not shown as a state', () =>
-  expect(linesOf(clusterView([memberView('b', { health: 'RESTARTED' })]))).toContainEqual(
+  expect(linesOf(makeClusterView([makeMemberView('b', { health: 'RESTARTED' })]))).toContainEqual(
     expect.stringMatching(/^b +\w+ +ok /),
   ));

@@ -2,12 +2,12 @@ import { expect, test } from 'vitest';
 import { formatCheckJson } from '../../src/report/check-json.ts';
 import { formatCheckReport } from '../../src/report/check-text.ts';
 import { buildViewFamilies } from '../../src/report/metrics/view-families.ts';
-import { troubledView } from '../model/views.ts';
+import { makeTroubledView } from '../model/views.ts';
 import { checkReportShape } from './check-shape.ts';
 
 // A cause that has had another name is found under both by those who look for a name.
 
-const seen = troubledView();
+const seen = makeTroubledView();
 const [first = expect.fail('the view has a cause')] = seen.causes;
 const view = { ...seen, causes: [{ ...first, cause: 'restart' as const }, first] };
 

@@ -12,8 +12,8 @@ const readSchema = (folder: string): z.core.JSONSchema.JSONSchema =>
   JSON.parse(readFileSync(join(folder, file), 'utf8'));
 
 /** The published JSON Schema, as it is committed in the repository. */
-export const published = readSchema(root);
-const currentSchema = z.fromJSONSchema(published);
+export const publishedSchema = readSchema(root);
+const currentSchema = z.fromJSONSchema(publishedSchema);
 /** Consumers of an earlier release validate the report against that release's schema. */
 const earlierSchemas = globSync(join(root, 'test/released/*/schema')).map((path) =>
   z.fromJSONSchema(readSchema(join(path, '..'))),
@@ -23,7 +23,7 @@ const earlierSchemas = globSync(join(root, 'test/released/*/schema')).map((path)
  * Validates a report against the current and all earlier published schemas. A report without a window skips the earlier
  * ones, because some of them do not allow it.
  */
-export function publishedProblems(value: unknown): string[] {
+export function checkPublishedSchemas(value: unknown): string[] {
   const isQuick = (value as Partial<CheckV1> | undefined)?.windowSeconds === 0;
   return [currentSchema, ...(isQuick ? [] : earlierSchemas)].flatMap((schema) =>
     formatIssues(schema.safeParse(value).error),
@@ -34,7 +34,7 @@ export function publishedProblems(value: unknown): string[] {
  * Lists a report's violations of `etcdoc.check/v1`: against the published schemas, the strict schema and the known ids.
  */
 export function checkReportShape(value: unknown): string[] {
-  const problems = [...publishedProblems(value), ...formatIssues(checkV1.safeParse(value).error)];
+  const problems = [...checkPublishedSchemas(value), ...formatIssues(checkV1.safeParse(value).error)];
   return problems.length > 0 ? problems : findUnknownIds(value as CheckV1);
 }
 

@@ -9,51 +9,53 @@ import { colorizeReport } from '../../src/report/colorize.ts';
 import type { ReportOptions } from '../../src/report/report-options.ts';
 import { redactUrls } from '../../src/text/clean.ts';
 import { measureWidth } from '../../src/text/width.ts';
-import { beginning, sampleOf, threeAt } from '../model/samples.ts';
-import { healthyView, lastView, troubledView } from '../model/views.ts';
+import { makeSample, sampleCluster, startTimeMs } from '../model/samples.ts';
+import { makeHealthyView, makeLatestView, makeTroubledView } from '../model/views.ts';
 
 const text = (view: ClusterView, options: Partial<ReportOptions> = {}) =>
   formatCheckReport(view, { failOn: 'critical', ...options });
 const from = { etcdoc: '1.2.3', host: 'cp-1', asked: ['http://a:2379'], recorded: false, samples: 2, rules: 'etcdoc' };
 const sections = (report: string) => report.match(/^[A-Z]+(?: [A-Z]+)*$/gm);
 const answering = (metrics: boolean, status: boolean) =>
-  lastView(() => ({ a: { ...(!status && { status }), page: metrics && { etcd_server_has_leader: 1 } } }));
+  makeLatestView(() => ({ a: { ...(!status && { status }), page: metrics && { etcd_server_has_leader: 1 } } }));
 
 describe('the report', () => {
   test('starts with the verdict and lists the worst findings first', () => {
-    const report = text(troubledView(), { from });
+    const report = text(makeTroubledView(), { from });
     expect(report).toMatch(/^UNHEALTHY: c is not responding/);
     expect(sections(report)).toEqual(['CAUSES', 'FINDINGS', 'CLUSTER', 'NOT MEASURED']);
     expect(report).toMatch(/^CAUSES\n {2}CRIT c: .*^ {2}WARN b/ms);
   });
 
   test('ends with the host, endpoints, sample count and window', () => {
-    expect(text(troubledView(), { from }).split('\n').slice(-2)).toEqual([
+    expect(text(makeTroubledView(), { from }).split('\n').slice(-2)).toEqual([
       'etcdoc 1.2.3 on cp-1: asked http://a:2379, 2 samples, window 60 s',
       '',
     ]);
     const recorded = { ...from, asked: ['night.ndjson'], recorded: true, samples: 1 };
-    expect(text(troubledView(), { from: recorded })).toContain('recording night.ndjson, 1 sample, window');
-    expect(text(troubledView(), { from: { ...from, rules: 'mixin' } })).toContain('window 60 s, rules mixin\n');
+    expect(text(makeTroubledView(), { from: recorded })).toContain('recording night.ndjson, 1 sample, window');
+    expect(text(makeTroubledView(), { from: { ...from, rules: 'mixin' } })).toContain('window 60 s, rules mixin\n');
     const found = { ...from, origin: 'discovery: rke2, /var/lib/rancher' };
-    expect(text(troubledView(), { from: found })).toContain('asked http://a:2379 (discovery: rke2,');
+    expect(text(makeTroubledView(), { from: found })).toContain('asked http://a:2379 (discovery: rke2,');
   });
 
   test('does not clutter a healthy report with unknowns', () => {
-    const report = text(healthyView());
+    const report = text(makeHealthyView());
     expect(report.match(/^Not checked: /gm)).toHaveLength(1);
     expect(report.trimEnd().split('\n').length).toBeLessThanOrEqual(12);
-    expect(text(healthyView(), { verbose: true }).length).toBeGreaterThan(report.length * 2);
+    expect(text(makeHealthyView(), { verbose: true }).length).toBeGreaterThan(report.length * 2);
   });
 
   test('says that one sample has no rates', () => {
-    expect(text(troubledView(), { from: { ...from, samples: 1 } })).toContain('There was only one sample, so rates');
-    expect(text(troubledView(), { from })).not.toContain('There was only one sample');
+    expect(text(makeTroubledView(), { from: { ...from, samples: 1 } })).toContain(
+      'There was only one sample, so rates',
+    );
+    expect(text(makeTroubledView(), { from })).not.toContain('There was only one sample');
   });
 });
 
 describe('-v', () => {
-  const report = text(troubledView(), {
+  const report = text(makeTroubledView(), {
     verbose: true,
     disabled: new Map([['write-load', 'the rule set mixin has no such rule']]),
   });
@@ -70,14 +72,14 @@ describe('-v', () => {
   test('shows certificate expiry, and clock offsets with their uncertainty', () => {
     const seen = { page: { etcd_server_has_leader: 1 }, clock: { offsetSeconds: 0.2, errorSeconds: 0.5 } };
     const day = 86_400_000;
-    const view = lastView(() => ({ a: { ...seen, servingCertNotAfter: beginning + 90 * day }, b: seen }));
+    const view = makeLatestView(() => ({ a: { ...seen, servingCertNotAfter: startTimeMs + 90 * day }, b: seen }));
     const report = text(view, { verbose: true }).replaceAll(/\n {7}/g, ' ');
     expect(report).toMatch(/PART cert-expiry; certificate expiry a \d\dd\S* left; not b: its certificate was not seen/);
     expect(report).toMatch(/clock-skew; clock skew a 200 ms offset from this host \(\+\/- 500 ms\), b 200 ms/);
   });
 
   test('does not mark certificate checks as passed without TLS', () => {
-    const view = lastView(() => ({ a: { page: { etcd_server_has_leader: 1 } } }));
+    const view = makeLatestView(() => ({ a: { page: { etcd_server_has_leader: 1 } } }));
     const members = view.members.map((member) => ({
       ...member,
       sample: { ...member.sample, endpoint: 'http://a:2379' },
@@ -88,7 +90,7 @@ describe('-v', () => {
   });
 
   test('has a line for each check, of at most 80 columns', () => {
-    const results = listCheckResults(troubledView());
+    const results = listCheckResults(makeTroubledView());
     for (const { check } of results) expect(report).toMatch(new RegExp(`^  (\\S+ +)${check.id};`, 'm'));
     expect(report.split('\n').filter((line) => measureWidth(line) > 80)).toEqual([]);
   });
@@ -122,12 +124,14 @@ describe('an unmeasured check does not pass', () => {
   });
 
   test('with no known member or endpoint responding, giving each reason once', () => {
-    const known = text(createMonitor({ windowSeconds: 60 }).push(threeAt(0, { a: 'down', b: 'down', c: 'down' })));
+    const known = text(
+      createMonitor({ windowSeconds: 60 }).push(sampleCluster(0, { a: 'down', b: 'down', c: 'down' })),
+    );
     expect(known).toContain('The state of etcd is unknown.');
     expect(known).not.toContain('The API');
     const error = { kind: 'refused', text: 'connection refused' } as const;
     const endpoints = ['https://a:2379', 'https://b:2379'].map((endpoint) => ({ endpoint, error }));
-    const sample = { ...sampleOf({ seconds: 0, members: {}, endpoints }), clusterId: undefined };
+    const sample = { ...makeSample({ seconds: 0, members: {}, endpoints }), clusterId: undefined };
     const none = text(createMonitor({ windowSeconds: 60 }).push(sample));
     expect(none.match(/b:2379: connection/g)).toHaveLength(1);
     expect(none).toMatch(/^UNKNOWN: All 2 endpoints are unreachable\./);
@@ -144,7 +148,7 @@ describe('secrets', () => {
   ])('%j is %j', (said, kept) => expect(redactUrls(said)).toBe(kept));
 
   test('advertised by a member never appear in a report', () => {
-    const view = troubledView();
+    const view = makeTroubledView();
     const endpoint = 'https://root:hunter2@10.0.0.1:2379';
     const members = view.members.map((member) => ({ ...member, sample: { ...member.sample, endpoint } }));
     const endpoints = [{ endpoint, error: { kind: 'refused' as const, text: `${endpoint} refused` } }];
@@ -159,7 +163,7 @@ describe('secrets', () => {
 });
 
 test('members with the same message share a line', () => {
-  const view = lastView(() => ({ a: {}, b: {}, c: {} }));
+  const view = makeLatestView(() => ({ a: {}, b: {}, c: {} }));
   const report = text(view);
   expect(report).toMatch(/^ {2}INFO a, b, c: no metrics/m);
   expect(report).not.toContain('Expose');
@@ -168,7 +172,7 @@ test('members with the same message share a line', () => {
 });
 
 test('colors only repeat what the text says', () => {
-  const plain = text(troubledView(), { verbose: true });
+  const plain = text(makeTroubledView(), { verbose: true });
   const drawn = colorizeReport(plain, 'red');
   expect(drawn).toContain('\x1b[1;31mUNHEALTHY\x1b[0m: c ');
   expect(drawn).toContain('  \x1b[31mCRIT\x1b[0m c: hung');

@@ -7,7 +7,7 @@ import {
   formatDiagnosticResult,
 } from '../../src/report/diagnostic-report.ts';
 import { formatNoSample, formatNoSampleJson } from '../../src/report/no-sample.ts';
-import { healthyView, lastView, troubledView } from '../model/views.ts';
+import { makeHealthyView, makeLatestView, makeTroubledView } from '../model/views.ts';
 import { checkReportShape } from './check-shape.ts';
 
 const result = {
@@ -53,16 +53,19 @@ describe('a result', () => {
 
 describe('the verdict', () => {
   test('of views', () => {
-    expect(assessCluster(healthyView())).toEqual({ verdict: 'healthy', exitCode: 0 });
-    expect(assessCluster(troubledView())).toEqual({ verdict: 'unhealthy', exitCode: 1 });
+    expect(assessCluster(makeHealthyView())).toEqual({ verdict: 'healthy', exitCode: 0 });
+    expect(assessCluster(makeTroubledView())).toEqual({ verdict: 'unhealthy', exitCode: 1 });
     expect(assessCluster(undefined)).toEqual({ verdict: 'unknown', exitCode: 3 });
-    expect(assessCluster(lastView(() => ({ a: { status: false } })))).toEqual({ verdict: 'unknown', exitCode: 3 });
-    const findings = healthyView().findings.concat(
-      troubledView().findings.filter(({ severity }) => severity === 'warning'),
+    expect(assessCluster(makeLatestView(() => ({ a: { status: false } })))).toEqual({
+      verdict: 'unknown',
+      exitCode: 3,
+    });
+    const findings = makeHealthyView().findings.concat(
+      makeTroubledView().findings.filter(({ severity }) => severity === 'warning'),
     );
     expect(findings.length).toBeGreaterThan(0);
-    expect(assessCluster({ ...healthyView(), findings })).toEqual({ verdict: 'degraded', exitCode: 0 });
-    expect(assessCluster({ ...healthyView(), findings }, 'warning')).toEqual({ verdict: 'degraded', exitCode: 1 });
+    expect(assessCluster({ ...makeHealthyView(), findings })).toEqual({ verdict: 'degraded', exitCode: 0 });
+    expect(assessCluster({ ...makeHealthyView(), findings }, 'warning')).toEqual({ verdict: 'degraded', exitCode: 1 });
   });
 
   test.each([

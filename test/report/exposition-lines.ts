@@ -1,5 +1,5 @@
 /** Parses a metrics page into values keyed by series (`name{label="value"}`). Throws on a duplicate series. */
-export function seriesOf(text: string): Map<string, number> {
+export function parseExposition(text: string): Map<string, number> {
   const series = new Map<string, number>();
   for (const line of text.split('\n')) {
     if (line === '' || line.startsWith('#')) continue;
@@ -17,7 +17,7 @@ const sample = new RegExp(`^(${name})(\\{${label}(?:,${label})*\\})? (-?[0-9.]+(
 const reserved = /_(total|created|count|sum|bucket|gcount|gsum)$/;
 
 /** Lists the violations of OpenMetrics 1.0 in a page of gauges and counters. */
-export function openMetricsFaults(text: string): string[] {
+export function checkOpenMetrics(text: string): string[] {
   const violations: string[] = [];
   if (!text.endsWith('\n# EOF\n')) violations.push('does not end with # EOF and a line break');
   const seenFamilies = new Set<string>();

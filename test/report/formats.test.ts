@@ -8,7 +8,7 @@ import { formatCheckReport } from '../../src/report/check-text.ts';
 import { csvMetricColumns } from '../../src/report/csv.ts';
 import { batchFormatters } from '../../src/report/formats.ts';
 import { measureWidth } from '../../src/text/width.ts';
-import { healthyView, lastView, troubledView } from '../model/views.ts';
+import { makeHealthyView, makeLatestView, makeTroubledView } from '../model/views.ts';
 import { checkReportShape } from './check-shape.ts';
 
 const print = (id: string) => {
@@ -21,20 +21,20 @@ describe.each(['table', 'text', 'line', 'csv', 'json', 'ndjson'])('%s', (id) => 
   test('never contains terminal control sequences', () => {
     const unkind = '\x1b]0;x\x07\u202e\u200b\u009b31m\r';
     // biome-ignore lint/suspicious/noControlCharactersInRegex: these are what must not be there
-    expect(print(id)(troubledView(unkind))).not.toMatch(/[\x00-\x09\x0b-\x1f\x7f-\x9f\u200b\u202e]/);
+    expect(print(id)(makeTroubledView(unkind))).not.toMatch(/[\x00-\x09\x0b-\x1f\x7f-\x9f\u200b\u202e]/);
   });
 });
 
 describe.each(['table', 'text'])('%s', (id) => {
   test.each([
-    ['healthy', healthyView()],
-    ['troubled', troubledView()],
+    ['healthy', makeHealthyView()],
+    ['troubled', makeTroubledView()],
   ])('of a %s cluster', async (name, view) => {
     await expect(print(id)(view)).toMatchFileSnapshot(`../goldens/report/${id}-${name}.txt`);
   });
 
   test('fits in 80 columns', () => {
-    const view = troubledView('a-very-long-member-name-of-more-than-forty-columns');
+    const view = makeTroubledView('a-very-long-member-name-of-more-than-forty-columns');
     const lines = print(id)(view).split('\n');
     expect(lines.filter((line) => measureWidth(line) > 80)).toEqual([]);
     expect(lines.length).toBeGreaterThan(6);
@@ -43,7 +43,7 @@ describe.each(['table', 'text'])('%s', (id) => {
 
 test('maintenance uses distribution-specific commands', () => {
   const firstOf = (distribution?: DistributionId) => {
-    const { maintenance } = JSON.parse(batchFormatters.json(healthyView(), { failOn: 'critical', distribution }));
+    const { maintenance } = JSON.parse(batchFormatters.json(makeHealthyView(), { failOn: 'critical', distribution }));
     return maintenance.flatMap(({ first }: { first: readonly string[] }) => first).join('\n');
   };
   expect(firstOf()).toMatch(/^ETCDCTL_ENDPOINTS=\S+ etcdoc move-leader b/);
@@ -51,14 +51,14 @@ test('maintenance uses distribution-specific commands', () => {
 });
 
 describe('line', () => {
-  test('is one line', () => expect(print('line')(troubledView())).toMatch(/^[0-9a-f]{8} 2\/3 OK .*\n$/));
+  test('is one line', () => expect(print('line')(makeTroubledView())).toMatch(/^[0-9a-f]{8} 2\/3 OK .*\n$/));
 });
 
 describe('csv', () => {
   test('has its header once, a row per member and sample, and all metrics unshortened', () => {
     const next = print('csv');
-    const first = next(healthyView()).trimEnd().split('\n');
-    const second = next(healthyView(), false).trimEnd().split('\n');
+    const first = next(makeHealthyView()).trimEnd().split('\n');
+    const second = next(makeHealthyView(), false).trimEnd().split('\n');
     expect(first).toHaveLength(4);
     expect(second).toHaveLength(3);
     const header = first[0]?.split(',') ?? [];
@@ -71,7 +71,7 @@ describe('csv', () => {
   });
 
   test('released columns keep their positions', () => {
-    const header = print('csv')(healthyView()).split('\n')[0]?.split(',') ?? [];
+    const header = print('csv')(makeHealthyView()).split('\n')[0]?.split(',') ?? [];
     const released = { 10: 'walFsyncP99', 27: 'dbSizeBytes', 41: 'txnsPerSecond', 52: 'linearizableReadSeconds' };
     const added = { 53: 'writesPerSecond', 54: 'standstillSeconds' };
     for (const [number, id] of Object.entries({ ...released, ...added })) expect(header[Number(number) - 1]).toBe(id);
@@ -83,21 +83,21 @@ describe('csv', () => {
   });
 
   test.each(['=cmd|A1', '+1', '-1', '@SUM(A1)'])('prevents spreadsheet formula injection by the name %s', (name) => {
-    expect(print('csv')(troubledView(name))).toContain(`,'${name},`);
+    expect(print('csv')(makeTroubledView(name))).toContain(`,'${name},`);
   });
 
   test('quotes names with commas and quotes', () => {
-    expect(print('csv')(troubledView('b,"x"'))).toContain(',"b,""x""",');
+    expect(print('csv')(makeTroubledView('b,"x"'))).toContain(',"b,""x""",');
   });
 });
 
 describe('the check schema', () => {
-  const troubled = JSON.parse(print('json')(troubledView()));
+  const troubled = JSON.parse(print('json')(makeTroubledView()));
 
   test('is fully satisfied', () => {
     expect(checkReportShape(troubled)).toEqual([]);
-    expect(checkReportShape(JSON.parse(print('json')(healthyView())))).toEqual([]);
-    expect(checkReportShape(JSON.parse(print('ndjson')(lastView(() => ({})))))).toEqual([]);
+    expect(checkReportShape(JSON.parse(print('json')(makeHealthyView())))).toEqual([]);
+    expect(checkReportShape(JSON.parse(print('ndjson')(makeLatestView(() => ({})))))).toEqual([]);
   });
 
   test('violations are detected by this test', () => {
@@ -122,7 +122,7 @@ describe('the check schema', () => {
   });
 
   test('is one line in ndjson', () => {
-    expect(print('ndjson')(troubledView()).indexOf('\n')).toBe(print('ndjson')(troubledView()).length - 1);
+    expect(print('ndjson')(makeTroubledView()).indexOf('\n')).toBe(print('ndjson')(makeTroubledView()).length - 1);
   });
 
   test('round-trips untrusted text through parsers', () => {

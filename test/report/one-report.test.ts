@@ -5,11 +5,11 @@ import { blankView, type ClusterView } from '../../src/model/view/view.ts';
 import { formatBriefReport, formatCheckReport, formatTerminalReport } from '../../src/report/check-text.ts';
 import { colorizeReport } from '../../src/report/colorize.ts';
 import { batchFormatters } from '../../src/report/formats.ts';
-import { troubledView } from '../model/views.ts';
-import { playTo } from '../ui/replay/replay.ts';
+import { makeTroubledView } from '../model/views.ts';
+import { replayUntil } from '../ui/replay/replay.ts';
 
 const options = { failOn: 'critical' } as const;
-const replayTo = async (name: string, seconds: number) => (await playTo(name, seconds)).latest ?? blankView;
+const replayTo = async (name: string, seconds: number) => (await replayUntil(name, seconds)).latest ?? blankView;
 
 const views: Readonly<Record<string, ClusterView>> = {
   healthy: await replayTo('healthy-3', 19),
@@ -17,7 +17,7 @@ const views: Readonly<Record<string, ClusterView>> = {
   'quorum lost': await replayTo('quorum-lost-and-regained', 18),
   nospace: await replayTo('nospace', 14),
   'slow follower': await replayTo('slow-disk', 34),
-  'two faults': troubledView(),
+  'two faults': makeTroubledView(),
 };
 
 describe.each(Object.entries(views))('%s', (_, view) => {

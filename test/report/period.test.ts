@@ -4,7 +4,7 @@ import { createMonitor } from '../../src/model/monitor.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import { createPeriod, maxPeriodColumns, type Period } from '../../src/model/summary/period/period.ts';
 import { renderPeriodReport } from '../../src/report/period/period-report.ts';
-import { beginning, type MemberPlan, pageAfter, sampleOf, threeAt } from '../model/samples.ts';
+import { type MemberPlan, makePage, makeSample, sampleCluster, startTimeMs } from '../model/samples.ts';
 
 async function periodOf(
   samples: AsyncIterable<ClusterSample> | Iterable<ClusterSample>,
@@ -25,7 +25,7 @@ const said = async (samples: readonly ClusterSample[], since?: number): Promise<
   renderPeriodReport(await periodOf(samples, since), 'md', 'a test');
 
 const alone = (plans: readonly MemberPlan[]): ClusterSample[] =>
-  plans.map((a, at) => sampleOf({ seconds: 2 * at, members: { a } }));
+  plans.map((a, at) => makeSample({ seconds: 2 * at, members: { a } }));
 
 const revisions = (...all: readonly bigint[]): ClusterSample[] =>
   alone(all.map((revision) => ({ status: { revision } })));
@@ -52,14 +52,14 @@ describe('reports for real clusters', () => {
 
 describe('time', () => {
   test('spent down runs from the first failed sample to the first successful one', async () => {
-    const samples = [0, 2, 4, 6, 8].map((at) => threeAt(at, at === 2 || at === 4 ? { b: 'down' } : {}));
+    const samples = [0, 2, 4, 6, 8].map((at) => sampleCluster(at, at === 2 || at === 4 ? { b: 'down' } : {}));
     expect(await said(samples)).toContain('| b | 4s | 0 | 4s from 14:00:02 |');
-    expect(await said(samples, beginning + 4000)).toContain('| b | at least 2s |');
+    expect(await said(samples, startTimeMs + 4000)).toContain('| b | at least 2s |');
     expect(await said(samples.slice(0, 3))).toContain('b was still down at the end');
   });
 
   test('in a gap is not counted, and no line crosses it', async () => {
-    const samples = [0, 2, 4, 104, 106].map((at) => threeAt(at, { b: 'down' }));
+    const samples = [0, 2, 4, 104, 106].map((at) => sampleCluster(at, { b: 'down' }));
     const text = await said(samples);
     expect(text).toContain('of which 1m40s were not recorded');
     expect(text).toContain('no write outage was seen');
@@ -76,13 +76,13 @@ describe('time', () => {
   });
 
   test('that was set back is reported', async () => {
-    expect(await said([threeAt(0), threeAt(2), threeAt(4, {}, { wallOff: -64 })])).toContain(
+    expect(await said([sampleCluster(0), sampleCluster(2), sampleCluster(4, {}, { wallOff: -64 })])).toContain(
       'the clock was set back from 14:00:02 to 13:59:00',
     );
   });
 
   test('includes the day in a multi-day period', async () => {
-    expect(await said([threeAt(0), threeAt(86_400)])).toContain('1d00h from 11-21 14:00:00');
+    expect(await said([sampleCluster(0), sampleCluster(86_400)])).toContain('1d00h from 11-21 14:00:00');
   });
 
   test('without responses implies nothing about leader, writes or data', async () => {
@@ -100,11 +100,11 @@ describe('losses', () => {
     ['Data loss is unknown: the revision had reached 100', revisions(100n, 99n)],
     ['Data loss is unknown: that needs', revisions(100n)],
     ['CORRUPT alarm was active', alone([{}, { status: { errors: ['alarm:CORRUPT'] } }, {}])],
-    ['the cluster id changed', [threeAt(0), threeAt(2, {}, { clusterId: 'ab' })]],
+    ['the cluster id changed', [sampleCluster(0), sampleCluster(2, {}, { clusterId: 'ab' })]],
   ])('%s', async (words, samples) => expect(await said(samples)).toContain(words));
 
   test('failed proposals are counted over a restart', async () => {
-    const plans = [10, 13, 2].map((failed) => ({ page: pageAfter(0, { etcd_server_proposals_failed_total: failed }) }));
+    const plans = [10, 13, 2].map((failed) => ({ page: makePage(0, { etcd_server_proposals_failed_total: failed }) }));
     expect(await said(alone(plans))).toContain('Failed proposals: 5 on a.');
   });
 });
@@ -122,11 +122,11 @@ test('a long period retains little data but keeps its worst values', async () =>
 
 test('untrusted text cannot inject markup or terminal escapes', async () => {
   const name = '"><img x>|[a](b)`*\n# \u001b[2J\u202e';
-  const marks = [{ at: beginning + 2000, text: `${name} https://root:secret@example.test/?token=secret` }];
+  const marks = [{ at: startTimeMs + 2000, text: `${name} https://root:secret@example.test/?token=secret` }];
   const samples = [0, 2, 4].map((at) =>
-    threeAt(at, { b: { name } }, { clusterId: name, marks: at === 2 ? marks : [] }),
+    sampleCluster(at, { b: { name } }, { clusterId: name, marks: at === 2 ? marks : [] }),
   );
-  const node = { name, cordoned: true, cordonedAt: beginning };
+  const node = { name, cordoned: true, cordonedAt: startTimeMs };
   const period = await periodOf(
     samples.map((one) => ({ ...one, members: one.members.map((member) => ({ ...member, node })) })),
   );
@@ -144,6 +144,8 @@ test('untrusted text cannot inject markup or terminal escapes', async () => {
 });
 
 test('a wall clock that jumps does not lengthen the period', async () => {
-  const samples = [0, 3600, -3600, 0].map((wallOff, at) => sampleOf({ seconds: 2 * at, wallOff, members: { a: {} } }));
+  const samples = [0, 3600, -3600, 0].map((wallOff, at) =>
+    makeSample({ seconds: 2 * at, wallOff, members: { a: {} } }),
+  );
   expect(await periodOf(samples)).toMatchObject({ seconds: 6, missingSeconds: 0 });
 });

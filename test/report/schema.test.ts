@@ -2,16 +2,16 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { formatCheckJson } from '../../src/report/check-json.ts';
 import { buildCheckJsonSchema } from '../../src/report/schema/check-v1.ts';
-import { played } from '../model/timeline/told.ts';
-import { troubledView } from '../model/views.ts';
-import { checkReportShape, published, publishedProblems } from './check-shape.ts';
+import { replayFixture } from '../model/timeline/told.ts';
+import { makeTroubledView } from '../model/views.ts';
+import { checkPublishedSchemas, checkReportShape, publishedSchema } from './check-shape.ts';
 
 const from = { etcdoc: '1.2.3', host: 'cp-1', asked: ['http://a:2379'], recorded: false, samples: 2, rules: 'etcdoc' };
-const report = JSON.parse(formatCheckJson(troubledView(), { failOn: 'critical', from }));
+const report = JSON.parse(formatCheckJson(makeTroubledView(), { failOn: 'critical', from }));
 const [member] = report.members;
 
 describe('the published schema', () => {
-  test('matches the program: npm run generate', () => expect(published).toEqual(buildCheckJsonSchema()));
+  test('matches the program: npm run generate', () => expect(publishedSchema).toEqual(buildCheckJsonSchema()));
 
   test('is in the package', () => {
     const { files } = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8'));
@@ -21,7 +21,7 @@ describe('the published schema', () => {
   test('accepts a report', () => expect(checkReportShape(report)).toEqual([]));
 
   test('describes every field during node maintenance, with writers', async () => {
-    const monitor = await played('kubernetes/node-maintenance');
+    const monitor = await replayFixture('kubernetes/node-maintenance');
     const view = monitor.latest ?? expect.fail('no view');
     const report = JSON.parse(formatCheckJson(view, { failOn: 'critical', from }));
     expect(report).toMatchObject({ diagnosis: { goOn: { word: 'WAIT' } }, writes: { writers: expect.any(Array) } });
@@ -42,11 +42,11 @@ describe('the published schema', () => {
     ['no causes', { causes: undefined }, 'causes'],
     ['a moment without its zone', { at: '2026-11-21 14:00' }, 'at'],
   ])('rejects %s', (_, fault, path) => {
-    expect(publishedProblems({ ...report, ...fault }).join('\n')).toContain(path);
+    expect(checkPublishedSchemas({ ...report, ...fault }).join('\n')).toContain(path);
   });
 
   test('allows additions from later releases, unlike the strict test schema', () => {
-    expect(publishedProblems({ ...report, added: 1 })).toEqual([]);
+    expect(checkPublishedSchemas({ ...report, added: 1 })).toEqual([]);
     expect(checkReportShape({ ...report, added: 1 })).not.toEqual([]);
     expect(checkReportShape({ ...report, findings: [{ ...report.findings[0], check: 'made-up' }] })).toEqual([
       'made-up: no such name',

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Reading } from '../../src/model/core/reading.ts';
 import { formatCheckJson } from '../../src/report/check-json.ts';
 import { formatBriefReport, formatCheckReport } from '../../src/report/check-text.ts';
-import { healthyView, readingOf } from '../model/views.ts';
+import { makeHealthyView, makeReading } from '../model/views.ts';
 import { checkReportShape } from './check-shape.ts';
 
 // Round trips take a minute to judge, and `check` looks for five seconds: what looks bad until then is said first.
@@ -11,9 +11,9 @@ const wait = { reason: 'collecting', secondsLeft: 30 } as const;
 
 /** A healthy cluster that is too young to judge round trips, with these readings of the first member. */
 function young(peerRttP99: Reading, readSeconds: number) {
-  const view = healthyView();
+  const view = makeHealthyView();
   const [first = expect.fail('there is a member'), ...others] = view.members;
-  const linearizableReadSeconds = readingOf('linearizableReadSeconds', readSeconds);
+  const linearizableReadSeconds = makeReading('linearizableReadSeconds', readSeconds);
   const member = { ...first, readings: { ...first.readings, peerRttP99, linearizableReadSeconds } };
   const unmeasured = { check: 'peer-rtt-p99', subject: first.id, subjectName: first.label, text: 'young' } as const;
   return { ...view, members: [member, ...others], unmeasured: [unmeasured] };

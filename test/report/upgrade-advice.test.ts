@@ -3,7 +3,7 @@ import type { DistributionId } from '../../src/model/commands/distributions.ts';
 import { addUpgradeAdvice } from '../../src/model/maintenance/upgrade-advice.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
 import { wrapStep } from '../../src/report/text-layout.ts';
-import { pageAfter, threeAt } from '../model/samples.ts';
+import { makePage, sampleCluster } from '../model/samples.ts';
 
 /** Releases that are told different things: the first and the last of each minor release, and some between them. */
 const versions = [
@@ -21,10 +21,10 @@ const versions = [
 ];
 
 /** Clusters of which more or less is known. */
-const clusters: Readonly<Record<string, { page: ReturnType<typeof pageAfter>; by?: DistributionId }>> = {
-  'of which little is known': { page: pageAfter(0) },
+const clusters: Readonly<Record<string, { page: ReturnType<typeof makePage>; by?: DistributionId }>> = {
+  'of which little is known': { page: makePage(0) },
   'with authentication and leases': {
-    page: pageAfter(0, {
+    page: makePage(0, {
       etcd_debugging_auth_revision: 9,
       etcd_debugging_lease_granted_total: 1,
       etcd_debugging_lease_renewed_total: 1,
@@ -32,7 +32,7 @@ const clusters: Readonly<Record<string, { page: ReturnType<typeof pageAfter>; by
   },
   'of RKE2': {
     by: 'rke2',
-    page: pageAfter(0, {
+    page: makePage(0, {
       etcd_debugging_auth_revision: 1,
       etcd_debugging_lease_granted_total: 1,
       etcd_debugging_lease_renewed_total: 0,
@@ -44,7 +44,7 @@ test('check output for each release and its upgrade path', async () => {
   const parts = Object.entries(clusters).flatMap(([name, { page, by }]) =>
     versions.map((version) => {
       const plan = { status: { version }, page };
-      const view = createMonitor({ windowSeconds: 60 }).push(threeAt(0, { a: plan, b: plan, c: plan }));
+      const view = createMonitor({ windowSeconds: 60 }).push(sampleCluster(0, { a: plan, b: plan, c: plan }));
       const said = addUpgradeAdvice(view, { distribution: by }).findings.slice(view.findings.length);
       const lines = said.map(({ text, remedy }) => wrapStep(text, '  ') + wrapStep(remedy, '    do: '));
       return `${version}, a cluster ${name}:\n${lines.join('') || '  nothing\n'}`;

@@ -1,7 +1,7 @@
 import type { Cell } from '../terminal/terminal.ts';
 
 /** Builds one terminal cell for each character. The cells are unstyled by default. */
-export function cellsOf(text: string, style: Partial<Cell> = {}): Cell[] {
+export function makeCells(text: string, style: Partial<Cell> = {}): Cell[] {
   return [...text].map((character) => ({
     text: character,
     columns: 1,

@@ -3,9 +3,9 @@ import { terminalThemes } from '../../scripts/picture/colors.ts';
 import { renderRowSvg } from '../../scripts/picture/row-svg.ts';
 import { captureScreen, renderScreenSvg } from '../../scripts/picture/screen-svg.ts';
 import { openTerminal } from '../terminal/terminal.ts';
-import { cellsOf } from './cells.ts';
+import { makeCells } from './cells.ts';
 
-const drawn = (text: string, style = {}) => renderRowSvg(cellsOf(text, style), terminalThemes.dark);
+const drawn = (text: string, style = {}) => renderRowSvg(makeCells(text, style), terminalThemes.dark);
 
 test('a terminal picture preserves text and colors and is deterministic', async () => {
   const written =

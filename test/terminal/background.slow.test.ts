@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { cellAt, showsFrame } from './screen-words.ts';
-import { fixture, openReplay, openShell, quickly } from './top.ts';
+import { findCell, isFrameShown } from './screen-words.ts';
+import { buildFastReplayArgs, openReplay, openShell, resolveRecording } from './top.ts';
 
 /** The color of the warning sign in each theme. */
 const orange = { dark: 215, light: 130 };
@@ -15,23 +15,23 @@ test.each([
       background,
       env: { COLORFGBG: color === orange.dark ? '0;15' : undefined },
     });
-    await top.until((screen) => cellAt(top, '▲ cp-2')?.foreground === color && showsFrame(screen), 'the theme');
+    await top.until((screen) => findCell(top, '▲ cp-2')?.foreground === color && isFrameShown(screen), 'the theme');
     expect(top.screen()).toMatch(/MEMBER[\s\S]*Alerts/);
   },
 );
 
 test('defaults to the dark theme without a terminal reply, and switches on a late one', async () => {
   const top = await openReplay(undefined, [], { env: { COLORFGBG: undefined } });
-  expect(cellAt(top, '▲ cp-2')?.foreground).toBe(orange.dark);
+  expect(findCell(top, '▲ cp-2')?.foreground).toBe(orange.dark);
   top.send('\x1b]11;rgb:ffff/ffff/ffff\x07');
   await top.until(
-    (screen) => cellAt(top, '▲ cp-2')?.foreground === orange.light && showsFrame(screen),
+    (screen) => findCell(top, '▲ cp-2')?.foreground === orange.light && isFrameShown(screen),
     'the light theme',
   );
 });
 
 test("an immediate exit does not leak the terminal's reply to the shell", async () => {
-  const command = `$ETCDOC_TOP ${quickly(fixture('slow-disk')).join(' ')} -n 1; echo ready; read -r line; echo "read <$line>"`;
+  const command = `$ETCDOC_TOP ${buildFastReplayArgs(resolveRecording('slow-disk')).join(' ')} -n 1; echo ready; read -r line; echo "read <$line>"`;
   const shell = await openShell('bash', ['-c', command], { background: '#ffffff' });
   await shell.until((screen) => screen.includes('ready'), 'the shell');
   expect(shell.takeOutput()).toContain('\x1b]11;?');

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { pressAll } from './press.ts';
-import { showsFrame, showsHealthy, showsHelp } from './screen-words.ts';
+import { isFrameShown, isHealthyShown, isHelpShown } from './screen-words.ts';
 import type { Terminal } from './terminal.ts';
-import { fixture, openReplay, openTop, quickly } from './top.ts';
+import { buildFastReplayArgs, openReplay, openTop, resolveRecording } from './top.ts';
 
 const esc = String.fromCharCode(27);
 /** Parameters of every SGR sequence in the output. */
@@ -22,7 +22,7 @@ const isAscii = (text: string) => [...text].every((character) => character < '\x
 const wide = { columns: 120, rows: 40 };
 
 test('a 256-color UTF-8 terminal gets bar and line charts, and colors only repeat the text', async () => {
-  const terminal = await openReplay(fixture('slow-disk'), [], { ...wide, rows: 50 });
+  const terminal = await openReplay(resolveRecording('slow-disk'), [], { ...wide, rows: 50 });
   expect(terminal.screen()).toMatch(/[▁▂▃▄▅▆▇█]/);
   expect(terminal.screen()).toContain('───');
   expect(palettes(terminal.takeOutput())).toEqual(new Set([256]));
@@ -33,8 +33,8 @@ test.each([
   ['--color never', {}, ['--color', 'never']],
   ['TERM=vt100', { TERM: 'vt100' }, []],
 ] as const)('%s: the same text without color', async (_, env, args) => {
-  const colored = await openReplay(fixture('slow-disk'), ['--glyphs', 'ascii'], wide);
-  const terminal = await openReplay(fixture('slow-disk'), ['--glyphs', 'ascii', ...args], { ...wide, env });
+  const colored = await openReplay(resolveRecording('slow-disk'), ['--glyphs', 'ascii'], wide);
+  const terminal = await openReplay(resolveRecording('slow-disk'), ['--glyphs', 'ascii', ...args], { ...wide, env });
   await terminal.until(
     (screen) => screen === colored.screen(),
     `the words of the coloured screen:\n${colored.screen()}\n`,
@@ -51,7 +51,7 @@ test.each([
   ['TERM=linux has its sixteen', { TERM: 'linux' }, [], 16],
   ['TERM=screen has its sixteen', { TERM: 'screen' }, [], 16],
 ] as const)('%s: coloured', async (_, env, args, palette) => {
-  const terminal = await openReplay(fixture('slow-disk'), args, { env });
+  const terminal = await openReplay(resolveRecording('slow-disk'), args, { env });
   const output = terminal.takeOutput();
   expect(palettes(output)).toEqual(new Set([palette]));
   // What is slow is yellow.
@@ -63,12 +63,12 @@ test.each([
   ['LC_ALL=POSIX wins over LANG', { LC_ALL: 'POSIX', LANG: 'C.UTF-8' }, []],
   ['--glyphs ascii', {}, ['--glyphs', 'ascii']],
 ] as const)('%s: every byte is ASCII', async (_, env, args) => {
-  const terminal = await openReplay(fixture('slow-disk'), args, { ...wide, env });
+  const terminal = await openReplay(resolveRecording('slow-disk'), args, { ...wide, env });
   expect(isAscii(terminal.takeOutput())).toBe(true);
 });
 
 test('LANG=C: every byte is ASCII in overlays and zoomed charts too', async () => {
-  const terminal = await openReplay(fixture('slow-disk'), [], { ...wide, env: { LANG: 'C' } });
+  const terminal = await openReplay(resolveRecording('slow-disk'), [], { ...wide, env: { LANG: 'C' } });
   await visitEverything(terminal);
   expect(isAscii(terminal.takeOutput())).toBe(true);
 });
@@ -78,20 +78,22 @@ test.each([
   ['--glyphs braille', ['--glyphs', 'braille'], {}, /[▁▂▃▄▅▆▇█]/],
   ['--glyphs ascii', ['--glyphs', 'ascii'], {}, /cp-2 +follower +_+\*+ +\d/],
 ] as const)('%s draws charts with those glyphs', async (_, args, env, expected) => {
-  const terminal = await openReplay(fixture('slow-disk'), args, { ...wide, env });
+  const terminal = await openReplay(resolveRecording('slow-disk'), args, { ...wide, env });
   expect(terminal.screen()).toMatch(expected);
 });
 
 test('CI=true does not blank the screen and keys work', async () => {
-  const terminal = await openReplay(fixture('healthy-3'), [], { env: { CI: 'true', CONTINUOUS_INTEGRATION: '1' } });
+  const terminal = await openReplay(resolveRecording('healthy-3'), [], {
+    env: { CI: 'true', CONTINUOUS_INTEGRATION: '1' },
+  });
   terminal.send('?');
-  await terminal.until(showsHelp, 'help');
+  await terminal.until(isHelpShown, 'help');
   terminal.send('q');
   expect(await terminal.exited).toMatchObject({ code: 0 });
 });
 
 test('TERM=dumb gets text: no escape sequence, all samples, then the exit code', async () => {
-  const terminal = await openTop(quickly(fixture('healthy-3')), { env: { TERM: 'dumb' } });
+  const terminal = await openTop(buildFastReplayArgs(resolveRecording('healthy-3')), { env: { TERM: 'dumb' } });
   expect(await terminal.exited).toMatchObject({ code: 0 });
   const output = terminal.takeOutput();
   expect(output).not.toContain(esc);
@@ -99,13 +101,13 @@ test('TERM=dumb gets text: no escape sequence, all samples, then the exit code',
 });
 
 test('--no-alt-screen leaves the last screen on the terminal', async () => {
-  const terminal = await openReplay(fixture('healthy-3'), ['--no-alt-screen']);
+  const terminal = await openReplay(resolveRecording('healthy-3'), ['--no-alt-screen']);
   expect(terminal.alternateScreen).toBe(false);
   const output = terminal.takeOutput();
   expect(output).not.toContain(`${esc}[?1049h`);
   terminal.send('q');
   expect(await terminal.exited).toMatchObject({ code: 0 });
-  expect(showsHealthy(terminal.screen())).toBe(true);
+  expect(isHealthyShown(terminal.screen())).toBe(true);
   expect(terminal.autowrap).toBe(true);
   expect(terminal.cursorHidden).toBe(false);
   expect(terminal.takeOutput()).not.toContain(`${esc}[?1049l`);
@@ -125,7 +127,7 @@ async function visitEverything(terminal: Terminal): Promise<void> {
     terminal.send(keys);
     await terminal.until((screen) => screen.includes(`\n${title}`), title);
     terminal.send(esc);
-    await terminal.until(showsFrame, `the screen after ${title}`);
+    await terminal.until(isFrameShown, `the screen after ${title}`);
   }
   for (const digit of '123456789') {
     // Where there is no room for a pane its digit alone shows it alone.

@@ -5,10 +5,10 @@ import { expect, onTestFinished, test } from 'vitest';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import { copyProgram } from '../cli/program.ts';
 import { pickRefusedUrl, startSilentTcp } from '../lab/hostile-tcp.ts';
-import { pressAll, without } from './press.ts';
-import { heldOn, showsEnd, showsHelp, stateOn } from './screen-words.ts';
+import { lacksPattern, pressAll } from './press.ts';
+import { isHelpShown, isReplayEndShown, readPauseLabel, readVerdict } from './screen-words.ts';
 import { openTerminal } from './terminal.ts';
-import { fixture, openReplay, openTop, quickly } from './top.ts';
+import { buildFastReplayArgs, openReplay, openTop, resolveRecording } from './top.ts';
 
 const wide = { columns: 120, rows: 40 };
 
@@ -20,7 +20,7 @@ function temporaryDirectory(): string {
 
 test('o saves the sample and screen with owner-only permissions, and shows the path', async () => {
   const cwd = temporaryDirectory();
-  const terminal = await openReplay(fixture('slow-disk'), [], { ...wide, cwd });
+  const terminal = await openReplay(resolveRecording('slow-disk'), [], { ...wide, cwd });
   const shown = terminal.lines();
   await pressAll(terminal, [['o', /wrote .*\.txt and .*\.(nd)?json/]]);
   const [json = '', text = ''] = readdirSync(cwd).sort();
@@ -40,7 +40,7 @@ test('o saves the sample and screen with owner-only permissions, and shows the p
 
 test('O writes a report of the retained history and shows its path', async () => {
   const cwd = temporaryDirectory();
-  const terminal = await openReplay(fixture('slow-disk'), [], { ...wide, cwd });
+  const terminal = await openReplay(resolveRecording('slow-disk'), [], { ...wide, cwd });
   await pressAll(terminal, [['O', /wrote .*\.html/]]);
   const [page = ''] = readdirSync(cwd);
   expect(readFileSync(join(cwd, page), 'utf8')).toMatch(/slow disk[\s\S]*<svg|<svg[\s\S]*slow disk/);
@@ -57,7 +57,7 @@ test.each([
   'y puts the text of the screen on the clipboard of %s, and says where it was saved',
   async (_, env, wrapped) => {
     const cwd = temporaryDirectory();
-    const terminal = await openReplay(fixture('slow-disk'), [], { ...wide, cwd, env });
+    const terminal = await openReplay(resolveRecording('slow-disk'), [], { ...wide, cwd, env });
     const before = terminal.screen();
     terminal.takeOutput();
     await pressAll(terminal, [['y', /clipboard|copied.*saved to .*-copy\.txt/]]);
@@ -65,7 +65,7 @@ test.each([
     expect(terminal.screen()).toContain(file);
     expect(statSync(join(cwd, file)).mode & 0o777).toBe(0o600);
     const text = readFileSync(join(cwd, file), 'utf8');
-    expect(stateOn(text)).toBe('DEGRADED');
+    expect(readVerdict(text)).toBe('DEGRADED');
     const base64 = Buffer.from(text.replace(/\n$/, '')).toString('base64');
     expect(terminal.takeOutput()).toContain(wrapped(`\x1b]52;c;${base64}\x07`));
     await pressAll(terminal, [['esc', (screen) => screen === before]]);
@@ -74,8 +74,8 @@ test.each([
 
 test('if no file can be written, y still copies and o reports the error', async () => {
   const cwd = temporaryDirectory();
-  copyFileSync(fixture('slow-disk'), join(cwd, 'r.gz'));
-  const words = [...(await copyProgram(join(cwd, 'etcdoc'))), 'top', ...quickly('r.gz')];
+  copyFileSync(resolveRecording('slow-disk'), join(cwd, 'r.gz'));
+  const words = [...(await copyProgram(join(cwd, 'etcdoc'))), 'top', ...buildFastReplayArgs('r.gz')];
   chmodSync(cwd, 0o555);
   onTestFinished(() => chmodSync(cwd, 0o700));
   const nobody = process.getuid?.() === 0 ? ['setpriv', '--reuid=65534', '--regid=65534', '--clear-groups'] : [];
@@ -86,7 +86,7 @@ test('if no file can be written, y still copies and o reports the error', async 
     env: { HOME: '/nonexistent', XDG_CONFIG_HOME: undefined },
   });
   onTestFinished(() => terminal.close());
-  await terminal.until(showsEnd, 'the end of the recording');
+  await terminal.until(isReplayEndShown, 'the end of the recording');
   terminal.takeOutput();
   await pressAll(terminal, [['y', /copied if the terminal allows it, not saved: cannot write/]]);
   expect(terminal.takeOutput()).toContain('\x1b]52;c;');
@@ -104,15 +104,15 @@ test('live session keys work while the endpoint refuses connections', async () =
     ['d', /interval 3 s/, '3\r'],
     ['d', /the interval must be/, '0.1\r'],
     ['d', /interval in seconds: _/],
-    ['esc', without(/interval in seconds/)],
+    ['esc', lacksPattern(/interval in seconds/)],
     ['m', /marked: start drain cp-3/, 'start drain cp-3\r'],
     ['m', /marked: mark/, '\r'],
     ['R', /recording to .*\.ndjson/],
-    ['r', without(/recording to/)],
+    ['r', lacksPattern(/recording to/)],
     ['R', /recording stopped: .*\.ndjson, \d+ bytes/],
     ['D', /^Diagnostics\n[\s\S]* health[\s\S]*hashkv/m],
     ['down', /^> [a-z]/m],
-    ['esc', without(/^Diagnostics$/m)],
+    ['esc', lacksPattern(/^Diagnostics$/m)],
   ]);
   const files = readdirSync(cwd);
   expect(files).toHaveLength(1);
@@ -127,12 +127,13 @@ test('keys work and q quits while an endpoint accepts connections but never resp
   const terminal = await openTop(['--endpoints', silent.url], wide);
   await expect.poll(silent.accepted).toBeGreaterThan(0);
   await pressAll(terminal, [
-    ['?', showsHelp],
-    ['esc', (screen) => !showsHelp(screen)],
+    ['?', isHelpShown],
+    ['esc', (screen) => !isHelpShown(screen)],
     ['+', /interval 5 s/],
     [
       '[',
-      (screen) => /\[: there is no sample yet|this is the oldest sample/.test(screen) || heldOn(screen) !== undefined,
+      (screen) =>
+        /\[: there is no sample yet|this is the oldest sample/.test(screen) || readPauseLabel(screen) !== undefined,
     ],
   ]);
   terminal.send('q');

@@ -5,9 +5,9 @@ import { runProgram } from '../cli/program.ts';
 import { createAuthority, issueServerCert } from '../lab/certificates.ts';
 import { startFakeGrpc } from '../lab/hostile-grpc.ts';
 import { listen } from '../lab/listen.ts';
-import { hostile, hostileRecording } from './hostile-recording.ts';
+import { hostileTexts, writeHostileRecording } from './hostile-recording.ts';
 import { pressAll, repaint } from './press.ts';
-import { stateOn } from './screen-words.ts';
+import { readVerdict } from './screen-words.ts';
 import type { Terminal } from './terminal.ts';
 import { openReplay, openTop } from './top.ts';
 
@@ -46,7 +46,7 @@ test.each([
 ] as const)(
   'displays hostile names, versions, errors and marks without interpreting them at %dx%d',
   async (columns, rows) => {
-    const terminal = await openReplay(hostileRecording(), [], { columns, rows });
+    const terminal = await openReplay(writeHostileRecording(), [], { columns, rows });
     let output = await repaint(terminal);
     await fitsExactly(terminal, 'the panes', columns);
     for (const [key, what] of views) {
@@ -68,7 +68,7 @@ test.each([
 
 /** No cell but those of the state in line 1 has a background, and no row is longer than the terminal is wide. */
 async function fitsExactly(terminal: Terminal, what: string, columns: number): Promise<void> {
-  const state = stateOn(terminal.screen());
+  const state = readVerdict(terminal.screen());
   for (const [row, line] of terminal.lines().entries()) {
     expect(await widthOf(line), `${what}, row ${row}: ${line}`).toBeLessThanOrEqual(columns);
     const first = row === 0 && state !== undefined ? ` ${state} `.length : 0;
@@ -93,7 +93,7 @@ async function widthOf(text: string): Promise<number> {
 const speakers: Readonly<Record<string, () => Promise<{ readonly url: string; readonly close: () => Promise<void> }>>> =
   {
     'a gRPC message': () => {
-      const refusal = { status: 14, text: encodeURIComponent(`told: ${hostile.join(' ')}`) };
+      const refusal = { status: 14, text: encodeURIComponent(`told: ${hostileTexts.join(' ')}`) };
       return startFakeGrpc({ 'Cluster/MemberList': refusal, 'Maintenance/Status': refusal });
     },
     'a TLS certificate': async () => {
@@ -122,7 +122,7 @@ test.each(Object.entries(speakers))('hostile %s is displayed, never interpreted'
 });
 
 test('a hostile name does not shift the columns to its right', async () => {
-  const terminal = await openReplay(hostileRecording(), [], { columns: 120, rows: 40 });
+  const terminal = await openReplay(writeHostileRecording(), [], { columns: 120, rows: 40 });
   const lines = terminal.lines();
   const head = lines.findIndex((line) => line.startsWith('  MEMBER '));
   const shown = (row: number, column: number) => terminal.cell(row, column).text.trim();

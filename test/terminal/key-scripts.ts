@@ -1,11 +1,18 @@
-import { type Press, type Shown, without } from './press.ts';
-import { cellAt, heldOn, selectedMember, showsEnd, showsFrame, showsHelp } from './screen-words.ts';
+import { type KeyPress, lacksPattern, type ScreenCondition } from './press.ts';
+import {
+  findCell,
+  isFrameShown,
+  isHelpShown,
+  isReplayEndShown,
+  readPauseLabel,
+  readSelectedMember,
+} from './screen-words.ts';
 import type { Terminal } from './terminal.ts';
-import { endOf, fixture } from './top.ts';
+import { readEndTime, resolveRecording } from './top.ts';
 
 /** The key scripts expect this recording in a 120x40 terminal. */
-export const keyRecording = fixture('slow-disk');
-const endTime = await endOf(keyRecording);
+export const keyRecording = resolveRecording('slow-disk');
+const endTime = await readEndTime(keyRecording);
 
 /** The titles of the panes that fit at this size, by their digit key. */
 const titles: Readonly<Record<string, string>> = {
@@ -15,39 +22,40 @@ const titles: Readonly<Record<string, string>> = {
   7: 'Events',
 };
 const listFocusedPanes = (terminal: Terminal) =>
-  Object.keys(titles).filter((digit) => cellAt(terminal, titles[digit] ?? '')?.inverse);
+  Object.keys(titles).filter((digit) => findCell(terminal, titles[digit] ?? '')?.inverse);
 const isFocused =
-  (digit: string): Shown =>
+  (digit: string): ScreenCondition =>
   (_, terminal) =>
     listFocusedPanes(terminal).join() === digit;
 /** The member table has the focus. It has no title, so no title is highlighted. */
-const isTableFocused: Shown = (screen, terminal) => /MEMBER/.test(screen) && listFocusedPanes(terminal).length === 0;
+const isTableFocused: ScreenCondition = (screen, terminal) =>
+  /MEMBER/.test(screen) && listFocusedPanes(terminal).length === 0;
 const isHidden =
-  (digit: string): Shown =>
+  (digit: string): ScreenCondition =>
   (screen) =>
     !screen.includes(titles[digit] ?? '') && screen.includes(`hidden; ${digit} undoes this`);
 const isSelected =
-  (name: string): Shown =>
+  (name: string): ScreenCondition =>
   (_, terminal) =>
-    selectedMember(terminal) === name;
+    readSelectedMember(terminal) === name;
 const isPausedAt =
-  (age: string): Shown =>
+  (age: string): ScreenCondition =>
   (screen) =>
-    heldOn(screen) === age;
+    readPauseLabel(screen) === age;
 const zoomed = /zoomed; Esc goes back/;
 const fullLayout = /MEMBER[\s\S]*Events/;
 const notInReplay = /: not available in replay/;
 const recordingEnded = /: the recording has ended/;
 
 /** Key presses and their expected effects on a finished replay. Each script restores the screen that it started on. */
-export const keyScripts: Readonly<Record<string, readonly Press[]>> = {
+export const keyScripts: Readonly<Record<string, readonly KeyPress[]>> = {
   'help, header, density': [
-    ['?', showsHelp],
-    ['esc', showsFrame],
-    ['f1', showsHelp],
-    ['esc', showsFrame],
-    ['h', showsHelp],
-    ['?', showsFrame],
+    ['?', isHelpShown],
+    ['esc', isFrameShown],
+    ['f1', isHelpShown],
+    ['esc', isFrameShown],
+    ['h', isHelpShown],
+    ['?', isFrameShown],
     ['H', /^.*\n\n {2}MEMBER /],
     ['H', /^.*\nReads and writes work.*\n\n {2}MEMBER /],
     ['v', /layout: wide/],
@@ -55,13 +63,13 @@ export const keyScripts: Readonly<Record<string, readonly Press[]>> = {
     ['v', /layout: normal/],
     ['D', /D: not available in replay/],
     ['X', /X: not available in replay/],
-    ['esc', showsFrame],
+    ['esc', isFrameShown],
   ],
   'pausing and stepping': [
     ['space', isPausedAt('PAUSED')],
-    ['space', showsEnd],
+    ['space', isReplayEndShown],
     ['p', isPausedAt('PAUSED')],
-    ['Z', showsEnd],
+    ['Z', isReplayEndShown],
     ['z', isPausedAt('PAUSED')],
     ['[', isPausedAt('1s')],
     ['T', isPausedAt('2s')],
@@ -70,21 +78,21 @@ export const keyScripts: Readonly<Record<string, readonly Press[]>> = {
     ['t', /t: this is the newest sample/],
     ['{', isPausedAt('10s')],
     ['}', isPausedAt('PAUSED')],
-    ['L', showsEnd],
+    ['L', isReplayEndShown],
     ['L', /L: already live/],
     [']', /\]: this is the newest sample/],
     ['[', isPausedAt('1s')],
-    ['end', showsEnd],
+    ['end', isReplayEndShown],
     ['[', isPausedAt('1s')],
-    ['esc', showsEnd],
+    ['esc', isReplayEndShown],
   ],
   'jumping, and the interval of a recording': [
     ['b', /jump to .*_/],
-    ['esc', without(/jump to/)],
+    ['esc', lacksPattern(/jump to/)],
     ['b', isPausedAt('10s'), '-10s\r'],
     ['b', /invalid time "x"; use 14:01 or -5m/, 'x\r'],
-    ['b', (screen) => heldOn(screen) === 'PAUSED' && screen.includes(endTime), `${endTime}\r`],
-    ['L', showsEnd],
+    ['b', (screen) => readPauseLabel(screen) === 'PAUSED' && screen.includes(endTime), `${endTime}\r`],
+    ['L', isReplayEndShown],
     ['+', new RegExp(`\\+${recordingEnded.source}`)],
     ['=', new RegExp(`=${recordingEnded.source}`)],
     ['-', new RegExp(`-${recordingEnded.source}`)],
@@ -92,14 +100,14 @@ export const keyScripts: Readonly<Record<string, readonly Press[]>> = {
     ['r', new RegExp(`r${notInReplay.source}`)],
     ['m', /m: not available in replay/],
     ['R', /R: not available in replay/],
-    ['esc', without(/not available in replay/)],
+    ['esc', lacksPattern(/not available in replay/)],
   ],
   'focus, hiding and the zoom': [
     ['tab', isFocused('1')],
     ['right', isFocused('3')],
     ['shift-tab', isFocused('1')],
     ['left', isTableFocused],
-    ...Object.keys(titles).flatMap((digit): Press[] => [
+    ...Object.keys(titles).flatMap((digit): KeyPress[] => [
       [digit, isFocused(digit)],
       [digit, isHidden(digit)],
       [digit, isFocused(digit)],
@@ -118,10 +126,10 @@ export const keyScripts: Readonly<Record<string, readonly Press[]>> = {
     ['esc', fullLayout],
     ['W', /Top writers\nWriters are read from etcd's WAL/],
     ['W', fullLayout],
-    ['e', without(/Events/)],
+    ['e', lacksPattern(/Events/)],
     ['e', fullLayout],
     ['3', isFocused('3')],
-    ['e', without(/MEMBER/)],
+    ['e', lacksPattern(/MEMBER/)],
     ['esc', fullLayout],
     ['esc', isTableFocused],
   ],
@@ -140,10 +148,10 @@ export const keyScripts: Readonly<Record<string, readonly Press[]>> = {
   ],
   'what the cursor is on, sort and columns': [
     ['enter', /^Problems, evidence and steps$/m],
-    ['esc', showsFrame],
+    ['esc', isFrameShown],
     ['g', isSelected('cp-1')],
     ['enter', /^Member cp-1$/m],
-    ['esc', showsFrame],
+    ['esc', isFrameShown],
     ['s', /sorted by health/],
     ['>', /sorted by role/],
     ['<', /sorted by health/],
@@ -179,21 +187,21 @@ export const keyScripts: Readonly<Record<string, readonly Press[]>> = {
     ['N', /N: no filter is set; press \/ to set one/],
     ['/', /1 with cp-2\n[\s\S]*filter: cp-2_/, 'cp-2'],
     ['enter', /1 with cp-2\n[\s\S]*Esc clear filter/],
-    ['esc', without(/with cp-2/)],
+    ['esc', lacksPattern(/with cp-2/)],
     ['/', /filter: abd_/, 'abc\x7fd'],
     ['ctrl-u', /filter: _/],
-    ['esc', without(/filter: _/)],
-    ['a', (_, terminal) => !cellAt(terminal, '▲ cp-2: WAL')?.bold && cellAt(terminal, '▲ cp-2   ')?.bold === true],
+    ['esc', lacksPattern(/filter: _/)],
+    ['a', (_, terminal) => !findCell(terminal, '▲ cp-2: WAL')?.bold && findCell(terminal, '▲ cp-2   ')?.bold === true],
     ['a', /a: no alert needs acknowledging/],
     ['l', /^Event log {3}2 events /m],
     ['enter', /^ +[\d:]+ {2}cp-2 WAL fsync/m],
-    ['l', showsFrame],
+    ['l', isFrameShown],
     ['V', /^Current view settings$/m],
-    ['esc', showsFrame],
-    ['x', without(/started: 3 members/)],
+    ['esc', isFrameShown],
+    ['x', lacksPattern(/started: 3 members/)],
     ['x', /started: 3 members/],
   ],
 };
 
 /** The keys that other tests cover, because they quit or suspend the program, write files or repaint. */
-export const keysElsewhere = ['O', 'q', 'ctrl-c', 'f10', 'ctrl-z', 'ctrl-l', 'o', 'y'];
+export const keysTestedElsewhere = ['O', 'q', 'ctrl-c', 'f10', 'ctrl-z', 'ctrl-l', 'o', 'y'];

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { keymap } from '../../src/ui/keys/keymap.ts';
-import { keyRecording, keyScripts, keysElsewhere } from './key-scripts.ts';
+import { keyRecording, keyScripts, keysTestedElsewhere } from './key-scripts.ts';
 import { pressAll, repaint } from './press.ts';
-import { heldOn, selectedMember, showsFrame, showsHelp, showsSample } from './screen-words.ts';
-import { fixture, openReplay, openTop } from './top.ts';
+import { isFrameShown, isHelpShown, isSampleShown, readPauseLabel, readSelectedMember } from './screen-words.ts';
+import { openReplay, openTop, resolveRecording } from './top.ts';
 
 const wide = { columns: 120, rows: 40 };
 
@@ -17,13 +17,13 @@ test.each(Object.entries(keyScripts))('keys on a recording: %s', async (_, press
 test('these tests cover every key in the keymap', () => {
   const pressed = new Set([
     ...Object.values(keyScripts).flatMap((presses) => presses.map(([key]) => key)),
-    ...keysElsewhere,
+    ...keysTestedElsewhere,
   ]);
   expect(keymap.flatMap(({ keys }) => keys).filter((key) => !pressed.has(key))).toEqual([]);
 });
 
 test('n and N go through the matches of a filter', async () => {
-  const terminal = await openReplay(fixture('learner'), [], { columns: 80, rows: 24 });
+  const terminal = await openReplay(resolveRecording('learner'), [], { columns: 80, rows: 24 });
   const events = (screen: string) => screen.match(/^\d\d:\d\d .*/gm)?.join('\n');
   terminal.send('/cp\r');
   const first = events(await terminal.until((screen) => screen.includes('Esc clear filter'), 'the filter'));
@@ -58,7 +58,7 @@ test('Ctrl-L repaints the screen over output from other programs', async () => {
 test('handles every key of a burst sent in one write', async () => {
   const terminal = await openReplay(keyRecording, [], wide);
   terminal.send('jjjk');
-  await terminal.until(() => selectedMember(terminal) === 'cp-2', 'the second member');
+  await terminal.until(() => readSelectedMember(terminal) === 'cp-2', 'the second member');
   terminal.send('/cp-2 \u{1f600}é\r');
   await terminal.until((screen) => screen.includes('0 with cp-2 \u{1f600}é'), 'the pasted filter');
   terminal.send('\x1b');
@@ -87,21 +87,21 @@ test('ignores unbound keys, and Esc never quits', async () => {
     // An answer to another key shows that the last ones were read; Esc takes it away.
     await pressAll(terminal, [index % 2 === 0 ? ['t', /t: this is the newest/] : ['L', /L: already live/]]);
     terminal.send(keys);
-    if (keys.endsWith('\x1b')) await terminal.until(showsFrame, 'the keys in the last line');
+    if (keys.endsWith('\x1b')) await terminal.until(isFrameShown, 'the keys in the last line');
   }
   await terminal.until((screen) => screen === before, `the screen as it was:\n${before}\n`);
   terminal.send('?');
-  await terminal.until(showsHelp, 'help');
+  await terminal.until(isHelpShown, 'help');
 });
 
 test('+ and - change the speed of a running replay', async () => {
   const terminal = await openTop(['--replay', keyRecording], wide);
-  await terminal.until(showsSample, 'the first sample');
+  await terminal.until(isSampleShown, 'the first sample');
   await pressAll(terminal, [
     ['+', /replay x2 [\s\S]*speed x2/],
     ['-', /replay {2}[\s\S]*speed x1\b/],
     ['-', /replay x0\.5 [\s\S]*speed x0\.5/],
-    ['space', (screen) => heldOn(screen) === 'PAUSED'],
+    ['space', (screen) => readPauseLabel(screen) === 'PAUSED'],
     ['space', /replay x0\.5 /],
   ]);
 });

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { sleep } from '../lab/wait.ts';
-import { fixture, openReplay } from './top.ts';
+import { openReplay, resolveRecording } from './top.ts';
 
 /** Every letter of it is a key: o and y write files, q ends the program. */
 const text = 'o y o y q\r\n';
@@ -15,7 +15,7 @@ test.each([
 ])('a paste that is %s triggers no key, and a prompt takes it as text', async (_, lines, begin, end) => {
   const cwd = mkdtempSync(join(tmpdir(), 'etcdoc-paste-'));
   onTestFinished(() => rmSync(cwd, { recursive: true, force: true }));
-  const terminal = await openReplay(fixture('slow-disk'), [], { columns: 120, rows: 40, cwd });
+  const terminal = await openReplay(resolveRecording('slow-disk'), [], { columns: 120, rows: 40, cwd });
   terminal.send(`${begin}${text.repeat(lines)}${end}`);
   await terminal.until((screen) => screen.includes('pasted text is ignored'), 'that it is ignored');
   // A key that means nothing takes the notice away, unless it counts as the end of the paste.

@@ -1,5 +1,5 @@
 import { sleep } from '../lab/wait.ts';
-import { drawsState } from './screen-words.ts';
+import { hasVerdict } from './screen-words.ts';
 import type { Terminal } from './terminal.ts';
 
 const specialKeys: Readonly<Record<string, string>> = {
@@ -22,17 +22,17 @@ const specialKeys: Readonly<Record<string, string>> = {
 };
 
 /** Returns the bytes that a terminal sends for a key name from the keymap. */
-export function bytesOf(key: string): string {
+export function encodeKey(key: string): string {
   const letter = /^ctrl-([a-z])$/.exec(key)?.[1];
   if (letter !== undefined) return String.fromCharCode(letter.charCodeAt(0) - 96);
   return specialKeys[key] ?? key;
 }
 
 /** A pattern or predicate that the screen must satisfy after a key press. */
-export type Shown = RegExp | ((screen: string, terminal: Terminal) => boolean);
+export type ScreenCondition = RegExp | ((screen: string, terminal: Terminal) => boolean);
 
 /** A key, the expected screen, and optional text to type after the key. */
-export type Press = readonly [key: string, shown: Shown, typed?: string];
+export type KeyPress = readonly [key: string, shown: ScreenCondition, typed?: string];
 
 /** The program treats more than 24 keys in 200 ms as a paste, so the presses come in smaller bursts. */
 const maxBurstKeys = 20;
@@ -42,7 +42,7 @@ const burstPauseMs = 250;
  * Presses each key and waits for its condition. The condition for Esc must be false beforehand. Otherwise the next key
  * follows at once, and the program reads the two as Alt plus that key.
  */
-export async function pressAll(terminal: Terminal, presses: readonly Press[]): Promise<void> {
+export async function pressAll(terminal: Terminal, presses: readonly KeyPress[]): Promise<void> {
   let pressed = 0;
   for (const [key, condition, typed = ''] of presses) {
     const keys = 1 + typed.length;
@@ -51,7 +51,7 @@ export async function pressAll(terminal: Terminal, presses: readonly Press[]): P
       pressed = 0;
     }
     pressed += keys;
-    terminal.send(bytesOf(key));
+    terminal.send(encodeKey(key));
     if (typed !== '') terminal.send(typed);
     await terminal.until(
       (screen) => (condition instanceof RegExp ? condition.test(screen) : condition(screen, terminal)),
@@ -61,8 +61,8 @@ export async function pressAll(terminal: Terminal, presses: readonly Press[]): P
 }
 
 /** Returns a condition that holds when the pattern is not on the screen. */
-export const without =
-  (pattern: RegExp): Shown =>
+export const lacksPattern =
+  (pattern: RegExp): ScreenCondition =>
   (screen) =>
     !pattern.test(screen);
 
@@ -70,12 +70,12 @@ export const without =
 export async function repaint(terminal: Terminal): Promise<string> {
   let output = terminal.takeOutput();
   const requestOffset = output.length;
-  terminal.send(bytesOf('ctrl-l'));
+  terminal.send(encodeKey('ctrl-l'));
   await terminal.until(() => {
     output += terminal.takeOutput();
     const eraseOffset = output.indexOf(eraseScreen, requestOffset);
     const frames = eraseOffset < 0 ? [] : output.slice(eraseOffset).split(endOfFrame).slice(0, -1);
-    return frames.some(drawsState);
+    return frames.some(hasVerdict);
   }, 'a full repaint');
   return output;
 }

@@ -1,8 +1,8 @@
-import { programCommand } from '../cli/program.ts';
+import { resolveProgramCommand } from '../cli/program.ts';
 import { openTerminal, type Terminal, type TerminalOptions } from './terminal.ts';
 
 /** Starts the program with these arguments in a pseudo-terminal. */
 export async function openProgram(args: readonly string[], options?: TerminalOptions): Promise<Terminal> {
-  const [file, ...argv] = await programCommand(...args);
+  const [file, ...argv] = await resolveProgramCommand(...args);
   return openTerminal(file, argv, options);
 }

@@ -5,7 +5,7 @@ import type { IPty } from '@lydell/node-pty';
  * node-pty closes a terminal 200 ms after its program exits and drops unread output, so a busy machine loses the last
  * lines. This delays the close until a turn of the event loop passes without new data.
  */
-export function readToEnd(child: IPty): void {
+export function drainBeforeClose(child: IPty): void {
   const { _socket: socket } = child as unknown as { readonly _socket: ReadStream };
   const close = socket.destroy.bind(socket);
   let chunkCount = 0;

@@ -1,8 +1,8 @@
 import { expect, test, vi } from 'vitest';
 import { sleep } from '../lab/wait.ts';
-import { showsSample } from './screen-words.ts';
+import { isSampleShown } from './screen-words.ts';
 import type { Terminal } from './terminal.ts';
-import { fixture, openReplay, openTop, quickly } from './top.ts';
+import { buildFastReplayArgs, openReplay, openTop, resolveRecording } from './top.ts';
 
 type Size = readonly [columns: number, rows: number];
 
@@ -15,7 +15,8 @@ const named: readonly Size[] = [
 ];
 
 /** A program that has known no other size. */
-const programAt = ([columns, rows]: Size) => openTop(quickly(fixture('slow-disk')), { columns, rows });
+const programAt = ([columns, rows]: Size) =>
+  openTop(buildFastReplayArgs(resolveRecording('slow-disk')), { columns, rows });
 
 /** Waits until both show the same; where there is no room for the time, nothing tells when a replay has ended. */
 const showsWhat = (terminal: Terminal, other: Terminal) =>
@@ -28,7 +29,7 @@ const showsWhat = (terminal: Terminal, other: Terminal) =>
   );
 
 test('resizing to 60x20, 200x50, 20x5, 3x2 and 80x24 matches a fresh start at each size', async () => {
-  const terminal = await openReplay(fixture('slow-disk'), [], { columns: 120, rows: 40 });
+  const terminal = await openReplay(resolveRecording('slow-disk'), [], { columns: 120, rows: 40 });
   for (const size of named) {
     const other = await programAt(size);
     await terminal.resize(...size);
@@ -40,7 +41,7 @@ test('resizing to 60x20, 200x50, 20x5, 3x2 and 80x24 matches a fresh start at ea
 });
 
 test('sixty sizes in a row leave no stale cell, no line too long, and the header at the top', async () => {
-  const terminal = await openReplay(fixture('slow-disk'), [], { columns: 120, rows: 40 });
+  const terminal = await openReplay(resolveRecording('slow-disk'), [], { columns: 120, rows: 40 });
   const random = numbersFrom(20_260_101);
   for (let count = 0; count < 60; count += 1) {
     await terminal.resize(3 + random(218), 2 + random(60));
@@ -69,13 +70,13 @@ test('a frame is never taller than the terminal: nothing scrolls, whatever the s
   ] as const;
   await Promise.all(
     sizes.map(async ([columns, rows]) => {
-      const terminal = await openTop(quickly(fixture('slow-disk')), { columns, rows });
-      await terminal.until(showsSample, 'the first sample');
+      const terminal = await openTop(buildFastReplayArgs(resolveRecording('slow-disk')), { columns, rows });
+      await terminal.until(isSampleShown, 'the first sample');
       for (const key of ['?', esc, 'l', esc, '\r', esc, 'f', esc, 'e', esc, '[', '{', 'L', 'v', 'v', 'v', 'H', 'H']) {
         terminal.send(key);
         await sleep(30);
       }
-      await terminal.until((screen) => showsSample(screen.split('\n')[0] ?? ''), 'the header in the first line');
+      await terminal.until((screen) => isSampleShown(screen.split('\n')[0] ?? ''), 'the header in the first line');
       expect(terminal.scrolls).toBe(0);
       terminal.send('q');
       await terminal.exited;

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { build } from 'esbuild';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { programOptions } from '../../scripts/program-options.ts';
-import { showsHealthy, showsSample } from './screen-words.ts';
+import { isHealthyShown, isSampleShown } from './screen-words.ts';
 import type { Terminal } from './terminal.ts';
-import { fixture, openShell, programUnder } from './top.ts';
+import { openShell, resolveRecording, waitForChildPid } from './top.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-restore-'));
 const broken = join(directory, 'broken-screen.mjs');
@@ -18,11 +18,11 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 /** Runs a command, then says its exit code and what the terminal was left like. */
 const around = (command: string) => `trap : INT QUIT; ${command}; echo "code=$?"; stty -a; echo done`;
-const topCommand = `$ETCDOC_TOP --replay ${fixture('healthy-3')} --speed 100000`;
+const topCommand = `$ETCDOC_TOP --replay ${resolveRecording('healthy-3')} --speed 100000`;
 
 async function started(command: string): Promise<Terminal> {
   const terminal = await openShell('/bin/sh', ['-c', around(command)], { rows: 40 });
-  await terminal.until(showsHealthy, 'the header');
+  await terminal.until(isHealthyShown, 'the header');
   expect(terminal.alternateScreen).toBe(true);
   expect(terminal.cursorHidden).toBe(true);
   expect(terminal.autowrap).toBe(false);
@@ -36,7 +36,7 @@ async function restored(terminal: Terminal): Promise<string> {
   expect(terminal.cursorHidden).toBe(false);
   expect(terminal.autowrap).toBe(true);
   expect(screen).toMatch(/^isig icanon iexten echo /m);
-  expect(showsSample(screen)).toBe(false);
+  expect(isSampleShown(screen)).toBe(false);
   return screen;
 }
 
@@ -56,7 +56,7 @@ test.each([
   ['SIGQUIT', 131],
 ] as const)('%s exits with code %d and restores the terminal', async (signal, code) => {
   const terminal = await started(topCommand);
-  process.kill(await programUnder(terminal.pid), signal);
+  process.kill(await waitForChildPid(terminal.pid), signal);
   expect(await restored(terminal)).toMatch(new RegExp(`^code=${code}$`, 'm'));
 });
 
@@ -65,7 +65,7 @@ test.each([
   ['throw', 'broken timer'],
   ['rejection', 'broken promise'],
 ])('an error (%s) is printed after the terminal is restored', async (how, text) => {
-  const terminal = await started(`${process.execPath} ${broken} ${how} ${fixture('healthy-3')}`);
+  const terminal = await started(`${process.execPath} ${broken} ${how} ${resolveRecording('healthy-3')}`);
   terminal.takeOutput();
   terminal.send('r');
   const screen = await restored(terminal);
@@ -76,10 +76,10 @@ test.each([
 });
 
 test('a failing pane shows the error in its own area, and keys still work', async () => {
-  const terminal = await started(`${process.execPath} ${broken} pane ${fixture('healthy-3')}`);
+  const terminal = await started(`${process.execPath} ${broken} pane ${resolveRecording('healthy-3')}`);
   terminal.send('r');
   await terminal.until((screen) => screen.includes('cannot be shown: broken \\x1b[31mpane'), 'the broken pane');
-  expect(showsHealthy(terminal.screen())).toBe(true);
+  expect(isHealthyShown(terminal.screen())).toBe(true);
   terminal.send('o');
   await terminal.until((screen) => screen.includes('the disk is full'), 'why it was not written');
   terminal.send('q');
@@ -91,7 +91,7 @@ test.each([
   ['a terminal that sends no SIGHUP', `setsid ${topCommand}`],
 ])('exits when %s closes', async (_, command) => {
   const terminal = await started(command);
-  const pid = await programUnder(terminal.pid);
+  const pid = await waitForChildPid(terminal.pid);
   onTestFinished(() => void (isRunning(pid) && process.kill(pid, 'SIGKILL')));
   terminal.kill('SIGKILL');
   await terminal.exited;

@@ -7,53 +7,53 @@ import type { Cell, Terminal } from './terminal.ts';
 const verdictPattern = new RegExp(`^ (?:(\\S+) AGO  |(PAUSED)  )?(${badgeLabels.join('|')}) `, 'm');
 
 /** Returns the verdict in line 1, or undefined if the screen shows no sample. */
-export const stateOn = (screen: string): string | undefined => verdictPattern.exec(screen)?.[3];
+export const readVerdict = (screen: string): string | undefined => verdictPattern.exec(screen)?.[3];
 
 /** Returns the paused sample's age, such as `10s`, or `PAUSED` for the newest sample. Undefined unless paused. */
-export function heldOn(screen: string): string | undefined {
+export function readPauseLabel(screen: string): string | undefined {
   const [, age, paused] = verdictPattern.exec(screen) ?? [];
   return age ?? paused;
 }
 
 /** Joins the screen's words with single spaces, because line breaks can depend on the length of the host name. */
-export const wordsOn = (screen: string): string => screen.replaceAll(/\s+/g, ' ').trim();
+export const collapseScreenText = (screen: string): string => screen.replaceAll(/\s+/g, ' ').trim();
 
 /** Whether raw terminal output contains the verdict of line 1. */
-export const drawsState = (output: string): boolean => badgeLabels.some((word) => output.includes(` ${word} `));
+export const hasVerdict = (output: string): boolean => badgeLabels.some((word) => output.includes(` ${word} `));
 
-export const showsSample = (screen: string): boolean => stateOn(screen) !== undefined;
+export const isSampleShown = (screen: string): boolean => readVerdict(screen) !== undefined;
 
-export const showsHealthy = (screen: string): boolean => stateOn(screen) === 'HEALTHY';
+export const isHealthyShown = (screen: string): boolean => readVerdict(screen) === 'HEALTHY';
 
 /** Whether a replay has reached its last sample. */
-export const showsEnd = (screen: string): boolean => /replay ended/.test(screen);
+export const isReplayEndShown = (screen: string): boolean => /replay ended/.test(screen);
 
 /**
  * Whether the screen shows a complete frame without an overlay: the verdict in line 1 and the keys in the last line.
  */
-export function showsFrame(screen: string): boolean {
+export function isFrameShown(screen: string): boolean {
   const lines = screen.split('\n');
-  return showsSample(lines[0] ?? '') && /^\? help /.test(lines.at(-1) ?? '');
+  return isSampleShown(lines[0] ?? '') && /^\? help /.test(lines.at(-1) ?? '');
 }
 
-export const showsHelp = (screen: string): boolean => /^Help\b/m.test(screen);
+export const isHelpShown = (screen: string): boolean => /^Help\b/m.test(screen);
 
-export const showsLog = (screen: string): boolean => /^Event log /m.test(screen);
+export const isEventLogShown = (screen: string): boolean => /^Event log /m.test(screen);
 
 /** Counts the members in the table that respond, whether healthy or not. */
-export function answeringOn(screen: string): number {
+export function countRespondingMembers(screen: string): number {
   const [, rows = ''] = /^ {2}MEMBER .*\n((?:\S .*\n)*)/m.exec(screen) ?? [];
   return rows.match(/^[●▲] /gm)?.length ?? 0;
 }
 
 /** Returns the name in the selected row of the member table. */
-export function selectedMember(terminal: Terminal): string | undefined {
+export function readSelectedMember(terminal: Terminal): string | undefined {
   const lines = terminal.lines();
   return lines.find((line, row) => /^[●▲■○o!X?] /.test(line) && terminal.cell(row, 2).inverse)?.split(' ')[1];
 }
 
 /** Returns the first cell of `text`, or undefined if it is not on the screen. */
-export function cellAt(terminal: Terminal, text: string): Cell | undefined {
+export function findCell(terminal: Terminal, text: string): Cell | undefined {
   const lines = terminal.lines();
   const row = lines.findIndex((line) => line.includes(text));
   return row < 0 ? undefined : terminal.cell(row, lines[row]?.indexOf(text) ?? 0);

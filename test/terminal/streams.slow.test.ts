@@ -1,21 +1,21 @@
 import { expect, test } from 'vitest';
-import { showsEnd, showsHealthy, showsHelp } from './screen-words.ts';
-import { fixture, openShell, programUnder } from './top.ts';
+import { isHealthyShown, isHelpShown, isReplayEndShown } from './screen-words.ts';
+import { openShell, resolveRecording, waitForChildPid } from './top.ts';
 
-const recording = fixture('healthy-3');
+const recording = resolveRecording('healthy-3');
 const replay = `$ETCDOC_TOP --replay ${recording} --speed 100000`;
 const sh = (command: string) =>
   openShell('/bin/bash', ['--norc', '--noprofile', '-c', command], { columns: 120, rows: 40 });
 
 test('renders when stdin is not a terminal, and exits on Ctrl-C', async () => {
   const terminal = await sh(`trap : INT; ${replay} </dev/null; echo "code=$?"; stty -a`);
-  await terminal.until((screen) => showsEnd(screen) && showsHealthy(screen), 'the end of the replay');
+  await terminal.until((screen) => isReplayEndShown(screen) && isHealthyShown(screen), 'the end of the replay');
   expect(terminal.alternateScreen).toBe(true);
   terminal.send('?');
   terminal.send('\x03');
   const screen = await terminal.until((seen) => seen.includes('code='), 'the end');
   expect(screen).not.toContain('Raw mode');
-  expect(showsHelp(screen)).toBe(false);
+  expect(isHelpShown(screen)).toBe(false);
   expect(screen).toMatch(/code=(0|130)/);
   expect(terminal.alternateScreen).toBe(false);
   expect(terminal.cursorHidden).toBe(false);
@@ -24,8 +24,8 @@ test('renders when stdin is not a terminal, and exits on Ctrl-C', async () => {
 
 test('exits on SIGTERM when there is no keyboard input', async () => {
   const terminal = await sh(`${replay} </dev/null; echo "code=$?"`);
-  await terminal.until(showsHealthy, 'the replay');
-  process.kill(await programUnder(terminal.pid), 'SIGTERM');
+  await terminal.until(isHealthyShown, 'the replay');
+  process.kill(await waitForChildPid(terminal.pid), 'SIGTERM');
   await terminal.until((screen) => screen.includes('code=143'), 'the end');
   expect(terminal.alternateScreen).toBe(false);
 });

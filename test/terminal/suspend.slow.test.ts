@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { showsEnd, showsFrame, showsHelp } from './screen-words.ts';
-import { fixture, openShell } from './top.ts';
+import { isFrameShown, isHelpShown, isReplayEndShown } from './screen-words.ts';
+import { openShell, resolveRecording } from './top.ts';
 
-const recording = fixture('slow-disk');
+const recording = resolveRecording('slow-disk');
 const command = `$ETCDOC_TOP --replay ${recording} --speed 100000`;
 
 test.each([
@@ -12,7 +12,7 @@ test.each([
   const terminal = await openShell(file, args, { columns: 120, rows: 40 });
   await terminal.until((screen) => screen.includes('$'), 'the prompt');
   terminal.send(`${command}\r`);
-  await terminal.until((screen) => showsEnd(screen) && terminal.alternateScreen, 'the replay at its end');
+  await terminal.until((screen) => isReplayEndShown(screen) && terminal.alternateScreen, 'the replay at its end');
   const before = terminal.screen();
 
   for (const round of ['first', 'second']) {
@@ -34,7 +34,7 @@ test.each([
   }
 
   terminal.send('?');
-  await terminal.until(showsHelp, 'help');
+  await terminal.until(isHelpShown, 'help');
   terminal.send('q');
   // What is typed before the shell is ready stands above its prompt.
   await terminal.until((screen) => !terminal.alternateScreen && /\n\$$/.test(screen.trimEnd()), 'the prompt again');
@@ -45,13 +45,13 @@ test.each([
 test('repaints at the new size if the terminal shrank while suspended', async () => {
   const terminal = await openShell('/bin/bash', ['--norc', '--noprofile', '-i'], { columns: 120, rows: 40 });
   terminal.send(`${command}\r`);
-  await terminal.until((screen) => showsEnd(screen) && terminal.alternateScreen, 'the replay at its end');
+  await terminal.until((screen) => isReplayEndShown(screen) && terminal.alternateScreen, 'the replay at its end');
   terminal.send('\x1a');
   await terminal.until((screen) => /Stopped/.test(screen), 'the stopped job');
   await terminal.resize(80, 24);
   terminal.send('fg\r');
   await terminal.until(
-    (screen) => terminal.alternateScreen && showsEnd(screen) && showsFrame(screen),
+    (screen) => terminal.alternateScreen && isReplayEndShown(screen) && isFrameShown(screen),
     'header and footer at 80x24',
   );
   terminal.send('q');

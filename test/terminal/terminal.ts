@@ -1,7 +1,7 @@
 import pty from '@lydell/node-pty';
 import xterm from '@xterm/headless';
 import { pickRetryDelayMs, sleep } from '../lab/wait.ts';
-import { readToEnd } from './read-to-end.ts';
+import { drainBeforeClose } from './read-to-end.ts';
 
 /** A program in its own pseudo-terminal, with an emulator that renders the screen. */
 export type Terminal = {
@@ -68,7 +68,7 @@ export function openTerminal(file: string, args: readonly string[], options: Ter
     cwd: options.cwd ?? process.cwd(),
     env,
   });
-  readToEnd(child);
+  drainBeforeClose(child);
   const { background } = options;
   if (background !== undefined) {
     emulator.onData((reply) => child.write(reply));

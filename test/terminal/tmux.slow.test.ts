@@ -2,10 +2,10 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { programCommand } from '../cli/program.ts';
+import { resolveProgramCommand } from '../cli/program.ts';
 import { eventually } from '../lab/wait.ts';
-import { showsEnd, showsFrame } from './screen-words.ts';
-import { fixture } from './top.ts';
+import { isFrameShown, isReplayEndShown } from './screen-words.ts';
+import { resolveRecording } from './top.ts';
 
 /** Starts a tmux server with its default settings, and a shell in it. */
 async function startTmux() {
@@ -40,8 +40,8 @@ async function startTmux() {
     'env PS1="$ " HOME=/nonexistent /bin/bash --norc --noprofile -i',
   );
   await shows(/\$/);
-  const recording = fixture('slow-disk');
-  const command = `cd ${directory}; ${(await programCommand()).join(' ')} top --replay '${recording}' --speed 100000`;
+  const recording = resolveRecording('slow-disk');
+  const command = `cd ${directory}; ${(await resolveProgramCommand()).join(' ')} top --replay '${recording}' --speed 100000`;
   const startTop = () => tmux('send-keys', '-t', 'top', command, 'Enter');
   return { tmux, shows, isLeft, startTop };
 }
@@ -49,19 +49,19 @@ async function startTmux() {
 test('in tmux: renders, handles keys and resizes, and restores the shell', async () => {
   const { tmux, shows, isLeft, startTop } = await startTmux();
   startTop();
-  await shows((text) => showsEnd(text) && showsFrame(text) && /▁/.test(text));
+  await shows((text) => isReplayEndShown(text) && isFrameShown(text) && /▁/.test(text));
   await isLeft('1 0 0');
 
   tmux('send-keys', '-t', 'top', 'j', 'Enter');
   await shows(/^Member cp-1$/m);
   tmux('send-keys', '-t', 'top', 'Escape');
   tmux('resize-window', '-t', 'top', '-x', '80', '-y', '24');
-  await shows((text) => showsEnd(text) && showsFrame(text) && text.split('\n').length === 24);
+  await shows((text) => isReplayEndShown(text) && isFrameShown(text) && text.split('\n').length === 24);
 
   tmux('send-keys', '-t', 'top', 'C-z');
   await shows(/Stopped/);
   tmux('send-keys', '-t', 'top', 'fg', 'Enter');
-  await shows((text) => showsEnd(text) && showsFrame(text));
+  await shows((text) => isReplayEndShown(text) && isFrameShown(text));
   tmux('send-keys', '-t', 'top', 'q');
   await shows(/\$ fg\n/);
   await isLeft('0 1 1');
@@ -72,7 +72,7 @@ test('in tmux: a light pane gets the light theme, y fills the paste buffer, and 
   // tmux 3.3 reports only a background that it has set itself.
   tmux('set-option', '-g', 'window-style', 'bg=#ffffff');
   startTop();
-  await shows((text) => showsEnd(text) && showsFrame(text));
+  await shows((text) => isReplayEndShown(text) && isFrameShown(text));
   await eventually(() => tmux('capture-pane', '-e', '-p', '-t', 'top').includes('38;5;130m'), {
     label: 'the light theme',
   });

@@ -3,14 +3,14 @@ import { fileURLToPath } from 'node:url';
 import { onTestFinished } from 'vitest';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import { formatClock } from '../../src/util/time.ts';
-import { programCommand } from '../cli/program.ts';
+import { resolveProgramCommand } from '../cli/program.ts';
 import { eventually } from '../lab/wait.ts';
 import { openProgram } from './program.ts';
-import { showsEnd } from './screen-words.ts';
+import { isReplayEndShown } from './screen-words.ts';
 import { openTerminal, type Terminal, type TerminalOptions } from './terminal.ts';
 
 /** Returns the path of a fixture recording. */
-export const fixture = (name: string) =>
+export const resolveRecording = (name: string) =>
   fileURLToPath(new URL(`../fixtures/recordings/${name}.ndjson.gz`, import.meta.url));
 
 /** Hides the test machine's config files from the program. */
@@ -27,33 +27,33 @@ export async function openShell(
   args: readonly string[],
   options: TerminalOptions = {},
 ): Promise<Terminal> {
-  const env = { ...isolatedEnv, ETCDOC_TOP: (await programCommand('top')).join(' '), PS1: '$ ', ...options.env };
+  const env = { ...isolatedEnv, ETCDOC_TOP: (await resolveProgramCommand('top')).join(' '), PS1: '$ ', ...options.env };
   return closeAfterTest(openTerminal(file, args, { ...options, env }));
 }
 
 /** Replays a recording and waits for its end, after which the screen no longer changes by itself. */
 export async function openReplay(
-  recording = fixture('slow-disk'),
+  recording = resolveRecording('slow-disk'),
   args: readonly string[] = [],
   options: TerminalOptions = {},
 ): Promise<Terminal> {
-  const top = await openTop([...quickly(recording), ...args], options);
-  await top.until(showsEnd, 'the end of the recording');
+  const top = await openTop([...buildFastReplayArgs(recording), ...args], options);
+  await top.until(isReplayEndShown, 'the end of the recording');
   return top;
 }
 
 /** Returns the arguments that replay a recording at maximum speed. */
-export const quickly = (recording: string): string[] => ['--replay', recording, '--speed', '100000'];
+export const buildFastReplayArgs = (recording: string): string[] => ['--replay', recording, '--speed', '100000'];
 
 /** Returns the time that line 1 shows at the end of a recording. */
-export async function endOf(recording: string): Promise<string> {
+export async function readEndTime(recording: string): Promise<string> {
   let last = 0;
   for await (const { at } of readSamples(recording)) last = at;
   return formatClock(last);
 }
 
 /** Waits until `pid` has a child process, and returns the child's PID. */
-export function programUnder(pid: number): Promise<number> {
+export function waitForChildPid(pid: number): Promise<number> {
   return eventually(() => findChildPid(pid), { label: 'the program under the shell' });
 }
 

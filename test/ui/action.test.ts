@@ -8,13 +8,13 @@ import type { AskUser } from '../../src/model/core/consent.ts';
 import { findSuggestedAction } from '../../src/model/core/step.ts';
 import { drawActionRun } from '../../src/ui/overlays/actions.ts';
 import { initialState } from '../../src/ui/state.ts';
-import { clusterView, memberView } from '../model/views.ts';
-import { overlayStage } from './overlays/stage.ts';
-import { textOf, wrongSizes } from './panes/stage.ts';
-import { screenOf } from './screen-of.ts';
+import { makeClusterView, makeMemberView } from '../model/views.ts';
+import { makeOverlayProps } from './overlays/stage.ts';
+import { checkPaneSize, toLineTexts } from './panes/stage.ts';
+import { makeScreen } from './screen-of.ts';
 
-const members = [memberView('cp-1', { role: 'leader' }), memberView('cp-2'), memberView('cp-3')];
-const plan = planDefragmentation(clusterView(members), {
+const members = [makeMemberView('cp-1', { role: 'leader' }), makeMemberView('cp-2'), makeMemberView('cp-3')];
+const plan = planDefragmentation(makeClusterView(members), {
   compaction: true,
   moveLeader: true,
   isWholeCluster: true,
@@ -30,7 +30,7 @@ const outcome: StepOutcome = {
 function acting() {
   const asked: string[] = [];
   let go = () => {};
-  const screen = screenOf({
+  const screen = makeScreen({
     actionsDisabledReason: undefined,
     async *runAction(id, member, signal, ask: AskUser): AsyncGenerator<ActionEvent> {
       asked.push(`${id} ${member ?? ''}`.trim());
@@ -55,7 +55,7 @@ function acting() {
 
 describe('an action on the cluster', () => {
   test('is not allowed without the flag, and its key says how to allow it', () => {
-    const { press } = screenOf({ actionsDisabledReason: 'start etcdoc top with --allow-actions' });
+    const { press } = makeScreen({ actionsDisabledReason: 'start etcdoc top with --allow-actions' });
     expect(press('X')).toMatchObject({
       overlay: { kind: 'none' },
       message: { text: 'X: start etcdoc top with --allow-actions' },
@@ -152,14 +152,14 @@ test('the action page fills its area exactly for any member name', () => {
           outcomes,
           running: true,
         };
-        const props = overlayStage({
+        const props = makeOverlayProps({
           columns,
           rows,
           state: { ...initialState, overlay: { kind: 'actionRun' }, actionRun },
         });
         const lines = drawActionRun(props);
-        expect(wrongSizes(lines, props)).toEqual([]);
-        expect(textOf(lines).join('')).not.toMatch(/\p{C}/u);
+        expect(checkPaneSize(lines, props)).toEqual([]);
+        expect(toLineTexts(lines).join('')).not.toMatch(/\p{C}/u);
       },
     ),
     { numRuns: 100 },

@@ -16,8 +16,8 @@ import { Cluster } from '../../src/ui/panes/cluster.tsx';
 import { Events } from '../../src/ui/panes/events.tsx';
 import { Footer } from '../../src/ui/panes/footer.tsx';
 import { initialState, type UiState } from '../../src/ui/state.ts';
-import { colorLook } from './drawn.ts';
-import { hostOf } from './host.ts';
+import { colorDisplay } from './drawn.ts';
+import { makeFakeHost } from './host.ts';
 
 const panes = { Header, Members, Alerts, Strips, RatePlot, Plot, Cluster, TimeAxis, Events, Footer };
 
@@ -33,9 +33,9 @@ function mount() {
   });
   const monitor = createMonitor({ windowSeconds: 60 });
   for (const sample of samples.slice(0, -4)) monitor.push(sample);
-  const { host } = hostOf(monitor, { now: () => monitor.latest?.at ?? 0 });
+  const { host } = makeFakeHost(monitor, { now: () => monitor.latest?.at ?? 0 });
   const tree = (state: Partial<UiState>) => (
-    <Dashboard frame={buildFrame(host, { ...initialState, ...state }, colorLook, 100, 40)} />
+    <Dashboard frame={buildFrame(host, { ...initialState, ...state }, colorDisplay, 100, 40)} />
   );
   const { rerender, unmount } = render(tree({}));
   onTestFinished(unmount);

@@ -9,11 +9,11 @@ import type { Display, Tone } from '../../src/ui/pane.ts';
 import { initialState, type UiState } from '../../src/ui/state.ts';
 import { paintLine } from '../../src/ui/theme.ts';
 import { span } from '../../src/ui/widgets/row.ts';
-import { hostOf } from './host.ts';
-import { monitorOf } from './shown-monitor.ts';
+import { makeFakeHost } from './host.ts';
+import { makeFakeMonitor } from './shown-monitor.ts';
 
-export const plainLook: Display = { glyphs: 'ascii', colors: 'none' };
-export const colorLook: Display = { glyphs: 'block', colors: '256' };
+export const plainDisplay: Display = { glyphs: 'ascii', colors: 'none' };
+export const colorDisplay: Display = { glyphs: 'block', colors: '256' };
 
 type FrameOptions = {
   readonly columns?: number;
@@ -26,29 +26,29 @@ type FrameOptions = {
 };
 
 /** Builds the frame of a view. The default is 80x24 in ASCII. */
-export function frameAt(view: ClusterView | undefined, options: FrameOptions = {}): Frame {
-  const { columns = 80, rows = 24, look = plainLook, state, host, before = [] } = options;
-  const monitor = monitorOf(view === undefined ? [] : [...before, view]);
-  return buildFrame(hostOf(monitor, host).host, { ...initialState, ...state }, look, columns, rows);
+export function makeFrame(view: ClusterView | undefined, options: FrameOptions = {}): Frame {
+  const { columns = 80, rows = 24, look = plainDisplay, state, host, before = [] } = options;
+  const monitor = makeFakeMonitor(view === undefined ? [] : [...before, view]);
+  return buildFrame(makeFakeHost(monitor, host).host, { ...initialState, ...state }, look, columns, rows);
 }
 
 /** Returns the screen as plain text, without trailing spaces. */
-export const seen = (view: ClusterView | undefined, options: FrameOptions = {}): string =>
-  renderScreenText(frameAt(view, options));
+export const renderPlainScreen = (view: ClusterView | undefined, options: FrameOptions = {}): string =>
+  renderScreenText(makeFrame(view, options));
 
 /** Returns the screen with its escape sequences. */
-export const painted = (frame: Frame): string =>
+export const renderAnsiScreen = (frame: Frame): string =>
   renderToString(createElement(Dashboard, { frame }), { columns: frame.columns });
 
 /** Returns the lines that Ink draws for one pane. */
-export const linesOfPane = (pane: ReactElement, columns: number): string[] =>
+export const renderPaneLines = (pane: ReactElement, columns: number): string[] =>
   stripVTControlCharacters(renderToString(pane, { columns }))
     .split('\n')
     .map((line) => line.trimEnd());
 
 /** Whether text that was painted with `colorDisplay` has the color of this tone. */
 export function hasTone(text: string, tone: Tone): boolean {
-  const color = paintLine([span('x', tone)], { ...colorLook, showsRed: true })
+  const color = paintLine([span('x', tone)], { ...colorDisplay, showsRed: true })
     .match(/[34]8;5;\d+m/g)
     ?.at(-1);
   if (color === undefined) throw new Error(`${tone} has no color`);

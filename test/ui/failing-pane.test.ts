@@ -2,20 +2,24 @@ import { expect, test } from 'vitest';
 import type { MetricId } from '../../src/model/metrics/registry.ts';
 import type { Monitor } from '../../src/model/monitor.ts';
 import type { UiState } from '../../src/ui/state.ts';
-import { clusterView, memberView } from '../model/views.ts';
-import { seen } from './drawn.ts';
-import { monitorOf } from './shown-monitor.ts';
+import { makeClusterView, makeMemberView } from '../model/views.ts';
+import { renderPlainScreen } from './drawn.ts';
+import { makeFakeMonitor } from './shown-monitor.ts';
 
-const view = clusterView([memberView('cp-1'), memberView('cp-2', { role: 'leader' }), memberView('cp-3')]);
+const view = makeClusterView([
+  makeMemberView('cp-1'),
+  makeMemberView('cp-2', { role: 'leader' }),
+  makeMemberView('cp-3'),
+]);
 
 /** What a person reads where the trend of one metric fails. */
 function screenWithout(metric: MetricId | undefined, state: Partial<UiState>): readonly string[] {
-  const whole = monitorOf([view]);
+  const whole = makeFakeMonitor([view]);
   const trend: Monitor['trend'] = (request, number) => {
     if (request.metric === metric) throw new Error('bad\u001b[2J number');
     return whole.trend(request, number);
   };
-  return seen(view, { state, host: { monitor: { ...whole, trend } } }).split('\n');
+  return renderPlainScreen(view, { state, host: { monitor: { ...whole, trend } } }).split('\n');
 }
 
 test.each([

@@ -4,11 +4,11 @@ import { expect, test } from 'vitest';
 import { App } from '../../src/ui/app.tsx';
 import { createScreen } from '../../src/ui/screen.ts';
 import { initialState } from '../../src/ui/state.ts';
-import { clusterView } from '../model/views.ts';
-import { drawsState } from '../terminal/screen-words.ts';
-import { hostOf } from './host.ts';
+import { makeClusterView } from '../model/views.ts';
+import { hasVerdict } from '../terminal/screen-words.ts';
+import { makeFakeHost } from './host.ts';
 import { scenarios } from './scenarios.ts';
-import { monitorOf } from './shown-monitor.ts';
+import { makeFakeMonitor } from './shown-monitor.ts';
 
 /** A terminal that notes what is asked of it, in order. */
 function notingTerminal() {
@@ -35,7 +35,7 @@ function notingTerminal() {
 
 test('configures key input and disables line wrapping before the first frame', async () => {
   const { asked, streams } = notingTerminal();
-  const { host } = hostOf(monitorOf([scenarios['slow-disk'] ?? clusterView([])]));
+  const { host } = makeFakeHost(makeFakeMonitor([scenarios['slow-disk'] ?? makeClusterView([])]));
   const screen = createScreen(host, {
     ...{ display: { glyphs: 'ascii', colors: 'none' }, state: initialState, columns: 80, rows: 24 },
     tools: { quit() {}, repaint() {}, suspend() {}, renderText: () => '' },
@@ -46,9 +46,9 @@ test('configures key input and disables line wrapping before the first frame', a
   });
   app.unmount();
   await app.waitUntilExit();
-  const first = asked.findIndex(drawsState);
+  const first = asked.findIndex(hasVerdict);
   expect(first).toBeGreaterThan(0);
   expect(asked.slice(0, first)).toEqual(expect.arrayContaining(['raw', '\x1b[?7l']));
-  const last = asked.findLastIndex(drawsState);
+  const last = asked.findLastIndex(hasVerdict);
   expect(asked.slice(last)).toEqual(expect.arrayContaining(['cooked', '\x1b[?7h']));
 });

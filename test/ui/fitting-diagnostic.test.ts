@@ -4,11 +4,11 @@ import { suggestDiagnostic, suggestEntryDiagnostic } from '../../src/model/summa
 import type { ClusterView } from '../../src/model/view/view.ts';
 import { renderScreenText } from '../../src/ui/dashboard.tsx';
 import { diagnosticLetters } from '../../src/ui/keys/keymap.ts';
-import { playTo } from './replay/replay.ts';
-import { screenOf } from './screen-of.ts';
+import { replayUntil } from './replay/replay.ts';
+import { makeScreen } from './screen-of.ts';
 
 async function viewOf(recording: string, seconds: number): Promise<ClusterView> {
-  const { latest } = await playTo(recording, seconds);
+  const { latest } = await replayUntil(recording, seconds);
   if (latest === undefined) throw new Error('an empty recording');
   return latest;
 }
@@ -17,7 +17,7 @@ async function viewOf(recording: string, seconds: number): Promise<ClusterView> 
 async function live(recording: string, seconds: number, offered = diagnostics) {
   const view = await viewOf(recording, seconds);
   const started: string[] = [];
-  const { press, screen } = screenOf({
+  const { press, screen } = makeScreen({
     views: [view],
     now: () => view.at,
     diagnostics: offered,

@@ -9,8 +9,8 @@ import { renderScreenText } from '../../src/ui/dashboard.tsx';
 import { buildFrame } from '../../src/ui/frame.ts';
 import { initialState } from '../../src/ui/state.ts';
 import { listMissingPanes } from '../terminal/screen-words.ts';
-import { colorLook } from './drawn.ts';
-import { hostOf } from './host.ts';
+import { colorDisplay } from './drawn.ts';
+import { makeFakeHost } from './host.ts';
 
 const sizes = [
   [80, 24],
@@ -34,9 +34,9 @@ const recordings = [
 
 /** Checks the screen of the newest sample at every size. */
 function checkScreens(monitor: Monitor): void {
-  const { host } = hostOf(monitor, { now: () => monitor.latest?.at ?? 0, endpoints: [] });
+  const { host } = makeFakeHost(monitor, { now: () => monitor.latest?.at ?? 0, endpoints: [] });
   for (const [columns, rows] of sizes) {
-    const frame = buildFrame(host, initialState, colorLook, columns, rows);
+    const frame = buildFrame(host, initialState, colorDisplay, columns, rows);
     const screen = renderScreenText(frame);
     const lines = screen.split('\n');
     expect(listMissingPanes(screen), screen).toEqual([]);

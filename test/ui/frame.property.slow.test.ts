@@ -5,9 +5,16 @@ import { measureWidth } from '../../src/text/width.ts';
 import type { Frame } from '../../src/ui/frame.ts';
 import { type Display, panes } from '../../src/ui/pane.ts';
 import type { UiState } from '../../src/ui/state.ts';
-import { causeOf } from '../model/cause-of.ts';
-import { at, breach, clusterView, downMember, memberView, readingsOf } from '../model/views.ts';
-import { frameAt, painted } from './drawn.ts';
+import { makeCause } from '../model/cause-of.ts';
+import {
+  makeBreach,
+  makeClusterView,
+  makeDownMember,
+  makeMemberView,
+  makeReadings,
+  viewTimeMs,
+} from '../model/views.ts';
+import { makeFrame, renderAnsiScreen } from './drawn.ts';
 
 const ownStyles = new RegExp(`${'\u001b'}\\[(1|7|22|27)m`, 'g');
 
@@ -30,23 +37,23 @@ const views: fc.Arbitrary<ClusterView> = fc
     numbers: fc.array(number, { minLength: 5, maxLength: 5 }),
     members: fc.integer({ min: 0, max: 9 }),
     troubles: fc.integer({ min: 0, max: 3 }),
-    when: fc.oneof(fc.integer({ min: at - 4e6, max: at }), fc.double()),
+    when: fc.oneof(fc.integer({ min: viewTimeMs - 4e6, max: viewTimeMs }), fc.double()),
   })
   .map(({ texts, numbers, members, troubles, when }) => {
     const text = (index: number) => texts[index % texts.length] ?? '';
     const rows = Array.from({ length: members }, (_, index) =>
       index % 3 === 2
-        ? downMember(text(index), text(index + 1))
-        : memberView(text(index), {
+        ? makeDownMember(text(index), text(index + 1))
+        : makeMemberView(text(index), {
             id: `${index}`,
             version: text(index + 2),
             role: index === 0 ? 'leader' : 'follower',
-            readings: readingsOf({ walFsyncP99: numbers[index % 5], quotaUsedRatio: numbers[(index + 1) % 5] }),
+            readings: makeReadings({ walFsyncP99: numbers[index % 5], quotaUsedRatio: numbers[(index + 1) % 5] }),
             ...(index % 2 ? { problem: text(index + 3), access: 'api-only' } : {}),
           }),
     );
-    const sick = rows.slice(0, troubles).map((member) => breach(member, 'walFsyncP99', 20));
-    return clusterView(rows, {
+    const sick = rows.slice(0, troubles).map((member) => makeBreach(member, 'walFsyncP99', 20));
+    return makeClusterView(rows, {
       clusterId: text(4),
       endpoints: [{ endpoint: text(5), error: { kind: 'tls', text: text(6) } }],
       events: [{ at: when, kind: 'WARN', subject: '0', subjectName: text(7), text: text(1) }],
@@ -54,14 +61,14 @@ const views: fc.Arbitrary<ClusterView> = fc
       findings: sick.map(({ finding }) => ({ ...finding, text: text(3), remedy: text(5), subjectName: text(2) })),
       alerts: sick.map(({ alert }) => ({ ...alert, raisedAt: when })),
       causes: sick.map((_, index) =>
-        causeOf({
+        makeCause({
           ...{ headline: text(index), effect: text(index + 1), why: [text(index + 2)], do: [text(index + 3), text(0)] },
           ...{ dont: text(index + 4), evidence: [text(index + 5)], next: [text(index + 6)], exports: text(index + 7) },
         }),
       ),
       leader: {
         ...{ id: text(0), name: text(1), since: when, changes: 2, coveredSeconds: 3600 },
-        spans: [{ fromAt: when, toAt: at, id: text(0), name: text(1) }],
+        spans: [{ fromAt: when, toAt: viewTimeMs, id: text(0), name: text(1) }],
       },
     });
   });
@@ -93,7 +100,7 @@ type Given = typeof given extends fc.Arbitrary<infer T> ? T : never;
 
 function frameFrom({ view, columns, rows, glyphs, message, ...state }: Given): Frame {
   const said: Partial<UiState> = message === null ? {} : { message: { text: message, tone: 'warning' } };
-  return frameAt(view, { columns, rows, look: { glyphs, colors: 'none' }, state: { ...state, ...said } });
+  return makeFrame(view, { columns, rows, look: { glyphs, colors: 'none' }, state: { ...state, ...said } });
 }
 
 test('a frame fits its terminal, no pane fails, and untrusted text injects no control sequence', () => {
@@ -101,7 +108,7 @@ test('a frame fits its terminal, no pane fails, and untrusted text injects no co
     fc.property(given, (parts) => {
       const frame = frameFrom(parts);
       // Without colors, the screen's only sequences are bold and inverse.
-      const lines = painted(frame).replaceAll(ownStyles, '').split('\n');
+      const lines = renderAnsiScreen(frame).replaceAll(ownStyles, '').split('\n');
       expect(lines).toHaveLength(frame.rows);
       for (const line of lines) {
         expect(line).not.toMatch(/[\p{C}\p{Zl}\p{Zp}]|cannot be shown:/u);

@@ -2,9 +2,9 @@ import { describe, expect, test } from 'vitest';
 import { renderScreenText } from '../../src/ui/dashboard.tsx';
 import { buildFrame } from '../../src/ui/frame.ts';
 import { initialState } from '../../src/ui/state.ts';
-import { hostOf } from './host.ts';
+import { makeFakeHost } from './host.ts';
 import { scenarios } from './scenarios.ts';
-import { monitorOf } from './shown-monitor.ts';
+import { makeFakeMonitor } from './shown-monitor.ts';
 
 const sizes = [
   [40, 5],
@@ -20,7 +20,7 @@ const cases = Object.entries(scenarios).flatMap(([name, view]) =>
 
 describe('frames match the golden files (update with npm run goldens)', () => {
   test.each(cases)('$name $columns x $rows', async ({ name, view, columns, rows }) => {
-    const { host } = hostOf(monitorOf([view]));
+    const { host } = makeFakeHost(makeFakeMonitor([view]));
     const frame = buildFrame(host, initialState, { glyphs: 'ascii', colors: 'none' }, columns, rows);
     const drawn = `${renderScreenText(frame)}\n`;
     await expect(drawn).toMatchFileSnapshot(`goldens/${name}-${columns}x${rows}.txt`);

@@ -3,8 +3,8 @@ import type { ClusterView } from '../../src/model/view/view.ts';
 import type { FrameFacts } from '../../src/ui/header/freshness.ts';
 import { drawHeader, selectHeader } from '../../src/ui/header/header.tsx';
 import type { Line } from '../../src/ui/pane.ts';
-import { at, clusterView, memberView } from '../model/views.ts';
-import { frameAt, seen } from './drawn.ts';
+import { makeClusterView, makeMemberView, viewTimeMs } from '../model/views.ts';
+import { makeFrame, renderPlainScreen } from './drawn.ts';
 import { scenarios } from './scenarios.ts';
 
 const scenario = (name: string): ClusterView => {
@@ -16,19 +16,19 @@ const healthy = scenario('healthy-3');
 const textOf = (line: Line | undefined) => (line ?? []).map(({ text }) => text).join('');
 
 function header(view: ClusterView, columns = 80, facts: Partial<FrameFacts> = {}): readonly Line[] {
-  const frame = frameAt(view, { columns });
+  const frame = makeFrame(view, { columns });
   return drawHeader(selectHeader({ ...frame.context, rows: 3 }, { ...frame.facts, ...facts }));
 }
 
 describe('the right end of line 1', () => {
-  const silent = { ...healthy, freshness: { state: 'stale', completeAt: at - 20_000 } } as const;
+  const silent = { ...healthy, freshness: { state: 'stale', completeAt: viewTimeMs - 20_000 } } as const;
   test.each([
     ['live  14:02:11', healthy, {}],
-    ['live  14:02:11', healthy, { now: at + 6000 }],
-    ['no response for 6s  14:02:11', healthy, { now: at + 6001 }],
-    ['live  14:02:11', healthy, { now: at + 6001, intervalSeconds: 10 }],
+    ['live  14:02:11', healthy, { now: viewTimeMs + 6000 }],
+    ['no response for 6s  14:02:11', healthy, { now: viewTimeMs + 6001 }],
+    ['live  14:02:11', healthy, { now: viewTimeMs + 6001, intervalSeconds: 10 }],
     ['no response for 20s  14:02:11', silent, {}],
-    ['replay  14:02:11', healthy, { mode: 'replay', now: at + 900_000 }],
+    ['replay  14:02:11', healthy, { mode: 'replay', now: viewTimeMs + 900_000 }],
     ['replay x5  14:02:11', healthy, { mode: 'replay', replay: { speed: 5, ended: false } }],
     ['replay paused  14:02:11', healthy, { mode: 'replay', replay: { speed: 0, ended: false } }],
     ['replay ended  14:02:11', healthy, { mode: 'replay', replay: { speed: 0, ended: true } }],
@@ -42,7 +42,7 @@ describe('the right end of line 1', () => {
   });
 
   test('names every version of a cluster that is being upgraded', () => {
-    const mixed = clusterView([memberView('a', { version: '3.5.9' }), memberView('b', { role: 'leader' })]);
+    const mixed = makeClusterView([makeMemberView('a', { version: '3.5.9' }), makeMemberView('b', { role: 'leader' })]);
     expect(textOf(header(mixed, 120)[0])).toContain('etcd 3.5.9, 3.6.4');
   });
 
@@ -50,14 +50,14 @@ describe('the right end of line 1', () => {
     const sick = scenario('slow-disk');
     expect(textOf(header(sick, 60)[0])).toMatch(/cp-3 has a slow disk\. .* 14:02:11$/);
     expect(textOf(header(sick, 32)[0])).toBe(' DEGRADED  cp-3 has a slow disk.');
-    expect(textOf(header(sick, 48, { now: at + 60_000 })[0])).toMatch(/no response for 1m00s$/);
+    expect(textOf(header(sick, 48, { now: viewTimeMs + 60_000 })[0])).toMatch(/no response for 1m00s$/);
     expect(textOf(header(sick, 48, { mode: 'replay' })[0])).toMatch(/replay$/);
   });
 });
 
 describe('the past', () => {
   test.each([40, 60, 80, 200])('fills line 1 from edge to edge, at %d columns', (columns) => {
-    const [line = []] = header(healthy, columns, { paused: true, newestAt: at + 92_000 });
+    const [line = []] = header(healthy, columns, { paused: true, newestAt: viewTimeMs + 92_000 });
     expect(line.map(({ tone }) => tone)).toEqual(['past']);
     expect(textOf(line)).toMatch(/^ 1m32s AGO {2}HEALTHY {2}3\/3 members up/);
   });
@@ -107,32 +107,34 @@ describe('line 2', () => {
 
 describe('before any member is known', () => {
   test('the screen lists the endpoints, and any failure of the loop', () => {
-    const text = seen(undefined, { host: { problem: 'the recording ends in the middle' } });
+    const text = renderPlainScreen(undefined, { host: { problem: 'the recording ends in the middle' } });
     expect(text).toMatch(/^etcdoc top {2}connecting\.\.\.\n\n {2}https:\/\/10\.0\.0\.11:2379\nthe recording ends/);
   });
 
   test('the table lists what failed and what to try', () => {
-    const failed = clusterView([], {
+    const failed = makeClusterView([], {
       endpoints: [{ endpoint: 'https://10.0.0.11:2379', error: { kind: 'tls', text: 'unknown authority' } }],
     });
-    expect(seen(failed)).toMatch(/MEMBER.*\nX https:\/\/10\.0\.0\.11:2379 {2}unknown authority\n[\s\S]*--cacert/);
+    expect(renderPlainScreen(failed)).toMatch(
+      /MEMBER.*\nX https:\/\/10\.0\.0\.11:2379 {2}unknown authority\n[\s\S]*--cacert/,
+    );
   });
 });
 
 test('a replay shows one progress line while seeking to --at', () => {
-  const replay = { speed: 1, ended: false, seek: { targetAt: at + 60_000, fraction: 0.5, hasPreview: false } };
-  const text = seen(healthy, { host: { mode: 'replay', replay } });
+  const replay = { speed: 1, ended: false, seek: { targetAt: viewTimeMs + 60_000, fraction: 0.5, hasPreview: false } };
+  const text = renderPlainScreen(healthy, { host: { mode: 'replay', replay } });
   expect(text).toMatch(/^etcdoc top {2}seeking to 14:03:11, now at 14:02:11\n/);
   expect(text).not.toContain('MEMBER');
 });
 
 test('a replay says that it is still loading history behind the preview', () => {
-  const replay = { speed: 1, ended: false, seek: { targetAt: at, fraction: 0.4, hasPreview: true } };
-  expect(seen(healthy, { host: { mode: 'replay', replay } })).toMatch(/^ HEALTHY .* loading history 40%/);
+  const replay = { speed: 1, ended: false, seek: { targetAt: viewTimeMs, fraction: 0.4, hasPreview: true } };
+  expect(renderPlainScreen(healthy, { host: { mode: 'replay', replay } })).toMatch(/^ HEALTHY .* loading history 40%/);
 });
 
 test('a healthy cluster becomes UNKNOWN when samples stop', () => {
-  const late = (name: string) => seen(scenario(name), { host: { now: () => at + 300_000 } });
+  const late = (name: string) => renderPlainScreen(scenario(name), { host: { now: () => viewTimeMs + 300_000 } });
   expect(late('healthy-3')).toMatch(/^ UNKNOWN {2}The current state is unknown.* no response for 5m00s/);
   expect(late('healthy-3')).toContain('Alerts: unknown');
   expect(late('slow-disk')).toMatch(/^ DEGRADED /);

@@ -1,13 +1,13 @@
 import { buildMetricPages } from '../../src/model/metrics/families.ts';
 import type { Monitor } from '../../src/model/monitor.ts';
 import type { Host } from '../../src/ui/host.ts';
-import { at } from '../model/views.ts';
+import { viewTimeMs } from '../model/views.ts';
 
 /** A fake host, the calls that the screen made to it in order, and a function that notifies its subscribers. */
-export type RecordedHost = { readonly host: Host; readonly asked: string[]; readonly tick: () => void };
+export type FakeHost = { readonly host: Host; readonly asked: string[]; readonly tick: () => void };
 
 /** Builds a fake host for a monitor. */
-export function hostOf(monitor: Monitor, overrides: Partial<Host> = {}): RecordedHost {
+export function makeFakeHost(monitor: Monitor, overrides: Partial<Host> = {}): FakeHost {
   const asked: string[] = [];
   const listeners = new Set<() => void>();
   const host: Host = {
@@ -15,7 +15,7 @@ export function hostOf(monitor: Monitor, overrides: Partial<Host> = {}): Recorde
     mode: 'live',
     endpoints: ['https://10.0.0.11:2379'],
     intervalSeconds: 2,
-    now: () => at,
+    now: () => viewTimeMs,
     subscribe(listener) {
       listeners.add(listener);
       return () => listeners.delete(listener);

@@ -4,25 +4,25 @@ import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import { renderScreenText } from '../../src/ui/dashboard.tsx';
 import { buildFrame, type Frame } from '../../src/ui/frame.ts';
 import { initialState } from '../../src/ui/state.ts';
-import { hourUntil, wallAt } from '../model/maintenance/hour.ts';
-import { hasTone, painted } from './drawn.ts';
-import { hostOf } from './host.ts';
+import { simulateReboots, toWallMs } from '../model/maintenance/hour.ts';
+import { hasTone, renderAnsiScreen } from './drawn.ts';
+import { makeFakeHost } from './host.ts';
 
 function framesOf(samples: readonly ClusterSample[], lateMs = 0): (columns: number, rows: number) => Frame {
   const monitor = createMonitor({ windowSeconds: 60 });
   for (const sample of samples) monitor.push(sample);
-  const { host } = hostOf(monitor, { now: () => (monitor.latest?.at ?? 0) + lateMs });
+  const { host } = makeFakeHost(monitor, { now: () => (monitor.latest?.at ?? 0) + lateMs });
   return (columns, rows) => buildFrame(host, initialState, { glyphs: 'block', colors: '256' }, columns, rows);
 }
 
-const rebooting = framesOf(hourUntil(270));
+const rebooting = framesOf(simulateReboots(270));
 
 test.each([
   [80, 24],
   [100, 15],
   [120, 40],
 ])('a planned reboot at %ix%i has nothing red', async (columns, rows) => {
-  const screen = painted(rebooting(columns, rows));
+  const screen = renderAnsiScreen(rebooting(columns, rows));
   const [first = '', second = ''] = screen.split('\n');
   expect([hasTone(first, 'badge-planned'), hasTone(second, 'badge-caution')]).toEqual([true, true]);
   expect([hasTone(screen, 'critical'), hasTone(screen, 'warning')]).toEqual([false, false]);
@@ -46,7 +46,7 @@ test('line 1 stays a complete sentence when the other reboot does not fit', () =
 
 test("shows the untruncated message when a member's node is not found", () => {
   const nodeProblem = "no node has this member's name, and it has no unique address to search for";
-  const samples = hourUntil(60).map((sample) => ({
+  const samples = simulateReboots(60).map((sample) => ({
     ...sample,
     members: sample.members.map((one) => (one.name === 'c' ? { ...one, node: undefined, nodeProblem } : one)),
   }));
@@ -54,13 +54,13 @@ test("shows the untruncated message when a member's node is not found", () => {
 });
 
 test('GO clears when samples stop arriving', () => {
-  expect(renderScreenText(framesOf(hourUntil(180))(80, 24))).toMatch(/^ GO +c is next/m);
-  expect(renderScreenText(framesOf(hourUntil(180), 60_000)(80, 24))).toMatch(/^ WAIT +The last sample is stale/m);
+  expect(renderScreenText(framesOf(simulateReboots(180))(80, 24))).toMatch(/^ GO +c is next/m);
+  expect(renderScreenText(framesOf(simulateReboots(180), 60_000)(80, 24))).toMatch(/^ WAIT +The last sample is stale/m);
 });
 
 test('steps and user notes are marks on the chart', () => {
-  const at = wallAt(170);
-  const samples = hourUntil(180).map((sample) =>
+  const at = toWallMs(170);
+  const samples = simulateReboots(180).map((sample) =>
     sample.at === at ? { ...sample, marks: [{ at, text: '再起動' }] } : sample,
   );
   const text = renderScreenText(framesOf(samples)(120, 40));

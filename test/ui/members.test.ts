@@ -5,24 +5,30 @@ import { fitTableShape, listSortColumns, optionalColumns } from '../../src/ui/me
 import { Members, selectMembers } from '../../src/ui/members/members.tsx';
 import { orderMembers } from '../../src/ui/members/order.ts';
 import { initialState, type UiState } from '../../src/ui/state.ts';
-import { clusterView, downMember, memberView, readingsOf } from '../model/views.ts';
-import { linesOfPane, plainLook as look } from './drawn.ts';
-import { stage } from './panes/stage.ts';
+import { makeClusterView, makeDownMember, makeMemberView, makeReadings } from '../model/views.ts';
+import { plainDisplay as look, renderPaneLines } from './drawn.ts';
+import { makePaneContext } from './panes/stage.ts';
 
 const table = (view: ClusterView, columns = 80, rows = 3, state: Partial<UiState> = {}) =>
-  linesOfPane(
-    createElement(Members, selectMembers(stage({ view, columns, rows, state: { ...initialState, ...state } }))),
+  renderPaneLines(
+    createElement(
+      Members,
+      selectMembers(makePaneContext({ view, columns, rows, state: { ...initialState, ...state } })),
+    ),
     columns,
   );
-const rowOf = (member: MemberView, columns = 80) => table(clusterView([memberView('other'), member]), columns)[2] ?? '';
-const shown = (columns: number, wanted: UiState['columns'] = {}, view = clusterView([memberView('cp-1')])) =>
+const rowOf = (member: MemberView, columns = 80) =>
+  table(makeClusterView([makeMemberView('other'), member]), columns)[2] ?? '';
+const shown = (columns: number, wanted: UiState['columns'] = {}, view = makeClusterView([makeMemberView('cp-1')])) =>
   fitTableShape(view, columns, wanted, look).columns.map(({ header }) => header);
 
 describe('the columns', () => {
   test.each([56, 60, 80, 120, 160, 200])('are chosen by weight and shown in table order at %d', (columns) => {
     const headers = shown(columns);
     const order = optionalColumns.map(({ key }) => key);
-    const keys = fitTableShape(clusterView([memberView('cp-1')]), columns, {}, look).columns.map(({ key }) => key);
+    const keys = fitTableShape(makeClusterView([makeMemberView('cp-1')]), columns, {}, look).columns.map(
+      ({ key }) => key,
+    );
     expect(keys).toEqual(keys.toSorted((a, b) => order.indexOf(a) - order.indexOf(b)));
     expect(keys).toContain('walFsyncP99');
     expect(headers.length).toBe(new Set(headers).size);
@@ -37,7 +43,7 @@ describe('the columns', () => {
   });
 
   test('include both sparklines at every width, with headers right-aligned to their values', () => {
-    const view = clusterView([memberView('cp-1'), memberView('cp-2', { role: 'leader' })]);
+    const view = makeClusterView([makeMemberView('cp-1'), makeMemberView('cp-2', { role: 'leader' })]);
     const ends = (text: string) => [...text.matchAll(/\S(?= {2}|$)/g)].map(({ index }) => index);
     for (let columns = 56; columns <= 200; columns += 3) {
       const wanted = { quotaUsedRatio: false };
@@ -49,56 +55,58 @@ describe('the columns', () => {
   });
 
   test('show the version at 80 columns while there are several', () => {
-    const mixed = clusterView([memberView('a', { version: '3.5.9' }), memberView('b')]);
+    const mixed = makeClusterView([makeMemberView('a', { version: '3.5.9' }), makeMemberView('b')]);
     expect(shown(80, {}, mixed)).toContain('etcd');
   });
 });
 
 describe('a line', () => {
   test('marks threshold breaches without color', () => {
-    const slow = memberView('cp-3', {
+    const slow = makeMemberView('cp-3', {
       level: 'warning',
       health: 'SLOW',
-      readings: readingsOf({ walFsyncP99: 0.0382, backendCommitP99: 0.3 }),
+      readings: makeReadings({ walFsyncP99: 0.0382, backendCommitP99: 0.3 }),
     });
     expect(rowOf(slow)).toMatch(/^! cp-3 .* 38 ms! +300 ms!! /);
   });
 
   test('says why a member has no numbers and since when, and keeps that at every width', () => {
     for (const columns of [60, 80, 120, 200]) {
-      const row = rowOf(downMember('cp-3'), columns);
+      const row = rowOf(makeDownMember('cp-3'), columns);
       expect(row).toMatch(/^X cp-3 /);
       expect(row).toMatch(/ for 14s$/);
     }
-    const down = downMember('cp-3');
+    const down = makeDownMember('cp-3');
     const odd = { ...down, sample: { ...down.sample, statusError: { kind: 'other', text: 'x'.repeat(200) } } } as const;
     expect(rowOf(odd)).toMatch(/x~$/);
   });
 
   test('shows `...` when more history is needed and `-` for unknown values', () => {
-    const collecting = memberView('cp-3', { readings: readingsOf({}, { reason: 'collecting', secondsLeft: 40 }) });
+    const collecting = makeMemberView('cp-3', {
+      readings: makeReadings({}, { reason: 'collecting', secondsLeft: 40 }),
+    });
     expect(rowOf(collecting)).toContain('... ');
-    expect(rowOf(memberView('cp-3', { readings: readingsOf({ walFsyncP99: undefined }) }))).toContain(' - ');
+    expect(rowOf(makeMemberView('cp-3', { readings: makeReadings({ walFsyncP99: undefined }) }))).toContain(' - ');
   });
 
   test('of a member without metrics keeps its gRPC values', () => {
-    const readings = readingsOf(
+    const readings = makeReadings(
       { dbSizeBytes: 2 ** 31, raftIndexLag: 7, statusRttSeconds: 0.001 },
       { reason: 'no-metrics' },
     );
-    const member = memberView('cp-3', { access: 'api-only', health: 'NOMETRICS', readings });
+    const member = makeMemberView('cp-3', { access: 'api-only', health: 'NOMETRICS', readings });
     expect(rowOf(member, 120)).toContain('2.0G');
   });
 
   test('that is selected is distinguishable without color', () => {
-    const view = clusterView([memberView('a'), memberView('b', { id: 'b' })]);
-    const { rows } = selectMembers(stage({ view, rows: 3, state: { ...initialState, selectedId: 'b' } }));
+    const view = makeClusterView([makeMemberView('a'), makeMemberView('b', { id: 'b' })]);
+    const { rows } = selectMembers(makePaneContext({ view, rows: 3, state: { ...initialState, selectedId: 'b' } }));
     expect(rows.map(({ cells }) => cells.name?.some(({ tone }) => tone === 'selected'))).toEqual([false, true]);
   });
 
   test('stays visible in an overflowing list, and the rest are counted', () => {
-    const members = Array.from({ length: 20 }, (_, index) => memberView(`m${index}`, { id: `${index}` }));
-    const lines = table(clusterView(members), 80, 6, { selectedId: '17' });
+    const members = Array.from({ length: 20 }, (_, index) => makeMemberView(`m${index}`, { id: `${index}` }));
+    const lines = table(makeClusterView(members), 80, 6, { selectedId: '17' });
     expect(lines).toHaveLength(6);
     expect(lines.join('\n')).toMatch(/ m17 /);
     expect(lines[0]).toContain('MEMBER +15 more');
@@ -107,36 +115,36 @@ describe('a line', () => {
 
 test('an unhealthy member stays visible when not all fit, and the others keep their order', () => {
   const members = Array.from({ length: 5 }, (_, index) =>
-    memberView(`cp-${index + 1}`, { id: `${index}`, ...(index === 4 && { level: 'critical' }) }),
+    makeMemberView(`cp-${index + 1}`, { id: `${index}`, ...(index === 4 && { level: 'critical' }) }),
   );
-  const [head, ...lines] = table(clusterView(members), 60, 4);
+  const [head, ...lines] = table(makeClusterView(members), 60, 4);
   expect(lines.map((line) => line.slice(2, 6))).toEqual(['cp-1', 'cp-2', 'cp-5']);
   expect(head).toMatch(/^ {2}(MEMBER )?\+2/);
 });
 
 test('a hidden table says how to get it back', () => {
-  expect(table(clusterView([memberView('a')]), 80, 1, { hidden: ['members'] })).toEqual([
+  expect(table(makeClusterView([makeMemberView('a')]), 80, 1, { hidden: ['members'] })).toEqual([
     'members hidden: 2 shows them',
   ]);
 });
 
 describe('order', () => {
   const members = [
-    memberView('c', {
+    makeMemberView('c', {
       ...{ id: '8e', role: 'unknown', version: '3.5.9', ageSeconds: 4 },
-      readings: readingsOf({ walFsyncP99: undefined }),
+      readings: makeReadings({ walFsyncP99: undefined }),
     }),
-    memberView('a', {
+    makeMemberView('a', {
       ...{ id: 'a1', role: 'follower', version: '3.5.16', ageSeconds: 9 },
-      readings: readingsOf({ walFsyncP99: 0.002 }),
+      readings: makeReadings({ walFsyncP99: 0.002 }),
     }),
-    memberView('b', {
+    makeMemberView('b', {
       ...{ id: '1f', role: 'leader', version: undefined, ageSeconds: 0, level: 'critical' },
-      readings: readingsOf({ walFsyncP99: 0.9 }),
+      readings: makeReadings({ walFsyncP99: 0.9 }),
     }),
   ];
   const names = (sort: UiState['sort']) =>
-    orderMembers(clusterView(members), { ...initialState, sort })
+    orderMembers(makeClusterView(members), { ...initialState, sort })
       .map(({ label }) => label)
       .join('');
 
@@ -157,7 +165,7 @@ describe('order', () => {
   });
 
   test('cycles through the visible columns from left to right', () => {
-    const view = clusterView(members);
+    const view = makeClusterView(members);
     const keys = fitTableShape(view, 200, {}, look).columns.map(({ key }) => key);
     expect(keys).toEqual(expect.arrayContaining(['version']));
     expect(listSortColumns(view, 200, {}, look)).toEqual(['name', 'health', 'role', ...keys]);
@@ -165,15 +173,15 @@ describe('order', () => {
 
   test('puts unhealthy members first when not all fit', () => {
     const many = Array.from({ length: 9 }, (_, index) =>
-      memberView(`m${index}`, index === 8 ? { level: 'critical' } : {}),
+      makeMemberView(`m${index}`, index === 8 ? { level: 'critical' } : {}),
     );
-    expect(orderMembers(clusterView(many), initialState)[0]?.label).toBe('m8');
+    expect(orderMembers(makeClusterView(many), initialState)[0]?.label).toBe('m8');
   });
 
   test('the filter finds members only when there are more than seven', () => {
-    const many = Array.from({ length: 9 }, (_, index) => memberView(`m${index}`));
+    const many = Array.from({ length: 9 }, (_, index) => makeMemberView(`m${index}`));
     const filtered = { ...initialState, filter: 'M3' };
-    expect(orderMembers(clusterView(many), filtered)).toHaveLength(1);
-    expect(orderMembers(clusterView(many.slice(0, 7)), filtered)).toHaveLength(7);
+    expect(orderMembers(makeClusterView(many), filtered)).toHaveLength(1);
+    expect(orderMembers(makeClusterView(many.slice(0, 7)), filtered)).toHaveLength(7);
   });
 });

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { optionalColumns } from '../../src/ui/members/columns.ts';
-import { healthy, screenOf } from './screen-of.ts';
+import { makeScreen, slowDiskView } from './screen-of.ts';
 
 describe('overlays and prompts', () => {
   test('Esc undoes one thing at a time', () => {
-    const { press } = screenOf();
+    const { press } = makeScreen();
     press('/', ...'cp-3', 'enter', '7', 'e', '?');
     expect(press().overlay.kind).toBe('help');
     expect(press('esc')).toMatchObject({ overlay: { kind: 'none' }, zoomed: true, filter: 'cp-3' });
@@ -13,7 +13,7 @@ describe('overlays and prompts', () => {
   });
 
   test('keys type into a prompt instead of acting', () => {
-    const { press, tools, asked } = screenOf();
+    const { press, tools, asked } = makeScreen();
     press('m', ...'qq', 'backspace', 'space', ...'x?');
     expect(press().overlay).toEqual({ kind: 'prompt', purpose: 'mark', text: 'q x?' });
     press('enter');
@@ -23,7 +23,7 @@ describe('overlays and prompts', () => {
   });
 
   test('columns cycle through off, on and automatic', () => {
-    const { press } = screenOf();
+    const { press } = makeScreen();
     const key = optionalColumns[1]?.key ?? '';
     expect(press('f', 'j', 'space').columns).toEqual({ [key]: false });
     expect(press('space').columns).toEqual({ [key]: true });
@@ -36,7 +36,7 @@ describe('overlays and prompts', () => {
     ['what to do', ['1'], 'advice'],
     ['the whole log', ['7'], 'log'],
   ])('Enter opens %s, and Esc goes back to it', (_, keys, kind) => {
-    const { press } = screenOf();
+    const { press } = makeScreen();
     const { focus, selectedId } = press(...keys);
     expect(press('enter').overlay.kind).toBe(kind);
     expect(press('j')).toMatchObject(kind === 'log' ? { overlay: { selectedKey: '1' } } : { overlayScroll: 1 });
@@ -44,20 +44,20 @@ describe('overlays and prompts', () => {
   });
 
   test('Enter toggles zoom on a chart', () => {
-    const { press } = screenOf();
+    const { press } = makeScreen();
     expect(press('3', 'enter')).toMatchObject({ focus: 'chart', zoomed: true });
     expect(press('enter').zoomed).toBe(false);
   });
 
   test('Esc returns to live after closing all overlays', () => {
-    const { press } = screenOf();
+    const { press } = makeScreen();
     expect(press('[', '[', '?').paused).toBe(27);
     expect(press('esc').paused).toBe(27);
     expect(press('esc').paused).toBeUndefined();
   });
 
   test('the filter applies while typing, and Esc clears it', () => {
-    const { press } = screenOf();
+    const { press } = makeScreen();
     const shown = (...keys: string[]) => press(...keys).overlay;
     expect(shown('/', ...'cp-3')).toMatchObject({ kind: 'prompt', purpose: 'filter' });
     expect(press().filter).toBe('cp-3');
@@ -66,14 +66,14 @@ describe('overlays and prompts', () => {
   });
 
   test('m and Enter add a mark without text', () => {
-    const { press, asked } = screenOf();
+    const { press, asked } = makeScreen();
     press('m', 'enter');
     expect(asked).toHaveLength(1);
     expect(asked[0]).toMatch(/^mark/);
   });
 
   test('x toggles resolved entries, and the event log keeps all', () => {
-    const { press, screen } = screenOf();
+    const { press, screen } = makeScreen();
     const before = screen.frame().view?.events;
     expect(press('x').ongoingOnly).toBe(true);
     expect(screen.frame().view?.events).toEqual(before);
@@ -81,8 +81,8 @@ describe('overlays and prompts', () => {
   });
 
   test('alerts are acknowledged once', () => {
-    const { press } = screenOf();
-    expect(press('a').acknowledged).toEqual(healthy.alerts.map(({ key }) => key));
+    const { press } = makeScreen();
+    expect(press('a').acknowledged).toEqual(slowDiskView.alerts.map(({ key }) => key));
     expect(press('a').message?.text).toBe('a: no alert needs acknowledging');
   });
 });
@@ -92,7 +92,7 @@ describe('diagnostics', () => {
 
   test('run from their list; leaving one cancels it', async () => {
     let cancelled = false;
-    const { press } = screenOf({
+    const { press } = makeScreen({
       diagnostics: [entry],
       async *runDiagnostic(_, signal) {
         signal.addEventListener('abort', () => {
@@ -111,7 +111,7 @@ describe('diagnostics', () => {
 
   test('that need confirmation run on Enter and cancel on Esc', async () => {
     const answers: boolean[] = [];
-    const { press } = screenOf({
+    const { press } = makeScreen({
       diagnostics: [entry],
       async *runDiagnostic(_, __, ask) {
         const agrees = await ask({ text: 'It writes 10M. ' });
@@ -138,7 +138,7 @@ describe('diagnostics', () => {
   });
 
   test('report a failure', async () => {
-    const { press } = screenOf({
+    const { press } = makeScreen({
       diagnostics: [entry],
       // biome-ignore lint/correctness/useYield: it fails before it has anything to say
       async *runDiagnostic() {
@@ -153,7 +153,7 @@ describe('diagnostics', () => {
 
 describe('exports', () => {
   test('y, o and R report their result in the status line', async () => {
-    const { press, screen } = screenOf();
+    const { press, screen } = makeScreen();
     const said = async (key: string) => {
       press(key);
       await new Promise((resolve) => setTimeout(resolve));
@@ -166,7 +166,7 @@ describe('exports', () => {
   });
 
   test('a failure is reported, not thrown', async () => {
-    const { press, screen } = screenOf({ copy: async () => Promise.reject(new Error('disk full')) });
+    const { press, screen } = makeScreen({ copy: async () => Promise.reject(new Error('disk full')) });
     press('y');
     await new Promise((resolve) => setTimeout(resolve));
     expect(screen.frame().state.message).toEqual({ text: 'disk full', tone: 'warning' });

@@ -1,25 +1,25 @@
 import { expect, test } from 'vitest';
-import { screenOf } from './screen-of.ts';
+import { makeScreen } from './screen-of.ts';
 
 test.each([[['2']], [['2', 'j', '2']], [['7', 'esc', '2']], [['2', 'tab', 'shift-tab', '2']]])(
   '%j focuses the table and does not hide it',
   (keys) => {
-    expect(screenOf().press(...keys)).toMatchObject({ focus: 'members', hidden: [] });
+    expect(makeScreen().press(...keys)).toMatchObject({ focus: 'members', hidden: [] });
   },
 );
 
 test('the first press does not hide a pane that inherited the focus', () => {
-  expect(screenOf().press('2', '2', '7')).toMatchObject({ focus: 'events', hidden: ['members'] });
+  expect(makeScreen().press('2', '2', '7')).toMatchObject({ focus: 'events', hidden: ['members'] });
 });
 
 test('Esc brings back the panes that digits hid, after it has returned to live', () => {
-  const { press } = screenOf();
+  const { press } = makeScreen();
   expect(press('7', '7', '2', '2', 'space', 'esc')).toMatchObject({ hidden: ['events', 'members'] });
   expect(press('esc')).toMatchObject({ hidden: [], focus: 'members' });
 });
 
 test('Esc leaves the panes hidden that the config file hides', () => {
-  const { press } = screenOf({ state: { hidden: ['events'] } });
+  const { press } = makeScreen({ state: { hidden: ['events'] } });
   expect(press('esc').hidden).toEqual(['events']);
   expect(press('2', '2', 'esc').hidden).toEqual(['events']);
   expect(press('7', 'esc').hidden).toEqual([]);

@@ -6,7 +6,7 @@ import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import { App } from '../../src/ui/app.tsx';
 import { createScreen } from '../../src/ui/screen.ts';
 import { initialState } from '../../src/ui/state.ts';
-import { hostOf } from './host.ts';
+import { makeFakeHost } from './host.ts';
 
 /**
  * Runs the whole screen in a separate process, feeds it samples without waiting for the poll interval, and prints the
@@ -32,7 +32,7 @@ const stdout = Object.assign(
 const samples: ClusterSample[] = [];
 for await (const sample of readSamples(recording)) samples.push(sample);
 const monitor = createMonitor({ windowSeconds: 60, memberSamples: historyCapacity });
-const { host, tick } = hostOf(monitor, { now: () => monitor.latest?.at ?? 0 });
+const { host, tick } = makeFakeHost(monitor, { now: () => monitor.latest?.at ?? 0 });
 const noop = () => undefined;
 const screen = createScreen(host, {
   display: { glyphs: 'block', colors: '16' },

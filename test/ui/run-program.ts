@@ -1,13 +1,13 @@
 import { runScreen } from '../../src/ui/run.tsx';
 import { detectTerminal } from '../../src/ui/terminal.ts';
-import { clusterView } from '../model/views.ts';
-import { hostOf } from './host.ts';
+import { makeClusterView } from '../model/views.ts';
+import { makeFakeHost } from './host.ts';
 import { scenarios } from './scenarios.ts';
-import { monitorOf } from './shown-monitor.ts';
+import { makeFakeMonitor } from './shown-monitor.ts';
 
 /** Runs the screen on a synthetic cluster in a separate process. The argument names a fault to inject. */
 const fault = process.argv[2];
-const monitor = monitorOf([scenarios['slow-disk'] ?? clusterView([])]);
+const monitor = makeFakeMonitor([scenarios['slow-disk'] ?? makeClusterView([])]);
 const broken =
   fault === 'broken-pane'
     ? Object.assign(Object.create(monitor), {
@@ -16,7 +16,7 @@ const broken =
         },
       })
     : monitor;
-const { host } = hostOf(broken, {
+const { host } = makeFakeHost(broken, {
   suspend(repaint) {
     process.once('SIGCONT', repaint);
     process.kill(0, 'SIGTSTP');

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { programOptions } from '../../scripts/program-options.ts';
-import { selectedMember, showsFrame, showsHelp, showsSample } from '../terminal/screen-words.ts';
+import { isFrameShown, isHelpShown, isSampleShown, readSelectedMember } from '../terminal/screen-words.ts';
 import { openTerminal, type Terminal, type TerminalOptions } from '../terminal/terminal.ts';
 
 let directory: string;
@@ -32,7 +32,7 @@ afterEach(async () => {
 
 async function open(options: TerminalOptions = {}, args: readonly string[] = []): Promise<Terminal> {
   terminal = openTerminal(process.execPath, [program, ...args], options);
-  await terminal.until(showsSample, 'the first frame');
+  await terminal.until(isSampleShown, 'the first frame');
   return terminal;
 }
 
@@ -81,11 +81,11 @@ describe('on a terminal', () => {
   test('keys take effect immediately', async () => {
     const shown = await open();
     shown.send('jjj');
-    await shown.until(() => selectedMember(shown) === 'cp-3', 'the third row selected');
+    await shown.until(() => readSelectedMember(shown) === 'cp-3', 'the third row selected');
     shown.send('?');
-    await shown.until(showsHelp, 'help');
+    await shown.until(isHelpShown, 'help');
     shown.send('\u001b');
-    await shown.until(showsFrame, 'the screen again');
+    await shown.until(isFrameShown, 'the screen again');
   });
 
   test('a burst of resizes ends with a frame of the last size', async () => {
@@ -112,19 +112,19 @@ describe('on a terminal', () => {
     terminal = shown;
     await shown.until((screen) => screen.includes('shell>'), 'the prompt');
     shown.send(`${process.execPath} ${program}\r`);
-    await shown.until(showsSample, 'the first frame');
+    await shown.until(isSampleShown, 'the first frame');
     return shown;
   };
 
   test('Ctrl-Z suspends to the shell, and fg restores the screen', async () => {
     const shown = await openInShell();
     shown.send('\u001a');
-    await shown.until((screen) => screen.includes('Stopped') && !showsSample(screen), 'the shell');
+    await shown.until((screen) => screen.includes('Stopped') && !isSampleShown(screen), 'the shell');
     expect(shown.alternateScreen).toBe(false);
     shown.send('echo typed $((6 * 7))\r');
     await shown.until((screen) => screen.includes('typed 42'), 'a shell that reads lines');
     shown.send('fg\r');
-    await shown.until(showsFrame, 'the screen again');
+    await shown.until(isFrameShown, 'the screen again');
     shown.send('q');
     await shown.until((screen) => screen.includes('left: quit'), 'the end');
   });
@@ -133,11 +133,11 @@ describe('on a terminal', () => {
     const shown = await openInShell();
     for (const round of ['once', 'again']) {
       process.kill(Number(readFileSync(`/proc/${shown.pid}/task/${shown.pid}/children`, 'utf8')), 'SIGTSTP');
-      await shown.until((screen) => screen.includes('Stopped') && !showsSample(screen), `the shell, ${round}`);
+      await shown.until((screen) => screen.includes('Stopped') && !isSampleShown(screen), `the shell, ${round}`);
       expect(shown.alternateScreen).toBe(false);
       expect(shown.autowrap).toBe(true);
       shown.send('clear; fg\r');
-      await shown.until(showsFrame, `the screen, ${round}`);
+      await shown.until(isFrameShown, `the screen, ${round}`);
       expect(shown.alternateScreen).toBe(true);
     }
     shown.send('q');
@@ -147,7 +147,7 @@ describe('on a terminal', () => {
   test('renders when stdin is not a terminal, and exits on Ctrl-C', async () => {
     terminal = openTerminal('sh', ['-c', `exec ${process.execPath} ${program} </dev/null`]);
     const shown = terminal;
-    await shown.until(showsSample, 'the first frame');
+    await shown.until(isSampleShown, 'the first frame');
     shown.send('\u0003');
     await shown.exited;
     expect(left(shown.takeOutput())).toBeGreaterThan(0);
@@ -176,7 +176,7 @@ describe('on a terminal', () => {
   test('a failing pane shows its error without affecting the others', async () => {
     const shown = await open({}, ['broken-pane']);
     await shown.until((screen) => screen.includes('cannot be shown: no trend today'), 'the failure in its pane');
-    expect(showsFrame(shown.screen())).toBe(true);
+    expect(isFrameShown(shown.screen())).toBe(true);
     expect(shown.screen()).toMatch(/^do +On cp-3: *\n +iostat[\s\S]*^14:01 . cp-3 WAL fsync/m);
   });
 });

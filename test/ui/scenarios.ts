@@ -1,27 +1,34 @@
 import type { Finding } from '../../src/model/view/finding.ts';
 import type { ClusterView, MemberView } from '../../src/model/view/view.ts';
-import { causeOf } from '../model/cause-of.ts';
-import { at, breach, clusterView, downMember, memberView, readingsOf } from '../model/views.ts';
+import { makeCause } from '../model/cause-of.ts';
+import {
+  makeBreach,
+  makeClusterView,
+  makeDownMember,
+  makeMemberView,
+  makeReadings,
+  viewTimeMs,
+} from '../model/views.ts';
 
 /** Builds `count` healthy members named cp-1, cp-2 and so on. The leader is cp-2, or cp-1 if it is alone. */
 function makeMembers(count: number): MemberView[] {
   return Array.from({ length: count }, (_, index) =>
-    memberView(`cp-${index + 1}`, {
-      ...(index === (count > 1 ? 1 : 0) ? { role: 'leader', startedAt: at - 532_800_000 } : {}),
-      readings: readingsOf({ walFsyncP99: 0.0038 + index * 0.0003, cpuCores: 0.031 + index * 0.004 }),
+    makeMemberView(`cp-${index + 1}`, {
+      ...(index === (count > 1 ? 1 : 0) ? { role: 'leader', startedAt: viewTimeMs - 532_800_000 } : {}),
+      readings: makeReadings({ walFsyncP99: 0.0038 + index * 0.0003, cpuCores: 0.031 + index * 0.004 }),
     }),
   );
 }
 
-const slow = memberView('cp-3', {
+const slow = makeMemberView('cp-3', {
   health: 'SLOW',
   level: 'warning',
   ageSeconds: 1,
-  readings: readingsOf({ walFsyncP99: 0.0382, backendCommitP99: 0.061, raftIndexLag: 212, slowApplyPerSecond: 4.1 }),
+  readings: makeReadings({ walFsyncP99: 0.0382, backendCommitP99: 0.061, raftIndexLag: 212, slowApplyPerSecond: 4.1 }),
 });
-const breaches = [breach(slow, 'walFsyncP99', 23), breach(slow, 'backendCommitP99', 21)];
+const breaches = [makeBreach(slow, 'walFsyncP99', 23), makeBreach(slow, 'backendCommitP99', 21)];
 
-const slowDisk = causeOf({
+const slowDisk = makeCause({
   cause: 'slow-disk',
   severity: 'warning',
   subject: slow.id,
@@ -55,7 +62,7 @@ function makeClusterProblem(
     remedy,
     source: 'etcd documentation',
   };
-  const raisedAt = at - 30_000;
+  const raisedAt = viewTimeMs - 30_000;
   const { subject, subjectName } = finding;
   return {
     findings: [finding],
@@ -69,22 +76,28 @@ const nospace = { memberId: third.id, memberName: third.label, type: 'NOSPACE' }
 
 /** The cluster states that the golden files show, by name. */
 export const scenarios: Readonly<Record<string, ClusterView>> = {
-  'healthy-1': clusterView(makeMembers(1)),
-  'healthy-3': clusterView([first, second, third]),
-  'healthy-5': clusterView(makeMembers(5)),
-  'healthy-7': clusterView(makeMembers(7)),
-  'slow-disk': clusterView([first, second, slow], {
+  'healthy-1': makeClusterView(makeMembers(1)),
+  'healthy-3': makeClusterView([first, second, third]),
+  'healthy-5': makeClusterView(makeMembers(5)),
+  'healthy-7': makeClusterView(makeMembers(7)),
+  'slow-disk': makeClusterView([first, second, slow], {
     findings: breaches.map(({ finding }) => finding),
     causes: [slowDisk],
     alerts: breaches.map(({ alert }) => alert),
     events: [
       ...breaches.map(({ event }) => event),
-      { at: at - 249_000, kind: 'MARK', text: 'start drain cp-3' },
-      { at: at - 271_000, kind: 'OK', subject: first.id, subjectName: 'cp-1', text: 'reachable again after 4.2 s' },
+      { at: viewTimeMs - 249_000, kind: 'MARK', text: 'start drain cp-3' },
+      {
+        at: viewTimeMs - 271_000,
+        kind: 'OK',
+        subject: first.id,
+        subjectName: 'cp-1',
+        text: 'reachable again after 4.2 s',
+      },
     ],
   }),
-  down: clusterView(
-    [first, second, downMember('cp-3')],
+  down: makeClusterView(
+    [first, second, makeDownMember('cp-3')],
     makeClusterProblem(
       'member-down',
       'critical',
@@ -92,11 +105,15 @@ export const scenarios: Readonly<Record<string, ClusterView>> = {
       'Start it again.',
     ),
   ),
-  'quorum-lost': clusterView(
+  'quorum-lost': makeClusterView(
     [
-      memberView('cp-1', { health: 'NOLEADER', level: 'critical', readings: readingsOf({ peerRttP99: undefined }) }),
-      downMember('cp-2', 'connect ETIMEDOUT 10.0.0.12:2379'),
-      downMember('cp-3'),
+      makeMemberView('cp-1', {
+        health: 'NOLEADER',
+        level: 'critical',
+        readings: makeReadings({ peerRttP99: undefined }),
+      }),
+      makeDownMember('cp-2', 'connect ETIMEDOUT 10.0.0.12:2379'),
+      makeDownMember('cp-3'),
     ],
     {
       ...makeClusterProblem(
@@ -108,7 +125,7 @@ export const scenarios: Readonly<Record<string, ClusterView>> = {
       revisionPerSecond: 0,
     },
   ),
-  nospace: clusterView(
+  nospace: makeClusterView(
     [
       first,
       second,
@@ -117,7 +134,7 @@ export const scenarios: Readonly<Record<string, ClusterView>> = {
         health: 'NOSPACE',
         level: 'critical',
         alarms: [nospace],
-        readings: readingsOf({ quotaUsedRatio: 1 }),
+        readings: makeReadings({ quotaUsedRatio: 1 }),
       },
     ],
     makeClusterProblem(
@@ -127,21 +144,21 @@ export const scenarios: Readonly<Record<string, ClusterView>> = {
       'Compact, defragment, disarm.',
     ),
   ),
-  learner: clusterView([
+  learner: makeClusterView([
     first,
     second,
     third,
-    memberView('cp-4', { role: 'learner', readings: readingsOf({ raftIndexLag: 18_400 }) }),
+    makeMemberView('cp-4', { role: 'learner', readings: makeReadings({ raftIndexLag: 18_400 }) }),
   ]),
-  'api-only': clusterView([
+  'api-only': makeClusterView([
     first,
     second,
-    memberView('cp-3', {
+    makeMemberView('cp-3', {
       health: 'NOMETRICS',
       level: 'warning',
       access: 'api-only',
       problem: 'gRPC ok, /metrics: 403 Forbidden; allow the client certificate or give --metrics-urls',
-      readings: readingsOf(
+      readings: makeReadings(
         { dbSizeBytes: 2 ** 31, dbInUseBytes: 2 ** 30, dbInUseRatio: 0.5, raftIndexLag: 0, statusRttSeconds: 0.001 },
         { reason: 'no-metrics' },
       ),

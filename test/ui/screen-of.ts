@@ -1,24 +1,27 @@
 import type { Host } from '../../src/ui/host.ts';
 import { createScreen } from '../../src/ui/screen.ts';
 import { initialState, type UiState } from '../../src/ui/state.ts';
-import { at, clusterView } from '../model/views.ts';
-import { hostOf } from './host.ts';
+import { makeClusterView, viewTimeMs } from '../model/views.ts';
+import { makeFakeHost } from './host.ts';
 import { scenarios } from './scenarios.ts';
-import { monitorOf } from './shown-monitor.ts';
+import { makeFakeMonitor } from './shown-monitor.ts';
 
-export const healthy = scenarios['slow-disk'] ?? clusterView([]);
-export const past = Array.from({ length: 30 }, (_, index) => ({ ...healthy, at: at - (29 - index) * 2000 }));
+export const slowDiskView = scenarios['slow-disk'] ?? makeClusterView([]);
+export const pastViews = Array.from({ length: 30 }, (_, index) => ({
+  ...slowDiskView,
+  at: viewTimeMs - (29 - index) * 2000,
+}));
 
 /** Creates a screen for these views, and records its calls to the host and to the terminal tools. */
-export function screenOf({
+export function makeScreen({
   columns = 120,
   rows = 40,
-  views = past,
+  views = pastViews,
   state,
   ...overrides
 }: Partial<Host> & Partial<ScreenOptions> = {}) {
   const toolCalls: string[] = [];
-  const fakeHost = hostOf(monitorOf(views), overrides);
+  const fakeHost = makeFakeHost(makeFakeMonitor(views), overrides);
   const screen = createScreen(fakeHost.host, {
     display: { glyphs: 'ascii', colors: 'none' },
     state: { ...initialState, ...state },
@@ -41,6 +44,6 @@ export function screenOf({
 type ScreenOptions = {
   readonly columns: number;
   readonly rows: number;
-  readonly views: typeof past;
+  readonly views: typeof pastViews;
   readonly state: Partial<UiState>;
 };

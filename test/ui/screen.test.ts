@@ -2,21 +2,21 @@ import { describe, expect, test } from 'vitest';
 import { selectFreshness } from '../../src/ui/header/freshness.ts';
 import { parseKeyNames } from '../../src/ui/keys/terminal-input.ts';
 import { parseJumpTime } from '../../src/ui/reduce/navigation.ts';
-import { at, clusterView, memberView } from '../model/views.ts';
+import { makeClusterView, makeMemberView, viewTimeMs } from '../model/views.ts';
 import { scenarios } from './scenarios.ts';
-import { healthy, past, screenOf } from './screen-of.ts';
+import { makeScreen, pastViews, slowDiskView } from './screen-of.ts';
 
 describe('time', () => {
   test('Space pauses and resumes the display', () => {
-    const { press } = screenOf();
+    const { press } = makeScreen();
     expect(press('space').paused).toBe(29);
     expect(press('space').paused).toBeUndefined();
   });
 
   test('stepping pauses and stays within history, and End returns to live', () => {
-    const { press, screen } = screenOf();
+    const { press, screen } = makeScreen();
     expect(press('[', '[').paused).toBe(27);
-    expect(screen.frame().view?.at).toBe(at - 4000);
+    expect(screen.frame().view?.at).toBe(viewTimeMs - 4000);
     expect(press('}').paused).toBe(29);
     expect(press('{', '{', '{', '{').paused).toBe(0);
     expect(press('[').message?.text).toBe('[: this is the oldest sample');
@@ -25,7 +25,7 @@ describe('time', () => {
   });
 
   test('b jumps to a time of day or some time back', () => {
-    const { press } = screenOf();
+    const { press } = makeScreen();
     expect(press('b', ...'-20s', 'enter').paused).toBe(19);
     expect(press('b', ...'14:02', 'enter').paused).toBe(23);
     const state = press('b', ...'noon', 'enter');
@@ -35,28 +35,28 @@ describe('time', () => {
   });
 
   test.each([
-    ['14:01', at - 71_000],
-    ['14:01:30', at - 41_000],
+    ['14:01', viewTimeMs - 71_000],
+    ['14:01:30', viewTimeMs - 41_000],
     ['23:00', Date.UTC(2026, 10, 20, 23)],
-    ['-5m', at - 300_000],
-    ['-1.5h', at - 5_400_000],
-    ['-90', at - 90_000],
+    ['-5m', viewTimeMs - 300_000],
+    ['-1.5h', viewTimeMs - 5_400_000],
+    ['-90', viewTimeMs - 90_000],
     ['25:00', undefined],
     ['', undefined],
   ])('parses the jump time %s', (text, expected) => {
-    expect(parseJumpTime(text, at)).toBe(expected);
+    expect(parseJumpTime(text, viewTimeMs)).toBe(expected);
   });
 
   test('the interval can be stepped through presets or typed', () => {
-    const { press, asked } = screenOf();
+    const { press, asked } = makeScreen();
     press('+', '-', 'd', '0', '.', '7', 'enter', 'd', '0', '.', '1', 'enter');
     expect(asked).toEqual(['interval 5', 'interval 1', 'interval 0.7']);
     expect(press().message?.text).toBe('the interval must be 0.5 to 3600 seconds');
-    expect(screenOf().press('d', ...'3601', 'enter').message?.text).toBe('the interval must be 0.5 to 3600 seconds');
+    expect(makeScreen().press('d', ...'3601', 'enter').message?.text).toBe('the interval must be 0.5 to 3600 seconds');
   });
 
   test('a replay says why live keys do nothing', () => {
-    const { press, asked } = screenOf({ mode: 'replay' });
+    const { press, asked } = makeScreen({ mode: 'replay' });
     for (const key of ['d', 'r', 'm', 'R', 'D']) expect(press(key).message?.tone).toBe('warning');
     expect(asked).toEqual([]);
   });
@@ -64,13 +64,13 @@ describe('time', () => {
   test('a replay can speed up, slow down and pause, and shows its speed and end', () => {
     const asked: string[] = [];
     const replay = { speed: 5, ended: false };
-    const { press, screen } = screenOf({
+    const { press, screen } = makeScreen({
       mode: 'replay',
       replay,
       setSpeed: (speed) => asked.push(`speed ${speed}`),
       setPaused: (still) => asked.push(still ? 'hold' : 'go on'),
     });
-    const word = () => selectFreshness(past[0] ?? healthy, screen.frame().facts).state[0]?.text;
+    const word = () => selectFreshness(pastViews[0] ?? slowDiskView, screen.frame().facts).state[0]?.text;
     expect(word()).toBe('replay x5');
     press('+', '-', 'space', '[', 'space');
     expect(asked).toEqual(['speed 10', 'speed 2', 'hold', 'go on']);
@@ -87,18 +87,18 @@ describe('time', () => {
 
 describe('navigation', () => {
   test('handles every key in a burst', () => {
-    const { press } = screenOf();
+    const { press } = makeScreen();
     const quiet = { ctrl: false, meta: false, shift: false } as Parameters<typeof parseKeyNames>[1];
-    const [, second] = healthy.members;
-    expect(press('j').selectedId).toBe(healthy.members[0]?.id);
+    const [, second] = slowDiskView.members;
+    expect(press('j').selectedId).toBe(slowDiskView.members[0]?.id);
     expect(press(...parseKeyNames('jjk', quiet)).selectedId).toBe(second?.id);
-    expect(press('G').selectedId).toBe(healthy.members[2]?.id);
-    expect(press('j').selectedId).toBe(healthy.members[2]?.id);
-    expect(press('g').selectedId).toBe(healthy.members[0]?.id);
+    expect(press('G').selectedId).toBe(slowDiskView.members[2]?.id);
+    expect(press('j').selectedId).toBe(slowDiskView.members[2]?.id);
+    expect(press('g').selectedId).toBe(slowDiskView.members[0]?.id);
   });
 
   test('the selection follows the member, not the row', () => {
-    const { press } = screenOf();
+    const { press } = makeScreen();
     press('j');
     const before = press().selectedId;
     press('I');
@@ -106,7 +106,7 @@ describe('navigation', () => {
   });
 
   test('Tab cycles, digits focus and hide, e zooms, Esc goes back and never quits', () => {
-    const { press, tools } = screenOf();
+    const { press, tools } = makeScreen();
     expect(press().focus).toBe('members');
     expect(press('tab', 'tab').focus).toBe('chart');
     expect(press('shift-tab').focus).toBe('advice');
@@ -122,7 +122,7 @@ describe('navigation', () => {
   });
 
   test('a pane that does not fit is shown alone', () => {
-    const { press } = screenOf({ columns: 80, rows: 24 });
+    const { press } = makeScreen({ columns: 80, rows: 24 });
     expect(press('4')).toMatchObject({ focus: 'chart-2', zoomed: true });
     expect(press().message?.text).toContain('second chart zoomed');
   });
@@ -130,7 +130,7 @@ describe('navigation', () => {
 
 describe('keys go to a visible pane', () => {
   test.each(['0', '9'])('after %s zooms a pane and Esc closes it', (digit) => {
-    const { press } = screenOf({ rows: 16 });
+    const { press } = makeScreen({ rows: 16 });
     const alone = press(digit);
     expect(alone).toMatchObject({ zoomed: true });
     expect(press('esc')).toMatchObject({ zoomed: false, focus: 'members' });
@@ -138,7 +138,7 @@ describe('keys go to a visible pane', () => {
   });
 
   test('even when the terminal becomes too small for the focused pane', () => {
-    const { press, screen } = screenOf();
+    const { press, screen } = makeScreen();
     expect(press('right', 'right').focus).not.toBe('members');
     screen.resize(80, 8);
     expect(screen.frame().state.focus).toBe('members');
@@ -147,20 +147,20 @@ describe('keys go to a visible pane', () => {
 
 describe('the watchdog', () => {
   test('a stalled loop marks the screen stale without a new view', () => {
-    let now = at;
-    const { screen } = screenOf({ now: () => now });
+    let now = viewTimeMs;
+    const { screen } = makeScreen({ now: () => now });
     const version = screen.version();
     screen.refreshIfStale();
     expect(screen.version()).toBe(version);
-    now = at + 7000;
+    now = viewTimeMs + 7000;
     screen.refreshIfStale();
     expect(screen.version()).toBeGreaterThan(version);
     expect(screen.frame().facts.now).toBe(now);
   });
 
   test('an unnamed member and an empty cluster survive every key', () => {
-    for (const views of [[], [clusterView([])], [clusterView([memberView('')])]]) {
-      const { press } = screenOf({ views: views as typeof past });
+    for (const views of [[], [makeClusterView([])], [makeClusterView([makeMemberView('')])]]) {
+      const { press } = makeScreen({ views: views as typeof pastViews });
       press(...'?hpzZTt{}[]bL+-=drkjgG123456789es<>IfwcA/nNmaxlyoRHvD', 'enter', 'esc', 'tab', 'end', 'pagedown');
       expect(press('esc', 'esc').overlay).toBeDefined();
     }
@@ -168,7 +168,7 @@ describe('the watchdog', () => {
 });
 
 test('an unknown key says where the keys are listed, F1 is help and F10 quits', () => {
-  const { press, tools } = screenOf();
+  const { press, tools } = makeScreen();
   for (const key of ['ctrl-d', ':', 'unknown']) expect(press(key).message?.text).toBe('unknown key; ? shows the keys');
   expect(press('f1').overlay.kind).toBe('help');
   press('esc', 'm', 'f10');
@@ -176,7 +176,7 @@ test('an unknown key says where the keys are listed, F1 is help and F10 quits', 
 });
 
 test('Esc from a pane that only fits zoomed returns the focus to the table', () => {
-  const { press } = screenOf({ views: [scenarios['healthy-3'] ?? healthy], rows: 36 });
+  const { press } = makeScreen({ views: [scenarios['healthy-3'] ?? slowDiskView], rows: 36 });
   expect(press('8')).toMatchObject({ focus: 'may', zoomed: true });
   expect(press('esc')).toMatchObject({ focus: 'members', zoomed: false });
 });

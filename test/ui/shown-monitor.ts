@@ -1,7 +1,7 @@
 import type { Trend, TrendRequest } from '../../src/model/metrics/trends.ts';
 import type { Monitor } from '../../src/model/monitor.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
-import { at } from '../model/views.ts';
+import { viewTimeMs } from '../model/views.ts';
 
 /** Returns a deterministic trend that varies between 70% and 100% of the member's reading. */
 function makeWavyTrend(view: ClusterView | undefined): (request: TrendRequest) => Trend {
@@ -11,7 +11,7 @@ function makeWavyTrend(view: ClusterView | undefined): (request: TrendRequest) =
       current === undefined ? undefined : current * (0.7 + 0.3 * Math.abs(Math.sin(column))),
     );
     return {
-      startAt: at - columns * secondsPerColumn * 1000,
+      startAt: viewTimeMs - columns * secondsPerColumn * 1000,
       values,
       failed: values.map((value) => value === undefined),
     };
@@ -19,7 +19,7 @@ function makeWavyTrend(view: ClusterView | undefined): (request: TrendRequest) =
 }
 
 /** Builds a read-only monitor from prebuilt views, oldest first. */
-export function monitorOf(views: readonly ClusterView[]): Monitor {
+export function makeFakeMonitor(views: readonly ClusterView[]): Monitor {
   const clamp = (number: number) => Math.max(0, Math.min(views.length - 1, number));
   return {
     push() {

@@ -3,15 +3,15 @@ import { renderScreenText } from '../../src/ui/dashboard.tsx';
 import { buildFrame } from '../../src/ui/frame.ts';
 import type { Host } from '../../src/ui/host.ts';
 import { initialState, type UiState } from '../../src/ui/state.ts';
-import { plainLook } from './drawn.ts';
-import { hostOf } from './host.ts';
-import { playTo } from './replay/replay.ts';
+import { plainDisplay } from './drawn.ts';
+import { makeFakeHost } from './host.ts';
+import { replayUntil } from './replay/replay.ts';
 
-const monitor = await playTo('slow-disk', 60);
+const monitor = await replayUntil('slow-disk', 60);
 
 function status(columns: number, rows: number, state: Partial<UiState> = {}, given: Partial<Host> = {}): string {
-  const { host } = hostOf(monitor, { now: () => monitor.latest?.at ?? 0, ...given });
-  return renderScreenText(buildFrame(host, { ...initialState, ...state }, plainLook, columns, rows)).trimEnd();
+  const { host } = makeFakeHost(monitor, { now: () => monitor.latest?.at ?? 0, ...given });
+  return renderScreenText(buildFrame(host, { ...initialState, ...state }, plainDisplay, columns, rows)).trimEnd();
 }
 
 test.each([

@@ -1,14 +1,14 @@
 import { render } from 'ink-testing-library';
 import { afterEach, expect, test, vi } from 'vitest';
 import { App } from '../../src/ui/app.tsx';
-import { at } from '../model/views.ts';
-import { screenOf } from './screen-of.ts';
+import { viewTimeMs } from '../model/views.ts';
+import { makeScreen } from './screen-of.ts';
 
 afterEach(() => vi.useRealTimers());
 
 test('the watchdog sleeps while the frame is fresh, and then redraws each second', () => {
-  vi.useFakeTimers({ now: at, toFake: ['setTimeout', 'clearTimeout', 'Date'] });
-  const { screen } = screenOf({ now: () => Date.now() });
+  vi.useFakeTimers({ now: viewTimeMs, toFake: ['setTimeout', 'clearTimeout', 'Date'] });
+  const { screen } = makeScreen({ now: () => Date.now() });
   const watch = vi.spyOn(screen, 'refreshIfStale');
   const app = render(<App screen={screen} readsKeys={false} onStart={() => {}} onResize={() => {}} />);
   const version = screen.version();

@@ -4,7 +4,7 @@ import { createEtcdClient, type EtcdClient } from '../../../src/collector/transp
 import { openTlsStore } from '../../../src/collector/transport/tls-store.ts';
 
 /** Creates a client for one member in the same way as a command does. */
-export function clientTo(endpoint: string, { tls, user }: Partial<Connection> = {}): EtcdClient {
+export function createTestClient(endpoint: string, { tls, user }: Partial<Connection> = {}): EtcdClient {
   const store = openTlsStore({ insecureSkipVerify: false, ...tls });
   return createEtcdClient(endpoint, { dialTimeoutMs: 2_000, tls: store, tokens: createTokenCache(user) });
 }

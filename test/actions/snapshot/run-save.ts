@@ -2,13 +2,13 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { type SaveOptions, saveSnapshot } from '../../../src/actions/snapshot-transfer.ts';
 import { errorMessage } from '../../../src/text/errors.ts';
-import { clientTo } from './client-to.ts';
+import { createTestClient } from './client-to.ts';
 
 // Saves a snapshot in a separate process, which the test can limit, stop and kill.
 // Usage: run-save.ts ENDPOINT PATH OPTIONS_JSON
 
 const [endpoint = '', path = '', options = '{}'] = process.argv.slice(2);
-const client = clientTo(endpoint);
+const client = createTestClient(endpoint);
 const notices: string[] = [];
 const onWarning = (text: string) => notices.push(text);
 const outcome = await saveSnapshot(client, path, { ...(JSON.parse(options) as SaveOptions), onWarning }).then(

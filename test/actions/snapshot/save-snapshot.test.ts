@@ -7,12 +7,12 @@ import { text as allText } from 'node:stream/consumers';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { type SaveOptions, saveSnapshot } from '../../../src/actions/snapshot-transfer.ts';
 import { UsageError } from '../../../src/text/errors.ts';
-import { boltBytes } from '../../collector/etcd-files/write-bolt.ts';
+import { encodeBolt } from '../../collector/etcd-files/write-bolt.ts';
 import { type FakeGrpc, startFakeGrpc } from '../../lab/hostile-grpc.ts';
 import { encodeMessage } from '../../lab/protobuf.ts';
 import { runtimeCommand } from '../../lab/runtime.ts';
-import { clientTo } from './client-to.ts';
-import { type Sent, snapshotParts } from './snapshot-parts.ts';
+import { createTestClient } from './client-to.ts';
+import { type SnapshotStream, streamSnapshot } from './snapshot-parts.ts';
 
 let directory = '';
 let path = '';
@@ -30,9 +30,9 @@ afterEach(async () => {
 const content = randomBytes(4 * 2 ** 20);
 const files = () => readdirSync(directory);
 
-async function save(sent: Partial<Sent> = {}, options: SaveOptions = {}) {
-  server.responses['Maintenance/Snapshot'] = { messages: snapshotParts({ content, ...sent }) };
-  const client = clientTo(server.url);
+async function save(sent: Partial<SnapshotStream> = {}, options: SaveOptions = {}) {
+  server.responses['Maintenance/Snapshot'] = { messages: streamSnapshot({ content, ...sent }) };
+  const client = createTestClient(server.url);
   try {
     return await saveSnapshot(client, path, { silenceMs: 10_000, ...options });
   } finally {
@@ -44,7 +44,7 @@ test('saves and reports the snapshot with its checksum', async () => {
   const revision = Buffer.alloc(17);
   revision.writeBigUInt64BE(8_412_771n);
   revision[8] = 0x5f;
-  const database = boltBytes({ key: [[revision, Buffer.from('value')]] });
+  const database = encodeBolt({ key: [[revision, Buffer.from('value')]] });
   const seen: string[] = [];
   const onProgress = (done: number, total: number) => seen.push(`${done}/${total}`);
   const saved = await save({ content: database }, { onProgress });
@@ -64,7 +64,7 @@ test('saves and reports the snapshot with its checksum', async () => {
 
 describe('leaves no file and prints a one-line error when', () => {
   const host = () => new URL(server.url).host;
-  const failure = (sent: Partial<Sent>, options?: SaveOptions) =>
+  const failure = (sent: Partial<SnapshotStream>, options?: SaveOptions) =>
     save(sent, options).then(
       () => 'saved',
       (error) => {
@@ -82,12 +82,12 @@ describe('leaves no file and prints a one-line error when', () => {
   });
 
   test('the member ends the stream early', async () => {
-    const parts = snapshotParts({ content });
+    const parts = streamSnapshot({ content });
     const first = async function* () {
       for (let at = 0; at < 32; at += 1) yield (await parts.next()).value as Uint8Array;
     };
     server.responses['Maintenance/Snapshot'] = { messages: first() };
-    const client = clientTo(server.url);
+    const client = createTestClient(server.url);
     const saving = saveSnapshot(client, path).finally(() => client.close());
     await expect(saving).rejects.toThrow(`${host()} stopped sending after 1.0M of its 4.0M snapshot`);
     expect(files()).toEqual([]);
@@ -144,8 +144,8 @@ describe('in a separate process', () => {
   const script = new URL('run-save.ts', import.meta.url).pathname;
 
   /** Saves with these words before the command. Gives what it says, or nothing when it was killed. */
-  async function run(words: readonly string[], options: SaveOptions = {}, sent: Partial<Sent> = {}) {
-    server.responses['Maintenance/Snapshot'] = { messages: snapshotParts({ content, ...sent }) };
+  async function run(words: readonly string[], options: SaveOptions = {}, sent: Partial<SnapshotStream> = {}) {
+    server.responses['Maintenance/Snapshot'] = { messages: streamSnapshot({ content, ...sent }) };
     const [command = '', ...rest] = [...words, ...runtimeCommand, script, server.url, path, JSON.stringify(options)];
     const child = spawn(command, rest, { stdio: ['ignore', 'pipe', 'inherit'] });
     const said = await allText(child.stdout);

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { encodeMessage } from '../../lab/protobuf.ts';
 
-export type Sent = {
+export type SnapshotStream = {
   readonly content: Buffer;
   /** Defaults to the SHA-256 of `content`. */
   readonly checksum?: Uint8Array | undefined;
@@ -12,7 +12,12 @@ export type Sent = {
 };
 
 /** Yields the responses to a Snapshot call: the database in chunks of 32 KiB, and then the checksum. */
-export async function* snapshotParts({ content, checksum, claimed, before }: Sent): AsyncGenerator<Uint8Array> {
+export async function* streamSnapshot({
+  content,
+  checksum,
+  claimed,
+  before,
+}: SnapshotStream): AsyncGenerator<Uint8Array> {
   const chunkBytes = 32 * 1024;
   for (let offset = 0; offset < content.length; offset += chunkBytes) {
     await before?.(offset);

@@ -7,7 +7,7 @@ import { discoverIfNeeded } from '../../../src/cli/options/discovery.ts';
 import { type FlagValues, readSettings } from '../../../src/cli/options/read-settings.ts';
 import { type ConnectionKey, connectionKeys } from '../../../src/cli/options/settings.ts';
 import { hosts } from '../../collector/discovery/hosts.ts';
-import { layOut, write } from '../../collector/discovery/lay-out.ts';
+import { writeHost, writeHostFile } from '../../collector/discovery/lay-out.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-discovered-'));
 const host = join(directory, 'kubeadm');
@@ -18,8 +18,8 @@ const given = (name: string) => join(directory, name);
 beforeAll(async () => {
   const row = hosts.find(({ tree }) => tree === 'kubeadm');
   if (row === undefined) throw new Error('no row kubeadm');
-  await layOut(host, row);
-  await layOut(empty, { tree: 'talos' });
+  await writeHost(host, row);
+  await writeHost(empty, { tree: 'talos' });
   for (const name of ['ca.crt', 'my.crt', 'my.key']) writeFileSync(given(name), 'x');
 });
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -82,7 +82,7 @@ describe('discovery has lower precedence than explicit settings', () => {
 
   test('finds the exported cluster when two share a certificate', async () => {
     const events = join(directory, 'kubespray');
-    await layOut(events, hosts.find(({ tree }) => tree === 'kubespray') ?? expect.fail('no row kubespray'));
+    await writeHost(events, hosts.find(({ tree }) => tree === 'kubespray') ?? expect.fail('no row kubespray'));
     const cert = join(events, 'etc/ssl/etcd/ssl/admin-node1.pem');
     const pair = { ETCDCTL_CERT: cert, ETCDCTL_KEY: cert.replace('.pem', '-key.pem') };
     const planFor = (port: number) => plan({}, { ETCDCTL_ENDPOINTS: `https://10.0.0.51:${port}`, ...pair }, events);
@@ -94,7 +94,7 @@ describe('discovery has lower precedence than explicit settings', () => {
 
   test('selects between two etcd instances by data directory', async () => {
     const two = join(directory, 'kubespray-named');
-    await layOut(two, hosts.find(({ tree }) => tree === 'kubespray') ?? expect.fail('no row kubespray'));
+    await writeHost(two, hosts.find(({ tree }) => tree === 'kubespray') ?? expect.fail('no row kubespray'));
     const [events, unknown] = ['var/lib/etcd-events', 'srv/etcd'].map((path) => join(two, path));
     for (const path of [events, unknown]) mkdirSync(path ?? '', { recursive: true });
     expect(await plan({ dataDir: events }, {}, two)).toMatchObject({
@@ -180,10 +180,10 @@ describe('an RKE2 server', () => {
 
   async function discoverWith(name: string, files: Readonly<Record<string, string>>) {
     const hostRoot = given(name);
-    await layOut(hostRoot, hosts.find(({ tree }) => tree === 'rke2') ?? expect.fail('no rke2 row'));
+    await writeHost(hostRoot, hosts.find(({ tree }) => tree === 'rke2') ?? expect.fail('no rke2 row'));
     rmSync(join(hostRoot, 'var/lib/rancher/rke2/server/db'), { recursive: true });
     const all = { 'var/lib/rancher/rke2/server/token': '', 'proc/self/net/tcp': 'header\n', ...files };
-    for (const [path, text] of Object.entries(all)) write(join(hostRoot, path), text);
+    for (const [path, text] of Object.entries(all)) writeHostFile(join(hostRoot, path), text);
     return discoverIfNeeded(readSettings(connectionKeys, { hostRoot }, {}, undefined));
   }
   const disabled = { 'etc/rancher/rke2/config.yaml': 'disable-etcd: true\n' };

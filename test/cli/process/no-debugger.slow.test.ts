@@ -5,14 +5,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { eventually } from '../../lab/wait.ts';
-import { programFile } from '../program.ts';
+import { resolveProgramFile } from '../program.ts';
 
 const nowhere = ['--endpoints', 'http://127.0.0.1:1'];
 
 /** What runs the program, with the debugger on a free port, should there be one. */
 const runtimes = {
-  'the executable': async () => [await programFile()],
-  'Node.js': async () => [process.execPath, '--inspect-port=0', await programFile('bundle.mjs')],
+  'the executable': async () => [await resolveProgramFile()],
+  'Node.js': async () => [process.execPath, '--inspect-port=0', await resolveProgramFile('bundle.mjs')],
 };
 
 /** Starts a command; `told` is all it has said to stderr. */

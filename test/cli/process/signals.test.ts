@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { eventually } from '../../lab/wait.ts';
 import { openTerminal } from '../../terminal/terminal.ts';
-import { programCommand } from '../program.ts';
+import { resolveProgramCommand } from '../program.ts';
 
 let directory = '';
 let recorder = 0;
@@ -29,7 +29,7 @@ const samples = () => readFileSync(file('r.ndjson'), 'utf8').split('{"sample"').
 async function recordUntilTheTerminalCloses(before: string): Promise<number> {
   const script = `${before} "$@" & echo $! > pid; wait`;
   const flags = ['-d', '0.5', '--endpoints', 'http://127.0.0.1:1'];
-  const args = ['-c', script, 'sh', ...(await programCommand('record', 'r.ndjson', ...flags))];
+  const args = ['-c', script, 'sh', ...(await resolveProgramCommand('record', 'r.ndjson', ...flags))];
   const terminal = openTerminal('sh', args, { cwd: directory });
   try {
     const begun = () => existsSync(file('pid')) && existsSync(file('r.ndjson')) && samples() >= 2;

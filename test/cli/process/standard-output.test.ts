@@ -6,8 +6,8 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
 import { createPrinter, type WriteFailure } from '../../../src/cli/process/standard-output.ts';
 import { openRecorder } from '../../../src/collector/recording/recorder.ts';
-import { sampleOf } from '../../model/samples.ts';
-import { type Ended, programCommand, runProgram } from '../program.ts';
+import { makeSample } from '../../model/samples.ts';
+import { type ProcessResult, resolveProgramCommand, runProgram } from '../program.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-output-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -16,11 +16,11 @@ const recording = fileURLToPath(new URL('../../fixtures/recordings/slow-disk.ndj
 const pipeBytes = 65_536;
 
 /** Runs `"$@" <rest>` in bash, where "$@" is the program with these arguments. */
-async function inShell(rest: string, args: readonly string[], before = ''): Promise<Ended> {
+async function inShell(rest: string, args: readonly string[], before = ''): Promise<ProcessResult> {
   const emptyHost = join(directory, 'host');
   mkdirSync(emptyHost, { recursive: true });
   const script = `${before} "$@" ${rest}`;
-  const child = spawn('bash', ['-c', script, 'bash', ...(await programCommand(...args))], {
+  const child = spawn('bash', ['-c', script, 'bash', ...(await resolveProgramCommand(...args))], {
     env: { PATH: process.env.PATH, HOME: '/nonexistent', ETCDOC_HOST_ROOT: emptyHost },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
@@ -39,7 +39,7 @@ describe('a slow reader', () => {
     const path = join(directory, 'many.ndjson');
     const recorder = openRecorder(path);
     const members = Object.fromEntries(Array.from({ length: 30 }, (_, index) => [`m${index}`, {}]));
-    for (const seconds of [0, 5]) recorder.write(sampleOf({ seconds, members }));
+    for (const seconds of [0, 5]) recorder.write(makeSample({ seconds, members }));
     recorder.close();
     const args = ['check', '-o', 'json', '--replay', path];
     const late = await inShell(lateReader, args);

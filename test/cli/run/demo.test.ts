@@ -17,7 +17,7 @@ import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { sumBy } from '../../../src/util/math.ts';
 import { openProgram } from '../../terminal/program.ts';
-import { seen } from '../../ui/drawn.ts';
+import { renderPlainScreen } from '../../ui/drawn.ts';
 import { runProgram } from '../program.ts';
 
 /** What the screen shows, and for how many seconds of playback. */
@@ -80,7 +80,7 @@ const host = { mode: 'replay', getDemoCaption } as const;
 
 test('every caption is shown at 80 columns', () => {
   for (const [caption, shown] of Map.groupBy(playback, ({ view }) => getDemoCaption(view.at))) {
-    const [banner] = seen(shown[0]?.view, { host }).split('\n');
+    const [banner] = renderPlainScreen(shown[0]?.view, { host }).split('\n');
     const sentences = caption ? listForms(caption).slice(0, 2) : [];
     expect(sentences.map((text) => ` DEMO RECORDING  ${text}`)).toContain(banner);
   }
@@ -95,7 +95,7 @@ test.each([
   [8, 1],
 ])('at %ix%i, the first line says DEMO and the screen fits', (columns, rows) => {
   for (const state of [{}, { overlay: { kind: 'help' } }, { zoomed: true }, { paused: 0 }] as const) {
-    const lines = seen(playback[0]?.view, { columns, rows, host, state }).split('\n');
+    const lines = renderPlainScreen(playback[0]?.view, { columns, rows, host, state }).split('\n');
     expect(lines[0]).toMatch(/^ ?DEMO/);
     expect(lines.length).toBeLessThanOrEqual(rows);
   }

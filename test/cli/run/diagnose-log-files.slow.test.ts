@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
-import { directoryOf, said, slow } from '../../diagnostics/named-log.ts';
-import { programCommand, runProgram } from '../program.ts';
+import { makeLogLine, makeSlowFsyncLine, makeTempDirectory } from '../../diagnostics/named-log.ts';
+import { resolveProgramCommand, runProgram } from '../program.ts';
 
 const nobody = ['--endpoints', 'http://127.0.0.1:1', '--window', '0.5'];
 const fixtures = fileURLToPath(new URL('../../fixtures/files', import.meta.url));
@@ -63,7 +63,7 @@ test.each([
   '--log-file *.log logs',
   'logs --log-file . a.log --since 7d',
 ])('diagnose %s reads both files', async (words) => {
-  const cwd = directoryOf({ 'a.log': slow(0), 'b.log': slow(1) });
+  const cwd = makeTempDirectory({ 'a.log': makeSlowFsyncLine(0), 'b.log': makeSlowFsyncLine(1) });
   const { stdout } = await runProgram(['diagnose', ...words.split(' '), ...nobody], { cwd });
   expect(stdout).toMatch(/^WARN logs: slow fdatasync 2 times/);
 });
@@ -74,23 +74,31 @@ test.each([
   ['logs --log-file a.log c.log', '--log-file: cannot read c.log: no such file'],
   ['logs --log-file=', '--log-file: the path is empty: pass a file'],
 ])('diagnose %s is a usage error', async (words, told) => {
-  const cwd = directoryOf({ 'a.log': slow(0) });
+  const cwd = makeTempDirectory({ 'a.log': makeSlowFsyncLine(0) });
   const { code, stderr } = await runProgram(['diagnose', ...words.split(' '), ...nobody], { cwd });
   expect({ code, stderr }).toEqual({ code: 2, stderr: expect.stringContaining(told) });
 });
 
 test('diagnose logs takes a file as an argument', async () => {
-  const cwd = directoryOf({ 'a.log': slow(0) });
+  const cwd = makeTempDirectory({ 'a.log': makeSlowFsyncLine(0) });
   const { stdout } = await runProgram(['diagnose', 'logs', 'a.log', ...nobody], { cwd });
   expect(stdout).toContain('Read: a.log: 1 line from etcd');
 });
 
 test('memory does not grow with the log', async () => {
-  const [file, ...words] = await programCommand('diagnose', 'logs', '--log-file', '-', '--since', '9d', ...nobody);
+  const [file, ...words] = await resolveProgramCommand(
+    'diagnose',
+    'logs',
+    '--log-file',
+    '-',
+    '--since',
+    '9d',
+    ...nobody,
+  );
   const child = spawn(file, words, { stdio: ['pipe', 'pipe', 'inherit'] });
   onTestFinished(() => void child.kill('SIGKILL'));
   let second = 0;
-  const line = () => said(++second, 'slow fdatasync', { took: `${second}ms`, more: 'x'.repeat(900) }, 'warn');
+  const line = () => makeLogLine(++second, 'slow fdatasync', { took: `${second}ms`, more: 'x'.repeat(900) }, 'warn');
   const peakAfter = async (lines: number) => {
     while (second < lines) if (!child.stdin.write(line())) await once(child.stdin, 'drain');
     return Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${child.pid}/status`, 'utf8'))?.[1]) / 1024;

@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import { afterAll, expect, test } from 'vitest';
 import { eventually } from '../../lab/wait.ts';
-import { programCommand, runProgram } from '../program.ts';
+import { resolveProgramCommand, runProgram } from '../program.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-diagnose-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -24,7 +24,7 @@ function journalctl(script: string): Readonly<Record<string, string>> {
 }
 
 test('reads a log from stdin while no member responds', async () => {
-  const [file, ...words] = await programCommand('diagnose', 'logs', '--log-file', '-', ...nobody);
+  const [file, ...words] = await resolveProgramCommand('diagnose', 'logs', '--log-file', '-', ...nobody);
   const child = spawn(file, words, { stdio: ['pipe', 'pipe', 'inherit'] });
   child.stdin.end(line);
   let text = '';
@@ -75,7 +75,7 @@ function isOpening(pid: number | undefined): boolean {
 test('Ctrl-C interrupts reading from an idle pipe', async () => {
   const pipe = join(directory, 'pipe');
   execFileSync('mkfifo', [pipe]);
-  const [file, ...words] = await programCommand('diagnose', 'logs', '--log-file', pipe, ...nobody);
+  const [file, ...words] = await resolveProgramCommand('diagnose', 'logs', '--log-file', pipe, ...nobody);
   const child = spawn(file, words, { stdio: 'ignore' });
   const ended = once(child, 'exit');
   // A file that is there is opened at once: who is found twice in a row waits.

@@ -7,9 +7,9 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { collectParts } from '../../../src/cli/run/inspect/collect-parts.ts';
 import { readInputs } from '../../../src/cli/run/inspect/read-inputs.ts';
 import { decideFilesVerdict } from '../../../src/model/files/verdict.ts';
-import { boltBytes } from '../../collector/etcd-files/write-bolt.ts';
+import { encodeBolt } from '../../collector/etcd-files/write-bolt.ts';
 import { makeDataDirectory } from '../../inspect/data-directory.ts';
-import { keyBucket, usualBuckets } from '../../inspect/stored.ts';
+import { defaultBuckets, makeKeyBucket } from '../../inspect/stored.ts';
 import { createArchive } from '../../lab/file-formats.ts';
 import { runProgram } from '../program.ts';
 
@@ -50,7 +50,7 @@ const startLine = (clusterId: string) =>
 const quietLog =
   '{"level":"info","ts":"2026-12-30T09:45:00.000Z","caller":"mvcc/kvstore_compaction.go:66","msg":"finished scheduled compaction","compact-revision":40,"took":"1.2ms"}\n';
 const crashLog = read('files/01-crash-plain.log');
-const database = boltBytes({ ...usualBuckets, key: keyBucket([{ key: 'a', value: 'v' }]) });
+const database = encodeBolt({ ...defaultBuckets, key: makeKeyBucket([{ key: 'a', value: 'v' }]) });
 const snapshot = Buffer.concat([database, createHash('sha256').update(database).digest()]);
 const healthy: Files = {
   // The other formats name a leader, which would contradict the recordings.

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, test } from 'vitest';
 import { measureWidth } from '../../../src/text/width.ts';
-import { boltBytes } from '../../collector/etcd-files/write-bolt.ts';
-import { entries, makeDataDirectory } from '../../inspect/data-directory.ts';
-import { keyBucket, usualBuckets } from '../../inspect/stored.ts';
+import { encodeBolt } from '../../collector/etcd-files/write-bolt.ts';
+import { makeDataDirectory, makePutEntries } from '../../inspect/data-directory.ts';
+import { defaultBuckets, makeKeyBucket } from '../../inspect/stored.ts';
 import { compressWith } from '../../lab/file-formats.ts';
 import { runAsNobody } from '../as-nobody.ts';
 import { runProgram } from '../program.ts';
@@ -23,7 +23,7 @@ const writes = Array.from({ length: 60 }, (_, at) => ({
   key: `/registry/${['pods', 'events', 'leases'][at % 3]}/team-${at % 2}/${'long-name-'.repeat(at % 9)}${at % 20}`,
   value: 'v'.repeat(at * 10),
 }));
-const database = boltBytes({ ...usualBuckets, key: keyBucket(writes) });
+const database = encodeBolt({ ...defaultBuckets, key: makeKeyBucket(writes) });
 file('backup.db', Buffer.concat([database, createHash('sha256').update(database).digest()]));
 file('copied.db', database);
 file('cut.db', database.subarray(0, 8192));
@@ -34,7 +34,7 @@ file('empty.txt', '');
 file('notes.txt', 'buy milk\n'.repeat(99));
 mkdirSync(join(folder, 'nothing'));
 makeDataDirectory(join(folder, 'cp-1'), { applied: 20 });
-makeDataDirectory(join(folder, 'cp-2'), { applied: 12, files: [[...entries(1, 12), { committed: 12 }]] });
+makeDataDirectory(join(folder, 'cp-2'), { applied: 12, files: [[...makePutEntries(1, 12), { committed: 12 }]] });
 
 for (const path of ['all/a', 'all/b', 'k3s/etcd']) makeDataDirectory(join(folder, path), { applied: 20 });
 mkdirSync(join(folder, 'k3s/snapshots'));

@@ -2,8 +2,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { field } from '../../collector/etcd-files/protobuf-fields.ts';
-import { entries, makeDataDirectory } from '../../inspect/data-directory.ts';
+import { encodeBytesField } from '../../collector/etcd-files/protobuf-fields.ts';
+import { makeDataDirectory, makePutEntries } from '../../inspect/data-directory.ts';
 import { encodeProtobufObject } from '../../lab/kubernetes-object.ts';
 import { encodeMessage, type Field } from '../../lab/protobuf.ts';
 import { runProgram } from '../program.ts';
@@ -32,8 +32,10 @@ const message = (...fields: Field[]) => encodeMessage(fields);
 const deleteOf = (key: string) => message([5, message([1, key])]);
 
 test('hides entries that a new leader overwrote and marks those it still could', async () => {
-  const replaced = { entry: 3, data: field(5, field(1, Buffer.from('/never'))) };
-  const files = [[...entries(1, 2), replaced, { committed: 2 }, ...entries(3, 4, 2), { committed: 3, term: 2 }]];
+  const replaced = { entry: 3, data: encodeBytesField(5, encodeBytesField(1, Buffer.from('/never'))) };
+  const files = [
+    [...makePutEntries(1, 2), replaced, { committed: 2 }, ...makePutEntries(3, 4, 2), { committed: 3, term: 2 }],
+  ];
   makeDataDirectory(join(folder, 'elected'), { files });
   const { stdout } = await run('entries', 'elected', '--from-index', '3');
   expect(stdout).toMatch(/^TIME.*\n- +- +3 put .*web-0\n- +- +4 put .*web-1 \(not yet known to be committed\)\n$/);

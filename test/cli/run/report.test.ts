@@ -6,8 +6,8 @@ import { writeHistoryReport } from '../../../src/cli/run/history-report.ts';
 import { openReportFile } from '../../../src/cli/run/report-file.ts';
 import { openRecorder } from '../../../src/collector/recording/recorder.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
-import { hourUntil } from '../../model/maintenance/hour.ts';
-import { threeAt } from '../../model/samples.ts';
+import { simulateReboots } from '../../model/maintenance/hour.ts';
+import { sampleCluster } from '../../model/samples.ts';
 import { runProgram } from '../program.ts';
 
 const cwd = mkdtempSync(join(tmpdir(), 'etcdoc-report-'));
@@ -19,7 +19,7 @@ const read = (name: string): string => readFileSync(join(cwd, name), 'utf8');
 
 /** Two quiet minutes; then each minute a node is cordoned for 40 seconds, and down for 20 of them. */
 const rebootAt = (start: number) => ({ cordoned: start, down: start + 10, back: start + 30, uncordoned: start + 40 });
-const maintenance = hourUntil(298, { b: rebootAt(120), c: rebootAt(180), a: rebootAt(240) });
+const maintenance = simulateReboots(298, { b: rebootAt(120), c: rebootAt(180), a: rebootAt(240) });
 
 describe('etcdoc report', () => {
   test('covers the requested time range, in UTC', async () => {
@@ -112,7 +112,7 @@ test.each([
 ])('the key writes %s without blocking the screen', async (_, count, time) => {
   const monitor = createMonitor({ windowSeconds: 60 });
   maintenance.slice(0, count).forEach(monitor.push);
-  setImmediate(() => monitor.push(threeAt(2 * count)));
+  setImmediate(() => monitor.push(sampleCluster(2 * count)));
   const path = (await writeHistoryReport(monitor)).replace('wrote ', '');
   onTestFinished(() => rmSync(path));
   expect(monitor.newest).toBe(count);

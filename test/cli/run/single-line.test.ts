@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { createDiskDataTest } from '../../../src/cli/run/top.ts';
 import type { Reading } from '../../../src/model/core/reading.ts';
-import { at, clusterView, memberView, readingsOf } from '../../model/views.ts';
+import { makeClusterView, makeMemberView, makeReadings, viewTimeMs } from '../../model/views.ts';
 
 const quiet: Reading = { level: 'unknown', unknown: { reason: 'no-observations' } };
 const slowOnce: Reading = { value: 0.6, level: 'unknown' };
@@ -13,8 +13,8 @@ function viewsUntilPrinted(...disks: readonly Reading[]): number {
   const isWhole = createDiskDataTest();
   const views = Array.from({ length: 9 }, (_, index) => {
     const walFsyncP99 = disks[Math.min(index, disks.length - 1)] ?? expect.fail('a disk is given');
-    const member = memberView('cp-1', { readings: { ...readingsOf(), walFsyncP99 } });
-    return clusterView([memberView('cp-2'), member], { at: at + index * 500 });
+    const member = makeMemberView('cp-1', { readings: { ...makeReadings(), walFsyncP99 } });
+    return makeClusterView([makeMemberView('cp-2'), member], { at: viewTimeMs + index * 500 });
   });
   return views.findIndex(isWhole) + 1;
 }

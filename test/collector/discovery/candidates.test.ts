@@ -6,8 +6,8 @@ import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'v
 import { discover, explainFailedDiscovery } from '../../../src/collector/discovery/discover.ts';
 import { runProgram } from '../../cli/program.ts';
 import { startFakeGrpc } from '../../lab/hostile-grpc.ts';
-import { type HostRow, hosts } from './hosts.ts';
-import { layOut, layOutProcess, write } from './lay-out.ts';
+import { type HostFixture, hosts } from './hosts.ts';
+import { writeHost, writeHostFile, writeProcess } from './lay-out.ts';
 
 let root = '';
 beforeEach(() => {
@@ -16,10 +16,10 @@ beforeEach(() => {
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 const look = () => discover({ hostRoot: root, all: true });
-const lay = (tree: string, change: Partial<HostRow> = {}) => {
+const lay = (tree: string, change: Partial<HostFixture> = {}) => {
   const row = hosts.find((one) => one.tree === tree);
   if (row === undefined) throw new Error(`no row ${tree}`);
-  return layOut(root, { ...row, ...change });
+  return writeHost(root, { ...row, ...change });
 };
 const outcomeOf = (distribution: string) => look().candidates.find((one) => one.distribution === distribution)?.outcome;
 
@@ -31,7 +31,7 @@ test('detects RKE2 from its certificates alone, but not on a server without etcd
     endpoints: ['https://127.0.0.1:2379'],
     tls: { ca: join(server, 'tls/etcd/server-ca.crt') },
   });
-  write(join(server, 'token'), '');
+  writeHostFile(join(server, 'token'), '');
   expect(explainFailedDiscovery(look().candidates)).toMatch(
     /^this RKE2 server has no \S+config: run etcdoc on a server that runs etcd/,
   );
@@ -39,7 +39,7 @@ test('detects RKE2 from its certificates alone, but not on a server without etcd
 
 test.each(['datastore-endpoint', 'data-dir'])('an empty %s of K3s means the default', async (key) => {
   await lay('k3s');
-  write(join(root, 'etc/rancher/k3s/config.yaml'), `${key}: ""\n`);
+  writeHostFile(join(root, 'etc/rancher/k3s/config.yaml'), `${key}: ""\n`);
   expect(look().chosen?.id).toBe('k3s');
 });
 
@@ -50,7 +50,7 @@ describe('a candidate that exists but cannot be used', () => {
     ['too large', `a: ${'x'.repeat(1 << 20)}`, 'is larger than 1 MiB'],
   ])('is reported, and no other installation is chosen: %s', async (_, text, reason) => {
     await lay('kubeadm');
-    write(join(root, config), text);
+    writeHostFile(join(root, config), text);
     expect(outcomeOf('RKE2')).toMatchObject({ state: 'unusable', reason: `/${config} ${reason}` });
     expect(look().chosen).toBeUndefined();
   });
@@ -59,14 +59,14 @@ describe('a candidate that exists but cannot be used', () => {
     'never aborts discovery, whatever the file contains: %j',
     (text) => {
       for (const path of [config, 'etc/kubernetes/manifests/etcd.yaml', 'etc/k0s/k0s.yaml', 'etc/etcd/etcd.conf.yml'])
-        write(join(root, path), text);
+        writeHostFile(join(root, path), text);
       for (const path of [
         'etc/etcd.env',
         'etc/default/etcd',
         'var/snap/k8s/common/args/etcd',
         'etc/systemd/system/etcd.service',
       ])
-        write(join(root, path), text);
+        writeHostFile(join(root, path), text);
       expect(look().candidates.length).toBeGreaterThan(20);
     },
   );
@@ -99,8 +99,8 @@ describe('a candidate that exists but cannot be used', () => {
 
 describe('a process', () => {
   const etcd = (flags: readonly string[], more = {}) => {
-    layOutProcess(root, { pid: 1, words: ['/sbin/init'] });
-    layOutProcess(root, { pid: 900, words: ['/usr/local/bin/etcd', ...flags], ...more });
+    writeProcess(root, { pid: 1, words: ['/sbin/init'] });
+    writeProcess(root, { pid: 900, words: ['/usr/local/bin/etcd', ...flags], ...more });
   };
 
   test('is found by its environment', () => {
@@ -114,7 +114,7 @@ describe('a process', () => {
   });
 
   test('in a container has its paths resolved inside the container', async () => {
-    await layOut(join(root, 'proc/900/root'), {
+    await writeHost(join(root, 'proc/900/root'), {
       tree: 'config-file',
       ca: '/pki/ca.crt',
       clients: ['/pki/server', '/pki/client'],
@@ -134,29 +134,29 @@ describe('a process', () => {
   });
 
   test("in a container uses the container's config file and ranks below host processes", async () => {
-    await layOut(join(root, 'proc/900/root'), { tree: 'config-file' });
+    await writeHost(join(root, 'proc/900/root'), { tree: 'config-file' });
     etcd(['--config-file=/etc/etcd/etcd.conf.yml', '--listen-client-urls=http://127.0.0.1:1'], { ns: 'container' });
     expect(look().chosen?.found.endpoints).toEqual(['http://127.0.0.1:2379']);
-    layOutProcess(root, { pid: 901, words: ['etcd', '--listen-client-urls=http://127.0.0.1:5379'] });
+    writeProcess(root, { pid: 901, words: ['etcd', '--listen-client-urls=http://127.0.0.1:5379'] });
     expect(look().chosen).toMatchObject({ path: '/proc/901/cmdline', found: { endpoints: ['http://127.0.0.1:5379'] } });
   });
 
   test('is ignored if it has another name or none', () => {
-    layOutProcess(root, { pid: 5, words: ['etcdctl', '--listen-client-urls=http://127.0.0.1:1'] });
-    layOutProcess(root, { pid: 6, words: [] });
-    write(join(root, 'proc/7/comm'), 'etcd\n');
+    writeProcess(root, { pid: 5, words: ['etcdctl', '--listen-client-urls=http://127.0.0.1:1'] });
+    writeProcess(root, { pid: 6, words: [] });
+    writeHostFile(join(root, 'proc/7/comm'), 'etcd\n');
     expect(outcomeOf('running process')).toEqual({ state: 'absent', reason: 'no etcd process is running' });
   });
 
   test('that is an API server reveals its etcd', async () => {
-    await layOut(root, { tree: 'k3s-agent', ca: '/pki/ca.crt', clients: ['/pki/client'] });
+    await writeHost(root, { tree: 'k3s-agent', ca: '/pki/ca.crt', clients: ['/pki/client'] });
     const flags = [
       '--etcd-servers=https://10.0.0.1:2379',
       '--etcd-cafile=/pki/ca.crt',
       '--etcd-certfile=/pki/client.crt',
       '--etcd-keyfile=/pki/client.key',
     ];
-    layOutProcess(root, { pid: 40, words: ['/var/lib/k0s/bin/kube-apiserver', ...flags] });
+    writeProcess(root, { pid: 40, words: ['/var/lib/k0s/bin/kube-apiserver', ...flags] });
     expect(look().chosen).toMatchObject({
       path: '/proc/40/cmdline',
       distribution: 'kube-apiserver',
@@ -168,8 +168,10 @@ describe('a process', () => {
 describe("another user's process", () => {
   const [theirs, ours] = ['http://127.0.0.1:6666', 'http://127.0.0.1:2379'];
   const etcd = (pid: number, uid: number, url: string, more: readonly string[] = []) =>
-    layOutProcess(root, { pid, uid, words: ['etcd', `--listen-client-urls=${url}`, ...more] });
-  beforeEach(() => write(join(root, 'etc/passwd'), 'root:x:0:0::/root:/bin/sh\nmallory:x:1234567:1::/home/mallory:\n'));
+    writeProcess(root, { pid, uid, words: ['etcd', `--listen-client-urls=${url}`, ...more] });
+  beforeEach(() =>
+    writeHostFile(join(root, 'etc/passwd'), 'root:x:0:0::/root:/bin/sh\nmallory:x:1234567:1::/home/mallory:\n'),
+  );
 
   test("ranks below root's processes and below files", async () => {
     etcd(70, 1_234_567, theirs);
@@ -177,7 +179,7 @@ describe("another user's process", () => {
       path: '/proc/70/cmdline',
       found: { endpoints: [theirs], owner: { name: 'mallory (uid 1234567)', trusted: false } },
     });
-    write(join(root, 'etc/default/etcd'), `ETCD_LISTEN_CLIENT_URLS=${ours}\n`);
+    writeHostFile(join(root, 'etc/default/etcd'), `ETCD_LISTEN_CLIENT_URLS=${ours}\n`);
     expect(look().chosen).toMatchObject({ path: '/etc/default/etcd', found: { endpoints: [ours] } });
     etcd(71, 0, ours);
     expect(look().chosen).toMatchObject({ path: '/proc/71/cmdline', found: { owner: { trusted: true } } });
@@ -228,7 +230,7 @@ test('never reads keys or writes files, so a FIFO in place of a key does not blo
 
 test('never prints secrets from the files it reads', async () => {
   await lay('k3s-mysql');
-  write(join(root, 'etc/rancher/rke2/config.yaml'), 'token: a-secret-token\n');
+  writeHostFile(join(root, 'etc/rancher/rke2/config.yaml'), 'token: a-secret-token\n');
   for (const output of ['text', 'json']) {
     const { stdout, stderr } = await runProgram(['discover', '-o', output, '--host-root', root]);
     expect(stdout + stderr).not.toMatch(/hidden|a-secret-token/);
@@ -250,7 +252,10 @@ test.each([
 });
 
 test('names from files cannot contain control characters for the terminal', async () => {
-  write(join(root, 'etc/default/etcd'), 'ETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:1\nETCD_DATA_DIR=/\u001b[2Jx\n');
+  writeHostFile(
+    join(root, 'etc/default/etcd'),
+    'ETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:1\nETCD_DATA_DIR=/\u001b[2Jx\n',
+  );
   const { stdout } = await runProgram(['discover', '--host-root', root]);
   expect(stdout).toContain('\\x1b[2Jx');
   expect(stdout).not.toContain('\u001b');

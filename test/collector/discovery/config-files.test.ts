@@ -9,7 +9,7 @@ import { findLocalEtcd } from '../../../src/collector/discovery/local-etcd.ts';
 import { runProgram } from '../../cli/program.ts';
 import { startFakeGrpc } from '../../lab/hostile-grpc.ts';
 import { buildConfigForms } from './config-forms.ts';
-import { layOutProcess, write } from './lay-out.ts';
+import { writeHostFile, writeProcess } from './lay-out.ts';
 
 const config = '/etc/etcd/etcd.conf.yml';
 const url = 'http://127.0.0.1:12379';
@@ -24,7 +24,7 @@ beforeEach(() => {
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 const search = () => discover({ hostRoot: root });
-const put = (path: string, text: string) => write(join(root, path), text);
+const put = (path: string, text: string) => writeHostFile(join(root, path), text);
 
 test("reads a list that closes at the margin, as in etcd's sample", () => {
   cpSync(join(import.meta.dirname, '../../fixtures/etcd-config/unindented-list.yml'), join(root, config));
@@ -57,7 +57,7 @@ test('follows the --config flag of K3s', () => {
 
 describe('beside an idle Debian package', () => {
   beforeEach(() => put('/etc/default/etcd', `ETCD_LISTEN_CLIENT_URLS=${url}\nETCD_DATA_DIR=/idle\n`));
-  const addProcess = (uid = 110) => layOutProcess(root, { pid: 70, uid, words: ['etcd', '--config-file', config] });
+  const addProcess = (uid = 110) => writeProcess(root, { pid: 70, uid, words: ['etcd', '--config-file', config] });
 
   test.each([
     [invalid, syntaxError],
@@ -98,7 +98,7 @@ describe('beside an idle Debian package', () => {
     onTestFinished(() => server.close());
     put(config, invalid);
     addProcess();
-    layOutProcess(root, { pid: 71, words: ['etcd', `--listen-client-urls=${server.url}`] });
+    writeProcess(root, { pid: 71, words: ['etcd', `--listen-client-urls=${server.url}`] });
     const run = (...args: string[]) => runProgram([...args, '--host-root', root]);
     const problem = `cannot use the settings of a running etcd: ${config} ${syntaxError}: fix the configuration, or pass --endpoints`;
     for (const args of [['defrag'], ['drain-ready', 'a'], ['check', '--can-drain', 'a']])

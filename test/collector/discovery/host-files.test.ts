@@ -7,7 +7,7 @@ import { parseShellVariables, readFlags, splitCommandLine } from '../../../src/c
 import { parsePodContainers } from '../../../src/collector/discovery/containers.ts';
 import { globHostFiles, openHost } from '../../../src/collector/discovery/host-files.ts';
 import { parseClientEndpoints, pickReachableUrls } from '../../../src/collector/discovery/urls.ts';
-import { write } from './lay-out.ts';
+import { writeHostFile } from './lay-out.ts';
 
 let root = '';
 beforeEach(() => {
@@ -17,7 +17,7 @@ afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 describe('a host mounted elsewhere', () => {
   test('resolves symlinks without escaping its root', () => {
-    write(join(root, 'real/file'), 'inside');
+    writeHostFile(join(root, 'real/file'), 'inside');
     symlinkSync('/real', join(root, 'absolute'));
     symlinkSync('real/file', join(root, 'relative'));
     symlinkSync('../../../../etc/hostname', join(root, 'upwards'));
@@ -32,8 +32,8 @@ describe('a host mounted elsewhere', () => {
   });
 
   test('reads only regular files up to a size, and never blocks', () => {
-    write(join(root, 'large'), 'x'.repeat((1 << 20) + 1));
-    write(join(root, 'just'), 'x'.repeat(1 << 20));
+    writeHostFile(join(root, 'large'), 'x'.repeat((1 << 20) + 1));
+    writeHostFile(join(root, 'just'), 'x'.repeat(1 << 20));
     execFileSync('mkfifo', [join(root, 'pipe')]);
     const host = openHost(root);
     expect(host.read('/large')).toEqual({ state: 'unusable', reason: 'is larger than 1 MiB' });
@@ -137,6 +137,6 @@ test.each([
   ['[a-]', '-a'],
   ['[](]', ']'],
 ])('the glob %s matches %j', (pattern, names) => {
-  for (const name of '-]ab') write(join(root, name), '');
+  for (const name of '-]ab') writeHostFile(join(root, name), '');
   expect(globHostFiles(openHost(root), `/${pattern}`)).toEqual([...names].map((name) => `/${name}`));
 });

@@ -6,15 +6,15 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { distributionProbes } from '../../../src/collector/discovery/discover.ts';
 import { runAsNobody } from '../../cli/as-nobody.ts';
 import { runProgram } from '../../cli/program.ts';
-import { type HostRow, hosts } from './hosts.ts';
-import { layOut } from './lay-out.ts';
+import { type HostFixture, hosts } from './hosts.ts';
+import { writeHost } from './lay-out.ts';
 
 const base = mkdtempSync(join(tmpdir(), 'etcdoc-hosts-'));
 afterAll(() => rmSync(base, { recursive: true, force: true }));
 
-const laidOut = async (row: HostRow): Promise<string> => {
+const laidOut = async (row: HostFixture): Promise<string> => {
   const root = join(base, row.tree);
-  await layOut(root, row);
+  await writeHost(root, row);
   return root;
 };
 
@@ -65,7 +65,7 @@ describe.each(hosts)('the $tree host', (row) => {
     // What runs as a service of its own has its settings in its environment.
     const own = { pid: 900, words: ['/usr/bin/etcd'], environment: ['ETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:1'] };
     const processes = [...(row.processes ?? []), ...(runs ? [own] : [])];
-    await layOut(root, { ...row, processes });
+    await writeHost(root, { ...row, processes });
     for (const path of readdirSync(root, { recursive: true, encoding: 'utf8' }))
       if (/(^proc\/\d+\/environ|[.-]key(\.pem)?)$/.test(path)) chmodSync(join(root, path), 0o400);
     const { stdout } = await runAsNobody(base, ['discover', '-o', 'json', '--host-root', root]);

@@ -1,5 +1,5 @@
 /** A fixture host: the certificates and processes to add to its file tree, and the expected discovery result. */
-export type HostRow = {
+export type HostFixture = {
   readonly tree: string;
   /** The path of the CA certificate. */
   readonly ca?: string | undefined;
@@ -46,7 +46,7 @@ const kubeadmPki = '/etc/kubernetes/pki/etcd';
 const talosFlags = ['--listen-client-urls=https://10.0.0.5:2379', '--cert-file=/system/secrets/etcd/server.crt'];
 
 /** One row for each directory in test/fixtures/hosts. */
-export const hosts: readonly HostRow[] = [
+export const hosts: readonly HostFixture[] = [
   {
     tree: 'rke2',
     ca: `${rancherTlsDir('/var/lib/rancher/rke2')}/server-ca.crt`,

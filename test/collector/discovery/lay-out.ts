@@ -2,46 +2,46 @@ import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type Authority, createAuthority, issueClientCert, issueServerCert, type Pem } from '../../lab/certificates.ts';
-import type { HostProcess, HostRow } from './hosts.ts';
+import type { HostFixture, HostProcess } from './hosts.ts';
 
 let certificates: Promise<{ readonly authority: Authority; readonly client: Pem; readonly server: Pem }> | undefined;
 
 /** Copies a fixture's file tree to `root`, and adds its certificates and processes. */
-export async function layOut(
+export async function writeHost(
   root: string,
-  { tree, ca, clients = [], servers = [], processes = [] }: HostRow,
+  { tree, ca, clients = [], servers = [], processes = [] }: HostFixture,
 ): Promise<void> {
   const fixture = fileURLToPath(new URL(`../../fixtures/hosts/${tree}`, import.meta.url));
   cpSync(fixture, root, { recursive: true });
   certificates ??= issueCertificates();
   const { authority, client, server } = await certificates;
-  if (ca !== undefined) write(join(root, ca), authority.pem);
+  if (ca !== undefined) writeHostFile(join(root, ca), authority.pem);
   for (const [stems, pem] of [[clients, client] as const, [servers, server] as const]) {
     for (const stem of stems) {
       const [cert, key] = stem.endsWith('.pem')
         ? [stem, stem.replace(/\.pem$/, '-key.pem')]
         : [`${stem}.crt`, `${stem}.key`];
-      write(join(root, cert), pem.cert);
-      write(join(root, key), pem.key);
+      writeHostFile(join(root, cert), pem.cert);
+      writeHostFile(join(root, key), pem.key);
     }
   }
-  if (processes.length > 0) layOutProcess(root, { pid: 1, words: ['/sbin/init'] });
-  for (const hostProcess of processes) layOutProcess(root, hostProcess);
+  if (processes.length > 0) writeProcess(root, { pid: 1, words: ['/sbin/init'] });
+  for (const hostProcess of processes) writeProcess(root, hostProcess);
 }
 
 /** Writes the /proc entry of a process under `root`. */
-export function layOutProcess(root: string, { pid, words, environment = [], ns = 'host', uid = 0 }: HostProcess): void {
+export function writeProcess(root: string, { pid, words, environment = [], ns = 'host', uid = 0 }: HostProcess): void {
   const directory = join(root, 'proc', String(pid));
   const joinWithNul = (list: readonly string[]) => list.map((word) => `${word}\0`).join('');
-  write(join(directory, 'comm'), `${(words[0] ?? '').split('/').at(-1)?.slice(0, 15)}\n`);
-  write(join(directory, 'cmdline'), joinWithNul(words));
-  write(join(directory, 'environ'), joinWithNul(environment));
-  write(join(directory, 'status'), `Name:\tetcd\nUid:\t${uid}\t${uid}\t${uid}\t${uid}\n`);
+  writeHostFile(join(directory, 'comm'), `${(words[0] ?? '').split('/').at(-1)?.slice(0, 15)}\n`);
+  writeHostFile(join(directory, 'cmdline'), joinWithNul(words));
+  writeHostFile(join(directory, 'environ'), joinWithNul(environment));
+  writeHostFile(join(directory, 'status'), `Name:\tetcd\nUid:\t${uid}\t${uid}\t${uid}\t${uid}\n`);
   mkdirSync(join(directory, 'ns'), { recursive: true });
   symlinkSync(`mnt:[${ns}]`, join(directory, 'ns', 'mnt'));
 }
 
-export function write(file: string, text: string): void {
+export function writeHostFile(file: string, text: string): void {
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, text);
 }

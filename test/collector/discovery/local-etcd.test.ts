@@ -5,22 +5,22 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { findLocalEtcd, type LocalEtcdQuery } from '../../../src/collector/discovery/local-etcd.ts';
 import { listLocalAddresses } from '../../../src/system/host-addresses.ts';
 import { type HostProcess, hosts } from './hosts.ts';
-import { layOut, layOutProcess, write } from './lay-out.ts';
+import { writeHost, writeHostFile, writeProcess } from './lay-out.ts';
 
 let root = '';
 beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), 'etcdoc-here-'));
-  layOutProcess(root, { pid: 1, words: ['/sbin/init'] });
+  writeProcess(root, { pid: 1, words: ['/sbin/init'] });
 });
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 const etcd = (pid: number, flags: readonly string[], more: Partial<HostProcess> = {}) =>
-  layOutProcess(root, { pid, words: ['/usr/bin/etcd', ...flags], ...more });
+  writeProcess(root, { pid, words: ['/usr/bin/etcd', ...flags], ...more });
 const search = (endpoints: string, more: Partial<LocalEtcdQuery> = {}) =>
   findLocalEtcd({ endpoints: endpoints.split(','), hostRoot: root, timeoutMs: 100, ...more });
 const found = async (endpoints: string, more?: Partial<LocalEtcdQuery>) =>
   (await search(endpoints, more)).found.map(({ dataDir }) => dataDir?.replace(root, ''));
-const lay = (tree: string) => layOut(root, hosts.find((one) => one.tree === tree) ?? expect.fail(tree));
+const lay = (tree: string) => writeHost(root, hosts.find((one) => one.tree === tree) ?? expect.fail(tree));
 const flagsOf = (port: number, name: string) => [
   `--listen-client-urls=http://127.0.0.1:${port}`,
   `--data-dir=/${name}`,
@@ -75,7 +75,10 @@ test('matches the advertised client URL even if the address is not local', async
 });
 
 test('prefers running processes and falls back to files', async () => {
-  write(join(root, 'etc/default/etcd'), 'ETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:2379\nETCD_DATA_DIR=/of-file\n');
+  writeHostFile(
+    join(root, 'etc/default/etcd'),
+    'ETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:2379\nETCD_DATA_DIR=/of-file\n',
+  );
   expect(await found('http://127.0.0.1:2379')).toEqual(['/of-file']);
   etcd(70, flagsOf(2379, 'running'));
   expect(await found('http://127.0.0.1:2379')).toEqual(['/running']);
@@ -89,7 +92,7 @@ test("merges a manifest and its process into one instance with the manifest's di
 });
 
 test('reads the WAL directory from a config file too', async () => {
-  write(
+  writeHostFile(
     join(root, 'etc/etcd.yml'),
     'name: x\ndata-dir: /data\nwal-dir: /wal\nlisten-client-urls: http://127.0.0.1:1\n',
   );
@@ -103,11 +106,14 @@ test('locates the server log by unit or output file', async () => {
   etcd(70, flagsOf(2379, 'one'));
   const logs = async () => (await search('http://127.0.0.1:2379')).found[0]?.logs;
   expect(await logs()).toEqual([]);
-  write(join(root, 'proc/70/cgroup'), '0::/system.slice/etcd-two.service\n');
+  writeHostFile(join(root, 'proc/70/cgroup'), '0::/system.slice/etcd-two.service\n');
   expect(await logs()).toEqual([{ unit: 'etcd-two.service' }]);
-  write(join(root, 'proc/70/cgroup'), '0::/system.slice/containerd.service/kubepods-burstable-pod1:cri-containerd:2\n');
+  writeHostFile(
+    join(root, 'proc/70/cgroup'),
+    '0::/system.slice/containerd.service/kubepods-burstable-pod1:cri-containerd:2\n',
+  );
   expect(await logs()).toBeUndefined();
   const flags = [...flagsOf(2379, 'one'), '--log-outputs=stderr,/var/log/two.log'];
-  write(join(root, 'proc/70/cmdline'), ['etcd', ...flags].join('\0'));
+  writeHostFile(join(root, 'proc/70/cmdline'), ['etcd', ...flags].join('\0'));
   expect(await logs()).toEqual([{ files: join(root, 'var/log/two.log') }]);
 });

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { copyProgram } from '../../cli/program.ts';
-import { type HostRow, hosts } from './hosts.ts';
-import { layOut } from './lay-out.ts';
+import { type HostFixture, hosts } from './hosts.ts';
+import { writeHost } from './lay-out.ts';
 
 const base = mkdtempSync(join(tmpdir(), 'etcdoc-denied-'));
 let program: readonly string[];
@@ -28,12 +28,12 @@ function runAsNobody(args: readonly string[]) {
   return spawnSync(command, rest, { encoding: 'utf8', env, cwd: base });
 }
 
-async function laidOut(tree: string, processes: HostRow['processes'] = []): Promise<string> {
+async function laidOut(tree: string, processes: HostFixture['processes'] = []): Promise<string> {
   const row = hosts.find((one) => one.tree === tree);
   if (row === undefined) throw new Error(`no row ${tree}`);
   const root = mkdtempSync(join(base, `${tree}-`));
   chmodSync(root, 0o755);
-  await layOut(root, { ...row, processes });
+  await writeHost(root, { ...row, processes });
   return root;
 }
 

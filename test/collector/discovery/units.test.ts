@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { discover, explainFailedDiscovery } from '../../../src/collector/discovery/discover.ts';
 import { createAuthority, issueClientCert } from '../../lab/certificates.ts';
 import { textEncoders } from '../../lab/file-formats.ts';
-import { layOutProcess, write } from './lay-out.ts';
+import { writeHostFile, writeProcess } from './lay-out.ts';
 
 let root = '';
 beforeEach(() => {
@@ -19,7 +19,7 @@ const client = await issueClientCert(authority);
 const unitFile = '/etc/systemd/system/etcd.service';
 
 function put(path: string, content: Buffer | string): void {
-  write(join(root, path), '');
+  writeHostFile(join(root, path), '');
   writeFileSync(join(root, path), content);
 }
 
@@ -81,7 +81,7 @@ describe('host files', () => {
   });
 
   test('reads /proc files verbatim', () => {
-    layOutProcess(root, { pid: 7, words: ['etcd', '--data-dir=/a\rb', '--listen-client-urls=http://127.0.0.1:1'] });
+    writeProcess(root, { pid: 7, words: ['etcd', '--data-dir=/a\rb', '--listen-client-urls=http://127.0.0.1:1'] });
     expect(found()?.dataDir).toBe(join(root, 'a\rb'));
   });
 });

@@ -10,7 +10,7 @@ import {
   detectVisibility,
   explainInvisible,
 } from '../../../src/collector/discovery/visibility.ts';
-import { layOutProcess, write } from './lay-out.ts';
+import { writeHostFile, writeProcess } from './lay-out.ts';
 
 let root = '';
 beforeEach(() => {
@@ -23,9 +23,9 @@ const podFiles = ['/bin/sh', '/dev/termination-log'];
 
 /** Creates the file system of a container with an overlay root. */
 function createContainer(files: readonly string[], volumes: readonly string[] = []): void {
-  for (const file of files) write(join(root, file), '');
+  for (const file of files) writeHostFile(join(root, file), '');
   const mounts = ['/', '/proc', ...volumes].map((path, id) => `${id} 0 0:${id} / ${path} rw - overlay overlay rw`);
-  write(join(root, 'proc/self/mountinfo'), mounts.join('\n'));
+  writeHostFile(join(root, 'proc/self/mountinfo'), mounts.join('\n'));
 }
 
 const detect = (env = {}, hostRoot?: string, isElsewhere = false) =>
@@ -46,9 +46,9 @@ test.each([
   ['other', 'pod'],
 ])('a pod is the host only if etcd shares its mount namespace: %s', (ns, kind) => {
   createContainer(podFiles);
-  layOutProcess(root, { pid: 7, words: ['etcdoc'], ns: 'pod' });
+  writeProcess(root, { pid: 7, words: ['etcdoc'], ns: 'pod' });
   renameSync(join(root, 'proc/7/ns'), join(root, 'proc/self/ns'));
-  layOutProcess(root, { pid: 8, words: ['etcd'], ns });
+  writeProcess(root, { pid: 8, words: ['etcd'], ns });
   expect(detect(podEnv).kind).toBe(kind);
   expect(canSeeProcesses(detect(podEnv))).toBe(true);
 });
@@ -72,7 +72,7 @@ describe('a pod', () => {
     createContainer([], ['/host']);
     expect(canSeePath(detect(podEnv, '/host'), '/host/var/backups')).toBe(true);
     expect(canSeeJournal(detect(podEnv, '/host'))).toBe(false);
-    write(join(root, 'bin/chroot'), '');
+    writeHostFile(join(root, 'bin/chroot'), '');
     expect(canSeeJournal(detect(podEnv, '/host'))).toBe(true);
     expect(explainInvisible(detect(), 'x')).toBe(
       'this pod cannot see x: run etcdoc on the node, or pass --host-root /host',
@@ -82,7 +82,7 @@ describe('a pod', () => {
   test("can rule out a local member only if it sees the host's processes", () => {
     createContainer([]);
     expect(detect({}, undefined, true).kind).toBe('pod');
-    layOutProcess(root, { pid: 2, words: ['kthreadd'] });
+    writeProcess(root, { pid: 2, words: ['kthreadd'] });
     expect(detect({}, undefined, true).kind).toBe('remote');
   });
 });

@@ -5,13 +5,13 @@ import fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
 import { readBoltFile } from '../../../src/collector/etcd-files/bolt/bolt-file.ts';
 import { runInSlices } from '../../../src/system/slices.ts';
-import { type Buckets, boltBytes } from './write-bolt.ts';
+import { type BoltBuckets, encodeBolt } from './write-bolt.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'etcdoc-bolt-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 /** So many entries with keys in order. */
-const entries = (count: number, valueBytes = 20): Buckets[string] =>
+const entries = (count: number, valueBytes = 20): BoltBuckets[string] =>
   Array.from({ length: count }, (_, at) => [Buffer.from(`k${1000 + at}`), Buffer.alloc(valueBytes, at)]);
 
 /** Reads all there is; gives up where a reader would go on for ever. */
@@ -49,7 +49,7 @@ async function lastKey(bytes: Buffer, bucket: string): Promise<string | undefine
   }
 }
 
-const buckets: Buckets = {
+const buckets: BoltBuckets = {
   alarm: [],
   cluster: entries(1),
   key: entries(300),
@@ -59,16 +59,16 @@ const buckets: Buckets = {
 
 describe('an intact file', () => {
   test.each([1024, 4096, 65_536])('returns all entries in order, with %i-byte pages', (pageBytes) => {
-    expect(read(boltBytes(buckets, { pageBytes }))).toEqual({
+    expect(read(encodeBolt(buckets, { pageBytes }))).toEqual({
       found: buckets,
       faults: { count: 0, first: [] },
-      usedBytes: boltBytes(buckets, { pageBytes }).length,
+      usedBytes: encodeBolt(buckets, { pageBytes }).length,
       metas: 2,
     });
   });
 
   test("finds a bucket's last key by reading only a few pages", async () => {
-    const bytes = boltBytes(buckets);
+    const bytes = encodeBolt(buckets);
     const last = { key: 'k1299', meta: 'k1001', alarm: undefined, lease: 'k1008', none: undefined };
     for (const [bucket, key] of Object.entries(last)) expect(await lastKey(bytes, bucket), bucket).toBe(key);
     // The first leaf of the keys is not read.
@@ -76,13 +76,13 @@ describe('an intact file', () => {
   });
 
   test('distinguishes used pages from free ones', () => {
-    const bytes = boltBytes(buckets, { free: [] });
+    const bytes = encodeBolt(buckets, { free: [] });
     expect(read(bytes)?.faults.count).toBe(0);
     expect(read(bytes)?.usedBytes).toBe(bytes.length);
   });
 
   test('works with only one of the two meta pages', () => {
-    const bytes = boltBytes(buckets);
+    const bytes = encodeBolt(buckets);
     for (const page of [0, 1]) {
       const broken = Buffer.from(bytes);
       broken.writeUInt8(broken.readUInt8(page * 4096 + 40) ^ 1, page * 4096 + 40);
@@ -92,7 +92,7 @@ describe('an intact file', () => {
 });
 
 describe('a damaged file', () => {
-  const whole = boltBytes(buckets);
+  const whole = encodeBolt(buckets);
   const keyRoot = rootOf(whole, 'key');
 
   test('is not a database if both meta pages are lost', () => {
@@ -143,7 +143,7 @@ describe('a damaged file', () => {
   });
 
   test('reports a free page that is in use', () => {
-    expect(read(boltBytes(buckets, { free: [2] }))?.faults.first).toEqual([
+    expect(read(encodeBolt(buckets, { free: [2] }))?.faults.first).toEqual([
       { page: 2, text: 'it is referenced twice' },
     ]);
   });

@@ -1,21 +1,21 @@
 import { expect, test } from 'vitest';
 import { classifyEntry } from '../../../src/collector/etcd-files/raft-requests.ts';
-import { field, numberField } from './protobuf-fields.ts';
-import { putRequest } from './write-wal.ts';
+import { encodeBytesField, encodeNumberField } from './protobuf-fields.ts';
+import { encodePut } from './write-wal.ts';
 
 /** A request of the second API, with all the fields that etcd writes also when they are empty. */
 const older = (path: string) =>
   Buffer.concat([
-    numberField(1, 7),
-    ...['PUT', path, '{"name":"a"}'].map((text, at) => field(2 + at, Buffer.from(text))),
-    numberField(5, 0),
-    field(6, Buffer.alloc(0)),
-    ...[7, 9, 10].map((number) => numberField(number, 0)),
+    encodeNumberField(1, 7),
+    ...['PUT', path, '{"name":"a"}'].map((text, at) => encodeBytesField(2 + at, Buffer.from(text))),
+    encodeNumberField(5, 0),
+    encodeBytesField(6, Buffer.alloc(0)),
+    ...[7, 9, 10].map((number) => encodeNumberField(number, 0)),
   ]);
 
 test.each([
-  ['put', putRequest('/a', 'b')],
-  ['transaction', field(6, Buffer.alloc(0))],
+  ['put', encodePut('/a', 'b')],
+  ['transaction', encodeBytesField(6, Buffer.alloc(0))],
   ['election', Buffer.alloc(0)],
   ['member attributes', older('/0/members/8e9e05c52164694d/attributes')],
   ['cluster version', older('/0/version')],

@@ -1,5 +1,5 @@
 /** The entries of each bucket, sorted by key. */
-export type Buckets = Readonly<Record<string, readonly (readonly [key: Buffer, value: Buffer])[]>>;
+export type BoltBuckets = Readonly<Record<string, readonly (readonly [key: Buffer, value: Buffer])[]>>;
 
 type BoltOptions = {
   readonly pageBytes?: number;
@@ -16,7 +16,7 @@ const flags = { branch: 1, leaf: 2, freelist: 16 } as const;
 /**
  * Encodes a bbolt database. Buckets with up to two entries are inlined in the root page, as small buckets are in bbolt.
  */
-export function boltBytes(buckets: Buckets, { pageBytes = 4096, perPage = 8, free }: BoltOptions = {}): Buffer {
+export function encodeBolt(buckets: BoltBuckets, { pageBytes = 4096, perPage = 8, free }: BoltOptions = {}): Buffer {
   const pages: Buffer[] = [];
   /** Pages 0 and 1 are the meta pages. */
   let nextPageId = 2;

@@ -11,7 +11,7 @@ import { threadCalls } from '../../../src/system/guarded-fs/file-calls.ts';
 import { listHangs } from '../../../src/system/guarded-fs/guarded-fs.ts';
 import { eventually } from '../../lab/wait.ts';
 import { createWalWriter } from '../../lab/wal-writer.ts';
-import { sampleOf } from '../../model/samples.ts';
+import { makeSample } from '../../model/samples.ts';
 
 test('a hung data directory is reported, its numbers become unknown, and everything recovers', async () => {
   const dataDir = mkdtempSync(join(tmpdir(), 'etcdoc-hung-'));
@@ -31,7 +31,7 @@ test('a hung data directory is reported, its numbers become unknown, and everyth
   let seconds = 0;
   const poll = async () => {
     seconds += 5;
-    const polled = sampleOf({ seconds, members: { a: {} } });
+    const polled = makeSample({ seconds, members: { a: {} } });
     const members = polled.members.map((member) => ({ ...member, id: 'a1', metrics: undefined }));
     const sample = { ...(await withHosts({ ...polled, members })), writes: await log.read(3600, 'c1') };
     const finding = monitor.push(sample).findings.find(({ check }) => check === 'file-system-hung');

@@ -11,7 +11,7 @@ import { readHostStats } from '../../../src/collector/host/host-stats.ts';
 import { createLocalHosts } from '../../../src/collector/host/local-hosts.ts';
 import { findProcessFiles, readProcessStat, readStallStats } from '../../../src/collector/host/process-stats.ts';
 import { hostSchema } from '../../../src/collector/recording/section-schemas.ts';
-import { sampleOf } from '../../model/samples.ts';
+import { makeSample } from '../../model/samples.ts';
 
 const statOf = (pid: number, name: string, ticks: number) =>
   `${pid} (${name}) S 1 1 1 0 -1 4194560 900 0 17 0 5 6 0 0 20 0 9 0 ${ticks} 1000 100\n`;
@@ -53,7 +53,7 @@ function hostWith(changes: Readonly<Record<string, string>> = {}) {
   for (const [path, target] of Object.entries(links)) symlinkSync(target, made(path));
   const add = createLocalHosts({ hostRoot: root });
   const hostOf = async (name: string, started: number, address = '192.0.2.77', port = 2379) => {
-    const sample = sampleOf({ seconds: 0, members: { [name]: { page: { process_start_time_seconds: started } } } });
+    const sample = makeSample({ seconds: 0, members: { [name]: { page: { process_start_time_seconds: started } } } });
     const endpoint = `http://${address}:${port}`;
     const members = sample.members.map(({ metrics, ...one }) => ({
       ...one,
@@ -152,7 +152,7 @@ test('reads the flags of a local member from its process', async () => {
   const { root } = hostWith({
     'proc/70/cmdline': 'etcd\0--name=a\0--advertise-client-urls=http://a\0--force-new-cluster\0',
   });
-  const sample = sampleOf({ seconds: 0, members: { a: { page: { process_start_time_seconds: started } } } });
+  const sample = makeSample({ seconds: 0, members: { a: { page: { process_start_time_seconds: started } } } });
   const { members } = await createLocalHosts({ hostRoot: root })(sample);
   expect(members[0]?.flags).toMatchObject({ forcesNewCluster: true });
 });

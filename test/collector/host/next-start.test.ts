@@ -6,7 +6,7 @@ import { locateClusterSettings } from '../../../src/collector/discovery/cluster-
 import { openHost } from '../../../src/collector/discovery/host-files.ts';
 import { readNextStart } from '../../../src/collector/discovery/next-start.ts';
 import { inspectNextStart } from '../../../src/collector/host/forced-start.ts';
-import { layOutProcess, write } from '../discovery/lay-out.ts';
+import { writeHostFile, writeProcess } from '../discovery/lay-out.ts';
 
 type Files = Readonly<Record<string, string>>;
 type Running = { readonly args?: readonly string[]; readonly environment?: readonly string[] };
@@ -29,12 +29,12 @@ function createHost(files: Files, running?: Running) {
   onTestFinished(() => rmSync(root, { recursive: true }));
   mkdirSync(join(root, 'data'));
   const put = (more: Files) => {
-    for (const [path, text] of Object.entries(more)) write(join(root, path), text);
+    for (const [path, text] of Object.entries(more)) writeHostFile(join(root, path), text);
   };
   put(files);
   if (running) {
     const { args = [], environment = [] } = running;
-    layOutProcess(root, { pid: 7, words: ['etcd', ...args], environment: [...environment, 'ETCD_DATA_DIR=/data'] });
+    writeProcess(root, { pid: 7, words: ['etcd', ...args], environment: [...environment, 'ETCD_DATA_DIR=/data'] });
     put({ '/proc/7/stat': '7 (etcd) S 1 1 1 0 -1 0 0 0 0 0 5 6 0 0 20 0 9 0 0 1 1\n', '/proc/uptime': '0 0' });
   }
   return { root, put, query: { dataDir: join(root, 'data'), pid: running && 7 } };

@@ -3,7 +3,7 @@ import { parseMetrics } from '../../../src/collector/metrics/parse-metrics.ts';
 import { collectedFamilies, singleSeries } from '../../../src/model/metrics/registry.ts';
 import { listSeries } from '../../../src/model/sample/metric-set.ts';
 import { sumSeries } from '../../../src/model/sample/series-index.ts';
-import { histogramOf } from '../../model/histogram-of.ts';
+import { readRawHistogram } from '../../model/histogram-of.ts';
 import { fixturePages } from './fixture-pages.ts';
 
 /** What a plain, slow reading of a page says: every line, no jumping. */
@@ -48,8 +48,8 @@ describe.each([...fixturePages])('the page of %s', (name, page) => {
   });
 
   test('has the families of its release', () => {
-    expect(histogramOf(set, 'etcd_disk_wal_fsync_duration_seconds')?.count).toBeGreaterThan(0);
-    expect(histogramOf(set, 'etcd_disk_backend_commit_duration_seconds')?.bounds).toHaveLength(15);
+    expect(readRawHistogram(set, 'etcd_disk_wal_fsync_duration_seconds')?.count).toBeGreaterThan(0);
+    expect(readRawHistogram(set, 'etcd_disk_backend_commit_duration_seconds')?.bounds).toHaveLength(15);
     expect(sumSeries(set, 'etcd_server_is_leader')).toBe(name.endsWith('leader') ? 1 : 0);
     expect(listSeries(set, 'etcd_server_id')[0]?.labels.server_id).toMatch(/^[0-9a-f]+$/);
     expect(sumSeries(set, 'process_start_time_seconds')).toBeGreaterThan(1e9);

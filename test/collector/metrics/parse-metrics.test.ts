@@ -5,7 +5,7 @@ import { EtcdError } from '../../../src/collector/transport/etcd-error.ts';
 import { listSeries, type MetricSet, type PageShape } from '../../../src/model/sample/metric-set.ts';
 import { sumSeries } from '../../../src/model/sample/series-index.ts';
 import { measureCpuSeconds } from '../../cpu-time.ts';
-import { histogramOf } from '../../model/histogram-of.ts';
+import { readRawHistogram } from '../../model/histogram-of.ts';
 
 const wanted = new Set(['etcd_a', 'etcd_h', 'grpc_server_handled_total', 'process_x']);
 const parse = (page: string, previous?: PageShape) => parseMetrics(Buffer.from(page), wanted, previous);
@@ -88,7 +88,7 @@ describe('valid pages', () => {
     const set = parse(
       '# TYPE etcd_h histogram\netcd_h_bucket{le="0.1"} 3\netcd_h_bucket{le="+Inf"} 4\netcd_h_sum 0.5\netcd_h_count 4\n',
     );
-    expect(histogramOf(set, 'etcd_h')).toEqual({
+    expect(readRawHistogram(set, 'etcd_h')).toEqual({
       bounds: [0.1, Number.POSITIVE_INFINITY],
       counts: [3, 4],
       sum: 0.5,

@@ -3,8 +3,8 @@ import { createControlPlane } from '../../../src/collector/nodes/control-plane.t
 import type { ReadValues } from '../../../src/collector/nodes/node-keys.ts';
 import { formatControlPlane, toControlPlaneJson } from '../../../src/report/control-plane-report.ts';
 import { encodeHeldLease, encodeNode, type HeldLease } from '../../lab/kubernetes-nodes.ts';
-import { viewOf } from '../../model/checks/check-findings.ts';
-import { beginning, idOf, threeAt } from '../../model/samples.ts';
+import { evaluateSamples } from '../../model/checks/check-findings.ts';
+import { sampleCluster, startTimeMs, toMemberId } from '../../model/samples.ts';
 
 /** The keys of an etcd of the members a, b and c, of which those in `onNodes` have a node; `at` takes a sample at a second. */
 function kubernetes(onNodes = 'abc', hasAllMembers = true, prefix = '/registry') {
@@ -21,7 +21,7 @@ function kubernetes(onNodes = 'abc', hasAllMembers = true, prefix = '/registry')
       .toSorted(([a], [b]) => (a < b ? -1 : 1))
       .map(([name, held]) => ({ key: Buffer.from(name), ...held, createRevision: 1n, version: 1n, lease: 0n }))
       .filter(({ modRevision }) => modRevision >= minModRevision);
-    const sender = { clusterId: 'cdf818194e3a8c32', memberId: idOf('a') };
+    const sender = { clusterId: 'cdf818194e3a8c32', memberId: toMemberId('a') };
     return {
       from: sender,
       revision: state.revision,
@@ -40,7 +40,8 @@ function kubernetes(onNodes = 'abc', hasAllMembers = true, prefix = '/registry')
     nodes: (names: Iterable<string>, ...roles: string[]) => {
       for (const name of names) put(`minions/${name}`, encodeNode(name, 'ready', { roles }));
     },
-    at: async (seconds: number) => viewOf([await add(threeAt(seconds, members), new Map([[idOf('a'), read]]))]),
+    at: async (seconds: number) =>
+      evaluateSamples([await add(sampleCluster(seconds, members), new Map([[toMemberId('a'), read]]))]),
   };
 }
 
@@ -53,7 +54,7 @@ test('an OpenShift arbiter is expected to run a member', async () => {
 
 describe('the leases', () => {
   const holder = 'cp-2_0b0c1f1e-7c0a-4f5e-9d55-3c1f6f0a8e11';
-  const leader = (renewedAt: number): HeldLease => ({ holder, since: beginning - 3_600_000, renewedAt, seconds: 15 });
+  const leader = (renewedAt: number): HeldLease => ({ holder, since: startTimeMs - 3_600_000, renewedAt, seconds: 15 });
   const server = (host: string, renewedAt: number, identity = 'kube-apiserver'): HeldLease => {
     const labels = { 'kubernetes.io/hostname': host, 'apiserver.kubernetes.io/identity': identity };
     return { holder: 'apiserver-x_1', renewedAt, seconds: 3600, labels };
@@ -61,11 +62,11 @@ describe('the leases', () => {
 
   test('show who is leader and who is alive', async () => {
     const { hold, at } = kubernetes();
-    hold('kube-scheduler', leader(beginning - 1000));
-    hold('kube-controller-manager', leader(beginning - 90_000));
-    hold('apiserver-a', server('cp-1', beginning - 8000));
-    hold('apiserver-b', server('cp-2\x1b[2J', beginning - 300_000));
-    hold('apiserver-c', server('w-1', beginning, 'metrics-server'));
+    hold('kube-scheduler', leader(startTimeMs - 1000));
+    hold('kube-controller-manager', leader(startTimeMs - 90_000));
+    hold('apiserver-a', server('cp-1', startTimeMs - 8000));
+    hold('apiserver-b', server('cp-2\x1b[2J', startTimeMs - 300_000));
+    hold('apiserver-c', server('w-1', startTimeMs, 'metrics-server'));
     const view = await at(0);
     expect(formatControlPlane(view).replaceAll(/\s+/g, ' ')).toMatch(
       /^ API servers cp-1 is alive; cp-2\S+ last renewed its lease 5m00s ago scheduler cp-2 has been the leader since 2026-11-21 13:00 controller manager no leader: cp-2 last renewed the lease 1m30s ago $/,
@@ -81,7 +82,7 @@ describe('the leases', () => {
     "are found in %s under OpenShift's prefix",
     async (namespace) => {
       const { put, at } = kubernetes('abc', true, '/kubernetes.io');
-      put(`leases/${namespace}/kube-scheduler`, encodeHeldLease('kube-scheduler', leader(beginning)));
+      put(`leases/${namespace}/kube-scheduler`, encodeHeldLease('kube-scheduler', leader(startTimeMs)));
       expect((await at(0)).controlPlane?.components).toMatchObject([{ kind: 'scheduler', host: 'cp-2', lives: true }]);
     },
   );
@@ -89,9 +90,9 @@ describe('the leases', () => {
   test.each([-600_000, 600_000])('are evaluated by their renewals when a clock is off by %i ms', async (off) => {
     const { hold, at } = kubernetes();
     const lives = async (seconds: number) => (await at(seconds)).controlPlane?.components[0]?.lives;
-    hold('kube-scheduler', leader(beginning + off));
+    hold('kube-scheduler', leader(startTimeMs + off));
     await at(0);
-    hold('kube-scheduler', leader(beginning + off + 14_000));
+    hold('kube-scheduler', leader(startTimeMs + off + 14_000));
     expect([await lives(16), await lives(48)]).toEqual([true, false]);
   });
 
@@ -110,7 +111,7 @@ describe('the leases', () => {
 });
 
 describe('nodes and members that do not match', () => {
-  const said = async (view: Promise<ReturnType<typeof viewOf>>) =>
+  const said = async (view: Promise<ReturnType<typeof evaluateSamples>>) =>
     (await view).findings.flatMap(({ check, severity, text }) =>
       check === 'node-roles' ? `${severity}: ${text}` : [],
     );

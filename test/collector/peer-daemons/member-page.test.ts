@@ -6,7 +6,7 @@ import {
 } from '../../../src/collector/peer-daemons/member-page.ts';
 import { collectedFamilies, singleSeries } from '../../../src/model/metrics/registry.ts';
 import type { ClusterSample, MemberSample } from '../../../src/model/sample/sample.ts';
-import { clusterId, daemonSample, memberId, set } from './member-pages.ts';
+import { clusterId, leaderMetricSet, makeDaemonSample, memberId } from './member-pages.ts';
 
 const expected: ExpectedMember = { memberId, clusterId, host: '10.0.0.11:8080' };
 
@@ -18,7 +18,7 @@ function pageOf(samples: readonly ClusterSample[], now = 1e9, localId: string | 
 }
 
 const changed = (change: (page: Record<string, never>) => unknown) => {
-  const page = JSON.parse(pageOf([daemonSample(0)]));
+  const page = JSON.parse(pageOf([makeDaemonSample(0)]));
   return JSON.stringify(change(page) ?? page);
 };
 const failure = (text: string, whose: Partial<ExpectedMember> = {}) => {
@@ -32,50 +32,50 @@ const failure = (text: string, whose: Partial<ExpectedMember> = {}) => {
 
 describe('the page', () => {
   test('round-trips every sampled value', () => {
-    const said = readMemberPage(pageOf([daemonSample(0), daemonSample(15_000)], 21_000), expected);
+    const said = readMemberPage(pageOf([makeDaemonSample(0), makeDaemonSample(15_000)], 21_000), expected);
     expect(said).toMatchObject({ mono: 21_000, samples: [{ mono: 0 }, { mono: 15_000, everySeconds: 15 }] });
     const metrics = said.samples[1]?.member.metrics;
-    expect(metrics?.set.shape.keys).toEqual(set.shape.keys);
-    expect(metrics?.set.values).toEqual(set.values);
+    expect(metrics?.set.shape.keys).toEqual(leaderMetricSet.shape.keys);
+    expect(metrics?.set.values).toEqual(leaderMetricSet.values);
     expect(metrics).toMatchObject({ from: 'http://127.0.0.1:2381/metrics', mono: 15_005, bytes: 190_000 });
   });
 
   test("reuses the reader's cached shape, and shares one shape between its two samples", () => {
-    const { samples } = readMemberPage(pageOf([daemonSample(0), daemonSample(15_000)]), {
+    const { samples } = readMemberPage(pageOf([makeDaemonSample(0), makeDaemonSample(15_000)]), {
       ...expected,
-      shape: set.shape,
+      shape: leaderMetricSet.shape,
     });
-    expect(samples.map(({ member }) => member.metrics?.set.shape === set.shape)).toEqual([true, true]);
+    expect(samples.map(({ member }) => member.metrics?.set.shape === leaderMetricSet.shape)).toEqual([true, true]);
   });
 
   test('includes its age at request time and the daemon instance', () => {
     const page = openMemberPage(() => 42_000);
-    page.update(daemonSample(30_000), memberId);
+    page.update(makeDaemonSample(30_000), memberId);
     const { etcdoc, ageSeconds, mono, instance } = JSON.parse(page.text() ?? '');
     expect({ etcdoc, ageSeconds, mono }).toEqual({ etcdoc: 'etcdoc/member/v1', ageSeconds: 12, mono: 42_000 });
-    expect(instance).not.toBe(JSON.parse(pageOf([daemonSample(0)])).instance);
+    expect(instance).not.toBe(JSON.parse(pageOf([makeDaemonSample(0)])).instance);
   });
 
   test('is undefined before the first sample, and while the member on this host is unknown', () => {
     expect(openMemberPage().text()).toBeUndefined();
-    expect(pageOf([daemonSample(0)], 0, 'ff')).toBe('nothing');
+    expect(pageOf([makeDaemonSample(0)], 0, 'ff')).toBe('nothing');
     const page = openMemberPage();
-    page.update(daemonSample(0), undefined);
+    page.update(makeDaemonSample(0), undefined);
     expect(page.text()).toBeUndefined();
   });
 
   test('omits a sample that precedes a gap or has no metrics', () => {
     const monos = (...samples: ClusterSample[]) =>
       readMemberPage(pageOf(samples), expected).samples.map((one) => one.mono);
-    expect(monos(daemonSample(0), daemonSample(15_000), daemonSample(30_000))).toEqual([15_000, 30_000]);
-    expect(monos(daemonSample(0), daemonSample(900_000))).toEqual([900_000]);
-    expect(monos(daemonSample(0, { metrics: undefined }), daemonSample(15_000))).toEqual([15_000]);
+    expect(monos(makeDaemonSample(0), makeDaemonSample(15_000), makeDaemonSample(30_000))).toEqual([15_000, 30_000]);
+    expect(monos(makeDaemonSample(0), makeDaemonSample(900_000))).toEqual([900_000]);
+    expect(monos(makeDaemonSample(0, { metrics: undefined }), makeDaemonSample(15_000))).toEqual([15_000]);
   });
 
   test('has no metrics that come from another daemon', () => {
-    const { metrics } = daemonSample(0).members[0] as MemberSample;
+    const { metrics } = makeDaemonSample(0).members[0] as MemberSample;
     const relay = { from: 'http://127.0.0.1:2381/metrics', everySeconds: 15 };
-    const page = pageOf([daemonSample(0, { metrics: metrics && { ...metrics, relay } })]);
+    const page = pageOf([makeDaemonSample(0, { metrics: metrics && { ...metrics, relay } })]);
     const [sample] = readMemberPage(page, expected).samples;
     expect(sample?.member.metrics).toBeUndefined();
     expect(sample?.member.metricsError?.text).toContain('from another daemon');
@@ -84,7 +84,7 @@ describe('the page', () => {
 
 describe('the page exposes no secrets', () => {
   test('has only the local member and requested families, and no notes, paths or certificates', () => {
-    const text = pageOf([daemonSample(0)]);
+    const text = pageOf([makeDaemonSample(0)]);
     const page = JSON.parse(text);
     expect(page.samples[0].members.map(({ id }: { id: string }) => id)).toEqual([memberId]);
     expect(text).not.toMatch(/\/etc\/|10\.0\.0\.19|a note of a person|BEGIN|Bearer|password/);
@@ -109,9 +109,9 @@ describe('the page exposes no secrets', () => {
 
   test('strips users, passwords and tokens from every URL', () => {
     const secret = 'https://root:hunter2@10.0.0.11:2381/metrics?token=hunter2';
-    const { metrics } = daemonSample(0).members[0] as MemberSample;
+    const { metrics } = makeDaemonSample(0).members[0] as MemberSample;
     const text = pageOf([
-      daemonSample(0, {
+      makeDaemonSample(0, {
         endpoint: secret,
         clientUrls: [secret],
         metrics: metrics && { ...metrics, from: secret },
@@ -126,12 +126,12 @@ describe('the page exposes no secrets', () => {
 describe('a malformed page or one for another member yields one typed error', () => {
   const wide = Array.from({ length: 20_001 }, (_, index) => `etcd_x{a="${index}"}`);
   test.each<[string, string, string, RegExp]>([
-    ['of another member', pageOf([daemonSample(0)], 1e9, '2'), 'other', /monitors another member \(2\)/],
+    ['of another member', pageOf([makeDaemonSample(0)], 1e9, '2'), 'other', /monitors another member \(2\)/],
     ['HTML', '<html>login</html>', 'parse', /10\.0\.0\.11:8080 did not respond like an etcdoc daemon$/],
     ['null', 'null', 'parse', /did not respond like an etcdoc daemon/],
     ['JSON of something else', '{"members":[]}', 'parse', /did not respond like an etcdoc daemon/],
     ['a later format', '{"etcdoc":"etcdoc/member/v9"}', 'parse', /runs an incompatible release \(etcdoc\/member\/v9\)/],
-    ['truncated', pageOf([daemonSample(0)]).slice(0, -50), 'parse', /did not respond like/],
+    ['truncated', pageOf([makeDaemonSample(0)]).slice(0, -50), 'parse', /did not respond like/],
     ['nested without end', '['.repeat(500_000), 'parse', /did not respond like/],
     ['nested deep and whole', `${'['.repeat(100_000)}${']'.repeat(100_000)}`, 'parse', /did not respond like/],
     ['without samples', changed((page) => ({ ...page, samples: [] })), 'parse', /did not respond like/],
@@ -143,23 +143,23 @@ describe('a malformed page or one for another member yields one typed error', ()
       'parse',
       /not a metrics line/,
     ],
-    ['from the future', pageOf([daemonSample(5_000)], 4_000), 'parse', /the sample is newer than the response/],
+    ['from the future', pageOf([makeDaemonSample(5_000)], 4_000), 'parse', /the sample is newer than the response/],
     ['with a text for a number', changed((page) => ({ ...page, mono: 'soon' })), 'parse', /did not respond like/],
     [
       'with a number beyond all',
-      pageOf([daemonSample(0)]).replace('"mono":1000000000', '"mono":1e999'),
+      pageOf([makeDaemonSample(0)]).replace('"mono":1000000000', '"mono":1e999'),
       'parse',
       /did not respond like/,
     ],
   ])('%s', (_, text, kind, words) => expect(failure(text)).toEqual({ kind, text: expect.stringMatching(words) }));
 
   test('a daemon that reads only metrics need not know the cluster', () => {
-    const { clusterId: _, ...alone } = daemonSample(0);
+    const { clusterId: _, ...alone } = makeDaemonSample(0);
     expect(failure(pageOf([alone]))).toBeUndefined();
   });
 
   test('a page from another cluster', () => {
-    expect(failure(pageOf([daemonSample(0)]), { clusterId: 'c2' })).toEqual({
+    expect(failure(pageOf([makeDaemonSample(0)]), { clusterId: 'c2' })).toEqual({
       kind: 'cluster-mismatch',
       text: expect.stringContaining(`monitors another cluster (${clusterId})`),
     });
@@ -167,7 +167,7 @@ describe('a malformed page or one for another member yields one typed error', ()
 });
 
 test("omits the member's node", () => {
-  const sample = daemonSample(0);
+  const sample = makeDaemonSample(0);
   const members = sample.members.map((member) => ({
     ...member,
     node: { name: 'cp-1', cordoned: true },

@@ -5,15 +5,15 @@ import type { ClusterSample, MemberSample } from '../../../src/model/sample/samp
 import { fixturePages } from '../metrics/fixture-pages.ts';
 
 export const clusterId = 'cdf818194e3a8c32';
-export const set = parseMetrics(Buffer.from(fixturePages.get('3.5.30-leader') ?? ''), collectedFamilies);
+export const leaderMetricSet = parseMetrics(Buffer.from(fixturePages.get('3.5.30-leader') ?? ''), collectedFamilies);
 /** The ID of the member that served the page. */
-export const memberId = findPageMemberId(set) ?? '';
+export const memberId = findPageMemberId(leaderMetricSet) ?? '';
 
 /**
  * Builds a sample of three members, as the first member's daemon takes it at its monotonic time `mono`. `overrides`
  * applies to all members, but the other two keep their IDs.
  */
-export function daemonSample(mono: number, overrides: Partial<MemberSample> = {}): ClusterSample {
+export function makeDaemonSample(mono: number, overrides: Partial<MemberSample> = {}): ClusterSample {
   const member: MemberSample = {
     id: memberId,
     name: 'cp-1',
@@ -21,7 +21,13 @@ export function daemonSample(mono: number, overrides: Partial<MemberSample> = {}
     peerUrls: ['https://10.0.0.11:2380'],
     clientUrls: ['https://10.0.0.11:2379'],
     learner: false,
-    metrics: { from: 'http://127.0.0.1:2381/metrics', seconds: 0.004, bytes: 190_000, mono: mono + 5, set },
+    metrics: {
+      from: 'http://127.0.0.1:2381/metrics',
+      seconds: 0.004,
+      bytes: 190_000,
+      mono: mono + 5,
+      set: leaderMetricSet,
+    },
     ...overrides,
   };
   return {

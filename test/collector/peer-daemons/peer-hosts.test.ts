@@ -2,14 +2,14 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { openMemberPage } from '../../../src/collector/peer-daemons/member-page.ts';
 import { createPeerHosts } from '../../../src/collector/peer-daemons/peer-daemons.ts';
 import type { MemberSample } from '../../../src/model/sample/sample.ts';
-import { hostAfter, memberOf } from '../../model/samples.ts';
-import { daemonSample, memberId } from './member-pages.ts';
+import { makeHostSample, makeMember } from '../../model/samples.ts';
+import { makeDaemonSample, memberId } from './member-pages.ts';
 
 beforeEach(() => vi.useFakeTimers({ toFake: ['performance', 'Date'] }));
 afterEach(() => vi.useRealTimers());
 
 const url = 'http://10.0.0.11:8080/member';
-const { status } = memberOf('a', {}, 0);
+const { status } = makeMember('a', {}, 0);
 
 /** A daemon beside a member, in this process; `hostOf` takes a sample of that member. */
 function beside() {
@@ -30,10 +30,10 @@ function beside() {
     state,
     samples: (change: Partial<MemberSample>) => {
       vi.advanceTimersByTime(15_000);
-      page.update(daemonSample(performance.now() - 5, change), memberId);
+      page.update(makeDaemonSample(performance.now() - 5, change), memberId);
     },
     hostOf: async (change: Partial<MemberSample> = {}) => {
-      const sample = daemonSample(0, { status, ...change });
+      const sample = makeDaemonSample(0, { status, ...change });
       return (await add({ ...sample, members: sample.members.slice(0, 1) })).members[0]?.host;
     },
   };
@@ -41,10 +41,10 @@ function beside() {
 
 test('fetches host stats once per daemon sample', async () => {
   const { samples, hostOf, state } = beside();
-  samples({ host: hostAfter(0) });
-  samples({ host: hostAfter(15) });
-  expect(await hostOf()).toEqual({ ...hostAfter(0), from: url });
-  expect([await hostOf(), await hostOf()]).toEqual(Array(2).fill({ ...hostAfter(15), from: url }));
+  samples({ host: makeHostSample(0) });
+  samples({ host: makeHostSample(15) });
+  expect(await hostOf()).toEqual({ ...makeHostSample(0), from: url });
+  expect([await hostOf(), await hostOf()]).toEqual(Array(2).fill({ ...makeHostSample(15), from: url }));
   expect(state.asked).toBe(1);
   vi.advanceTimersByTime(50_000);
   expect(await hostOf()).toBeUndefined();
@@ -52,18 +52,18 @@ test('fetches host stats once per daemon sample', async () => {
 
 test('skips a daemon without local host stats for five minutes', async () => {
   const { samples, hostOf, state } = beside();
-  samples({ host: { ...hostAfter(0), from: 'http://10.0.0.12:8080/member' } });
+  samples({ host: { ...makeHostSample(0), from: 'http://10.0.0.12:8080/member' } });
   expect(await hostOf()).toBeUndefined();
   vi.advanceTimersByTime(270_000);
-  samples({ host: hostAfter(0) });
+  samples({ host: makeHostSample(0) });
   expect([await hostOf(), state.asked]).toEqual([undefined, 1]);
-  samples({ host: hostAfter(15) });
+  samples({ host: makeHostSample(15) });
   expect(await hostOf()).toBeDefined();
 });
 
 test('skips local, unresponsive and loopback members, and a hung daemon does not block sampling', async () => {
   const { hostOf, state } = beside();
-  for (const change of [{ host: hostAfter(0) }, { status: undefined }, { endpoint: 'http://127.0.0.1:2379' }])
+  for (const change of [{ host: makeHostSample(0) }, { status: undefined }, { endpoint: 'http://127.0.0.1:2379' }])
     await hostOf(change);
   expect(state.asked).toBe(0);
   state.hangs = true;

@@ -8,7 +8,7 @@ import { openMemberPage } from '../../../src/collector/peer-daemons/member-page.
 import { openPeerDaemons } from '../../../src/collector/peer-daemons/peer-daemons.ts';
 import { createPeerMetrics } from '../../../src/collector/peer-daemons/peer-metrics.ts';
 import { toLabConnection } from '../../lab/connection.ts';
-import { clusterId, daemonSample, memberId } from './member-pages.ts';
+import { clusterId, makeDaemonSample, memberId } from './member-pages.ts';
 
 const url = 'http://10.0.0.11:8080/member';
 
@@ -37,9 +37,9 @@ describe('peer daemon samples', () => {
     });
     return {
       state,
-      sample: (change?: Parameters<typeof daemonSample>[1]) => {
+      sample: (change?: Parameters<typeof makeDaemonSample>[1]) => {
         vi.advanceTimersByTime(5);
-        page.update(daemonSample(theirs() - 5, change), memberId);
+        page.update(makeDaemonSample(theirs() - 5, change), memberId);
       },
       startAgain: () => {
         page = openMemberPage(theirs);

@@ -4,7 +4,13 @@ import { join } from 'node:path';
 import { afterAll, expect, test, vi } from 'vitest';
 import { apiServerRole } from '../../../src/collector/discovery/certificate-roles.ts';
 import { readCertificateExpiries, watchCertificates } from '../../../src/collector/poll/certificate-expiry.ts';
-import { createAuthority, expired, expiresSoon, issueClientCert, writePem } from '../../lab/certificates.ts';
+import {
+  createAuthority,
+  issueClientCert,
+  makeExpiredOptions,
+  makeExpiringOptions,
+  writePem,
+} from '../../lab/certificates.ts';
 
 const day = 86_400_000;
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-ends-'));
@@ -18,7 +24,10 @@ const daysFromNow = ({ notAfter }: { notAfter: number }) => Math.round((notAfter
 
 test('uses the first certificate of a chain, and the last to expire in a CA bundle', async () => {
   const authority = await createAuthority();
-  const [soon, over] = [await issueClientCert(authority, expiresSoon(3)), await issueClientCert(authority, expired(5))];
+  const [soon, over] = [
+    await issueClientCert(authority, makeExpiringOptions(3)),
+    await issueClientCert(authority, makeExpiredOptions(5)),
+  ];
   const chain = file('chain.crt', soon.cert + authority.pem);
   const bundle = file('bundle.crt', `# old\n${over.cert}# new\n${authority.pem}`);
   const ends = readCertificateExpiries([
@@ -61,7 +70,7 @@ test('the files are read again after an hour, and after a change', async () => {
 
 test('notices the renewal of an expired certificate within seconds', async () => {
   const authority = await createAuthority();
-  const { cert: path } = writePem(directory, 'renewed', await issueClientCert(authority, expired(5)));
+  const { cert: path } = writePem(directory, 'renewed', await issueClientCert(authority, makeExpiredOptions(5)));
   const { getExpiries } = watchCertificates([{ what: apiServerRole, path }]);
   expect(getExpiries()?.map(daysFromNow)).toEqual([-5]);
   writePem(directory, 'renewed', await issueClientCert(authority, { untilDays: 300 }));

@@ -3,7 +3,7 @@ import { createLinearizableReads, createLockReader } from '../../../src/collecto
 import { EtcdError } from '../../../src/collector/transport/etcd-error.ts';
 import type { EtcdClient } from '../../../src/collector/transport/grpc/etcd-client.ts';
 import type { ErrorCode } from '../../../src/model/sample/sample.ts';
-import { idOf, threeAt } from '../../model/samples.ts';
+import { sampleCluster, toMemberId } from '../../model/samples.ts';
 
 beforeEach(() => vi.useFakeTimers({ toFake: ['performance'] }));
 afterEach(() => vi.useRealTimers());
@@ -96,6 +96,9 @@ test.each([
 ])('the lock is read from %s', async (_, responses, state, requests) => {
   let asked = 0;
   const values = () => responses[asked++]?.();
-  const readers = ['a', 'b', 'c'].map((name) => ({ id: idOf(name), client: { values } as unknown as EtcdClient }));
-  expect([await createLockReader()(threeAt(0, {}), readers, 10_000), asked]).toEqual([state, requests]);
+  const readers = ['a', 'b', 'c'].map((name) => ({
+    id: toMemberId(name),
+    client: { values } as unknown as EtcdClient,
+  }));
+  expect([await createLockReader()(sampleCluster(0, {}), readers, 10_000), asked]).toEqual([state, requests]);
 });

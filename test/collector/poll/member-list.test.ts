@@ -4,7 +4,7 @@ import { createKnownCluster } from '../../../src/collector/poll/known-cluster.ts
 import { findCluster, refreshMemberList } from '../../../src/collector/poll/member-list.ts';
 import { EtcdError } from '../../../src/collector/transport/etcd-error.ts';
 import type { EtcdClient } from '../../../src/collector/transport/grpc/etcd-client.ts';
-import { memberOf } from '../../model/samples.ts';
+import { makeMember } from '../../model/samples.ts';
 
 /** An endpoint, by its host: whose member answers there, and after how many ms. */
 type Place = { readonly of: Etcd; readonly afterMs?: number };
@@ -24,7 +24,7 @@ async function foundAt(places: Readonly<Record<string, Place | undefined>>): Pro
       if (of === undefined) throw new EtcdError('refused', 'nothing is listening');
       const urls = (host: string) => [`http://${host}:2379`];
       const members = of.hosts.map((id) => ({ id, name: id, peerUrls: [], clientUrls: urls(id), learner: false }));
-      const { status } = memberOf(hostname, { status: { revision: of.revision } }, 0);
+      const { status } = makeMember(hostname, { status: { revision: of.revision } }, 0);
       return { from: { clusterId: of.clusterId, memberId: hostname }, members, status };
     };
     return { memberList: answer, status: answer } as unknown as EtcdClient;

@@ -5,8 +5,8 @@ import { createMetricsUrls } from '../../../src/collector/poll/metrics-urls.ts';
 import { EtcdError } from '../../../src/collector/transport/etcd-error.ts';
 import type { EtcdClient } from '../../../src/collector/transport/grpc/etcd-client.ts';
 import { LeaderlessError } from '../../../src/collector/transport/grpc/rpc-errors.ts';
-import { memberOf } from '../../model/samples.ts';
-import { clusterId, memberId, set } from '../peer-daemons/member-pages.ts';
+import { makeMember } from '../../model/samples.ts';
+import { clusterId, leaderMetricSet, memberId } from '../peer-daemons/member-pages.ts';
 
 const there = 'http://127.0.0.1:2381/metrics';
 
@@ -14,11 +14,11 @@ test('scrapes the discovered loopback URL even if the advertised address respond
   const scraper: Scraper = {
     scrape: async (from) => {
       if (from !== there) throw new EtcdError('refused', 'nothing there');
-      return { from, seconds: 0, bytes: 1, mono: performance.now(), set };
+      return { from, seconds: 0, bytes: 1, mono: performance.now(), set: leaderMetricSet };
     },
     drop: () => undefined,
   };
-  const { status } = memberOf('a', {}, 0);
+  const { status } = makeMember('a', {}, 0);
   const client = (endpoint: string) =>
     ({
       status: async () => {
@@ -47,7 +47,7 @@ test('a member that denies Status counts as reachable and is identified by its m
     scrape: async (from) => {
       // A member that is down would be asked at one address alone.
       if (from !== there) throw new EtcdError('refused', 'nothing there');
-      return { from, seconds: 0, bytes: 1, mono: performance.now(), set };
+      return { from, seconds: 0, bytes: 1, mono: performance.now(), set: leaderMetricSet };
     },
     drop: () => undefined,
   };
@@ -84,7 +84,7 @@ test.each([
   ['without metrics', false],
 ])('a member that cannot authenticate the user has no leader, %s', async (_, hasMetrics) => {
   const scraper: Scraper = {
-    scrape: async (from) => ({ from, seconds: 0, bytes: 1, mono: performance.now(), set }),
+    scrape: async (from) => ({ from, seconds: 0, bytes: 1, mono: performance.now(), set: leaderMetricSet }),
     drop: () => undefined,
   };
   const etcd = {

@@ -8,7 +8,7 @@ import type { ClusterSample, MemberSample } from '../../../src/model/sample/samp
 import { startSilentTcp } from '../../lab/hostile-tcp.ts';
 import { type ListeningServer, listen } from '../../lab/listen.ts';
 import { eventually } from '../../lab/wait.ts';
-import { threeAt } from '../../model/samples.ts';
+import { sampleCluster } from '../../model/samples.ts';
 
 const servers: ListeningServer[] = [];
 const closings: AbortController[] = [];
@@ -48,7 +48,7 @@ const ofEtcd = { 'x-etcd-cluster-id': '1' };
 
 /** c is silent, but for `changes`. */
 function sampleWith(changes: Partial<MemberSample>, endpointOfOthers = 'http://a:2379'): ClusterSample {
-  const sample = threeAt(0, { c: 'hung' });
+  const sample = sampleCluster(0, { c: 'hung' });
   const members = sample.members.map((one) =>
     one.name === 'c' ? { ...one, ...changes } : { ...one, endpoint: endpointOfOthers },
   );

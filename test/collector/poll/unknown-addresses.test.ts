@@ -2,10 +2,10 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { createAddressChecker } from '../../../src/collector/poll/unknown-addresses.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
-import { peersPage, samplesUntil, viewOf } from '../../model/causes/views.ts';
-import { idOf } from '../../model/samples.ts';
+import { makePeersPage, makeView, simulateSamples } from '../../model/causes/views.ts';
+import { toMemberId } from '../../model/samples.ts';
 
-const failedSends = `etcd_network_peer_sent_failures_total{To="${idOf('c')}"}`;
+const failedSends = `etcd_network_peer_sent_failures_total{To="${toMemberId('c')}"}`;
 
 async function buildView(polled: readonly ClusterSample[], { wasShared = false } = {}) {
   const checkAddresses = createAddressChecker({
@@ -21,7 +21,7 @@ async function buildView(polled: readonly ClusterSample[], { wasShared = false }
     vi.advanceTimersByTime(2_000);
     samples.push({ ...sample, members: await checkAddresses(sample.members) });
   }
-  return viewOf(samples);
+  return makeView(samples);
 }
 
 test.each([
@@ -30,9 +30,9 @@ test.each([
   ['the gauge of one peer is stuck', { a: 0, b: 1, failuresPerSecond: 0 }, 'member-down'],
   ['the gauges of both peers are stuck', { a: 1, b: 1, failuresPerSecond: 10 }, 'member-down'],
 ])('the port of c is closed, and %s', async (_, { a, b, failuresPerSecond }, cause) => {
-  const polled = samplesUntil(4, (at) => ({
-    a: { page: { ...peersPage(at, { b: 1, c: a }), [failedSends]: 50 + at * failuresPerSecond } },
-    b: { page: peersPage(at, { a: 1, c: b }) },
+  const polled = simulateSamples(4, (at) => ({
+    a: { page: { ...makePeersPage(at, { b: 1, c: a }), [failedSends]: 50 + at * failuresPerSecond } },
+    b: { page: makePeersPage(at, { a: 1, c: b }) },
     c: 'down',
   }));
   expect((await buildView(polled)).causes[0]?.cause).toBe(cause);
@@ -42,9 +42,9 @@ test.each([
   ['HUNG', 'are connected to it', 1],
   ['DOWN', 'have lost it', 0],
 ])('a member that freezes behind a load balancer is %s while its peers %s', async (health, _, link) => {
-  const polled = samplesUntil(6, (at) => ({
-    a: { page: peersPage(at, { b: 1, c: at < 6 ? 1 : link }) },
-    b: { page: peersPage(at, { a: 1, c: at < 6 ? 1 : link }) },
+  const polled = simulateSamples(6, (at) => ({
+    a: { page: makePeersPage(at, { b: 1, c: at < 6 ? 1 : link }) },
+    b: { page: makePeersPage(at, { a: 1, c: at < 6 ? 1 : link }) },
     // After the timeout, the next poll tries its advertised address, where nothing listens.
     ...(at >= 4 && { c: at === 4 ? 'hung' : 'down' }),
   }));
@@ -52,9 +52,9 @@ test.each([
 });
 
 test('a member that has responded at its address stays down, even if its peers count it as connected', async () => {
-  const polled = samplesUntil(30, (at) => ({
-    a: { page: peersPage(at, { b: 1, c: 1 }) },
-    b: { page: peersPage(at, { a: 1, c: 1 }) },
+  const polled = simulateSamples(30, (at) => ({
+    a: { page: makePeersPage(at, { b: 1, c: 1 }) },
+    b: { page: makePeersPage(at, { a: 1, c: 1 }) },
     ...(at >= 4 && { c: 'down' }),
   }));
   const view = await buildView(polled);
@@ -62,9 +62,9 @@ test('a member that has responded at its address stays down, even if its peers c
 });
 
 test('a member that was down from the start keeps its address while it boots', async () => {
-  const polled = samplesUntil(10, (at) => ({
-    a: { page: peersPage(at, { b: 1, c: Number(at >= 8) }) },
-    b: { page: peersPage(at, { a: 1, c: Number(at >= 8) }) },
+  const polled = simulateSamples(10, (at) => ({
+    a: { page: makePeersPage(at, { b: 1, c: Number(at >= 8) }) },
+    b: { page: makePeersPage(at, { a: 1, c: Number(at >= 8) }) },
     c: 'down',
   }));
   expect(getDiagnosis(await buildView(polled)).badge.label).toBe('AT RISK');

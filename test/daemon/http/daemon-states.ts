@@ -2,7 +2,7 @@ import type { DaemonState, DaemonTotals } from '../../../src/daemon/state/daemon
 import type { AlertNotification } from '../../../src/model/alerts/notification.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 
-export const noTotals: DaemonTotals = {
+export const zeroTotals: DaemonTotals = {
   samples: 0,
   scrapeErrors: new Map(),
   loopErrors: 0,
@@ -16,7 +16,7 @@ export const noTotals: DaemonTotals = {
 export type MutableDaemonState = { -readonly [K in keyof DaemonState]: DaemonState[K] };
 
 /** Builds the state of a daemon that has just derived `view`. Without a view, the daemon has not polled yet. */
-export function daemonStateOf(view?: ClusterView, overrides: Partial<DaemonState> = {}): MutableDaemonState {
+export function makeDaemonState(view?: ClusterView, overrides: Partial<DaemonState> = {}): MutableDaemonState {
   return {
     intervalSeconds: 2,
     scope: 'cluster',
@@ -32,7 +32,7 @@ export function daemonStateOf(view?: ClusterView, overrides: Partial<DaemonState
     localId: view?.members[0]?.id,
     secondsSinceSample: () => 0.5,
     firing: view ? listNotifications(view) : [],
-    totals: noTotals,
+    totals: zeroTotals,
     ...overrides,
   };
 }

@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { afterEach, describe, expect, test } from 'vitest';
 import { eventually } from '../../lab/wait.ts';
-import { healthyView } from '../../model/views.ts';
-import { daemonStateOf } from './daemon-states.ts';
-import { listenerFor } from './listeners.ts';
-import { exchange, hold } from './raw.ts';
+import { makeHealthyView } from '../../model/views.ts';
+import { makeDaemonState } from './daemon-states.ts';
+import { openTestListener } from './listeners.ts';
+import { holdConnection, sendRaw } from './raw.ts';
 
 const ended: { destroy: () => void }[] = [];
 afterEach(() => {
@@ -15,7 +15,7 @@ const host = 'Host: x\r\n';
 const until = (holds: () => boolean | Promise<boolean>, label: string) => eventually(holds, { label, intervalMs: 20 });
 const statusOf = (answer: string) => Number(/^HTTP\/1\.1 (\d{3}) /.exec(answer)?.[1]);
 const alive = async (port: number) =>
-  statusOf(await exchange(port, `GET /livez HTTP/1.1\r\n${host}Connection: close\r\n\r\n`));
+  statusOf(await sendRaw(port, `GET /livez HTTP/1.1\r\n${host}Connection: close\r\n\r\n`));
 
 describe('a request that is not allowed', () => {
   const marker = 'mArKeR';
@@ -47,8 +47,8 @@ describe('a request that is not allowed', () => {
     ['a name of every object', `GET /__proto__ HTTP/1.1\r\n${host}\r\n`, 404],
     ['an upgrade', `GET /livez?${marker} HTTP/1.1\r\n${host}Connection: Upgrade\r\nUpgrade: websocket\r\n\r\n`, 200],
   ])('%s', async (_, bytes, status) => {
-    const { port, traffic } = await listenerFor(daemonStateOf(healthyView()));
-    const answer = await exchange(port, bytes);
+    const { port, traffic } = await openTestListener(makeDaemonState(makeHealthyView()));
+    const answer = await sendRaw(port, bytes);
     expect(statusOf(answer)).toBe(status);
     expect(answer).not.toContain(marker);
     expect(await alive(port)).toBe(200);
@@ -57,14 +57,14 @@ describe('a request that is not allowed', () => {
   });
 
   test('gets a response listing the allowed methods', async () => {
-    const { port } = await listenerFor(daemonStateOf(healthyView()));
+    const { port } = await openTestListener(makeDaemonState(makeHealthyView()));
     for (const request of [`PUT / HTTP/1.1\r\n${host}\r\n`, `CONNECT a:1 HTTP/1.1\r\n${host}\r\n`])
-      expect(await exchange(port, request)).toContain('\r\nAllow: GET, HEAD\r\n');
+      expect(await sendRaw(port, request)).toContain('\r\nAllow: GET, HEAD\r\n');
   });
 });
 
 test('still serves the next client after arbitrary bytes', async () => {
-  const { port, traffic } = await listenerFor(daemonStateOf(healthyView()));
+  const { port, traffic } = await openTestListener(makeDaemonState(makeHealthyView()));
   const piece = fc.constantFrom(
     'GET ',
     '/metrics',
@@ -79,7 +79,7 @@ test('still serves the next client after arbitrary bytes', async () => {
   );
   await fc.assert(
     fc.asyncProperty(fc.array(fc.oneof(piece, fc.string({ maxLength: 20 })), { maxLength: 30 }), async (pieces) => {
-      const socket = await hold(port);
+      const socket = await holdConnection(port);
       const closed = new Promise((resolve) => socket.once('close', resolve));
       socket.end(Buffer.from(pieces.join(''), 'latin1'));
       await closed;
@@ -93,9 +93,13 @@ test('still serves the next client after arbitrary bytes', async () => {
 
 describe('slow clients', () => {
   test('are disconnected if they stall sending headers', async () => {
-    const { port, traffic } = await listenerFor(daemonStateOf(healthyView()), { limits: { headersMs: 300 } });
-    const silent = await Promise.all(Array.from({ length: 20 }, () => hold(port)));
-    const dripping = await Promise.all(Array.from({ length: 20 }, () => hold(port, `GET / HTTP/1.1\r\n${host}X-`)));
+    const { port, traffic } = await openTestListener(makeDaemonState(makeHealthyView()), {
+      limits: { headersMs: 300 },
+    });
+    const silent = await Promise.all(Array.from({ length: 20 }, () => holdConnection(port)));
+    const dripping = await Promise.all(
+      Array.from({ length: 20 }, () => holdConnection(port, `GET / HTTP/1.1\r\n${host}X-`)),
+    );
     ended.push(...silent, ...dripping);
     const drip = setInterval(() => {
       for (const socket of dripping) if (socket.writable) socket.write('a');
@@ -110,8 +114,10 @@ describe('slow clients', () => {
   });
 
   test("are disconnected if they stall sending a later request's headers", async () => {
-    const { port, traffic } = await listenerFor(daemonStateOf(healthyView()), { limits: { headersMs: 300 } });
-    const socket = await hold(port, `GET /livez HTTP/1.1\r\n${host}\r\n`);
+    const { port, traffic } = await openTestListener(makeDaemonState(makeHealthyView()), {
+      limits: { headersMs: 300 },
+    });
+    const socket = await holdConnection(port, `GET /livez HTTP/1.1\r\n${host}\r\n`);
     ended.push(socket);
     await until(() => socket.received().endsWith('ok\n'), 'a response');
     socket.write('GET /readyz');
@@ -124,34 +130,36 @@ describe('slow clients', () => {
   const longPage = { memberPage: () => 'x'.repeat(20_000_000) };
 
   async function slowReaders(port: number, count: number): Promise<void> {
-    const readers = await Promise.all(Array.from({ length: count }, () => hold(port, member)));
+    const readers = await Promise.all(Array.from({ length: count }, () => holdConnection(port, member)));
     ended.push(...readers);
     for (const reader of readers) reader.pause();
   }
 
   test('are disconnected if they stall reading a response', async () => {
     const limits = { responseMs: 300 };
-    const { port, traffic } = await listenerFor(daemonStateOf(healthyView()), { ...longPage, limits });
+    const { port, traffic } = await openTestListener(makeDaemonState(makeHealthyView()), { ...longPage, limits });
     await slowReaders(port, 3);
     await until(() => traffic.rejections.get('slow') === 3, 'slow readers are refused');
     await until(() => traffic.openConnections === 0, 'their connections end');
-    expect(statusOf(await exchange(port, `HEAD /member HTTP/1.1\r\n${host}\r\n`))).toBe(200);
+    expect(statusOf(await sendRaw(port, `HEAD /member HTTP/1.1\r\n${host}\r\n`))).toBe(200);
   });
 
   test('reading large responses block only other large responses', async () => {
     const limits = { responseMs: 120_000, inFlight: 3 };
-    const { port, traffic } = await listenerFor(daemonStateOf(healthyView()), { ...longPage, limits });
+    const { port, traffic } = await openTestListener(makeDaemonState(makeHealthyView()), { ...longPage, limits });
     await slowReaders(port, 3);
     await until(() => traffic.responses.get('/member 200') === 3, 'three long answers are under way');
-    const busy = await exchange(port, member);
+    const busy = await sendRaw(port, member);
     expect(statusOf(busy)).toBe(503);
     expect(busy).toContain('\r\nRetry-After: 1\r\n');
     expect(await alive(port)).toBe(200);
   });
 
   test('are disconnected if they idle between requests', async () => {
-    const { port, traffic } = await listenerFor(daemonStateOf(healthyView()), { limits: { keepAliveMs: 200 } });
-    const idle = await hold(port, `GET /livez HTTP/1.1\r\n${host}\r\n`);
+    const { port, traffic } = await openTestListener(makeDaemonState(makeHealthyView()), {
+      limits: { keepAliveMs: 200 },
+    });
+    const idle = await holdConnection(port, `GET /livez HTTP/1.1\r\n${host}\r\n`);
     ended.push(idle);
     await until(() => idle.received().endsWith('ok\n'), 'a response');
     await until(() => traffic.openConnections === 0, 'idle connections end');
@@ -161,31 +169,31 @@ describe('slow clients', () => {
 
 describe('clients that send too many requests', () => {
   test('on one connection are disconnected', async () => {
-    const { port, traffic } = await listenerFor(daemonStateOf(healthyView()), { limits: { inFlight: 8 } });
+    const { port, traffic } = await openTestListener(makeDaemonState(makeHealthyView()), { limits: { inFlight: 8 } });
     for (let round = 0; round < 5; round++) {
-      const socket = await hold(port, `GET /metrics HTTP/1.1\r\n${host}\r\n`.repeat(500));
+      const socket = await holdConnection(port, `GET /metrics HTTP/1.1\r\n${host}\r\n`.repeat(500));
       ended.push(socket);
       await until(() => socket.destroyed || socket.closed, 'the connection ends');
     }
     await until(() => traffic.openConnections === 0, 'nothing is open');
     expect(traffic.rejections.get('in-flight')).toBeGreaterThan(0);
     // As many at once as are allowed: one that was held by the connections that are gone would be refused.
-    const answers = await exchange(port, `GET /metrics HTTP/1.1\r\n${host}\r\n`.repeat(8), 500);
+    const answers = await sendRaw(port, `GET /metrics HTTP/1.1\r\n${host}\r\n`.repeat(8), 500);
     expect(answers.match(/^HTTP\/1\.1 \d+/gm)).toEqual(Array(8).fill('HTTP/1.1 200'));
   });
 
   test('can pipeline a few requests and get responses in order', async () => {
-    const { port } = await listenerFor(daemonStateOf(healthyView()));
+    const { port } = await openTestListener(makeDaemonState(makeHealthyView()));
     const requests = ['/livez', '/nothing', '/readyz'].map((path) => `GET ${path} HTTP/1.1\r\n${host}\r\n`).join('');
-    const answers = await exchange(port, requests, 500);
+    const answers = await sendRaw(port, requests, 500);
     expect([...answers.matchAll(/HTTP\/1\.1 (\d+) /g)].map(([, status]) => status)).toEqual(['200', '404', '200']);
   });
 
   test('cannot use up all connections', async () => {
-    const { port, traffic } = await listenerFor(daemonStateOf(healthyView()), {
+    const { port, traffic } = await openTestListener(makeDaemonState(makeHealthyView()), {
       limits: { connections: 8, connectionsPerAddress: 6 },
     });
-    const greedy = await Promise.all(Array.from({ length: 12 }, () => hold(port)));
+    const greedy = await Promise.all(Array.from({ length: 12 }, () => holdConnection(port)));
     ended.push(...greedy);
     await until(() => greedy.filter((socket) => socket.closed).length === 6, 'all beyond the bound are closed');
     expect(traffic.openConnections).toBe(6);
@@ -196,39 +204,39 @@ describe('clients that send too many requests', () => {
   });
 
   test('cannot block probes with idle connections', async () => {
-    const { port } = await listenerFor(daemonStateOf(healthyView()));
+    const { port } = await openTestListener(makeDaemonState(makeHealthyView()));
     const idle = await Promise.all(
-      Array.from({ length: 300 }, (_, index) => hold(port, '', `127.0.0.${2 + (index % 5)}`)),
+      Array.from({ length: 300 }, (_, index) => holdConnection(port, '', `127.0.0.${2 + (index % 5)}`)),
     );
     ended.push(...idle);
     // From an address of its own, and from one that holds many.
     for (const from of ['127.0.0.1', '127.0.0.2'])
       for (const page of ['/livez', '/readyz']) {
-        const probe = await hold(port, `GET ${page} HTTP/1.1\r\n${host}\r\n`, from);
+        const probe = await holdConnection(port, `GET ${page} HTTP/1.1\r\n${host}\r\n`, from);
         ended.push(probe);
         await until(() => statusOf(probe.received()) === 200, `${page} answers`);
       }
   });
 
   test('keep connections with in-flight responses when a new one arrives', async () => {
-    const { port, traffic } = await listenerFor(daemonStateOf(healthyView()), {
+    const { port, traffic } = await openTestListener(makeDaemonState(makeHealthyView()), {
       memberPage: () => 'x'.repeat(20_000_000),
       limits: { connections: 2 },
     });
-    const readers = await Promise.all([1, 2].map(() => hold(port, `GET /member HTTP/1.1\r\n${host}\r\n`)));
+    const readers = await Promise.all([1, 2].map(() => holdConnection(port, `GET /member HTTP/1.1\r\n${host}\r\n`)));
     ended.push(...readers);
     for (const reader of readers) reader.pause();
     await until(() => traffic.responses.get('/member 200') === 2, 'both are answered');
-    const third = await hold(port);
+    const third = await holdConnection(port);
     await until(() => third.closed, 'the third is turned away');
     expect(traffic.openConnections).toBe(2);
   });
 
   test('from many addresses hit a global limit', async () => {
-    const { port, traffic } = await listenerFor(daemonStateOf(healthyView()), {
+    const { port, traffic } = await openTestListener(makeDaemonState(makeHealthyView()), {
       limits: { connections: 4, connectionsPerAddress: 100 },
     });
-    const greedy = await Promise.all(Array.from({ length: 10 }, () => hold(port)));
+    const greedy = await Promise.all(Array.from({ length: 10 }, () => holdConnection(port)));
     ended.push(...greedy);
     await until(() => greedy.filter((socket) => socket.closed).length === 6, 'all beyond the bound are closed');
     expect(traffic.rejections.get('connections')).toBe(6);

@@ -9,10 +9,10 @@ import { type ListenerOptions, openListener } from '../../../src/daemon/http/lis
 import { UsageError } from '../../../src/text/errors.ts';
 import { type Authority, createAuthority, issueServerCert, type Pem } from '../../lab/certificates.ts';
 import { eventually } from '../../lab/wait.ts';
-import { healthyView } from '../../model/views.ts';
-import { daemonStateOf } from './daemon-states.ts';
-import { listenerFor } from './listeners.ts';
-import { exchange, hold } from './raw.ts';
+import { makeHealthyView } from '../../model/views.ts';
+import { makeDaemonState } from './daemon-states.ts';
+import { openTestListener } from './listeners.ts';
+import { holdConnection, sendRaw } from './raw.ts';
 
 let directory: string;
 beforeEach(() => {
@@ -22,14 +22,16 @@ afterEach(() => rmSync(directory, { recursive: true }));
 
 const fails = async (options: Partial<ListenerOptions>) => {
   const given = { listen: { host: '127.0.0.1', port: 0 }, version: '9.9.9', ...options };
-  const error = await openListener(given, daemonStateOf(), { memberPage: () => undefined }).catch((failure) => failure);
+  const error = await openListener(given, makeDaemonState(), { memberPage: () => undefined }).catch(
+    (failure) => failure,
+  );
   expect(error).toBeInstanceOf(UsageError);
   return (error as Error).message;
 };
 
 describe('an address that cannot be used', () => {
   test('because it is in use', async () => {
-    const { port } = await listenerFor(daemonStateOf());
+    const { port } = await openTestListener(makeDaemonState());
     expect(await fails({ listen: { host: '127.0.0.1', port } })).toMatch(
       new RegExp(`^cannot listen on 127\\.0\\.0\\.1:${port}: the port is in use; .* --listen$`),
     );
@@ -51,17 +53,20 @@ describe('an address that cannot be used', () => {
 test('closing ends idle connections', async () => {
   const listener = await openListener(
     { listen: { host: '127.0.0.1', port: 0 }, version: '1' },
-    daemonStateOf(healthyView()),
+    makeDaemonState(makeHealthyView()),
     {
       memberPage: () => undefined,
     },
   );
   const { port } = listener.address;
-  const [idle, silent] = [await hold(port, 'GET /livez HTTP/1.1\r\nHost: x\r\n\r\n'), await hold(port)];
+  const [idle, silent] = [
+    await holdConnection(port, 'GET /livez HTTP/1.1\r\nHost: x\r\n\r\n'),
+    await holdConnection(port),
+  ];
   await eventually(() => idle.received().endsWith('ok\n'));
   await listener.close(200);
   await eventually(() => idle.closed && silent.closed, { label: 'both are closed' });
-  const again = await openListener({ listen: { host: '127.0.0.1', port }, version: '1' }, daemonStateOf(), {
+  const again = await openListener({ listen: { host: '127.0.0.1', port }, version: '1' }, makeDaemonState(), {
     memberPage: () => undefined,
   });
   await again.close();
@@ -69,10 +74,10 @@ test('closing ends idle connections', async () => {
 
 test('closing waits for in-flight responses, then closes their connections', async () => {
   const length = 20_000_000;
-  const { port, close, traffic } = await listenerFor(daemonStateOf(healthyView()), {
+  const { port, close, traffic } = await openTestListener(makeDaemonState(makeHealthyView()), {
     memberPage: () => 'x'.repeat(length),
   });
-  const reader = await hold(port, 'GET /member HTTP/1.1\r\nHost: x\r\n\r\n');
+  const reader = await holdConnection(port, 'GET /member HTTP/1.1\r\nHost: x\r\n\r\n');
   reader.pause();
   await eventually(() => traffic.responses.get('/member 200') === 1, { label: 'a response is under way' });
   const closed = close(60_000);
@@ -88,7 +93,7 @@ describe('a token', () => {
 
   test('is needed for every page except the probes and the runbooks', async () => {
     writeFileSync(file(), 'right\n');
-    const { url, traffic } = await listenerFor(daemonStateOf(healthyView()), {
+    const { url, traffic } = await openTestListener(makeDaemonState(makeHealthyView()), {
       tokenFile: file(),
       memberPage: () => '{}',
     });
@@ -111,7 +116,7 @@ describe('a token', () => {
     ] as const)
       writeFileSync(join(directory, version), token);
     symlinkSync('v1', join(directory, 'token'));
-    const { url, refresh } = await listenerFor(daemonStateOf(healthyView()), { tokenFile: file() });
+    const { url, refresh } = await openTestListener(makeDaemonState(makeHealthyView()), { tokenFile: file() });
     expect(await status(url, '/health', 'Bearer first')).toBe(200);
     symlinkSync('v2', join(directory, 'next'));
     renameSync(join(directory, 'next'), file());
@@ -122,7 +127,9 @@ describe('a token', () => {
 
   test('stays valid while its file is missing or empty, and the problem is reported', async () => {
     writeFileSync(file(), 'right');
-    const { url, refresh, problems } = await listenerFor(daemonStateOf(healthyView()), { tokenFile: file() });
+    const { url, refresh, problems } = await openTestListener(makeDaemonState(makeHealthyView()), {
+      tokenFile: file(),
+    });
     for (const spoil of [() => writeFileSync(file(), '\n'), () => rmSync(file())]) {
       spoil();
       refresh();
@@ -163,9 +170,11 @@ describe('TLS', () => {
   test('is served and reloads its files on change', async () => {
     const [one, other] = [await createAuthority('one'), await createAuthority('other')];
     const tls = write(await issueServerCert(one));
-    const { url, port, traffic, refresh, problems } = await listenerFor(daemonStateOf(healthyView()), { tls });
+    const { url, port, traffic, refresh, problems } = await openTestListener(makeDaemonState(makeHealthyView()), {
+      tls,
+    });
     expect(await ask(`${url}/health`, one)).toBe(200);
-    expect(await exchange(port, 'GET /health HTTP/1.1\r\nHost: x\r\n\r\n')).not.toContain('200');
+    expect(await sendRaw(port, 'GET /health HTTP/1.1\r\nHost: x\r\n\r\n')).not.toContain('200');
     expect(traffic.rejections.get('tls')).toBe(1);
 
     const next = await issueServerCert(other);
@@ -184,23 +193,23 @@ describe('TLS', () => {
 
   test('rejects insecure versions', async () => {
     const tls = write(await issueServerCert(await createAuthority()));
-    const { port } = await listenerFor(daemonStateOf(healthyView()), { tls });
+    const { port } = await openTestListener(makeDaemonState(makeHealthyView()), { tls });
     // A hello of TLS 1.1 in bytes: the clients of today's libraries do not speak it. The answer is the alert protocol_version.
     const ciphers = '0004c00ac014';
     const hello = `0302${'5a'.repeat(32)}00${ciphers}0100`;
     const length = (bytes: string, digits: number) => (bytes.length / 2).toString(16).padStart(digits, '0');
     const handshake = `01${length(hello, 6)}${hello}`;
-    const answer = await exchange(port, Buffer.from(`160301${length(handshake, 4)}${handshake}`, 'hex'));
+    const answer = await sendRaw(port, Buffer.from(`160301${length(handshake, 4)}${handshake}`, 'hex'));
     expect(Buffer.from(answer, 'latin1').toString('hex')).toMatch(/^1503..00020246$/);
   });
 
   test('survives an aborted CONNECT request', async () => {
     const authority = await createAuthority();
     const tls = write(await issueServerCert(authority));
-    const { url, port, traffic } = await listenerFor(daemonStateOf(healthyView()), { tls });
+    const { url, port, traffic } = await openTestListener(makeDaemonState(makeHealthyView()), { tls });
     const sockets = await Promise.all(
       Array.from({ length: 10 }, async () => {
-        const raw = await hold(port);
+        const raw = await holdConnection(port);
         const socket = tlsConnect({ socket: raw, rejectUnauthorized: false });
         socket.on('error', () => {});
         socket.write('CONNECT a:1 HTTP/1.1\r\nHost: a\r\n\r\n', () => raw.resetAndDestroy());
@@ -214,8 +223,11 @@ describe('TLS', () => {
 
   test('closes a connection whose handshake stalls', async () => {
     const tls = write(await issueServerCert(await createAuthority()));
-    const { port, traffic } = await listenerFor(daemonStateOf(healthyView()), { tls, limits: { headersMs: 200 } });
-    await Promise.all(Array.from({ length: 5 }, () => hold(port, '\x16\x03\x01')));
+    const { port, traffic } = await openTestListener(makeDaemonState(makeHealthyView()), {
+      tls,
+      limits: { headersMs: 200 },
+    });
+    await Promise.all(Array.from({ length: 5 }, () => holdConnection(port, '\x16\x03\x01')));
     await eventually(() => traffic.openConnections === 0, { label: 'stalled handshakes end' });
     expect(traffic.rejections.get('tls')).toBe(5);
   });

@@ -3,7 +3,7 @@ import { type HttpListener, type ListenerOptions, openListener } from '../../../
 import type { DaemonState } from '../../../src/daemon/state/daemon-state.ts';
 
 /** Opens a listener on a free port, and closes it after the test. */
-export async function listenerFor(
+export async function openTestListener(
   daemonState: DaemonState,
   {
     memberPage = () => undefined,

@@ -3,12 +3,12 @@ import { createMetricsPage } from '../../../src/daemon/http/metrics-page.ts';
 import { createTrafficCounter } from '../../../src/daemon/http/traffic.ts';
 import type { DaemonTotals } from '../../../src/daemon/state/daemon-state.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { healthyView, troubledView } from '../../model/views.ts';
-import { openMetricsFaults, seriesOf } from '../../report/exposition-lines.ts';
-import { daemonStateOf } from './daemon-states.ts';
-import { listenerFor } from './listeners.ts';
-import { promtoolComplaints } from './promtool.ts';
-import { recordedViews } from './recorded.ts';
+import { makeHealthyView, makeTroubledView } from '../../model/views.ts';
+import { checkOpenMetrics, parseExposition } from '../../report/exposition-lines.ts';
+import { makeDaemonState } from './daemon-states.ts';
+import { openTestListener } from './listeners.ts';
+import { lintMetrics } from './promtool.ts';
+import { readRecordedViews } from './recorded.ts';
 
 const totals: DaemonTotals = {
   samples: 42,
@@ -29,7 +29,7 @@ const totals: DaemonTotals = {
 };
 
 async function scrape(view: ClusterView | undefined, daemonState = {}, accept?: string) {
-  const { url } = await listenerFor(daemonStateOf(view, { totals, ...daemonState }));
+  const { url } = await openTestListener(makeDaemonState(view, { totals, ...daemonState }));
   const response = await fetch(`${url}/metrics`, accept === undefined ? {} : { headers: { accept } });
   expect(response.status).toBe(200);
   return { type: response.headers.get('content-type'), text: await response.text() };
@@ -39,10 +39,10 @@ describe('promtool finds no error', () => {
   test.each(['healthy-3', 'slow-disk', 'member-killed', 'nospace', 'learner', 'rolling-upgrade-3.4-3.5'])(
     'for the cluster in recording %s',
     async (name) => {
-      for (const view of await recordedViews(name, 25)) {
+      for (const view of await readRecordedViews(name, 25)) {
         const { text } = await scrape(view);
-        expect(await promtoolComplaints(text)).toBe('');
-        expect(seriesOf(text).size).toBeGreaterThan(50);
+        expect(await lintMetrics(text)).toBe('');
+        expect(parseExposition(text).size).toBeGreaterThan(50);
       }
     },
   );
@@ -55,33 +55,31 @@ describe('promtool finds no error', () => {
     ['a comment', '# TYPE etcdoc_up counter\n# EOF'],
     ['nothing but a backslash', '\\'],
   ])('for a member named %s', async (_, name) => {
-    const view = troubledView(name);
+    const view = makeTroubledView(name);
     const plain = await scrape(view);
-    expect(await promtoolComplaints(plain.text)).toBe('');
+    expect(await lintMetrics(plain.text)).toBe('');
     expect(plain.text.length).toBeLessThan(150_000);
     const open = await scrape(view, {}, 'application/openmetrics-text');
-    expect(openMetricsFaults(open.text)).toEqual([]);
-    expect(seriesOf(open.text).size).toBe(seriesOf(plain.text).size);
+    expect(checkOpenMetrics(open.text)).toEqual([]);
+    expect(parseExposition(open.text).size).toBe(parseExposition(plain.text).size);
   });
 
   test('before the first sample and when the loop hangs', async () => {
-    for (const { text } of [await scrape(undefined), await scrape(healthyView(), { secondsSinceSample: () => 99 })])
-      expect(await promtoolComplaints(text)).toBe('');
+    for (const { text } of [await scrape(undefined), await scrape(makeHealthyView(), { secondsSinceSample: () => 99 })])
+      expect(await lintMetrics(text)).toBe('');
   });
 
   test('but does reject invalid input', async () => {
-    expect(await promtoolComplaints('# TYPE a counter\na 1\n')).toContain(
-      'counter metrics should have "_total" suffix',
-    );
+    expect(await lintMetrics('# TYPE a counter\na 1\n')).toContain('counter metrics should have "_total" suffix');
   });
 });
 
 describe("the daemon's own metrics", () => {
   test('are exposed under both current and Go etcdoc names', async () => {
-    const view = troubledView('b');
+    const view = makeTroubledView('b');
     const { type, text } = await scrape(view);
     expect(type).toBe('text/plain; version=0.0.4; charset=utf-8');
-    const series = seriesOf(text);
+    const series = parseExposition(text);
     expect(Object.fromEntries(series)).toMatchObject({
       [`etcdoc_build_info{version="9.9.9",node_version="${process.version}"}`]: 1,
       'etcdoc_status{status="unhealthy"}': 1,
@@ -104,7 +102,7 @@ describe("the daemon's own metrics", () => {
       'etcd_reliability_alerts_dispatched_total{metric="quorum-lost"}': 1,
       etcd_reliability_last_success_timestamp_seconds: view.at / 1000,
     });
-    for (const { alert, severity } of daemonStateOf(view).firing) {
+    for (const { alert, severity } of makeDaemonState(view).firing) {
       const id = alert.subject === 'cluster' ? '' : `,member_id="${alert.subject}"`;
       const key = `etcdoc_alert_active{check="${alert.check}",severity="${severity}",member="${alert.subjectName}"${id}}`;
       expect(series.get(key), key).toBe(1);
@@ -116,15 +114,15 @@ describe("the daemon's own metrics", () => {
   });
 
   test('include refused requests', async () => {
-    const { url } = await listenerFor(daemonStateOf(healthyView()));
+    const { url } = await openTestListener(makeDaemonState(makeHealthyView()));
     await fetch(`${url}/nothing`);
     const text = await (await fetch(`${url}/metrics`)).text();
-    expect(seriesOf(text).get('etcdoc_http_refused_total{reason="unknown-page"}')).toBe(1);
+    expect(parseExposition(text).get('etcdoc_http_refused_total{reason="unknown-page"}')).toBe(1);
     expect(text).not.toContain('/nothing');
   });
 
   test('are the only ones before the first sample', async () => {
-    const series = seriesOf((await scrape(undefined)).text);
+    const series = parseExposition((await scrape(undefined)).text);
     expect(series.get('etcdoc_status{status="initializing"}')).toBe(1);
     const names = [...series.keys()].map((key) => key.split('{')[0]);
     expect(names).not.toContain('etcdoc_up');
@@ -135,7 +133,7 @@ describe("the daemon's own metrics", () => {
 
 describe('stale values', () => {
   test('are not shown while the loop hangs', async () => {
-    const names = [...seriesOf((await scrape(healthyView(), { secondsSinceSample: () => 99 })).text).keys()];
+    const names = [...parseExposition((await scrape(makeHealthyView(), { secondsSinceSample: () => 99 })).text).keys()];
     expect(names.filter((key) => key.includes('member='))).toEqual(
       expect.arrayContaining([expect.stringMatching(/^etcdoc_up\{/)]),
     );
@@ -144,9 +142,9 @@ describe('stale values', () => {
 
   test('are replaced within a second, even when no sample comes', async () => {
     vi.useFakeTimers({ toFake: ['performance'] });
-    const daemonState = daemonStateOf(healthyView());
+    const daemonState = makeDaemonState(makeHealthyView());
     const page = createMetricsPage(daemonState, { version: '9.9.9', traffic: createTrafficCounter() });
-    const silentSeconds = async () => seriesOf(String(await page.text('text'))).get('etcdoc_silent_seconds');
+    const silentSeconds = async () => parseExposition(String(await page.text('text'))).get('etcdoc_silent_seconds');
     try {
       expect(await silentSeconds()).toBe(0.5);
       daemonState.secondsSinceSample = () => 99;
@@ -160,9 +158,9 @@ describe('stale values', () => {
   });
 
   test('are replaced with the next sample', async () => {
-    const view = healthyView();
-    const daemonState = daemonStateOf(view);
-    const { url } = await listenerFor(daemonState);
+    const view = makeHealthyView();
+    const daemonState = makeDaemonState(view);
+    const { url } = await openTestListener(daemonState);
     const members = async () => (await (await fetch(`${url}/metrics`)).text()).match(/^etcdoc_up\{member="\w"/gm);
     expect(await members()).toHaveLength(3);
     daemonState.view = { ...view, members: view.members.slice(0, 2) };
@@ -171,7 +169,7 @@ describe('stale values', () => {
 });
 
 test('/metrics can be disabled', async () => {
-  const { url } = await listenerFor(daemonStateOf(healthyView()), { metrics: false });
+  const { url } = await openTestListener(makeDaemonState(makeHealthyView()), { metrics: false });
   expect((await fetch(`${url}/metrics`)).status).toBe(404);
   expect(await (await fetch(url)).text()).not.toContain('/metrics');
 });

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { daemonPages } from '../../../src/daemon/http/pages.ts';
-import { healthyView, troubledView } from '../../model/views.ts';
-import { daemonStateOf, noTotals } from './daemon-states.ts';
-import { listenerFor } from './listeners.ts';
+import { makeHealthyView, makeTroubledView } from '../../model/views.ts';
+import { makeDaemonState, zeroTotals } from './daemon-states.ts';
+import { openTestListener } from './listeners.ts';
 
 const get = async (url: string, init?: RequestInit) => {
   const response = await fetch(url, { redirect: 'error', ...init });
@@ -10,15 +10,15 @@ const get = async (url: string, init?: RequestInit) => {
 };
 
 describe('/health', () => {
-  const health = async (daemonState: ReturnType<typeof daemonStateOf>) => {
-    const { url } = await listenerFor(daemonState);
+  const health = async (daemonState: ReturnType<typeof makeDaemonState>) => {
+    const { url } = await openTestListener(daemonState);
     const { status, headers, text } = await get(`${url}/health`);
     expect(headers.get('content-type')).toBe('application/json; charset=utf-8');
     return { code: status, ...JSON.parse(text) };
   };
 
   test('is healthy with 200', async () => {
-    expect(await health(daemonStateOf(healthyView()))).toEqual({
+    expect(await health(makeDaemonState(makeHealthyView()))).toEqual({
       code: 200,
       status: 'healthy',
       last_check: '2026-11-21T14:00:10.000Z',
@@ -27,7 +27,7 @@ describe('/health', () => {
   });
 
   test('is unhealthy with 503 and says why', async () => {
-    const body = await health(daemonStateOf(troubledView()));
+    const body = await health(makeDaemonState(makeTroubledView()));
     expect(body).toMatchObject({ code: 503, status: 'unhealthy' });
     expect(body.alerts).toContainEqual({
       check: 'wal-fsync-p99',
@@ -42,8 +42,8 @@ describe('/health', () => {
   });
 
   test('stays healthy with only a warning', async () => {
-    const view = troubledView();
-    const daemonState = daemonStateOf({
+    const view = makeTroubledView();
+    const daemonState = makeDaemonState({
       ...view,
       causes: view.causes.filter(({ severity }) => severity === 'warning'),
     });
@@ -53,20 +53,31 @@ describe('/health', () => {
   });
 
   test('reflects the worst sustained cause', async () => {
-    const daemonState = daemonStateOf(troubledView());
+    const daemonState = makeDaemonState(makeTroubledView());
     daemonState.firing = daemonState.firing.filter(({ severity }) => severity === 'warning');
     expect(daemonState.view?.causes[0]).toMatchObject({ severity: 'critical', since: expect.any(Number) });
     expect(await health(daemonState)).toMatchObject({ code: 503, status: 'unhealthy' });
   });
 
   test('is initializing with 503 before the first sample', async () => {
-    expect(await health(daemonStateOf())).toEqual({ code: 503, status: 'initializing', last_check: null, alerts: [] });
+    expect(await health(makeDaemonState())).toEqual({
+      code: 503,
+      status: 'initializing',
+      last_check: null,
+      alerts: [],
+    });
   });
 
   test.each([
-    ['no sample came for more than three intervals', daemonStateOf(healthyView(), { secondsSinceSample: () => 6.1 })],
-    ['none came since the start', daemonStateOf(undefined, { secondsSinceSample: () => 6.1 })],
-    ['the cluster is unreachable for a long time', daemonStateOf({ ...healthyView(), freshness: { state: 'stale' } })],
+    [
+      'no sample came for more than three intervals',
+      makeDaemonState(makeHealthyView(), { secondsSinceSample: () => 6.1 }),
+    ],
+    ['none came since the start', makeDaemonState(undefined, { secondsSinceSample: () => 6.1 })],
+    [
+      'the cluster is unreachable for a long time',
+      makeDaemonState({ ...makeHealthyView(), freshness: { state: 'stale' } }),
+    ],
   ])('is stale with 503 when %s', async (_, daemonState) => {
     expect(await health(daemonState)).toMatchObject({ code: 503, status: 'stale' });
   });
@@ -74,8 +85,11 @@ describe('/health', () => {
 
 describe('the probes', () => {
   test('liveness depends only on the loop', async () => {
-    const daemonState = daemonStateOf({ ...troubledView(), freshness: { state: 'stale' } }, { intervalSeconds: 15 });
-    const { url } = await listenerFor(daemonState);
+    const daemonState = makeDaemonState(
+      { ...makeTroubledView(), freshness: { state: 'stale' } },
+      { intervalSeconds: 15 },
+    );
+    const { url } = await openTestListener(daemonState);
     expect(await get(`${url}/livez`)).toMatchObject({ status: 200, text: 'ok\n' });
     daemonState.secondsSinceSample = () => 74;
     expect((await get(`${url}/livez`)).status).toBe(200);
@@ -85,7 +99,7 @@ describe('the probes', () => {
 
   test('liveness exposes only the id of the local member', async () => {
     const memberOf = async (localId: string | undefined) => {
-      const { url } = await listenerFor(daemonStateOf(healthyView(), { localId }));
+      const { url } = await openTestListener(makeDaemonState(makeHealthyView(), { localId }));
       const { status, headers } = await fetch(`${url}/livez`);
       expect(status).toBe(200);
       return headers.get('etcdoc-member');
@@ -97,7 +111,9 @@ describe('the probes', () => {
 
   test('liveness reports blocked logging, so that another daemon takes over alerts', async () => {
     const silent = async (linesStuckSeconds: number) => {
-      const { url } = await listenerFor(daemonStateOf(healthyView(), { totals: { ...noTotals, linesStuckSeconds } }));
+      const { url } = await openTestListener(
+        makeDaemonState(makeHealthyView(), { totals: { ...zeroTotals, linesStuckSeconds } }),
+      );
       const { status, headers } = await fetch(`${url}/livez`);
       expect(status).toBe(200);
       return headers.get('etcdoc-silent');
@@ -106,10 +122,10 @@ describe('the probes', () => {
   });
 
   test('readiness requires a first sample, regardless of its content', async () => {
-    const daemonState = daemonStateOf();
-    const { url } = await listenerFor(daemonState);
+    const daemonState = makeDaemonState();
+    const { url } = await openTestListener(daemonState);
     expect(await get(`${url}/readyz`)).toMatchObject({ status: 503, text: 'no sample yet\n' });
-    daemonState.view = troubledView();
+    daemonState.view = makeTroubledView();
     expect(await get(`${url}/readyz`)).toMatchObject({ status: 200, text: 'ok\n' });
   });
 });
@@ -117,14 +133,14 @@ describe('the probes', () => {
 describe('/member', () => {
   test('serves the supplied page', async () => {
     let page: string | undefined;
-    const { url } = await listenerFor(daemonStateOf(healthyView()), { memberPage: () => page });
+    const { url } = await openTestListener(makeDaemonState(makeHealthyView()), { memberPage: () => page });
     expect(await get(`${url}/member`)).toMatchObject({ status: 503, text: expect.stringMatching(/^no sample .*\n$/) });
     page = '{"member":1}\n';
     expect(await get(`${url}/member`)).toMatchObject({ status: 200, text: page });
   });
 
   test('returns a generic one-sentence error on failure', async () => {
-    const { url, traffic } = await listenerFor(daemonStateOf(healthyView()), {
+    const { url, traffic } = await openTestListener(makeDaemonState(makeHealthyView()), {
       memberPage: () => {
         throw new Error('secret');
       },
@@ -136,7 +152,7 @@ describe('/member', () => {
 
 describe('/', () => {
   test('links to every page and shows the monitored target, without scripts', async () => {
-    const { url } = await listenerFor(daemonStateOf(troubledView('<script>alert(1)</script>')));
+    const { url } = await openTestListener(makeDaemonState(makeTroubledView('<script>alert(1)</script>')));
     const { status, headers, text } = await get(`${url}/`);
     expect(status).toBe(200);
     expect(headers.get('content-type')).toBe('text/html; charset=utf-8');
@@ -149,14 +165,14 @@ describe('/', () => {
   });
 
   test('shows that there is no sample yet', async () => {
-    const { url } = await listenerFor(daemonStateOf());
+    const { url } = await openTestListener(makeDaemonState());
     expect((await get(`${url}/`)).text).toContain('waiting for');
   });
 });
 
 describe('every page', () => {
   test('handles HEAD like GET without a body', async () => {
-    const { port } = await listenerFor(daemonStateOf(healthyView()), { memberPage: () => '{}' });
+    const { port } = await openTestListener(makeDaemonState(makeHealthyView()), { memberPage: () => '{}' });
     for (const { path } of daemonPages) {
       const whole = await get(`http://127.0.0.1:${port}${path}`);
       const head = await get(`http://127.0.0.1:${port}${path}`, { method: 'HEAD' });
@@ -168,7 +184,7 @@ describe('every page', () => {
   });
 
   test('forbids other origins, content sniffing and caching', async () => {
-    const { url } = await listenerFor(daemonStateOf(healthyView()), { memberPage: () => '{}' });
+    const { url } = await openTestListener(makeDaemonState(makeHealthyView()), { memberPage: () => '{}' });
     for (const path of [...daemonPages.map((page) => page.path), '/nothing']) {
       const { headers } = await get(`${url}${path}`, { headers: { Origin: 'https://elsewhere.example' } });
       expect(headers.get('x-content-type-options')).toBe('nosniff');

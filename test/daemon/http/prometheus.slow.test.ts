@@ -5,21 +5,21 @@ import { expect, test } from 'vitest';
 import { metricIds } from '../../../src/model/metrics/registry.ts';
 import { toExportedName } from '../../../src/report/metrics/view-families.ts';
 import { eventually } from '../../lab/wait.ts';
-import { daemonStateOf, noTotals } from './daemon-states.ts';
-import { listenerFor } from './listeners.ts';
+import { makeDaemonState, zeroTotals } from './daemon-states.ts';
+import { openTestListener } from './listeners.ts';
 import { startPrometheus } from './prometheus-server.ts';
-import { recordedViews } from './recorded.ts';
+import { readRecordedViews } from './recorded.ts';
 
 test("Prometheus scrapes the model's values and has no series for a removed member", async () => {
-  const view = (await recordedViews('slow-disk')).at(-1);
+  const view = (await readRecordedViews('slow-disk')).at(-1);
   if (!view) throw new Error('a recording has a last view');
   const [kept, down, vanished] = view.members;
   if (!kept || !down || !vanished) throw new Error('three members are recorded');
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-token-'));
   const tokenFile = join(directory, 'token');
   writeFileSync(tokenFile, 'a-token\n');
-  const daemonState = daemonStateOf(view, { totals: { ...noTotals, samples: 41 } });
-  const { port } = await listenerFor(daemonState, { tokenFile });
+  const daemonState = makeDaemonState(view, { totals: { ...zeroTotals, samples: 41 } });
+  const { port } = await openTestListener(daemonState, { tokenFile });
   const prometheus = await startPrometheus(`127.0.0.1:${port}`, [
     `authorization: { credentials_file: '${tokenFile}' }`,
   ]);

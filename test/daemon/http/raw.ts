@@ -1,7 +1,7 @@
 import { connect, type Socket } from 'node:net';
 
 /** Sends raw bytes, and returns the response once the listener closes the connection or pauses for `quietMs`. */
-export function exchange(port: number, bytes: string | Buffer, quietMs = 100): Promise<string> {
+export function sendRaw(port: number, bytes: string | Buffer, quietMs = 100): Promise<string> {
   return new Promise((resolve) => {
     const socket = connect({ host: '127.0.0.1', port });
     let response = '';
@@ -26,7 +26,11 @@ export function exchange(port: number, bytes: string | Buffer, quietMs = 100): P
 }
 
 /** Opens a connection from the local address `from` and leaves it open. `received` returns the data so far. */
-export function hold(port: number, bytes = '', from = '127.0.0.1'): Promise<Socket & { received: () => string }> {
+export function holdConnection(
+  port: number,
+  bytes = '',
+  from = '127.0.0.1',
+): Promise<Socket & { received: () => string }> {
   return new Promise((resolve, reject) => {
     const socket = connect({ host: '127.0.0.1', port, localAddress: from });
     let received = '';

@@ -6,7 +6,7 @@ import type { ClusterView } from '../../../src/model/view/view.ts';
 const directory = join(import.meta.dirname, '../../fixtures/recordings');
 
 /** Replays a recording, and returns every `stride`th view and the last one, oldest first. */
-export async function recordedViews(name: string, stride = Number.POSITIVE_INFINITY): Promise<ClusterView[]> {
+export async function readRecordedViews(name: string, stride = Number.POSITIVE_INFINITY): Promise<ClusterView[]> {
   const monitor = createMonitor({ windowSeconds: 60 });
   const views: ClusterView[] = [];
   let count = 0;

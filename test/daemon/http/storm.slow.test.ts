@@ -2,10 +2,10 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { Worker } from 'node:worker_threads';
 import { afterEach, expect, onTestFinished, test } from 'vitest';
 import { eventually } from '../../lab/wait.ts';
-import { troubledView } from '../../model/views.ts';
-import { daemonStateOf, noTotals } from './daemon-states.ts';
-import { listenerFor } from './listeners.ts';
-import { exchange, hold } from './raw.ts';
+import { makeTroubledView } from '../../model/views.ts';
+import { makeDaemonState, zeroTotals } from './daemon-states.ts';
+import { openTestListener } from './listeners.ts';
+import { holdConnection, sendRaw } from './raw.ts';
 
 const ended: { destroy: () => void }[] = [];
 afterEach(() => {
@@ -40,24 +40,26 @@ function storm(port: number, requests: number, connections: number): Promise<{ o
 }
 
 test('concurrent scrapes and slow clients share one /metrics body and do not delay the loop', async () => {
-  const view = troubledView();
+  const view = makeTroubledView();
   let made = 0;
-  const daemonState = daemonStateOf(view);
+  const daemonState = makeDaemonState(view);
   Object.defineProperty(daemonState, 'intervalSeconds', {
     get: () => {
       made += 1;
       return 2;
     },
   });
-  const { port, traffic } = await listenerFor(daemonState, { limits: { headersMs: 5000, responseMs: 5000 } });
+  const { port, traffic } = await openTestListener(daemonState, { limits: { headersMs: 5000, responseMs: 5000 } });
   // How often the board is asked for one page.
-  await exchange(port, 'GET /metrics HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n');
+  await sendRaw(port, 'GET /metrics HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n');
   const perPage = made;
   expect(perPage).toBeGreaterThan(0);
 
-  ended.push(...(await Promise.all(Array.from({ length: 10 }, () => hold(port, 'GET /metrics HTTP/1.1\r\nX-')))));
+  ended.push(
+    ...(await Promise.all(Array.from({ length: 10 }, () => holdConnection(port, 'GET /metrics HTTP/1.1\r\nX-')))),
+  );
   const readers = await Promise.all(
-    Array.from({ length: 4 }, () => hold(port, 'GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n'.repeat(15))),
+    Array.from({ length: 4 }, () => holdConnection(port, 'GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n'.repeat(15))),
   );
   for (const reader of readers) reader.pause();
   ended.push(...readers);
@@ -73,7 +75,7 @@ test('concurrent scrapes and slow clients share one /metrics body and do not del
   const requestsAtTick: number[] = [];
   const loop = setInterval(() => {
     requestsAtTick.push(requests);
-    daemonState.totals = { ...noTotals, samples: requestsAtTick.length };
+    daemonState.totals = { ...zeroTotals, samples: requestsAtTick.length };
   }, 1);
   const begun = performance.now();
   const { ok } = await storm(port, 4000, 40);

@@ -3,15 +3,15 @@ import { formatLogLine, toDaemonLogEntry } from '../../../src/daemon/log/daemon-
 import type { LogFormat } from '../../../src/daemon/state/settings.ts';
 import { createNotifier } from '../../../src/model/alerts/notifier.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
-import { noticeOf, slowDisk } from '../outputs/notifications.ts';
+import { makeNotification, slowDiskCause } from '../outputs/notifications.ts';
 
 const at = Date.UTC(2026, 10, 21, 14, 2, 11);
-const line = (said: Parameters<typeof noticeOf>[0], format: LogFormat = 'json') =>
-  formatLogLine(toDaemonLogEntry(noticeOf({ at, raisedAt: at - 30_000, ...said }), 'node-a'), format);
+const line = (said: Parameters<typeof makeNotification>[0], format: LogFormat = 'json') =>
+  formatLogLine(toDaemonLogEntry(makeNotification({ at, raisedAt: at - 30_000, ...said }), 'node-a'), format);
 
 describe('an alert line', () => {
   test('is one JSON object with every field that tools use', () => {
-    const text = line({ severity: 'critical', cause: slowDisk });
+    const text = line({ severity: 'critical', cause: slowDiskCause });
     expect(text.endsWith('}\n')).toBe(true);
     expect(text.trimEnd()).not.toContain('\n');
     expect(JSON.parse(text)).toEqual({
@@ -47,10 +47,10 @@ describe('an alert line', () => {
   });
 
   test('is key=value in logfmt, and a sentence as text', () => {
-    const logfmt = line({ cause: slowDisk }, 'logfmt');
+    const logfmt = line({ cause: slowDiskCause }, 'logfmt');
     expect(logfmt).toMatch(/^time=2026-11-21T14:02:11\.000Z level=warn msg=ETCD_ALERT check=wal-fsync-p99 /);
     expect(logfmt).toContain(' message="cp-1: WAL fsync p99 38 ms > 10 ms" ');
-    expect(line({ cause: slowDisk }, 'text')).toBe(
+    expect(line({ cause: slowDiskCause }, 'text')).toBe(
       '2026-11-21T14:02:11.000Z WARN  ETCD_ALERT firing warning wal-fsync-p99 cp-1: WAL fsync p99 38 ms > 10 ms | cause: cp-1 has a slow disk | next: iostat -x 1\n',
     );
   });

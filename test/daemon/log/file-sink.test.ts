@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { programCommand } from '../../cli/program.ts';
+import { resolveProgramCommand } from '../../cli/program.ts';
 import { findFreePort } from '../../lab/ports.ts';
 import { eventually } from '../../lab/wait.ts';
 
@@ -14,7 +14,7 @@ test('writes complete lines once a full disk has space again', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-full-'));
   const file = join(directory, 'lines');
   const listen = `127.0.0.1:${await findFreePort()}`;
-  const daemon = await programCommand('serve', '--listen', listen);
+  const daemon = await resolveProgramCommand('serve', '--listen', listen);
   const flags = ['--endpoints', 'http://127.0.0.1:1', '--interval', '0.5', '--repeat', '1', '--boot-wait', '0'];
   const script = `ulimit -S -f 1; exec "$@" > ${file}`;
   const child = spawn('bash', ['-c', script, 'bash', ...daemon, ...flags], {

@@ -22,7 +22,7 @@ export type AlertmanagerServer = {
   /** Lists the unresolved alerts with this name. */
   readonly active: (alertname: string) => Promise<readonly ListedAlert[]>;
   /** Lists the alerts with this name that Alertmanager sent to its webhook receiver, in order. */
-  readonly passed: (alertname: string) => readonly ForwardedAlert[];
+  readonly forwarded: (alertname: string) => readonly ForwardedAlert[];
   readonly kill: () => Promise<void>;
   readonly start: () => Promise<void>;
   readonly remove: () => Promise<void>;
@@ -64,7 +64,7 @@ export async function startAlertmanager(
       if (!response.ok) throw new Error(`Alertmanager responded with status ${response.status}`);
       return (await response.json()) as ListedAlert[];
     },
-    passed: (alertname) => forwarded.filter(({ labels }) => labels.alertname === alertname),
+    forwarded: (alertname) => forwarded.filter(({ labels }) => labels.alertname === alertname),
     async kill() {
       if (child) await killChild(child);
     },

@@ -10,7 +10,7 @@ import { createAuthority, issueServerCert, writeAuthority, writePem } from '../.
 import { removeAtExit, removeDirectory } from '../../lab/children.ts';
 import { eventually } from '../../lab/wait.ts';
 import { type AlertmanagerServer, startAlertmanager } from './alertmanager-server.ts';
-import { contextOf, noticeOf, slowDisk } from './notifications.ts';
+import { makeNotification, makeOutputContext, slowDiskCause } from './notifications.ts';
 
 let server: AlertmanagerServer;
 const opened: AlertOutput[] = [];
@@ -24,7 +24,7 @@ afterEach(async () => {
 });
 
 /** An output to the real server that sends again after 1.5 s: what nobody sends again is over after 6. */
-function open(config: Partial<AlertmanagerConfig> = {}, context: OutputContext = contextOf()): AlertOutput {
+function open(config: Partial<AlertmanagerConfig> = {}, context: OutputContext = makeOutputContext()): AlertOutput {
   const output = openAlertmanager({ urls: [server.url], resend_seconds: 1.5, ...config }, context);
   opened.push(output);
   return output;
@@ -42,10 +42,10 @@ const gone = (name: string) => eventually(async () => (await server.active(name)
 
 describe('a real Alertmanager', () => {
   test('shows an alert with all labels and annotations, and forwards its resolution', async () => {
-    const firing: AlertNotification[] = [noticeOf({ cause: slowDisk })];
+    const firing: AlertNotification[] = [makeNotification({ cause: slowDiskCause })];
     const output = open(
       { labels: { team: 'storage' } },
-      contextOf({ environment: { POD_NAMESPACE: 'monitoring' } }, () => firing),
+      makeOutputContext({ environment: { POD_NAMESPACE: 'monitoring' } }, () => firing),
     );
     const shown = await theOne('EtcdWalFsyncP99');
     expect(shown.status.state).toBe('active');
@@ -63,28 +63,28 @@ describe('a real Alertmanager', () => {
     });
     expect(Date.parse(shown.startsAt)).toBe(firing[0]?.alert.raisedAt);
     firing.length = 0;
-    output.enqueue([noticeOf({ occasion: 'cleared' })]);
+    output.enqueue([makeNotification({ occasion: 'cleared' })]);
     await gone('EtcdWalFsyncP99');
-    await eventually(() => server.passed('EtcdWalFsyncP99').at(-1)?.status === 'resolved', longWait);
-    expect(server.passed('EtcdWalFsyncP99').map(({ status }) => status)).toEqual(['firing', 'resolved']);
+    await eventually(() => server.forwarded('EtcdWalFsyncP99').at(-1)?.status === 'resolved', longWait);
+    expect(server.forwarded('EtcdWalFsyncP99').map(({ status }) => status)).toEqual(['firing', 'resolved']);
     expect(output.problem()).toBeUndefined();
     expect(output.getCounts()).toMatchObject({ failed: 0, dropped: 0 });
   });
 
   test('deduplicates a cluster alert sent by two daemons', async () => {
-    const lost = noticeOf({ check: 'quorum-lost', subject: 'cluster', severity: 'critical' });
+    const lost = makeNotification({ check: 'quorum-lost', subject: 'cluster', severity: 'critical' });
     const daemonState = () => [lost];
-    const [one, two] = ['node-a', 'node-b'].map((node) => open({}, contextOf({ node }, daemonState)));
+    const [one, two] = ['node-a', 'node-b'].map((node) => open({}, makeOutputContext({ node }, daemonState)));
     await eventually(() => (one?.getCounts().sent ?? 0) > 1 && (two?.getCounts().sent ?? 0) > 1, longWait);
     const shown = await theOne('EtcdQuorumLost');
     expect(Object.keys(shown.labels).sort()).toEqual(['alertname', 'check', 'cluster', 'severity']);
   });
 
   test('receives an unchanged alert again after a restart', async () => {
-    const firing = [noticeOf({ check: 'no-leader', subject: 'cluster', severity: 'critical' })];
+    const firing = [makeNotification({ check: 'no-leader', subject: 'cluster', severity: 'critical' })];
     open(
       {},
-      contextOf({}, () => firing),
+      makeOutputContext({}, () => firing),
     ).enqueue(firing);
     await theOne('EtcdNoLeader');
     await server.kill();
@@ -93,13 +93,13 @@ describe('a real Alertmanager', () => {
   });
 
   test('replaces an alert when its severity changes', async () => {
-    const firing = [noticeOf({ check: 'quota-used', severity: 'warning' })];
+    const firing = [makeNotification({ check: 'quota-used', severity: 'warning' })];
     const output = open(
       {},
-      contextOf({}, () => firing),
+      makeOutputContext({}, () => firing),
     );
     await theOne('EtcdQuotaUsed');
-    firing[0] = noticeOf({ check: 'quota-used', severity: 'critical', occasion: 'worse' });
+    firing[0] = makeNotification({ check: 'quota-used', severity: 'critical', occasion: 'worse' });
     output.enqueue(firing);
     const worse = await eventually(async () => {
       const [only, other] = await server.active('EtcdQuotaUsed');
@@ -109,8 +109,8 @@ describe('a real Alertmanager', () => {
   });
 
   test('keeps an alert while an output is reopened', async () => {
-    const firing = [noticeOf({ check: 'follower-lag' })];
-    const context = contextOf({}, () => firing);
+    const firing = [makeNotification({ check: 'follower-lag' })];
+    const context = makeOutputContext({}, () => firing);
     await (async () => {
       const before = open({}, context);
       await theOne('EtcdFollowerLag');
@@ -120,18 +120,18 @@ describe('a real Alertmanager', () => {
     // Longer than what the first one sent would have lasted.
     await eventually(() => after.getCounts().sent > 5, longWait);
     await theOne('EtcdFollowerLag');
-    expect(server.passed('EtcdFollowerLag').map(({ status }) => status)).toEqual(['firing']);
+    expect(server.forwarded('EtcdFollowerLag').map(({ status }) => status)).toEqual(['firing']);
   });
 
   test('expires an alert that no daemon resends', async () => {
     const killed = open(
       {},
-      contextOf({}, () => [noticeOf({ check: 'fd-usage' })]),
+      makeOutputContext({}, () => [makeNotification({ check: 'fd-usage' })]),
     );
-    let firing = [noticeOf({ check: 'slow-apply' })];
+    let firing = [makeNotification({ check: 'slow-apply' })];
     open(
       {},
-      contextOf({}, () => firing),
+      makeOutputContext({}, () => firing),
     );
     await theOne('EtcdFdUsage');
     await theOne('EtcdSlowApply');
@@ -159,14 +159,14 @@ test('a real Alertmanager with TLS and a password gets every alert while another
     const down = 'http://127.0.0.1:1';
     const urls = [down, guarded.url];
     const output = open({ urls, ca_file, username: 'etcdoc', password_file });
-    output.enqueue([noticeOf({ check: 'clock-skew' })]);
+    output.enqueue([makeNotification({ check: 'clock-skew' })]);
     await eventually(async () => (await guarded.active('EtcdClockSkew')).length === 1, longWait);
     expect(output.problem()).toContain('127.0.0.1:1: ');
     const stranger = open({ urls: [guarded.url], ca_file });
-    stranger.enqueue([noticeOf({ check: 'clock-skew' })]);
+    stranger.enqueue([makeNotification({ check: 'clock-skew' })]);
     await eventually(() => stranger.problem()?.includes('returned 401'), longWait);
     const distrustful = open({ urls: [guarded.url] });
-    distrustful.enqueue([noticeOf({ check: 'clock-skew' })]);
+    distrustful.enqueue([makeNotification({ check: 'clock-skew' })]);
     await eventually(() => /certificate/.test(distrustful.problem() ?? ''), longWait);
   } finally {
     await guarded.remove();

@@ -10,7 +10,7 @@ import {
 } from '../../../src/daemon/outputs/kubernetes-events.ts';
 import { eventually } from '../../lab/wait.ts';
 import { type KubernetesServer, startKubernetes } from './kubernetes-server.ts';
-import { contextOf, noticeOf, slowDisk } from './notifications.ts';
+import { makeNotification, makeOutputContext, slowDiskCause } from './notifications.ts';
 
 let server: KubernetesServer;
 const opened: AlertOutput[] = [];
@@ -27,7 +27,7 @@ function open(config: KubernetesEventsConfig = {}, environment: Readonly<Record<
   const { serviceAccount } = server;
   const output = openKubernetesEvents(
     config,
-    contextOf({ serviceAccountDir: serviceAccount, environment: { ...server.environment, ...environment } }),
+    makeOutputContext({ serviceAccountDir: serviceAccount, environment: { ...server.environment, ...environment } }),
   );
   opened.push(output);
   return output;
@@ -39,8 +39,8 @@ describe('events', () => {
   test('on the node report an alert and its resolution', async () => {
     const output = open({}, { NODE_NAME: 'cp-1.example', ...pod });
     const at = Date.parse('2026-11-21T10:00:00.123Z');
-    output.enqueue([noticeOf({ at, cause: slowDisk })]);
-    output.enqueue([noticeOf({ at: at + 1_000, occasion: 'cleared' })]);
+    output.enqueue([makeNotification({ at, cause: slowDiskCause })]);
+    output.enqueue([makeNotification({ at: at + 1_000, occasion: 'cleared' })]);
     await eventually(() => output.getCounts().sent === 2);
     const [warning, over] = server.events();
     expect(warning).toEqual({
@@ -59,7 +59,7 @@ describe('events', () => {
 
   test('can be on the pod, in its namespace', async () => {
     const output = open({ object: 'pod' }, pod);
-    output.enqueue([noticeOf()]);
+    output.enqueue([makeNotification()]);
     await eventually(() => output.getCounts().sent === 1);
     expect(server.events()[0]).toMatchObject({
       metadata: { namespace: 'monitoring' },
@@ -73,20 +73,20 @@ describe('events', () => {
     const sentAfter = { 0: 1, 5: 1, 29: 1, 31: 2, 60: 2, 62: 3 };
     for (const [minute, sent] of Object.entries(sentAfter)) {
       output.enqueue([
-        noticeOf({ at: at + Number(minute) * 60_000, occasion: minute === '0' ? 'raised' : 'repeated' }),
+        makeNotification({ at: at + Number(minute) * 60_000, occasion: minute === '0' ? 'raised' : 'repeated' }),
       ]);
       await eventually(() => output.getCounts().sent === sent);
     }
-    output.enqueue([noticeOf({ at: at + 70 * 60_000, occasion: 'cleared' })]);
+    output.enqueue([makeNotification({ at: at + 70 * 60_000, occasion: 'cleared' })]);
     await eventually(() => server.events().some(({ type }) => type === 'Normal'));
     const said = server.events().map(({ eventTime }) => Math.round((Date.parse(eventTime) - at) / 60_000));
     expect(said).toEqual([0, 31, 62, 70]);
   });
 
   test('are created once, even if the response is lost', async () => {
-    server.failAfterwards(1);
+    server.failAfterStoring(1);
     const output = open();
-    output.enqueue([noticeOf()]);
+    output.enqueue([makeNotification()]);
     await eventually(() => output.getCounts().sent === 1);
     expect(server.refusals.map((text) => text.slice(0, 3))).toEqual(['500', '409']);
     expect(server.events()).toHaveLength(1);
@@ -94,10 +94,10 @@ describe('events', () => {
 
   test('are created with the latest token', async () => {
     const output = open();
-    output.enqueue([noticeOf()]);
+    output.enqueue([makeNotification()]);
     await eventually(() => output.getCounts().sent === 1);
     server.renewToken('second-token');
-    output.enqueue([noticeOf({ occasion: 'cleared' })]);
+    output.enqueue([makeNotification({ occasion: 'cleared' })]);
     await eventually(() => output.getCounts().sent === 2);
     expect(server.refusals).toEqual([]);
   });
@@ -105,7 +105,7 @@ describe('events', () => {
   test('with hostile names and very long texts are accepted by the API', async () => {
     const output = open({}, { POD_NAME: 'p'.repeat(300) });
     const text = `\u001b[2J\u202e${'ü'.repeat(4_000)} https://user:secret@host/`;
-    output.enqueue([noticeOf({ name: '\n\u0007', text })]);
+    output.enqueue([makeNotification({ name: '\n\u0007', text })]);
     await eventually(() => output.getCounts().sent + output.getCounts().failed === 1);
     expect(server.refusals).toEqual([]);
     const note = server.events()[0]?.note ?? '';
@@ -118,7 +118,7 @@ describe('events', () => {
     // Another account's token: as it is after the account was deleted.
     server.renewToken('second-token');
     writeFileSync(join(server.serviceAccount, 'token'), 'first-token');
-    output.enqueue([noticeOf()]);
+    output.enqueue([makeNotification()]);
     await eventually(() => output.getCounts().failed === 1);
     expect(server.refusals).toEqual(['401 Unauthorized']);
     expect(output.problem()).toMatch(/returned 401: .*Unauthorized/);
@@ -129,10 +129,10 @@ describe('events', () => {
     const { serviceAccount } = other;
     const output = openKubernetesEvents(
       {},
-      contextOf({ serviceAccountDir: serviceAccount, environment: server.environment }),
+      makeOutputContext({ serviceAccountDir: serviceAccount, environment: server.environment }),
     );
     opened.push(output);
-    output.enqueue([noticeOf()]);
+    output.enqueue([makeNotification()]);
     await eventually(() => /certificate/.test(output.problem() ?? ''));
     expect(server.events()).toEqual([]);
     await other.close();
@@ -141,14 +141,14 @@ describe('events', () => {
 
 test('an Event matches the Kubernetes API type', () => {
   const regarding = { kind: 'Node', apiVersion: 'v1', name: 'a', uid: 'a' } as const;
-  const typed: Event = toKubeEvent(noticeOf(), regarding, { node: 'a', instance: 'b' });
+  const typed: Event = toKubeEvent(makeNotification(), regarding, { node: 'a', instance: 'b' });
   expect(typed.kind).toBe('Event');
 });
 
 test('a long note is cut before the runbook link', () => {
   const regarding = { kind: 'Node', apiVersion: 'v1', name: 'a', uid: 'a' } as const;
   const runbook = 'http://10.0.0.11:8080/runbooks#slow-disk';
-  const notification = { ...noticeOf({ text: 'x'.repeat(2000) }), runbook };
+  const notification = { ...makeNotification({ text: 'x'.repeat(2000) }), runbook };
   const { note } = toKubeEvent(notification, regarding, { node: 'a', instance: 'b' });
   expect(note).toHaveLength(1024);
   expect(note.slice(note.indexOf('x...'))).toBe(`x...; runbook: ${runbook}`);
@@ -169,7 +169,7 @@ describe('rejects the configuration outside a cluster or with missing prerequisi
   });
 
   test('no service account', () => {
-    const context = contextOf({ serviceAccountDir: '/nonexistent', environment: server.environment });
+    const context = makeOutputContext({ serviceAccountDir: '/nonexistent', environment: server.environment });
     expect(() => openKubernetesEvents({}, context)).toThrow(
       'serve.kubernetes_events.bearer_token_file: cannot read /nonexistent/token: no such file',
     );

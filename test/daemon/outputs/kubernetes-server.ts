@@ -19,7 +19,7 @@ export type KubernetesServer = {
   /** Writes a new token to the service account directory. The server then accepts only this token. */
   readonly renewToken: (token: string) => void;
   /** Makes the next `requests` valid requests store their Event and then fail with status 500. */
-  readonly failAfterwards: (requests: number) => void;
+  readonly failAfterStoring: (requests: number) => void;
   readonly close: () => Promise<void>;
 };
 
@@ -73,7 +73,7 @@ export async function startKubernetes(): Promise<KubernetesServer> {
     environment: { KUBERNETES_SERVICE_HOST: '127.0.0.1', KUBERNETES_SERVICE_PORT: String(listening.port) },
     ...{ serviceAccount, refusals, renewToken },
     events: () => [...stored.values()],
-    failAfterwards: (requests) => {
+    failAfterStoring: (requests) => {
       failures = requests;
     },
     async close() {

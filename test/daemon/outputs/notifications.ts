@@ -19,7 +19,7 @@ type NotificationPlan = {
 };
 
 /** Builds an alert notification. The default is a slow disk on the member cp-1. */
-export function noticeOf(plan: NotificationPlan = {}): AlertNotification {
+export function makeNotification(plan: NotificationPlan = {}): AlertNotification {
   const { check = 'wal-fsync-p99', subject = '8e9e05c52164694d', severity = 'warning', occasion = 'raised' } = plan;
   const { at = Date.now(), raisedAt = at - 5_000 } = plan;
   const subjectName = plan.name ?? (subject === 'cluster' ? 'cluster' : 'cp-1');
@@ -51,7 +51,7 @@ export function noticeOf(plan: NotificationPlan = {}): AlertNotification {
 }
 
 /** A slow disk on cp-1, which is the cause of the default notification. */
-export const slowDisk: NonNullable<AlertNotification['cause']> = {
+export const slowDiskCause: NonNullable<AlertNotification['cause']> = {
   ...{ cause: 'slow-disk', severity: 'warning', subject: '8e9e05c52164694d', subjectName: 'cp-1', confidence: 'high' },
   ...{ because: ['wal-fsync-p99'], explains: [], evidence: ['p99 38 ms'] },
   next: [{ command: 'iostat -x 1' }, 'move etcd to its own disk'],
@@ -59,7 +59,7 @@ export const slowDisk: NonNullable<AlertNotification['cause']> = {
 };
 
 /** Builds the context of an output: one node and a one-member cluster. By default, no alert is firing. */
-export function contextOf(
+export function makeOutputContext(
   changes: Partial<OutputContext> = {},
   firing: () => readonly AlertNotification[] = () => [],
 ): OutputContext {

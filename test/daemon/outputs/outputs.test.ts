@@ -10,7 +10,7 @@ import { type HostileKind, startHostileHttp } from '../../lab/hostile-http.ts';
 import { pickRefusedUrl, startSilentTcp } from '../../lab/hostile-tcp.ts';
 import type { ListeningServer } from '../../lab/listen.ts';
 import { eventually } from '../../lab/wait.ts';
-import { contextOf, noticeOf } from './notifications.ts';
+import { makeNotification, makeOutputContext } from './notifications.ts';
 
 const servers: ListeningServer[] = [];
 let outputs: readonly AlertOutput[] = [];
@@ -20,7 +20,7 @@ afterEach(async () => {
 });
 
 const open = (config: OutputsConfig) => {
-  outputs = openOutputs(config, contextOf());
+  outputs = openOutputs(config, makeOutputContext());
   return outputs;
 };
 
@@ -119,12 +119,12 @@ describe('receivers that misbehave', () => {
       webhook: { url: good.url },
     });
     const seconds = measureCpuSeconds(() => {
-      for (let n = 0; n < 2_000; n += 1) bad?.enqueue([noticeOf({ subject: `${n}`, name: `member ${n}` })]);
+      for (let n = 0; n < 2_000; n += 1) bad?.enqueue([makeNotification({ subject: `${n}`, name: `member ${n}` })]);
     });
     expect(seconds).toBeLessThan(5);
     const { dropped = 0, sent = 0, failed = 0 } = bad?.getCounts() ?? {};
     expect(2_000 - dropped - sent - failed).toBeLessThanOrEqual(256);
-    fine?.enqueue([noticeOf(), noticeOf({ occasion: 'cleared' })]);
+    fine?.enqueue([makeNotification(), makeNotification({ occasion: 'cleared' })]);
     await eventually(() => fine?.getCounts().sent === 2);
     // A giant answer that begins with 200 is an answer.
     if (kind === 'huge') await eventually(() => (bad?.getCounts().sent ?? 0) > 0);

@@ -9,7 +9,7 @@ import { openWebhook, type WebhookConfig } from '../../../src/daemon/outputs/web
 import { removeAtExit } from '../../lab/children.ts';
 import { type ListeningServer, listen } from '../../lab/listen.ts';
 import { eventually } from '../../lab/wait.ts';
-import { contextOf, noticeOf, slowDisk } from './notifications.ts';
+import { makeNotification, makeOutputContext, slowDiskCause } from './notifications.ts';
 
 let directory: string;
 let listening: ListeningServer;
@@ -38,7 +38,7 @@ afterEach(async () => {
 });
 
 function open(config: Partial<WebhookConfig> = {}): AlertOutput {
-  const output = openWebhook({ url: `${listening.url}/hook`, ...config }, contextOf());
+  const output = openWebhook({ url: `${listening.url}/hook`, ...config }, makeOutputContext());
   opened.push(output);
   return output;
 }
@@ -46,9 +46,13 @@ function open(config: Partial<WebhookConfig> = {}): AlertOutput {
 describe('a webhook', () => {
   test("gets one POST per notification, with the alert line's object", async () => {
     const notices = [
-      noticeOf({ cause: slowDisk, name: 'cp-1\u001b[2J', text: 'asked https://user:secret@host/?key=hidden' }),
-      noticeOf({ check: 'no-leader', subject: 'cluster' }),
-      noticeOf({ occasion: 'cleared' }),
+      makeNotification({
+        cause: slowDiskCause,
+        name: 'cp-1\u001b[2J',
+        text: 'asked https://user:secret@host/?key=hidden',
+      }),
+      makeNotification({ check: 'no-leader', subject: 'cluster' }),
+      makeNotification({ occasion: 'cleared' }),
     ];
     const output = open();
     output.enqueue(notices);
@@ -72,10 +76,10 @@ describe('a webhook', () => {
     const bearer_token_file = join(directory, 'token');
     writeFileSync(bearer_token_file, 'first\n');
     const output = open({ bearer_token_file });
-    output.enqueue([noticeOf()]);
+    output.enqueue([makeNotification()]);
     await eventually(() => output.getCounts().sent === 1);
     writeFileSync(bearer_token_file, 'second\n');
-    output.enqueue([noticeOf({ occasion: 'cleared' })]);
+    output.enqueue([makeNotification({ occasion: 'cleared' })]);
     await eventually(() => output.getCounts().sent === 2);
     expect(headers.map(({ authorization }) => authorization)).toEqual(['Bearer first', 'Bearer second']);
   });
@@ -83,7 +87,7 @@ describe('a webhook', () => {
   test('gets every notification in order after a brief failure', async () => {
     statuses.push(503, 429);
     const output = open();
-    output.enqueue([noticeOf(), noticeOf({ occasion: 'cleared' })]);
+    output.enqueue([makeNotification(), makeNotification({ occasion: 'cleared' })]);
     await eventually(() => output.getCounts().sent === 2);
     expect(bodies.map((body) => JSON.parse(body).state)).toEqual(['firing', 'firing', 'firing', 'resolved']);
   });
@@ -93,7 +97,7 @@ describe('a webhook', () => {
     writeFileSync(bearer_token_file, 'good');
     const output = open({ bearer_token_file });
     writeFileSync(bearer_token_file, 'line one\nsecret two');
-    output.enqueue([noticeOf()]);
+    output.enqueue([makeNotification()]);
     await eventually(() => output.problem() !== undefined);
     expect(output.problem()).not.toMatch(/secret|line one/);
     rmSync(bearer_token_file);

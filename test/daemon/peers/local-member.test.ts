@@ -1,26 +1,26 @@
 import { describe, expect, test } from 'vitest';
 import { findLocalMemberId, isLocalName } from '../../../src/daemon/peers/local-member.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
-import { idOf, threeAt } from '../../model/samples.ts';
+import { sampleCluster, toMemberId } from '../../model/samples.ts';
 
 const here = new Set(['cp-1', '10.0.0.11', 'fd00::11']);
 const given = ['https://127.0.0.1:2379'];
 
 /** Three members that answered at these endpoints. */
 function answering(...endpoints: string[]): ClusterSample {
-  const sample = threeAt(0);
+  const sample = sampleCluster(0);
   return { ...sample, members: sample.members.map((one, index) => ({ ...one, endpoint: endpoints[index] ?? '' })) };
 }
 
 describe('the local member', () => {
   test('is the one that responded at a configured endpoint', () =>
     expect(findLocalMemberId(answering('https://10.0.0.12:2379', 'https://127.0.0.1:2379'), given, here)).toBe(
-      idOf('b'),
+      toMemberId('b'),
     ));
 
   test('may have responded at another local address', () =>
     expect(findLocalMemberId(answering('https://10.0.0.12:2379', 'https://10.0.0.11:2379'), given, here)).toBe(
-      idOf('b'),
+      toMemberId('b'),
     ));
 
   test('is unknown if the response came from another port or host', () => {
@@ -32,8 +32,8 @@ describe('the local member', () => {
   test('is taken from the first configured local endpoint that responds', () => {
     const sample = answering('https://10.0.0.11:2379', 'https://10.0.0.12:2379', 'https://10.0.0.13:2379');
     const of = (...endpoints: string[]) => findLocalMemberId(sample, endpoints, here);
-    expect(of('https://10.0.0.11:2379')).toBe(idOf('a'));
-    expect(of('https://10.0.0.12:2379', 'https://10.0.0.11:2379')).toBe(idOf('a'));
+    expect(of('https://10.0.0.11:2379')).toBe(toMemberId('a'));
+    expect(of('https://10.0.0.12:2379', 'https://10.0.0.11:2379')).toBe(toMemberId('a'));
     expect(of('https://10.0.0.12:2379')).toBeUndefined();
   });
 });

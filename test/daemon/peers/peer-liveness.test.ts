@@ -4,14 +4,14 @@ import { type PeerLiveness, watchPeerLiveness } from '../../../src/daemon/peers/
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { listen } from '../../lab/listen.ts';
 import { eventually } from '../../lab/wait.ts';
-import { idOf, threeAt } from '../../model/samples.ts';
+import { sampleCluster, toMemberId } from '../../model/samples.ts';
 
 const none = new Set<string>();
 
 /** Asks what serves on 127.0.0.1 as if it were the daemon beside member b, until `wanted` is what is known of it. */
 async function askedOf(answer: RequestListener, work: (known: (wanted: boolean) => Promise<void>) => Promise<void>) {
   const server = await listen(createServer(answer));
-  const sample = threeAt(0);
+  const sample = sampleCluster(0);
   const members = sample.members.map((member) => ({ ...member, peerUrls: ['http://127.0.0.1:2380'] }));
   const view = createMonitor({ windowSeconds: 60 }).push({ ...sample, members });
   const peers = watchPeerLiveness({
@@ -25,14 +25,14 @@ async function askedOf(answer: RequestListener, work: (known: (wanted: boolean) 
     getDnsName: () => undefined,
   });
   try {
-    expect(peers.isAlive(idOf('b'))).toBeUndefined();
+    expect(peers.isAlive(toMemberId('b'))).toBeUndefined();
     await work(async (wanted) => {
       const known = () => {
-        peers.probe(view, idOf('c'));
-        return peers.isAlive(idOf('b')) === wanted;
+        peers.probe(view, toMemberId('c'));
+        return peers.isAlive(toMemberId('b')) === wanted;
       };
       await eventually(known, { label: `a response of ${wanted}` });
-      expect(peers.isAlive(idOf('c'))).toBeUndefined();
+      expect(peers.isAlive(toMemberId('c'))).toBeUndefined();
     });
   } finally {
     await server.close();
@@ -84,7 +84,7 @@ describe('a peer daemon', () => {
   });
 
   test('is never looked up on this host, where the port is our own', () => {
-    const sample = threeAt(0);
+    const sample = sampleCluster(0);
     const members = sample.members.map((member) => ({ ...member, peerUrls: ['https://10.0.0.7:2380'] }));
     const view = createMonitor({ windowSeconds: 60 }).push({ ...sample, members });
     const localNames = new Set(['10.0.0.7']);
@@ -94,14 +94,14 @@ describe('a peer daemon', () => {
       localNames,
       getDnsName: () => undefined,
     });
-    peers.probe(view, idOf('c'));
-    expect(peers.isAlive(idOf('a'))).toBe(false);
+    peers.probe(view, toMemberId('c'));
+    expect(peers.isAlive(toMemberId('a'))).toBe(false);
   });
 });
 
 describe('without a member list the daemons are found by their DNS name', () => {
   const alone = createMonitor({ windowSeconds: 60 }).push({
-    ...threeAt(0, { a: 'gone', b: 'gone' }),
+    ...sampleCluster(0, { a: 'gone', b: 'gone' }),
     clusterId: undefined,
   });
   const answering = (headers: Record<string, string>): RequestListener => {
@@ -123,8 +123,8 @@ describe('without a member list the daemons are found by their DNS name', () => 
     });
     const until = async (wanted: boolean | undefined, label: string) => {
       const known = () => {
-        peers.probe(alone, idOf('c'));
-        return peers.isAlive(idOf('a')) === wanted;
+        peers.probe(alone, toMemberId('c'));
+        return peers.isAlive(toMemberId('a')) === wanted;
       };
       await eventually(known, { label });
     };
@@ -137,7 +137,7 @@ describe('without a member list the daemons are found by their DNS name', () => 
 
   test('each reports its member id and counts as down after a second failure', async () => {
     let down = false;
-    const alive = answering({ 'Etcdoc-Member': idOf('a') });
+    const alive = answering({ 'Etcdoc-Member': toMemberId('a') });
     const answer: RequestListener = (...of) => (down ? void of[1].writeHead(503).end() : alive(...of));
     const names: string[] = [];
     const addressesOf = async (name: string) => {
@@ -145,9 +145,9 @@ describe('without a member list the daemons are found by their DNS name', () => 
       return ['127.0.0.1'];
     };
     await watching(answer, addressesOf, async (peers, until) => {
-      expect(peers.isAlive(idOf('a'))).toBeUndefined();
+      expect(peers.isAlive(toMemberId('a'))).toBeUndefined();
       await until(true, 'that it responds to etcdoc');
-      expect(peers.isAlive(idOf('b'))).toBe(false);
+      expect(peers.isAlive(toMemberId('b'))).toBe(false);
       expect(new Set(names)).toEqual(new Set(['etcdoc']));
       down = true;
       await until(false, 'that it is silent');
@@ -172,9 +172,9 @@ describe('without a member list the daemons are found by their DNS name', () => 
       if (broken) throw new Error('getaddrinfo ENOTFOUND etcdoc');
       return ['127.0.0.1'];
     };
-    await watching(answering({ 'Etcdoc-Member': idOf('a') }), addressesOf, async (peers, until) => {
+    await watching(answering({ 'Etcdoc-Member': toMemberId('a') }), addressesOf, async (peers, until) => {
       const said = () => {
-        peers.probe(alone, idOf('c'));
+        peers.probe(alone, toMemberId('c'));
         return peers.problem();
       };
       expect(await eventually(said, { label: 'the problem' })).toBe(
@@ -187,10 +187,10 @@ describe('without a member list the daemons are found by their DNS name', () => 
       broken = true;
       const wanted = lookups + 3;
       await eventually(() => {
-        peers.probe(alone, idOf('c'));
+        peers.probe(alone, toMemberId('c'));
         return lookups >= wanted;
       });
-      expect(peers.isAlive(idOf('a'))).toBe(true);
+      expect(peers.isAlive(toMemberId('a'))).toBe(true);
       expect(peers.problem()).toBeUndefined();
     });
   });

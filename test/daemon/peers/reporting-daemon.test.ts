@@ -2,16 +2,17 @@ import { describe, expect, test } from 'vitest';
 import { createAlertFilter } from '../../../src/daemon/peers/reporting-daemon.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { Alert } from '../../../src/model/view/finding.ts';
-import { idOf, pageAfter, sampleOf, threeAt } from '../../model/samples.ts';
+import { makePage, makeSample, sampleCluster, toMemberId } from '../../model/samples.ts';
 
 const about = (subject: string, subjectType?: Alert['finding']['subjectType']): Alert =>
   ({ subject, check: 'stale', finding: { subjectType } }) as Alert;
-const view = (over: Parameters<typeof threeAt>[1] = {}) => createMonitor({ windowSeconds: 60 }).push(threeAt(0, over));
-const [a, b, c] = [idOf('a'), idOf('b'), idOf('c')];
+const view = (over: Parameters<typeof sampleCluster>[1] = {}) =>
+  createMonitor({ windowSeconds: 60 }).push(sampleCluster(0, over));
+const [a, b, c] = [toMemberId('a'), toMemberId('b'), toMemberId('c')];
 const unknown = () => undefined;
 
 /** The subjects whose alerts each daemon reports: `a: cluster a c`. */
-function spoken(over: Parameters<typeof threeAt>[1], answers: (id: string) => boolean | undefined = unknown) {
+function spoken(over: Parameters<typeof sampleCluster>[1], answers: (id: string) => boolean | undefined = unknown) {
   return Object.fromEntries(
     Object.entries({ a, b, c }).map(([name, localId]) => {
       const says = createAlertFilter(view(over), { scope: 'local', localId, isDaemonAlive: answers });
@@ -75,8 +76,8 @@ describe('a daemon that scrapes only one metrics page', () => {
       `etcd_network_active_peers{Local="${localId}",Remote="${id}"}`,
       up,
     ]);
-    const page = pageAfter(0, Object.fromEntries(active));
-    const sample = sampleOf({ seconds: 0, members: { x: { id: localId, status: false, page } } });
+    const page = makePage(0, Object.fromEntries(active));
+    const sample = makeSample({ seconds: 0, members: { x: { id: localId, status: false, page } } });
     const alone = createMonitor({ windowSeconds: 60 }).push({ ...sample, clusterId: undefined });
     const isDaemonAlive = (id: string) => answering.includes(id);
     return createAlertFilter(alone, { scope: 'local', localId, isDaemonAlive })(about('cluster'));

@@ -7,20 +7,20 @@ import { afterAll, beforeEach, describe, expect, onTestFinished, test, vi } from
 import { backupDiagnostic } from '../../../src/diagnostics/backup/backup.ts';
 import type { EtcdLocation } from '../../../src/diagnostics/diagnostic.ts';
 import { findFileSystem } from '../../../src/system/guarded-fs/file-systems.ts';
-import { type Buckets, boltBytes } from '../../collector/etcd-files/write-bolt.ts';
-import { keyBucket, usualBuckets } from '../../inspect/stored.ts';
+import { type BoltBuckets, encodeBolt } from '../../collector/etcd-files/write-bolt.ts';
+import { defaultBuckets, makeKeyBucket } from '../../inspect/stored.ts';
 import { compressors, compressWith, createArchive } from '../../lab/file-formats.ts';
-import { healthyView } from '../../model/views.ts';
-import { fakeContext, runAll } from '../fake-context.ts';
-import { type StoredRecord, serveRecords, storeRecord } from './stored-records.ts';
+import { makeHealthyView } from '../../model/views.ts';
+import { makeFakeContext, runToCompletion } from '../fake-context.ts';
+import { makeStoredRecord, type StoredRecord, serveRecords } from './stored-records.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-backup-'));
 const root = join(directory, 'host');
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 beforeEach(() => rmSync(root, { recursive: true, force: true }));
 
-const view = healthyView();
-const membersOf = (ids: readonly string[]): Buckets[string] =>
+const view = makeHealthyView();
+const membersOf = (ids: readonly string[]): BoltBuckets[string] =>
   ids.toSorted().map((id) => [Buffer.from(id), Buffer.from(`{"name":"of-${id}"}`)]);
 /** A snapshot as etcdctl writes it, by default of the cluster of the view. */
 function snapshotOf(ids = view.members.map(({ id }) => id)): Buffer {
@@ -28,7 +28,7 @@ function snapshotOf(ids = view.members.map(({ id }) => id)): Buffer {
     key: `/registry/pods/shop/web-${at}`,
     value: 'v'.repeat(99),
   }));
-  const bytes = boltBytes({ ...usualBuckets, members: membersOf(ids), key: keyBucket(writes) });
+  const bytes = encodeBolt({ ...defaultBuckets, members: membersOf(ids), key: makeKeyBucket(writes) });
   return Buffer.concat([bytes, createHash('sha256').update(bytes).digest()]);
 }
 const whole = snapshotOf();
@@ -46,10 +46,10 @@ function write(path: string, content: string | Buffer, ageHours = 1): void {
 }
 
 const run = async (place: Partial<EtcdLocation> = {}, backups?: string, stored?: readonly StoredRecord[]) => {
-  const base = fakeContext(view);
+  const base = makeFakeContext(view);
   const client = stored ? (id: string) => ({ ...base.client(id), ...serveRecords(stored) }) : base.client;
   const context = { ...base, client, location: { root, clientPorts: [], ...place }, backups };
-  const { result } = await runAll(backupDiagnostic, context);
+  const { result } = await runToCompletion(backupDiagnostic, context);
   if (result === undefined) throw new Error('it gives a result');
   return { ...result, states: result.table?.rows.map(([, , state]) => state) };
 };
@@ -87,17 +87,17 @@ describe('on an RKE2 host', () => {
     const place = { ...rke2, dataDir: join(root, snapshots, '../etcd') };
     mkdirSync(place.dataDir);
     expect((await run(place)).summary).toMatch(/same disk .* copies elsewhere are not verified$/);
-    const none = await run(place, undefined, [storeRecord('a', 1)]);
+    const none = await run(place, undefined, [makeStoredRecord('a', 1)]);
     expect(none.summary).toMatch(/same disk .* keep a copy elsewhere$/);
     expect(none.notes).toContain('S3 is configured, but no upload is recorded.');
-    expect(await run(place, undefined, [storeRecord('b', 1, { s3: true })])).toMatchObject({
+    expect(await run(place, undefined, [makeStoredRecord('b', 1, { s3: true })])).toMatchObject({
       verdict: 'ok',
       summary: 'the newest snapshot is intact and 1h00m old: 40 keys',
     });
   });
 
   test('a recorded copy lowers the verdict, but is never the newest file', async () => {
-    const uploaded = [storeRecord('b', 1, { s3: true })];
+    const uploaded = [makeStoredRecord('b', 1, { s3: true })];
     config('{}');
     expect(await run(rke2, undefined, uploaded)).toMatchObject({
       verdict: 'warning',
@@ -105,7 +105,7 @@ describe('on an RKE2 host', () => {
       data: { newest: null, snapshots: [] },
     });
     expect((await run(rke2, root, uploaded)).verdict).toBe('critical');
-    expect((await run(rke2, undefined, [storeRecord('b', 14, { s3: true })])).verdict).toBe('critical');
+    expect((await run(rke2, undefined, [makeStoredRecord('b', 14, { s3: true })])).verdict).toBe('critical');
     config('etcd-disable-snapshots: true\n');
     expect((await run(rke2, undefined, uploaded)).summary).toMatch(/^scheduled snapshots are disabled on this server/);
     expect((await run({ distribution: 'kubeadm' }, undefined, uploaded)).data).toMatchObject({ records: null });
@@ -290,7 +290,7 @@ describe('in an explicit directory', () => {
 
   test('other files are listed if there is no snapshot, and never mask one', async () => {
     write('mine/notes.txt', 'buy milk');
-    write('mine/meta.db', boltBytes({ v1: [] }));
+    write('mine/meta.db', encodeBolt({ v1: [] }));
     const { verdict, summary, notes } = await named();
     expect({ verdict, summary }).toEqual({ verdict: 'critical', summary: `no snapshot was found in ${mine}` });
     expect(notes.slice(0, 2)).toEqual([

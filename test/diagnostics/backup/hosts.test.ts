@@ -6,9 +6,9 @@ import { discover } from '../../../src/collector/discovery/discover.ts';
 import { findLocalEtcd } from '../../../src/collector/discovery/local-etcd.ts';
 import { backupDiagnostic } from '../../../src/diagnostics/backup/backup.ts';
 import { hosts } from '../../collector/discovery/hosts.ts';
-import { layOut } from '../../collector/discovery/lay-out.ts';
+import { writeHost } from '../../collector/discovery/lay-out.ts';
 import { toLabConnection } from '../../lab/connection.ts';
-import { runPrepared } from '../run-prepared.ts';
+import { runWithConsent } from '../run-prepared.ts';
 
 const base = mkdtempSync(join(tmpdir(), 'etcdoc-backup-hosts-'));
 afterAll(() => rmSync(base, { recursive: true, force: true }));
@@ -27,12 +27,12 @@ test.each([
   ['k8s-snap', '/backup', 'critical'],
 ])('on a %s host, searches for backups in %s', async (tree, directory, verdict) => {
   const root = join(base, tree);
-  await layOut(root, hosts.find((row) => row.tree === tree) ?? expect.fail('a tree of the fixtures'));
+  await writeHost(root, hosts.find((row) => row.tree === tree) ?? expect.fail('a tree of the fixtures'));
   const { endpoints, dataDir } = discover({ hostRoot: root }).chosen?.found ?? expect.fail('etcd is found there');
   const asked = { endpoints, dataDir, hostRoot: root };
   const searchLocal = () => findLocalEtcd({ ...asked, timeoutMs: 100 });
   const connection = toLabConnection({ endpoints: [...endpoints], tls: undefined }, { ...asked, searchLocal });
-  const { result } = await runPrepared(backupDiagnostic, { view: undefined, connection });
+  const { result } = await runWithConsent(backupDiagnostic, { view: undefined, connection });
   expect(result?.verdict).toBe(verdict);
   if (directory !== undefined)
     expect(result?.data).toMatchObject({ directories: expect.arrayContaining([join(root, directory)]) });

@@ -2,18 +2,18 @@ import fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
 import { parseSnapshotRecord } from '../../../src/diagnostics/backup/parse-record.ts';
 import { readSnapshotRecords } from '../../../src/diagnostics/backup/read-records.ts';
-import { memberOf } from '../../model/samples.ts';
-import { type StoredRecord, serveRecords, storeRecord } from './stored-records.ts';
+import { makeMember } from '../../model/samples.ts';
+import { makeStoredRecord, type StoredRecord, serveRecords } from './stored-records.ts';
 
 const parse = (text: string) => parseSnapshotRecord(Buffer.from(text));
 const readReason = (error: string) => {
-  const record = parse(storeRecord('cp-1', 1, { s3: true, error }).value);
+  const record = parse(makeStoredRecord('cp-1', 1, { s3: true, error }).value);
   return typeof record === 'object' ? record.failure : expect.fail(record);
 };
 
 describe('the parser', () => {
   test('never throws, and finds a snapshot only in an object that is ready', () => {
-    const { value } = storeRecord('cp-1', 1, { s3: true, error: 'Access Denied.' });
+    const { value } = makeStoredRecord('cp-1', 1, { s3: true, error: 'Access Denied.' });
     const fields = ['spec', 'status', 'metadata', 's3', 'nodeName', 'snapshotName', 'creationTime', 'error', 'size'];
     const changed = fc
       .tuple(fc.constantFrom(...fields, 'message'), fc.jsonValue({ maxDepth: 1 }))
@@ -47,7 +47,7 @@ describe('the parser', () => {
 
 describe('reading', () => {
   const names = ['cp-1-ad93c807', 'a-cp-1-0badf00d', 'cp-3.example-12345678'];
-  const members = names.map((name, index) => ({ ...memberOf('a', {}, 0), id: `${index}`, name }));
+  const members = names.map((name, index) => ({ ...makeMember('a', {}, 0), id: `${index}`, name }));
   const { signal } = new AbortController();
   const request = { product: 'rke2', members, localId: '0', signal } as const;
   const read = (...stored: StoredRecord[]) =>
@@ -65,38 +65,38 @@ describe('reading', () => {
     const unnamed = { ...failed, nodeName: 's3' };
     expect(
       await outline(
-        storeRecord('cp-1', 2, failed),
-        storeRecord('cp-1', 1, { s3: true, suffix: '.zip' }),
-        storeRecord('a-cp-1', 2, { s3: true }),
-        storeRecord('a-cp-1', 1, unnamed),
-        storeRecord('cp-3.example', 2),
-        storeRecord('cp-3.example', 2, { s3: true, nodeName: 's3' }),
-        storeRecord('cp-3.example', 1, { error: 'no space left on device' }),
+        makeStoredRecord('cp-1', 2, failed),
+        makeStoredRecord('cp-1', 1, { s3: true, suffix: '.zip' }),
+        makeStoredRecord('a-cp-1', 2, { s3: true }),
+        makeStoredRecord('a-cp-1', 1, unnamed),
+        makeStoredRecord('cp-3.example', 2),
+        makeStoredRecord('cp-3.example', 2, { s3: true, nodeName: 's3' }),
+        makeStoredRecord('cp-3.example', 1, { error: 'no space left on device' }),
       ),
     ).toEqual(['uploaded', 'uploaded,uploadFailure', 'saved,uploaded,saveFailure']);
   });
 
   test.each([
-    ['a former server', storeRecord('cp-9', 1)],
-    ['another cluster in the bucket', storeRecord('prod-cp-1', 1, { s3: true })],
-    ['the same without a node', storeRecord('prod-cp-1', 1, { s3: true, nodeName: 's3' })],
-    ['a partial file', storeRecord('cp-1', 1, { suffix: '.part' })],
-    ['an empty file', storeRecord('cp-1', 1, { size: '0' })],
-    ['a deleted file', storeRecord('cp-1', 1, { metadata: { deletionTimestamp: '2026-01-01T00:00:00Z' } })],
-    ['a date in the future', storeRecord('cp-1', -5)],
+    ['a former server', makeStoredRecord('cp-9', 1)],
+    ['another cluster in the bucket', makeStoredRecord('prod-cp-1', 1, { s3: true })],
+    ['the same without a node', makeStoredRecord('prod-cp-1', 1, { s3: true, nodeName: 's3' })],
+    ['a partial file', makeStoredRecord('cp-1', 1, { suffix: '.part' })],
+    ['an empty file', makeStoredRecord('cp-1', 1, { size: '0' })],
+    ['a deleted file', makeStoredRecord('cp-1', 1, { metadata: { deletionTimestamp: '2026-01-01T00:00:00Z' } })],
+    ['a date in the future', makeStoredRecord('cp-1', -5)],
   ])('%s is no snapshot', async (_, stored) => expect(await outline(stored)).toEqual(['', '', '']));
 
   test('says why the records are unreadable', async () => {
-    const { key } = storeRecord('cp-1', 1);
+    const { key } = makeStoredRecord('cp-1', 1);
     expect((await read()).problem).toMatch(/older releases/);
     expect((await read({ key, value: 'k8s:enc:aescbc:v1:key1:x' })).problem).toMatch(/encrypted/);
-    expect((await read({ key, value: 'x' }, storeRecord('cp-1', 2))).problem).toMatch(/unknown format/);
+    expect((await read({ key, value: 'x' }, makeStoredRecord('cp-1', 2))).problem).toMatch(/unknown format/);
     const getClient = () => expect.unreachable();
     expect((await readSnapshotRecords({ ...request, members: [], getClient })).problem).toMatch(/unreachable/);
   });
 
   test('reads only the newest objects, and each of them once', async () => {
-    const stored = Array.from({ length: 500 }, (_, hours) => storeRecord('cp-1', hours, { s3: true }));
+    const stored = Array.from({ length: 500 }, (_, hours) => makeStoredRecord('cp-1', hours, { s3: true }));
     const values = vi.fn(serveRecords(stored.toReversed()).values);
     const cache = new Map();
     const poll = () => readSnapshotRecords({ ...request, getClient: () => ({ values }) }, cache);

@@ -14,7 +14,7 @@ type RecordOptions = {
 const startSeconds = Math.floor(Date.now() / 1000);
 
 /** Builds an ETCDSnapshotFile as kube-apiserver stores it. Every field that etcdoc must discard contains "hidden". */
-export function storeRecord(node: string, ageHours: number, options: RecordOptions = {}): StoredRecord {
+export function makeStoredRecord(node: string, ageHours: number, options: RecordOptions = {}): StoredRecord {
   const { s3 = false, error, nodeName = node, suffix = '', size = error === undefined ? '8192032' : '0' } = options;
   const seconds = startSeconds - ageHours * 3600;
   const time = new Date(seconds * 1000).toISOString().replace('.000', '');

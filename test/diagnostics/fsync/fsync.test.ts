@@ -21,8 +21,8 @@ import {
   probeFileName,
   probeWriteBytes,
 } from '../../../src/diagnostics/fsync/probe.ts';
-import { clusterView, memberView, readingsOf } from '../../model/views.ts';
-import { fakeContext, runAll } from '../fake-context.ts';
+import { makeClusterView, makeMemberView, makeReadings } from '../../model/views.ts';
+import { makeFakeContext, runToCompletion } from '../fake-context.ts';
 
 let root: string;
 let dataDir: string;
@@ -33,7 +33,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
-const view = clusterView([memberView('a', { role: 'leader' })]);
+const view = makeClusterView([makeMemberView('a', { role: 'leader' })]);
 
 test("the test file is next to etcd's data, stays within its size and is removed on cancel", async () => {
   const cancel = new AbortController();
@@ -61,12 +61,12 @@ test('removes the test file after an error and does not follow a symlink at its 
 
 test('without write permission, prints one line and does not prompt', async () => {
   const context = {
-    ...fakeContext(view),
+    ...makeFakeContext(view),
     confirmed: false,
     location: { root: '/', clientPorts: [], dataDir: join(root, 'no') },
   };
   expect(fsyncDiagnostic.needs === 'host' && fsyncDiagnostic.getPrompt?.(context)).toBeUndefined();
-  const { result } = await runAll(fsyncDiagnostic, context);
+  const { result } = await runToCompletion(fsyncDiagnostic, context);
   expect(result).toMatchObject({
     verdict: 'unknown',
     summary: expect.stringMatching(/no: it does not exist$/),
@@ -128,7 +128,7 @@ test.each([
   [0.02, 'warning'],
   [0.7, 'critical'],
 ])("rates a p99 of %d s as %s and shows etcd's own measurement", (seconds, verdict) => {
-  const member = memberView('a', { readings: readingsOf({ walFsyncP99: 0.004 }) });
+  const member = makeMemberView('a', { readings: makeReadings({ walFsyncP99: 0.004 }) });
   const result = concludeFsync(new Float64Array(1000).fill(seconds), { directory: '/var/lib', view, member });
   expect(result.verdict).toBe(verdict);
   expect(result.table?.rows[1]).toEqual(['etcd (a)', '-', '4 ms', '-', '-']);

@@ -8,8 +8,8 @@ import { encodeStoredObject } from '../../../src/diagnostics/object/storage-form
 import { formatDiagnosticJson, formatDiagnosticResult } from '../../../src/report/diagnostic-report.ts';
 import { encodeEncryptedObject, encodeJsonObject, encodeProtobufObject } from '../../lab/kubernetes-object.ts';
 import { encodeMessage, type Field } from '../../lab/protobuf.ts';
-import { healthyView } from '../../model/views.ts';
-import { fakeContext, runAll } from '../fake-context.ts';
+import { makeHealthyView } from '../../model/views.ts';
+import { makeFakeContext, runToCompletion } from '../fake-context.ts';
 
 const planted = 'hunter2-planted';
 const applied = 'kubectl.kubernetes.io/last-applied-configuration';
@@ -18,7 +18,10 @@ const base64 = Buffer.from(planted).toString('base64');
 /** All that is printed of an object, in every way. */
 async function printed(value: Uint8Array | string, showValue: boolean, key = '-') {
   const source = async () => [{ key: key === '-' ? undefined : key, value: Buffer.from(value), modRevision: 42n }];
-  const { result } = await runAll(diagnoseOfflineObject(source, key, showValue), fakeContext(healthyView()));
+  const { result } = await runToCompletion(
+    diagnoseOfflineObject(source, key, showValue),
+    makeFakeContext(makeHealthyView()),
+  );
   if (result === undefined) throw new Error('no result');
   return {
     result,

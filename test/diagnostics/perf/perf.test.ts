@@ -4,14 +4,14 @@ import { findLoadBlocker } from '../../../src/diagnostics/perf/perf.ts';
 import { concludePerf, findBottleneck, type PerfEvidence } from '../../../src/diagnostics/perf/result.ts';
 import type { MetricId } from '../../../src/model/metrics/registry.ts';
 import type { ClusterView, MemberView } from '../../../src/model/view/view.ts';
-import { breach, clusterView, downMember, memberView, readingsOf } from '../../model/views.ts';
+import { makeBreach, makeClusterView, makeDownMember, makeMemberView, makeReadings } from '../../model/views.ts';
 
 const mebi = 2 ** 20;
-const readings = (given: Partial<Record<MetricId, number | undefined>>) => ({ readings: readingsOf(given) });
+const readings = (given: Partial<Record<MetricId, number | undefined>>) => ({ readings: makeReadings(given) });
 const threeWith = (third: Partial<MemberView> = {}, view: Partial<ClusterView> = {}) =>
-  clusterView([memberView('a', { role: 'leader' }), memberView('b'), memberView('c', third)], view);
+  makeClusterView([makeMemberView('a', { role: 'leader' }), makeMemberView('b'), makeMemberView('c', third)], view);
 const alarm = { memberId: '1', memberName: 'c', type: 'NOSPACE' } as const;
-const slow = memberView('c', readings({ walFsyncP99: 0.9 }));
+const slow = makeMemberView('c', readings({ walFsyncP99: 0.9 }));
 
 describe('refuses to run a load test', () => {
   test.each<[string, ClusterView, number, string | undefined]>([
@@ -19,7 +19,7 @@ describe('refuses to run a load test', () => {
     ['while an alarm is active', threeWith({ alarms: [alarm] }), mebi, 'alarm NOSPACE of c is active'],
     [
       'while a member is rebooting',
-      clusterView([memberView('a', { role: 'leader' }), memberView('b'), downMember('c')]),
+      makeClusterView([makeMemberView('a', { role: 'leader' }), makeMemberView('b'), makeDownMember('c')]),
       mebi,
       'c is unreachable',
     ],
@@ -27,13 +27,13 @@ describe('refuses to run a load test', () => {
     ['when it would go there', threeWith(), 4000 * mebi, 'with 3.9G more, the database would use 75%'],
     [
       'when the quota is not known',
-      clusterView([memberView('a', { role: 'leader', ...readings({ quotaBytes: undefined }) })]),
+      makeClusterView([makeMemberView('a', { role: 'leader', ...readings({ quotaBytes: undefined }) })]),
       mebi,
       'the database quota is unknown',
     ],
     [
       'when something critical is found',
-      threeWith({}, { findings: [{ ...breach(slow, 'walFsyncP99', 9).finding, severity: 'critical' }] }),
+      threeWith({}, { findings: [{ ...makeBreach(slow, 'walFsyncP99', 9).finding, severity: 'critical' }] }),
       mebi,
       'the cluster is not healthy: ',
     ],

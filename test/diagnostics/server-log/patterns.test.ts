@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { extractLoggedSeconds, matchLogPattern } from '../../../src/diagnostics/server-log/patterns/match-pattern.ts';
 import { logPatterns } from '../../../src/diagnostics/server-log/patterns/server.ts';
-import { readLine } from './parse/entries.ts';
+import { parseOneLine } from './parse/entries.ts';
 
 // Lines of real servers, each below the id of its pattern; below "none" are harmless warnings.
 const fixtures = join(import.meta.dirname, '../../fixtures/server-logs');
@@ -26,7 +26,7 @@ describe.each(releases)('the log of etcd %s', (release) => {
 
   test('has every line classified correctly', () => {
     const found = lines.map(({ text }) => {
-      const line = readLine(text) ?? expect.fail(`no line of etcd: ${text}`);
+      const line = parseOneLine(text) ?? expect.fail(`no line of etcd: ${text}`);
       return { id: matchLogPattern(line)?.id ?? 'none', text };
     });
     expect(found).toEqual(lines);
@@ -43,7 +43,7 @@ describe.each(releases)('the log of etcd %s', (release) => {
 
   test('yields the size of a clock skew', () => {
     const seconds = lines.flatMap(({ id, text }) => {
-      const line = readLine(text);
+      const line = parseOneLine(text);
       const pattern = line && matchLogPattern(line);
       return id === 'clock' && pattern ? extractLoggedSeconds(pattern, line) : [];
     });
@@ -65,7 +65,7 @@ describe('at debug level', () => {
       undefined,
     ],
   ])('%s', (_, text, id) => {
-    const line = readLine(text);
+    const line = parseOneLine(text);
     expect(line && matchLogPattern(line)?.id).toBe(id);
   });
 });

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { parseSlowRequest } from '../../../src/diagnostics/server-log/slow-requests.ts';
-import { readLine } from './parse/entries.ts';
+import { parseOneLine } from './parse/entries.ts';
 
 const requestOf = (text: string) => {
-  const line = readLine(text);
+  const line = parseOneLine(text);
   return line && parseSlowRequest(line);
 };
 const zap = (fields: object) => JSON.stringify({ level: 'warn', ts: '2026-12-22T07:19:52.265Z', ...fields });

@@ -2,10 +2,10 @@ import { expect, test } from 'vitest';
 import { planDefragmentation } from '../../../src/model/actions/defrag.ts';
 import { concludeAction, explainEarlyStop, type StepOutcome } from '../../../src/model/actions/outcome.ts';
 import { isPlan } from '../../../src/model/actions/plan.ts';
-import { healthyView } from '../views.ts';
+import { makeHealthyView } from '../views.ts';
 
 function said(end: Pick<StepOutcome, 'status' | 'isFatal'>, flag: boolean, { cancelled = false, isLast = false } = {}) {
-  const plan = planDefragmentation(healthyView(), { compaction: false, moveLeader: false, isWholeCluster: true });
+  const plan = planDefragmentation(makeHealthyView(), { compaction: false, moveLeader: false, isWholeCluster: true });
   if (!isPlan(plan)) throw new Error(plan.reason);
   const outcomes = plan.steps.slice(0, 1).map((step) => ({ step, text: 'why', ...end }));
   return explainEarlyStop(

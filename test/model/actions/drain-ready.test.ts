@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { planDrainReady } from '../../../src/model/actions/drain-ready.ts';
 import { isPlan } from '../../../src/model/actions/plan.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { viewAfter } from '../causes/views.ts';
-import { beginning, pageAfter } from '../samples.ts';
+import { simulateView } from '../causes/views.ts';
+import { makePage, startTimeMs } from '../samples.ts';
 
 const planFor = (name: string, view: ClusterView) => {
   const member = view.members.find(({ label }) => label === name);
@@ -11,23 +11,23 @@ const planFor = (name: string, view: ClusterView) => {
   const plan = planDrainReady(view, member, 60);
   return isPlan(plan) ? plan.steps.map(({ kind }) => kind) : `${plan.kind}: ${plan.reason}`;
 };
-const young = (at: number) => ({ page: pageAfter(at, { process_start_time_seconds: beginning / 1000 }) });
+const young = (at: number) => ({ page: makePage(at, { process_start_time_seconds: startTimeMs / 1000 }) });
 
 test('moves the leader only when the others are healthy', () => {
-  const well = viewAfter(4, () => ({}));
+  const well = simulateView(4, () => ({}));
   expect(planFor('a', well)).toEqual(['ready', 'move-leader', 'ready']);
   expect(planFor('b', well)).toEqual(['ready']);
 });
 
 test('waits only for transient conditions', () => {
-  const fresh = viewAfter(4, (at) => ({ c: young(at) }));
+  const fresh = simulateView(4, (at) => ({ c: young(at) }));
   expect([planFor('a', fresh), planFor('b', fresh)]).toEqual([['ready', 'move-leader', 'ready'], ['ready']]);
-  const down = viewAfter(4, () => ({ c: 'down' }));
+  const down = simulateView(4, () => ({ c: 'down' }));
   expect(planFor('b', down)).toBe('refused: 1 healthy voter of 3 would remain, 2 needed: c is unreachable');
   expect(
     planFor(
       'b',
-      viewAfter(20, () => ({ a: 'down', b: 'down', c: 'down' })),
+      simulateView(20, () => ({ a: 'down', b: 'down', c: 'down' })),
     ),
   ).toMatch(/^unknown: all members are unreachable/);
 });

@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
 import { describeDataGrowth } from '../../../src/model/actions/space.ts';
-import { clusterView, memberView, readingsOf } from '../views.ts';
+import { makeClusterView, makeMemberView, makeReadings } from '../views.ts';
 
 const mebi = 2 ** 20;
 
 /** What is said after 15 seconds in which so much was added to the data of each member. */
 function saidAfter(addedBytes: number, writes: bigint): string {
   const look = (inUse: number, revision: bigint, seconds: number) => {
-    const view = clusterView([
-      memberView('m1', { role: 'leader', readings: readingsOf({ dbInUseBytes: inUse, quotaBytes: 100 * mebi }) }),
+    const view = makeClusterView([
+      makeMemberView('m1', { role: 'leader', readings: makeReadings({ dbInUseBytes: inUse, quotaBytes: 100 * mebi }) }),
     ]);
     return { ...view, revision, at: view.at + seconds * 1000 };
   };

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { concludeAction, type StepOutcome } from '../../../src/model/actions/outcome.ts';
 import type { ActionPlan, NamedMember, PlanStep } from '../../../src/model/actions/plan.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { clusterView, downMember, memberView } from '../views.ts';
+import { makeClusterView, makeDownMember, makeMemberView } from '../views.ts';
 
 const m1 = { id: '1', label: 'm1' };
 const compact: PlanStep = { kind: 'compact' };
@@ -31,8 +31,12 @@ const disarm: PlanStep = { kind: 'disarm', alarms: ['NOSPACE'], maxUsedRatio: 0.
 const over: StepOutcome = { step: disarm, status: 'done', text: 'the alarm NOSPACE is disarmed' };
 const concluded = (outcomes: readonly StepOutcome[], view: ClusterView) =>
   concludeAction(plan, { outcomes, remaining: [], cancelled: false, view });
-const [leader, follower, other] = [memberView('m1', { role: 'leader' }), memberView('m2'), memberView('m3')];
-const healthy = clusterView([leader, follower, other]);
+const [leader, follower, other] = [
+  makeMemberView('m1', { role: 'leader' }),
+  makeMemberView('m2'),
+  makeMemberView('m3'),
+];
+const healthy = makeClusterView([leader, follower, other]);
 
 test('an alarm that is active again at the end does not count as disarmed', () => {
   expect(concluded([compacted, over], healthy).status).toBe('done');
@@ -47,7 +51,7 @@ test('the final leader determines whether the move succeeded', () => {
   const [from, to] = [follower, leader].map(({ id, label }) => ({ id, label })) as [NamedMember, NamedMember];
   const moved: StepOutcome = { step: { kind: 'move-leader', from, to }, status: 'done', text: 'the leader moved from' };
   expect(concluded([moved], healthy)).toMatchObject({ status: 'done', summary: 'the leader moved from' });
-  const later = clusterView([{ ...leader, role: 'follower' }, follower, { ...other, role: 'leader' }]);
+  const later = makeClusterView([{ ...leader, role: 'follower' }, follower, { ...other, role: 'leader' }]);
   expect(concluded([moved], later)).toMatchObject({ status: 'failed', summary: 'the leader is now m3, not m1' });
 });
 
@@ -61,7 +65,7 @@ test('a defragmented member that is down at the end is not a success, but its fi
   const bytes = { before: 9 * 2 ** 20, after: 2 ** 20 };
   const smaller: StepOutcome = { step, status: 'done', text: 'm3 is defragmented', seconds: 1, bytes };
   expect(concluded([smaller], healthy).status).toBe('done');
-  expect(concluded([smaller], clusterView([leader, follower, downMember('m3')]))).toMatchObject({
+  expect(concluded([smaller], makeClusterView([leader, follower, makeDownMember('m3')]))).toMatchObject({
     status: 'failed',
     summary: 'm3 is unreachable; 1 member defragmented in 1 s: 9.0M before, 1.0M now',
   });

@@ -8,19 +8,19 @@ import { planRescue } from '../../../src/model/actions/rescue.ts';
 import { planCompaction, planMoveLeader } from '../../../src/model/actions/single-step.ts';
 import { checkStep, describePlanStep } from '../../../src/model/actions/steps.ts';
 import type { Alarm, ClusterView, MemberView } from '../../../src/model/view/view.ts';
-import { clusterView, downMember, memberView, readingsOf } from '../views.ts';
+import { makeClusterView, makeDownMember, makeMemberView, makeReadings } from '../views.ts';
 
 const mebi = 2 ** 20;
 const sized = (size: number, inUse: number, quota = 2048) =>
-  readingsOf({ dbSizeBytes: size * mebi, dbInUseBytes: inUse * mebi, quotaBytes: quota * mebi });
-const leader = memberView('m1', { role: 'leader', readings: sized(900, 300) });
-const follower = memberView('m2', { readings: sized(800, 300) });
-const other = memberView('m3', { readings: sized(400, 300) });
-const learner = memberView('m4', {
+  makeReadings({ dbSizeBytes: size * mebi, dbInUseBytes: inUse * mebi, quotaBytes: quota * mebi });
+const leader = makeMemberView('m1', { role: 'leader', readings: sized(900, 300) });
+const follower = makeMemberView('m2', { readings: sized(800, 300) });
+const other = makeMemberView('m3', { readings: sized(400, 300) });
+const learner = makeMemberView('m4', {
   role: 'learner',
-  sample: { ...memberView('m4').sample, learner: true, status: undefined },
+  sample: { ...makeMemberView('m4').sample, learner: true, status: undefined },
 });
-const healthy = clusterView([leader, follower, other]);
+const healthy = makeClusterView([leader, follower, other]);
 const noWrites = { writesPerSecond: 0, deletesPerSecond: 0, bytesPerSecond: 0 };
 const rule = (text: string) => parseDefragRule(text) as DefragRule;
 
@@ -53,7 +53,7 @@ describe('a defragmentation', () => {
     const due = { rule: rule('dbSizeFree > 100*1024*1024') };
     const full = { ...other, readings: sized(2048, 2047) };
     const verdictOf = (member: MemberView, rules = due) => {
-      const view = clusterView([leader, follower, member]);
+      const view = makeClusterView([leader, follower, member]);
       const step = defrag(view, { condition: rules }).steps.find(
         (one) => 'member' in one && one.member?.id === member.id,
       );
@@ -66,7 +66,7 @@ describe('a defragmentation', () => {
 
   test('keeps the current leader last when leadership changes', () => {
     const { steps, reorder } = defrag(healthy, { disarm: { maxUsedRatio: 0.9 } });
-    const now = clusterView([{ ...leader, role: 'follower' }, { ...follower, role: 'leader' }, other]);
+    const now = makeClusterView([{ ...leader, role: 'follower' }, { ...follower, role: 'leader' }, other]);
     expect(order(reorder?.(steps.slice(1), now) ?? [])).toEqual(['m3', 'm1', 'm2', 'disarm', 'try-write']);
     expect(order(reorder?.(steps.slice(-2), now) ?? [])).toEqual(['disarm', 'try-write']);
   });
@@ -90,29 +90,29 @@ describe('a defragmentation', () => {
     expect(defrag(healthy, { moveLeader: false }).cautions).toContain(
       'Leases cannot be renewed while the leader m1 is defragmented, for about 4.4s.',
     );
-    expect(defrag(clusterView([leader])).cautions).toContain(
+    expect(defrag(makeClusterView([leader])).cautions).toContain(
       'All clients are blocked meanwhile, for about 4.4s, because there is no other member.',
     );
-    const old = clusterView([leader, { ...follower, version: '3.5.4' }, other]);
+    const old = makeClusterView([leader, { ...follower, version: '3.5.4' }, other]);
     expect(defrag(old).cautions).toContainEqual(
       expect.stringMatching(/^m2 runs 3\.5\.4: a crash during online defragmentation /),
     );
   });
 
   test('lists known bugs of the releases and advises checking remote disks', () => {
-    const old = clusterView([leader, follower, other].map((member) => ({ ...member, version: '3.5.16' })));
+    const old = makeClusterView([leader, follower, other].map((member) => ({ ...member, version: '3.5.16' })));
     expect(defrag(old).cautions.slice(0, 3)).toEqual([
       'm1, m2 and m3 run 3.5.16: a snapshot received during defragmentation can corrupt the member (rare).',
       'm1, m2 and m3 run 3.5.16: a member that runs out of disk space during defragmentation crashes on the next write.',
       'm1, m2 and m3 need disk space for a copy of the data, 300M at most. Check df first.',
     ]);
-    const mended = clusterView([leader, follower, other].map((member) => ({ ...member, version: '3.6.17' })));
+    const mended = makeClusterView([leader, follower, other].map((member) => ({ ...member, version: '3.6.17' })));
     expect(defrag(mended).cautions[0]).toMatch(/^m1, m2 and m3 need disk space /);
   });
 
   test("checks the local member's disk", () => {
     const writes = { memberId: follower.id, seconds: 0, writers: [], others: noWrites, total: noWrites };
-    const here = clusterView([leader, follower, other], { writes });
+    const here = makeClusterView([leader, follower, other], { writes });
     const plan = (freeMebi: number, members?: DefragRequest['members'], compaction = false) =>
       planDefragmentation(here, { ...usual, members, compaction }, { freeBytes: freeMebi * mebi });
     const missing =
@@ -144,7 +144,7 @@ describe('a defragmentation', () => {
 
   test('skips learners and, on request, members that other hosts cannot reach', () => {
     const local = { ...other, sample: { ...other.sample, clientUrls: ['https://127.0.0.1:2379'] } };
-    const plan = defrag(clusterView([leader, follower, local, learner]), { excludeLocalhost: true });
+    const plan = defrag(makeClusterView([leader, follower, local, learner]), { excludeLocalhost: true });
     expect(order(plan.steps)).toEqual(['compact', 'm2', 'm1']);
     expect(plan.skipped).toEqual([
       'm3 is skipped: it advertises only a loopback address',
@@ -167,7 +167,7 @@ describe('a defragmentation', () => {
     if (step?.kind !== 'defragment') throw new Error('the first step is defragmentation');
     expect(describePlanStep(step)).toContain('m2 if the rule is true at that point (now true)');
     expect(checkStep(step, healthy)).toEqual({ kind: 'passed' });
-    const smaller = clusterView([leader, { ...follower, readings: sized(400, 300) }, other]);
+    const smaller = makeClusterView([leader, { ...follower, readings: sized(400, 300) }, other]);
     expect(checkStep(step, smaller)).toEqual({ kind: 'skip', reason: 'the rule is false for m2 (400M, 300M in use)' });
   });
 
@@ -192,26 +192,31 @@ describe('nothing is changed', () => {
   const states: readonly [string, ClusterView, string, string][] = [
     [
       'while there is no quorum',
-      clusterView([leader, downMember('m2'), downMember('m3')]),
+      makeClusterView([leader, makeDownMember('m2'), makeDownMember('m3')]),
       'refused',
       'there is no quorum',
     ],
-    ['while a voter is down', clusterView([leader, follower, downMember('m3')]), 'refused', 'm3 is unreachable'],
+    [
+      'while a voter is down',
+      makeClusterView([leader, follower, makeDownMember('m3')]),
+      'refused',
+      'm3 is unreachable',
+    ],
     [
       'while a voter hangs',
-      clusterView([leader, follower, { ...other, state: { kind: 'hung' } }]),
+      makeClusterView([leader, follower, { ...other, state: { kind: 'hung' } }]),
       'refused',
       'm3 is hung',
     ],
     [
       'while data is damaged',
-      clusterView([leader, follower, alarm(other, 'CORRUPT')]),
+      makeClusterView([leader, follower, alarm(other, 'CORRUPT')]),
       'refused',
       'CORRUPT alarm is active',
     ],
     [
       'when the cluster is unreachable',
-      clusterView([downMember('m1'), downMember('m2')]),
+      makeClusterView([makeDownMember('m1'), makeDownMember('m2')]),
       'unknown',
       'all members are unreachable',
     ],
@@ -222,20 +227,20 @@ describe('nothing is changed', () => {
     });
 
   test('and an already planned step is stopped', () => {
-    const view = clusterView([leader, follower, downMember('m3')]);
+    const view = makeClusterView([leader, follower, makeDownMember('m3')]);
     for (const step of defrag(healthy, { disarm: { maxUsedRatio: 0.9 } }).steps)
       expect(checkStep(step, view)).toMatchObject({ kind: 'blocked', reason: 'm3 is unreachable' });
   });
 
   test('but a full database does not block the action', () => {
-    expect(order(defrag(clusterView([alarm(leader, 'NOSPACE'), follower, other])).steps)).toHaveLength(4);
+    expect(order(defrag(makeClusterView([alarm(leader, 'NOSPACE'), follower, other])).steps)).toHaveLength(4);
   });
 });
 
 describe('the leader', () => {
   test('is moved to the voter with the least unused space, and not to one with a slow disk', () => {
     expect(planMoveLeader(healthy, undefined)).toMatchObject({ title: 'move the leader from m1 to m3' });
-    const slow = clusterView([leader, follower, { ...other, state: { kind: 'degraded', issues: ['slow'] } }]);
+    const slow = makeClusterView([leader, follower, { ...other, state: { kind: 'degraded', issues: ['slow'] } }]);
     expect(planMoveLeader(slow, undefined)).toMatchObject({ title: 'move the leader from m1 to m2' });
   });
 
@@ -243,22 +248,22 @@ describe('the leader', () => {
     ['a learner', learner, 'm4 is a learner'],
     [
       'a member that is behind',
-      { ...other, readings: readingsOf({ raftIndexLag: 5000 }) },
+      { ...other, readings: makeReadings({ raftIndexLag: 5000 }) },
       'm3 lags by more than 1,000 entries',
     ],
-    ['a member that is down', downMember('m3'), 'm3 is unreachable'],
+    ['a member that is down', makeDownMember('m3'), 'm3 is unreachable'],
   ])('is not moved to %s', (_, target, reason) => {
     const others = [leader, follower, ...(target === learner ? [other] : []), target];
-    expect(planMoveLeader(clusterView(others), target)).toMatchObject({
+    expect(planMoveLeader(makeClusterView(others), target)).toMatchObject({
       kind: 'refused',
       reason: expect.stringContaining(reason),
     });
   });
 
   test('is moved to a voter that all others would follow, unless another is specified', () => {
-    const five = [leader, follower, other, memberView('m4'), memberView('m5', { readings: sized(900, 300) })];
+    const five = [leader, follower, other, makeMemberView('m4'), makeMemberView('m5', { readings: sized(900, 300) })];
     const cut = (...pairs: readonly (readonly [MemberView, MemberView])[]): ClusterView => {
-      return { ...clusterView(five), silentPairs: pairs.map(([from, to]) => ({ from: from.id, to: to.id })) };
+      return { ...makeClusterView(five), silentPairs: pairs.map(([from, to]) => ({ from: from.id, to: to.id })) };
     };
     const [, m2, m3, m4, m5] = five as [MemberView, MemberView, MemberView, MemberView, MemberView];
     const view = cut([m2, m3], [m4, m3]);
@@ -275,7 +280,7 @@ describe('the leader', () => {
 
   test('stays if it is already the target or no other member can lead', () => {
     expect(planMoveLeader(healthy, leader)).toMatchObject({ kind: 'nothing' });
-    expect(planMoveLeader(clusterView([leader, learner]), undefined)).toMatchObject({ kind: 'refused' });
+    expect(planMoveLeader(makeClusterView([leader, learner]), undefined)).toMatchObject({ kind: 'refused' });
   });
 });
 
@@ -287,7 +292,7 @@ test('a compaction is rejected beyond the latest revision, and is a no-op if alr
 
 describe('while another alarm is active', () => {
   const raised = (...types: Alarm['type'][]) =>
-    clusterView([leader, follower, other], {
+    makeClusterView([leader, follower, other], {
       alarms: types.map((type) => ({ memberId: '0', memberName: '', type })),
     });
   const everyPlan = (view: ClusterView) => [
@@ -362,7 +367,7 @@ test('without a quota no member is full, and any alarm can be disarmed', () => {
     const none = { level: 'ok', unknown: { reason: 'no-quota' } } as const;
     return { ...member, readings: { ...member.readings, quotaBytes: none, quotaUsedRatio: none } };
   };
-  const view = clusterView([free(leader), free(alarm(follower, 'NOSPACE')), free(other)]);
+  const view = makeClusterView([free(leader), free(alarm(follower, 'NOSPACE')), free(other)]);
   expect(planDisarm(view)).toMatchObject({ steps: [{ kind: 'disarm' }, { kind: 'try-write' }], cautions: [] });
   expect(isPlan(planRescue(view))).toBe(true);
   const condition = { rule: rule('dbQuotaUsage > 0.1') };
@@ -374,11 +379,11 @@ test('without a quota no member is full, and any alarm can be disarmed', () => {
 test('disarms an alarm only once there is free space', () => {
   expect(planDisarm(healthy)).toMatchObject({ kind: 'nothing' });
   const full = { ...alarm(follower, 'NOSPACE'), readings: sized(2040, 300) };
-  expect(planDisarm(clusterView([leader, full, other]))).toMatchObject({
+  expect(planDisarm(makeClusterView([leader, full, other]))).toMatchObject({
     kind: 'refused',
     reason: expect.stringContaining('m2 uses >99% of its quota'),
   });
-  expect(planDisarm(clusterView([leader, alarm(follower, 'NOSPACE'), other]))).toMatchObject({
+  expect(planDisarm(makeClusterView([leader, alarm(follower, 'NOSPACE'), other]))).toMatchObject({
     steps: [{ kind: 'disarm' }, { kind: 'try-write' }],
   });
 });

@@ -2,22 +2,22 @@ import { describe, expect, test } from 'vitest';
 import type { ActionPlan, PlanStep } from '../../../src/model/actions/plan.ts';
 import { planRescue } from '../../../src/model/actions/rescue.ts';
 import type { ClusterView, MemberView } from '../../../src/model/view/view.ts';
-import { clusterView, downMember, memberView } from '../views.ts';
+import { makeClusterView, makeDownMember, makeMemberView } from '../views.ts';
 
-const leader = memberView('m1', { role: 'leader' });
-const [m2, m3, m4, m5] = ['m2', 'm3', 'm4', 'm5'].map((label) => memberView(label)) as MemberView[] as [
+const leader = makeMemberView('m1', { role: 'leader' });
+const [m2, m3, m4, m5] = ['m2', 'm3', 'm4', 'm5'].map((label) => makeMemberView(label)) as MemberView[] as [
   MemberView,
   MemberView,
   MemberView,
   MemberView,
 ];
 const full = (members: readonly MemberView[]): ClusterView =>
-  clusterView(members, { alarms: [{ memberId: leader.id, memberName: 'm1', type: 'NOSPACE' }] });
+  makeClusterView(members, { alarms: [{ memberId: leader.id, memberName: 'm1', type: 'NOSPACE' }] });
 const treated = ({ steps }: ActionPlan) =>
   steps.flatMap((step: PlanStep) => (step.kind === 'defragment' ? [step.member.label] : []));
 
 describe('a full database with a member down', () => {
-  const away = downMember('m3');
+  const away = makeDownMember('m3');
   const view = full([leader, m2, away]);
 
   test('is refused with an alternative command', () => {
@@ -53,12 +53,12 @@ describe('a full database with a member down', () => {
       command: 'etcdoc rescue nospace --without m3',
     });
     const second = planRescue(full([leader, m2, away, m4, m5]), undefined, { without: [away] }) as ActionPlan;
-    const seen = { ...full([leader, m2, m4, downMember('m5')]), quorum: { ...view.quorum, voters: 5, needed: 3 } };
+    const seen = { ...full([leader, m2, m4, makeDownMember('m5')]), quorum: { ...view.quorum, voters: 5, needed: 3 } };
     expect(second.suggestNext?.(seen, false)).toMatchObject({ command: 'etcdoc rescue nospace --without m3,m5' });
   });
 
   test('is not rescued without a quorum, or by excluding a member that is up', () => {
-    const lost = full([leader, downMember('m2'), away]);
+    const lost = full([leader, makeDownMember('m2'), away]);
     expect(planRescue(lost)).toMatchObject({ reason: 'there is no quorum' });
     expect(planRescue(lost, undefined, { without: [m2, away] })).toMatchObject({ kind: 'refused' });
     expect(planRescue(full([leader, m2, m3]), undefined, { without: [m3] })).toMatchObject({

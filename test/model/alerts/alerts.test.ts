@@ -1,22 +1,22 @@
 import { describe, expect, test } from 'vitest';
 import { createMonitor } from '../../../src/model/monitor.ts';
-import { beginning, idOf, type MemberPlan, pageAfter, threeAt } from '../samples.ts';
+import { type MemberPlan, makePage, sampleCluster, startTimeMs, toMemberId } from '../samples.ts';
 
 const fsync = (seconds: number, slow: number): MemberPlan => ({
-  page: pageAfter(seconds, {
+  page: makePage(seconds, {
     etcd_disk_wal_fsync_duration_seconds: { 0.008: (seconds - slow) * 50, 0.016: 0, 0.032: slow * 50, Infinity: 0 },
   }),
 });
 const lagging = (behind: bigint, seconds = 0): MemberPlan => ({
   status: { raftIndex: 1000n - behind + BigInt(seconds) },
 });
-const at = (seconds: number) => beginning + seconds * 1000;
+const at = (seconds: number) => startTimeMs + seconds * 1000;
 
 describe('an alert', () => {
   test('tracks min and max while active, and stays listed once resolved', () => {
     const monitor = createMonitor({ windowSeconds: 2 });
     for (const [i, backlog] of [0, 600, 800, 1000, 0, 0, 0, 0, 0, 0, 0].entries())
-      monitor.push(threeAt(i * 2, { c: { status: { appliedIndex: BigInt(1000 + i * 2 - backlog) } } }));
+      monitor.push(sampleCluster(i * 2, { c: { status: { appliedIndex: BigInt(1000 + i * 2 - backlog) } } }));
     const during = monitor.viewAt(3)?.alerts;
     expect(during).toMatchObject([
       { check: 'apply-backlog', subjectName: 'c', raisedAt: at(2), min: 600, max: 1000, flaps: 0 },
@@ -37,14 +37,15 @@ describe('an alert', () => {
     const monitor = createMonitor({ windowSeconds: 60 });
     const alerts = [0, 2, 4, 6].map(
       (seconds) =>
-        monitor.push(threeAt(seconds, { c: lagging(2000n, seconds), a: lagging(0n, seconds), b: lagging(0n, seconds) }))
-          .alerts.length,
+        monitor.push(
+          sampleCluster(seconds, { c: lagging(2000n, seconds), a: lagging(0n, seconds), b: lagging(0n, seconds) }),
+        ).alerts.length,
     );
     expect(alerts).toEqual([0, 0, 0, 1]);
     expect(monitor.latest?.alerts[0]?.raisedAt).toBe(at(0));
     const brief = createMonitor({ windowSeconds: 60 });
     for (const [i, behind] of [0n, 2000n, 2000n, 0n, 2000n, 2000n, 0n].entries())
-      brief.push(threeAt(i * 2, { c: lagging(behind) }));
+      brief.push(sampleCluster(i * 2, { c: lagging(behind) }));
     expect(brief.latest?.alerts).toEqual([]);
   });
 
@@ -53,8 +54,8 @@ describe('an alert', () => {
       const counts = { '0.008': 0, [bound]: 0 };
       return Array.from({ length: 15 }, (_, i) => {
         counts[slowIn.includes(i) ? bound : '0.008'] = (counts[slowIn.includes(i) ? bound : '0.008'] ?? 0) + 12;
-        const page = pageAfter(i * 15, { etcd_disk_wal_fsync_duration_seconds: { ...counts, Infinity: 0 } });
-        return threeAt(i * 15, { c: { page } }, { interval: 15 });
+        const page = makePage(i * 15, { etcd_disk_wal_fsync_duration_seconds: { ...counts, Infinity: 0 } });
+        return sampleCluster(i * 15, { c: { page } }, { interval: 15 });
       });
     };
     const raised = (slowIn: readonly number[], bound = '0.032') => {
@@ -84,7 +85,7 @@ describe('an alert', () => {
   test('includes the values from before it was raised in min and max', () => {
     const monitor = createMonitor({ windowSeconds: 60 });
     for (const [i, behind] of [2000n, 1200n, 1600n, 3000n, 3000n].entries())
-      monitor.push(threeAt(i * 2, { c: lagging(behind, i * 2) }));
+      monitor.push(sampleCluster(i * 2, { c: lagging(behind, i * 2) }));
     expect(monitor.latest?.alerts).toMatchObject([{ check: 'follower-lag', min: 1200, max: 3000 }]);
   });
 
@@ -92,7 +93,7 @@ describe('an alert', () => {
     const monitor = createMonitor({ windowSeconds: 60 });
     const down = new Set([2, 6, 20, 100]);
     for (let seconds = 0; seconds <= 104; seconds += 2)
-      monitor.push(threeAt(seconds, down.has(seconds) ? { c: 'down' } : {}));
+      monitor.push(sampleCluster(seconds, down.has(seconds) ? { c: 'down' } : {}));
     const alerts = monitor.latest?.alerts.filter(({ check }) => check === 'member-down');
     expect(alerts).toMatchObject([
       { raisedAt: at(100), clearedAt: at(102), flaps: 0 },
@@ -104,7 +105,9 @@ describe('an alert', () => {
     const monitor = createMonitor({ windowSeconds: 60 });
     const backlog = (seconds: number) => (seconds % 24 < 4 ? 600 + seconds : 0);
     for (let seconds = 0; seconds < 240; seconds += 2)
-      monitor.push(threeAt(seconds, { c: { status: { appliedIndex: BigInt(1000 + seconds - backlog(seconds)) } } }));
+      monitor.push(
+        sampleCluster(seconds, { c: { status: { appliedIndex: BigInt(1000 + seconds - backlog(seconds)) } } }),
+      );
     const alert = monitor.latest?.alerts[0];
     expect(monitor.latest?.alerts).toHaveLength(1);
     expect(alert).toMatchObject({ flaps: 9, min: 600, max: 818, raisedAt: at(0), clearedAt: at(220) });
@@ -116,46 +119,47 @@ describe('an alert', () => {
     const other = { status: { raftIndex: 5001n, appliedIndex: 5001n } };
     const others = { a: other, b: other };
     for (const [i, applied] of [4400n, 0n, 4400n].entries())
-      monitor.push(threeAt(i * 2, { c: { status: { raftIndex: 5001n, appliedIndex: applied } }, ...others }));
+      monitor.push(sampleCluster(i * 2, { c: { status: { raftIndex: 5001n, appliedIndex: applied } }, ...others }));
     expect(monitor.latest?.alerts).toMatchObject([{ severity: 'critical', finding: { severity: 'warning' } }]);
     expect(monitor.latest?.events.map(({ kind }) => kind)).toEqual(['CRIT', 'WARN', 'INFO']);
   });
 
   test('does not resolve when its member stops responding', () => {
     const monitor = createMonitor({ windowSeconds: 4 });
-    for (let i = 0; i < 4; i++) monitor.push(threeAt(i * 2, { c: fsync(i * 2, i * 2) }));
-    for (let i = 4; i < 20; i++) monitor.push(threeAt(i * 2, { c: 'down' }));
+    for (let i = 0; i < 4; i++) monitor.push(sampleCluster(i * 2, { c: fsync(i * 2, i * 2) }));
+    for (let i = 4; i < 20; i++) monitor.push(sampleCluster(i * 2, { c: 'down' }));
     const alert = () => monitor.latest?.alerts.find(({ check }) => check === 'wal-fsync-p99');
-    expect(alert()).toMatchObject({ subject: idOf('c') });
+    expect(alert()).toMatchObject({ subject: toMemberId('c') });
     expect(alert()?.clearedAt).toBeUndefined();
-    for (let i = 20; i < 40; i++) monitor.push(threeAt(i * 2, { c: fsync(i * 2, 6) }));
+    for (let i = 20; i < 40; i++) monitor.push(sampleCluster(i * 2, { c: fsync(i * 2, 6) }));
     expect(alert()?.clearedAt).toBeDefined();
   });
 
   test('resolves when its member is removed, but not when all members stop responding', () => {
     const monitor = createMonitor({ windowSeconds: 60 });
     const cleared = () =>
-      monitor.latest?.alerts.find(({ check, subject }) => check === 'member-down' && subject === idOf('c'))?.clearedAt;
-    monitor.push(threeAt(0, { c: 'down', a: { status: { errors: ['memberID:5 alarm:NOSPACE '] } } }));
-    monitor.push(threeAt(2, { a: 'down', b: 'down', c: 'down' }));
+      monitor.latest?.alerts.find(({ check, subject }) => check === 'member-down' && subject === toMemberId('c'))
+        ?.clearedAt;
+    monitor.push(sampleCluster(0, { c: 'down', a: { status: { errors: ['memberID:5 alarm:NOSPACE '] } } }));
+    monitor.push(sampleCluster(2, { a: 'down', b: 'down', c: 'down' }));
     expect(monitor.latest?.alerts.find(({ check }) => check === 'alarm-nospace')?.clearedAt).toBeUndefined();
-    monitor.push(threeAt(4, { c: 'gone' }));
+    monitor.push(sampleCluster(4, { c: 'gone' }));
     expect(cleared()).toBe(at(4));
   });
 
   test('lists are bounded', () => {
     const monitor = createMonitor({ windowSeconds: 60 });
-    for (let i = 0; i < 400; i++) monitor.push(threeAt(i * 40, i % 2 ? { c: 'down' } : {}, { interval: 40 }));
+    for (let i = 0; i < 400; i++) monitor.push(sampleCluster(i * 40, i % 2 ? { c: 'down' } : {}, { interval: 40 }));
     expect(monitor.latest?.alerts.length).toBeLessThanOrEqual(110);
     expect(monitor.latest?.events.length).toBeLessThanOrEqual(1000);
   });
 
   test('lists active alerts by severity, then resolved ones newest first', () => {
     const monitor = createMonitor({ windowSeconds: 60 });
-    monitor.push(threeAt(0, { b: 'down' }));
-    monitor.push(threeAt(2));
-    monitor.push(threeAt(4, { c: { status: { appliedIndex: 400n } } }));
-    monitor.push(threeAt(6, { a: 'down', c: { status: { appliedIndex: 400n } } }));
+    monitor.push(sampleCluster(0, { b: 'down' }));
+    monitor.push(sampleCluster(2));
+    monitor.push(sampleCluster(4, { c: { status: { appliedIndex: 400n } } }));
+    monitor.push(sampleCluster(6, { a: 'down', c: { status: { appliedIndex: 400n } } }));
     const order = monitor.latest?.alerts.map(
       ({ check, subjectName, clearedAt }) => `${check} ${subjectName}${clearedAt ? ' ended' : ''}`,
     );

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { createMonitor } from '../../../src/model/monitor.ts';
-import { beginning, type MemberPlan, pageAfter, threeAt } from '../samples.ts';
+import { type MemberPlan, makePage, sampleCluster, startTimeMs } from '../samples.ts';
 
-const log = (steps: readonly Parameters<typeof threeAt>[1][], plan: Parameters<typeof threeAt>[2] = {}) => {
+const log = (steps: readonly Parameters<typeof sampleCluster>[1][], plan: Parameters<typeof sampleCluster>[2] = {}) => {
   const monitor = createMonitor({ windowSeconds: 60 });
   steps.forEach((over, i) => {
-    monitor.push(threeAt(i * 2, over, i === steps.length - 1 ? plan : {}));
+    monitor.push(sampleCluster(i * 2, over, i === steps.length - 1 ? plan : {}));
   });
   return (monitor.latest?.events ?? [])
     .map(({ kind, subjectName, text }) => [kind, subjectName, text].filter(Boolean).join(' '))
@@ -13,7 +13,7 @@ const log = (steps: readonly Parameters<typeof threeAt>[1][], plan: Parameters<t
     .slice(1);
 };
 const restarted = (version: string): MemberPlan => ({
-  page: pageAfter(1, { process_start_time_seconds: beginning / 1000 + 3, process_cpu_seconds_total: 0.2 }),
+  page: makePage(1, { process_start_time_seconds: startTimeMs / 1000 + 3, process_cpu_seconds_total: 0.2 }),
   status: { version },
 });
 
@@ -70,7 +70,7 @@ test('members added, started, promoted, renamed and removed', () => {
   ]);
 });
 
-test('marks', () => expect(log([{}, {}], { marks: [{ at: beginning, text: 'drain c' }] })).toEqual(['MARK drain c']));
+test('marks', () => expect(log([{}, {}], { marks: [{ at: startTimeMs, text: 'drain c' }] })).toEqual(['MARK drain c']));
 
 test('a sample without a member list removes no members', () => {
   const gone = { a: 'gone', b: 'gone', c: 'gone' } as const;
@@ -79,7 +79,8 @@ test('a sample without a member list removes no members', () => {
 
 test("an alert line adds its cause and the other member's name, unless already in its text", () => {
   const monitor = createMonitor({ windowSeconds: 60 });
-  for (const seconds of [0, 2, 4, 6, 8, 10, 12, 14]) monitor.push(threeAt(seconds, seconds > 0 ? { c: 'down' } : {}));
+  for (const seconds of [0, 2, 4, 6, 8, 10, 12, 14])
+    monitor.push(sampleCluster(seconds, seconds > 0 ? { c: 'down' } : {}));
   const events = monitor.latest?.events ?? [];
   const ofCheck = (check: string) => events.find(({ alertKey }) => alertKey?.startsWith(`${check} `));
   expect(ofCheck('member-down')).toMatchObject({ kind: 'CRIT', subjectName: 'c', cause: undefined });

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { createNotifier, createQuietNotifier } from '../../../src/model/alerts/notifier.ts';
 import { createMonitor, type MonitorOptions } from '../../../src/model/monitor.ts';
-import { slowPage } from '../causes/views.ts';
-import { hourUntil } from '../maintenance/hour.ts';
-import { alarmErrors } from '../maintenance/member-states.ts';
-import { beginning, type MemberPlan, type SamplePlan, threeAt } from '../samples.ts';
+import { makeSlowPage } from '../causes/views.ts';
+import { simulateReboots } from '../maintenance/hour.ts';
+import { makeAlarmErrors } from '../maintenance/member-states.ts';
+import { type MemberPlan, type SamplePlan, sampleCluster, startTimeMs } from '../samples.ts';
 
 type Members = Readonly<Record<string, MemberPlan | 'down' | 'hung' | 'gone'>>;
 
@@ -14,7 +14,7 @@ function startDaemon(options: Partial<MonitorOptions> = {}) {
   const notices = createNotifier(300);
   /** Adds a sample. Active alerts are listed as "check subject", and reported notices as "occasion check subject". */
   const poll = (seconds: number, members: Members = {}, plan: Partial<SamplePlan> & { isOurs?: boolean } = {}) => {
-    const sample = threeAt(seconds, members, plan);
+    const sample = sampleCluster(seconds, members, plan);
     const view = monitor.push(sample);
     const { reported } = notices.update(view, sample.mono, () => plan.isOurs ?? true);
     return {
@@ -27,7 +27,7 @@ function startDaemon(options: Partial<MonitorOptions> = {}) {
 }
 
 const leaderless = { status: { leaderId: undefined, errors: ['etcdserver: no leader'] } };
-const full = { c: { status: { errors: alarmErrors('c', 'NOSPACE') } } };
+const full = { c: { status: { errors: makeAlarmErrors('c', 'NOSPACE') } } };
 /** A member with an apply backlog of so many entries: a warning above 500, critical above 5000. */
 const withBacklog = (seconds: number, entries: number): MemberPlan => ({
   status: { appliedIndex: BigInt(1000 + seconds - entries) },
@@ -47,7 +47,7 @@ describe('an alert does not resolve', () => {
 
   test('while the metrics of its member are missing, and its finding is kept for ten seconds', () => {
     const poll = startDaemon();
-    const slow = (seconds: number) => ({ page: slowPage(seconds, 0.064, 0.004) });
+    const slow = (seconds: number) => ({ page: makeSlowPage(seconds, 0.064, 0.004) });
     for (const seconds of [0, 10, 20]) poll(seconds, { b: slow(seconds), c: slow(seconds) });
     const pollWithoutMetrics = (seconds: number) => {
       const { view, active } = poll(seconds, { b: slow(seconds), c: { page: false } });
@@ -81,7 +81,7 @@ describe('an alert is raised', () => {
   test('after its hold time when a recording continues with a new monotonic clock', () => {
     const monitor = createMonitor({ windowSeconds: 60, thresholds: { alertDelays: { 'alarm-nospace': 30 } } });
     const isRaised = (seconds: number, wallOff: number) =>
-      monitor.push(threeAt(seconds, full, { wallOff })).alerts.some(({ check }) => check === 'alarm-nospace');
+      monitor.push(sampleCluster(seconds, full, { wallOff })).alerts.some(({ check }) => check === 'alarm-nospace');
     expect([isRaised(500, -500), isRaised(0, 20), isRaised(10, 20)]).toEqual([false, false, true]);
   });
 
@@ -110,7 +110,7 @@ describe('a configured hold time', () => {
     const poll = startDaemon({ thresholds: { alertDelays } });
     const times: Record<string, number> = {};
     for (let seconds = 0; seconds <= 50; seconds += 10) {
-      const c = { page: slowPage(seconds, 0.064, 0.128), ...(seconds > 0 && withBacklog(seconds, backlog)) };
+      const c = { page: makeSlowPage(seconds, 0.064, 0.128), ...(seconds > 0 && withBacklog(seconds, backlog)) };
       for (const alert of poll(seconds, { c }).active) times[alert] ??= seconds;
     }
     return times;
@@ -157,14 +157,14 @@ test('a resolution is not attributed to another resolved alert', () => {
 test('a planned reboot is logged once, by the daemon that reports it', () => {
   const monitor = createMonitor({ windowSeconds: 60 });
   const [ours, theirs] = [createQuietNotifier(), createQuietNotifier()];
-  const samples = hourUntil(20, {
+  const samples = simulateReboots(20, {
     b: { cordoned: 2, down: 4, back: 8, uncordoned: 10 },
     c: { cordoned: 12, down: 14 },
   });
   const logged = samples.flatMap((sample) => {
     const view = monitor.push(sample);
     expect(theirs(view, () => false)).toEqual([]);
-    return ours(view, () => true).map(({ at, alert }) => [(at - beginning) / 1000, alert.check, alert.subjectName]);
+    return ours(view, () => true).map(({ at, alert }) => [(at - startTimeMs) / 1000, alert.check, alert.subjectName]);
   });
   expect(logged).toEqual([
     [4, 'planned-reboot', 'b'],

@@ -3,7 +3,7 @@ import type { AlertNotification } from '../../../src/model/alerts/notification.t
 import { createHeartbeatClock, createNotifier } from '../../../src/model/alerts/notifier.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { Alert } from '../../../src/model/view/finding.ts';
-import { type MemberPlan, pageAfter, type SamplePlan, threeAt } from '../samples.ts';
+import { type MemberPlan, makePage, type SamplePlan, sampleCluster } from '../samples.ts';
 
 type Scene = Readonly<Record<string, MemberPlan | 'down' | 'hung' | 'gone'>>;
 const everything = () => true;
@@ -15,7 +15,7 @@ function watching(repeatSeconds = 300, interval = 15) {
   let seconds = -interval;
   const step = (scene: Scene = {}, says: (alert: Alert) => boolean = everything, plan: Partial<SamplePlan> = {}) => {
     seconds += interval;
-    const sample = threeAt(seconds, scene, { interval, ...plan });
+    const sample = sampleCluster(seconds, scene, { interval, ...plan });
     return notices.update(monitor.push(sample), sample.mono, says);
   };
   return { notices, step, reported: (...of: Parameters<typeof step>) => step(...of).reported.map(words) };
@@ -88,7 +88,7 @@ describe('alert notifications', () => {
     const { step, notices } = watching();
     step();
     const restarted = {
-      c: { page: pageAfter(15, { process_start_time_seconds: Date.UTC(2026, 10, 21, 14, 0, 5) / 1000 }) },
+      c: { page: makePage(15, { process_start_time_seconds: Date.UTC(2026, 10, 21, 14, 0, 5) / 1000 }) },
     };
     expect(step(restarted)).toEqual({ changes: [], reported: [] });
     expect(notices.firing).toEqual([]);
@@ -229,7 +229,7 @@ test("the daemon's alert about itself also repeats, and resolves on the next sam
     'repeated firing critical stale etcdoc',
   ]);
   const monitor = createMonitor({ windowSeconds: 60 });
-  const next = (seconds: number) => notices.update(monitor.push(threeAt(seconds)), seconds * 1000, everything);
+  const next = (seconds: number) => notices.update(monitor.push(sampleCluster(seconds)), seconds * 1000, everything);
   expect(next(61).reported.map(words)).toEqual(['cleared resolved critical stale etcdoc']);
   expect(next(62).reported).toEqual([]);
 });
@@ -239,7 +239,7 @@ test('sends a heartbeat on the first sample and then at its own interval', () =>
   const monitor = createMonitor({ windowSeconds: 60 });
   const beats: number[] = [];
   for (let seconds = 0; seconds <= 180; seconds += 15) {
-    const sample = threeAt(seconds, {}, { interval: 15 });
+    const sample = sampleCluster(seconds, {}, { interval: 15 });
     const beat = clock.takeDue(monitor.push(sample), sample.mono, { status: 'healthy', firing: 0 });
     if (beat) beats.push(seconds);
     if (beat) expect(beat.summary).toContain('3/3 OK');

@@ -1,28 +1,28 @@
 import { expect, test } from 'vitest';
 import { assessDrains } from '../../../src/model/maintenance/can-drain.ts';
-import { idOf, type MemberPlan } from '../samples.ts';
-import { onLocalhost, onlyOneAnswers } from './troubles/address-unknown.ts';
-import { loud, viewAfter, viewOf } from './views.ts';
+import { type MemberPlan, toMemberId } from '../samples.ts';
+import { onLocalhost, simulateOneReachable } from './troubles/address-unknown.ts';
+import { listSeriousCauses, makeView, simulateView } from './views.ts';
 
 test('members without an address are unknown, with one warning listing the flag for each', () => {
-  const view = viewOf(onlyOneAnswers(onLocalhost));
+  const view = makeView(simulateOneReachable(onLocalhost));
   expect(view.members.map(({ health }) => health)).toEqual(['ok', 'UNKNOWN', 'UNKNOWN']);
   expect(view.quorum).toMatchObject({ state: 'ok', healthy: 1, unknown: 2 });
   expect(view.findings.filter(({ severity }) => severity !== 'info')).toMatchObject([
     { check: 'address-unknown', severity: 'warning' },
   ]);
-  expect(loud(view)).toMatchObject([{ headline: 'a, b and c all advertise https://localhost:2379.' }]);
+  expect(listSeriousCauses(view)).toMatchObject([{ headline: 'a, b and c all advertise https://localhost:2379.' }]);
   expect(view.causes[0]?.do).toContain('Set --advertise-client-urls=https://b:2379 on b');
 });
 
 test('no voter is safe to stop while one is unknown, including that one', () => {
-  const view = viewAfter(120, () => ({ c: { status: false, page: false, error: 'address' } }));
+  const view = simulateView(120, () => ({ c: { status: false, page: false, error: 'address' } }));
   expect(assessDrains(view).map(({ answer }) => answer)).toEqual(['unknown', 'unknown', 'unknown']);
 });
 
 test('members found anyway are info, and not a cause on K3s and RKE2', () => {
   const named = (ending: string) =>
-    viewAfter(4, () => Object.fromEntries([...'abc'].map((one) => [one, { ...onLocalhost, name: one + ending }])));
+    simulateView(4, () => Object.fromEntries([...'abc'].map((one) => [one, { ...onLocalhost, name: one + ending }])));
   expect(named('').causes).toMatchObject([{ cause: 'address-unknown', severity: 'info' }]);
   expect(named('-0a1b2c3d').causes).toEqual([]);
   expect(named('-0a1b2c3d').findings).toContainEqual(
@@ -33,8 +33,8 @@ test('members found anyway are info, and not a cause on K3s and RKE2', () => {
 test('voters polled during a leader transfer count toward quorum for one sample', () => {
   const between: MemberPlan = { status: { leaderId: undefined, term: 3n, errors: ['etcdserver: no leader'] } };
   const margin = (seconds: number) =>
-    viewAfter(seconds, (at) =>
-      at < 10 ? {} : { a: between, b: between, c: { status: { leaderId: idOf('c'), term: 3n } } },
+    simulateView(seconds, (at) =>
+      at < 10 ? {} : { a: between, b: between, c: { status: { leaderId: toMemberId('c'), term: 3n } } },
     )
       .findings.filter(({ check }) => check === 'quorum-margin')
       .map(({ severity }) => severity);

@@ -3,15 +3,15 @@ import { formatStep } from '../../../src/model/core/step.ts';
 import type { ComponentLease } from '../../../src/model/sample/kubernetes-sample.ts';
 import type { CertificateSample, ClusterSample } from '../../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
-import { beginning, hostAfter, idOf, type MemberPlan, pageAfter, threeAt } from '../samples.ts';
-import { all, loud, type MemberPlans, samplesUntil, viewOf } from './views.ts';
+import { type MemberPlan, makeHostSample, makePage, sampleCluster, startTimeMs, toMemberId } from '../samples.ts';
+import { listSeriousCauses, type MemberPlans, makeView, planAll, simulateSamples } from './views.ts';
 
 const minute = 60_000;
 const day = 1440 * minute;
-const startedAt = (seconds: number) => ({ process_start_time_seconds: beginning / 1000 + seconds });
+const startedAt = (seconds: number) => ({ process_start_time_seconds: startTimeMs / 1000 + seconds });
 
 /** A member of a cluster without writes. */
-const quiet = (at: number, page = {}): MemberPlan => ({ page: pageAfter(at, { etcd_mvcc_put_total: 7, ...page }) });
+const quiet = (at: number, page = {}): MemberPlan => ({ page: makePage(at, { etcd_mvcc_put_total: 7, ...page }) });
 
 const withLeases = (samples: readonly ClusterSample[], renewedAt: (at: number) => number, problem?: string) =>
   samples.map((sample): ClusterSample => {
@@ -19,15 +19,15 @@ const withLeases = (samples: readonly ClusterSample[], renewedAt: (at: number) =
     return { ...sample, controlPlane: { readAt: sample.at, leases, problem } };
   });
 
-const longAgo = () => beginning - 10 * minute;
+const longAgo = () => startTimeMs - 10 * minute;
 const isStale = (samples: readonly ClusterSample[]) =>
-  viewOf(samples).findings.some(({ check }) => check === 'leases-stale');
+  makeView(samples).findings.some(({ check }) => check === 'leases-stale');
 
 describe('leases that are not renewed', () => {
-  const busy = all((at) => ({ page: pageAfter(at), status: { revision: BigInt(900 + at) } }));
+  const busy = planAll((at) => ({ page: makePage(at), status: { revision: BigInt(900 + at) } }));
 
   test('take the headline of a single check', () => {
-    const view = viewOf(withLeases(samplesUntil(4, all(quiet)), longAgo), { distribution: 'kubeadm' });
+    const view = makeView(withLeases(simulateSamples(4, planAll(quiet)), longAgo), { distribution: 'kubeadm' });
     const { badge, headline, effect, why, do: steps } = getDiagnosis(view);
     expect([badge.label, headline]).toEqual(['UNHEALTHY', expect.stringMatching(/^Kubernetes has stopped writing/)]);
     expect(effect).not.toMatch(/writes work/);
@@ -36,60 +36,63 @@ describe('leases that are not renewed', () => {
   });
 
   test('are found from node leases alone', () => {
-    const plans = all((at) => ({ ...quiet(at), node: { kubeletAt: longAgo() } }));
-    const samples = samplesUntil(16, plans).map((one) => ({ ...one, controlPlane: { readAt: one.at, leases: [] } }));
+    const plans = planAll((at) => ({ ...quiet(at), node: { kubeletAt: longAgo() } }));
+    const samples = simulateSamples(16, plans).map((one) => ({ ...one, controlPlane: { readAt: one.at, leases: [] } }));
     expect(isStale(samples)).toBe(true);
   });
 
   test('are found beside other writers once they were seen unchanged', () => {
-    expect([4, 60].map((seconds) => isStale(withLeases(samplesUntil(seconds, busy), longAgo)))).toEqual([false, true]);
+    expect([4, 60].map((seconds) => isStale(withLeases(simulateSamples(seconds, busy), longAgo)))).toEqual([
+      false,
+      true,
+    ]);
   });
 
   test('are reported two minutes after quorum has returned', () => {
     const plans: MemberPlans = (at) =>
-      at < 10 ? { a: { ...quiet(at), status: { leaderId: undefined } }, b: 'hung', c: 'hung' } : all(quiet)(at);
-    const results = [8, 120, 132].map((seconds) => isStale(withLeases(samplesUntil(seconds, plans), longAgo)));
+      at < 10 ? { a: { ...quiet(at), status: { leaderId: undefined } }, b: 'hung', c: 'hung' } : planAll(quiet)(at);
+    const results = [8, 120, 132].map((seconds) => isStale(withLeases(simulateSamples(seconds, plans), longAgo)));
     expect(results).toEqual([false, false, true]);
   });
 
-  const full = { errors: [`memberID:${BigInt(`0x${idOf('a')}`)} alarm:NOSPACE `] };
+  const full = { errors: [`memberID:${BigInt(`0x${toMemberId('a')}`)} alarm:NOSPACE `] };
   const behind = { offsetSeconds: -600, errorSeconds: 0.5 };
   test.each<[string, readonly ClusterSample[]]>([
-    ['a short pause', withLeases(samplesUntil(60, all(quiet)), () => beginning)],
+    ['a short pause', withLeases(simulateSamples(60, planAll(quiet)), () => startTimeMs)],
     [
       'a reboot',
       withLeases(
-        samplesUntil(
+        simulateSamples(
           60,
-          all((at) => quiet(at, startedAt(-30))),
+          planAll((at) => quiet(at, startedAt(-30))),
         ),
         longAgo,
       ),
     ],
-    ['a slow clock of the holders', withLeases(samplesUntil(200, busy), (at) => at - 10 * minute)],
+    ['a slow clock of the holders', withLeases(simulateSamples(200, busy), (at) => at - 10 * minute)],
     [
       'a fast local clock',
       withLeases(
-        samplesUntil(
+        simulateSamples(
           4,
-          all((at) => ({ ...quiet(at), clock: behind })),
+          planAll((at) => ({ ...quiet(at), clock: behind })),
         ),
         longAgo,
       ),
     ],
-    ['encrypted leases', withLeases(samplesUntil(60, all(quiet)), longAgo, 'leases are encrypted')],
+    ['encrypted leases', withLeases(simulateSamples(60, planAll(quiet)), longAgo, 'leases are encrypted')],
     [
       'an alarm',
       withLeases(
-        samplesUntil(
+        simulateSamples(
           60,
-          all((at) => ({ ...quiet(at), status: full })),
+          planAll((at) => ({ ...quiet(at), status: full })),
         ),
         longAgo,
       ),
     ],
-    ['a store without leases', samplesUntil(200, all(quiet))],
-    ['one sample', withLeases([threeAt(0)], longAgo)],
+    ['a store without leases', simulateSamples(200, planAll(quiet))],
+    ['one sample', withLeases([sampleCluster(0)], longAgo)],
   ])('are not reported for %s', (_, samples) => {
     expect(isStale(samples)).toBe(false);
   });
@@ -97,48 +100,48 @@ describe('leases that are not renewed', () => {
 
 describe("the API server's client certificate", () => {
   const file = (notAfter: number): CertificateSample => ({ what: 'client.crt', notAfter, isOfApiServer: true });
-  const local: MemberPlans = (at) => ({ ...all(quiet)(at), a: { ...quiet(at), host: hostAfter(at) } });
+  const local: MemberPlans = (at) => ({ ...planAll(quiet)(at), a: { ...quiet(at), host: makeHostSample(at) } });
   const build = (certificates: readonly CertificateSample[], plans = local) =>
-    samplesUntil(20, plans, () => ({ certificates }));
-  const diagnose = (samples: readonly ClusterSample[]) => getDiagnosis(viewOf(samples, { distribution: 'kubeadm' }));
+    simulateSamples(20, plans, () => ({ certificates }));
+  const diagnose = (samples: readonly ClusterSample[]) => getDiagnosis(makeView(samples, { distribution: 'kubeadm' }));
   const rejected = "The API server's client certificate has expired: etcd rejects it.";
 
   test('is reported before it expires', () => {
-    const { headline, do: steps } = diagnose(build([file(beginning + 20 * day)]));
+    const { headline, do: steps } = diagnose(build([file(startTimeMs + 20 * day)]));
     expect(headline).toMatch(/^The API server's client certificate expires in 19d/);
     expect(steps.map(formatStep)).toEqual(['on every control-plane node: kubeadm certs renew apiserver-etcd-client']);
-    expect(diagnose(build([file(beginning + 40 * day)])).badge.label).toBe('HEALTHY');
+    expect(diagnose(build([file(startTimeMs + 40 * day)])).badge.label).toBe('HEALTHY');
   });
 
   test('is not called rejected while a connection can be older than the expiry', () => {
-    const { headline, effect } = diagnose(build([file(beginning - minute)]));
+    const { headline, effect } = diagnose(build([file(startTimeMs - minute)]));
     expect(headline).toBe("The API server's client certificate has expired.");
     expect(effect).not.toContain('work');
   });
 
   test('is rejected if the local etcd started after the expiry', () => {
-    expect(diagnose(build([file(beginning - day)])).headline).toBe(rejected);
+    expect(diagnose(build([file(startTimeMs - day)])).headline).toBe(rejected);
   });
 
   test('explains stale leases', () => {
-    const view = viewOf(withLeases(build([file(beginning - 20 * minute)]), longAgo));
-    expect(loud(view).map(({ headline }) => headline)).toEqual([rejected]);
+    const view = makeView(withLeases(build([file(startTimeMs - 20 * minute)]), longAgo));
+    expect(listSeriousCauses(view).map(({ headline }) => headline)).toEqual([rejected]);
   });
 
   test('is renewed with all others if they expire together', () => {
-    const files = [file(beginning + 20 * day), { what: 'server.crt', notAfter: beginning + 20 * day }];
+    const files = [file(startTimeMs + 20 * day), { what: 'server.crt', notAfter: startTimeMs + 20 * day }];
     expect(diagnose(build(files)).do.map(formatStep).join()).toContain('kubeadm certs renew all');
   });
 
   test('does not take the headline from a missing member', () => {
-    const samples = build([file(beginning + 20 * day)], (at) => ({ ...local(at), c: 'down' }));
-    expect(diagnose(samples).subject).toBe(idOf('c'));
+    const samples = build([file(startTimeMs + 20 * day)], (at) => ({ ...local(at), c: 'down' }));
+    expect(diagnose(samples).subject).toBe(toMemberId('c'));
   });
 
   test('is named if etcd rejects etcdoc for the same file', () => {
-    const plans = all(() => ({ status: false, page: false, error: 'tls', errorCode: 'client-cert-expired' }));
+    const plans = planAll(() => ({ status: false, page: false, error: 'tls', errorCode: 'client-cert-expired' }));
     const { headline, do: steps } = getDiagnosis(
-      viewOf(build([file(beginning - day)], plans), { distribution: 'k3s' }),
+      makeView(build([file(startTimeMs - day)], plans), { distribution: 'k3s' }),
     );
     expect([headline, steps.map(formatStep)[0]]).toEqual([rejected, expect.stringContaining('k3s certificate rotate')]);
   });
@@ -154,28 +157,28 @@ describe('with a client that etcd keeps rejecting', () => {
     samples.map((sample): ClusterSample => {
       const times = { firstAt: sample.at - minute, lastAt: sample.at, periods: 12 };
       const finding = { kind, severity, summary: 'rejected', client: '127.0.0.1', ...times } as const;
-      const warnings = [{ memberId: idOf('a'), count: 300, text: 'rejected connection', finding }];
+      const warnings = [{ memberId: toMemberId('a'), count: 300, text: 'rejected connection', finding }];
       return { ...sample, certificates, diagnostics: { warnings } };
     });
 
   test('the log proves that the expired certificate is rejected', () => {
-    const expired = { what: 'API server client /a.crt', notAfter: beginning - minute, isOfApiServer: true };
-    const view = viewOf(withRejections(samplesUntil(4, all(quiet)), 'certificate-expired', [expired]));
+    const expired = { what: 'API server client /a.crt', notAfter: startTimeMs - minute, isOfApiServer: true };
+    const view = makeView(withRejections(simulateSamples(4, planAll(quiet)), 'certificate-expired', [expired]));
     const { headline, why, others } = getDiagnosis(view);
     expect(headline).toBe("The API server's client certificate has expired: etcd rejects it.");
     expect([why[0], others]).toEqual(['etcd logged at least 300 times in 1m00s: rejected connection', []]);
   });
 
   test('a rejection now precedes an expiry next month', () => {
-    const expiring = { what: 'API server client /a.crt', notAfter: beginning + 20 * day, isOfApiServer: true };
-    const samples = withRejections(samplesUntil(4, all(quiet)), 'tls-refused', [expiring], 'warning');
-    expect(getDiagnosis(viewOf(samples)).headline).toBe('a: rejected (repeated in its log).');
+    const expiring = { what: 'API server client /a.crt', notAfter: startTimeMs + 20 * day, isOfApiServer: true };
+    const samples = withRejections(simulateSamples(4, planAll(quiet)), 'tls-refused', [expiring], 'warning');
+    expect(getDiagnosis(makeView(samples)).headline).toBe('a: rejected (repeated in its log).');
     // Without writes, a rejected client on a Kubernetes node is an outage.
-    expect(getDiagnosis(viewOf(withLeases(samples, (at) => at - minute))).badge.label).toBe('UNHEALTHY');
+    expect(getDiagnosis(makeView(withLeases(samples, (at) => at - minute))).badge.label).toBe('UNHEALTHY');
   });
 
   test('the log explains the stale leases', () => {
-    const view = viewOf(withRejections(withLeases(samplesUntil(4, all(quiet)), longAgo), 'tls-refused'));
+    const view = makeView(withRejections(withLeases(simulateSamples(4, planAll(quiet)), longAgo), 'tls-refused'));
     expect(getDiagnosis(view)).toMatchObject({ headline: expect.stringContaining('TLS between'), others: [] });
   });
 });

@@ -3,24 +3,33 @@ import { formatStep } from '../../../src/model/core/step.ts';
 import type { HostStats } from '../../../src/model/sample/host-sample.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { formatCheckReport } from '../../../src/report/check-text.ts';
-import { hostAfter, type Page, pageAfter } from '../samples.ts';
-import { all, named, rttPage, samplesUntil, slowPage, viewAfter, viewOf } from './views.ts';
+import { makeHostSample, makePage, type Page } from '../samples.ts';
+import {
+  makeRttPage,
+  makeSlowPage,
+  makeView,
+  planAll,
+  simulateSamples,
+  simulateView,
+  summarizeCauses,
+} from './views.ts';
 
-const late = (at: number): Page => pageAfter(at, { etcd_server_slow_apply_total: at });
-const slowDisk = (at: number): Page => slowPage(at, 0.064, 0.128);
+const late = (at: number): Page => makePage(at, { etcd_server_slow_apply_total: at });
+const slowDisk = (at: number): Page => makeSlowPage(at, 0.064, 0.128);
 /** b has this page, on a host like this. */
 const viewWith = (page: (at: number) => Page, perSecond: HostStats, now: HostStats = {}) =>
-  viewAfter(80, (at) => ({ b: { page: page(at), host: hostAfter(at, perSecond, now) } }));
+  simulateView(80, (at) => ({ b: { page: page(at), host: makeHostSample(at, perSecond, now) } }));
 
 const silent = { status: false, page: false, error: 'timeout' } as const;
 const starved = { busySeconds: 2, etcdWaitSeconds: 4 };
 const unseen = { etcdWaitSeconds: undefined, etcdTurns: undefined };
 
 describe('host stats', () => {
-  const readingsOf = (view: ReturnType<typeof viewAfter>) => view.members.find(({ label }) => label === 'b')?.readings;
+  const readingsOf = (view: ReturnType<typeof simulateView>) =>
+    view.members.find(({ label }) => label === 'b')?.readings;
 
   test('are computed over the window', () => {
-    const readings = readingsOf(viewWith(pageAfter, { ...starved, busySeconds: 1.5, stolenSeconds: 0.2 }));
+    const readings = readingsOf(viewWith(makePage, { ...starved, busySeconds: 1.5, stolenSeconds: 0.2 }));
     expect(readings?.hostCpuRatio).toMatchObject({ value: 0.75, level: 'ok', windowSeconds: 60 });
     expect(readings?.hostCpuStolenRatio.value).toBeCloseTo(0.1);
     expect(readings?.cpuWaitSeconds.value).toBeCloseTo(0.04);
@@ -28,18 +37,19 @@ describe('host stats', () => {
   });
 
   test('are not compared across a restart of etcd', () => {
-    const host = (at: number) => (at < 70 ? hostAfter(at) : hostAfter(at, starved, { etcdStartSeconds: 5069 }));
-    const readings = readingsOf(viewAfter(80, (at) => ({ b: { host: host(at) } })));
+    const host = (at: number) =>
+      at < 70 ? makeHostSample(at) : makeHostSample(at, starved, { etcdStartSeconds: 5069 });
+    const readings = readingsOf(simulateView(80, (at) => ({ b: { host: host(at) } })));
     expect(readings?.cpuWaitSeconds).toMatchObject({ value: 0.04, windowSeconds: 10 });
   });
 
   test("still give rates if the daemon's interval exceeds the window", () => {
-    const plans = (at: number) => ({ b: { host: hostAfter(at - (at % 30)) } });
-    expect(readingsOf(viewAfter(58, plans, undefined, { windowSeconds: 10 }))?.hostCpuRatio.value).toBeCloseTo(0.1);
+    const plans = (at: number) => ({ b: { host: makeHostSample(at - (at % 30)) } });
+    expect(readingsOf(simulateView(58, plans, undefined, { windowSeconds: 10 }))?.hostCpuRatio.value).toBeCloseTo(0.1);
   });
 
   test('are not reported as missing where they cannot be read', () => {
-    const view = viewAfter(20, () => ({}));
+    const view = simulateView(20, () => ({}));
     const text = formatCheckReport(view, { failOn: 'warning', verbose: true });
     expect(text).not.toMatch(/host CPU|CPU wait|data directory/);
   });
@@ -47,8 +57,8 @@ describe('host stats', () => {
 
 describe('a busy host', () => {
   test('raises nothing if etcd is healthy', () => {
-    const host = (at: number) => hostAfter(at, { ...starved, swappedPages: 9000 });
-    const view = viewAfter(80, (at) => ({ b: { host: host(at), status: { rttSeconds: at === 78 ? 0.3 : 0.002 } } }));
+    const host = (at: number) => makeHostSample(at, { ...starved, swappedPages: 9000 });
+    const view = simulateView(80, (at) => ({ b: { host: host(at), status: { rttSeconds: at === 78 ? 0.3 : 0.002 } } }));
     expect([view.causes, view.findings.filter(({ severity }) => severity !== 'info')]).toEqual([[], []]);
   });
 
@@ -74,7 +84,7 @@ describe('a busy host', () => {
     ['the host is overloaded', 'medium', { ...unseen, busySeconds: 2 }, {}, 'host CPU usage is 100%', 'top'],
   ])('explains a slow member: %s, %s', (what, confidence, perSecond, now, evidence, step) => {
     const { causes } = viewWith(late, perSecond, now);
-    expect(named(causes)).toEqual([`busy-host b ${confidence}`]);
+    expect(summarizeCauses(causes)).toEqual([`busy-host b ${confidence}`]);
     const lacks = what === 'the host is swapping' ? 'etcd on b is short of memory' : 'b is starved of CPU';
     expect(causes[0]?.headline).toBe(`${lacks}: ${what}.`);
     expect(causes[0]?.why.join()).toContain(evidence);
@@ -87,10 +97,12 @@ describe('a busy host', () => {
   });
 
   test('is not suspected if another member is healthy on an equally busy host', () => {
-    const stolen = all((at) => ({ host: hostAfter(at, { stolenSeconds: 1.2 }) }));
+    const stolen = planAll((at) => ({ host: makeHostSample(at, { stolenSeconds: 1.2 }) }));
     expect(
-      viewAfter(80, (at) => ({ ...stolen(at), b: { host: hostAfter(at, { stolenSeconds: 1.2 }), page: late(at) } }))
-        .causes,
+      simulateView(80, (at) => ({
+        ...stolen(at),
+        b: { host: makeHostSample(at, { stolenSeconds: 1.2 }), page: late(at) },
+      })).causes,
     ).toEqual([]);
   });
 
@@ -100,12 +112,13 @@ describe('a busy host', () => {
     expect(first(slowDisk, { busySeconds: 2, etcdWaitSeconds: 0.4, stolenSeconds: 1.2 })).toEqual(['slow-disk']);
     expect(first(slowDisk, { ...unseen, busySeconds: 2 })).toEqual(['slow-disk']);
     expect(first(slowDisk, { ...starved, diskRequests: 50, diskRequestSeconds: 2.5 })).toEqual(['slow-disk']);
-    expect(first((at) => slowPage(at, 2.048, 2.048), starved)).toEqual(['slow-disk']);
+    expect(first((at) => makeSlowPage(at, 2.048, 2.048), starved)).toEqual(['slow-disk']);
   });
 
   test('is the first explanation for a member that hangs while swapping', () => {
-    const host = (at: number) => hostAfter(at, { swappedPages: 4000, etcdMajorFaults: 200 }, { etcdSwappedBytes: 3e8 });
-    const [cause] = viewAfter(80, (at) => ({ b: { ...(at > 20 && silent), host: host(at) } })).causes;
+    const host = (at: number) =>
+      makeHostSample(at, { swappedPages: 4000, etcdMajorFaults: 200 }, { etcdSwappedBytes: 3e8 });
+    const [cause] = simulateView(80, (at) => ({ b: { ...(at > 20 && silent), host: host(at) } })).causes;
     expect([cause?.cause, cause?.why[0]]).toEqual(['member-hung', 'etcd is starved: the host is swapping']);
   });
 });
@@ -115,27 +128,27 @@ describe('a CPU limit', () => {
   const limited = (at: number, from: number, to = at) => {
     const seconds = Math.max(0, Math.min(at, to) - from);
     const counts = { etcdThrottles: 10 * seconds, etcdWaitSeconds: 2 * seconds, etcdTurns: 2000 * at - 1950 * seconds };
-    return hostAfter(at, {}, counts);
+    return makeHostSample(at, {}, counts);
   };
   const headlines = ({ causes }: ClusterView) => causes.map(({ headline }) => headline);
 
   test('is reported within seconds, once for all members', () => {
-    const view = viewAfter(
+    const view = simulateView(
       66,
-      all((at) => ({ host: limited(at, 60), status: { rttSeconds: at > 60 ? 0.4 : 0.002 } })),
+      planAll((at) => ({ host: limited(at, 60), status: { rttSeconds: at > 60 ? 0.4 : 0.002 } })),
     );
     expect(headlines(view)).toEqual(['All 3 members are starved of CPU: its CPU limit is too low.']);
   });
 
   test('distinguishes a CPU-starved member from a frozen one', () => {
     const first = (to?: number) =>
-      viewAfter(80, (at) => ({ b: { ...(at > 20 && silent), host: limited(at, 20, to) } })).causes[0];
+      simulateView(80, (at) => ({ b: { ...(at > 20 && silent), host: limited(at, 20, to) } })).causes[0];
     expect(first()).toMatchObject({ cause: 'busy-host', subjectName: 'b', severity: 'critical' });
     expect(first(70)).toMatchObject({ cause: 'member-hung', subjectName: 'b' });
   });
 
   test('ranks below a member that is down', () => {
-    const view = viewAfter(80, (at) => ({
+    const view = simulateView(80, (at) => ({
       b: { page: late(at), host: limited(at, 20) },
       ...(at > 20 && { c: 'down' }),
     }));
@@ -143,10 +156,10 @@ describe('a CPU limit', () => {
   });
 
   test('that has ended is reported as past, and its round trips are not blamed on the network', () => {
-    const page = (at: number) => rttPage(at, ['a', 'b', 'c'], 0.2);
-    const view = viewAfter(
+    const page = (at: number) => makeRttPage(at, ['a', 'b', 'c'], 0.2);
+    const view = simulateView(
       100,
-      all((at) => ({ host: limited(at, 10, 70), page: page(at) })),
+      planAll((at) => ({ host: limited(at, 10, 70), page: page(at) })),
     );
     expect(headlines(view)).toEqual([expect.stringMatching(/^All 3 members were starved of CPU until 2\ds ago/)]);
   });
@@ -156,7 +169,7 @@ describe('from another host', () => {
   const uneven = (at: number) => [0.03, 0.44, 0.23, 0.64][(at / 2) % 4] ?? 0;
   /** Status of b takes so long, and its metrics page so long or for ever. */
   const causesWith = (status: (at: number) => number, pageSeconds: number, page: (at: number) => Page) => {
-    const samples = samplesUntil(80, (at) => ({
+    const samples = simulateSamples(80, (at) => ({
       b: {
         status: { rttSeconds: status(at) },
         error: 'timeout',
@@ -171,7 +184,7 @@ describe('from another host', () => {
           : one,
       ),
     }));
-    return viewOf(slowed).causes;
+    return makeView(slowed).causes;
   };
 
   test('slow, jittery responses from an internally slow member suggest CPU starvation', () => {
@@ -181,14 +194,14 @@ describe('from another host', () => {
   });
 
   test('without its metrics, the network is also suspected', () => {
-    const [cause] = causesWith(uneven, Number.POSITIVE_INFINITY, pageAfter);
+    const [cause] = causesWith(uneven, Number.POSITIVE_INFINITY, makePage);
     expect(cause?.headline).toBe('b responds slowly: CPU starvation or a bad network.');
   });
 
   test('high latency, packet loss and a slow disk keep their own diagnoses', () => {
     const names = (...given: Parameters<typeof causesWith>) => causesWith(...given).map(({ cause }) => cause);
     expect(names((at) => (at === 0 ? 0.6 : 0.2), 0.9, late)).toEqual([]);
-    expect(names(uneven, 0.9, (at) => rttPage(at, ['a', 'c'], 0.2))).toEqual(['slow-network']);
+    expect(names(uneven, 0.9, (at) => makeRttPage(at, ['a', 'c'], 0.2))).toEqual(['slow-network']);
     expect(names(uneven, 0.9, slowDisk)).toEqual(['slow-disk']);
   });
 });

@@ -2,9 +2,9 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { formatCause } from '../../../src/model/view/cause.ts';
-import { idOf, type MemberPlan, pageAfter, threeAt } from '../samples.ts';
-import { textsOf } from '../steps.ts';
-import { slowPage, viewOf } from './views.ts';
+import { type MemberPlan, makePage, sampleCluster, toMemberId } from '../samples.ts';
+import { toStepTexts } from '../steps.ts';
+import { makeSlowPage, makeView } from './views.ts';
 
 const member = fc.oneof(
   fc.constantFrom('down' as const, 'hung' as const, 'gone' as const),
@@ -23,12 +23,12 @@ type Plan = Exclude<typeof member extends fc.Arbitrary<infer T> ? T : never, str
 
 function planOf(name: string, { disk, metrics, leader, lag, learner, nospace, size }: Plan, at: number): MemberPlan {
   const status = {
-    leaderId: leader && idOf(leader),
+    leaderId: leader && toMemberId(leader),
     raftIndex: BigInt(10_000 - lag),
-    errors: nospace ? [`memberID:${BigInt(`0x${idOf(name)}`)} alarm:NOSPACE `] : [],
+    errors: nospace ? [`memberID:${BigInt(`0x${toMemberId(name)}`)} alarm:NOSPACE `] : [],
     dbSizeBytes: size,
   };
-  const page = disk > 0.01 ? slowPage(at, disk, disk) : pageAfter(at);
+  const page = disk > 0.01 ? makeSlowPage(at, disk, disk) : makePage(at);
   return { learner, status, page: metrics ? page : false };
 }
 
@@ -49,15 +49,15 @@ test('every cause has a supporting finding or reading, and no two share a findin
           const plan = act[name];
           planned[name] = typeof plan === 'string' ? plan : planOf(name, plan, at);
         }
-        return threeAt(at, planned);
+        return sampleCluster(at, planned);
       });
-      const { causes, findings } = viewOf(samples);
+      const { causes, findings } = makeView(samples);
       const explained = causes.flatMap(({ explains }) => explains);
       expect(new Set(explained).size).toBe(explained.length);
       for (const cause of causes) {
         expect(cause.evidence.length).toBeGreaterThan(0);
         expect(cause.next.length).toBeGreaterThan(0);
-        for (const text of [formatCause(cause), ...cause.evidence, ...textsOf(cause.next)])
+        for (const text of [formatCause(cause), ...cause.evidence, ...toStepTexts(cause.next)])
           expect(text).not.toMatch(/undefined|NaN|\[object/);
         for (const check of cause.because) expect(findings.map((finding) => finding.check)).toContain(check);
       }

@@ -6,26 +6,45 @@ import { findSuggestedAction } from '../../../src/model/core/step.ts';
 import type { StatusSample } from '../../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { causeIds } from '../../../src/model/view/cause.ts';
-import { beginning, idOf, type MemberPlan, pageAfter } from '../samples.ts';
-import { textsOf } from '../steps.ts';
-import { all, loud, type MemberPlans, named, peersPage, rttPage, slowPage, viewAfter } from './views.ts';
+import { type MemberPlan, makePage, startTimeMs, toMemberId } from '../samples.ts';
+import { toStepTexts } from '../steps.ts';
+import {
+  listSeriousCauses,
+  type MemberPlans,
+  makePeersPage,
+  makeRttPage,
+  makeSlowPage,
+  planAll,
+  simulateView,
+  summarizeCauses,
+} from './views.ts';
 
 const status = (over: Partial<StatusSample>): Partial<StatusSample> => over;
-const nospace = status({ errors: [`memberID:${BigInt(`0x${idOf('b')}`)} alarm:NOSPACE `] });
+const nospace = status({ errors: [`memberID:${BigInt(`0x${toMemberId('b')}`)} alarm:NOSPACE `] });
 
 describe("an incident's cause comes first, with nothing else above info", () => {
   test.each<[string, number, MemberPlans, string]>([
-    ['the slow disk of a follower', 20, (at) => ({ c: { page: slowPage(at, 0.064, 0.128) } }), 'slow-disk c high'],
-    ['the slow disk of the leader', 20, (at) => ({ a: { page: slowPage(at, 0.064, 0.128) } }), 'slow-disk a high'],
-    ['a disk slow only for the log', 20, (at) => ({ c: { page: slowPage(at, 0.064, 0.004) } }), 'slow-disk c medium'],
-    ['all disks slow at once', 20, all((at) => ({ page: slowPage(at, 0.064, 0.128) })), 'slow-disk cluster medium'],
+    ['the slow disk of a follower', 20, (at) => ({ c: { page: makeSlowPage(at, 0.064, 0.128) } }), 'slow-disk c high'],
+    ['the slow disk of the leader', 20, (at) => ({ a: { page: makeSlowPage(at, 0.064, 0.128) } }), 'slow-disk a high'],
+    [
+      'a disk slow only for the log',
+      20,
+      (at) => ({ c: { page: makeSlowPage(at, 0.064, 0.004) } }),
+      'slow-disk c medium',
+    ],
+    [
+      'all disks slow at once',
+      20,
+      planAll((at) => ({ page: makeSlowPage(at, 0.064, 0.128) })),
+      'slow-disk cluster medium',
+    ],
     [
       'slow links of one member',
       70,
       (at) => ({
-        a: { page: rttPage(at, ['c'], 0.2048) },
-        b: { page: rttPage(at, ['c'], 0.2048) },
-        c: { page: rttPage(at, ['a', 'b'], 0.2048) },
+        a: { page: makeRttPage(at, ['c'], 0.2048) },
+        b: { page: makeRttPage(at, ['c'], 0.2048) },
+        c: { page: makeRttPage(at, ['a', 'b'], 0.2048) },
       }),
       'slow-network c high',
     ],
@@ -33,9 +52,9 @@ describe("an incident's cause comes first, with nothing else above info", () => 
       'a slow link between two members',
       70,
       (at) => ({
-        a: { page: rttPage(at, ['c'], 0.2048) },
-        b: { page: rttPage(at, [], 0.2048) },
-        c: { page: rttPage(at, ['a'], 0.2048) },
+        a: { page: makeRttPage(at, ['c'], 0.2048) },
+        b: { page: makeRttPage(at, [], 0.2048) },
+        c: { page: makeRttPage(at, ['a'], 0.2048) },
       }),
       'slow-network cluster high',
     ],
@@ -43,9 +62,7 @@ describe("an incident's cause comes first, with nothing else above info", () => 
       'a member that responds and sees no leader',
       20,
       (at) =>
-        at < 6
-          ? {}
-          : { c: { page: pageAfter(at), status: { leaderId: undefined, errors: ['etcdserver: no leader'] } } },
+        at < 6 ? {} : { c: { page: makePage(at), status: { leaderId: undefined, errors: ['etcdserver: no leader'] } } },
       'partition c high',
     ],
     ['a crash', 40, (at) => (at < 10 ? {} : { c: 'down' }), 'member-down c medium'],
@@ -55,7 +72,11 @@ describe("an incident's cause comes first, with nothing else above info", () => 
       (at) =>
         at < 10
           ? {}
-          : { a: { page: peersPage(at, { b: 1, c: 0 }) }, b: { page: peersPage(at, { a: 1, c: 0 }) }, c: 'down' },
+          : {
+              a: { page: makePeersPage(at, { b: 1, c: 0 }) },
+              b: { page: makePeersPage(at, { a: 1, c: 0 }) },
+              c: 'down',
+            },
       'member-down c high',
     ],
     ['a member never seen alive', 4, () => ({ c: 'down' }), 'member-down c medium'],
@@ -66,7 +87,11 @@ describe("an incident's cause comes first, with nothing else above info", () => 
       (at) =>
         at < 10
           ? {}
-          : { a: { page: peersPage(at, { b: 1, c: 1 }) }, b: { page: peersPage(at, { a: 1, c: 1 }) }, c: 'hung' },
+          : {
+              a: { page: makePeersPage(at, { b: 1, c: 1 }) },
+              b: { page: makePeersPage(at, { a: 1, c: 1 }) },
+              c: 'hung',
+            },
       'member-hung c high',
     ],
     [
@@ -75,7 +100,11 @@ describe("an incident's cause comes first, with nothing else above info", () => 
       (at) =>
         at < 10
           ? {}
-          : { a: { page: peersPage(at, { b: 1, c: 1 }) }, b: { page: peersPage(at, { a: 1, c: 1 }) }, c: 'down' },
+          : {
+              a: { page: makePeersPage(at, { b: 1, c: 1 }) },
+              b: { page: makePeersPage(at, { a: 1, c: 1 }) },
+              c: 'down',
+            },
       'partition c medium',
     ],
     [
@@ -88,7 +117,7 @@ describe("an incident's cause comes first, with nothing else above info", () => 
               a: 'down',
               b: 'down',
               c: {
-                page: pageAfter(at, { etcd_server_has_leader: 0 }),
+                page: makePage(at, { etcd_server_has_leader: 0 }),
                 status: { leaderId: undefined, errors: ['etcdserver: no leader'] },
               },
             },
@@ -110,8 +139,8 @@ describe("an incident's cause comes first, with nothing else above info", () => 
     [
       'voters that answer and elect nobody',
       40,
-      all((at) => ({
-        page: pageAfter(at),
+      planAll((at) => ({
+        page: makePage(at),
         status: at < 6 ? {} : { leaderId: undefined, errors: ['etcdserver: no leader'] },
       })),
       'partition cluster medium',
@@ -119,34 +148,37 @@ describe("an incident's cause comes first, with nothing else above info", () => 
     [
       'a leader that changes and changes',
       40,
-      all((at) => ({
-        page: pageAfter(at),
-        status: { leaderId: idOf('abc'.charAt(Math.floor(at / 6) % 3)), term: BigInt(2 + Math.floor(at / 6)) },
+      planAll((at) => ({
+        page: makePage(at),
+        status: { leaderId: toMemberId('abc'.charAt(Math.floor(at / 6) % 3)), term: BigInt(2 + Math.floor(at / 6)) },
       })),
       'leader-flapping cluster medium',
     ],
     [
       'NOSPACE',
       4,
-      all((at) => ({ page: pageAfter(at, { etcd_server_quota_backend_bytes: 19e6 }), status: nospace })),
+      planAll((at) => ({ page: makePage(at, { etcd_server_quota_backend_bytes: 19e6 }), status: nospace })),
       'quota-exhausted cluster high',
     ],
     [
       'a quota nearly used',
       4,
-      all((at) => ({ page: pageAfter(at, { etcd_server_quota_backend_bytes: 22e6 }) })),
+      planAll((at) => ({ page: makePage(at, { etcd_server_quota_backend_bytes: 22e6 }) })),
       'quota-soon cluster high',
     ],
     [
       'fragmentation',
       4,
-      all((at) => ({ page: pageAfter(at), status: { dbSizeBytes: 900e6, dbInUseBytes: 200e6 } })),
+      planAll((at) => ({ page: makePage(at), status: { dbSizeBytes: 900e6, dbInUseBytes: 200e6 } })),
       'fragmentation cluster high',
     ],
     [
       'a client that writes furiously, seen without metrics too',
       60,
-      all((at) => ({ page: false, status: { revision: BigInt(900 + (at < 40 ? at * 20 : 800 + (at - 40) * 800)) } })),
+      planAll((at) => ({
+        page: false,
+        status: { revision: BigInt(900 + (at < 40 ? at * 20 : 800 + (at - 40) * 800)) },
+      })),
       'runaway-writer cluster medium',
     ],
     [
@@ -154,7 +186,7 @@ describe("an incident's cause comes first, with nothing else above info", () => 
       20,
       (at) => ({
         b: {
-          page: pageAfter(at, {
+          page: makePage(at, {
             etcd_server_slow_apply_total: at * 2,
             etcd_network_client_grpc_sent_bytes_total: at * 40e6,
           }),
@@ -165,14 +197,14 @@ describe("an incident's cause comes first, with nothing else above info", () => 
     [
       'reads that fill a link before anything is slow',
       20,
-      (at) => ({ b: { page: pageAfter(at, { etcd_network_client_grpc_sent_bytes_total: at * 400e6 }) } }),
+      (at) => ({ b: { page: makePage(at, { etcd_network_client_grpc_sent_bytes_total: at * 400e6 }) } }),
       'overload b medium',
     ],
     [
       'a leader with more to do than it can, while its disk and its links are well',
       20,
       (at) => ({
-        a: { page: pageAfter(at, { etcd_server_slow_apply_total: at * 2, process_cpu_seconds_total: at * 1.9 }) },
+        a: { page: makePage(at, { etcd_server_slow_apply_total: at * 2, process_cpu_seconds_total: at * 1.9 }) },
       }),
       'overload a medium',
     ],
@@ -180,36 +212,36 @@ describe("an incident's cause comes first, with nothing else above info", () => 
       'a learner that stands still while the others go on',
       40,
       (at) => ({
-        ...all((now) => ({
-          page: pageAfter(now),
+        ...planAll((now) => ({
+          page: makePage(now),
           status: { raftIndex: BigInt(1000 + now * 50), appliedIndex: BigInt(1000 + now * 50) },
         }))(at),
-        d: { learner: true, page: pageAfter(at), status: { raftIndex: 900n, appliedIndex: 900n } },
+        d: { learner: true, page: makePage(at), status: { raftIndex: 900n, appliedIndex: 900n } },
       }),
       'learner-stalled d medium',
     ],
   ])('%s', (_, seconds, course, wanted) => {
-    const view = viewAfter(seconds, course);
-    expect(named(loud(view))[0]).toBe(wanted);
-    expect(new Set(loud(view).map(({ cause }) => cause)).size).toBe(1);
+    const view = simulateView(seconds, course);
+    expect(summarizeCauses(listSeriousCauses(view))[0]).toBe(wanted);
+    expect(new Set(listSeriousCauses(view).map(({ cause }) => cause)).size).toBe(1);
   });
 
   test('rejected certificates', () => {
     const text = 'the certificate of the server expired on 2026-11-20';
-    const view = viewAfter(
+    const view = simulateView(
       20,
       () => ({ c: { status: false, page: false, error: 'tls' } }),
       () => ({ endpoints: [{ endpoint: 'https://d:2379', error: { kind: 'tls', text } }] }),
     );
-    expect(named(loud(view))).toEqual(['certificate c high']);
+    expect(summarizeCauses(listSeriousCauses(view))).toEqual(['certificate c high']);
     expect(view.causes[0]?.evidence.join()).toContain(text);
-    expect(textsOf(view.causes[0]?.next)[0]).toContain('etcdoc diagnose logs');
+    expect(toStepTexts(view.causes[0]?.next)[0]).toContain('etcdoc diagnose logs');
   });
 
   test('a reason that blocks requests to several members appears once in the evidence', () => {
     const error = { kind: 'tls', text: 'the client certificate c.crt expired on 2026-11-20: renew it' } as const;
     const endpoints = ['https://d:2379', 'https://e:2379'].map((endpoint) => ({ endpoint, error }));
-    const view = viewAfter(
+    const view = simulateView(
       4,
       () => ({}),
       () => ({ endpoints }),
@@ -219,19 +251,19 @@ describe("an incident's cause comes first, with nothing else above info", () => 
 
   test("a handshake that fails everywhere gives no advice to renew others' certificates", () => {
     const refused: MemberPlan = { status: false, page: false, error: 'tls' };
-    const next = textsOf(viewAfter(2, () => ({ a: refused, b: refused, c: refused })).causes[0]?.next);
+    const next = toStepTexts(simulateView(2, () => ({ a: refused, b: refused, c: refused })).causes[0]?.next);
     expect(next[0]).toContain('etcdoc diagnose logs');
     expect(next.join()).not.toContain('for each file of --cert-file');
   });
 
   test('an endpoint of another cluster', () => {
     const error = { kind: 'cluster-mismatch', text: 'http://x:2379 belongs to another cluster' } as const;
-    const view = viewAfter(
+    const view = simulateView(
       4,
       () => ({}),
       () => ({ endpoints: [{ endpoint: 'http://x:2379', error }] }),
     );
-    expect(named(loud(view))).toEqual(['cluster-mismatch http://x:2379 high']);
+    expect(summarizeCauses(listSeriousCauses(view))).toEqual(['cluster-mismatch http://x:2379 high']);
     expect(view.findings.map(({ subjectName, text }) => `${subjectName} ${text}`)).toEqual([
       `${error.text} (this one is ${view.clusterId})`,
     ]);
@@ -240,9 +272,9 @@ describe("an incident's cause comes first, with nothing else above info", () => 
 
 describe('a non-incident has no cause above info', () => {
   const restarted = (at: number, from: number) =>
-    pageAfter(
+    makePage(
       at,
-      at < from ? {} : { process_start_time_seconds: beginning / 1000 + from, process_cpu_seconds_total: at - from },
+      at < from ? {} : { process_start_time_seconds: startTimeMs / 1000 + from, process_cpu_seconds_total: at - from },
     );
   const awayFor =
     (name: string, from: number, until: number): MemberPlans =>
@@ -252,8 +284,8 @@ describe('a non-incident has no cause above info', () => {
     [
       'idle',
       60,
-      all((at) => ({
-        page: pageAfter(at, {
+      planAll((at) => ({
+        page: makePage(at, {
           etcd_mvcc_put_total: 5,
           etcd_disk_wal_fsync_duration_seconds: { 0.001: 3, Infinity: 0 },
         }),
@@ -262,8 +294,8 @@ describe('a non-incident has no cause above info', () => {
     [
       'busy',
       60,
-      all((at) => ({
-        page: pageAfter(at, { etcd_mvcc_put_total: at * 400 }),
+      planAll((at) => ({
+        page: makePage(at, { etcd_mvcc_put_total: at * 400 }),
         status: {
           revision: BigInt(900 + at * 400),
           raftIndex: BigInt(1000 + at * 400),
@@ -279,57 +311,65 @@ describe('a non-incident has no cause above info', () => {
     [
       'a leader moved on purpose',
       40,
-      all((at) => ({ page: pageAfter(at), status: { leaderId: idOf(at < 20 ? 'a' : 'b'), term: at < 20 ? 2n : 3n } })),
+      planAll((at) => ({
+        page: makePage(at),
+        status: { leaderId: toMemberId(at < 20 ? 'a' : 'b'), term: at < 20 ? 2n : 3n },
+      })),
     ],
     [
       'a snapshot taken',
       40,
-      (at) => ({ b: { page: pageAfter(at, { etcd_network_client_grpc_sent_bytes_total: at < 20 ? 0 : 20e6 }) } }),
+      (at) => ({ b: { page: makePage(at, { etcd_network_client_grpc_sent_bytes_total: at < 20 ? 0 : 20e6 }) } }),
     ],
 
     [
       'a learner that is catching up',
       40,
-      (at) => ({ d: { learner: true, page: pageAfter(at), status: { raftIndex: BigInt(at * 20) } } }),
+      (at) => ({ d: { learner: true, page: makePage(at), status: { raftIndex: BigInt(at * 20) } } }),
     ],
-    ['a member added', 40, (at) => (at < 20 ? {} : { d: { page: pageAfter(at) }, e: { page: pageAfter(at) } })],
+    ['a member added', 40, (at) => (at < 20 ? {} : { d: { page: makePage(at) }, e: { page: makePage(at) } })],
     [
       'members that are a few entries apart',
       20,
       (at) => {
         const behind = (entries: number) => ({
-          page: pageAfter(at),
+          page: makePage(at),
           status: { raftIndex: BigInt(1000 - entries + at) },
         });
         return { a: behind(0), b: behind(0), c: behind(40) };
       },
     ],
-    ['metrics that were never there', 20, all(() => ({ page: false }))],
+    ['metrics that were never there', 20, planAll(() => ({ page: false }))],
   ])('%s', (_, seconds, course) => {
-    for (let until = 0; until <= seconds; until += 10) expect(named(loud(viewAfter(until, course)))).toEqual([]);
+    for (let until = 0; until <= seconds; until += 10)
+      expect(summarizeCauses(listSeriousCauses(simulateView(until, course)))).toEqual([]);
   });
 });
 
 describe('causes', () => {
   test('account for their resulting findings without duplicates', () => {
-    const view = viewAfter(20, (at) => ({
+    const view = simulateView(20, (at) => ({
       c: {
-        page: slowPage(at, 0.064, 0.128, { etcd_server_slow_apply_total: at }),
+        page: makeSlowPage(at, 0.064, 0.128, { etcd_server_slow_apply_total: at }),
         status: { appliedIndex: 0n },
       },
     }));
     const [cause] = view.causes;
     expect(cause?.because).toEqual(expect.arrayContaining(['wal-fsync-p99', 'backend-commit-p99']));
     expect(cause?.explains.map(({ check }) => check)).toContain('apply-backlog');
-    expect(named(loud(view))).toEqual(['slow-disk c high']);
+    expect(summarizeCauses(listSeriousCauses(view))).toEqual(['slow-disk c high']);
   });
   test('rank first a disk that is far slower than other slow disks', () => {
-    const view = viewAfter(20, (at) => ({
-      a: { page: slowPage(at, 0.016, 0.032) },
-      b: { page: slowPage(at, 0.016, 0.032) },
-      c: { page: slowPage(at, 0.128, 0.128) },
+    const view = simulateView(20, (at) => ({
+      a: { page: makeSlowPage(at, 0.016, 0.032) },
+      b: { page: makeSlowPage(at, 0.016, 0.032) },
+      c: { page: makeSlowPage(at, 0.128, 0.128) },
     }));
-    expect(named(loud(view))).toEqual(['slow-disk c high', 'slow-disk a high', 'slow-disk b high']);
+    expect(summarizeCauses(listSeriousCauses(view))).toEqual([
+      'slow-disk c high',
+      'slow-disk a high',
+      'slow-disk b high',
+    ]);
   });
   test("suggest a caught-up follower as the next leader if the leader's disk is slow", () => {
     const nextWhenBehind = (...behind: string[]) => {
@@ -337,38 +377,40 @@ describe('causes', () => {
         const raftIndex = BigInt((behind.includes(name) ? 3000 : 9000) + at);
         return { raftIndex, appliedIndex: raftIndex };
       };
-      const [cause] = viewAfter(20, (at) => ({
-        a: { page: slowPage(at, 0.064, 0.128), status: status('a', at) },
-        b: { page: pageAfter(at), status: status('b', at) },
-        c: { page: pageAfter(at), status: status('c', at) },
+      const [cause] = simulateView(20, (at) => ({
+        a: { page: makeSlowPage(at, 0.064, 0.128), status: status('a', at) },
+        b: { page: makePage(at), status: status('b', at) },
+        c: { page: makePage(at), status: status('c', at) },
       })).causes;
       expect(cause).toMatchObject({ cause: 'slow-disk', subjectName: 'a' });
       return cause?.do.flatMap((step) => (typeof step === 'object' && step.action?.member) || [])[0];
     };
-    expect(nextWhenBehind()).toBe(idOf('b'));
-    expect(nextWhenBehind('a')).toBe(idOf('b'));
-    expect(nextWhenBehind('b')).toBe(idOf('c'));
+    expect(nextWhenBehind()).toBe(toMemberId('b'));
+    expect(nextWhenBehind('a')).toBe(toMemberId('b'));
+    expect(nextWhenBehind('b')).toBe(toMemberId('c'));
     expect(nextWhenBehind('b', 'c')).toBeUndefined();
   });
   test('never move the leader to a slow disk, and warn that writes wait if quorum needs one', () => {
-    const slow = (at: number) => ({ page: slowPage(at, 0.128, 0.256) });
-    const [ofLeader] = viewAfter(20, (at) => ({ a: slow(at), b: slow(at), c: { page: pageAfter(at) } })).causes;
-    expect(textsOf(ofLeader?.next).join()).toContain('etcdoc move-leader c  # takes this disk out of the write path');
-    const [ofFollower] = viewAfter(20, (at) => ({ a: { page: pageAfter(at) }, b: slow(at), c: slow(at) })).causes;
+    const slow = (at: number) => ({ page: makeSlowPage(at, 0.128, 0.256) });
+    const [ofLeader] = simulateView(20, (at) => ({ a: slow(at), b: slow(at), c: { page: makePage(at) } })).causes;
+    expect(toStepTexts(ofLeader?.next).join()).toContain(
+      'etcdoc move-leader c  # takes this disk out of the write path',
+    );
+    const [ofFollower] = simulateView(20, (at) => ({ a: { page: makePage(at) }, b: slow(at), c: slow(at) })).causes;
     expect(ofFollower?.effect).toBe('Reads work. Every write waits for a slow disk.');
   });
   test('account for the slow reads of that member', () => {
-    const view = viewAfter(20, (at) => ({
-      c: { page: slowPage(at, 0.064, 0.128), linearizable: { at: beginning + at * 1000, seconds: 0.6 } },
+    const view = simulateView(20, (at) => ({
+      c: { page: makeSlowPage(at, 0.064, 0.128), linearizable: { at: startTimeMs + at * 1000, seconds: 0.6 } },
     }));
     expect(view.findings.map(({ check }) => check)).toContain('linearizable-read');
     expect(getDiagnosis(view)).toMatchObject({ headline: 'c has a slow disk.', others: [] });
   });
   test('make no unsupported claims about a disk without metrics', () => {
     const upTo = (index: number) => ({ raftIndex: BigInt(index), appliedIndex: BigInt(index) });
-    const view = viewAfter(20, (at) => ({
-      a: { page: pageAfter(at), status: upTo(9000 + at) },
-      b: { page: pageAfter(at), status: upTo(9000 + at) },
+    const view = simulateView(20, (at) => ({
+      a: { page: makePage(at), status: upTo(9000 + at) },
+      b: { page: makePage(at), status: upTo(9000 + at) },
       c: { page: false, status: upTo(1000 + at) },
     }));
     expect(view.causes[0]).toMatchObject({
@@ -379,19 +421,19 @@ describe('causes', () => {
   });
   test('ignore a handful of writes', () => {
     const page = (at: number) =>
-      pageAfter(at, { etcd_disk_wal_fsync_duration_seconds: { 0.032: 0, 0.064: Math.floor(at / 6), Infinity: 0 } });
-    expect(viewAfter(20, (at) => ({ c: { page: page(at) } })).causes).toMatchObject([
+      makePage(at, { etcd_disk_wal_fsync_duration_seconds: { 0.032: 0, 0.064: Math.floor(at / 6), Infinity: 0 } });
+    expect(simulateView(20, (at) => ({ c: { page: page(at) } })).causes).toMatchObject([
       { cause: 'slow-disk', severity: 'info', confidence: 'low' },
     ]);
   });
   test('are delayed for a member that may be restarting, but not for one that never responded', () => {
-    const young = viewAfter(14, (at) => (at < 10 ? {} : { c: 'down' })).causes[0];
+    const young = simulateView(14, (at) => (at < 10 ? {} : { c: 'down' })).causes[0];
     expect(young).toMatchObject({ cause: 'member-down', severity: 'info', confidence: 'low' });
-    expect(viewAfter(2, () => ({ c: 'down' })).causes[0]).toMatchObject({ severity: 'critical' });
+    expect(simulateView(2, () => ({ c: 'down' })).causes[0]).toMatchObject({ severity: 'critical' });
   });
   test('treat a newly added member as joining, not hung', () => {
     const added = (seconds: number) =>
-      viewAfter(seconds, (at) =>
+      simulateView(seconds, (at) =>
         at < 10 ? {} : { d: { learner: true, status: false, page: false, error: 'timeout' } },
       );
     expect(added(40).causes).toMatchObject([
@@ -406,19 +448,19 @@ describe('causes', () => {
     expect(added(90).causes[0]).toMatchObject({ cause: 'member-hung', severity: 'warning' });
   });
   test('take their start time from the alert', () => {
-    expect(viewAfter(40, (at) => (at < 10 ? {} : { c: 'down' })).causes[0]?.since).toBe(beginning + 10_000);
+    expect(simulateView(40, (at) => (at < 10 ? {} : { c: 'down' })).causes[0]?.since).toBe(startTimeMs + 10_000);
   });
   test('count only exits shortly after startup as crashes', () => {
     const restartedEvery = (life: number) =>
-      viewAfter(3.5 * life, (at) => ({
+      simulateView(3.5 * life, (at) => ({
         c: {
-          page: pageAfter(at, {
-            process_start_time_seconds: beginning / 1000 + Math.floor(at / life) * life,
+          page: makePage(at, {
+            process_start_time_seconds: startTimeMs / 1000 + Math.floor(at / life) * life,
             process_cpu_seconds_total: at % life,
           }),
         },
       })).causes;
-    expect(named(restartedEvery(20))).toEqual(['member-down c high']);
+    expect(summarizeCauses(restartedEvery(20))).toEqual(['member-down c high']);
     expect(restartedEvery(20)[0]?.why[0]).toBe('its process exited 3 times in the last 52s');
     expect(restartedEvery(120)).toMatchObject([
       { cause: 'restart', severity: 'info', headline: 'c restarted 3 times and is back.' },
@@ -426,9 +468,12 @@ describe('causes', () => {
   });
   test('claim no unobserved reason for leader changes', () => {
     const moved = (late: number, awayUntil = 0) =>
-      viewAfter(20, (at) => {
-        const page = pageAfter(at, { etcd_server_heartbeat_send_failures_total: at > 10 ? late : 0 });
-        const status = { leaderId: idOf('ab'.charAt(Math.floor(at / 4) % 2)), term: BigInt(2 + Math.floor(at / 4)) };
+      simulateView(20, (at) => {
+        const page = makePage(at, { etcd_server_heartbeat_send_failures_total: at > 10 ? late : 0 });
+        const status = {
+          leaderId: toMemberId('ab'.charAt(Math.floor(at / 4) % 2)),
+          term: BigInt(2 + Math.floor(at / 4)),
+        };
         return { a: { page, status }, b: { page, status }, c: at < awayUntil ? 'down' : { page, status } };
       }).causes[0];
     expect(moved(0)).toMatchObject({
@@ -446,25 +491,25 @@ describe('causes', () => {
   test('do not count unresponsive periods as observed uptime', () => {
     const away = (at: number) => (at >= 20 && at < 26) || (at >= 60 && at < 66);
     const started = (at: number) =>
-      at < 66 ? {} : { process_start_time_seconds: beginning / 1000 + 66, process_cpu_seconds_total: at - 66 };
-    const [cause] = viewAfter(70, (at) => ({ c: away(at) ? 'down' : { page: pageAfter(at, started(at)) } })).causes;
+      at < 66 ? {} : { process_start_time_seconds: startTimeMs / 1000 + 66, process_cpu_seconds_total: at - 66 };
+    const [cause] = simulateView(70, (at) => ({ c: away(at) ? 'down' : { page: makePage(at, started(at)) } })).causes;
     expect(cause?.evidence).toEqual(['restarted 4s ago', 'before that it ran for 32s']);
   });
   test('detect that space was freed and only the alarm remains', () => {
-    const [cause] = viewAfter(
+    const [cause] = simulateView(
       4,
-      all((at) => ({ page: pageAfter(at), status: nospace })),
+      planAll((at) => ({ page: makePage(at), status: nospace })),
     ).causes;
-    expect(textsOf(cause?.next)).toEqual([
+    expect(toStepTexts(cause?.next)).toEqual([
       'ETCDCTL_ENDPOINTS=https://a:2379 etcdoc disarm  # restores writes',
       'by hand: ETCDCTL_ENDPOINTS=https://a:2379 etcdctl alarm disarm  # disarms all alarms, so check that no other is active',
       'Keep watching the database size',
     ]);
   });
   test('do not forecast exhaustion of an exhausted quota, and disarm any alarm', () => {
-    const [cause] = viewAfter(
+    const [cause] = simulateView(
       4,
-      all((at) => ({ page: pageAfter(at, { etcd_server_quota_backend_bytes: 19e6 }), status: {} })),
+      planAll((at) => ({ page: makePage(at, { etcd_server_quota_backend_bytes: 19e6 }), status: {} })),
     ).causes;
     expect(cause).toMatchObject({ cause: 'quota-soon', severity: 'critical' });
     expect(cause?.headline).toBe('The database has reached its quota.');
@@ -472,21 +517,21 @@ describe('causes', () => {
   });
   test('treat no member as full without a quota', () => {
     const without = { etcd_server_quota_backend_bytes: -1 };
-    const [cause] = viewAfter(
+    const [cause] = simulateView(
       4,
-      all((at) => ({ page: pageAfter(at, without), status: nospace })),
+      planAll((at) => ({ page: makePage(at, without), status: nospace })),
     ).causes;
     expect(cause?.headline).toBe('The database has space again, but etcd still rejects writes.');
   });
   test('fix a full database with one command, or manually with the leader last and then the alarm', () => {
     const full = { ...nospace, dbSizeBytes: 2_147_483_648, dbInUseBytes: 2_000_000_000 };
-    const [cause] = viewAfter(
+    const [cause] = simulateView(
       4,
-      all((at) => ({ page: pageAfter(at), status: full })),
+      planAll((at) => ({ page: makePage(at), status: full })),
     ).causes;
     expect(findSuggestedAction(cause?.do ?? [])).toEqual({ id: 'rescue' });
     const long = 'ETCDCTL_COMMAND_TIMEOUT=10m';
-    expect(textsOf(cause?.next).filter((step) => step.includes('etcdctl'))).toEqual([
+    expect(toStepTexts(cause?.next).filter((step) => step.includes('etcdctl'))).toEqual([
       `by hand: ETCDCTL_ENDPOINTS=https://a:2379 ${long} etcdctl compaction --physical 900`,
       `by hand: ETCDCTL_ENDPOINTS=https://b:2379,https://c:2379,https://a:2379 ${long} etcdctl defrag`,
       'by hand: ETCDCTL_ENDPOINTS=https://a:2379 etcdctl alarm disarm  # disarms all alarms, so check that no other is active',
@@ -494,8 +539,8 @@ describe('causes', () => {
   });
   test("use the distribution's commands", () => {
     const next = (distribution?: DistributionId) =>
-      textsOf(
-        viewAfter(40, (at) => (at < 10 ? {} : { c: 'down' }), undefined, { distribution }).causes[0]?.next,
+      toStepTexts(
+        simulateView(40, (at) => (at < 10 ? {} : { c: 'down' }), undefined, { distribution }).causes[0]?.next,
       ).join();
     expect(next()).toContain('journalctl _COMM=etcd');
     expect(next('k3s')).toContain('journalctl -u k3s');

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import type { EndpointSample, OtherCluster } from '../../../src/model/sample/sample.ts';
 import type { SamplePlan } from '../samples.ts';
-import { textsOf } from '../steps.ts';
-import { type MemberPlans, named, viewAfter } from './views.ts';
+import { toStepTexts } from '../steps.ts';
+import { type MemberPlans, simulateView, summarizeCauses } from './views.ts';
 
 const foreign = (host: string, cluster: OtherCluster): EndpointSample => ({
   endpoint: `https://${host}:2379`,
@@ -20,11 +20,11 @@ function saidOf(
   members: MemberPlans = () => ({}),
   plan: Partial<SamplePlan> = {},
 ) {
-  const view = viewAfter(70, members, () => ({ endpoints, given, ...plan }));
+  const view = simulateView(70, members, () => ({ endpoints, given, ...plan }));
   const [cause] = view.causes;
-  const all = view.causes.flatMap((one) => textsOf([...one.do, ...one.next])).join('\n');
+  const all = view.causes.flatMap((one) => toStepTexts([...one.do, ...one.next])).join('\n');
   const findings = view.findings.filter(({ severity }) => severity !== 'info');
-  return { view, cause, steps: textsOf(cause?.next), all, findings: findings.map(({ check }) => check) };
+  return { view, cause, steps: toStepTexts(cause?.next), all, findings: findings.map(({ check }) => check) };
 }
 
 const unstarted: MemberPlans = () => ({ d: { name: '', clientUrls: [], status: false, page: false, learner: true } });
@@ -86,7 +86,7 @@ test('if the intended cluster is ambiguous, lists all with their contents and ad
 test('a lost data directory is one finding, and removal is advised only if the rest have quorum', () => {
   const lost: MemberPlans = (at) => (at < 10 ? {} : { c: { status: false, page: false, error: 'cluster-mismatch' } });
   const { view, steps, findings } = saidOf([foreign('c', empty)], lost);
-  expect(named(view.causes)).toEqual(['cluster-mismatch c high']);
+  expect(summarizeCauses(view.causes)).toEqual(['cluster-mismatch c high']);
   expect(findings.filter((check) => check !== 'quorum-margin')).toEqual(['member-down']);
   expect(steps[0]).toContain('with its original data directory');
   expect(steps[1]).toMatch(/^only if that data is permanently lost: etcdoc rescue member c /);

@@ -4,8 +4,8 @@ import { type DistributionId, distributionProfiles } from '../../../src/model/co
 import { formatStep, type Step } from '../../../src/model/core/step.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { lex } from '../../source-lexer.ts';
-import { threeAt } from '../samples.ts';
-import { commandOf } from '../steps.ts';
+import { sampleCluster } from '../samples.ts';
+import { getCommand } from '../steps.ts';
 import { incidents } from './incidents.ts';
 import { replayForDistributions } from './views.ts';
 
@@ -157,7 +157,9 @@ const stepsOf = ({ causes, findings }: ClusterView): readonly (readonly Step[])[
 
 const unstarted = { name: '', clientUrls: [], status: false, page: false, learner: true } as const;
 const risky = ['quorum-lost', 'learner-stalled', 'cluster-mismatch', 'partition', 'member-down'] as const;
-const replays = [...risky.flatMap((id) => incidents[id]), [threeAt(0, { d: unstarted })]].map(replayForDistributions);
+const replays = [...risky.flatMap((id) => incidents[id]), [sampleCluster(0, { d: unstarted })]].map(
+  replayForDistributions,
+);
 
 test.each([undefined, ...(Object.keys(distributionProfiles) as DistributionId[])])(
   'on %s a command that removes a member or creates a cluster comes after its precondition',
@@ -165,7 +167,7 @@ test.each([undefined, ...(Object.keys(distributionProfiles) as DistributionId[])
     const lists = replays.flatMap((viewOn) => stepsOf(viewOn(distribution)));
     const isDestroying = (step: Step) =>
       /rescue (member|quorum)|member remove |remove-member|snapshot restore|cluster-reset| del | rm | mv /.test(
-        commandOf(step) ?? '',
+        getCommand(step) ?? '',
       );
     const printed = lists.flatMap((steps) => steps.map((step, at) => ({ step, before: steps.slice(0, at + 1) })));
     const commands = printed.filter(({ step }) => isDestroying(step));

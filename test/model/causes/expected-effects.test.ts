@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { createMonitor } from '../../../src/model/monitor.ts';
-import { pageAfter, threeAt, writesOf } from '../samples.ts';
-import { all, samplesUntil, viewAfter, viewOf } from './views.ts';
+import { makePage, makeWrites, sampleCluster } from '../samples.ts';
+import { makeView, planAll, simulateSamples, simulateView } from './views.ts';
 
 /** The first second at which the clients are blamed, if writes stop at second 60 and quorum is lost until `until`. */
 function findFirstBlame(until: number): number | undefined {
@@ -10,7 +10,9 @@ function findFirstBlame(until: number): number | undefined {
     const revision = BigInt(900 + 5 * Math.min(at, 60));
     const up = { status: { revision } };
     const lost = { a: { status: { revision, leaderId: undefined } }, b: 'down', c: 'down' } as const;
-    const view = monitor.push(threeAt(at, at >= 60 && at < until ? lost : { a: up, b: up, c: up }, { interval: 5 }));
+    const view = monitor.push(
+      sampleCluster(at, at >= 60 && at < until ? lost : { a: up, b: up, c: up }, { interval: 5 }),
+    );
     if (view.causes.some(({ cause }) => cause === 'clients-gone')) return at;
   }
   return undefined;
@@ -27,19 +29,19 @@ test.each([
 ])('%s calls that fail with FailedPrecondition raise grpc-failed: %s', (method, isRaised) => {
   const calls = (name: string, code: string) =>
     `grpc_server_handled_total{grpc_code="${code}",grpc_method="${name}",grpc_service="x",grpc_type="unary"}`;
-  const view = viewAfter(20, (at) => ({
-    a: { page: pageAfter(at, { [calls('Range', 'OK')]: 20 * at, [calls(method, 'FailedPrecondition')]: 10 * at }) },
+  const view = simulateView(20, (at) => ({
+    a: { page: makePage(at, { [calls('Range', 'OK')]: 20 * at, [calls(method, 'FailedPrecondition')]: 10 * at }) },
   }));
   expect(view.findings.some(({ check }) => check === 'grpc-failed')).toBe(isRaised);
 });
 
 test('writes that an alarm rejects are not presented as stored', () => {
   const errors = ['memberID:10276657743932975425 alarm:NOSPACE '];
-  const writes = writesOf([{ resource: 'configmaps', writer: 'sync', puts: 200 }]);
-  const view = viewOf(
-    samplesUntil(
+  const writes = makeWrites([{ resource: 'configmaps', writer: 'sync', puts: 200 }]);
+  const view = makeView(
+    simulateSamples(
       20,
-      all(() => ({ status: { errors, dbSizeBytes: 2.15e9 } })),
+      planAll(() => ({ status: { errors, dbSizeBytes: 2.15e9 } })),
     ).map((sample) => ({ ...sample, writes })),
   );
   expect(view.causes[0]?.why[0]).toMatch(/^sync sent .* including rejected writes\)$/);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
-import { beginning, hostAfter, pageAfter } from '../samples.ts';
-import { type MemberPlans, viewAfter } from './views.ts';
+import { makeHostSample, makePage, startTimeMs } from '../samples.ts';
+import { type MemberPlans, simulateView } from './views.ts';
 
 /** Ten seconds out of every thirty, until `until`. */
 const isOut = (at: number, until = 1000) => at < until && at % 30 >= 10 && at % 30 < 20;
@@ -10,15 +10,15 @@ const pauses =
   (at) =>
     isOut(at, until) ? { c: 'hung' } : {};
 const listChecks = (seconds: number, plans: MemberPlans) =>
-  viewAfter(seconds, plans).findings.map(({ check }) => check);
+  simulateView(seconds, plans).findings.map(({ check }) => check);
 
 test('a member that pauses again and again keeps one headline, during and between the episodes', () => {
   for (const seconds of [48, 60, 70, 78, 90]) {
-    const { headline, others } = getDiagnosis(viewAfter(seconds, pauses()));
+    const { headline, others } = getDiagnosis(simulateView(seconds, pauses()));
     expect(headline).toMatch(/^c keeps dropping out: [23] times in /);
     expect(others).toEqual([]);
   }
-  expect(getDiagnosis(viewAfter(90, pauses())).why).toEqual([
+  expect(getDiagnosis(simulateView(90, pauses())).why).toEqual([
     'each time, requests to it timed out for about 10s',
     'it happens about every 30s, as a scheduled job would',
     'it is back now',
@@ -27,19 +27,19 @@ test('a member that pauses again and again keeps one headline, during and betwee
 });
 
 test('the series raises one alert, and ends when no episode follows', () => {
-  const { alerts, findings } = viewAfter(180, pauses(90));
+  const { alerts, findings } = simulateView(180, pauses(90));
   expect(alerts.filter(({ check }) => check === 'repeated-failure')).toMatchObject([{ flaps: 0 }]);
   expect(findings).toEqual([]);
 });
 
 test('an episode that lasts much longer than the others is an outage of its own', () => {
-  const view = viewAfter(160, (at) => (isOut(at) || at > 70 ? { c: 'hung' } : {}));
+  const view = simulateView(160, (at) => (isOut(at) || at > 70 ? { c: 'hung' } : {}));
   expect(view.causes[0]?.cause).toBe('member-hung');
 });
 
 test('on the host that loses its network, its own member is named, and not its peers', () => {
-  const view = viewAfter(90, (at) => {
-    const c = { host: hostAfter(at), ...(isOut(at) && { status: { leaderId: undefined } }) };
+  const view = simulateView(90, (at) => {
+    const c = { host: makeHostSample(at), ...(isOut(at) && { status: { leaderId: undefined } }) };
     return isOut(at) ? { a: 'hung', b: 'hung', c } : { c };
   });
   expect(view.causes.map(({ headline }) => headline)).toEqual([
@@ -54,8 +54,8 @@ test.each<[string, MemberPlans]>([
   [
     'two reboots',
     (at) => {
-      const process_start_time_seconds = beginning / 1000 + (at < 20 ? -3600 : at < 50 ? 19 : 49);
-      return { c: isOut(at, 60) ? 'hung' : { page: pageAfter(at, { process_start_time_seconds }) } };
+      const process_start_time_seconds = startTimeMs / 1000 + (at < 20 ? -3600 : at < 50 ? 19 : 49);
+      return { c: isOut(at, 60) ? 'hung' : { page: makePage(at, { process_start_time_seconds }) } };
     },
   ],
 ])('%s is no series', (_, plans) => {

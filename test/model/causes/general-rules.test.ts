@@ -5,9 +5,15 @@ import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { assessCluster, needsMoreSamples } from '../../../src/model/summary/verdict.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { fixturePages } from '../../collector/metrics/fixture-pages.ts';
-import { beginning, hostAfter, idOf, pageAfter } from '../samples.ts';
-import { calls, defragmenting, failedSnapshots, stalledFsyncs, withPage } from './troubles/general-rules.ts';
-import { all, rttPage, samplesUntil, slowPage, viewAfter, viewOf } from './views.ts';
+import { makeHostSample, makePage, startTimeMs, toMemberId } from '../samples.ts';
+import {
+  defragmenting,
+  makeStalledFsyncs,
+  toGrpcSeries,
+  withFailedSnapshots,
+  withPage,
+} from './troubles/general-rules.ts';
+import { makeRttPage, makeSlowPage, makeView, planAll, simulateSamples, simulateView } from './views.ts';
 
 const find = (view: ClusterView, id: string) => view.findings.find(({ check }) => check === id);
 
@@ -27,7 +33,7 @@ describe('failure counters', () => {
       const key = where ? `${family}{status="error"}` : family;
       const replay = (count: (at: number) => number) =>
         find(
-          viewAfter(
+          simulateView(
             30,
             withPage('b', (at) => ({ [key]: count(at) })),
           ),
@@ -46,9 +52,9 @@ describe('failure counters', () => {
     ['are reported while there is a learner', true, ['failures-rising', 'past-trouble']],
     ['are ignored once no learner is left', false, []],
   ])('failed promotions %s', (_, learner, expected) => {
-    const view = viewAfter(30, (at) => ({
-      a: { page: pageAfter(at, { etcd_server_learner_promote_failures: 28 + 2 * at }) },
-      d: { page: pageAfter(at), learner: learner || at < 30 },
+    const view = simulateView(30, (at) => ({
+      a: { page: makePage(at, { etcd_server_learner_promote_failures: 28 + 2 * at }) },
+      d: { page: makePage(at), learner: learner || at < 30 },
     }));
     const reported = view.findings.filter(({ text }) => text.includes('failed learner promotions'));
     expect(reported.map(({ check }) => check).sort()).toEqual(expected);
@@ -58,13 +64,13 @@ describe('failure counters', () => {
     ['old failures', () => 9, 'hung'],
     ['a member that has exited', (at: number) => at, 'down'],
   ] as const)('snapshots are not blamed for %s', (_, count, state) => {
-    expect(viewAfter(30, failedSnapshots(count, state)).causes[0]?.cause).toBe(`member-${state}`);
+    expect(simulateView(30, withFailedSnapshots(count, state)).causes[0]?.cause).toBe(`member-${state}`);
   });
 });
 
 describe('growth', () => {
   const watchers = (seconds: number, value: (at: number) => number) =>
-    viewAfter(
+    simulateView(
       seconds,
       withPage('b', (at) => ({ etcd_debugging_mvcc_watcher_total: value(at) })),
     );
@@ -79,9 +85,9 @@ describe('growth', () => {
 
   test('a short check reports an outlier only while it grows', () => {
     const check = (perSecond: number) =>
-      viewAfter(6, (at) => ({
-        a: { page: pageAfter(at, { etcd_debugging_mvcc_watcher_total: 90 }) },
-        b: { page: pageAfter(at, { etcd_debugging_mvcc_watcher_total: 9000 + perSecond * at }) },
+      simulateView(6, (at) => ({
+        a: { page: makePage(at, { etcd_debugging_mvcc_watcher_total: 90 }) },
+        b: { page: makePage(at, { etcd_debugging_mvcc_watcher_total: 9000 + perSecond * at }) },
       }));
     expect(find(check(100), 'steady-growth')?.text).toBe('watchers grew by 600 to 9.6k in 6s');
     expect(find(check(1), 'steady-growth')).toBeUndefined();
@@ -99,22 +105,22 @@ describe('growth', () => {
 
 describe('differences between members', () => {
   test('only the outlier is reported, as info', () => {
-    const samples = samplesUntil(4, () => ({})).map((sample) => ({
+    const samples = simulateSamples(4, () => ({})).map((sample) => ({
       ...sample,
       members: sample.members.map((one) => ({
         ...one,
         flags: { tuning: one.name === 'c' ? [] : ['max-txn-ops=900'] },
       })),
     }));
-    expect(viewOf(samples).findings).toMatchObject([
+    expect(makeView(samples).findings).toMatchObject([
       { severity: 'info', subjectName: 'c', text: '--max-txn-ops is not on the command line (other members: 900)' },
     ]);
   });
 
   test('an unexplained symptom is labeled as such, with the outliers and a diagnostic', () => {
-    const view = viewAfter(
+    const view = simulateView(
       30,
-      withPage('b', (at) => ({ [calls('Txn', 'Internal')]: at, process_cpu_seconds_total: at })),
+      withPage('b', (at) => ({ [toGrpcSeries('Txn', 'Internal')]: at, process_cpu_seconds_total: at })),
     );
     const { why, do: steps } = getDiagnosis(view);
     expect(why.slice(1)).toEqual([
@@ -129,12 +135,15 @@ describe('differences between members', () => {
 describe('CPU use', () => {
   const busyWith = (method: string, perSecond: number) =>
     getDiagnosis(
-      viewAfter(
+      simulateView(
         90,
-        all((at) => {
+        planAll((at) => {
           const busy = Math.max(0, at - 60);
           return {
-            page: pageAfter(at, { process_cpu_seconds_total: 0.05 * at + busy, [calls(method)]: perSecond * busy }),
+            page: makePage(at, {
+              process_cpu_seconds_total: 0.05 * at + busy,
+              [toGrpcSeries(method)]: perSecond * busy,
+            }),
           };
         }),
       ),
@@ -153,12 +162,12 @@ describe('CPU use', () => {
   });
 
   test.each([
-    ['slow commits', (at: number) => slowPage(at, 0.002, 0.128), 'The host CPU of b is saturated'],
-    ['slow round trips', (at: number) => rttPage(at, ['a', 'c'], 0.2), 'The host CPU of b is saturated'],
-    ['slow fsyncs', (at: number) => slowPage(at, 0.128, 0.128), 'b has a slow disk'],
+    ['slow commits', (at: number) => makeSlowPage(at, 0.002, 0.128), 'The host CPU of b is saturated'],
+    ['slow round trips', (at: number) => makeRttPage(at, ['a', 'c'], 0.2), 'The host CPU of b is saturated'],
+    ['slow fsyncs', (at: number) => makeSlowPage(at, 0.128, 0.128), 'b has a slow disk'],
   ])('%s on a saturated host', (_, page, headline) => {
     const diagnosis = getDiagnosis(
-      viewAfter(70, (at) => ({ b: { page: page(at), host: hostAfter(at, { busySeconds: 2 }) } })),
+      simulateView(70, (at) => ({ b: { page: page(at), host: makeHostSample(at, { busySeconds: 2 }) } })),
     );
     expect(diagnosis.headline).toContain(headline);
     expect(diagnosis.why).toContain('host CPU usage on b is 100%');
@@ -166,13 +175,13 @@ describe('CPU use', () => {
 });
 
 describe('history', () => {
-  const samples = samplesUntil(
+  const samples = simulateSamples(
     4,
-    withPage('b', (at) => ({ ...stalledFsyncs(at, 2), etcd_server_proposals_failed_total: 70 })),
+    withPage('b', (at) => ({ ...makeStalledFsyncs(at, 2), etcd_server_proposals_failed_total: 70 })),
   );
 
   test('undated history is a note and keeps the exit code', () => {
-    const view = viewOf(samples);
+    const view = makeView(samples);
     expect(assessCluster(view, 'warning').exitCode).toBe(0);
     expect(find(view, 'past-trouble')?.text).toMatch(/^in the past.*2 stalled fsyncs.*70 failed proposals/);
     expect(getDiagnosis(view)).toMatchObject({
@@ -182,21 +191,21 @@ describe('history', () => {
   });
 
   test('the local log dates a stall', () => {
-    const diskStalls = [{ memberId: idOf('b'), at: beginning - 20_000, seconds: 8 }];
-    const view = viewOf(samples.map((sample) => ({ ...sample, diagnostics: { diskStalls } })));
+    const diskStalls = [{ memberId: toMemberId('b'), at: startTimeMs - 20_000, seconds: 8 }];
+    const view = makeView(samples.map((sample) => ({ ...sample, diagnostics: { diskStalls } })));
     expect(getDiagnosis(view).headline).toBe('The disk of b stalled 2 times, most recently 24s ago.');
     expect(assessCluster(view, 'warning').exitCode).toBe(0);
   });
 });
 
 test('a defragmentation inhibits its symptoms for five minutes only', () => {
-  expect(find(viewAfter(20, defragmenting), 'member-down')?.inhibitedBy).toBe('defragmentation');
-  expect(find(viewAfter(310, defragmenting), 'member-down')?.severity).toBe('warning');
+  expect(find(simulateView(20, defragmenting), 'member-down')?.inhibitedBy).toBe('defragmentation');
+  expect(find(simulateView(310, defragmenting), 'member-down')?.severity).toBe('warning');
 });
 
 test('a slow read counts only when the next one confirms it', () => {
   const replay = (...seconds: number[]) =>
-    viewAfter(2 * seconds.length - 2, (at) => ({ b: { linearizable: { at, seconds: seconds[at / 2] } } }));
+    simulateView(2 * seconds.length - 2, (at) => ({ b: { linearizable: { at, seconds: seconds[at / 2] } } }));
   expect(
     [replay(3), replay(0.01, 3), replay(3, 0.01), replay(3, 3)].map((view) => [
       assessCluster(view).verdict,
@@ -215,9 +224,9 @@ test.each([
   [10, /etcdoc rescue nospace/],
 ])('the first step for a full database with %d keys in 899 revisions', (keys, step) => {
   const status = { dbSizeBytes: 2 ** 31, dbInUseBytes: 2 ** 31, errors: ['memberID:1 alarm:NOSPACE '] };
-  const view = viewAfter(
+  const view = simulateView(
     4,
-    all((at) => ({ status, page: pageAfter(at, { etcd_debugging_mvcc_keys_total: keys }) })),
+    planAll((at) => ({ status, page: makePage(at, { etcd_debugging_mvcc_keys_total: keys }) })),
   );
   expect(formatStep(getDiagnosis(view).do[0] ?? '')).toMatch(step);
 });

@@ -8,19 +8,19 @@ import { formatStep } from '../../../src/model/core/step.ts';
 import { assessDrains } from '../../../src/model/maintenance/can-drain.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { formatCause } from '../../../src/model/view/cause.ts';
-import { unknownNames } from '../../named-things.ts';
-import { type Seen, saidAboveInfo, watch } from '../watch-recording.ts';
+import { findUnknownNamesInText } from '../../named-things.ts';
+import { listAboveInfo, type WatchResult, watchSamples } from '../watch-recording.ts';
 
 /** The recording must go on for this long after recovery, or the test would pass on one that ends too soon. */
 const minQuietSeconds = 15;
 
 describe.each(incidents)('the recorded incident $name', ({ name, expected }) => {
   let samples: readonly ClusterSample[] = [];
-  let onScreen: Seen | undefined;
+  let onScreen: WatchResult | undefined;
   beforeAll(async () => {
     const file = join(import.meta.dirname, `../../fixtures/incidents/${name}.ndjson.gz`);
     samples = await Array.fromAsync(readSamples(file));
-    onScreen = await watch(samples, 'screen', expected.thresholds);
+    onScreen = await watchSamples(samples, 'screen', expected.thresholds);
   });
   afterAll(() => {
     [samples, onScreen] = [[], undefined];
@@ -32,8 +32,8 @@ describe.each(incidents)('the recorded incident $name', ({ name, expected }) => 
     const isQuiet = (at: number) => at >= over + (expected.settleSeconds ?? defaultSettleSeconds) * 1000;
     const quietSeconds = samples.filter(({ at }) => isQuiet(at)).length * (samples[0]?.intervalSeconds ?? 1);
     expect(quietSeconds).toBeGreaterThanOrEqual(minQuietSeconds);
-    const seen = (who === 'screen' && onScreen) || (await watch(samples, who, expected.thresholds));
-    expect(saidAboveInfo(seen, isQuiet)).toEqual([]);
+    const seen = (who === 'screen' && onScreen) || (await watchSamples(samples, who, expected.thresholds));
+    expect(listAboveInfo(seen, isQuiet)).toEqual([]);
   });
 
   test('every command, flag and metric that its messages name exists', () => {
@@ -46,6 +46,6 @@ describe.each(incidents)('the recorded incident $name', ({ name, expected }) => 
       ...assessDrains(views.at(-1) ?? expect.fail()).flatMap(({ first }) => first.map(formatStep)),
     ]);
     expect(texts.size).toBeGreaterThan(0);
-    expect([...texts].flatMap((text) => unknownNames(text))).toEqual([]);
+    expect([...texts].flatMap((text) => findUnknownNamesInText(text))).toEqual([]);
   });
 });

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import type { CauseId } from '../../../src/model/view/cause.ts';
 import { incidents } from './incidents.ts';
-import { viewOf } from './views.ts';
+import { makeView } from './views.ts';
 
 const printed = Object.entries(incidents).map(([id, all]) => {
-  const found = all.flatMap((samples) => viewOf(samples).causes.find(({ cause }) => cause === id) ?? []);
+  const found = all.flatMap((samples) => makeView(samples).causes.find(({ cause }) => cause === id) ?? []);
   return { id: id as CauseId, incidents: all.length, found };
 });
 
@@ -19,7 +19,7 @@ test('warnings about what not to do are not pasteable commands', () => {
 });
 
 test('stalled replication reports lost traffic only if traffic is lost', () => {
-  const [lost, arrived] = incidents['entries-not-stored'].slice(0, 2).map((samples) => viewOf(samples).causes[0]);
+  const [lost, arrived] = incidents['entries-not-stored'].slice(0, 2).map((samples) => makeView(samples).causes[0]);
   expect(lost?.evidence.join()).toMatch(/, but only \S+ arrive/);
   expect(arrived?.evidence.join()).toMatch(/, and \S+ arrive/);
 });

@@ -2,21 +2,21 @@ import type { HostStats } from '../../../src/model/sample/host-sample.ts';
 import type { ClusterSample, ErrorKind } from '../../../src/model/sample/sample.ts';
 import type { CauseId } from '../../../src/model/view/cause.ts';
 import {
-  beginning,
-  hostAfter,
-  idOf,
   type MemberPlan,
-  pageAfter,
+  makeHostSample,
+  makePage,
+  makeSample,
+  makeWrites,
   type SamplePlan,
-  sampleOf,
-  writesOf,
+  startTimeMs,
+  toMemberId,
 } from '../samples.ts';
 import { addressUnknown } from './troubles/address-unknown.ts';
 import { endpointsUnlisted } from './troubles/endpoints-unlisted.ts';
 import { generalIncidents } from './troubles/general-rules.ts';
 import { learnerNotPromoted } from './troubles/learner-not-promoted.ts';
 import { leaseLeak } from './troubles/lease-leak.ts';
-import { memberEnds } from './troubles/member-down.ts';
+import { memberExits } from './troubles/member-down.ts';
 import { memberStarting } from './troubles/member-starting.ts';
 import { neverStarted } from './troubles/never-started.ts';
 import { peerCertificate } from './troubles/peer-certificate.ts';
@@ -24,17 +24,17 @@ import { proxySet } from './troubles/proxy-set.ts';
 import { requestsRefused } from './troubles/requests-refused.ts';
 import { sameName } from './troubles/same-name.ts';
 import { timeoutsDiffer } from './troubles/timeouts-differ.ts';
-import { wentBack } from './troubles/went-back.ts';
+import { rollbacks } from './troubles/went-back.ts';
 import { witnessIncidents } from './troubles/witnesses.ts';
-import { all, type MemberPlans, peersPage, rttPage, samplesUntil, slowPage } from './views.ts';
+import { type MemberPlans, makePeersPage, makeRttPage, makeSlowPage, planAll, simulateSamples } from './views.ts';
 
 type Incident = readonly ClusterSample[];
 
 const makeIncident = (seconds: number, plans: MemberPlans, plan?: (seconds: number) => Partial<SamplePlan>): Incident =>
-  samplesUntil(seconds, plans, plan);
+  simulateSamples(seconds, plans, plan);
 
 const tlsFailure: MemberPlan = { status: false, page: false, error: 'tls' };
-const nospace = { errors: [`memberID:${BigInt(`0x${idOf('b')}`)} alarm:NOSPACE `] };
+const nospace = { errors: [`memberID:${BigInt(`0x${toMemberId('b')}`)} alarm:NOSPACE `] };
 const leaderless = { leaderId: undefined, errors: ['etcdserver: no leader'] };
 /** Gives each member an etcd version. A trailing `*` means that a downgrade is enabled. */
 const withVersions =
@@ -45,23 +45,23 @@ const withVersions =
         const downgradeTo = version.endsWith('*') ? '3.5.0' : undefined;
         return [
           'abc'.charAt(index),
-          { page: pageAfter(at), status: { version: version.replace('*', ''), downgradeTo } },
+          { page: makePage(at), status: { version: version.replace('*', ''), downgradeTo } },
         ];
       }),
     );
 /** Plans a leader that has appended `entry` entries, and sends 5,000 bytes per second to each follower. */
 const planLeader = (at: number, entry: number, pending = 0): MemberPlan => ({
-  page: pageAfter(at, {
-    [`etcd_network_peer_sent_bytes_total{To="${idOf('b')}"}`]: at * 5000,
-    [`etcd_network_peer_sent_bytes_total{To="${idOf('c')}"}`]: at * 5000,
+  page: makePage(at, {
+    [`etcd_network_peer_sent_bytes_total{To="${toMemberId('b')}"}`]: at * 5000,
+    [`etcd_network_peer_sent_bytes_total{To="${toMemberId('c')}"}`]: at * 5000,
     etcd_server_proposals_pending: pending,
   }),
   status: { raftIndex: 1000n + BigInt(entry), appliedIndex: 1000n + BigInt(entry) },
 });
 /** Plans a follower that receives `share` of the leader's traffic. It completes one fsync for each new entry. */
 const planFollower = (at: number, entry: number, share = 1): MemberPlan => ({
-  page: pageAfter(at, {
-    [`etcd_network_peer_received_bytes_total{From="${idOf('a')}"}`]: at * 5000 * share,
+  page: makePage(at, {
+    [`etcd_network_peer_received_bytes_total{From="${toMemberId('a')}"}`]: at * 5000 * share,
     etcd_disk_wal_fsync_duration_seconds: { 0.002: entry, Infinity: 0 },
   }),
   status: { raftIndex: 1000n + BigInt(entry), appliedIndex: 1000n + BigInt(entry) },
@@ -69,14 +69,14 @@ const planFollower = (at: number, entry: number, share = 1): MemberPlan => ({
 const makeQuotaPage = (bytes: number) => ({ etcd_server_quota_backend_bytes: bytes });
 const withWriteRate = (perSecond: (seconds: number) => number): MemberPlans => {
   const revisionAt = (at: number): number => (at <= 0 ? 900 : revisionAt(at - 2) + 2 * perSecond(at));
-  return all((at) => ({
-    page: pageAfter(at, { etcd_network_client_grpc_received_bytes_total: 100 * revisionAt(at) }),
+  return planAll((at) => ({
+    page: makePage(at, { etcd_network_client_grpc_received_bytes_total: 100 * revisionAt(at) }),
     status: { revision: BigInt(revisionAt(at)) },
   }));
 };
 const makeFailedEndpoint = (endpoint: string, kind: ErrorKind): Incident => [
   {
-    ...sampleOf({ seconds: 0, members: {}, endpoints: [{ endpoint, error: { kind, text: kind } }] }),
+    ...makeSample({ seconds: 0, members: {}, endpoints: [{ endpoint, error: { kind, text: kind } }] }),
     clusterId: undefined,
   },
 ];
@@ -85,7 +85,7 @@ const makeFailedEndpoint = (endpoint: string, kind: ErrorKind): Incident => [
 const withWriter = (writer: string, samples: Incident): Incident =>
   samples.map((sample) => ({
     ...sample,
-    writes: writesOf([{ resource: 'configmaps', namespace: 'ci', writer, puts: 1600 }]),
+    writes: makeWrites([{ resource: 'configmaps', namespace: 'ci', writer, puts: 1600 }]),
   }));
 
 /** Adds the endpoint d, which belongs to a separate one-member cluster at this revision. */
@@ -100,7 +100,7 @@ const withOtherCluster = (revision: bigint) => (): Partial<SamplePlan> => {
 /** Simulates slow applies on the leader, with these host statistics. */
 const makeSlowApplies = (perSecond: HostStats, gauges: HostStats = {}): Incident =>
   makeIncident(80, (at) => ({
-    a: { page: pageAfter(at, { etcd_server_slow_apply_total: at }), host: hostAfter(at, perSecond, gauges) },
+    a: { page: makePage(at, { etcd_server_slow_apply_total: at }), host: makeHostSample(at, perSecond, gauges) },
   }));
 
 /** Sample sequences that produce each cause, with one sequence for each variant of its advice. */
@@ -113,8 +113,8 @@ export const incidents: Readonly<Record<CauseId, readonly Incident[]>> = {
   'restart-risk': [
     makeIncident(4, (at) => ({
       c: {
-        page: pageAfter(at),
-        host: hostAfter(at, {}, { startFiles: { volatileData: { storage: 'overlay', path: '/data' } } }),
+        page: makePage(at),
+        host: makeHostSample(at, {}, { startFiles: { volatileData: { storage: 'overlay', path: '/data' } } }),
       },
     })),
   ],
@@ -125,17 +125,17 @@ export const incidents: Readonly<Record<CauseId, readonly Incident[]>> = {
   'never-started': neverStarted,
   'endpoints-unlisted': endpointsUnlisted,
   'proxy-set': proxySet,
-  'went-back': wentBack,
+  'went-back': rollbacks,
   'same-name': sameName,
   'slow-disk': [
-    makeIncident(20, (at) => ({ a: { page: slowPage(at, 0.064, 0.128) } })),
+    makeIncident(20, (at) => ({ a: { page: makeSlowPage(at, 0.064, 0.128) } })),
     makeIncident(
       20,
-      all((at) => ({ page: slowPage(at, 0.064, 0.128) })),
+      planAll((at) => ({ page: makeSlowPage(at, 0.064, 0.128) })),
     ),
     makeIncident(20, (at) => {
       const makeStatus = (index: number) => ({ raftIndex: BigInt(index), appliedIndex: BigInt(index) });
-      const healthy = { page: pageAfter(at), status: makeStatus(9000 + at) };
+      const healthy = { page: makePage(at), status: makeStatus(9000 + at) };
       return { a: healthy, b: healthy, c: { page: false, status: makeStatus(1000 + at) } };
     }),
   ],
@@ -147,51 +147,51 @@ export const incidents: Readonly<Record<CauseId, readonly Incident[]>> = {
   ],
   'planned-reboot': [
     makeIncident(40, (at) => ({
-      b: { ...(at < 10 ? { page: pageAfter(at) } : { status: false }), node: { cordoned: at > 2 } },
+      b: { ...(at < 10 ? { page: makePage(at) } : { status: false }), node: { cordoned: at > 2 } },
     })),
   ],
   'nodes-cordoned': [
     makeIncident(10, (at) => ({
-      b: { page: pageAfter(at), node: { cordoned: at > 2 } },
-      c: { page: pageAfter(at), node: { cordoned: at > 6 } },
+      b: { page: makePage(at), node: { cordoned: at > 2 } },
+      c: { page: makePage(at), node: { cordoned: at > 6 } },
     })),
   ],
   'slow-network': [
     makeIncident(70, (at) => ({
-      a: { page: rttPage(at, ['c'], 0.2048) },
-      b: { page: rttPage(at, ['c'], 0.2048) },
-      c: { page: rttPage(at, ['a', 'b'], 0.2048) },
+      a: { page: makeRttPage(at, ['c'], 0.2048) },
+      b: { page: makeRttPage(at, ['c'], 0.2048) },
+      c: { page: makeRttPage(at, ['a', 'b'], 0.2048) },
     })),
   ],
   partition: [
-    makeIncident(20, (at) => (at < 6 ? {} : { c: { page: pageAfter(at), status: leaderless } })),
+    makeIncident(20, (at) => (at < 6 ? {} : { c: { page: makePage(at), status: leaderless } })),
     makeIncident(60, (at) =>
       at < 10
         ? {}
-        : { a: { page: peersPage(at, { b: 1, c: 1 }) }, b: { page: peersPage(at, { a: 1, c: 1 }) }, c: 'down' },
+        : { a: { page: makePeersPage(at, { b: 1, c: 1 }) }, b: { page: makePeersPage(at, { a: 1, c: 1 }) }, c: 'down' },
     ),
     makeIncident(
       40,
-      all((at) => ({ page: pageAfter(at), status: at < 6 ? {} : leaderless })),
+      planAll((at) => ({ page: makePage(at), status: at < 6 ? {} : leaderless })),
     ),
     makeIncident(60, (at) => ({
-      a: { page: peersPage(at, { b: 1, c: 1 }) },
-      b: { page: peersPage(at, { a: 1, c: at < 10 ? 1 : 0 }) },
-      c: { page: peersPage(at, { a: 1, b: at < 10 ? 1 : 0 }) },
+      a: { page: makePeersPage(at, { b: 1, c: 1 }) },
+      b: { page: makePeersPage(at, { a: 1, c: at < 10 ? 1 : 0 }) },
+      c: { page: makePeersPage(at, { a: 1, b: at < 10 ? 1 : 0 }) },
     })),
     makeIncident(20, (at) => ({
-      a: { page: peersPage(at, { b: 1, c: 0 }) },
-      b: { page: peersPage(at, { a: 1, c: 0 }) },
-      c: { page: peersPage(at, { a: 1, b: 1 }) },
+      a: { page: makePeersPage(at, { b: 1, c: 0 }) },
+      b: { page: makePeersPage(at, { a: 1, c: 0 }) },
+      c: { page: makePeersPage(at, { a: 1, b: 1 }) },
     })),
   ],
   'member-down': [
-    ...memberEnds,
+    ...memberExits,
     makeIncident(40, (at) => (at < 10 ? {} : { c: 'down' })),
     makeIncident(70, (at) => ({
       c: {
-        page: pageAfter(at, {
-          process_start_time_seconds: beginning / 1000 + Math.floor(at / 20) * 20,
+        page: makePage(at, {
+          process_start_time_seconds: startTimeMs / 1000 + Math.floor(at / 20) * 20,
           process_cpu_seconds_total: at % 20,
         }),
       },
@@ -204,54 +204,54 @@ export const incidents: Readonly<Record<CauseId, readonly Incident[]>> = {
     makeFailedEndpoint('https://localhost:2379', 'dns'),
   ],
   'quorum-lost': [
-    makeIncident(30, (at) => (at < 10 ? {} : { a: 'down', b: 'down', c: { page: pageAfter(at), status: leaderless } })),
+    makeIncident(30, (at) => (at < 10 ? {} : { a: 'down', b: 'down', c: { page: makePage(at), status: leaderless } })),
   ],
   'leader-flapping': [
     makeIncident(
       40,
-      all((at) => ({
-        page: pageAfter(at, { etcd_server_heartbeat_send_failures_total: 0 }),
-        status: { leaderId: idOf('abc'.charAt(Math.floor(at / 6) % 3)), term: BigInt(2 + Math.floor(at / 6)) },
+      planAll((at) => ({
+        page: makePage(at, { etcd_server_heartbeat_send_failures_total: 0 }),
+        status: { leaderId: toMemberId('abc'.charAt(Math.floor(at / 6) % 3)), term: BigInt(2 + Math.floor(at / 6)) },
       })),
     ),
   ],
   'quota-exhausted': [
     makeIncident(
       4,
-      all((at) => ({ page: pageAfter(at, makeQuotaPage(19e6)), status: nospace })),
+      planAll((at) => ({ page: makePage(at, makeQuotaPage(19e6)), status: nospace })),
     ),
     makeIncident(
       4,
-      all((at) => ({ page: pageAfter(at), status: nospace })),
+      planAll((at) => ({ page: makePage(at), status: nospace })),
     ),
   ],
   'data-differs': [
     makeIncident(
       4,
-      all((at) => ({ page: pageAfter(at), status: { errors: ['alarm:CORRUPT '] } })),
+      planAll((at) => ({ page: makePage(at), status: { errors: ['alarm:CORRUPT '] } })),
     ),
   ],
   'quota-soon': [
     makeIncident(
       4,
-      all((at) => ({ page: pageAfter(at, makeQuotaPage(22e6)) })),
+      planAll((at) => ({ page: makePage(at, makeQuotaPage(22e6)) })),
     ),
     makeIncident(
       4,
-      all((at) => ({ page: pageAfter(at, makeQuotaPage(19e6)) })),
+      planAll((at) => ({ page: makePage(at, makeQuotaPage(19e6)) })),
     ),
   ],
   fragmentation: [
     makeIncident(
       4,
-      all((at) => ({ page: pageAfter(at), status: { dbSizeBytes: 900e6, dbInUseBytes: 200e6 } })),
+      planAll((at) => ({ page: makePage(at), status: { dbSizeBytes: 900e6, dbInUseBytes: 200e6 } })),
     ),
   ],
   'no-compaction': [
     makeIncident(
       10,
-      all((at) => ({
-        page: pageAfter(at, { etcd_debugging_mvcc_compact_revision: -1 }),
+      planAll((at) => ({
+        page: makePage(at, { etcd_debugging_mvcc_compact_revision: -1 }),
         status: { revision: BigInt(100_000 + at * 10) },
       })),
     ),
@@ -272,14 +272,14 @@ export const incidents: Readonly<Record<CauseId, readonly Incident[]>> = {
   overload: [
     makeIncident(20, (at) => ({
       b: {
-        page: pageAfter(at, {
+        page: makePage(at, {
           etcd_server_slow_apply_total: at * 2,
           etcd_network_client_grpc_sent_bytes_total: at * 4e7,
         }),
       },
     })),
     makeIncident(20, (at) => ({
-      a: { page: pageAfter(at, { etcd_server_slow_apply_total: at * 2, process_cpu_seconds_total: at * 1.9 }) },
+      a: { page: makePage(at, { etcd_server_slow_apply_total: at * 2, process_cpu_seconds_total: at * 1.9 }) },
     })),
   ],
   'entries-not-stored': [
@@ -295,15 +295,15 @@ export const incidents: Readonly<Record<CauseId, readonly Incident[]>> = {
   'learner-stalled': [
     makeIncident(40, (at) => {
       const status = { raftIndex: BigInt(1000 + at * 50), appliedIndex: BigInt(1000 + at * 50) };
-      const member = { page: pageAfter(at), status };
-      const d = { learner: true, page: pageAfter(at), status: { raftIndex: 900n, appliedIndex: 900n } };
+      const member = { page: makePage(at), status };
+      const d = { learner: true, page: makePage(at), status: { raftIndex: 900n, appliedIndex: 900n } };
       return { a: member, b: member, c: member, d };
     }),
   ],
   'clock-drift': [
     makeIncident(2, (at) => {
       const withClockOffset = (offsetSeconds: number) => ({
-        page: pageAfter(at),
+        page: makePage(at),
         clock: { offsetSeconds, errorSeconds: 0.5 },
       });
       return { a: withClockOffset(0), b: withClockOffset(0), c: withClockOffset(5) };
@@ -339,9 +339,9 @@ export const incidents: Readonly<Record<CauseId, readonly Incident[]>> = {
   restart: [
     makeIncident(30, (at) => ({
       c: {
-        page: pageAfter(
+        page: makePage(
           at,
-          at < 20 ? {} : { process_start_time_seconds: beginning / 1000 + 20, process_cpu_seconds_total: at - 20 },
+          at < 20 ? {} : { process_start_time_seconds: startTimeMs / 1000 + 20, process_cpu_seconds_total: at - 20 },
         ),
       },
     })),
@@ -355,8 +355,8 @@ export const incidents: Readonly<Record<CauseId, readonly Incident[]>> = {
   'read-burst': [
     makeIncident(
       60,
-      all((at) => ({
-        page: pageAfter(at, {
+      planAll((at) => ({
+        page: makePage(at, {
           etcd_network_client_grpc_sent_bytes_total: at <= 40 ? at * 1e4 : 4e5 + (at - 40) * 2e6,
         }),
       })),

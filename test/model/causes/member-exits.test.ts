@@ -2,26 +2,26 @@ import { describe, expect, test } from 'vitest';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
-import { beginning, idOf, type MemberPlan, pageAfter, threeAt } from '../samples.ts';
-import { textsOf } from '../steps.ts';
-import { havingLost, memberEnds, refusing, withFree } from './troubles/member-down.ts';
-import { loud, samplesUntil, viewAfter, viewOf } from './views.ts';
+import { type MemberPlan, makePage, sampleCluster, startTimeMs, toMemberId } from '../samples.ts';
+import { toStepTexts } from '../steps.ts';
+import { memberExits, refusingMember, withFreeDisk, withLostPeer } from './troubles/member-down.ts';
+import { listSeriousCauses, makeView, simulateSamples, simulateView } from './views.ts';
 
 /** The headlines in the order in which they come, each with its second. */
 function story(samples: readonly ClusterSample[]): string[] {
   const monitor = createMonitor({ windowSeconds: 60 });
-  const said = samples.map((sample) => [(sample.at - beginning) / 1000, getDiagnosis(monitor.push(sample)).headline]);
+  const said = samples.map((sample) => [(sample.at - startTimeMs) / 1000, getDiagnosis(monitor.push(sample)).headline]);
   return said.filter(([, headline], at) => headline !== said[at - 1]?.[1]).map((one) => one.join(' '));
 }
 
 /** c ends at these seconds, and no sample meets it after the first. */
 const endingAt = (seconds: readonly number[]) => (at: number) => {
   const times = seconds.filter((end) => end <= at).length;
-  return times === 0 ? {} : { a: havingLost(at, 'c', times), c: refusing };
+  return times === 0 ? {} : { a: withLostPeer(at, 'c', times), c: refusingMember };
 };
 
 const startedAt = (start: number, at: number): MemberPlan => ({
-  page: pageAfter(at, { process_start_time_seconds: beginning / 1000 + start, process_cpu_seconds_total: at - start }),
+  page: makePage(at, { process_start_time_seconds: startTimeMs / 1000 + start, process_cpu_seconds_total: at - start }),
 });
 
 const well = '0 3/3 members up. Tolerates 1 failure.';
@@ -29,12 +29,12 @@ const well = '0 3/3 members up. Tolerates 1 failure.';
 describe('a member that is never up when sampled', () => {
   test("is crash-looping throughout kubelet's backoff", () => {
     const plans = endingAt([20, 40, 80, 160, 320, 620]);
-    const said = story(Array.from({ length: 33 }, (_, at) => threeAt(at * 20, plans(at * 20), { interval: 20 })));
+    const said = story(Array.from({ length: 33 }, (_, at) => sampleCluster(at * 20, plans(at * 20), { interval: 20 })));
     expect(said.slice(2)).toEqual(['40 c is down and possibly crash-looping.', '80 c keeps restarting.']);
   });
 
   test('is no longer crash-looping once its supervisor gives up', () => {
-    const said = story(samplesUntil(60, endingAt([4, 6, 8, 10])));
+    const said = story(simulateSamples(60, endingAt([4, 6, 8, 10])));
     expect(said.slice(-2)).toEqual(['10 c keeps restarting.', '42 c is down and possibly crash-looping.']);
   });
 
@@ -48,27 +48,27 @@ describe('a member that is never up when sampled', () => {
     [4, 4, 'c is down.'],
   ])('in two samples, lost %i and then %i times: %s', (first, second, headline) => {
     const at = (seconds: number, times: number) => {
-      const peer = havingLost(seconds, 'c', times);
-      return threeAt(seconds, { a: peer, b: peer, c: refusing }, { interval: 5 });
+      const peer = withLostPeer(seconds, 'c', times);
+      return sampleCluster(seconds, { a: peer, b: peer, c: refusingMember }, { interval: 5 });
     };
-    expect(getDiagnosis(viewOf([at(0, first), at(5, second)])).headline).toBe(headline);
+    expect(getDiagnosis(makeView([at(0, first), at(5, second)])).headline).toBe(headline);
   });
 
   test('is detected without metrics by alternating refused and reset connections', () => {
-    const view = viewAfter(24, (at) => ({
+    const view = simulateView(24, (at) => ({
       ...{ a: { page: false }, b: { page: false } },
-      c: { ...refusing, error: at % 6 === 2 ? 'reset' : 'refused' },
+      c: { ...refusingMember, error: at % 6 === 2 ? 'reset' : 'refused' },
     }));
     expect(view.causes[0]?.headline).toBe('c keeps restarting.');
   });
 
   test('is referred to rescue member only while the others have a quorum', () => {
     const looping = endingAt([2, 4, 6, 8]);
-    const steps = textsOf(viewAfter(8, looping).causes[0]?.next).join('\n');
+    const steps = toStepTexts(simulateView(8, looping).causes[0]?.next).join('\n');
     expect(steps).toContain('only if its data is permanently lost: etcdoc rescue member c ');
     expect(steps).not.toContain('Start it again');
-    const alone = viewAfter(8, (at) => ({ ...looping(at), b: 'hung' }));
-    expect(textsOf(alone.causes.flatMap(({ next }) => next)).join()).not.toContain('rescue member');
+    const alone = simulateView(8, (at) => ({ ...looping(at), b: 'hung' }));
+    expect(toStepTexts(alone.causes.flatMap(({ next }) => next)).join()).not.toContain('rescue member');
   });
 });
 
@@ -77,7 +77,7 @@ test('a member that alternately responds, hangs and refuses keeps one diagnosis 
     const start = Math.min(at - (at % 8), 40);
     return at < 40 && at % 8 >= 4 ? (at % 8 === 4 ? 'down' : 'hung') : startedAt(start, at);
   };
-  const said = story(samplesUntil(70, (at) => ({ c: plan(at) })));
+  const said = story(simulateSamples(70, (at) => ({ c: plan(at) })));
   expect(said.slice(-2)).toEqual(['20 c keeps restarting.', well.replace('0', '56')]);
 });
 
@@ -92,7 +92,7 @@ test.each<[string, (at: number) => MemberPlan | 'down' | 'hung']>([
   ],
   ['a way to it that breaks often', (at) => (at % 6 === 4 ? 'down' : {})],
 ])('%s: no crash loop is reported', (_, plan) => {
-  expect(story(samplesUntil(40, (at) => ({ c: plan(at) }))).join()).not.toMatch(/keeps restarting|at each start/);
+  expect(story(simulateSamples(40, (at) => ({ c: plan(at) }))).join()).not.toMatch(/keeps restarting|at each start/);
 });
 
 test.each([
@@ -101,26 +101,26 @@ test.each([
   [3, 3, true],
   [7, 0, true],
 ])('after %i disconnects from the leader and %i from a follower, a start is a crash loop: %s', (a, b, isLoop) => {
-  const young = { process_start_time_seconds: beginning / 1000 - 90 };
-  const view = viewAfter(2, (at) => ({
-    a: havingLost(at, 'c', a, young),
-    b: havingLost(at, 'c', b, young),
+  const young = { process_start_time_seconds: startTimeMs / 1000 - 90 };
+  const view = simulateView(2, (at) => ({
+    a: withLostPeer(at, 'c', a, young),
+    b: withLostPeer(at, 'c', b, young),
     c: startedAt(-1, at),
   }));
   expect(view.members.some(({ state }) => state.kind === 'crash-looping')).toBe(isLoop);
 });
 
 test('an exit that the peers notice in different samples counts once', () => {
-  const connected = { [`etcd_network_active_peers{Local="x",Remote="${idOf('c')}"}`]: 1 };
+  const connected = { [`etcd_network_active_peers{Local="x",Remote="${toMemberId('c')}"}`]: 1 };
   const peer = (at: number, noticedAt: number) =>
-    at < noticedAt ? havingLost(at, 'c', 0, connected) : havingLost(at, 'c', 1);
-  const view = viewAfter(12, (at) => ({ a: peer(at, 10), b: peer(at, 12), c: at < 10 ? {} : refusing }));
+    at < noticedAt ? withLostPeer(at, 'c', 0, connected) : withLostPeer(at, 'c', 1);
+  const view = simulateView(12, (at) => ({ a: peer(at, 10), b: peer(at, 12), c: at < 10 ? {} : refusingMember }));
   expect(view.causes[0]).toMatchObject({ severity: 'info', headline: 'c is unreachable: restarting or failed.' });
 });
 
 describe('the last observed state', () => {
   test('is in the headline', () => {
-    expect(memberEnds.map((samples) => viewOf(samples).causes[0]?.headline)).toEqual([
+    expect(memberExits.map((samples) => makeView(samples).causes[0]?.headline)).toEqual([
       'd keeps restarting.',
       'c is down: its disk is full.',
       'c went down with 87% of its file descriptors in use.',
@@ -133,33 +133,34 @@ describe('the last observed state', () => {
     ['was long before', {}],
   ])('is omitted when it %s', (_, later) => {
     const files = (at: number) => (at < 4 ? { process_open_fds: 190, process_max_fds: 200 } : later);
-    const view = viewAfter(70, (at) => ({ c: at < 50 ? { page: pageAfter(at, files(at)) } : 'down' }));
+    const view = simulateView(70, (at) => ({ c: at < 50 ? { page: makePage(at, files(at)) } : 'down' }));
     expect(view.causes[0]?.headline).toBe('c is down.');
   });
 
   test('of a disk applies while it is unobservable, but not once it has free space', () => {
-    const ended = (now: MemberPlan) => viewAfter(30, (at) => ({ c: at < 10 ? { host: withFree(2 ** 21) } : now }));
-    expect(ended(refusing).causes[0]?.headline).toBe('c went down with only 2.0M free on its disk.');
-    expect(ended({ ...refusing, host: withFree(1e10) }).causes[0]?.headline).toBe('c is down.');
+    const ended = (now: MemberPlan) =>
+      simulateView(30, (at) => ({ c: at < 10 ? { host: withFreeDisk(2 ** 21) } : now }));
+    expect(ended(refusingMember).causes[0]?.headline).toBe('c went down with only 2.0M free on its disk.');
+    expect(ended({ ...refusingMember, host: withFreeDisk(1e10) }).causes[0]?.headline).toBe('c is down.');
   });
 });
 
 test.each([
-  [withFree(9e9), undefined],
-  [withFree(3e8), 'warning'],
-  [withFree(1e8), 'critical'],
-  [{ ...withFree(9e9), logDiskFreeBytes: 0 }, 'critical'],
+  [withFreeDisk(9e9), undefined],
+  [withFreeDisk(3e8), 'warning'],
+  [withFreeDisk(1e8), 'critical'],
+  [{ ...withFreeDisk(9e9), logDiskFreeBytes: 0 }, 'critical'],
   [{ upSeconds: 1, diskBytes: 0, diskUsedBytes: 0 }, undefined],
 ])('a disk %o is %s', (host, severity) => {
-  const view = viewAfter(2, () => ({ c: { host } }));
+  const view = simulateView(2, () => ({ c: { host } }));
   expect(view.findings.find(({ check }) => check === 'disk-space')?.severity).toBe(severity);
-  expect(loud(view)).toEqual([]);
+  expect(listSeriousCauses(view)).toEqual([]);
 });
 
 test('file descriptors count as exhausted if they were high and can no longer be counted', () => {
   const headline = (open: number) => {
     const files = (at: number) => (at < 4 ? { process_open_fds: open, process_max_fds: 200 } : {});
-    return getDiagnosis(viewAfter(20, (at) => ({ c: { page: pageAfter(at, files(at)) } }))).headline;
+    return getDiagnosis(simulateView(20, (at) => ({ c: { page: makePage(at, files(at)) } }))).headline;
   };
   expect(headline(174)).toBe('c: out of file descriptors (87% were in use at the last reading).');
   expect(headline(20)).toMatch(/^3\/3 members up/);
@@ -172,7 +173,7 @@ test.each([
 ])(
   'a responding member that disconnected %i times in an hour and started at second %i: %s',
   (times, start, headline) => {
-    const view = viewAfter(4, (at) => ({ a: havingLost(at, 'c', times), c: startedAt(start, at) }));
+    const view = simulateView(4, (at) => ({ a: withLostPeer(at, 'c', times), c: startedAt(start, at) }));
     expect(view.causes.find(({ cause }) => cause === 'member-down')?.headline ?? 'All 3').toMatch(headline);
   },
 );

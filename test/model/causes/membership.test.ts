@@ -2,11 +2,11 @@ import { describe, expect, test } from 'vitest';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { assessCluster } from '../../../src/model/summary/verdict.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { beginning, idOf, type MemberPlan, type Page, pageAfter } from '../samples.ts';
-import { textsOf } from '../steps.ts';
-import { givenBeside } from './troubles/endpoints-unlisted.ts';
-import { added } from './troubles/never-started.ts';
-import { loud, type MemberPlans, viewAfter } from './views.ts';
+import { type MemberPlan, makePage, type Page, startTimeMs, toMemberId } from '../samples.ts';
+import { toStepTexts } from '../steps.ts';
+import { withFailingEndpoints } from './troubles/endpoints-unlisted.ts';
+import { unstartedMember } from './troubles/never-started.ts';
+import { listSeriousCauses, type MemberPlans, simulateView } from './views.ts';
 
 /** Line 1 of the screen. */
 function lineOf(view: ClusterView): string {
@@ -14,26 +14,26 @@ function lineOf(view: ClusterView): string {
   return `${badge.label} ${headline}`;
 }
 const healthy = /^HEALTHY /;
-const stepsOf = (view: ClusterView) => textsOf(getDiagnosis(view).do).join('\n');
-const startedAt = (seconds: number): Page => ({ process_start_time_seconds: beginning / 1000 + seconds });
+const stepsOf = (view: ClusterView) => toStepTexts(getDiagnosis(view).do).join('\n');
+const startedAt = (seconds: number): Page => ({ process_start_time_seconds: startTimeMs / 1000 + seconds });
 
 describe('a member that loses its leader', () => {
   const told = 'DEGRADED c keeps losing the leader: the timeouts possibly differ.';
   const counted = (at: number, leaders: number, more: Page = {}): MemberPlan => ({
-    page: pageAfter(at, { etcd_server_leader_changes_seen_total: leaders, ...more }),
+    page: makePage(at, { etcd_server_leader_changes_seen_total: leaders, ...more }),
   });
   const twice: MemberPlans = (at) => ({ c: counted(at, at < 10 ? 1 : at < 20 ? 2 : 3) });
 
   test('is reported continuously from the second loss until five minutes pass without one', () => {
-    expect(lineOf(viewAfter(18, twice))).toMatch(healthy);
-    for (const seconds of [20, 100, 300]) expect(lineOf(viewAfter(seconds, twice))).toBe(told);
-    expect(lineOf(viewAfter(330, twice))).toMatch(healthy);
+    expect(lineOf(simulateView(18, twice))).toMatch(healthy);
+    for (const seconds of [20, 100, 300]) expect(lineOf(simulateView(seconds, twice))).toBe(told);
+    expect(lineOf(simulateView(330, twice))).toMatch(healthy);
   });
   test('is reported on the first sample if its counter proves it, but not if the losses may be old', () => {
-    expect(lineOf(viewAfter(0, (at) => ({ c: counted(at, 4, startedAt(-60)) })))).toBe(told);
-    expect(lineOf(viewAfter(0, (at) => ({ c: counted(at, 400) })))).toBe(told);
-    expect(lineOf(viewAfter(0, (at) => ({ c: counted(at, 4) })))).toMatch(healthy);
-    expect(lineOf(viewAfter(160, (at) => ({ c: counted(at, 400) })))).toMatch(healthy);
+    expect(lineOf(simulateView(0, (at) => ({ c: counted(at, 4, startedAt(-60)) })))).toBe(told);
+    expect(lineOf(simulateView(0, (at) => ({ c: counted(at, 400) })))).toBe(told);
+    expect(lineOf(simulateView(0, (at) => ({ c: counted(at, 4) })))).toMatch(healthy);
+    expect(lineOf(simulateView(160, (at) => ({ c: counted(at, 400) })))).toMatch(healthy);
   });
   test('is not reported for elections it saw only because it has run longer than the others', () => {
     const status = { term: 5n };
@@ -42,23 +42,25 @@ describe('a member that loses its leader', () => {
       b: { ...counted(at, 1, startedAt(-20)), status },
       c: { ...counted(at, 4, startedAt(-60)), status },
     });
-    expect(lineOf(viewAfter(10, rolled))).toMatch(healthy);
+    expect(lineOf(simulateView(10, rolled))).toMatch(healthy);
   });
   test('is not reported if it has as many disconnects as leader losses', () => {
     const cut: MemberPlans = (at) => ({
-      c: counted(at, 1 + at / 2, { [`etcd_network_disconnected_peers_total{Remote="${idOf('a')}"}`]: at / 2 }),
+      c: counted(at, 1 + at / 2, { [`etcd_network_disconnected_peers_total{Remote="${toMemberId('a')}"}`]: at / 2 }),
     });
-    expect(viewAfter(10, cut).findings.map(({ check }) => check)).not.toContain('leader-lost');
+    expect(simulateView(10, cut).findings.map(({ check }) => check)).not.toContain('leader-lost');
   });
   test('stays the headline during a loss, even soon after the member restarts', () => {
     const restarted: MemberPlans = (at) =>
       at < 10
         ? {}
         : { c: { ...counted(at, at / 2 - 4, startedAt(9)), status: at < 20 ? {} : { leaderId: undefined } } };
-    expect(lineOf(viewAfter(20, restarted))).toBe(told.replace('DEGRADED', 'AT RISK'));
+    expect(lineOf(simulateView(20, restarted))).toBe(told.replace('DEGRADED', 'AT RISK'));
   });
   test('is detected from Status without metrics, and stays the headline during a loss', () => {
-    const view = viewAfter(30, (at) => ({ c: { page: false, status: at % 10 === 0 ? { leaderId: undefined } : {} } }));
+    const view = simulateView(30, (at) => ({
+      c: { page: false, status: at % 10 === 0 ? { leaderId: undefined } : {} },
+    }));
     expect(lineOf(view)).toBe(told.replace('DEGRADED', 'AT RISK'));
   });
 });
@@ -66,20 +68,20 @@ describe('a member that loses its leader', () => {
 describe('a learner', () => {
   const learner =
     (started: number, status: MemberPlan['status'] = {}): MemberPlans =>
-    (at) => ({ d: { learner: true, status, page: pageAfter(at, startedAt(started)) } });
+    (at) => ({ d: { learner: true, status, page: makePage(at, startedAt(started)) } });
   const told = 'd is a learner and is not promoted yet.';
 
   test('that caught up gets a notice with the command, and warns after 5 minutes even on first poll', () => {
-    expect(lineOf(viewAfter(0, learner(-20)))).toBe(`NOTICE ${told}`);
-    expect(stepsOf(viewAfter(0, learner(-20)))).toMatch(new RegExp(`member promote ${idOf('d')}$`));
-    expect(lineOf(viewAfter(0, learner(-300)))).toBe(`DEGRADED ${told}`);
+    expect(lineOf(simulateView(0, learner(-20)))).toBe(`NOTICE ${told}`);
+    expect(stepsOf(simulateView(0, learner(-20)))).toMatch(new RegExp(`member promote ${toMemberId('d')}$`));
+    expect(lineOf(simulateView(0, learner(-300)))).toBe(`DEGRADED ${told}`);
   });
   test('that has just started or is lagging is not reported', () => {
-    expect(lineOf(viewAfter(4, learner(0)))).toMatch(healthy);
-    expect(lineOf(viewAfter(4, learner(-600, { raftIndex: 500n, appliedIndex: 500n })))).toMatch(healthy);
+    expect(lineOf(simulateView(4, learner(0)))).toMatch(healthy);
+    expect(lineOf(simulateView(4, learner(-600, { raftIndex: 500n, appliedIndex: 500n })))).toMatch(healthy);
   });
   test('is left for the distribution to promote for a minute', () => {
-    const onK3s = (started: number) => viewAfter(0, learner(started), undefined, { distribution: 'k3s' });
+    const onK3s = (started: number) => simulateView(0, learner(started), undefined, { distribution: 'k3s' });
     expect(lineOf(onK3s(-20))).toMatch(healthy);
     expect(getDiagnosis(onK3s(-70)).why.join()).toContain('the distribution promotes the learners it adds');
   });
@@ -89,30 +91,32 @@ describe('a member that has never started', () => {
   const addedAt10 =
     (learner: boolean): MemberPlans =>
     (at) =>
-      at < 10 ? {} : { d: { ...added, learner } };
+      at < 10 ? {} : { d: { ...unstartedMember, learner } };
 
   test('is not a problem for 30 seconds after being added', () => {
-    expect(lineOf(viewAfter(30, addedAt10(true)))).toMatch(healthy);
-    expect(loud(viewAfter(30, addedAt10(false)))).toEqual([]);
-    expect(lineOf(viewAfter(30, addedAt10(false)))).toBe(
-      `AT RISK Voter ${idOf('d')} was added and has not started yet.`,
+    expect(lineOf(simulateView(30, addedAt10(true)))).toMatch(healthy);
+    expect(listSeriousCauses(simulateView(30, addedAt10(false)))).toEqual([]);
+    expect(lineOf(simulateView(30, addedAt10(false)))).toBe(
+      `AT RISK Voter ${toMemberId('d')} was added and has not started yet.`,
     );
-    expect(lineOf(viewAfter(42, addedAt10(true)))).toBe(`DEGRADED Learner ${idOf('d')} was added but never started.`);
+    expect(lineOf(simulateView(42, addedAt10(true)))).toBe(
+      `DEGRADED Learner ${toMemberId('d')} was added but never started.`,
+    );
   });
   test('is reported with the flags to start it and the command to remove it', () => {
-    const view = viewAfter(42, addedAt10(false));
+    const view = simulateView(42, addedAt10(false));
     expect(getDiagnosis(view).why[0]).toBe('it already counts toward quorum: 3 of 4 voters are needed');
     expect(getDiagnosis(view).others).toEqual([]);
-    const steps = textsOf(view.causes[0]?.next ?? []).join('\n');
+    const steps = toStepTexts(view.causes[0]?.next ?? []).join('\n');
     expect(steps).toContain('existing and --initial-cluster a=https://a:2380,b=https://b:2380,c=');
     expect(steps).toMatch(
       /^Start etcd at https:\/\/d:2380 with --initial-cluster-state existing\n.*,NAME=https:\/\/d:2380\n/s,
     );
-    expect(stepsOf(view)).toContain(` rescue member ${idOf('d')}`);
+    expect(stepsOf(view)).toContain(` rescue member ${toMemberId('d')}`);
   });
   test('accounts for the configured endpoint on its host', () => {
-    const view = viewAfter(42, addedAt10(true), () => givenBeside('d'));
-    expect(loud(view).map(({ cause }) => cause)).toEqual(['never-started']);
+    const view = simulateView(42, addedAt10(true), () => withFailingEndpoints('d'));
+    expect(listSeriousCauses(view).map(({ cause }) => cause)).toEqual(['never-started']);
     expect(assessCluster(view).exitCode).toBe(1);
   });
 });
@@ -123,20 +127,20 @@ describe('a configured endpoint that matches no member', () => {
   test.each(['refused', 'timeout', 'dns', 'reset', 'rpc', 'http', 'tls', 'other'] as const)(
     'fails the check: %s',
     (kind) => {
-      const view = viewAfter(0, well, () => givenBeside('x', kind));
+      const view = simulateView(0, well, () => withFailingEndpoints('x', kind));
       expect(lineOf(view)).toBe('UNHEALTHY 1 of 2 endpoints is not in the member list.');
       expect(assessCluster(view).exitCode).toBe(1);
     },
   );
   test('is ignored if it was auto-discovered', () => {
-    expect(lineOf(viewAfter(0, well, () => ({ ...givenBeside('x'), given: undefined })))).toMatch(healthy);
+    expect(lineOf(simulateView(0, well, () => ({ ...withFailingEndpoints('x'), given: undefined })))).toMatch(healthy);
   });
   test('may be another address of a member that is down, unless it failed before', () => {
     const checksWhen = (downAt: number) =>
-      viewAfter(
+      simulateView(
         6,
         (at) => (at < downAt ? {} : { c: 'down' }),
-        () => givenBeside('x'),
+        () => withFailingEndpoints('x'),
       ).findings.map(({ check }) => check);
     expect(checksWhen(0)).not.toContain('unlisted-endpoint');
     expect(checksWhen(4)).toContain('unlisted-endpoint');

@@ -3,25 +3,25 @@ import { createMonitor } from '../../../src/model/monitor.ts';
 import type { EndpointSample, SampleError } from '../../../src/model/sample/sample.ts';
 import { formatStatusLine } from '../../../src/model/summary/status-line.ts';
 import { assessCluster } from '../../../src/model/summary/verdict.ts';
-import { sampleOf } from '../samples.ts';
-import { textsOf } from '../steps.ts';
-import { loud, type MemberPlans, named, viewAfter } from './views.ts';
+import { makeSample } from '../samples.ts';
+import { toStepTexts } from '../steps.ts';
+import { listSeriousCauses, type MemberPlans, simulateView, summarizeCauses } from './views.ts';
 
 const allDown: MemberPlans = (at) => (at < 4 ? {} : { a: 'down', b: 'down', c: 'down' });
 
 test('when all members vanish, the headline says that quorum is unconfirmed, not lost', () => {
   for (const seconds of [4, 20]) {
-    const view = viewAfter(seconds, allDown);
+    const view = simulateView(seconds, allDown);
     expect(assessCluster(view)).toEqual({ verdict: 'unknown', exitCode: 3 });
     expect(view.quorum.state).toBe('unknown');
     expect(view.findings[0]).toMatchObject({ check: 'endpoint-down', subject: 'cluster', severity: 'critical' });
     expect(view.findings[0]?.text).toBe('all 3 members are unreachable, so quorum cannot be confirmed');
-    expect(named(loud(view))).toEqual(['no-answer cluster medium']);
-    const [cause] = loud(view);
+    expect(summarizeCauses(listSeriousCauses(view))).toEqual(['no-answer cluster medium']);
+    const [cause] = listSeriousCauses(view);
     expect(cause?.headline).toBe('All 3 members are unreachable.');
     expect(cause?.why[0]).toMatch(/^connections are refused/);
     expect(cause?.explains).toHaveLength(view.findings.length);
-    expect(textsOf(cause?.next.slice(0, 3))).toEqual([
+    expect(toStepTexts(cause?.next.slice(0, 3))).toEqual([
       'Start etcd on at least 2 of the 3 voters with their existing data',
       'on a: ps -fC etcd,k3s-server',
       'on a: etcdoc diagnose logs  # shows errors and the last exit reason',
@@ -31,30 +31,30 @@ test('when all members vanish, the headline says that quorum is unconfirmed, not
 });
 
 test('without refused connections, the first step is to check whether only etcdoc is cut off', () => {
-  const view = viewAfter(20, (at) => (at < 4 ? {} : { a: 'hung', b: 'hung', c: 'hung' }));
-  const [cause] = loud(view);
+  const view = simulateView(20, (at) => (at < 4 ? {} : { a: 'hung', b: 'hung', c: 'hung' }));
+  const [cause] = listSeriousCauses(view);
   expect(cause?.why[0]).toContain(
     'connections time out, so this host is cut off, or etcd is frozen or waiting for its peers',
   );
-  expect(textsOf(cause?.next)[0]).toMatch(/^from here and from another host: nc -vz /);
+  expect(toStepTexts(cause?.next)[0]).toMatch(/^from here and from another host: nc -vz /);
 });
 
 test('a single member that is down also has a cause', () => {
   const monitor = createMonitor({ windowSeconds: 60 });
-  const view = monitor.push(sampleOf({ seconds: 0, members: { a: { status: false } } }));
+  const view = monitor.push(makeSample({ seconds: 0, members: { a: { status: false } } }));
   expect(view.findings.map(({ check }) => check)).toEqual(['member-down']);
-  expect(named(loud(view))).toEqual(['no-answer cluster medium']);
-  expect(loud(view)[0]?.headline).toBe('The only member is unreachable.');
+  expect(summarizeCauses(listSeriousCauses(view))).toEqual(['no-answer cluster medium']);
+  expect(listSeriousCauses(view)[0]?.headline).toBe('The only member is unreachable.');
 });
 
 test('only responding members can confirm that there is no leader', () => {
-  expect(formatStatusLine(viewAfter(20, allDown))).toContain('0/3 ? STALE L=?');
-  expect(formatStatusLine(viewAfter(20, allDown))).not.toContain('no-leader');
+  expect(formatStatusLine(simulateView(20, allDown))).toContain('0/3 ? STALE L=?');
+  expect(formatStatusLine(simulateView(20, allDown))).not.toContain('no-leader');
 });
 
 const unlisted = (...endpoints: EndpointSample[]) =>
   createMonitor({ windowSeconds: 60, distribution: 'rke2' }).push({
-    ...sampleOf({ seconds: 0, members: {}, endpoints }),
+    ...makeSample({ seconds: 0, members: {}, endpoints }),
     clusterId: undefined,
   });
 const failing = (endpoint: string, kind: SampleError['kind']): EndpointSample => ({
@@ -63,9 +63,9 @@ const failing = (endpoint: string, kind: SampleError['kind']): EndpointSample =>
 });
 
 test('one failing endpoint implies nothing about other members', () => {
-  const [cause] = loud(unlisted(failing('https://127.0.0.1:2379', 'refused')));
+  const [cause] = listSeriousCauses(unlisted(failing('https://127.0.0.1:2379', 'refused')));
   expect(cause?.headline).toBe('The endpoint is unreachable, and other members are unknown.');
-  expect(textsOf(cause?.next)).toEqual([
+  expect(toStepTexts(cause?.next)).toEqual([
     'on this host: systemctl status rke2-server',
     'on this host: etcdoc diagnose logs  # shows errors and the last exit reason',
     'by hand, on this host: tail -n 200 /var/log/pods/kube-system_etcd-*/etcd/*.log',
@@ -76,12 +76,12 @@ test('one failing endpoint implies nothing about other members', () => {
 
 test('several endpoints, and names that do not resolve', () => {
   const mixed = unlisted(failing('https://cp-1:2379', 'refused'), failing('https://[fd00::2]:2379', 'timeout'));
-  expect(loud(mixed)[0]).toMatchObject({
+  expect(listSeriousCauses(mixed)[0]).toMatchObject({
     cause: 'no-answer',
     evidence: [expect.any(String), '1 refused: it says refused; 1 timed out: it says timeout'],
   });
-  const [cause] = loud(unlisted(failing('https://cp-1:2379', 'dns')));
-  expect(textsOf(cause?.next)[0]).toBe(
+  const [cause] = listSeriousCauses(unlisted(failing('https://cp-1:2379', 'dns')));
+  expect(toStepTexts(cause?.next)[0]).toBe(
     'from here: getent hosts cp-1  # fix DNS, or pass IP addresses with --endpoints',
   );
 });
@@ -89,25 +89,25 @@ test('several endpoints, and names that do not resolve', () => {
 test.each(['tls', 'auth', 'reset', 'http', 'cluster-mismatch'] as const)(
   'a member that rejects requests by %s is not unresponsive',
   (kind) => {
-    expect(named(unlisted(failing('https://cp-1:2379', kind)).causes).filter((name) => name.startsWith('no-'))).toEqual(
-      [],
-    );
+    expect(
+      summarizeCauses(unlisted(failing('https://cp-1:2379', kind)).causes).filter((name) => name.startsWith('no-')),
+    ).toEqual([]);
   },
 );
 
 test('quorum loss says how many voters restore it, and when to rebuild', () => {
   const blind = { status: { version: '3.4.30', leaderId: undefined, errors: ['etcdserver: no leader'] } };
-  const five = (over: ReturnType<MemberPlans>) => viewAfter(30, (at) => (at < 10 ? { d: {}, e: {} } : over));
-  const lost = loud(five({ a: 'down', b: 'down', c: blind, d: 'down', e: 'down' }))[0];
+  const five = (over: ReturnType<MemberPlans>) => simulateView(30, (at) => (at < 10 ? { d: {}, e: {} } : over));
+  const lost = listSeriousCauses(five({ a: 'down', b: 'down', c: blind, d: 'down', e: 'down' }))[0];
   expect(lost?.why).toEqual(['a, b, d and e refuse connections: etcd is not running', '1 of 5 voters left, 3 needed']);
-  expect(textsOf(lost?.do).filter((step) => step.includes('ps -fC etcd'))).toHaveLength(2);
+  expect(toStepTexts(lost?.do).filter((step) => step.includes('ps -fC etcd'))).toHaveLength(2);
   expect(lost?.do[0]).toBe('Start etcd on 2 of a, b, d and e to restore quorum');
   expect(lost?.dont).toBe('delete a data directory or remove a member');
-  expect(textsOf(lost?.next).join()).toContain('if they cannot come back: etcdoc rescue quorum');
-  const enough = loud(five({ a: 'down', b: 'down', c: blind, d: blind, e: blind }))[0];
+  expect(toStepTexts(lost?.next).join()).toContain('if they cannot come back: etcdoc rescue quorum');
+  const enough = listSeriousCauses(five({ a: 'down', b: 'down', c: blind, d: blind, e: blind }))[0];
   expect(enough?.why.at(-1)).toBe('3 of 5 voters left, 3 needed, but they elect no leader');
-  expect(textsOf(enough?.next).join()).not.toMatch(/snapshot|rescue/);
+  expect(toStepTexts(enough?.next).join()).not.toMatch(/snapshot|rescue/);
   // Those that are silent may go on without us.
-  const cutOff = loud(five({ a: 'down', b: 'hung', c: blind, d: 'hung', e: 'down' }))[0];
-  expect(textsOf(cutOff?.next).find((step) => step.includes('a quorum'))).toContain('on the hosts of b and d');
+  const cutOff = listSeriousCauses(five({ a: 'down', b: 'hung', c: blind, d: 'hung', e: 'down' }))[0];
+  expect(toStepTexts(cutOff?.next).find((step) => step.includes('a quorum'))).toContain('on the hosts of b and d');
 });

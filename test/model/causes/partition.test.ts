@@ -4,8 +4,8 @@ import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { assessCluster } from '../../../src/model/summary/verdict.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { idOf, type MemberPlan, pageAfter, threeAt } from '../samples.ts';
-import { type MemberPlans, viewAfter, viewOf } from './views.ts';
+import { type MemberPlan, makePage, sampleCluster, toMemberId } from '../samples.ts';
+import { type MemberPlans, makeView, simulateView } from './views.ts';
 
 /** Every view that a recorded partition gives, oldest first. */
 async function viewsOf(name: string): Promise<ClusterView[]> {
@@ -64,12 +64,12 @@ describe('with five members and a as leader', () => {
     const heard = peers.map((peer) => 36 * (lost.includes(`${peer}>${own}`) ? Math.min(seconds, 20) : seconds));
     // Raft's own messages go between the leader and each follower.
     const raft = peers.map((peer) => (own === 'a' || peer === 'a' ? 700 * seconds : 0));
-    return pageAfter(seconds, {
+    return makePage(seconds, {
       'etcd_network_peer_received_bytes_total{From="0"}': heard.reduce((sum, bytes) => sum + bytes, 0),
       ...Object.fromEntries(
         peers.flatMap((peer, at) => [
-          [`etcd_network_peer_received_bytes_total{From="${idOf(peer)}"}`, raft[at] ?? 0],
-          [`etcd_network_peer_sent_bytes_total{To="${idOf(peer)}"}`, 36 * seconds + (raft[at] ?? 0)],
+          [`etcd_network_peer_received_bytes_total{From="${toMemberId(peer)}"}`, raft[at] ?? 0],
+          [`etcd_network_peer_sent_bytes_total{To="${toMemberId(peer)}"}`, 36 * seconds + (raft[at] ?? 0)],
         ]),
       ),
     });
@@ -77,14 +77,14 @@ describe('with five members and a as leader', () => {
   const told = (...lost: readonly string[]) => toldWith({}, lost);
   const toldWith = (status: MemberPlan['status'], lost: readonly string[]) => {
     const samples = Array.from({ length: 30 }, (_, at) =>
-      threeAt(
+      sampleCluster(
         2 * at,
         Object.fromEntries(
           names.map((name) => [name, { page: pageOf(name, 2 * at, lost), ...(name === 'd' && status && { status }) }]),
         ),
       ),
     );
-    return partitionsIn(viewOf(samples)).map(({ headline }) => headline);
+    return partitionsIn(makeView(samples)).map(({ headline }) => headline);
   };
   test('names two members that cannot reach each other', () =>
     expect(told('b>d', 'd>b')).toEqual(['b and d cannot reach each other.']));
@@ -96,11 +96,11 @@ describe('with five members and a as leader', () => {
 
 test('reports two followers that stay disconnected from each other', () => {
   const to = (peers: Readonly<Record<string, number>>, seconds: number): MemberPlan => ({
-    page: pageAfter(
+    page: makePage(
       seconds,
       Object.fromEntries(
         Object.entries(peers).map(([peer, value]) => [
-          `etcd_network_active_peers{Local="x",Remote="${idOf(peer)}"}`,
+          `etcd_network_active_peers{Local="x",Remote="${toMemberId(peer)}"}`,
           value,
         ]),
       ),
@@ -110,15 +110,15 @@ test('reports two followers that stay disconnected from each other', () => {
     const active = at < 10 ? 1 : 0;
     return { a: to({ b: 1, c: 1 }, at), b: to({ a: 1, c: active }, at), c: to({ a: 1, b: active }, at) };
   };
-  expect(partitionsIn(viewAfter(14, course))).toEqual([]);
-  expect(partitionsIn(viewAfter(20, course))).toMatchObject([
+  expect(partitionsIn(simulateView(14, course))).toEqual([]);
+  expect(partitionsIn(simulateView(20, course))).toMatchObject([
     { severity: 'warning', headline: 'b and c cannot reach each other.' },
   ]);
 });
 
 test('members polled before a new leader is known are not reported as partitioned', () => {
   const blind = { status: { leaderId: undefined, errors: ['etcdserver: no leader'] } };
-  const view = viewAfter(30, (at) => (at < 30 ? { a: blind, b: blind, c: blind } : { a: blind, b: blind }));
+  const view = simulateView(30, (at) => (at < 30 ? { a: blind, b: blind, c: blind } : { a: blind, b: blind }));
   expect(partitionsIn(view)).toEqual([]);
   expect(foundIn(view)).not.toContain('no-leader a');
 });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { createMonitor } from '../../../src/model/monitor.ts';
-import { sampleOf } from '../samples.ts';
+import { makeSample } from '../samples.ts';
 
 test('a write burst that outlasts the preceding quiet period does not become the baseline', () => {
   const monitor = createMonitor({ windowSeconds: 60 });
@@ -9,7 +9,7 @@ test('a write burst that outlasts the preceding quiet period does not become the
   for (let seconds = 0; seconds <= 320; seconds += 2) {
     revision += seconds > 40 && seconds <= 300 ? 200 : 10;
     const status = { revision: BigInt(revision) };
-    monitor.push(sampleOf({ seconds, members: { a: { status }, b: { status }, c: { status } } }));
+    monitor.push(makeSample({ seconds, members: { a: { status }, b: { status }, c: { status } } }));
     said.set(seconds, monitor.latest?.causes.find(({ cause }) => cause === 'write-burst')?.headline);
   }
   expect(said.get(40)).toBeUndefined();

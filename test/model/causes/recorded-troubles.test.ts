@@ -4,10 +4,11 @@ import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { planRescue } from '../../../src/model/actions/rescue.ts';
 import { formatStep } from '../../../src/model/core/step.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
-import { watch } from '../watch-recording.ts';
+import { watchSamples } from '../watch-recording.ts';
 
 const replay = async (name: string) =>
-  (await watch(readSamples(join(import.meta.dirname, `../../fixtures/troubles/${name}.ndjson.gz`)), 'screen')).views;
+  (await watchSamples(readSamples(join(import.meta.dirname, `../../fixtures/troubles/${name}.ndjson.gz`)), 'screen'))
+    .views;
 
 test.each([
   ['defrag-by-cron', /is being defragmented/, /^Wait for it/, /NO WRITES|client port|MTU/],

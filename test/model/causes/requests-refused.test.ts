@@ -2,24 +2,24 @@ import { describe, expect, test } from 'vitest';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { getBadge } from '../../../src/model/summary/states.ts';
 import { assessCluster } from '../../../src/model/summary/verdict.ts';
-import { type Page, pageAfter, threeAt } from '../samples.ts';
-import { callsPage } from './troubles/requests-refused.ts';
-import { samplesUntil, viewOf } from './views.ts';
+import { makePage, type Page, sampleCluster } from '../samples.ts';
+import { makeCallsPage } from './troubles/requests-refused.ts';
+import { makeView, simulateSamples } from './views.ts';
 
 type Course = (seconds: number) => Page;
 
-const plans = (course: Course) => (at: number) => ({ b: { page: pageAfter(at, course(at)) } });
+const plans = (course: Course) => (at: number) => ({ b: { page: makePage(at, course(at)) } });
 
 /** The seconds of two minutes in which line 1 says NOTICE. */
 function noticed(course: Course): number[] {
   const monitor = createMonitor({ windowSeconds: 60 });
-  return samplesUntil(120, plans(course)).flatMap((sample, at) =>
+  return simulateSamples(120, plans(course)).flatMap((sample, at) =>
     getBadge(monitor.push(sample)).label === 'NOTICE' ? [2 * at] : [],
   );
 }
 
 /** What a check of five seconds sees. */
-const checked = (course: Course) => viewOf([0, 5].map((at) => threeAt(at, plans(course)(at), { interval: 5 })));
+const checked = (course: Course) => makeView([0, 5].map((at) => sampleCluster(at, plans(course)(at), { interval: 5 })));
 
 const every2 = (from: number, to: number) => Array.from({ length: (to - from) / 2 + 1 }, (_, at) => from + 2 * at);
 /** How many seconds of the time from `from` to `to` have passed. */
@@ -28,16 +28,16 @@ const users = (revision: number) => ({ etcd_debugging_auth_revision: revision })
 
 describe('rejected writes', () => {
   test('raise a steady notice within seconds that clears soon after', () => {
-    expect(noticed((at) => callsPage('Txn', 'InvalidArgument', 7 * within(at, 20, 80)))).toEqual(every2(24, 84));
+    expect(noticed((at) => makeCallsPage('Txn', 'InvalidArgument', 7 * within(at, 20, 80)))).toEqual(every2(24, 84));
   });
 
   test('stay one notice if a client retries only every ten seconds', () => {
     const count = (at: number) => Math.floor(within(at, 10, 120) / 10);
-    expect(noticed((at) => callsPage('Put', 'InvalidArgument', count(at)))).toEqual(every2(40, 120));
+    expect(noticed((at) => makeCallsPage('Put', 'InvalidArgument', count(at)))).toEqual(every2(40, 120));
   });
 
   test('are reported by a five-second check with the client-facing error, without failing it', () => {
-    const view = checked((at) => ({ ...callsPage('Txn', 'InvalidArgument', 400 + 7 * at), ...users(1) }));
+    const view = checked((at) => ({ ...makeCallsPage('Txn', 'InvalidArgument', 400 + 7 * at), ...users(1) }));
     expect(view.causes[0]).toMatchObject({
       headline: 'b rejects 7 writes/s: request too large or too many operations.',
       why: [
@@ -52,7 +52,7 @@ describe('rejected writes', () => {
 
   test('suggest a missing user only if users exist, and too many operations only for a transaction', () => {
     const said = (revision: number) =>
-      checked((at) => ({ ...callsPage('Put', 'InvalidArgument', 7 * at), ...users(revision) })).causes[0]?.headline;
+      checked((at) => ({ ...makeCallsPage('Put', 'InvalidArgument', 7 * at), ...users(revision) })).causes[0]?.headline;
     expect([said(1), said(5)]).toEqual([
       'b rejects 7 writes/s: request too large.',
       'b rejects 7 writes/s: missing user, outdated JWT or request too large.',
@@ -60,7 +60,7 @@ describe('rejected writes', () => {
   });
 
   test('are a guess if several errors share the gRPC code, and each gets its advice', () => {
-    const cause = checked((at) => ({ ...callsPage('Range', 'InvalidArgument', 7 * at), ...users(5) })).causes[0];
+    const cause = checked((at) => ({ ...makeCallsPage('Range', 'InvalidArgument', 7 * at), ...users(5) })).causes[0];
     expect(cause).toMatchObject({
       headline: 'b rejects 7 requests/s: missing user or outdated JWT.',
       confidence: 'medium',
@@ -70,7 +70,7 @@ describe('rejected writes', () => {
 });
 
 const watches = (ended: number, open: number, events: number): Page => ({
-  ...callsPage('Watch', 'Canceled', ended),
+  ...makeCallsPage('Watch', 'Canceled', ended),
   etcd_debugging_mvcc_watcher_total: open,
   etcd_debugging_mvcc_events_total: events,
 });
@@ -80,8 +80,12 @@ const keepAlives = (answered: number, renewed: number): Page => ({
 });
 
 test.each<[string, Course, RegExp]>([
-  ['a token that is gone', (at) => callsPage('Range', 'Unauthenticated', 3 * at), /3 requests\/s: invalid auth token/],
-  ['a compacted revision', (at) => callsPage('Range', 'OutOfRange', 3 * at), /3 reads\/s: compacted revision/],
+  [
+    'a token that is gone',
+    (at) => makeCallsPage('Range', 'Unauthenticated', 3 * at),
+    /3 requests\/s: invalid auth token/,
+  ],
+  ['a compacted revision', (at) => makeCallsPage('Range', 'OutOfRange', 3 * at), /3 reads\/s: compacted revision/],
   ['keepalives of a lease that is gone', (at) => keepAlives(9 * at, 4 * at), /5 keepalives\/s: lease not found/],
   ['watches that end at once', (at) => watches(9 * at, 3, 0), /^9 watches\/s end without an event/],
 ])('a client that persists with %s raises a notice', (_, course, headline) => {
@@ -90,15 +94,18 @@ test.each<[string, Course, RegExp]>([
 });
 
 test.each<[string, Course]>([
-  ['refusals of long ago', () => callsPage('Txn', 'InvalidArgument', 9000)],
-  ['one write that is too large', (at) => callsPage('Put', 'InvalidArgument', Number(at > 30))],
-  ['lists that a compaction breaks off', (at) => callsPage('Range', 'OutOfRange', 20 * within(at, 30, 36))],
-  ['a lease that is gone now and then', (at) => callsPage('LeaseRevoke', 'NotFound', Math.floor(at / 5))],
-  ["etcdoc's own polls without a user", (at) => callsPage('Status', 'InvalidArgument', 2 * at)],
-  ["etcdoc's own reads without a user", (at) => callsPage('Range', 'PermissionDenied', at && 3 + Math.floor(at / 10))],
+  ['refusals of long ago', () => makeCallsPage('Txn', 'InvalidArgument', 9000)],
+  ['one write that is too large', (at) => makeCallsPage('Put', 'InvalidArgument', Number(at > 30))],
+  ['lists that a compaction breaks off', (at) => makeCallsPage('Range', 'OutOfRange', 20 * within(at, 30, 36))],
+  ['a lease that is gone now and then', (at) => makeCallsPage('LeaseRevoke', 'NotFound', Math.floor(at / 5))],
+  ["etcdoc's own polls without a user", (at) => makeCallsPage('Status', 'InvalidArgument', 2 * at)],
+  [
+    "etcdoc's own reads without a user",
+    (at) => makeCallsPage('Range', 'PermissionDenied', at && 3 + Math.floor(at / 10)),
+  ],
   [
     'tokens that end and are renewed',
-    (at) => ({ ...callsPage('Range', 'Unauthenticated', 3 * at), ...callsPage('Authenticate', 'OK', 3 * at) }),
+    (at) => ({ ...makeCallsPage('Range', 'Unauthenticated', 3 * at), ...makeCallsPage('Authenticate', 'OK', 3 * at) }),
   ],
   ['keepalives that renew', (at) => keepAlives(300 * at + (at % 4) * 20, 300 * at)],
   ['watches that end after their event, as those of locks', (at) => watches(20 * at, 3, 20 * at)],
@@ -111,9 +118,12 @@ test.each<[string, Course]>([
 
 test("etcdoc's own denied reads at startup are not blamed on a client", () => {
   const causesAfter = (denied: number, lockProblem?: 'denied') => {
-    const page = (at: number) => ({ ...callsPage('Range', 'PermissionDenied', at === 0 ? 0 : denied), ...users(5) });
-    const samples = [0, 5].map((at) => ({ ...threeAt(at, plans(page)(at), { interval: 5 }), lockProblem }));
-    return viewOf(samples).causes.map(({ cause }) => cause);
+    const page = (at: number) => ({
+      ...makeCallsPage('Range', 'PermissionDenied', at === 0 ? 0 : denied),
+      ...users(5),
+    });
+    const samples = [0, 5].map((at) => ({ ...sampleCluster(at, plans(page)(at), { interval: 5 }), lockProblem }));
+    return makeView(samples).causes.map(({ cause }) => cause);
   };
   expect(causesAfter(6, 'denied')).toEqual([]);
   expect(causesAfter(6)).toEqual(['requests-refused']);
@@ -123,14 +133,14 @@ test("etcdoc's own denied reads at startup are not blamed on a client", () => {
 describe('reads of a compacted revision', () => {
   /** Ten writes a second, from revision 10,000. */
   const findCause = (compactedAt: (seconds: number) => number) =>
-    viewOf(
-      samplesUntil(40, (at) => {
+    makeView(
+      simulateSamples(40, (at) => {
         const status = { revision: BigInt(10_000 + 10 * at) };
         const page = {
-          ...callsPage('Range', 'OutOfRange', 3 * at),
+          ...makeCallsPage('Range', 'OutOfRange', 3 * at),
           etcd_debugging_mvcc_compact_revision: compactedAt(at),
         };
-        return { a: { status }, b: { status, page: pageAfter(at, page) }, c: { status } };
+        return { a: { status }, b: { status, page: makePage(at, page) }, c: { status } };
       }),
     ).causes.find(({ cause }) => cause === 'requests-refused');
 

@@ -3,16 +3,16 @@ import { formatStep } from '../../../src/model/core/step.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { StatusSample } from '../../../src/model/sample/sample.ts';
 import { formatBriefReport } from '../../../src/report/check-text.ts';
-import { screenOf } from '../../ui/replay/replay.ts';
+import { renderReplayScreen } from '../../ui/replay/replay.ts';
 import { memberStarting } from './troubles/member-starting.ts';
-import { samplesUntil, viewAfter, viewOf } from './views.ts';
+import { makeView, simulateSamples, simulateView } from './views.ts';
 
 /** a and b have told revision 500 and are gone; c is left. */
 function lostWith(left: Partial<StatusSample>) {
   const before = { status: { revision: 500n } };
   const c = { status: { revision: 500n, ...left, leaderId: undefined } };
   const plans = (at: number) => (at < 10 ? { a: before, b: before } : ({ a: 'down', b: 'down', c } as const));
-  const [cause = expect.fail()] = viewAfter(30, plans).causes;
+  const [cause = expect.fail()] = simulateView(30, plans).causes;
   return {
     first: cause.do.map(formatStep)[0],
     second: cause.do.map(formatStep)[1],
@@ -27,7 +27,7 @@ test('the first step is the fix, and the second saves the remaining data', () =>
 
 const leaderless = { status: { leaderId: undefined } };
 const survivors = {
-  running: samplesUntil(30, (at) => (at < 10 ? {} : { a: leaderless, b: 'down', c: 'down' })),
+  running: simulateSamples(30, (at) => (at < 10 ? {} : { a: leaderless, b: 'down', c: 'down' })),
   restarted: memberStarting[1] ?? [],
 };
 
@@ -40,13 +40,13 @@ test.each(Object.entries(survivors))('the screen and check point a %s survivor t
       [80, 24],
       [120, 40],
     ] as const)
-      expect(screenOf(monitor, columns, rows)).toContain(`etcdoc rescue quorum ${envFlags}`.trimEnd());
+      expect(renderReplayScreen(monitor, columns, rows)).toContain(`etcdoc rescue quorum ${envFlags}`.trimEnd());
   }
 });
 
 test.each(['down', 'hung'] as const)('the advice for a member that stays %s ends with rescue member', (c) => {
-  const samples = samplesUntil(90, (at) => (at < 10 ? {} : { c }));
-  const [cause = expect.fail()] = viewOf(samples, { distribution: 'kubeadm' }).causes;
+  const samples = simulateSamples(90, (at) => (at < 10 ? {} : { c }));
+  const [cause = expect.fail()] = makeView(samples, { distribution: 'kubeadm' }).causes;
   for (const steps of [cause.do, cause.next])
     expect(steps.map(formatStep).at(-1)).toBe('if its host is gone for good: etcdoc rescue member c');
 });

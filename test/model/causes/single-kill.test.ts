@@ -3,21 +3,21 @@ import { expect, test } from 'vitest';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
-import { idOf, type MemberPlan, pageAfter } from '../samples.ts';
-import { textsOf } from '../steps.ts';
-import { havingLost, refusing } from './troubles/member-down.ts';
-import { samplesUntil, viewOf } from './views.ts';
+import { type MemberPlan, makePage, toMemberId } from '../samples.ts';
+import { toStepTexts } from '../steps.ts';
+import { refusingMember, withLostPeer } from './troubles/member-down.ts';
+import { makeView, simulateSamples } from './views.ts';
 
 const killedAt = 10;
-const activePeer = { [`etcd_network_active_peers{Local="x",Remote="${idOf('c')}"}`]: 1 };
-const connected = (at: number, times = 0) => havingLost(at, 'c', times, activePeer);
-const running = (at: number): MemberPlan => ({ status: { connectedMono: 1 }, page: pageAfter(at) });
+const activePeer = { [`etcd_network_active_peers{Local="x",Remote="${toMemberId('c')}"}`]: 1 };
+const connected = (at: number, times = 0) => withLostPeer(at, 'c', times, activePeer);
+const running = (at: number): MemberPlan => ({ status: { connectedMono: 1 }, page: makePage(at) });
 
 /** What a poll of the killed member can return on a busy host. */
 const polls = {
-  refused: refusing,
-  timeout: { ...refusing, error: 'timeout' },
-  reset: { ...refusing, error: 'reset' },
+  refused: refusingMember,
+  timeout: { ...refusingMember, error: 'timeout' },
+  reset: { ...refusingMember, error: 'reset' },
   'late status': { ...running(killedAt), page: false },
   'late page': { ...running(killedAt), status: false },
 } satisfies Record<string, MemberPlan>;
@@ -28,12 +28,12 @@ type Report = number | 'connected' | 'no page';
 
 /** c is killed and never starts again. Each list covers the samples from the kill on, and its last item repeats. */
 function afterKill(c: readonly Poll[], a: readonly Report[], b: readonly Report[]): ClusterSample[] {
-  return samplesUntil(44, (at) => {
+  return simulateSamples(44, (at) => {
     if (at < killedAt) return { a: connected(at), b: connected(at), c: running(at) };
     const pick = <T>(items: readonly T[]): T => items[Math.min((at - killedAt) / 2, items.length - 1)] as T;
     const toPlan = (report: Report): MemberPlan => {
       if (report === 'no page') return { page: false };
-      return report === 'connected' ? connected(at) : havingLost(at, 'c', report);
+      return report === 'connected' ? connected(at) : withLostPeer(at, 'c', report);
     };
     return { a: toPlan(pick(a)), b: toPlan(pick(b)), c: polls[pick(c)] };
   });
@@ -45,7 +45,7 @@ function expectOneExit(samples: readonly ClusterSample[]): void {
   for (const { headline, why } of diagnoses)
     expect([headline, ...why].join()).not.toMatch(/crash-loop|keeps restarting|exited \d+ times|opened and closed/);
   expect(diagnoses.at(-1)?.headline).toBe('c is down.');
-  expect(textsOf(diagnoses.at(-1)?.do)[0]).toMatch(/^Start etcd on c/);
+  expect(toStepTexts(diagnoses.at(-1)?.do)[0]).toMatch(/^Start etcd on c/);
 }
 
 test.each<[string, Poll[], Report[], Report[]]>([
@@ -78,12 +78,12 @@ test('one kill is one exit in any mix of late and failed polls', () => {
 });
 
 test('a peer that connects again shows a second start, and starting etcd remains the first step', () => {
-  const samples = samplesUntil(24, (at) => {
+  const samples = simulateSamples(24, (at) => {
     const times = Number(at >= killedAt) + Number(at >= 22);
-    const peer = at < killedAt || at === 20 ? connected(at, times) : havingLost(at, 'c', times);
-    return { a: peer, b: peer, c: at < killedAt ? running(at) : refusing };
+    const peer = at < killedAt || at === 20 ? connected(at, times) : withLostPeer(at, 'c', times);
+    return { a: peer, b: peer, c: at < killedAt ? running(at) : refusingMember };
   });
-  const diagnosis = getDiagnosis(viewOf(samples));
+  const diagnosis = getDiagnosis(makeView(samples));
   expect(diagnosis.headline).toBe('c is down and possibly crash-looping.');
-  expect(textsOf(diagnosis.do)[0]).toMatch(/^Start etcd on c/);
+  expect(toStepTexts(diagnosis.do)[0]).toMatch(/^Start etcd on c/);
 });

@@ -4,61 +4,66 @@ import { formatStep } from '../../../src/model/core/step.ts';
 import type { PeerCertificate, PeerPortSample } from '../../../src/model/sample/peer-port-sample.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
-import { beginning, idOf, type MemberPlan, memberOf, pageAfter } from '../samples.ts';
-import { portOf, unlisted, waitingPort, withPorts } from './troubles/peer-ports.ts';
-import { loud, peersPage, samplesUntil, viewOf } from './views.ts';
+import { type MemberPlan, makeMember, makePage, startTimeMs, toMemberId } from '../samples.ts';
+import { makePeerPort, makeUnlistedSamples, makeWaitingPort, withPorts } from './troubles/peer-ports.ts';
+import { listSeriousCauses, makePeersPage, makeView, simulateSamples } from './views.ts';
 
-const said = (samples: readonly ClusterSample[]) => loud(viewOf(samples)).map(({ headline }) => headline);
+const said = (samples: readonly ClusterSample[]) =>
+  listSeriousCauses(makeView(samples)).map(({ headline }) => headline);
 const healthOfC = (samples: readonly ClusterSample[]) =>
-  viewOf(samples).members.find(({ label }) => label === 'c')?.health;
-const silent = samplesUntil(20, () => ({ c: 'hung' }));
+  makeView(samples).members.find(({ label }) => label === 'c')?.health;
+const silent = simulateSamples(20, () => ({ c: 'hung' }));
 /** c is down from second 10 on, and silent from second 14 on. */
 const restarted = (seconds: number, ports: Readonly<Record<string, PeerPortSample>>) =>
   withPorts(
-    samplesUntil(seconds, (at) => (at < 10 ? {} : { c: at < 14 ? 'down' : 'hung' })),
+    simulateSamples(seconds, (at) => (at < 10 ? {} : { c: at < 14 ? 'down' : 'hung' })),
     ports,
     16,
   );
 const neverLed = (at: number): MemberPlan => ({
   status: false,
   error: 'timeout',
-  page: pageAfter(at, { etcd_server_has_leader: 0, etcd_server_leader_changes_seen_total: 0 }),
+  page: makePage(at, { etcd_server_has_leader: 0, etcd_server_leader_changes_seen_total: 0 }),
 });
 
 describe('an unresponsive member', () => {
   test.each<[string, PeerPortSample, string]>([
-    ['serves its peers alone', waitingPort('c'), 'STARTING'],
-    ['is silent on both ports', { ...waitingPort('c'), state: 'silent', certificate: undefined }, 'HUNG'],
-    ['speaks on both ports, as one whose disk hangs', { ...portOf('c'), clientState: 'answers' }, 'HUNG'],
+    ['serves its peers alone', makeWaitingPort('c'), 'STARTING'],
+    ['is silent on both ports', { ...makeWaitingPort('c'), state: 'silent', certificate: undefined }, 'HUNG'],
+    ['speaks on both ports, as one whose disk hangs', { ...makePeerPort('c'), clientState: 'answers' }, 'HUNG'],
   ])('and %s', (_, port, health) => expect(healthOfC(withPorts(silent, { c: port }))).toBe(health));
 
   test('does not wait for peers that are connected to it', () => {
-    const connected = samplesUntil(20, (at) => ({
-      a: { page: peersPage(at, { c: 1 }) },
-      b: { page: peersPage(at, { c: 1 }) },
+    const connected = simulateSamples(20, (at) => ({
+      a: { page: makePeersPage(at, { c: 1 }) },
+      b: { page: makePeersPage(at, { c: 1 }) },
       c: 'hung',
     }));
-    expect(viewOf(withPorts(connected, { c: waitingPort('c') })).causes[0]?.cause).toBe('not-catching-up');
+    expect(makeView(withPorts(connected, { c: makeWaitingPort('c') })).causes[0]?.cause).toBe('not-catching-up');
   });
 
   test('is detected as starting from metrics alone if it has never seen a leader', () => {
-    expect(said(samplesUntil(20, (at) => ({ c: neverLed(at) })))).toEqual(['c is waiting for its peers.']);
+    expect(said(simulateSamples(20, (at) => ({ c: neverLed(at) })))).toEqual(['c is waiting for its peers.']);
   });
 
   test('is info during a normal start, and critical if it persists', () => {
-    expect(said(restarted(24, { c: waitingPort('c') }))).toEqual([]);
-    expect(said(restarted(32, { c: waitingPort('c') }))).toEqual(['c is waiting for its peers.']);
+    expect(said(restarted(24, { c: makeWaitingPort('c') }))).toEqual([]);
+    expect(said(restarted(32, { c: makeWaitingPort('c') }))).toEqual(['c is waiting for its peers.']);
   });
 
   test('does not hide another one that is down', () => {
-    const both = samplesUntil(40, () => ({ a: { status: { leaderId: undefined } }, b: 'down', c: 'hung' }));
-    expect(loud(viewOf(withPorts(both, { c: waitingPort('c') }))).map(({ cause }) => cause)).toContain('quorum-lost');
+    const both = simulateSamples(40, () => ({ a: { status: { leaderId: undefined } }, b: 'down', c: 'hung' }));
+    expect(
+      listSeriousCauses(makeView(withPorts(both, { c: makeWaitingPort('c') }))).map(({ cause }) => cause),
+    ).toContain('quorum-lost');
   });
 });
 
 describe('without a member list', () => {
   test('names the member that is back and advises starting the others', () => {
-    const diagnosis = getDiagnosis(viewOf(unlisted({ a: waitingPort('a'), b: 'refused', c: 'refused' })));
+    const diagnosis = getDiagnosis(
+      makeView(makeUnlistedSamples({ a: makeWaitingPort('a'), b: 'refused', c: 'refused' })),
+    );
     expect(diagnosis).toMatchObject({ headline: 'a:2379 is waiting for its peers.', others: [] });
     expect(diagnosis.do[0]).toBe('Start etcd on b:2379 and c:2379 with their existing data directories');
   });
@@ -67,47 +72,47 @@ describe('without a member list', () => {
     [{ name: 'cp-2', peerUrl: 'https://192.0.2.2:2380' }, 'cp-2', '192.0.2.2'],
     [undefined, '127.0.0.1:2379', 'HOST'],
   ])('never sends the other members to a loopback address: %j', (member, name, host) => {
-    const peerPort = { ...waitingPort('a'), url: 'https://127.0.0.1:2380' };
-    const samples = unlisted({ a: peerPort }).map((sample) => {
+    const peerPort = { ...makeWaitingPort('a'), url: 'https://127.0.0.1:2380' };
+    const samples = makeUnlistedSamples({ a: peerPort }).map((sample) => {
       const endpoints = sample.endpoints.map((entry) => ({ ...entry, endpoint: 'https://127.0.0.1:2379' }));
       return addConfiguredMember({ ...sample, endpoints }, { member });
     });
-    const view = viewOf(samples);
+    const view = makeView(samples);
     expect(getDiagnosis(view).headline).toBe(`${name} is waiting for its peers.`);
     expect(getDiagnosis(view).do.map(formatStep).join()).toContain(`from the other members: nc -vz ${host} 2380`);
   });
 
   test('a lack of response is ambiguous by itself', () => {
-    expect(getDiagnosis(viewOf(unlisted({ a: 'silent' }))).why[0]).toMatch(/frozen or waiting/);
+    expect(getDiagnosis(makeView(makeUnlistedSamples({ a: 'silent' }))).why[0]).toMatch(/frozen or waiting/);
   });
 
   test.each([[neverLed(0)], [{ status: false, error: 'timeout' }]] as const)(
     'a member id is never used as a host',
     (plan) => {
-      const samples = unlisted({ a: 'silent', b: 'refused' }).map((sample) => ({
+      const samples = makeUnlistedSamples({ a: 'silent', b: 'refused' }).map((sample) => ({
         ...sample,
-        members: [{ ...memberOf('a', plan, sample.mono), name: '', peerUrls: [], endpoint: 'http://a:2381/metrics' }],
+        members: [{ ...makeMember('a', plan, sample.mono), name: '', peerUrls: [], endpoint: 'http://a:2381/metrics' }],
       }));
-      const steps = loud(viewOf(samples)).flatMap(({ next }) => next.map(formatStep));
+      const steps = listSeriousCauses(makeView(samples)).flatMap(({ next }) => next.map(formatStep));
       expect(steps.length).toBeGreaterThan(0);
-      expect(steps.join('\n')).not.toContain(idOf('a').slice(0, 8));
+      expect(steps.join('\n')).not.toContain(toMemberId('a').slice(0, 8));
     },
   );
 });
 
 describe('a peer certificate', () => {
   const beside = (changes: Partial<PeerCertificate>) => ({
-    a: portOf('a'),
-    b: portOf('b'),
-    c: waitingPort('c', changes),
+    a: makePeerPort('a'),
+    b: makePeerPort('b'),
+    c: makeWaitingPort('c', changes),
   });
 
   test.each<[Partial<PeerCertificate>, string]>([
     [{ fitsHost: false }, 'lacks its address c'],
     [{ usages: ['serverAuth'] }, 'lacks clientAuth'],
     [{ usages: ['clientAuth'] }, 'lacks serverAuth'],
-    [{ notAfter: beginning - 1000 }, 'expired on 2026-11-21'],
-    [{ notBefore: beginning + 3_600_000 }, 'is not valid before 2026-11-21 15:00 UTC'],
+    [{ notAfter: startTimeMs - 1000 }, 'expired on 2026-11-21'],
+    [{ notBefore: startTimeMs + 3_600_000 }, 'is not valid before 2026-11-21 15:00 UTC'],
     [{ issuer: 'CN=other' }, 'is signed by a different CA'],
     [{ isOfOurCa: false }, 'is signed by a different CA'],
   ])('with %o %s', (changes, what) => {
@@ -115,8 +120,8 @@ describe('a peer certificate', () => {
   });
 
   test('of the running members is reported if it locks out a valid member', () => {
-    const expired = { notAfter: beginning - 1000 };
-    const ports = { a: portOf('a', expired), b: portOf('b', expired), c: waitingPort('c') };
+    const expired = { notAfter: startTimeMs - 1000 };
+    const ports = { a: makePeerPort('a', expired), b: makePeerPort('b', expired), c: makeWaitingPort('c') };
     expect(said(withPorts(silent, ports))).toEqual(['The peer certificates of a and b have expired.']);
   });
 
@@ -129,13 +134,15 @@ describe('a peer certificate', () => {
 
   test('that is self-signed by each member is not evaluated', () => {
     const own = { subject: 'O=etcd', issuer: 'O=etcd', isOfOurCa: false, fitsHost: false };
-    expect(said(withPorts(silent, { a: portOf('a', own), c: waitingPort('c', own) }))).toEqual([
+    expect(said(withPorts(silent, { a: makePeerPort('a', own), c: makeWaitingPort('c', own) }))).toEqual([
       'c is waiting for its peers.',
     ]);
   });
 
   test('is not validated against a guessed host', () => {
-    expect(said(unlisted({ a: waitingPort('a', { fitsHost: false }) }))).toEqual(['a:2379 is waiting for its peers.']);
+    expect(said(makeUnlistedSamples({ a: makeWaitingPort('a', { fitsHost: false }) }))).toEqual([
+      'a:2379 is waiting for its peers.',
+    ]);
   });
 });
 
@@ -143,16 +150,16 @@ test.each([
   [undefined, 'https://c:PORT'],
   ['https://new:2380', 'https://new:2380'],
 ])('a refusing peer address is reported on the first sample, and found at %s', (foundAt, url) => {
-  const lost = { page: peersPage(0, { c: 0 }) };
-  const port: PeerPortSample = { at: beginning, url: 'https://c:2380', state: 'refuses', foundAt };
-  const [cause] = loud(
-    viewOf(
+  const lost = { page: makePeersPage(0, { c: 0 }) };
+  const port: PeerPortSample = { at: startTimeMs, url: 'https://c:2380', state: 'refuses', foundAt };
+  const [cause] = listSeriousCauses(
+    makeView(
       withPorts(
-        samplesUntil(0, () => ({ a: lost, b: lost })),
+        simulateSamples(0, () => ({ a: lost, b: lost })),
         { c: port },
       ),
     ),
   );
   expect(cause?.headline).toMatch(/^c is running but not listening on its peer URL/);
-  expect(cause?.next.map(formatStep).join('\n')).toContain(`member update ${idOf('c')} --peer-urls=${url} `);
+  expect(cause?.next.map(formatStep).join('\n')).toContain(`member update ${toMemberId('c')} --peer-urls=${url} `);
 });

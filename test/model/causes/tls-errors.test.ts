@@ -1,15 +1,15 @@
 import { expect, test } from 'vitest';
 import type { TlsErrorCode } from '../../../src/model/sample/sample.ts';
 import { tlsErrorCodes } from '../../../src/model/sample/sample.ts';
-import { sampleOf } from '../samples.ts';
-import { viewOf } from './views.ts';
+import { makeSample } from '../samples.ts';
+import { makeView } from './views.ts';
 
 function findCauses(...codes: readonly (TlsErrorCode | undefined)[]) {
   const endpoints = codes.map((code, index) => ({
     endpoint: `https://m${index}:2379`,
     error: { kind: 'tls', code, text: `the error of m${index}:2379` } as const,
   }));
-  return viewOf([{ ...sampleOf({ seconds: 0, members: {} }), clusterId: undefined, endpoints }]).causes;
+  return makeView([{ ...makeSample({ seconds: 0, members: {} }), clusterId: undefined, endpoints }]).causes;
 }
 
 test('each TLS error has its own headline, and only an expiry on the server forbids a restart', () => {

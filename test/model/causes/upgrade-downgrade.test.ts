@@ -2,9 +2,9 @@ import { describe, expect, test } from 'vitest';
 import { formatStep } from '../../../src/model/core/step.ts';
 import { addUpgradeAdvice } from '../../../src/model/maintenance/upgrade-advice.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { type MemberPlan, pageAfter } from '../samples.ts';
-import { textsOf } from '../steps.ts';
-import { type MemberPlans, viewAfter } from './views.ts';
+import { type MemberPlan, makePage } from '../samples.ts';
+import { toStepTexts } from '../steps.ts';
+import { type MemberPlans, simulateView } from './views.ts';
 
 /** What each member runs at a second; a version after a slash is the one that a downgrade is enabled to. */
 const running =
@@ -13,7 +13,7 @@ const running =
     Object.fromEntries(
       versionsAt(seconds).map((said, at): [string, MemberPlan] => {
         const [version = '', downgradeTo] = said.split('/');
-        return ['abc'[at] ?? '', { status: { version, downgradeTo }, page: pageAfter(seconds) }];
+        return ['abc'[at] ?? '', { status: { version, downgradeTo }, page: makePage(seconds) }];
       }),
     );
 const toldOf = ({ findings, causes }: ClusterView) => ({
@@ -26,26 +26,26 @@ const toldOf = ({ findings, causes }: ClusterView) => ({
 const wordsOf = (view: ClusterView) =>
   [
     ...addUpgradeAdvice(view).findings.flatMap(({ text, remedy }) => [text, formatStep(remedy)]),
-    ...view.causes.flatMap(({ headline, next }) => [headline, ...textsOf(next)]),
+    ...view.causes.flatMap(({ headline, next }) => [headline, ...toStepTexts(next)]),
   ].join('\n');
 
 describe('reverting to an earlier release', () => {
   const half = running(() => ['3.6.14/3.5.0', '3.5.16', '3.6.14/3.5.0']);
   test('is reported as a downgrade, with no advice to upgrade', () => {
-    const view = viewAfter(10, half);
+    const view = simulateView(10, half);
     expect(toldOf(view)).toEqual({ findings: ['info version-skew'], causes: ['info downgrade-in-progress'] });
     expect(view.causes[0]?.headline).toBe('Downgrade in progress: a and c still run 3.6.14.');
     expect(wordsOf(view)).not.toMatch(/upgrade (is|in)|finish the upgrade|stop upgrading|before upgrading/i);
   });
   test('is inferred from the last replaced member if no member reports it', () => {
-    const back = viewAfter(
+    const back = simulateView(
       20,
       running((at) => ['3.5.16', at < 10 ? '3.5.16' : '3.4.23', '3.5.16']),
     );
     expect(back.findings.find(({ check }) => check === 'version-skew')?.text).toBe(
       'members run 3.4.23, 3.5.16: a downgrade is in progress',
     );
-    const on = viewAfter(
+    const on = simulateView(
       20,
       running((at) => ['3.4.23', at < 10 ? '3.4.23' : '3.5.16', '3.4.23']),
     );
@@ -54,7 +54,7 @@ describe('reverting to an earlier release', () => {
     );
   });
   test('is not distinguished from an upgrade without evidence', () => {
-    const view = viewAfter(
+    const view = simulateView(
       10,
       running(() => ['3.4.23', '3.5.16', '3.4.23']),
     );
@@ -62,7 +62,7 @@ describe('reverting to an earlier release', () => {
     expect(view.causes[0]?.headline).toBe('Upgrade in progress, or a downgrade: a and c still run 3.4.23.');
   });
   test('is ruled out on 3.6 and later unless a member reports it', () => {
-    const view = viewAfter(
+    const view = simulateView(
       10,
       running(() => ['3.5.30', '3.6.14', '3.5.30']),
     );
@@ -71,18 +71,18 @@ describe('reverting to an earlier release', () => {
 });
 
 test('reports a forgotten enabled downgrade with the command to cancel it', () => {
-  const view = viewAfter(
+  const view = simulateView(
     10,
     running(() => ['3.6.14/3.5.0', '3.6.14/3.5.0', '3.6.14/3.5.0']),
   );
   expect(toldOf(view)).toEqual({ findings: ['warning downgrade-enabled'], causes: ['warning downgrade-in-progress'] });
   expect(view.findings[0]?.text).toBe('a downgrade to 3.5 is enabled, but no member runs 3.5');
-  expect(textsOf(view.causes[0]?.next)[0]).toMatch(
+  expect(toStepTexts(view.causes[0]?.next)[0]).toMatch(
     /^ETCDCTL_ENDPOINTS=https:\/\/a:2379 etcdctl downgrade cancel {2}# /,
   );
   expect(
     toldOf(
-      viewAfter(
+      simulateView(
         10,
         running(() => ['3.6.14', '3.6.14', '3.6.14']),
       ),
@@ -95,11 +95,11 @@ test.each([
   [['3.5.19', '3.5.19', '3.6.0'], 'warning', /^Stop upgrading to 3\.6/],
   [['3.5.1', '3.5.1', '3.6.0'], 'critical', /^Stop upgrading to 3\.6.*\nUpgrade to the latest 3\.5 immediately/],
 ])('does not advise continuing an upgrade that an advisory warns against: %s', (versions, severity, next) => {
-  const view = viewAfter(
+  const view = simulateView(
     10,
     running(() => versions),
   );
   expect(view.causes).toMatchObject([{ cause: 'upgrade-in-progress', severity }]);
-  expect(textsOf(view.causes[0]?.next).join('\n')).toMatch(next);
+  expect(toStepTexts(view.causes[0]?.next).join('\n')).toMatch(next);
   expect(wordsOf(view)).not.toMatch(/go on|finish the upgrade/i);
 });

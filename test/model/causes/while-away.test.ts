@@ -1,16 +1,16 @@
 import { expect, test } from 'vitest';
-import { idOf, pageAfter } from '../samples.ts';
-import { textsOf } from '../steps.ts';
-import { type MemberPlans, viewAfter } from './views.ts';
+import { makePage, toMemberId } from '../samples.ts';
+import { toStepTexts } from '../steps.ts';
+import { type MemberPlans, simulateView } from './views.ts';
 
-const nospace = { errors: [`memberID:${BigInt(`0x${idOf('b')}`)} alarm:NOSPACE `] };
+const nospace = { errors: [`memberID:${BigInt(`0x${toMemberId('b')}`)} alarm:NOSPACE `] };
 /** Three members, of which those named are down. */
 const stepsWith = (cause: string, quota: number, status: object, ...down: string[]) => {
-  const there = (at: number) => ({ page: pageAfter(at, { etcd_server_quota_backend_bytes: quota }), status });
+  const there = (at: number) => ({ page: makePage(at, { etcd_server_quota_backend_bytes: quota }), status });
   const course: MemberPlans = (at) =>
     Object.fromEntries(['a', 'b', 'c'].map((name) => [name, down.includes(name) ? ('down' as const) : there(at)]));
-  const found = viewAfter(4, course).causes.find((one) => one.cause === cause);
-  return found === undefined ? expect.fail(`no cause ${cause}`) : textsOf(found.next).join('\n');
+  const found = simulateView(4, course).causes.find((one) => one.cause === cause);
+  return found === undefined ? expect.fail(`no cause ${cause}`) : toStepTexts(found.next).join('\n');
 };
 
 test('suggests the command that clears a full database on the responding members', () => {

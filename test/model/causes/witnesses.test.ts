@@ -4,9 +4,9 @@ import type { EtcdProcess } from '../../../src/model/sample/host-sample.ts';
 import type { ClusterSample, ErrorCode } from '../../../src/model/sample/sample.ts';
 import { assessCluster } from '../../../src/model/summary/verdict.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { beginning, hostAfter, idOf, type MemberPlan, pageAfter } from '../samples.ts';
-import { besideNode, changeMember, withUnresolved } from './troubles/witnesses.ts';
-import { all, peersPage, replayForDistributions, samplesUntil, viewAfter, viewOf } from './views.ts';
+import { type MemberPlan, makeHostSample, makePage, startTimeMs, toMemberId } from '../samples.ts';
+import { changeMember, simulateMemberlessNode, simulateUnresolvedNames } from './troubles/witnesses.ts';
+import { makePeersPage, makeView, planAll, replayForDistributions, simulateSamples, simulateView } from './views.ts';
 
 const failing = (errorCode: ErrorCode, rest: MemberPlan = {}): MemberPlan => ({
   status: false,
@@ -18,19 +18,19 @@ const failing = (errorCode: ErrorCode, rest: MemberPlan = {}): MemberPlan => ({
 
 /** What a peer of c reports. Its kubelet renews its lease. */
 const peer = (at: number, active: number, bytes: number, disconnects = 0): MemberPlan => ({
-  node: { kubeletAt: beginning + at * 1000 },
-  page: pageAfter(at, {
-    [`etcd_network_active_peers{Local="x",Remote="${idOf('c')}"}`]: active,
-    [`etcd_network_peer_received_bytes_total{From="${idOf('c')}"}`]: bytes,
-    [`etcd_network_disconnected_peers_total{Local="x",Remote="${idOf('c')}"}`]: disconnects,
+  node: { kubeletAt: startTimeMs + at * 1000 },
+  page: makePage(at, {
+    [`etcd_network_active_peers{Local="x",Remote="${toMemberId('c')}"}`]: active,
+    [`etcd_network_peer_received_bytes_total{From="${toMemberId('c')}"}`]: bytes,
+    [`etcd_network_disconnected_peers_total{Local="x",Remote="${toMemberId('c')}"}`]: disconnects,
   }),
 });
 
 const withC = (seconds: number, c: (at: number) => MemberPlan, of = (at: number) => peer(at, 0, 0)) =>
-  samplesUntil(seconds, (at) => ({ a: of(at), b: of(at), c: c(at) }));
+  simulateSamples(seconds, (at) => ({ a: of(at), b: of(at), c: c(at) }));
 
 const summarize = ({ causes: [cause] }: ClusterView) => [cause?.headline, cause?.do[0] && formatStep(cause.do[0])];
-const said = (samples: readonly ClusterSample[]) => summarize(viewOf(samples));
+const said = (samples: readonly ClusterSample[]) => summarize(makeView(samples));
 
 describe('a member that still sends to its peers', () => {
   test.each(['no-route', 'connect-timeout', 'port-closed'] as const)('is behind a firewall on %s', (code) => {
@@ -94,12 +94,12 @@ describe('a member that still sends to its peers', () => {
       ),
     ],
   ])('is not blamed on the network if it %s', (_, samples) =>
-    expect(viewOf(samples).causes.map(({ cause }) => cause)).not.toContain('partition'),
+    expect(makeView(samples).causes.map(({ cause }) => cause)).not.toContain('partition'),
   );
 });
 
 describe('the node of an unreachable member', () => {
-  const renewing = (at: number) => ({ node: { kubeletAt: beginning + at * 1000 } });
+  const renewing = (at: number) => ({ node: { kubeletAt: startTimeMs + at * 1000 } });
 
   test.each<[string, (at: number) => MemberPlan]>([
     ['c is unreachable: its host is probably off or disconnected.', () => failing('no-route')],
@@ -119,7 +119,7 @@ describe('the node of an unreachable member', () => {
   ])('decides the wording: %s', (headline, c) => expect(said(withC(20, c))[0]).toBe(headline));
 
   test('is missing, so the member is to be removed', () => {
-    const controlPlane = { readAt: beginning, leases: [], roleNodes: { role: 'control-plane', names: ['a', 'b'] } };
+    const controlPlane = { readAt: startTimeMs, leases: [], roleNodes: { role: 'control-plane', names: ['a', 'b'] } };
     const samples = withC(4, () => failing('no-route')).map((sample) => ({ ...sample, controlPlane }));
     const [headline, step] = said(changeMember(samples, 'c', { nodeProblem: 'none' }));
     expect(headline).toBe('c is down and has no Kubernetes node, but is still an etcd member.');
@@ -133,21 +133,21 @@ describe('a local process', () => {
     status: false,
     page: false,
     error: 'timeout',
-    host: hostAfter(at, {}, { etcdProcess: { pid: 77, state } }),
+    host: makeHostSample(at, {}, { etcdProcess: { pid: 77, state } }),
   });
 
   test.each(['hung', {}] as const)('that is stopped is named, with the others %o', (others) =>
-    expect(summarize(viewAfter(20, (at) => ({ a: others, b: others, c: local(at, 'stopped') })))).toEqual([
+    expect(summarize(simulateView(20, (at) => ({ a: others, b: others, c: local(at, 'stopped') })))).toEqual([
       'c is frozen: its process (pid 77) is stopped.',
       'on c: kill -CONT 77  # resumes it',
     ]),
   );
 
   test('is not pinged, and its error stays the same while the polls rotate through its addresses', () => {
-    const samples = samplesUntil(20, (at) => ({ c: local(at, 'running') })).flatMap((sample, index) =>
+    const samples = simulateSamples(20, (at) => ({ c: local(at, 'running') })).flatMap((sample, index) =>
       changeMember([sample], 'c', { statusError: { kind: 'timeout', text: index % 2 ? '127.0.0.1' : '10.0.0.3' } }),
     );
-    const [before, after] = [samples.slice(0, -1), samples].map((part) => viewOf(part).causes[0]);
+    const [before, after] = [samples.slice(0, -1), samples].map((part) => makeView(part).causes[0]);
     expect(after?.why).toEqual(before?.why);
     expect(after?.next.map(formatStep).join()).not.toContain('ping');
   });
@@ -155,16 +155,20 @@ describe('a local process', () => {
 
 test('each error code has its own conclusion if no member responds', () =>
   expect(
-    viewAfter(
+    simulateView(
       4,
-      all(() => failing('no-route')),
+      planAll(() => failing('no-route')),
     ).causes[0]?.why[0],
   ).toMatch(/^there is no route/));
 
 test('a member that loses its peers while it shuts down does not get another member blamed', () => {
-  const { causes, findings } = viewAfter(20, (at) => {
+  const { causes, findings } = simulateView(20, (at) => {
     const active = at < 20 ? 1 : 0;
-    return { a: { page: peersPage(at, { c: active }) }, b: { page: false }, c: { page: peersPage(at, { a: active }) } };
+    return {
+      a: { page: makePeersPage(at, { c: active }) },
+      b: { page: false },
+      c: { page: makePeersPage(at, { a: active }) },
+    };
   });
   expect(causes.map(({ cause }) => cause)).not.toContain('partition');
   expect(findings.filter(({ severity }) => severity !== 'info')).toEqual([]);
@@ -181,37 +185,46 @@ test.each([
 );
 
 describe('a control-plane node without a member', () => {
-  const verdictOf = (samples: readonly ClusterSample[]) => assessCluster(viewOf(samples)).verdict;
+  const verdictOf = (samples: readonly ClusterSample[]) => assessCluster(makeView(samples)).verdict;
 
   test('is a problem while it renews its lease, and a split if etcd responds on it', () => {
-    expect(said(besideNode())[0]).toBe('Node d is running, but has no etcd member.');
-    expect(verdictOf(besideNode())).toBe('degraded');
-    expect(verdictOf(besideNode({ kubeletAt: undefined, etcdUrl: 'https://10.0.0.4:2380' }))).toBe('unhealthy');
+    expect(said(simulateMemberlessNode())[0]).toBe('Node d is running, but has no etcd member.');
+    expect(verdictOf(simulateMemberlessNode())).toBe('degraded');
+    expect(verdictOf(simulateMemberlessNode({ kubeletAt: undefined, etcdUrl: 'https://10.0.0.4:2380' }))).toBe(
+      'unhealthy',
+    );
   });
 
   test.each<[string, ClusterSample[]]>([
-    ['is joining', besideNode({ since: beginning - 100_000 })],
-    ['has just lost its member', besideNode({ since: beginning - 30_000, hadMember: true })],
-    ['is being drained', besideNode({ cordoned: true })],
-    ['is off', besideNode({ kubeletAt: beginning - 30_000 })],
-    ['belongs to a cluster whose etcd is placed separately', changeMember(besideNode(), 'a', { name: 'etcd1' })],
+    ['is joining', simulateMemberlessNode({ since: startTimeMs - 100_000 })],
+    ['has just lost its member', simulateMemberlessNode({ since: startTimeMs - 30_000, hadMember: true })],
+    ['is being drained', simulateMemberlessNode({ cordoned: true })],
+    ['is off', simulateMemberlessNode({ kubeletAt: startTimeMs - 30_000 })],
+    [
+      'belongs to a cluster whose etcd is placed separately',
+      changeMember(simulateMemberlessNode(), 'a', { name: 'etcd1' }),
+    ],
     [
       'can be the host of a new member',
-      changeMember(besideNode({ etcdUrl: 'https://d:2380' }), 'c', { node: undefined }),
+      changeMember(simulateMemberlessNode({ etcdUrl: 'https://d:2380' }), 'c', { node: undefined }),
     ],
   ])('is no problem if it %s', (_, samples) => expect(verdictOf(samples)).toBe('healthy'));
 });
 
 test('a peer name that does not resolve is the cause, unless it is possibly only unknown here', () => {
-  expect(said(withUnresolved({ names: ['c'], isConclusive: true }))[0]).toBe('The peer name of c does not resolve.');
-  expect(viewOf(withUnresolved({ names: ['a', 'b', 'c'], isConclusive: false })).causes[0]?.cause).toBe('member-hung');
+  expect(said(simulateUnresolvedNames({ names: ['c'], isConclusive: true }))[0]).toBe(
+    'The peer name of c does not resolve.',
+  );
+  expect(makeView(simulateUnresolvedNames({ names: ['a', 'b', 'c'], isConclusive: false })).causes[0]?.cause).toBe(
+    'member-hung',
+  );
 });
 
 test('a local member that has lost all other hosts does not declare them down', () => {
   const alone = (c: MemberPlan) =>
-    said(samplesUntil(20, () => ({ a: failing('no-route'), b: failing('no-route'), c })));
+    said(simulateSamples(20, () => ({ a: failing('no-route'), b: failing('no-route'), c })));
   const leaderless = { status: { leaderId: undefined } };
-  expect(alone({ ...leaderless, host: hostAfter(0) })).toEqual([
+  expect(alone({ ...leaderless, host: makeHostSample(0) })).toEqual([
     'c has no quorum: this host is cut off, or the other voters are down.',
     expect.stringMatching(/^on another voter: etcdoc check/),
   ]);
@@ -220,22 +233,28 @@ test('a local member that has lost all other hosts does not declare them down', 
 
 test('a sole member among silent control-plane nodes is not healthy', () => {
   const assess = (kubeletAt: number) => {
-    const memberless = ['b', 'c'].map((name) => ({ name, cordoned: false, since: beginning, kubeletAt }));
+    const memberless = ['b', 'c'].map((name) => ({ name, cordoned: false, since: startTimeMs, kubeletAt }));
     const roleNodes = { role: 'control-plane', names: ['a', 'b', 'c'], memberless };
-    const samples = samplesUntil(4, () => ({ a: { node: { kubeletAt: beginning } }, b: 'gone', c: 'gone' }));
+    const samples = simulateSamples(4, () => ({ a: { node: { kubeletAt: startTimeMs } }, b: 'gone', c: 'gone' }));
     return assessCluster(
-      viewOf(samples.map((one) => ({ ...one, controlPlane: { readAt: one.at, leases: [], roleNodes } }))),
+      makeView(samples.map((one) => ({ ...one, controlPlane: { readAt: one.at, leases: [], roleNodes } }))),
     ).verdict;
   };
   // Nodes that renew their leases are still joining.
-  expect([beginning - 60_000, beginning].map(assess)).toEqual(['degraded', 'healthy']);
+  expect([startTimeMs - 60_000, startTimeMs].map(assess)).toEqual(['degraded', 'healthy']);
 });
 
 test('the local log explains a member that is cut off', () => {
   const finding = { kind: 'peer-tls', severity: 'warning', summary: 'peer certificate rejected', periods: 12 } as const;
-  const samples = samplesUntil(30, (at) => (at < 4 ? {} : { c: { status: { leaderId: undefined } } })).map((one) => {
+  const samples = simulateSamples(30, (at) => (at < 4 ? {} : { c: { status: { leaderId: undefined } } })).map((one) => {
     const times = { firstAt: one.at - 50_000, lastAt: one.at };
-    const warning = { memberId: idOf('a'), count: 99, text: 'x509', title: finding.summary, advice: 'Reissue it.' };
+    const warning = {
+      memberId: toMemberId('a'),
+      count: 99,
+      text: 'x509',
+      title: finding.summary,
+      advice: 'Reissue it.',
+    };
     return { ...one, diagnostics: { warnings: [{ ...warning, finding: { ...finding, ...times } }] } };
   });
   expect(said(samples)).toEqual(['c cannot connect to its peers: peer certificate rejected.', 'Reissue it.']);

@@ -1,18 +1,18 @@
 import { describe, expect, test } from 'vitest';
 import type { WriterSample } from '../../../src/model/sample/writes-sample.ts';
 import type { CauseId } from '../../../src/model/view/cause.ts';
-import { writesOf } from '../samples.ts';
-import { textsOf } from '../steps.ts';
+import { makeWrites } from '../samples.ts';
+import { toStepTexts } from '../steps.ts';
 import { incidents } from './incidents.ts';
-import { viewOf } from './views.ts';
+import { makeView } from './views.ts';
 
 const sync = { resource: 'configmaps', namespace: 'ci', writer: 'label-sync' } as const;
 
 /** The cause that comes about in an incident while this is written every two seconds. */
 function causeWith(id: CauseId, writers: readonly (Partial<WriterSample> & Pick<WriterSample, 'resource'>)[]) {
-  const writes = writesOf(writers);
+  const writes = makeWrites(writers);
   const found = incidents[id].map((samples) => {
-    const view = viewOf(samples.map((sample) => ({ ...sample, writes })));
+    const view = makeView(samples.map((sample) => ({ ...sample, writes })));
     return view.causes.find(({ cause }) => cause === id);
   });
   expect(found.every((cause) => cause !== undefined)).toBe(true);
@@ -33,7 +33,7 @@ describe('with WAL access, the cause names the writer', () => {
     expect(cause?.explains.map(({ text }) => text)).toContainEqual(
       expect.stringMatching(/^label-sync writes configmaps in ci at 800\/s \(\S+\/s total, usually \S+\/s\)$/),
     );
-    expect(textsOf(cause?.do)).toEqual([
+    expect(toStepTexts(cause?.do)).toEqual([
       'Stop or throttle label-sync',
       'on Kubernetes: kubectl get all -A | grep label-sync  # finds where it runs',
     ]);
@@ -100,5 +100,5 @@ test.each(['runaway-writer', 'overload'] as const)('%s advises finding the clien
   const causes = causeWith(id, [{ resource: '/app/', writer: 'possible HTTP client', puts: 1600 }]);
   const cause = causes.find(({ headline }) => headline.includes('possible HTTP client'));
   expect(cause?.why).toContain("the client uses etcd's HTTP gateway or shares etcd's certificate");
-  expect(textsOf(cause?.do)[0]).toContain('etcdoc diagnose clients');
+  expect(toStepTexts(cause?.do)[0]).toContain('etcdoc diagnose clients');
 });

@@ -7,15 +7,15 @@ import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { formatStatusLine } from '../../../src/model/summary/status-line.ts';
 import { assessCluster } from '../../../src/model/summary/verdict.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { viewAfter } from '../causes/views.ts';
-import { idOf, type MemberPlan, pageAfter, sampleOf, threeAt } from '../samples.ts';
+import { simulateView } from '../causes/views.ts';
+import { type MemberPlan, makePage, makeSample, sampleCluster, toMemberId } from '../samples.ts';
 
 /** etcd lets our user read nothing of this member. */
 const denied: MemberPlan = { status: false, page: false, error: 'auth' };
 /** The same, and its metrics page can be read. */
 const metricsOnly = (seconds: number, leads = false): MemberPlan => ({
   ...denied,
-  page: pageAfter(seconds, { etcd_server_is_leader: Number(leads) }),
+  page: makePage(seconds, { etcd_server_is_leader: Number(leads) }),
 });
 
 const severeOf = ({ findings }: ClusterView) =>
@@ -23,7 +23,7 @@ const severeOf = ({ findings }: ClusterView) =>
 
 describe('when etcd restricts Status to the root role', () => {
   test('without metrics everything is unknown and no member is reported down', () => {
-    const view = viewAfter(30, () => ({ a: denied, b: denied, c: denied }));
+    const view = simulateView(30, () => ({ a: denied, b: denied, c: denied }));
     expect(assessCluster(view)).toEqual({ verdict: 'unknown', exitCode: 3 });
     const { badge, headline, do: steps } = getDiagnosis(view);
     expect(badge.label).toBe('UNKNOWN');
@@ -44,8 +44,8 @@ describe('when etcd restricts Status to the root role', () => {
   });
 
   test('metrics give leader, quorum and disks, but health is unconfirmed without alarms', () => {
-    const view = viewAfter(30, (at) => ({ a: metricsOnly(at, true), b: metricsOnly(at), c: metricsOnly(at) }));
-    expect([view.quorum.state, view.quorum.healthy, view.leader.id]).toEqual(['ok', 3, idOf('a')]);
+    const view = simulateView(30, (at) => ({ a: metricsOnly(at, true), b: metricsOnly(at), c: metricsOnly(at) }));
+    expect([view.quorum.state, view.quorum.healthy, view.leader.id]).toEqual(['ok', 3, toMemberId('a')]);
     expect(view.members[0]?.readings.walFsyncP99.value).toBeGreaterThan(0);
     expect(assessCluster(view)).toEqual({ verdict: 'unknown', exitCode: 3 });
     const { badge, headline, effect } = getDiagnosis(view);
@@ -56,14 +56,14 @@ describe('when etcd restricts Status to the root role', () => {
   });
 
   test('a down member is still reported as down', () => {
-    const view = viewAfter(30, () => ({ a: denied, b: denied, c: 'down' }));
+    const view = simulateView(30, () => ({ a: denied, b: denied, c: 'down' }));
     expect(severeOf(view)).toEqual(['member-down c', 'access-denied cluster']);
     expect(getDiagnosis(view)).toMatchObject({ badge: { label: 'UNKNOWN' }, others: [{ headline: 'c is down.' }] });
     expect(view.quorum.state).toBe('unknown');
   });
 
   test('one member on an older release is neither healthy nor lost, and no other is safe to stop', () => {
-    const view = viewAfter(90, () => ({ c: denied }));
+    const view = simulateView(90, () => ({ c: denied }));
     expect(severeOf(view)).toEqual(['access-denied cluster']);
     expect(view.findings[0]?.text).toBe('Status requires the root role (--user): c not measured');
     expect(assessDrains(view).map(({ answer }) => answer)).toEqual(['no', 'no', 'yes']);
@@ -71,11 +71,11 @@ describe('when etcd restricts Status to the root role', () => {
 
   test('an alert does not resolve when etcd starts denying access', () => {
     const monitor = createMonitor({ windowSeconds: 5 });
-    const full = { status: { errors: [`memberID:${BigInt(`0x${idOf('a')}`)} alarm:NOSPACE `] } };
-    for (const at of [0, 2, 4]) monitor.push(threeAt(at, { a: full, b: full, c: full }));
+    const full = { status: { errors: [`memberID:${BigInt(`0x${toMemberId('a')}`)} alarm:NOSPACE `] } };
+    for (const at of [0, 2, 4]) monitor.push(sampleCluster(at, { a: full, b: full, c: full }));
     const active = () => (monitor.latest?.alerts ?? []).filter(({ clearedAt }) => clearedAt === undefined);
     expect(active().map(({ check }) => check)).toContain('alarm-nospace');
-    for (const at of [6, 8, 10]) monitor.push(threeAt(at, { a: denied, b: denied, c: denied }));
+    for (const at of [6, 8, 10]) monitor.push(sampleCluster(at, { a: denied, b: denied, c: denied }));
     expect(active().map(({ check }) => check)).toContain('alarm-nospace');
   });
 });
@@ -84,7 +84,7 @@ describe('when etcd requires a user even for the member list', () => {
   const endpoint = 'http://10.0.0.1:2379';
   const viewOf = (code: ErrorCode) => {
     const error = { kind: 'auth', code, text: 'refused' } as const;
-    const { clusterId: _, ...sample } = sampleOf({ seconds: 0, members: {}, endpoints: [{ endpoint, error }] });
+    const { clusterId: _, ...sample } = makeSample({ seconds: 0, members: {}, endpoints: [{ endpoint, error }] });
     return createMonitor({ windowSeconds: 5 }).push(sample);
   };
 

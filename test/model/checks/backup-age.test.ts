@@ -3,10 +3,10 @@ import { createAlertFilter } from '../../../src/daemon/peers/reporting-daemon.ts
 import type { CheckThresholds } from '../../../src/model/metrics/thresholds.ts';
 import type { BackupSample, ServerRecords } from '../../../src/model/sample/backup-sample.ts';
 import { listCheckResults } from '../../../src/report/check-results.ts';
-import { idOf, threeAt } from '../samples.ts';
-import { viewOf } from './check-findings.ts';
+import { sampleCluster, toMemberId } from '../samples.ts';
+import { evaluateSamples } from './check-findings.ts';
 
-const ago = (hours: number) => threeAt(0, {}).at - hours * 3_600_000;
+const ago = (hours: number) => sampleCluster(0, {}).at - hours * 3_600_000;
 const file = (hours: number) => ({ at: ago(hours), text: 'a.db' });
 const found = { scannedAt: ago(0), directory: '/b', host: 'cp-1', createdAt: ago(100) };
 const named = { ...found, isExplicit: true };
@@ -17,11 +17,15 @@ const fresh = { ...scheduled, intactAt: ago(1) };
 const withS3 = { ...fresh, usesS3: true };
 /** The daemon runs on member a. */
 const recorded = (node: string, server: Partial<ServerRecords>) => ({
-  records: { product: 'rke2', localId: idOf('a'), servers: [{ memberId: idOf(node), node, ...server }] } as const,
+  records: {
+    product: 'rke2',
+    localId: toMemberId('a'),
+    servers: [{ memberId: toMemberId(node), node, ...server }],
+  } as const,
 });
 const unreadable = { records: { product: 'rke2', servers: [], problem: 'encrypted' } } as const;
 const toSamples = (...scans: (BackupSample | undefined)[]) =>
-  scans.map((backups, index) => ({ ...threeAt(index * 2, {}), diagnostics: { backups } }));
+  scans.map((backups, index) => ({ ...sampleCluster(index * 2, {}), diagnostics: { backups } }));
 
 test.each<[string, string, BackupSample | undefined, CheckThresholds?]>([
   ['no known directory', 'off', undefined],
@@ -74,13 +78,13 @@ test.each<[string, string, BackupSample | undefined, CheckThresholds?]>([
   ['unreadable records with S3', 'unknown', { ...withS3, ...unreadable }],
   ['unreadable records without S3', 'pass', { ...fresh, ...unreadable }],
 ])('%s: %s', (_, state, backups, thresholds = {}) => {
-  const view = viewOf(toSamples(backups), { checks: { 'backup-age': thresholds } });
+  const view = evaluateSamples(toSamples(backups), { checks: { 'backup-age': thresholds } });
   expect(listCheckResults(view).find(({ check }) => check.id === 'backup-age')?.state).toBe(state);
 });
 
 test('a failed upload is one alert about its member, and outlasts a reload and unreadable records', () => {
   const failed = { ...withS3, ...recorded('a', { uploadFailure: failure(1) }) };
-  const { alerts } = viewOf(toSamples(failed, {}, { ...withS3, ...unreadable }));
+  const { alerts } = evaluateSamples(toSamples(failed, {}, { ...withS3, ...unreadable }));
   expect(
     alerts.map(({ subjectName, absentSince, clearedAt, finding }) => [
       subjectName,
@@ -93,7 +97,7 @@ test('a failed upload is one alert about its member, and outlasts a reload and u
 });
 
 test('the alert outlasts a reload and an unreadable directory, and every daemon reports its own', () => {
-  const view = viewOf(toSamples(scheduled, {}, { ...scheduled, problem: 'denied' }));
+  const view = evaluateSamples(toSamples(scheduled, {}, { ...scheduled, problem: 'denied' }));
   const alert = view.alerts.find(({ check }) => check === 'backup-age') ?? expect.fail('no alert');
   expect([alert.subject, alert.clearedAt]).toEqual(['cp-1:/b', undefined]);
   for (const { id } of view.members)

@@ -3,10 +3,10 @@ import type { Thresholds } from '../../../src/model/metrics/thresholds.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import type { Finding, UnmeasuredCheck } from '../../../src/model/view/finding.ts';
-import { threeAt } from '../samples.ts';
+import { sampleCluster } from '../samples.ts';
 
 /** Returns the view after the last sample, with optional custom thresholds. */
-export function viewOf(samples: readonly ClusterSample[], thresholds?: Thresholds) {
+export function evaluateSamples(samples: readonly ClusterSample[], thresholds?: Thresholds) {
   const monitor = createMonitor({ windowSeconds: 60, thresholds });
   for (const sample of samples) monitor.push(sample);
   if (!monitor.latest) throw new Error('no samples');
@@ -14,23 +14,23 @@ export function viewOf(samples: readonly ClusterSample[], thresholds?: Threshold
 }
 
 /** Returns the findings of one check after the last sample. */
-export const findingsBy = (
+export const listFindingsFor = (
   check: CheckId,
   samples: readonly ClusterSample[],
   thresholds?: Thresholds,
-): readonly Finding[] => viewOf(samples, thresholds).findings.filter((finding) => finding.check === check);
+): readonly Finding[] => evaluateSamples(samples, thresholds).findings.filter((finding) => finding.check === check);
 
 /** Returns the subjects that one check could not measure after the last sample. */
-export const unmeasuredBy = (check: CheckId, samples: readonly ClusterSample[]): readonly UnmeasuredCheck[] =>
-  viewOf(samples).unmeasured?.filter((unmeasured) => unmeasured.check === check) ?? [];
+export const listUnmeasuredFor = (check: CheckId, samples: readonly ClusterSample[]): readonly UnmeasuredCheck[] =>
+  evaluateSamples(samples).unmeasured?.filter((unmeasured) => unmeasured.check === check) ?? [];
 
 /** Samples three members every `step` seconds, from 0 to `seconds` inclusive. `plan` overrides their state. */
-export const every = (
+export const sampleEvery = (
   step: number,
   seconds: number,
-  plan: (seconds: number) => Parameters<typeof threeAt>[1],
-  samplePlan: Parameters<typeof threeAt>[2] = {},
+  plan: (seconds: number) => Parameters<typeof sampleCluster>[1],
+  samplePlan: Parameters<typeof sampleCluster>[2] = {},
 ): readonly ClusterSample[] =>
   Array.from({ length: Math.floor(seconds / step) + 1 }, (_, i) =>
-    threeAt(i * step, plan(i * step), { interval: step, ...samplePlan }),
+    sampleCluster(i * step, plan(i * step), { interval: step, ...samplePlan }),
   );

@@ -4,17 +4,17 @@ import type { Thresholds } from '../../../src/model/metrics/thresholds.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import type { Finding } from '../../../src/model/view/finding.ts';
-import { beginning, type MemberPlan, type Page, pageAfter, threeAt } from '../samples.ts';
+import { type MemberPlan, makePage, type Page, sampleCluster, startTimeMs } from '../samples.ts';
 
 const said = (check: CheckId, samples: readonly ClusterSample[], thresholds?: Thresholds): readonly Finding[] => {
   const monitor = createMonitor({ windowSeconds: 60, thresholds });
   for (const sample of samples) monitor.push(sample);
   return monitor.latest?.findings.filter((finding) => finding.check === check) ?? [];
 };
-const run = (count: number, plan: (seconds: number) => Parameters<typeof threeAt>[1], step = 2) =>
-  Array.from({ length: count }, (_, i) => threeAt(i * step, plan(i * step)));
+const run = (count: number, plan: (seconds: number) => Parameters<typeof sampleCluster>[1], step = 2) =>
+  Array.from({ length: count }, (_, i) => sampleCluster(i * step, plan(i * step)));
 const grow = (family: string, bound: number) => (seconds: number) => ({
-  c: { page: pageAfter(seconds, { [family]: { [bound / 2]: 0, [bound]: seconds * 50, Infinity: 0 } } as Page) },
+  c: { page: makePage(seconds, { [family]: { [bound / 2]: 0, [bound]: seconds * 50, Infinity: 0 } } as Page) },
 });
 
 test('a healthy cluster has no findings', () => {
@@ -42,14 +42,14 @@ describe('levels', () => {
     ]));
   test('apply-backlog', () => {
     const at = (applied: bigint) =>
-      said('apply-backlog', [threeAt(0, { b: { status: { raftIndex: 9000n, appliedIndex: applied } } })]);
+      said('apply-backlog', [sampleCluster(0, { b: { status: { raftIndex: 9000n, appliedIndex: applied } } })]);
     expect(at(8400n)).toMatchObject([{ severity: 'warning', value: 600, text: 'apply backlog 600 > 500' }]);
     expect(at(1000n)).toMatchObject([{ severity: 'critical' }]);
     expect(at(8990n)).toEqual([]);
   });
   test('quota-used', () => {
     const at = (quota: number) =>
-      said('quota-used', [threeAt(0, { b: { page: { etcd_server_quota_backend_bytes: quota } } })]);
+      said('quota-used', [sampleCluster(0, { b: { page: { etcd_server_quota_backend_bytes: quota } } })]);
     expect(at(22e6)).toMatchObject([{ severity: 'warning', subjectName: 'b', text: 'quota used 91% > 80%' }]);
     expect(at(20.5e6)).toMatchObject([{ severity: 'critical' }]);
     expect(at(200e6)).toEqual([]);
@@ -66,18 +66,18 @@ describe('levels', () => {
 
 describe('members', () => {
   test('down and hung', () => {
-    expect(said('member-down', [threeAt(0, { c: 'down' })])).toMatchObject([
+    expect(said('member-down', [sampleCluster(0, { c: 'down' })])).toMatchObject([
       { severity: 'critical', text: 'unreachable: connect ECONNREFUSED 10.0.0.1:2379' },
     ]);
-    expect(said('member-down', [threeAt(0, { c: 'hung' })])).toMatchObject([
+    expect(said('member-down', [sampleCluster(0, { c: 'hung' })])).toMatchObject([
       {
         text: 'hung: its host is off or cut off, or etcd is frozen, starved of CPU or waiting for its disk (timeout after 2s)',
       },
     ]);
-    expect(said('member-down', [threeAt(0, { c: { page: false } })])).toEqual([]);
+    expect(said('member-down', [sampleCluster(0, { c: { page: false } })])).toEqual([]);
   });
   test('that only serve metrics are a warning, unless no endpoint supplies a member list', () => {
-    const deaf = threeAt(0, { c: { page: pageAfter(0), status: false } });
+    const deaf = sampleCluster(0, { c: { page: makePage(0), status: false } });
     expect(said('member-down', [deaf])).toMatchObject([
       {
         severity: 'warning',
@@ -91,12 +91,12 @@ describe('members', () => {
     expect(members.map(({ health }) => health)).toEqual(['ok', 'ok', 'ok']);
   });
   test('a down learner is a warning, distinct from one that never started', () => {
-    expect(said('member-down', [threeAt(0, { d: { learner: true, status: false, page: false } })])).toMatchObject([
-      { severity: 'warning' },
-    ]);
+    expect(said('member-down', [sampleCluster(0, { d: { learner: true, status: false, page: false } })])).toMatchObject(
+      [{ severity: 'warning' }],
+    );
     const fresh: MemberPlan = { name: '', clientUrls: [], status: false, page: false };
-    expect(said('member-down', [threeAt(0, { d: fresh })])).toEqual([]);
-    expect(said('member-unstarted', [threeAt(0, { d: fresh })])).toMatchObject([{ severity: 'warning' }]);
+    expect(said('member-down', [sampleCluster(0, { d: fresh })])).toEqual([]);
+    expect(said('member-unstarted', [sampleCluster(0, { d: fresh })])).toMatchObject([{ severity: 'warning' }]);
   });
   test('a restart is reported for five minutes, with its versions', () => {
     const restarted = (seconds: number) =>
@@ -104,8 +104,8 @@ describe('members', () => {
         ? {}
         : {
             c: {
-              page: pageAfter(seconds - 9, {
-                process_start_time_seconds: beginning / 1000 + 9,
+              page: makePage(seconds - 9, {
+                process_start_time_seconds: startTimeMs / 1000 + 9,
                 process_cpu_seconds_total: 0.1,
               }),
               status: { version: '3.5.17' },
@@ -131,14 +131,14 @@ describe('members', () => {
         run(3, (seconds) => (seconds < 2 ? {} : none)),
       ),
     ).toMatchObject([{ severity: 'warning' }]);
-    expect(said('metrics-unavailable', [threeAt(0, { c: 'down' })])).toEqual([]);
+    expect(said('metrics-unavailable', [sampleCluster(0, { c: 'down' })])).toEqual([]);
   });
   test('defragmenting', () => {
     expect(
-      said('defrag-in-flight', [threeAt(0, { c: { page: pageAfter(0, { etcd_disk_defrag_inflight: 1 }) } })]),
+      said('defrag-in-flight', [sampleCluster(0, { c: { page: makePage(0, { etcd_disk_defrag_inflight: 1 }) } })]),
     ).toHaveLength(1);
     expect(
-      said('defrag-in-flight', [threeAt(0, { c: { page: pageAfter(0, { etcd_disk_defrag_inflight: 0 }) } })]),
+      said('defrag-in-flight', [sampleCluster(0, { c: { page: makePage(0, { etcd_disk_defrag_inflight: 0 }) } })]),
     ).toEqual([]);
   });
 });
@@ -149,7 +149,7 @@ describe('progress', () => {
       said(
         'follower-lag',
         [
-          threeAt(0, {
+          sampleCluster(0, {
             a: { status: { raftIndex: 100_000n } },
             b: { status: { raftIndex: 100_000n } },
             c: { ...plan, status: { raftIndex: 100_000n - behind } },
@@ -182,14 +182,14 @@ describe('progress', () => {
     expect(at(() => 10, 160)).toMatchObject([{ severity: 'info', text: 'learner, lagging by 50k entries' }]);
     expect(at((seconds) => seconds, 160)).toMatchObject([{ severity: 'info' }]);
     expect(at(() => 50_000, 140)).toMatchObject([{ severity: 'info' }]);
-    expect(said('learner', [threeAt(0)])).toEqual([]);
+    expect(said('learner', [sampleCluster(0)])).toEqual([]);
   });
 });
 
 describe('the database', () => {
   test('fragmentation must exceed both a size and a ratio', () => {
     const at = (dbSizeBytes: number, dbInUseBytes: number, thresholds?: Thresholds) =>
-      said('fragmentation', [threeAt(0, { c: { status: { dbSizeBytes, dbInUseBytes } } })], thresholds);
+      said('fragmentation', [sampleCluster(0, { c: { status: { dbSizeBytes, dbInUseBytes } } })], thresholds);
     expect(at(1e9, 3e8)).toMatchObject([
       { value: 0.3, text: 'only 30% of 954M in use < 50%; defragmentation would free 668M' },
     ]);
@@ -203,7 +203,7 @@ describe('the database', () => {
 });
 
 describe('versions', () => {
-  const at = (b: string) => said('version-skew', [threeAt(0, { b: { status: { version: b } } })]);
+  const at = (b: string) => said('version-skew', [sampleCluster(0, { b: { status: { version: b } } })]);
   test('one minor apart is an upgrade, more is a mistake', () => {
     expect(at('3.5.16')).toEqual([]);
     expect(at('3.6.1')).toMatchObject([{ severity: 'info' }]);
@@ -218,7 +218,7 @@ describe('versions', () => {
       { endpoint: 'https://x:2379', error: { kind: 'cluster-mismatch', text: 'https://x:2379 belongs to cluster 5' } },
       { endpoint: 'https://y:2379', error: { kind: 'refused', text: 'no' } },
     ] as const;
-    expect(said('cluster-mismatch', [threeAt(0, {}, { endpoints })])).toMatchObject([
+    expect(said('cluster-mismatch', [sampleCluster(0, {}, { endpoints })])).toMatchObject([
       { subject: 'https://x:2379', severity: 'critical' },
     ]);
   });

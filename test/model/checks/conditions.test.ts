@@ -5,22 +5,22 @@ import { collectedFamilies } from '../../../src/model/metrics/registry.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { sumSeries } from '../../../src/model/sample/series-index.ts';
 import { fixturePages } from '../../collector/metrics/fixture-pages.ts';
-import { type MemberPlan, pageAfter, threeAt } from '../samples.ts';
+import { type MemberPlan, makePage, sampleCluster } from '../samples.ts';
 
 const authRevision = 'etcd_debugging_auth_revision';
 const granted = 'etcd_debugging_lease_granted_total';
 const renewed = 'etcd_debugging_lease_renewed_total';
 
 /** The conditions of a cluster of three, of which `a` to `c` are as given. */
-function found(members: Parameters<typeof threeAt>[1], distribution?: 'kubeadm') {
-  const view = createMonitor({ windowSeconds: 60 }).push(threeAt(0, members));
+function found(members: Parameters<typeof sampleCluster>[1], distribution?: 'kubeadm') {
+  const view = createMonitor({ windowSeconds: 60 }).push(sampleCluster(0, members));
   return evaluateConditions(view, distribution);
 }
 const every = (plan: MemberPlan) => ({ a: plan, b: plan, c: plan });
-const shows = (over: Parameters<typeof pageAfter>[1]) => every({ page: pageAfter(0, over) });
+const shows = (over: Parameters<typeof makePage>[1]) => every({ page: makePage(0, over) });
 const leases = (count: number) => ({ [granted]: count, [renewed]: 0 });
 
-test.each<[string, ClusterCondition, boolean | undefined, Parameters<typeof threeAt>[1]]>([
+test.each<[string, ClusterCondition, boolean | undefined, Parameters<typeof sampleCluster>[1]]>([
   ['no user was ever made', 'users', false, shows({ [authRevision]: 1 })],
   ['a user was made', 'users', true, shows({ [authRevision]: 4 })],
   ['a release that does not show it', 'users', undefined, {}],
@@ -32,7 +32,7 @@ test.each<[string, ClusterCondition, boolean | undefined, Parameters<typeof thre
     'a lease that one member renewed',
     'leases',
     true,
-    { ...shows(leases(0)), a: { page: pageAfter(0, { [granted]: 0, [renewed]: 9 }) } },
+    { ...shows(leases(0)), a: { page: makePage(0, { [granted]: 0, [renewed]: 9 }) } },
   ],
   [
     'no lease since a restart',

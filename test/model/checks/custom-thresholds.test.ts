@@ -8,21 +8,21 @@ import { assessCluster } from '../../../src/model/summary/verdict.ts';
 import { buildCheckReport } from '../../../src/report/check-json.ts';
 import { formatCheckReport } from '../../../src/report/check-text.ts';
 import { formatCsv } from '../../../src/report/csv.ts';
-import { all, samplesUntil } from '../causes/views.ts';
-import { beginning, type Page, pageAfter } from '../samples.ts';
-import { watch } from '../watch-recording.ts';
-import { every, viewOf } from './check-findings.ts';
+import { planAll, simulateSamples } from '../causes/views.ts';
+import { makePage, type Page, startTimeMs } from '../samples.ts';
+import { watchSamples } from '../watch-recording.ts';
+import { evaluateSamples, sampleEvery } from './check-findings.ts';
 
 const thresholdsOf = (yaml: string) => readThresholds({}, parseConfig(yaml, 'c.yaml'));
 const limits = (metrics: string) => thresholdsOf(`thresholds: { metrics: { ${metrics} } }`);
 const onB = (seconds: number, page: (at: number) => Page) =>
-  every(2, seconds, (at) => ({ b: { page: pageAfter(at, page(at)) } }));
+  sampleEvery(2, seconds, (at) => ({ b: { page: makePage(at, page(at)) } }));
 const watchers = (count: number): Page => ({ etcd_debugging_mvcc_watcher_total: count });
 
 /** When each alert was first reported, in seconds. */
-async function raised(...given: Parameters<typeof watch>): Promise<Record<string, number>> {
-  const { lines } = await watch(...given);
-  return Object.fromEntries(lines.toReversed().map(({ check, at }) => [check, (at - beginning) / 1000]));
+async function raised(...given: Parameters<typeof watchSamples>): Promise<Record<string, number>> {
+  const { lines } = await watchSamples(...given);
+  return Object.fromEntries(lines.toReversed().map(({ check, at }) => [check, (at - startTimeMs) / 1000]));
 }
 
 describe('a metric threshold', () => {
@@ -32,7 +32,7 @@ describe('a metric threshold', () => {
   });
 
   test('gives a finding that names its origin and determines the exit code', () => {
-    const view = viewOf(
+    const view = evaluateSamples(
       onB(4, () => watchers(120)),
       limits('watchers: { warning: 50, critical: 100 }'),
     );
@@ -44,7 +44,10 @@ describe('a metric threshold', () => {
 
   test('two on one member raise two alerts that resolve independently', () => {
     const samples = onB(40, (at) => watchers(at < 10 ? 120 : 0));
-    const { alerts, events } = viewOf(samples, limits('watchers: { warning: 50 }, cpuCores: { warning: 0.01 }'));
+    const { alerts, events } = evaluateSamples(
+      samples,
+      limits('watchers: { warning: 50 }, cpuCores: { warning: 0.01 }'),
+    );
     const ofB = alerts.filter(({ subjectName }) => subjectName === 'b');
     expect(ofB.map(({ check, clearedAt }) => [check, clearedAt === undefined])).toEqual([
       ['limit-cpuCores', true],
@@ -54,7 +57,7 @@ describe('a metric threshold', () => {
   });
 
   test('does not pass if it cannot be measured', () => {
-    const { unmeasured = [] } = viewOf(
+    const { unmeasured = [] } = evaluateSamples(
       onB(4, () => watchers(1)),
       limits('watchers: { warning: 50 }'),
     );
@@ -65,9 +68,12 @@ describe('a metric threshold', () => {
   test('is reported once if a dedicated check covers it', () => {
     const elected = (at: number) => ({
       status: { term: at < 10 ? 2n : 5n },
-      page: pageAfter(at, { etcd_server_leader_changes_seen_total: at < 10 ? 1 : 4 }),
+      page: makePage(at, { etcd_server_leader_changes_seen_total: at < 10 ? 1 : 4 }),
     });
-    const { findings } = viewOf(samplesUntil(20, all(elected)), limits('leaderChanges: { warning: 2 }'));
+    const { findings } = evaluateSamples(
+      simulateSamples(20, planAll(elected)),
+      limits('leaderChanges: { warning: 2 }'),
+    );
     expect(findings.map(({ check }) => check)).toEqual(['leader-changes']);
   });
 });
@@ -75,25 +81,28 @@ describe('a metric threshold', () => {
 describe('a configured threshold', () => {
   test('is labeled as configured in the finding and cause, unlike a default one', () => {
     const slow = onB(60, (at) => ({ etcd_disk_wal_fsync_duration_seconds: { 0.002: 0, 0.004: 50 * at, Infinity: 0 } }));
-    const { findings, causes } = viewOf(slow, limits('walFsyncP99: { warning: 0.002 }'));
+    const { findings, causes } = evaluateSamples(slow, limits('walFsyncP99: { warning: 0.002 }'));
     expect(findings).toMatchObject([
       { text: expect.stringContaining('(your threshold)'), source: expect.stringContaining('your threshold') },
     ]);
     expect(causes[0]?.why[0]).toContain('(your threshold)');
     expect(causes[0]?.headline).toBe('The disk of b is slower than your threshold.');
     const slower = onB(60, (at) => ({ etcd_disk_wal_fsync_duration_seconds: { 1: 0, 2: 50 * at, Infinity: 0 } }));
-    const worse = viewOf(slower, limits('walFsyncP99: { warning: 0.002 }'));
+    const worse = evaluateSamples(slower, limits('walFsyncP99: { warning: 0.002 }'));
     const [usual] = worse.findings;
     expect(worse.causes[0]?.headline).toBe('b has a slow disk.');
     expect([usual?.severity, usual?.isCustomThreshold]).toEqual(['critical', undefined]);
   });
 
   test("on writes does not claim that the load exceeds etcd's design limits", () => {
-    const samples = every(2, 20, (at) => {
-      const page = pageAfter(at, { etcd_server_proposals_committed_total: 1000 + 15 * at });
+    const samples = sampleEvery(2, 20, (at) => {
+      const page = makePage(at, { etcd_server_proposals_committed_total: 1000 + 15 * at });
       return { a: { page }, b: { page }, c: { page } };
     });
-    const { causes } = viewOf(samples, thresholdsOf('thresholds: { checks: { write-load: { warning: 10 } } }'));
+    const { causes } = evaluateSamples(
+      samples,
+      thresholdsOf('thresholds: { checks: { write-load: { warning: 10 } } }'),
+    );
     expect(causes.map(({ headline }) => headline)).toEqual(['The write rate is above your threshold.']);
   });
 
@@ -101,8 +110,8 @@ describe('a configured threshold', () => {
     'of 0 on %s is not exceeded by 0',
     (id) => {
       const thresholds = thresholdsOf(`thresholds: { checks: { ${id}: { warning: 0, critical: 0 } } }`);
-      const { findings } = viewOf(
-        every(2, 20, () => ({})),
+      const { findings } = evaluateSamples(
+        sampleEvery(2, 20, () => ({})),
         thresholds,
       );
       expect(findings.filter(({ value }) => value === 0)).toEqual([]);
@@ -120,14 +129,14 @@ describe('for:', () => {
   });
 
   test('is mentioned in the report, which shows the current state', () => {
-    const view = viewOf(many(190, 300), limits('watchers: { warning: 50, for: 10m }'));
+    const view = evaluateSamples(many(190, 300), limits('watchers: { warning: 50, for: 10m }'));
     expect(formatCheckReport(view, { failOn: 'critical' })).toContain('alerts after 10m00s');
   });
 
   const waiting = thresholdsOf('thresholds: { checks: { member-down: { for: 2m } } }');
 
   test('on member-down also delays its consequences', async () => {
-    const samples = every(2, 200, (at) => (at < 20 ? {} : { c: 'down' }));
+    const samples = sampleEvery(2, 200, (at) => (at < 20 ? {} : { c: 'down' }));
     const usual = await raised(samples, 'screen');
     expect(Object.keys(usual)).toEqual(expect.arrayContaining(['member-down', 'quorum-margin']));
     const later = Object.fromEntries(Object.entries(usual).map(([check]) => [check, 20 + 120]));
@@ -138,7 +147,7 @@ describe('for:', () => {
     const slow = onB(100, (at) => ({
       etcd_disk_wal_fsync_duration_seconds: { 0.032: 0, 0.064: 50 * at, Infinity: 0 },
     }));
-    const { views, lines } = await watch(slow, 'screen', limits('walFsyncP99: { for: 1m }'));
+    const { views, lines } = await watchSamples(slow, 'screen', limits('walFsyncP99: { for: 1m }'));
     const caused = views.find(({ causes }) => causes.length > 0);
     const told = views.find(({ timeline }) => timeline?.some(({ kind }) => kind === 'incident'));
     expect(told?.at).toBe(lines[0]?.at);
@@ -146,7 +155,7 @@ describe('for:', () => {
   });
 
   test('on member-down does not delay a quorum loss alert', async () => {
-    const samples = every(2, 60, (at) =>
+    const samples = sampleEvery(2, 60, (at) =>
       at < 20 ? {} : { a: 'down', c: 'down', b: { status: { leaderId: undefined }, page: false } },
     );
     expect(Object.keys(await raised(samples, 'screen', waiting))).toContain('quorum-lost');
@@ -174,7 +183,7 @@ thresholds:
     missing: { critical: 0.05 }
     pause: { warning: 0.1 }
 `);
-  const view = viewOf(samples, thresholds);
+  const view = evaluateSamples(samples, thresholds);
 
   test('supports each query type, in the unit implied by its name', () => {
     const [a, b] = buildCheckReport(view, { failOn: 'critical' }).members;

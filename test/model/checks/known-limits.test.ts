@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { pageAfter, threeAt } from '../samples.ts';
-import { findingsBy } from './check-findings.ts';
+import { makePage, sampleCluster } from '../samples.ts';
+import { listFindingsFor } from './check-findings.ts';
 
 const said = (check: 'large-quota' | 'many-watchers', family: string, value: number) =>
-  findingsBy(check, [threeAt(0, { b: { page: pageAfter(0, { [family]: value }) } })]).map(
+  listFindingsFor(check, [sampleCluster(0, { b: { page: makePage(0, { [family]: value }) } })]).map(
     ({ severity, subjectName, text }) => `${severity} ${subjectName}: ${text}`,
   );
 

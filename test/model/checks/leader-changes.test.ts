@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import type { Thresholds } from '../../../src/model/metrics/thresholds.ts';
 
-import { idOf, pageAfter } from '../samples.ts';
-import { every, findingsBy, unmeasuredBy } from './check-findings.ts';
+import { makePage, toMemberId } from '../samples.ts';
+import { listFindingsFor, listUnmeasuredFor, sampleEvery } from './check-findings.ts';
 
 const family = 'etcd_server_leader_changes_seen_total';
 
@@ -11,13 +11,13 @@ const changing = (times: readonly number[]) => (at: number) => {
   const changes = times.filter((time) => time <= at).length;
   const leader = changes % 2 === 0 ? 'a' : 'b';
   const member = {
-    status: { leaderId: idOf(leader), term: BigInt(2 + changes) },
-    page: pageAfter(at, { [family]: 3 + changes }),
+    status: { leaderId: toMemberId(leader), term: BigInt(2 + changes) },
+    page: makePage(at, { [family]: 3 + changes }),
   };
   return { a: member, b: member, c: member };
 };
 const changes = (seconds: number, times: readonly number[], thresholds?: Thresholds) =>
-  findingsBy('leader-changes', every(10, seconds, changing(times)), thresholds);
+  listFindingsFor('leader-changes', sampleEvery(10, seconds, changing(times)), thresholds);
 
 test("uses the check's thresholds unless its metric's override them", () => {
   expect(changes(120, [20, 40])).toEqual([]);
@@ -51,12 +51,12 @@ test('settled leadership drops to info, sooner after rapid changes than after sl
 
 test('needs 15 minutes of history unless the lifetime count is below the threshold', () => {
   const counted = (count: number) => (at: number) => ({
-    ...{ a: { page: pageAfter(at, { [family]: count }) }, b: { page: pageAfter(at, { [family]: count }) } },
-    c: { page: pageAfter(at, { [family]: count }) },
+    ...{ a: { page: makePage(at, { [family]: count }) }, b: { page: makePage(at, { [family]: count }) } },
+    c: { page: makePage(at, { [family]: count }) },
   });
-  expect(unmeasuredBy('leader-changes', every(5, 5, counted(4)))).toMatchObject([
+  expect(listUnmeasuredFor('leader-changes', sampleEvery(5, 5, counted(4)))).toMatchObject([
     { subject: 'cluster', text: 'needs 14m55s more history', secondsLeft: 895 },
   ]);
-  expect(unmeasuredBy('leader-changes', every(5, 900, counted(4)))).toEqual([]);
-  expect(unmeasuredBy('leader-changes', every(5, 5, counted(3)))).toEqual([]);
+  expect(listUnmeasuredFor('leader-changes', sampleEvery(5, 900, counted(4)))).toEqual([]);
+  expect(listUnmeasuredFor('leader-changes', sampleEvery(5, 5, counted(3)))).toEqual([]);
 });

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import type { CheckId } from '../../../src/model/core/check-id.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
-import { idOf, type Page, pageAfter, type threeAt } from '../samples.ts';
-import { every, findingsBy, unmeasuredBy, viewOf } from './check-findings.ts';
+import { makePage, type Page, type sampleCluster, toMemberId } from '../samples.ts';
+import { evaluateSamples, listFindingsFor, listUnmeasuredFor, sampleEvery } from './check-findings.ts';
 
 const grown = (family: string, perSecond: number) => (at: number) => ({
-  c: { page: pageAfter(at, { [family]: Math.floor(at * perSecond) }) },
+  c: { page: makePage(at, { [family]: Math.floor(at * perSecond) }) },
 });
 
 describe('rates', () => {
@@ -15,18 +15,18 @@ describe('rates', () => {
     ['slow-read-index', 'etcd_server_slow_read_indexes_total'],
     ['heartbeat-failures', 'etcd_server_heartbeat_send_failures_total'],
   ])('%s', (check, family) => {
-    expect(findingsBy(check, every(2, 60, grown(family, 0.5)))).toMatchObject([
+    expect(listFindingsFor(check, sampleEvery(2, 60, grown(family, 0.5)))).toMatchObject([
       { severity: 'warning', subjectName: 'c' },
     ]);
-    expect(findingsBy(check, every(2, 60, grown(family, 0)))).toEqual([]);
+    expect(listFindingsFor(check, sampleEvery(2, 60, grown(family, 0)))).toEqual([]);
     // Two in five seconds are a moment, not a state, however high a rate they make.
-    expect(findingsBy(check, every(5, 5, grown(family, 0.4)))).toEqual([]);
+    expect(listFindingsFor(check, sampleEvery(5, 5, grown(family, 0.4)))).toEqual([]);
   });
   test('clear when the rate nears zero, even with one straggler', () => {
     const applies = (counts: (at: number) => number) =>
-      findingsBy(
+      listFindingsFor(
         'slow-apply',
-        every(2, 50, (at) => ({ c: { page: pageAfter(at, { etcd_server_slow_apply_total: counts(at) }) } })),
+        sampleEvery(2, 50, (at) => ({ c: { page: makePage(at, { etcd_server_slow_apply_total: counts(at) }) } })),
       );
     expect(applies((at) => Math.min(at, 20))).toEqual([]);
     expect(applies((at) => Math.min(at, 20) + (at >= 46 ? 1 : 0))).toEqual([]);
@@ -34,44 +34,44 @@ describe('rates', () => {
     expect(applies((at) => Math.floor(at / 5))).toHaveLength(1);
   });
   test('five failed proposals a second are critical', () =>
-    expect(findingsBy('proposals-failed', every(2, 60, grown('etcd_server_proposals_failed_total', 8)))).toMatchObject([
-      { severity: 'critical', threshold: 5 },
-    ]));
+    expect(
+      listFindingsFor('proposals-failed', sampleEvery(2, 60, grown('etcd_server_proposals_failed_total', 8))),
+    ).toMatchObject([{ severity: 'critical', threshold: 5 }]));
 });
 
 describe('gauges', () => {
-  const gauge = (page: Page) => every(2, 2, (at) => ({ c: { page: pageAfter(at, page) } }));
+  const gauge = (page: Page) => sampleEvery(2, 2, (at) => ({ c: { page: makePage(at, page) } }));
   test('proposals-pending', () => {
-    expect(findingsBy('proposals-pending', gauge({ etcd_server_proposals_pending: 101 }))).toMatchObject([
+    expect(listFindingsFor('proposals-pending', gauge({ etcd_server_proposals_pending: 101 }))).toMatchObject([
       { severity: 'warning' },
     ]);
-    expect(findingsBy('proposals-pending', gauge({ etcd_server_proposals_pending: 100 }))).toEqual([]);
+    expect(listFindingsFor('proposals-pending', gauge({ etcd_server_proposals_pending: 100 }))).toEqual([]);
     expect(
-      findingsBy('proposals-pending', gauge({ etcd_server_proposals_pending: 50 }), {
+      listFindingsFor('proposals-pending', gauge({ etcd_server_proposals_pending: 50 }), {
         checks: { 'proposals-pending': { warning: 10, critical: 40 } },
       }),
     ).toMatchObject([{ severity: 'critical', threshold: 40 }]);
   });
   test('fd-usage', () => {
-    expect(findingsBy('fd-usage', gauge({ process_open_fds: 850, process_max_fds: 1000 }))).toMatchObject([
+    expect(listFindingsFor('fd-usage', gauge({ process_open_fds: 850, process_max_fds: 1000 }))).toMatchObject([
       { severity: 'warning', text: 'file descriptors used 85% > 80%' },
     ]);
-    expect(findingsBy('fd-usage', gauge({ process_open_fds: 960, process_max_fds: 1000 }))).toMatchObject([
+    expect(listFindingsFor('fd-usage', gauge({ process_open_fds: 960, process_max_fds: 1000 }))).toMatchObject([
       { severity: 'critical' },
     ]);
-    expect(findingsBy('fd-usage', gauge({ process_open_fds: 96, process_max_fds: 1000 }))).toEqual([]);
+    expect(listFindingsFor('fd-usage', gauge({ process_open_fds: 96, process_max_fds: 1000 }))).toEqual([]);
   });
   test('slow-watchers', () => {
-    expect(findingsBy('slow-watchers', gauge({ etcd_debugging_mvcc_slow_watcher_total: 120 }))).toHaveLength(1);
-    expect(findingsBy('slow-watchers', gauge({ etcd_debugging_mvcc_slow_watcher_total: 20 }))).toEqual([]);
+    expect(listFindingsFor('slow-watchers', gauge({ etcd_debugging_mvcc_slow_watcher_total: 120 }))).toHaveLength(1);
+    expect(listFindingsFor('slow-watchers', gauge({ etcd_debugging_mvcc_slow_watcher_total: 20 }))).toEqual([]);
   });
 });
 
 describe('gRPC', () => {
   const calls = (perSecond: Readonly<Record<string, number>>) =>
-    every(2, 60, (at) => ({
+    sampleEvery(2, 60, (at) => ({
       c: {
-        page: pageAfter(
+        page: makePage(
           at,
           Object.fromEntries(
             Object.entries(perSecond).map(([labels, rate]) => [`grpc_server_handled_total{${labels}}`, at * rate]),
@@ -82,25 +82,25 @@ describe('gRPC', () => {
   const put = (code: string) => `grpc_code="${code}",grpc_method="Put",grpc_type="unary"`;
   const watch = (code: string) => `grpc_code="${code}",grpc_method="Watch",grpc_type="bidi_stream"`;
   test('failure rates of one and five percent', () => {
-    expect(findingsBy('grpc-failed', calls({ [put('OK')]: 20, [put('Unavailable')]: 0.5 }))).toMatchObject([
+    expect(listFindingsFor('grpc-failed', calls({ [put('OK')]: 20, [put('Unavailable')]: 0.5 }))).toMatchObject([
       { severity: 'warning', text: 'gRPC failed 2% > 1%' },
     ]);
-    expect(findingsBy('grpc-failed', calls({ [put('OK')]: 20, [put('Unavailable')]: 5 }))).toMatchObject([
+    expect(listFindingsFor('grpc-failed', calls({ [put('OK')]: 20, [put('Unavailable')]: 5 }))).toMatchObject([
       { severity: 'critical' },
     ]);
-    expect(findingsBy('grpc-failed', calls({ [put('OK')]: 20, [put('InvalidArgument')]: 5 }))).toEqual([]);
+    expect(listFindingsFor('grpc-failed', calls({ [put('OK')]: 20, [put('InvalidArgument')]: 5 }))).toEqual([]);
   });
   test('closed watches are not failures, regardless of status code', () =>
     expect(
-      findingsBy('grpc-failed', calls({ [put('OK')]: 1, [watch('Canceled')]: 9, [watch('Unavailable')]: 9 })),
+      listFindingsFor('grpc-failed', calls({ [put('OK')]: 1, [watch('Canceled')]: 9, [watch('Unavailable')]: 9 })),
     ).toEqual([]));
   test('ignores a few failures at low call volume', () =>
-    expect(findingsBy('grpc-failed', calls({ [put('OK')]: 0.1, [put('Unavailable')]: 0.05 }))).toEqual([]));
+    expect(listFindingsFor('grpc-failed', calls({ [put('OK')]: 0.1, [put('Unavailable')]: 0.05 }))).toEqual([]));
   test('slow calls, if the server exposes them', () => {
     const slow = (method: string) =>
-      every(2, 60, (at) => ({
+      sampleEvery(2, 60, (at) => ({
         c: {
-          page: pageAfter(at, {
+          page: makePage(at, {
             [`grpc_server_handling_seconds{grpc_method="${method}",grpc_type="unary"}`]: {
               0.1: 0,
               0.5: at * 5,
@@ -109,12 +109,12 @@ describe('gRPC', () => {
           }),
         },
       }));
-    expect(findingsBy('grpc-slow', slow('Range'))).toMatchObject([{ severity: 'warning', threshold: 0.15 }]);
-    expect(findingsBy('grpc-slow', slow('Defragment'))).toEqual([]);
+    expect(listFindingsFor('grpc-slow', slow('Range'))).toMatchObject([{ severity: 'warning', threshold: 0.15 }]);
+    expect(listFindingsFor('grpc-slow', slow('Defragment'))).toEqual([]);
     expect(
-      unmeasuredBy(
+      listUnmeasuredFor(
         'grpc-slow',
-        every(2, 4, () => ({})),
+        sampleEvery(2, 4, () => ({})),
       )[0],
     ).toMatchObject({
       text: 'exposed only with etcd --metrics=extensive, or etcd 3.7 and later',
@@ -122,9 +122,9 @@ describe('gRPC', () => {
   });
   test("slow requests as reported by 3.7, excluding etcd's internal ones", () => {
     const slow = (type: string) =>
-      every(2, 60, (at) => ({
+      sampleEvery(2, 60, (at) => ({
         c: {
-          page: pageAfter(at, {
+          page: makePage(at, {
             [`etcd_server_request_duration_seconds{success="true",type="${type}"}`]: {
               0.128: 0,
               0.512: at * 5,
@@ -133,12 +133,12 @@ describe('gRPC', () => {
           }),
         },
       }));
-    expect(findingsBy('grpc-slow', slow('Txn'))).toMatchObject([
+    expect(listFindingsFor('grpc-slow', slow('Txn'))).toMatchObject([
       { severity: 'warning', threshold: 0.15, subjectName: 'c' },
     ]);
-    expect(findingsBy('grpc-slow', slow('ClusterMemberAttrSet'))).toEqual([]);
+    expect(listFindingsFor('grpc-slow', slow('ClusterMemberAttrSet'))).toEqual([]);
     expect(
-      unmeasuredBy('grpc-slow', slow('ClusterMemberAttrSet')).find(({ subjectName }) => subjectName === 'c'),
+      listUnmeasuredFor('grpc-slow', slow('ClusterMemberAttrSet')).find(({ subjectName }) => subjectName === 'c'),
     ).toMatchObject({ text: 'no activity to measure' });
   });
 });
@@ -147,31 +147,33 @@ describe('round trips', () => {
   /** The smoothed round trip from c to b in ms, as both probers of c write it down every half a minute. */
   const looks = (
     milliseconds: readonly number[],
-    over: (at: number) => Parameters<typeof threeAt>[1] = () => ({}),
+    over: (at: number) => Parameters<typeof sampleCluster>[1] = () => ({}),
     unanswered: readonly number[] = [],
   ) =>
-    every(2, milliseconds.length * 30 + 4, (at) => {
+    sampleEvery(2, milliseconds.length * 30 + 4, (at) => {
       const seen = milliseconds.slice(0, Math.floor(at / 30));
-      const [family, to] = ['etcd_network_peer_round_trip_time_seconds', `{To="${idOf('b')}"}`];
-      const page = pageAfter(at, {
+      const [family, to] = ['etcd_network_peer_round_trip_time_seconds', `{To="${toMemberId('b')}"}`];
+      const page = makePage(at, {
         [`${family}_sum${to}`]: 1 + (2 * seen.reduce((sum, one) => sum + one, 0)) / 1000,
         [`${family}_count${to}`]: 100 + 2 * seen.length + unanswered.filter((time) => time <= at).length,
       });
       return { c: { page }, ...over(at) };
     });
-  const rtt = (samples: readonly ClusterSample[]) => viewOf(samples).rtt[idOf('c')]?.[idOf('b')];
+  const rtt = (samples: readonly ClusterSample[]) => evaluateSamples(samples).rtt[toMemberId('c')]?.[toMemberId('b')];
   test('are evaluated once two consecutive observations confirm them', () => {
     expect(rtt(looks([2, 2, 210]))).toMatchObject({ value: expect.closeTo(0.21), level: 'unknown' });
-    expect(findingsBy('peer-rtt-p99', looks([2, 2, 210]))).toEqual([]);
-    expect(findingsBy('peer-rtt-p99', looks([2, 2, 210, 290]))).toMatchObject([
+    expect(listFindingsFor('peer-rtt-p99', looks([2, 2, 210]))).toEqual([]);
+    expect(listFindingsFor('peer-rtt-p99', looks([2, 2, 210, 290]))).toMatchObject([
       { severity: 'critical', subjectName: 'c' },
     ]);
-    expect(viewOf(looks([2, 2, 210, 290])).causes).toMatchObject([{ cause: 'slow-network', severity: 'critical' }]);
+    expect(evaluateSamples(looks([2, 2, 210, 290])).causes).toMatchObject([
+      { cause: 'slow-network', severity: 'critical' },
+    ]);
   });
   test('that halve each time are ignored as the decay of one slow response', () => {
     const echo = [376, 150, 53, 22, 9, 5.4, 3.6];
     for (let seen = 1; seen <= echo.length; seen += 1)
-      expect(findingsBy('peer-rtt-p99', looks(echo.slice(0, seen)))).toEqual([]);
+      expect(listFindingsFor('peer-rtt-p99', looks(echo.slice(0, seen)))).toEqual([]);
     expect(rtt(looks(echo.slice(0, 3)))).toMatchObject({ unknown: { reason: 'collecting' } });
     expect(rtt(looks(echo))).toMatchObject({ value: expect.closeTo(0.0036), level: 'ok' });
   });

@@ -1,29 +1,33 @@
 import { describe, expect, test } from 'vitest';
-import { idOf, type MemberPlan, pageAfter, threeAt } from '../samples.ts';
-import { every, findingsBy, unmeasuredBy } from './check-findings.ts';
+import { type MemberPlan, makePage, sampleCluster, toMemberId } from '../samples.ts';
+import { listFindingsFor, listUnmeasuredFor, sampleEvery } from './check-findings.ts';
 
 const more = (names: string): Record<string, MemberPlan> =>
-  Object.fromEntries([...names].map((name) => [name, { page: pageAfter(0) }]));
+  Object.fromEntries([...names].map((name) => [name, { page: makePage(0) }]));
 
 describe('the number of voters', () => {
   test('an even count is info, since every membership change passes through it; two is a warning', () => {
-    expect(findingsBy('even-members', [threeAt(0, more('d'))])).toMatchObject([
+    expect(listFindingsFor('even-members', [sampleCluster(0, more('d'))])).toMatchObject([
       { severity: 'info', text: '4 voters tolerate no more failures than 3' },
     ]);
-    expect(findingsBy('even-members', [threeAt(0, { c: 'gone' })])).toMatchObject([{ severity: 'warning', value: 2 }]);
-    expect(findingsBy('even-members', [threeAt(0, more('defgh'))])[0]?.remedy).toMatch(/^Remove/);
-    expect(findingsBy('even-members', [threeAt(0)])).toEqual([]);
-    expect(findingsBy('even-members', [threeAt(0, { d: { learner: true } })])).toEqual([]);
+    expect(listFindingsFor('even-members', [sampleCluster(0, { c: 'gone' })])).toMatchObject([
+      { severity: 'warning', value: 2 },
+    ]);
+    expect(listFindingsFor('even-members', [sampleCluster(0, more('defgh'))])[0]?.remedy).toMatch(/^Remove/);
+    expect(listFindingsFor('even-members', [sampleCluster(0)])).toEqual([]);
+    expect(listFindingsFor('even-members', [sampleCluster(0, { d: { learner: true } })])).toEqual([]);
   });
   test('more than seven', () => {
-    expect(findingsBy('too-many-members', [threeAt(0, more('defg'))])).toEqual([]);
-    expect(findingsBy('too-many-members', [threeAt(0, more('defgh'))])).toMatchObject([
+    expect(listFindingsFor('too-many-members', [sampleCluster(0, more('defg'))])).toEqual([]);
+    expect(listFindingsFor('too-many-members', [sampleCluster(0, more('defgh'))])).toMatchObject([
       { severity: 'warning', value: 8 },
     ]);
     const bounded = { checks: { 'too-many-members': { warning: 5 } } };
-    expect(findingsBy('too-many-members', [threeAt(0, more('defg'))], bounded)).toMatchObject([{ threshold: 5 }]);
+    expect(listFindingsFor('too-many-members', [sampleCluster(0, more('defg'))], bounded)).toMatchObject([
+      { threshold: 5 },
+    ]);
     const critical = { checks: { 'too-many-members': { critical: 6 } } };
-    expect(findingsBy('too-many-members', [threeAt(0, more('defg'))], critical)).toMatchObject([
+    expect(listFindingsFor('too-many-members', [sampleCluster(0, more('defg'))], critical)).toMatchObject([
       { severity: 'critical' },
     ]);
   });
@@ -33,9 +37,9 @@ describe('client URLs without TLS', () => {
   const [tls, plain, loopback] = ['https://10.0.0.1:2379', 'http://10.0.0.2:2379', 'http://127.0.0.1:2379'] as const;
   /** Three members that advertise these, each asked at the first of them. */
   const advertised = (a: readonly string[], b: readonly string[], c: readonly string[]) => {
-    const sample = threeAt(0, { a: { clientUrls: a }, b: { clientUrls: b }, c: { clientUrls: c } });
+    const sample = sampleCluster(0, { a: { clientUrls: a }, b: { clientUrls: b }, c: { clientUrls: c } });
     const members = sample.members.map((member) => ({ ...member, endpoint: member.clientUrls[0] ?? '' }));
-    return findingsBy('client-url-without-tls', [{ ...sample, members }]);
+    return listFindingsFor('client-url-without-tls', [{ ...sample, members }]);
   };
   test('are a finding if other members use TLS', () => {
     expect(advertised([tls], [plain], [tls])).toMatchObject([
@@ -51,64 +55,65 @@ describe('client URLs without TLS', () => {
 
 describe('split-view', () => {
   const sees = (leader: string | undefined, term: bigint): MemberPlan => ({
-    status: { leaderId: leader && idOf(leader), term },
-    page: pageAfter(0),
+    status: { leaderId: leader && toMemberId(leader), term },
+    page: makePage(0),
   });
   test('two simultaneous leaders are critical if they persist', () => {
     const split = (at: number) => (at < 4 ? {} : { c: sees('c', 3n) });
-    expect(findingsBy('split-view', every(2, 4, split))).toEqual([]);
-    expect(findingsBy('split-view', every(2, 8, split))).toMatchObject([
+    expect(listFindingsFor('split-view', sampleEvery(2, 4, split))).toEqual([]);
+    expect(listFindingsFor('split-view', sampleEvery(2, 8, split))).toMatchObject([
       { severity: 'critical', text: 'a, b see leader a at term 2; c sees leader c at term 3' },
     ]);
   });
   test('one that sees no leader while the others do is a warning', () =>
     expect(
-      findingsBy(
+      listFindingsFor(
         'split-view',
-        every(5, 5, () => ({ b: sees(undefined, 7n) })),
+        sampleEvery(5, 5, () => ({ b: sees(undefined, 7n) })),
       ),
     ).toMatchObject([{ severity: 'warning', text: 'a, c see leader a at term 2; b sees no leader' }]));
   test('ignores an election that members observe at slightly different times', () => {
     const election = (at: number) =>
       at < 6 ? {} : at === 6 ? { b: sees('b', 3n) } : { a: sees('b', 3n), b: sees('b', 3n), c: sees('b', 3n) };
-    for (const end of [4, 6, 8, 10, 12]) expect(findingsBy('split-view', every(2, end, election))).toEqual([]);
+    for (const end of [4, 6, 8, 10, 12])
+      expect(listFindingsFor('split-view', sampleEvery(2, end, election))).toEqual([]);
   });
   test('a candidate with a rising term counts as a single no-leader view', () =>
     expect(
-      findingsBy(
+      listFindingsFor(
         'split-view',
-        every(2, 8, (at) => ({ c: sees(undefined, BigInt(at + 3)) })),
+        sampleEvery(2, 8, (at) => ({ c: sees(undefined, BigInt(at + 3)) })),
       ),
     ).toHaveLength(1));
   test('members with different member lists', () => {
     const known = (count: number) => ({
-      page: pageAfter(
+      page: makePage(
         0,
         Object.fromEntries([...'abcd'.slice(0, count)].map((one) => [`etcd_network_known_peers{Remote="${one}"}`, 1])),
       ),
     });
     expect(
-      findingsBy(
+      listFindingsFor(
         'split-view',
-        every(5, 5, () => ({ a: known(3), b: known(3), c: known(4) })),
+        sampleEvery(5, 5, () => ({ a: known(3), b: known(3), c: known(4) })),
       ),
     ).toMatchObject([{ severity: 'warning', text: 'a, b see 3 members; c sees 4 members' }]);
   });
   test('reports that it needs two members and two samples', () => {
-    expect(unmeasuredBy('split-view', [threeAt(0)])).toMatchObject([{ text: 'needs a second sample' }]);
+    expect(listUnmeasuredFor('split-view', [sampleCluster(0)])).toMatchObject([{ text: 'needs a second sample' }]);
     expect(
-      unmeasuredBy(
+      listUnmeasuredFor(
         'split-view',
-        every(1, 1, () => ({})),
+        sampleEvery(1, 1, () => ({})),
       ),
     ).toMatchObject([{ text: 'needs 2s more history' }]);
     expect(
-      unmeasuredBy(
+      listUnmeasuredFor(
         'split-view',
-        every(1, 3, () => ({})),
+        sampleEvery(1, 3, () => ({})),
       ),
     ).toEqual([]);
-    expect(unmeasuredBy('split-view', [threeAt(0, { b: 'down', c: 'down' })])).toMatchObject([
+    expect(listUnmeasuredFor('split-view', [sampleCluster(0, { b: 'down', c: 'down' })])).toMatchObject([
       { text: 'needs responses from two members' },
     ]);
   });
@@ -116,14 +121,14 @@ describe('split-view', () => {
 
 describe('learners', () => {
   const at = (index: (seconds: number) => number) => (seconds: number) => ({
-    a: { status: { raftIndex: 50_000n }, page: pageAfter(seconds) },
+    a: { status: { raftIndex: 50_000n }, page: makePage(seconds) },
     d: { learner: true, page: false as const, status: { raftIndex: BigInt(index(seconds)) } },
   });
   test('stuck after five minutes without progress', () => {
     expect(
-      findingsBy(
+      listFindingsFor(
         'learner-stuck',
-        every(
+        sampleEvery(
           10,
           320,
           at(() => 10),
@@ -134,11 +139,13 @@ describe('learners', () => {
     ]);
     const bounds = { checks: { 'learner-stuck': { critical: 310 } } };
     const stuck = at(() => 10);
-    expect(findingsBy('learner-stuck', every(10, 320, stuck), bounds)).toMatchObject([{ severity: 'critical' }]);
+    expect(listFindingsFor('learner-stuck', sampleEvery(10, 320, stuck), bounds)).toMatchObject([
+      { severity: 'critical' },
+    ]);
     expect(
-      findingsBy(
+      listFindingsFor(
         'learner-stuck',
-        every(
+        sampleEvery(
           10,
           290,
           at(() => 10),
@@ -146,9 +153,9 @@ describe('learners', () => {
       ),
     ).toEqual([]);
     expect(
-      unmeasuredBy(
+      listUnmeasuredFor(
         'learner-stuck',
-        every(
+        sampleEvery(
           10,
           290,
           at(() => 10),
@@ -158,8 +165,8 @@ describe('learners', () => {
   });
   test('catching up or caught up is info, unless left unpromoted for minutes', () => {
     const severityOf = (seconds: number, index: (seconds: number) => number) => {
-      expect(findingsBy('learner-stuck', every(10, seconds, at(index)))).toEqual([]);
-      return findingsBy('learner', every(10, seconds, at(index))).map(({ severity }) => severity);
+      expect(listFindingsFor('learner-stuck', sampleEvery(10, seconds, at(index)))).toEqual([]);
+      return listFindingsFor('learner', sampleEvery(10, seconds, at(index))).map(({ severity }) => severity);
     };
     expect(severityOf(400, (seconds) => seconds)).toEqual(['info']);
     expect(severityOf(290, () => 50_000)).toEqual(['info']);

@@ -1,67 +1,75 @@
 import { describe, expect, test } from 'vitest';
-import { idOf, type Page, pageAfter, threeAt } from '../samples.ts';
-import { every, findingsBy, unmeasuredBy } from './check-findings.ts';
+import { makePage, type Page, sampleCluster, toMemberId } from '../samples.ts';
+import { listFindingsFor, listUnmeasuredFor, sampleEvery } from './check-findings.ts';
 
 const active = (of: Readonly<Record<string, number>>): Page =>
   Object.fromEntries(
-    Object.entries(of).map(([to, up]) => [`etcd_network_active_peers{Local="x",Remote="${idOf(to)}"}`, up]),
+    Object.entries(of).map(([to, up]) => [`etcd_network_active_peers{Local="x",Remote="${toMemberId(to)}"}`, up]),
   );
 const failures = (to: string, count: number): Page => ({
-  [`etcd_network_peer_sent_failures_total{To="${idOf(to)}"}`]: count,
+  [`etcd_network_peer_sent_failures_total{To="${toMemberId(to)}"}`]: count,
 });
 
 describe('peer-disconnected', () => {
   test('a listed member that responds to etcdoc but not to its peer', () =>
     expect(
-      findingsBy('peer-disconnected', [threeAt(0, { a: { page: pageAfter(0, active({ b: 0, c: 1 })) } })]),
+      listFindingsFor('peer-disconnected', [sampleCluster(0, { a: { page: makePage(0, active({ b: 0, c: 1 })) } })]),
     ).toMatchObject([{ severity: 'warning', subjectName: 'a', text: 'no connection to b' }]));
   test('a down member is only info, as it is reported elsewhere', () =>
     expect(
-      findingsBy('peer-disconnected', [threeAt(0, { a: { page: pageAfter(0, active({ b: 1, c: 0 })) }, c: 'down' })]),
+      listFindingsFor('peer-disconnected', [
+        sampleCluster(0, { a: { page: makePage(0, active({ b: 1, c: 0 })) }, c: 'down' }),
+      ]),
     ).toMatchObject([{ severity: 'info', text: 'no connection to c, which etcdoc cannot reach either' }]));
   test('a recovered member gets a few seconds to reconnect', () => {
     const back = (at: number) => ({
-      a: { page: pageAfter(at, active({ b: at < 10 ? 1 : 0, c: 1 })) },
-      b: at >= 10 && at < 20 ? ('down' as const) : { page: pageAfter(at, active({ a: at < 10 ? 1 : 0, c: 1 })) },
+      a: { page: makePage(at, active({ b: at < 10 ? 1 : 0, c: 1 })) },
+      b: at >= 10 && at < 20 ? ('down' as const) : { page: makePage(at, active({ a: at < 10 ? 1 : 0, c: 1 })) },
     });
-    expect(findingsBy('peer-disconnected', every(2, 18, back))).toMatchObject([{ severity: 'info', subjectName: 'a' }]);
-    expect(findingsBy('peer-disconnected', every(2, 24, back))).toEqual([]);
-    expect(findingsBy('peer-disconnected', every(2, 26, back))).toMatchObject([
+    expect(listFindingsFor('peer-disconnected', sampleEvery(2, 18, back))).toMatchObject([
+      { severity: 'info', subjectName: 'a' },
+    ]);
+    expect(listFindingsFor('peer-disconnected', sampleEvery(2, 24, back))).toEqual([]);
+    expect(listFindingsFor('peer-disconnected', sampleEvery(2, 26, back))).toMatchObject([
       { severity: 'warning', subjectName: 'a', text: 'no connection to b' },
       { severity: 'warning', subjectName: 'b', text: 'no connection to a' },
     ]);
   });
   test("ignores a removed member's stale series", () =>
     expect(
-      findingsBy('peer-disconnected', [threeAt(0, { a: { page: pageAfter(0, active({ b: 1, c: 1, z: 0 })) } })]),
+      listFindingsFor('peer-disconnected', [
+        sampleCluster(0, { a: { page: makePage(0, active({ b: 1, c: 1, z: 0 })) } }),
+      ]),
     ).toEqual([]));
   test('repeated send failures', () => {
     const failing = (rate: number) => (at: number) => ({
-      a: { page: pageAfter(at, { ...active({ b: 1, c: 1 }), ...failures('b', Math.floor(at * rate)) }) },
+      a: { page: makePage(at, { ...active({ b: 1, c: 1 }), ...failures('b', Math.floor(at * rate)) }) },
     });
-    expect(findingsBy('peer-disconnected', every(2, 60, failing(0.5)))).toMatchObject([
+    expect(listFindingsFor('peer-disconnected', sampleEvery(2, 60, failing(0.5)))).toMatchObject([
       { severity: 'warning', text: 'sends to b fail at 0.5/s', threshold: 0.01 },
     ]);
     expect(
-      findingsBy('peer-disconnected', every(2, 60, failing(0.5)), {
+      listFindingsFor('peer-disconnected', sampleEvery(2, 60, failing(0.5)), {
         checks: { 'peer-disconnected': { critical: 0.4 } },
       }),
     ).toMatchObject([{ severity: 'critical', threshold: 0.4 }]);
     // Two in a minute are lost messages, not a broken link.
-    expect(findingsBy('peer-disconnected', every(2, 60, failing(0.035)))).toEqual([]);
+    expect(listFindingsFor('peer-disconnected', sampleEvery(2, 60, failing(0.035)))).toEqual([]);
   });
   test('ignores failures caused by a peer restart', () => {
     const restart = (at: number) => ({
-      a: { page: pageAfter(at, { ...active({ b: 1, c: 1 }), ...failures('b', at < 20 ? 0 : 40) }) },
+      a: { page: makePage(at, { ...active({ b: 1, c: 1 }), ...failures('b', at < 20 ? 0 : 40) }) },
       ...(at >= 20 && at < 30 ? { b: 'down' as const } : {}),
     });
-    expect(findingsBy('peer-disconnected', every(2, 60, restart))).toEqual([]);
+    expect(listFindingsFor('peer-disconnected', sampleEvery(2, 60, restart))).toEqual([]);
   });
   test('needs the metrics of each member', () =>
-    expect(unmeasuredBy('peer-disconnected', [threeAt(0, { b: { page: false }, c: 'down' })])).toMatchObject([
-      { subjectName: 'b', text: 'its metrics cannot be read' },
-      { subjectName: 'c', text: 'the member is unreachable' },
-    ]));
+    expect(listUnmeasuredFor('peer-disconnected', [sampleCluster(0, { b: { page: false }, c: 'down' })])).toMatchObject(
+      [
+        { subjectName: 'b', text: 'its metrics cannot be read' },
+        { subjectName: 'c', text: 'the member is unreachable' },
+      ],
+    ));
 });
 
 describe('snapshot-in-flight', () => {
@@ -70,10 +78,10 @@ describe('snapshot-in-flight', () => {
     ['etcd_network_snapshot_receive_inflights_total{From="x"}', 'is receiving a snapshot'],
     ['etcd_server_snapshot_apply_in_progress_total', 'is installing a snapshot'],
   ])('%s', (family, text) => {
-    const at = (count: number) => [threeAt(0, { c: { page: pageAfter(0, { [family]: count }) } })];
-    expect(findingsBy('snapshot-in-flight', at(1))).toMatchObject([
+    const at = (count: number) => [sampleCluster(0, { c: { page: makePage(0, { [family]: count }) } })];
+    expect(listFindingsFor('snapshot-in-flight', at(1))).toMatchObject([
       { severity: 'info', subjectName: 'c', text: expect.stringContaining(text) },
     ]);
-    expect(findingsBy('snapshot-in-flight', at(0))).toEqual([]);
+    expect(listFindingsFor('snapshot-in-flight', at(0))).toEqual([]);
   });
 });

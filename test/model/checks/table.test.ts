@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { checks } from '../../../src/model/checks/checks.ts';
 import { type CheckId, checkIds } from '../../../src/model/core/check-id.ts';
 import { ruleSets } from '../../../src/model/rules/rule-sets.ts';
-import { threeAt } from '../samples.ts';
-import { every, viewOf } from './check-findings.ts';
+import { sampleCluster } from '../samples.ts';
+import { evaluateSamples, sampleEvery } from './check-findings.ts';
 
 /** Checks that Status, the member list or the history of answers is enough for. */
 const withoutMetrics: readonly CheckId[] = [
@@ -67,7 +67,7 @@ describe('the table of checks', () => {
   });
   test('reports a check as unmeasured if required metrics are missing', () => {
     const members = { a: { page: false }, b: { page: false }, c: { page: false } } as const;
-    const view = viewOf(every(5, 5, () => members));
+    const view = evaluateSamples(sampleEvery(5, 5, () => members));
     const unmeasured = new Set(view.unmeasured?.map(({ check }) => check));
     // Only a bound that is set needs the database size, and Status tells it.
     const needed = checkIds.filter((id) => !withoutMetrics.includes(id) && id !== 'db-size');
@@ -79,7 +79,7 @@ describe('the table of checks', () => {
     for (const { text } of view.unmeasured ?? []) expect(text).not.toBe('');
   });
   test('cannot measure unreachable members', () => {
-    const unmeasured = viewOf([threeAt(0, { a: 'down', b: 'down', c: 'down' })]).unmeasured ?? [];
+    const unmeasured = evaluateSamples([sampleCluster(0, { a: 'down', b: 'down', c: 'down' })]).unmeasured ?? [];
     expect(unmeasured.filter(({ text }) => text === 'the member is unreachable').length).toBeGreaterThan(30);
   });
 });

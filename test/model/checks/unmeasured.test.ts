@@ -3,7 +3,7 @@ import { checks } from '../../../src/model/checks/checks.ts';
 import type { CheckId } from '../../../src/model/core/check-id.ts';
 import { metricRegistry } from '../../../src/model/metrics/registry.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
-import { pageAfter, threeAt } from '../samples.ts';
+import { makePage, sampleCluster } from '../samples.ts';
 
 const apiAlone: readonly CheckId[] = [
   'alarm-nospace',
@@ -19,8 +19,8 @@ const apiAlone: readonly CheckId[] = [
 function blindWith(answers: { readonly status: false } | { readonly page: false }) {
   const monitor = createMonitor({ windowSeconds: 60 });
   for (const seconds of [0, 2]) {
-    const member = { page: pageAfter(seconds), ...answers };
-    monitor.push(threeAt(seconds, { a: member, b: member, c: member }));
+    const member = { page: makePage(seconds), ...answers };
+    monitor.push(sampleCluster(seconds, { a: member, b: member, c: member }));
   }
   const unmeasured = monitor.latest?.unmeasured ?? [];
   return apiAlone.filter((id) => unmeasured.some(({ check, subject }) => check === id && subject === 'cluster'));

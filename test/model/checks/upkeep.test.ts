@@ -1,51 +1,53 @@
 import { describe, expect, test } from 'vitest';
 import { findAdvisories } from '../../../src/model/checks/config/advisories.ts';
-import { beginning, type MemberPlan, pageAfter, threeAt } from '../samples.ts';
-import { every, findingsBy, unmeasuredBy } from './check-findings.ts';
+import { type MemberPlan, makePage, sampleCluster, startTimeMs } from '../samples.ts';
+import { listFindingsFor, listUnmeasuredFor, sampleEvery } from './check-findings.ts';
 
 const mib = 1024 * 1024;
 
 describe('growth-forecast', () => {
   const holding = (bytes: (at: number) => number) => (at: number) => ({
-    c: { status: { dbSizeBytes: bytes(at), dbInUseBytes: bytes(at) }, page: pageAfter(at) },
+    c: { status: { dbSizeBytes: bytes(at), dbInUseBytes: bytes(at) }, page: makePage(at) },
   });
   const growing = (perSecond: number, from = 600 * mib) => holding((at) => from + perSecond * at);
   test("forecasts hours until full, with a range from the slope's uncertainty", () => {
-    const [finding] = findingsBy('growth-forecast', every(10, 1200, growing(mib / 8)));
+    const [finding] = listFindingsFor('growth-forecast', sampleEvery(10, 1200, growing(mib / 8)));
     expect(finding).toMatchObject({ severity: 'warning', subjectName: 'c' });
     expect(finding?.text).toMatch(/^database full in 2h53m \(2h\d\dm to 2h5\dm\) at 7\.5M\/min; quota 2\.0G$/);
   });
   test('critical within the hour, once half the quota is used', () => {
-    expect(findingsBy('growth-forecast', every(10, 700, growing(mib, 1100 * mib)))).toMatchObject([
+    expect(listFindingsFor('growth-forecast', sampleEvery(10, 700, growing(mib, 1100 * mib)))).toMatchObject([
       { severity: 'critical' },
     ]);
-    expect(findingsBy('growth-forecast', every(10, 600, growing(mib, 20 * mib)))).toMatchObject([
+    expect(listFindingsFor('growth-forecast', sampleEvery(10, 600, growing(mib, 20 * mib)))).toMatchObject([
       { severity: 'warning' },
     ]);
   });
   test('ignores a single step, flat data and shrinking data', () => {
     const step = (at: number) => (at < 300 ? 600 : 664) * mib;
-    expect(findingsBy('growth-forecast', every(10, 700, holding(step)))).toEqual([]);
-    expect(findingsBy('growth-forecast', every(10, 700, growing(0)))).toEqual([]);
-    expect(findingsBy('growth-forecast', every(10, 700, growing(-mib / 10)))).toEqual([]);
+    expect(listFindingsFor('growth-forecast', sampleEvery(10, 700, holding(step)))).toEqual([]);
+    expect(listFindingsFor('growth-forecast', sampleEvery(10, 700, growing(0)))).toEqual([]);
+    expect(listFindingsFor('growth-forecast', sampleEvery(10, 700, growing(-mib / 10)))).toEqual([]);
   });
   test('a file with free pages takes new data without growing', () => {
     const free = (at: number) => ({
-      c: { status: { dbSizeBytes: (600 + at) * mib, dbInUseBytes: 20 * mib }, page: pageAfter(at) },
+      c: { status: { dbSizeBytes: (600 + at) * mib, dbInUseBytes: 20 * mib }, page: makePage(at) },
     });
-    expect(findingsBy('growth-forecast', every(10, 700, free))).toEqual([]);
+    expect(listFindingsFor('growth-forecast', sampleEvery(10, 700, free))).toEqual([]);
   });
   test('a finished burst is not a trend, however much it skews the fit', () => {
     const burst = (at: number) => (600 + 3 * Math.min(180, Math.max(0, at - 300))) * mib;
-    expect(findingsBy('growth-forecast', every(10, 1200, holding(burst)))).toEqual([]);
+    expect(listFindingsFor('growth-forecast', sampleEvery(10, 1200, holding(burst)))).toEqual([]);
   });
   test('reports data that grows despite compaction every five minutes', () => {
     const rising = (at: number) => 1000 * mib + (at * mib) / 4 + ((at % 300) * mib) / 10;
-    expect(findingsBy('growth-forecast', every(10, 3000, holding(rising)))).toMatchObject([{ severity: 'critical' }]);
+    expect(listFindingsFor('growth-forecast', sampleEvery(10, 3000, holding(rising)))).toMatchObject([
+      { severity: 'critical' },
+    ]);
     expect(
-      findingsBy(
+      listFindingsFor(
         'growth-forecast',
-        every(
+        sampleEvery(
           10,
           3000,
           holding((at) => rising(at) - (at * mib) / 4),
@@ -55,17 +57,19 @@ describe('growth-forecast', () => {
   });
   test('a drop from deletion or compaction resets the history', () => {
     const cut = (at: number) => ((at < 400 ? 1200 : 100) + at / 4) * mib;
-    expect(findingsBy('growth-forecast', every(10, 900, holding(cut)))).toEqual([]);
-    expect(findingsBy('growth-forecast', every(10, 1400, holding(cut)))).toMatchObject([{ severity: 'warning' }]);
+    expect(listFindingsFor('growth-forecast', sampleEvery(10, 900, holding(cut)))).toEqual([]);
+    expect(listFindingsFor('growth-forecast', sampleEvery(10, 1400, holding(cut)))).toMatchObject([
+      { severity: 'warning' },
+    ]);
   });
   test('is unknown before ten minutes, and without a quota', () => {
-    expect(findingsBy('growth-forecast', every(10, 300, growing(4 * mib)))).toEqual([]);
-    expect(unmeasuredBy('growth-forecast', every(10, 300, growing(4 * mib)))).toMatchObject([
+    expect(listFindingsFor('growth-forecast', sampleEvery(10, 300, growing(4 * mib)))).toEqual([]);
+    expect(listUnmeasuredFor('growth-forecast', sampleEvery(10, 300, growing(4 * mib)))).toMatchObject([
       { text: 'needs 5m00s more history' },
       { text: 'needs 5m00s more history' },
       { text: 'needs 5m00s more history' },
     ]);
-    expect(unmeasuredBy('growth-forecast', [threeAt(0, { c: { page: {} } })]).at(-1)).toMatchObject({
+    expect(listUnmeasuredFor('growth-forecast', [sampleCluster(0, { c: { page: {} } })]).at(-1)).toMatchObject({
       text: 'it reports no quota',
     });
   });
@@ -77,60 +81,60 @@ describe('compaction-stalled', () => {
     (at: number) => {
       const member: MemberPlan = {
         status: { revision: BigInt(100_000 + at * perSecond) },
-        page: pageAfter(at, {
-          etcd_debugging_mvcc_db_compaction_last: secondsAgo < 0 ? 0 : beginning / 1000 - secondsAgo,
+        page: makePage(at, {
+          etcd_debugging_mvcc_db_compaction_last: secondsAgo < 0 ? 0 : startTimeMs / 1000 - secondsAgo,
           etcd_debugging_mvcc_compact_revision: secondsAgo < 0 ? -1 : 100_000 - kept,
         }),
       };
       return { a: member, b: member, c: member };
     };
   test('last compacted over 15 minutes ago', () => {
-    expect(findingsBy('compaction-stalled', every(2, 10, compacted(1200)))).toMatchObject([
+    expect(listFindingsFor('compaction-stalled', sampleEvery(2, 10, compacted(1200)))).toMatchObject([
       { severity: 'warning', subject: 'cluster', text: 'no compaction for 20m10s, 50k revisions retained' },
     ]);
-    expect(findingsBy('compaction-stalled', every(2, 10, compacted(400)))).toEqual([]);
+    expect(listFindingsFor('compaction-stalled', sampleEvery(2, 10, compacted(400)))).toEqual([]);
   });
   test('never compacted in an hour of uptime with writes', () =>
-    expect(findingsBy('compaction-stalled', every(2, 10, compacted(-1)))).toMatchObject([
+    expect(listFindingsFor('compaction-stalled', sampleEvery(2, 10, compacted(-1)))).toMatchObject([
       { text: 'no compaction since startup 1h00m ago, 100k revisions retained' },
     ]));
   test('never compacted on 3.4, which reports no compaction time', () => {
     const old = (at: number) => {
       const status = { revision: BigInt(100_000 + at * 10) };
-      const member: MemberPlan = { status, page: pageAfter(at, { etcd_debugging_mvcc_compact_revision: -1 }) };
+      const member: MemberPlan = { status, page: makePage(at, { etcd_debugging_mvcc_compact_revision: -1 }) };
       return { a: member, b: member, c: member };
     };
-    expect(findingsBy('compaction-stalled', every(2, 10, old))).toMatchObject([
+    expect(listFindingsFor('compaction-stalled', sampleEvery(2, 10, old))).toMatchObject([
       { text: 'no compaction since startup 1h00m ago, 100k revisions retained' },
     ]);
   });
   test('is critical if configured', () => {
     const bounds = { checks: { 'compaction-stalled': { critical: 1000 } } };
-    expect(findingsBy('compaction-stalled', every(2, 10, compacted(1200)), bounds)).toMatchObject([
+    expect(listFindingsFor('compaction-stalled', sampleEvery(2, 10, compacted(1200)), bounds)).toMatchObject([
       { severity: 'critical', threshold: 1000 },
     ]);
   });
   test('without writes, or with few revisions, there is nothing to compact', () => {
-    expect(findingsBy('compaction-stalled', every(2, 10, compacted(1200, 50_000, 0)))).toEqual([]);
-    expect(findingsBy('compaction-stalled', every(2, 10, compacted(1200, 500)))).toEqual([]);
+    expect(listFindingsFor('compaction-stalled', sampleEvery(2, 10, compacted(1200, 50_000, 0)))).toEqual([]);
+    expect(listFindingsFor('compaction-stalled', sampleEvery(2, 10, compacted(1200, 500)))).toEqual([]);
   });
   test('uses observed compactions on 3.4, which reports no time', () => {
     const old = (at: number) => {
       const member: MemberPlan = {
         status: { revision: BigInt(100_000 + at * 10) },
-        page: pageAfter(at, { etcd_debugging_mvcc_compact_revision: at < 20 ? 10 : 500 }),
+        page: makePage(at, { etcd_debugging_mvcc_compact_revision: at < 20 ? 10 : 500 }),
       };
       return { a: member, b: member, c: member };
     };
-    expect(findingsBy('compaction-stalled', every(10, 900, old))).toEqual([]);
-    expect(unmeasuredBy('compaction-stalled', every(10, 10, old))).toMatchObject([
+    expect(listFindingsFor('compaction-stalled', sampleEvery(10, 900, old))).toEqual([]);
+    expect(listUnmeasuredFor('compaction-stalled', sampleEvery(10, 10, old))).toMatchObject([
       { text: 'needs 14m50s more history', secondsLeft: 890 },
     ]);
-    expect(unmeasuredBy('compaction-stalled', every(10, 30, old))).toEqual([]);
-    expect(findingsBy('compaction-stalled', every(10, 960, old))).toMatchObject([
+    expect(listUnmeasuredFor('compaction-stalled', sampleEvery(10, 30, old))).toEqual([]);
+    expect(listFindingsFor('compaction-stalled', sampleEvery(10, 960, old))).toMatchObject([
       { text: expect.stringMatching(/^no compaction for 15m/) },
     ]);
-    expect(unmeasuredBy('compaction-stalled', [threeAt(0)])).toMatchObject([
+    expect(listUnmeasuredFor('compaction-stalled', [sampleCluster(0)])).toMatchObject([
       { text: 'not exposed by this version (since 3.5.0)' },
     ]);
   });
@@ -138,83 +142,90 @@ describe('compaction-stalled', () => {
 
 describe('certificates', () => {
   const day = 86_400_000;
-  const serving = (days: number) => [threeAt(0, { c: { servingCertNotAfter: beginning + days * day } })];
+  const serving = (days: number) => [sampleCluster(0, { c: { servingCertNotAfter: startTimeMs + days * day } })];
   test('thirty days, seven days, expired', () => {
-    expect(findingsBy('cert-expiry', serving(31))).toEqual([]);
-    expect(findingsBy('cert-expiry', serving(20))).toMatchObject([
+    expect(listFindingsFor('cert-expiry', serving(31))).toEqual([]);
+    expect(listFindingsFor('cert-expiry', serving(20))).toMatchObject([
       { severity: 'warning', subjectName: 'c', text: 'serving certificate expires in 20d00h (2026-12-11)' },
     ]);
-    expect(findingsBy('cert-expiry', serving(3))).toMatchObject([{ severity: 'critical' }]);
-    expect(findingsBy('cert-expiry', serving(-2))).toMatchObject([
+    expect(listFindingsFor('cert-expiry', serving(3))).toMatchObject([{ severity: 'critical' }]);
+    expect(listFindingsFor('cert-expiry', serving(-2))).toMatchObject([
       { severity: 'critical', text: 'serving certificate expired 2d00h ago (2026-11-19)' },
     ]);
   });
   test('checks the client key pair and discovered files', () =>
     expect(
-      findingsBy('cert-expiry', [
-        threeAt(0, {}, { certificates: [{ what: 'client certificate /pki/c.crt', notAfter: beginning + 5 * day }] }),
+      listFindingsFor('cert-expiry', [
+        sampleCluster(
+          0,
+          {},
+          { certificates: [{ what: 'client certificate /pki/c.crt', notAfter: startTimeMs + 5 * day }] },
+        ),
       ]),
     ).toMatchObject([{ severity: 'critical', subject: 'client certificate /pki/c.crt' }]));
-  test('an unseen certificate does not pass', () => expect(unmeasuredBy('cert-expiry', [threeAt(0)])).toHaveLength(3));
+  test('an unseen certificate does not pass', () =>
+    expect(listUnmeasuredFor('cert-expiry', [sampleCluster(0)])).toHaveLength(3));
 });
 
 describe('clock-skew', () => {
   const clocks = (c: number, error: number) => (at: number) => {
-    const clock = (offset: number) => ({ page: pageAfter(at), clock: { offsetSeconds: offset, errorSeconds: error } });
+    const clock = (offset: number) => ({ page: makePage(at), clock: { offsetSeconds: offset, errorSeconds: error } });
     return { a: clock(0.1), b: clock(-0.1), c: clock(c) };
   };
   test('reports only a clock that is definitely more than a second off', () => {
-    expect(findingsBy('clock-skew', [threeAt(0, clocks(5, 0.55)(0))])).toMatchObject([
+    expect(listFindingsFor('clock-skew', [sampleCluster(0, clocks(5, 0.55)(0))])).toMatchObject([
       {
         severity: 'warning',
         subjectName: 'c',
         text: expect.stringMatching(/^clock is 5\.1 s ahead of the other members \(at least 3\.8 s\)/),
       },
     ]);
-    expect(findingsBy('clock-skew', [threeAt(0, clocks(-5, 0.55)(0))])).toMatchObject([
+    expect(listFindingsFor('clock-skew', [sampleCluster(0, clocks(-5, 0.55)(0))])).toMatchObject([
       { text: expect.stringContaining('behind') },
     ]);
-    expect(findingsBy('clock-skew', [threeAt(0, clocks(1.5, 0.55)(0))])).toEqual([]);
+    expect(listFindingsFor('clock-skew', [sampleCluster(0, clocks(1.5, 0.55)(0))])).toEqual([]);
   });
   test('intersecting the bounds of many responses reveals skew that one cannot', () => {
     const dated = (at: number) => {
       const spread = ((at * 7) % 10) / 10 - 0.5;
       const clock = (offset: number) => ({
-        page: pageAfter(at),
+        page: makePage(at),
         clock: { offsetSeconds: offset + spread, errorSeconds: 0.55 },
       });
       return { a: clock(0), b: clock(0), c: clock(1.6) };
     };
-    expect(findingsBy('clock-skew', every(2, 2, dated))).toEqual([]);
-    expect(findingsBy('clock-skew', every(2, 40, dated))).toMatchObject([{ subjectName: 'c' }]);
+    expect(listFindingsFor('clock-skew', sampleEvery(2, 2, dated))).toEqual([]);
+    expect(listFindingsFor('clock-skew', sampleEvery(2, 40, dated))).toMatchObject([{ subjectName: 'c' }]);
   });
   test('unknown while the uncertainty exceeds the threshold', () => {
-    expect(unmeasuredBy('clock-skew', [threeAt(0, clocks(9, 3)(0))])[0]).toMatchObject({
+    expect(listUnmeasuredFor('clock-skew', [sampleCluster(0, clocks(9, 3)(0))])[0]).toMatchObject({
       text: 'only accurate to 3 s',
     });
-    expect(unmeasuredBy('clock-skew', [threeAt(0)])[0]).toMatchObject({ text: 'its responses have no Date header' });
+    expect(listUnmeasuredFor('clock-skew', [sampleCluster(0)])[0]).toMatchObject({
+      text: 'its responses have no Date header',
+    });
   });
 });
 
 describe('version-advisory', () => {
   const runs = (...versions: readonly string[]) => [
-    threeAt(
+    sampleCluster(
       0,
-      Object.fromEntries(versions.map((version, at) => ['abc'[at] ?? '', { status: { version }, page: pageAfter(0) }])),
+      Object.fromEntries(versions.map((version, at) => ['abc'[at] ?? '', { status: { version }, page: makePage(0) }])),
     ),
   ];
   test('releases that are known to be bad', () => {
-    expect(findingsBy('version-advisory', runs('3.5.1'))).toMatchObject([
+    expect(listFindingsFor('version-advisory', runs('3.5.1'))).toMatchObject([
       { severity: 'critical', subjectName: 'a', source: expect.stringContaining('2022-04-20') },
     ]);
-    expect(findingsBy('version-advisory', runs('3.5.5'))).toMatchObject([{ severity: 'warning' }]);
-    expect(findingsBy('version-advisory', runs('3.4.21'))).toMatchObject([{ severity: 'warning' }]);
-    expect(findingsBy('version-advisory', runs('3.4.23', '3.5.6', '3.6.14'))).toMatchObject([
+    expect(listFindingsFor('version-advisory', runs('3.5.5'))).toMatchObject([{ severity: 'warning' }]);
+    expect(listFindingsFor('version-advisory', runs('3.4.21'))).toMatchObject([{ severity: 'warning' }]);
+    expect(listFindingsFor('version-advisory', runs('3.4.23', '3.5.6', '3.6.14'))).toMatchObject([
       { subjectName: 'a' },
       { subjectName: 'b' },
     ]);
     for (const good of ['3.4.22', '3.4.23', '3.5.6', '3.5.16', '3.6.0', '3.7.1'])
-      expect(findingsBy('version-advisory', runs(good, good, good))).toEqual([]);
+      expect(listFindingsFor('version-advisory', runs(good, good, good))).toEqual([]);
   });
   test('3.5 before 3.5.26 is flagged only when mixed with 3.6', () => {
     expect(findAdvisories('3.5.25', ['3.5.25'])).toEqual([]);

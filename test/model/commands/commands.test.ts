@@ -7,7 +7,7 @@ import { createCommands } from '../../../src/model/commands/commands.ts';
 import { type ConnectionSettings, insertExportsStep } from '../../../src/model/commands/etcdctl.ts';
 import { formatStep, type Step, toShortStep } from '../../../src/model/core/step.ts';
 import type { MemberView } from '../../../src/model/view/view.ts';
-import { textsOf } from '../steps.ts';
+import { toStepTexts } from '../steps.ts';
 
 const member = (label: string, endpoint: string, more = {}) => ({ label, sample: { endpoint }, ...more }) as MemberView;
 const one = member('cp-1', 'https://10.0.0.11:2379');
@@ -19,7 +19,7 @@ const ofVoters = { members: voters, revision: 5001n, compactRevision: 5000 };
 const pki = { ca: '/pki/ca.crt', cert: '/pki/client.crt', key: '/pki/client.key' };
 const files = 'ETCDCTL_CACERT=/pki/ca.crt ETCDCTL_CERT=/pki/client.crt ETCDCTL_KEY=/pki/client.key';
 const at = 'ETCDCTL_ENDPOINTS=https://10.0.0.11:2379';
-const byHand = (step: Step) => (typeof step === 'object' ? textsOf(step.byHand) : []);
+const byHand = (step: Step) => (typeof step === 'object' ? toStepTexts(step.byHand) : []);
 
 describe('a command', () => {
   const { etcdctl, etcdoc } = createCommands(undefined, { ...pki, user: 'root' }, { members: [one] });
@@ -160,7 +160,7 @@ describe('the exports for short commands', () => {
     const { rescue, logs, exports } = createCommands(undefined, { ...pki, envFlags }, ofVoters);
     const { steps, index: place } = insertExportsStep([logs(one), rescue('why')], exports);
     expect(place).toBe(1);
-    expect(textsOf(steps.map(toShortStep)).slice(1)).toEqual([
+    expect(toStepTexts(steps.map(toShortStep)).slice(1)).toEqual([
       `eval "$(etcdoc env ${envFlags})"  # once per shell`,
       'etcdoc rescue nospace  # why',
     ]);

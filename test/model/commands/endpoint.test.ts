@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { getPeerHost } from '../../../src/model/commands/endpoint.ts';
 import { parseUrlPort } from '../../../src/util/address.ts';
-import { viewOf } from '../checks/check-findings.ts';
-import { threeAt } from '../samples.ts';
+import { evaluateSamples } from '../checks/check-findings.ts';
+import { sampleCluster } from '../samples.ts';
 
 test.each([
   ['https://10.0.0.11:12379', '12379'],
@@ -19,7 +19,7 @@ test.each([
   ['https://[fd00::2]:2380', 'fd00::2'],
   ['https://cp-1', 'cp-1'],
 ])('a command formats the host of %s for ping', (url, host) => {
-  const [member] = viewOf([threeAt(0)]).members.filter(({ label }) => label === 'c');
+  const [member] = evaluateSamples([sampleCluster(0)]).members.filter(({ label }) => label === 'c');
   if (!member) throw new Error('no member c');
   expect(getPeerHost({ ...member, sample: { ...member.sample, peerUrls: [url] } })).toBe(host);
 });
@@ -28,7 +28,7 @@ test.each([
   ['http://10.0.0.13:2381/metrics', '10.0.0.13'],
   ['', 'HOST'],
 ])('without a peer URL, takes the host from %j, never from the member name or id', (endpoint, host) => {
-  const [member = expect.fail()] = viewOf([threeAt(0)]).members;
+  const [member = expect.fail()] = evaluateSamples([sampleCluster(0)]).members;
   const sample = { ...member.sample, endpoint, peerUrls: [], clientUrls: [] };
   expect(getPeerHost({ ...member, label: '333cde09', sample })).toBe(host);
 });

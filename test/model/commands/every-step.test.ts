@@ -5,7 +5,7 @@ import { type CommandStep, formatStep, type Step } from '../../../src/model/core
 import { type CauseId, causeIds } from '../../../src/model/view/cause.ts';
 import { incidents } from '../causes/incidents.ts';
 import { replayForDistributions } from '../causes/views.ts';
-import { calledBy, programs } from './programs.ts';
+import { listCalledPrograms, programs } from './programs.ts';
 
 type Node = { readonly programs: string; readonly units?: string; readonly paths?: string };
 
@@ -104,7 +104,7 @@ test.each(ids)('commands for %s use only programs, units and paths that exist on
   expect(commands.length).toBeGreaterThan(30);
   for (const { command, where = '' } of commands) {
     if (where.endsWith('on Kubernetes')) continue;
-    const unknown = calledBy(command).filter((program) => !isKnown(program));
+    const unknown = listCalledPrograms(command).filter((program) => !isKnown(program));
     if (!where.includes('with your own etcdctl (')) expect(unknown, command).toEqual([]);
     const called = [...command.matchAll(/(?:systemctl \w+|journalctl -u) ([^\s;]+)/g)].map(([, unit = '']) => unit);
     expect(
@@ -129,7 +129,7 @@ test('every command is valid shell and calls only known programs', () => {
   expect(commands.size).toBeGreaterThan(150);
   for (const command of commands)
     expect(
-      calledBy(command).filter((name) => !(name in programs)),
+      listCalledPrograms(command).filter((name) => !(name in programs)),
       command,
     ).toEqual([]);
   const all = [...commands].map((command) => `:; ${command}`).join('\n');

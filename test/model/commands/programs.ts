@@ -52,7 +52,7 @@ export const programs: Readonly<Record<string, TestMode>> = {
 const standardTools = ['date', 'grep', 'head', 'hostname', 'sed', 'sort', 'stty', 'tail', 'trap', 'uniq'];
 
 /** Lists the programs that a command calls on the host, except for standard tools. Calls inside a pod are ignored. */
-export function calledBy(command: string): readonly string[] {
+export function listCalledPrograms(command: string): readonly string[] {
   const bare = command
     .replaceAll(/'[^']*'/g, "''")
     .replaceAll(/ -- .*$/g, '')

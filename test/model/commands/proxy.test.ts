@@ -5,7 +5,7 @@ import { formatStep } from '../../../src/model/core/step.ts';
 import type { MonitorOptions } from '../../../src/model/monitor.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { assessCluster } from '../../../src/model/summary/verdict.ts';
-import { viewAfter } from '../causes/views.ts';
+import { simulateView } from '../causes/views.ts';
 
 const url = 'http://me:secret@proxy:3128';
 
@@ -45,7 +45,7 @@ test('gRPC reads only the HTTPS proxy variable, and prefers the uppercase exclus
 
 describe('in a shell with a proxy', () => {
   const connection = { proxy: readShellProxy({ HTTPS_PROXY: url, NO_PROXY: 'a' }), exportedEndpoints: 3 };
-  const viewWith = (options: Partial<MonitorOptions>) => viewAfter(4, () => ({}), undefined, options);
+  const viewWith = (options: Partial<MonitorOptions>) => simulateView(4, () => ({}), undefined, options);
 
   test('a notice gives the workaround even if the shell has the other exports', () => {
     const view = viewWith({ connection });

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { NodeSample } from '../../../src/model/sample/writes-sample.ts';
-import { beginning, sampleOf, writesOf } from '../samples.ts';
+import { makeSample, makeWrites, startTimeMs } from '../samples.ts';
 
 const cordoned = (name: string, cordonedAt?: number): NodeSample => ({ name, state: 'cordoned', cordonedAt });
 const open = (name: string): NodeSample => ({ name, state: 'open' });
@@ -10,8 +10,8 @@ const open = (name: string): NodeSample => ({ name, state: 'open' });
 function told(...written: readonly (readonly NodeSample[])[]): readonly string[] {
   const monitor = createMonitor({ windowSeconds: 60 });
   written.forEach((nodes, index) => {
-    const sample = sampleOf({ seconds: index * 2, members: { a: {}, b: {}, c: {} } });
-    monitor.push({ ...sample, writes: writesOf([], { nodes }) });
+    const sample = makeSample({ seconds: index * 2, members: { a: {}, b: {}, c: {} } });
+    monitor.push({ ...sample, writes: makeWrites([], { nodes }) });
   });
   return (monitor.latest?.events ?? [])
     .toReversed()
@@ -26,9 +26,9 @@ test('reports a cordon and an uncordon seen while monitoring', () =>
   ]));
 
 test('does not report a preexisting cordon, but reports its uncordon', () =>
-  expect(told([cordoned('w-01', beginning - 3_600_000), cordoned('w-02')], [], [open('w-01')])).toEqual([
+  expect(told([cordoned('w-01', startTimeMs - 3_600_000), cordoned('w-02')], [], [open('w-01')])).toEqual([
     'node w-01 uncordoned',
   ]));
 
 test('reports a preexisting cordon that the node object dates as recent', () =>
-  expect(told([], [cordoned('w-01', beginning)])).toEqual(['node w-01 cordoned']));
+  expect(told([], [cordoned('w-01', startTimeMs)])).toEqual(['node w-01 cordoned']));

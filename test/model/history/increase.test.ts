@@ -1,9 +1,13 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { computeBucketIncrease, computeIncrease } from '../../../src/model/history/increase.ts';
-import { type Buckets, type Page, setOf } from '../samples.ts';
+import { type Buckets, makeMetricSet, type Page } from '../samples.ts';
 
-const pair = (from: Page, to: Page, restarted = false) => ({ from: setOf(from), to: setOf(to), restarted });
+const pair = (from: Page, to: Page, restarted = false) => ({
+  from: makeMetricSet(from),
+  to: makeMetricSet(to),
+  restarted,
+});
 
 describe('computeIncrease', () => {
   test('is the difference', () => expect(computeIncrease(pair({ x: 5 }, { x: 12 }), 'x')).toBe(7));

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { createCommitStallDetector } from '../../../src/model/history/write-availability.ts';
-import { viewAfter } from '../causes/views.ts';
-import { beginning, pageAfter, threeAt } from '../samples.ts';
+import { simulateView } from '../causes/views.ts';
+import { makePage, sampleCluster, startTimeMs } from '../samples.ts';
 
 describe('a commit stall on the leader', () => {
   /** Since how many seconds after the beginning nothing is committed, after each of these seconds. */
@@ -12,11 +12,11 @@ describe('a commit stall on the leader', () => {
         one === 'down'
           ? one
           : {
-              page: pageAfter(second, { etcd_server_proposals_pending: one[1] }),
+              page: makePage(second, { etcd_server_proposals_pending: one[1] }),
               status: { raftIndex: BigInt(one[0]) },
             };
-      const at = since(threeAt(second, { a: leader }));
-      return at === undefined ? undefined : (at - beginning) / 1000;
+      const at = since(sampleCluster(second, { a: leader }));
+      return at === undefined ? undefined : (at - startTimeMs) / 1000;
     });
   };
   const no = undefined;
@@ -68,9 +68,9 @@ describe('a commit stall on the leader', () => {
 
 describe('the time since a member last accepted an entry', () => {
   const readings = (index: (at: number) => number | 'down') => {
-    const view = viewAfter(20, (at) => {
+    const view = simulateView(20, (at) => {
       const own = index(at);
-      return { c: own === 'down' ? own : { page: pageAfter(at), status: { raftIndex: BigInt(own) } } };
+      return { c: own === 'down' ? own : { page: makePage(at), status: { raftIndex: BigInt(own) } } };
     });
     return view.members.find(({ label }) => label === 'c');
   };

@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import { createHistory } from '../../../src/model/history/history.ts';
 import type { Moment } from '../../../src/model/history/moment.ts';
-import { idOf, type MemberPlan, threeAt } from '../samples.ts';
+import { type MemberPlan, sampleCluster, toMemberId } from '../samples.ts';
 
 /** The moments of samples at these seconds, of which the oldest are dropped beyond `most`. */
 function momentsAt(seconds: readonly number[], most = 1000, c: (at: number) => MemberPlan | 'down' = () => ({})) {
   const history = createHistory(3 * most);
-  const moments = seconds.map((at) => history.push(threeAt(at, { c: c(at) })));
+  const moments = seconds.map((at) => history.push(sampleCluster(at, { c: c(at) })));
   const at = (number: number) => moments[number] as Moment;
   return { at, last: at(moments.length - 1) };
 }
@@ -19,10 +19,10 @@ test('a moment gives no access to later samples', () => {
   expect([then.earlier(2)?.sampleNumber, then.earlier(3)]).toEqual([2, undefined]);
   expect(numbersOf(then.past(60))).toEqual([0, 1, 2]);
   expect(then.changes('allResponded').map(({ value }) => value)).toEqual([true]);
-  expect(then.memberChanges(idOf('c'), 'access').map(({ value }) => value)).toEqual(['full']);
+  expect(then.memberChanges(toMemberId('c'), 'access').map(({ value }) => value)).toEqual(['full']);
   expect(
     at(4)
-      .memberChanges(idOf('c'), 'access')
+      .memberChanges(toMemberId('c'), 'access')
       .map(({ value }) => value),
   ).toEqual(['full', 'down']);
 });

@@ -3,7 +3,7 @@ import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { HistoryColumn } from '../../../src/model/history/column.ts';
 import { SampleStore } from '../../../src/model/history/sample-store.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
-import { threeAt } from '../samples.ts';
+import { sampleCluster } from '../samples.ts';
 
 test('real samples are read back unchanged after they were packed', async () => {
   const samples = await Array.fromAsync(readSamples('test/fixtures/kubernetes/node-maintenance.ndjson.gz'));
@@ -15,9 +15,9 @@ test('real samples are read back unchanged after they were packed', async () => 
 
 test('an unpacked sample is kept while it is in use, and released afterwards', () => {
   const store = new SampleStore();
-  const first = store.add(threeAt(0));
+  const first = store.add(sampleCluster(0));
   const add = (count: number, afterEach = () => {}) => {
-    for (let added = 0; added < count; added += 1, afterEach()) store.add(threeAt(added));
+    for (let added = 0; added < count; added += 1, afterEach()) store.add(sampleCluster(added));
   };
   add(200);
   const unpacked = store.read(first);
@@ -30,13 +30,13 @@ test('a stable cluster reads only a few old samples per poll, regardless of hist
   const monitor = createMonitor({ windowSeconds: 60 });
   const { read } = SampleStore.prototype;
   const touched = new Set();
-  for (let number = 0; number < 1000; number += 1) monitor.push(threeAt(2 * number));
+  for (let number = 0; number < 1000; number += 1) monitor.push(sampleCluster(2 * number));
   SampleStore.prototype.read = function (stored) {
     if (stored.block) touched.add(stored);
     return read.call(this, stored);
   };
   try {
-    monitor.push(threeAt(2000));
+    monitor.push(sampleCluster(2000));
   } finally {
     SampleStore.prototype.read = read;
   }

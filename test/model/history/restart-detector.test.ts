@@ -3,13 +3,13 @@ import { createRestartDetector } from '../../../src/model/history/restart-detect
 import { hasRestartedSince, readLeaseClock } from '../../../src/model/history/restart-evidence.ts';
 import type { MemberSample } from '../../../src/model/sample/sample.ts';
 import type { WritesSample } from '../../../src/model/sample/writes-sample.ts';
-import { beginning, type MemberPlan, memberOf, pageAfter, sampleOf, writesOf } from '../samples.ts';
+import { type MemberPlan, makeMember, makePage, makeSample, makeWrites, startTimeMs } from '../samples.ts';
 
 type Poll = { second: number; plan: MemberPlan; extra?: Partial<MemberSample>; writes?: WritesSample };
 
-const toMs = (second: number) => beginning + second * 1000;
+const toMs = (second: number) => startTimeMs + second * 1000;
 const pageOf = (second: number, startedAt: number) =>
-  pageAfter(second - startedAt, { process_start_time_seconds: beginning / 1000 + startedAt });
+  makePage(second - startedAt, { process_start_time_seconds: startTimeMs / 1000 + startedAt });
 const running = (second: number, startedAt: number): Poll => ({ second, plan: { page: pageOf(second, startedAt) } });
 const noMetrics = (second: number, status = {}): Poll => ({ second, plan: { status } });
 const silent = (second: number): Poll => ({ second, plan: { status: false, error: 'timeout' } });
@@ -19,7 +19,7 @@ const withBootId = (bootId: string, poll: Poll): Poll => ({ ...poll, plan: { ...
 const withWal = (announcedIndex: number, poll: Poll, searchedFrom = 1): Poll => ({
   ...poll,
   extra: { announcedIndex },
-  writes: writesOf([], { searchedFrom, index: 2000 }),
+  writes: makeWrites([], { searchedFrom, index: 2000 }),
 });
 const withLeaseClock = (clockSecond: number, poll: Poll): Poll => ({
   ...poll,
@@ -29,7 +29,7 @@ const withLeaseClock = (clockSecond: number, poll: Poll): Poll => ({
 function listOutcomes(polls: readonly Poll[]) {
   const detect = createRestartDetector();
   return polls.flatMap(({ second, plan, extra, writes }, number) => {
-    const base = sampleOf({ seconds: second, members: { a: plan, b: {} } });
+    const base = makeSample({ seconds: second, members: { a: plan, b: {} } });
     const member = { ...(base.members[0] ?? expect.fail()), ...extra };
     return detect(number, { ...base, members: base.members.with(0, member), writes }, member)?.outcome ?? [];
   });
@@ -124,7 +124,7 @@ describe('the lease clock', () => {
   });
 
   test("proves nothing by itself if the member's clock is ahead", () => {
-    const member = { ...memberOf('a', {}, 0), leaseClock: { ms: toMs(3600), at: toMs(10) } };
+    const member = { ...makeMember('a', {}, 0), leaseClock: { ms: toMs(3600), at: toMs(10) } };
     expect(hasRestartedSince({ since: toMs(0) }, member)).toBe(false);
   });
 });

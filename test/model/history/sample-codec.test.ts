@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { packBlock, unpackValue } from '../../../src/model/history/sample-codec.ts';
 import { createShape } from '../../../src/model/sample/metric-set.ts';
-import { threeAt } from '../samples.ts';
+import { sampleCluster } from '../samples.ts';
 
 const number = fc.oneof(
   fc.double(),
@@ -43,7 +43,7 @@ test('any value round-trips against any base', () => {
 });
 
 test('a packed sample is small, and shares its shape and unchanged parts', () => {
-  const [base, next] = [threeAt(0), threeAt(2)];
+  const [base, next] = [sampleCluster(0), sampleCluster(2)];
   const block = packBlock(base, [next]);
   const [member] = unpackValue(block, 0).members;
   expect(unpackValue(block, 0)).toStrictEqual(next);

@@ -7,9 +7,9 @@ import {
 } from '../../../src/model/maintenance/can-drain.ts';
 import type { StatusSample } from '../../../src/model/sample/sample.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { peersPage, slowPage, viewAfter, viewOf } from '../causes/views.ts';
-import { beginning, idOf, pageAfter, sampleOf } from '../samples.ts';
-import { textsOf } from '../steps.ts';
+import { makePeersPage, makeSlowPage, makeView, simulateView } from '../causes/views.ts';
+import { makePage, makeSample, startTimeMs, toMemberId } from '../samples.ts';
+import { toStepTexts } from '../steps.ts';
 
 const answers = (view: ClusterView) =>
   Object.fromEntries(assessDrains(view).map(({ label, answer }) => [label, answer]));
@@ -20,91 +20,99 @@ const reasonsOf = (view: ClusterView, name: string) =>
 
 describe('whether a member is safe to stop', () => {
   test('yes for one of three healthy members at a time, and for the leader after a transfer', () => {
-    const view = viewAfter(4, () => ({}));
+    const view = simulateView(4, () => ({}));
     expect(answers(view)).toEqual({ a: 'after', b: 'yes', c: 'yes' });
-    expect(textsOf(assessDrains(view)[0]?.first)).toEqual(['ETCDCTL_ENDPOINTS=https://a:2379 etcdoc move-leader b']);
+    expect(toStepTexts(assessDrains(view)[0]?.first)).toEqual([
+      'ETCDCTL_ENDPOINTS=https://a:2379 etcdoc move-leader b',
+    ]);
   });
   test('unknown from metrics pages alone, which do not identify voters', () => {
-    const { members, ...view } = viewAfter(4, () => ({ b: 'gone', c: 'gone' }));
+    const { members, ...view } = simulateView(4, () => ({ b: 'gone', c: 'gone' }));
     const alone = { ...view, members, clusterId: undefined };
     expect(answers({ members, ...view })).toEqual({ a: 'no' });
     expect(answers(alone)).toEqual({ a: 'unknown' });
     expect(reasonsOf(alone, 'a')).toContain('the member list is unknown');
   });
   test('no while another is down, but yes for the down member', () => {
-    const view = viewAfter(4, () => ({ c: 'down' }));
+    const view = simulateView(4, () => ({ c: 'down' }));
     expect(answers(view)).toEqual({ a: 'no', b: 'no', c: 'yes' });
     expect(reasonsOf(view, 'b')).toBe('1 healthy voter of 3 would remain, 2 needed: c is unreachable');
   });
   test('no while another is slow, partitioned or just started', () => {
-    expect(answers(viewAfter(20, (at) => ({ c: { page: slowPage(at, 0.064, 0.128) } })))).toEqual({
+    expect(answers(simulateView(20, (at) => ({ c: { page: makeSlowPage(at, 0.064, 0.128) } })))).toEqual({
       a: 'no',
       b: 'no',
       c: 'yes',
     });
-    const blind = viewAfter(4, () => ({ c: { status: { leaderId: undefined, errors: ['etcdserver: no leader'] } } }));
+    const blind = simulateView(4, () => ({
+      c: { status: { leaderId: undefined, errors: ['etcdserver: no leader'] } },
+    }));
     expect(reasonsOf(blind, 'b')).toContain('c sees no leader');
-    const fresh = viewAfter(4, (at) => ({
-      c: { page: pageAfter(at, { process_start_time_seconds: beginning / 1000 - 20 }) },
+    const fresh = simulateView(4, (at) => ({
+      c: { page: makePage(at, { process_start_time_seconds: startTimeMs / 1000 - 20 }) },
     }));
     expect(assessDrains(fresh).map(({ answer }) => answer)).toEqual(['wait', 'wait', 'yes']);
     expect(reasonsOf(fresh, 'b')).toBe('c started 24s ago (needs 1m00s uptime)');
   });
   test('not yet just after all members return, without misreporting the voter count', () => {
     const young = (at: number, seconds: number) => ({
-      page: pageAfter(at, { process_start_time_seconds: beginning / 1000 - seconds }),
+      page: makePage(at, { process_start_time_seconds: startTimeMs / 1000 - seconds }),
     });
-    const back = viewAfter(20, (at) => ({ a: young(at, 5), b: young(at, 0), c: young(at, 2) }));
+    const back = simulateView(20, (at) => ({ a: young(at, 5), b: young(at, 0), c: young(at, 2) }));
     expect(back.findings).toEqual([]);
     expect(new Set(assessDrains(back).flatMap(({ reasons }) => reasons))).toEqual(
       new Set(['a, b, c started 20s to 25s ago (needs 1m00s uptime)']),
     );
     expect(assessDrains(back)[0]?.first).toEqual(['wait until every other voter has been up for 1m00s']);
     expect(getDrainExitCode(assessDrains(back), true)).toBe(1);
-    const alsoDown = viewAfter(20, (at) => ({ a: young(at, 5), c: 'down' }));
+    const alsoDown = simulateView(20, (at) => ({ a: young(at, 5), c: 'down' }));
     expect(reasonsOf(alsoDown, 'b')).toBe('at most 1 healthy voter of 3 would remain, 2 needed: c is unreachable');
-    const bothYoung = viewAfter(20, (at) => ({ a: young(at, 5), b: young(at, 0), c: 'down' }));
+    const bothYoung = simulateView(20, (at) => ({ a: young(at, 5), b: young(at, 0), c: 'down' }));
     expect(assessDrains(bothYoung).find(({ label }) => label === 'c')).toMatchObject({
       answer: 'wait',
       reasons: ['a, b started 20s to 25s ago (needs 1m00s uptime)'],
     });
-    const alarm = { errors: [`memberID:${BigInt(`0x${idOf('b')}`)} alarm:NOSPACE `] };
-    const alsoFull = viewAfter(20, (at) => ({ a: { ...young(at, 5), status: alarm }, c: young(at, 2) }));
+    const alarm = { errors: [`memberID:${BigInt(`0x${toMemberId('b')}`)} alarm:NOSPACE `] };
+    const alsoFull = simulateView(20, (at) => ({ a: { ...young(at, 5), status: alarm }, c: young(at, 2) }));
     expect(assessDrains(alsoFull)[1]?.blockers.map(({ id }) => id)).toEqual(['nospace', 'uptime']);
   });
   test("no while another's gRPC hangs but its metrics respond", () => {
-    const view = viewAfter(4, (at) => ({ c: { status: false, error: 'timeout', page: pageAfter(at) } }));
+    const view = simulateView(4, (at) => ({ c: { status: false, error: 'timeout', page: makePage(at) } }));
     expect(reasonsOf(view, 'b')).toContain('c is hung');
   });
   test('not during an alarm, a defragmentation or without quorum', () => {
-    const errors = [`memberID:${BigInt(`0x${idOf('b')}`)} alarm:NOSPACE `];
+    const errors = [`memberID:${BigInt(`0x${toMemberId('b')}`)} alarm:NOSPACE `];
     expect(
       reasonsOf(
-        viewAfter(4, () => ({ a: { status: { errors } } })),
+        simulateView(4, () => ({ a: { status: { errors } } })),
         'c',
       ),
     ).toContain('alarm NOSPACE is active');
-    expect(answers(viewAfter(30, () => ({ a: 'down', b: 'down', c: { status: { leaderId: undefined } } })))).toEqual({
-      a: 'no',
-      b: 'no',
-      c: 'no',
-    });
+    expect(answers(simulateView(30, () => ({ a: 'down', b: 'down', c: { status: { leaderId: undefined } } })))).toEqual(
+      {
+        a: 'no',
+        b: 'no',
+        c: 'no',
+      },
+    );
     expect(
       reasonsOf(
-        viewAfter(4, (at) => ({ b: { page: pageAfter(at, { etcd_disk_defrag_inflight: 1 }) } })),
+        simulateView(4, (at) => ({ b: { page: makePage(at, { etcd_disk_defrag_inflight: 1 }) } })),
         'c',
       ),
     ).toContain('is being defragmented');
   });
   test('never the only voter; always a learner', () => {
-    expect(assessDrains(viewOf([sampleOf({ seconds: 0, members: { a: { page: pageAfter(0) } } })]))[0]).toMatchObject({
+    expect(
+      assessDrains(makeView([makeSample({ seconds: 0, members: { a: { page: makePage(0) } } })]))[0],
+    ).toMatchObject({
       answer: 'no',
     });
-    expect(answers(viewAfter(4, (at) => ({ d: { learner: true, page: pageAfter(at) } }))).d).toBe('yes');
+    expect(answers(simulateView(4, (at) => ({ d: { learner: true, page: makePage(at) } }))).d).toBe('yes');
   });
   test('no while another reports a different leader or an older term', () => {
-    const behind = (status: Partial<StatusSample>) => viewAfter(4, (at) => ({ c: { status, page: pageAfter(at) } }));
-    for (const view of [behind({ leaderId: idOf('b'), term: 1n }), behind({ term: 1n })]) {
+    const behind = (status: Partial<StatusSample>) => simulateView(4, (at) => ({ c: { status, page: makePage(at) } }));
+    for (const view of [behind({ leaderId: toMemberId('b'), term: 1n }), behind({ term: 1n })]) {
       expect(answers(view)).toEqual({ a: 'no', b: 'no', c: 'yes' });
       expect(reasonsOf(view, 'b')).toBe(
         '1 healthy voter of 3 would remain, 2 needed: c does not follow the current leader yet',
@@ -112,26 +120,26 @@ describe('whether a member is safe to stop', () => {
     }
   });
   test('no if the remaining members cannot reach each other', () => {
-    const noConnection = viewAfter(4, (at) => ({ b: { page: peersPage(at, { a: 1, c: 0 }) } }));
-    const silent = { ...viewAfter(4, () => ({})), silentPairs: [{ from: idOf('b'), to: idOf('c') }] };
+    const noConnection = simulateView(4, (at) => ({ b: { page: makePeersPage(at, { a: 1, c: 0 }) } }));
+    const silent = { ...simulateView(4, () => ({})), silentPairs: [{ from: toMemberId('b'), to: toMemberId('c') }] };
     for (const view of [noConnection, silent]) {
       expect(answers(view)).toEqual({ a: 'no', b: 'yes', c: 'yes' });
       expect(reasonsOf(view, 'a')).toBe('b and c cannot reach each other, so there would be no quorum without a');
     }
   });
   test('yes with five despite a partial partition: leadership moves to a fully connected member', () => {
-    const view = viewAfter(4, (at) => ({
-      b: { page: peersPage(at, { c: 0, d: 0 }) },
-      d: { page: pageAfter(at) },
-      e: { page: pageAfter(at) },
+    const view = simulateView(4, (at) => ({
+      b: { page: makePeersPage(at, { c: 0, d: 0 }) },
+      d: { page: makePage(at) },
+      e: { page: makePage(at) },
     }));
     expect(answers(view)).toEqual({ a: 'after', b: 'yes', c: 'yes', d: 'yes', e: 'yes' });
-    expect(textsOf(assessDrains(view)[0]?.first).join()).toContain('move-leader e');
+    expect(toStepTexts(assessDrains(view)[0]?.first).join()).toContain('move-leader e');
   });
   test('unknown on a nearly idle cluster, where a hung disk is undetectable', () => {
     const quiet = (until: number, since: number) =>
-      viewAfter(until, (at) => {
-        const member = { page: pageAfter(at), status: { raftIndex: BigInt(1000 + Math.min(at, since)) } };
+      simulateView(until, (at) => {
+        const member = { page: makePage(at), status: { raftIndex: BigInt(1000 + Math.min(at, since)) } };
         return { a: member, b: member, c: member };
       });
     expect(answers(quiet(20, 0))).toEqual({ a: 'unknown', b: 'unknown', c: 'unknown' });
@@ -142,13 +150,13 @@ describe('whether a member is safe to stop', () => {
     expect(answers(quiet(90, 4))).toEqual({ a: 'unknown', b: 'unknown', c: 'unknown' });
   });
   test('unknown after two samples of a busy cluster, without calling it idle', () => {
-    const view = viewAfter(2, () => ({}));
+    const view = simulateView(2, () => ({}));
     expect(answers(view)).toEqual({ a: 'unknown', b: 'unknown', c: 'unknown' });
     expect(reasonsOf(view, 'b')).toBe('the disks of a and c are not verified yet');
   });
   test("no while another's log is stalled, however small the lag", () => {
-    const still = viewAfter(20, (at) => ({
-      c: { page: pageAfter(at), status: { raftIndex: BigInt(1000 + Math.min(at, 10)) } },
+    const still = simulateView(20, (at) => ({
+      c: { page: makePage(at), status: { raftIndex: BigInt(1000 + Math.min(at, 10)) } },
     }));
     expect(answers(still)).toEqual({ a: 'no', b: 'no', c: 'yes' });
     expect(reasonsOf(still, 'b')).toBe(
@@ -156,13 +164,13 @@ describe('whether a member is safe to stop', () => {
     );
   });
   test('unknown while no member responds', () =>
-    expect(answers(viewAfter(20, () => ({ a: 'down', b: 'down', c: 'down' })))).toEqual({
+    expect(answers(simulateView(20, () => ({ a: 'down', b: 'down', c: 'down' })))).toEqual({
       a: 'unknown',
       b: 'unknown',
       c: 'unknown',
     }));
   test('yes without metrics after a minute of observed uptime, stating that basis', () => {
-    const hidden = (seconds: number) => viewAfter(seconds, () => ({ c: { page: false } }));
+    const hidden = (seconds: number) => simulateView(seconds, () => ({ c: { page: false } }));
     expect(answers(hidden(20))).toEqual({ a: 'wait', b: 'wait', c: 'yes' });
     expect(reasonsOf(hidden(20), 'b')).toBe('c reports no uptime and was seen running for 20s (needs 1m00s uptime)');
     expect(answers(hidden(60))).toEqual({ a: 'after', b: 'yes', c: 'yes' });
@@ -171,52 +179,52 @@ describe('whether a member is safe to stop', () => {
   test('no without metrics after a restart between samples that only the connection reveals', () => {
     const connectedAt = (seconds: number) => ({ connectedMono: 1_000_000 + seconds * 1000 });
     const restarted = (until: number) =>
-      viewAfter(until, (at) => ({ c: { page: false, status: connectedAt(at < 47 ? 0 : 47) } }));
+      simulateView(until, (at) => ({ c: { page: false, status: connectedAt(at < 47 ? 0 : 47) } }));
     expect(answers(restarted(60))).toEqual({ a: 'wait', b: 'wait', c: 'yes' });
     expect(reasonsOf(restarted(60), 'b')).toBe('c reports no uptime and was seen running for 13s (needs 1m00s uptime)');
     expect(answers(restarted(108))).toEqual({ a: 'after', b: 'yes', c: 'yes' });
   });
   test('yes, with a note, while another serves only metrics', () => {
-    const page = (at: number) => pageAfter(at, { etcd_server_proposals_committed_total: 1000 + at });
-    const view = viewAfter(4, (at) => ({ c: { status: false, page: page(at) } }));
+    const page = (at: number) => makePage(at, { etcd_server_proposals_committed_total: 1000 + at });
+    const view = simulateView(4, (at) => ({ c: { status: false, page: page(at) } }));
     expect(reasonsOf(view, 'b')).toContain('only the metrics of c are reachable, not the API');
   });
 });
 
 describe('waiting helps', () => {
   const helps = (view: ClusterView) => assessDrains(view).find(({ label }) => label === 'b')?.isTransient;
-  const young = (at: number) => ({ page: pageAfter(at, { process_start_time_seconds: beginning / 1000 }) });
-  const full = { status: { errors: [`memberID:${BigInt(`0x${idOf('c')}`)} alarm:NOSPACE `] } };
+  const young = (at: number) => ({ page: makePage(at, { process_start_time_seconds: startTimeMs / 1000 }) });
+  const full = { status: { errors: [`memberID:${BigInt(`0x${toMemberId('c')}`)} alarm:NOSPACE `] } };
   const blind = { status: { leaderId: undefined, errors: ['etcdserver: no leader'] } };
-  const defragmented = (at: number) => ({ page: pageAfter(at, { etcd_disk_defrag_inflight: 1 }) });
+  const defragmented = (at: number) => ({ page: makePage(at, { etcd_disk_defrag_inflight: 1 }) });
   test.each<[string, boolean, ClusterView]>([
-    ['while another has just started', true, viewAfter(4, (at) => ({ c: young(at) }))],
-    ['while another is defragmented', true, viewAfter(4, (at) => ({ c: defragmented(at) }))],
-    ['while another is slow', true, viewAfter(20, (at) => ({ c: { page: slowPage(at, 0.064, 0.128) } }))],
-    ['while another does not know the new leader', true, viewAfter(4, () => ({ c: { status: { term: 1n } } }))],
-    ['while another sees no leader for a moment', true, viewAfter(8, (at) => ({ c: at < 6 ? {} : blind }))],
-    ['not when it goes on seeing none', false, viewAfter(30, (at) => ({ c: at < 6 ? {} : blind }))],
-    ['while another may be restarting', true, viewAfter(8, (at) => ({ c: at < 6 ? {} : 'down' }))],
-    ['not for one that never answered', false, viewAfter(8, () => ({ c: 'down' }))],
-    ['not for the end of an alarm', false, viewAfter(4, (at) => ({ a: young(at), c: full }))],
-    ['not for a quorum', false, viewAfter(30, () => ({ a: 'down', b: blind, c: 'down' }))],
-    ['during an election', true, viewAfter(6, (at) => (at < 6 ? {} : { a: blind, b: blind, c: blind }))],
+    ['while another has just started', true, simulateView(4, (at) => ({ c: young(at) }))],
+    ['while another is defragmented', true, simulateView(4, (at) => ({ c: defragmented(at) }))],
+    ['while another is slow', true, simulateView(20, (at) => ({ c: { page: makeSlowPage(at, 0.064, 0.128) } }))],
+    ['while another does not know the new leader', true, simulateView(4, () => ({ c: { status: { term: 1n } } }))],
+    ['while another sees no leader for a moment', true, simulateView(8, (at) => ({ c: at < 6 ? {} : blind }))],
+    ['not when it goes on seeing none', false, simulateView(30, (at) => ({ c: at < 6 ? {} : blind }))],
+    ['while another may be restarting', true, simulateView(8, (at) => ({ c: at < 6 ? {} : 'down' }))],
+    ['not for one that never answered', false, simulateView(8, () => ({ c: 'down' }))],
+    ['not for the end of an alarm', false, simulateView(4, (at) => ({ a: young(at), c: full }))],
+    ['not for a quorum', false, simulateView(30, () => ({ a: 'down', b: blind, c: 'down' }))],
+    ['during an election', true, simulateView(6, (at) => (at < 6 ? {} : { a: blind, b: blind, c: blind }))],
   ])('%s', (_, expected, view) => expect(helps(view)).toBe(expected));
 });
 
 test('selects members by name, id, id prefix or all; exit codes mean yes, no and unknown', () => {
-  const all = assessDrains(viewAfter(4, () => ({})));
+  const all = assessDrains(simulateView(4, () => ({})));
   expect(selectDrainsByName(all, 'b')).toHaveLength(1);
-  expect(selectDrainsByName(all, idOf('b').toUpperCase())).toHaveLength(1);
+  expect(selectDrainsByName(all, toMemberId('b').toUpperCase())).toHaveLength(1);
   expect(selectDrainsByName(all, 'all')).toHaveLength(3);
   expect(selectDrainsByName(all, 'nobody')).toEqual([]);
   expect(getDrainExitCode(selectDrainsByName(all, 'b'), false)).toBe(0);
   expect(getDrainExitCode(selectDrainsByName(all, 'a'), false)).toBe(1);
   expect(getDrainExitCode(all, true)).toBe(0);
-  expect(getDrainExitCode(assessDrains(viewAfter(20, () => ({ a: 'down', b: 'down', c: 'down' }))), true)).toBe(3);
+  expect(getDrainExitCode(assessDrains(simulateView(20, () => ({ a: 'down', b: 'down', c: 'down' }))), true)).toBe(3);
 });
 
 test('the summary names the members that must stay up while a node is not ready', () => {
-  const view = viewAfter(20, () => ({ c: { node: { cordoned: false, ready: false } } }));
+  const view = simulateView(20, () => ({ c: { node: { cordoned: false, ready: false } } }));
   expect(summarizeSafeToStop(view).text).toBe('Keep a and b up: the node of c is not ready.');
 });

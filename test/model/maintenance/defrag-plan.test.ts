@@ -1,14 +1,14 @@
 import { describe, expect, test } from 'vitest';
 import { planDefrag } from '../../../src/model/maintenance/defrag-plan.ts';
 import type { MemberPlan } from '../samples.ts';
-import { lastView } from '../views.ts';
+import { makeLatestView } from '../views.ts';
 
 const MiB = 1024 * 1024;
 const sizes = (size: number, inUse: number, quota = 2048): MemberPlan => ({
   status: { dbSizeBytes: size * MiB, dbInUseBytes: inUse * MiB },
   page: { etcd_server_quota_backend_bytes: quota * MiB },
 });
-const plan = (members: Readonly<Record<string, MemberPlan>>) => planDefrag(lastView(() => members));
+const plan = (members: Readonly<Record<string, MemberPlan>>) => planDefrag(makeLatestView(() => members));
 
 describe('the plan', () => {
   test('takes followers first and the leader, a, last', () => {

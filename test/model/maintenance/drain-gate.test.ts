@@ -1,10 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { assessDrains, getDrainExitCode, summarizeSafeToStop } from '../../../src/model/maintenance/can-drain.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { viewOf } from '../causes/views.ts';
-import { beginning, idOf, type MemberPlan, pageAfter } from '../samples.ts';
+import { makeView } from '../causes/views.ts';
+import { type MemberPlan, makePage, startTimeMs, toMemberId } from '../samples.ts';
 import {
-  alarmErrors,
   buildSample,
   buildSamples,
   buildView,
@@ -12,10 +11,11 @@ import {
   fiveMembers,
   listDrainable,
   type MemberState,
+  makeAlarmErrors,
 } from './member-states.ts';
 
 const findDrain = (view: ClusterView, name: string) =>
-  assessDrains(view).find(({ memberId }) => memberId === idOf(name));
+  assessDrains(view).find(({ memberId }) => memberId === toMemberId(name));
 
 describe('the verdict for a healthy follower in a cluster of three, and whether waiting helps', () => {
   test.each<[MemberState, string, boolean]>([
@@ -45,7 +45,7 @@ const statusDenied =
   (seconds: number): MemberPlan => ({
     status: false,
     error: 'auth',
-    page: pageAfter(seconds, {
+    page: makePage(seconds, {
       etcd_server_is_leader: isLeader,
       etcd_server_proposals_committed_total: 1000 + seconds,
     }),
@@ -81,7 +81,12 @@ test.each<[string, Cluster, string, string]>([
   ],
   ['a voter that has no address', { b: 'noAddress' }, 'b', 'unknown'],
   ['a voter that has no address while another is slow', { b: 'noAddress', c: 'slow' }, 'b', 'no'],
-  ['a voter while another follows a different leader', { c: () => ({ status: { leaderId: idOf('b') } }) }, 'b', 'no'],
+  [
+    'a voter while another follows a different leader',
+    { c: () => ({ status: { leaderId: toMemberId('b') } }) },
+    'b',
+    'no',
+  ],
   [
     'a voter while another is in an old term and cordoned',
     { c: (seconds) => ({ status: { term: 1n }, node: { cordoned: seconds > 0 } }) },
@@ -110,18 +115,18 @@ test("does not approve a drain until every other voter's node has been read", ()
     ...sample,
     members: sample.members.map((one) => (one.name === 'c' ? { ...one, node: undefined, nodePending: true } : one)),
   }));
-  expect(listDrainable(viewOf(samples))).toEqual(['c']);
+  expect(listDrainable(makeView(samples))).toEqual(['c']);
 });
 
 test('the lock outlasts a restart until the member has rejoined and caught up', () => {
   const answerAfterRestart = (status: MemberPlan['status'] & object) => {
     const c = (seconds: number) => ({
       status,
-      page: pageAfter(seconds, { process_start_time_seconds: beginning / 1000 }),
+      page: makePage(seconds, { process_start_time_seconds: startTimeMs / 1000 }),
     });
-    const reservation = { action: 'drain-ready', by: 'cp-3', since: beginning - 10_000, memberId: idOf('c') };
+    const reservation = { action: 'drain-ready', by: 'cp-3', since: startTimeMs - 10_000, memberId: toMemberId('c') };
     const samples = buildSamples({ ...fiveMembers, c }).map((sample) => ({ ...sample, reservation }));
-    return findDrain(viewOf(samples), 'b')?.answer;
+    return findDrain(makeView(samples), 'b')?.answer;
   };
   expect(answerAfterRestart({})).toBe('yes');
   expect(answerAfterRestart({ leaderId: undefined })).toBe('no');
@@ -153,16 +158,16 @@ describe('no member is safe to take down', () => {
   );
 
   test.each(['NOSPACE', 'CORRUPT'] as const)('during a %s alarm, and waiting does not help', (type) => {
-    const view = buildView({ ...fiveMembers, c: () => ({ status: { errors: alarmErrors('c', type) } }) });
+    const view = buildView({ ...fiveMembers, c: () => ({ status: { errors: makeAlarmErrors('c', type) } }) });
     expect(assessDrains(view)).toMatchObject(view.members.map(() => ({ answer: 'no', isTransient: false })));
   });
 
   test('while the leader keeps changing', () => {
     const afterElections = (count: number) =>
-      viewOf(
+      makeView(
         [0, 1, 2, 3, 4].map((index) => {
           const elections = Math.min(index, count);
-          const status = { leaderId: idOf(elections % 2 ? 'b' : 'a'), term: BigInt(2 + elections) };
+          const status = { leaderId: toMemberId(elections % 2 ? 'b' : 'a'), term: BigInt(2 + elections) };
           return buildSample(index * 4, { a: () => ({ status }), b: () => ({ status }), c: () => ({ status }) });
         }),
       );

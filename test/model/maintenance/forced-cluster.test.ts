@@ -3,7 +3,7 @@ import { assessDrains } from '../../../src/model/maintenance/can-drain.ts';
 import { listGateProblems } from '../../../src/model/maintenance/gates.ts';
 import { assessUpgrade } from '../../../src/model/maintenance/upgrade/gate.ts';
 import type { NextStartSample } from '../../../src/model/sample/next-start.ts';
-import { viewOf } from '../causes/views.ts';
+import { makeView } from '../causes/views.ts';
 import { buildSamples } from './member-states.ts';
 
 /** Member b was started with the flag. */
@@ -13,7 +13,7 @@ function viewWith(nextStart: NextStartSample | undefined, isChecked = true) {
     ...sample,
     members: sample.members.map((member) => (member.name === 'b' ? { ...member, ...change } : member)),
   }));
-  return viewOf(samples, isChecked ? {} : { thresholds: { checks: { 'force-new-cluster': false } } });
+  return makeView(samples, isChecked ? {} : { thresholds: { checks: { 'force-new-cluster': false } } });
 }
 
 test('a leftover setting blocks every drain and the upgrade, even if muted, but not a recovery', () => {

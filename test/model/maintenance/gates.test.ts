@@ -3,8 +3,8 @@ import { checkChange } from '../../../src/model/actions/preconditions.ts';
 import { assessDrains } from '../../../src/model/maintenance/can-drain.ts';
 import { assessUpgrade } from '../../../src/model/maintenance/upgrade/gate.ts';
 import type { ClusterView, MemberView } from '../../../src/model/view/view.ts';
-import { beginning, idOf } from '../samples.ts';
-import { alarmErrors, buildView, fiveMembers } from './member-states.ts';
+import { startTimeMs, toMemberId } from '../samples.ts';
+import { buildView, fiveMembers, makeAlarmErrors } from './member-states.ts';
 
 const healthy = buildView({});
 const withMember = (view: ClusterView, name: string, changes: Partial<MemberView>): ClusterView => ({
@@ -12,7 +12,7 @@ const withMember = (view: ClusterView, name: string, changes: Partial<MemberView
   members: view.members.map((member) => (member.label === name ? { ...member, ...changes } : member)),
 });
 const withAlarm = (type: 'NOSPACE' | 'CORRUPT') =>
-  buildView({ c: () => ({ status: { errors: alarmErrors('c', type) } }) });
+  buildView({ c: () => ({ status: { errors: makeAlarmErrors('c', type) } }) });
 const canDrainB = (view: ClusterView) => assessDrains(view).find(({ label }) => label === 'b')?.answer === 'yes';
 
 function listClosedGates(view: ClusterView): string {
@@ -27,7 +27,7 @@ function listClosedGates(view: ClusterView): string {
 
 test.each<[string, string, ClusterView]>([
   ['no problem', '', healthy],
-  ['stalled commits', 'drain upgrade action', { ...healthy, commitsStalledSince: beginning }],
+  ['stalled commits', 'drain upgrade action', { ...healthy, commitsStalledSince: startTimeMs }],
   ['a suspected divergence', 'drain upgrade', withMember(healthy, 'c', { mayHaveDiverged: true })],
   ['unstable leadership', 'drain upgrade', { ...healthy, isLeaderUnstable: true }],
   ['no leader', 'drain upgrade action', { ...healthy, leader: { ...healthy.leader, id: undefined } }],
@@ -36,7 +36,7 @@ test.each<[string, string, ClusterView]>([
   [
     'a voter that was not queried',
     'drain upgrade',
-    { ...healthy, unpolled: [{ id: idOf('d'), name: 'd', learner: false }] },
+    { ...healthy, unpolled: [{ id: toMemberId('d'), name: 'd', learner: false }] },
   ],
   ['NOSPACE', 'drain upgrade', withAlarm('NOSPACE')],
   ['CORRUPT', 'drain upgrade action', withAlarm('CORRUPT')],

@@ -2,13 +2,13 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { assessDrains } from '../../../src/model/maintenance/can-drain.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
-import { watch } from '../watch-recording.ts';
-import { type Course, hourUntil } from './hour.ts';
+import { watchSamples } from '../watch-recording.ts';
+import { type RebootSchedule, simulateReboots } from './hour.ts';
 
 test('in any step order, GO and drain approval require all other voters up and uncordoned', async () => {
   const second = fc.integer({ min: 4, max: 150 });
   const course = fc.tuple(second, second, second, second).map(
-    ([cordoned, down, away, length]): Course => ({
+    ([cordoned, down, away, length]): RebootSchedule => ({
       cordoned,
       down,
       back: down + away,
@@ -17,7 +17,7 @@ test('in any step order, GO and drain approval require all other voters up and u
   );
   let goes = 0;
   const holds = fc.asyncProperty(course, course, async (b, c) => {
-    for (const view of (await watch(hourUntil(300, { b, c }), 'screen')).views) {
+    for (const view of (await watchSamples(simulateReboots(300, { b, c }), 'screen')).views) {
       const may = assessDrains(view).flatMap(({ answer, label }) =>
         answer === 'yes' || answer === 'after' ? label : [],
       );

@@ -7,11 +7,11 @@ import type { MemberSample } from '../../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { assessCluster } from '../../../src/model/summary/verdict.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { viewOf } from '../causes/views.ts';
-import { pageAfter, threeAt } from '../samples.ts';
-import { told } from '../timeline/told.ts';
-import { clock, watch } from '../watch-recording.ts';
-import { type Course, type Hour, hourUntil, wallAt, wholeHour } from './hour.ts';
+import { makeView } from '../causes/views.ts';
+import { makePage, sampleCluster } from '../samples.ts';
+import { listTimeline } from '../timeline/told.ts';
+import { formatUtcTime, watchSamples } from '../watch-recording.ts';
+import { type RebootSchedule, type RebootSchedules, rollingReboot, simulateReboots, toWallMs } from './hour.ts';
 
 /** Both badges with their sentences, and the exit codes without and with --fail-on warning. */
 function said(view: ClusterView): string {
@@ -19,14 +19,14 @@ function said(view: ClusterView): string {
   const codes = `${assessCluster(view).exitCode}${assessCluster(view, 'warning').exitCode}`;
   return [`${badge.label} ${headline}`, goOn && `${goOn.word} ${goOn.text}`, codes].filter(Boolean).join(' | ');
 }
-const saidAt = (...given: Parameters<typeof hourUntil>): string => said(viewOf(hourUntil(...given)));
+const saidAt = (...given: Parameters<typeof simulateReboots>): string => said(makeView(simulateReboots(...given)));
 const calm = 'HEALTHY 3/3 members up. Tolerates 1 failure. | 00';
-const rebooting: Course = { cordoned: 10, down: 20 };
+const rebooting: RebootSchedule = { cordoned: 10, down: 20 };
 
 describe('three nodes in turn', () => {
   let views: readonly ClusterView[];
   beforeAll(async () => {
-    ({ views } = await watch(hourUntil(1602), 'screen'));
+    ({ views } = await watchSamples(simulateReboots(1602), 'screen'));
   });
 
   test.each([
@@ -48,20 +48,23 @@ describe('three nodes in turn', () => {
   ])('second %i: %s', (seconds, wanted) => expect(said(views[seconds / 2] ?? expect.fail())).toContain(wanted));
 
   test.each([false, true])('no alert fires, whether a host refuses connections or times out (%s)', async (hangs) => {
-    const { lines } = await watch(hourUntil(760, { ...wholeHour, c: { ...wholeHour.c, hangs } }), 'daemon');
+    const { lines } = await watchSamples(
+      simulateReboots(760, { ...rollingReboot, c: { ...rollingReboot.c, hangs } }),
+      'daemon',
+    );
     expect(lines).toEqual([]);
   });
 
   test('does not claim uninterrupted writes after an election or an unobserved period', () => {
-    expect(saidAt(700, wholeHour, { handsOver: 632 })).toMatch(
+    expect(saidAt(700, rollingReboot, { handsOver: 632 })).toMatch(
       /; writes (paused only for leader elections|stopped for 2s)\./,
     );
-    const withGap = hourUntil(700).filter(({ at }) => at < wallAt(400) || at > wallAt(500));
-    expect(said(viewOf(withGap))).toContain('not see all of it');
+    const withGap = simulateReboots(700).filter(({ at }) => at < toWallMs(400) || at > toWallMs(500));
+    expect(said(makeView(withGap))).toContain('not see all of it');
   });
 
   test('maintenance ends after one node if no other follows, and immediately if the cordon is reverted', () => {
-    expect(saidAt(1020, { b: wholeHour.b }, { handsOver: 2000 })).toBe(
+    expect(saidAt(1020, { b: rollingReboot.b }, { handsOver: 2000 })).toBe(
       'HEALTHY 1 node rebooted in 1m40s; writes never stopped. | 00',
     );
     expect(saidAt(20, { b: { cordoned: 10, uncordoned: 20 } })).toBe(calm);
@@ -73,15 +76,15 @@ describe('three nodes in turn', () => {
 });
 
 test('with five members the next is safe to stop at the uncordon, as announced during the reboot', () => {
-  const five: Hour = { b: { cordoned: 100, down: 110, back: 130, uncordoned: 140 }, d: {}, e: {} };
+  const five: RebootSchedules = { b: { cordoned: 100, down: 110, back: 130, uncordoned: 140 }, d: {}, e: {} };
   expect(saidAt(120, five)).toContain('WAIT Keep a, c, d and e up until b is back and uncordoned.');
   expect(saidAt(140, five)).toContain('GO c is next.');
 });
 
 test('rebooting the only member never shows GO and produces one line', () => {
   const alone = (last: number) =>
-    viewOf(
-      hourUntil(last, { a: { cordoned: 10, down: 20, back: 50, uncordoned: 60 } }).map((sample) => ({
+    makeView(
+      simulateReboots(last, { a: { cordoned: 10, down: 20, back: 50, uncordoned: 60 } }).map((sample) => ({
         ...sample,
         members: sample.members.slice(0, 1),
       })),
@@ -90,12 +93,12 @@ test('rebooting the only member never shows GO and produces one line', () => {
   expect(said(alone(30))).toMatch(/^NO ANSWER /);
   expect(said(alone(54))).toContain('GO Uncordon a.');
   expect(said(alone(70))).toContain('HEALTHY 1 node rebooted in 50s; etcd was down for 30s.');
-  expect(told(alone(70)).map(({ text }) => text)).toEqual(['a rebooted with an alert: down 30s']);
+  expect(listTimeline(alone(70)).map(({ text }) => text)).toEqual(['a rebooted with an alert: down 30s']);
 });
 
 describe('an alarm', () => {
-  const late: Hour = { b: wholeHour.b, c: { cordoned: 200, down: 230 } };
-  test.each<[string, number, Hour, RegExp]>([
+  const late: RebootSchedules = { b: rollingReboot.b, c: { cordoned: 200, down: 230 } };
+  test.each<[string, number, RebootSchedules, RegExp]>([
     ['not yet late', 410, late, /^MAINTENANCE c is rebooting.*01$/],
     ['late', 416, late, /^AT RISK c has been down for 3m06s; b took 50s\. \| STOP .*11$/],
     ['late with nothing learned', 622, { b: rebooting }, /^AT RISK b has been down for 10m02s\..*11$/],
@@ -130,28 +133,30 @@ describe('an alarm', () => {
       /^AT RISK b has been down.*STOP.*11$/,
     ],
     ['a second voter down', 24, { b: rebooting, c: { down: 24 }, d: {}, e: {} }, /^AT RISK .*STOP.*11$/],
-    ['the next one fails', 220, { b: wholeHour.b, c: { down: 200 } }, /^AT RISK c is down\. \| STOP .*11$/],
+    ['the next one fails', 220, { b: rollingReboot.b, c: { down: 200 } }, /^AT RISK c is down\. \| STOP .*11$/],
     ['down without a cordon', 60, { b: { down: 20 } }, /^AT RISK b is down\. \| 11$/],
     ['cordoned after it failed', 60, { b: { down: 20, cordoned: 40 } }, /^AT RISK b is down\..*11$/],
     ['uncordoned while it is down', 60, { b: { ...rebooting, uncordoned: 50 } }, /^AT RISK b is down\..*11$/],
   ])('%s', (_, seconds, hour, wanted) => expect(saidAt(seconds, hour)).toMatch(wanted));
 
   test.each([{ critical: 30 }, false] as const)('fires as configured: %o', (bounds) => {
-    const view = viewOf(hourUntil(52, { b: rebooting }), { thresholds: { checks: { 'planned-reboot': bounds } } });
+    const view = makeView(simulateReboots(52, { b: rebooting }), {
+      thresholds: { checks: { 'planned-reboot': bounds } },
+    });
     expect(said(view)).toMatch(/^AT RISK b has been down for 32s.*11$/);
   });
 });
 
 describe('a first sample at second 50,000', () => {
   const now = 50_000;
-  const alive: Course = { node: (at) => ({ kubeletAt: wallAt(at) }) };
-  const look = (hour: Hour) => saidAt(now + 4, { a: alive, ...hour }, { first: now, handsOver: 2 * now });
-  const down = (cordonedAgo: number, kubeletAgo: number): Course => ({
+  const alive: RebootSchedule = { node: (at) => ({ kubeletAt: toWallMs(at) }) };
+  const look = (hour: RebootSchedules) => saidAt(now + 4, { a: alive, ...hour }, { first: now, handsOver: 2 * now });
+  const down = (cordonedAgo: number, kubeletAgo: number): RebootSchedule => ({
     cordoned: 0,
     down: 0,
-    node: () => ({ cordonedAt: wallAt(now - cordonedAgo), kubeletAt: wallAt(now - kubeletAgo) }),
+    node: () => ({ cordonedAt: toWallMs(now - cordonedAgo), kubeletAt: toWallMs(now - kubeletAgo) }),
   });
-  test.each<[string, Hour, RegExp]>([
+  test.each<[string, RebootSchedules, RegExp]>([
     [
       'the lease tells for how long',
       { b: down(100, 46) },
@@ -161,7 +166,7 @@ describe('a first sample at second 50,000', () => {
     ['and that it failed first', { b: down(30, 200) }, /^AT RISK b is down.*11$/],
     ['it tells nothing while no lease is renewed', { a: {}, b: down(100, 900) }, /as planned, down for at least 4s/],
     ['an old cordon excuses nothing', { b: down(7200, 0) }, /^AT RISK b is down.*11$/],
-    ['a node that is cordoned for good', { b: { cordoned: 0, node: () => ({ cordonedAt: wallAt(0) }) } }, /^HEALTHY/],
+    ['a node that is cordoned for good', { b: { cordoned: 0, node: () => ({ cordonedAt: toWallMs(0) }) } }, /^HEALTHY/],
     ['all are', { a: { cordoned: 0 }, b: { cordoned: 0 }, c: { cordoned: 0 } }, /^HEALTHY/],
     [
       'its process is younger than the cordon',
@@ -173,7 +178,7 @@ describe('a first sample at second 50,000', () => {
 
 test('line 2 does not suggest the member that just returned', () => {
   const after = (seconds: number) =>
-    summarizeSafeToStop(viewOf(hourUntil(seconds, { b: { down: 10, back: 20 } }))).text;
+    summarizeSafeToStop(makeView(simulateReboots(seconds, { b: { down: 10, back: 20 } }))).text;
   expect(after(66)).toBe('Safe to take down a or c in 14s: b just restarted. For a, move the leader first.');
   expect(after(80)).toBe('Safe to take down: b or c. For a, move the leader first.');
 });
@@ -182,7 +187,7 @@ test('a real Kubernetes recording, at each maintenance step', async () => {
   const replay = createReplay('test/fixtures/kubernetes/node-maintenance.ndjson.gz', {
     speed: Number.POSITIVE_INFINITY,
   });
-  const { views, lines } = await watch(replay, 'screen');
+  const { views, lines } = await watchSamples(replay, 'screen');
   const moments = {
     '19:05:20': calm,
     '19:06:02':
@@ -197,24 +202,24 @@ test('a real Kubernetes recording, at each maintenance step', async () => {
   for (const [time, wanted] of Object.entries(moments))
     expect(
       views
-        .filter(({ at }) => clock(at) <= time)
+        .filter(({ at }) => formatUtcTime(at) <= time)
         .slice(-1)
         .map(said)[0],
       time,
     ).toContain(wanted);
-  expect(views.filter((view) => assessCluster(view).exitCode !== 0).map(({ at }) => clock(at))).toEqual([]);
+  expect(views.filter((view) => assessCluster(view).exitCode !== 0).map(({ at }) => formatUtcTime(at))).toEqual([]);
   // Then two disks are slow.
-  expect(lines.filter(({ at }) => clock(at) < '19:08:50')).toEqual([]);
+  expect(lines.filter(({ at }) => formatUtcTime(at) < '19:08:50')).toEqual([]);
 });
 
 test('drain approval waits until nodes are read, or notes that they are unreadable', () => {
   const answer = (nodePending: boolean) => {
     const unread = { node: undefined, nodeProblem: 'no answer', nodePending };
-    const samples = hourUntil(10).map((sample) => ({
+    const samples = simulateReboots(10).map((sample) => ({
       ...sample,
       members: sample.members.map((one) => ({ ...one, ...unread })),
     }));
-    return assessDrains(viewOf(samples))[1];
+    return assessDrains(makeView(samples))[1];
   };
   expect(answer(true)).toMatchObject({ answer: 'unknown', isTransient: true });
   expect(answer(false)).toMatchObject({
@@ -228,9 +233,9 @@ test.each<[string, Partial<MemberSample>]>([
   ['it comes back with a wrong certificate', { statusError: { kind: 'tls', text: 'certificate has expired' } }],
 ])('a reboot counts as neither planned nor complete when %s', (_, change) => {
   const changed = (at: number, one: MemberSample) =>
-    at >= wallAt(50) && one.name === 'b' ? { ...one, ...change } : one;
-  const view = viewOf(
-    hourUntil(60, { b: rebooting }).map((sample) => ({
+    at >= toWallMs(50) && one.name === 'b' ? { ...one, ...change } : one;
+  const view = makeView(
+    simulateReboots(60, { b: rebooting }).map((sample) => ({
       ...sample,
       members: sample.members.map((one) => changed(sample.at, one)),
     })),
@@ -241,15 +246,15 @@ test.each<[string, Partial<MemberSample>]>([
 });
 
 test('the leader is not moved to a node that is cordoned', () => {
-  expect(pickSuccessor(viewOf(hourUntil(18)))?.label).toBe('b');
-  expect(pickSuccessor(viewOf(hourUntil(20)))?.label).toBe('c');
+  expect(pickSuccessor(makeView(simulateReboots(18)))?.label).toBe('b');
+  expect(pickSuccessor(makeView(simulateReboots(20)))?.label).toBe('c');
 });
 
 test('the first samples report a check in progress, not an idle cluster', () => {
   const monitor = createMonitor({ windowSeconds: 60 });
   const answers = [0, 2, 4, 6, 8, 10, 12, 14, 16].map((seconds) => {
-    const idle = { status: { raftIndex: 100n, appliedIndex: 100n, revision: 50n }, page: pageAfter(0) };
-    return summarizeSafeToStop(monitor.push(threeAt(seconds, { a: idle, b: idle, c: idle }))).text;
+    const idle = { status: { raftIndex: 100n, appliedIndex: 100n, revision: 50n }, page: makePage(0) };
+    return summarizeSafeToStop(monitor.push(sampleCluster(seconds, { a: idle, b: idle, c: idle }))).text;
   });
   expect(answers.slice(0, -1).filter((text) => !/checking/i.test(text))).toEqual([]);
   expect(answers.at(-1)).toContain('cluster is idle');

@@ -4,15 +4,15 @@ import { assessDrains } from '../../../src/model/maintenance/can-drain.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { formatMemberTable } from '../../../src/report/table.ts';
-import { all, samplesUntil, viewOf } from '../causes/views.ts';
-import { hourUntil } from './hour.ts';
+import { makeView, planAll, simulateSamples } from '../causes/views.ts';
+import { simulateReboots } from './hour.ts';
 
 const reboot = { cordoned: 6, drained: 12, down: 16, back: 24, uncordoned: 30 };
 
 test.each(['abc', 'abcde', 'abcdefg'])('every form of WAIT covers all of %s that must stay up', (names) => {
   const monitor = createMonitor({ windowSeconds: 60 });
   const hour = { ...Object.fromEntries([...names].map((name) => [name, {}])), b: reboot };
-  const waits = hourUntil(34, hour).flatMap((sample) => {
+  const waits = simulateReboots(34, hour).flatMap((sample) => {
     const { goOn } = getDiagnosis(monitor.push(sample));
     return goOn?.word === 'WAIT' ? listForms(goOn) : [];
   });
@@ -25,18 +25,18 @@ test.each(['abc', 'abcde', 'abcdefg'])('every form of WAIT covers all of %s that
 });
 
 test('the table calls a member hung only if its reboot is not planned', () => {
-  const planned = viewOf(hourUntil(22, { b: { ...reboot, hangs: true } }));
+  const planned = makeView(simulateReboots(22, { b: { ...reboot, hangs: true } }));
   expect(formatMemberTable(planned)).toMatch(/^b +\S+ +REBOOTING /m);
   expect(planned.members[1]?.health).toBe('HUNG');
-  expect(formatMemberTable(viewOf(hourUntil(22, { b: { down: 16, hangs: true } })))).toMatch(/^b +\S+ +HUNG /m);
+  expect(formatMemberTable(makeView(simulateReboots(22, { b: { down: 16, hangs: true } })))).toMatch(/^b +\S+ +HUNG /m);
 });
 
 test('a Kubernetes cluster without writes is not called idle', () => {
-  const samples = samplesUntil(
+  const samples = simulateSamples(
     20,
-    all(() => ({ status: { raftIndex: 1000n } })),
+    planAll(() => ({ status: { raftIndex: 1000n } })),
   );
-  const view = viewOf(samples.map((sample) => ({ ...sample, controlPlane: { readAt: sample.at, leases: [] } })));
+  const view = makeView(samples.map((sample) => ({ ...sample, controlPlane: { readAt: sample.at, leases: [] } })));
   expect(assessDrains(view)[1]).toMatchObject({
     answer: 'unknown',
     brief: 'Kubernetes is not writing, disks not verified',

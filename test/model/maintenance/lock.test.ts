@@ -6,20 +6,20 @@ import { describeLock, isLockObsolete, toPreparedLock } from '../../../src/model
 import type { MaintenanceLock } from '../../../src/model/sample/lock-sample.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
-import { type MemberPlans, samplesUntil, viewAfter, viewOf } from '../causes/views.ts';
-import { beginning, idOf, pageAfter, writesOf } from '../samples.ts';
+import { type MemberPlans, makeView, simulateSamples, simulateView } from '../causes/views.ts';
+import { makePage, makeWrites, startTimeMs, toMemberId } from '../samples.ts';
 
-const since = beginning + 5000;
+const since = startTimeMs + 5000;
 const defrag: MaintenanceLock = { action: 'defrag', by: 'cp-2', since };
 /** As releases up to 0.8 write it. */
-const legacy: MaintenanceLock = { action: 'drain-ready', by: 'cp-2', since, memberId: idOf('b') };
+const legacy: MaintenanceLock = { action: 'drain-ready', by: 'cp-2', since, memberId: toMemberId('b') };
 
 /** b started at this second of our clock, while its own clock is ahead by `offsetSeconds`. */
 const startedAt = (second: number, at: number, offsetSeconds = 0) => ({
-  page: pageAfter(at, { process_start_time_seconds: beginning / 1000 + second + offsetSeconds }),
+  page: makePage(at, { process_start_time_seconds: startTimeMs / 1000 + second + offsetSeconds }),
   clock: { offsetSeconds, errorSeconds: 0.5 },
 });
-const view = viewAfter(4, (at) => ({ b: startedAt(-3600, at) }));
+const view = simulateView(4, (at) => ({ b: startedAt(-3600, at) }));
 const prepare = (from = view, now = since) =>
   toPreparedLock(legacy, from, from.members.find(({ label }) => label === 'b')?.sample ?? expect.fail(), now);
 
@@ -33,8 +33,8 @@ const viewWithLock = (
     edit = (sample: ClusterSample) => sample,
   }: { from?: number; to?: number; edit?: (sample: ClusterSample) => ClusterSample } = {},
 ) =>
-  viewOf(
-    samplesUntil(to, plans)
+  makeView(
+    simulateSamples(to, plans)
       .slice(from / 2)
       .map((sample) => edit({ ...sample, reservation: lock })),
   );
@@ -102,7 +102,7 @@ describe('a lock becomes obsolete', () => {
     const plans =
       (start: number): MemberPlans =>
       (at) => ({ b: startedAt(start, at, offset) });
-    for (const lock of [legacy, prepare(viewAfter(4, plans(4)))]) {
+    for (const lock of [legacy, prepare(simulateView(4, plans(4)))]) {
       expect(isSpent(lock, plans(4))).toBe(false);
       expect(isSpent(lock, plans(10))).toBe(true);
     }
@@ -110,7 +110,7 @@ describe('a lock becomes obsolete', () => {
 
   test('not because the clock of its holder was behind', () => {
     const plans: MemberPlans = (at) => ({ b: startedAt(-60, at) });
-    expect(isSpent(prepare(viewAfter(4, plans), since - 600_000), plans)).toBe(false);
+    expect(isSpent(prepare(simulateView(4, plans), since - 600_000), plans)).toBe(false);
   });
 
   test('never while its run is in progress', () => {
@@ -124,7 +124,7 @@ describe('a lock becomes obsolete', () => {
   ])('without metrics, only if the announcement at index %i is newer', (announcedIndex, expected) => {
     const edit = (sample: ClusterSample) => ({
       ...sample,
-      writes: writesOf([]),
+      writes: makeWrites([]),
       members: sample.members.map((member) => ({ ...member, announcedIndex })),
     });
     expect(isSpent(prepare(), () => ({ b: { page: false } }), { edit })).toBe(expected);
@@ -143,7 +143,7 @@ describe('a lock becomes obsolete', () => {
     const inTerm =
       (term: bigint): MemberPlans =>
       () => ({ a: { status: { term } } });
-    const expiring = { ...prepare(), expiresAt: beginning + 15_000 };
+    const expiring = { ...prepare(), expiresAt: startTimeMs + 15_000 };
     expect(isSpent(prepare(), inTerm(3n))).toBe(false);
     expect(isSpent(expiring, inTerm(3n))).toBe(true);
     // In the same term the lease would have ended, so our clock must be ahead. We then time the lock ourselves.
@@ -152,9 +152,11 @@ describe('a lock becomes obsolete', () => {
   });
 
   test('when its member was removed, but not when it was only left out by --no-expand', () => {
-    const lock = { ...legacy, memberId: idOf('d') };
+    const lock = { ...legacy, memberId: toMemberId('d') };
     expect(isLockObsolete(lock, view)).toBe(true);
-    expect(isLockObsolete(lock, { ...view, unpolled: [{ id: idOf('d'), name: 'd', learner: false }] })).toBe(false);
+    expect(isLockObsolete(lock, { ...view, unpolled: [{ id: toMemberId('d'), name: 'd', learner: false }] })).toBe(
+      false,
+    );
   });
 });
 

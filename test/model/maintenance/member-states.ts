@@ -2,15 +2,15 @@ import { assessDrains } from '../../../src/model/maintenance/can-drain.ts';
 import type { MonitorOptions } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { slowPage, viewOf } from '../causes/views.ts';
-import { beginning, idOf, type MemberPlan, type Page, pageAfter, sampleOf } from '../samples.ts';
+import { makeSlowPage, makeView } from '../causes/views.ts';
+import { type MemberPlan, makePage, makeSample, type Page, startTimeMs, toMemberId } from '../samples.ts';
 
 /** The `errors` of a Status response while the member has raised an alarm. */
-export const alarmErrors = (name: string, type: 'NOSPACE' | 'CORRUPT'): string[] => [
-  `memberID:${BigInt(`0x${idOf(name)}`)} alarm:${type} `,
+export const makeAlarmErrors = (name: string, type: 'NOSPACE' | 'CORRUPT'): string[] => [
+  `memberID:${BigInt(`0x${toMemberId(name)}`)} alarm:${type} `,
 ];
 
-const withMetrics = (metrics: Page) => (seconds: number) => ({ page: pageAfter(seconds, metrics) });
+const withMetrics = (metrics: Page) => (seconds: number) => ({ page: makePage(seconds, metrics) });
 const unreachable = { status: false, page: false } as const;
 
 /** What a member reports in each state, as a function of the seconds since the first sample. */
@@ -22,9 +22,9 @@ export const memberStates = {
   fragmented: () => ({ status: { dbSizeBytes: 40_000_000 } }),
   sendingSnapshot: withMetrics({ etcd_network_snapshot_send_inflights_total: 1 }),
   receivingSnapshot: withMetrics({ etcd_network_snapshot_receive_inflights_total: 1 }),
-  justStarted: withMetrics({ process_start_time_seconds: beginning / 1000 - 10 }),
+  justStarted: withMetrics({ process_start_time_seconds: startTimeMs / 1000 - 10 }),
   defragmenting: withMetrics({ etcd_disk_defrag_inflight: 1 }),
-  slow: (seconds) => ({ page: slowPage(seconds, 0.064, 0.128) }),
+  slow: (seconds) => ({ page: makeSlowPage(seconds, 0.064, 0.128) }),
   lagging: (seconds) => ({ status: { appliedIndex: BigInt(Math.floor(seconds) + 200) } }),
   farBehind: (seconds) => ({ status: { appliedIndex: BigInt(Math.floor(seconds) - 500) } }),
   stalled: () => ({ status: { raftIndex: 1000n, appliedIndex: 1000n } }),
@@ -54,9 +54,9 @@ export function buildSample(seconds: number, cluster: Cluster): ClusterSample {
   const all: Cluster = { a: 'healthy', b: 'healthy', c: 'healthy', ...cluster };
   const members = Object.entries(all).map(([name, state]) => {
     const plan = typeof state === 'string' ? memberStates[state] : state;
-    return [name, { page: pageAfter(seconds), node: {}, ...plan(seconds) }];
+    return [name, { page: makePage(seconds), node: {}, ...plan(seconds) }];
   });
-  return sampleOf({ seconds, interval: 4, members: Object.fromEntries(members) });
+  return makeSample({ seconds, interval: 4, members: Object.fromEntries(members) });
 }
 
 /** Three samples are the shortest history in which every state above is detected. */
@@ -64,7 +64,7 @@ export const buildSamples = (cluster: Cluster): ClusterSample[] =>
   [0, 4, 8].map((seconds) => buildSample(seconds, cluster));
 
 export const buildView = (cluster: Cluster, options?: Partial<MonitorOptions>): ClusterView =>
-  viewOf(buildSamples(cluster), options);
+  makeView(buildSamples(cluster), options);
 
 /** The names of the members that are safe to take down, now or after moving the leader. */
 export const listDrainable = (view: ClusterView): string[] =>

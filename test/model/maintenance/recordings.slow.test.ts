@@ -5,11 +5,11 @@ import { pickSuccessor } from '../../../src/model/maintenance/successor.ts';
 import type { Thresholds } from '../../../src/model/metrics/thresholds.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { clock, watch } from '../watch-recording.ts';
+import { formatUtcTime, watchSamples } from '../watch-recording.ts';
 import { listDrainable } from './member-states.ts';
 
 const replay = async (name: string, thresholds?: Thresholds) =>
-  (await watch(readSamples(`test/fixtures/${name}.ndjson.gz`), 'screen', thresholds)).views;
+  (await watchSamples(readSamples(`test/fixtures/${name}.ndjson.gz`), 'screen', thresholds)).views;
 
 const replayToEnd = async (name: string, thresholds?: Thresholds) =>
   (await replay(`drain-gate/${name}`, thresholds)).at(-1) ?? expect.fail('no samples');
@@ -40,7 +40,7 @@ describe('the drain gate', () => {
 // 0.8.0 made these recordings on cp-3 of a kubeadm 1.34 cluster. They hold only the pods that appeared in the WAL.
 describe('maintenance on Kubernetes', () => {
   const findViewAt = (views: readonly ClusterView[], time: string) =>
-    views.findLast(({ at }) => clock(at) <= time) ?? expect.fail(`no sample before ${time}`);
+    views.findLast(({ at }) => formatUtcTime(at) <= time) ?? expect.fail(`no sample before ${time}`);
 
   test('a rebooting host that alternates between refusing and timing out is not flapping', async () => {
     const causes = (await replay('kubernetes/long-reboot')).flatMap((view) => view.causes.map(({ cause }) => cause));
@@ -50,7 +50,9 @@ describe('maintenance on Kubernetes', () => {
 
   test('a drain blocked by a disruption budget gets no GO, and the local node goes last', async () => {
     const views = await replay('kubernetes/blocked-drain');
-    const whileCordoned = views.filter(({ at }) => clock(at) >= '13:52:34' && clock(at) < '13:53:47').map(getDiagnosis);
+    const whileCordoned = views
+      .filter(({ at }) => formatUtcTime(at) >= '13:52:34' && formatUtcTime(at) < '13:53:47')
+      .map(getDiagnosis);
     expect(new Set(whileCordoned.map(({ goOn }) => goOn?.word))).toEqual(new Set(['WAIT']));
     expect(whileCordoned.filter(({ headline }) => headline.includes('is drained'))).toEqual([]);
     const diagnoseAt = (time: string) => getDiagnosis(findViewAt(views, time));
@@ -61,7 +63,9 @@ describe('maintenance on Kubernetes', () => {
 
   test('a reboot of more than two minutes is not a crash loop', async () => {
     const views = await replay('kubernetes/long-reboot');
-    const badges = views.filter(({ at }) => clock(at) >= '14:22:44').map((view) => getDiagnosis(view).badge.label);
+    const badges = views
+      .filter(({ at }) => formatUtcTime(at) >= '14:22:44')
+      .map((view) => getDiagnosis(view).badge.label);
     expect(new Set(badges)).toEqual(new Set(['MAINTENANCE']));
     expect(getDiagnosis(findViewAt(views, '14:25:30')).headline).toContain('cp-1 is back after 2m32s');
   });

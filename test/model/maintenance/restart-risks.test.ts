@@ -4,13 +4,13 @@ import type { MonitorOptions } from '../../../src/model/monitor.ts';
 import type { CaFile, StartFiles, VolatileData } from '../../../src/model/sample/host-sample.ts';
 import type { PeerCertificate, PeerTlsSample } from '../../../src/model/sample/peer-port-sample.ts';
 import type { MemberSample } from '../../../src/model/sample/sample.ts';
-import { viewOf } from '../causes/views.ts';
-import { beginning } from '../samples.ts';
+import { makeView } from '../causes/views.ts';
+import { startTimeMs } from '../samples.ts';
 import { buildSamples, type Cluster } from './member-states.ts';
 
 type Changes = Readonly<Record<string, Partial<MemberSample>>>;
 
-const inDays = (days: number) => beginning + days * 86_400_000;
+const inDays = (days: number) => startTimeMs + days * 86_400_000;
 const valid: PeerCertificate = {
   subject: 'CN=peer',
   issuer: 'CN=ca',
@@ -22,7 +22,7 @@ const valid: PeerCertificate = {
 };
 const cert = (changes: Partial<PeerCertificate>, more: Partial<PeerTlsSample> = {}): Partial<MemberSample> => ({
   peerTls: {
-    at: beginning,
+    at: startTimeMs,
     state: 'read',
     certificate: { ...valid, ...changes },
     chainNames: ['ca'],
@@ -30,7 +30,7 @@ const cert = (changes: Partial<PeerCertificate>, more: Partial<PeerTlsSample> = 
     ...more,
   },
 });
-const probe = (state: PeerTlsSample['state']) => ({ peerTls: { at: beginning, state } });
+const probe = (state: PeerTlsSample['state']) => ({ peerTls: { at: startTimeMs, state } });
 const files = (startFiles: StartFiles) => ({ host: { upSeconds: 1, startFiles } });
 const data = (storage: VolatileData['storage']) => files({ volatileData: { storage, path: '/data' } });
 const ca = (file: Partial<CaFile>) =>
@@ -44,7 +44,7 @@ function judge(changes: Changes, cluster: Cluster = {}, options?: Partial<Monito
     ...sample,
     members: sample.members.map((member) => ({ ...member, ...cert({}), ...changes[member.name] })),
   }));
-  const view = viewOf(samples, options);
+  const view = makeView(samples, options);
   return { view, drain: assessDrains(view).find(({ label }) => label === 'b') };
 }
 

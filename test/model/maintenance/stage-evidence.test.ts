@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { deriveMaintenanceStage } from '../../../src/model/maintenance/stage.ts';
 import { listPastReboots } from '../../../src/model/view/reboots.ts';
-import { viewAfter } from '../causes/views.ts';
-import { beginning, type MemberPlan, pageAfter } from '../samples.ts';
+import { simulateView } from '../causes/views.ts';
+import { type MemberPlan, makePage, startTimeMs } from '../samples.ts';
 
 type Scenario = {
   readonly podsLeft: number;
@@ -12,9 +12,9 @@ type Scenario = {
 
 /** The node of b is cordoned at second 10, and b does not respond from second 20 to 26. */
 function viewAt(second: number, { podsLeft, back, uncordonAt = Number.POSITIVE_INFINITY }: Scenario) {
-  return viewAfter(second, (at) => {
+  return simulateView(second, (at) => {
     const cordoned = at >= 10 && at < uncordonAt;
-    const pods = cordoned && { podsLeft, hasAllPods: true, evictedAt: beginning + 12_000 };
+    const pods = cordoned && { podsLeft, hasAllPods: true, evictedAt: startTimeMs + 12_000 };
     const plan = at >= 26 ? back(at) : at >= 20 && { status: false, page: false, error: 'timeout' };
     const b = { ...plan, node: { cordoned, bootId: 'first', ...pods, ...(plan as MemberPlan).node } } as MemberPlan;
     return { a: { node: {} }, b, c: { node: {} } };
@@ -28,7 +28,9 @@ function describeStage(second: number, scenario: Scenario) {
 
 const paused = () => ({});
 const unseen = () => ({ page: false as const });
-const restarted = (at: number) => ({ page: pageAfter(at - 25, { process_start_time_seconds: beginning / 1000 + 25 }) });
+const restarted = (at: number) => ({
+  page: makePage(at - 25, { process_start_time_seconds: startTimeMs / 1000 + 25 }),
+});
 const rebooted = (at: number) => ({ ...restarted(at), node: { bootId: 'second' } });
 
 test.each([paused, unseen, restarted])('a blocked drain stays blocked when the member was only %o', (back) => {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { pickSuccessor } from '../../../src/model/maintenance/successor.ts';
-import { peersPage } from '../causes/views.ts';
+import { makePeersPage } from '../causes/views.ts';
 import { buildView, type Cluster, type MemberState } from './member-states.ts';
 
 const pickName = (cluster: Cluster) => pickSuccessor(buildView(cluster))?.label;
@@ -15,7 +15,7 @@ test.each<MemberState>(['learner', 'farBehind', 'stalled', 'leaderless', 'defrag
 );
 
 test('a follower that would not reach a quorum is never picked', () => {
-  const isolated = (seconds: number) => ({ page: peersPage(seconds, { a: 0 }) });
+  const isolated = (seconds: number) => ({ page: makePeersPage(seconds, { a: 0 }) });
   expect(pickName({ b: isolated, c: 'down' })).toBeUndefined();
   expect(pickName({ b: isolated, c: 'learner' })).toBeUndefined();
 });

@@ -13,11 +13,11 @@ import { assessCluster } from '../../../src/model/summary/verdict.ts';
 import type { Finding } from '../../../src/model/view/finding.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { everyRelease } from '../releases.ts';
-import { pageAfter, threeAt } from '../samples.ts';
+import { makePage, sampleCluster } from '../samples.ts';
 
 function viewOf(...versions: readonly string[]): ClusterView {
-  const members = versions.map((version, at) => ['abc'[at] ?? '', { status: { version }, page: pageAfter(0) }]);
-  return createMonitor({ windowSeconds: 60 }).push(threeAt(0, Object.fromEntries(members)));
+  const members = versions.map((version, at) => ['abc'[at] ?? '', { status: { version }, page: makePage(0) }]);
+  return createMonitor({ windowSeconds: 60 }).push(sampleCluster(0, Object.fromEntries(members)));
 }
 const all = (version: string) => viewOf(version, version, version);
 const added = (view: ClusterView, by?: DistributionId) =>

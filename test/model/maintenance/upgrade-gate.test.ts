@@ -8,13 +8,13 @@ import { assessUpgrade } from '../../../src/model/maintenance/upgrade/gate.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { SettingKind } from '../../../src/model/sample/next-start.ts';
 import type { StatusSample } from '../../../src/model/sample/sample.ts';
-import { idOf, type Page, pageAfter, threeAt } from '../samples.ts';
+import { makePage, type Page, sampleCluster, toMemberId } from '../samples.ts';
 
 /** Member a is local. By default, all is healthy and clean, and all settings were read. */
 type Case = {
   readonly status?: Partial<StatusSample>;
   readonly page?: Page;
-  readonly members?: Parameters<typeof threeAt>[1];
+  readonly members?: Parameters<typeof sampleCluster>[1];
   readonly data?: Partial<V2Leftovers>;
   readonly local?: Partial<UpgradeEvidence>;
   readonly remote?: Partial<UpgradeEvidence>;
@@ -26,17 +26,23 @@ const commandLine = { kind: 'flag', from: '/debug/vars', flags: [] } as const;
 const environment = { kind: 'variable', from: '/etc/default/etcd', flags: [] } as const;
 const cleanData: V2Leftovers = {
   ...{ snapshotIndex: 195_000, purgedIndex: 0, lastRequestIndex: 0, lastClientRequestIndex: 0 },
-  ...{ hasKeys: false, hasAuthDirectories: false, members: names.map((name) => ({ id: idOf(name), learner: false })) },
+  ...{
+    hasKeys: false,
+    hasAuthDirectories: false,
+    members: names.map((name) => ({ id: toMemberId(name), learner: false })),
+  },
 };
 
 function assess(version: string, target: string, { status, page, members, data, local, remote, distribution }: Case) {
   const position = { raftIndex: 200_000n, appliedIndex: 200_000n };
-  const member = { status: { version, ...position, ...status }, page: pageAfter(0, page) };
-  const view = createMonitor({ windowSeconds: 60 }).push(threeAt(0, { a: member, b: member, c: member, ...members }));
-  const evidence = new Map<string, UpgradeEvidence>(
-    names.map((name) => [idOf(name), { settings: [commandLine, environment], ...remote }]),
+  const member = { status: { version, ...position, ...status }, page: makePage(0, page) };
+  const view = createMonitor({ windowSeconds: 60 }).push(
+    sampleCluster(0, { a: member, b: member, c: member, ...members }),
   );
-  evidence.set(idOf('a'), { settings: [commandLine, environment], data: { ...cleanData, ...data }, ...local });
+  const evidence = new Map<string, UpgradeEvidence>(
+    names.map((name) => [toMemberId(name), { settings: [commandLine, environment], ...remote }]),
+  );
+  evidence.set(toMemberId('a'), { settings: [commandLine, environment], data: { ...cleanData, ...data }, ...local });
   const { answer, reasons } = assessUpgrade(view, target, { evidence, distribution });
   return [answer, ...new Set(reasons.map(({ id }) => id))].join(' ');
 }
@@ -159,7 +165,7 @@ test('repeated feature gates add up', () =>
   ).toContain('feature-gates=PriorityRequest'));
 
 test('stalled commits and a suspected divergence keep their released ids', () => {
-  const view = createMonitor({ windowSeconds: 60 }).push(threeAt(0, {}));
+  const view = createMonitor({ windowSeconds: 60 }).push(sampleCluster(0, {}));
   const members = view.members.map((member) => ({ ...member, mayHaveDiverged: true }));
   const { reasons } = assessUpgrade({ ...view, members, commitsStalledSince: 0 }, '3.5.30', { evidence: undefined });
   expect(reasons.map(({ answer, id }) => `${answer} ${id}`)).toEqual(

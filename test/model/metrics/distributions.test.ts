@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import { readHistogramWindow } from '../../../src/model/metrics/distributions.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
-import { idOf, type Page, sampleOf } from '../samples.ts';
+import { makeSample, type Page, toMemberId } from '../samples.ts';
 
 const family = 'etcd_disk_wal_fsync_duration_seconds';
 
 function samplesOf(...pages: readonly (Page | false)[]) {
   const samples: ClusterSample[] = pages.map((page, index) =>
-    sampleOf({ seconds: index * 2, members: { a: { page } } }),
+    makeSample({ seconds: index * 2, members: { a: { page } } }),
   );
   return { oldest: 0, newest: samples.length - 1, sampleAt: (number: number) => samples[number] };
 }
@@ -17,7 +17,7 @@ function page(fast: number, slow: number, started = 1000): Page {
 }
 
 function countsOf(samples: ReturnType<typeof samplesOf>, seconds: number, number = samples.newest) {
-  const found = readHistogramWindow(samples, idOf('a'), family, seconds, number);
+  const found = readHistogramWindow(samples, toMemberId('a'), family, seconds, number);
   return found && [...found.buckets.counts, `${found.seconds}s`];
 }
 

@@ -5,8 +5,8 @@ import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { createHistory } from '../../../src/model/history/history.ts';
 import { isRoundTripOutdated } from '../../../src/model/metrics/evaluate-round-trip.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
-import { every } from '../checks/check-findings.ts';
-import { idOf, pageAfter } from '../samples.ts';
+import { sampleEvery } from '../checks/check-findings.ts';
+import { makePage, toMemberId } from '../samples.ts';
 
 /** The pairs of members, as "from>to", of which nothing new is known after these samples. */
 function oldNews(samples: readonly ClusterSample[]): string[] {
@@ -22,23 +22,23 @@ function oldNews(samples: readonly ClusterSample[]): string[] {
 describe('round trips are stale for 90 seconds', () => {
   const blind = { leaderId: undefined, errors: ['etcdserver: no leader'] };
   const cutOff = (from: number, to: number) => (at: number) =>
-    at >= from && at < to ? { c: { page: pageAfter(at), status: blind } } : {};
+    at >= from && at < to ? { c: { page: makePage(at), status: blind } } : {};
   test('to a member that was unresponsive', () => {
-    const hung = every(2, 60, (at) => (at >= 10 && at < 30 ? { c: 'hung' } : {}));
+    const hung = sampleEvery(2, 60, (at) => (at >= 10 && at < 30 ? { c: 'hung' } : {}));
     expect(oldNews(hung)).toEqual(['a>c', 'b>c']);
   });
   test('to and from a member that was leaderless longer than an election while others were not', () => {
-    expect(oldNews(every(2, 60, cutOff(10, 30)))).toEqual(['a>c', 'b>c', 'c>a', 'c>b']);
-    expect(oldNews(every(2, 112, cutOff(10, 30)))).toEqual(['a>c', 'b>c', 'c>a', 'c>b']);
-    expect(oldNews(every(2, 120, cutOff(10, 30)))).toEqual([]);
-    expect(oldNews(every(2, 60, cutOff(10, 12)))).toEqual([]);
+    expect(oldNews(sampleEvery(2, 60, cutOff(10, 30)))).toEqual(['a>c', 'b>c', 'c>a', 'c>b']);
+    expect(oldNews(sampleEvery(2, 112, cutOff(10, 30)))).toEqual(['a>c', 'b>c', 'c>a', 'c>b']);
+    expect(oldNews(sampleEvery(2, 120, cutOff(10, 30)))).toEqual([]);
+    expect(oldNews(sampleEvery(2, 60, cutOff(10, 12)))).toEqual([]);
     // One look in an election, and one of which nobody knows what was before and after it.
-    expect(oldNews(every(5, 60, cutOff(10, 15)))).toEqual([]);
-    expect(oldNews(every(15, 60, cutOff(15, 30)))).toEqual(['a>c', 'b>c', 'c>a', 'c>b']);
+    expect(oldNews(sampleEvery(5, 60, cutOff(10, 15)))).toEqual([]);
+    expect(oldNews(sampleEvery(15, 60, cutOff(15, 30)))).toEqual(['a>c', 'b>c', 'c>a', 'c>b']);
   });
   test('except with no leader, when the network may be at fault and each pair is evaluated', () => {
-    const nobody = every(2, 60, (at) => {
-      const member = { page: pageAfter(at), status: at >= 10 && at < 30 ? blind : { leaderId: idOf('a') } };
+    const nobody = sampleEvery(2, 60, (at) => {
+      const member = { page: makePage(at), status: at >= 10 && at < 30 ? blind : { leaderId: toMemberId('a') } };
       return { a: member, b: member, c: member };
     });
     expect(oldNews(nobody)).toEqual([]);

@@ -2,7 +2,15 @@ import { describe, expect, test } from 'vitest';
 import type { MetricId } from '../../../src/model/metrics/registry.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
-import { beginning, idOf, type MemberPlan, type Page, pageAfter, sampleOf, threeAt } from '../samples.ts';
+import {
+  type MemberPlan,
+  makePage,
+  makeSample,
+  type Page,
+  sampleCluster,
+  startTimeMs,
+  toMemberId,
+} from '../samples.ts';
 
 const viewOf = (samples: readonly ClusterSample[], windowSeconds = 60) => {
   const monitor = createMonitor({ windowSeconds });
@@ -11,7 +19,7 @@ const viewOf = (samples: readonly ClusterSample[], windowSeconds = 60) => {
   return monitor.latest;
 };
 const readings = (samples: readonly ClusterSample[], name = 'a', windowSeconds = 60) => {
-  const member = viewOf(samples, windowSeconds).members.find(({ id }) => id === idOf(name));
+  const member = viewOf(samples, windowSeconds).members.find(({ id }) => id === toMemberId(name));
   if (!member) throw new Error(`no member ${name}`);
   return member.readings;
 };
@@ -22,7 +30,7 @@ const fsyncReadings = (samples: readonly ClusterSample[]) => {
 };
 const every2 = (count: number, page: (seconds: number) => Page, plan: (seconds: number) => MemberPlan = () => ({})) =>
   Array.from({ length: count }, (_, i) =>
-    sampleOf({ seconds: i * 2, members: { a: { page: page(i * 2), ...plan(i * 2) } } }),
+    makeSample({ seconds: i * 2, members: { a: { page: page(i * 2), ...plan(i * 2) } } }),
   );
 
 describe('an unknown reading', () => {
@@ -30,37 +38,37 @@ describe('an unknown reading', () => {
     readings([sample], name)[metric].unknown?.reason;
 
   test('gives the reason: down', () => {
-    expect(reason('walFsyncP99', threeAt(0, { b: 'down' }), 'b')).toBe('down');
-    expect(reason('dbSizeBytes', threeAt(0, { b: 'down' }), 'b')).toBe('down');
-    expect(reason('raftIndexLag', threeAt(0, { b: 'down' }), 'b')).toBe('down');
+    expect(reason('walFsyncP99', sampleCluster(0, { b: 'down' }), 'b')).toBe('down');
+    expect(reason('dbSizeBytes', sampleCluster(0, { b: 'down' }), 'b')).toBe('down');
+    expect(reason('raftIndexLag', sampleCluster(0, { b: 'down' }), 'b')).toBe('down');
   });
   test('gives the reason: no metrics', () => {
-    const sample = threeAt(0, { b: { page: false } });
+    const sample = sampleCluster(0, { b: { page: false } });
     expect(reason('walFsyncP99', sample, 'b')).toBe('no-metrics');
     expect(reason('quotaUsedRatio', sample, 'b')).toBe('no-metrics');
     expect(readings([sample], 'b').dbSizeBytes).toMatchObject({ value: 20_000_000, level: 'ok' });
   });
   test('gives the reason: not exposed', () => {
-    expect(reason('secondsSinceCompaction', threeAt(0))).toBe('not-exposed');
-    expect(reason('peerRttP99', threeAt(0))).toBe('no-observations');
-    const justStarted = { page: pageAfter(0, { process_start_time_seconds: beginning / 1000 - 5 }) };
-    expect(reason('peerRttP99', threeAt(0, { a: justStarted, b: justStarted }))).toBe('collecting');
+    expect(reason('secondsSinceCompaction', sampleCluster(0))).toBe('not-exposed');
+    expect(reason('peerRttP99', sampleCluster(0))).toBe('no-observations');
+    const justStarted = { page: makePage(0, { process_start_time_seconds: startTimeMs / 1000 - 5 }) };
+    expect(reason('peerRttP99', sampleCluster(0, { a: justStarted, b: justStarted }))).toBe('collecting');
   });
   test('gives the reason: a single member has no peers', () =>
-    expect(reason('peerRttP99', sampleOf({ seconds: 0, members: { a: { page: pageAfter(0) } } }))).toBe('no-peers'));
+    expect(reason('peerRttP99', makeSample({ seconds: 0, members: { a: { page: makePage(0) } } }))).toBe('no-peers'));
   test('gives the reason: a second sample is needed', () =>
-    expect(readings([threeAt(0)]).walFsyncP99).toEqual({
+    expect(readings([sampleCluster(0)]).walFsyncP99).toEqual({
       level: 'unknown',
       unknown: { reason: 'collecting', secondsLeft: 2 },
     }));
   test('gives the reason: no observations', () =>
-    expect(readings([threeAt(0), threeAt(2, { a: { page: pageAfter(0) } })]).walFsyncP99.unknown).toEqual({
+    expect(readings([sampleCluster(0), sampleCluster(2, { a: { page: makePage(0) } })]).walFsyncP99.unknown).toEqual({
       reason: 'no-observations',
     }));
   test('gives the reason: not requested', () =>
-    expect(reason('linearizableReadSeconds', threeAt(0))).toBe('not-asked'));
+    expect(reason('linearizableReadSeconds', sampleCluster(0))).toBe('not-asked'));
   test('is never a number', () => {
-    const { readings: all } = viewOf([threeAt(0, { b: 'down' })]).members[1] ?? {};
+    const { readings: all } = viewOf([sampleCluster(0, { b: 'down' })]).members[1] ?? {};
     for (const reading of Object.values(all ?? {}))
       expect(reading).toMatchObject({ level: 'unknown', unknown: { reason: expect.any(String) } });
     expect(Object.values(all ?? {}).filter(({ value }) => value !== undefined)).toEqual([]);
@@ -69,21 +77,21 @@ describe('an unknown reading', () => {
 
 describe('windows', () => {
   test('report how much history they cover while filling', () => {
-    expect(readings([threeAt(0), threeAt(2), threeAt(4)]).walFsyncP99).toMatchObject({
+    expect(readings([sampleCluster(0), sampleCluster(2), sampleCluster(4)]).walFsyncP99).toMatchObject({
       windowSeconds: 4,
       observations: 400,
       level: 'ok',
       bucket: [0, 0.002],
     });
-    expect(readings([threeAt(0), threeAt(2)]).leaderChanges).toMatchObject({ value: 0, windowSeconds: 2 });
+    expect(readings([sampleCluster(0), sampleCluster(2)]).leaderChanges).toMatchObject({ value: 0, windowSeconds: 2 });
   });
   test('cover their whole duration once full', () => {
-    const samples = Array.from({ length: 100 }, (_, i) => threeAt(i * 2));
+    const samples = Array.from({ length: 100 }, (_, i) => sampleCluster(i * 2));
     expect(readings(samples).walFsyncP99).toMatchObject({ windowSeconds: 60, observations: 6000 });
     expect(readings(samples, 'a', 10).walFsyncP99).toMatchObject({ windowSeconds: 10, observations: 1000 });
   });
   test('shorter than the interval use the previous page', () => {
-    const samples = [0, 15, 30].map((seconds) => threeAt(seconds, {}, { interval: 15 }));
+    const samples = [0, 15, 30].map((seconds) => sampleCluster(seconds, {}, { interval: 15 }));
     expect(readings(samples, 'a', 5).putsPerSecond).toMatchObject({ value: 10, windowSeconds: 15 });
   });
 });
@@ -91,34 +99,34 @@ describe('windows', () => {
 describe('clocks', () => {
   test('a clock jump in either direction causes no false rate or spike', () => {
     for (const wallOff of [3600, -3600]) {
-      const samples = [0, 2, 4].map((seconds) => threeAt(seconds));
-      const jumped = threeAt(6, {}, { wallOff });
+      const samples = [0, 2, 4].map((seconds) => sampleCluster(seconds));
+      const jumped = sampleCluster(6, {}, { wallOff });
       expect(readings([...samples, jumped]).putsPerSecond.unknown?.reason).toBe('collecting');
-      expect(readings([...samples, jumped, threeAt(8, {}, { wallOff })]).putsPerSecond).toMatchObject({
+      expect(readings([...samples, jumped, sampleCluster(8, {}, { wallOff })]).putsPerSecond).toMatchObject({
         value: 10,
         windowSeconds: 2,
       });
     }
   });
   test('does not average across a system suspend', () => {
-    const samples = [0, 2, 4, 3604, 3606].map((seconds) => threeAt(seconds));
+    const samples = [0, 2, 4, 3604, 3606].map((seconds) => sampleCluster(seconds));
     expect(readings(samples).putsPerSecond).toMatchObject({ value: 10, windowSeconds: 2 });
     expect(readings(samples.slice(0, 4)).putsPerSecond.value).toBeUndefined();
   });
   test('rates use the scrape time, not the sample time', () => {
-    const late = threeAt(2, { a: { page: pageAfter(2.5), mono: 1_002_500 } });
-    expect(readings([threeAt(0), late]).putsPerSecond.value).toBeCloseTo(10, 6);
+    const late = sampleCluster(2, { a: { page: makePage(2.5), mono: 1_002_500 } });
+    expect(readings([sampleCluster(0), late]).putsPerSecond.value).toBeCloseTo(10, 6);
   });
 });
 
 describe('a restart', () => {
-  const start = beginning / 1000;
+  const start = startTimeMs / 1000;
   const before = (seconds: number) => ({
-    ...pageAfter(10_000 + seconds),
+    ...makePage(10_000 + seconds),
     etcd_server_proposals_committed_total: 5_000_000 + seconds,
   });
   const after = (seconds: number) => ({
-    ...pageAfter(seconds - 20),
+    ...makePage(seconds - 20),
     process_start_time_seconds: start + 19,
     process_cpu_seconds_total: 0.1,
     etcd_server_proposals_committed_total: seconds < 22 ? 0 : 5_000_000 + seconds,
@@ -139,12 +147,12 @@ describe('a restart', () => {
 
   test('is not inferred from start time jitter or a host clock change', () => {
     const wobble = every2(10, (seconds) => ({
-      ...pageAfter(seconds),
+      ...makePage(seconds),
       process_start_time_seconds: start - 3600 + (seconds % 4) * 0.2,
     }));
     expect(viewOf(wobble).members[0]?.health).toBe('ok');
     const set = every2(10, (seconds) => ({
-      ...pageAfter(seconds),
+      ...makePage(seconds),
       process_start_time_seconds: start - 9999 + (seconds > 9 ? 3600 : 0),
     }));
     expect(viewOf(set).members[0]?.health).toBe('ok');
@@ -158,23 +166,23 @@ describe('a restart', () => {
       etcd_mvcc_put_total: puts,
     });
     const samples = [page(start - 5, 4), page(start + 1, 10)].map((young, i) =>
-      sampleOf({ seconds: i * 2, members: { a: { page: young } } }),
+      makeSample({ seconds: i * 2, members: { a: { page: young } } }),
     );
     expect(readings(samples).putsPerSecond.value).toBe(5);
     expect(viewOf(samples).members[0]?.health).toBe('RESTARTED');
   });
 
   test('is seen without a start time too', () => {
-    const { process_start_time_seconds: _, ...young } = pageAfter(2);
-    const { process_start_time_seconds: __, ...old } = pageAfter(5000);
-    const samples = [old, young].map((page, i) => sampleOf({ seconds: i * 2, members: { a: { page } } }));
+    const { process_start_time_seconds: _, ...young } = makePage(2);
+    const { process_start_time_seconds: __, ...old } = makePage(5000);
+    const samples = [old, young].map((page, i) => makeSample({ seconds: i * 2, members: { a: { page } } }));
     expect(readings(samples).putsPerSecond.value).toBeCloseTo(10, 6);
   });
 });
 
 describe('levels', () => {
   const slow = (fast: number, slowOnes: number) => [
-    sampleOf({
+    makeSample({
       seconds: 0,
       members: {
         a: {
@@ -182,7 +190,7 @@ describe('levels', () => {
         },
       },
     }),
-    sampleOf({
+    makeSample({
       seconds: 2,
       members: {
         a: {
@@ -213,7 +221,7 @@ describe('levels', () => {
         [`${family}_bucket{le="+Inf"}`]: count,
         [`${family}_sum`]: (count * milliseconds) / 1000,
       });
-      const at = (seconds: number) => sampleOf({ seconds, members: { a: { page: page(seconds * 20) } } });
+      const at = (seconds: number) => makeSample({ seconds, members: { a: { page: page(seconds * 20) } } });
       return readings([at(0), at(2)]).backendCommitP99;
     };
     expect(commits(163)).toMatchObject({ value: expect.closeTo(0.2547, 4), level: 'warning' });
@@ -238,8 +246,8 @@ describe('levels', () => {
     });
     const at = (counts: number[]) =>
       readings([
-        sampleOf({ seconds: 0, members: { a: { page: page([]) } } }),
-        sampleOf({ seconds: 2, members: { a: { page: page(counts) } } }),
+        makeSample({ seconds: 0, members: { a: { page: page([]) } } }),
+        makeSample({ seconds: 2, members: { a: { page: page(counts) } } }),
       ]).walFsyncP99.level;
     expect(at([50, 5, 1])).toBe('warning');
     expect(at([50, 5, 5])).toBe('critical');
@@ -257,7 +265,7 @@ describe('levels', () => {
         },
       });
       const samples = Array.from({ length: seconds + 1 }, (_, at) =>
-        sampleOf({ seconds: at, interval: 1, members: { a: { page: page(at) } } }),
+        makeSample({ seconds: at, interval: 1, members: { a: { page: page(at) } } }),
       );
       return fsyncReadings(samples);
     };
@@ -280,7 +288,7 @@ describe('levels', () => {
         etcd_disk_wal_fsync_duration_seconds: { 0.002: at * 20, 0.128: 0, 0.256: Math.ceil(at / 5) * 20, Infinity: 0 },
       });
       const samples = Array.from({ length: 60 }, (_, at) =>
-        sampleOf({ seconds: at, interval: 1, members: { a: { page: page(at) } } }),
+        makeSample({ seconds: at, interval: 1, members: { a: { page: page(at) } } }),
       );
       const levels = fsyncReadings(samples).map((reading) => reading?.level);
       expect(new Set(levels.slice(12))).toEqual(new Set(['warning']));
@@ -298,7 +306,7 @@ describe('levels', () => {
 });
 
 describe('numbers', () => {
-  const one = (plan: MemberPlan) => readings([sampleOf({ seconds: 0, members: { a: plan } })]);
+  const one = (plan: MemberPlan) => readings([makeSample({ seconds: 0, members: { a: plan } })]);
 
   test('the quota metric overrides a Status quota of 0, which means unknown', () => {
     expect(
@@ -324,21 +332,24 @@ describe('numbers', () => {
   test('a difference of a few entries is attributed to read timing', () => {
     const at = (seconds: number, lag: number) => {
       const raftIndex = BigInt(10_000 + seconds * 1000);
-      return threeAt(seconds, { a: { status: { raftIndex } }, b: { status: { raftIndex: raftIndex - BigInt(lag) } } });
+      return sampleCluster(seconds, {
+        a: { status: { raftIndex } },
+        b: { status: { raftIndex: raftIndex - BigInt(lag) } },
+      });
     };
     expect(readings([at(0, 0), at(2, 4)], 'b').raftIndexLag.value).toBe(0);
     expect(readings([at(0, 0), at(2, 400)], 'b').raftIndexLag.value).toBe(400);
     expect(readings([at(0, 4)], 'b').raftIndexLag.value).toBe(4);
   });
   test('uptime and compaction age use the timestamps in the metrics; 0 means unset', () => {
-    const page = { process_start_time_seconds: beginning / 1000 - 90, etcd_debugging_mvcc_db_compaction_last: 0 };
+    const page = { process_start_time_seconds: startTimeMs / 1000 - 90, etcd_debugging_mvcc_db_compaction_last: 0 };
     const { uptimeSeconds, secondsSinceCompaction } = one({ page });
     expect(uptimeSeconds.value).toBe(90);
     expect(secondsSinceCompaction.unknown).toEqual({ reason: 'no-observations' });
   });
   test('gRPC failures are a share of the calls', () => {
     const at = (seconds: number) =>
-      sampleOf({
+      makeSample({
         seconds,
         members: {
           a: {
@@ -354,7 +365,7 @@ describe('numbers', () => {
   });
   test('growth and the time to quota need some history', () => {
     const at = (seconds: number, grows: number) =>
-      sampleOf({
+      makeSample({
         seconds,
         members: {
           a: { page: { etcd_server_quota_backend_bytes: 100e6 }, status: { dbInUseBytes: 50e6 + seconds * grows } },
@@ -374,7 +385,7 @@ describe('numbers', () => {
     const run = (grows: number) =>
       readings(
         Array.from({ length: 301 }, (_, i) =>
-          sampleOf({
+          makeSample({
             seconds: i * 2,
             members: {
               a: { page: { etcd_server_quota_backend_bytes: 100e6 }, status: { dbInUseBytes: 50e6 + i * 2 * grows } },

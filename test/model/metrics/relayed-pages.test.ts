@@ -2,12 +2,12 @@ import { describe, expect, test } from 'vitest';
 import { readHistogramWindow } from '../../../src/model/metrics/distributions.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { beginning, idOf, type MemberPlan, type Page, pageAfter, threeAt } from '../samples.ts';
+import { type MemberPlan, makePage, type Page, sampleCluster, startTimeMs, toMemberId } from '../samples.ts';
 
 const relay = { from: 'http://127.0.0.1:2381/metrics', everySeconds: 15 };
 
 /** Member b as a daemon gives it on: the page of every 15th second, first seen 3 s after it was read. */
-function relayed(seconds: number, pageOf: (seconds: number) => Page = pageAfter): MemberPlan {
+function relayed(seconds: number, pageOf: (seconds: number) => Page = makePage): MemberPlan {
   const read = Math.floor((seconds - 3) / 15) * 15;
   return { page: pageOf(read), mono: 1_000_000 + read * 1000, relay };
 }
@@ -16,7 +16,8 @@ function relayed(seconds: number, pageOf: (seconds: number) => Page = pageAfter)
 function monitored(seconds: number, windowSeconds = 60, pageOf?: (seconds: number) => Page) {
   const monitor = createMonitor({ windowSeconds });
   const views: ClusterView[] = [];
-  for (let now = 20; now <= seconds; now += 2) views.push(monitor.push(threeAt(now, { b: relayed(now, pageOf) })));
+  for (let now = 20; now <= seconds; now += 2)
+    views.push(monitor.push(sampleCluster(now, { b: relayed(now, pageOf) })));
   const reading = (id: 'putsPerSecond' | 'walFsyncP99', at = views.length - 1) =>
     views[at]?.members.find(({ label }) => label === 'b')?.readings[id];
   return { monitor, views, reading };
@@ -40,7 +41,7 @@ describe('a page repeated across samples', () => {
 
   test("leaves no gap in a trend whose columns are shorter than the daemon's interval", () => {
     const { monitor } = monitored(120);
-    const request = { memberId: idOf('b'), columns: 30, secondsPerColumn: 2 };
+    const request = { memberId: toMemberId('b'), columns: 30, secondsPerColumn: 2 };
     const { values } = monitor.trend({ metric: 'putsPerSecond', ...request });
     expect(new Set(values)).toEqual(new Set([10]));
     const fsyncs = monitor.trend({ metric: 'walFsyncP99', ...request }).values;
@@ -50,10 +51,10 @@ describe('a page repeated across samples', () => {
   test("counts once in the detail view's buckets", () => {
     const { monitor } = monitored(120);
     const family = 'etcd_disk_wal_fsync_duration_seconds';
-    const found = readHistogramWindow(monitor, idOf('b'), family, 60, monitor.newest);
+    const found = readHistogramWindow(monitor, toMemberId('b'), family, 60, monitor.newest);
     expect(found?.seconds).toBe(60);
     expect(found?.buckets.counts.reduce((sum, count) => sum + count, 0)).toBe(60 * 100);
-    expect(readHistogramWindow(monitor, idOf('b'), family, 5, monitor.newest)?.seconds).toBe(15);
+    expect(readHistogramWindow(monitor, toMemberId('b'), family, 5, monitor.newest)?.seconds).toBe(15);
   });
 
   test('reports a restart once, dated by when the page was scraped rather than relayed', () => {
@@ -61,8 +62,8 @@ describe('a page repeated across samples', () => {
     // The young process has outgrown the old counters, so that only its start tells.
     const pageOf = (seconds: number) =>
       seconds < startedAt
-        ? pageAfter(seconds)
-        : pageAfter(seconds + 1000, { process_start_time_seconds: beginning / 1000 + startedAt });
+        ? makePage(seconds)
+        : makePage(seconds + 1000, { process_start_time_seconds: startTimeMs / 1000 + startedAt });
     const { views } = monitored(120, 60, pageOf);
     const restarts = views.at(-1)?.events.filter(({ text }) => /restart/i.test(text));
     expect(restarts).toHaveLength(1);

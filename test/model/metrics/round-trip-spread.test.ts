@@ -1,16 +1,16 @@
 import { expect, test } from 'vitest';
 import { measureRttSpread } from '../../../src/model/metrics/distributions.ts';
-import { idOf, threeAt } from '../samples.ts';
+import { sampleCluster, toMemberId } from '../samples.ts';
 
 /** Of a that records these round trips to b, two at a time; b is down in the sample `downAt`. */
 function spreadOf(records: readonly number[], downAt?: number) {
-  const series = (part: string) => `etcd_network_peer_round_trip_time_seconds_${part}{To="${idOf('b')}"}`;
+  const series = (part: string) => `etcd_network_peer_round_trip_time_seconds_${part}{To="${toMemberId('b')}"}`;
   const samples = [0, ...records].map((_, at) => {
     const sum = records.slice(0, at).reduce((all, one) => all + 2 * one, 0);
     const page = { [series('count')]: 2 * at, [series('sum')]: sum };
-    return threeAt(30 * at, { a: { page }, b: at === downAt ? 'down' : {} });
+    return sampleCluster(30 * at, { a: { page }, b: at === downAt ? 'down' : {} });
   });
-  return measureRttSpread({ sampleAt: (at) => samples[at] }, records.length, idOf('a'), idOf('b'));
+  return measureRttSpread({ sampleAt: (at) => samples[at] }, records.length, toMemberId('a'), toMemberId('b'));
 }
 
 test("the spread covers five minutes of etcd's observations", () => {

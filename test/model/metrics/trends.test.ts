@@ -5,7 +5,7 @@ import { metricIds } from '../../../src/model/metrics/registry.ts';
 import { createTrends } from '../../../src/model/metrics/trends.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
-import { beginning, idOf, pageAfter, sampleOf, threeAt } from '../samples.ts';
+import { makePage, makeSample, sampleCluster, startTimeMs, toMemberId } from '../samples.ts';
 
 const monitorOf = (samples: readonly ClusterSample[]) => {
   const monitor = createMonitor({ windowSeconds: 60 });
@@ -13,13 +13,13 @@ const monitorOf = (samples: readonly ClusterSample[]) => {
   return monitor;
 };
 const steady = (count: number, step = 1) =>
-  Array.from({ length: count }, (_, i) => threeAt(i * step, {}, { interval: step }));
-const ask = { memberId: idOf('a'), columns: 5, secondsPerColumn: 5 } as const;
+  Array.from({ length: count }, (_, i) => sampleCluster(i * step, {}, { interval: step }));
+const ask = { memberId: toMemberId('a'), columns: 5, secondsPerColumn: 5 } as const;
 
 describe('a trend', () => {
   test('has columns aligned to the clock, oldest first, empty before the first sample', () => {
     const trend = monitorOf(steady(13)).trend({ ...ask, metric: 'putsPerSecond' });
-    expect(trend.startAt).toBe(beginning - 10_000);
+    expect(trend.startAt).toBe(startTimeMs - 10_000);
     expect(trend.values).toEqual([undefined, undefined, 10, 10, 10]);
     expect(trend.failed).toEqual([false, false, false, false, false]);
   });
@@ -28,24 +28,24 @@ describe('a trend', () => {
     const monitor = monitorOf(steady(13));
     const closed = () => monitor.trend({ ...ask, metric: 'putsPerSecond', isClosed: true });
     const first = closed();
-    expect(first).toMatchObject({ startAt: beginning - 15_000, values: [undefined, undefined, undefined, 10, 10] });
-    monitor.push(threeAt(14, {}, { interval: 1 }));
+    expect(first).toMatchObject({ startAt: startTimeMs - 15_000, values: [undefined, undefined, undefined, 10, 10] });
+    monitor.push(sampleCluster(14, {}, { interval: 1 }));
     expect(closed()).toBe(first);
-    monitor.push(threeAt(15, {}, { interval: 1 }));
+    monitor.push(sampleCluster(15, {}, { interval: 1 }));
     expect(closed().values).toEqual([undefined, undefined, 10, 10, 10]);
   });
 
   test('does not shift until the current column closes', () => {
     const monitor = monitorOf(steady(11));
     const starts = [11, 12, 13, 14, 15].map((seconds) => {
-      monitor.push(threeAt(seconds, {}, { interval: 1 }));
-      return monitor.trend({ ...ask, metric: 'putsPerSecond' }).startAt - beginning;
+      monitor.push(sampleCluster(seconds, {}, { interval: 1 }));
+      return monitor.trend({ ...ask, metric: 'putsPerSecond' }).startAt - startTimeMs;
     });
     expect(starts).toEqual([-10_000, -10_000, -10_000, -10_000, -5_000]);
   });
 
   test('never has more columns than requested, regardless of the clock', () => {
-    const sample = { ...threeAt(0), at: 1e300 };
+    const sample = { ...sampleCluster(0), at: 1e300 };
     expect(monitorOf([sample]).trend({ ...ask, metric: 'putsPerSecond' }).values).toHaveLength(5);
   });
 
@@ -53,11 +53,11 @@ describe('a trend', () => {
     let slow = 0;
     const samples = Array.from({ length: 20 }, (_, i) => {
       if (i > 5 && i <= 10) slow += 50;
-      return threeAt(
+      return sampleCluster(
         i,
         {
           a: {
-            page: pageAfter(i, {
+            page: makePage(i, {
               etcd_disk_wal_fsync_duration_seconds: { 0.002: i * 100, 0.032: 0, 0.064: slow, Infinity: 0 },
             }),
           },
@@ -71,20 +71,20 @@ describe('a trend', () => {
 
   test('shows the maximum of a gauge', () => {
     const samples = Array.from({ length: 10 }, (_, i) =>
-      threeAt(i, { a: { status: { dbSizeBytes: i === 3 ? 9e9 : 1e9 } } }, { interval: 1 }),
+      sampleCluster(i, { a: { status: { dbSizeBytes: i === 3 ? 9e9 : 1e9 } } }, { interval: 1 }),
     );
     expect(monitorOf(samples).trend({ ...ask, columns: 2, metric: 'dbSizeBytes' }).values).toEqual([9e9, 1e9]);
   });
 
   test('a permission-denied poll does not count as failed', () => {
     const refused = { status: false, page: false, error: 'auth' } as const;
-    const samples = Array.from({ length: 20 }, (_, i) => threeAt(i, { a: refused }, { interval: 1 }));
+    const samples = Array.from({ length: 20 }, (_, i) => sampleCluster(i, { a: refused }, { interval: 1 }));
     expect(monitorOf(samples).trend({ ...ask, metric: 'putsPerSecond' }).failed).not.toContain(true);
   });
 
   test('leaves gaps empty and marks failed polls', () => {
     const samples = Array.from({ length: 20 }, (_, i) =>
-      threeAt(i, i >= 5 && i < 12 ? { a: 'down' } : {}, { interval: 1 }),
+      sampleCluster(i, i >= 5 && i < 12 ? { a: 'down' } : {}, { interval: 1 }),
     );
     const trend = monitorOf(samples).trend({ ...ask, columns: 4, metric: 'putsPerSecond' });
     expect(trend.values).toEqual([10, undefined, 10, 10]);
@@ -92,7 +92,7 @@ describe('a trend', () => {
   });
 
   test('draws nothing across a suspend or clock jump', () => {
-    const slept = [0, 1, 2, 3, 4, 18, 19].map((seconds) => threeAt(seconds, {}, { interval: 1 }));
+    const slept = [0, 1, 2, 3, 4, 18, 19].map((seconds) => sampleCluster(seconds, {}, { interval: 1 }));
     expect(monitorOf(slept).trend({ ...ask, columns: 4, metric: 'putsPerSecond' }).values).toEqual([
       10,
       undefined,
@@ -100,7 +100,7 @@ describe('a trend', () => {
       10,
     ]);
     const back = [0, 1, 2, 3, 4, 5, 6].map((seconds) =>
-      threeAt(seconds, {}, { interval: 1, wallOff: seconds > 4 ? -600 : 0 }),
+      sampleCluster(seconds, {}, { interval: 1, wallOff: seconds > 4 ? -600 : 0 }),
     );
     expect(monitorOf(back).trend({ ...ask, columns: 3, metric: 'putsPerSecond' }).values).toEqual([
       undefined,
@@ -111,7 +111,7 @@ describe('a trend', () => {
 
   test('for a past moment does not depend on render order', () => {
     const samples = Array.from({ length: 60 }, (_, i) =>
-      threeAt(i, { a: { page: pageAfter(i, { etcd_mvcc_put_total: i * i }) } }, { interval: 1 }),
+      sampleCluster(i, { a: { page: makePage(i, { etcd_mvcc_put_total: i * i }) } }, { interval: 1 }),
     );
     const live = createMonitor({ windowSeconds: 60 });
     const request = { ...ask, metric: 'putsPerSecond' } as const;
@@ -139,7 +139,7 @@ test('a closed column is computed once, even when old samples are evicted', () =
   onTestFinished(() => asked.mockRestore());
   const trendOf = createTrends();
   const costs = Array.from({ length: 200 }, (_, second) => {
-    const moment = history.push(threeAt(second, {}, { interval: 1 }));
+    const moment = history.push(sampleCluster(second, {}, { interval: 1 }));
     asked.mockClear();
     trendOf({ ...ask, columns: 3, metric: 'putsPerSecond' }, moment, 60);
     return asked.mock.calls.length;
@@ -153,14 +153,14 @@ test('caches past columns of all visible trends for any number of members', () =
   const ids = [...'abcdefghijklmno'];
   const members = Object.fromEntries(ids.map((id) => [id, {}]));
   const history = createHistory();
-  const moment = Array.from({ length: 30 }, (_, seconds) => history.push(sampleOf({ seconds, members }))).at(-1);
+  const moment = Array.from({ length: 30 }, (_, seconds) => history.push(makeSample({ seconds, members }))).at(-1);
   const asked = vi.spyOn(Moment.prototype, 'member');
   onTestFinished(() => asked.mockRestore());
   const trendOf = createTrends();
   const [first = 0, second = 0] = [1, 2].map(() => {
     asked.mockClear();
     for (const id of ids)
-      for (const metric of metricIds.slice(0, 8)) trendOf({ ...ask, memberId: idOf(id), metric }, moment, 60);
+      for (const metric of metricIds.slice(0, 8)) trendOf({ ...ask, memberId: toMemberId(id), metric }, moment, 60);
     return asked.mock.calls.length;
   });
   expect(second).toBeLessThan(first / 2);

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { createMonitor } from '../../../src/model/monitor.ts';
-import { beginning, sampleOf } from '../samples.ts';
+import { makeSample, startTimeMs } from '../samples.ts';
 
 const step = fc.record({
   seconds: fc.constantFrom(1, 2, 3, 30, 4000),
@@ -20,13 +20,13 @@ test('a window never overcounts or goes negative across restarts, suspends, cloc
         const monitor = createMonitor({ windowSeconds });
         const done: { seconds: number; puts: number }[] = [];
         let [seconds, wallOff, total, slow] = [0, 0, 1e6, 0];
-        let startedAt = beginning / 1000 - 9999;
+        let startedAt = startTimeMs / 1000 - 9999;
         let cpu = 500;
         for (const { seconds: later, puts, restarts, answers, wallJumps } of steps) {
           seconds += later;
           wallOff += wallJumps;
           if (restarts) {
-            startedAt = beginning / 1000 + seconds + wallOff - 0.5;
+            startedAt = startTimeMs / 1000 + seconds + wallOff - 0.5;
             [total, slow, cpu] = [0, 0, 0];
           }
           total += puts;
@@ -40,7 +40,7 @@ test('a window never overcounts or goes negative across restarts, suspends, cloc
             etcd_disk_wal_fsync_duration_seconds: { 0.001: 0, 0.002: slow, Infinity: 0 },
           };
           const plan = answers ? { page } : { status: false as const, page: false as const };
-          const view = monitor.push(sampleOf({ seconds, wallOff, members: { a: plan } }));
+          const view = monitor.push(makeSample({ seconds, wallOff, members: { a: plan } }));
           const { putsPerSecond, walFsyncP99 } = view.members[0]?.readings ?? {};
           if (putsPerSecond?.value === undefined) continue;
           const covered = putsPerSecond.windowSeconds ?? Number.NaN;

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import type { DistributionId } from '../../../src/model/commands/distributions.ts';
 import { findNextStage, type StageId } from '../../../src/model/recovery/guide.ts';
-import { idOf } from '../samples.ts';
+import { toMemberId } from '../samples.ts';
 import { planEveryStage } from './distribution-stages.ts';
-import { commandsOf } from './evidence.ts';
+import { listPendingCommands } from './evidence.ts';
 
 const newClusterId = 'fedcba9876543210';
 
@@ -49,7 +49,7 @@ function openHost(distribution: DistributionId) {
   function paste(name: string, { index = 0, stage, next }: { index?: number; stage?: StageId; next?: string } = {}) {
     const guide = guides[name] ?? expect.fail(name);
     const chosen = guide.stages?.find(({ id }) => id === stage) ?? findNextStage(guide) ?? expect.fail(name);
-    const command = commandsOf({ ...guide, stages: [chosen] })[index] ?? expect.fail(name);
+    const command = listPendingCommands({ ...guide, stages: [chosen] })[index] ?? expect.fail(name);
     return run(command.replace('/usr/local/bin/cluster-restore.sh', 'restore'), next ?? chosen.id);
   }
   return { cwd, guides, run, paste };
@@ -58,7 +58,7 @@ function openHost(distribution: DistributionId) {
 test('K3s stops a server before its removal, and neither block harms it after the rejoin', () => {
   const { run, paste } = openHost('k3s');
   const data = 'var/lib/rancher/k3s/server/db/etcd';
-  run(`${writeData(data, idOf('c'))} && touch ${data}/tombstone ${data}/config ${data}/../../token`);
+  run(`${writeData(data, toMemberId('c'))} && touch ${data}/tombstone ${data}/config ${data}/../../token`);
   paste('remove');
   paste('remove', { index: 1 });
   expect(run('cat calls; rm calls')).toMatch(/^systemctl stop k3s\nk3s kubectl delete node cp-3/);
@@ -77,10 +77,10 @@ test('K3s goes back to the newest data of the old cluster, with its name', () =>
   const data = 'var/lib/rancher/k3s/server/db/etcd';
   run(writeData(data, newClusterId));
   expect(paste('undo')).toContain('No old data');
-  run(`${writeData(`${data}-old-1`, idOf('b'))}; ${writeData(`${data}/old-2`, idOf('a'))}`);
+  run(`${writeData(`${data}-old-1`, toMemberId('b'))}; ${writeData(`${data}/old-2`, toMemberId('a'))}`);
   run(writeData(`${data}/old-3`, newClusterId));
   paste('undo');
-  expect(run(`cat ${data}/name ${data}/new-old-*/name`)).toBe(`${idOf('a')}\n${newClusterId}\n`);
+  expect(run(`cat ${data}/name ${data}/new-old-*/name`)).toBe(`${toMemberId('a')}\n${newClusterId}\n`);
   expect(paste('undo')).toContain('Not run');
 });
 
@@ -89,7 +89,7 @@ test('k0s restores into its own data directory, and only an archive of this cont
   const data = 'var/lib/k0s/etcd';
   const pack = (address: string) =>
     run(`mkdir -p root; echo ' peerAddress: ${address}' > k0s.yaml; tar -czf root/k0s_backup_1.tar.gz k0s.yaml`);
-  run(`${writeData(data, idOf('a'))} && cp -r ${data} ${data}-rescue`);
+  run(`${writeData(data, toMemberId('a'))} && cp -r ${data} ${data}-rescue`);
   pack('192.168.100.102');
   expect(paste('restore a backup')).toContain('another controller');
   pack('192.168.100.101');
@@ -98,12 +98,12 @@ test('k0s restores into its own data directory, and only an archive of this cont
   run(writeData(data, newClusterId));
   expect(paste('restore a backup')).toContain('Not run');
   paste('undo');
-  expect(run(`cat ${data}/member/snap/db`)).toBe(`${idOf('a')}\n`);
+  expect(run(`cat ${data}/member/snap/db`)).toBe(`${toMemberId('a')}\n`);
 });
 
 test('OpenShift restores the chosen backup, once', () => {
   const { run, paste } = openHost('openshift');
-  run(`${writeData('var/lib/etcd', idOf('a'))} && cp -r var/lib/etcd var/lib/etcd-rescue`);
+  run(`${writeData('var/lib/etcd', toMemberId('a'))} && cp -r var/lib/etcd var/lib/etcd-rescue`);
   run('mkdir backup; for n in 1 2; do echo $n > backup/snapshot_$n.db; done');
   expect(paste('restore a backup')).toContain('Not run: the archive');
   run('for n in 1 2; do tar -czf backup/static_kuberesources_$n.tar.gz var; done');
@@ -115,7 +115,7 @@ test('OpenShift restores the chosen backup, once', () => {
 test('Talos wipes the volume of etcd, and only data that was copied', () => {
   const { run, paste } = openHost('talos');
   const wipe = () => paste('copy', { stage: 'install' });
-  run(`${writeData('node', idOf('a'))}; echo '    location: /dev/sdb1' > volume`);
+  run(`${writeData('node', toMemberId('a'))}; echo '    location: /dev/sdb1' > volume`);
   expect(wipe()).toContain('Not run');
   paste('copy');
   wipe();

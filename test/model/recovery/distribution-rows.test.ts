@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { formatGuideText } from '../../../src/report/rescue-guide.ts';
 import { planEveryStage } from './distribution-stages.ts';
-import { nextOf } from './evidence.ts';
+import { getNextStage } from './evidence.ts';
 
 test.each(['rke2', 'k3s'] as const)('every stage on %s fits 23 rows of 80 columns', (distribution) => {
   const guides = Object.entries(planEveryStage(distribution));
-  expect(new Set(guides.map(([, guide]) => nextOf(guide)))).toEqual(
+  expect(new Set(guides.map(([, guide]) => getNextStage(guide)))).toEqual(
     new Set(['snapshot', 'copy', 'install', 'start', 'put-back', 'remove', 'join']),
   );
   for (const [name, guide] of guides) {

@@ -3,8 +3,8 @@ import type { DataFile } from '../../../src/model/recovery/data-file.ts';
 import type { QuorumEvidence, RescueFiles } from '../../../src/model/recovery/evidence.ts';
 import { planUndo } from '../../../src/model/recovery/go-back.ts';
 import type { RescueGuide } from '../../../src/model/recovery/guide.ts';
-import { type MemberPlans, samplesUntil, viewOf } from '../causes/views.ts';
-import { dataDirOf, planMember, planQuorum, programs, snapshotAt } from './evidence.ts';
+import { type MemberPlans, makeView, simulateSamples } from '../causes/views.ts';
+import { makeDataDir, makeSnapshot, planMember, planQuorum, programs } from './evidence.ts';
 
 const dataDirs: Partial<Record<DistributionId, string>> = {
   rke2: '/var/lib/rancher/rke2/server/db/etcd',
@@ -23,8 +23,8 @@ const withAddresses = (file: DataFile): DataFile => ({
 });
 
 const makeViewWithAddresses = (plans: ReturnType<MemberPlans>) =>
-  viewOf(
-    samplesUntil(10, () => plans).map((sample) => ({
+  makeView(
+    simulateSamples(10, () => plans).map((sample) => ({
       ...sample,
       members: sample.members.map((member) => ({ ...member, ...identify(member.name) })),
     })),
@@ -45,16 +45,20 @@ export function planEveryStage(distribution: DistributionId, root = ''): Record<
   };
   const revision = 123_456_789;
   const makeData = (path: string, alarms: string[] = []) =>
-    withAddresses(dataDirOf('a', revision, { path, database: { alarms, fileBytes: root ? 4096 : 2 ** 31 } }));
+    withAddresses(makeDataDir('a', revision, { path, database: { alarms, fileBytes: root ? 4096 : 2 ** 31 } }));
   const local = makeData(dataDir);
   const work = { ageSeconds: 60, inode: 12_345_678n };
   const copied = { ...work, copy: makeData(`${dataDir}-rescue`) };
-  const saved = withAddresses(snapshotAt(revision, { ageSeconds: 5 }));
+  const saved = withAddresses(makeSnapshot(revision, { ageSeconds: 5 }));
   const backup = dataDir.replace(/etcd$/, 'snapshots/etcd-snapshot-cp-1-1767225600.zip');
   const paths = { k0s: `${root}/root/k0s_backup_1.tar.gz`, openshift: `${root}/backup/snapshot_1.db` };
   const path = paths[distribution as keyof typeof paths] ?? backup;
   const from = withAddresses(
-    snapshotAt(revision - 9, { path, databasePath: path, isPacked: distribution !== 'talos' && !path.endsWith('.db') }),
+    makeSnapshot(revision - 9, {
+      path,
+      databasePath: path,
+      isPacked: distribution !== 'talos' && !path.endsWith('.db'),
+    }),
   );
   const status = { leaderId: undefined, raftIndex: BigInt(revision), revision: BigInt(revision) };
   const view = makeViewWithAddresses({ a: { status }, b: 'down', c: 'down' });
@@ -62,7 +66,7 @@ export function planEveryStage(distribution: DistributionId, root = ''): Record<
   const planQuorumStage = (files: Partial<RescueFiles>, changes: Partial<QuorumEvidence> = {}) =>
     planQuorum({ local, ...files }, { ...setup, probed, ...changes });
   const reset = withAddresses(
-    dataDirOf('a', revision, { path: dataDir, names: 'a', wal: { clusterId: 'fedcba9876543210' } }),
+    makeDataDir('a', revision, { path: dataDir, names: 'a', wal: { clusterId: 'fedcba9876543210' } }),
   );
   const planUndoStage = (files: Partial<RescueFiles>) =>
     planUndo({ ...setup, view: undefined, probed, files: { given: [], work: copied, ...files } });

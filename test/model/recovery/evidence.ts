@@ -7,8 +7,8 @@ import type { RescueGuide } from '../../../src/model/recovery/guide.ts';
 import { findMemberSubjects, type ReplacementEvidence } from '../../../src/model/recovery/member-subject.ts';
 import { planMemberRescue } from '../../../src/model/recovery/rescue-member.ts';
 import { planQuorumRescue } from '../../../src/model/recovery/rescue-quorum.ts';
-import { type MemberPlans, viewAfter } from '../causes/views.ts';
-import { idOf, type MemberPlan, memberOf } from '../samples.ts';
+import { type MemberPlans, simulateView } from '../causes/views.ts';
+import { type MemberPlan, makeMember, toMemberId } from '../samples.ts';
 
 const clusterId = 'cdf818194e3a8c32';
 
@@ -25,7 +25,7 @@ export const programs = {
 
 const base: RescueEvidence = { view: undefined, distribution: 'systemd', connection: {}, flags: '', host, programs };
 
-export const viewWith = (members: ReturnType<MemberPlans>) => viewAfter(10, () => members);
+export const makeViewWith = (members: ReturnType<MemberPlans>) => simulateView(10, () => members);
 
 type FileOptions = Partial<Omit<DataFile, 'database' | 'wal'>> & {
   database?: Partial<DatabaseSummary>;
@@ -34,14 +34,14 @@ type FileOptions = Partial<Omit<DataFile, 'database' | 'wal'>> & {
 };
 
 /** Builds a snapshot of the members a, b and c. Its revision equals its raft index. */
-export const snapshotAt = (
+export const makeSnapshot = (
   index: number,
   { database, wal: _, names = 'abc', ...rest }: FileOptions = {},
 ): DataFile => ({
   ...{ path: '/backup/etcd.db', databasePath: '/backup/etcd.db', ageSeconds: 600 },
   ...{ isRestorable: true, isDamaged: false, isUnreadable: false, isPacked: false },
   members: [...names].map((name) => {
-    const { id, learner, peerUrls, clientUrls } = memberOf(name, {}, 0);
+    const { id, learner, peerUrls, clientUrls } = makeMember(name, {}, 0);
     return { id, name, learner, peerUrls, clientUrls };
   }),
   database: { index, revision: index, alarms: [], checksum: 'right', clusterVersion: '3.5.0', ...database } as never,
@@ -49,23 +49,23 @@ export const snapshotAt = (
   ...rest,
 });
 
-export function dataDirOf(name: string, index: number, options: FileOptions = {}): DataFile {
+export function makeDataDir(name: string, index: number, options: FileOptions = {}): DataFile {
   const { path = name === 'a' ? host.dataDir : `/mnt/${name}`, database, wal } = options;
   return {
-    ...snapshotAt(index, {
+    ...makeSnapshot(index, {
       ...options,
       path,
       databasePath: `${path}/member/snap/db`,
       database: { checksum: 'none', ...database },
     }),
-    wal: { clusterId, memberId: idOf(name), committed: index, last: index, elections: [], ...wal } as never,
+    wal: { clusterId, memberId: toMemberId(name), committed: index, last: index, elections: [], ...wal } as never,
   };
 }
 
 /** A member without a plan is not running. */
-export const probe = (plans: Record<string, MemberPlan & { clusterId?: string }> = {}) =>
+export const makeProbes = (plans: Record<string, MemberPlan & { clusterId?: string }> = {}) =>
   [...'abc'].map((name) => ({
-    ...memberOf(name, plans[name] ?? { status: false }, 0),
+    ...makeMember(name, plans[name] ?? { status: false }, 0),
     clusterId: plans[name]?.clusterId,
   }));
 
@@ -73,9 +73,9 @@ export const probe = (plans: Record<string, MemberPlan & { clusterId?: string }>
 export const planQuorum = (files: Partial<RescueFiles> = {}, changes: Partial<QuorumEvidence> = {}): RescueGuide =>
   planQuorumRescue({
     ...base,
-    probed: probe(),
+    probed: makeProbes(),
     ...changes,
-    files: { local: dataDirOf('a', 100), given: [], ...files },
+    files: { local: makeDataDir('a', 100), given: [], ...files },
   });
 
 export function planMember(
@@ -90,14 +90,15 @@ export function planMember(
     files: { given: [] },
     probed: [],
   };
-  const evidence = { ...base, ...defaults, view: viewWith(members), ...changes };
+  const evidence = { ...base, ...defaults, view: makeViewWith(members), ...changes };
   const [subject = expect.fail()] = findMemberSubjects(evidence, name, peerUrl ? [peerUrl] : undefined);
   return planMemberRescue(evidence, subject);
 }
 
-export const nextOf = ({ result, stages }: RescueGuide): string => stages?.find(({ isDone }) => !isDone)?.id ?? result;
+export const getNextStage = ({ result, stages }: RescueGuide): string =>
+  stages?.find(({ isDone }) => !isDone)?.id ?? result;
 
-export const commandsOf = ({ stages = [] }: RescueGuide): string[] =>
+export const listPendingCommands = ({ stages = [] }: RescueGuide): string[] =>
   stages
     .flatMap(({ steps, isDone }) => (isDone ? [] : steps))
     .flatMap((step) => (typeof step === 'string' ? [] : step.command));

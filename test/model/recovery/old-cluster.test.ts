@@ -1,45 +1,46 @@
 import { expect, test } from 'vitest';
 import type { RescueFiles } from '../../../src/model/recovery/evidence.ts';
 import { planUndo } from '../../../src/model/recovery/go-back.ts';
-import { idOf } from '../samples.ts';
+import { toMemberId } from '../samples.ts';
 import {
-  commandsOf,
-  dataDirOf,
+  getNextStage,
   host,
-  nextOf,
+  listPendingCommands,
+  makeDataDir,
+  makeProbes,
+  makeSnapshot,
+  makeViewWith,
   planMember,
   planQuorum,
-  probe,
   programs,
-  snapshotAt,
-  viewWith,
 } from './evidence.ts';
 
-const copy = dataDirOf('a', 100, { path: '/srv/etcd-rescue' });
+const copy = makeDataDir('a', 100, { path: '/srv/etcd-rescue' });
 const oldId = copy.wal?.clusterId ?? '';
 const work = { ageSeconds: 60, inode: 7n, copy };
 const rebuiltWith = (names: string) =>
-  dataDirOf('a', 1, { names, database: { revision: 1_000_000_107 }, wal: { clusterId: 'e2' } });
+  makeDataDir('a', 1, { names, database: { revision: 1_000_000_107 }, wal: { clusterId: 'e2' } });
 const local = rebuiltWith('a');
 const status = { revision: 1_000_000_107n };
-const view = { ...viewWith({ a: { status }, b: 'gone', c: 'gone' }), clusterId: 'e2' };
-const returned = (revision: bigint, clusterId = oldId) => probe({ b: { clusterId, status: { revision } } });
+const view = { ...makeViewWith({ a: { status }, b: 'gone', c: 'gone' }), clusterId: 'e2' };
+const returned = (revision: bigint, clusterId = oldId) => makeProbes({ b: { clusterId, status: { revision } } });
 const savedAt = (revision: number, ageSeconds: number) => ({
-  work: { ...work, givenUp: [snapshotAt(revision, { names: 'bc', path: '/srv/given-up.db', ageSeconds })] },
+  work: { ...work, givenUp: [makeSnapshot(revision, { names: 'bc', path: '/srv/given-up.db', ageSeconds })] },
 });
-const plan = (files: Partial<RescueFiles>, probed = probe()) => planQuorum({ work, local, ...files }, { view, probed });
+const plan = (files: Partial<RescueFiles>, probed = makeProbes()) =>
+  planQuorum({ work, local, ...files }, { view, probed });
 
 test.each<[string, string, ...Parameters<typeof plan>]>([
   ['no old member runs', 'rejoin', {}],
   ['an old member is not newer', 'fence', {}, returned(100n)],
-  ['an old member reveals nothing', 'fence', {}, probe({ b: { status: false, error: 'timeout' } })],
+  ['an old member reveals nothing', 'fence', {}, makeProbes({ b: { status: false, error: 'timeout' } })],
   ['an old member is newer', 'refused', {}, returned(101n)],
-  ['a copy of an old member is newer', 'refused', { given: [dataDirOf('b', 101)] }],
+  ['a copy of an old member is newer', 'refused', { given: [makeDataDir('b', 101)] }],
   ['another cluster has writes', 'refused', {}, returned(5n, 'f3')],
   ['the newer data was saved', 'fence', savedAt(584, 86_400), returned(584n)],
   ['it has moved on since it was just saved', 'fence', savedAt(584, 30), returned(590n)],
   ['it has moved on since it was saved long ago', 'refused', savedAt(584, 86_400), returned(590n)],
-])('after the restore, %s: %s', (_, expected, ...input) => expect(nextOf(plan(...input))).toBe(expected));
+])('after the restore, %s: %s', (_, expected, ...input) => expect(getNextStage(plan(...input))).toBe(expected));
 
 test('the choice has both revisions and what each way loses, also in rescue member', () => {
   const guide = plan({}, returned(584n));
@@ -53,7 +54,7 @@ test('the choice has both revisions and what each way loses, also in rescue memb
 });
 
 test('DONE says what was restored and what was given up', () => {
-  const whole = { ...viewWith({ a: { status }, b: { status }, c: { status } }), clusterId: 'e2' };
+  const whole = { ...makeViewWith({ a: { status }, b: { status }, c: { status } }), clusterId: 'e2' };
   const hashes = { level: 'ok', summary: 'equal', byMember: new Map() } as const;
   const guide = planQuorum({ local: rebuiltWith('abc'), ...savedAt(584, 600) }, { view: whole, hashes });
   expect(guide.result).toBe('done');
@@ -69,17 +70,17 @@ test('rescue member stops whatever else runs on the host, but not the new member
   const [, occupant] = returned(5n, 'f3');
   const planWith = (respondingId: string) =>
     planMember({ c }, { occupant: occupant && { ...occupant, respondingId } }, ['c', 'https://c:2380']);
-  expect(nextOf(planWith(idOf('b')))).toBe('fence');
-  expect(nextOf(planWith(idOf('c')))).toBe('join');
+  expect(getNextStage(planWith(toMemberId('b')))).toBe('fence');
+  expect(getNextStage(planWith(toMemberId('c')))).toBe('join');
 });
 
 test.each([
-  ['b is stopped', probe(), 2],
-  ['b waits with its old data', probe({ b: { status: false, error: 'timeout' } }), 1],
+  ['b is stopped', makeProbes(), 2],
+  ['b waits with its old data', makeProbes({ b: { status: false, error: 'timeout' } }), 1],
 ])('a rebuild that loses quorum because %s is not forgotten', (_, probed, steps) => {
   const { result, advice = [] } = planQuorum(
     { work, local: rebuiltWith('ab') },
-    { probed: probed.with(0, probe({ a: {} })[0] as never) },
+    { probed: probed.with(0, makeProbes({ a: {} })[0] as never) },
   );
   expect(result).toBe('refused');
   expect(advice).toHaveLength(steps);
@@ -87,22 +88,22 @@ test.each([
 });
 
 test('a voter that fails after it has rejoined gets a step', () => {
-  const degraded = { ...viewWith({ a: { status }, b: { status }, c: 'down' }), clusterId: 'e2' };
-  expect(nextOf(planQuorum({ work, local: rebuiltWith('abc') }, { view: degraded }))).toBe('unblock');
+  const degraded = { ...makeViewWith({ a: { status }, b: { status }, c: 'down' }), clusterId: 'e2' };
+  expect(getNextStage(planQuorum({ work, local: rebuiltWith('abc') }, { view: degraded }))).toBe('unblock');
 });
 
-const undo = (files: Partial<RescueFiles>, probed = probe()) =>
+const undo = (files: Partial<RescueFiles>, probed = makeProbes()) =>
   planUndo({
     ...{ view: undefined, distribution: 'systemd', connection: {}, flags: '', host, programs, probed },
     files: { given: [], ...files },
   });
 
 test.each<[string, string[], ...Parameters<typeof undo>]>([
-  ['nothing was begun', [], { local: dataDirOf('a', 100) }],
+  ['nothing was begun', [], { local: makeDataDir('a', 100) }],
   [
     'the data was copied',
     ['Start etcd on a with its old data', 'End the rebuild'],
-    { work, local: dataDirOf('a', 100) },
+    { work, local: makeDataDir('a', 100) },
   ],
   ['the install was cut off', ['Put the old data back on a', 'End the rebuild'], { work }],
   ['the data was restored', ['Put the old data back on a', 'End the rebuild'], { work, local }],
@@ -117,11 +118,11 @@ test.each<[string, string[], ...Parameters<typeof undo>]>([
 );
 
 test('the way back does not start a host that had no data', () => {
-  const source = snapshotAt(100, { names: 'bc' });
+  const source = makeSnapshot(100, { names: 'bc' });
   const guide = undo({ work: { ...work, copy: undefined, source }, local });
-  expect(nextOf(guide)).toBe('put-back');
-  expect(commandsOf(guide).join()).not.toContain('systemctl start');
+  expect(getNextStage(guide)).toBe('put-back');
+  expect(listPendingCommands(guide).join()).not.toContain('systemctl start');
 });
 
 test('the last step of the way back does not run before the others', () =>
-  expect(commandsOf(undo({ work, local })).at(-1)).toContain(`quorum --undo | grep -q '"next": "archive"'`));
+  expect(listPendingCommands(undo({ work, local })).at(-1)).toContain(`quorum --undo | grep -q '"next": "archive"'`));

@@ -5,7 +5,14 @@ import { type DistributionId, distributionProfiles } from '../../../src/model/co
 import { createStage } from '../../../src/model/recovery/guide.ts';
 import { chainCommands, runIfExists, sh } from '../../../src/model/recovery/steps/shell.ts';
 import { formatGuideText } from '../../../src/report/rescue-guide.ts';
-import { commandsOf, dataDirOf, host as defaultHost, planMember, planQuorum, viewWith } from './evidence.ts';
+import {
+  host as defaultHost,
+  listPendingCommands,
+  makeDataDir,
+  makeViewWith,
+  planMember,
+  planQuorum,
+} from './evidence.ts';
 
 const dataDirs: Partial<Record<DistributionId, string>> = {
   rke2: '/var/lib/rancher/rke2/server/db/etcd',
@@ -25,8 +32,8 @@ function planAll(distribution: DistributionId, isProvisioned = false) {
   };
   const setup = { distribution, host, connection: { dataDir } };
   const status = { leaderId: undefined, raftIndex: 100n, revision: 100n };
-  const view = viewWith({ a: { status }, b: 'down', c: 'down' });
-  const files = { local: dataDirOf('a', 100, { path: dataDir }) };
+  const view = makeViewWith({ a: { status }, b: 'down', c: 'down' });
+  const files = { local: makeDataDir('a', 100, { path: dataDir }) };
   return {
     'quorum, survivor running': planQuorum(files, { ...setup, view }),
     'quorum, survivor stopped': planQuorum(files, setup),
@@ -48,13 +55,15 @@ test.each(['systemd', 'kubeadm', 'rke2', 'k3s', 'talos', 'openshift', 'k0s'] as 
 test('every command on every distribution is valid shell and deletes no file', () => {
   const guides = Object.keys(distributionProfiles).flatMap((id) => Object.values(planAll(id as DistributionId)));
   expect(new Set(guides.map(({ result }) => result))).toEqual(new Set(['planned']));
-  const script = guides.flatMap(commandsOf).join('\n');
+  const script = guides.flatMap(listPendingCommands).join('\n');
   execFileSync('sh', ['-n'], { input: script });
   expect(script).not.toMatch(/\brm (?!-rf \S+\.part )|undefined/);
 });
 
 test('a cluster that Rancher provisioned is left to Rancher', () =>
-  expect(Object.values(planAll('rke2', true)).flatMap(commandsOf).join()).not.toMatch(/cluster-reset|killall|delete/));
+  expect(Object.values(planAll('rke2', true)).flatMap(listPendingCommands).join()).not.toMatch(
+    /cluster-reset|killall|delete/,
+  ));
 
 test('a command passes any value unchanged after it was wrapped for the terminal', () => {
   const unit = fc.constantFrom(...' \'"\\$`;#*x', ' && ', '; then ', '$(echo x)', 'a-long-word-that-fills-the-line');

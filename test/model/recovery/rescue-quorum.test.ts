@@ -1,35 +1,45 @@
 import { expect, test } from 'vitest';
 import type { RescueGuide } from '../../../src/model/recovery/guide.ts';
-import { commandsOf, dataDirOf, host, nextOf, planQuorum, probe, programs, snapshotAt, viewWith } from './evidence.ts';
+import {
+  getNextStage,
+  host,
+  listPendingCommands,
+  makeDataDir,
+  makeProbes,
+  makeSnapshot,
+  makeViewWith,
+  planQuorum,
+  programs,
+} from './evidence.ts';
 
 const waiting = { status: false, error: 'timeout' } as const;
-const work = { ageSeconds: 60, inode: 7n, copy: dataDirOf('a', 100, { path: '/srv/etcd-rescue' }) };
+const work = { ageSeconds: 60, inode: 7n, copy: makeDataDir('a', 100, { path: '/srv/etcd-rescue' }) };
 const rebuiltAt = (revision: number, names = 'a') =>
-  dataDirOf('a', 1, { names, database: { revision }, wal: { clusterId: 'e2' } });
+  makeDataDir('a', 1, { names, database: { revision }, wal: { clusterId: 'e2' } });
 const restoredOnA = { path: host.dataDir, database: { revision: 1_000_000_100 }, wal: { clusterId: 'e2' } };
 const disk = { dataBytes: 500e6, partBytes: 0 };
-const damaged = dataDirOf('a', 100, { isDamaged: true, isRestorable: false });
+const damaged = makeDataDir('a', 100, { isDamaged: true, isRestorable: false });
 
 test.each<[string, string, ...Parameters<typeof planQuorum>]>([
   ['all members are stopped', 'copy'],
-  ['the local member is cut off from a majority', 'nothing', {}, { probed: probe({ a: waiting, b: {}, c: {} }) }],
-  ['a majority waits for its peers', 'refused', {}, { probed: probe({ a: waiting, b: waiting }) }],
+  ['the local member is cut off from a majority', 'nothing', {}, { probed: makeProbes({ a: waiting, b: {}, c: {} }) }],
+  ['a majority waits for its peers', 'refused', {}, { probed: makeProbes({ a: waiting, b: waiting }) }],
   [
     'a member rejects our certificate',
     'unknown',
     {},
-    { probed: probe({ a: waiting, b: { status: false, error: 'tls' } }) },
+    { probed: makeProbes({ a: waiting, b: { status: false, error: 'tls' } }) },
   ],
-  ['another host has rebuilt the cluster', 'refused', {}, { probed: probe({ b: { clusterId: 'e2' } }) }],
-  ['--from is given despite quorum', 'refused', { from: snapshotAt(50) }, { view: viewWith({}) }],
-  ['quorum returned after the copy', 'nothing', { work }, { view: viewWith({}) }],
-  ['another member runs, and the local one can start', 'refused', {}, { probed: probe({ b: waiting }) }],
-  ['another member runs despite --from', 'fence', { from: snapshotAt(50) }, { probed: probe({ b: waiting }) }],
-  ['the data cannot be read', 'unknown', { local: dataDirOf('a', 100, { isUnreadable: true }) }],
+  ['another host has rebuilt the cluster', 'refused', {}, { probed: makeProbes({ b: { clusterId: 'e2' } }) }],
+  ['--from is given despite quorum', 'refused', { from: makeSnapshot(50) }, { view: makeViewWith({}) }],
+  ['quorum returned after the copy', 'nothing', { work }, { view: makeViewWith({}) }],
+  ['another member runs, and the local one can start', 'refused', {}, { probed: makeProbes({ b: waiting }) }],
+  ['another member runs despite --from', 'fence', { from: makeSnapshot(50) }, { probed: makeProbes({ b: waiting }) }],
+  ['the data cannot be read', 'unknown', { local: makeDataDir('a', 100, { isUnreadable: true }) }],
   [
     'the WAL could be elsewhere',
     'unknown',
-    { local: { ...dataDirOf('a', 100), wal: undefined } },
+    { local: { ...makeDataDir('a', 100), wal: undefined } },
     { host: { ...host, name: undefined } },
   ],
   ['nothing is known', 'unknown', { local: undefined }],
@@ -37,40 +47,40 @@ test.each<[string, string, ...Parameters<typeof planQuorum>]>([
     "no member's data is visible",
     'unknown',
     { local: undefined },
-    { host: undefined, view: viewWith({ a: 'down', b: 'down', c: 'down' }) },
+    { host: undefined, view: makeViewWith({ a: 'down', b: 'down', c: 'down' }) },
   ],
   ['the only copy is damaged', 'refused', { local: damaged }],
-  ['the only backup is foreign', 'refused', { local: damaged }, { backup: snapshotAt(50, { names: 'xyz' }) }],
-  ['the backup is compressed', 'refused', { from: snapshotAt(50, { isPacked: true }) }],
-  ['entries and revisions disagree', 'unknown', { given: [dataDirOf('b', 90, { database: { revision: 500 } })] }],
-  ['the database is behind the WAL', 'replay', { local: dataDirOf('a', 100, { wal: { committed: 105 } }) }],
-  ["another member's WAL is ahead", 'change-host', { given: [dataDirOf('b', 90, { wal: { committed: 105 } })] }],
-  ['no member is local', 'change-host', { local: undefined, given: [dataDirOf('b', 90)] }, { host: undefined }],
+  ['the only backup is foreign', 'refused', { local: damaged }, { backup: makeSnapshot(50, { names: 'xyz' }) }],
+  ['the backup is compressed', 'refused', { from: makeSnapshot(50, { isPacked: true }) }],
+  ['entries and revisions disagree', 'unknown', { given: [makeDataDir('b', 90, { database: { revision: 500 } })] }],
+  ['the database is behind the WAL', 'replay', { local: makeDataDir('a', 100, { wal: { committed: 105 } }) }],
+  ["another member's WAL is ahead", 'change-host', { given: [makeDataDir('b', 90, { wal: { committed: 105 } })] }],
+  ['no member is local', 'change-host', { local: undefined, given: [makeDataDir('b', 90)] }, { host: undefined }],
   ['etcdutl is missing', 'tool', {}, { programs: { ...programs, restoreTools: [] } }],
-  ['etcdutl is too old', 'tool', { local: dataDirOf('a', 100, { database: { clusterVersion: '3.7.0' } }) }],
+  ['etcdutl is too old', 'tool', { local: makeDataDir('a', 100, { database: { clusterVersion: '3.7.0' } }) }],
   ['the copy exists', 'restore', { work }],
-  ['etcd runs again after the copy', 'copy', { work }, { probed: probe({ a: waiting }) }],
+  ['etcd runs again after the copy', 'copy', { work }, { probed: makeProbes({ a: waiting }) }],
   ['the copy is outdated', 'archive', { work: { ...work, isCopyStale: true } }],
-  ['the copy is behind the WAL', 'replay', { work, local: dataDirOf('a', 100, { wal: { committed: 105 } }) }],
-  ['--from is behind its WAL', 'refused', { from: dataDirOf('b', 90, { wal: { committed: 105 } }) }],
-  ['the data is marked as corrupt', 'unknown', { local: dataDirOf('a', 100, { database: { alarms: ['CORRUPT'] } }) }],
-  ['the local member never joined', 'refused', { local: dataDirOf('a', 3, { database: { revision: 0 } }) }],
-  ['k0s gets a plain snapshot', 'refused', { from: snapshotAt(50) }, { distribution: 'k0s' }],
+  ['the copy is behind the WAL', 'replay', { work, local: makeDataDir('a', 100, { wal: { committed: 105 } }) }],
+  ['--from is behind its WAL', 'refused', { from: makeDataDir('b', 90, { wal: { committed: 105 } }) }],
+  ['the data is marked as corrupt', 'unknown', { local: makeDataDir('a', 100, { database: { alarms: ['CORRUPT'] } }) }],
+  ['the local member never joined', 'refused', { local: makeDataDir('a', 3, { database: { revision: 0 } }) }],
+  ['k0s gets a plain snapshot', 'refused', { from: makeSnapshot(50) }, { distribution: 'k0s' }],
   [
     'Talos gets a snapshot',
     'copy',
-    { local: undefined, from: snapshotAt(50) },
+    { local: undefined, from: makeSnapshot(50) },
     { distribution: 'talos', host: undefined },
   ],
   [
     '--from names other data than was restored',
     'archive',
-    { work: { ...work, source: work.copy }, local: rebuiltAt(1_000_000_100), from: snapshotAt(50) },
+    { work: { ...work, source: work.copy }, local: rebuiltAt(1_000_000_100), from: makeSnapshot(50) },
   ],
   [
     'an older snapshot was restored on purpose',
     'start',
-    { work: { ...work, source: snapshotAt(50) }, local: rebuiltAt(50) },
+    { work: { ...work, source: makeSnapshot(50) }, local: rebuiltAt(50) },
   ],
   ['other data was restored', 'restore', { work, restored: rebuiltAt(1_000_000_050) }],
   ['the data was restored', 'install', { work, restored: rebuiltAt(1_000_000_100) }],
@@ -79,47 +89,52 @@ test.each<[string, string, ...Parameters<typeof planQuorum>]>([
     'the old cluster has quorum again before the restored member has started',
     'start',
     { work, local: rebuiltAt(1_000_000_100) },
-    { view: viewWith({}) },
+    { view: makeViewWith({}) },
   ],
   [
     'the restored data has the peer URL of b',
     'refused',
-    { work, local: dataDirOf('b', 1, { ...restoredOnA, names: 'b' }) },
+    { work, local: makeDataDir('b', 1, { ...restoredOnA, names: 'b' }) },
   ],
   ['the disk is too full for a copy', 'refused', { disk: { ...disk, freeBytes: 400e6 } }],
   ['the copy goes to another disk', 'copy', { disk: { ...disk, freeBytes: 400e6, workFreeBytes: 900e6 } }],
   ['an incomplete copy takes the space', 'copy', { disk: { ...disk, freeBytes: 400e6, partBytes: 300e6 } }],
-  ['only a learner still sees a leader', 'change-host', {}, { probed: probe({ b: { learner: true } }) }],
-  ['a backup is older than the cluster', 'nothing', {}, { view: viewWith({}), backup: snapshotAt(1) }],
-  ['a backup is newer than the cluster', 'unknown', {}, { view: viewWith({}), backup: snapshotAt(1e8) }],
-  ['a newer backup is foreign', 'nothing', {}, { view: viewWith({}), backup: snapshotAt(1e8, { names: 'xyz' }) }],
-  ['the only voter had peers', 'unknown', {}, { view: viewWith({ b: 'gone', c: 'gone' }), backup: snapshotAt(1) }],
-  ['the only member is down', 'refused', { local: dataDirOf('a', 100, { names: 'a' }) }],
+  ['only a learner still sees a leader', 'change-host', {}, { probed: makeProbes({ b: { learner: true } }) }],
+  ['a backup is older than the cluster', 'nothing', {}, { view: makeViewWith({}), backup: makeSnapshot(1) }],
+  ['a backup is newer than the cluster', 'unknown', {}, { view: makeViewWith({}), backup: makeSnapshot(1e8) }],
+  ['a newer backup is foreign', 'nothing', {}, { view: makeViewWith({}), backup: makeSnapshot(1e8, { names: 'xyz' }) }],
+  [
+    'the only voter had peers',
+    'unknown',
+    {},
+    { view: makeViewWith({ b: 'gone', c: 'gone' }), backup: makeSnapshot(1) },
+  ],
+  ['the only member is down', 'refused', { local: makeDataDir('a', 100, { names: 'a' }) }],
   [
     'the only member is older than its backup',
     'unknown',
-    { local: dataDirOf('a', 3, { names: 'a' }) },
-    { backup: snapshotAt(50, { names: 'a' }) },
+    { local: makeDataDir('a', 3, { names: 'a' }) },
+    { backup: makeSnapshot(50, { names: 'a' }) },
   ],
   ['etcd started empty', 'refused', { work, local: rebuiltAt(1) }],
   ['the rebuilt cluster lost quorum too', 'archive', { work, local: rebuiltAt(1_000_000_200, 'abc') }],
-])('%s: %s', (_, expected, ...input) => expect(nextOf(planQuorum(...input))).toBe(expected));
+])('%s: %s', (_, expected, ...input) => expect(getNextStage(planQuorum(...input))).toBe(expected));
 
 const getChosen = ({ sources }: RescueGuide) => sources?.find(({ isChosen }) => isChosen)?.name;
 
 test('the newest data wins, and the others say what they lose', () => {
-  const guide = planQuorum({ given: [dataDirOf('b', 130)] }, { backup: snapshotAt(40) });
+  const guide = planQuorum({ given: [makeDataDir('b', 130)] }, { backup: makeSnapshot(40) });
   expect(guide.sources?.map(({ loss }) => loss)).toEqual([
     'the newest known data',
     'loses 30 entries (30 revisions)',
     '10m00s old; loses 90 entries (90 revisions)',
   ]);
-  expect(commandsOf(guide).join()).toContain('snapshot restore /mnt/b/member/snap/db');
+  expect(listPendingCommands(guide).join()).toContain('snapshot restore /mnt/b/member/snap/db');
   expect(guide.rerun).toBe('etcdoc rescue quorum /mnt/b');
 });
 
 test('a backup wins over a member that has been down for longer', () =>
-  expect(getChosen(planQuorum({}, { backup: snapshotAt(500) }))).toBe('/backup/etcd.db'));
+  expect(getChosen(planQuorum({}, { backup: makeSnapshot(500) }))).toBe('/backup/etcd.db'));
 
 test('a hint for this host works with --host-root and without etcdoc on the PATH', () => {
   const local = { ...damaged, argument: '/host/srv/etcd' };
@@ -128,7 +143,7 @@ test('a hint for this host works with --host-root and without etcdoc on the PATH
 });
 
 test('a removed member is never chosen', () =>
-  expect(getChosen(planQuorum({ given: [dataDirOf('b', 130, { names: 'ac' })] }))).toBe('a (/srv/etcd)'));
+  expect(getChosen(planQuorum({ given: [makeDataDir('b', 130, { names: 'ac' })] }))).toBe('a (/srv/etcd)'));
 
 test.each([
   ['3.4.26', false],
@@ -136,32 +151,32 @@ test.each([
   ['3.5.9', false],
   ['3.5.10', true],
 ])('a restore with %s raises the revision: %s', (version, raises) => {
-  const local = dataDirOf('a', 100, { database: { clusterVersion: version } });
+  const local = makeDataDir('a', 100, { database: { clusterVersion: version } });
   const guide = planQuorum({ local }, { programs: { ...programs, restoreTools: [{ command: 'etcdctl', version }] } });
-  expect(commandsOf(guide).join().includes('--bump-revision')).toBe(raises);
+  expect(listPendingCommands(guide).join().includes('--bump-revision')).toBe(raises);
 });
 
 test('the recovery is not done while a restored alarm blocks writes', () => {
   const status = { revision: 1_000_000_100n, errors: ['memberID:1 alarm:NOSPACE '] };
-  const view = { ...viewWith({ a: { status }, b: 'gone', c: 'gone' }), clusterId: 'e2' };
-  expect(nextOf(planQuorum({ work, local: rebuiltAt(1_000_000_100) }, { view }))).toBe('disarm');
+  const view = { ...makeViewWith({ a: { status }, b: 'gone', c: 'gone' }), clusterId: 'e2' };
+  expect(getNextStage(planQuorum({ work, local: rebuiltAt(1_000_000_100) }, { view }))).toBe('disarm');
 });
 
 test('an OK names the voters and the revision, and those of the backup', () => {
   const status = { revision: 70n };
   const guide = planQuorum(
     {},
-    { view: viewWith({ a: { status }, b: { status }, c: { status } }), backup: snapshotAt(57) },
+    { view: makeViewWith({ a: { status }, b: { status }, c: { status } }), backup: makeSnapshot(57) },
   );
   expect(guide.headline).toContain('3 voters at revision 70');
   expect(guide.evidence).toEqual(['/backup/etcd.db has 3 voters at revision 57 (10m00s old)']);
 });
 
 test('--from says how much newer data it gives up', () =>
-  expect(planQuorum({ from: snapshotAt(60) }).cautions?.[0]).toMatch(/at revision 100, .* gives up 40 revisions/));
+  expect(planQuorum({ from: makeSnapshot(60) }).cautions?.[0]).toMatch(/at revision 100, .* gives up 40 revisions/));
 
 test('a peer URL in the settings is a new address only if the old one has left this host', () => {
-  const local = dataDirOf('a', 100);
+  const local = makeDataDir('a', 100);
   const planAt = (stored: string, addresses: string[]) => {
     const members = local.members.map((member) => ({ ...member, peerUrls: [`https://${stored}:2380`] }));
     const changes = { host: { ...host, peerUrls: ['https://10.0.0.21:2380'] }, programs: { ...programs, addresses } };
@@ -173,8 +188,8 @@ test('a peer URL in the settings is a new address only if the old one has left t
 });
 
 test('a learner that lists only itself still gets the advice to start the voters', () => {
-  const view = viewWith({ a: { learner: true }, b: 'gone', c: 'gone' });
-  const guide = planQuorum({}, { view, probed: probe({ a: { learner: true } }) });
+  const view = makeViewWith({ a: { learner: true }, b: 'gone', c: 'gone' });
+  const guide = planQuorum({}, { view, probed: makeProbes({ a: { learner: true } }) });
   expect(guide.headline).toContain('0/2 voters');
   expect(guide.advice?.[0]).toMatch(/^Start etcd on b and c/);
 });

@@ -3,7 +3,15 @@ import type { DistributionId } from '../../../src/model/commands/distributions.t
 import type { RescueGuide } from '../../../src/model/recovery/guide.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { formatGuideText } from '../../../src/report/rescue-guide.ts';
-import { dataDirOf, host as defaultHost, nextOf, planMember, planQuorum, snapshotAt, viewWith } from './evidence.ts';
+import {
+  host as defaultHost,
+  getNextStage,
+  makeDataDir,
+  makeSnapshot,
+  makeViewWith,
+  planMember,
+  planQuorum,
+} from './evidence.ts';
 
 const dataDir = '/var/lib/etcd';
 
@@ -26,11 +34,11 @@ function planEachStage(distribution: DistributionId): RescueGuide[] {
   const host = { ...defaultHost, dataDir, clusterSettings };
   const setup = { distribution, host, connection: { dataDir } };
   const status = { leaderId: undefined, raftIndex: 100n, revision: 100n };
-  const view = viewWith({ a: { status }, b: 'down', c: 'down' });
-  const local = dataDirOf('a', 100, { path: dataDir });
+  const view = makeViewWith({ a: { status }, b: 'down', c: 'down' });
+  const local = makeDataDir('a', 100, { path: dataDir });
   const begun = { ageSeconds: 60, inode: 7n };
-  const work = { ...begun, copy: dataDirOf('a', 100, { path: `${dataDir}-rescue` }) };
-  const rebuilt = dataDirOf('a', 1, { names: 'a', database: { revision: 1_000_000_100 }, wal: { clusterId: 'e2' } });
+  const work = { ...begun, copy: makeDataDir('a', 100, { path: `${dataDir}-rescue` }) };
+  const rebuilt = makeDataDir('a', 1, { names: 'a', database: { revision: 1_000_000_100 }, wal: { clusterId: 'e2' } });
   const learner = { name: '', clientUrls: [], status: false, page: false, learner: true } as const;
   const byUrl = ['control-c', 'https://192.168.10.12:2380'] as const;
   const regrowing = { ...setup, files: { work, local: rebuilt, given: [] } };
@@ -42,9 +50,9 @@ function planEachStage(distribution: DistributionId): RescueGuide[] {
     planQuorum({ local, work, restored: rebuilt }, setup),
     planQuorum({ local: rebuilt, work }, { ...setup, host: { ...host, peerUrls: [] } }),
     planMember({ c: 'down' }, setup),
-    planMember({ c: 'down' }, { ...setup, snapshot: snapshotAt(100) }),
-    planMember({}, { ...setup, view: withAddresses(viewWith({ c: 'gone' })) }, byUrl),
-    planMember({}, { ...regrowing, view: withAddresses(viewWith({ c: learner })) }, byUrl),
+    planMember({ c: 'down' }, { ...setup, snapshot: makeSnapshot(100) }),
+    planMember({}, { ...setup, view: withAddresses(makeViewWith({ c: 'gone' })) }, byUrl),
+    planMember({}, { ...regrowing, view: withAddresses(makeViewWith({ c: learner })) }, byUrl),
     planMember({ c: { learner: true } }, setup),
   ];
 }
@@ -57,7 +65,7 @@ const countRows = (text: string) =>
 
 test.each(['systemd', 'kubeadm'] as const)('each stage on %s leaves a row of 24 for the prompt', async (id) => {
   const guides = planEachStage(id);
-  expect(guides.map(nextOf).join(' ')).toBe(
+  expect(guides.map(getNextStage).join(' ')).toBe(
     'snapshot snapshot copy restore install start snapshot remove add join promote',
   );
   const texts = guides.map((guide) => formatGuideText(guide));

@@ -1,15 +1,15 @@
 import { describe, expect, test } from 'vitest';
 import { mixinRules } from '../../../src/model/rules/mixin.ts';
-import { firing, type Scene, type Series, steps } from './play.ts';
+import { listFiringMinutes, makeValues, type Scene, type Series } from './play.ts';
 
 const minutes = 30;
 const at = (name: string, instance: string, of: (minute: number) => number | undefined): Series => ({
   name,
   labels: { job: 'etcd', instance },
-  values: steps(minutes, of),
+  values: makeValues(minutes, of),
 });
 const scene = (...series: readonly Series[]): Scene => ({ name: '', stepSeconds: 60, series });
-const fires = (alert: string, ...series: readonly Series[]) => firing(mixinRules, scene(...series), alert);
+const fires = (alert: string, ...series: readonly Series[]) => listFiringMinutes(mixinRules, scene(...series), alert);
 
 /** The cases by which the mixin itself is tested, in our words. */
 describe('the mixin', () => {

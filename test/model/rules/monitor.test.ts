@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { createMonitor } from '../../../src/model/monitor.ts';
-import { pageAfter, threeAt } from '../samples.ts';
+import { makePage, sampleCluster } from '../samples.ts';
 
 /** A member that is down from `from` on, every `step` seconds. */
 const samples = (seconds: number, step: number, from: number) =>
   Array.from({ length: seconds / step + 1 }, (_, i) =>
-    threeAt(i * step, i * step >= from ? { c: 'down' } : {}, { interval: step }),
+    sampleCluster(i * step, i * step >= from ? { c: 'down' } : {}, { interval: step }),
   );
 
 describe('--rules', () => {
@@ -24,8 +24,8 @@ describe('--rules', () => {
   });
   test('legacy fires immediately', () => {
     const monitor = createMonitor({ windowSeconds: 5, rules: 'legacy', rulesStepSeconds: 5 });
-    const page = (seconds: number) => ({ b: { page: pageAfter(seconds, { etcd_server_proposals_pending: 101 }) } });
-    for (const at of [0, 5]) monitor.push(threeAt(at, page(at), { interval: 5 }));
+    const page = (seconds: number) => ({ b: { page: makePage(seconds, { etcd_server_proposals_pending: 101 }) } });
+    for (const at of [0, 5]) monitor.push(sampleCluster(at, page(at), { interval: 5 }));
     expect(monitor.latest?.findings).toMatchObject([
       { check: 'proposals-pending', severity: 'critical', subjectName: 'b', source: 'Go etcdoc Pending Proposals' },
     ]);

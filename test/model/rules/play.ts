@@ -12,17 +12,22 @@ export type Series = {
 };
 
 /** An alert at one step, as in Prometheus' ALERTS series. */
-export type PlayedAlert = { readonly state: 'pending' | 'firing'; readonly labels: Labels };
+export type EvaluatedAlert = { readonly state: 'pending' | 'firing'; readonly labels: Labels };
 
 /** A test case: series of equal length with a common step. */
 export type Scene = { readonly name: string; readonly stepSeconds: number; readonly series: readonly Series[] };
 
 /** Builds `count` values from a function of the step number. */
-export const steps = (count: number, valueAt: (step: number) => number | undefined): readonly (number | undefined)[] =>
-  Array.from({ length: count }, (_, step) => valueAt(step));
+export const makeValues = (
+  count: number,
+  valueAt: (step: number) => number | undefined,
+): readonly (number | undefined)[] => Array.from({ length: count }, (_, step) => valueAt(step));
 
 /** Evaluates the rules at each step, starting at time 0, and returns the alerts of every step. */
-export function play(rules: readonly Rule[], { series, stepSeconds }: Scene): readonly (readonly PlayedAlert[])[] {
+export function evaluateScene(
+  rules: readonly Rule[],
+  { series, stepSeconds }: Scene,
+): readonly (readonly EvaluatedAlert[])[] {
   const lookbacks = new Map<string, number>();
   for (const { expr } of rules) collectLookbacks(expr, 0, lookbacks);
   const store = createSeriesStore(lookbacks);
@@ -43,8 +48,8 @@ export function play(rules: readonly Rule[], { series, stepSeconds }: Scene): re
 }
 
 /** Returns the time of each step at which the alert fires, in minutes from the start. */
-export function firing(rules: readonly Rule[], scene: Scene, alert: string): readonly number[] {
-  return play(rules, scene).flatMap((alerts, step) =>
+export function listFiringMinutes(rules: readonly Rule[], scene: Scene, alert: string): readonly number[] {
+  return evaluateScene(rules, scene).flatMap((alerts, step) =>
     alerts.some(({ state, labels }) => state === 'firing' && labels.alertname === alert)
       ? [(step * scene.stepSeconds) / 60]
       : [],

@@ -7,8 +7,8 @@ import { assessCluster } from '../../../src/model/summary/verdict.ts';
 import { formatStatusError } from '../../../src/model/view/alarms.ts';
 import { buildCheckReport } from '../../../src/report/check-json.ts';
 import { checkV1 } from '../../../src/report/schema/check-v1.ts';
-import { viewOf } from '../checks/check-findings.ts';
-import { idOf, type MemberPlan, pageAfter, sampleOf, threeAt } from '../samples.ts';
+import { evaluateSamples } from '../checks/check-findings.ts';
+import { type MemberPlan, makePage, makeSample, sampleCluster, toMemberId } from '../samples.ts';
 
 describe('alarms parsed from text', () => {
   test.each([
@@ -43,7 +43,7 @@ describe('alarms parsed from text', () => {
   });
 });
 
-const withAlarms = (...errors: string[]): MemberPlan => ({ page: pageAfter(100), status: { errors } });
+const withAlarms = (...errors: string[]): MemberPlan => ({ page: makePage(100), status: { errors } });
 
 describe('while an alarm is active', () => {
   test.each([
@@ -52,7 +52,7 @@ describe('while an alarm is active', () => {
     ['alarm:3 ', 'AT RISK', /^Whether writes work is unknown\.$/],
   ])('%s: no message claims that writes work', (error, badge, effect) => {
     const told = withAlarms(error);
-    const view = viewOf([threeAt(0, { a: told, b: told, c: told })]);
+    const view = evaluateSamples([sampleCluster(0, { a: told, b: told, c: told })]);
     expect(getDiagnosis(view)).toMatchObject({
       badge: { label: badge, level: 'critical' },
       effect: expect.stringMatching(effect),
@@ -67,7 +67,7 @@ describe('while an alarm is active', () => {
   });
 
   test('a down member does not change the message to "Reads and writes work"', () => {
-    const view = viewOf([threeAt(0, { a: withAlarms('alarm:CORRUPT'), c: 'down' })]);
+    const view = evaluateSamples([sampleCluster(0, { a: withAlarms('alarm:CORRUPT'), c: 'down' })]);
     expect(JSON.stringify(buildCheckReport(view, { failOn: 'critical' }))).not.toMatch(/reads and writes work/i);
   });
 
@@ -77,7 +77,7 @@ describe('while an alarm is active', () => {
     ['3.5.7', /reads and deletes still work/],
     ['3.4.20', /reads and deletes still work/],
   ])('a full database of %s says which deletes work', (version, says) => {
-    const view = viewOf([threeAt(0, { b: { status: { version, errors: ['alarm:NOSPACE'] } } })]);
+    const view = evaluateSamples([sampleCluster(0, { b: { status: { version, errors: ['alarm:NOSPACE'] } } })]);
     expect(view.findings.find(({ check }) => check === 'alarm-nospace')?.text).toMatch(says);
     expect(getDiagnosis(view).effect).toMatch(new RegExp(says, 'i'));
   });
@@ -86,29 +86,29 @@ describe('while an alarm is active', () => {
 describe('without Status', () => {
   const raised = 'etcd_debugging_server_alarms{alarm_type="NOSPACE",server_id="8e9e05c521646942"}';
   const ended = 'etcd_debugging_server_alarms{alarm_type="CORRUPT",server_id="0"}';
-  const page = pageAfter(100, { [raised]: 1, [ended]: 0 });
+  const page = makePage(100, { [raised]: 1, [ended]: 0 });
 
   test('uses the alarms from the metrics', () => {
-    const sample = sampleOf({
+    const sample = makeSample({
       seconds: 0,
       members: { a: { status: false, error: 'auth', page }, b: { status: false } },
     });
-    expect(listActiveAlarms(sample)).toEqual([{ memberId: idOf('b'), type: 'NOSPACE' }]);
-    expect(assessCluster(viewOf([sample])).exitCode).toBe(1);
+    expect(listActiveAlarms(sample)).toEqual([{ memberId: toMemberId('b'), type: 'NOSPACE' }]);
+    expect(assessCluster(evaluateSamples([sample])).exitCode).toBe(1);
   });
 
   test('an alert persists while the state of its alarm is unknown', () => {
-    const told = { page: pageAfter(0), status: { errors: ['alarm:NOSPACE'] } };
-    const silent = { page: pageAfter(0), status: false, error: 'auth' } as const;
-    const at = (seconds: number, plan: MemberPlan) => threeAt(seconds, { a: plan, b: plan, c: plan });
-    const ended = (...samples: Parameters<typeof viewOf>[0]) =>
-      viewOf(samples).alerts.find(({ check }) => check === 'alarm-nospace')?.clearedAt !== undefined;
+    const told = { page: makePage(0), status: { errors: ['alarm:NOSPACE'] } };
+    const silent = { page: makePage(0), status: false, error: 'auth' } as const;
+    const at = (seconds: number, plan: MemberPlan) => sampleCluster(seconds, { a: plan, b: plan, c: plan });
+    const ended = (...samples: Parameters<typeof evaluateSamples>[0]) =>
+      evaluateSamples(samples).alerts.find(({ check }) => check === 'alarm-nospace')?.clearedAt !== undefined;
     const later = [2, 4, 40, 80];
     expect(ended(at(0, told), ...later.map((seconds) => at(seconds, silent)))).toBe(false);
-    expect(ended(at(0, told), ...later.map((seconds) => at(seconds, { page: pageAfter(0) })))).toBe(true);
+    expect(ended(at(0, told), ...later.map((seconds) => at(seconds, { page: makePage(0) })))).toBe(true);
   });
 
   test('except when a member reports alarms in Status, as one restored from a snapshot missed the disarm', () => {
-    expect(listActiveAlarms(sampleOf({ seconds: 0, members: { a: { status: false, page }, b: {} } }))).toEqual([]);
+    expect(listActiveAlarms(makeSample({ seconds: 0, members: { a: { status: false, page }, b: {} } }))).toEqual([]);
   });
 });

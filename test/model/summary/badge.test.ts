@@ -3,12 +3,12 @@ import { createMonitor } from '../../../src/model/monitor.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { getBadge } from '../../../src/model/summary/states.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { playTo } from '../../ui/replay/replay.ts';
+import { replayUntil } from '../../ui/replay/replay.ts';
 import { scenarios } from '../../ui/scenarios.ts';
-import { sampleOf, threeAt } from '../samples.ts';
-import { clusterView } from '../views.ts';
+import { makeSample, sampleCluster } from '../samples.ts';
+import { makeClusterView } from '../views.ts';
 
-const scenario = (name: string): ClusterView => scenarios[name] ?? clusterView([]);
+const scenario = (name: string): ClusterView => scenarios[name] ?? makeClusterView([]);
 const told = (view: ClusterView) => {
   const { label, level, reason } = getBadge(view);
   return [label, level, ...(reason === undefined ? [] : [reason])].join(', ');
@@ -21,7 +21,7 @@ describe('real clusters', () => {
     ['quorum-lost-and-regained', 18, 'NO WRITES, critical, no quorum'],
     ['nospace', 14, 'NO WRITES, critical, database full'],
   ])('%s after %i s: %s', async (recording, seconds, badge) => {
-    const { latest } = await playTo(recording, seconds);
+    const { latest } = await replayUntil(recording, seconds);
     expect(latest && told(latest)).toBe(badge);
   });
 });
@@ -50,7 +50,7 @@ describe('shows the worst state', () => {
   test('all members respond without a leader, before it counts as quorum loss', () => {
     const status = { leaderId: undefined, errors: ['etcdserver: no leader'] };
     const members = { a: { status }, b: { status }, c: { status } };
-    const view = createMonitor({ windowSeconds: 60 }).push(sampleOf({ seconds: 0, members }));
+    const view = createMonitor({ windowSeconds: 60 }).push(makeSample({ seconds: 0, members }));
     expect(view.quorum.state).toBe('unknown');
     expect(told(view)).toBe('NO WRITES, critical, no leader');
     expect(getBadge({ ...view, clusterId: undefined }).label).not.toBe('NO WRITES');
@@ -61,15 +61,17 @@ test('reports a member that just went down, even if two of five may fail', () =>
   const all = ['a', 'b', 'c', 'd', 'e'];
   const monitor = createMonitor({ windowSeconds: 60 });
   for (let at = 0; at <= 60; at += 2)
-    monitor.push(threeAt(at, Object.fromEntries(all.map((name) => [name, name === 'e' && at > 50 ? 'down' : {}]))));
-  const { badge, headline, others, dont } = getDiagnosis(monitor.latest ?? clusterView([]));
+    monitor.push(
+      sampleCluster(at, Object.fromEntries(all.map((name) => [name, name === 'e' && at > 50 ? 'down' : {}]))),
+    );
+  const { badge, headline, others, dont } = getDiagnosis(monitor.latest ?? makeClusterView([]));
   expect([badge.label, headline, others]).toEqual(['UNHEALTHY', 'e is unreachable: restarting or failed.', []]);
   expect(dont).toContain('take another voter down');
 });
 
 test('never claims that writes work while less than a quorum responds', async () => {
-  const { latest } = await playTo('quorum-lost-and-regained', 10);
-  const { badge, headline, effect } = getDiagnosis(latest ?? clusterView([]));
+  const { latest } = await replayUntil('quorum-lost-and-regained', 10);
+  const { badge, headline, effect } = getDiagnosis(latest ?? makeClusterView([]));
   expect([latest?.quorum.state, badge.label]).toEqual(['unknown', 'AT RISK']);
   expect([headline, effect]).toEqual(['cp-1 and cp-2 are unreachable.', 'Whether writes work is unknown.']);
 });
@@ -78,8 +80,8 @@ test('lists unresponsive members once, in a single sentence', () => {
   const all = ['a', 'b', 'c', 'd', 'e'];
   const monitor = createMonitor({ windowSeconds: 60 });
   for (let at = 0; at <= 60; at += 2)
-    monitor.push(threeAt(at, Object.fromEntries(all.map((name) => [name, name > 'c' && at > 40 ? 'down' : {}]))));
-  const { badge, headline, others } = getDiagnosis(monitor.latest ?? clusterView([]));
+    monitor.push(sampleCluster(at, Object.fromEntries(all.map((name) => [name, name > 'c' && at > 40 ? 'down' : {}]))));
+  const { badge, headline, others } = getDiagnosis(monitor.latest ?? makeClusterView([]));
   expect([badge.label, headline, others]).toEqual(['AT RISK', 'd and e are unreachable.', []]);
 });
 
@@ -90,11 +92,14 @@ test.each([
   const error = { kind: 'tls', text: 'certificate has expired' } as const;
   const monitor = createMonitor({ windowSeconds: 60 });
   for (let at = 0; at <= 20; at += 2) {
-    const sample = threeAt(at, Object.fromEntries(all.map((name) => [name, name < 'c' && at > 10 ? 'down' : {}])));
+    const sample = sampleCluster(
+      at,
+      Object.fromEntries(all.map((name) => [name, name < 'c' && at > 10 ? 'down' : {}])),
+    );
     const members = sample.members.map((one) => (one.statusError ? { ...one, statusError: error } : one));
     monitor.push({ ...sample, members });
   }
-  const { headline } = getDiagnosis(monitor.latest ?? clusterView([]));
+  const { headline } = getDiagnosis(monitor.latest ?? makeClusterView([]));
   expect(monitor.latest?.causes.map(({ cause }) => cause)).toContain('certificate');
   expect(headline).toMatch(/TLS|certificate/);
 });

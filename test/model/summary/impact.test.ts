@@ -4,15 +4,15 @@ import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { getBadge } from '../../../src/model/summary/states.ts';
 import type { Finding } from '../../../src/model/view/finding.ts';
 import { blankView, type ClusterView } from '../../../src/model/view/view.ts';
-import { playTo } from '../../ui/replay/replay.ts';
-import { threeAt } from '../samples.ts';
+import { replayUntil } from '../../ui/replay/replay.ts';
+import { sampleCluster } from '../samples.ts';
 
 /** A cluster that is led by `a`, and whose members in `down` stopped 30 s ago. */
 function watchCluster(names: string, down = ''): ClusterView {
   const monitor = createMonitor({ windowSeconds: 60 });
   for (let at = 0; at <= 60; at += 2) {
     const members = [...names].map((name) => [name, down.includes(name) && at > 30 ? 'down' : {}]);
-    monitor.push(threeAt(at, Object.fromEntries(members)));
+    monitor.push(sampleCluster(at, Object.fromEntries(members)));
   }
   return monitor.latest ?? blankView;
 }
@@ -33,7 +33,7 @@ test.each([
   ['quorum-lost-and-regained', 18, 'red'],
   ['nospace', 14, 'red'],
 ])('%s after %i s is %s', async (recording, seconds, color) => {
-  expect(getBadge((await playTo(recording, seconds)).latest ?? blankView).color).toBe(color);
+  expect(getBadge((await replayUntil(recording, seconds)).latest ?? blankView).color).toBe(color);
 });
 
 test('missing members are orange until a majority is missing', () => {

@@ -4,8 +4,8 @@ import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { formatStatusLine } from '../../../src/model/summary/status-line.ts';
 import { assessCluster } from '../../../src/model/summary/verdict.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { all, type MemberPlans, samplesUntil, slowPage, viewAfter, viewOf } from '../causes/views.ts';
-import { type MemberPlan, pageAfter, threeAt } from '../samples.ts';
+import { type MemberPlans, makeSlowPage, makeView, planAll, simulateSamples, simulateView } from '../causes/views.ts';
+import { type MemberPlan, makePage, sampleCluster } from '../samples.ts';
 
 const summarize = (view: ClusterView): string => {
   const { badge, headline, effect } = getDiagnosis(view);
@@ -17,12 +17,12 @@ const listEffects = (view: ClusterView): string =>
 
 describe('a learner', () => {
   const rejecting = (seconds: number) =>
-    pageAfter(seconds, {
+    makePage(seconds, {
       'grpc_server_handled_total{grpc_code="Unavailable",grpc_method="Put",grpc_type="unary"}': 5 * seconds,
     });
 
   test('that is the only visible member says nothing about the voters', () => {
-    const view = viewAfter(6, () => ({ a: 'gone', b: 'gone', c: { learner: true } }));
+    const view = simulateView(6, () => ({ a: 'gone', b: 'gone', c: { learner: true } }));
     expect(summarize(view)).toMatch(/^UNKNOWN c is a learner and is not promoted yet\. Quorum is unknown/);
     expect(assessCluster(view).exitCode).toBe(3);
     expect(formatStatusLine(view)).toContain('?/?');
@@ -33,7 +33,7 @@ describe('a learner', () => {
     ['just after its promotion', 18, 'info'],
     ['unlike a voter', 0, 'critical'],
   ])('rejects requests without an alert, %s', (_, promotedAt, severity) => {
-    const view = viewAfter(20, (seconds) => ({ c: { learner: seconds < promotedAt, page: rejecting(seconds) } }));
+    const view = simulateView(20, (seconds) => ({ c: { learner: seconds < promotedAt, page: rejecting(seconds) } }));
     expect(view.findings.find(({ check }) => check === 'grpc-failed')?.severity).toBe(severity);
   });
 });
@@ -44,15 +44,16 @@ test.each<[string, number, MemberPlans, string]>([
   ['after a removal', 20, (seconds) => ({ c: seconds < 10 ? {} : 'gone' }), 'warning'],
   ['from the start', 4, () => ({ c: 'gone' }), 'warning'],
 ])('two voters %s', (_, seconds, plans, severity) => {
-  expect(viewAfter(seconds, plans).findings.find(({ check }) => check === 'even-members')?.severity).toBe(severity);
+  expect(simulateView(seconds, plans).findings.find(({ check }) => check === 'even-members')?.severity).toBe(severity);
 });
 
 describe('"reads and writes work"', () => {
-  const slow = (plan: MemberPlan = {}) => all((seconds) => ({ page: slowPage(seconds, 0.512, 0.512), ...plan }));
+  const slow = (plan: MemberPlan = {}) =>
+    planAll((seconds) => ({ page: makeSlowPage(seconds, 0.512, 0.512), ...plan }));
 
   test('is said if the API responds, or if the metrics show writes', () => {
-    expect(listEffects(viewAfter(10, slow()))).toContain('Reads and writes work');
-    expect(listEffects(viewAfter(10, slow({ status: false, error: 'reset' })))).toContain('Reads and writes work');
+    expect(listEffects(simulateView(10, slow()))).toContain('Reads and writes work');
+    expect(listEffects(simulateView(10, slow({ status: false, error: 'reset' })))).toContain('Reads and writes work');
   });
 
   test.each<[string, MemberPlan]>([
@@ -60,19 +61,19 @@ describe('"reads and writes work"', () => {
     ['during an election', { status: { leaderId: undefined } }],
     ['while reads fail', { linearizable: { at: 1, error: { kind: 'timeout', text: 'timed out' } } }],
   ])('is not said %s', (_, plan) => {
-    expect(listEffects(viewAfter(10, slow(plan)))).not.toContain('Reads and writes work');
+    expect(listEffects(simulateView(10, slow(plan)))).not.toContain('Reads and writes work');
   });
 
   test.each<[ErrorCode, string]>([
     ['server-cert-expired', 'Clients cannot connect.'],
     ['client-cert-expired', 'Whether writes work is unknown.'],
   ])('gives way to the evidence of %s', (errorCode, effect) => {
-    const plan = { status: false, error: 'tls', errorCode, page: pageAfter(0) } as const;
+    const plan = { status: false, error: 'tls', errorCode, page: makePage(0) } as const;
     expect(
       getDiagnosis(
-        viewAfter(
+        simulateView(
           10,
-          all(() => plan),
+          planAll(() => plan),
         ),
       ).effect,
     ).toBe(effect);
@@ -81,8 +82,8 @@ describe('"reads and writes work"', () => {
 
 describe('members that stop responding', () => {
   const stall = (seconds: number, latency: number, state: 'hung' | 'down', names: readonly string[]) =>
-    viewAfter(20 + seconds, (at) => ({
-      ...all(() => ({ page: slowPage(at, latency, latency) }))(at),
+    simulateView(20 + seconds, (at) => ({
+      ...planAll(() => ({ page: makeSlowPage(at, latency, latency) }))(at),
       ...(at > 20 && Object.fromEntries(names.map((name) => [name, state]))),
     }));
 
@@ -104,11 +105,11 @@ test.each([
   ['a port behind a firewall', undefined, 'healthy'],
 ] as const)('a metrics timeout on %s', (_, code, verdict) => {
   const metricsError = { kind: 'timeout', text: 'timed out', attempts: [{ url: 'http://a:2381', code }] } as const;
-  const samples = samplesUntil(
+  const samples = simulateSamples(
     4,
-    all(() => ({ page: false })),
+    planAll(() => ({ page: false })),
   );
-  const view = viewOf(
+  const view = makeView(
     samples.map((sample) => ({ ...sample, members: sample.members.map((member) => ({ ...member, metricsError })) })),
   );
   expect(assessCluster(view).verdict).toBe(verdict);
@@ -119,16 +120,16 @@ describe('a login that is refused for lack of a leader', () => {
   const leaderless = { status: false, page: false, error: 'rpc', errorCode: 'no-leader' } as const;
 
   test('shows that a member is cut off', () => {
-    expect(getDiagnosis(viewAfter(10, () => ({ c: leaderless }))).headline).toMatch(/^c is cut off/);
+    expect(getDiagnosis(simulateView(10, () => ({ c: leaderless }))).headline).toMatch(/^c is cut off/);
   });
 
   test('shows that quorum is lost', () => {
-    expect(viewAfter(4, () => ({ a: 'down', b: 'down', c: leaderless })).quorum.state).toBe('lost');
+    expect(simulateView(4, () => ({ a: 'down', b: 'down', c: leaderless })).quorum.state).toBe('lost');
   });
 
   test('is a response even without a member list', () => {
     const endpoints = [{ endpoint: 'http://a:2379', error: { kind: 'rpc', code: 'no-leader', text: '' } }] as const;
-    const view = viewOf([{ ...threeAt(0), clusterId: undefined, members: [], endpoints }]);
+    const view = makeView([{ ...sampleCluster(0), clusterId: undefined, members: [], endpoints }]);
     expect(summarize(view)).toMatch(/^UNHEALTHY a:2379 responds but sees no leader\./);
     expect(assessCluster(view).exitCode).toBe(1);
   });
@@ -140,8 +141,8 @@ test.each([
 ])('no response for the first %s s is logged as "%s"', (seconds, text) => {
   const endpoints = [{ endpoint: 'http://a:2379', error: { kind: 'timeout', text: 'timed out' } }] as const;
   const hide = (sample: ClusterSample) => ({ ...sample, clusterId: undefined, members: [], endpoints });
-  const view = viewOf(
-    samplesUntil(seconds + 20, () => ({})).map((sample, i) => (2 * i < seconds ? hide(sample) : sample)),
+  const view = makeView(
+    simulateSamples(seconds + 20, () => ({})).map((sample, i) => (2 * i < seconds ? hide(sample) : sample)),
   );
   expect(view.timeline?.map((entry) => entry.text).sort()).toEqual(['etcdoc started: interval 2s', text].sort());
 });

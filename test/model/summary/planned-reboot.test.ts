@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
-import { slowPage, viewAfter } from '../causes/views.ts';
-import { pageAfter } from '../samples.ts';
+import { makeSlowPage, simulateView } from '../causes/views.ts';
+import { makePage } from '../samples.ts';
 
 /** The diagnosis while b reboots and the disk of c takes this long for an fsync. */
 function diagnoseReboot(fsyncSeconds?: number) {
-  const view = viewAfter(40, (at) => ({
+  const view = simulateView(40, (at) => ({
     b: { node: { cordoned: at >= 10 }, ...(at >= 20 && { status: false, page: false, error: 'refused' }) },
-    c: { node: { cordoned: false }, page: fsyncSeconds ? slowPage(at, fsyncSeconds, 0.004) : pageAfter(at) },
+    c: { node: { cordoned: false }, page: fsyncSeconds ? makeSlowPage(at, fsyncSeconds, 0.004) : makePage(at) },
   }));
   return getDiagnosis(view);
 }

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { formatStatusLine } from '../../../src/model/summary/status-line.ts';
 import { scenarios } from '../../ui/scenarios.ts';
-import { sampleOf } from '../samples.ts';
-import { clusterView } from '../views.ts';
+import { makeSample } from '../samples.ts';
+import { makeClusterView } from '../views.ts';
 
 test.each([
   ['healthy-3', '9c1f2b71 3/3 OK L=cp-2 t42 fsync 4.4 quota 26%'],
@@ -11,18 +11,18 @@ test.each([
   ['nospace', '9c1f2b71 3/3 OK L=cp-2 t42 NO-WRITES NOSPACE fsync 4.1 quota 100%!!cp-3 1 crit'],
   ['quorum-lost', '9c1f2b71 1/3 LOST no-leader t42 NO-WRITES fsync 4.1 quota 26% 1 crit'],
 ])('%s in one line', (name, expected) => {
-  expect(formatStatusLine(scenarios[name] ?? clusterView([]))).toBe(expected);
+  expect(formatStatusLine(scenarios[name] ?? makeClusterView([]))).toBe(expected);
 });
 
 test('an empty cluster has a line', () => {
   const quorum = { state: 'unknown', voters: 0, healthy: 0, needed: 0, canLose: 0 } as const;
-  const view = clusterView([], { clusterId: undefined, term: undefined, quorum });
+  const view = makeClusterView([], { clusterId: undefined, term: undefined, quorum });
   expect(formatStatusLine(view)).toBe('etcd 0/0 ? L=?');
 });
 
 test('a metrics page alone shows that a leader exists, but not which one or the member count', () => {
   const viewOf = (hasLeader: number) => {
-    const told = sampleOf({ seconds: 0, members: { a: { page: { etcd_server_has_leader: hasLeader } } } });
+    const told = makeSample({ seconds: 0, members: { a: { page: { etcd_server_has_leader: hasLeader } } } });
     const members = told.members.map((member) => ({ ...member, status: undefined }));
     return createMonitor({ windowSeconds: 60 }).push({ ...told, clusterId: undefined, members });
   };
@@ -32,12 +32,12 @@ test('a metrics page alone shows that a leader exists, but not which one or the 
 });
 
 test('reports a lack of responses', () => {
-  const stale = { ...(scenarios['quorum-lost'] ?? clusterView([])), freshness: { state: 'stale' } as const };
+  const stale = { ...(scenarios['quorum-lost'] ?? makeClusterView([])), freshness: { state: 'stale' } as const };
   expect(formatStatusLine(stale)).toContain('1/3 LOST STALE no-leader');
 });
 
 test('shows the likeliest cause and its subject unless the line already covers it', () => {
-  const view = scenarios['slow-disk'] ?? clusterView([]);
+  const view = scenarios['slow-disk'] ?? makeClusterView([]);
   const [cause] = view.causes;
   if (!cause) throw new Error('the scenario has a cause');
   const lineWith = (...causes: (typeof cause)[]) => formatStatusLine({ ...view, causes });

@@ -9,9 +9,9 @@ import { shortenViewNames } from '../../../src/model/view/short-names.ts';
 import { buildCheckReport } from '../../../src/report/check-json.ts';
 import { formatCheckReport } from '../../../src/report/check-text.ts';
 import { incidents } from '../causes/incidents.ts';
-import { namedAlike } from '../causes/troubles/same-name.ts';
-import { all, samplesUntil, slowPage, viewAfter, viewOf } from '../causes/views.ts';
-import { idOf, pageAfter } from '../samples.ts';
+import { withDefaultNames } from '../causes/troubles/same-name.ts';
+import { makeSlowPage, makeView, planAll, simulateSamples, simulateView } from '../causes/views.ts';
+import { makePage, toMemberId } from '../samples.ts';
 
 /** The words of line 1, each once for as long as it stood. */
 function wordsOf(samples: readonly ClusterSample[]): string[] {
@@ -28,12 +28,12 @@ describe('findings clear when the problem ends', () => {
     expect(wordsOf(samples)).toEqual(['HEALTHY', 'DEGRADED', 'HEALTHY']);
   });
   const slowDisk = (isMissing: (at: number) => boolean) =>
-    samplesUntil(60, (at) => ({ b: { page: !isMissing(at) && slowPage(at, 0.016, 0.004) } }));
+    simulateSamples(60, (at) => ({ b: { page: !isMissing(at) && makeSlowPage(at, 0.016, 0.004) } }));
   test('a slow disk whose metrics are missing for a moment', () => {
     expect(wordsOf(slowDisk((at) => at === 30 || at === 32))).toEqual(['HEALTHY', 'DEGRADED']);
   });
   test('a finding that stays unmeasurable is no longer asserted', () => {
-    expect(viewOf(slowDisk((at) => at >= 30)).findings.map(({ check }) => check)).toEqual(['metrics-unavailable']);
+    expect(makeView(slowDisk((at) => at >= 30)).findings.map(({ check }) => check)).toEqual(['metrics-unavailable']);
   });
 });
 
@@ -52,14 +52,14 @@ test('four manual restarts 30 seconds apart are not a crash loop', async () => {
 });
 
 describe('the start time', () => {
-  const full = { errors: [`memberID:${BigInt(`0x${idOf('b')}`)} alarm:NOSPACE `] };
+  const full = { errors: [`memberID:${BigInt(`0x${toMemberId('b')}`)} alarm:NOSPACE `] };
   const fullFrom = (from: number) =>
-    viewAfter(
+    simulateView(
       30,
-      all((at) => ({ page: pageAfter(at), status: at >= from ? full : {} })),
+      planAll((at) => ({ page: makePage(at), status: at >= from ? full : {} })),
     );
   const endOfAbsence = (from: number, to: number) =>
-    viewAfter(30, (at) => (at >= from && at < to ? { c: 'down' } : {})).events.find(
+    simulateView(30, (at) => (at >= from && at < to ? { c: 'down' } : {})).events.find(
       ({ kind, subjectName }) => kind === 'OK' && subjectName === 'c',
     )?.text;
   test('is unknown for a preexisting problem', () => {
@@ -75,15 +75,15 @@ describe('the start time', () => {
 });
 
 test('hides minor findings while a member is down', () => {
-  const slow = (at: number) => ({ page: pageAfter(at, { etcd_server_heartbeat_send_failures_total: at * 0.15 }) });
-  const view = viewAfter(40, (at) => ({ a: slow(at), ...(at >= 10 && { c: 'down' }) }));
+  const slow = (at: number) => ({ page: makePage(at, { etcd_server_heartbeat_send_failures_total: at * 0.15 }) });
+  const view = simulateView(40, (at) => ({ a: slow(at), ...(at >= 10 && { c: 'down' }) }));
   expect(view.findings).toContainEqual(expect.objectContaining({ check: 'heartbeat-failures', severity: 'warning' }));
   expect(getDiagnosis(view)).toMatchObject({ headline: 'c is down.', others: [] });
 });
 
 test('check has the same headline as top for every cause, after one verdict', () => {
   for (const samples of Object.values(incidents).flat()) {
-    const view = viewOf(samples);
+    const view = makeView(samples);
     const [, verdict, rest = ''] = /^([A-Z ]+)[^:]*: (.*)/s.exec(formatCheckReport(view, { failOn: 'critical' })) ?? [];
     const { headline, badge } = getDiagnosis(shortenViewNames(view));
     expect([badge.label, assessCluster(view).verdict.toUpperCase()]).toContain(verdict?.trim());
@@ -93,15 +93,15 @@ test('check has the same headline as top for every cause, after one verdict', ()
 
 test('check says up front what its window was too short to measure', () => {
   const lines = formatCheckReport(
-    viewAfter(4, () => ({})),
+    simulateView(4, () => ({})),
     { failOn: 'critical' },
   ).split('\n');
   expect(lines).toContainEqual(expect.stringMatching(/^Not checked: .*unusual writes/));
 });
 
 test('duplicate member names are disambiguated in text and unchanged in machine output', () => {
-  const view = viewOf(namedAlike(samplesUntil(30, (at) => (at < 10 ? {} : { c: 'down' }))));
-  expect(getDiagnosis(view).headline).toBe(`default:${idOf('c')} is down.`);
+  const view = makeView(withDefaultNames(simulateSamples(30, (at) => (at < 10 ? {} : { c: 'down' }))));
+  expect(getDiagnosis(view).headline).toBe(`default:${toMemberId('c')} is down.`);
   expect(view.findings.map(({ text }) => text)).toContain('3 members are named default');
   expect(buildCheckReport(view, { failOn: 'critical' }).members.map(({ name }) => name)).toEqual([
     'default',

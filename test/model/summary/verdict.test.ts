@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { assessCluster } from '../../../src/model/summary/verdict.ts';
-import { viewAfter } from '../causes/views.ts';
+import { simulateView } from '../causes/views.ts';
 
 const incidents = join(import.meta.dirname, '../../fixtures/incidents');
 const mildness = { unhealthy: 0, degraded: 1, healthy: 2, unknown: 0 } as const;
@@ -27,13 +27,13 @@ test.each(['furious-client', 'large-reads', 'one-way-partition'].map((name) => `
 test('an all-NaN page is not healthy', () => {
   const page = { etcd_server_has_leader: Number.NaN, etcd_server_is_leader: Number.NaN };
   const view = (numbers: Record<string, number>) =>
-    viewAfter(2, () => ({ a: { status: false, page: numbers }, b: 'gone', c: 'gone' }));
+    simulateView(2, () => ({ a: { status: false, page: numbers }, b: 'gone', c: 'gone' }));
   expect(assessCluster(view(page))).toEqual({ verdict: 'unknown', exitCode: 3 });
   expect(assessCluster(view({ ...page, etcd_server_has_leader: 1 })).exitCode).not.toBe(3);
 });
 
 test('members that etcdoc cannot query are not reported as dead', () => {
-  const view = viewAfter(30, () => ({ c: { status: false, page: false, error: 'local' } }));
+  const view = simulateView(30, () => ({ c: { status: false, page: false, error: 'local' } }));
   expect(view.causes.filter(({ severity }) => severity !== 'info')).toEqual([]);
   expect(view.findings).toContainEqual(
     expect.objectContaining({
@@ -46,10 +46,10 @@ test('members that etcdoc cannot query are not reported as dead', () => {
 
 test('members that etcdoc cannot query count as neither healthy nor lost', () => {
   const own = { status: false, page: false, error: 'local' } as const;
-  const one = viewAfter(30, () => ({ c: own }));
-  const two = viewAfter(30, () => ({ b: own, c: own }));
+  const one = simulateView(30, () => ({ c: own }));
+  const two = simulateView(30, () => ({ b: own, c: own }));
   for (const { findings } of [one, two]) expect(findings.map(({ check }) => check)).not.toContain('quorum-margin');
-  const five = viewAfter(30, () => ({ b: 'down', c: 'down', d: own, e: {} }));
+  const five = simulateView(30, () => ({ b: 'down', c: 'down', d: own, e: {} }));
   expect(five.findings.find(({ check }) => check === 'quorum-margin')?.text).toBe(
     'one more failure stops all writes: 2 of 5 voters healthy, 1 unknown',
   );

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { test } from 'vitest';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
-import { expectDurationsOfNamedThings } from './durations.ts';
+import { expectConsistentDurations } from './durations.ts';
 
 test.each([
   'recordings/quorum-lost-and-regained',
@@ -21,5 +21,5 @@ test.each([
 ])('in every view of %s, an entry lasts as long as the thing it names', async (name) => {
   const monitor = createMonitor({ windowSeconds: 60 });
   for await (const sample of readSamples(join(import.meta.dirname, `../../fixtures/${name}.ndjson.gz`)))
-    expectDurationsOfNamedThings(monitor.push(sample));
+    expectConsistentDurations(monitor.push(sample));
 });

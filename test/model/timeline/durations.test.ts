@@ -1,16 +1,16 @@
 import { expect, test } from 'vitest';
 import { createMonitor } from '../../../src/model/monitor.ts';
-import { type MemberPlans, samplesUntil } from '../causes/views.ts';
-import { beginning, pageAfter } from '../samples.ts';
-import { expectDurationsOfNamedThings } from './durations.ts';
-import { told } from './told.ts';
+import { type MemberPlans, simulateSamples } from '../causes/views.ts';
+import { makePage, startTimeMs } from '../samples.ts';
+import { expectConsistentDurations } from './durations.ts';
+import { listTimeline } from './told.ts';
 
 /** Each entry as "FROM-TO text", in seconds. Every view on the way must follow the rule. */
 function listEntries(seconds: number, plans: MemberPlans): string[] {
   const monitor = createMonitor({ windowSeconds: 60 });
-  for (const sample of samplesUntil(seconds, plans)) expectDurationsOfNamedThings(monitor.push(sample));
-  const toSecond = (at: number | undefined) => (at === undefined ? '' : (at - beginning) / 1000);
-  return told(monitor.latest).map(({ at, endedAt, text }) => `${toSecond(at)}-${toSecond(endedAt)} ${text}`);
+  for (const sample of simulateSamples(seconds, plans)) expectConsistentDurations(monitor.push(sample));
+  const toSecond = (at: number | undefined) => (at === undefined ? '' : (at - startTimeMs) / 1000);
+  return listTimeline(monitor.latest).map(({ at, endedAt, text }) => `${toSecond(at)}-${toSecond(endedAt)} ${text}`);
 }
 
 /** Each member is down in its ranges of seconds. Without a majority, the others see no leader. */
@@ -19,7 +19,7 @@ const downDuring =
   (at) => {
     const names = Object.keys(ranges);
     const down = names.filter((name) => ranges[name]?.some(([from, to]) => at >= from && at < to));
-    const leaderless = { status: { leaderId: undefined }, page: pageAfter(at, { etcd_server_has_leader: 0 }) };
+    const leaderless = { status: { leaderId: undefined }, page: makePage(at, { etcd_server_has_leader: 0 }) };
     const up = down.length * 2 > names.length ? leaderless : {};
     return Object.fromEntries(names.map((name) => [name, down.includes(name) ? 'down' : up]));
   };

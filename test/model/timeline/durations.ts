@@ -9,7 +9,7 @@ const formatSpan = ({ at, endedAt }: TimelineEntry, now: number): string =>
   formatDuration(Math.max(1, Math.round(((endedAt ?? now) - at) / 1000)));
 
 /** Asserts that each timeline entry has the start and the duration of the event that its short text names. */
-export function expectDurationsOfNamedThings(view: ClusterView): void {
+export function expectConsistentDurations(view: ClusterView): void {
   for (const entry of view.timeline ?? []) {
     if (entry.endedAt === undefined) expectOngoing(entry, view);
     else expectEnded(entry, view);

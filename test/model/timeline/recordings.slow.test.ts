@@ -1,16 +1,16 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { Monitor } from '../../../src/model/monitor.ts';
-import { lineOf, played, told } from './told.ts';
+import { formatTimelineLine, listTimeline, replayFixture } from './told.ts';
 
 describe('a maintenance of two nodes of a real Kubernetes', () => {
   let monitor: Monitor;
   beforeAll(async () => {
-    monitor = await played('kubernetes/node-maintenance');
+    monitor = await replayFixture('kubernetes/node-maintenance');
   });
   const viewAt = (utc: string) => monitor.viewAt(monitor.numberAt(Date.parse(`2026-12-22T${utc}.999Z`)));
 
   test('has six timeline entries', () => {
-    expect(monitor.latest?.timeline?.map(lineOf)).toEqual([
+    expect(monitor.latest?.timeline?.map(formatTimelineLine)).toEqual([
       '19:08:50 cp-2, cp-3: slow disk, WAL fsync p99 24 ms > 10 ms; backend commit p99 63 ms > 25 ms',
       '19:07:58 etcd restarted on cp-1: down 44s; leader moved to cp-3',
       '19:07:28 deployments rolled out in 4 namespaces: no impact, 106 writes/s, 46x the usual rate',
@@ -18,17 +18,23 @@ describe('a maintenance of two nodes of a real Kubernetes', () => {
       '19:05:03 w-01 and w-02 drained: no impact, 70 writes/s, 30x the usual rate',
       '19:03:45 etcdoc started: 3 members, interval 2s',
     ]);
-    expect(told(monitor.latest).map(({ severity }) => severity)).toEqual(['info', 'info', 'info', 'info', 'warning']);
+    expect(listTimeline(monitor.latest).map(({ severity }) => severity)).toEqual([
+      'info',
+      'info',
+      'info',
+      'info',
+      'warning',
+    ]);
   });
 
   test('shows no later events at a past moment', () => {
-    const [, reboot, later] = told(viewAt('19:06:44'));
+    const [, reboot, later] = listTimeline(viewAt('19:06:44'));
     expect(reboot).toMatchObject({
       text: 'cp-2 rebooting as planned: cordoned 19:05:55, down 19:06:04',
       endedAt: undefined,
     });
     expect(reboot?.events.flatMap(({ step }) => step ?? [])).toEqual(['cordoned', 'down']);
-    expect(reboot?.id).toBe(told(monitor.latest)[1]?.id);
+    expect(reboot?.id).toBe(listTimeline(monitor.latest)[1]?.id);
     expect(later).toBeUndefined();
   });
 
@@ -37,8 +43,11 @@ describe('a maintenance of two nodes of a real Kubernetes', () => {
   });
 
   test('shows write bursts without WAL access', async () => {
-    const { latest } = await played('kubernetes/node-maintenance', (sample) => ({ ...sample, writes: undefined }));
-    const loads = told(latest).filter(({ kind }) => kind === 'load');
+    const { latest } = await replayFixture('kubernetes/node-maintenance', (sample) => ({
+      ...sample,
+      writes: undefined,
+    }));
+    const loads = listTimeline(latest).filter(({ kind }) => kind === 'load');
     expect(loads.map(({ short }) => short)).toEqual(['write burst', 'write burst']);
   });
 });
@@ -61,8 +70,8 @@ test.each([
   ['incidents/furious-client', ['runaway writer: 886 writes/s']],
   ['recordings/learner', ['cp-4 was added', 'cp-4 was promoted']],
 ])('%s yields the entries %j, with each event in one of them', async (name, texts) => {
-  const { latest } = await played(name);
-  expect(told(latest).map(({ text }) => text)).toEqual(texts.map((text) => expect.stringContaining(text)));
+  const { latest } = await replayFixture(name);
+  expect(listTimeline(latest).map(({ text }) => text)).toEqual(texts.map((text) => expect.stringContaining(text)));
   const events = latest?.timeline?.flatMap((one) => one.events);
   expect(new Set(events)).toEqual(new Set(latest?.events));
   expect(events?.length).toBe(latest?.events.length);

@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { beginning, type MemberPlan, pageAfter, threeAt, writesOf } from '../samples.ts';
-import { told } from './told.ts';
+import { type MemberPlan, makePage, makeWrites, sampleCluster, startTimeMs } from '../samples.ts';
+import { listTimeline } from './told.ts';
 
 function viewAfter(seconds: number, sampleAt: (second: number) => ClusterSample): ClusterView | undefined {
   const monitor = createMonitor({ windowSeconds: 60 });
@@ -12,7 +12,9 @@ function viewAfter(seconds: number, sampleAt: (second: number) => ClusterSample)
 }
 
 const linesOf = (view: ClusterView | undefined) =>
-  told(view).map(({ severity, text, endedAt }) => `${severity}${endedAt === undefined ? ', still' : ''}: ${text}`);
+  listTimeline(view).map(
+    ({ severity, text, endedAt }) => `${severity}${endedAt === undefined ? ', still' : ''}: ${text}`,
+  );
 
 type Span = readonly [from: number, to: number];
 const within = (second: number, [from, to]: Span = [0, 0]) => second >= from && second < to;
@@ -35,15 +37,15 @@ describe('node maintenance', () => {
     linesOf(
       viewAfter(seconds, (second) => {
         const a = within(second, otherDown)
-          ? { status: { leaderId: undefined }, page: pageAfter(second, { etcd_server_has_leader: 0 }) }
+          ? { status: { leaderId: undefined }, page: makePage(second, { etcd_server_has_leader: 0 }) }
           : {};
         const start = down?.[1] ?? Number.POSITIVE_INFINITY;
         const hasReturned = second >= start;
         const hasRestarted = hasReturned && (outcome === 'reboot' || outcome === 'restart');
         const b = hasRestarted
-          ? { page: pageAfter(second - start, { process_start_time_seconds: beginning / 1000 + start }) }
+          ? { page: makePage(second - start, { process_start_time_seconds: startTimeMs / 1000 + start }) }
           : { ...(outcome === 'unknown' && { page: false as const }) };
-        const sample = threeAt(second, {
+        const sample = sampleCluster(second, {
           a,
           b: within(second, down) ? 'down' : b,
           c: within(second, otherDown) ? 'down' : {},
@@ -51,7 +53,7 @@ describe('node maintenance', () => {
         const nodeOf = (name: string) => ({
           name,
           cordoned: within(second, { b: cordoned, c: otherCordoned }[name]),
-          cordonedAt: beginning - 1000,
+          cordonedAt: startTimeMs - 1000,
           bootId:
             name === 'b' && hasReturned && second >= reportedAt && ['reboot', 'unknown'].includes(outcome) ? '2' : '1',
         });
@@ -132,26 +134,26 @@ describe('node maintenance', () => {
 });
 
 test('downtime is a lower bound for a member that was down in the first sample', () => {
-  const view = viewAfter(30, (second) => threeAt(second, { b: second < 20 ? 'down' : {} }));
+  const view = viewAfter(30, (second) => sampleCluster(second, { b: second < 20 ? 'down' : {} }));
   expect(linesOf(view)).toEqual(['critical: b was down: lasted at least 20s']);
 });
 
-const all = (second: number, plan: MemberPlan) => threeAt(second, { a: plan, b: plan, c: plan });
+const all = (second: number, plan: MemberPlan) => sampleCluster(second, { a: plan, b: plan, c: plan });
 
 test('an uncordon followed by pod starts reports the write rate', () => {
   const view = viewAfter(120, (second) => {
     const revision = BigInt(900 + 2 * second + 48 * Math.min(20, Math.max(0, second - 60)));
     const writers = within(second, [62, 82]) ? [{ resource: 'pods', puts: 100 }] : [];
     const nodes = [{ name: 'w-01', state: second < 60 ? 'cordoned' : 'open' } as const];
-    return { ...all(second, { status: { revision } }), writes: writesOf(writers, { nodes }) };
+    return { ...all(second, { status: { revision } }), writes: makeWrites(writers, { nodes }) };
   });
   expect(linesOf(view)).toEqual(['info: w-01 uncordoned: no impact, 50 writes/s, 25x the usual rate']);
-  expect(told(view)).toMatchObject([{ at: beginning + 60_000, endedAt: beginning + 80_000 }]);
+  expect(listTimeline(view)).toMatchObject([{ at: startTimeMs + 60_000, endedAt: startTimeMs + 80_000 }]);
 });
 
 test('an idle etcd does not become the baseline', () => {
   const view = viewAfter(400, (second) => {
-    const page = pageAfter(second, { etcd_debugging_mvcc_watcher_total: second < 60 ? 20 : 0 });
+    const page = makePage(second, { etcd_debugging_mvcc_watcher_total: second < 60 ? 20 : 0 });
     return all(second, { page, status: { revision: BigInt(900 + 2 * Math.min(60, second)) } });
   });
   expect(linesOf(view)).toEqual(['info, still: clients gone: no watchers, no writes']);
@@ -159,13 +161,19 @@ test('an idle etcd does not become the baseline', () => {
 });
 
 test('a cleared notice adds no second entry', () => {
-  const view = viewAfter(20, (second) => ({ ...threeAt(second), notices: within(second, [4, 10]) ? ['no room'] : [] }));
+  const view = viewAfter(20, (second) => ({
+    ...sampleCluster(second),
+    notices: within(second, [4, 10]) ? ['no room'] : [],
+  }));
   expect(linesOf(view)).toEqual(['warning: no room']);
 });
 
 test('caps the number of entries and of events per entry', () => {
-  const marks = Array.from({ length: 600 }, () => ({ at: beginning, text: 'mark' }));
-  expect(viewAfter(0, () => threeAt(0, {}, { marks }))?.timeline).toHaveLength(500);
-  const flapping = viewAfter(300, (second) => ({ ...threeAt(second), notices: second % 4 === 0 ? ['no room'] : [] }));
-  expect(told(flapping).map(({ events }) => events.length)).toEqual([100]);
+  const marks = Array.from({ length: 600 }, () => ({ at: startTimeMs, text: 'mark' }));
+  expect(viewAfter(0, () => sampleCluster(0, {}, { marks }))?.timeline).toHaveLength(500);
+  const flapping = viewAfter(300, (second) => ({
+    ...sampleCluster(second),
+    notices: second % 4 === 0 ? ['no room'] : [],
+  }));
+  expect(listTimeline(flapping).map(({ events }) => events.length)).toEqual([100]);
 });

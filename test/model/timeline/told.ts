@@ -4,10 +4,10 @@ import { createMonitor, type Monitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import type { TimelineEntry } from '../../../src/model/view/timeline-entry.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { clock } from '../watch-recording.ts';
+import { formatUtcTime } from '../watch-recording.ts';
 
 /** Replays a recording from test/fixtures into a new monitor. */
-export async function played(name: string, transform = (sample: ClusterSample) => sample): Promise<Monitor> {
+export async function replayFixture(name: string, transform = (sample: ClusterSample) => sample): Promise<Monitor> {
   const monitor = createMonitor({ windowSeconds: 60 });
   for await (const sample of readSamples(join(import.meta.dirname, `../../fixtures/${name}.ndjson.gz`)))
     monitor.push(transform(sample));
@@ -15,7 +15,7 @@ export async function played(name: string, transform = (sample: ClusterSample) =
 }
 
 /** Returns the timeline entries, oldest first, without marks and without the entry for etcdoc's start. */
-export const told = (view: ClusterView | undefined): TimelineEntry[] =>
+export const listTimeline = (view: ClusterView | undefined): TimelineEntry[] =>
   (view?.timeline ?? []).filter(({ kind, short }) => kind !== 'mark' && short !== 'etcdoc started').reverse();
 
-export const lineOf = ({ at, text }: TimelineEntry): string => `${clock(at)} ${text}`;
+export const formatTimelineLine = ({ at, text }: TimelineEntry): string => `${formatUtcTime(at)} ${text}`;

@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
-import { viewOf } from '../checks/check-findings.ts';
-import { idOf, threeAt } from '../samples.ts';
+import { evaluateSamples } from '../checks/check-findings.ts';
+import { sampleCluster, toMemberId } from '../samples.ts';
 
 /** How many changes are counted when all members report these leaders and terms, one after the other. */
 function changesOf(...reports: readonly (readonly [leader: string, term: bigint])[]): number {
   const samples = reports.map(([leader, term], at) => {
-    const plan = { status: { leaderId: idOf(leader), term } };
-    return threeAt(2 * at, { a: plan, b: plan, c: plan });
+    const plan = { status: { leaderId: toMemberId(leader), term } };
+    return sampleCluster(2 * at, { a: plan, b: plan, c: plan });
   });
-  return viewOf(samples).leader.changes;
+  return evaluateSamples(samples).leader.changes;
 }
 
 test('a new leader whose term arrives a sample later is one change', () => {

@@ -3,11 +3,11 @@ import { assessDrains } from '../../../src/model/maintenance/can-drain.ts';
 import type { StatusSample } from '../../../src/model/sample/sample.ts';
 import { assessCluster } from '../../../src/model/summary/verdict.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { viewOf } from '../causes/views.ts';
+import { makeView } from '../causes/views.ts';
 import { buildSample, buildSamples, buildView, type Cluster, listDrainable } from '../maintenance/member-states.ts';
-import { idOf } from '../samples.ts';
+import { toMemberId } from '../samples.ts';
 
-const findState = (view: ClusterView) => view.members.find(({ id }) => id === idOf('c'))?.state;
+const findState = (view: ClusterView) => view.members.find(({ id }) => id === toMemberId('c'))?.state;
 const degraded = (issue: string) => ({ kind: 'degraded', issues: expect.arrayContaining([issue]) });
 const gone = { status: false, page: false } as const;
 
@@ -61,14 +61,14 @@ describe('divergence', () => {
   });
 
   test('it ends when the revisions agree again', () => {
-    const view = viewOf([...buildSamples({ c: 'diverged' }), buildSample(12, {})]);
+    const view = makeView([...buildSamples({ c: 'diverged' }), buildSample(12, {})]);
     expect(findState(view)).toEqual({ kind: 'up' });
   });
 });
 
 test('unqueried voters count toward the quorum and make the verdict unknown', () => {
-  const unasked = ['d', 'e'].map((name) => ({ id: idOf(name), name, learner: false }));
-  const view = viewOf(buildSamples({}).map((sample) => ({ ...sample, unasked })));
+  const unasked = ['d', 'e'].map((name) => ({ id: toMemberId(name), name, learner: false }));
+  const view = makeView(buildSamples({}).map((sample) => ({ ...sample, unasked })));
   expect(view.quorum).toMatchObject({ voters: 5, needed: 3, healthy: 3 });
   expect(assessDrains(view).map(({ answer }) => answer)).toEqual(['unknown', 'unknown', 'unknown']);
   expect(assessCluster(view).exitCode).toBe(3);

@@ -1,7 +1,16 @@
 import { describe, expect, test } from 'vitest';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample, ErrorKind } from '../../../src/model/sample/sample.ts';
-import { idOf, type MemberPlan, type Page, pageAfter, roundTripsAfter, sampleOf, setOf, threeAt } from '../samples.ts';
+import {
+  countRoundTrips,
+  type MemberPlan,
+  makeMetricSet,
+  makePage,
+  makeSample,
+  type Page,
+  sampleCluster,
+  toMemberId,
+} from '../samples.ts';
 
 const viewOf = (samples: readonly ClusterSample[]) => {
   const monitor = createMonitor({ windowSeconds: 60 });
@@ -10,12 +19,14 @@ const viewOf = (samples: readonly ClusterSample[]) => {
   return monitor.latest;
 };
 const memberC = (plan: MemberPlan | 'down' | 'hung', seconds: readonly number[] = [0]) => {
-  const member = viewOf(seconds.map((at) => threeAt(at, { c: plan }))).members.find(({ id }) => id === idOf('c'));
+  const member = viewOf(seconds.map((at) => sampleCluster(at, { c: plan }))).members.find(
+    ({ id }) => id === toMemberId('c'),
+  );
   if (!member) throw new Error('no member c');
   return member;
 };
-const paged = (over: Page): MemberPlan => ({ page: pageAfter(0, over) });
-const alarm = (name: string, type: string) => `memberID:${BigInt(`0x${idOf(name)}`)} alarm:${type} `;
+const paged = (over: Page): MemberPlan => ({ page: makePage(0, over) });
+const alarm = (name: string, type: string) => `memberID:${BigInt(`0x${toMemberId(name)}`)} alarm:${type} `;
 
 describe('health', () => {
   test.each<[string, MemberPlan | 'down' | 'hung', string, string]>([
@@ -35,8 +46,8 @@ describe('health', () => {
     ],
     ['far behind', { status: { raftIndex: 1000n, appliedIndex: 200n } }, 'LAG', 'warning'],
     ['near its quota', paged({ etcd_server_quota_backend_bytes: 21_000_000 }), 'WARN', 'critical'],
-    ['without gRPC', { status: false, error: 'rpc', page: pageAfter(0) }, 'WARN', 'warning'],
-    ['of which Status is refused', { status: false, error: 'auth', page: pageAfter(0) }, 'UNKNOWN', 'unknown'],
+    ['without gRPC', { status: false, error: 'rpc', page: makePage(0) }, 'WARN', 'warning'],
+    ['of which Status is refused', { status: false, error: 'auth', page: makePage(0) }, 'UNKNOWN', 'unknown'],
     ['without metrics', { page: false }, 'NOMETRICS', 'unknown'],
     [
       'that etcdoc cannot ask for want of file descriptors',
@@ -50,7 +61,7 @@ describe('health', () => {
     const slow = (seconds: number) => ({
       etcd_disk_wal_fsync_duration_seconds: { 0.016: 0, 0.064: seconds * 50, Infinity: 0 },
     });
-    const view = viewOf([0, 2].map((at) => threeAt(at, { c: { page: pageAfter(at, slow(at)) } })));
+    const view = viewOf([0, 2].map((at) => sampleCluster(at, { c: { page: makePage(at, slow(at)) } })));
     expect(view.members.map(({ health }) => health)).toEqual(['ok', 'ok', 'SLOW']);
     expect(view.findings).toMatchObject([
       { check: 'wal-fsync-p99', subjectName: 'c', threshold: 0.01, text: 'WAL fsync p99 64 ms > 10 ms' },
@@ -64,7 +75,7 @@ describe('the problem text', () => {
     expect(memberC('hung').problem).toBe(
       'not responding: its host is off or cut off, or etcd is frozen, starved of CPU or waiting for its disk (timeout after 2s)',
     );
-    expect(memberC({ status: false, error: 'timeout', page: pageAfter(0) }).problem).toBe(
+    expect(memberC({ status: false, error: 'timeout', page: makePage(0) }).problem).toBe(
       'not responding: it still serves metrics, so it is overloaded or waiting for its disk (timeout after 2s)',
     );
   });
@@ -87,7 +98,8 @@ test.each<[ErrorKind, string]>([
 );
 
 describe('roles', () => {
-  const roles = (over: Parameters<typeof threeAt>[1]) => viewOf([threeAt(0, over)]).members.map(({ role }) => role);
+  const roles = (over: Parameters<typeof sampleCluster>[1]) =>
+    viewOf([sampleCluster(0, over)]).members.map(({ role }) => role);
   test('are distinguished', () =>
     expect(
       roles({ c: 'down', d: { learner: true }, e: { name: '', clientUrls: [], status: false, page: false } }),
@@ -95,24 +107,24 @@ describe('roles', () => {
   test("follow the member's self-reported learner status", () =>
     expect(roles({ c: { learner: true, status: { learner: false } } })).toEqual(['leader', 'follower', 'follower']));
   test('an unnamed member is shown by its id', () =>
-    expect(viewOf([threeAt(0, { c: { name: '' } })]).members[2]?.label).toBe('8e9e05c5'));
+    expect(viewOf([sampleCluster(0, { c: { name: '' } })]).members[2]?.label).toBe('8e9e05c5'));
 });
 
 describe('age', () => {
   const down = { c: 'down' } as const;
   test('counts from the last response', () => {
-    const view = viewOf([threeAt(0), threeAt(2), threeAt(4, down), threeAt(6, down)]);
+    const view = viewOf([sampleCluster(0), sampleCluster(2), sampleCluster(4, down), sampleCluster(6, down)]);
     expect(view.members.map(({ ageSeconds }) => ageSeconds)).toEqual([0, 0, 4]);
   });
   test('is unknown for a member that never responded', () =>
-    expect(viewOf([threeAt(0, down), threeAt(2, down)]).members[2]?.ageSeconds).toBeUndefined());
+    expect(viewOf([sampleCluster(0, down), sampleCluster(2, down)]).members[2]?.ageSeconds).toBeUndefined());
 });
 
 describe('freshness', () => {
   const none = { a: 'down', b: 'down', c: 'down' } as const;
   test('complete, partial, stale', () => {
     const monitor = createMonitor({ windowSeconds: 60 });
-    const at = (seconds: number, over = {}) => monitor.push(threeAt(seconds, over)).freshness;
+    const at = (seconds: number, over = {}) => monitor.push(sampleCluster(seconds, over)).freshness;
     const complete = at(0);
     expect(complete).toMatchObject({ state: 'complete' });
     expect(at(2, { c: 'down' })).toEqual({ state: 'partial', completeAt: complete.completeAt });
@@ -123,20 +135,20 @@ describe('freshness', () => {
     expect(at(12).state).toBe('complete');
   });
   test('does not wait for a member that never started', () =>
-    expect(viewOf([threeAt(0, { d: { name: '', clientUrls: [], status: false, page: false } })]).freshness.state).toBe(
-      'complete',
-    ));
+    expect(
+      viewOf([sampleCluster(0, { d: { name: '', clientUrls: [], status: false, page: false } })]).freshness.state,
+    ).toBe('complete'));
 });
 
 describe('alarms', () => {
   const errors = [alarm('b', 'NOSPACE'), alarm('c', 'NOSPACE')];
   test('are listed once per member though each member repeats them', () => {
     const view = viewOf([
-      threeAt(0, { a: { status: { errors } }, b: { status: { errors } }, c: { status: { errors } } }),
+      sampleCluster(0, { a: { status: { errors } }, b: { status: { errors } }, c: { status: { errors } } }),
     ]);
     expect(view.alarms).toEqual([
-      { memberId: idOf('b'), memberName: 'b', type: 'NOSPACE' },
-      { memberId: idOf('c'), memberName: 'c', type: 'NOSPACE' },
+      { memberId: toMemberId('b'), memberName: 'b', type: 'NOSPACE' },
+      { memberId: toMemberId('c'), memberName: 'c', type: 'NOSPACE' },
     ]);
     expect(view.members.map(({ alarms }) => alarms.length)).toEqual([0, 1, 1]);
     expect(view.findings.filter(({ check }) => check === 'alarm-nospace')).toMatchObject([
@@ -145,7 +157,7 @@ describe('alarms', () => {
   });
   test('are read with and without the trailing space, several in one text, and beyond 2^63', () => {
     const text = 'memberID:18446744073709551615 alarm:CORRUPT memberID:5 alarm:NOSPACE';
-    expect(viewOf([threeAt(0, { a: { status: { errors: [text] } } })]).alarms).toEqual([
+    expect(viewOf([sampleCluster(0, { a: { status: { errors: [text] } } })]).alarms).toEqual([
       { memberId: '5', memberName: '5', type: 'NOSPACE' },
       { memberId: 'ffffffffffffffff', memberName: 'ffffffff', type: 'CORRUPT' },
     ]);
@@ -153,14 +165,14 @@ describe('alarms', () => {
   test('are sorted by name, regardless of the reported order', () => {
     const told = ['b', 'c', 'a'].map((name) => alarm(name, 'NOSPACE'));
     const namesOf = (errors: readonly string[]) => {
-      const view = viewOf([threeAt(0, { a: { name: 'cp-10', status: { errors } }, b: { name: 'cp-9' } })]);
+      const view = viewOf([sampleCluster(0, { a: { name: 'cp-10', status: { errors } }, b: { name: 'cp-9' } })]);
       return [view.alarms.map(({ memberName }) => memberName).join(' '), view.findings[0]?.text];
     };
     expect(namesOf(told)).toEqual(namesOf(told.toReversed()));
     expect(namesOf(told)).toEqual(['c cp-9 cp-10', expect.stringContaining('raised by c, cp-9, cp-10:')]);
   });
   test('of a removed member belong to the cluster, not to a row', () => {
-    const view = viewOf([threeAt(0, { a: { status: { errors: ['memberID:99 alarm:CORRUPT '] } } })]);
+    const view = viewOf([sampleCluster(0, { a: { status: { errors: ['memberID:99 alarm:CORRUPT '] } } })]);
     expect(view.alarms).toHaveLength(1);
     expect(view.members.flatMap(({ alarms }) => alarms)).toEqual([]);
     expect(view.findings[0]).toMatchObject({ check: 'alarm-corrupt' });
@@ -169,53 +181,55 @@ describe('alarms', () => {
 
 describe('the cluster', () => {
   test('counts replicated work once and sums per-member work', () => {
-    const { totals } = viewOf([threeAt(0), threeAt(2)]);
+    const { totals } = viewOf([sampleCluster(0), sampleCluster(2)]);
     expect(totals).toMatchObject({ putsPerSecond: 10, rangesPerSecond: 300 });
     expect(totals.watchers).toBeUndefined();
   });
   test('has no total if a member with metrics lacks the value', () => {
-    const { etcd_mvcc_range_total: _, ...page } = pageAfter(2);
-    expect(viewOf([threeAt(0), threeAt(2, { c: { page } })]).totals.rangesPerSecond).toBeUndefined();
+    const { etcd_mvcc_range_total: _, ...page } = makePage(2);
+    expect(viewOf([sampleCluster(0), sampleCluster(2, { c: { page } })]).totals.rangesPerSecond).toBeUndefined();
   });
   test('measures revisions per second over ten seconds', () => {
-    const at = (seconds: number) => threeAt(seconds, { b: { status: { revision: BigInt(1000 + seconds * 300) } } });
+    const at = (seconds: number) =>
+      sampleCluster(seconds, { b: { status: { revision: BigInt(1000 + seconds * 300) } } });
     expect(viewOf([at(0)]).revisionPerSecond).toBeUndefined();
     expect(viewOf([0, 2, 4, 6, 8, 10, 12].map(at)).revisionPerSecond).toBe(300);
-    expect(viewOf([at(10), threeAt(12)]).revisionPerSecond).toBeUndefined();
+    expect(viewOf([at(10), sampleCluster(12)]).revisionPerSecond).toBeUndefined();
   });
   test('has the RTT between members by direction', () => {
-    const key = `etcd_network_peer_round_trip_time_seconds{To="${idOf('b')}"}`;
+    const key = `etcd_network_peer_round_trip_time_seconds{To="${toMemberId('b')}"}`;
     const at = (seconds: number) =>
-      threeAt(seconds, {
-        a: { page: pageAfter(seconds, { [key]: { 0.0008: 0, 0.0016: roundTripsAfter(seconds), Infinity: 0 } }) },
+      sampleCluster(seconds, {
+        a: { page: makePage(seconds, { [key]: { 0.0008: 0, 0.0016: countRoundTrips(seconds), Infinity: 0 } }) },
       });
     const { rtt } = viewOf([at(0), at(2)]);
-    expect(rtt[idOf('a')]?.[idOf('b')]).toMatchObject({
+    expect(rtt[toMemberId('a')]?.[toMemberId('b')]).toMatchObject({
       value: expect.closeTo(0.0016, 4),
       level: 'ok',
       observations: 2,
     });
-    expect(rtt[idOf('b')]?.[idOf('a')]?.value).toBeUndefined();
+    expect(rtt[toMemberId('b')]?.[toMemberId('a')]?.value).toBeUndefined();
   });
   test('lists versions lowest first', () =>
     expect(
-      viewOf([threeAt(0, { a: { status: { version: '3.10.1' } }, b: { status: { version: '3.9.2' } } })]).versions,
+      viewOf([sampleCluster(0, { a: { status: { version: '3.10.1' } }, b: { status: { version: '3.9.2' } } })])
+        .versions,
     ).toEqual(['3.5.16', '3.9.2', '3.10.1']));
   test('treats a compact revision of -1 as never compacted', () => {
     const at = (revision: number) =>
-      viewOf([threeAt(0, { a: paged({ etcd_debugging_mvcc_compact_revision: revision }) })]).compactRevision;
+      viewOf([sampleCluster(0, { a: paged({ etcd_debugging_mvcc_compact_revision: revision }) })]).compactRevision;
     expect([at(-1), at(8)]).toEqual([undefined, 8]);
   });
 });
 
 test('a metrics-only member is down when its scrape fails, with the scrape error as the reason', () => {
   const alone = (page: boolean) => {
-    const sample = sampleOf({ seconds: page ? 0 : 15, members: { x: { name: '', clientUrls: [], status: false } } });
+    const sample = makeSample({ seconds: page ? 0 : 15, members: { x: { name: '', clientUrls: [], status: false } } });
     const members = sample.members.map((member) => ({
       ...member,
       peerUrls: [],
       ...(page
-        ? { metrics: { from: 'x', seconds: 0.01, bytes: 1, mono: sample.mono, set: setOf(pageAfter(0)) } }
+        ? { metrics: { from: 'x', seconds: 0.01, bytes: 1, mono: sample.mono, set: makeMetricSet(makePage(0)) } }
         : { metricsError: { kind: 'refused' as const, text: 'page refused' } }),
     }));
     return { ...sample, clusterId: undefined, members };

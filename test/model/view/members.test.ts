@@ -1,23 +1,23 @@
 import { expect, test } from 'vitest';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { listVotersLeaderLast, sortMembers } from '../../../src/model/view/members.ts';
-import { beginning, memberOf, sampleOf } from '../samples.ts';
-import { memberView } from '../views.ts';
+import { makeMember, makeSample, startTimeMs } from '../samples.ts';
+import { makeMemberView } from '../views.ts';
 
 test('sorts members in natural order, unnamed ones last', () => {
   const names = ['cp-10', '', 'cp-2', 'cp-1'];
   const members = names.map((name) => {
-    const member = memberView(name || '8e9e05c5');
+    const member = makeMemberView(name || '8e9e05c5');
     return { ...member, sample: { ...member.sample, name } };
   });
   expect(sortMembers(members).map(({ label }) => label)).toEqual(['cp-1', 'cp-2', 'cp-10', '8e9e05c5']);
 });
 
 test('the view sorts members regardless of the member list order', () => {
-  const sample = sampleOf({ seconds: 0, members: {} });
-  const members = ['m10', 'm2', 'm1'].map((name, at) => memberOf('a', { id: `${at + 1}`, name }, sample.mono));
+  const sample = makeSample({ seconds: 0, members: {} });
+  const members = ['m10', 'm2', 'm1'].map((name, at) => makeMember('a', { id: `${at + 1}`, name }, sample.mono));
   const view = createMonitor({ windowSeconds: 60 }).push({ ...sample, members });
-  expect(view.at).toBe(beginning);
+  expect(view.at).toBe(startTimeMs);
   expect(view.members.map(({ label }) => label)).toEqual(['m1', 'm2', 'm10']);
 });
 
@@ -30,6 +30,6 @@ test('puts the leader last and omits members that cannot be defragmented', () =>
     ['cp-5', { role: 'unstarted' }],
     ['cp-6', { role: 'follower' }],
   ] as const;
-  const members = rows.map(([name, more]) => ({ ...memberView(name), ...more }));
+  const members = rows.map(([name, more]) => ({ ...makeMemberView(name), ...more }));
   expect(listVotersLeaderLast(members).map(({ label }) => label)).toEqual(['cp-2', 'cp-6', 'cp-1']);
 });

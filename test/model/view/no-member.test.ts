@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import type { ErrorKind } from '../../../src/model/sample/sample.ts';
 import { explainNoMember } from '../../../src/model/view/members.ts';
-import { healthyView } from '../views.ts';
+import { makeHealthyView } from '../views.ts';
 
 const whyWith = (...kinds: ErrorKind[]) =>
   explainNoMember(
-    { ...healthyView(), endpoints: kinds.map((kind) => ({ endpoint: 'a', error: { kind, text: kind } })) },
+    { ...makeHealthyView(), endpoints: kinds.map((kind) => ({ endpoint: 'a', error: { kind, text: kind } })) },
     [],
   );
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
-import { idOf, type MemberPlan, threeAt } from '../samples.ts';
+import { type MemberPlan, sampleCluster, toMemberId } from '../samples.ts';
 
 const last = (samples: readonly ClusterSample[]) => {
   const monitor = createMonitor({ windowSeconds: 60 });
@@ -10,8 +10,8 @@ const last = (samples: readonly ClusterSample[]) => {
   if (!view) throw new Error('no view');
   return view;
 };
-const over = (seconds: number, plan: Parameters<typeof threeAt>[1], step = 2) =>
-  Array.from({ length: seconds / step + 1 }, (_, i) => threeAt(i * step, plan));
+const over = (seconds: number, plan: Parameters<typeof sampleCluster>[1], step = 2) =>
+  Array.from({ length: seconds / step + 1 }, (_, i) => sampleCluster(i * step, plan));
 const checksOf = (samples: readonly ClusterSample[]) => last(samples).findings.map(({ check }) => check);
 
 const noLeader: MemberPlan = { status: { leaderId: undefined, errors: ['etcdserver: no leader'] } };
@@ -56,9 +56,9 @@ describe('quorum', () => {
 
   test('is lost and regained', () => {
     const monitor = createMonitor({ windowSeconds: 60 });
-    monitor.push(threeAt(0));
-    expect(monitor.push(threeAt(2, { a: noLeader, b: 'down', c: 'down' })).quorum.state).toBe('lost');
-    expect(monitor.push(threeAt(4)).quorum.state).toBe('ok');
+    monitor.push(sampleCluster(0));
+    expect(monitor.push(sampleCluster(2, { a: noLeader, b: 'down', c: 'down' })).quorum.state).toBe('lost');
+    expect(monitor.push(sampleCluster(4)).quorum.state).toBe('ok');
     expect(monitor.latest?.events.map(({ text }) => text)).toContain('quorum restored after 2s');
   });
 });
@@ -96,7 +96,7 @@ describe('a metrics page alone', () => {
   const alone = (seconds: number, peers: Readonly<Record<string, number>>, hasLeader: number): ClusterSample => {
     const links = Object.entries(peers).map(([id, up]) => [`etcd_network_active_peers{Local="1",Remote="${id}"}`, up]);
     const page = { etcd_server_has_leader: hasLeader, ...Object.fromEntries(links) };
-    return { ...threeAt(seconds, { a: { status: false, page }, b: 'gone', c: 'gone' }), clusterId: undefined };
+    return { ...sampleCluster(seconds, { a: { status: false, page }, b: 'gone', c: 'gone' }), clusterId: undefined };
   };
   const blind = (peers: Readonly<Record<string, number>>) => [0, 10, 20, 30].map((at) => alone(at, peers, 0));
   const saidOf = (samples: readonly ClusterSample[], check: string) =>
@@ -117,37 +117,37 @@ describe('a metrics page alone', () => {
   test('or two are not assumed to cover all voters', () => {
     const page = { etcd_server_has_leader: 1 };
     const pages = { a: { status: false, page }, b: { status: false, page }, c: 'gone' } as const;
-    const two: ClusterSample = { ...threeAt(0, pages), clusterId: undefined };
+    const two: ClusterSample = { ...sampleCluster(0, pages), clusterId: undefined };
     expect(checksOf([two])).not.toContain('even-members');
-    const one: ClusterSample = { ...threeAt(0, { ...pages, b: 'down' }), clusterId: undefined };
+    const one: ClusterSample = { ...sampleCluster(0, { ...pages, b: 'down' }), clusterId: undefined };
     expect(checksOf([one])).not.toContain('quorum-margin');
   });
 });
 
 describe('the leader', () => {
   const led = (seconds: number, name: string, term: bigint) => {
-    const status = { leaderId: idOf(name), term };
-    return threeAt(seconds, { a: { status }, b: { status }, c: { status } });
+    const status = { leaderId: toMemberId(name), term };
+    return sampleCluster(seconds, { a: { status }, b: { status }, c: { status } });
   };
 
   test('is the one reported with the highest term', () => {
     const view = last([
-      threeAt(0, {
+      sampleCluster(0, {
         a: { status: { term: 2n } },
-        b: { status: { term: 3n, leaderId: idOf('b') } },
+        b: { status: { term: 3n, leaderId: toMemberId('b') } },
         c: { status: { term: 9n, leaderId: undefined } },
       }),
     ]);
-    expect(view.leader).toMatchObject({ id: idOf('b'), name: 'b', changes: 0 });
+    expect(view.leader).toMatchObject({ id: toMemberId('b'), name: 'b', changes: 0 });
     expect(view.term).toBe(9n);
     expect(view.members.map(({ role }) => role)).toEqual(['follower', 'leader', 'follower']);
   });
   test('is identified by the other members when it is unresponsive', () => {
-    const view = last([threeAt(0, { a: 'down' })]);
+    const view = last([sampleCluster(0, { a: 'down' })]);
     expect(view.members[0]).toMatchObject({ role: 'leader', health: 'DOWN' });
   });
   test('changes are counted and reported, except the first leader seen', () => {
-    const silent = threeAt(4, { a: 'down', b: noLeader, c: noLeader });
+    const silent = sampleCluster(4, { a: 'down', b: noLeader, c: noLeader });
     const view = last([led(0, 'a', 2n), led(2, 'a', 2n), silent, led(6, 'b', 3n), led(8, 'b', 3n)]);
     expect(view.leader).toMatchObject({
       name: 'b',
@@ -169,7 +169,7 @@ describe('the leader', () => {
     expect(view.events[0]?.text).toBe('leader changed: a re-elected, term 4');
   });
   test('leaves a gap in the timeline while no member is reachable', () => {
-    const view = last([led(0, 'a', 2n), threeAt(2, { a: 'down', b: 'down', c: 'down' }), led(4, 'a', 2n)]);
+    const view = last([led(0, 'a', 2n), sampleCluster(2, { a: 'down', b: 'down', c: 'down' }), led(4, 'a', 2n)]);
     expect(view.leader.spans.map(({ name }) => name)).toEqual(['a', 'a']);
     expect(view.leader).toMatchObject({ changes: 0 });
   });

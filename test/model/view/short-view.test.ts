@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { shortenNamesInText, shortenViewNames } from '../../../src/model/view/short-names.ts';
-import { textsOf } from '../steps.ts';
-import { clusterView, memberView, troubledView } from '../views.ts';
+import { toStepTexts } from '../steps.ts';
+import { makeClusterView, makeMemberView, makeTroubledView } from '../views.ts';
 
 const node = 'k8s-control-plane-1';
-const view = clusterView([memberView(node), memberView('k8s-control-plane-10')]);
-const troubled = troubledView('b');
+const view = makeClusterView([makeMemberView(node), makeMemberView('k8s-control-plane-10')]);
+const troubled = makeTroubledView('b');
 
 test.each([
   [`${node} leads, k8s-control-plane-10: down (${node})`, 'plane-1 leads, plane-10: down (plane-1)'],
@@ -18,7 +18,7 @@ test('a step uses the short member name and keeps its command', () => {
   if (!cause) throw new Error('the view has a cause');
   const next = [{ where: `on ${node}`, command: `ping -c 20 ${node}` }, `bring ${node} back first`];
   const [short] = shortenViewNames({ ...view, causes: [{ ...cause, next, do: next }] }).causes;
-  expect(textsOf(short?.next)).toEqual([`on plane-1: ping -c 20 ${node}`, 'bring plane-1 back first']);
+  expect(toStepTexts(short?.next)).toEqual([`on plane-1: ping -c 20 ${node}`, 'bring plane-1 back first']);
   expect(short?.do).toEqual(short?.next);
 });
 

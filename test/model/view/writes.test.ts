@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { WriterSample, WritesSample } from '../../../src/model/sample/writes-sample.ts';
-import { idOf, sampleOf, writesOf } from '../samples.ts';
+import { makeSample, makeWrites, toMemberId } from '../samples.ts';
 
 /** Who writes after samples every two seconds; the raft index of the cluster and that of the log by sample. */
 function writesAfter(samples: readonly { reached?: number; isDown?: boolean; writes: WritesSample }[]) {
@@ -13,7 +13,7 @@ function writesAfter(samples: readonly { reached?: number; isDown?: boolean; wri
       b: { status },
       c: { status },
     };
-    monitor.push({ ...sampleOf({ seconds: index * 2, members }), writes });
+    monitor.push({ ...makeSample({ seconds: index * 2, members }), writes });
   });
   return monitor.latest?.writes;
 }
@@ -23,7 +23,7 @@ const row = (namespace: string, more: Partial<WriterSample> = {}) => ({
 });
 
 test('sums objects across namespaces within a sample, not over time', () => {
-  const writes = writesOf([row('a'), row('b')]);
+  const writes = makeWrites([row('a'), row('b')]);
   expect(writesAfter([{ writes }, { writes }])?.writers[0]?.objects).toBe(8);
 });
 
@@ -33,12 +33,12 @@ test.each([
   ['ReplicaSet web-1', 'Job sync', undefined],
 ])('pods of %s and of %s belong to %s', (one, other, both) =>
   expect(
-    writesAfter([{ writes: writesOf([row('a', { owner: one }), row('b', { owner: other })]) }])?.writers[0]?.owner,
+    writesAfter([{ writes: makeWrites([row('a', { owner: one }), row('b', { owner: other })]) }])?.writers[0]?.owner,
   ).toBe(both),
 );
 
 test('the total includes entries that were counted but not decoded', () => {
-  const found = writesAfter([{ writes: writesOf([row('a')], { unread: { entries: 90, bytes: 9000 } }) }]);
+  const found = writesAfter([{ writes: makeWrites([row('a')], { unread: { entries: 90, bytes: 9000 } }) }]);
   expect(found?.total.writesPerSecond).toBe(50);
   expect(found?.others.writesPerSecond).toBe(45);
   expect(found?.problem).toMatch(/^90 more entries were counted/);
@@ -47,20 +47,20 @@ test('the total includes entries that were counted but not decoded', () => {
 test('writes that etcd rejects after logging them count only as attempts', () => {
   const status = { errors: ['alarm:CORRUPT'] };
   const view = createMonitor({ windowSeconds: 60 }).push({
-    ...sampleOf({ seconds: 0, members: { a: { status } } }),
-    writes: writesOf([row('web')]),
+    ...makeSample({ seconds: 0, members: { a: { status } } }),
+    writes: makeWrites([row('web')]),
   });
   expect(view.writes?.problem).toMatch(/^these are only attempts: .* the CORRUPT alarm is active$/);
 });
 
 describe('the WAL of a member that is down', () => {
-  const at = (reached: number, index: number) => ({ reached, writes: writesOf([], { index }) });
+  const at = (reached: number, index: number) => ({ reached, writes: makeWrites([], { index }) });
   test('stops advancing while the cluster continues', () =>
     expect(writesAfter([at(50, 50), at(52, 50), at(54, 50)])?.problem).toMatch(/its member is down or cut off$/));
   test('is immediately reported as stale', () => {
     const ofMember = (reached: number, index: number, isDown: boolean) => ({
       ...{ reached, isDown },
-      writes: writesOf([], { index, memberId: idOf('a') }),
+      writes: makeWrites([], { index, memberId: toMemberId('a') }),
     });
     const samples = [ofMember(50, 50, false), ofMember(52, 52, false), ofMember(54, 52, true)];
     expect(writesAfter(samples)?.problem).toBeUndefined();
@@ -69,7 +69,7 @@ describe('the WAL of a member that is down', () => {
   test('does not count the entries that it missed as new writes when it is back', () => {
     const written = (reached: number, index: number, puts: number) => ({
       reached,
-      writes: writesOf([row('a', { puts })], { index }),
+      writes: makeWrites([row('a', { puts })], { index }),
     });
     const samples = [at(500, 50), at(510, 50), written(520, 300, 250), written(530, 530, 230), written(540, 540, 10)];
     expect(writesAfter(samples)?.total.writesPerSecond).toBe(5);

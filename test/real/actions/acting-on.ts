@@ -2,12 +2,12 @@ import { execFile } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { type Ended, type RunOptions, runProgram } from '../../cli/program.ts';
+import { type ProcessResult, type RunOptions, runProgram } from '../../cli/program.ts';
 import { resolveEtcdBinary } from '../../lab/binaries.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 
 /** One entry of `etcdctl endpoint status -w json`. */
-export type Told = {
+export type EndpointStatus = {
   readonly Endpoint: string;
   readonly Status: {
     readonly header: { readonly member_id: number; readonly revision: number };
@@ -19,7 +19,7 @@ export type Told = {
 };
 
 /** Creates runners for etcdoc and etcdctl. Both reach the cluster through the ETCDCTL_* variables. */
-export function actingOn(cluster: LabCluster) {
+export function createClusterRunner(cluster: LabCluster) {
   const { tls, endpoints } = cluster;
   const files = tls && { ETCDCTL_CACERT: tls.ca, ETCDCTL_CERT: tls.cert, ETCDCTL_KEY: tls.key };
   const env = { ETCDCTL_ENDPOINTS: endpoints[0] ?? '', ...files };
@@ -33,12 +33,12 @@ export function actingOn(cluster: LabCluster) {
   };
   return {
     env,
-    run: (args: readonly string[], options: RunOptions = {}): Promise<Ended> =>
+    run: (args: readonly string[], options: RunOptions = {}): Promise<ProcessResult> =>
       runProgram(args, { ...options, env: { ...env, ...options.env } }),
     etcdctl,
     /** Returns each member's status as etcdctl reports it, keyed by endpoint. */
-    told: async (): Promise<ReadonlyMap<string, Told['Status']>> => {
-      const members = JSON.parse(await etcdctl('endpoint', 'status', '-w', 'json')) as readonly Told[];
+    readStatuses: async (): Promise<ReadonlyMap<string, EndpointStatus['Status']>> => {
+      const members = JSON.parse(await etcdctl('endpoint', 'status', '-w', 'json')) as readonly EndpointStatus[];
       return new Map(members.map(({ Endpoint, Status }) => [Endpoint, Status]));
     },
   };
@@ -55,11 +55,11 @@ export async function leaveUnusedSpace({ members: [member] }: LabCluster, mebiby
 }
 
 /** Returns the names of the members that the output reports as defragmented, in order. */
-export const defragmentedIn = (stdout: string): string[] =>
+export const listDefragmentedMembers = (stdout: string): string[] =>
   [...stdout.matchAll(/ done +(\S+) is defragmented/g)].map(([, name = '']) => name);
 
 /** Throws if the server logs show overlapping defragmentations. Returns the number of defragmentations. */
-export function oneAtATime({ members }: LabCluster): number {
+export function assertSerialDefrags({ members }: LabCluster): number {
   const intervals = members.flatMap(({ name, logFile }) => {
     const log = readFileSync(logFile, 'utf8');
     const findTimes = (message: string) =>

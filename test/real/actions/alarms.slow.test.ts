@@ -2,17 +2,17 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startCluster } from '../../lab/cluster.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { waitForLeader } from '../../lab/leadership.ts';
-import { actingOn } from './acting-on.ts';
+import { createClusterRunner } from './acting-on.ts';
 
 /** The id of no member, as etcd has it in the alarm CORRUPT. */
 const noMember = '0';
 
 describe('alarms without a member, and no quota', () => {
   let cluster: LabCluster;
-  let program: ReturnType<typeof actingOn>;
+  let program: ReturnType<typeof createClusterRunner>;
   beforeAll(async () => {
     cluster = await startCluster({ quotaBytes: -1 });
-    program = actingOn(cluster);
+    program = createClusterRunner(cluster);
   });
   afterAll(() => cluster?.stop());
 

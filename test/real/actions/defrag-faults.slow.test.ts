@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { programCommand } from '../../cli/program.ts';
+import { resolveProgramCommand } from '../../cli/program.ts';
 import { startCluster } from '../../lab/cluster.ts';
 import { kill9, pause, restart, resume } from '../../lab/faults.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
@@ -8,13 +8,13 @@ import { moveLeader, waitForLeader } from '../../lab/leadership.ts';
 import type { LabMember } from '../../lab/member.ts';
 import { slowDownDisk } from '../../lab/slow-disk.ts';
 import { eventually } from '../../lab/wait.ts';
-import { actingOn, defragmentedIn, leaveUnusedSpace } from './acting-on.ts';
+import { createClusterRunner, leaveUnusedSpace, listDefragmentedMembers } from './acting-on.ts';
 
 let cluster: LabCluster;
-let program: ReturnType<typeof actingOn>;
+let program: ReturnType<typeof createClusterRunner>;
 beforeAll(async () => {
   cluster = await startCluster({ members: 5, version: '3.7' });
-  program = actingOn(cluster);
+  program = createClusterRunner(cluster);
   await leaveUnusedSpace(cluster);
 });
 afterAll(() => cluster?.stop());
@@ -29,7 +29,7 @@ async function inTurn(): Promise<LabMember[]> {
 async function during(member: LabMember, then: (child: { readonly signal: () => void }) => Promise<void>) {
   // A slower disk would fail the write test before the defragmentation.
   const heal = await slowDownDisk(member, 700);
-  const [file, ...words] = await programCommand('defrag', '--cluster', '--compaction=false');
+  const [file, ...words] = await resolveProgramCommand('defrag', '--cluster', '--compaction=false');
   const child = spawn(file, words, { env: { PATH: process.env.PATH, HOME: '/nonexistent', ...program.env } });
   let [stdout, stderr] = ['', ''];
   child.stdout.on('data', (text) => {
@@ -59,7 +59,7 @@ test('Ctrl-C stops after the current member and reports what was not done', asyn
   if (!first || !second) throw new Error('there are five members');
   const { code, stdout } = await during(second, async ({ signal }) => signal());
   expect(code).toBe(130);
-  expect(defragmentedIn(stdout)).toEqual([first.name, second.name]);
+  expect(listDefragmentedMembers(stdout)).toEqual([first.name, second.name]);
   expect(stdout.replace(/\s+/g, ' ')).toMatch(
     /STOPPED defrag: cancelled; 2 members defragmented .*; not done: the defragmentation of m\d, the defragmentation of m\d, /,
   );
@@ -87,8 +87,8 @@ test('when leadership changes midway, the new leader goes last', async () => {
   if (!first || !fourth) throw new Error('there are five members');
   const { code, stdout } = await during(first, () => moveLeader(cluster, fourth));
   expect(code, stdout).toBe(0);
-  expect(defragmentedIn(stdout)).toHaveLength(5);
-  expect(defragmentedIn(stdout).at(-1)).toBe(fourth.name);
+  expect(listDefragmentedMembers(stdout)).toHaveLength(5);
+  expect(listDefragmentedMembers(stdout).at(-1)).toBe(fourth.name);
 });
 
 test('when a member dies half way the others are left alone', async () => {
@@ -96,7 +96,7 @@ test('when a member dies half way the others are left alone', async () => {
   if (!first || !second) throw new Error('there are five members');
   const { code, stdout } = await during(second, () => kill9(second));
   expect(code).toBe(1);
-  expect(defragmentedIn(stdout)).toEqual([first.name]);
+  expect(listDefragmentedMembers(stdout)).toEqual([first.name]);
   expect(stdout).toContain(`FAILED  ${second.name} could not be defragmented: `);
   expect(stdout).toContain(`after   ${second.name} is NOT healthy (`);
   expect(stdout).toContain('note    --continue-on-error does not apply after etcd failed');
@@ -111,7 +111,7 @@ test('pings detect a member that freezes midway', async () => {
   expect(code).toBe(1);
   expect(stdout).toContain(`FAILED  ${first.name} could not be defragmented: `);
   expect(stdout).toMatch(/has not responded to a ping/);
-  expect(defragmentedIn(stdout)).toEqual([]);
+  expect(listDefragmentedMembers(stdout)).toEqual([]);
 });
 
 test('a member that freezes right after its defragmentation blocks the remaining ones', async () => {
@@ -126,7 +126,7 @@ test('a member that freezes right after its defragmentation blocks the remaining
   const running = program.run(['defrag', '--cluster', '--compaction=false'], { onStdout });
   const { code, stdout } = await running.finally(() => resume(first));
   expect(code, stdout).toBe(1);
-  expect(defragmentedIn(stdout)).toEqual([first.name]);
+  expect(listDefragmentedMembers(stdout)).toEqual([first.name]);
 });
 
 test('a damaged database, a lost quorum and a missing voter are refused', async () => {

@@ -9,7 +9,7 @@ import { isRunning, type LabMember } from '../../lab/member.ts';
 import { fillQuotaUpTo } from '../../lab/quota.ts';
 import { eventually } from '../../lab/wait.ts';
 import { runWithShortTimings } from '../with-short-timings.ts';
-import { actingOn, defragmentedIn } from './acting-on.ts';
+import { createClusterRunner, listDefragmentedMembers } from './acting-on.ts';
 
 runWithShortTimings();
 
@@ -17,11 +17,11 @@ const mebi = 2 ** 20;
 const quotaBytes = 32 * mebi;
 let cluster: LabCluster;
 let member: LabMember;
-let program: ReturnType<typeof actingOn>;
+let program: ReturnType<typeof createClusterRunner>;
 beforeAll(async () => {
   // A release that ends with the next write after a defragmentation that had no room.
   cluster = await startCluster({ members: 3, version: '3.4', quotaBytes });
-  program = actingOn(cluster);
+  program = createClusterRunner(cluster);
   member = cluster.members[1] ?? expect.fail('there are members');
   await onSmallDisk(member);
   // The database is full enough for a rescue, but stays below the quota.
@@ -67,7 +67,7 @@ test('the plan reports a full local disk and advises checking the others', async
 test('warns that a member will exit on the next write after a failed defragmentation, and the advice recovers it', async () => {
   const { code, stdout } = await program.run(['defrag', '--compaction=false', '--endpoints', member.clientUrl]);
   expect(code).toBe(1);
-  expect(defragmentedIn(stdout)).toEqual([]);
+  expect(listDefragmentedMembers(stdout)).toEqual([]);
   expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(
     /FAILED defrag: m2 could not be defragmented: .*no space left on device; m2 runs 3\.4\.\d+ and will crash on the next write: free disk space, remove member\/snap\/db\.tmp\.\* in its data directory and restart it/,
   );

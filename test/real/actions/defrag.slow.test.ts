@@ -5,25 +5,25 @@ import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { waitForLeader } from '../../lab/leadership.ts';
 import { startLoad } from '../../lab/load.ts';
 import { addLearner, removeMember } from '../../lab/membership.ts';
-import { actingOn, defragmentedIn, leaveUnusedSpace } from './acting-on.ts';
+import { createClusterRunner, leaveUnusedSpace, listDefragmentedMembers } from './acting-on.ts';
 
 let cluster: LabCluster;
-let program: ReturnType<typeof actingOn>;
+let program: ReturnType<typeof createClusterRunner>;
 beforeAll(async () => {
   cluster = await startCluster({ members: 3, tls: 'mtls' });
-  program = actingOn(cluster);
+  program = createClusterRunner(cluster);
 });
 afterAll(() => cluster?.stop());
 
-const sizes = async () => [...(await program.told()).values()].map(({ dbSize }) => dbSize);
+const sizes = async () => [...(await program.readStatuses()).values()].map(({ dbSize }) => dbSize);
 
 test('a dry run shows the plan and changes nothing, not even the raft index', async () => {
-  const before = [...(await program.told()).values()].map(({ raftIndex }) => raftIndex);
+  const before = [...(await program.readStatuses()).values()].map(({ raftIndex }) => raftIndex);
   const { code, stdout } = await program.run(['defrag', '--cluster', '--dry-run', '--auto-disalarm']);
   expect(code).toBe(0);
   expect(stdout).toMatch(/^Plan: defragment 3 members.*\n( {2}\d\. .*\n(?: {5}.*\n)*){5}/);
   expect(stdout).toMatch(/Nothing was changed \(--dry-run\)\.\n$/);
-  expect([...(await program.told()).values()].map(({ raftIndex }) => raftIndex)).toEqual(before);
+  expect([...(await program.readStatuses()).values()].map(({ raftIndex }) => raftIndex)).toEqual(before);
 });
 
 test('a slow connection gets the full --dial-timeout', async () => {
@@ -45,13 +45,13 @@ test('without a terminal, compacts and shrinks every database under load, leader
     const { code, stdout, stderr } = await program.run(['defrag', '--cluster', '--move-leader']);
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
     expect(stdout).toMatch(/ done +compacted to revision/);
-    expect(defragmentedIn(stdout)).toHaveLength(3);
+    expect(listDefragmentedMembers(stdout)).toHaveLength(3);
     const state = `${leader.name} is healthy \\(read in .*\\): id ${leader.id}, leader`;
     expect(stdout).toMatch(
       new RegExp(`Z before +${state} ${leader.name}, revision \\d+, term \\d+, index \\d+, size [\\d.]+M`),
     );
     expect(stdout).toMatch(new RegExp(`Z after +${state} (?!${leader.name})`));
-    expect(defragmentedIn(stdout).at(-1)).toBe(leader.name);
+    expect(listDefragmentedMembers(stdout).at(-1)).toBe(leader.name);
     expect(stdout).toMatch(/\nOK defrag: 3 members defragmented in .*: [\d.]+M before, \d+\S* now\n$/);
     for (const [at, size] of (await sizes()).entries()) expect(size).toBeLessThan((before[at] ?? 0) / 4);
     expect(await waitForLeader(cluster)).not.toBe(leader);
@@ -69,7 +69,7 @@ test('etcd-defrag invocations work the same: one endpoint, several, all, and by 
   const defragmented = async (...flags: string[]) => {
     const { code, stdout } = await program.run(['defrag', ...flags, ...files]);
     expect(code, stdout).toBe(0);
-    return defragmentedIn(stdout).sort();
+    return listDefragmentedMembers(stdout).sort();
   };
   expect(await defragmented(`--endpoints=${one}`)).toEqual([first]);
   expect(await defragmented(`--endpoints=${one},${two}`)).toEqual([first, second]);
@@ -99,7 +99,7 @@ test('etcd-defrag variables work too, and the result is available as JSON', asyn
   const { before, after } = JSON.parse(stdout).members;
   const { id: leader } = await waitForLeader(cluster);
   expect(before).toHaveLength(3);
-  const statuses = await program.told();
+  const statuses = await program.readStatuses();
   for (const { id, name, clientUrl } of cluster.members) {
     const revision = String(statuses.get(clientUrl)?.header.revision);
     expect(after).toContainEqual(expect.objectContaining({ id, name, health: 'healthy', leader, revision }));
@@ -111,7 +111,7 @@ test('a learner is skipped, or rejected if it is the only target', async () => {
   try {
     const all = await program.run(['defrag', '--cluster']);
     expect(all.code, all.stdout).toBe(0);
-    expect(defragmentedIn(all.stdout)).toHaveLength(3);
+    expect(listDefragmentedMembers(all.stdout)).toHaveLength(3);
     expect(all.stdout).toContain('- late is skipped: learners reject defragmentation');
     const endpoints = [...cluster.endpoints, learner.clientUrl].join();
     const alone = await program.run(['defrag', '--endpoints', learner.clientUrl], {});

@@ -3,8 +3,8 @@ import { startCluster } from '../../lab/cluster.ts';
 import { restart } from '../../lab/faults.ts';
 import { waitForLeader } from '../../lab/leadership.ts';
 import { addMember, removeMember } from '../../lab/membership.ts';
-import { patiently } from '../check/cluster.ts';
-import { actingOn } from './acting-on.ts';
+import { retryUntilPassing } from '../check/cluster.ts';
+import { createClusterRunner } from './acting-on.ts';
 
 test('the CORRUPT alarm stays until the diverged member is replaced', async () => {
   const cluster = await startCluster({ version: '3.5', members: 3 });
@@ -14,8 +14,8 @@ test('the CORRUPT alarm stays until the diverged member is replaced', async () =
   const odd = cluster.members.find((member) => member !== leader);
   if (odd === undefined) throw new Error('a follower');
   const disarmSays = (code: number, said: RegExp, ...flags: readonly string[]) =>
-    patiently(async () => {
-      const ran = await actingOn(cluster).run(['disarm', 'corrupt', '--yes', ...flags]);
+    retryUntilPassing(async () => {
+      const ran = await createClusterRunner(cluster).run(['disarm', 'corrupt', '--yes', ...flags]);
       expect(ran.stdout.replaceAll(/\s+/g, ' ')).toMatch(said);
       expect(ran.code).toBe(code);
       expect((await api.status()).errors).toHaveLength(code === 0 ? 0 : 1);

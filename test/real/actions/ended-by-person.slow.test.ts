@@ -9,14 +9,14 @@ import { toLabConnection } from '../../lab/connection.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { eventually } from '../../lab/wait.ts';
 import { openProgram } from '../../terminal/program.ts';
-import { actingOn } from './acting-on.ts';
+import { createClusterRunner } from './acting-on.ts';
 
 let cluster: LabCluster;
-let program: ReturnType<typeof actingOn>;
+let program: ReturnType<typeof createClusterRunner>;
 beforeAll(async () => {
   // Old revisions are removed so slowly that a compaction takes seconds.
   cluster = await startCluster({ members: 3, extraArgs: ['--experimental-compaction-batch-limit=1'] });
-  program = actingOn(cluster);
+  program = createClusterRunner(cluster);
   for (let at = 0; at < 500; at += 1) await member().api.put('often', 'x');
 });
 afterAll(() => cluster?.stop());

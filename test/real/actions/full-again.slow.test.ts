@@ -2,13 +2,13 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startCluster } from '../../lab/cluster.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { eventually, sleep } from '../../lab/wait.ts';
-import { actingOn } from './acting-on.ts';
+import { createClusterRunner } from './acting-on.ts';
 
 let cluster: LabCluster;
-let program: ReturnType<typeof actingOn>;
+let program: ReturnType<typeof createClusterRunner>;
 beforeAll(async () => {
   cluster = await startCluster({ members: 3, version: '3.6', quotaBytes: 4 * 2 ** 20 });
-  program = actingOn(cluster);
+  program = createClusterRunner(cluster);
 });
 afterAll(() => cluster?.stop());
 

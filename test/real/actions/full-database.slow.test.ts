@@ -4,16 +4,16 @@ import { restart } from '../../lab/faults.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { fillQuota } from '../../lab/quota.ts';
 import { runWithShortTimings } from '../with-short-timings.ts';
-import { actingOn, defragmentedIn } from './acting-on.ts';
+import { createClusterRunner, listDefragmentedMembers } from './acting-on.ts';
 
 runWithShortTimings();
 
 const quotaBytes = 4 * 2 ** 20;
 let cluster: LabCluster;
-let program: ReturnType<typeof actingOn>;
+let program: ReturnType<typeof createClusterRunner>;
 beforeAll(async () => {
   cluster = await startCluster({ members: 3, version: '3.7', tls: 'mtls', quotaBytes });
-  program = actingOn(cluster);
+  program = createClusterRunner(cluster);
 });
 afterAll(() => cluster?.stop());
 
@@ -45,7 +45,7 @@ test('one command recovers a full database: the alarm clears and writes resume',
   expect(stdout).toMatch(/ done +the data is not growing; no writes in \d+ s\n/);
   expect(await alarms()).toBe('');
   await member().put('after', 'it');
-  for (const { dbSize } of (await program.told()).values()) expect(dbSize).toBeLessThan(quotaBytes / 2);
+  for (const { dbSize } of (await program.readStatuses()).values()) expect(dbSize).toBeLessThan(quotaBytes / 2);
   expect(await program.etcdctl('get', '--prefix', 'etcdoc/')).toBe('');
   expect((await program.run(['rescue', 'nospace', '--yes'])).stdout).toMatch(/^OK rescue: nothing to do: /);
 });
@@ -78,6 +78,6 @@ test('reports when the live data is too large, and leaves the files unchanged', 
   expect(stdout.replace(/\s+/g, ' ')).toMatch(
     /STOPPED the live data of m\d fills its quota: delete unneeded keys, or raise --quota-backend-bytes/,
   );
-  expect(defragmentedIn(stdout)).toEqual([]);
+  expect(listDefragmentedMembers(stdout)).toEqual([]);
   expect(await alarms()).toContain('NOSPACE');
 });

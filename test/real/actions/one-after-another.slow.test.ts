@@ -3,7 +3,7 @@ import { startCluster } from '../../lab/cluster.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { fillQuota } from '../../lab/quota.ts';
 import { runWithShortTimings } from '../with-short-timings.ts';
-import { actingOn, leaveUnusedSpace, oneAtATime } from './acting-on.ts';
+import { assertSerialDefrags, createClusterRunner, leaveUnusedSpace } from './acting-on.ts';
 
 runWithShortTimings();
 
@@ -13,7 +13,7 @@ afterEach(() => Promise.all(open.splice(0).map((cluster) => cluster.stop())));
 async function start(options: Parameters<typeof startCluster>[0]) {
   const cluster = await startCluster({ members: 3, version: '3.6', ...options });
   open.push(cluster);
-  return { cluster, program: actingOn(cluster) };
+  return { cluster, program: createClusterRunner(cluster) };
 }
 
 const oneDone = / done +m\d is defragmented/;
@@ -33,7 +33,7 @@ test("a killed run's lock expires, and the next run waits for it", async () => {
   const { code, stdout } = await program.run(['defrag', '--cluster']);
   expect(code, stdout).toBe(0);
   expect(stdout).toMatch(/^\S+Z waiting etcdoc defrag is running on host \S+ \(since \d\d:\d\d\), .*release/m);
-  expect(oneAtATime(cluster)).toBe(4);
+  expect(assertSerialDefrags(cluster)).toBe(4);
   expect(await reserved()).toBe('');
 });
 

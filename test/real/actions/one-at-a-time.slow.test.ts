@@ -1,13 +1,13 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startCluster } from '../../lab/cluster.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { actingOn, leaveUnusedSpace, oneAtATime } from './acting-on.ts';
+import { assertSerialDefrags, createClusterRunner, leaveUnusedSpace } from './acting-on.ts';
 
 let cluster: LabCluster;
-let program: ReturnType<typeof actingOn>;
+let program: ReturnType<typeof createClusterRunner>;
 beforeAll(async () => {
   cluster = await startCluster({ members: 3 });
-  program = actingOn(cluster);
+  program = createClusterRunner(cluster);
   await leaveUnusedSpace(cluster, 24);
 });
 afterAll(() => cluster?.stop());
@@ -19,6 +19,6 @@ test('defragmentations started simultaneously on every node run in sequence', as
     cluster.members.map(({ clientUrl }) => program.run(['defrag', '--endpoints', clientUrl, '--compaction=false'])),
   );
   expect(runs.map(({ code }) => code)).toEqual([0, 0, 0]);
-  expect(oneAtATime(cluster)).toBe(3);
+  expect(assertSerialDefrags(cluster)).toBe(3);
   expect(await reserved()).toBe('');
 });

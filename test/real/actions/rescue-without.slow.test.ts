@@ -7,15 +7,15 @@ import { pickFollower } from '../../lab/leadership.ts';
 import type { LabMember } from '../../lab/member.ts';
 import { eventually } from '../../lab/wait.ts';
 import { runWithShortTimings } from '../with-short-timings.ts';
-import { actingOn, defragmentedIn } from './acting-on.ts';
+import { createClusterRunner, listDefragmentedMembers } from './acting-on.ts';
 
 runWithShortTimings();
 
 let cluster: LabCluster;
-let program: ReturnType<typeof actingOn>;
+let program: ReturnType<typeof createClusterRunner>;
 beforeAll(async () => {
   cluster = await startCluster({ members: 3, version: '3.7', quotaBytes: 4 * 2 ** 20 });
-  program = actingOn(cluster);
+  program = createClusterRunner(cluster);
 });
 afterAll(() => cluster?.stop());
 beforeEach(fillWithRevisions);
@@ -75,7 +75,7 @@ test('with a member down, both the refusal and check print the command that clea
 
   const { code, stdout } = await run(toldCommand(refused.stdout));
   expect(code, stdout).toBe(0);
-  expect(defragmentedIn(stdout)).toHaveLength(2);
+  expect(listDefragmentedMembers(stdout)).toHaveLength(2);
   expect(oneLine(stdout)).toMatch(/ OK rescue: .*the alarm NOSPACE is disarmed; writes work: .*; when m\d is back, /);
   expect(await alarms()).toBe('');
   await there(dead)[0]?.api.put('clients', 'write again');

@@ -7,13 +7,13 @@ import { restart } from '../../lab/faults.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { pickFollower, waitForLeader } from '../../lab/leadership.ts';
 import { openProgram } from '../../terminal/program.ts';
-import { actingOn } from './acting-on.ts';
+import { createClusterRunner } from './acting-on.ts';
 
 let cluster: LabCluster;
-let program: ReturnType<typeof actingOn>;
+let program: ReturnType<typeof createClusterRunner>;
 beforeAll(async () => {
   cluster = await startCluster({ members: 3 });
-  program = actingOn(cluster);
+  program = createClusterRunner(cluster);
 });
 afterAll(() => cluster?.stop());
 

@@ -6,14 +6,14 @@ import { startCluster } from '../../lab/cluster.ts';
 import { kill9 } from '../../lab/faults.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { waitForLeader } from '../../lab/leadership.ts';
-import { actingOn } from './acting-on.ts';
+import { createClusterRunner } from './acting-on.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-snapshot-'));
 let cluster: LabCluster;
-let program: ReturnType<typeof actingOn>;
+let program: ReturnType<typeof createClusterRunner>;
 beforeAll(async () => {
   cluster = await startCluster({ members: 3, tls: 'mtls' });
-  program = actingOn(cluster);
+  program = createClusterRunner(cluster);
 });
 afterAll(async () => {
   await cluster?.stop();

@@ -5,18 +5,18 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { programCommand } from '../../cli/program.ts';
+import { resolveProgramCommand } from '../../cli/program.ts';
 import { startCluster } from '../../lab/cluster.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { openProgram } from '../../terminal/program.ts';
-import { actingOn } from './acting-on.ts';
+import { createClusterRunner } from './acting-on.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-pipe-'));
 let cluster: LabCluster;
-let program: ReturnType<typeof actingOn>;
+let program: ReturnType<typeof createClusterRunner>;
 beforeAll(async () => {
   cluster = await startCluster({ members: 1 });
-  program = actingOn(cluster);
+  program = createClusterRunner(cluster);
   // More than a pipe holds.
   for (let key = 0; key < 64; key += 1) await cluster.members[0]?.api.put(`large/${key}`, new Uint8Array(256 * 1024));
 });
@@ -27,7 +27,7 @@ afterAll(async () => {
 
 /** Runs a line of a shell in which `snapshot` stands for the command. Gives what each side of the pipe ended with, and stderr. */
 async function shell(line: string) {
-  const [file, ...words] = await programCommand('snapshot', '-', '--daemon-port', '0');
+  const [file, ...words] = await resolveProgramCommand('snapshot', '-', '--daemon-port', '0');
   const script = `snapshot() { "$0" "$@"; }; set -- ${words.map((word) => `'${word}'`).join(' ')}; ${line}; echo "\${PIPESTATUS[*]}"`;
   const env = { PATH: process.env.PATH, HOME: '/nonexistent', ETCDOC_HOST_ROOT: '/nonexistent', ...program.env };
   const { stdout, stderr } = await promisify(execFile)('bash', ['-c', script, file], { cwd: directory, env });

@@ -4,7 +4,7 @@ import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { waitForLeader } from '../../lab/leadership.ts';
 import type { LabMember } from '../../lab/member.ts';
 import { slowDownDisk } from '../../lab/slow-disk.ts';
-import { actingOn } from './acting-on.ts';
+import { createClusterRunner } from './acting-on.ts';
 
 // Nobody writes, so that the voter that stores nothing looks like the others until an entry passes through the log.
 
@@ -18,7 +18,7 @@ const faults: Readonly<Record<string, (cluster: LabCluster, member: LabMember) =
 
 test.each(Object.entries(faults))('with a voter %s no action runs, and it is not made leader', async (_, begin) => {
   const cluster = await startCluster({ members: 3, proxyPeers: true, electionMs: 3000 });
-  const program = actingOn(cluster);
+  const program = createClusterRunner(cluster);
   const run = async (...words: string[]) => {
     const { code, stdout } = await program.run(words);
     return { code, said: stdout.replaceAll(/\s+/g, ' ') };

@@ -5,16 +5,16 @@ import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { moveLeader, waitForLeader } from '../../lab/leadership.ts';
 import type { LabMember } from '../../lab/member.ts';
 import { runWithShortTimings } from '../with-short-timings.ts';
-import { actingOn } from './acting-on.ts';
+import { createClusterRunner } from './acting-on.ts';
 
 runWithShortTimings();
 
 let cluster: LabCluster;
-let program: ReturnType<typeof actingOn>;
+let program: ReturnType<typeof createClusterRunner>;
 let followers: LabMember[];
 beforeAll(async () => {
   cluster = await startCluster({ members: 3, version: '3.6', inMemory: true });
-  program = actingOn(cluster);
+  program = createClusterRunner(cluster);
   const leader = await waitForLeader(cluster);
   followers = cluster.members.filter((member) => member !== leader);
 });
@@ -75,7 +75,7 @@ test('leadership is not transferred if the other members cannot reach each other
     if (leader === undefined || split.links === undefined) throw new Error('the cluster has members and links');
     await moveLeader(split, leader);
     split.links.partition(others.slice(0, 1), others.slice(1));
-    const { code, stdout } = await actingOn(split).run(['drain-ready', leader.name, '--yes']);
+    const { code, stdout } = await createClusterRunner(split).run(['drain-ready', leader.name, '--yes']);
     expect({ code, stdout: stdout.replaceAll(/\s+/g, ' ') }).toMatchObject({
       code: 1,
       stdout: expect.stringMatching(/FAILED drain-ready: .*m2 and m3 cannot reach each other/),

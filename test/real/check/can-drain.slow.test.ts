@@ -5,10 +5,10 @@ import { pickFollower, waitForLeader } from '../../lab/leadership.ts';
 import { startLoad } from '../../lab/load.ts';
 import { slowDownDisk } from '../../lab/slow-disk.ts';
 import { eventually } from '../../lab/wait.ts';
-import { othersOf } from '../scenarios/lab.ts';
-import { connectionFlags, runOn } from '../scenarios/program.ts';
+import { listOtherMembers } from '../scenarios/lab.ts';
+import { buildConnectionFlags, runOnCluster } from '../scenarios/program.ts';
 import { runWithShortTimings } from '../with-short-timings.ts';
-import { checkedJson, patiently } from './cluster.ts';
+import { retryUntilPassing, runJsonCheck } from './cluster.ts';
 
 runWithShortTimings();
 
@@ -18,7 +18,8 @@ beforeAll(async () => {
 });
 afterAll(() => cluster?.stop());
 
-const ask = (name: string, ...more: string[]) => checkedJson(...connectionFlags(cluster), '--can-drain', name, ...more);
+const ask = (name: string, ...more: string[]) =>
+  runJsonCheck(...buildConnectionFlags(cluster), '--can-drain', name, ...more);
 
 test('an idle cluster gives unknown, or yes with a write probe', async () => {
   const isYes = async () => {
@@ -27,7 +28,7 @@ test('an idle cluster gives unknown, or yes with a write probe', async () => {
     return true;
   };
   await eventually(isYes, { timeoutMs: 150_000, intervalMs: 1000, label: 'a member that may go' });
-  await patiently(async () => {
+  await retryUntilPassing(async () => {
     const report = await ask((await pickFollower(cluster)).name);
     expect(report).toMatchObject({ exitCode: 3, maintenance: [{ answer: 'unknown' }] });
     expect(JSON.stringify(report.maintenance)).toContain('--write-test');
@@ -35,7 +36,7 @@ test('an idle cluster gives unknown, or yes with a write probe', async () => {
 });
 
 test("refuses while another voter's disk hangs, and check identifies the disk", async () => {
-  const [one, other] = othersOf(cluster, await waitForLeader(cluster));
+  const [one, other] = listOtherMembers(cluster, await waitForLeader(cluster));
   if (one === undefined || other === undefined) throw new Error('the cluster has two followers');
   const heal = await slowDownDisk(other, 600_000);
   try {
@@ -44,15 +45,15 @@ test("refuses while another voter's disk hangs, and check identifies the disk", 
     expect(refusal.maintenance[0].reasons.join()).toContain(other.name);
     const load = startLoad(cluster, { putsPerSecond: 1, seconds: 120 });
     try {
-      await patiently(async () => {
-        const report = await checkedJson(...connectionFlags(cluster));
+      await retryUntilPassing(async () => {
+        const report = await runJsonCheck(...buildConnectionFlags(cluster));
         expect(report.exitCode).toBe(1);
         expect(report.causes).toContainEqual(
           expect.objectContaining({ cause: 'entries-not-stored', subject: other.name }),
         );
       });
       expect((await ask(one.name)).exitCode).toBe(1);
-      const ready = await runOn(cluster, 'drain-ready', [one.name, '--yes', '--timeout', '20s']);
+      const ready = await runOnCluster(cluster, 'drain-ready', [one.name, '--yes', '--timeout', '20s']);
       expect(ready.code, ready.stdout).toBe(1);
     } finally {
       await load.stop();

@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import { expect } from 'vitest';
 import { type MetricEntry, metricRegistry } from '../../../src/model/metrics/registry.ts';
 import { measureWidth } from '../../../src/text/width.ts';
-import { type Ended, runProgram } from '../../cli/program.ts';
+import { type ProcessResult, runProgram } from '../../cli/program.ts';
 import { eventually } from '../../lab/wait.ts';
 import { checkReportShape } from '../../report/check-shape.ts';
 
 /** Runs `etcdoc check` with text output. Asserts that it fits 80 columns, has no styling and leaves stderr empty. */
-export async function checkedText(...args: string[]): Promise<Ended> {
+export async function runTextCheck(...args: string[]): Promise<ProcessResult> {
   const result = await runProgram(['check', ...args]);
   expect(result.stderr).toBe('');
   // A single word, such as a long address, is not wrapped.
@@ -20,9 +20,9 @@ export async function checkedText(...args: string[]): Promise<Ended> {
 }
 
 /** Repeats `etcdoc check` until it prints this verdict, so that later assertions on the wording need no retry. */
-export async function checkUntilVerdict(verdict: string, ...args: string[]): Promise<Ended> {
-  return patiently(async () => {
-    const result = await checkedText(...args);
+export async function checkUntilVerdict(verdict: string, ...args: string[]): Promise<ProcessResult> {
+  return retryUntilPassing(async () => {
+    const result = await runTextCheck(...args);
     expect(result.stdout).toMatch(new RegExp(`^${verdict}\\b`));
     return result;
   });
@@ -30,7 +30,7 @@ export async function checkUntilVerdict(verdict: string, ...args: string[]): Pro
 
 /** Runs `etcdoc check -o json`, validates the report's schema and exit code, and returns the report. */
 // biome-ignore lint/suspicious/noExplicitAny: the shape has just been checked against the schema
-export async function checkedJson(...args: string[]): Promise<any> {
+export async function runJsonCheck(...args: string[]): Promise<any> {
   const { code, stdout, stderr } = await runProgram(['check', '-o', 'json', ...args]);
   expect(stderr).toBe('');
   const report = JSON.parse(stdout);
@@ -43,7 +43,7 @@ export async function checkedJson(...args: string[]): Promise<any> {
  * Writes a config file with unreachable metric thresholds, so that a busy test machine raises no alerts. `metrics`
  * overrides single thresholds. Returns the file's path.
  */
-export function roomyConfig(directory: string, metrics: Readonly<Record<string, unknown>> = {}): string {
+export function writeLenientConfig(directory: string, metrics: Readonly<Record<string, unknown>> = {}): string {
   const path = join(directory, `config-${Object.keys(metrics).join('-') || 'roomy'}.yaml`);
   const withThresholds = Object.entries<MetricEntry>(metricRegistry).filter(([, { levels }]) => levels !== undefined);
   const unreachable = withThresholds.map(([id, { levels }]) => [
@@ -56,7 +56,7 @@ export function roomyConfig(directory: string, metrics: Readonly<Record<string, 
 }
 
 /** Retries `work` until it stops throwing. On a busy machine, a member can miss a one-second window, for example. */
-export async function patiently<T>(work: () => Promise<T>): Promise<T> {
+export async function retryUntilPassing<T>(work: () => Promise<T>): Promise<T> {
   const attempt = async () => ({ result: await work() });
   const label = 'a successful attempt';
   return (await eventually(attempt, { timeoutMs: 90_000, intervalMs: 250, label })).result;

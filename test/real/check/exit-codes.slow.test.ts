@@ -9,7 +9,7 @@ import { pickRefusedUrl, startSilentTcp } from '../../lab/hostile-tcp.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { pickFollower } from '../../lab/leadership.ts';
 import { type Load, startLoad } from '../../lab/load.ts';
-import { checkedJson, checkedText, checkUntilVerdict, patiently, roomyConfig } from './cluster.ts';
+import { checkUntilVerdict, retryUntilPassing, runJsonCheck, runTextCheck, writeLenientConfig } from './cluster.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-check-'));
 let cluster: LabCluster;
@@ -19,7 +19,7 @@ let reach: string[];
 beforeAll(async () => {
   cluster = await startCluster({ members: 3 });
   load = startLoad(cluster, { putsPerSecond: 20, seconds: 600 });
-  reach = ['--endpoints', cluster.endpoints.join(','), '--window', '1', '--config', roomyConfig(directory)];
+  reach = ['--endpoints', cluster.endpoints.join(','), '--window', '1', '--config', writeLenientConfig(directory)];
 });
 afterAll(async () => {
   await load?.stop();
@@ -41,8 +41,8 @@ describe('0: healthy', () => {
   });
 
   test('as JSON: two samples, every member measured', async () =>
-    patiently(async () => {
-      const report = await checkedJson(...reach);
+    retryUntilPassing(async () => {
+      const report = await runJsonCheck(...reach);
       expect(report).toMatchObject({ verdict: 'healthy', exitCode: 0, windowSeconds: 1 });
       expect(report.from).toMatchObject({ asked: cluster.endpoints, recorded: false, samples: 2 });
       expect(report.cluster).toMatchObject({ members: 3, voters: 3, reachable: 3, quorum: 2, canLose: 1 });
@@ -53,15 +53,15 @@ describe('0: healthy', () => {
     }));
 
   test('-v prints each check with its measured value', async () =>
-    patiently(async () => {
-      const { stdout } = await checkedText('-v', ...reach);
+    retryUntilPassing(async () => {
+      const { stdout } = await runTextCheck('-v', ...reach);
       expect(stdout).toMatch(/^ {2}PASS wal-fsync-p99; .* m1 [\d.]+ m?s, m2 [\d.]+ m?s, m3/m);
       expect(stdout).toMatch(/^ {2}PASS quorum-lost; /m);
       expect(stdout).toMatch(/^ {2}\? {4}growth-forecast; /m);
     }));
 
   test.each(['--once', '-once'])('%s from the Go tool is an alias', async (once) =>
-    patiently(async () => {
+    retryUntilPassing(async () => {
       const { code, stdout } = await runProgram([once, ...reach]);
       expect(code).toBe(0);
       expect(stdout).toMatch(/^HEALTHY: /);
@@ -71,14 +71,14 @@ describe('0: healthy', () => {
 
 describe('--fail-on', () => {
   test("warning turns a warning's exit code from 0 to 1", async () =>
-    patiently(async () => {
-      const config = roomyConfig(directory, { dbSizeBytes: { warning: 1 } });
-      const degraded = await checkedJson(...reach, '--config', config);
+    retryUntilPassing(async () => {
+      const config = writeLenientConfig(directory, { dbSizeBytes: { warning: 1 } });
+      const degraded = await runJsonCheck(...reach, '--config', config);
       expect(degraded).toMatchObject({ verdict: 'degraded', exitCode: 0 });
       expect(degraded.findings).toContainEqual(
         expect.objectContaining({ check: 'db-size', severity: 'warning', threshold: 1 }),
       );
-      const failed = await checkedText(...reach, '--config', config, '--fail-on', 'warning');
+      const failed = await runTextCheck(...reach, '--config', config, '--fail-on', 'warning');
       expect(failed.code).toBe(1);
       expect(failed.stdout).toMatch(/^DEGRADED/);
     }));
@@ -89,8 +89,8 @@ describe('1: a critical finding', () => {
     const gone = await pickFollower(cluster);
     await kill9(gone);
     try {
-      await patiently(async () => {
-        const report = await checkedJson(...reach);
+      await retryUntilPassing(async () => {
+        const report = await runJsonCheck(...reach);
         expect(report).toMatchObject({ verdict: 'unhealthy', exitCode: 1 });
         expect(report.findings).toContainEqual(
           expect.objectContaining({ check: 'member-down', severity: 'critical', subject: gone.name }),
@@ -138,19 +138,22 @@ describe('2: wrong usage or configuration', () => {
 describe('3: nothing could be measured', () => {
   test('nothing is listening', async () => {
     const url = await pickRefusedUrl();
-    const { code, stdout } = await checkedText('--endpoints', url, '--window', '0.5');
+    const { code, stdout } = await runTextCheck('--endpoints', url, '--window', '0.5');
     expect(code).toBe(3);
     expect(stdout).toMatch(/^UNKNOWN: /);
     expect(stdout).toContain(new URL(url).host);
-    expect(await checkedJson('--endpoints', url, '--window', '0.5')).toMatchObject({ verdict: 'unknown', exitCode: 3 });
+    expect(await runJsonCheck('--endpoints', url, '--window', '0.5')).toMatchObject({
+      verdict: 'unknown',
+      exitCode: 3,
+    });
   });
 
   test('no sample arrives before the timeout', async () => {
     const silent = await startSilentTcp();
     try {
       const args = ['--endpoints', silent.url, '--window', '0.5', '--command-timeout', '500ms'];
-      expect((await checkedText(...args)).code).toBe(3);
-      expect(await checkedJson(...args)).toMatchObject({ verdict: 'unknown', exitCode: 3, members: [] });
+      expect((await runTextCheck(...args)).code).toBe(3);
+      expect(await runJsonCheck(...args)).toMatchObject({ verdict: 'unknown', exitCode: 3, members: [] });
     } finally {
       await silent.close();
     }

@@ -5,7 +5,7 @@ import { startHostileHttp } from '../../lab/hostile-http.ts';
 import { startSilentTcp } from '../../lab/hostile-tcp.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import type { LabMember } from '../../lab/member.ts';
-import { checkedJson, checkedText, patiently } from './cluster.ts';
+import { retryUntilPassing, runJsonCheck, runTextCheck } from './cluster.ts';
 
 /** The peers in these tests never finish an answer, so a check that ends has not waited for them. */
 const flags = ['--window', '1', '--command-timeout', '6s'];
@@ -24,11 +24,11 @@ afterAll(() => cluster?.stop());
 
 describe('check does not hang', () => {
   test('when two of three members are frozen', async () =>
-    patiently(async () => {
+    retryUntilPassing(async () => {
       for (const member of others) pause(member);
       try {
         const asked = ['--endpoints', cluster.endpoints.join(',')];
-        const report = await checkedJson(...asked, ...flags);
+        const report = await runJsonCheck(...asked, ...flags);
         expect(report).toMatchObject({ verdict: 'unhealthy', exitCode: 1 });
         // A short window is extended until the peer ports have been probed.
         expect(report.from.samples).toBeGreaterThanOrEqual(2);
@@ -41,11 +41,11 @@ describe('check does not hang', () => {
     }));
 
   test('when the first endpoint accepts connections but never responds', async () =>
-    patiently(async () => {
+    retryUntilPassing(async () => {
       const silent = await startSilentTcp();
       try {
         const asked = ['--endpoints', `${silent.url},${first.clientUrl}`];
-        const report = await checkedJson(...asked, ...flags);
+        const report = await runJsonCheck(...asked, ...flags);
         expect(silent.accepted()).toBeGreaterThan(0);
         expect(report.cluster).toMatchObject({ members: 3, reachable: 3 });
       } finally {
@@ -56,11 +56,11 @@ describe('check does not hang', () => {
   test.each(['drip-feed', 'slow-headers', 'huge', 'never-answers'] as const)(
     'when a metrics server is hostile: %s',
     async (kind) =>
-      patiently(async () => {
+      retryUntilPassing(async () => {
         const hostile = await startHostileHttp(kind);
         try {
           const asked = ['--endpoints', first.clientUrl, '--metrics-urls', `${hostile.url}/metrics`];
-          const report = await checkedJson(...asked, ...flags);
+          const report = await runJsonCheck(...asked, ...flags);
           expect(hostile.requests()).toBeGreaterThan(0);
           expect(report.from.samples).toBeGreaterThan(0);
           expect(report.cluster.reachable).toBe(3);
@@ -74,10 +74,10 @@ describe('check does not hang', () => {
   );
 
   test('when all members are frozen, and exits with code 3', async () =>
-    patiently(async () => {
+    retryUntilPassing(async () => {
       for (const member of cluster.members) pause(member);
       try {
-        const result = await checkedText('--endpoints', cluster.endpoints.join(','), ...flags);
+        const result = await runTextCheck('--endpoints', cluster.endpoints.join(','), ...flags);
         expect(result.code).toBe(3);
         expect(result.stdout).toMatch(/^UNKNOWN: /);
         for (const endpoint of cluster.endpoints) expect(result.stdout).toContain(new URL(endpoint).host);
@@ -91,8 +91,8 @@ describe('without quorum', () => {
   test('the surviving member is enough to report the missing ones and what to do', async () => {
     await Promise.all(others.map(kill9));
     const asked = ['--endpoints', first.clientUrl, '--window', '2'];
-    await patiently(async () => {
-      const report = await checkedJson(...asked);
+    await retryUntilPassing(async () => {
+      const report = await runJsonCheck(...asked);
       expect(report).toMatchObject({ verdict: 'unhealthy', exitCode: 1 });
       expect(report.cluster).toMatchObject({ members: 3, reachable: 1, canLose: 0 });
       expect(report.findings).toContainEqual(expect.objectContaining({ check: 'quorum-lost', severity: 'critical' }));
@@ -103,7 +103,7 @@ describe('without quorum', () => {
       for (const { name } of others)
         expect(report.members).toContainEqual(expect.objectContaining({ name, source: 'down' }));
     });
-    const { stdout } = await checkedText(...asked);
+    const { stdout } = await runTextCheck(...asked);
     for (const { name } of others) expect(stdout).toMatch(new RegExp(`^${name} .* DOWN `, 'm'));
   });
 });

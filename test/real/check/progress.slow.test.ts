@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { programCommand } from '../../cli/program.ts';
+import { resolveProgramCommand } from '../../cli/program.ts';
 import { startCluster } from '../../lab/cluster.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { openProgram } from '../../terminal/program.ts';
@@ -43,7 +43,7 @@ test('on a terminal, shows a one-line countdown and clears it before the report'
 
 test('with the report in a file the progress stays on the terminal', async () => {
   const file = join(directory, 'report.txt');
-  const program = (await programCommand()).map((word) => `"${word}"`).join(' ');
+  const program = (await resolveProgramCommand()).map((word) => `"${word}"`).join(' ');
   const command = `${program} check --window 2 --endpoints ${cluster.endpoints[0]} > ${file}; echo ended`;
   const terminal = openTerminal('/bin/sh', ['-c', command], { env: bare });
   try {

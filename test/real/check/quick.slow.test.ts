@@ -10,7 +10,7 @@ import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { pickFollower, waitForLeader } from '../../lab/leadership.ts';
 import { addLearner, removeMember } from '../../lab/membership.ts';
 import { fillQuota } from '../../lab/quota.ts';
-import { checkedJson, checkedText, checkUntilVerdict, patiently } from './cluster.ts';
+import { checkUntilVerdict, retryUntilPassing, runJsonCheck, runTextCheck } from './cluster.ts';
 
 // One cluster, which gets worse from test to test.
 
@@ -36,8 +36,8 @@ test('prints a line per member and does not call unmeasured values healthy', asy
 });
 
 test('as JSON: rates and latencies have no value, and their checks do not pass', async () =>
-  patiently(async () => {
-    const report = await checkedJson(...reach);
+  retryUntilPassing(async () => {
+    const report = await runJsonCheck(...reach);
     expect(report).toMatchObject({ verdict: 'healthy', exitCode: 0, windowSeconds: 0, from: { samples: 1 } });
     expect(report.cluster).toMatchObject({ members: 3, reachable: 3, quorum: 2, canLose: 1, alarms: [] });
     for (const { readings } of report.members) {
@@ -52,7 +52,7 @@ test('as JSON: rates and latencies have no value, and their checks do not pass',
   }));
 
 test('top --quick prints the same probe in one line, with unmeasured values unknown', async () =>
-  patiently(async () => {
+  retryUntilPassing(async () => {
     const { code, stdout } = await runProgram(['top', ...reach]);
     expect(stdout).toMatch(/^\w{8} 3\/3 OK L=m\d t\d+ fsync \? [^\n]*\n$/);
     expect(code).toBe(0);
@@ -61,8 +61,8 @@ test('top --quick prints the same probe in one line, with unmeasured values unkn
 test('logs in when authentication is enabled', async () => {
   await enableAuth(cluster, 'secret');
   try {
-    await patiently(async () => {
-      const report = await checkedJson(...reach, '--user', 'root:secret');
+    await retryUntilPassing(async () => {
+      const report = await runJsonCheck(...reach, '--user', 'root:secret');
       expect(report.cluster).toMatchObject({ members: 3, reachable: 3 });
     });
   } finally {
@@ -79,7 +79,7 @@ test('reports a certificate from another CA and makes no claim about the cluster
 });
 
 test('reports a missing etcd with the same exit code as check', async () => {
-  const { code, stdout } = await checkedText('--quick', '--endpoints', await pickRefusedUrl());
+  const { code, stdout } = await runTextCheck('--quick', '--endpoints', await pickRefusedUrl());
   expect({ code, first: stdout.split(':')[0] }).toEqual({ code: 3, first: 'UNKNOWN' });
   expect(stdout).toContain('connection refused');
 });
@@ -111,8 +111,8 @@ test('reports a frozen member and the time waited, which is below the command ti
   const frozen = await pickFollower(cluster);
   pause(frozen);
   try {
-    await patiently(async () => {
-      const report = await checkedJson(...reach, '--endpoints', endpointsBut(frozen));
+    await retryUntilPassing(async () => {
+      const report = await runJsonCheck(...reach, '--endpoints', endpointsBut(frozen));
       expect(report).toMatchObject({ verdict: 'unhealthy', exitCode: 1, cluster: { reachable: 2, quorum: 2 } });
       const { health, error } = report.members.find(({ name }: { name: string }) => name === frozen.name);
       expect(health).toBe('HUNG');
@@ -126,8 +126,8 @@ test('reports a frozen member and the time waited, which is below the command ti
 
 test('shows the learner role', async () => {
   const learner = await addLearner(cluster, 'm4');
-  await patiently(async () => {
-    const report = await checkedJson(...reach);
+  await retryUntilPassing(async () => {
+    const report = await runJsonCheck(...reach);
     expect(report.members).toContainEqual(expect.objectContaining({ name: learner.name, role: 'learner' }));
     expect(report.cluster).toMatchObject({ members: 4, reachable: 4, voters: 3 });
   });
@@ -136,8 +136,8 @@ test('shows the learner role', async () => {
 
 test('an alarm makes it unhealthy', async () => {
   await fillQuota(cluster);
-  await patiently(async () => {
-    const report = await checkedJson(...reach);
+  await retryUntilPassing(async () => {
+    const report = await runJsonCheck(...reach);
     expect(report).toMatchObject({ verdict: 'unhealthy', exitCode: 1 });
     expect(report.cluster.alarms).toContainEqual(expect.objectContaining({ type: 'NOSPACE' }));
   });
@@ -146,15 +146,15 @@ test('an alarm makes it unhealthy', async () => {
 test('reports a down member, then quorum loss', async () => {
   const first = await pickFollower(cluster);
   await kill9(first);
-  await patiently(async () => {
-    const report = await checkedJson(...reach, '--endpoints', endpointsBut(first));
+  await retryUntilPassing(async () => {
+    const report = await runJsonCheck(...reach, '--endpoints', endpointsBut(first));
     expect(report).toMatchObject({ exitCode: 1, cluster: { reachable: 2, canLose: 0 } });
     expect(report.members).toContainEqual(expect.objectContaining({ name: first.name, health: 'DOWN' }));
   });
   const second = await waitForLeader(cluster);
   await kill9(second);
-  await patiently(async () => {
-    const report = await checkedJson(...reach, '--endpoints', endpointsBut(first, second));
+  await retryUntilPassing(async () => {
+    const report = await runJsonCheck(...reach, '--endpoints', endpointsBut(first, second));
     expect(report).toMatchObject({ verdict: 'unhealthy', exitCode: 1, cluster: { leader: null } });
     expect(report.findings[0]).toMatchObject({ check: 'quorum-lost', severity: 'critical' });
   });

@@ -10,7 +10,7 @@ import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { pickFollower } from '../../lab/leadership.ts';
 import { type Load, startLoad } from '../../lab/load.ts';
 import { eventually } from '../../lab/wait.ts';
-import { checkedJson, checkedText, patiently, roomyConfig } from './cluster.ts';
+import { retryUntilPassing, runJsonCheck, runTextCheck, writeLenientConfig } from './cluster.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-check-'));
 const file = join(directory, 'colleague.ndjson');
@@ -39,14 +39,14 @@ const diagnosis = (report: any) => ({
 });
 
 test('a recording gets the same diagnosis as the live cluster, and --at selects the time', async () => {
-  const flags = ['--config', roomyConfig(directory), '--window', '2'];
+  const flags = ['--config', writeLenientConfig(directory), '--window', '2'];
   const reach = ['--endpoints', cluster.endpoints.join(',')];
   const recorder = new AbortController();
   const recording = runProgram(['record', file, '-d', '1', ...reach], { signal: recorder.signal });
   onTestFinished(() => recorder.abort());
   await samplesIn(3);
-  const well = await patiently(async () => {
-    const report = await checkedJson('--replay', file, ...flags);
+  const well = await retryUntilPassing(async () => {
+    const report = await runJsonCheck('--replay', file, ...flags);
     expect(report.verdict).toBe('healthy');
     return report.at;
   });
@@ -55,11 +55,11 @@ test('a recording gets the same diagnosis as the live cluster, and --at selects 
   const taken = await samplesIn(0);
   // So long a member is gone that a check which looks only now sees the same as one that has looked on.
   await samplesIn(taken + 3);
-  await patiently(async () => {
-    const live = await checkedJson(...reach, ...flags);
+  await retryUntilPassing(async () => {
+    const live = await runJsonCheck(...reach, ...flags);
     expect(live.findings).toContainEqual(expect.objectContaining({ check: 'member-down', subject: gone.name }));
     expect(live.causes[0]).toMatchObject({ cause: 'member-down', subject: gone.name });
-    const replayed = await checkedJson('--replay', file, ...flags);
+    const replayed = await runJsonCheck('--replay', file, ...flags);
     expect(diagnosis(replayed)).toEqual(diagnosis(live));
     expect(replayed.from).toMatchObject({ asked: [file], recorded: true });
     expect(replayed.from.samples).toBeGreaterThan(6);
@@ -67,9 +67,9 @@ test('a recording gets the same diagnosis as the live cluster, and --at selects 
   recorder.abort();
   await recording;
 
-  const before = await checkedJson('--replay', file, ...flags, '--at', well);
+  const before = await runJsonCheck('--replay', file, ...flags, '--at', well);
   expect(before).toMatchObject({ verdict: 'healthy', exitCode: 0, at: well });
-  const { stdout } = await checkedText('--replay', file, ...flags);
+  const { stdout } = await runTextCheck('--replay', file, ...flags);
   expect(stdout.replaceAll('\n', ' ')).toMatch(/: recording \S+colleague\.ndjson, \d+ samples, window 2 s $/);
 
   const early = await runProgram(['check', '--replay', file, '--at', '2001-01-01T00:00:00Z']);

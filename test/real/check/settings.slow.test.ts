@@ -9,7 +9,7 @@ import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { type Load, startLoad } from '../../lab/load.ts';
 import { addLearner } from '../../lab/membership.ts';
 import type { ClusterOptions } from '../../lab/options.ts';
-import { checkedJson, patiently, roomyConfig } from './cluster.ts';
+import { retryUntilPassing, runJsonCheck, writeLenientConfig } from './cluster.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-settings-'));
 let cluster: LabCluster | undefined;
@@ -96,10 +96,18 @@ test.each(settings.filter(({ version }) => filterTestable(version).length > 0))(
     await change?.(lab);
     const { tls } = lab;
     const files = tls === undefined ? [] : ['--cacert', tls.ca, '--cert', tls.cert, '--key', tls.key];
-    const reach = ['--endpoints', lab.endpoints.join(), ...files, '--window', '1', '--config', roomyConfig(directory)];
+    const reach = [
+      '--endpoints',
+      lab.endpoints.join(),
+      ...files,
+      '--window',
+      '1',
+      '--config',
+      writeLenientConfig(directory),
+    ];
     load = startLoad(lab, { putsPerSecond: 20, seconds: 120 });
-    await patiently(async () => {
-      const report = await checkedJson(...reach);
+    await retryUntilPassing(async () => {
+      const report = await runJsonCheck(...reach);
       expect(report).toMatchObject({ verdict: 'healthy', exitCode: 0 });
       for (const { readings } of report.members) expect(readings).toMatchObject(told);
     });

@@ -6,12 +6,12 @@ import { startCluster } from '../../lab/cluster.ts';
 import { pickRefusedUrl } from '../../lab/hostile-tcp.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { type Load, startLoad } from '../../lab/load.ts';
-import { checkedJson, checkUntilVerdict, patiently, roomyConfig } from './cluster.ts';
+import { checkUntilVerdict, retryUntilPassing, runJsonCheck, writeLenientConfig } from './cluster.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-check-'));
 let config: string[];
 beforeAll(() => {
-  config = ['--window', '1', '--config', roomyConfig(directory)];
+  config = ['--window', '1', '--config', writeLenientConfig(directory)];
 });
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
@@ -34,8 +34,8 @@ describe('only a metrics URL, as on a node with unreadable certificates', () => 
     ['the endpoint wants a certificate', async () => cluster.endpoints[0] ?? '', 'certificate'],
   ])('%s', async (_, endpoint, why) => {
     const asked = ['--metrics-urls', page, '--endpoints', await endpoint(), ...config];
-    await patiently(async () => {
-      const report = await checkedJson(...asked);
+    await retryUntilPassing(async () => {
+      const report = await runJsonCheck(...asked);
       expect(report).toMatchObject({ verdict: 'healthy', exitCode: 0 });
       expect(report.cluster).toMatchObject({ id: null, voters: null, quorum: null, canLose: null });
       const [member] = report.members;
@@ -53,10 +53,10 @@ describe('only a metrics URL, as on a node with unreadable certificates', () => 
   });
 
   test('a finding from metrics alone fails the check', async () => {
-    const bounds = roomyConfig(directory, { dbSizeBytes: { critical: 1 } });
+    const bounds = writeLenientConfig(directory, { dbSizeBytes: { critical: 1 } });
     const asked = ['--metrics-urls', page, '--endpoints', await pickRefusedUrl(), '--window', '1', '--config', bounds];
-    await patiently(async () =>
-      expect(await checkedJson(...asked)).toMatchObject({ verdict: 'unhealthy', exitCode: 1 }),
+    await retryUntilPassing(async () =>
+      expect(await runJsonCheck(...asked)).toMatchObject({ verdict: 'unhealthy', exitCode: 1 }),
     );
   });
 });
@@ -72,8 +72,8 @@ describe('only gRPC: HTTP is elsewhere, as on RKE2 and K3s', () => {
     const { tls } = cluster;
     if (tls === undefined) throw new Error('the cluster has TLS files');
     const asked = ['--endpoints', cluster.endpoints[0] ?? '', '--cacert', tls.ca, '--cert', tls.cert, '--key', tls.key];
-    await patiently(async () => {
-      const report = await checkedJson(...asked, ...config);
+    await retryUntilPassing(async () => {
+      const report = await runJsonCheck(...asked, ...config);
       expect(report).toMatchObject({ verdict: 'healthy', exitCode: 0 });
       expect(report.cluster).toMatchObject({ members: 3, reachable: 3, canLose: 1 });
       for (const member of report.members) {

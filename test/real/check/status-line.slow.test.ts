@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { type Ended, type RunOptions, runProgram } from '../../cli/program.ts';
+import { type ProcessResult, type RunOptions, runProgram } from '../../cli/program.ts';
 import { startCluster } from '../../lab/cluster.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { startLoad } from '../../lab/load.ts';
 import { fillQuotaUpTo } from '../../lab/quota.ts';
 import { slowDownDisk } from '../../lab/slow-disk.ts';
-import { patiently } from './cluster.ts';
+import { retryUntilPassing } from './cluster.ts';
 
 // The line that tmux asks for every few seconds is the only thing that some people look at.
 
@@ -17,14 +17,14 @@ describe.each(['3.4', '3.5'] as const)('the status line for etcd %s', (version) 
   });
   afterAll(() => cluster?.stop());
 
-  const line = (words: readonly string[] = ['-n', '1'], options?: RunOptions): Promise<Ended> =>
+  const line = (words: readonly string[] = ['-n', '1'], options?: RunOptions): Promise<ProcessResult> =>
     runProgram(['top', '-b', '-o', 'line', '--endpoints', cluster.endpoints[0] ?? '', ...words], options);
 
   test('warns of a slow disk even with few writes', async () => {
     const load = startLoad(cluster, { putsPerSecond: 3, seconds: 600 });
     const heal = await slowDownDisk(cluster.members[0] ?? expect.fail('it has a member'), 600);
     try {
-      await patiently(async () => {
+      await retryUntilPassing(async () => {
         const { code, stdout } = await line();
         expect(stdout).toMatch(/^\w{8} 1\/1 OK L=m1 t\d+ fsync \d+\.\d!!m1 quota \S+ \d crit[^\n]*\n$/);
         expect(code).toBe(1);
@@ -37,7 +37,7 @@ describe.each(['3.4', '3.5'] as const)('the status line for etcd %s', (version) 
 
   test('warns of a database at 95 % of its quota', async () => {
     await fillQuotaUpTo(cluster, 0.955);
-    await patiently(async () => {
+    await retryUntilPassing(async () => {
       const { code, stdout } = await line();
       expect(stdout).toMatch(/^\w{8} 1\/1 OK .*quota 9\d%!!m1 \d crit[^\n]*\n$/);
       expect(code).toBe(1);

@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { minUpgradeVersions } from '../../../src/model/checks/config/upgrade-facts.ts';
 import { compareVersions } from '../../../src/model/sample/versions.ts';
 import type { CheckV1 } from '../../../src/report/schema/check-v1.ts';
-import { programCommand, runProgram } from '../../cli/program.ts';
+import { resolveProgramCommand, runProgram } from '../../cli/program.ts';
 import { type EtcdVersion, filterTestable, resolveEtcdBinary } from '../../lab/binaries.ts';
 import { startCluster } from '../../lab/cluster.ts';
 import { restart } from '../../lab/faults.ts';
@@ -15,8 +15,8 @@ import { isRunning } from '../../lab/member.ts';
 import type { ClusterOptions } from '../../lab/options.ts';
 import { saveSnapshot } from '../../lab/snapshots.ts';
 import { eventually } from '../../lab/wait.ts';
-import { connectionFlags } from '../scenarios/program.ts';
-import { checkedJson, checkedText, patiently } from './cluster.ts';
+import { buildConnectionFlags } from '../scenarios/program.ts';
+import { retryUntilPassing, runJsonCheck, runTextCheck } from './cluster.ts';
 
 const run = promisify(execFile);
 const withAllReleases = test.runIf(filterTestable('3.6', '3.7').length === 2);
@@ -48,11 +48,11 @@ withAllReleases('real upgrades from 3.4 to 3.7 and a downgrade agree with the ga
   await expectCrash(cluster, '3.6', /invalid downgrade|not supported/);
   await restart(cluster, getFirst(cluster), { version: '3.7' });
   const { etcdctl } = await resolveEtcdBinary('3.7');
-  const script = `etcdoc() { ${(await programCommand()).join(' ')} "$@"; }; ${/exports=.*/.exec(back.reasons[0]?.remedy ?? '')}`;
+  const script = `etcdoc() { ${(await resolveProgramCommand()).join(' ')} "$@"; }; ${/exports=.*/.exec(back.reasons[0]?.remedy ?? '')}`;
   await run('/bin/sh', ['-c', script], { env: { PATH: dirname(etcdctl), ETCDOC_HOST_ROOT: cluster.directory } });
   await expectBlockers(cluster, '3.6', []);
   await roll(cluster, '3.6');
-  const { stdout } = await run(etcdctl, [...connectionFlags(cluster), 'get', 'kept']);
+  const { stdout } = await run(etcdctl, [...buildConnectionFlags(cluster), 'get', 'kept']);
   expect(stdout).toContain('since 3.4');
 });
 
@@ -113,18 +113,18 @@ test('reads the unit and the backups on this host, and prints no value', async (
     ageSeconds: expect.any(Number),
     problem: expect.stringMatching(/^a new snapshot is overdue; .*same disk/),
   });
-  const { stdout } = await checkedText(...listFlags(cluster, '3.5'), ...flags);
+  const { stdout } = await runTextCheck(...listFlags(cluster, '3.5'), ...flags);
   expect(stdout).toMatch(/^NO: not safe to upgrade from 3\.4.*flags, environment.*Backup:.*is\s+intact/s);
 
   const args = listFlags(cluster, '3.5').slice(0, -2);
   await cluster.stop();
-  expect(await checkedJson(...args)).toMatchObject({ exitCode: 3, upgrade: { answer: 'unknown' } });
+  expect(await runJsonCheck(...args)).toMatchObject({ exitCode: 3, upgrade: { answer: 'unknown' } });
 });
 
 test('a replay cannot verify a minor upgrade, and other modes conflict', async () => {
   const recording = join(import.meta.dirname, '../../fixtures/recordings/rolling-upgrade-3.4-3.5.ndjson.gz');
   const args = ['--replay', recording, '--upgrade-to', '3.6'];
-  expect((await checkedJson(...args)).upgrade.members[0]).toMatchObject({ flags: 'unchecked', v2Data: 'unchecked' });
+  expect((await runJsonCheck(...args)).upgrade.members[0]).toMatchObject({ flags: 'unchecked', v2Data: 'unchecked' });
   for (const other of ['--can-drain=all', '--rules=mixin', '--fail-on=warning', '--wait=1m', '--backups=.'])
     expect(await runProgram(['check', ...args, other])).toMatchObject({ code: 2, stdout: '' });
 });
@@ -138,7 +138,7 @@ async function start(options: ClusterOptions): Promise<LabCluster> {
 const getFirst = ({ members }: LabCluster) => members[0] ?? expect.fail('the cluster has no member');
 
 const listFlags = (cluster: LabCluster, target: string) => [
-  ...connectionFlags(cluster),
+  ...buildConnectionFlags(cluster),
   ...['--window', '1', '--upgrade-to', target, '--data-dir', getFirst(cluster).dataDir],
 ];
 
@@ -153,8 +153,8 @@ async function listPatchBlockers(): Promise<string[]> {
 }
 
 function expectBlockers(cluster: LabCluster, target: string, ids: readonly string[], flags: readonly string[] = []) {
-  return patiently(async () => {
-    const report: CheckV1 = await checkedJson(...listFlags(cluster, target), ...flags);
+  return retryUntilPassing(async () => {
+    const report: CheckV1 = await runJsonCheck(...listFlags(cluster, target), ...flags);
     const upgrade = report.upgrade ?? expect.fail('the report has no answer');
     const blockers = upgrade.reasons.filter(({ answer }) => answer !== 'note');
     expect(
@@ -171,7 +171,7 @@ function expectBlockers(cluster: LabCluster, target: string, ids: readonly strin
 async function roll(cluster: LabCluster, version: EtcdVersion): Promise<void> {
   for (const member of cluster.members) {
     await restart(cluster, member, { version });
-    await patiently(() => member.api.put(member.name, version));
+    await retryUntilPassing(() => member.api.put(member.name, version));
   }
   for (const { clientUrl } of cluster.members)
     await expect

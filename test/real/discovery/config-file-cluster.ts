@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { dump } from 'js-yaml';
-import { write } from '../../collector/discovery/lay-out.ts';
+import { writeHostFile } from '../../collector/discovery/lay-out.ts';
 import { resolveEtcdBinary } from '../../lab/binaries.ts';
 import { createAuthority, issueClientCert, issueServerCert } from '../../lab/certificates.ts';
 import { killChild, removeAtExit, removeDirectory, startChild } from '../../lab/children.ts';
@@ -40,11 +40,11 @@ export async function startFromConfigFiles(data: string): Promise<ConfigFileClus
   const { etcd } = await resolveEtcdBinary('3.5');
   const children: ReturnType<typeof startChild>[] = [];
   for (const { host, name, root } of nodes) {
-    for (const ca of ['server-ca', 'peer-ca']) write(join(root, tls, `${ca}.crt`), authority.pem);
+    for (const ca of ['server-ca', 'peer-ca']) writeHostFile(join(root, tls, `${ca}.crt`), authority.pem);
     for (const stem of ['server-client', 'peer-server-client', 'client']) {
       const pem = stem === 'client' ? client : server;
-      write(join(root, tls, `${stem}.crt`), pem.cert);
-      write(join(root, tls, `${stem}.key`), pem.key);
+      writeHostFile(join(root, tls, `${stem}.crt`), pem.cert);
+      writeHostFile(join(root, tls, `${stem}.key`), pem.key);
     }
     const buildTlsSettings = (stem: string, ca: string) => ({
       'cert-file': `${tls}/${stem}.crt`,
@@ -73,7 +73,7 @@ export async function startFromConfigFiles(data: string): Promise<ConfigFileClus
       logger: 'zap',
       'log-outputs': ['stderr'],
     };
-    write(join(root, config), dump(settings));
+    writeHostFile(join(root, config), dump(settings));
     // etcd is not chrooted into the host's root, so it gets a copy of the config with the real paths.
     const realConfig = join(directory, `${name}.yaml`);
     writeFileSync(

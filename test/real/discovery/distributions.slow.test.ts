@@ -4,12 +4,12 @@ import { dirname, join } from 'node:path';
 import { dump } from 'js-yaml';
 import { afterEach, describe, expect, test } from 'vitest';
 import { runProgram } from '../../cli/program.ts';
-import { write } from '../../collector/discovery/lay-out.ts';
-import { createAuthority, expiresSoon, issueServerCert } from '../../lab/certificates.ts';
+import { writeHostFile } from '../../collector/discovery/lay-out.ts';
+import { createAuthority, issueServerCert, makeExpiringOptions } from '../../lab/certificates.ts';
 import { killChild } from '../../lab/children.ts';
 import { startCluster } from '../../lab/cluster.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { roomForTheMachine } from '../scenarios/room.ts';
+import { lenientThresholds } from '../scenarios/room.ts';
 import { startFromConfigFiles } from './config-file-cluster.ts';
 
 const open: { readonly stop: () => Promise<void> | void }[] = [];
@@ -33,7 +33,7 @@ type Checked = { readonly name: string; readonly source: string; readonly endpoi
 /** `etcdoc check` with nothing said but where the host is; its members by name. */
 async function check(hostRoot: string): Promise<Checked[]> {
   const config = join(emptyRoot(), 'thresholds.yaml');
-  writeFileSync(config, JSON.stringify({ thresholds: { metrics: roomForTheMachine.metrics } }));
+  writeFileSync(config, JSON.stringify({ thresholds: { metrics: lenientThresholds.metrics } }));
   const env = { ETCDOC_CONFIG: config };
   const { code, stdout, stderr } = await runProgram(['check', '-o', 'json', '-w', '2', '--host-root', hostRoot], {
     env,
@@ -129,7 +129,7 @@ test('discovers a kubeadm control plane from its static pod flags', async () => 
     `--trusted-ca-file=${pki}/ca.crt`,
   ];
   const pod = { apiVersion: 'v1', kind: 'Pod', spec: { hostNetwork: true, containers: [{ name: 'etcd', command }] } };
-  write(join(root, 'etc/kubernetes/manifests/etcd.yaml'), dump(pod));
+  writeHostFile(join(root, 'etc/kubernetes/manifests/etcd.yaml'), dump(pod));
   const members = await check(root);
   expect(members.map(({ name, source }) => [name, source])).toEqual([
     ['cp-1', 'full'],
@@ -138,8 +138,8 @@ test('discovers a kubeadm control plane from its static pod flags', async () => 
   ]);
 
   // A file that is never seen on a client's wire, but is beside the others.
-  const { cert } = await issueServerCert(cluster.authority ?? (await createAuthority()), expiresSoon(3));
-  write(join(root, pki, 'peer.crt'), cert);
+  const { cert } = await issueServerCert(cluster.authority ?? (await createAuthority()), makeExpiringOptions(3));
+  writeHostFile(join(root, pki, 'peer.crt'), cert);
   const { code, stdout } = await runProgram(['check', '-o', 'json', '-w', '1', '--host-root', root]);
   expect(code).toBe(1);
   expect(JSON.parse(stdout).findings).toContainEqual(
@@ -164,7 +164,7 @@ test('discovers all members from a k0s controller, although they advertise loopb
     'client.key': `${pki}/apiserver-etcd-client.key`,
   });
   const extraArgs = { 'listen-client-urls': cluster.members[0]?.advertisedUrl ?? '' };
-  write(join(root, 'etc/k0s/k0s.yaml'), dump({ spec: { storage: { type: 'etcd', etcd: { extraArgs } } } }));
+  writeHostFile(join(root, 'etc/k0s/k0s.yaml'), dump({ spec: { storage: { type: 'etcd', etcd: { extraArgs } } } }));
   const members = await check(root);
   expect(members.map(({ name, source }) => [name, source])).toEqual(names.map((name) => [name, 'full']));
   expect(new Set(members.map(({ endpoint }) => endpoint)).size).toBe(3);
@@ -172,7 +172,7 @@ test('discovers all members from a k0s controller, although they advertise loopb
 
 test('if nothing responds, the error names the file in which discovery found the endpoint', async () => {
   const root = emptyRoot();
-  write(join(root, 'etc/default/etcd'), 'ETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:9\n');
+  writeHostFile(join(root, 'etc/default/etcd'), 'ETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:9\n');
   const { code, stdout } = await runProgram(['check', '-w', '0.5', '--host-root', root]);
   expect(code).toBe(3);
   expect(stdout.replace(/\s+/g, ' ')).toContain('(from discovery: Debian, /etc/default/etcd)');

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { runAsNobody } from '../../cli/as-nobody.ts';
 import { runProgram } from '../../cli/program.ts';
-import { twoEtcds } from './two-etcds.ts';
+import { setUpTwoEtcds } from './two-etcds.ts';
 
-const etcds = twoEtcds();
+const etcds = setUpTwoEtcds();
 const folder = mkdtempSync(join(tmpdir(), 'etcdoc-nobody-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 

@@ -3,9 +3,9 @@ import { runProgram } from '../../cli/program.ts';
 import { startTcpProxy } from '../../lab/forward.ts';
 import { startLoad } from '../../lab/load.ts';
 import { openTop } from '../screen/top.ts';
-import { twoEtcds } from './two-etcds.ts';
+import { setUpTwoEtcds } from './two-etcds.ts';
 
-const etcds = twoEtcds();
+const etcds = setUpTwoEtcds();
 
 /** The tests have an empty host elsewhere. */
 const env = { ETCDOC_HOST_ROOT: '/' };
@@ -31,7 +31,7 @@ test('shows writers from a separate WAL directory given only the endpoint', asyn
   const top = await openTop(apart.cluster, ['--host-root', '/']);
   onTestFinished(top.stop);
   top.send('W');
-  await top.shows(/writers +[\d.]+\/s, /);
+  await top.waitForText(/writers +[\d.]+\/s, /);
 });
 
 test('behind a proxy selects the instance whose WAL matches the responding cluster', async () => {

@@ -5,10 +5,10 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { openHost } from '../../../src/collector/discovery/host-files.ts';
 import { readUnit } from '../../../src/collector/discovery/systemd/read-unit.ts';
-import { write } from '../../collector/discovery/lay-out.ts';
-import { writtenUnit } from '../../collector/discovery/systemd/written-units.ts';
+import { writeHostFile } from '../../collector/discovery/lay-out.ts';
+import { arbitraryUnitFiles } from '../../collector/discovery/systemd/written-units.ts';
 import { removeAtExit } from '../../lab/children.ts';
-import { isolationRefused } from '../packaging/isolation.ts';
+import { isolationSkipReason } from '../packaging/isolation.ts';
 import { bootHost } from '../packaging/systemd-host.ts';
 
 /** Prints its arguments, then its variables A and B; each ends with a byte that no unit has. */
@@ -18,24 +18,24 @@ for word; do printf '%s\\001' "$word"; done
 printf 'A=%s\\001B=%s\\001' "\${A-unset}" "\${B-unset}"
 `;
 
-test.skipIf(isolationRefused !== undefined)('etcdoc parses units the same way as systemd', async () => {
+test.skipIf(isolationSkipReason !== undefined)('etcdoc parses units the same way as systemd', async () => {
   const tree = mkdtempSync(join(tmpdir(), 'etcdoc-units-'));
   removeAtExit(tree);
   mkdirSync(join(tree, 'run'), { recursive: true });
-  write(join(tree, program), script);
-  const units = fc.sample(writtenUnit, { numRuns: 150 });
+  writeHostFile(join(tree, program), script);
+  const units = fc.sample(arbitraryUnitFiles, { numRuns: 150 });
   const placed = (text: string) => text.replaceAll('PROGRAM', program).replaceAll('FILES', '/run/environment');
   const output = (name: string) => `[Service]\nStandardOutput=file:/run/said/${name}\n`;
   for (const [index, { unit, dropIns, environmentFiles }] of units.entries()) {
     const name = `case${index}`;
-    write(join(tree, `etc/systemd/system/${name}.service`), placed(unit));
-    write(join(tree, `etc/systemd/system/${name}.service.d/99-output.conf`), output(name));
+    writeHostFile(join(tree, `etc/systemd/system/${name}.service`), placed(unit));
+    writeHostFile(join(tree, `etc/systemd/system/${name}.service.d/99-output.conf`), output(name));
     for (const [file, text] of Object.entries(dropIns)) {
       const [root, dropIn] = file.split('/');
-      write(join(tree, `${root}/systemd/system/${name}.service.d/${dropIn}`), placed(text));
+      writeHostFile(join(tree, `${root}/systemd/system/${name}.service.d/${dropIn}`), placed(text));
     }
     for (const [file, text] of Object.entries(environmentFiles))
-      write(join(tree, `run/environment/${name}-${file}`), text);
+      writeHostFile(join(tree, `run/environment/${name}-${file}`), text);
   }
   const none = join(tree, 'none');
   writeFileSync(none, '');

@@ -18,7 +18,7 @@ export type TwoEtcds = {
 };
 
 /** Runs two single-member clusters on this host during the calling file's tests. Returns a getter for them. */
-export function twoEtcds(): () => TwoEtcds {
+export function setUpTwoEtcds(): () => TwoEtcds {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-two-'));
   const walDir = join(directory, 'wal-of-apart');
   let started: TwoEtcds | undefined;

@@ -10,17 +10,17 @@ import type { LabMember } from '../../lab/member.ts';
 import type { ClusterOptions } from '../../lab/options.ts';
 import { openProgram } from '../../terminal/program.ts';
 import type { TerminalOptions } from '../../terminal/terminal.ts';
-import { checkedJson, patiently, roomyConfig } from '../check/cluster.ts';
-import { connectionFlags, runOn } from '../scenarios/program.ts';
+import { retryUntilPassing, runJsonCheck, writeLenientConfig } from '../check/cluster.ts';
+import { buildConnectionFlags, runOnCluster } from '../scenarios/program.ts';
 
 export const nodes = ['cp-1', 'cp-2', 'cp-3'] as const;
 export const rke2Names = ['cp-1-1a2b3c4d', 'cp-2-5e6f7a8b', 'cp-3-9c0d1e2f'];
 
 /** With `remote`, etcdoc finds no etcd on its host and therefore cannot read the WAL. */
-export type PlaneOptions = Pick<ClusterOptions, 'names' | 'version'> & { readonly remote?: boolean };
+export type ControlPlaneOptions = Pick<ClusterOptions, 'names' | 'version'> & { readonly remote?: boolean };
 
 /** Starts three members under load, with the first as leader and a Kubernetes node for each. Stops after the test. */
-export async function startControlPlane({ remote, ...options }: PlaneOptions, { onTestFinished }: TestContext) {
+export async function startControlPlane({ remote, ...options }: ControlPlaneOptions, { onTestFinished }: TestContext) {
   const cluster = await startCluster({ members: 3, names: nodes, electionMs: 3000, inMemory: true, ...options });
   onTestFinished(() => cluster.stop());
   const members = cluster.members as [LabMember, LabMember, LabMember];
@@ -31,9 +31,9 @@ export async function startControlPlane({ remote, ...options }: PlaneOptions, { 
   await kubernetes.addNodes(nodes);
   const emptyHost = join(cluster.directory, 'host');
   mkdirSync(emptyHost);
-  const config = roomyConfig(cluster.directory);
+  const config = writeLenientConfig(cluster.directory);
   const localFlags = ['--config', config, ...(remote ? ['--host-root', emptyHost] : [])];
-  const flags = [...connectionFlags(cluster), ...localFlags];
+  const flags = [...buildConnectionFlags(cluster), ...localFlags];
 
   /** Opens `etcdoc top`. The returned function waits until each pattern matches a line of the screen. */
   const openScreen = async (size: TerminalOptions, ...extraFlags: string[]) => {
@@ -46,10 +46,10 @@ export async function startControlPlane({ remote, ...options }: PlaneOptions, { 
   };
   /** Repeats `etcdoc check` until its exit code and its first cause are as expected. */
   const expectCheck = (expected: { exitCode: number; cause?: CauseId }, ...extraFlags: string[]) =>
-    patiently(async () => {
-      const { exitCode, causes } = await checkedJson('-w', '1', ...flags, ...extraFlags);
+    retryUntilPassing(async () => {
+      const { exitCode, causes } = await runJsonCheck('-w', '1', ...flags, ...extraFlags);
       expect({ exitCode, cause: causes[0]?.cause }).toMatchObject(expected);
     });
-  const check = (...extraFlags: string[]) => runOn(cluster, 'check', ['-w', '1', ...localFlags, ...extraFlags]);
+  const check = (...extraFlags: string[]) => runOnCluster(cluster, 'check', ['-w', '1', ...localFlags, ...extraFlags]);
   return { cluster, members, kubernetes, config, flags, openScreen, expectCheck, check };
 }

@@ -6,17 +6,17 @@ import { kill9, restart } from '../../lab/faults.ts';
 import { moveLeader } from '../../lab/leadership.ts';
 import { eventually } from '../../lab/wait.ts';
 import type { TerminalOptions } from '../../terminal/terminal.ts';
-import { daemonsOfFile, is, waitForSamples } from '../serve/daemons.ts';
+import { isAlertLine, setUpDaemons, waitForSamples } from '../serve/daemons.ts';
 import { runWithShortTimings } from '../with-short-timings.ts';
-import { nodes, type PlaneOptions, rke2Names, startControlPlane } from './control-plane.ts';
+import { type ControlPlaneOptions, nodes, rke2Names, startControlPlane } from './control-plane.ts';
 
 runWithShortTimings();
 
-const startDaemon = daemonsOfFile();
+const startDaemon = setUpDaemons();
 
 // These tests wait for verdict words and ids. test/model/maintenance/hour.slow.test.ts asserts the sentences.
 
-test.concurrent.for<[number, string, PlaneOptions, TerminalOptions]>([
+test.concurrent.for<[number, string, ControlPlaneOptions, TerminalOptions]>([
   [3, 'on a member host', { version: '3.5' }, { columns: 80, rows: 24 }],
   [
     1,
@@ -62,7 +62,7 @@ test.concurrent.for<[number, string, PlaneOptions, TerminalOptions]>([
     await expectCheck({ exitCode: 0, cause: 'planned-reboot' });
     await expectCheck({ exitCode: 1, cause: 'planned-reboot' }, '--fail-on', 'warning');
     expect(await check('--can-drain', next ?? 'cp-3', '--wait', '2s')).toMatchObject({ code: 1 });
-    await daemon.until('the planned reboot', (line) => is(line, 'planned-reboot', member.name));
+    await daemon.until('the planned reboot', (line) => isAlertLine(line, 'planned-reboot', member.name));
 
     const waiting = next && check('--can-drain', next === 'cp-1' ? 'all' : next, '--wait', '5m');
     await restart(cluster, member);
@@ -103,11 +103,11 @@ test.concurrent('a second node is cordoned too early, and a reboot never ends', 
   await kubernetes.putNode('cp-3', 'cordoned');
   await shows('AT RISK .*cp-2.*cp-3', 'STOP .*cp-3');
   await expectCheck({ exitCode: 1, cause: 'nodes-cordoned' });
-  await daemon.until('nodes-cordoned', (line) => is(line, 'nodes-cordoned', 'cluster', 'firing'));
+  await daemon.until('nodes-cordoned', (line) => isAlertLine(line, 'nodes-cordoned', 'cluster', 'firing'));
 
   await kill9(members[1]);
   const killedAt = Date.now();
-  await daemon.until('member-down', (line) => is(line, 'member-down', 'cp-2', 'firing'));
+  await daemon.until('member-down', (line) => isAlertLine(line, 'member-down', 'cp-2', 'firing'));
   await shows('AT RISK', 'STOP .*cp-3', '■ cp-2');
   await kubernetes.putNode('cp-3', 'ready');
   await shows('MAINTENANCE .*cp-2');
@@ -119,6 +119,6 @@ test.concurrent('a second node is cordoned too early, and a reboot never ends', 
   await expectCheck({ exitCode: 1, cause: 'member-down' }, '--config', impatient);
   await daemon.until(
     'member-down again',
-    (line) => is(line, 'member-down', 'cp-2', 'firing') && Date.parse(line.time) > killedAt + 55_000,
+    (line) => isAlertLine(line, 'member-down', 'cp-2', 'firing') && Date.parse(line.time) > killedAt + 55_000,
   );
 });

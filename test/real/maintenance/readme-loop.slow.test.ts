@@ -8,7 +8,7 @@ import { kill9, restart } from '../../lab/faults.ts';
 import { waitForLeader } from '../../lab/leadership.ts';
 import type { LabMember } from '../../lab/member.ts';
 import { sleep } from '../../lab/wait.ts';
-import { programsInPath } from '../programs-in-path.ts';
+import { installPrograms } from '../programs-in-path.ts';
 import { runWithShortTimings } from '../with-short-timings.ts';
 import { nodes, rke2Names, startControlPlane } from './control-plane.ts';
 
@@ -20,7 +20,7 @@ const askTheTest = 'echo "called $(basename "$0") $*"; read done';
 test('the README loop reboots three nodes as written', async (context) => {
   const { cluster, members, kubernetes, config } = await startControlPlane({ names: rke2Names }, context);
   const [loop = ''] = /^for node in .*?^done$/ms.exec(readFileSync('docs/maintenance.md', 'utf8')) ?? [];
-  const path = await programsInPath(cluster.directory, '3.4', { kubectl: askTheTest, ssh: askTheTest });
+  const path = await installPrograms(cluster.directory, '3.4', { kubectl: askTheTest, ssh: askTheTest });
   const env = { PATH: path, ETCDCTL_ENDPOINTS: cluster.endpoints.join(), ETCDOC_CONFIG: config };
   const shell = spawn('timeout', ['580', 'sh', '-c', `exec 2>&1; ${loop}`], { env });
   context.onTestFinished(() => void shell.kill());

@@ -39,7 +39,7 @@ export const nodeBase: BaseImage = {
 };
 
 /** Writes a base image's files and a `FROM scratch` Dockerfile to the build context. */
-export async function layOutBase({ programs, librariesFor, env }: BaseImage, context: string): Promise<void> {
+export async function writeBaseImage({ programs, librariesFor, env }: BaseImage, context: string): Promise<void> {
   const root = join(context, 'root');
   for (const directory of ['etc', 'tmp', 'proc', 'sys', 'dev', 'usr/local/bin'])
     await mkdir(join(root, directory), { recursive: true });

@@ -5,11 +5,11 @@ import { resolveCachePath } from '../../lab/cache.ts';
 import { killChild, startChild } from '../../lab/children.ts';
 import { eventually } from '../../lab/wait.ts';
 import type { LocalImage } from './local-image.ts';
-import { type Ended, runToEnd } from './run-to-end.ts';
+import { type ProcessResult, runProcess } from './run-to-end.ts';
 
 /** Docker Compose, connected to a podman service that has the image and serves the Docker API. */
 export type Compose = {
-  readonly run: (env: Readonly<Record<string, string>>, ...args: readonly string[]) => Promise<Ended>;
+  readonly run: (env: Readonly<Record<string, string>>, ...args: readonly string[]) => Promise<ProcessResult>;
   readonly stop: () => Promise<void>;
 };
 
@@ -36,7 +36,7 @@ export async function startCompose(image: LocalImage): Promise<Compose> {
   return {
     run: (env, ...args) => {
       const variables = Object.entries({ ...env, DOCKER_HOST: `unix://${socket}` }).map((pair) => pair.join('='));
-      return runToEnd('env', [...variables, compose, '--file', project, ...args]);
+      return runProcess('env', [...variables, compose, '--file', project, ...args]);
     },
     stop: () => killChild(child, 'SIGTERM'),
   };

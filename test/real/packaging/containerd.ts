@@ -5,7 +5,7 @@ import { unpackFromSuite } from '../../lab/apt.ts';
 import { resolveCachePath } from '../../lab/cache.ts';
 import { killChild, removeAtExit, removeDirectory, startChild } from '../../lab/children.ts';
 import { eventually } from '../../lab/wait.ts';
-import { runToEnd } from './run-to-end.ts';
+import { runProcess } from './run-to-end.ts';
 
 /** containerd 1.7, as bundled with RKE2 and K3s. Debian 12's version is too old: its `ctr run` has no --user. */
 export type Containerd = {
@@ -44,7 +44,7 @@ export async function startContainerd(): Promise<Containerd> {
     removeDirectory(directory);
   };
   const [file = '', ...args] = ctr;
-  const isResponding = async () => (await runToEnd(file, [...args, 'version'])).code === 0;
+  const isResponding = async () => (await runProcess(file, [...args, 'version'])).code === 0;
   try {
     await eventually(isResponding, { label: 'a response from containerd' });
   } catch (error) {

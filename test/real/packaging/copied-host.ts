@@ -3,18 +3,18 @@ import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Ended, runToEnd } from './run-to-end.ts';
+import { type ProcessResult, runProcess } from './run-to-end.ts';
 
 /** A copy-on-write view of this machine's file system. `stop` discards all writes. */
 export type CopiedHost = {
   /** Runs a program in the copy. */
-  readonly run: (...command: readonly string[]) => Promise<Ended>;
+  readonly run: (...command: readonly string[]) => Promise<ProcessResult>;
   /** Runs a shell command in the copy and returns its stdout. Throws if the command fails. */
   readonly shell: (command: string) => Promise<string>;
   /** Returns the command line that runs a program in the copy. */
   readonly command: (...command: readonly string[]) => readonly [file: string, ...args: string[]];
   /** Lists the files that were written in the copy, still exist, and have `name` in their path. */
-  readonly written: (name: string) => Promise<string>;
+  readonly listWrittenFiles: (name: string) => Promise<string>;
   readonly stop: () => Promise<void>;
 };
 
@@ -44,7 +44,7 @@ exec cat`;
   const nsenterArgs = ['--target', `${child.pid}`, '--mount', '--'];
   const command = (...argv: readonly string[]) =>
     ['nsenter', ...nsenterArgs, 'chroot', join(layers, 'root'), ...argv] as const;
-  const run = (...argv: readonly string[]) => runToEnd('nsenter', command(...argv).slice(1));
+  const run = (...argv: readonly string[]) => runProcess('nsenter', command(...argv).slice(1));
   return {
     command,
     run,
@@ -53,9 +53,10 @@ exec cat`;
       if (code !== 0) throw new Error(`${line}\nexited with ${code}: ${stderr}`);
       return stdout;
     },
-    written: async (name) => {
+    listWrittenFiles: async (name) => {
       const find = 'cd "$1" && find . -path "*$2*" ! -type c';
-      return (await runToEnd('nsenter', [...nsenterArgs, 'sh', '-c', find, 'sh', join(layers, 'upper'), name])).stdout;
+      return (await runProcess('nsenter', [...nsenterArgs, 'sh', '-c', find, 'sh', join(layers, 'upper'), name]))
+        .stdout;
     },
     stop: async () => {
       child.stdin.end();

@@ -1,7 +1,7 @@
 import { chmodSync, mkdtempSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { programFile, readBuildVersion } from '../../cli/program.ts';
+import { readBuildVersion, resolveProgramFile } from '../../cli/program.ts';
 import { startCluster } from '../../lab/cluster.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { findFreePort } from '../../lab/ports.ts';
@@ -9,13 +9,13 @@ import { eventually } from '../../lab/wait.ts';
 import { startFromConfigFiles } from '../discovery/config-file-cluster.ts';
 import { startCompose } from './compose.ts';
 import { startContainerd } from './containerd.ts';
-import { isolationRefused } from './isolation.ts';
+import { isolationSkipReason } from './isolation.ts';
 import { buildImage, type LocalImage } from './local-image.ts';
-import { runToEnd } from './run-to-end.ts';
+import { runProcess } from './run-to-end.ts';
 
 let image: LocalImage;
 beforeAll(async () => {
-  if (isolationRefused === undefined) image = await buildImage();
+  if (isolationSkipReason === undefined) image = await buildImage();
 });
 afterAll(() => image?.remove());
 
@@ -26,7 +26,7 @@ const limits = ['--ulimit=nofile=1024:1024', '--ulimit=nproc=1024:1024'];
 /** `podman` with these words, to its end. */
 function podman(...args: readonly string[]) {
   const call = image.podman(args);
-  return runToEnd(call.file, call.args);
+  return runProcess(call.file, call.args);
 }
 
 /** Runs the image as it is meant to be run: root read-only, no capabilities, the host's network. */
@@ -39,7 +39,7 @@ async function healthAt(port: number): Promise<string> {
   return ((await answer.json()) as { status: string }).status;
 }
 
-describe.skipIf(isolationRefused !== undefined)('the image', () => {
+describe.skipIf(isolationSkipReason !== undefined)('the image', () => {
   test('declares its identity and how it runs', async () => {
     const { stdout } = await podman('image', 'inspect', image.name);
     const [{ Config }] = JSON.parse(stdout);
@@ -68,7 +68,7 @@ describe.skipIf(isolationRefused !== undefined)('the image', () => {
     const { stdout: container } = await podman('create', image.name);
     const copy = join(image.directory, 'etcdoc');
     expect(await podman('cp', `${container.trim()}:/usr/local/bin/etcdoc`, copy)).toMatchObject({ code: 0 });
-    expect(readFileSync(copy).equals(readFileSync(await programFile()))).toBe(true);
+    expect(readFileSync(copy).equals(readFileSync(await resolveProgramFile()))).toBe(true);
   });
 
   describe('against a real cluster with mutual TLS', () => {
@@ -173,7 +173,7 @@ describe.skipIf(isolationRefused !== undefined)('the image', () => {
     const data = 'var/lib/rancher/rke2/server';
     const mount = (path: string) =>
       `--mount=type=bind,src=${join(server.hostRoot, data, path)},dst=/host/${data}/${path},options=rbind:ro`;
-    const ctr = (...args: readonly string[]) => runToEnd(file, [...words, ...args]);
+    const ctr = (...args: readonly string[]) => runProcess(file, [...words, ...args]);
     const once = (...user: readonly string[]) =>
       ctr(
         'run',

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 
 /** The reason why the namespaces and cgroups that containers need cannot be created, or undefined if they can. */
-export const isolationRefused: string | undefined = probeIsolation();
+export const isolationSkipReason: string | undefined = probeIsolation();
 
 function probeIsolation(): string | undefined {
   // Test files probe concurrently and need distinct names. The shell's own PID is always 1 in its namespace.

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { programFile } from '../../cli/program.ts';
+import { resolveProgramFile } from '../../cli/program.ts';
 import { removeAtExit, removeDirectory } from '../../lab/children.ts';
-import { addNpm, layOutBase, nodeBase, runtimeBase } from './base-image.ts';
+import { addNpm, nodeBase, runtimeBase, writeBaseImage } from './base-image.ts';
 
 const run = promisify(execFile);
 const checkout = fileURLToPath(new URL('../../..', import.meta.url));
@@ -44,11 +44,11 @@ export async function buildImage(): Promise<LocalImage> {
   const npmEnv = { NPM_CONFIG_REGISTRY: registry.trim(), NPM_CONFIG_CACHE: '/npm', NPM_CONFIG_PREFER_OFFLINE: 'true' };
   const bases = {
     node: { ...nodeBase, env: { ...nodeBase.env, ...caEnv, ...npmEnv } },
-    runtime: { ...runtimeBase, librariesFor: await programFile() },
+    runtime: { ...runtimeBase, librariesFor: await resolveProgramFile() },
   };
   for (const [name, base] of Object.entries(bases)) {
     const context = join(directory, name);
-    await layOutBase(base, context);
+    await writeBaseImage(base, context);
     if (name === 'node') await addNpm(context);
     await build(`localhost/${name}-base`, [context]);
     removeDirectory(context);

@@ -5,11 +5,11 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { getHostArchitecture } from '../../../scripts/executable.ts';
 import { buildPackage, formats } from '../../../scripts/package/formats.ts';
 import { version } from '../../../src/cli/process/version.ts';
-import { programFile, readBuildVersion } from '../../cli/program.ts';
+import { readBuildVersion, resolveProgramFile } from '../../cli/program.ts';
 import { findDeadLinks, readTree } from '../../packaging/links.ts';
 import { openTerminal } from '../../terminal/terminal.ts';
 import { type CopiedHost, copyHost } from './copied-host.ts';
-import { isolationRefused } from './isolation.ts';
+import { isolationSkipReason } from './isolation.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-packages-'));
 let host: CopiedHost;
@@ -17,9 +17,9 @@ let deb: string;
 let rpm: string;
 
 beforeAll(async () => {
-  if (isolationRefused !== undefined) return;
+  if (isolationSkipReason !== undefined) return;
   const executable = join(directory, 'program');
-  copyFileSync(await programFile(), executable);
+  copyFileSync(await resolveProgramFile(), executable);
   const about = { version, date: new Date(), notices: 'notices', description: 'for this test', licence: 'Apache-2.0' };
   const input = { ...about, architecture: getHostArchitecture(), executable };
   const made: string[] = [];
@@ -32,7 +32,7 @@ afterAll(async () => {
   rmSync(directory, { recursive: true });
 });
 
-const onHost = test.skipIf(isolationRefused !== undefined);
+const onHost = test.skipIf(isolationSkipReason !== undefined);
 
 const shell = (command: string) => host.shell(command);
 
@@ -80,12 +80,12 @@ onHost('bash, fish and zsh complete its commands', async () => {
 
 onHost('removed, it leaves its configuration; purged, nothing', async () => {
   await shell('systemctl --quiet enable etcdoc.service etcdoc-certificates.path');
-  expect(await host.written('multi-user.target.wants/etcdoc')).not.toBe('');
+  expect(await host.listWrittenFiles('multi-user.target.wants/etcdoc')).not.toBe('');
   await shell('echo "# mine" >> /etc/etcdoc/config.yaml && dpkg --remove etcdoc');
-  expect(await host.written('multi-user.target.wants/etcdoc')).toBe('');
+  expect(await host.listWrittenFiles('multi-user.target.wants/etcdoc')).toBe('');
   expect(await shell('tail -n 1 /etc/etcdoc/config.yaml')).toBe('# mine\n');
   await shell('dpkg --purge etcdoc');
-  expect(await host.written('etcdoc')).toBe('');
+  expect(await host.listWrittenFiles('etcdoc')).toBe('');
 });
 
 onHost('rpm installs, verifies and removes its package', async () => {
@@ -95,5 +95,5 @@ onHost('rpm installs, verifies and removes its package', async () => {
   expect(await shell(`${own} --verify --nodeps etcdoc`)).toBe('');
   expect((await host.run('systemctl', 'is-enabled', 'etcdoc.service')).stdout).toBe('disabled\n');
   await shell(`${own} --erase etcdoc`);
-  expect(await host.written('etcdoc')).toBe('');
+  expect(await host.listWrittenFiles('etcdoc')).toBe('');
 });

@@ -1,10 +1,10 @@
 import { spawn } from 'node:child_process';
 import { text } from 'node:stream/consumers';
 
-export type Ended = { readonly code: number | null; readonly stdout: string; readonly stderr: string };
+export type ProcessResult = { readonly code: number | null; readonly stdout: string; readonly stderr: string };
 
 /** Runs a program and collects its output. A non-zero exit code does not reject. */
-export async function runToEnd(file: string, args: readonly string[]): Promise<Ended> {
+export async function runProcess(file: string, args: readonly string[]): Promise<ProcessResult> {
   const child = spawn(file, args, { stdio: ['ignore', 'pipe', 'pipe'] });
   const closed = new Promise<number | null>((resolve, reject) => {
     child.once('error', reject);

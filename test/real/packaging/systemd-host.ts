@@ -1,16 +1,16 @@
 import { chmodSync, copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
-import { programFile } from '../../cli/program.ts';
+import { resolveProgramFile } from '../../cli/program.ts';
 import { hasExited, removeAtExit, removeDirectory, startChild } from '../../lab/children.ts';
 import type { TlsFiles } from '../../lab/lab-cluster.ts';
 import { eventually } from '../../lab/wait.ts';
-import { type Ended, runToEnd } from './run-to-end.ts';
+import { type ProcessResult, runProcess } from './run-to-end.ts';
 
 /** A systemd container with etcdoc in /usr/local/bin and the units from systemd/. It shares this machine's network. */
 export type SystemdHost = {
   /** Runs a program in the container. */
-  readonly run: (...command: readonly string[]) => Promise<Ended>;
+  readonly run: (...command: readonly string[]) => Promise<ProcessResult>;
   /** The directory that is mounted at /etc/etcd/pki. */
   readonly pki: string;
   readonly stop: () => Promise<void>;
@@ -37,7 +37,7 @@ export async function bootHost(tls: TlsFiles, environment: string, dataDir: stri
   }
   mkdirSync(settings);
   writeFileSync(join(settings, 'etcdoc.env'), environment);
-  copyFileSync(await programFile(), program);
+  copyFileSync(await resolveProgramFile(), program);
   chmodSync(program, 0o755);
   const units = readdirSync('systemd').filter((name) => /\.(service|path)$/.test(name));
 
@@ -62,7 +62,7 @@ export async function bootHost(tls: TlsFiles, environment: string, dataDir: stri
   const readInitPid = () =>
     Number(readFileSync(`/proc/${child.pid}/task/${child.pid}/children`, 'utf8').trim().split(' ')[0]);
   const run = (...command: readonly string[]) =>
-    runToEnd('nsenter', [
+    runProcess('nsenter', [
       '--target',
       `${readInitPid()}`,
       '--mount',

@@ -5,7 +5,7 @@ import { startCluster } from '../../lab/cluster.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { findFreePort } from '../../lab/ports.ts';
 import { eventually } from '../../lab/wait.ts';
-import { isolationRefused } from './isolation.ts';
+import { isolationSkipReason } from './isolation.ts';
 import { bootHost, type SystemdHost } from './systemd-host.ts';
 
 let cluster: LabCluster;
@@ -13,7 +13,7 @@ let host: SystemdHost;
 let port: number;
 
 beforeAll(async () => {
-  if (isolationRefused !== undefined) return;
+  if (isolationSkipReason !== undefined) return;
   [cluster, port] = [await startCluster({ members: 1, version: '3.7', tls: 'mtls' }), await findFreePort()];
   if (cluster.tls === undefined) throw new Error('the cluster has no certificates');
   const settings = [`ETCDOC_ENDPOINTS=${cluster.endpoints.join(',')}`, `ETCDOC_LISTEN=127.0.0.1:${port}`];
@@ -39,7 +39,7 @@ async function property(name: string): Promise<string> {
   return (await host.run('systemctl', 'show', '--value', '--property', name, 'etcdoc.service')).stdout.trim();
 }
 
-const onHost = test.skipIf(isolationRefused !== undefined);
+const onHost = test.skipIf(isolationSkipReason !== undefined);
 
 onHost('under systemd the daemon serves with a key that only root may read, and may do nothing else', async () => {
   const started = await host.run('systemctl', 'start', 'etcdoc.service', 'etcdoc-certificates.path');

@@ -43,7 +43,7 @@ export const installations = {
 } satisfies Record<string, Installation>;
 
 /** Shell scripts that replace the programs that supervise etcd. etcd, etcdctl and etcdutl are real. */
-export const standIns = {
+export const fakeSupervisors = {
   systemctl: `
     case "$1" in
     stop) pkill -x supervise; pkill -x etcd; while pgrep -x etcd > /dev/null; do sleep 0.1; done ;;

@@ -5,9 +5,9 @@ import { quoteShellArg } from '../../../src/util/strings.ts';
 import type { EtcdVersion } from '../../lab/binaries.ts';
 import { type LabHost, openHosts } from '../../lab/hosts.ts';
 import { eventually } from '../../lab/wait.ts';
-import { programsInPath } from '../programs-in-path.ts';
-import { runLine } from '../run-line.ts';
-import { type Installation, installations, standIns } from './installations.ts';
+import { installPrograms } from '../programs-in-path.ts';
+import { runShellLine } from '../run-line.ts';
+import { fakeSupervisors, type Installation, installations } from './installations.ts';
 
 type Options = {
   version: EtcdVersion;
@@ -30,13 +30,13 @@ export async function startMachines(options: Options) {
   const { version, installation: kind = 'systemd', token, size = 3, flags, env } = options;
   const { hosts, directory, stop } = await openHosts(size);
   const installation: Installation = installations[kind];
-  const PATH = await programsInPath(directory, version, standIns);
+  const PATH = await installPrograms(directory, version, fakeSupervisors);
   const names = hosts.map((_, index) => `m${index + 1}`);
   const peers = hosts.map(({ address }, index) => `${names[index]}=http://${address}:2380`);
   const pids = await Promise.all(hosts.map((host, index) => boot(host, join(directory, `m${index + 1}`))));
 
   const tryOn = (name: string, command: string) =>
-    runLine(`nsenter -t ${pids[names.indexOf(name)]} -n -m -p sh -c ${quoteShellArg(command)}`, { ...env, PATH });
+    runShellLine(`nsenter -t ${pids[names.indexOf(name)]} -n -m -p sh -c ${quoteShellArg(command)}`, { ...env, PATH });
   const on = async (name: string, command: string) => {
     const { code, stdout, stderr } = await tryOn(name, command);
     expect(code, `on ${name}: ${command}\n${stdout}${stderr}`).toBe(0);

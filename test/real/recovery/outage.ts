@@ -1,6 +1,6 @@
 import { eventually } from '../../lab/wait.ts';
 import type { Machines } from './machines.ts';
-import { createDice, type Scenario } from './scenario.ts';
+import { createSeededRandom, type Scenario } from './scenario.ts';
 
 /** A host's state, read from etcd's API and the file system rather than from etcdoc. */
 export type HostState = {
@@ -33,7 +33,7 @@ const curlRefusedExitCode = 7;
 /** Takes two hosts down. The returned object simulates the clients and the hosts that come back. */
 export async function causeOutage(machines: Machines, scenario: Scenario, log: (line: string) => void) {
   const { names } = machines;
-  const { chance, pick } = createDice(scenario.seed, 'clients');
+  const { chance, pick } = createSeededRandom(scenario.seed, 'clients');
   const ledger: LedgerEntry[] = [];
   const powered = new Set(names);
   const returned: string[] = [];
@@ -46,7 +46,7 @@ export async function causeOutage(machines: Machines, scenario: Scenario, log: (
 
   async function write(host: string): Promise<boolean> {
     const key = `ledger/${++attempts}/key`;
-    const { stdout } = await machines.tryOn(host, callApi('kv/put', { key: btoa(key) }, 3));
+    const { stdout } = await machines.tryOn(host, buildApiCommand('kv/put', { key: btoa(key) }, 3));
     const { header } = JSON.parse(stdout || '{}');
     if (header === undefined) return false;
     ledger.push({ key, cluster: header.cluster_id, revision: Number(header.revision) });
@@ -151,12 +151,15 @@ export async function causeOutage(machines: Machines, scenario: Scenario, log: (
 }
 
 /** curl costs a fraction of the CPU time of etcdctl. */
-export const callApi = (path: string, request: object, seconds: number): string =>
+export const buildApiCommand = (path: string, request: object, seconds: number): string =>
   `curl -s -m ${seconds} -d '${JSON.stringify(request)}' http://127.0.0.1:2379/v3/${path}`;
 
 async function readHost(machines: Machines, name: string, seconds: number): Promise<HostState> {
   const files = `echo "$(pgrep -ox supervise)"; echo "$(stat -c %i ${machines.dataDir}/member)"`;
-  const { code, stdout } = await machines.tryOn(name, `${files}; ${callApi('maintenance/status', {}, seconds)}`);
+  const { code, stdout } = await machines.tryOn(
+    name,
+    `${files}; ${buildApiCommand('maintenance/status', {}, seconds)}`,
+  );
   const [service = '', data = '', json] = stdout.split('\n');
   const { header, leader = '0', isLearner = false } = JSON.parse((code === 0 && json) || '{}');
   return {

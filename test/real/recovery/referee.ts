@@ -4,14 +4,14 @@ import { eventually } from '../../lab/wait.ts';
 import { type Block, type JsonGuide, listStatements, rescueQuorum } from './guide-json.ts';
 import type { Machines } from './machines.ts';
 import {
-  callApi,
+  buildApiCommand,
   type HostState,
   isServingVoter,
   type LedgerEntry,
   listServingClusters,
   type Outage,
 } from './outage.ts';
-import { createDice } from './scenario.ts';
+import { createSeededRandom } from './scenario.ts';
 
 export type Referee = ReturnType<typeof createReferee>;
 
@@ -22,7 +22,7 @@ const screen = { rows: 23, columns: 80 };
 
 /** Runs the operator's commands and checks them against the state of etcd and its files. Violations go to `faults`. */
 export function createReferee(machines: Machines, outage: Outage, seed: number, log: (line: string) => void) {
-  const { chance } = createDice(seed, 'referee');
+  const { chance } = createSeededRandom(seed, 'referee');
   const faults: string[] = [];
   const readings: Reading[] = [];
   const moves: { readonly cluster: string | undefined; readonly what: string }[] = [];
@@ -122,7 +122,7 @@ export function createReferee(machines: Machines, outage: Outage, seed: number, 
     const hosts = await outage.observe();
     const [cluster, ...others] = listServingClusters(hosts);
     if (others.length > 0 || hosts.filter(isServingVoter).length < machines.names.length) return undefined;
-    const { members } = JSON.parse(await machines.retryOn('m1', callApi('cluster/member/list', {}, 5)));
+    const { members } = JSON.parse(await machines.retryOn('m1', buildApiCommand('cluster/member/list', {}, 5)));
     return members?.length === machines.names.length ? cluster : undefined;
   }
 

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { type EtcdVersion, filterTestable } from '../../lab/binaries.ts';
 
 /** Creates a seeded random generator. Streams are independent, so a retry in one does not affect the others. */
-export function createDice(seed: number, stream: string) {
+export function createSeededRandom(seed: number, stream: string) {
   let count = 0;
   const draw = () => createHash('sha256').update(`${seed}/${stream}/${count++}`).digest().readUInt32BE() / 2 ** 32;
   const between = (min: number, max: number) => min + Math.floor(draw() * (max - min + 1));
@@ -30,8 +30,8 @@ export type Scenario = {
   readonly side: 'go back' | 'keep';
 };
 
-export function drawScenario(seed: number): Scenario {
-  const { between, pick, chance } = createDice(seed, 'scenario');
+export function generateScenario(seed: number): Scenario {
+  const { between, pick, chance } = createSeededRandom(seed, 'scenario');
   const names = ['m1', 'm2', 'm3'];
   const survivor = pick(names);
   const lost = names.filter((name) => name !== survivor);
@@ -50,7 +50,7 @@ export function drawScenario(seed: number): Scenario {
     survivor,
     isBehind: chance(0.5),
     state: pick(['running', 'running', 'restarted', 'stopped', 'killed'] as const),
-    returns: alignReturns(returning.map(drawReturn), createDice(seed, 'together').chance(0.5)),
+    returns: alignReturns(returning.map(drawReturn), createSeededRandom(seed, 'together').chance(0.5)),
     tiredTurns: between(4, 14),
     alertTurns: pick([0, 0, 5, 8]),
     // Alternates, so that the few seeds in CI cover both values.

@@ -1,7 +1,7 @@
 import { type Block, isGuideCommand, type JsonGuide, listStageBlocks, rescueQuorum, toBlocks } from './guide-json.ts';
 import type { Outage } from './outage.ts';
 import type { Referee } from './referee.ts';
-import { createDice, type Scenario } from './scenario.ts';
+import { createSeededRandom, type Scenario } from './scenario.ts';
 
 type OperatorContext = {
   readonly scenario: Scenario;
@@ -17,7 +17,7 @@ const maxSameGuides = 6;
 
 /** Simulates an operator who makes mistakes, and knows only the guides' output and the hosts of past rebuilds. */
 export function createTiredOperator({ scenario, names, outage, referee, log }: OperatorContext) {
-  const { between, chance, pick } = createDice(scenario.seed, 'operator');
+  const { between, chance, pick } = createSeededRandom(scenario.seed, 'operator');
   const mistakes: string[] = [];
   const sides = new Set<string>();
   /** The blocks in the terminal's scrollback, by command. */

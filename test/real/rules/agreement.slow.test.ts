@@ -3,25 +3,25 @@ import { describe, expect, test } from 'vitest';
 import { mixinRules } from '../../../src/model/rules/mixin.ts';
 import { platform9Rules } from '../../../src/model/rules/platform9.ts';
 import { getOrCreate } from '../../../src/util/collections.ts';
-import { play } from '../../model/rules/play.ts';
-import { promtoolObjects } from './promtool.ts';
-import { randomScene } from './random-scene.ts';
+import { evaluateScene } from '../../model/rules/play.ts';
+import { findPromtoolMismatches } from './promtool.ts';
+import { generateRandomScene } from './random-scene.ts';
 import { scenes } from './scenes.ts';
 
 const sets = [
   { name: 'mixin', rules: mixinRules },
   { name: 'platform9', rules: platform9Rules },
 ] as const;
-const all = [...scenes, ...[1, 2, 3].map((seed) => randomScene(seed, seed % 2 === 0 ? 60 : 30))];
+const all = [...scenes, ...[1, 2, 3].map((seed) => generateRandomScene(seed, seed % 2 === 0 ? 60 : 30))];
 
 describe.each(sets)('$name', ({ name, rules }) => {
   const file = join(import.meta.dirname, `${name}.yaml`);
 
-  const plays = new Map<object, ReturnType<typeof play>>();
-  const playOnce = (scene: (typeof all)[number]) => getOrCreate(plays, scene, () => play(rules, scene));
+  const plays = new Map<object, ReturnType<typeof evaluateScene>>();
+  const playOnce = (scene: (typeof all)[number]) => getOrCreate(plays, scene, () => evaluateScene(rules, scene));
 
   test.each(all)('is pending and fires as in Prometheus, step by step: $name', async (scene) => {
-    expect((await promtoolObjects(file, scene, playOnce(scene))).slice(0, 4000)).toBe('');
+    expect((await findPromtoolMismatches(file, scene, playOnce(scene))).slice(0, 4000)).toBe('');
   });
 
   test('fires each of its alerts in at least one scenario', () => {
@@ -42,6 +42,6 @@ describe.each(sets)('$name', ({ name, rules }) => {
     if (!scene) throw new Error('no scene');
     const claimed = playOnce(scene);
     const shifted = [[], ...claimed.slice(0, -1)];
-    expect(await promtoolObjects(file, scene, shifted)).toContain('FAILED');
+    expect(await findPromtoolMismatches(file, scene, shifted)).toContain('FAILED');
   });
 });

@@ -2,13 +2,13 @@ import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { PlayedAlert, Scene } from '../../model/rules/play.ts';
+import type { EvaluatedAlert, Scene } from '../../model/rules/play.ts';
 
 /** Checks with promtool that `expected` lists the alerts at each step. Returns its output if not, and '' otherwise. */
-export async function promtoolObjects(
+export async function findPromtoolMismatches(
   rulesFile: string,
   scene: Scene,
-  expected: readonly (readonly PlayedAlert[])[],
+  expected: readonly (readonly EvaluatedAlert[])[],
 ): Promise<string> {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-rules-'));
   try {
@@ -24,7 +24,7 @@ export async function promtoolObjects(
 function buildTestFile(
   rulesFile: string,
   { series, stepSeconds }: Scene,
-  expected: readonly (readonly PlayedAlert[])[],
+  expected: readonly (readonly EvaluatedAlert[])[],
 ) {
   const step = `${stepSeconds}s`;
   return {

@@ -1,4 +1,4 @@
-import { type Scene, type Series, steps } from '../../model/rules/play.ts';
+import { makeValues, type Scene, type Series } from '../../model/rules/play.ts';
 
 const stepCount = 160;
 const bounds = ['0.064', '0.256', '0.512', '1.024', '2.048', '+Inf'];
@@ -13,7 +13,7 @@ function createRandom(seed: number): () => number {
 }
 
 /** Generates three members with random values, counter resets and failed scrapes. */
-export function randomScene(seed: number, stepSeconds: number): Scene {
+export function generateRandomScene(seed: number, stepSeconds: number): Scene {
   const random = createRandom(seed);
   const series = ['a', 'b', 'c'].flatMap((instance) => generateMemberSeries(instance, random, stepSeconds));
   return { name: `seed ${seed}, a step of ${stepSeconds} s`, stepSeconds, series };
@@ -25,7 +25,7 @@ function generateMemberSeries(instance: string, random: () => number, stepSecond
   const restarts = Array.from({ length: stepCount }, () => random() < 0.02);
   const makeGauge = (name: string, choices: readonly number[]): Series => {
     const levels = generateRandomWalk(random, choices, 0.06);
-    return { name, labels, values: steps(stepCount, (step) => (scrapeFailures[step] ? undefined : levels[step])) };
+    return { name, labels, values: makeValues(stepCount, (step) => (scrapeFailures[step] ? undefined : levels[step])) };
   };
   const makeCounter = (name: string, rates: readonly number[], extraLabels = {}): Series => {
     const levels = generateRandomWalk(random, rates, 0.06);
@@ -57,7 +57,7 @@ function generateMemberSeries(instance: string, random: () => number, stepSecond
   };
   const grpc = { grpc_service: 'etcdserverpb.KV', grpc_method: 'Put', grpc_type: 'unary' };
   return [
-    { name: 'up', labels, values: steps(stepCount, (step) => (scrapeFailures[step] ? 0 : 1)) },
+    { name: 'up', labels, values: makeValues(stepCount, (step) => (scrapeFailures[step] ? 0 : 1)) },
     makeGauge('etcd_server_has_leader', [1, 1, 1, 0]),
     makeGauge('etcd_server_id', [1]),
     makeGauge('etcd_mvcc_db_total_size_in_bytes', [1e8, 5e8, 9e8, 9.8e8, 1e9]),

@@ -1,4 +1,4 @@
-import { type Scene, type Series, steps } from '../../model/rules/play.ts';
+import { makeValues, type Scene, type Series } from '../../model/rules/play.ts';
 
 const stepSeconds = 30;
 const stepCount = 180;
@@ -13,7 +13,7 @@ function makeSeries(name: string, getValue: ValueAtStep, labels: Series['labels'
   return members.map((instance) => ({
     name,
     labels: { job: 'etcd', instance, ...labels },
-    values: steps(stepCount, (step) => getValue(step, instance)),
+    values: makeValues(stepCount, (step) => getValue(step, instance)),
   }));
 }
 
@@ -160,14 +160,14 @@ export const scenes: readonly Scene[] = [
   makeScene('a backup that fails', {
     name: 'kube_job_status_failed',
     labels: { job: 'kube', job_name: 'etcd-backup-27' },
-    values: steps(stepCount, (step) => (isWithin(step, 20, 30) ? 1 : 0)),
+    values: makeValues(stepCount, (step) => (isWithin(step, 20, 30) ? 1 : 0)),
   }),
   makeScene(
     'an even number of members',
     ...['a', 'b', 'c', 'd'].map((instance) => ({
       name: 'etcd_server_id',
       labels: { job: 'etcd', instance, server_id: instance },
-      values: steps(stepCount, (step) => (instance === 'd' && !isWithin(step, 10, 40) ? undefined : 1)),
+      values: makeValues(stepCount, (step) => (instance === 'd' && !isWithin(step, 10, 40) ? undefined : 1)),
     })),
   ),
 ];

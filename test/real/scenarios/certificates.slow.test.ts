@@ -4,32 +4,32 @@ import { describe, expect, test } from 'vitest';
 import { assessDrains } from '../../../src/model/maintenance/can-drain.ts';
 import {
   createAuthority,
-  expired,
   issueClientCert,
   issueServerCert,
   issueWrongNameCert,
+  makeExpiredOptions,
   writeAuthority,
   writePem,
 } from '../../lab/certificates.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { patiently } from '../check/cluster.ts';
-import { clustersHere, labOfFile, pkiOf } from './lab.ts';
-import { runOn } from './program.ts';
-import { isWell, rowOf } from './view-words.ts';
-import { watch } from './watch.ts';
+import { retryUntilPassing } from '../check/cluster.ts';
+import { getClusterPki, selectClusters, setUpLab } from './lab.ts';
+import { runOnCluster } from './program.ts';
+import { getMemberRow, isClusterHealthy } from './view-words.ts';
+import { startWatch } from './watch.ts';
 
-const lab = labOfFile();
+const lab = setUpLab();
 const yesterday = () => new Date(Date.now() - 86_400_000).toISOString().slice(0, 10);
 
 describe.each(
-  clustersHere([
+  selectClusters([
     { members: 3, version: '3.4', tls: 'mtls' },
     { members: 3, version: '3.6', tls: 'mtls' },
   ]),
 )('a cluster of $members ($version, $tls)', (options) => {
   test('a client certificate replaced while running interrupts nothing, and the new one is used', async () => {
     const cluster = await lab.cluster(options);
-    const { authority, client } = pkiOf(cluster);
+    const { authority, client } = getClusterPki(cluster);
     const watched = await lab.watch(cluster);
     const before = watched.views.length;
     const next = await issueClientCert(authority, { commonName: 'etcdoc-next' });
@@ -37,35 +37,35 @@ describe.each(
     writeFileSync(client.cert, next.cert);
     await watched.expectView((view) => {
       expect(view.notices?.join()).toContain(client.key);
-      expect(isWell(view, 3)).toBe(true);
+      expect(isClusterHealthy(view, 3)).toBe(true);
     });
     writeFileSync(client.key, next.key);
-    await watched.untilView('the new pair in use', (view) => !view.notices?.length && isWell(view, 3));
+    await watched.untilView('the new pair in use', (view) => !view.notices?.length && isClusterHealthy(view, 3));
     await watched.nextSamples(2);
     for (const { members } of watched.views.slice(before)) {
       for (const { label, access } of members) expect(`${label} ${access}`).toBe(`${label} full`);
     }
 
     // One that is over is not accepted: so what lies on disk is what is used.
-    writePem(cluster.directory, 'late', await issueClientCert(authority, expired(1)));
+    writePem(cluster.directory, 'late', await issueClientCert(authority, makeExpiredOptions(1)));
     copyPair(join(cluster.directory, 'late'), client);
     await watched.expectView((view) => {
       expect(view.members.map(({ access }) => access)).toEqual(['down', 'down', 'down']);
-      expect(rowOf(view, 'm1').sample.statusError?.kind).toBe('tls');
-      expect(rowOf(view, 'm1').problem).toContain(client.cert);
+      expect(getMemberRow(view, 'm1').sample.statusError?.kind).toBe('tls');
+      expect(getMemberRow(view, 'm1').problem).toContain(client.cert);
     });
     const third = await issueClientCert(authority);
     writeFileSync(client.cert, third.cert);
     writeFileSync(client.key, third.key);
-    await watched.untilView('all well', (view) => isWell(view, 3));
+    await watched.untilView('all well', (view) => isClusterHealthy(view, 3));
   });
 
   test('reports an expired peer certificate and a replaced CA before any restart', async () => {
     const cluster = await lab.cluster(options);
-    const { authority, client, server } = pkiOf(cluster);
+    const { authority, client, server } = getClusterPki(cluster);
     const pki = join(cluster.directory, 'pki');
-    writePem(pki, 'peer', await issueServerCert(authority, expired(1)));
-    const watched = lab.keep(watch(cluster));
+    writePem(pki, 'peer', await issueServerCert(authority, makeExpiredOptions(1)));
+    const watched = lab.keep(startWatch(cluster));
     await watched.expectView((view) => {
       expect(view.causes.map(({ cause }) => cause)).toContain('peer-certificate');
       for (const { blockers } of assessDrains(view)) expect(blockers.map(({ id }) => id)).toContain('peer-certificate');
@@ -75,19 +75,21 @@ describe.each(
     writePem(pki, 'next', await issueServerCert(next));
     for (const pair of [server, client]) copyPair(join(pki, 'next'), pair);
     writeAuthority(pki, next);
-    await watched.expectView((view) => expect(rowOf(view, 'm1').sample.statusError?.code).toBe('shared-ca-unknown'));
+    await watched.expectView((view) =>
+      expect(getMemberRow(view, 'm1').sample.statusError?.code).toBe('shared-ca-unknown'),
+    );
   });
 
   test('an error names the CA, the expiry date or the host names that make the handshake fail', async () => {
     const cluster = await lab.cluster(options);
-    const { authority, server } = pkiOf(cluster);
+    const { authority, server } = getClusterPki(cluster);
     const ca = writeAuthority(cluster.directory, await createAuthority('another CA'), 'other-ca');
     await expectTlsError(cluster, { ca }, [ca, 'CN=etcdoc lab CA', '--cacert']);
 
-    const over = writePem(cluster.directory, 'over', await issueClientCert(authority, expired(1)));
+    const over = writePem(cluster.directory, 'over', await issueClientCert(authority, makeExpiredOptions(1)));
     await expectTlsError(cluster, over, [over.cert, yesterday()]);
 
-    writePem(cluster.directory, 'server-over', await issueServerCert(authority, expired(1)));
+    writePem(cluster.directory, 'server-over', await issueServerCert(authority, makeExpiredOptions(1)));
     copyPair(join(cluster.directory, 'server-over'), server);
     await expectTlsError(cluster, {}, ['CN=etcd', yesterday()]);
 
@@ -104,7 +106,7 @@ async function expectTlsError(
   details: readonly string[],
 ): Promise<void> {
   const client = { ...cluster, tls: cluster.tls && { ...cluster.tls, ...files } };
-  const watched = lab.keep(watch(client));
+  const watched = lab.keep(startWatch(client));
   const view = await watched.expectView(({ endpoints }) => {
     expect(endpoints).toMatchObject(cluster.endpoints.map((endpoint) => ({ endpoint, error: { kind: 'tls' } })));
     for (const detail of details) expect(endpoints[0]?.error.text).toContain(detail);
@@ -113,8 +115,8 @@ async function expectTlsError(
   expect(view.members).toEqual([]);
   expect(view.quorum.state).toBe('unknown');
   expect(view.leader.id).toBeUndefined();
-  await patiently(async () => {
-    const { code, stdout } = await runOn(client, 'check', ['--window', '0.5']);
+  await retryUntilPassing(async () => {
+    const { code, stdout } = await runOnCluster(client, 'check', ['--window', '0.5']);
     expect(code).toBe(3);
     for (const detail of details) expect(stdout.replace(/\s+/g, ' ')).toContain(detail);
     expect(stdout).not.toMatch(/^\s+at .*:\d+:\d+/m);

@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import { kill9, restart } from '../../lab/faults.ts';
 import { pickFollower, waitForLeader } from '../../lab/leadership.ts';
-import { clustersHere, labOfFile, untilLeaderShown } from './lab.ts';
-import { foundIn, hasResolved, isWell, rowOf } from './view-words.ts';
+import { selectClusters, setUpLab, waitForLeaderInView } from './lab.ts';
+import { getMemberRow, hasResolved, isClusterHealthy, listFindingKeys } from './view-words.ts';
 
-const lab = labOfFile();
+const lab = setUpLab();
 
 describe.each(
-  clustersHere([
+  selectClusters([
     { members: 3, version: '3.4', tls: 'none' },
     { members: 5, version: '3.6', tls: 'mtls' },
   ]),
@@ -22,22 +22,22 @@ describe.each(
       level: 'unknown',
       unknown: expect.anything(),
     });
-    await untilLeaderShown(watched, cluster);
+    await waitForLeaderInView(watched, cluster);
 
     const leader = await waitForLeader(cluster);
     await kill9(leader);
     await watched.expectView((view) => {
-      expect(rowOf(view, leader.name)).toMatchObject({ role: 'unknown', health: 'DOWN' });
-      expect(foundIn(view)).toContain(`member-down ${leader.name}`);
+      expect(getMemberRow(view, leader.name)).toMatchObject({ role: 'unknown', health: 'DOWN' });
+      expect(listFindingKeys(view)).toContain(`member-down ${leader.name}`);
       expect(view.quorum).toMatchObject({ state: 'ok', healthy: options.members - 1 });
     });
-    const led = await untilLeaderShown(watched, cluster);
+    const led = await waitForLeaderInView(watched, cluster);
     expect(led.leader.changes).toBeGreaterThan(0);
     expect(led.events).toContainEqual(expect.objectContaining({ category: 'leader' }));
 
     await restart(cluster, leader);
-    const well = await watched.untilView('all well', (view) => isWell(view, options.members));
-    expect(rowOf(well, leader.name).health).toBe('RESTARTED');
+    const well = await watched.untilView('all well', (view) => isClusterHealthy(view, options.members));
+    expect(getMemberRow(well, leader.name).health).toBe('RESTARTED');
   });
 
   test('reports a killed follower, and its restart without a spike in the rates', async () => {
@@ -51,27 +51,27 @@ describe.each(
     const watched = await lab.watch(cluster);
     await kill9(follower);
     const down = await watched.expectView((view) => {
-      expect(rowOf(view, follower.name)).toMatchObject({
+      expect(getMemberRow(view, follower.name)).toMatchObject({
         health: 'DOWN',
         sample: { statusError: { kind: 'refused' } },
         readings: { walFsyncP99: { level: 'unknown' } },
       });
       expect(view.freshness.state).toBe('partial');
       expect(view.quorum).toMatchObject({ state: 'ok', healthy: options.members - 1 });
-      expect(foundIn(view)).toContain(`member-down ${follower.name}`);
-      expect(foundIn(view).includes('quorum-margin cluster')).toBe(options.members === 3);
+      expect(listFindingKeys(view)).toContain(`member-down ${follower.name}`);
+      expect(listFindingKeys(view).includes('quorum-margin cluster')).toBe(options.members === 3);
     });
 
     await restart(cluster, follower);
     await watched.expectView((view) => {
-      expect(isWell(view, options.members)).toBe(true);
-      expect(rowOf(view, follower.name).health).toBe('RESTARTED');
-      expect(foundIn(view)).toContain(`member-restarted ${follower.name}`);
+      expect(isClusterHealthy(view, options.members)).toBe(true);
+      expect(getMemberRow(view, follower.name).health).toBe('RESTARTED');
+      expect(listFindingKeys(view)).toContain(`member-restarted ${follower.name}`);
       expect(hasResolved(view, 'member-down', follower.id)).toBe(true);
-      expect(rowOf(view, follower.name).readings.putsPerSecond.value).toBeDefined();
+      expect(getMemberRow(view, follower.name).readings.putsPerSecond.value).toBeDefined();
     });
     for (const view of watched.views.slice(watched.views.indexOf(down))) {
-      const { putsPerSecond, cpuCores, clientReceivedBytesPerSecond } = rowOf(view, follower.name).readings;
+      const { putsPerSecond, cpuCores, clientReceivedBytesPerSecond } = getMemberRow(view, follower.name).readings;
       // Nobody writes now: a counter's whole value taken for an increase would show as dozens per second.
       for (const [value, most] of [
         [putsPerSecond.value, 20],

@@ -2,11 +2,11 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { runProgram } from '../../cli/program.ts';
 import { startCluster } from '../../lab/cluster.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { patiently } from '../check/cluster.ts';
-import { clustersHere } from './lab.ts';
+import { retryUntilPassing } from '../check/cluster.ts';
+import { selectClusters } from './lab.ts';
 
 describe.each(
-  clustersHere([
+  selectClusters([
     { members: 3, version: '3.4' },
     { members: 3, version: '3.6' },
   ]),
@@ -21,7 +21,7 @@ describe.each(
     runProgram(['diagnose', ...args, '--window', '0.5', '--endpoints', cluster.endpoints[0] ?? '']);
 
   test('pass on a healthy cluster', () =>
-    patiently(async () => {
+    retryUntilPassing(async () => {
       const { code, stdout, stderr } = await diagnose('health', 'hashkv', 'network', 'defrag-plan', '-o', 'json');
       expect(stderr).toBe('');
       const { results } = JSON.parse(stdout);
@@ -40,7 +40,7 @@ describe.each(
     }));
 
   test('write nothing to raft', () =>
-    patiently(async () => {
+    retryUntilPassing(async () => {
       const [member] = cluster.members;
       if (!member) throw new Error('the cluster has members');
       const before = await member.api.status(5_000);
@@ -51,7 +51,7 @@ describe.each(
     }));
 
   test('print a table each', () =>
-    patiently(async () => {
+    retryUntilPassing(async () => {
       const { stdout } = await diagnose('health', 'network');
       expect(stdout).toMatch(/^OK health: /);
       expect(stdout).toMatch(/\n\nOK network: /);

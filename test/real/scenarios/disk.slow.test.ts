@@ -5,13 +5,13 @@ import { startLoad } from '../../lab/load.ts';
 import { fillQuota, recoverQuota } from '../../lab/quota.ts';
 import { slowDownDisk } from '../../lab/slow-disk.ts';
 import { eventually } from '../../lab/wait.ts';
-import { clustersHere, labOfFile, othersOf } from './lab.ts';
-import { foundIn, getFinding, hasResolved, isWell, rowOf } from './view-words.ts';
+import { listOtherMembers, selectClusters, setUpLab } from './lab.ts';
+import { getFinding, getMemberRow, hasResolved, isClusterHealthy, listFindingKeys } from './view-words.ts';
 
-const lab = labOfFile();
+const lab = setUpLab();
 
 describe.each(
-  clustersHere([
+  selectClusters([
     { members: 3, version: '3.4', tls: 'mtls' },
     { members: 5, version: '3.6', tls: 'none' },
   ]),
@@ -23,7 +23,7 @@ describe.each(
     const follower = await pickFollower(cluster);
     const heal = await slowDownDisk(follower, 150);
     await watched.expectView((view) => {
-      const { health, readings } = rowOf(view, follower.name);
+      const { health, readings } = getMemberRow(view, follower.name);
       expect(health).toBe('SLOW');
       for (const check of ['wal-fsync-p99', 'backend-commit-p99'])
         expect(getFinding(view, `${check} ${follower.name}`)).toMatchObject({
@@ -38,12 +38,14 @@ describe.each(
     });
     // A busy machine can delay one fsync of another member: its level is unknown until the window has passed that one.
     await watched.untilView('the disks of the others are ok', (view) =>
-      othersOf(cluster, follower).every(({ name }) => rowOf(view, name).readings.walFsyncP99.level === 'ok'),
+      listOtherMembers(cluster, follower).every(
+        ({ name }) => getMemberRow(view, name).readings.walFsyncP99.level === 'ok',
+      ),
     );
 
     await heal();
     await watched.expectView((view) => {
-      expect(rowOf(view, follower.name).health).toBe('ok');
+      expect(getMemberRow(view, follower.name).health).toBe('ok');
       expect(hasResolved(view, 'wal-fsync-p99', follower.id)).toBe(true);
     });
   });
@@ -54,7 +56,7 @@ describe.each(
     await fillQuota(cluster);
     // Members raise it one after the other, each at the first write that it applies beyond its quota.
     await eventually(async () => {
-      const view = await watched.untilView('NOSPACE', (now) => foundIn(now).includes('alarm-nospace cluster'));
+      const view = await watched.untilView('NOSPACE', (now) => listFindingKeys(now).includes('alarm-nospace cluster'));
       const full = view.members.filter(({ health }) => health === 'NOSPACE');
       expect(new Set(full.map(({ label }) => label))).toEqual(await raisersOf(cluster));
       for (const member of full) expect(member).toMatchObject({ level: 'critical', alarms: [{ type: 'NOSPACE' }] });
@@ -64,7 +66,7 @@ describe.each(
     await recoverQuota(cluster);
     await watched.expectView((view) => {
       expect(view.alarms).toEqual([]);
-      expect(isWell(view, options.members)).toBe(true);
+      expect(isClusterHealthy(view, options.members)).toBe(true);
       expect(hasResolved(view, 'alarm-nospace')).toBe(true);
     });
   });

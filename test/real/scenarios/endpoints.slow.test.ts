@@ -1,20 +1,20 @@
 import { expect, test } from 'vitest';
 import { kill9 } from '../../lab/faults.ts';
 import { pickFollower } from '../../lab/leadership.ts';
-import { labOfFile } from './lab.ts';
-import { foundIn, healthWords } from './view-words.ts';
-import { watch } from './watch.ts';
+import { setUpLab } from './lab.ts';
+import { getHealthLabels, listFindingKeys } from './view-words.ts';
+import { startWatch } from './watch.ts';
 
-const lab = labOfFile();
+const lab = setUpLab();
 
 test('two endpoints of one member share a row, and one endpoint discovers all members', async () => {
   const cluster = await lab.cluster({ members: 3, version: '3.5', tls: 'mtls' });
   const [url = ''] = cluster.endpoints;
   const endpoints = [url, url.replace('127.0.0.1', 'localhost')];
   const watched = await lab.watch(cluster, { connection: { endpoints } });
-  expect(Object.keys(healthWords(watched.latest())).sort()).toEqual(['m1', 'm2', 'm3']);
+  expect(Object.keys(getHealthLabels(watched.latest())).sort()).toEqual(['m1', 'm2', 'm3']);
   expect(watched.latest().endpoints).toEqual([]);
-  const only = lab.keep(watch(cluster, { connection: { endpoints, expand: false } }));
+  const only = lab.keep(startWatch(cluster, { connection: { endpoints, expand: false } }));
   const view = await only.untilView('one row', ({ members }) => members.length > 0);
   expect(view.members).toMatchObject([{ label: 'm1' }]);
 });
@@ -24,9 +24,9 @@ test('an endpoint of another cluster is reported and adds no member', async () =
   const other = await lab.cluster({ members: 1, version: '3.5', tls: 'none' });
   const [foreign = ''] = other.endpoints;
   const endpoints = [...cluster.endpoints, foreign];
-  const watched = lab.keep(watch(cluster, { connection: { endpoints } }));
+  const watched = lab.keep(startWatch(cluster, { connection: { endpoints } }));
   await watched.expectView((view) => {
-    expect(foundIn(view)).toContain(`cluster-mismatch ${foreign}`);
+    expect(listFindingKeys(view)).toContain(`cluster-mismatch ${foreign}`);
     expect(view.members.map(({ label }) => label).sort()).toEqual(['m1', 'm2', 'm3']);
     expect(view.quorum).toMatchObject({ state: 'ok', voters: 3, healthy: 3 });
   });
@@ -39,7 +39,7 @@ test('keeps monitoring members when the only configured endpoint is down', async
   const watched = await lab.watch(cluster, { connection: { endpoints: [member.clientUrl] } });
   await kill9(member);
   await watched.expectView((view) => {
-    expect(healthWords(view)[member.name]).toBe('DOWN');
+    expect(getHealthLabels(view)[member.name]).toBe('DOWN');
     expect(view.members.filter(({ access }) => access === 'full')).toHaveLength(2);
   });
 });

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { runProgram } from '../../cli/program.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { clustersHere, labOfFile } from './lab.ts';
+import { selectClusters, setUpLab } from './lab.ts';
 
-const lab = labOfFile();
+const lab = setUpLab();
 
 type Key = string | Uint8Array;
 /** Keys that end in a number, from `first` on. */
@@ -37,7 +37,7 @@ const written: Readonly<Record<string, readonly Key[]>> = {
 /** Values are of different sizes, in no order. */
 const valueAt = (at: number): Uint8Array => new Uint8Array(50 + ((at * 7919) % 1000)).fill(120);
 
-describe.each(clustersHere([{ version: '3.4' }, { version: '3.5' }]))(
+describe.each(selectClusters([{ version: '3.4' }, { version: '3.5' }]))(
   'diagnose keyspace on etcd $version',
   (options) => {
     test('classifies every key correctly', async () => {

@@ -9,8 +9,8 @@ import { waitForLeader } from '../../lab/leadership.ts';
 import type { LabMember } from '../../lab/member.ts';
 import type { ClusterOptions } from '../../lab/options.ts';
 import { eventually } from '../../lab/wait.ts';
-import { isWell, rowOf } from './view-words.ts';
-import { type Watch, type WatchOptions, watch } from './watch.ts';
+import { getMemberRow, isClusterHealthy } from './view-words.ts';
+import { startWatch, type Watch, type WatchOptions } from './watch.ts';
 
 declare module 'vitest' {
   interface ProvidedContext {
@@ -19,13 +19,13 @@ declare module 'vitest' {
 }
 
 /** Selects the clusters to run a scenario on. If the test project's `scenarioClusters` is 'first', only one is used. */
-export function clustersHere<const Cluster extends ClusterOptions>(clusters: readonly Cluster[]): readonly Cluster[] {
+export function selectClusters<const Cluster extends ClusterOptions>(clusters: readonly Cluster[]): readonly Cluster[] {
   if (inject('scenarioClusters') === 'first') return clusters.slice(0, 1);
   return clusters.filter(({ version = '3.4' }) => filterTestable(version).length > 0);
 }
 
 /** Returns functions that start clusters and watches. They and anything passed to `keep` stop after each test. */
-export function labOfFile() {
+export function setUpLab() {
   const open: { readonly stop: () => Promise<unknown> | undefined }[] = [];
   afterEach(async () => {
     for (const resource of open.splice(0).reverse()) await resource.stop();
@@ -39,30 +39,30 @@ export function labOfFile() {
     cluster: async (options: ClusterOptions): Promise<LabCluster> => keep(await startCluster(options)),
     /** Starts a watch and waits until it shows a healthy cluster. */
     watch: async (cluster: LabCluster, options: WatchOptions = {}): Promise<Watch> => {
-      const watched = keep(watch(cluster, options));
-      await watched.untilView('a healthy cluster', (view) => isWell(view, cluster.members.length));
+      const watched = keep(startWatch(cluster, options));
+      await watched.untilView('a healthy cluster', (view) => isClusterHealthy(view, cluster.members.length));
       return watched;
     },
   };
 }
 
 /** Waits until the view names the same leader as etcd does, whichever member wins the election. */
-export function untilLeaderShown(watched: Watch, cluster: LabCluster): Promise<ClusterView> {
+export function waitForLeaderInView(watched: Watch, cluster: LabCluster): Promise<ClusterView> {
   const compare = async () => {
     const { name } = await waitForLeader(cluster);
     const view = await watched.nextSamples(1);
-    return view.leader.name === name && rowOf(view, name).role === 'leader' && view;
+    return view.leader.name === name && getMemberRow(view, name).role === 'leader' && view;
   };
   return eventually(compare, { label: 'the leader in the view' });
 }
 
 /** Returns all members except `excluded`. */
-export function othersOf(cluster: LabCluster, ...excluded: readonly LabMember[]): LabMember[] {
+export function listOtherMembers(cluster: LabCluster, ...excluded: readonly LabMember[]): LabMember[] {
   return cluster.members.filter((member) => !excluded.includes(member));
 }
 
 /** Returns a TLS cluster's CA and the paths of its key pairs. etcd reloads the server pair at every handshake. */
-export function pkiOf(cluster: LabCluster): {
+export function getClusterPki(cluster: LabCluster): {
   readonly authority: Authority;
   readonly client: PemFiles;
   readonly server: PemFiles;

@@ -4,13 +4,13 @@ import { restart } from '../../lab/faults.ts';
 import { pickFollower } from '../../lab/leadership.ts';
 import type { LabMember } from '../../lab/member.ts';
 import { addLearner, addMember, promote, removeMember } from '../../lab/membership.ts';
-import { clustersHere, labOfFile } from './lab.ts';
-import { foundIn, isWell, rowOf } from './view-words.ts';
+import { selectClusters, setUpLab } from './lab.ts';
+import { getMemberRow, isClusterHealthy, listFindingKeys } from './view-words.ts';
 
-const lab = labOfFile();
+const lab = setUpLab();
 
 describe.each(
-  clustersHere([
+  selectClusters([
     { members: 3, version: '3.5', tls: 'none' },
     { members: 5, version: '3.4', tls: 'mtls' },
   ]),
@@ -20,11 +20,11 @@ describe.each(
     const watched = await lab.watch(cluster);
     const learner = await addLearner(cluster, 'late');
     await watched.expectView((view) => {
-      expect(isWell(view, options.members + 1)).toBe(true);
-      expect(rowOf(view, 'late')).toMatchObject({ role: 'learner', health: 'ok', access: 'full' });
+      expect(isClusterHealthy(view, options.members + 1)).toBe(true);
+      expect(getMemberRow(view, 'late')).toMatchObject({ role: 'learner', health: 'ok', access: 'full' });
       // It has no vote: quorum stays as it was.
       expect(view.quorum.voters).toBe(options.members);
-      expect(foundIn(view)).toContain('learner late');
+      expect(listFindingKeys(view)).toContain('learner late');
       expect(countMembershipEvents(view, learner)).toBeGreaterThan(0);
     });
     const before = countMembershipEvents(watched.latest(), learner);
@@ -32,7 +32,7 @@ describe.each(
     await promote(cluster, learner);
     await watched.expectView((view) => {
       expect(view.quorum).toMatchObject({ voters: options.members + 1, canLose: (options.members - 1) / 2 });
-      expect(foundIn(view)).not.toContain('learner late');
+      expect(listFindingKeys(view)).not.toContain('learner late');
       expect(countMembershipEvents(view, learner)).toBeGreaterThan(before);
     });
   });
@@ -49,12 +49,12 @@ describe.each(
     });
     const joining = await addMember(cluster, 'new', { start: false });
     await watched.expectView((view) => {
-      expect(rowOf(view, joining.id.slice(0, 8))).toMatchObject({ role: 'unstarted', health: 'UNSTARTED' });
+      expect(getMemberRow(view, joining.id.slice(0, 8))).toMatchObject({ role: 'unstarted', health: 'UNSTARTED' });
       expect(view.quorum).toMatchObject({ state: 'ok', voters: options.members, healthy: options.members - 1 });
     });
     await restart(cluster, joining);
-    const well = await watched.untilView('all well', (view) => isWell(view, options.members));
-    expect(rowOf(well, 'new')).toMatchObject({ id: joining.id, health: 'ok' });
+    const well = await watched.untilView('all well', (view) => isClusterHealthy(view, options.members));
+    expect(getMemberRow(well, 'new')).toMatchObject({ id: joining.id, health: 'ok' });
     // A member that was removed did not crash.
     expect(well.alerts.filter(({ subject, clearedAt }) => subject === leaving.id && !clearedAt)).toEqual([]);
   });

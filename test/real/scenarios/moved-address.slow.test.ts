@@ -6,12 +6,12 @@ import { terminate } from '../../lab/faults.ts';
 import { pickFollower } from '../../lab/leadership.ts';
 import { launchMember, waitUntilReady } from '../../lab/member.ts';
 import { findFreePort } from '../../lab/ports.ts';
-import { commandOf } from '../../model/steps.ts';
-import { runLine } from '../run-line.ts';
-import { labOfFile } from './lab.ts';
-import { isWell, rowOf } from './view-words.ts';
+import { getCommand } from '../../model/steps.ts';
+import { runShellLine } from '../run-line.ts';
+import { setUpLab } from './lab.ts';
+import { getMemberRow, isClusterHealthy } from './view-words.ts';
 
-const lab = labOfFile();
+const lab = setUpLab();
 
 test('the printed command reconnects a member whose peer address changed', async () => {
   const cluster = await lab.cluster({ members: 3, version: '3.6' });
@@ -25,15 +25,17 @@ test('the printed command reconnects a member whose peer address changed', async
   await launchMember(again, { initialCluster: `${again.name}=${url}`, state: 'existing' });
   await waitUntilReady([again]);
   const causeIn = ({ causes }: ClusterView) =>
-    causes.find(({ next }) => next.some((step) => / member update /.test(commandOf(step) ?? '')));
+    causes.find(({ next }) => next.some((step) => / member update /.test(getCommand(step) ?? '')));
   const view = await watched.untilView('its address', (now) => causeIn(now) !== undefined);
   expect(causeIn(view)).toMatchObject({ cause: 'partition', subjectName: moved.name });
   const update =
     causeIn(view)
-      ?.next.flatMap((step) => commandOf(step) ?? [])
+      ?.next.flatMap((step) => getCommand(step) ?? [])
       .at(-1) ?? '';
-  expect(update).toContain(`member update ${rowOf(view, moved.name).id} `);
+  expect(update).toContain(`member update ${getMemberRow(view, moved.name).id} `);
   const env = { PATH: [dirname((await resolveEtcdBinary('3.5')).etcdctl), process.env.PATH].join(delimiter) };
-  expect(await runLine(update.replace('PEER_URL', url).replace(':PORT', `:${port}`), env)).toMatchObject({ code: 0 });
-  await watched.untilView('a cluster that is well', (now) => isWell(now, 3));
+  expect(await runShellLine(update.replace('PEER_URL', url).replace(':PORT', `:${port}`), env)).toMatchObject({
+    code: 0,
+  });
+  await watched.untilView('a cluster that is well', (now) => isClusterHealthy(now, 3));
 });

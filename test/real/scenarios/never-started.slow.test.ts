@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { addLearner } from '../../lab/membership.ts';
-import { commandOf } from '../../model/steps.ts';
+import { getCommand } from '../../model/steps.ts';
 import { createRescueFollower } from '../troubles/follow-rescue.ts';
-import { clustersHere, labOfFile } from './lab.ts';
-import { rowOf } from './view-words.ts';
+import { selectClusters, setUpLab } from './lab.ts';
+import { getMemberRow } from './view-words.ts';
 
-const lab = labOfFile();
+const lab = setUpLab();
 
-test.each(clustersHere([{ version: '3.5' }, { version: '3.4' }]))(
+test.each(selectClusters([{ version: '3.5' }, { version: '3.4' }]))(
   'the printed command removes an unstarted learner so that others can join ($version)',
   async ({ version }) => {
     const cluster = await lab.cluster({ members: 3, version });
@@ -18,12 +18,12 @@ test.each(clustersHere([{ version: '3.5' }, { version: '3.4' }]))(
     const view = await watched.untilView('it unstarted', (now) => findingIn(now) !== undefined);
     expect(findingIn(view)?.text).toContain(forgotten.peerUrl);
     const follow = await createRescueFollower(cluster);
-    await follow(commandOf(findingIn(view)?.remedy ?? '') ?? '', forgotten, ['snapshot', 'remove']);
+    await follow(getCommand(findingIn(view)?.remedy ?? '') ?? '', forgotten, ['snapshot', 'remove']);
     cluster.members.splice(cluster.members.indexOf(forgotten), 1);
     await addLearner(cluster, 'late');
     const joined = await watched.untilView('another learner', ({ members }) =>
       members.some(({ label, access }) => label === 'late' && access === 'full'),
     );
-    expect(rowOf(joined, 'late')).toMatchObject({ role: 'learner' });
+    expect(getMemberRow(joined, 'late')).toMatchObject({ role: 'learner' });
   },
 );

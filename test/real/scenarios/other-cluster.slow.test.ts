@@ -6,16 +6,16 @@ import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { pickFollower } from '../../lab/leadership.ts';
 import { launchMember, waitUntilReady } from '../../lab/member.ts';
 import { addLearner } from '../../lab/membership.ts';
-import { commandOf, textsOf } from '../../model/steps.ts';
+import { getCommand, toStepTexts } from '../../model/steps.ts';
 import { createRescueFollower } from '../troubles/follow-rescue.ts';
-import { clustersHere, labOfFile } from './lab.ts';
-import { isWell, rowOf } from './view-words.ts';
-import { type Watch, watch } from './watch.ts';
+import { selectClusters, setUpLab } from './lab.ts';
+import { getMemberRow, isClusterHealthy } from './view-words.ts';
+import { startWatch, type Watch } from './watch.ts';
 
-const lab = labOfFile();
+const lab = setUpLab();
 
 const watchGiven = (cluster: LabCluster, endpoints: readonly string[]): Watch =>
-  lab.keep(watch(cluster, { connection: { endpoints, hasExplicitEndpoints: true } }));
+  lab.keep(startWatch(cluster, { connection: { endpoints, hasExplicitEndpoints: true } }));
 
 const loudFindings = ({ findings }: ClusterView) =>
   findings.filter(({ severity }) => severity !== 'info').map(({ check, subject }) => `${check} ${subject}`);
@@ -27,9 +27,9 @@ const untilMismatch = (watched: Watch, findings: readonly string[]) =>
     expect(loudFindings(view)).toEqual(findings);
   });
 
-const stepsOf = ({ causes }: ClusterView) => causes.flatMap((cause) => textsOf([...cause.do, ...cause.next]));
+const stepsOf = ({ causes }: ClusterView) => causes.flatMap((cause) => toStepTexts([...cause.do, ...cause.next]));
 
-const versions = clustersHere([{ version: '3.5' }, { version: '3.4' }]);
+const versions = selectClusters([{ version: '3.5' }, { version: '3.4' }]);
 
 test.each(versions)(
   "an empty etcd listed first is the stray one, with no advice to touch the others' data ($version)",
@@ -67,15 +67,15 @@ test.each(versions)(
     await waitUntilReady([late]);
     const watched = watchGiven(cluster, cluster.endpoints);
     const view = await untilMismatch(watched, [`cluster-mismatch ${late.clientUrl}`]);
-    const [empty, start = ''] = textsOf(view.causes[0]?.next);
+    const [empty, start = ''] = toStepTexts(view.causes[0]?.next);
     expect(empty).toContain(late.clientUrl);
     await terminate(late);
     rmSync(late.dataDir, { recursive: true });
     const [, state, initialCluster = ''] = /--initial-cluster-state (\w+) .*--initial-cluster (\S+)$/.exec(start) ?? [];
     expect(state).toBe('existing');
     await launchMember(late, { initialCluster, state: 'existing' });
-    const joined = await watched.untilView('all well', (now) => isWell(now, 4));
-    expect(rowOf(joined, 'late')).toMatchObject({ role: 'learner' });
+    const joined = await watched.untilView('all well', (now) => isClusterHealthy(now, 4));
+    expect(getMemberRow(joined, 'late')).toMatchObject({ role: 'learner' });
   },
 );
 
@@ -85,20 +85,20 @@ test.each(versions)(
     const cluster = await lab.cluster({ members: 3, version });
     await cluster.members[0]?.api.put('a', '1');
     const watched = watchGiven(cluster, cluster.endpoints);
-    await watched.untilView('a cluster that is well', (view) => isWell(view, 3));
+    await watched.untilView('a cluster that is well', (view) => isClusterHealthy(view, 3));
     const lost = await pickFollower(cluster);
     await kill9(lost);
     rmSync(lost.dataDir, { recursive: true });
     await launchMember(lost, { initialCluster: `${lost.name}=${lost.peerUrl}`, state: 'new' });
     const view = await watched.expectView((now) => {
-      expect(textsOf(now.causes.find(({ cause }) => cause === 'cluster-mismatch')?.next).join()).toContain(
+      expect(toStepTexts(now.causes.find(({ cause }) => cause === 'cluster-mismatch')?.next).join()).toContain(
         'rescue member',
       );
       expect(loudFindings(now)).toContain(`member-down ${lost.id}`);
     });
     expect(loudFindings(view).join()).not.toContain('cluster-mismatch');
     const steps = view.causes.find(({ cause }) => cause === 'cluster-mismatch')?.next ?? [];
-    const [rescue = ''] = steps.flatMap((step) => commandOf(step) ?? []);
+    const [rescue = ''] = steps.flatMap((step) => getCommand(step) ?? []);
     const follow = await createRescueFollower(cluster);
     await follow(rescue, lost, ['snapshot', 'remove', 'fence', 'add', 'join', 'promote']);
     await watched.untilView('the member back', ({ members }) =>
@@ -128,7 +128,7 @@ test.each(versions)(
       severity: 'critical',
       value: 2,
     });
-    const found = lab.keep(watch(cluster, { connection: { endpoints: cluster.endpoints } }));
+    const found = lab.keep(startWatch(cluster, { connection: { endpoints: cluster.endpoints } }));
     await found.expectView((now) => expect(loudFindings(now)).toEqual([flagFinding]));
   },
 );

@@ -16,7 +16,7 @@ const noisyMetrics = [
 ] as const satisfies readonly MetricId[];
 
 /** Thresholds that a slow disk or busy CPU on the test machine stays below, but injected faults exceed. */
-export const roomForTheMachine: Thresholds = {
+export const lenientThresholds: Thresholds = {
   metrics: {
     ...Object.fromEntries(noisyMetrics.map((metric) => [metric, unreachable])),
     walFsyncP99: { warning: 0.128, critical: 5 },

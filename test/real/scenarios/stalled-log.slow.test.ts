@@ -4,10 +4,10 @@ import { pickFollower, waitForLeader } from '../../lab/leadership.ts';
 import { startLoad } from '../../lab/load.ts';
 import type { LabMember } from '../../lab/member.ts';
 import { slowDownDisk } from '../../lab/slow-disk.ts';
-import { clustersHere, labOfFile, othersOf } from './lab.ts';
-import { foundIn, healthWords, isWell } from './view-words.ts';
+import { listOtherMembers, selectClusters, setUpLab } from './lab.ts';
+import { getHealthLabels, isClusterHealthy, listFindingKeys } from './view-words.ts';
 
-const lab = labOfFile();
+const lab = setUpLab();
 const load = { putsPerSecond: 2, valueBytes: 4096, seconds: 300 };
 
 const findStalledCause = ({ causes }: ClusterView, { id }: LabMember) =>
@@ -15,7 +15,7 @@ const findStalledCause = ({ causes }: ClusterView, { id }: LabMember) =>
 
 // These faults need the leader to stay where it is, so a stall must not cause an election.
 const electionMs = 3000;
-const clusters = clustersHere([
+const clusters = selectClusters([
   { members: 3, version: '3.5', tls: 'none', electionMs },
   { members: 3, version: '3.4', tls: 'none', electionMs },
 ]);
@@ -31,9 +31,9 @@ test.each(clusters)(
     await watched.expectView((view) => {
       expect(findStalledCause(view, hung)?.why.join()).toContain('fdatasync');
       // It hangs for its clients, too, when its database has something to store.
-      expect(healthWords(view)[hung.name]).toMatch(/^(STALLED|HUNG)$/);
+      expect(getHealthLabels(view)[hung.name]).toMatch(/^(STALLED|HUNG)$/);
       expect(view.quorum).toMatchObject({ state: 'ok', healthy: 2, canLose: 0 });
-      expect(foundIn(view)).toContain(`no-new-entry ${hung.name}`);
+      expect(listFindingKeys(view)).toContain(`no-new-entry ${hung.name}`);
     });
   },
 );
@@ -48,11 +48,11 @@ test.each(clusters)(
     cluster.links?.dropLargePackets([far]);
     await watched.expectView((view) => {
       expect(findStalledCause(view, far)?.why.join()).toContain('MTU');
-      expect(healthWords(view)[far.name]).toBe('STALLED');
+      expect(getHealthLabels(view)[far.name]).toBe('STALLED');
       expect(view.quorum).toMatchObject({ state: 'ok', healthy: 2, canLose: 0 });
     });
     cluster.links?.healAll();
-    await watched.untilView('all well', (view) => isWell(view, options.members));
+    await watched.untilView('all well', (view) => isClusterHealthy(view, options.members));
   },
 );
 
@@ -60,9 +60,9 @@ test.each(clusters)('reports NO WRITES when large packets reach no follower ($ve
   const cluster = await lab.cluster({ ...options, proxyPeers: true });
   lab.keep(startLoad(cluster, load));
   const watched = await lab.watch(cluster);
-  cluster.links?.dropLargePackets(othersOf(cluster, await waitForLeader(cluster)));
+  cluster.links?.dropLargePackets(listOtherMembers(cluster, await waitForLeader(cluster)));
   const stuck = await watched.untilView('nothing committed', (view) => view.commitsStalledSince !== undefined);
-  expect(foundIn(stuck)).toContain('nothing-committed cluster');
+  expect(listFindingKeys(stuck)).toContain('nothing-committed cluster');
   cluster.links?.healAll();
   await watched.untilView('commits', (view) => view.commitsStalledSince === undefined);
 });

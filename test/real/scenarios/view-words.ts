@@ -3,12 +3,12 @@ import type { Finding } from '../../../src/model/view/finding.ts';
 import type { ClusterView, HealthLabel, MemberView } from '../../../src/model/view/view.ts';
 
 /** Returns the HEALTH column, keyed by member label. */
-export function healthWords(view: ClusterView): Record<string, HealthLabel> {
+export function getHealthLabels(view: ClusterView): Record<string, HealthLabel> {
   return Object.fromEntries(view.members.map(({ label, health }) => [label, health]));
 }
 
 /** Returns each finding as "check-id subject". */
-export function foundIn(view: ClusterView): string[] {
+export function listFindingKeys(view: ClusterView): string[] {
   return view.findings.map(({ check, subjectName }) => `${check} ${subjectName}`);
 }
 
@@ -28,14 +28,14 @@ function formatEvents(view: ClusterView): string[] {
 }
 
 /** Throws if the view has no such member. */
-export function rowOf(view: ClusterView, label: string): MemberView {
+export function getMemberRow(view: ClusterView, label: string): MemberView {
   const row = view.members.find((member) => member.label === label);
-  if (row === undefined) throw new Error(`no row for ${label}: ${summary(view)}`);
+  if (row === undefined) throw new Error(`no row for ${label}: ${summarizeView(view)}`);
   return row;
 }
 
 /** Whether all members respond with metrics, the cluster has a leader, and no finding is a warning or worse. */
-export function isWell(view: ClusterView, members: number): boolean {
+export function isClusterHealthy(view: ClusterView, members: number): boolean {
   return (
     view.members.length === members &&
     view.members.every(({ level, access }) => level === 'ok' && access === 'full') &&
@@ -48,10 +48,16 @@ export function isWell(view: ClusterView, members: number): boolean {
 }
 
 /** Summarizes a view for a failure message. */
-export function summary(view: ClusterView | undefined): string {
+export function summarizeView(view: ClusterView | undefined): string {
   if (view === undefined) return 'none';
   const { quorum, leader, freshness, endpoints } = view;
-  const overview = { quorum, leader: leader.name, freshness: freshness.state, health: healthWords(view), endpoints };
+  const overview = {
+    quorum,
+    leader: leader.name,
+    freshness: freshness.state,
+    health: getHealthLabels(view),
+    endpoints,
+  };
   const trouble = view.members.flatMap(({ label, problem }) => (problem === undefined ? [] : [`${label} ${problem}`]));
   const findings = view.findings.map(({ check, subjectName, text }) => `${check} ${subjectName}: ${text}`);
   return JSON.stringify({ ...overview, trouble, findings, events: formatEvents(view).slice(0, 12) }, null, 1);

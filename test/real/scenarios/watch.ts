@@ -5,8 +5,8 @@ import type { ClusterView } from '../../../src/model/view/view.ts';
 import { toLabConnection } from '../../lab/connection.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { sampleDeadlineMs } from '../collector-polling.ts';
-import { roomForTheMachine } from './room.ts';
-import { summary } from './view-words.ts';
+import { lenientThresholds } from './room.ts';
+import { summarizeView } from './view-words.ts';
 
 /** A poller and a monitor on a lab cluster, connected as in `etcdoc top`. */
 export type Watch = {
@@ -32,11 +32,11 @@ export type WatchOptions = {
 const timeoutMs = 60_000;
 
 /** Starts watching in the background. */
-export function watch(cluster: LabCluster, options: WatchOptions = {}): Watch {
+export function startWatch(cluster: LabCluster, options: WatchOptions = {}): Watch {
   const { windowSeconds = 10 } = options;
   const connection = toLabConnection(cluster, { dialTimeoutMs: sampleDeadlineMs, ...options.connection });
   const poller = createPoller(connection, { intervalSeconds: 1, minDeadlineMs: sampleDeadlineMs });
-  const monitor = createMonitor({ windowSeconds, thresholds: roomForTheMachine });
+  const monitor = createMonitor({ windowSeconds, thresholds: lenientThresholds });
   const views: ClusterView[] = [];
   let onView = () => {};
   const reading = (async () => {
@@ -69,7 +69,7 @@ export function watch(cluster: LabCluster, options: WatchOptions = {}): Watch {
       if (view.at < startedAt) continue;
       if (predicate(view)) return view;
     }
-    throw new Error(`${label}: timed out; last view: ${summary(views.at(-1))}`);
+    throw new Error(`${label}: timed out; last view: ${summarizeView(views.at(-1))}`);
   };
   return {
     poller,

@@ -5,63 +5,63 @@ import { addLearner, promote } from '../../lab/membership.ts';
 import { fillQuota, recoverQuota } from '../../lab/quota.ts';
 import { slowDownDisk } from '../../lab/slow-disk.ts';
 import { pressAll } from '../../terminal/press.ts';
-import { showsFrame } from '../../terminal/screen-words.ts';
-import { labOfFile, othersOf } from '../scenarios/lab.ts';
-import { event, healthy, openTop, row, verdict } from './top.ts';
+import { isFrameShown } from '../../terminal/screen-words.ts';
+import { listOtherMembers, setUpLab } from '../scenarios/lab.ts';
+import { buildEventPattern, buildHealthyPatterns, buildRowPattern, buildVerdictPattern, openTop } from './top.ts';
 
-const lab = labOfFile();
+const lab = setUpLab();
 
 test("a slow disk is marked only in its member's columns and chart", async () => {
   const cluster = await lab.cluster({ members: 3, version: '3.7', tls: 'none' });
   lab.keep(startLoad(cluster, { putsPerSecond: 20, seconds: 120 }));
   const top = lab.keep(await openTop(cluster));
-  await top.shows(...healthy(cluster));
+  await top.waitForText(...buildHealthyPatterns(cluster));
   const follower = await pickFollower(cluster);
   const heal = await slowDownDisk(follower, 150);
   const { name } = follower;
-  await top.shows(
+  await top.waitForText(
     new RegExp(`^ DEGRADED .*${name}`),
-    row(name, 'attention', '.* \\d+ ms! .* \\d+ ms! '),
-    ...othersOf(cluster, follower).map((other) => row(other.name, 'well', '[^!\\n]*$')),
+    buildRowPattern(name, 'attention', '.* \\d+ ms! .* \\d+ ms! '),
+    ...listOtherMembers(cluster, follower).map((other) => buildRowPattern(other.name, 'well', '[^!\\n]*$')),
     // The chart is drawn by the bound of the configuration too.
     new RegExp(`^WAL fsync p99 +${name}: \\d+ ms > 128 ms`, 'm'),
   );
-  await top.logs(event(name, 'attention'));
+  await top.waitForEvents(buildEventPattern(name, 'attention'));
   await pressAll(top, [
     ['7', /Enter diagnose disk/],
     ['enter', new RegExp(`^Diagnostic: Disk activity.*\\n.*If ${name} runs elsewhere`, 'm')],
     ['esc', /^> d {2}disk/m],
-    ['esc', showsFrame],
+    ['esc', isFrameShown],
     ['esc', /Enter all steps/],
   ]);
-  await top.keysAnswer();
+  await top.expectKeysWork();
   await heal();
-  await top.shows(...healthy(cluster));
-  await top.logs(event(name, 'well'));
-  await top.quits();
+  await top.waitForText(...buildHealthyPatterns(cluster));
+  await top.waitForEvents(buildEventPattern(name, 'well'));
+  await top.expectCleanQuit();
 });
 
 test('NOSPACE shows in the first line and member rows until disarmed', async () => {
   const cluster = await lab.cluster({ members: 3, version: '3.4', tls: 'mtls', quotaBytes: 4 * 2 ** 20 });
   const top = lab.keep(await openTop(cluster));
-  await top.shows(...healthy(cluster));
+  await top.waitForText(...buildHealthyPatterns(cluster));
   await fillQuota(cluster);
-  await top.shows(verdict('NO WRITES'), row('m\\d', 'attention'));
-  await top.keysAnswer();
+  await top.waitForText(buildVerdictPattern('NO WRITES'), buildRowPattern('m\\d', 'attention'));
+  await top.expectKeysWork();
   await recoverQuota(cluster);
-  await top.shows(...healthy(cluster));
-  await top.quits();
+  await top.waitForText(...buildHealthyPatterns(cluster));
+  await top.expectCleanQuit();
 });
 
 test('a learner has its own label until promoted', async () => {
   const cluster = await lab.cluster({ members: 3, version: '3.7', tls: 'mtls' });
   const top = lab.keep(await openTop(cluster));
-  await top.shows(...healthy(cluster));
+  await top.waitForText(...buildHealthyPatterns(cluster));
   const learner = await addLearner(cluster, 'late');
-  await top.shows(row('late', 'well', 'learner '), ...healthy(cluster));
-  await top.keysAnswer();
+  await top.waitForText(buildRowPattern('late', 'well', 'learner '), ...buildHealthyPatterns(cluster));
+  await top.expectKeysWork();
   await promote(cluster, learner);
-  await top.shows(row('late', 'well', 'follower '), ...healthy(cluster));
-  await top.logs(/^ *[\d:]+ .*\blate\b/m);
-  await top.quits();
+  await top.waitForText(buildRowPattern('late', 'well', 'follower '), ...buildHealthyPatterns(cluster));
+  await top.waitForEvents(/^ *[\d:]+ .*\blate\b/m);
+  await top.expectCleanQuit();
 });

@@ -6,22 +6,22 @@ import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { waitForLeader } from '../../lab/leadership.ts';
 import { eventually } from '../../lab/wait.ts';
 import { openProgram } from '../../terminal/program.ts';
-import { heldOn, showsFrame, showsHelp, showsLog } from '../../terminal/screen-words.ts';
+import { isEventLogShown, isFrameShown, isHelpShown, readPauseLabel } from '../../terminal/screen-words.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import { flagsWith } from '../scenarios/program.ts';
-import { roomForTheMachine } from '../scenarios/room.ts';
+import { buildClusterFlags } from '../scenarios/program.ts';
+import { lenientThresholds } from '../scenarios/room.ts';
 
 type TopActions = {
   /** Waits until the screen has all these texts and patterns, and returns it. */
-  readonly shows: (...wanted: readonly (string | RegExp)[]) => Promise<string>;
+  readonly waitForText: (...wanted: readonly (string | RegExp)[]) => Promise<string>;
   /** Waits until the member table shows the same leader as etcd reports. */
-  readonly showsLeader: () => Promise<void>;
+  readonly waitForLeaderRow: () => Promise<void>;
   /** Opens the event log, waits until it has all these texts and patterns, and closes it. */
-  readonly logs: (...wanted: readonly (string | RegExp)[]) => Promise<void>;
+  readonly waitForEvents: (...wanted: readonly (string | RegExp)[]) => Promise<void>;
   /** Opens and closes the help, then pauses and resumes, to check that the keys still work. */
-  readonly keysAnswer: () => Promise<void>;
+  readonly expectKeysWork: () => Promise<void>;
   /** Presses `q`, and expects exit code 0 and a restored terminal. */
-  readonly quits: () => Promise<void>;
+  readonly expectCleanQuit: () => Promise<void>;
   readonly stop: () => Promise<void>;
 };
 
@@ -31,11 +31,11 @@ export type Top = Terminal & TopActions;
 /** Starts `etcdoc top` with lenient thresholds. `flags` override the defaults, including the cluster's endpoints. */
 export async function openTop(cluster: LabCluster, flags: readonly string[] = []): Promise<Top> {
   const config = join(cluster.directory, 'etcdoc.yaml');
-  writeFileSync(config, JSON.stringify({ thresholds: roomForTheMachine }));
-  const args = ['top', '-d', '1', '-w', '6', '--config', config, ...flagsWith(cluster, flags)];
+  writeFileSync(config, JSON.stringify({ thresholds: lenientThresholds }));
+  const args = ['top', '-d', '1', '-w', '6', '--config', config, ...buildClusterFlags(cluster, flags)];
   const terminal = await openProgram(args);
   let output = '';
-  const waitForAll: Top['shows'] = (...wanted) =>
+  const waitForAll: Top['waitForText'] = (...wanted) =>
     terminal.until((screen) => wanted.every((pattern) => matches(screen, pattern)), wanted.map(String).join(', '));
   const press = async (keys: string, wanted: (screen: string) => boolean, label: string) => {
     terminal.send(keys);
@@ -46,24 +46,25 @@ export async function openTop(cluster: LabCluster, flags: readonly string[] = []
     expect(output).not.toMatch(/\bat .*\.m?[jt]sx?:\d+|Error: |node:internal|ERROR/);
   };
   const actions: TopActions = {
-    shows: waitForAll,
-    showsLeader: async () => {
-      const isShown = async () => row((await waitForLeader(cluster)).name, 'well', 'leader ').test(terminal.screen());
+    waitForText: waitForAll,
+    waitForLeaderRow: async () => {
+      const isShown = async () =>
+        buildRowPattern((await waitForLeader(cluster)).name, 'well', 'leader ').test(terminal.screen());
       await eventually(isShown, { label: 'the leader on the screen', intervalMs: 250 });
     },
-    logs: async (...wanted: readonly (string | RegExp)[]) => {
-      await press('l', showsLog, 'the event log');
+    waitForEvents: async (...wanted: readonly (string | RegExp)[]) => {
+      await press('l', isEventLogShown, 'the event log');
       await waitForAll(...wanted);
-      await press('\x1b', showsFrame, 'the event log closed');
+      await press('\x1b', isFrameShown, 'the event log closed');
     },
-    keysAnswer: async () => {
-      await press('?', showsHelp, 'the help');
-      await press('\x1b', showsFrame, 'the help closed');
-      await press(' ', (screen) => heldOn(screen) !== undefined, 'the display paused');
-      await press(' ', (screen) => heldOn(screen) === undefined, 'live again');
+    expectKeysWork: async () => {
+      await press('?', isHelpShown, 'the help');
+      await press('\x1b', isFrameShown, 'the help closed');
+      await press(' ', (screen) => readPauseLabel(screen) !== undefined, 'the display paused');
+      await press(' ', (screen) => readPauseLabel(screen) === undefined, 'live again');
       expectNoStackTrace();
     },
-    quits: async () => {
+    expectCleanQuit: async () => {
       expect(terminal.alternateScreen).toBe(true);
       terminal.send('q');
       expect(await terminal.exited).toEqual({ code: 0, signal: 0 });
@@ -84,19 +85,19 @@ function matches(screen: string, wanted: string | RegExp): boolean {
 const symbols = { well: '●', attention: '▲', down: '■' } as const;
 
 /** Matches a member's table row: its state symbol, its label and then the pattern `rest`. */
-export function row(label: string, state: keyof typeof symbols, rest = ''): RegExp {
+export function buildRowPattern(label: string, state: keyof typeof symbols, rest = ''): RegExp {
   return new RegExp(`^${symbols[state]} ${label} +${rest}`, 'm');
 }
 
 /** Matches the verdict in line 1. */
-export const verdict = (word: (typeof badgeLabels)[number]): RegExp => new RegExp(`^ ${word} `);
+export const buildVerdictPattern = (word: (typeof badgeLabels)[number]): RegExp => new RegExp(`^ ${word} `);
 
 /** Matches the verdict HEALTHY and a healthy row for each member. */
-export const healthy = ({ members }: LabCluster): RegExp[] => [
-  verdict('HEALTHY'),
-  ...members.map(({ name }) => row(name, 'well')),
+export const buildHealthyPatterns = ({ members }: LabCluster): RegExp[] => [
+  buildVerdictPattern('HEALTHY'),
+  ...members.map(({ name }) => buildRowPattern(name, 'well')),
 ];
 
 /** Matches a line of the event log about this member. */
-export const event = (label: string, state: keyof typeof symbols): RegExp =>
+export const buildEventPattern = (label: string, state: keyof typeof symbols): RegExp =>
   new RegExp(`^ *[\\d:]+ +${symbols[state]} .*\\b${label}\\b`, 'm');

@@ -6,12 +6,12 @@ import { type FileVerdicts, scanBackups } from '../../../src/diagnostics/backup/
 import { createBackupScanner } from '../../../src/diagnostics/backup/scan-process.ts';
 import { runProgram } from '../../cli/program.ts';
 import { type RunningDaemon, startDaemon } from '../../daemon/start-daemon.ts';
-import { storeRecord } from '../../diagnostics/backup/stored-records.ts';
+import { makeStoredRecord } from '../../diagnostics/backup/stored-records.ts';
 import { startCluster } from '../../lab/cluster.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { saveSnapshot } from '../../lab/snapshots.ts';
 import { eventually } from '../../lab/wait.ts';
-import { told, waitForSamples } from './daemons.ts';
+import { listAlertOccasions, waitForSamples } from './daemons.ts';
 
 let cluster: LabCluster;
 let snapshot: Buffer;
@@ -73,7 +73,7 @@ describe('the daemon', () => {
     write('backup/etcd-3.db.gz', gzipSync(snapshot));
     await waitForAlert(daemon, 'resolved');
     expect(await readAgeHours(daemon)).toBe(0);
-    expect(told(daemon, 'backup-age', `cp-1:${directory}`)).toEqual(['raised', 'cleared']);
+    expect(listAlertOccasions(daemon, 'backup-age', `cp-1:${directory}`)).toEqual(['raised', 'cleared']);
   });
 
   test('finds the directory and schedule of RKE2', async () => {
@@ -101,11 +101,11 @@ describe('the daemon', () => {
     write('etc/rancher/rke2/config.yaml', 'etcd-s3: true\n');
     write(`${db}/snapshots/etcd-snapshot-cp-1-1766390400`, snapshot, 1);
     const { name: node, api } = cluster.members[0] ?? expect.fail('no member');
-    const put = ({ key, value }: ReturnType<typeof storeRecord>) => api.put(key, Buffer.from(value));
-    await put(storeRecord(node, 2, { s3: true, nodeName: 's3', error: 'bucket safe does not exist' }));
+    const put = ({ key, value }: ReturnType<typeof makeStoredRecord>) => api.put(key, Buffer.from(value));
+    await put(makeStoredRecord(node, 2, { s3: true, nodeName: 's3', error: 'bucket safe does not exist' }));
     const daemon = await serve();
     expect((await waitForAlert(daemon, 'firing')).message).toMatch(/upload failed 2h00m ago: bucket safe does not/);
-    await put(storeRecord(node, 0, { s3: true }));
+    await put(makeStoredRecord(node, 0, { s3: true }));
     await waitForAlert(daemon, 'resolved');
   });
 

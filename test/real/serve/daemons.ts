@@ -1,9 +1,9 @@
 import { afterAll, expect } from 'vitest';
-import { type Line, type RunningDaemon, startDaemon } from '../../daemon/start-daemon.ts';
+import { type DaemonLogLine, type RunningDaemon, startDaemon } from '../../daemon/start-daemon.ts';
 import { eventually } from '../../lab/wait.ts';
 
 /** Returns a function that starts a daemon. The daemons are killed after the calling file's tests. */
-export function daemonsOfFile() {
+export function setUpDaemons() {
   const running: RunningDaemon[] = [];
   afterAll(async () => {
     for (const daemon of running.splice(0)) await daemon.stop('SIGKILL');
@@ -16,11 +16,15 @@ export function daemonsOfFile() {
 }
 
 /** Returns the occasions (`raised`, `repeated`, `cleared`, ...) that the daemon logged for one alert, in order. */
-export const told = (daemon: RunningDaemon, check: string, member: string): (string | undefined)[] =>
-  daemon.lines.filter((line) => is(line, check, member)).map(({ occasion }) => occasion);
+export const listAlertOccasions = (daemon: RunningDaemon, check: string, member: string): (string | undefined)[] =>
+  daemon.lines.filter((line) => isAlertLine(line, check, member)).map(({ occasion }) => occasion);
 
-export const is = (line: Line, check: string, member: string, state?: Line['state']): boolean =>
-  line.check === check && line.member === member && (state === undefined || line.state === state);
+export const isAlertLine = (
+  line: DaemonLogLine,
+  check: string,
+  member: string,
+  state?: DaemonLogLine['state'],
+): boolean => line.check === check && line.member === member && (state === undefined || line.state === state);
 
 /** Waits until the daemon has taken `count` more samples. Use it before asserting that something was not reported. */
 export async function waitForSamples(daemon: RunningDaemon, count: number): Promise<void> {
@@ -36,7 +40,12 @@ export async function waitForSamples(daemon: RunningDaemon, count: number): Prom
 }
 
 /** Waits until /health, its status code and /metrics all agree that the alert is firing, or that it is not. */
-export async function pagesSay(daemon: RunningDaemon, check: string, member: string, isFiring: boolean): Promise<void> {
+export async function waitForAlertOnPages(
+  daemon: RunningDaemon,
+  check: string,
+  member: string,
+  isFiring: boolean,
+): Promise<void> {
   // The pages are fetched in sequence, so an alert that changes in between shows on only one. Retry in that case.
   const attempt = () => expectPagesAgree(daemon, check, member, isFiring).then(() => true);
   await eventually(attempt, { label: `${check} of ${member} on the pages: ${isFiring}` });

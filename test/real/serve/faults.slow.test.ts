@@ -3,18 +3,18 @@ import { kill9, restart } from '../../lab/faults.ts';
 import { startLoad } from '../../lab/load.ts';
 import { fillQuota, recoverQuota } from '../../lab/quota.ts';
 import { slowDownDisk } from '../../lab/slow-disk.ts';
-import { daemonsOfFile, pagesSay, told } from './daemons.ts';
+import { listAlertOccasions, setUpDaemons, waitForAlertOnPages } from './daemons.ts';
 import { startWatchedCluster, type WatchedCluster } from './watched-cluster.ts';
 
-const start = daemonsOfFile();
+const start = setUpDaemons();
 let cluster: WatchedCluster['cluster'];
 let daemon: WatchedCluster['daemon'];
 let one: WatchedCluster['one'];
 let other: WatchedCluster['other'];
-let said: WatchedCluster['said'];
+let waitForAlertState: WatchedCluster['waitForAlertState'];
 
 beforeAll(async () => {
-  ({ cluster, daemon, one, other, said } = await startWatchedCluster(start));
+  ({ cluster, daemon, one, other, waitForAlertState } = await startWatchedCluster(start));
 });
 afterAll(() => cluster?.stop());
 
@@ -22,46 +22,46 @@ test('a slow disk logs one line with cause and advice, and one on recovery', asy
   const load = startLoad(cluster, { putsPerSecond: 20, seconds: 180 });
   const heal = await slowDownDisk(one, 130);
   try {
-    const line = await said('wal-fsync-p99', one.name, 'firing');
+    const line = await waitForAlertState('wal-fsync-p99', one.name, 'firing');
     expect(line).toMatchObject({ metric: 'walFsyncP99', cause: 'slow-disk', next: expect.stringMatching(/./) });
-    await pagesSay(daemon, 'wal-fsync-p99', one.name, true);
+    await waitForAlertOnPages(daemon, 'wal-fsync-p99', one.name, true);
   } finally {
     await heal();
   }
-  await said('wal-fsync-p99', one.name, 'resolved');
+  await waitForAlertState('wal-fsync-p99', one.name, 'resolved');
   await load.stop();
   // The disk of a busy machine can have raised the same alert before.
-  expect(told(daemon, 'wal-fsync-p99', one.name).slice(-2)).toEqual(['raised', 'cleared']);
+  expect(listAlertOccasions(daemon, 'wal-fsync-p99', one.name).slice(-2)).toEqual(['raised', 'cleared']);
 });
 
 test('a member that stays down logs one line after the restart grace period', async () => {
   await kill9(other);
-  const line = await said('member-down', other.name, 'firing');
+  const line = await waitForAlertState('member-down', other.name, 'firing');
   expect(line).toMatchObject({ severity: 'critical', cause: 'member-down' });
-  await pagesSay(daemon, 'member-down', other.name, true);
-  await pagesSay(daemon, 'quorum-margin', 'cluster', true);
+  await waitForAlertOnPages(daemon, 'member-down', other.name, true);
+  await waitForAlertOnPages(daemon, 'quorum-margin', 'cluster', true);
 
   // A second one: too few are left, which nobody plans.
   await kill9(one);
-  const lost = await said('quorum-lost', 'cluster', 'firing');
+  const lost = await waitForAlertState('quorum-lost', 'cluster', 'firing');
   expect(lost).toMatchObject({ severity: 'critical', cause: 'quorum-lost' });
-  await pagesSay(daemon, 'quorum-lost', 'cluster', true);
+  await waitForAlertOnPages(daemon, 'quorum-lost', 'cluster', true);
   await Promise.all([restart(cluster, one), restart(cluster, other)]);
-  await said('quorum-lost', 'cluster', 'resolved');
-  await said('member-down', other.name, 'resolved');
-  await pagesSay(daemon, 'member-down', other.name, false);
-  expect(told(daemon, 'quorum-lost', 'cluster').slice(-2)).toEqual(['raised', 'cleared']);
-  expect(told(daemon, 'member-down', other.name).slice(-2)).toEqual(['raised', 'cleared']);
+  await waitForAlertState('quorum-lost', 'cluster', 'resolved');
+  await waitForAlertState('member-down', other.name, 'resolved');
+  await waitForAlertOnPages(daemon, 'member-down', other.name, false);
+  expect(listAlertOccasions(daemon, 'quorum-lost', 'cluster').slice(-2)).toEqual(['raised', 'cleared']);
+  expect(listAlertOccasions(daemon, 'member-down', other.name).slice(-2)).toEqual(['raised', 'cleared']);
 });
 
 test('a full quota logs one line until the alarm is disarmed', async () => {
   await fillQuota(cluster);
-  const line = await said('alarm-nospace', 'cluster', 'firing');
+  const line = await waitForAlertState('alarm-nospace', 'cluster', 'firing');
   expect(line).toMatchObject({ severity: 'critical', cause: 'quota-exhausted' });
-  await pagesSay(daemon, 'alarm-nospace', 'cluster', true);
+  await waitForAlertOnPages(daemon, 'alarm-nospace', 'cluster', true);
   await recoverQuota(cluster);
-  await said('alarm-nospace', 'cluster', 'resolved');
-  expect(told(daemon, 'alarm-nospace', 'cluster')).toEqual(['raised', 'cleared']);
+  await waitForAlertState('alarm-nospace', 'cluster', 'resolved');
+  expect(listAlertOccasions(daemon, 'alarm-nospace', 'cluster')).toEqual(['raised', 'cleared']);
 });
 
 test('the daemon sampled throughout and exits on request', async () => {

@@ -5,8 +5,8 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { memberHeader } from '../../../src/daemon/http/page.ts';
 import { probeIntervalMs } from '../../../src/daemon/peers/peer-liveness.ts';
-import { programCommand } from '../../cli/program.ts';
-import type { Line } from '../../daemon/start-daemon.ts';
+import { resolveProgramCommand } from '../../cli/program.ts';
+import type { DaemonLogLine } from '../../daemon/start-daemon.ts';
 import { killChild } from '../../lab/children.ts';
 import { type LabHost, type LabHosts, openHosts } from '../../lab/hosts.ts';
 import { eventually } from '../../lab/wait.ts';
@@ -37,7 +37,7 @@ beforeAll(async () => {
   const names = join(lab.directory, 'hosts');
   writeFileSync(names, lab.hosts.map(({ address }) => `${address} ${name}\n`).join(''));
   const named = 'mount --bind "$1" /etc/hosts && shift && exec "$@"';
-  const serve = await programCommand('serve', '--config', config);
+  const serve = await resolveProgramCommand('serve', '--config', config);
   daemons = lab.hosts.map((host, index) => {
     const [own = '', ...others] = [...ids.slice(index), ...ids.slice(0, index)];
     host.start('page', process.execPath, ['-e', page, leaderless(), own, ...others]);
@@ -71,7 +71,7 @@ async function waitForScrapes(hosts: LabHosts['hosts'], count: number): Promise<
 const told = () =>
   lab.hosts.map((host) => {
     const whole = host.output('daemon').split('\n').slice(0, -1);
-    const lines = whole.map((line): Line => JSON.parse(line));
+    const lines = whole.map((line): DaemonLogLine => JSON.parse(line));
     return lines.filter(({ check }) => check === 'no-leader').map(({ occasion }) => occasion);
   });
 

@@ -6,13 +6,13 @@ import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { CheckV1 } from '../../../src/report/schema/check-v1.ts';
-import { programCommand } from '../../cli/program.ts';
+import { resolveProgramCommand } from '../../cli/program.ts';
 import { killChild } from '../../lab/children.ts';
 import type { LabHost } from '../../lab/hosts.ts';
 import { type Rke2Cluster, startRke2 } from '../../lab/rke2.ts';
 import { eventually } from '../../lab/wait.ts';
 import { openTerminal } from '../../terminal/terminal.ts';
-import { patiently } from '../check/cluster.ts';
+import { retryUntilPassing } from '../check/cluster.ts';
 
 const run = promisify(execFile);
 
@@ -26,7 +26,7 @@ let program: readonly string[];
 const open: { stop: () => unknown }[] = [];
 
 beforeAll(async () => {
-  program = await programCommand();
+  program = await resolveProgramCommand();
   rke2 = await startRke2();
   rke2.write();
   // The third knows no certificate and reads the metrics alone, as the DaemonSet does unless told otherwise.
@@ -177,7 +177,7 @@ test('queries daemons with TLS and a token when required, and reports denied acc
     'https://10.77.0.12:8443/member',
     'https://10.77.0.13:8443/member',
   ]);
-  await patiently(async () => {
+  await retryUntilPassing(async () => {
     const refused = { source: 'api-only', error: expect.stringMatching(/:8443\/member .*401/) };
     expect(await check()).toMatchObject([refused, refused]);
   });

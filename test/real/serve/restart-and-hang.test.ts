@@ -2,17 +2,17 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { kill9, pause, restart, resume } from '../../lab/faults.ts';
 import type { LabMember } from '../../lab/member.ts';
 import { eventually } from '../../lab/wait.ts';
-import { daemonsOfFile, pagesSay, told, waitForSamples } from './daemons.ts';
+import { listAlertOccasions, setUpDaemons, waitForAlertOnPages, waitForSamples } from './daemons.ts';
 import { startWatchedCluster, type WatchedCluster } from './watched-cluster.ts';
 
-const start = daemonsOfFile();
+const start = setUpDaemons();
 let cluster: WatchedCluster['cluster'];
 let daemon: WatchedCluster['daemon'];
 let one: WatchedCluster['one'];
-let said: WatchedCluster['said'];
+let waitForAlertState: WatchedCluster['waitForAlertState'];
 
 beforeAll(async () => {
-  ({ cluster, daemon, one, said } = await startWatchedCluster(start));
+  ({ cluster, daemon, one, waitForAlertState } = await startWatchedCluster(start));
 });
 afterAll(() => cluster?.stop());
 
@@ -30,7 +30,7 @@ test('a healthy cluster gives a heartbeat and no alert', async () => {
   await daemon.until('the heartbeat', ({ msg }) => msg === 'ETCD_HEARTBEAT');
   await waitForSamples(daemon, 3);
   expect(listAlerts()).toEqual([]);
-  await pagesSay(daemon, 'member-down', one.name, false);
+  await waitForAlertOnPages(daemon, 'member-down', one.name, false);
 });
 
 test('a quick restart of a member gives no alert', async () => {
@@ -45,8 +45,8 @@ test('a quick restart of a member gives no alert', async () => {
 
 test('distinguishes a hung member from a dead one', async () => {
   pause(one);
-  const line = await said('member-down', one.name, 'firing').finally(() => resume(one));
+  const line = await waitForAlertState('member-down', one.name, 'firing').finally(() => resume(one));
   expect(line).toMatchObject({ severity: 'critical', cause: 'member-hung', endpoint: one.clientUrl });
-  await said('member-down', one.name, 'resolved');
-  expect(told(daemon, 'member-down', one.name)).toEqual(['raised', 'cleared']);
+  await waitForAlertState('member-down', one.name, 'resolved');
+  expect(listAlertOccasions(daemon, 'member-down', one.name)).toEqual(['raised', 'cleared']);
 });

@@ -7,10 +7,10 @@ import type { LabCluster } from '../../lab/lab-cluster.ts';
 import type { LabMember } from '../../lab/member.ts';
 import { findFreePort } from '../../lab/ports.ts';
 import { eventually } from '../../lab/wait.ts';
-import { roomyConfig } from '../check/cluster.ts';
-import { daemonsOfFile, told, waitForSamples } from './daemons.ts';
+import { writeLenientConfig } from '../check/cluster.ts';
+import { listAlertOccasions, setUpDaemons, waitForSamples } from './daemons.ts';
 
-const start = daemonsOfFile();
+const start = setUpDaemons();
 let cluster: LabCluster;
 /** Members and the daemon beside each, the lowest member id first. */
 let beside: { readonly member: LabMember; daemon: RunningDaemon }[];
@@ -20,7 +20,7 @@ beforeAll(async () => {
   cluster = await startCluster({ members: 3, version: '3.7', advertise: 'loopback' });
   const hosts = cluster.members.map(({ clientUrl }) => new URL(clientUrl).hostname);
   const port = await findFreePort(hosts);
-  const config = roomyConfig(cluster.directory);
+  const config = writeLenientConfig(cluster.directory);
   startOn = ({ clientUrl, name }) => {
     const listen = `${new URL(clientUrl).hostname}:${port}`;
     const flags = ['--endpoints', clientUrl, '--listen', listen, '--interval', '1', '--config', config];
@@ -40,7 +40,7 @@ const at = (index: number) => {
   if (!one) throw new Error('three members');
   return one;
 };
-const margins = () => beside.map(({ daemon }) => told(daemon, 'quorum-margin', 'cluster'));
+const margins = () => beside.map(({ daemon }) => listAlertOccasions(daemon, 'quorum-margin', 'cluster'));
 
 test('one of three daemons reports the cluster, each reports its member, and all three show it', async () => {
   const [low, , high] = [at(0), at(1), at(2)];
@@ -49,7 +49,11 @@ test('one of three daemons reports the cluster, each reports its member, and all
   await high.daemon.until('its own member', ({ check }) => check === 'member-down');
   await Promise.all(beside.map(({ daemon }) => waitForSamples(daemon, 2)));
   expect(margins()).toEqual([['raised'], [], []]);
-  expect(beside.map(({ daemon }) => told(daemon, 'member-down', high.member.name))).toEqual([[], [], ['raised']]);
+  expect(beside.map(({ daemon }) => listAlertOccasions(daemon, 'member-down', high.member.name))).toEqual([
+    [],
+    [],
+    ['raised'],
+  ]);
   for (const { daemon } of beside) {
     const shows = async () => {
       const { alerts } = (await (await fetch(`${daemon.url}/health`)).json()) as { alerts: { check: string }[] };
@@ -75,6 +79,8 @@ test('the next daemon reports firing alerts once on failover, and failback resol
 
   await restart(cluster, at(2).member);
   await low.daemon.until('the end', ({ check, state }) => check === 'quorum-margin' && state === 'resolved');
-  await eventually(() => told(at(2).daemon, 'member-down', at(2).member.name).length === 2, { label: 'its own end' });
+  await eventually(() => listAlertOccasions(at(2).daemon, 'member-down', at(2).member.name).length === 2, {
+    label: 'its own end',
+  });
   expect(margins()).toEqual([['raised', 'cleared'], ['raised'], []]);
 });

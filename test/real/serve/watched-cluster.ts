@@ -1,11 +1,11 @@
-import type { Line, RunningDaemon } from '../../daemon/start-daemon.ts';
+import type { DaemonLogLine, RunningDaemon } from '../../daemon/start-daemon.ts';
 import { startCluster } from '../../lab/cluster.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { waitForLeader } from '../../lab/leadership.ts';
 import type { LabMember } from '../../lab/member.ts';
-import { roomyConfig } from '../check/cluster.ts';
-import { connectionFlags } from '../scenarios/program.ts';
-import { type daemonsOfFile, is } from './daemons.ts';
+import { writeLenientConfig } from '../check/cluster.ts';
+import { buildConnectionFlags } from '../scenarios/program.ts';
+import { isAlertLine, type setUpDaemons } from './daemons.ts';
 
 /** A three-member cluster and a daemon that watches it. `one` and `other` are the followers. */
 export type WatchedCluster = {
@@ -14,24 +14,24 @@ export type WatchedCluster = {
   readonly one: LabMember;
   readonly other: LabMember;
   /** Waits until the daemon's last log line about this alert has this state. */
-  readonly said: (check: string, member: string, state: Line['state']) => Promise<Line>;
+  readonly waitForAlertState: (check: string, member: string, state: DaemonLogLine['state']) => Promise<DaemonLogLine>;
 };
 
-export async function startWatchedCluster(start: ReturnType<typeof daemonsOfFile>): Promise<WatchedCluster> {
+export async function startWatchedCluster(start: ReturnType<typeof setUpDaemons>): Promise<WatchedCluster> {
   const cluster = await startCluster({ members: 3, quotaBytes: 8 * 2 ** 20 });
   const leader = await waitForLeader(cluster);
   const [one, other] = cluster.members.filter((member) => member !== leader) as [LabMember, LabMember];
   const disk = { warning: 0.128, critical: 30 };
-  const config = roomyConfig(cluster.directory, { walFsyncP99: disk });
+  const config = writeLenientConfig(cluster.directory, { walFsyncP99: disk });
   const flags = ['--interval', '0.5', '--window', '6', '--config', config];
-  const daemon = await start([...connectionFlags(cluster), ...flags]);
-  const waitForLastLine: WatchedCluster['said'] = (check, member, state) => {
-    const findLast = () => daemon.lines.findLast((line) => is(line, check, member));
+  const daemon = await start([...buildConnectionFlags(cluster), ...flags]);
+  const waitForLastLine: WatchedCluster['waitForAlertState'] = (check, member, state) => {
+    const findLast = () => daemon.lines.findLast((line) => isAlertLine(line, check, member));
     return daemon.until(
       `${state} ${check} of ${member}`,
       (line) => line.state === state && line === findLast(),
       60_000,
     );
   };
-  return { cluster, daemon, one, other, said: waitForLastLine };
+  return { cluster, daemon, one, other, waitForAlertState: waitForLastLine };
 }

@@ -2,16 +2,16 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startCluster } from '../../lab/cluster.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { openProgram } from '../../terminal/program.ts';
-import { actingOn } from '../actions/acting-on.ts';
+import { createClusterRunner } from '../actions/acting-on.ts';
 import { runWithShortTimings } from '../with-short-timings.ts';
 
 runWithShortTimings();
 
 let cluster: LabCluster;
-let program: ReturnType<typeof actingOn>;
+let program: ReturnType<typeof createClusterRunner>;
 beforeAll(async () => {
   cluster = await startCluster({ members: 3, version: '3.7', quotaBytes: 4 * 2 ** 20 });
-  program = actingOn(cluster);
+  program = createClusterRunner(cluster);
   const [member] = cluster.members;
   const value = new Uint8Array(64 * 1024).fill(120);
   while (!(await program.etcdctl('alarm', 'list')).includes('NOSPACE'))

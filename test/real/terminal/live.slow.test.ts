@@ -7,10 +7,17 @@ import { startCluster } from '../../lab/cluster.ts';
 import { pause, resume } from '../../lab/faults.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { pressAll } from '../../terminal/press.ts';
-import { answeringOn, heldOn, showsFrame, showsHelp, showsLog, stateOn } from '../../terminal/screen-words.ts';
+import {
+  countRespondingMembers,
+  isEventLogShown,
+  isFrameShown,
+  isHelpShown,
+  readPauseLabel,
+  readVerdict,
+} from '../../terminal/screen-words.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { openTop } from '../../terminal/top.ts';
-import { roomyConfig } from '../check/cluster.ts';
+import { writeLenientConfig } from '../check/cluster.ts';
 
 const size = { columns: 120, rows: 40 };
 let cluster: LabCluster;
@@ -20,7 +27,7 @@ beforeAll(async () => {
 afterAll(() => cluster.stop());
 
 /** All members answer, whatever their disks are like, and this is the present. */
-const isWhole = (screen: string) => answeringOn(screen) === 3 && / live /.test(screen.split('\n')[0] ?? '');
+const isWhole = (screen: string) => countRespondingMembers(screen) === 3 && / live /.test(screen.split('\n')[0] ?? '');
 
 async function openLive(args: readonly string[] = [], cwd?: string): Promise<Terminal> {
   const { ca = '', cert = '', key = '' } = cluster.tls ?? {};
@@ -60,11 +67,11 @@ test('marking and recording a live session show on screen and in the file', asyn
     ['esc', (screen) => !/recording to /.test(screen) && /^.* recording \d[\d.]*[KM]? {2}live /.test(screen)],
     ['m', /marked: drain cp-2/, 'drain cp-2\r'],
     ['m', /marked: mark/, '\r'],
-    ['l', (screen) => showsLog(screen) && /m "drain cp-2"/.test(screen)],
-    ['esc', showsFrame],
+    ['l', (screen) => isEventLogShown(screen) && /m "drain cp-2"/.test(screen)],
+    ['esc', isFrameShown],
     ['R', /recording stopped: .*\.ndjson, \d+ bytes/],
-    ['space', (screen) => heldOn(screen) !== undefined],
-    ['[', (screen) => /^\d/.test(heldOn(screen) ?? '')],
+    ['space', (screen) => readPauseLabel(screen) !== undefined],
+    ['[', (screen) => /^\d/.test(readPauseLabel(screen) ?? '')],
     ['L', isWhole],
     ['+', /interval 1 s/],
     ['-', /interval 0\.5 s/],
@@ -90,13 +97,13 @@ test('a diagnostic runs from the list, shows its verdict, and Esc goes back step
     // The log of the etcd that is asked is on this host.
     ['enter', /^Diagnostic: Top writers +running[\s\S]*reading the WAL/m],
     ['esc', /^Diagnostics\n[\s\S]*^> . {2}writers/m],
-    ['esc', showsFrame],
+    ['esc', isFrameShown],
   ]);
 });
 
 test('-n exits automatically with the verdict as the exit code', async () => {
   // Long enough to be seen before it closes; what the machine's disk does is no verdict here.
-  const terminal = await openLive(['-n', '8', '--config', roomyConfig(cluster.directory)]);
+  const terminal = await openLive(['-n', '8', '--config', writeLenientConfig(cluster.directory)]);
   expect(await terminal.exited).toMatchObject({ code: 0 });
   expect(terminal.alternateScreen).toBe(false);
 });
@@ -107,11 +114,11 @@ test('reports a hung member and stays responsive', async () => {
   if (frozen === undefined) throw new Error('three members were asked for');
   pause(frozen);
   try {
-    await terminal.until((screen) => stateOn(screen) === 'AT RISK', 'one member less');
+    await terminal.until((screen) => readVerdict(screen) === 'AT RISK', 'one member less');
     for (let round = 0; round < 5; round += 1) {
       await pressAll(terminal, [
-        ['?', showsHelp],
-        ['esc', showsFrame],
+        ['?', isHelpShown],
+        ['esc', isFrameShown],
       ]);
     }
   } finally {

@@ -11,10 +11,10 @@ import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { pickFollower } from '../../lab/leadership.ts';
 import { type ListeningServer, listen } from '../../lab/listen.ts';
 import type { LabMember } from '../../lab/member.ts';
-import { patiently } from '../check/cluster.ts';
-import { pollingOfFile } from '../collector-polling.ts';
+import { retryUntilPassing } from '../check/cluster.ts';
+import { setUpPolling } from '../collector-polling.ts';
 
-const { clusterOf, polling, open } = pollingOfFile();
+const { startTestCluster, startTestPolling, open } = setUpPolling();
 
 async function opened<T extends ListeningServer>(opening: Promise<T>): Promise<T> {
   const one = await opening;
@@ -24,7 +24,7 @@ async function opened<T extends ListeningServer>(opening: Promise<T>): Promise<T
 
 /** Watches a cluster through one endpoint; `statusOnly` as `check --quick` does. */
 function watch(cluster: LabCluster, endpoint: string, statusOnly = false) {
-  const { until, samples, stop } = polling(toLabConnection(cluster, { endpoints: [endpoint] }), {
+  const { until, samples, stop } = startTestPolling(toLabConnection(cluster, { endpoints: [endpoint] }), {
     intervalSeconds: 0.5,
     statusOnly,
   });
@@ -44,7 +44,7 @@ function watch(cluster: LabCluster, endpoint: string, statusOnly = false) {
 
 /** Takes a single sample, as `check --quick` does, until its view passes the assertions. */
 const untilQuickView = (cluster: LabCluster, endpoint: string, assertions: (view: ClusterView) => void) =>
-  patiently(async () => {
+  retryUntilPassing(async () => {
     const { next, stop } = watch(cluster, endpoint, true);
     assertions(await next().finally(stop));
   });
@@ -57,7 +57,7 @@ const areAllRead = ({ members }: ClusterView) => members.every(({ access }) => a
 
 test('behind a load balancer each member has a row: down if it exits, hung if it freezes', async () => {
   // A member that its peers have lost is down. On 3.4, they lose a frozen member within seconds.
-  const cluster = await clusterOf({ members: 3, tls: 'mtls', version: '3.5' });
+  const cluster = await startTestCluster({ members: 3, tls: 'mtls', version: '3.5' });
   await advertiseClientUrls(cluster, pickClosedUrl);
   const { url } = await opened(startLoadBalancer(cluster.endpoints));
   const { when } = watch(cluster, url);
@@ -87,7 +87,7 @@ test('behind a load balancer each member has a row: down if it exits, hung if it
 
 // Without TLS: a single sample searches for one second, which is too short for the handshakes on a busy machine.
 test('a single sample finds all members behind a load balancer, and the one that is down', async () => {
-  const cluster = await clusterOf({ members: 3 });
+  const cluster = await startTestCluster({ members: 3 });
   await advertiseClientUrls(cluster, pickClosedUrl);
   const { url } = await opened(startLoadBalancer(cluster.endpoints));
   await untilQuickView(cluster, url, ({ quorum }) => expect(quorum).toMatchObject({ state: 'ok', healthy: 3 }));
@@ -97,7 +97,7 @@ test('a single sample finds all members behind a load balancer, and the one that
 });
 
 test('does not report a load balancer if members respond at their own addresses', async () => {
-  const cluster = await clusterOf({ members: 3 });
+  const cluster = await startTestCluster({ members: 3 });
   const { url } = await opened(startLoadBalancer(cluster.endpoints));
   expect(causeIn(await watch(cluster, url).when(areAllRead))).toBeUndefined();
 });
@@ -107,7 +107,7 @@ test.each([
   ['are silent', async () => (await opened(listen(createServer()))).url],
   ['are 0.0.0.0', undefined],
 ])('a port that is forwarded to one member, while the advertised addresses %s', async (_, urlOf) => {
-  const cluster = await clusterOf({ members: 3 });
+  const cluster = await startTestCluster({ members: 3 });
   const [first, , third] = cluster.members;
   if (!first || !third) throw new Error('there are three members');
   await advertiseClientUrls(cluster, urlOf ?? (() => first.clientUrl.replace('127.0.0.1', '0.0.0.0')));
@@ -118,7 +118,7 @@ test.each([
     expect(causeIn(view)?.severity).toBe('warning');
   };
   await Promise.all([
-    patiently(async () => expectTwoUnknown(await top.next())),
+    retryUntilPassing(async () => expectTwoUnknown(await top.next())),
     untilQuickView(cluster, url, expectTwoUnknown),
   ]);
   await kill9(third);
@@ -127,7 +127,7 @@ test.each([
 });
 
 test('two frozen members are not reported as unknown', async () => {
-  const cluster = await clusterOf({ members: 3, version: '3.5' });
+  const cluster = await startTestCluster({ members: 3, version: '3.5' });
   const [first, ...others] = cluster.members;
   for (const member of others) pause(member);
   const view = await watch(cluster, first?.clientUrl ?? '').next();
@@ -136,7 +136,7 @@ test('two frozen members are not reported as unknown', async () => {
 });
 
 test('advertising the suggested URLs clears the finding', async () => {
-  const cluster = await clusterOf({ members: 3, advertise: 'loopback' });
+  const cluster = await startTestCluster({ members: 3, advertise: 'loopback' });
   const { when } = watch(cluster, cluster.members[0]?.advertisedUrl ?? '');
   const cause = causeIn(await when((view) => areAllRead(view) && causeIn(view)?.severity === 'info'));
   const steps = cause?.do.filter((step) => typeof step === 'string') ?? [];

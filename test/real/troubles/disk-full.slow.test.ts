@@ -3,7 +3,7 @@ import { startCluster } from '../../lab/cluster.ts';
 import { kill9 } from '../../lab/faults.ts';
 import { pickFollower } from '../../lab/leadership.ts';
 import { moveToSmallDisk } from '../../lab/small-disk.ts';
-import { checkedJson, patiently } from '../check/cluster.ts';
+import { retryUntilPassing, runJsonCheck } from '../check/cluster.ts';
 
 test.runIf(process.getuid?.() === 0)('detects a full disk whether its member is running or down', async () => {
   const cluster = await startCluster({ members: 3, version: '3.5' });
@@ -14,8 +14,8 @@ test.runIf(process.getuid?.() === 0)('detects a full disk whether its member is 
   const flags = ['--endpoints', cluster.endpoints.join(), '--daemon-port', '0'];
   // The cause of a member that is down has one id, whatever the reason: only the headline names the disk.
   const expectHeadline = (headline: RegExp, ...more: string[]) =>
-    patiently(async () => {
-      const { diagnosis } = await checkedJson(...flags, ...more);
+    retryUntilPassing(async () => {
+      const { diagnosis } = await runJsonCheck(...flags, ...more);
       expect(diagnosis).toMatchObject({ subject: member.name, headline: expect.stringMatching(headline) });
     });
 

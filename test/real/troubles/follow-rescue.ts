@@ -4,8 +4,8 @@ import { kill9 } from '../../lab/faults.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { joinCluster, type LabMember } from '../../lab/member.ts';
 import { eventually } from '../../lab/wait.ts';
-import { programsInPath } from '../programs-in-path.ts';
-import { runLine } from '../run-line.ts';
+import { installPrograms } from '../programs-in-path.ts';
+import { runShellLine } from '../run-line.ts';
 
 type Guide = {
   result: string;
@@ -14,8 +14,8 @@ type Guide = {
 
 /** Returns a function that follows a printed `etcdoc rescue member` through the expected stages until it is done. */
 export async function createRescueFollower({ directory, options }: LabCluster) {
-  const env = { PATH: await programsInPath(directory, options.version ?? '3.4'), ETCDOC_HOST_ROOT: directory };
-  const run = (command: string) => runLine(`cd ${directory}; ${command}`, env);
+  const env = { PATH: await installPrograms(directory, options.version ?? '3.4'), ETCDOC_HOST_ROOT: directory };
+  const run = (command: string) => runShellLine(`cd ${directory}; ${command}`, env);
 
   const expectNext = (command: string, expected: string) =>
     eventually(

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { runProgram } from '../../cli/program.ts';
 import { pickMember } from '../../lab/misbehaving-clients.ts';
-import { labOfFile } from '../scenarios/lab.ts';
+import { setUpLab } from '../scenarios/lab.ts';
 
-const lab = labOfFile();
+const lab = setUpLab();
 
 test('attributes space to leases and estimates its size', async () => {
   const { api, clientUrl } = pickMember(await lab.cluster({ version: '3.5' }), 0);

@@ -2,23 +2,23 @@ import { expect, test } from 'vitest';
 import { waitForLeader } from '../../lab/leadership.ts';
 import { launchMember } from '../../lab/member.ts';
 import { addMember } from '../../lab/membership.ts';
-import { textsOf } from '../../model/steps.ts';
+import { toStepTexts } from '../../model/steps.ts';
 import { startMachines } from '../recovery/machines.ts';
 import { createOperator } from '../recovery/operator.ts';
-import { labOfFile } from '../scenarios/lab.ts';
-import { watch } from '../scenarios/watch.ts';
-import { untilCause } from './member-advice.ts';
+import { setUpLab } from '../scenarios/lab.ts';
+import { startWatch } from '../scenarios/watch.ts';
+import { waitForCause } from './member-advice.ts';
 
-const lab = labOfFile();
+const lab = setUpLab();
 
 test('starting the voter with the printed flags restores quorum', async () => {
   const cluster = await lab.cluster({ version: '3.5' });
   const voter = await waitForLeader(cluster);
   await voter.api.put('a', '1');
   const late = await addMember(cluster, 'late', { start: false });
-  const watched = lab.keep(watch(cluster, { connection: { endpoints: [voter.clientUrl] } }));
+  const watched = lab.keep(startWatch(cluster, { connection: { endpoints: [voter.clientUrl] } }));
   await watched.untilView('no quorum', ({ quorum }) => quorum.state === 'lost');
-  const steps = textsOf((await untilCause(watched, 'never-started')).do).join('\n');
+  const steps = toStepTexts((await waitForCause(watched, 'never-started')).do).join('\n');
   expect(steps).not.toMatch(/member remove|rescue member/);
   expect(steps).toContain('etcdoc rescue quorum');
   const [, initialCluster = ''] = /--initial-cluster-state existing .*--initial-cluster (\S+)/.exec(steps) ?? [];

@@ -3,15 +3,15 @@ import type { CheckV1 } from '../../../src/report/schema/check-v1.ts';
 import { startCluster } from '../../lab/cluster.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { findFreePort } from '../../lab/ports.ts';
-import { programsInPath } from '../programs-in-path.ts';
-import { runLine } from '../run-line.ts';
+import { installPrograms } from '../programs-in-path.ts';
+import { runShellLine } from '../run-line.ts';
 
 let cluster: LabCluster;
 let env: Readonly<Record<string, string>>;
 beforeAll(async () => {
   cluster = await startCluster({ version: '3.5' });
   env = {
-    PATH: await programsInPath(cluster.directory, '3.5'),
+    PATH: await installPrograms(cluster.directory, '3.5'),
     HOME: cluster.directory,
     ETCDOC_DAEMON_PORT: '0',
     // Go asks no loopback address through a proxy, but this one, which leads to the same place.
@@ -26,17 +26,19 @@ const check = 'etcdoc check --quick -o json';
 const causesIn = (json: string) => (JSON.parse(json) as CheckV1).causes.filter(({ cause }) => cause === 'proxy-set');
 
 test('etcdoc reports that etcdctl fails behind the proxy, and its step fixes that', async () => {
-  const failed = await runLine('etcdctl --command-timeout=1s member list', env);
+  const failed = await runShellLine('etcdctl --command-timeout=1s member list', env);
   expect(failed.stderr).toContain('context deadline exceeded');
-  const { stdout } = await runLine(check, env);
+  const { stdout } = await runShellLine(check, env);
   expect(stdout).not.toContain('secret');
   const [step = ''] = causesIn(stdout).map(({ next }) => next[0]?.replace(/ +# .*/, ''));
-  const after = await runLine(`${step} && etcdctl member list >&2 && ${check}`, env);
+  const after = await runShellLine(`${step} && etcdctl member list >&2 && ${check}`, env);
   expect(after.stderr).toContain('started');
   expect(causesIn(after.stdout)).toEqual([]);
 });
 
 test('the step works in fish and preserves NO_PROXY entries', async () => {
   const line = 'etcdoc env --shell fish | source; etcdctl member list >&2; and echo $NO_PROXY $no_proxy';
-  expect(await runLine(line, env, 'fish')).toMatchObject({ stdout: '.example.org,0.0.0.0 .example.org,0.0.0.0\n' });
+  expect(await runShellLine(line, env, 'fish')).toMatchObject({
+    stdout: '.example.org,0.0.0.0 .example.org,0.0.0.0\n',
+  });
 });

@@ -8,10 +8,10 @@ import type { LabMember } from '../../lab/member.ts';
 import { pickMember, type RepeatingClient, repeatCall, sendOversizedWrites } from '../../lab/misbehaving-clients.ts';
 import { encodeMessage } from '../../lab/protobuf.ts';
 import { eventually } from '../../lab/wait.ts';
-import { patiently } from '../check/cluster.ts';
-import { labOfFile } from '../scenarios/lab.ts';
+import { retryUntilPassing } from '../check/cluster.ts';
+import { setUpLab } from '../scenarios/lab.ts';
 
-const lab = labOfFile();
+const lab = setUpLab();
 const versions = filterTestable('3.4', '3.7');
 
 /** What a command prints of the cluster of this member, in one line. */
@@ -100,7 +100,7 @@ test.each(versions)("etcd %s: reports unauthorized clients, but not etcdoc's own
     'root:secret',
   );
 
-  const said = await patiently(async () => {
+  const said = await retryUntilPassing(async () => {
     const text = await printed(member, 'diagnose', 'clients', '--log-file', member.logFile, '--user', 'root:secret');
     expect(text).toMatch(/Put \d+ .*?"etcdserver: permission denied"/);
     return text;
@@ -117,7 +117,7 @@ test('reports rejections from all members without access to any host', async () 
   const { api, name } = pickMember(cluster, 1);
   await expect(api.put('large', new Uint8Array(1_700_000))).rejects.toThrow();
   const endpoints = ['--endpoints', cluster.endpoints.join(), '--daemon-port', '0'];
-  await patiently(async () => {
+  await retryUntilPassing(async () => {
     const { stdout } = await runProgram(['diagnose', 'clients', ...endpoints]);
     expect(stdout).toMatch(new RegExp(`${name} .*Put .*"etcdserver: request is too large"`));
   });

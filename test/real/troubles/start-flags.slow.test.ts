@@ -6,9 +6,9 @@ import { restart } from '../../lab/faults.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { pickFollower } from '../../lab/leadership.ts';
 import { eventually } from '../../lab/wait.ts';
-import { labOfFile } from '../scenarios/lab.ts';
+import { setUpLab } from '../scenarios/lab.ts';
 
-const lab = labOfFile();
+const lab = setUpLab();
 
 /** A finding, as soon as a check has it. */
 function foundIn({ endpoints, tls }: LabCluster, id: string): Promise<CheckV1['findings'][number]> {

@@ -2,7 +2,7 @@ import { delimiter, dirname } from 'node:path';
 import { expect, test } from 'vitest';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { resolveEtcdBinary } from '../../lab/binaries.ts';
-import { createAuthority, expired } from '../../lab/certificates.ts';
+import { createAuthority, makeExpiredOptions } from '../../lab/certificates.ts';
 import { pause, resume } from '../../lab/faults.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { pickFollower } from '../../lab/leadership.ts';
@@ -15,14 +15,14 @@ import {
   startAlone,
   startWithPeerCertificate,
 } from '../../lab/startup-faults.ts';
-import { commandOf } from '../../model/steps.ts';
-import { runLine } from '../run-line.ts';
-import { labOfFile } from '../scenarios/lab.ts';
-import { isWell, rowOf } from '../scenarios/view-words.ts';
-import { watch } from '../scenarios/watch.ts';
-import { untilCause } from './member-advice.ts';
+import { getCommand } from '../../model/steps.ts';
+import { runShellLine } from '../run-line.ts';
+import { setUpLab } from '../scenarios/lab.ts';
+import { getMemberRow, isClusterHealthy } from '../scenarios/view-words.ts';
+import { startWatch } from '../scenarios/watch.ts';
+import { waitForCause } from './member-advice.ts';
 
-const lab = labOfFile();
+const lab = setUpLab();
 
 /** Each peer port follows its client port, as 2380 does 2379. The lab gives them so, unless another process has taken one. */
 async function withUsualPorts(options: ClusterOptions): Promise<LabCluster> {
@@ -34,36 +34,36 @@ async function withUsualPorts(options: ClusterOptions): Promise<LabCluster> {
 
 test.each<[string, () => Promise<PeerCertificateOptions>, string]>([
   ['lacks its address', async () => ({ isForOtherHost: true }), 'elsewhere.invalid'],
-  ['has expired', async () => expired(), 'notAfter='],
+  ['has expired', async () => makeExpiredOptions(), 'notAfter='],
   ['is another CA', async () => ({ authority: await createAuthority('other') }), 'other'],
 ])('reports and shows a peer certificate that %s, and a new file fixes it', async (_, pair, shown) => {
   const cluster = await lab.cluster({ members: 3, version: '3.5', tls: 'mtls' });
   const member = await pickFollower(cluster);
   await startWithPeerCertificate(cluster, [member], await pair());
-  const watched = lab.keep(watch(cluster));
-  const cause = await untilCause(watched, 'peer-certificate');
+  const watched = lab.keep(startWatch(cluster));
+  const cause = await waitForCause(watched, 'peer-certificate');
   expect(cause.subject).toBe(member.id);
   const [, show = ''] = cause.do;
-  expect((await runLine(commandOf(show) ?? '', { PATH: process.env.PATH ?? '' })).stdout).toContain(shown);
+  expect((await runShellLine(getCommand(show) ?? '', { PATH: process.env.PATH ?? '' })).stdout).toContain(shown);
   await installPeerCertificate(cluster, member);
-  await watched.untilView('a cluster that is well', (view) => isWell(view, 3));
+  await watched.untilView('a cluster that is well', (view) => isClusterHealthy(view, 3));
 });
 
 test('reports all peer certificates that lack clientAuth, even without a member list', async () => {
   const cluster = await withUsualPorts({ tls: 'mtls' });
   await startWithPeerCertificate(cluster, cluster.members, { usage: ['server'] });
-  const watched = lab.keep(watch(cluster, { connection: { endpoints: cluster.endpoints } }));
+  const watched = lab.keep(startWatch(cluster, { connection: { endpoints: cluster.endpoints } }));
   await watched.untilView('the missing key usage', (view) => /\b3\b.*clientAuth/.test(getDiagnosis(view).headline));
   for (const member of cluster.members) await installPeerCertificate(cluster, member);
-  await watched.untilView('a cluster that is well', (view) => isWell(view, 3));
+  await watched.untilView('a cluster that is well', (view) => isClusterHealthy(view, 3));
 });
 
 test('the only restarted member shows as waiting for the others until it is frozen', async () => {
   const cluster = await withUsualPorts({});
   const [back] = cluster.members as [LabMember];
   await startAlone(cluster, back);
-  const watched = lab.keep(watch(cluster, { connection: { endpoints: cluster.endpoints } }));
-  await untilCause(watched, 'member-starting');
+  const watched = lab.keep(startWatch(cluster, { connection: { endpoints: cluster.endpoints } }));
+  await waitForCause(watched, 'member-starting');
   pause(back);
   await watched.untilView('no member that starts', ({ causes }) =>
     causes.every(({ cause }) => cause !== 'member-starting'),
@@ -74,12 +74,15 @@ test('the only restarted member shows as waiting for the others until it is froz
 test('probes no peer port while healthy, and does not report a frozen member as starting', async () => {
   const cluster = await lab.cluster({ members: 3, version: '3.5', tls: 'mtls' });
   const watched = await lab.watch(cluster);
-  const well = await watched.untilView('a cluster that is well', (view) => isWell(view, 3));
+  const well = await watched.untilView('a cluster that is well', (view) => isClusterHealthy(view, 3));
   expect(well.members.flatMap(({ sample }) => sample.peerPort ?? [])).toEqual([]);
   const member = await pickFollower(cluster);
   pause(member);
   await watched.expectView((view) =>
-    expect(rowOf(view, member.name)).toMatchObject({ health: 'HUNG', sample: { peerPort: { state: 'silent' } } }),
+    expect(getMemberRow(view, member.name)).toMatchObject({
+      health: 'HUNG',
+      sample: { peerPort: { state: 'silent' } },
+    }),
   );
   resume(member);
 });
@@ -89,10 +92,10 @@ test('the printed command reconnects a member on another host', async () => {
   const watched = await lab.watch(cluster);
   const member = await pickFollower(cluster);
   const peerUrl = await moveToOtherHost(member);
-  const updateIn = (steps: readonly Parameters<typeof commandOf>[0][]) =>
-    steps.map((step) => commandOf(step)).find((command) => command?.endsWith(`--peer-urls=${peerUrl}`));
+  const updateIn = (steps: readonly Parameters<typeof getCommand>[0][]) =>
+    steps.map((step) => getCommand(step)).find((command) => command?.endsWith(`--peer-urls=${peerUrl}`));
   const view = await watched.untilView('; use the address', (now) => updateIn(getDiagnosis(now).do) !== undefined);
   const env = { PATH: [dirname((await resolveEtcdBinary('3.5')).etcdctl), process.env.PATH].join(delimiter) };
-  expect(await runLine(updateIn(getDiagnosis(view).do) ?? '', env)).toMatchObject({ code: 0 });
-  await watched.untilView('a cluster that is well', (now) => isWell(now, 3));
+  expect(await runShellLine(updateIn(getDiagnosis(view).do) ?? '', env)).toMatchObject({ code: 0 });
+  await watched.untilView('a cluster that is well', (now) => isClusterHealthy(now, 3));
 });

@@ -1,5 +1,5 @@
 import { runProgram } from '../../cli/program.ts';
-import { type Line, type RunningDaemon, startDaemon } from '../../daemon/start-daemon.ts';
+import { type DaemonLogLine, type RunningDaemon, startDaemon } from '../../daemon/start-daemon.ts';
 import { kill9, restart } from '../../lab/faults.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { startLoad } from '../../lab/load.ts';
@@ -26,7 +26,7 @@ export async function probeDaemon(cluster: LabCluster): Promise<Contract> {
   const text = collectLines(args, 'text');
   const load = startLoad(cluster, { putsPerSecond: 20, seconds: 600 });
   const running = await startDaemon(args);
-  const waitForAlert = (state: Line['state']) =>
+  const waitForAlert = (state: DaemonLogLine['state']) =>
     running.until(`quorum-lost: ${state}`, (line) => line.check === 'quorum-lost' && line.state === state);
   try {
     const measured = (page: string) => lateMetrics.every((name) => page.includes(`\n${name}{`));

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runProgram } from '../../cli/program.ts';
 import { hosts } from '../../collector/discovery/hosts.ts';
-import { layOut } from '../../collector/discovery/lay-out.ts';
+import { writeHost } from '../../collector/discovery/lay-out.ts';
 import { type Contract, numberByPosition, sortUnique } from './contract.ts';
 import { listFields, parseJsonOutput } from './json-fields.ts';
 
@@ -32,7 +32,7 @@ async function probeDiscovery(): Promise<Contract> {
   const host = mkdtempSync(join(tmpdir(), 'etcdoc-host-'));
   const row = hosts.find(({ tree }) => tree === 'rke2');
   if (row === undefined) throw new Error('no host with RKE2');
-  await layOut(host, row);
+  await writeHost(host, row);
   const { stdout } = await runProgram(['discover', '-o', 'json', '--host-root', host]);
   rmSync(host, { recursive: true });
   const found = JSON.parse(stdout);

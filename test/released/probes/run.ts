@@ -1,10 +1,10 @@
 import { spawn } from 'node:child_process';
-import { programFile } from '../../cli/program.ts';
+import { resolveProgramFile } from '../../cli/program.ts';
 
 /** Returns the path of the Node.js bundle: that of the release being recorded, or else the one built for the tests. */
 export async function resolveNodeBundle(): Promise<string> {
   const { ETCDOC_TESTED_PROGRAM: tested } = process.env;
-  return tested?.endsWith('.js') ? tested : programFile('bundle.mjs');
+  return tested?.endsWith('.js') ? tested : resolveProgramFile('bundle.mjs');
 }
 
 /** Pipes a script into a shell and returns its output. Rejects if the shell fails. */

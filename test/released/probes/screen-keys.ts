@@ -2,7 +2,7 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { removeAtExit } from '../../lab/children.ts';
-import { bytesOf } from '../../terminal/press.ts';
+import { encodeKey } from '../../terminal/press.ts';
 import { openProgram } from '../../terminal/program.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import type { Contract } from './contract.ts';
@@ -147,7 +147,7 @@ async function openFinishedReplay(): Promise<Terminal> {
 }
 
 function press(terminal: Terminal, keys: string): void {
-  for (const key of keys.split(' ')) terminal.send(bytesOf(key));
+  for (const key of keys.split(' ')) terminal.send(encodeKey(key));
 }
 
 /** Returns false if the screen does not match within ten seconds. */

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { buildWriteFamilies } from '../../../src/report/metrics/view-families.ts';
-import { viewOf } from '../../model/causes/views.ts';
-import { threeAt, writesOf } from '../../model/samples.ts';
+import { makeView } from '../../model/causes/views.ts';
+import { makeWrites, sampleCluster } from '../../model/samples.ts';
 
 test('a label holds only the first segment of a key', () => {
-  const writes = writesOf(
+  const writes = makeWrites(
     ['/sessions/token-1/', '/sessions/token-2/', 'pods'].map((resource) => ({ resource, puts: 2 })),
   );
-  const view = viewOf([0, 2].map((seconds) => ({ ...threeAt(seconds), writes })));
+  const view = makeView([0, 2].map((seconds) => ({ ...sampleCluster(seconds), writes })));
   const exposed = JSON.stringify(buildWriteFamilies(view.writes));
   expect(exposed).toContain('"/sessions/"');
   expect(exposed).toContain('"pods"');

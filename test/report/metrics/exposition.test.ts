@@ -6,13 +6,13 @@ import { writeExposition } from '../../../src/report/metrics/exposition.ts';
 import { negotiateFormat } from '../../../src/report/metrics/exposition-format.ts';
 import { counterFamily, gaugeFamily } from '../../../src/report/metrics/metric-family.ts';
 import { buildViewFamilies, toExportedName } from '../../../src/report/metrics/view-families.ts';
-import { idOf, roundTripsAfter } from '../../model/samples.ts';
-import { healthyView, lastView, troubledView } from '../../model/views.ts';
-import { openMetricsFaults, seriesOf } from '../exposition-lines.ts';
+import { countRoundTrips, toMemberId } from '../../model/samples.ts';
+import { makeHealthyView, makeLatestView, makeTroubledView } from '../../model/views.ts';
+import { checkOpenMetrics, parseExposition } from '../exposition-lines.ts';
 
 const exposed = async (view: ClusterView, options = {}) =>
-  seriesOf(await writeExposition(buildViewFamilies(view, options), 'text'));
-const of = (name: string) => `{member="${name}",member_id="${idOf(name)}"}`;
+  parseExposition(await writeExposition(buildViewFamilies(view, options), 'text'));
+const of = (name: string) => `{member="${name}",member_id="${toMemberId(name)}"}`;
 
 /** A view of a cluster in which as many resources are written, the first one most. */
 function writtenTo(resources: number): ClusterView {
@@ -21,7 +21,7 @@ function writtenTo(resources: number): ClusterView {
     ...{ resource: `resource-${at}`, writer: 'somebody', namespaces: [], share: 0.1, nowPerSecond: 1, objects: 1 },
     ...{ keys: [], exact: true, ...rates(resources - at) },
   }));
-  return { ...healthyView(), writes: { seconds: 20, writers, others: rates(1), total: rates(9) } };
+  return { ...makeHealthyView(), writes: { seconds: 20, writers, others: rates(1), total: rates(9) } };
 }
 
 describe('the name of a metric', () => {
@@ -45,7 +45,7 @@ describe('the name of a metric', () => {
 
 describe('a view as metrics', () => {
   test('exports every known member value exactly, and no series for unknown values', async () => {
-    const view = healthyView();
+    const view = makeHealthyView();
     const series = await exposed(view);
     let known = 0;
     for (const { id, label, readings } of view.members) {
@@ -71,7 +71,7 @@ describe('a view as metrics', () => {
   });
 
   test('exports only the down state of an unresponsive member', async () => {
-    const series = await exposed(troubledView());
+    const series = await exposed(makeTroubledView());
     const ofC = [...series].filter(([key]) => key.includes('member="c"'));
     expect(ofC).toContainEqual([`etcdoc_up${of('c')}`, 0]);
     const names = new Set(ofC.map(([key]) => key.split('{')[0]));
@@ -93,7 +93,7 @@ describe('a view as metrics', () => {
   });
 
   test('reports neither quorum nor leader when no member responds', async () => {
-    const series = await exposed(lastView(() => ({ a: { status: false }, b: { status: false } })));
+    const series = await exposed(makeLatestView(() => ({ a: { status: false }, b: { status: false } })));
     const names = [...series.keys()].join('\n');
     for (const unknown of ['etcdoc_has_leader', 'etcdoc_quorum_healthy_voters', 'etcdoc_quorum_can_lose_voters'])
       expect(names).not.toContain(unknown);
@@ -101,26 +101,26 @@ describe('a view as metrics', () => {
   });
 
   test('that is stale reports only that no member responds', async () => {
-    expect([...(await exposed(healthyView(), { isStale: true }))]).toEqual(
+    expect([...(await exposed(makeHealthyView(), { isStale: true }))]).toEqual(
       ['a', 'b', 'c'].map((name) => [`etcdoc_up${of(name)}`, 0]),
     );
   });
 
   test('has the round trip of each pair', async () => {
-    const to = (name: string) => `etcd_network_peer_round_trip_time_seconds{To="${idOf(name)}"}`;
-    const view = lastView((seconds) => ({
-      a: { page: { [to('b')]: { 0.1: roundTripsAfter(seconds - 100), Infinity: 0 } } },
+    const to = (name: string) => `etcd_network_peer_round_trip_time_seconds{To="${toMemberId(name)}"}`;
+    const view = makeLatestView((seconds) => ({
+      a: { page: { [to('b')]: { 0.1: countRoundTrips(seconds - 100), Infinity: 0 } } },
       b: {},
     }));
-    const value = view.rtt[idOf('a')]?.[idOf('b')]?.value;
-    const key = `etcdoc_peer_pair_rtt_p99_seconds{member="a",member_id="${idOf('a')}",peer="b",peer_id="${idOf('b')}"}`;
+    const value = view.rtt[toMemberId('a')]?.[toMemberId('b')]?.value;
+    const key = `etcdoc_peer_pair_rtt_p99_seconds{member="a",member_id="${toMemberId('a')}",peer="b",peer_id="${toMemberId('b')}"}`;
     expect(value).toBeGreaterThan(0);
     expect((await exposed(view)).get(key)).toBe(value);
   });
 
   test('does not leak endpoint credentials', async () => {
     const view: ClusterView = {
-      ...healthyView(),
+      ...makeHealthyView(),
       endpoints: [{ endpoint: 'https://user:pass@x:2379/?token=t', error: { kind: 'refused', text: '' } }],
     };
     const keys = [...(await exposed(view)).keys()].filter((key) => key.startsWith('etcdoc_endpoint_error'));
@@ -139,9 +139,9 @@ describe('both formats', () => {
           ]),
           counterFamily('etcdoc_b_total', 'B.', [[{ kind: text }, 1]]),
         ];
-        expect(openMetricsFaults(await writeExposition(families, 'openmetrics'))).toEqual([]);
+        expect(checkOpenMetrics(await writeExposition(families, 'openmetrics'))).toEqual([]);
         const plain = await writeExposition(families, 'text');
-        expect(seriesOf(plain).size).toBe(Number.isFinite(value) ? 3 : 2);
+        expect(parseExposition(plain).size).toBe(Number.isFinite(value) ? 3 : 2);
         // biome-ignore lint/suspicious/noControlCharactersInRegex: what must not come through
         expect(plain).not.toMatch(/[\x00-\x09\x0b-\x1f\x7f-\x9f\u200b-\u200f\u202a-\u202e\ud800-\udfff]/u);
         for (const line of plain.split('\n')) expect(line.length).toBeLessThan(500);
@@ -156,8 +156,8 @@ describe('both formats', () => {
   });
 
   test.each(['healthy', 'troubled'])('are OpenMetrics for a %s cluster', async (state) => {
-    const view = state === 'healthy' ? healthyView() : troubledView('"\\\n} 1\nx{');
-    expect(openMetricsFaults(await writeExposition(buildViewFamilies(view), 'openmetrics'))).toEqual([]);
+    const view = state === 'healthy' ? makeHealthyView() : makeTroubledView('"\\\n} 1\nx{');
+    expect(checkOpenMetrics(await writeExposition(buildViewFamilies(view), 'openmetrics'))).toEqual([]);
   });
 
   test('are selected by the Accept header', () => {
@@ -180,6 +180,6 @@ describe('both formats', () => {
 });
 
 test('every registry metric has help text that ends with a period', () => {
-  for (const family of buildViewFamilies(healthyView())) expect(family.help).toMatch(/^\S.*\.$/);
+  for (const family of buildViewFamilies(makeHealthyView())) expect(family.help).toMatch(/^\S.*\.$/);
   expect(metricRegistry.walFsyncP99.help).toMatch(/\.$/);
 });

@@ -3,7 +3,7 @@ import { textEncoders } from '../../lab/file-formats.ts';
 const prefixLines = (prefix: string) => (text: string) => text.replace(/^(?=.)/gm, prefix);
 
 /** Ways in which users save and paste PEM text. etcdoc must read all of them. */
-export const pastedPem: Readonly<Record<string, (text: string) => Buffer | string>> = {
+export const pemVariants: Readonly<Record<string, (text: string) => Buffer | string>> = {
   ...textEncoders,
   indented: prefixLines('    '),
   'a value of YAML': (text) => `data:\n  pem: |\n${prefixLines('    ')(text)}other: 1\n`,

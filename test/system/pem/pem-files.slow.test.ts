@@ -11,7 +11,7 @@ import { listEtcdctlPemWarnings } from '../../../src/system/pem/etcdctl-compatib
 import { readCertificates, readKeyPair, readTrustedCas } from '../../../src/system/pem/pem-files.ts';
 import { measureCpuSeconds } from '../../cpu-time.ts';
 import { createAuthority, issueClientCert } from '../../lab/certificates.ts';
-import { pastedPem } from './pasted.ts';
+import { pemVariants } from './pasted.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-pem-'));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -41,7 +41,7 @@ function refusal(given: { readonly [role in 'ca' | 'cert' | 'key']?: Buffer | st
 }
 
 describe('accepted input', () => {
-  test.each(Object.entries(pastedPem))('%s', (_, save) => {
+  test.each(Object.entries(pemVariants))('%s', (_, save) => {
     expect(readCertificates(file('ca', save(ca + otherCa))).pem).toBe(ca + otherCa);
     expect(readKeyPair(file('cert', save(cert + ca)), file('key', save(key)))).toMatchObject({ cert: cert + ca, key });
   });

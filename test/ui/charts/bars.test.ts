@@ -3,37 +3,45 @@ import type { Alert } from '../../../src/model/view/finding.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { drawBars, selectBars } from '../../../src/ui/charts/bars.ts';
 import { fitStripScale } from '../../../src/ui/charts/value-scales.ts';
-import { at, downMember } from '../../model/views.ts';
-import { colorLook } from '../drawn.ts';
-import { member, slowDisk, stage, textOf, tonesOf, trendOf, view } from '../panes/stage.ts';
+import { makeDownMember, viewTimeMs } from '../../model/views.ts';
+import { colorDisplay } from '../drawn.ts';
+import {
+  listTones,
+  makePaneContext,
+  makePaneMember,
+  makePaneView,
+  makeSlowDiskView,
+  makeTrend,
+  toLineTexts,
+} from '../panes/stage.ts';
 
 type Values = readonly (number | undefined)[];
 
-const [fsync] = slowDisk().alerts;
+const [fsync] = makeSlowDiskView().alerts;
 if (fsync === undefined) throw new Error('the slow disk has an alert');
-const calm = (changes: Partial<ClusterView> = {}) => view([member('d2034aa1', 'cp-3')], changes);
+const calm = (changes: Partial<ClusterView> = {}) => makePaneView([makePaneMember('d2034aa1', 'cp-3')], changes);
 
 /** Draws the fsync history of the last member in buckets of ten seconds. */
 function draw(shown: ClusterView, values: Values, { failed = [] as number[], rows = 1, stretch = 1 } = {}) {
-  const subject = shown.members.at(-1) ?? member('a', 'a');
+  const subject = shown.members.at(-1) ?? makePaneMember('a', 'a');
   const time = { columns: values.length * stretch, bucketSeconds: 10, stretch };
-  const context = stage({ view: shown, trend: trendOf(values, failed) });
+  const context = makePaneContext({ view: shown, trend: makeTrend(values, failed) });
   const bars = selectBars(context, subject, { metric: 'walFsyncP99', memberId: subject.id }, time);
-  return drawBars(bars, time, fitStripScale(values, rows, 'seconds', bars.levels), colorLook);
+  return drawBars(bars, time, fitStripScale(values, rows, 'seconds', bars.levels), colorDisplay);
 }
 
 describe('the height', () => {
   test('of a strip reaches the upper row only above the threshold', () => {
     const lines = draw(calm(), [0, 0.005, 0.01, 0.0101, 0.5, 9], { rows: 2 });
-    expect(textOf(lines)).toEqual(['   ▁▅█', '▁▇████']);
+    expect(toLineTexts(lines)).toEqual(['   ▁▅█', '▁▇████']);
   });
 
   test('of a sparkline stays low up to the threshold', () => {
-    expect(textOf(draw(calm(), [0.001, 0.01, 0.0101, 0.5]))).toEqual(['▁▃▄█']);
+    expect(toLineTexts(draw(calm(), [0.001, 0.01, 0.0101, 0.5]))).toEqual(['▁▃▄█']);
   });
 
   test('is blank for a gap and x for a failed poll', () => {
-    expect(textOf(draw(calm(), [0.001, undefined, undefined, 0.001], { failed: [-2], stretch: 2 }))).toEqual([
+    expect(toLineTexts(draw(calm(), [0.001, undefined, undefined, 0.001], { failed: [-2], stretch: 2 }))).toEqual([
       '▁▁  xx▁▁',
     ]);
   });
@@ -43,7 +51,7 @@ describe('the color', () => {
   const high = new Array(8).fill(0.02);
   const since = (seconds: number, changes: Partial<Alert> = {}) => ({
     ...fsync,
-    raisedAt: at - seconds * 1000,
+    raisedAt: viewTimeMs - seconds * 1000,
     ...changes,
   });
   const runs = (shown: ClusterView, values: Values = high, failed: number[] = []) =>
@@ -52,10 +60,14 @@ describe('the color', () => {
   test.each([
     ['is gray without an alert', [], ['spike 8']],
     ['is orange from just before the alert', [since(10)], ['spike 5', 'warning 3']],
-    ['is gray again after the alert', [since(45, { clearedAt: at - 25_000 })], ['spike 2', 'warning 4', 'spike 2']],
+    [
+      'is gray again after the alert',
+      [since(45, { clearedAt: viewTimeMs - 25_000 })],
+      ['spike 2', 'warning 4', 'spike 2'],
+    ],
     [
       'is gray while the alert waits to clear',
-      [since(45, { absentSince: at - 25_000 })],
+      [since(45, { absentSince: viewTimeMs - 25_000 })],
       ['spike 2', 'warning 4', 'spike 2'],
     ],
     ['is not red below the critical threshold', [since(10, { severity: 'critical' })], ['spike 5', 'warning 3']],
@@ -76,8 +88,8 @@ describe('the color', () => {
   });
 
   test('of a failed poll is red only during the current outage', () => {
-    const failures = (shown: ClusterView) => tonesOf(draw(shown, [0, 0, 0, 0, 0], { failed: [-5, -1] })[0]);
+    const failures = (shown: ClusterView) => listTones(draw(shown, [0, 0, 0, 0, 0], { failed: [-5, -1] })[0]);
     expect(failures(calm())).toEqual(['dim:x', 'normal:▁▁▁', 'dim:x']);
-    expect(failures(view([downMember('cp-3')]))).toEqual(['dim:x', 'normal:▁▁▁', 'critical:x']);
+    expect(failures(makePaneView([makeDownMember('cp-3')]))).toEqual(['dim:x', 'normal:▁▁▁', 'critical:x']);
   });
 });

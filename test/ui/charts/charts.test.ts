@@ -6,16 +6,16 @@ import type { AnyChart } from '../../../src/model/view/cause.ts';
 import { blankView, type ClusterView } from '../../../src/model/view/view.ts';
 import { pickNextChart, placeCharts } from '../../../src/ui/charts/charts.ts';
 import type { Display } from '../../../src/ui/pane.ts';
-import { causeOf } from '../../model/cause-of.ts';
-import { calmState, member, slowDisk, trendOf, view } from '../panes/stage.ts';
+import { makeCause } from '../../model/cause-of.ts';
+import { defaultUiState, makePaneMember, makePaneView, makeSlowDiskView, makeTrend } from '../panes/stage.ts';
 import { drawChart } from './drawn-chart.ts';
 
-const well = view([member('a', 'cp-1'), member('b', 'cp-2', { role: 'leader' })]);
+const well = makePaneView([makePaneMember('a', 'cp-1'), makePaneMember('b', 'cp-2', { role: 'leader' })]);
 const shownFor = (seen: ClusterView, chart?: ChartId) =>
-  placeCharts(seen, getDiagnosis(seen), { ...calmState, chart }).map((placed) => placed.chart);
+  placeCharts(seen, getDiagnosis(seen), { ...defaultUiState, chart }).map((placed) => placed.chart);
 
 describe('chart slots', () => {
-  const slow = slowDisk({ causes: [causeOf({ cause: 'slow-disk', subject: 'd2034aa1', chart: 'fsync' })] });
+  const slow = makeSlowDiskView({ causes: [makeCause({ cause: 'slow-disk', subject: 'd2034aa1', chart: 'fsync' })] });
 
   test.each([
     ['begin with what clients do while all is well', well, undefined, ['load', 'fsync', 'database', 'commit']],
@@ -26,7 +26,7 @@ describe('chart slots', () => {
   });
 
   test('show gRPC data when no member has metrics', () => {
-    const silent = view(['a', 'b'].map((id) => member(id, id, { access: 'api-only' })));
+    const silent = makePaneView(['a', 'b'].map((id) => makePaneMember(id, id, { access: 'api-only' })));
     expect(shownFor(silent).slice(0, 3)).toEqual(['load', 'database', 'answer-time']);
   });
 
@@ -58,10 +58,10 @@ describe.each(chartIds)('the chart %s', (id) => {
         fc.boolean(),
         (columns, rows, values, glyphs, autoScale) => {
           const display = { glyphs, colors: 'none' } as const;
-          const state = { ...calmState, autoScale };
+          const state = { ...defaultUiState, autoScale };
           const lines = drawChart(id, {
-            view: slowDisk(),
-            trend: trendOf(values, [-2]),
+            view: makeSlowDiskView(),
+            trend: makeTrend(values, [-2]),
             columns,
             rows,
             display,
@@ -76,6 +76,6 @@ describe.each(chartIds)('the chart %s', (id) => {
     ));
 
   test('renders without members', () => {
-    expect(drawChart(id, { view: view([]), rows: 6 })).toHaveLength(6);
+    expect(drawChart(id, { view: makePaneView([]), rows: 6 })).toHaveLength(6);
   });
 });

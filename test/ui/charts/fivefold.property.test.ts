@@ -4,7 +4,7 @@ import { type ChartId, chartIds } from '../../../src/model/core/traits.ts';
 import { minChartRows } from '../../../src/ui/charts/chart.tsx';
 import { drawSparklines } from '../../../src/ui/members/cells.ts';
 import { joinSpans } from '../../../src/ui/widgets/row.ts';
-import { calmState, member, stage, trendOf, view } from '../panes/stage.ts';
+import { defaultUiState, makePaneContext, makePaneMember, makePaneView, makeTrend } from '../panes/stage.ts';
 import { drawChart } from './drawn-chart.ts';
 
 /** The lowest and highest values that etcd can report. Its latency histograms cover 1 ms to 8.192 s. */
@@ -36,11 +36,12 @@ function changeOf(chart: ChartId) {
 
 function toTrend({ low, isRise, peak }: { low: number; isRise: boolean; peak: number | null }) {
   const [before, after] = isRise ? [low, 5 * low] : [5 * low, low];
-  return trendOf([peak ?? before, ...new Array(8).fill(before), after, after, after]);
+  return makeTrend([peak ?? before, ...new Array(8).fill(before), after, after, after]);
 }
 
 const glyphs = fc.constantFrom('ascii', 'block' as const);
-const membersOf = (count: number) => Array.from({ length: count }, (_, index) => member(`${index}`, `cp-${index}`));
+const membersOf = (count: number) =>
+  Array.from({ length: count }, (_, index) => makePaneMember(`${index}`, `cp-${index}`));
 
 const readColumn = (lines: readonly string[], column: number) => lines.map((line) => line[column] ?? ' ').join('');
 
@@ -64,13 +65,13 @@ describe.each(chartIds)('the chart %s', (chart) => {
         (change, { columns, extraRows, members, glyphs, zoomed }) => {
           const rows = (isStrips ? 1 + members : minChartRows) + extraRows;
           const lines = drawChart(chart, {
-            view: view(membersOf(members), fullHistory),
+            view: makePaneView(membersOf(members), fullHistory),
             // A line is linear, so a peak can flatten it.
             trend: toTrend(zoomed ? { ...change, peak: null } : change),
             columns,
             rows,
             display: { glyphs, colors: 'none' },
-            state: { ...calmState, zoomed },
+            state: { ...defaultUiState, zoomed },
           });
           // The first plot ends at the next title.
           const end = lines.findIndex((line, index) => index > 0 && /^(Reads|.* of cp-)/.test(line));
@@ -89,8 +90,8 @@ describe.each(chartIds)('the chart %s', (chart) => {
 test.each(['walFsyncP99', 'backendCommitP99'] as const)('the sparkline of %s shows a fivefold change', (metric) =>
   fc.assert(
     fc.property(changeOf('fsync'), fc.integer({ min: 4, max: 40 }), glyphs, (change, columns, glyphs) => {
-      const shown = view(membersOf(1), fullHistory);
-      const context = stage({ view: shown, trend: toTrend(change), display: { glyphs, colors: 'none' } });
+      const shown = makePaneView(membersOf(1), fullHistory);
+      const context = makePaneContext({ view: shown, trend: toTrend(change), display: { glyphs, colors: 'none' } });
       const text = joinSpans(drawSparklines(context, shown.members, metric, columns).get('0') ?? []);
       expect(text.at(-1)).toMatch(/\S/);
       expect(text.at(-1), text).not.toBe(text.at(-4));

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { member, reading, trendOf, view } from '../panes/stage.ts';
-import { playTo } from '../replay/replay.ts';
+import { makePaneMember, makePaneReading, makePaneView, makeTrend } from '../panes/stage.ts';
+import { replayUntil } from '../replay/replay.ts';
 import { drawChart } from './drawn-chart.ts';
 
 test("each follower has a strip, as measured by a real cluster's leader", async () => {
-  const monitor = await playTo('../incidents/slow-network', 120);
-  const shown = monitor.latest ?? view([]);
+  const monitor = await replayUntil('../incidents/slow-network', 120);
+  const shown = monitor.latest ?? makePaneView([]);
   const { id = '', name } = shown.leader;
   const followers = shown.members.filter((one) => one.id !== id);
   const asked = { metric: 'peerRttP99', memberId: id, columns: 10, secondsPerColumn: 2 } as const;
@@ -19,11 +19,11 @@ test("each follower has a strip, as measured by a real cluster's leader", async 
 
 test('a slow link between two followers is not hidden by the good links of the leader', () => {
   const slow = (id: string) => {
-    const base = member(id, id);
-    return { ...base, readings: { ...base.readings, peerRttP99: reading(0.08, 'warning') } };
+    const base = makePaneMember(id, id);
+    return { ...base, readings: { ...base.readings, peerRttP99: makePaneReading(0.08, 'warning') } };
   };
-  const shown = view([slow('a'), member('b', 'b'), slow('c')], {
-    rtt: { b: { a: reading(0.001), c: reading(0.001) } },
+  const shown = makePaneView([slow('a'), makePaneMember('b', 'b'), slow('c')], {
+    rtt: { b: { a: makePaneReading(0.001), c: makePaneReading(0.001) } },
   });
-  expect(drawChart('round-trip', { view: shown, trend: trendOf([0.08]) })[0]).toMatch(/Peer RTT +a: 80 ms > /);
+  expect(drawChart('round-trip', { view: shown, trend: makeTrend([0.08]) })[0]).toMatch(/Peer RTT +a: 80 ms > /);
 });

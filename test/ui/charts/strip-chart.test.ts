@@ -1,18 +1,18 @@
 import { expect, test } from 'vitest';
 import type { Reading } from '../../../src/model/core/reading.ts';
 import type { TrendRequest } from '../../../src/model/metrics/trends.ts';
-import { clusterView, memberView } from '../../model/views.ts';
-import { calmState, member, slowDisk, trendOf, view } from '../panes/stage.ts';
+import { makeClusterView, makeMemberView } from '../../model/views.ts';
+import { defaultUiState, makePaneMember, makePaneView, makeSlowDiskView, makeTrend } from '../panes/stage.ts';
 import { drawChart } from './drawn-chart.ts';
 
 const withFsync = (walFsyncP99: Reading, changes = {}) => {
-  const base = memberView('cp-1', { role: 'leader' });
-  return clusterView([{ ...base, readings: { ...base.readings, walFsyncP99 } }], changes);
+  const base = makeMemberView('cp-1', { role: 'leader' });
+  return makeClusterView([{ ...base, readings: { ...base.readings, walFsyncP99 } }], changes);
 };
 
 test('each member has a strip, and only a slow one reaches its upper row', () => {
-  const trend = (request: TrendRequest) => trendOf([0.004, request.memberId === 'd2034aa1' ? 0.038 : 0.004])(request);
-  expect(drawChart('fsync', { view: slowDisk(), trend }).map((line) => line.replace(/ +/g, ' '))).toEqual([
+  const trend = (request: TrendRequest) => makeTrend([0.004, request.memberId === 'd2034aa1' ? 0.038 : 0.004])(request);
+  expect(drawChart('fsync', { view: makeSlowDiskView(), trend }).map((line) => line.replace(/ +/g, ' '))).toEqual([
     'WAL fsync p99 cp-3: 38 ms > 10 ms 0.5 to 500 ms, log scale peak 38 ms',
     ...['>10 ms', 'cp-1 ▆▆', '', 'cp-2 ▆▆', ' ▃', 'cp-3 ▆█'],
   ]);
@@ -45,19 +45,19 @@ test('a cluster without writes is idle', () => {
 
 test('the title is not OK while a member is unknown', () => {
   const [unknown] = withFsync({ level: 'unknown', unknown: { reason: 'down' } }).members;
-  const shown = view([member('b', 'cp-2'), ...(unknown ? [unknown] : [])]);
+  const shown = makePaneView([makePaneMember('b', 'cp-2'), ...(unknown ? [unknown] : [])]);
   expect(drawChart('fsync', { view: shown })[0]).toBe('WAL fsync p99   1 of 2 not measured');
 });
 
 test('the title has the scale and the peak', () => {
-  const given = { view: withFsync({ value: 0.004, level: 'ok' }), trend: trendOf([0.122, 0.004]) };
+  const given = { view: withFsync({ value: 0.004, level: 'ok' }), trend: makeTrend([0.122, 0.004]) };
   expect(drawChart('fsync', given)[0]).toMatch(/ 0.5 to 500 ms, log scale {3}peak 122 ms$/);
-  expect(drawChart('fsync', { ...given, state: { ...calmState, autoScale: true } })[0]).toMatch(/ 0 to 150 ms /);
+  expect(drawChart('fsync', { ...given, state: { ...defaultUiState, autoScale: true } })[0]).toMatch(/ 0 to 150 ms /);
 });
 
 test('a narrow title keeps both the scale and the reason why no alert fires', () => {
   const shown = withFsync({ ...spike, slow: { count: 2, needed: 5, isExact: true } });
-  expect(drawChart('fsync', { view: shown, trend: trendOf([0.024]), columns: 56 })[0]).toBe(
+  expect(drawChart('fsync', { view: shown, trend: makeTrend([0.024]), columns: 56 })[0]).toBe(
     'WAL fsync p99   2 slow, warns at 5   log 0.5-500 ms',
   );
 });

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { drawAxis } from '../../../src/ui/charts/time-axis.tsx';
 import { fitTimeScale, getColumnSeconds, maxSpanSeconds, spreadBuckets } from '../../../src/ui/charts/time-scale.ts';
-import { plainLook } from '../drawn.ts';
-import { textOf } from '../panes/stage.ts';
+import { plainDisplay } from '../drawn.ts';
+import { toLineTexts } from '../panes/stage.ts';
 
 const scaleFor = (history: number, intervalSeconds = 2, max: number = maxSpanSeconds.chart) =>
   fitTimeScale({ intervalSeconds, leader: { changes: 0, coveredSeconds: history, spans: [] } }, 70, max);
@@ -31,7 +31,7 @@ test('the axis has round times at their true columns, and marks where there is r
   const time = { columns: 60, bucketSeconds: 6, stretch: 1 };
   const axis = (...columns: number[]) => {
     const marks = columns.map((column) => ({ column, text: 'cp-2 down', tone: 'dim' as const }));
-    return textOf([drawAxis({ area: { columns: 62, rows: 1, display: plainLook }, time, marks })])[0];
+    return toLineTexts([drawAxis({ area: { columns: 62, rows: 1, display: plainDisplay }, time, marks })])[0];
   };
   expect(axis()).toBe(`  ${'-6m'.padEnd(20)}${'-4m'.padEnd(20)}${'-2m'.padEnd(17)}now`);
   expect(axis(35, 30)).toMatch(/^ {2}-6m +-4m +cp-2 down \^ +-2m +now$/);

@@ -6,7 +6,7 @@ import { build } from 'esbuild';
 import { bundleOptions } from '../../../scripts/program-options.ts';
 
 /** The exports of the bundle that the tests render with. */
-export type Bundled = Pick<typeof import('ink'), 'render' | 'Text'> &
+export type InkBundle = Pick<typeof import('ink'), 'render' | 'Text'> &
   Pick<typeof import('react'), 'createElement'> &
   Pick<typeof import('../../../src/ui/app.tsx'), 'App' | 'autowrapOff'>;
 
@@ -20,7 +20,7 @@ const contents = `
 const banner = { js: "const require = process.getBuiltinModule('module').createRequire(import.meta.url);" };
 
 /** Bundles Ink as the build does, with the replacement modules from src/ui/ink. */
-export async function bundledInk(): Promise<Bundled> {
+export async function bundleInk(): Promise<InkBundle> {
   const directory = await mkdtemp(join(tmpdir(), 'etcdoc-ink-'));
   try {
     const outfile = join(directory, 'ink.mjs');

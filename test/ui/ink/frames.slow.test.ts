@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { bundledInk } from './bundled-ink.ts';
+import { bundleInk } from './bundled-ink.ts';
 import { openInk, type Size } from './ink-terminal.ts';
 
 type Cell = readonly [style: string, character: string];
@@ -9,7 +9,7 @@ type Line = readonly Cell[];
 type Change = 'stays' | { readonly moves: Cell } | { readonly becomes: Line };
 type Step = { readonly size: Size | 'stays'; readonly missingRows: number; readonly changes: readonly Change[] };
 
-const ink = await bundledInk();
+const ink = await bundleInk();
 
 const styles: Readonly<Record<string, (text: string) => string>> = {
   plain: (text) => text,

@@ -1,6 +1,6 @@
 import { Writable } from 'node:stream';
 import xterm from '@xterm/headless';
-import type { Bundled } from './bundled-ink.ts';
+import type { InkBundle } from './bundled-ink.ts';
 
 export type Size = readonly [columns: number, rows: number];
 
@@ -15,7 +15,7 @@ export type InkTerminal = {
 
 const eraseScreen = '\u001b[H\u001b[2J';
 
-export function openInk({ render, Text, createElement, autowrapOff }: Bundled, [columns, rows]: Size): InkTerminal {
+export function openInk({ render, Text, createElement, autowrapOff }: InkBundle, [columns, rows]: Size): InkTerminal {
   const emulator = new xterm.Terminal({ cols: columns, rows, allowProposedApi: true, convertEol: true });
   const flushEmulator = () => new Promise<void>((resolve) => emulator.write('', resolve));
   const stdout = Object.assign(

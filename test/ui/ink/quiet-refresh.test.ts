@@ -5,14 +5,14 @@ import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { createScreen } from '../../../src/ui/screen.ts';
 import { initialState } from '../../../src/ui/state.ts';
-import { hostOf } from '../host.ts';
-import { bundledInk } from './bundled-ink.ts';
+import { makeFakeHost } from '../host.ts';
+import { bundleInk } from './bundled-ink.ts';
 
 const [columns, rows] = [80, 24];
 const nothing = () => undefined;
 
 test('a refresh of a quiet cluster at 80x24 takes fewer than 250 bytes', async () => {
-  const { render, createElement, App } = await bundledInk();
+  const { render, createElement, App } = await bundleInk();
   let bytes = 0;
   const stdout = Object.assign(
     new Writable({
@@ -24,7 +24,7 @@ test('a refresh of a quiet cluster at 80x24 takes fewer than 250 bytes', async (
     { columns, rows, isTTY: true },
   ) as unknown as NodeJS.WriteStream;
   const monitor = createMonitor({ windowSeconds: 60, memberSamples: 360 });
-  const { host, tick } = hostOf(monitor, { now: () => monitor.latest?.at ?? 0 });
+  const { host, tick } = makeFakeHost(monitor, { now: () => monitor.latest?.at ?? 0 });
   const display = { glyphs: 'block', colors: '256' } as const;
   const tools = { quit: nothing, repaint: nothing, suspend: nothing, renderText: () => '' };
   const screen = createScreen(host, { display, state: initialState, columns, rows, tools });

@@ -3,19 +3,19 @@ import type { Reading } from '../../../src/model/core/reading.ts';
 import type { MetricId } from '../../../src/model/metrics/registry.ts';
 import { drawValue } from '../../../src/ui/members/cells.ts';
 import { fitTableShape } from '../../../src/ui/members/columns.ts';
-import { plainLook } from '../drawn.ts';
-import { member, stage, tonesOf, view } from '../panes/stage.ts';
+import { plainDisplay } from '../drawn.ts';
+import { listTones, makePaneContext, makePaneMember, makePaneView } from '../panes/stage.ts';
 
 /** Returns `tone:text` of a metric's figure in the table. */
 function cellOf(metric: MetricId, reading: Reading, columns = 100, more = {}): string | undefined {
-  const base = member('a', 'cp-1');
+  const base = makePaneMember('a', 'cp-1');
   const shown = { ...base, readings: { ...base.readings, [metric]: reading, ...more } };
-  const context = stage({ view: view([shown]) });
-  const column = fitTableShape(context.view, columns, { [metric]: true }, plainLook).columns.find(
+  const context = makePaneContext({ view: makePaneView([shown]) });
+  const column = fitTableShape(context.view, columns, { [metric]: true }, plainDisplay).columns.find(
     ({ key }) => key === metric,
   );
   if (column === undefined) throw new Error(`${metric} has no column`);
-  return tonesOf([drawValue(context, shown, column)])[0];
+  return listTones([drawValue(context, shown, column)])[0];
 }
 
 test('a wide table shows the database next to its quota', () => {

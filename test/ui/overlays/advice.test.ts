@@ -5,13 +5,14 @@ import type { Cause } from '../../../src/model/view/cause.ts';
 import type { ClusterView, MemberView } from '../../../src/model/view/view.ts';
 import { overlays } from '../../../src/ui/overlays/overlays.tsx';
 import { quoteShellArg } from '../../../src/util/strings.ts';
-import { causeOf } from '../../model/cause-of.ts';
-import { member, screen, slowDisk, view } from '../panes/stage.ts';
-import { overlayStage } from './stage.ts';
+import { makeCause } from '../../model/cause-of.ts';
+import { makePaneMember, makePaneView, makeSlowDiskView, toScreenText } from '../panes/stage.ts';
+import { makeOverlayProps } from './stage.ts';
 
 const pageOf = (shown: ClusterView, columns = 80) =>
-  screen(overlays.advice(overlayStage({ view: shown, columns, rows: 80 })));
-const pageAbout = (cause: Partial<Cause>, columns?: number) => pageOf(slowDisk({ causes: [causeOf(cause)] }), columns);
+  toScreenText(overlays.advice(makeOverlayProps({ view: shown, columns, rows: 80 })));
+const pageAbout = (cause: Partial<Cause>, columns?: number) =>
+  pageOf(makeSlowDiskView({ causes: [makeCause(cause)] }), columns);
 
 /** What `etcdctl` is given when a person pastes what stands below "do". */
 function calledWith(page: string, last: string): string[] {
@@ -51,10 +52,10 @@ test('a cause has all its evidence and all its steps, however long', () => {
 });
 
 test('explained findings are not repeated, and unexplained ones have their own remedy', () => {
-  const { findings } = slowDisk();
+  const { findings } = makeSlowDiskView();
   const [fsync, commit] = findings;
   if (fsync === undefined || commit === undefined) throw new Error('the slow disk has two findings');
-  const text = pageOf(slowDisk({ causes: [causeOf({ because: [fsync.check], explains: [fsync] })] }));
+  const text = pageOf(makeSlowDiskView({ causes: [makeCause({ because: [fsync.check], explains: [fsync] })] }));
   expect(text).not.toContain(fsync.text);
   expect(text).toContain(`cp-3: ${commit.text}`);
   expect(text).toContain('Look at its disk (iostat -x 1)');
@@ -68,11 +69,11 @@ test('shows the exports for short commands once', () => {
 
 describe('an unmeasured check', () => {
   const blind = (id: string, fsync: UnknownValue, commit = fsync): MemberView => {
-    const base = member(id, id);
+    const base = makePaneMember(id, id);
     const without = (unknown: UnknownValue) => ({ level: 'unknown', unknown }) as const;
     return { ...base, readings: { ...base.readings, walFsyncP99: without(fsync), backendCommitP99: without(commit) } };
   };
-  const seen = (...members: readonly MemberView[]) => pageOf(view(members)).replace(/\s+/g, ' ');
+  const seen = (...members: readonly MemberView[]) => pageOf(makePaneView(members)).replace(/\s+/g, ' ');
 
   test('is listed with its subject and reason', () => {
     const without = { reason: 'no-metrics' } as const;
@@ -89,5 +90,7 @@ describe('an unmeasured check', () => {
 });
 
 test('is empty for a healthy cluster', () => {
-  expect(pageOf(view([member('a', 'cp-1')]))).toContain('no problem was found in what could be measured');
+  expect(pageOf(makePaneView([makePaneMember('a', 'cp-1')]))).toContain(
+    'no problem was found in what could be measured',
+  );
 });

@@ -4,18 +4,28 @@ import type { MetricsSample } from '../../../src/model/sample/sample.ts';
 import type { MemberView } from '../../../src/model/view/view.ts';
 import { overlays } from '../../../src/ui/overlays/overlays.tsx';
 import type { OverlayProps } from '../../../src/ui/overlays/page.ts';
-import { type SamplePlan, sampleOf } from '../../model/samples.ts';
-import { calmState, member, reading, screen, slowDisk, view } from '../panes/stage.ts';
-import { hostOf, overlayStage } from './stage.ts';
+import { makeSample, type SamplePlan } from '../../model/samples.ts';
+import {
+  defaultUiState,
+  makePaneMember,
+  makePaneReading,
+  makePaneView,
+  makeSlowDiskView,
+  toScreenText,
+} from '../panes/stage.ts';
+import { makeOverlayHost, makeOverlayProps } from './stage.ts';
 
-const detail = (given: Partial<OverlayProps>) => screen(overlays.detail(overlayStage({ rows: 80, ...given })));
+const detail = (given: Partial<OverlayProps>) =>
+  toScreenText(overlays.detail(makeOverlayProps({ rows: 80, ...given })));
 const detailOf = (changes: Partial<MemberView>, sample: Partial<MemberView['sample']>, columns = 100) => {
-  const base = member('a', 'cp-1', changes);
-  return detail({ view: view([{ ...base, sample: { ...base.sample, ...sample } }]), columns });
+  const base = makePaneMember('a', 'cp-1', changes);
+  return detail({ view: makePaneView([{ ...base, sample: { ...base.sample, ...sample } }]), columns });
 };
 
 test('shows the selected member, or the first by default', () => {
-  expect(detail({ state: { ...calmState, selectedId: 'd2034aa1' } })).toMatch(/^Member cp-3$[^~]*^ {2}state +SLOW$/m);
+  expect(detail({ state: { ...defaultUiState, selectedId: 'd2034aa1' } })).toMatch(
+    /^Member cp-3$[^~]*^ {2}state +SLOW$/m,
+  );
   expect(detail({})).toMatch(/^Member cp-1$/m);
 });
 
@@ -25,8 +35,8 @@ test('quantiles and buckets cover the window', () => {
     const page = { process_start_time_seconds: 1000, etcd_disk_wal_fsync_duration_seconds: histogram };
     return { seconds, members: { a: { id: '8e9e05c5', page } } };
   };
-  const samples = [plan(0, 0), plan(2, 100), plan(4, 200)].map(sampleOf);
-  const text = detail({ host: hostOf(slowDisk(), samples) });
+  const samples = [plan(0, 0), plan(2, 100), plan(4, 200)].map(makeSample);
+  const text = detail({ host: makeOverlayHost(makeSlowDiskView(), samples) });
   expect(text).toMatch(/WAL fsync {2}800 observations in 4s/);
   expect(text).toMatch(/p50 1\.5 ms {2}p90 39 ms {2}p99 62 ms/);
   expect(text).toMatch(/1 to 2 ms +400 {2}#+/);
@@ -71,9 +81,9 @@ describe('the metrics source', () => {
 });
 
 test('round trips to its peers are a dash where unknown, never a zero', () => {
-  const members = ['a', 'b', 'c'].map((id) => member(id, `cp-${id}`));
-  const rtt = { a: { b: { ...reading(0.061, 'warning'), observations: 40 } } };
-  const text = detail({ view: view(members, { rtt }) });
+  const members = ['a', 'b', 'c'].map((id) => makePaneMember(id, `cp-${id}`));
+  const rtt = { a: { b: { ...makePaneReading(0.061, 'warning'), observations: 40 } } };
+  const text = detail({ view: makePaneView(members, { rtt }) });
   expect(text).toMatch(/^ {2}cp-b +61\.0 ms ! over 40 probes$/m);
   expect(text).toMatch(/^ {2}cp-c +-$/m);
 });
@@ -82,7 +92,7 @@ test("shows only the member's own events", () => {
   const events = ['a', 'b'].map(
     (id) => ({ at: 0, kind: 'OK', subject: id, subjectName: id, text: `${id} is back` }) as const,
   );
-  const text = detail({ view: view([member('a', 'cp-1'), member('b', 'cp-2')], { events }) });
+  const text = detail({ view: makePaneView([makePaneMember('a', 'cp-1'), makePaneMember('b', 'cp-2')], { events }) });
   expect(text).toContain('a is back');
   expect(text).not.toContain('b is back');
 });
@@ -95,7 +105,7 @@ test("a wide screen shows all the narrow layout's content in two columns", () =>
 
 test('shows the available host stats and their source', () => {
   expect(detailOf({}, {})).toMatch(/^Host\n {2}source +none: needs etcdoc on that host/m);
-  const readings = { ...member('a', 'cp-1').readings, hostCpuRatio: { value: 0.97, level: 'ok' } as const };
+  const readings = { ...makePaneMember('a', 'cp-1').readings, hostCpuRatio: { value: 0.97, level: 'ok' } as const };
   const text = detailOf({ readings }, { host: { upSeconds: 1, from: 'http://10.0.0.11:8080/member' } });
   expect(text).toMatch(/^Host\n {2}source +the etcdoc daemon at 10.0.0.11:8080\n {2}host CPU used +97%$/m);
   expect(text).not.toContain('host CPU steal');
@@ -105,6 +115,8 @@ test('shows the available host stats and their source', () => {
 test('shows the control plane if its leases are in etcd', () => {
   expect(detail({})).not.toContain('control plane');
   const components = [{ kind: 'scheduler', host: 'cp-2', renewedAt: 0, lives: true }] as const;
-  const text = detail({ view: { ...view([member('a', 'cp-1')]), controlPlane: { readAt: 0, components } } });
+  const text = detail({
+    view: { ...makePaneView([makePaneMember('a', 'cp-1')]), controlPlane: { readAt: 0, components } },
+  });
   expect(text).toMatch(/^Kubernetes control plane\n.*\n {2}scheduler +cp-2 is the leader$/m);
 });

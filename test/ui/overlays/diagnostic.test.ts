@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { DiagnosticEvent, DiagnosticResult } from '../../../src/model/core/diagnostic.ts';
 import { overlays } from '../../../src/ui/overlays/overlays.tsx';
-import { calmState, screen, textOf, tonesOf } from '../panes/stage.ts';
-import { overlayStage } from './stage.ts';
+import { defaultUiState, listTones, toLineTexts, toScreenText } from '../panes/stage.ts';
+import { makeOverlayProps } from './stage.ts';
 
 const result: DiagnosticResult = {
   id: 'hashkv',
@@ -22,8 +22,8 @@ const result: DiagnosticResult = {
 };
 
 const linesOf = (events: readonly DiagnosticEvent[], running: boolean) => {
-  const state = { ...calmState, overlay: { kind: 'diagnostic', id: 'hashkv', events, running } } as const;
-  return overlays.diagnostic(overlayStage({ state }));
+  const state = { ...defaultUiState, overlay: { kind: 'diagnostic', id: 'hashkv', events, running } } as const;
+  return overlays.diagnostic(makeOverlayProps({ state }));
 };
 const progress = (done: number, total: number, text: string): DiagnosticEvent => ({
   kind: 'progress',
@@ -34,13 +34,13 @@ const progress = (done: number, total: number, text: string): DiagnosticEvent =>
 
 describe('a running diagnostic', () => {
   test('shows progress, its requests and how to cancel', () => {
-    const text = screen(linesOf([progress(0, 4, 'asking cp-1'), progress(2, 4, 'asking cp-2')], true));
+    const text = toScreenText(linesOf([progress(0, 4, 'asking cp-1'), progress(2, 4, 'asking cp-2')], true));
     expect(text).toMatch(/^Diagnostic: compare content .*Esc cancels$/m);
     expect(text).toMatch(/^\[############\.{12}\] 2\/4\n {2}asking cp-1\n {2}asking cp-2$/m);
   });
 
   test('lists a long-running step once', () => {
-    const text = screen(linesOf([progress(1, 60, 'reading the WAL'), progress(2, 60, 'reading the WAL')], true));
+    const text = toScreenText(linesOf([progress(1, 60, 'reading the WAL'), progress(2, 60, 'reading the WAL')], true));
     expect(text).toMatch(/2\/60\n {2}reading the WAL$/m);
     expect(text.match(/reading the WAL/g)).toHaveLength(1);
   });
@@ -49,20 +49,20 @@ describe('a running diagnostic', () => {
     [true, 'starting'],
     [false, 'finished without a result'],
   ])('running %s without a response: %s', (running, expected) => {
-    expect(textOf(linesOf([], running))[1]?.trim()).toBe(expected);
+    expect(toLineTexts(linesOf([], running))[1]?.trim()).toBe(expected);
   });
 
   test.each([
     [9, 0, /^\[\.{24}\] 9\/0$/],
     [9, 3, /^\[#{24}\] 9\/3$/],
   ])('clamps the progress bar at %i of %i', (done, total, expected) => {
-    expect(textOf(linesOf([progress(done, total, '')], true))[1]?.trim()).toMatch(expected);
+    expect(toLineTexts(linesOf([progress(done, total, '')], true))[1]?.trim()).toMatch(expected);
   });
 });
 
 test('a prompt is shown alone with its keys', () => {
   const overlay = { kind: 'diagnostic', id: 'hashkv', events: [], running: true, question: 'It writes 10M.' } as const;
-  const text = screen(overlays.diagnostic(overlayStage({ state: { ...calmState, overlay } })));
+  const text = toScreenText(overlays.diagnostic(makeOverlayProps({ state: { ...defaultUiState, overlay } })));
   expect(text).toMatch(/^Diagnostic: compare content\nIt writes 10M\.\n\nEnter runs it {3}Esc cancels/m);
   expect(text).not.toContain('running');
 });
@@ -75,11 +75,11 @@ describe('its result', () => {
     ['unknown', 'warning'],
   ] as const)('shows the verdict %s as text with the tone %s', (verdict, tone) => {
     const [, first] = linesOf([{ kind: 'result', result: { ...result, verdict } }], false);
-    expect(tonesOf(first)[0]).toBe(`${tone}:${verdict.toUpperCase()}`);
+    expect(listTones(first)[0]).toBe(`${tone}:${verdict.toUpperCase()}`);
   });
 
   test('is shown in full, with aligned evidence and notes', () => {
-    const text = screen(linesOf([progress(1, 1, 'asking cp-1'), { kind: 'result', result }], false));
+    const text = toScreenText(linesOf([progress(1, 1, 'asking cp-1'), { kind: 'result', result }], false));
     expect(text.replace(/\s+/g, ' ')).toContain(result.summary);
     expect(text).toContain('member       revision  hash\ncp-1         8412771   1fe3a9\ncp-2\\x1b[2J  8412771');
     expect(text).toContain('- Take a snapshot of cp-1');

@@ -1,17 +1,17 @@
 import { beforeAll, expect, test } from 'vitest';
 import type { Monitor } from '../../../src/model/monitor.ts';
 import { renderScreenText } from '../../../src/ui/dashboard.tsx';
-import { played } from '../../model/timeline/told.ts';
-import { screenOf } from '../screen-of.ts';
+import { replayFixture } from '../../model/timeline/told.ts';
+import { makeScreen } from '../screen-of.ts';
 
 let monitor: Monitor;
 beforeAll(async () => {
-  monitor = await played('kubernetes/node-maintenance');
+  monitor = await replayFixture('kubernetes/node-maintenance');
 });
 
 /** The page of all that happened; the function presses keys and returns the screen. */
-function page(given: Parameters<typeof screenOf>[0] = {}): (...keys: string[]) => string {
-  const { screen, press } = screenOf({ monitor, columns: 80, rows: 24, ...given });
+function page(given: Parameters<typeof makeScreen>[0] = {}): (...keys: string[]) => string {
+  const { screen, press } = makeScreen({ monitor, columns: 80, rows: 24, ...given });
   press('l');
   return (...keys) => {
     press(...keys);

@@ -4,13 +4,17 @@ import { listKeyHelp } from '../../../src/ui/keys/keymap.ts';
 import { formatColumnHeader } from '../../../src/ui/members/cells.ts';
 import { fitTableShape } from '../../../src/ui/members/columns.ts';
 import { drawHelp } from '../../../src/ui/overlays/help.ts';
-import { colorLook, frameAt, hasTone, painted } from '../drawn.ts';
-import { calmState, screen, slowDisk } from '../panes/stage.ts';
-import { screenOf } from '../screen-of.ts';
-import { overlayStage } from './stage.ts';
+import { colorDisplay, hasTone, makeFrame, renderAnsiScreen } from '../drawn.ts';
+import { defaultUiState, makeSlowDiskView, toScreenText } from '../panes/stage.ts';
+import { makeScreen } from '../screen-of.ts';
+import { makeOverlayProps } from './stage.ts';
 
 const drawPage = (isSecondPage: boolean, columns: number, rows: number) =>
-  screen(drawHelp(overlayStage({ columns, rows, state: { ...calmState, overlay: { kind: 'help', isSecondPage } } })));
+  toScreenText(
+    drawHelp(
+      makeOverlayProps({ columns, rows, state: { ...defaultUiState, overlay: { kind: 'help', isSecondPage } } }),
+    ),
+  );
 
 test('the first page fits 80x24, even below the three header lines of a maintenance', () => {
   const text = drawPage(false, 80, 19);
@@ -42,12 +46,12 @@ test('the second page fits 120x40', () => {
 test.each([60, 66, 80, 116, 120, 174, 200])('describes each column once and cuts nothing at %i columns', (columns) => {
   const text = drawPage(false, columns, 300) + drawPage(true, columns, 300);
   expect(text).not.toContain('~');
-  for (const column of fitTableShape(slowDisk(), columns, {}, { glyphs: 'ascii', colors: 'none' }).columns)
+  for (const column of fitTableShape(makeSlowDiskView(), columns, {}, { glyphs: 'ascii', colors: 'none' }).columns)
     expect(text.split(`\n  ${formatColumnHeader(column)}  `)).toHaveLength(2);
 });
 
 test('Tab turns the page and leaves the focus alone, and the help always opens on the first page', () => {
-  const { press, screen: store } = screenOf({ columns: 80, rows: 24 });
+  const { press, screen: store } = makeScreen({ columns: 80, rows: 24 });
   const show = (...keys: string[]) => {
     press(...keys);
     return renderScreenText(store.frame());
@@ -62,6 +66,6 @@ test('Tab turns the page and leaves the focus alone, and the help always opens o
 
 test('the legend shows red although no client is affected', () => {
   const paint = (kind: 'help' | 'none') =>
-    painted(frameAt(slowDisk(), { look: colorLook, state: { overlay: { kind } } }));
+    renderAnsiScreen(makeFrame(makeSlowDiskView(), { look: colorDisplay, state: { overlay: { kind } } }));
   expect([hasTone(paint('help'), 'critical'), hasTone(paint('none'), 'critical')]).toEqual([true, false]);
 });

@@ -1,15 +1,24 @@
 import { describe, expect, test } from 'vitest';
 import type { PaneContext } from '../../../src/ui/pane.ts';
 import { drawMemberEvent, listMemberEvents } from '../../../src/ui/widgets/member-events.ts';
-import { causeOf } from '../../model/cause-of.ts';
-import { at } from '../../model/views.ts';
-import { calmState, event, member, slowDisk, stage, textOf, tonesOf, view } from '../panes/stage.ts';
+import { makeCause } from '../../model/cause-of.ts';
+import { viewTimeMs } from '../../model/views.ts';
+import {
+  defaultUiState,
+  listTones,
+  makeEvent,
+  makePaneContext,
+  makePaneMember,
+  makePaneView,
+  makeSlowDiskView,
+  toLineTexts,
+} from '../panes/stage.ts';
 
 function linesOf(given: Partial<PaneContext> = {}) {
-  const props = stage({ view: slowDisk(), rows: 8, columns: 100, ...given });
+  const props = makePaneContext({ view: makeSlowDiskView(), rows: 8, columns: 100, ...given });
   return listMemberEvents(props, 'd2034aa1').flatMap((entry) => drawMemberEvent(entry(), props.columns, props.display));
 }
-const seen = (given: Partial<PaneContext> = {}) => textOf(linesOf(given)).map((line) => line.trimEnd());
+const seen = (given: Partial<PaneContext> = {}) => toLineTexts(linesOf(given)).map((line) => line.trimEnd());
 
 describe('an alert in the member detail view', () => {
   test('shows duration and severity', () => {
@@ -19,32 +28,32 @@ describe('an alert in the member detail view', () => {
   });
 
   test('names its cause', () => {
-    const findings = slowDisk().findings;
+    const findings = makeSlowDiskView().findings;
     const because = findings.map(({ check }) => check);
-    const causes = [causeOf({ cause: 'slow-disk', because, explains: findings })];
-    expect(seen({ view: slowDisk({ causes }) })[0]).toContain('> 10 ms (slow disk) ');
+    const causes = [makeCause({ cause: 'slow-disk', because, explains: findings })];
+    expect(seen({ view: makeSlowDiskView({ causes }) })[0]).toContain('> 10 ms (slow disk) ');
   });
 
   test('lists consequences last', () => {
-    const { findings } = slowDisk();
-    const causes = [causeOf({ cause: 'slow-disk', because: ['backend-commit-p99'], explains: findings })];
-    const [first, second] = seen({ view: slowDisk({ causes }) });
+    const { findings } = makeSlowDiskView();
+    const causes = [makeCause({ cause: 'slow-disk', because: ['backend-commit-p99'], explains: findings })];
+    const [first, second] = seen({ view: makeSlowDiskView({ causes }) });
     expect(first).toMatch(/ commit p99/);
     expect(second).toMatch(/ fsync p99/);
   });
 
   test('is distinguished from one that is about to resolve', () => {
-    const { findings } = slowDisk();
-    const [first, second] = linesOf({ view: slowDisk({ findings: findings.slice(1) }) });
-    expect(textOf([first ?? []])[0]).toMatch(/backend commit .* 21s, ongoing/);
-    expect(textOf([second ?? []])[0]).toMatch(/WAL fsync .* just resolved/);
-    expect(tonesOf(second).join()).not.toContain('warning');
+    const { findings } = makeSlowDiskView();
+    const [first, second] = linesOf({ view: makeSlowDiskView({ findings: findings.slice(1) }) });
+    expect(toLineTexts([first ?? []])[0]).toMatch(/backend commit .* 21s, ongoing/);
+    expect(toLineTexts([second ?? []])[0]).toMatch(/WAL fsync .* just resolved/);
+    expect(listTones(second).join()).not.toContain('warning');
   });
 
   test('is dim once it is acknowledged', () => {
-    const [first, second] = linesOf({ state: { ...calmState, acknowledged: ['wal-fsync-p99 d2034aa1'] } });
-    expect(tonesOf(first).map((one) => one.split(':')[0])).toEqual(['dim']);
-    expect(tonesOf(second)).toContain('warning:!');
+    const [first, second] = linesOf({ state: { ...defaultUiState, acknowledged: ['wal-fsync-p99 d2034aa1'] } });
+    expect(listTones(first).map((one) => one.split(':')[0])).toEqual(['dim']);
+    expect(listTones(second)).toContain('warning:!');
   });
 });
 
@@ -65,8 +74,8 @@ describe('a line', () => {
     ['word '.repeat(8), ['14:02:11 o word word word word word word', '           word word']],
     ['word '.repeat(30), ['14:02:11 o word word word word word word', '           word word word word word~']],
   ])('about "%s" wraps to at most two lines in a small area, and marks truncation', (text, expected) => {
-    const shown = view([member('a', 'cp-1')], {
-      events: [{ ...event('OK', at, undefined, text.trim()), subject: 'd2034aa1' }],
+    const shown = makePaneView([makePaneMember('a', 'cp-1')], {
+      events: [{ ...makeEvent('OK', viewTimeMs, undefined, text.trim()), subject: 'd2034aa1' }],
     });
     expect(seen({ view: shown, columns: 40 })).toEqual(expected);
   });

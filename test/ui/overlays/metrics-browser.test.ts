@@ -7,12 +7,12 @@ import { buildMetricPages, getFamilyQuery } from '../../../src/model/metrics/fam
 import { collectedFamilies } from '../../../src/model/metrics/registry.ts';
 import { formatFamilyConfig } from '../../../src/ui/widgets/family-list.ts';
 import { fixturePages } from '../../collector/metrics/fixture-pages.ts';
-import { threeAt } from '../../model/samples.ts';
+import { sampleCluster } from '../../model/samples.ts';
 
 function pagesOf(text: string, wanted?: ReadonlySet<string>) {
   const declared = parseDeclarations(Buffer.from(text));
   const set = parseMetrics(Buffer.from(text), wanted ?? new Set(declared.keys()));
-  const sample = threeAt(0);
+  const sample = sampleCluster(0);
   const members = sample.members.map((one) => ({ ...one, metrics: one.metrics && { ...one.metrics, set } }));
   return { declared, pages: buildMetricPages([{ ...sample, members }], wanted ? new Map() : declared, []) };
 }

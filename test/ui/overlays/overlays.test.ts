@@ -5,8 +5,16 @@ import { overlays } from '../../../src/ui/overlays/overlays.tsx';
 import { drawPage, drawPageAtCursor, type OverlayProps } from '../../../src/ui/overlays/page.ts';
 import type { OverlayState } from '../../../src/ui/state.ts';
 import { row, span } from '../../../src/ui/widgets/row.ts';
-import { calmState, event, member, textOf, tonesOf, view, wrongSizes } from '../panes/stage.ts';
-import { overlayStage } from './stage.ts';
+import {
+  checkPaneSize,
+  defaultUiState,
+  listTones,
+  makeEvent,
+  makePaneMember,
+  makePaneView,
+  toLineTexts,
+} from '../panes/stage.ts';
+import { makeOverlayProps } from './stage.ts';
 
 type Shown = Exclude<OverlayState, { kind: 'none' | 'prompt' }>;
 
@@ -23,8 +31,8 @@ const shown: readonly Shown[] = [
 ];
 
 function draw(overlay: Shown, given: Partial<OverlayProps> = {}) {
-  const state = { ...calmState, ...given.state, overlay };
-  return overlays[overlay.kind](overlayStage({ ...given, state }));
+  const state = { ...defaultUiState, ...given.state, overlay };
+  return overlays[overlay.kind](makeOverlayProps({ ...given, state }));
 }
 
 test('every overlay is covered', () => {
@@ -40,32 +48,34 @@ describe.each(shown)('the overlay $kind', (overlay) => {
         fc.string({ unit: 'binary', maxLength: 40 }),
         fc.oneof(fc.integer({ min: -3, max: 500 }), fc.double()),
         (columns, rows, text, scroll) => {
-          const odd = member(text, text, { problem: text, version: text });
+          const odd = makePaneMember(text, text, { problem: text, version: text });
           const hostile = { ...odd, sample: { ...odd.sample, peerUrls: [text, text], clientUrls: [], endpoint: text } };
-          const seen = view([hostile], { events: [event('CRIT', scroll, text, text)] });
-          const state = { ...calmState, overlayScroll: scroll, filter: text.slice(0, 3) };
+          const seen = makePaneView([hostile], { events: [makeEvent('CRIT', scroll, text, text)] });
+          const state = { ...defaultUiState, overlayScroll: scroll, filter: text.slice(0, 3) };
           const lines = draw(overlay, { view: seen, columns, rows, state, now: scroll });
-          expect(wrongSizes(lines, overlayStage({ columns, rows }))).toEqual([]);
-          expect(textOf(lines).join('')).not.toMatch(/\p{C}/u);
+          expect(checkPaneSize(lines, makeOverlayProps({ columns, rows }))).toEqual([]);
+          expect(toLineTexts(lines).join('')).not.toMatch(/\p{C}/u);
         },
       ),
       { numRuns: 60 },
     ));
 
   test('renders without members', () => {
-    expect(wrongSizes(draw(overlay, { view: view([]) }), overlayStage())).toEqual([]);
+    expect(checkPaneSize(draw(overlay, { view: makePaneView([]) }), makeOverlayProps())).toEqual([]);
   });
 });
 
 test('the column list shows which are on, off and automatic', () => {
   const columns = { [optionalColumns[0]?.key ?? '']: true, [optionalColumns[1]?.key ?? '']: false };
-  const lines = draw({ kind: 'columns', cursor: 2 }, { state: { ...calmState, columns } });
-  expect(textOf(lines).map((line) => line.slice(0, 5))).toEqual(expect.arrayContaining(['  [x]', '  [ ]', '> [~]']));
-  expect(tonesOf(lines[3])).toEqual([expect.stringMatching(/^selected:> \[~\]/)]);
+  const lines = draw({ kind: 'columns', cursor: 2 }, { state: { ...defaultUiState, columns } });
+  expect(toLineTexts(lines).map((line) => line.slice(0, 5))).toEqual(
+    expect.arrayContaining(['  [x]', '  [ ]', '> [~]']),
+  );
+  expect(listTones(lines[3])).toEqual([expect.stringMatching(/^selected:> \[~\]/)]);
 });
 
 test("the diagnostics list shows each one's effect on etcd and the selected one's cost", () => {
-  const [, health, hashkv, help, defrag] = textOf(draw({ kind: 'diagnostics', cursor: 1 }));
+  const [, health, hashkv, help, defrag] = toLineTexts(draw({ kind: 'diagnostics', cursor: 1 }));
   expect(health).toMatch(/^ {2}h {2}health +read /);
   expect(hashkv).toMatch(/^> v +hashkv +read +compare content/);
   expect(help).toContain('Asks each member to hash its content');
@@ -73,7 +83,8 @@ test("the diagnostics list shows each one's effect on etcd and the selected one'
 });
 
 describe('the event log', () => {
-  const log = (filter: string) => textOf(draw({ kind: 'log' }, { state: { ...calmState, filter, ongoingOnly: true } }));
+  const log = (filter: string) =>
+    toLineTexts(draw({ kind: 'log' }, { state: { ...defaultUiState, filter, ongoingOnly: true } }));
 
   test('includes resolved entries even if the main screen hides them', () => {
     expect(log('').join('\n')).toMatch(/Event log {3}5 events(.|\n)*WAL fsync(.|\n)*start drain(.|\n)*unreachable/);
@@ -91,8 +102,8 @@ describe('the event log', () => {
 describe('a page', () => {
   const lines = Array.from({ length: 10 }, (_, index) => row(20, [span(`line ${index}`)]));
   const reached: number[] = [];
-  const props = overlayStage({ columns: 20, rows: 5, onScrolled: (_, first) => reached.push(first) });
-  const told = (drawn: ReturnType<typeof drawPage>) => textOf(drawn).map((line) => line.trim());
+  const props = makeOverlayProps({ columns: 20, rows: 5, onScrolled: (_, first) => reached.push(first) });
+  const told = (drawn: ReturnType<typeof drawPage>) => toLineTexts(drawn).map((line) => line.trim());
 
   test('shows how many lines are below', () => {
     expect(told(drawPage('T', lines, 0, props))).toEqual(['T', 'line 0', 'line 1', 'line 2', '7 more lines below']);

@@ -3,9 +3,9 @@ import { renderScreenText } from '../../../src/ui/dashboard.tsx';
 import type { Host } from '../../../src/ui/host.ts';
 import { createScreen } from '../../../src/ui/screen.ts';
 import { initialState } from '../../../src/ui/state.ts';
-import { clusterView, memberView } from '../../model/views.ts';
-import { hostOf } from '../host.ts';
-import { monitorOf } from '../shown-monitor.ts';
+import { makeClusterView, makeMemberView } from '../../model/views.ts';
+import { makeFakeHost } from '../host.ts';
+import { makeFakeMonitor } from '../shown-monitor.ts';
 
 const config = { file: '/etc/etcdoc/config.yaml', hasView: false, color: 'auto', glyphs: 'auto' } as const;
 
@@ -16,7 +16,11 @@ function screenAfter(keys: readonly string[], given: Partial<Host> = {}) {
     copied.push(text);
     return 'copied';
   };
-  const { host } = hostOf(monitorOf([clusterView([memberView('cp-1')])]), { config, copy, ...given });
+  const { host } = makeFakeHost(makeFakeMonitor([makeClusterView([makeMemberView('cp-1')])]), {
+    config,
+    copy,
+    ...given,
+  });
   const screen = createScreen(host, {
     display: { glyphs: 'ascii', colors: 'none' },
     state: initialState,
@@ -52,7 +56,7 @@ describe('V', () => {
   });
 
   test('lets y copy only these lines, even before the first sample', () => {
-    const { press, copied } = screenAfter(['I'], { monitor: monitorOf([]) });
+    const { press, copied } = screenAfter(['I'], { monitor: makeFakeMonitor([]) });
     press('y');
     press('esc', 'y');
     expect(copied).toEqual(['view:\n  reverse: true']);

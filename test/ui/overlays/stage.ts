@@ -3,17 +3,21 @@ import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import type { Host } from '../../../src/ui/host.ts';
 import type { OverlayProps } from '../../../src/ui/overlays/page.ts';
-import { at } from '../../model/views.ts';
-import { slowDisk, stage } from '../panes/stage.ts';
-import { monitorOf } from '../shown-monitor.ts';
+import { viewTimeMs } from '../../model/views.ts';
+import { makePaneContext, makeSlowDiskView } from '../panes/stage.ts';
+import { makeFakeMonitor } from '../shown-monitor.ts';
 
 const failOnCall = () => {
   throw new Error('an overlay must not call this host method');
 };
 
-export function hostOf(view: ClusterView, samples: readonly ClusterSample[] = [], changes: Partial<Host> = {}): Host {
+export function makeOverlayHost(
+  view: ClusterView,
+  samples: readonly ClusterSample[] = [],
+  changes: Partial<Host> = {},
+): Host {
   const monitor = {
-    ...monitorOf([view]),
+    ...makeFakeMonitor([view]),
     oldest: 0,
     newest: samples.length - 1,
     sampleAt: (number: number) => samples[number],
@@ -24,7 +28,7 @@ export function hostOf(view: ClusterView, samples: readonly ClusterSample[] = []
     endpoints: [],
     mode: 'live',
     intervalSeconds: 2,
-    now: () => at,
+    now: () => viewTimeMs,
     setInterval: failOnCall,
     sampleNow: failOnCall,
     mark: failOnCall,
@@ -65,7 +69,7 @@ export function hostOf(view: ClusterView, samples: readonly ClusterSample[] = []
   };
 }
 
-export function overlayStage(changes: Partial<OverlayProps> = {}): OverlayProps {
-  const view = changes.view ?? slowDisk();
-  return { ...stage({ view, columns: 80, rows: 24 }), host: hostOf(view), ...changes };
+export function makeOverlayProps(changes: Partial<OverlayProps> = {}): OverlayProps {
+  const view = changes.view ?? makeSlowDiskView();
+  return { ...makePaneContext({ view, columns: 80, rows: 24 }), host: makeOverlayHost(view), ...changes };
 }

@@ -3,22 +3,23 @@ import { onHost } from '../../../src/model/core/step.ts';
 import type { Cause } from '../../../src/model/view/cause.ts';
 import type { PaneContext } from '../../../src/ui/pane.ts';
 import { countAdviceRows, drawAdvice, selectAdvice } from '../../../src/ui/panes/advice.ts';
-import { causeOf } from '../../model/cause-of.ts';
-import { member, slowDisk, stage, textOf, tonesOf, view } from './stage.ts';
+import { makeCause } from '../../model/cause-of.ts';
+import { listTones, makePaneContext, makePaneMember, makePaneView, makeSlowDiskView, toLineTexts } from './stage.ts';
 
 const endpoints = [1, 2, 3].map((number) => `https://10.0.0.${number}:2379`).join(',');
 const longCommand = `ETCDCTL_ENDPOINTS=${endpoints} etcdctl defrag`;
-const findings = slowDisk().findings;
+const findings = makeSlowDiskView().findings;
 const cp3 = { label: 'cp-3' };
 
 /** What stands about a slow disk, and nothing else. */
 function adviceOn(cause: Partial<Cause>, columns = 80, rows = 20) {
   const slow = { cause: 'slow-disk', subject: 'd2034aa1', because: findings.map(({ check }) => check) } as const;
-  const shown = slowDisk({ causes: [causeOf({ ...slow, explains: findings, ...cause })] });
-  return stage({ view: shown, columns, rows });
+  const shown = makeSlowDiskView({ causes: [makeCause({ ...slow, explains: findings, ...cause })] });
+  return makePaneContext({ view: shown, columns, rows });
 }
 const draw = (context: PaneContext) => drawAdvice(selectAdvice(context), context);
-const seen = (...given: Parameters<typeof adviceOn>) => textOf(draw(adviceOn(...given))).map((line) => line.trimEnd());
+const seen = (...given: Parameters<typeof adviceOn>) =>
+  toLineTexts(draw(adviceOn(...given))).map((line) => line.trimEnd());
 
 test('says why, what to do and what not to do', () => {
   const why = ['WAL fsync p99 38 ms, usually 4 ms', 'the others 4 ms'];
@@ -44,8 +45,8 @@ test('a first command stays in one row, with its host as the comment', () => {
 
 test('highlights warnings and commands', () => {
   const [, first, second] = draw(adviceOn({ do: [onHost(cp3, 'iostat -x 1')], dont: 'drain cp-1' }));
-  expect(tonesOf(first)).toContain('bold:iostat -x 1');
-  expect(tonesOf(second)[0]).toBe("warning:don't");
+  expect(listTones(first)).toContain('bold:iostat -x 1');
+  expect(listTones(second)[0]).toBe("warning:don't");
 });
 
 describe('a command', () => {
@@ -90,15 +91,15 @@ test('a small pane keeps the first reason, the first step and the warning', () =
 });
 
 test('lists other problems', () => {
-  const other = causeOf({
+  const other = makeCause({
     cause: 'clock-drift',
     severity: 'warning',
     subject: 'a',
     headline: 'cp-1 is behind.',
   });
   const props = adviceOn({ do: ['Do this.'] });
-  const lines = draw(stage({ view: { ...props.view, causes: [...props.view.causes, other] }, rows: 9 }));
-  expect(textOf(lines).join('\n')).toMatch(/^also {2}cp-1 is behind *$/m);
+  const lines = draw(makePaneContext({ view: { ...props.view, causes: [...props.view.causes, other] }, rows: 9 }));
+  expect(toLineTexts(lines).join('\n')).toMatch(/^also {2}cp-1 is behind *$/m);
 });
 
 test('never truncates a sentence or shows a step without the previous one', () => {
@@ -118,6 +119,8 @@ test('a long procedure shows its first steps and counts the rest', () => {
 test('requests one row per line, and none for a healthy cluster', () => {
   const count = (context: PaneContext) => countAdviceRows(selectAdvice(context), context);
   expect(count(adviceOn({ why: ['one'], do: ['Do this.'], dont: 'do nothing' }))).toEqual({ first: 1, all: 3 });
-  const calm = stage({ view: view([member('a', 'cp-1'), member('b', 'cp-2', { role: 'leader' })]) });
+  const calm = makePaneContext({
+    view: makePaneView([makePaneMember('a', 'cp-1'), makePaneMember('b', 'cp-2', { role: 'leader' })]),
+  });
   expect(count(calm)).toEqual({ first: 0, all: 0 });
 });

@@ -1,24 +1,24 @@
 import { expect, test } from 'vitest';
 import type { PaneContext } from '../../../src/ui/pane.ts';
 import { countAlertRows, drawAlerts, selectAlerts } from '../../../src/ui/panes/alerts.tsx';
-import { clusterView, memberView } from '../../model/views.ts';
-import { calmState, screen, slowDisk, stage, tonesOf } from './stage.ts';
+import { makeClusterView, makeMemberView } from '../../model/views.ts';
+import { defaultUiState, listTones, makePaneContext, makeSlowDiskView, toScreenText } from './stage.ts';
 
 const draw = (given: Partial<PaneContext>, namesRates = false) =>
-  drawAlerts(selectAlerts(stage({ view: slowDisk(), columns: 100, ...given }), namesRates));
-const { compact, full } = countAlertRows(stage({ view: slowDisk(), columns: 100 }));
+  drawAlerts(selectAlerts(makePaneContext({ view: makeSlowDiskView(), columns: 100, ...given }), namesRates));
+const { compact, full } = countAlertRows(makePaneContext({ view: makeSlowDiskView(), columns: 100 }));
 
 test('a healthy cluster takes one line, which has the rates if no chart does', () => {
-  const healthy = clusterView([memberView('cp-1', { role: 'leader' })], {
+  const healthy = makeClusterView([makeMemberView('cp-1', { role: 'leader' })], {
     totals: { writesPerSecond: 2.7 },
   });
-  expect(screen(draw({ view: healthy }))).toBe('Alerts: none active');
-  expect(screen(draw({ view: healthy }, true))).toBe('Alerts: none active   Writes 2.7/s   Reads -');
+  expect(toScreenText(draw({ view: healthy }))).toBe('Alerts: none active');
+  expect(toScreenText(draw({ view: healthy }, true))).toBe('Alerts: none active   Writes 2.7/s   Reads -');
 });
 
 test('each breach has a line if there is room', () => {
   expect(
-    screen(draw({ rows: full }))
+    toScreenText(draw({ rows: full }))
       .split('\n')
       .slice(0, 3),
   ).toEqual([
@@ -29,14 +29,14 @@ test('each breach has a line if there is room', () => {
 });
 
 test('breaches share the title line before the advice loses a line', () => {
-  const lines = screen(draw({ rows: compact })).split('\n');
+  const lines = toScreenText(draw({ rows: compact })).split('\n');
   expect(lines[0]).toBe('Alerts: 2 active  ! cp-3: WAL fsync p99 38.2 ms > 10 ms  ! cp-3: commit p99 61.0 ms > 25 ms');
   expect(lines).toHaveLength(compact);
 });
 
 test('a breach whose alert has not fired is pending, and an acknowledged one is dim', () => {
-  expect(screen(draw({ view: slowDisk({ alerts: [] }), rows: full }))).toContain('> 10 ms   pending');
-  const state = { ...calmState, acknowledged: ['wal-fsync-p99 d2034aa1'] };
+  expect(toScreenText(draw({ view: makeSlowDiskView({ alerts: [] }), rows: full }))).toContain('> 10 ms   pending');
+  const state = { ...defaultUiState, acknowledged: ['wal-fsync-p99 d2034aa1'] };
   expect(
     draw({ state, rows: full })
       .slice(1, 3)
@@ -45,5 +45,5 @@ test('a breach whose alert has not fired is pending, and an acknowledged one is 
 });
 
 test('the focused pane has an inverse title', () => {
-  expect(tonesOf(draw({ state: { ...calmState, focus: 'advice' } })[0])[0]).toBe('selected:Alerts');
+  expect(listTones(draw({ state: { ...defaultUiState, focus: 'advice' } })[0])[0]).toBe('selected:Alerts');
 });

@@ -3,16 +3,16 @@ import { describe, expect, test } from 'vitest';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { Cluster, listClusterFigures, selectCluster } from '../../../src/ui/panes/cluster.tsx';
-import { beginning, idOf, type MemberPlan, sampleOf } from '../../model/samples.ts';
-import { linesOfPane } from '../drawn.ts';
-import { stage } from './stage.ts';
+import { type MemberPlan, makeSample, startTimeMs, toMemberId } from '../../model/samples.ts';
+import { renderPaneLines } from '../drawn.ts';
+import { makePaneContext } from './stage.ts';
 
 const [hour, day] = [3600, 86_400];
 
 /** A member that started `uptime` seconds before the first sample, and has counted this many leader changes. */
 const started = (uptime: number, changes: number, page = {}): MemberPlan => ({
   page: {
-    process_start_time_seconds: beginning / 1000 - uptime,
+    process_start_time_seconds: startTimeMs / 1000 - uptime,
     etcd_server_leader_changes_seen_total: changes,
     ...page,
   },
@@ -22,7 +22,7 @@ const started = (uptime: number, changes: number, page = {}): MemberPlan => ({
 function viewOf(members: (seconds: number) => Record<string, MemberPlan>, more: Partial<ClusterSample> = {}) {
   const monitor = createMonitor({ windowSeconds: 60 });
   const push = (seconds: number) =>
-    monitor.push({ ...sampleOf({ seconds, interval: 10, members: members(seconds) }), ...more });
+    monitor.push({ ...makeSample({ seconds, interval: 10, members: members(seconds) }), ...more });
   for (let seconds = 0; seconds < 120; seconds += 10) push(seconds);
   return push(120);
 }
@@ -39,14 +39,14 @@ const counts = {
 };
 const full = () => ({ a: started(3 * day, 1, counts), b: started(3 * day, 1, counts), c: started(hour, 1, counts) });
 const files = {
-  certificates: [{ what: 'client', notAfter: beginning + 211.5 * day * 1000 }],
-  diagnostics: { snapshotFileAt: beginning - 4 * hour * 1000 },
+  certificates: [{ what: 'client', notAfter: startTimeMs + 211.5 * day * 1000 }],
+  diagnostics: { snapshotFileAt: startTimeMs - 4 * hour * 1000 },
 };
 
 function draw(columns: number, rows: number): string[] {
   const view = viewOf(full, files);
-  const props = selectCluster(stage({ view, columns, rows }), listClusterFigures(view));
-  return linesOfPane(createElement(Cluster, props), columns);
+  const props = selectCluster(makePaneContext({ view, columns, rows }), listClusterFigures(view));
+  return renderPaneLines(createElement(Cluster, props), columns);
 }
 
 test('next to the charts, each figure has a row', () => {
@@ -74,7 +74,7 @@ test('unknown figures are left out, and a partial count is a lower bound', () =>
 });
 
 test('the first certificate to expire can be a file or one that a member serves', () => {
-  const expiringIn = (days: number) => () => ({ a: { servingCertNotAfter: beginning + days * day * 1000 } });
+  const expiringIn = (days: number) => () => ({ a: { servingCertNotAfter: startTimeMs + days * day * 1000 } });
   expect(figuresOf(expiringIn(40.5), files)['first cert expires']).toBe('in 40d');
   expect(figuresOf(expiringIn(900), files)['first cert expires']).toBe('in 211d');
   expect(figuresOf(expiringIn(-2), files)['first cert expired']).toBe('2d ago');
@@ -84,7 +84,7 @@ describe("the leader's tenure", () => {
   const tenureOf = (members: Parameters<typeof viewOf>[0]) => figuresOf(members)['leader for']?.replace(/ \(.*/, '');
 
   test('is exact after an observed election', () => {
-    const elect = (seconds: number) => ({ status: { leaderId: idOf(seconds < 60 ? 'a' : 'b') } });
+    const elect = (seconds: number) => ({ status: { leaderId: toMemberId(seconds < 60 ? 'a' : 'b') } });
     expect(tenureOf((seconds) => ({ a: elect(seconds), b: elect(seconds), c: elect(seconds) }))).toBe('1m');
   });
 

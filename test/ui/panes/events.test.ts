@@ -3,21 +3,30 @@ import type { TimelineEntry } from '../../../src/model/view/timeline-entry.ts';
 import type { PaneContext } from '../../../src/ui/pane.ts';
 import { drawEvents, selectEvents } from '../../../src/ui/panes/events.tsx';
 import type { UiState } from '../../../src/ui/state.ts';
-import { at } from '../../model/views.ts';
-import { calmState, member, slowDisk, stage, textOf, tonesOf, view, wrongSizes } from './stage.ts';
+import { viewTimeMs } from '../../model/views.ts';
+import {
+  checkPaneSize,
+  defaultUiState,
+  listTones,
+  makePaneContext,
+  makePaneMember,
+  makePaneView,
+  makeSlowDiskView,
+  toLineTexts,
+} from './stage.ts';
 
 const linesOf = (given: Partial<PaneContext> = {}) =>
-  drawEvents(selectEvents(stage({ view: slowDisk(), rows: 8, columns: 100, ...given })));
-const seen = (given: Partial<PaneContext> = {}) => textOf(linesOf(given)).map((line) => line.trimEnd());
+  drawEvents(selectEvents(makePaneContext({ view: makeSlowDiskView(), rows: 8, columns: 100, ...given })));
+const seen = (given: Partial<PaneContext> = {}) => toLineTexts(linesOf(given)).map((line) => line.trimEnd());
 const seenWith = (state: Partial<UiState>, given: Partial<PaneContext> = {}) =>
-  seen({ ...given, state: { ...calmState, ...state } });
+  seen({ ...given, state: { ...defaultUiState, ...state } });
 
 const having = (...some: readonly Partial<TimelineEntry>[]) =>
-  slowDisk({
+  makeSlowDiskView({
     timeline: some.map((one) => ({
       id: '1',
       kind: 'incident',
-      at: at - 50_000,
+      at: viewTimeMs - 50_000,
       severity: 'info',
       text: 'said',
       short: 'said',
@@ -29,7 +38,7 @@ const having = (...some: readonly Partial<TimelineEntry>[]) =>
 describe('an ongoing entry', () => {
   test('is listed first, worst on top', () => {
     const view = having(
-      { text: 'over', endedAt: at - 1000 },
+      { text: 'over', endedAt: viewTimeMs - 1000 },
       { text: 'slow', severity: 'warning' },
       { text: 'down', severity: 'critical' },
     );
@@ -44,7 +53,7 @@ describe('an ongoing entry', () => {
   test('is dim once all its alerts are acknowledged', () => {
     const view = having({ severity: 'warning', alertKeys: ['one', 'two'] });
     const tones = (...acknowledged: string[]) =>
-      tonesOf(linesOf({ view, state: { ...calmState, acknowledged } })[1]).join();
+      listTones(linesOf({ view, state: { ...defaultUiState, acknowledged } })[1]).join();
     expect(tones('one')).toContain('warning');
     expect(tones('one', 'two')).not.toContain('warning');
   });
@@ -53,7 +62,9 @@ describe('an ongoing entry', () => {
     const [title, ...lines] = seenWith({ ongoingOnly: true });
     expect(title).toContain('x shows all');
     expect(lines.filter(Boolean)).toHaveLength(2);
-    expect(seenWith({ ongoingOnly: true }, { view: view([member('a', 'cp-1')]) })[1]).toBe('no ongoing events');
+    expect(seenWith({ ongoingOnly: true }, { view: makePaneView([makePaneMember('a', 'cp-1')]) })[1]).toBe(
+      'no ongoing events',
+    );
   });
 });
 
@@ -78,9 +89,9 @@ describe('a line', () => {
 
   test.each<[Partial<TimelineEntry>, string]>([
     [{ kind: 'maintenance' }, 'v'],
-    [{ kind: 'maintenance', endedAt: at }, 'o'],
+    [{ kind: 'maintenance', endedAt: viewTimeMs }, 'o'],
     [{ kind: 'maintenance', severity: 'critical' }, 'X'],
-    [{ kind: 'maintenance', severity: 'critical', endedAt: at }, 'X'],
+    [{ kind: 'maintenance', severity: 'critical', endedAt: viewTimeMs }, 'X'],
     [{ kind: 'load' }, ' '],
     [{ kind: 'mark' }, 'm'],
   ])('of %j has the marker "%s"', (happening, sign) => {
@@ -102,7 +113,7 @@ describe('a filter', () => {
 
   test('reports when nothing matches', () => {
     expect(seenWith({ filter: 'zzz' })[1]).toBe('nothing matches the filter');
-    expect(seen({ view: view([member('a', 'cp-1')]) })[1]).toBe('no events yet');
+    expect(seen({ view: makePaneView([makePaneMember('a', 'cp-1')]) })[1]).toBe('no events yet');
   });
 });
 
@@ -121,7 +132,9 @@ describe('scrolling', () => {
 test('a pane of two lines has no title', () => {
   const props = { rows: 2 };
   expect(seen(props)[0]).toContain('backend commit');
-  expect(wrongSizes(linesOf(props), stage({ view: slowDisk(), rows: 2, columns: 100 }))).toEqual([]);
+  expect(checkPaneSize(linesOf(props), makePaneContext({ view: makeSlowDiskView(), rows: 2, columns: 100 }))).toEqual(
+    [],
+  );
 });
 
 test('an event that does not fit wraps while there are spare rows', () => {

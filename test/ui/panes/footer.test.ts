@@ -2,9 +2,9 @@ import { expect, test } from 'vitest';
 import { buildFrame } from '../../../src/ui/frame.ts';
 import { drawFooter, selectFooter } from '../../../src/ui/panes/footer.tsx';
 import { initialState, type OverlayState, type UiState } from '../../../src/ui/state.ts';
-import { clusterView, memberView } from '../../model/views.ts';
-import { hostOf } from '../host.ts';
-import { monitorOf } from '../shown-monitor.ts';
+import { makeClusterView, makeMemberView } from '../../model/views.ts';
+import { makeFakeHost } from '../host.ts';
+import { makeFakeMonitor } from '../shown-monitor.ts';
 
 const overlays: readonly OverlayState[] = [
   { kind: 'help' },
@@ -16,7 +16,7 @@ const overlays: readonly OverlayState[] = [
 ];
 
 const footerOf = (state: Partial<UiState>, columns = 200) => {
-  const { host } = hostOf(monitorOf([clusterView([memberView('cp-1')])]));
+  const { host } = makeFakeHost(makeFakeMonitor([makeClusterView([makeMemberView('cp-1')])]));
   return drawFooter(
     selectFooter(buildFrame(host, { ...initialState, ...state }, { glyphs: 'ascii', colors: 'none' }, columns, 24)),
   );

@@ -2,24 +2,25 @@ import { describe, expect, test } from 'vitest';
 import type { MemberView } from '../../../src/model/view/view.ts';
 import { countMaintenanceRows, drawMaintenance, selectMaintenance } from '../../../src/ui/panes/maintenance.tsx';
 import { initialState } from '../../../src/ui/state.ts';
-import { clusterView, memberView, readingsOf } from '../../model/views.ts';
-import { slowDisk, stage, textOf } from './stage.ts';
+import { makeClusterView, makeMemberView, makeReadings } from '../../model/views.ts';
+import { makePaneContext, makeSlowDiskView, toLineTexts } from './stage.ts';
 
 const askedFor = { ...initialState, focus: 'may', zoomed: true } as const;
-const draw = (given: Parameters<typeof stage>[0]) => textOf(drawMaintenance(selectMaintenance(stage(given))));
+const draw = (given: Parameters<typeof makePaneContext>[0]) =>
+  toLineTexts(drawMaintenance(selectMaintenance(makePaneContext(given))));
 const long = { uptimeSeconds: 86_400 };
 const well = ['cp-1', 'cp-2', 'cp-3'].map((name, index) =>
-  memberView(name, { role: index === 1 ? 'leader' : 'follower', readings: readingsOf(long) }),
+  makeMemberView(name, { role: index === 1 ? 'leader' : 'follower', readings: makeReadings(long) }),
 );
-const down = (name: string) => memberView(name, { access: 'down', health: 'DOWN', level: 'critical' });
+const down = (name: string) => makeMemberView(name, { access: 'down', health: 'DOWN', level: 'critical' });
 /** What stands behind `what`. */
 const seen = (what: string, members: readonly MemberView[], columns = 120) =>
-  draw({ view: clusterView(members), columns, state: askedFor })
+  draw({ view: makeClusterView(members), columns, state: askedFor })
     .find((line) => line.startsWith(what))
     ?.slice(8)
     .trimEnd();
-const withReadings = (given: Parameters<typeof readingsOf>[0]) =>
-  well.map((member) => ({ ...member, readings: readingsOf({ ...long, ...given }) }));
+const withReadings = (given: Parameters<typeof makeReadings>[0]) =>
+  well.map((member) => ({ ...member, readings: makeReadings({ ...long, ...given }) }));
 
 describe('whether a member is safe to stop', () => {
   test.each([
@@ -36,7 +37,7 @@ describe('whether a member is safe to stop', () => {
     ],
     [
       'one more of five',
-      [...well, memberView('cp-4', { readings: readingsOf(long) }), down('cp-5')],
+      [...well, makeMemberView('cp-4', { readings: makeReadings(long) }), down('cp-5')],
       'Safe to take down: cp-1, cp-3 or cp-4. For cp-2, move the leader first.',
     ],
     [
@@ -67,7 +68,7 @@ describe('database headroom', () => {
 
   test('uses the fullest member', () => {
     const [first, ...others] = well;
-    const fuller = memberView('cp-1', { ...first, readings: readingsOf({ ...long, quotaUsedRatio: 0.5 }) });
+    const fuller = makeMemberView('cp-1', { ...first, readings: makeReadings({ ...long, quotaUsedRatio: 0.5 }) });
     expect(seen('quota', [...others, fuller])).toMatch(/^50% /);
   });
 });
@@ -88,8 +89,8 @@ describe('a defragmentation', () => {
 });
 
 test('next to other panes it appears only if something is due and nothing is wrong', () => {
-  const rows = (view: ReturnType<typeof slowDisk>) => countMaintenanceRows(stage({ view }));
-  const filling = clusterView(withReadings({ quotaUsedRatio: 0.6 }));
-  expect([slowDisk(), clusterView([]), clusterView(well), filling].map(rows)).toEqual([0, 0, 0, 2]);
+  const rows = (view: ReturnType<typeof makeSlowDiskView>) => countMaintenanceRows(makePaneContext({ view }));
+  const filling = makeClusterView(withReadings({ quotaUsedRatio: 0.6 }));
+  expect([makeSlowDiskView(), makeClusterView([]), makeClusterView(well), filling].map(rows)).toEqual([0, 0, 0, 2]);
   expect(draw({ view: filling })[1]).toContain('60% of 8.0G used');
 });

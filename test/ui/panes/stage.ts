@@ -8,12 +8,12 @@ import type { ClusterView, MemberView } from '../../../src/model/view/view.ts';
 import { measureWidth } from '../../../src/text/width.ts';
 import type { Line, PaneContext } from '../../../src/ui/pane.ts';
 import { initialState } from '../../../src/ui/state.ts';
-import { memberOf } from '../../model/samples.ts';
-import { at, clusterView, memberView } from '../../model/views.ts';
+import { makeMember } from '../../model/samples.ts';
+import { makeClusterView, makeMemberView, viewTimeMs } from '../../model/views.ts';
 
-export const calmState = initialState;
+export const defaultUiState = initialState;
 
-export function reading(value: number | undefined, level: Level = 'ok'): Reading {
+export function makePaneReading(value: number | undefined, level: Level = 'ok'): Reading {
   return { value, level };
 }
 
@@ -33,7 +33,7 @@ const healthyValues: Partial<Record<MetricId, number>> = {
   uptimeSeconds: 271,
 };
 
-export function member(id: string, label: string, changes: Partial<MemberView> = {}): MemberView {
+export function makePaneMember(id: string, label: string, changes: Partial<MemberView> = {}): MemberView {
   const readings = Object.fromEntries(
     metricIds.map((metric) => [
       metric,
@@ -45,21 +45,21 @@ export function member(id: string, label: string, changes: Partial<MemberView> =
     ]),
   ) as Record<MetricId, Reading>;
   // The sample has no status or metrics, because the panes show only the readings.
-  const { name, endpoint, peerUrls, clientUrls, learner } = memberOf(label, { id }, 0);
+  const { name, endpoint, peerUrls, clientUrls, learner } = makeMember(label, { id }, 0);
   const sample = { id, name, endpoint, peerUrls, clientUrls, learner };
-  return memberView(label, { id, readings, startedAt: undefined, sample, ...changes });
+  return makeMemberView(label, { id, readings, startedAt: undefined, sample, ...changes });
 }
 
 /** Builds a view of these members, with the second one as the leader. */
-export function view(members: readonly MemberView[], changes: Partial<ClusterView> = {}): ClusterView {
+export function makePaneView(members: readonly MemberView[], changes: Partial<ClusterView> = {}): ClusterView {
   const { id, label: name } = members[1] ?? {};
-  const since = at - 240_000;
-  return clusterView(members, {
-    freshness: { state: 'complete', completeAt: at },
+  const since = viewTimeMs - 240_000;
+  return makeClusterView(members, {
+    freshness: { state: 'complete', completeAt: viewTimeMs },
     quorum: { state: 'ok', voters: members.length, healthy: members.length, needed: 2, canLose: 1 },
     leader: {
       ...{ id, name, since, changes: 0, coveredSeconds: 240 },
-      spans: [{ fromAt: since, toAt: at, id, name, term: 42n }],
+      spans: [{ fromAt: since, toAt: viewTimeMs, id, name, term: 42n }],
     },
     ...{ revisionPerSecond: undefined, compactRevision: undefined, clusterVersion: undefined },
     ...{ storageVersion: undefined, versions: ['3.6.4'], totals: {}, alarms: [], rtt: {}, events: [] },
@@ -71,7 +71,7 @@ export function view(members: readonly MemberView[], changes: Partial<ClusterVie
  * Builds a trend that ends now, with `values` in the rightmost columns and gaps before them. `failed` holds negative
  * column indexes, counted from the right.
  */
-export function trendOf(values: readonly (number | undefined)[], failed: readonly number[] = []) {
+export function makeTrend(values: readonly (number | undefined)[], failed: readonly number[] = []) {
   return (request: TrendRequest): Trend => {
     const pad = Math.max(0, request.columns - values.length);
     const padded = [
@@ -80,53 +80,53 @@ export function trendOf(values: readonly (number | undefined)[], failed: readonl
     ];
     const visible = request.columns === 0 ? [] : padded;
     return {
-      startAt: at - request.columns * request.secondsPerColumn * 1000,
+      startAt: viewTimeMs - request.columns * request.secondsPerColumn * 1000,
       values: visible,
       failed: visible.map((_, index) => failed.includes(index - visible.length)),
     };
   };
 }
 
-export function stage(changes: Partial<PaneContext> & { readonly view: ClusterView }): PaneContext {
+export function makePaneContext(changes: Partial<PaneContext> & { readonly view: ClusterView }): PaneContext {
   const diagnosis = getDiagnosis(changes.view);
-  const state = changes.state ?? calmState;
+  const state = changes.state ?? defaultUiState;
   return {
-    trend: trendOf([]),
+    trend: makeTrend([]),
     diagnosis,
     state,
     columns: 80,
     rows: 4,
     display: { glyphs: 'ascii', colors: 'none' },
-    now: at,
+    now: viewTimeMs,
     ...changes,
   };
 }
 
 /** Builds a view of three members, the third of which has a slow disk. */
-export function slowDisk(changes: Partial<ClusterView> = {}): ClusterView {
-  const cp3 = member('d2034aa1', 'cp-3', { health: 'SLOW', level: 'warning' });
+export function makeSlowDiskView(changes: Partial<ClusterView> = {}): ClusterView {
+  const cp3 = makePaneMember('d2034aa1', 'cp-3', { health: 'SLOW', level: 'warning' });
   const slow = {
     ...cp3,
     readings: {
       ...cp3.readings,
-      walFsyncP99: reading(0.0382, 'warning'),
-      backendCommitP99: reading(0.061, 'warning'),
-      applyBacklog: reading(198),
+      walFsyncP99: makePaneReading(0.0382, 'warning'),
+      backendCommitP99: makePaneReading(0.061, 'warning'),
+      applyBacklog: makePaneReading(198),
     },
   };
-  const members = [member('8e9e05c5', 'cp-1'), member('b71f2c10', 'cp-2', { role: 'leader' }), slow];
-  return view(members, {
+  const members = [makePaneMember('8e9e05c5', 'cp-1'), makePaneMember('b71f2c10', 'cp-2', { role: 'leader' }), slow];
+  return makePaneView(members, {
     findings: [fsyncFinding, commitFinding],
     alerts: [
-      makeAlert(fsyncFinding, at - 23_000, [0.004, 0.0714]),
-      makeAlert(commitFinding, at - 21_000, [0.0091, 0.118]),
+      makeAlert(fsyncFinding, viewTimeMs - 23_000, [0.004, 0.0714]),
+      makeAlert(commitFinding, viewTimeMs - 21_000, [0.0091, 0.118]),
     ],
     events: [
-      event('WARN', at - 21_000, 'cp-3', commitFinding.text, 'backend-commit-p99 d2034aa1'),
-      event('WARN', at - 23_000, 'cp-3', fsyncFinding.text, 'wal-fsync-p99 d2034aa1'),
-      event('MARK', at - 249_000, undefined, 'start drain cp-3'),
-      event('OK', at - 271_000, 'cp-1', 'reachable again after 4.2 s (restart, 3.6.3 -> 3.6.4)'),
-      event('CRIT', at - 275_000, 'cp-1', 'unreachable: ECONNREFUSED 10.0.0.11:2379 (quorum 2/3)'),
+      makeEvent('WARN', viewTimeMs - 21_000, 'cp-3', commitFinding.text, 'backend-commit-p99 d2034aa1'),
+      makeEvent('WARN', viewTimeMs - 23_000, 'cp-3', fsyncFinding.text, 'wal-fsync-p99 d2034aa1'),
+      makeEvent('MARK', viewTimeMs - 249_000, undefined, 'start drain cp-3'),
+      makeEvent('OK', viewTimeMs - 271_000, 'cp-1', 'reachable again after 4.2 s (restart, 3.6.3 -> 3.6.4)'),
+      makeEvent('CRIT', viewTimeMs - 275_000, 'cp-1', 'unreachable: ECONNREFUSED 10.0.0.11:2379 (quorum 2/3)'),
     ],
     ...changes,
   });
@@ -171,7 +171,7 @@ function makeAlert(finding: Finding, raisedAt: number, [min, max]: readonly numb
   };
 }
 
-export function event(
+export function makeEvent(
   kind: EventEntry['kind'],
   timeMs: number,
   subjectName: string | undefined,
@@ -181,14 +181,14 @@ export function event(
   return { at: timeMs, kind, subject: subjectName, subjectName, text, alertKey };
 }
 
-export const textOf = (lines: readonly Line[]) => lines.map((line) => line.map(({ text }) => text).join(''));
-export const screen = (lines: readonly Line[]) =>
-  textOf(lines)
+export const toLineTexts = (lines: readonly Line[]) => lines.map((line) => line.map(({ text }) => text).join(''));
+export const toScreenText = (lines: readonly Line[]) =>
+  toLineTexts(lines)
     .map((line) => line.trimEnd())
     .join('\n');
 
 /** Lists the differences between the size of a rendered pane and the rows and columns of its context. */
-export function wrongSizes(lines: readonly Line[], { rows, columns }: PaneContext): string[] {
+export function checkPaneSize(lines: readonly Line[], { rows, columns }: PaneContext): string[] {
   const errors = lines.flatMap((line, index) => {
     const width = line.reduce((sum, { text }) => sum + measureWidth(text), 0);
     return width === columns ? [] : [`line ${index} has ${width} of ${columns}`];
@@ -196,4 +196,4 @@ export function wrongSizes(lines: readonly Line[], { rows, columns }: PaneContex
   return lines.length === rows ? errors : [`${lines.length} of ${rows} lines`, ...errors];
 }
 
-export const tonesOf = (line: Line | undefined) => (line ?? []).map(({ text, tone }) => `${tone}:${text.trim()}`);
+export const listTones = (line: Line | undefined) => (line ?? []).map(({ text, tone }) => `${tone}:${text.trim()}`);

@@ -4,14 +4,14 @@ import type { WriterSample, WritesSample } from '../../../src/model/sample/write
 import type { ReducerContext } from '../../../src/ui/reduce/action.ts';
 import { reduce } from '../../../src/ui/reduce/reduce.ts';
 import { initialState, type UiState } from '../../../src/ui/state.ts';
-import { sampleOf, writesOf } from '../../model/samples.ts';
-import { screenOf } from '../replay/replay.ts';
+import { makeSample, makeWrites } from '../../model/samples.ts';
+import { renderReplayScreen } from '../replay/replay.ts';
 
 const row = (resource: string, writer: string | undefined, puts: number, more: Partial<WriterSample> = {}) => ({
   ...{ resource, writer, puts, namespace: 'ci' },
   ...more,
 });
-const busy = writesOf([
+const busy = makeWrites([
   row('configmaps', 'label-sync', 100, { keys: [{ key: '/registry/configmaps/ci/labels-7', writes: 60, bytes: 6e5 }] }),
   row('leases', 'kubelet', 4, { namespace: 'kube-node-lease' }),
   row('pods', undefined, 0, { deletes: 6, namespace: 'web' }),
@@ -23,8 +23,8 @@ const busy = writesOf([
 function shown(writes: WritesSample | undefined, state: Partial<UiState> = {}, columns = 120, rows = 40): string[] {
   const monitor = createMonitor({ windowSeconds: 30 });
   for (let seconds = 0; seconds <= 10; seconds += 2)
-    monitor.push({ ...sampleOf({ seconds, members: { a: {}, b: {}, c: {} } }), ...(writes && { writes }) });
-  return screenOf(monitor, columns, rows, { focus: 'members', ...state }).split('\n');
+    monitor.push({ ...makeSample({ seconds, members: { a: {}, b: {}, c: {} } }), ...(writes && { writes }) });
+  return renderReplayScreen(monitor, columns, rows, { focus: 'members', ...state }).split('\n');
 }
 
 const alone = { focus: 'writers', zoomed: true } as const;
@@ -36,7 +36,7 @@ const order = (lines: readonly string[]) => {
 
 test('next to the charts, each writer has one row with its whole name, sorted by rate', () => {
   const manager = row('leases', 'kube-controller-manager', 1);
-  const lines = shown(writesOf([...busy.writers, manager, row('masterleases', undefined, 1)]));
+  const lines = shown(makeWrites([...busy.writers, manager, row('masterleases', undefined, 1)]));
   const at = lines.findIndex((line) => line.includes('Top writers'));
   expect(lines.slice(at + 1, at + 6).map((line) => line.slice(80).replace(/ +/g, ' '))).toEqual([
     'label-sync ▇▇▇▇▇▇▇▇▇▇ 50/s',
@@ -55,12 +55,12 @@ function listed(writes: WritesSample): string[] {
 }
 
 test('a writer of few but large values comes first, and the rows then show bytes', () => {
-  const writes = writesOf([row('leases', 'kubelet', 20), row('configmaps', 'backup', 2, { bytes: 2 ** 21 })]);
+  const writes = makeWrites([row('leases', 'kubelet', 20), row('configmaps', 'backup', 2, { bytes: 2 ** 21 })]);
   expect(listed(writes)).toEqual(['backup 60M/min', 'kubelet 352K/min']);
 });
 
 test('without any named writer, the rows have only the prefix', () => {
-  const writes = writesOf([2, 8].map((puts) => row(`/app/${puts}/`, undefined, puts, { namespace: undefined })));
+  const writes = makeWrites([2, 8].map((puts) => row(`/app/${puts}/`, undefined, puts, { namespace: undefined })));
   expect(listed(writes)).toEqual(['/app/8/ 4/s', '/app/2/ 1/s']);
   expect(shown(writes, alone, 100)[4]).toMatch(/^RESOURCE /);
 });
@@ -70,13 +70,13 @@ test('the heading refers to the past once all frequent writers have stopped', ()
     const monitor = createMonitor({ windowSeconds: 30 });
     for (let seconds = 0; seconds <= 10; seconds += 2)
       monitor.push({
-        ...sampleOf({ seconds, members: { a: {}, b: {}, c: {} } }),
+        ...makeSample({ seconds, members: { a: {}, b: {}, c: {} } }),
         writes: seconds === 10 ? last : busy,
       });
-    return screenOf(monitor, 120, 40, { focus: 'members' });
+    return renderReplayScreen(monitor, 120, 40, { focus: 'members' });
   };
   expect(after(busy)).toMatch(/Top writers +\d+\/s, /);
-  expect(after(writesOf([]))).toMatch(/Recent writers +\d+\/s, /);
+  expect(after(makeWrites([]))).toMatch(/Recent writers +\d+\/s, /);
 });
 
 describe('alone on the screen', () => {
@@ -105,9 +105,9 @@ describe('alone on the screen', () => {
 
   test.each([
     [undefined, /available here\. Run etcdoc as root on a control-plane node, or pass --data-dir/],
-    [writesOf([], { seconds: 0, problem: 'only root can read the WAL in /x' }), /only root can read/],
-    [writesOf([], { seconds: 0 }), /waiting for the next sample/],
-    [writesOf([]), /no writes/],
+    [makeWrites([], { seconds: 0, problem: 'only root can read the WAL in /x' }), /only root can read/],
+    [makeWrites([], { seconds: 0 }), /waiting for the next sample/],
+    [makeWrites([]), /no writes/],
   ])('explains an empty list', (writes, expected) => expect(shown(writes, alone).join(' ')).toMatch(expected));
 });
 
@@ -115,8 +115,8 @@ test('Enter opens the selected writer even when light writers are hidden', () =>
   const monitor = createMonitor({ windowSeconds: 300 });
   const rare = row('leases', 'rare', 1, { bytes: 1 });
   for (let seconds = 0; seconds <= 60; seconds += 2) {
-    const writes = writesOf([row('pods', 'often', 100), ...(seconds === 44 ? [rare] : [])]);
-    monitor.push({ ...sampleOf({ seconds, members: { a: {} } }), writes });
+    const writes = makeWrites([row('pods', 'often', 100), ...(seconds === 44 ? [rare] : [])]);
+    monitor.push({ ...makeSample({ seconds, members: { a: {} } }), writes });
   }
   const view = monitor.latest;
   if (view === undefined) throw new Error('there is a view');
@@ -148,10 +148,11 @@ test('shows a past writer when the screen is paused at that time', () => {
   const monitor = createMonitor({ windowSeconds: 4 });
   for (let seconds = 0; seconds <= 40; seconds += 2)
     monitor.push({
-      ...sampleOf({ seconds, members: { a: {}, b: {}, c: {} } }),
-      writes: writesOf([row(seconds < 20 ? 'old' : 'new', 'x', 9)]),
+      ...makeSample({ seconds, members: { a: {}, b: {}, c: {} } }),
+      writes: makeWrites([row(seconds < 20 ? 'old' : 'new', 'x', 9)]),
     });
-  const at = (paused: number | undefined) => screenOf(monitor, 100, 24, { ...initialState, ...alone, paused });
+  const at = (paused: number | undefined) =>
+    renderReplayScreen(monitor, 100, 24, { ...initialState, ...alone, paused });
   expect(at(undefined)).toMatch(/^x +new in ci/m);
   expect(at(6)).toMatch(/^x +old in ci/m);
 });

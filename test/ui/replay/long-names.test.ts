@@ -5,7 +5,7 @@ import type { ClusterView } from '../../../src/model/view/view.ts';
 import { formatCheckReport } from '../../../src/report/check-text.ts';
 import type { FormatId } from '../../../src/report/format-id.ts';
 import { batchFormatters } from '../../../src/report/formats.ts';
-import { playTo, screenOf } from './replay.ts';
+import { renderReplayScreen, replayUntil } from './replay.ts';
 
 const clusters: readonly (readonly [whole: readonly string[], short: readonly string[]])[] = [
   [
@@ -39,7 +39,7 @@ const sizes = [
 
 /** A member has just been killed. */
 const played = (names: readonly string[]) =>
-  playTo('member-killed', 16, 30, { 'cp-1': names[0] ?? '', 'cp-2': names[1] ?? '', 'cp-3': names[2] ?? '' });
+  replayUntil('member-killed', 16, 30, { 'cp-1': names[0] ?? '', 'cp-2': names[1] ?? '', 'cp-3': names[2] ?? '' });
 
 const latest = (monitor: Monitor): ClusterView => {
   if (!monitor.latest) throw new Error('the recording is empty');
@@ -56,7 +56,7 @@ test.each([
 ])('members with %s have a line each at every size', async (_, whole, short) => {
   const monitor = await played(whole);
   for (const [columns, rows] of sizes) {
-    const lines = screenOf(monitor, columns, rows).split('\n');
+    const lines = renderReplayScreen(monitor, columns, rows).split('\n');
     for (const name of short) expect(lines.filter((line) => line.slice(2).startsWith(`${name} `))).toHaveLength(1);
     expect(lines[0]).toContain(`${short[0]} is unreach`);
   }
@@ -64,7 +64,7 @@ test.each([
 
 describe.each(clusters)('%j', (whole, short) => {
   test.each(sizes)('are distinguishable everywhere at %ix%i', async (columns, rows) => {
-    const screen = screenOf(await played(whole), columns, rows);
+    const screen = renderReplayScreen(await played(whole), columns, rows);
     const lines = screen.split('\n');
     // The table: a line for each, called by what no other has.
     for (const name of short) expect(lines.filter((line) => line.slice(2).startsWith(`${name} `))).toHaveLength(1);
@@ -84,7 +84,7 @@ describe.each(clusters)('%j', (whole, short) => {
     const monitor = await played(whole);
     const view = latest(monitor);
     const [first = ''] = whole;
-    expect(screenOf(monitor, 80, 24, { overlay: { kind: 'detail' } })).toContain(first);
+    expect(renderReplayScreen(monitor, 80, 24, { overlay: { kind: 'detail' } })).toContain(first);
     for (const name of whole) expect(print('ndjson', view)).toContain(`"${name}"`);
     const alert = view.alerts.find(({ check }) => check === 'member-down');
     if (!alert) throw new Error('no alert of the member that is down');

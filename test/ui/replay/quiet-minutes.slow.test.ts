@@ -6,9 +6,9 @@ import { createMonitor } from '../../../src/model/monitor.ts';
 import { buildFrame } from '../../../src/ui/frame.ts';
 import { diffFrames } from '../../../src/ui/ink/frame-update.ts';
 import { initialState } from '../../../src/ui/state.ts';
-import { colorLook, painted } from '../drawn.ts';
-import { hostOf } from '../host.ts';
-import { screenOf } from './replay.ts';
+import { colorDisplay, renderAnsiScreen } from '../drawn.ts';
+import { makeFakeHost } from '../host.ts';
+import { renderReplayScreen } from './replay.ts';
 
 const recording = join(import.meta.dirname, '../../fixtures/kubernetes/maintenance-hour.ndjson.gz');
 const time = (clock: string) => Date.parse(`2026-12-17T${clock}:00Z`);
@@ -20,16 +20,16 @@ const refreshBytes: number[] = [];
 
 beforeAll(async () => {
   const monitor = createMonitor({ windowSeconds: 60 });
-  const { host } = hostOf(monitor, { now: () => monitor.latest?.at ?? 0 });
+  const { host } = makeFakeHost(monitor, { now: () => monitor.latest?.at ?? 0 });
   let shown: string[] | undefined;
   for await (const sample of readSamples(recording)) {
     if (sample.at > time('07:55')) break;
     if (sample.at < time('07:40')) continue;
     monitor.push(sample);
     if (sample.at <= time('07:50')) continue;
-    frames.push(screenOf(monitor, 80, 24, { windowSeconds: 60 }).split('\n'));
+    frames.push(renderReplayScreen(monitor, 80, 24, { windowSeconds: 60 }).split('\n'));
     if (sample.at > time('07:52')) continue;
-    const next = painted(buildFrame(host, initialState, colorLook, 200, 50)).split('\n');
+    const next = renderAnsiScreen(buildFrame(host, initialState, colorDisplay, 200, 50)).split('\n');
     if (shown) refreshBytes.push(Buffer.byteLength(diffFrames(shown, next)));
     shown = next;
   }

@@ -1,6 +1,6 @@
 import stringWidth from 'string-width';
 import { describe, expect, test } from 'vitest';
-import { playTo, screenOf } from './replay.ts';
+import { renderReplayScreen, replayUntil } from './replay.ts';
 
 type Moment = {
   readonly recording: string;
@@ -71,7 +71,7 @@ describe.each(moments)('$recording, $moment', ({ recording, at, moment, says }) 
     [80, 24],
     [120, 40],
   ])('at %ix%i', async (columns, rows) => {
-    const lines = screenOf(await playTo(recording, at), columns, rows).split('\n');
+    const lines = renderReplayScreen(await replayUntil(recording, at), columns, rows).split('\n');
     expect(lines.length).toBeLessThanOrEqual(rows);
     expect(lines.filter((line) => stringWidth(line) > columns)).toEqual([]);
     const screen = `${lines.join('\n')}\n`;
@@ -81,5 +81,5 @@ describe.each(moments)('$recording, $moment', ({ recording, at, moment, says }) 
 });
 
 test('a small screen keeps the first step for a database that is full of live data', async () => {
-  expect(screenOf(await playTo('nospace', 14), 60, 12)).toMatch(/\ndo +1\. Delete unneeded keys/);
+  expect(renderReplayScreen(await replayUntil('nospace', 14), 60, 12)).toMatch(/\ndo +1\. Delete unneeded keys/);
 });

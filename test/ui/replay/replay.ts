@@ -5,12 +5,12 @@ import { createMonitor, type Monitor } from '../../../src/model/monitor.ts';
 import { renderScreenText } from '../../../src/ui/dashboard.tsx';
 import { buildFrame } from '../../../src/ui/frame.ts';
 import { initialState, type UiState } from '../../../src/ui/state.ts';
-import { hostOf } from '../host.ts';
+import { makeFakeHost } from '../host.ts';
 
 const recordings = join(import.meta.dirname, '../../fixtures/recordings');
 
 /** Replays the first `seconds` of a recording into a new monitor at full speed. `names` renames members. */
-export async function playTo(
+export async function replayUntil(
   recording: string,
   seconds: number,
   windowSeconds = 30,
@@ -30,8 +30,13 @@ export async function playTo(
 }
 
 /** Returns the screen that `etcdoc top --replay` shows for a monitor at this size, without colors. */
-export function screenOf(monitor: Monitor, columns: number, rows: number, state: Partial<UiState> = {}): string {
-  const { host } = hostOf(monitor, {
+export function renderReplayScreen(
+  monitor: Monitor,
+  columns: number,
+  rows: number,
+  state: Partial<UiState> = {},
+): string {
+  const { host } = makeFakeHost(monitor, {
     mode: 'replay',
     endpoints: ['recording'],
     intervalSeconds: 1,

@@ -6,8 +6,8 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { openHost } from '../../../../src/collector/discovery/host-files.ts';
 import { readUnit } from '../../../../src/collector/discovery/systemd/read-unit.ts';
 import { parseUnitEnvFile, splitUnitValue } from '../../../../src/collector/discovery/systemd/unit-syntax.ts';
-import { write } from '../lay-out.ts';
-import { writtenUnit } from './written-units.ts';
+import { writeHostFile } from '../lay-out.ts';
+import { arbitraryUnitFiles } from './written-units.ts';
 
 let root = '';
 beforeEach(() => {
@@ -16,10 +16,10 @@ beforeEach(() => {
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 const place = (files: Readonly<Record<string, string>>) => {
-  for (const [file, text] of Object.entries(files)) write(join(root, file), text);
+  for (const [file, text] of Object.entries(files)) writeHostFile(join(root, file), text);
 };
 const link = (target: string, path: string) => {
-  write(join(root, `${dirname(path)}/.kept`), '');
+  writeHostFile(join(root, `${dirname(path)}/.kept`), '');
   symlinkSync(target, join(root, path));
 };
 const read = (name = 'etcd.service') => readUnit(openHost(root), name);
@@ -170,7 +170,7 @@ test('variables round-trip through an environment file', () => {
 
 test('no unit file content makes parsing throw', () => {
   fc.assert(
-    fc.property(writtenUnit, ({ unit, environmentFiles }) => {
+    fc.property(arbitraryUnitFiles, ({ unit, environmentFiles }) => {
       place({ [`${own}/etcd.service`]: unit });
       expect(read()?.args.length).toBeGreaterThanOrEqual(0);
       for (const text of Object.values(environmentFiles)) parseUnitEnvFile(text);

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 
 /** The files of a systemd service. Drop-ins are keyed by `directory/name`, and environment files by name. */
-export type WrittenUnit = {
+export type UnitFiles = {
   readonly unit: string;
   readonly dropIns: Readonly<Record<string, string>>;
   readonly environmentFiles: Readonly<Record<string, string>>;
@@ -48,7 +48,7 @@ const environmentFragments = [
 ];
 
 /** Generates service files with both common and malformed syntax. */
-export const writtenUnit: fc.Arbitrary<WrittenUnit> = fc.record({
+export const arbitraryUnitFiles: fc.Arbitrary<UnitFiles> = fc.record({
   unit: section.map((extra) => `[Service]\nExecStart=PROGRAM first\n${extra}`),
   dropIns: fc.dictionary(
     fc.constantFrom('etc/10-a.conf', 'run/10-a.conf', 'run/50-b.conf', 'etc/90-c.conf', 'run/20-d.txt'),

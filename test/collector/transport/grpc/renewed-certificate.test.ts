@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { createHttp2Link } from '../../../../src/collector/transport/grpc/http2-link.ts';
 import { openTlsStore } from '../../../../src/collector/transport/tls-store.ts';
-import { createAuthority, expiresSoon, issueServerCert, writeAuthority } from '../../../lab/certificates.ts';
+import { createAuthority, issueServerCert, makeExpiringOptions, writeAuthority } from '../../../lab/certificates.ts';
 import { listen } from '../../../lab/listen.ts';
 
 const day = 86_400_000;
@@ -15,7 +15,7 @@ test('detects a renewed certificate while the connection stays open', async () =
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-renewed-'));
   const authority = await createAuthority();
   const ca = writeAuthority(directory, authority);
-  const server = createSecureServer(await issueServerCert(authority, expiresSoon(3)));
+  const server = createSecureServer(await issueServerCert(authority, makeExpiringOptions(3)));
   server.on('stream', (stream) => {
     stream.respond({ ':status': 200 });
     stream.end();

@@ -3,10 +3,24 @@ import { describe, expect, test } from 'vitest';
 import { maxLogLineChars } from '../../../../src/diagnostics/server-log/parse/line-meta.ts';
 import { createEntryReader, readLogEntries } from '../../../../src/diagnostics/server-log/parse/read-entries.ts';
 import { measureCpuSeconds } from '../../../cpu-time.ts';
-import { entriesOf, etcdLines, gistOf, iso, older, olderMessage, read, slow } from './entries.ts';
+import {
+  capnslogLine,
+  capnslogMessage,
+  lineTimeIso,
+  parseEntries,
+  parseEtcdLines,
+  parseLogText,
+  slowFsyncLine,
+  summarizeEntries,
+} from './entries.ts';
 
-const apply = `{"level":"warn","ts":"${iso}","caller":"txn/util.go:93","msg":"apply request took too long","took":"150ms","request":"put:<key:\\"/a b\\" > {x} ","detail":{"read_only":true},"size":12345}`;
-const prefixes = fc.constantFrom('', 'Dec 22 07:19:19 cp-1 etcd[8]: ', `${iso} stderr F `, '[pod/etcd-cp-1/etcd] ');
+const apply = `{"level":"warn","ts":"${lineTimeIso}","caller":"txn/util.go:93","msg":"apply request took too long","took":"150ms","request":"put:<key:\\"/a b\\" > {x} ","detail":{"read_only":true},"size":12345}`;
+const prefixes = fc.constantFrom(
+  '',
+  'Dec 22 07:19:19 cp-1 etcd[8]: ',
+  `${lineTimeIso} stderr F `,
+  '[pod/etcd-cp-1/etcd] ',
+);
 const runs = { numRuns: 600 };
 
 describe('lines that a terminal has wrapped', () => {
@@ -15,8 +29,8 @@ describe('lines that a terminal has wrapped', () => {
   test('are joined at any width', () => {
     fc.assert(
       fc.property(fc.integer({ min: 40, max: 220 }), prefixes, (width, prefix) => {
-        const lines = [apply, older, slow, older, apply].map((line) => prefix + line);
-        expect(entriesOf(...lines.flatMap((line) => wrap(line, width)))).toEqual(entriesOf(...lines));
+        const lines = [apply, capnslogLine, slowFsyncLine, capnslogLine, apply].map((line) => prefix + line);
+        expect(parseEntries(...lines.flatMap((line) => wrap(line, width)))).toEqual(parseEntries(...lines));
       }),
       runs,
     );
@@ -24,18 +38,20 @@ describe('lines that a terminal has wrapped', () => {
 
   test('regain a space lost in copying', () => {
     const rows = [apply, apply].flatMap((line) => wrap(line, apply.indexOf(' request') + 1));
-    expect(etcdLines(...rows.map((row) => row.trimEnd()))).toEqual(etcdLines(apply, apply));
+    expect(parseEtcdLines(...rows.map((row) => row.trimEnd()))).toEqual(parseEtcdLines(apply, apply));
   });
 
   test("are not joined with another program's line", () =>
-    expect(gistOf(entriesOf(older, 'backup: no space left on device'))).toEqual([`warning: ${olderMessage}`]));
+    expect(summarizeEntries(parseEntries(capnslogLine, 'backup: no space left on device'))).toEqual([
+      `warning: ${capnslogMessage}`,
+    ]));
 });
 
 describe('a truncated line', () => {
   const marks = fc.constantFrom('>', '...', '…', '$');
 
   test('is kept, without partial values', () => {
-    const [whole] = etcdLines(apply);
+    const [whole] = parseEtcdLines(apply);
     fc.assert(
       fc.property(
         fc.integer({ min: 9, max: apply.length - 1 }),
@@ -43,7 +59,7 @@ describe('a truncated line', () => {
         prefixes,
         (length, mark, prefix) => {
           const cut = prefix + apply.slice(0, length) + mark;
-          const entries = entriesOf(cut, cut, prefix + slow);
+          const entries = parseEntries(cut, cut, prefix + slowFsyncLine);
           expect(entries).toHaveLength(3);
           const [first] = entries;
           if (length < apply.indexOf(',"took"')) expect(first).toMatchObject({ kind: 'unparsed', lineNumber: 1 });
@@ -57,8 +73,8 @@ describe('a truncated line', () => {
 
   test('is kept in the legacy format, without partial durations', () => {
     fc.assert(
-      fc.property(fc.integer({ min: 28, max: older.length - 1 }), marks, prefixes, (length, mark, prefix) => {
-        const [gist, ...more] = gistOf(entriesOf(prefix + older.slice(0, length) + mark));
+      fc.property(fc.integer({ min: 28, max: capnslogLine.length - 1 }), marks, prefixes, (length, mark, prefix) => {
+        const [gist, ...more] = summarizeEntries(parseEntries(prefix + capnslogLine.slice(0, length) + mark));
         expect(more).toEqual([]);
         expect(gist).toMatch(/^unread|^cut .*(?:[a-z]|\(150ms\))$/);
         expect(gist).not.toMatch(/\(\d*m?s?$/);
@@ -68,62 +84,68 @@ describe('a truncated line', () => {
   });
 
   test.each([
-    [older.slice(0, older.indexOf('s) to')), `cut warning: ${olderMessage.replace(/ \(.*/, '')}`],
-    [older.slice(0, 90), 'unread: cut'],
-    [`${slow.slice(0, 70)}>`, 'unread: pager'],
-    [`${slow.slice(0, 108)}…s"}`, 'cut warning: slow fdatasync'],
-    [JSON.stringify({ log: slow }).slice(0, 135), 'cut warning: slow fdatasync'],
-    [JSON.stringify(JSON.parse(slow), null, 2).slice(0, 130), 'cut warning: slow fdatasync'],
+    [capnslogLine.slice(0, capnslogLine.indexOf('s) to')), `cut warning: ${capnslogMessage.replace(/ \(.*/, '')}`],
+    [capnslogLine.slice(0, 90), 'unread: cut'],
+    [`${slowFsyncLine.slice(0, 70)}>`, 'unread: pager'],
+    [`${slowFsyncLine.slice(0, 108)}…s"}`, 'cut warning: slow fdatasync'],
+    [JSON.stringify({ log: slowFsyncLine }).slice(0, 135), 'cut warning: slow fdatasync'],
+    [JSON.stringify(JSON.parse(slowFsyncLine), null, 2).slice(0, 130), 'cut warning: slow fdatasync'],
     ['2026-12-22 07:19:19.631000 I | rafthttp: stopping peer aa4f...', 'info: rafthttp: stopping peer aa4f...'],
-    [slow.replaceAll('"', '&quot;'), 'unread: form'],
-    [slow.replaceAll('"', '“'), 'unread: form'],
-    [`level=warn ts=${iso} caller=wal/wal.go:808 msg="slow fdatasync"`, 'unread: form'],
-    [`${iso} cp-1 etcd[8]: {"ts":"${iso}","severity":"warn"}`, 'unread: form'],
-    [`${iso} cp-1 etcd[8]: ${slow.slice(80)}`, 'unread: form'],
-    [`${iso} cp-1 etcd[8]: Get "http://a": refused`, 'unknown: Get "http://a": refused'],
-    [`${iso} cp-1 etcd[8]: starting as etcd member...`, 'unknown: starting as etcd member...'],
+    [slowFsyncLine.replaceAll('"', '&quot;'), 'unread: form'],
+    [slowFsyncLine.replaceAll('"', '“'), 'unread: form'],
+    [`level=warn ts=${lineTimeIso} caller=wal/wal.go:808 msg="slow fdatasync"`, 'unread: form'],
+    [`${lineTimeIso} cp-1 etcd[8]: {"ts":"${lineTimeIso}","severity":"warn"}`, 'unread: form'],
+    [`${lineTimeIso} cp-1 etcd[8]: ${slowFsyncLine.slice(80)}`, 'unread: form'],
+    [`${lineTimeIso} cp-1 etcd[8]: Get "http://a": refused`, 'unknown: Get "http://a": refused'],
+    [`${lineTimeIso} cp-1 etcd[8]: starting as etcd member...`, 'unknown: starting as etcd member...'],
     ['{"SYSLOG_IDENTIFIER":"etcd","MESSAGE":null}', 'unread: too-long'],
-  ])('%s', (text, gist) => expect(gistOf(entriesOf(text, slow))).toEqual([gist, 'warning: slow fdatasync']));
+  ])('%s', (text, gist) =>
+    expect(summarizeEntries(parseEntries(text, slowFsyncLine))).toEqual([gist, 'warning: slow fdatasync']),
+  );
 
   test('is not joined with the next line when its last fragment is missing', () =>
-    expect(gistOf(entriesOf(`${iso} stderr P ${slow.slice(0, 110)}`, `${iso} stderr F ${slow}`))).toEqual([
-      'cut warning: slow fdatasync',
-      'warning: slow fdatasync',
-    ]));
+    expect(
+      summarizeEntries(
+        parseEntries(
+          `${lineTimeIso} stderr P ${slowFsyncLine.slice(0, 110)}`,
+          `${lineTimeIso} stderr F ${slowFsyncLine}`,
+        ),
+      ),
+    ).toEqual(['cut warning: slow fdatasync', 'warning: slow fdatasync']));
 
   test('is harmless if it is the first line and lacks its start', () => {
-    for (let from = slow.indexOf('":'); from < slow.length; from++)
-      expect(gistOf(entriesOf(slow.slice(from), slow))).toEqual(['warning: slow fdatasync']);
+    for (let from = slowFsyncLine.indexOf('":'); from < slowFsyncLine.length; from++)
+      expect(summarizeEntries(parseEntries(slowFsyncLine.slice(from), slowFsyncLine))).toEqual([
+        'warning: slow fdatasync',
+      ]);
   });
 
   test('is not reported if another program wrote it', () =>
-    expect(gistOf(entriesOf('Dec 22 07:19:19 cp-1 shop[1]: {"level":"warn","ts":"2026>'))).toEqual([]));
+    expect(summarizeEntries(parseEntries('Dec 22 07:19:19 cp-1 shop[1]: {"level":"warn","ts":"2026>'))).toEqual([]));
 });
 
 describe('a long line', () => {
-  const long = (length: number) => slow.replace('"took"', `"stacktrace":"${'a'.repeat(length)}","took"`);
+  const long = (length: number) => slowFsyncLine.replace('"took"', `"stacktrace":"${'a'.repeat(length)}","took"`);
   const inParts = (line: string) =>
     (line.match(/.{1,16384}/g) ?? [])
-      .map((part, at, all) => `${iso} stderr ${at < all.length - 1 ? 'P' : 'F'} ${part}`)
+      .map((part, at, all) => `${lineTimeIso} stderr ${at < all.length - 1 ? 'P' : 'F'} ${part}`)
       .join('\n');
 
   test.each([
     ['whole', (line: string) => line],
-    ['behind a prefix', (line: string) => `${iso} ${line}`],
+    ['behind a prefix', (line: string) => `${lineTimeIso} ${line}`],
     ['in parts', inParts],
   ])('is read up to a limit, %s', (_, wrap) => {
-    expect(gistOf(entriesOf(wrap(long(2_000_000)), wrap(long(maxLogLineChars)), wrap(slow)))).toEqual([
-      'warning: slow fdatasync',
-      'unread: too-long',
-      'warning: slow fdatasync',
-    ]);
+    expect(
+      summarizeEntries(parseEntries(wrap(long(2_000_000)), wrap(long(maxLogLineChars)), wrap(slowFsyncLine))),
+    ).toEqual(['warning: slow fdatasync', 'unread: too-long', 'warning: slow fdatasync']);
   });
 
   test('is parsed incrementally if it is an array', () => {
     let count = 0;
     const reader = createEntryReader({ isLocal: false }, ({ kind }) => (count += kind === 'etcd' ? 1 : 0));
     reader.write('{"hits":{"hits":[');
-    for (let piece = 0; piece < 400; piece++) reader.write(`{"_source":${slow}},`.repeat(100));
+    for (let piece = 0; piece < 400; piece++) reader.write(`{"_source":${slowFsyncLine}},`.repeat(100));
     expect(count).toBeGreaterThan(37_000);
     reader.end();
     expect(count).toBe(40_000);
@@ -132,7 +154,7 @@ describe('a long line', () => {
 
 test('keeps lines parsed before a read error', async () => {
   async function* failing() {
-    yield `${slow}\n`;
+    yield `${slowFsyncLine}\n`;
     throw new Error('cut off');
   }
   const kinds: string[] = [];
@@ -159,9 +181,18 @@ test.each([
     '\tinfo\t',
     ' etcd: ',
   ],
-  ...['value:\\', '\x1b[', '> ', `${iso} `, '"hits":[{', '{\n', 'a\n', '"a"=>'],
+  ...['value:\\', '\x1b[', '> ', `${lineTimeIso} `, '"hits":[{', '{\n', 'a\n', '"a"=>'],
 ])('parses repeated %j quickly', (part) => {
   const text = part.repeat((part.includes('\n') ? 5000 : 100_000) / part.length);
-  const prefixes = ['', '{"', '[', older, `${iso}\twarn\t`, 'Dec 22 07:19:19 cp-1 etcd[8]: ', 'log,a\n"', 'panic: '];
-  expect(measureCpuSeconds(() => prefixes.map((prefix) => read(prefix + text)))).toBeLessThan(3);
+  const prefixes = [
+    '',
+    '{"',
+    '[',
+    capnslogLine,
+    `${lineTimeIso}\twarn\t`,
+    'Dec 22 07:19:19 cp-1 etcd[8]: ',
+    'log,a\n"',
+    'panic: ',
+  ];
+  expect(measureCpuSeconds(() => prefixes.map((prefix) => parseLogText(prefix + text)))).toBeLessThan(3);
 });

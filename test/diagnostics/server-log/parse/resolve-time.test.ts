@@ -1,12 +1,12 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import type { LogOrigin } from '../../../../src/diagnostics/server-log/parse/read-entries.ts';
-import { read, slow } from './entries.ts';
+import { parseLogText, slowFsyncLine } from './entries.ts';
 
 afterEach(() => vi.unstubAllEnvs());
 
 function timesOf(lines: readonly string[], origin?: LogOrigin) {
   vi.stubEnv('TZ', 'Asia/Shanghai');
-  const { entries, notes } = read(lines.join('\n'), origin);
+  const { entries, notes } = parseLogText(lines.join('\n'), origin);
   const all = entries.flatMap((one) => (one.kind === 'etcd' ? one.line.at : one.at) ?? []);
   return { times: all.map((at) => new Date(at).toISOString().slice(0, 16)), notes };
 }
@@ -29,11 +29,13 @@ test("a time without a zone is UTC in an explicit file, and host time in the hos
 test('adds no note when nothing relevant was inferred', () => {
   const inContainer = `2025-03-04T12:15:00.2Z stderr F ${older('2025-03-04 14:15')}`;
   expect(timesOf([inContainer], { isLocal: true })).toEqual({ times: ['2025-03-04T12:15'], notes: [] });
-  expect(timesOf([`Dec 22 07:19:19 cp-1 etcd[1]: ${slow}`, 'Dec 22 07:19:20 cp-1 cron[2]: a']).notes).toEqual([]);
+  expect(timesOf([`Dec 22 07:19:19 cp-1 etcd[1]: ${slowFsyncLine}`, 'Dec 22 07:19:20 cp-1 cron[2]: a']).notes).toEqual(
+    [],
+  );
 });
 
 test("infers a prefix's year and time zone from a later line that has both", () => {
-  const lines = [systemd('Dec 22 12:48'), `Dec 22 12:49:19 cp-1 etcd[1]: ${slow}`];
+  const lines = [systemd('Dec 22 12:48'), `Dec 22 12:49:19 cp-1 etcd[1]: ${slowFsyncLine}`];
   expect(timesOf(lines, changed('2030-01-01'))).toEqual({
     times: ['2026-12-22T07:18', '2026-12-22T07:19'],
     notes: [

@@ -1,22 +1,26 @@
 import type { ClusterSample } from '../../../../src/model/sample/sample.ts';
 import type { MemberPlan } from '../../samples.ts';
-import { peersPage, samplesUntil } from '../views.ts';
+import { makePeersPage, simulateSamples } from '../views.ts';
 
 /** Simulates a cluster in which only `a` is reachable, although it is connected to both peers. */
-export function onlyOneAnswers(plan: MemberPlan = {}): ClusterSample[] {
+export function simulateOneReachable(plan: MemberPlan = {}): ClusterSample[] {
   const unknown: MemberPlan = { ...plan, status: false, page: false, error: 'address' };
-  return samplesUntil(20, (at) => ({ a: { ...plan, page: peersPage(at, { b: 1, c: 1 }) }, b: unknown, c: unknown }));
+  return simulateSamples(20, (at) => ({
+    a: { ...plan, page: makePeersPage(at, { b: 1, c: 1 }) },
+    b: unknown,
+    c: unknown,
+  }));
 }
 
 export const onLocalhost: MemberPlan = { clientUrls: ['https://localhost:2379'] };
 
-const behindOneAddress = samplesUntil(20, () => ({})).map((sample) => ({
+const behindOneAddress = simulateSamples(20, () => ({})).map((sample) => ({
   ...sample,
   members: sample.members.map((member) => ({ ...member, endpoint: 'https://etcd:2379' })),
 }));
 
 export const addressUnknown: readonly (readonly ClusterSample[])[] = [
-  onlyOneAnswers(onLocalhost),
-  onlyOneAnswers(),
+  simulateOneReachable(onLocalhost),
+  simulateOneReachable(),
   behindOneAddress,
 ];

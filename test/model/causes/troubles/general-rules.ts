@@ -1,16 +1,16 @@
-import { idOf, type MemberPlan, type Page, pageAfter } from '../../samples.ts';
-import { type MemberPlans, peersPage, samplesUntil } from '../views.ts';
+import { type MemberPlan, makePage, type Page, toMemberId } from '../../samples.ts';
+import { type MemberPlans, makePeersPage, simulateSamples } from '../views.ts';
 
 /** Plans healthy members, and adds these metrics to the page of the named one. */
 export const withPage =
   (name: string, page: (at: number) => Page, plan: MemberPlan = {}): MemberPlans =>
-  (at) => ({ [name]: { page: pageAfter(at, page(at)), ...plan } });
+  (at) => ({ [name]: { page: makePage(at, page(at)), ...plan } });
 
-export const stalledFsyncs = (at: number, count: number): Page => ({
+export const makeStalledFsyncs = (at: number, count: number): Page => ({
   etcd_disk_wal_fsync_duration_seconds: { 0.002: 100 * at, 2.048: 0, 4.096: 0, 8.192: count, Infinity: 0 },
 });
 
-export const calls = (method: string, code = 'OK') =>
+export const toGrpcSeries = (method: string, code = 'OK') =>
   `grpc_server_handled_total{grpc_code="${code}",grpc_method="${method}"}`;
 
 export const defragmenting = withPage(
@@ -23,26 +23,26 @@ export const defragmenting = withPage(
   { status: false, error: 'timeout' },
 );
 
-export const failedSnapshots =
+export const withFailedSnapshots =
   (count: (at: number) => number, state: 'hung' | 'down'): MemberPlans =>
   (at) => ({
-    a: { page: pageAfter(at, { [`etcd_network_snapshot_send_failures{To="${idOf('c')}"}`]: count(at) }) },
+    a: { page: makePage(at, { [`etcd_network_snapshot_send_failures{To="${toMemberId('c')}"}`]: count(at) }) },
     c: state,
   });
 
-const connected = samplesUntil(20, (at) => ({
-  a: { page: peersPage(at, { c: 1 }) },
-  b: { page: peersPage(at, { c: 1 }) },
+const connected = simulateSamples(20, (at) => ({
+  a: { page: makePeersPage(at, { c: 1 }) },
+  b: { page: makePeersPage(at, { c: 1 }) },
   c: 'hung',
 }));
 const peerPort = { at: 0, url: 'https://c:2380', state: 'answers', clientState: 'silent' } as const;
 
 export const generalIncidents = {
-  defragmentation: [samplesUntil(20, defragmenting), samplesUntil(310, defragmenting)],
+  defragmentation: [simulateSamples(20, defragmenting), simulateSamples(310, defragmenting)],
   'snapshot-failing': [
-    samplesUntil(
+    simulateSamples(
       20,
-      failedSnapshots((at) => at, 'hung'),
+      withFailedSnapshots((at) => at, 'hung'),
     ),
   ],
   'not-catching-up': [
@@ -52,33 +52,33 @@ export const generalIncidents = {
     })),
   ],
   'quota-differs': [
-    samplesUntil(
+    simulateSamples(
       4,
       withPage('b', () => ({ etcd_server_quota_backend_bytes: 2 ** 28 })),
     ),
   ],
   'expensive-calls': [
-    samplesUntil(
+    simulateSamples(
       20,
-      withPage('b', (at) => ({ process_cpu_seconds_total: at, [calls('Authenticate')]: 12 * at })),
+      withPage('b', (at) => ({ process_cpu_seconds_total: at, [toGrpcSeries('Authenticate')]: 12 * at })),
     ),
   ],
   'resource-leak': [
-    samplesUntil(
+    simulateSamples(
       40,
       withPage('b', (at) => ({ etcd_debugging_mvcc_watcher_total: 50 * at })),
     ),
   ],
   'recent-stall': [
-    samplesUntil(
+    simulateSamples(
       90,
-      withPage('b', (at) => stalledFsyncs(at, at < 10 ? 0 : 1)),
+      withPage('b', (at) => makeStalledFsyncs(at, at < 10 ? 0 : 1)),
     ),
   ],
   'earlier-stall': [
-    samplesUntil(
+    simulateSamples(
       4,
-      withPage('b', (at) => stalledFsyncs(at, 2)),
+      withPage('b', (at) => makeStalledFsyncs(at, 2)),
     ),
   ],
 };

@@ -1,14 +1,14 @@
 import type { ClusterSample } from '../../../../src/model/sample/sample.ts';
-import { samplesUntil } from '../views.ts';
-import { waitingPort, withPorts } from './peer-ports.ts';
+import { simulateSamples } from '../views.ts';
+import { makeWaitingPort, withPorts } from './peer-ports.ts';
 
 export const memberStarting: readonly (readonly ClusterSample[])[] = [
   withPorts(
-    samplesUntil(20, () => ({ c: 'hung' })),
-    { c: waitingPort('c') },
+    simulateSamples(20, () => ({ c: 'hung' })),
+    { c: makeWaitingPort('c') },
   ),
   withPorts(
-    samplesUntil(20, () => ({ a: 'hung', b: 'down', c: 'down' })),
-    { a: waitingPort('a') },
+    simulateSamples(20, () => ({ a: 'hung', b: 'down', c: 'down' })),
+    { a: makeWaitingPort('a') },
   ),
 ];

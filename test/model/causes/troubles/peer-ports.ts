@@ -1,12 +1,12 @@
 import type { PeerCertificate, PeerPortSample } from '../../../../src/model/sample/peer-port-sample.ts';
 import type { ClusterSample, EndpointSample } from '../../../../src/model/sample/sample.ts';
-import { beginning, sampleOf } from '../../samples.ts';
+import { makeSample, startTimeMs } from '../../samples.ts';
 
 const dayMs = 86_400_000;
 
 /** Builds the peer port of a healthy member. `changes` applies to its otherwise valid certificate. */
-export const portOf = (name: string, changes: Partial<PeerCertificate> = {}): PeerPortSample => ({
-  at: beginning,
+export const makePeerPort = (name: string, changes: Partial<PeerCertificate> = {}): PeerPortSample => ({
+  at: startTimeMs,
   url: `https://${name}:2380`,
   state: 'answers',
   wantsCertificate: true,
@@ -16,16 +16,16 @@ export const portOf = (name: string, changes: Partial<PeerCertificate> = {}): Pe
     names: [name],
     fitsHost: true,
     usages: ['serverAuth', 'clientAuth'],
-    notBefore: beginning - dayMs,
-    notAfter: beginning + 300 * dayMs,
+    notBefore: startTimeMs - dayMs,
+    notAfter: startTimeMs + 300 * dayMs,
     isOfOurCa: true,
     ...changes,
   },
 });
 
 /** Builds the peer port of a member that does not serve clients yet. */
-export const waitingPort = (name: string, changes: Partial<PeerCertificate> = {}): PeerPortSample => ({
-  ...portOf(name, changes),
+export const makeWaitingPort = (name: string, changes: Partial<PeerCertificate> = {}): PeerPortSample => ({
+  ...makePeerPort(name, changes),
   clientState: 'silent',
 });
 
@@ -36,7 +36,7 @@ export const withPorts = (
   from = 0,
 ): ClusterSample[] =>
   samples.map((sample) =>
-    sample.at < beginning + from * 1000
+    sample.at < startTimeMs + from * 1000
       ? sample
       : { ...sample, members: sample.members.map((member) => ({ ...member, peerPort: ports[member.name] })) },
   );
@@ -45,7 +45,9 @@ export const withPorts = (
  * Builds a sample without a member list. Each endpoint refuses the connection, or times out and optionally has a peer
  * port.
  */
-export function unlisted(ports: Readonly<Record<string, PeerPortSample | 'refused' | 'silent'>>): ClusterSample[] {
+export function makeUnlistedSamples(
+  ports: Readonly<Record<string, PeerPortSample | 'refused' | 'silent'>>,
+): ClusterSample[] {
   const endpoints = Object.entries(ports).map(
     ([name, port]): EndpointSample => ({
       endpoint: `https://${name}:2379`,
@@ -56,5 +58,5 @@ export function unlisted(ports: Readonly<Record<string, PeerPortSample | 'refuse
       peerPort: typeof port === 'string' ? undefined : port,
     }),
   );
-  return [{ ...sampleOf({ seconds: 0, members: {}, endpoints }), clusterId: undefined }];
+  return [{ ...makeSample({ seconds: 0, members: {}, endpoints }), clusterId: undefined }];
 }

@@ -1,15 +1,15 @@
 import type { ClusterSample } from '../../../../src/model/sample/sample.ts';
-import { type Page, pageAfter } from '../../samples.ts';
-import { samplesUntil } from '../views.ts';
+import { makePage, type Page } from '../../samples.ts';
+import { simulateSamples } from '../views.ts';
 
 /** Builds the counter of the gRPC calls that returned `code`. */
-export const callsPage = (method: string, code: string, count: number): Page => ({
+export const makeCallsPage = (method: string, code: string, count: number): Page => ({
   [`grpc_server_handled_total{grpc_code="${code}",grpc_method="${method}",grpc_type="unary"}`]: count,
 });
 
 const simulateRefusals = (...calls: readonly (readonly [method: string, code: string])[]): readonly ClusterSample[] =>
-  samplesUntil(20, (at) => ({
-    b: { page: pageAfter(at, Object.assign({}, ...calls.map(([method, code]) => callsPage(method, code, at * 7)))) },
+  simulateSamples(20, (at) => ({
+    b: { page: makePage(at, Object.assign({}, ...calls.map(([method, code]) => makeCallsPage(method, code, at * 7)))) },
   }));
 
 export const requestsRefused: readonly (readonly ClusterSample[])[] = [

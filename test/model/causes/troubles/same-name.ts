@@ -1,8 +1,8 @@
 import type { ClusterSample } from '../../../../src/model/sample/sample.ts';
-import { samplesUntil } from '../views.ts';
+import { simulateSamples } from '../views.ts';
 
 /** Renames every member to `default`, the name that etcd uses without --name. */
-export const namedAlike = (samples: readonly ClusterSample[]): readonly ClusterSample[] =>
+export const withDefaultNames = (samples: readonly ClusterSample[]): readonly ClusterSample[] =>
   samples.map((sample) => ({ ...sample, members: sample.members.map((member) => ({ ...member, name: 'default' })) }));
 
-export const sameName: readonly (readonly ClusterSample[])[] = [namedAlike(samplesUntil(4, () => ({})))];
+export const sameName: readonly (readonly ClusterSample[])[] = [withDefaultNames(simulateSamples(4, () => ({})))];

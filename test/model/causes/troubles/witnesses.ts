@@ -1,8 +1,8 @@
 import type { MemberlessNode } from '../../../../src/model/sample/kubernetes-sample.ts';
 import type { UnresolvedNames } from '../../../../src/model/sample/peer-port-sample.ts';
 import type { ClusterSample, MemberSample } from '../../../../src/model/sample/sample.ts';
-import { beginning, pageAfter } from '../../samples.ts';
-import { all, samplesUntil } from '../views.ts';
+import { makePage, startTimeMs } from '../../samples.ts';
+import { planAll, simulateSamples } from '../views.ts';
 
 export const changeMember = (
   samples: readonly ClusterSample[],
@@ -15,31 +15,33 @@ export const changeMember = (
   }));
 
 /** Simulates three healthy members and the day-old control-plane node d, which renews its lease but has no member. */
-export const besideNode = (node: Partial<MemberlessNode> = {}): ClusterSample[] =>
-  samplesUntil(
+export const simulateMemberlessNode = (node: Partial<MemberlessNode> = {}): ClusterSample[] =>
+  simulateSamples(
     4,
-    all((at) => ({ page: pageAfter(at), node: {} })),
+    planAll((at) => ({ page: makePage(at), node: {} })),
   ).map((sample) => {
-    const memberless = [{ name: 'd', cordoned: false, since: beginning - 86_400_000, kubeletAt: beginning, ...node }];
+    const memberless = [
+      { name: 'd', cordoned: false, since: startTimeMs - 86_400_000, kubeletAt: startTimeMs, ...node },
+    ];
     const roleNodes = { role: 'control-plane', names: ['a', 'b', 'c', 'd'], memberless };
-    return { ...sample, controlPlane: { readAt: beginning, leases: [], roleNodes } };
+    return { ...sample, controlPlane: { readAt: startTimeMs, leases: [], roleNodes } };
   });
 
 /** c accepts client connections without responding, and its peer port cannot be reached. */
-export const withUnresolved = (unresolved: UnresolvedNames): ClusterSample[] =>
+export const simulateUnresolvedNames = (unresolved: UnresolvedNames): ClusterSample[] =>
   changeMember(
-    samplesUntil(20, () => ({ c: 'hung' })),
+    simulateSamples(20, () => ({ c: 'hung' })),
     'c',
     {
-      peerPort: { at: beginning, url: 'https://c:2380', state: 'unreachable', clientState: 'silent', unresolved },
+      peerPort: { at: startTimeMs, url: 'https://c:2380', state: 'unreachable', clientState: 'silent', unresolved },
     },
   );
 
 export const witnessIncidents = {
-  'node-without-member': [besideNode(), besideNode({ etcdUrl: 'https://10.0.0.4:2380' })],
+  'node-without-member': [simulateMemberlessNode(), simulateMemberlessNode({ etcdUrl: 'https://10.0.0.4:2380' })],
   'peer-name-unresolved': [
     // A test replaces the URLs of the members with real ones, and then runs the lookup of this name.
-    changeMember(withUnresolved({ names: ['localhost'], isConclusive: true }), 'c', {
+    changeMember(simulateUnresolvedNames({ names: ['localhost'], isConclusive: true }), 'c', {
       peerUrls: ['https://localhost:2380'],
     }),
   ],

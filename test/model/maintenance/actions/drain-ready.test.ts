@@ -1,9 +1,9 @@
 import { describe, expect, test, vi } from 'vitest';
 import { EtcdError } from '../../../../src/collector/transport/etcd-error.ts';
 import { planDrainReady, planRelease, planWaitForRestart } from '../../../../src/model/actions/drain-ready.ts';
-import { peersPage } from '../../causes/views.ts';
-import { beginning, idOf, pageAfter } from '../../samples.ts';
-import { alarmErrors, type Cluster, fiveMembers } from '../member-states.ts';
+import { makePeersPage } from '../../causes/views.ts';
+import { makePage, startTimeMs, toMemberId } from '../../samples.ts';
+import { type Cluster, fiveMembers, makeAlarmErrors } from '../member-states.ts';
 import { failWithTimeout, finish, planFor, runAction, sleep, startAction, startFakeCluster } from './fake-cluster.ts';
 
 const drainReady = (name: string, timeoutSeconds = 60, isConfirmed = false) =>
@@ -14,7 +14,7 @@ const noMetrics: Cluster = { a: withoutMetrics, b: withoutMetrics, c: withoutMet
 
 const restartedAt =
   (start: number): Cluster[string] =>
-  (seconds) => ({ page: pageAfter(seconds - start, { process_start_time_seconds: beginning / 1000 + start }) });
+  (seconds) => ({ page: makePage(seconds - start, { process_start_time_seconds: startTimeMs / 1000 + start }) });
 
 describe('drain-ready', () => {
   test("holds the member's lock for 20 minutes after approving the drain", async () => {
@@ -22,7 +22,7 @@ describe('drain-ready', () => {
     expect(await runAction(drainReady('b'))).toMatchObject({ status: 'done' });
     expect(cluster.changes).toEqual([]);
     await finish(sleep(19 * 60));
-    expect(cluster.lock.holder()).toMatchObject({ memberId: idOf('b') });
+    expect(cluster.lock.holder()).toMatchObject({ memberId: toMemberId('b') });
     await finish(sleep(2 * 60));
     expect(cluster.lock.holder()).toBeUndefined();
   });
@@ -35,7 +35,7 @@ describe('drain-ready', () => {
     cluster.hooks.grantLease = () => sleep(1);
     const results = await finish(Promise.all(['b', second].map((name) => startAction(drainReady(name, 20)))));
     expect(results.map(({ status }) => status)).toEqual(expected);
-    expect(cluster.lock.holder()).toMatchObject({ memberId: idOf('b') });
+    expect(cluster.lock.holder()).toMatchObject({ memberId: toMemberId('b') });
   });
 
   test('takes over the lock for another member only after that member has restarted', async () => {
@@ -44,19 +44,19 @@ describe('drain-ready', () => {
     expect(await runAction(drainReady('b', 5))).toMatchObject({ status: 'stopped' });
     cluster.set({ c: restartedAt(cluster.now()) });
     expect(await runAction(drainReady('b', 5))).toMatchObject({ status: 'done' });
-    expect(cluster.lock.holder()).toMatchObject({ memberId: idOf('b') });
+    expect(cluster.lock.holder()).toMatchObject({ memberId: toMemberId('b') });
   });
 
   test('transfers leadership before approving the drain', async () => {
     const cluster = startFakeCluster({ b: 'fragmented' });
     expect(await runAction(drainReady('a'))).toMatchObject({ status: 'done' });
     expect(cluster.changes).toEqual(['move-leader c']);
-    expect(cluster.lock.holder()).toMatchObject({ memberId: idOf('a') });
+    expect(cluster.lock.holder()).toMatchObject({ memberId: toMemberId('a') });
   });
 
   test('watches the other voters for a few seconds before it moves the leader', async () => {
     const cluster = startFakeCluster();
-    const disconnect = () => cluster.set({ b: (seconds) => ({ page: peersPage(seconds, { c: 0 }) }) });
+    const disconnect = () => cluster.set({ b: (seconds) => ({ page: makePeersPage(seconds, { c: 0 }) }) });
     const onPlanned = () => cluster.after(4, disconnect);
     expect(await runAction(drainReady('a', 15), { onPlanned })).toMatchObject({ outcomes: [{ status: 'failed' }] });
     expect(cluster.changes).toEqual([]);
@@ -80,7 +80,7 @@ describe('drain-ready', () => {
     const cluster = startFakeCluster();
     const onPlanned = () => Object.assign(cluster, { leader: 'b', term: 3n });
     expect(await runAction(drainReady('b', 60, true), { onPlanned })).toMatchObject({ status: 'done' });
-    expect([cluster.changes, cluster.lock.holder()?.memberId]).toEqual([['move-leader a'], idOf('b')]);
+    expect([cluster.changes, cluster.lock.holder()?.memberId]).toEqual([['move-leader a'], toMemberId('b')]);
   });
 
   test.each<[string, (cluster: ReturnType<typeof startFakeCluster>) => unknown]>([
@@ -127,8 +127,8 @@ describe('drain-ready', () => {
     const state =
       (start: number, cordoned: boolean): Cluster[string] =>
       (seconds) => ({
-        page: hasMetrics && pageAfter(seconds - start, { process_start_time_seconds: beginning / 1000 + start }),
-        node: { cordoned: cordoned && seconds > 1, cordonedAt: beginning },
+        page: hasMetrics && makePage(seconds - start, { process_start_time_seconds: startTimeMs / 1000 + start }),
+        node: { cordoned: cordoned && seconds > 1, cordonedAt: startTimeMs },
       });
     const cluster = startFakeCluster(Object.fromEntries([...'abc'].map((name) => [name, state(-3600, isCordoned)])));
     cluster.pollSeconds = 2;
@@ -170,14 +170,14 @@ describe('drain-ready', () => {
 
   test('fails before the timeout when waiting cannot help', async () => {
     const cluster = startFakeCluster();
-    const onPlanned = () => Object.assign(cluster, { alarms: alarmErrors('c', 'NOSPACE') });
+    const onPlanned = () => Object.assign(cluster, { alarms: makeAlarmErrors('c', 'NOSPACE') });
     expect(await runAction(drainReady('b', 120), { onPlanned })).toMatchObject({ status: 'failed' });
     expect(cluster.now()).toBeLessThan(60);
   });
 
   test('waits out an alarm that clears within a few seconds', async () => {
     const cluster = startFakeCluster();
-    const onPlanned = () => Object.assign(cluster, { alarms: alarmErrors('c', 'NOSPACE') });
+    const onPlanned = () => Object.assign(cluster, { alarms: makeAlarmErrors('c', 'NOSPACE') });
     cluster.after(14, () => Object.assign(cluster, { alarms: [] }));
     expect(await runAction(drainReady('b'), { onPlanned })).toMatchObject({ status: 'done' });
   });
@@ -230,7 +230,7 @@ describe('the lock for an approved drain', () => {
     const cluster = startFakeCluster();
     await runAction(drainReady('b'));
     const prepared = cluster.lock.holder();
-    expect(prepared).toMatchObject({ memberId: idOf('b'), phase: 'prepared' });
+    expect(prepared).toMatchObject({ memberId: toMemberId('b'), phase: 'prepared' });
     cluster.set({ c: 'lagging' });
     expect((await run()).status).not.toBe('done');
     expect(cluster.lock.holder()).toEqual(prepared);
@@ -268,7 +268,7 @@ describe('the lock for an approved drain', () => {
     const cluster = startFakeCluster();
     cluster.hooks.commitNoop = () => cluster.lock.giveToOther(1200, 'c');
     expect((await runAction(drainReady('b', 10))).status).not.toBe('done');
-    expect(cluster.lock.holder()?.memberId).toBe(idOf('c'));
+    expect(cluster.lock.holder()?.memberId).toBe(toMemberId('c'));
   });
 });
 
@@ -276,7 +276,7 @@ describe('waiting for a member to come back', () => {
   test('holds the lock until the member has restarted and caught up', async () => {
     const cluster = startFakeCluster();
     const restarted = (seconds: number) =>
-      pageAfter(seconds - 12, { process_start_time_seconds: beginning / 1000 + 12 });
+      makePage(seconds - 12, { process_start_time_seconds: startTimeMs / 1000 + 12 });
     const whileCatchingUp = vi.fn(() => cluster.lock.holder()?.memberId);
     cluster.after(8, () => cluster.set({ b: 'down' }));
     cluster.after(12, () =>
@@ -285,7 +285,7 @@ describe('waiting for a member to come back', () => {
     cluster.after(20, whileCatchingUp);
     cluster.after(20, () => cluster.set({ b: restartedAt(12) }));
     expect(await runAction(waitForB(60))).toMatchObject({ status: 'done' });
-    expect(whileCatchingUp).toHaveReturnedWith(idOf('b'));
+    expect(whileCatchingUp).toHaveReturnedWith(toMemberId('b'));
     expect(cluster.lock.holder()).toBeUndefined();
   });
 
@@ -306,7 +306,7 @@ describe('waiting for a member to come back', () => {
     cluster.after(20, () => cluster.set({ b: state }));
     cluster.after(50, () => cluster.set(noMetrics));
     expect((await runAction(waitForB(90))).summary).toContain('nothing shows that it restarted');
-    expect(cluster.lock.holder()).toMatchObject({ memberId: idOf('b'), phase: 'prepared' });
+    expect(cluster.lock.holder()).toMatchObject({ memberId: toMemberId('b'), phase: 'prepared' });
   });
 
   test('sees a restart without metrics, even if it finished before the wait', async () => {

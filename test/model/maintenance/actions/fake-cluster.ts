@@ -11,7 +11,7 @@ import type { MaintenanceLock } from '../../../../src/model/sample/lock-sample.t
 import type { ClusterSample } from '../../../../src/model/sample/sample.ts';
 import type { ClusterView, MemberView } from '../../../../src/model/view/view.ts';
 import { toLabConnection } from '../../../lab/connection.ts';
-import { beginning, idOf, writesOf } from '../../samples.ts';
+import { makeWrites, startTimeMs, toMemberId } from '../../samples.ts';
 import { buildSample, type Cluster } from '../member-states.ts';
 
 const io = {
@@ -48,7 +48,7 @@ export const planFor =
  * The model, the plans and all of src/actions run unchanged.
  */
 export function startFakeCluster(members: Cluster = {}) {
-  vi.useFakeTimers({ now: beginning });
+  vi.useFakeTimers({ now: startTimeMs });
   const lock = createLockStore();
   const cluster = {
     members,
@@ -71,14 +71,14 @@ export function startFakeCluster(members: Cluster = {}) {
     /** The changes that etcd carried out, such as "defragment b". */
     changes: [] as string[],
     lock,
-    now: () => (Date.now() - beginning) / 1000,
+    now: () => (Date.now() - startTimeMs) / 1000,
     set(changed: Cluster) {
       cluster.members = { ...cluster.members, ...changed };
     },
     after: (seconds: number, change: () => void) => void setTimeout(change, seconds * 1000),
   };
 
-  const findName = (id: string) => ['a', 'b', 'c', 'd', 'e'].find((name) => idOf(name) === id) ?? id;
+  const findName = (id: string) => ['a', 'b', 'c', 'd', 'e'].find((name) => toMemberId(name) === id) ?? id;
 
   function takeSample(): ClusterSample {
     const sample = buildSample(cluster.now(), cluster.members);
@@ -89,11 +89,11 @@ export function startFakeCluster(members: Cluster = {}) {
       if (status === undefined) return member;
       const isIdle = idleIndex !== undefined && status.raftIndex === healthy?.raftIndex;
       const indexes = isIdle && { raftIndex: idleIndex, appliedIndex: idleIndex };
-      const leaderId = status.leaderId && idOf(cluster.leader);
+      const leaderId = status.leaderId && toMemberId(cluster.leader);
       return { ...member, status: { ...status, ...indexes, leaderId, term, errors: [...status.errors, ...alarms] } };
     });
     const writes =
-      cluster.localMember === undefined ? undefined : writesOf([], { memberId: idOf(cluster.localMember) });
+      cluster.localMember === undefined ? undefined : makeWrites([], { memberId: toMemberId(cluster.localMember) });
     return { ...sample, intervalSeconds: 1, clusterId, members, writes, reservation: lock.holder() };
   }
 
@@ -108,8 +108,8 @@ export function startFakeCluster(members: Cluster = {}) {
       memberList: () => ({ members: takeSample().members }),
       hashKv: () => ({ hash: cluster.hashes[name] ?? 1, hashRevision: 900n, compactRevision: 0n }),
       grantOwnLease: () => {
-        const startMs = BigInt(beginning + (cluster.startedAt[name] ?? -3600) * 1000);
-        return ((BigInt(`0x${idOf(name)}`) & 0x7fffn) << 48n) | (BigInt.asUintN(40, startMs) << 8n);
+        const startMs = BigInt(startTimeMs + (cluster.startedAt[name] ?? -3600) * 1000);
+        return ((BigInt(`0x${toMemberId(name)}`) & 0x7fffn) << 48n) | (BigInt.asUintN(40, startMs) << 8n);
       },
       commitNoop: () => {
         if (cluster.members[name] === 'stalled') failWithTimeout();
@@ -224,7 +224,7 @@ function createLockStore() {
      */
     giveToOther(seconds: number, member?: string) {
       const action = member === undefined ? 'defrag' : 'drain-ready';
-      const value = encodeLock({ action, by: 'other', since: Date.now(), memberId: member && idOf(member) });
+      const value = encodeLock({ action, by: 'other', since: Date.now(), memberId: member && toMemberId(member) });
       store({ value, lease: seconds === 0 ? 0n : grantLease(seconds) });
     },
     calls: {

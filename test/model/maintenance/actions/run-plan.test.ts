@@ -7,7 +7,7 @@ import { planDefragmentation } from '../../../../src/model/actions/defrag.ts';
 import { planDisarm } from '../../../../src/model/actions/disarm.ts';
 import { planCompaction, planMoveLeader } from '../../../../src/model/actions/single-step.ts';
 import { guardedFs } from '../../../../src/system/guarded-fs/guarded-fs.ts';
-import { alarmErrors } from '../member-states.ts';
+import { makeAlarmErrors } from '../member-states.ts';
 import { defragAll, failWithTimeout, planFor, prepare, runAction, startFakeCluster } from './fake-cluster.ts';
 
 describe('planning', () => {
@@ -263,7 +263,7 @@ describe('disarming', () => {
   const disarmCorrupt: MakePlan = (view) => planDisarm(view, ['CORRUPT']);
   function startCorruptCluster() {
     const cluster = startFakeCluster();
-    cluster.alarms = alarmErrors('c', 'CORRUPT');
+    cluster.alarms = makeAlarmErrors('c', 'CORRUPT');
     return cluster;
   }
 
@@ -295,7 +295,7 @@ describe('disarming', () => {
     ['put', ['done', 'failed']],
   ] as const)('fails when the %s call times out', async (call, steps) => {
     const cluster = startFakeCluster();
-    cluster.alarms = alarmErrors('c', 'NOSPACE');
+    cluster.alarms = makeAlarmErrors('c', 'NOSPACE');
     cluster.hooks[call] = failWithTimeout;
     const { outcomes } = await runAction((view) => planDisarm(view));
     expect(outcomes.map(({ status }) => status)).toEqual(steps);
