@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { createProgram } from '../../src/cli/command-line.ts';
-import { completionScripts } from '../../src/cli/run/completion.ts';
+import { completionScripts } from '../../src/cli/run/setup/completion.ts';
 import { configExample } from './config-example.ts';
 import { listDocuments } from './documents.ts';
 import { renderManPage } from './man-page.ts';

@@ -4,7 +4,7 @@ import { commands } from '../../src/cli/commands/commands.ts';
 import { findHelpRequest, formatHelpTopic } from '../../src/cli/commands/help-topics.ts';
 import { parseConfig } from '../../src/cli/options/parse-config.ts';
 import { allSettings } from '../../src/cli/options/settings.ts';
-import { completionScripts } from '../../src/cli/run/completion.ts';
+import { completionScripts } from '../../src/cli/run/setup/completion.ts';
 import { diagnosticEntries } from '../../src/diagnostics/diagnostics.ts';
 import { checkIds } from '../../src/model/core/check-id.ts';
 import { metricIds } from '../../src/model/metrics/registry.ts';

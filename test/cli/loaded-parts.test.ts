@@ -32,16 +32,16 @@ const heavy = /node_modules\/(zod|undici|js-yaml|react|ink|yoga-layout|prom-clie
 test.each([
   ['the version', 'src/cli/main.ts', /node_modules|src\/(model|report|collector|daemon|ui)\//],
   ['help', 'src/cli/command-line.ts', /zod|undici|src\/(model\/(?!core)|report\/(?!format-id)|collector|ui)/],
-  ['a report', 'src/cli/run/check.ts', heavy],
-  ['a report on files', 'src/cli/run/inspect.ts', heavy],
-  ['a report on a snapshot', 'src/cli/run/inspect.ts', /model\/checks\/checks|saved\/parse|server-log/],
+  ['a report', 'src/cli/run/check/check.ts', heavy],
+  ['a report on files', 'src/cli/run/inspect/inspect.ts', heavy],
+  ['a report on a snapshot', 'src/cli/run/inspect/inspect.ts', /model\/checks\/checks|saved\/parse|server-log/],
   ['a report on saved output', 'src/cli/run/inspect/saved-part.ts', heavy],
   ['a report on a log', 'src/cli/run/inspect/log-part.ts', heavy],
-  ['a report on a snapshot', 'src/cli/run/inspect.ts', /model\/checks\/checks|saved\/parse/],
-  ['a report without a bundle', 'src/cli/run/check.ts', /tar-stream|bundle/],
-  ['a diagnostic', 'src/cli/run/diagnose.ts', /cborg|definitions\.json/],
-  ['top', 'src/cli/run/top.ts', /\/period\//],
-  ['a report on a recording', 'src/cli/run/report.ts', /node_modules\/(undici|react|ink)\//],
+  ['a report on a snapshot', 'src/cli/run/inspect/inspect.ts', /model\/checks\/checks|saved\/parse/],
+  ['a report without a bundle', 'src/cli/run/check/check.ts', /tar-stream|bundle/],
+  ['a diagnostic', 'src/cli/run/diagnose/diagnose.ts', /cborg|definitions\.json/],
+  ['top', 'src/cli/run/top/top.ts', /\/period\//],
+  ['a report on a recording', 'src/cli/run/recording/report.ts', /node_modules\/(undici|react|ink)\//],
   ['a poll', 'src/collector/poll/poller.ts', heavy],
 ])('%s loads only what it needs', (_, part, unwanted) => {
   const loaded = loadedWith(part);
@@ -52,7 +52,7 @@ test.each([
 test('Kubernetes schemas are loaded only to show or encode an object', () => {
   const parts = Object.values(metafile.outputs).flatMap(({ entryPoint }) => entryPoint ?? []);
   expect(parts.filter((part) => loadedWith(part).some((path) => path.endsWith('definitions.json'))).sort()).toEqual([
-    'src/cli/run/encode-object.ts',
+    'src/cli/run/keys/encode-object.ts',
     'src/diagnostics/object/conclusion.ts',
   ]);
 });
@@ -60,6 +60,6 @@ test('Kubernetes schemas are loaded only to show or encode an object', () => {
 test('only the demo loads its recording', () => {
   const parts = Object.values(metafile.outputs).flatMap(({ entryPoint }) => entryPoint ?? []);
   expect(parts.filter((part) => loadedWith(part).includes('src/cli/run/demo/recording.json'))).toEqual([
-    'src/cli/run/demo.ts',
+    'src/cli/run/demo/demo.ts',
   ]);
 });

@@ -3,7 +3,7 @@ import type { Service } from 'kubernetes-types/core/v1.d.ts';
 import { describe, expect, test } from 'vitest';
 import { chooseCommand, createProgram } from '../../src/cli/command-line.ts';
 import { readDefragSettings } from '../../src/cli/options/defrag-settings.ts';
-import type { DefragCommandFlags } from '../../src/cli/run/defrag.ts';
+import type { DefragCommandFlags } from '../../src/cli/run/maintenance/defrag.ts';
 import { parseDefragRule } from '../../src/model/actions/defrag-rule.ts';
 import { shouldDefragment } from '../../src/model/actions/space.ts';
 import { planDefrag } from '../../src/model/maintenance/defrag-plan.ts';

@@ -19,5 +19,5 @@ export function createDemoCommand(): Command {
       ['3', 'the output could not be written'],
     ],
   });
-  return setRunner(command, async () => (await import('../run/demo.ts')).runDemoCommand);
+  return setRunner(command, async () => (await import('../run/demo/demo.ts')).runDemoCommand);
 }

@@ -2,7 +2,7 @@ import { Command } from 'commander';
 import { diagnosticEntries } from '../../diagnostics/diagnostics.ts';
 import { formatDiagnosticUsage } from '../../model/core/diagnostic.ts';
 import { addHelp, readHelp } from '../options/help.ts';
-import { unknownDiagnosticError } from '../run/diagnose-arguments.ts';
+import { unknownDiagnosticError } from '../run/diagnose/diagnose-arguments.ts';
 
 /** Returns a command whose help is the page of one diagnostic or, without an id, the list of them. */
 export function createDiagnosePage(command: Command, id: string | undefined, showsAll: boolean): Command {

@@ -23,10 +23,10 @@ import {
   type TimeOrClock,
 } from '../options/parsers.ts';
 import { addConnectionFlags, createFailOnOption, createOutputOption } from '../options/shared-flags.ts';
-import type { DiagnoseFlags } from '../run/diagnose.ts';
-import type { EntriesFlags } from '../run/entries.ts';
-import type { InspectFlags } from '../run/inspect.ts';
-import type { KeysFlags } from '../run/keys.ts';
+import type { DiagnoseFlags } from '../run/diagnose/diagnose.ts';
+import type { InspectFlags } from '../run/inspect/inspect.ts';
+import type { EntriesFlags } from '../run/keys/entries.ts';
+import type { KeysFlags } from '../run/keys/keys.ts';
 import { setRunner } from './set-runner.ts';
 
 export function createDiagnoseCommand(): Command {
@@ -47,16 +47,16 @@ export function createDiagnoseCommand(): Command {
     ],
   });
   return addConnectionFlags(command).action(async (args: readonly string[], flags: DiagnoseFlags & EncodeFlags) => {
-    const { parseDiagnoseArgs, rejectUnusedOptions } = await import('../run/diagnose-arguments.ts');
+    const { parseDiagnoseArgs, rejectUnusedOptions } = await import('../run/diagnose/diagnose-arguments.ts');
     const { requested, files } = parseDiagnoseArgs(args);
     rejectUnusedOptions(command, requested);
     const logFile = [...(flags.logFile ?? []), ...files];
     if (flags.encode || flags.encoding) {
       const file = pickFileToEncode(requested, flags);
-      process.exitCode = await (await import('../run/encode-object.ts')).runEncodeCommand(file, flags.encoding);
+      process.exitCode = await (await import('../run/keys/encode-object.ts')).runEncodeCommand(file, flags.encoding);
       return;
     }
-    const { runDiagnoseCommand, printDiagnosticList } = await import('../run/diagnose.ts');
+    const { runDiagnoseCommand, printDiagnosticList } = await import('../run/diagnose/diagnose.ts');
     if (requested.length === 0) await printDiagnosticList(flags);
     else process.exitCode = await runDiagnoseCommand(requested, { ...flags, ...(logFile.length > 0 && { logFile }) });
   });
@@ -138,7 +138,7 @@ export function createKeysCommand(): Command {
   });
   return addConnectionFlags(command).action(async (prefix: string | undefined, flags: KeysFlags) => {
     validateKeysFlags(prefix, flags);
-    process.exitCode = await (await import('../run/keys.ts')).runKeysCommand(prefix, flags);
+    process.exitCode = await (await import('../run/keys/keys.ts')).runKeysCommand(prefix, flags);
   });
 }
 
@@ -184,7 +184,7 @@ export function createEntriesCommand(): Command {
       ['3', 'the WAL is damaged, so entries can be missing'],
     ],
   });
-  return setRunner(addEntryFilters(command), async () => (await import('../run/entries.ts')).runEntriesCommand);
+  return setRunner(addEntryFilters(command), async () => (await import('../run/keys/entries.ts')).runEntriesCommand);
 }
 
 const addEntryFilters = (command: Command): Command =>
@@ -247,9 +247,9 @@ export function createInspectCommand(): Command {
     const [first = '', ...others] = paths;
     if (flags.follow !== true) {
       rejectFilters(command);
-      process.exitCode = await (await import('../run/inspect.ts')).runInspectCommand(paths, flags);
+      process.exitCode = await (await import('../run/inspect/inspect.ts')).runInspectCommand(paths, flags);
     } else if (others.length > 0) throw new UsageError('--follow', 'only one WAL can be followed', 'pass one path');
-    else process.exitCode = await (await import('../run/entries.ts')).runFollowCommand(first, flags);
+    else process.exitCode = await (await import('../run/keys/entries.ts')).runFollowCommand(first, flags);
   });
 }
 

@@ -7,11 +7,11 @@ import { asEnum, asSeconds, asTimeOrAge } from '../options/parsers.ts';
 import { addActionFlags, addConnectionFlags } from '../options/shared-flags.ts';
 import { splitCommaList } from '../options/user-input.ts';
 import { version } from '../process/version.ts';
-import type { RescueFlags } from '../run/maintenance.ts';
-import type { GuideFlags } from '../run/rescue.ts';
+import type { RescueFlags } from '../run/maintenance/maintenance.ts';
+import type { GuideFlags } from '../run/maintenance/rescue.ts';
 import { setRunner } from './set-runner.ts';
 
-const load = () => import('../run/maintenance.ts');
+const load = () => import('../run/maintenance/maintenance.ts');
 
 const exitCodes: NonNullable<HelpSections['exitCodes']> = [
   ['0', 'done, or nothing to do'],
@@ -73,7 +73,7 @@ async function runRescue(problem: string, args: readonly string[], flags: Rescue
   for (const [flag, value, ...problems] of owners)
     if (value !== undefined && !problems.some((owner) => owner === problem))
       throw pointToHelp(new UsageError(flag, `it applies only to rescue ${problems.join(' and ')}`, 'remove it'));
-  if (problem === 'quorum') return (await import('../run/rescue.ts')).runRescueQuorum(args, flags);
+  if (problem === 'quorum') return (await import('../run/maintenance/rescue.ts')).runRescueQuorum(args, flags);
   const [name] = args;
   if (problem === 'nospace') {
     if (name !== undefined) throw new UsageError('rescue nospace', `unexpected argument "${name}"`, 'remove it');
@@ -81,7 +81,7 @@ async function runRescue(problem: string, args: readonly string[], flags: Rescue
   }
   if (!name || args.length > 1)
     throw new UsageError('rescue member', 'it takes one name or id', 'for example: etcdoc rescue member cp-2');
-  return (await import('../run/rescue.ts')).runRescueMember(name, flags);
+  return (await import('../run/maintenance/rescue.ts')).runRescueMember(name, flags);
 }
 
 /** etcd requires a scheme and a port, and compares peer URLs as text. */
@@ -226,7 +226,7 @@ export function createDefragCommand(): Command {
   Object.assign(findOption('--insecure-skip-tls-verify') ?? {}, { optional: true });
   for (const flag of ignoredFlags)
     command.addOption(new Option(flag, 'accepted for etcdctl compatibility and ignored').hideHelp());
-  return setRunner(command, async () => (await import('../run/defrag.ts')).runDefragCommand);
+  return setRunner(command, async () => (await import('../run/maintenance/defrag.ts')).runDefragCommand);
 }
 
 const configureAction = (command: Command, loadRunner: Parameters<typeof setRunner>[1], help: HelpSections): Command =>

@@ -72,14 +72,14 @@ export function createTopCommand(): Command {
     ],
   });
   command.hook('preAction', resolveReplayTime);
-  return setRunner(addConnectionFlags(command), async () => (await import('../run/top.ts')).runTopCommand);
+  return setRunner(addConnectionFlags(command), async () => (await import('../run/top/top.ts')).runTopCommand);
 }
 
 /** Gives a time of day in `--at` the date of the recording, so that the commands get a timestamp. */
 async function resolveReplayTime(command: Command): Promise<void> {
   const { at, replay } = command.opts<{ at?: TimeOrClock; replay?: string }>();
   if (typeof at !== 'object' || replay === undefined) return;
-  const { findTimeInRecording } = await import('../run/recording-time.ts');
+  const { findTimeInRecording } = await import('../run/recording/recording-time.ts');
   command.setOptionValue('at', await findTimeInRecording(replay, at.msOfDay, '--at'));
 }
 
@@ -143,7 +143,7 @@ export function createCheckCommand(): Command {
     ],
   });
   command.hook('preAction', resolveReplayTime);
-  return setRunner(addConnectionFlags(command), async () => (await import('../run/check.ts')).runCheckCommand);
+  return setRunner(addConnectionFlags(command), async () => (await import('../run/check/check.ts')).runCheckCommand);
 }
 
 export function createServeCommand(): Command {

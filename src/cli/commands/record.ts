@@ -22,7 +22,10 @@ export function createRecordCommand(): Command {
       'At 64 MiB the file is rotated to FILE.1, FILE.2 and so on. The newest 16 files (1 GiB) are kept, and only files of this recording are deleted. Keep them in one directory: --replay FILE plays them all.',
     ],
   });
-  return setRunner(addConnectionFlags(command), async () => (await import('../run/record.ts')).runRecordCommand);
+  return setRunner(
+    addConnectionFlags(command),
+    async () => (await import('../run/recording/record.ts')).runRecordCommand,
+  );
 }
 
 export function createReportCommand(): Command {
@@ -48,7 +51,7 @@ export function createReportCommand(): Command {
       ['3', 'the report could not be written'],
     ],
   });
-  return setRunner(command, async () => (await import('../run/report.ts')).runReportCommand);
+  return setRunner(command, async () => (await import('../run/recording/report.ts')).runReportCommand);
 }
 
 export function createBundleCommand(): Command {
@@ -71,5 +74,5 @@ export function createBundleCommand(): Command {
       ['3', 'the bundle could not be written'],
     ],
   });
-  return setRunner(addConnectionFlags(command), async () => (await import('../run/bundle.ts')).runBundleCommand);
+  return setRunner(addConnectionFlags(command), async () => (await import('../run/bundle/bundle.ts')).runBundleCommand);
 }

@@ -8,7 +8,7 @@ import { asEnum } from '../options/parsers.ts';
 import { addFlags } from '../options/read-settings.ts';
 import { addConnectionFlags, createOutputOption } from '../options/shared-flags.ts';
 import { print } from '../process/standard-output.ts';
-import { completionScripts } from '../run/completion.ts';
+import { completionScripts } from '../run/setup/completion.ts';
 import { setRunner } from './set-runner.ts';
 
 export function createDiscoverCommand(): Command {
@@ -24,7 +24,7 @@ export function createDiscoverCommand(): Command {
       ['3', 'the result could not be written'],
     ],
   });
-  return setRunner(command, async () => (await import('../run/discover.ts')).runDiscoverCommand);
+  return setRunner(command, async () => (await import('../run/setup/discover.ts')).runDiscoverCommand);
 }
 
 export function createEnvCommand(): Command {
@@ -41,7 +41,7 @@ export function createEnvCommand(): Command {
       'A password is never printed: etcdctl reads ETCDCTL_PASSWORD or prompts for it. If HTTPS_PROXY is set, the members are added to NO_PROXY and no_proxy.',
     ],
   });
-  return setRunner(addConnectionFlags(command), async () => (await import('../run/env.ts')).runEnvCommand);
+  return setRunner(addConnectionFlags(command), async () => (await import('../run/setup/env.ts')).runEnvCommand);
 }
 
 export function createCompletionCommand(): Command {

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { chooseCommand } from '../../../src/cli/command-line.ts';
 import { asSeconds, asTimeOrAge, parseSeconds } from '../../../src/cli/options/parsers.ts';
 import { lookUpSrvEndpoints } from '../../../src/cli/options/read-connection.ts';
-import { keepTlsEndpoints } from '../../../src/cli/run/defrag.ts';
+import { keepTlsEndpoints } from '../../../src/cli/run/maintenance/defrag.ts';
 import { parseDuration } from '../../../src/util/duration.ts';
 
 describe('the command', () => {

@@ -2,8 +2,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
-import { writeHistoryReport } from '../../../src/cli/run/history-report.ts';
-import { openReportFile } from '../../../src/cli/run/report-file.ts';
+import { writeHistoryReport } from '../../../src/cli/run/top/history-report.ts';
+import { openReportFile } from '../../../src/cli/run/top/report-file.ts';
 import { openRecorder } from '../../../src/collector/recording/recorder.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { simulateReboots } from '../../model/maintenance/hour.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { createSeek } from '../../../src/cli/run/seek.ts';
+import { createSeek } from '../../../src/cli/run/top/seek.ts';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { planConnection } from '../../../src/cli/options/connection-plan.ts';
 import { type FlagValues, readSettings } from '../../../src/cli/options/read-settings.ts';
 import { type ConnectionKey, connectionKeys } from '../../../src/cli/options/settings.ts';
-import { detectShell, formatExports, formatNoProxy, shells } from '../../../src/cli/run/env.ts';
+import { detectShell, formatExports, formatNoProxy, shells } from '../../../src/cli/run/setup/env.ts';
 
 type Variables = Readonly<Record<string, string>>;
 

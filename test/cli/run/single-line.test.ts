@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { createDiskDataTest } from '../../../src/cli/run/top.ts';
+import { createDiskDataTest } from '../../../src/cli/run/top/top.ts';
 import type { Reading } from '../../../src/model/core/reading.ts';
 import { makeClusterView, makeMemberView, makeReadings, viewTimeMs } from '../../model/views.ts';
 

@@ -1,0 +1,187 @@
+import { findLocalEtcd } from '../../../collector/discovery/local-etcd.ts';
+import { formatRecording } from '../../../collector/recording/recorder.ts';
+import type { LocalConnection } from '../../../collector/wal/local-connection.ts';
+import { logCopier } from '../../../diagnostics/bundle/copy-log.ts';
+import type { Diagnostic } from '../../../diagnostics/diagnostic.ts';
+import { diagnostics } from '../../../diagnostics/diagnostics.ts';
+import { type DiagnosticInput, prepareDiagnostic } from '../../../diagnostics/run.ts';
+import { createWindowFeed, type OpenEnricher } from '../../../loop/feed.ts';
+import { sampleFeed } from '../../../loop/measure.ts';
+import type { DiagnosticResult } from '../../../model/core/diagnostic.ts';
+import { defaultIntervalSeconds } from '../../../model/core/option-values.ts';
+import { timings } from '../../../model/core/timings.ts';
+import { bundleFiles } from '../../../model/files/bundle-layout.ts';
+import { getBackupThresholds } from '../../../model/metrics/thresholds.ts';
+import type { ClusterSample } from '../../../model/sample/sample.ts';
+import { assessCluster, levelsToExitCode } from '../../../model/summary/verdict.ts';
+import type { ClusterView } from '../../../model/view/view.ts';
+import type { Bundle, BundleGap } from '../../../report/bundle-contents.ts';
+import { formatDiagnosticJson, formatDiagnosticResult } from '../../../report/diagnostic-report.ts';
+import { raceAbort, startDeadline } from '../../../system/deadline.ts';
+import { errorMessage } from '../../../text/errors.ts';
+import { redactSecrets } from '../../../text/secrets.ts';
+import { plural } from '../../../util/format.ts';
+import { autoDiagnose, createConnector } from '../../options/read-connection.ts';
+import { type CheckSetup, formatCheckFiles } from '../check/check.ts';
+import { runForResult } from '../diagnose/diagnose.ts';
+import { openProgress } from '../progress.ts';
+
+type Task = { readonly cancelled: AbortSignal; readonly show: (text: string) => void };
+
+/** A part that fails becomes a gap with its reason. Rejects only if canceled, or if there is no address to try. */
+export async function collectBundle(check: CheckSetup, cancelled: AbortSignal): Promise<Bundle> {
+  const connection = await raceAbort(cancelled, createConnector(check.plan)());
+  const progress = openProgress();
+  const runStep = <Result>(title: string, work: (task: Task) => Promise<Result>): Promise<Result> => {
+    progress.announce(`${title} ...`);
+    return work({ cancelled, show: (text) => progress.show(`${title}: ${text}`) }).finally(progress.clear);
+  };
+  const { view, ...recorded } = await runStep(`1/3 recording for ${timings.bundleSeconds} s`, (task) =>
+    recordCluster(check, connection, task),
+  );
+  const backupThresholds = getBackupThresholds(check.settings.thresholds);
+  const input = { view, connection: await raceAbort(cancelled, addSkippedEtcd(connection)), backupThresholds };
+  const parts = [
+    recorded,
+    await runStep('2/3 running diagnostics', (task) => runDiagnostics(input, task)),
+    await runStep('3/3 copying the server log', (task) => copyLog(input, task)),
+  ];
+  const { discoveryWarning: reason } = connection;
+  const undiscovered = reason === undefined ? [] : [{ part: 'local settings', reason }];
+  return { files: parts.flatMap(({ files }) => files), gaps: [...undiscovered, ...parts.flatMap(({ gaps }) => gaps)] };
+}
+
+async function recordCluster(
+  check: CheckSetup,
+  connection: LocalConnection,
+  { cancelled, show }: Task,
+): Promise<Bundle & Pick<DiagnosticInput, 'view'>> {
+  const { commandTimeoutMs } = connection;
+  const total = Math.ceil(timings.bundleSeconds / defaultIntervalSeconds) + 1;
+  const polled: ClusterSample[] = [];
+  const enrich: OpenEnricher = async (opened) => {
+    const enricher = await autoDiagnose(defaultIntervalSeconds * 500)(opened);
+    const add = async (sample: ClusterSample) => {
+      const enriched = await enricher.add(sample);
+      polled.push(enriched);
+      return enriched;
+    };
+    return { ...enricher, add };
+  };
+  let samples = 0;
+  const sampling = sampleFeed(
+    createWindowFeed(async () => connection, defaultIntervalSeconds, commandTimeoutMs, enrich),
+    {
+      ...check.settings,
+      samples: total,
+      timeoutMs: timings.bundleSeconds * 1000 + commandTimeoutMs,
+      onSample: (count) => {
+        samples = count;
+        show(`sample ${count} of ${total}`);
+      },
+    },
+  );
+  try {
+    const view = await raceAbort(cancelled, sampling);
+    if (view === undefined) throw new Error('timed out waiting for a sample');
+    const { text, json } = formatCheckFiles(check, view, samples);
+    const recording = formatRecording(polled.slice(0, samples));
+    const files = [
+      { name: bundleFiles.checkText, text, about: 'health report' },
+      { name: bundleFiles.checkJson, text: json, about: 'health report as JSON' },
+      { name: bundleFiles.recording, text: recording, about: `${plural(samples, '# sample')} of status and metrics` },
+    ];
+    return { view, files, gaps: [] };
+  } catch (error) {
+    cancelled.throwIfAborted();
+    return {
+      view: undefined,
+      files: [],
+      gaps: [{ part: 'health report and recording', reason: describeFailure(error) }],
+    };
+  }
+}
+
+/** Discovery skips an etcd whose certificates are unusable, but its log can still be read. */
+async function addSkippedEtcd(connection: LocalConnection): Promise<LocalConnection> {
+  const { fallbackReason, searchLocal, endpoints, hostRoot, dialTimeoutMs: timeoutMs } = connection;
+  if (fallbackReason === undefined || searchLocal !== undefined) return connection;
+  const search = await findLocalEtcd({ endpoints, hostRoot, timeoutMs });
+  return search.found.length === 1 ? { ...connection, searchLocal: async () => search } : connection;
+}
+
+/** One at a time and after the recording, so that they do not show in each other's measurements. */
+async function runDiagnostics(input: DiagnosticInput, task: Task): Promise<Bundle> {
+  const results: DiagnosticResult[] = [];
+  const gaps: BundleGap[] = [];
+  for (const diagnostic of diagnostics) {
+    const outcome = explainSkip(diagnostic, input.view) ?? (await runBounded(diagnostic, input, task));
+    if (typeof outcome !== 'string') results.push(outcome);
+    if (typeof outcome === 'string') gaps.push({ part: diagnostic.id, reason: outcome, isDiagnostic: true });
+    else if (outcome.verdict === 'unknown' && outcome.data === null)
+      gaps.push({ part: diagnostic.id, reason: outcome.summary, isDiagnostic: true });
+  }
+  if (results.length === 0) return { files: [], gaps };
+  const exitCode = levelsToExitCode(results.map(({ verdict }) => verdict));
+  const about =
+    results.flatMap(({ id }) => (gaps.some(({ part }) => part === id) ? [] : id)).join(', ') || 'no results';
+  const json = formatDiagnosticJson(results, Date.now(), exitCode);
+  const files = [
+    {
+      name: bundleFiles.diagnosticsText,
+      text: results.map(formatDiagnosticResult).join('\n'),
+      about: `diagnostics: ${about}`,
+    },
+    { name: bundleFiles.diagnosticsJson, text: json, about: 'diagnostics as JSON' },
+  ];
+  return { files, gaps };
+}
+
+function explainSkip({ effect, needs, isHeavy }: Diagnostic, view: ClusterView | undefined): string | undefined {
+  if (effect === 'write') return 'a bundle runs nothing that writes';
+  if (needs === 'members' && view === undefined) return 'the cluster could not be queried';
+  if (needs === 'members' && view?.members.length === 0) return 'no member is reachable';
+  if (isHeavy && assessCluster(view).verdict !== 'healthy') return 'too much load unless the cluster is healthy';
+  return undefined;
+}
+
+async function copyLog(input: DiagnosticInput, task: Task): Promise<Bundle> {
+  const outcome = await runBounded(logCopier, input, task);
+  const part = logCopier.id;
+  if (typeof outcome === 'string') return { files: [], gaps: [{ part, reason: outcome }] };
+  if (outcome.data === null) return { files: [], gaps: [{ part, reason: outcome.summary }] };
+  const files = outcome.data.map(({ lines, ...file }) => ({
+    ...file,
+    about: `${plural(lines, '# log line')} from and about etcd, redacted`,
+  }));
+  return { files, gaps: outcome.notes.map((reason) => ({ part: `part of the ${part}`, reason })) };
+}
+
+/** Returns the result, or the reason why there is none. Any prompt is declined. */
+async function runBounded<Data>(
+  diagnostic: Diagnostic<Data>,
+  input: DiagnosticInput,
+  { cancelled, show }: Task,
+): Promise<DiagnosticResult<Data> | string> {
+  const { deadline, done } = startDeadline(timings.bundlePartSeconds * 1000, cancelled, {
+    timedOut: () => new Error(`not finished within ${timings.bundlePartSeconds} s`),
+    stopped: () => new Error('cancelled'),
+  });
+  const prepareAndRun = async () => {
+    const run = await prepareDiagnostic(diagnostic, input, async () => false);
+    return run === undefined
+      ? 'it needs confirmation here, so run it separately'
+      : runForResult(diagnostic, run, deadline, show);
+  };
+  try {
+    show(diagnostic.id);
+    return await raceAbort(deadline, prepareAndRun());
+  } catch (error) {
+    cancelled.throwIfAborted();
+    return describeFailure(error);
+  } finally {
+    done();
+  }
+}
+
+const describeFailure = (error: unknown): string => redactSecrets(errorMessage(error));

@@ -1,0 +1,153 @@
+import { applyProbe, listRemainingMembers, probeWrites, type WriteProbe } from '../../../actions/write-probe.ts';
+import { createMemberClients } from '../../../collector/transport/member-clients.ts';
+import type { SamplingExtension } from '../../../loop/measure.ts';
+import { timings } from '../../../model/core/timings.ts';
+import { assessDrains, getDrainExitCode, selectDrainsByName } from '../../../model/maintenance/can-drain.ts';
+import { isRecentlyStarted, reportsUptime } from '../../../model/maintenance/voter-problems.ts';
+import type { ExitCode } from '../../../model/summary/verdict.ts';
+import { isUnavailable } from '../../../model/view/member-state.ts';
+import { isVoter } from '../../../model/view/quorum.ts';
+import type { ClusterView } from '../../../model/view/view.ts';
+import {
+  formatDrainAnswers,
+  formatDrainProgress,
+  formatLeaderWait,
+  formatNoMember,
+} from '../../../report/can-drain-text.ts';
+import { buildCheckReport, formatCheckJson, toDrainJson } from '../../../report/check-json.ts';
+import { adjustExitCode, type ReportOptions } from '../../../report/report-options.ts';
+import { formatJson, redactUrls } from '../../../text/clean.ts';
+import { errorMessage, UsageError } from '../../../text/errors.ts';
+import { joinLabelsWithCommas } from '../../../util/format.ts';
+import { formatClock } from '../../../util/time.ts';
+import type { ConnectionPlan } from '../../options/connection-plan.ts';
+import { createConnector } from '../../options/read-connection.ts';
+import { print } from '../../process/standard-output.ts';
+
+export type DrainFlags = {
+  /** Seconds. */
+  readonly wait?: number | undefined;
+  readonly writeTest?: boolean | undefined;
+  readonly output: 'text' | 'json';
+};
+
+type RunningProbe = { result?: WriteProbe };
+
+/** `check --can-drain NAME`: decides how long to keep sampling, and prints the answer. */
+export function createDrainCheck(name: string, { wait, writeTest, output }: DrainFlags, plan: ConnectionPlan) {
+  const isAll = name === 'all';
+  const assess = (view: ClusterView) =>
+    selectDrainsByName(assessDrains(view, plan.distribution, plan.connection), name);
+  const waitEndsAt = performance.now() + (wait ?? 0) * 1000;
+  let firstAt: number | undefined;
+  let lastReason: string | undefined;
+  let probe: RunningProbe | undefined;
+  let lastResult: WriteProbe | undefined;
+  let probeEndedAt = 0;
+  let probeCount = 0;
+  let hasNamedLeader = false;
+
+  /** With `--write-test`, only the first sample after a probe can give a yes. */
+  const refine: SamplingExtension['refine'] = (view, sampleNow) => {
+    const result = view.at >= probeEndedAt ? probe?.result : undefined;
+    if (result !== undefined) {
+      [probe, lastResult] = [undefined, result];
+      return applyProbe(view, result);
+    }
+    // The leader gets no yes until it has been moved, so repeating the probe would only add writes.
+    if (lastResult !== undefined && !isAll && assess(view).every(({ leader }) => leader))
+      return applyProbe(view, lastResult);
+    // Earlier failures stay visible, as the reason for an unknown.
+    const unproven = applyProbe(view, new Map([...(lastResult ?? [])].filter(([, result]) => result !== 'stored')));
+    const needsOnlyProbe = assess(unproven).some(
+      ({ blockers }) => blockers.length === 1 && blockers[0]?.id === 'write-evidence',
+    );
+    if (probe === undefined && needsOnlyProbe) {
+      const running: RunningProbe = {};
+      probe = running;
+      probeCount += 1;
+      const leavingId = isAll ? undefined : assess(view)[0]?.memberId;
+      void runProbe(view, plan, leavingId).then((outcome) => {
+        [running.result, probeEndedAt] = [outcome, Date.now()];
+        sampleNow();
+      });
+    }
+    return unproven;
+  };
+
+  /** Without `--wait`, sampling goes on only while it can turn an unknown into an answer. */
+  function canLearnMore(view: ClusterView): boolean {
+    firstAt ??= view.at;
+    const drains = assess(view);
+    const lacksUptime = view.members.some(
+      (member) => isVoter(member) && !isUnavailable(member) && !reportsUptime(member) && isRecentlyStarted(member),
+    );
+    if (lacksUptime && drains.some(({ answer }) => answer === 'wait')) return true;
+    const isEarly = view.at - firstAt < timings.idleClusterSeconds * 1000 || (probe !== undefined && probeCount === 1);
+    return isEarly && drains.some(({ answer, isTransient }) => answer === 'unknown' && isTransient);
+  }
+
+  /** Prints each new reason once, on stderr. */
+  function shouldKeepWaiting(view: ClusterView): boolean {
+    const drains = assess(view);
+    // Waiting does not help if no member has that name.
+    if (view.members.length > 0 && getDrainExitCode(drains, isAll) === 0) return false;
+    if (probe !== undefined) return probeCount === 1 || performance.now() < waitEndsAt;
+    if (performance.now() >= waitEndsAt) return false;
+    const blocked = drains.filter((drain) => getDrainExitCode([drain], isAll) !== 0);
+    const drain = blocked.find(({ answer }) => answer !== 'unknown') ?? blocked[0];
+    // The text of an unknown has no countdown, so it changes only if the reason does.
+    const detail = drain?.answer === 'unknown' ? drain.brief : drain?.blockers[0]?.id;
+    const reason = `${drain?.answer} ${detail}`;
+    const text = drain === undefined ? formatNoMember(view) : formatDrainProgress(drain);
+    if (reason !== lastReason) process.stderr.write(`${formatClock(view.at)} ${redactUrls(text)}`);
+    lastReason = reason;
+    if (!isAll && drain?.leader && view.quorum.voters > 1 && !hasNamedLeader) {
+      hasNamedLeader = true;
+      process.stderr.write(formatLeaderWait(drain));
+    }
+    return true;
+  }
+
+  return {
+    extension: {
+      isNeeded: wait === undefined ? canLearnMore : shouldKeepWaiting,
+      refine: writeTest ? refine : undefined,
+      maxMs: ((wait ?? timings.minVoterUptimeSeconds) + (wait === undefined || writeTest ? 10 : 0)) * 1000,
+      intervalSeconds: 2,
+      label: wait === undefined ? 'the members until there is enough data' : name,
+    } satisfies SamplingExtension & { label: string },
+
+    /** Whether the name matches no member or node, so that measuring any longer is pointless. */
+    isUnknownMember: (view: ClusterView): boolean =>
+      view.clusterId !== undefined &&
+      !view.members.some(({ sample }) => sample.nodePending) &&
+      assess(view).length === 0,
+    async printAnswer(view: ClusterView, options: ReportOptions): Promise<ExitCode> {
+      if (view.members.length === 0) {
+        await print(output === 'json' ? formatCheckJson(view, options) : formatNoMember(view));
+        return 3;
+      }
+      const drains = assess(view);
+      if (drains.length === 0)
+        throw new UsageError(
+          '--can-drain',
+          `unknown member ${name}; the members are ${joinLabelsWithCommas(view.members)}`,
+        );
+      const exitCode = adjustExitCode(getDrainExitCode(drains, isAll), options);
+      const report = { ...buildCheckReport(view, options), exitCode, maintenance: drains.map(toDrainJson) };
+      await print(redactUrls(output === 'json' ? formatJson(report, 2) : formatDrainAnswers(drains, isAll)));
+      return exitCode;
+    },
+  };
+}
+
+async function runProbe(view: ClusterView, plan: ConnectionPlan, leavingId: string | undefined): Promise<WriteProbe> {
+  try {
+    const clients = createMemberClients(view, await createConnector(plan)());
+    const context = { ...clients, deadlineMs: plan.commandTimeoutMs };
+    return await probeWrites(listRemainingMembers(view, leavingId), context).finally(clients.close);
+  } catch (error) {
+    return new Map(view.members.map(({ id }) => [id, { error: errorMessage(error) }]));
+  }
+}

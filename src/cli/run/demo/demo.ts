@@ -1,0 +1,84 @@
+import { createReplayFeed } from '../../../loop/feed.ts';
+import { createSession } from '../../../loop/session.ts';
+import { defaultIntervalSeconds, defaultWindowSeconds } from '../../../model/core/option-values.ts';
+import { createMonitor, type Monitor } from '../../../model/monitor.ts';
+import type { ClusterSample } from '../../../model/sample/sample.ts';
+import { formatBriefReport } from '../../../report/check-text.ts';
+import { cleanLines } from '../../../text/clean.ts';
+import { detectTerminal, type TerminalSetup } from '../../../ui/terminal.ts';
+import { print } from '../../process/standard-output.ts';
+import { createRecordingSwitch } from '../recording/recording-switch.ts';
+import { createScreenHost } from '../top/screen-host.ts';
+import { demoReports, demoStartAt, getDemoCaption, getDemoPace, readDemoSamples } from './playback.ts';
+
+type Samples = AsyncGenerator<ClusterSample, void>;
+
+const nextSteps = `To watch a real cluster from one of its nodes:  sudo etcdoc
+From a laptop:                                  etcdoc top --kubeconfig FILE
+`;
+
+/** Reads no settings, so that the recording gets the same verdicts everywhere. */
+export async function runDemoCommand(): Promise<number> {
+  const terminal = detectTerminal({
+    env: process.env,
+    stdoutIsTerminal: process.stdout.isTTY === true,
+    stdinIsTerminal: process.stdin.isTTY === true,
+  });
+  const monitor = createMonitor({ windowSeconds: defaultWindowSeconds });
+  const samples = readDemoSamples();
+  if (terminal.mode === 'screen') await playOnScreen(monitor, samples, terminal);
+  else await printReports(monitor, samples);
+  await print(cleanLines(nextSteps));
+  return 0;
+}
+
+async function printReports(monitor: Monitor, samples: Samples): Promise<void> {
+  await print(
+    cleanLines('This is a recording, not your cluster. On a terminal, etcdoc demo plays it on the screen.\n\n'),
+  );
+  for (const { heading, at } of demoReports) {
+    await advanceTo(at, monitor, samples);
+    const report = monitor.latest && formatBriefReport(monitor.latest, { failOn: 'critical' });
+    if (!(await print(cleanLines(`== DEMO RECORDING ${heading} ==\n${report}\n`)))) return;
+  }
+}
+
+async function playOnScreen(monitor: Monitor, samples: Samples, terminal: TerminalSetup): Promise<void> {
+  const [{ runScreen }] = await Promise.all([import('../../../ui/run.tsx'), advanceTo(demoStartAt, monitor, samples)]);
+  const recording = createRecordingSwitch(undefined);
+  const open = createReplayFeed(samples, { getPace: getDemoPace });
+  const session = createSession({ monitor, open, getRecorder: () => recording });
+  const host = createScreenHost({
+    session,
+    monitor,
+    mode: 'replay',
+    endpoints: [],
+    intervalSeconds: defaultIntervalSeconds,
+    speed: 1,
+    recording: {
+      get: async () => recording,
+      get current() {
+        return recording.current();
+      },
+    },
+    connect: undefined,
+    actionsDisabledReason: undefined,
+    getDemoCaption,
+  });
+  const screen = runScreen(host, { ...terminal, alternateScreen: true });
+  try {
+    // The screen stays open after the recording has ended.
+    await Promise.all([screen.finally(session.stop), session.run()]);
+  } finally {
+    recording.close();
+  }
+}
+
+/** Adds the samples up to `at` to the monitor. A `for` loop would close the generator. */
+async function advanceTo(at: number, monitor: Monitor, samples: Samples): Promise<void> {
+  while ((monitor.latest?.at ?? 0) < at) {
+    const { done, value } = await samples.next();
+    if (done) return;
+    monitor.push(value);
+  }
+}

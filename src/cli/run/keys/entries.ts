@@ -1,0 +1,160 @@
+import { basename, dirname, join } from 'node:path';
+import { expandKeyPrefixes, unescapeKey } from '../../../collector/etcd-files/keys.ts';
+import { entryKinds } from '../../../collector/etcd-files/raft-requests.ts';
+import { isWalFile, listWalFiles } from '../../../collector/etcd-files/wal-file.ts';
+import type { EntryFilter } from '../../../inspect/entries/entry-filter.ts';
+import { createWalSearch } from '../../../inspect/entries/search-wal.ts';
+import { findLastObjectTime, findLastSnapshotIndex, type WalFiles } from '../../../inspect/entries/wal-time.ts';
+import { suggestNearbyPaths } from '../../../inspect/suggest-paths.ts';
+import { findWalCluster } from '../../../inspect/wal/wal-cluster.ts';
+import type { DetailedEntry } from '../../../model/files/wal.ts';
+import {
+  createEntryNotes,
+  formatTimedEntry,
+  formatWalEntry,
+  formatWalEntryJson,
+  formatWalEntryWithValues,
+  timedEntryHeader,
+  walEntryHeader,
+} from '../../../report/files/wal-entries.ts';
+import { getErrnoCode } from '../../../system/errno.ts';
+import { clean, cleanLines, joinPrintable, type PrintableText } from '../../../text/clean.ts';
+import { UsageError } from '../../../text/errors.ts';
+import { dayMs, hourMs, resolveTimeOfDay } from '../../../util/time.ts';
+import { asEnum, asList, type TimeOrClock } from '../../options/parsers.ts';
+import { checkReadable, getReadErrorHint } from '../../options/readable-files.ts';
+import { print, printError } from '../../process/standard-output.ts';
+import { openProgress } from '../progress.ts';
+
+type FilterFlags = {
+  readonly follow?: boolean | undefined;
+  readonly key?: string | undefined;
+  readonly prefix?: string | undefined;
+  readonly kind?: string | undefined;
+  readonly writer?: string | undefined;
+  readonly from?: TimeOrClock | undefined;
+  readonly to?: TimeOrClock | undefined;
+  readonly fromIndex?: number | undefined;
+  readonly toIndex?: number | undefined;
+  readonly fromSnapshot?: boolean | undefined;
+};
+
+export type EntriesFlags = FilterFlags & {
+  readonly output: 'text' | 'json';
+  readonly limit?: number | undefined;
+  readonly showValue?: boolean | undefined;
+};
+
+type EntryFormat = { readonly header: PrintableText; readonly formatEntry: (entry: DetailedEntry) => PrintableText };
+
+export async function runEntriesCommand(given: string | undefined, flags: EntriesFlags): Promise<number> {
+  const path = given ?? (await (await import('./local-wal.ts')).findLocalWalPath());
+  if (given === undefined) process.stderr.write(cleanLines(`Reading the WAL in ${path}\n`));
+  return printEntries(path, flags, { header: timedEntryHeader, formatEntry: formatTimedEntry });
+}
+
+/** `etcdoc inspect --follow`, whose lines have no time. */
+export const runFollowCommand = (path: string, flags: EntriesFlags): Promise<number> =>
+  printEntries(path, flags, { header: walEntryHeader, formatEntry: formatWalEntry });
+
+/** Prints the matching entries until stdout closes, and returns the exit code. Notes go to stderr. */
+async function printEntries(path: string, flags: EntriesFlags, textFormat: EntryFormat): Promise<number> {
+  const { follow = false, output, limit = Number.POSITIVE_INFINITY } = flags;
+  const { header, formatEntry } = await pickFormat(flags, textFormat);
+  const wal = findWal(path, follow);
+  const filter = await buildEntryFilter(flags, wal);
+  const { trackRead, clear } = openProgress();
+  const cluster = await findWalCluster(wal.directory, wal.files);
+  const search = createWalSearch(wal, filter, { ...cluster, withValues: flags.showValue }, trackRead(path));
+  const notes = createEntryNotes();
+  const onGap = () =>
+    printError('entries were replaced or skipped here, for example by a new leader: run again without --follow');
+  let count = 0;
+  if (follow && !(await print(header))) return 0;
+  for await (const found of follow ? search.follow(onGap) : search.readPast()) {
+    const batch = found.slice(0, limit - count);
+    clear();
+    if (batch.length === 0) continue;
+    const heading = count === 0 && !follow ? [header] : [];
+    if (!(await print(joinPrintable([...heading, ...batch.map(formatEntry)])))) return 0;
+    for (const entry of batch) notes.add(entry);
+    count += batch.length;
+    if (count >= limit) break;
+  }
+  const coverage = search.getCoverage();
+  if (!follow)
+    process.stderr.write(notes.format(coverage, { ...filter, isTruncated: count >= limit }, output === 'text'));
+  if (coverage.broken === 0) return 0;
+  printError(`entries can be missing, because ${path} is damaged: run etcdoc inspect for details`);
+  return 3;
+}
+
+async function pickFormat({ output, showValue }: EntriesFlags, textFormat: EntryFormat): Promise<EntryFormat> {
+  if (!showValue) return output === 'json' ? { header: clean(''), formatEntry: formatWalEntryJson } : textFormat;
+  if (output !== 'json') throw new UsageError('--show-value', 'values are printed only in JSON', 'add -o json');
+  const { explainHiddenValue } = await import('../../../diagnostics/object/conclusion.ts');
+  return { header: clean(''), formatEntry: (entry) => formatWalEntryWithValues(entry, explainHiddenValue) };
+}
+
+/** Accepts a data directory, a WAL directory or one segment. With `follow`, a segment stands for its whole WAL. */
+function findWal(path: string, follow: boolean): WalFiles {
+  const from = follow ? '--follow' : 'entries';
+  const name = basename(path);
+  const candidates = isWalFile(name) ? [dirname(path)] : [join(path, 'member/wal'), join(path, 'wal'), path];
+  for (const directory of candidates) {
+    const files = readWalDirectory(directory, from).filter((file) => follow || !isWalFile(name) || file === name);
+    for (const file of files) checkReadable({ value: join(directory, file), from });
+    if (files.length > 0) return { directory, files };
+  }
+  const hint = suggestNearbyPaths(path, `etcdoc entries${follow ? ' --follow' : ''}`, { snapshots: false });
+  throw new UsageError(from, `there is no WAL in ${path}`, hint ?? 'pass a data directory or a WAL directory');
+}
+
+function readWalDirectory(directory: string, from: string): string[] {
+  try {
+    return listWalFiles(directory);
+  } catch (error) {
+    const code = getErrnoCode(error);
+    if (['ENOENT', 'ENOTDIR'].includes(code)) return [];
+    throw new UsageError(from, `cannot read ${directory}`, getReadErrorHint(code));
+  }
+}
+
+async function buildEntryFilter(flags: FilterFlags, wal: WalFiles): Promise<EntryFilter> {
+  const { key, prefix, kind, writer, toIndex } = flags;
+  if (toIndex !== undefined && (flags.fromIndex ?? 0) > toIndex)
+    throw new UsageError('--to-index', 'it is before --from-index', 'swap the two');
+  const parseKinds = asList(asEnum(entryKinds.map((name) => name.replaceAll(' ', '-'))))('--kind');
+  return {
+    key: key === undefined ? undefined : unescapeKey(key),
+    prefixes: prefix === undefined ? undefined : expandKeyPrefixes(prefix).map(unescapeKey),
+    kinds:
+      kind === undefined ? undefined : parseKinds(kind.replaceAll(' ', '-')).map((name) => name.replaceAll('-', ' ')),
+    writer,
+    fromIndex: flags.fromSnapshot ? ((await findLastSnapshotIndex(wal)) ?? 0) + 1 : flags.fromIndex,
+    toIndex,
+    ...(await resolvePeriod(flags, wal)),
+  };
+}
+
+/** A time of day up to this long after the end of the WAL refers to the same day, not the day before. */
+const slackMs = hourMs;
+
+async function resolvePeriod(flags: FilterFlags, wal: WalFiles): Promise<Pick<EntryFilter, 'from' | 'to'>> {
+  const { from, to, follow } = flags;
+  if (from === undefined && to === undefined) return {};
+  const end = from === undefined && follow ? Date.now() : await findLastObjectTime(wal);
+  if (end === undefined)
+    throw new UsageError(
+      from === undefined ? '--to' : '--from',
+      'this WAL has no times, because it contains no Kubernetes objects',
+      'use --from-index and --to-index',
+    );
+  const fromAt = typeof from === 'object' ? resolveTimeOfDay(from.msOfDay, end + slackMs) : from;
+  const start = fromAt ?? (follow ? end : undefined);
+  const toAt =
+    typeof to === 'object' ? resolveTimeOfDay(to.msOfDay, start === undefined ? end + slackMs : start + dayMs - 1) : to;
+  if (fromAt !== undefined && toAt !== undefined && toAt < fromAt)
+    throw new UsageError('--to', 'it is before --from', 'swap the two');
+  return { from: fromAt, to: toAt };
+}

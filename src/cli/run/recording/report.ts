@@ -1,0 +1,80 @@
+import { basename } from 'node:path';
+import { readSamples } from '../../../collector/recording/read-samples.ts';
+import { defaultWindowSeconds } from '../../../model/core/option-values.ts';
+import { createMonitor } from '../../../model/monitor.ts';
+import type { ClusterSample } from '../../../model/sample/sample.ts';
+import { createPeriod } from '../../../model/summary/period/period.ts';
+import { type PeriodFormat, renderPeriodReport } from '../../../report/period/period-report.ts';
+import { toUsageError, UsageError } from '../../../text/errors.ts';
+import { dayMs, formatDayTime, formatIsoTime, resolveTimeOfDay } from '../../../util/time.ts';
+import { readConfigFile } from '../../options/config-file.ts';
+import type { TimeOrClock } from '../../options/parsers.ts';
+import { readThresholds } from '../../options/thresholds.ts';
+import { print } from '../../process/standard-output.ts';
+import { openProgress } from '../progress.ts';
+import { findTimeInRecording } from './recording-time.ts';
+
+type ReportFlags = {
+  readonly output: PeriodFormat;
+  readonly from?: TimeOrClock | undefined;
+  readonly to?: TimeOrClock | undefined;
+  readonly config?: string | undefined;
+};
+
+export async function runReportCommand(path: string, flags: ReportFlags): Promise<number> {
+  const { from, to } = await resolveRange(path, flags);
+  if (from > to) throw new UsageError('--from', 'it is later than --to', 'choose an earlier time');
+  const thresholds = readThresholds(process.env, await readConfigFile(flags.config, process.env));
+  const monitor = createMonitor({ windowSeconds: defaultWindowSeconds, thresholds });
+  const builder = createPeriod(from);
+  let nextAt: number | undefined;
+  for await (const sample of readWithProgress(path)) {
+    if (sample.at > to) {
+      nextAt = sample.at;
+      break;
+    }
+    builder.add(sample);
+    builder.addView(monitor.push(sample));
+  }
+  const period = builder.result();
+  if (period === undefined) throw noSampleError(path, monitor.latest?.at, nextAt);
+  await print(renderPeriodReport(period, flags.output, basename(path)));
+  return 0;
+}
+
+/** A time of day means its first occurrence in the recording, or after a `--from` that has a date. */
+async function resolveRange(path: string, flags: ReportFlags): Promise<{ readonly from: number; readonly to: number }> {
+  const { from = Number.NEGATIVE_INFINITY, to = Number.POSITIVE_INFINITY } = flags;
+  const resolve = async (time: TimeOrClock, flag: string) => {
+    if (typeof time === 'number') return time;
+    if (typeof from === 'number' && Number.isFinite(from)) return resolveTimeOfDay(time.msOfDay, from + dayMs - 1);
+    return findTimeInRecording(path, time.msOfDay, flag);
+  };
+  return { from: await resolve(from, '--from'), to: await resolve(to, '--to') };
+}
+
+async function* readWithProgress(path: string): AsyncGenerator<ClusterSample> {
+  const progress = openProgress();
+  let count = 0;
+  try {
+    for await (const sample of readSamples(path)) {
+      if (count % 100 === 0) progress.show(`reading the recording: ${formatDayTime(sample.at)} ...`);
+      count += 1;
+      yield sample;
+    }
+  } catch (error) {
+    throw toUsageError(error);
+  } finally {
+    progress.clear();
+  }
+}
+
+/** `lastAt` and `nextAt` are the times of the samples before and after the requested period. */
+function noSampleError(path: string, lastAt: number | undefined, nextAt: number | undefined): UsageError {
+  const [last, next] = [lastAt, nextAt].map((at) => (at === undefined ? undefined : formatIsoTime(at)));
+  if (last && next)
+    return new UsageError('--from', `there is no sample between ${last} and ${next}`, 'choose a longer period');
+  if (last) return new UsageError('--from', `the recording ends at ${last}`, 'choose an earlier time');
+  if (next) return new UsageError('--to', `the recording starts at ${next}`, 'choose a later time');
+  return new UsageError(`${path} has no sample`);
+}

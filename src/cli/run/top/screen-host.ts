@@ -1,0 +1,179 @@
+import type { Connection } from '../../../collector/transport/connection.ts';
+import { diagnostics } from '../../../diagnostics/diagnostics.ts';
+import type { Session } from '../../../loop/session.ts';
+import type { ActionEvent } from '../../../model/actions/outcome.ts';
+import type { AskUser } from '../../../model/core/consent.ts';
+import type { DiagnosticEvent, DiagnosticResult } from '../../../model/core/diagnostic.ts';
+import type { Monitor } from '../../../model/monitor.ts';
+import { cleanLines } from '../../../text/clean.ts';
+import { errorMessage } from '../../../text/errors.ts';
+import type { Host } from '../../../ui/host.ts';
+import { copyToClipboard } from '../../process/clipboard.ts';
+import { buildOutputPath, shortenPath, writeNewFile } from '../../process/output-file.ts';
+import type { RecordingSwitch } from '../recording/recording-switch.ts';
+import { createMetricPages } from './screen-metrics.ts';
+import { createSeek, type Seek } from './seek.ts';
+
+type ScreenHostOptions = Pick<
+  Host,
+  'monitor' | 'mode' | 'endpoints' | 'intervalSeconds' | 'config' | 'actionsDisabledReason' | 'getDemoCaption'
+> & {
+  readonly session: Session;
+  /** The speed of a replay. */
+  readonly speed: number;
+  readonly seek?: Seek;
+  /** Loads the recorder when it is first needed. */
+  readonly recording: { readonly get: () => Promise<RecordingSwitch>; readonly current: Host['recording'] };
+  /** Undefined in a replay. */
+  readonly connect: (() => Promise<Connection>) | undefined;
+};
+
+/** `waitForCleanup` resolves once no diagnostic or action is writing to the cluster, with messages for the user. */
+type ScreenHost = Host & { readonly waitForCleanup: () => Promise<readonly string[]> };
+
+export function createScreenHost(options: ScreenHostOptions): ScreenHost {
+  const { session, mode, recording, connect, actionsDisabledReason } = options;
+  const seek = options.seek ?? createSeek(options.monitor, undefined);
+  const { monitor } = seek;
+  let { intervalSeconds, speed } = options;
+  let isPaused = false;
+  const pendingWrites = new Set<Promise<void>>();
+  const exitMessages: string[] = [];
+  const firstResults = new Map<string, DiagnosticResult>();
+  const applySpeed = () => session.control((feed) => feed.setSpeed?.(isPaused ? 0 : speed));
+  /** Forwards the events. If the user quits during a write, the program waits for it and prints its result. */
+  async function* trackRun<Event extends DiagnosticEvent | ActionEvent>(
+    events: AsyncIterable<Event>,
+    writes: boolean,
+    signal: AbortSignal,
+  ): AsyncGenerator<Event> {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    if (writes) pendingWrites.add(promise);
+    try {
+      for await (const event of events) {
+        if (signal.aborted && event.kind === 'result') exitMessages.push(event.result.summary);
+        yield event;
+      }
+    } finally {
+      pendingWrites.delete(promise);
+      resolve();
+    }
+  }
+  return {
+    monitor,
+    mode,
+    endpoints: options.endpoints,
+    subscribe: (listener) => seek.subscribe(session, listener),
+    get intervalSeconds() {
+      return intervalSeconds;
+    },
+    get problem() {
+      return session.problem();
+    },
+    get recording() {
+      return recording.current;
+    },
+    now: () => (mode === 'replay' ? (monitor.latest?.at ?? Date.now()) : Date.now()),
+    setInterval: (seconds) => {
+      intervalSeconds = seconds;
+      session.control((feed) => feed.setInterval(seconds));
+    },
+    sampleNow: () => session.control((feed) => feed.sampleNow()),
+    setSpeed: (newSpeed) => {
+      speed = newSpeed;
+      applySpeed();
+    },
+    setPaused: (paused) => {
+      isPaused = paused;
+      applySpeed();
+    },
+    get replay() {
+      const ended = session.ended();
+      return mode === 'replay' ? { speed, ended, seek: seek.progress() } : undefined;
+    },
+    mark: (text) => session.mark({ at: Date.now(), text }),
+    writeSample: async (number, screen) => writeSample(monitor, number, screen),
+    writeReport: async () => (await import('./history-report.ts')).writeHistoryReport(monitor),
+    copy,
+    toggleRecording: async () => (await recording.get()).toggle(),
+    diagnostics: connect === undefined ? [] : diagnostics,
+    runDiagnostic: (id, signal, ask) => {
+      const writes = diagnostics.some((entry) => entry.id === id && entry.effect === 'write');
+      return trackRun(runDiagnosticById(id, { monitor, connect, signal, ask, firstResults }), writes, signal);
+    },
+    ...createMetricPages(monitor, session, connect),
+    actionsDisabledReason: mode === 'replay' ? 'not available in replay' : actionsDisabledReason,
+    async *runAction(id, memberId, signal, ask) {
+      if (connect === undefined) return;
+      const { runScreenAction } = await import('./screen-action.ts');
+      // Sample immediately, so that the screen shows the effect.
+      const onStepDone = (text: string) => {
+        session.mark({ at: Date.now(), text });
+        session.control((feed) => feed.sampleNow());
+      };
+      const run = runScreenAction({ id, memberId, signal, ask, connection: await connect(), onStepDone });
+      yield* trackRun(run, true, signal);
+    },
+    async waitForCleanup() {
+      await Promise.all(pendingWrites);
+      return exitMessages;
+    },
+    config: options.config,
+    getDemoCaption: options.getDemoCaption,
+    suspend: process.platform === 'win32' ? undefined : suspend,
+  };
+}
+
+async function writeSample(monitor: Monitor, number: number, screen: string): Promise<string> {
+  const sample = monitor.sampleAt(number);
+  if (sample === undefined) return 'there is no sample to write yet';
+  const { openRecorder } = await import('../../../collector/recording/recorder.ts');
+  const textPath = writeNewFile(buildOutputPath(sample.at, '.txt'), `${screen}\n`);
+  const recorder = openRecorder(textPath.replace(/\.txt$/, '.ndjson'));
+  recorder.write(sample);
+  recorder.close();
+  const problem = recorder.problem();
+  if (problem !== undefined) throw new Error(problem);
+  return `wrote ${shortenPath(textPath)} and a matching .ndjson`;
+}
+
+/** A terminal does not report whether it has copied the text, so the text is also written to a file. */
+async function copy(text: string): Promise<string> {
+  const copied = await copyToClipboard(text, process.env, (sequence) => process.stdout.write(sequence));
+  try {
+    const path = writeNewFile(buildOutputPath(Date.now(), '-copy.txt'), cleanLines(`${text}\n`));
+    return `${copied}, saved to ${shortenPath(path)}`;
+  } catch (error) {
+    return `${copied}, not saved: ${errorMessage(error)}`;
+  }
+}
+
+type RunOptions = Pick<ScreenHostOptions, 'monitor' | 'connect'> & {
+  readonly signal: AbortSignal;
+  readonly ask: AskUser;
+  readonly firstResults: Map<string, DiagnosticResult>;
+};
+
+async function* runDiagnosticById(id: string, options: RunOptions): AsyncGenerator<DiagnosticEvent> {
+  const { monitor, connect, signal, ask, firstResults } = options;
+  const diagnostic = diagnostics.find((entry) => entry.id === id);
+  if (diagnostic === undefined || connect === undefined) throw new Error(`there is no diagnostic ${id} here`);
+  const [{ prepareDiagnostic }, { parseKeyspaceBaseline }, connection] = await Promise.all([
+    import('../../../diagnostics/run.ts'),
+    import('../../../diagnostics/keyspace/baseline.ts'),
+    connect(),
+  ]);
+  const baseline = id === 'keyspace' ? parseKeyspaceBaseline(firstResults.get(id)?.data) : undefined;
+  const run = await prepareDiagnostic(diagnostic, { view: monitor.latest, connection, baseline }, ask);
+  if (run === undefined || signal.aborted) return;
+  for await (const event of run(signal)) {
+    if (event.kind === 'result' && !firstResults.has(id)) firstResults.set(id, event.result);
+    yield event;
+  }
+}
+
+/** Stops the program as Ctrl-Z does; `fg` continues it. */
+function suspend(repaint: () => void): void {
+  process.once('SIGCONT', repaint);
+  process.kill(0, 'SIGTSTP');
+}
