@@ -17,7 +17,7 @@ const slowUnitFiles = [
   'test/{cli/options/typed-config,daemon/memory,loop/measure-recording}.slow.test.ts',
   'test/manifests/{monitoring,overlays}.slow.test.ts',
   'test/packaging/{formats,npm-upgrade,same-output,version}.slow.test.ts',
-  'test/real/rules/agreement.slow.test.ts',
+  'test/model/rules/prometheus/agreement.live.test.ts',
 ];
 const unitFiles = [`${unitFolders}/**/*.test.{ts,tsx}`, 'test/*.test.ts', ...slowUnitFiles];
 /** The quick tests need no Go. They use etcd 3.5 in place of the releases that have to be built. */
@@ -104,10 +104,10 @@ const projects: readonly Options[] = [
     ...live,
     name: 'node',
     include: [
-      'test/cli/program.test.ts',
-      'test/daemon/serve.test.ts',
+      'test/cli/program.live.test.ts',
+      'test/daemon/serve.live.test.ts',
       'test/daemon/signals.test.ts',
-      'test/real/cli.test.ts',
+      'test/cli/cluster.live.test.ts',
       'test/{cli/terminal,terminal/suspend}.slow.test.ts',
     ],
     env: { ETCDOC_TESTED_PROGRAM: 'node' },

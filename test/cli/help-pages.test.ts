@@ -9,7 +9,7 @@ import { diagnosticEntries } from '../../src/diagnostics/diagnostics.ts';
 import { checkIds } from '../../src/model/core/check-id.ts';
 import { metricIds } from '../../src/model/metrics/registry.ts';
 import { formatDiagnosticList } from '../../src/report/diagnostic-report.ts';
-import { findUnknownNamesInText } from '../named-things.ts';
+import { findUnknownNamesInText } from '../unknown-names.ts';
 
 const readPage = (line: string): Promise<string> =>
   formatHelpTopic(findHelpRequest(line.split(' ')) ?? expect.fail(line), createProgram, 80);

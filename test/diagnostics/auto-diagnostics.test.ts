@@ -10,7 +10,7 @@ import { makeDataDirectory } from '../inspect/data-directory.ts';
 import { makeView } from '../model/causes/views.ts';
 import { makeMember, makeMetricSet } from '../model/samples.ts';
 import { toStepTexts } from '../model/steps.ts';
-import { makeTempDirectory } from './named-log.ts';
+import { makeTempDirectory } from './log-files.ts';
 
 const line = (secondsAgo: number, level: string, msg: string, fields = {}) =>
   `${JSON.stringify({ level, ts: new Date(Date.now() - secondsAgo * 1000), caller: 'etcdmain/etcd.go:1', msg, ...fields })}\n`;

@@ -2,7 +2,7 @@ import { appendFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { openLogFollower } from '../../src/diagnostics/auto/follow-log.ts';
-import { makeTempDirectory } from './named-log.ts';
+import { makeTempDirectory } from './log-files.ts';
 import { createPodHost, makePodLine, makeRunningMember, makeStoppedMember, podDirectory } from './pod-host.ts';
 
 const rejection = (error: string) =>

@@ -15,7 +15,7 @@ import {
   makeStartupLines,
   makeTempDirectory,
   toLogTime,
-} from './named-log.ts';
+} from './log-files.ts';
 import { makePodLine, podDirectory } from './pod-host.ts';
 
 const inFile = { logs: [{ files: '/etcd.log' }] };

@@ -9,7 +9,7 @@ import { simulateView } from '../model/causes/views.ts';
 import { countRoundTrips, makePage, toMemberId } from '../model/samples.ts';
 import { makeHealthyView, makeLatestView } from '../model/views.ts';
 import { makeFakeContext, runToCompletion } from './fake-context.ts';
-import { runWithConsent } from './run-prepared.ts';
+import { runWithConsent } from './run-with-consent.ts';
 
 const view = makeHealthyView();
 const withLearner = makeLatestView(() => ({ a: {}, b: {}, d: { learner: true } }));

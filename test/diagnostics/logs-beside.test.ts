@@ -7,7 +7,7 @@ import { clientsDiagnostic } from '../../src/diagnostics/clients.ts';
 import type { Diagnostic } from '../../src/diagnostics/diagnostic.ts';
 import { logsDiagnostic } from '../../src/diagnostics/logs.ts';
 import { parseServiceEvent } from '../../src/diagnostics/server-log/exits.ts';
-import { writeHostFile } from '../collector/discovery/lay-out.ts';
+import { writeHostFile } from '../collector/discovery/write-host.ts';
 import { makeHealthyView } from '../model/views.ts';
 import { makeFakeContext, runToCompletion } from './fake-context.ts';
 

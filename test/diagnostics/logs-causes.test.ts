@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { clientsDiagnostic } from '../../src/diagnostics/clients.ts';
-import { diagnoseLogs, makeLogLine, makeSlowFsyncLine, makeStartupLines } from './named-log.ts';
+import { diagnoseLogs, makeLogLine, makeSlowFsyncLine, makeStartupLines } from './log-files.ts';
 
 const waits = [100, 101, 102]
   .map((at) => makeLogLine(at, 'waiting for ReadIndex response took too long', {}, 'warn'))

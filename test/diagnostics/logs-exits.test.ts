@@ -6,7 +6,7 @@ import {
   makeSlowFsyncLine,
   makeStartupLines,
   toLogTime,
-} from './named-log.ts';
+} from './log-files.ts';
 
 const by = (program: string, seconds: number, text: string) =>
   `${toLogTime(seconds).replace(/\.\d+Z/, '+0000')} cp-1 ${program}: ${text.trimEnd()}\n`;

@@ -9,7 +9,7 @@ import {
   makeSlowFsyncLine,
   makeStartupLines,
   toLogTime,
-} from './named-log.ts';
+} from './log-files.ts';
 
 type Input = Parameters<typeof diagnoseLogs>[0];
 

@@ -10,7 +10,7 @@ import {
   makeSlowFsyncLine,
   makeTempDirectory,
   toLogTime,
-} from './named-log.ts';
+} from './log-files.ts';
 
 // Logs with a trouble in them, in forms that once passed for a log without any.
 

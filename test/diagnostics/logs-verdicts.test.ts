@@ -10,7 +10,7 @@ import {
   makeSlowFsyncLine,
   makeStartupLines,
   toLogTime,
-} from './named-log.ts';
+} from './log-files.ts';
 
 const fixtures = join(import.meta.dirname, '../fixtures/log-verdicts');
 const reverse = (log: string) => `${log.trimEnd().split('\n').reverse().join('\n')}\n`;

@@ -9,7 +9,7 @@ import { makeDataDirectory } from '../inspect/data-directory.ts';
 import { makeView } from '../model/causes/views.ts';
 import { makeMember, makePage } from '../model/samples.ts';
 import { toStepTexts } from '../model/steps.ts';
-import { makeTempDirectory } from './named-log.ts';
+import { makeTempDirectory } from './log-files.ts';
 
 export const podDirectory = 'var/log/pods/kube-system_etcd-c_1/etcd';
 

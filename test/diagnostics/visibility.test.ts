@@ -10,10 +10,10 @@ import { diagnostics } from '../../src/diagnostics/diagnostics.ts';
 import { concludeDisk, diskDiagnostic } from '../../src/diagnostics/disk.ts';
 import { fsyncDiagnostic } from '../../src/diagnostics/fsync/fsync.ts';
 import { logsDiagnostic } from '../../src/diagnostics/logs.ts';
-import { writeHostFile } from '../collector/discovery/lay-out.ts';
+import { writeHostFile } from '../collector/discovery/write-host.ts';
 import { makeHealthyView } from '../model/views.ts';
 import { makeFakeContext, runToCompletion } from './fake-context.ts';
-import { runWithConsent } from './run-prepared.ts';
+import { runWithConsent } from './run-with-consent.ts';
 
 let root = '';
 beforeEach(() => {

@@ -4,7 +4,7 @@ import { crc32c } from '../../src/collector/etcd-files/crc32c.ts';
 import { encodeBytesField, encodeNumberField } from '../collector/etcd-files/protobuf-fields.ts';
 import { type BoltBuckets, encodeBolt } from '../collector/etcd-files/write-bolt.ts';
 import { encodePut, encodeWal, type WalRecordSpec } from '../collector/etcd-files/write-wal.ts';
-import { makeKeyBucket, makeMetaBuckets } from './stored.ts';
+import { makeKeyBucket, makeMetaBuckets } from './buckets.ts';
 
 const toHex = (value: number) => value.toString(16).padStart(16, '0');
 /** Builds one put entry for each index from `from` to `to`, inclusive. */

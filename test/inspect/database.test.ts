@@ -7,7 +7,7 @@ import { createKeyHashTable } from '../../src/inspect/database/key-hash-table.ts
 import { readDatabase } from '../../src/inspect/database/read-database.ts';
 import { assessDatabase } from '../../src/model/files/assess-database.ts';
 import { type BoltBuckets, encodeBolt } from '../collector/etcd-files/write-bolt.ts';
-import { defaultBuckets, makeKeyBucket, type StoredWrite } from './stored.ts';
+import { defaultBuckets, makeKeyBucket, type StoredWrite } from './buckets.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'etcdoc-database-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

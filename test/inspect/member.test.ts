@@ -8,8 +8,8 @@ import { assessInspection } from '../../src/model/files/assess.ts';
 import { compareFiles } from '../../src/model/files/compare.ts';
 import { type BoltBuckets, encodeBolt } from '../collector/etcd-files/write-bolt.ts';
 import { toStepTexts } from '../model/steps.ts';
+import { defaultBuckets, makeKeyBucket } from './buckets.ts';
 import { type DataDirectoryOptions, makeDataDirectory, makePutEntries } from './data-directory.ts';
-import { defaultBuckets, makeKeyBucket } from './stored.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'etcdoc-member-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

@@ -1,4 +1,4 @@
-import type { ExposedMetrics } from './exposed.ts';
+import type { ExposedMetrics } from './exposed-metrics.ts';
 
 /**
  * Returns the metric names in a PromQL query: identifiers with an underscore, except labels, functions and operators.

@@ -3,7 +3,7 @@ import { parseMetrics } from '../../src/collector/metrics/parse-metrics.ts';
 import { collectedFamilies, type MetricId, metricIds, metricRegistry } from '../../src/model/metrics/registry.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
 import { fixturePages } from '../collector/metrics/fixture-pages.ts';
-import { readRawHistogram } from './histogram-of.ts';
+import { readRawHistogram } from './raw-histogram.ts';
 import { makeMember, startTimeMs } from './samples.ts';
 
 /** What a page of 3.4.23 does not have, and what only appears with the first event of its kind. */

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { formatCheckJson } from '../../src/report/check-json.ts';
 import { buildCheckJsonSchema } from '../../src/report/schema/check-v1.ts';
-import { replayFixture } from '../model/timeline/told.ts';
+import { replayFixture } from '../model/timeline/replay-timeline.ts';
 import { makeTroubledView } from '../model/views.ts';
 import { checkPublishedSchemas, checkReportShape, publishedSchema } from './check-shape.ts';
 

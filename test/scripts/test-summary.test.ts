@@ -31,7 +31,7 @@ test.each<[string, Partial<FileResult>[], number]>([
   ['a live file', [{}], 1],
   ['a unit file', [{ project: 'unit-slow' }], 0],
   ['a live file beside a unit file', [{}, { project: 'unit' }], 0],
-  ['a test of the drain gate', [{ file: 'test/real/actions/two-drains.slow.test.ts' }], 0],
+  ['a test of the drain gate', [{ file: 'test/actions/two-drains.live.test.ts' }], 0],
   ['a crashed worker', [{ file: 'vitest' }], 0],
   ['five files', [{}, {}, {}, {}, {}], 0],
 ])('retries after a failure of %s', (_, failed, count) => {

@@ -6,7 +6,7 @@ import {
   isReplayEndShown,
   readPauseLabel,
   readSelectedMember,
-} from './screen-words.ts';
+} from './screen-queries.ts';
 import type { Terminal } from './terminal.ts';
 import { readEndTime, resolveRecording } from './top.ts';
 

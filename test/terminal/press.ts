@@ -1,5 +1,5 @@
 import { sleep } from '../lab/wait.ts';
-import { hasVerdict } from './screen-words.ts';
+import { hasVerdict } from './screen-queries.ts';
 import type { Terminal } from './terminal.ts';
 
 const specialKeys: Readonly<Record<string, string>> = {

@@ -1,7 +1,7 @@
 import pty from '@lydell/node-pty';
 import xterm from '@xterm/headless';
 import { pickRetryDelayMs, sleep } from '../lab/wait.ts';
-import { drainBeforeClose } from './read-to-end.ts';
+import { drainBeforeClose } from './drain-before-close.ts';
 
 /** A program in its own pseudo-terminal, with an emulator that renders the screen. */
 export type Terminal = {

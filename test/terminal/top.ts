@@ -6,7 +6,7 @@ import { formatClock } from '../../src/util/time.ts';
 import { resolveProgramCommand } from '../cli/program.ts';
 import { eventually } from '../lab/wait.ts';
 import { openProgram } from './program.ts';
-import { isReplayEndShown } from './screen-words.ts';
+import { isReplayEndShown } from './screen-queries.ts';
 import { openTerminal, type Terminal, type TerminalOptions } from './terminal.ts';
 
 /** Returns the path of a fixture recording. */

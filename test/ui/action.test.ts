@@ -9,9 +9,9 @@ import { findSuggestedAction } from '../../src/model/core/step.ts';
 import { drawActionRun } from '../../src/ui/overlays/actions.ts';
 import { initialState } from '../../src/ui/state.ts';
 import { makeClusterView, makeMemberView } from '../model/views.ts';
-import { makeOverlayProps } from './overlays/stage.ts';
-import { checkPaneSize, toLineTexts } from './panes/stage.ts';
-import { makeScreen } from './screen-of.ts';
+import { makeScreen } from './make-screen.ts';
+import { makeOverlayProps } from './overlays/fixtures.ts';
+import { checkPaneSize, toLineTexts } from './panes/fixtures.ts';
 
 const members = [makeMemberView('cp-1', { role: 'leader' }), makeMemberView('cp-2'), makeMemberView('cp-3')];
 const plan = planDefragmentation(makeClusterView(members), {

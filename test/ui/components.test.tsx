@@ -16,8 +16,8 @@ import { Cluster } from '../../src/ui/panes/cluster.tsx';
 import { Events } from '../../src/ui/panes/events.tsx';
 import { Footer } from '../../src/ui/panes/footer.tsx';
 import { initialState, type UiState } from '../../src/ui/state.ts';
-import { colorDisplay } from './drawn.ts';
 import { makeFakeHost } from './host.ts';
+import { colorDisplay } from './render.ts';
 
 const panes = { Header, Members, Alerts, Strips, RatePlot, Plot, Cluster, TimeAxis, Events, Footer };
 

@@ -3,8 +3,8 @@ import type { MetricId } from '../../src/model/metrics/registry.ts';
 import type { Monitor } from '../../src/model/monitor.ts';
 import type { UiState } from '../../src/ui/state.ts';
 import { makeClusterView, makeMemberView } from '../model/views.ts';
-import { renderPlainScreen } from './drawn.ts';
-import { makeFakeMonitor } from './shown-monitor.ts';
+import { makeFakeMonitor } from './fake-monitor.ts';
+import { renderPlainScreen } from './render.ts';
 
 const view = makeClusterView([
   makeMemberView('cp-1'),

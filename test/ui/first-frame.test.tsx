@@ -5,10 +5,10 @@ import { App } from '../../src/ui/app.tsx';
 import { createScreen } from '../../src/ui/screen.ts';
 import { initialState } from '../../src/ui/state.ts';
 import { makeClusterView } from '../model/views.ts';
-import { hasVerdict } from '../terminal/screen-words.ts';
+import { hasVerdict } from '../terminal/screen-queries.ts';
+import { makeFakeMonitor } from './fake-monitor.ts';
 import { makeFakeHost } from './host.ts';
 import { scenarios } from './scenarios.ts';
-import { makeFakeMonitor } from './shown-monitor.ts';
 
 /** A terminal that notes what is asked of it, in order. */
 function notingTerminal() {

@@ -4,8 +4,8 @@ import { suggestDiagnostic, suggestEntryDiagnostic } from '../../src/model/summa
 import type { ClusterView } from '../../src/model/view/view.ts';
 import { renderScreenText } from '../../src/ui/dashboard.tsx';
 import { diagnosticLetters } from '../../src/ui/keys/keymap.ts';
+import { makeScreen } from './make-screen.ts';
 import { replayUntil } from './replay/replay.ts';
-import { makeScreen } from './screen-of.ts';
 
 async function viewOf(recording: string, seconds: number): Promise<ClusterView> {
   const { latest } = await replayUntil(recording, seconds);

@@ -2,9 +2,9 @@ import { describe, expect, test } from 'vitest';
 import { renderScreenText } from '../../src/ui/dashboard.tsx';
 import { buildFrame } from '../../src/ui/frame.ts';
 import { initialState } from '../../src/ui/state.ts';
+import { makeFakeMonitor } from './fake-monitor.ts';
 import { makeFakeHost } from './host.ts';
 import { scenarios } from './scenarios.ts';
-import { makeFakeMonitor } from './shown-monitor.ts';
 
 const sizes = [
   [40, 5],

@@ -4,7 +4,7 @@ import type { FrameFacts } from '../../src/ui/header/freshness.ts';
 import { drawHeader, selectHeader } from '../../src/ui/header/header.tsx';
 import type { Line } from '../../src/ui/pane.ts';
 import { makeClusterView, makeMemberView, viewTimeMs } from '../model/views.ts';
-import { makeFrame, renderPlainScreen } from './drawn.ts';
+import { makeFrame, renderPlainScreen } from './render.ts';
 import { scenarios } from './scenarios.ts';
 
 const scenario = (name: string): ClusterView => {

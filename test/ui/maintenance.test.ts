@@ -4,9 +4,9 @@ import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import { renderScreenText } from '../../src/ui/dashboard.tsx';
 import { buildFrame, type Frame } from '../../src/ui/frame.ts';
 import { initialState } from '../../src/ui/state.ts';
-import { simulateReboots, toWallMs } from '../model/maintenance/hour.ts';
-import { hasTone, renderAnsiScreen } from './drawn.ts';
+import { simulateReboots, toWallMs } from '../model/maintenance/rolling-reboot.ts';
 import { makeFakeHost } from './host.ts';
+import { hasTone, renderAnsiScreen } from './render.ts';
 
 function framesOf(samples: readonly ClusterSample[], lateMs = 0): (columns: number, rows: number) => Frame {
   const monitor = createMonitor({ windowSeconds: 60 });

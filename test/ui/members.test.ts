@@ -6,8 +6,8 @@ import { Members, selectMembers } from '../../src/ui/members/members.tsx';
 import { orderMembers } from '../../src/ui/members/order.ts';
 import { initialState, type UiState } from '../../src/ui/state.ts';
 import { makeClusterView, makeDownMember, makeMemberView, makeReadings } from '../model/views.ts';
-import { plainDisplay as look, renderPaneLines } from './drawn.ts';
-import { makePaneContext } from './panes/stage.ts';
+import { makePaneContext } from './panes/fixtures.ts';
+import { plainDisplay as look, renderPaneLines } from './render.ts';
 
 const table = (view: ClusterView, columns = 80, rows = 3, state: Partial<UiState> = {}) =>
   renderPaneLines(

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { optionalColumns } from '../../src/ui/members/columns.ts';
-import { makeScreen, slowDiskView } from './screen-of.ts';
+import { makeScreen, slowDiskView } from './make-screen.ts';
 
 describe('overlays and prompts', () => {
   test('Esc undoes one thing at a time', () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { makeScreen } from './screen-of.ts';
+import { makeScreen } from './make-screen.ts';
 
 test.each([[['2']], [['2', 'j', '2']], [['7', 'esc', '2']], [['2', 'tab', 'shift-tab', '2']]])(
   '%j focuses the table and does not hide it',

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { createMonitor } from '../../src/model/monitor.ts';
 import { simulateView } from '../model/causes/views.ts';
 import { makePage, makeSample } from '../model/samples.ts';
-import { renderPlainScreen } from './drawn.ts';
+import { renderPlainScreen } from './render.ts';
 
 const lies = /\bdown\b|unreachable|not respond|no response|HEALTHY/i;
 const denied = { status: false, page: false, error: 'auth' } as const;

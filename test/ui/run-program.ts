@@ -1,9 +1,9 @@
 import { runScreen } from '../../src/ui/run.tsx';
 import { detectTerminal } from '../../src/ui/terminal.ts';
 import { makeClusterView } from '../model/views.ts';
+import { makeFakeMonitor } from './fake-monitor.ts';
 import { makeFakeHost } from './host.ts';
 import { scenarios } from './scenarios.ts';
-import { makeFakeMonitor } from './shown-monitor.ts';
 
 /** Runs the screen on a synthetic cluster in a separate process. The argument names a fault to inject. */
 const fault = process.argv[2];

@@ -1,6 +1,6 @@
 import type { Finding } from '../../src/model/view/finding.ts';
 import type { ClusterView, MemberView } from '../../src/model/view/view.ts';
-import { makeCause } from '../model/cause-of.ts';
+import { makeCause } from '../model/make-cause.ts';
 import {
   makeBreach,
   makeClusterView,

@@ -3,8 +3,8 @@ import { selectFreshness } from '../../src/ui/header/freshness.ts';
 import { parseKeyNames } from '../../src/ui/keys/terminal-input.ts';
 import { parseJumpTime } from '../../src/ui/reduce/navigation.ts';
 import { makeClusterView, makeMemberView, viewTimeMs } from '../model/views.ts';
+import { makeScreen, pastViews, slowDiskView } from './make-screen.ts';
 import { scenarios } from './scenarios.ts';
-import { makeScreen, pastViews, slowDiskView } from './screen-of.ts';
 
 describe('time', () => {
   test('Space pauses and resumes the display', () => {

@@ -3,8 +3,8 @@ import { renderScreenText } from '../../src/ui/dashboard.tsx';
 import { buildFrame } from '../../src/ui/frame.ts';
 import type { Host } from '../../src/ui/host.ts';
 import { initialState, type UiState } from '../../src/ui/state.ts';
-import { plainDisplay } from './drawn.ts';
 import { makeFakeHost } from './host.ts';
+import { plainDisplay } from './render.ts';
 import { replayUntil } from './replay/replay.ts';
 
 const monitor = await replayUntil('slow-disk', 60);

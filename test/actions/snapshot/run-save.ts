@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { type SaveOptions, saveSnapshot } from '../../../src/actions/snapshot-transfer.ts';
 import { errorMessage } from '../../../src/text/errors.ts';
-import { createTestClient } from './client-to.ts';
+import { createTestClient } from './test-client.ts';
 
 // Saves a snapshot in a separate process, which the test can limit, stop and kill.
 // Usage: run-save.ts ENDPOINT PATH OPTIONS_JSON

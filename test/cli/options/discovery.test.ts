@@ -7,7 +7,7 @@ import { discoverIfNeeded } from '../../../src/cli/options/discovery.ts';
 import { type FlagValues, readSettings } from '../../../src/cli/options/read-settings.ts';
 import { type ConnectionKey, connectionKeys } from '../../../src/cli/options/settings.ts';
 import { hosts } from '../../collector/discovery/hosts.ts';
-import { writeHost, writeHostFile } from '../../collector/discovery/lay-out.ts';
+import { writeHost, writeHostFile } from '../../collector/discovery/write-host.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-discovered-'));
 const host = join(directory, 'kubeadm');

@@ -7,7 +7,7 @@ import { parseShellVariables, readFlags, splitCommandLine } from '../../../src/c
 import { parsePodContainers } from '../../../src/collector/discovery/containers.ts';
 import { globHostFiles, openHost } from '../../../src/collector/discovery/host-files.ts';
 import { parseClientEndpoints, pickReachableUrls } from '../../../src/collector/discovery/urls.ts';
-import { writeHostFile } from './lay-out.ts';
+import { writeHostFile } from './write-host.ts';
 
 let root = '';
 beforeEach(() => {

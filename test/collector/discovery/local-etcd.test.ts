@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { findLocalEtcd, type LocalEtcdQuery } from '../../../src/collector/discovery/local-etcd.ts';
 import { listLocalAddresses } from '../../../src/system/host-addresses.ts';
 import { type HostProcess, hosts } from './hosts.ts';
-import { writeHost, writeHostFile, writeProcess } from './lay-out.ts';
+import { writeHost, writeHostFile, writeProcess } from './write-host.ts';
 
 let root = '';
 beforeEach(() => {

@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { discover, explainFailedDiscovery } from '../../../src/collector/discovery/discover.ts';
 import { createAuthority, issueClientCert } from '../../lab/certificates.ts';
 import { textEncoders } from '../../lab/file-formats.ts';
-import { writeHostFile, writeProcess } from './lay-out.ts';
+import { writeHostFile, writeProcess } from './write-host.ts';
 
 let root = '';
 beforeEach(() => {

@@ -10,7 +10,7 @@ import {
   detectVisibility,
   explainInvisible,
 } from '../../../src/collector/discovery/visibility.ts';
-import { writeHostFile, writeProcess } from './lay-out.ts';
+import { writeHostFile, writeProcess } from './write-host.ts';
 
 let root = '';
 beforeEach(() => {

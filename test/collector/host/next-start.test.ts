@@ -6,7 +6,7 @@ import { locateClusterSettings } from '../../../src/collector/discovery/cluster-
 import { openHost } from '../../../src/collector/discovery/host-files.ts';
 import { readNextStart } from '../../../src/collector/discovery/next-start.ts';
 import { inspectNextStart } from '../../../src/collector/host/forced-start.ts';
-import { writeHostFile, writeProcess } from '../discovery/lay-out.ts';
+import { writeHostFile, writeProcess } from '../discovery/write-host.ts';
 
 type Files = Readonly<Record<string, string>>;
 type Running = { readonly args?: readonly string[]; readonly environment?: readonly string[] };

@@ -3,7 +3,7 @@ import { parseMetrics } from '../../../src/collector/metrics/parse-metrics.ts';
 import { collectedFamilies, singleSeries } from '../../../src/model/metrics/registry.ts';
 import { listSeries } from '../../../src/model/sample/metric-set.ts';
 import { sumSeries } from '../../../src/model/sample/series-index.ts';
-import { readRawHistogram } from '../../model/histogram-of.ts';
+import { readRawHistogram } from '../../model/raw-histogram.ts';
 import { fixturePages } from './fixture-pages.ts';
 
 /** What a plain, slow reading of a page says: every line, no jumping. */

@@ -5,7 +5,7 @@ import { EtcdError } from '../../../src/collector/transport/etcd-error.ts';
 import { listSeries, type MetricSet, type PageShape } from '../../../src/model/sample/metric-set.ts';
 import { sumSeries } from '../../../src/model/sample/series-index.ts';
 import { measureCpuSeconds } from '../../cpu-time.ts';
-import { readRawHistogram } from '../../model/histogram-of.ts';
+import { readRawHistogram } from '../../model/raw-histogram.ts';
 
 const wanted = new Set(['etcd_a', 'etcd_h', 'grpc_server_handled_total', 'process_x']);
 const parse = (page: string, previous?: PageShape) => parseMetrics(Buffer.from(page), wanted, previous);

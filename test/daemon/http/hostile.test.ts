@@ -4,7 +4,7 @@ import { eventually } from '../../lab/wait.ts';
 import { makeHealthyView } from '../../model/views.ts';
 import { makeDaemonState } from './daemon-states.ts';
 import { openTestListener } from './listeners.ts';
-import { holdConnection, sendRaw } from './raw.ts';
+import { holdConnection, sendRaw } from './raw-sockets.ts';
 
 const ended: { destroy: () => void }[] = [];
 afterEach(() => {

@@ -6,9 +6,9 @@ import { discover } from '../../../src/collector/discovery/discover.ts';
 import { findLocalEtcd } from '../../../src/collector/discovery/local-etcd.ts';
 import { backupDiagnostic } from '../../../src/diagnostics/backup/backup.ts';
 import { hosts } from '../../collector/discovery/hosts.ts';
-import { writeHost } from '../../collector/discovery/lay-out.ts';
+import { writeHost } from '../../collector/discovery/write-host.ts';
 import { toLabConnection } from '../../lab/connection.ts';
-import { runWithConsent } from '../run-prepared.ts';
+import { runWithConsent } from '../run-with-consent.ts';
 
 const base = mkdtempSync(join(tmpdir(), 'etcdoc-backup-hosts-'));
 afterAll(() => rmSync(base, { recursive: true, force: true }));

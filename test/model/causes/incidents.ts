@@ -22,9 +22,9 @@ import { neverStarted } from './troubles/never-started.ts';
 import { peerCertificate } from './troubles/peer-certificate.ts';
 import { proxySet } from './troubles/proxy-set.ts';
 import { requestsRefused } from './troubles/requests-refused.ts';
+import { rollbacks } from './troubles/rollbacks.ts';
 import { sameName } from './troubles/same-name.ts';
 import { timeoutsDiffer } from './troubles/timeouts-differ.ts';
-import { rollbacks } from './troubles/went-back.ts';
 import { witnessIncidents } from './troubles/witnesses.ts';
 import { type MemberPlans, makePeersPage, makeRttPage, makeSlowPage, planAll, simulateSamples } from './views.ts';
 

@@ -5,7 +5,7 @@ import { createMonitor } from '../../../src/model/monitor.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { formatMemberTable } from '../../../src/report/table.ts';
 import { makeView, planAll, simulateSamples } from '../causes/views.ts';
-import { simulateReboots } from './hour.ts';
+import { simulateReboots } from './rolling-reboot.ts';
 
 const reboot = { cordoned: 6, drained: 12, down: 16, back: 24, uncordoned: 30 };
 

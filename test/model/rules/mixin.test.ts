@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { mixinRules } from '../../../src/model/rules/mixin.ts';
-import { listFiringMinutes, makeValues, type Scene, type Series } from './play.ts';
+import { listFiringMinutes, makeValues, type Scene, type Series } from './evaluate-scene.ts';
 
 const minutes = 30;
 const at = (name: string, instance: string, of: (minute: number) => number | undefined): Series => ({

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { makeView } from '../causes/views.ts';
-import { type RebootSchedule, simulateReboots, toWallMs } from '../maintenance/hour.ts';
 import { makeAlarmErrors } from '../maintenance/member-states.ts';
+import { type RebootSchedule, simulateReboots, toWallMs } from '../maintenance/rolling-reboot.ts';
 import { type MemberPlan, makeMember, makeWrites } from '../samples.ts';
 
 const threeReboots = {

@@ -3,7 +3,7 @@ import { createMonitor } from '../../../src/model/monitor.ts';
 import { type MemberPlans, simulateSamples } from '../causes/views.ts';
 import { makePage, startTimeMs } from '../samples.ts';
 import { expectConsistentDurations } from './durations.ts';
-import { listTimeline } from './told.ts';
+import { listTimeline } from './replay-timeline.ts';
 
 /** Each entry as "FROM-TO text", in seconds. Every view on the way must follow the rule. */
 function listEntries(seconds: number, plans: MemberPlans): string[] {

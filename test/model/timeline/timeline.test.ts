@@ -3,7 +3,7 @@ import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { type MemberPlan, makePage, makeWrites, sampleCluster, startTimeMs } from '../samples.ts';
-import { listTimeline } from './told.ts';
+import { listTimeline } from './replay-timeline.ts';
 
 function viewAfter(seconds: number, sampleAt: (second: number) => ClusterSample): ClusterView | undefined {
   const monitor = createMonitor({ windowSeconds: 60 });

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runProgram } from '../../cli/program.ts';
 import { hosts } from '../../collector/discovery/hosts.ts';
-import { writeHost } from '../../collector/discovery/lay-out.ts';
+import { writeHost } from '../../collector/discovery/write-host.ts';
 import { type Contract, numberByPosition, sortUnique } from './contract.ts';
 import { listFields, parseJsonOutput } from './json-fields.ts';
 

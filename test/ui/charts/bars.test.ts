@@ -4,7 +4,6 @@ import type { ClusterView } from '../../../src/model/view/view.ts';
 import { drawBars, selectBars } from '../../../src/ui/charts/bars.ts';
 import { fitStripScale } from '../../../src/ui/charts/value-scales.ts';
 import { makeDownMember, viewTimeMs } from '../../model/views.ts';
-import { colorDisplay } from '../drawn.ts';
 import {
   listTones,
   makePaneContext,
@@ -13,7 +12,8 @@ import {
   makeSlowDiskView,
   makeTrend,
   toLineTexts,
-} from '../panes/stage.ts';
+} from '../panes/fixtures.ts';
+import { colorDisplay } from '../render.ts';
 
 type Values = readonly (number | undefined)[];
 

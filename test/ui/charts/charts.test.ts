@@ -6,8 +6,8 @@ import type { AnyChart } from '../../../src/model/view/cause.ts';
 import { blankView, type ClusterView } from '../../../src/model/view/view.ts';
 import { pickNextChart, placeCharts } from '../../../src/ui/charts/charts.ts';
 import type { Display } from '../../../src/ui/pane.ts';
-import { makeCause } from '../../model/cause-of.ts';
-import { defaultUiState, makePaneMember, makePaneView, makeSlowDiskView, makeTrend } from '../panes/stage.ts';
+import { makeCause } from '../../model/make-cause.ts';
+import { defaultUiState, makePaneMember, makePaneView, makeSlowDiskView, makeTrend } from '../panes/fixtures.ts';
 import { drawChart } from './drawn-chart.ts';
 
 const well = makePaneView([makePaneMember('a', 'cp-1'), makePaneMember('b', 'cp-2', { role: 'leader' })]);

@@ -1,8 +1,8 @@
 import { createElement } from 'react';
 import type { AnyChart } from '../../../src/model/view/cause.ts';
 import { Chart } from '../../../src/ui/charts/chart.tsx';
-import { colorDisplay, renderPaneLines } from '../drawn.ts';
-import { makePaneContext } from '../panes/stage.ts';
+import { makePaneContext } from '../panes/fixtures.ts';
+import { colorDisplay, renderPaneLines } from '../render.ts';
 
 /** Returns the lines of a chart in the main chart pane. */
 export function drawChart(chart: AnyChart, overrides: Parameters<typeof makePaneContext>[0]): string[] {

@@ -4,7 +4,7 @@ import { type ChartId, chartIds } from '../../../src/model/core/traits.ts';
 import { minChartRows } from '../../../src/ui/charts/chart.tsx';
 import { drawSparklines } from '../../../src/ui/members/cells.ts';
 import { joinSpans } from '../../../src/ui/widgets/row.ts';
-import { defaultUiState, makePaneContext, makePaneMember, makePaneView, makeTrend } from '../panes/stage.ts';
+import { defaultUiState, makePaneContext, makePaneMember, makePaneView, makeTrend } from '../panes/fixtures.ts';
 import { drawChart } from './drawn-chart.ts';
 
 /** The lowest and highest values that etcd can report. Its latency histograms cover 1 ms to 8.192 s. */

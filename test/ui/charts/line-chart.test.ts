@@ -10,7 +10,7 @@ import {
   makeSlowDiskView,
   makeTrend,
   toLineTexts,
-} from '../panes/stage.ts';
+} from '../panes/fixtures.ts';
 import { drawChart } from './drawn-chart.ts';
 
 type Values = readonly (number | undefined)[];

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { PaneContext } from '../../../src/ui/pane.ts';
 import { makeClusterView, makeMemberView } from '../../model/views.ts';
-import { defaultUiState, makePaneMember, makePaneReading, makePaneView, makeTrend } from '../panes/stage.ts';
+import { defaultUiState, makePaneMember, makePaneReading, makePaneView, makeTrend } from '../panes/fixtures.ts';
 import { drawChart } from './drawn-chart.ts';
 
 const withReads = (id: string, rate: number | undefined) => {

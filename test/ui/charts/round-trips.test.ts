@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { makePaneMember, makePaneReading, makePaneView, makeTrend } from '../panes/stage.ts';
+import { makePaneMember, makePaneReading, makePaneView, makeTrend } from '../panes/fixtures.ts';
 import { replayUntil } from '../replay/replay.ts';
 import { drawChart } from './drawn-chart.ts';
 

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { drawAxis } from '../../../src/ui/charts/time-axis.tsx';
 import { fitTimeScale, getColumnSeconds, maxSpanSeconds, spreadBuckets } from '../../../src/ui/charts/time-scale.ts';
-import { plainDisplay } from '../drawn.ts';
-import { toLineTexts } from '../panes/stage.ts';
+import { toLineTexts } from '../panes/fixtures.ts';
+import { plainDisplay } from '../render.ts';
 
 const scaleFor = (history: number, intervalSeconds = 2, max: number = maxSpanSeconds.chart) =>
   fitTimeScale({ intervalSeconds, leader: { changes: 0, coveredSeconds: history, spans: [] } }, 70, max);

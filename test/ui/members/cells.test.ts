@@ -3,8 +3,8 @@ import type { Reading } from '../../../src/model/core/reading.ts';
 import type { MetricId } from '../../../src/model/metrics/registry.ts';
 import { drawValue } from '../../../src/ui/members/cells.ts';
 import { fitTableShape } from '../../../src/ui/members/columns.ts';
-import { plainDisplay } from '../drawn.ts';
-import { listTones, makePaneContext, makePaneMember, makePaneView } from '../panes/stage.ts';
+import { listTones, makePaneContext, makePaneMember, makePaneView } from '../panes/fixtures.ts';
+import { plainDisplay } from '../render.ts';
 
 /** Returns `tone:text` of a metric's figure in the table. */
 function cellOf(metric: MetricId, reading: Reading, columns = 100, more = {}): string | undefined {

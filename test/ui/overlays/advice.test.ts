@@ -5,9 +5,9 @@ import type { Cause } from '../../../src/model/view/cause.ts';
 import type { ClusterView, MemberView } from '../../../src/model/view/view.ts';
 import { overlays } from '../../../src/ui/overlays/overlays.tsx';
 import { quoteShellArg } from '../../../src/util/strings.ts';
-import { makeCause } from '../../model/cause-of.ts';
-import { makePaneMember, makePaneView, makeSlowDiskView, toScreenText } from '../panes/stage.ts';
-import { makeOverlayProps } from './stage.ts';
+import { makeCause } from '../../model/make-cause.ts';
+import { makePaneMember, makePaneView, makeSlowDiskView, toScreenText } from '../panes/fixtures.ts';
+import { makeOverlayProps } from './fixtures.ts';
 
 const pageOf = (shown: ClusterView, columns = 80) =>
   toScreenText(overlays.advice(makeOverlayProps({ view: shown, columns, rows: 80 })));

@@ -12,8 +12,8 @@ import {
   makePaneView,
   makeSlowDiskView,
   toScreenText,
-} from '../panes/stage.ts';
-import { makeOverlayHost, makeOverlayProps } from './stage.ts';
+} from '../panes/fixtures.ts';
+import { makeOverlayHost, makeOverlayProps } from './fixtures.ts';
 
 const detail = (given: Partial<OverlayProps>) =>
   toScreenText(overlays.detail(makeOverlayProps({ rows: 80, ...given })));

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { DiagnosticEvent, DiagnosticResult } from '../../../src/model/core/diagnostic.ts';
 import { overlays } from '../../../src/ui/overlays/overlays.tsx';
-import { defaultUiState, listTones, toLineTexts, toScreenText } from '../panes/stage.ts';
-import { makeOverlayProps } from './stage.ts';
+import { defaultUiState, listTones, toLineTexts, toScreenText } from '../panes/fixtures.ts';
+import { makeOverlayProps } from './fixtures.ts';
 
 const result: DiagnosticResult = {
   id: 'hashkv',

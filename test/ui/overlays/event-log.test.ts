@@ -1,8 +1,8 @@
 import { beforeAll, expect, test } from 'vitest';
 import type { Monitor } from '../../../src/model/monitor.ts';
 import { renderScreenText } from '../../../src/ui/dashboard.tsx';
-import { replayFixture } from '../../model/timeline/told.ts';
-import { makeScreen } from '../screen-of.ts';
+import { replayFixture } from '../../model/timeline/replay-timeline.ts';
+import { makeScreen } from '../make-screen.ts';
 
 let monitor: Monitor;
 beforeAll(async () => {

@@ -4,10 +4,10 @@ import { listKeyHelp } from '../../../src/ui/keys/keymap.ts';
 import { formatColumnHeader } from '../../../src/ui/members/cells.ts';
 import { fitTableShape } from '../../../src/ui/members/columns.ts';
 import { drawHelp } from '../../../src/ui/overlays/help.ts';
-import { colorDisplay, hasTone, makeFrame, renderAnsiScreen } from '../drawn.ts';
-import { defaultUiState, makeSlowDiskView, toScreenText } from '../panes/stage.ts';
-import { makeScreen } from '../screen-of.ts';
-import { makeOverlayProps } from './stage.ts';
+import { makeScreen } from '../make-screen.ts';
+import { defaultUiState, makeSlowDiskView, toScreenText } from '../panes/fixtures.ts';
+import { colorDisplay, hasTone, makeFrame, renderAnsiScreen } from '../render.ts';
+import { makeOverlayProps } from './fixtures.ts';
 
 const drawPage = (isSecondPage: boolean, columns: number, rows: number) =>
   toScreenText(

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { PaneContext } from '../../../src/ui/pane.ts';
 import { drawMemberEvent, listMemberEvents } from '../../../src/ui/widgets/member-events.ts';
-import { makeCause } from '../../model/cause-of.ts';
+import { makeCause } from '../../model/make-cause.ts';
 import { viewTimeMs } from '../../model/views.ts';
 import {
   defaultUiState,
@@ -12,7 +12,7 @@ import {
   makePaneView,
   makeSlowDiskView,
   toLineTexts,
-} from '../panes/stage.ts';
+} from '../panes/fixtures.ts';
 
 function linesOf(given: Partial<PaneContext> = {}) {
   const props = makePaneContext({ view: makeSlowDiskView(), rows: 8, columns: 100, ...given });

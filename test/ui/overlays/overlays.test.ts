@@ -13,8 +13,8 @@ import {
   makePaneMember,
   makePaneView,
   toLineTexts,
-} from '../panes/stage.ts';
-import { makeOverlayProps } from './stage.ts';
+} from '../panes/fixtures.ts';
+import { makeOverlayProps } from './fixtures.ts';
 
 type Shown = Exclude<OverlayState, { kind: 'none' | 'prompt' }>;
 

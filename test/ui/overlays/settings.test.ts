@@ -4,8 +4,8 @@ import type { Host } from '../../../src/ui/host.ts';
 import { createScreen } from '../../../src/ui/screen.ts';
 import { initialState } from '../../../src/ui/state.ts';
 import { makeClusterView, makeMemberView } from '../../model/views.ts';
+import { makeFakeMonitor } from '../fake-monitor.ts';
 import { makeFakeHost } from '../host.ts';
-import { makeFakeMonitor } from '../shown-monitor.ts';
 
 const config = { file: '/etc/etcdoc/config.yaml', hasView: false, color: 'auto', glyphs: 'auto' } as const;
 

@@ -3,8 +3,8 @@ import { onHost } from '../../../src/model/core/step.ts';
 import type { Cause } from '../../../src/model/view/cause.ts';
 import type { PaneContext } from '../../../src/ui/pane.ts';
 import { countAdviceRows, drawAdvice, selectAdvice } from '../../../src/ui/panes/advice.ts';
-import { makeCause } from '../../model/cause-of.ts';
-import { listTones, makePaneContext, makePaneMember, makePaneView, makeSlowDiskView, toLineTexts } from './stage.ts';
+import { makeCause } from '../../model/make-cause.ts';
+import { listTones, makePaneContext, makePaneMember, makePaneView, makeSlowDiskView, toLineTexts } from './fixtures.ts';
 
 const endpoints = [1, 2, 3].map((number) => `https://10.0.0.${number}:2379`).join(',');
 const longCommand = `ETCDCTL_ENDPOINTS=${endpoints} etcdctl defrag`;

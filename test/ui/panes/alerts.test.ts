@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { PaneContext } from '../../../src/ui/pane.ts';
 import { countAlertRows, drawAlerts, selectAlerts } from '../../../src/ui/panes/alerts.tsx';
 import { makeClusterView, makeMemberView } from '../../model/views.ts';
-import { defaultUiState, listTones, makePaneContext, makeSlowDiskView, toScreenText } from './stage.ts';
+import { defaultUiState, listTones, makePaneContext, makeSlowDiskView, toScreenText } from './fixtures.ts';
 
 const draw = (given: Partial<PaneContext>, namesRates = false) =>
   drawAlerts(selectAlerts(makePaneContext({ view: makeSlowDiskView(), columns: 100, ...given }), namesRates));

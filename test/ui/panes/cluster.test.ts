@@ -4,8 +4,8 @@ import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { Cluster, listClusterFigures, selectCluster } from '../../../src/ui/panes/cluster.tsx';
 import { type MemberPlan, makeSample, startTimeMs, toMemberId } from '../../model/samples.ts';
-import { renderPaneLines } from '../drawn.ts';
-import { makePaneContext } from './stage.ts';
+import { renderPaneLines } from '../render.ts';
+import { makePaneContext } from './fixtures.ts';
 
 const [hour, day] = [3600, 86_400];
 

@@ -13,7 +13,7 @@ import {
   makePaneView,
   makeSlowDiskView,
   toLineTexts,
-} from './stage.ts';
+} from './fixtures.ts';
 
 const linesOf = (given: Partial<PaneContext> = {}) =>
   drawEvents(selectEvents(makePaneContext({ view: makeSlowDiskView(), rows: 8, columns: 100, ...given })));

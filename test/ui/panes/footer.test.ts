@@ -3,8 +3,8 @@ import { buildFrame } from '../../../src/ui/frame.ts';
 import { drawFooter, selectFooter } from '../../../src/ui/panes/footer.tsx';
 import { initialState, type OverlayState, type UiState } from '../../../src/ui/state.ts';
 import { makeClusterView, makeMemberView } from '../../model/views.ts';
+import { makeFakeMonitor } from '../fake-monitor.ts';
 import { makeFakeHost } from '../host.ts';
-import { makeFakeMonitor } from '../shown-monitor.ts';
 
 const overlays: readonly OverlayState[] = [
   { kind: 'help' },

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { drawLeaders, selectLeaders } from '../../../src/ui/panes/leaders.tsx';
 import { viewTimeMs } from '../../model/views.ts';
-import { makePaneContext, makePaneMember, makePaneView, toScreenText } from './stage.ts';
+import { makePaneContext, makePaneMember, makePaneView, toScreenText } from './fixtures.ts';
 
 test("each member's bar shows when it was leader, and no bar means no leader", () => {
   const members = [

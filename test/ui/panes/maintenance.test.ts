@@ -3,7 +3,7 @@ import type { MemberView } from '../../../src/model/view/view.ts';
 import { countMaintenanceRows, drawMaintenance, selectMaintenance } from '../../../src/ui/panes/maintenance.tsx';
 import { initialState } from '../../../src/ui/state.ts';
 import { makeClusterView, makeMemberView, makeReadings } from '../../model/views.ts';
-import { makePaneContext, makeSlowDiskView, toLineTexts } from './stage.ts';
+import { makePaneContext, makeSlowDiskView, toLineTexts } from './fixtures.ts';
 
 const askedFor = { ...initialState, focus: 'may', zoomed: true } as const;
 const draw = (given: Parameters<typeof makePaneContext>[0]) =>

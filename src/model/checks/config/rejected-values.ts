@@ -43,7 +43,7 @@ const remove = 'remove that setting';
 
 /**
  * The differences in validation between releases. Most need a variable or config key that the running release still
- * ignores. `test/real/rejected-values.slow.test.ts` compares the rules with binaries.
+ * ignores. `test/model/checks/rejected-values.live.test.ts` compares the rules with binaries.
  */
 const listRules = (): readonly ValueRule[] => [...valueRules, ...featureRules, ...listRenameRules(), ...durationRules];
 

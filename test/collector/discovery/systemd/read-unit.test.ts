@@ -6,8 +6,8 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { openHost } from '../../../../src/collector/discovery/host-files.ts';
 import { readUnit } from '../../../../src/collector/discovery/systemd/read-unit.ts';
 import { parseUnitEnvFile, splitUnitValue } from '../../../../src/collector/discovery/systemd/unit-syntax.ts';
-import { writeHostFile } from '../lay-out.ts';
-import { arbitraryUnitFiles } from './written-units.ts';
+import { writeHostFile } from '../write-host.ts';
+import { arbitraryUnitFiles } from './unit-arbitraries.ts';
 
 let root = '';
 beforeEach(() => {

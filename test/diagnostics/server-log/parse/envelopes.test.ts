@@ -15,7 +15,7 @@ import {
   stackTrace,
   summarizeEntries,
 } from './entries.ts';
-import { makePodMetadata, namedEnvelopes, quoteCsvCell, toJson, unnamedEnvelopes } from './wraps.ts';
+import { makePodMetadata, namedEnvelopes, quoteCsvCell, toJson, unnamedEnvelopes } from './envelopes.ts';
 
 const lines = [slowFsyncLine, capnslogLine, panicLine, ...stackTrace];
 const gists = ['warning: slow fdatasync', `warning: ${capnslogMessage}`, `fatal: ${panicLine}`];

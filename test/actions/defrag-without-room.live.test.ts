@@ -1,0 +1,85 @@
+import { execFileSync } from 'node:child_process';
+import { cpSync, mkdirSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { startCluster } from '../lab/cluster.ts';
+import { restart, terminate } from '../lab/faults.ts';
+import type { LabCluster } from '../lab/lab-cluster.ts';
+import { isRunning, type LabMember } from '../lab/member.ts';
+import { fillQuotaUpTo } from '../lab/quota.ts';
+import { eventually } from '../lab/wait.ts';
+import { runWithShortTimings } from '../scenarios/with-short-timings.ts';
+import { createClusterRunner, listDefragmentedMembers } from './cluster-runner.ts';
+
+runWithShortTimings();
+
+const mebi = 2 ** 20;
+const quotaBytes = 32 * mebi;
+let cluster: LabCluster;
+let member: LabMember;
+let program: ReturnType<typeof createClusterRunner>;
+beforeAll(async () => {
+  // A release that ends with the next write after a defragmentation that had no room.
+  cluster = await startCluster({ members: 3, version: '3.4', quotaBytes });
+  program = createClusterRunner(cluster);
+  member = cluster.members[1] ?? expect.fail('there are members');
+  await onSmallDisk(member);
+  // The database is full enough for a rescue, but stays below the quota.
+  await fillQuotaUpTo(cluster, 0.85);
+  fillDisk(member);
+});
+afterAll(async () => {
+  if (member !== undefined) await terminate(member);
+  if (member !== undefined) execFileSync('umount', ['--lazy', member.dataDir]);
+  await cluster?.stop();
+});
+
+/** Moves the data of a member to a disk of its own. Needs root. */
+async function onSmallDisk(one: LabMember): Promise<void> {
+  await terminate(one);
+  const kept = join(cluster.directory, 'kept');
+  cpSync(one.dataDir, kept, { recursive: true });
+  rmSync(one.dataDir, { recursive: true });
+  mkdirSync(one.dataDir, { mode: 0o700 });
+  execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=300m,mode=700', 'tmpfs', one.dataDir]);
+  cpSync(kept, one.dataDir, { recursive: true });
+  await restart(cluster, one);
+}
+
+const other = ({ dataDir }: LabMember) => join(dataDir, 'other-data');
+
+/** Leaves 8 MB, less than a copy of the data takes. */
+function fillDisk(one: LabMember): void {
+  const { bavail, bsize } = statfsSync(one.dataDir);
+  writeFileSync(other(one), Buffer.alloc(bavail * bsize - 8 * mebi));
+}
+
+test('the plan reports a full local disk and advises checking the others', async () => {
+  const { code, stdout } = await program.run(['rescue', 'nospace', '--dry-run', '--data-dir', member.dataDir]);
+  expect({ code, stdout: stdout.replaceAll(/\s+/g, ' ') }).toMatchObject({
+    code: 0,
+    stdout: expect.stringMatching(
+      / - m1, m2 and m3 run 3\.4\.\d+: a member that runs out of disk space during defragmentation crashes on the next write\. - m2 lacks disk space for defragmentation: the copy of its data needs \d+M, .* Free disk space first, unless .* - m1 and m3 need disk space for a copy of the data, \d+M at most\. Check df first\. /,
+    ),
+  });
+});
+
+test('warns that a member will exit on the next write after a failed defragmentation, and the advice recovers it', async () => {
+  const { code, stdout } = await program.run(['defrag', '--compaction=false', '--endpoints', member.clientUrl]);
+  expect(code).toBe(1);
+  expect(listDefragmentedMembers(stdout)).toEqual([]);
+  expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(
+    /FAILED defrag: m2 could not be defragmented: .*no space left on device; m2 runs 3\.4\.\d+ and will crash on the next write: free disk space, remove member\/snap\/db\.tmp\.\* in its data directory and restart it/,
+  );
+  await cluster.members[0]?.api.put('next', 'write');
+  await eventually(() => !isRunning(member), { label: 'the end of m2' });
+  rmSync(other(member));
+  execFileSync('sh', ['-c', 'rm -f "$0"/member/snap/db.tmp.*', member.dataDir]);
+  await restart(cluster, member);
+  // After two exits in a row the member can count as crash-looping until it has run for a while.
+  await eventually(async () => {
+    const second = await program.run(['defrag', '--compaction=false', '--endpoints', member.clientUrl]);
+    expect(second.code, second.stdout).toBe(0);
+    return true;
+  });
+});

@@ -1,0 +1,126 @@
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { startCluster } from '../lab/cluster.ts';
+import { startTcpProxy } from '../lab/forward.ts';
+import type { LabCluster } from '../lab/lab-cluster.ts';
+import { waitForLeader } from '../lab/leadership.ts';
+import { startLoad } from '../lab/load.ts';
+import { addLearner, removeMember } from '../lab/membership.ts';
+import { createClusterRunner, leaveUnusedSpace, listDefragmentedMembers } from './cluster-runner.ts';
+
+let cluster: LabCluster;
+let program: ReturnType<typeof createClusterRunner>;
+beforeAll(async () => {
+  cluster = await startCluster({ members: 3, tls: 'mtls' });
+  program = createClusterRunner(cluster);
+});
+afterAll(() => cluster?.stop());
+
+const sizes = async () => [...(await program.readStatuses()).values()].map(({ dbSize }) => dbSize);
+
+test('a dry run shows the plan and changes nothing, not even the raft index', async () => {
+  const before = [...(await program.readStatuses()).values()].map(({ raftIndex }) => raftIndex);
+  const { code, stdout } = await program.run(['defrag', '--cluster', '--dry-run', '--auto-disalarm']);
+  expect(code).toBe(0);
+  expect(stdout).toMatch(/^Plan: defragment 3 members.*\n( {2}\d\. .*\n(?: {5}.*\n)*){5}/);
+  expect(stdout).toMatch(/Nothing was changed \(--dry-run\)\.\n$/);
+  expect([...(await program.readStatuses()).values()].map(({ raftIndex }) => raftIndex)).toEqual(before);
+});
+
+test('a slow connection gets the full --dial-timeout', async () => {
+  const slow = await startTcpProxy(cluster.endpoints[0] ?? '', 2000);
+  onTestFinished(slow.close);
+  const flags = ['--endpoints', `https://127.0.0.1:${slow.port}`, '--dial-timeout', '20s', '--max-recv-bytes', '1'];
+  const { stdout } = await program.run(['defrag', '--cluster', '--dry-run', ...flags], {
+    env: { ETCDCTL_ENDPOINTS: '' },
+  });
+  expect(stdout).toMatch(/^Plan: defragment 3 members/);
+});
+
+test('without a terminal, compacts and shrinks every database under load, leader last', async () => {
+  await leaveUnusedSpace(cluster, 6);
+  const before = await sizes();
+  const leader = await waitForLeader(cluster);
+  const load = startLoad(cluster, { putsPerSecond: 20, seconds: 120 });
+  try {
+    const { code, stdout, stderr } = await program.run(['defrag', '--cluster', '--move-leader']);
+    expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
+    expect(stdout).toMatch(/ done +compacted to revision/);
+    expect(listDefragmentedMembers(stdout)).toHaveLength(3);
+    const state = `${leader.name} is healthy \\(read in .*\\): id ${leader.id}, leader`;
+    expect(stdout).toMatch(
+      new RegExp(`Z before +${state} ${leader.name}, revision \\d+, term \\d+, index \\d+, size [\\d.]+M`),
+    );
+    expect(stdout).toMatch(new RegExp(`Z after +${state} (?!${leader.name})`));
+    expect(listDefragmentedMembers(stdout).at(-1)).toBe(leader.name);
+    expect(stdout).toMatch(/\nOK defrag: 3 members defragmented in .*: [\d.]+M before, \d+\S* now\n$/);
+    for (const [at, size] of (await sizes()).entries()) expect(size).toBeLessThan((before[at] ?? 0) / 4);
+    expect(await waitForLeader(cluster)).not.toBe(leader);
+  } finally {
+    await load.stop();
+  }
+});
+
+// The calls that the documentation of etcd-defrag gives as examples.
+test('etcd-defrag invocations work the same: one endpoint, several, all, and by rule', async () => {
+  const [first = '', second = '', third = ''] = cluster.members.map(({ name }) => name);
+  const [one = '', two = ''] = cluster.endpoints;
+  const tls = cluster.tls;
+  const files = ['--cacert', tls?.ca ?? '', '--key', tls?.key ?? '', '--cert', tls?.cert ?? ''];
+  const defragmented = async (...flags: string[]) => {
+    const { code, stdout } = await program.run(['defrag', ...flags, ...files]);
+    expect(code, stdout).toBe(0);
+    return listDefragmentedMembers(stdout).sort();
+  };
+  expect(await defragmented(`--endpoints=${one}`)).toEqual([first]);
+  expect(await defragmented(`--endpoints=${one},${two}`)).toEqual([first, second]);
+  expect(await defragmented('--endpoints', one, '--cluster')).toEqual([first, second, third]);
+  const both = 'dbSize > dbQuota*80/100 || dbSize - dbSizeInUse > 200*1024*1024';
+  expect(await defragmented('--endpoints', one, '--cluster', `--defrag-rule=${both}`)).toEqual([]);
+  const short = 'dbQuotaUsage > 0.8 || dbSizeFree > 200*1024*1024';
+  expect(await defragmented('--endpoints', one, '--cluster', `--defrag-rule=${short}`)).toEqual([]);
+  // With the quota that is given the same rule is true.
+  expect(
+    await defragmented('--endpoints', one, '--cluster', `--defrag-rule=${short}`, '--etcd-storage-quota-bytes', '1000'),
+  ).toEqual([first, second, third]);
+});
+
+test('etcd-defrag variables work too, and the result is available as JSON', async () => {
+  const env = { ETCD_DEFRAG_ENDPOINTS: cluster.endpoints[1] ?? '', ETCD_DEFRAG_COMPACTION: 'false' };
+  const { code, stdout } = await program.run(['defrag', '-o', 'json'], { env });
+  expect(code).toBe(0);
+  expect(JSON.parse(stdout)).toMatchObject({
+    schema: 'etcdoc.action/v1',
+    action: 'defrag',
+    result: 'done',
+    exitCode: 0,
+    steps: [{ kind: 'defragment', member: cluster.members[1]?.name, result: 'done', bytesAfter: expect.any(Number) }],
+    notDone: [],
+  });
+  const { before, after } = JSON.parse(stdout).members;
+  const { id: leader } = await waitForLeader(cluster);
+  expect(before).toHaveLength(3);
+  const statuses = await program.readStatuses();
+  for (const { id, name, clientUrl } of cluster.members) {
+    const revision = String(statuses.get(clientUrl)?.header.revision);
+    expect(after).toContainEqual(expect.objectContaining({ id, name, health: 'healthy', leader, revision }));
+  }
+});
+
+test('a learner is skipped, or rejected if it is the only target', async () => {
+  const learner = await addLearner(cluster, 'late');
+  try {
+    const all = await program.run(['defrag', '--cluster']);
+    expect(all.code, all.stdout).toBe(0);
+    expect(listDefragmentedMembers(all.stdout)).toHaveLength(3);
+    expect(all.stdout).toContain('- late is skipped: learners reject defragmentation');
+    const endpoints = [...cluster.endpoints, learner.clientUrl].join();
+    const alone = await program.run(['defrag', '--endpoints', learner.clientUrl], {});
+    expect(alone.stdout).toMatch(/^(REFUSED|UNKNOWN) defrag: nothing was changed: /);
+    expect(alone.code).not.toBe(0);
+    expect((await program.run(['move-leader', 'late', '--yes', '--endpoints', endpoints])).stdout).toMatch(
+      /^REFUSED move-leader: nothing was changed: late is a learner/,
+    );
+  } finally {
+    await removeMember(cluster, learner);
+  }
+});

@@ -1,0 +1,48 @@
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { startCluster } from '../lab/cluster.ts';
+import type { LabCluster } from '../lab/lab-cluster.ts';
+import { startLoad } from '../lab/load.ts';
+import { openProgram } from '../terminal/program.ts';
+import { runProgram } from './program.ts';
+
+let cluster: LabCluster;
+let load: ReturnType<typeof startLoad>;
+beforeAll(async () => {
+  cluster = await startCluster({ members: 1 });
+  load = startLoad(cluster, { putsPerSecond: 20, seconds: 120 });
+});
+afterAll(async () => {
+  await load?.stop();
+  await cluster?.stop();
+});
+
+// The host of these runs has no etcd whose log could be read.
+const writers = () => ['diagnose', 'writers', '--window', '0.5', '--endpoints', cluster.endpoints[0] ?? ''];
+
+test('without a terminal, fails with a one-line hint unless --yes is set', async () => {
+  const { code, stdout, stderr } = await runProgram(writers());
+  expect({ code, stdout }).toEqual({ code: 2, stdout: '' });
+  expect(stderr).toMatch(
+    /^etcdoc: diagnose writers needs confirmation: add --yes\. .*watching all keys .*for 10 s.*\n$/,
+  );
+  const agreed = await runProgram([...writers(), '--yes']);
+  expect(agreed.code).toBe(0);
+  expect(agreed.stderr).toMatch(/watching all keys.*by --yes\.\n$/);
+  expect(agreed.stdout).toMatch(/^OK writers: \d+.*writes/);
+});
+
+test.each([
+  ['y\r', 0, /OK writers: /],
+  ['\r', 3, /writers: could not run: not confirmed/],
+])('on a terminal, typing %j exits with %i', async (keys, code, says) => {
+  const env = { ETCDOC_HOST_ROOT: '/nonexistent', HOME: '/nonexistent', XDG_CONFIG_HOME: '/nonexistent' };
+  const terminal = await openProgram(writers(), { columns: 120, env });
+  try {
+    await terminal.until((screen) => screen.includes('Continue? [y/N]'), 'the question');
+    terminal.send(keys);
+    expect((await terminal.exited).code).toBe(code);
+    expect(terminal.screen().replace(/\s+/g, ' ')).toMatch(says);
+  } finally {
+    await terminal.close();
+  }
+});

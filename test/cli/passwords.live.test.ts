@@ -1,0 +1,60 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { addUser } from '../lab/auth.ts';
+import { startCluster } from '../lab/cluster.ts';
+import { textEncoders } from '../lab/file-formats.ts';
+import type { LabCluster } from '../lab/lab-cluster.ts';
+import { waitForLeader } from '../lab/leadership.ts';
+import { runProgram } from './program.ts';
+
+const passwords = ['0123', '12345678901234567890', '1e10', '0x1F', '1.50', 'true'];
+
+let cluster: LabCluster;
+beforeAll(async () => {
+  cluster = await startCluster({ members: 1, auth: { password: 'secret' } });
+  const { api } = await waitForLeader(cluster);
+  for (const [index, password] of passwords.entries()) {
+    await addUser(cluster, `00${index}`, password);
+    await api.grantRole(`00${index}`, 'root');
+  }
+});
+afterAll(() => cluster.stop());
+
+function checkWith(config: string, env: Readonly<Record<string, string>> = {}) {
+  const file = join(cluster.directory, 'config.yaml');
+  writeFileSync(file, textEncoders['UTF-16 of PowerShell']?.(config) ?? '');
+  const endpoints = cluster.members.map(({ clientUrl }) => clientUrl).join();
+  return runProgram(['check', '--quick', '--endpoints', endpoints, '--daemon-port', '0', '--config', file], { env });
+}
+
+test.each(passwords)('etcd accepts the password %s from the config file', async (password) => {
+  const ended = await checkWith(`etcd:\n  user: 00${passwords.indexOf(password)}\n  password: ${password}\n`);
+  expect(ended).toMatchObject({ code: 0, stderr: '', stdout: expect.not.stringContaining('authentication failed') });
+});
+
+test('etcd rejects a different password', async () =>
+  expect((await checkWith('etcd:\n  user: 000\n  password: 123\n')).stdout).toContain('authentication failed'));
+
+test('a rejected password gets a hint about how it was written', async () => {
+  const said = async (...given: Parameters<typeof checkWith>) =>
+    (await checkWith(...given)).stdout.replace(/\s+/g, ' ');
+  expect(await said('', { ETCDCTL_USER: '"000:0123"' })).toContain('ETCDCTL_USER contains quotes: remove the quotes');
+  expect(await said('user: 000\npassword: 01 #23')).toContain('line 2 (etcd.password) was possibly truncated by YAML');
+});
+
+test('null is not a password, which is reported if no other is set', async () => {
+  const config = 'etcd:\n  user: 000\n  password: null\n';
+  expect(await checkWith(config)).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('line 3 (etcd.password): is read as null by YAML'),
+  });
+  expect(await checkWith(config, { ETCDCTL_PASSWORD: '0123' })).toMatchObject({ code: 0 });
+});
+
+test('reports etcdctl v2 variables', async () =>
+  expect(await checkWith('user: 000:0123', { ETCDCTL_CA_FILE: '/a', ETCDCTL_KEY_FILE: '/b' })).toMatchObject({
+    code: 0,
+    stderr:
+      'etcdoc: ETCDCTL_CA_FILE, ETCDCTL_KEY_FILE is ignored, because only etcdctl 2 used it: set ETCDCTL_CACERT, ETCDCTL_KEY\n',
+  }));

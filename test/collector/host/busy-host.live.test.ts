@@ -1,0 +1,58 @@
+import { execFile, spawnSync } from 'node:child_process';
+import { promisify } from 'node:util';
+import { expect, test } from 'vitest';
+import { createMonitor } from '../../../src/model/monitor.ts';
+import type { ClusterSample } from '../../../src/model/sample/sample.ts';
+import type { CheckV1 } from '../../../src/report/schema/check-v1.ts';
+import { resolveProgramCommand } from '../../cli/program.ts';
+import { toLabConnection } from '../../lab/connection.ts';
+import { createCpuLimit } from '../../lab/cpu-limit.ts';
+import { pickFollower } from '../../lab/leadership.ts';
+import { startLoad } from '../../lab/load.ts';
+import { setUpPolling } from '../polling.ts';
+
+const { startTestCluster, startTestPolling, open } = setUpPolling();
+
+test.for(['before', 'after'])('reports a CPU-throttled member when monitoring since %s', async (since, { skip }) => {
+  const cluster = await startTestCluster({ members: 3, version: '3.5' });
+  const follower = await pickFollower(cluster);
+  const limit = createCpuLimit(0.01) ?? skip('no control group can be made');
+  open.push({ stop: async () => limit.remove() }, startLoad(cluster, { putsPerSecond: 50, seconds: 60 }));
+  if (since === 'after') limit.applyTo(follower);
+  const { until } = startTestPolling(toLabConnection(cluster), { intervalSeconds: 1 });
+  await until('its host', ({ members }) => members.length === 3 && members.every(({ host }) => host !== undefined));
+  limit.applyTo(follower);
+  const monitor = createMonitor({ windowSeconds: 10 });
+  const headline = `${follower.name} is starved of CPU: its CPU limit is too low.`;
+  const isSaid = (sample: ClusterSample) => monitor.push(sample).causes.some((one) => one.headline === headline);
+  await until('the limit as the reason', isSaid, 60_000);
+});
+
+const inPod = ['--pid', '--fork', '--mount-proc', '--kill-child'];
+
+test.skipIf(spawnSync('unshare', [...inPod, 'true']).status !== 0)(
+  'reports host stats but no process stats when host processes are hidden',
+  async () => {
+    const cluster = await startTestCluster({});
+    const [{ dataDir } = expect.fail()] = cluster.members;
+    const flags = ['--endpoints', cluster.endpoints.join(), '--data-dir', dataDir, '--daemon-port', '0'];
+    const words = [
+      ...inPod,
+      ...(await resolveProgramCommand()),
+      'top',
+      '-b',
+      '-n',
+      '2',
+      '-d',
+      '0.5',
+      '-o',
+      'ndjson',
+      ...flags,
+    ];
+    const { stdout } = await promisify(execFile)('unshare', words);
+    const { readings } = (JSON.parse(stdout.trim().split('\n').at(-1) ?? '') as CheckV1).members[0] ?? expect.fail();
+    expect(readings.hostMemoryUsedRatio?.value).toBeGreaterThan(0);
+    expect(readings.dataDirectoryBytes?.value).toBeGreaterThan(0);
+    expect(readings.cpuWaitSeconds?.value).toBeNull();
+  },
+);

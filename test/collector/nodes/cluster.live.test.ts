@@ -1,0 +1,85 @@
+import { expect, test } from 'vitest';
+import { watchCluster } from '../../../src/actions/watch-cluster.ts';
+import { toLabConnection } from '../../lab/connection.ts';
+import { kill9 } from '../../lab/faults.ts';
+import { createFakeKubernetes } from '../../lab/kubernetes-nodes.ts';
+import { pickFollower, waitForLeader } from '../../lab/leadership.ts';
+import { setUpPolling } from '../polling.ts';
+import { createSampler, findSampledNode, waitUntilApplied } from './cluster-nodes.ts';
+
+const { startTestCluster } = setUpPolling();
+
+test('the first sample includes nodes, and the one that shows a member down includes its cordon', async () => {
+  const cluster = await startTestCluster({ members: 3, names: ['cp-1', 'cp-2-1a2b3c4d', 'cp-3'] });
+  const kubernetes = createFakeKubernetes(cluster);
+  await kubernetes.addNodes(['cp-1', 'cp-2', 'cp-3']);
+  await kubernetes.renewLease('cp-2', 1_790_000_000_123);
+  const leader = await waitForLeader(cluster);
+  const before = await leader.api.status();
+  const expected = { name: 'cp-2', cordoned: false, ready: true, kubeletAt: 1_790_000_000_123 };
+  expect(findSampledNode(await createSampler(toLabConnection(cluster), { statusOnly: true }).next(), 'cp-2')).toEqual(
+    expected,
+  );
+  const watch = watchCluster(toLabConnection(cluster), new AbortController().signal);
+  expect((await watch.sampleNow().finally(watch.close))?.members.map(({ sample }) => sample.node)).toContainEqual(
+    expected,
+  );
+  const { next, until } = createSampler(toLabConnection(cluster));
+  expect(findSampledNode(await next(), 'cp-2')).toEqual(expected);
+  // Only an election may have added an entry.
+  const after = await leader.api.status();
+  expect(after.raftIndex - before.raftIndex).toBeLessThanOrEqual(after.term - before.term);
+
+  const follower = await pickFollower(cluster);
+  const name = follower.name.slice(0, 4);
+  await kubernetes.putNode(name, 'cordoned', { cordonedAt: 1_790_000_001_000 });
+  await waitUntilApplied(cluster);
+  await kill9(follower);
+  const node = findSampledNode(await next(), name);
+  expect(node).toMatchObject({ cordoned: true, cordonedAt: 1_790_000_001_000 });
+  expect(node?.podsLeft).toBeUndefined();
+
+  await kill9(await waitForLeader(cluster));
+  const lost = await until(({ members }) => members.every(({ status }) => status?.leaderId === undefined));
+  expect(findSampledNode(lost, name)).toBe(node);
+  expect(findSampledNode(await createSampler(toLabConnection(cluster)).next(), name)).toEqual(node);
+});
+
+test('keeps an unchanged node and reports a deleted one as gone', async () => {
+  const cluster = await startTestCluster({ names: ['cp-1'] });
+  const kubernetes = createFakeKubernetes(cluster, '/kubernetes.io');
+  await kubernetes.addNodes(['cp-1', 'w-1']);
+  const { now, until } = createSampler(toLabConnection(cluster));
+  const node = findSampledNode(await now(), 'cp-1');
+  expect(node?.ready).toBe(true);
+  expect(findSampledNode(await now(), 'cp-1')).toBe(node);
+  await kubernetes.deleteNode('cp-1');
+  const { members } = await until((sample) => findSampledNode(sample, 'cp-1') === undefined);
+  expect(members[0]?.nodeProblem).toBe("no node has this member's name, and it has no unique address to search for");
+});
+
+test('the WAL shows drain progress unless nodes are disabled', async () => {
+  const cluster = await startTestCluster({ names: ['cp-1'] });
+  const kubernetes = createFakeKubernetes(cluster);
+  await kubernetes.addNodes();
+  const connection = toLabConnection(cluster, { dataDir: cluster.members[0]?.dataDir });
+  const { now } = createSampler(connection, { intervalSeconds: 30, followsPods: true });
+  const off = createSampler({ ...connection, skipNodes: true }, { intervalSeconds: 30 });
+  await Promise.all([now(), off.now()]);
+  await kubernetes.putPod('a', 'cp-1');
+  await kubernetes.putPod('proxy', 'cp-1', { owner: 'DaemonSet' });
+  await kubernetes.putNode('cp-1', 'cordoned');
+  await kubernetes.evictPod('b', 'cp-1');
+  const begun = await now();
+  expect(findSampledNode(begun, 'cp-1')).toMatchObject({
+    cordoned: true,
+    podsLeft: 2,
+    hasAllPods: true,
+    evictedAt: begun.at,
+  });
+  await Promise.all(['a', 'b'].map(kubernetes.deletePod));
+  expect(findSampledNode(await now(), 'cp-1')?.podsLeft).toBe(0);
+  const { members, writes } = await off.now();
+  expect(writes?.writers.map(({ resource }) => resource)).toContain('nodes');
+  expect([members[0]?.node, members[0]?.nodeProblem, writes?.nodes]).toEqual([undefined, undefined, undefined]);
+});

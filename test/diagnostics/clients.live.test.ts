@@ -1,0 +1,162 @@
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { retryUntilPassing } from '../cli/check/run-check.ts';
+import { runProgram } from '../cli/program.ts';
+import { setUpDaemons } from '../daemon/cluster/daemons.ts';
+import { filterTestable } from '../lab/binaries.ts';
+import { issueClientCert, writePem } from '../lab/certificates.ts';
+import { startCluster } from '../lab/cluster.ts';
+import type { LabCluster } from '../lab/lab-cluster.ts';
+
+/** Whom etcd tells its Status when it has users. */
+type Audience = 'all' | 'users' | 'root';
+
+/** Who asks, what etcd takes him for, and the reason that is given where he gets no Status. */
+const askers: readonly { readonly who: string; readonly is: Audience | 'nobody'; readonly why: string }[] = [
+  // A certificate without a name passes for a user whom nobody knows.
+  { who: 'nobody', is: 'users', why: 'authentication is required, but no user was given' },
+  { who: 'root', is: 'root', why: '' },
+  { who: 'a user without a role', is: 'users', why: 'Status requires the root role' },
+  { who: 'a user with some keys', is: 'users', why: 'Status requires the root role' },
+  { who: 'a wrong password', is: 'nobody', why: 'the user or password is wrong' },
+  { who: 'a certificate of root', is: 'root', why: '' },
+  { who: 'a certificate of a user with some keys', is: 'users', why: 'Status requires the root role' },
+];
+
+const flags: Readonly<Record<string, readonly string[]>> = {
+  root: ['--user', 'root:secret'],
+  'a user without a role': ['--user', 'guest:secret'],
+  'a user with some keys': ['--user', 'app:secret'],
+  'a wrong password': ['--user', 'root:wrong'],
+};
+
+/** What must not be said of a cluster that is well, to whoever may not see it: neither that it is down, nor that it is well. */
+const lies = /(?<!-)\bdown\b|unreachable|not respond|no response|no leader|HEALTHY|writes work|all is well/i;
+
+/** By minor version, the first and the last release that tell their Status to the role root alone. */
+const faulty = new Map([
+  [4, { first: 42, last: 45 }],
+  [5, { first: 28, last: 31 }],
+  [6, { first: 0, last: 11 }],
+]);
+
+/** Releases before the faulty ones tell it to everybody, later ones to every user. */
+function audienceOf(version: string): Audience {
+  const [, minor = 0, patch = 0] = version.split('.').map(Number);
+  const { first, last } = faulty.get(minor) ?? { first: 0, last: -1 };
+  if (patch < first) return 'all';
+  return patch <= last ? 'root' : 'users';
+}
+
+/** `check` calls the cluster healthy, or says why nobody can tell; with one look, which reads no metrics, and with two. */
+async function expectChecked(reach: readonly string[], why: string | undefined): Promise<void> {
+  await retryUntilPassing(async () => {
+    for (const look of [['--quick'], ['--window', '2']]) {
+      const { code, stdout } = await runProgram(['check', ...look, ...reach]);
+      const said = stdout.replaceAll(/\s+/g, ' ');
+      expect({ code, word: /^\w+/.exec(said)?.[0] }).toEqual(
+        why === undefined ? { code: 0, word: 'HEALTHY' } : { code: 3, word: 'UNKNOWN' },
+      );
+      if (why === undefined) continue;
+      expect(said.toLowerCase()).toContain(`${why.toLowerCase()} (--user): `);
+      expect(said).toMatch(/not(hing was)? measured/);
+      expect(said).not.toMatch(lies);
+    }
+  });
+}
+
+const order: readonly string[] = ['nobody', 'all', 'users', 'root'];
+const daemon = setUpDaemons();
+
+describe.each(filterTestable('3.4', '3.5', '3.6.11', '3.6', '3.7'))('etcd %s with users', (version) => {
+  let cluster: LabCluster;
+  let audience: Audience;
+  let reach: Readonly<Record<string, readonly string[]>>;
+
+  beforeAll(async () => {
+    cluster = await startCluster({ version, tls: 'mtls', clientName: '', auth: { password: 'secret' } });
+    const [member] = cluster.members;
+    const { tls, authority } = cluster;
+    if (member === undefined || tls === undefined || authority === undefined) throw new Error('a member with TLS');
+    const { api } = member;
+    for (const user of ['guest', 'app']) await api.userAdd(user, 'secret');
+    await api.roleAdd('some');
+    await api.grantKeys('some', '/app/');
+    await api.grantRole('app', 'some');
+    audience = audienceOf((await api.status()).version);
+    const ofName = async (commonName: string) => {
+      const { cert, key } = writePem(cluster.directory, commonName, await issueClientCert(authority, { commonName }));
+      return ['--cert', cert, '--key', key];
+    };
+    const unnamed = ['--cert', tls.cert, '--key', tls.key];
+    const certificates: typeof reach = {
+      'a certificate of root': await ofName('root'),
+      'a certificate of a user with some keys': await ofName('app'),
+    };
+    const to = ['--endpoints', member.clientUrl, '--cacert', tls.ca];
+    reach = Object.fromEntries(
+      askers.map(({ who }) => [who, [...to, ...(certificates[who] ?? unnamed), ...(flags[who] ?? [])]]),
+    );
+  });
+  afterAll(() => cluster?.stop());
+
+  test.each(askers)('queried as $who', async ({ who, is, why }) => {
+    const isTold = order.indexOf(is) >= order.indexOf(audience);
+    await expectChecked(reach[who] ?? [], isTold ? undefined : why);
+  });
+
+  test.each([
+    ['NOSPACE of a member', 'NOSPACE', (): string | undefined => cluster.members[0]?.id],
+    ['CORRUPT without one', 'CORRUPT', (): string => '0'],
+  ] as const)('never reports healthy while etcd rejects writes: alarm %s', async (_, kind, idOf) => {
+    const [api, id] = [cluster.members[0]?.api, idOf()];
+    if (api === undefined || id === undefined) throw new Error('a member');
+    await api.raiseAlarm(id, kind);
+    await expect(api.put('key', 'value')).rejects.toThrow(/etcdserver/);
+    for (const { who, is } of askers) {
+      const isTold = order.indexOf(is) >= order.indexOf(audience);
+      await retryUntilPassing(async () => {
+        const { code, stdout } = await runProgram(['check', '--quick', ...(reach[who] ?? [])]);
+        expect({ who, code, word: /^\w+/.exec(stdout)?.[0] }).toEqual(
+          isTold ? { who, code: 1, word: 'UNHEALTHY' } : { who, code: 3, word: 'UNKNOWN' },
+        );
+        expect(stdout).not.toMatch(/writes work/i);
+        if (isTold) expect(stdout).toContain(kind);
+      });
+    }
+    // Where Status is refused, the metrics tell `check` of the alarm, and the alarm list tells the diagnostic.
+    for (const command of [
+      ['check', '--window', '1'],
+      ['diagnose', 'health'],
+    ])
+      await retryUntilPassing(async () => {
+        const ran = await runProgram([...command, ...(reach['a user without a role'] ?? [])]);
+        expect(ran).toMatchObject({ code: 1, stdout: expect.stringContaining(kind) });
+      });
+    await api.disarmAlarm(id, kind);
+    await api.put('key', 'value');
+  });
+
+  test('queried anonymously, without TLS', async () => {
+    const plain = await startCluster({ version, auth: { password: 'secret' } });
+    try {
+      const why = audience === 'all' ? undefined : 'authentication is required, but no user was given';
+      await expectChecked(['--endpoints', plain.endpoints.join()], why);
+    } finally {
+      await plain.stop();
+    }
+  });
+
+  test('a daemon without the root role reports no member down and claims only what it knows', async () => {
+    const running = await daemon(['--interval', '1s', ...(reach['a user without a role'] ?? [])]);
+    const told = audience === 'root' ? 'unknown' : 'healthy';
+    await retryUntilPassing(async () => {
+      const health = (await (await fetch(`${running.url}/health`)).json()) as {
+        status: string;
+        alerts: { check: string }[];
+      };
+      expect(health).toMatchObject({ status: told, alerts: audience === 'root' ? [{ check: 'access-denied' }] : [] });
+    });
+    const alerts = running.lines.flatMap(({ check }) => check ?? []);
+    expect(alerts.filter((check) => check !== 'access-denied')).toEqual([]);
+  });
+});

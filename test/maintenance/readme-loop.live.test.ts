@@ -1,0 +1,59 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { createInterface } from 'node:readline';
+import { expect, test } from 'vitest';
+import { shortTimings } from '../cli/short-timings.ts';
+import { kill9, restart } from '../lab/faults.ts';
+import { waitForLeader } from '../lab/leadership.ts';
+import type { LabMember } from '../lab/member.ts';
+import { sleep } from '../lab/wait.ts';
+import { installPrograms } from '../scenarios/install-programs.ts';
+import { runWithShortTimings } from '../scenarios/with-short-timings.ts';
+import { nodes, rke2Names, startControlPlane } from './control-plane.ts';
+
+runWithShortTimings();
+
+/** Stands for kubectl and ssh: it says how it was called, and waits until the test has done that. */
+const askTheTest = 'echo "called $(basename "$0") $*"; read done';
+
+test('the README loop reboots three nodes as written', async (context) => {
+  const { cluster, members, kubernetes, config } = await startControlPlane({ names: rke2Names }, context);
+  const [loop = ''] = /^for node in .*?^done$/ms.exec(readFileSync('docs/maintenance.md', 'utf8')) ?? [];
+  const path = await installPrograms(cluster.directory, '3.4', { kubectl: askTheTest, ssh: askTheTest });
+  const env = { PATH: path, ETCDCTL_ENDPOINTS: cluster.endpoints.join(), ETCDOC_CONFIG: config };
+  const shell = spawn('timeout', ['580', 'sh', '-c', `exec 2>&1; ${loop}`], { env });
+  context.onTestFinished(() => void shell.kill());
+  const closed = once(shell, 'close');
+  const [output, done]: [string[], string[]] = [[], []];
+  let down: LabMember | undefined;
+  let startedAt = 0;
+
+  for await (const line of createInterface(shell.stdout)) {
+    output.push(line);
+    // The command that waits has had its first look.
+    if (down !== undefined && line.startsWith('Plan:')) {
+      // The kernel tells the start of a process up to a second too early.
+      await sleep(2000);
+      startedAt = Date.now();
+      await restart(cluster, down);
+      down = undefined;
+    }
+    const [, what, node] = /^called (kubectl \w+|ssh) (\S+)/.exec(line) ?? [];
+    if (node === undefined) continue;
+    expect(down).toBeUndefined();
+    if (what === 'ssh') {
+      down = members.find(({ name }) => name.startsWith(node)) as LabMember;
+      expect((await waitForLeader(cluster)).name).not.toBe(down.name);
+      expect(Date.now() - startedAt).toBeGreaterThan((shortTimings.minVoterUptimeSeconds - 2) * 1000);
+      await kill9(down);
+    } else await kubernetes.putNode(node, what === 'kubectl drain' ? 'cordoned' : 'ready');
+    done.push(`${what} ${node}`);
+    shell.stdin.write('\n');
+  }
+
+  expect(done, output.join('\n')).toEqual(
+    nodes.flatMap((node) => [`kubectl drain ${node}`, `ssh ${node}`, `kubectl uncordon ${node}`]),
+  );
+  expect(await closed).toEqual([0, null]);
+});

@@ -1,0 +1,277 @@
+import { basename, delimiter, dirname } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { createCommands } from '../../../src/model/commands/commands.ts';
+import type { DistributionId } from '../../../src/model/commands/distributions.ts';
+import type { EtcdctlCommand } from '../../../src/model/commands/etcdctl.ts';
+import type { MemberView } from '../../../src/model/view/view.ts';
+import { type ProcessResult, runProgram } from '../../cli/program.ts';
+import { enableAuth } from '../../lab/auth.ts';
+import { resolveEtcdBinary } from '../../lab/binaries.ts';
+import { startCluster } from '../../lab/cluster.ts';
+import type { LabCluster } from '../../lab/lab-cluster.ts';
+import { pickFollower, waitForLeader } from '../../lab/leadership.ts';
+import type { LabMember } from '../../lab/member.ts';
+import { addLearner, killRemovedMember } from '../../lab/membership.ts';
+import { fillQuota } from '../../lab/quota.ts';
+import { eventually } from '../../lab/wait.ts';
+import { installPrograms } from '../../scenarios/install-programs.ts';
+import { runShellLine } from '../../scenarios/run-shell-line.ts';
+import { runWithShortTimings } from '../../scenarios/with-short-timings.ts';
+import { openTerminal } from '../../terminal/terminal.ts';
+
+runWithShortTimings();
+
+const version = '3.5';
+const quotaBytes = 16 * 2 ** 20;
+let cluster: LabCluster;
+/** The variables of a shell in which a person has exported how etcdctl reaches the cluster. */
+let exported: Readonly<Record<string, string>>;
+
+beforeAll(async () => {
+  cluster = await startCluster({ members: 3, version, tls: 'mtls', quotaBytes });
+  const { ca, cert, key } = filesOf(cluster);
+  const { etcdctl } = await resolveEtcdBinary(version);
+  const inPod = `exec env -i PATH=${dirname(etcdctl)}:/usr/bin`;
+  const endpoints = cluster.endpoints.join(',');
+  const path = await installPrograms(cluster.directory, version, {
+    // In the place of a pod: its files under their own names, and nothing of this shell.
+    crictl: `[ "$1 $2" = "ps -q" ] && exec echo c0ffee
+[ "$1 $2" = "exec c0ffee" ] || exit 9
+shift 2
+for word; do
+  shift
+  set -- "$@" "$(printf %s "$word" | sed 's|=/etc/kubernetes/pki/etcd/ca.crt|=${ca}|; s|=/etc/kubernetes/pki/etcd/server.crt|=${cert}|; s|=/etc/kubernetes/pki/etcd/server.key|=${key}|')"
+done
+# In the pod the member has the port that etcdctl asks by itself.
+case "$*" in *--endpoints=*) ;; *) set -- "$@" --endpoints=${cluster.endpoints[0]} ;; esac
+${inPod} "$@"`,
+    oc: `[ "$1 $2 $3 $5 $6 $7" = "exec -n openshift-etcd -c etcdctl --" ] || exit 9
+shift 7
+${inPod} ETCDCTL_ENDPOINTS=${endpoints} ETCDCTL_CACERT=${ca} ETCDCTL_CERT=${cert} ETCDCTL_KEY=${key} "$@"`,
+  });
+  exported = {
+    PATH: path,
+    HOME: '/nonexistent',
+    ETCDCTL_ENDPOINTS: endpoints,
+    ETCDCTL_CACERT: ca,
+    ETCDCTL_CERT: cert,
+    ETCDCTL_KEY: key,
+  };
+});
+afterAll(() => cluster?.stop());
+
+function filesOf({ tls }: LabCluster) {
+  if (tls === undefined) throw new Error('a cluster without TLS');
+  return tls;
+}
+
+/** Runs a line as it was printed. */
+const paste = (line: string, more: Readonly<Record<string, string>> = {}): Promise<ProcessResult> =>
+  runShellLine(line, { ...exported, ...more });
+
+/** `etcdoc check` as a person runs it who stands beside the certificates. */
+function check(...flags: string[]): Promise<ProcessResult> {
+  const { ca, cert, key } = filesOf(cluster);
+  const files = ['--cacert', basename(ca), '--cert', basename(cert), '--key', basename(key)];
+  const [endpoint = ''] = cluster.endpoints;
+  return runProgram(['check', '--window', '1', '--endpoints', endpoint, ...files, ...flags], { cwd: dirname(ca) });
+}
+
+/** The commands in a report that start with `start`, with their line breaks and without their comments. */
+const findCommands = (report: string, start: string): string[] =>
+  report.match(new RegExp(String.raw`(?<=^ *)${start}(?:\\\n|[^#\n])*`, 'gm'))?.map((line) => line.trim()) ?? [];
+
+const statusOf = async (member: LabMember) => (await member.api.status()).dbSize;
+
+const viewOf = ({ name, clientUrl }: LabMember) => ({ label: name, sample: { endpoint: clientUrl } }) as MemberView;
+
+/** The member itself hears of its promotion after the one that was asked. */
+const untilVoter = ({ api }: LabMember) =>
+  eventually(async () => !(await api.status()).isLearner, { label: 'a learner that is a voter' });
+
+type Told = (treatment: EtcdctlCommand, ...words: readonly string[]) => Promise<ProcessResult>;
+
+/** What each treatment promises; the member it is given leads. */
+const promises: Readonly<Record<EtcdctlCommand, (told: Told) => unknown>> = {
+  'alarm disarm': async (told) => {
+    const { api, id } = await waitForLeader(cluster);
+    await api.raiseAlarm(id, 'NOSPACE');
+    expect(await told('alarm disarm')).toMatchObject({ code: 0 });
+    expect((await api.status()).errors).toEqual([]);
+  },
+  defrag: async (told) => expect((await told('defrag')).stdout).toMatch(/^Finished defragmenting/),
+  // etcdctl has it since 3.6: on 3.5 it is only seen to arrive there as it was meant.
+  'downgrade cancel': async (told) =>
+    expect((await told('downgrade cancel')).stderr).toMatch(/^Error: unknown command "downgrade" for "etcdctl"/),
+  'member list': async (told) => expect((await told('member list')).stdout.trim().split('\n')).toHaveLength(3),
+  'move-leader': async (told) => {
+    const heir = await pickFollower(cluster);
+    expect(await told('move-leader', heir.id)).toMatchObject({ code: 0 });
+    expect((await waitForLeader(cluster)).id).toBe(heir.id);
+  },
+  'member add': async (told) => {
+    const { api } = await waitForLeader(cluster);
+    // After an election etcd refuses it until all members have been connected for a while.
+    const added = async () => {
+      const { stdout } = await told('member add', 'new', '--learner', '--peer-urls=https://127.0.0.1:1');
+      return stdout.includes('ETCD_INITIAL_CLUSTER_STATE="existing"');
+    };
+    await eventually(added, { label: 'a member added as it is printed' });
+    const { id = '' } = (await api.memberList()).find(({ name }) => name === '') ?? {};
+    await eventually(async () => (await told('member remove', id)).code === 0, { label: 'it removed again' });
+  },
+  'member update': async (told) => {
+    const { id, peerUrl } = await pickFollower(cluster);
+    // etcdctl writes spaces for the zeros with which an id begins.
+    expect((await told('member update', id, `--peer-urls=${peerUrl}`)).stdout).toContain(
+      `Member ${id.padStart(16)} updated`,
+    );
+  },
+  'member promote': async () => {
+    const learner = await addLearner(cluster, 'late');
+    const promoted = async () => {
+      const { findings } = JSON.parse((await check('-o', 'json')).stdout);
+      const { remedy } = findings.find((one: { check: string }) => one.check === 'learner');
+      const [command] = /ETCDCTL_ENDPOINTS=.*/.exec(remedy) ?? [];
+      return command !== undefined && (await paste(command)).code === 0;
+    };
+    await eventually(promoted, { label: 'the learner promoted as its finding says' });
+    await untilVoter(learner);
+  },
+  'member remove': async (told) => {
+    const late = cluster.members.find(({ name }) => name === 'late') ?? (await addLearner(cluster, 'late'));
+    const removed = async () => (await told('member remove', late.id)).code === 0;
+    await eventually(removed, { label: 'a member removed' });
+    await killRemovedMember(cluster, late);
+    expect((await (await waitForLeader(cluster)).api.memberList()).map(({ id }) => id)).not.toContain(late.id);
+  },
+};
+
+test.each(Object.entries(promises))('the printed command %s has its intended effect', async (_, promise) => {
+  const leader = await waitForLeader(cluster);
+  const { etcdctl } = createCommands(undefined, filesOf(cluster));
+  await promise((treatment, ...words) => paste(etcdctl(viewOf(leader), treatment, ...words).command));
+});
+
+/** What was compacted cannot be compacted again. */
+const writeSomething = () => cluster.members[0]?.api.put('written/again', 'x');
+
+/** Tries all commands of etcdctl that steps recommend. */
+async function tryEach(told: Told) {
+  for (const treatment of ['alarm disarm', 'defrag', 'downgrade cancel', 'member list', 'move-leader'] as const)
+    await promises[treatment](told);
+  const learner = await addLearner(cluster, 'late');
+  await eventually(async () => (await told('member promote', learner.id)).code === 0, { label: 'a learner promoted' });
+  await untilVoter(learner);
+  await promises['member remove'](told);
+}
+
+test.each(['kubeadm', 'openshift'] as const)('the commands for %s reach etcdctl in the pod intact', async (id) => {
+  await tryEach(async (treatment, ...words) =>
+    paste(createCommands(id).etcdctl(viewOf(await waitForLeader(cluster)), treatment, ...words).command),
+  );
+  await wayByHand(id);
+});
+
+test('the short commands do the same in a shell that has one endpoint', async () => {
+  // One member is enough to find the others, and a follower alone could not hand over the leadership.
+  const { clientUrl } = await pickFollower(cluster);
+  const { etcdctl, exports } = createCommands(undefined);
+  expect(exports).toBe('eval "$(etcdoc env)"');
+  await tryEach(async (treatment, ...words) => {
+    const { short } = etcdctl(viewOf(await waitForLeader(cluster)), treatment, ...words);
+    return paste(`${exports}; ${short}`, { ETCDCTL_ENDPOINTS: clientUrl });
+  });
+});
+
+/** Compacts and defragments all members as it is printed beside `etcdoc defrag`, the leader last. */
+async function wayByHand(id: DistributionId | undefined, more: Readonly<Record<string, string>> = {}) {
+  await writeSomething();
+  const leader = await waitForLeader(cluster);
+  const { revision } = await leader.api.status();
+  const members = cluster.members.map(
+    (one) => ({ ...viewOf(one), role: one === leader ? 'leader' : 'follower' }) as MemberView,
+  );
+  const { byHand = [] } = createCommands(id, id === undefined ? filesOf(cluster) : {}, { members, revision }).defrag(
+    '',
+  );
+  const ended = [];
+  for (const { command } of byHand) ended.push(await paste(command, more));
+  expect(ended[0]?.stdout).toBe(`compacted revision ${revision}\n`);
+  const finished = ended[1]?.stdout.match(/^Finished defragmenting.*/gm);
+  expect(finished).toHaveLength(3);
+  expect(finished?.at(-1)).toContain(leader.clientUrl);
+}
+
+test('etcdctl 3.4 accepts the same commands', async () => {
+  const { etcdctl } = await resolveEtcdBinary('3.4');
+  const older = { PATH: `${dirname(etcdctl)}${delimiter}${exported.PATH}` };
+  const listed = createCommands(undefined, filesOf(cluster)).etcdctl(
+    viewOf(await waitForLeader(cluster)),
+    'member list',
+  );
+  expect(await paste(listed.command, older)).toMatchObject({ code: 0, stdout: expect.stringContaining('m1') });
+  await wayByHand(undefined, older);
+});
+
+test('printed etcdoc commands target the same cluster', async () => {
+  const members = cluster.members.map(viewOf);
+  const { etcdoc } = createCommands(undefined, filesOf(cluster), { members });
+  for (const diagnostic of ['defrag-plan', 'network']) {
+    const { stdout } = await paste(etcdoc(`diagnose ${diagnostic}`).command);
+    expect(stdout).toContain(members[0]?.label);
+  }
+});
+
+// After the members that come and go: one that joins later reads all these writes again, and reaches its quota by them.
+test('the printed steps free a full database', async () => {
+  await fillQuota(cluster);
+  const report = await eventually(
+    async () => {
+      const { stdout } = await check();
+      return stdout.includes('[quota-exhausted,') && stdout;
+    },
+    { label: 'a report of the full database' },
+  );
+  const [[setup], [rescue]] = [findCommands(report, 'eval '), findCommands(report, 'etcdoc rescue nospace')];
+  expect(findCommands(report, 'ETCDCTL_ENDPOINTS=').filter((command) => command.includes('etcdctl'))).toHaveLength(3);
+  // What is in it is wanted: first of all it has to go.
+  expect(await paste('etcdctl del etcdoc-lab/fill --prefix')).toMatchObject({ code: 0 });
+  // The shell has nothing exported, so the printed lines alone must reach the cluster.
+  const { PATH = '', HOME = '' } = exported;
+  expect(await runShellLine(`${setup}\n${rescue} --yes`, { PATH, HOME }), report).toMatchObject({ code: 0 });
+
+  for (const member of cluster.members) {
+    expect((await member.api.status()).errors).toEqual([]);
+    expect(Number(await statusOf(member))).toBeLessThan(quotaBytes / 10);
+    await member.api.put('written/again', 'x'.repeat(1000));
+  }
+  // Every member has applied these writes, and none has raised the alarm again.
+  for (const { api } of cluster.members) await api.range('written/again');
+  for (const { api } of cluster.members) expect((await api.status()).errors).toEqual([]);
+});
+
+test('with authentication, the shell prompts for the password once and never prints it', async () => {
+  await writeSomething();
+  await enableAuth(cluster, 'secret');
+  const [member] = cluster.members.map(viewOf);
+  if (member === undefined) throw new Error('a cluster without members');
+  const listed = (user?: string) =>
+    createCommands(undefined, { ...filesOf(cluster), user }).etcdctl(member, 'member list');
+  await withPassword(listed('root').command, 'started');
+  const withUser = { ETCDCTL_USER: 'root:secret' };
+  expect(await paste('etcdctl put written/again y', withUser)).toMatchObject({ code: 0 });
+  expect((await paste(listed().command, withUser)).stdout).toContain('started');
+});
+
+/** Runs a command that asks for the password, until it says what it has done. */
+async function withPassword(command = '', done: string) {
+  const terminal = openTerminal('sh', ['-c', command], { columns: 200, env: exported, cwd: '/' });
+  await terminal.until((screen) => screen.includes('Password:'), 'a question');
+  terminal.send('secret\r');
+  await terminal.until((screen) => screen.includes(done), done);
+  expect(terminal.screen().match(/Password:/g)).toHaveLength(1);
+  expect(terminal.screen()).not.toContain('secret');
+  await terminal.exited;
+  await terminal.close();
+}

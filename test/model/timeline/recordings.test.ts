@@ -1,0 +1,78 @@
+import { beforeAll, describe, expect, test } from 'vitest';
+import type { Monitor } from '../../../src/model/monitor.ts';
+import { formatTimelineLine, listTimeline, replayFixture } from './replay-timeline.ts';
+
+describe('a maintenance of two nodes of a real Kubernetes', () => {
+  let monitor: Monitor;
+  beforeAll(async () => {
+    monitor = await replayFixture('kubernetes/node-maintenance');
+  });
+  const viewAt = (utc: string) => monitor.viewAt(monitor.numberAt(Date.parse(`2026-12-22T${utc}.999Z`)));
+
+  test('has six timeline entries', () => {
+    expect(monitor.latest?.timeline?.map(formatTimelineLine)).toEqual([
+      '19:08:50 cp-2, cp-3: slow disk, WAL fsync p99 24 ms > 10 ms; backend commit p99 63 ms > 25 ms',
+      '19:07:58 etcd restarted on cp-1: down 44s; leader moved to cp-3',
+      '19:07:28 deployments rolled out in 4 namespaces: no impact, 106 writes/s, 46x the usual rate',
+      '19:06:04 etcd restarted on cp-2: down 50s, writes continued',
+      '19:05:03 w-01 and w-02 drained: no impact, 70 writes/s, 30x the usual rate',
+      '19:03:45 etcdoc started: 3 members, interval 2s',
+    ]);
+    expect(listTimeline(monitor.latest).map(({ severity }) => severity)).toEqual([
+      'info',
+      'info',
+      'info',
+      'info',
+      'warning',
+    ]);
+  });
+
+  test('shows no later events at a past moment', () => {
+    const [, reboot, later] = listTimeline(viewAt('19:06:44'));
+    expect(reboot).toMatchObject({
+      text: 'cp-2 rebooting as planned: cordoned 19:05:55, down 19:06:04',
+      endedAt: undefined,
+    });
+    expect(reboot?.events.flatMap(({ step }) => step ?? [])).toEqual(['cordoned', 'down']);
+    expect(reboot?.id).toBe(listTimeline(monitor.latest)[1]?.id);
+    expect(later).toBeUndefined();
+  });
+
+  test('shows when an ongoing drain started', () => {
+    expect(viewAt('19:05:07')?.causes[0]?.headline).toContain('since 19:05');
+  });
+
+  test('shows write bursts without WAL access', async () => {
+    const { latest } = await replayFixture('kubernetes/node-maintenance', (sample) => ({
+      ...sample,
+      writes: undefined,
+    }));
+    const loads = listTimeline(latest).filter(({ kind }) => kind === 'load');
+    expect(loads.map(({ short }) => short)).toEqual(['write burst', 'write burst']);
+  });
+});
+
+test.each([
+  ['incidents/idle', []],
+  ['incidents/busy', []],
+  ['incidents/snapshot-taken', []],
+  ['incidents/crash', ['cp-1 restarted: down 19s, writes continued']],
+  ['incidents/hang', ['cp-1 was unresponsive: lasted 9s']],
+  ['incidents/rolling-restart', ['all 3 members restarted one by one']],
+  ['incidents/rolling-upgrade', ['all 3 members restarted one by one: now 3.5.16']],
+  ['incidents/lost-quorum', ['quorum lost for 6s; cp-1 and cp-2 down 7s']],
+  ['incidents/nospace', ['database full: no writes']],
+  ['incidents/partition-healed', ['cp-2: partition']],
+  ['incidents/hung-disk', ['cp-2: replication stalled']],
+  ['incidents/expired-certificate', ['cp-1: certificate']],
+  ['incidents/flapping-leader', ['6 leader changes']],
+  ['incidents/leader-moved', ['leader changed: cp-2 -> cp-1']],
+  ['incidents/furious-client', ['runaway writer: 886 writes/s']],
+  ['recordings/learner', ['cp-4 was added', 'cp-4 was promoted']],
+])('%s yields the entries %j, with each event in one of them', async (name, texts) => {
+  const { latest } = await replayFixture(name);
+  expect(listTimeline(latest).map(({ text }) => text)).toEqual(texts.map((text) => expect.stringContaining(text)));
+  const events = latest?.timeline?.flatMap((one) => one.events);
+  expect(new Set(events)).toEqual(new Set(latest?.events));
+  expect(events?.length).toBe(latest?.events.length);
+});

@@ -1,0 +1,106 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { startCluster } from '../lab/cluster.ts';
+import type { LabCluster } from '../lab/lab-cluster.ts';
+import { findFreePort } from '../lab/ports.ts';
+import { eventually } from '../lab/wait.ts';
+import { isolationSkipReason } from './isolation.ts';
+import { bootHost, type SystemdHost } from './systemd-host.ts';
+
+let cluster: LabCluster;
+let host: SystemdHost;
+let port: number;
+
+beforeAll(async () => {
+  if (isolationSkipReason !== undefined) return;
+  [cluster, port] = [await startCluster({ members: 1, version: '3.7', tls: 'mtls' }), await findFreePort()];
+  if (cluster.tls === undefined) throw new Error('the cluster has no certificates');
+  const settings = [`ETCDOC_ENDPOINTS=${cluster.endpoints.join(',')}`, `ETCDOC_LISTEN=127.0.0.1:${port}`];
+  host = await bootHost(cluster.tls, `${settings.join('\n')}\n`, cluster.members[0]?.dataDir ?? '');
+});
+afterAll(async () => {
+  await host?.stop();
+  await cluster?.stop();
+});
+
+async function healthy(): Promise<boolean> {
+  const answer = await fetch(`http://127.0.0.1:${port}/health`);
+  return ((await answer.json()) as { status: string }).status === 'healthy';
+}
+
+async function untilHealthy(): Promise<void> {
+  await eventually(healthy, { label: 'it is healthy' }).catch(async (error) => {
+    throw new Error((await host.run('journalctl', '--unit=etcdoc', '--output=cat')).stdout, { cause: error });
+  });
+}
+
+async function property(name: string): Promise<string> {
+  return (await host.run('systemctl', 'show', '--value', '--property', name, 'etcdoc.service')).stdout.trim();
+}
+
+const onHost = test.skipIf(isolationSkipReason !== undefined);
+
+onHost('under systemd the daemon serves with a key that only root may read, and may do nothing else', async () => {
+  const started = await host.run('systemctl', 'start', 'etcdoc.service', 'etcdoc-certificates.path');
+  expect(started).toMatchObject({ code: 0, stderr: '' });
+  await untilHealthy();
+  const status = (await host.run('cat', `/proc/${await property('MainPID')}/status`)).stdout;
+  const field = (name: string) => new RegExp(`^${name}:\\s+(\\S+)`, 'm').exec(status)?.[1];
+  expect(Number(field('Uid'))).toBeGreaterThan(60_000);
+  expect({ caps: field('CapBnd'), fresh: field('NoNewPrivs'), filtered: field('Seccomp') }).toEqual({
+    caps: '0'.repeat(16),
+    fresh: '1',
+    filtered: '2',
+  });
+});
+
+onHost('it reads its configuration again on reload, in the same process', async () => {
+  const before = await property('MainPID');
+  expect(await host.run('systemctl', 'reload', 'etcdoc.service')).toMatchObject({ code: 0, stderr: '' });
+  await eventually(healthy);
+  expect(await property('MainPID')).toBe(before);
+});
+
+onHost('a new certificate starts it again, and it stops when asked', async () => {
+  const before = await property('MainPID');
+  const file = join(host.pki, 'client.crt');
+  writeFileSync(file, readFileSync(file));
+  const again = async () => !['0', before].includes(await property('MainPID')) && (await healthy());
+  await eventually(again, { label: 'it serves again' });
+  expect((await host.run('systemctl', 'stop', 'etcdoc.service')).code).toBe(0);
+  expect([await property('Result'), await property('ExecMainStatus')]).toEqual(['success', '0']);
+});
+
+/** Places a drop-in for the service, as the pages say. */
+async function place(name: string) {
+  const script = 'mkdir -p "$1" && printf %s "$2" >"$1/$3" && systemctl daemon-reload';
+  const directory = '/run/systemd/system/etcdoc.service.d';
+  const placed = await host.run('sh', '-c', script, 'sh', directory, readFileSync(join('systemd', name), 'utf8'), name);
+  expect(placed).toMatchObject({ code: 0, stderr: '' });
+}
+
+onHost('with the drop-in for who writes it reads the log of another user, with that one capability', async () => {
+  await place('who-writes.conf');
+  expect(await host.run('systemctl', 'restart', 'etcdoc.service')).toMatchObject({ code: 0, stderr: '' });
+  const status = (await host.run('cat', `/proc/${await property('MainPID')}/status`)).stdout;
+  expect(Number(/^Uid:\s+(\d+)/m.exec(status)?.[1])).toBeGreaterThan(60_000);
+  expect(status).toMatch(/^CapEff:\s+0{15}4$/m);
+  const written = async () => {
+    await cluster.members[0]?.api.put('/app/a/1', 'x');
+    const page = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
+    return /^etcdoc_resource_writes_per_second\{resource="\/app\/"\}/m.test(page);
+  };
+  await eventually(written, { label: 'who writes is told' });
+  expect((await host.run('rm', '/run/systemd/system/etcdoc.service.d/who-writes.conf')).code).toBe(0);
+  expect((await host.run('systemctl', 'stop', 'etcdoc.service')).code).toBe(0);
+});
+
+onHost('with the drop-in for an older systemd it reads the key itself, as root without a capability', async () => {
+  await place('before-systemd-247.conf');
+  expect(await host.run('systemctl', 'start', 'etcdoc.service')).toMatchObject({ code: 0, stderr: '' });
+  await untilHealthy();
+  const status = (await host.run('cat', `/proc/${await property('MainPID')}/status`)).stdout;
+  expect(status).toMatch(/^Uid:\s+0\s/m);
+  expect(status).toMatch(/^CapEff:\s+0{16}$/m);
+});

@@ -1,0 +1,19 @@
+import { expect, test } from 'vitest';
+import { runProgram } from '../../cli/program.ts';
+import { pickMember } from '../../lab/misbehaving-clients.ts';
+import { setUpLab } from '../lab.ts';
+
+const lab = setUpLab();
+
+test('attributes space to leases and estimates its size', async () => {
+  const { api, clientUrl } = pickMember(await lab.cluster({ version: '3.5' }), 0);
+  for (let round = 0; round < 30; round += 1)
+    await Promise.all(Array.from({ length: 100 }, () => api.leaseGrant(36_000)));
+  await api.hash();
+  const { stdout } = await runProgram(['diagnose', 'keyspace', '--endpoints', clientUrl, '--daemon-port', '0']);
+  const said = stdout.replaceAll(/\s+/g, ' ');
+  const [, inUse, ofLeases] =
+    /(\d+)K of the database are in use: at least 3,000 leases use about (\d+)K/.exec(said) ?? [];
+  expect(Number(ofLeases) / Number(inUse), said).toBeGreaterThan(0.7);
+  expect(said).not.toContain('older revisions');
+});

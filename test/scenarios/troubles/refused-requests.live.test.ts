@@ -1,0 +1,124 @@
+import { expect, test } from 'vitest';
+import { retryUntilPassing } from '../../cli/check/run-check.ts';
+import { runProgram } from '../../cli/program.ts';
+import { addUser } from '../../lab/auth.ts';
+import { filterTestable } from '../../lab/binaries.ts';
+import { createEtcdApi } from '../../lab/etcd-api.ts';
+import { openChannel } from '../../lab/grpc.ts';
+import type { LabMember } from '../../lab/member.ts';
+import { pickMember, type RepeatingClient, repeatCall, sendOversizedWrites } from '../../lab/misbehaving-clients.ts';
+import { encodeMessage } from '../../lab/protobuf.ts';
+import { eventually } from '../../lab/wait.ts';
+import { setUpLab } from '../lab.ts';
+
+const lab = setUpLab();
+const versions = filterTestable('3.4', '3.7');
+
+/** What a command prints of the cluster of this member, in one line. */
+async function printed({ clientUrl }: LabMember, ...words: readonly string[]): Promise<string> {
+  const { stdout } = await runProgram([
+    ...words,
+    '--endpoints',
+    clientUrl,
+    '--daemon-port',
+    '0',
+    '--command-timeout',
+    '30s',
+  ]);
+  return stdout.replaceAll(/\s+/g, ' ');
+}
+
+/** Waits until a check has these words, and each error that the clients have got. */
+const untilChecked = (
+  member: LabMember,
+  clients: readonly RepeatingClient[],
+  words: readonly RegExp[],
+  ...flags: string[]
+) =>
+  eventually(
+    async () => {
+      const said = await printed(member, 'check', ...flags);
+      for (const wanted of words) expect(said).toMatch(wanted);
+      for (const error of clients.flatMap(({ errors }) => [...errors])) expect(said).toContain(`"${error}"`);
+      return true;
+    },
+    { label: 'the refusals in a check', timeoutMs: 90_000 },
+  );
+
+function channelTo({ clientUrl }: LabMember) {
+  const channel = openChannel(clientUrl, undefined);
+  lab.keep({ stop: async () => channel.close() });
+  return channel;
+}
+
+test.each(versions)(
+  'etcd %s: reports oversized requests, compacted revisions and missing leases with the client-facing error',
+  async (version) => {
+    const member = pickMember(await lab.cluster({ version }), 0);
+    for (const value of 'abc') await member.api.put('key', value);
+    await member.api.compact(4n);
+    const channel = channelTo(member);
+    const oldRead = encodeMessage([
+      [1, 'key'],
+      [4, 2],
+    ]);
+    const oldWatch = encodeMessage([
+      [1, 'key'],
+      [3, 2],
+    ]);
+    const clients = [
+      sendOversizedWrites(member),
+      repeatCall(9, () => channel.call('etcdserverpb.KV/Range', oldRead)),
+    ].map(lab.keep);
+    lab.keep(repeatCall(9, () => member.api.leaseKeepAlive(77n)));
+    const watches = channelTo(member);
+    lab.keep(
+      repeatCall(9, () => watches.call('etcdserverpb.Watch/Watch', encodeMessage([[1, oldWatch]]), { deadlineMs: 50 })),
+    );
+
+    await untilChecked(member, clients, [/\[requests-refused/, /compacted revision/, /lease not found/, /watches/]);
+    expect(clients.flatMap(({ errors }) => [...errors])).toHaveLength(3);
+  },
+);
+
+test.each(versions)("etcd %s: reports unauthorized clients, but not etcdoc's own calls", async (version) => {
+  const cluster = await lab.cluster({ version, auth: { password: 'secret' } });
+  const member = pickMember(cluster, 0);
+  await addUser(cluster, 'guest', 'secret');
+  expect(await printed(member, 'check')).not.toContain('[requests-refused');
+
+  const token = await member.api.authenticate('guest', 'secret');
+  const channel = channelTo(member);
+  const clients = [undefined, token, 'unknown.1'].map((one) =>
+    lab.keep(repeatCall(9, () => createEtcdApi(channel, () => one).put('/app/config/a', 'v'))),
+  );
+  await untilChecked(
+    member,
+    clients,
+    [/\[requests-refused/, /user name is empty/, /permission denied/, /invalid auth token/],
+    '--user',
+    'root:secret',
+  );
+
+  const said = await retryUntilPassing(async () => {
+    const text = await printed(member, 'diagnose', 'clients', '--log-file', member.logFile, '--user', 'root:secret');
+    expect(text).toMatch(/Put \d+ .*?"etcdserver: permission denied"/);
+    return text;
+  });
+  expect(said).toMatch(/rejected Put \d+ times: "etcdserver: permission denied"/);
+  expect(said).toMatch(/In the log \d+ times: "etcdserver: permission denied", for user guest, for \/app\/config\//);
+  expect(said).toMatch(/In the log \d+ times: "etcdserver: invalid auth token"/);
+  expect(said).not.toContain('unknown.1');
+  expect(said).not.toMatch(/127\.0\.0\.1 etcd /);
+});
+
+test('reports rejections from all members without access to any host', async () => {
+  const cluster = await lab.cluster({ members: 3 });
+  const { api, name } = pickMember(cluster, 1);
+  await expect(api.put('large', new Uint8Array(1_700_000))).rejects.toThrow();
+  const endpoints = ['--endpoints', cluster.endpoints.join(), '--daemon-port', '0'];
+  await retryUntilPassing(async () => {
+    const { stdout } = await runProgram(['diagnose', 'clients', ...endpoints]);
+    expect(stdout).toMatch(new RegExp(`${name} .*Put .*"etcdserver: request is too large"`));
+  });
+});

@@ -1,0 +1,191 @@
+import { createPrivateKey, createPublicKey, X509Certificate } from 'node:crypto';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import fc from 'fast-check';
+import { afterAll, describe, expect, test } from 'vitest';
+import { listUnreadableCertificates } from '../../../src/collector/poll/certificate-expiry.ts';
+import { openTlsStore } from '../../../src/collector/transport/tls-store.ts';
+import { listEtcdctlPemWarnings } from '../../../src/system/pem/etcdctl-compatibility.ts';
+import { readCertificates, readKeyPair, readTrustedCas } from '../../../src/system/pem/pem-files.ts';
+import { measureCpuSeconds } from '../../cpu-time.ts';
+import { createAuthority, issueClientCert } from '../../lab/certificates.ts';
+import { pemVariants } from './pem-variants.ts';
+
+const directory = mkdtempSync(join(tmpdir(), 'etcdoc-pem-'));
+afterAll(() => rmSync(directory, { recursive: true }));
+
+function file(name: string, content: Buffer | string) {
+  writeFileSync(join(directory, name), content);
+  return { path: join(directory, name), from: `--${name}` };
+}
+
+const authority = await createAuthority('first');
+const [ca, otherCa] = [authority.pem, (await createAuthority('second')).pem];
+const { cert, key } = await issueClientCert(authority);
+const privateKey = createPrivateKey(key);
+const base64 = (text: Buffer | string) => Buffer.from(text).toString('base64');
+const subjects = (content: Buffer | string) =>
+  readCertificates(file('ca', content)).certificates.map(({ subject }) => subject);
+
+/** The refusal, without the directory. */
+function refusal(given: { readonly [role in 'ca' | 'cert' | 'key']?: Buffer | string }): string {
+  try {
+    readCertificates(file('ca', given.ca ?? ca));
+    readKeyPair(file('cert', given.cert ?? cert), file('key', given.key ?? key));
+  } catch (error) {
+    return (error as Error).message.replaceAll(`${directory}/`, '');
+  }
+  return 'read';
+}
+
+describe('accepted input', () => {
+  test.each(Object.entries(pemVariants))('%s', (_, save) => {
+    expect(readCertificates(file('ca', save(ca + otherCa))).pem).toBe(ca + otherCa);
+    expect(readKeyPair(file('cert', save(cert + ca)), file('key', save(key)))).toMatchObject({ cert: cert + ca, key });
+  });
+
+  test('files concatenated without a newline, and a key and certificate in one file', () => {
+    expect(subjects(ca.trim() + otherCa)).toEqual(['CN=first', 'CN=second']);
+    const both = file('both', key + cert);
+    expect(readKeyPair(both, both)).toMatchObject({ cert, key });
+  });
+
+  test('a commented-out CA is not trusted, and a title is not parsed as a block', () => {
+    expect(subjects(`--- BEGIN OF THE LIST ---\n${ca.replace(/^/gm, '# ')}\n${otherCa}`)).toEqual(['CN=second']);
+  });
+
+  test('a changed file is parsed the same way, and an invalid one keeps the last good one in use', () => {
+    const { path, from } = file('ca', ca);
+    const store = openTlsStore({ ca: path, caFrom: from, insecureSkipVerify: false });
+    file('ca', Buffer.from(`\ufeff${otherCa}`, 'utf16le'));
+    expect(store.refresh()).toBe(true);
+    file('ca', new X509Certificate(ca).raw);
+    expect(store.refresh()).toBe(false);
+    expect(store.problem()).toContain(`stay in use: ${path} is a DER certificate`);
+  });
+});
+
+describe('reports the invalid file and the reason', () => {
+  const locked = { format: 'pem', cipher: 'aes-128-cbc', passphrase: 'secret' } as const;
+  const lines = ca.trimEnd().split('\n');
+  const [second, end] = [lines.length + 1, 2 * lines.length];
+  const between = (changed: readonly string[]) => ({ ca: `${ca}${changed.join('\n')}\n${otherCa}` });
+  test.each<[string, Parameters<typeof refusal>[0], string]>([
+    [
+      'a CA in DER',
+      { ca: new X509Certificate(ca).raw },
+      '--ca: ca is a DER certificate, not PEM: convert it, and use the new file: openssl x509 -inform der -in ca > ca.pem',
+    ],
+    ['a DER certificate', { cert: new X509Certificate(cert).raw }, '--cert: cert is a DER certificate'],
+    [
+      'a key in DER',
+      { key: privateKey.export({ type: 'sec1', format: 'der' }) },
+      '--key: key is a DER private key, not PEM: convert it, and use the new file: (umask 077; openssl pkey -inform der -in key > key.pem)',
+    ],
+    [
+      'swapped',
+      { cert: key, key: cert },
+      '--cert: cert is a private key, and key (--key) is a certificate: swap the two',
+    ],
+    ['a key as CA', { ca: key }, '--ca: ca contains no certificate: it is a private key: pass the CA certificate'],
+    ['the certificate twice', { key: cert }, '--key: key contains no private key: it is a certificate'],
+    ['encrypted', { key: privateKey.export({ type: 'pkcs8', ...locked }) }, '--key: key is an encrypted key'],
+    ['encrypted, old form', { key: privateKey.export({ type: 'sec1', ...locked }) }, '--key: key is an encrypted key'],
+    [
+      'a public key',
+      { key: createPublicKey(key).export({ type: 'spki', format: 'pem' }) },
+      '--key: key contains no private key: it is a public key',
+    ],
+    ['OpenSSH', { key: key.replaceAll('PRIVATE', 'OPENSSH PRIVATE') }, 'contains no private key: it is an OpenSSH'],
+    ['empty', { key: ' \n' }, '--key: key contains no PEM private key: it is empty'],
+    ['binary', { cert: Buffer.from([1, 0, 0, 7, 9]) }, '--cert: cert contains no PEM certificate: it is not text'],
+    [
+      'packed',
+      { key: gzipSync(key) },
+      '--key: key is a gzip file: unpack it first: (umask 077; gzip -dc key > key-plain)',
+    ],
+    ['base64', { ca: base64(ca) }, '--ca: ca is base64'],
+    ['written line ends', { key: JSON.stringify(key) }, '--key: key is PEM with literal \\n instead of line breaks'],
+    [
+      'a Secret without it',
+      { ca: `kind: Secret\ndata:\n  tls.key: ${base64(key)}\n` },
+      'contains no certificate: it is a Kubernetes Secret',
+    ],
+    ['of another certificate', { cert: ca }, '--key: key is not the key of cert: '],
+    ['a chain upside down', { cert: ca + cert }, '--cert: cert has the certificate for key at position 2 of 2'],
+    [
+      'cut off',
+      { key: key.slice(0, 100) },
+      '--key: key is damaged: the key in lines 1 to 3 is truncated (no END line)',
+    ],
+    [
+      'a line lost',
+      between(lines.toSpliced(2, 1)),
+      `the certificate in lines ${second} to ${end - 1} has missing or extra`,
+    ],
+    ['not base64', between(lines.with(2, '...')), `lines ${second} to ${end} has characters that are not base64`],
+    ['no BEGIN', between(lines.slice(1)), `line ${end - 1} has no BEGIN line`],
+    ['no END', between(lines.slice(0, -1)), `lines ${second} to ${end - 1} is truncated (no END line`],
+    ['other dashes', between(lines.map((line) => line.replaceAll('-----', '\u2014\u2013'))), 'END line'],
+    [
+      'no certificate inside',
+      between(lines.with(1, `${lines[1]?.slice(0, 8)}${'A'.repeat(56)}`)),
+      'was modified, or has an unsupported type',
+    ],
+  ])('%s', (_, given, text) => {
+    const said = refusal(given);
+    expect(said).toContain(text);
+    expect(said).not.toMatch(/\n|error:|OPENSSL/);
+    expect(said).not.toContain(key.split('\n')[2]?.slice(0, 12));
+  });
+
+  test('the new file gets an unused name', () => {
+    file('taken-ca.pem', '');
+    expect(() => readCertificates(file('taken.der', new X509Certificate(ca).raw))).toThrow(/taken-ca-2\.pem$/);
+  });
+});
+
+test('uses and reports the valid CAs of a damaged bundle, and keeps an intact bundle during a partial write', () => {
+  const { path } = file('ca', ca + otherCa.slice(0, 200));
+  const store = openTlsStore({ ca: path, caFrom: '--cacert', insecureSkipVerify: false });
+  expect(readTrustedCas({ path }).pem).toBe(ca);
+  expect(listUnreadableCertificates([{ what: 'CA', path }])[0]?.text).toMatch(
+    /is damaged: .* is truncated .*others in it are used/,
+  );
+  file('ca', ca + otherCa);
+  expect([store.refresh(), store.problem()]).toEqual([true, undefined]);
+  file('ca', ca + otherCa.slice(0, 300));
+  expect([store.refresh(), store.problem()]).toEqual([false, expect.stringContaining('the previous ones stay')]);
+  expect(() => readTrustedCas(file('ca', ca.slice(0, 200)))).toThrow('is damaged');
+});
+
+test('no edit to a bundle drops a certificate silently', () => {
+  const bundle = ca + otherCa + cert;
+  const place = fc.nat(bundle.length);
+  fc.assert(
+    fc.property(place, fc.nat(200), fc.string({ maxLength: 5 }), (at, lost, put) => {
+      const changed = bundle.slice(0, at) + put + bundle.slice(at + lost);
+      const said = refusal({ ca: changed });
+      if (said === 'read') expect(subjects(changed)).toHaveLength(3);
+      else expect(said).toMatch(/^--ca: ca (is damaged|cannot be used): /);
+    }),
+    { numRuns: 500 },
+  );
+});
+
+test.each(['-', '-----BEGIN A-----', '-----BEGIN A-----\n', '> ', 'A', '=', '\\', '\n', 'LS0tLS1CRUdJT '])(
+  'validates a large file of %j quickly',
+  (piece) => {
+    // A file with more than 100,000 lines is refused before it is parsed.
+    const count = piece === '\n' ? 90_000 : 500_000 / piece.length;
+    const content = `${ca}-----BEGIN CERTIFICATE-----\n${piece.repeat(count)}x`;
+    const seconds = measureCpuSeconds(() => {
+      expect(refusal({ ca: content })).toContain('is damaged');
+      expect(refusal({ ca: piece.repeat(500_000 / piece.length) })).toMatch(/^--ca: ca /);
+      expect(listEtcdctlPemWarnings({ ca: file('ca', content).path })).toEqual([]);
+    });
+    expect(seconds).toBeLessThan(10);
+  },
+);

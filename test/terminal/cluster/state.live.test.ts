@@ -1,0 +1,67 @@
+import { test } from 'vitest';
+import { pickFollower } from '../../lab/leadership.ts';
+import { startLoad } from '../../lab/load.ts';
+import { addLearner, promote } from '../../lab/membership.ts';
+import { fillQuota, recoverQuota } from '../../lab/quota.ts';
+import { slowDownDisk } from '../../lab/slow-disk.ts';
+import { listOtherMembers, setUpLab } from '../../scenarios/lab.ts';
+import { pressAll } from '../press.ts';
+import { isFrameShown } from '../screen-queries.ts';
+import { buildEventPattern, buildHealthyPatterns, buildRowPattern, buildVerdictPattern, openTop } from './top.ts';
+
+const lab = setUpLab();
+
+test("a slow disk is marked only in its member's columns and chart", async () => {
+  const cluster = await lab.cluster({ members: 3, version: '3.7', tls: 'none' });
+  lab.keep(startLoad(cluster, { putsPerSecond: 20, seconds: 120 }));
+  const top = lab.keep(await openTop(cluster));
+  await top.waitForText(...buildHealthyPatterns(cluster));
+  const follower = await pickFollower(cluster);
+  const heal = await slowDownDisk(follower, 150);
+  const { name } = follower;
+  await top.waitForText(
+    new RegExp(`^ DEGRADED .*${name}`),
+    buildRowPattern(name, 'attention', '.* \\d+ ms! .* \\d+ ms! '),
+    ...listOtherMembers(cluster, follower).map((other) => buildRowPattern(other.name, 'well', '[^!\\n]*$')),
+    // The chart is drawn by the bound of the configuration too.
+    new RegExp(`^WAL fsync p99 +${name}: \\d+ ms > 128 ms`, 'm'),
+  );
+  await top.waitForEvents(buildEventPattern(name, 'attention'));
+  await pressAll(top, [
+    ['7', /Enter diagnose disk/],
+    ['enter', new RegExp(`^Diagnostic: Disk activity.*\\n.*If ${name} runs elsewhere`, 'm')],
+    ['esc', /^> d {2}disk/m],
+    ['esc', isFrameShown],
+    ['esc', /Enter all steps/],
+  ]);
+  await top.expectKeysWork();
+  await heal();
+  await top.waitForText(...buildHealthyPatterns(cluster));
+  await top.waitForEvents(buildEventPattern(name, 'well'));
+  await top.expectCleanQuit();
+});
+
+test('NOSPACE shows in the first line and member rows until disarmed', async () => {
+  const cluster = await lab.cluster({ members: 3, version: '3.4', tls: 'mtls', quotaBytes: 4 * 2 ** 20 });
+  const top = lab.keep(await openTop(cluster));
+  await top.waitForText(...buildHealthyPatterns(cluster));
+  await fillQuota(cluster);
+  await top.waitForText(buildVerdictPattern('NO WRITES'), buildRowPattern('m\\d', 'attention'));
+  await top.expectKeysWork();
+  await recoverQuota(cluster);
+  await top.waitForText(...buildHealthyPatterns(cluster));
+  await top.expectCleanQuit();
+});
+
+test('a learner has its own label until promoted', async () => {
+  const cluster = await lab.cluster({ members: 3, version: '3.7', tls: 'mtls' });
+  const top = lab.keep(await openTop(cluster));
+  await top.waitForText(...buildHealthyPatterns(cluster));
+  const learner = await addLearner(cluster, 'late');
+  await top.waitForText(buildRowPattern('late', 'well', 'learner '), ...buildHealthyPatterns(cluster));
+  await top.expectKeysWork();
+  await promote(cluster, learner);
+  await top.waitForText(buildRowPattern('late', 'well', 'follower '), ...buildHealthyPatterns(cluster));
+  await top.waitForEvents(/^ *[\d:]+ .*\blate\b/m);
+  await top.expectCleanQuit();
+});

@@ -1,0 +1,144 @@
+import { createServer } from 'node:tls';
+import xterm from '@xterm/headless';
+import { expect, onTestFinished, test } from 'vitest';
+import { runProgram } from '../cli/program.ts';
+import { createAuthority, issueServerCert } from '../lab/certificates.ts';
+import { startFakeGrpc } from '../lab/hostile-grpc.ts';
+import { listen } from '../lab/listen.ts';
+import { hostileTexts, writeHostileRecording } from './hostile-recording.ts';
+import { pressAll, repaint } from './press.ts';
+import { readVerdict } from './screen-queries.ts';
+import type { Terminal } from './terminal.ts';
+import { openReplay, openTop } from './top.ts';
+
+const esc = '\x1b';
+/** All that the program itself has to say to a terminal: styles, cursor, cells and rows that go or come, its modes, and the clipboard. */
+const own = new RegExp(
+  `${esc}\\[(?:m\\r(?!\\n)|[\\d;]*m|\\d*[ABCDEGKHJP@]|\\d+;\\d+H|\\?(?:7|25|1049|2026|2004)[hl])|${esc}\\]11;\\?${esc}\\\\${esc}\\[c`,
+  'g',
+);
+const controls = /[\p{Cc}\p{Cf}\p{Co}\p{Zl}\p{Zp}]/gu;
+
+/** What is looked at one after another: from `e` on each pane is alone on the screen. */
+const views: readonly (readonly [key: string, what: string])[] = [
+  ['e', 'the member table'],
+  ['enter', 'the detail of a member'],
+  ['esc', 'the member table again'],
+  ['1', 'what to do'],
+  ['enter', 'all steps'],
+  ['esc', 'what to do, again'],
+  ['3', 'the main chart'],
+  ['4', 'the second chart'],
+  ['5', 'the third chart'],
+  ['6', 'the fourth chart'],
+  ['7', 'the events'],
+  ['8', 'what one may do'],
+  ['9', 'the leaders'],
+  ['l', 'the log'],
+  ['?', 'help'],
+  ['f', 'the columns'],
+];
+
+test.each([
+  [120, 40],
+  [80, 24],
+  [60, 12],
+] as const)(
+  'displays hostile names, versions, errors and marks without interpreting them at %dx%d',
+  async (columns, rows) => {
+    const terminal = await openReplay(writeHostileRecording(), [], { columns, rows });
+    let output = await repaint(terminal);
+    await fitsExactly(terminal, 'the panes', columns);
+    for (const [key, what] of views) {
+      // Nothing but keys changes the screen at the end of a recording.
+      const before = terminal.screen();
+      await pressAll(terminal, [[key, (screen) => screen !== before]]);
+      output += await repaint(terminal);
+      await fitsExactly(terminal, what, columns);
+    }
+    expect(output.replaceAll(own, '').replaceAll('\r\n', '').match(controls) ?? []).toEqual([]);
+    expect(terminal.title).toBe('');
+    expect(terminal.alternateScreen).toBe(true);
+    expect(terminal.cursorHidden).toBe(true);
+    expect(terminal.scrolls).toBe(0);
+    terminal.send('q');
+    expect(await terminal.exited).toMatchObject({ code: 0 });
+  },
+);
+
+/** No cell but those of the state in line 1 has a background, and no row is longer than the terminal is wide. */
+async function fitsExactly(terminal: Terminal, what: string, columns: number): Promise<void> {
+  const state = readVerdict(terminal.screen());
+  for (const [row, line] of terminal.lines().entries()) {
+    expect(await widthOf(line), `${what}, row ${row}: ${line}`).toBeLessThanOrEqual(columns);
+    const first = row === 0 && state !== undefined ? ` ${state} `.length : 0;
+    const cells = Array.from({ length: columns - first }, (_, index) => terminal.cell(row, first + index));
+    expect(
+      cells.flatMap(({ background }) => background ?? []),
+      `${what}, row ${row}`,
+    ).toEqual([]);
+  }
+}
+
+/** The width of a text as the emulator counts it. */
+async function widthOf(text: string): Promise<number> {
+  const emulator = new xterm.Terminal({ cols: 1000, rows: 1, allowProposedApi: true });
+  await new Promise<void>((resolve) => emulator.write(text, resolve));
+  const width = emulator.buffer.active.cursorX;
+  emulator.dispose();
+  return width;
+}
+
+/** Servers whose own words are hostile: the message of a gRPC status, and the names in a certificate. */
+const speakers: Readonly<Record<string, () => Promise<{ readonly url: string; readonly close: () => Promise<void> }>>> =
+  {
+    'a gRPC message': () => {
+      const refusal = { status: 14, text: encodeURIComponent(`told: ${hostileTexts.join(' ')}`) };
+      return startFakeGrpc({ 'Cluster/MemberList': refusal, 'Maintenance/Status': refusal });
+    },
+    'a TLS certificate': async () => {
+      const authority = await createAuthority('told: \x1b[2Jgone \u009b2J \u2066isolated');
+      const { cert, key } = await issueServerCert(authority, {
+        commonName: 'told: \x1b[31mred \u202eright to left \u200b',
+      });
+      return listen(createServer({ cert, key }), 'https');
+    },
+  };
+
+test.each(Object.entries(speakers))('hostile %s is displayed, never interpreted', async (_, start) => {
+  const server = await start();
+  onTestFinished(() => server.close());
+  const terminal = await openTop(['--endpoints', server.url], { columns: 120, rows: 40 });
+  await terminal.until((screen) => screen.includes('told:'), 'its words');
+  expect(terminal.takeOutput().replaceAll(own, '').replaceAll('\r\n', '').match(controls) ?? []).toEqual([]);
+  expect(terminal.title).toBe('');
+  expect(terminal.alternateScreen).toBe(true);
+  await fitsExactly(terminal, 'the start page', 120);
+  terminal.send('q');
+  expect(await terminal.exited).toMatchObject({ code: 0 });
+  const plain = await runProgram(['check', '--window', '0.5', '--endpoints', server.url]);
+  expect(plain.stdout).toContain('told:');
+  expect(`${plain.stdout}${plain.stderr}`.replaceAll('\n', '').match(controls) ?? []).toEqual([]);
+});
+
+test('a hostile name does not shift the columns to its right', async () => {
+  const terminal = await openReplay(writeHostileRecording(), [], { columns: 120, rows: 40 });
+  const lines = terminal.lines();
+  const head = lines.findIndex((line) => line.startsWith('  MEMBER '));
+  const shown = (row: number, column: number) => terminal.cell(row, column).text.trim();
+  const titles = [...(lines[head] ?? '').matchAll(/ (?:LAG|RTT|QUOTA)(?= |$)/g)];
+  expect(titles.length).toBeGreaterThanOrEqual(2);
+  for (const { 0: title, index } of titles) {
+    const end = index + title.length;
+    for (const row of [head + 1, head + 2, head + 3]) {
+      expect(shown(row, end - 1), `${title}: ${lines[row]}`).toMatch(/[\ds%]/);
+      expect(shown(row, end), `${title}: ${lines[row]}`).toBe('');
+    }
+  }
+  // What happened stands beside the charts, with a gap between them.
+  const events = lines.findIndex((line) => line.endsWith('   Events'));
+  const first = lines[events]?.indexOf('Events') ?? 0;
+  for (let row = events + 1; row < 38; row += 1) expect(shown(row, first - 1), lines[row]).toBe('');
+  expect(shown(events + 1, first)).toMatch(/\d/);
+  expect(shown(0, 119), 'line 1 is right-aligned').not.toBe('');
+});

@@ -1,0 +1,85 @@
+import { join } from 'node:path';
+import { beforeAll, describe, expect, test } from 'vitest';
+import { getMean } from '../../../scripts/bench/measurement.ts';
+import { readSamples } from '../../../src/collector/recording/read-samples.ts';
+import { createMonitor } from '../../../src/model/monitor.ts';
+import { buildFrame } from '../../../src/ui/frame.ts';
+import { diffFrames } from '../../../src/ui/ink/frame-update.ts';
+import { initialState } from '../../../src/ui/state.ts';
+import { makeFakeHost } from '../host.ts';
+import { colorDisplay, renderAnsiScreen } from '../render.ts';
+import { renderReplayScreen } from './replay.ts';
+
+const recording = join(import.meta.dirname, '../../fixtures/kubernetes/maintenance-hour.ndjson.gz');
+const time = (clock: string) => Date.parse(`2026-12-17T${clock}:00Z`);
+
+/** Five minutes in which a real Kubernetes did nothing but what it always does, at 80x24, a frame every two seconds. */
+const frames: string[][] = [];
+/** The bytes that each refresh sends to a terminal of 200x50 with colors. */
+const refreshBytes: number[] = [];
+
+beforeAll(async () => {
+  const monitor = createMonitor({ windowSeconds: 60 });
+  const { host } = makeFakeHost(monitor, { now: () => monitor.latest?.at ?? 0 });
+  let shown: string[] | undefined;
+  for await (const sample of readSamples(recording)) {
+    if (sample.at > time('07:55')) break;
+    if (sample.at < time('07:40')) continue;
+    monitor.push(sample);
+    if (sample.at <= time('07:50')) continue;
+    frames.push(renderReplayScreen(monitor, 80, 24, { windowSeconds: 60 }).split('\n'));
+    if (sample.at > time('07:52')) continue;
+    const next = renderAnsiScreen(buildFrame(host, initialState, colorDisplay, 200, 50)).split('\n');
+    if (shown) refreshBytes.push(Buffer.byteLength(diffFrames(shown, next)));
+    shown = next;
+  }
+  expect(frames.length).toBeGreaterThan(140);
+});
+
+/** Charts are drawn with lines and blocks. */
+const drawn = /[\u2500-\u259f]/g;
+const figure = /(?<![\w-])\d[\d.,:]*( ?(ms|[smhkGM%])(?=\s|$))?/g;
+
+describe('over five quiet minutes', () => {
+  test('no word changes and none moves to another line', () => {
+    const words = frames.map((lines) =>
+      lines.map((line) => line.replace(drawn, ' ').replace(figure, '#').replace(/\s+/g, ' ').trim()),
+    );
+    expect(words.filter((lines) => lines.join('\n') !== words[0]?.join('\n'))).toEqual([]);
+  });
+
+  test('a refresh of a large screen sends less than 1 kB on average', () => {
+    expect(refreshBytes.length).toBeGreaterThan(50);
+    expect(getMean(refreshBytes)).toBeLessThan(1000);
+  });
+
+  test('no value changes its column', () => {
+    const ends = frames.map((lines) =>
+      lines.map((line) => Array.from(line.matchAll(/\S(?=\s|$)/g), ({ index }) => index)),
+    );
+    const table = ends.map((lines) => lines.slice(4, 7).map((at) => at.filter((index) => index > 66)));
+    expect(table.filter((lines) => JSON.stringify(lines) !== JSON.stringify(table[0]))).toEqual([]);
+  });
+
+  // When a column is full, all of them move by one: the only change of what is past.
+  test.each([
+    ['sparklines', 4, 7, 20, 32, 10],
+    ['chart', 11, 15, 12, 80, 0],
+  ])('only the newest column of the %s changes until a new one begins', (_, top, bottom, left, right, minMoves) => {
+    const charts = frames.map((lines) => lines.slice(top, bottom).map((line) => line.padEnd(80).slice(left, right)));
+    const without = (rows: readonly string[], from: number, to: number) => rows.map((row) => row.slice(from, to));
+    const width = right - left;
+    let moves = 0;
+    for (const [index, next] of charts.entries()) {
+      const before = charts[index - 1];
+      if (before === undefined) continue;
+      const stays = JSON.stringify(without(before, 0, width - 1)) === JSON.stringify(without(next, 0, width - 1));
+      if (stays) continue;
+      moves += 1;
+      expect(without(next, 0, width - 2)).toEqual(without(before, 1, width - 1));
+    }
+    // A column stands for five seconds at least.
+    expect(moves).toBeGreaterThanOrEqual(minMoves);
+    expect(moves).toBeLessThanOrEqual(61);
+  });
+});
