@@ -2,131 +2,105 @@ import { join } from 'node:path';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import { goReleases } from './test/lab/go-servers.ts';
 
-// scripts/test.ts groups these projects into suites. CONTRIBUTING.md says where a new test belongs.
+// A test's folder names its subject, and its suffix names its tier. CONTRIBUTING.md says what each tier needs.
 
-type Options = NonNullable<TestProjectInlineConfiguration['test']>;
+type Project = NonNullable<TestProjectInlineConfiguration['test']>;
 
 const minute = 60_000;
-const slow = 'test/**/*.slow.test.{ts,tsx}';
-/** Folders whose tests compute and have no deadlines. All other tests are "live": they wait for servers and processes. */
-const unitFolders = 'test/{diagnostics,inspect,model,report,scripts,text,ui}';
-const slowUnitFiles = [
-  `${unitFolders}/**/*.slow.test.{ts,tsx}`,
-  'test/*.slow.test.ts',
-  // These tests are also CPU-bound. At normal priority they would slow down the tests on real clusters.
-  'test/{cli/options/typed-config,daemon/memory,loop/measure-recording}.slow.test.ts',
-  'test/manifests/{monitoring,overlays}.slow.test.ts',
-  'test/packaging/{formats,npm-upgrade,same-output,version}.slow.test.ts',
-  'test/model/rules/prometheus/agreement.live.test.ts',
-];
-const unitFiles = [`${unitFolders}/**/*.test.{ts,tsx}`, 'test/*.test.ts', ...slowUnitFiles];
-/** The quick tests need no Go. They use etcd 3.5 in place of the releases that have to be built. */
-const withoutGo = { ETCDOC_LAB_WITHOUT: goReleases.join() };
+const liveFiles = 'test/**/*.live.test.ts';
+const packagingFiles = 'test/**/*.packaging.test.ts';
 
-process.env.NODE_COMPILE_CACHE ??= join(import.meta.dirname, '.cache/node');
-// Short-lived Go programs (kubectl, promtool, esbuild) otherwise spend much of their time collecting garbage.
-process.env.GOGC ??= '400';
-// No core is idle during a run, so their extra threads would only spin.
-process.env.GOMAXPROCS ??= '1';
-// Node.js copies its page tables for every child process. Huge pages keep them small in a long-lived worker.
-process.env.GLIBC_TUNABLES ??= 'glibc.malloc.hugetlb=1';
-
-const execArgv = [
-  ...['--import', join(import.meta.dirname, 'test/setup/module-hooks.ts')],
-  // These flags trade memory for fewer garbage collections and less recompilation.
-  ...['--max-semi-space-size=64', '--initial-old-space-size=512', '--no-flush-bytecode'],
-  // In short tests, V8's heavier optimizations cost more CPU time than they save.
-  ...['--no-turbofan', '--no-maglev-inlining'],
-];
-
-const common: Options = {
+const common: Project = {
   // Starting a process and importing src/ costs more than most test files do. Files share a worker, so each one must
   // undo its changes to global state.
   isolate: false,
-  // Node.js imports the sources itself. Vite's module runner would add a transform, and a getter to every call between modules.
+  // Node.js imports the sources itself. Vite's module runner would transform them and slow down every call.
   experimental: { viteModuleRunner: false, nodeLoader: false },
-  execArgv,
+  execArgv: ['--import', join(import.meta.dirname, 'test/setup/module-hooks.ts')],
   setupFiles: ['test/setup/each-file.ts'],
+  tags: [{ name: 'safety', description: 'Guards a cluster or a secret, and is therefore never retried.' }],
   // Timeouts only catch a hang. They are far above what a test needs on a busy machine.
   testTimeout: 10 * minute,
   hookTimeout: 10 * minute,
   expect: { poll: { timeout: 90_000 } },
 };
-// Unit tests run at low priority. Beside the live tests, a minute of work can take more than ten.
-const unitTimeouts: Options = { testTimeout: 45 * minute, hookTimeout: 45 * minute };
-const unit: Options = {
-  ...common,
-  ...unitTimeouts,
-  // No core is free for V8's helper threads, and a pause does not matter without deadlines.
-  execArgv: [...execArgv, '--single-threaded-gc'],
-  maxWorkers: '100%',
-  sequence: { groupOrder: 0 },
-};
-const live: Options = { ...common, maxWorkers: 5, sequence: { groupOrder: 1 } };
+const oneWorkerPerCore: Project = { ...common, maxWorkers: '100%', sequence: { groupOrder: 0 } };
+/** These tests mostly wait for servers, so five of them fit on two cores. */
+const fiveWorkers: Project = { ...common, maxWorkers: 5, sequence: { groupOrder: 1 } };
 
-const projects: readonly Options[] = [
-  { ...unit, name: 'unit', include: unitFiles, exclude: [slow] },
-  { ...unit, name: 'unit-slow', include: slowUnitFiles },
+const tiers: readonly Project[] = [
   {
-    ...live,
-    name: 'live',
+    ...oneWorkerPerCore,
+    name: 'unit',
     include: ['test/**/*.test.{ts,tsx}'],
-    exclude: [...unitFiles, slow],
-    env: withoutGo,
-    provide: { scenarioClusters: 'first' },
+    exclude: [liveFiles, packagingFiles],
+    env: { ETCDOC_TEST_TIER: 'unit' },
   },
+  { ...fiveWorkers, name: 'live', include: [liveFiles] },
+  // Building the image or a package takes minutes.
+  { ...oneWorkerPerCore, name: 'packaging', include: [packagingFiles], testTimeout: 30 * minute },
+];
+
+/** Each of these repeats some tests of the tiers under other conditions. */
+const variants: readonly Project[] = [
   {
-    ...live,
-    name: 'live-slow',
-    include: [slow, 'test/real/scenarios/*.test.ts'],
-    exclude: unitFiles,
-    provide: { scenarioClusters: 'all' },
-  },
-  {
-    ...live,
-    name: 'newest',
-    // What depends on etcd's API, metrics and files. Verdicts and output are a function of the samples.
+    ...fiveWorkers,
+    // The live tests of `npm test`. They need one etcd of any release, and neither root nor other tools.
+    name: 'smoke',
     include: [
-      'test/real/{collector-*,entries,inspect,keys,object,passwords,write-log}.test.ts',
-      'test/real/{keyspace-changes,snapshot-transfer}.slow.test.ts',
-      'test/real/actions/{added-member,another-cluster,single-actions,snapshot-command}.test.ts',
-      'test/real/actions/{alarms,stalled-voter}.slow.test.ts',
-      'test/real/scenarios/*.test.ts',
-    ],
-    exclude: [
-      'test/real/collector-*.slow.test.ts',
-      'test/real/scenarios/{certificates,endpoints,host-diagnostics,moved-address,upgrade}.slow.test.ts',
-    ],
-    env: { ETCDOC_LAB_VERSION: '3.7' },
-    provide: { scenarioClusters: 'first' },
-  },
-  {
-    ...live,
-    name: 'node',
-    include: [
-      'test/cli/program.live.test.ts',
-      'test/daemon/serve.live.test.ts',
-      'test/daemon/signals.test.ts',
-      'test/cli/cluster.live.test.ts',
-      'test/{cli/terminal,terminal/suspend}.slow.test.ts',
+      'test/{actions/single-actions,cli/cluster,collector/members}.live.test.ts',
+      'test/{scenarios/crash,terminal/cluster/healthy}.live.test.ts',
     ],
     env: { ETCDOC_TESTED_PROGRAM: 'node' },
   },
   {
-    ...live,
+    ...fiveWorkers,
+    // What depends on etcd's API, metrics and files. Verdicts and output are a function of the samples.
+    name: 'newest',
+    include: [
+      'test/collector/{*,nodes/cluster,wal/write-log}.live.test.ts',
+      'test/cli/{passwords,run/entries,run/keys}.live.test.ts',
+      'test/{inspect/cluster,diagnostics/object/cluster,diagnostics/keyspace/changes}.live.test.ts',
+      'test/actions/{added-member,alarms,another-cluster,single-actions,stalled-voter}.live.test.ts',
+      'test/actions/snapshot/{command,transfer}.live.test.ts',
+      'test/scenarios/{crash,diagnostics,disk,keyspace,membership,never-started}.live.test.ts',
+      'test/scenarios/{other-cluster,partition,silence,stalled-log}.live.test.ts',
+    ],
+    exclude: ['test/collector/{pings,polling}.live.test.ts'],
+    env: { ETCDOC_LAB_VERSION: '3.7' },
+  },
+  {
+    ...fiveWorkers,
+    // The Node.js bundle in place of the executable.
+    name: 'node',
+    include: ['test/{cli/program,cli/terminal,daemon/serve,terminal/suspend}.live.test.ts'],
+    env: { ETCDOC_TESTED_PROGRAM: 'node' },
+  },
+  {
+    ...fiveWorkers,
+    // The code that uses TLS, HTTP, gRPC, DNS or files, on the runtime of the executable.
     name: 'bun',
     include: [
-      'test/{system,collector,actions}/**/*.test.ts',
+      'test/{system,collector}/**/*.test.ts',
       'test/daemon/{http,log,outputs,peers}/**/*.test.ts',
-      'test/real/{collector-*,snapshot-transfer.slow}.test.ts',
+      'test/actions/snapshot/{disk-space,save-snapshot.live,transfer.live}.test.ts',
     ],
-    exclude: ['test/{collector,daemon}/**/*.slow.test.ts', 'test/real/collector-*.slow.test.ts'],
-    env: withoutGo,
+    // These mostly test other programs, or the executable, which runs on Bun in any case.
+    exclude: [
+      'test/collector/{host,kubernetes,wal}/*.live.test.ts',
+      'test/collector/discovery/{command-line,config-forms,distributions,hosts,local-etcd*,systemd-rules}.live.test.ts',
+      'test/collector/{pings,polling,nodes/cluster-changes,nodes/recorded-nodes}.live.test.ts',
+      'test/daemon/{http,outputs}/*.live.test.ts',
+    ],
+    env: { ETCDOC_LAB_WITHOUT: goReleases.join() },
     // Bun has no IPC channel that vitest could use for child processes.
     pool: 'threads',
     experimental: {},
     execArgv: [],
   },
 ];
+
+// Only scripts/test.ts asks for the variants, so that `npx vitest run FILE` runs a file once.
+const projects = process.env.ETCDOC_TEST_VARIANTS ? [...tiers, ...variants] : tiers;
 
 export default defineConfig({ test: { allowOnly: false, projects: projects.map((test) => ({ test })) } });

@@ -17,12 +17,14 @@ updates:
         update-types: [minor, patch]
         exclude-patterns:
           - "@bufbuild/*"
-          # The build patches or trims these, and fails on any other version until someone has reviewed those changes.
+          # scripts/dependency-patches.ts fails the build on another version of these until its patch is reviewed.
           # Each gets its own pull request, so that it does not block the group.
           - "@kubernetes/client-node"
           - ink
           - ink-table
+          - react
           - undici
+          - ws
     ignore:
       # The types follow the major version of Node.js in scripts/runtimes.
       - dependency-name: "@types/node"

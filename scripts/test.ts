@@ -1,68 +1,74 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { resolveHostRuntime } from './executable.ts';
-import { prepareServers } from './test/prepare-servers.ts';
+import { planSuite, type Run } from './test/suites.ts';
 import { type FileResult, mergeRetry, selectRetries, summarize } from './test/summary.ts';
 
-// Runs a test suite: node scripts/test.ts quick|slow|bun [arguments for vitest]
-
-/** One vitest process. `projects` are defined in vitest.config.ts. */
-type Run = { readonly projects: readonly string[]; readonly isBackground?: true; readonly onBun?: true };
-
-const bun: Run = { projects: ['bun'], onBun: true };
-
-/**
- * The lanes of a suite run in parallel, and the runs of a lane one after another. Tests that only compute run at low
- * priority, so they get the CPU time that the tests with servers and deadlines leave idle.
- */
-const suites: Readonly<Record<string, readonly (readonly Run[])[]>> = {
-  quick: [[{ projects: ['live'] }], [{ projects: ['unit'], isBackground: true }]],
-  slow: [[{ projects: ['live-slow', 'newest', 'node'] }, bun], [{ projects: ['unit-slow'], isBackground: true }]],
-  bun: [[bun]],
-};
+// Runs a test suite: node scripts/test.ts default|live|packaging|variants [arguments for vitest]
 
 const [suite = '', ...vitestArgs] = process.argv.slice(2);
-const lanes = suites[suite];
-if (lanes === undefined) throw new Error(`unknown suite "${suite}": use ${Object.keys(suites).join(', ')}`);
-const missingServers = suite === 'slow' ? await prepareServers() : [];
+const isCi = Boolean(process.env.CI);
+const { runs, leftOut } = await planSuite(suite, { isCi });
+
+// Ctrl-C also reaches vitest. This process outlives it in order to remove the temporary files.
+let isInterrupted = false;
+process.once('SIGINT', () => {
+  isInterrupted = true;
+});
 
 const results: FileResult[] = [];
-await Promise.all(
-  lanes.map(async (lane) => {
-    for (const run of lane) results.push(...(await runVitest(run, vitestArgs)));
-  }),
-);
-for (const first of process.env.CI ? selectRetries(results) : []) {
-  const run = first.project === 'bun' ? bun : { projects: [first.project] };
-  const second = await runVitest(run, [first.file], 'retry');
-  results[results.indexOf(first)] = mergeRetry(first, second);
+for (const run of runs) results.push(...(await runVitest(run, vitestArgs, run.project)));
+for (const first of isCi ? selectRetries(results) : []) {
+  const run = runs.find(({ project }) => project === first.project);
+  if (run !== undefined)
+    results[results.indexOf(first)] = mergeRetry(first, await runVitest(run, [first.file], 'retry'));
 }
-const { lines, isGreen } = summarize(results, { isCi: Boolean(process.env.CI) });
+if (isInterrupted) process.exit(130);
+const { lines, isGreen } = summarize(results, { isCi, leftOut });
 console.log(`\n${lines.join('\n')}`);
 process.exitCode = isGreen ? 0 : 1;
 
-async function runVitest(
-  { projects, isBackground, onBun }: Run,
-  filters: readonly string[],
-  name = projects[0],
-): Promise<readonly FileResult[]> {
-  const [project = ''] = projects;
-  const report = `.reports/${name}.json`;
+async function runVitest(run: Run, filters: readonly string[], reportName: string): Promise<readonly FileResult[]> {
+  if (isInterrupted) return [];
+  const { project } = run;
+  const report = `.reports/${reportName}.json`;
   rmSync(report, { force: true });
   const [file = '', ...args] = [
-    ...(isBackground ? ['nice', '-n', '12'] : []),
-    ...(onBun ? [await resolveHostRuntime(), '--bun'] : [process.execPath]),
+    ...(project === 'bun' ? [await resolveHostRuntime(), '--bun'] : [process.execPath]),
     ...['node_modules/vitest/vitest.mjs', 'run', '--reporter=minimal', '--reporter=./scripts/test/reporter.ts'],
-    ...projects.flatMap((name) => ['--project', name]),
+    ...['--project', project],
     // A filter might match no files in this run.
     ...(filters.length > 0 ? ['--passWithNoTests', ...filters] : []),
   ];
-  const env = { ...process.env, ETCDOC_TEST_REPORT: report, ETCDOC_LAB_WITHOUT: missingServers.join() };
+  using temporary = createTemporaryDirectory();
+  const env = {
+    ...process.env,
+    ...run.env,
+    TMPDIR: temporary.path,
+    // Vitest saves a token there.
+    XDG_DATA_HOME: temporary.path,
+    ETCDOC_TEST_REPORT: report,
+    ETCDOC_TEST_VARIANTS: '1',
+  };
   const [code] = await once(spawn(file, args, { stdio: ['ignore', 'inherit', 'inherit'], env }), 'exit');
   const files: FileResult[] = existsSync(report) ? JSON.parse(readFileSync(report, 'utf8')) : [];
   if (code === 0 || files.some(({ failed }) => failed.length > 0)) return files;
   // An unhandled error or a crashed worker fails the run without failing a test.
   const failed = [`exit code ${code}`];
-  return [...files, { project, file: 'vitest', seconds: 0, cpuSeconds: 0, passed: 0, failed, skipped: [] }];
+  return [
+    ...files,
+    { project, file: 'vitest', seconds: 0, cpuSeconds: 0, passed: 0, failed, skipped: [], canRetry: false },
+  ];
+}
+
+/** Holds the temporary files of a run, so that a failed test leaves none behind. */
+function createTemporaryDirectory(): Disposable & { readonly path: string } {
+  // The name is short, because the path of a Unix socket has at most 107 bytes.
+  const path = mkdtempSync(join(tmpdir(), 't'));
+  // Some tests run as another user.
+  chmodSync(path, 0o1777);
+  return { path, [Symbol.dispose]: () => rmSync(path, { recursive: true, force: true }) };
 }

@@ -29,13 +29,13 @@ jobs:
     uses: ./.github/workflows/run.yml
     with:
       command: npm run test:live -- --shard=${{ matrix.shard }}
-      tools: live
+      tools: true
       timeout-minutes: 45
   packaging:
     uses: ./.github/workflows/run.yml
     with:
       command: npm run test:packaging
-      tools: packaging
+      tools: true
       micromamba: true
       timeout-minutes: 45
   audit:
@@ -46,5 +46,5 @@ jobs:
     uses: ./.github/workflows/run.yml
     with:
       # The packaging job includes this test, but takes much longer to report.
-      command: npm exec -- vitest run test/packaging/workflows.*.test.ts
+      command: npm exec -- vitest run test/packaging/workflows.packaging.test.ts
       micromamba: true

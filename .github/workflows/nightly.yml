@@ -18,7 +18,7 @@ jobs:
     uses: ./.github/workflows/run.yml
     with:
       command: npm run test:variants
-      tools: live
+      tools: true
       timeout-minutes: 60
   new-seed:
     strategy:
@@ -28,7 +28,7 @@ jobs:
     uses: ./.github/workflows/run.yml
     with:
       command: ${{ matrix.command }}
-      tools: live
+      tools: true
       # A re-run keeps its seed. Runs are 1000 apart, because one test also uses the seeds that follow.
       seed: ${{ inputs.seed || format('{0}000', github.run_number) }}
       timeout-minutes: 90

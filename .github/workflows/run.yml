@@ -8,9 +8,9 @@ on:
         type: string
         required: true
       tools:
-        description: The tier (live or packaging) whose tools the command needs. They require a privileged container.
-        type: string
-        default: ""
+        description: Whether the command needs Go, the Debian packages of .ci/install and a privileged container
+        type: boolean
+        default: false
       micromamba:
         description: Whether the command takes programs from conda-forge
         type: boolean
@@ -33,7 +33,7 @@ jobs:
       image: node:24-bookworm
       # --init reaps the processes that the tests orphan. Privileges let them start containers and slow disks down.
       # Many test clusters keep their data in /dev/shm, and a single member needs more than the default 64 MB.
-      options: --init --shm-size=4g ${{ inputs.tools && '--privileged' }}
+      options: --init --shm-size=4g ${{ inputs.tools && '--privileged' || '' }}
     defaults:
       run:
         shell: bash
@@ -60,12 +60,10 @@ jobs:
         uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:
           path: ~/.cache/etcdoc-lab
-          key: lab-${{ inputs.tools }}-${{ hashFiles('test/lab/servers/**/go.sum', 'test/lab/servers/go.sh') }}
+          key: lab-${{ inputs.micromamba }}-${{ hashFiles('test/lab/servers/**/go.sum', 'test/lab/servers/go.sh') }}
       - name: Install the Debian packages
         if: inputs.tools
-        run: .ci/install "$TIER"
-        env:
-          TIER: ${{ inputs.tools }}
+        run: .ci/install
       - name: Install micromamba
         if: inputs.micromamba
         uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0

@@ -32,6 +32,7 @@ function toFileResult(module: TestModule): FileResult {
     .map((suite) => describeFailure(`${'fullName' in suite ? suite.fullName : ''} (outside a test)`, suite.errors()));
   const failed = [...failedTests, ...failedHooks];
   if (module.state() === 'failed' && failed.length === 0) failed.push('(outside a test)');
+  const tests = Array.from(module.children.allTests());
   return {
     project: module.project.name,
     file: module.relativeModuleId,
@@ -40,5 +41,6 @@ function toFileResult(module: TestModule): FileResult {
     passed: listTests('passed').length,
     failed,
     skipped: listTests('skipped'),
+    canRetry: tests.length > 0 && !tests.some(({ tags }) => tags.includes('safety')),
   };
 }

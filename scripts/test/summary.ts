@@ -9,6 +9,8 @@ export type FileResult = {
   readonly failed: readonly string[];
   /** Full test names. */
   readonly skipped: readonly string[];
+  /** False if the file has a test with the `safety` tag, or if its tests are unknown. */
+  readonly canRetry: boolean;
   /** The failures of a first run, if the file was run again. */
   readonly flaky?: readonly string[];
 };
@@ -16,29 +18,27 @@ export type FileResult = {
 /** The only tests that CI may skip. Each pattern is matched against "project file > test name". */
 const allowedSkips: readonly { readonly test: RegExp; readonly reason: string }[] = [
   {
-    test: /^bun \S+password-rule\.test\.ts > an endpoint that discovery found /,
+    test: /^bun \S+password-rule\.live\.test\.ts > an endpoint that discovery found /,
     reason: 'Bun runs tests in threads, which cannot switch users',
   },
   {
     test: /^bun \S+(host-names\.test\.ts > without netlink|host-addresses\.test\.ts > for a name that no server knows)/,
     reason: "Bun's built-in modules cannot be mocked",
   },
-  { test: /^\S+ \S+manifests-upgrade\.slow\.test\.ts > /, reason: 'kube-apiserver needs micromamba' },
+  { test: /^\S+ \S+(manifests-upgrade|workflows)\.packaging\.test\.ts > /, reason: 'its tools need micromamba' },
 ];
 
 /** More failed files than this indicate a real bug rather than flakiness. */
 const maxRetriedFiles = 4;
-/** An occasional wrong "safe to stop" is still a bug, so the drain gate and lock tests are never retried. */
-const neverRetried = /drain|one-at-a-time/;
 
 /**
  * Selects the failed files that run once more, on an idle machine. Only tests with servers and deadlines qualify: when
- * six of them share two cores, a stall of a second or two can start an election in any cluster.
+ * five of them share two cores, a stall of a second or two can start an election in any cluster. A safety test never
+ * qualifies, because an occasional wrong "safe to stop" is still a bug.
  */
 export function selectRetries(results: readonly FileResult[]): readonly FileResult[] {
   const failed = results.filter((result) => result.failed.length > 0);
-  const isRetriable = ({ project, file }: FileResult) =>
-    !project.startsWith('unit') && file.startsWith('test/') && !neverRetried.test(file);
+  const isRetriable = ({ project, canRetry }: FileResult) => project !== 'unit' && canRetry;
   return failed.length <= maxRetriedFiles && failed.every(isRetriable) ? failed : [];
 }
 
@@ -49,10 +49,10 @@ export function mergeRetry(first: FileResult, retry: readonly FileResult[]): Fil
   return { ...second, flaky: first.failed };
 }
 
-/** Lists the most expensive files, skips, failures and totals. In CI, a skip that is not allowed is a failure. */
+/** Lists the most expensive files, omissions, failures and totals. In CI, a skip that is not allowed is a failure. */
 export function summarize(
   results: readonly FileResult[],
-  { isCi }: { readonly isCi: boolean },
+  { isCi, leftOut = [] }: { readonly isCi: boolean; readonly leftOut?: readonly string[] },
 ): { readonly lines: readonly string[]; readonly isGreen: boolean } {
   const listTests = (state: 'failed' | 'skipped' | 'flaky') =>
     results.flatMap((result) => (result[state] ?? []).map((name) => `${result.project} ${result.file} > ${name}`));
@@ -70,7 +70,15 @@ export function summarize(
   const totals = `${passed} passed, ${failures.length} failed, ${skips.length} skipped${flaky.length > 0 ? `, ${flaky.length} flaky` : ''}`;
   const costliest = results.toSorted((a, b) => b.cpuSeconds - a.cpuSeconds).slice(0, 10);
   return {
-    lines: ['Most expensive files:', ...costliest.map(formatCost), ...skips, ...flaky, ...failures, totals],
+    lines: [
+      'Most expensive files:',
+      ...costliest.map(formatCost),
+      ...leftOut.map((tests) => `Left out: ${tests}`),
+      ...skips,
+      ...flaky,
+      ...failures,
+      totals,
+    ],
     isGreen: passed > 0 && failures.length === 0,
   };
 }

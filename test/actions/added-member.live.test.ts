@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { expect, test } from 'vitest';
 import { runPlan } from '../../src/actions/run-action.ts';
 import type { ActionEvent } from '../../src/model/actions/outcome.ts';

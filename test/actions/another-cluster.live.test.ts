@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { expect, test } from 'vitest';
 import { prepareAction } from '../../src/actions/run-action.ts';
 import type { ActionResult } from '../../src/model/actions/outcome.ts';

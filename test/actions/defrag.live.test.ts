@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { startCluster } from '../lab/cluster.ts';
 import { startTcpProxy } from '../lab/forward.ts';

@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { expect, onTestFinished, test } from 'vitest';
 import { retryUntilPassing } from '../cli/check/run-check.ts';
 import { startCluster } from '../lab/cluster.ts';

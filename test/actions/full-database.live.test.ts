@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startCluster } from '../lab/cluster.ts';
 import { restart } from '../lab/faults.ts';

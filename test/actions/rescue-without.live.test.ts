@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import type { RunOptions } from '../cli/program.ts';
 import { startCluster } from '../lab/cluster.ts';

@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { fetchLeaseClock } from '../../src/actions/lease-clock.ts';
 import { watchCluster } from '../../src/actions/watch-cluster.ts';

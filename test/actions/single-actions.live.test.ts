@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { runPlan } from '../../src/actions/run-action.ts';
 import type { ActionPlan } from '../../src/model/actions/plan.ts';

@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { expect, test } from 'vitest';
 import { startCluster } from '../lab/cluster.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';

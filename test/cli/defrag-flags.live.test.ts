@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { expect, test } from 'vitest';
 import { readDefragSettings } from '../../src/cli/options/defrag-settings.ts';
 import { runProgram } from './program.ts';

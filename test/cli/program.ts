@@ -20,6 +20,7 @@ import { buildExecutable } from '../../scripts/executable.ts';
 import { embedVersion } from '../../scripts/program-options.ts';
 import { resolveBuildVersion } from '../../scripts/release/released-versions.ts';
 import { withLock } from '../lab/lock.ts';
+import { refuseInUnitTier } from '../lab/runtime.ts';
 import { embedShortTimings, shortTimings } from './short-timings.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -46,6 +47,7 @@ const builds: Partial<Record<keyof typeof builders, Promise<string>>> = {};
 
 /** Returns the path of the built program. All tests share a cache, which is keyed by a hash of the sources. */
 export function resolveProgramFile(variant: keyof typeof builders = 'executable'): Promise<string> {
+  refuseInUnitTier('the built program');
   builds[variant] ??= buildVariant(variant);
   return builds[variant];
 }
@@ -94,7 +96,6 @@ export async function runProgram(args: readonly string[], options: RunOptions = 
       HOME: '/nonexistent',
       XDG_CONFIG_HOME: '/nonexistent',
       ETCDOC_HOST_ROOT: emptyHost,
-      ...(file === process.execPath && { NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE }),
       ...options.env,
     },
     stdio: ['ignore', 'pipe', 'pipe'],

@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { expect, onTestFinished, test } from 'vitest';
 import { startCluster } from '../lab/cluster.ts';
 import { runProgram } from './program.ts';

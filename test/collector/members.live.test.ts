@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { watchMembers } from '../../src/collector/poll/watch-members.ts';
 import { createMemberClients, type MemberClients } from '../../src/collector/transport/member-clients.ts';

@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { readFileSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
 import { filterTestable } from '../lab/binaries.ts';

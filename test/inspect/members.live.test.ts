@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';

@@ -6,6 +6,7 @@ import { unpackFromSuite } from './apt.ts';
 import { resolveCachePath } from './cache.ts';
 import { buildServers, type GoRelease, goReleases, readPinnedVersion } from './go-servers.ts';
 import { withLock } from './lock.ts';
+import { refuseInUnitTier } from './runtime.ts';
 
 const run = promisify(execFile);
 
@@ -24,6 +25,7 @@ const binaryCache = new Map<EtcdVersion, Promise<EtcdBinary>>();
 
 /** Looks in ETCD_BIN_3_4 (3_5, ...), ETCD_BIN, PATH and the cache, then fetches with apt or builds with Go. */
 export function resolveEtcdBinary(version: EtcdVersion): Promise<EtcdBinary> {
+  refuseInUnitTier('etcd');
   let binary = binaryCache.get(version);
   if (binary === undefined) {
     binary = findOrFetch(version);
@@ -42,7 +44,7 @@ export async function findEtcdBinary(version: EtcdVersion): Promise<EtcdBinary |
   );
 }
 
-/** Drops the releases that `npm run test:all` skips because Go is not installed. */
+/** Drops the releases that this run leaves out because Go is not installed. */
 export function filterTestable(...requested: readonly EtcdVersion[]): readonly EtcdVersion[] {
   const skipped = process.env.ETCDOC_LAB_WITHOUT?.split(',') ?? [];
   return requested.filter((release) => !skipped.includes(release));

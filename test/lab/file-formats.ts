@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { refuseInUnitTier } from './runtime.ts';
 
 // Produces the compressed, archived and re-encoded files that users have, with the real tools.
 
@@ -9,8 +10,10 @@ type Bytes = Buffer | string;
 
 export const compressors = ['gzip', 'zstd', 'xz', 'bzip2', 'lz4'] as const;
 
-export const compressWith = (program: (typeof compressors)[number], input: Bytes): Buffer =>
-  execFileSync(program, ['-c', '-1'], { input, maxBuffer: 1 << 30 });
+export function compressWith(program: (typeof compressors)[number], input: Bytes): Buffer {
+  if (program !== 'gzip') refuseInUnitTier(program);
+  return execFileSync(program, ['-c', '-1'], { input, maxBuffer: 1 << 30 });
+}
 
 /** `files` maps paths to contents. `flags` are passed to the archiver. */
 export function createArchive(
@@ -18,6 +21,7 @@ export function createArchive(
   files: Readonly<Record<string, Bytes>>,
   flags: readonly string[] = [],
 ): Buffer {
+  if (program !== 'tar') refuseInUnitTier(program);
   const cwd = mkdtempSync(join(tmpdir(), 'etcdoc-archive-'));
   try {
     for (const [name, content] of Object.entries(files)) {

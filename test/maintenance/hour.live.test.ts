@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';

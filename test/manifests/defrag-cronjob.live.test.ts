@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { describe, expect, test, vi } from 'vitest';
 import { runProgram } from '../cli/program.ts';
 import { startCluster } from '../lab/cluster.ts';

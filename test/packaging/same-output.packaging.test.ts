@@ -20,7 +20,7 @@ test.each([
 });
 
 function run(file: string, args: readonly string[]) {
-  const env = { HOME: '/nonexistent', TZ: 'UTC', NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE };
+  const env = { HOME: '/nonexistent', TZ: 'UTC' };
   const { status, stdout, stderr } = spawnSync(file, args, { env, encoding: 'utf8', maxBuffer: 2 ** 28 });
   return { status, stdout, stderr };
 }

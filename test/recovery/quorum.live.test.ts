@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { describe, expect, test } from 'vitest';
 import { filterTestable } from '../lab/binaries.ts';
 import { type Machines, startMachines } from './machines.ts';

@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { expect, test } from 'vitest';
 import { startMachines } from './machines.ts';
 import { createOperator } from './operator.ts';

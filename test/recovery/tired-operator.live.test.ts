@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { startMachines } from './machines.ts';
@@ -37,7 +39,7 @@ async function recover(scenario: Scenario, log: (line: string) => void) {
     version: scenario.version,
     flags: { 'election-timeout': '500' },
     // Each guide waits this long for a member that was started without quorum.
-    env: { ETCDOC_COMMAND_TIMEOUT: '3s', NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE ?? '' },
+    env: { ETCDOC_COMMAND_TIMEOUT: '3s' },
   });
   const outage = await causeOutage(machines, scenario, log);
   const referee = createReferee(machines, outage, scenario.seed, log);

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { afterEach, inject } from 'vitest';
+import { afterEach } from 'vitest';
 import type { ClusterView } from '../../src/model/view/view.ts';
 import { filterTestable } from '../lab/binaries.ts';
 import type { Authority, PemFiles } from '../lab/certificates.ts';
@@ -12,15 +12,9 @@ import { eventually } from '../lab/wait.ts';
 import { getMemberRow, isClusterHealthy } from './view-queries.ts';
 import { startWatch, type Watch, type WatchOptions } from './watch.ts';
 
-declare module 'vitest' {
-  interface ProvidedContext {
-    scenarioClusters: 'first' | 'all';
-  }
-}
-
-/** Selects the clusters to run a scenario on. If the test project's `scenarioClusters` is 'first', only one is used. */
+/** Selects the clusters for a scenario. A run that is limited to one etcd release uses only the first. */
 export function selectClusters<const Cluster extends ClusterOptions>(clusters: readonly Cluster[]): readonly Cluster[] {
-  if (inject('scenarioClusters') === 'first') return clusters.slice(0, 1);
+  if (process.env.ETCDOC_LAB_VERSION) return clusters.slice(0, 1);
   return clusters.filter(({ version = '3.4' }) => filterTestable(version).length > 0);
 }
 

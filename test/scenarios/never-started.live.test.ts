@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { expect, test } from 'vitest';
 import { addLearner } from '../lab/membership.ts';
 import { getCommand } from '../model/steps.ts';

@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { rmSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import type { ClusterView } from '../../src/model/view/view.ts';

@@ -28,7 +28,6 @@ function place() {
     PATH: process.env.PATH,
     HOME: cwd,
     ETCDOC_HOST_ROOT: cwd,
-    NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
   };
   const run = ([program = '', ...words]: readonly string[]) =>
     spawnSync(program, words, { cwd, env, encoding: 'utf8' });

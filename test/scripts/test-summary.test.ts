@@ -3,6 +3,7 @@ import { type FileResult, mergeRetry, selectRetries, summarize } from '../../scr
 
 const result = (changes: Partial<FileResult> = {}): FileResult => ({
   ...{ project: 'live', file: 'test/a.test.ts', seconds: 1, cpuSeconds: 1, passed: 2, failed: [], skipped: [] },
+  canRetry: true,
   ...changes,
 });
 const listedSkip = { project: 'bun', file: 'test/host-names.test.ts', skipped: ['without netlink, as in a sandbox'] };
@@ -29,10 +30,10 @@ test.each([
 
 test.each<[string, Partial<FileResult>[], number]>([
   ['a live file', [{}], 1],
-  ['a unit file', [{ project: 'unit-slow' }], 0],
+  ['a unit file', [{ project: 'unit' }], 0],
   ['a live file beside a unit file', [{}, { project: 'unit' }], 0],
-  ['a test of the drain gate', [{ file: 'test/actions/two-drains.live.test.ts' }], 0],
-  ['a crashed worker', [{ file: 'vitest' }], 0],
+  ['a safety test', [{ canRetry: false }], 0],
+  ['a live file beside a safety test', [{}, { canRetry: false }], 0],
   ['five files', [{}, {}, {}, {}, {}], 0],
 ])('retries after a failure of %s', (_, failed, count) => {
   expect(selectRetries([result(), ...failed.map((one) => result({ failed: ['one'], ...one }))])).toHaveLength(count);
@@ -52,4 +53,9 @@ test.each<[string, FileResult[]]>([
 ])('a retry that %s keeps the failure', (_, retry) => {
   const first = result({ failed: ['one'] });
   expect(mergeRetry(first, retry)).toBe(first);
+});
+
+test('the summary says what was left out, and still ends with the totals', () => {
+  const { lines } = summarize([result()], { isCi: false, leftOut: ['the packaging tests'] });
+  expect(lines.slice(-2)).toEqual(['Left out: the packaging tests', '2 passed, 0 failed, 0 skipped']);
 });

@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';

@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';

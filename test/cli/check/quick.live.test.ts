@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { disableAuth, enableAuth } from '../../lab/auth.ts';

@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { expect, test } from 'vitest';
 import { watchCluster } from '../../../src/actions/watch-cluster.ts';
 import { toLabConnection } from '../../lab/connection.ts';

@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { spawn } from 'node:child_process';
 import { truncateSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { afterEach, expect, test } from 'vitest';
 import { createPoller } from '../../../src/collector/poll/poller.ts';
 import { diagnostics } from '../../../src/diagnostics/diagnostics.ts';

@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { spawn } from 'node:child_process';
 import { expect, onTestFinished, test } from 'vitest';
 import { resolveProgramCommand } from '../../cli/program.ts';

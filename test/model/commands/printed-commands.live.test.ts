@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { execFileSync } from 'node:child_process';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { planConnection } from '../../../src/cli/options/connection-plan.ts';
@@ -40,7 +42,7 @@ const endings: readonly (readonly [words: string, ending: Partial<ProcessResult>
     '^etcdoc rescue member NAME --peer-url \\S+$',
     { code: 3, stdout: expect.stringContaining('All members are unreachable') },
   ],
-  // The cluster is healthy here. test/real/recovery follows these guides through real failures.
+  // The cluster is healthy here. test/recovery follows these guides through real failures.
   ['rescue quorum', { code: 0, stdout: expect.stringContaining('The cluster has quorum') }],
   [
     'rescue member .*--peer-url',
@@ -50,7 +52,7 @@ const endings: readonly (readonly [words: string, ending: Partial<ProcessResult>
   // To be run on the host of a member; here it stands without the connection, and nothing is on the host root of this test.
   [
     '^etcdoc diagnose clients',
-    // The members of test/real/recovery can be listening on the default port at the same time.
+    // The members of test/recovery can be listening on the default port at the same time.
     { code: 3, stdout: expect.stringMatching(/clients: (.* port 2379|\d+ connections? from )/) },
   ],
   ['^etcdoc check$', { code: 3, stdout: expect.stringMatching(/no\s+etcd\s+was\s+found/) }],

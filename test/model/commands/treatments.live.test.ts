@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { basename, delimiter, dirname } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createCommands } from '../../../src/model/commands/commands.ts';

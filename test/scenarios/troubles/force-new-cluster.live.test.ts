@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { expect, test } from 'vitest';
 import { forceNewCluster } from '../../../scripts/faults/membership.ts';
 import { kill9, restart } from '../../lab/faults.ts';

@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { expect, test } from 'vitest';
 import { waitForLeader } from '../../lab/leadership.ts';
 import { launchMember } from '../../lab/member.ts';

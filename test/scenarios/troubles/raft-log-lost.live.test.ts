@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { rmSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
 import { runProgram } from '../../cli/program.ts';

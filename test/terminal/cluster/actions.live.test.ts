@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createClusterRunner } from '../../actions/cluster-runner.ts';
 import { startCluster } from '../../lab/cluster.ts';
