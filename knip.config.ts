@@ -1,6 +1,6 @@
 import type { KnipConfig } from 'knip';
 
-/** What nobody uses. `knip --production` leaves out the tests: it finds what only they use. */
+/** Finds unused code. `knip --production` leaves out the tests, so it finds code that only they use. */
 const config: KnipConfig = ({ production }) => ({
   workspaces: {
     '.': {
@@ -20,9 +20,9 @@ const config: KnipConfig = ({ production }) => ({
       project: ['src/**/*.{ts,tsx}!', 'scripts/**/*.ts', 'test/**/*.{ts,tsx}', '!test/**/gen/**'],
     },
   },
-  // A test may look at a part of what the program uses.
+  // An export for tests is allowed if its own file uses it too.
   ignoreExportsUsedInFile: production === true,
-  // Used by their place in node_modules; string-width is the one that Ink brings.
+  // Scripts use these by their path in node_modules, and string-width is a dependency of Ink.
   ignoreDependencies: ['etcdoc-runtimes', 'patch-package', 'string-width'],
   // This workspace has no code. test/scripts/bundle.test.ts compares its dependencies with the bundle.
   ignoreWorkspaces: ['scripts/bundled'],
