@@ -7,25 +7,25 @@ import type { ClusterSample, Source } from '../../src/model/sample/sample.ts';
 import { UsageError } from '../../src/text/errors.ts';
 import { makeSample } from '../model/samples.ts';
 
-const sample = (seconds: number) => makeSample({ seconds, members: { a: {} } });
+const makeSampleAt = (seconds: number) => makeSample({ seconds, members: { a: {} } });
 
-async function* three(): AsyncGenerator<ClusterSample> {
-  for (const seconds of [0, 2, 4]) yield sample(seconds);
+async function* yieldThreeSamples(): AsyncGenerator<ClusterSample> {
+  for (const seconds of [0, 2, 4]) yield makeSampleAt(seconds);
 }
-const always: Source = { [Symbol.asyncIterator]: three };
-const forever = new AbortController().signal;
+const repeatableSource: Source = { [Symbol.asyncIterator]: yieldThreeSamples };
+const neverAborted = new AbortController().signal;
 
 describe('the loop', () => {
   test('continues when a step throws and reports which one', async () => {
     const failures: string[] = [];
     let drawn = 0;
-    await runLoop(always, {
+    await runLoop(repeatableSource, {
       steps: [
         { name: 'recording', run: () => Promise.reject(new Error('disk full')) },
         { name: 'drawing', run: () => void drawn++ },
       ],
       onError: (what, error) => failures.push(`${what}: ${(error as Error).message}`),
-      signal: forever,
+      signal: neverAborted,
     });
     expect(drawn).toBe(3);
     expect(failures).toEqual(Array(3).fill('recording: disk full'));
@@ -36,14 +36,14 @@ describe('the loop', () => {
     const breaking: Source = {
       async *[Symbol.asyncIterator]() {
         rounds += 1;
-        yield sample(rounds);
+        yield makeSampleAt(rounds);
         if (rounds < 3) throw new Error('socket');
       },
     };
     const taken: number[] = [];
     const failures: unknown[] = [];
     const steps = [{ name: 'take', run: ({ at }: ClusterSample) => void taken.push(at) }];
-    await runLoop(breaking, { steps, onError: (what) => failures.push(what), signal: forever, retryMs: 1 });
+    await runLoop(breaking, { steps, onError: (what) => failures.push(what), signal: neverAborted, retryMs: 1 });
     expect(taken).toHaveLength(3);
     expect(failures).toEqual(['polling', 'polling']);
   });
@@ -55,7 +55,7 @@ describe('the loop', () => {
         throw new UsageError('--replay', ', not a recording');
       },
     };
-    await expect(runLoop(wrong, { steps: [], onError: () => {}, signal: forever, retryMs: 1 })).rejects.toThrow(
+    await expect(runLoop(wrong, { steps: [], onError: () => {}, signal: neverAborted, retryMs: 1 })).rejects.toThrow(
       ', not a recording',
     );
   });
@@ -72,13 +72,13 @@ describe('the loop', () => {
         },
       },
     ];
-    await runLoop(always, { steps, onError: () => {}, signal: stop.signal });
+    await runLoop(repeatableSource, { steps, onError: () => {}, signal: stop.signal });
     expect(taken).toBe(2);
   });
 });
 
 describe('a session', () => {
-  const feed = (source: Source, steered: string[] = []): Feed => ({
+  const makeFeed = (source: Source, steered: string[] = []): Feed => ({
     source,
     setInterval: (seconds) => steered.push(`interval ${seconds}`),
     sampleNow: () => steered.push('now'),
@@ -90,17 +90,17 @@ describe('a session', () => {
     const monitor = createMonitor({ windowSeconds: 60 });
     const session = createSession({
       monitor,
-      open: async () => feed(always),
+      open: async () => makeFeed(repeatableSource),
       getRecorder: () => ({ write: (one) => written.push(one) }),
     });
     session.mark({ at: 1, text: 'here' });
-    let heard = 0;
-    session.subscribe(() => void heard++);
+    let notifications = 0;
+    session.subscribe(() => void notifications++);
     await session.run();
     expect(written.map(({ marks }) => marks?.length ?? 0)).toEqual([1, 0, 0]);
     expect(monitor.sampleAt(0)?.marks).toEqual([{ at: 1, text: 'here' }]);
-    // Three samples and the end.
-    expect([heard, monitor.newest]).toEqual([4, 2]);
+    // One notification for each of the three samples, and one when the source ends.
+    expect([notifications, monitor.newest]).toEqual([4, 2]);
   });
 
   test('continues when recording fails and reports the error', async () => {
@@ -110,7 +110,7 @@ describe('a session', () => {
         throw new Error('no space');
       },
     });
-    const session = createSession({ monitor, open: async () => feed(always), getRecorder });
+    const session = createSession({ monitor, open: async () => makeFeed(repeatableSource), getRecorder });
     await session.run();
     expect(session.problem()).toBe('recording failed: no space');
     expect(monitor.newest).toBe(2);
@@ -119,7 +119,11 @@ describe('a session', () => {
   test('controls a feed that opens later, and closes it', async () => {
     const steered: string[] = [];
     const monitor = createMonitor({ windowSeconds: 60 });
-    const session = createSession({ monitor, open: async () => feed(always, steered), getRecorder: () => undefined });
+    const session = createSession({
+      monitor,
+      open: async () => makeFeed(repeatableSource, steered),
+      getRecorder: () => undefined,
+    });
     session.control((one) => one.setInterval(5));
     await session.run();
     session.control((one) => one.sampleNow());
@@ -130,7 +134,11 @@ describe('a session', () => {
   test('takes no sample if stopped before its feed opens', async () => {
     const monitor = createMonitor({ windowSeconds: 60 });
     const steered: string[] = [];
-    const session = createSession({ monitor, open: async () => feed(always, steered), getRecorder: () => undefined });
+    const session = createSession({
+      monitor,
+      open: async () => makeFeed(repeatableSource, steered),
+      getRecorder: () => undefined,
+    });
     session.stop();
     await session.run();
     expect([monitor.newest, steered]).toEqual([-1, ['close']]);

@@ -12,7 +12,7 @@ import { sampleCluster, startTimeMs } from '../model/samples.ts';
 
 const options = { windowSeconds: 5 };
 
-const reported = (view: ClusterView | undefined) =>
+const pickReportedFields = (view: ClusterView | undefined) =>
   view && { findings: view.findings, causes: view.causes, unmeasured: view.unmeasured, diagnosis: getDiagnosis(view) };
 
 test('the report equals that of a monitor that checked every sample', async () => {
@@ -23,7 +23,7 @@ test('the report equals that of a monitor that checked every sample', async () =
     const view = monitor.push(sample);
     if (monitor.newest % 680 !== 679) continue;
     const measured = await measureRecording(path, { ...options, until: sample.at });
-    expect(reported(measured.view)).toEqual(reported(view));
+    expect(pickReportedFields(measured.view)).toEqual(pickReportedFields(view));
     expect(measured.samples).toBe(monitor.newest + 1);
     compared += 1;
     if (compared === 2) break;

@@ -5,8 +5,8 @@ import { assessDrains } from '../../src/model/maintenance/can-drain.ts';
 import { assessCluster, needsMoreSamples } from '../../src/model/summary/verdict.ts';
 import { type MemberPlan, makePage, sampleCluster } from '../model/samples.ts';
 
-/** A feed of three members, whose samples come one interval of their time after the other. */
-const feedOf = (interval: number, plan: (seconds: number) => Readonly<Record<string, MemberPlan>>) => async () => ({
+/** A feed of three members whose sample timestamps are `interval` seconds apart. */
+const createFeed = (interval: number, plan: (seconds: number) => Readonly<Record<string, MemberPlan>>) => async () => ({
   source: (async function* () {
     for (let seconds = 0; ; seconds += interval) yield sampleCluster(seconds, plan(seconds), { interval });
   })(),
@@ -19,15 +19,15 @@ const feedOf = (interval: number, plan: (seconds: number) => Readonly<Record<str
 
 test('observes members with unknown uptime for a minute before one is safe to stop', async () => {
   const member = { page: false } as const;
-  const hidden = () => feedOf(5, () => ({ a: member, b: member, c: member }));
+  const openFeed = () => createFeed(5, () => ({ a: member, b: member, c: member }));
   const samples: number[] = [];
   const options = { windowSeconds: 5, samples: 2, timeoutMs: 30_000, onSample: (count: number) => samples.push(count) };
-  const short = await sampleFeed(hidden(), options);
+  const short = await sampleFeed(openFeed(), options);
   expect([samples.length, short && assessDrains(short).map(({ answer }) => answer)]).toEqual([
     2,
     ['wait', 'wait', 'wait'],
   ]);
-  const long = await sampleFeed(hidden(), {
+  const long = await sampleFeed(openFeed(), {
     ...options,
     extension: { isNeeded: (view) => assessDrains(view).some(({ answer }) => answer === 'wait'), maxMs: 30_000 },
   });
@@ -39,7 +39,7 @@ test('observes members with unknown uptime for a minute before one is safe to st
 
 test('reports a first sample that arrives after the time limit', async () => {
   const open = async () => ({
-    ...(await feedOf(5, () => ({}))()),
+    ...(await createFeed(5, () => ({}))()),
     source: (async function* () {
       await sleep(150);
       yield sampleCluster(0);
@@ -50,10 +50,10 @@ test('reports a first sample that arrives after the time limit', async () => {
 });
 
 describe('a voter that sees no leader while others have one', () => {
-  const blind = (seconds: number) => ({ c: { status: { leaderId: undefined }, page: makePage(seconds) } });
-  const checked = async (windowSeconds: number, plan: Parameters<typeof feedOf>[1]) => {
+  const makeLeaderless = (seconds: number) => ({ c: { status: { leaderId: undefined }, page: makePage(seconds) } });
+  const runCheck = async (windowSeconds: number, plan: Parameters<typeof createFeed>[1]) => {
     let samples = 0;
-    const view = await sampleFeed(feedOf(windowSeconds, plan), {
+    const view = await sampleFeed(createFeed(windowSeconds, plan), {
       windowSeconds,
       samples: 2,
       timeoutMs: 30_000,
@@ -70,13 +70,14 @@ describe('a voter that sees no leader while others have one', () => {
     [3, 3],
     [5, 2],
   ])('is critical with a window of %s s too, after %s samples', async (windowSeconds, samples) => {
-    expect(await checked(windowSeconds, blind)).toEqual({ samples, exitCode: 1, causes: ['partition'] });
+    expect(await runCheck(windowSeconds, makeLeaderless)).toEqual({ samples, exitCode: 1, causes: ['partition'] });
   });
   test('is treated as an election and no longer watched once it sees a leader', async () => {
-    const brief = (seconds: number): Readonly<Record<string, MemberPlan>> => (seconds < 3 ? blind(seconds) : {});
-    expect(await checked(1, brief)).toEqual({ samples: 4, exitCode: 0, causes: [] });
+    const planBriefLeaderLoss = (seconds: number): Readonly<Record<string, MemberPlan>> =>
+      seconds < 3 ? makeLeaderless(seconds) : {};
+    expect(await runCheck(1, planBriefLeaderLoss)).toEqual({ samples: 4, exitCode: 0, causes: [] });
   });
   test('causes no extra sample if there is no such voter', async () => {
-    expect(await checked(1, () => ({}))).toEqual({ samples: 2, exitCode: 0, causes: [] });
+    expect(await runCheck(1, () => ({}))).toEqual({ samples: 2, exitCode: 0, causes: [] });
   });
 });

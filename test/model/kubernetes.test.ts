@@ -11,7 +11,7 @@ import { formatUtcTime, listAboveInfo, type WatchMode, type WatchResult, watchSa
 
 const file = join(import.meta.dirname, '../fixtures/kubernetes/maintenance-hour.ndjson.gz');
 
-/** What was done to a real Kubernetes, and what is true to say of its etcd then: verdict, first cause, checks above info. */
+/** Operations on a real Kubernetes cluster, with the expected verdict, first cause and checks above info. */
 const moments: readonly (readonly [
   utc: string,
   what: string,
@@ -51,8 +51,8 @@ const moments: readonly (readonly [
   ['07:55:00', 'idle', 'healthy', undefined, []],
 ];
 
-/** What was done then, and how it is told by what it writes. */
-const doings: readonly (readonly [utc: string, said: RegExp])[] = [
+/** The headline expected for each operation, which etcdoc identifies from its writes. */
+const operations: readonly (readonly [utc: string, said: RegExp])[] = [
   ['06:43:20', /^Drain of w-01: no impact\. Writes at \d+\/s /],
   ['06:43:40', /^Drain of w-01 and w-02: no impact\. Writes at \d+\/s /],
   ['06:49:30', /^label-sync writes configmaps in \w+ and \w+ at 50\/s: \d\d% of all writes, \d+M\/min\.$/],
@@ -62,7 +62,7 @@ const doings: readonly (readonly [utc: string, said: RegExp])[] = [
   ['07:27:45', /^Drain of w-01, w-02 and w-03: no impact\. Writes /],
 ];
 
-/** From when to when nothing was wrong: nothing above info is said of it in any way. */
+/** Time ranges without a fault, in which nothing above info must be reported. */
 const quiet: readonly (readonly [from: string, to: string])[] = [
   ['06:31:30', '06:36:40'],
   ['06:37:10', '06:45:55'],
@@ -72,14 +72,14 @@ const quiet: readonly (readonly [from: string, to: string])[] = [
   ['07:26:30', '07:56:30'],
 ];
 
-/** What etcdoc saw that was started shortly before or during a burst of writes, and went on when it was over. */
+/** Time ranges in which etcdoc starts shortly before or during a write burst and keeps running after it. */
 const bursts: readonly (readonly [from: string, to: string])[] = [
   ['06:46:54', '06:51:20'],
   ['06:49:00', '06:51:40'],
   ['06:51:00', '06:57:30'],
 ];
 
-const never = (): never => {
+const throwNoView = (): never => {
   throw new Error('no view');
 };
 let allSamples: Promise<readonly ClusterSample[]> | undefined;
@@ -114,9 +114,10 @@ describe.each(['screen', 'check', 'daemon'] as const)(
       seen = await watchHour(who);
     });
 
-    // Five seconds of an idle cluster hold too few writes to judge a disk by.
-    const judged = who === 'daemon' ? [] : moments.filter(([, , , cause]) => who === 'screen' || cause !== 'slow-disk');
-    test.each(judged)('%s %s: %s, %s', (utc, _what, verdict, cause, checks) => {
+    // Five seconds of an idle cluster contain too few writes to evaluate a disk.
+    const checkedMoments =
+      who === 'daemon' ? [] : moments.filter(([, , , cause]) => who === 'screen' || cause !== 'slow-disk');
+    test.each(checkedMoments)('%s %s: %s, %s', (utc, _what, verdict, cause, checks) => {
       const view = seen.views.findLast((one) => formatUtcTime(one.at) <= utc);
       expect({ verdict: assessCluster(view).verdict, cause: view?.causes[0]?.cause }).toEqual({ verdict, cause });
       const loud = new Set(view?.findings.filter(({ severity }) => severity !== 'info').map(({ check }) => check));
@@ -124,10 +125,10 @@ describe.each(['screen', 'check', 'daemon'] as const)(
       else expect([...loud]).toEqual(expect.arrayContaining([...checks]));
     });
 
-    // The daemon keeps no view of each moment.
-    test.each(who === 'screen' ? doings : [])('%s it reports the operation: %s', (utc, said) => {
+    // The daemon does not keep a view for each sample.
+    test.each(who === 'screen' ? operations : [])('%s it reports the operation: %s', (utc, headline) => {
       const view = seen.views.findLast((one) => formatUtcTime(one.at) <= utc);
-      expect(view?.causes[0]?.headline).toMatch(said);
+      expect(view?.causes[0]?.headline).toMatch(headline);
     });
 
     test('no finding, cause, event or line exceeds info while the cluster is healthy', () => {
@@ -136,7 +137,7 @@ describe.each(['screen', 'check', 'daemon'] as const)(
 
     test('no member is safe to stop just after another returns, even without its uptime', () => {
       const at = (utc: string) => seen.views.findLast((one) => formatUtcTime(one.at) <= utc);
-      const answers = (utc: string) => assessDrains(at(utc) ?? never()).map(({ answer }) => answer);
+      const answers = (utc: string) => assessDrains(at(utc) ?? throwNoView()).map(({ answer }) => answer);
       expect(answers('07:06:08')).toEqual(['wait', 'wait', 'yes']);
       expect(answers('07:15:30').filter((answer) => answer === 'yes')).toHaveLength(2);
     });
@@ -189,12 +190,12 @@ describe('the timeline', () => {
   });
 
   test('without the WAL a drain is one write burst, with no second entry for its reads', async () => {
-    const timelineAt = async (start: string, from: string, to: string) => {
+    const replayTimeline = async (start: string, from: string, to: string) => {
       const samples = (await readBetween(start, to)).map((sample) => ({ ...sample, writes: undefined }));
       const { latest } = (await watchSamples(samples, 'screen')).monitor;
       return listTimeline(latest).flatMap(({ at, short }) => (formatUtcTime(at) >= from ? [short] : []));
     };
-    expect(await timelineAt('07:17', '07:27:30', '07:29')).toEqual(['write burst']);
-    expect(await timelineAt('06:39', '06:51', '06:52')).toEqual(['read burst']);
+    expect(await replayTimeline('07:17', '07:27:30', '07:29')).toEqual(['write burst']);
+    expect(await replayTimeline('06:39', '06:51', '06:52')).toEqual(['read burst']);
   });
 });

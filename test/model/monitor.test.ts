@@ -58,7 +58,7 @@ describe('a monitor', () => {
     expect(labels({ d: {} }, 2)).toEqual(['a', 'b', 'c', 'd']);
     expect(labels({ d: {}, c: 'gone' }, 4)).toEqual(['a', 'b', 'd']);
     expect(monitor.latest?.quorum).toMatchObject({ voters: 3, state: 'ok' });
-    // The same place taken by a new member: another id, and none of the old one's history.
+    // A replacement member has a new id and inherits none of the old member's history.
     const replaced = monitor.push(sampleCluster(6, { c: 'gone', d: { id: 'abcd' } })).members.at(-1);
     expect(replaced?.readings.putsPerSecond.unknown?.reason).toBe('collecting');
   });

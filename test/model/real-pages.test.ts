@@ -6,7 +6,7 @@ import { fixturePages } from '../collector/metrics/fixture-pages.ts';
 import { readRawHistogram } from './raw-histogram.ts';
 import { makeMember, startTimeMs } from './samples.ts';
 
-/** What a page of 3.4.23 does not have, and what only appears with the first event of its kind. */
+/** Metrics that a page of 3.4.23 lacks, or that appear only after the first event of their kind. */
 const absent: Readonly<Record<string, readonly MetricId[]>> = { '3.4.23': ['secondsSinceCompaction'] };
 
 describe.each([...fixturePages])('etcd %s', (name, text) => {

@@ -6,9 +6,9 @@ import { makeClusterView, makeMemberView } from '../model/views.ts';
 import { replayUntil } from '../ui/replay/replay.ts';
 import { scenarios } from '../ui/scenarios.ts';
 
-const linesOf = (view: ClusterView) => formatTerminalReport(view, { failOn: 'critical' }).split('\n').slice(0, -1);
+const formatLines = (view: ClusterView) => formatTerminalReport(view, { failOn: 'critical' }).split('\n').slice(0, -1);
 
-/** The sentence, `do` and its first command, `don't`, and a line of each member: what has to be there of a real fault. */
+/** The report of a real fault must show the headline, `do` with its first command, `don't` and one line per member. */
 describe('a real fault fits on a terminal of 24 lines with the prompt', () => {
   test.each([
     ['slow-disk', 34, /^DEGRADED: cp-2 has a slow disk\.$/, 'etcdoc diagnose disk'],
@@ -16,7 +16,7 @@ describe('a real fault fits on a terminal of 24 lines with the prompt', () => {
     ['quorum-lost-and-regained', 18, /^UNHEALTHY: Quorum is lost/, 'do    1. Start etcd on cp-1 or cp-2'],
     ['nospace', 14, /^UNHEALTHY: The database is full/, 'do    1. Delete unneeded keys'],
   ])('%s', async (recording, seconds, sentence, step) => {
-    const lines = linesOf((await replayUntil(recording, seconds)).latest ?? makeClusterView([]));
+    const lines = formatLines((await replayUntil(recording, seconds)).latest ?? makeClusterView([]));
     expect(lines[0]).toMatch(sentence);
     expect(lines.some((line) => line.trimStart().startsWith(step))).toBe(true);
     expect(lines.some((line) => line.startsWith("don't "))).toBe(true);
@@ -29,12 +29,12 @@ describe('a real fault fits on a terminal of 24 lines with the prompt', () => {
 
 test('shell setup precedes the first command that needs it', async () => {
   const reach = { envFlags: '--cacert /etc/etcd/pki/ca.crt --cert /etc/etcd/client.crt' };
-  const text = linesOf((await replayUntil('nospace', 14, 30, {}, reach)).latest ?? makeClusterView([])).join('\n');
+  const text = formatLines((await replayUntil('nospace', 14, 30, {}, reach)).latest ?? makeClusterView([])).join('\n');
   expect(text).toMatch(/^do {4}1\. Delete .*\n +2\. .*\n +eval [\s\S]*\n +etcdoc diagnose keyspace /m);
 });
 
 test.each(Object.entries(scenarios))('%s starts with the headline and fits on the screen', (_, view) => {
-  const lines = linesOf(view);
+  const lines = formatLines(view);
   expect(lines[0]).toMatch(/^[A-Z]+: \S/);
   expect(lines.length).toBeLessThanOrEqual(23);
 });
@@ -43,12 +43,12 @@ test('with many members, lists the unhealthy ones and counts the rest', () => {
   const members = Array.from({ length: 30 }, (_, index) =>
     makeMemberView(`m${index}`, index === 20 ? { level: 'critical', health: 'DOWN' } : {}),
   );
-  const lines = linesOf(makeClusterView(members));
+  const lines = formatLines(makeClusterView(members));
   expect(lines.filter((line) => /^m\d/.test(line))).toEqual([expect.stringMatching(/^m20 .* DOWN/)]);
   expect(lines).toContain('and 29 more');
 });
 
 test('a finished restart is not shown as a state', () =>
-  expect(linesOf(makeClusterView([makeMemberView('b', { health: 'RESTARTED' })]))).toContainEqual(
+  expect(formatLines(makeClusterView([makeMemberView('b', { health: 'RESTARTED' })]))).toContainEqual(
     expect.stringMatching(/^b +\w+ +ok /),
   ));

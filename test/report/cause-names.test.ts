@@ -5,11 +5,11 @@ import { buildViewFamilies } from '../../src/report/metrics/view-families.ts';
 import { makeTroubledView } from '../model/views.ts';
 import { checkReportShape } from './check-shape.ts';
 
-// A cause that has had another name is found under both by those who look for a name.
+// A renamed cause is listed under both names, so that consumers that match the former name keep working.
 
-const seen = makeTroubledView();
-const [first = expect.fail('the view has a cause')] = seen.causes;
-const view = { ...seen, causes: [{ ...first, cause: 'restart' as const }, first] };
+const troubled = makeTroubledView();
+const [first = expect.fail('the view has a cause')] = troubled.causes;
+const view = { ...troubled, causes: [{ ...first, cause: 'restart' as const }, first] };
 
 test('JSON lists the former cause name last, with formerNameOf', () => {
   const report = JSON.parse(formatCheckJson(view, { failOn: 'critical' }));

@@ -12,50 +12,52 @@ import { measureWidth } from '../../src/text/width.ts';
 import { makeSample, sampleCluster, startTimeMs } from '../model/samples.ts';
 import { makeHealthyView, makeLatestView, makeTroubledView } from '../model/views.ts';
 
-const text = (view: ClusterView, options: Partial<ReportOptions> = {}) =>
+const formatReport = (view: ClusterView, options: Partial<ReportOptions> = {}) =>
   formatCheckReport(view, { failOn: 'critical', ...options });
 const from = { etcdoc: '1.2.3', host: 'cp-1', asked: ['http://a:2379'], recorded: false, samples: 2, rules: 'etcdoc' };
-const sections = (report: string) => report.match(/^[A-Z]+(?: [A-Z]+)*$/gm);
-const answering = (metrics: boolean, status: boolean) =>
+const listSections = (report: string) => report.match(/^[A-Z]+(?: [A-Z]+)*$/gm);
+const makeRespondingView = (metrics: boolean, status: boolean) =>
   makeLatestView(() => ({ a: { ...(!status && { status }), page: metrics && { etcd_server_has_leader: 1 } } }));
 
 describe('the report', () => {
   test('starts with the verdict and lists the worst findings first', () => {
-    const report = text(makeTroubledView(), { from });
+    const report = formatReport(makeTroubledView(), { from });
     expect(report).toMatch(/^UNHEALTHY: c is not responding/);
-    expect(sections(report)).toEqual(['CAUSES', 'FINDINGS', 'CLUSTER', 'NOT MEASURED']);
+    expect(listSections(report)).toEqual(['CAUSES', 'FINDINGS', 'CLUSTER', 'NOT MEASURED']);
     expect(report).toMatch(/^CAUSES\n {2}CRIT c: .*^ {2}WARN b/ms);
   });
 
   test('ends with the host, endpoints, sample count and window', () => {
-    expect(text(makeTroubledView(), { from }).split('\n').slice(-2)).toEqual([
+    expect(formatReport(makeTroubledView(), { from }).split('\n').slice(-2)).toEqual([
       'etcdoc 1.2.3 on cp-1: asked http://a:2379, 2 samples, window 60 s',
       '',
     ]);
     const recorded = { ...from, asked: ['night.ndjson'], recorded: true, samples: 1 };
-    expect(text(makeTroubledView(), { from: recorded })).toContain('recording night.ndjson, 1 sample, window');
-    expect(text(makeTroubledView(), { from: { ...from, rules: 'mixin' } })).toContain('window 60 s, rules mixin\n');
+    expect(formatReport(makeTroubledView(), { from: recorded })).toContain('recording night.ndjson, 1 sample, window');
+    expect(formatReport(makeTroubledView(), { from: { ...from, rules: 'mixin' } })).toContain(
+      'window 60 s, rules mixin\n',
+    );
     const found = { ...from, origin: 'discovery: rke2, /var/lib/rancher' };
-    expect(text(makeTroubledView(), { from: found })).toContain('asked http://a:2379 (discovery: rke2,');
+    expect(formatReport(makeTroubledView(), { from: found })).toContain('asked http://a:2379 (discovery: rke2,');
   });
 
   test('does not clutter a healthy report with unknowns', () => {
-    const report = text(makeHealthyView());
+    const report = formatReport(makeHealthyView());
     expect(report.match(/^Not checked: /gm)).toHaveLength(1);
     expect(report.trimEnd().split('\n').length).toBeLessThanOrEqual(12);
-    expect(text(makeHealthyView(), { verbose: true }).length).toBeGreaterThan(report.length * 2);
+    expect(formatReport(makeHealthyView(), { verbose: true }).length).toBeGreaterThan(report.length * 2);
   });
 
   test('says that one sample has no rates', () => {
-    expect(text(makeTroubledView(), { from: { ...from, samples: 1 } })).toContain(
+    expect(formatReport(makeTroubledView(), { from: { ...from, samples: 1 } })).toContain(
       'There was only one sample, so rates',
     );
-    expect(text(makeTroubledView(), { from })).not.toContain('There was only one sample');
+    expect(formatReport(makeTroubledView(), { from })).not.toContain('There was only one sample');
   });
 });
 
 describe('-v', () => {
-  const report = text(makeTroubledView(), {
+  const report = formatReport(makeTroubledView(), {
     verbose: true,
     disabled: new Map([['write-load', 'the rule set mixin has no such rule']]),
   });
@@ -73,7 +75,7 @@ describe('-v', () => {
     const seen = { page: { etcd_server_has_leader: 1 }, clock: { offsetSeconds: 0.2, errorSeconds: 0.5 } };
     const day = 86_400_000;
     const view = makeLatestView(() => ({ a: { ...seen, servingCertNotAfter: startTimeMs + 90 * day }, b: seen }));
-    const report = text(view, { verbose: true }).replaceAll(/\n {7}/g, ' ');
+    const report = formatReport(view, { verbose: true }).replaceAll(/\n {7}/g, ' ');
     expect(report).toMatch(/PART cert-expiry; certificate expiry a \d\dd\S* left; not b: its certificate was not seen/);
     expect(report).toMatch(/clock-skew; clock skew a 200 ms offset from this host \(\+\/- 500 ms\), b 200 ms/);
   });
@@ -84,9 +86,9 @@ describe('-v', () => {
       ...member,
       sample: { ...member.sample, endpoint: 'http://a:2379' },
     }));
-    const plain = text({ ...view, members, unmeasured: [] }, { verbose: true });
+    const plain = formatReport({ ...view, members, unmeasured: [] }, { verbose: true });
     expect(plain).toMatch(/^ {2}OFF {2}cert-expiry; no member is queried over TLS$/m);
-    expect(text({ ...view, unmeasured: [] }, { verbose: true })).toMatch(/^ {2}PASS cert-expiry; /m);
+    expect(formatReport({ ...view, unmeasured: [] }, { verbose: true })).toMatch(/^ {2}PASS cert-expiry; /m);
   });
 
   test('has a line for each check, of at most 80 columns', () => {
@@ -100,14 +102,14 @@ describe('an unmeasured check does not pass', () => {
   const state = (view: ClusterView, id: string) => listCheckResults(view).find(({ check }) => check.id === id)?.state;
 
   test('without metrics', () => {
-    expect(state(answering(false, true), 'wal-fsync-p99')).toBe('unknown');
-    expect(state(answering(false, true), 'alarm-nospace')).toBe('pass');
+    expect(state(makeRespondingView(false, true), 'wal-fsync-p99')).toBe('unknown');
+    expect(state(makeRespondingView(false, true), 'alarm-nospace')).toBe('pass');
   });
 
   test('without the API', () => {
-    const view = { ...answering(true, false), clusterId: undefined };
+    const view = { ...makeRespondingView(true, false), clusterId: undefined };
     expect(state(view, 'alarm-nospace')).toBe('unknown');
-    const report = text(view);
+    const report = formatReport(view);
     expect(report).toMatch(/^\w+ \(metrics only\):/);
     expect(report).toContain('The API');
     const { cluster } = JSON.parse(formatCheckJson(view, { failOn: 'critical' }));
@@ -115,16 +117,16 @@ describe('an unmeasured check does not pass', () => {
   });
 
   test('with no responding member', () => {
-    const report = text(answering(false, false));
+    const report = formatReport(makeRespondingView(false, false));
     expect(report).toMatch(/^UNKNOWN: The only member is unreachable\.\n/);
-    const passed = listCheckResults(answering(false, false)).filter(
+    const passed = listCheckResults(makeRespondingView(false, false)).filter(
       ({ state }) => state === 'pass' || state === 'part',
     );
     expect(passed).toEqual([]);
   });
 
   test('with no known member or endpoint responding, giving each reason once', () => {
-    const known = text(
+    const known = formatReport(
       createMonitor({ windowSeconds: 60 }).push(sampleCluster(0, { a: 'down', b: 'down', c: 'down' })),
     );
     expect(known).toContain('The state of etcd is unknown.');
@@ -132,7 +134,7 @@ describe('an unmeasured check does not pass', () => {
     const error = { kind: 'refused', text: 'connection refused' } as const;
     const endpoints = ['https://a:2379', 'https://b:2379'].map((endpoint) => ({ endpoint, error }));
     const sample = { ...makeSample({ seconds: 0, members: {}, endpoints }), clusterId: undefined };
-    const none = text(createMonitor({ windowSeconds: 60 }).push(sample));
+    const none = formatReport(createMonitor({ windowSeconds: 60 }).push(sample));
     expect(none.match(/b:2379: connection/g)).toHaveLength(1);
     expect(none).toMatch(/^UNKNOWN: All 2 endpoints are unreachable\./);
   });
@@ -145,7 +147,7 @@ describe('secrets', () => {
     ['"http://h/metrics?a=b&c=d", "x"', '"http://h/metrics?...", "x"'],
     ['mail a@b, http://h:1, why?', 'mail a@b, http://h:1, why?'],
     ['/etc/etcd/server.key', '/etc/etcd/server.key'],
-  ])('%j is %j', (said, kept) => expect(redactUrls(said)).toBe(kept));
+  ])('%j is %j', (input, kept) => expect(redactUrls(input)).toBe(kept));
 
   test('advertised by a member never appear in a report', () => {
     const view = makeTroubledView();
@@ -164,15 +166,15 @@ describe('secrets', () => {
 
 test('members with the same message share a line', () => {
   const view = makeLatestView(() => ({ a: {}, b: {}, c: {} }));
-  const report = text(view);
+  const report = formatReport(view);
   expect(report).toMatch(/^ {2}INFO a, b, c: no metrics/m);
   expect(report).not.toContain('Expose');
-  expect(text(view, { verbose: true }).match(/^ {7}do {4}Expose/gm)).toHaveLength(1);
-  expect(text(view, { verbose: true })).toContain('a, b, c: no disk latency, RTT or rates');
+  expect(formatReport(view, { verbose: true }).match(/^ {7}do {4}Expose/gm)).toHaveLength(1);
+  expect(formatReport(view, { verbose: true })).toContain('a, b, c: no disk latency, RTT or rates');
 });
 
 test('colors only repeat what the text says', () => {
-  const plain = text(makeTroubledView(), { verbose: true });
+  const plain = formatReport(makeTroubledView(), { verbose: true });
   const drawn = colorizeReport(plain, 'red');
   expect(drawn).toContain('\x1b[1;31mUNHEALTHY\x1b[0m: c ');
   expect(drawn).toContain('  \x1b[31mCRIT\x1b[0m c: hung');

@@ -11,7 +11,7 @@ import { measureWidth } from '../../src/text/width.ts';
 import { makeHealthyView, makeLatestView, makeTroubledView } from '../model/views.ts';
 import { checkReportShape } from './check-shape.ts';
 
-const print = (id: string) => {
+const getFormatter = (id: string) => {
   const format = Object.entries({ ...batchFormatters, text: formatCheckReport }).find(([one]) => one === id)?.[1];
   if (!format) throw new Error(`has an unknown extension ${id}`);
   return (view: ClusterView, isFirst?: boolean) => format(view, { failOn: 'critical' }, isFirst);
@@ -21,7 +21,7 @@ describe.each(['table', 'text', 'line', 'csv', 'json', 'ndjson'])('%s', (id) => 
   test('never contains terminal control sequences', () => {
     const unkind = '\x1b]0;x\x07\u202e\u200b\u009b31m\r';
     // biome-ignore lint/suspicious/noControlCharactersInRegex: these are what must not be there
-    expect(print(id)(makeTroubledView(unkind))).not.toMatch(/[\x00-\x09\x0b-\x1f\x7f-\x9f\u200b\u202e]/);
+    expect(getFormatter(id)(makeTroubledView(unkind))).not.toMatch(/[\x00-\x09\x0b-\x1f\x7f-\x9f\u200b\u202e]/);
   });
 });
 
@@ -30,33 +30,33 @@ describe.each(['table', 'text'])('%s', (id) => {
     ['healthy', makeHealthyView()],
     ['troubled', makeTroubledView()],
   ])('of a %s cluster', async (name, view) => {
-    await expect(print(id)(view)).toMatchFileSnapshot(`../goldens/report/${id}-${name}.txt`);
+    await expect(getFormatter(id)(view)).toMatchFileSnapshot(`../goldens/report/${id}-${name}.txt`);
   });
 
   test('fits in 80 columns', () => {
     const view = makeTroubledView('a-very-long-member-name-of-more-than-forty-columns');
-    const lines = print(id)(view).split('\n');
+    const lines = getFormatter(id)(view).split('\n');
     expect(lines.filter((line) => measureWidth(line) > 80)).toEqual([]);
     expect(lines.length).toBeGreaterThan(6);
   });
 });
 
 test('maintenance uses distribution-specific commands', () => {
-  const firstOf = (distribution?: DistributionId) => {
+  const formatFirst = (distribution?: DistributionId) => {
     const { maintenance } = JSON.parse(batchFormatters.json(makeHealthyView(), { failOn: 'critical', distribution }));
     return maintenance.flatMap(({ first }: { first: readonly string[] }) => first).join('\n');
   };
-  expect(firstOf()).toMatch(/^ETCDCTL_ENDPOINTS=\S+ etcdoc move-leader b/);
-  expect(firstOf('kubeadm')).toMatch(/^etcdoc move-leader b/);
+  expect(formatFirst()).toMatch(/^ETCDCTL_ENDPOINTS=\S+ etcdoc move-leader b/);
+  expect(formatFirst('kubeadm')).toMatch(/^etcdoc move-leader b/);
 });
 
 describe('line', () => {
-  test('is one line', () => expect(print('line')(makeTroubledView())).toMatch(/^[0-9a-f]{8} 2\/3 OK .*\n$/));
+  test('is one line', () => expect(getFormatter('line')(makeTroubledView())).toMatch(/^[0-9a-f]{8} 2\/3 OK .*\n$/));
 });
 
 describe('csv', () => {
   test('has its header once, a row per member and sample, and all metrics unshortened', () => {
-    const next = print('csv');
+    const next = getFormatter('csv');
     const first = next(makeHealthyView()).trimEnd().split('\n');
     const second = next(makeHealthyView(), false).trimEnd().split('\n');
     expect(first).toHaveLength(4);
@@ -71,7 +71,7 @@ describe('csv', () => {
   });
 
   test('released columns keep their positions', () => {
-    const header = print('csv')(makeHealthyView()).split('\n')[0]?.split(',') ?? [];
+    const header = getFormatter('csv')(makeHealthyView()).split('\n')[0]?.split(',') ?? [];
     const released = { 10: 'walFsyncP99', 27: 'dbSizeBytes', 41: 'txnsPerSecond', 52: 'linearizableReadSeconds' };
     const added = { 53: 'writesPerSecond', 54: 'standstillSeconds' };
     for (const [number, id] of Object.entries({ ...released, ...added })) expect(header[Number(number) - 1]).toBe(id);
@@ -83,21 +83,21 @@ describe('csv', () => {
   });
 
   test.each(['=cmd|A1', '+1', '-1', '@SUM(A1)'])('prevents spreadsheet formula injection by the name %s', (name) => {
-    expect(print('csv')(makeTroubledView(name))).toContain(`,'${name},`);
+    expect(getFormatter('csv')(makeTroubledView(name))).toContain(`,'${name},`);
   });
 
   test('quotes names with commas and quotes', () => {
-    expect(print('csv')(makeTroubledView('b,"x"'))).toContain(',"b,""x""",');
+    expect(getFormatter('csv')(makeTroubledView('b,"x"'))).toContain(',"b,""x""",');
   });
 });
 
 describe('the check schema', () => {
-  const troubled = JSON.parse(print('json')(makeTroubledView()));
+  const troubled = JSON.parse(getFormatter('json')(makeTroubledView()));
 
   test('is fully satisfied', () => {
     expect(checkReportShape(troubled)).toEqual([]);
-    expect(checkReportShape(JSON.parse(print('json')(makeHealthyView())))).toEqual([]);
-    expect(checkReportShape(JSON.parse(print('ndjson')(makeLatestView(() => ({})))))).toEqual([]);
+    expect(checkReportShape(JSON.parse(getFormatter('json')(makeHealthyView())))).toEqual([]);
+    expect(checkReportShape(JSON.parse(getFormatter('ndjson')(makeLatestView(() => ({})))))).toEqual([]);
   });
 
   test('violations are detected by this test', () => {
@@ -122,7 +122,9 @@ describe('the check schema', () => {
   });
 
   test('is one line in ndjson', () => {
-    expect(print('ndjson')(makeTroubledView()).indexOf('\n')).toBe(print('ndjson')(makeTroubledView()).length - 1);
+    expect(getFormatter('ndjson')(makeTroubledView()).indexOf('\n')).toBe(
+      getFormatter('ndjson')(makeTroubledView()).length - 1,
+    );
   });
 
   test('round-trips untrusted text through parsers', () => {

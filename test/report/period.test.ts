@@ -6,7 +6,7 @@ import { createPeriod, maxPeriodColumns, type Period } from '../../src/model/sum
 import { renderPeriodReport } from '../../src/report/period/period-report.ts';
 import { type MemberPlan, makePage, makeSample, sampleCluster, startTimeMs } from '../model/samples.ts';
 
-async function periodOf(
+async function buildPeriod(
   samples: AsyncIterable<ClusterSample> | Iterable<ClusterSample>,
   since?: number,
 ): Promise<Period> {
@@ -18,17 +18,17 @@ async function periodOf(
   return counter.result() ?? expect.fail('no sample');
 }
 
-const recorded = (name: string): Promise<Period> => periodOf(readSamples(`test/fixtures/${name}.ndjson.gz`));
+const readPeriod = (name: string): Promise<Period> => buildPeriod(readSamples(`test/fixtures/${name}.ndjson.gz`));
 
-/** Markdown has each sentence in one line. */
-const said = async (samples: readonly ClusterSample[], since?: number): Promise<string> =>
-  renderPeriodReport(await periodOf(samples, since), 'md', 'a test');
+/** Uses Markdown, which does not wrap sentences. */
+const renderMarkdown = async (samples: readonly ClusterSample[], since?: number): Promise<string> =>
+  renderPeriodReport(await buildPeriod(samples, since), 'md', 'a test');
 
-const alone = (plans: readonly MemberPlan[]): ClusterSample[] =>
+const makeSingleMemberSamples = (plans: readonly MemberPlan[]): ClusterSample[] =>
   plans.map((a, at) => makeSample({ seconds: 2 * at, members: { a } }));
 
-const revisions = (...all: readonly bigint[]): ClusterSample[] =>
-  alone(all.map((revision) => ({ status: { revision } })));
+const makeRevisionSamples = (...all: readonly bigint[]): ClusterSample[] =>
+  makeSingleMemberSamples(all.map((revision) => ({ status: { revision } })));
 
 describe('reports for real clusters', () => {
   test.each([
@@ -36,13 +36,13 @@ describe('reports for real clusters', () => {
     ['recordings', 'quorum-lost-and-regained'],
     ['recordings', 'nospace'],
   ])('%s/%s', async (folder, name) => {
-    const text = renderPeriodReport(await recorded(`${folder}/${name}`), 'text', name);
+    const text = renderPeriodReport(await readPeriod(`${folder}/${name}`), 'text', name);
     expect(text.split('\n').filter((line) => line.length > 80)).toEqual([]);
     await expect(text).toMatchFileSnapshot(`../goldens/period/${name}.txt`);
   });
 
   test('the page has charts with the steps, and loads no external resources', async () => {
-    const page = renderPeriodReport(await recorded('kubernetes/node-maintenance'), 'html', 'a test');
+    const page = renderPeriodReport(await readPeriod('kubernetes/node-maintenance'), 'html', 'a test');
     expect(page.match(/<figure>/g)).toHaveLength(5);
     for (const step of ['cordoned', 'down', 'back', 'uncordoned'])
       expect(page.split(`>${step}</text>`)).toHaveLength(3);
@@ -53,18 +53,18 @@ describe('reports for real clusters', () => {
 describe('time', () => {
   test('spent down runs from the first failed sample to the first successful one', async () => {
     const samples = [0, 2, 4, 6, 8].map((at) => sampleCluster(at, at === 2 || at === 4 ? { b: 'down' } : {}));
-    expect(await said(samples)).toContain('| b | 4s | 0 | 4s from 14:00:02 |');
-    expect(await said(samples, startTimeMs + 4000)).toContain('| b | at least 2s |');
-    expect(await said(samples.slice(0, 3))).toContain('b was still down at the end');
+    expect(await renderMarkdown(samples)).toContain('| b | 4s | 0 | 4s from 14:00:02 |');
+    expect(await renderMarkdown(samples, startTimeMs + 4000)).toContain('| b | at least 2s |');
+    expect(await renderMarkdown(samples.slice(0, 3))).toContain('b was still down at the end');
   });
 
   test('in a gap is not counted, and no line crosses it', async () => {
     const samples = [0, 2, 4, 104, 106].map((at) => sampleCluster(at, { b: 'down' }));
-    const text = await said(samples);
+    const text = await renderMarkdown(samples);
     expect(text).toContain('of which 1m40s were not recorded');
     expect(text).toContain('no write outage was seen');
     expect(text).toContain('| b | at least 6s |');
-    const page = renderPeriodReport(await periodOf(samples), 'html', 'a test');
+    const page = renderPeriodReport(await buildPeriod(samples), 'html', 'a test');
     expect(page).toContain('<rect class="gap" x=');
     expect(
       page
@@ -76,17 +76,17 @@ describe('time', () => {
   });
 
   test('that was set back is reported', async () => {
-    expect(await said([sampleCluster(0), sampleCluster(2), sampleCluster(4, {}, { wallOff: -64 })])).toContain(
-      'the clock was set back from 14:00:02 to 13:59:00',
-    );
+    expect(
+      await renderMarkdown([sampleCluster(0), sampleCluster(2), sampleCluster(4, {}, { wallOff: -64 })]),
+    ).toContain('the clock was set back from 14:00:02 to 13:59:00');
   });
 
   test('includes the day in a multi-day period', async () => {
-    expect(await said([sampleCluster(0), sampleCluster(86_400)])).toContain('1d00h from 11-21 14:00:00');
+    expect(await renderMarkdown([sampleCluster(0), sampleCluster(86_400)])).toContain('1d00h from 11-21 14:00:00');
   });
 
   test('without responses implies nothing about leader, writes or data', async () => {
-    const text = await said(alone([{ status: false }, { status: false }]));
+    const text = await renderMarkdown(makeSingleMemberSamples([{ status: false }, { status: false }]));
     for (const what of ['a leader', 'writes', 'proposals']) expect(text).toContain(`${what}: unknown`);
     expect(text).toContain('it is unknown whether data was lost');
   });
@@ -94,25 +94,27 @@ describe('time', () => {
 
 describe('losses', () => {
   test.each([
-    ['rose from 100 to 120 and never decreased', revisions(100n, 110n, 120n)],
-    ['at 14:00:02 the revision dropped from 100 to 50', revisions(100n, 50n, 51n, 200n)],
-    ['no sign of lost data', revisions(100n, 99n, 101n)],
-    ['Data loss is unknown: the revision had reached 100', revisions(100n, 99n)],
-    ['Data loss is unknown: that needs', revisions(100n)],
-    ['CORRUPT alarm was active', alone([{}, { status: { errors: ['alarm:CORRUPT'] } }, {}])],
+    ['rose from 100 to 120 and never decreased', makeRevisionSamples(100n, 110n, 120n)],
+    ['at 14:00:02 the revision dropped from 100 to 50', makeRevisionSamples(100n, 50n, 51n, 200n)],
+    ['no sign of lost data', makeRevisionSamples(100n, 99n, 101n)],
+    ['Data loss is unknown: the revision had reached 100', makeRevisionSamples(100n, 99n)],
+    ['Data loss is unknown: that needs', makeRevisionSamples(100n)],
+    ['CORRUPT alarm was active', makeSingleMemberSamples([{}, { status: { errors: ['alarm:CORRUPT'] } }, {}])],
     ['the cluster id changed', [sampleCluster(0), sampleCluster(2, {}, { clusterId: 'ab' })]],
-  ])('%s', async (words, samples) => expect(await said(samples)).toContain(words));
+  ])('%s', async (words, samples) => expect(await renderMarkdown(samples)).toContain(words));
 
   test('failed proposals are counted over a restart', async () => {
     const plans = [10, 13, 2].map((failed) => ({ page: makePage(0, { etcd_server_proposals_failed_total: failed }) }));
-    expect(await said(alone(plans))).toContain('Failed proposals: 5 on a.');
+    expect(await renderMarkdown(makeSingleMemberSamples(plans))).toContain('Failed proposals: 5 on a.');
   });
 });
 
 test('a long period retains little data but keeps its worst values', async () => {
-  const samples = alone(Array.from({ length: 1200 }, (_, at) => ({ status: at > 0 && at < 20 ? false : {} })));
+  const samples = makeSingleMemberSamples(
+    Array.from({ length: 1200 }, (_, at) => ({ status: at > 0 && at < 20 ? false : {} })),
+  );
   const marked = samples.map((sample, at) => ({ ...sample, marks: [{ at: sample.at, text: `${at}` }] }));
-  const { columns, members, timeline, omittedCount } = await periodOf(marked);
+  const { columns, members, timeline, omittedCount } = await buildPeriod(marked);
   expect(columns.length).toBeLessThanOrEqual(maxPeriodColumns);
   expect(members[0]?.downtime?.seconds).toBe(38);
   expect(timeline[0]?.severity).toBe('critical');
@@ -127,7 +129,7 @@ test('untrusted text cannot inject markup or terminal escapes', async () => {
     sampleCluster(at, { b: { name } }, { clusterId: name, marks: at === 2 ? marks : [] }),
   );
   const node = { name, cordoned: true, cordonedAt: startTimeMs };
-  const period = await periodOf(
+  const period = await buildPeriod(
     samples.map((one) => ({ ...one, members: one.members.map((member) => ({ ...member, node })) })),
   );
   const [text, markdown, page] = (['text', 'md', 'html'] as const).map((format) =>
@@ -147,5 +149,5 @@ test('a wall clock that jumps does not lengthen the period', async () => {
   const samples = [0, 3600, -3600, 0].map((wallOff, at) =>
     makeSample({ seconds: 2 * at, wallOff, members: { a: {} } }),
   );
-  expect(await periodOf(samples)).toMatchObject({ seconds: 6, missingSeconds: 0 });
+  expect(await buildPeriod(samples)).toMatchObject({ seconds: 6, missingSeconds: 0 });
 });

@@ -5,12 +5,12 @@ import { formatBriefReport, formatCheckReport } from '../../src/report/check-tex
 import { makeHealthyView, makeReading } from '../model/views.ts';
 import { checkReportShape } from './check-shape.ts';
 
-// Round trips take a minute to judge, and `check` looks for five seconds: what looks bad until then is said first.
+// Evaluating RTTs takes a minute, but `check` samples for five seconds, so it reports suspicious early values first.
 
-const wait = { reason: 'collecting', secondsLeft: 30 } as const;
+const collecting = { reason: 'collecting', secondsLeft: 30 } as const;
 
-/** A healthy cluster that is too young to judge round trips, with these readings of the first member. */
-function young(peerRttP99: Reading, readSeconds: number) {
+/** A healthy cluster with too few samples to evaluate RTTs. The first member has the given readings. */
+function makeEarlyView(peerRttP99: Reading, readSeconds: number) {
   const view = makeHealthyView();
   const [first = expect.fail('there is a member'), ...others] = view.members;
   const linearizableReadSeconds = makeReading('linearizableReadSeconds', readSeconds);
@@ -19,14 +19,14 @@ function young(peerRttP99: Reading, readSeconds: number) {
   return { ...view, members: [member, ...others], unmeasured: [unmeasured] };
 }
 
-const unseen: Reading = { level: 'unknown', unknown: wait };
-const seenOnce: Reading = { value: 0.204, level: 'unknown', unknown: wait };
+const unseen: Reading = { level: 'unknown', unknown: collecting };
+const seenOnce: Reading = { value: 0.204, level: 'unknown', unknown: collecting };
 
 test.each([
-  ['a slow round trip that only one record has', young(seenOnce, 0.002), 'one peer round trip took 204 ms'],
+  ['a slow round trip that only one record has', makeEarlyView(seenOnce, 0.002), 'one peer round trip took 204 ms'],
   [
     'a slow read before there is a record',
-    young(unseen, 0.409),
+    makeEarlyView(unseen, 0.409),
     'one read took 409 ms, possibly due to a slow network',
   ],
 ])('%s: in the first three lines of both reports, and in JSON', (_, view, text) => {
@@ -39,9 +39,9 @@ test.each([
 });
 
 test.each([
-  ['nothing looks slow', young(unseen, 0.004)],
-  ['the check is disabled', { ...young(seenOnce, 0.409), unmeasured: [] }],
-  ['the bound allows it', { ...young(unseen, 0.409), levelOverrides: { peerRttP99: { warning: 0.3 } } }],
+  ['nothing looks slow', makeEarlyView(unseen, 0.004)],
+  ['the check is disabled', { ...makeEarlyView(seenOnce, 0.409), unmeasured: [] }],
+  ['the bound allows it', { ...makeEarlyView(unseen, 0.409), levelOverrides: { peerRttP99: { warning: 0.3 } } }],
 ])('no message when %s', (_, view) => {
   expect(formatBriefReport(view, { failOn: 'critical' })).not.toContain('Not confirmed');
   expect(JSON.parse(formatCheckJson(view, { failOn: 'critical' })).diagnosis.unjudged).toEqual([]);

@@ -5,7 +5,7 @@ import { createMonitor } from '../../src/model/monitor.ts';
 import { wrapStep } from '../../src/report/text-layout.ts';
 import { makePage, sampleCluster } from '../model/samples.ts';
 
-/** Releases that are told different things: the first and the last of each minor release, and some between them. */
+/** Releases that get different advice: the first and last patch of each minor release, and some in between. */
 const versions = [
   '3.4.23',
   '3.4.45',
@@ -20,7 +20,7 @@ const versions = [
   '3.7.4',
 ];
 
-/** Clusters of which more or less is known. */
+/** Clusters that expose different amounts of information. */
 const clusters: Readonly<Record<string, { page: ReturnType<typeof makePage>; by?: DistributionId }>> = {
   'of which little is known': { page: makePage(0) },
   'with authentication and leases': {
@@ -45,8 +45,8 @@ test('check output for each release and its upgrade path', async () => {
     versions.map((version) => {
       const plan = { status: { version }, page };
       const view = createMonitor({ windowSeconds: 60 }).push(sampleCluster(0, { a: plan, b: plan, c: plan }));
-      const said = addUpgradeAdvice(view, { distribution: by }).findings.slice(view.findings.length);
-      const lines = said.map(({ text, remedy }) => wrapStep(text, '  ') + wrapStep(remedy, '    do: '));
+      const advice = addUpgradeAdvice(view, { distribution: by }).findings.slice(view.findings.length);
+      const lines = advice.map(({ text, remedy }) => wrapStep(text, '  ') + wrapStep(remedy, '    do: '));
       return `${version}, a cluster ${name}:\n${lines.join('') || '  nothing\n'}`;
     }),
   );

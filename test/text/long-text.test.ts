@@ -3,7 +3,7 @@ import { clean, redactUrls } from '../../src/text/clean.ts';
 import { maxTextLength, shorten } from '../../src/text/shorten.ts';
 import { measureCpuSeconds } from '../cpu-time.ts';
 
-/** Texts that make a pattern look at the same characters again and again. */
+/** Texts that can make a regular expression backtrack. */
 const shapes: Readonly<Record<string, string>> = {
   'the beginning of a URL': 'http://',
   'queries without end': 'http://a?,;:).',
@@ -17,10 +17,10 @@ const shapes: Readonly<Record<string, string>> = {
 };
 
 describe.each(Object.entries(shapes))('a long text of %s', (_, piece) => {
-  // The short one first: where time grows with the square, the long one would take hours.
+  // The short text runs first: with quadratic time, the long one would take hours.
   test.each([60_000, 1_000_000])('of %i characters is sanitized quickly', (length) => {
     const run = piece.repeat(length / piece.length);
-    // Behind a URL, and alone.
+    // Tests the text both after a URL and on its own.
     for (const text of [run, `é http://a?${run}é`, `${run}!`]) {
       const seconds = measureCpuSeconds(() => redactUrls(clean(text)) + redactUrls(text));
       if (seconds > length / 60_000) throw new Error(`took ${seconds} s of CPU time`);

@@ -26,7 +26,7 @@ test.each(unlabeledSecrets)('removes %s without a label', (secret) => {
 test('removes any line of a private key', () => {
   fc.assert(
     fc.property(fc.uint8Array({ minLength: 48, maxLength: 48 }), (bytes) => {
-      // The generator favors small numbers, but a key is uniform.
+      // The generator favors small numbers, but the bytes of a key are uniformly distributed.
       const line = createHash('sha384').update(bytes).digest('base64');
       expect(redactLogText(line)).toBe('...');
     }),

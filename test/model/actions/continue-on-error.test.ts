@@ -4,7 +4,11 @@ import { concludeAction, explainEarlyStop, type StepOutcome } from '../../../src
 import { isPlan } from '../../../src/model/actions/plan.ts';
 import { makeHealthyView } from '../views.ts';
 
-function said(end: Pick<StepOutcome, 'status' | 'isFatal'>, flag: boolean, { cancelled = false, isLast = false } = {}) {
+function explainStop(
+  end: Pick<StepOutcome, 'status' | 'isFatal'>,
+  flag: boolean,
+  { cancelled = false, isLast = false } = {},
+) {
   const plan = planDefragmentation(makeHealthyView(), { compaction: false, moveLeader: false, isWholeCluster: true });
   if (!isPlan(plan)) throw new Error(plan.reason);
   const outcomes = plan.steps.slice(0, 1).map((step) => ({ step, text: 'why', ...end }));
@@ -15,13 +19,13 @@ function said(end: Pick<StepOutcome, 'status' | 'isFatal'>, flag: boolean, { can
 }
 
 test('a run that skips members explains the effect of --continue-on-error', () => {
-  expect(said({ status: 'stopped' }, true)).toContain('only while all voters are healthy');
-  expect(said({ status: 'failed', isFatal: true }, true)).toContain('after etcd failed');
-  expect(said({ status: 'failed' }, false)).toContain('=false stops the run');
+  expect(explainStop({ status: 'stopped' }, true)).toContain('only while all voters are healthy');
+  expect(explainStop({ status: 'failed', isFatal: true }, true)).toContain('after etcd failed');
+  expect(explainStop({ status: 'failed' }, false)).toContain('=false stops the run');
 });
 
 test('does not mention the flag when it is irrelevant', () => {
-  expect(said({ status: 'stopped' }, false)).toBeUndefined();
-  expect(said({ status: 'done' }, true, { cancelled: true })).toBeUndefined();
-  expect(said({ status: 'failed', isFatal: true }, true, { isLast: true })).toBeUndefined();
+  expect(explainStop({ status: 'stopped' }, false)).toBeUndefined();
+  expect(explainStop({ status: 'done' }, true, { cancelled: true })).toBeUndefined();
+  expect(explainStop({ status: 'failed', isFatal: true }, true, { isLast: true })).toBeUndefined();
 });

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { parseDefragRule, toRuleVariables } from '../../../src/model/actions/defrag-rule.ts';
 
-/** A whole number is a bigint, a float a number: the two are divided in different ways. */
+/** An integer is a bigint and a float is a number, because Go divides them differently. */
 type Value = bigint | number | boolean;
 
 type Tree =
@@ -10,7 +10,7 @@ type Tree =
   | { readonly sign: string; readonly sides: readonly [Tree] | readonly [Tree, Tree] };
 
 const variables = toRuleVariables({ sizeBytes: 300e6, inUseBytes: 123_456_789, quotaBytes: 2 ** 31 });
-const order = [['||'], ['&&'], ['==', '!='], ['<', '<=', '>', '>='], ['+', '-'], ['*', '/', '%']];
+const precedenceLevels = [['||'], ['&&'], ['==', '!='], ['<', '<=', '>', '>='], ['+', '-'], ['*', '/', '%']];
 
 describe('any text', () => {
   const words = [
@@ -90,25 +90,25 @@ describe('a printed syntax tree', () => {
     number: fc.oneof(
       { depthSize: 'medium' },
       fc.oneof(whole, few, float, named),
-      binary(fc.constantFrom('+', '-', '*', '/', '%'), tie('number')),
-      unary('-', tie('number')),
+      generateBinary(fc.constantFrom('+', '-', '*', '/', '%'), tie('number')),
+      generateUnary('-', tie('number')),
     ),
     condition: fc.oneof(
       { depthSize: 'medium' },
       fc.boolean().map((value): Tree => ({ leaf: String(value), value })),
-      binary(fc.constantFrom('==', '!=', '<', '<=', '>', '>='), tie('number')),
-      binary(fc.constantFrom('==', '!=', '&&', '||'), tie('condition')),
-      unary('!', tie('condition')),
+      generateBinary(fc.constantFrom('==', '!=', '<', '<=', '>', '>='), tie('number')),
+      generateBinary(fc.constantFrom('==', '!=', '&&', '||'), tie('condition')),
+      generateUnary('!', tie('condition')),
     ),
   }));
 
   test('evaluates like the original tree', () => {
     fc.assert(
       fc.property(condition, fc.constantFrom('', ' ', '\n', '/**/'), (tree, space) => {
-        const text = written(tree, space);
+        const text = formatTree(tree, space);
         fc.pre(text.length <= 1000);
         const rule = parseDefragRule(text);
-        const value = meaningOf(tree);
+        const value = evaluateTree(tree);
         if (value === undefined) expect(rule).toMatchObject({ message: 'division by zero: use another number' });
         else expect('matches' in rule ? rule.matches(variables) : rule).toBe(value);
       }),
@@ -119,7 +119,7 @@ describe('a printed syntax tree', () => {
   test('is rejected if it yields a number', () => {
     fc.assert(
       fc.property(number, (tree) => {
-        const text = written(tree, ' ');
+        const text = formatTree(tree, ' ');
         fc.pre(text.length <= 1000);
         expect(parseDefragRule(text)).toHaveProperty('message');
       }),
@@ -127,60 +127,65 @@ describe('a printed syntax tree', () => {
   });
 });
 
-function binary(signs: fc.Arbitrary<string>, side: fc.Arbitrary<Tree>): fc.Arbitrary<Tree> {
+function generateBinary(signs: fc.Arbitrary<string>, side: fc.Arbitrary<Tree>): fc.Arbitrary<Tree> {
   return fc.tuple(signs, side, side).map(([sign, left, right]) => ({ sign, sides: [left, right] }));
 }
 
-function unary(sign: string, side: fc.Arbitrary<Tree>): fc.Arbitrary<Tree> {
+function generateUnary(sign: string, side: fc.Arbitrary<Tree>): fc.Arbitrary<Tree> {
   return side.map((only) => ({ sign, sides: [only] }));
 }
 
-const rankOf = (tree: Tree): number =>
-  'leaf' in tree || tree.sides.length === 1 ? order.length : order.findIndex((signs) => signs.includes(tree.sign));
+const getPrecedence = (tree: Tree): number =>
+  'leaf' in tree || tree.sides.length === 1
+    ? precedenceLevels.length
+    : precedenceLevels.findIndex((signs) => signs.includes(tree.sign));
 
-/** The text of a tree, with parentheses only where the order of the operators asks for them. */
-function written(tree: Tree, space: string): string {
+/** Formats a tree, with parentheses only where operator precedence requires them. */
+function formatTree(tree: Tree, space: string): string {
   if ('leaf' in tree) return tree.leaf;
   const [first, second] = tree.sides;
   const part = (side: Tree, least: number) =>
-    rankOf(side) < least ? `(${written(side, space)})` : written(side, space);
-  if (second === undefined) return `${tree.sign} ${part(first, order.length)}`;
-  const rank = rankOf(tree);
+    getPrecedence(side) < least ? `(${formatTree(side, space)})` : formatTree(side, space);
+  if (second === undefined) return `${tree.sign} ${part(first, precedenceLevels.length)}`;
+  const rank = getPrecedence(tree);
   return `${part(first, rank)}${space}${tree.sign} ${part(second, rank + 1)}`;
 }
 
-/** What Go makes of the tree; undefined where it divides a whole number by zero, in a part that does not count, too. */
-function meaningOf(tree: Tree): Value | undefined {
+/**
+ * Evaluates the tree as Go does. Returns undefined for an integer division by zero, even in a
+ * short-circuited operand.
+ */
+function evaluateTree(tree: Tree): Value | undefined {
   if ('leaf' in tree) return tree.value;
-  const [left, right] = tree.sides.map(meaningOf);
+  const [left, right] = tree.sides.map(evaluateTree);
   if (left === undefined || (tree.sides.length === 2 && right === undefined)) return undefined;
   if (right === undefined)
     return typeof left === 'boolean' ? !left : typeof left === 'bigint' ? BigInt.asIntN(64, -left) : -left;
-  if (typeof left === 'bigint' && typeof right === 'bigint') return wholeValue(tree.sign, left, right);
+  if (typeof left === 'bigint' && typeof right === 'bigint') return applyIntegerOperator(tree.sign, left, right);
   if (typeof left === 'boolean')
     return { '==': left === right, '!=': left !== right, '&&': left && right, '||': left || right }[tree.sign];
-  return floatValue(tree.sign, Number(left), Number(right));
+  return applyFloatOperator(tree.sign, Number(left), Number(right));
 }
 
-function wholeValue(sign: string, left: bigint, right: bigint): Value | undefined {
+function applyIntegerOperator(sign: string, left: bigint, right: bigint): Value | undefined {
   if (sign === '+') return BigInt.asIntN(64, left + right);
   if (sign === '-') return BigInt.asIntN(64, left - right);
   if (sign === '*') return BigInt.asIntN(64, left * right);
   if (sign === '/') return right === 0n ? undefined : BigInt.asIntN(64, left / right);
   if (sign === '%') return right === 0n ? undefined : left % right;
-  return compared(sign, left, right);
+  return compareValues(sign, left, right);
 }
 
-function floatValue(sign: string, left: number, right: number): Value | undefined {
+function applyFloatOperator(sign: string, left: number, right: number): Value | undefined {
   if (sign === '+') return left + right;
   if (sign === '-') return left - right;
   if (sign === '*') return left * right;
   if (sign === '/') return left / right;
   if (sign === '%') return left % right;
-  return compared(sign, left, right);
+  return compareValues(sign, left, right);
 }
 
-function compared<T extends bigint | number>(sign: string, left: T, right: T): boolean | undefined {
+function compareValues<T extends bigint | number>(sign: string, left: T, right: T): boolean | undefined {
   return {
     '==': left === right,
     '!=': left !== right,

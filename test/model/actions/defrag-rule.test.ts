@@ -24,7 +24,7 @@ describe('member variables', () => {
 
 describe('a rule', () => {
   test.each([
-    // What etcd-defrag's own documentation and its users have.
+    // Rules from etcd-defrag's documentation and from its users.
     ['dbSize > dbQuota*80/100 || dbSize - dbSizeInUse > 200*1024*1024', true, true, false],
     ['dbSize > dbQuota*80/100 && dbSize - dbSizeInUse > 200*1024*1024', false, false, false],
     ['dbQuotaUsage > 0.8 || dbSizeFree > 200*1024*1024', true, true, false],
@@ -37,7 +37,7 @@ describe('a rule', () => {
       false,
     ],
   ])('%s', (text, ...expected) => {
-    const { matches } = ruleOf(text);
+    const { matches } = parseRule(text);
     expect([full, sparse, small].map(matches)).toEqual(expected);
   });
 });
@@ -47,7 +47,7 @@ describe('the syntax matches goval:', () => {
     'true',
     '!false',
     '!!true',
-    // Whole numbers are divided as such, and so is nothing where one side is a float.
+    // Division truncates only if both operands are integers.
     '80/100 == 0',
     '80/100.0 == 0.8',
     '-7/2 == -3',
@@ -56,7 +56,8 @@ describe('the syntax matches goval:', () => {
     'dbSize*80/100 == 80',
     'dbSize*(80/100) == 0',
     'dbSizeInUse/dbSize == 0.6',
-    // Multiplication before addition, comparison, equality, && and ||; from the left among equals.
+    // Precedence from highest to lowest: multiplication, addition, comparison, equality, &&, ||. All are
+    // left-associative.
     '1 + 2 * 3 == 7',
     '(1 + 2) * 3 == 9',
     '12 - 7 - 5 == 0',
@@ -69,27 +70,27 @@ describe('the syntax matches goval:', () => {
     'dbSize > -1 && - -1 == 1',
     'dbSize >-1',
     '!(dbSize<-1)',
-    // Numbers in all forms that Go has.
+    // All of Go's number literals.
     '1e3 == 1000 && 1.5E-1 == .15 && 5. == 5',
     '200_000 == 200000',
     '0x1F == 31 && 0b11 == 3 && 0o17 == 15',
     '010 == 8',
-    // Whole numbers have 64 bits and are exact; compared to a float they are rounded.
+    // Integers are exact and have 64 bits. They are rounded when compared with a float.
     '9223372036854775807 + 1 < 0',
     '9007199254740993 != 9007199254740992',
     '9007199254740993 == 9007199254740992.0',
-    // No error: a float may be divided by zero.
+    // Dividing a float by zero is not an error.
     'dbSize/0 > 1e300',
     'dbSize%0 != dbSize%0',
     // Line breaks and comments.
     'dbSize\n\t> 1 // one byte\r\n && /* and\n more */ true',
   ])('%s', (text) =>
-    expect(ruleOf(text).matches(toRuleVariables({ sizeBytes: 100, inUseBytes: 60, quotaBytes: 200 }))).toBe(true),
+    expect(parseRule(text).matches(toRuleVariables({ sizeBytes: 100, inUseBytes: 60, quotaBytes: 200 }))).toBe(true),
   );
 
   test('a zero quota is not an error', () => {
     const variables: RuleVariables = toRuleVariables({ sizeBytes: 100, inUseBytes: 60, quotaBytes: 0 });
-    expect(ruleOf('dbQuotaUsage > 0.8').matches(variables)).toBe(true);
+    expect(parseRule('dbQuotaUsage > 0.8').matches(variables)).toBe(true);
   });
 });
 
@@ -136,7 +137,7 @@ describe('an invalid rule is reported with its position:', () => {
   });
 });
 
-function ruleOf(text: string): DefragRule {
+function parseRule(text: string): DefragRule {
   const rule = parseDefragRule(text);
   if ('message' in rule) throw new Error(`${text}: ${rule.message}`);
   return rule;

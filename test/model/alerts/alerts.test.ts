@@ -2,15 +2,15 @@ import { describe, expect, test } from 'vitest';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { type MemberPlan, makePage, sampleCluster, startTimeMs, toMemberId } from '../samples.ts';
 
-const fsync = (seconds: number, slow: number): MemberPlan => ({
+const makeFsyncPlan = (seconds: number, slow: number): MemberPlan => ({
   page: makePage(seconds, {
     etcd_disk_wal_fsync_duration_seconds: { 0.008: (seconds - slow) * 50, 0.016: 0, 0.032: slow * 50, Infinity: 0 },
   }),
 });
-const lagging = (behind: bigint, seconds = 0): MemberPlan => ({
+const makeLaggingMember = (behind: bigint, seconds = 0): MemberPlan => ({
   status: { raftIndex: 1000n - behind + BigInt(seconds) },
 });
-const at = (seconds: number) => startTimeMs + seconds * 1000;
+const toMs = (seconds: number) => startTimeMs + seconds * 1000;
 
 describe('an alert', () => {
   test('tracks min and max while active, and stays listed once resolved', () => {
@@ -19,13 +19,13 @@ describe('an alert', () => {
       monitor.push(sampleCluster(i * 2, { c: { status: { appliedIndex: BigInt(1000 + i * 2 - backlog) } } }));
     const during = monitor.viewAt(3)?.alerts;
     expect(during).toMatchObject([
-      { check: 'apply-backlog', subjectName: 'c', raisedAt: at(2), min: 600, max: 1000, flaps: 0 },
+      { check: 'apply-backlog', subjectName: 'c', raisedAt: toMs(2), min: 600, max: 1000, flaps: 0 },
     ]);
     expect(during?.[0]?.clearedAt ?? during?.[0]?.absentSince).toBeUndefined();
     const [ending] = monitor.viewAt(5)?.alerts ?? [];
-    expect([ending?.clearedAt, ending?.absentSince]).toEqual([undefined, at(8)]);
+    expect([ending?.clearedAt, ending?.absentSince]).toEqual([undefined, toMs(8)]);
     expect(monitor.viewAt(0)?.alerts).toEqual([]);
-    expect(monitor.latest?.alerts).toMatchObject([{ clearedAt: at(8), min: 600, max: 1000 }]);
+    expect(monitor.latest?.alerts).toMatchObject([{ clearedAt: toMs(8), min: 600, max: 1000 }]);
     expect(monitor.latest?.events.map(({ kind, text }) => `${kind} ${text}`)).toEqual([
       'OK apply backlog is back to normal after at least 6s (max 1k)',
       'WARN apply backlog 600 > 500',
@@ -38,14 +38,18 @@ describe('an alert', () => {
     const alerts = [0, 2, 4, 6].map(
       (seconds) =>
         monitor.push(
-          sampleCluster(seconds, { c: lagging(2000n, seconds), a: lagging(0n, seconds), b: lagging(0n, seconds) }),
+          sampleCluster(seconds, {
+            c: makeLaggingMember(2000n, seconds),
+            a: makeLaggingMember(0n, seconds),
+            b: makeLaggingMember(0n, seconds),
+          }),
         ).alerts.length,
     );
     expect(alerts).toEqual([0, 0, 0, 1]);
-    expect(monitor.latest?.alerts[0]?.raisedAt).toBe(at(0));
+    expect(monitor.latest?.alerts[0]?.raisedAt).toBe(toMs(0));
     const brief = createMonitor({ windowSeconds: 60 });
     for (const [i, behind] of [0n, 2000n, 2000n, 0n, 2000n, 2000n, 0n].entries())
-      brief.push(sampleCluster(i * 2, { c: lagging(behind) }));
+      brief.push(sampleCluster(i * 2, { c: makeLaggingMember(behind) }));
     expect(brief.latest?.alerts).toEqual([]);
   });
 
@@ -58,7 +62,7 @@ describe('an alert', () => {
         return sampleCluster(i * 15, { c: { page } }, { interval: 15 });
       });
     };
-    const raised = (slowIn: readonly number[], bound = '0.032') => {
+    const measureAlerts = (slowIn: readonly number[], bound = '0.032') => {
       const [screen, daemon] = [undefined, 'outlast-window' as const].map((delay) => {
         const monitor = createMonitor({ windowSeconds: 60, alertDelay: delay });
         const seen = pages(slowIn, bound).map(
@@ -68,24 +72,24 @@ describe('an alert', () => {
       });
       return { screen, daemon };
     };
-    // A short burst is an alert on the screen, but not in the daemon.
+    // A short burst raises an alert on the screen, but not in the daemon.
     for (const bursts of [[3], [3, 6, 9]]) {
-      expect(raised(bursts)).toEqual({
+      expect(measureAlerts(bursts)).toEqual({
         screen: { first: 45, forSeconds: 0 },
         daemon: { first: -15, forSeconds: undefined },
       });
     }
-    expect(raised([3, 4, 5, 6, 7, 8, 9])).toEqual({
+    expect(measureAlerts([3, 4, 5, 6, 7, 8, 9])).toEqual({
       screen: { first: 45, forSeconds: 0 },
       daemon: { first: 120, forSeconds: 75 },
     });
-    expect(raised([3], '1.024').daemon).toEqual({ first: 45, forSeconds: 0 });
+    expect(measureAlerts([3], '1.024').daemon).toEqual({ first: 45, forSeconds: 0 });
   });
 
   test('includes the values from before it was raised in min and max', () => {
     const monitor = createMonitor({ windowSeconds: 60 });
     for (const [i, behind] of [2000n, 1200n, 1600n, 3000n, 3000n].entries())
-      monitor.push(sampleCluster(i * 2, { c: lagging(behind, i * 2) }));
+      monitor.push(sampleCluster(i * 2, { c: makeLaggingMember(behind, i * 2) }));
     expect(monitor.latest?.alerts).toMatchObject([{ check: 'follower-lag', min: 1200, max: 3000 }]);
   });
 
@@ -96,8 +100,8 @@ describe('an alert', () => {
       monitor.push(sampleCluster(seconds, down.has(seconds) ? { c: 'down' } : {}));
     const alerts = monitor.latest?.alerts.filter(({ check }) => check === 'member-down');
     expect(alerts).toMatchObject([
-      { raisedAt: at(100), clearedAt: at(102), flaps: 0 },
-      { raisedAt: at(2), clearedAt: at(22), flaps: 2 },
+      { raisedAt: toMs(100), clearedAt: toMs(102), flaps: 0 },
+      { raisedAt: toMs(2), clearedAt: toMs(22), flaps: 2 },
     ]);
   });
 
@@ -110,7 +114,7 @@ describe('an alert', () => {
       );
     const alert = monitor.latest?.alerts[0];
     expect(monitor.latest?.alerts).toHaveLength(1);
-    expect(alert).toMatchObject({ flaps: 9, min: 600, max: 818, raisedAt: at(0), clearedAt: at(220) });
+    expect(alert).toMatchObject({ flaps: 9, min: 600, max: 818, raisedAt: toMs(0), clearedAt: toMs(220) });
     expect(monitor.latest?.events.filter(({ alertKey }) => alertKey === alert?.key)).toHaveLength(8);
   });
 
@@ -126,25 +130,25 @@ describe('an alert', () => {
 
   test('does not resolve when its member stops responding', () => {
     const monitor = createMonitor({ windowSeconds: 4 });
-    for (let i = 0; i < 4; i++) monitor.push(sampleCluster(i * 2, { c: fsync(i * 2, i * 2) }));
+    for (let i = 0; i < 4; i++) monitor.push(sampleCluster(i * 2, { c: makeFsyncPlan(i * 2, i * 2) }));
     for (let i = 4; i < 20; i++) monitor.push(sampleCluster(i * 2, { c: 'down' }));
     const alert = () => monitor.latest?.alerts.find(({ check }) => check === 'wal-fsync-p99');
     expect(alert()).toMatchObject({ subject: toMemberId('c') });
     expect(alert()?.clearedAt).toBeUndefined();
-    for (let i = 20; i < 40; i++) monitor.push(sampleCluster(i * 2, { c: fsync(i * 2, 6) }));
+    for (let i = 20; i < 40; i++) monitor.push(sampleCluster(i * 2, { c: makeFsyncPlan(i * 2, 6) }));
     expect(alert()?.clearedAt).toBeDefined();
   });
 
   test('resolves when its member is removed, but not when all members stop responding', () => {
     const monitor = createMonitor({ windowSeconds: 60 });
-    const cleared = () =>
+    const getClearedAt = () =>
       monitor.latest?.alerts.find(({ check, subject }) => check === 'member-down' && subject === toMemberId('c'))
         ?.clearedAt;
     monitor.push(sampleCluster(0, { c: 'down', a: { status: { errors: ['memberID:5 alarm:NOSPACE '] } } }));
     monitor.push(sampleCluster(2, { a: 'down', b: 'down', c: 'down' }));
     expect(monitor.latest?.alerts.find(({ check }) => check === 'alarm-nospace')?.clearedAt).toBeUndefined();
     monitor.push(sampleCluster(4, { c: 'gone' }));
-    expect(cleared()).toBe(at(4));
+    expect(getClearedAt()).toBe(toMs(4));
   });
 
   test('lists are bounded', () => {

@@ -2,7 +2,10 @@ import { expect, test } from 'vitest';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { type MemberPlan, makePage, sampleCluster, startTimeMs } from '../samples.ts';
 
-const log = (steps: readonly Parameters<typeof sampleCluster>[1][], plan: Parameters<typeof sampleCluster>[2] = {}) => {
+const simulateEventLog = (
+  steps: readonly Parameters<typeof sampleCluster>[1][],
+  plan: Parameters<typeof sampleCluster>[2] = {},
+) => {
   const monitor = createMonitor({ windowSeconds: 60 });
   steps.forEach((over, i) => {
     monitor.push(sampleCluster(i * 2, over, i === steps.length - 1 ? plan : {}));
@@ -12,13 +15,13 @@ const log = (steps: readonly Parameters<typeof sampleCluster>[1][], plan: Parame
     .reverse()
     .slice(1);
 };
-const restarted = (version: string): MemberPlan => ({
+const makeRestartedMember = (version: string): MemberPlan => ({
   page: makePage(1, { process_start_time_seconds: startTimeMs / 1000 + 3, process_cpu_seconds_total: 0.2 }),
   status: { version },
 });
 
 test('a member goes down and recovers', () =>
-  expect(log([{}, { c: 'down' }, { c: 'down' }, {}])).toEqual([
+  expect(simulateEventLog([{}, { c: 'down' }, { c: 'down' }, {}])).toEqual([
     'CRIT c unreachable: connect ECONNREFUSED 10.0.0.1:2379',
     'WARN one more failure stops all writes: 2 of 3 voters healthy',
     'OK c reachable again after 4s',
@@ -26,14 +29,14 @@ test('a member goes down and recovers', () =>
   ]));
 
 test('a member removed while down is not reported as reachable', () =>
-  expect(log([{}, { c: 'down' }, { c: 'gone' }]).filter((line) => / c /.test(line))).toEqual([
+  expect(simulateEventLog([{}, { c: 'down' }, { c: 'gone' }]).filter((line) => / c /.test(line))).toEqual([
     'CRIT c unreachable: connect ECONNREFUSED 10.0.0.1:2379',
     'INFO c was removed from the cluster',
     'OK c is no longer a member',
   ]));
 
 test('each recovery of a flapping member reports the failure count and period', () => {
-  const ends = log([{}, { c: 'down' }, {}, { c: 'down' }, { c: 'down' }, {}]).filter((line) =>
+  const ends = simulateEventLog([{}, { c: 'down' }, {}, { c: 'down' }, { c: 'down' }, {}]).filter((line) =>
     line.includes('reachable'),
   );
   expect(ends.filter((line) => line.startsWith('OK'))).toEqual([
@@ -43,22 +46,26 @@ test('each recovery of a flapping member reports the failure count and period', 
 });
 
 test('a member restarted, with a newer version', () => {
-  expect(log([{}, {}, { c: restarted('3.5.17') }])).toContain('INFO c restarted (3.5.16 -> 3.5.17)');
-  expect(log([{}, {}, { c: restarted('3.5.16') }])).toContain('INFO c restarted');
+  expect(simulateEventLog([{}, {}, { c: makeRestartedMember('3.5.17') }])).toContain(
+    'INFO c restarted (3.5.16 -> 3.5.17)',
+  );
+  expect(simulateEventLog([{}, {}, { c: makeRestartedMember('3.5.16') }])).toContain('INFO c restarted');
   expect(
-    log([{}, { c: 'down' }, { c: restarted('3.5.16') }]).filter((line) => line.includes('restarted')),
+    simulateEventLog([{}, { c: 'down' }, { c: makeRestartedMember('3.5.16') }]).filter((line) =>
+      line.includes('restarted'),
+    ),
   ).toHaveLength(1);
 });
 
 test('a member replaced by a newer version without metrics', () =>
-  expect(log([{ c: { page: false } }, { c: { page: false, status: { version: '3.6.1' } } }])).toContain(
+  expect(simulateEventLog([{ c: { page: false } }, { c: { page: false, status: { version: '3.6.1' } } }])).toContain(
     'INFO c restarted (3.5.16 -> 3.6.1)',
   ));
 
 test('members added, started, promoted, renamed and removed', () => {
   const fresh: MemberPlan = { name: '', clientUrls: [], status: false, page: false, learner: true };
   const learner: MemberPlan = { learner: true };
-  const lines = log([{}, { d: fresh }, { d: learner }, { d: {} }, { d: { name: 'dora' } }, {}]);
+  const lines = simulateEventLog([{}, { d: fresh }, { d: learner }, { d: {} }, { d: { name: 'dora' } }, {}]);
   expect(
     lines.filter((line) => !line.includes('learner, 1k') && !line.includes('caught up') && !line.includes('voters')),
   ).toEqual([
@@ -70,11 +77,12 @@ test('members added, started, promoted, renamed and removed', () => {
   ]);
 });
 
-test('marks', () => expect(log([{}, {}], { marks: [{ at: startTimeMs, text: 'drain c' }] })).toEqual(['MARK drain c']));
+test('marks', () =>
+  expect(simulateEventLog([{}, {}], { marks: [{ at: startTimeMs, text: 'drain c' }] })).toEqual(['MARK drain c']));
 
 test('a sample without a member list removes no members', () => {
   const gone = { a: 'gone', b: 'gone', c: 'gone' } as const;
-  expect(log([{}, gone, {}]).filter((line) => /added|removed/.test(line))).toEqual([]);
+  expect(simulateEventLog([{}, gone, {}]).filter((line) => /added|removed/.test(line))).toEqual([]);
 });
 
 test("an alert line adds its cause and the other member's name, unless already in its text", () => {
@@ -82,8 +90,8 @@ test("an alert line adds its cause and the other member's name, unless already i
   for (const seconds of [0, 2, 4, 6, 8, 10, 12, 14])
     monitor.push(sampleCluster(seconds, seconds > 0 ? { c: 'down' } : {}));
   const events = monitor.latest?.events ?? [];
-  const ofCheck = (check: string) => events.find(({ alertKey }) => alertKey?.startsWith(`${check} `));
-  expect(ofCheck('member-down')).toMatchObject({ kind: 'CRIT', subjectName: 'c', cause: undefined });
-  expect(ofCheck('quorum-margin')).toMatchObject({ kind: 'WARN', cause: expect.stringMatching(/^c: member down/) });
+  const findEvent = (check: string) => events.find(({ alertKey }) => alertKey?.startsWith(`${check} `));
+  expect(findEvent('member-down')).toMatchObject({ kind: 'CRIT', subjectName: 'c', cause: undefined });
+  expect(findEvent('quorum-margin')).toMatchObject({ kind: 'WARN', cause: expect.stringMatching(/^c: member down/) });
   expect(events.filter(({ kind }) => kind === 'INFO' || kind === 'OK').filter(({ cause }) => cause)).toEqual([]);
 });

@@ -8,7 +8,7 @@ import { type MemberPlan, type SamplePlan, sampleCluster, startTimeMs } from '..
 
 type Members = Readonly<Record<string, MemberPlan | 'down' | 'hung' | 'gone'>>;
 
-/** A monitor and its notices, as the daemon connects them. */
+/** Connects a monitor to a notifier, as the daemon does. */
 function startDaemon(options: Partial<MonitorOptions> = {}) {
   const monitor = createMonitor({ windowSeconds: 60, ...options });
   const notices = createNotifier(300);
@@ -28,7 +28,7 @@ function startDaemon(options: Partial<MonitorOptions> = {}) {
 
 const leaderless = { status: { leaderId: undefined, errors: ['etcdserver: no leader'] } };
 const full = { c: { status: { errors: makeAlarmErrors('c', 'NOSPACE') } } };
-/** A member with an apply backlog of so many entries: a warning above 500, critical above 5000. */
+/** A member with an apply backlog of `entries`. Above 500 it is a warning, above 5000 critical. */
 const withBacklog = (seconds: number, entries: number): MemberPlan => ({
   status: { appliedIndex: BigInt(1000 + seconds - entries) },
 });
@@ -105,7 +105,7 @@ describe('an alert is raised', () => {
 });
 
 describe('a configured hold time', () => {
-  /** The first of the polls, ten seconds apart, at which each alert is active while c has a slow disk and a backlog. */
+  /** When each alert is first active while c has a slow disk and a backlog. Polls are ten seconds apart. */
   function findRaiseTimes(alertDelays: Readonly<Record<string, number>>, backlog: number) {
     const poll = startDaemon({ thresholds: { alertDelays } });
     const times: Record<string, number> = {};

@@ -6,27 +6,31 @@ import type { Alert } from '../../../src/model/view/finding.ts';
 import { type MemberPlan, makePage, type SamplePlan, sampleCluster } from '../samples.ts';
 
 type Scene = Readonly<Record<string, MemberPlan | 'down' | 'hung' | 'gone'>>;
-const everything = () => true;
+const acceptAll = () => true;
 
-/** A cluster as a daemon sees it, a sample every 15 seconds unless told otherwise. */
-function watching(repeatSeconds = 300, interval = 15) {
+/** Watches a cluster as the daemon does, by default with a sample every 15 seconds. */
+function startWatching(repeatSeconds = 300, interval = 15) {
   const monitor = createMonitor({ windowSeconds: 60 });
   const notices = createNotifier(repeatSeconds);
   let seconds = -interval;
-  const step = (scene: Scene = {}, says: (alert: Alert) => boolean = everything, plan: Partial<SamplePlan> = {}) => {
+  const step = (
+    scene: Scene = {},
+    shouldReport: (alert: Alert) => boolean = acceptAll,
+    plan: Partial<SamplePlan> = {},
+  ) => {
     seconds += interval;
     const sample = sampleCluster(seconds, scene, { interval, ...plan });
-    return notices.update(monitor.push(sample), sample.mono, says);
+    return notices.update(monitor.push(sample), sample.mono, shouldReport);
   };
-  return { notices, step, reported: (...of: Parameters<typeof step>) => step(...of).reported.map(words) };
+  return { notices, step, reported: (...of: Parameters<typeof step>) => step(...of).reported.map(formatNotification) };
 }
 
-const words = ({ occasion, state, severity, alert }: AlertNotification) =>
+const formatNotification = ({ occasion, state, severity, alert }: AlertNotification) =>
   `${occasion} ${state} ${severity} ${alert.check} ${alert.subjectName}`;
 
 describe('alert notifications', () => {
   test('are sent on each change and after each repeat interval', () => {
-    const { reported, notices } = watching();
+    const { reported, notices } = startWatching();
     expect(reported()).toEqual([]);
     const full = { c: { status: { errors: ['memberID:1 alarm:NOSPACE'] } } } as const;
     const first = reported(full);
@@ -40,10 +44,10 @@ describe('alert notifications', () => {
   });
 
   test('include the cause, endpoint and start time', () => {
-    const { step } = watching(300, 5);
+    const { step } = startWatching(300, 5);
     step();
-    const told = [step({ c: 'down' }), step({ c: 'down' }), step({ c: 'down' }), step({ c: 'down' })];
-    const down = told.flatMap(({ reported }) => reported).find(({ alert }) => alert.check === 'member-down');
+    const notifications = [step({ c: 'down' }), step({ c: 'down' }), step({ c: 'down' }), step({ c: 'down' })];
+    const down = notifications.flatMap(({ reported }) => reported).find(({ alert }) => alert.check === 'member-down');
     expect(down).toMatchObject({
       occasion: 'raised',
       memberId: down?.alert.subject,
@@ -51,12 +55,14 @@ describe('alert notifications', () => {
       cause: { cause: 'member-down', severity: 'critical' },
     });
     expect(down?.alert.raisedAt).toBeLessThan(down?.at ?? 0);
-    const margin = told.flatMap(({ reported }) => reported).find(({ alert }) => alert.check === 'quorum-margin');
+    const margin = notifications
+      .flatMap(({ reported }) => reported)
+      .find(({ alert }) => alert.check === 'quorum-margin');
     expect(margin).toMatchObject({ alert: { subject: 'cluster' }, memberId: undefined });
   });
 
   test('are not sent for a short restart', () => {
-    const { reported, notices } = watching(300, 2);
+    const { reported, notices } = startWatching(300, 2);
     reported();
     for (let sample = 0; sample < 5; sample += 1) {
       expect(reported({ c: 'down' })).toEqual([]);
@@ -66,7 +72,7 @@ describe('alert notifications', () => {
   });
 
   test('are sent on the second missed sample at the default interval, not the first', () => {
-    const { reported } = watching();
+    const { reported } = startWatching();
     reported();
     expect(reported({ c: 'down' })).toEqual([]);
     expect(reported({ c: 'down' })).toEqual([
@@ -76,7 +82,7 @@ describe('alert notifications', () => {
   });
 
   test('are sent immediately on quorum loss', () => {
-    const { reported } = watching(300, 1);
+    const { reported } = startWatching(300, 1);
     reported();
     const alone = { a: { status: { leaderId: undefined, errors: ['etcdserver: no leader'] } } };
     const lines = reported({ ...alone, b: 'down', c: 'down' });
@@ -85,7 +91,7 @@ describe('alert notifications', () => {
   });
 
   test('are not sent for severity info', () => {
-    const { step, notices } = watching();
+    const { step, notices } = startWatching();
     step();
     const restarted = {
       c: { page: makePage(15, { process_start_time_seconds: Date.UTC(2026, 10, 21, 14, 0, 5) / 1000 }) },
@@ -95,7 +101,7 @@ describe('alert notifications', () => {
   });
 
   test('indicate whether the finding is currently measurable', () => {
-    const { step, notices } = watching();
+    const { step, notices } = startWatching();
     const margin = () => notices.firing.find(({ alert }) => alert.check === 'quorum-margin');
     step();
     step({ c: 'down' });
@@ -108,20 +114,20 @@ describe('alert notifications', () => {
   });
 
   test('are unaffected by wall clock jumps', () => {
-    const { reported } = watching();
+    const { reported } = startWatching();
     const full = { c: { status: { errors: ['memberID:1 alarm:NOSPACE'] } } } as const;
     reported(full);
     for (const wallOff of [0, 7200, 7200, -7200, -7200, 0])
-      expect(reported(full, everything, { wallOff }).filter((line) => line.includes('alarm-nospace'))).toEqual([]);
+      expect(reported(full, acceptAll, { wallOff }).filter((line) => line.includes('alarm-nospace'))).toEqual([]);
   });
 
   test('fire and resolve by elapsed time, regardless of the wall clock', () => {
-    const { reported } = watching(300, 2);
+    const { reported } = startWatching(300, 2);
     const lagging = { c: { status: { raftIndex: -1000n } } };
     const lag = (scene: Scene, wallOff: number) =>
-      reported(scene, everything, { wallOff }).filter((line) => line.includes('follower-lag'));
+      reported(scene, acceptAll, { wallOff }).filter((line) => line.includes('follower-lag'));
     lag({}, 0);
-    // It has to hold for five seconds: an hour that the clock skips is none of them, and one it goes back takes none away.
+    // The condition must hold for five seconds. A one-hour jump of the wall clock, in either direction, has no effect.
     const raised = [0, 3600, 3600, -3600, -3600].map((wallOff) => lag(lagging, wallOff).length);
     expect(raised.slice(0, 3)).toEqual([0, 0, 0]);
     expect(raised.reduce((sum, lines) => sum + lines)).toBe(1);
@@ -130,22 +136,22 @@ describe('alert notifications', () => {
   });
 
   test('are sent when the alert worsens, but not when it improves', () => {
-    const { reported } = watching(300, 15);
-    const used = (ratio: number): Scene =>
+    const { reported } = startWatching(300, 15);
+    const makeUsageScene = (ratio: number): Scene =>
       Object.fromEntries(
         ['a', 'b', 'c'].map((name) => [
           name,
           { status: { dbSizeBytes: ratio * 2147483648, dbInUseBytes: ratio * 2147483648 } },
         ]),
       );
-    const of = (ratio: number) => reported(used(ratio)).filter((line) => /quota-used a/.test(line));
+    const of = (ratio: number) => reported(makeUsageScene(ratio)).filter((line) => /quota-used a/.test(line));
     for (let sample = 0; sample < 3; sample += 1) of(0.1);
     const lines = [...of(0.82), ...of(0.82), ...of(0.97), ...of(0.97), ...of(0.82), ...of(0.97)];
     expect(lines).toEqual(['raised firing warning quota-used a', 'worse firing critical quota-used a']);
   });
 
   test('treat a recurrence over 30 seconds after resolution as a new alert', () => {
-    const { step } = watching(300, 15);
+    const { step } = startWatching(300, 15);
     const full = { c: { status: { errors: ['memberID:1 alarm:NOSPACE'] } } } as const;
     const occasions = (scene: Scene) =>
       step(scene).changes.flatMap(({ occasion, alert }) => (alert.check === 'alarm-nospace' ? [occasion] : []));
@@ -160,7 +166,7 @@ describe('alert notifications', () => {
   });
 
   test('are limited to repeats and one resolution while the alert flaps', () => {
-    const { reported } = watching(300, 15);
+    const { reported } = startWatching(300, 15);
     const full = { c: { status: { errors: ['memberID:1 alarm:NOSPACE'] } } } as const;
     const lines: string[] = [];
     for (let turn = 0; turn < 20; turn += 1) {
@@ -177,36 +183,38 @@ describe('alert notifications', () => {
 
 describe('several daemons', () => {
   const full = { c: { status: { errors: ['memberID:1 alarm:NOSPACE'] } } } as const;
-  const nobody = () => false;
+  const rejectAll = () => false;
   const nospace = (lines: readonly string[]) => lines.filter((line) => line.includes('alarm-nospace'));
 
   test('one that does not report an alert still tracks and counts it', () => {
-    const { step, notices } = watching();
-    const told = step(full, nobody);
-    expect(told.reported).toEqual([]);
-    expect(nospace(told.changes.map(words))).toEqual(['raised firing critical alarm-nospace cluster']);
+    const { step, notices } = startWatching();
+    const notifications = step(full, rejectAll);
+    expect(notifications.reported).toEqual([]);
+    expect(nospace(notifications.changes.map(formatNotification))).toEqual([
+      'raised firing critical alarm-nospace cluster',
+    ]);
     expect(notices.firing.length).toBeGreaterThan(0);
-    expect(step({}, nobody).reported).toEqual([]);
+    expect(step({}, rejectAll).reported).toEqual([]);
   });
 
   test('one that takes over reports firing alerts once, and the other does not resolve them', () => {
-    const [old, young] = [watching(), watching()];
+    const [old, young] = [startWatching(), startWatching()];
     expect(nospace(old.reported(full))).toHaveLength(1);
-    expect(nospace(young.reported(full, nobody))).toEqual([]);
+    expect(nospace(young.reported(full, rejectAll))).toEqual([]);
     for (let sample = 0; sample < 4; sample += 1) {
-      expect(nospace(old.reported(full, nobody))).toEqual([]);
+      expect(nospace(old.reported(full, rejectAll))).toEqual([]);
       expect(nospace(young.reported(full))).toEqual(
         sample === 0 ? ['raised firing critical alarm-nospace cluster'] : [],
       );
     }
-    expect(nospace(old.reported({}, nobody))).toEqual([]);
+    expect(nospace(old.reported({}, rejectAll))).toEqual([]);
     expect(nospace(young.reported({}))).toEqual(['cleared resolved critical alarm-nospace cluster']);
   });
 
   test('both resolve an alert that ends during a takeover', () => {
-    const old = watching();
+    const old = startWatching();
     old.reported(full);
-    expect(nospace(old.reported({}, nobody))).toEqual(['cleared resolved critical alarm-nospace cluster']);
+    expect(nospace(old.reported({}, rejectAll))).toEqual(['cleared resolved critical alarm-nospace cluster']);
   });
 });
 
@@ -223,14 +231,16 @@ test("the daemon's alert about itself also repeats, and resolves on the next sam
     ...{ text: 'no sample', remedy: '', source: '' },
   };
   const alert: Alert = { ...finding, key: 'own', raisedAt: 0, flaps: 0, finding };
-  expect(notices.raiseSelfAlert(alert, 0, 0).reported.map(words)).toEqual(['raised firing critical stale etcdoc']);
+  expect(notices.raiseSelfAlert(alert, 0, 0).reported.map(formatNotification)).toEqual([
+    'raised firing critical stale etcdoc',
+  ]);
   expect(notices.raiseSelfAlert(alert, 30_000, 30_000).reported).toEqual([]);
-  expect(notices.raiseSelfAlert(alert, 60_000, 60_000).reported.map(words)).toEqual([
+  expect(notices.raiseSelfAlert(alert, 60_000, 60_000).reported.map(formatNotification)).toEqual([
     'repeated firing critical stale etcdoc',
   ]);
   const monitor = createMonitor({ windowSeconds: 60 });
-  const next = (seconds: number) => notices.update(monitor.push(sampleCluster(seconds)), seconds * 1000, everything);
-  expect(next(61).reported.map(words)).toEqual(['cleared resolved critical stale etcdoc']);
+  const next = (seconds: number) => notices.update(monitor.push(sampleCluster(seconds)), seconds * 1000, acceptAll);
+  expect(next(61).reported.map(formatNotification)).toEqual(['cleared resolved critical stale etcdoc']);
   expect(next(62).reported).toEqual([]);
 });
 

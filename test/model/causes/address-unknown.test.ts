@@ -21,11 +21,11 @@ test('no voter is safe to stop while one is unknown, including that one', () => 
 });
 
 test('members found anyway are info, and not a cause on K3s and RKE2', () => {
-  const named = (ending: string) =>
+  const simulateNameSuffix = (ending: string) =>
     simulateView(4, () => Object.fromEntries([...'abc'].map((one) => [one, { ...onLocalhost, name: one + ending }])));
-  expect(named('').causes).toMatchObject([{ cause: 'address-unknown', severity: 'info' }]);
-  expect(named('-0a1b2c3d').causes).toEqual([]);
-  expect(named('-0a1b2c3d').findings).toContainEqual(
+  expect(simulateNameSuffix('').causes).toMatchObject([{ cause: 'address-unknown', severity: 'info' }]);
+  expect(simulateNameSuffix('-0a1b2c3d').causes).toEqual([]);
+  expect(simulateNameSuffix('-0a1b2c3d').findings).toContainEqual(
     expect.objectContaining({ check: 'address-unknown', severity: 'info' }),
   );
 });

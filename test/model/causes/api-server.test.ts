@@ -8,10 +8,12 @@ import { listSeriousCauses, type MemberPlans, makeView, planAll, simulateSamples
 
 const minute = 60_000;
 const day = 1440 * minute;
-const startedAt = (seconds: number) => ({ process_start_time_seconds: startTimeMs / 1000 + seconds });
+const makeStartTime = (seconds: number) => ({ process_start_time_seconds: startTimeMs / 1000 + seconds });
 
 /** A member of a cluster without writes. */
-const quiet = (at: number, page = {}): MemberPlan => ({ page: makePage(at, { etcd_mvcc_put_total: 7, ...page }) });
+const makeIdleMember = (at: number, page = {}): MemberPlan => ({
+  page: makePage(at, { etcd_mvcc_put_total: 7, ...page }),
+});
 
 const withLeases = (samples: readonly ClusterSample[], renewedAt: (at: number) => number, problem?: string) =>
   samples.map((sample): ClusterSample => {
@@ -19,7 +21,7 @@ const withLeases = (samples: readonly ClusterSample[], renewedAt: (at: number) =
     return { ...sample, controlPlane: { readAt: sample.at, leases, problem } };
   });
 
-const longAgo = () => startTimeMs - 10 * minute;
+const getStaleRenewalTime = () => startTimeMs - 10 * minute;
 const isStale = (samples: readonly ClusterSample[]) =>
   makeView(samples).findings.some(({ check }) => check === 'leases-stale');
 
@@ -27,7 +29,9 @@ describe('leases that are not renewed', () => {
   const busy = planAll((at) => ({ page: makePage(at), status: { revision: BigInt(900 + at) } }));
 
   test('take the headline of a single check', () => {
-    const view = makeView(withLeases(simulateSamples(4, planAll(quiet)), longAgo), { distribution: 'kubeadm' });
+    const view = makeView(withLeases(simulateSamples(4, planAll(makeIdleMember)), getStaleRenewalTime), {
+      distribution: 'kubeadm',
+    });
     const { badge, headline, effect, why, do: steps } = getDiagnosis(view);
     expect([badge.label, headline]).toEqual(['UNHEALTHY', expect.stringMatching(/^Kubernetes has stopped writing/)]);
     expect(effect).not.toMatch(/writes work/);
@@ -36,13 +40,13 @@ describe('leases that are not renewed', () => {
   });
 
   test('are found from node leases alone', () => {
-    const plans = planAll((at) => ({ ...quiet(at), node: { kubeletAt: longAgo() } }));
+    const plans = planAll((at) => ({ ...makeIdleMember(at), node: { kubeletAt: getStaleRenewalTime() } }));
     const samples = simulateSamples(16, plans).map((one) => ({ ...one, controlPlane: { readAt: one.at, leases: [] } }));
     expect(isStale(samples)).toBe(true);
   });
 
   test('are found beside other writers once they were seen unchanged', () => {
-    expect([4, 60].map((seconds) => isStale(withLeases(simulateSamples(seconds, busy), longAgo)))).toEqual([
+    expect([4, 60].map((seconds) => isStale(withLeases(simulateSamples(seconds, busy), getStaleRenewalTime)))).toEqual([
       false,
       true,
     ]);
@@ -50,23 +54,27 @@ describe('leases that are not renewed', () => {
 
   test('are reported two minutes after quorum has returned', () => {
     const plans: MemberPlans = (at) =>
-      at < 10 ? { a: { ...quiet(at), status: { leaderId: undefined } }, b: 'hung', c: 'hung' } : planAll(quiet)(at);
-    const results = [8, 120, 132].map((seconds) => isStale(withLeases(simulateSamples(seconds, plans), longAgo)));
+      at < 10
+        ? { a: { ...makeIdleMember(at), status: { leaderId: undefined } }, b: 'hung', c: 'hung' }
+        : planAll(makeIdleMember)(at);
+    const results = [8, 120, 132].map((seconds) =>
+      isStale(withLeases(simulateSamples(seconds, plans), getStaleRenewalTime)),
+    );
     expect(results).toEqual([false, false, true]);
   });
 
   const full = { errors: [`memberID:${BigInt(`0x${toMemberId('a')}`)} alarm:NOSPACE `] };
   const behind = { offsetSeconds: -600, errorSeconds: 0.5 };
   test.each<[string, readonly ClusterSample[]]>([
-    ['a short pause', withLeases(simulateSamples(60, planAll(quiet)), () => startTimeMs)],
+    ['a short pause', withLeases(simulateSamples(60, planAll(makeIdleMember)), () => startTimeMs)],
     [
       'a reboot',
       withLeases(
         simulateSamples(
           60,
-          planAll((at) => quiet(at, startedAt(-30))),
+          planAll((at) => makeIdleMember(at, makeStartTime(-30))),
         ),
-        longAgo,
+        getStaleRenewalTime,
       ),
     ],
     ['a slow clock of the holders', withLeases(simulateSamples(200, busy), (at) => at - 10 * minute)],
@@ -75,24 +83,27 @@ describe('leases that are not renewed', () => {
       withLeases(
         simulateSamples(
           4,
-          planAll((at) => ({ ...quiet(at), clock: behind })),
+          planAll((at) => ({ ...makeIdleMember(at), clock: behind })),
         ),
-        longAgo,
+        getStaleRenewalTime,
       ),
     ],
-    ['encrypted leases', withLeases(simulateSamples(60, planAll(quiet)), longAgo, 'leases are encrypted')],
+    [
+      'encrypted leases',
+      withLeases(simulateSamples(60, planAll(makeIdleMember)), getStaleRenewalTime, 'leases are encrypted'),
+    ],
     [
       'an alarm',
       withLeases(
         simulateSamples(
           60,
-          planAll((at) => ({ ...quiet(at), status: full })),
+          planAll((at) => ({ ...makeIdleMember(at), status: full })),
         ),
-        longAgo,
+        getStaleRenewalTime,
       ),
     ],
-    ['a store without leases', simulateSamples(200, planAll(quiet))],
-    ['one sample', withLeases([sampleCluster(0)], longAgo)],
+    ['a store without leases', simulateSamples(200, planAll(makeIdleMember))],
+    ['one sample', withLeases([sampleCluster(0)], getStaleRenewalTime)],
   ])('are not reported for %s', (_, samples) => {
     expect(isStale(samples)).toBe(false);
   });
@@ -100,7 +111,10 @@ describe('leases that are not renewed', () => {
 
 describe("the API server's client certificate", () => {
   const file = (notAfter: number): CertificateSample => ({ what: 'client.crt', notAfter, isOfApiServer: true });
-  const local: MemberPlans = (at) => ({ ...planAll(quiet)(at), a: { ...quiet(at), host: makeHostSample(at) } });
+  const local: MemberPlans = (at) => ({
+    ...planAll(makeIdleMember)(at),
+    a: { ...makeIdleMember(at), host: makeHostSample(at) },
+  });
   const build = (certificates: readonly CertificateSample[], plans = local) =>
     simulateSamples(20, plans, () => ({ certificates }));
   const diagnose = (samples: readonly ClusterSample[]) => getDiagnosis(makeView(samples, { distribution: 'kubeadm' }));
@@ -124,7 +138,7 @@ describe("the API server's client certificate", () => {
   });
 
   test('explains stale leases', () => {
-    const view = makeView(withLeases(build([file(startTimeMs - 20 * minute)]), longAgo));
+    const view = makeView(withLeases(build([file(startTimeMs - 20 * minute)]), getStaleRenewalTime));
     expect(listSeriousCauses(view).map(({ headline }) => headline)).toEqual([rejected]);
   });
 
@@ -163,7 +177,9 @@ describe('with a client that etcd keeps rejecting', () => {
 
   test('the log proves that the expired certificate is rejected', () => {
     const expired = { what: 'API server client /a.crt', notAfter: startTimeMs - minute, isOfApiServer: true };
-    const view = makeView(withRejections(simulateSamples(4, planAll(quiet)), 'certificate-expired', [expired]));
+    const view = makeView(
+      withRejections(simulateSamples(4, planAll(makeIdleMember)), 'certificate-expired', [expired]),
+    );
     const { headline, why, others } = getDiagnosis(view);
     expect(headline).toBe("The API server's client certificate has expired: etcd rejects it.");
     expect([why[0], others]).toEqual(['etcd logged at least 300 times in 1m00s: rejected connection', []]);
@@ -171,14 +187,16 @@ describe('with a client that etcd keeps rejecting', () => {
 
   test('a rejection now precedes an expiry next month', () => {
     const expiring = { what: 'API server client /a.crt', notAfter: startTimeMs + 20 * day, isOfApiServer: true };
-    const samples = withRejections(simulateSamples(4, planAll(quiet)), 'tls-refused', [expiring], 'warning');
+    const samples = withRejections(simulateSamples(4, planAll(makeIdleMember)), 'tls-refused', [expiring], 'warning');
     expect(getDiagnosis(makeView(samples)).headline).toBe('a: rejected (repeated in its log).');
     // Without writes, a rejected client on a Kubernetes node is an outage.
     expect(getDiagnosis(makeView(withLeases(samples, (at) => at - minute))).badge.label).toBe('UNHEALTHY');
   });
 
   test('the log explains the stale leases', () => {
-    const view = makeView(withRejections(withLeases(simulateSamples(4, planAll(quiet)), longAgo), 'tls-refused'));
+    const view = makeView(
+      withRejections(withLeases(simulateSamples(4, planAll(makeIdleMember)), getStaleRenewalTime), 'tls-refused'),
+    );
     expect(getDiagnosis(view)).toMatchObject({ headline: expect.stringContaining('TLS between'), others: [] });
   });
 });

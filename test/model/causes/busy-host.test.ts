@@ -14,10 +14,10 @@ import {
   summarizeCauses,
 } from './views.ts';
 
-const late = (at: number): Page => makePage(at, { etcd_server_slow_apply_total: at });
-const slowDisk = (at: number): Page => makeSlowPage(at, 0.064, 0.128);
-/** b has this page, on a host like this. */
-const viewWith = (page: (at: number) => Page, perSecond: HostStats, now: HostStats = {}) =>
+const makeSlowApplyPage = (at: number): Page => makePage(at, { etcd_server_slow_apply_total: at });
+const makeSlowDiskPage = (at: number): Page => makeSlowPage(at, 0.064, 0.128);
+/** Simulates a cluster in which b has the given metrics page and host statistics. */
+const simulateHost = (page: (at: number) => Page, perSecond: HostStats, now: HostStats = {}) =>
   simulateView(80, (at) => ({ b: { page: page(at), host: makeHostSample(at, perSecond, now) } }));
 
 const silent = { status: false, page: false, error: 'timeout' } as const;
@@ -25,11 +25,11 @@ const starved = { busySeconds: 2, etcdWaitSeconds: 4 };
 const unseen = { etcdWaitSeconds: undefined, etcdTurns: undefined };
 
 describe('host stats', () => {
-  const readingsOf = (view: ReturnType<typeof simulateView>) =>
+  const getReadings = (view: ReturnType<typeof simulateView>) =>
     view.members.find(({ label }) => label === 'b')?.readings;
 
   test('are computed over the window', () => {
-    const readings = readingsOf(viewWith(makePage, { ...starved, busySeconds: 1.5, stolenSeconds: 0.2 }));
+    const readings = getReadings(simulateHost(makePage, { ...starved, busySeconds: 1.5, stolenSeconds: 0.2 }));
     expect(readings?.hostCpuRatio).toMatchObject({ value: 0.75, level: 'ok', windowSeconds: 60 });
     expect(readings?.hostCpuStolenRatio.value).toBeCloseTo(0.1);
     expect(readings?.cpuWaitSeconds.value).toBeCloseTo(0.04);
@@ -39,13 +39,13 @@ describe('host stats', () => {
   test('are not compared across a restart of etcd', () => {
     const host = (at: number) =>
       at < 70 ? makeHostSample(at) : makeHostSample(at, starved, { etcdStartSeconds: 5069 });
-    const readings = readingsOf(simulateView(80, (at) => ({ b: { host: host(at) } })));
+    const readings = getReadings(simulateView(80, (at) => ({ b: { host: host(at) } })));
     expect(readings?.cpuWaitSeconds).toMatchObject({ value: 0.04, windowSeconds: 10 });
   });
 
   test("still give rates if the daemon's interval exceeds the window", () => {
     const plans = (at: number) => ({ b: { host: makeHostSample(at - (at % 30)) } });
-    expect(readingsOf(simulateView(58, plans, undefined, { windowSeconds: 10 }))?.hostCpuRatio.value).toBeCloseTo(0.1);
+    expect(getReadings(simulateView(58, plans, undefined, { windowSeconds: 10 }))?.hostCpuRatio.value).toBeCloseTo(0.1);
   });
 
   test('are not reported as missing where they cannot be read', () => {
@@ -83,7 +83,7 @@ describe('a busy host', () => {
     ['CPU steal is high', 'medium', { stolenSeconds: 1.2 }, {}, '60%', 'credits'],
     ['the host is overloaded', 'medium', { ...unseen, busySeconds: 2 }, {}, 'host CPU usage is 100%', 'top'],
   ])('explains a slow member: %s, %s', (what, confidence, perSecond, now, evidence, step) => {
-    const { causes } = viewWith(late, perSecond, now);
+    const { causes } = simulateHost(makeSlowApplyPage, perSecond, now);
     expect(summarizeCauses(causes)).toEqual([`busy-host b ${confidence}`]);
     const lacks = what === 'the host is swapping' ? 'etcd on b is short of memory' : 'b is starved of CPU';
     expect(causes[0]?.headline).toBe(`${lacks}: ${what}.`);
@@ -92,8 +92,8 @@ describe('a busy host', () => {
   });
 
   test('explains nothing while etcd is scheduled promptly or barely runs', () => {
-    expect(viewWith(late, { busySeconds: 2, etcdWaitSeconds: 0.4 }).causes).toEqual([]);
-    expect(viewWith(late, { etcdWaitSeconds: 0.03, etcdTurns: 1 }).causes).toEqual([]);
+    expect(simulateHost(makeSlowApplyPage, { busySeconds: 2, etcdWaitSeconds: 0.4 }).causes).toEqual([]);
+    expect(simulateHost(makeSlowApplyPage, { etcdWaitSeconds: 0.03, etcdTurns: 1 }).causes).toEqual([]);
   });
 
   test('is not suspected if another member is healthy on an equally busy host', () => {
@@ -101,17 +101,20 @@ describe('a busy host', () => {
     expect(
       simulateView(80, (at) => ({
         ...stolen(at),
-        b: { host: makeHostSample(at, { stolenSeconds: 1.2 }), page: late(at) },
+        b: { host: makeHostSample(at, { stolenSeconds: 1.2 }), page: makeSlowApplyPage(at) },
       })).causes,
     ).toEqual([]);
   });
 
   test('replaces a slow disk as the cause only if the wait accounts for it', () => {
-    const first = (...given: Parameters<typeof viewWith>) => viewWith(...given).causes.map(({ cause }) => cause);
-    expect(first(slowDisk, starved)).toEqual(['busy-host']);
-    expect(first(slowDisk, { busySeconds: 2, etcdWaitSeconds: 0.4, stolenSeconds: 1.2 })).toEqual(['slow-disk']);
-    expect(first(slowDisk, { ...unseen, busySeconds: 2 })).toEqual(['slow-disk']);
-    expect(first(slowDisk, { ...starved, diskRequests: 50, diskRequestSeconds: 2.5 })).toEqual(['slow-disk']);
+    const first = (...given: Parameters<typeof simulateHost>) =>
+      simulateHost(...given).causes.map(({ cause }) => cause);
+    expect(first(makeSlowDiskPage, starved)).toEqual(['busy-host']);
+    expect(first(makeSlowDiskPage, { busySeconds: 2, etcdWaitSeconds: 0.4, stolenSeconds: 1.2 })).toEqual([
+      'slow-disk',
+    ]);
+    expect(first(makeSlowDiskPage, { ...unseen, busySeconds: 2 })).toEqual(['slow-disk']);
+    expect(first(makeSlowDiskPage, { ...starved, diskRequests: 50, diskRequestSeconds: 2.5 })).toEqual(['slow-disk']);
     expect(first((at) => makeSlowPage(at, 2.048, 2.048), starved)).toEqual(['slow-disk']);
   });
 
@@ -124,32 +127,35 @@ describe('a busy host', () => {
 });
 
 describe('a CPU limit', () => {
-  /** A limit from second `from` to second `to`. Before it the member has so many turns that their average says nothing. */
-  const limited = (at: number, from: number, to = at) => {
+  /**
+   * A CPU limit from second `from` to `to`. The many time slices before it make the overall average wait
+   * meaningless.
+   */
+  const makeThrottledHost = (at: number, from: number, to = at) => {
     const seconds = Math.max(0, Math.min(at, to) - from);
     const counts = { etcdThrottles: 10 * seconds, etcdWaitSeconds: 2 * seconds, etcdTurns: 2000 * at - 1950 * seconds };
     return makeHostSample(at, {}, counts);
   };
-  const headlines = ({ causes }: ClusterView) => causes.map(({ headline }) => headline);
+  const listHeadlines = ({ causes }: ClusterView) => causes.map(({ headline }) => headline);
 
   test('is reported within seconds, once for all members', () => {
     const view = simulateView(
       66,
-      planAll((at) => ({ host: limited(at, 60), status: { rttSeconds: at > 60 ? 0.4 : 0.002 } })),
+      planAll((at) => ({ host: makeThrottledHost(at, 60), status: { rttSeconds: at > 60 ? 0.4 : 0.002 } })),
     );
-    expect(headlines(view)).toEqual(['All 3 members are starved of CPU: its CPU limit is too low.']);
+    expect(listHeadlines(view)).toEqual(['All 3 members are starved of CPU: its CPU limit is too low.']);
   });
 
   test('distinguishes a CPU-starved member from a frozen one', () => {
     const first = (to?: number) =>
-      simulateView(80, (at) => ({ b: { ...(at > 20 && silent), host: limited(at, 20, to) } })).causes[0];
+      simulateView(80, (at) => ({ b: { ...(at > 20 && silent), host: makeThrottledHost(at, 20, to) } })).causes[0];
     expect(first()).toMatchObject({ cause: 'busy-host', subjectName: 'b', severity: 'critical' });
     expect(first(70)).toMatchObject({ cause: 'member-hung', subjectName: 'b' });
   });
 
   test('ranks below a member that is down', () => {
     const view = simulateView(80, (at) => ({
-      b: { page: late(at), host: limited(at, 20) },
+      b: { page: makeSlowApplyPage(at), host: makeThrottledHost(at, 20) },
       ...(at > 20 && { c: 'down' }),
     }));
     expect(view.causes.map(({ cause }) => cause)).toEqual(['member-down', 'busy-host']);
@@ -159,16 +165,16 @@ describe('a CPU limit', () => {
     const page = (at: number) => makeRttPage(at, ['a', 'b', 'c'], 0.2);
     const view = simulateView(
       100,
-      planAll((at) => ({ host: limited(at, 10, 70), page: page(at) })),
+      planAll((at) => ({ host: makeThrottledHost(at, 10, 70), page: page(at) })),
     );
-    expect(headlines(view)).toEqual([expect.stringMatching(/^All 3 members were starved of CPU until 2\ds ago/)]);
+    expect(listHeadlines(view)).toEqual([expect.stringMatching(/^All 3 members were starved of CPU until 2\ds ago/)]);
   });
 });
 
 describe('from another host', () => {
-  const uneven = (at: number) => [0.03, 0.44, 0.23, 0.64][(at / 2) % 4] ?? 0;
-  /** Status of b takes so long, and its metrics page so long or for ever. */
-  const causesWith = (status: (at: number) => number, pageSeconds: number, page: (at: number) => Page) => {
+  const getUnevenRtt = (at: number) => [0.03, 0.44, 0.23, 0.64][(at / 2) % 4] ?? 0;
+  /** The causes for the given response times of b's Status call and metrics page. The page can also time out. */
+  const simulateCauses = (status: (at: number) => number, pageSeconds: number, page: (at: number) => Page) => {
     const samples = simulateSamples(80, (at) => ({
       b: {
         status: { rttSeconds: status(at) },
@@ -188,20 +194,20 @@ describe('from another host', () => {
   };
 
   test('slow, jittery responses from an internally slow member suggest CPU starvation', () => {
-    const [cause] = causesWith(uneven, 0.9, late);
+    const [cause] = simulateCauses(getUnevenRtt, 0.9, makeSlowApplyPage);
     expect(cause?.headline).toBe('b is probably starved of CPU.');
     expect(cause?.do.map(formatStep)[0]).toMatch(/^on b: grep .*nr_throttled/);
   });
 
   test('without its metrics, the network is also suspected', () => {
-    const [cause] = causesWith(uneven, Number.POSITIVE_INFINITY, makePage);
+    const [cause] = simulateCauses(getUnevenRtt, Number.POSITIVE_INFINITY, makePage);
     expect(cause?.headline).toBe('b responds slowly: CPU starvation or a bad network.');
   });
 
   test('high latency, packet loss and a slow disk keep their own diagnoses', () => {
-    const names = (...given: Parameters<typeof causesWith>) => causesWith(...given).map(({ cause }) => cause);
-    expect(names((at) => (at === 0 ? 0.6 : 0.2), 0.9, late)).toEqual([]);
-    expect(names(uneven, 0.9, (at) => makeRttPage(at, ['a', 'c'], 0.2))).toEqual(['slow-network']);
-    expect(names(uneven, 0.9, slowDisk)).toEqual(['slow-disk']);
+    const names = (...given: Parameters<typeof simulateCauses>) => simulateCauses(...given).map(({ cause }) => cause);
+    expect(names((at) => (at === 0 ? 0.6 : 0.2), 0.9, makeSlowApplyPage)).toEqual([]);
+    expect(names(getUnevenRtt, 0.9, (at) => makeRttPage(at, ['a', 'c'], 0.2))).toEqual(['slow-network']);
+    expect(names(getUnevenRtt, 0.9, makeSlowDiskPage)).toEqual(['slow-disk']);
   });
 });

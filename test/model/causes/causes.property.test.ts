@@ -21,7 +21,11 @@ const member = fc.oneof(
 
 type Plan = Exclude<typeof member extends fc.Arbitrary<infer T> ? T : never, string>;
 
-function planOf(name: string, { disk, metrics, leader, lag, learner, nospace, size }: Plan, at: number): MemberPlan {
+function toMemberPlan(
+  name: string,
+  { disk, metrics, leader, lag, learner, nospace, size }: Plan,
+  at: number,
+): MemberPlan {
   const status = {
     leaderId: leader && toMemberId(leader),
     raftIndex: BigInt(10_000 - lag),
@@ -32,22 +36,22 @@ function planOf(name: string, { disk, metrics, leader, lag, learner, nospace, si
   return { learner, status, page: metrics ? page : false };
 }
 
-/** Whatever befalls three members for some samples. */
-const course = fc.array(fc.record({ a: member, b: member, c: member, stay: fc.integer({ min: 1, max: 8 }) }), {
+/** A random sequence of states of three members, each lasting a few samples. */
+const stateSequence = fc.array(fc.record({ a: member, b: member, c: member, stay: fc.integer({ min: 1, max: 8 }) }), {
   minLength: 1,
   maxLength: 6,
 });
 
 test('every cause has a supporting finding or reading, and no two share a finding', () => {
   fc.assert(
-    fc.property(course, (acts) => {
+    fc.property(stateSequence, (acts) => {
       const actsBySample = acts.flatMap((act) => Array.from({ length: act.stay }, () => act));
       const samples = actsBySample.map((act, index): ClusterSample => {
         const at = index * 2;
         const planned: Record<string, MemberPlan | 'down' | 'hung' | 'gone'> = {};
         for (const name of ['a', 'b', 'c'] as const) {
           const plan = act[name];
-          planned[name] = typeof plan === 'string' ? plan : planOf(name, plan, at);
+          planned[name] = typeof plan === 'string' ? plan : toMemberPlan(name, plan, at);
         }
         return sampleCluster(at, planned);
       });

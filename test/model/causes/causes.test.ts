@@ -19,8 +19,8 @@ import {
   summarizeCauses,
 } from './views.ts';
 
-const status = (over: Partial<StatusSample>): Partial<StatusSample> => over;
-const nospace = status({ errors: [`memberID:${BigInt(`0x${toMemberId('b')}`)} alarm:NOSPACE `] });
+const makeStatus = (over: Partial<StatusSample>): Partial<StatusSample> => over;
+const nospace = makeStatus({ errors: [`memberID:${BigInt(`0x${toMemberId('b')}`)} alarm:NOSPACE `] });
 
 describe("an incident's cause comes first, with nothing else above info", () => {
   test.each<[string, number, MemberPlans, string]>([
@@ -271,15 +271,15 @@ describe("an incident's cause comes first, with nothing else above info", () => 
 });
 
 describe('a non-incident has no cause above info', () => {
-  const restarted = (at: number, from: number) =>
+  const makeRestartedPage = (at: number, from: number) =>
     makePage(
       at,
       at < from ? {} : { process_start_time_seconds: startTimeMs / 1000 + from, process_cpu_seconds_total: at - from },
     );
-  const awayFor =
+  const planOutage =
     (name: string, from: number, until: number): MemberPlans =>
     (at) =>
-      at >= from && at < until ? { [name]: 'down' as const } : { [name]: { page: restarted(at, until) } };
+      at >= from && at < until ? { [name]: 'down' as const } : { [name]: { page: makeRestartedPage(at, until) } };
   test.each<[string, number, MemberPlans]>([
     [
       'idle',
@@ -306,7 +306,7 @@ describe('a non-incident has no cause above info', () => {
     [
       'a rolling restart done right',
       90,
-      (at) => ({ ...awayFor('b', 10, 16)(at), ...awayFor('c', 40, 48)(at), ...awayFor('a', 70, 76)(at) }),
+      (at) => ({ ...planOutage('b', 10, 16)(at), ...planOutage('c', 40, 48)(at), ...planOutage('a', 70, 76)(at) }),
     ],
     [
       'a leader moved on purpose',
@@ -432,11 +432,11 @@ describe('causes', () => {
     expect(simulateView(2, () => ({ c: 'down' })).causes[0]).toMatchObject({ severity: 'critical' });
   });
   test('treat a newly added member as joining, not hung', () => {
-    const added = (seconds: number) =>
+    const simulateAddedMember = (seconds: number) =>
       simulateView(seconds, (at) =>
         at < 10 ? {} : { d: { learner: true, status: false, page: false, error: 'timeout' } },
       );
-    expect(added(40).causes).toMatchObject([
+    expect(simulateAddedMember(40).causes).toMatchObject([
       {
         cause: 'member-hung',
         severity: 'info',
@@ -444,14 +444,14 @@ describe('causes', () => {
         headline: 'd was just added and does not serve clients yet.',
       },
     ]);
-    expect(added(40).findings.filter(({ severity }) => severity !== 'info')).toEqual([]);
-    expect(added(90).causes[0]).toMatchObject({ cause: 'member-hung', severity: 'warning' });
+    expect(simulateAddedMember(40).findings.filter(({ severity }) => severity !== 'info')).toEqual([]);
+    expect(simulateAddedMember(90).causes[0]).toMatchObject({ cause: 'member-hung', severity: 'warning' });
   });
   test('take their start time from the alert', () => {
     expect(simulateView(40, (at) => (at < 10 ? {} : { c: 'down' })).causes[0]?.since).toBe(startTimeMs + 10_000);
   });
   test('count only exits shortly after startup as crashes', () => {
-    const restartedEvery = (life: number) =>
+    const simulateRestarts = (life: number) =>
       simulateView(3.5 * life, (at) => ({
         c: {
           page: makePage(at, {
@@ -460,14 +460,14 @@ describe('causes', () => {
           }),
         },
       })).causes;
-    expect(summarizeCauses(restartedEvery(20))).toEqual(['member-down c high']);
-    expect(restartedEvery(20)[0]?.why[0]).toBe('its process exited 3 times in the last 52s');
-    expect(restartedEvery(120)).toMatchObject([
+    expect(summarizeCauses(simulateRestarts(20))).toEqual(['member-down c high']);
+    expect(simulateRestarts(20)[0]?.why[0]).toBe('its process exited 3 times in the last 52s');
+    expect(simulateRestarts(120)).toMatchObject([
       { cause: 'restart', severity: 'info', headline: 'c restarted 3 times and is back.' },
     ]);
   });
   test('claim no unobserved reason for leader changes', () => {
-    const moved = (late: number, awayUntil = 0) =>
+    const simulateLeaderMove = (late: number, awayUntil = 0) =>
       simulateView(20, (at) => {
         const page = makePage(at, { etcd_server_heartbeat_send_failures_total: at > 10 ? late : 0 });
         const status = {
@@ -476,23 +476,25 @@ describe('causes', () => {
         };
         return { a: { page, status }, b: { page, status }, c: at < awayUntil ? 'down' : { page, status } };
       }).causes[0];
-    expect(moved(0)).toMatchObject({
+    expect(simulateLeaderMove(0)).toMatchObject({
       confidence: 'low',
       headline: 'The leader changed 5 times for no visible reason.',
     });
     const flapping = { confidence: 'medium', headline: 'The leader keeps changing.' };
-    expect(moved(3)).toMatchObject(flapping);
-    expect(moved(3)?.evidence).toContain(
+    expect(simulateLeaderMove(3)).toMatchObject(flapping);
+    expect(simulateLeaderMove(3)?.evidence).toContain(
       'in the same period: a sent 3 late heartbeats, b sent 3 late heartbeats, c sent 3 late heartbeats',
     );
-    expect(moved(0, 4)).toMatchObject(flapping);
-    expect(moved(0, 4)?.evidence).toContain('in the same period: c was temporarily unreachable');
+    expect(simulateLeaderMove(0, 4)).toMatchObject(flapping);
+    expect(simulateLeaderMove(0, 4)?.evidence).toContain('in the same period: c was temporarily unreachable');
   });
   test('do not count unresponsive periods as observed uptime', () => {
     const away = (at: number) => (at >= 20 && at < 26) || (at >= 60 && at < 66);
-    const started = (at: number) =>
+    const makeStartTime = (at: number) =>
       at < 66 ? {} : { process_start_time_seconds: startTimeMs / 1000 + 66, process_cpu_seconds_total: at - 66 };
-    const [cause] = simulateView(70, (at) => ({ c: away(at) ? 'down' : { page: makePage(at, started(at)) } })).causes;
+    const [cause] = simulateView(70, (at) => ({
+      c: away(at) ? 'down' : { page: makePage(at, makeStartTime(at)) },
+    })).causes;
     expect(cause?.evidence).toEqual(['restarted 4s ago', 'before that it ran for 32s']);
   });
   test('detect that space was freed and only the alarm remains', () => {

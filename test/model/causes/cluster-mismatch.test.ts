@@ -4,7 +4,7 @@ import type { SamplePlan } from '../samples.ts';
 import { toStepTexts } from '../steps.ts';
 import { type MemberPlans, simulateView, summarizeCauses } from './views.ts';
 
-const foreign = (host: string, cluster: OtherCluster): EndpointSample => ({
+const makeForeignEndpoint = (host: string, cluster: OtherCluster): EndpointSample => ({
   endpoint: `https://${host}:2379`,
   error: {
     kind: 'cluster-mismatch',
@@ -14,8 +14,8 @@ const foreign = (host: string, cluster: OtherCluster): EndpointSample => ({
 });
 const given = ['a', 'b', 'c', 'd'].map((host) => `https://${host}:2379`);
 
-/** What is said of these endpoints beside three members at revision 900. */
-function saidOf(
+/** Diagnoses a cluster of three members at revision 900 that has these additional endpoints. */
+function diagnoseEndpoints(
   endpoints: readonly EndpointSample[],
   members: MemberPlans = () => ({}),
   plan: Partial<SamplePlan> = {},
@@ -31,7 +31,7 @@ const unstarted: MemberPlans = () => ({ d: { name: '', clientUrls: [], status: f
 const empty: OtherCluster = { id: '5', voters: 1, revision: 1n };
 
 test('an added member running its own cluster yields one finding with steps to join', () => {
-  const { view, cause, steps, findings } = saidOf([foreign('d', empty)], unstarted);
+  const { view, cause, steps, findings } = diagnoseEndpoints([makeForeignEndpoint('d', empty)], unstarted);
   expect(findings).toEqual(['cluster-mismatch']);
   expect(view.findings[0]?.text).toMatch(
     /: 1 voter, no key was ever written to it; \w+ was added for it and never started$/,
@@ -44,18 +44,20 @@ test('an added member running its own cluster yields one finding with steps to j
 });
 
 test('an unlisted member is added through rescue member', () => {
-  const { steps } = saidOf([foreign('d', empty)]);
+  const { steps } = diagnoseEndpoints([makeForeignEndpoint('d', empty)]);
   expect(steps[0]).toBe('Remove it from --endpoints if it is meant to be a separate cluster');
   expect(steps[1]).toMatch(/ etcdoc rescue member d --peer-url https:\/\/d:2380 /);
 });
 
 test("does not reuse another member's name", () => {
-  expect(saidOf([foreign('d', { ...empty, name: 'a' })]).steps[1]).toContain(' rescue member OTHER_NAME ');
+  expect(diagnoseEndpoints([makeForeignEndpoint('d', { ...empty, name: 'a' })]).steps[1]).toContain(
+    ' rescue member OTHER_NAME ',
+  );
 });
 
 test('never suggests an address that peers cannot use for a new member', () => {
-  const local = foreign('d', { ...empty, peerUrls: ['http://localhost:2380'] });
-  expect(saidOf([local]).steps[1]).toMatch(/ --peer-url PEER_URL /);
+  const local = makeForeignEndpoint('d', { ...empty, peerUrls: ['http://localhost:2380'] });
+  expect(diagnoseEndpoints([local]).steps[1]).toMatch(/ --peer-url PEER_URL /);
 });
 
 test.each<[string, OtherCluster, MemberPlans]>([
@@ -63,17 +65,17 @@ test.each<[string, OtherCluster, MemberPlans]>([
   ['keys, though it was added to this one', { ...empty, revision: 31n }, unstarted],
   ['what nobody knows', { id: '5', voters: 1 }, unstarted],
 ])('never advises wiping a cluster with %s', (_, other, members) => {
-  const { all } = saidOf([foreign('d', other)], members);
+  const { all } = diagnoseEndpoints([makeForeignEndpoint('d', other)], members);
   expect(all).toContain('Keep its data directory');
   expect(all).not.toMatch(/empty|remove|rescue/);
 });
 
 test('if the intended cluster is ambiguous, lists all with their contents and advises no change', () => {
   const real: OtherCluster = { id: '5', voters: 3, revision: 90_000n };
-  const { view, cause, all, findings } = saidOf([
-    foreign('x', real),
-    foreign('y', real),
-    foreign('z', { ...real, id: '6' }),
+  const { view, cause, all, findings } = diagnoseEndpoints([
+    makeForeignEndpoint('x', real),
+    makeForeignEndpoint('y', real),
+    makeForeignEndpoint('z', { ...real, id: '6' }),
   ]);
   expect(findings).toEqual(['cluster-mismatch']);
   expect(view.findings[0]?.text).toBe(
@@ -85,11 +87,14 @@ test('if the intended cluster is ambiguous, lists all with their contents and ad
 
 test('a lost data directory is one finding, and removal is advised only if the rest have quorum', () => {
   const lost: MemberPlans = (at) => (at < 10 ? {} : { c: { status: false, page: false, error: 'cluster-mismatch' } });
-  const { view, steps, findings } = saidOf([foreign('c', empty)], lost);
+  const { view, steps, findings } = diagnoseEndpoints([makeForeignEndpoint('c', empty)], lost);
   expect(summarizeCauses(view.causes)).toEqual(['cluster-mismatch c high']);
   expect(findings.filter((check) => check !== 'quorum-margin')).toEqual(['member-down']);
   expect(steps[0]).toContain('with its original data directory');
   expect(steps[1]).toMatch(/^only if that data is permanently lost: etcdoc rescue member c /);
-  const alone = saidOf([foreign('c', empty)], (at) => ({ ...lost(at), ...(at >= 10 && { b: 'down' as const }) }));
+  const alone = diagnoseEndpoints([makeForeignEndpoint('c', empty)], (at) => ({
+    ...lost(at),
+    ...(at >= 10 && { b: 'down' as const }),
+  }));
   expect(alone.all).not.toMatch(/rescue member|empty the/);
 });

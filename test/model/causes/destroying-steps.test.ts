@@ -9,11 +9,11 @@ import { getCommand } from '../steps.ts';
 import { incidents } from './incidents.ts';
 import { replayForDistributions } from './views.ts';
 
-/** Words of steps after which something may be gone. */
-const destroying =
+/** Words that indicate a potentially destructive step. */
+const destructiveWords =
   /\b(remove|rm|mv|restore|empty|delete|wipe|reset|replace|erase|overwrite|purge|drop|kill|force-new-cluster|cluster-reset)\b/i;
 
-/** Where the texts stand that tell people what to do. */
+/** The modules that contain advice for the user. */
 const modules = [
   'model/causes',
   'model/checks',
@@ -27,12 +27,12 @@ const warns = 'it says what to avoid';
 const noStep = 'it tells what is, and is no step';
 
 /**
- * Every text with such a word, by the part that keeps it from doing harm, and why that is enough. A new text needs a row: ask first when it
- * would be wrong, and let the text itself say so.
+ * Every text with such a word: the part that makes it safe, and why that is enough. A new text needs a row. Before
+ * adding one, work out when the advice would be wrong, and state that condition in the text itself.
  */
 const reviewed: readonly (readonly [part: string, why: string])[] = [
   ['Unless the files are from before and after a restore', noStep],
-  // A member that is removed
+  // Removing a member
   ['Only if its log shows none, stop it and replace it', 'a learner has a copy and no vote'],
   ['Only if the member is not needed, remove it', 'it never started, so that no data is there'],
   [
@@ -47,17 +47,17 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
   ['on a persistent volume, while all others are healthy', 'a snapshot comes first, and the others have the data'],
   ['to remove the member, only if its node is gone for good', 'the guide checks quorum and saves a snapshot first'],
   ['Deleting a node does not remove its member', noStep],
-  // A data directory that is emptied
+  // Emptying a data directory
   ['and empty its data directory. No key was ever written to it (revision 1)', 'it names the place'],
-  // A snapshot that is restored
+  // Restoring a snapshot
   ['restore that new snapshot to a persistent volume', 'only for a single member, whose data was saved just before'],
   ['mv $', 'a directory is renamed, after the condition and the snapshot'],
   [' as the guide of ', 'only rescue quorum prints it, after it has checked that quorum is lost'],
-  // Data of clients
+  // Client data
   ['delete unneeded keys', 'only its owner can say what that is'],
   ['Run etcdctl del --prefix', 'the keys of etcdoc itself'],
   ['remove these settings and all v2 data', 'etcd 3.6 cannot serve that data, and does not start with it'],
-  // A process
+  // Processes
   ['kill -CONT', 'it resumes a process'],
   ['make sure that --force-new-cluster is not set on any node', warns],
   ['remove --force-new-cluster before its next start', warns],
@@ -98,7 +98,7 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
     'Remove size and time limits',
   ].map((part) => [part, 'it changes only configuration'] as const),
   ['to reset its connections', 'it restarts a member that serves no clients, and keeps its data'],
-  // No steps
+  // Texts that are not steps
   ['a restore loses every write', noStep],
   ['prints the restore steps', noStep],
   ['its data directory is empty or outdated', noStep],
@@ -139,18 +139,18 @@ const texts = modules.flatMap((module) =>
       return [...strings, ...templates].map((text) => ({ file: `${module}/${file}`, text }));
     }),
 );
-/** Names of commands and errors; the second test looks at what is printed with them. */
+/** Matches names of commands and errors. The second test checks the text that is printed with them. */
 const isName = (text: string) => /^(\S+|member remove|etcd remove-member \$\{\})$/.test(text);
 
 test('no unreviewed text advises removing, wiping or restoring anything', () => {
-  const found = texts.filter(({ text }) => destroying.test(text) && !isName(text));
-  const unseen = found.filter(({ text }) => !reviewed.some(([part]) => text.includes(part)));
-  expect(unseen).toEqual([]);
+  const found = texts.filter(({ text }) => destructiveWords.test(text) && !isName(text));
+  const unreviewed = found.filter(({ text }) => !reviewed.some(([part]) => text.includes(part)));
+  expect(unreviewed).toEqual([]);
   expect(reviewed.filter(([part]) => !found.some(({ text }) => text.includes(part)))).toEqual([]);
 });
 
-/** Lists of steps as they are printed, each to be read from its beginning. */
-const stepsOf = ({ causes, findings }: ClusterView): readonly (readonly Step[])[] => [
+/** The step lists as they are printed. A user reads each list from its first step. */
+const listStepLists = ({ causes, findings }: ClusterView): readonly (readonly Step[])[] => [
   ...causes.flatMap((cause) => [cause.do, cause.next]),
   ...findings.map(({ remedy }) => [remedy]),
 ];
@@ -164,7 +164,7 @@ const replays = [...risky.flatMap((id) => incidents[id]), [sampleCluster(0, { d:
 test.each([undefined, ...(Object.keys(distributionProfiles) as DistributionId[])])(
   'on %s a command that removes a member or creates a cluster comes after its precondition',
   (distribution) => {
-    const lists = replays.flatMap((viewOn) => stepsOf(viewOn(distribution)));
+    const lists = replays.flatMap((viewOn) => listStepLists(viewOn(distribution)));
     const isDestroying = (step: Step) =>
       /rescue (member|quorum)|member remove |remove-member|snapshot restore|cluster-reset| del | rm | mv /.test(
         getCommand(step) ?? '',

@@ -3,9 +3,9 @@ import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { makeHostSample, makePage, startTimeMs } from '../samples.ts';
 import { type MemberPlans, simulateView } from './views.ts';
 
-/** Ten seconds out of every thirty, until `until`. */
+/** True for ten seconds out of every thirty, until second `until`. */
 const isOut = (at: number, until = 1000) => at < until && at % 30 >= 10 && at % 30 < 20;
-const pauses =
+const planPauses =
   (until?: number): MemberPlans =>
   (at) =>
     isOut(at, until) ? { c: 'hung' } : {};
@@ -14,11 +14,11 @@ const listChecks = (seconds: number, plans: MemberPlans) =>
 
 test('a member that pauses again and again keeps one headline, during and between the episodes', () => {
   for (const seconds of [48, 60, 70, 78, 90]) {
-    const { headline, others } = getDiagnosis(simulateView(seconds, pauses()));
+    const { headline, others } = getDiagnosis(simulateView(seconds, planPauses()));
     expect(headline).toMatch(/^c keeps dropping out: [23] times in /);
     expect(others).toEqual([]);
   }
-  expect(getDiagnosis(simulateView(90, pauses())).why).toEqual([
+  expect(getDiagnosis(simulateView(90, planPauses())).why).toEqual([
     'each time, requests to it timed out for about 10s',
     'it happens about every 30s, as a scheduled job would',
     'it is back now',
@@ -27,7 +27,7 @@ test('a member that pauses again and again keeps one headline, during and betwee
 });
 
 test('the series raises one alert, and ends when no episode follows', () => {
-  const { alerts, findings } = simulateView(180, pauses(90));
+  const { alerts, findings } = simulateView(180, planPauses(90));
   expect(alerts.filter(({ check }) => check === 'repeated-failure')).toMatchObject([{ flaps: 0 }]);
   expect(findings).toEqual([]);
 });
@@ -48,7 +48,7 @@ test('on the host that loses its network, its own member is named, and not its p
 });
 
 test.each<[string, MemberPlans]>([
-  ['one pause', pauses(30)],
+  ['one pause', planPauses(30)],
   ['single missed polls', (at) => (at % 10 === 4 ? { c: 'hung' } : {})],
   ["a flapping link of etcdoc's own host", (at) => (isOut(at) ? { a: 'hung', b: 'hung', c: 'hung' } : {})],
   [

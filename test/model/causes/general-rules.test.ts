@@ -133,7 +133,7 @@ describe('differences between members', () => {
 });
 
 describe('CPU use', () => {
-  const busyWith = (method: string, perSecond: number) =>
+  const diagnoseLoad = (method: string, perSecond: number) =>
     getDiagnosis(
       simulateView(
         90,
@@ -150,15 +150,15 @@ describe('CPU use', () => {
     );
 
   test('the method that changed explains it', () => {
-    expect(busyWith('MemberList', 900).brief).toBe('a is busy with MemberList calls');
-    expect(busyWith('HashKV', 2).brief).toBe('a is busy with HashKV calls');
+    expect(diagnoseLoad('MemberList', 900).brief).toBe('a is busy with MemberList calls');
+    expect(diagnoseLoad('HashKV', 2).brief).toBe('a is busy with HashKV calls');
   });
 
   test.each([
     ['Range', 900],
     ['Authenticate', 1],
   ])('%s at %d/s is not blamed', (method, perSecond) => {
-    expect(busyWith(method, perSecond).badge.label).toBe('HEALTHY');
+    expect(diagnoseLoad(method, perSecond).badge.label).toBe('HEALTHY');
   });
 
   test.each([

@@ -11,7 +11,7 @@ import { formatCause } from '../../../src/model/view/cause.ts';
 import { findUnknownNamesInText } from '../../unknown-names.ts';
 import { listAboveInfo, type WatchResult, watchSamples } from '../watch-recording.ts';
 
-/** The recording must go on for this long after recovery, or the test would pass on one that ends too soon. */
+/** The recording must continue this long after recovery, or the test would pass on one that ends too soon. */
 const minQuietSeconds = 15;
 
 describe.each(incidents)('the recorded incident $name', ({ name, expected }) => {

@@ -13,9 +13,9 @@ test('each incident produces its cause', () => {
 });
 
 test('warnings about what not to do are not pasteable commands', () => {
-  const said = printed.flatMap(({ found }) => found.flatMap(({ dont }) => dont ?? []));
-  expect(said.length).toBeGreaterThan(10);
-  expect(said.filter((text) => /: (?:\w+=\S+ )*[a-z]+ -/.test(text))).toEqual([]);
+  const warnings = printed.flatMap(({ found }) => found.flatMap(({ dont }) => dont ?? []));
+  expect(warnings.length).toBeGreaterThan(10);
+  expect(warnings.filter((text) => /: (?:\w+=\S+ )*[a-z]+ -/.test(text))).toEqual([]);
 });
 
 test('stalled replication reports lost traffic only if traffic is lost', () => {

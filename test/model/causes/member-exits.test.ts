@@ -7,35 +7,40 @@ import { toStepTexts } from '../steps.ts';
 import { memberExits, refusingMember, withFreeDisk, withLostPeer } from './troubles/member-down.ts';
 import { listSeriousCauses, makeView, simulateSamples, simulateView } from './views.ts';
 
-/** The headlines in the order in which they come, each with its second. */
-function story(samples: readonly ClusterSample[]): string[] {
+/** Each change of the headline, prefixed with its second. */
+function listHeadlineChanges(samples: readonly ClusterSample[]): string[] {
   const monitor = createMonitor({ windowSeconds: 60 });
-  const said = samples.map((sample) => [(sample.at - startTimeMs) / 1000, getDiagnosis(monitor.push(sample)).headline]);
-  return said.filter(([, headline], at) => headline !== said[at - 1]?.[1]).map((one) => one.join(' '));
+  const headlines = samples.map((sample) => [
+    (sample.at - startTimeMs) / 1000,
+    getDiagnosis(monitor.push(sample)).headline,
+  ]);
+  return headlines.filter(([, headline], at) => headline !== headlines[at - 1]?.[1]).map((one) => one.join(' '));
 }
 
-/** c ends at these seconds, and no sample meets it after the first. */
-const endingAt = (seconds: readonly number[]) => (at: number) => {
+/** c exits at each of these seconds, and every sample after the first exit finds it down. */
+const planExits = (seconds: readonly number[]) => (at: number) => {
   const times = seconds.filter((end) => end <= at).length;
   return times === 0 ? {} : { a: withLostPeer(at, 'c', times), c: refusingMember };
 };
 
-const startedAt = (start: number, at: number): MemberPlan => ({
+const makeStartedMember = (start: number, at: number): MemberPlan => ({
   page: makePage(at, { process_start_time_seconds: startTimeMs / 1000 + start, process_cpu_seconds_total: at - start }),
 });
 
-const well = '0 3/3 members up. Tolerates 1 failure.';
+const healthyHeadline = '0 3/3 members up. Tolerates 1 failure.';
 
 describe('a member that is never up when sampled', () => {
   test("is crash-looping throughout kubelet's backoff", () => {
-    const plans = endingAt([20, 40, 80, 160, 320, 620]);
-    const said = story(Array.from({ length: 33 }, (_, at) => sampleCluster(at * 20, plans(at * 20), { interval: 20 })));
-    expect(said.slice(2)).toEqual(['40 c is down and possibly crash-looping.', '80 c keeps restarting.']);
+    const plans = planExits([20, 40, 80, 160, 320, 620]);
+    const headlines = listHeadlineChanges(
+      Array.from({ length: 33 }, (_, at) => sampleCluster(at * 20, plans(at * 20), { interval: 20 })),
+    );
+    expect(headlines.slice(2)).toEqual(['40 c is down and possibly crash-looping.', '80 c keeps restarting.']);
   });
 
   test('is no longer crash-looping once its supervisor gives up', () => {
-    const said = story(simulateSamples(60, endingAt([4, 6, 8, 10])));
-    expect(said.slice(-2)).toEqual(['10 c keeps restarting.', '42 c is down and possibly crash-looping.']);
+    const headlines = listHeadlineChanges(simulateSamples(60, planExits([4, 6, 8, 10])));
+    expect(headlines.slice(-2)).toEqual(['10 c keeps restarting.', '42 c is down and possibly crash-looping.']);
   });
 
   test.each([
@@ -44,7 +49,7 @@ describe('a member that is never up when sampled', () => {
     [1, 2, 'c is down and possibly crash-looping.'],
     [12, 12, 'c is down and possibly crash-looping.'],
     [1, 1, 'c is down.'],
-    // In an hour: that may be long ago.
+    // Four disconnects in an hour of uptime are not necessarily recent.
     [4, 4, 'c is down.'],
   ])('in two samples, lost %i and then %i times: %s', (first, second, headline) => {
     const at = (seconds: number, times: number) => {
@@ -63,7 +68,7 @@ describe('a member that is never up when sampled', () => {
   });
 
   test('is referred to rescue member only while the others have a quorum', () => {
-    const looping = endingAt([2, 4, 6, 8]);
+    const looping = planExits([2, 4, 6, 8]);
     const steps = toStepTexts(simulateView(8, looping).causes[0]?.next).join('\n');
     expect(steps).toContain('only if its data is permanently lost: etcdoc rescue member c ');
     expect(steps).not.toContain('Start it again');
@@ -75,24 +80,27 @@ describe('a member that is never up when sampled', () => {
 test('a member that alternately responds, hangs and refuses keeps one diagnosis until it is stable', () => {
   const plan = (at: number) => {
     const start = Math.min(at - (at % 8), 40);
-    return at < 40 && at % 8 >= 4 ? (at % 8 === 4 ? 'down' : 'hung') : startedAt(start, at);
+    return at < 40 && at % 8 >= 4 ? (at % 8 === 4 ? 'down' : 'hung') : makeStartedMember(start, at);
   };
-  const said = story(simulateSamples(70, (at) => ({ c: plan(at) })));
-  expect(said.slice(-2)).toEqual(['20 c keeps restarting.', well.replace('0', '56')]);
+  const headlines = listHeadlineChanges(simulateSamples(70, (at) => ({ c: plan(at) })));
+  expect(headlines.slice(-2)).toEqual(['20 c keeps restarting.', healthyHeadline.replace('0', '56')]);
 });
 
 test.each<[string, (at: number) => MemberPlan | 'down' | 'hung']>([
   [
     'two restarts in a row',
-    (at) => ([10, 20].includes(at) ? 'down' : startedAt(at > 20 ? 21 : at > 10 ? 11 : -99, at)),
+    (at) => ([10, 20].includes(at) ? 'down' : makeStartedMember(at > 20 ? 21 : at > 10 ? 11 : -99, at)),
   ],
   [
     'a reboot',
-    (at) => (at < 10 || at > 22 ? startedAt(at < 10 ? -99 : 22, at) : [14, 16, 22].includes(at) ? 'hung' : 'down'),
+    (at) =>
+      at < 10 || at > 22 ? makeStartedMember(at < 10 ? -99 : 22, at) : [14, 16, 22].includes(at) ? 'hung' : 'down',
   ],
   ['a way to it that breaks often', (at) => (at % 6 === 4 ? 'down' : {})],
 ])('%s: no crash loop is reported', (_, plan) => {
-  expect(story(simulateSamples(40, (at) => ({ c: plan(at) }))).join()).not.toMatch(/keeps restarting|at each start/);
+  expect(listHeadlineChanges(simulateSamples(40, (at) => ({ c: plan(at) }))).join()).not.toMatch(
+    /keeps restarting|at each start/,
+  );
 });
 
 test.each([
@@ -105,7 +113,7 @@ test.each([
   const view = simulateView(2, (at) => ({
     a: withLostPeer(at, 'c', a, young),
     b: withLostPeer(at, 'c', b, young),
-    c: startedAt(-1, at),
+    c: makeStartedMember(-1, at),
   }));
   expect(view.members.some(({ state }) => state.kind === 'crash-looping')).toBe(isLoop);
 });
@@ -138,10 +146,10 @@ describe('the last observed state', () => {
   });
 
   test('of a disk applies while it is unobservable, but not once it has free space', () => {
-    const ended = (now: MemberPlan) =>
+    const simulateExit = (now: MemberPlan) =>
       simulateView(30, (at) => ({ c: at < 10 ? { host: withFreeDisk(2 ** 21) } : now }));
-    expect(ended(refusingMember).causes[0]?.headline).toBe('c went down with only 2.0M free on its disk.');
-    expect(ended({ ...refusingMember, host: withFreeDisk(1e10) }).causes[0]?.headline).toBe('c is down.');
+    expect(simulateExit(refusingMember).causes[0]?.headline).toBe('c went down with only 2.0M free on its disk.');
+    expect(simulateExit({ ...refusingMember, host: withFreeDisk(1e10) }).causes[0]?.headline).toBe('c is down.');
   });
 });
 
@@ -173,7 +181,7 @@ test.each([
 ])(
   'a responding member that disconnected %i times in an hour and started at second %i: %s',
   (times, start, headline) => {
-    const view = simulateView(4, (at) => ({ a: withLostPeer(at, 'c', times), c: startedAt(start, at) }));
+    const view = simulateView(4, (at) => ({ a: withLostPeer(at, 'c', times), c: makeStartedMember(start, at) }));
     expect(view.causes.find(({ cause }) => cause === 'member-down')?.headline ?? 'All 3').toMatch(headline);
   },
 );

@@ -52,18 +52,18 @@ test('only responding members can confirm that there is no leader', () => {
   expect(formatStatusLine(simulateView(20, allDown))).not.toContain('no-leader');
 });
 
-const unlisted = (...endpoints: EndpointSample[]) =>
+const makeEndpointsOnlyView = (...endpoints: EndpointSample[]) =>
   createMonitor({ windowSeconds: 60, distribution: 'rke2' }).push({
     ...makeSample({ seconds: 0, members: {}, endpoints }),
     clusterId: undefined,
   });
-const failing = (endpoint: string, kind: SampleError['kind']): EndpointSample => ({
+const makeFailingEndpoint = (endpoint: string, kind: SampleError['kind']): EndpointSample => ({
   endpoint,
   error: { kind, text: `it says ${kind}` },
 });
 
 test('one failing endpoint implies nothing about other members', () => {
-  const [cause] = listSeriousCauses(unlisted(failing('https://127.0.0.1:2379', 'refused')));
+  const [cause] = listSeriousCauses(makeEndpointsOnlyView(makeFailingEndpoint('https://127.0.0.1:2379', 'refused')));
   expect(cause?.headline).toBe('The endpoint is unreachable, and other members are unknown.');
   expect(toStepTexts(cause?.next)).toEqual([
     'on this host: systemctl status rke2-server',
@@ -75,12 +75,15 @@ test('one failing endpoint implies nothing about other members', () => {
 });
 
 test('several endpoints, and names that do not resolve', () => {
-  const mixed = unlisted(failing('https://cp-1:2379', 'refused'), failing('https://[fd00::2]:2379', 'timeout'));
+  const mixed = makeEndpointsOnlyView(
+    makeFailingEndpoint('https://cp-1:2379', 'refused'),
+    makeFailingEndpoint('https://[fd00::2]:2379', 'timeout'),
+  );
   expect(listSeriousCauses(mixed)[0]).toMatchObject({
     cause: 'no-answer',
     evidence: [expect.any(String), '1 refused: it says refused; 1 timed out: it says timeout'],
   });
-  const [cause] = listSeriousCauses(unlisted(failing('https://cp-1:2379', 'dns')));
+  const [cause] = listSeriousCauses(makeEndpointsOnlyView(makeFailingEndpoint('https://cp-1:2379', 'dns')));
   expect(toStepTexts(cause?.next)[0]).toBe(
     'from here: getent hosts cp-1  # fix DNS, or pass IP addresses with --endpoints',
   );
@@ -90,24 +93,27 @@ test.each(['tls', 'auth', 'reset', 'http', 'cluster-mismatch'] as const)(
   'a member that rejects requests by %s is not unresponsive',
   (kind) => {
     expect(
-      summarizeCauses(unlisted(failing('https://cp-1:2379', kind)).causes).filter((name) => name.startsWith('no-')),
+      summarizeCauses(makeEndpointsOnlyView(makeFailingEndpoint('https://cp-1:2379', kind)).causes).filter((name) =>
+        name.startsWith('no-'),
+      ),
     ).toEqual([]);
   },
 );
 
 test('quorum loss says how many voters restore it, and when to rebuild', () => {
   const blind = { status: { version: '3.4.30', leaderId: undefined, errors: ['etcdserver: no leader'] } };
-  const five = (over: ReturnType<MemberPlans>) => simulateView(30, (at) => (at < 10 ? { d: {}, e: {} } : over));
-  const lost = listSeriousCauses(five({ a: 'down', b: 'down', c: blind, d: 'down', e: 'down' }))[0];
+  const simulateFiveMembers = (over: ReturnType<MemberPlans>) =>
+    simulateView(30, (at) => (at < 10 ? { d: {}, e: {} } : over));
+  const lost = listSeriousCauses(simulateFiveMembers({ a: 'down', b: 'down', c: blind, d: 'down', e: 'down' }))[0];
   expect(lost?.why).toEqual(['a, b, d and e refuse connections: etcd is not running', '1 of 5 voters left, 3 needed']);
   expect(toStepTexts(lost?.do).filter((step) => step.includes('ps -fC etcd'))).toHaveLength(2);
   expect(lost?.do[0]).toBe('Start etcd on 2 of a, b, d and e to restore quorum');
   expect(lost?.dont).toBe('delete a data directory or remove a member');
   expect(toStepTexts(lost?.next).join()).toContain('if they cannot come back: etcdoc rescue quorum');
-  const enough = listSeriousCauses(five({ a: 'down', b: 'down', c: blind, d: blind, e: blind }))[0];
+  const enough = listSeriousCauses(simulateFiveMembers({ a: 'down', b: 'down', c: blind, d: blind, e: blind }))[0];
   expect(enough?.why.at(-1)).toBe('3 of 5 voters left, 3 needed, but they elect no leader');
   expect(toStepTexts(enough?.next).join()).not.toMatch(/snapshot|rescue/);
-  // Those that are silent may go on without us.
-  const cutOff = listSeriousCauses(five({ a: 'down', b: 'hung', c: blind, d: 'hung', e: 'down' }))[0];
+  // The unresponsive members could still have a quorum that is unreachable from here.
+  const cutOff = listSeriousCauses(simulateFiveMembers({ a: 'down', b: 'hung', c: blind, d: 'hung', e: 'down' }))[0];
   expect(toStepTexts(cutOff?.next).find((step) => step.includes('a quorum'))).toContain('on the hosts of b and d');
 });

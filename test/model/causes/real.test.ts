@@ -10,11 +10,11 @@ import type { Cause } from '../../../src/model/view/cause.ts';
 const fixtures = join(import.meta.dirname, '../../fixtures');
 const recorded = new Set(readdirSync(join(fixtures, 'incidents')));
 
-/** Every cause that a recording of a real cluster shows at some moment. */
-async function causesOf(name: string): Promise<Cause[]> {
+/** Every cause that appears at any point in a recording of a real cluster. */
+async function replayCauses(name: string): Promise<Cause[]> {
   const monitor = createMonitor({
     windowSeconds: 60,
-    // The machine that was recorded had a slow disk of its own.
+    // The recorded machine had a slow disk even without a fault.
     thresholds: { metrics: { walFsyncP99: { warning: 0.06 }, backendCommitP99: { warning: 0.1 } } },
   });
   const causes: Cause[] = [];
@@ -32,11 +32,11 @@ describe('the recording of a real cluster', () => {
     ['hung', ['member-hung']],
     ['quorum-lost-and-regained', ['quorum-lost']],
     ['nospace', ['quota-exhausted']],
-    // It is back before a restart would have taken too long.
+    // The member returns within the time allowed for a restart.
     ['member-killed', []],
     ['rolling-upgrade-3.4-3.5', []],
   ])('%s has these causes above info: %s', async (name, wanted) => {
-    const loud = (await causesOf(name)).filter(({ severity }) => severity !== 'info');
+    const loud = (await replayCauses(name)).filter(({ severity }) => severity !== 'info');
     expect([...new Set(loud.map(({ cause }) => cause))]).toEqual(wanted);
   });
 
@@ -44,7 +44,7 @@ describe('the recording of a real cluster', () => {
     ['member-killed', ['member-down', 'restart']],
     ['rolling-upgrade-3.4-3.5', ['member-down', 'upgrade-in-progress', 'restart']],
   ])('%s is reported as info: %s', async (name, wanted) => {
-    expect([...new Set((await causesOf(name)).map(({ cause }) => cause))]).toEqual(wanted);
+    expect([...new Set((await replayCauses(name)).map(({ cause }) => cause))]).toEqual(wanted);
   });
 });
 
@@ -71,7 +71,7 @@ describe('the recorded incident', () => {
     for await (const sample of takeUntilRecovery(readSamples(join(fixtures, 'incidents', `${name}.ndjson.gz`)))) {
       watched.push(sample);
       for (const named of watched.latest()?.causes ?? [])
-        if (named.cause === expected.cause) for (const said of named.evidence) evidence.add(said);
+        if (named.cause === expected.cause) for (const item of named.evidence) evidence.add(item);
     }
     if (expected.cause !== undefined) expect([...evidence].join('; ')).toMatch(/\d/);
     expect(watched.getDetection()).toMatchObject({ first: expected.cause, falseAlarms: [] });

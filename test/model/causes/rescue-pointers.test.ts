@@ -7,8 +7,8 @@ import { renderReplayScreen } from '../../ui/replay/replay.ts';
 import { memberStarting } from './troubles/member-starting.ts';
 import { makeView, simulateSamples, simulateView } from './views.ts';
 
-/** a and b have told revision 500 and are gone; c is left. */
-function lostWith(left: Partial<StatusSample>) {
+/** The first two steps after a and b go down at revision 500 and only c is left. */
+function getQuorumLossSteps(left: Partial<StatusSample>) {
   const before = { status: { revision: 500n } };
   const c = { status: { revision: 500n, ...left, leaderId: undefined } };
   const plans = (at: number) => (at < 10 ? { a: before, b: before } : ({ a: 'down', b: 'down', c } as const));
@@ -20,9 +20,9 @@ function lostWith(left: Partial<StatusSample>) {
 }
 
 test('the first step is the fix, and the second saves the remaining data', () => {
-  expect(lostWith({}).first).toBe('Start etcd on a or b to restore quorum');
-  expect(lostWith({}).second).toMatch(/^Back up c now, while it has all its data: .*c:2379 etcdoc snapshot/);
-  expect(lostWith({ revision: 470n }).second).toMatch(/^Back up c now.*all but the last 30 revisions: /);
+  expect(getQuorumLossSteps({}).first).toBe('Start etcd on a or b to restore quorum');
+  expect(getQuorumLossSteps({}).second).toMatch(/^Back up c now, while it has all its data: .*c:2379 etcdoc snapshot/);
+  expect(getQuorumLossSteps({ revision: 470n }).second).toMatch(/^Back up c now.*all but the last 30 revisions: /);
 });
 
 const leaderless = { status: { leaderId: undefined } };

@@ -5,21 +5,21 @@ import { type MemberPlan, makeSample, sampleCluster, toMemberId } from '../sampl
 import { rollbacks, simulateStoreChange, withStore } from './troubles/rollbacks.ts';
 import { makeView, planAll, simulateSamples } from './views.ts';
 
-function lineOne(samples: readonly ClusterSample[]): string {
+function formatStatusLine(samples: readonly ClusterSample[]): string {
   const { badge, headline } = getDiagnosis(makeView(samples));
   return `${badge.label} ${headline}`;
 }
 
-const isTold = (samples: readonly ClusterSample[]) =>
+const isRollbackReported = (samples: readonly ClusterSample[]) =>
   makeView(samples).findings.some(({ check }) => check === 'went-back');
-const over = (connectedMono: number, plan: MemberPlan): MemberPlan => ({
+const withConnection = (connectedMono: number, plan: MemberPlan): MemberPlan => ({
   ...plan,
   status: { ...plan.status, connectedMono },
 });
-const well = simulateStoreChange([200, 171, 170], 8);
+const healthySamples = simulateStoreChange([200, 171, 170], 8);
 
 test('a rollback is the headline', () => {
-  expect(rollbacks.map(lineOne)).toEqual([
+  expect(rollbacks.map(formatStatusLine)).toEqual([
     'UNHEALTHY The revision dropped from 171 to 21: an older snapshot was restored.',
     'DEGRADED The key count dropped from 170 to 20: an older snapshot was restored.',
     'NOTICE The key count dropped from 170 to 3: they were deleted.',
@@ -38,55 +38,71 @@ test('detects a rollback across an outage, and with new ids at the same addresse
   const empty = withStore(16, 4, 1, 0);
   const a = { ...empty, id: 'f00d', status: { ...empty.status, leaderId: 'f00d' } };
   const restored = makeSample({ seconds: 16, clusterId: '5', members: { a } });
-  expect(lineOne([...well, ...silent, restored])).toBe(
+  expect(formatStatusLine([...healthySamples, ...silent, restored])).toBe(
     'UNHEALTHY The revision dropped from 171 to 1: the database is empty.',
   );
 });
 
 test('detects a forced new cluster even if its member list arrives one sample late', () => {
-  const a = (at: number) => over(2, withStore(at, 203, 171, 170));
+  const a = (at: number) => withConnection(2, withStore(at, 203, 171, 170));
   const samples = [
-    ...well,
+    ...healthySamples,
     sampleCluster(10, { a: a(10), b: 'down', c: 'down' }),
     makeSample({ seconds: 12, members: { a: a(12) } }),
   ];
-  expect(lineOne(samples)).toContain('The number of voters dropped from 3 to 1');
+  expect(formatStatusLine(samples)).toContain('The number of voters dropped from 3 to 1');
 });
 
 describe('no rollback is reported', () => {
   test('when another cluster on different hosts responds', () => {
     const plan = withStore(10, 4, 1, 0);
     const d = { ...plan, status: { ...plan.status, leaderId: toMemberId('d') } };
-    expect(isTold([...well, makeSample({ seconds: 10, clusterId: '5', members: { d } })])).toBe(false);
+    expect(isRollbackReported([...healthySamples, makeSample({ seconds: 10, clusterId: '5', members: { d } })])).toBe(
+      false,
+    );
   });
   test('when only a lagging follower responds', () => {
-    expect(isTold([...well, sampleCluster(10, { a: 'down', b: withStore(10, 100, 71, 70), c: 'down' })])).toBe(false);
+    expect(
+      isRollbackReported([
+        ...healthySamples,
+        sampleCluster(10, { a: 'down', b: withStore(10, 100, 71, 70), c: 'down' }),
+      ]),
+    ).toBe(false);
   });
   test('when the leader has unapplied entries', () => {
     const status = { raftIndex: 205n, appliedIndex: 150n, revision: 121n };
-    expect(isTold([...well, sampleCluster(10, { a: { status }, b: 'down', c: 'down' })])).toBe(false);
+    expect(isRollbackReported([...healthySamples, sampleCluster(10, { a: { status }, b: 'down', c: 'down' })])).toBe(
+      false,
+    );
   });
   test('when only a partitioned leader responds', () => {
     const ahead = withStore(10, 300, 271, 270);
     const b = { ...ahead, status: { ...ahead.status, leaderId: toMemberId('b'), term: 99n } };
     const a = withStore(10, 200, 171, 170);
-    expect(isTold([...well, sampleCluster(10, { a, b, c: b }), sampleCluster(12, { a, b: 'down', c: 'down' })])).toBe(
-      false,
-    );
+    expect(
+      isRollbackReported([
+        ...healthySamples,
+        sampleCluster(10, { a, b, c: b }),
+        sampleCluster(12, { a, b: 'down', c: 'down' }),
+      ]),
+    ).toBe(false);
   });
   test('when two members are removed between samples', () => {
     const before = simulateSamples(
       8,
-      planAll((at) => over(1, withStore(at, 200, 171, 170))),
+      planAll((at) => withConnection(1, withStore(at, 200, 171, 170))),
     );
     expect(
-      isTold([...before, makeSample({ seconds: 10, members: { a: over(1, withStore(10, 202, 171, 170)) } })]),
+      isRollbackReported([
+        ...before,
+        makeSample({ seconds: 10, members: { a: withConnection(1, withStore(10, 202, 171, 170)) } }),
+      ]),
     ).toBe(false);
   });
   test('when a benchmark deletes its own keys', () => {
     const keys = (at: number) => (at > 4 && at < 12 ? 50_000 : 170);
     expect(
-      isTold(
+      isRollbackReported(
         simulateSamples(
           20,
           planAll((at) => withStore(at, 200 + at, 171 + at, keys(at))),
@@ -97,20 +113,27 @@ describe('no rollback is reported', () => {
 });
 
 describe('a rollback report', () => {
-  const course = (later: (at: number) => MemberPlan) =>
+  const simulateSequence = (later: (at: number) => MemberPlan) =>
     simulateSamples(
       30,
       planAll((at) =>
-        at < 10 ? over(1, withStore(at, 200, 171, 170)) : at < 20 ? over(2, withStore(at, 5, 21, 20)) : later(at),
+        at < 10
+          ? withConnection(1, withStore(at, 200, 171, 170))
+          : at < 20
+            ? withConnection(2, withStore(at, 5, 21, 20))
+            : later(at),
       ),
     );
   test('does not clear when writes pass the old revision', () => {
-    expect(isTold(course((at) => over(2, withStore(at, 400, 416, 20))))).toBe(true);
+    expect(isRollbackReported(simulateSequence((at) => withConnection(2, withStore(at, 400, 416, 20))))).toBe(true);
   });
   test('clears when the newest data is restored', () => {
-    expect(isTold(course((at) => over(3, withStore(at, 5, 171, 170))))).toBe(false);
+    expect(isRollbackReported(simulateSequence((at) => withConnection(3, withStore(at, 5, 171, 170))))).toBe(false);
   });
   test('clears after ten minutes at most', () => {
-    expect([600, 620].map((seconds) => isTold(simulateStoreChange([5, 21, 20], seconds)))).toEqual([true, false]);
+    expect([600, 620].map((seconds) => isRollbackReported(simulateStoreChange([5, 21, 20], seconds)))).toEqual([
+      true,
+      false,
+    ]);
   });
 });

@@ -10,16 +10,16 @@ import { makeView, simulateSamples } from './views.ts';
 
 const killedAt = 10;
 const activePeer = { [`etcd_network_active_peers{Local="x",Remote="${toMemberId('c')}"}`]: 1 };
-const connected = (at: number, times = 0) => withLostPeer(at, 'c', times, activePeer);
-const running = (at: number): MemberPlan => ({ status: { connectedMono: 1 }, page: makePage(at) });
+const makeConnectedPeer = (at: number, times = 0) => withLostPeer(at, 'c', times, activePeer);
+const makeRunningMember = (at: number): MemberPlan => ({ status: { connectedMono: 1 }, page: makePage(at) });
 
 /** What a poll of the killed member can return on a busy host. */
 const polls = {
   refused: refusingMember,
   timeout: { ...refusingMember, error: 'timeout' },
   reset: { ...refusingMember, error: 'reset' },
-  'late status': { ...running(killedAt), page: false },
-  'late page': { ...running(killedAt), status: false },
+  'late status': { ...makeRunningMember(killedAt), page: false },
+  'late page': { ...makeRunningMember(killedAt), status: false },
 } satisfies Record<string, MemberPlan>;
 
 type Poll = keyof typeof polls;
@@ -27,13 +27,13 @@ type Poll = keyof typeof polls;
 type Report = number | 'connected' | 'no page';
 
 /** c is killed and never starts again. Each list covers the samples from the kill on, and its last item repeats. */
-function afterKill(c: readonly Poll[], a: readonly Report[], b: readonly Report[]): ClusterSample[] {
+function simulateKill(c: readonly Poll[], a: readonly Report[], b: readonly Report[]): ClusterSample[] {
   return simulateSamples(44, (at) => {
-    if (at < killedAt) return { a: connected(at), b: connected(at), c: running(at) };
+    if (at < killedAt) return { a: makeConnectedPeer(at), b: makeConnectedPeer(at), c: makeRunningMember(at) };
     const pick = <T>(items: readonly T[]): T => items[Math.min((at - killedAt) / 2, items.length - 1)] as T;
     const toPlan = (report: Report): MemberPlan => {
       if (report === 'no page') return { page: false };
-      return report === 'connected' ? connected(at) : withLostPeer(at, 'c', report);
+      return report === 'connected' ? makeConnectedPeer(at) : withLostPeer(at, 'c', report);
     };
     return { a: toPlan(pick(a)), b: toPlan(pick(b)), c: polls[pick(c)] };
   });
@@ -56,7 +56,7 @@ test.each<[string, Poll[], Report[], Report[]]>([
   ['a peer returns an outdated page', ['refused'], [1, 1, 'connected', 1], [1, 1, 'no page', 1]],
   ['refusals and timeouts alternate', Array(15).fill(['refused', 'timeout']).flat().slice(0, 11), [1], [1]],
   ['replies arrive late', ['refused', 'late status', 'refused', 'late status', 'refused'], [1], [1]],
-])('one kill is one exit if %s', (_, c, a, b) => expectOneExit(afterKill(c, a, b)));
+])('one kill is one exit if %s', (_, c, a, b) => expectOneExit(simulateKill(c, a, b)));
 
 test('one kill is one exit in any mix of late and failed polls', () => {
   const poll = fc.constantFrom(...(Object.keys(polls) as Poll[]));
@@ -71,7 +71,7 @@ test('one kill is one exit in any mix of late and failed polls', () => {
     ]);
   fc.assert(
     fc.property(fc.array(poll, { maxLength: 6 }), reports, reports, (c, a, b) =>
-      expectOneExit(afterKill([...c, 'refused'], a, b)),
+      expectOneExit(simulateKill([...c, 'refused'], a, b)),
     ),
     { numRuns: 40 },
   );
@@ -80,8 +80,8 @@ test('one kill is one exit in any mix of late and failed polls', () => {
 test('a peer that connects again shows a second start, and starting etcd remains the first step', () => {
   const samples = simulateSamples(24, (at) => {
     const times = Number(at >= killedAt) + Number(at >= 22);
-    const peer = at < killedAt || at === 20 ? connected(at, times) : withLostPeer(at, 'c', times);
-    return { a: peer, b: peer, c: at < killedAt ? running(at) : refusingMember };
+    const peer = at < killedAt || at === 20 ? makeConnectedPeer(at, times) : withLostPeer(at, 'c', times);
+    return { a: peer, b: peer, c: at < killedAt ? makeRunningMember(at) : refusingMember };
   });
   const diagnosis = getDiagnosis(makeView(samples));
   expect(diagnosis.headline).toBe('c is down and possibly crash-looping.');

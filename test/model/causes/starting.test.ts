@@ -8,19 +8,19 @@ import { type MemberPlan, makeMember, makePage, startTimeMs, toMemberId } from '
 import { makePeerPort, makeUnlistedSamples, makeWaitingPort, withPorts } from './troubles/peer-ports.ts';
 import { listSeriousCauses, makePeersPage, makeView, simulateSamples } from './views.ts';
 
-const said = (samples: readonly ClusterSample[]) =>
+const listHeadlines = (samples: readonly ClusterSample[]) =>
   listSeriousCauses(makeView(samples)).map(({ headline }) => headline);
-const healthOfC = (samples: readonly ClusterSample[]) =>
+const getHealthOfMemberC = (samples: readonly ClusterSample[]) =>
   makeView(samples).members.find(({ label }) => label === 'c')?.health;
 const silent = simulateSamples(20, () => ({ c: 'hung' }));
-/** c is down from second 10 on, and silent from second 14 on. */
-const restarted = (seconds: number, ports: Readonly<Record<string, PeerPortSample>>) =>
+/** c is down from second 10 and hangs from second 14. */
+const simulateRestart = (seconds: number, ports: Readonly<Record<string, PeerPortSample>>) =>
   withPorts(
     simulateSamples(seconds, (at) => (at < 10 ? {} : { c: at < 14 ? 'down' : 'hung' })),
     ports,
     16,
   );
-const neverLed = (at: number): MemberPlan => ({
+const makeWaitingMember = (at: number): MemberPlan => ({
   status: false,
   error: 'timeout',
   page: makePage(at, { etcd_server_has_leader: 0, etcd_server_leader_changes_seen_total: 0 }),
@@ -31,7 +31,7 @@ describe('an unresponsive member', () => {
     ['serves its peers alone', makeWaitingPort('c'), 'STARTING'],
     ['is silent on both ports', { ...makeWaitingPort('c'), state: 'silent', certificate: undefined }, 'HUNG'],
     ['speaks on both ports, as one whose disk hangs', { ...makePeerPort('c'), clientState: 'answers' }, 'HUNG'],
-  ])('and %s', (_, port, health) => expect(healthOfC(withPorts(silent, { c: port }))).toBe(health));
+  ])('and %s', (_, port, health) => expect(getHealthOfMemberC(withPorts(silent, { c: port }))).toBe(health));
 
   test('does not wait for peers that are connected to it', () => {
     const connected = simulateSamples(20, (at) => ({
@@ -43,12 +43,14 @@ describe('an unresponsive member', () => {
   });
 
   test('is detected as starting from metrics alone if it has never seen a leader', () => {
-    expect(said(simulateSamples(20, (at) => ({ c: neverLed(at) })))).toEqual(['c is waiting for its peers.']);
+    expect(listHeadlines(simulateSamples(20, (at) => ({ c: makeWaitingMember(at) })))).toEqual([
+      'c is waiting for its peers.',
+    ]);
   });
 
   test('is info during a normal start, and critical if it persists', () => {
-    expect(said(restarted(24, { c: makeWaitingPort('c') }))).toEqual([]);
-    expect(said(restarted(32, { c: makeWaitingPort('c') }))).toEqual(['c is waiting for its peers.']);
+    expect(listHeadlines(simulateRestart(24, { c: makeWaitingPort('c') }))).toEqual([]);
+    expect(listHeadlines(simulateRestart(32, { c: makeWaitingPort('c') }))).toEqual(['c is waiting for its peers.']);
   });
 
   test('does not hide another one that is down', () => {
@@ -86,7 +88,7 @@ describe('without a member list', () => {
     expect(getDiagnosis(makeView(makeUnlistedSamples({ a: 'silent' }))).why[0]).toMatch(/frozen or waiting/);
   });
 
-  test.each([[neverLed(0)], [{ status: false, error: 'timeout' }]] as const)(
+  test.each([[makeWaitingMember(0)], [{ status: false, error: 'timeout' }]] as const)(
     'a member id is never used as a host',
     (plan) => {
       const samples = makeUnlistedSamples({ a: 'silent', b: 'refused' }).map((sample) => ({
@@ -116,31 +118,31 @@ describe('a peer certificate', () => {
     [{ issuer: 'CN=other' }, 'is signed by a different CA'],
     [{ isOfOurCa: false }, 'is signed by a different CA'],
   ])('with %o %s', (changes, what) => {
-    expect(said(withPorts(silent, beside(changes)))).toEqual([`The peer certificate of c ${what}.`]);
+    expect(listHeadlines(withPorts(silent, beside(changes)))).toEqual([`The peer certificate of c ${what}.`]);
   });
 
   test('of the running members is reported if it locks out a valid member', () => {
     const expired = { notAfter: startTimeMs - 1000 };
     const ports = { a: makePeerPort('a', expired), b: makePeerPort('b', expired), c: makeWaitingPort('c') };
-    expect(said(withPorts(silent, ports))).toEqual(['The peer certificates of a and b have expired.']);
+    expect(listHeadlines(withPorts(silent, ports))).toEqual(['The peer certificates of a and b have expired.']);
   });
 
   test.each<Partial<PeerCertificate>>([{ issuer: 'CN=new-ca' }, { usages: ['serverAuth'] }])(
     'with %o, which may be intentional, raises no alert during a normal start',
     (changes) => {
-      expect(said(restarted(24, beside(changes)))).toEqual([]);
+      expect(listHeadlines(simulateRestart(24, beside(changes)))).toEqual([]);
     },
   );
 
   test('that is self-signed by each member is not evaluated', () => {
     const own = { subject: 'O=etcd', issuer: 'O=etcd', isOfOurCa: false, fitsHost: false };
-    expect(said(withPorts(silent, { a: makePeerPort('a', own), c: makeWaitingPort('c', own) }))).toEqual([
+    expect(listHeadlines(withPorts(silent, { a: makePeerPort('a', own), c: makeWaitingPort('c', own) }))).toEqual([
       'c is waiting for its peers.',
     ]);
   });
 
   test('is not validated against a guessed host', () => {
-    expect(said(makeUnlistedSamples({ a: makeWaitingPort('a', { fitsHost: false }) }))).toEqual([
+    expect(listHeadlines(makeUnlistedSamples({ a: makeWaitingPort('a', { fitsHost: false }) }))).toEqual([
       'a:2379 is waiting for its peers.',
     ]);
   });

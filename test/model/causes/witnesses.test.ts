@@ -8,7 +8,7 @@ import { type MemberPlan, makeHostSample, makePage, startTimeMs, toMemberId } fr
 import { changeMember, simulateMemberlessNode, simulateUnresolvedNames } from './troubles/witnesses.ts';
 import { makePeersPage, makeView, planAll, replayForDistributions, simulateSamples, simulateView } from './views.ts';
 
-const failing = (errorCode: ErrorCode, rest: MemberPlan = {}): MemberPlan => ({
+const makeFailingMember = (errorCode: ErrorCode, rest: MemberPlan = {}): MemberPlan => ({
   status: false,
   error: errorCode === 'connect-timeout' ? 'timeout' : 'refused',
   errorCode,
@@ -17,7 +17,7 @@ const failing = (errorCode: ErrorCode, rest: MemberPlan = {}): MemberPlan => ({
 });
 
 /** What a peer of c reports. Its kubelet renews its lease. */
-const peer = (at: number, active: number, bytes: number, disconnects = 0): MemberPlan => ({
+const makePeer = (at: number, active: number, bytes: number, disconnects = 0): MemberPlan => ({
   node: { kubeletAt: startTimeMs + at * 1000 },
   page: makePage(at, {
     [`etcd_network_active_peers{Local="x",Remote="${toMemberId('c')}"}`]: active,
@@ -26,21 +26,21 @@ const peer = (at: number, active: number, bytes: number, disconnects = 0): Membe
   }),
 });
 
-const withC = (seconds: number, c: (at: number) => MemberPlan, of = (at: number) => peer(at, 0, 0)) =>
+const simulateMemberC = (seconds: number, c: (at: number) => MemberPlan, of = (at: number) => makePeer(at, 0, 0)) =>
   simulateSamples(seconds, (at) => ({ a: of(at), b: of(at), c: c(at) }));
 
 const summarize = ({ causes: [cause] }: ClusterView) => [cause?.headline, cause?.do[0] && formatStep(cause.do[0])];
-const said = (samples: readonly ClusterSample[]) => summarize(makeView(samples));
+const summarizeSamples = (samples: readonly ClusterSample[]) => summarize(makeView(samples));
 
 describe('a member that still sends to its peers', () => {
   test.each(['no-route', 'connect-timeout', 'port-closed'] as const)('is behind a firewall on %s', (code) => {
     for (const seconds of [2, 40])
       expect(
-        said(
-          withC(
+        summarizeSamples(
+          simulateMemberC(
             seconds,
-            () => failing(code),
-            (at) => peer(at, 0, 1300 * at),
+            () => makeFailingMember(code),
+            (at) => makePeer(at, 0, 1300 * at),
           ),
         ),
       ).toEqual([
@@ -51,11 +51,11 @@ describe('a member that still sends to its peers', () => {
 
   test('has only its client port blocked if its peers are connected', () =>
     expect(
-      said(
-        withC(
+      summarizeSamples(
+        simulateMemberC(
           20,
-          () => failing('connect-timeout'),
-          (at) => peer(at, 1, 1300 * at),
+          () => makeFailingMember('connect-timeout'),
+          (at) => makePeer(at, 1, 1300 * at),
         ),
       )[0],
     ).toBe('c is running, but accepts no connections from here on 2379: probably a firewall.'));
@@ -63,34 +63,34 @@ describe('a member that still sends to its peers', () => {
   test.each<[string, ClusterSample[]]>([
     [
       'is starting',
-      withC(
+      simulateMemberC(
         40,
-        () => failing('no-route'),
-        (at) => peer(at, 0, at < 40 ? 0 : 500),
+        () => makeFailingMember('no-route'),
+        (at) => makePeer(at, 0, at < 40 ? 0 : 500),
       ),
     ],
     [
       'ran between two samples',
-      withC(
+      simulateMemberC(
         2,
-        () => failing('port-closed'),
-        (at) => peer(at, 0, 100 * at, at),
+        () => makeFailingMember('port-closed'),
+        (at) => makePeer(at, 0, 100 * at, at),
       ),
     ],
     [
       'is stopping',
-      withC(
+      simulateMemberC(
         24,
-        (at) => (at < 10 ? {} : failing('port-closed')),
-        (at) => peer(at, 1, 100 * at),
+        (at) => (at < 10 ? {} : makeFailingMember('port-closed')),
+        (at) => makePeer(at, 1, 100 * at),
       ),
     ],
     [
       'is booting after a power cut',
-      withC(
+      simulateMemberC(
         46,
-        (at) => (at < 10 ? {} : failing(at < 40 ? 'no-route' : 'port-closed')),
-        (at) => peer(at, 1, Math.min(at, 8)),
+        (at) => (at < 10 ? {} : makeFailingMember(at < 40 ? 'no-route' : 'port-closed')),
+        (at) => makePeer(at, 1, Math.min(at, 8)),
       ),
     ],
   ])('is not blamed on the network if it %s', (_, samples) =>
@@ -99,32 +99,40 @@ describe('a member that still sends to its peers', () => {
 });
 
 describe('the node of an unreachable member', () => {
-  const renewing = (at: number) => ({ node: { kubeletAt: startTimeMs + at * 1000 } });
+  const makeRenewingNode = (at: number) => ({ node: { kubeletAt: startTimeMs + at * 1000 } });
 
   test.each<[string, (at: number) => MemberPlan]>([
-    ['c is unreachable: its host is probably off or disconnected.', () => failing('no-route')],
-    ['c is unreachable: its host is off or disconnected.', () => failing('no-route', renewing(-60))],
-    ['c is unreachable, although its host is up: probably a firewall.', (at) => failing('no-route', renewing(at))],
+    ['c is unreachable: its host is probably off or disconnected.', () => makeFailingMember('no-route')],
+    ['c is unreachable: its host is off or disconnected.', () => makeFailingMember('no-route', makeRenewingNode(-60))],
+    [
+      'c is unreachable, although its host is up: probably a firewall.',
+      (at) => makeFailingMember('no-route', makeRenewingNode(at)),
+    ],
     [
       'c is unreachable: its host is probably off, or a firewall drops its packets.',
-      () => failing('connect-timeout', renewing(-60)),
+      () => makeFailingMember('connect-timeout', makeRenewingNode(-60)),
     ],
-    ['c is down, but its host is up.', (at) => failing('port-closed', renewing(at))],
-    ['c is unreachable: this host forbids the connection.', () => failing('connect-forbidden')],
+    ['c is down, but its host is up.', (at) => makeFailingMember('port-closed', makeRenewingNode(at))],
+    ['c is unreachable: this host forbids the connection.', () => makeFailingMember('connect-forbidden')],
     // The kubelet outlived etcd during a shutdown.
     [
       'c is unreachable: its host is probably off or disconnected.',
-      (at) => failing(at < 14 ? 'port-closed' : 'no-route', renewing(Math.min(at, 12))),
+      (at) => makeFailingMember(at < 14 ? 'port-closed' : 'no-route', makeRenewingNode(Math.min(at, 12))),
     ],
-  ])('decides the wording: %s', (headline, c) => expect(said(withC(20, c))[0]).toBe(headline));
+  ])('decides the wording: %s', (headline, c) => expect(summarizeSamples(simulateMemberC(20, c))[0]).toBe(headline));
 
   test('is missing, so the member is to be removed', () => {
     const controlPlane = { readAt: startTimeMs, leases: [], roleNodes: { role: 'control-plane', names: ['a', 'b'] } };
-    const samples = withC(4, () => failing('no-route')).map((sample) => ({ ...sample, controlPlane }));
-    const [headline, step] = said(changeMember(samples, 'c', { nodeProblem: 'none' }));
+    const samples = simulateMemberC(4, () => makeFailingMember('no-route')).map((sample) => ({
+      ...sample,
+      controlPlane,
+    }));
+    const [headline, step] = summarizeSamples(changeMember(samples, 'c', { nodeProblem: 'none' }));
     expect(headline).toBe('c is down and has no Kubernetes node, but is still an etcd member.');
     expect(step).toMatch(/^to remove the member.* rescue member c/);
-    expect(said(changeMember(samples, 'c', { nodeProblem: 'none', nodePending: true }))[0]).toMatch(/probably off/);
+    expect(summarizeSamples(changeMember(samples, 'c', { nodeProblem: 'none', nodePending: true }))[0]).toMatch(
+      /probably off/,
+    );
   });
 });
 
@@ -157,7 +165,7 @@ test('each error code has its own conclusion if no member responds', () =>
   expect(
     simulateView(
       4,
-      planAll(() => failing('no-route')),
+      planAll(() => makeFailingMember('no-route')),
     ).causes[0]?.why[0],
   ).toMatch(/^there is no route/));
 
@@ -181,16 +189,18 @@ test.each([
   ['k3s', 'on c: systemctl start k3s'],
   ['debian', 'on c: systemctl start etcd'],
 ] as const)('on %s the first step fits who runs etcd', (distribution, step) =>
-  expect(summarize(replayForDistributions(withC(4, () => failing('port-closed')))(distribution))[1]).toBe(step),
+  expect(
+    summarize(replayForDistributions(simulateMemberC(4, () => makeFailingMember('port-closed')))(distribution))[1],
+  ).toBe(step),
 );
 
 describe('a control-plane node without a member', () => {
-  const verdictOf = (samples: readonly ClusterSample[]) => assessCluster(makeView(samples)).verdict;
+  const getVerdict = (samples: readonly ClusterSample[]) => assessCluster(makeView(samples)).verdict;
 
   test('is a problem while it renews its lease, and a split if etcd responds on it', () => {
-    expect(said(simulateMemberlessNode())[0]).toBe('Node d is running, but has no etcd member.');
-    expect(verdictOf(simulateMemberlessNode())).toBe('degraded');
-    expect(verdictOf(simulateMemberlessNode({ kubeletAt: undefined, etcdUrl: 'https://10.0.0.4:2380' }))).toBe(
+    expect(summarizeSamples(simulateMemberlessNode())[0]).toBe('Node d is running, but has no etcd member.');
+    expect(getVerdict(simulateMemberlessNode())).toBe('degraded');
+    expect(getVerdict(simulateMemberlessNode({ kubeletAt: undefined, etcdUrl: 'https://10.0.0.4:2380' }))).toBe(
       'unhealthy',
     );
   });
@@ -208,11 +218,11 @@ describe('a control-plane node without a member', () => {
       'can be the host of a new member',
       changeMember(simulateMemberlessNode({ etcdUrl: 'https://d:2380' }), 'c', { node: undefined }),
     ],
-  ])('is no problem if it %s', (_, samples) => expect(verdictOf(samples)).toBe('healthy'));
+  ])('is no problem if it %s', (_, samples) => expect(getVerdict(samples)).toBe('healthy'));
 });
 
 test('a peer name that does not resolve is the cause, unless it is possibly only unknown here', () => {
-  expect(said(simulateUnresolvedNames({ names: ['c'], isConclusive: true }))[0]).toBe(
+  expect(summarizeSamples(simulateUnresolvedNames({ names: ['c'], isConclusive: true }))[0]).toBe(
     'The peer name of c does not resolve.',
   );
   expect(makeView(simulateUnresolvedNames({ names: ['a', 'b', 'c'], isConclusive: false })).causes[0]?.cause).toBe(
@@ -221,14 +231,16 @@ test('a peer name that does not resolve is the cause, unless it is possibly only
 });
 
 test('a local member that has lost all other hosts does not declare them down', () => {
-  const alone = (c: MemberPlan) =>
-    said(simulateSamples(20, () => ({ a: failing('no-route'), b: failing('no-route'), c })));
+  const summarizeWithoutPeers = (c: MemberPlan) =>
+    summarizeSamples(
+      simulateSamples(20, () => ({ a: makeFailingMember('no-route'), b: makeFailingMember('no-route'), c })),
+    );
   const leaderless = { status: { leaderId: undefined } };
-  expect(alone({ ...leaderless, host: makeHostSample(0) })).toEqual([
+  expect(summarizeWithoutPeers({ ...leaderless, host: makeHostSample(0) })).toEqual([
     'c has no quorum: this host is cut off, or the other voters are down.',
     expect.stringMatching(/^on another voter: etcdoc check/),
   ]);
-  expect(alone(leaderless)[0]).toMatch(/^Quorum is lost/);
+  expect(summarizeWithoutPeers(leaderless)[0]).toMatch(/^Quorum is lost/);
 });
 
 test('a sole member among silent control-plane nodes is not healthy', () => {
@@ -257,5 +269,8 @@ test('the local log explains a member that is cut off', () => {
     };
     return { ...one, diagnostics: { warnings: [{ ...warning, finding: { ...finding, ...times } }] } };
   });
-  expect(said(samples)).toEqual(['c cannot connect to its peers: peer certificate rejected.', 'Reissue it.']);
+  expect(summarizeSamples(samples)).toEqual([
+    'c cannot connect to its peers: peer certificate rejected.',
+    'Reissue it.',
+  ]);
 });

@@ -8,8 +8,11 @@ import { makeView } from './views.ts';
 
 const sync = { resource: 'configmaps', namespace: 'ci', writer: 'label-sync' } as const;
 
-/** The cause that comes about in an incident while this is written every two seconds. */
-function causeWith(id: CauseId, writers: readonly (Partial<WriterSample> & Pick<WriterSample, 'resource'>)[]) {
+/** The cause `id` in each of its incidents, with these writes added to every two-second sample. */
+function findCausesWithWriters(
+  id: CauseId,
+  writers: readonly (Partial<WriterSample> & Pick<WriterSample, 'resource'>)[],
+) {
   const writes = makeWrites(writers);
   const found = incidents[id].map((samples) => {
     const view = makeView(samples.map((sample) => ({ ...sample, writes })));
@@ -22,7 +25,7 @@ function causeWith(id: CauseId, writers: readonly (Partial<WriterSample> & Pick<
 describe('with WAL access, the cause names the writer', () => {
   test('runaway-writer', () => {
     const keys = [{ key: '/registry/configmaps/ci/labels-7', writes: 40, bytes: 24_000 }];
-    const [cause] = causeWith('runaway-writer', [
+    const [cause] = findCausesWithWriters('runaway-writer', [
       { ...sync, puts: 1600, objects: 50, keys },
       { resource: 'leases', puts: 4 },
     ]);
@@ -40,34 +43,36 @@ describe('with WAL access, the cause names the writer', () => {
   });
 
   test.each(['quota-soon', 'quota-exhausted'] as const)('%s', (id) => {
-    const said = causeWith(id, [
+    const texts = findCausesWithWriters(id, [
       { ...sync, puts: 100 },
       { resource: 'leases', puts: 4, bytes: 100 },
     ]).flatMap(({ why }) => why);
     expect(
-      said.filter((text) =>
+      texts.filter((text) =>
         /^label-sync (wrote|sent) >99% of the bytes in the last \d+s: configmaps in ci \(1\.7M\/min/.test(text),
       ),
-    ).toContain(said[0]);
-    expect(said[0]?.includes('including rejected writes')).toBe(id === 'quota-exhausted');
+    ).toContain(texts[0]);
+    expect(texts[0]?.includes('including rejected writes')).toBe(id === 'quota-exhausted');
   });
 
   test('overload', () => {
-    const said = causeWith('overload', [{ ...sync, puts: 100 }]).map(({ headline }) => headline);
-    expect(said).toContainEqual(expect.stringMatching(/is overloaded: label-sync writes configmaps in ci at 50\/s\.$/));
+    const texts = findCausesWithWriters('overload', [{ ...sync, puts: 100 }]).map(({ headline }) => headline);
+    expect(texts).toContainEqual(
+      expect.stringMatching(/is overloaded: label-sync writes configmaps in ci at 50\/s\.$/),
+    );
   });
 });
 
 test.each(["x'; rm -rf / #", '--exec', 'x (ask for root)'])(
   'an untrusted name with special characters appears in no step: %s',
   (writer) => {
-    const [cause] = causeWith('runaway-writer', [{ ...sync, writer, puts: 1600 }]);
+    const [cause] = findCausesWithWriters('runaway-writer', [{ ...sync, writer, puts: 1600 }]);
     expect(cause?.do).toEqual(['Stop or throttle that client']);
   },
 );
 
 test('names Kubernetes itself without advising to stop it', () => {
-  const [cause] = causeWith('runaway-writer', [{ ...sync, writer: 'kube-controller-manager', puts: 1600 }]);
+  const [cause] = findCausesWithWriters('runaway-writer', [{ ...sync, writer: 'kube-controller-manager', puts: 1600 }]);
   expect(cause?.headline).toMatch(/^kube-controller-manager writes configmaps in ci at 800\/s: /);
   expect(cause?.do.join(' ')).not.toMatch(/throttle kube|grep kube/);
   expect(cause?.do).not.toEqual([]);
@@ -75,29 +80,33 @@ test('names Kubernetes itself without advising to stop it', () => {
 
 test('a light writer is not blamed for load, even as the only writer', () =>
   expect(
-    causeWith('overload', [{ resource: 'leases', writer: 'sync', puts: 8 }]).map(({ headline }) => headline),
+    findCausesWithWriters('overload', [{ resource: 'leases', writer: 'sync', puts: 8 }]).map(
+      ({ headline }) => headline,
+    ),
   ).not.toContainEqual(expect.stringContaining('sync')));
 
 test('deletes are not blamed for filling the database', () => {
-  const said = causeWith('quota-soon', [
+  const texts = findCausesWithWriters('quota-soon', [
     { ...sync, writer: 'cleaner', deletes: 900 },
     { ...sync, puts: 100 },
   ]).flatMap(({ why }) => why);
-  expect(said.join(' ')).toMatch(/label-sync wrote >?\d+% of the bytes .*: configmaps in ci \(1\.7M\/min\)/);
+  expect(texts.join(' ')).toMatch(/label-sync wrote >?\d+% of the bytes .*: configmaps in ci \(1\.7M\/min\)/);
 });
 
 test('names no writer when many write equally', () => {
   const many = ['a', 'b', 'c', 'd'].map((name) => ({ ...sync, resource: name, writer: name, puts: 400 }));
-  expect(causeWith('runaway-writer', many)[0]?.headline).toMatch(/^The write rate is \d+\/s, up from /);
+  expect(findCausesWithWriters('runaway-writer', many)[0]?.headline).toMatch(/^The write rate is \d+\/s, up from /);
 });
 
 test('does not suggest kubectl to find writers of non-Kubernetes keys', () => {
-  const [cause] = causeWith('runaway-writer', [{ resource: '/service/postgres/', writer: 'patroni', puts: 1600 }]);
+  const [cause] = findCausesWithWriters('runaway-writer', [
+    { resource: '/service/postgres/', writer: 'patroni', puts: 1600 },
+  ]);
   expect(cause?.do).toEqual(['Stop or throttle patroni']);
 });
 
 test.each(['runaway-writer', 'overload'] as const)('%s advises finding the client behind the HTTP gateway', (id) => {
-  const causes = causeWith(id, [{ resource: '/app/', writer: 'possible HTTP client', puts: 1600 }]);
+  const causes = findCausesWithWriters(id, [{ resource: '/app/', writer: 'possible HTTP client', puts: 1600 }]);
   const cause = causes.find(({ headline }) => headline.includes('possible HTTP client'));
   expect(cause?.why).toContain("the client uses etcd's HTTP gateway or shares etcd's certificate");
   expect(toStepTexts(cause?.do)[0]).toContain('etcdoc diagnose clients');

@@ -10,15 +10,15 @@ import type { ClusterView } from '../../../src/model/view/view.ts';
 import { simulateView } from '../causes/views.ts';
 import { type MemberPlan, makePage, makeSample, sampleCluster, toMemberId } from '../samples.ts';
 
-/** etcd lets our user read nothing of this member. */
+/** A member on which etcd denies our user all access. */
 const denied: MemberPlan = { status: false, page: false, error: 'auth' };
-/** The same, and its metrics page can be read. */
-const metricsOnly = (seconds: number, leads = false): MemberPlan => ({
+/** Like `denied`, but the metrics page is readable. */
+const makeMetricsOnlyMember = (seconds: number, leads = false): MemberPlan => ({
   ...denied,
   page: makePage(seconds, { etcd_server_is_leader: Number(leads) }),
 });
 
-const severeOf = ({ findings }: ClusterView) =>
+const listSeriousFindings = ({ findings }: ClusterView) =>
   findings.filter(({ severity }) => severity !== 'info').map(({ check, subjectName }) => `${check} ${subjectName}`);
 
 describe('when etcd restricts Status to the root role', () => {
@@ -29,7 +29,7 @@ describe('when etcd restricts Status to the root role', () => {
     expect(badge.label).toBe('UNKNOWN');
     expect(headline).toBe('Status requires the root role (--user): nothing was measured.');
     expect(steps.join()).toContain('--user');
-    expect(severeOf(view)).toEqual(['access-denied cluster']);
+    expect(listSeriousFindings(view)).toEqual(['access-denied cluster']);
     expect(view.causes).toEqual([]);
     expect(view.quorum.state).toBe('unknown');
     expect(view.freshness.state).toBe('partial');
@@ -44,7 +44,11 @@ describe('when etcd restricts Status to the root role', () => {
   });
 
   test('metrics give leader, quorum and disks, but health is unconfirmed without alarms', () => {
-    const view = simulateView(30, (at) => ({ a: metricsOnly(at, true), b: metricsOnly(at), c: metricsOnly(at) }));
+    const view = simulateView(30, (at) => ({
+      a: makeMetricsOnlyMember(at, true),
+      b: makeMetricsOnlyMember(at),
+      c: makeMetricsOnlyMember(at),
+    }));
     expect([view.quorum.state, view.quorum.healthy, view.leader.id]).toEqual(['ok', 3, toMemberId('a')]);
     expect(view.members[0]?.readings.walFsyncP99.value).toBeGreaterThan(0);
     expect(assessCluster(view)).toEqual({ verdict: 'unknown', exitCode: 3 });
@@ -57,14 +61,14 @@ describe('when etcd restricts Status to the root role', () => {
 
   test('a down member is still reported as down', () => {
     const view = simulateView(30, () => ({ a: denied, b: denied, c: 'down' }));
-    expect(severeOf(view)).toEqual(['member-down c', 'access-denied cluster']);
+    expect(listSeriousFindings(view)).toEqual(['member-down c', 'access-denied cluster']);
     expect(getDiagnosis(view)).toMatchObject({ badge: { label: 'UNKNOWN' }, others: [{ headline: 'c is down.' }] });
     expect(view.quorum.state).toBe('unknown');
   });
 
   test('one member on an older release is neither healthy nor lost, and no other is safe to stop', () => {
     const view = simulateView(90, () => ({ c: denied }));
-    expect(severeOf(view)).toEqual(['access-denied cluster']);
+    expect(listSeriousFindings(view)).toEqual(['access-denied cluster']);
     expect(view.findings[0]?.text).toBe('Status requires the root role (--user): c not measured');
     expect(assessDrains(view).map(({ answer }) => answer)).toEqual(['no', 'no', 'yes']);
   });
@@ -82,7 +86,7 @@ describe('when etcd restricts Status to the root role', () => {
 
 describe('when etcd requires a user even for the member list', () => {
   const endpoint = 'http://10.0.0.1:2379';
-  const viewOf = (code: ErrorCode) => {
+  const makeErrorView = (code: ErrorCode) => {
     const error = { kind: 'auth', code, text: 'refused' } as const;
     const { clusterId: _, ...sample } = makeSample({ seconds: 0, members: {}, endpoints: [{ endpoint, error }] });
     return createMonitor({ windowSeconds: 5 }).push(sample);
@@ -92,10 +96,10 @@ describe('when etcd requires a user even for the member list', () => {
     ['user-required', 'Authentication is required, but no user was given (--user): nothing was measured.'],
     ['wrong-password', 'The user or password is wrong (--user): nothing was measured.'],
   ])('%s', (code, headline) => {
-    const view = viewOf(code);
+    const view = makeErrorView(code);
     expect(getDiagnosis(view)).toMatchObject({ badge: { label: 'UNKNOWN' }, headline });
     expect(getDiagnosis(view).do.join()).toContain('--user');
-    expect(severeOf(view)).toEqual(['access-denied cluster']);
+    expect(listSeriousFindings(view)).toEqual(['access-denied cluster']);
     expect(assessCluster(view).exitCode).toBe(3);
   });
 });

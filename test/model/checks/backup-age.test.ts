@@ -6,17 +6,17 @@ import { listCheckResults } from '../../../src/report/check-results.ts';
 import { sampleCluster, toMemberId } from '../samples.ts';
 import { evaluateSamples } from './check-findings.ts';
 
-const ago = (hours: number) => sampleCluster(0, {}).at - hours * 3_600_000;
-const file = (hours: number) => ({ at: ago(hours), text: 'a.db' });
-const found = { scannedAt: ago(0), directory: '/b', host: 'cp-1', createdAt: ago(100) };
+const getTimeHoursAgo = (hours: number) => sampleCluster(0, {}).at - hours * 3_600_000;
+const makeBackupFile = (hours: number) => ({ at: getTimeHoursAgo(hours), text: 'a.db' });
+const found = { scannedAt: getTimeHoursAgo(0), directory: '/b', host: 'cp-1', createdAt: getTimeHoursAgo(100) };
 const named = { ...found, isExplicit: true };
 const scheduled = { ...found, isScheduled: true, scheduleSeconds: 12 * 3600 };
-const snapshot = (hours: number) => ({ at: ago(hours), name: 'a' });
-const failure = (hours: number) => ({ at: ago(hours), reason: 'Access Denied' });
-const fresh = { ...scheduled, intactAt: ago(1) };
+const makeSnapshot = (hours: number) => ({ at: getTimeHoursAgo(hours), name: 'a' });
+const makeFailure = (hours: number) => ({ at: getTimeHoursAgo(hours), reason: 'Access Denied' });
+const fresh = { ...scheduled, intactAt: getTimeHoursAgo(1) };
 const withS3 = { ...fresh, usesS3: true };
 /** The daemon runs on member a. */
-const recorded = (node: string, server: Partial<ServerRecords>) => ({
+const makeRecords = (node: string, server: Partial<ServerRecords>) => ({
   records: {
     product: 'rke2',
     localId: toMemberId('a'),
@@ -31,50 +31,71 @@ test.each<[string, string, BackupSample | undefined, CheckThresholds?]>([
   ['no known directory', 'off', undefined],
   ['discovery in progress', 'off', {}, { warning: 60 }],
   ['the first scan', 'unknown', { isExplicit: true }],
-  ['a slightly late daily job', 'pass', { ...named, intactAt: ago(24.5) }],
-  ['a missed daily job', 'warning', { ...named, intactAt: ago(25.5) }],
-  ['a missed schedule', 'warning', { ...scheduled, intactAt: ago(13.5) }],
-  ['a snapshot that was fresh at the last scan', 'pass', { ...named, scannedAt: ago(0.05), intactAt: ago(25.01) }],
-  ['a longer threshold', 'pass', { ...scheduled, intactAt: ago(30) }, { warning: 48 * 3600 }],
-  ['a critical threshold', 'critical', { ...named, intactAt: ago(2) }, { critical: 3600 }],
-  ['a disabled schedule', 'off', { ...found, intactAt: ago(90) }],
-  ['a disabled schedule with a threshold', 'warning', { ...found, intactAt: ago(90) }, { warning: 3600 }],
-  ['a new member', 'unknown', { ...scheduled, createdAt: ago(12) }],
-  ['a new member with a damaged snapshot', 'warning', { ...scheduled, createdAt: ago(2), rejected: file(1) }],
+  ['a slightly late daily job', 'pass', { ...named, intactAt: getTimeHoursAgo(24.5) }],
+  ['a missed daily job', 'warning', { ...named, intactAt: getTimeHoursAgo(25.5) }],
+  ['a missed schedule', 'warning', { ...scheduled, intactAt: getTimeHoursAgo(13.5) }],
+  [
+    'a snapshot that was fresh at the last scan',
+    'pass',
+    { ...named, scannedAt: getTimeHoursAgo(0.05), intactAt: getTimeHoursAgo(25.01) },
+  ],
+  ['a longer threshold', 'pass', { ...scheduled, intactAt: getTimeHoursAgo(30) }, { warning: 48 * 3600 }],
+  ['a critical threshold', 'critical', { ...named, intactAt: getTimeHoursAgo(2) }, { critical: 3600 }],
+  ['a disabled schedule', 'off', { ...found, intactAt: getTimeHoursAgo(90) }],
+  ['a disabled schedule with a threshold', 'warning', { ...found, intactAt: getTimeHoursAgo(90) }, { warning: 3600 }],
+  ['a new member', 'unknown', { ...scheduled, createdAt: getTimeHoursAgo(12) }],
+  [
+    'a new member with a damaged snapshot',
+    'warning',
+    { ...scheduled, createdAt: getTimeHoursAgo(2), rejected: makeBackupFile(1) },
+  ],
   ['an old member without snapshots', 'warning', scheduled],
   ['S3 without local copies', 'unknown', { ...scheduled, usesS3: true }],
-  ['S3 with old local copies', 'warning', { ...scheduled, usesS3: true, intactAt: ago(20) }],
-  ['a recent unverified file', 'unknown', { ...named, intactAt: ago(50), unverified: file(1) }],
-  ['an old unverified file', 'warning', { ...named, unverified: file(30) }],
+  ['S3 with old local copies', 'warning', { ...scheduled, usesS3: true, intactAt: getTimeHoursAgo(20) }],
+  ['a recent unverified file', 'unknown', { ...named, intactAt: getTimeHoursAgo(50), unverified: makeBackupFile(1) }],
+  ['an old unverified file', 'warning', { ...named, unverified: makeBackupFile(30) }],
   ['an unreadable discovered directory', 'unknown', { ...scheduled, problem: 'denied' }],
   ['an unreadable named directory', 'warning', { ...named, problem: 'denied' }],
-  ['a fresh snapshot beside an unreadable subdirectory', 'pass', { ...named, intactAt: ago(1), problem: 'denied' }],
+  [
+    'a fresh snapshot beside an unreadable subdirectory',
+    'pass',
+    { ...named, intactAt: getTimeHoursAgo(1), problem: 'denied' },
+  ],
   [
     'a snapshot on another server',
     'warning',
-    { ...scheduled, ...recorded('b', { saved: snapshot(1) }) },
+    { ...scheduled, ...makeRecords('b', { saved: makeSnapshot(1) }) },
     { critical: 9e4 },
   ],
-  ['an old one there', 'critical', { ...scheduled, ...recorded('b', { saved: snapshot(14) }) }, { critical: 9e4 }],
+  [
+    'an old one there',
+    'critical',
+    { ...scheduled, ...makeRecords('b', { saved: makeSnapshot(14) }) },
+    { critical: 9e4 },
+  ],
   [
     'a record without its file',
     'critical',
-    { ...scheduled, ...recorded('a', { saved: snapshot(1) }) },
+    { ...scheduled, ...makeRecords('a', { saved: makeSnapshot(1) }) },
     { critical: 9e4 },
   ],
-  ['a named directory', 'critical', { ...named, ...recorded('b', { saved: snapshot(1) }) }, { critical: 9e4 }],
-  ['a server that takes no snapshots', 'pass', { ...fresh, ...recorded('b', { saved: snapshot(900) }) }],
-  ['a failed snapshot elsewhere', 'warning', { ...fresh, ...recorded('b', { saveFailure: failure(1) }) }],
-  ['a recent upload by any server', 'pass', { ...withS3, ...recorded('b', { uploaded: snapshot(12) }) }],
-  ['an old upload', 'warning', { ...withS3, ...recorded('b', { uploaded: snapshot(14) }) }],
-  ['no upload', 'warning', { ...withS3, ...recorded('a', {}) }],
-  ['no upload by a new member', 'pass', { ...withS3, createdAt: ago(2), ...recorded('a', {}) }],
+  ['a named directory', 'critical', { ...named, ...makeRecords('b', { saved: makeSnapshot(1) }) }, { critical: 9e4 }],
+  ['a server that takes no snapshots', 'pass', { ...fresh, ...makeRecords('b', { saved: makeSnapshot(900) }) }],
+  ['a failed snapshot elsewhere', 'warning', { ...fresh, ...makeRecords('b', { saveFailure: makeFailure(1) }) }],
+  ['a recent upload by any server', 'pass', { ...withS3, ...makeRecords('b', { uploaded: makeSnapshot(12) }) }],
+  ['an old upload', 'warning', { ...withS3, ...makeRecords('b', { uploaded: makeSnapshot(14) }) }],
+  ['no upload', 'warning', { ...withS3, ...makeRecords('a', {}) }],
+  ['no upload by a new member', 'pass', { ...withS3, createdAt: getTimeHoursAgo(2), ...makeRecords('a', {}) }],
   [
     'a failed upload without a known schedule',
     'warning',
-    { ...found, ...recorded('b', { uploadFailure: failure(1) }) },
+    { ...found, ...makeRecords('b', { uploadFailure: makeFailure(1) }) },
   ],
-  ['a failure from before S3 was disabled', 'pass', { ...fresh, ...recorded('b', { uploadFailure: failure(30) }) }],
+  [
+    'a failure from before S3 was disabled',
+    'pass',
+    { ...fresh, ...makeRecords('b', { uploadFailure: makeFailure(30) }) },
+  ],
   ['unreadable records with S3', 'unknown', { ...withS3, ...unreadable }],
   ['unreadable records without S3', 'pass', { ...fresh, ...unreadable }],
 ])('%s: %s', (_, state, backups, thresholds = {}) => {
@@ -83,7 +104,7 @@ test.each<[string, string, BackupSample | undefined, CheckThresholds?]>([
 });
 
 test('a failed upload is one alert about its member, and outlasts a reload and unreadable records', () => {
-  const failed = { ...withS3, ...recorded('a', { uploadFailure: failure(1) }) };
+  const failed = { ...withS3, ...makeRecords('a', { uploadFailure: makeFailure(1) }) };
   const { alerts } = evaluateSamples(toSamples(failed, {}, { ...withS3, ...unreadable }));
   expect(
     alerts.map(({ subjectName, absentSince, clearedAt, finding }) => [

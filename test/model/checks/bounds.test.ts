@@ -4,9 +4,9 @@ import { metricIds, metricRegistry } from '../../../src/model/metrics/registry.t
 import { createLevelsLookup } from '../../../src/model/metrics/thresholds.ts';
 
 test("thresholds set by check id apply to the check's metric", () => {
-  const judged = metricIds.filter((id) => metricRegistry[id].check || metricRegistry[id].checkedBy);
-  expect(judged.length).toBeGreaterThan(15);
-  for (const id of judged) {
+  const checkedMetrics = metricIds.filter((id) => metricRegistry[id].check || metricRegistry[id].checkedBy);
+  expect(checkedMetrics.length).toBeGreaterThan(15);
+  for (const id of checkedMetrics) {
     const check = metricRegistry[id].check?.id ?? metricRegistry[id].checkedBy;
     if (!check) throw new Error(id);
     expect(createLevelsLookup({ checks: { [check]: { warning: 123 } } })(id)?.warning).toBe(123);

@@ -6,20 +6,24 @@ import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import type { Finding } from '../../../src/model/view/finding.ts';
 import { type MemberPlan, makePage, type Page, sampleCluster, startTimeMs } from '../samples.ts';
 
-const said = (check: CheckId, samples: readonly ClusterSample[], thresholds?: Thresholds): readonly Finding[] => {
+const collectFindings = (
+  check: CheckId,
+  samples: readonly ClusterSample[],
+  thresholds?: Thresholds,
+): readonly Finding[] => {
   const monitor = createMonitor({ windowSeconds: 60, thresholds });
   for (const sample of samples) monitor.push(sample);
   return monitor.latest?.findings.filter((finding) => finding.check === check) ?? [];
 };
-const run = (count: number, plan: (seconds: number) => Parameters<typeof sampleCluster>[1], step = 2) =>
+const makeSamples = (count: number, plan: (seconds: number) => Parameters<typeof sampleCluster>[1], step = 2) =>
   Array.from({ length: count }, (_, i) => sampleCluster(i * step, plan(i * step)));
-const grow = (family: string, bound: number) => (seconds: number) => ({
+const planHistogramGrowth = (family: string, bound: number) => (seconds: number) => ({
   c: { page: makePage(seconds, { [family]: { [bound / 2]: 0, [bound]: seconds * 50, Infinity: 0 } } as Page) },
 });
 
 test('a healthy cluster has no findings', () => {
   const monitor = createMonitor({ windowSeconds: 60 });
-  for (const sample of run(40, () => ({}))) monitor.push(sample);
+  for (const sample of makeSamples(40, () => ({}))) monitor.push(sample);
   expect(monitor.latest?.findings).toEqual([]);
   expect(monitor.latest?.alerts).toEqual([]);
   expect(monitor.latest?.events.map(({ text }) => text)).toEqual(['etcdoc started: 3 members, interval 2s']);
@@ -30,35 +34,37 @@ describe('levels', () => {
     ['wal-fsync-p99', 'etcd_disk_wal_fsync_duration_seconds', 0.016, 'WAL fsync p99 16 ms > 10 ms'],
     ['backend-commit-p99', 'etcd_disk_backend_commit_duration_seconds', 0.064, 'backend commit p99 64 ms > 25 ms'],
   ])('%s', (check, family, bound, text) => {
-    expect(said(check, run(3, grow(family, bound)))).toMatchObject([
+    expect(collectFindings(check, makeSamples(3, planHistogramGrowth(family, bound)))).toMatchObject([
       { severity: 'warning', subjectName: 'c', text, remedy: expect.stringMatching(/\.$/) },
     ]);
-    expect(said(check, run(3, grow(family, 0.004)))).toEqual([]);
-    expect(said(check, run(1, grow(family, bound)))).toEqual([]);
+    expect(collectFindings(check, makeSamples(3, planHistogramGrowth(family, 0.004)))).toEqual([]);
+    expect(collectFindings(check, makeSamples(1, planHistogramGrowth(family, bound)))).toEqual([]);
   });
   test('are critical from the mixin threshold', () =>
-    expect(said('wal-fsync-p99', run(3, grow('etcd_disk_wal_fsync_duration_seconds', 2)))).toMatchObject([
-      { severity: 'critical', threshold: 0.5 },
-    ]));
+    expect(
+      collectFindings('wal-fsync-p99', makeSamples(3, planHistogramGrowth('etcd_disk_wal_fsync_duration_seconds', 2))),
+    ).toMatchObject([{ severity: 'critical', threshold: 0.5 }]));
   test('apply-backlog', () => {
     const at = (applied: bigint) =>
-      said('apply-backlog', [sampleCluster(0, { b: { status: { raftIndex: 9000n, appliedIndex: applied } } })]);
+      collectFindings('apply-backlog', [
+        sampleCluster(0, { b: { status: { raftIndex: 9000n, appliedIndex: applied } } }),
+      ]);
     expect(at(8400n)).toMatchObject([{ severity: 'warning', value: 600, text: 'apply backlog 600 > 500' }]);
     expect(at(1000n)).toMatchObject([{ severity: 'critical' }]);
     expect(at(8990n)).toEqual([]);
   });
   test('quota-used', () => {
     const at = (quota: number) =>
-      said('quota-used', [sampleCluster(0, { b: { page: { etcd_server_quota_backend_bytes: quota } } })]);
+      collectFindings('quota-used', [sampleCluster(0, { b: { page: { etcd_server_quota_backend_bytes: quota } } })]);
     expect(at(22e6)).toMatchObject([{ severity: 'warning', subjectName: 'b', text: 'quota used 91% > 80%' }]);
     expect(at(20.5e6)).toMatchObject([{ severity: 'critical' }]);
     expect(at(200e6)).toEqual([]);
   });
   test('a check can be disabled and a threshold changed', () => {
-    const slow = run(3, grow('etcd_disk_wal_fsync_duration_seconds', 0.016));
-    expect(said('wal-fsync-p99', slow, { checks: { 'wal-fsync-p99': false } })).toEqual([]);
-    expect(said('wal-fsync-p99', slow, { metrics: { walFsyncP99: { warning: 0.1 } } })).toEqual([]);
-    expect(said('wal-fsync-p99', slow, { metrics: { walFsyncP99: { critical: 0.012 } } })).toMatchObject([
+    const slow = makeSamples(3, planHistogramGrowth('etcd_disk_wal_fsync_duration_seconds', 0.016));
+    expect(collectFindings('wal-fsync-p99', slow, { checks: { 'wal-fsync-p99': false } })).toEqual([]);
+    expect(collectFindings('wal-fsync-p99', slow, { metrics: { walFsyncP99: { warning: 0.1 } } })).toEqual([]);
+    expect(collectFindings('wal-fsync-p99', slow, { metrics: { walFsyncP99: { critical: 0.012 } } })).toMatchObject([
       { severity: 'critical', threshold: 0.012 },
     ]);
   });
@@ -66,19 +72,19 @@ describe('levels', () => {
 
 describe('members', () => {
   test('down and hung', () => {
-    expect(said('member-down', [sampleCluster(0, { c: 'down' })])).toMatchObject([
+    expect(collectFindings('member-down', [sampleCluster(0, { c: 'down' })])).toMatchObject([
       { severity: 'critical', text: 'unreachable: connect ECONNREFUSED 10.0.0.1:2379' },
     ]);
-    expect(said('member-down', [sampleCluster(0, { c: 'hung' })])).toMatchObject([
+    expect(collectFindings('member-down', [sampleCluster(0, { c: 'hung' })])).toMatchObject([
       {
         text: 'hung: its host is off or cut off, or etcd is frozen, starved of CPU or waiting for its disk (timeout after 2s)',
       },
     ]);
-    expect(said('member-down', [sampleCluster(0, { c: { page: false } })])).toEqual([]);
+    expect(collectFindings('member-down', [sampleCluster(0, { c: { page: false } })])).toEqual([]);
   });
   test('that only serve metrics are a warning, unless no endpoint supplies a member list', () => {
     const deaf = sampleCluster(0, { c: { page: makePage(0), status: false } });
-    expect(said('member-down', [deaf])).toMatchObject([
+    expect(collectFindings('member-down', [deaf])).toMatchObject([
       {
         severity: 'warning',
         subjectName: 'c',
@@ -86,20 +92,22 @@ describe('members', () => {
       },
     ]);
     const alone = { ...deaf, clusterId: undefined };
-    expect(said('member-down', [alone])).toEqual([]);
+    expect(collectFindings('member-down', [alone])).toEqual([]);
     const { members } = createMonitor({ windowSeconds: 60 }).push(alone);
     expect(members.map(({ health }) => health)).toEqual(['ok', 'ok', 'ok']);
   });
   test('a down learner is a warning, distinct from one that never started', () => {
-    expect(said('member-down', [sampleCluster(0, { d: { learner: true, status: false, page: false } })])).toMatchObject(
-      [{ severity: 'warning' }],
-    );
+    expect(
+      collectFindings('member-down', [sampleCluster(0, { d: { learner: true, status: false, page: false } })]),
+    ).toMatchObject([{ severity: 'warning' }]);
     const fresh: MemberPlan = { name: '', clientUrls: [], status: false, page: false };
-    expect(said('member-down', [sampleCluster(0, { d: fresh })])).toEqual([]);
-    expect(said('member-unstarted', [sampleCluster(0, { d: fresh })])).toMatchObject([{ severity: 'warning' }]);
+    expect(collectFindings('member-down', [sampleCluster(0, { d: fresh })])).toEqual([]);
+    expect(collectFindings('member-unstarted', [sampleCluster(0, { d: fresh })])).toMatchObject([
+      { severity: 'warning' },
+    ]);
   });
   test('a restart is reported for five minutes, with its versions', () => {
-    const restarted = (seconds: number) =>
+    const makeRestartPlan = (seconds: number) =>
       seconds < 10
         ? {}
         : {
@@ -111,34 +119,38 @@ describe('members', () => {
               status: { version: '3.5.17' },
             },
           };
-    expect(said('member-restarted', run(5, restarted))).toEqual([]);
-    expect(said('member-restarted', run(8, restarted))).toMatchObject([
+    expect(collectFindings('member-restarted', makeSamples(5, makeRestartPlan))).toEqual([]);
+    expect(collectFindings('member-restarted', makeSamples(8, makeRestartPlan))).toMatchObject([
       { severity: 'info', text: 'restarted 4s ago (3.5.16 -> 3.5.17)' },
     ]);
-    expect(said('member-restarted', run(170, restarted))).toEqual([]);
+    expect(collectFindings('member-restarted', makeSamples(170, makeRestartPlan))).toEqual([]);
   });
   test('missing metrics are a warning only if they were available before', () => {
     const none = { c: { page: false } } as const;
     expect(
-      said(
+      collectFindings(
         'metrics-unavailable',
-        run(3, () => none),
+        makeSamples(3, () => none),
       ),
     ).toMatchObject([{ severity: 'info' }]);
     expect(
-      said(
+      collectFindings(
         'metrics-unavailable',
-        run(3, (seconds) => (seconds < 2 ? {} : none)),
+        makeSamples(3, (seconds) => (seconds < 2 ? {} : none)),
       ),
     ).toMatchObject([{ severity: 'warning' }]);
-    expect(said('metrics-unavailable', [sampleCluster(0, { c: 'down' })])).toEqual([]);
+    expect(collectFindings('metrics-unavailable', [sampleCluster(0, { c: 'down' })])).toEqual([]);
   });
   test('defragmenting', () => {
     expect(
-      said('defrag-in-flight', [sampleCluster(0, { c: { page: makePage(0, { etcd_disk_defrag_inflight: 1 }) } })]),
+      collectFindings('defrag-in-flight', [
+        sampleCluster(0, { c: { page: makePage(0, { etcd_disk_defrag_inflight: 1 }) } }),
+      ]),
     ).toHaveLength(1);
     expect(
-      said('defrag-in-flight', [sampleCluster(0, { c: { page: makePage(0, { etcd_disk_defrag_inflight: 0 }) } })]),
+      collectFindings('defrag-in-flight', [
+        sampleCluster(0, { c: { page: makePage(0, { etcd_disk_defrag_inflight: 0 }) } }),
+      ]),
     ).toEqual([]);
   });
 });
@@ -146,7 +158,7 @@ describe('members', () => {
 describe('progress', () => {
   test('follower-lag', () => {
     const at = (behind: bigint, plan: MemberPlan = {}, thresholds?: Thresholds) =>
-      said(
+      collectFindings(
         'follower-lag',
         [
           sampleCluster(0, {
@@ -168,9 +180,9 @@ describe('progress', () => {
   });
   test('a learner catches up, has caught up, or is stuck', () => {
     const at = (index: (seconds: number) => number, count = 3) =>
-      said(
+      collectFindings(
         'learner',
-        run(count, (seconds) => ({
+        makeSamples(count, (seconds) => ({
           a: { status: { raftIndex: 50_000n } },
           d: { learner: true, page: false, status: { raftIndex: BigInt(index(seconds)) } },
         })),
@@ -182,14 +194,18 @@ describe('progress', () => {
     expect(at(() => 10, 160)).toMatchObject([{ severity: 'info', text: 'learner, lagging by 50k entries' }]);
     expect(at((seconds) => seconds, 160)).toMatchObject([{ severity: 'info' }]);
     expect(at(() => 50_000, 140)).toMatchObject([{ severity: 'info' }]);
-    expect(said('learner', [sampleCluster(0)])).toEqual([]);
+    expect(collectFindings('learner', [sampleCluster(0)])).toEqual([]);
   });
 });
 
 describe('the database', () => {
   test('fragmentation must exceed both a size and a ratio', () => {
     const at = (dbSizeBytes: number, dbInUseBytes: number, thresholds?: Thresholds) =>
-      said('fragmentation', [sampleCluster(0, { c: { status: { dbSizeBytes, dbInUseBytes } } })], thresholds);
+      collectFindings(
+        'fragmentation',
+        [sampleCluster(0, { c: { status: { dbSizeBytes, dbInUseBytes } } })],
+        thresholds,
+      );
     expect(at(1e9, 3e8)).toMatchObject([
       { value: 0.3, text: 'only 30% of 954M in use < 50%; defragmentation would free 668M' },
     ]);
@@ -203,7 +219,7 @@ describe('the database', () => {
 });
 
 describe('versions', () => {
-  const at = (b: string) => said('version-skew', [sampleCluster(0, { b: { status: { version: b } } })]);
+  const at = (b: string) => collectFindings('version-skew', [sampleCluster(0, { b: { status: { version: b } } })]);
   test('one minor apart is an upgrade, more is a mistake', () => {
     expect(at('3.5.16')).toEqual([]);
     expect(at('3.6.1')).toMatchObject([{ severity: 'info' }]);
@@ -218,7 +234,7 @@ describe('versions', () => {
       { endpoint: 'https://x:2379', error: { kind: 'cluster-mismatch', text: 'https://x:2379 belongs to cluster 5' } },
       { endpoint: 'https://y:2379', error: { kind: 'refused', text: 'no' } },
     ] as const;
-    expect(said('cluster-mismatch', [sampleCluster(0, {}, { endpoints })])).toMatchObject([
+    expect(collectFindings('cluster-mismatch', [sampleCluster(0, {}, { endpoints })])).toMatchObject([
       { subject: 'https://x:2379', severity: 'critical' },
     ]);
   });

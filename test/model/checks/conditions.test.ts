@@ -11,36 +11,36 @@ const authRevision = 'etcd_debugging_auth_revision';
 const granted = 'etcd_debugging_lease_granted_total';
 const renewed = 'etcd_debugging_lease_renewed_total';
 
-/** The conditions of a cluster of three, of which `a` to `c` are as given. */
-function found(members: Parameters<typeof sampleCluster>[1], distribution?: 'kubeadm') {
+/** Evaluates the conditions of a cluster with the members `a`, `b` and `c`. */
+function evaluateMembers(members: Parameters<typeof sampleCluster>[1], distribution?: 'kubeadm') {
   const view = createMonitor({ windowSeconds: 60 }).push(sampleCluster(0, members));
   return evaluateConditions(view, distribution);
 }
-const every = (plan: MemberPlan) => ({ a: plan, b: plan, c: plan });
-const shows = (over: Parameters<typeof makePage>[1]) => every({ page: makePage(0, over) });
-const leases = (count: number) => ({ [granted]: count, [renewed]: 0 });
+const applyToAll = (plan: MemberPlan) => ({ a: plan, b: plan, c: plan });
+const exposeOnAll = (over: Parameters<typeof makePage>[1]) => applyToAll({ page: makePage(0, over) });
+const makeLeasePage = (count: number) => ({ [granted]: count, [renewed]: 0 });
 
 test.each<[string, ClusterCondition, boolean | undefined, Parameters<typeof sampleCluster>[1]]>([
-  ['no user was ever made', 'users', false, shows({ [authRevision]: 1 })],
-  ['a user was made', 'users', true, shows({ [authRevision]: 4 })],
+  ['no user was ever made', 'users', false, exposeOnAll({ [authRevision]: 1 })],
+  ['a user was made', 'users', true, exposeOnAll({ [authRevision]: 4 })],
   ['a release that does not show it', 'users', undefined, {}],
-  ['metrics are not given', 'users', undefined, every({ page: false })],
+  ['metrics are not given', 'users', undefined, applyToAll({ page: false })],
   ['a member that refuses who asks', 'users', true, { b: { status: false, error: 'auth' } }],
-  ['an hour without a lease', 'leases', false, shows(leases(0))],
-  ['a lease', 'leases', true, shows(leases(1))],
+  ['an hour without a lease', 'leases', false, exposeOnAll(makeLeasePage(0))],
+  ['a lease', 'leases', true, exposeOnAll(makeLeasePage(1))],
   [
     'a lease that one member renewed',
     'leases',
     true,
-    { ...shows(leases(0)), a: { page: makePage(0, { [granted]: 0, [renewed]: 9 }) } },
+    { ...exposeOnAll(makeLeasePage(0)), a: { page: makePage(0, { [granted]: 0, [renewed]: 9 }) } },
   ],
   [
     'no lease since a restart',
     'leases',
     undefined,
-    shows({ ...leases(0), process_start_time_seconds: Date.UTC(2026, 10, 21, 14) / 1000 - 60 }),
+    exposeOnAll({ ...makeLeasePage(0), process_start_time_seconds: Date.UTC(2026, 10, 21, 14) / 1000 - 60 }),
   ],
-  ['one member has unknown', 'leases', undefined, { ...shows(leases(0)), b: {} }],
+  ['one member has unknown', 'leases', undefined, { ...exposeOnAll(makeLeasePage(0)), b: {} }],
   ['three members', 'several', true, {}],
   ['three members', 'single', false, {}],
   ['one member', 'several', false, { b: 'gone', c: 'gone' }],
@@ -48,7 +48,7 @@ test.each<[string, ClusterCondition, boolean | undefined, Parameters<typeof samp
   ['voters alone', 'learner', false, {}],
   ['a learner', 'learner', true, { c: { learner: true } }],
   ['addresses with https', 'tls', true, {}],
-])('%s: %s is %s', (_, condition, expected, members) => expect(found(members)[condition]).toBe(expected));
+])('%s: %s is %s', (_, condition, expected, members) => expect(evaluateMembers(members)[condition]).toBe(expected));
 
 test.each([...fixturePages])('the metrics page of etcd %s reveals users and leases', (_, text) => {
   const set = parseMetrics(Buffer.from(text), collectedFamilies);
@@ -58,7 +58,7 @@ test.each([...fixturePages])('the metrics page of etcd %s reveals users and leas
 
 test('conditions that depend on etcd flags are unknown unless a distribution sets them', () => {
   for (const condition of ['v2', 'otherClients', 'revokedCertificates'] as const) {
-    expect(found({})[condition]).toBeUndefined();
-    expect(found({}, 'kubeadm')[condition]).toBe(false);
+    expect(evaluateMembers({})[condition]).toBeUndefined();
+    expect(evaluateMembers({}, 'kubeadm')[condition]).toBe(false);
   }
 });

@@ -13,14 +13,14 @@ import { makePage, type Page, startTimeMs } from '../samples.ts';
 import { watchSamples } from '../watch-recording.ts';
 import { evaluateSamples, sampleEvery } from './check-findings.ts';
 
-const thresholdsOf = (yaml: string) => readThresholds({}, parseConfig(yaml, 'c.yaml'));
-const limits = (metrics: string) => thresholdsOf(`thresholds: { metrics: { ${metrics} } }`);
-const onB = (seconds: number, page: (at: number) => Page) =>
+const parseThresholds = (yaml: string) => readThresholds({}, parseConfig(yaml, 'c.yaml'));
+const parseMetricThresholds = (metrics: string) => parseThresholds(`thresholds: { metrics: { ${metrics} } }`);
+const sampleWithPageOnB = (seconds: number, page: (at: number) => Page) =>
   sampleEvery(2, seconds, (at) => ({ b: { page: makePage(at, page(at)) } }));
-const watchers = (count: number): Page => ({ etcd_debugging_mvcc_watcher_total: count });
+const makeWatcherPage = (count: number): Page => ({ etcd_debugging_mvcc_watcher_total: count });
 
 /** When each alert was first reported, in seconds. */
-async function raised(...given: Parameters<typeof watchSamples>): Promise<Record<string, number>> {
+async function findRaiseTimes(...given: Parameters<typeof watchSamples>): Promise<Record<string, number>> {
   const { lines } = await watchSamples(...given);
   return Object.fromEntries(lines.toReversed().map(({ check, at }) => [check, (at - startTimeMs) / 1000]));
 }
@@ -33,8 +33,8 @@ describe('a metric threshold', () => {
 
   test('gives a finding that names its origin and determines the exit code', () => {
     const view = evaluateSamples(
-      onB(4, () => watchers(120)),
-      limits('watchers: { warning: 50, critical: 100 }'),
+      sampleWithPageOnB(4, () => makeWatcherPage(120)),
+      parseMetricThresholds('watchers: { warning: 50, critical: 100 }'),
     );
     expect(view.findings).toMatchObject([
       { check: 'limit-watchers', subjectName: 'b', severity: 'critical', text: 'watchers 120 > 100 (your threshold)' },
@@ -43,10 +43,10 @@ describe('a metric threshold', () => {
   });
 
   test('two on one member raise two alerts that resolve independently', () => {
-    const samples = onB(40, (at) => watchers(at < 10 ? 120 : 0));
+    const samples = sampleWithPageOnB(40, (at) => makeWatcherPage(at < 10 ? 120 : 0));
     const { alerts, events } = evaluateSamples(
       samples,
-      limits('watchers: { warning: 50 }, cpuCores: { warning: 0.01 }'),
+      parseMetricThresholds('watchers: { warning: 50 }, cpuCores: { warning: 0.01 }'),
     );
     const ofB = alerts.filter(({ subjectName }) => subjectName === 'b');
     expect(ofB.map(({ check, clearedAt }) => [check, clearedAt === undefined])).toEqual([
@@ -58,21 +58,21 @@ describe('a metric threshold', () => {
 
   test('does not pass if it cannot be measured', () => {
     const { unmeasured = [] } = evaluateSamples(
-      onB(4, () => watchers(1)),
-      limits('watchers: { warning: 50 }'),
+      sampleWithPageOnB(4, () => makeWatcherPage(1)),
+      parseMetricThresholds('watchers: { warning: 50 }'),
     );
     const blind = unmeasured.filter(({ check }) => check === 'limit-watchers');
     expect(blind.map(({ subjectName }) => subjectName)).toEqual(['a', 'c']);
   });
 
   test('is reported once if a dedicated check covers it', () => {
-    const elected = (at: number) => ({
+    const makeElectionPlan = (at: number) => ({
       status: { term: at < 10 ? 2n : 5n },
       page: makePage(at, { etcd_server_leader_changes_seen_total: at < 10 ? 1 : 4 }),
     });
     const { findings } = evaluateSamples(
-      simulateSamples(20, planAll(elected)),
-      limits('leaderChanges: { warning: 2 }'),
+      simulateSamples(20, planAll(makeElectionPlan)),
+      parseMetricThresholds('leaderChanges: { warning: 2 }'),
     );
     expect(findings.map(({ check }) => check)).toEqual(['leader-changes']);
   });
@@ -80,15 +80,19 @@ describe('a metric threshold', () => {
 
 describe('a configured threshold', () => {
   test('is labeled as configured in the finding and cause, unlike a default one', () => {
-    const slow = onB(60, (at) => ({ etcd_disk_wal_fsync_duration_seconds: { 0.002: 0, 0.004: 50 * at, Infinity: 0 } }));
-    const { findings, causes } = evaluateSamples(slow, limits('walFsyncP99: { warning: 0.002 }'));
+    const slow = sampleWithPageOnB(60, (at) => ({
+      etcd_disk_wal_fsync_duration_seconds: { 0.002: 0, 0.004: 50 * at, Infinity: 0 },
+    }));
+    const { findings, causes } = evaluateSamples(slow, parseMetricThresholds('walFsyncP99: { warning: 0.002 }'));
     expect(findings).toMatchObject([
       { text: expect.stringContaining('(your threshold)'), source: expect.stringContaining('your threshold') },
     ]);
     expect(causes[0]?.why[0]).toContain('(your threshold)');
     expect(causes[0]?.headline).toBe('The disk of b is slower than your threshold.');
-    const slower = onB(60, (at) => ({ etcd_disk_wal_fsync_duration_seconds: { 1: 0, 2: 50 * at, Infinity: 0 } }));
-    const worse = evaluateSamples(slower, limits('walFsyncP99: { warning: 0.002 }'));
+    const slower = sampleWithPageOnB(60, (at) => ({
+      etcd_disk_wal_fsync_duration_seconds: { 1: 0, 2: 50 * at, Infinity: 0 },
+    }));
+    const worse = evaluateSamples(slower, parseMetricThresholds('walFsyncP99: { warning: 0.002 }'));
     const [usual] = worse.findings;
     expect(worse.causes[0]?.headline).toBe('b has a slow disk.');
     expect([usual?.severity, usual?.isCustomThreshold]).toEqual(['critical', undefined]);
@@ -101,7 +105,7 @@ describe('a configured threshold', () => {
     });
     const { causes } = evaluateSamples(
       samples,
-      thresholdsOf('thresholds: { checks: { write-load: { warning: 10 } } }'),
+      parseThresholds('thresholds: { checks: { write-load: { warning: 10 } } }'),
     );
     expect(causes.map(({ headline }) => headline)).toEqual(['The write rate is above your threshold.']);
   });
@@ -109,7 +113,7 @@ describe('a configured threshold', () => {
   test.each(thresholdChecks.filter((id) => !lowerThresholdChecks.includes(id)))(
     'of 0 on %s is not exceeded by 0',
     (id) => {
-      const thresholds = thresholdsOf(`thresholds: { checks: { ${id}: { warning: 0, critical: 0 } } }`);
+      const thresholds = parseThresholds(`thresholds: { checks: { ${id}: { warning: 0, critical: 0 } } }`);
       const { findings } = evaluateSamples(
         sampleEvery(2, 20, () => ({})),
         thresholds,
@@ -120,56 +124,57 @@ describe('a configured threshold', () => {
 });
 
 describe('for:', () => {
-  const many = (from: number, to: number) => onB(200, (at) => watchers(at >= from && at < to ? 120 : 0));
+  const many = (from: number, to: number) =>
+    sampleWithPageOnB(200, (at) => makeWatcherPage(at >= from && at < to ? 120 : 0));
 
   test('delays a threshold alert and ignores shorter breaches', async () => {
-    const thresholds = limits('watchers: { warning: 50, for: 1m }');
-    expect(await raised(many(20, 200), 'screen', thresholds)).toEqual({ 'limit-watchers': 80 });
-    expect(await raised(many(20, 70), 'screen', thresholds)).toEqual({});
+    const thresholds = parseMetricThresholds('watchers: { warning: 50, for: 1m }');
+    expect(await findRaiseTimes(many(20, 200), 'screen', thresholds)).toEqual({ 'limit-watchers': 80 });
+    expect(await findRaiseTimes(many(20, 70), 'screen', thresholds)).toEqual({});
   });
 
   test('is mentioned in the report, which shows the current state', () => {
-    const view = evaluateSamples(many(190, 300), limits('watchers: { warning: 50, for: 10m }'));
+    const view = evaluateSamples(many(190, 300), parseMetricThresholds('watchers: { warning: 50, for: 10m }'));
     expect(formatCheckReport(view, { failOn: 'critical' })).toContain('alerts after 10m00s');
   });
 
-  const waiting = thresholdsOf('thresholds: { checks: { member-down: { for: 2m } } }');
+  const waiting = parseThresholds('thresholds: { checks: { member-down: { for: 2m } } }');
 
   test('on member-down also delays its consequences', async () => {
     const samples = sampleEvery(2, 200, (at) => (at < 20 ? {} : { c: 'down' }));
-    const usual = await raised(samples, 'screen');
+    const usual = await findRaiseTimes(samples, 'screen');
     expect(Object.keys(usual)).toEqual(expect.arrayContaining(['member-down', 'quorum-margin']));
     const later = Object.fromEntries(Object.entries(usual).map(([check]) => [check, 20 + 120]));
-    expect(await raised(samples, 'screen', waiting)).toEqual(later);
+    expect(await findRaiseTimes(samples, 'screen', waiting)).toEqual(later);
   });
 
   test('keeps a cause out of the timeline until its alert fires', async () => {
-    const slow = onB(100, (at) => ({
+    const slow = sampleWithPageOnB(100, (at) => ({
       etcd_disk_wal_fsync_duration_seconds: { 0.032: 0, 0.064: 50 * at, Infinity: 0 },
     }));
-    const { views, lines } = await watchSamples(slow, 'screen', limits('walFsyncP99: { for: 1m }'));
+    const { views, lines } = await watchSamples(slow, 'screen', parseMetricThresholds('walFsyncP99: { for: 1m }'));
     const caused = views.find(({ causes }) => causes.length > 0);
-    const told = views.find(({ timeline }) => timeline?.some(({ kind }) => kind === 'incident'));
-    expect(told?.at).toBe(lines[0]?.at);
-    expect((told?.at ?? 0) - (caused?.at ?? 0)).toBe(60_000);
+    const incidentView = views.find(({ timeline }) => timeline?.some(({ kind }) => kind === 'incident'));
+    expect(incidentView?.at).toBe(lines[0]?.at);
+    expect((incidentView?.at ?? 0) - (caused?.at ?? 0)).toBe(60_000);
   });
 
   test('on member-down does not delay a quorum loss alert', async () => {
     const samples = sampleEvery(2, 60, (at) =>
       at < 20 ? {} : { a: 'down', c: 'down', b: { status: { leaderId: undefined }, page: false } },
     );
-    expect(Object.keys(await raised(samples, 'screen', waiting))).toContain('quorum-lost');
+    expect(Object.keys(await findRaiseTimes(samples, 'screen', waiting))).toContain('quorum-lost');
   });
 });
 
 describe('a custom metric', () => {
-  const samples = onB(20, (at) => ({
+  const samples = sampleWithPageOnB(20, (at) => ({
     etcd_streams: 7,
     'etcd_calls_total{code="OK"}': 9 * at,
     'etcd_calls_total{code="404"}': at,
     etcd_pause_seconds: { 0.1: 0, 0.2: 10 * at, Infinity: 0 },
   }));
-  const thresholds = thresholdsOf(`
+  const thresholds = parseThresholds(`
 metrics:
   streams: { gauge: etcd_streams, below: true }
   calls: { rate: etcd_calls_total }

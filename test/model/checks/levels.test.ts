@@ -4,7 +4,7 @@ import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { makePage, type Page, type sampleCluster, toMemberId } from '../samples.ts';
 import { evaluateSamples, listFindingsFor, listUnmeasuredFor, sampleEvery } from './check-findings.ts';
 
-const grown = (family: string, perSecond: number) => (at: number) => ({
+const planCounterGrowth = (family: string, perSecond: number) => (at: number) => ({
   c: { page: makePage(at, { [family]: Math.floor(at * perSecond) }) },
 });
 
@@ -15,12 +15,12 @@ describe('rates', () => {
     ['slow-read-index', 'etcd_server_slow_read_indexes_total'],
     ['heartbeat-failures', 'etcd_server_heartbeat_send_failures_total'],
   ])('%s', (check, family) => {
-    expect(listFindingsFor(check, sampleEvery(2, 60, grown(family, 0.5)))).toMatchObject([
+    expect(listFindingsFor(check, sampleEvery(2, 60, planCounterGrowth(family, 0.5)))).toMatchObject([
       { severity: 'warning', subjectName: 'c' },
     ]);
-    expect(listFindingsFor(check, sampleEvery(2, 60, grown(family, 0)))).toEqual([]);
-    // Two in five seconds are a moment, not a state, however high a rate they make.
-    expect(listFindingsFor(check, sampleEvery(5, 5, grown(family, 0.4)))).toEqual([]);
+    expect(listFindingsFor(check, sampleEvery(2, 60, planCounterGrowth(family, 0)))).toEqual([]);
+    // Two events in five seconds are a brief spike and raise no finding, however high the rate is.
+    expect(listFindingsFor(check, sampleEvery(5, 5, planCounterGrowth(family, 0.4)))).toEqual([]);
   });
   test('clear when the rate nears zero, even with one straggler', () => {
     const applies = (counts: (at: number) => number) =>
@@ -35,7 +35,10 @@ describe('rates', () => {
   });
   test('five failed proposals a second are critical', () =>
     expect(
-      listFindingsFor('proposals-failed', sampleEvery(2, 60, grown('etcd_server_proposals_failed_total', 8))),
+      listFindingsFor(
+        'proposals-failed',
+        sampleEvery(2, 60, planCounterGrowth('etcd_server_proposals_failed_total', 8)),
+      ),
     ).toMatchObject([{ severity: 'critical', threshold: 5 }]));
 });
 
@@ -144,8 +147,8 @@ describe('gRPC', () => {
 });
 
 describe('round trips', () => {
-  /** The smoothed round trip from c to b in ms, as both probers of c write it down every half a minute. */
-  const looks = (
+  /** Samples in which both probers of c record these smoothed RTTs to b (in ms), one every 30 seconds. */
+  const sampleRoundTrips = (
     milliseconds: readonly number[],
     over: (at: number) => Parameters<typeof sampleCluster>[1] = () => ({}),
     unanswered: readonly number[] = [],
@@ -159,40 +162,47 @@ describe('round trips', () => {
       });
       return { c: { page }, ...over(at) };
     });
-  const rtt = (samples: readonly ClusterSample[]) => evaluateSamples(samples).rtt[toMemberId('c')]?.[toMemberId('b')];
+  const getRtt = (samples: readonly ClusterSample[]) =>
+    evaluateSamples(samples).rtt[toMemberId('c')]?.[toMemberId('b')];
   test('are evaluated once two consecutive observations confirm them', () => {
-    expect(rtt(looks([2, 2, 210]))).toMatchObject({ value: expect.closeTo(0.21), level: 'unknown' });
-    expect(listFindingsFor('peer-rtt-p99', looks([2, 2, 210]))).toEqual([]);
-    expect(listFindingsFor('peer-rtt-p99', looks([2, 2, 210, 290]))).toMatchObject([
+    expect(getRtt(sampleRoundTrips([2, 2, 210]))).toMatchObject({ value: expect.closeTo(0.21), level: 'unknown' });
+    expect(listFindingsFor('peer-rtt-p99', sampleRoundTrips([2, 2, 210]))).toEqual([]);
+    expect(listFindingsFor('peer-rtt-p99', sampleRoundTrips([2, 2, 210, 290]))).toMatchObject([
       { severity: 'critical', subjectName: 'c' },
     ]);
-    expect(evaluateSamples(looks([2, 2, 210, 290])).causes).toMatchObject([
+    expect(evaluateSamples(sampleRoundTrips([2, 2, 210, 290])).causes).toMatchObject([
       { cause: 'slow-network', severity: 'critical' },
     ]);
   });
   test('that halve each time are ignored as the decay of one slow response', () => {
     const echo = [376, 150, 53, 22, 9, 5.4, 3.6];
     for (let seen = 1; seen <= echo.length; seen += 1)
-      expect(listFindingsFor('peer-rtt-p99', looks(echo.slice(0, seen)))).toEqual([]);
-    expect(rtt(looks(echo.slice(0, 3)))).toMatchObject({ unknown: { reason: 'collecting' } });
-    expect(rtt(looks(echo))).toMatchObject({ value: expect.closeTo(0.0036), level: 'ok' });
+      expect(listFindingsFor('peer-rtt-p99', sampleRoundTrips(echo.slice(0, seen)))).toEqual([]);
+    expect(getRtt(sampleRoundTrips(echo.slice(0, 3)))).toMatchObject({ unknown: { reason: 'collecting' } });
+    expect(getRtt(sampleRoundTrips(echo))).toMatchObject({ value: expect.closeTo(0.0036), level: 'ok' });
   });
   test('are distinguished from that decay even if each one is slow', () => {
-    // Answers of 45 ms, and one of seconds before them.
-    expect(rtt(looks([1500, 610, 265, 131]))).toMatchObject({ unknown: { reason: 'collecting' } });
-    expect(rtt(looks([1500, 610, 265, 131, 79]))).toMatchObject({ value: expect.closeTo(0.079), level: 'unknown' });
-    expect(rtt(looks([45, 80, 79]))).toMatchObject({ value: expect.closeTo(0.079), level: 'warning' });
+    // The RTT is 45 ms, after one response that took seconds.
+    expect(getRtt(sampleRoundTrips([1500, 610, 265, 131]))).toMatchObject({ unknown: { reason: 'collecting' } });
+    expect(getRtt(sampleRoundTrips([1500, 610, 265, 131, 79]))).toMatchObject({
+      value: expect.closeTo(0.079),
+      level: 'unknown',
+    });
+    expect(getRtt(sampleRoundTrips([45, 80, 79]))).toMatchObject({ value: expect.closeTo(0.079), level: 'warning' });
   });
   test('are ignored for failed probes, which are recorded more often', () => {
     for (const unanswered of [[26], [18, 24], [48, 54]])
-      expect(rtt(looks([2900, 1500], undefined, unanswered))).toMatchObject({ unknown: { reason: 'collecting' } });
-    expect(rtt(looks([2900, 1500]))).toMatchObject({ level: 'critical' });
+      expect(getRtt(sampleRoundTrips([2900, 1500], undefined, unanswered))).toMatchObject({
+        unknown: { reason: 'collecting' },
+      });
+    expect(getRtt(sampleRoundTrips([2900, 1500]))).toMatchObject({ level: 'critical' });
   });
   test('to a down peer are ignored as stale until a while after it recovers', () => {
     const slow = [300, 300, 300, 300, 300, 300];
-    const away = (from: number, to: number) => looks(slow, (at) => (at >= from && at < to ? { b: 'hung' } : {}));
-    expect(rtt(away(150, 999))).toMatchObject({ unknown: { reason: 'no-observations' } });
-    expect(rtt(away(120, 150))).toMatchObject({ unknown: { reason: 'no-observations' } });
-    expect(rtt(away(30, 60))).toMatchObject({ value: expect.closeTo(0.3), level: 'critical' });
+    const sampleWithOutage = (from: number, to: number) =>
+      sampleRoundTrips(slow, (at) => (at >= from && at < to ? { b: 'hung' } : {}));
+    expect(getRtt(sampleWithOutage(150, 999))).toMatchObject({ unknown: { reason: 'no-observations' } });
+    expect(getRtt(sampleWithOutage(120, 150))).toMatchObject({ unknown: { reason: 'no-observations' } });
+    expect(getRtt(sampleWithOutage(30, 60))).toMatchObject({ value: expect.closeTo(0.3), level: 'critical' });
   });
 });

@@ -2,32 +2,34 @@ import { describe, expect, test } from 'vitest';
 import { type MemberPlan, makePage, sampleCluster, toMemberId } from '../samples.ts';
 import { listFindingsFor, listUnmeasuredFor, sampleEvery } from './check-findings.ts';
 
-const more = (names: string): Record<string, MemberPlan> =>
+const makeExtraMembers = (names: string): Record<string, MemberPlan> =>
   Object.fromEntries([...names].map((name) => [name, { page: makePage(0) }]));
 
 describe('the number of voters', () => {
   test('an even count is info, since every membership change passes through it; two is a warning', () => {
-    expect(listFindingsFor('even-members', [sampleCluster(0, more('d'))])).toMatchObject([
+    expect(listFindingsFor('even-members', [sampleCluster(0, makeExtraMembers('d'))])).toMatchObject([
       { severity: 'info', text: '4 voters tolerate no more failures than 3' },
     ]);
     expect(listFindingsFor('even-members', [sampleCluster(0, { c: 'gone' })])).toMatchObject([
       { severity: 'warning', value: 2 },
     ]);
-    expect(listFindingsFor('even-members', [sampleCluster(0, more('defgh'))])[0]?.remedy).toMatch(/^Remove/);
+    expect(listFindingsFor('even-members', [sampleCluster(0, makeExtraMembers('defgh'))])[0]?.remedy).toMatch(
+      /^Remove/,
+    );
     expect(listFindingsFor('even-members', [sampleCluster(0)])).toEqual([]);
     expect(listFindingsFor('even-members', [sampleCluster(0, { d: { learner: true } })])).toEqual([]);
   });
   test('more than seven', () => {
-    expect(listFindingsFor('too-many-members', [sampleCluster(0, more('defg'))])).toEqual([]);
-    expect(listFindingsFor('too-many-members', [sampleCluster(0, more('defgh'))])).toMatchObject([
+    expect(listFindingsFor('too-many-members', [sampleCluster(0, makeExtraMembers('defg'))])).toEqual([]);
+    expect(listFindingsFor('too-many-members', [sampleCluster(0, makeExtraMembers('defgh'))])).toMatchObject([
       { severity: 'warning', value: 8 },
     ]);
     const bounded = { checks: { 'too-many-members': { warning: 5 } } };
-    expect(listFindingsFor('too-many-members', [sampleCluster(0, more('defg'))], bounded)).toMatchObject([
+    expect(listFindingsFor('too-many-members', [sampleCluster(0, makeExtraMembers('defg'))], bounded)).toMatchObject([
       { threshold: 5 },
     ]);
     const critical = { checks: { 'too-many-members': { critical: 6 } } };
-    expect(listFindingsFor('too-many-members', [sampleCluster(0, more('defg'))], critical)).toMatchObject([
+    expect(listFindingsFor('too-many-members', [sampleCluster(0, makeExtraMembers('defg'))], critical)).toMatchObject([
       { severity: 'critical' },
     ]);
   });
@@ -35,31 +37,34 @@ describe('the number of voters', () => {
 
 describe('client URLs without TLS', () => {
   const [tls, plain, loopback] = ['https://10.0.0.1:2379', 'http://10.0.0.2:2379', 'http://127.0.0.1:2379'] as const;
-  /** Three members that advertise these, each asked at the first of them. */
-  const advertised = (a: readonly string[], b: readonly string[], c: readonly string[]) => {
+  /** The findings for three members that advertise these client URLs. Each is polled at its first URL. */
+  const checkClientUrls = (a: readonly string[], b: readonly string[], c: readonly string[]) => {
     const sample = sampleCluster(0, { a: { clientUrls: a }, b: { clientUrls: b }, c: { clientUrls: c } });
     const members = sample.members.map((member) => ({ ...member, endpoint: member.clientUrls[0] ?? '' }));
     return listFindingsFor('client-url-without-tls', [{ ...sample, members }]);
   };
   test('are a finding if other members use TLS', () => {
-    expect(advertised([tls], [plain], [tls])).toMatchObject([
+    expect(checkClientUrls([tls], [plain], [tls])).toMatchObject([
       { severity: 'warning', subjectName: 'b', text: expect.stringContaining(`advertises ${plain} although the`) },
     ]);
-    expect(advertised([tls], [tls, plain], [loopback])).toMatchObject([{ subjectName: 'b' }, { subjectName: 'c' }]);
+    expect(checkClientUrls([tls], [tls, plain], [loopback])).toMatchObject([
+      { subjectName: 'b' },
+      { subjectName: 'c' },
+    ]);
   });
   test('are not a finding if no member uses TLS, or on an additional loopback URL', () => {
-    expect(advertised([plain], [plain], [loopback])).toEqual([]);
-    expect(advertised([tls, loopback], [tls], [tls])).toEqual([]);
+    expect(checkClientUrls([plain], [plain], [loopback])).toEqual([]);
+    expect(checkClientUrls([tls, loopback], [tls], [tls])).toEqual([]);
   });
 });
 
 describe('split-view', () => {
-  const sees = (leader: string | undefined, term: bigint): MemberPlan => ({
+  const makeLeaderPlan = (leader: string | undefined, term: bigint): MemberPlan => ({
     status: { leaderId: leader && toMemberId(leader), term },
     page: makePage(0),
   });
   test('two simultaneous leaders are critical if they persist', () => {
-    const split = (at: number) => (at < 4 ? {} : { c: sees('c', 3n) });
+    const split = (at: number) => (at < 4 ? {} : { c: makeLeaderPlan('c', 3n) });
     expect(listFindingsFor('split-view', sampleEvery(2, 4, split))).toEqual([]);
     expect(listFindingsFor('split-view', sampleEvery(2, 8, split))).toMatchObject([
       { severity: 'critical', text: 'a, b see leader a at term 2; c sees leader c at term 3' },
@@ -69,12 +74,16 @@ describe('split-view', () => {
     expect(
       listFindingsFor(
         'split-view',
-        sampleEvery(5, 5, () => ({ b: sees(undefined, 7n) })),
+        sampleEvery(5, 5, () => ({ b: makeLeaderPlan(undefined, 7n) })),
       ),
     ).toMatchObject([{ severity: 'warning', text: 'a, c see leader a at term 2; b sees no leader' }]));
   test('ignores an election that members observe at slightly different times', () => {
     const election = (at: number) =>
-      at < 6 ? {} : at === 6 ? { b: sees('b', 3n) } : { a: sees('b', 3n), b: sees('b', 3n), c: sees('b', 3n) };
+      at < 6
+        ? {}
+        : at === 6
+          ? { b: makeLeaderPlan('b', 3n) }
+          : { a: makeLeaderPlan('b', 3n), b: makeLeaderPlan('b', 3n), c: makeLeaderPlan('b', 3n) };
     for (const end of [4, 6, 8, 10, 12])
       expect(listFindingsFor('split-view', sampleEvery(2, end, election))).toEqual([]);
   });
@@ -82,11 +91,11 @@ describe('split-view', () => {
     expect(
       listFindingsFor(
         'split-view',
-        sampleEvery(2, 8, (at) => ({ c: sees(undefined, BigInt(at + 3)) })),
+        sampleEvery(2, 8, (at) => ({ c: makeLeaderPlan(undefined, BigInt(at + 3)) })),
       ),
     ).toHaveLength(1));
   test('members with different member lists', () => {
-    const known = (count: number) => ({
+    const makeKnownPeersPlan = (count: number) => ({
       page: makePage(
         0,
         Object.fromEntries([...'abcd'.slice(0, count)].map((one) => [`etcd_network_known_peers{Remote="${one}"}`, 1])),
@@ -95,7 +104,7 @@ describe('split-view', () => {
     expect(
       listFindingsFor(
         'split-view',
-        sampleEvery(5, 5, () => ({ a: known(3), b: known(3), c: known(4) })),
+        sampleEvery(5, 5, () => ({ a: makeKnownPeersPlan(3), b: makeKnownPeersPlan(3), c: makeKnownPeersPlan(4) })),
       ),
     ).toMatchObject([{ severity: 'warning', text: 'a, b see 3 members; c sees 4 members' }]);
   });
@@ -164,13 +173,13 @@ describe('learners', () => {
     ).toMatchObject([{ text: 'needs 10s more history' }]);
   });
   test('catching up or caught up is info, unless left unpromoted for minutes', () => {
-    const severityOf = (seconds: number, index: (seconds: number) => number) => {
+    const getSeverity = (seconds: number, index: (seconds: number) => number) => {
       expect(listFindingsFor('learner-stuck', sampleEvery(10, seconds, at(index)))).toEqual([]);
       return listFindingsFor('learner', sampleEvery(10, seconds, at(index))).map(({ severity }) => severity);
     };
-    expect(severityOf(400, (seconds) => seconds)).toEqual(['info']);
-    expect(severityOf(290, () => 50_000)).toEqual(['info']);
-    expect(severityOf(300, () => 50_000)).toEqual(['warning']);
-    expect(severityOf(400, (seconds) => (seconds < 200 ? seconds : 50_000))).toEqual(['info']);
+    expect(getSeverity(400, (seconds) => seconds)).toEqual(['info']);
+    expect(getSeverity(290, () => 50_000)).toEqual(['info']);
+    expect(getSeverity(300, () => 50_000)).toEqual(['warning']);
+    expect(getSeverity(400, (seconds) => (seconds < 200 ? seconds : 50_000))).toEqual(['info']);
   });
 });

@@ -78,7 +78,7 @@ describe('write-load', () => {
 });
 
 describe('unusual-writes', () => {
-  /** Twenty writes a second, and in between many more. */
+  /** Twenty writes per second, plus `perSecond` between the seconds `from` and `to`. */
   const burst = (perSecond: number, from: number, to: number, seconds: number) =>
     sampleEvery(2, seconds, (at) => {
       const revision = BigInt(900 + at * 20 + Math.max(0, Math.min(at, to) - from) * perSecond);
@@ -102,15 +102,16 @@ describe('unusual-writes', () => {
     ['the database was full', { errors: ['memberID:1 alarm:NOSPACE '] }],
     ['there was no leader', { leaderId: undefined }],
   ])('are not reported when clients resume after %s', (_, outage) => {
-    const resumed = (seconds: number) =>
+    const sampleResumedWrites = (seconds: number) =>
       sampleEvery(2, seconds, (at) => {
         const revision = BigInt(900 + Math.max(0, at - 60) * 800);
         const member: MemberPlan = { page: false, status: { revision, ...(at < 60 ? outage : {}) } };
         return { a: member, b: member, c: member };
       });
-    for (const seconds of [72, 84, 100, 160]) expect(listFindingsFor('unusual-writes', resumed(seconds))).toEqual([]);
-    expect(listUnmeasuredFor('unusual-writes', resumed(70))).toMatchObject([{ secondsLeft: 20 }]);
-    expect(listUnmeasuredFor('unusual-writes', resumed(100))).toEqual([]);
+    for (const seconds of [72, 84, 100, 160])
+      expect(listFindingsFor('unusual-writes', sampleResumedWrites(seconds))).toEqual([]);
+    expect(listUnmeasuredFor('unusual-writes', sampleResumedWrites(70))).toMatchObject([{ secondsLeft: 20 }]);
+    expect(listUnmeasuredFor('unusual-writes', sampleResumedWrites(100))).toEqual([]);
   });
 
   test('log their start and end', () => {
@@ -124,7 +125,7 @@ describe('unusual-writes', () => {
 });
 
 describe('revision-lag', () => {
-  const behind = (revisions: bigint, applied: bigint) =>
+  const sampleLag = (revisions: bigint, applied: bigint) =>
     sampleEvery(2, 4, (at) => ({
       a: { status: { revision: 800_000n, raftIndex: 900_000n, appliedIndex: 900_000n }, page: makePage(at) },
       b: { status: { revision: 800_000n, raftIndex: 900_000n, appliedIndex: 900_000n }, page: makePage(at) },
@@ -134,23 +135,23 @@ describe('revision-lag', () => {
       },
     }));
   test('the same log with different revisions means that the data diverged', () =>
-    expect(listFindingsFor('revision-lag', behind(700_000n, 0n))).toMatchObject([
+    expect(listFindingsFor('revision-lag', sampleLag(700_000n, 0n))).toMatchObject([
       { severity: 'critical', subjectName: 'c', text: expect.stringContaining('its data differs') },
     ]));
   test('a follower that applies later is only lagging, and small lag is ignored', () => {
-    expect(listFindingsFor('revision-lag', behind(3000n, 3100n))).toMatchObject([{ severity: 'warning' }]);
-    expect(listFindingsFor('revision-lag', behind(400n, 400n))).toEqual([]);
+    expect(listFindingsFor('revision-lag', sampleLag(3000n, 3100n))).toMatchObject([{ severity: 'warning' }]);
+    expect(listFindingsFor('revision-lag', sampleLag(400n, 400n))).toEqual([]);
   });
 });
 
 describe('known real-world false positives do not fire', () => {
-  /** All that is said above info, at any moment from sample `first` on. */
+  /** All findings above info, from sample `first` on. */
   const findings = (samples: readonly ClusterSample[], first = 0) => {
     const monitor = createMonitor({ windowSeconds: 60 });
     return samples
       .map((sample) => monitor.push(sample).findings)
       .slice(first)
-      .flatMap((said) => said.filter(({ severity }) => severity !== 'info'));
+      .flatMap((sampleFindings) => sampleFindings.filter(({ severity }) => severity !== 'info'));
   };
 
   test('indexes and revisions read a moment apart under load', () => {
@@ -168,10 +169,10 @@ describe('known real-world false positives do not fire', () => {
   });
   test('followers that commit behind the leader under load', () => {
     const loaded = sampleEvery(2, 60, (at) => {
-      const read = (behind: bigint): MemberPlan => ({
+      const read = (sampleLag: bigint): MemberPlan => ({
         status: {
-          raftIndex: 100_000n + BigInt(at) * 500n - behind,
-          appliedIndex: 100_000n + BigInt(at) * 500n - behind,
+          raftIndex: 100_000n + BigInt(at) * 500n - sampleLag,
+          appliedIndex: 100_000n + BigInt(at) * 500n - sampleLag,
         },
         page: makePage(at),
       });

@@ -5,7 +5,7 @@ import { ruleSets } from '../../../src/model/rules/rule-sets.ts';
 import { sampleCluster } from '../samples.ts';
 import { evaluateSamples, sampleEvery } from './check-findings.ts';
 
-/** Checks that Status, the member list or the history of answers is enough for. */
+/** Checks that need only Status, the member list or the history of responses. */
 const withoutMetrics: readonly CheckId[] = [
   'member-down',
   'address-unknown',
@@ -69,7 +69,7 @@ describe('the table of checks', () => {
     const members = { a: { page: false }, b: { page: false }, c: { page: false } } as const;
     const view = evaluateSamples(sampleEvery(5, 5, () => members));
     const unmeasured = new Set(view.unmeasured?.map(({ check }) => check));
-    // Only a bound that is set needs the database size, and Status tells it.
+    // db-size applies only with a configured threshold, and Status reports the size.
     const needed = checkIds.filter((id) => !withoutMetrics.includes(id) && id !== 'db-size');
     const hint = 'a check that needs no metrics page belongs in withoutMetrics; any other must define `unmeasured`';
     expect(

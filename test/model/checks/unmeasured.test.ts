@@ -5,7 +5,7 @@ import { metricRegistry } from '../../../src/model/metrics/registry.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { makePage, sampleCluster } from '../samples.ts';
 
-const apiAlone: readonly CheckId[] = [
+const apiOnlyChecks: readonly CheckId[] = [
   'alarm-nospace',
   'alarm-corrupt',
   'version-skew',
@@ -15,20 +15,20 @@ const apiAlone: readonly CheckId[] = [
   'even-members',
 ];
 
-/** The checks that say they can look nowhere, while each member answers in one way. */
-function blindWith(answers: { readonly status: false } | { readonly page: false }) {
+/** The checks that are unmeasured for the whole cluster when every member lacks either Status or metrics. */
+function listUnmeasuredChecks(answers: { readonly status: false } | { readonly page: false }) {
   const monitor = createMonitor({ windowSeconds: 60 });
   for (const seconds of [0, 2]) {
     const member = { page: makePage(seconds), ...answers };
     monitor.push(sampleCluster(seconds, { a: member, b: member, c: member }));
   }
   const unmeasured = monitor.latest?.unmeasured ?? [];
-  return apiAlone.filter((id) => unmeasured.some(({ check, subject }) => check === id && subject === 'cluster'));
+  return apiOnlyChecks.filter((id) => unmeasured.some(({ check, subject }) => check === id && subject === 'cluster'));
 }
 
 test('API-only checks do not pass when only metrics are available', () => {
-  expect(blindWith({ status: false })).toEqual(apiAlone);
-  expect(blindWith({ page: false })).toEqual([]);
+  expect(listUnmeasuredChecks({ status: false })).toEqual(apiOnlyChecks);
+  expect(listUnmeasuredChecks({ page: false })).toEqual([]);
 });
 
 test("a check documented with a single metric shows that metric's values", () => {

@@ -17,7 +17,7 @@ import { makeMember, makeSample } from '../samples.ts';
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-upgrade-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-/** Flags that the advice before an upgrade names, and what etcd says of them instead of starting. */
+/** Flags that the upgrade advice mentions, and the error with which etcd refuses to start. */
 test.for<[EtcdVersion, string, RegExp]>([
   ['3.5', '--debug', /flag provided but not defined/],
   ['3.5', '--log-output=stderr', /flag provided but not defined/],
@@ -48,7 +48,7 @@ test('the flag table agrees with the binaries', async () => {
     return [...(stdout + stderr).matchAll(/^\s+--([a-z][a-z\d-]+)/gm)].map((match) => match[1] ?? '');
   });
   const candidates = [...new Set([...names, ...documented.flat()])];
-  // The help omits some flags and has others that do not exist. Only flags that it leaves in doubt are tried.
+  // The help omits some flags and lists others that do not exist, so the test tries those that it leaves in doubt.
   const doubtful = candidates.filter(
     (flag) => names.includes(flag) || !documented.every((list) => list.includes(flag)),
   );

@@ -6,28 +6,28 @@ import { listFindingsFor, listUnmeasuredFor, sampleEvery } from './check-finding
 const mib = 1024 * 1024;
 
 describe('growth-forecast', () => {
-  const holding = (bytes: (at: number) => number) => (at: number) => ({
+  const planDbSize = (bytes: (at: number) => number) => (at: number) => ({
     c: { status: { dbSizeBytes: bytes(at), dbInUseBytes: bytes(at) }, page: makePage(at) },
   });
-  const growing = (perSecond: number, from = 600 * mib) => holding((at) => from + perSecond * at);
+  const planGrowth = (perSecond: number, from = 600 * mib) => planDbSize((at) => from + perSecond * at);
   test("forecasts hours until full, with a range from the slope's uncertainty", () => {
-    const [finding] = listFindingsFor('growth-forecast', sampleEvery(10, 1200, growing(mib / 8)));
+    const [finding] = listFindingsFor('growth-forecast', sampleEvery(10, 1200, planGrowth(mib / 8)));
     expect(finding).toMatchObject({ severity: 'warning', subjectName: 'c' });
     expect(finding?.text).toMatch(/^database full in 2h53m \(2h\d\dm to 2h5\dm\) at 7\.5M\/min; quota 2\.0G$/);
   });
   test('critical within the hour, once half the quota is used', () => {
-    expect(listFindingsFor('growth-forecast', sampleEvery(10, 700, growing(mib, 1100 * mib)))).toMatchObject([
+    expect(listFindingsFor('growth-forecast', sampleEvery(10, 700, planGrowth(mib, 1100 * mib)))).toMatchObject([
       { severity: 'critical' },
     ]);
-    expect(listFindingsFor('growth-forecast', sampleEvery(10, 600, growing(mib, 20 * mib)))).toMatchObject([
+    expect(listFindingsFor('growth-forecast', sampleEvery(10, 600, planGrowth(mib, 20 * mib)))).toMatchObject([
       { severity: 'warning' },
     ]);
   });
   test('ignores a single step, flat data and shrinking data', () => {
     const step = (at: number) => (at < 300 ? 600 : 664) * mib;
-    expect(listFindingsFor('growth-forecast', sampleEvery(10, 700, holding(step)))).toEqual([]);
-    expect(listFindingsFor('growth-forecast', sampleEvery(10, 700, growing(0)))).toEqual([]);
-    expect(listFindingsFor('growth-forecast', sampleEvery(10, 700, growing(-mib / 10)))).toEqual([]);
+    expect(listFindingsFor('growth-forecast', sampleEvery(10, 700, planDbSize(step)))).toEqual([]);
+    expect(listFindingsFor('growth-forecast', sampleEvery(10, 700, planGrowth(0)))).toEqual([]);
+    expect(listFindingsFor('growth-forecast', sampleEvery(10, 700, planGrowth(-mib / 10)))).toEqual([]);
   });
   test('a file with free pages takes new data without growing', () => {
     const free = (at: number) => ({
@@ -37,11 +37,11 @@ describe('growth-forecast', () => {
   });
   test('a finished burst is not a trend, however much it skews the fit', () => {
     const burst = (at: number) => (600 + 3 * Math.min(180, Math.max(0, at - 300))) * mib;
-    expect(listFindingsFor('growth-forecast', sampleEvery(10, 1200, holding(burst)))).toEqual([]);
+    expect(listFindingsFor('growth-forecast', sampleEvery(10, 1200, planDbSize(burst)))).toEqual([]);
   });
   test('reports data that grows despite compaction every five minutes', () => {
-    const rising = (at: number) => 1000 * mib + (at * mib) / 4 + ((at % 300) * mib) / 10;
-    expect(listFindingsFor('growth-forecast', sampleEvery(10, 3000, holding(rising)))).toMatchObject([
+    const getRisingSize = (at: number) => 1000 * mib + (at * mib) / 4 + ((at % 300) * mib) / 10;
+    expect(listFindingsFor('growth-forecast', sampleEvery(10, 3000, planDbSize(getRisingSize)))).toMatchObject([
       { severity: 'critical' },
     ]);
     expect(
@@ -50,21 +50,21 @@ describe('growth-forecast', () => {
         sampleEvery(
           10,
           3000,
-          holding((at) => rising(at) - (at * mib) / 4),
+          planDbSize((at) => getRisingSize(at) - (at * mib) / 4),
         ),
       ),
     ).toEqual([]);
   });
   test('a drop from deletion or compaction resets the history', () => {
-    const cut = (at: number) => ((at < 400 ? 1200 : 100) + at / 4) * mib;
-    expect(listFindingsFor('growth-forecast', sampleEvery(10, 900, holding(cut)))).toEqual([]);
-    expect(listFindingsFor('growth-forecast', sampleEvery(10, 1400, holding(cut)))).toMatchObject([
+    const getShrunkSize = (at: number) => ((at < 400 ? 1200 : 100) + at / 4) * mib;
+    expect(listFindingsFor('growth-forecast', sampleEvery(10, 900, planDbSize(getShrunkSize)))).toEqual([]);
+    expect(listFindingsFor('growth-forecast', sampleEvery(10, 1400, planDbSize(getShrunkSize)))).toMatchObject([
       { severity: 'warning' },
     ]);
   });
   test('is unknown before ten minutes, and without a quota', () => {
-    expect(listFindingsFor('growth-forecast', sampleEvery(10, 300, growing(4 * mib)))).toEqual([]);
-    expect(listUnmeasuredFor('growth-forecast', sampleEvery(10, 300, growing(4 * mib)))).toMatchObject([
+    expect(listFindingsFor('growth-forecast', sampleEvery(10, 300, planGrowth(4 * mib)))).toEqual([]);
+    expect(listUnmeasuredFor('growth-forecast', sampleEvery(10, 300, planGrowth(4 * mib)))).toMatchObject([
       { text: 'needs 5m00s more history' },
       { text: 'needs 5m00s more history' },
       { text: 'needs 5m00s more history' },
@@ -76,7 +76,7 @@ describe('growth-forecast', () => {
 });
 
 describe('compaction-stalled', () => {
-  const compacted =
+  const planCompaction =
     (secondsAgo: number, kept = 50_000, perSecond = 10) =>
     (at: number) => {
       const member: MemberPlan = {
@@ -89,13 +89,13 @@ describe('compaction-stalled', () => {
       return { a: member, b: member, c: member };
     };
   test('last compacted over 15 minutes ago', () => {
-    expect(listFindingsFor('compaction-stalled', sampleEvery(2, 10, compacted(1200)))).toMatchObject([
+    expect(listFindingsFor('compaction-stalled', sampleEvery(2, 10, planCompaction(1200)))).toMatchObject([
       { severity: 'warning', subject: 'cluster', text: 'no compaction for 20m10s, 50k revisions retained' },
     ]);
-    expect(listFindingsFor('compaction-stalled', sampleEvery(2, 10, compacted(400)))).toEqual([]);
+    expect(listFindingsFor('compaction-stalled', sampleEvery(2, 10, planCompaction(400)))).toEqual([]);
   });
   test('never compacted in an hour of uptime with writes', () =>
-    expect(listFindingsFor('compaction-stalled', sampleEvery(2, 10, compacted(-1)))).toMatchObject([
+    expect(listFindingsFor('compaction-stalled', sampleEvery(2, 10, planCompaction(-1)))).toMatchObject([
       { text: 'no compaction since startup 1h00m ago, 100k revisions retained' },
     ]));
   test('never compacted on 3.4, which reports no compaction time', () => {
@@ -110,13 +110,13 @@ describe('compaction-stalled', () => {
   });
   test('is critical if configured', () => {
     const bounds = { checks: { 'compaction-stalled': { critical: 1000 } } };
-    expect(listFindingsFor('compaction-stalled', sampleEvery(2, 10, compacted(1200)), bounds)).toMatchObject([
+    expect(listFindingsFor('compaction-stalled', sampleEvery(2, 10, planCompaction(1200)), bounds)).toMatchObject([
       { severity: 'critical', threshold: 1000 },
     ]);
   });
   test('without writes, or with few revisions, there is nothing to compact', () => {
-    expect(listFindingsFor('compaction-stalled', sampleEvery(2, 10, compacted(1200, 50_000, 0)))).toEqual([]);
-    expect(listFindingsFor('compaction-stalled', sampleEvery(2, 10, compacted(1200, 500)))).toEqual([]);
+    expect(listFindingsFor('compaction-stalled', sampleEvery(2, 10, planCompaction(1200, 50_000, 0)))).toEqual([]);
+    expect(listFindingsFor('compaction-stalled', sampleEvery(2, 10, planCompaction(1200, 500)))).toEqual([]);
   });
   test('uses observed compactions on 3.4, which reports no time', () => {
     const old = (at: number) => {
@@ -142,14 +142,16 @@ describe('compaction-stalled', () => {
 
 describe('certificates', () => {
   const day = 86_400_000;
-  const serving = (days: number) => [sampleCluster(0, { c: { servingCertNotAfter: startTimeMs + days * day } })];
+  const sampleCertExpiry = (days: number) => [
+    sampleCluster(0, { c: { servingCertNotAfter: startTimeMs + days * day } }),
+  ];
   test('thirty days, seven days, expired', () => {
-    expect(listFindingsFor('cert-expiry', serving(31))).toEqual([]);
-    expect(listFindingsFor('cert-expiry', serving(20))).toMatchObject([
+    expect(listFindingsFor('cert-expiry', sampleCertExpiry(31))).toEqual([]);
+    expect(listFindingsFor('cert-expiry', sampleCertExpiry(20))).toMatchObject([
       { severity: 'warning', subjectName: 'c', text: 'serving certificate expires in 20d00h (2026-12-11)' },
     ]);
-    expect(listFindingsFor('cert-expiry', serving(3))).toMatchObject([{ severity: 'critical' }]);
-    expect(listFindingsFor('cert-expiry', serving(-2))).toMatchObject([
+    expect(listFindingsFor('cert-expiry', sampleCertExpiry(3))).toMatchObject([{ severity: 'critical' }]);
+    expect(listFindingsFor('cert-expiry', sampleCertExpiry(-2))).toMatchObject([
       { severity: 'critical', text: 'serving certificate expired 2d00h ago (2026-11-19)' },
     ]);
   });
@@ -186,7 +188,7 @@ describe('clock-skew', () => {
     expect(listFindingsFor('clock-skew', [sampleCluster(0, clocks(1.5, 0.55)(0))])).toEqual([]);
   });
   test('intersecting the bounds of many responses reveals skew that one cannot', () => {
-    const dated = (at: number) => {
+    const makeClockPlan = (at: number) => {
       const spread = ((at * 7) % 10) / 10 - 0.5;
       const clock = (offset: number) => ({
         page: makePage(at),
@@ -194,8 +196,8 @@ describe('clock-skew', () => {
       });
       return { a: clock(0), b: clock(0), c: clock(1.6) };
     };
-    expect(listFindingsFor('clock-skew', sampleEvery(2, 2, dated))).toEqual([]);
-    expect(listFindingsFor('clock-skew', sampleEvery(2, 40, dated))).toMatchObject([{ subjectName: 'c' }]);
+    expect(listFindingsFor('clock-skew', sampleEvery(2, 2, makeClockPlan))).toEqual([]);
+    expect(listFindingsFor('clock-skew', sampleEvery(2, 40, makeClockPlan))).toMatchObject([{ subjectName: 'c' }]);
   });
   test('unknown while the uncertainty exceeds the threshold', () => {
     expect(listUnmeasuredFor('clock-skew', [sampleCluster(0, clocks(9, 3)(0))])[0]).toMatchObject({

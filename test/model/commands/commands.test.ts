@@ -9,17 +9,18 @@ import { formatStep, type Step, toShortStep } from '../../../src/model/core/step
 import type { MemberView } from '../../../src/model/view/view.ts';
 import { toStepTexts } from '../steps.ts';
 
-const member = (label: string, endpoint: string, more = {}) => ({ label, sample: { endpoint }, ...more }) as MemberView;
-const one = member('cp-1', 'https://10.0.0.11:2379');
+const makeMember = (label: string, endpoint: string, more = {}) =>
+  ({ label, sample: { endpoint }, ...more }) as MemberView;
+const one = makeMember('cp-1', 'https://10.0.0.11:2379');
 const voters = ['cp-1', 'cp-2', 'cp-3'].map((label, at) =>
-  member(label, `https://10.0.0.1${at + 1}:2379`, { id: `${at}b`, role: at === 1 ? 'leader' : 'follower' }),
+  makeMember(label, `https://10.0.0.1${at + 1}:2379`, { id: `${at}b`, role: at === 1 ? 'leader' : 'follower' }),
 );
-const ofVoters = { members: voters, revision: 5001n, compactRevision: 5000 };
+const voterView = { members: voters, revision: 5001n, compactRevision: 5000 };
 
 const pki = { ca: '/pki/ca.crt', cert: '/pki/client.crt', key: '/pki/client.key' };
 const files = 'ETCDCTL_CACERT=/pki/ca.crt ETCDCTL_CERT=/pki/client.crt ETCDCTL_KEY=/pki/client.key';
 const at = 'ETCDCTL_ENDPOINTS=https://10.0.0.11:2379';
-const byHand = (step: Step) => (typeof step === 'object' ? toStepTexts(step.byHand) : []);
+const listManualSteps = (step: Step) => (typeof step === 'object' ? toStepTexts(step.byHand) : []);
 
 describe('a command', () => {
   const { etcdctl, etcdoc } = createCommands(undefined, { ...pki, user: 'root' }, { members: [one] });
@@ -33,7 +34,7 @@ describe('a command', () => {
   });
 
   test('names the user and never a password', () => {
-    // etcdctl would count the time in which it is typed as time in which etcd does not answer.
+    // If etcdctl prompted for the password, the typing time would count toward its timeout.
     const { command } = etcdctl(one, 'member list');
     expect(command).toMatch(/^password=\$\{ETCDCTL_PASSWORD:-.*\}; ETCDCTL_ENDPOINTS=/);
     expect(command).toContain(`; ${at} ${files} ETCDCTL_USER=root ETCDCTL_PASSWORD="$password" etcdctl member list`);
@@ -48,7 +49,7 @@ describe('a command', () => {
   });
 
   test('for a guide has its connection in flags, and avoids the member to replace', () => {
-    expect(createCommands(undefined, { ca: pki.ca }, ofVoters).rescueMember('if', 'cp-2').command).toBe(
+    expect(createCommands(undefined, { ca: pki.ca }, voterView).rescueMember('if', 'cp-2').command).toBe(
       'etcdoc rescue member cp-2 --endpoints=https://10.0.0.13:2379 --cacert=/pki/ca.crt',
     );
     expect(
@@ -57,7 +58,7 @@ describe('a command', () => {
   });
 
   test('has no certificates for a cluster without TLS', () => {
-    const open = member('cp-1', 'http://10.0.0.11:2379');
+    const open = makeMember('cp-1', 'http://10.0.0.11:2379');
     expect(createCommands(undefined, pki).etcdctl(open, 'member list').command).toBe(
       'ETCDCTL_ENDPOINTS=http://10.0.0.11:2379 etcdctl member list',
     );
@@ -65,37 +66,38 @@ describe('a command', () => {
 
   test('quotes untrusted input', () => {
     const odd = createCommands(undefined, { ca: "/it's here/ca.crt" });
-    expect(odd.etcdctl(member('x', 'https://[fd00::2]:2379'), 'member remove', '1; reboot').command).toBe(
+    expect(odd.etcdctl(makeMember('x', 'https://[fd00::2]:2379'), 'member remove', '1; reboot').command).toBe(
       `ETCDCTL_ENDPOINTS='https://[fd00::2]:2379' ETCDCTL_CACERT='/it'\\''s here/ca.crt' etcdctl member remove '1; reboot'`,
     );
-    const hostile = member('x; reboot', 'https://10.0.0.11:2379', { id: '1' });
+    const hostile = makeMember('x; reboot', 'https://10.0.0.11:2379', { id: '1' });
     expect(createCommands('openshift').etcdctl(hostile, 'member list').command).toMatch(/ etcd-NODE -c etcdctl /);
     expect(createCommands('rke2').moveLeader(hostile).command).toBe("etcdoc move-leader 'x; reboot'");
   });
 
   test("never uses a metrics URL as an endpoint, and runs etcdctl on that URL's host", () => {
-    const page = member('8e9e05c5', 'http://10.0.0.11:2381/metrics');
-    const textOf = (of: MemberView, members: readonly MemberView[] = []) =>
+    const page = makeMember('8e9e05c5', 'http://10.0.0.11:2381/metrics');
+    const formatText = (of: MemberView, members: readonly MemberView[] = []) =>
       formatStep(createCommands(undefined, {}, { members }).etcdctl(of, 'alarm disarm'));
-    expect(textOf(page)).toBe('on 10.0.0.11: etcdctl alarm disarm');
-    expect(textOf(member('8e9e05c5', 'http://127.0.0.1:2381/metrics'))).toBe('etcdctl alarm disarm');
-    const beside = [12379, 22379].map((port) => member(`${port}`, `http://127.0.0.1:${port}/metrics`));
-    expect(textOf(beside[0] as MemberView, beside)).toBe(
+    expect(formatText(page)).toBe('on 10.0.0.11: etcdctl alarm disarm');
+    expect(formatText(makeMember('8e9e05c5', 'http://127.0.0.1:2381/metrics'))).toBe('etcdctl alarm disarm');
+    const beside = [12379, 22379].map((port) => makeMember(`${port}`, `http://127.0.0.1:${port}/metrics`));
+    expect(formatText(beside[0] as MemberView, beside)).toBe(
       'ETCDCTL_ENDPOINTS=ENDPOINT etcdctl alarm disarm  # replace ENDPOINT with the client URL of the member',
     );
   });
 });
 
 describe('manual steps', () => {
-  const defragOn = (...given: Parameters<typeof createCommands>) => byHand(createCommands(...given).defrag('why'));
+  const listDefragSteps = (...given: Parameters<typeof createCommands>) =>
+    listManualSteps(createCommands(...given).defrag('why'));
 
   test('the leader is defragmented last, after one compaction', () => {
     const long = 'ETCDCTL_COMMAND_TIMEOUT=10m';
-    expect(defragOn(undefined, {}, ofVoters)).toEqual([
+    expect(listDefragSteps(undefined, {}, voterView)).toEqual([
       `ETCDCTL_ENDPOINTS=https://10.0.0.12:2379 ${long} etcdctl compaction --physical 5001`,
       `ETCDCTL_ENDPOINTS=https://10.0.0.11:2379,https://10.0.0.13:2379,https://10.0.0.12:2379 ${long} etcdctl defrag`,
     ]);
-    expect(defragOn('talos', {}, ofVoters)).toEqual([
+    expect(listDefragSteps('talos', {}, voterView)).toEqual([
       'talosctl -n 10.0.0.11 etcd defrag',
       'talosctl -n 10.0.0.13 etcd defrag',
       'talosctl -n 10.0.0.12 etcd defrag',
@@ -104,11 +106,11 @@ describe('manual steps', () => {
 
   test('never use an already compacted revision', () => {
     const { compact } = createCommands(undefined, {}, { members: voters, revision: 5000n, compactRevision: 5000 });
-    expect(byHand(compact('why'))).toEqual([]);
+    expect(listManualSteps(compact('why'))).toEqual([]);
   });
 
   test('a loopback address does not choose a node for talosctl', () => {
-    const local = member('cp-1', 'https://127.0.0.1:2379');
+    const local = makeMember('cp-1', 'https://127.0.0.1:2379');
     expect(createCommands('talos').processStatus(local).command).toBe('talosctl -n NODE service etcd');
     const sample = { endpoint: 'https://127.0.0.1:2379', peerUrls: ['https://10.0.0.11:2380'] };
     expect(createCommands('talos').processStatus({ label: 'cp-1', sample }).command).toBe(
@@ -128,18 +130,18 @@ describe('manual steps', () => {
 });
 
 describe('the exports for short commands', () => {
-  const exportsOf = (reach: ConnectionSettings, members = voters) =>
+  const getExports = (reach: ConnectionSettings, members = voters) =>
     createCommands(undefined, reach, { members }).exports;
 
   test('are printed unless the shell has all voters already', () => {
-    expect(exportsOf({ envFlags: "--cacert '/my files/ca.crt'" })).toBe(
+    expect(getExports({ envFlags: "--cacert '/my files/ca.crt'" })).toBe(
       `eval "$(etcdoc env --cacert '/my files/ca.crt')"`,
     );
-    // Of one endpoint etcdctl would defragment one member, and could not hand over the leadership.
-    expect(exportsOf({ exportedEndpoints: 1 })).toBe('eval "$(etcdoc env)"');
-    expect(exportsOf({ exportedEndpoints: 3 })).toBeUndefined();
-    // etcdctl would wait for the one that does not answer.
-    expect(exportsOf({ exportedEndpoints: 4 })).toBe('eval "$(etcdoc env)"');
+    // With one endpoint, etcdctl would defragment only one member and could not move the leader.
+    expect(getExports({ exportedEndpoints: 1 })).toBe('eval "$(etcdoc env)"');
+    expect(getExports({ exportedEndpoints: 3 })).toBeUndefined();
+    // etcdctl would wait for the extra endpoint, which is unreachable.
+    expect(getExports({ exportedEndpoints: 4 })).toBe('eval "$(etcdoc env)"');
     for (const id of ['kubeadm', 'openshift', 'talos'] as const) expect(createCommands(id).exports).toBeUndefined();
   });
 
@@ -148,37 +150,37 @@ describe('the exports for short commands', () => {
     if (first === undefined) throw new Error('no voter');
     const down = { ...first, access: 'down' } as MemberView;
     const given = { ...pki, endpoints: [first.sample.endpoint], envFlags: `--endpoints ${first.sample.endpoint}` };
-    expect(exportsOf(given)).toBe(`eval "$(etcdoc env ${given.envFlags})"`);
-    expect(exportsOf(given, [down])).toBe(`eval "$(etcdoc env ${given.envFlags})"`);
-    expect(exportsOf(given, [down, ...others])).toBe(
+    expect(getExports(given)).toBe(`eval "$(etcdoc env ${given.envFlags})"`);
+    expect(getExports(given, [down])).toBe(`eval "$(etcdoc env ${given.envFlags})"`);
+    expect(getExports(given, [down, ...others])).toBe(
       `eval "$(etcdoc env --endpoints https://10.0.0.12:2379 --cacert=${pki.ca} --cert=${pki.cert} --key=${pki.key})"`,
     );
   });
 
   test('precede the first command that needs them', () => {
     const envFlags = '--cacert /pki/ca.crt --cert /pki/client.crt --key /pki/client.key';
-    const { rescue, logs, exports } = createCommands(undefined, { ...pki, envFlags }, ofVoters);
+    const { rescue, logs, exports } = createCommands(undefined, { ...pki, envFlags }, voterView);
     const { steps, index: place } = insertExportsStep([logs(one), rescue('why')], exports);
     expect(place).toBe(1);
     expect(toStepTexts(steps.map(toShortStep)).slice(1)).toEqual([
       `eval "$(etcdoc env ${envFlags})"  # once per shell`,
       'etcdoc rescue nospace  # why',
     ]);
-    // A few flags fit behind the command, and what etcdoc finds by itself it finds again.
-    const few = createCommands(undefined, { ...pki, envFlags: '--cacert /pki/ca.crt' }, ofVoters).rescue('why');
+    // No exports are needed: a few flags fit on the command line, and etcdoc repeats its own discovery.
+    const few = createCommands(undefined, { ...pki, envFlags: '--cacert /pki/ca.crt' }, voterView).rescue('why');
     expect(insertExportsStep([few], exports).index).toBe(-1);
     expect(few.short).toBe('etcdoc rescue nospace --cacert /pki/ca.crt');
     for (const id of ['k3s', undefined] as const)
-      expect(insertExportsStep([createCommands(id, pki, ofVoters).rescue('why')], exports).index).toBe(-1);
+      expect(insertExportsStep([createCommands(id, pki, voterView).rescue('why')], exports).index).toBe(-1);
   });
 });
 
 test('every suggested diagnostic exists', () => {
   const model = fileURLToPath(new URL('../../../src/model', import.meta.url));
   const sources = readdirSync(model, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ts'));
-  const told = sources.flatMap((file) =>
+  const recommended = sources.flatMap((file) =>
     [...readFileSync(join(model, file), 'utf8').matchAll(/\bdiagnose ([a-z]+(?:-[a-z]+)*)/g)].map(([, id]) => id),
   );
-  expect(told.length).toBeGreaterThan(3);
-  for (const id of told) expect(diagnosticEntries.map((entry) => entry.id)).toContain(id);
+  expect(recommended.length).toBeGreaterThan(3);
+  for (const id of recommended) expect(diagnosticEntries.map((entry) => entry.id)).toContain(id);
 });

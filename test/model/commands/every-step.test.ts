@@ -13,7 +13,7 @@ const podLogs = '/var/log/pods/kube-system_etcd-';
 const staticPods = { units: 'kubelet', paths: `/etc/kubernetes/ ${podLogs}` };
 const service = { programs: 'etcdctl', units: 'etcd' };
 
-/** What the hosts of etcd have, by the documentation and the source of each distribution, beside what every Linux has. */
+/** What each distribution adds to a plain Linux host of etcd, according to its documentation and source. */
 const nodes: Readonly<Record<DistributionId, Node>> = {
   rke2: {
     programs: 'rke2 kubectl crictl',
@@ -53,12 +53,12 @@ const nodes: Readonly<Record<DistributionId, Node>> = {
 };
 
 const ids = Object.keys(distributionProfiles) as DistributionId[];
-const reach = { ca: '/pki/ca.crt', cert: '/pki/client.crt', key: '/pki/client.key' };
+const connection = { ca: '/pki/ca.crt', cert: '/pki/client.crt', key: '/pki/client.key' };
 
 const names = ['unknown', ...ids];
 
-/** Where a step is printed: nothing where it is everywhere, else the shorter list. */
-function labelOf(on: readonly string[]): string {
+/** Names the distributions that print a step, or those that do not if they are fewer. Empty if all print it. */
+function formatDistributionLabel(on: readonly string[]): string {
   const others = names.filter((name) => !on.includes(name));
   if (others.length === 0) return '';
   return others.length < on.length ? `[all but ${others.join(' ')}] ` : `[${on.join(' ')}] `;
@@ -70,18 +70,18 @@ const formatEntry = (step: Step): string =>
 
 type Printed = { readonly id: CauseId; readonly steps: readonly Step[] };
 
-/** Every step of every cause, as each distribution has it; undefined is one that is not known. */
+/** The steps of every cause, by distribution. The key undefined stands for an unknown distribution. */
 const printed = new Map([undefined, ...ids].map((id): [DistributionId | undefined, Printed[]] => [id, []]));
 for (const id of causeIds) {
   for (const samples of incidents[id]) {
     const viewOn = replayForDistributions(samples);
     for (const [distribution, causes] of printed)
-      for (const { cause, next } of viewOn(distribution, distribution === undefined ? reach : {}).causes)
+      for (const { cause, next } of viewOn(distribution, distribution === undefined ? connection : {}).causes)
         if (cause === id) causes.push({ id, steps: next });
   }
 }
 const isCommand = (step: Step): step is CommandStep => typeof step === 'object';
-const commandsOn = (id: DistributionId | undefined) =>
+const listCommands = (id: DistributionId | undefined) =>
   (printed.get(id) ?? []).flatMap(({ steps }) => steps.filter(isCommand));
 
 test('every step for every cause and distribution is listed in a table', async () => {
@@ -90,7 +90,7 @@ test('every step for every cause and distribution is listed in a table', async (
     for (const [distribution = 'unknown', causes] of printed)
       for (const text of new Set(causes.flatMap((one) => (one.id === id ? one.steps.map(formatEntry) : []))))
         places.set(text, [...(places.get(text) ?? []), distribution]);
-    const rows = [...places].map(([text, on]) => `  ${labelOf(on)}${text}`);
+    const rows = [...places].map(([text, on]) => `  ${formatDistributionLabel(on)}${text}`);
     return [id, ...rows, ''];
   });
   await expect(table.join('\n')).toMatchFileSnapshot('../../goldens/steps.txt');
@@ -100,7 +100,7 @@ test.each(ids)('commands for %s use only programs, units and paths that exist on
   const { programs: own, units = '', paths = '' } = nodes[id];
   const isKnown = (program: string) =>
     own.split(' ').includes(program) || (programs[program] !== undefined && !belongsToDistribution.has(program));
-  const commands = commandsOn(id);
+  const commands = listCommands(id);
   expect(commands.length).toBeGreaterThan(30);
   for (const { command, where = '' } of commands) {
     if (where.endsWith('on Kubernetes')) continue;
@@ -125,7 +125,7 @@ const belongsToDistribution = new Set(
 );
 
 test('every command is valid shell and calls only known programs', () => {
-  const commands = new Set([undefined, ...ids].flatMap((id) => commandsOn(id).map(({ command }) => command)));
+  const commands = new Set([undefined, ...ids].flatMap((id) => listCommands(id).map(({ command }) => command)));
   expect(commands.size).toBeGreaterThan(150);
   for (const command of commands)
     expect(

@@ -26,18 +26,21 @@ import { listCalledPrograms, programs } from './programs.ts';
 
 runWithShortTimings();
 
-/** Without a terminal nobody can agree to what changes the cluster. A snapshot replaces no file. */
-const agreedTo = (command: string): string =>
+/**
+ * Adds --yes, since there is no terminal to confirm on. Removes backup.db, since a snapshot never
+ * overwrites a file.
+ */
+const makeNonInteractive = (command: string): string =>
   (/ snapshot (?:save )?(?:--no-expand )?backup\.db$/.test(command) ? 'rm -f backup.db; ' : '') +
   command.replace(/\betcdoc (rescue nospace|disarm|defrag|compact|move-leader)\b.*$/, '$& --yes');
 
-/** How commands end that do not end with code 0 and any output. */
-const endings: readonly (readonly [words: string, ending: Partial<ProcessResult>])[] = [
+/** Expected results by command pattern. Any other command must exit with code 0. */
+const expectedResults: readonly (readonly [words: string, ending: Partial<ProcessResult>])[] = [
   [' watch ', { code: 0, stdout: expect.stringMatching(/^ *\d+ "Key" : "written$/m) }],
   [' compaction ', { stdout: expect.stringMatching(/^compacted revision \d+$/m) }],
-  // etcdctl has it since 3.6, of which there is no package.
+  // This command was added in etcdctl 3.6, for which there is no package.
   [' downgrade cancel', { stderr: expect.stringContaining('unknown command "downgrade"') }],
-  // Without a connection, because it is meant for a host of the side that the user keeps.
+  // This command has no connection flags, because it is meant for a host on the side that the user keeps.
   [
     '^etcdoc rescue member NAME --peer-url \\S+$',
     { code: 3, stdout: expect.stringContaining('All members are unreachable') },
@@ -49,7 +52,7 @@ const endings: readonly (readonly [words: string, ending: Partial<ProcessResult>
     { code: 1, stdout: expect.stringMatching(/is the peer URL of|cannot\s+reach\s+each\s+other/) },
   ],
   ['rescue member', { code: 0, stdout: expect.stringContaining('is a running voter') }],
-  // To be run on the host of a member; here it stands without the connection, and nothing is on the host root of this test.
+  // This command is meant for a member's host. Here it has no connection flags, and the test's host root is empty.
   [
     '^etcdoc diagnose clients',
     // The members of test/recovery can be listening on the default port at the same time.
@@ -77,12 +80,12 @@ describe.each(['3.4', '3.5'] as const)('with etcd and etcdctl %s', (version) => 
     env = { PATH: await installPrograms(directory, version), HOME: directory, ETCDOC_HOST_ROOT: directory };
     const flags = { endpoints: endpoints[0], cacert: tls?.ca, cert: tls?.cert, key: tls?.key };
     ({ connection } = planConnection(readSettings(connectionKeys, flags, {}, undefined)));
-    await writeMuch();
+    await writeRevisions();
   });
   afterAll(() => cluster?.stop());
 
-  /** As many revisions as a command may look back, and as need a compaction. */
-  async function writeMuch() {
+  /** Writes enough revisions for commands that look back in history and for a compaction. */
+  async function writeRevisions() {
     // On a busy machine, a batch can miss its deadline or meet an election.
     for (let batch = 0; batch < 11; batch += 1)
       await eventually(async () => {
@@ -91,8 +94,8 @@ describe.each(['3.4', '3.5'] as const)('with etcd and etcdctl %s', (version) => 
       });
   }
 
-  /** The commands that are printed for a cause when it comes about now, each with the exports that it needs. */
-  async function commandsNow(samples: readonly ClusterSample[], id: CauseId): Promise<(string | undefined)[]> {
+  /** The commands that a cause prints for the cluster's current state, each with the exports that it needs. */
+  async function listCurrentCommands(samples: readonly ClusterSample[], id: CauseId): Promise<(string | undefined)[]> {
     const a = await waitForLeader(cluster);
     const [b, c] = cluster.members.filter((member) => member !== a && member.name !== 'late');
     const isLate = samples.some(({ members }) => members.some(({ learner }) => learner));
@@ -112,7 +115,7 @@ describe.each(['3.4', '3.5'] as const)('with etcd and etcdctl %s', (version) => 
     return all.map(
       (command) =>
         command &&
-        agreedTo(
+        makeNonInteractive(
           command
             .replace(/\bFILE$/, connection.cert ?? '')
             .replace('PEER_URL', c.peerUrl)
@@ -122,30 +125,30 @@ describe.each(['3.4', '3.5'] as const)('with etcd and etcdctl %s', (version) => 
     );
   }
 
-  /** Runs a command, and does what has to follow before others can run. */
-  async function follow(command: string) {
-    const ended = await runShellLine(`cd ${cluster.directory}; ${command}`, env);
-    const [, ending] = endings.find(([words]) => new RegExp(words).test(command)) ?? [undefined, { code: 0 }];
-    expect(ended, `${command}\n${ended.stderr}${ended.stdout}`).toMatchObject(ending);
-    if (/ compaction |etcdoc (rescue nospace|defrag|compact)\b/.test(command)) await writeMuch();
+  /** Runs a command, checks its result and prepares the cluster for the next command. */
+  async function runAndVerify(command: string) {
+    const result = await runShellLine(`cd ${cluster.directory}; ${command}`, env);
+    const [, expected] = expectedResults.find(([words]) => new RegExp(words).test(command)) ?? [undefined, { code: 0 }];
+    expect(result, `${command}\n${result.stderr}${result.stdout}`).toMatchObject(expected);
+    if (/ compaction |etcdoc (rescue nospace|defrag|compact)\b/.test(command)) await writeRevisions();
     const promoted = command.includes(' member promote ') && cluster.members.find(({ name }) => name === 'late');
     if (promoted) await removeMember(cluster, promoted);
   }
 
   test.each(causeIds)('the commands of %s run as printed', async (id) => {
     for (const samples of incidents[id]) {
-      let commands: readonly (string | undefined)[] | undefined = await commandsNow(samples, id);
+      let commands: readonly (string | undefined)[] | undefined = await listCurrentCommands(samples, id);
       const { length } = commands;
       for (let step = 0; step < length; step += 1) {
         const isDone = async () => {
-          commands ??= await commandsNow(samples, id);
+          commands ??= await listCurrentCommands(samples, id);
           const command = commands[step];
           const kind = command?.replaceAll(cluster.directory, '').replaceAll(/\b[0-9a-f]{10,}\b|\d+/g, '');
           if (command === undefined || kind === undefined || ran.has(kind) || !canRun(command)) return true;
           // A failure or a change to the cluster makes the remaining commands stale.
           const remaining: typeof commands = commands;
           commands = undefined;
-          await follow(command);
+          await runAndVerify(command);
           if (!/--yes$|\betcdctl /.test(command)) commands = remaining;
           ran.add(kind);
           return true;
@@ -156,10 +159,13 @@ describe.each(['3.4', '3.5'] as const)('with etcd and etcdctl %s', (version) => 
   });
 
   test('every etcdctl command was covered', () => {
-    const said = [...ran].join('\n');
+    const executed = [...ran].join('\n');
     // Only rescue member prints these two.
-    expect(etcdctlCommands.filter((command) => !said.includes(` ${command}`))).toEqual(['member add', 'member remove']);
-    for (const [program, how] of Object.entries(programs)) if (how === 'run') expect(said).toContain(program);
+    expect(etcdctlCommands.filter((command) => !executed.includes(` ${command}`))).toEqual([
+      'member add',
+      'member remove',
+    ]);
+    for (const [program, how] of Object.entries(programs)) if (how === 'run') expect(executed).toContain(program);
   });
 });
 

@@ -45,10 +45,10 @@ test('gRPC reads only the HTTPS proxy variable, and prefers the uppercase exclus
 
 describe('in a shell with a proxy', () => {
   const connection = { proxy: readShellProxy({ HTTPS_PROXY: url, NO_PROXY: 'a' }), exportedEndpoints: 3 };
-  const viewWith = (options: Partial<MonitorOptions>) => simulateView(4, () => ({}), undefined, options);
+  const simulateWithOptions = (options: Partial<MonitorOptions>) => simulateView(4, () => ({}), undefined, options);
 
   test('a notice gives the workaround even if the shell has the other exports', () => {
-    const view = viewWith({ connection });
+    const view = simulateWithOptions({ connection });
     const { badge, why, do: steps } = getDiagnosis(view);
     expect([badge.label, assessCluster(view, 'warning').exitCode]).toEqual(['NOTICE', 0]);
     expect(why.join()).toMatch(/context deadline exceeded.*does not cover b and c/);
@@ -57,11 +57,11 @@ describe('in a shell with a proxy', () => {
   });
 
   test('there is no notice if etcdctl runs in a pod', () => {
-    expect(viewWith({ connection, distribution: 'kubeadm' }).causes).toEqual([]);
+    expect(simulateWithOptions({ connection, distribution: 'kubeadm' }).causes).toEqual([]);
   });
 
   test('a long command bypasses the proxy for its target member', () => {
-    const view = viewWith({});
+    const view = simulateWithOptions({});
     const commands = createCommands(undefined, connection, view);
     const [a, b] = view.members.map((member) => commands.etcdctl(member, 'member list').command);
     expect([a, b]).toEqual([

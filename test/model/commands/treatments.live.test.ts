@@ -26,17 +26,17 @@ runWithShortTimings();
 const version = '3.5';
 const quotaBytes = 16 * 2 ** 20;
 let cluster: LabCluster;
-/** The variables of a shell in which a person has exported how etcdctl reaches the cluster. */
+/** The environment of a shell in which the user has exported etcdctl's connection settings. */
 let exported: Readonly<Record<string, string>>;
 
 beforeAll(async () => {
   cluster = await startCluster({ members: 3, version, tls: 'mtls', quotaBytes });
-  const { ca, cert, key } = filesOf(cluster);
+  const { ca, cert, key } = getTlsFiles(cluster);
   const { etcdctl } = await resolveEtcdBinary(version);
   const inPod = `exec env -i PATH=${dirname(etcdctl)}:/usr/bin`;
   const endpoints = cluster.endpoints.join(',');
   const path = await installPrograms(cluster.directory, version, {
-    // In the place of a pod: its files under their own names, and nothing of this shell.
+    // Simulates a pod, which has its own file paths and does not inherit this shell's environment.
     crictl: `[ "$1 $2" = "ps -q" ] && exec echo c0ffee
 [ "$1 $2" = "exec c0ffee" ] || exit 9
 shift 2
@@ -62,7 +62,7 @@ ${inPod} ETCDCTL_ENDPOINTS=${endpoints} ETCDCTL_CACERT=${ca} ETCDCTL_CERT=${cert
 });
 afterAll(() => cluster?.stop());
 
-function filesOf({ tls }: LabCluster) {
+function getTlsFiles({ tls }: LabCluster) {
   if (tls === undefined) throw new Error('a cluster without TLS');
   return tls;
 }
@@ -71,9 +71,9 @@ function filesOf({ tls }: LabCluster) {
 const paste = (line: string, more: Readonly<Record<string, string>> = {}): Promise<ProcessResult> =>
   runShellLine(line, { ...exported, ...more });
 
-/** `etcdoc check` as a person runs it who stands beside the certificates. */
-function check(...flags: string[]): Promise<ProcessResult> {
-  const { ca, cert, key } = filesOf(cluster);
+/** Runs `etcdoc check` from the certificate directory, with relative paths. */
+function runCheck(...flags: string[]): Promise<ProcessResult> {
+  const { ca, cert, key } = getTlsFiles(cluster);
   const files = ['--cacert', basename(ca), '--cert', basename(cert), '--key', basename(key)];
   const [endpoint = ''] = cluster.endpoints;
   return runProgram(['check', '--window', '1', '--endpoints', endpoint, ...files, ...flags], { cwd: dirname(ca) });
@@ -83,120 +83,125 @@ function check(...flags: string[]): Promise<ProcessResult> {
 const findCommands = (report: string, start: string): string[] =>
   report.match(new RegExp(String.raw`(?<=^ *)${start}(?:\\\n|[^#\n])*`, 'gm'))?.map((line) => line.trim()) ?? [];
 
-const statusOf = async (member: LabMember) => (await member.api.status()).dbSize;
+const fetchDbSize = async (member: LabMember) => (await member.api.status()).dbSize;
 
-const viewOf = ({ name, clientUrl }: LabMember) => ({ label: name, sample: { endpoint: clientUrl } }) as MemberView;
+const toMemberView = ({ name, clientUrl }: LabMember) =>
+  ({ label: name, sample: { endpoint: clientUrl } }) as MemberView;
 
-/** The member itself hears of its promotion after the one that was asked. */
-const untilVoter = ({ api }: LabMember) =>
+/** The promoted member applies its promotion later than the member that handled the request. */
+const waitUntilVoter = ({ api }: LabMember) =>
   eventually(async () => !(await api.status()).isLearner, { label: 'a learner that is a voter' });
 
-type Told = (treatment: EtcdctlCommand, ...words: readonly string[]) => Promise<ProcessResult>;
+type RunEtcdctl = (treatment: EtcdctlCommand, ...words: readonly string[]) => Promise<ProcessResult>;
 
-/** What each treatment promises; the member it is given leads. */
-const promises: Readonly<Record<EtcdctlCommand, (told: Told) => unknown>> = {
-  'alarm disarm': async (told) => {
+/** Verifies the effect of each etcdctl command. The commands are sent to the leader. */
+const verifiers: Readonly<Record<EtcdctlCommand, (runEtcdctl: RunEtcdctl) => unknown>> = {
+  'alarm disarm': async (runEtcdctl) => {
     const { api, id } = await waitForLeader(cluster);
     await api.raiseAlarm(id, 'NOSPACE');
-    expect(await told('alarm disarm')).toMatchObject({ code: 0 });
+    expect(await runEtcdctl('alarm disarm')).toMatchObject({ code: 0 });
     expect((await api.status()).errors).toEqual([]);
   },
-  defrag: async (told) => expect((await told('defrag')).stdout).toMatch(/^Finished defragmenting/),
-  // etcdctl has it since 3.6: on 3.5 it is only seen to arrive there as it was meant.
-  'downgrade cancel': async (told) =>
-    expect((await told('downgrade cancel')).stderr).toMatch(/^Error: unknown command "downgrade" for "etcdctl"/),
-  'member list': async (told) => expect((await told('member list')).stdout.trim().split('\n')).toHaveLength(3),
-  'move-leader': async (told) => {
-    const heir = await pickFollower(cluster);
-    expect(await told('move-leader', heir.id)).toMatchObject({ code: 0 });
-    expect((await waitForLeader(cluster)).id).toBe(heir.id);
+  defrag: async (runEtcdctl) => expect((await runEtcdctl('defrag')).stdout).toMatch(/^Finished defragmenting/),
+  // This command was added in etcdctl 3.6. On 3.5 the test only verifies that the arguments reach etcdctl intact.
+  'downgrade cancel': async (runEtcdctl) =>
+    expect((await runEtcdctl('downgrade cancel')).stderr).toMatch(/^Error: unknown command "downgrade" for "etcdctl"/),
+  'member list': async (runEtcdctl) =>
+    expect((await runEtcdctl('member list')).stdout.trim().split('\n')).toHaveLength(3),
+  'move-leader': async (runEtcdctl) => {
+    const successor = await pickFollower(cluster);
+    expect(await runEtcdctl('move-leader', successor.id)).toMatchObject({ code: 0 });
+    expect((await waitForLeader(cluster)).id).toBe(successor.id);
   },
-  'member add': async (told) => {
+  'member add': async (runEtcdctl) => {
     const { api } = await waitForLeader(cluster);
-    // After an election etcd refuses it until all members have been connected for a while.
-    const added = async () => {
-      const { stdout } = await told('member add', 'new', '--learner', '--peer-urls=https://127.0.0.1:1');
+    // After an election, etcd rejects a new member until all members have been connected for a while.
+    const tryAddMember = async () => {
+      const { stdout } = await runEtcdctl('member add', 'new', '--learner', '--peer-urls=https://127.0.0.1:1');
       return stdout.includes('ETCD_INITIAL_CLUSTER_STATE="existing"');
     };
-    await eventually(added, { label: 'a member added as it is printed' });
+    await eventually(tryAddMember, { label: 'a member added as it is printed' });
     const { id = '' } = (await api.memberList()).find(({ name }) => name === '') ?? {};
-    await eventually(async () => (await told('member remove', id)).code === 0, { label: 'it removed again' });
+    await eventually(async () => (await runEtcdctl('member remove', id)).code === 0, { label: 'it removed again' });
   },
-  'member update': async (told) => {
+  'member update': async (runEtcdctl) => {
     const { id, peerUrl } = await pickFollower(cluster);
-    // etcdctl writes spaces for the zeros with which an id begins.
-    expect((await told('member update', id, `--peer-urls=${peerUrl}`)).stdout).toContain(
+    // etcdctl pads an id with spaces instead of leading zeros.
+    expect((await runEtcdctl('member update', id, `--peer-urls=${peerUrl}`)).stdout).toContain(
       `Member ${id.padStart(16)} updated`,
     );
   },
   'member promote': async () => {
     const learner = await addLearner(cluster, 'late');
     const promoted = async () => {
-      const { findings } = JSON.parse((await check('-o', 'json')).stdout);
+      const { findings } = JSON.parse((await runCheck('-o', 'json')).stdout);
       const { remedy } = findings.find((one: { check: string }) => one.check === 'learner');
       const [command] = /ETCDCTL_ENDPOINTS=.*/.exec(remedy) ?? [];
       return command !== undefined && (await paste(command)).code === 0;
     };
     await eventually(promoted, { label: 'the learner promoted as its finding says' });
-    await untilVoter(learner);
+    await waitUntilVoter(learner);
   },
-  'member remove': async (told) => {
+  'member remove': async (runEtcdctl) => {
     const late = cluster.members.find(({ name }) => name === 'late') ?? (await addLearner(cluster, 'late'));
-    const removed = async () => (await told('member remove', late.id)).code === 0;
-    await eventually(removed, { label: 'a member removed' });
+    const tryRemoveMember = async () => (await runEtcdctl('member remove', late.id)).code === 0;
+    await eventually(tryRemoveMember, { label: 'a member removed' });
     await killRemovedMember(cluster, late);
     expect((await (await waitForLeader(cluster)).api.memberList()).map(({ id }) => id)).not.toContain(late.id);
   },
 };
 
-test.each(Object.entries(promises))('the printed command %s has its intended effect', async (_, promise) => {
+test.each(Object.entries(verifiers))('the printed command %s has its intended effect', async (_, promise) => {
   const leader = await waitForLeader(cluster);
-  const { etcdctl } = createCommands(undefined, filesOf(cluster));
-  await promise((treatment, ...words) => paste(etcdctl(viewOf(leader), treatment, ...words).command));
+  const { etcdctl } = createCommands(undefined, getTlsFiles(cluster));
+  await promise((treatment, ...words) => paste(etcdctl(toMemberView(leader), treatment, ...words).command));
 });
 
-/** What was compacted cannot be compacted again. */
-const writeSomething = () => cluster.members[0]?.api.put('written/again', 'x');
+/** Creates a new revision, because a revision cannot be compacted twice. */
+const writeRevision = () => cluster.members[0]?.api.put('written/again', 'x');
 
-/** Tries all commands of etcdctl that steps recommend. */
-async function tryEach(told: Told) {
+/** Runs every etcdctl command that a step recommends. */
+async function verifyAllCommands(runEtcdctl: RunEtcdctl) {
   for (const treatment of ['alarm disarm', 'defrag', 'downgrade cancel', 'member list', 'move-leader'] as const)
-    await promises[treatment](told);
+    await verifiers[treatment](runEtcdctl);
   const learner = await addLearner(cluster, 'late');
-  await eventually(async () => (await told('member promote', learner.id)).code === 0, { label: 'a learner promoted' });
-  await untilVoter(learner);
-  await promises['member remove'](told);
+  await eventually(async () => (await runEtcdctl('member promote', learner.id)).code === 0, {
+    label: 'a learner promoted',
+  });
+  await waitUntilVoter(learner);
+  await verifiers['member remove'](runEtcdctl);
 }
 
 test.each(['kubeadm', 'openshift'] as const)('the commands for %s reach etcdctl in the pod intact', async (id) => {
-  await tryEach(async (treatment, ...words) =>
-    paste(createCommands(id).etcdctl(viewOf(await waitForLeader(cluster)), treatment, ...words).command),
+  await verifyAllCommands(async (treatment, ...words) =>
+    paste(createCommands(id).etcdctl(toMemberView(await waitForLeader(cluster)), treatment, ...words).command),
   );
-  await wayByHand(id);
+  await runManualDefrag(id);
 });
 
 test('the short commands do the same in a shell that has one endpoint', async () => {
-  // One member is enough to find the others, and a follower alone could not hand over the leadership.
+  // One endpoint is enough to discover the others. A follower alone could not move the leader.
   const { clientUrl } = await pickFollower(cluster);
   const { etcdctl, exports } = createCommands(undefined);
   expect(exports).toBe('eval "$(etcdoc env)"');
-  await tryEach(async (treatment, ...words) => {
-    const { short } = etcdctl(viewOf(await waitForLeader(cluster)), treatment, ...words);
+  await verifyAllCommands(async (treatment, ...words) => {
+    const { short } = etcdctl(toMemberView(await waitForLeader(cluster)), treatment, ...words);
     return paste(`${exports}; ${short}`, { ETCDCTL_ENDPOINTS: clientUrl });
   });
 });
 
-/** Compacts and defragments all members as it is printed beside `etcdoc defrag`, the leader last. */
-async function wayByHand(id: DistributionId | undefined, more: Readonly<Record<string, string>> = {}) {
-  await writeSomething();
+/** Runs the manual steps printed with `etcdoc defrag`: compacts, then defragments all members, the leader last. */
+async function runManualDefrag(id: DistributionId | undefined, more: Readonly<Record<string, string>> = {}) {
+  await writeRevision();
   const leader = await waitForLeader(cluster);
   const { revision } = await leader.api.status();
   const members = cluster.members.map(
-    (one) => ({ ...viewOf(one), role: one === leader ? 'leader' : 'follower' }) as MemberView,
+    (one) => ({ ...toMemberView(one), role: one === leader ? 'leader' : 'follower' }) as MemberView,
   );
-  const { byHand = [] } = createCommands(id, id === undefined ? filesOf(cluster) : {}, { members, revision }).defrag(
-    '',
-  );
+  const { byHand = [] } = createCommands(id, id === undefined ? getTlsFiles(cluster) : {}, {
+    members,
+    revision,
+  }).defrag('');
   const ended = [];
   for (const { command } of byHand) ended.push(await paste(command, more));
   expect(ended[0]?.stdout).toBe(`compacted revision ${revision}\n`);
@@ -208,36 +213,39 @@ async function wayByHand(id: DistributionId | undefined, more: Readonly<Record<s
 test('etcdctl 3.4 accepts the same commands', async () => {
   const { etcdctl } = await resolveEtcdBinary('3.4');
   const older = { PATH: `${dirname(etcdctl)}${delimiter}${exported.PATH}` };
-  const listed = createCommands(undefined, filesOf(cluster)).etcdctl(
-    viewOf(await waitForLeader(cluster)),
+  const buildListCommand = createCommands(undefined, getTlsFiles(cluster)).etcdctl(
+    toMemberView(await waitForLeader(cluster)),
     'member list',
   );
-  expect(await paste(listed.command, older)).toMatchObject({ code: 0, stdout: expect.stringContaining('m1') });
-  await wayByHand(undefined, older);
+  expect(await paste(buildListCommand.command, older)).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('m1'),
+  });
+  await runManualDefrag(undefined, older);
 });
 
 test('printed etcdoc commands target the same cluster', async () => {
-  const members = cluster.members.map(viewOf);
-  const { etcdoc } = createCommands(undefined, filesOf(cluster), { members });
+  const members = cluster.members.map(toMemberView);
+  const { etcdoc } = createCommands(undefined, getTlsFiles(cluster), { members });
   for (const diagnostic of ['defrag-plan', 'network']) {
     const { stdout } = await paste(etcdoc(`diagnose ${diagnostic}`).command);
     expect(stdout).toContain(members[0]?.label);
   }
 });
 
-// After the members that come and go: one that joins later reads all these writes again, and reaches its quota by them.
+// This test must follow the membership tests: a member that joins later replays these writes and exceeds its quota.
 test('the printed steps free a full database', async () => {
   await fillQuota(cluster);
   const report = await eventually(
     async () => {
-      const { stdout } = await check();
+      const { stdout } = await runCheck();
       return stdout.includes('[quota-exhausted,') && stdout;
     },
     { label: 'a report of the full database' },
   );
   const [[setup], [rescue]] = [findCommands(report, 'eval '), findCommands(report, 'etcdoc rescue nospace')];
   expect(findCommands(report, 'ETCDCTL_ENDPOINTS=').filter((command) => command.includes('etcdctl'))).toHaveLength(3);
-  // What is in it is wanted: first of all it has to go.
+  // The database is full of live keys, so they must be deleted first.
   expect(await paste('etcdctl del etcdoc-lab/fill --prefix')).toMatchObject({ code: 0 });
   // The shell has nothing exported, so the printed lines alone must reach the cluster.
   const { PATH = '', HOME = '' } = exported;
@@ -245,7 +253,7 @@ test('the printed steps free a full database', async () => {
 
   for (const member of cluster.members) {
     expect((await member.api.status()).errors).toEqual([]);
-    expect(Number(await statusOf(member))).toBeLessThan(quotaBytes / 10);
+    expect(Number(await fetchDbSize(member))).toBeLessThan(quotaBytes / 10);
     await member.api.put('written/again', 'x'.repeat(1000));
   }
   // Every member has applied these writes, and none has raised the alarm again.
@@ -254,20 +262,20 @@ test('the printed steps free a full database', async () => {
 });
 
 test('with authentication, the shell prompts for the password once and never prints it', async () => {
-  await writeSomething();
+  await writeRevision();
   await enableAuth(cluster, 'secret');
-  const [member] = cluster.members.map(viewOf);
+  const [member] = cluster.members.map(toMemberView);
   if (member === undefined) throw new Error('a cluster without members');
-  const listed = (user?: string) =>
-    createCommands(undefined, { ...filesOf(cluster), user }).etcdctl(member, 'member list');
-  await withPassword(listed('root').command, 'started');
+  const buildListCommand = (user?: string) =>
+    createCommands(undefined, { ...getTlsFiles(cluster), user }).etcdctl(member, 'member list');
+  await runWithPassword(buildListCommand('root').command, 'started');
   const withUser = { ETCDCTL_USER: 'root:secret' };
   expect(await paste('etcdctl put written/again y', withUser)).toMatchObject({ code: 0 });
-  expect((await paste(listed().command, withUser)).stdout).toContain('started');
+  expect((await paste(buildListCommand().command, withUser)).stdout).toContain('started');
 });
 
-/** Runs a command that asks for the password, until it says what it has done. */
-async function withPassword(command = '', done: string) {
+/** Runs a command, answers its password prompt and waits until it prints `done`. */
+async function runWithPassword(command = '', done: string) {
   const terminal = openTerminal('sh', ['-c', command], { columns: 200, env: exported, cwd: '/' });
   await terminal.until((screen) => screen.includes('Password:'), 'a question');
   terminal.send('secret\r');

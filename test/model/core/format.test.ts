@@ -10,10 +10,10 @@ import {
   formatValue,
 } from '../../../src/util/format.ts';
 
-const table = (name: string, format: (value: number) => string, rows: readonly (readonly [number, string])[]) =>
+const testFormatter = (name: string, format: (value: number) => string, rows: readonly (readonly [number, string])[]) =>
   describe(name, () => test.each(rows)('%d is %s', (value, text) => expect(format(value)).toBe(text)));
 
-table('formatSeconds', formatSeconds, [
+testFormatter('formatSeconds', formatSeconds, [
   [0, '0 ms'],
   [0.00012, '0.12 ms'],
   [0.0041, '4.1 ms'],
@@ -30,7 +30,7 @@ table('formatSeconds', formatSeconds, [
   [150, '2m30s'],
 ]);
 
-table('formatDuration', formatDuration, [
+testFormatter('formatDuration', formatDuration, [
   [0, '0s'],
   [4.2, '4.2s'],
   [9.96, '10s'],
@@ -42,7 +42,7 @@ table('formatDuration', formatDuration, [
   [-3, '-3s'],
 ]);
 
-table('formatBytes', formatBytes, [
+testFormatter('formatBytes', formatBytes, [
   [0, '0B'],
   [512, '512B'],
   [1023, '1.0K'],
@@ -53,7 +53,7 @@ table('formatBytes', formatBytes, [
   [1023 * 1024 ** 2, '1.0G'],
 ]);
 
-table('formatCount', formatCount, [
+testFormatter('formatCount', formatCount, [
   [0, '0'],
   [0.25, '0.3'],
   [3, '3'],
@@ -66,7 +66,7 @@ table('formatCount', formatCount, [
   [-2300, '-2.3k'],
 ]);
 
-table('formatRatio', formatRatio, [
+testFormatter('formatRatio', formatRatio, [
   [0, '0%'],
   [0.0004, '<0.1%'],
   [0.004, '0.4%'],
@@ -76,7 +76,7 @@ table('formatRatio', formatRatio, [
   [1.2, '120%'],
 ]);
 
-table('formatPerSecond', formatPerSecond, [
+testFormatter('formatPerSecond', formatPerSecond, [
   [310, '310/s'],
   [2100, '2.1k/s'],
   [0, '0/s'],

@@ -3,52 +3,70 @@ import { createHistory } from '../../../src/model/history/history.ts';
 import { findLastRestart } from '../../../src/model/history/member-history.ts';
 import { type MemberPlan, makePage, sampleCluster, startTimeMs, toMemberId } from '../samples.ts';
 
-/** The runs of member c, by version, after samples every two seconds. */
-function runs(plans: readonly (MemberPlan | 'down')[]): string[] {
+/** The runs of member c, each with its version. Samples are two seconds apart. */
+function listRuns(plans: readonly (MemberPlan | 'down')[]): string[] {
   const history = createHistory();
   const last = plans.map((c, number) => history.push(sampleCluster(number * 2, { c }))).at(-1);
   return last?.memberChanges(toMemberId('c'), 'run').map(({ value }) => `${value.run} ${value.version}`) ?? [];
 }
-const told = (version: string, page: NonNullable<MemberPlan['page']>): MemberPlan => ({ status: { version }, page });
+const makeMemberPlan = (version: string, page: NonNullable<MemberPlan['page']>): MemberPlan => ({
+  status: { version },
+  page,
+});
 
 describe('a version change implies a restart', () => {
   const young = makePage(0);
   test('even if counters and start time do not show it', () =>
-    expect(runs([told('3.5.16', young), told('3.6.1', young), told('3.6.1', young)])).toEqual(['0 3.5.16', '1 3.6.1']));
+    expect(
+      listRuns([makeMemberPlan('3.5.16', young), makeMemberPlan('3.6.1', young), makeMemberPlan('3.6.1', young)]),
+    ).toEqual(['0 3.5.16', '1 3.6.1']));
   test('without metrics and across an outage', () => {
-    expect(runs([told('3.5.16', false), told('3.6.1', false)])).toEqual(['0 3.5.16', '1 3.6.1']);
-    expect(runs([told('3.5.16', young), 'down', 'down', told('3.6.1', young)])).toEqual(['0 3.5.16', '1 3.6.1']);
+    expect(listRuns([makeMemberPlan('3.5.16', false), makeMemberPlan('3.6.1', false)])).toEqual([
+      '0 3.5.16',
+      '1 3.6.1',
+    ]);
+    expect(listRuns([makeMemberPlan('3.5.16', young), 'down', 'down', makeMemberPlan('3.6.1', young)])).toEqual([
+      '0 3.5.16',
+      '1 3.6.1',
+    ]);
   });
   test('for a downgrade too', () =>
-    expect(runs([told('3.6.1', young), told('3.5.16', young)])).toEqual(['0 3.6.1', '1 3.5.16']));
+    expect(listRuns([makeMemberPlan('3.6.1', young), makeMemberPlan('3.5.16', young)])).toEqual([
+      '0 3.6.1',
+      '1 3.5.16',
+    ]));
   test('counts once, even if the metrics show the restart a sample later', () => {
     const before = makePage(100);
     const after = makePage(1, { process_start_time_seconds: startTimeMs / 1000 + 1 });
-    expect(runs([told('3.5.16', before), told('3.6.1', after), told('3.6.1', after)])).toHaveLength(2);
-    expect(runs([told('3.5.16', before), told('3.6.1', false), told('3.6.1', after)])).toEqual(['0 3.5.16', '1 3.6.1']);
+    expect(
+      listRuns([makeMemberPlan('3.5.16', before), makeMemberPlan('3.6.1', after), makeMemberPlan('3.6.1', after)]),
+    ).toHaveLength(2);
+    expect(
+      listRuns([makeMemberPlan('3.5.16', before), makeMemberPlan('3.6.1', false), makeMemberPlan('3.6.1', after)]),
+    ).toEqual(['0 3.5.16', '1 3.6.1']);
   });
   test('and is reported with the restart', () => {
     const history = createHistory();
-    history.push(sampleCluster(0, { c: told('3.5.16', young) }));
-    expect(findLastRestart(history.push(sampleCluster(2, { c: told('3.6.1', young) })), toMemberId('c'))).toMatchObject(
-      {
-        sampleNumber: 1,
-        versions: ['3.5.16', '3.6.1'],
-      },
-    );
+    history.push(sampleCluster(0, { c: makeMemberPlan('3.5.16', young) }));
+    expect(
+      findLastRestart(history.push(sampleCluster(2, { c: makeMemberPlan('3.6.1', young) })), toMemberId('c')),
+    ).toMatchObject({
+      sampleNumber: 1,
+      versions: ['3.5.16', '3.6.1'],
+    });
   });
 });
 
 test('an unchanged version implies no restart', () => {
-  const page = (seconds: number) => told('3.5.16', makePage(seconds));
-  expect(runs([page(0), page(2), 'down', page(6)])).toEqual(['0 3.5.16']);
+  const page = (seconds: number) => makeMemberPlan('3.5.16', makePage(seconds));
+  expect(listRuns([page(0), page(2), 'down', page(6)])).toEqual(['0 3.5.16']);
 });
 
 test('detects a restart dated just before the last page, as kernel boot time has one-second resolution', () => {
-  // Its counters have outgrown the old ones.
+  // The new process has higher counters than the old one.
   const startedBefore = (seconds: number) =>
-    told('3.5.16', makePage(1, { process_start_time_seconds: startTimeMs / 1000 - seconds }));
-  const before = told('3.5.16', makePage(0));
-  expect(runs([before, 'down', startedBefore(0.9)])).toEqual(['0 3.5.16', '1 3.5.16']);
-  expect(runs([before, 'down', startedBefore(3.1)])).toEqual(['0 3.5.16']);
+    makeMemberPlan('3.5.16', makePage(1, { process_start_time_seconds: startTimeMs / 1000 - seconds }));
+  const before = makeMemberPlan('3.5.16', makePage(0));
+  expect(listRuns([before, 'down', startedBefore(0.9)])).toEqual(['0 3.5.16', '1 3.5.16']);
+  expect(listRuns([before, 'down', startedBefore(3.1)])).toEqual(['0 3.5.16']);
 });

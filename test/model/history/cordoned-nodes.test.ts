@@ -3,11 +3,11 @@ import { createMonitor } from '../../../src/model/monitor.ts';
 import type { NodeSample } from '../../../src/model/sample/writes-sample.ts';
 import { makeSample, makeWrites, startTimeMs } from '../samples.ts';
 
-const cordoned = (name: string, cordonedAt?: number): NodeSample => ({ name, state: 'cordoned', cordonedAt });
-const open = (name: string): NodeSample => ({ name, state: 'open' });
+const makeCordonedNode = (name: string, cordonedAt?: number): NodeSample => ({ name, state: 'cordoned', cordonedAt });
+const makeOpenNode = (name: string): NodeSample => ({ name, state: 'open' });
 
-/** What the event log says of nodes after samples every two seconds with these. */
-function told(...written: readonly (readonly NodeSample[])[]): readonly string[] {
+/** The node events in the event log, given the nodes of each sample. Samples are two seconds apart. */
+function listNodeEvents(...written: readonly (readonly NodeSample[])[]): readonly string[] {
   const monitor = createMonitor({ windowSeconds: 60 });
   written.forEach((nodes, index) => {
     const sample = makeSample({ seconds: index * 2, members: { a: {}, b: {}, c: {} } });
@@ -20,15 +20,19 @@ function told(...written: readonly (readonly NodeSample[])[]): readonly string[]
 }
 
 test('reports a cordon and an uncordon seen while monitoring', () =>
-  expect(told([open('w-01')], [cordoned('w-01')], [], [open('w-01')])).toEqual([
+  expect(listNodeEvents([makeOpenNode('w-01')], [makeCordonedNode('w-01')], [], [makeOpenNode('w-01')])).toEqual([
     'node w-01 cordoned',
     'node w-01 uncordoned',
   ]));
 
 test('does not report a preexisting cordon, but reports its uncordon', () =>
-  expect(told([cordoned('w-01', startTimeMs - 3_600_000), cordoned('w-02')], [], [open('w-01')])).toEqual([
-    'node w-01 uncordoned',
-  ]));
+  expect(
+    listNodeEvents(
+      [makeCordonedNode('w-01', startTimeMs - 3_600_000), makeCordonedNode('w-02')],
+      [],
+      [makeOpenNode('w-01')],
+    ),
+  ).toEqual(['node w-01 uncordoned']));
 
 test('reports a preexisting cordon that the node object dates as recent', () =>
-  expect(told([], [cordoned('w-01', startTimeMs)])).toEqual(['node w-01 cordoned']));
+  expect(listNodeEvents([], [makeCordonedNode('w-01', startTimeMs)])).toEqual(['node w-01 cordoned']));

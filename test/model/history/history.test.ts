@@ -92,7 +92,7 @@ describe('history', () => {
 });
 
 describe('isGapBetween', () => {
-  const after = (seconds: number, wallOff = 0, interval = 2) =>
+  const isGapAfter = (seconds: number, wallOff = 0, interval = 2) =>
     isGapBetween(sampleCluster(100, {}, { interval }), sampleCluster(100 + seconds, {}, { wallOff, interval }));
 
   test.each([
@@ -109,6 +109,6 @@ describe('isGapBetween', () => {
     [0, 0, 2, true],
     [-50, 52, 2, true],
   ])('%d s later, wall clock off by %d s, interval %d s: %s', (seconds, wallOff, interval, expected) =>
-    expect(after(seconds, wallOff, interval)).toBe(expected),
+    expect(isGapAfter(seconds, wallOff, interval)).toBe(expected),
   );
 });

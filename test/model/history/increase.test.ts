@@ -3,33 +3,34 @@ import { describe, expect, test } from 'vitest';
 import { computeBucketIncrease, computeIncrease } from '../../../src/model/history/increase.ts';
 import { type Buckets, makeMetricSet, type Page } from '../samples.ts';
 
-const pair = (from: Page, to: Page, restarted = false) => ({
+const makeMetricPair = (from: Page, to: Page, restarted = false) => ({
   from: makeMetricSet(from),
   to: makeMetricSet(to),
   restarted,
 });
 
 describe('computeIncrease', () => {
-  test('is the difference', () => expect(computeIncrease(pair({ x: 5 }, { x: 12 }), 'x')).toBe(7));
-  test('is the new value after a decrease', () => expect(computeIncrease(pair({ x: 500 }, { x: 12 }), 'x')).toBe(12));
+  test('is the difference', () => expect(computeIncrease(makeMetricPair({ x: 5 }, { x: 12 }), 'x')).toBe(7));
+  test('is the new value after a decrease', () =>
+    expect(computeIncrease(makeMetricPair({ x: 500 }, { x: 12 }), 'x')).toBe(12));
   test('is the new value after a restart, even if it exceeds the old one', () =>
-    expect(computeIncrease(pair({ x: 5 }, { x: 12 }, true), 'x')).toBe(12));
+    expect(computeIncrease(makeMetricPair({ x: 5 }, { x: 12 }, true), 'x')).toBe(12));
   test('is undefined without the family on either page', () => {
-    expect(computeIncrease(pair({ y: 1 }, { x: 12 }), 'x')).toBeUndefined();
-    expect(computeIncrease(pair({ x: 1 }, { y: 12 }), 'x')).toBeUndefined();
+    expect(computeIncrease(makeMetricPair({ y: 1 }, { x: 12 }), 'x')).toBeUndefined();
+    expect(computeIncrease(makeMetricPair({ x: 1 }, { y: 12 }), 'x')).toBeUndefined();
   });
   test('treats a new series as grown from 0, and a vanished one as unchanged', () => {
-    expect(computeIncrease(pair({ 'x{m="a"}': 5 }, { 'x{m="a"}': 6, 'x{m="b"}': 3 }), 'x')).toBe(4);
-    expect(computeIncrease(pair({ 'x{m="a"}': 5, 'x{m="b"}': 3 }, { 'x{m="a"}': 6 }), 'x')).toBe(1);
+    expect(computeIncrease(makeMetricPair({ 'x{m="a"}': 5 }, { 'x{m="a"}': 6, 'x{m="b"}': 3 }), 'x')).toBe(4);
+    expect(computeIncrease(makeMetricPair({ 'x{m="a"}': 5, 'x{m="b"}': 3 }, { 'x{m="a"}': 6 }), 'x')).toBe(1);
   });
   test('sums only matching series, and is 0 if none match', () => {
-    const both = pair({ 'x{c="OK"}': 5, 'x{c="Bad"}': 1 }, { 'x{c="OK"}': 9, 'x{c="Bad"}': 2 });
+    const both = makeMetricPair({ 'x{c="OK"}': 5, 'x{c="Bad"}': 1 }, { 'x{c="OK"}': 9, 'x{c="Bad"}': 2 });
     expect(computeIncrease(both, 'x', { c: ['Bad', 'Worse'] })).toBe(1);
     expect(computeIncrease(both, 'x', { c: { not: ['Bad'] } })).toBe(4);
     expect(computeIncrease(both, 'x', { c: 'Worse' })).toBe(0);
   });
   test('is unknown for a non-numeric value', () =>
-    expect(computeIncrease(pair({ x: 5 }, { x: Number.NaN }), 'x')).toBeUndefined());
+    expect(computeIncrease(makeMetricPair({ x: 5 }, { x: Number.NaN }), 'x')).toBeUndefined());
 
   test('is never negative and never exceeds the true increase across resets', () => {
     const steps = fc.array(fc.record({ grows: fc.nat(1000), resets: fc.boolean() }), { minLength: 1, maxLength: 20 });
@@ -42,7 +43,7 @@ describe('computeIncrease', () => {
           const before = value;
           value = (resets ? 0 : value) + grows;
           truth += grows;
-          const grown = computeIncrease(pair({ x: before }, { x: value }, resets), 'x') ?? Number.NaN;
+          const grown = computeIncrease(makeMetricPair({ x: before }, { x: value }, resets), 'x') ?? Number.NaN;
           expect(grown).toBeGreaterThanOrEqual(0);
           counted += grown;
         }
@@ -55,7 +56,7 @@ describe('computeIncrease', () => {
   test('may undercount undetected resets, but never overcounts', () => {
     fc.assert(
       fc.property(fc.nat(1e6), fc.nat(1e6), (before, grows) => {
-        const grown = computeIncrease(pair({ x: before }, { x: grows }), 'x') ?? Number.NaN;
+        const grown = computeIncrease(makeMetricPair({ x: before }, { x: grows }), 'x') ?? Number.NaN;
         return grown >= 0 && grown <= grows;
       }),
     );
@@ -67,7 +68,7 @@ describe('computeBucketIncrease', () => {
 
   test('is the observations per bucket', () =>
     expect(
-      computeBucketIncrease(pair(page({ 1: 5, 2: 1, Infinity: 0 }), page({ 1: 7, 2: 4, Infinity: 1 })), 'h'),
+      computeBucketIncrease(makeMetricPair(page({ 1: 5, 2: 1, Infinity: 0 }), page({ 1: 7, 2: 4, Infinity: 1 })), 'h'),
     ).toEqual({
       bounds: [1, 2, Number.POSITIVE_INFINITY],
       counts: [2, 3, 1],
@@ -75,23 +76,24 @@ describe('computeBucketIncrease', () => {
 
   test('resets all buckets when one decreases', () =>
     expect(
-      computeBucketIncrease(pair(page({ 1: 50, 2: 1, Infinity: 0 }), page({ 1: 1, 2: 60, Infinity: 0 })), 'h')?.counts,
+      computeBucketIncrease(makeMetricPair(page({ 1: 50, 2: 1, Infinity: 0 }), page({ 1: 1, 2: 60, Infinity: 0 })), 'h')
+        ?.counts,
     ).toEqual([1, 60, 0]));
 
   test('is unknown across a change of buckets', () => {
     expect(
-      computeBucketIncrease(pair(page({ 1: 5, Infinity: 0 }), page({ 1: 7, 2: 4, Infinity: 1 })), 'h'),
+      computeBucketIncrease(makeMetricPair(page({ 1: 5, Infinity: 0 }), page({ 1: 7, 2: 4, Infinity: 1 })), 'h'),
     ).toBeUndefined();
-    expect(computeBucketIncrease(pair({ x: 1 }, page({ 1: 7, Infinity: 1 })), 'h')).toBeUndefined();
+    expect(computeBucketIncrease(makeMetricPair({ x: 1 }, page({ 1: 7, Infinity: 1 })), 'h')).toBeUndefined();
   });
 
   test('counts a new labeled histogram from 0, such as round trips to a peer', () => {
-    const born = pair({ x: 1 }, { 'h{To="x"}': { 1: 3, Infinity: 1 } });
+    const born = makeMetricPair({ x: 1 }, { 'h{To="x"}': { 1: 3, Infinity: 1 } });
     expect(computeBucketIncrease(born, 'h', { To: 'x' })?.counts).toEqual([3, 1]);
   });
 
   test('adds up the label sets of a bucket', () => {
-    const both = pair(
+    const both = makeMetricPair(
       { 'h{To="x"}': { 1: 1, Infinity: 0 }, 'h{To="y"}': { 1: 1, Infinity: 0 } },
       { 'h{To="x"}': { 1: 3, Infinity: 1 }, 'h{To="y"}': { 1: 6, Infinity: 0 } },
     );
@@ -104,7 +106,7 @@ describe('computeBucketIncrease', () => {
     const histogram = ([a = 0, b = 0, c = 0, d = 0]: number[]) => page({ 1: a, 2: b, 4: c, Infinity: d });
     fc.assert(
       fc.property(counts, counts, fc.boolean(), (from, to, restarted) => {
-        const seen = computeBucketIncrease(pair(histogram(from), histogram(to), restarted), 'h');
+        const seen = computeBucketIncrease(makeMetricPair(histogram(from), histogram(to), restarted), 'h');
         const all = to.reduce((sum, count) => sum + count, 0);
         expect(seen?.counts.every((count) => count >= 0)).toBe(true);
         expect(seen?.counts.reduce((sum, count) => sum + count, 0)).toBeLessThanOrEqual(all);

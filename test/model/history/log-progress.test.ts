@@ -4,8 +4,8 @@ import { simulateView } from '../causes/views.ts';
 import { makePage, sampleCluster, startTimeMs } from '../samples.ts';
 
 describe('a commit stall on the leader', () => {
-  /** Since how many seconds after the beginning nothing is committed, after each of these seconds. */
-  const watched = (course: readonly (readonly [index: number, pending: number] | 'down')[]) => {
+  /** For each one-second sample, the second at which the commit stall began, or undefined if there is no stall. */
+  const listStallStarts = (course: readonly (readonly [index: number, pending: number] | 'down')[]) => {
     const since = createCommitStallDetector();
     return course.map((one, second) => {
       const leader =
@@ -22,7 +22,7 @@ describe('a commit stall on the leader', () => {
   const no = undefined;
   test('is reported when proposals wait three seconds without progress', () => {
     expect(
-      watched([
+      listStallStarts([
         [7, 0],
         [7, 1],
         [7, 1],
@@ -32,7 +32,7 @@ describe('a commit stall on the leader', () => {
       ]),
     ).toEqual([no, no, no, no, 1, 1]);
     expect(
-      watched([
+      listStallStarts([
         [7, 1],
         [8, 1],
         [9, 1],
@@ -42,7 +42,7 @@ describe('a commit stall on the leader', () => {
       ]),
     ).toEqual([no, no, no, no, no, no]);
     expect(
-      watched([
+      listStallStarts([
         [7, 1],
         [7, 0],
         [7, 1],
@@ -53,7 +53,7 @@ describe('a commit stall on the leader', () => {
     ).toEqual([no, no, no, no, no, no]);
   });
   test('lasts until the next commit, even if clients give up or the leader is unresponsive', () => {
-    expect(watched([[7, 1], [7, 1], [7, 1], [7, 1], [7, 0], 'down', [7, 0], [8, 0]])).toEqual([
+    expect(listStallStarts([[7, 1], [7, 1], [7, 1], [7, 1], [7, 0], 'down', [7, 0], [8, 0]])).toEqual([
       no,
       no,
       no,
@@ -77,7 +77,7 @@ describe('the time since a member last accepted an entry', () => {
   test('counts from the first sample in which others were ahead', () => {
     expect(readings((at) => 1000 + Math.min(at, 10))?.readings.standstillSeconds.value).toBe(8);
     expect(readings((at) => 1000 + Math.min(at, 10))?.health).toBe('STALLED');
-    // What the disk took before says nothing of it now.
+    // Fsync latencies from before the stall do not describe the disk's current state.
     expect(readings((at) => 1000 + Math.min(at, 10))?.readings.walFsyncP99.value).toBeUndefined();
     expect(readings((at) => 1000 + at)?.readings.walFsyncP99.value).toBeDefined();
     expect(readings((at) => 1000 + at - (at % 4))?.readings.standstillSeconds.value).toBe(0);

@@ -8,12 +8,15 @@ import { type MemberPlan, makeMember, makePage, makeSample, makeWrites, startTim
 type Poll = { second: number; plan: MemberPlan; extra?: Partial<MemberSample>; writes?: WritesSample };
 
 const toMs = (second: number) => startTimeMs + second * 1000;
-const pageOf = (second: number, startedAt: number) =>
+const makeProcessPage = (second: number, startedAt: number) =>
   makePage(second - startedAt, { process_start_time_seconds: startTimeMs / 1000 + startedAt });
-const running = (second: number, startedAt: number): Poll => ({ second, plan: { page: pageOf(second, startedAt) } });
-const noMetrics = (second: number, status = {}): Poll => ({ second, plan: { status } });
-const silent = (second: number): Poll => ({ second, plan: { status: false, error: 'timeout' } });
-const closed = (second: number): Poll => ({ second, plan: { status: false } });
+const makeRunningPoll = (second: number, startedAt: number): Poll => ({
+  second,
+  plan: { page: makeProcessPage(second, startedAt) },
+});
+const makeStatusOnlyPoll = (second: number, status = {}): Poll => ({ second, plan: { status } });
+const makeTimeoutPoll = (second: number): Poll => ({ second, plan: { status: false, error: 'timeout' } });
+const makeRefusedPoll = (second: number): Poll => ({ second, plan: { status: false } });
 const withBootId = (bootId: string, poll: Poll): Poll => ({ ...poll, plan: { ...poll.plan, node: { bootId } } });
 /** The raft index is 1000 plus the second. */
 const withWal = (announcedIndex: number, poll: Poll, searchedFrom = 1): Poll => ({
@@ -37,52 +40,92 @@ function listOutcomes(polls: readonly Poll[]) {
 
 describe('a restart is proven by', () => {
   test.each<[string, readonly Poll[]]>([
-    ['a start between two samples', [running(0, -40), running(2, 1)]],
-    ['a start after the first sample, in which it was down', [closed(0), running(3, 1)]],
-    ['a new version', [noMetrics(0), noMetrics(2, { version: '3.6.4' })]],
-    ['an announcement', [withWal(5, noMetrics(0)), closed(1), withWal(1002, noMetrics(3))]],
+    ['a start between two samples', [makeRunningPoll(0, -40), makeRunningPoll(2, 1)]],
+    ['a start after the first sample, in which it was down', [makeRefusedPoll(0), makeRunningPoll(3, 1)]],
+    ['a new version', [makeStatusOnlyPoll(0), makeStatusOnlyPoll(2, { version: '3.6.4' })]],
+    ['an announcement', [withWal(5, makeStatusOnlyPoll(0)), makeRefusedPoll(1), withWal(1002, makeStatusOnlyPoll(3))]],
     [
       'an announcement and a new connection',
-      [withWal(5, noMetrics(0, { connectedMono: 1 })), withWal(1001, noMetrics(2, { connectedMono: 2 }))],
+      [
+        withWal(5, makeStatusOnlyPoll(0, { connectedMono: 1 })),
+        withWal(1001, makeStatusOnlyPoll(2, { connectedMono: 2 })),
+      ],
     ],
-    ['an announcement after the first sample, in which it was down', [closed(0), withWal(1002, noMetrics(3))]],
-    ['a jump of the lease clock', [withLeaseClock(-40, noMetrics(0)), silent(1), withLeaseClock(2, noMetrics(3))]],
-    ['a first lease clock after the interruption', [noMetrics(0), silent(1), withLeaseClock(18, noMetrics(20))]],
+    [
+      'an announcement after the first sample, in which it was down',
+      [makeRefusedPoll(0), withWal(1002, makeStatusOnlyPoll(3))],
+    ],
+    [
+      'a jump of the lease clock',
+      [withLeaseClock(-40, makeStatusOnlyPoll(0)), makeTimeoutPoll(1), withLeaseClock(2, makeStatusOnlyPoll(3))],
+    ],
+    [
+      'a first lease clock after the interruption',
+      [makeStatusOnlyPoll(0), makeTimeoutPoll(1), withLeaseClock(18, makeStatusOnlyPoll(20))],
+    ],
   ])('%s', (_, polls) => {
     expect(listOutcomes(polls)).toEqual(['restarted']);
   });
 
   test('a boot id that arrives later', () => {
     const polls = [
-      withBootId('1', noMetrics(0)),
-      silent(1),
-      withBootId('1', noMetrics(50)),
-      withBootId('2', noMetrics(90)),
+      withBootId('1', makeStatusOnlyPoll(0)),
+      makeTimeoutPoll(1),
+      withBootId('1', makeStatusOnlyPoll(50)),
+      withBootId('2', makeStatusOnlyPoll(90)),
     ];
     expect(listOutcomes(polls)).toEqual(['unconfirmed', 'restarted']);
   });
 });
 
 test.each<[string, readonly string[], readonly Poll[]]>([
-  ['a process that started shortly before the first sample', [], [running(0, -40), running(200, -40)]],
-  ['a member that is still down', [], [running(0, -40), closed(1)]],
-  ['a new boot id without an interruption', [], [withBootId('1', noMetrics(0)), withBootId('2', noMetrics(2))]],
-  ['the same process after a long silence', ['same-process'], [running(0, -40), silent(1), running(60, -40)]],
-  ['the same process after a closed port', ['same-process'], [running(0, -40), closed(1), running(3, -40)]],
-  ['an old process after a first silence', ['same-process'], [silent(0), running(30, -40)]],
-  ['a WAL without a new announcement', ['same-process'], [noMetrics(0), closed(1), withWal(5, noMetrics(30))]],
-  ['a WAL with a gap', ['unconfirmed'], [noMetrics(0), closed(1), withWal(5, noMetrics(30), 1020)]],
-  ['a long silence without metrics', ['unconfirmed'], [noMetrics(0), silent(1), silent(6), noMetrics(600)]],
-  ['a closed port without metrics', ['unconfirmed'], [noMetrics(0), closed(1), noMetrics(3)]],
+  ['a process that started shortly before the first sample', [], [makeRunningPoll(0, -40), makeRunningPoll(200, -40)]],
+  ['a member that is still down', [], [makeRunningPoll(0, -40), makeRefusedPoll(1)]],
+  [
+    'a new boot id without an interruption',
+    [],
+    [withBootId('1', makeStatusOnlyPoll(0)), withBootId('2', makeStatusOnlyPoll(2))],
+  ],
+  [
+    'the same process after a long silence',
+    ['same-process'],
+    [makeRunningPoll(0, -40), makeTimeoutPoll(1), makeRunningPoll(60, -40)],
+  ],
+  [
+    'the same process after a closed port',
+    ['same-process'],
+    [makeRunningPoll(0, -40), makeRefusedPoll(1), makeRunningPoll(3, -40)],
+  ],
+  ['an old process after a first silence', ['same-process'], [makeTimeoutPoll(0), makeRunningPoll(30, -40)]],
+  [
+    'a WAL without a new announcement',
+    ['same-process'],
+    [makeStatusOnlyPoll(0), makeRefusedPoll(1), withWal(5, makeStatusOnlyPoll(30))],
+  ],
+  [
+    'a WAL with a gap',
+    ['unconfirmed'],
+    [makeStatusOnlyPoll(0), makeRefusedPoll(1), withWal(5, makeStatusOnlyPoll(30), 1020)],
+  ],
+  [
+    'a long silence without metrics',
+    ['unconfirmed'],
+    [makeStatusOnlyPoll(0), makeTimeoutPoll(1), makeTimeoutPoll(6), makeStatusOnlyPoll(600)],
+  ],
+  [
+    'a closed port without metrics',
+    ['unconfirmed'],
+    [makeStatusOnlyPoll(0), makeRefusedPoll(1), makeStatusOnlyPoll(3)],
+  ],
   [
     'a page that arrives later',
     ['unconfirmed', 'same-process'],
-    [running(0, -40), silent(1), noMetrics(9), running(11, -40)],
+    [makeRunningPoll(0, -40), makeTimeoutPoll(1), makeStatusOnlyPoll(9), makeRunningPoll(11, -40)],
   ],
   [
     'a lease clock that 30,000 requests per second have advanced',
     ['unconfirmed'],
-    [withLeaseClock(-40, noMetrics(0)), silent(1), withLeaseClock(30, noMetrics(600))],
+    [withLeaseClock(-40, makeStatusOnlyPoll(0)), makeTimeoutPoll(1), withLeaseClock(30, makeStatusOnlyPoll(600))],
   ],
 ])('there is no restart in %s', (_, expected, polls) => {
   expect(listOutcomes(polls)).toEqual(expected);
@@ -92,21 +135,21 @@ test.each<[string, readonly Poll[]]>([
   [
     'the WAL, the metrics and the boot id show it one after another',
     [
-      withBootId('1', running(0, -40)),
-      silent(1),
-      withBootId('1', withWal(1030, noMetrics(40))),
-      withBootId('1', withWal(1030, running(60, 30))),
-      withBootId('2', withWal(1030, running(80, 30))),
+      withBootId('1', makeRunningPoll(0, -40)),
+      makeTimeoutPoll(1),
+      withBootId('1', withWal(1030, makeStatusOnlyPoll(40))),
+      withBootId('1', withWal(1030, makeRunningPoll(60, 30))),
+      withBootId('2', withWal(1030, makeRunningPoll(80, 30))),
     ],
   ],
   [
     'the metrics show it before the announcement',
     [
-      running(0, -40),
-      closed(1),
-      { second: 3, plan: { status: false, page: pageOf(3, 2) } },
-      { second: 5, plan: { status: false, page: pageOf(5, 2) } },
-      withWal(1006, running(7, 2)),
+      makeRunningPoll(0, -40),
+      makeRefusedPoll(1),
+      { second: 3, plan: { status: false, page: makeProcessPage(3, 2) } },
+      { second: 5, plan: { status: false, page: makeProcessPage(5, 2) } },
+      withWal(1006, makeRunningPoll(7, 2)),
     ],
   ],
 ])('a restart counts once if %s', (_, polls) => {

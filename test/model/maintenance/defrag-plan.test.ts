@@ -4,15 +4,19 @@ import type { MemberPlan } from '../samples.ts';
 import { makeLatestView } from '../views.ts';
 
 const MiB = 1024 * 1024;
-const sizes = (size: number, inUse: number, quota = 2048): MemberPlan => ({
+const makeSizedMember = (size: number, inUse: number, quota = 2048): MemberPlan => ({
   status: { dbSizeBytes: size * MiB, dbInUseBytes: inUse * MiB },
   page: { etcd_server_quota_backend_bytes: quota * MiB },
 });
-const plan = (members: Readonly<Record<string, MemberPlan>>) => planDefrag(makeLatestView(() => members));
+const planDefragFor = (members: Readonly<Record<string, MemberPlan>>) => planDefrag(makeLatestView(() => members));
 
 describe('the plan', () => {
   test('takes followers first and the leader, a, last', () => {
-    const { steps, warnings } = plan({ a: sizes(500, 120), b: sizes(500, 150), c: sizes(400, 110) });
+    const { steps, warnings } = planDefragFor({
+      a: makeSizedMember(500, 120),
+      b: makeSizedMember(500, 150),
+      c: makeSizedMember(400, 110),
+    });
     expect(steps.map(({ label, leader }) => [label, leader])).toEqual([
       ['b', false],
       ['c', false],
@@ -23,17 +27,21 @@ describe('the plan', () => {
   });
 
   test.each([
-    ['half in use', sizes(400, 200)],
-    ['little in use', sizes(400, 99)],
-    ['almost full of data, below the quota', sizes(1600, 1500)],
+    ['half in use', makeSizedMember(400, 200)],
+    ['little in use', makeSizedMember(400, 99)],
+    ['almost full of data, below the quota', makeSizedMember(1600, 1500)],
   ])('skips members that are not worth defragmenting: %s', (_, member) => {
-    const { steps, skipped } = plan({ a: sizes(10, 9), b: member, c: sizes(10, 9) });
+    const { steps, skipped } = planDefragFor({ a: makeSizedMember(10, 9), b: member, c: makeSizedMember(10, 9) });
     expect(steps).toEqual([]);
     expect(skipped.map(({ because }) => because)).toEqual(Array(3).fill('too little space is unused'));
   });
 
   test('includes a member near its quota, and says if that frees nothing', () => {
-    const { steps, warnings } = plan({ a: sizes(10, 9), b: sizes(90, 89, 100), c: sizes(90, 50, 100) });
+    const { steps, warnings } = planDefragFor({
+      a: makeSizedMember(10, 9),
+      b: makeSizedMember(90, 89, 100),
+      c: makeSizedMember(90, 50, 100),
+    });
     expect(steps.map(({ label, because }) => [label, because])).toEqual([
       ['b', '90 % of the quota is used'],
       ['c', '90 % of the quota is used'],
@@ -42,11 +50,11 @@ describe('the plan', () => {
   });
 
   test('skips learners and unresponsive members with a warning', () => {
-    const { steps, skipped, warnings } = plan({
-      a: sizes(500, 120),
-      b: sizes(500, 120),
+    const { steps, skipped, warnings } = planDefragFor({
+      a: makeSizedMember(500, 120),
+      b: makeSizedMember(500, 120),
       c: { status: false },
-      d: { ...sizes(500, 120), learner: true },
+      d: { ...makeSizedMember(500, 120), learner: true },
     });
     expect(steps.map(({ label }) => label)).toEqual(['b', 'a']);
     expect(skipped.map(({ label, because }) => `${label}: ${because}`)).toEqual([
@@ -57,9 +65,9 @@ describe('the plan', () => {
   });
 
   test('warns when there is no quorum', () => {
-    const { warnings } = plan({ a: sizes(500, 120), b: { status: false }, c: { status: false } });
+    const { warnings } = planDefragFor({ a: makeSizedMember(500, 120), b: { status: false }, c: { status: false } });
     expect(warnings[0]).toBe('The cluster has no quorum. Do not defragment now.');
   });
 
-  test('is empty without members', () => expect(plan({})).toMatchObject({ steps: [], skipped: [] }));
+  test('is empty without members', () => expect(planDefragFor({})).toMatchObject({ steps: [], skipped: [] }));
 });

@@ -39,8 +39,8 @@ describe('the verdict for a healthy follower in a cluster of three, and whether 
   });
 });
 
-const stateOfAll = (state: Cluster[string]): Cluster => ({ a: state, b: state, c: state });
-const statusDenied =
+const applyToAll = (state: Cluster[string]): Cluster => ({ a: state, b: state, c: state });
+const planDeniedStatus =
   (isLeader: number) =>
   (seconds: number): MemberPlan => ({
     status: false,
@@ -93,11 +93,16 @@ test.each<[string, Cluster, string, string]>([
     'b',
     'no',
   ],
-  ['a voter during an election', stateOfAll((seconds) => (seconds < 8 ? {} : leaderless)), 'b', 'unknown'],
-  ['a voter while the alarms cannot be read', { ...stateOfAll(statusDenied(0)), a: statusDenied(1) }, 'b', 'unknown'],
+  ['a voter during an election', applyToAll((seconds) => (seconds < 8 ? {} : leaderless)), 'b', 'unknown'],
+  [
+    'a voter while the alarms cannot be read',
+    { ...applyToAll(planDeniedStatus(0)), a: planDeniedStatus(1) },
+    'b',
+    'unknown',
+  ],
   [
     'a learner while no member is reachable',
-    { ...stateOfAll('down'), d: () => ({ learner: true, status: false, page: false }) },
+    { ...applyToAll('down'), d: () => ({ learner: true, status: false, page: false }) },
     'd',
     'unknown',
   ],

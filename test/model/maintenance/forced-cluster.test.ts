@@ -6,8 +6,8 @@ import type { NextStartSample } from '../../../src/model/sample/next-start.ts';
 import { makeView } from '../causes/views.ts';
 import { buildSamples } from './member-states.ts';
 
-/** Member b was started with the flag. */
-function viewWith(nextStart: NextStartSample | undefined, isChecked = true) {
+/** Member b was started with --force-new-cluster. */
+function makeForcedView(nextStart: NextStartSample | undefined, isChecked = true) {
   const change = { flags: { forcesNewCluster: true }, host: { upSeconds: 1, nextStart } };
   const samples = buildSamples({}).map((sample) => ({
     ...sample,
@@ -17,7 +17,7 @@ function viewWith(nextStart: NextStartSample | undefined, isChecked = true) {
 }
 
 test('a leftover setting blocks every drain and the upgrade, even if muted, but not a recovery', () => {
-  const view = viewWith({ forced: { kind: 'flag', file: '/etc/a.conf', isInUnit: true } }, false);
+  const view = makeForcedView({ forced: { kind: 'flag', file: '/etc/a.conf', isInUnit: true } }, false);
   const remedy = 'remove the setting --force-new-cluster from /etc/a.conf, then run systemctl daemon-reload';
   expect(assessDrains(view)).toMatchObject(Array(3).fill({ answer: 'no', first: [remedy] }));
   const { reasons } = assessUpgrade(view, '3.6', { evidence: undefined });
@@ -26,7 +26,7 @@ test('a leftover setting blocks every drain and the upgrade, even if muted, but 
 });
 
 test('corrected settings overrule the command line, and unread ones do not', () => {
-  expect(listGateProblems(viewWith({}), 'drain')).toEqual([]);
-  expect(viewWith({}).findings).toEqual([]);
-  expect(listGateProblems(viewWith(undefined), 'drain')).toMatchObject([{ answer: 'unknown' }]);
+  expect(listGateProblems(makeForcedView({}), 'drain')).toEqual([]);
+  expect(makeForcedView({}).findings).toEqual([]);
+  expect(listGateProblems(makeForcedView(undefined), 'drain')).toMatchObject([{ answer: 'unknown' }]);
 });

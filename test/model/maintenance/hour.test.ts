@@ -19,14 +19,15 @@ import {
   toWallMs,
 } from './rolling-reboot.ts';
 
-/** Both badges with their sentences, and the exit codes without and with --fail-on warning. */
-function said(view: ClusterView): string {
+/** Formats both badges with their sentences, and the exit codes without and with --fail-on warning. */
+function formatStatus(view: ClusterView): string {
   const { badge, headline, goOn } = getDiagnosis(view);
   const codes = `${assessCluster(view).exitCode}${assessCluster(view, 'warning').exitCode}`;
   return [`${badge.label} ${headline}`, goOn && `${goOn.word} ${goOn.text}`, codes].filter(Boolean).join(' | ');
 }
-const saidAt = (...given: Parameters<typeof simulateReboots>): string => said(makeView(simulateReboots(...given)));
-const calm = 'HEALTHY 3/3 members up. Tolerates 1 failure. | 00';
+const formatStatusAt = (...given: Parameters<typeof simulateReboots>): string =>
+  formatStatus(makeView(simulateReboots(...given)));
+const healthyStatus = 'HEALTHY 3/3 members up. Tolerates 1 failure. | 00';
 const rebooting: RebootSchedule = { cordoned: 10, down: 20 };
 
 describe('three nodes in turn', () => {
@@ -36,7 +37,7 @@ describe('three nodes in turn', () => {
   });
 
   test.each([
-    [18, calm],
+    [18, healthyStatus],
     [20, 'MAINTENANCE b is being drained: 14 pods are left. | WAIT Do not reboot b yet. Keep a and c up. | 00'],
     [32, 'MAINTENANCE b is being drained: 2 pods are left. | WAIT Do not reboot b yet. Keep a and c up. | 00'],
     [40, 'MAINTENANCE b is drained. | GO Reboot b now. | 00'],
@@ -50,8 +51,8 @@ describe('three nodes in turn', () => {
     [622, 'MAINTENANCE a is drained. | GO Move the leader, then reboot a: etcdoc move-leader | 00'],
     [690, 'MAINTENANCE a is back after 50s and can be uncordoned. | GO Uncordon a. It is the last node. | 00'],
     [700, 'HEALTHY 3 nodes rebooted in 11m; writes never stopped. | 00'],
-    [1602, calm],
-  ])('second %i: %s', (seconds, wanted) => expect(said(views[seconds / 2] ?? expect.fail())).toContain(wanted));
+    [1602, healthyStatus],
+  ])('second %i: %s', (seconds, wanted) => expect(formatStatus(views[seconds / 2] ?? expect.fail())).toContain(wanted));
 
   test.each([false, true])('no alert fires, whether a host refuses connections or times out (%s)', async (hangs) => {
     const { lines } = await watchSamples(
@@ -62,29 +63,31 @@ describe('three nodes in turn', () => {
   });
 
   test('does not claim uninterrupted writes after an election or an unobserved period', () => {
-    expect(saidAt(700, rollingReboot, { handsOver: 632 })).toMatch(
+    expect(formatStatusAt(700, rollingReboot, { handsOver: 632 })).toMatch(
       /; writes (paused only for leader elections|stopped for 2s)\./,
     );
     const withGap = simulateReboots(700).filter(({ at }) => at < toWallMs(400) || at > toWallMs(500));
-    expect(said(makeView(withGap))).toContain('not see all of it');
+    expect(formatStatus(makeView(withGap))).toContain('not see all of it');
   });
 
   test('maintenance ends after one node if no other follows, and immediately if the cordon is reverted', () => {
-    expect(saidAt(1020, { b: rollingReboot.b }, { handsOver: 2000 })).toBe(
+    expect(formatStatusAt(1020, { b: rollingReboot.b }, { handsOver: 2000 })).toBe(
       'HEALTHY 1 node rebooted in 1m40s; writes never stopped. | 00',
     );
-    expect(saidAt(20, { b: { cordoned: 10, uncordoned: 20 } })).toBe(calm);
+    expect(formatStatusAt(20, { b: { cordoned: 10, uncordoned: 20 } })).toBe(healthyStatus);
   });
 
   test('the next one waits for the uncordon', () => {
-    expect(saidAt(200, { b: { ...rebooting, back: 40 } })).toContain('WAIT Keep a and c up: b is still cordoned.');
+    expect(formatStatusAt(200, { b: { ...rebooting, back: 40 } })).toContain(
+      'WAIT Keep a and c up: b is still cordoned.',
+    );
   });
 });
 
 test('with five members the next is safe to stop at the uncordon, as announced during the reboot', () => {
   const five: RebootSchedules = { b: { cordoned: 100, down: 110, back: 130, uncordoned: 140 }, d: {}, e: {} };
-  expect(saidAt(120, five)).toContain('WAIT Keep a, c, d and e up until b is back and uncordoned.');
-  expect(saidAt(140, five)).toContain('GO c is next.');
+  expect(formatStatusAt(120, five)).toContain('WAIT Keep a, c, d and e up until b is back and uncordoned.');
+  expect(formatStatusAt(140, five)).toContain('GO c is next.');
 });
 
 test('rebooting the only member never shows GO and produces one line', () => {
@@ -95,10 +98,10 @@ test('rebooting the only member never shows GO and produces one line', () => {
         members: sample.members.slice(0, 1),
       })),
     );
-  expect(said(alone(18))).toContain('STOP Keep a up: etcd has only one voter.');
-  expect(said(alone(30))).toMatch(/^NO ANSWER /);
-  expect(said(alone(54))).toContain('GO Uncordon a.');
-  expect(said(alone(70))).toContain('HEALTHY 1 node rebooted in 50s; etcd was down for 30s.');
+  expect(formatStatus(alone(18))).toContain('STOP Keep a up: etcd has only one voter.');
+  expect(formatStatus(alone(30))).toMatch(/^NO ANSWER /);
+  expect(formatStatus(alone(54))).toContain('GO Uncordon a.');
+  expect(formatStatus(alone(70))).toContain('HEALTHY 1 node rebooted in 50s; etcd was down for 30s.');
   expect(listTimeline(alone(70)).map(({ text }) => text)).toEqual(['a rebooted with an alert: down 30s']);
 });
 
@@ -143,20 +146,21 @@ describe('an alarm', () => {
     ['down without a cordon', 60, { b: { down: 20 } }, /^AT RISK b is down\. \| 11$/],
     ['cordoned after it failed', 60, { b: { down: 20, cordoned: 40 } }, /^AT RISK b is down\..*11$/],
     ['uncordoned while it is down', 60, { b: { ...rebooting, uncordoned: 50 } }, /^AT RISK b is down\..*11$/],
-  ])('%s', (_, seconds, hour, wanted) => expect(saidAt(seconds, hour)).toMatch(wanted));
+  ])('%s', (_, seconds, hour, wanted) => expect(formatStatusAt(seconds, hour)).toMatch(wanted));
 
   test.each([{ critical: 30 }, false] as const)('fires as configured: %o', (bounds) => {
     const view = makeView(simulateReboots(52, { b: rebooting }), {
       thresholds: { checks: { 'planned-reboot': bounds } },
     });
-    expect(said(view)).toMatch(/^AT RISK b has been down for 32s.*11$/);
+    expect(formatStatus(view)).toMatch(/^AT RISK b has been down for 32s.*11$/);
   });
 });
 
 describe('a first sample at second 50,000', () => {
   const now = 50_000;
   const alive: RebootSchedule = { node: (at) => ({ kubeletAt: toWallMs(at) }) };
-  const look = (hour: RebootSchedules) => saidAt(now + 4, { a: alive, ...hour }, { first: now, handsOver: 2 * now });
+  const formatSchedule = (hour: RebootSchedules) =>
+    formatStatusAt(now + 4, { a: alive, ...hour }, { first: now, handsOver: 2 * now });
   const down = (cordonedAgo: number, kubeletAgo: number): RebootSchedule => ({
     cordoned: 0,
     down: 0,
@@ -179,14 +183,14 @@ describe('a first sample at second 50,000', () => {
       { b: { ...down(200, 0), back: now - 20 } },
       /^MAINTENANCE b is back and can be uncordoned/,
     ],
-  ])('%s', (_, hour, wanted) => expect(look(hour)).toMatch(wanted));
+  ])('%s', (_, hour, wanted) => expect(formatSchedule(hour)).toMatch(wanted));
 });
 
 test('line 2 does not suggest the member that just returned', () => {
-  const after = (seconds: number) =>
+  const summarizeAfter = (seconds: number) =>
     summarizeSafeToStop(makeView(simulateReboots(seconds, { b: { down: 10, back: 20 } }))).text;
-  expect(after(66)).toBe('Safe to take down a or c in 14s: b just restarted. For a, move the leader first.');
-  expect(after(80)).toBe('Safe to take down: b or c. For a, move the leader first.');
+  expect(summarizeAfter(66)).toBe('Safe to take down a or c in 14s: b just restarted. For a, move the leader first.');
+  expect(summarizeAfter(80)).toBe('Safe to take down: b or c. For a, move the leader first.');
 });
 
 test('a real Kubernetes recording, at each maintenance step', async () => {
@@ -195,7 +199,7 @@ test('a real Kubernetes recording, at each maintenance step', async () => {
   });
   const { views, lines } = await watchSamples(replay, 'screen');
   const moments = {
-    '19:05:20': calm,
+    '19:05:20': healthyStatus,
     '19:06:02':
       'MAINTENANCE cp-2 is cordoned; pods left: unknown. | WAIT Reboot cp-2 only after kubectl drain has finished. Keep cp-1 and cp-3 up. | 00',
     '19:06:44': 'MAINTENANCE cp-2 is rebooting as planned, down for 40s. | WAIT Keep cp-1 and cp-3 up',
@@ -210,11 +214,11 @@ test('a real Kubernetes recording, at each maintenance step', async () => {
       views
         .filter(({ at }) => formatUtcTime(at) <= time)
         .slice(-1)
-        .map(said)[0],
+        .map(formatStatus)[0],
       time,
     ).toContain(wanted);
   expect(views.filter((view) => assessCluster(view).exitCode !== 0).map(({ at }) => formatUtcTime(at))).toEqual([]);
-  // Then two disks are slow.
+  // From 19:08:50 on, two disks are slow.
   expect(lines.filter(({ at }) => formatUtcTime(at) < '19:08:50')).toEqual([]);
 });
 
@@ -238,15 +242,15 @@ test.each<[string, Partial<MemberSample>]>([
   ['its node can no longer be read', { node: undefined, nodeProblem: 'no answer' }],
   ['it comes back with a wrong certificate', { statusError: { kind: 'tls', text: 'certificate has expired' } }],
 ])('a reboot counts as neither planned nor complete when %s', (_, change) => {
-  const changed = (at: number, one: MemberSample) =>
+  const applyChange = (at: number, one: MemberSample) =>
     at >= toWallMs(50) && one.name === 'b' ? { ...one, ...change } : one;
   const view = makeView(
     simulateReboots(60, { b: rebooting }).map((sample) => ({
       ...sample,
-      members: sample.members.map((one) => changed(sample.at, one)),
+      members: sample.members.map((one) => applyChange(sample.at, one)),
     })),
   );
-  expect(said(view)).toMatch(/^AT RISK .*11$/);
+  expect(formatStatus(view)).toMatch(/^AT RISK .*11$/);
   expect(view.events.map(({ step }) => step)).not.toContain('uncordoned');
   expect(view.timeline?.map(({ text }) => text).join()).not.toMatch(/reboot(ing|ed) as planned/);
 });

@@ -11,20 +11,20 @@ import { makePage, makeWrites, startTimeMs, toMemberId } from '../samples.ts';
 
 const since = startTimeMs + 5000;
 const defrag: MaintenanceLock = { action: 'defrag', by: 'cp-2', since };
-/** As releases up to 0.8 write it. */
+/** The lock format of releases up to 0.8. */
 const legacy: MaintenanceLock = { action: 'drain-ready', by: 'cp-2', since, memberId: toMemberId('b') };
 
 /** b started at this second of our clock, while its own clock is ahead by `offsetSeconds`. */
-const startedAt = (second: number, at: number, offsetSeconds = 0) => ({
+const makeStartedMember = (second: number, at: number, offsetSeconds = 0) => ({
   page: makePage(at, { process_start_time_seconds: startTimeMs / 1000 + second + offsetSeconds }),
   clock: { offsetSeconds, errorSeconds: 0.5 },
 });
-const view = simulateView(4, (at) => ({ b: startedAt(-3600, at) }));
+const view = simulateView(4, (at) => ({ b: makeStartedMember(-3600, at) }));
 const prepare = (from = view, now = since) =>
   toPreparedLock(legacy, from, from.members.find(({ label }) => label === 'b')?.sample ?? expect.fail(), now);
 
 /** The view of a process that has seen the lock from second `from` to second `to`. */
-const viewWithLock = (
+const simulateLock = (
   lock: MaintenanceLock,
   plans: MemberPlans,
   {
@@ -38,7 +38,7 @@ const viewWithLock = (
       .slice(from / 2)
       .map((sample) => edit({ ...sample, reservation: lock })),
   );
-const isSpent = (...args: Parameters<typeof viewWithLock>) => isLockObsolete(args[0], viewWithLock(...args));
+const isObsolete = (...args: Parameters<typeof simulateLock>) => isLockObsolete(args[0], simulateLock(...args));
 
 test.each([
   [
@@ -60,7 +60,7 @@ test.each([
 });
 
 test('a running action is named once, below the headline', () => {
-  const locked = viewWithLock(defrag, () => ({}), { from: 0, to: 20 });
+  const locked = simulateLock(defrag, () => ({}), { from: 0, to: 20 });
   expect(getDiagnosis(locked).headline).toBe('3/3 members up. Tolerates 1 failure.');
   expect(summarizeSafeToStop(locked).text).toBe(
     'Not safe to take a member down: etcdoc defrag is running on host cp-2.',
@@ -71,13 +71,13 @@ test.each<[string, MemberPlans, string, boolean]>([
   ['is down', () => ({ b: 'down' }), 'until it is back', false],
   [
     'lags after its restart',
-    (at) => ({ b: { ...startedAt(10, at), status: { appliedIndex: 1n } } }),
+    (at) => ({ b: { ...makeStartedMember(10, at), status: { appliedIndex: 1n } } }),
     'has restarted',
     false,
   ],
   ['has no metrics', () => ({ b: { page: false } }), 'its restart cannot be seen from here', true],
 ])('describes the lock of a member that %s', (_, plans, reason, advisesRelease) => {
-  const described = describeLock(prepare(), viewWithLock(prepare(), plans));
+  const described = describeLock(prepare(), simulateLock(prepare(), plans));
   expect(described.reason).toContain(reason);
   expect(formatStep(described.release).includes('--release')).toBe(advisesRelease);
 });
@@ -101,21 +101,21 @@ describe('a lock becomes obsolete', () => {
   test.each([0, 600, -600])('only through a restart after the approval, with a clock offset of %i s', (offset) => {
     const plans =
       (start: number): MemberPlans =>
-      (at) => ({ b: startedAt(start, at, offset) });
+      (at) => ({ b: makeStartedMember(start, at, offset) });
     for (const lock of [legacy, prepare(simulateView(4, plans(4)))]) {
-      expect(isSpent(lock, plans(4))).toBe(false);
-      expect(isSpent(lock, plans(10))).toBe(true);
+      expect(isObsolete(lock, plans(4))).toBe(false);
+      expect(isObsolete(lock, plans(10))).toBe(true);
     }
   });
 
   test('not because the clock of its holder was behind', () => {
-    const plans: MemberPlans = (at) => ({ b: startedAt(-60, at) });
-    expect(isSpent(prepare(simulateView(4, plans), since - 600_000), plans)).toBe(false);
+    const plans: MemberPlans = (at) => ({ b: makeStartedMember(-60, at) });
+    expect(isObsolete(prepare(simulateView(4, plans), since - 600_000), plans)).toBe(false);
   });
 
   test('never while its run is in progress', () => {
     for (const lock of [{ ...legacy, phase: 'running' } as const, defrag])
-      expect(isSpent(lock, (at) => ({ b: startedAt(10, at) }))).toBe(false);
+      expect(isObsolete(lock, (at) => ({ b: makeStartedMember(10, at) }))).toBe(false);
   });
 
   test.each([
@@ -127,16 +127,16 @@ describe('a lock becomes obsolete', () => {
       writes: makeWrites([]),
       members: sample.members.map((member) => ({ ...member, announcedIndex })),
     });
-    expect(isSpent(prepare(), () => ({ b: { page: false } }), { edit })).toBe(expected);
+    expect(isObsolete(prepare(), () => ({ b: { page: false } }), { edit })).toBe(expected);
   });
 
   test('only once the member has caught up, or has run for a minute', () => {
-    const plans: MemberPlans = (at) => ({ b: { ...startedAt(10, at), status: { appliedIndex: 1n } } });
-    expect([20, 80].map((from) => isSpent(prepare(), plans, { from }))).toEqual([false, true]);
+    const plans: MemberPlans = (at) => ({ b: { ...makeStartedMember(10, at), status: { appliedIndex: 1n } } });
+    expect([20, 80].map((from) => isObsolete(prepare(), plans, { from }))).toEqual([false, true]);
   });
 
   test('for good, even if the member fails later', () => {
-    expect(isSpent(prepare(), (at) => ({ b: at > 22 ? 'hung' : startedAt(10, at) }), { to: 30 })).toBe(true);
+    expect(isObsolete(prepare(), (at) => ({ b: at > 22 ? 'hung' : makeStartedMember(10, at) }), { to: 30 })).toBe(true);
   });
 
   test('at its stated time after a leader change, which renews the lease', () => {
@@ -144,11 +144,11 @@ describe('a lock becomes obsolete', () => {
       (term: bigint): MemberPlans =>
       () => ({ a: { status: { term } } });
     const expiring = { ...prepare(), expiresAt: startTimeMs + 15_000 };
-    expect(isSpent(prepare(), inTerm(3n))).toBe(false);
-    expect(isSpent(expiring, inTerm(3n))).toBe(true);
-    // In the same term the lease would have ended, so our clock must be ahead. We then time the lock ourselves.
-    expect(isSpent(expiring, inTerm(2n))).toBe(false);
-    expect(isSpent(expiring, inTerm(2n), { to: 32 })).toBe(true);
+    expect(isObsolete(prepare(), inTerm(3n))).toBe(false);
+    expect(isObsolete(expiring, inTerm(3n))).toBe(true);
+    // In the same term the lease would have expired, so our clock must be ahead. etcdoc then times the lock itself.
+    expect(isObsolete(expiring, inTerm(2n))).toBe(false);
+    expect(isObsolete(expiring, inTerm(2n), { to: 32 })).toBe(true);
   });
 
   test('when its member was removed, but not when it was only left out by --no-expand', () => {

@@ -22,7 +22,7 @@ const snapshotStates: readonly MemberState[] = ['sendingSnapshot', 'receivingSna
 const healthyStates: readonly MemberState[] = ['healthy', 'cordoned', 'nodeNotReady', 'fragmented', ...snapshotStates];
 
 /** Clusters of three to five members, of which about a third are in one of `states`. */
-function randomCluster(states: readonly MemberState[]): fc.Arbitrary<States> {
+function generateCluster(states: readonly MemberState[]): fc.Arbitrary<States> {
   const healthy = { weight: 2, arbitrary: fc.constant<MemberState>('healthy') };
   const follower = fc.oneof(healthy, fc.constantFrom(...states));
   const leader = fc.oneof(healthy, fc.constantFrom<MemberState>('slow', 'cordoned', 'justStarted'));
@@ -41,7 +41,7 @@ const muteChecks = (ids: readonly CheckId[]): Partial<MonitorOptions> => ({
 
 test('an approved drain of a voter leaves a quorum of healthy voters', () => {
   let yeses = 0;
-  const property = fc.property(randomCluster(allStates), (cluster) => {
+  const property = fc.property(generateCluster(allStates), (cluster) => {
     const voters = Object.keys(cluster).filter((name) => cluster[name] !== 'learner');
     for (const name of listDrainable(buildView(cluster)).filter((label) => voters.includes(label))) {
       yeses += 1;
@@ -64,14 +64,14 @@ test('drain verdicts do not depend on --rules, muted checks or thresholds', () =
     levels.map((all) => ({ thresholds: { checks: Object.fromEntries(checks.map(({ id }) => [id, all])) } })),
   );
   const listAnswers = (view: ClusterView) => assessDrains(view).map(({ answer, isTransient }) => [answer, isTransient]);
-  const property = fc.property(randomCluster(allStates), settings, (cluster, options) => {
+  const property = fc.property(generateCluster(allStates), settings, (cluster, options) => {
     expect(listAnswers(buildView(cluster, options))).toEqual(listAnswers(buildView(cluster)));
   });
   fc.assert(property, { numRuns: 60 });
 });
 
 test('all advice names the successor that pickSuccessor picks', () => {
-  const property = fc.property(randomCluster([...allStates, 'fragmented', 'fragmented']), (cluster) => {
+  const property = fc.property(generateCluster([...allStates, 'fragmented', 'fragmented']), (cluster) => {
     const view = buildView(cluster);
     const plan = planMoveLeader(view, undefined);
     const successor = pickSuccessor(view)?.id;
@@ -84,7 +84,7 @@ test('all advice names the successor that pickSuccessor picks', () => {
 });
 
 test('the headline does not claim fault tolerance while no member is safe to stop', () => {
-  const property = fc.property(randomCluster(allStates), (cluster) => {
+  const property = fc.property(generateCluster(allStates), (cluster) => {
     const view = buildView(cluster, muteChecks(checks.map(({ id }) => id)));
     if (assessDrains(view).every(({ answer }) => answer === 'no'))
       expect(getDiagnosis(view).headline).not.toMatch(/Tolerates/);

@@ -37,7 +37,7 @@ describe('the drain gate', () => {
   });
 });
 
-// 0.8.0 made these recordings on cp-3 of a kubeadm 1.34 cluster. They hold only the pods that appeared in the WAL.
+// etcdoc 0.8.0 recorded these on cp-3 of a kubeadm 1.34 cluster. They contain only the pods that appeared in the WAL.
 describe('maintenance on Kubernetes', () => {
   const findViewAt = (views: readonly ClusterView[], time: string) =>
     views.findLast(({ at }) => formatUtcTime(at) <= time) ?? expect.fail(`no sample before ${time}`);

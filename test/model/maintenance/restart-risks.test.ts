@@ -10,17 +10,20 @@ import { buildSamples, type Cluster } from './member-states.ts';
 
 type Changes = Readonly<Record<string, Partial<MemberSample>>>;
 
-const inDays = (days: number) => startTimeMs + days * 86_400_000;
+const getTimeInDays = (days: number) => startTimeMs + days * 86_400_000;
 const valid: PeerCertificate = {
   subject: 'CN=peer',
   issuer: 'CN=ca',
   names: ['a', 'b', 'c'],
   fitsHost: true,
   usages: ['serverAuth', 'clientAuth'],
-  notBefore: inDays(-365),
-  notAfter: inDays(365),
+  notBefore: getTimeInDays(-365),
+  notAfter: getTimeInDays(365),
 };
-const cert = (changes: Partial<PeerCertificate>, more: Partial<PeerTlsSample> = {}): Partial<MemberSample> => ({
+const makeCertSample = (
+  changes: Partial<PeerCertificate>,
+  more: Partial<PeerTlsSample> = {},
+): Partial<MemberSample> => ({
   peerTls: {
     at: startTimeMs,
     state: 'read',
@@ -30,19 +33,22 @@ const cert = (changes: Partial<PeerCertificate>, more: Partial<PeerTlsSample> = 
     ...more,
   },
 });
-const probe = (state: PeerTlsSample['state']) => ({ peerTls: { at: startTimeMs, state } });
-const files = (startFiles: StartFiles) => ({ host: { upSeconds: 1, startFiles } });
-const data = (storage: VolatileData['storage']) => files({ volatileData: { storage, path: '/data' } });
-const ca = (file: Partial<CaFile>) =>
-  files({ caFiles: [{ flag: 'peer-trusted-ca-file', path: '/ca.crt', notAfter: inDays(999), ...file }] });
-const all = (change: Partial<MemberSample>) => ({ a: change, b: change, c: change });
-const expired = { notAfter: inDays(-1) };
-const ofNewCa = cert({ issuer: 'CN=new' }, { chainNames: ['new'] });
+const makeProbeSample = (state: PeerTlsSample['state']) => ({ peerTls: { at: startTimeMs, state } });
+const makeFilesSample = (startFiles: StartFiles) => ({ host: { upSeconds: 1, startFiles } });
+const makeStorageSample = (storage: VolatileData['storage']) =>
+  makeFilesSample({ volatileData: { storage, path: '/data' } });
+const makeCaSample = (file: Partial<CaFile>) =>
+  makeFilesSample({
+    caFiles: [{ flag: 'peer-trusted-ca-file', path: '/ca.crt', notAfter: getTimeInDays(999), ...file }],
+  });
+const applyToAll = (change: Partial<MemberSample>) => ({ a: change, b: change, c: change });
+const expired = { notAfter: getTimeInDays(-1) };
+const signedByNewCa = makeCertSample({ issuer: 'CN=new' }, { chainNames: ['new'] });
 
-function judge(changes: Changes, cluster: Cluster = {}, options?: Partial<MonitorOptions>) {
+function assessRestart(changes: Changes, cluster: Cluster = {}, options?: Partial<MonitorOptions>) {
   const samples = buildSamples(cluster).map((sample) => ({
     ...sample,
-    members: sample.members.map((member) => ({ ...member, ...cert({}), ...changes[member.name] })),
+    members: sample.members.map((member) => ({ ...member, ...makeCertSample({}), ...changes[member.name] })),
   }));
   const view = makeView(samples, options);
   return { view, drain: assessDrains(view).find(({ label }) => label === 'b') };
@@ -50,47 +56,58 @@ function judge(changes: Changes, cluster: Cluster = {}, options?: Partial<Monito
 
 test.each<[string, string, string | undefined, Changes]>([
   ['valid certificates', 'yes', undefined, {}],
-  ['expiry in 3 days', 'yes', 'cert-expiry', all(cert({ notAfter: inDays(3) }))],
-  ['expiry during the drain', 'no', 'cert-expiry', { b: cert({ notAfter: inDays(0.005) }) }],
-  ['own certificate expired', 'no', 'peer-certificate', { b: cert(expired) }],
-  ["the leader's certificate expired", 'no', 'peer-certificate', { a: cert(expired) }],
-  ['K3s renews at startup', 'yes', 'peer-certificate', { b: cert({ ...expired, issuer: 'CN=etcd-peer-ca@17' }) }],
-  ['--peer-auto-tls', 'yes', undefined, all(cert({ ...expired, issuer: 'CN=peer' }))],
-  ['one lacks its address', 'no', 'peer-certificate', { b: cert({ fitsHost: false }) }],
-  ['separate peer client certificates', 'yes', undefined, all(cert({ usages: ['serverAuth'] }))],
-  ['peers do not trust it', 'no', 'peer-certificate', { b: ofNewCa }],
-  ['it does not trust a peer', 'unknown', 'peer-certificate', { c: ofNewCa }],
-  ['key does not load', 'no', 'peer-certificate', { b: probe('internal-error') }],
-  ['probe pending', 'unknown', undefined, { c: probe('pending') }],
-  ['peer ports firewalled', 'yes', undefined, all(probe('unreachable'))],
-  ['client CA replaced', 'yes', 'restart-risk', all(ca({ flag: 'trusted-ca-file', change: 'replaced' }))],
-  ['peer CA added', 'yes', 'restart-risk', all(ca({ change: 'extended' }))],
-  ['peer CA replaced', 'unknown', 'restart-risk', all(ca({ change: 'replaced' }))],
-  ['peer CA expired', 'no', 'restart-risk', all(ca(expired))],
-  ['overlay', 'no', 'restart-risk', { b: data('overlay') }],
-  ['overlay of another member', 'yes', 'restart-risk', { c: data('overlay') }],
-  ['deleted files', 'no', 'restart-risk', { b: data('deleted') }],
-  ['tmpfs', 'yes', undefined, all(data('memory'))],
-  ["etcdoc's own overlay", 'yes', undefined, all(data('root-overlay'))],
+  ['expiry in 3 days', 'yes', 'cert-expiry', applyToAll(makeCertSample({ notAfter: getTimeInDays(3) }))],
+  ['expiry during the drain', 'no', 'cert-expiry', { b: makeCertSample({ notAfter: getTimeInDays(0.005) }) }],
+  ['own certificate expired', 'no', 'peer-certificate', { b: makeCertSample(expired) }],
+  ["the leader's certificate expired", 'no', 'peer-certificate', { a: makeCertSample(expired) }],
+  [
+    'K3s renews at startup',
+    'yes',
+    'peer-certificate',
+    { b: makeCertSample({ ...expired, issuer: 'CN=etcd-peer-ca@17' }) },
+  ],
+  ['--peer-auto-tls', 'yes', undefined, applyToAll(makeCertSample({ ...expired, issuer: 'CN=peer' }))],
+  ['one lacks its address', 'no', 'peer-certificate', { b: makeCertSample({ fitsHost: false }) }],
+  ['separate peer client certificates', 'yes', undefined, applyToAll(makeCertSample({ usages: ['serverAuth'] }))],
+  ['peers do not trust it', 'no', 'peer-certificate', { b: signedByNewCa }],
+  ['it does not trust a peer', 'unknown', 'peer-certificate', { c: signedByNewCa }],
+  ['key does not load', 'no', 'peer-certificate', { b: makeProbeSample('internal-error') }],
+  ['probe pending', 'unknown', undefined, { c: makeProbeSample('pending') }],
+  ['peer ports firewalled', 'yes', undefined, applyToAll(makeProbeSample('unreachable'))],
+  [
+    'client CA replaced',
+    'yes',
+    'restart-risk',
+    applyToAll(makeCaSample({ flag: 'trusted-ca-file', change: 'replaced' })),
+  ],
+  ['peer CA added', 'yes', 'restart-risk', applyToAll(makeCaSample({ change: 'extended' }))],
+  ['peer CA replaced', 'unknown', 'restart-risk', applyToAll(makeCaSample({ change: 'replaced' }))],
+  ['peer CA expired', 'no', 'restart-risk', applyToAll(makeCaSample(expired))],
+  ['overlay', 'no', 'restart-risk', { b: makeStorageSample('overlay') }],
+  ['overlay of another member', 'yes', 'restart-risk', { c: makeStorageSample('overlay') }],
+  ['deleted files', 'no', 'restart-risk', { b: makeStorageSample('deleted') }],
+  ['tmpfs', 'yes', undefined, applyToAll(makeStorageSample('memory'))],
+  ["etcdoc's own overlay", 'yes', undefined, applyToAll(makeStorageSample('root-overlay'))],
   ['--force-new-cluster', 'unknown', 'force-new-cluster', { b: { flags: { forcesNewCluster: true } } }],
 ])('%s: the gate returns %s, and the warning is %s', (_, answer, check, changes) => {
-  const { view, drain } = judge(changes);
+  const { view, drain } = assessRestart(changes);
   const alarming = view.findings.flatMap((one) => (one.severity === 'info' ? [] : `${one.severity} ${one.check}`));
   expect(drain?.answer).toBe(answer);
   expect([...new Set(alarming)]).toEqual(check ? [`warning ${check}`] : []);
 });
 
 test('disabling the check does not open the gate', () => {
-  expect(judge(all(cert(expired)), {}, { thresholds: { checks: { 'peer-certificate': false } } }).drain?.answer).toBe(
-    'no',
-  );
+  expect(
+    assessRestart(applyToAll(makeCertSample(expired)), {}, { thresholds: { checks: { 'peer-certificate': false } } })
+      .drain?.answer,
+  ).toBe('no');
 });
 
 test('allows a restart that may fix the problem', () => {
-  expect(judge({ b: ca({ change: 'extended' }), c: ofNewCa }).drain?.answer).toBe('yes');
-  expect(judge({ b: ca({ change: 'replaced' }) }, { b: 'leaderless' }).drain?.answer).toBe('yes');
+  expect(assessRestart({ b: makeCaSample({ change: 'extended' }), c: signedByNewCa }).drain?.answer).toBe('yes');
+  expect(assessRestart({ b: makeCaSample({ change: 'replaced' }) }, { b: 'leaderless' }).drain?.answer).toBe('yes');
 });
 
 test('an approval lists what was not verified', () => {
-  expect(judge(all(probe('unreachable'))).drain?.reasons.join()).toContain('not verified');
+  expect(assessRestart(applyToAll(makeProbeSample('unreachable'))).drain?.reasons.join()).toContain('not verified');
 });

@@ -11,7 +11,7 @@ type Scenario = {
 };
 
 /** The node of b is cordoned at second 10, and b does not respond from second 20 to 26. */
-function viewAt(second: number, { podsLeft, back, uncordonAt = Number.POSITIVE_INFINITY }: Scenario) {
+function simulateScenario(second: number, { podsLeft, back, uncordonAt = Number.POSITIVE_INFINITY }: Scenario) {
   return simulateView(second, (at) => {
     const cordoned = at >= 10 && at < uncordonAt;
     const pods = cordoned && { podsLeft, hasAllPods: true, evictedAt: startTimeMs + 12_000 };
@@ -22,36 +22,42 @@ function viewAt(second: number, { podsLeft, back, uncordonAt = Number.POSITIVE_I
 }
 
 function describeStage(second: number, scenario: Scenario) {
-  const stage = deriveMaintenanceStage(viewAt(second, scenario));
+  const stage = deriveMaintenanceStage(simulateScenario(second, scenario));
   return stage && `${stage.headline} ${stage.goOn.word} ${stage.goOn.text}`;
 }
 
-const paused = () => ({});
-const unseen = () => ({ page: false as const });
-const restarted = (at: number) => ({
+const makeResumedMember = () => ({});
+const makeMemberWithoutMetrics = () => ({ page: false as const });
+const makeRestartedMember = (at: number) => ({
   page: makePage(at - 25, { process_start_time_seconds: startTimeMs / 1000 + 25 }),
 });
-const rebooted = (at: number) => ({ ...restarted(at), node: { bootId: 'second' } });
+const makeRebootedMember = (at: number) => ({ ...makeRestartedMember(at), node: { bootId: 'second' } });
 
-test.each([paused, unseen, restarted])('a blocked drain stays blocked when the member was only %o', (back) => {
-  expect(describeStage(24, { podsLeft: 1, back })).toMatch(
-    /^b has been down for 4s, and its node is not drained. WAIT/,
-  );
-  expect(describeStage(40, { podsLeft: 1, back })).toBe(
-    'b is being drained: 1 pod is left. WAIT Do not reboot b yet. Keep a and c up.',
-  );
-  expect(listPastReboots(viewAt(40, { podsLeft: 1, back }))).toEqual([]);
-});
+test.each([makeResumedMember, makeMemberWithoutMetrics, makeRestartedMember])(
+  'a blocked drain stays blocked when the member was only %o',
+  (back) => {
+    expect(describeStage(24, { podsLeft: 1, back })).toMatch(
+      /^b has been down for 4s, and its node is not drained. WAIT/,
+    );
+    expect(describeStage(40, { podsLeft: 1, back })).toBe(
+      'b is being drained: 1 pod is left. WAIT Do not reboot b yet. Keep a and c up.',
+    );
+    expect(listPastReboots(simulateScenario(40, { podsLeft: 1, back }))).toEqual([]);
+  },
+);
 
 test.each([
-  [paused, /^b is drained. GO Reboot b now/],
-  [unseen, /^b responds again, but no restart is confirmed. WAIT/],
-  [restarted, /^etcd restarted on b, but the node has not reported a reboot. WAIT/],
-  [rebooted, /^b is back after 6s and can be uncordoned/],
+  [makeResumedMember, /^b is drained. GO Reboot b now/],
+  [makeMemberWithoutMetrics, /^b responds again, but no restart is confirmed. WAIT/],
+  [makeRestartedMember, /^etcd restarted on b, but the node has not reported a reboot. WAIT/],
+  [makeRebootedMember, /^b is back after 6s and can be uncordoned/],
 ])('a drained node whose member was %o', (back, expected) => {
   expect(describeStage(40, { podsLeft: 0, back })).toMatch(expected);
 });
 
-test.each([paused, unseen])('a node does not count as done when its member was only %o', (back) => {
-  expect(describeStage(50, { podsLeft: 0, back, uncordonAt: 40 })).toBeUndefined();
-});
+test.each([makeResumedMember, makeMemberWithoutMetrics])(
+  'a node does not count as done when its member was only %o',
+  (back) => {
+    expect(describeStage(50, { podsLeft: 0, back, uncordonAt: 40 })).toBeUndefined();
+  },
+);

@@ -15,7 +15,7 @@ test.each<MemberState>(['learner', 'farBehind', 'stalled', 'leaderless', 'defrag
 );
 
 test('a follower that would not reach a quorum is never picked', () => {
-  const isolated = (seconds: number) => ({ page: makePeersPage(seconds, { a: 0 }) });
-  expect(pickName({ b: isolated, c: 'down' })).toBeUndefined();
-  expect(pickName({ b: isolated, c: 'learner' })).toBeUndefined();
+  const makeIsolatedMember = (seconds: number) => ({ page: makePeersPage(seconds, { a: 0 }) });
+  expect(pickName({ b: makeIsolatedMember, c: 'down' })).toBeUndefined();
+  expect(pickName({ b: makeIsolatedMember, c: 'learner' })).toBeUndefined();
 });

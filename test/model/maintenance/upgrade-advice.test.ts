@@ -15,19 +15,20 @@ import type { ClusterView } from '../../../src/model/view/view.ts';
 import { everyRelease } from '../releases.ts';
 import { makePage, sampleCluster } from '../samples.ts';
 
-function viewOf(...versions: readonly string[]): ClusterView {
+function makeVersionsView(...versions: readonly string[]): ClusterView {
   const members = versions.map((version, at) => ['abc'[at] ?? '', { status: { version }, page: makePage(0) }]);
   return createMonitor({ windowSeconds: 60 }).push(sampleCluster(0, Object.fromEntries(members)));
 }
-const all = (version: string) => viewOf(version, version, version);
-const added = (view: ClusterView, by?: DistributionId) =>
+const makeUniformView = (version: string) => makeVersionsView(version, version, version);
+const listAddedFindings = (view: ClusterView, by?: DistributionId) =>
   addUpgradeAdvice(view, { distribution: by }).findings.slice(view.findings.length);
-const isKnown = ({ text }: Finding) => / known bugs?\b/.test(text);
-const advised = (view: ClusterView, by?: DistributionId) => added(view, by).filter((one) => !isKnown(one));
-const known = (view: ClusterView, by?: DistributionId) => added(view, by).filter(isKnown);
+const isKnownBug = ({ text }: Finding) => / known bugs?\b/.test(text);
+const listAdvice = (view: ClusterView, by?: DistributionId) =>
+  listAddedFindings(view, by).filter((one) => !isKnownBug(one));
+const listKnownBugs = (view: ClusterView, by?: DistributionId) => listAddedFindings(view, by).filter(isKnownBug);
 
 test('reports 3.6 prerequisites once, with source and date, without degrading health', () => {
-  expect(advised(viewOf('3.5.25', '3.5.16', '3.5.26'))).toMatchObject([
+  expect(listAdvice(makeVersionsView('3.5.25', '3.5.16', '3.5.26'))).toMatchObject([
     {
       ...{ check: 'version-advisory', severity: 'info', subject: 'cluster' },
       text: expect.stringMatching(
@@ -40,13 +41,13 @@ test('reports 3.6 prerequisites once, with source and date, without degrading he
       source: expect.stringMatching(/zombie_members_upgrade \(2025-12-21\)$/),
     },
   ]);
-  const same = all('3.5.16');
+  const same = makeUniformView('3.5.16');
   expect(assessCluster(addUpgradeAdvice(same), 'warning')).toEqual({ verdict: 'healthy', exitCode: 0 });
   expect(same.alerts).toEqual([]);
 });
 
 test('the brief form counts known bugs and shows the worst', () => {
-  const view = all('3.5.16');
+  const view = makeUniformView('3.5.16');
   const texts = addUpgradeAdvice(view, { brief: true }).findings.map(({ text }) => text);
   expect(texts.at(-1)).toMatch(/^3\.5\.16 has \d+ known bugs$/);
 });
@@ -59,28 +60,28 @@ test.each([
   ['3.6.10', '3.7', '3.6.11 or later'],
   ['3.6.17', '3.7', '--experimental-*'],
 ])('reports the upgrade path from %s to %s: %s', (version, next, step) => {
-  const [advice, ...others] = advised(all(version));
+  const [advice, ...others] = listAdvice(makeUniformView(version));
   expect(others).toEqual([]);
   expect(advice?.text.startsWith(`before upgrading to ${next}: `)).toBe(true);
   expect(advice?.text).toContain(step);
 });
 
 test.each([
-  ['an upgrade that has begun: then it is a warning', viewOf('3.5.16', '3.5.16', '3.6.1')],
-  ['the newest minor release', all('3.7.4')],
-  ['a release that is bad itself', viewOf('3.5.1', '3.5.16', '3.5.16')],
-  ["others' rules", { ...all('3.5.16'), rules: 'mixin' as const }],
-  ['versions that nobody tells', { ...viewOf(), versions: [] }],
-])('no advice: %s', (_, view) => expect(advised(view)).toEqual([]));
+  ['an upgrade that has begun: then it is a warning', makeVersionsView('3.5.16', '3.5.16', '3.6.1')],
+  ['the newest minor release', makeUniformView('3.7.4')],
+  ['a release that is bad itself', makeVersionsView('3.5.1', '3.5.16', '3.5.16')],
+  ["others' rules", { ...makeUniformView('3.5.16'), rules: 'mixin' as const }],
+  ['versions that nobody tells', { ...makeVersionsView(), versions: [] }],
+])('no advice: %s', (_, view) => expect(listAdvice(view)).toEqual([]));
 
 test('advises upgrading the distribution that bundles etcd, and omits flags that it never sets', () => {
-  expect(advised(all('3.5.30'), 'kubeadm')).toEqual([]);
-  expect(advised(all('3.5.26'), 'rke2')[0]?.text).toMatch(/3\.6: note that RKE2 .* v1\.33\.11$/);
-  expect(advised(all('3.5.30'), 'kubespray')[0]?.text).toContain('ETCD_ENABLE_V2');
-  const [advice] = advised(all('3.5.16'), 'rke2');
+  expect(listAdvice(makeUniformView('3.5.30'), 'kubeadm')).toEqual([]);
+  expect(listAdvice(makeUniformView('3.5.26'), 'rke2')[0]?.text).toMatch(/3\.6: note that RKE2 .* v1\.33\.11$/);
+  expect(listAdvice(makeUniformView('3.5.30'), 'kubespray')[0]?.text).toContain('ETCD_ENABLE_V2');
+  const [advice] = listAdvice(makeUniformView('3.5.16'), 'rke2');
   expect(advice?.text).not.toContain('--enable-v2');
   expect(advice?.remedy).toMatchObject({ where: 'Verify first, then upgrade RKE2, which bundles etcd' });
-  const [faults] = known(all('3.5.16'), 'kubeadm');
+  const [faults] = listKnownBugs(makeUniformView('3.5.16'), 'kubeadm');
   expect(faults?.remedy).toBe('Upgrade kubeadm to a release with etcd 3.5.37 or later.');
   expect(faults?.text).not.toMatch(/Kubernetes|--client-crl-file/);
 });
@@ -88,18 +89,18 @@ test('advises upgrading the distribution that bundles etcd, and omits flags that
 test.each(['3.4.23', '3.5.16', '3.5.35', '3.6.4', '3.6.17', '3.7.3'])(
   'a one-shot check reports known bugs of %s without degrading health',
   (version) => {
-    const view = all(version);
-    expect(known(view)).toMatchObject([{ severity: 'info', text: expect.stringContaining(version) }]);
+    const view = makeUniformView(version);
+    expect(listKnownBugs(view)).toMatchObject([{ severity: 'info', text: expect.stringContaining(version) }]);
     expect(assessCluster(addUpgradeAdvice(view), 'warning').verdict).toBe('healthy');
   },
 );
 
 test('the newest release has no known bugs, and later ones are reported as newer', () => {
-  expect(known(all(lastAdvisoryReview.releases.at(-1) ?? ''))).toEqual([]);
+  expect(listKnownBugs(makeUniformView(lastAdvisoryReview.releases.at(-1) ?? ''))).toEqual([]);
   for (const version of ['3.5.99', '3.7.99', '3.8.0', '4.0.0']) {
-    const view = all(version);
+    const view = makeUniformView(version);
     const text = `${version} is newer than etcdoc's advisories (${lastAdvisoryReview.date})`;
-    expect(added(view).map((one) => one.text)).toContain(text);
+    expect(listAddedFindings(view).map((one) => one.text)).toContain(text);
     expect(view.unmeasured?.filter(({ check }) => check === 'version-advisory')).toHaveLength(3);
   }
 });
@@ -130,12 +131,12 @@ test.each(everyRelease)('%s: the target release has none of the bugs that prompt
 
 test('asks to replace experimental settings only if some could be in use', () => {
   const advise = (hasExperimental: boolean | undefined, distribution: DistributionId) => {
-    const view = all('3.6.17');
+    const view = makeUniformView('3.6.17');
     const members = view.members.map((member) => ({
       ...member,
       sample: { ...member.sample, flags: { hasExperimental } },
     }));
-    return advised({ ...view, members }, distribution)[0]?.text;
+    return listAdvice({ ...view, members }, distribution)[0]?.text;
   };
   expect(advise(false, 'kubeadm')).toBeUndefined();
   expect(advise(true, 'kubeadm')).toContain('3.7: replace all');

@@ -10,7 +10,7 @@ import type { SettingKind } from '../../../src/model/sample/next-start.ts';
 import type { StatusSample } from '../../../src/model/sample/sample.ts';
 import { makePage, type Page, sampleCluster, toMemberId } from '../samples.ts';
 
-/** Member a is local. By default, all is healthy and clean, and all settings were read. */
+/** Member a is local. By default the cluster is healthy, has no v2 data, and all settings were read. */
 type Case = {
   readonly status?: Partial<StatusSample>;
   readonly page?: Page;
@@ -47,7 +47,7 @@ function assess(version: string, target: string, { status, page, members, data, 
   return [answer, ...new Set(reasons.map(({ id }) => id))].join(' ');
 }
 
-const set = (kind: SettingKind, name: string, value = 'true'): Case => ({
+const makeSettingCase = (kind: SettingKind, name: string, value = 'true'): Case => ({
   local: {
     settings: [commandLine, environment, { kind, from: '/etc/etcd', flags: pickVersionedFlags({ [name]: value }) }],
   },
@@ -57,7 +57,7 @@ const unread = { remote: { settings: [] } };
 const bare = { settings: [commandLine], isConfiguredElsewhere: true };
 const proxy = { 'discovery-fallback': 'proxy' };
 const corruptCheck = 'experimental-initial-corrupt-check';
-const skipCheck = set('flag', 'v2-deprecation', 'write-only-skip-check');
+const skipCheck = makeSettingCase('flag', 'v2-deprecation', 'write-only-skip-check');
 
 test.each<[from: string, to: string, expected: string, Case]>([
   ['3.5.32', '3.6', 'yes', {}],
@@ -104,15 +104,15 @@ test.each<[from: string, to: string, expected: string, Case]>([
   ['3.6.17', '3.7', 'unknown settings-unread', { local: { settings: [] }, ...unread, distribution: 'rke2' }],
   ['3.6.11', '3.6', 'yes', { local: bare, remote: bare }],
   ['3.6.11', '3.6', 'yes', unread],
-  ['3.6.17', '3.7', 'no removed-flag', set('flag', corruptCheck)],
-  ['3.6.17', '3.7', 'yes ignored-setting', set('variable', corruptCheck)],
-  ['3.6.17', '3.7', 'yes ignored-setting', set('config-key', corruptCheck)],
-  ['3.6.17', '3.7', 'yes', set('variable', 'debug')],
-  ['3.6.17', '3.7', 'no removed-flag', set('variable', 'experimental-peer-skip-client-san-verification')],
-  ['3.6.17', '3.7', 'no removed-flag', { ...set('flag', corruptCheck), distribution: 'kubeadm' }],
-  ['3.6.17', '3.7', 'yes distribution-flag', { ...set('flag', corruptCheck), distribution: 'talos' }],
-  ['3.6.17', '3.7', 'unknown removed-flag', { ...set('flag', corruptCheck), distribution: 'openshift' }],
-  ['3.5.32', '3.6', 'no removed-flag', set('variable', 'v2-deprecation', 'not-yet')],
+  ['3.6.17', '3.7', 'no removed-flag', makeSettingCase('flag', corruptCheck)],
+  ['3.6.17', '3.7', 'yes ignored-setting', makeSettingCase('variable', corruptCheck)],
+  ['3.6.17', '3.7', 'yes ignored-setting', makeSettingCase('config-key', corruptCheck)],
+  ['3.6.17', '3.7', 'yes', makeSettingCase('variable', 'debug')],
+  ['3.6.17', '3.7', 'no removed-flag', makeSettingCase('variable', 'experimental-peer-skip-client-san-verification')],
+  ['3.6.17', '3.7', 'no removed-flag', { ...makeSettingCase('flag', corruptCheck), distribution: 'kubeadm' }],
+  ['3.6.17', '3.7', 'yes distribution-flag', { ...makeSettingCase('flag', corruptCheck), distribution: 'talos' }],
+  ['3.6.17', '3.7', 'unknown removed-flag', { ...makeSettingCase('flag', corruptCheck), distribution: 'openshift' }],
+  ['3.5.32', '3.6', 'no removed-flag', makeSettingCase('variable', 'v2-deprecation', 'not-yet')],
   ['3.5.32', '3.6', 'no rejected-value', { remote: { rejected: listRejectedValues(undefined, proxy, '3.6.17') } }],
   [
     '3.5.32',
@@ -121,8 +121,13 @@ test.each<[from: string, to: string, expected: string, Case]>([
     { remote: { rejected: listRejectedValues(undefined, { ...proxy, 'config-file': '/a' }, '3.6.17') } },
   ],
   ['3.5.32', '3.6', 'no restart-risk', { local: { forced: { kind: 'variable', file: '/a' } } }],
-  ['3.4.45', '3.5.7', 'no removed-flag', { ...set('flag', 'tls-min-version'), ...noUsers }],
-  ['3.7.4', '3.6', 'no removed-flag downgrade-disabled', set('flag', 'feature-gates', 'A=true,PriorityRequest=true')],
+  ['3.4.45', '3.5.7', 'no removed-flag', { ...makeSettingCase('flag', 'tls-min-version'), ...noUsers }],
+  [
+    '3.7.4',
+    '3.6',
+    'no removed-flag downgrade-disabled',
+    makeSettingCase('flag', 'feature-gates', 'A=true,PriorityRequest=true'),
+  ],
 
   ['3.5.32', '3.6', 'unknown v2-unchecked', { local: { data: undefined } }],
   ['3.5.32', '3.6', 'unknown v2-unchecked', { remote: { dataProblem: 'damaged' } }],

@@ -8,8 +8,8 @@ import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { sampleEvery } from '../checks/check-findings.ts';
 import { makePage, toMemberId } from '../samples.ts';
 
-/** The pairs of members, as "from>to", of which nothing new is known after these samples. */
-function oldNews(samples: readonly ClusterSample[]): string[] {
+/** The member pairs, as "from>to", whose RTT is stale after these samples. */
+function listStalePairs(samples: readonly ClusterSample[]): string[] {
   const history = createHistory();
   const moment = samples.map((sample) => history.push(sample)).at(-1);
   const members = moment?.sample.members ?? [];
@@ -25,23 +25,23 @@ describe('round trips are stale for 90 seconds', () => {
     at >= from && at < to ? { c: { page: makePage(at), status: blind } } : {};
   test('to a member that was unresponsive', () => {
     const hung = sampleEvery(2, 60, (at) => (at >= 10 && at < 30 ? { c: 'hung' } : {}));
-    expect(oldNews(hung)).toEqual(['a>c', 'b>c']);
+    expect(listStalePairs(hung)).toEqual(['a>c', 'b>c']);
   });
   test('to and from a member that was leaderless longer than an election while others were not', () => {
-    expect(oldNews(sampleEvery(2, 60, cutOff(10, 30)))).toEqual(['a>c', 'b>c', 'c>a', 'c>b']);
-    expect(oldNews(sampleEvery(2, 112, cutOff(10, 30)))).toEqual(['a>c', 'b>c', 'c>a', 'c>b']);
-    expect(oldNews(sampleEvery(2, 120, cutOff(10, 30)))).toEqual([]);
-    expect(oldNews(sampleEvery(2, 60, cutOff(10, 12)))).toEqual([]);
-    // One look in an election, and one of which nobody knows what was before and after it.
-    expect(oldNews(sampleEvery(5, 60, cutOff(10, 15)))).toEqual([]);
-    expect(oldNews(sampleEvery(15, 60, cutOff(15, 30)))).toEqual(['a>c', 'b>c', 'c>a', 'c>b']);
+    expect(listStalePairs(sampleEvery(2, 60, cutOff(10, 30)))).toEqual(['a>c', 'b>c', 'c>a', 'c>b']);
+    expect(listStalePairs(sampleEvery(2, 112, cutOff(10, 30)))).toEqual(['a>c', 'b>c', 'c>a', 'c>b']);
+    expect(listStalePairs(sampleEvery(2, 120, cutOff(10, 30)))).toEqual([]);
+    expect(listStalePairs(sampleEvery(2, 60, cutOff(10, 12)))).toEqual([]);
+    // One leaderless sample counts as half an interval: within an election at 5 s, but longer than one at 15 s.
+    expect(listStalePairs(sampleEvery(5, 60, cutOff(10, 15)))).toEqual([]);
+    expect(listStalePairs(sampleEvery(15, 60, cutOff(15, 30)))).toEqual(['a>c', 'b>c', 'c>a', 'c>b']);
   });
   test('except with no leader, when the network may be at fault and each pair is evaluated', () => {
     const nobody = sampleEvery(2, 60, (at) => {
       const member = { page: makePage(at), status: at >= 10 && at < 30 ? blind : { leaderId: toMemberId('a') } };
       return { a: member, b: member, c: member };
     });
-    expect(oldNews(nobody)).toEqual([]);
+    expect(listStalePairs(nobody)).toEqual([]);
   });
   test('between two followers that were cut off from each other', async () => {
     const samples: ClusterSample[] = [];
@@ -51,7 +51,7 @@ describe('round trips are stale for 90 seconds', () => {
       samples.push(sample);
     const over = samples.findIndex(({ marks = [] }) => marks.some(({ text }) => text === recoveryEndMark));
     const leader = samples[over]?.members.find(({ id, status }) => id === status?.leaderId)?.name ?? '';
-    const apart = oldNews(samples.slice(0, over + 5));
+    const apart = listStalePairs(samples.slice(0, over + 5));
     expect(apart).toHaveLength(2);
     expect(apart.join()).not.toContain(leader);
   });

@@ -12,30 +12,34 @@ import {
   toMemberId,
 } from '../samples.ts';
 
-const viewOf = (samples: readonly ClusterSample[], windowSeconds = 60) => {
+const buildView = (samples: readonly ClusterSample[], windowSeconds = 60) => {
   const monitor = createMonitor({ windowSeconds });
   for (const sample of samples) monitor.push(sample);
   if (!monitor.latest) throw new Error('no view');
   return monitor.latest;
 };
-const readings = (samples: readonly ClusterSample[], name = 'a', windowSeconds = 60) => {
-  const member = viewOf(samples, windowSeconds).members.find(({ id }) => id === toMemberId(name));
+const getReadings = (samples: readonly ClusterSample[], name = 'a', windowSeconds = 60) => {
+  const member = buildView(samples, windowSeconds).members.find(({ id }) => id === toMemberId(name));
   if (!member) throw new Error(`no member ${name}`);
   return member.readings;
 };
 /** The fsync reading of the first member after each sample. */
-const fsyncReadings = (samples: readonly ClusterSample[]) => {
+const listFsyncReadings = (samples: readonly ClusterSample[]) => {
   const monitor = createMonitor({ windowSeconds: 60 });
   return samples.map((sample) => monitor.push(sample).members[0]?.readings.walFsyncP99);
 };
-const every2 = (count: number, page: (seconds: number) => Page, plan: (seconds: number) => MemberPlan = () => ({})) =>
+const sampleEveryTwoSeconds = (
+  count: number,
+  page: (seconds: number) => Page,
+  plan: (seconds: number) => MemberPlan = () => ({}),
+) =>
   Array.from({ length: count }, (_, i) =>
     makeSample({ seconds: i * 2, members: { a: { page: page(i * 2), ...plan(i * 2) } } }),
   );
 
 describe('an unknown reading', () => {
   const reason = (metric: MetricId, sample: ClusterSample, name = 'a') =>
-    readings([sample], name)[metric].unknown?.reason;
+    getReadings([sample], name)[metric].unknown?.reason;
 
   test('gives the reason: down', () => {
     expect(reason('walFsyncP99', sampleCluster(0, { b: 'down' }), 'b')).toBe('down');
@@ -46,7 +50,7 @@ describe('an unknown reading', () => {
     const sample = sampleCluster(0, { b: { page: false } });
     expect(reason('walFsyncP99', sample, 'b')).toBe('no-metrics');
     expect(reason('quotaUsedRatio', sample, 'b')).toBe('no-metrics');
-    expect(readings([sample], 'b').dbSizeBytes).toMatchObject({ value: 20_000_000, level: 'ok' });
+    expect(getReadings([sample], 'b').dbSizeBytes).toMatchObject({ value: 20_000_000, level: 'ok' });
   });
   test('gives the reason: not exposed', () => {
     expect(reason('secondsSinceCompaction', sampleCluster(0))).toBe('not-exposed');
@@ -57,18 +61,20 @@ describe('an unknown reading', () => {
   test('gives the reason: a single member has no peers', () =>
     expect(reason('peerRttP99', makeSample({ seconds: 0, members: { a: { page: makePage(0) } } }))).toBe('no-peers'));
   test('gives the reason: a second sample is needed', () =>
-    expect(readings([sampleCluster(0)]).walFsyncP99).toEqual({
+    expect(getReadings([sampleCluster(0)]).walFsyncP99).toEqual({
       level: 'unknown',
       unknown: { reason: 'collecting', secondsLeft: 2 },
     }));
   test('gives the reason: no observations', () =>
-    expect(readings([sampleCluster(0), sampleCluster(2, { a: { page: makePage(0) } })]).walFsyncP99.unknown).toEqual({
-      reason: 'no-observations',
-    }));
+    expect(getReadings([sampleCluster(0), sampleCluster(2, { a: { page: makePage(0) } })]).walFsyncP99.unknown).toEqual(
+      {
+        reason: 'no-observations',
+      },
+    ));
   test('gives the reason: not requested', () =>
     expect(reason('linearizableReadSeconds', sampleCluster(0))).toBe('not-asked'));
   test('is never a number', () => {
-    const { readings: all } = viewOf([sampleCluster(0, { b: 'down' })]).members[1] ?? {};
+    const { readings: all } = buildView([sampleCluster(0, { b: 'down' })]).members[1] ?? {};
     for (const reading of Object.values(all ?? {}))
       expect(reading).toMatchObject({ level: 'unknown', unknown: { reason: expect.any(String) } });
     expect(Object.values(all ?? {}).filter(({ value }) => value !== undefined)).toEqual([]);
@@ -77,22 +83,25 @@ describe('an unknown reading', () => {
 
 describe('windows', () => {
   test('report how much history they cover while filling', () => {
-    expect(readings([sampleCluster(0), sampleCluster(2), sampleCluster(4)]).walFsyncP99).toMatchObject({
+    expect(getReadings([sampleCluster(0), sampleCluster(2), sampleCluster(4)]).walFsyncP99).toMatchObject({
       windowSeconds: 4,
       observations: 400,
       level: 'ok',
       bucket: [0, 0.002],
     });
-    expect(readings([sampleCluster(0), sampleCluster(2)]).leaderChanges).toMatchObject({ value: 0, windowSeconds: 2 });
+    expect(getReadings([sampleCluster(0), sampleCluster(2)]).leaderChanges).toMatchObject({
+      value: 0,
+      windowSeconds: 2,
+    });
   });
   test('cover their whole duration once full', () => {
     const samples = Array.from({ length: 100 }, (_, i) => sampleCluster(i * 2));
-    expect(readings(samples).walFsyncP99).toMatchObject({ windowSeconds: 60, observations: 6000 });
-    expect(readings(samples, 'a', 10).walFsyncP99).toMatchObject({ windowSeconds: 10, observations: 1000 });
+    expect(getReadings(samples).walFsyncP99).toMatchObject({ windowSeconds: 60, observations: 6000 });
+    expect(getReadings(samples, 'a', 10).walFsyncP99).toMatchObject({ windowSeconds: 10, observations: 1000 });
   });
   test('shorter than the interval use the previous page', () => {
     const samples = [0, 15, 30].map((seconds) => sampleCluster(seconds, {}, { interval: 15 }));
-    expect(readings(samples, 'a', 5).putsPerSecond).toMatchObject({ value: 10, windowSeconds: 15 });
+    expect(getReadings(samples, 'a', 5).putsPerSecond).toMatchObject({ value: 10, windowSeconds: 15 });
   });
 });
 
@@ -101,8 +110,8 @@ describe('clocks', () => {
     for (const wallOff of [3600, -3600]) {
       const samples = [0, 2, 4].map((seconds) => sampleCluster(seconds));
       const jumped = sampleCluster(6, {}, { wallOff });
-      expect(readings([...samples, jumped]).putsPerSecond.unknown?.reason).toBe('collecting');
-      expect(readings([...samples, jumped, sampleCluster(8, {}, { wallOff })]).putsPerSecond).toMatchObject({
+      expect(getReadings([...samples, jumped]).putsPerSecond.unknown?.reason).toBe('collecting');
+      expect(getReadings([...samples, jumped, sampleCluster(8, {}, { wallOff })]).putsPerSecond).toMatchObject({
         value: 10,
         windowSeconds: 2,
       });
@@ -110,12 +119,12 @@ describe('clocks', () => {
   });
   test('does not average across a system suspend', () => {
     const samples = [0, 2, 4, 3604, 3606].map((seconds) => sampleCluster(seconds));
-    expect(readings(samples).putsPerSecond).toMatchObject({ value: 10, windowSeconds: 2 });
-    expect(readings(samples.slice(0, 4)).putsPerSecond.value).toBeUndefined();
+    expect(getReadings(samples).putsPerSecond).toMatchObject({ value: 10, windowSeconds: 2 });
+    expect(getReadings(samples.slice(0, 4)).putsPerSecond.value).toBeUndefined();
   });
   test('rates use the scrape time, not the sample time', () => {
     const late = sampleCluster(2, { a: { page: makePage(2.5), mono: 1_002_500 } });
-    expect(readings([sampleCluster(0), late]).putsPerSecond.value).toBeCloseTo(10, 6);
+    expect(getReadings([sampleCluster(0), late]).putsPerSecond.value).toBeCloseTo(10, 6);
   });
 });
 
@@ -131,11 +140,11 @@ describe('a restart', () => {
     process_cpu_seconds_total: 0.1,
     etcd_server_proposals_committed_total: seconds < 22 ? 0 : 5_000_000 + seconds,
   });
-  const run = every2(30, (seconds) => (seconds < 20 ? before(seconds) : after(seconds)));
+  const run = sampleEveryTwoSeconds(30, (seconds) => (seconds < 20 ? before(seconds) : after(seconds)));
 
   test('causes no negative value or spike', () => {
     for (let count = 2; count <= run.length; count++) {
-      const { putsPerSecond, walFsyncP99, cpuCores, proposalsCommittedPerSecond } = readings(run.slice(0, count));
+      const { putsPerSecond, walFsyncP99, cpuCores, proposalsCommittedPerSecond } = getReadings(run.slice(0, count));
       expect(putsPerSecond.value).toBeGreaterThanOrEqual(0);
       expect(putsPerSecond.value).toBeLessThanOrEqual(10.01);
       expect(walFsyncP99.observations).toBeLessThanOrEqual(count * 200);
@@ -146,17 +155,17 @@ describe('a restart', () => {
   });
 
   test('is not inferred from start time jitter or a host clock change', () => {
-    const wobble = every2(10, (seconds) => ({
+    const wobble = sampleEveryTwoSeconds(10, (seconds) => ({
       ...makePage(seconds),
       process_start_time_seconds: start - 3600 + (seconds % 4) * 0.2,
     }));
-    expect(viewOf(wobble).members[0]?.health).toBe('ok');
-    const set = every2(10, (seconds) => ({
+    expect(buildView(wobble).members[0]?.health).toBe('ok');
+    const set = sampleEveryTwoSeconds(10, (seconds) => ({
       ...makePage(seconds),
       process_start_time_seconds: start - 9999 + (seconds > 9 ? 3600 : 0),
     }));
-    expect(viewOf(set).members[0]?.health).toBe('ok');
-    expect(readings(set).putsPerSecond.value).toBeCloseTo(10, 6);
+    expect(buildView(set).members[0]?.health).toBe('ok');
+    expect(getReadings(set).putsPerSecond.value).toBeCloseTo(10, 6);
   });
 
   test('is detected by start time alone when the new counters exceed the old', () => {
@@ -168,15 +177,15 @@ describe('a restart', () => {
     const samples = [page(start - 5, 4), page(start + 1, 10)].map((young, i) =>
       makeSample({ seconds: i * 2, members: { a: { page: young } } }),
     );
-    expect(readings(samples).putsPerSecond.value).toBe(5);
-    expect(viewOf(samples).members[0]?.health).toBe('RESTARTED');
+    expect(getReadings(samples).putsPerSecond.value).toBe(5);
+    expect(buildView(samples).members[0]?.health).toBe('RESTARTED');
   });
 
   test('is seen without a start time too', () => {
     const { process_start_time_seconds: _, ...young } = makePage(2);
     const { process_start_time_seconds: __, ...old } = makePage(5000);
     const samples = [old, young].map((page, i) => makeSample({ seconds: i * 2, members: { a: { page } } }));
-    expect(readings(samples).putsPerSecond.value).toBeCloseTo(10, 6);
+    expect(getReadings(samples).putsPerSecond.value).toBeCloseTo(10, 6);
   });
 });
 
@@ -201,7 +210,7 @@ describe('levels', () => {
       },
     }),
   ];
-  const level = (fast: number, slowOnes: number) => readings(slow(fast, slowOnes)).walFsyncP99.level;
+  const level = (fast: number, slowOnes: number) => getReadings(slow(fast, slowOnes)).walFsyncP99.level;
 
   test('follow the thresholds', () => {
     expect(level(1000, 0)).toBe('ok');
@@ -222,7 +231,7 @@ describe('levels', () => {
         [`${family}_sum`]: (count * milliseconds) / 1000,
       });
       const at = (seconds: number) => makeSample({ seconds, members: { a: { page: page(seconds * 20) } } });
-      return readings([at(0), at(2)]).backendCommitP99;
+      return getReadings([at(0), at(2)]).backendCommitP99;
     };
     expect(commits(163)).toMatchObject({ value: expect.closeTo(0.2547, 4), level: 'warning' });
     expect(commits(252)).toMatchObject({ level: 'critical' });
@@ -245,7 +254,7 @@ describe('levels', () => {
       },
     });
     const at = (counts: number[]) =>
-      readings([
+      getReadings([
         makeSample({ seconds: 0, members: { a: { page: page([]) } } }),
         makeSample({ seconds: 2, members: { a: { page: page(counts) } } }),
       ]).walFsyncP99.level;
@@ -267,7 +276,7 @@ describe('levels', () => {
       const samples = Array.from({ length: seconds + 1 }, (_, at) =>
         makeSample({ seconds: at, interval: 1, members: { a: { page: page(at) } } }),
       );
-      return fsyncReadings(samples);
+      return listFsyncReadings(samples);
     };
     test.each([20, 2, 1, 0.25])('with %d fsyncs a second', (perSecond) => {
       const bySecond = fsync(ended + 70, perSecond);
@@ -290,7 +299,7 @@ describe('levels', () => {
       const samples = Array.from({ length: 60 }, (_, at) =>
         makeSample({ seconds: at, interval: 1, members: { a: { page: page(at) } } }),
       );
-      const levels = fsyncReadings(samples).map((reading) => reading?.level);
+      const levels = listFsyncReadings(samples).map((reading) => reading?.level);
       expect(new Set(levels.slice(12))).toEqual(new Set(['warning']));
     });
   });
@@ -306,28 +315,31 @@ describe('levels', () => {
 });
 
 describe('numbers', () => {
-  const one = (plan: MemberPlan) => readings([makeSample({ seconds: 0, members: { a: plan } })]);
+  const getPlanReadings = (plan: MemberPlan) => getReadings([makeSample({ seconds: 0, members: { a: plan } })]);
 
   test('the quota metric overrides a Status quota of 0, which means unknown', () => {
     expect(
-      one({ page: { etcd_server_quota_backend_bytes: 100e6 }, status: { quotaBytes: 0 } }).quotaUsedRatio.value,
+      getPlanReadings({ page: { etcd_server_quota_backend_bytes: 100e6 }, status: { quotaBytes: 0 } }).quotaUsedRatio
+        .value,
     ).toBe(0.2);
-    expect(one({ page: false, status: { quotaBytes: 0 } }).quotaBytes.value).toBeUndefined();
+    expect(getPlanReadings({ page: false, status: { quotaBytes: 0 } }).quotaBytes.value).toBeUndefined();
   });
   test.each<[string, MemberPlan]>([
     ['metrics', { page: { etcd_server_quota_backend_bytes: -1 } }],
     ['Status', { page: false, status: { hasNoQuota: true } }],
   ])('a quota of -1 from %s means no quota, not an unknown one, and has no usage ratio', (_, plan) => {
-    const { quotaBytes, quotaUsedRatio, secondsToQuota } = one(plan);
+    const { quotaBytes, quotaUsedRatio, secondsToQuota } = getPlanReadings(plan);
     for (const reading of [quotaBytes, quotaUsedRatio, secondsToQuota])
       expect(reading).toEqual({ level: 'ok', unknown: { reason: 'no-quota' } });
   });
   test('a huge quota is a number', () =>
-    expect(one({ page: { etcd_server_quota_backend_bytes: 9e18 } }).quotaBytes.value).toBe(9e18));
+    expect(getPlanReadings({ page: { etcd_server_quota_backend_bytes: 9e18 } }).quotaBytes.value).toBe(9e18));
   test('a member without gRPC still has its sizes', () =>
     expect(
-      one({ status: false, page: { etcd_mvcc_db_total_size_in_bytes: 7, etcd_mvcc_db_total_size_in_use_in_bytes: 3 } })
-        .dbSizeBytes.value,
+      getPlanReadings({
+        status: false,
+        page: { etcd_mvcc_db_total_size_in_bytes: 7, etcd_mvcc_db_total_size_in_use_in_bytes: 3 },
+      }).dbSizeBytes.value,
     ).toBe(7));
   test('a difference of a few entries is attributed to read timing', () => {
     const at = (seconds: number, lag: number) => {
@@ -337,13 +349,13 @@ describe('numbers', () => {
         b: { status: { raftIndex: raftIndex - BigInt(lag) } },
       });
     };
-    expect(readings([at(0, 0), at(2, 4)], 'b').raftIndexLag.value).toBe(0);
-    expect(readings([at(0, 0), at(2, 400)], 'b').raftIndexLag.value).toBe(400);
-    expect(readings([at(0, 4)], 'b').raftIndexLag.value).toBe(4);
+    expect(getReadings([at(0, 0), at(2, 4)], 'b').raftIndexLag.value).toBe(0);
+    expect(getReadings([at(0, 0), at(2, 400)], 'b').raftIndexLag.value).toBe(400);
+    expect(getReadings([at(0, 4)], 'b').raftIndexLag.value).toBe(4);
   });
   test('uptime and compaction age use the timestamps in the metrics; 0 means unset', () => {
     const page = { process_start_time_seconds: startTimeMs / 1000 - 90, etcd_debugging_mvcc_db_compaction_last: 0 };
-    const { uptimeSeconds, secondsSinceCompaction } = one({ page });
+    const { uptimeSeconds, secondsSinceCompaction } = getPlanReadings({ page });
     expect(uptimeSeconds.value).toBe(90);
     expect(secondsSinceCompaction.unknown).toEqual({ reason: 'no-observations' });
   });
@@ -361,7 +373,7 @@ describe('numbers', () => {
           },
         },
       });
-    expect(readings([at(0), at(2), at(4)]).grpcFailedRatio.value).toBeCloseTo(0.01, 6);
+    expect(getReadings([at(0), at(2), at(4)]).grpcFailedRatio.value).toBeCloseTo(0.01, 6);
   });
   test('growth and the time to quota need some history', () => {
     const at = (seconds: number, grows: number) =>
@@ -372,7 +384,7 @@ describe('numbers', () => {
         },
       });
     const run = (seconds: number, grows: number) =>
-      readings(Array.from({ length: seconds / 2 + 1 }, (_, i) => at(i * 2, grows)));
+      getReadings(Array.from({ length: seconds / 2 + 1 }, (_, i) => at(i * 2, grows)));
     const waits = { reason: 'collecting', secondsLeft: 582 };
     expect(run(18, 10_000).dbGrowthBytesPerSecond.unknown).toEqual(waits);
     expect(run(18, 10_000).secondsToQuota.unknown).toEqual(waits);
@@ -383,7 +395,7 @@ describe('numbers', () => {
   });
   test('omits time to quota without growth, or beyond 24 times the history length', () => {
     const run = (grows: number) =>
-      readings(
+      getReadings(
         Array.from({ length: 301 }, (_, i) =>
           makeSample({
             seconds: i * 2,

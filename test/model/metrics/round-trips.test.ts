@@ -10,7 +10,7 @@ test.each(['five-members', 'member-killed', 'slow-disk'])(
     const monitor = createMonitor({ windowSeconds: 60 });
     const then = [];
     for await (const sample of readSamples(recording)) then.push(monitor.push(sample).rtt);
-    // From the newest back: nothing is known of the sample before.
+    // Goes from newest to oldest, so that nothing is cached for the preceding sample.
     const numbers = then.map((_, number) => number).reverse();
     expect(numbers.map((number) => monitor.viewAt(number)?.rtt)).toEqual(then.toReversed());
     expect(JSON.stringify(then)).toContain('"value":');

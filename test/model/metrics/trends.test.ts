@@ -7,46 +7,46 @@ import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { makePage, makeSample, sampleCluster, startTimeMs, toMemberId } from '../samples.ts';
 
-const monitorOf = (samples: readonly ClusterSample[]) => {
+const feedMonitor = (samples: readonly ClusterSample[]) => {
   const monitor = createMonitor({ windowSeconds: 60 });
   for (const sample of samples) monitor.push(sample);
   return monitor;
 };
-const steady = (count: number, step = 1) =>
+const makeSteadySamples = (count: number, step = 1) =>
   Array.from({ length: count }, (_, i) => sampleCluster(i * step, {}, { interval: step }));
-const ask = { memberId: toMemberId('a'), columns: 5, secondsPerColumn: 5 } as const;
+const baseRequest = { memberId: toMemberId('a'), columns: 5, secondsPerColumn: 5 } as const;
 
 describe('a trend', () => {
   test('has columns aligned to the clock, oldest first, empty before the first sample', () => {
-    const trend = monitorOf(steady(13)).trend({ ...ask, metric: 'putsPerSecond' });
+    const trend = feedMonitor(makeSteadySamples(13)).trend({ ...baseRequest, metric: 'putsPerSecond' });
     expect(trend.startAt).toBe(startTimeMs - 10_000);
     expect(trend.values).toEqual([undefined, undefined, 10, 10, 10]);
     expect(trend.failed).toEqual([false, false, false, false, false]);
   });
 
   test('that is closed leaves out the open column, and is the same object until that closes', () => {
-    const monitor = monitorOf(steady(13));
-    const closed = () => monitor.trend({ ...ask, metric: 'putsPerSecond', isClosed: true });
-    const first = closed();
+    const monitor = feedMonitor(makeSteadySamples(13));
+    const getClosedTrend = () => monitor.trend({ ...baseRequest, metric: 'putsPerSecond', isClosed: true });
+    const first = getClosedTrend();
     expect(first).toMatchObject({ startAt: startTimeMs - 15_000, values: [undefined, undefined, undefined, 10, 10] });
     monitor.push(sampleCluster(14, {}, { interval: 1 }));
-    expect(closed()).toBe(first);
+    expect(getClosedTrend()).toBe(first);
     monitor.push(sampleCluster(15, {}, { interval: 1 }));
-    expect(closed().values).toEqual([undefined, undefined, 10, 10, 10]);
+    expect(getClosedTrend().values).toEqual([undefined, undefined, 10, 10, 10]);
   });
 
   test('does not shift until the current column closes', () => {
-    const monitor = monitorOf(steady(11));
+    const monitor = feedMonitor(makeSteadySamples(11));
     const starts = [11, 12, 13, 14, 15].map((seconds) => {
       monitor.push(sampleCluster(seconds, {}, { interval: 1 }));
-      return monitor.trend({ ...ask, metric: 'putsPerSecond' }).startAt - startTimeMs;
+      return monitor.trend({ ...baseRequest, metric: 'putsPerSecond' }).startAt - startTimeMs;
     });
     expect(starts).toEqual([-10_000, -10_000, -10_000, -10_000, -5_000]);
   });
 
   test('never has more columns than requested, regardless of the clock', () => {
     const sample = { ...sampleCluster(0), at: 1e300 };
-    expect(monitorOf([sample]).trend({ ...ask, metric: 'putsPerSecond' }).values).toHaveLength(5);
+    expect(feedMonitor([sample]).trend({ ...baseRequest, metric: 'putsPerSecond' }).values).toHaveLength(5);
   });
 
   test('computes a quantile per column', () => {
@@ -65,7 +65,7 @@ describe('a trend', () => {
         { interval: 1 },
       );
     });
-    const { values } = monitorOf(samples).trend({ ...ask, columns: 4, metric: 'walFsyncP99' });
+    const { values } = feedMonitor(samples).trend({ ...baseRequest, columns: 4, metric: 'walFsyncP99' });
     expect(values.map((value) => (value ?? 0) > 0.05)).toEqual([false, true, true, false]);
   });
 
@@ -73,27 +73,29 @@ describe('a trend', () => {
     const samples = Array.from({ length: 10 }, (_, i) =>
       sampleCluster(i, { a: { status: { dbSizeBytes: i === 3 ? 9e9 : 1e9 } } }, { interval: 1 }),
     );
-    expect(monitorOf(samples).trend({ ...ask, columns: 2, metric: 'dbSizeBytes' }).values).toEqual([9e9, 1e9]);
+    expect(feedMonitor(samples).trend({ ...baseRequest, columns: 2, metric: 'dbSizeBytes' }).values).toEqual([
+      9e9, 1e9,
+    ]);
   });
 
   test('a permission-denied poll does not count as failed', () => {
     const refused = { status: false, page: false, error: 'auth' } as const;
     const samples = Array.from({ length: 20 }, (_, i) => sampleCluster(i, { a: refused }, { interval: 1 }));
-    expect(monitorOf(samples).trend({ ...ask, metric: 'putsPerSecond' }).failed).not.toContain(true);
+    expect(feedMonitor(samples).trend({ ...baseRequest, metric: 'putsPerSecond' }).failed).not.toContain(true);
   });
 
   test('leaves gaps empty and marks failed polls', () => {
     const samples = Array.from({ length: 20 }, (_, i) =>
       sampleCluster(i, i >= 5 && i < 12 ? { a: 'down' } : {}, { interval: 1 }),
     );
-    const trend = monitorOf(samples).trend({ ...ask, columns: 4, metric: 'putsPerSecond' });
+    const trend = feedMonitor(samples).trend({ ...baseRequest, columns: 4, metric: 'putsPerSecond' });
     expect(trend.values).toEqual([10, undefined, 10, 10]);
     expect(trend.failed).toEqual([false, true, true, false]);
   });
 
   test('draws nothing across a suspend or clock jump', () => {
     const slept = [0, 1, 2, 3, 4, 18, 19].map((seconds) => sampleCluster(seconds, {}, { interval: 1 }));
-    expect(monitorOf(slept).trend({ ...ask, columns: 4, metric: 'putsPerSecond' }).values).toEqual([
+    expect(feedMonitor(slept).trend({ ...baseRequest, columns: 4, metric: 'putsPerSecond' }).values).toEqual([
       10,
       undefined,
       undefined,
@@ -102,7 +104,7 @@ describe('a trend', () => {
     const back = [0, 1, 2, 3, 4, 5, 6].map((seconds) =>
       sampleCluster(seconds, {}, { interval: 1, wallOff: seconds > 4 ? -600 : 0 }),
     );
-    expect(monitorOf(back).trend({ ...ask, columns: 3, metric: 'putsPerSecond' }).values).toEqual([
+    expect(feedMonitor(back).trend({ ...baseRequest, columns: 3, metric: 'putsPerSecond' }).values).toEqual([
       undefined,
       undefined,
       10,
@@ -114,38 +116,44 @@ describe('a trend', () => {
       sampleCluster(i, { a: { page: makePage(i, { etcd_mvcc_put_total: i * i }) } }, { interval: 1 }),
     );
     const live = createMonitor({ windowSeconds: 60 });
-    const request = { ...ask, metric: 'putsPerSecond' } as const;
+    const request = { ...baseRequest, metric: 'putsPerSecond' } as const;
     const then = samples.map((sample) => {
       live.push(sample);
       return live.trend(request);
     });
     for (const number of [59, 0, 33, 12, 47]) expect(live.trend(request, number)).toEqual(then[number]);
-    const late = monitorOf(samples);
+    const late = feedMonitor(samples);
     for (const number of [59, 12, 33]) expect(late.trend(request, number)).toEqual(then[number]);
   });
 
   test('of an unknown member is all gaps', () => {
-    const trend = monitorOf(steady(5)).trend({ ...ask, memberId: 'nobody', metric: 'walFsyncP99' });
+    const trend = feedMonitor(makeSteadySamples(5)).trend({
+      ...baseRequest,
+      memberId: 'nobody',
+      metric: 'walFsyncP99',
+    });
     expect(trend.values.every((value) => value === undefined)).toBe(true);
   });
 
   test('before the first sample is all gaps', () =>
-    expect(createMonitor({ windowSeconds: 60 }).trend({ ...ask, metric: 'walFsyncP99' }).values).toHaveLength(5));
+    expect(createMonitor({ windowSeconds: 60 }).trend({ ...baseRequest, metric: 'walFsyncP99' }).values).toHaveLength(
+      5,
+    ));
 });
 
 test('a closed column is computed once, even when old samples are evicted', () => {
   const history = createHistory(60);
-  const asked = vi.spyOn(Moment.prototype, 'member');
-  onTestFinished(() => asked.mockRestore());
-  const trendOf = createTrends();
+  const memberSpy = vi.spyOn(Moment.prototype, 'member');
+  onTestFinished(() => memberSpy.mockRestore());
+  const getTrend = createTrends();
   const costs = Array.from({ length: 200 }, (_, second) => {
     const moment = history.push(sampleCluster(second, {}, { interval: 1 }));
-    asked.mockClear();
-    trendOf({ ...ask, columns: 3, metric: 'putsPerSecond' }, moment, 60);
-    return asked.mock.calls.length;
+    memberSpy.mockClear();
+    getTrend({ ...baseRequest, columns: 3, metric: 'putsPerSecond' }, moment, 60);
+    return memberSpy.mock.calls.length;
   });
   expect(history.oldest).toBeGreaterThan(100);
-  // The last second of a column costs as much as ever; the first one finds the columns before it.
+  // The peak cost is the same as before any eviction, because the earlier columns stay cached.
   expect(Math.max(...costs.slice(100))).toBe(Math.max(...costs.slice(10, 18)));
 });
 
@@ -154,14 +162,15 @@ test('caches past columns of all visible trends for any number of members', () =
   const members = Object.fromEntries(ids.map((id) => [id, {}]));
   const history = createHistory();
   const moment = Array.from({ length: 30 }, (_, seconds) => history.push(makeSample({ seconds, members }))).at(-1);
-  const asked = vi.spyOn(Moment.prototype, 'member');
-  onTestFinished(() => asked.mockRestore());
-  const trendOf = createTrends();
+  const memberSpy = vi.spyOn(Moment.prototype, 'member');
+  onTestFinished(() => memberSpy.mockRestore());
+  const getTrend = createTrends();
   const [first = 0, second = 0] = [1, 2].map(() => {
-    asked.mockClear();
+    memberSpy.mockClear();
     for (const id of ids)
-      for (const metric of metricIds.slice(0, 8)) trendOf({ ...ask, memberId: toMemberId(id), metric }, moment, 60);
-    return asked.mock.calls.length;
+      for (const metric of metricIds.slice(0, 8))
+        getTrend({ ...baseRequest, memberId: toMemberId(id), metric }, moment, 60);
+    return memberSpy.mock.calls.length;
   });
   expect(second).toBeLessThan(first / 2);
 });

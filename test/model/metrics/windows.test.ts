@@ -44,7 +44,7 @@ test('a window never overcounts or goes negative across restarts, suspends, cloc
           const { putsPerSecond, walFsyncP99 } = view.members[0]?.readings ?? {};
           if (putsPerSecond?.value === undefined) continue;
           const covered = putsPerSecond.windowSeconds ?? Number.NaN;
-          // Each metric has a window of its own.
+          // Each metric has its own window.
           const doneIn = (window: number) =>
             done.filter((entry) => entry.seconds > seconds - window - 1e-6).reduce((sum, entry) => sum + entry.puts, 0);
           expect(covered).toBeGreaterThan(0);

@@ -11,8 +11,8 @@ import { listPendingCommands } from './evidence.ts';
 
 const newClusterId = 'fedcba9876543210';
 
-/** Functions in place of the programs, so that the blocks touch only a temporary directory. */
-const standIns = `
+/** Shell functions that replace the programs, so that the blocks touch only a temporary directory. */
+const stubs = `
   ip() { echo found; }
   etcdoc() { echo "\\"next\\": \\"$NEXT\\""; }
   systemctl() { echo "systemctl $*" >> calls; }
@@ -44,8 +44,8 @@ function openHost(distribution: DistributionId) {
   onTestFinished(() => rmSync(cwd, { recursive: true }));
   const guides = planEveryStage(distribution, cwd);
   const run = (command: string, next = '') =>
-    spawnSync('sh', { cwd, input: `NEXT=${next}\n${standIns}\n${command}`, encoding: 'utf8' }).stdout;
-  /** Pastes a block of a stage, while a new run would plan `next`. */
+    spawnSync('sh', { cwd, input: `NEXT=${next}\n${stubs}\n${command}`, encoding: 'utf8' }).stdout;
+  /** Runs a block of a stage. The etcdoc stub reports `next` as the next stage. */
   function paste(name: string, { index = 0, stage, next }: { index?: number; stage?: StageId; next?: string } = {}) {
     const guide = guides[name] ?? expect.fail(name);
     const chosen = guide.stages?.find(({ id }) => id === stage) ?? findNextStage(guide) ?? expect.fail(name);

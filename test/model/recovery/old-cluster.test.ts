@@ -18,45 +18,48 @@ import {
 const copy = makeDataDir('a', 100, { path: '/srv/etcd-rescue' });
 const oldId = copy.wal?.clusterId ?? '';
 const work = { ageSeconds: 60, inode: 7n, copy };
-const rebuiltWith = (names: string) =>
+const makeRebuiltDataDir = (names: string) =>
   makeDataDir('a', 1, { names, database: { revision: 1_000_000_107 }, wal: { clusterId: 'e2' } });
-const local = rebuiltWith('a');
+const local = makeRebuiltDataDir('a');
 const status = { revision: 1_000_000_107n };
 const view = { ...makeViewWith({ a: { status }, b: 'gone', c: 'gone' }), clusterId: 'e2' };
-const returned = (revision: bigint, clusterId = oldId) => makeProbes({ b: { clusterId, status: { revision } } });
-const savedAt = (revision: number, ageSeconds: number) => ({
+const makeReturnedProbes = (revision: bigint, clusterId = oldId) =>
+  makeProbes({ b: { clusterId, status: { revision } } });
+const makeSavedFiles = (revision: number, ageSeconds: number) => ({
   work: { ...work, givenUp: [makeSnapshot(revision, { names: 'bc', path: '/srv/given-up.db', ageSeconds })] },
 });
-const plan = (files: Partial<RescueFiles>, probed = makeProbes()) =>
+const planRescue = (files: Partial<RescueFiles>, probed = makeProbes()) =>
   planQuorum({ work, local, ...files }, { view, probed });
 
-test.each<[string, string, ...Parameters<typeof plan>]>([
+test.each<[string, string, ...Parameters<typeof planRescue>]>([
   ['no old member runs', 'rejoin', {}],
-  ['an old member is not newer', 'fence', {}, returned(100n)],
+  ['an old member is not newer', 'fence', {}, makeReturnedProbes(100n)],
   ['an old member reveals nothing', 'fence', {}, makeProbes({ b: { status: false, error: 'timeout' } })],
-  ['an old member is newer', 'refused', {}, returned(101n)],
+  ['an old member is newer', 'refused', {}, makeReturnedProbes(101n)],
   ['a copy of an old member is newer', 'refused', { given: [makeDataDir('b', 101)] }],
-  ['another cluster has writes', 'refused', {}, returned(5n, 'f3')],
-  ['the newer data was saved', 'fence', savedAt(584, 86_400), returned(584n)],
-  ['it has moved on since it was just saved', 'fence', savedAt(584, 30), returned(590n)],
-  ['it has moved on since it was saved long ago', 'refused', savedAt(584, 86_400), returned(590n)],
-])('after the restore, %s: %s', (_, expected, ...input) => expect(getNextStage(plan(...input))).toBe(expected));
+  ['another cluster has writes', 'refused', {}, makeReturnedProbes(5n, 'f3')],
+  ['the newer data was saved', 'fence', makeSavedFiles(584, 86_400), makeReturnedProbes(584n)],
+  ['it has moved on since it was just saved', 'fence', makeSavedFiles(584, 30), makeReturnedProbes(590n)],
+  ['it has moved on since it was saved long ago', 'refused', makeSavedFiles(584, 86_400), makeReturnedProbes(590n)],
+])('after the restore, %s: %s', (_, expected, ...input) => expect(getNextStage(planRescue(...input))).toBe(expected));
 
 test('the choice has both revisions and what each way loses, also in rescue member', () => {
-  const guide = plan({}, returned(584n));
+  const guide = planRescue({}, makeReturnedProbes(584n));
   expect(guide.headline).toContain('revision 584');
   expect(guide.evidence).toEqual(['restored from revision 100', '7 revisions written since the restore']);
   expect(guide.advice).toMatchObject([
     { where: expect.stringContaining('give up 7 revisions'), command: 'etcdoc rescue quorum --undo' },
     { where: expect.stringContaining('give up 484 revisions'), command: expect.stringContaining('https://b:2379') },
   ]);
-  expect(planMember({}, { view, files: { work, local, given: [] }, probed: returned(584n) }, ['b'])).toEqual(guide);
+  expect(planMember({}, { view, files: { work, local, given: [] }, probed: makeReturnedProbes(584n) }, ['b'])).toEqual(
+    guide,
+  );
 });
 
 test('DONE says what was restored and what was given up', () => {
   const whole = { ...makeViewWith({ a: { status }, b: { status }, c: { status } }), clusterId: 'e2' };
   const hashes = { level: 'ok', summary: 'equal', byMember: new Map() } as const;
-  const guide = planQuorum({ local: rebuiltWith('abc'), ...savedAt(584, 600) }, { view: whole, hashes });
+  const guide = planQuorum({ local: makeRebuiltDataDir('abc'), ...makeSavedFiles(584, 600) }, { view: whole, hashes });
   expect(guide.result).toBe('done');
   expect(guide.evidence).toEqual([
     'restored: the data of this host at revision 100',
@@ -67,7 +70,7 @@ test('DONE says what was restored and what was given up', () => {
 
 test('rescue member stops whatever else runs on the host, but not the new member', () => {
   const c = { name: '', clientUrls: [], status: false, page: false, learner: true } as const;
-  const [, occupant] = returned(5n, 'f3');
+  const [, occupant] = makeReturnedProbes(5n, 'f3');
   const planWith = (respondingId: string) =>
     planMember({ c }, { occupant: occupant && { ...occupant, respondingId } }, ['c', 'https://c:2380']);
   expect(getNextStage(planWith(toMemberId('b')))).toBe('fence');
@@ -79,7 +82,7 @@ test.each([
   ['b waits with its old data', makeProbes({ b: { status: false, error: 'timeout' } }), 1],
 ])('a rebuild that loses quorum because %s is not forgotten', (_, probed, steps) => {
   const { result, advice = [] } = planQuorum(
-    { work, local: rebuiltWith('ab') },
+    { work, local: makeRebuiltDataDir('ab') },
     { probed: probed.with(0, makeProbes({ a: {} })[0] as never) },
   );
   expect(result).toBe('refused');
@@ -89,16 +92,16 @@ test.each([
 
 test('a voter that fails after it has rejoined gets a step', () => {
   const degraded = { ...makeViewWith({ a: { status }, b: { status }, c: 'down' }), clusterId: 'e2' };
-  expect(getNextStage(planQuorum({ work, local: rebuiltWith('abc') }, { view: degraded }))).toBe('unblock');
+  expect(getNextStage(planQuorum({ work, local: makeRebuiltDataDir('abc') }, { view: degraded }))).toBe('unblock');
 });
 
-const undo = (files: Partial<RescueFiles>, probed = makeProbes()) =>
+const planRescueUndo = (files: Partial<RescueFiles>, probed = makeProbes()) =>
   planUndo({
     ...{ view: undefined, distribution: 'systemd', connection: {}, flags: '', host, programs, probed },
     files: { given: [], ...files },
   });
 
-test.each<[string, string[], ...Parameters<typeof undo>]>([
+test.each<[string, string[], ...Parameters<typeof planRescueUndo>]>([
   ['nothing was begun', [], { local: makeDataDir('a', 100) }],
   [
     'the data was copied',
@@ -110,19 +113,21 @@ test.each<[string, string[], ...Parameters<typeof undo>]>([
   [
     'b has rejoined',
     ['Put the old data back on b', 'Put the old data back on a', 'End the rebuild'],
-    { work, local: rebuiltWith('ab') },
-    returned(1n, 'e2'),
+    { work, local: makeRebuiltDataDir('ab') },
+    makeReturnedProbes(1n, 'e2'),
   ],
 ])('the way back when %s', (_, titles, ...input) =>
-  expect(undo(...input).stages?.map(({ title }) => title) ?? []).toEqual(titles),
+  expect(planRescueUndo(...input).stages?.map(({ title }) => title) ?? []).toEqual(titles),
 );
 
 test('the way back does not start a host that had no data', () => {
   const source = makeSnapshot(100, { names: 'bc' });
-  const guide = undo({ work: { ...work, copy: undefined, source }, local });
+  const guide = planRescueUndo({ work: { ...work, copy: undefined, source }, local });
   expect(getNextStage(guide)).toBe('put-back');
   expect(listPendingCommands(guide).join()).not.toContain('systemctl start');
 });
 
 test('the last step of the way back does not run before the others', () =>
-  expect(listPendingCommands(undo({ work, local })).at(-1)).toContain(`quorum --undo | grep -q '"next": "archive"'`));
+  expect(listPendingCommands(planRescueUndo({ work, local })).at(-1)).toContain(
+    `quorum --undo | grep -q '"next": "archive"'`,
+  ));

@@ -7,7 +7,7 @@ const unstarted = { name: '', clientUrls: [], status: false, page: false } as co
 const learner = { ...unstarted, learner: true };
 const byUrl = ['c', 'https://c:2380'] as const;
 const lock = { action: 'defrag', by: 'admin', since: 0, phase: 'running' } as const;
-const lockFor = (name: string) =>
+const makeDrainLock = (name: string) =>
   ({ ...lock, action: 'drain-ready', phase: 'prepared', memberId: toMemberId(name) }) as const;
 
 function withHashes(hashes: Record<string, number>) {
@@ -32,8 +32,13 @@ test.each<[string, string, ...Parameters<typeof planMember>]>([
   ['c differs and b is down', 'refused', { b: 'down' }, withHashes({ a: 1, c: 2 })],
   ['c rejects our user', 'unknown', { c: { status: false, page: false, error: 'auth' } }],
   ['an action holds the lock', 'refused', {}, { view: { ...makeViewWith({ c: 'down' }), lock } }],
-  ['b is prepared for a reboot', 'refused', {}, { view: { ...makeViewWith({ c: 'down' }), lock: lockFor('b') } }],
-  ['c is prepared for a reboot', 'snapshot', {}, { view: { ...makeViewWith({ c: 'down' }), lock: lockFor('c') } }],
+  ['b is prepared for a reboot', 'refused', {}, { view: { ...makeViewWith({ c: 'down' }), lock: makeDrainLock('b') } }],
+  [
+    'c is prepared for a reboot',
+    'snapshot',
+    {},
+    { view: { ...makeViewWith({ c: 'down' }), lock: makeDrainLock('c') } },
+  ],
   ['the lock cannot be read', 'unknown', {}, { view: { ...makeViewWith({ c: 'down' }), lockProblem: 'unreadable' } }],
   ['nothing commits', 'refused', {}, { view: { ...makeViewWith({ c: 'down' }), commitsStalledSince: 0 } }],
   ['a is alone', 'refused', { b: 'gone', c: 'gone' }, {}, ['a']],

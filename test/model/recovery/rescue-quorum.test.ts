@@ -14,7 +14,7 @@ import {
 
 const waiting = { status: false, error: 'timeout' } as const;
 const work = { ageSeconds: 60, inode: 7n, copy: makeDataDir('a', 100, { path: '/srv/etcd-rescue' }) };
-const rebuiltAt = (revision: number, names = 'a') =>
+const makeRebuiltDataDir = (revision: number, names = 'a') =>
   makeDataDir('a', 1, { names, database: { revision }, wal: { clusterId: 'e2' } });
 const restoredOnA = { path: host.dataDir, database: { revision: 1_000_000_100 }, wal: { clusterId: 'e2' } };
 const disk = { dataBytes: 500e6, partBytes: 0 };
@@ -75,20 +75,20 @@ test.each<[string, string, ...Parameters<typeof planQuorum>]>([
   [
     '--from names other data than was restored',
     'archive',
-    { work: { ...work, source: work.copy }, local: rebuiltAt(1_000_000_100), from: makeSnapshot(50) },
+    { work: { ...work, source: work.copy }, local: makeRebuiltDataDir(1_000_000_100), from: makeSnapshot(50) },
   ],
   [
     'an older snapshot was restored on purpose',
     'start',
-    { work: { ...work, source: makeSnapshot(50) }, local: rebuiltAt(50) },
+    { work: { ...work, source: makeSnapshot(50) }, local: makeRebuiltDataDir(50) },
   ],
-  ['other data was restored', 'restore', { work, restored: rebuiltAt(1_000_000_050) }],
-  ['the data was restored', 'install', { work, restored: rebuiltAt(1_000_000_100) }],
-  ['the restored data is in place', 'start', { work, local: rebuiltAt(1_000_000_100) }],
+  ['other data was restored', 'restore', { work, restored: makeRebuiltDataDir(1_000_000_050) }],
+  ['the data was restored', 'install', { work, restored: makeRebuiltDataDir(1_000_000_100) }],
+  ['the restored data is in place', 'start', { work, local: makeRebuiltDataDir(1_000_000_100) }],
   [
     'the old cluster has quorum again before the restored member has started',
     'start',
-    { work, local: rebuiltAt(1_000_000_100) },
+    { work, local: makeRebuiltDataDir(1_000_000_100) },
     { view: makeViewWith({}) },
   ],
   [
@@ -116,8 +116,8 @@ test.each<[string, string, ...Parameters<typeof planQuorum>]>([
     { local: makeDataDir('a', 3, { names: 'a' }) },
     { backup: makeSnapshot(50, { names: 'a' }) },
   ],
-  ['etcd started empty', 'refused', { work, local: rebuiltAt(1) }],
-  ['the rebuilt cluster lost quorum too', 'archive', { work, local: rebuiltAt(1_000_000_200, 'abc') }],
+  ['etcd started empty', 'refused', { work, local: makeRebuiltDataDir(1) }],
+  ['the rebuilt cluster lost quorum too', 'archive', { work, local: makeRebuiltDataDir(1_000_000_200, 'abc') }],
 ])('%s: %s', (_, expected, ...input) => expect(getNextStage(planQuorum(...input))).toBe(expected));
 
 const getChosen = ({ sources }: RescueGuide) => sources?.find(({ isChosen }) => isChosen)?.name;
@@ -159,7 +159,7 @@ test.each([
 test('the recovery is not done while a restored alarm blocks writes', () => {
   const status = { revision: 1_000_000_100n, errors: ['memberID:1 alarm:NOSPACE '] };
   const view = { ...makeViewWith({ a: { status }, b: 'gone', c: 'gone' }), clusterId: 'e2' };
-  expect(getNextStage(planQuorum({ work, local: rebuiltAt(1_000_000_100) }, { view }))).toBe('disarm');
+  expect(getNextStage(planQuorum({ work, local: makeRebuiltDataDir(1_000_000_100) }, { view }))).toBe('disarm');
 });
 
 test('an OK names the voters and the revision, and those of the backup', () => {

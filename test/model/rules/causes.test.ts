@@ -6,7 +6,7 @@ import { createMonitor } from '../../../src/model/monitor.ts';
 import { assessCluster } from '../../../src/model/summary/verdict.ts';
 import { formatCause } from '../../../src/model/view/cause.ts';
 
-const loudness = { info: 0, warning: 1, critical: 2 } as const;
+const severityRank = { info: 0, warning: 1, critical: 2 } as const;
 const sets = rulesOptions.filter((word): word is RuleSetId => word !== 'etcdoc');
 
 test.each(
@@ -18,8 +18,8 @@ test.each(
     join(import.meta.dirname, '../../fixtures/incidents', `${incident}.ndjson.gz`),
   )) {
     const view = monitor.push(sample);
-    const worst = Math.max(0, ...view.findings.map(({ severity }) => loudness[severity]));
-    const loudest = Math.max(0, ...view.causes.map(({ severity }) => loudness[severity]));
+    const worst = Math.max(0, ...view.findings.map(({ severity }) => severityRank[severity]));
+    const loudest = Math.max(0, ...view.causes.map(({ severity }) => severityRank[severity]));
     expect(loudest, `${assessCluster(view).verdict}: ${view.causes.map(formatCause).join('; ')}`).toBeLessThanOrEqual(
       worst,
     );

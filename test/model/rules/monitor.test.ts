@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { makePage, sampleCluster } from '../samples.ts';
 
-/** A member that is down from `from` on, every `step` seconds. */
-const samples = (seconds: number, step: number, from: number) =>
+/** Samples `step` seconds apart, in which c is down from second `from` on. */
+const makeOutageSamples = (seconds: number, step: number, from: number) =>
   Array.from({ length: seconds / step + 1 }, (_, i) =>
     sampleCluster(i * step, i * step >= from ? { c: 'down' } : {}, { interval: step }),
   );
@@ -11,7 +11,7 @@ const samples = (seconds: number, step: number, from: number) =>
 describe('--rules', () => {
   test('mixin in place of the checks: pending first, firing after its 20 minutes', () => {
     const monitor = createMonitor({ windowSeconds: 60, rules: 'mixin' });
-    const views = samples(1500, 5, 60).map((sample) => monitor.push(sample));
+    const views = makeOutageSamples(1500, 5, 60).map((sample) => monitor.push(sample));
     const down = (at: number) => views[at / 5]?.findings.filter(({ check }) => check === 'member-down');
     expect(down(30)).toEqual([]);
     expect(down(90)).toMatchObject([
@@ -32,7 +32,7 @@ describe('--rules', () => {
   });
   test('lists the rules that lack data', () => {
     const monitor = createMonitor({ windowSeconds: 60, rules: 'mixin' });
-    for (const sample of samples(60, 30, 999)) monitor.push(sample);
+    for (const sample of makeOutageSamples(60, 30, 999)) monitor.push(sample);
     const texts = monitor.latest?.unmeasured?.map(({ text }) => text) ?? [];
     expect(texts).toContain('etcdGRPCRequestsSlow: no member exposes grpc_server_handling_seconds_bucket');
     expect(texts).toContain('etcdHighFsyncDurations: needs 14m00s more history');

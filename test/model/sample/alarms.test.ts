@@ -51,8 +51,8 @@ describe('while an alarm is active', () => {
     ['alarm:NOSPACE', 'NO WRITES', /^No writes\. Reads and deletes still work\.$/],
     ['alarm:3 ', 'AT RISK', /^Whether writes work is unknown\.$/],
   ])('%s: no message claims that writes work', (error, badge, effect) => {
-    const told = withAlarms(error);
-    const view = evaluateSamples([sampleCluster(0, { a: told, b: told, c: told })]);
+    const alarmed = withAlarms(error);
+    const view = evaluateSamples([sampleCluster(0, { a: alarmed, b: alarmed, c: alarmed })]);
     expect(getDiagnosis(view)).toMatchObject({
       badge: { label: badge, level: 'critical' },
       effect: expect.stringMatching(effect),
@@ -76,17 +76,17 @@ describe('while an alarm is active', () => {
     ['3.4.19', /etcd 3\.4\.19 rejects Kubernetes/],
     ['3.5.7', /reads and deletes still work/],
     ['3.4.20', /reads and deletes still work/],
-  ])('a full database of %s says which deletes work', (version, says) => {
+  ])('a full database of %s says which deletes work', (version, expectedText) => {
     const view = evaluateSamples([sampleCluster(0, { b: { status: { version, errors: ['alarm:NOSPACE'] } } })]);
-    expect(view.findings.find(({ check }) => check === 'alarm-nospace')?.text).toMatch(says);
-    expect(getDiagnosis(view).effect).toMatch(new RegExp(says, 'i'));
+    expect(view.findings.find(({ check }) => check === 'alarm-nospace')?.text).toMatch(expectedText);
+    expect(getDiagnosis(view).effect).toMatch(new RegExp(expectedText, 'i'));
   });
 });
 
 describe('without Status', () => {
   const raised = 'etcd_debugging_server_alarms{alarm_type="NOSPACE",server_id="8e9e05c521646942"}';
-  const ended = 'etcd_debugging_server_alarms{alarm_type="CORRUPT",server_id="0"}';
-  const page = makePage(100, { [raised]: 1, [ended]: 0 });
+  const hasCleared = 'etcd_debugging_server_alarms{alarm_type="CORRUPT",server_id="0"}';
+  const page = makePage(100, { [raised]: 1, [hasCleared]: 0 });
 
   test('uses the alarms from the metrics', () => {
     const sample = makeSample({
@@ -98,14 +98,14 @@ describe('without Status', () => {
   });
 
   test('an alert persists while the state of its alarm is unknown', () => {
-    const told = { page: makePage(0), status: { errors: ['alarm:NOSPACE'] } };
+    const alarmed = { page: makePage(0), status: { errors: ['alarm:NOSPACE'] } };
     const silent = { page: makePage(0), status: false, error: 'auth' } as const;
     const at = (seconds: number, plan: MemberPlan) => sampleCluster(seconds, { a: plan, b: plan, c: plan });
-    const ended = (...samples: Parameters<typeof evaluateSamples>[0]) =>
+    const hasCleared = (...samples: Parameters<typeof evaluateSamples>[0]) =>
       evaluateSamples(samples).alerts.find(({ check }) => check === 'alarm-nospace')?.clearedAt !== undefined;
     const later = [2, 4, 40, 80];
-    expect(ended(at(0, told), ...later.map((seconds) => at(seconds, silent)))).toBe(false);
-    expect(ended(at(0, told), ...later.map((seconds) => at(seconds, { page: makePage(0) })))).toBe(true);
+    expect(hasCleared(at(0, alarmed), ...later.map((seconds) => at(seconds, silent)))).toBe(false);
+    expect(hasCleared(at(0, alarmed), ...later.map((seconds) => at(seconds, { page: makePage(0) })))).toBe(true);
   });
 
   test('except when a member reports alarms in Status, as one restored from a snapshot missed the disarm', () => {

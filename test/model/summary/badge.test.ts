@@ -8,8 +8,8 @@ import { scenarios } from '../../ui/scenarios.ts';
 import { makeSample, sampleCluster } from '../samples.ts';
 import { makeClusterView } from '../views.ts';
 
-const scenario = (name: string): ClusterView => scenarios[name] ?? makeClusterView([]);
-const told = (view: ClusterView) => {
+const getScenario = (name: string): ClusterView => scenarios[name] ?? makeClusterView([]);
+const formatBadge = (view: ClusterView) => {
   const { label, level, reason } = getBadge(view);
   return [label, level, ...(reason === undefined ? [] : [reason])].join(', ');
 };
@@ -22,22 +22,22 @@ describe('real clusters', () => {
     ['nospace', 14, 'NO WRITES, critical, database full'],
   ])('%s after %i s: %s', async (recording, seconds, badge) => {
     const { latest } = await replayUntil(recording, seconds);
-    expect(latest && told(latest)).toBe(badge);
+    expect(latest && formatBadge(latest)).toBe(badge);
   });
 });
 
 describe('shows the worst state', () => {
-  const full = scenario('nospace');
+  const full = getScenario('nospace');
   const corrupt = full.alarms.map((alarm) => ({ ...alarm, type: 'CORRUPT' as const }));
 
   test.each<[string, ClusterView, string]>([
-    ['one voter that is well', scenario('healthy-1'), 'HEALTHY, ok'],
-    ['a slow disk', scenario('slow-disk'), 'DEGRADED, warning'],
+    ['one voter that is well', getScenario('healthy-1'), 'HEALTHY, ok'],
+    ['a slow disk', getScenario('slow-disk'), 'DEGRADED, warning'],
     ['an alarm CORRUPT', { ...full, alarms: corrupt }, 'NO WRITES, critical, members disagree on data'],
     ['both alarms', { ...full, alarms: [...full.alarms, ...corrupt] }, 'NO WRITES, critical, members disagree on data'],
     [
       'a full database without quorum',
-      { ...scenario('quorum-lost'), alarms: full.alarms },
+      { ...getScenario('quorum-lost'), alarms: full.alarms },
       'NO WRITES, critical, no quorum',
     ],
     [
@@ -45,14 +45,14 @@ describe('shows the worst state', () => {
       { ...full, members: full.members.map((one) => ({ ...one, access: 'down' })) },
       'NO ANSWER, critical',
     ],
-  ])('%s', (_, view, badge) => expect(told(view)).toBe(badge));
+  ])('%s', (_, view, badge) => expect(formatBadge(view)).toBe(badge));
 
   test('all members respond without a leader, before it counts as quorum loss', () => {
     const status = { leaderId: undefined, errors: ['etcdserver: no leader'] };
     const members = { a: { status }, b: { status }, c: { status } };
     const view = createMonitor({ windowSeconds: 60 }).push(makeSample({ seconds: 0, members }));
     expect(view.quorum.state).toBe('unknown');
-    expect(told(view)).toBe('NO WRITES, critical, no leader');
+    expect(formatBadge(view)).toBe('NO WRITES, critical, no leader');
     expect(getBadge({ ...view, clusterId: undefined }).label).not.toBe('NO WRITES');
   });
 });

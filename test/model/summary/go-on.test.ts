@@ -11,7 +11,7 @@ const threeReboots = {
   c: { cordoned: 18, down: 20, back: 22 },
 };
 
-/** The diagnosis when the last node is back but still cordoned, with the members that change in the last sample. */
+/** The diagnosis when the last node is back but still cordoned. `changes` applies to the last sample only. */
 function diagnoseLastStep(changes: Readonly<Record<string, MemberPlan>>) {
   const samples = simulateReboots(24, threeReboots);
   const changed = samples.slice(-1).map((sample) => ({

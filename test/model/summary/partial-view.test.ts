@@ -16,7 +16,7 @@ const listEffects = (view: ClusterView): string =>
   [getDiagnosis(view).effect, ...view.causes.map(({ effect }) => effect)].join(' ');
 
 describe('a learner', () => {
-  const rejecting = (seconds: number) =>
+  const makeRejectingPage = (seconds: number) =>
     makePage(seconds, {
       'grpc_server_handled_total{grpc_code="Unavailable",grpc_method="Put",grpc_type="unary"}': 5 * seconds,
     });
@@ -33,7 +33,9 @@ describe('a learner', () => {
     ['just after its promotion', 18, 'info'],
     ['unlike a voter', 0, 'critical'],
   ])('rejects requests without an alert, %s', (_, promotedAt, severity) => {
-    const view = simulateView(20, (seconds) => ({ c: { learner: seconds < promotedAt, page: rejecting(seconds) } }));
+    const view = simulateView(20, (seconds) => ({
+      c: { learner: seconds < promotedAt, page: makeRejectingPage(seconds) },
+    }));
     expect(view.findings.find(({ check }) => check === 'grpc-failed')?.severity).toBe(severity);
   });
 });

@@ -3,7 +3,7 @@ import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { makeSlowPage, simulateView } from '../causes/views.ts';
 import { makePage } from '../samples.ts';
 
-/** The diagnosis while b reboots and the disk of c takes this long for an fsync. */
+/** The diagnosis while b reboots and an fsync on c takes `fsyncSeconds`. */
 function diagnoseReboot(fsyncSeconds?: number) {
   const view = simulateView(40, (at) => ({
     b: { node: { cordoned: at >= 10 }, ...(at >= 20 && { status: false, page: false, error: 'refused' }) },

@@ -21,14 +21,14 @@ test('an empty cluster has a line', () => {
 });
 
 test('a metrics page alone shows that a leader exists, but not which one or the member count', () => {
-  const viewOf = (hasLeader: number) => {
-    const told = makeSample({ seconds: 0, members: { a: { page: { etcd_server_has_leader: hasLeader } } } });
-    const members = told.members.map((member) => ({ ...member, status: undefined }));
-    return createMonitor({ windowSeconds: 60 }).push({ ...told, clusterId: undefined, members });
+  const makeLeaderView = (hasLeader: number) => {
+    const sample = makeSample({ seconds: 0, members: { a: { page: { etcd_server_has_leader: hasLeader } } } });
+    const members = sample.members.map((member) => ({ ...member, status: undefined }));
+    return createMonitor({ windowSeconds: 60 }).push({ ...sample, clusterId: undefined, members });
   };
-  expect(formatStatusLine(viewOf(1))).toBe('etcd 1/? OK L=?');
-  expect(viewOf(1).members[0]).toMatchObject({ health: 'ok', problem: 'only its metrics are queried' });
-  expect(formatStatusLine(viewOf(0))).toContain(' no-leader');
+  expect(formatStatusLine(makeLeaderView(1))).toBe('etcd 1/? OK L=?');
+  expect(makeLeaderView(1).members[0]).toMatchObject({ health: 'ok', problem: 'only its metrics are queried' });
+  expect(formatStatusLine(makeLeaderView(0))).toContain(' no-leader');
 });
 
 test('reports a lack of responses', () => {
@@ -40,11 +40,11 @@ test('shows the likeliest cause and its subject unless the line already covers i
   const view = scenarios['slow-disk'] ?? makeClusterView([]);
   const [cause] = view.causes;
   if (!cause) throw new Error('the scenario has a cause');
-  const lineWith = (...causes: (typeof cause)[]) => formatStatusLine({ ...view, causes });
-  expect(lineWith({ ...cause, confidence: 'low' })).toMatch(/ slow disk\? cp-3$/);
-  expect(lineWith({ ...cause, cause: 'slow-network', subject: 'cluster', subjectName: 'cluster' })).toMatch(
+  const formatWithCauses = (...causes: (typeof cause)[]) => formatStatusLine({ ...view, causes });
+  expect(formatWithCauses({ ...cause, confidence: 'low' })).toMatch(/ slow disk\? cp-3$/);
+  expect(formatWithCauses({ ...cause, cause: 'slow-network', subject: 'cluster', subjectName: 'cluster' })).toMatch(
     / 2 warn slow network$/,
   );
-  expect(lineWith({ ...cause, cause: 'quorum-lost' }, cause)).toMatch(/ 2 warn$/);
-  expect(lineWith({ ...cause, severity: 'info' })).toMatch(/ 2 warn$/);
+  expect(formatWithCauses({ ...cause, cause: 'quorum-lost' }, cause)).toMatch(/ 2 warn$/);
+  expect(formatWithCauses({ ...cause, severity: 'info' })).toMatch(/ 2 warn$/);
 });

@@ -13,8 +13,8 @@ import { withDefaultNames } from '../causes/troubles/same-name.ts';
 import { makeSlowPage, makeView, planAll, simulateSamples, simulateView } from '../causes/views.ts';
 import { makePage, toMemberId } from '../samples.ts';
 
-/** The words of line 1, each once for as long as it stood. */
-function wordsOf(samples: readonly ClusterSample[]): string[] {
+/** The badge label after each sample, without consecutive duplicates. */
+function listBadgeChanges(samples: readonly ClusterSample[]): string[] {
   const monitor = createMonitor({ windowSeconds: 60 });
   const words = samples.map((sample) => getDiagnosis(monitor.push(sample)).badge.label);
   return words.filter((word, at) => word !== words[at - 1]);
@@ -25,12 +25,12 @@ describe('findings clear when the problem ends', () => {
     const file = join(import.meta.dirname, '../../fixtures/writers/runaway-flaps.ndjson.gz');
     const samples: ClusterSample[] = [];
     for await (const sample of readSamples(file)) samples.push(sample);
-    expect(wordsOf(samples)).toEqual(['HEALTHY', 'DEGRADED', 'HEALTHY']);
+    expect(listBadgeChanges(samples)).toEqual(['HEALTHY', 'DEGRADED', 'HEALTHY']);
   });
   const slowDisk = (isMissing: (at: number) => boolean) =>
     simulateSamples(60, (at) => ({ b: { page: !isMissing(at) && makeSlowPage(at, 0.016, 0.004) } }));
   test('a slow disk whose metrics are missing for a moment', () => {
-    expect(wordsOf(slowDisk((at) => at === 30 || at === 32))).toEqual(['HEALTHY', 'DEGRADED']);
+    expect(listBadgeChanges(slowDisk((at) => at === 30 || at === 32))).toEqual(['HEALTHY', 'DEGRADED']);
   });
   test('a finding that stays unmeasurable is no longer asserted', () => {
     expect(makeView(slowDisk((at) => at >= 30)).findings.map(({ check }) => check)).toEqual(['metrics-unavailable']);
@@ -39,21 +39,21 @@ describe('findings clear when the problem ends', () => {
 
 test('four manual restarts 30 seconds apart are not a crash loop', async () => {
   const monitor = createMonitor({ windowSeconds: 60 });
-  const said = new Set<string>();
+  const reported = new Set<string>();
   for await (const sample of readSamples(
     join(import.meta.dirname, '../../fixtures/kubernetes/maintenance-hour.ndjson.gz'),
   )) {
     const second = (sample.at - (monitor.sampleAt(0)?.at ?? sample.at)) / 1000;
     if (second > 2650) break;
-    if (second === 0 || second > 2200) said.add(getDiagnosis(monitor.push(sample)).headline);
+    if (second === 0 || second > 2200) reported.add(getDiagnosis(monitor.push(sample)).headline);
   }
-  expect([...said]).toContain('cp-1 is unreachable: restarting or failed.');
-  expect([...said].join()).not.toContain('keeps restarting');
+  expect([...reported]).toContain('cp-1 is unreachable: restarting or failed.');
+  expect([...reported].join()).not.toContain('keeps restarting');
 });
 
 describe('the start time', () => {
   const full = { errors: [`memberID:${BigInt(`0x${toMemberId('b')}`)} alarm:NOSPACE `] };
-  const fullFrom = (from: number) =>
+  const simulateFullDatabase = (from: number) =>
     simulateView(
       30,
       planAll((at) => ({ page: makePage(at), status: at >= from ? full : {} })),
@@ -63,13 +63,13 @@ describe('the start time', () => {
       ({ kind, subjectName }) => kind === 'OK' && subjectName === 'c',
     )?.text;
   test('is unknown for a preexisting problem', () => {
-    expect(getDiagnosis(fullFrom(0)).effect).toMatch(/^No writes for at least 30s\. /);
-    expect(fullFrom(0).timeline?.find(({ kind }) => kind === 'incident')?.preexisting).toBe(true);
+    expect(getDiagnosis(simulateFullDatabase(0)).effect).toMatch(/^No writes for at least 30s\. /);
+    expect(simulateFullDatabase(0).timeline?.find(({ kind }) => kind === 'incident')?.preexisting).toBe(true);
     expect(endOfAbsence(0, 20)).toBe('reachable again after at least 20s');
   });
   test('is known for a problem that began later', () => {
-    expect(getDiagnosis(fullFrom(10)).effect).toMatch(/^No writes since \d\d:\d\d:10 \(20s\)\. /);
-    expect(fullFrom(10).timeline?.find(({ kind }) => kind === 'incident')?.preexisting).toBeUndefined();
+    expect(getDiagnosis(simulateFullDatabase(10)).effect).toMatch(/^No writes since \d\d:\d\d:10 \(20s\)\. /);
+    expect(simulateFullDatabase(10).timeline?.find(({ kind }) => kind === 'incident')?.preexisting).toBeUndefined();
     expect(endOfAbsence(2, 20)).toBe('reachable again after 18s');
   });
 });

@@ -6,7 +6,7 @@ import { assessCluster } from '../../../src/model/summary/verdict.ts';
 import { simulateView } from '../causes/views.ts';
 
 const incidents = join(import.meta.dirname, '../../fixtures/incidents');
-const mildness = { unhealthy: 0, degraded: 1, healthy: 2, unknown: 0 } as const;
+const verdictRank = { unhealthy: 0, degraded: 1, healthy: 2, unknown: 0 } as const;
 const allowed = { critical: 0, warning: 1, info: 2 } as const;
 
 test.each(['furious-client', 'large-reads', 'one-way-partition'].map((name) => `${name}.ndjson.gz`))(
@@ -17,7 +17,7 @@ test.each(['furious-client', 'large-reads', 'one-way-partition'].map((name) => `
       const view = monitor.push(sample);
       const { verdict, exitCode } = assessCluster(view, 'warning');
       for (const { cause, severity } of view.causes) {
-        expect(mildness[verdict], `${verdict} beside ${severity} ${cause}`).toBeLessThanOrEqual(allowed[severity]);
+        expect(verdictRank[verdict], `${verdict} beside ${severity} ${cause}`).toBeLessThanOrEqual(allowed[severity]);
         if (severity !== 'info') expect(exitCode).toBe(view.members.some(({ access }) => access !== 'down') ? 1 : 3);
       }
     }

@@ -5,7 +5,7 @@ import { makePage, startTimeMs } from '../samples.ts';
 import { expectConsistentDurations } from './durations.ts';
 import { listTimeline } from './replay-timeline.ts';
 
-/** Each entry as "FROM-TO text", in seconds. Every view on the way must follow the rule. */
+/** Formats each entry as "FROM-TO text", in seconds. Also asserts that the durations are consistent in every view. */
 function listEntries(seconds: number, plans: MemberPlans): string[] {
   const monitor = createMonitor({ windowSeconds: 60 });
   for (const sample of simulateSamples(seconds, plans)) expectConsistentDurations(monitor.push(sample));
@@ -14,7 +14,7 @@ function listEntries(seconds: number, plans: MemberPlans): string[] {
 }
 
 /** Each member is down in its ranges of seconds. Without a majority, the others see no leader. */
-const downDuring =
+const planOutages =
   (ranges: Readonly<Record<string, readonly (readonly [number, number])[]>>): MemberPlans =>
   (at) => {
     const names = Object.keys(ranges);
@@ -25,7 +25,7 @@ const downDuring =
   };
 
 test('a quorum loss has its own start and duration, and the longer downtime is named separately', () => {
-  const plans = downDuring({ a: [], b: [[10, 130]], c: [[40, 100]] });
+  const plans = planOutages({ a: [], b: [[10, 130]], c: [[40, 100]] });
   expect(listEntries(70, plans)).toEqual([
     expect.stringMatching(/^40- quorum lost: b and c down, no writes, b down since [\d:]+10$/),
   ]);
@@ -37,8 +37,8 @@ test('a quorum loss has its own start and duration, and the longer downtime is n
 });
 
 test('the time between two quorum losses is not counted', () => {
-  const twice = (second: number) =>
-    downDuring({
+  const planTwoOutages = (second: number) =>
+    planOutages({
       a: [],
       b: [[10, 130]],
       c: [
@@ -46,23 +46,23 @@ test('the time between two quorum losses is not counted', () => {
         [second, second + 10],
       ],
     });
-  expect(listEntries(140, twice(50))).toEqual([
+  expect(listEntries(140, planTwoOutages(50))).toEqual([
     expect.stringMatching(/^20-60 quorum lost 2 times, 20s in total; b down 2m00s/),
   ]);
-  expect(listEntries(140, twice(100)).map((line) => line.split(';')[0])).toEqual([
+  expect(listEntries(140, planTwoOutages(100)).map((line) => line.split(';')[0])).toEqual([
     '20-30 quorum lost for 10s',
     '100-110 quorum lost for 10s',
   ]);
 });
 
 test('an unreachable cluster does not inherit the downtime of one member', () => {
-  const plans = downDuring({ a: [[60, 80]], b: [[10, 80]], c: [[60, 80]] });
+  const plans = planOutages({ a: [[60, 80]], b: [[10, 80]], c: [[60, 80]] });
   expect(listEntries(70, plans)).toEqual([expect.stringMatching(/^60- cluster unreachable: b down since/)]);
   expect(listEntries(90, plans)).toEqual(['60-80 cluster unreachable for 20s; b down 1m10s']);
 });
 
 test('two of five members each have their own downtime', () => {
-  const plans = downDuring({ a: [], b: [[10, 70]], c: [[40, 90]], d: [], e: [] });
+  const plans = planOutages({ a: [], b: [[10, 70]], c: [[40, 90]], d: [], e: [] });
   expect(listEntries(60, plans)).toEqual([expect.stringMatching(/^40- b and c down: b down since/)]);
   expect(listEntries(80, plans)).toEqual([expect.stringMatching(/^40- c down/)]);
   expect(listEntries(100, plans)).toEqual(['10-90 downtime of b and c: b down 1m00s, c down 50s, writes continued']);

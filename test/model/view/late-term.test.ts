@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { evaluateSamples } from '../checks/check-findings.ts';
 import { sampleCluster, toMemberId } from '../samples.ts';
 
-/** How many changes are counted when all members report these leaders and terms, one after the other. */
-function changesOf(...reports: readonly (readonly [leader: string, term: bigint])[]): number {
+/** The number of leader changes counted when all members report these leaders and terms in sequence. */
+function countLeaderChanges(...reports: readonly (readonly [leader: string, term: bigint])[]): number {
   const samples = reports.map(([leader, term], at) => {
     const plan = { status: { leaderId: toMemberId(leader), term } };
     return sampleCluster(2 * at, { a: plan, b: plan, c: plan });
@@ -12,10 +12,10 @@ function changesOf(...reports: readonly (readonly [leader: string, term: bigint]
 }
 
 test('a new leader whose term arrives a sample later is one change', () => {
-  expect(changesOf(['a', 2n], ['b', 2n], ['b', 3n])).toBe(1);
+  expect(countLeaderChanges(['a', 2n], ['b', 2n], ['b', 3n])).toBe(1);
 });
 
 test('re-electing the same leader counts as a separate change', () => {
-  expect(changesOf(['a', 2n], ['b', 3n], ['b', 4n])).toBe(2);
-  expect(changesOf(['a', 2n], ['b', 2n], ['b', 3n], ['b', 4n])).toBe(2);
+  expect(countLeaderChanges(['a', 2n], ['b', 3n], ['b', 4n])).toBe(2);
+  expect(countLeaderChanges(['a', 2n], ['b', 2n], ['b', 3n], ['b', 4n])).toBe(2);
 });

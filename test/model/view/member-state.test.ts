@@ -8,16 +8,16 @@ import { buildSample, buildSamples, buildView, type Cluster, listDrainable } fro
 import { toMemberId } from '../samples.ts';
 
 const findState = (view: ClusterView) => view.members.find(({ id }) => id === toMemberId('c'))?.state;
-const degraded = (issue: string) => ({ kind: 'degraded', issues: expect.arrayContaining([issue]) });
+const matchDegraded = (issue: string) => ({ kind: 'degraded', issues: expect.arrayContaining([issue]) });
 const gone = { status: false, page: false } as const;
 
 test.each<[Cluster[string], object]>([
   ['healthy', { kind: 'up' }],
-  ['slow', degraded('slow')],
-  ['lagging', degraded('lagging')],
-  ['defragmenting', degraded('defragmenting')],
-  ['leaderless', degraded('no-leader')],
-  ['receivingSnapshot', degraded('snapshot-transfer')],
+  ['slow', matchDegraded('slow')],
+  ['lagging', matchDegraded('lagging')],
+  ['defragmenting', matchDegraded('defragmenting')],
+  ['leaderless', matchDegraded('no-leader')],
+  ['receivingSnapshot', matchDegraded('snapshot-transfer')],
   ['stopping', { kind: 'stopping' }],
   ['crashed', { kind: 'down' }],
   ['poweredOff', { kind: 'down' }],
@@ -45,7 +45,7 @@ describe('divergence', () => {
 
   test.each([899n, 901n, 600n])('revision %i against 900 at the same index is critical', (revision) => {
     const view = buildView(withStatus(() => ({ revision })));
-    expect(findState(view)).toEqual(degraded('diverged'));
+    expect(findState(view)).toEqual(matchDegraded('diverged'));
     expect([assessCluster(view).exitCode, view.quorum.healthy, listDrainable(view)]).toEqual([1, 2, ['c']]);
     expect(view.causes[0]).toMatchObject({ cause: 'data-differs', subjectName: 'c', severity: 'critical' });
   });

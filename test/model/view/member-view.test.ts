@@ -12,21 +12,21 @@ import {
   toMemberId,
 } from '../samples.ts';
 
-const viewOf = (samples: readonly ClusterSample[]) => {
+const buildView = (samples: readonly ClusterSample[]) => {
   const monitor = createMonitor({ windowSeconds: 60 });
   for (const sample of samples) monitor.push(sample);
   if (!monitor.latest) throw new Error('no view');
   return monitor.latest;
 };
-const memberC = (plan: MemberPlan | 'down' | 'hung', seconds: readonly number[] = [0]) => {
-  const member = viewOf(seconds.map((at) => sampleCluster(at, { c: plan }))).members.find(
+const buildMemberC = (plan: MemberPlan | 'down' | 'hung', seconds: readonly number[] = [0]) => {
+  const member = buildView(seconds.map((at) => sampleCluster(at, { c: plan }))).members.find(
     ({ id }) => id === toMemberId('c'),
   );
   if (!member) throw new Error('no member c');
   return member;
 };
-const paged = (over: Page): MemberPlan => ({ page: makePage(0, over) });
-const alarm = (name: string, type: string) => `memberID:${BigInt(`0x${toMemberId(name)}`)} alarm:${type} `;
+const withPage = (over: Page): MemberPlan => ({ page: makePage(0, over) });
+const formatAlarm = (name: string, type: string) => `memberID:${BigInt(`0x${toMemberId(name)}`)} alarm:${type} `;
 
 describe('health', () => {
   test.each<[string, MemberPlan | 'down' | 'hung', string, string]>([
@@ -34,18 +34,23 @@ describe('health', () => {
     ['refusing', 'down', 'DOWN', 'critical'],
     ['silent', 'hung', 'HUNG', 'critical'],
     ['never started', { name: '', clientUrls: [], status: false, page: false }, 'UNSTARTED', 'warning'],
-    ['corrupt', { status: { errors: [alarm('c', 'CORRUPT'), alarm('c', 'NOSPACE')] } }, 'CORRUPT', 'critical'],
-    ['out of space', { status: { errors: [alarm('c', 'NOSPACE')] } }, 'NOSPACE', 'critical'],
-    ["not at fault for another's alarm", { status: { errors: [alarm('b', 'NOSPACE')] } }, 'ok', 'ok'],
+    [
+      'corrupt',
+      { status: { errors: [formatAlarm('c', 'CORRUPT'), formatAlarm('c', 'NOSPACE')] } },
+      'CORRUPT',
+      'critical',
+    ],
+    ['out of space', { status: { errors: [formatAlarm('c', 'NOSPACE')] } }, 'NOSPACE', 'critical'],
+    ["not at fault for another's alarm", { status: { errors: [formatAlarm('b', 'NOSPACE')] } }, 'ok', 'ok'],
     ['leaderless', { status: { leaderId: undefined, errors: ['etcdserver: no leader'] } }, 'NOLEADER', 'critical'],
     [
       'defragmenting, Status blocked',
-      { status: false, error: 'timeout', ...paged({ etcd_disk_defrag_inflight: 1 }) },
+      { status: false, error: 'timeout', ...withPage({ etcd_disk_defrag_inflight: 1 }) },
       'DEFRAG',
       'warning',
     ],
     ['far behind', { status: { raftIndex: 1000n, appliedIndex: 200n } }, 'LAG', 'warning'],
-    ['near its quota', paged({ etcd_server_quota_backend_bytes: 21_000_000 }), 'WARN', 'critical'],
+    ['near its quota', withPage({ etcd_server_quota_backend_bytes: 21_000_000 }), 'WARN', 'critical'],
     ['without gRPC', { status: false, error: 'rpc', page: makePage(0) }, 'WARN', 'warning'],
     ['of which Status is refused', { status: false, error: 'auth', page: makePage(0) }, 'UNKNOWN', 'unknown'],
     ['without metrics', { page: false }, 'NOMETRICS', 'unknown'],
@@ -55,13 +60,13 @@ describe('health', () => {
       'UNKNOWN',
       'unknown',
     ],
-  ])('%s', (_, plan, health, level) => expect(memberC(plan)).toMatchObject({ health, level }));
+  ])('%s', (_, plan, health, level) => expect(buildMemberC(plan)).toMatchObject({ health, level }));
 
   test("is slow when the member's own disk is slow", () => {
     const slow = (seconds: number) => ({
       etcd_disk_wal_fsync_duration_seconds: { 0.016: 0, 0.064: seconds * 50, Infinity: 0 },
     });
-    const view = viewOf([0, 2].map((at) => sampleCluster(at, { c: { page: makePage(at, slow(at)) } })));
+    const view = buildView([0, 2].map((at) => sampleCluster(at, { c: { page: makePage(at, slow(at)) } })));
     expect(view.members.map(({ health }) => health)).toEqual(['ok', 'ok', 'SLOW']);
     expect(view.findings).toMatchObject([
       { check: 'wal-fsync-p99', subjectName: 'c', threshold: 0.01, text: 'WAL fsync p99 64 ms > 10 ms' },
@@ -71,20 +76,20 @@ describe('health', () => {
 
 describe('the problem text', () => {
   test('says why a member is down', () => {
-    expect(memberC('down').problem).toBe('unreachable: connect ECONNREFUSED 10.0.0.1:2379');
-    expect(memberC('hung').problem).toBe(
+    expect(buildMemberC('down').problem).toBe('unreachable: connect ECONNREFUSED 10.0.0.1:2379');
+    expect(buildMemberC('hung').problem).toBe(
       'not responding: its host is off or cut off, or etcd is frozen, starved of CPU or waiting for its disk (timeout after 2s)',
     );
-    expect(memberC({ status: false, error: 'timeout', page: makePage(0) }).problem).toBe(
+    expect(buildMemberC({ status: false, error: 'timeout', page: makePage(0) }).problem).toBe(
       'not responding: it still serves metrics, so it is overloaded or waiting for its disk (timeout after 2s)',
     );
   });
   test('says what is missing and how to get it', () => {
-    const { problem, access } = memberC({ page: false });
+    const { problem, access } = buildMemberC({ page: false });
     expect(access).toBe('api-only');
     expect(problem).toMatch(/no metrics \(connect ECONNREFUSED .*--listen-metrics-urls.*etcd-expose-metrics: true/);
   });
-  test('is absent for a healthy member', () => expect(memberC({}).problem).toBeUndefined());
+  test('is absent for a healthy member', () => expect(buildMemberC({}).problem).toBeUndefined());
 });
 
 test.each<[ErrorKind, string]>([
@@ -94,12 +99,12 @@ test.each<[ErrorKind, string]>([
   ['tls', 'DOWN'],
   ['timeout', 'HUNG'],
 ])('a Status call that fails with %s is %s', (error, health) =>
-  expect(memberC({ status: false, page: false, error }).health).toBe(health),
+  expect(buildMemberC({ status: false, page: false, error }).health).toBe(health),
 );
 
 describe('roles', () => {
   const roles = (over: Parameters<typeof sampleCluster>[1]) =>
-    viewOf([sampleCluster(0, over)]).members.map(({ role }) => role);
+    buildView([sampleCluster(0, over)]).members.map(({ role }) => role);
   test('are distinguished', () =>
     expect(
       roles({ c: 'down', d: { learner: true }, e: { name: '', clientUrls: [], status: false, page: false } }),
@@ -107,17 +112,17 @@ describe('roles', () => {
   test("follow the member's self-reported learner status", () =>
     expect(roles({ c: { learner: true, status: { learner: false } } })).toEqual(['leader', 'follower', 'follower']));
   test('an unnamed member is shown by its id', () =>
-    expect(viewOf([sampleCluster(0, { c: { name: '' } })]).members[2]?.label).toBe('8e9e05c5'));
+    expect(buildView([sampleCluster(0, { c: { name: '' } })]).members[2]?.label).toBe('8e9e05c5'));
 });
 
 describe('age', () => {
   const down = { c: 'down' } as const;
   test('counts from the last response', () => {
-    const view = viewOf([sampleCluster(0), sampleCluster(2), sampleCluster(4, down), sampleCluster(6, down)]);
+    const view = buildView([sampleCluster(0), sampleCluster(2), sampleCluster(4, down), sampleCluster(6, down)]);
     expect(view.members.map(({ ageSeconds }) => ageSeconds)).toEqual([0, 0, 4]);
   });
   test('is unknown for a member that never responded', () =>
-    expect(viewOf([sampleCluster(0, down), sampleCluster(2, down)]).members[2]?.ageSeconds).toBeUndefined());
+    expect(buildView([sampleCluster(0, down), sampleCluster(2, down)]).members[2]?.ageSeconds).toBeUndefined());
 });
 
 describe('freshness', () => {
@@ -136,14 +141,14 @@ describe('freshness', () => {
   });
   test('does not wait for a member that never started', () =>
     expect(
-      viewOf([sampleCluster(0, { d: { name: '', clientUrls: [], status: false, page: false } })]).freshness.state,
+      buildView([sampleCluster(0, { d: { name: '', clientUrls: [], status: false, page: false } })]).freshness.state,
     ).toBe('complete'));
 });
 
 describe('alarms', () => {
-  const errors = [alarm('b', 'NOSPACE'), alarm('c', 'NOSPACE')];
+  const errors = [formatAlarm('b', 'NOSPACE'), formatAlarm('c', 'NOSPACE')];
   test('are listed once per member though each member repeats them', () => {
-    const view = viewOf([
+    const view = buildView([
       sampleCluster(0, { a: { status: { errors } }, b: { status: { errors } }, c: { status: { errors } } }),
     ]);
     expect(view.alarms).toEqual([
@@ -157,22 +162,22 @@ describe('alarms', () => {
   });
   test('are read with and without the trailing space, several in one text, and beyond 2^63', () => {
     const text = 'memberID:18446744073709551615 alarm:CORRUPT memberID:5 alarm:NOSPACE';
-    expect(viewOf([sampleCluster(0, { a: { status: { errors: [text] } } })]).alarms).toEqual([
+    expect(buildView([sampleCluster(0, { a: { status: { errors: [text] } } })]).alarms).toEqual([
       { memberId: '5', memberName: '5', type: 'NOSPACE' },
       { memberId: 'ffffffffffffffff', memberName: 'ffffffff', type: 'CORRUPT' },
     ]);
   });
   test('are sorted by name, regardless of the reported order', () => {
-    const told = ['b', 'c', 'a'].map((name) => alarm(name, 'NOSPACE'));
-    const namesOf = (errors: readonly string[]) => {
-      const view = viewOf([sampleCluster(0, { a: { name: 'cp-10', status: { errors } }, b: { name: 'cp-9' } })]);
+    const alarmErrors = ['b', 'c', 'a'].map((name) => formatAlarm(name, 'NOSPACE'));
+    const listAlarmNames = (errors: readonly string[]) => {
+      const view = buildView([sampleCluster(0, { a: { name: 'cp-10', status: { errors } }, b: { name: 'cp-9' } })]);
       return [view.alarms.map(({ memberName }) => memberName).join(' '), view.findings[0]?.text];
     };
-    expect(namesOf(told)).toEqual(namesOf(told.toReversed()));
-    expect(namesOf(told)).toEqual(['c cp-9 cp-10', expect.stringContaining('raised by c, cp-9, cp-10:')]);
+    expect(listAlarmNames(alarmErrors)).toEqual(listAlarmNames(alarmErrors.toReversed()));
+    expect(listAlarmNames(alarmErrors)).toEqual(['c cp-9 cp-10', expect.stringContaining('raised by c, cp-9, cp-10:')]);
   });
   test('of a removed member belong to the cluster, not to a row', () => {
-    const view = viewOf([sampleCluster(0, { a: { status: { errors: ['memberID:99 alarm:CORRUPT '] } } })]);
+    const view = buildView([sampleCluster(0, { a: { status: { errors: ['memberID:99 alarm:CORRUPT '] } } })]);
     expect(view.alarms).toHaveLength(1);
     expect(view.members.flatMap(({ alarms }) => alarms)).toEqual([]);
     expect(view.findings[0]).toMatchObject({ check: 'alarm-corrupt' });
@@ -181,20 +186,20 @@ describe('alarms', () => {
 
 describe('the cluster', () => {
   test('counts replicated work once and sums per-member work', () => {
-    const { totals } = viewOf([sampleCluster(0), sampleCluster(2)]);
+    const { totals } = buildView([sampleCluster(0), sampleCluster(2)]);
     expect(totals).toMatchObject({ putsPerSecond: 10, rangesPerSecond: 300 });
     expect(totals.watchers).toBeUndefined();
   });
   test('has no total if a member with metrics lacks the value', () => {
     const { etcd_mvcc_range_total: _, ...page } = makePage(2);
-    expect(viewOf([sampleCluster(0), sampleCluster(2, { c: { page } })]).totals.rangesPerSecond).toBeUndefined();
+    expect(buildView([sampleCluster(0), sampleCluster(2, { c: { page } })]).totals.rangesPerSecond).toBeUndefined();
   });
   test('measures revisions per second over ten seconds', () => {
     const at = (seconds: number) =>
       sampleCluster(seconds, { b: { status: { revision: BigInt(1000 + seconds * 300) } } });
-    expect(viewOf([at(0)]).revisionPerSecond).toBeUndefined();
-    expect(viewOf([0, 2, 4, 6, 8, 10, 12].map(at)).revisionPerSecond).toBe(300);
-    expect(viewOf([at(10), sampleCluster(12)]).revisionPerSecond).toBeUndefined();
+    expect(buildView([at(0)]).revisionPerSecond).toBeUndefined();
+    expect(buildView([0, 2, 4, 6, 8, 10, 12].map(at)).revisionPerSecond).toBe(300);
+    expect(buildView([at(10), sampleCluster(12)]).revisionPerSecond).toBeUndefined();
   });
   test('has the RTT between members by direction', () => {
     const key = `etcd_network_peer_round_trip_time_seconds{To="${toMemberId('b')}"}`;
@@ -202,7 +207,7 @@ describe('the cluster', () => {
       sampleCluster(seconds, {
         a: { page: makePage(seconds, { [key]: { 0.0008: 0, 0.0016: countRoundTrips(seconds), Infinity: 0 } }) },
       });
-    const { rtt } = viewOf([at(0), at(2)]);
+    const { rtt } = buildView([at(0), at(2)]);
     expect(rtt[toMemberId('a')]?.[toMemberId('b')]).toMatchObject({
       value: expect.closeTo(0.0016, 4),
       level: 'ok',
@@ -212,12 +217,13 @@ describe('the cluster', () => {
   });
   test('lists versions lowest first', () =>
     expect(
-      viewOf([sampleCluster(0, { a: { status: { version: '3.10.1' } }, b: { status: { version: '3.9.2' } } })])
+      buildView([sampleCluster(0, { a: { status: { version: '3.10.1' } }, b: { status: { version: '3.9.2' } } })])
         .versions,
     ).toEqual(['3.5.16', '3.9.2', '3.10.1']));
   test('treats a compact revision of -1 as never compacted', () => {
     const at = (revision: number) =>
-      viewOf([sampleCluster(0, { a: paged({ etcd_debugging_mvcc_compact_revision: revision }) })]).compactRevision;
+      buildView([sampleCluster(0, { a: withPage({ etcd_debugging_mvcc_compact_revision: revision }) })])
+        .compactRevision;
     expect([at(-1), at(8)]).toEqual([undefined, 8]);
   });
 });

@@ -3,15 +3,15 @@ import type { ErrorKind } from '../../../src/model/sample/sample.ts';
 import { explainNoMember } from '../../../src/model/view/members.ts';
 import { makeHealthyView } from '../views.ts';
 
-const whyWith = (...kinds: ErrorKind[]) =>
+const explainErrors = (...kinds: ErrorKind[]) =>
   explainNoMember(
     { ...makeHealthyView(), endpoints: kinds.map((kind) => ({ endpoint: 'a', error: { kind, text: kind } })) },
     [],
   );
 
 test('an endpoint that rejects the password counts as reached', () => {
-  expect(whyWith('auth')).toBe('all members reject this user: a: auth');
-  expect(whyWith('refused')).toBe('all members are unreachable: a: refused');
+  expect(explainErrors('auth')).toBe('all members reject this user: a: auth');
+  expect(explainErrors('refused')).toBe('all members are unreachable: a: refused');
 });
 
 test('lists the endpoints when there is no sample', () => {

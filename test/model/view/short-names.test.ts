@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { shortenNames } from '../../../src/model/view/short-names.ts';
 import { measureWidth } from '../../../src/text/width.ts';
 
-const shortOf = (names: readonly string[]) => {
+const listShortNames = (names: readonly string[]) => {
   const short = shortenNames(names);
   return names.map((name) => short.get(name));
 };
@@ -30,7 +30,7 @@ describe('short names', () => {
     ],
     ['wide characters that fit', ['東京一号', '東京二号'], ['東京一号', '東京二号']],
     ['no word of their own', ['kubernetesmaster01', 'kubernetesmaster02'], ['~smaster01', '~smaster02']],
-  ])('%s', (_, names, short) => expect(shortOf(names)).toEqual(short));
+  ])('%s', (_, names, short) => expect(listShortNames(names)).toEqual(short));
 
   test('stay distinct and are at most ten columns wide', () => {
     const word = fc.constantFrom(
@@ -52,7 +52,7 @@ describe('short names', () => {
       .map((parts) => parts.flat().join(''));
     fc.assert(
       fc.property(fc.uniqueArray(name, { maxLength: 12 }), (names) => {
-        const short = shortOf(names);
+        const short = listShortNames(names);
         expect(new Set(short).size).toBe(names.length);
         expect(short.filter((one) => measureWidth(one ?? '') > 10)).toEqual([]);
       }),

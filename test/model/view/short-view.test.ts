@@ -9,7 +9,7 @@ const troubled = makeTroubledView('b');
 
 test.each([
   [`${node} leads, k8s-control-plane-10: down (${node})`, 'plane-1 leads, plane-10: down (plane-1)'],
-  // No name of a member, but part of an address, a pod or another name.
+  // Here the member name is only part of an address, a pod name or another name.
   [`https://${node}:2379 ${node}:2380 etcd-${node} ${node}.example.com ${node}0x`, undefined],
 ])('%s', (text, expected = text) => expect(shortenNamesInText(text, view)).toBe(expected));
 

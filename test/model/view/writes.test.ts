@@ -3,8 +3,8 @@ import { createMonitor } from '../../../src/model/monitor.ts';
 import type { WriterSample, WritesSample } from '../../../src/model/sample/writes-sample.ts';
 import { makeSample, makeWrites, toMemberId } from '../samples.ts';
 
-/** Who writes after samples every two seconds; the raft index of the cluster and that of the log by sample. */
-function writesAfter(samples: readonly { reached?: number; isDown?: boolean; writes: WritesSample }[]) {
+/** The view's writes after samples two seconds apart. `reached` is the cluster's raft index; `writes` has the WAL's. */
+function simulateWrites(samples: readonly { reached?: number; isDown?: boolean; writes: WritesSample }[]) {
   const monitor = createMonitor({ windowSeconds: 60 });
   samples.forEach(({ reached = 1, isDown = false, writes }, index) => {
     const status = { raftIndex: BigInt(reached) };
@@ -17,14 +17,14 @@ function writesAfter(samples: readonly { reached?: number; isDown?: boolean; wri
   });
   return monitor.latest?.writes;
 }
-const row = (namespace: string, more: Partial<WriterSample> = {}) => ({
+const makeWriter = (namespace: string, more: Partial<WriterSample> = {}) => ({
   ...{ resource: 'pods', writer: 'kubelet', namespace, puts: 10, objects: 4 },
   ...more,
 });
 
 test('sums objects across namespaces within a sample, not over time', () => {
-  const writes = makeWrites([row('a'), row('b')]);
-  expect(writesAfter([{ writes }, { writes }])?.writers[0]?.objects).toBe(8);
+  const writes = makeWrites([makeWriter('a'), makeWriter('b')]);
+  expect(simulateWrites([{ writes }, { writes }])?.writers[0]?.objects).toBe(8);
 });
 
 test.each([
@@ -33,12 +33,13 @@ test.each([
   ['ReplicaSet web-1', 'Job sync', undefined],
 ])('pods of %s and of %s belong to %s', (one, other, both) =>
   expect(
-    writesAfter([{ writes: makeWrites([row('a', { owner: one }), row('b', { owner: other })]) }])?.writers[0]?.owner,
+    simulateWrites([{ writes: makeWrites([makeWriter('a', { owner: one }), makeWriter('b', { owner: other })]) }])
+      ?.writers[0]?.owner,
   ).toBe(both),
 );
 
 test('the total includes entries that were counted but not decoded', () => {
-  const found = writesAfter([{ writes: makeWrites([row('a')], { unread: { entries: 90, bytes: 9000 } }) }]);
+  const found = simulateWrites([{ writes: makeWrites([makeWriter('a')], { unread: { entries: 90, bytes: 9000 } }) }]);
   expect(found?.total.writesPerSecond).toBe(50);
   expect(found?.others.writesPerSecond).toBe(45);
   expect(found?.problem).toMatch(/^90 more entries were counted/);
@@ -48,7 +49,7 @@ test('writes that etcd rejects after logging them count only as attempts', () =>
   const status = { errors: ['alarm:CORRUPT'] };
   const view = createMonitor({ windowSeconds: 60 }).push({
     ...makeSample({ seconds: 0, members: { a: { status } } }),
-    writes: makeWrites([row('web')]),
+    writes: makeWrites([makeWriter('web')]),
   });
   expect(view.writes?.problem).toMatch(/^these are only attempts: .* the CORRUPT alarm is active$/);
 });
@@ -56,27 +57,35 @@ test('writes that etcd rejects after logging them count only as attempts', () =>
 describe('the WAL of a member that is down', () => {
   const at = (reached: number, index: number) => ({ reached, writes: makeWrites([], { index }) });
   test('stops advancing while the cluster continues', () =>
-    expect(writesAfter([at(50, 50), at(52, 50), at(54, 50)])?.problem).toMatch(/its member is down or cut off$/));
+    expect(simulateWrites([at(50, 50), at(52, 50), at(54, 50)])?.problem).toMatch(/its member is down or cut off$/));
   test('is immediately reported as stale', () => {
-    const ofMember = (reached: number, index: number, isDown: boolean) => ({
+    const makeMemberStep = (reached: number, index: number, isDown: boolean) => ({
       ...{ reached, isDown },
       writes: makeWrites([], { index, memberId: toMemberId('a') }),
     });
-    const samples = [ofMember(50, 50, false), ofMember(52, 52, false), ofMember(54, 52, true)];
-    expect(writesAfter(samples)?.problem).toBeUndefined();
-    expect(writesAfter([...samples, ofMember(56, 52, true)])?.problem).toMatch(/its member is down or cut off$/);
+    const samples = [makeMemberStep(50, 50, false), makeMemberStep(52, 52, false), makeMemberStep(54, 52, true)];
+    expect(simulateWrites(samples)?.problem).toBeUndefined();
+    expect(simulateWrites([...samples, makeMemberStep(56, 52, true)])?.problem).toMatch(
+      /its member is down or cut off$/,
+    );
   });
   test('does not count the entries that it missed as new writes when it is back', () => {
-    const written = (reached: number, index: number, puts: number) => ({
+    const makeWriteStep = (reached: number, index: number, puts: number) => ({
       reached,
-      writes: makeWrites([row('a', { puts })], { index }),
+      writes: makeWrites([makeWriter('a', { puts })], { index }),
     });
-    const samples = [at(500, 50), at(510, 50), written(520, 300, 250), written(530, 530, 230), written(540, 540, 10)];
-    expect(writesAfter(samples)?.total.writesPerSecond).toBe(5);
+    const samples = [
+      at(500, 50),
+      at(510, 50),
+      makeWriteStep(520, 300, 250),
+      makeWriteStep(530, 530, 230),
+      makeWriteStep(540, 540, 10),
+    ];
+    expect(simulateWrites(samples)?.total.writesPerSecond).toBe(5);
   });
   test.each([
     ['a moment behind', [at(50, 50), at(50, 50), at(52, 50)]],
     ['always somewhat behind', [at(50, 50), at(52, 50), at(54, 52)]],
     ['not written to', [at(50, 50), at(50, 50), at(50, 50)]],
-  ])('is not confused with a WAL that is %s', (_, samples) => expect(writesAfter(samples)?.problem).toBeUndefined());
+  ])('is not confused with a WAL that is %s', (_, samples) => expect(simulateWrites(samples)?.problem).toBeUndefined());
 });

@@ -10,12 +10,12 @@ import { countRoundTrips, toMemberId } from '../../model/samples.ts';
 import { makeHealthyView, makeLatestView, makeTroubledView } from '../../model/views.ts';
 import { checkOpenMetrics, parseExposition } from '../exposition-lines.ts';
 
-const exposed = async (view: ClusterView, options = {}) =>
+const exposeView = async (view: ClusterView, options = {}) =>
   parseExposition(await writeExposition(buildViewFamilies(view, options), 'text'));
-const of = (name: string) => `{member="${name}",member_id="${toMemberId(name)}"}`;
+const formatMemberLabels = (name: string) => `{member="${name}",member_id="${toMemberId(name)}"}`;
 
-/** A view of a cluster in which as many resources are written, the first one most. */
-function writtenTo(resources: number): ClusterView {
+/** A view with writes to `resources` resources. The first resource has the highest rate. */
+function makeViewWithWrites(resources: number): ClusterView {
   const rates = (writes: number) => ({ writesPerSecond: writes, deletesPerSecond: 0, bytesPerSecond: 100 * writes });
   const writers = Array.from({ length: resources }, (_, at) => ({
     ...{ resource: `resource-${at}`, writer: 'somebody', namespaces: [], share: 0.1, nowPerSecond: 1, objects: 1 },
@@ -37,7 +37,7 @@ describe('the name of a metric', () => {
   ] as const)('%s is %s', (id, name) => expect(toExportedName(id)).toBe(name));
 
   test('is unique among exported metrics', () => {
-    const names = [...buildViewFamilies(writtenTo(3))].map(({ name }) => name);
+    const names = [...buildViewFamilies(makeViewWithWrites(3))].map(({ name }) => name);
     expect(new Set(names).size).toBe(names.length);
     for (const id of metricIds) expect(names).toContain(toExportedName(id));
   });
@@ -46,7 +46,7 @@ describe('the name of a metric', () => {
 describe('a view as metrics', () => {
   test('exports every known member value exactly, and no series for unknown values', async () => {
     const view = makeHealthyView();
-    const series = await exposed(view);
+    const series = await exposeView(view);
     let known = 0;
     for (const { id, label, readings } of view.members) {
       for (const metric of metricIds) {
@@ -59,21 +59,23 @@ describe('a view as metrics', () => {
   });
 
   test('has writers by resource, up to the series limit', async () => {
-    const few = await exposed(writtenTo(2));
+    const few = await exposeView(makeViewWithWrites(2));
     const writes = (resource: string) => `etcdoc_resource_writes_per_second{resource="${resource}"}`;
     expect([few.get(writes('resource-0')), few.get(writes('resource-1')), few.get(writes('others'))]).toEqual([
       2, 1, 1,
     ]);
     expect(few.get('etcdoc_resource_written_bytes_per_second{resource="resource-0"}')).toBe(200);
-    const many = [...(await exposed(writtenTo(300)))].filter(([key]) => key.startsWith('etcdoc_resource_writes'));
+    const many = [...(await exposeView(makeViewWithWrites(300)))].filter(([key]) =>
+      key.startsWith('etcdoc_resource_writes'),
+    );
     expect(many).toHaveLength(21);
     expect(many.reduce((sum, [, value]) => sum + Number(value), 0)).toBe((300 * 301) / 2 + 1);
   });
 
   test('exports only the down state of an unresponsive member', async () => {
-    const series = await exposed(makeTroubledView());
+    const series = await exposeView(makeTroubledView());
     const ofC = [...series].filter(([key]) => key.includes('member="c"'));
-    expect(ofC).toContainEqual([`etcdoc_up${of('c')}`, 0]);
+    expect(ofC).toContainEqual([`etcdoc_up${formatMemberLabels('c')}`, 0]);
     const names = new Set(ofC.map(([key]) => key.split('{')[0]));
     expect([...names].sort()).toEqual([
       'etcdoc_cause_active',
@@ -83,7 +85,7 @@ describe('a view as metrics', () => {
       'etcdoc_member_level',
       'etcdoc_up',
     ]);
-    expect(series.get(`etcdoc_up${of('a')}`)).toBe(1);
+    expect(series.get(`etcdoc_up${formatMemberLabels('a')}`)).toBe(1);
     expect(series.get('etcdoc_quorum_voters')).toBe(3);
     expect(series.get('etcdoc_quorum_healthy_voters')).toBe(2);
     expect(series.get('etcdoc_quorum_needed_voters')).toBe(2);
@@ -93,7 +95,7 @@ describe('a view as metrics', () => {
   });
 
   test('reports neither quorum nor leader when no member responds', async () => {
-    const series = await exposed(makeLatestView(() => ({ a: { status: false }, b: { status: false } })));
+    const series = await exposeView(makeLatestView(() => ({ a: { status: false }, b: { status: false } })));
     const names = [...series.keys()].join('\n');
     for (const unknown of ['etcdoc_has_leader', 'etcdoc_quorum_healthy_voters', 'etcdoc_quorum_can_lose_voters'])
       expect(names).not.toContain(unknown);
@@ -101,8 +103,8 @@ describe('a view as metrics', () => {
   });
 
   test('that is stale reports only that no member responds', async () => {
-    expect([...(await exposed(makeHealthyView(), { isStale: true }))]).toEqual(
-      ['a', 'b', 'c'].map((name) => [`etcdoc_up${of(name)}`, 0]),
+    expect([...(await exposeView(makeHealthyView(), { isStale: true }))]).toEqual(
+      ['a', 'b', 'c'].map((name) => [`etcdoc_up${formatMemberLabels(name)}`, 0]),
     );
   });
 
@@ -115,7 +117,7 @@ describe('a view as metrics', () => {
     const value = view.rtt[toMemberId('a')]?.[toMemberId('b')]?.value;
     const key = `etcdoc_peer_pair_rtt_p99_seconds{member="a",member_id="${toMemberId('a')}",peer="b",peer_id="${toMemberId('b')}"}`;
     expect(value).toBeGreaterThan(0);
-    expect((await exposed(view)).get(key)).toBe(value);
+    expect((await exposeView(view)).get(key)).toBe(value);
   });
 
   test('does not leak endpoint credentials', async () => {
@@ -123,7 +125,7 @@ describe('a view as metrics', () => {
       ...makeHealthyView(),
       endpoints: [{ endpoint: 'https://user:pass@x:2379/?token=t', error: { kind: 'refused', text: '' } }],
     };
-    const keys = [...(await exposed(view)).keys()].filter((key) => key.startsWith('etcdoc_endpoint_error'));
+    const keys = [...(await exposeView(view)).keys()].filter((key) => key.startsWith('etcdoc_endpoint_error'));
     expect(keys).toEqual(['etcdoc_endpoint_error{endpoint="https://x:2379/?...",kind="refused"}']);
   });
 });
