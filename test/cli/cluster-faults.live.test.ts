@@ -3,10 +3,10 @@ import { kill9, pause, restart, resume } from '../lab/faults.ts';
 import { setUpProgramOnCluster } from '../scenarios/program-on-cluster.ts';
 import { retryUntilPassing } from './check/run-check.ts';
 
-const here = setUpProgramOnCluster();
+const fixture = setUpProgramOnCluster();
 
 test('check and diagnose detect a frozen member without hanging', async () => {
-  const { cluster, run } = here();
+  const { cluster, run } = fixture();
   const frozen = cluster.members[2];
   if (!frozen) throw new Error('the cluster has three members');
   pause(frozen);
@@ -30,7 +30,7 @@ test('check and diagnose detect a frozen member without hanging', async () => {
 });
 
 test('check reports quorum loss and a total outage', async () => {
-  const { cluster, load, run } = here();
+  const { cluster, load, run } = fixture();
   await load.stop();
   const [first, second, third] = cluster.members;
   if (!first || !second || !third) throw new Error('the cluster has three members');

@@ -5,10 +5,10 @@ import { checkReportShape } from '../report/check-shape.ts';
 import { setUpProgramOnCluster } from '../scenarios/program-on-cluster.ts';
 import { runProgram } from './program.ts';
 
-const here = setUpProgramOnCluster();
+const fixture = setUpProgramOnCluster();
 
 test('check finds all members from one endpoint and measures their disks', async () => {
-  const { run } = here();
+  const { run } = fixture();
   const { code, stdout, stderr } = await run('check', '-o', 'json', '--window', '2');
   const report = JSON.parse(stdout);
   expect({ stderr, shape: checkReportShape(report) }).toEqual({ stderr: '', shape: [] });
@@ -22,14 +22,14 @@ test('check finds all members from one endpoint and measures their disks', async
 });
 
 test('top without a terminal prints one block with rates and every member', async () => {
-  const { cluster, run } = here();
+  const { cluster, run } = fixture();
   const { stdout } = await run('top', '-d', '1');
   for (const { name } of cluster.members) expect(stdout).toContain(name);
   expect(stdout).toMatch(/\d ms/);
 });
 
 test('connects directly to members, ignoring proxy variables', async () => {
-  const { directory, env } = here();
+  const { directory, env } = fixture();
   let asked = 0;
   const proxy = await listen(
     createServer((socket) => {
@@ -52,13 +52,13 @@ test('connects directly to members, ignoring proxy variables', async () => {
 });
 
 test('exits silently when its reader closes', async () => {
-  const { directory, env } = here();
-  const ended = await runProgram(['top', '-b', '-d', '0.5', '-o', 'ndjson'], { env, cwd: directory, closeAfter: 1 });
-  expect(ended).toMatchObject({ code: 0, stderr: '' });
+  const { directory, env } = fixture();
+  const result = await runProgram(['top', '-b', '-d', '0.5', '-o', 'ndjson'], { env, cwd: directory, closeAfter: 1 });
+  expect(result).toMatchObject({ code: 0, stderr: '' });
 });
 
 test('a recording reproduces the check result', async () => {
-  const { run } = here();
+  const { run } = fixture();
   expect((await run('record', 'r.ndjson', '-n', '3', '-d', '1')).code).toBe(0);
   const { code, stdout } = await run('check', '--replay', 'r.ndjson', '-o', 'json', '--window', '5');
   expect(JSON.parse(stdout).cluster).toMatchObject({ members: 3, reachable: 3 });
@@ -66,7 +66,7 @@ test('a recording reproduces the check result', async () => {
 });
 
 test('without the certificate nothing can be measured, and that is exit code 3', async () => {
-  const { env } = here();
+  const { env } = fixture();
   const { code, stdout } = await runProgram(['check', '--window', '0.5', '--endpoints', env.ETCDCTL_ENDPOINTS ?? '']);
   expect(code).toBe(3);
   expect(stdout).toMatch(/^UNKNOWN/);

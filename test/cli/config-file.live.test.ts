@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { runAsNobody } from './as-nobody.ts';
 
-// HOME is often that of another user: under runuser, in cron, in containers.
+// HOME often belongs to another user: under runuser, in cron and in containers.
 
-/** Checks an endpoint where nobody listens, with a config file under HOME; `close` takes a right away. */
+/** Checks an unreachable endpoint with a config file under HOME. `close` removes a permission first. */
 async function checkWith(close: (home: string, file: string) => void) {
   const folder = mkdtempSync(join(tmpdir(), 'etcdoc-home-'));
   const home = join(folder, 'home');

@@ -18,16 +18,16 @@ afterAll(async () => {
   await cluster?.stop();
 });
 
-// The host of these runs has no etcd whose log could be read.
-const writers = () => ['diagnose', 'writers', '--window', '0.5', '--endpoints', cluster.endpoints[0] ?? ''];
+// These runs have no local etcd whose WAL could be read.
+const buildWritersArgs = () => ['diagnose', 'writers', '--window', '0.5', '--endpoints', cluster.endpoints[0] ?? ''];
 
 test('without a terminal, fails with a one-line hint unless --yes is set', async () => {
-  const { code, stdout, stderr } = await runProgram(writers());
+  const { code, stdout, stderr } = await runProgram(buildWritersArgs());
   expect({ code, stdout }).toEqual({ code: 2, stdout: '' });
   expect(stderr).toMatch(
     /^etcdoc: diagnose writers needs confirmation: add --yes\. .*watching all keys .*for 10 s.*\n$/,
   );
-  const agreed = await runProgram([...writers(), '--yes']);
+  const agreed = await runProgram([...buildWritersArgs(), '--yes']);
   expect(agreed.code).toBe(0);
   expect(agreed.stderr).toMatch(/watching all keys.*by --yes\.\n$/);
   expect(agreed.stdout).toMatch(/^OK writers: \d+.*writes/);
@@ -38,7 +38,7 @@ test.each([
   ['\r', 3, /writers: could not run: not confirmed/],
 ])('on a terminal, typing %j exits with %i', async (keys, code, says) => {
   const env = { ETCDOC_HOST_ROOT: '/nonexistent', HOME: '/nonexistent', XDG_CONFIG_HOME: '/nonexistent' };
-  const terminal = await openProgram(writers(), { columns: 120, env });
+  const terminal = await openProgram(buildWritersArgs(), { columns: 120, env });
   try {
     await terminal.until((screen) => screen.includes('Continue? [y/N]'), 'the question');
     terminal.send(keys);

@@ -21,23 +21,30 @@ afterAll(async () => {
   await cluster.stop();
 });
 
-/** Families that etcdoc does not read by itself. */
-const ownMetrics = `
+/** Metric families that etcdoc does not collect by default. */
+const customMetricsConfig = `
 metrics:
   routines: { gauge: go_goroutines }
   putCalls: { rate: grpc_server_msg_received_total, where: { grpc_method: Put } }
 `;
 
-function flagsWith(name: string, text: string): string[] {
+function writeConfigFlags(name: string, text: string): string[] {
   writeFileSync(join(cluster.directory, name), text);
   return [...buildConnectionFlags(cluster), '--config', join(cluster.directory, name)];
 }
 
 test('check fails on a threshold for a built-in or a custom metric', async () => {
   const limits = 'thresholds: { metrics: { residentBytes: { critical: 1 }, routines: { critical: 1 } } }';
-  const ended = await runProgram(['check', '--window', '2', '-o', 'json', ...flagsWith('a.yaml', ownMetrics + limits)]);
-  const { findings, members } = JSON.parse(ended.stdout);
-  expect(ended.code).toBe(1);
+  const result = await runProgram([
+    'check',
+    '--window',
+    '2',
+    '-o',
+    'json',
+    ...writeConfigFlags('a.yaml', customMetricsConfig + limits),
+  ]);
+  const { findings, members } = JSON.parse(result.stdout);
+  expect(result.code).toBe(1);
   expect(findings.map(({ check }: { check: string }) => check)).toEqual(
     expect.arrayContaining(['limit-residentBytes', 'limit-routines']),
   );
@@ -46,8 +53,8 @@ test('check fails on a threshold for a built-in or a custom metric', async () =>
 
 test('the daemon picks up a new metric on reload and alerts after a sustained breach', async () => {
   const name = cluster.members[0]?.name ?? '';
-  const daemon = await startDaemon([...flagsWith('b.yaml', ''), '--interval', '0.5']);
-  flagsWith('b.yaml', `${ownMetrics}thresholds: { metrics: { routines: { critical: 1, for: 3s } } }`);
+  const daemon = await startDaemon([...writeConfigFlags('b.yaml', ''), '--interval', '0.5']);
+  writeConfigFlags('b.yaml', `${customMetricsConfig}thresholds: { metrics: { routines: { critical: 1, for: 3s } } }`);
   daemon.signal('SIGHUP');
   const line = await daemon.until('the alert', (one) => isAlertLine(one, 'limit-routines', name, 'firing'));
   expect(line).toMatchObject({ metric: 'routines', for: 3, threshold: 1 });
@@ -58,7 +65,7 @@ test('the daemon picks up a new metric on reload and alerts after a sustained br
 });
 
 test('top shows custom metrics as columns and a chart, and lists every family', async () => {
-  const flags = flagsWith('c.yaml', `${ownMetrics}view: { chart: putCalls }`);
+  const flags = writeConfigFlags('c.yaml', `${customMetricsConfig}view: { chart: putCalls }`);
   const terminal = await openTop([...flags, '-d', '0.5'], { columns: 140, rows: 40 });
   const shows = (pattern: RegExp) => terminal.until((screen) => pattern.test(screen), String(pattern));
   await shows(/MEMBER .* routines +putCalls[\s\S]*^putCalls .*\d\/s/m);

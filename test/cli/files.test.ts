@@ -95,8 +95,8 @@ describe('the screen', () => {
   test('exports the sample as a recording, along with the screen contents', async () => {
     expect(await host.writeSample(0, 'screen')).toBe('there is no sample to write yet');
     monitor.push(makeSample({ seconds: 0, members: { a: {} } }));
-    const said = await host.writeSample(0, 'screen');
-    const [, text = ''] = /^wrote (etcdoc-\S+\.txt) and a matching \.ndjson$/.exec(said) ?? [];
+    const notice = await host.writeSample(0, 'screen');
+    const [, text = ''] = /^wrote (etcdoc-\S+\.txt) and a matching \.ndjson$/.exec(notice) ?? [];
     const samples = text.replace(/txt$/, 'ndjson');
     try {
       expect(readFileSync(text, 'utf8')).toBe('screen\n');

@@ -12,34 +12,37 @@ import { type ProcessResult, runProgram } from './program.ts';
 
 // What users of etcdctl, kubectl and other command-line tools expect to work.
 
-const replay = (name: string) => ['--replay', join(import.meta.dirname, `../fixtures/recordings/${name}.ndjson.gz`)];
-const linesOf = ({ stdout }: ProcessResult) => stdout.trimEnd().split('\n');
+const buildReplayFlags = (name: string) => [
+  '--replay',
+  join(import.meta.dirname, `../fixtures/recordings/${name}.ndjson.gz`),
+];
+const splitLines = ({ stdout }: ProcessResult) => stdout.trimEnd().split('\n');
 
 test.each(['version', '-v'])('%s prints the version', async (word) => {
   expect(await runProgram([word])).toEqual(await runProgram(['--version']));
 });
 
 test.each([['-w', 'json'], ['--write-out', 'json'], ['--write-out=json']])('check %s prints JSON', async (...flag) => {
-  const { code, stdout } = await runProgram(['check', ...replay('healthy-3'), ...flag]);
+  const { code, stdout } = await runProgram(['check', ...buildReplayFlags('healthy-3'), ...flag]);
   expect([code, JSON.parse(stdout).verdict]).toEqual([0, 'healthy']);
 });
 
 describe('the check report', () => {
-  const quorumLost = [...replay('quorum-lost-and-regained'), '--at', '2026-11-21T04:19:35Z'];
+  const quorumLost = [...buildReplayFlags('quorum-lost-and-regained'), '--at', '2026-11-21T04:19:35Z'];
 
   test('has at most 12 lines for a healthy cluster, and more with -v', async () => {
-    const lines = linesOf(await runProgram(['check', ...replay('healthy-3')]));
+    const lines = splitLines(await runProgram(['check', ...buildReplayFlags('healthy-3')]));
     expect(lines[0]).toMatch(/^HEALTHY/);
     expect(lines.length).toBeLessThanOrEqual(12);
-    expect(linesOf(await runProgram(['check', '-v', ...replay('healthy-3')])).length).toBeGreaterThan(24);
+    expect(splitLines(await runProgram(['check', '-v', ...buildReplayFlags('healthy-3')])).length).toBeGreaterThan(24);
   });
 
   test('fits one screen with --brief, also in a pipe', async () => {
     const brief = await runProgram(['check', '--brief', ...quorumLost]);
     const full = await runProgram(['check', ...quorumLost]);
     expect([brief.code, full.code]).toEqual([1, 1]);
-    expect(linesOf(brief).length).toBeLessThanOrEqual(24);
-    expect(linesOf(full).length).toBeGreaterThan(24);
+    expect(splitLines(brief).length).toBeLessThanOrEqual(24);
+    expect(splitLines(full).length).toBeGreaterThan(24);
     expect(brief.stdout).toMatch(/^MEMBER /m);
     expect(brief.stdout).toMatch(/^do +1\. Start etcd on cp-1 or cp-2 to restore quorum$/m);
     expect(full.stdout.slice(0, brief.stdout.length)).toBe(brief.stdout);
@@ -49,7 +52,7 @@ describe('the check report', () => {
 describe('help', () => {
   test.each([40, 80])('wraps at %i columns, except for commands to copy', async (columns) => {
     for (const args of [['--help'], ['top', '--help'], ['help', 'connection']]) {
-      const lines = linesOf(await runProgram(args, { env: { COLUMNS: `${columns}` } }));
+      const lines = splitLines(await runProgram(args, { env: { COLUMNS: `${columns}` } }));
       expect(lines.length).toBeGreaterThan(20);
       expect(lines.filter((line) => line.length > columns && !/^ +(sudo )?etcdoc |^ +--cert /.test(line))).toEqual([]);
     }

@@ -2,7 +2,7 @@ import { build } from 'esbuild';
 import { expect, test } from 'vitest';
 import { bundleOptions } from '../../scripts/program-options.ts';
 
-// How fast the program starts follows from what it loads: one import too many costs more than the work itself.
+// Startup time depends on the modules loaded: one extra import can cost more than the command itself.
 
 const { metafile } = await build({
   ...bundleOptions,
@@ -14,11 +14,11 @@ const { metafile } = await build({
   metafile: true,
 });
 
-/** The sources that are loaded with a part before it runs. */
-function loadedWith(part: string): string[] {
+/** Lists the source files that an entry point imports statically, directly or indirectly. */
+function listLoadedSources(part: string): string[] {
   const [first] = Object.entries(metafile.outputs).find(([, { entryPoint }]) => entryPoint === part) ?? [];
   const files = new Set([first ?? expect.fail(`${part} is no part that is loaded by itself`)]);
-  // What is added while the set is gone through is gone through too.
+  // Iterating over a Set also visits the entries that are added during the loop.
   for (const file of files) {
     for (const { path, kind } of metafile.outputs[file]?.imports ?? [])
       if (kind === 'import-statement' && path in metafile.outputs) files.add(path);
@@ -44,22 +44,21 @@ test.each([
   ['a report on a recording', 'src/cli/run/recording/report.ts', /node_modules\/(undici|react|ink)\//],
   ['a poll', 'src/collector/poll/poller.ts', heavy],
 ])('%s loads only what it needs', (_, part, unwanted) => {
-  const loaded = loadedWith(part);
+  const loaded = listLoadedSources(part);
   expect(loaded).toContain(part);
   expect(loaded.filter((path) => unwanted.test(path))).toEqual([]);
 });
 
 test('Kubernetes schemas are loaded only to show or encode an object', () => {
   const parts = Object.values(metafile.outputs).flatMap(({ entryPoint }) => entryPoint ?? []);
-  expect(parts.filter((part) => loadedWith(part).some((path) => path.endsWith('definitions.json'))).sort()).toEqual([
-    'src/cli/run/keys/encode-object.ts',
-    'src/diagnostics/object/conclusion.ts',
-  ]);
+  expect(
+    parts.filter((part) => listLoadedSources(part).some((path) => path.endsWith('definitions.json'))).sort(),
+  ).toEqual(['src/cli/run/keys/encode-object.ts', 'src/diagnostics/object/conclusion.ts']);
 });
 
 test('only the demo loads its recording', () => {
   const parts = Object.values(metafile.outputs).flatMap(({ entryPoint }) => entryPoint ?? []);
-  expect(parts.filter((part) => loadedWith(part).includes('src/cli/run/demo/recording.json'))).toEqual([
+  expect(parts.filter((part) => listLoadedSources(part).includes('src/cli/run/demo/recording.json'))).toEqual([
     'src/cli/run/demo/demo.ts',
   ]);
 });

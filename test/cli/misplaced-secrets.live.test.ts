@@ -17,8 +17,8 @@ function writeFile(name: string, text: string): string {
 }
 
 const key = createHash('shake256', { outputLength: 301 }).update('made up').digest('base64');
-/** Nobody listens there. */
-const nowhere = 'https://127.0.0.1:1';
+/** Nothing listens on this port. */
+const unreachableUrl = 'https://127.0.0.1:1';
 
 test.each([
   ['check --passwrd=Hunter2', "unknown option '--passwrd': did you mean --password?"],
@@ -46,7 +46,7 @@ test.each([
 const kubeconfig = {
   'current-context': 'a',
   contexts: [{ name: 'a', context: { cluster: 'a', user: 'a' } }],
-  clusters: [{ name: 'a', cluster: { server: nowhere } }],
+  clusters: [{ name: 'a', cluster: { server: unreachableUrl } }],
   users: [{ name: 'a', user: { 'client-key': key } }],
 };
 
@@ -70,7 +70,7 @@ test.each([
 });
 
 test('a failed reload does not log a password', async () => {
-  const config = writeFile('daemon', `etcd:\n  endpoints: ${nowhere}\n`);
+  const config = writeFile('daemon', `etcd:\n  endpoints: ${unreachableUrl}\n`);
   const daemon = await startDaemon(['--config', config]);
   onTestFinished(async () => void (await daemon.stop()));
   writeFile('daemon', 'etcd:\n  endpoints: root:Hunter2\n');

@@ -29,18 +29,22 @@ function checkWith(config: string, env: Readonly<Record<string, string>> = {}) {
 }
 
 test.each(passwords)('etcd accepts the password %s from the config file', async (password) => {
-  const ended = await checkWith(`etcd:\n  user: 00${passwords.indexOf(password)}\n  password: ${password}\n`);
-  expect(ended).toMatchObject({ code: 0, stderr: '', stdout: expect.not.stringContaining('authentication failed') });
+  const result = await checkWith(`etcd:\n  user: 00${passwords.indexOf(password)}\n  password: ${password}\n`);
+  expect(result).toMatchObject({ code: 0, stderr: '', stdout: expect.not.stringContaining('authentication failed') });
 });
 
 test('etcd rejects a different password', async () =>
   expect((await checkWith('etcd:\n  user: 000\n  password: 123\n')).stdout).toContain('authentication failed'));
 
 test('a rejected password gets a hint about how it was written', async () => {
-  const said = async (...given: Parameters<typeof checkWith>) =>
+  const readCheckOutput = async (...given: Parameters<typeof checkWith>) =>
     (await checkWith(...given)).stdout.replace(/\s+/g, ' ');
-  expect(await said('', { ETCDCTL_USER: '"000:0123"' })).toContain('ETCDCTL_USER contains quotes: remove the quotes');
-  expect(await said('user: 000\npassword: 01 #23')).toContain('line 2 (etcd.password) was possibly truncated by YAML');
+  expect(await readCheckOutput('', { ETCDCTL_USER: '"000:0123"' })).toContain(
+    'ETCDCTL_USER contains quotes: remove the quotes',
+  );
+  expect(await readCheckOutput('user: 000\npassword: 01 #23')).toContain(
+    'line 2 (etcd.password) was possibly truncated by YAML',
+  );
 });
 
 test('null is not a password, which is reported if no other is set', async () => {

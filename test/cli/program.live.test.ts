@@ -15,8 +15,8 @@ import { copyProgram, runProgram } from './program.ts';
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-program-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 const recording = fileURLToPath(new URL('../fixtures/recordings/healthy-3.ndjson.gz', import.meta.url));
-/** Nobody listens there. */
-const nowhere = ['--endpoints', 'http://127.0.0.1:1'];
+/** Nothing listens on this port. */
+const unreachableFlags = ['--endpoints', 'http://127.0.0.1:1'];
 
 describe('a usage error prints one line and exits with 2', () => {
   const config = join(directory, 'config.yaml');
@@ -68,8 +68,8 @@ describe('a usage error prints one line and exits with 2', () => {
   test('a file that is not a certificate', async () => {
     const ca = join(directory, 'ca.crt');
     writeFileSync(ca, 'nonsense');
-    const ended = await runProgram(['check', '--cacert', ca, ...nowhere]);
-    expect(ended).toEqual({
+    const result = await runProgram(['check', '--cacert', ca, ...unreachableFlags]);
+    expect(result).toEqual({
       code: 2,
       stdout: '',
       stderr: `etcdoc: --cacert: ${ca} contains no PEM certificate: pass the CA certificate, which starts with -----BEGIN CERTIFICATE-----\n`,
@@ -183,7 +183,7 @@ describe('check', () => {
   });
 
   test('exits with 3 and a reason if no member is reachable', async () => {
-    const { code, stdout } = await runProgram(['check', '--window', '0.5', ...nowhere]);
+    const { code, stdout } = await runProgram(['check', '--window', '0.5', ...unreachableFlags]);
     expect(code).toBe(3);
     expect(stdout).toMatch(/^UNKNOWN/);
     expect(stdout).toContain('http://127.0.0.1:1');
@@ -221,7 +221,7 @@ describe('check', () => {
   });
 
   test('gives diagnose the same error', async () => {
-    const { code, stdout, stderr } = await runProgram(['diagnose', 'health', '--window', '0.5', ...nowhere]);
+    const { code, stdout, stderr } = await runProgram(['diagnose', 'health', '--window', '0.5', ...unreachableFlags]);
     expect({ code, stdout }).toEqual({ code: 3, stdout: '' });
     expect(stderr).toMatch(/^etcdoc: all members are unreachable: http:\/\/127\.0\.0\.1:1: .*\n$/);
   });
@@ -232,10 +232,10 @@ describe('check', () => {
     const interrupt = new AbortController();
     const endpoint = silent.url;
     const args = ['diagnose', 'health', '--command-timeout', '10m', '--dial-timeout', '10m', '--endpoints', endpoint];
-    const ended = runProgram(args, { signal: interrupt.signal });
+    const result = runProgram(args, { signal: interrupt.signal });
     await eventually(() => silent.accepted() > 0, { label: 'a question' });
     interrupt.abort();
-    expect(await ended).toEqual({ code: 130, stdout: '', stderr: '' });
+    expect(await result).toEqual({ code: 130, stdout: '', stderr: '' });
   });
 });
 
@@ -243,33 +243,33 @@ describe('env', () => {
   const exported = 'export ETCDCTL_ENDPOINTS=http://127.0.0.1:1;\n';
 
   test('keeps explicit endpoints when none responds, and explains why', async () => {
-    const { stderr, ...ended } = await runProgram(['env', ...nowhere]);
-    expect(ended).toEqual({ code: 0, stdout: exported });
+    const { stderr, ...result } = await runProgram(['env', ...unreachableFlags]);
+    expect(result).toEqual({ code: 0, stdout: exported });
     expect(stderr).toMatch(
       /^etcdoc: all voters are unreachable, so the given or discovered endpoints are exported: http:\/\/127\.0\.0\.1:1: .*refused.*\n$/,
     );
   });
 
   test('exports nothing if nothing was configured or discovered', async () => {
-    // An etcd on this machine speaks no TLS without certificates.
-    const { stderr, ...ended } = await runProgram(['env', '--insecure-skip-tls-verify']);
-    expect(ended).toEqual({ code: 3, stdout: '' });
+    // The flag selects https, so a plain-text etcd on the default port of the test machine is not found.
+    const { stderr, ...result } = await runProgram(['env', '--insecure-skip-tls-verify']);
+    expect(result).toEqual({ code: 3, stdout: '' });
     expect(stderr).toMatch(
       /^etcdoc: there is nothing to export, because no etcd was found: https:\/\/127\.0\.0\.1:2379: .*\n$/,
     );
   });
 
   test('sends no request with --no-expand', async () => {
-    const ended = await runProgram(['env', '--no-expand', ...nowhere]);
-    expect(ended).toEqual({ code: 0, stdout: exported, stderr: '' });
+    const result = await runProgram(['env', '--no-expand', ...unreachableFlags]);
+    expect(result).toEqual({ code: 0, stdout: exported, stderr: '' });
   });
 
   test('omits endpoints that must not receive the password', async () => {
     const host = join(directory, 'host-of-mallory');
     const words = ['etcd', '--listen-client-urls=http://127.0.0.1:1'];
     writeProcess(host, { pid: 7, words, uid: 4_000_002 });
-    const { stderr, ...ended } = await runProgram(['env', '--user', 'root:secret', '--host-root', host]);
-    expect(ended).toEqual({ code: 2, stdout: '' });
+    const { stderr, ...result } = await runProgram(['env', '--user', 'root:secret', '--host-root', host]);
+    expect(result).toEqual({ code: 2, stdout: '' });
     expect(stderr).toMatch(
       /^etcdoc: the password is not sent to an address taken from a process of uid 4000002: .*\n$/,
     );
@@ -288,18 +288,18 @@ describe('env', () => {
 
 describe('output that is closed early', () => {
   test('exits silently', async () => {
-    const ended = await runProgram(['top', '-b', '-d', '0.5', ...nowhere], { closeAfter: 1 });
-    expect({ code: ended.code, stderr: ended.stderr }).toEqual({ code: 0, stderr: '' });
+    const result = await runProgram(['top', '-b', '-d', '0.5', ...unreachableFlags], { closeAfter: 1 });
+    expect({ code: result.code, stderr: result.stderr }).toEqual({ code: 0, stderr: '' });
   });
 });
 
 describe('record', () => {
   test('creates an owner-only file that check can read, and never overwrites', async () => {
     const path = join(directory, 'r.ndjson');
-    expect((await runProgram(['record', path, '-n', '2', '-d', '0.5', ...nowhere])).code).toBe(3);
+    expect((await runProgram(['record', path, '-n', '2', '-d', '0.5', ...unreachableFlags])).code).toBe(3);
     expect(statSync(path).mode & 0o777).toBe(0o600);
     expect((await runProgram(['check', '--replay', path])).code).toBe(3);
-    expect(await runProgram(['record', path, ...nowhere])).toMatchObject({
+    expect(await runProgram(['record', path, ...unreachableFlags])).toMatchObject({
       code: 2,
       stderr: `etcdoc: record: cannot record to ${path}: the file already exists and will not be overwritten: choose a new file\n`,
     });
@@ -355,8 +355,8 @@ test('runs as a single file without node_modules', async () => {
   expect(stdout).toMatch(/3\/3 OK L=cp-/);
 });
 
-/** Counts its connections and ends each at once. */
-async function hangUp() {
+/** Starts a server that counts connections and closes each one immediately. */
+async function startClosingServer() {
   let count = 0;
   const listening = await listen(
     createServer((socket) => {
@@ -368,7 +368,7 @@ async function hangUp() {
 }
 
 test('ignores proxy variables for gRPC and metrics, with or without TLS', async () => {
-  const [proxy, etcd] = [await hangUp(), await hangUp()];
+  const [proxy, etcd] = [await startClosingServer(), await startClosingServer()];
   try {
     const names = ['HTTP_PROXY', 'HTTPS_PROXY', 'ALL_PROXY', 'http_proxy', 'https_proxy', 'all_proxy', 'grpc_proxy'];
     const env = { NODE_USE_ENV_PROXY: '1', ...Object.fromEntries(names.map((name) => [name, proxy.url])) };
@@ -379,7 +379,7 @@ test('ignores proxy variables for gRPC and metrics, with or without TLS', async 
       expect(etcd.accepted() - before).toBeGreaterThan(1);
     }
     expect(proxy.accepted()).toBe(0);
-    // The same variables do turn what asks for a proxy: the trap is one.
+    // Positive control: a client that honours these variables does connect to the proxy.
     const asks = 'fetch(process.argv[1]).catch(() => undefined)';
     const child = spawn(process.execPath, ['-e', asks, etcd.url], { env, stdio: 'ignore' });
     await new Promise((resolve) => child.on('close', resolve));

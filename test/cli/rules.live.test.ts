@@ -9,8 +9,8 @@ import { runProgram } from './program.ts';
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-rules-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-/** A recording, where it is one of an incident only until that is being healed. */
-const recording = (name: string): string => {
+/** Unpacks a recording and returns its path. The recording of an incident is cut where the recovery starts. */
+const unpackRecording = (name: string): string => {
   const lines = gunzipSync(readFileSync(join(import.meta.dirname, `../fixtures/${name}.ndjson.gz`)))
     .toString()
     .split(/(?<=\n)/);
@@ -19,8 +19,16 @@ const recording = (name: string): string => {
   writeFileSync(file, lines.slice(0, end < 0 ? undefined : end).join(''));
   return file;
 };
-const findings = async (rules: string, name: string) => {
-  const { code, stdout } = await runProgram(['check', '-o', 'json', '--rules', rules, '--replay', recording(name)]);
+const checkRecording = async (rules: string, name: string) => {
+  const { code, stdout } = await runProgram([
+    'check',
+    '-o',
+    'json',
+    '--rules',
+    rules,
+    '--replay',
+    unpackRecording(name),
+  ]);
   const report = JSON.parse(stdout) as {
     findings: { check: string; severity: string; source: string; text: string }[];
   };
@@ -29,24 +37,24 @@ const findings = async (rules: string, name: string) => {
 
 describe('check --rules', () => {
   test('legacy reports a missing leader immediately', async () => {
-    const { code, findings: said } = await findings('legacy', 'incidents/lost-quorum');
+    const { code, findings: reported } = await checkRecording('legacy', 'incidents/lost-quorum');
     expect(code).toBe(1);
-    expect(said).toContainEqual(
+    expect(reported).toContainEqual(
       expect.objectContaining({ check: 'no-leader', severity: 'critical', source: 'Go etcdoc Leader Status' }),
     );
   });
   test('mixin waits as Prometheus would, and reports the duration', async () => {
-    const { code, findings: said } = await findings('mixin', 'incidents/lost-quorum');
+    const { code, findings: reported } = await checkRecording('mixin', 'incidents/lost-quorum');
     expect(code).toBe(0);
-    const leader = said.find(({ source }) => source === 'etcd mixin etcdNoLeader');
+    const leader = reported.find(({ source }) => source === 'etcd mixin etcdNoLeader');
     expect(leader).toMatchObject({ severity: 'info', text: expect.stringContaining('of 1m00s') });
   });
   test('no rule set fires on a healthy cluster', async () => {
     for (const rules of ['mixin', 'platform9', 'legacy']) {
-      expect(await findings(rules, 'recordings/healthy-3')).toEqual({ code: 0, findings: [] });
+      expect(await checkRecording(rules, 'recordings/healthy-3')).toEqual({ code: 0, findings: [] });
     }
-    // Its release is one from which 3.6 is not safe: that is advice, and no fault.
-    expect(await findings('etcdoc', 'recordings/healthy-3')).toMatchObject({
+    // The recorded release cannot safely upgrade to 3.6, which is reported as advice and not as a fault.
+    expect(await checkRecording('etcdoc', 'recordings/healthy-3')).toMatchObject({
       code: 0,
       findings: [
         { check: 'version-advisory', severity: 'info', text: expect.stringContaining('3.5.26') },

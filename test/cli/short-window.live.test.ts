@@ -6,11 +6,11 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { runProgram } from './program.ts';
 
-const pageOf = (id: string, seesLeader: boolean, leads = false) =>
+const buildMetricsPage = (id: string, seesLeader: boolean, leads = false) =>
   `etcd_server_id{server_id="${id}"} 1\netcd_server_has_leader ${Number(seesLeader)}\netcd_server_is_leader ${Number(leads)}\n`;
 
-/** A config file for metrics pages alone, which take so long to come; Infinity means never. */
-async function configOf(pages: readonly string[], delayMs = 0): Promise<string> {
+/** Writes a metrics-only config file for pages that respond after `delayMs`, or never if it is Infinity. */
+async function writeMetricsConfig(pages: readonly string[], delayMs = 0): Promise<string> {
   const server = createServer(({ url }, response) => {
     if (Number.isFinite(delayMs)) setTimeout(() => response.end(pages[Number(url?.split('/')[1])]), delayMs);
   });
@@ -28,21 +28,21 @@ async function configOf(pages: readonly string[], delayMs = 0): Promise<string> 
 }
 
 test('both samples wait for a response that takes longer than the window', async () => {
-  const config = await configOf([pageOf('a1', true)], 600);
+  const config = await writeMetricsConfig([buildMetricsPage('a1', true)], 600);
   const { code, stdout } = await runProgram(['check', '--config', config, '--window', '0.5', '-o', 'json']);
   expect(JSON.parse(stdout)).toMatchObject({ from: { samples: 2 }, cluster: { reachable: 1 } });
   expect(code).toBe(0);
 });
 
 test('a hanging metrics page does not block the check', async () => {
-  const config = await configOf([pageOf('a1', true)], Number.POSITIVE_INFINITY);
+  const config = await writeMetricsConfig([buildMetricsPage('a1', true)], Number.POSITIVE_INFINITY);
   const flags = ['--window', '0.5', '--command-timeout', '1s'];
   const { code, stdout } = await runProgram(['check', '--config', config, ...flags]);
   expect({ code, stdout }).toMatchObject({ code: 3, stdout: expect.stringMatching(/^UNKNOWN: /) });
 });
 
 test('watches a leaderless voter until an election is ruled out', async () => {
-  const config = await configOf([pageOf('a1', true, true), pageOf('b2', false)]);
+  const config = await writeMetricsConfig([buildMetricsPage('a1', true, true), buildMetricsPage('b2', false)]);
   const { code, stdout } = await runProgram(['check', '--config', config, '--window', '0.5', '-o', 'json']);
   expect(JSON.parse(stdout)).toMatchObject({
     verdict: 'unhealthy',

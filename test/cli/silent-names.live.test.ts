@@ -10,12 +10,12 @@ import { startFakeGrpc } from '../lab/hostile-grpc.ts';
 import { encodeMessage } from '../lab/protobuf.ts';
 import { resolveProgramCommand } from './program.ts';
 
-/** Of this process alone: the port of a name server is always the same. */
+/** The address is unique to this process, because a name server always uses port 53. */
 const nameServer = `127.53.${(process.pid >> 8) & 255}.${(process.pid & 127) + 1}`;
-/** Containers may not mount: there the tests of the lookup itself must do. */
-const mayMount = spawnSync('unshare', ['--mount', 'mount', '--bind', '/etc/hosts', '/etc/hosts']).status === 0;
+/** Containers often cannot mount. In that case only the unit tests of the lookup cover this. */
+const canMount = spawnSync('unshare', ['--mount', 'mount', '--bind', '/etc/hosts', '/etc/hosts']).status === 0;
 
-test.runIf(mayMount)('hanging DNS lookups neither hide a healthy localhost nor delay exit', async () => {
+test.runIf(canMount)('hanging DNS lookups neither hide a healthy localhost nor delay exit', async () => {
   const dns = createSocket('udp4');
   await new Promise<void>((resolve) => dns.bind(53, nameServer, resolve));
   const header = encodeMessage([
@@ -48,7 +48,7 @@ test.runIf(mayMount)('hanging DNS lookups neither hide a healthy localhost nor d
     await server.close();
   });
   const [resolv, hosts] = [join(directory, 'resolv.conf'), join(directory, 'hosts')];
-  // The system's own lookup then takes longer than the timeout of this test.
+  // With these options, the system resolver takes longer than the test timeout.
   writeFileSync(resolv, `${`nameserver ${nameServer}\n`.repeat(3)}options timeout:30 attempts:5\n`);
   writeFileSync(hosts, '127.0.0.1 localhost\n');
   const mounted = 'mount --bind "$1" /etc/resolv.conf && mount --bind "$2" /etc/hosts && shift 2 && exec "$@"';

@@ -5,10 +5,10 @@ import { collapseScreenText } from '../terminal/screen-queries.ts';
 import { openTerminal } from '../terminal/terminal.ts';
 import { resolveProgramCommand, runProgram } from './program.ts';
 
-const nobody = ['--user', 'root', '--endpoints', 'http://127.0.0.1:1', '--window', '0.5'];
+const unreachableFlags = ['--user', 'root', '--endpoints', 'http://127.0.0.1:1', '--window', '0.5'];
 
 test('prompts for a password without echoing it', async () => {
-  const terminal = await openProgram(['check', ...nobody], { rows: 60 });
+  const terminal = await openProgram(['check', ...unreachableFlags], { rows: 60 });
   try {
     await terminal.until((screen) => screen.includes('Password for root:'), 'the prompt');
     terminal.send('hunteq\x7f2\r');
@@ -21,7 +21,7 @@ test('prompts for a password without echoing it', async () => {
 });
 
 test('the prompt can be declined', async () => {
-  const terminal = await openProgram(['check', ...nobody]);
+  const terminal = await openProgram(['check', ...unreachableFlags]);
   try {
     await terminal.until((screen) => screen.includes('Password for root:'), 'the prompt');
     terminal.send('\x03');
@@ -58,7 +58,7 @@ test('top -n closes the UI and exits with the code for the observed health', asy
 
 test('a dumb terminal gets plain text', async () => {
   const args = ['top', '-n', '1', '-d', '0.5', '--endpoints', 'http://127.0.0.1:1'];
-  // The pty sets TERM itself, over what its environment says.
+  // The pty overrides TERM in its environment, so `env` has to set it.
   const terminal = openTerminal('env', ['TERM=dumb', ...(await resolveProgramCommand(...args))]);
   try {
     expect((await terminal.exited).code).toBe(3);

@@ -18,7 +18,7 @@ import { runProgram } from './program.ts';
 const secret = 'SECRET';
 const path = `/metrics?token=${secret}`;
 
-/** What the metrics page may answer to whoever knows the token. */
+/** Possible responses of the metrics page to a request with the token. */
 const answers = {
   'is read': (response) => response.end('etcd_server_id{server_id="a1"} 1\netcd_server_has_leader 1\n'),
   'is of no member': (response) => response.end('up 1\n'),
@@ -93,21 +93,21 @@ describe.each([
       ['record', file, '-n', '1', '-d', '20', '--command-timeout', '20s'],
       ...formatIds.map((id) => ['top', '-d', '0.5', '-n', '1', '-o', id]),
     ];
-    const told = await Promise.all(runs.map((words) => runProgram([...words, ...flags])));
+    const results = await Promise.all(runs.map((words) => runProgram([...words, ...flags])));
     const recorded = readFileSync(file, 'utf8');
     rmSync(directory, { recursive: true });
     expect(recorded).toContain(`${page.url}/metrics`);
     expect(recorded).not.toContain(secret);
-    const telltales = runs.filter((_words, index) => JSON.stringify(told[index]).includes(secret));
-    expect(telltales).toEqual([]);
+    const leakingRuns = runs.filter((_words, index) => JSON.stringify(results[index]).includes(secret));
+    expect(leakingRuns).toEqual([]);
   });
 
   test('in daemon logs and pages', async () => {
     const daemon = await startDaemon(['--interval', '0.5', ...flags]);
     try {
       await daemon.until('a notice', ({ msg }) => msg !== 'ETCD_START');
-      const textOf = async (name: string) => (await fetch(`${daemon.url}${name}`)).text();
-      const pages = await Promise.all(['/', '/health', '/metrics', '/member'].map(textOf));
+      const fetchPage = async (name: string) => (await fetch(`${daemon.url}${name}`)).text();
+      const pages = await Promise.all(['/', '/health', '/metrics', '/member'].map(fetchPage));
       expect(JSON.stringify([pages, daemon.lines, daemon.stderr()])).not.toContain(secret);
     } finally {
       await daemon.stop();

@@ -29,7 +29,7 @@ function open(files: Partial<TlsFiles> = {}) {
   return { scraper, client };
 }
 
-const failed = (promise: Promise<unknown>) =>
+const captureFailure = (promise: Promise<unknown>) =>
   promise.then(
     () => undefined,
     ({ kind, message }: { kind: string; message: string }) => ({ kind, text: message }),
@@ -41,20 +41,23 @@ describe('a server that speaks TLS 1.2 at most', () => {
     cluster = await startCluster({ members: 1, version: '3.5', tls: 'mtls', extraArgs: ['--tls-max-version=TLS1.2'] });
   });
   afterAll(() => cluster.stop());
-  const pairOf = (name: string, pem: Pem) => ({ ...cluster.tls, ...writePem(cluster.directory, name, pem) });
+  const writeKeyPair = (name: string, pem: Pem) => ({ ...cluster.tls, ...writePem(cluster.directory, name, pem) });
 
   test.each<[string, () => Promise<Partial<TlsFiles>>, RegExp | undefined]>([
     ['the right certificate', async () => ({ ...cluster.tls }), undefined],
     ['none', async () => ({ ca: cluster.tls?.ca }), /requires a client certificate: pass one with --cert and --key/],
     [
       'one of another CA',
-      async () => pairOf('foreign', await issueClientCert(await createAuthority('another CA'))),
+      async () => writeKeyPair('foreign', await issueClientCert(await createAuthority('another CA'))),
       /rejects the client certificate .*foreign\.crt, issued by CN=another CA/,
     ],
     [
       'one that is over',
       async () =>
-        pairOf('over', await issueClientCert(cluster.authority ?? (await createAuthority()), makeExpiredOptions(3))),
+        writeKeyPair(
+          'over',
+          await issueClientCert(cluster.authority ?? (await createAuthority()), makeExpiredOptions(3)),
+        ),
       /the client certificate .*over\.crt expired on \d{4}-\d\d-\d\d/,
     ],
   ])('accepts the client certificate, or the error explains why not: %s', async (_, files, text) => {
@@ -63,8 +66,8 @@ describe('a server that speaks TLS 1.2 at most', () => {
     const one = client(endpoint);
     closers.push(() => one.close());
     const wanted = text && { kind: 'tls', text: expect.stringMatching(text) };
-    expect(await failed(one.status(4_000))).toEqual(wanted);
-    expect(await failed(scraper.scrape(`${endpoint}/metrics`, 4_000))).toEqual(wanted);
+    expect(await captureFailure(one.status(4_000))).toEqual(wanted);
+    expect(await captureFailure(scraper.scrape(`${endpoint}/metrics`, 4_000))).toEqual(wanted);
   });
 });
 
@@ -75,8 +78,8 @@ describe('between etcdoc and a real etcd', () => {
   });
   afterAll(() => cluster.stop());
 
-  /** Gets the page of etcd and answers with it in another way. */
-  async function relay(
+  /** Starts a server that fetches etcd's metrics page and passes it to `answer`. */
+  async function startRelay(
     answer: (page: Buffer, response: ServerResponse, request: IncomingMessage) => void,
   ): Promise<string> {
     const server = createServer(async (request, response) => {
@@ -91,7 +94,7 @@ describe('between etcdoc and a real etcd', () => {
     return `http://127.0.0.1:${(server.address() as AddressInfo).port}/metrics`;
   }
 
-  test.each<[string, Parameters<typeof relay>[0], string, RegExp]>([
+  test.each<[string, Parameters<typeof startRelay>[0], string, RegExp]>([
     [
       'a page that drips has one deadline for the whole',
       (text, response) => {
@@ -144,24 +147,24 @@ describe('between etcdoc and a real etcd', () => {
     ],
   ])('%s', async (_, answer, kind, text) => {
     const { scraper } = open();
-    // Only what never ends is to meet its deadline, however slow the machine.
+    // Only the timeout cases should hit the deadline, even on a slow machine.
     const deadlineMs = kind === 'timeout' ? 600 : 20_000;
-    const failure = await failed(scraper.scrape(await relay(answer), deadlineMs));
+    const failure = await captureFailure(scraper.scrape(await startRelay(answer), deadlineMs));
     expect(failure).toEqual({ kind, text: expect.stringMatching(text) });
   });
 
   test('a silently truncated page yields no value that etcd did not send', async () => {
     const { scraper } = open();
-    const whole = valuesOf((await scraper.scrape(`${cluster.endpoints[0]}/metrics`, 4_000)).set);
-    const url = await relay((text, response) => {
-      // Inside a number: what is left of it would be another number.
+    const whole = toValueMap((await scraper.scrape(`${cluster.endpoints[0]}/metrics`, 4_000)).set);
+    const url = await startRelay((text, response) => {
+      // Cuts the page inside a number, whose remaining digits would parse as a different value.
       const at = text.indexOf('etcd_server_quota_backend_bytes 2') + 'etcd_server_quota_backend_bytes 2'.length;
       response.shouldKeepAlive = false;
       response.useChunkedEncodingByDefault = false;
       response.end(text.subarray(0, at));
     });
     const read = await scraper.scrape(url, 4_000).then(
-      ({ set }) => valuesOf(set),
+      ({ set }) => toValueMap(set),
       () => undefined,
     );
     expect(whole.get('etcd_server_quota_backend_bytes')).toBeGreaterThan(1_000_000);
@@ -176,10 +179,13 @@ describe('between etcdoc and a real etcd', () => {
     const { scraper, client } = open();
     const one = client(member.clientUrl);
     closers.push(() => one.close());
-    expect(await failed(one.status(2_000))).toBeUndefined();
+    expect(await captureFailure(one.status(2_000))).toBeUndefined();
     pause(member);
     try {
-      const both = [failed(one.status(400)), failed(scraper.scrape(`${member.clientUrl}/metrics`, 400))];
+      const both = [
+        captureFailure(one.status(400)),
+        captureFailure(scraper.scrape(`${member.clientUrl}/metrics`, 400)),
+      ];
       for (const failure of await Promise.all(both)) {
         expect(failure).toEqual({ kind: 'timeout', text: expect.stringMatching(/within 400 ms/) });
       }
@@ -189,6 +195,6 @@ describe('between etcdoc and a real etcd', () => {
   });
 });
 
-function valuesOf({ shape, values }: MetricSet): ReadonlyMap<string, number> {
+function toValueMap({ shape, values }: MetricSet): ReadonlyMap<string, number> {
   return new Map(shape.keys.map((key, index) => [String(key), values[index] ?? Number.NaN]));
 }

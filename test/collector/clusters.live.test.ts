@@ -10,15 +10,15 @@ import { findMemberSample, hasFullMembers, setUpPolling } from './polling.ts';
 
 const { startTestCluster, startTestPolling, open } = setUpPolling();
 
-/** A cluster in use, and an etcd that was started beside it by mistake. */
-async function realAndStray(members: 1 | 3): Promise<readonly [LabCluster, LabCluster]> {
+/** Starts a cluster that is in use, and a stray etcd such as one started by mistake. */
+async function startRealAndStray(members: 1 | 3): Promise<readonly [LabCluster, LabCluster]> {
   const both = await Promise.all([startTestCluster({ members }), startTestCluster()]);
   for (const value of ['1', '2', '3']) await both[0].members[0]?.api.put('often', value);
   return both;
 }
 
 test('selects the cluster in use even if an empty one is listed first', async () => {
-  const [real, stray] = await realAndStray(3);
+  const [real, stray] = await startRealAndStray(3);
   const endpoints = [...stray.endpoints, ...real.endpoints];
   const one = startTestPolling(toLabConnection(real, { endpoints, hasExplicitEndpoints: true }));
   const sample = await one.until('its members', ({ members }) => members.length > 1);
@@ -31,7 +31,7 @@ test('selects the cluster in use even if an empty one is listed first', async ()
 });
 
 test('a cluster that responds after a stray one replaces it permanently', async () => {
-  const [real, stray] = await realAndStray(1);
+  const [real, stray] = await startRealAndStray(1);
   const [member = expect.fail('it has a member')] = real.members;
   pause(member);
   const one = startTestPolling(toLabConnection(real, { endpoints: [...stray.endpoints, ...real.endpoints] }));

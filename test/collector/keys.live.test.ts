@@ -8,7 +8,7 @@ import { kill9 } from '../lab/faults.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
 import type { LabMember } from '../lab/member.ts';
 
-const bytes = (text: string) => Buffer.from(text);
+const toBytes = (text: string) => Buffer.from(text);
 const all = { key: Uint8Array.of(0), end: Uint8Array.of(0) };
 
 describe.each(['3.4', '3.5'] as const)('the keys of a member of etcd %s', (version) => {
@@ -29,7 +29,7 @@ describe.each(['3.4', '3.5'] as const)('the keys of a member of etcd %s', (versi
   });
 
   test('are counted, named and measured', async () => {
-    const range = { key: bytes('/a/'), end: bytes('/a0') };
+    const range = { key: toBytes('/a/'), end: toBytes('/a0') };
     expect(await client.keys({ ...range, limit: 0, want: 'count' }, 5_000)).toEqual({ count: 20, keys: [] });
     const named = await client.keys({ ...range, limit: 2, want: 'keys' }, 5_000);
     expect(named.count).toBe(20);
@@ -41,30 +41,30 @@ describe.each(['3.4', '3.5'] as const)('the keys of a member of etcd %s', (versi
     expect(measured.keys.map(({ valueBytes }) => valueBytes)).toEqual([100, 200, 1100]);
   });
 
-  /** Watches until `enough` holds for all that was written; `ready` is called when the member has the watch. */
-  async function watchUntil(enough: (seen: readonly KeyWrite[]) => boolean, ready: () => Promise<unknown>) {
+  /** Watches until the writes so far satisfy `enough`. Calls `ready` once the watch is established. */
+  async function watchUntil(enough: (received: readonly KeyWrite[]) => boolean, ready: () => Promise<unknown>) {
     const stopping = new AbortController();
-    const seen: KeyWrite[] = [];
-    let begun: Promise<unknown> | undefined;
+    const received: KeyWrite[] = [];
+    let readyCall: Promise<unknown> | undefined;
     const onWrites = (writes: readonly KeyWrite[]) => {
-      begun ??= ready();
-      seen.push(...writes.filter(({ key }) => Buffer.from(key).toString() !== '/first'));
-      if (enough(seen)) stopping.abort();
+      readyCall ??= ready();
+      received.push(...writes.filter(({ key }) => Buffer.from(key).toString() !== '/first'));
+      if (enough(received)) stopping.abort();
     };
     const first = setInterval(() => void member.api.put('/first', 'x').catch(() => undefined), 50);
     try {
       await client.watch(all, onWrites, { durationMs: 60_000, deadlineMs: 10_000, signal: stopping.signal });
       throw new Error('the watch has ended by itself');
     } catch (error) {
-      return { seen, error: (error as Error).message };
+      return { seen: received, error: (error as Error).message };
     } finally {
       clearInterval(first);
-      await begun;
+      await readyCall;
     }
   }
 
   test('are watched with their values, even of a megabyte or more, until aborted', async () => {
-    const { seen, error } = await watchUntil(
+    const { seen: received, error } = await watchUntil(
       (writes) => writes.length >= 12,
       async () => {
         for (let at = 0; at < 6; at += 1) await member.api.put(`/w/${at}`, new Uint8Array(1_200_000).fill(at));
@@ -72,13 +72,13 @@ describe.each(['3.4', '3.5'] as const)('the keys of a member of etcd %s', (versi
       },
     );
     expect(error).toBe('stopped');
-    const told = seen.map((write) => [
+    const summaries = received.map((write) => [
       write.kind,
       Buffer.from(write.key).toString(),
       write.kind === 'put' ? write.value.length : 0,
     ]);
-    expect(told.slice(0, 6)).toEqual([0, 1, 2, 3, 4, 5].map((at) => ['put', `/w/${at}`, 1_200_000]));
-    expect(told.slice(6)).toEqual([0, 1, 2, 3, 4, 5].map((at) => ['delete', `/w/${at}`, 0]));
+    expect(summaries.slice(0, 6)).toEqual([0, 1, 2, 3, 4, 5].map((at) => ['put', `/w/${at}`, 1_200_000]));
+    expect(summaries.slice(6)).toEqual([0, 1, 2, 3, 4, 5].map((at) => ['delete', `/w/${at}`, 0]));
   });
 
   test('are watched for the requested duration', async () => {

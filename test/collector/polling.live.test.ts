@@ -88,15 +88,15 @@ describe('a healthy cluster', () => {
         }, 0);
       });
     const increase = (method: string) => calls(last, method).map((now, at) => now - (calls(first, method)[at] ?? 0));
-    // The page and the calls of one tick travel side by side: a count may fall into the page before or after.
+    // The scrape and the RPCs of a tick run concurrently, so a call can be counted in this scrape or the next.
     for (const per of increase('Status')) expect(Math.abs(per - 10)).toBeLessThanOrEqual(1);
     expect(Math.abs(increase('MemberList').reduce((a, b) => a + b) - 10)).toBeLessThanOrEqual(1);
     const ranges = increase('Range').reduce((a, b) => a + b);
-    // One a second until the last scrape has ended, one at the start, and one that was in flight then.
+    // Allows one read per second until the last scrape finishes, one at the start, and one that was in flight.
     expect(ranges).toBeLessThanOrEqual(((one.arrivals[started + 10] ?? 0) - first.mono) / 1000 + 2);
     expect(ranges).toBeGreaterThanOrEqual(3);
     expect(increase('Alarm')).toEqual([0, 0, 0]);
-    // But for the entry with which a leader begins, should a busy machine make the members elect one.
+    // Nothing is written, except one entry per new leader if a busy machine causes an election.
     const [before, after] = [first, last].map((sample) => sample?.members[0]?.status);
     const elections = (after?.term ?? 0n) - (before?.term ?? 0n);
     expect((after?.raftIndex ?? 0n) - (before?.raftIndex ?? 0n)).toBeLessThanOrEqual(elections);
@@ -188,7 +188,7 @@ describe('failures', () => {
 describe('shutdown', () => {
   test('is immediate, even while waiting for a frozen member', async () => {
     const cluster = await startTestCluster({ members: 3, tls: 'mtls' });
-    // The deadline of a sample is then far beyond the timeout of this test.
+    // These timeouts put the sample deadline far beyond the test timeout.
     const timeouts = { commandTimeoutMs: 3_600_000, dialTimeoutMs: 3_600_000 };
     const one = startTestPolling(toLabConnection(cluster, timeouts), { intervalSeconds: 3600 });
     await one.until('all members', hasFullMembers(3));
@@ -250,7 +250,7 @@ describe('membership changes', () => {
     const one = startTestPolling(toLabConnection(cluster));
     await one.until('all members', hasFullMembers(3));
     const api = cluster.members[0]?.api;
-    // Refused as "unhealthy cluster" until the peers have been connected for five seconds.
+    // etcd rejects this with "unhealthy cluster" until the peers have been connected for five seconds.
     const added = await eventually(async () => api?.memberAdd('http://127.0.0.1:9', true));
     const waiting = await one.until('the unstarted one', ({ members }) => members.length === 4);
     expect(waiting.members.find(({ id }) => id === added.id)).toMatchObject({

@@ -4,8 +4,8 @@ import { toLabConnection } from '../lab/connection.ts';
 import { startTcpProxy } from '../lab/forward.ts';
 import { hasFullMembers, setUpPolling } from './polling.ts';
 
-/** Time enough for a second connection, however busy this machine is. */
-const patient = { intervalSeconds: 0.5, minDeadlineMs: 20_000 };
+/** The deadline leaves time for a second connection, even on a busy machine. */
+const longDeadline = { intervalSeconds: 0.5, minDeadlineMs: 20_000 };
 const { startTestPolling, open } = setUpPolling();
 
 test('retries a stalled connection on a new one before completing the sample', async () => {
@@ -14,7 +14,7 @@ test('retries a stalled connection on a new one before completing the sample', a
   const cluster = await startCluster({ extraArgs: [`--advertise-client-urls=${way.url}`] });
   open.push(cluster);
   way.retarget(cluster.endpoints[0] ?? '');
-  const one = startTestPolling(toLabConnection(cluster, { endpoints: [way.url] }), patient);
+  const one = startTestPolling(toLabConnection(cluster, { endpoints: [way.url] }), longDeadline);
   await one.until('the member', hasFullMembers(1));
   for (const time of ['first', 'second']) {
     const before = one.samples.length;

@@ -26,7 +26,7 @@ describe('where the metrics come from', () => {
   test('matches explicit URLs to members by page content, in any order', async () => {
     const cluster = await startTestCluster({ members: 3, version: '3.5', splitHttp: true });
     const metricsUrls = cluster.members.map(({ metricsUrl }) => metricsUrl).reverse();
-    // What counts is that the first sample has all, however long this machine takes for it.
+    // The first sample must be complete, however long that takes on the test machine.
     const options = { intervalSeconds: 0.5, minDeadlineMs: 30_000 };
     const one = startTestPolling(toLabConnection(cluster, { metricsUrls }), options);
     const sample = await one.until('all members', hasFullMembers(3));
@@ -110,7 +110,7 @@ describe('user and password', () => {
     const one = startTestPolling(toLabConnection(cluster));
     const sample = await one.until('a response', ({ members, endpoints }) => members.length + endpoints.length > 0);
     const [member] = sample.members;
-    // Newer releases do not even tell who the members are.
+    // Newer releases also deny the member list.
     if (member === undefined) expect(sample.endpoints[0]?.error.kind).toBe('auth');
     else {
       expect(member.metrics).toBeDefined();

@@ -32,8 +32,8 @@ type Failure = { readonly kind: string; readonly text: string };
 
 const both = ['Status', '/metrics'] as const;
 
-/** What Status and the metrics page of an endpoint fail with. */
-async function failures(endpoint: string, files: Partial<TlsFiles>): Promise<(Failure | undefined)[]> {
+/** Returns the errors of the Status call and of the metrics scrape at an endpoint. */
+async function captureFailures(endpoint: string, files: Partial<TlsFiles>): Promise<(Failure | undefined)[]> {
   const tls = openTlsStore({ insecureSkipVerify: false, ...files });
   const client = createEtcdClient(endpoint, { dialTimeoutMs: 2_000, tls, tokens: createTokenCache(undefined) });
   const scraper = createScraper({
@@ -81,33 +81,33 @@ describe.each(['3.4', '3.5'] as const)('against etcd %s with mutual TLS', (versi
   };
 
   test('accepts valid files, by host name and by IPv6 literal', async () => {
-    expect(await failures(endpoint, good)).toEqual([undefined, undefined]);
-    expect(await failures(endpoint.replace('127.0.0.1', 'localhost'), good)).toEqual([undefined, undefined]);
+    expect(await captureFailures(endpoint, good)).toEqual([undefined, undefined]);
+    expect(await captureFailures(endpoint.replace('127.0.0.1', 'localhost'), good)).toEqual([undefined, undefined]);
   });
 
   test('reports the CA file that did not sign the server certificate', async () => {
     const ca = writeAuthority(cluster.directory, await createAuthority('another CA'), 'wrong-ca');
     expectBoth(
-      await failures(endpoint, { ...good, ca }),
+      await captureFailures(endpoint, { ...good, ca }),
       /is not signed by .*wrong-ca\.crt; it was issued by CN=etcdoc lab CA: pass that CA with --cacert$/,
     );
   });
 
   test('no CA at all', async () => {
     expectBoth(
-      await failures(endpoint, { ...good, ca: undefined }),
+      await captureFailures(endpoint, { ...good, ca: undefined }),
       /is not signed by any trusted CA; it was issued by CN=etcdoc lab CA: pass that CA with --cacert$/,
     );
   });
 
   test('no verification when it is switched off', async () => {
     const files = { ...good, ca: undefined, insecureSkipVerify: true };
-    expect(await failures(endpoint, files)).toEqual([undefined, undefined]);
+    expect(await captureFailures(endpoint, files)).toEqual([undefined, undefined]);
   });
 
   test('no client certificate', async () => {
     expectBoth(
-      await failures(endpoint, { ca: good.ca }),
+      await captureFailures(endpoint, { ca: good.ca }),
       /requires a client certificate: pass one with --cert and --key/,
     );
   });
@@ -115,7 +115,7 @@ describe.each(['3.4', '3.5'] as const)('against etcd %s with mutual TLS', (versi
   test('a client certificate of another CA', async () => {
     const pem = await issueClientCert(await createAuthority('another CA'));
     expectBoth(
-      await failures(endpoint, client('foreign', pem)),
+      await captureFailures(endpoint, client('foreign', pem)),
       /rejects the client certificate .*foreign\.crt, issued by CN=another CA \(.*\): use one signed by a CA that it trusts$/,
     );
   });
@@ -124,13 +124,13 @@ describe.each(['3.4', '3.5'] as const)('against etcd %s with mutual TLS', (versi
     const pem = await issueClientCert(authority, makeExpiredOptions(3));
     const day = new Date(Date.now() - 3 * 86_400_000).toISOString().slice(0, 10);
     expectBoth(
-      await failures(endpoint, client('old', pem)),
+      await captureFailures(endpoint, client('old', pem)),
       new RegExp(`the client certificate .*old\\.crt expired on ${day}: renew it$`),
     );
   });
 
   test('http:// to a TLS port', async () => {
-    const [status, page] = await failures(endpoint.replace('https:', 'http:'), {});
+    const [status, page] = await captureFailures(endpoint.replace('https:', 'http:'), {});
     expect(status?.text).toMatch(/try https:/);
     expect(page?.text).toMatch(/try https:/);
   });
@@ -141,14 +141,14 @@ describe.each(['3.4', '3.5'] as const)('against etcd %s with mutual TLS', (versi
       writePem(join(cluster.directory, 'pki'), 'server', await issueServerCert(authority, makeExpiredOptions(2)));
       const day = new Date(Date.now() - 2 * 86_400_000).toISOString().slice(0, 10);
       expectBoth(
-        await failures(endpoint, good),
+        await captureFailures(endpoint, good),
         new RegExp(
           `the certificate of 127\\.0\\.0\\.1:\\d+ \\(O=etcdoc lab, CN=etcd\\) expired on ${day}: renew it on that member$`,
         ),
       );
       writePem(join(cluster.directory, 'pki'), 'server', await issueWrongNameCert(authority));
       expectBoth(
-        await failures(endpoint, good),
+        await captureFailures(endpoint, good),
         /is not valid for that name, only for elsewhere\.invalid, 192\.0\.2\.1: use one of these/,
       );
     } finally {
@@ -190,7 +190,7 @@ describe.each(['3.4', '3.5'] as const)('against etcd %s with mutual TLS', (versi
         'the second certificate works',
         (sample) => sample.notices === undefined && full(sample),
       );
-      // Not an hour later: an alert on its end is to clear with the renewal.
+      // The expiry date updates immediately, not an hour later, so that the renewal clears an expiry alert.
       expect(days(renewed)).toEqual([90]);
     } finally {
       await one.stop();
@@ -201,7 +201,7 @@ describe.each(['3.4', '3.5'] as const)('against etcd %s with mutual TLS', (versi
 test('https:// to a plain port', async () => {
   const cluster = await startCluster({ members: 1 });
   try {
-    const got = await failures((cluster.endpoints[0] ?? '').replace('http:', 'https:'), {});
+    const got = await captureFailures((cluster.endpoints[0] ?? '').replace('http:', 'https:'), {});
     for (const failure of got) expect(failure?.text).toMatch(/try http:/);
   } finally {
     await cluster.stop();

@@ -53,7 +53,7 @@ function pickChange({ type, default: defaultText }: DaemonSetting): Change {
 
 const getConfigKey = (field: DaemonField): string => allSettings[toSettingName(field)].config;
 
-/** The code that can read a setting, without the table itself. */
+/** The source code that can read a setting, excluding the settings table. */
 const daemonCode = readdirSync('src/daemon', { recursive: true, encoding: 'utf8' })
   .filter((path) => path.endsWith('.ts') && path !== 'state/settings.ts')
   .map((path) => join('src/daemon', path))

@@ -8,17 +8,21 @@ import { type MemberPlan, makePage, makeSample, sampleCluster, startTimeMs, toMe
 
 const settings: DaemonSettings = readServeSettings({}, {}, undefined);
 
-/** A daemon beside member c whose clock is that of the samples, and what it said. */
-function daemonBesideC(change: Partial<DaemonSettings> = {}, peers?: DaemonOptions['peers'], uptimeAtStart = 86_400) {
+/** Creates a daemon on member c's host that uses the samples' clock, and captures its notifications. */
+function createTestDaemon(
+  change: Partial<DaemonSettings> = {},
+  peers?: DaemonOptions['peers'],
+  uptimeAtStart = 86_400,
+) {
   let mono = 1_000_000;
-  let said: string[] = [];
+  let reported: string[] = [];
   const daemon = createDaemon({
     settings: { ...settings, ...change },
     node: 'cp-3',
     findLocalId: ({ members }) => members.find(({ name, status }) => name === 'c' && status)?.id,
     peers,
     report: (notices: readonly Notification[]) => {
-      said.push(
+      reported.push(
         ...notices.map((notice) =>
           notice.kind === 'heartbeat'
             ? `heartbeat ${notice.status}`
@@ -32,8 +36,8 @@ function daemonBesideC(change: Partial<DaemonSettings> = {}, peers?: DaemonOptio
     getOutputCounts: () => new Map(),
   });
   const news = () => {
-    const lines = said;
-    said = [];
+    const lines = reported;
+    reported = [];
     return lines;
   };
   return {
@@ -55,9 +59,12 @@ function daemonBesideC(change: Partial<DaemonSettings> = {}, peers?: DaemonOptio
 const full = { c: { status: { errors: ['memberID:1 alarm:NOSPACE'] } } } as const;
 
 describe('the planned reboot of a leader, at an interval of 15 seconds', () => {
-  /** a ends at second 60; b reads at that second, fails, and leads then. Its result stays for two more samples. */
-  function saidUntil(last: number, failedReadAt: number): string[] {
-    const { addSample } = daemonBesideC({ scope: 'cluster' });
+  /**
+   * Member a stops at second 60. Member b's read fails, and b becomes leader.
+   * The failed read stays in two more samples.
+   */
+  function listNotificationsUntil(last: number, failedReadAt: number): string[] {
+    const { addSample } = createTestDaemon({ scope: 'cluster' });
     return Array.from({ length: last / 15 + 1 }, (_, index) => 15 * index).flatMap((seconds) => {
       const status = seconds > 60 ? { leaderId: toMemberId('b'), term: 3n } : {};
       const well = { status, page: makePage(seconds), node: {} };
@@ -73,11 +80,11 @@ describe('the planned reboot of a leader, at an interval of 15 seconds', () => {
   }
 
   test('does not alert on a read that failed during the election', () => {
-    expect(saidUntil(180, 60)).toEqual(['heartbeat healthy', 'quiet planned-reboot a']);
+    expect(listNotificationsUntil(180, 60)).toEqual(['heartbeat healthy', 'quiet planned-reboot a']);
   });
 
   test('does not hide a read that fails later', () => {
-    expect(saidUntil(180, 90)).toContain('raised linearizable-read b');
+    expect(listNotificationsUntil(180, 90)).toContain('raised linearizable-read b');
   });
 });
 
@@ -93,7 +100,7 @@ describe('a daemon that starts 20 seconds after its host, before etcd', () => {
   const alarm = expect.stringMatching(/^raised endpoint-down/);
 
   test('waits for it, and is not healthy meanwhile', () => {
-    const { addSample, state } = daemonBesideC({}, undefined, 20);
+    const { addSample, state } = createTestDaemon({}, undefined, 20);
     expect([0, 15, 30, 45, 60].flatMap((seconds) => addSample(nobodyAt(seconds)))).toEqual(['heartbeat initializing']);
     expect(getHealthStatus(state)).toBe('initializing');
     expect(addSample(sampleCluster(75))).toEqual([]);
@@ -101,26 +108,26 @@ describe('a daemon that starts 20 seconds after its host, before etcd', () => {
   });
 
   test('raises the alert once host uptime reaches three minutes', () => {
-    const { addSample } = daemonBesideC({}, undefined, 20);
+    const { addSample } = createTestDaemon({}, undefined, 20);
     expect(addSample(nobodyAt(0))).not.toContainEqual(alarm);
     expect(addSample(nobodyAt(150))).not.toContainEqual(alarm);
     expect(addSample(nobodyAt(165))).toContainEqual(alarm);
   });
 
   test('stops waiting once etcd has responded', () => {
-    const { addSample } = daemonBesideC({}, undefined, 20);
+    const { addSample } = createTestDaemon({}, undefined, 20);
     addSample(sampleCluster(0));
     expect(addSample(sampleCluster(30, { c: 'down' }))).toContain('raised member-down c');
   });
 
   test.each([{ scope: 'cluster' }, { bootWaitSeconds: 0 }] as const)('does not wait with %o', (change) => {
-    expect(daemonBesideC(change, undefined, 20).addSample(nobodyAt(0))).toContainEqual(alarm);
+    expect(createTestDaemon(change, undefined, 20).addSample(nobodyAt(0))).toContainEqual(alarm);
   });
 });
 
 describe('a daemon', () => {
   test('reports on its first sample and identifies its local member', () => {
-    const { addSample, state } = daemonBesideC();
+    const { addSample, state } = createTestDaemon();
     expect(getHealthStatus(state)).toBe('initializing');
     expect(addSample(sampleCluster(0))).toEqual(['heartbeat healthy']);
     expect(state.localId).toBe(toMemberId('c'));
@@ -130,7 +137,7 @@ describe('a daemon', () => {
   });
 
   test('that is denied Status reports no member down and cluster health as unknown', () => {
-    const { addSample, state } = daemonBesideC({ scope: 'cluster' });
+    const { addSample, state } = createTestDaemon({ scope: 'cluster' });
     const denied = { status: false, page: false, error: 'auth' } as const;
     const all = { a: denied, b: denied, c: denied };
     addSample(sampleCluster(0, all));
@@ -141,7 +148,7 @@ describe('a daemon', () => {
   });
 
   test('raises and repeats an alert while its loop hangs, and resolves it on the next sample', () => {
-    const { addSample, wait, state } = daemonBesideC();
+    const { addSample, wait, state } = createTestDaemon();
     addSample(sampleCluster(0));
     expect(wait(45)).toEqual([]);
     expect(wait(1)).toEqual(['raised stale etcdoc']);
@@ -154,13 +161,13 @@ describe('a daemon', () => {
   });
 
   test('reports a missing first sample too', () => {
-    const { wait, state } = daemonBesideC();
+    const { wait, state } = createTestDaemon();
     expect(wait(46)).toEqual(['raised stale etcdoc']);
     expect(getHealthStatus(state)).toBe('stale');
   });
 
   test('leaves cluster alerts to the lowest-id daemon, but still shows and counts them', () => {
-    const { addSample, state } = daemonBesideC({}, { probe: () => undefined, isAlive: () => true });
+    const { addSample, state } = createTestDaemon({}, { probe: () => undefined, isAlive: () => true });
     addSample(sampleCluster(0));
     expect(addSample(sampleCluster(15, full))).toEqual([]);
     expect(state.firing.map(({ alert }) => alert.check)).toContain('alarm-nospace');
@@ -168,13 +175,13 @@ describe('a daemon', () => {
   });
 
   test('reports all alerts when scope is cluster', () => {
-    const { addSample } = daemonBesideC({ scope: 'cluster' }, { probe: () => undefined, isAlive: () => true });
+    const { addSample } = createTestDaemon({ scope: 'cluster' }, { probe: () => undefined, isAlive: () => true });
     addSample(sampleCluster(0));
     expect(addSample(sampleCluster(15, full))).toContain('raised alarm-nospace cluster');
   });
 
   test('resolves only the alerts that new thresholds no longer raise', () => {
-    const { addSample, reconfigure, news } = daemonBesideC({ scope: 'cluster' });
+    const { addSample, reconfigure, news } = createTestDaemon({ scope: 'cluster' });
     const slow: MemberPlan = {
       status: { rttSeconds: 0.002, errors: ['memberID:1 alarm:NOSPACE'], dbSizeBytes: 1.8e9, dbInUseBytes: 1.8e9 },
     };
@@ -194,7 +201,7 @@ describe('a daemon', () => {
   });
 
   test('warns about unreadable metrics only for its local member', () => {
-    const { addSample } = daemonBesideC({ scope: 'cluster' });
+    const { addSample } = createTestDaemon({ scope: 'cluster' });
     const lines: string[] = [];
     for (let seconds = 0; seconds <= 60; seconds += 15)
       lines.push(...addSample(sampleCluster(seconds, { b: { page: false }, c: { page: false } }, { interval: 15 })));
@@ -205,7 +212,7 @@ describe('a daemon', () => {
   });
 
   test('counts failed polls, except for metrics that a distribution serves only locally', () => {
-    const { addSample, state } = daemonBesideC();
+    const { addSample, state } = createTestDaemon();
     addSample(sampleCluster(0, { a: { page: false }, b: 'down' }));
     expect([...state.totals.scrapeErrors]).toEqual([['refused', 1]]);
     addSample(sampleCluster(15, { a: { page: false }, b: 'hung', c: { page: false } }));

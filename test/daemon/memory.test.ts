@@ -16,7 +16,7 @@ const intervalSeconds = 15;
 const day = (24 * 3600) / intervalSeconds;
 const megabyte = 1024 * 1024;
 
-function heapBytes(): number {
+function measureHeapBytes(): number {
   setFlagsFromString('--expose_gc');
   const collect: () => void = runInNewContext('gc');
   collect();
@@ -27,8 +27,8 @@ function heapBytes(): number {
 
 const page = parseMetrics(Buffer.from([...fixturePages.values()].at(-1) ?? ''), collectedFamilies);
 
-/** Each member that answers with a page of its own, as large as a real one. */
-function withPages(sample: ClusterSample): ClusterSample {
+/** Gives each responding member its own metrics page of realistic size. */
+function addPages(sample: ClusterSample): ClusterSample {
   const metrics = { from: 'http://a/metrics', seconds: 0.004, bytes: 150_000, mono: sample.mono };
   const members = sample.members.map((member) =>
     member.status === undefined
@@ -40,14 +40,14 @@ function withPages(sample: ClusterSample): ClusterSample {
 
 test('after half a day of samples the daemon uses no more memory than after its first hours', () => {
   let mono = 0;
-  let said = 0;
-  // A reader that stalls for good is part of the day.
+  let reportCount = 0;
+  // The log reader is stalled for the whole day.
   const lines = createLineQueue({ write: () => false, once: () => {} }, String, 50);
   const daemon = createDaemon({
     settings: { ...readServeSettings({}, {}, undefined), intervalSeconds },
     ...{ node: 'cp-1', findLocalId: ({ members }) => members[0]?.id, peers: undefined, lines },
     report: (notices: readonly Notification[]) => {
-      said += notices.length;
+      reportCount += notices.length;
       for (const notice of notices) lines.write(formatLogLine(toDaemonLogEntry(notice, 'cp-1'), 'json'));
     },
     hostUptimeSeconds: () => 86_400,
@@ -56,9 +56,9 @@ test('after half a day of samples the daemon uses no more memory than after its 
   });
   const take = (number: number) => {
     const seconds = number * intervalSeconds;
-    // Every ten minutes something happens: a member is gone for a minute, an alarm is raised, a disk is slow.
+    // A fault occurs every ten minutes: a member is down for a minute, an alarm is raised, or a disk is slow.
     const turn = number % 40 < 4 ? (Math.floor(number / 40) % 3) + 1 : 0;
-    const sample = withPages(
+    const sample = addPages(
       sampleCluster(
         seconds,
         {
@@ -74,11 +74,11 @@ test('after half a day of samples the daemon uses no more memory than after its 
   };
   let number = 0;
   while (number < day / 8) take(number++);
-  const early = heapBytes();
+  const early = measureHeapBytes();
   while (number < day / 2) take(number++);
-  const late = heapBytes();
+  const late = measureHeapBytes();
   expect(daemon.state.totals.samples).toBe(day / 2);
-  expect(said).toBeGreaterThan(100);
+  expect(reportCount).toBeGreaterThan(100);
   expect(lines.dropped()).toBeGreaterThan(0);
   expect(late - early).toBeLessThan(2 * megabyte);
 });

@@ -7,7 +7,7 @@ afterEach(() => vi.useRealTimers());
 
 test('reports an unusable file once, and again if it fails after recovering', () => {
   vi.useFakeTimers();
-  const said: string[] = [];
+  const messages: string[] = [];
   const now: { ofListener: string[]; notices: string[] | undefined } = {
     ofListener: [],
     notices: undefined,
@@ -25,12 +25,12 @@ test('reports an unusable file once, and again if it fails after recovering', ()
     },
     outputs: { takeNewProblems: () => [] },
     peers: { problem: () => undefined },
-    log: { message: (level: string, msg: string, text: string) => void said.push(`${level} ${msg} ${text}`) },
+    log: { message: (level: string, msg: string, text: string) => void messages.push(`${level} ${msg} ${text}`) },
   };
   const listener = { problems: () => now.ofListener };
   const stop = startPeriodicChecks(assembly as unknown as DaemonComponents, listener as unknown as HttpListener);
   vi.advanceTimersByTime(2000);
-  expect(said).toEqual([]);
+  expect(messages).toEqual([]);
   now.notices = ['client.crt contains no certificate'];
   now.ofListener = ['s.key is not the key of s.crt'];
   vi.advanceTimersByTime(5000);
@@ -38,12 +38,12 @@ test('reports an unusable file once, and again if it fails after recovering', ()
     'error ETCD_CONFIG s.key is not the key of s.crt',
     'error ETCD_CONFIG client.crt contains no certificate',
   ];
-  expect(said).toEqual(both);
+  expect(messages).toEqual(both);
   now.notices = undefined;
   vi.advanceTimersByTime(1000);
   now.notices = ['client.crt contains no certificate'];
   vi.advanceTimersByTime(1000);
-  expect(said).toEqual([...both, both[1]]);
+  expect(messages).toEqual([...both, both[1]]);
   stop();
 });
 

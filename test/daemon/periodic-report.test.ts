@@ -5,8 +5,8 @@ import type { DaemonConfig } from '../../src/daemon/configuration.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
 import { type MemberPlan, sampleCluster } from '../model/samples.ts';
 
-/** The reports of a daemon that takes these samples, and at which of the seconds each came. */
-function reports(reportEvery: string | undefined, seconds: readonly number[], c: MemberPlan | 'down' = {}) {
+/** Returns the reports of a daemon that samples at these seconds, each with its time. */
+function collectReports(reportEvery: string | undefined, seconds: readonly number[], c: MemberPlan | 'down' = {}) {
   const settings = readServeSettings({ reportEvery }, {}, undefined);
   const configuration = { settings, plan: {}, thresholds: undefined, outputs: {} } as unknown as DaemonConfig;
   const monitor = createMonitor({ windowSeconds: 60 });
@@ -17,22 +17,23 @@ function reports(reportEvery: string | undefined, seconds: readonly number[], c:
     return entry ? [{ at, entry }] : [];
   });
 }
-const times = (...of: Parameters<typeof reports>): number[] => reports(...of).map(({ at }) => at);
+const listReportTimes = (...args: Parameters<typeof collectReports>): number[] =>
+  collectReports(...args).map(({ at }) => at);
 
 test('reports on the second sample, once rates exist, and then at the configured interval', () => {
-  expect(times('30', [0, 15, 30, 45, 60, 75])).toEqual([15, 45, 75]);
+  expect(listReportTimes('30', [0, 15, 30, 45, 60, 75])).toEqual([15, 45, 75]);
 });
 
 test('a slightly early sample still triggers the due report', () => {
-  expect(times('30', [0, 15, 30, 44.9, 60, 74])).toEqual([15, 44.9, 74]);
+  expect(listReportTimes('30', [0, 15, 30, 44.9, 60, 74])).toEqual([15, 44.9, 74]);
 });
 
 test('there is no report unless it is configured', () => {
-  expect(times(undefined, [0, 15, 30, 45])).toEqual([]);
+  expect(listReportTimes(undefined, [0, 15, 30, 45])).toEqual([]);
 });
 
 test('the report contains the output and verdict of check', () => {
-  const [{ entry } = { entry: undefined }] = reports('30', [0, 15], 'down');
+  const [{ entry } = { entry: undefined }] = collectReports('30', [0, 15], 'down');
   expect(entry).toMatchObject({ msg: 'ETCD_REPORT', level: 'info', fields: { verdict: 'unhealthy' } });
   expect(entry?.lines?.join('\n')).toMatch(/^UNHEALTHY: c is down.*\bmember-down\b/s);
 });

@@ -13,36 +13,36 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const everyMs = 20;
 
-/** Time for some looks at a file, in timers and reads of the same kind: where those are slow, so is this. */
-async function someLooks(file: string): Promise<void> {
-  for (let look = 0; look < 8; look += 1) {
+/** Waits for several polls of a file. It uses the same timers and reads as the watcher, so both slow down together. */
+async function waitForPolls(file: string): Promise<void> {
+  for (let poll = 0; poll < 8; poll += 1) {
     await sleep(everyMs);
     await readFile(file).catch(() => undefined);
   }
 }
 
-async function changesAfter(file: string, work: () => void): Promise<number> {
+async function countChangesAfter(file: string, work: () => void): Promise<number> {
   let changes = 0;
   close = watchConfig([file], () => void changes++, everyMs);
-  await someLooks(file);
+  await waitForPolls(file);
   expect(changes).toBe(0);
   work();
   await eventually(() => changes > 0, { label: 'the change' });
-  await someLooks(file);
+  await waitForPolls(file);
   return changes;
 }
 
 test('rewriting a file triggers one change', async () => {
   const file = join(folder, 'plain.yaml');
   writeFileSync(file, 'serve: {}\n');
-  expect(await changesAfter(file, () => writeFileSync(file, 'serve: { repeat: 1m }\n'))).toBe(1);
+  expect(await countChangesAfter(file, () => writeFileSync(file, 'serve: { repeat: 1m }\n'))).toBe(1);
 });
 
 test('replacing a file by rename triggers one change', async () => {
   const file = join(folder, 'renamed.yaml');
   writeFileSync(file, 'a');
   writeFileSync(`${file}.new`, 'b');
-  expect(await changesAfter(file, () => renameSync(`${file}.new`, file))).toBe(1);
+  expect(await countChangesAfter(file, () => renameSync(`${file}.new`, file))).toBe(1);
 });
 
 test("a mounted ConfigMap's symlink swap triggers one change", async () => {
@@ -60,32 +60,32 @@ test("a mounted ConfigMap's symlink swap triggers one change", async () => {
     symlinkSync('..2', join(folder, '..data_tmp'));
     renameSync(join(folder, '..data_tmp'), join(folder, '..data'));
   };
-  expect(await changesAfter(file, swap)).toBe(1);
+  expect(await countChangesAfter(file, swap)).toBe(1);
 });
 
 test('creating or deleting a file triggers one change', async () => {
   const file = join(folder, 'comes.yaml');
-  expect(await changesAfter(file, () => writeFileSync(file, 'a'))).toBe(1);
+  expect(await countChangesAfter(file, () => writeFileSync(file, 'a'))).toBe(1);
   close();
-  expect(await changesAfter(file, () => unlinkSync(file))).toBe(1);
+  expect(await countChangesAfter(file, () => unlinkSync(file))).toBe(1);
 });
 
 test('calls during a run coalesce into one follow-up run', async () => {
-  const begun: string[] = [];
+  const started: string[] = [];
   const ends: (() => void)[] = [];
   const call = coalesceCalls((why) => {
-    begun.push(why);
+    started.push(why);
     return new Promise((resolve) => ends.push(resolve));
   });
   for (const why of ['first', 'second', 'third']) call(why);
-  expect(begun).toEqual(['first']);
+  expect(started).toEqual(['first']);
   ends.shift()?.();
-  await eventually(() => begun.length === 2);
-  expect(begun).toEqual(['first', 'third']);
+  await eventually(() => started.length === 2);
+  expect(started).toEqual(['first', 'third']);
   ends.shift()?.();
   await eventually(() => {
     call('later');
-    return begun.length === 3;
+    return started.length === 3;
   });
-  expect(begun.at(-1)).toBe('later');
+  expect(started.at(-1)).toBe('later');
 });

@@ -24,32 +24,31 @@ import { type RunningDaemon, startDaemon } from './start-daemon.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-serve-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
-/** Nobody listens there. */
-const nowhere = ['--endpoints', 'http://127.0.0.1:1', '--interval', '0.5'];
+/** Nothing listens on this port. */
+const unreachableFlags = ['--endpoints', 'http://127.0.0.1:1', '--interval', '0.5'];
 
 const running: RunningDaemon[] = [];
 afterEach(async () => {
   for (const daemon of running.splice(0)) await daemon.stop('SIGKILL');
 });
-const start = async (...of: Parameters<typeof startDaemon>): Promise<RunningDaemon> => {
-  const daemon = await startDaemon(...of);
+const start = async (...daemonArgs: Parameters<typeof startDaemon>): Promise<RunningDaemon> => {
+  const daemon = await startDaemon(...daemonArgs);
   running.push(daemon);
   return daemon;
 };
-const file = (name: string, text: string): string => {
+const writeFile = (name: string, text: string): string => {
   const path = join(directory, name);
   writeFileSync(path, text);
   return path;
 };
 
-/** How many samples a daemon has taken. */
-async function samplesOf(url: string): Promise<number> {
+async function fetchSampleCount(url: string): Promise<number> {
   const text = await (await fetch(`${url}/metrics`)).text();
   return Number(/^etcdoc_samples_total (\d+)$/m.exec(text)?.[1]);
 }
 
-/** A pipe that has no room left until it is read. */
-function fullPipe(): { readonly fd: number; readonly take: () => string } {
+/** Creates a pipe that is full until it is read. */
+function createFullPipe(): { readonly fd: number; readonly take: () => string } {
   const path = join(directory, 'pipe');
   execFileSync('mkfifo', [path]);
   const fd = openSync(path, constants.O_RDWR | constants.O_NONBLOCK);
@@ -77,9 +76,9 @@ function fullPipe(): { readonly fd: number; readonly take: () => string } {
 }
 
 describe('an invalid configuration prints one line and exits with 2', () => {
-  const bad = file('bad.yaml', 'serve:\n  interval: [\n');
-  const unknown = file('unknown.yaml', 'serve:\n  heartbeet: 1h\n');
-  const none = file('none.key', '');
+  const bad = writeFile('bad.yaml', 'serve:\n  interval: [\n');
+  const unknown = writeFile('unknown.yaml', 'serve:\n  heartbeet: 1h\n');
+  const none = writeFile('none.key', '');
   test.each([
     [['--config', bad], `etcdoc: ${bad} line 3: `],
     [['--config', unknown], `etcdoc: ${unknown} line 2 (serve.heartbeet): unknown key: did you mean heartbeat?`],
@@ -89,18 +88,18 @@ describe('an invalid configuration prints one line and exits with 2', () => {
     [['--cacert', none], `etcdoc: --cacert: ${none} contains no PEM certificate`],
     [['--listen', 'nonsense'], 'etcdoc: --listen: invalid listen address "nonsense"'],
   ])('%j', async (args, stderr) => {
-    const ended = await runProgram(['serve', '--listen', '127.0.0.1:0', ...nowhere, ...args]);
-    expect(ended).toMatchObject({ code: 2, stdout: '' });
-    expect(ended.stderr.startsWith(stderr)).toBe(true);
-    expect(ended.stderr.trimEnd()).not.toContain('\n');
+    const result = await runProgram(['serve', '--listen', '127.0.0.1:0', ...unreachableFlags, ...args]);
+    expect(result).toMatchObject({ code: 2, stdout: '' });
+    expect(result.stderr.startsWith(stderr)).toBe(true);
+    expect(result.stderr.trimEnd()).not.toContain('\n');
   });
 
   test('a port in use', async () => {
     const holder = await listen(createServer());
-    const ended = await runProgram(['serve', ...nowhere, '--listen', `127.0.0.1:${holder.port}`]);
+    const result = await runProgram(['serve', ...unreachableFlags, '--listen', `127.0.0.1:${holder.port}`]);
     await holder.close();
-    expect(ended).toMatchObject({ code: 2, stdout: '' });
-    expect(ended.stderr).toMatch(/^etcdoc: cannot listen on 127\.0\.0\.1:\d+: the port is in use[^\n]*\n$/);
+    expect(result).toMatchObject({ code: 2, stdout: '' });
+    expect(result.stderr).toMatch(/^etcdoc: cannot listen on 127\.0\.0\.1:\d+: the port is in use[^\n]*\n$/);
   });
 });
 
@@ -125,7 +124,7 @@ describe('with no etcd at all the daemon', () => {
   });
 
   test('exits on SIGINT too, and sends heartbeats at their own interval', async () => {
-    const daemon = await start(nowhere, { ETCDOC_HEARTBEAT: '1s' });
+    const daemon = await start(unreachableFlags, { ETCDOC_HEARTBEAT: '1s' });
     await daemon.until('two heartbeats', () => daemon.lines.filter(({ msg }) => msg === 'ETCD_HEARTBEAT').length >= 2);
     expect(await daemon.stop('SIGINT')).toBe(0);
   });
@@ -133,24 +132,24 @@ describe('with no etcd at all the daemon', () => {
 
 describe('the configuration', () => {
   test('reloads on file replacement and SIGHUP, and is reported and ignored if invalid', async () => {
-    const config = file('reloaded.yaml', 'serve: { repeat: 5m }\n');
-    const daemon = await start([...nowhere, '--config', config]);
+    const config = writeFile('reloaded.yaml', 'serve: { repeat: 5m }\n');
+    const daemon = await start([...unreachableFlags, '--config', config]);
     const news = (part: string) =>
       daemon.until(part, ({ msg, message }) => msg === 'ETCD_CONFIG' && message.includes(part));
     await daemon.until('the alert', ({ check }) => check === 'endpoint-down');
 
-    file('reloaded.yaml', 'serve: { repeat: 5m, heartbeat: often }\n');
+    writeFile('reloaded.yaml', 'serve: { repeat: 5m, heartbeat: often }\n');
     expect(await news('reload failed, the old configuration stays in use')).toMatchObject({
       level: 'error',
       message: expect.stringContaining('line 1 (serve.heartbeat)'),
     });
 
-    file(
+    writeFile(
       'next.yaml',
       'serve: { repeat: 1s, listen: 127.0.0.1:1 }\nthresholds: { metrics: { walFsyncP99: { warning: 1 } } }\n',
     );
     renameSync(join(directory, 'next.yaml'), config);
-    // The flag goes before the file: where it listens did not change.
+    // The flag takes precedence over the file, so the listen address did not change.
     expect(await news('applied: thresholds, repeat')).toMatchObject({ level: 'info' });
     await daemon.until('a repeat', ({ occasion }) => occasion === 'repeated');
     expect(daemon.lines.some(({ state }) => state === 'resolved')).toBe(false);
@@ -164,12 +163,12 @@ describe('the configuration', () => {
   });
 
   test('can switch the daemon to another cluster', async () => {
-    const config = file('moved.yaml', 'etcd: { endpoints: "http://127.0.0.1:1" }\n');
+    const config = writeFile('moved.yaml', 'etcd: { endpoints: "http://127.0.0.1:1" }\n');
     const daemon = await start(['--interval', '0.5', '--config', config]);
     await daemon.until('the alert', ({ message }) =>
       message.includes('all endpoints are unreachable: http://127.0.0.1:1:'),
     );
-    file('moved.yaml', 'etcd: { endpoints: "http://127.0.0.2:1" }\nserve: { repeat: 1s }\n');
+    writeFile('moved.yaml', 'etcd: { endpoints: "http://127.0.0.2:1" }\nserve: { repeat: 1s }\n');
     await daemon.until('the new endpoint', ({ message }) =>
       message.includes('all endpoints are unreachable: http://127.0.0.2:1:'),
     );
@@ -179,7 +178,7 @@ describe('the configuration', () => {
 test('reloads a renewed server certificate while running', async () => {
   const [one, other] = [await createAuthority('one'), await createAuthority('other')];
   const { cert, key } = writePem(directory, 'pages', await issueServerCert(one));
-  const daemon = await start([...nowhere, '--tls-cert-file', cert, '--tls-key-file', key]);
+  const daemon = await start([...unreachableFlags, '--tls-cert-file', cert, '--tls-key-file', key]);
   const port = Number(new URL(daemon.url).port);
   const status = ({ pem }: Authority) =>
     new Promise<number | undefined>((resolve, reject) => {
@@ -199,16 +198,16 @@ test('reloads a renewed server certificate while running', async () => {
 describe('stdout', () => {
   test('that is full does not stop the daemon, and lines follow once it drains', async () => {
     const port = await findFreePort();
-    const { fd, take } = fullPipe();
-    const args = ['serve', ...nowhere, '--repeat', '1', '--boot-wait', '0', '--listen', `127.0.0.1:${port}`];
+    const { fd, take } = createFullPipe();
+    const args = ['serve', ...unreachableFlags, '--repeat', '1', '--boot-wait', '0', '--listen', `127.0.0.1:${port}`];
     const [file, ...words] = await resolveProgramCommand(...args);
     const child = spawn(file, words, {
       env: { PATH: process.env.PATH, HOME: '/nonexistent', XDG_CONFIG_HOME: '/nonexistent' },
       stdio: ['ignore', fd, 'ignore'],
     });
-    const ended = new Promise((resolve) => child.on('exit', resolve));
+    const result = new Promise((resolve) => child.on('exit', resolve));
     try {
-      const samples = async () => (await samplesOf(`http://127.0.0.1:${port}`)) >= 4;
+      const samples = async () => (await fetchSampleCount(`http://127.0.0.1:${port}`)) >= 4;
       await eventually(samples, { label: 'samples while nothing can be written' });
       const text = () => take().replaceAll('x', '');
       let read = '';
@@ -217,25 +216,25 @@ describe('stdout', () => {
         return read.includes('"occasion":"repeated"');
       };
       await eventually(wait, { label: 'the lines that waited' });
-      const said = read
+      const messages = read
         .trimEnd()
         .split('\n')
         .map((line) => JSON.parse(line).msg);
-      expect(said.slice(0, 3)).toEqual(['ETCD_START', 'ETCD_ALERT', 'ETCD_HEARTBEAT']);
+      expect(messages.slice(0, 3)).toEqual(['ETCD_START', 'ETCD_ALERT', 'ETCD_HEARTBEAT']);
     } finally {
       child.kill('SIGTERM');
-      expect(await ended).toBe(0);
+      expect(await result).toBe(0);
       closeSync(fd);
     }
   });
 
   test('that is closed does not stop the daemon', async () => {
-    const daemon = await start([...nowhere, '--heartbeat', '1']);
+    const daemon = await start([...unreachableFlags, '--heartbeat', '1']);
     await daemon.until('the alert', ({ check }) => check === 'endpoint-down');
     daemon.closeStdout();
-    const before = await samplesOf(daemon.url);
-    // Two seconds of them: a heartbeat at least is due meanwhile.
-    await eventually(async () => (await samplesOf(daemon.url)) >= before + 5, { label: 'samples after it' });
+    const before = await fetchSampleCount(daemon.url);
+    // Five samples take at least two seconds, during which a heartbeat is due.
+    await eventually(async () => (await fetchSampleCount(daemon.url)) >= before + 5, { label: 'samples after it' });
     expect((await fetch(`${daemon.url}/livez`)).status).toBe(200);
     expect(await daemon.stop()).toBe(0);
   });

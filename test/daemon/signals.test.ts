@@ -10,8 +10,8 @@ afterEach(() => {
   });
 });
 
-/** What signals came to, in order; `exit` stands for the end of the process. */
-function told() {
+/** Records the calls that signals cause, in order. `exit` stands for process.exit. */
+function recordSignalCalls() {
   const calls: string[] = [];
   vi.spyOn(process, 'exit').mockImplementation((code) => {
     calls.push(`exit ${code}`);
@@ -22,7 +22,7 @@ function told() {
 
 describe('a signal to the daemon', () => {
   test('does not abort startup: SIGHUP is deferred until startup completes', () => {
-    const { calls, handlers } = told();
+    const { calls, handlers } = recordSignalCalls();
     const started = installSignalHandlers();
     process.emit('SIGHUP', 'SIGHUP');
     process.emit('SIGHUP', 'SIGHUP');
@@ -34,14 +34,14 @@ describe('a signal to the daemon', () => {
   });
 
   test.each(['SIGTERM', 'SIGINT'] as const)('%s exits immediately while there is nothing to shut down', (name) => {
-    const { calls } = told();
+    const { calls } = recordSignalCalls();
     installSignalHandlers();
     expect(() => process.emit(name, name)).toThrow('nothing comes after');
     expect(calls).toEqual(['exit 0']);
   });
 
   test('shuts it down gracefully, and a second one exits immediately', () => {
-    const { calls, handlers } = told();
+    const { calls, handlers } = recordSignalCalls();
     installSignalHandlers()(handlers);
     process.emit('SIGTERM', 'SIGTERM');
     expect(calls).toEqual(['end']);

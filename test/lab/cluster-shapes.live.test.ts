@@ -104,15 +104,15 @@ describe('other cluster configurations', () => {
     holder.kill(signal);
     await once(holder, 'exit');
     expect(holder.signalCode).toBe(signal);
-    await eventually(() => members.every((pid) => !lives(pid)), { label: 'all members gone' });
-    // Nobody can clean up after SIGKILL but who sent it.
+    await eventually(() => members.every((pid) => !isAlive(pid)), { label: 'all members gone' });
+    // After SIGKILL, only the sender can clean up.
     if (signal === 'SIGTERM') expect(existsSync(directory)).toBe(false);
     rmSync(directory, { recursive: true, force: true });
   });
 });
 
-/** Whether a process exists and is more than an entry that waits to be collected. */
-function lives(pid: number): boolean {
+/** Whether a process exists and is not a zombie. */
+function isAlive(pid: number): boolean {
   try {
     return !/^State:\s+Z/m.test(readFileSync(`/proc/${pid}/status`, 'utf8'));
   } catch {

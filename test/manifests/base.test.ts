@@ -22,7 +22,7 @@ describe("Kubernetes' own types", () => {
   });
 
   test('reject unknown fields, wrong types and missing fields', async () => {
-    const spoilt = (
+    const corrupt = (
       change: (daemonSet: { spec: { template: { spec: Record<string, unknown> }; selector?: object } }) => void,
     ) => {
       const copy = structuredClone(getOnlyObject(objects, 'DaemonSet'));
@@ -30,9 +30,9 @@ describe("Kubernetes' own types", () => {
       return copy;
     };
     const errors = await findTypeErrors([
-      spoilt(({ spec }) => Object.assign(spec.template.spec, { hostNetwrok: true })),
-      spoilt(({ spec }) => Object.assign(spec.template.spec, { terminationGracePeriodSeconds: '20' })),
-      spoilt(({ spec }) => {
+      corrupt(({ spec }) => Object.assign(spec.template.spec, { hostNetwrok: true })),
+      corrupt(({ spec }) => Object.assign(spec.template.spec, { terminationGracePeriodSeconds: '20' })),
+      corrupt(({ spec }) => {
         delete spec.selector;
       }),
     ]);
@@ -78,12 +78,12 @@ test('one port everywhere: configuration, container, probes, service', () => {
 test('the configuration is valid, metrics-only and mounted at the path in the arguments', () => {
   const settings = parseConfig(config, 'config.yaml');
   expect(settings.etcd).toEqual({ endpoints: [], metrics_urls: 'http://127.0.0.1:2381/metrics' });
-  // In the pod's own namespace, and what a pod on the host's network asks for it too.
+  // The name resolves in the pod's namespace. With the host network, that needs this DNS policy.
   expect(settings.getValue('serve.peers')).toBe(getOnlyObject<Service>(objects, 'Service').metadata?.name);
   expect(pod.dnsPolicy).toBe('ClusterFirstWithHostNet');
   const mount = container.volumeMounts?.find(({ name }) => name === 'config');
   expect(container.args).toEqual(['serve', '--config', `${mount?.mountPath}/config.yaml`]);
-  // A file that is mounted by itself never changes in a running pod.
+  // A file that is mounted with subPath is never updated in a running pod.
   expect(mount?.subPath).toBeUndefined();
   expect(pod.volumes).toContainEqual({
     name: 'config',

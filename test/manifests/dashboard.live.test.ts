@@ -7,12 +7,12 @@ import { getOnlyObject, parseObjects, readText } from './objects.ts';
 import { checkRules } from './promtool.ts';
 import { findUnexposedNames, listMetricNames } from './queries.ts';
 
-type Board = {
+type Dashboard = {
   readonly panels: readonly (PlacedRow | PlacedPanel)[];
   readonly templating: { readonly list: readonly { name: string }[] };
 };
 const text = readText('manifests/monitoring/dashboard.json');
-const board = JSON.parse(text) as Board;
+const board = JSON.parse(text) as Dashboard;
 const panels = board.panels.flatMap((one) => ('targets' in one ? [one] : one.panels));
 const queries = panels.flatMap(({ title, targets }) => targets.map(({ expr }) => ({ title, expr })));
 
@@ -37,7 +37,7 @@ test('every registry metric has a panel with its title, thresholds and descripti
 });
 
 test('promtool parses every query', async () => {
-  const rules = queries.map(({ expr }, number) => ({ record: `q:${number}`, expr: filled(expr) }));
+  const rules = queries.map(({ expr }, number) => ({ record: `q:${number}`, expr: expandVariables(expr) }));
   expect(await checkRules({ groups: [{ name: 'queries', rules }] })).toBe('');
   expect(queries.length).toBeGreaterThan(metricIds.length);
 });
@@ -67,7 +67,7 @@ test('panels have unique ids, do not overlap and fit in 24 columns', () => {
   }
 });
 
-/** As Grafana fills in its variables when all is chosen. */
-function filled(query: string): string {
+/** Expands the variables as Grafana does when All is selected. */
+function expandVariables(query: string): string {
   return query.replaceAll('$cluster', '.*').replaceAll('$member', '.*');
 }

@@ -9,7 +9,7 @@ import { findTypeErrors } from './kubernetes-types.ts';
 import { getOnlyObject, parseObjects } from './objects.ts';
 import { getCronJobPod, getDaemonSetPod } from './pods.ts';
 
-// A kubectl may have to be fetched first.
+// The timeout allows for downloading kubectl first.
 vi.setConfig({ testTimeout: 120_000 });
 
 const folder = 'manifests/defrag-cronjob';

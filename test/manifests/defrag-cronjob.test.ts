@@ -17,8 +17,8 @@ const { spec } = getOnlyObject<CronJob>(objects, 'CronJob');
 const { pod, container } = getCronJobPod(objects);
 const args = container.args ?? [];
 
-/** What the command is given by these arguments; it does not run. */
-async function flagsIn(words: readonly string[]): Promise<DefragCommandFlags> {
+/** Parses the arguments into flags without running the command. */
+async function parseDefragFlags(words: readonly string[]): Promise<DefragCommandFlags> {
   const program = createProgram(words[0]);
   const given: DefragCommandFlags[] = [];
   program.commands[0]?.action((flags) => void given.push(flags));
@@ -31,14 +31,14 @@ async function flagsIn(words: readonly string[]): Promise<DefragCommandFlags> {
 describe('its arguments', () => {
   test('are valid flags that select all members, disarm the alarm and do not compact', async () => {
     expect(args[0]).toBe('defrag');
-    const flags = await flagsIn(args);
+    const flags = await parseDefragFlags(args);
     expect(flags).toMatchObject({ endpoints: 'https://127.0.0.1:2379' });
     expect(readDefragSettings(flags, {})).toMatchObject({ cluster: true, autoDisalarm: true, compaction: false });
-    await expect(flagsIn([...args, '--whole-cluster'])).rejects.toThrow('--whole-cluster');
+    await expect(parseDefragFlags([...args, '--whole-cluster'])).rejects.toThrow('--whole-cluster');
   });
 
   test('point to the mounted certificate', async () => {
-    const { cacert, cert, key } = await flagsIn(args);
+    const { cacert, cert, key } = await parseDefragFlags(args);
     const mounted = container.volumeMounts?.map(({ name, mountPath }) => [name, mountPath]);
     expect(mounted).toEqual([
       ['etcd-ca', cacert],
@@ -49,7 +49,7 @@ describe('its arguments', () => {
 });
 
 test('the rule matches when defrag-plan advises a defragmentation that reclaims space', async () => {
-  const rule = parseDefragRule(readDefragSettings(await flagsIn(args), {}).defragRule);
+  const rule = parseDefragRule(readDefragSettings(await parseDefragFlags(args), {}).defragRule);
   if (!('matches' in rule)) throw new Error(rule.message);
   const mebi = 2 ** 20;
   const judged = [90, 190, 300, 900, 1600, 1700, 2000].flatMap((size) =>

@@ -19,14 +19,14 @@ import { operatorSchemas } from './prometheus-operator.ts';
 import { checkRules, testRules } from './promtool.ts';
 import { findUnexposedNames } from './queries.ts';
 
-// A kubectl may have to be fetched first.
+// The timeout allows for downloading kubectl first.
 vi.setConfig({ testTimeout: 120_000 });
 
 type RuleObject = z.infer<(typeof operatorSchemas)['PrometheusRule']>;
 const ruleFiles = ['prometheusrule', 'prometheusrule-mixin', 'prometheusrule-platform9'];
-const ruleObject = (file: string) =>
+const readRuleObject = (file: string) =>
   getOnlyObject<RuleObject>(parseObjects(readText(`manifests/monitoring/${file}.yaml`)), 'PrometheusRule');
-const own = ruleObject('prometheusrule');
+const own = readRuleObject('prometheusrule');
 const ownRules = own.spec.groups.flatMap(({ rules }) => rules);
 
 describe.each(['monitoring', 'monitoring-rancher'])('%s', (directory) => {
@@ -49,14 +49,14 @@ describe.each(['monitoring', 'monitoring-rancher'])('%s', (directory) => {
     const { metadata } = getOnlyObject(await rendered, 'ConfigMap');
     expect(metadata.labels?.grafana_dashboard).toBe('1');
     expect(metadata.namespace).toBe(directory === 'monitoring' ? 'kube-system' : 'cattle-dashboards');
-    // kubectl apply keeps the whole object in an annotation, which may have 256 KiB.
+    // kubectl apply stores the whole object in an annotation, which is limited to 256 KiB.
     expect(JSON.stringify(JSON.stringify(getOnlyObject(await rendered, 'ConfigMap'))).length).toBeLessThan(200_000);
   });
 });
 
 test.each(Object.keys(operatorSchemas))('rejects unknown fields and wrong types in a %s', (kind) => {
   const schema = operatorSchemas[kind as keyof typeof operatorSchemas];
-  const good = kind === 'ServiceMonitor' ? monitor() : structuredClone(own);
+  const good = kind === 'ServiceMonitor' ? readServiceMonitor() : structuredClone(own);
   expect(schema.safeParse(good).error).toBeUndefined();
   expect(schema.safeParse({ ...good, spec: { ...good.spec, selektor: {} } }).success).toBe(false);
   const list = kind === 'ServiceMonitor' ? 'endpoints' : 'groups';
@@ -68,20 +68,20 @@ test.each(Object.keys(operatorSchemas))('rejects unknown fields and wrong types 
 
 test('the ServiceMonitor finds the Service, its port and its namespace', () => {
   const service = getOnlyObject<Service>(parseObjects(readText('manifests/etcdoc.yaml')), 'Service');
-  const { spec } = monitor();
+  const { spec } = readServiceMonitor();
   expect(service.metadata?.labels).toMatchObject(spec.selector.matchLabels ?? { none: '' });
   expect(spec.namespaceSelector?.matchNames).toEqual([service.metadata?.namespace]);
   expect(spec.endpoints.map(({ port }) => port)).toEqual(service.spec?.ports?.map(({ name }) => name));
 });
 
 test("the job name does not match the mixin's etcd selector", () => {
-  const job = monitor().spec.endpoints[0]?.relabelings?.find(({ targetLabel }) => targetLabel === 'job');
+  const job = readServiceMonitor().spec.endpoints[0]?.relabelings?.find(({ targetLabel }) => targetLabel === 'job');
   expect(job?.replacement).toBe('doctor');
   expect(job?.replacement).not.toMatch(/etcd/);
 });
 
 test.each(ruleFiles)('promtool accepts %s', async (file) => {
-  expect(await checkRules(ruleObject(file).spec)).toBe('');
+  expect(await checkRules(readRuleObject(file).spec)).toBe('');
 });
 
 test('promtool rejects an invalid expression', async () => {
@@ -98,8 +98,8 @@ describe.each([
     const directory = mkdtempSync(join(tmpdir(), 'etcdoc-written-'));
     try {
       const file = join(directory, 'rules.yaml');
-      const { spec } = ruleObject(`prometheusrule-${id}`);
-      // A rule's annotations are no labels of its alert: they have no part in this.
+      const { spec } = readRuleObject(`prometheusrule-${id}`);
+      // Annotations are not alert labels, so they do not affect the comparison.
       writeFileSync(file, JSON.stringify(spec));
       expect((await findPromtoolMismatches(file, scene, evaluateScene(rules, scene))).slice(0, 4000)).toBe('');
     } finally {
@@ -297,11 +297,11 @@ describe('the runbook link', () => {
         ],
       },
     ];
-    expect(await testRules(keepLinks(ruleObject(`prometheusrule-${id}`)), tests)).toBe('');
+    expect(await testRules(keepLinks(readRuleObject(`prometheusrule-${id}`)), tests)).toBe('');
   });
 });
 
-function monitor() {
+function readServiceMonitor() {
   return getOnlyObject<z.infer<(typeof operatorSchemas)['ServiceMonitor']>>(
     parseObjects(readText('manifests/monitoring/servicemonitor.yaml')),
     'ServiceMonitor',

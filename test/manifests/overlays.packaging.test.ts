@@ -8,7 +8,7 @@ import { findTypeErrors } from './kubernetes-types.ts';
 import { getOnlyObject, parseObjects, readText } from './objects.ts';
 import { getDaemonSetPod } from './pods.ts';
 
-// A kubectl may have to be fetched first.
+// The timeout allows for downloading kubectl first.
 vi.setConfig({ testTimeout: 120_000 });
 
 const distributions = {
@@ -60,7 +60,7 @@ describe.each(Object.entries(distributions))('with-certs/%s', (distribution, [ca
         { path: hostPaths.get(name)?.path, readOnly },
       ]),
     );
-    const { etcd = {} } = configOf(await rendered);
+    const { etcd = {} } = parseConfigMap(await rendered);
     expect(mounted.get(String(etcd?.ca_file))).toEqual({ path: ca, readOnly: true });
     expect(mounted.get(String(etcd?.cert_file))).toEqual({ path: cert, readOnly: true });
     expect(mounted.get(String(etcd?.key_file))).toEqual({ path: key, readOnly: true });
@@ -91,7 +91,7 @@ describe.each(Object.entries(distributions))('with-certs/%s', (distribution, [ca
   });
 
   test('queries the local etcd over gRPC, on the port that the pod declares', async () => {
-    const config = configOf(await rendered);
+    const config = parseConfigMap(await rendered);
     expect(config.etcd).toMatchObject({ endpoints: 'https://127.0.0.1:2379' });
     const { container } = getDaemonSetPod(await rendered);
     expect(config.getValue('serve.listen')).toBe(`:${container.ports?.[0]?.containerPort}`);
@@ -159,7 +159,7 @@ describe('with-events', () => {
   });
 
   test('enables the output in a pod that has the token and is as restricted as the base', async () => {
-    expect(configOf(await rendered).serve).toMatchObject({ kubernetes_events: {}, listen: ':8080' });
+    expect(parseConfigMap(await rendered).serve).toMatchObject({ kubernetes_events: {}, listen: ':8080' });
     const { pod, container } = getDaemonSetPod(await rendered);
     const base = getDaemonSetPod(parseObjects(readText('manifests/etcdoc.yaml')));
     expect(pod).toMatchObject({ automountServiceAccountToken: true, serviceAccountName: 'etcdoc' });
@@ -169,6 +169,6 @@ describe('with-events', () => {
   });
 });
 
-function configOf(objects: Awaited<ReturnType<typeof parseObjects>>) {
+function parseConfigMap(objects: Awaited<ReturnType<typeof parseObjects>>) {
   return parseConfig(getOnlyObject<ConfigMap>(objects, 'ConfigMap').data?.['config.yaml'] ?? '', 'config.yaml');
 }

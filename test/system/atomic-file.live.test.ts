@@ -15,7 +15,7 @@ beforeEach(() => {
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 const create = (replace = false) => createAtomicFile(path, { replace });
-const text = () => readFileSync(path, 'utf8');
+const readContent = () => readFileSync(path, 'utf8');
 
 test('a file gets its final name only when complete', async () => {
   const file = await create();
@@ -29,7 +29,7 @@ test('a file gets its final name only when complete', async () => {
   await file.commit();
   await file.close();
   expect(readdirSync(directory)).toEqual(['backup.db']);
-  expect(text()).toBe(`first ${large} last`);
+  expect(readContent()).toBe(`first ${large} last`);
 });
 
 test('an unfinished file leaves nothing behind', async () => {
@@ -45,7 +45,7 @@ test('rejects an existing file before writing, and one created during the write'
   await expect(create()).rejects.toMatchObject({ code: 'EEXIST' });
   await expect(file.commit()).rejects.toMatchObject({ code: 'EEXIST' });
   await file.close();
-  expect(text()).toBe('of another');
+  expect(readContent()).toBe('of another');
   rmSync(path);
   symlinkSync('/nonexistent', path);
   await expect(create()).rejects.toMatchObject({ code: 'EEXIST' });
@@ -58,10 +58,10 @@ test('a replaced file stays until the new one is complete', async () => {
     const file = await create(true);
     await file.write(Buffer.from('new'));
     await file.sync();
-    expect(text()).toBe('old');
+    expect(readContent()).toBe('old');
     if (end === 'new') await file.commit();
     await file.close();
-    expect(text()).toBe(end);
+    expect(readContent()).toBe(end);
   }
   expect(readdirSync(directory)).toEqual(['backup.db']);
 });
@@ -113,7 +113,7 @@ test.each(['free', 'taken'])('without hard links, the file name is %s', async (n
     if (${name === 'taken'}) writeFileSync(path, 'of another');
     await file.commit().catch(({ code }) => console.log(code));
     await file.close();`;
-  // As FAT has it, which not every kernel knows.
+  // Makes hard links fail as they do on FAT, which not every kernel can mount.
   const withoutLinks = [
     '-f',
     '-qq',
@@ -129,5 +129,5 @@ test.each(['free', 'taken'])('without hard links, the file name is %s', async (n
   });
   expect({ stdout, stderr }).toEqual({ stdout: name === 'taken' ? 'EEXIST\n' : '', stderr: '' });
   expect(readdirSync(directory)).toEqual(['backup.db']);
-  expect(text()).toBe(name === 'taken' ? 'of another' : 'whole');
+  expect(readContent()).toBe(name === 'taken' ? 'of another' : 'whole');
 });

@@ -9,7 +9,7 @@ import { findFileSystem } from '../../src/system/guarded-fs/file-systems.ts';
 import { canBlockOn, guardedFs, runBlockingReads } from '../../src/system/guarded-fs/guarded-fs.ts';
 import { startHelper } from '../../src/system/guarded-fs/helper-process.ts';
 
-const source = (path: string) => join(import.meta.dirname, '../../src', path);
+const toSourcePath = (path: string) => join(import.meta.dirname, '../../src', path);
 
 function makeDirectory(): string {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-guarded-'));
@@ -52,7 +52,7 @@ test('the process exits with its code while a thread is blocked', async () => {
   execFileSync('mkfifo', [fifo]);
   const script = `
     import { open } from 'node:fs/promises';
-    import { guardRead } from ${JSON.stringify(source('system/guarded-fs/guarded-fs.ts'))};
+    import { guardRead } from ${JSON.stringify(toSourcePath('system/guarded-fs/guarded-fs.ts'))};
     process.on('exit', () => console.log('cleaned up'));
     guardRead('/', () => open(${JSON.stringify(fifo)})).catch(() => process.exit(5));`;
   writeFileSync(`${fifo}.mjs`, script);
@@ -88,7 +88,7 @@ test('the helper process passes on bytes and error codes, and its calls fail onc
   const directory = makeDirectory();
   writeFileSync(join(directory, 'file'), Buffer.from([0, 255, 10, 13]));
   const exited = Promise.withResolvers<void>();
-  const calls = (await startHelper(exited.resolve, [source('cli/main.ts'), '--file-helper'])) ?? expect.fail();
+  const calls = (await startHelper(exited.resolve, [toSourcePath('cli/main.ts'), '--file-helper'])) ?? expect.fail();
   expect(await calls.list(directory)).toEqual(['file']);
   await expect(calls.stat(join(directory, 'none'))).rejects.toMatchObject({ code: 'ENOENT' });
   const buffer = Buffer.alloc(8);

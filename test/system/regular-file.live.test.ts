@@ -48,7 +48,7 @@ test.each([
   [['serve', '--token-file', 'PIPE'], '--token-file: cannot read PIPE: it is not a regular file'],
 ])('rejects %j with a one-line error', async (args, line) => {
   const given = args.map((word) => (word === 'PIPE' ? pipe : word));
-  // Ended from here should it hang.
-  const ended = await runProgram(given, { signal: AbortSignal.timeout(30_000) });
-  expect(ended).toEqual({ code: 2, stdout: '', stderr: `etcdoc: ${line.replaceAll('PIPE', pipe)}\n` });
+  // The signal kills the program if it hangs.
+  const result = await runProgram(given, { signal: AbortSignal.timeout(30_000) });
+  expect(result).toEqual({ code: 2, stdout: '', stderr: `etcdoc: ${line.replaceAll('PIPE', pipe)}\n` });
 });

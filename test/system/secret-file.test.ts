@@ -9,14 +9,14 @@ import { textEncoders } from '../lab/file-formats.ts';
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-secret-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-function file(content: Buffer | string) {
+function writeSecretFile(content: Buffer | string) {
   writeFileSync(join(directory, 'token'), content);
   return { path: join(directory, 'token'), from: '--token-file' };
 }
 
 test.each(Object.entries(textEncoders))('a token and a password are read from %s', (_, save) => {
-  expect(readDaemonToken(file(save(' hidden-0123\u00a0\n\n')))).toBe('hidden-0123');
-  expect(readSecret(file(save('two words, gr\u00fcn\n')), 'password')).toBe('two words, gr\u00fcn');
+  expect(readDaemonToken(writeSecretFile(save(' hidden-0123\u00a0\n\n')))).toBe('hidden-0123');
+  expect(readSecret(writeSecretFile(save('two words, gr\u00fcn\n')), 'password')).toBe('two words, gr\u00fcn');
 });
 
 test.each<[Buffer | string, string]>([
@@ -30,7 +30,7 @@ test.each<[Buffer | string, string]>([
   ['-----BEGIN PRIVATE KEY-----\nhidden\n', 'contains no token: it is a certificate or a key'],
   [gzipSync('hidden'), 'is a gzip file: unpack it first: (umask 077; gzip -dc '],
 ])('rejects %j with the reason, without echoing it', (content, cause) => {
-  const given = file(content);
+  const given = writeSecretFile(content);
   expect(() => readDaemonToken(given)).toThrow(`--token-file: ${given.path} ${cause}`);
   expect(() => readDaemonToken(given)).not.toThrow('hidden');
 });

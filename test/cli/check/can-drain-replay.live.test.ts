@@ -8,26 +8,26 @@ import { runProgram } from '../program.ts';
 
 const root = join(import.meta.dirname, '../../..');
 const demo = join(root, 'test/fixtures/recordings/slow-disk-and-power-off.ndjson.gz');
-const lost = join(root, 'test/fixtures/recordings/quorum-lost-and-regained.ndjson.gz');
+const quorumLostRecording = join(root, 'test/fixtures/recordings/quorum-lost-and-regained.ndjson.gz');
 
-/** Seconds into the demo: all is well, and a member is gone. */
-const [well, gone] = [150, 172];
-let begin = 0;
+/** Offsets into the demo, in seconds: the cluster is healthy, and a member is down. */
+const [healthySecond, memberDownSecond] = [150, 172];
+let startMs = 0;
 
 beforeAll(async () => {
   for await (const sample of readSamples(demo)) {
-    begin = sample.at;
+    startMs = sample.at;
     break;
   }
 });
 
-const ask = (name: string, seconds: number, ...more: readonly string[]) =>
+const runCanDrain = (name: string, seconds: number, ...more: readonly string[]) =>
   runProgram([
     'check',
     '--replay',
     demo,
     '--at',
-    new Date(begin + seconds * 1000).toISOString(),
+    new Date(startMs + seconds * 1000).toISOString(),
     '--can-drain',
     name,
     ...more,
@@ -35,26 +35,29 @@ const ask = (name: string, seconds: number, ...more: readonly string[]) =>
 
 describe('check --can-drain', () => {
   test('allows a follower, and allows "all" when the leader only needs to transfer leadership', async () => {
-    const { code, stdout } = await ask('all', well);
+    const { code, stdout } = await runCanDrain('all', healthySecond);
     expect(code).toBe(0);
     expect(stdout.match(/: YES, /g)).toHaveLength(2);
     expect(stdout).toMatch(/\(leader\): NOT YET, it is the leader/);
     expect(stdout).toMatch(/\nSafe to take down one member at a time\. Move the leader before you stop it\.\n$/);
     const follower = /^(\S+): YES/m.exec(stdout)?.[1] ?? '';
-    expect(await ask(follower, well)).toMatchObject({ code: 0, stdout: expect.not.stringContaining('Safe to') });
+    expect(await runCanDrain(follower, healthySecond)).toMatchObject({
+      code: 0,
+      stdout: expect.not.stringContaining('Safe to'),
+    });
     const leader = /^(\S+) \(leader\)/m.exec(stdout)?.[1] ?? '';
-    expect((await ask(leader, well)).code).toBe(1);
+    expect((await runCanDrain(leader, healthySecond)).code).toBe(1);
   });
 
   test('refuses while another member is unresponsive', async () => {
-    const { code, stdout } = await ask('all', gone);
+    const { code, stdout } = await runCanDrain('all', memberDownSecond);
     expect(code).toBe(1);
     expect(stdout).not.toContain('Safe to');
     expect(stdout).toMatch(/: NO, 1 healthy voter of 3 would remain, 2 needed: \S+ is unreachable/);
   });
 
   test('lists the member names for an unknown name', async () => {
-    const { code, stdout, stderr } = await ask('cp-9', well);
+    const { code, stdout, stderr } = await runCanDrain('cp-9', healthySecond);
     expect({ code, stdout, stderr }).toEqual({
       code: 2,
       stdout: '',
@@ -63,7 +66,7 @@ describe('check --can-drain', () => {
   });
 
   test('has machine-readable output', async () => {
-    const { code, stdout } = await ask('cp-1', well, '-o', 'json');
+    const { code, stdout } = await runCanDrain('cp-1', healthySecond, '-o', 'json');
     const report = JSON.parse(stdout);
     expect(checkReportShape(report)).toEqual([]);
     expect(report).toMatchObject({
@@ -95,15 +98,15 @@ test('check prints the cause first', async () => {
   const { stdout } = await runProgram([
     'check',
     '--replay',
-    lost,
+    quorumLostRecording,
     '--at',
-    new Date((await lostAt()) + 12_000).toISOString(),
+    new Date((await readLostRecordingStart()) + 12_000).toISOString(),
   ]);
   expect(stdout.indexOf('[quorum-lost]')).toBeGreaterThan(0);
   expect(stdout.indexOf('CAUSES')).toBeLessThan(stdout.indexOf('FINDINGS'));
 });
 
-async function lostAt(): Promise<number> {
-  for await (const sample of readSamples(lost)) return sample.at;
+async function readLostRecordingStart(): Promise<number> {
+  for await (const sample of readSamples(quorumLostRecording)) return sample.at;
   throw new Error('an empty recording');
 }

@@ -20,18 +20,18 @@ beforeAll(async () => {
 });
 afterAll(() => cluster?.stop());
 
-const ask = (name: string, ...more: string[]) =>
+const runCanDrain = (name: string, ...more: string[]) =>
   runJsonCheck(...buildConnectionFlags(cluster), '--can-drain', name, ...more);
 
 test('an idle cluster gives unknown, or yes with a write probe', async () => {
   const isYes = async () => {
-    const report = await ask((await pickFollower(cluster)).name, '--write-test');
+    const report = await runCanDrain((await pickFollower(cluster)).name, '--write-test');
     expect(report).toMatchObject({ exitCode: 0, maintenance: [{ answer: 'yes' }] });
     return true;
   };
   await eventually(isYes, { timeoutMs: 150_000, intervalMs: 1000, label: 'a member that may go' });
   await retryUntilPassing(async () => {
-    const report = await ask((await pickFollower(cluster)).name);
+    const report = await runCanDrain((await pickFollower(cluster)).name);
     expect(report).toMatchObject({ exitCode: 3, maintenance: [{ answer: 'unknown' }] });
     expect(JSON.stringify(report.maintenance)).toContain('--write-test');
   });
@@ -42,7 +42,7 @@ test("refuses while another voter's disk hangs, and check identifies the disk", 
   if (one === undefined || other === undefined) throw new Error('the cluster has two followers');
   const heal = await slowDownDisk(other, 600_000);
   try {
-    const refusal = await ask(one.name, '--write-test');
+    const refusal = await runCanDrain(one.name, '--write-test');
     expect(refusal).toMatchObject({ exitCode: 1, maintenance: [{ answer: 'no' }] });
     expect(refusal.maintenance[0].reasons.join()).toContain(other.name);
     const load = startLoad(cluster, { putsPerSecond: 1, seconds: 120 });
@@ -54,7 +54,7 @@ test("refuses while another voter's disk hangs, and check identifies the disk", 
           expect.objectContaining({ cause: 'entries-not-stored', subject: other.name }),
         );
       });
-      expect((await ask(one.name)).exitCode).toBe(1);
+      expect((await runCanDrain(one.name)).exitCode).toBe(1);
       const ready = await runOnCluster(cluster, 'drain-ready', [one.name, '--yes', '--timeout', '20s']);
       expect(ready.code, ready.stdout).toBe(1);
     } finally {

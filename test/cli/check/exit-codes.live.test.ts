@@ -14,12 +14,19 @@ import { checkUntilVerdict, retryUntilPassing, runJsonCheck, runTextCheck, write
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-check-'));
 let cluster: LabCluster;
 let load: Load;
-let reach: string[];
+let connectionFlags: string[];
 
 beforeAll(async () => {
   cluster = await startCluster({ members: 3 });
   load = startLoad(cluster, { putsPerSecond: 20, seconds: 600 });
-  reach = ['--endpoints', cluster.endpoints.join(','), '--window', '1', '--config', writeLenientConfig(directory)];
+  connectionFlags = [
+    '--endpoints',
+    cluster.endpoints.join(','),
+    '--window',
+    '1',
+    '--config',
+    writeLenientConfig(directory),
+  ];
 });
 afterAll(async () => {
   await load?.stop();
@@ -29,12 +36,12 @@ afterAll(async () => {
 
 describe('0: healthy', () => {
   test('is short by default, and ends with the endpoints and the window under -v', async () => {
-    const { code, stdout } = await checkUntilVerdict('HEALTHY', ...reach);
+    const { code, stdout } = await checkUntilVerdict('HEALTHY', ...connectionFlags);
     expect(code).toBe(0);
     for (const { name } of cluster.members) expect(stdout).toMatch(new RegExp(`^${name} `, 'm'));
     expect(stdout.match(/^Not checked: /gm)).toHaveLength(1);
     expect(stdout).not.toContain('NOT MEASURED');
-    const verbose = await checkUntilVerdict('HEALTHY', '-v', ...reach);
+    const verbose = await checkUntilVerdict('HEALTHY', '-v', ...connectionFlags);
     expect(verbose.stdout.replaceAll('\n', ' ')).toMatch(
       /etcdoc \d+\.\d+\.\d+\S* on \S+: asked http:.*, \d+ samples, window 1 s $/,
     );
@@ -42,7 +49,7 @@ describe('0: healthy', () => {
 
   test('as JSON: two samples, every member measured', async () =>
     retryUntilPassing(async () => {
-      const report = await runJsonCheck(...reach);
+      const report = await runJsonCheck(...connectionFlags);
       expect(report).toMatchObject({ verdict: 'healthy', exitCode: 0, windowSeconds: 1 });
       expect(report.from).toMatchObject({ asked: cluster.endpoints, recorded: false, samples: 2 });
       expect(report.cluster).toMatchObject({ members: 3, voters: 3, reachable: 3, quorum: 2, canLose: 1 });
@@ -54,7 +61,7 @@ describe('0: healthy', () => {
 
   test('-v prints each check with its measured value', async () =>
     retryUntilPassing(async () => {
-      const { stdout } = await runTextCheck('-v', ...reach);
+      const { stdout } = await runTextCheck('-v', ...connectionFlags);
       expect(stdout).toMatch(/^ {2}PASS wal-fsync-p99; .* m1 [\d.]+ m?s, m2 [\d.]+ m?s, m3/m);
       expect(stdout).toMatch(/^ {2}PASS quorum-lost; /m);
       expect(stdout).toMatch(/^ {2}\? {4}growth-forecast; /m);
@@ -62,7 +69,7 @@ describe('0: healthy', () => {
 
   test.each(['--once', '-once'])('%s from the Go tool is an alias', async (once) =>
     retryUntilPassing(async () => {
-      const { code, stdout } = await runProgram([once, ...reach]);
+      const { code, stdout } = await runProgram([once, ...connectionFlags]);
       expect(code).toBe(0);
       expect(stdout).toMatch(/^HEALTHY: /);
     }),
@@ -73,12 +80,12 @@ describe('--fail-on', () => {
   test("warning turns a warning's exit code from 0 to 1", async () =>
     retryUntilPassing(async () => {
       const config = writeLenientConfig(directory, { dbSizeBytes: { warning: 1 } });
-      const degraded = await runJsonCheck(...reach, '--config', config);
+      const degraded = await runJsonCheck(...connectionFlags, '--config', config);
       expect(degraded).toMatchObject({ verdict: 'degraded', exitCode: 0 });
       expect(degraded.findings).toContainEqual(
         expect.objectContaining({ check: 'db-size', severity: 'warning', threshold: 1 }),
       );
-      const failed = await runTextCheck(...reach, '--config', config, '--fail-on', 'warning');
+      const failed = await runTextCheck(...connectionFlags, '--config', config, '--fail-on', 'warning');
       expect(failed.code).toBe(1);
       expect(failed.stdout).toMatch(/^DEGRADED/);
     }));
@@ -90,14 +97,14 @@ describe('1: a critical finding', () => {
     await kill9(gone);
     try {
       await retryUntilPassing(async () => {
-        const report = await runJsonCheck(...reach);
+        const report = await runJsonCheck(...connectionFlags);
         expect(report).toMatchObject({ verdict: 'unhealthy', exitCode: 1 });
         expect(report.findings).toContainEqual(
           expect.objectContaining({ check: 'member-down', severity: 'critical', subject: gone.name }),
         );
         expect(report.causes[0]).toMatchObject({ cause: 'member-down', subject: gone.name });
       });
-      const { code, stdout } = await checkUntilVerdict('UNHEALTHY', ...reach);
+      const { code, stdout } = await checkUntilVerdict('UNHEALTHY', ...connectionFlags);
       expect(code).toBe(1);
       expect(stdout).toMatch(/^UNHEALTHY: .*^Exit code 1\.$/ms);
       expect(stdout.indexOf('CAUSES')).toBeLessThan(stdout.indexOf('FINDINGS'));

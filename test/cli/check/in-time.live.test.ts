@@ -7,7 +7,7 @@ import type { LabCluster } from '../../lab/lab-cluster.ts';
 import type { LabMember } from '../../lab/member.ts';
 import { retryUntilPassing, runJsonCheck, runTextCheck } from './run-check.ts';
 
-/** The peers in these tests never finish an answer, so a check that ends has not waited for them. */
+/** The peers in these tests never finish a response, so a check that exits has not waited for them. */
 const flags = ['--window', '1', '--command-timeout', '6s'];
 
 let cluster: LabCluster;
@@ -64,7 +64,7 @@ describe('check does not hang', () => {
           expect(hostile.requests()).toBeGreaterThan(0);
           expect(report.from.samples).toBeGreaterThan(0);
           expect(report.cluster.reachable).toBe(3);
-          // Its own page is read all the same, in both samples: a rate needs two.
+          // Each member's own metrics page is still scraped, in both samples, because a rate needs two.
           for (const member of report.members)
             expect(member).toMatchObject({ source: 'full', readings: { cpuCores: { value: expect.any(Number) } } });
         } finally {

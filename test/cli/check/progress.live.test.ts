@@ -9,7 +9,7 @@ import { openTerminal } from '../../terminal/terminal.ts';
 import { resolveProgramCommand } from '../program.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-check-'));
-const bare = { HOME: '/nonexistent', XDG_CONFIG_HOME: '/nonexistent' };
+const emptyHomeEnv = { HOME: '/nonexistent', XDG_CONFIG_HOME: '/nonexistent' };
 let cluster: LabCluster;
 beforeAll(async () => {
   cluster = await startCluster({ members: 1 });
@@ -19,12 +19,12 @@ afterAll(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-/** The end of the report on a terminal. */
+/** The last line of the report on a terminal. */
 const lastLine = 'Run etcdoc check -v for details.';
 
 test('on a terminal, shows a one-line countdown and clears it before the report', async () => {
   const args = ['check', '--window', '3', '--endpoints', cluster.endpoints[0] ?? ''];
-  const terminal = await openProgram(args, { env: bare, rows: 60 });
+  const terminal = await openProgram(args, { env: emptyHomeEnv, rows: 60 });
   try {
     const { code } = await terminal.exited;
     expect([0, 1]).toContain(code);
@@ -32,7 +32,7 @@ test('on a terminal, shows a one-line countdown and clears it before the report'
     expect(screen).toMatch(/^(HEALTHY|DEGRADED|UNHEALTHY): /);
     expect(screen).toContain(lastLine);
     expect(screen).not.toContain('measuring');
-    // The output still has the progress, which a stalled test could miss on the screen.
+    // The raw output still has the progress line, which a stalled test could miss on the screen.
     expect(terminal.takeOutput()).toMatch(/measuring: sample 2 of 2, \d s left/);
     expect(terminal.cell(0, 0).defaultColor).toBe(false);
     expect(terminal.cursorHidden || terminal.alternateScreen).toBe(false);
@@ -45,7 +45,7 @@ test('with the report in a file the progress stays on the terminal', async () =>
   const file = join(directory, 'report.txt');
   const program = (await resolveProgramCommand()).map((word) => `"${word}"`).join(' ');
   const command = `${program} check --window 2 --endpoints ${cluster.endpoints[0]} > ${file}; echo ended`;
-  const terminal = openTerminal('/bin/sh', ['-c', command], { env: bare });
+  const terminal = openTerminal('/bin/sh', ['-c', command], { env: emptyHomeEnv });
   try {
     const screen = await terminal.until((screen) => screen.includes('ended'), 'the end');
     expect(screen).not.toContain('measuring');
@@ -64,7 +64,7 @@ test.each([
   ['--color never', {}, ['--color', 'never']],
 ])('%s: no colour', async (_, env, flags) => {
   const args = ['check', '--window', '0.5', '--endpoints', cluster.endpoints[0] ?? '', ...flags];
-  const terminal = await openProgram(args, { env: { ...bare, ...env }, rows: 60 });
+  const terminal = await openProgram(args, { env: { ...emptyHomeEnv, ...env }, rows: 60 });
   try {
     await terminal.exited;
     expect(terminal.screen()).toContain(lastLine);
@@ -76,7 +76,7 @@ test.each([
 
 test('does not overwrite lines on a dumb terminal', async () => {
   const args = ['check', '--window', '0.5', '--endpoints', cluster.endpoints[0] ?? ''];
-  const terminal = await openProgram(args, { env: { ...bare, TERM: 'dumb' }, rows: 60 });
+  const terminal = await openProgram(args, { env: { ...emptyHomeEnv, TERM: 'dumb' }, rows: 60 });
   try {
     await terminal.exited;
     expect(terminal.screen()).toContain(lastLine);

@@ -17,17 +17,27 @@ import { checkUntilVerdict, retryUntilPassing, runJsonCheck, runTextCheck } from
 // One cluster, which gets worse from test to test.
 
 let cluster: LabCluster;
-let reach: string[];
+let connectionFlags: string[];
 
 beforeAll(async () => {
   cluster = await startCluster({ members: 3, tls: 'mtls', quotaBytes: 4 * 2 ** 20 });
   const { ca, cert, key } = cluster.tls ?? expect.fail('the cluster has TLS files');
-  reach = ['--quick', '--endpoints', cluster.endpoints[0] ?? '', '--cacert', ca, '--cert', cert, '--key', key];
+  connectionFlags = [
+    '--quick',
+    '--endpoints',
+    cluster.endpoints[0] ?? '',
+    '--cacert',
+    ca,
+    '--cert',
+    cert,
+    '--key',
+    key,
+  ];
 });
 afterAll(() => cluster?.stop());
 
 test('prints a line per member and does not call unmeasured values healthy', async () => {
-  const { code, stdout } = await checkUntilVerdict('HEALTHY', ...reach);
+  const { code, stdout } = await checkUntilVerdict('HEALTHY', ...connectionFlags);
   expect(code).toBe(0);
   expect(stdout).toMatch(/^HEALTHY \(quick check\): 3\/3 members up\. Disk latency is unknown\./);
   for (const { name } of cluster.members)
@@ -39,7 +49,7 @@ test('prints a line per member and does not call unmeasured values healthy', asy
 
 test('as JSON: rates and latencies have no value, and their checks do not pass', async () =>
   retryUntilPassing(async () => {
-    const report = await runJsonCheck(...reach);
+    const report = await runJsonCheck(...connectionFlags);
     expect(report).toMatchObject({ verdict: 'healthy', exitCode: 0, windowSeconds: 0, from: { samples: 1 } });
     expect(report.cluster).toMatchObject({ members: 3, reachable: 3, quorum: 2, canLose: 1, alarms: [] });
     for (const { readings } of report.members) {
@@ -55,7 +65,7 @@ test('as JSON: rates and latencies have no value, and their checks do not pass',
 
 test('top --quick prints the same probe in one line, with unmeasured values unknown', async () =>
   retryUntilPassing(async () => {
-    const { code, stdout } = await runProgram(['top', ...reach]);
+    const { code, stdout } = await runProgram(['top', ...connectionFlags]);
     expect(stdout).toMatch(/^\w{8} 3\/3 OK L=m\d t\d+ fsync \? [^\n]*\n$/);
     expect(code).toBe(0);
   }));
@@ -64,7 +74,7 @@ test('logs in when authentication is enabled', async () => {
   await enableAuth(cluster, 'secret');
   try {
     await retryUntilPassing(async () => {
-      const report = await runJsonCheck(...reach, '--user', 'root:secret');
+      const report = await runJsonCheck(...connectionFlags, '--user', 'root:secret');
       expect(report.cluster).toMatchObject({ members: 3, reachable: 3 });
     });
   } finally {
@@ -75,7 +85,7 @@ test('logs in when authentication is enabled', async () => {
 test('reports a certificate from another CA and makes no claim about the cluster', async () => {
   const stranger = writePem(cluster.directory, 'stranger', await issueClientCert(await createAuthority('another CA')));
   const others = ['--cert', join(stranger.cert), '--key', join(stranger.key)];
-  const { code, stdout } = await runProgram(['check', ...reach.slice(0, 5), ...others]);
+  const { code, stdout } = await runProgram(['check', ...connectionFlags.slice(0, 5), ...others]);
   expect({ code, first: stdout.split(':')[0] }).toEqual({ code: 3, first: 'UNKNOWN' });
   expect(stdout).toMatch(/certificate/);
 });
@@ -114,7 +124,7 @@ test('reports a frozen member and the time waited, which is below the command ti
   pause(frozen);
   try {
     await retryUntilPassing(async () => {
-      const report = await runJsonCheck(...reach, '--endpoints', endpointsBut(frozen));
+      const report = await runJsonCheck(...connectionFlags, '--endpoints', joinEndpointsExcept(frozen));
       expect(report).toMatchObject({ verdict: 'unhealthy', exitCode: 1, cluster: { reachable: 2, quorum: 2 } });
       const { health, error } = report.members.find(({ name }: { name: string }) => name === frozen.name);
       expect(health).toBe('HUNG');
@@ -129,7 +139,7 @@ test('reports a frozen member and the time waited, which is below the command ti
 test('shows the learner role', async () => {
   const learner = await addLearner(cluster, 'm4');
   await retryUntilPassing(async () => {
-    const report = await runJsonCheck(...reach);
+    const report = await runJsonCheck(...connectionFlags);
     expect(report.members).toContainEqual(expect.objectContaining({ name: learner.name, role: 'learner' }));
     expect(report.cluster).toMatchObject({ members: 4, reachable: 4, voters: 3 });
   });
@@ -139,7 +149,7 @@ test('shows the learner role', async () => {
 test('an alarm makes it unhealthy', async () => {
   await fillQuota(cluster);
   await retryUntilPassing(async () => {
-    const report = await runJsonCheck(...reach);
+    const report = await runJsonCheck(...connectionFlags);
     expect(report).toMatchObject({ verdict: 'unhealthy', exitCode: 1 });
     expect(report.cluster.alarms).toContainEqual(expect.objectContaining({ type: 'NOSPACE' }));
   });
@@ -149,20 +159,20 @@ test('reports a down member, then quorum loss', async () => {
   const first = await pickFollower(cluster);
   await kill9(first);
   await retryUntilPassing(async () => {
-    const report = await runJsonCheck(...reach, '--endpoints', endpointsBut(first));
+    const report = await runJsonCheck(...connectionFlags, '--endpoints', joinEndpointsExcept(first));
     expect(report).toMatchObject({ exitCode: 1, cluster: { reachable: 2, canLose: 0 } });
     expect(report.members).toContainEqual(expect.objectContaining({ name: first.name, health: 'DOWN' }));
   });
   const second = await waitForLeader(cluster);
   await kill9(second);
   await retryUntilPassing(async () => {
-    const report = await runJsonCheck(...reach, '--endpoints', endpointsBut(first, second));
+    const report = await runJsonCheck(...connectionFlags, '--endpoints', joinEndpointsExcept(first, second));
     expect(report).toMatchObject({ verdict: 'unhealthy', exitCode: 1, cluster: { leader: null } });
     expect(report.findings[0]).toMatchObject({ check: 'quorum-lost', severity: 'critical' });
   });
 });
 
-const endpointsBut = (...members: LabCluster['members']) =>
+const joinEndpointsExcept = (...members: LabCluster['members']) =>
   cluster.members
     .filter((member) => !members.includes(member))
     .map(({ clientUrl }) => clientUrl)

@@ -28,23 +28,23 @@ afterAll(async () => {
 });
 
 // biome-ignore lint/suspicious/noExplicitAny: checkedJson has held it against the schema
-const diagnosis = (report: any) => ({
+const summarizeDiagnosis = (report: any) => ({
   verdict: report.verdict,
   exitCode: report.exitCode,
   findings: report.findings
     .filter(({ severity }: Record<string, string>) => severity !== 'info')
     .map(({ check, subject, severity }: Record<string, string>) => [check, subject, severity]),
-  // A recording has seen the fault begin, so that how sure it is may differ.
+  // The recording includes the start of the fault, so its confidence can differ from that of a live check.
   cause: [report.causes[0]?.cause, report.causes[0]?.subject],
 });
 
 test('a recording gets the same diagnosis as the live cluster, and --at selects the time', async () => {
   const flags = ['--config', writeLenientConfig(directory), '--window', '2'];
-  const reach = ['--endpoints', cluster.endpoints.join(',')];
+  const connectionFlags = ['--endpoints', cluster.endpoints.join(',')];
   const recorder = new AbortController();
-  const recording = runProgram(['record', file, '-d', '1', ...reach], { signal: recorder.signal });
+  const recording = runProgram(['record', file, '-d', '1', ...connectionFlags], { signal: recorder.signal });
   onTestFinished(() => recorder.abort());
-  await samplesIn(3);
+  await waitForSampleCount(3);
   const well = await retryUntilPassing(async () => {
     const report = await runJsonCheck('--replay', file, ...flags);
     expect(report.verdict).toBe('healthy');
@@ -52,15 +52,15 @@ test('a recording gets the same diagnosis as the live cluster, and --at selects 
   });
   const gone = await pickFollower(cluster);
   await kill9(gone);
-  const taken = await samplesIn(0);
-  // So long a member is gone that a check which looks only now sees the same as one that has looked on.
-  await samplesIn(taken + 3);
+  const taken = await waitForSampleCount(0);
+  // Waits until the member has been down long enough for a live check and the replay to agree.
+  await waitForSampleCount(taken + 3);
   await retryUntilPassing(async () => {
-    const live = await runJsonCheck(...reach, ...flags);
+    const live = await runJsonCheck(...connectionFlags, ...flags);
     expect(live.findings).toContainEqual(expect.objectContaining({ check: 'member-down', subject: gone.name }));
     expect(live.causes[0]).toMatchObject({ cause: 'member-down', subject: gone.name });
     const replayed = await runJsonCheck('--replay', file, ...flags);
-    expect(diagnosis(replayed)).toEqual(diagnosis(live));
+    expect(summarizeDiagnosis(replayed)).toEqual(summarizeDiagnosis(live));
     expect(replayed.from).toMatchObject({ asked: [file], recorded: true });
     expect(replayed.from.samples).toBeGreaterThan(6);
   });
@@ -77,8 +77,8 @@ test('a recording gets the same diagnosis as the live cluster, and --at selects 
   expect(early.stderr).toMatch(/^etcdoc: --at: the recording starts at 2\S+Z: choose a later time\n$/);
 });
 
-/** How many samples the recording holds, once there are so many. */
-function samplesIn(least: number): Promise<number> {
+/** Waits until the recording has at least `least` samples, and returns their count. */
+function waitForSampleCount(least: number): Promise<number> {
   const count = async () => {
     if (!readdirSync(directory).includes('colleague.ndjson')) return least === 0 ? 0 : undefined;
     let samples = 0;

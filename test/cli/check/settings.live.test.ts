@@ -20,16 +20,16 @@ afterEach(async () => {
 });
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-/** What a member with this setting tells: numbers, or why there is none. */
-type Told = Readonly<Record<string, Readonly<Record<string, unknown>>>>;
+/** The readings expected with a setting: a value, or the reason why there is none. */
+type ExpectedReadings = Readonly<Record<string, Readonly<Record<string, unknown>>>>;
 
-/** What people set on their etcd. On each the cluster is well, is called so, and nothing is measured wrong. */
+/** Common etcd settings. With each, the cluster must be reported as healthy and the readings must be correct. */
 const settings: readonly {
   readonly what: string;
   readonly version: EtcdVersion;
   readonly options?: ClusterOptions;
   readonly change?: (cluster: LabCluster) => Promise<unknown>;
-  readonly told: Told;
+  readonly told: ExpectedReadings;
 }[] = [
   {
     what: 'a quota of 0, which is the usual one',
@@ -90,7 +90,7 @@ const settings: readonly {
 
 test.each(settings.filter(({ version }) => filterTestable(version).length > 0))(
   'etcd $version with $what is reported healthy',
-  async ({ version, options, change, told }) => {
+  async ({ version, options, change, told: expectedReadings }) => {
     const lab = await startCluster({ version, ...options });
     cluster = lab;
     await change?.(lab);
@@ -109,7 +109,7 @@ test.each(settings.filter(({ version }) => filterTestable(version).length > 0))(
     await retryUntilPassing(async () => {
       const report = await runJsonCheck(...reach);
       expect(report).toMatchObject({ verdict: 'healthy', exitCode: 0 });
-      for (const { readings } of report.members) expect(readings).toMatchObject(told);
+      for (const { readings } of report.members) expect(readings).toMatchObject(expectedReadings);
     });
   },
 );

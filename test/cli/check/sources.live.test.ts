@@ -46,10 +46,10 @@ describe('only a metrics URL, as on a node with unreadable certificates', () => 
     const { code, stdout } = await checkUntilVerdict('HEALTHY', '-v', ...asked);
     expect(code).toBe(0);
     expect(stdout).toMatch(/^HEALTHY \(metrics only\): /);
-    const seen = stdout.replaceAll(/\n +/g, ' ');
-    expect(seen).toContain(why);
-    expect(seen).toContain('The API is unreachable, so other members');
-    expect(seen).toMatch(/Pass a member with --endpoints, and --cacert, --cert and --key/);
+    const unwrapped = stdout.replaceAll(/\n +/g, ' ');
+    expect(unwrapped).toContain(why);
+    expect(unwrapped).toContain('The API is unreachable, so other members');
+    expect(unwrapped).toMatch(/Pass a member with --endpoints, and --cacert, --cert and --key/);
   });
 
   test('a finding from metrics alone fails the check', async () => {
@@ -86,12 +86,12 @@ describe('only gRPC: HTTP is elsewhere, as on RKE2 and K3s', () => {
     const { code, stdout } = await checkUntilVerdict('HEALTHY', '-v', ...asked, ...config);
     expect(code).toBe(0);
     expect(stdout).toMatch(/^HEALTHY: 3\/3 members up/);
-    const seen = stdout.replaceAll(/\n +/g, ' ');
-    expect(seen).toContain('m1, m2, m3: no disk latency, RTT or rates');
-    expect(seen).toMatch(/wal-fsync-p99; .*its metrics cannot be read/);
-    expect(seen).toContain(
+    const unwrapped = stdout.replaceAll(/\n +/g, ' ');
+    expect(unwrapped).toContain('m1, m2, m3: no disk latency, RTT or rates');
+    expect(unwrapped).toMatch(/wal-fsync-p99; .*its metrics cannot be read/);
+    expect(unwrapped).toContain(
       'do    Expose the metrics with --listen-metrics-urls (etcd-expose-metrics: true on RKE2 and K3s), pass',
     );
-    expect(seen).not.toContain(tls.key);
+    expect(unwrapped).not.toContain(tls.key);
   });
 });

@@ -7,9 +7,9 @@ import { slowDownDisk } from '../../lab/slow-disk.ts';
 import { type ProcessResult, type RunOptions, runProgram } from '../program.ts';
 import { retryUntilPassing } from './run-check.ts';
 
-// The line that tmux asks for every few seconds is the only thing that some people look at.
+// Some users see nothing but the status line, which tmux refreshes every few seconds.
 
-// These releases tell their quota on the metrics page alone.
+// These releases report their quota only on the metrics page.
 describe.each(['3.4', '3.5'] as const)('the status line for etcd %s', (version) => {
   let cluster: LabCluster;
   beforeAll(async () => {

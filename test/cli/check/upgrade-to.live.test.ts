@@ -148,7 +148,7 @@ function setFlags({ members }: LabCluster, change: (flag: string) => string): vo
   for (const member of members) member.flags = member.flags.map(change);
 }
 
-/** Debian's stable 3.5 is too old for a yes. Set ETCD_BIN_3_5 to test a later one. */
+/** Debian stable's 3.5 is too old to pass the upgrade check. Set ETCD_BIN_3_5 to test a later release. */
 async function listPatchBlockers(): Promise<string[]> {
   const { version } = await resolveEtcdBinary('3.5');
   return compareVersions(version, minUpgradeVersions['3.6']) < 0 ? ['min-patch'] : [];

@@ -4,7 +4,7 @@ import { readThresholds } from '../../../src/cli/options/thresholds.ts';
 import { metricRegistry } from '../../../src/model/metrics/registry.ts';
 import { formatErrorLine } from '../../../src/text/errors.ts';
 
-const lineOf = (run: () => unknown): string => {
+const captureErrorLine = (run: () => unknown): string => {
   try {
     run();
   } catch (error) {
@@ -18,7 +18,7 @@ describe('a config file', () => {
     ['', 'empty'],
     ['# nothing yet\n', 'a comment'],
     ['etcd:\n', 'an empty group'],
-  ])('accepts %j (%s)', (text) => expect(lineOf(() => parseConfig(text, 'c.yaml'))).toBe('no error'));
+  ])('accepts %j (%s)', (text) => expect(captureErrorLine(() => parseConfig(text, 'c.yaml'))).toBe('no error'));
 
   test.each([
     ['an unknown group', 'etcdd:\n  endpoints: a\n', 'etcdoc: c.yaml line 1 (etcdd): unknown key: did you mean etcd?'],
@@ -78,7 +78,7 @@ describe('a config file', () => {
       'logging:\n  level: loud\n',
       'etcdoc: c.yaml line 2 (logging.level): has an unknown value: use debug, info, warn, error',
     ],
-  ])('with %s', (_, text, line) => expect(lineOf(() => parseConfig(text, 'c.yaml'))).toBe(line));
+  ])('with %s', (_, text, line) => expect(captureErrorLine(() => parseConfig(text, 'c.yaml'))).toBe(line));
 
   test('tracks line numbers through quoted strings, lists and anchors', () => {
     const config = parseConfig('etcd:\n  endpoints:\n    - a\n    - "b"\n  "user": x\n', 'c.yaml');
@@ -130,14 +130,14 @@ describe('thresholds', () => {
     expect(readThresholds({}, config('fragmentation: { warning: 0.3 }'))?.checks).toEqual({
       fragmentation: { warning: 0.3 },
     });
-    expect(lineOf(() => config('fragmentation: { warn: 0.3 }'))).toBe(
+    expect(captureErrorLine(() => config('fragmentation: { warn: 0.3 }'))).toBe(
       'etcdoc: c line 3 (thresholds.checks.fragmentation.warn): unknown key: did you mean warning?',
     );
-    expect(lineOf(() => config('fragmentation: yes'))).toBe(
+    expect(captureErrorLine(() => config('fragmentation: yes'))).toBe(
       'etcdoc: c line 3 (thresholds.checks.fragmentation): must be false or a mapping of thresholds: use false, { for: 5m } or { warning: 1, critical: 2 }',
     );
     for (const text of ['quorum-lost: { warning: 5 }', 'quorum-lost: yes'])
-      expect(lineOf(() => config(text))).toBe(
+      expect(captureErrorLine(() => config(text))).toBe(
         'etcdoc: c line 3 (thresholds.checks.quorum-lost): has no thresholds: set false to disable it, or { for: 5m }',
       );
     expect(readThresholds({}, config('follower-lag: { critical: 9 }'))?.checks).toEqual({
@@ -146,7 +146,7 @@ describe('thresholds', () => {
   });
 
   test('name the variable when not numeric', () => {
-    expect(lineOf(() => readThresholds({ MAX_PENDING_PROPOSALS: '1e999' }, undefined))).toBe(
+    expect(captureErrorLine(() => readThresholds({ MAX_PENDING_PROPOSALS: '1e999' }, undefined))).toBe(
       'etcdoc: MAX_PENDING_PROPOSALS: "1e999" is not a count: use 500, 1.5k or 2M',
     );
   });

@@ -6,7 +6,7 @@ import { formatErrorLine } from '../../../src/text/errors.ts';
 
 const read = (text: string) => readThresholds({}, parseConfig(text, 'c.yaml'));
 
-function refusalOf(text: string): string {
+function captureError(text: string): string {
   try {
     read(text);
   } catch (error) {
@@ -37,7 +37,7 @@ test.each([
   ['thresholds:\n  checks:\n    member-down: { for: soon }', /^line 3 .*invalid duration "soon"/],
   ['thresholds:\n  checks:\n    member-down: { warning: 1 }', /has no thresholds: set false .*or \{ for: 5m \}/],
 ])('rejects %j with a one-line error', (text, line) => {
-  expect(refusalOf(text)).toMatch(line);
+  expect(captureError(text)).toMatch(line);
 });
 
 test('for: accepts seconds and durations, per check or metric, and leaves thresholds unchanged', () => {

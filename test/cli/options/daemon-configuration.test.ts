@@ -5,11 +5,11 @@ import { type FlagValues, listVariableNames } from '../../../src/cli/options/rea
 import { allSettings, type DaemonKey, daemonKeys, type SettingDefinition } from '../../../src/cli/options/settings.ts';
 import { formatErrorLine } from '../../../src/text/errors.ts';
 
-const settings = (flags: FlagValues<DaemonKey> = {}, env: Record<string, string> = {}, yaml = '') =>
+const readDaemonSettings = (flags: FlagValues<DaemonKey> = {}, env: Record<string, string> = {}, yaml = '') =>
   readServeSettings(flags, env, parseConfig(yaml, 'c.yaml'));
-const errorOf = (...of: Parameters<typeof settings>): string => {
+const captureError = (...args: Parameters<typeof readDaemonSettings>): string => {
   try {
-    settings(...of);
+    readDaemonSettings(...args);
   } catch (error) {
     return formatErrorLine(error).trimEnd();
   }
@@ -18,7 +18,7 @@ const errorOf = (...of: Parameters<typeof settings>): string => {
 
 describe('the daemon', () => {
   test('has defaults', () => {
-    expect(settings()).toMatchObject({
+    expect(readDaemonSettings()).toMatchObject({
       scope: 'local',
       listen: { host: '0.0.0.0', port: 8080 },
       intervalSeconds: 15,
@@ -36,7 +36,7 @@ describe('the daemon', () => {
   test('prefers flags to variables, and variables to the file', () => {
     const yaml = 'serve:\n  interval: 5\n  repeat: 1m\n  heartbeat: 10m\n  scope: cluster\n';
     const env = { ETCDOC_REPEAT: '2m', ETCDOC_HEARTBEAT: '20m', ETCDOC_LOG_FORMAT: 'logfmt' };
-    expect(settings({ heartbeat: '30m' }, env, yaml)).toMatchObject({
+    expect(readDaemonSettings({ heartbeat: '30m' }, env, yaml)).toMatchObject({
       intervalSeconds: 5,
       repeatSeconds: 120,
       heartbeatSeconds: 1800,
@@ -46,7 +46,9 @@ describe('the daemon', () => {
   });
 
   test('discovers peers by name', () =>
-    expect(settings({}, {}, 'serve:\n  peers: etcdoc.kube-system.svc\n').peers).toBe('etcdoc.kube-system.svc'));
+    expect(readDaemonSettings({}, {}, 'serve:\n  peers: etcdoc.kube-system.svc\n').peers).toBe(
+      'etcdoc.kube-system.svc',
+    ));
 
   test('has a variable and a key for each flag', () => {
     for (const key of daemonKeys.filter((one) => one !== 'logLevel')) {
@@ -62,7 +64,7 @@ describe('the daemon', () => {
   });
   test.each(withDefault)('defaults $key to the value in the help: $value', ({ key, value, help }) => {
     expect(help).toMatch(/\(DEFAULT\)$/);
-    expect(settings({ [key]: value })).toEqual({ ...settings(), sources: expect.anything() });
+    expect(readDaemonSettings({ [key]: value })).toEqual({ ...readDaemonSettings(), sources: expect.anything() });
   });
 
   test('has a default for every required setting', () => expect(withDefault.length).toBeGreaterThan(6));
@@ -74,7 +76,7 @@ describe('the daemon', () => {
     ['[::]:9090', '::', 9090],
     ['[fe80::1%eth0]:9090', 'fe80::1%eth0', 9090],
     ['cp-1:0', 'cp-1', 0],
-  ])('listens on %s', (listen, host, port) => expect(settings({ listen }).listen).toEqual({ host, port }));
+  ])('listens on %s', (listen, host, port) => expect(readDaemonSettings({ listen }).listen).toEqual({ host, port }));
 
   test.each([
     [{ listen: '::1:9090' }, 'etcdoc: --listen: invalid listen address "::1:9090": use ADDR:PORT, :PORT or [::]:PORT'],
@@ -90,23 +92,23 @@ describe('the daemon', () => {
       'etcdoc: --peers: invalid host name "http://etcdoc": use only the name, such as etcdoc.kube-system.svc',
     ],
     [{ tlsCertFile: 'a' }, 'etcdoc: --tls-cert-file: the certificate has no key: pass its key with --tls-key-file'],
-  ])('rejects %j', (flags, line) => expect(errorOf(flags)).toBe(line));
+  ])('rejects %j', (flags, line) => expect(captureError(flags)).toBe(line));
 
   test('names the variable, key and line of an invalid setting', () => {
-    expect(errorOf({}, { ETCDOC_INTERVAL: 'often' })).toBe(
+    expect(captureError({}, { ETCDOC_INTERVAL: 'often' })).toBe(
       'etcdoc: ETCDOC_INTERVAL: invalid duration "often": use 5, 0.5 or 1m',
     );
-    expect(errorOf({}, {}, 'serve:\n  repeat: 0\n')).toBe(
+    expect(captureError({}, {}, 'serve:\n  repeat: 0\n')).toBe(
       'etcdoc: c.yaml line 2 (serve.repeat): 0 is too short: use 1 or more',
     );
-    expect(errorOf({}, {}, 'serve:\n  intervall: 5\n')).toBe(
+    expect(captureError({}, {}, 'serve:\n  intervall: 5\n')).toBe(
       'etcdoc: c.yaml line 2 (serve.intervall): unknown key: did you mean interval?',
     );
-    expect(errorOf({}, {}, 'serve:\n  webhook:\n    ulr: http://a\n')).toContain(
+    expect(captureError({}, {}, 'serve:\n  webhook:\n    ulr: http://a\n')).toContain(
       'line 3 (serve.webhook.ulr): unknown key: ',
     );
-    expect(errorOf({}, {}, 'serve:\n  webhook:\n    ulr: http://a\n')).toContain('did you mean url?');
-    expect(errorOf({}, {}, 'serve:\n  webhok: {}\n')).toContain('did you mean webhook?');
+    expect(captureError({}, {}, 'serve:\n  webhook:\n    ulr: http://a\n')).toContain('did you mean url?');
+    expect(captureError({}, {}, 'serve:\n  webhok: {}\n')).toContain('did you mean webhook?');
   });
 });
 
@@ -117,7 +119,7 @@ describe('config keys from the Go etcdoc', () => {
   ].join('\n');
 
   test('map to the settings their names imply', () => {
-    expect(settings({}, {}, yaml)).toMatchObject({
+    expect(readDaemonSettings({}, {}, yaml)).toMatchObject({
       metrics: false,
       listen: { host: '0.0.0.0', port: 8081 },
       logLevel: 'warn',
@@ -128,7 +130,9 @@ describe('config keys from the Go etcdoc', () => {
 
   test('have lower precedence than all current settings', () => {
     const env = { DIAGNOSTIC_INTERVAL: '1h' };
-    expect(settings({}, env, `${yaml}serve:\n  listen: :9\n  metrics: true\n  log_format: json\n`)).toMatchObject({
+    expect(
+      readDaemonSettings({}, env, `${yaml}serve:\n  listen: :9\n  metrics: true\n  log_format: json\n`),
+    ).toMatchObject({
       metrics: true,
       listen: { port: 9 },
       logFormat: 'json',
@@ -137,8 +141,10 @@ describe('config keys from the Go etcdoc', () => {
   });
 
   test('are validated like other keys', () => {
-    expect(errorOf({}, {}, 'observability:\n  metrics_port: 99999\n')).toContain('line 2 (observability.metrics_port)');
-    expect(errorOf({}, {}, 'logging:\n  formt: json\n')).toContain('did you mean format?');
-    expect(errorOf({}, {}, 'logging:\n  level: loud\n')).toContain('use debug, info, warn, error');
+    expect(captureError({}, {}, 'observability:\n  metrics_port: 99999\n')).toContain(
+      'line 2 (observability.metrics_port)',
+    );
+    expect(captureError({}, {}, 'logging:\n  formt: json\n')).toContain('did you mean format?');
+    expect(captureError({}, {}, 'logging:\n  level: loud\n')).toContain('use debug, info, warn, error');
   });
 });

@@ -12,19 +12,19 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 const token = join(directory, 'token');
 writeFileSync(token, 'x');
 
-const daemons = (flags: FlagValues<ConnectionKey>, env: Record<string, string> = {}, yaml = '') =>
+const planDaemons = (flags: FlagValues<ConnectionKey>, env: Record<string, string> = {}, yaml = '') =>
   planConnection(readSettings(connectionKeys, flags, env, yaml === '' ? undefined : parseConfig(yaml, 'c.yaml')))
     .daemons;
 
 test('queries daemons on the default port unless overridden or disabled', () => {
-  expect(daemons({})).toEqual({ port: 8080 });
-  expect(daemons({ daemonPort: '18080' })).toEqual({ port: 18_080 });
-  expect(daemons({}, { ETCDOC_DAEMON_PORT: '0' })).toBeUndefined();
-  expect(daemons({}, {}, 'etcd:\n  daemon_port: 9000\n')).toEqual({ port: 9000 });
+  expect(planDaemons({})).toEqual({ port: 8080 });
+  expect(planDaemons({ daemonPort: '18080' })).toEqual({ port: 18_080 });
+  expect(planDaemons({}, { ETCDOC_DAEMON_PORT: '0' })).toBeUndefined();
+  expect(planDaemons({}, {}, 'etcd:\n  daemon_port: 9000\n')).toEqual({ port: 9000 });
 });
 
 test('accepts a CA and a token', () => {
-  expect(daemons({ daemonCacert: token, daemonTokenFile: token })).toEqual({
+  expect(planDaemons({ daemonCacert: token, daemonTokenFile: token })).toEqual({
     port: 8080,
     ca: token,
     tokenFile: token,
@@ -39,5 +39,5 @@ test.each([
   [{ daemonTokenFile: '/nonexistent/token' }, 'cannot read /nonexistent/token'],
   [{ daemonCacert: '/nonexistent/ca' }, 'cannot read /nonexistent/ca'],
 ])('rejects %j', (flags, text) => {
-  expect(() => daemons(flags)).toThrow(text);
+  expect(() => planDaemons(flags)).toThrow(text);
 });

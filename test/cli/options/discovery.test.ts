@@ -13,14 +13,14 @@ const directory = mkdtempSync(join(tmpdir(), 'etcdoc-discovered-'));
 const host = join(directory, 'kubeadm');
 const empty = join(directory, 'empty');
 const pki = join(host, 'etc/kubernetes/pki/etcd');
-const given = (name: string) => join(directory, name);
+const toPath = (name: string) => join(directory, name);
 
 beforeAll(async () => {
   const row = hosts.find(({ tree }) => tree === 'kubeadm');
   if (row === undefined) throw new Error('no row kubeadm');
   await writeHost(host, row);
   await writeHost(empty, { tree: 'talos' });
-  for (const name of ['ca.crt', 'my.crt', 'my.key']) writeFileSync(given(name), 'x');
+  for (const name of ['ca.crt', 'my.crt', 'my.key']) writeFileSync(toPath(name), 'x');
 });
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
@@ -58,8 +58,8 @@ describe('discovery has lower precedence than explicit settings', () => {
       certificateFiles: [],
     });
     expect(tls).toEqual({ insecureSkipVerify: false });
-    // The ends of files that are given are watched as those of found ones are.
-    const files = { cacert: given('ca.crt'), cert: given('my.crt'), key: given('my.key') };
+    // Explicitly configured certificate files are monitored for expiry, like discovered ones.
+    const files = { cacert: toPath('ca.crt'), cert: toPath('my.crt'), key: toPath('my.key') };
     expect((await plan({ ...flags, ...files }, env, '/no/such/host')).certificateFiles).toEqual([
       { what: 'CA', path: files.cacert },
       { what: 'client certificate', path: files.cert },
@@ -76,7 +76,7 @@ describe('discovery has lower precedence than explicit settings', () => {
       distribution: 'kubeadm',
       metricsUrls: ['http://127.0.0.1:2381/metrics'],
     });
-    const other = { ...exported, ETCDCTL_CERT: given('my.crt'), ETCDCTL_KEY: given('my.key') };
+    const other = { ...exported, ETCDCTL_CERT: toPath('my.crt'), ETCDCTL_KEY: toPath('my.key') };
     expect(await plan({}, other)).toMatchObject({ distribution: undefined, origin: undefined, metricsUrls: [] });
   });
 
@@ -88,7 +88,7 @@ describe('discovery has lower precedence than explicit settings', () => {
     const planFor = (port: number) => plan({}, { ETCDCTL_ENDPOINTS: `https://10.0.0.51:${port}`, ...pair }, events);
     expect(await planFor(2383)).toMatchObject({ distribution: 'kubespray-events', metricsUrls: [] });
     expect(await planFor(2379)).toMatchObject({ distribution: 'kubespray' });
-    // Which data directory that is shows by the endpoints.
+    // The data directory is resolved later, from the endpoints.
     expect((await planFor(2379)).dataDir).toBeUndefined();
   });
 
@@ -105,18 +105,18 @@ describe('discovery has lower precedence than explicit settings', () => {
   });
 
   test('an explicit key pair or CA replaces only its discovered counterpart', async () => {
-    const pair = await plan({ cert: given('my.crt') }, { ETCDCTL_KEY: given('my.key') });
+    const pair = await plan({ cert: toPath('my.crt') }, { ETCDCTL_KEY: toPath('my.key') });
     expect(pair).toMatchObject({
       endpoints: ['https://127.0.0.1:2379'],
-      tls: { ca: `${pki}/ca.crt`, cert: given('my.crt'), key: given('my.key') },
+      tls: { ca: `${pki}/ca.crt`, cert: toPath('my.crt'), key: toPath('my.key') },
     });
     expect(pair.certificateFiles?.slice(0, 3)).toEqual([
       { what: 'CA', path: `${pki}/ca.crt` },
-      { what: 'client certificate', path: given('my.crt') },
+      { what: 'client certificate', path: toPath('my.crt') },
       { what: 'client certificate', path: `${pki}/healthcheck-client.crt` },
     ]);
-    expect((await plan({ cacert: given('ca.crt') })).tls).toMatchObject({
-      ca: given('ca.crt'),
+    expect((await plan({ cacert: toPath('ca.crt') })).tls).toMatchObject({
+      ca: toPath('ca.crt'),
       cert: `${pki}/healthcheck-client.crt`,
     });
     expect((await plan({ metricsUrls: 'http://m:1' })).metricsUrls).toEqual(['http://m:1/metrics']);
@@ -129,18 +129,18 @@ describe('discovery has lower precedence than explicit settings', () => {
       cert: `${found}/healthcheck-client.crt`,
       key: `${found}/healthcheck-client.key`,
     });
-    const here = relative(process.cwd(), given('ca.crt'));
+    const here = relative(process.cwd(), toPath('ca.crt'));
     const { connection } = await plan({ cacert: here, user: 'root:secret' });
-    expect(connection).toMatchObject({ ca: given('ca.crt'), user: 'root' });
+    expect(connection).toMatchObject({ ca: toPath('ca.crt'), user: 'root' });
     expect(JSON.stringify(connection)).not.toContain('secret');
   });
 
   test('passes flags on to `etcdoc env`, except the password', async () => {
-    const file = relative(process.cwd(), given('ca.crt'));
+    const file = relative(process.cwd(), toPath('ca.crt'));
     const flags = { endpoints: 'a:1/?secret,b:2', cacert: file, user: 'root:secret', password: 'secret' };
     const { connection } = await plan({ ...flags, insecureSkipTlsVerify: true, hostRoot: undefined });
     expect(connection.envFlags).toBe(
-      `--endpoints https://a:1,https://b:2 --cacert ${given('ca.crt')} --insecure-skip-tls-verify --user root`,
+      `--endpoints https://a:1,https://b:2 --cacert ${toPath('ca.crt')} --insecure-skip-tls-verify --user root`,
     );
     expect((await plan({ hostRoot: undefined }, { ETCDOC_ENDPOINTS: 'a:1' })).connection.envFlags).toBe('');
   });
@@ -179,7 +179,7 @@ describe('an RKE2 server', () => {
   const listener = '0: 0100007F:094B 00000000:0000 0A 0:0 0:0 0 0 0 1\n';
 
   async function discoverWith(name: string, files: Readonly<Record<string, string>>) {
-    const hostRoot = given(name);
+    const hostRoot = toPath(name);
     await writeHost(hostRoot, hosts.find(({ tree }) => tree === 'rke2') ?? expect.fail('no rke2 row'));
     rmSync(join(hostRoot, 'var/lib/rancher/rke2/server/db'), { recursive: true });
     const all = { 'var/lib/rancher/rke2/server/token': '', 'proc/self/net/tcp': 'header\n', ...files };

@@ -5,9 +5,9 @@ import { connectionKeys } from '../../../src/cli/options/settings.ts';
 
 const found = { endpoints: ['https://127.0.0.1:2379'], metricsUrls: [], tls: {}, certificateFiles: [] };
 const rke2 = { found, distribution: 'rke2', origin: 'discovery' } as const;
-const nothing = { found: undefined, origin: 'the default' };
+const notDiscovered = { found: undefined, origin: 'the default' };
 
-const plan = (flags: object, env = {}, discovered?: typeof rke2 | typeof nothing, isPlugin = false) =>
+const plan = (flags: object, env = {}, discovered?: typeof rke2 | typeof notDiscovered, isPlugin = false) =>
   planKubernetes(readSettings(connectionKeys, flags, env, undefined), discovered, isPlugin);
 
 test("by default, the distribution's kubeconfig only adds metrics", () => {
@@ -28,7 +28,7 @@ test.each([
   ['a context and the variable', { context: 'a' }, { ETCDOC_KUBECONFIG: '/k' }, undefined, true],
   ['the flag and --endpoints', { kubeconfig: '/k', endpoints: 'a:2379' }, {}, undefined, false],
   ['the variable on a node', {}, { ETCDOC_KUBECONFIG: '/k' }, rke2, false],
-  ['the variable on a host without etcd', {}, { ETCDOC_KUBECONFIG: '/k' }, nothing, true],
+  ['the variable on a host without etcd', {}, { ETCDOC_KUBECONFIG: '/k' }, notDiscovered, true],
 ])('whether the kubeconfig is the only source with %s', (_, flags, env, discovered, isOnlySource) => {
   expect(plan(flags, env, discovered)).toMatchObject({ files: ['/k'], isChosen: true, isOnlySource });
 });

@@ -15,16 +15,16 @@ import { formatErrorLine } from '../../../src/text/errors.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-options-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
-const file = (name: string, text = 'x') => {
+const writeFile = (name: string, text = 'x') => {
   const path = join(directory, name);
   writeFileSync(path, text);
   return path;
 };
-const [ca, cert, key] = [file('ca.crt'), file('client.crt'), file('client.key')];
+const [ca, cert, key] = [writeFile('ca.crt'), writeFile('client.crt'), writeFile('client.key')];
 
 const plan = (flags: FlagValues<ConnectionKey>, env: Record<string, string> = {}, yaml = '') =>
   planConnection(readSettings(connectionKeys, flags, env, yaml === '' ? undefined : parseConfig(yaml, 'c.yaml')));
-const lineOf = (run: () => unknown): string => {
+const captureErrorLine = (run: () => unknown): string => {
   try {
     run();
   } catch (error) {
@@ -54,7 +54,7 @@ describe('precedence', () => {
       metricsUrls: ['http://127.0.0.1:2381/metrics'],
     });
     expect(plan({}, {}, none).endpoints).toEqual(['http://127.0.0.1:2379']);
-    expect(lineOf(() => plan({ endpoints: '' }))).toBe(
+    expect(captureErrorLine(() => plan({ endpoints: '' }))).toBe(
       'etcdoc: --endpoints: there is nothing to query: set an endpoint or metrics_urls',
     );
     expect(plan({ endpoints: 'flag:1' }, {}, none).endpoints).toEqual(['http://flag:1']);
@@ -148,7 +148,7 @@ describe('a connection', () => {
 });
 
 describe('one-line errors state the problem, location and fix', () => {
-  chmodSync(file('locked'), 0o000);
+  chmodSync(writeFile('locked'), 0o000);
   test.each<[string, () => unknown, string]>([
     [
       'a missing file',
@@ -211,7 +211,7 @@ describe('one-line errors state the problem, location and fix', () => {
       'etcdoc: ETCDCTL_INSECURE_SKIP_TLS_VERIFY: invalid boolean "maybe": use true or false',
     ],
     ['a password for nobody', () => plan({ password: 'pw' }), 'etcdoc: --password: no user was given: add --user NAME'],
-  ])('%s', (_, run, line) => expect(lineOf(run)).toBe(line));
+  ])('%s', (_, run, line) => expect(captureErrorLine(run)).toBe(line));
 
   test('never echo a password', () => {
     for (const run of [
@@ -220,12 +220,12 @@ describe('one-line errors state the problem, location and fix', () => {
       () => plan({ endpoints: 'm1=https://root:hunter2@a' }),
       () => plan({ metricsUrls: 'http://root:hunter2@a/metrics' }),
     ]) {
-      expect(lineOf(run)).toMatch(/user name or password/);
-      expect(lineOf(run)).not.toContain('hunter2');
+      expect(captureErrorLine(run)).toMatch(/user name or password/);
+      expect(captureErrorLine(run)).not.toContain('hunter2');
     }
   });
 
   test('print escape sequences in escaped form', () => {
-    expect(lineOf(() => plan({ endpoints: 'ftp://\x1b[2J' }))).not.toContain('\x1b');
+    expect(captureErrorLine(() => plan({ endpoints: 'ftp://\x1b[2J' }))).not.toContain('\x1b');
   });
 });

@@ -18,11 +18,11 @@ const directory = mkdtempSync(join(tmpdir(), 'etcdoc-typed-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
 const parse = (text: string) => parseConfig(text, '/etc/e/c.yaml', { HOME: '/home/ann' });
-const planOf = (text: string) => planConnection(readSettings(connectionKeys, {}, {}, parse(text)));
-const fixture = (name: string) => readFileSync(`test/fixtures/files/${name}.yaml`, 'utf8');
-const contentOf = (text: string): unknown => JSON.parse(JSON.stringify({ ...parse(text), file: undefined }));
+const planFromConfig = (text: string) => planConnection(readSettings(connectionKeys, {}, {}, parse(text)));
+const readFixture = (name: string) => readFileSync(`test/fixtures/files/${name}.yaml`, 'utf8');
+const parseContent = (text: string): unknown => JSON.parse(JSON.stringify({ ...parse(text), file: undefined }));
 
-function refusalOf(text: string): string {
+function captureError(text: string): string {
   try {
     parse(text);
   } catch (error) {
@@ -34,17 +34,17 @@ function refusalOf(text: string): string {
 
 describe('previously misparsed files', () => {
   test('a numeric password', () =>
-    expect(planOf(fixture('08-password-of-digits')).user).toMatchObject({ name: 'pin', password: '0123' }));
+    expect(planFromConfig(readFixture('08-password-of-digits')).user).toMatchObject({ name: 'pin', password: '0123' }));
 
   test('empty values', () =>
-    expect(planOf(fixture('11-empty-values'))).toMatchObject({
+    expect(planFromConfig(readFixture('11-empty-values'))).toMatchObject({
       endpoints: ['http://127.0.0.1:31100'],
       user: undefined,
       tls: { ca: undefined },
     }));
 
   test.each(['11-key-as-the-docs-write-it', '11-quoted-number'])('%s', (name) =>
-    expect(readThresholds({}, parse(fixture(name)))?.metrics?.walFsyncP99?.warning).toBe(0.02),
+    expect(readThresholds({}, parse(readFixture(name)))?.metrics?.walFsyncP99?.warning).toBe(0.02),
   );
 });
 
@@ -65,7 +65,7 @@ describe('strings are preserved verbatim', () => {
     const config = `etcd:\n  user: ${text}\n  password: ${text}\n  ca_file: ${text}
 metrics: { own: { gauge: g, where: { code: ${text}, kind: { not: [${text}] } } } }
 serve: { alertmanager: { urls: http://a, labels: { site: ${text} }, username: ${text}, password_file: /p } }`;
-    expect(contentOf(config)).toEqual({
+    expect(parseContent(config)).toEqual({
       etcd: { user: text, password: text, ca_file: `/etc/e/${text}` },
       metrics: { own: { gauge: 'g', where: { code: [text], kind: { not: [text] } } } },
       serve: { alertmanager: { urls: ['http://a'], labels: { site: text }, username: text, password_file: '/p' } },
@@ -86,7 +86,7 @@ serve: { alertmanager: { urls: http://a, labels: { site: ${text} }, username: ${
       fc.property(signs, signs, signs, (before, inside, after) => {
         const password = `${before}hunter${inside}zwei${after}`.trim();
         const text = `etcd:\n  password: ${password}\n  user: pin\n`;
-        const refusal = refusalOf(text);
+        const refusal = captureError(text);
         expect(refusal).not.toMatch(/hunter|zwei/);
         if (refusal !== 'no error') expect(refusal).toMatch(/^line 2.*quote/);
         else if (!/^(["']|# )/.test(password) && parse(text).etcd?.password !== password)
@@ -98,15 +98,15 @@ serve: { alertmanager: { urls: http://a, labels: { site: ${text} }, username: ${
 
   test.each(['*abc', '&abc', '!abc', '@abc', '#abc', '[abc]', '{abc}', '|', 'a: bc'])(
     '%s requires quotes',
-    (password) => expect(refusalOf(`etcd:\n  password: ${password}\n`)).toMatch(/^line 2.*put it in single quotes/),
+    (password) => expect(captureError(`etcd:\n  password: ${password}\n`)).toMatch(/^line 2.*put it in single quotes/),
   );
 
   test('a comment after a password is stripped, and remembered in case authentication fails', () => {
-    expect(planOf('etcd:\n  user: pin\n  password: abc #def\n').user).toMatchObject({
+    expect(planFromConfig('etcd:\n  user: pin\n  password: abc #def\n').user).toMatchObject({
       password: 'abc',
       pitfall: expect.stringMatching(/line 3 \(etcd.password\) was possibly truncated by/),
     });
-    expect(planOf('etcd:\n  user: pin\n  password: "abc" # def\n').user?.pitfall).toBeUndefined();
+    expect(planFromConfig('etcd:\n  user: pin\n  password: "abc" # def\n').user?.pitfall).toBeUndefined();
   });
 });
 
@@ -170,7 +170,7 @@ test.each<[string, string, unknown]>([
     },
   ],
   ['an empty second document', '---\nview.header: no\n---\n', { view: { header: false } }],
-])('a config file may have %s', (_, text, content) => expect(contentOf(text)).toEqual(content));
+])('a config file may have %s', (_, text, content) => expect(parseContent(text)).toEqual(content));
 
 test('every flag has a config key of the same name in its group', () => {
   for (const { flag, config } of Object.values<SettingDefinition>(allSettings)) {
@@ -190,7 +190,7 @@ test('a config key is a path if its flag takes a file or a directory', () => {
 });
 
 test('accepts quoted values', () => {
-  expect(planOf('etcd: { insecure_skip_tls_verify: "true", daemon_port: "0" }')).toMatchObject({
+  expect(planFromConfig('etcd: { insecure_skip_tls_verify: "true", daemon_port: "0" }')).toMatchObject({
     tls: { insecureSkipVerify: true },
     daemons: undefined,
   });
@@ -226,7 +226,7 @@ test.each([
   ['etcd:\n  user: {{ user }}', 'line 2: a key is not a string: fill in the template'],
   ['etcd: {}\n---\nview: {}', 'line 3: a second document starts here'],
   ['view: &a { panes: *a }', 'no anchor has that name'],
-])('rejects %j', (text, refusal) => expect(refusalOf(text)).toContain(refusal));
+])('rejects %j', (text, refusal) => expect(captureError(text)).toContain(refusal));
 
 describe('the file', () => {
   const read = (bytes: Buffer) => {

@@ -8,40 +8,43 @@ import { connectionKeys, daemonKeys } from '../../../src/cli/options/settings.ts
 import { readThresholds } from '../../../src/cli/options/thresholds.ts';
 import type { Environment } from '../../../src/cli/process/environment.ts';
 
-function flagsOf(name: string, ...words: string[]): Record<string, unknown> {
+function parseCommandFlags(name: string, ...words: string[]): Record<string, unknown> {
   const command = commands[name]?.() ?? expect.fail(name);
   command.parseOptions(words);
   return command.opts();
 }
 
-const planOf = (words: readonly string[], env: Environment = {}) =>
-  planConnection(readSettings(connectionKeys, flagsOf('check', ...words), env, undefined));
+const planFromArgs = (words: readonly string[], env: Environment = {}) =>
+  planConnection(readSettings(connectionKeys, parseCommandFlags('check', ...words), env, undefined));
 
 test('a list flag can be repeated', () => {
   const words = ['--endpoints', 'a:1,', '--endpoints=b:2', '--endpoints', ''];
-  expect(planOf([...words, '--metrics-urls', 'http://a:3', '--metrics-urls', 'http://b:4'])).toMatchObject({
+  expect(planFromArgs([...words, '--metrics-urls', 'http://a:3', '--metrics-urls', 'http://b:4'])).toMatchObject({
     endpoints: ['http://a:1', 'http://b:2'],
     metricsUrls: ['http://a:3/metrics', 'http://b:4/metrics'],
   });
-  expect(flagsOf('entries', '--kind', 'put', '--kind', 'delete').kind).toBe('put,delete');
-  expect(flagsOf('rescue', '--without', 'a, b,', '--without', 'c').without).toEqual(['a', 'b', 'c']);
+  expect(parseCommandFlags('entries', '--kind', 'put', '--kind', 'delete').kind).toBe('put,delete');
+  expect(parseCommandFlags('rescue', '--without', 'a, b,', '--without', 'c').without).toEqual(['a', 'b', 'c']);
 });
 
 test('an empty flag counts as unset', () => {
   const words = ['--cacert', '', '--user= ', '--password', '', '--discovery-srv', '', '--metrics-urls', ','];
-  expect(planOf(words, { ETCDCTL_USER: 'ann:pw' })).toMatchObject({
+  expect(planFromArgs(words, { ETCDCTL_USER: 'ann:pw' })).toMatchObject({
     tls: { ca: undefined },
     user: { name: 'ann', password: 'pw' },
     srv: undefined,
     hasExplicitMetricsUrls: false,
   });
-  expect(flagsOf('check', '--window', '', '--config', '')).toEqual(flagsOf('check'));
+  expect(parseCommandFlags('check', '--window', '', '--config', '')).toEqual(parseCommandFlags('check'));
 });
 
 test('an empty flag is kept if ignoring it would change or widen what the command does', () => {
-  expect(flagsOf('check', '--can-drain', '', '--replay', '')).toMatchObject({ canDrain: '', replay: '' });
-  expect(flagsOf('defrag', '--dry-run', '', '--defrag-rule', '')).toMatchObject({ dryRun: '', defragRule: '' });
-  expect(() => planOf(['--endpoints', ' '])).toThrow('there is nothing to query');
+  expect(parseCommandFlags('check', '--can-drain', '', '--replay', '')).toMatchObject({ canDrain: '', replay: '' });
+  expect(parseCommandFlags('defrag', '--dry-run', '', '--defrag-rule', '')).toMatchObject({
+    dryRun: '',
+    defragRule: '',
+  });
+  expect(() => planFromArgs(['--endpoints', ' '])).toThrow('there is nothing to query');
 });
 
 test.each([
@@ -52,24 +55,26 @@ test.each([
   ['v3.5.26-k3s1', '3.5.26'],
   ['3.7.0-rc.0', '3.7.0-rc.0'],
 ])('--upgrade-to %s means %s', (text, upgradeTo) => {
-  expect(flagsOf('check', '--upgrade-to', text)).toMatchObject({ upgradeTo });
+  expect(parseCommandFlags('check', '--upgrade-to', text)).toMatchObject({ upgradeTo });
 });
 
 test('--upgrade-to rejects anything but an etcd version', () => {
   for (const text of ['', '3', 'latest', '3.6.5.1', '3,6'])
-    expect(() => flagsOf('check', '--upgrade-to', text)).toThrow('invalid version');
+    expect(() => parseCommandFlags('check', '--upgrade-to', text)).toThrow('invalid version');
   for (const text of ['1.34', 'v1.33.11+rke2r1'])
-    expect(() => flagsOf('check', '--upgrade-to', text)).toThrow('Kubernetes, RKE2 or K3s');
+    expect(() => parseCommandFlags('check', '--upgrade-to', text)).toThrow('Kubernetes, RKE2 or K3s');
 });
 
 test('trims spaces and carriage returns, except in passwords and etcd keys', () => {
-  expect(flagsOf('check', '--window', ' 1d\r', '-o', 'JSON ', '--password', ' a ')).toMatchObject({
+  expect(parseCommandFlags('check', '--window', ' 1d\r', '-o', 'JSON ', '--password', ' a ')).toMatchObject({
     window: 86_400,
     output: 'json',
     password: ' a ',
   });
-  expect(flagsOf('entries', '--key', '~/a ').key).toBe('~/a ');
-  expect(planOf([], { ETCDCTL_DIAL_TIMEOUT: '3s\r', ETCDCTL_USER: ' ann\r', ETCDCTL_CACERT: '\r' })).toMatchObject({
+  expect(parseCommandFlags('entries', '--key', '~/a ').key).toBe('~/a ');
+  expect(
+    planFromArgs([], { ETCDCTL_DIAL_TIMEOUT: '3s\r', ETCDCTL_USER: ' ann\r', ETCDCTL_CACERT: '\r' }),
+  ).toMatchObject({
     dialTimeoutMs: 3000,
     user: { name: 'ann' },
   });
@@ -77,7 +82,7 @@ test('trims spaces and carriage returns, except in passwords and etcd keys', () 
 });
 
 test('expands ~/ to the home directory', () => {
-  expect(flagsOf('top', '--cacert=~/ca', '--record=~/r')).toMatchObject({
+  expect(parseCommandFlags('top', '--cacert=~/ca', '--record=~/r')).toMatchObject({
     cacert: `${homedir()}/ca`,
     record: `${homedir()}/r`,
   });
@@ -93,8 +98,8 @@ test('reports literal quotes that no shell stripped', () => {
     );
   expect(() => readThresholds({ MAX_DB_SIZE_BYTES: "'5'" }, undefined)).toThrow('remove the quotes');
   expect(() => readDefragSettings({}, { ETCD_DEFRAG_DEFRAG_RULE: '"dbSize > 1"' })).toThrow('remove the quotes');
-  expect(() => planOf(['--endpoints="https://a:1"'])).toThrow('remove the quotes');
-  expect(() => planOf(['--endpoints', '["https://a:1"]'])).toThrow('remove the quotes');
+  expect(() => planFromArgs(['--endpoints="https://a:1"'])).toThrow('remove the quotes');
+  expect(() => planFromArgs(['--endpoints', '["https://a:1"]'])).toThrow('remove the quotes');
 });
 
 test.each([
@@ -102,5 +107,5 @@ test.each([
   [{ ETCDCTL_USER: 'ann', ETCDCTL_PASSWORD: "'pw'" }, "'pw'", /^ETCDCTL_PASSWORD contains quotes/],
   [{ ETCDCTL_USER: 'ann:pw\r' }, 'pw\r', /^ETCDCTL_USER has leading or trailing whitespace/],
 ])('%j is accepted but marked as suspect', (env, password, doubt) =>
-  expect(planOf([], env).user).toMatchObject({ password, pitfall: expect.stringMatching(doubt) }),
+  expect(planFromArgs([], env).user).toMatchObject({ password, pitfall: expect.stringMatching(doubt) }),
 );

@@ -6,7 +6,7 @@ import { pickSettingsFile, readConfigFile } from '../../../src/cli/options/confi
 import { parseConfig } from '../../../src/cli/options/parse-config.ts';
 import { formatErrorLine } from '../../../src/text/errors.ts';
 
-const errorOf = (text: string): string => {
+const captureError = (text: string): string => {
   try {
     parseConfig(`view:\n${text}\n`, 'c.yaml');
   } catch (error) {
@@ -38,7 +38,7 @@ describe('view: in the config file', () => {
     ['  columns: { cpuCore: true }', '(view.columns.cpuCore): unknown key: did you mean cpuCores?'],
     ['  panes: { leaders: hide }', '(view.panes.leaders): must be true or false'],
     ['  panes: [leaders]', '(view.panes): is not a mapping: put keys and values below it'],
-  ])('rejects %j', (text, error) => expect(errorOf(text)).toBe(`etcdoc: c.yaml line 2 ${error}`));
+  ])('rejects %j', (text, error) => expect(captureError(text)).toBe(`etcdoc: c.yaml line 2 ${error}`));
 });
 
 describe('the file that settings are saved to', () => {

@@ -7,17 +7,17 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { eventually } from '../../lab/wait.ts';
 import { resolveProgramFile } from '../program.ts';
 
-const nowhere = ['--endpoints', 'http://127.0.0.1:1'];
+const unreachableFlags = ['--endpoints', 'http://127.0.0.1:1'];
 
-/** What runs the program, with the debugger on a free port, should there be one. */
+/** The ways to run the program. If a debugger starts, it uses a free port. */
 const runtimes = {
   'the executable': async () => [await resolveProgramFile()],
   'Node.js': async () => [process.execPath, '--inspect-port=0', await resolveProgramFile('bundle.mjs')],
 };
 
-/** Starts a command; `told` is all it has said to stderr. */
+/** Starts a command. `told` returns its stderr so far. */
 async function start([program = '', ...words]: readonly string[], args: readonly string[], file: string) {
-  const child = spawn(program, [...words, ...args, ...nowhere], {
+  const child = spawn(program, [...words, ...args, ...unreachableFlags], {
     env: { HOME: '/nonexistent' },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
@@ -33,13 +33,13 @@ async function start([program = '', ...words]: readonly string[], args: readonly
   return { child, told: () => stderr, written };
 }
 
-/** Whether the process has a handler for SIGUSR1, be it ours or that of Node. */
-function catchesSignal(pid: number): boolean {
+/** Whether the process has a SIGUSR1 handler, either etcdoc's or that of Node.js. */
+function hasSignalHandler(pid: number): boolean {
   const caught = /^SigCgt:\s*([0-9a-f]+)$/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1] ?? '0';
   return (BigInt(`0x${caught}`) & (1n << 9n)) !== 0n;
 }
 
-const debuggers = (stderr: string) => [...stderr.matchAll(/Debugger listening on ws:\/\/127\.0\.0\.1:(\d+)/g)];
+const findDebuggerLines = (stderr: string) => [...stderr.matchAll(/Debugger listening on ws:\/\/127\.0\.0\.1:(\d+)/g)];
 
 function isOpen(port: number): Promise<boolean> {
   return new Promise((resolve) => {
@@ -55,22 +55,22 @@ describe.each(Object.entries(runtimes))('%s', (_, runtime) => {
     ['serve', (_: string) => ['serve', '--listen', '127.0.0.1:0', '--interval', '0.5', '--heartbeat', '1s']],
   ] as const)(
     '%s ignores SIGUSR1 debugger requests and closes a debugger opened during startup',
-    async (_, argsFor) => {
+    async (_, buildArgs) => {
       const directory = mkdtempSync(join(tmpdir(), 'etcdoc-signal-'));
       onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
       const file = join(directory, 'recording.ndjson');
-      const { child, told, written } = await start(await runtime(), argsFor(file), file);
+      const { child, told: getStderr, written } = await start(await runtime(), buildArgs(file), file);
       const pid = child.pid ?? 0;
       const grows = async (label: string) => {
         const before = written();
         await eventually(() => written() > before, { label });
       };
 
-      await eventually(() => catchesSignal(pid), { label: 'the first handler', intervalMs: 1 });
+      await eventually(() => hasSignalHandler(pid), { label: 'the first handler', intervalMs: 1 });
       child.kill('SIGUSR1');
       await grows('the first output');
       await grows('more output');
-      const early = debuggers(told());
+      const early = findDebuggerLines(getStderr());
       for (const [, port] of early) {
         await eventually(async () => !(await isOpen(Number(port))), { label: 'the end of the early debugger' });
       }
@@ -78,7 +78,7 @@ describe.each(Object.entries(runtimes))('%s', (_, runtime) => {
       child.kill('SIGUSR1');
       await grows('output after the signal');
       await grows('more output after the signal');
-      expect(debuggers(told())).toEqual(early);
+      expect(findDebuggerLines(getStderr())).toEqual(early);
       expect(child.exitCode).toBeNull();
     },
   );

@@ -14,11 +14,11 @@ import { type ProcessResult, resolveProgramCommand, runProgram } from '../progra
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-output-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 const recording = fileURLToPath(new URL('../../fixtures/recordings/slow-disk.ndjson.gz', import.meta.url));
-/** More than a pipe holds. */
+/** The capacity of a pipe. The output has to exceed it. */
 const pipeBytes = 65_536;
 
 /** Runs `"$@" <rest>` in bash, where "$@" is the program with these arguments. */
-async function inShell(rest: string, args: readonly string[], before = ''): Promise<ProcessResult> {
+async function runInShell(rest: string, args: readonly string[], before = ''): Promise<ProcessResult> {
   const emptyHost = join(directory, 'host');
   mkdirSync(emptyHost, { recursive: true });
   const script = `${before} "$@" ${rest}`;
@@ -33,7 +33,7 @@ async function inShell(rest: string, args: readonly string[], before = ''): Prom
   return { code, stdout: Buffer.concat(stdout).toString(), stderr: Buffer.concat(stderr).toString() };
 }
 
-/** Reads the beginning, and the rest when the program has had time to end without it. */
+/** Reads one byte, then waits long enough for the program to exit prematurely before it reads the rest. */
 const lateReader = '| { head -c 1; sleep 1; cat; }; exit $PIPESTATUS';
 
 describe('a slow reader', () => {
@@ -44,7 +44,7 @@ describe('a slow reader', () => {
     for (const seconds of [0, 5]) recorder.write(makeSample({ seconds, members }));
     recorder.close();
     const args = ['check', '-o', 'json', '--replay', path];
-    const late = await inShell(lateReader, args);
+    const late = await runInShell(lateReader, args);
     expect(late.stdout.length).toBeGreaterThan(pipeBytes);
     expect(late).toEqual(await runProgram(args));
     expect(late.code).toBe(JSON.parse(late.stdout).exitCode);
@@ -52,7 +52,7 @@ describe('a slow reader', () => {
 
   test('gets every block of a replay', async () => {
     const args = ['top', '-b', '-o', 'ndjson', '--replay', recording];
-    const late = await inShell(lateReader, args);
+    const late = await runInShell(lateReader, args);
     expect(late.stdout.length).toBeGreaterThan(4 * pipeBytes);
     expect(late).toEqual(await runProgram(args));
   });
@@ -61,8 +61,8 @@ describe('a slow reader', () => {
 test('a reader that closes early does not change the verdict of check', async () => {
   const args = ['check', '-o', 'json', '--replay', recording];
   const whole = await runProgram(args);
-  const ended = await inShell('| head -c 10; exit $PIPESTATUS', args);
-  expect(ended).toEqual({ code: whole.code, stdout: whole.stdout.slice(0, 10), stderr: '' });
+  const result = await runInShell('| head -c 10; exit $PIPESTATUS', args);
+  expect(result).toEqual({ code: whole.code, stdout: whole.stdout.slice(0, 10), stderr: '' });
 });
 
 describe('a write failure gives a one-line error and exit code 3', () => {
@@ -77,7 +77,7 @@ describe('a write failure gives a one-line error and exit code 3', () => {
     [['--help']],
     [['--version']],
   ])('%j', async (args) => {
-    expect(await inShell('> /dev/full', args)).toEqual({
+    expect(await runInShell('> /dev/full', args)).toEqual({
       code: 3,
       stdout: '',
       stderr: 'etcdoc: cannot write to standard output: no space left on device\n',
@@ -86,8 +86,8 @@ describe('a write failure gives a one-line error and exit code 3', () => {
 
   test('even after a partial write', async () => {
     const file = join(directory, 'cut.json');
-    const ended = await inShell(`> ${file}`, ['check', '-o', 'json', '--replay', recording], 'ulimit -f 4;');
-    expect(ended).toEqual({
+    const result = await runInShell(`> ${file}`, ['check', '-o', 'json', '--replay', recording], 'ulimit -f 4;');
+    expect(result).toEqual({
       code: 3,
       stdout: '',
       stderr: 'etcdoc: cannot write to standard output: the file would become too large\n',
@@ -96,8 +96,8 @@ describe('a write failure gives a one-line error and exit code 3', () => {
   });
 
   test('an unwritable stderr changes nothing', async () => {
-    const ended = await inShell('2> /dev/full', ['chek']);
-    expect(ended).toEqual({ code: 2, stdout: '', stderr: '' });
+    const result = await runInShell('2> /dev/full', ['chek']);
+    expect(result).toEqual({ code: 2, stdout: '', stderr: '' });
   });
 });
 
@@ -106,10 +106,10 @@ describe('exit', () => {
     const waiting: (() => void)[] = [];
     const output = createPrinter(() => new Promise<undefined>((resolve) => waiting.push(() => resolve(undefined))));
     output.print('x'.repeat(3 * pipeBytes));
-    const ended = output.finish(50);
+    const result = output.finish(50);
     await Promise.resolve();
     waiting.shift()?.();
-    expect(await ended).toBe('the reader has been blocked for 0.05 s');
+    expect(await result).toBe('the reader has been blocked for 0.05 s');
   });
 
   test('is immediate when the reader has closed', async () => {

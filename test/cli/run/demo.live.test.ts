@@ -21,9 +21,14 @@ import { renderPlainScreen } from '../../ui/render.ts';
 import { runProgram } from '../program.ts';
 
 /** What the screen shows, and for how many seconds of playback. */
-type Shown = { readonly view: ClusterView; readonly scene: string; readonly state: string; readonly seconds: number };
+type PlaybackStep = {
+  readonly view: ClusterView;
+  readonly scene: string;
+  readonly state: string;
+  readonly seconds: number;
+};
 
-let playback: Shown[] = [];
+let playback: PlaybackStep[] = [];
 
 beforeAll(async () => {
   const monitor = createMonitor({ windowSeconds: defaultWindowSeconds });
@@ -42,7 +47,7 @@ beforeAll(async () => {
     });
 });
 
-const sumSeconds = (shown: readonly Shown[]) => sumBy(shown, ({ seconds }) => seconds);
+const sumSeconds = (shown: readonly PlaybackStep[]) => sumBy(shown, ({ seconds }) => seconds);
 
 test('the demo shows four scenes in order, each with its own cause and no other', () => {
   const scenes = [...Map.groupBy(playback, ({ scene }) => scene)];

@@ -8,15 +8,15 @@ const directory = mkdtempSync(join(tmpdir(), 'etcdoc-compare-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 const advice = 'pass the output of etcdoc diagnose keyspace -o json or etcdoc record';
-const report = (results: unknown) => JSON.stringify({ schema: 'etcdoc.diagnose/v1', results }, null, 2);
+const buildReport = (results: unknown) => JSON.stringify({ schema: 'etcdoc.diagnose/v1', results }, null, 2);
 const header = '{"etcdoc":"etcdoc/recording/v1","startedAt":1795234404898}\n';
 
 test.each([
   ['notes.txt', 'buy milk\n', 'FILE is neither a keyspace result nor a recording'],
   ['empty', '', 'FILE is neither a keyspace result nor a recording'],
   ['other.json', '{"name":"etcdoc"}', 'FILE is neither a keyspace result nor a recording'],
-  ['health.json', report([{ id: 'health', data: [] }]), 'FILE has no keyspace result'],
-  ['failed.json', report([{ id: 'keyspace', data: null }]), 'FILE has no keyspace result'],
+  ['health.json', buildReport([{ id: 'health', data: [] }]), 'FILE has no keyspace result'],
+  ['failed.json', buildReport([{ id: 'keyspace', data: null }]), 'FILE has no keyspace result'],
   ['begun.ndjson', header, 'FILE has no sample'],
   ['broken.ndjson', `${header}{"sample":7}\n`, 'FILE line 2: '],
 ])('%s is a usage error', async (name, content, problem) => {

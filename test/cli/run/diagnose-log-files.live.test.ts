@@ -6,9 +6,9 @@ import { expect, onTestFinished, test } from 'vitest';
 import { makeLogLine, makeSlowFsyncLine, makeTempDirectory } from '../../diagnostics/log-files.ts';
 import { resolveProgramCommand, runProgram } from '../program.ts';
 
-const nobody = ['--endpoints', 'http://127.0.0.1:1', '--window', '0.5'];
+const unreachableFlags = ['--endpoints', 'http://127.0.0.1:1', '--window', '0.5'];
 const fixtures = fileURLToPath(new URL('../../fixtures/files', import.meta.url));
-const oneLine = (text: string) => text.replaceAll(/\s+/g, ' ');
+const collapseWhitespace = (text: string) => text.replaceAll(/\s+/g, ' ');
 
 const crash = /^CRIT logs: damaged file: etcd exited once \(panic: freepages.*\); the log ends with etcd down MESSAGE/;
 const json =
@@ -51,8 +51,8 @@ test.each([
   ['09-journal-prefix-of-other-year.log', 0, text],
 ])('%s exits with %i', async (file, exitCode, told) => {
   const options = { cwd: fixtures, env: { TZ: 'Asia/Shanghai' } };
-  const { code, stdout } = await runProgram(['diagnose', 'logs', '--log-file', file, ...nobody], options);
-  expect(oneLine(stdout)).toMatch(told);
+  const { code, stdout } = await runProgram(['diagnose', 'logs', '--log-file', file, ...unreachableFlags], options);
+  expect(collapseWhitespace(stdout)).toMatch(told);
   expect(code).toBe(exitCode);
 });
 
@@ -64,7 +64,7 @@ test.each([
   'logs --log-file . a.log --since 7d',
 ])('diagnose %s reads both files', async (words) => {
   const cwd = makeTempDirectory({ 'a.log': makeSlowFsyncLine(0), 'b.log': makeSlowFsyncLine(1) });
-  const { stdout } = await runProgram(['diagnose', ...words.split(' '), ...nobody], { cwd });
+  const { stdout } = await runProgram(['diagnose', ...words.split(' '), ...unreachableFlags], { cwd });
   expect(stdout).toMatch(/^WARN logs: slow fdatasync 2 times/);
 });
 
@@ -75,13 +75,13 @@ test.each([
   ['logs --log-file=', '--log-file: the path is empty: pass a file'],
 ])('diagnose %s is a usage error', async (words, told) => {
   const cwd = makeTempDirectory({ 'a.log': makeSlowFsyncLine(0) });
-  const { code, stderr } = await runProgram(['diagnose', ...words.split(' '), ...nobody], { cwd });
+  const { code, stderr } = await runProgram(['diagnose', ...words.split(' '), ...unreachableFlags], { cwd });
   expect({ code, stderr }).toEqual({ code: 2, stderr: expect.stringContaining(told) });
 });
 
 test('diagnose logs takes a file as an argument', async () => {
   const cwd = makeTempDirectory({ 'a.log': makeSlowFsyncLine(0) });
-  const { stdout } = await runProgram(['diagnose', 'logs', 'a.log', ...nobody], { cwd });
+  const { stdout } = await runProgram(['diagnose', 'logs', 'a.log', ...unreachableFlags], { cwd });
   expect(stdout).toContain('Read: a.log: 1 line from etcd');
 });
 
@@ -93,7 +93,7 @@ test('memory does not grow with the log', async () => {
     '-',
     '--since',
     '9d',
-    ...nobody,
+    ...unreachableFlags,
   );
   const child = spawn(file, words, { stdio: ['pipe', 'pipe', 'inherit'] });
   onTestFinished(() => void child.kill('SIGKILL'));
@@ -104,7 +104,7 @@ test('memory does not grow with the log', async () => {
     return Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${child.pid}/status`, 'utf8'))?.[1]) / 1024;
   };
   const early = await peakAfter(100_000);
-  // 200 MB more.
+  // This feeds in another 200 MB.
   expect((await peakAfter(300_000)) - early).toBeLessThan(150);
   child.stdin.end();
   expect(String(await once(child.stdout, 'data'))).toMatch(/^WARN logs: slow fdatasync 300000 times/);

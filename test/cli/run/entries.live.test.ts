@@ -14,7 +14,7 @@ import { resolveProgramCommand, runProgram } from '../program.ts';
 let cluster: LabCluster;
 let member: LabMember;
 
-/** As the user root; gives what it prints. */
+/** Runs etcdctl as the etcd user root, and returns its output. */
 async function etcdctl(args: readonly string[], input = ''): Promise<string> {
   const words = ['--endpoints', member.clientUrl, '--user', 'root:root-password', '--command-timeout', '30s', ...args];
   const running = promisify(execFile)((await resolveEtcdBinary('3.4')).etcdctl, words);
@@ -22,9 +22,9 @@ async function etcdctl(args: readonly string[], input = ''): Promise<string> {
   return (await running).stdout;
 }
 
-const entries = (...args: string[]) => runProgram(['entries', member.dataDir, ...args]);
-/** The lines from KIND on, with single blanks. */
-const whatIn = (text: string) =>
+const runEntries = (...args: string[]) => runProgram(['entries', member.dataDir, ...args]);
+/** Returns each line from the KIND column on, with whitespace collapsed. */
+const extractEntryColumns = (text: string) =>
   text
     .split('\n')
     .slice(1, -1)
@@ -36,7 +36,7 @@ const whatIn = (text: string) =>
     );
 const grant = async () => (await member.api.leaseGrant(600)).toString(16).padStart(16, '0');
 
-const changedAt = (time: string, writer = 'kubelet') =>
+const encodeChangedObject = (time: string, writer = 'kubelet') =>
   encodeProtobufObject({
     kind: 'Pod',
     name: 'web',
@@ -47,18 +47,18 @@ beforeAll(async () => {
   cluster = await startCluster({ auth: { password: 'root-password' }, snapshotCount: 10 });
   member = cluster.members[0] as LabMember;
   const { api } = member;
-  await api.put('/registry/pods/shop/web-1', changedAt('14:00:00', 'kubectl-edit'));
+  await api.put('/registry/pods/shop/web-1', encodeChangedObject('14:00:00', 'kubectl-edit'));
   await api.delete('/registry/pods/shop/web-0');
-  await api.put('/registry/pods/shop/web-2', changedAt('14:00:30'));
-  await api.put('/registry/pods/shop/web-2', changedAt('14:02:10'));
+  await api.put('/registry/pods/shop/web-2', encodeChangedObject('14:00:30'));
+  await api.put('/registry/pods/shop/web-2', encodeChangedObject('14:02:10'));
   await api.delete('/registry/pods/shop/web-1');
-  await api.put('/registry/pods/shop/web-2', changedAt('14:02:12'));
+  await api.put('/registry/pods/shop/web-2', encodeChangedObject('14:02:12'));
   await api.put('/registry/secrets/shop/token', 'hidden');
 });
 afterAll(() => cluster?.stop());
 
 test('finds who deleted a key at a given time', async () => {
-  const { stdout, stderr, code } = await entries(
+  const { stdout, stderr, code } = await runEntries(
     '--prefix',
     'pods/shop',
     '--kind',
@@ -77,10 +77,10 @@ test('finds who deleted a key at a given time', async () => {
 });
 
 test('filters entries by writer and index, and omits values and passwords', async () => {
-  expect(whatIn((await entries('--writer', 'kubectl-edit')).stdout)).toEqual([
+  expect(extractEntryColumns((await runEntries('--writer', 'kubectl-edit')).stdout)).toEqual([
     'put kubectl-edit /registry/pods/shop/web-1',
   ]);
-  const { stdout } = await entries('-o', 'json');
+  const { stdout } = await runEntries('-o', 'json');
   expect(stdout).not.toMatch(/hidden|root-password/);
   const indexes = (text: string) =>
     text
@@ -88,8 +88,8 @@ test('filters entries by writer and index, and omits values and passwords', asyn
       .split('\n')
       .map((line) => JSON.parse(line).index as number);
   expect(indexes(stdout)).toEqual(indexes(stdout).map((_, at) => at + 1));
-  expect(indexes((await entries('--from-index', '3', '--to-index', '4', '-o', 'json')).stdout)).toEqual([3, 4]);
-  expect(indexes((await entries('--from-snapshot', '--limit', '1', '-o', 'json')).stdout)).toEqual([12]);
+  expect(indexes((await runEntries('--from-index', '3', '--to-index', '4', '-o', 'json')).stdout)).toEqual([3, 4]);
+  expect(indexes((await runEntries('--from-snapshot', '--limit', '1', '-o', 'json')).stdout)).toEqual([12]);
 });
 
 test('finds a key in a range, a failed transaction and a lease expiry', async () => {
@@ -102,8 +102,8 @@ test('finds a key in a range, a failed transaction and a lease expiry', async ()
   await etcdctl(['put', '/locks/a', 'y', '--ignore-lease']);
   for (const lease of [left, ended]) await etcdctl(['lease', 'revoke', lease]);
   await member.api.put('/commits', 'the entry before');
-  const { stdout } = await entries('--key', '/locks/a', '--kind', 'delete');
-  expect(whatIn(stdout.replace(' (not yet known to be committed)', ''))).toEqual([
+  const { stdout } = await runEntries('--key', '/locks/a', '--kind', 'delete');
+  expect(extractEntryColumns(stdout.replace(' (not yet known to be committed)', ''))).toEqual([
     'delete root all keys with the prefix /locks/',
     'delete? root /locks/a (if the comparison failed)',
     `delete root /locks/a (lease ${ended} expired or was revoked)`,
@@ -138,7 +138,7 @@ test.each(['entries', 'inspect'])(
 test('--follow with a start point prints past and new entries once each', async () => {
   const last = Number((await member.api.status()).raftIndex);
   const span = ['--from-index', `${last - 5}`, '--to-index', `${last + 40}`];
-  const followed = entries('--follow', ...span, '-o', 'json');
+  const followed = runEntries('--follow', ...span, '-o', 'json');
   for (let at = 0; at < 40; at += 1) await member.api.put('/counted', `${at}`);
   const indexes = (await followed).stdout
     .trim()
@@ -161,13 +161,13 @@ test('--show-value prints the exact bytes, but nothing that could be a Secret', 
     ['/v/encrypted', 'k8s:enc:aescbc:v1:key1:hidden'],
     ['/registry/configmaps/a/damaged', binary],
   ]);
-  const { stdout } = await entries('--from-index', from, '--kind', 'transaction', '-o', 'json', '--show-value');
+  const { stdout } = await runEntries('--from-index', from, '--kind', 'transaction', '-o', 'json', '--show-value');
   const writes: { value?: string; valueNotShown?: string }[] = JSON.parse(stdout).writes;
   expect(writes.flatMap(({ value }) => value ?? [])).toEqual([binary.toString('base64'), '']);
   expect(writes.filter(({ valueNotShown }) => valueNotShown)).toHaveLength(6);
   expect(stdout).not.toContain('rawValue');
-  expect((await entries('-o', 'json')).stdout).not.toMatch(/"(value|rawValue)"/);
-  expect(await entries('--show-value')).toMatchObject({ code: 2, stderr: expect.stringContaining('add -o json') });
+  expect((await runEntries('-o', 'json')).stdout).not.toMatch(/"(value|rawValue)"/);
+  expect(await runEntries('--show-value')).toMatchObject({ code: 2, stderr: expect.stringContaining('add -o json') });
 });
 
 test('the documented examples of --show-value work', async () => {

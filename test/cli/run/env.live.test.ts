@@ -20,18 +20,18 @@ beforeAll(async () => {
 });
 afterAll(() => cluster?.stop());
 
-/** Runs a line in a shell that has variables of another connection. */
+/** Runs a command line in a shell that already has ETCDCTL variables for another connection. */
 const run = (shell: string, line: string) =>
   runShellLine(line, { ...env, ETCDCTL_DISCOVERY_SRV: 'etcd.invalid', ETCDCTL_COMMAND_TIMEOUT: '3s' }, shell);
 
 test.each([
   ['bash', (words: string) => `eval "$(etcdoc env ${words})"`],
-  // Without quotes the shell makes one line of it.
+  // Without quotes, the shell joins the output into one line.
   ['dash', (words: string) => `eval $(etcdoc env ${words})`],
   ['fish', (words: string) => `etcdoc env --shell fish ${words} | source`],
 ])('in %s, etcdctl reaches every member without a flag, the leader last', async (shell, read) => {
   const leader = await waitForLeader(cluster);
-  const heir = await pickFollower(cluster);
+  const successor = await pickFollower(cluster);
   const done = async (command: string) => {
     const { stdout, ...ended } = await run(shell, `${read(flags)}; etcdctl ${command}`);
     expect(ended).toEqual({ code: 0, stderr: '' });
@@ -44,8 +44,8 @@ test.each([
   const defragmented = await done('--command-timeout=10m defrag');
   expect(defragmented.filter((line) => line.startsWith('Finished defragmenting'))).toHaveLength(3);
   expect(defragmented.at(-1)).toContain(leader.clientUrl);
-  expect(await done(`move-leader ${heir.id}`)).toEqual([expect.stringContaining('Leadership transferred')]);
-  expect(await waitForLeader(cluster)).toBe(heir);
+  expect(await done(`move-leader ${successor.id}`)).toEqual([expect.stringContaining('Leadership transferred')]);
+  expect(await waitForLeader(cluster)).toBe(successor);
 });
 
 test('a learner and a member that hangs are left out', async () => {

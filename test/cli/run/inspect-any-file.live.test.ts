@@ -45,7 +45,7 @@ const selectOutput = (prefix: string): Files =>
     ),
   );
 
-const startLine = (clusterId: string) =>
+const buildStartLine = (clusterId: string) =>
   `{"level":"info","ts":"2026-12-30T09:44:00.000Z","caller":"etcdserver/raft.go:530","msg":"restarting local member","cluster-id":"${clusterId}","local-member-id":"69bf96e42f54a219","commit-index":9}\n`;
 const quietLog =
   '{"level":"info","ts":"2026-12-30T09:45:00.000Z","caller":"mvcc/kvstore_compaction.go:66","msg":"finished scheduled compaction","compact-revision":40,"took":"1.2ms"}\n';
@@ -59,8 +59,8 @@ const healthy: Files = {
   'snapshot.db': snapshot,
   'notes.txt': 'The cluster was slow on Monday.\n',
 };
-const recording = (name: string) => read(`recordings/${name}.ndjson.gz`);
-const diagnosis = (verdict: string) =>
+const readRecording = (name: string) => read(`recordings/${name}.ndjson.gz`);
+const buildDiagnosis = (verdict: string) =>
   JSON.stringify({ schema: 'etcdoc.diagnose/v1', results: [{ id: 'hashkv', verdict, summary: 'the hashes differ' }] });
 
 describe.each<[string, (files: Files) => string]>([
@@ -69,7 +69,7 @@ describe.each<[string, (files: Files) => string]>([
   ['a zip in a folder', (files) => writeFolder({ 'attached/ticket.zip': createArchive('zip', files) })],
 ])('%s', (_, pack) => {
   test('is OK if all parts are, and names what it skipped', async () => {
-    const { level, exitCode, parts } = await inspect(pack({ ...healthy, 'r.gz': recording('healthy-3') }));
+    const { level, exitCode, parts } = await inspect(pack({ ...healthy, 'r.gz': readRecording('healthy-3') }));
     expect(parts.map(({ title }) => title)).toEqual(['Data', 'Recording', 'Log', 'Saved output']);
     expect({ level, exitCode }).toEqual({ level: 'ok', exitCode: 0 });
   });
@@ -99,11 +99,11 @@ describe.each<[string, (files: Files) => string]>([
       'Log',
     ],
     ['a truncated snapshot', { 'snapshot.db': snapshot.subarray(0, 9000) }, 'critical', 'Data'],
-    ['a slow disk in a recording', { 'r.gz': recording('slow-disk') }, 'warning', 'Recording'],
-    ['a saved diagnostic', { 'result.json': diagnosis('critical') }, 'critical', 'Saved report'],
+    ['a slow disk in a recording', { 'r.gz': readRecording('slow-disk') }, 'warning', 'Recording'],
+    ['a saved diagnostic', { 'result.json': buildDiagnosis('critical') }, 'critical', 'Saved report'],
     [
       'the log of another cluster',
-      { 'etcd.log': startLine('abc') + quietLog, ...selectOutput('3.5/healthy/json/') },
+      { 'etcd.log': buildStartLine('abc') + quietLog, ...selectOutput('3.5/healthy/json/') },
       'warning',
       'Contradiction',
     ],
@@ -118,8 +118,8 @@ describe.each<[string, (files: Files) => string]>([
     ['ticket.pdf', '%PDF-1.7\n'],
     ['etcd.log.2.gz', gzipSync(quietLog.repeat(50)).subarray(0, -12)],
     ['etcd.log.3', 'lines in a format\nthat no reader knows\n'],
-    ['cut.json', diagnosis('ok').slice(0, -20)],
-    ['edited.ndjson', `${gunzipSync(recording('healthy-3'))}edited\n`],
+    ['cut.json', buildDiagnosis('ok').slice(0, -20)],
+    ['edited.ndjson', `${gunzipSync(readRecording('healthy-3'))}edited\n`],
   ])('is not OK while %s is unread', async (name, content) => {
     const { level, exitCode, unread } = await inspect(pack({ ...healthy, [name]: content }));
     expect({ level, exitCode }).toEqual({ level: 'unknown', exitCode: 3 });

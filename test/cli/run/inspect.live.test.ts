@@ -15,30 +15,30 @@ import { runProgram } from '../program.ts';
 const folder = mkdtempSync(join(tmpdir(), 'etcdoc-inspect-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Runs it in the folder of the files, so that no path is long. */
+/** Runs `inspect` in the directory of the files, to keep the paths short. */
 const inspect = (...args: string[]) => runProgram(['inspect', ...args], { cwd: folder });
-const file = (name: string, content: string | Buffer) => writeFileSync(join(folder, name), content);
+const writeFile = (name: string, content: string | Buffer) => writeFileSync(join(folder, name), content);
 
 const writes = Array.from({ length: 60 }, (_, at) => ({
   key: `/registry/${['pods', 'events', 'leases'][at % 3]}/team-${at % 2}/${'long-name-'.repeat(at % 9)}${at % 20}`,
   value: 'v'.repeat(at * 10),
 }));
 const database = encodeBolt({ ...defaultBuckets, key: makeKeyBucket(writes) });
-file('backup.db', Buffer.concat([database, createHash('sha256').update(database).digest()]));
-file('copied.db', database);
-file('cut.db', database.subarray(0, 8192));
-file('backup.db.gz', gzipSync(database));
-file('state.db', `SQLite format 3\0${' '.repeat(9999)}`);
-file('empty.db', '');
-file('empty.txt', '');
-file('notes.txt', 'buy milk\n'.repeat(99));
+writeFile('backup.db', Buffer.concat([database, createHash('sha256').update(database).digest()]));
+writeFile('copied.db', database);
+writeFile('cut.db', database.subarray(0, 8192));
+writeFile('backup.db.gz', gzipSync(database));
+writeFile('state.db', `SQLite format 3\0${' '.repeat(9999)}`);
+writeFile('empty.db', '');
+writeFile('empty.txt', '');
+writeFile('notes.txt', 'buy milk\n'.repeat(99));
 mkdirSync(join(folder, 'nothing'));
 makeDataDirectory(join(folder, 'cp-1'), { applied: 20 });
 makeDataDirectory(join(folder, 'cp-2'), { applied: 12, files: [[...makePutEntries(1, 12), { committed: 12 }]] });
 
 for (const path of ['all/a', 'all/b', 'k3s/etcd']) makeDataDirectory(join(folder, path), { applied: 20 });
 mkdirSync(join(folder, 'k3s/snapshots'));
-file('k3s/snapshots/on-demand-1', gzipSync(database));
+writeFile('k3s/snapshots/on-demand-1', gzipSync(database));
 
 describe('the report', () => {
   test('on a snapshot begins with the verdict, and fits a terminal', async () => {
@@ -136,7 +136,7 @@ describe('the report', () => {
   });
 
   test('reports a file as not inspected if the program it needs is not installed', async () => {
-    file('backup.xz', compressWith('xz', database));
+    writeFile('backup.xz', compressWith('xz', database));
     const { code, stdout } = await runProgram(['inspect', 'backup.xz'], { cwd: folder, env: { PATH: folder } });
     expect(code).toBe(3);
     expect(stdout).toMatch(
@@ -182,8 +182,8 @@ describe('a bad file', () => {
     ['state.db', 3, 'UNKNOWN  Nothing about etcd was found in it: it is an SQLite database, which K3s'],
     ['/dev/zero', 3, 'UNKNOWN  It cannot be read: it is not a regular file.'],
   ])('%s', async (path, code, first) => {
-    const ended = await inspect(path);
-    expect({ code: ended.code, first: ended.stdout.split('\n')[0], stderr: ended.stderr }).toEqual({
+    const result = await inspect(path);
+    expect({ code: result.code, first: result.stdout.split('\n')[0], stderr: result.stderr }).toEqual({
       code,
       first,
       stderr: '',

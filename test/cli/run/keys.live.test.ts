@@ -24,15 +24,15 @@ let cluster: LabCluster;
 let member: LabMember;
 
 const pods = Array.from({ length: 6000 }, (_, at) => `/registry/pods/team-${at % 7}/web-${at}`).toSorted();
-const linesOf = (text: string) => text.split('\n').slice(0, -1);
-const live = (...args: string[]) => runProgram(['keys', '--endpoints', member.clientUrl, ...args]);
-const ofFile = (...args: string[]) => runProgram(['keys', '--file', snapshot, ...args]);
+const splitLines = (text: string) => text.split('\n').slice(0, -1);
+const runOnCluster = (...args: string[]) => runProgram(['keys', '--endpoints', member.clientUrl, ...args]);
+const runOnSnapshot = (...args: string[]) => runProgram(['keys', '--file', snapshot, ...args]);
 const sources = [
-  ['the cluster', live],
-  ['a snapshot', ofFile],
+  ['the cluster', runOnCluster],
+  ['a snapshot', runOnSnapshot],
 ] as const;
 
-async function namesIn({ pages }: KeyList): Promise<string[]> {
+async function collectKeyNames({ pages }: KeyList): Promise<string[]> {
   const names: string[] = [];
   for await (const page of pages) names.push(...page.map(({ key }) => key));
   return names;
@@ -43,7 +43,7 @@ beforeAll(async () => {
   member = cluster.members[0] as LabMember;
   const { api } = member;
   for (let at = 0; at < pods.length; at += 125) await api.putAll(pods.slice(at, at + 125).map((key) => [key, 'pod']));
-  // More than one answer holds.
+  // These values are too large for a single response.
   for (let at = 0; at < 5; at += 1) await api.put(`/registry/secrets/shop/large-${at}`, 'hidden'.repeat(200_000 + at));
   for (const value of ['1', '22', '333']) await api.put('/registry/deployments/shop/web', value);
   await api.putAll([
@@ -65,7 +65,7 @@ afterAll(async () => {
 test.each(sources)('lists all keys of %s, and a bare word selects a resource', async (_, keys) => {
   const all = await keys();
   expect([all.code, all.stderr]).toEqual([0, '']);
-  expect(linesOf(all.stdout)).toEqual([
+  expect(splitLines(all.stdout)).toEqual([
     '/registry/deployments/shop/web',
     '/registry/namespaces/shop',
     ...pods,
@@ -79,7 +79,7 @@ test.each(sources)('lists all keys of %s, and a bare word selects a resource', a
 
 test.each(sources)('pagination of %s resumes after a key, in any sort order', async (_, keys) => {
   const page = await keys('pods', '--limit', '2', '--after', pods[9] ?? '');
-  expect(linesOf(page.stdout)).toEqual(pods.slice(10, 12));
+  expect(splitLines(page.stdout)).toEqual(pods.slice(10, 12));
   expect(page.stderr).toBe(`To continue: --after ${pods[11]}\n`);
   expect(await keys('--after', '\\xff\\x1b', '--limit', '1')).toEqual({ code: 0, stdout: '\\xff\\xff\n', stderr: '' });
   const large = (at: number) => ({ key: `/registry/secrets/shop/large-${at}`, size: 1_200_000 + 6 * at });
@@ -94,13 +94,16 @@ test.each(sources)('pagination of %s resumes after a key, in any sort order', as
 });
 
 test('reports versions for a file and does not guess them for a cluster', async () => {
-  const [running, stored] = [await live('deployments', '-l'), await ofFile('deployments', '-l', '--deleted')];
-  expect(linesOf(running.stdout)).toEqual([
+  const [running, stored] = [
+    await runOnCluster('deployments', '-l'),
+    await runOnSnapshot('deployments', '-l', '--deleted'),
+  ];
+  expect(splitLines(running.stdout)).toEqual([
     ' SIZE    WRITES    REVISION  KEY',
     '   3B         3          57  /registry/deployments/shop/web',
   ]);
   expect(running.stderr).toContain("A running etcd does not report the number or size of a key's versions");
-  expect(linesOf(stored.stdout)).toEqual([
+  expect(splitLines(stored.stdout)).toEqual([
     ' SIZE    WRITES    REVISION  VERSIONS  TOTAL  KEY',
     '    -         -          59         1     4B  /registry/deployments/shop/gone (deleted)',
     '   3B         3          57         3     6B  /registry/deployments/shop/web',
@@ -108,9 +111,9 @@ test('reports versions for a file and does not guess them for a cluster', async 
 });
 
 test('lists buckets, and shows only names for users', async () => {
-  expect((await ofFile('--buckets')).stdout).toMatch(/^ +1 +\d+B {2}authUsers$/m);
-  expect((await ofFile('--bucket', 'authUsers')).stdout).toMatch(/^ SIZE {2}NAME\n +\d+B {2}reader\n$/);
-  const { entries } = JSON.parse((await ofFile('--bucket', 'key', '--after', '58_3', '-o', 'json')).stdout);
+  expect((await runOnSnapshot('--buckets')).stdout).toMatch(/^ +1 +\d+B {2}authUsers$/m);
+  expect((await runOnSnapshot('--bucket', 'authUsers')).stdout).toMatch(/^ SIZE {2}NAME\n +\d+B {2}reader\n$/);
+  const { entries } = JSON.parse((await runOnSnapshot('--bucket', 'key', '--after', '58_3', '-o', 'json')).stdout);
   expect(entries).toEqual([{ name: '59_0t', size: 33, key: '/registry/deployments/shop/gone' }]);
 });
 
@@ -133,9 +136,9 @@ test('a listing uses a single revision, and fails if it is compacted', async () 
   const begin = () => listClusterKeys({ view, client: clients.client, deadlineMs: 20_000 }, wanted, () => {});
   const [one, other] = [await begin(), await begin()];
   await member.api.put('/registry/namespaces/later', '');
-  expect(await namesIn(one)).toEqual(['/registry/namespaces/shop']);
+  expect(await collectKeyNames(one)).toEqual(['/registry/namespaces/shop']);
   await member.api.compact((await member.api.status()).revision);
-  await expect(namesIn(other)).rejects.toThrow('revision 59 was compacted meanwhile');
+  await expect(collectKeyNames(other)).rejects.toThrow('revision 59 was compacted meanwhile');
 });
 
 test("lists the keys that the user's role allows, and notes that others are hidden", async () => {
@@ -144,10 +147,10 @@ test("lists the keys that the user's role allows, and notes that others are hidd
   await member.api.grantRole('reader', 'deployments');
   await enableAuth(cluster, 'root-password');
   const user = ['--user', 'reader:reader-password'];
-  const allowed = await live('deployments', ...user);
+  const allowed = await runOnCluster('deployments', ...user);
   expect([allowed.code, allowed.stdout]).toEqual([0, '/registry/deployments/shop/web\n']);
   expect(allowed.stderr).toContain('This user is not allowed to read /kubernetes.io/deployments/');
-  const refused = await live('/registry/', ...user);
+  const refused = await runOnCluster('/registry/', ...user);
   expect([refused.code, refused.stdout]).toEqual([3, '']);
   expect(refused.stderr).toMatch(/^etcdoc: .*permission denied.*\n$/);
 });

@@ -15,7 +15,7 @@ const run = (...args: string[]) => runProgram(args, { cwd: folder });
 makeDataDirectory(join(folder, 'cp-1'), { applied: 200 });
 
 /** The entries that are found in a log of these requests, all of them committed. */
-async function found(name: string, requests: readonly Uint8Array[], ...args: string[]) {
+async function findEntries(name: string, requests: readonly Uint8Array[], ...args: string[]) {
   const records = requests.map((data, at) => ({ entry: at + 1, data: Buffer.from(data) }));
   makeDataDirectory(join(folder, name), { files: [[...records, { committed: records.length }]] });
   const { stdout, stderr } = await run('entries', name, '-o', 'json', ...args);
@@ -28,8 +28,8 @@ async function found(name: string, requests: readonly Uint8Array[], ...args: str
   };
 }
 
-const message = (...fields: Field[]) => encodeMessage(fields);
-const deleteOf = (key: string) => message([5, message([1, key])]);
+const encodeFields = (...fields: Field[]) => encodeMessage(fields);
+const encodeDelete = (key: string) => encodeFields([5, encodeFields([1, key])]);
 
 test('hides entries that a new leader overwrote and marks those it still could', async () => {
   const replaced = { entry: 3, data: encodeBytesField(5, encodeBytesField(1, Buffer.from('/never'))) };
@@ -43,9 +43,12 @@ test('hides entries that a new leader overwrote and marks those it still could',
 
 test('a lock that another client failed to acquire can still expire with its original lease', async () => {
   const take = (lease: number) =>
-    message([6, message([1, message([3, '/lock'])], [2, message([2, message([1, '/lock'], [3, lease])])])]);
-  const revoke = (lease: number) => message([9, message([1, lease])]);
-  const { entries: ends, notes } = await found(
+    encodeFields([
+      6,
+      encodeFields([1, encodeFields([3, '/lock'])], [2, encodeFields([2, encodeFields([1, '/lock'], [3, lease])])]),
+    ]);
+  const revoke = (lease: number) => encodeFields([9, encodeFields([1, lease])]);
+  const { entries: ends, notes } = await findEntries(
     'lock',
     [take(1), take(2), revoke(1)],
     '--key',
@@ -58,15 +61,20 @@ test('a lock that another client failed to acquire can still expire with its ori
 });
 
 test("takes the time from the scheduler's lease, not from a future-dated object", async () => {
-  const put = (key: string, value: Uint8Array) => message([4, message([1, key], [2, value])]);
+  const put = (key: string, value: Uint8Array) => encodeFields([4, encodeFields([1, key], [2, value])]);
   const renewed = (seconds: number) =>
     put(
       '/registry/leases/kube-system/kube-scheduler',
-      encodeProtobufObject({ kind: 'Lease', name: 'a', spec: message([4, message([1, seconds])]) }),
+      encodeProtobufObject({ kind: 'Lease', name: 'a', spec: encodeFields([4, encodeFields([1, seconds])]) }),
     );
   const future = encodeProtobufObject({ kind: 'Pod', name: 'a', managers: [{ name: 'b', seconds: 4_000_000_000 }] });
-  const requests = [renewed(1_700_000_000), put('/registry/pods/a/a', future), deleteOf('/a'), renewed(1_700_000_002)];
-  expect((await found('times', requests, '--key', '/a')).entries).toMatchObject([
+  const requests = [
+    renewed(1_700_000_000),
+    put('/registry/pods/a/a', future),
+    encodeDelete('/a'),
+    renewed(1_700_000_002),
+  ];
+  expect((await findEntries('times', requests, '--key', '/a')).entries).toMatchObject([
     { earliest: '2023-11-14T22:13:20.000Z', latest: '2023-11-14T22:13:23.000Z' },
   ]);
 });

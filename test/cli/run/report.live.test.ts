@@ -18,8 +18,8 @@ const short = resolve('test/fixtures/recordings/healthy-3.ndjson.gz');
 const read = (name: string): string => readFileSync(join(cwd, name), 'utf8');
 
 /** Two quiet minutes; then each minute a node is cordoned for 40 seconds, and down for 20 of them. */
-const rebootAt = (start: number) => ({ cordoned: start, down: start + 10, back: start + 30, uncordoned: start + 40 });
-const maintenance = simulateReboots(298, { b: rebootAt(120), c: rebootAt(180), a: rebootAt(240) });
+const planReboot = (start: number) => ({ cordoned: start, down: start + 10, back: start + 30, uncordoned: start + 40 });
+const maintenance = simulateReboots(298, { b: planReboot(120), c: planReboot(180), a: planReboot(240) });
 
 describe('etcdoc report', () => {
   test('covers the requested time range, in UTC', async () => {
@@ -75,8 +75,8 @@ test.each([
   ['cannot read the recording', ['top', '--replay', 'missing', '--report', 'never.md']],
 ])('bad input gives a one-line error: %s', async (words, args) => {
   writeFileSync(join(cwd, 'taken.md'), 'mine\n');
-  const ended = await runProgram(args, { cwd });
-  expect(ended).toEqual({ code: 2, stdout: '', stderr: expect.stringMatching(`^etcdoc: .*${words}.*\n$`) });
+  const result = await runProgram(args, { cwd });
+  expect(result).toEqual({ code: 2, stdout: '', stderr: expect.stringMatching(`^etcdoc: .*${words}.*\n$`) });
   expect([read('taken.md'), existsSync(join(cwd, 'never.md'))]).toEqual(['mine\n', false]);
 });
 
@@ -97,11 +97,11 @@ describe('top --report', () => {
   });
 
   test('writes once at the end of a maintenance', () => {
-    const told: string[] = [];
+    const messages: string[] = [];
     const file = openReportFile(join(cwd, 'each.md'), undefined);
     onTestFinished(() => void file.close());
-    maintenance.forEach(file.wrapMonitor(createMonitor({ windowSeconds: 60 }), (text) => told.push(text)).push);
-    expect(told).toHaveLength(1);
+    maintenance.forEach(file.wrapMonitor(createMonitor({ windowSeconds: 60 }), (text) => messages.push(text)).push);
+    expect(messages).toHaveLength(1);
     expect(read('each.md')).toContain('In 4m40s, a, b and c rebooted as planned');
   });
 });

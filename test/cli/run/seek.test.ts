@@ -4,7 +4,7 @@ import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 
 const recording = 'test/fixtures/kubernetes/maintenance-hour.ndjson.gz';
-const newMonitor = () => createMonitor({ windowSeconds: 60 });
+const createTestMonitor = () => createMonitor({ windowSeconds: 60 });
 
 test('the preview shows the target, with the sample numbers of the full replay', async () => {
   const targetAt = Date.parse('2026-12-17T07:00:00Z');
@@ -13,8 +13,8 @@ test('the preview shows the target, with the sample numbers of the full replay',
     if (at >= targetAt) break;
     times.push(at);
   }
-  const seek = createSeek(newMonitor(), targetAt);
-  await seek.loadPreview(recording, newMonitor());
+  const seek = createSeek(createTestMonitor(), targetAt);
+  await seek.loadPreview(recording, createTestMonitor());
   const { monitor } = seek;
   expect(seek.progress()).toEqual({ targetAt, fraction: 0, hasPreview: true });
   expect([monitor.newest, monitor.latest?.at]).toEqual([times.length - 1, times.at(-1)]);
@@ -30,7 +30,7 @@ test.each([
   ['long after its end', recording, '2027-01-01T00:00:00Z'],
   ['in a missing file', 'missing.ndjson', '2026-12-17T07:00:00Z'],
 ])('there is no preview %s', async (_, path, at) => {
-  const seek = createSeek(newMonitor(), Date.parse(at));
-  await seek.loadPreview(path, newMonitor());
+  const seek = createSeek(createTestMonitor(), Date.parse(at));
+  await seek.loadPreview(path, createTestMonitor());
   expect([seek.progress()?.hasPreview, seek.monitor.latest]).toEqual([false, undefined]);
 });

@@ -8,12 +8,12 @@ import { detectShell, formatExports, formatNoProxy, shells } from '../../../src/
 type Variables = Readonly<Record<string, string>>;
 
 const secure = 'https://10.0.0.11:2379';
-const planOf = (flags: FlagValues<ConnectionKey>, env: Variables) =>
+const planFromFlags = (flags: FlagValues<ConnectionKey>, env: Variables) =>
   planConnection(readSettings(connectionKeys, { endpoints: secure, ...flags }, env, undefined));
 
-/** The variables of etcdctl in a shell with those of `env`, after it has read the exports. */
-function inShell(flags: FlagValues<ConnectionKey>, env: Variables = {}, endpoints = [secure]): Variables {
-  const lines = formatExports(planOf(flags, env), endpoints, env, shells.sh);
+/** Returns the etcdctl variables of a shell that starts with `env` and evaluates the exports. */
+function evaluateExports(flags: FlagValues<ConnectionKey>, env: Variables = {}, endpoints = [secure]): Variables {
+  const lines = formatExports(planFromFlags(flags, env), endpoints, env, shells.sh);
   const script = 'eval "$1"; env -0';
   const output = execFileSync('sh', ['-c', script, 'sh', lines.join('\n')], { env, encoding: 'utf8' });
   const variables = output.split('\0').map((line) => [line.split('=', 1)[0] ?? '', line.replace(/^[^=]*=/s, '')]);
@@ -29,13 +29,13 @@ describe('sourcing the exports', () => {
       ETCDCTL_COMMAND_TIMEOUT: '30s',
       ETCDCTL_WRITE_OUT: 'table',
     };
-    expect(inShell({ insecureSkipTlsVerify: true }, before, [secure, 'https://10.0.0.12:2379'])).toEqual({
+    expect(evaluateExports({ insecureSkipTlsVerify: true }, before, [secure, 'https://10.0.0.12:2379'])).toEqual({
       ETCDCTL_ENDPOINTS: `${secure},https://10.0.0.12:2379`,
       ETCDCTL_CACERT: import.meta.filename,
       ETCDCTL_INSECURE_SKIP_TLS_VERIFY: 'true',
       ETCDCTL_WRITE_OUT: 'table',
     });
-    expect(inShell({}, before, ['http://10.0.0.11:2379'])).toEqual({
+    expect(evaluateExports({}, before, ['http://10.0.0.11:2379'])).toEqual({
       ETCDCTL_ENDPOINTS: 'http://10.0.0.11:2379',
       ETCDCTL_WRITE_OUT: 'table',
     });
@@ -48,18 +48,18 @@ describe('sourcing the exports', () => {
     ['what it had', {}, { ETCDCTL_USER: 'root:x' }, { ETCDCTL_USER: 'root:x' }],
     ['no user of another connection', { user: 'me:y' }, { ETCDCTL_USER: 'root:x' }, { ETCDCTL_USER: 'me' }],
   ])('sets credentials for the user %s', (_, flags, env, expected) => {
-    expect(inShell(flags, env)).toEqual({ ETCDCTL_ENDPOINTS: secure, ...expected });
+    expect(evaluateExports(flags, env)).toEqual({ ETCDCTL_ENDPOINTS: secure, ...expected });
   });
 
   test('sets every value verbatim and executes nothing', () => {
     const endpoint = "https://10.0.0.11:2379/';echo $(reboot) `reboot` \\";
-    expect(inShell({}, {}, [endpoint])).toEqual({ ETCDCTL_ENDPOINTS: endpoint });
+    expect(evaluateExports({}, {}, [endpoint])).toEqual({ ETCDCTL_ENDPOINTS: endpoint });
   });
 });
 
 test('uses fish syntax for fish', () => {
   const env = { ETCDCTL_COMMAND_TIMEOUT: '30s' };
-  expect(formatExports(planOf({}, env), ["https://it's\\here"], env, shells.fish)).toEqual([
+  expect(formatExports(planFromFlags({}, env), ["https://it's\\here"], env, shells.fish)).toEqual([
     String.raw`set -gx ETCDCTL_ENDPOINTS 'https://it\'s\\here';`,
     'set -e ETCDCTL_COMMAND_TIMEOUT;',
   ]);

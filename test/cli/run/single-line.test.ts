@@ -8,8 +8,8 @@ const slowOnce: Reading = { value: 0.6, level: 'unknown' };
 const slow: Reading = { value: 0.6, level: 'critical' };
 const hidden: Reading = { level: 'unknown', unknown: { reason: 'no-metrics' } };
 
-/** After how many views, half a second apart, the line is printed. */
-function viewsUntilPrinted(...disks: readonly Reading[]): number {
+/** Counts the views, half a second apart, until the line is printed. */
+function countViewsUntilPrinted(...disks: readonly Reading[]): number {
   const isWhole = createDiskDataTest();
   const views = Array.from({ length: 9 }, (_, index) => {
     const walFsyncP99 = disks[Math.min(index, disks.length - 1)] ?? expect.fail('a disk is given');
@@ -26,5 +26,5 @@ test.each([
   ['after the usual two seconds where nothing is written', [quiet], 4],
   ['after them where one slow write stays alone', [quiet, slowOnce], 4],
 ])('a single line is printed %s', (_, disks, views) => {
-  expect(viewsUntilPrinted(...disks)).toBe(views);
+  expect(countViewsUntilPrinted(...disks)).toBe(views);
 });

@@ -15,32 +15,33 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
-const look = () => discover({ hostRoot: root, all: true });
-const lay = (tree: string, change: Partial<HostFixture> = {}) => {
+const discoverAll = () => discover({ hostRoot: root, all: true });
+const writeHostTree = (tree: string, change: Partial<HostFixture> = {}) => {
   const row = hosts.find((one) => one.tree === tree);
   if (row === undefined) throw new Error(`no row ${tree}`);
   return writeHost(root, { ...row, ...change });
 };
-const outcomeOf = (distribution: string) => look().candidates.find((one) => one.distribution === distribution)?.outcome;
+const findOutcome = (distribution: string) =>
+  discoverAll().candidates.find((one) => one.distribution === distribution)?.outcome;
 
 test('detects RKE2 from its certificates alone, but not on a server without etcd', async () => {
-  await lay('rke2');
+  await writeHostTree('rke2');
   const server = join(root, 'var/lib/rancher/rke2/server');
   rmSync(join(server, 'db'), { recursive: true });
-  expect(look().chosen?.found).toMatchObject({
+  expect(discoverAll().chosen?.found).toMatchObject({
     endpoints: ['https://127.0.0.1:2379'],
     tls: { ca: join(server, 'tls/etcd/server-ca.crt') },
   });
   writeHostFile(join(server, 'token'), '');
-  expect(explainFailedDiscovery(look().candidates)).toMatch(
+  expect(explainFailedDiscovery(discoverAll().candidates)).toMatch(
     /^this RKE2 server has no \S+config: run etcdoc on a server that runs etcd/,
   );
 });
 
 test.each(['datastore-endpoint', 'data-dir'])('an empty %s of K3s means the default', async (key) => {
-  await lay('k3s');
+  await writeHostTree('k3s');
   writeHostFile(join(root, 'etc/rancher/k3s/config.yaml'), `${key}: ""\n`);
-  expect(look().chosen?.id).toBe('k3s');
+  expect(discoverAll().chosen?.id).toBe('k3s');
 });
 
 describe('a candidate that exists but cannot be used', () => {
@@ -49,10 +50,10 @@ describe('a candidate that exists but cannot be used', () => {
     ['no YAML', 'a: b: c\n\t- x', 'has an error on line 1 (a value with ": " or a leading "- " needs quotes)'],
     ['too large', `a: ${'x'.repeat(1 << 20)}`, 'is larger than 1 MiB'],
   ])('is reported, and no other installation is chosen: %s', async (_, text, reason) => {
-    await lay('kubeadm');
+    await writeHostTree('kubeadm');
     writeHostFile(join(root, config), text);
-    expect(outcomeOf('RKE2')).toMatchObject({ state: 'unusable', reason: `/${config} ${reason}` });
-    expect(look().chosen).toBeUndefined();
+    expect(findOutcome('RKE2')).toMatchObject({ state: 'unusable', reason: `/${config} ${reason}` });
+    expect(discoverAll().chosen).toBeUndefined();
   });
 
   test.each(['', '# nothing', '[]', 'text', 'null', 'listen-client-urls: {a: b}', 'listen-client-urls: unix:///x'])(
@@ -67,31 +68,33 @@ describe('a candidate that exists but cannot be used', () => {
         'etc/systemd/system/etcd.service',
       ])
         writeHostFile(join(root, path), text);
-      expect(look().candidates.length).toBeGreaterThan(20);
+      expect(discoverAll().candidates.length).toBeGreaterThan(20);
     },
   );
 
   test('skips a server-only certificate and lists the files it searched for', async () => {
-    await lay('kubeadm', { clients: [], servers: ['/etc/kubernetes/pki/etcd/server'] });
-    const outcome = outcomeOf('kubeadm');
+    await writeHostTree('kubeadm', { clients: [], servers: ['/etc/kubernetes/pki/etcd/server'] });
+    const outcome = findOutcome('kubeadm');
     expect(outcome).toMatchObject({
       state: 'unusable',
       reason: expect.stringContaining('/etc/kubernetes/pki/etcd/healthcheck-client.crt'),
     });
-    expect(explainFailedDiscovery(look().candidates)).toContain('pass the endpoints and certificates explicitly');
+    expect(explainFailedDiscovery(discoverAll().candidates)).toContain(
+      'pass the endpoints and certificates explicitly',
+    );
   });
 
   test('a configured CA file that does not exist', async () => {
-    await lay('kubeadm', { ca: undefined });
-    expect(outcomeOf('kubeadm')).toMatchObject({
+    await writeHostTree('kubeadm', { ca: undefined });
+    expect(findOutcome('kubeadm')).toMatchObject({
       state: 'unusable',
       reason: '/etc/kubernetes/pki/etcd/ca.crt is configured but does not exist',
     });
   });
 
   test('nothing at all', () => {
-    expect(look().chosen).toBeUndefined();
-    expect(explainFailedDiscovery(look().candidates)).toBe(
+    expect(discoverAll().chosen).toBeUndefined();
+    expect(explainFailedDiscovery(discoverAll().candidates)).toBe(
       'no etcd was found on this host: run on a control-plane node, or pass --endpoints or --kubeconfig',
     );
   });
@@ -105,7 +108,7 @@ describe('a process', () => {
 
   test('is found by its environment', () => {
     etcd([], { environment: ['PATH=/bin', 'ETCD_LISTEN_CLIENT_URLS=http://0.0.0.0:3379', 'ETCD_DATA_DIR=/data'] });
-    expect(look().chosen).toEqual({
+    expect(discoverAll().chosen).toEqual({
       id: 'process',
       distribution: 'running process',
       path: '/proc/900/cmdline',
@@ -126,7 +129,7 @@ describe('a process', () => {
     ];
     etcd([...flags, '--trusted-ca-file', '/pki/ca.crt'], { ns: 'container' });
     const within = (path: string) => join(root, 'proc/900/root', path);
-    expect(look().chosen?.found.tls).toEqual({
+    expect(discoverAll().chosen?.found.tls).toEqual({
       ca: within('pki/ca.crt'),
       cert: within('pki/client.crt'),
       key: within('pki/client.key'),
@@ -136,16 +139,19 @@ describe('a process', () => {
   test("in a container uses the container's config file and ranks below host processes", async () => {
     await writeHost(join(root, 'proc/900/root'), { tree: 'config-file' });
     etcd(['--config-file=/etc/etcd/etcd.conf.yml', '--listen-client-urls=http://127.0.0.1:1'], { ns: 'container' });
-    expect(look().chosen?.found.endpoints).toEqual(['http://127.0.0.1:2379']);
+    expect(discoverAll().chosen?.found.endpoints).toEqual(['http://127.0.0.1:2379']);
     writeProcess(root, { pid: 901, words: ['etcd', '--listen-client-urls=http://127.0.0.1:5379'] });
-    expect(look().chosen).toMatchObject({ path: '/proc/901/cmdline', found: { endpoints: ['http://127.0.0.1:5379'] } });
+    expect(discoverAll().chosen).toMatchObject({
+      path: '/proc/901/cmdline',
+      found: { endpoints: ['http://127.0.0.1:5379'] },
+    });
   });
 
   test('is ignored if it has another name or none', () => {
     writeProcess(root, { pid: 5, words: ['etcdctl', '--listen-client-urls=http://127.0.0.1:1'] });
     writeProcess(root, { pid: 6, words: [] });
     writeHostFile(join(root, 'proc/7/comm'), 'etcd\n');
-    expect(outcomeOf('running process')).toEqual({ state: 'absent', reason: 'no etcd process is running' });
+    expect(findOutcome('running process')).toEqual({ state: 'absent', reason: 'no etcd process is running' });
   });
 
   test('that is an API server reveals its etcd', async () => {
@@ -157,7 +163,7 @@ describe('a process', () => {
       '--etcd-keyfile=/pki/client.key',
     ];
     writeProcess(root, { pid: 40, words: ['/var/lib/k0s/bin/kube-apiserver', ...flags] });
-    expect(look().chosen).toMatchObject({
+    expect(discoverAll().chosen).toMatchObject({
       path: '/proc/40/cmdline',
       distribution: 'kube-apiserver',
       found: { endpoints: ['https://10.0.0.1:2379'] },
@@ -175,14 +181,14 @@ describe("another user's process", () => {
 
   test("ranks below root's processes and below files", async () => {
     etcd(70, 1_234_567, theirs);
-    expect(look().chosen).toMatchObject({
+    expect(discoverAll().chosen).toMatchObject({
       path: '/proc/70/cmdline',
       found: { endpoints: [theirs], owner: { name: 'mallory (uid 1234567)', trusted: false } },
     });
     writeHostFile(join(root, 'etc/default/etcd'), `ETCD_LISTEN_CLIENT_URLS=${ours}\n`);
-    expect(look().chosen).toMatchObject({ path: '/etc/default/etcd', found: { endpoints: [ours] } });
+    expect(discoverAll().chosen).toMatchObject({ path: '/etc/default/etcd', found: { endpoints: [ours] } });
     etcd(71, 0, ours);
-    expect(look().chosen).toMatchObject({ path: '/proc/71/cmdline', found: { owner: { trusted: true } } });
+    expect(discoverAll().chosen).toMatchObject({ path: '/proc/71/cmdline', found: { owner: { trusted: true } } });
     const { stdout } = await runProgram(['discover', '--host-root', root]);
     expect(stdout).toContain('run by mallory (uid 1234567): not preferred, and no password is sent to it');
     expect(stdout).toMatch(/^ {2}run by +root \(uid 0\)$/m);
@@ -190,11 +196,11 @@ describe("another user's process", () => {
 
   test("does not override a distribution's endpoints", async () => {
     const flags = ['--data-dir=/var/lib/k0s/etcd'];
-    await lay('k0s');
+    await writeHostTree('k0s');
     etcd(70, 1_234_567, theirs, flags);
-    expect(look().chosen).toMatchObject({ id: 'k0s', found: { endpoints: ['https://127.0.0.1:2379'] } });
+    expect(discoverAll().chosen).toMatchObject({ id: 'k0s', found: { endpoints: ['https://127.0.0.1:2379'] } });
     etcd(71, 0, 'https://127.0.0.1:4444', flags);
-    expect(look().chosen).toMatchObject({ id: 'k0s', found: { endpoints: ['https://127.0.0.1:4444'] } });
+    expect(discoverAll().chosen).toMatchObject({ id: 'k0s', found: { endpoints: ['https://127.0.0.1:4444'] } });
   });
 
   test.each([
@@ -214,7 +220,7 @@ describe("another user's process", () => {
 });
 
 test('never reads keys or writes files, so a FIFO in place of a key does not block', async () => {
-  await lay('rke2');
+  await writeHostTree('rke2');
   const key = join(root, 'var/lib/rancher/rke2/server/tls/etcd/client.key');
   unlinkSync(key);
   execFileSync('mkfifo', [key]);
@@ -229,7 +235,7 @@ test('never reads keys or writes files, so a FIFO in place of a key does not blo
 });
 
 test('never prints secrets from the files it reads', async () => {
-  await lay('k3s-mysql');
+  await writeHostTree('k3s-mysql');
   writeHostFile(join(root, 'etc/rancher/rke2/config.yaml'), 'token: a-secret-token\n');
   for (const output of ['text', 'json']) {
     const { stdout, stderr } = await runProgram(['discover', '-o', output, '--host-root', root]);

@@ -10,7 +10,7 @@ test('discovers a running etcd from its command line alone', async () => {
   const { stdout } = await runProgram(['discover', '-o', 'json', '--host-root', '/']);
   const { candidates } = JSON.parse(stdout) as { candidates: { path: string; found: unknown }[] };
   const found = candidates.find(({ path }) => path === `/proc/${member?.pid}/cmdline`)?.found;
-  // More than 32 others may run on a machine where tests do; then this one need not be among them.
+  // Discovery lists only 32 processes, so it can miss this one when other tests run many members.
   if (found === undefined)
     expect(candidates.filter(({ path }) => path.startsWith('/proc/')).length).toBeGreaterThanOrEqual(32);
   else {

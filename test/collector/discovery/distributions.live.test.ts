@@ -17,22 +17,22 @@ afterEach(async () => {
   for (const one of open.splice(0).reverse()) await one.stop();
 });
 
-function keep<T extends { readonly stop: () => Promise<void> | void }>(one: T): T {
+function stopAfterTest<T extends { readonly stop: () => Promise<void> | void }>(one: T): T {
   open.push(one);
   return one;
 }
 
-function emptyRoot(): string {
+function createEmptyRoot(): string {
   const root = mkdtempSync(join(tmpdir(), 'etcdoc-host-'));
   open.push({ stop: () => rmSync(root, { recursive: true, force: true }) });
   return root;
 }
 
-type Checked = { readonly name: string; readonly source: string; readonly endpoint: string };
+type CheckedMember = { readonly name: string; readonly source: string; readonly endpoint: string };
 
-/** `etcdoc check` with nothing said but where the host is; its members by name. */
-async function check(hostRoot: string): Promise<Checked[]> {
-  const config = join(emptyRoot(), 'thresholds.yaml');
+/** Runs `etcdoc check` with no connection flags but the host root, and returns the members sorted by name. */
+async function check(hostRoot: string): Promise<CheckedMember[]> {
+  const config = join(createEmptyRoot(), 'thresholds.yaml');
   writeFileSync(config, JSON.stringify({ thresholds: { metrics: lenientThresholds.metrics } }));
   const env = { ETCDOC_CONFIG: config };
   const { code, stdout, stderr } = await runProgram(['check', '-o', 'json', '-w', '2', '--host-root', hostRoot], {
@@ -45,10 +45,10 @@ async function check(hostRoot: string): Promise<Checked[]> {
     endpoints: report.endpoints ?? [],
     critical: report.findings.filter(({ severity }: { severity: string }) => severity === 'critical'),
   }).toEqual({ code: 0, endpoints: [], critical: [] });
-  return report.members.toSorted((a: Checked, b: Checked) => a.name.localeCompare(b.name));
+  return report.members.toSorted((a: CheckedMember, b: CheckedMember) => a.name.localeCompare(b.name));
 }
 
-/** Copies the lab's client and server files to where the distribution has them. */
+/** Copies the lab's client and server certificates to the paths that the distribution uses. */
 function copyPki({ directory, tls }: LabCluster, root: string, files: Readonly<Record<string, string>>): void {
   expect(tls).toBeDefined();
   for (const [from, to] of Object.entries(files)) {
@@ -62,7 +62,7 @@ describe.each([
   ['K3s', '/var/lib/rancher/k3s'],
 ])('a %s server started from its config file', (name, data) => {
   test('is discovered with all members, with metrics only for the local one', async () => {
-    const { hostRoot, names } = keep(await startFromConfigFiles(data));
+    const { hostRoot, names } = stopAfterTest(await startFromConfigFiles(data));
     const members = await check(hostRoot);
     expect(members.map((member) => [member.name, member.source])).toEqual([
       [names[0], 'full'],
@@ -85,16 +85,16 @@ describe('while the local member does not respond', () => {
     JSON.parse((await runProgram(['check', '--quick', '-o', 'json', '--host-root', hostRoot, ...flags])).stdout);
 
   test.each(['SIGKILL', 'SIGSTOP'] as const)('the member list comes from its configured peers (%s)', async (signal) => {
-    const { hostRoot, names, local } = keep(await startFromConfigFiles(data));
+    const { hostRoot, names, local } = stopAfterTest(await startFromConfigFiles(data));
     local?.kill(signal);
     const { members, endpoints = [], findings } = await report(hostRoot);
-    expect(members.map(({ name }: Checked) => name).toSorted()).toEqual(names);
+    expect(members.map(({ name }: CheckedMember) => name).toSorted()).toEqual(names);
     expect(endpoints).toEqual([]);
     expect(findings).toContainEqual(expect.objectContaining({ check: 'member-down', subject: names[0] }));
   });
 
   test('the peers are not used with --no-expand, or if they do not list the local member', async () => {
-    const { hostRoot, local } = keep(await startFromConfigFiles(data));
+    const { hostRoot, local } = stopAfterTest(await startFromConfigFiles(data));
     if (local !== undefined) await killChild(local);
     expect((await report(hostRoot, '--no-expand')).members).toEqual([]);
     const config = join(hostRoot, data, 'server/db/etcd/config');
@@ -104,11 +104,11 @@ describe('while the local member does not respond', () => {
 });
 
 test('discovers a kubeadm control plane from its static pod flags', async () => {
-  const cluster = keep(
+  const cluster = stopAfterTest(
     await startCluster({ members: 3, tls: 'mtls', metricsUrls: true, names: ['cp-1', 'cp-2', 'cp-3'] }),
   );
   const [member] = cluster.members;
-  const root = emptyRoot();
+  const root = createEmptyRoot();
   const pki = '/etc/kubernetes/pki/etcd';
   copyPki(cluster, root, {
     'ca.crt': `${pki}/ca.crt`,
@@ -137,7 +137,7 @@ test('discovers a kubeadm control plane from its static pod flags', async () => 
     ['cp-3', 'full'],
   ]);
 
-  // A file that is never seen on a client's wire, but is beside the others.
+  // A client never sees the peer certificate in a handshake, but the file is next to the others.
   const { cert } = await issueServerCert(cluster.authority ?? (await createAuthority()), makeExpiringOptions(3));
   writeHostFile(join(root, pki, 'peer.crt'), cert);
   const { code, stdout } = await runProgram(['check', '-o', 'json', '-w', '1', '--host-root', root]);
@@ -153,8 +153,8 @@ test('discovers a kubeadm control plane from its static pod flags', async () => 
 
 test('discovers all members from a k0s controller, although they advertise loopback', async () => {
   const names = ['k0s-a', 'k0s-b', 'k0s-c'];
-  const cluster = keep(await startCluster({ members: 3, tls: 'mtls', advertise: 'loopback', names }));
-  const root = emptyRoot();
+  const cluster = stopAfterTest(await startCluster({ members: 3, tls: 'mtls', advertise: 'loopback', names }));
+  const root = createEmptyRoot();
   const pki = '/var/lib/k0s/pki';
   copyPki(cluster, root, {
     'ca.crt': `${pki}/etcd/ca.crt`,
@@ -171,11 +171,11 @@ test('discovers all members from a k0s controller, although they advertise loopb
 });
 
 test('if nothing responds, the error names the file in which discovery found the endpoint', async () => {
-  const root = emptyRoot();
+  const root = createEmptyRoot();
   writeHostFile(join(root, 'etc/default/etcd'), 'ETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:9\n');
   const { code, stdout } = await runProgram(['check', '-w', '0.5', '--host-root', root]);
   expect(code).toBe(3);
   expect(stdout.replace(/\s+/g, ' ')).toContain('(from discovery: Debian, /etc/default/etcd)');
-  const none = await runProgram(['check', '-w', '0.5', '--host-root', emptyRoot()]);
+  const none = await runProgram(['check', '-w', '0.5', '--host-root', createEmptyRoot()]);
   expect(none.stdout.replace(/\s+/g, ' ')).toContain('http://127.0.0.1:2379');
 });

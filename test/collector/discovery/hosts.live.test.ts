@@ -12,7 +12,7 @@ import { writeHost } from './write-host.ts';
 const base = mkdtempSync(join(tmpdir(), 'etcdoc-hosts-'));
 afterAll(() => rmSync(base, { recursive: true, force: true }));
 
-const laidOut = async (row: HostFixture): Promise<string> => {
+const writeHostTree = async (row: HostFixture): Promise<string> => {
   const root = join(base, row.tree);
   await writeHost(root, row);
   return root;
@@ -25,7 +25,7 @@ test('every fixture tree has a test case', () => {
 
 describe.each(hosts)('the $tree host', (row) => {
   test('is reported by etcdoc discover', async () => {
-    const root = await laidOut(row);
+    const root = await writeHostTree(row);
     const { code, stdout, stderr } = await runProgram(['discover', '-o', 'json', '--host-root', root]);
     expect({ code, stderr }).toEqual({ code: row.found === undefined ? 1 : 0, stderr: '' });
     const { chosen, advice, candidates, certificates } = JSON.parse(stdout.replaceAll(root, ''));
@@ -62,7 +62,7 @@ describe.each(hosts)('the $tree host', (row) => {
     ['while etcd runs', true],
   ])('gives an unprivileged user the same result or advice to run as root: %s', async (_, runs) => {
     const root = join(base, `${row.tree}-${runs}`);
-    // What runs as a service of its own has its settings in its environment.
+    // An etcd that runs as its own service has its settings in environment variables.
     const own = { pid: 900, words: ['/usr/bin/etcd'], environment: ['ETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:1'] };
     const processes = [...(row.processes ?? []), ...(runs ? [own] : [])];
     await writeHost(root, { ...row, processes });

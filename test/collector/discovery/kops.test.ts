@@ -13,7 +13,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
-const field = (number: number, ...parts: (string | Uint8Array)[]) =>
+const encodeField = (number: number, ...parts: (string | Uint8Array)[]) =>
   new BinaryWriter()
     .tag(number, WireType.LengthDelimited)
     .bytes(Buffer.concat(parts.map((part) => Buffer.from(part))))
@@ -25,9 +25,18 @@ function addVolume(volume: string, token: string, port: number): string {
   mkdirSync(dataDir, { recursive: true });
   const nodes = ['etcd-a', 'etcd-b', 'etcd-c'].map((name) => {
     const url = `https://${name}.internal.example.net`;
-    return field(7, field(1, name), field(2, `${url}:2380`), field(3, `${url}:${port}`), field(4, `${url}:3994`));
+    return encodeField(
+      7,
+      encodeField(1, name),
+      encodeField(2, `${url}:2380`),
+      encodeField(3, `${url}:${port}`),
+      encodeField(4, `${url}:3994`),
+    );
   });
-  writeFileSync(join(root, volume, 'state'), Buffer.concat([field(2, field(5, token), ...nodes), field(3, '3.6.12')]));
+  writeFileSync(
+    join(root, volume, 'state'),
+    Buffer.concat([encodeField(2, encodeField(5, token), ...nodes), encodeField(3, '3.6.12')]),
+  );
   return dataDir;
 }
 

@@ -11,12 +11,12 @@ const folder = mkdtempSync(join(tmpdir(), 'etcdoc-nobody-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const all = ['disk', 'fsync', 'logs', 'clients', 'backup', 'writers'];
-const argsFor = (endpoint: string, ...ids: readonly string[]) => [
+const buildArgs = (endpoint: string, ...ids: readonly string[]) => [
   ...['diagnose', ...ids, '--yes', '-o', 'json'],
   ...['--host-root', '/', '--endpoints', endpoint],
 ];
 type Result = { readonly id: string; readonly summary: string; readonly notes: readonly string[] };
-const textsOf = (stdout: string): ReadonlyMap<string, string> =>
+const parseResultTexts = (stdout: string): ReadonlyMap<string, string> =>
   new Map(
     (JSON.parse(stdout) as { results: Result[] }).results.map(({ id, summary, notes }) => [
       id,
@@ -27,8 +27,8 @@ const textsOf = (stdout: string): ReadonlyMap<string, string> =>
 test.each(['plain', 'apart'] as const)('every host diagnostic inspects the queried etcd: %s', async (which) => {
   const { [which]: asked, walDir, plain, apart } = etcds();
   const other = which === 'plain' ? apart : plain;
-  const { stdout } = await runProgram(argsFor(asked.member.clientUrl, ...all));
-  const texts = textsOf(stdout);
+  const { stdout } = await runProgram(buildArgs(asked.member.clientUrl, ...all));
+  const texts = parseResultTexts(stdout);
   const log = which === 'apart' ? walDir : asked.member.dataDir;
   expect(texts.get('disk')).toContain(log);
   // Both directories are on one disk here.
@@ -44,8 +44,8 @@ test('reports missing permissions without falling back to the other etcd', async
   for (const { member, cluster } of [plain, apart]) {
     const other = member === plain.member ? apart : plain;
     const before = readdirSync(cluster.directory);
-    const { stdout } = await runAsNobody(folder, argsFor(member.clientUrl, ...all.slice(0, 5)));
-    const texts = textsOf(stdout);
+    const { stdout } = await runAsNobody(folder, buildArgs(member.clientUrl, ...all.slice(0, 5)));
+    const texts = parseResultTexts(stdout);
     expect(texts.get('disk')).toMatch(/permission denied, run as root/);
     expect(texts.get('fsync')).toMatch(/run as root/);
     expect(texts.get('logs')).toMatch(/only root/);
@@ -57,8 +57,8 @@ test('reports missing permissions without falling back to the other etcd', async
 test('an exited etcd is not confused with the one still running', async () => {
   const { plain, apart } = etcds();
   await plain.cluster.stop();
-  const { stdout } = await runProgram(argsFor(plain.member.clientUrl, 'disk', 'fsync', 'logs'));
-  for (const text of textsOf(stdout).values())
+  const { stdout } = await runProgram(buildArgs(plain.member.clientUrl, 'disk', 'fsync', 'logs'));
+  for (const text of parseResultTexts(stdout).values())
     expect(text).toMatch(/^no local etcd is known to listen at .*: pass its directory with --data-dir$/);
   expect(stdout).not.toContain(apart.cluster.directory);
 });

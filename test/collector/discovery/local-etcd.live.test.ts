@@ -7,7 +7,7 @@ import { setUpTwoEtcds } from './two-etcds.ts';
 
 const etcds = setUpTwoEtcds();
 
-/** The tests have an empty host elsewhere. */
+/** Overrides the empty host root that other tests use. */
 const env = { ETCDOC_HOST_ROOT: '/' };
 
 type Result = { readonly id: string; readonly summary: string; readonly notes: readonly string[] };

@@ -14,22 +14,22 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
-const etcd = (pid: number, flags: readonly string[], more: Partial<HostProcess> = {}) =>
+const writeEtcdProcess = (pid: number, flags: readonly string[], more: Partial<HostProcess> = {}) =>
   writeProcess(root, { pid, words: ['/usr/bin/etcd', ...flags], ...more });
 const search = (endpoints: string, more: Partial<LocalEtcdQuery> = {}) =>
   findLocalEtcd({ endpoints: endpoints.split(','), hostRoot: root, timeoutMs: 100, ...more });
-const found = async (endpoints: string, more?: Partial<LocalEtcdQuery>) =>
+const findDataDirs = async (endpoints: string, more?: Partial<LocalEtcdQuery>) =>
   (await search(endpoints, more)).found.map(({ dataDir }) => dataDir?.replace(root, ''));
-const lay = (tree: string) => writeHost(root, hosts.find((one) => one.tree === tree) ?? expect.fail(tree));
-const flagsOf = (port: number, name: string) => [
+const writeHostTree = (tree: string) => writeHost(root, hosts.find((one) => one.tree === tree) ?? expect.fail(tree));
+const buildEtcdFlags = (port: number, name: string) => [
   `--listen-client-urls=http://127.0.0.1:${port}`,
   `--data-dir=/${name}`,
 ];
 
 describe('with several etcd instances on a host', () => {
   beforeEach(() => {
-    etcd(70, flagsOf(2379, 'one'));
-    etcd(71, ['--listen-client-urls=http://0.0.0.0:3379', '--data-dir=/two', '--wal-dir=/wal/two']);
+    writeEtcdProcess(70, buildEtcdFlags(2379, 'one'));
+    writeEtcdProcess(71, ['--listen-client-urls=http://0.0.0.0:3379', '--data-dir=/two', '--wal-dir=/wal/two']);
   });
 
   test.each([
@@ -37,13 +37,13 @@ describe('with several etcd instances on a host', () => {
     ['http://localhost:3379', ['/two']],
     ['http://127.0.0.1:4379', []],
     ['http://127.0.0.1:2379,http://127.0.0.1:3379', ['/one', '/two']],
-  ])('%s leads to %j', async (endpoint, expected) => expect(await found(endpoint)).toEqual(expected));
+  ])('%s leads to %j', async (endpoint, expected) => expect(await findDataDirs(endpoint)).toEqual(expected));
 
   test('a wildcard listener matches any local address', async () => {
     const own = listLocalAddresses().find(({ family, address }) => family === 4 && !address.startsWith('127.'));
     if (own === undefined) return;
-    expect(await found(`http://${own.address}:3379`)).toEqual(['/two']);
-    expect(await found(`http://${own.address}:2379`)).toEqual([]);
+    expect(await findDataDirs(`http://${own.address}:3379`)).toEqual(['/two']);
+    expect(await findDataDirs(`http://${own.address}:2379`)).toEqual([]);
   });
 
   test('an ambiguous match gives a one-line error with the candidates and the flag', async () => {
@@ -70,8 +70,8 @@ describe('with several etcd instances on a host', () => {
 });
 
 test('matches the advertised client URL even if the address is not local', async () => {
-  etcd(70, [...flagsOf(2379, 'one'), '--advertise-client-urls=https://192.0.2.7:443']);
-  expect(await found('https://192.0.2.7')).toEqual(['/one']);
+  writeEtcdProcess(70, [...buildEtcdFlags(2379, 'one'), '--advertise-client-urls=https://192.0.2.7:443']);
+  expect(await findDataDirs('https://192.0.2.7')).toEqual(['/one']);
 });
 
 test('prefers running processes and falls back to files', async () => {
@@ -79,14 +79,14 @@ test('prefers running processes and falls back to files', async () => {
     join(root, 'etc/default/etcd'),
     'ETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:2379\nETCD_DATA_DIR=/of-file\n',
   );
-  expect(await found('http://127.0.0.1:2379')).toEqual(['/of-file']);
-  etcd(70, flagsOf(2379, 'running'));
-  expect(await found('http://127.0.0.1:2379')).toEqual(['/running']);
+  expect(await findDataDirs('http://127.0.0.1:2379')).toEqual(['/of-file']);
+  writeEtcdProcess(70, buildEtcdFlags(2379, 'running'));
+  expect(await findDataDirs('http://127.0.0.1:2379')).toEqual(['/running']);
 });
 
 test("merges a manifest and its process into one instance with the manifest's distribution", async () => {
-  await lay('kubeadm');
-  etcd(70, ['--listen-client-urls=http://127.0.0.1:2379', '--data-dir=/var/lib/etcd']);
+  await writeHostTree('kubeadm');
+  writeEtcdProcess(70, ['--listen-client-urls=http://127.0.0.1:2379', '--data-dir=/var/lib/etcd']);
   const { found: all } = await search('https://127.0.0.1:2379');
   expect(all).toMatchObject([{ distribution: 'kubeadm', pid: 70, dataDir: join(root, 'var/lib/etcd') }]);
 });
@@ -96,14 +96,14 @@ test('reads the WAL directory from a config file too', async () => {
     join(root, 'etc/etcd.yml'),
     'name: x\ndata-dir: /data\nwal-dir: /wal\nlisten-client-urls: http://127.0.0.1:1\n',
   );
-  etcd(70, ['--config-file=/etc/etcd.yml']);
+  writeEtcdProcess(70, ['--config-file=/etc/etcd.yml']);
   expect((await search('http://127.0.0.1:1')).found).toMatchObject([
     { dataDir: join(root, 'data'), walDir: join(root, 'wal') },
   ]);
 });
 
 test('locates the server log by unit or output file', async () => {
-  etcd(70, flagsOf(2379, 'one'));
+  writeEtcdProcess(70, buildEtcdFlags(2379, 'one'));
   const logs = async () => (await search('http://127.0.0.1:2379')).found[0]?.logs;
   expect(await logs()).toEqual([]);
   writeHostFile(join(root, 'proc/70/cgroup'), '0::/system.slice/etcd-two.service\n');
@@ -113,7 +113,7 @@ test('locates the server log by unit or output file', async () => {
     '0::/system.slice/containerd.service/kubepods-burstable-pod1:cri-containerd:2\n',
   );
   expect(await logs()).toBeUndefined();
-  const flags = [...flagsOf(2379, 'one'), '--log-outputs=stderr,/var/log/two.log'];
+  const flags = [...buildEtcdFlags(2379, 'one'), '--log-outputs=stderr,/var/log/two.log'];
   writeHostFile(join(root, 'proc/70/cmdline'), ['etcd', ...flags].join('\0'));
   expect(await logs()).toEqual([{ files: join(root, 'var/log/two.log') }]);
 });

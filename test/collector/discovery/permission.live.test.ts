@@ -17,7 +17,7 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(base, { recursive: true, force: true }));
 
-/** Runs the program as somebody who owns nothing: as root every file may be read, whatever its mode. */
+/** Runs the program as an unprivileged user, because root can read every file regardless of its mode. */
 function runAsNobody(args: readonly string[]) {
   const root = process.getuid?.() === 0;
   const words = [...program, ...args];
@@ -28,7 +28,7 @@ function runAsNobody(args: readonly string[]) {
   return spawnSync(command, rest, { encoding: 'utf8', env, cwd: base });
 }
 
-async function laidOut(tree: string, processes: HostFixture['processes'] = []): Promise<string> {
+async function writeHostTree(tree: string, processes: HostFixture['processes'] = []): Promise<string> {
   const row = hosts.find((one) => one.tree === tree);
   if (row === undefined) throw new Error(`no row ${tree}`);
   const root = mkdtempSync(join(base, `${tree}-`));
@@ -47,7 +47,7 @@ test.each([
   ['talos', 'Talos', 'system/secrets/etcd', '/system/secrets/etcd/ca.crt'],
   ['red-hat', 'systemd', 'etc/etcd/etcd.conf', '/etc/etcd/etcd.conf'],
 ])('%s as nobody: %s, for %s', async (tree, name, closed, path) => {
-  const root = await laidOut(tree);
+  const root = await writeHostTree(tree);
   chmodSync(join(root, closed), 0);
   if (process.getuid?.() === 0) mkdirSync(join(root, 'proc'), { recursive: true });
   const { status, stdout, stderr } = runAsNobody(['discover', '--host-root', root]);
@@ -60,7 +60,7 @@ test.each([
 });
 
 test('check reports unreadable files and its fallback', async () => {
-  const root = await laidOut('rke2');
+  const root = await writeHostTree('rke2');
   chmodSync(join(root, 'var/lib/rancher/rke2/server'), 0);
   const args = ['check', '-w', '0.5', '--command-timeout', '1s', '--host-root', root];
   const { stdout } = runAsNobody(args);
@@ -74,22 +74,22 @@ test.each([
   ['k0s', 'var/lib/k0s/pki/etcd/server.crt', 'server certificate'],
   ['kubeadm', 'etc/kubernetes/pki/etcd/healthcheck-client.key', 'client pair'],
 ])('on %s, discover and check name the unreadable file %s', async (tree, closed, what) => {
-  const root = await laidOut(tree);
+  const root = await writeHostTree(tree);
   chmodSync(join(root, closed), 0);
   const found = runAsNobody(['discover', '--host-root', root]);
   const flags = ['-w', '0.5', '--command-timeout', '1s', '--host-root', root];
   const [text, json] = [[], ['-o', 'json']].map((more) => runAsNobody(['check', ...flags, ...more]).stdout);
   chmodSync(join(root, closed), 0o600);
   expect(found.status).toBe(0);
-  const said = `${what} ${join(root, closed)} cannot be read: permission denied (run as root)`;
-  expect(found.stdout).toContain(`unread    ${said}\n`);
-  expect(text?.replace(/\s+/g, ' ')).toContain(`${said}; its expiry is not monitored`);
-  expect(JSON.parse(json ?? '')).toMatchObject({ notices: [`${said}; its expiry is not monitored`] });
+  const expectedMessage = `${what} ${join(root, closed)} cannot be read: permission denied (run as root)`;
+  expect(found.stdout).toContain(`unread    ${expectedMessage}\n`);
+  expect(text?.replace(/\s+/g, ' ')).toContain(`${expectedMessage}; its expiry is not monitored`);
+  expect(JSON.parse(json ?? '')).toMatchObject({ notices: [`${expectedMessage}; its expiry is not monitored`] });
 });
 
 test("reads the flags of another user's process, but not its environment", async () => {
   const flags = ['etcd', '--listen-client-urls=http://127.0.0.1:4379'];
-  const root = await laidOut('k3s-agent', [
+  const root = await writeHostTree('k3s-agent', [
     { pid: 70, words: ['etcd'], environment: ['ETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:1'] },
     { pid: 71, words: flags },
   ]);
@@ -101,7 +101,7 @@ test("reads the flags of another user's process, but not its environment", async
 });
 
 test("finds etcd through Debian's settings file even when it runs as another user", async () => {
-  const root = await laidOut('debian', [
+  const root = await writeHostTree('debian', [
     {
       pid: 70,
       words: ['/usr/bin/etcd', '--quota-backend-bytes=1'],
@@ -119,7 +119,7 @@ test("finds etcd through Debian's settings file even when it runs as another use
 });
 
 test("does not replace a running etcd whose config file is denied with Debian's", async () => {
-  const root = await laidOut('debian', [{ pid: 70, words: ['etcd', '--config-file=/etcd.yml'] }]);
+  const root = await writeHostTree('debian', [{ pid: 70, words: ['etcd', '--config-file=/etcd.yml'] }]);
   writeFileSync(join(root, 'etcd.yml'), '', { mode: 0 });
   const { status, stdout } = runAsNobody(['discover', '-o', 'json', '--host-root', root]);
   expect(status).toBe(1);

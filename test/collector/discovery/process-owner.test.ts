@@ -18,8 +18,8 @@ const directories: Readonly<Record<string, { readonly uid: number; readonly mode
   '/tmp/etcd': { uid: mallory, mode: 0o755 },
 };
 
-/** A host with these directories and one process, by what /proc says of it. */
-function hostWith({ uid, program }: { readonly uid: number; readonly program?: string }): HostFiles {
+/** Fakes a host with these directories and one process in /proc. */
+function createFakeHost({ uid, program }: { readonly uid: number; readonly program?: string }): HostFiles {
   return {
     ...openHost('/nonexistent'),
     text: (path) => (path.endsWith('/status') ? `Uid:\t${uid}\t0\t0\t0\n` : undefined),
@@ -40,7 +40,7 @@ describe('trusts the owner of the etcd process', () => {
     ['a user with a directory for something else', mallory, '/opt/netcdf', false],
     ['a user without a directory', mallory, undefined, false],
   ])('%s', (_, uid, dataDir, trusted) => {
-    expect(readProcessOwner(hostWith({ uid }), { pid: 7, args: ['/usr/bin/etcd'] }, dataDir)).toEqual({
+    expect(readProcessOwner(createFakeHost({ uid }), { pid: 7, args: ['/usr/bin/etcd'] }, dataDir)).toEqual({
       name: `uid ${uid}`,
       uid,
       trusted,
@@ -49,8 +49,12 @@ describe('trusts the owner of the etcd process', () => {
 
   test('but not a setuid program named etcd', () => {
     const args = ['./etcd', '-S', '--listen-client-urls=http://127.0.0.1:6666'];
-    expect(readProcessOwner(hostWith({ uid: 0, program: '/usr/bin/sudo' }), { pid: 7, args }).trusted).toBe(false);
-    expect(readProcessOwner(hostWith({ uid: 0, program: '/opt/etcd (deleted)' }), { pid: 7, args }).trusted).toBe(true);
+    expect(readProcessOwner(createFakeHost({ uid: 0, program: '/usr/bin/sudo' }), { pid: 7, args }).trusted).toBe(
+      false,
+    );
+    expect(readProcessOwner(createFakeHost({ uid: 0, program: '/opt/etcd (deleted)' }), { pid: 7, args }).trusted).toBe(
+      true,
+    );
   });
 });
 

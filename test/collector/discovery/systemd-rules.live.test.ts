@@ -11,7 +11,7 @@ import { bootHost } from '../../packaging/systemd-host.ts';
 import { arbitraryUnitFiles } from './systemd/unit-arbitraries.ts';
 import { writeHostFile } from './write-host.ts';
 
-/** Prints its arguments, then its variables A and B; each ends with a byte that no unit has. */
+/** Prints its arguments, then the variables A and B. Each is terminated by a byte that occurs in no unit. */
 const program = '/run/show-words';
 const script = `#!/bin/sh
 for word; do printf '%s\\001' "$word"; done
@@ -47,11 +47,11 @@ for at in $(seq 0 ${units.length - 1}); do systemctl start case$at; done
 until [ -z "$(systemctl list-jobs --no-legend)" ]; do :; done
 for at in $(seq 0 ${units.length - 1}); do printf '%s\\002' "$(cat /run/said/case$at)"; done`;
     const { stdout } = await host.run('sh', '-c', start);
-    const said = stdout.split('\x02').slice(0, -1);
+    const outputs = stdout.split('\x02').slice(0, -1);
     const read = openHost(tree);
     let compared = 0;
-    for (const [index, one] of said.entries()) {
-      // Nothing is said by a unit that systemd refuses.
+    for (const [index, one] of outputs.entries()) {
+      // A unit that systemd rejects prints nothing.
       if (one === '') continue;
       compared += 1;
       const unit = readUnit(read, `case${index}.service`);

@@ -23,12 +23,12 @@ function put(path: string, content: Buffer | string): void {
   writeFileSync(join(root, path), content);
 }
 
-const unit = (...lines: readonly string[]) => put(unitFile, `[Service]\n${lines.join('\n')}\n`);
-const found = () => discover({ hostRoot: root }).chosen?.found;
-const advice = () => explainFailedDiscovery(discover({ hostRoot: root }).candidates).replaceAll(root, '');
-const listens = 'ETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:12379\n';
+const writeUnit = (...lines: readonly string[]) => put(unitFile, `[Service]\n${lines.join('\n')}\n`);
+const discoverConnection = () => discover({ hostRoot: root }).chosen?.found;
+const explainFailure = () => explainFailedDiscovery(discover({ hostRoot: root }).candidates).replaceAll(root, '');
+const listenVariable = 'ETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:12379\n';
 
-function certificates(directory: string, save: (text: string) => Buffer | string = String): void {
+function writeCertificates(directory: string, save: (text: string) => Buffer | string = String): void {
   put(`${directory}/ca.crt`, save(authority.pem));
   put(`${directory}/client.crt`, save(client.cert));
   put(`${directory}/client.key`, save(client.key));
@@ -36,25 +36,27 @@ function certificates(directory: string, save: (text: string) => Buffer | string
 
 describe('files referenced by a unit', () => {
   test('reports a missing config file', () => {
-    unit('ExecStart=/usr/bin/etcd --config-file /etc/etcd/gone.yml');
-    expect(advice()).toContain(`(${unitFile}): the config file /etc/etcd/gone.yml is configured but does not exist`);
+    writeUnit('ExecStart=/usr/bin/etcd --config-file /etc/etcd/gone.yml');
+    expect(explainFailure()).toContain(
+      `(${unitFile}): the config file /etc/etcd/gone.yml is configured but does not exist`,
+    );
   });
 
   test.each(['/etc/etcd/gone.env', '/etc/etcd/*.env', '/etc/etcd/%H.env'])(
     'without %s no address is guessed',
     (file) => {
-      unit(`EnvironmentFile=${file}`, 'ExecStart=/usr/bin/etcd');
-      expect(advice()).toContain(`the environment file ${file} is configured but does not exist`);
-      unit(`EnvironmentFile=-${file}`, 'ExecStart=/usr/bin/etcd');
-      expect(found()?.endpoints).toEqual(['http://127.0.0.1:2379']);
+      writeUnit(`EnvironmentFile=${file}`, 'ExecStart=/usr/bin/etcd');
+      expect(explainFailure()).toContain(`the environment file ${file} is configured but does not exist`);
+      writeUnit(`EnvironmentFile=-${file}`, 'ExecStart=/usr/bin/etcd');
+      expect(discoverConnection()?.endpoints).toEqual(['http://127.0.0.1:2379']);
     },
   );
 
   test.each(['/etc/etcd/*.env', '/etc/etcd/%H.env', '-/etc/%p/m1.env'])('%s is read', (file) => {
     put('/etc/hostname', 'm1\n');
-    put('/etc/etcd/m1.env', listens);
-    unit(`EnvironmentFile=${file}`, 'ExecStart=/usr/bin/etcd');
-    expect(found()?.endpoints).toEqual(['http://127.0.0.1:12379']);
+    put('/etc/etcd/m1.env', listenVariable);
+    writeUnit(`EnvironmentFile=${file}`, 'ExecStart=/usr/bin/etcd');
+    expect(discoverConnection()?.endpoints).toEqual(['http://127.0.0.1:12379']);
   });
 });
 
@@ -65,8 +67,8 @@ describe('host files', () => {
   test.each(Object.entries(textEncoders))('are read from %s', (_, save) => {
     put(unitFile, save('[Service]\nEnvironmentFile=/etc/etcd/env\nExecStart=/usr/bin/etcd \\\n --data-dir /data\n'));
     put('/etc/etcd/env', save(secure));
-    certificates('/pki', save);
-    expect(found()).toMatchObject({
+    writeCertificates('/pki', save);
+    expect(discoverConnection()).toMatchObject({
       endpoints: ['https://127.0.0.1:12379'],
       dataDir: join(root, 'data'),
       tls: { cert: join(root, 'pki/client.crt') },
@@ -75,20 +77,20 @@ describe('host files', () => {
 
   test('reports an unusable client certificate with the reason', () => {
     put('/etc/default/etcd', secure);
-    certificates('/pki');
+    writeCertificates('/pki');
     put('/pki/client.crt', new X509Certificate(client.cert).raw);
-    expect(advice()).toContain('but /pki/client.crt is a DER certificate');
+    expect(explainFailure()).toContain('but /pki/client.crt is a DER certificate');
   });
 
   test('reads /proc files verbatim', () => {
     writeProcess(root, { pid: 7, words: ['etcd', '--data-dir=/a\rb', '--listen-client-urls=http://127.0.0.1:1'] });
-    expect(found()?.dataDir).toBe(join(root, 'a\rb'));
+    expect(discoverConnection()?.dataDir).toBe(join(root, 'a\rb'));
   });
 });
 
 describe('a unit that runs a container', () => {
   const run = (options: string, flags = '') =>
-    unit(`ExecStart=/usr/bin/docker run --rm --name etcd ${options} etcd:v3 etcd ${flags}`);
+    writeUnit(`ExecStart=/usr/bin/docker run --rm --name etcd ${options} etcd:v3 etcd ${flags}`);
 
   test.each([
     '-v /data/etcd:/var/lib/etcd',
@@ -98,26 +100,34 @@ describe('a unit that runs a container', () => {
     '--mount type=bind,source=/data/etcd,target=/var/lib/etcd',
   ])('maps its data directory to the host: %s', (mount) => {
     run(`--net=host ${mount}`, '--data-dir /var/lib/etcd');
-    expect(found()?.dataDir).toBe(join(root, 'data/etcd'));
+    expect(discoverConnection()?.dataDir).toBe(join(root, 'data/etcd'));
   });
 
   test('an unmounted directory or unknown volume has no host path', () => {
     for (const mount of ['', '-v data:/var/lib/etcd']) {
       run(`--network host ${mount}`, '--data-dir /var/lib/etcd');
-      expect(found()).toEqual({ endpoints: ['http://127.0.0.1:2379'], metricsUrls: [], tls: {}, certificateFiles: [] });
+      expect(discoverConnection()).toEqual({
+        endpoints: ['http://127.0.0.1:2379'],
+        metricsUrls: [],
+        tls: {},
+        certificateFiles: [],
+      });
     }
     mkdirSync(join(root, 'var/lib/docker/volumes/data/_data'), { recursive: true });
-    expect(found()?.dataDir).toBe(join(root, 'var/lib/docker/volumes/data/_data'));
+    expect(discoverConnection()?.dataDir).toBe(join(root, 'var/lib/docker/volumes/data/_data'));
   });
 
   test('resolves its config file and certificates through mounts', () => {
-    certificates('/srv/etcd');
+    writeCertificates('/srv/etcd');
     const security = 'client-transport-security: { trusted-ca-file: /c/ca.crt, cert-file: /c/server.crt }';
     put('/srv/etcd/etcd.yml', `listen-client-urls: https://0.0.0.0:2379\n${security}\n`);
     run('-p 2379:2379 -v /srv/etcd:/c:ro', '--config-file /c/etcd.yml');
-    expect(found()?.tls).toMatchObject({ ca: join(root, 'srv/etcd/ca.crt'), key: join(root, 'srv/etcd/client.key') });
+    expect(discoverConnection()?.tls).toMatchObject({
+      ca: join(root, 'srv/etcd/ca.crt'),
+      key: join(root, 'srv/etcd/client.key'),
+    });
     run('-p 2379:2379', '--config-file /c/etcd.yml');
-    expect(advice()).toContain('the config file container:/c/etcd.yml is configured but does not exist');
+    expect(explainFailure()).toContain('the config file container:/c/etcd.yml is configured but does not exist');
   });
 
   test.each([
@@ -127,17 +137,17 @@ describe('a unit that runs a container', () => {
     ['-p 2380:2380', 'http://etcd.example:2379'],
   ])('is reached at its published port: %s', (ports, endpoint) => {
     run(ports, '--listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://etcd.example:2379');
-    expect(found()?.endpoints).toEqual([endpoint]);
+    expect(discoverConnection()?.endpoints).toEqual([endpoint]);
   });
 
   test('uses only variables passed to the container', () => {
-    put('/etc/etcd/env', listens);
+    put('/etc/etcd/env', listenVariable);
     const endpointWith = (options: string) => {
-      unit(
+      writeUnit(
         'Environment=ETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:3',
         `ExecStart=/bin/podman run --net host ${options} etcd`,
       );
-      return found()?.endpoints.join();
+      return discoverConnection()?.endpoints.join();
     };
     expect(endpointWith('')).toBe('http://127.0.0.1:2379');
     expect(endpointWith('-e ETCD_LISTEN_CLIENT_URLS')).toBe('http://127.0.0.1:3');

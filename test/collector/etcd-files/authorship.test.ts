@@ -3,8 +3,8 @@ import { createAuthorFinder, findAuthor } from '../../../src/collector/etcd-file
 import { parseKeyScope } from '../../../src/collector/etcd-files/keys.ts';
 import { encodeEncryptedObject, encodeJsonObject, encodeProtobufObject } from '../../lab/kubernetes-object.ts';
 
-const ofKind = (kind: string) => ({ kind, name: 'a', managers: [{ name: 'helm', seconds: 1 }] });
-const object = encodeProtobufObject(ofKind('Any'));
+const buildObject = (kind: string) => ({ kind, name: 'a', managers: [{ name: 'helm', seconds: 1 }] });
+const object = encodeProtobufObject(buildObject('Any'));
 const put = (value: Uint8Array) => ({ kind: 'put', value, bytes: 1 }) as const;
 const deletion = { kind: 'delete', bytes: 1 } as const;
 
@@ -12,8 +12,8 @@ test.each([
   ['an object of Kubernetes', '/registry/configmaps/a/b', put(object), 'helm'],
   ['a Secret, which is not verified', '/registry/secrets/a/b', put(object), undefined],
   ['a Secret below another prefix', '/tenant-7/registry/secrets/a/b', put(object), 'ann'],
-  ['a Secret of another resource', '/x/y/a', put(encodeProtobufObject(ofKind('Secret'))), 'ann'],
-  ['a Secret in JSON', '/x/y/a', put(Buffer.from(encodeJsonObject(ofKind('Secret')))), 'ann'],
+  ['a Secret of another resource', '/x/y/a', put(encodeProtobufObject(buildObject('Secret'))), 'ann'],
+  ['a Secret in JSON', '/x/y/a', put(Buffer.from(encodeJsonObject(buildObject('Secret')))), 'ann'],
   ['an encrypted object', '/registry/configmaps/a/b', put(encodeEncryptedObject(9)), undefined],
   ['a deletion through the API server', '/registry/pods/a/b', deletion, undefined],
   ['a key of another program', '/app/a', put(Buffer.from('x')), 'ann'],

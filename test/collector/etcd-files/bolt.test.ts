@@ -10,11 +10,11 @@ import { type BoltBuckets, encodeBolt } from './write-bolt.ts';
 const folder = mkdtempSync(join(tmpdir(), 'etcdoc-bolt-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** So many entries with keys in order. */
-const entries = (count: number, valueBytes = 20): BoltBuckets[string] =>
+/** Builds `count` entries with sorted keys. */
+const buildEntries = (count: number, valueBytes = 20): BoltBuckets[string] =>
   Array.from({ length: count }, (_, at) => [Buffer.from(`k${1000 + at}`), Buffer.alloc(valueBytes, at)]);
 
-/** Reads all there is; gives up where a reader would go on for ever. */
+/** Reads the whole database, and gives up if the reader would loop forever. */
 function read(bytes: Buffer) {
   const path = join(folder, 'db');
   writeFileSync(path, bytes);
@@ -24,9 +24,9 @@ function read(bytes: Buffer) {
     if (file === undefined) return undefined;
     const found: Record<string, [Buffer, Buffer][]> = {};
     const steps = file.read((name) => {
-      const of: [Buffer, Buffer][] = [];
-      found[name] = of;
-      return (key, value) => of.push([Buffer.from(key), Buffer.from(value)]);
+      const pairs: [Buffer, Buffer][] = [];
+      found[name] = pairs;
+      return (key, value) => pairs.push([Buffer.from(key), Buffer.from(value)]);
     });
     for (let taken = 0; steps.next().done !== true; taken += 1)
       if (taken > bytes.length) throw new Error('more steps than bytes');
@@ -36,8 +36,8 @@ function read(bytes: Buffer) {
   }
 }
 
-/** The last key of a bucket in these bytes. */
-async function lastKey(bytes: Buffer, bucket: string): Promise<string | undefined> {
+/** Returns the last key of a bucket. */
+async function readLastKey(bytes: Buffer, bucket: string): Promise<string | undefined> {
   const path = join(folder, 'db');
   writeFileSync(path, bytes);
   const handle = openSync(path, 'r');
@@ -51,10 +51,10 @@ async function lastKey(bytes: Buffer, bucket: string): Promise<string | undefine
 
 const buckets: BoltBuckets = {
   alarm: [],
-  cluster: entries(1),
-  key: entries(300),
-  meta: entries(2),
-  lease: entries(9, 5000),
+  cluster: buildEntries(1),
+  key: buildEntries(300),
+  meta: buildEntries(2),
+  lease: buildEntries(9, 5000),
 };
 
 describe('an intact file', () => {
@@ -70,9 +70,9 @@ describe('an intact file', () => {
   test("finds a bucket's last key by reading only a few pages", async () => {
     const bytes = encodeBolt(buckets);
     const last = { key: 'k1299', meta: 'k1001', alarm: undefined, lease: 'k1008', none: undefined };
-    for (const [bucket, key] of Object.entries(last)) expect(await lastKey(bytes, bucket), bucket).toBe(key);
-    // The first leaf of the keys is not read.
-    expect(await lastKey(bytes.fill(0, 2 * 4096, 3 * 4096), 'key')).toBe('k1299');
+    for (const [bucket, key] of Object.entries(last)) expect(await readLastKey(bytes, bucket), bucket).toBe(key);
+    // Finding the last key does not read the first leaf page.
+    expect(await readLastKey(bytes.fill(0, 2 * 4096, 3 * 4096), 'key')).toBe('k1299');
   });
 
   test('distinguishes used pages from free ones', () => {
@@ -93,7 +93,7 @@ describe('an intact file', () => {
 
 describe('a damaged file', () => {
   const whole = encodeBolt(buckets);
-  const keyRoot = rootOf(whole, 'key');
+  const keyRoot = findRootPage(whole, 'key');
 
   test('is not a database if both meta pages are lost', () => {
     expect(read(Buffer.concat([Buffer.alloc(8192), whole.subarray(8192)]))).toBeUndefined();
@@ -119,7 +119,7 @@ describe('a damaged file', () => {
 
   test('terminates on a page cycle', () => {
     const broken = Buffer.from(whole);
-    // The first child of the root of `key` is that root itself.
+    // Creates a cycle: the root page of `key` becomes its own first child.
     broken.writeUInt32LE(keyRoot, keyRoot * 4096 + 16 + 8);
     const { faults, found = {} } = read(broken) ?? {};
     expect(faults?.first[0]).toEqual({ page: keyRoot, text: 'it is referenced twice' });
@@ -153,7 +153,7 @@ describe('a damaged file', () => {
     fc.assert(
       fc.property(fc.array(change, { minLength: 1, maxLength: 40 }), fc.nat(whole.length), (changes, cut) => {
         const broken = Buffer.from(whole.subarray(0, cut % 3 === 0 ? cut : whole.length));
-        // Mostly where pages begin: that is where the structure stands.
+        // Half of the changes hit the start of a page, where the headers are.
         for (const { at, byte } of changes) broken[at % 2 ? at : at - (at % 4096) + (at % 64)] = byte;
         read(broken);
       }),
@@ -162,7 +162,7 @@ describe('a damaged file', () => {
   });
 });
 
-/** The page where a bucket begins, by its entry in the root. */
-function rootOf(bytes: Buffer, bucket: string): number {
+/** Returns the root page of a bucket, from its entry in the root bucket. */
+function findRootPage(bytes: Buffer, bucket: string): number {
   return bytes.readUInt32LE(bytes.lastIndexOf(bucket) + bucket.length);
 }

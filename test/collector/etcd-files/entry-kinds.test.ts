@@ -3,8 +3,8 @@ import { classifyEntry } from '../../../src/collector/etcd-files/raft-requests.t
 import { encodeBytesField, encodeNumberField } from './protobuf-fields.ts';
 import { encodePut } from './write-wal.ts';
 
-/** A request of the second API, with all the fields that etcd writes also when they are empty. */
-const older = (path: string) =>
+/** Encodes a v2 API request, including the fields that etcd writes even when they are empty. */
+const encodeV2Request = (path: string) =>
   Buffer.concat([
     encodeNumberField(1, 7),
     ...['PUT', path, '{"name":"a"}'].map((text, at) => encodeBytesField(2 + at, Buffer.from(text))),
@@ -17,7 +17,7 @@ test.each([
   ['put', encodePut('/a', 'b')],
   ['transaction', encodeBytesField(6, Buffer.alloc(0))],
   ['election', Buffer.alloc(0)],
-  ['member attributes', older('/0/members/8e9e05c52164694d/attributes')],
-  ['cluster version', older('/0/version')],
-  ['other', older('/1/somebody/else')],
+  ['member attributes', encodeV2Request('/0/members/8e9e05c52164694d/attributes')],
+  ['cluster version', encodeV2Request('/0/version')],
+  ['other', encodeV2Request('/1/somebody/else')],
 ])('%s', (kind, data) => expect(classifyEntry({ type: 0, term: 1, index: 1, data })).toBe(kind));

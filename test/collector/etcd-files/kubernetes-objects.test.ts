@@ -10,9 +10,9 @@ import {
 import { encodeNode, encodeNodeLease, encodePod } from '../../lab/kubernetes-nodes.ts';
 import { encodeEncryptedObject, encodeProtobufObject } from '../../lab/kubernetes-object.ts';
 
-const fixture = (name: string) =>
+const readFixture = (name: string) =>
   readFileSync(new URL(`../../fixtures/kubernetes/objects/${name}.pb`, import.meta.url));
-const json = (object: unknown) => Buffer.from(JSON.stringify(object));
+const encodeJson = (object: unknown) => Buffer.from(JSON.stringify(object));
 const runs = { numRuns: 50 };
 
 test.each([
@@ -21,7 +21,7 @@ test.each([
   ['cp-3-lost', false, false],
   ['cp-3-cordoned-lost', true, false],
 ])("the node %s; a taint's time is not used as the cordon time", (name, cordoned, ready) =>
-  expect(parseNodeState(fixture(`node-${name}`))).toEqual({
+  expect(parseNodeState(readFixture(`node-${name}`))).toEqual({
     cordoned,
     ready,
     kubeletVersion: cordoned ? expect.stringMatching(/^v1\./) : undefined,
@@ -31,13 +31,14 @@ test.each([
 test('a taint overrides the condition, and readiness is unknown without either', () => {
   const spec = { taints: [{ key: 'node.kubernetes.io/not-ready' }] };
   expect(
-    parseNodeState(json({ kind: 'Node', spec, status: { conditions: [{ type: 'Ready', status: 'True' }] } }))?.ready,
+    parseNodeState(encodeJson({ kind: 'Node', spec, status: { conditions: [{ type: 'Ready', status: 'True' }] } }))
+      ?.ready,
   ).toBe(false);
   expect(parseNodeState(encodeProtobufObject({ kind: 'Node', name: 'w-01' }))).toEqual({ cordoned: false });
 });
 
 test('encrypted values and other kinds are not parsed as nodes', () => {
-  for (const value of [encodeEncryptedObject(300), fixture('lease-cp-1'), json({ kind: 'Secret' })])
+  for (const value of [encodeEncryptedObject(300), readFixture('lease-cp-1'), encodeJson({ kind: 'Secret' })])
     expect(parseNodeState(value)).toBeUndefined();
 });
 
@@ -50,12 +51,12 @@ test('nodes and leases are read alike from protobuf and from JSON', () => {
       { time: '2026-01-01T00:00:00Z' },
     ];
     const status = { conditions: [{ type: 'Ready', status: ready ? 'True' : 'Unknown' }], addresses: [{ address }] };
-    const asJson = json({ kind: 'Node', metadata: { managedFields }, spec: { unschedulable: true }, status });
+    const asJson = encodeJson({ kind: 'Node', metadata: { managedFields }, spec: { unschedulable: true }, status });
     for (const value of [asJson, encodeNode('a', ready ? 'cordoned' : 'cordoned-lost', { cordonedAt, address })]) {
       expect(parseNodeState(value)).toMatchObject({ cordoned: true, cordonedAt, ready });
       expect(parseNodeAddresses(value)).toContain(address);
     }
-    const lease = json({ kind: 'Lease', spec: { renewTime: time.replace('000Z', '123456Z') } });
+    const lease = encodeJson({ kind: 'Lease', spec: { renewTime: time.replace('000Z', '123456Z') } });
     for (const value of [lease, encodeNodeLease('a', cordonedAt + 123)])
       expect(parseLeaseRenewal(value)).toBe(cordonedAt + 123);
   });
@@ -63,14 +64,14 @@ test('nodes and leases are read alike from protobuf and from JSON', () => {
 });
 
 test('counts a pod if draining its node would evict it', () => {
-  expect(parsePodState(fixture('api-6b4b594df5-2tfzc-on-cp-1'), 'cp-1')).toMatchObject({
+  expect(parsePodState(readFixture('api-6b4b594df5-2tfzc-on-cp-1'), 'cp-1')).toMatchObject({
     node: 'cp-1',
     isTerminating: false,
   });
-  expect(parsePodState(fixture('api-6b4b594df5-5xx6l-on-cp-2'), 'cp-1')).toBe('other');
+  expect(parsePodState(readFixture('api-6b4b594df5-5xx6l-on-cp-2'), 'cp-1')).toBe('other');
   for (const owner of ['DaemonSet', 'Node'] as const)
     expect(parsePodState(encodePod('a', 'cp-1', { owner }), 'cp-1')).toBe('other');
-  const asJson = json({
+  const asJson = encodeJson({
     kind: 'Pod',
     metadata: { deletionTimestamp: '2026-01-01T00:00:00Z' },
     spec: { nodeName: 'cp-1' },
@@ -97,7 +98,7 @@ test('corrupt input never throws or yields a time that cannot be recorded', () =
   );
   const misshapen = fc
     .record({ kind: fc.constantFrom('Node', 'Lease', 'Pod'), metadata: part, spec: part, status: part })
-    .map(json);
+    .map(encodeJson);
   const holds = fc.property(fc.oneof(damaged, misshapen, fc.constant(encodeNodeLease('a', 9e15))), (value) => {
     parsePodState(value, 'cp-1');
     parseNodeAddresses(value);

@@ -21,7 +21,7 @@ function write(path: string, text: string): void {
 }
 
 /** A device as sysfs has it: its directory, and links by number and by name. */
-function device(number: string, path: string, files: Readonly<Record<string, string>> = {}): void {
+function writeDevice(number: string, path: string, files: Readonly<Record<string, string>> = {}): void {
   const name = path.split('/').at(-1);
   mkdirSync(join(root, '/sys/devices', path), { recursive: true });
   for (const folder of ['/sys/dev/block', '/sys/class/block']) mkdirSync(join(root, folder), { recursive: true });
@@ -40,13 +40,13 @@ const mountinfo = `21 1 252:0 / / rw,relatime shared:1 - ext4 /dev/mapper/vg-roo
 
 let mounts: readonly MountInfo[] = [];
 beforeAll(() => {
-  device('8:0', 'pci0/ata1/block/sda');
-  device('8:3', 'pci0/ata1/block/sda/sda3', { partition: '3' });
-  device('259:0', 'pci0/nvme/nvme0/nvme0n1');
-  device('259:2', 'pci0/nvme/nvme0/nvme0n1/nvme0n1p2', { partition: '2' });
-  device('252:0', 'virtual/block/dm-0', { 'dm/name': 'vg-root' });
+  writeDevice('8:0', 'pci0/ata1/block/sda');
+  writeDevice('8:3', 'pci0/ata1/block/sda/sda3', { partition: '3' });
+  writeDevice('259:0', 'pci0/nvme/nvme0/nvme0n1');
+  writeDevice('259:2', 'pci0/nvme/nvme0/nvme0n1/nvme0n1p2', { partition: '2' });
+  writeDevice('252:0', 'virtual/block/dm-0', { 'dm/name': 'vg-root' });
   mkdirSync(join(root, '/sys/devices/virtual/block/dm-0/slaves/sda3'), { recursive: true });
-  device('7:1', 'virtual/block/loop1', { 'loop/backing_file': '/images/disk.img' });
+  writeDevice('7:1', 'virtual/block/loop1', { 'loop/backing_file': '/images/disk.img' });
   write('/proc/self/mountinfo', mountinfo);
   mounts = readProcessMounts(host, 'self');
 });

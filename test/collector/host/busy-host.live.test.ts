@@ -24,8 +24,8 @@ test.for(['before', 'after'])('reports a CPU-throttled member when monitoring si
   limit.applyTo(follower);
   const monitor = createMonitor({ windowSeconds: 10 });
   const headline = `${follower.name} is starved of CPU: its CPU limit is too low.`;
-  const isSaid = (sample: ClusterSample) => monitor.push(sample).causes.some((one) => one.headline === headline);
-  await until('the limit as the reason', isSaid, 60_000);
+  const hasHeadline = (sample: ClusterSample) => monitor.push(sample).causes.some((one) => one.headline === headline);
+  await until('the limit as the reason', hasHeadline, 60_000);
 });
 
 const inPod = ['--pid', '--fork', '--mount-proc', '--kill-child'];

@@ -45,7 +45,7 @@ test('a hung data directory is reported, its numbers become unknown, and everyth
   expect(during).toMatchObject({ diskBytes: undefined, finding: { severity: 'warning', subjectType: 'file' } });
   expect(during.finding?.text).toContain(`a read of ${dataDir}/member/wal/`);
   expect(read).toHaveBeenCalledOnce();
-  // Synchronous code leaves the file system alone.
+  // Synchronous calls do not touch the hung file system.
   expect(openHost().list(dataDir)).toEqual([]);
   expect(requireDirectory({ value: join(dataDir, 'none'), from: '--data-dir' }, '')).toBe(join(dataDir, 'none'));
 

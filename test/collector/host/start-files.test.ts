@@ -11,13 +11,13 @@ afterAll(() => rmSync(directory, { recursive: true }));
 
 const disk = '1 0 8:1 / / rw - ext4 /dev/sda1 rw';
 const overlay = '2 0 0:50 / / rw - overlay overlay rw';
-const volume = (root: string) => `${overlay}\n3 2 8:1 ${root} /data rw - ext4 /dev/sda1 rw`;
+const buildVolumeMounts = (root: string) => `${overlay}\n3 2 8:1 ${root} /data rw - ext4 /dev/sda1 rw`;
 
 test.each([
-  [undefined, volume('/var/lib/etcd'), disk, ''],
+  [undefined, buildVolumeMounts('/var/lib/etcd'), disk, ''],
   ['overlay', overlay, disk, ''],
   ['root-overlay', overlay, overlay, ''],
-  ['empty-dir', volume('/pods/1/volumes/kubernetes.io~empty-dir/data'), disk, ''],
+  ['empty-dir', buildVolumeMounts('/pods/1/volumes/kubernetes.io~empty-dir/data'), disk, ''],
   ['memory', `${disk}\n3 1 0:9 / /data rw - tmpfs tmpfs rw`, disk, ''],
   ['deleted', disk, disk, ' (deleted)'],
 ])('the storage is %s', async (storage, etcdMounts, ownMounts, suffix) => {

@@ -6,8 +6,8 @@ import { sumSeries } from '../../../src/model/sample/series-index.ts';
 import { readRawHistogram } from '../../model/raw-histogram.ts';
 import { fixturePages } from './fixture-pages.ts';
 
-/** What a plain, slow reading of a page says: every line, no jumping. */
-function lineByLine(page: string): Map<string, number> {
+/** A slow reference parser, which reads every line and skips nothing. */
+function parseLineByLine(page: string): Map<string, number> {
   const found = new Map<string, number>();
   for (const line of page.split('\n')) {
     const match = /^([a-zA-Z_:][\w:]*)(\{.*\})? (\S+)$/.exec(line);
@@ -31,7 +31,7 @@ describe.each([...fixturePages])('the page of %s', (name, page) => {
   const release = Number(name.slice(2, 3));
 
   test('gives the same series as a simple parser, except the gRPC counters that are 0', () => {
-    const expected = lineByLine(page);
+    const expected = parseLineByLine(page);
     for (const [index, key] of set.shape.keys.entries())
       expect([key, set.values[index]]).toEqual([key, expected.get(key)]);
     const left = [...expected].filter(([key]) => !set.shape.keys.includes(key));
@@ -59,7 +59,7 @@ describe.each([...fixturePages])('the page of %s', (name, page) => {
   test.each([0.2, 0.5, 0.9])('truncated at %f of its length is read up to there or rejected', (part) => {
     const cut = page.slice(0, Math.floor(page.length * part));
     const read = parseMetrics(Buffer.from(cut), collectedFamilies);
-    const whole = lineByLine(page);
+    const whole = parseLineByLine(page);
     expect(read.shape.keys.length).toBeLessThan(set.shape.keys.length);
     for (const [index, key] of read.shape.keys.entries()) expect(read.values[index]).toBe(whole.get(key));
   });

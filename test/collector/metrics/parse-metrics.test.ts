@@ -9,7 +9,7 @@ import { readRawHistogram } from '../../model/raw-histogram.ts';
 
 const wanted = new Set(['etcd_a', 'etcd_h', 'grpc_server_handled_total', 'process_x']);
 const parse = (page: string, previous?: PageShape) => parseMetrics(Buffer.from(page), wanted, previous);
-const entries = (set: MetricSet) => set.shape.keys.map((key, index) => [key, set.values[index]] as const);
+const listEntries = (set: MetricSet) => set.shape.keys.map((key, index) => [key, set.values[index]] as const);
 
 describe('valid pages', () => {
   const cases: [name: string, page: string, expected: (readonly [string, number])[]][] = [
@@ -81,7 +81,7 @@ describe('valid pages', () => {
     ['lines that are no series', 'etcd_a 1\n<p>\n???\n', [['etcd_a', 1]]],
   ];
   test.each(cases)('%s', (_, page, expected) => {
-    expect(entries(parse(page))).toEqual(expected);
+    expect(listEntries(parse(page))).toEqual(expected);
   });
 
   test('parses a histogram from its buckets, sum and count', () => {
@@ -100,7 +100,7 @@ describe('valid pages', () => {
     const set = parse(
       '# TYPE etcd_a gauge\netcd_a 1\n# TYPE etcd_h histogram\netcd_h_bucket{le="0.1"} 3\netcd_h_bucket{le="+In',
     );
-    expect(entries(set)).toEqual([['etcd_a', 1]]);
+    expect(listEntries(set)).toEqual([['etcd_a', 1]]);
   });
 });
 
@@ -184,7 +184,7 @@ describe('successive pages from a member', () => {
     const first = parse('etcd_a{b="é"} 1\netcd_a{b="木"} 2\n');
     const second = parse('etcd_a{b="é"} 10\netcd_a{b="木"} 20\n', first.shape);
     expect(second.shape).toBe(first.shape);
-    expect(entries(second)).toEqual([
+    expect(listEntries(second)).toEqual([
       ['etcd_a{b="é"}', 10],
       ['etcd_a{b="木"}', 20],
     ]);
@@ -200,7 +200,7 @@ describe('successive pages from a member', () => {
     const first = parse('etcd_a{b="1"} 1\netcd_a{b="2"} 2\n');
     const second = parse(page, first.shape);
     expect(second.shape).not.toBe(first.shape);
-    expect(entries(second)).toEqual(entries(parse(page)));
+    expect(listEntries(second)).toEqual(listEntries(parse(page)));
   });
 
   test('give the same result as a first read after any edit of the page (property)', () => {
@@ -217,7 +217,7 @@ describe('successive pages from a member', () => {
     ].join('\n');
     const outcome = (text: string, previous?: PageShape) => {
       try {
-        return entries(parse(text, previous));
+        return listEntries(parse(text, previous));
       } catch (error) {
         return String(error);
       }
@@ -240,7 +240,7 @@ describe('successive pages from a member', () => {
     fc.assert(
       fc.property(page, fc.array(page), (first, pages) => {
         const { shape } = parse(first);
-        for (const next of pages) expect(entries(parse(next, shape))).toEqual(entries(parse(next)));
+        for (const next of pages) expect(listEntries(parse(next, shape))).toEqual(listEntries(parse(next)));
       }),
     );
   });
@@ -254,7 +254,7 @@ describe('successive pages from a member', () => {
       .map((series) => series.map(([n, value]) => `etcd_a{n="${n}"} ${value}\n`).join(''));
     fc.assert(
       fc.property(page, page, (before, after) => {
-        expect(entries(parse(after, parse(before).shape))).toEqual(entries(parse(after)));
+        expect(listEntries(parse(after, parse(before).shape))).toEqual(listEntries(parse(after)));
       }),
     );
   });
@@ -290,7 +290,7 @@ describe('a page of long lines', () => {
 
   test('yields no series with oversized labels or impossible values', () => {
     expect(() => parse(`etcd_a{b="${'x'.repeat(60_000)}"} 1\n`)).toThrow('labels are longer than 2000 bytes');
-    expect(entries(parse('etcd_a 1e300\nprocess_x 1\n'))).toEqual([
+    expect(listEntries(parse('etcd_a 1e300\nprocess_x 1\n'))).toEqual([
       ['etcd_a', Number.NaN],
       ['process_x', 1],
     ]);
@@ -299,7 +299,7 @@ describe('a page of long lines', () => {
 
 test('parses numbers with any digit count correctly (property)', () => {
   const property = fc.property(fc.stringMatching(/^[0-9]{1,25}$/, { size: 'max' }), (digits) => {
-    expect(entries(parse(`etcd_a ${digits}\n`))).toEqual([['etcd_a', Number(digits)]]);
+    expect(listEntries(parse(`etcd_a ${digits}\n`))).toEqual([['etcd_a', Number(digits)]]);
   });
   fc.assert(property, { numRuns: 500 });
 });

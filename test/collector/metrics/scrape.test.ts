@@ -34,7 +34,7 @@ async function serve(listener: RequestListener): Promise<string> {
   return `${await listen(server)}/metrics`;
 }
 
-/** A server that speaks bytes, not HTTP. */
+/** Starts a raw TCP server. */
 async function serveBytes(talk: (socket: Socket) => void): Promise<string> {
   const sockets = new Set<Socket>();
   const server = createTcpServer((socket) => {
@@ -54,7 +54,7 @@ async function listen(server: Server | TcpServer): Promise<string> {
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-const failure = (url: string, deadlineMs = 5_000) =>
+const captureFailure = (url: string, deadlineMs = 5_000) =>
   scraper.scrape(url, deadlineMs).then(
     () => undefined,
     (error: { kind: string; message: string }) => ({ kind: error.kind, text: error.message }),
@@ -111,19 +111,22 @@ describe('each failure yields one typed error', () => {
       requests += 1;
       response.writeHead(status, { location: 'http://169.254.169.254/' }).end(page);
     });
-    expect(await failure(url)).toEqual({ kind, text: expect.stringMatching(text) });
+    expect(await captureFailure(url)).toEqual({ kind, text: expect.stringMatching(text) });
     expect(requests).toBe(1);
   });
 
   test('an HTML page with status 200', async () => {
     const url = await serve((_, response) => response.end('<html>login</html>'));
-    expect(await failure(url)).toEqual({ kind: 'parse', text: expect.stringContaining('HTML') });
+    expect(await captureFailure(url)).toEqual({ kind: 'parse', text: expect.stringContaining('HTML') });
   });
 
   test('a gzip bomb, which is not decompressed', async () => {
     const bomb = gzipSync(Buffer.alloc(64 * 1024 * 1024));
     const url = await serve((_, response) => response.writeHead(200, { 'content-encoding': 'gzip' }).end(bomb));
-    expect(await failure(url)).toEqual({ kind: 'http', text: expect.stringContaining('compressed page (gzip)') });
+    expect(await captureFailure(url)).toEqual({
+      kind: 'http',
+      text: expect.stringContaining('compressed page (gzip)'),
+    });
   });
 
   test('an endless body', async () => {
@@ -135,7 +138,10 @@ describe('each failure yields one typed error', () => {
       };
       more();
     });
-    expect(await failure(url)).toEqual({ kind: 'too-large', text: expect.stringContaining('larger than 16 MiB') });
+    expect(await captureFailure(url)).toEqual({
+      kind: 'too-large',
+      text: expect.stringContaining('larger than 16 MiB'),
+    });
   });
 
   test('a slow body: the deadline is for the whole page', async () => {
@@ -143,12 +149,12 @@ describe('each failure yields one typed error', () => {
       const timer = setInterval(() => response.write('e'), 20);
       response.on('close', () => clearInterval(timer));
     });
-    expect(await failure(url, 300)).toEqual({ kind: 'timeout', text: expect.stringContaining('within 300 ms') });
+    expect(await captureFailure(url, 300)).toEqual({ kind: 'timeout', text: expect.stringContaining('within 300 ms') });
   });
 
   test('headers that never arrive', async () => {
     const url = await serveBytes(() => undefined);
-    expect(await failure(url, 200)).toEqual({ kind: 'timeout', text: expect.stringContaining('within 200 ms') });
+    expect(await captureFailure(url, 200)).toEqual({ kind: 'timeout', text: expect.stringContaining('within 200 ms') });
   });
 
   test('a body shorter than its Content-Length', async () => {
@@ -156,32 +162,32 @@ describe('each failure yields one typed error', () => {
       response.writeHead(200, { 'content-length': page.length });
       response.write(page.slice(0, 1000), () => response.destroy());
     });
-    expect(await failure(url)).toMatchObject({ kind: 'reset' });
+    expect(await captureFailure(url)).toMatchObject({ kind: 'reset' });
   });
 
   test('a connection closed without a response', async () => {
     const url = await serveBytes((socket) => socket.on('data', () => socket.destroy()));
-    expect(await failure(url)).toEqual({ kind: 'reset', text: expect.stringContaining('try https://') });
+    expect(await captureFailure(url)).toEqual({ kind: 'reset', text: expect.stringContaining('try https://') });
   });
 
   test('an HTTP/2 response, as from a gRPC-only port', async () => {
     const url = await serveBytes((socket) => socket.end(Buffer.from([0, 0, 6, 4, 0, 0, 0, 0, 0, 0, 5, 0, 0, 64, 0])));
-    expect(await failure(url)).toEqual({ kind: 'http', text: expect.stringContaining('speaks only') });
+    expect(await captureFailure(url)).toEqual({ kind: 'http', text: expect.stringContaining('speaks only') });
   });
 
   test('a megabyte of headers', async () => {
     const url = await serveBytes((socket) => socket.write(`HTTP/1.1 200 OK\r\nx: ${'y'.repeat(1_000_000)}\r\n\r\n`));
-    expect(await failure(url)).toMatchObject({ kind: 'too-large' });
+    expect(await captureFailure(url)).toMatchObject({ kind: 'too-large' });
   });
 
   test('connection refused', async () => {
     const url = await serve(() => undefined);
     for (const close of closers.splice(0)) close();
-    expect(await failure(url)).toEqual({ kind: 'refused', text: expect.stringContaining('connection refused') });
+    expect(await captureFailure(url)).toEqual({ kind: 'refused', text: expect.stringContaining('connection refused') });
   });
 
   test('a name that does not resolve', async () => {
-    expect(await failure('http://nowhere.invalid:2379/metrics')).toEqual({
+    expect(await captureFailure('http://nowhere.invalid:2379/metrics')).toEqual({
       kind: 'dns',
       text: expect.stringContaining('nowhere.invalid does not resolve'),
     });
@@ -192,9 +198,9 @@ describe('each failure yields one typed error', () => {
     const url = await serve((_, response) => {
       if (!slow) response.end(page);
     });
-    expect(await failure(url, 150)).toMatchObject({ kind: 'timeout' });
+    expect(await captureFailure(url, 150)).toMatchObject({ kind: 'timeout' });
     slow = false;
-    expect(await failure(url)).toBeUndefined();
+    expect(await captureFailure(url)).toBeUndefined();
   });
 });
 
@@ -202,7 +208,7 @@ test('a stalled handshake does not block the scrape past its deadline', async ()
   const url = await serveBytes(() => undefined);
   scraper.drop();
   scraper = openScraper(3_600_000);
-  expect(await failure(url.replace('http:', 'https:'), 100)).toMatchObject({ kind: 'timeout' });
+  expect(await captureFailure(url.replace('http:', 'https:'), 100)).toMatchObject({ kind: 'timeout' });
 });
 
 describe('the Date response header', () => {

@@ -14,28 +14,28 @@ import { createSampler, findSampledNode, waitUntilApplied } from './cluster-node
 
 const { startTestCluster } = setUpPolling();
 const names = ['cp-1', 'cp-2', 'cp-3'];
-const seldom = { linearizableEverySeconds: 3600 };
+const rareReads = { linearizableEverySeconds: 3600 };
 
-/** The Range calls of the samples of so many seconds, in which the control plane is not read. */
-async function rangesIn(
+/** Counts the Range calls during `seconds` of sampling, in which the control plane is not read. */
+async function countRangeCalls(
   seconds: number,
   cluster: LabCluster,
   samples: ReturnType<typeof createSampler>,
 ): Promise<number> {
   const { until } = samples;
-  // A slow read through the leader is made again, and is a Range too.
+  // A slow linearizable read is retried, which would count as another Range call.
   const first = await until(({ members }) => members.some(({ linearizable }) => (linearizable?.seconds ?? 1) <= 0.25));
   const before = await readClientTraffic(cluster);
   const last = await until(({ mono }) => mono > first.mono + seconds * 1000);
-  if (last.controlPlane?.readAt !== first.controlPlane?.readAt) return rangesIn(seconds, cluster, samples);
+  if (last.controlPlane?.readAt !== first.controlPlane?.readAt) return countRangeCalls(seconds, cluster, samples);
   return (await readClientTraffic(cluster)).ranges - before.ranges;
 }
 
 test('queries an idle etcd without Kubernetes once, and finds nodes added later', async () => {
   const cluster = await startTestCluster({ names });
-  const samples = createSampler(toLabConnection(cluster), seldom);
+  const samples = createSampler(toLabConnection(cluster), rareReads);
   expect(Object.keys((await samples.next()).members[0] ?? {}).join()).not.toContain('node');
-  expect(await rangesIn(9, cluster, samples)).toBe(0);
+  expect(await countRangeCalls(9, cluster, samples)).toBe(0);
   await createFakeKubernetes(cluster).addNodes();
   await samples.until((sample) => findSampledNode(sample, 'cp-1'));
 });
@@ -46,12 +46,12 @@ test("does not query nodes on a member's host until that member is partitioned",
   await kubernetes.addNodes();
   await waitUntilApplied(cluster);
   const local = await pickFollower(cluster);
-  const samples = createSampler(toLabConnection(cluster, { dataDir: local.dataDir }), seldom);
+  const samples = createSampler(toLabConnection(cluster, { dataDir: local.dataDir }), rareReads);
   await samples.next();
   const renewedAt = Date.now();
   await kubernetes.renewLease('cp-2', renewedAt);
   await waitUntilApplied(cluster);
-  expect(await rangesIn(7, cluster, samples)).toBe(0);
+  expect(await countRangeCalls(7, cluster, samples)).toBe(0);
   expect(findSampledNode(await samples.next(), 'cp-2')?.kubeletAt).toBe(renewedAt);
   await kubernetes.putNode('cp-2', 'cordoned');
   await samples.until((sample) => findSampledNode(sample, 'cp-2')?.cordoned);
@@ -87,9 +87,9 @@ test.each(['3.4', '3.5'] as const)(
     await createFakeKubernetes(cluster, '/kubernetes.io').addNodes();
     await addUser(cluster, 'monitor', 'secret');
     const connection = toLabConnection(cluster, { user: { name: 'monitor', password: 'secret' } });
-    const samples = createSampler(connection, seldom);
+    const samples = createSampler(connection, rareReads);
     expect((await samples.next()).members[0]?.nodeProblem).toBe('this user is not allowed to read nodes');
-    expect(await rangesIn(9, cluster, samples)).toBe(0);
+    expect(await countRangeCalls(9, cluster, samples)).toBe(0);
     const { api } = await waitForLeader(cluster);
     await api.roleAdd('nodes');
     await api.grantKeys('nodes', '/kubernetes.io/minions/');

@@ -28,7 +28,7 @@ test('the first sample includes nodes, and the one that shows a member down incl
   );
   const { next, until } = createSampler(toLabConnection(cluster));
   expect(findSampledNode(await next(), 'cp-2')).toEqual(expected);
-  // Only an election may have added an entry.
+  // Only an election is allowed to add a Raft entry.
   const after = await leader.api.status();
   expect(after.raftIndex - before.raftIndex).toBeLessThanOrEqual(after.term - before.term);
 
@@ -72,12 +72,12 @@ test('the WAL shows drain progress unless nodes are disabled', async () => {
   await kubernetes.putPod('proxy', 'cp-1', { owner: 'DaemonSet' });
   await kubernetes.putNode('cp-1', 'cordoned');
   await kubernetes.evictPod('b', 'cp-1');
-  const begun = await now();
-  expect(findSampledNode(begun, 'cp-1')).toMatchObject({
+  const startedAt = await now();
+  expect(findSampledNode(startedAt, 'cp-1')).toMatchObject({
     cordoned: true,
     podsLeft: 2,
     hasAllPods: true,
-    evictedAt: begun.at,
+    evictedAt: startedAt.at,
   });
   await Promise.all(['a', 'b'].map(kubernetes.deletePod));
   expect(findSampledNode(await now(), 'cp-1')?.podsLeft).toBe(0);

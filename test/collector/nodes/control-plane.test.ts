@@ -6,8 +6,11 @@ import { encodeHeldLease, encodeNode, type HeldLease } from '../../lab/kubernete
 import { evaluateSamples } from '../../model/checks/check-findings.ts';
 import { sampleCluster, startTimeMs, toMemberId } from '../../model/samples.ts';
 
-/** The keys of an etcd of the members a, b and c, of which those in `onNodes` have a node; `at` takes a sample at a second. */
-function kubernetes(onNodes = 'abc', hasAllMembers = true, prefix = '/registry') {
+/**
+ * Fakes the keys of a cluster of members a, b and c. Those in `onNodes` have a node.
+ * `at` takes a sample at the given second.
+ */
+function createFakeKubernetes(onNodes = 'abc', hasAllMembers = true, prefix = '/registry') {
   const keys = new Map<string, { value: Uint8Array; modRevision: bigint }>();
   const state = { revision: 1000n, calls: 0, fails: false };
   const put = (key: string, value: Uint8Array) =>
@@ -46,7 +49,7 @@ function kubernetes(onNodes = 'abc', hasAllMembers = true, prefix = '/registry')
 }
 
 test('an OpenShift arbiter is expected to run a member', async () => {
-  const { nodes, at } = kubernetes();
+  const { nodes, at } = createFakeKubernetes();
   nodes('ab', 'control-plane', 'master');
   nodes('c', 'arbiter');
   expect((await at(0)).controlPlane?.roleNodes?.names).toEqual(['a', 'b', 'c']);
@@ -61,7 +64,7 @@ describe('the leases', () => {
   };
 
   test('show who is leader and who is alive', async () => {
-    const { hold, at } = kubernetes();
+    const { hold, at } = createFakeKubernetes();
     hold('kube-scheduler', leader(startTimeMs - 1000));
     hold('kube-controller-manager', leader(startTimeMs - 90_000));
     hold('apiserver-a', server('cp-1', startTimeMs - 8000));
@@ -81,14 +84,14 @@ describe('the leases', () => {
   test.each(['openshift-kube-scheduler', 'kube-system'])(
     "are found in %s under OpenShift's prefix",
     async (namespace) => {
-      const { put, at } = kubernetes('abc', true, '/kubernetes.io');
+      const { put, at } = createFakeKubernetes('abc', true, '/kubernetes.io');
       put(`leases/${namespace}/kube-scheduler`, encodeHeldLease('kube-scheduler', leader(startTimeMs)));
       expect((await at(0)).controlPlane?.components).toMatchObject([{ kind: 'scheduler', host: 'cp-2', lives: true }]);
     },
   );
 
   test.each([-600_000, 600_000])('are evaluated by their renewals when a clock is off by %i ms', async (off) => {
-    const { hold, at } = kubernetes();
+    const { hold, at } = createFakeKubernetes();
     const lives = async (seconds: number) => (await at(seconds)).controlPlane?.components[0]?.lives;
     hold('kube-scheduler', leader(startTimeMs + off));
     await at(0);
@@ -97,7 +100,7 @@ describe('the leases', () => {
   });
 
   test('are read every 15 seconds; unreadable ones are reported, not treated as dead', async () => {
-    const { put, at, state } = kubernetes('');
+    const { put, at, state } = createFakeKubernetes('');
     put('masterleases/10.0.0.11', Buffer.from('k8s:enc:aescbc:v1:key1:x'));
     put('leases/kube-system/kube-scheduler', Buffer.from('k8s:enc:aescbc:v1:key1:x'));
     expect(formatControlPlane(await at(0))).toMatch(
@@ -111,56 +114,61 @@ describe('the leases', () => {
 });
 
 describe('nodes and members that do not match', () => {
-  const said = async (view: Promise<ReturnType<typeof evaluateSamples>>) =>
+  const summarizeView = async (view: Promise<ReturnType<typeof evaluateSamples>>) =>
     (await view).findings.flatMap(({ check, severity, text }) =>
       check === 'node-roles' ? `${severity}: ${text}` : [],
     );
 
   test('are reported until the node is gone', async () => {
-    const { nodes, remove, at } = kubernetes();
+    const { nodes, remove, at } = createFakeKubernetes();
     nodes('abcd', 'control-plane');
     nodes('w', 'etcd');
-    expect(await said(at(0))).toEqual(['info: no member was found on node d with the control-plane role']);
+    expect(await summarizeView(at(0))).toEqual(['info: no member was found on node d with the control-plane role']);
     remove('minions/d');
-    expect(await said(at(16))).toEqual([]);
+    expect(await summarizeView(at(16))).toEqual([]);
   });
 
   test('are critical if etcd responds at the address of the node', async () => {
-    const { nodes, put, at } = kubernetes();
+    const { nodes, put, at } = createFakeKubernetes();
     nodes('abc', 'control-plane');
     put('minions/d', encodeNode('d', 'ready', { roles: ['control-plane'], address: '192.0.2.4' }));
     await at(0);
-    expect(await said(at(2))).toEqual(['critical: no member was found on node d with the control-plane role']);
+    expect(await summarizeView(at(2))).toEqual(['critical: no member was found on node d with the control-plane role']);
   });
 
   test('include members without a node or whose node has no role yet', async () => {
-    const { nodes, at } = kubernetes('ab');
+    const { nodes, at } = createFakeKubernetes('ab');
     nodes('a', 'master');
     nodes('b');
-    expect(await said(at(0))).toEqual([
+    expect(await summarizeView(at(0))).toEqual([
       'info: the node of member b does not have the control-plane role; no node was found for member c',
     ]);
     nodes('b', 'master');
-    expect(await said(at(16))).toEqual(['info: no node was found for member c']);
+    expect(await summarizeView(at(16))).toEqual(['info: no node was found for member c']);
   });
 
   test('exclude split roles, an external etcd and a subset of members', async () => {
-    const [split, external, onWorkers, part] = [kubernetes(), kubernetes(''), kubernetes(), kubernetes('abc', false)];
+    const [split, external, onWorkers, part] = [
+      createFakeKubernetes(),
+      createFakeKubernetes(''),
+      createFakeKubernetes(),
+      createFakeKubernetes('abc', false),
+    ];
     split.nodes('abc', 'etcd');
     onWorkers.nodes('abc');
     part.nodes('abc', 'control-plane');
     for (const one of [split, external, onWorkers, part]) {
       one.nodes('xy', 'control-plane');
-      expect(await said(one.at(0))).toEqual([]);
+      expect(await summarizeView(one.at(0))).toEqual([]);
     }
   });
 
   test('are not evaluated until every page of nodes is read', async () => {
-    const { nodes, at } = kubernetes();
+    const { nodes, at } = createFakeKubernetes();
     nodes('abcz', 'control-plane');
     nodes(Array.from({ length: 130 }, (_, number) => `w-${number}`));
     for (const seconds of [0, 16])
       expect((await at(seconds)).unmeasured?.map(({ check }) => check)).toContain('node-roles');
-    expect(await said(at(32))).toEqual(['info: no member was found on node z with the control-plane role']);
+    expect(await summarizeView(at(32))).toEqual(['info: no member was found on node z with the control-plane role']);
   });
 });

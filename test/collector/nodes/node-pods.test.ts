@@ -37,7 +37,7 @@ function setUp() {
   };
 }
 
-const podAsJson = (metadata: object, phase = 'Running') =>
+const encodePodJson = (metadata: object, phase = 'Running') =>
   Buffer.from(JSON.stringify({ kind: 'Pod', metadata, spec: { nodeName: 'cp-1' }, status: { phase } }));
 
 test('counts an unchanged pod, such as one held by a disruption budget, until it is deleted', async () => {
@@ -80,13 +80,13 @@ test('reads only one page in a cluster with over 5,000 pods', async () => {
 
 test('does not wait for a running upgrade job or a pod created after the cordon', async () => {
   const etcd = setUp();
-  etcd.put('upgrade', podAsJson({ labels: { 'upgrade.cattle.io/plan': 'server-plan' } }));
-  etcd.put('tolerant', podAsJson({ creationTimestamp: new Date(cordonedAt + 60_000).toISOString() }));
+  etcd.put('upgrade', encodePodJson({ labels: { 'upgrade.cattle.io/plan': 'server-plan' } }));
+  etcd.put('tolerant', encodePodJson({ creationTimestamp: new Date(cordonedAt + 60_000).toISOString() }));
   expect(await etcd.sample(1)).toEqual({ podsLeft: 0, hasAllPods: true, isUpgrading: true });
 });
 
 test('the finished job of an earlier upgrade is an ordinary pod', async () => {
   const etcd = setUp();
-  etcd.put('upgrade', podAsJson({ labels: { 'upgrade.cattle.io/plan': 'server-plan' } }, 'Succeeded'));
+  etcd.put('upgrade', encodePodJson({ labels: { 'upgrade.cattle.io/plan': 'server-plan' } }, 'Succeeded'));
   expect(await etcd.sample(1)).toEqual({ podsLeft: 1, hasAllPods: true, lastPods: ['shop/upgrade'] });
 });

@@ -8,11 +8,11 @@ import { setUpProgramOnCluster } from '../../scenarios/program-on-cluster.ts';
 
 const started = setUpProgramOnCluster();
 
-/** The last release that knows no nodes; a shallow clone does not have it. */
+/** The last release without node support. A shallow clone does not have this commit. */
 const release = 'aac2c3fc';
 const hasRelease = spawnSync('git', ['cat-file', '-e', release]).status === 0;
 
-/** Records the cluster, of which one member has no node. */
+/** Records the cluster, in which one member has no node. */
 async function record(
   file: string,
   flags: readonly string[] = [],

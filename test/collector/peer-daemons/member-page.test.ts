@@ -10,18 +10,18 @@ import { clusterId, leaderMetricSet, makeDaemonSample, memberId } from './member
 
 const expected: ExpectedMember = { memberId, clusterId, host: '10.0.0.11:8080' };
 
-/** The page after these samples, asked for at `now`. */
-function pageOf(samples: readonly ClusterSample[], now = 1e9, localId: string | undefined = memberId): string {
+/** Renders the member page after these samples, as requested at `now`. */
+function renderPage(samples: readonly ClusterSample[], now = 1e9, localId: string | undefined = memberId): string {
   const page = openMemberPage(() => now);
   for (const sample of samples) page.update(sample, localId);
   return page.text() ?? 'nothing';
 }
 
-const changed = (change: (page: Record<string, never>) => unknown) => {
-  const page = JSON.parse(pageOf([makeDaemonSample(0)]));
+const editPage = (change: (page: Record<string, never>) => unknown) => {
+  const page = JSON.parse(renderPage([makeDaemonSample(0)]));
   return JSON.stringify(change(page) ?? page);
 };
-const failure = (text: string, whose: Partial<ExpectedMember> = {}) => {
+const captureFailure = (text: string, whose: Partial<ExpectedMember> = {}) => {
   try {
     readMemberPage(text, { ...expected, ...whose });
   } catch (error) {
@@ -32,16 +32,16 @@ const failure = (text: string, whose: Partial<ExpectedMember> = {}) => {
 
 describe('the page', () => {
   test('round-trips every sampled value', () => {
-    const said = readMemberPage(pageOf([makeDaemonSample(0), makeDaemonSample(15_000)], 21_000), expected);
-    expect(said).toMatchObject({ mono: 21_000, samples: [{ mono: 0 }, { mono: 15_000, everySeconds: 15 }] });
-    const metrics = said.samples[1]?.member.metrics;
+    const parsed = readMemberPage(renderPage([makeDaemonSample(0), makeDaemonSample(15_000)], 21_000), expected);
+    expect(parsed).toMatchObject({ mono: 21_000, samples: [{ mono: 0 }, { mono: 15_000, everySeconds: 15 }] });
+    const metrics = parsed.samples[1]?.member.metrics;
     expect(metrics?.set.shape.keys).toEqual(leaderMetricSet.shape.keys);
     expect(metrics?.set.values).toEqual(leaderMetricSet.values);
     expect(metrics).toMatchObject({ from: 'http://127.0.0.1:2381/metrics', mono: 15_005, bytes: 190_000 });
   });
 
   test("reuses the reader's cached shape, and shares one shape between its two samples", () => {
-    const { samples } = readMemberPage(pageOf([makeDaemonSample(0), makeDaemonSample(15_000)]), {
+    const { samples } = readMemberPage(renderPage([makeDaemonSample(0), makeDaemonSample(15_000)]), {
       ...expected,
       shape: leaderMetricSet.shape,
     });
@@ -53,12 +53,12 @@ describe('the page', () => {
     page.update(makeDaemonSample(30_000), memberId);
     const { etcdoc, ageSeconds, mono, instance } = JSON.parse(page.text() ?? '');
     expect({ etcdoc, ageSeconds, mono }).toEqual({ etcdoc: 'etcdoc/member/v1', ageSeconds: 12, mono: 42_000 });
-    expect(instance).not.toBe(JSON.parse(pageOf([makeDaemonSample(0)])).instance);
+    expect(instance).not.toBe(JSON.parse(renderPage([makeDaemonSample(0)])).instance);
   });
 
   test('is undefined before the first sample, and while the member on this host is unknown', () => {
     expect(openMemberPage().text()).toBeUndefined();
-    expect(pageOf([makeDaemonSample(0)], 0, 'ff')).toBe('nothing');
+    expect(renderPage([makeDaemonSample(0)], 0, 'ff')).toBe('nothing');
     const page = openMemberPage();
     page.update(makeDaemonSample(0), undefined);
     expect(page.text()).toBeUndefined();
@@ -66,7 +66,7 @@ describe('the page', () => {
 
   test('omits a sample that precedes a gap or has no metrics', () => {
     const monos = (...samples: ClusterSample[]) =>
-      readMemberPage(pageOf(samples), expected).samples.map((one) => one.mono);
+      readMemberPage(renderPage(samples), expected).samples.map((one) => one.mono);
     expect(monos(makeDaemonSample(0), makeDaemonSample(15_000), makeDaemonSample(30_000))).toEqual([15_000, 30_000]);
     expect(monos(makeDaemonSample(0), makeDaemonSample(900_000))).toEqual([900_000]);
     expect(monos(makeDaemonSample(0, { metrics: undefined }), makeDaemonSample(15_000))).toEqual([15_000]);
@@ -75,7 +75,7 @@ describe('the page', () => {
   test('has no metrics that come from another daemon', () => {
     const { metrics } = makeDaemonSample(0).members[0] as MemberSample;
     const relay = { from: 'http://127.0.0.1:2381/metrics', everySeconds: 15 };
-    const page = pageOf([makeDaemonSample(0, { metrics: metrics && { ...metrics, relay } })]);
+    const page = renderPage([makeDaemonSample(0, { metrics: metrics && { ...metrics, relay } })]);
     const [sample] = readMemberPage(page, expected).samples;
     expect(sample?.member.metrics).toBeUndefined();
     expect(sample?.member.metricsError?.text).toContain('from another daemon');
@@ -84,7 +84,7 @@ describe('the page', () => {
 
 describe('the page exposes no secrets', () => {
   test('has only the local member and requested families, and no notes, paths or certificates', () => {
-    const text = pageOf([makeDaemonSample(0)]);
+    const text = renderPage([makeDaemonSample(0)]);
     const page = JSON.parse(text);
     expect(page.samples[0].members.map(({ id }: { id: string }) => id)).toEqual([memberId]);
     expect(text).not.toMatch(/\/etc\/|10\.0\.0\.19|a note of a person|BEGIN|Bearer|password/);
@@ -110,7 +110,7 @@ describe('the page exposes no secrets', () => {
   test('strips users, passwords and tokens from every URL', () => {
     const secret = 'https://root:hunter2@10.0.0.11:2381/metrics?token=hunter2';
     const { metrics } = makeDaemonSample(0).members[0] as MemberSample;
-    const text = pageOf([
+    const text = renderPage([
       makeDaemonSample(0, {
         endpoint: secret,
         clientUrls: [secret],
@@ -126,40 +126,42 @@ describe('the page exposes no secrets', () => {
 describe('a malformed page or one for another member yields one typed error', () => {
   const wide = Array.from({ length: 20_001 }, (_, index) => `etcd_x{a="${index}"}`);
   test.each<[string, string, string, RegExp]>([
-    ['of another member', pageOf([makeDaemonSample(0)], 1e9, '2'), 'other', /monitors another member \(2\)/],
+    ['of another member', renderPage([makeDaemonSample(0)], 1e9, '2'), 'other', /monitors another member \(2\)/],
     ['HTML', '<html>login</html>', 'parse', /10\.0\.0\.11:8080 did not respond like an etcdoc daemon$/],
     ['null', 'null', 'parse', /did not respond like an etcdoc daemon/],
     ['JSON of something else', '{"members":[]}', 'parse', /did not respond like an etcdoc daemon/],
     ['a later format', '{"etcdoc":"etcdoc/member/v9"}', 'parse', /runs an incompatible release \(etcdoc\/member\/v9\)/],
-    ['truncated', pageOf([makeDaemonSample(0)]).slice(0, -50), 'parse', /did not respond like/],
+    ['truncated', renderPage([makeDaemonSample(0)]).slice(0, -50), 'parse', /did not respond like/],
     ['nested without end', '['.repeat(500_000), 'parse', /did not respond like/],
     ['nested deep and whole', `${'['.repeat(100_000)}${']'.repeat(100_000)}`, 'parse', /did not respond like/],
-    ['without samples', changed((page) => ({ ...page, samples: [] })), 'parse', /did not respond like/],
-    ['with too many series', changed((page) => ({ ...page, shapes: [wide] })), 'parse', /did not respond like/],
-    ['with values and no series', changed((page) => ({ ...page, shapes: [[]] })), 'parse', /values without series/],
+    ['without samples', editPage((page) => ({ ...page, samples: [] })), 'parse', /did not respond like/],
+    ['with too many series', editPage((page) => ({ ...page, shapes: [wide] })), 'parse', /did not respond like/],
+    ['with values and no series', editPage((page) => ({ ...page, shapes: [[]] })), 'parse', /values without series/],
     [
       'with a malformed series',
-      changed((page) => ({ ...page, shapes: [['x{'], ...[page.shapes].flat()] })),
+      editPage((page) => ({ ...page, shapes: [['x{'], ...[page.shapes].flat()] })),
       'parse',
       /not a metrics line/,
     ],
-    ['from the future', pageOf([makeDaemonSample(5_000)], 4_000), 'parse', /the sample is newer than the response/],
-    ['with a text for a number', changed((page) => ({ ...page, mono: 'soon' })), 'parse', /did not respond like/],
+    ['from the future', renderPage([makeDaemonSample(5_000)], 4_000), 'parse', /the sample is newer than the response/],
+    ['with a text for a number', editPage((page) => ({ ...page, mono: 'soon' })), 'parse', /did not respond like/],
     [
       'with a number beyond all',
-      pageOf([makeDaemonSample(0)]).replace('"mono":1000000000', '"mono":1e999'),
+      renderPage([makeDaemonSample(0)]).replace('"mono":1000000000', '"mono":1e999'),
       'parse',
       /did not respond like/,
     ],
-  ])('%s', (_, text, kind, words) => expect(failure(text)).toEqual({ kind, text: expect.stringMatching(words) }));
+  ])('%s', (_, text, kind, words) =>
+    expect(captureFailure(text)).toEqual({ kind, text: expect.stringMatching(words) }),
+  );
 
   test('a daemon that reads only metrics need not know the cluster', () => {
     const { clusterId: _, ...alone } = makeDaemonSample(0);
-    expect(failure(pageOf([alone]))).toBeUndefined();
+    expect(captureFailure(renderPage([alone]))).toBeUndefined();
   });
 
   test('a page from another cluster', () => {
-    expect(failure(pageOf([makeDaemonSample(0)]), { clusterId: 'c2' })).toEqual({
+    expect(captureFailure(renderPage([makeDaemonSample(0)]), { clusterId: 'c2' })).toEqual({
       kind: 'cluster-mismatch',
       text: expect.stringContaining(`monitors another cluster (${clusterId})`),
     });
@@ -173,5 +175,5 @@ test("omits the member's node", () => {
     node: { name: 'cp-1', cordoned: true },
     nodeProblem: 'none',
   }));
-  expect(JSON.parse(pageOf([{ ...sample, members }])).samples).toEqual(JSON.parse(pageOf([sample])).samples);
+  expect(JSON.parse(renderPage([{ ...sample, members }])).samples).toEqual(JSON.parse(renderPage([sample])).samples);
 });

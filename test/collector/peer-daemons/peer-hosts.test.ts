@@ -11,8 +11,8 @@ afterEach(() => vi.useRealTimers());
 const url = 'http://10.0.0.11:8080/member';
 const { status } = makeMember('a', {}, 0);
 
-/** A daemon beside a member, in this process; `hostOf` takes a sample of that member. */
-function beside() {
+/** Fakes an in-process peer daemon. `hostOf` takes a sample of its member. */
+function createPeerDaemon() {
   const page = openMemberPage();
   const state = { asked: 0, hangs: false };
   const add = createPeerHosts({
@@ -40,7 +40,7 @@ function beside() {
 }
 
 test('fetches host stats once per daemon sample', async () => {
-  const { samples, hostOf, state } = beside();
+  const { samples, hostOf, state } = createPeerDaemon();
   samples({ host: makeHostSample(0) });
   samples({ host: makeHostSample(15) });
   expect(await hostOf()).toEqual({ ...makeHostSample(0), from: url });
@@ -51,7 +51,7 @@ test('fetches host stats once per daemon sample', async () => {
 });
 
 test('skips a daemon without local host stats for five minutes', async () => {
-  const { samples, hostOf, state } = beside();
+  const { samples, hostOf, state } = createPeerDaemon();
   samples({ host: { ...makeHostSample(0), from: 'http://10.0.0.12:8080/member' } });
   expect(await hostOf()).toBeUndefined();
   vi.advanceTimersByTime(270_000);
@@ -62,7 +62,7 @@ test('skips a daemon without local host stats for five minutes', async () => {
 });
 
 test('skips local, unresponsive and loopback members, and a hung daemon does not block sampling', async () => {
-  const { hostOf, state } = beside();
+  const { hostOf, state } = createPeerDaemon();
   for (const change of [{ host: makeHostSample(0) }, { status: undefined }, { endpoint: 'http://127.0.0.1:2379' }])
     await hostOf(change);
   expect(state.asked).toBe(0);

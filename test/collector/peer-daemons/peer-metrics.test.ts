@@ -16,8 +16,8 @@ describe('peer daemon samples', () => {
   beforeEach(() => vi.useFakeTimers({ toFake: ['performance', 'Date'] }));
   afterEach(() => vi.useRealTimers());
 
-  /** A daemon whose clock is `ahead` ms before ours; an answer takes `delay` ms. */
-  function daemon(ahead = 1_000_000) {
+  /** Fakes a daemon whose clock is `ahead` ms ahead of the local one. Each response takes `delay` ms. */
+  function createPeerDaemon(ahead = 1_000_000) {
     const theirs = () => performance.now() + ahead;
     let page = openMemberPage(theirs);
     const state = { asked: 0, delay: 0 };
@@ -49,7 +49,7 @@ describe('peer daemon samples', () => {
   }
 
   test('use the local clock, and a new reader gets both so that it can compute rates', async () => {
-    const { sample, read, state } = daemon();
+    const { sample, read, state } = createPeerDaemon();
     sample();
     const first = performance.now();
     vi.advanceTimersByTime(15_000);
@@ -68,7 +68,7 @@ describe('peer daemon samples', () => {
   });
 
   test('are polled from when the next one is due until it arrives', async () => {
-    const { sample, read, state } = daemon();
+    const { sample, read, state } = createPeerDaemon();
     sample();
     const one = await read();
     for (let poll = 0; poll < 7; poll += 1) {
@@ -86,7 +86,7 @@ describe('peer daemon samples', () => {
   });
 
   test('keep their spacing when a response is delayed', async () => {
-    const { sample, read, state } = daemon();
+    const { sample, read, state } = createPeerDaemon();
     state.delay = 400;
     sample();
     const one = await read();
@@ -101,13 +101,13 @@ describe('peer daemon samples', () => {
     const three = await read();
     expect(one.mono).toBeLessThanOrEqual(theirs);
     expect(two.mono - one.mono).toBeGreaterThan(14_900);
-    // The quickest answer has told how the clocks stand; drift alone moves that.
+    // The fastest response determines the clock offset. After that, only drift changes it.
     expect(three.mono - two.mono).toBeGreaterThanOrEqual(15_005);
     expect(three.mono - two.mono).toBeLessThan(15_020);
   });
 
   test('follow the new clock after a restart of the daemon', async () => {
-    const { sample, read, startAgain } = daemon();
+    const { sample, read, startAgain } = createPeerDaemon();
     sample();
     await read();
     vi.advanceTimersByTime(15_000);
@@ -118,7 +118,7 @@ describe('peer daemon samples', () => {
   });
 
   test('are requested again after this machine was suspended', async () => {
-    const { sample, read, state } = daemon();
+    const { sample, read, state } = createPeerDaemon();
     sample();
     await read();
     vi.setSystemTime(Date.now() + 3_600_000);
@@ -127,7 +127,7 @@ describe('peer daemon samples', () => {
   });
 
   test('are rejected as stale if the daemon has stopped sampling', async () => {
-    const { sample, read } = daemon();
+    const { sample, read } = createPeerDaemon();
     sample();
     await read();
     vi.advanceTimersByTime(125_000);
@@ -137,7 +137,7 @@ describe('peer daemon samples', () => {
   });
 
   test("report the daemon's error if they have no metrics", async () => {
-    const { sample, read } = daemon();
+    const { sample, read } = createPeerDaemon();
     sample({ metrics: undefined, metricsError: { kind: 'refused', text: 'nothing is listening on 127.0.0.1:2381' } });
     await expect(read()).rejects.toMatchObject({
       kind: 'refused',

@@ -15,7 +15,7 @@ import {
 const day = 86_400_000;
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-ends-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
-const file = (name: string, text: string) => {
+const writeFile = (name: string, text: string) => {
   const path = join(directory, name);
   writeFileSync(path, text);
   return path;
@@ -28,12 +28,12 @@ test('uses the first certificate of a chain, and the last to expire in a CA bund
     await issueClientCert(authority, makeExpiringOptions(3)),
     await issueClientCert(authority, makeExpiredOptions(5)),
   ];
-  const chain = file('chain.crt', soon.cert + authority.pem);
-  const bundle = file('bundle.crt', `# old\n${over.cert}# new\n${authority.pem}`);
+  const chain = writeFile('chain.crt', soon.cert + authority.pem);
+  const bundle = writeFile('bundle.crt', `# old\n${over.cert}# new\n${authority.pem}`);
   const ends = readCertificateExpiries([
     { what: 'client certificate', path: chain },
     { what: 'peer CA', path: bundle },
-    { what: 'old', path: file('over.crt', over.cert) },
+    { what: 'old', path: writeFile('over.crt', over.cert) },
   ]);
   expect(ends.map(({ what }) => what)).toEqual([
     `client certificate ${chain}`,
@@ -46,7 +46,7 @@ test('uses the first certificate of a chain, and the last to expire in a CA bund
 test('skips missing files, directories and files without a certificate', async () => {
   const { key } = await issueClientCert(await createAuthority());
   const damaged = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n';
-  const paths = [file('key.pem', key), file('damaged.crt', damaged), join(directory, 'none'), directory];
+  const paths = [writeFile('key.pem', key), writeFile('damaged.crt', damaged), join(directory, 'none'), directory];
   expect(readCertificateExpiries(paths.map((path) => ({ what: 'x', path })))).toEqual([]);
 });
 

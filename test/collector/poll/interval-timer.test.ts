@@ -4,18 +4,18 @@ import { createIntervalTimer } from '../../../src/collector/poll/interval-timer.
 beforeEach(() => vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] }));
 afterEach(() => vi.useRealTimers());
 
-/** Runs of a task that take these milliseconds; the last number counts for all further runs. Gives when each began. */
-function run(durations: number[], seconds = 1) {
+/** Runs a task with these durations in ms, repeating the last one, and records when each run starts. */
+function runTimer(durations: number[], seconds = 1) {
   const starts: number[] = [];
-  let under = 0;
+  let inFlight = 0;
   const origin = performance.now();
   const timer = createIntervalTimer(async () => {
-    under += 1;
-    expect(under).toBe(1);
+    inFlight += 1;
+    expect(inFlight).toBe(1);
     starts.push(performance.now() - origin);
     const length = durations[Math.min(starts.length, durations.length) - 1] ?? 0;
     if (length > 0) await new Promise((resolve) => setTimeout(resolve, length));
-    under -= 1;
+    inFlight -= 1;
     return starts.length;
   }, seconds);
   const reading = (async () => {
@@ -25,7 +25,7 @@ function run(durations: number[], seconds = 1) {
 }
 
 test('runs immediately, then at the start of each interval', async () => {
-  const { starts, timer, reading } = run([100]);
+  const { starts, timer, reading } = runTimer([100]);
   await vi.advanceTimersByTimeAsync(3_500);
   expect(starts).toEqual([0, 1000, 2000, 3000]);
   timer.stop();
@@ -33,7 +33,7 @@ test('runs immediately, then at the start of each interval', async () => {
 });
 
 test('waits for the next interval after an overrun, so runs never overlap', async () => {
-  const { starts, timer, reading } = run([100, 1300, 100]);
+  const { starts, timer, reading } = runTimer([100, 1300, 100]);
   await vi.advanceTimersByTimeAsync(5_500);
   expect(starts).toEqual([0, 1000, 3000, 4000, 5000]);
   timer.stop();
@@ -41,7 +41,7 @@ test('waits for the next interval after an overrun, so runs never overlap', asyn
 });
 
 test('a manual run resets the schedule', async () => {
-  const { starts, timer, reading } = run([10]);
+  const { starts, timer, reading } = runTimer([10]);
   await vi.advanceTimersByTimeAsync(400);
   timer.runNow();
   await vi.advanceTimersByTimeAsync(1_500);
@@ -51,7 +51,7 @@ test('a manual run resets the schedule', async () => {
 });
 
 test('a changed interval is measured from the last run', async () => {
-  const { starts, timer, reading } = run([10], 10);
+  const { starts, timer, reading } = runTimer([10], 10);
   await vi.advanceTimersByTimeAsync(1_500);
   timer.setInterval(2);
   await vi.advanceTimersByTimeAsync(3_000);
@@ -61,7 +61,7 @@ test('a changed interval is measured from the last run', async () => {
 });
 
 test('stopping ends the wait and the iteration', async () => {
-  const { starts, timer, reading } = run([10], 60);
+  const { starts, timer, reading } = runTimer([10], 60);
   await vi.advanceTimersByTimeAsync(100);
   timer.stop();
   await reading;
@@ -69,7 +69,7 @@ test('stopping ends the wait and the iteration', async () => {
 });
 
 test('an expedited run starts early, but not right after another', async () => {
-  const { starts, timer, reading } = run([10], 2);
+  const { starts, timer, reading } = runTimer([10], 2);
   await vi.advanceTimersByTimeAsync(100);
   timer.runSoon();
   await vi.advanceTimersByTimeAsync(2_600);
@@ -83,7 +83,7 @@ test('an expedited run starts early, but not right after another', async () => {
 });
 
 test('repeated expedited runs at most double the run count', async () => {
-  const { starts, timer, reading } = run([10], 2);
+  const { starts, timer, reading } = runTimer([10], 2);
   for (let at = 0; at < 9_900; at += 20) {
     await vi.advanceTimersByTimeAsync(20);
     timer.runSoon();

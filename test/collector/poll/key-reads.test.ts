@@ -8,8 +8,8 @@ import { sampleCluster, toMemberId } from '../../model/samples.ts';
 beforeEach(() => vi.useFakeTimers({ toFake: ['performance'] }));
 afterEach(() => vi.useRealTimers());
 
-/** A clock over members whose next read takes so many seconds, or fails. */
-function over(reads: Record<string, number | Error>) {
+/** Sets up linearizable reads of fake members. `reads` has each member's latency in seconds, or its error. */
+function setUpReads(reads: Record<string, number | Error>) {
   const asked: string[] = [];
   const clock = createLinearizableReads(30, 5_000, new AbortController().signal);
   const reader = (id: string) => {
@@ -21,7 +21,7 @@ function over(reads: Record<string, number | Error>) {
     };
     return { id, client: { getLinearizable } as unknown as EtcdClient };
   };
-  /** Calls `readIfDue` each second for so long, with these members up. */
+  /** Calls `readIfDue` once a second for `seconds`, with these members up. */
   const run = async (seconds: number, up = Object.keys(reads)) => {
     for (let second = 0; second < seconds; second += 1) {
       clock.readIfDue(up.map(reader));
@@ -33,13 +33,13 @@ function over(reads: Record<string, number | Error>) {
 }
 
 test('reads from members round-robin, one every 30 seconds', async () => {
-  const { asked, run } = over({ a: 0.001, b: 0.001 });
+  const { asked, run } = setUpReads({ a: 0.001, b: 0.001 });
   await run(95);
   expect(asked).toEqual(['a', 'b', 'a', 'b']);
 });
 
 test('retries a failed or slow read early until one is fast', async () => {
-  const { asked, run, reads, clock } = over({ a: new EtcdError('reset', 'gone'), b: 0.001 });
+  const { asked, run, reads, clock } = setUpReads({ a: new EtcdError('reset', 'gone'), b: 0.001 });
   await run(11);
   expect(asked).toEqual(['a', 'a', 'a']);
   expect(clock.getLast('a')?.error?.text).toBe('gone');
@@ -55,7 +55,7 @@ test('retries a failed or slow read early until one is fast', async () => {
 
 test('a permission-denied read counts as successful, since it went through the leader', async () => {
   const refused = (grpcCode: number, text: string, code?: ErrorCode) => new EtcdError('auth', text, { grpcCode, code });
-  const { clock, run } = over({
+  const { clock, run } = setUpReads({
     a: refused(3, 'etcdserver: user name is empty: no password is sent', 'password-withheld'),
     b: refused(7, 'etcdserver: permission denied'),
     c: refused(3, 'etcdserver: authentication failed, invalid user ID or password', 'wrong-password'),
@@ -67,7 +67,7 @@ test('a permission-denied read counts as successful, since it went through the l
 });
 
 test('reads from a member as soon as it recovers', async () => {
-  const { asked, run, reads, clock } = over({ a: new EtcdError('reset', 'gone'), b: 0.001 });
+  const { asked, run, reads, clock } = setUpReads({ a: new EtcdError('reset', 'gone'), b: 0.001 });
   await run(1);
   await run(40, ['b']);
   reads.a = 0.001;
@@ -77,22 +77,22 @@ test('reads from a member as soon as it recovers', async () => {
 });
 
 test('a member whose reads keep failing does not take the turns of the others', async () => {
-  const { asked, run } = over({ a: new EtcdError('timeout', 'no response'), b: 0.001, c: 0.001 });
+  const { asked, run } = setUpReads({ a: new EtcdError('timeout', 'no response'), b: 0.001, c: 0.001 });
   await run(65);
   expect(asked.filter((id) => id !== 'a')).toEqual(['b', 'c']);
 });
 
-const current = async () => ({ kvs: [], revision: 1_000_000n });
-const lagging = async () => ({ kvs: [], revision: 0n });
-const hanging = () => new Promise(() => undefined);
-const failing = () => Promise.reject(new EtcdError('reset', 'gone'));
-const denying = () => Promise.reject(new EtcdError('auth', 'permission denied', { code: 'permission-denied' }));
+const readCurrent = async () => ({ kvs: [], revision: 1_000_000n });
+const readLagging = async () => ({ kvs: [], revision: 0n });
+const readHanging = () => new Promise(() => undefined);
+const readFailing = () => Promise.reject(new EtcdError('reset', 'gone'));
+const readDenied = () => Promise.reject(new EtcdError('auth', 'permission denied', { code: 'permission-denied' }));
 
 test.each([
-  ['one member if it responds', [current, current, current], {}, 1],
-  ['the next member if the first hangs', [hanging, current, current], {}, 2],
-  ['no member that is lagging', [failing, lagging, lagging], { lockProblem: 'unreadable' }, 3],
-  ['no other member after a denial', [denying, current, current], { lockProblem: 'denied' }, 1],
+  ['one member if it responds', [readCurrent, readCurrent, readCurrent], {}, 1],
+  ['the next member if the first hangs', [readHanging, readCurrent, readCurrent], {}, 2],
+  ['no member that is lagging', [readFailing, readLagging, readLagging], { lockProblem: 'unreadable' }, 3],
+  ['no other member after a denial', [readDenied, readCurrent, readCurrent], { lockProblem: 'denied' }, 1],
 ])('the lock is read from %s', async (_, responses, state, requests) => {
   let asked = 0;
   const values = () => responses[asked++]?.();

@@ -6,15 +6,15 @@ import { EtcdError } from '../../../src/collector/transport/etcd-error.ts';
 import type { EtcdClient } from '../../../src/collector/transport/grpc/etcd-client.ts';
 import { makeMember } from '../../model/samples.ts';
 
-/** An endpoint, by its host: whose member answers there, and after how many ms. */
-type Place = { readonly of: Etcd; readonly afterMs?: number };
-type Etcd = { readonly clusterId: string; readonly revision: bigint; readonly hosts: readonly string[] };
+/** The cluster that responds at an endpoint, and its delay in ms. */
+type FakeEndpoint = { readonly of: FakeCluster; readonly afterMs?: number };
+type FakeCluster = { readonly clusterId: string; readonly revision: bigint; readonly hosts: readonly string[] };
 
-const stray: Etcd = { clusterId: '5', revision: 1n, hosts: ['stray'] };
-const real: Etcd = { clusterId: '7', revision: 31n, hosts: ['a', 'b', 'c'] };
+const stray: FakeCluster = { clusterId: '5', revision: 1n, hosts: ['stray'] };
+const real: FakeCluster = { clusterId: '7', revision: 31n, hosts: ['a', 'b', 'c'] };
 
-/** The cluster that is found at these endpoints; one without a place refuses. */
-async function foundAt(places: Readonly<Record<string, Place | undefined>>): Promise<string | undefined> {
+/** Returns the cluster that is selected among these endpoints. An undefined endpoint refuses connections. */
+async function selectCluster(places: Readonly<Record<string, FakeEndpoint | undefined>>): Promise<string | undefined> {
   const endpoints = Object.keys(places).map((host) => `http://${host}:2379`);
   const client = (endpoint: string) => {
     const { hostname } = new URL(endpoint);
@@ -41,7 +41,7 @@ test.each([
   ['its other members are down', { stray: { of: stray }, a: undefined, b: undefined, c: { of: real } }, real],
   ['they are alike', { a: { of: real }, d: { of: { ...real, clusterId: '9', hosts: ['d', 'e', 'f'] } } }, real],
 ])('selects the intended cluster: %s', async (_, places, { clusterId }) => {
-  expect(await foundAt(places)).toBe(clusterId);
+  expect(await selectCluster(places)).toBe(clusterId);
 });
 
 test.each([

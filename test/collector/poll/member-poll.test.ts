@@ -8,12 +8,12 @@ import { LeaderlessError } from '../../../src/collector/transport/grpc/rpc-error
 import { makeMember } from '../../model/samples.ts';
 import { clusterId, leaderMetricSet, memberId } from '../peer-daemons/member-pages.ts';
 
-const there = 'http://127.0.0.1:2381/metrics';
+const workingMetricsUrl = 'http://127.0.0.1:2381/metrics';
 
 test('scrapes the discovered loopback URL even if the advertised address responds first', async () => {
   const scraper: Scraper = {
     scrape: async (from) => {
-      if (from !== there) throw new EtcdError('refused', 'nothing there');
+      if (from !== workingMetricsUrl) throw new EtcdError('refused', 'nothing there');
       return { from, seconds: 0, bytes: 1, mono: performance.now(), set: leaderMetricSet };
     },
     drop: () => undefined,
@@ -38,15 +38,15 @@ test('scrapes the discovered loopback URL even if the advertised address respond
   const member = { id: memberId, name: 'cp-1', peerUrls: urls, clientUrls: urls, learner: false };
   const addresses = ['https://127.0.0.1:2379', ...urls];
   const sample = await one.poll({ member, clusterId, addresses, deadlineAt: performance.now() + 5_000 });
-  expect(sample).toMatchObject({ endpoint: urls[0], metrics: { from: there } });
+  expect(sample).toMatchObject({ endpoint: urls[0], metrics: { from: workingMetricsUrl } });
 });
 
 test('a member that denies Status counts as reachable and is identified by its member list', async () => {
   const denied = new EtcdError('auth', 'etcdserver: permission denied', { grpcCode: 7 });
   const scraper: Scraper = {
     scrape: async (from) => {
-      // A member that is down would be asked at one address alone.
-      if (from !== there) throw new EtcdError('refused', 'nothing there');
+      // For a member that is down, only one address would be tried.
+      if (from !== workingMetricsUrl) throw new EtcdError('refused', 'nothing there');
       return { from, seconds: 0, bytes: 1, mono: performance.now(), set: leaderMetricSet };
     },
     drop: () => undefined,
@@ -74,7 +74,7 @@ test('a member that denies Status counts as reachable and is identified by its m
   expect(sample).toMatchObject({
     endpoint: 'https://127.0.0.1:2379',
     statusError: { kind: 'auth' },
-    metrics: { from: there },
+    metrics: { from: workingMetricsUrl },
   });
   expect(one.activeEndpoint()).toBe('https://127.0.0.1:2379');
 });

@@ -14,13 +14,13 @@ test('without an endpoint, scrapes only the configured URLs and reports why one 
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const page = `http://127.0.0.1:${(server.address() as AddressInfo).port}/metrics`;
   try {
-    const read = await firstSample(page);
+    const read = await takeFirstSample(page);
     expect(read.members).toMatchObject([{ id: 'a1', endpoint: page, metrics: { from: page } }]);
     expect(read.endpoints).toEqual([]);
   } finally {
     await new Promise((resolve) => server.close(resolve));
   }
-  const failed = await firstSample(page);
+  const failed = await takeFirstSample(page);
   expect(failed.members).toEqual([]);
   expect(failed.endpoints).toMatchObject([{ endpoint: page, error: { kind: 'refused' } }]);
 });
@@ -30,7 +30,7 @@ test('a page without a member id yields no member', async () => {
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const page = `http://127.0.0.1:${(server.address() as AddressInfo).port}/metrics`;
   try {
-    const { members, endpoints } = await firstSample(page);
+    const { members, endpoints } = await takeFirstSample(page);
     expect(members).toEqual([]);
     expect(endpoints).toMatchObject([{ endpoint: page, error: { kind: 'parse' } }]);
   } finally {
@@ -41,20 +41,20 @@ test('a page without a member id yields no member', async () => {
 test('a page that failed at first is read in the next poll', async () => {
   const server = createServer((_, response) => response.end('etcd_server_id{server_id="a1"} 1\n'));
   const port = await findFreePort();
-  const poller = pollerOf(`http://127.0.0.1:${port}/metrics`, 0.5);
-  const seen: number[] = [];
+  const poller = createTestPoller(`http://127.0.0.1:${port}/metrics`, 0.5);
+  const observed: number[] = [];
   try {
     for await (const { members } of poller) {
-      seen.push(members.length);
-      if (seen.length === 1) await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve));
-      if (members.length > 0 || seen.length > 20) break;
+      observed.push(members.length);
+      if (observed.length === 1) await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve));
+      if (members.length > 0 || observed.length > 20) break;
     }
   } finally {
     poller.close();
     await new Promise((resolve) => server.close(resolve));
   }
-  expect(seen[0]).toBe(0);
-  expect(seen.at(-1)).toBe(1);
+  expect(observed[0]).toBe(0);
+  expect(observed.at(-1)).toBe(1);
 });
 
 async function startPage(): Promise<string> {
@@ -67,18 +67,18 @@ async function startPage(): Promise<string> {
 test("in a DaemonSet's pod, the member has the name of the node", async () => {
   vi.stubEnv('NODE_NAME', 'cp-2');
   onTestFinished(() => void vi.unstubAllEnvs());
-  expect((await firstSample(await startPage())).members).toMatchObject([{ id: 'a1', name: 'cp-2' }]);
+  expect((await takeFirstSample(await startPage())).members).toMatchObject([{ id: 'a1', name: 'cp-2' }]);
 });
 
 test('a fallback to the metrics page says why, and is not shown as healthy', async () => {
   const endpoints = [`http://127.0.0.1:${await findFreePort()}`];
-  const sample = await firstSample(await startPage(), { endpoints, fallbackReason: 'run as root' });
+  const sample = await takeFirstSample(await startPage(), { endpoints, fallbackReason: 'run as root' });
   const diagnosis = getDiagnosis(createMonitor({ windowSeconds: 60 }).push(sample));
   expect(diagnosis).toMatchObject({ badge: { label: 'NOTICE' }, effect: 'Run as root.' });
 });
 
-async function firstSample(page: string, overrides: Partial<Connection> = {}): Promise<ClusterSample> {
-  const poller = pollerOf(page, 5, overrides);
+async function takeFirstSample(page: string, overrides: Partial<Connection> = {}): Promise<ClusterSample> {
+  const poller = createTestPoller(page, 5, overrides);
   try {
     for await (const sample of poller) return sample;
   } finally {
@@ -87,7 +87,7 @@ async function firstSample(page: string, overrides: Partial<Connection> = {}): P
   throw new Error('no sample');
 }
 
-function pollerOf(page: string, intervalSeconds: number, overrides: Partial<Connection> = {}) {
+function createTestPoller(page: string, intervalSeconds: number, overrides: Partial<Connection> = {}) {
   const connection = {
     endpoints: [],
     tls: { insecureSkipVerify: false },

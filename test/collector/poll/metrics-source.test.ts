@@ -8,8 +8,8 @@ import { createShape } from '../../../src/model/sample/metric-set.ts';
 beforeEach(() => vi.useFakeTimers({ toFake: ['performance'] }));
 afterEach(() => vi.useRealTimers());
 
-/** A scraper over pages by URL: the id of the member whose page it is, or why it fails. */
-function over(pages: Record<string, string | Error>, sampledAt?: () => number) {
+/** Sets up a fake scraper. `pages` maps each URL to the id of the member that serves it, or to an error. */
+function setUpSource(pages: Record<string, string | Error>, sampledAt?: () => number) {
   const asked: string[] = [];
   const scrape: Scraper['scrape'] = async (url) => {
     asked.push(url);
@@ -36,19 +36,19 @@ function over(pages: Record<string, string | Error>, sampledAt?: () => number) {
 }
 
 test('pages are tried in order, and the one that works is remembered', async () => {
-  const { asked, read } = over({ two: 'm', three: 'm' });
+  const { asked, read } = setUpSource({ two: 'm', three: 'm' });
   expect((await read()).metrics?.from).toBe('two');
   expect((await read()).metrics?.from).toBe('two');
   expect(asked).toEqual(['one', 'two', 'two']);
 });
 
 test('the page of another member is not used', async () => {
-  const { read } = over({ one: 'other', three: 'm' });
+  const { read } = setUpSource({ one: 'other', three: 'm' });
   expect((await read()).metrics?.from).toBe('three');
 });
 
 test('the error lists all URLs that failed, and they are tried again only after 30 seconds', async () => {
-  const { asked, read, pages } = over({ one: 'other', two: new EtcdError('http', 'gRPC only') });
+  const { asked, read, pages } = setUpSource({ one: 'other', two: new EtcdError('http', 'gRPC only') });
   const failed = await read();
   expect(failed.metricsError).toMatchObject({
     kind: 'other',
@@ -62,7 +62,7 @@ test('the error lists all URLs that failed, and they are tried again only after 
 });
 
 test('while a member is down its last URL is tried in each poll, and no other', async () => {
-  const { asked, read, pages } = over({ two: 'm' });
+  const { asked, read, pages } = setUpSource({ two: 'm' });
   await read();
   pages.two = new EtcdError('timeout', 'late');
   expect((await read(false)).metricsError).toMatchObject({ kind: 'timeout', text: 'two: late' });
@@ -74,7 +74,7 @@ test('while a member is down its last URL is tried in each poll, and no other', 
 
 test('after a timeout the same URL is tried again, and after three of them another one', async () => {
   const late = new EtcdError('timeout', 'late');
-  const { asked, read, pages } = over({ one: late, two: 'm' });
+  const { asked, read, pages } = setUpSource({ one: late, two: 'm' });
   expect((await read()).metricsError).toMatchObject({ kind: 'timeout', text: 'one: late' });
   pages.one = 'm';
   expect((await read()).metrics?.from).toBe('one');
@@ -86,7 +86,7 @@ test('after a timeout the same URL is tried again, and after three of them anoth
 });
 
 test('a page that stops working while the member is up is replaced by another', async () => {
-  const { read, pages } = over({ two: 'm' });
+  const { read, pages } = setUpSource({ two: 'm' });
   await read();
   pages.two = new EtcdError('http', 'HTTP 404');
   pages.three = 'm';
@@ -97,21 +97,21 @@ describe("the member's peer daemon", () => {
   const late = new EtcdError('timeout', 'late');
 
   test("is used and remembered when none of the member's metrics URLs work", async () => {
-    const { asked, read } = over({ daemon: 'm' }, () => 0);
+    const { asked, read } = setUpSource({ daemon: 'm' }, () => 0);
     expect((await read()).metrics).toMatchObject({ from: 'daemon', relay: { from: 'there' } });
     expect((await read()).metrics?.from).toBe('daemon');
     expect(asked).toEqual(['one', 'two', 'three', 'daemon', 'daemon']);
   });
 
   test("is not queried while one of the member's metrics URLs works", async () => {
-    const { asked, read } = over({ three: 'm', daemon: 'm' }, () => 0);
+    const { asked, read } = setUpSource({ three: 'm', daemon: 'm' }, () => 0);
     await read();
     await read();
     expect(asked).not.toContain('daemon');
   });
 
   test('is listed in the error if it also fails, and is retried after 30 seconds', async () => {
-    const { asked, read, pages } = over({}, () => 0);
+    const { asked, read, pages } = setUpSource({}, () => 0);
     expect((await read()).metricsError?.text).toMatch(/^one: nothing there; .*; daemon: nothing there$/);
     await read();
     expect(asked).toHaveLength(4);
@@ -121,13 +121,13 @@ describe("the member's peer daemon", () => {
   });
 
   test('is used from the first poll if a firewall drops scrapes, and is remembered later', async () => {
-    const { asked, read } = over({ two: late, daemon: 'm' }, () => 0);
+    const { asked, read } = setUpSource({ two: late, daemon: 'm' }, () => 0);
     for (let poll = 0; poll < 4; poll += 1) expect((await read()).metrics?.from).toBe('daemon');
     expect(asked).toEqual(['one', 'two', 'daemon', 'two', 'daemon', 'two', 'daemon', 'daemon']);
   });
 
   test('is no longer queried once a metrics URL recovers', async () => {
-    const { read, pages } = over({ daemon: 'm' }, () => 0);
+    const { read, pages } = setUpSource({ daemon: 'm' }, () => 0);
     await read();
     pages.two = 'm';
     expect((await read()).metrics?.from).toBe('daemon');
@@ -136,7 +136,7 @@ describe("the member's peer daemon", () => {
   });
 
   test('is no longer queried once the member recovers from an outage', async () => {
-    const { read, pages } = over({ daemon: 'm' }, () => 0);
+    const { read, pages } = setUpSource({ daemon: 'm' }, () => 0);
     await read();
     pages.two = 'm';
     await read(false);
@@ -146,7 +146,7 @@ describe("the member's peer daemon", () => {
 
   test('does not make a dead member look alive with samples from before its last response', async () => {
     let sampledAt = 0;
-    const { read } = over({ daemon: 'm' }, () => sampledAt);
+    const { read } = setUpSource({ daemon: 'm' }, () => sampledAt);
     await read();
     sampledAt = performance.now();
     vi.advanceTimersByTime(2_000);

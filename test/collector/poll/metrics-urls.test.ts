@@ -7,7 +7,7 @@ import { listen } from '../../lab/listen.ts';
 import { findFreePort } from '../../lab/ports.ts';
 import { encodeMessage } from '../../lab/protobuf.ts';
 
-/** The URL of a page that names member `id` as its own. */
+/** Serves a metrics page of member `id`, and returns its URL. */
 async function startPage(id: string): Promise<string> {
   const { port, close } = await listen(
     createServer((_, response) => response.end(`etcd_server_id{server_id="${id}"} 1\n`)),
@@ -16,7 +16,7 @@ async function startPage(id: string): Promise<string> {
   return `http://127.0.0.1:${port}/metrics`;
 }
 
-/** The endpoint of the only member, 1. */
+/** Starts the only member, which has id 1, and returns its endpoint. */
 async function startMember({ answers = true } = {}): Promise<string> {
   const header = encodeMessage([
     [1, 9],
@@ -44,7 +44,7 @@ async function startMember({ answers = true } = {}): Promise<string> {
   return server.url;
 }
 
-async function sampleOf(endpoint: string, metricsUrls: readonly string[], said = true): Promise<ClusterSample> {
+async function takeSample(endpoint: string, metricsUrls: readonly string[], isExplicit = true): Promise<ClusterSample> {
   const poller = createPoller(
     {
       endpoints: [endpoint],
@@ -52,7 +52,7 @@ async function sampleOf(endpoint: string, metricsUrls: readonly string[], said =
       dialTimeoutMs: 10_000,
       commandTimeoutMs: 5_000,
       metricsUrls,
-      hasExplicitMetricsUrls: said,
+      hasExplicitMetricsUrls: isExplicit,
       expand: true,
     },
     { intervalSeconds: 5 },
@@ -70,7 +70,7 @@ test('a notice reports which configured metrics URL is unused, and why', async (
     await startPage('f'),
   ];
   const nowhere = `http://127.0.0.1:${await findFreePort()}/metrics`;
-  const { members, endpoints, notices } = await sampleOf(endpoint, [own, nowhere, second, foreign]);
+  const { members, endpoints, notices } = await takeSample(endpoint, [own, nowhere, second, foreign]);
   expect(members).toMatchObject([{ metrics: { from: own } }]);
   expect(endpoints).toEqual([]);
   expect(notices).toEqual([
@@ -83,11 +83,11 @@ test('a notice reports which configured metrics URL is unused, and why', async (
 test('there is no notice for an unconfigured URL, or if its member already shows the error', async () => {
   const nowhere = `http://127.0.0.1:${await findFreePort()}/metrics`;
   const own = await startPage('1');
-  expect((await sampleOf(await startMember(), [own, nowhere], false)).notices).toBeUndefined();
-  const blind = await sampleOf(await startMember(), [nowhere]);
+  expect((await takeSample(await startMember(), [own, nowhere], false)).notices).toBeUndefined();
+  const blind = await takeSample(await startMember(), [nowhere]);
   expect(blind.members[0]?.metricsError?.text).toContain(nowhere);
   expect(blind.notices).toBeUndefined();
-  const silent = await sampleOf(await startMember({ answers: false }), [nowhere]);
+  const silent = await takeSample(await startMember({ answers: false }), [nowhere]);
   expect(silent.members[0]?.status).toBeUndefined();
   expect(silent.notices).toBeUndefined();
 });
@@ -97,6 +97,6 @@ test("a member's metrics are found on the port that another member uses, as on T
   const other = createServer((_, response) => response.end('etcd_server_id{server_id="2"} 1\n'));
   await new Promise<void>((resolve) => other.listen(Number(new URL(own).port), '127.0.0.2', resolve));
   onTestFinished(() => void other.close());
-  const { members } = await sampleOf(await startMember(), [own.replace('127.0.0.1', '127.0.0.2')], false);
+  const { members } = await takeSample(await startMember(), [own.replace('127.0.0.1', '127.0.0.2')], false);
   expect(members).toMatchObject([{ id: '1', metrics: { from: own } }]);
 });

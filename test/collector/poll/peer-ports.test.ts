@@ -17,7 +17,7 @@ afterEach(async () => {
   await Promise.all(servers.splice(0).map((server) => server.close()));
 });
 
-function peerPorts() {
+function openPeerPorts() {
   const closing = new AbortController();
   closings.push(closing);
   const user = { name: 'root', password: 'secret' };
@@ -38,16 +38,16 @@ async function serve(headers: Readonly<Record<string, string>>, body: string) {
   return { url: server.url, asked };
 }
 
-async function silent() {
+async function startSilentServer() {
   const server = await startSilentTcp();
   servers.push(server);
   return server;
 }
 
-const ofEtcd = { 'x-etcd-cluster-id': '1' };
+const etcdHeaders = { 'x-etcd-cluster-id': '1' };
 
-/** c is silent, but for `changes`. */
-function sampleWith(changes: Partial<MemberSample>, endpointOfOthers = 'http://a:2379'): ClusterSample {
+/** Builds a sample in which member c is unresponsive, with `changes` applied to it. */
+function buildSample(changes: Partial<MemberSample>, endpointOfOthers = 'http://a:2379'): ClusterSample {
   const sample = sampleCluster(0, { c: 'hung' });
   const members = sample.members.map((one) =>
     one.name === 'c' ? { ...one, ...changes } : { ...one, endpoint: endpointOfOthers },
@@ -56,28 +56,29 @@ function sampleWith(changes: Partial<MemberSample>, endpointOfOthers = 'http://a
 }
 
 test("probes an unresponsive member's peer port once across samples, without a password", async () => {
-  const [client, peer] = [await silent(), await serve(ofEtcd, '[{"name":"c"},{"name":"a"}]')];
-  const add = peerPorts();
-  const next = async () => (await add(sampleWith({ endpoint: client.url, peerUrls: [peer.url] }))).members[2]?.peerPort;
+  const [client, peer] = [await startSilentServer(), await serve(etcdHeaders, '[{"name":"c"},{"name":"a"}]')];
+  const add = openPeerPorts();
+  const next = async () =>
+    (await add(buildSample({ endpoint: client.url, peerUrls: [peer.url] }))).members[2]?.peerPort;
   expect(await eventually(next, { label: 'its peer port' })).toMatchObject({ state: 'answers', clientState: 'silent' });
   for (let more = 0; more < 20; more += 1) await next();
   expect(peer.asked).toEqual([`/members Host ${new URL(peer.url).host} Connection close`]);
 });
 
 test('an unresponsive peer port does not delay sampling', async () => {
-  const [client, peer] = [await silent(), await silent()];
-  const add = peerPorts();
+  const [client, peer] = [await startSilentServer(), await startSilentServer()];
+  const add = openPeerPorts();
   for (let samples = 0; samples < 3; samples += 1)
     expect(
-      (await add(sampleWith({ endpoint: client.url, peerUrls: [peer.url] }))).members[2]?.peerPort,
+      (await add(buildSample({ endpoint: client.url, peerUrls: [peer.url] }))).members[2]?.peerPort,
     ).toBeUndefined();
 });
 
 test.each([
   [{}, '[{"name":"a"}]'],
-  [ofEtcd, '{"name":"a"}'],
-  [ofEtcd, '[null]'],
-  [ofEtcd, `[${'0,'.repeat(100_000)}0]`],
+  [etcdHeaders, '{"name":"a"}'],
+  [etcdHeaders, '[null]'],
+  [etcdHeaders, `[${'0,'.repeat(100_000)}0]`],
 ])('ignores a response that is not an etcd member list (%#)', async (headers, body) => {
   const { url } = await serve(headers, body);
   const options = { timeoutMs: 10_000, clientWaitMs: 0, caFile: undefined, signal: new AbortController().signal };
@@ -90,8 +91,8 @@ test.each([
   ['https://a:2379', true],
 ])('with other members responding at %s, keeps the TLS hint: %s', async (others, stays) => {
   const statusError = toSampleError(createClosedError({ url: new URL('http://c:2379'), tls: undefined }, undefined));
-  const { members } = await peerPorts()(
-    sampleWith({ statusError, endpoint: 'http://c:2379', clientUrls: ['http://c:2379'] }, others),
+  const { members } = await openPeerPorts()(
+    buildSample({ statusError, endpoint: 'http://c:2379', clientUrls: ['http://c:2379'] }, others),
   );
   expect(members[2]?.statusError?.text).toBe(
     `c:2379 closed the connection without responding${stays ? '; if it uses TLS, try https://c:2379' : ''}`,

@@ -3,10 +3,16 @@ import { createPollRounds } from '../../../src/collector/poll/member-polls.ts';
 import type { ListedMember } from '../../../src/collector/transport/grpc/etcd-client.ts';
 import type { MemberSample } from '../../../src/model/sample/sample.ts';
 
-const member = (id: string): ListedMember => ({ id, name: id, peerUrls: [], clientUrls: [], learner: false });
-const members = [member('a'), member('b')];
+const buildListedMember = (id: string): ListedMember => ({
+  id,
+  name: id,
+  peerUrls: [],
+  clientUrls: [],
+  learner: false,
+});
+const members = [buildListedMember('a'), buildListedMember('b')];
 
-function sampleOf(id: string, kind?: 'timeout' | 'refused'): MemberSample {
+function buildMemberSample(id: string, kind?: 'timeout' | 'refused'): MemberSample {
   const row = { id, name: id, peerUrls: [], clientUrls: [], endpoint: '', learner: false };
   const error = kind && { kind, text: kind };
   return { ...row, ...(error && { statusError: error }), metricsError: { kind: 'other', text: '-' } };
@@ -14,40 +20,48 @@ function sampleOf(id: string, kind?: 'timeout' | 'refused'): MemberSample {
 
 afterEach(() => vi.useRealTimers());
 
-/** `a` answers at once; `b` when it is told to. */
-function rounds() {
+/** Member `a` responds immediately. Member `b` responds when the test releases it. */
+function setUpRounds() {
   const waiting: ((sample: MemberSample) => void)[] = [];
   const asked: string[] = [];
   const one = createPollRounds(async ({ id }) => {
     asked.push(id);
-    return id === 'a' ? sampleOf(id) : new Promise((resolve) => waiting.push(resolve));
+    return id === 'a' ? buildMemberSample(id) : new Promise((resolve) => waiting.push(resolve));
   });
   const take = (listed = members) => {
     const now = performance.now();
     return one.poll(listed, { deadlineAt: now + 10_000, shortDeadlineAt: now + 50 });
   };
-  return { ...one, asked, take, answer: (kind?: 'timeout' | 'refused') => waiting.shift()?.(sampleOf('b', kind)) };
+  return {
+    ...one,
+    asked,
+    take,
+    answer: (kind?: 'timeout' | 'refused') => waiting.shift()?.(buildMemberSample('b', kind)),
+  };
 }
 
-const kinds = (samples: readonly MemberSample[]) => samples.map(({ statusError }) => statusError?.kind);
+const listErrorKinds = (samples: readonly MemberSample[]) => samples.map(({ statusError }) => statusError?.kind);
 
 test('after a member times out, later rounds stop waiting for it while its poll continues', async () => {
-  const { take, answer, asked, takeReusedFlag } = rounds();
+  const { take, answer, asked, takeReusedFlag } = setUpRounds();
   const first = take();
   answer('timeout');
-  expect(kinds(await first)).toEqual([undefined, 'timeout']);
-  expect(kinds(await take())).toEqual([undefined, 'timeout']);
+  expect(listErrorKinds(await first)).toEqual([undefined, 'timeout']);
+  expect(listErrorKinds(await take())).toEqual([undefined, 'timeout']);
   expect(takeReusedFlag()).toBe(false);
-  expect(kinds(await take([member('a'), { ...member('b'), name: 'renamed' }]))).toEqual([undefined, 'timeout']);
+  expect(listErrorKinds(await take([buildListedMember('a'), { ...buildListedMember('b'), name: 'renamed' }]))).toEqual([
+    undefined,
+    'timeout',
+  ]);
   expect(takeReusedFlag()).toBe(true);
   expect(asked).toEqual(['a', 'b', 'a', 'b', 'a']);
   const fourth = take();
   answer();
-  expect(kinds(await fourth)).toEqual([undefined, undefined]);
+  expect(listErrorKinds(await fourth)).toEqual([undefined, undefined]);
 });
 
 test('rounds resume waiting for a member after its delayed response', async () => {
-  const { take, answer } = rounds();
+  const { take, answer } = setUpRounds();
   const first = take();
   answer('timeout');
   await first;
@@ -63,5 +77,5 @@ test('rounds resume waiting for a member after its delayed response', async () =
   await vi.advanceTimersByTimeAsync(150);
   expect(done).toBe(false);
   answer('refused');
-  expect(kinds(await third)).toEqual([undefined, 'refused']);
+  expect(listErrorKinds(await third)).toEqual([undefined, 'refused']);
 });

@@ -8,7 +8,10 @@ import { type HostStats, hostCounters, hostGauges } from '../../../src/model/sam
 import { createShape, type MetricSet } from '../../../src/model/sample/metric-set.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 
-/** T with every optional field present, at every depth: a field that is new in the model does not compile until it is set below. */
+/**
+ * T with every optional field required, at every depth.
+ * A new field in the model is a compile error until it is set below.
+ */
 type EveryField<T> = T extends MetricSet ? T : { [K in keyof T]-?: EveryField<Exclude<T[K], undefined>> };
 
 const peerPort = {

@@ -7,8 +7,8 @@ import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { maxTextLength } from '../../../src/text/shorten.ts';
 
 const error = { kind: 'other', text: 'x' };
-/** A sample in which every number that a recording may hold is there. */
-const whole = {
+/** A sample with every numeric field that a recording can contain. */
+const fullSample = {
   at: 1,
   mono: 1,
   intervalSeconds: 1,
@@ -45,16 +45,16 @@ async function read(sample: unknown): Promise<ClusterSample[]> {
   return samples;
 }
 
-/** The paths of all values of a kind, such as `members.0.status.rttSeconds`. */
-const pathsOf = (value: unknown, kind: 'number' | 'string', at = ''): string[] => {
+/** Lists the paths of all values of a type, such as `members.0.status.rttSeconds`. */
+const listPaths = (value: unknown, kind: 'number' | 'string', at = ''): string[] => {
   if (typeof value === kind) return [at];
   if (typeof value !== 'object' || value === null) return [];
-  return Object.entries(value).flatMap(([key, inner]) => pathsOf(inner, kind, at === '' ? key : `${at}.${key}`));
+  return Object.entries(value).flatMap(([key, inner]) => listPaths(inner, kind, at === '' ? key : `${at}.${key}`));
 };
 
-/** The sample with one value in the place of another. */
-function replaced(path: string, value: unknown): unknown {
-  const copy = JSON.parse(JSON.stringify(whole));
+/** Returns a copy of the sample with the value at `path` replaced. */
+function replaceValue(path: string, value: unknown): unknown {
+  const copy = JSON.parse(JSON.stringify(fullSample));
   const keys = path.split('.');
   const last = keys.pop() ?? '';
   const holder = keys.reduce<Record<string, unknown>>((one, key) => one[key] as typeof one, copy);
@@ -63,23 +63,23 @@ function replaced(path: string, value: unknown): unknown {
 }
 
 test('reads a fully populated sample', async () => {
-  expect(await read(whole)).toHaveLength(1);
+  expect(await read(fullSample)).toHaveLength(1);
 });
 
-test.each(pathsOf(whole, 'number'))('out-of-range %s is an error with file and line', async (path) => {
+test.each(listPaths(fullSample, 'number'))('out-of-range %s is an error with file and line', async (path) => {
   for (const value of [1e300, -1e300])
-    await expect(read(replaced(path, value))).rejects.toThrow(
+    await expect(read(replaceValue(path, value))).rejects.toThrow(
       new RegExp(`x\\.ndjson line 3: sample\\.${path.replaceAll('.', '\\.')}: `),
     );
 });
 
 test('truncates long strings in a recording', async () => {
-  const paths = pathsOf(whole, 'string').filter((path) => !/kind|term|Index|revision/.test(path));
+  const paths = listPaths(fullSample, 'string').filter((path) => !/kind|term|Index|revision/.test(path));
   expect(paths.length).toBeGreaterThan(10);
   for (const path of paths) {
-    const [sample] = await read(replaced(path, 'x'.repeat(60_000)));
-    const said = JSON.stringify(sample, (_, value) => (typeof value === 'bigint' ? `${value}` : value));
-    expect(said, path).toContain('... (60000 characters)');
-    expect(said.length, path).toBeLessThan(maxTextLength + 2000);
+    const [sample] = await read(replaceValue(path, 'x'.repeat(60_000)));
+    const serialized = JSON.stringify(sample, (_, value) => (typeof value === 'bigint' ? `${value}` : value));
+    expect(serialized, path).toContain('... (60000 characters)');
+    expect(serialized.length, path).toBeLessThan(maxTextLength + 2000);
   }
 });

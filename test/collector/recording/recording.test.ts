@@ -32,7 +32,7 @@ afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 const set = parseMetrics(Buffer.from(fixturePages.get('3.5.30-leader') ?? ''), collectedFamilies);
 
-function sampleAt(second: number): ClusterSample {
+function buildSample(second: number): ClusterSample {
   return {
     at: 1_700_000_000_000 + second * 1000,
     mono: 5000 + second * 1000,
@@ -84,7 +84,7 @@ function sampleAt(second: number): ClusterSample {
   };
 }
 
-async function all(source: AsyncIterable<ClusterSample>): Promise<ClusterSample[]> {
+async function collectSamples(source: AsyncIterable<ClusterSample>): Promise<ClusterSample[]> {
   const samples: ClusterSample[] = [];
   for await (const sample of source) samples.push(sample);
   return samples;
@@ -99,17 +99,17 @@ function record(...samples: ClusterSample[]): void {
 describe('a recording', () => {
   test('round-trips samples, including 64-bit numbers and gaps', async () => {
     const gappy = { ...set, values: set.values.map((value, index) => (index === 3 ? Number.NaN : value)) };
-    const [first, second] = [sampleAt(0), sampleAt(1)];
+    const [first, second] = [buildSample(0), buildSample(1)];
     const odd = {
       ...second,
       members: second.members.map((one) => (one.metrics ? { ...one, metrics: { ...one.metrics, set: gappy } } : one)),
     };
     record(first, odd);
-    expect(await all(readSamples(path))).toEqual([first, odd]);
+    expect(await collectSamples(readSamples(path))).toEqual([first, odd]);
   });
 
   test('stores keys once, not in every sample', async () => {
-    record(sampleAt(0), sampleAt(1), sampleAt(2));
+    record(buildSample(0), buildSample(1), buildSample(2));
     const lines = readFileSync(path, 'utf8').trim().split('\n');
     expect(lines.map((line) => Object.keys(JSON.parse(line))[0])).toEqual([
       'etcdoc',
@@ -124,10 +124,13 @@ describe('a recording', () => {
   test('carries marks in the next sample', async () => {
     const recorder = openRecorder(path);
     recorder.mark({ at: 7, text: 'deploy' });
-    recorder.write(sampleAt(0));
-    recorder.write(sampleAt(1));
+    recorder.write(buildSample(0));
+    recorder.write(buildSample(1));
     recorder.close();
-    expect((await all(readSamples(path))).map(({ marks }) => marks)).toEqual([[{ at: 7, text: 'deploy' }], undefined]);
+    expect((await collectSamples(readSamples(path))).map(({ marks }) => marks)).toEqual([
+      [{ at: 7, text: 'deploy' }],
+      undefined,
+    ]);
   });
 
   test('is readable by its owner only, overwrites nothing and follows no link', () => {
@@ -144,30 +147,31 @@ describe('a recording', () => {
   const small = { maxBytes: 12_000 };
   const recorded = (from: number, to: number, options: RecorderOptions = small) => {
     const recorder = openRecorder(path, options);
-    for (let second = from; second < to; second += 1) recorder.write(sampleAt(second));
+    for (let second = from; second < to; second += 1) recorder.write(buildSample(second));
     recorder.close();
     return recorder;
   };
-  const secondsOf = async (file: string) => (await all(readSamples(file))).map(({ mono }) => (mono - 5000) / 1000);
+  const readSeconds = async (file: string) =>
+    (await collectSamples(readSamples(file))).map(({ mono }) => (mono - 5000) / 1000);
   const range = (from: number, to: number) => Array.from({ length: to - from }, (_, index) => from + index);
 
   test('split across files replays together or separately, compressed or not', async () => {
-    const said: string[] = [];
-    const recorder = recorded(0, 10, { ...small, notify: (text) => said.push(text) });
+    const messages: string[] = [];
+    const recorder = recorded(0, 10, { ...small, notify: (text) => messages.push(text) });
     const names = readdirSync(directory).sort();
     expect(names.length).toBeGreaterThan(3);
     expect(names).toEqual(['one.ndjson', ...range(1, names.length).map((number) => `one.ndjson.${number}`)]);
-    expect(said[0]).toBe(`${path} was full and was rotated to ${path}.1`);
-    expect(said).toHaveLength(names.length - 1);
+    expect(messages[0]).toBe(`${path} was full and was rotated to ${path}.1`);
+    expect(messages).toHaveLength(names.length - 1);
     const sizes = names.map((name) => statSync(join(directory, name)).size);
     expect(Math.max(...sizes)).toBeLessThan(16_000);
     expect([recorder.files(), recorder.bytes()]).toEqual([names.length, sizes.reduce((sum, size) => sum + size)]);
 
-    expect(await secondsOf(path)).toEqual(range(0, 10));
-    const first = await secondsOf(`${path}.1`);
+    expect(await readSeconds(path)).toEqual(range(0, 10));
+    const first = await readSeconds(`${path}.1`);
     expect(first).toEqual(range(0, first.length));
     for (const name of names) execFileSync('gzip', [join(directory, name)]);
-    expect(await secondsOf(`${path}.gz`)).toEqual(range(0, 10));
+    expect(await readSeconds(`${path}.gz`)).toEqual(range(0, 10));
   });
 
   test('can be symlinked or concatenated, and reports missing files', async () => {
@@ -175,27 +179,29 @@ describe('a recording', () => {
     const parts = readdirSync(directory).length - 1;
     const link = join(mkdtempSync(join(directory, 'elsewhere-')), 'link.ndjson');
     symlinkSync(path, link);
-    expect(await secondsOf(link)).toEqual(range(0, 10));
+    expect(await readSeconds(link)).toEqual(range(0, 10));
 
     const names = [...range(1, parts + 1).map((number) => `${path}.${number}`), path];
     const joined = join(directory, 'joined.ndjson');
     writeFileSync(joined, names.map((name) => readFileSync(name, 'utf8')).join(''));
-    expect(await secondsOf(joined)).toEqual(range(0, 10));
+    expect(await readSeconds(joined)).toEqual(range(0, 10));
 
     rmSync(`${path}.2`);
-    const told = (await all(readSamples(path))).map(({ notices = [] }) => notices.join());
-    expect([told[0], told.at(-1)]).toEqual(['', '1 file of the recording is missing']);
+    const sampleNotices = (await collectSamples(readSamples(path))).map(({ notices = [] }) => notices.join());
+    expect([sampleNotices[0], sampleNotices.at(-1)]).toEqual(['', '1 file of the recording is missing']);
     writeFileSync(joined, [path, `${path}.1`].map((name) => readFileSync(name, 'utf8')).join(''));
-    await expect(all(readSamples(joined))).rejects.toThrow('an older part of the recording follows a newer one');
+    await expect(collectSamples(readSamples(joined))).rejects.toThrow(
+      'an older part of the recording follows a newer one',
+    );
   });
 
   test('keeps the newest files when there are too many', async () => {
-    const said: string[] = [];
-    recorded(0, 30, { ...small, maxFiles: 3, notify: (text) => said.push(text) });
+    const messages: string[] = [];
+    recorded(0, 30, { ...small, maxFiles: 3, notify: (text) => messages.push(text) });
     expect(readdirSync(directory)).toHaveLength(3);
-    const kept = await secondsOf(path);
+    const kept = await readSeconds(path);
     expect(kept).toEqual(range(30 - kept.length, 30));
-    expect(said).toContain(`${path}.1 was deleted: a recording keeps its newest 3 files`);
+    expect(messages).toContain(`${path}.1 was deleted: a recording keeps its newest 3 files`);
   });
 
   test('neither changes nor replays the files of an earlier recording', async () => {
@@ -206,17 +212,17 @@ describe('a recording', () => {
     rmSync(path);
     recorded(100, 130, { ...small, maxFiles: 2 });
     expect(contents()).toEqual(before);
-    const kept = await secondsOf(path);
+    const kept = await readSeconds(path);
     expect(kept).toEqual(range(130 - kept.length, 130));
   });
 
   test.runIf(existsSync('/dev/full'))('stops with a message on a full disk while sampling continues', async () => {
     const recorder = openRecorder(path, { maxBytes: 1 });
-    recorder.write(sampleAt(0));
+    recorder.write(buildSample(0));
     rmSync(directory, { recursive: true });
-    recorder.write(sampleAt(1));
+    recorder.write(buildSample(1));
     expect(recorder.problem()).toMatch(/^recording to .* stopped: its directory does not exist/);
-    expect(() => recorder.write(sampleAt(2))).not.toThrow();
+    expect(() => recorder.write(buildSample(2))).not.toThrow();
   });
 });
 
@@ -228,16 +234,16 @@ describe('a replay', () => {
 
   test('treats an incomplete last line as the end of the recording', async () => {
     write(header, { sample }, '{"sample":{"at":1,"mo');
-    expect(await all(readSamples(path))).toEqual([sample]);
+    expect(await collectSamples(readSamples(path))).toEqual([sample]);
   });
 
   test('reads a compressed file directly, and a truncated one as far as possible', async () => {
-    record(...Array.from({ length: 200 }, (_, n) => sampleAt(n)));
+    record(...Array.from({ length: 200 }, (_, n) => buildSample(n)));
     const packed = gzipSync(readFileSync(path));
     writeFileSync(`${path}.gz`, packed);
-    expect(await all(readSamples(`${path}.gz`))).toHaveLength(200);
+    expect(await collectSamples(readSamples(`${path}.gz`))).toHaveLength(200);
     writeFileSync(`${path}.cut.gz`, packed.subarray(0, packed.length - 3000));
-    const read = await all(readSamples(`${path}.cut.gz`));
+    const read = await collectSamples(readSamples(`${path}.cut.gz`));
     expect(read.length).toBeGreaterThan(0);
     expect(read.length).toBeLessThan(200);
   });
@@ -268,42 +274,42 @@ describe('a replay', () => {
     ['keys that are none', [header, { shape: 0, keys: ['a{'] }, ''], /line 2: not a metrics line/],
   ])('reports a clear error for %s', async (_, lines, words) => {
     write(...lines);
-    await expect(all(readSamples(path))).rejects.toThrow(words);
+    await expect(collectSamples(readSamples(path))).rejects.toThrow(words);
   });
 
   test('reports a clear error for a missing file', async () => {
-    await expect(all(readSamples(join(directory, 'none')))).rejects.toThrow(
+    await expect(collectSamples(readSamples(join(directory, 'none')))).rejects.toThrow(
       /cannot read the recording .*: no such file/,
     );
   });
 
   test('honors the speed and emits samples before its start time immediately', async () => {
-    record(...[0, 1, 2, 3].map(sampleAt));
+    record(...[0, 1, 2, 3].map(buildSample));
     const started = performance.now();
-    const replay = createReplay(path, { at: sampleAt(2).at, speed: 20 });
-    expect(await all(replay)).toHaveLength(4);
+    const replay = createReplay(path, { at: buildSample(2).at, speed: 20 });
+    expect(await collectSamples(replay)).toHaveLength(4);
     expect(performance.now() - started).toBeGreaterThan(90);
-    expect(await all(createReplay(path, { speed: Number.POSITIVE_INFINITY }))).toHaveLength(4);
+    expect(await collectSamples(createReplay(path, { speed: Number.POSITIVE_INFINITY }))).toHaveLength(4);
   });
 
   test('pauses at speed 0 and resumes', async () => {
-    record(...[0, 1000, 2000].map(sampleAt));
+    record(...[0, 1000, 2000].map(buildSample));
     const replay = createReplay(path, { speed: 0 });
-    const seen: number[] = [];
+    const observed: number[] = [];
     const reading = (async () => {
       for await (const { mono } of replay) {
-        seen.push(mono);
-        if (seen.length === 1) setTimeout(() => replay.setSpeed(Number.POSITIVE_INFINITY), 50);
+        observed.push(mono);
+        if (observed.length === 1) setTimeout(() => replay.setSpeed(Number.POSITIVE_INFINITY), 50);
       }
     })();
     await reading;
-    expect(seen).toHaveLength(3);
+    expect(observed).toHaveLength(3);
   });
 });
 
 test('shapes are shared between the samples of a replay', async () => {
-  record(sampleAt(0), sampleAt(1));
-  const [first, second] = await all(readSamples(path));
+  record(buildSample(0), buildSample(1));
+  const [first, second] = await collectSamples(readSamples(path));
   expect(first?.members[0]?.metrics?.set.shape).toBe(second?.members[0]?.metrics?.set.shape);
   expect(first?.members[0]?.metrics?.set.shape).toEqual(createShape(set.shape.keys));
 });

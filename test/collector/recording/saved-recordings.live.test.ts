@@ -14,12 +14,12 @@ const text = gunzipSync(
 ).toString();
 const lines = text.trimEnd().split('\n');
 
-function samplesOf(content: Buffer | string, name = 'night') {
+function writeAndReadSamples(content: Buffer | string, name = 'night') {
   writeFileSync(join(directory, name), content);
   return Array.fromAsync(readSamples(join(directory, name)));
 }
 
-const original = await samplesOf(text);
+const original = await writeAndReadSamples(text);
 
 test('the recording has samples', () => expect(original.length).toBeGreaterThan(10));
 
@@ -32,10 +32,10 @@ test.each<[string, (text: string) => Buffer | string]>([
   ['with zeros at its end, as after a loss of power', () => text + '\0'.repeat(4096)],
   ['with empty lines and a comment', () => `# the night\n${lines.join('\n \n')}\n\n`],
   ['in a fence of Markdown', () => `\`\`\`json\n${text}\`\`\`\n`],
-])('%s gives the same samples', async (_, save) => expect(await samplesOf(save(text))).toEqual(original));
+])('%s gives the same samples', async (_, save) => expect(await writeAndReadSamples(save(text))).toEqual(original));
 
-/** A file of a run with one sample, whose time is its number. */
-const part = (number: number, run = 7) =>
+/** Builds one part of a recording, with a single sample whose time is the part number. */
+const buildPart = (number: number, run = 7) =>
   [
     { etcdoc: 'etcdoc/recording/v1', startedAt: 1, run, part: number },
     { sample: { at: number, mono: number, intervalSeconds: 1, members: [], endpoints: [] } },
@@ -44,8 +44,13 @@ const part = (number: number, run = 7) =>
     .join('');
 
 test.each(['tar', 'zip'] as const)('replays recording files in a %s in order', async (program) => {
-  const files = { n: part(5), 'n.1': part(1), 'n.4.gz': compressWith('gzip', part(4)), 'n.2': part(2) };
-  const samples = await samplesOf(createArchive(program, files));
+  const files = {
+    n: buildPart(5),
+    'n.1': buildPart(1),
+    'n.4.gz': compressWith('gzip', buildPart(4)),
+    'n.2': buildPart(2),
+  };
+  const samples = await writeAndReadSamples(createArchive(program, files));
   expect(samples.map(({ at, notices = [] }) => [at, ...notices])).toEqual([
     [1],
     [2],
@@ -55,14 +60,16 @@ test.each(['tar', 'zip'] as const)('replays recording files in a %s in order', a
 });
 
 test('earlier files are found however they were compressed', async () => {
-  writeFileSync(join(directory, 'long.1.zst'), compressWith('zstd', part(1)));
-  writeFileSync(join(directory, 'long.2.zip'), createArchive('zip', { 'long.2': part(2) }));
-  expect((await samplesOf(compressWith('xz', part(3)), 'long.xz')).map(({ at }) => at)).toEqual([1, 2, 3]);
+  writeFileSync(join(directory, 'long.1.zst'), compressWith('zstd', buildPart(1)));
+  writeFileSync(join(directory, 'long.2.zip'), createArchive('zip', { 'long.2': buildPart(2) }));
+  expect((await writeAndReadSamples(compressWith('xz', buildPart(3)), 'long.xz')).map(({ at }) => at)).toEqual([
+    1, 2, 3,
+  ]);
 });
 
 test('the last sample of a truncated compressed file reports the truncation', async () => {
   const packed = compressWith('gzip', text);
-  const samples = await samplesOf(packed.subarray(0, packed.length - 1000));
+  const samples = await writeAndReadSamples(packed.subarray(0, packed.length - 1000));
   expect(samples.slice(0, -1)).toEqual(original.slice(0, samples.length - 1));
   expect(samples.at(-1)?.notices).toEqual(['the compressed recording is truncated here']);
 });
@@ -70,7 +77,10 @@ test('the last sample of a truncated compressed file reports the truncation', as
 const values = lines.map((line) => JSON.parse(line));
 
 test.each<[string, () => Buffer | string]>([
-  ['contains 2 recordings, such as a, b: unpack it', () => createArchive('zip', { a: part(1), b: part(1, 8) })],
+  [
+    'contains 2 recordings, such as a, b: unpack it',
+    () => createArchive('zip', { a: buildPart(1), b: buildPart(1, 8) }),
+  ],
   ['none of its 2 files is an etcdoc recording', () => createArchive('tar', { a: 'x', b: 'y' })],
   ["jq -c '.[]'", () => JSON.stringify(values)],
   ["jq -c '.[]'", () => JSON.stringify(values, null, 2)],
@@ -85,4 +95,4 @@ test.each<[string, () => Buffer | string]>([
   ['but a log', () => '{"level":"info","msg":"starting an etcd server"}\n'],
   ['it is not text', () => Buffer.alloc(4096)],
   ['decrypt it first', () => 'age-encryption.org/v1\n'],
-])('rejects bad input with "%s"', (words, make) => expect(samplesOf(make())).rejects.toThrow(words));
+])('rejects bad input with "%s"', (words, make) => expect(writeAndReadSamples(make())).rejects.toThrow(words));

@@ -2,14 +2,14 @@ import { describe, expect, test } from 'vitest';
 import { parseEndpoint, toEndpointKey } from '../../../src/collector/transport/endpoint.ts';
 import { listMemberAddresses } from '../../../src/collector/transport/member-addresses.ts';
 
-const member = (clientUrls: string[], peerUrls = ['https://10.0.0.2:2380']) => ({
+const buildMember = (clientUrls: string[], peerUrls = ['https://10.0.0.2:2380']) => ({
   id: 'b',
   name: 'cp-2',
   clientUrls,
   peerUrls,
   learner: false,
 });
-const known = (endpoints: string[], owners: Record<string, string> = {}) => ({
+const buildKnownAddresses = (endpoints: string[], owners: Record<string, string> = {}) => ({
   endpoints,
   owners: new Map(Object.entries(owners)),
   ids: new Set(['a', 'b']),
@@ -20,58 +20,60 @@ describe('the addresses of a member', () => {
     [
       'what it advertises, then its peer host',
       ['https://cp-2:2379'],
-      known(['https://10.0.0.1:2379']),
+      buildKnownAddresses(['https://10.0.0.1:2379']),
       ['https://cp-2:2379', 'https://10.0.0.2:2379'],
     ],
     [
       'loopback is the last resort from elsewhere',
       ['https://127.0.0.1:2379'],
-      known(['https://10.0.0.1:2379']),
+      buildKnownAddresses(['https://10.0.0.1:2379']),
       ['https://10.0.0.2:2379', 'https://127.0.0.1:2379'],
     ],
     [
       'loopback is good when it is how the cluster was reached',
       ['https://127.0.0.1:2379'],
-      known(['https://127.0.0.1:1']),
+      buildKnownAddresses(['https://127.0.0.1:1']),
       ['https://127.0.0.1:2379', 'https://10.0.0.2:2379'],
     ],
     [
       'never where another member answers',
       ['https://127.0.0.1:2379'],
-      known(['https://127.0.0.1:2379'], { 'https://127.0.0.1:2379': 'a' }),
+      buildKnownAddresses(['https://127.0.0.1:2379'], { 'https://127.0.0.1:2379': 'a' }),
       ['https://10.0.0.2:2379'],
     ],
     [
       'where one answered that is no longer a member',
       ['https://cp-2:2379'],
-      known([], { 'https://cp-2:2379': 'gone' }),
+      buildKnownAddresses([], { 'https://cp-2:2379': 'gone' }),
       ['https://cp-2:2379', 'https://10.0.0.2:2379'],
     ],
     [
       'the given endpoint where it answered first',
       ['https://cp-2:2379'],
-      known(['https://vip:443'], { 'https://vip': 'b' }),
+      buildKnownAddresses(['https://vip:443'], { 'https://vip': 'b' }),
       ['https://vip:443', 'https://cp-2:2379', 'https://10.0.0.2:2379'],
     ],
     [
       'nothing advertised: the scheme and port of the given endpoint',
       [],
-      known(['http://10.0.0.1:4001']),
+      buildKnownAddresses(['http://10.0.0.1:4001']),
       ['http://10.0.0.2:4001'],
     ],
     [
       'unix sockets are passed over',
       ['unix:///run/etcd.sock', 'http://cp-2:2379'],
-      known([]),
+      buildKnownAddresses([]),
       ['http://cp-2:2379', 'http://10.0.0.2:2379'],
     ],
   ])('%s', (_, clientUrls, where, expected) => {
-    expect(listMemberAddresses(member(clientUrls), where)).toEqual(expected);
+    expect(listMemberAddresses(buildMember(clientUrls), where)).toEqual(expected);
   });
 
   test('are deduplicated and keep IPv6 brackets', () => {
-    const both = member(['https://[fd00::2]:2379'], ['https://[fd00::2]:2380']);
-    expect(listMemberAddresses(both, known(['https://[fd00::1]:2379']))).toEqual(['https://[fd00::2]:2379']);
+    const both = buildMember(['https://[fd00::2]:2379'], ['https://[fd00::2]:2380']);
+    expect(listMemberAddresses(both, buildKnownAddresses(['https://[fd00::1]:2379']))).toEqual([
+      'https://[fd00::2]:2379',
+    ]);
   });
 });
 

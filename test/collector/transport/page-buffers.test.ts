@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { createPageBuffer, releasePage } from '../../../src/collector/transport/page-buffers.ts';
 
-function pageOf(...chunks: string[]): Buffer {
+function bufferPage(...chunks: string[]): Buffer {
   const room = createPageBuffer();
   for (const chunk of chunks) room.add(Buffer.from(chunk));
   return room.page();
@@ -9,18 +9,18 @@ function pageOf(...chunks: string[]): Buffer {
 
 test("a reused buffer yields only the new page's chunks", () => {
   const long = 'x'.repeat(300_000);
-  const first = pageOf('a long', ' page ', long);
+  const first = bufferPage('a long', ' page ', long);
   expect(first.toString()).toBe(`a long page ${long}`);
   releasePage(first);
-  expect(pageOf('short').toString()).toBe('short');
-  expect(pageOf().length).toBe(0);
+  expect(bufferPage('short').toString()).toBe('short');
+  expect(bufferPage().length).toBe(0);
 });
 
 test('a page buffer is reused only after release', () => {
-  const kept = pageOf('kept');
-  const read = pageOf('read');
+  const kept = bufferPage('kept');
+  const read = bufferPage('read');
   releasePage(read);
-  const next = pageOf('next');
+  const next = bufferPage('next');
   expect(next.buffer).toBe(read.buffer);
   expect(kept.toString()).toBe('kept');
 });

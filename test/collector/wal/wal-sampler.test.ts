@@ -21,10 +21,10 @@ afterEach(() => {
   rmSync(dataDir, { recursive: true, force: true });
 });
 
-/** The time for reading is a share of the interval. With a long one, a busy machine leaves no entry unread. */
+/** The read budget is a fraction of the interval. A long interval lets even a busy machine read every entry. */
 const read = () => log.read(3600, 'c1');
-/** How many files of the data directory this process has open; it may run other tests beside this one. */
-const openFiles = () =>
+/** Counts only open files in the data directory, because this process can run other tests too. */
+const countOpenFiles = () =>
   readdirSync('/proc/self/fd').filter((file) => {
     try {
       return readlinkSync(`/proc/self/fd/${file}`).startsWith(dataDir);
@@ -32,7 +32,7 @@ const openFiles = () =>
       return false;
     }
   }).length;
-const puts = ({ writers }: WritesSample) =>
+const countPuts = ({ writers }: WritesSample) =>
   Object.fromEntries(writers.map(({ resource, puts: count }) => [resource, count]));
 
 test('starts at the tail and skips earlier writes', async () => {
@@ -41,19 +41,19 @@ test('starts at the tail and skips earlier writes', async () => {
   etcd.put(2, '/new/a/1');
   etcd.put(3, '/new/a/2');
   const sample = await read();
-  expect(puts(sample)).toEqual({ '/new/a/': 2 });
+  expect(countPuts(sample)).toEqual({ '/new/a/': 2 });
   expect(sample.seconds).toBeGreaterThan(0);
-  expect(puts(await read())).toEqual({});
+  expect(countPuts(await read())).toEqual({});
 });
 
 test('counts a partially written record once, when complete', async () => {
   await read();
   const record = etcd.encodePut(1, '/half/a/1', 'x'.repeat(5000));
   etcd.append(record.subarray(0, 3000));
-  expect(puts(await read())).toEqual({});
+  expect(countPuts(await read())).toEqual({});
   etcd.append(record.subarray(3000));
   etcd.put(2, '/whole/a/1');
-  expect(puts(await read())).toEqual({ '/half/a/': 1, '/whole/a/': 1 });
+  expect(countPuts(await read())).toEqual({ '/half/a/': 1, '/whole/a/': 1 });
 });
 
 test("finds each member's last announcement, and searches older files only as far as asked", async () => {
@@ -80,17 +80,17 @@ test('continues into the next file', async () => {
   etcd.put(2, '/b/a/1');
   etcd.rotate();
   etcd.put(3, '/c/a/1');
-  expect(puts(await read())).toEqual({ '/a/a/': 1, '/b/a/': 1, '/c/a/': 1 });
+  expect(countPuts(await read())).toEqual({ '/a/a/': 1, '/b/a/': 1, '/c/a/': 1 });
 });
 
 test('counts entries rewritten by a new leader once', async () => {
   await read();
   etcd.put(5, '/a/a/1');
   etcd.put(6, '/a/a/2');
-  expect(puts(await read())).toEqual({ '/a/a/': 2 });
+  expect(countPuts(await read())).toEqual({ '/a/a/': 2 });
   etcd.put(6, '/a/a/3');
   etcd.put(7, '/a/a/4');
-  expect(puts(await read())).toEqual({ '/a/a/': 1 });
+  expect(countPuts(await read())).toEqual({ '/a/a/': 1 });
 });
 
 test('reports a corrupt record with its position and reads the next file', async () => {
@@ -100,14 +100,14 @@ test('reports a corrupt record with its position and reads the next file', async
   etcd.append(record);
   etcd.put(2, '/a/a/2');
   let sample = await read();
-  for (let look = 0; look < 10 && sample.problem === undefined; look += 1) sample = await read();
+  for (let attempt = 0; attempt < 10 && sample.problem === undefined; attempt += 1) sample = await read();
   expect(sample.problem).toMatch(
     /^the WAL cannot be read: 0000000000000000-0000000000000000\.wal is damaged at byte \d+$/,
   );
   etcd.rotate();
   await read();
   etcd.put(3, '/b/a/1');
-  expect(puts(await read())).toEqual({ '/b/a/': 1 });
+  expect(countPuts(await read())).toEqual({ '/b/a/': 1 });
 });
 
 test('reports a vanished WAL and tails its replacement', async () => {
@@ -121,7 +121,7 @@ test('reports a vanished WAL and tails its replacement', async () => {
   expect(first).toMatchObject({ seconds: 0, index: 900, writers: [] });
   expect(first.problem).toBeUndefined();
   etcd.put(901, '/new/a/1');
-  expect(puts(await read())).toEqual({ '/new/a/': 1 });
+  expect(countPuts(await read())).toEqual({ '/new/a/': 1 });
 });
 
 test("does not read another cluster's WAL", async () => {
@@ -178,21 +178,21 @@ test('nothing is written, and no file is left open', async () => {
   etcd.rotate();
   await read();
   log.close();
-  const open = openFiles();
+  const open = countOpenFiles();
   log = createWalSampler({ dataDir });
   await read();
   log.close();
-  expect(openFiles()).toBe(open);
+  expect(countOpenFiles()).toBe(open);
   expect(readdirSync(join(dataDir, 'member', 'wal'))).toHaveLength(2);
 });
 
 test('does not reopen a closed WAL', async () => {
   await read();
   log.close();
-  const open = openFiles();
+  const open = countOpenFiles();
   etcd.put(1, '/a/a/1');
   expect(await read()).toMatchObject({ seconds: 0, writers: [] });
-  expect(openFiles()).toBe(open);
+  expect(countOpenFiles()).toBe(open);
 });
 
 test('truncates a request-sized key', async () => {
@@ -224,5 +224,5 @@ test.each([
 test('records that span several reads, or are larger than one, are all counted', async () => {
   await read();
   for (let index = 1; index <= 60; index += 1) etcd.put(index, '/a/a/1', 'x'.repeat(index === 30 ? 600_000 : 7001));
-  expect(puts(await read())).toEqual({ '/a/a/': 60 });
+  expect(countPuts(await read())).toEqual({ '/a/a/': 60 });
 });

@@ -17,13 +17,13 @@ afterEach(async () => {
   for (const close of closers.splice(0).reverse()) await close();
 });
 
-async function cluster(options: Parameters<typeof startCluster>[0]): Promise<LabCluster> {
+async function startTestCluster(options: Parameters<typeof startCluster>[0]): Promise<LabCluster> {
   const started = await startCluster(options);
   closers.push(started.stop);
   return started;
 }
 
-/** Counts what is written from now on. */
+/** Starts counting the writes in the member's WAL. */
 async function countFrom({ dataDir }: LabMember) {
   const log = createWalSampler({ dataDir });
   closers.push(log.close);
@@ -31,16 +31,16 @@ async function countFrom({ dataDir }: LabMember) {
   const counts = () => {
     const sum: Record<string, number> = {};
     for (const { resource, namespace, writer, puts, deletes } of samples.flatMap(({ writers }) => writers)) {
-      const of = [resource, namespace ?? '-', writer ?? '?'].join(' ');
-      if (puts > 0) sum[of] = (sum[of] ?? 0) + puts;
-      if (deletes > 0) sum[`${of} deleted`] = (sum[`${of} deleted`] ?? 0) + deletes;
+      const label = [resource, namespace ?? '-', writer ?? '?'].join(' ');
+      if (puts > 0) sum[label] = (sum[label] ?? 0) + puts;
+      if (deletes > 0) sum[`${label} deleted`] = (sum[`${label} deleted`] ?? 0) + deletes;
     }
     return sum;
   };
   return {
     counts,
     samples,
-    /** Reads until the log has reached what this member has applied. */
+    /** Reads the WAL up to the member's current Raft index. */
     readAll: async ({ api }: LabMember) => {
       const { raftIndex } = await api.status();
       await eventually(async () => {
@@ -52,33 +52,33 @@ async function countFrom({ dataDir }: LabMember) {
   };
 }
 
-const by = (name: string) => [{ name, seconds: 1_766_000_000 }];
+const buildManagers = (name: string) => [{ name, seconds: 1_766_000_000 }];
 const planted = 'planted-password-4711';
 
-/** What is written, how often, and as what it has to be counted. */
+/** The test writes: how many, the key, the value, and the label under which they must be counted. */
 const writes: readonly (readonly [times: number, key: string, value: string | Uint8Array, as: string])[] = [
   [
     40,
     '/registry/pods/web/p',
-    encodeProtobufObject({ kind: 'Pod', name: 'p', managers: by('kubelet') }),
+    encodeProtobufObject({ kind: 'Pod', name: 'p', managers: buildManagers('kubelet') }),
     'pods web kubelet',
   ],
   [
     25,
     '/registry/configmaps/ci/c',
-    encodeProtobufObject({ kind: 'ConfigMap', name: 'c', managers: by('label-sync'), data: { a: planted } }),
+    encodeProtobufObject({ kind: 'ConfigMap', name: 'c', managers: buildManagers('label-sync'), data: { a: planted } }),
     'configmaps ci label-sync',
   ],
   [
     9,
     '/registry/example.com/widgets/ci/w',
-    encodeJsonObject({ kind: 'Widget', name: 'w', managers: by('operator') }),
+    encodeJsonObject({ kind: 'Widget', name: 'w', managers: buildManagers('operator') }),
     'widgets.example.com ci operator',
   ],
   [
     7,
     '/registry/secrets/ci/s',
-    encodeProtobufObject({ kind: 'Secret', name: 's', managers: by('helm'), data: { password: planted } }),
+    encodeProtobufObject({ kind: 'Secret', name: 's', managers: buildManagers('helm'), data: { password: planted } }),
     'secrets ci ?',
   ],
   [5, '/registry/configmaps/web/e', encodeEncryptedObject(300), 'configmaps web ?'],
@@ -93,7 +93,7 @@ async function writeAll({ api }: LabMember) {
 
 describe.each(['3.4', '3.5'] as const)('the WAL of a member of etcd %s', (version) => {
   test('shows every cluster write, whichever member received it, without values', async () => {
-    const { members } = await cluster({ members: 3, version });
+    const { members } = await startTestCluster({ members: 3, version });
     const [first, second, third] = members as [LabMember, LabMember, LabMember];
     const log = await countFrom(first);
     await writeAll(second);
@@ -103,7 +103,7 @@ describe.each(['3.4', '3.5'] as const)('the WAL of a member of etcd %s', (versio
   });
 
   test('is not double-counted across leader loss and a restart', async () => {
-    const lab = await cluster({ members: 3, version });
+    const lab = await startTestCluster({ members: 3, version });
     const leader = await waitForLeader(lab);
     const [read, other] = lab.members.filter((member) => member !== leader) as [LabMember, LabMember];
     const log = await countFrom(read);
@@ -114,7 +114,7 @@ describe.each(['3.4', '3.5'] as const)('the WAL of a member of etcd %s', (versio
     await restart(lab, read);
     await eventually(() => other.api.put('/after/b', 'x').then(() => true));
     const counts = await log.readAll(other);
-    // A write that failed while there was no leader may be in the log all the same.
+    // A write that failed while there was no leader can still be in the WAL.
     expect(counts['/after/ - ?']).toBeGreaterThanOrEqual(2);
     delete counts['/after/ - ?'];
     expect(counts).toEqual(written);
@@ -122,7 +122,7 @@ describe.each(['3.4', '3.5'] as const)('the WAL of a member of etcd %s', (versio
 });
 
 test('a poller adds WAL data to its samples and continues when the WAL is gone', async () => {
-  const { members, endpoints } = await cluster({ members: 1 });
+  const { members, endpoints } = await startTestCluster({ members: 1 });
   const [only] = members as [LabMember];
   const polling = startPolling(toLabConnection({ endpoints, tls: undefined }, { dataDir: only.dataDir }));
   closers.push(polling.stop);

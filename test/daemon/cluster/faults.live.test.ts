@@ -30,7 +30,7 @@ test('a slow disk logs one line with cause and advice, and one on recovery', asy
   }
   await waitForAlertState('wal-fsync-p99', one.name, 'resolved');
   await load.stop();
-  // The disk of a busy machine can have raised the same alert before.
+  // A slow disk on a busy machine can raise the same alert earlier, so only the last two lines count.
   expect(listAlertOccasions(daemon, 'wal-fsync-p99', one.name).slice(-2)).toEqual(['raised', 'cleared']);
 });
 
@@ -41,7 +41,7 @@ test('a member that stays down logs one line after the restart grace period', as
   await waitForAlertOnPages(daemon, 'member-down', other.name, true);
   await waitForAlertOnPages(daemon, 'quorum-margin', 'cluster', true);
 
-  // A second one: too few are left, which nobody plans.
+  // Losing a second member breaks quorum, which is never treated as a planned restart.
   await kill9(one);
   const lost = await waitForAlertState('quorum-lost', 'cluster', 'firing');
   expect(lost).toMatchObject({ severity: 'critical', cause: 'quorum-lost' });

@@ -11,7 +11,10 @@ import { type LabHost, type LabHosts, openHosts } from '../../lab/hosts.ts';
 import { eventually } from '../../lab/wait.ts';
 import type { DaemonLogLine } from '../start-daemon.ts';
 
-/** The page of a member that is connected to the others, on the loopback of its host; it sees a leader until there is a file, and logs each request. */
+/**
+ * A script that serves a connected member's metrics page on its host's loopback, and logs each request.
+ * The member has a leader until the given file exists.
+ */
 const page = `
   const [, file, id, ...peers] = process.argv;
   const links = peers.map((peer) => 'etcd_network_active_peers{Local="' + id + '",Remote="' + peer + '"} 1');
@@ -30,7 +33,7 @@ let daemons: ChildProcess[];
 
 beforeAll(async () => {
   lab = await openHosts(3);
-  // As the DaemonSet has it: no endpoint, and the name of a headless Service.
+  // The config matches the DaemonSet: no endpoints, and the name of a headless Service for the peers.
   const config = join(lab.directory, 'config.yaml');
   const etcd = { endpoints: [], metrics_urls: 'http://127.0.0.1:2381/metrics' };
   writeFileSync(config, JSON.stringify({ etcd, serve: { listen: '0.0.0.0:8080', interval: 1, peers: name } }));
@@ -40,7 +43,7 @@ beforeAll(async () => {
   const serve = await resolveProgramCommand('serve', '--config', config);
   daemons = lab.hosts.map((host, index) => {
     const [own = '', ...others] = [...ids.slice(index), ...ids.slice(0, index)];
-    host.start('page', process.execPath, ['-e', page, leaderless(), own, ...others]);
+    host.start('page', process.execPath, ['-e', page, getLeaderlessFile(), own, ...others]);
     return host.start('daemon', 'unshare', ['--mount', 'sh', '-c', named, 'sh', names, ...serve]);
   });
   // A heartbeat is not enough: a daemon can log one before its metrics page is up.
@@ -50,7 +53,7 @@ beforeAll(async () => {
 });
 afterAll(() => lab?.stop());
 
-const leaderless = () => join(lab.directory, 'leaderless');
+const getLeaderlessFile = () => join(lab.directory, 'leaderless');
 
 async function reportsMemberId({ commandPrefix: [file = '', ...args] }: LabHost): Promise<boolean> {
   const curl = ['curl', '--silent', '--include', '--noproxy', '*', 'http://127.0.0.1:8080/livez'];
@@ -58,7 +61,7 @@ async function reportsMemberId({ commandPrefix: [file = '', ...args] }: LabHost)
   return stdout.toLowerCase().includes(`${memberHeader}:`);
 }
 
-/** Waits until the daemon on each of these hosts has read its metrics page so many more times. */
+/** Waits until the daemon on each of these hosts has scraped its metrics page `count` more times. */
 async function waitForScrapes(hosts: LabHosts['hosts'], count: number): Promise<void> {
   const countScrapes = () => hosts.map((host) => host.output('page').match(/^\/metrics$/gm)?.length ?? 0);
   const before = countScrapes();
@@ -67,8 +70,8 @@ async function waitForScrapes(hosts: LabHosts['hosts'], count: number): Promise<
   });
 }
 
-/** What each daemon said of the leader, as `raised`, `cleared`... in order. */
-const told = () =>
+/** Lists each daemon's alerts about the leader in order, as `raised`, `cleared` and so on. */
+const listLeaderAlerts = () =>
   lab.hosts.map((host) => {
     const whole = host.output('daemon').split('\n').slice(0, -1);
     const lines = whole.map((line): DaemonLogLine => JSON.parse(line));
@@ -76,14 +79,14 @@ const told = () =>
   });
 
 test('one metrics-only daemon reports for the cluster, and the next takes over when it dies', async () => {
-  writeFileSync(leaderless(), '');
-  await eventually(() => told()[0]?.length === 1, { label: 'no leader' });
+  writeFileSync(getLeaderlessFile(), '');
+  await eventually(() => listLeaderAlerts()[0]?.length === 1, { label: 'no leader' });
   await waitForScrapes(lab.hosts, 2);
-  expect(told()).toEqual([['raised'], [], []]);
+  expect(listLeaderAlerts()).toEqual([['raised'], [], []]);
 
   const [low] = daemons;
   if (low) await killChild(low);
-  await eventually(() => told()[1]?.length === 1, { label: 'no leader, by the next' });
+  await eventually(() => listLeaderAlerts()[1]?.length === 1, { label: 'no leader, by the next' });
   await waitForScrapes(lab.hosts.slice(1), 2);
-  expect(told()).toEqual([['raised'], ['raised'], []]);
+  expect(listLeaderAlerts()).toEqual([['raised'], ['raised'], []]);
 });

@@ -16,7 +16,7 @@ import { openTerminal } from '../../terminal/terminal.ts';
 
 const run = promisify(execFile);
 
-// Discovery finds nothing there, and no variable of the machine counts.
+// An empty host root and home keep discovery and the machine's environment out of the test.
 const emptyHost = mkdtempSync(join(tmpdir(), 'etcdoc-empty-'));
 const env = { PATH: process.env.PATH, HOME: emptyHost, XDG_CONFIG_HOME: emptyHost, ETCDOC_HOST_ROOT: emptyHost };
 
@@ -29,10 +29,10 @@ beforeAll(async () => {
   program = await resolveProgramCommand();
   rke2 = await startRke2();
   rke2.write();
-  // The third knows no certificate and reads the metrics alone, as the DaemonSet does unless told otherwise.
+  // The third daemon has no certificate and reads only metrics, as the DaemonSet does by default.
   const alone = ['--metrics-urls', 'http://127.0.0.1:2381'];
   daemons = rke2.hosts.map((host, index) => serve(host, index === 2 ? alone : rke2.flags));
-  await Promise.all(rke2.hosts.map((host) => untilGives(host)));
+  await Promise.all(rke2.hosts.map((host) => waitForMemberPage(host)));
 });
 afterAll(async () => {
   for (const { stop } of open.splice(0).reverse()) await stop();
@@ -46,8 +46,11 @@ function serve(host: LabHost, flags: readonly string[], name = 'daemon'): ChildP
   return host.start(name, 'env', [...variables, ...words]);
 }
 
-/** Resolves when the daemon on a host has a page of its member. */
-async function untilGives({ commandPrefix: [into = '', ...where], output }: LabHost, port = 8080): Promise<void> {
+/** Resolves when the daemon on a host serves /member. */
+async function waitForMemberPage(
+  { commandPrefix: [into = '', ...where], output }: LabHost,
+  port = 8080,
+): Promise<void> {
   const ask = `fetch('http://127.0.0.1:${port}/member').then(({ ok }) => process.exit(ok ? 0 : 1), () => process.exit(1))`;
   const answers = () => run(into, [...where, process.execPath, '-e', ask]).then(() => true);
   await eventually(answers, { intervalMs: 300, label: 'a page' }).catch((error) => {
@@ -55,14 +58,14 @@ async function untilGives({ commandPrefix: [into = '', ...where], output }: LabH
   });
 }
 
-const first = () => rke2.hosts[0] as LabHost;
+const getFirstHost = () => rke2.hosts[0] as LabHost;
 const [command, args] = [
-  () => first().commandPrefix[0] ?? '',
-  (...words: string[]) => [...first().commandPrefix.slice(1), ...program, ...words, ...rke2.flags],
+  () => getFirstHost().commandPrefix[0] ?? '',
+  (...words: string[]) => [...getFirstHost().commandPrefix.slice(1), ...program, ...words, ...rke2.flags],
 ];
 
-/** The blocks of `etcdoc top` on the first host; `until` waits for one that looks as it should. */
-function topOnFirst(...flags: string[]) {
+/** Runs `etcdoc top` in batch mode on the first host. `until` waits for a matching block of output. */
+function startTop(...flags: string[]) {
   const top = spawn(command(), args('top', '-d', '1', '-w', '10', '-b', '-n', '1000', '-o', 'ndjson', ...flags), {
     env,
     stdio: ['ignore', 'pipe', 'inherit'],
@@ -84,7 +87,7 @@ function topOnFirst(...flags: string[]) {
 }
 
 test('top shows all three disks via peer daemons with the source, and none without a daemon', async () => {
-  const until = topOnFirst();
+  const until = startTop();
   const all = await until(
     'fsync p99 and writes of all three',
     (members) =>
@@ -104,7 +107,8 @@ test('top shows all three disks via peer daemons with the source, and none witho
     expect(own.get(name)?.metricsAgeSeconds).toBeTypeOf('number');
   }
 
-  // The third daemon knows no name of its member. All three processes are on this machine and may have started in the same tick: it cannot tell which is its own.
+  // The third daemon does not know its member's name, so it cannot identify its process:
+  // all three run on one machine and can have the same start time.
   await until('the hosts of all three, and the processes of two', (members) =>
     members.every(
       ({ name, readings }) => typeof readings[name === 'cp-3' ? 'hostCpuRatio' : 'cpuWaitSeconds']?.value === 'number',
@@ -128,7 +132,7 @@ test('top shows all three disks via peer daemons with the source, and none witho
   const without = await until(
     'cp-2 without metrics',
     (members) =>
-      // The first request may still meet the connection that has just ended.
+      // The first request can still hit the connection that was just closed.
       members.some(
         ({ name, source, error }) => name === 'cp-2' && source === 'api-only' && /refused/.test(`${error}`),
       ) && members.some(({ name, source }) => name === 'cp-3' && source === 'full'),
@@ -166,9 +170,9 @@ test('queries daemons with TLS and a token when required, and reports denied acc
   const read = await eventually(
     async () => {
       const members = await check('--daemon-token-file', token);
-      const seen = members.map(({ source, error, readings }) => ({ source, error, fsync: readings.walFsyncP99 }));
-      if (seen.length < 2 || seen.some(({ fsync }) => !fsync?.value))
-        throw new Error(`${JSON.stringify(seen)}; the daemon said: ${rke2.hosts[1]?.output('secured')}`);
+      const observed = members.map(({ source, error, readings }) => ({ source, error, fsync: readings.walFsyncP99 }));
+      if (observed.length < 2 || observed.some(({ fsync }) => !fsync?.value))
+        throw new Error(`${JSON.stringify(observed)}; the daemon said: ${rke2.hosts[1]?.output('secured')}`);
       return members;
     },
     { timeoutMs: 90_000, label: 'fsync p99 within one run of check' },
@@ -187,18 +191,18 @@ test('a dead member shows as down immediately, despite recent metrics from its d
   const [, , third] = rke2.hosts;
   if (third === undefined) throw new Error('no third host');
   serve(third, ['--interval', '10', '--listen', '0.0.0.0:9090', ...rke2.flags], 'slow');
-  await untilGives(third, 9090);
-  const until = topOnFirst('--daemon-port', '9090');
-  const sourceOf = (members: CheckV1['members']) => members.find(({ name }) => name === 'cp-3')?.source;
-  await until('cp-3 by its daemon', (members) => sourceOf(members) === 'full');
+  await waitForMemberPage(third, 9090);
+  const until = startTop('--daemon-port', '9090');
+  const getThirdSource = (members: CheckV1['members']) => members.find(({ name }) => name === 'cp-3')?.source;
+  await until('cp-3 by its daemon', (members) => getThirdSource(members) === 'full');
   const [, , etcd] = rke2.etcds;
   if (etcd === undefined) throw new Error('no third etcd');
   await killChild(etcd);
-  const seen: (string | undefined)[] = [];
+  const observed: (string | undefined)[] = [];
   await until('some blocks after it', (members) => {
-    const source = sourceOf(members);
-    if (source !== 'full' || seen.length > 0) seen.push(source);
-    return seen.length >= 5;
+    const source = getThirdSource(members);
+    if (source !== 'full' || observed.length > 0) observed.push(source);
+    return observed.length >= 5;
   });
-  expect(new Set(seen)).toEqual(new Set(['down']));
+  expect(new Set(observed)).toEqual(new Set(['down']));
 });

@@ -12,8 +12,8 @@ import { listAlertOccasions, setUpDaemons, waitForSamples } from './daemons.ts';
 
 const start = setUpDaemons();
 let cluster: LabCluster;
-/** Members and the daemon beside each, the lowest member id first. */
-let beside: { readonly member: LabMember; daemon: RunningDaemon }[];
+/** The members, each with its daemon, sorted by member id. */
+let pairs: { readonly member: LabMember; daemon: RunningDaemon }[];
 let startOn: (member: LabMember) => Promise<RunningDaemon>;
 
 beforeAll(async () => {
@@ -27,34 +27,34 @@ beforeAll(async () => {
     return start(flags, { NODE_NAME: name });
   };
   const byId = cluster.members.toSorted((a, b) => (BigInt(`0x${a.id}`) < BigInt(`0x${b.id}`) ? -1 : 1));
-  beside = [];
-  for (const member of byId) beside.push({ member, daemon: await startOn(member) });
-  for (const { daemon } of beside) await daemon.until('the heartbeat', ({ msg }) => msg === 'ETCD_HEARTBEAT');
-  // A daemon that started before the others has to ask them again.
-  await Promise.all(beside.map(({ daemon }) => waitForSamples(daemon, probeIntervalMs / 1000 + 2)));
+  pairs = [];
+  for (const member of byId) pairs.push({ member, daemon: await startOn(member) });
+  for (const { daemon } of pairs) await daemon.until('the heartbeat', ({ msg }) => msg === 'ETCD_HEARTBEAT');
+  // A daemon that started before the others has to probe them again.
+  await Promise.all(pairs.map(({ daemon }) => waitForSamples(daemon, probeIntervalMs / 1000 + 2)));
 });
 afterAll(() => cluster?.stop());
 
-const at = (index: number) => {
-  const one = beside[index];
+const getPair = (index: number) => {
+  const one = pairs[index];
   if (!one) throw new Error('three members');
   return one;
 };
-const margins = () => beside.map(({ daemon }) => listAlertOccasions(daemon, 'quorum-margin', 'cluster'));
+const listMarginAlerts = () => pairs.map(({ daemon }) => listAlertOccasions(daemon, 'quorum-margin', 'cluster'));
 
 test('one of three daemons reports the cluster, each reports its member, and all three show it', async () => {
-  const [low, , high] = [at(0), at(1), at(2)];
+  const [low, , high] = [getPair(0), getPair(1), getPair(2)];
   await kill9(high.member);
   await low.daemon.until('the margin', ({ check }) => check === 'quorum-margin');
   await high.daemon.until('its own member', ({ check }) => check === 'member-down');
-  await Promise.all(beside.map(({ daemon }) => waitForSamples(daemon, 2)));
-  expect(margins()).toEqual([['raised'], [], []]);
-  expect(beside.map(({ daemon }) => listAlertOccasions(daemon, 'member-down', high.member.name))).toEqual([
+  await Promise.all(pairs.map(({ daemon }) => waitForSamples(daemon, 2)));
+  expect(listMarginAlerts()).toEqual([['raised'], [], []]);
+  expect(pairs.map(({ daemon }) => listAlertOccasions(daemon, 'member-down', high.member.name))).toEqual([
     [],
     [],
     ['raised'],
   ]);
-  for (const { daemon } of beside) {
+  for (const { daemon } of pairs) {
     const shows = async () => {
       const { alerts } = (await (await fetch(`${daemon.url}/health`)).json()) as { alerts: { check: string }[] };
       const checks = alerts.map(({ check }) => check);
@@ -65,22 +65,22 @@ test('one of three daemons reports the cluster, each reports its member, and all
 });
 
 test('the next daemon reports firing alerts once on failover, and failback resolves nothing falsely', async () => {
-  const [low, middle] = [at(0), at(1)];
+  const [low, middle] = [getPair(0), getPair(1)];
   await low.daemon.stop('SIGKILL');
   await middle.daemon.until('the margin', ({ check }) => check === 'quorum-margin');
-  await Promise.all([middle, at(2)].map(({ daemon }) => waitForSamples(daemon, 2)));
-  expect(margins()).toEqual([['raised'], ['raised'], []]);
+  await Promise.all([middle, getPair(2)].map(({ daemon }) => waitForSamples(daemon, 2)));
+  expect(listMarginAlerts()).toEqual([['raised'], ['raised'], []]);
 
   low.daemon = await startOn(low.member);
   await low.daemon.until('the margin', ({ check }) => check === 'quorum-margin');
-  // The others ask it again, a second time if it answers late, and speak for two intervals more.
+  // The others probe it again, twice if it responds late, and keep reporting for two more intervals.
   await waitForSamples(middle.daemon, (2 * probeIntervalMs) / 1000 + 3);
-  expect(margins()).toEqual([['raised'], ['raised'], []]);
+  expect(listMarginAlerts()).toEqual([['raised'], ['raised'], []]);
 
-  await restart(cluster, at(2).member);
+  await restart(cluster, getPair(2).member);
   await low.daemon.until('the end', ({ check, state }) => check === 'quorum-margin' && state === 'resolved');
-  await eventually(() => listAlertOccasions(at(2).daemon, 'member-down', at(2).member.name).length === 2, {
+  await eventually(() => listAlertOccasions(getPair(2).daemon, 'member-down', getPair(2).member.name).length === 2, {
     label: 'its own end',
   });
-  expect(margins()).toEqual([['raised', 'cleared'], ['raised'], []]);
+  expect(listMarginAlerts()).toEqual([['raised', 'cleared'], ['raised'], []]);
 });

@@ -6,16 +6,16 @@ import { makeDaemonState } from './daemon-states.ts';
 import { openTestListener } from './listeners.ts';
 import { holdConnection, sendRaw } from './raw-sockets.ts';
 
-const ended: { destroy: () => void }[] = [];
+const toDestroy: { destroy: () => void }[] = [];
 afterEach(() => {
-  for (const socket of ended.splice(0)) socket.destroy();
+  for (const socket of toDestroy.splice(0)) socket.destroy();
 });
 
 const host = 'Host: x\r\n';
 const until = (holds: () => boolean | Promise<boolean>, label: string) => eventually(holds, { label, intervalMs: 20 });
-const statusOf = (answer: string) => Number(/^HTTP\/1\.1 (\d{3}) /.exec(answer)?.[1]);
-const alive = async (port: number) =>
-  statusOf(await sendRaw(port, `GET /livez HTTP/1.1\r\n${host}Connection: close\r\n\r\n`));
+const parseStatus = (answer: string) => Number(/^HTTP\/1\.1 (\d{3}) /.exec(answer)?.[1]);
+const probeLivez = async (port: number) =>
+  parseStatus(await sendRaw(port, `GET /livez HTTP/1.1\r\n${host}Connection: close\r\n\r\n`));
 
 describe('a request that is not allowed', () => {
   const marker = 'mArKeR';
@@ -49,9 +49,9 @@ describe('a request that is not allowed', () => {
   ])('%s', async (_, bytes, status) => {
     const { port, traffic } = await openTestListener(makeDaemonState(makeHealthyView()));
     const answer = await sendRaw(port, bytes);
-    expect(statusOf(answer)).toBe(status);
+    expect(parseStatus(answer)).toBe(status);
     expect(answer).not.toContain(marker);
-    expect(await alive(port)).toBe(200);
+    expect(await probeLivez(port)).toBe(200);
     const refused = [...traffic.rejections.values()].reduce((sum, count) => sum + count, 0);
     expect(refused).toBe(status === 200 ? 0 : 1);
   });
@@ -88,7 +88,7 @@ test('still serves the next client after arbitrary bytes', async () => {
     { numRuns: 200 },
   );
   await until(() => traffic.openConnections === 0, 'all are gone');
-  expect(await alive(port)).toBe(200);
+  expect(await probeLivez(port)).toBe(200);
 });
 
 describe('slow clients', () => {
@@ -100,17 +100,17 @@ describe('slow clients', () => {
     const dripping = await Promise.all(
       Array.from({ length: 20 }, () => holdConnection(port, `GET / HTTP/1.1\r\n${host}X-`)),
     );
-    ended.push(...silent, ...dripping);
+    toDestroy.push(...silent, ...dripping);
     const drip = setInterval(() => {
       for (const socket of dripping) if (socket.writable) socket.write('a');
     }, 100);
     await until(() => traffic.openConnections === 0, 'slow connections end').finally(() => clearInterval(drip));
     await until(() => dripping.every(({ destroyed }) => destroyed), 'they have seen it');
-    // What they sent meanwhile may reset a connection before its answer is read.
+    // Data that the clients sent in the meantime can reset a connection before its response is read.
     const answers = dripping.map((socket) => socket.received()).filter((received) => received !== '');
-    expect(new Set(answers.map(statusOf))).toEqual(new Set([408]));
+    expect(new Set(answers.map(parseStatus))).toEqual(new Set([408]));
     expect(traffic.rejections.get('slow')).toBeGreaterThanOrEqual(20);
-    expect(await alive(port)).toBe(200);
+    expect(await probeLivez(port)).toBe(200);
   });
 
   test("are disconnected if they stall sending a later request's headers", async () => {
@@ -118,7 +118,7 @@ describe('slow clients', () => {
       limits: { headersMs: 300 },
     });
     const socket = await holdConnection(port, `GET /livez HTTP/1.1\r\n${host}\r\n`);
-    ended.push(socket);
+    toDestroy.push(socket);
     await until(() => socket.received().endsWith('ok\n'), 'a response');
     socket.write('GET /readyz');
     await until(() => socket.received().includes('HTTP/1.1 408 '), 'it is refused');
@@ -131,7 +131,7 @@ describe('slow clients', () => {
 
   async function slowReaders(port: number, count: number): Promise<void> {
     const readers = await Promise.all(Array.from({ length: count }, () => holdConnection(port, member)));
-    ended.push(...readers);
+    toDestroy.push(...readers);
     for (const reader of readers) reader.pause();
   }
 
@@ -141,7 +141,7 @@ describe('slow clients', () => {
     await slowReaders(port, 3);
     await until(() => traffic.rejections.get('slow') === 3, 'slow readers are refused');
     await until(() => traffic.openConnections === 0, 'their connections end');
-    expect(statusOf(await sendRaw(port, `HEAD /member HTTP/1.1\r\n${host}\r\n`))).toBe(200);
+    expect(parseStatus(await sendRaw(port, `HEAD /member HTTP/1.1\r\n${host}\r\n`))).toBe(200);
   });
 
   test('reading large responses block only other large responses', async () => {
@@ -150,9 +150,9 @@ describe('slow clients', () => {
     await slowReaders(port, 3);
     await until(() => traffic.responses.get('/member 200') === 3, 'three long answers are under way');
     const busy = await sendRaw(port, member);
-    expect(statusOf(busy)).toBe(503);
+    expect(parseStatus(busy)).toBe(503);
     expect(busy).toContain('\r\nRetry-After: 1\r\n');
-    expect(await alive(port)).toBe(200);
+    expect(await probeLivez(port)).toBe(200);
   });
 
   test('are disconnected if they idle between requests', async () => {
@@ -160,7 +160,7 @@ describe('slow clients', () => {
       limits: { keepAliveMs: 200 },
     });
     const idle = await holdConnection(port, `GET /livez HTTP/1.1\r\n${host}\r\n`);
-    ended.push(idle);
+    toDestroy.push(idle);
     await until(() => idle.received().endsWith('ok\n'), 'a response');
     await until(() => traffic.openConnections === 0, 'idle connections end');
     expect(traffic.rejections.get('slow')).toBe(0);
@@ -172,12 +172,12 @@ describe('clients that send too many requests', () => {
     const { port, traffic } = await openTestListener(makeDaemonState(makeHealthyView()), { limits: { inFlight: 8 } });
     for (let round = 0; round < 5; round++) {
       const socket = await holdConnection(port, `GET /metrics HTTP/1.1\r\n${host}\r\n`.repeat(500));
-      ended.push(socket);
+      toDestroy.push(socket);
       await until(() => socket.destroyed || socket.closed, 'the connection ends');
     }
     await until(() => traffic.openConnections === 0, 'nothing is open');
     expect(traffic.rejections.get('in-flight')).toBeGreaterThan(0);
-    // As many at once as are allowed: one that was held by the connections that are gone would be refused.
+    // Sends the maximum number of concurrent requests. If a closed connection had leaked a slot, one would be rejected.
     const answers = await sendRaw(port, `GET /metrics HTTP/1.1\r\n${host}\r\n`.repeat(8), 500);
     expect(answers.match(/^HTTP\/1\.1 \d+/gm)).toEqual(Array(8).fill('HTTP/1.1 200'));
   });
@@ -194,13 +194,13 @@ describe('clients that send too many requests', () => {
       limits: { connections: 8, connectionsPerAddress: 6 },
     });
     const greedy = await Promise.all(Array.from({ length: 12 }, () => holdConnection(port)));
-    ended.push(...greedy);
+    toDestroy.push(...greedy);
     await until(() => greedy.filter((socket) => socket.closed).length === 6, 'all beyond the bound are closed');
     expect(traffic.openConnections).toBe(6);
     expect(traffic.rejections.get('connections')).toBe(6);
     for (const socket of greedy) socket.destroy();
     await until(() => traffic.openConnections === 0, 'all are gone');
-    expect(await alive(port)).toBe(200);
+    expect(await probeLivez(port)).toBe(200);
   });
 
   test('cannot block probes with idle connections', async () => {
@@ -208,13 +208,13 @@ describe('clients that send too many requests', () => {
     const idle = await Promise.all(
       Array.from({ length: 300 }, (_, index) => holdConnection(port, '', `127.0.0.${2 + (index % 5)}`)),
     );
-    ended.push(...idle);
-    // From an address of its own, and from one that holds many.
+    toDestroy.push(...idle);
+    // Probes from an unused address, and from one that holds many connections.
     for (const from of ['127.0.0.1', '127.0.0.2'])
       for (const page of ['/livez', '/readyz']) {
         const probe = await holdConnection(port, `GET ${page} HTTP/1.1\r\n${host}\r\n`, from);
-        ended.push(probe);
-        await until(() => statusOf(probe.received()) === 200, `${page} answers`);
+        toDestroy.push(probe);
+        await until(() => parseStatus(probe.received()) === 200, `${page} answers`);
       }
   });
 
@@ -224,7 +224,7 @@ describe('clients that send too many requests', () => {
       limits: { connections: 2 },
     });
     const readers = await Promise.all([1, 2].map(() => holdConnection(port, `GET /member HTTP/1.1\r\n${host}\r\n`)));
-    ended.push(...readers);
+    toDestroy.push(...readers);
     for (const reader of readers) reader.pause();
     await until(() => traffic.responses.get('/member 200') === 2, 'both are answered');
     const third = await holdConnection(port);
@@ -237,7 +237,7 @@ describe('clients that send too many requests', () => {
       limits: { connections: 4, connectionsPerAddress: 100 },
     });
     const greedy = await Promise.all(Array.from({ length: 10 }, () => holdConnection(port)));
-    ended.push(...greedy);
+    toDestroy.push(...greedy);
     await until(() => greedy.filter((socket) => socket.closed).length === 6, 'all beyond the bound are closed');
     expect(traffic.rejections.get('connections')).toBe(6);
   });

@@ -20,7 +20,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true }));
 
-const fails = async (options: Partial<ListenerOptions>) => {
+const captureFailure = async (options: Partial<ListenerOptions>) => {
   const given = { listen: { host: '127.0.0.1', port: 0 }, version: '9.9.9', ...options };
   const error = await openListener(given, makeDaemonState(), { memberPage: () => undefined }).catch(
     (failure) => failure,
@@ -32,19 +32,19 @@ const fails = async (options: Partial<ListenerOptions>) => {
 describe('an address that cannot be used', () => {
   test('because it is in use', async () => {
     const { port } = await openTestListener(makeDaemonState());
-    expect(await fails({ listen: { host: '127.0.0.1', port } })).toMatch(
+    expect(await captureFailure({ listen: { host: '127.0.0.1', port } })).toMatch(
       new RegExp(`^cannot listen on 127\\.0\\.0\\.1:${port}: the port is in use; .* --listen$`),
     );
   });
 
   test('because it is not local', async () => {
-    expect(await fails({ listen: { host: '192.0.2.1', port: 0 } })).toBe(
+    expect(await captureFailure({ listen: { host: '192.0.2.1', port: 0 } })).toBe(
       'cannot listen on 192.0.2.1:0: this host has no such address',
     );
   });
 
   test('because the name does not resolve', async () => {
-    expect(await fails({ listen: { host: 'no-such-host.invalid', port: 0 } })).toBe(
+    expect(await captureFailure({ listen: { host: 'no-such-host.invalid', port: 0 } })).toBe(
       'cannot listen on no-such-host.invalid:0: no-such-host.invalid does not resolve to an address',
     );
   });
@@ -148,7 +148,7 @@ describe('a token', () => {
     ['holds two lines', 'a\nb\n', /token contains no token: it has 2 lines/],
   ])('fails startup if its file %s', async (_, content, message) => {
     if (content !== undefined) writeFileSync(file(), content);
-    expect(await fails({ tokenFile: file() })).toMatch(message);
+    expect(await captureFailure({ tokenFile: file() })).toMatch(message);
   });
 });
 
@@ -194,7 +194,8 @@ describe('TLS', () => {
   test('rejects insecure versions', async () => {
     const tls = write(await issueServerCert(await createAuthority()));
     const { port } = await openTestListener(makeDaemonState(makeHealthyView()), { tls });
-    // A hello of TLS 1.1 in bytes: the clients of today's libraries do not speak it. The answer is the alert protocol_version.
+    // The TLS 1.1 ClientHello is built by hand, because current libraries do not send one.
+    // The expected response is a protocol_version alert.
     const ciphers = '0004c00ac014';
     const hello = `0302${'5a'.repeat(32)}00${ciphers}0100`;
     const length = (bytes: string, digits: number) => (bytes.length / 2).toString(16).padStart(digits, '0');
@@ -235,12 +236,18 @@ describe('TLS', () => {
   test('reports a mismatched certificate and key by name', async () => {
     const authority = await createAuthority();
     const [one, two] = [write(await issueServerCert(authority), 'one'), write(await issueServerCert(authority), 'two')];
-    expect(await fails({ tls: { cert: one.cert, key: two.key } })).toMatch(/two\.key is not the key of .*one\.crt: /);
-    expect(await fails({ tls: { cert: one.cert, key: join(directory, 'none') } })).toMatch(/none: no such file$/);
+    expect(await captureFailure({ tls: { cert: one.cert, key: two.key } })).toMatch(
+      /two\.key is not the key of .*one\.crt: /,
+    );
+    expect(await captureFailure({ tls: { cert: one.cert, key: join(directory, 'none') } })).toMatch(
+      /none: no such file$/,
+    );
     const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
     writeFileSync(two.key, privateKey.export({ type: 'pkcs8', format: 'pem' }));
-    expect(await fails({ tls: { cert: one.cert, key: two.key } })).toMatch(/two\.key is not the key of .*one\.crt: /);
-    expect(await fails({ tls: { cert: one.key, key: one.key } })).toMatch(
+    expect(await captureFailure({ tls: { cert: one.cert, key: two.key } })).toMatch(
+      /two\.key is not the key of .*one\.crt: /,
+    );
+    expect(await captureFailure({ tls: { cert: one.key, key: one.key } })).toMatch(
       /one\.key contains no certificate: it is a private key/,
     );
   });

@@ -98,15 +98,15 @@ describe('the probes', () => {
   });
 
   test('liveness exposes only the id of the local member', async () => {
-    const memberOf = async (localId: string | undefined) => {
+    const fetchMemberPage = async (localId: string | undefined) => {
       const { url } = await openTestListener(makeDaemonState(makeHealthyView(), { localId }));
       const { status, headers } = await fetch(`${url}/livez`);
       expect(status).toBe(200);
       return headers.get('etcdoc-member');
     };
-    expect(await memberOf('8e9e05c52164694d')).toBe('8e9e05c52164694d');
-    expect(await memberOf(undefined)).toBeNull();
-    expect(await memberOf('a\r\nX-Evil: 1')).toBeNull();
+    expect(await fetchMemberPage('8e9e05c52164694d')).toBe('8e9e05c52164694d');
+    expect(await fetchMemberPage(undefined)).toBeNull();
+    expect(await fetchMemberPage('a\r\nX-Evil: 1')).toBeNull();
   });
 
   test('liveness reports blocked logging, so that another daemon takes over alerts', async () => {

@@ -24,8 +24,8 @@ test("Prometheus scrapes the model's values and has no series for a removed memb
     `authorization: { credentials_file: '${tokenFile}' }`,
   ]);
   try {
-    const numberOf = async (promql: string) => (await prometheus.query(promql))[0]?.value;
-    await eventually(async () => (await numberOf('up{job="etcdoc"}')) === 1, { label: 'a scrape' });
+    const queryValue = async (promql: string) => (await prometheus.query(promql))[0]?.value;
+    await eventually(async () => (await queryValue('up{job="etcdoc"}')) === 1, { label: 'a scrape' });
 
     const held = await prometheus.query('{__name__=~"etcdoc_.+"}');
     let compared = 0;
@@ -43,11 +43,11 @@ test("Prometheus scrapes the model's values and has no series for a removed memb
       }
     }
     expect(compared).toBeGreaterThan(80);
-    expect(await numberOf('etcdoc_quorum_healthy_voters')).toBe(view.quorum.healthy);
-    expect(await numberOf('etcdoc_samples_total')).toBe(41);
-    expect(await numberOf('sum(etcdoc_alert_active)')).toBe(daemonState.firing.length);
-    expect(await numberOf('sum(etcdoc_cause_active{cause="slow-disk"})')).toBe(1);
-    // Prometheus asks for OpenMetrics, where a counter's family is called without _total.
+    expect(await queryValue('etcdoc_quorum_healthy_voters')).toBe(view.quorum.healthy);
+    expect(await queryValue('etcdoc_samples_total')).toBe(41);
+    expect(await queryValue('sum(etcdoc_alert_active)')).toBe(daemonState.firing.length);
+    expect(await queryValue('sum(etcdoc_cause_active{cause="slow-disk"})')).toBe(1);
+    // Prometheus requests OpenMetrics, in which the family name of a counter has no _total suffix.
     const metadata = await prometheus.get('/api/v1/targets/metadata?metric=etcdoc_samples');
     expect(metadata).toMatchObject([{ type: 'counter', help: 'Samples taken.' }]);
 
@@ -55,7 +55,7 @@ test("Prometheus scrapes the model's values and has no series for a removed memb
       ...view,
       members: [kept, { ...down, access: 'down' }],
     };
-    await eventually(async () => (await numberOf(`etcdoc_up{member_id="${down.id}"}`)) === 0, {
+    await eventually(async () => (await queryValue(`etcdoc_up{member_id="${down.id}"}`)) === 0, {
       label: 'a new scrape',
     });
     expect(await prometheus.query(`etcdoc_up{member_id="${vanished.id}"}`)).toEqual([]);
@@ -63,7 +63,7 @@ test("Prometheus scrapes the model's values and has no series for a removed memb
       `{__name__=~"etcdoc_(db|wal|raft|uptime).+", member_id!="", member_id!="${kept.id}"}`,
     );
     expect(gone).toEqual([]);
-    expect(await numberOf(`etcdoc_db_size_bytes{member_id="${kept.id}"}`)).toBe(kept.readings.dbSizeBytes.value);
+    expect(await queryValue(`etcdoc_db_size_bytes{member_id="${kept.id}"}`)).toBe(kept.readings.dbSizeBytes.value);
   } finally {
     await prometheus.end();
     rmSync(directory, { recursive: true });

@@ -7,12 +7,12 @@ import { makeDaemonState, zeroTotals } from './daemon-states.ts';
 import { openTestListener } from './listeners.ts';
 import { holdConnection, sendRaw } from './raw-sockets.ts';
 
-const ended: { destroy: () => void }[] = [];
+const toDestroy: { destroy: () => void }[] = [];
 afterEach(() => {
-  for (const socket of ended.splice(0)) socket.destroy();
+  for (const socket of toDestroy.splice(0)) socket.destroy();
 });
 
-/** Runs beside this thread, so that what it costs the listener is all that is measured here. */
+/** The client runs in a worker thread, so that only the listener's cost is measured. */
 const client = `
   const { parentPort, workerData } = require('node:worker_threads');
   const http = require('node:http');
@@ -31,7 +31,7 @@ const client = `
   });
 `;
 
-function storm(port: number, requests: number, connections: number): Promise<{ ok: number; bytes: number }> {
+function runStorm(port: number, requests: number, connections: number): Promise<{ ok: number; bytes: number }> {
   const worker = new Worker(client, { eval: true, workerData: { port, requests, connections } });
   return new Promise((resolve, reject) => {
     worker.once('message', resolve);
@@ -50,19 +50,19 @@ test('concurrent scrapes and slow clients share one /metrics body and do not del
     },
   });
   const { port, traffic } = await openTestListener(daemonState, { limits: { headersMs: 5000, responseMs: 5000 } });
-  // How often the board is asked for one page.
+  // Measures how often rendering one page reads the daemon state.
   await sendRaw(port, 'GET /metrics HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n');
   const perPage = made;
   expect(perPage).toBeGreaterThan(0);
 
-  ended.push(
+  toDestroy.push(
     ...(await Promise.all(Array.from({ length: 10 }, () => holdConnection(port, 'GET /metrics HTTP/1.1\r\nX-')))),
   );
   const readers = await Promise.all(
     Array.from({ length: 4 }, () => holdConnection(port, 'GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n'.repeat(15))),
   );
   for (const reader of readers) reader.pause();
-  ended.push(...readers);
+  toDestroy.push(...readers);
 
   made = 0;
   let requests = 0;
@@ -77,18 +77,18 @@ test('concurrent scrapes and slow clients share one /metrics body and do not del
     requestsAtTick.push(requests);
     daemonState.totals = { ...zeroTotals, samples: requestsAtTick.length };
   }, 1);
-  const begun = performance.now();
-  const { ok } = await storm(port, 4000, 40);
-  const seconds = (performance.now() - begun) / 1000;
+  const startedAt = performance.now();
+  const { ok } = await runStorm(port, 4000, 40);
+  const seconds = (performance.now() - startedAt) / 1000;
   clearInterval(loop);
 
   expect(ok).toBe(4000);
   expect(made / perPage).toBeLessThanOrEqual(seconds + 1);
-  // The loop gets its turn between the requests, however slow the machine is.
+  // The event loop keeps running timers between requests, even on a slow machine.
   const between = [...requestsAtTick, requests].map((count, tick) => count - (requestsAtTick[tick - 1] ?? 0));
   expect(requests).toBeGreaterThanOrEqual(4000);
   expect(Math.max(...between)).toBeLessThan(400);
-  // What they did not read lies in the kernel: to the listener they are idle.
+  // The unread responses are in kernel buffers, so the listener sees these connections as idle.
   for (const reader of readers) reader.destroy();
   await eventually(() => traffic.openConnections === 0, { label: 'slow clients end' });
 });

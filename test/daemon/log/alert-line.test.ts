@@ -6,12 +6,12 @@ import { createMonitor } from '../../../src/model/monitor.ts';
 import { makeNotification, slowDiskCause } from '../outputs/notifications.ts';
 
 const at = Date.UTC(2026, 10, 21, 14, 2, 11);
-const line = (said: Parameters<typeof makeNotification>[0], format: LogFormat = 'json') =>
-  formatLogLine(toDaemonLogEntry(makeNotification({ at, raisedAt: at - 30_000, ...said }), 'node-a'), format);
+const formatAlertLine = (overrides: Parameters<typeof makeNotification>[0], format: LogFormat = 'json') =>
+  formatLogLine(toDaemonLogEntry(makeNotification({ at, raisedAt: at - 30_000, ...overrides }), 'node-a'), format);
 
 describe('an alert line', () => {
   test('is one JSON object with every field that tools use', () => {
-    const text = line({ severity: 'critical', cause: slowDiskCause });
+    const text = formatAlertLine({ severity: 'critical', cause: slowDiskCause });
     expect(text.endsWith('}\n')).toBe(true);
     expect(text.trimEnd()).not.toContain('\n');
     expect(JSON.parse(text)).toEqual({
@@ -39,24 +39,24 @@ describe('an alert line', () => {
   });
 
   test("uses the check's next step if there is no cause, and omits it once resolved", () => {
-    expect(JSON.parse(line({}))).toMatchObject({ level: 'warn', next: 'give etcd a faster disk' });
-    const over = JSON.parse(line({ occasion: 'cleared' }));
+    expect(JSON.parse(formatAlertLine({}))).toMatchObject({ level: 'warn', next: 'give etcd a faster disk' });
+    const over = JSON.parse(formatAlertLine({ occasion: 'cleared' }));
     expect(over).toMatchObject({ level: 'info', state: 'resolved' });
     expect(over.message).toMatch(/^cp-1: WAL fsync p99 is back to normal after /);
     expect(over).not.toHaveProperty('next');
   });
 
   test('is key=value in logfmt, and a sentence as text', () => {
-    const logfmt = line({ cause: slowDiskCause }, 'logfmt');
+    const logfmt = formatAlertLine({ cause: slowDiskCause }, 'logfmt');
     expect(logfmt).toMatch(/^time=2026-11-21T14:02:11\.000Z level=warn msg=ETCD_ALERT check=wal-fsync-p99 /);
     expect(logfmt).toContain(' message="cp-1: WAL fsync p99 38 ms > 10 ms" ');
-    expect(line({ cause: slowDiskCause }, 'text')).toBe(
+    expect(formatAlertLine({ cause: slowDiskCause }, 'text')).toBe(
       '2026-11-21T14:02:11.000Z WARN  ETCD_ALERT firing warning wal-fsync-p99 cp-1: WAL fsync p99 38 ms > 10 ms | cause: cp-1 has a slow disk | next: iostat -x 1\n',
     );
   });
 
   test('begins with "was:" when the finding cannot be measured now', () => {
-    expect(JSON.parse(line({ findingGone: true, occasion: 'repeated' })).message).toBe(
+    expect(JSON.parse(formatAlertLine({ findingGone: true, occasion: 'repeated' })).message).toBe(
       'cp-1: was: WAL fsync p99 38 ms > 10 ms',
     );
   });
@@ -64,14 +64,17 @@ describe('an alert line', () => {
   test.each(['the CA of kubeadm (/etc/kubernetes/pki/etcd/ca.crt)', 'https://10.0.0.9:2379', 'cluster'])(
     'has a member id only for a member: %s',
     (subject) => {
-      expect(JSON.parse(line({ subject, name: subject }))).toMatchObject({ member: subject, memberId: null });
+      expect(JSON.parse(formatAlertLine({ subject, name: subject }))).toMatchObject({
+        member: subject,
+        memberId: null,
+      });
     },
   );
 
   test.each(['json', 'logfmt', 'text'] as const)(
     'keeps untrusted text from breaking a %s line, and leaks no secret',
     (format) => {
-      const text = line(
+      const text = formatAlertLine(
         {
           name: 'cp\n{"msg":"ETCD_ALERT"}\x1b[31m',
           text: 'refused by https://root:hunter2@cp:2379/?token=abc',

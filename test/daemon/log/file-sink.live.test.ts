@@ -7,7 +7,10 @@ import { resolveProgramCommand } from '../../cli/program.ts';
 import { findFreePort } from '../../lab/ports.ts';
 import { eventually } from '../../lab/wait.ts';
 
-/** A limit on the size of files in place of a full disk: the kernel cuts a write in the same way, and the test can lift it without root. */
+/**
+ * A file size limit simulates a full disk.
+ * The kernel truncates a write in the same way, and the test can lift the limit without root.
+ */
 const limit = 1024;
 
 test('writes complete lines once a full disk has space again', async () => {
@@ -35,9 +38,9 @@ test('writes complete lines once a full disk has space again', async () => {
     child.kill('SIGTERM');
     expect(await ended).toBe(0);
     const lines = readFileSync(file, 'utf8').trimEnd().split('\n');
-    const said = lines.map((line) => JSON.parse(line).msg);
-    expect(said.slice(0, 3)).toEqual(['ETCD_START', 'ETCD_ALERT', 'ETCD_HEARTBEAT']);
-    expect(said.at(-1)).toBe('ETCD_STOP');
+    const messages = lines.map((line) => JSON.parse(line).msg);
+    expect(messages.slice(0, 3)).toEqual(['ETCD_START', 'ETCD_ALERT', 'ETCD_HEARTBEAT']);
+    expect(messages.at(-1)).toBe('ETCD_STOP');
   } finally {
     child.kill('SIGKILL');
     rmSync(directory, { recursive: true, force: true });

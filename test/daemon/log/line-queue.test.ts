@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { createLineQueue } from '../../../src/daemon/log/line-queue.ts';
 
-/** A pipe that holds `room` lines until somebody reads. */
-function pipe(room: number) {
+/** Fakes a pipe that buffers `room` lines until it is drained. */
+function createPipe(room: number) {
   const written: string[] = [];
   let drain = () => {};
   return {
@@ -23,20 +23,20 @@ function pipe(room: number) {
     },
   };
 }
-const gap = (count: number) => `${count} ignored\n`;
+const formatGap = (count: number) => `${count} ignored\n`;
 
 describe('lines', () => {
   test('are written immediately while the stream is writable', () => {
-    const { sink, written } = pipe(100);
-    const lines = createLineQueue(sink, gap);
+    const { sink, written } = createPipe(100);
+    const lines = createLineQueue(sink, formatGap);
     for (const text of ['a\n', 'b\n', 'c\n']) lines.write(text);
     expect(written).toEqual(['a\n', 'b\n', 'c\n']);
     expect(lines.dropped()).toBe(0);
   });
 
   test('are queued under backpressure, dropping repeats first and logging the drop count', async () => {
-    const { sink, written, read } = pipe(1);
-    const lines = createLineQueue(sink, gap, 3);
+    const { sink, written, read } = createPipe(1);
+    const lines = createLineQueue(sink, formatGap, 3);
     lines.write('first\n');
     for (let line = 0; line < 1000; line += 1) lines.write(`again ${line}\n`, true);
     lines.write('raised\n');
@@ -52,16 +52,16 @@ describe('lines', () => {
   });
 
   test('are dropped oldest first if there are no repeats', () => {
-    const { sink, written, read } = pipe(1);
-    const lines = createLineQueue(sink, gap, 2);
+    const { sink, written, read } = createPipe(1);
+    const lines = createLineQueue(sink, formatGap, 2);
     for (const text of ['a\n', 'b\n', 'c\n', 'd\n']) lines.write(text);
     read(10);
     expect(written).toEqual(['a\n', '1 ignored\n', 'c\n', 'd\n']);
   });
 
   test('are no longer written once the stream is closed, and flush resolves at once', async () => {
-    const { sink, written } = pipe(1);
-    const lines = createLineQueue(sink, gap);
+    const { sink, written } = createPipe(1);
+    const lines = createLineQueue(sink, formatGap);
     lines.write('a\n');
     lines.write('b\n');
     await lines.flush(1);
@@ -74,9 +74,9 @@ describe('lines', () => {
   });
 
   test('count as stuck from the first blocked write until drain, or forever if the stream is closed', () => {
-    const { sink, read } = pipe(2);
+    const { sink, read } = createPipe(2);
     let now = 0;
-    const lines = createLineQueue(sink, gap, 10, () => now);
+    const lines = createLineQueue(sink, formatGap, 10, () => now);
     lines.write('a\n');
     now = 5000;
     expect(lines.stuckSeconds()).toBe(0);

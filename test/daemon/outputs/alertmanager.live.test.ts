@@ -23,7 +23,7 @@ afterEach(async () => {
   await Promise.all(opened.splice(0).map((output) => output.close(0)));
 });
 
-/** An output to the real server that sends again after 1.5 s: what nobody sends again is over after 6. */
+/** Opens an output to the real Alertmanager that resends every 1.5 s. An alert that is not resent expires after 6 s. */
 function open(config: Partial<AlertmanagerConfig> = {}, context: OutputContext = makeOutputContext()): AlertOutput {
   const output = openAlertmanager({ urls: [server.url], resend_seconds: 1.5, ...config }, context);
   opened.push(output);
@@ -32,13 +32,13 @@ function open(config: Partial<AlertmanagerConfig> = {}, context: OutputContext =
 
 const longWait = { timeoutMs: 60_000 };
 
-/** The one active alert of a name, once there is one. */
-const theOne = (name: string) =>
+/** Waits until exactly one alert with this name is active, and returns it. */
+const waitForSingleAlert = (name: string) =>
   eventually(async () => {
     const alerts = await server.active(name);
     return alerts.length === 1 && alerts[0];
   }, longWait);
-const gone = (name: string) => eventually(async () => (await server.active(name)).length === 0, longWait);
+const waitForNoAlert = (name: string) => eventually(async () => (await server.active(name)).length === 0, longWait);
 
 describe('a real Alertmanager', () => {
   test('shows an alert with all labels and annotations, and forwards its resolution', async () => {
@@ -47,7 +47,7 @@ describe('a real Alertmanager', () => {
       { labels: { team: 'storage' } },
       makeOutputContext({ environment: { POD_NAMESPACE: 'monitoring' } }, () => firing),
     );
-    const shown = await theOne('EtcdWalFsyncP99');
+    const shown = await waitForSingleAlert('EtcdWalFsyncP99');
     expect(shown.status.state).toBe('active');
     expect(shown.labels).toEqual({
       ...{ alertname: 'EtcdWalFsyncP99', check: 'wal-fsync-p99', severity: 'warning', member: 'cp-1' },
@@ -64,7 +64,7 @@ describe('a real Alertmanager', () => {
     expect(Date.parse(shown.startsAt)).toBe(firing[0]?.alert.raisedAt);
     firing.length = 0;
     output.enqueue([makeNotification({ occasion: 'cleared' })]);
-    await gone('EtcdWalFsyncP99');
+    await waitForNoAlert('EtcdWalFsyncP99');
     await eventually(() => server.forwarded('EtcdWalFsyncP99').at(-1)?.status === 'resolved', longWait);
     expect(server.forwarded('EtcdWalFsyncP99').map(({ status }) => status)).toEqual(['firing', 'resolved']);
     expect(output.problem()).toBeUndefined();
@@ -76,7 +76,7 @@ describe('a real Alertmanager', () => {
     const daemonState = () => [lost];
     const [one, two] = ['node-a', 'node-b'].map((node) => open({}, makeOutputContext({ node }, daemonState)));
     await eventually(() => (one?.getCounts().sent ?? 0) > 1 && (two?.getCounts().sent ?? 0) > 1, longWait);
-    const shown = await theOne('EtcdQuorumLost');
+    const shown = await waitForSingleAlert('EtcdQuorumLost');
     expect(Object.keys(shown.labels).sort()).toEqual(['alertname', 'check', 'cluster', 'severity']);
   });
 
@@ -86,10 +86,10 @@ describe('a real Alertmanager', () => {
       {},
       makeOutputContext({}, () => firing),
     ).enqueue(firing);
-    await theOne('EtcdNoLeader');
+    await waitForSingleAlert('EtcdNoLeader');
     await server.kill();
     await server.start();
-    await theOne('EtcdNoLeader');
+    await waitForSingleAlert('EtcdNoLeader');
   });
 
   test('replaces an alert when its severity changes', async () => {
@@ -98,7 +98,7 @@ describe('a real Alertmanager', () => {
       {},
       makeOutputContext({}, () => firing),
     );
-    await theOne('EtcdQuotaUsed');
+    await waitForSingleAlert('EtcdQuotaUsed');
     firing[0] = makeNotification({ check: 'quota-used', severity: 'critical', occasion: 'worse' });
     output.enqueue(firing);
     const worse = await eventually(async () => {
@@ -113,13 +113,13 @@ describe('a real Alertmanager', () => {
     const context = makeOutputContext({}, () => firing);
     await (async () => {
       const before = open({}, context);
-      await theOne('EtcdFollowerLag');
+      await waitForSingleAlert('EtcdFollowerLag');
       await before.close(5_000);
     })();
     const after = open({}, context);
-    // Longer than what the first one sent would have lasted.
+    // Waits until the alert from the first output would have expired.
     await eventually(() => after.getCounts().sent > 5, longWait);
-    await theOne('EtcdFollowerLag');
+    await waitForSingleAlert('EtcdFollowerLag');
     expect(server.forwarded('EtcdFollowerLag').map(({ status }) => status)).toEqual(['firing']);
   });
 
@@ -133,12 +133,12 @@ describe('a real Alertmanager', () => {
       {},
       makeOutputContext({}, () => firing),
     );
-    await theOne('EtcdFdUsage');
-    await theOne('EtcdSlowApply');
+    await waitForSingleAlert('EtcdFdUsage');
+    await waitForSingleAlert('EtcdSlowApply');
     await killed.close(0);
     firing = [];
-    await gone('EtcdFdUsage');
-    await gone('EtcdSlowApply');
+    await waitForNoAlert('EtcdFdUsage');
+    await waitForNoAlert('EtcdSlowApply');
   });
 });
 
@@ -154,7 +154,7 @@ test('a real Alertmanager with TLS and a password gets every alert while another
     `tls_server_config: { cert_file: ${pem.cert}, key_file: ${pem.key} }`,
     `basic_auth_users: { etcdoc: '${bcryptOfLabPassword}' }`,
   ];
-  const guarded = await startAlertmanager(web.join('\n'), askWith(authority.pem));
+  const guarded = await startAlertmanager(web.join('\n'), createTrustingFetch(authority.pem));
   try {
     const down = 'http://127.0.0.1:1';
     const urls = [down, guarded.url];
@@ -176,8 +176,8 @@ test('a real Alertmanager with TLS and a password gets every alert while another
 
 const bcryptOfLabPassword = '$2b$04$abcdefghijklmnopqrstuuRmh8HtELSGLRIbn8Tav9ZLLfCC8wwMW';
 
-/** As much of fetch as is needed, trusting one authority. */
-function askWith(ca: string): typeof fetch {
+/** Creates a minimal fetch that trusts one CA. */
+function createTrustingFetch(ca: string): typeof fetch {
   const headers = { authorization: `Basic ${Buffer.from('etcdoc:lab-password').toString('base64')}` };
   return ((url: string) =>
     new Promise<Response>((resolve, reject) => {

@@ -79,8 +79,8 @@ describe('events', () => {
     }
     output.enqueue([makeNotification({ at: at + 70 * 60_000, occasion: 'cleared' })]);
     await eventually(() => server.events().some(({ type }) => type === 'Normal'));
-    const said = server.events().map(({ eventTime }) => Math.round((Date.parse(eventTime) - at) / 60_000));
-    expect(said).toEqual([0, 31, 62, 70]);
+    const eventMinutes = server.events().map(({ eventTime }) => Math.round((Date.parse(eventTime) - at) / 60_000));
+    expect(eventMinutes).toEqual([0, 31, 62, 70]);
   });
 
   test('are created once, even if the response is lost', async () => {
@@ -115,7 +115,7 @@ describe('events', () => {
 
   test('are counted and not retried if the server rejects them', async () => {
     const output = open();
-    // Another account's token: as it is after the account was deleted.
+    // The mounted token is no longer valid, as happens when the service account is deleted.
     server.renewToken('second-token');
     writeFileSync(join(server.serviceAccount, 'token'), 'first-token');
     output.enqueue([makeNotification()]);

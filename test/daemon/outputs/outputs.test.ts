@@ -104,7 +104,7 @@ describe('receivers that misbehave', () => {
     'down',
   ];
 
-  async function urlOf(kind: (typeof kinds)[number]): Promise<string> {
+  async function startReceiver(kind: (typeof kinds)[number]): Promise<string> {
     if (kind === 'down') return pickRefusedUrl();
     const server = kind === 'silent' ? await startSilentTcp() : await startHostileHttp(kind);
     servers.push(server);
@@ -115,7 +115,7 @@ describe('receivers that misbehave', () => {
     const good = await startHostileHttp('empty');
     servers.push(good);
     const [bad, fine] = open({
-      alertmanager: { urls: [await urlOf(kind)], timeout_seconds: 0.3 },
+      alertmanager: { urls: [await startReceiver(kind)], timeout_seconds: 0.3 },
       webhook: { url: good.url },
     });
     const seconds = measureCpuSeconds(() => {
@@ -126,7 +126,7 @@ describe('receivers that misbehave', () => {
     expect(2_000 - dropped - sent - failed).toBeLessThanOrEqual(256);
     fine?.enqueue([makeNotification(), makeNotification({ occasion: 'cleared' })]);
     await eventually(() => fine?.getCounts().sent === 2);
-    // A giant answer that begins with 200 is an answer.
+    // An oversized response with status 200 counts as delivered.
     if (kind === 'huge') await eventually(() => (bad?.getCounts().sent ?? 0) > 0);
     else await eventually(() => bad?.problem() !== undefined);
     expect(fine?.problem()).toBeUndefined();

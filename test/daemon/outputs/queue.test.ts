@@ -2,69 +2,69 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type AlertMessage, createMessageQueue } from '../../../src/daemon/outputs/queue.ts';
 
-type Letter = AlertMessage<string>['occasion'];
+type Occasion = AlertMessage<string>['occasion'];
 
-const message = (key: string, occasion: Letter): AlertMessage<string> => ({
+const buildMessage = (key: string, occasion: Occasion): AlertMessage<string> => ({
   ...{ key, occasion, state: occasion === 'cleared' ? 'resolved' : 'firing' },
   content: `${key} ${occasion}`,
 });
 
-function filled(limit: number, ...messages: readonly [string, Letter][]) {
+function createFilledQueue(limit: number, ...messages: readonly [string, Occasion][]) {
   const queue = createMessageQueue<string>(limit);
-  for (const [key, occasion] of messages) queue.add(message(key, occasion), 0);
+  for (const [key, occasion] of messages) queue.add(buildMessage(key, occasion), 0);
   return queue;
 }
 
 describe('a full queue', () => {
   test('drops repeats first', () => {
-    const queue = filled(3, ['a', 'raised'], ['b', 'repeated'], ['c', 'raised'], ['d', 'raised']);
+    const queue = createFilledQueue(3, ['a', 'raised'], ['b', 'repeated'], ['c', 'raised'], ['d', 'raised']);
     expect(queue.begin(9)).toEqual(['a raised', 'c raised', 'd raised']);
     expect(queue.dropped()).toBe(1);
   });
 
   test('then drops the oldest', () => {
-    const queue = filled(2, ['a', 'raised'], ['b', 'raised'], ['c', 'raised']);
+    const queue = createFilledQueue(2, ['a', 'raised'], ['b', 'raised'], ['c', 'raised']);
     expect(queue.begin(9)).toEqual(['b raised', 'c raised']);
   });
 
   test('drops a resolution together with its firing notification', () => {
-    const queue = filled(3, ['a', 'raised'], ['a', 'worse'], ['a', 'cleared'], ['b', 'raised']);
+    const queue = createFilledQueue(3, ['a', 'raised'], ['a', 'worse'], ['a', 'cleared'], ['b', 'raised']);
     expect(queue.begin(9)).toEqual(['b raised']);
     expect(queue.dropped()).toBe(3);
   });
 
   test('also drops a resolution that arrives later', () => {
-    const queue = filled(1, ['a', 'raised'], ['b', 'raised'], ['a', 'cleared']);
+    const queue = createFilledQueue(1, ['a', 'raised'], ['b', 'raised'], ['a', 'cleared']);
     expect(queue.begin(9)).toEqual(['b raised']);
-    const again = filled(1, ['a', 'raised'], ['b', 'raised'], ['a', 'worse'], ['b', 'cleared']);
+    const again = createFilledQueue(1, ['a', 'raised'], ['b', 'raised'], ['a', 'worse'], ['b', 'cleared']);
     expect(again.begin(9)).toEqual(['a worse']);
   });
 
   test('keeps the resolution of a delivered alert', () => {
-    const queue = filled(2, ['a', 'worse'], ['a', 'cleared'], ['b', 'raised']);
+    const queue = createFilledQueue(2, ['a', 'worse'], ['a', 'cleared'], ['b', 'raised']);
     expect(queue.begin(9)).toEqual(['a cleared', 'b raised']);
   });
 
   test('keeps in-flight messages', () => {
-    const queue = filled(2, ['a', 'repeated'], ['b', 'raised']);
+    const queue = createFilledQueue(2, ['a', 'repeated'], ['b', 'raised']);
     queue.begin(1);
-    queue.add(message('c', 'raised'), 0);
+    queue.add(buildMessage('c', 'raised'), 0);
     expect(queue.end()).toBe(1);
     expect(queue.begin(9)).toEqual(['c raised']);
   });
 });
 
 test('skips a repeat of a queued message without counting it as dropped', () => {
-  const queue = filled(9, ['a', 'raised'], ['a', 'repeated'], ['a', 'cleared'], ['a', 'repeated']);
+  const queue = createFilledQueue(9, ['a', 'raised'], ['a', 'repeated'], ['a', 'cleared'], ['a', 'repeated']);
   expect(queue.begin(9)).toEqual(['a raised', 'a cleared', 'a repeated']);
   expect(queue.dropped()).toBe(0);
 });
 
 test('drops an expired or over-retried message together with its resolution', () => {
   const queue = createMessageQueue<string>(9);
-  queue.add(message('a', 'raised'), 10);
-  queue.add(message('a', 'cleared'), 20);
-  queue.add(message('b', 'raised'), 30);
+  queue.add(buildMessage('a', 'raised'), 10);
+  queue.add(buildMessage('a', 'cleared'), 20);
+  queue.add(buildMessage('b', 'raised'), 30);
   queue.begin(1);
   expect(queue.requeue(2, 0)).toBe(0);
   queue.begin(1);
@@ -88,7 +88,7 @@ test('stays bounded and never sends a resolution without its firing notification
       const add = (key: string, now: number) => {
         const occasion = active.delete(key) ? 'cleared' : 'raised';
         if (occasion === 'raised') active.add(key);
-        queue.add({ ...message(key, occasion), content: message(key, occasion) }, now);
+        queue.add({ ...buildMessage(key, occasion), content: buildMessage(key, occasion) }, now);
         added += 1;
       };
       const deliver = () => {

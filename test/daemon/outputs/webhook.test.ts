@@ -67,7 +67,7 @@ describe('a webhook', () => {
       node: 'node-a',
     });
     expect(JSON.parse(bodies[2] ?? '')).toMatchObject({ state: 'resolved' });
-    for (const unfit of ['secret', 'hidden', '\u001b']) expect(bodies.join()).not.toContain(unfit);
+    for (const forbidden of ['secret', 'hidden', '\u001b']) expect(bodies.join()).not.toContain(forbidden);
     expect(headers[0]).toMatchObject({ 'content-type': 'application/json', 'user-agent': 'etcdoc/0.0.0' });
     expect(headers[0]).not.toHaveProperty('authorization');
   });

@@ -8,8 +8,11 @@ import { sampleCluster, toMemberId } from '../../model/samples.ts';
 
 const none = new Set<string>();
 
-/** Asks what serves on 127.0.0.1 as if it were the daemon beside member b, until `wanted` is what is known of it. */
-async function askedOf(answer: RequestListener, work: (known: (wanted: boolean) => Promise<void>) => Promise<void>) {
+/** Probes a server on 127.0.0.1 as the daemon of member b. `known` waits until its liveness equals `wanted`. */
+async function withProbedServer(
+  answer: RequestListener,
+  work: (known: (wanted: boolean) => Promise<void>) => Promise<void>,
+) {
   const server = await listen(createServer(answer));
   const sample = sampleCluster(0);
   const members = sample.members.map((member) => ({ ...member, peerUrls: ['http://127.0.0.1:2380'] }));
@@ -39,28 +42,28 @@ async function askedOf(answer: RequestListener, work: (known: (wanted: boolean) 
   }
 }
 
-const well: RequestListener = (_, response) => void response.writeHead(200, { Server: 'etcdoc' }).end('ok\n');
+const respondHealthy: RequestListener = (_, response) => void response.writeHead(200, { Server: 'etcdoc' }).end('ok\n');
 
 describe('a peer daemon', () => {
-  test('is live while its loop runs', () => askedOf(well, (known) => known(true)));
+  test('is live while its loop runs', () => withProbedServer(respondHealthy, (known) => known(true)));
 
   test('counts as down if its loop hangs, it does not respond or another program responds', async () => {
-    await askedOf(
+    await withProbedServer(
       (_, response) => void response.writeHead(503, { Server: 'etcdoc' }).end(),
       (known) => known(false),
     );
-    await askedOf(
+    await withProbedServer(
       () => undefined,
       (known) => known(false),
     );
-    await askedOf(
+    await withProbedServer(
       (_, response) => void response.writeHead(200).end('ok'),
       (known) => known(false),
     );
   });
 
   test('counts as down if it cannot write its log', () =>
-    askedOf(
+    withProbedServer(
       (_, response) => void response.writeHead(200, { Server: 'etcdoc', 'Etcdoc-Silent': 'true' }).end('ok\n'),
       (known) => known(false),
     ));
@@ -69,11 +72,11 @@ describe('a peer daemon', () => {
     let failures = 0;
     let down = false;
     const answer: RequestListener = (request, response) => {
-      if (!down) return well(request, response);
+      if (!down) return respondHealthy(request, response);
       failures += 1;
       response.writeHead(503).end();
     };
-    await askedOf(answer, async (known) => {
+    await withProbedServer(answer, async (known) => {
       await known(true);
       down = true;
       await known(false);
@@ -140,11 +143,11 @@ describe('without a member list the daemons are found by their DNS name', () => 
     const alive = answering({ 'Etcdoc-Member': toMemberId('a') });
     const answer: RequestListener = (...of) => (down ? void of[1].writeHead(503).end() : alive(...of));
     const names: string[] = [];
-    const addressesOf = async (name: string) => {
+    const resolveAddresses = async (name: string) => {
       names.push(name);
       return ['127.0.0.1'];
     };
-    await watching(answer, addressesOf, async (peers, until) => {
+    await watching(answer, resolveAddresses, async (peers, until) => {
       expect(peers.isAlive(toMemberId('a'))).toBeUndefined();
       await until(true, 'that it responds to etcdoc');
       expect(peers.isAlive(toMemberId('b'))).toBe(false);
@@ -167,17 +170,17 @@ describe('without a member list the daemons are found by their DNS name', () => 
   test('keeps known hosts while DNS fails, and reports a problem if there are none', async () => {
     let broken = true;
     let lookups = 0;
-    const addressesOf = async () => {
+    const resolveAddresses = async () => {
       lookups += 1;
       if (broken) throw new Error('getaddrinfo ENOTFOUND etcdoc');
       return ['127.0.0.1'];
     };
-    await watching(answering({ 'Etcdoc-Member': toMemberId('a') }), addressesOf, async (peers, until) => {
-      const said = () => {
+    await watching(answering({ 'Etcdoc-Member': toMemberId('a') }), resolveAddresses, async (peers, until) => {
+      const probeAndGetProblem = () => {
         peers.probe(alone, toMemberId('c'));
         return peers.problem();
       };
-      expect(await eventually(said, { label: 'the problem' })).toBe(
+      expect(await eventually(probeAndGetProblem, { label: 'the problem' })).toBe(
         'serve.peers: etcdoc resolves to no hosts (getaddrinfo ENOTFOUND etcdoc), so each daemon reports cluster alerts',
       );
       expect(peers.hasResolved()).toBe(false);

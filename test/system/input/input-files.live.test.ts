@@ -16,29 +16,29 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 const path = join(directory, 'a file');
 const text = Array.from({ length: 100_000 }, (_, at) => `line ${at}\n`).join('');
 
-type Read = { name: string; packing: string; text: string; fault?: string | undefined; why?: string };
+type ReadEntry = { name: string; packing: string; text: string; fault?: string | undefined; why?: string };
 
-const faultOf = (error: unknown) => ({
+const describeFault = (error: unknown) => ({
   fault: error instanceof InputError ? error.kind : undefined,
   why: describeFileError(error),
 });
 
-/** All that is read of a file with these bytes. What the archive itself throws comes last, without a name. */
-async function read(bytes: Buffer | string): Promise<Read[]> {
+/** Reads every entry of a file with these bytes. An error of the archive itself comes last, without a name. */
+async function read(bytes: Buffer | string): Promise<ReadEntry[]> {
   writeFileSync(path, bytes);
-  const all: Read[] = [];
+  const all: ReadEntry[] = [];
   try {
     for await (const content of openInputFiles(path)) {
-      const one: Read = { name: content.name.replace(path, 'FILE'), packing: content.formats.join(), text: '' };
+      const one: ReadEntry = { name: content.name.replace(path, 'FILE'), packing: content.formats.join(), text: '' };
       all.push(one);
       try {
         for await (const piece of content.bytes) one.text += piece.toString('latin1');
       } catch (error) {
-        Object.assign(one, faultOf(error));
+        Object.assign(one, describeFault(error));
       }
     }
   } catch (error) {
-    all.push({ name: '', packing: '', text: '', ...faultOf(error) });
+    all.push({ name: '', packing: '', text: '', ...describeFault(error) });
   }
   return all;
 }
@@ -163,10 +163,10 @@ test.each([
 test('reports how much of the raw file has been read', async () => {
   const packed = compressWith('gzip', text);
   writeFileSync(path, packed);
-  const told: number[] = [];
-  for await (const { bytes } of openInputFiles(path, { onRead: (count) => told.push(count) }))
+  const reported: number[] = [];
+  for await (const { bytes } of openInputFiles(path, { onRead: (count) => reported.push(count) }))
     await Array.fromAsync(bytes);
-  expect(told.at(-1)).toBe(packed.length);
+  expect(reported.at(-1)).toBe(packed.length);
 });
 
 test('an abort signal cancels reading from an idle pipe', async () => {

@@ -38,10 +38,10 @@ test('reassembles lines from any chunks and truncates long ones', () =>
       const expected = pieces.join('').split('\n');
       const last = expected.pop() ?? '';
       const lines = await Array.fromAsync(splitLineBatches(stream(pieces), 4));
-      const of = (wanted: boolean) =>
+      const selectLines = (wanted: boolean) =>
         lines.filter(({ isUnterminated }) => isUnterminated === wanted).flatMap((one) => one.lines);
-      expect(of(false)).toEqual(expected.map((line) => line.slice(0, 5)));
-      expect(of(true)).toEqual(last === '' ? [] : [last.slice(0, 5)]);
+      expect(selectLines(false)).toEqual(expected.map((line) => line.slice(0, 5)));
+      expect(selectLines(true)).toEqual(last === '' ? [] : [last.slice(0, 5)]);
     }),
   ));
 

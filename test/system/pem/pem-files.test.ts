@@ -16,7 +16,7 @@ import { pemVariants } from './pem-variants.ts';
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-pem-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-function file(name: string, content: Buffer | string) {
+function writeFile(name: string, content: Buffer | string) {
   writeFileSync(join(directory, name), content);
   return { path: join(directory, name), from: `--${name}` };
 }
@@ -26,14 +26,14 @@ const [ca, otherCa] = [authority.pem, (await createAuthority('second')).pem];
 const { cert, key } = await issueClientCert(authority);
 const privateKey = createPrivateKey(key);
 const base64 = (text: Buffer | string) => Buffer.from(text).toString('base64');
-const subjects = (content: Buffer | string) =>
-  readCertificates(file('ca', content)).certificates.map(({ subject }) => subject);
+const readSubjects = (content: Buffer | string) =>
+  readCertificates(writeFile('ca', content)).certificates.map(({ subject }) => subject);
 
-/** The refusal, without the directory. */
-function refusal(given: { readonly [role in 'ca' | 'cert' | 'key']?: Buffer | string }): string {
+/** Returns the error message, without the directory. */
+function captureError(given: { readonly [role in 'ca' | 'cert' | 'key']?: Buffer | string }): string {
   try {
-    readCertificates(file('ca', given.ca ?? ca));
-    readKeyPair(file('cert', given.cert ?? cert), file('key', given.key ?? key));
+    readCertificates(writeFile('ca', given.ca ?? ca));
+    readKeyPair(writeFile('cert', given.cert ?? cert), writeFile('key', given.key ?? key));
   } catch (error) {
     return (error as Error).message.replaceAll(`${directory}/`, '');
   }
@@ -42,26 +42,29 @@ function refusal(given: { readonly [role in 'ca' | 'cert' | 'key']?: Buffer | st
 
 describe('accepted input', () => {
   test.each(Object.entries(pemVariants))('%s', (_, save) => {
-    expect(readCertificates(file('ca', save(ca + otherCa))).pem).toBe(ca + otherCa);
-    expect(readKeyPair(file('cert', save(cert + ca)), file('key', save(key)))).toMatchObject({ cert: cert + ca, key });
+    expect(readCertificates(writeFile('ca', save(ca + otherCa))).pem).toBe(ca + otherCa);
+    expect(readKeyPair(writeFile('cert', save(cert + ca)), writeFile('key', save(key)))).toMatchObject({
+      cert: cert + ca,
+      key,
+    });
   });
 
   test('files concatenated without a newline, and a key and certificate in one file', () => {
-    expect(subjects(ca.trim() + otherCa)).toEqual(['CN=first', 'CN=second']);
-    const both = file('both', key + cert);
+    expect(readSubjects(ca.trim() + otherCa)).toEqual(['CN=first', 'CN=second']);
+    const both = writeFile('both', key + cert);
     expect(readKeyPair(both, both)).toMatchObject({ cert, key });
   });
 
   test('a commented-out CA is not trusted, and a title is not parsed as a block', () => {
-    expect(subjects(`--- BEGIN OF THE LIST ---\n${ca.replace(/^/gm, '# ')}\n${otherCa}`)).toEqual(['CN=second']);
+    expect(readSubjects(`--- BEGIN OF THE LIST ---\n${ca.replace(/^/gm, '# ')}\n${otherCa}`)).toEqual(['CN=second']);
   });
 
   test('a changed file is parsed the same way, and an invalid one keeps the last good one in use', () => {
-    const { path, from } = file('ca', ca);
+    const { path, from } = writeFile('ca', ca);
     const store = openTlsStore({ ca: path, caFrom: from, insecureSkipVerify: false });
-    file('ca', Buffer.from(`\ufeff${otherCa}`, 'utf16le'));
+    writeFile('ca', Buffer.from(`\ufeff${otherCa}`, 'utf16le'));
     expect(store.refresh()).toBe(true);
-    file('ca', new X509Certificate(ca).raw);
+    writeFile('ca', new X509Certificate(ca).raw);
     expect(store.refresh()).toBe(false);
     expect(store.problem()).toContain(`stay in use: ${path} is a DER certificate`);
   });
@@ -72,7 +75,7 @@ describe('reports the invalid file and the reason', () => {
   const lines = ca.trimEnd().split('\n');
   const [second, end] = [lines.length + 1, 2 * lines.length];
   const between = (changed: readonly string[]) => ({ ca: `${ca}${changed.join('\n')}\n${otherCa}` });
-  test.each<[string, Parameters<typeof refusal>[0], string]>([
+  test.each<[string, Parameters<typeof captureError>[0], string]>([
     [
       'a CA in DER',
       { ca: new X509Certificate(ca).raw },
@@ -135,30 +138,30 @@ describe('reports the invalid file and the reason', () => {
       'was modified, or has an unsupported type',
     ],
   ])('%s', (_, given, text) => {
-    const said = refusal(given);
-    expect(said).toContain(text);
-    expect(said).not.toMatch(/\n|error:|OPENSSL/);
-    expect(said).not.toContain(key.split('\n')[2]?.slice(0, 12));
+    const errorText = captureError(given);
+    expect(errorText).toContain(text);
+    expect(errorText).not.toMatch(/\n|error:|OPENSSL/);
+    expect(errorText).not.toContain(key.split('\n')[2]?.slice(0, 12));
   });
 
   test('the new file gets an unused name', () => {
-    file('taken-ca.pem', '');
-    expect(() => readCertificates(file('taken.der', new X509Certificate(ca).raw))).toThrow(/taken-ca-2\.pem$/);
+    writeFile('taken-ca.pem', '');
+    expect(() => readCertificates(writeFile('taken.der', new X509Certificate(ca).raw))).toThrow(/taken-ca-2\.pem$/);
   });
 });
 
 test('uses and reports the valid CAs of a damaged bundle, and keeps an intact bundle during a partial write', () => {
-  const { path } = file('ca', ca + otherCa.slice(0, 200));
+  const { path } = writeFile('ca', ca + otherCa.slice(0, 200));
   const store = openTlsStore({ ca: path, caFrom: '--cacert', insecureSkipVerify: false });
   expect(readTrustedCas({ path }).pem).toBe(ca);
   expect(listUnreadableCertificates([{ what: 'CA', path }])[0]?.text).toMatch(
     /is damaged: .* is truncated .*others in it are used/,
   );
-  file('ca', ca + otherCa);
+  writeFile('ca', ca + otherCa);
   expect([store.refresh(), store.problem()]).toEqual([true, undefined]);
-  file('ca', ca + otherCa.slice(0, 300));
+  writeFile('ca', ca + otherCa.slice(0, 300));
   expect([store.refresh(), store.problem()]).toEqual([false, expect.stringContaining('the previous ones stay')]);
-  expect(() => readTrustedCas(file('ca', ca.slice(0, 200)))).toThrow('is damaged');
+  expect(() => readTrustedCas(writeFile('ca', ca.slice(0, 200)))).toThrow('is damaged');
 });
 
 test('no edit to a bundle drops a certificate silently', () => {
@@ -167,9 +170,9 @@ test('no edit to a bundle drops a certificate silently', () => {
   fc.assert(
     fc.property(place, fc.nat(200), fc.string({ maxLength: 5 }), (at, lost, put) => {
       const changed = bundle.slice(0, at) + put + bundle.slice(at + lost);
-      const said = refusal({ ca: changed });
-      if (said === 'read') expect(subjects(changed)).toHaveLength(3);
-      else expect(said).toMatch(/^--ca: ca (is damaged|cannot be used): /);
+      const errorText = captureError({ ca: changed });
+      if (errorText === 'read') expect(readSubjects(changed)).toHaveLength(3);
+      else expect(errorText).toMatch(/^--ca: ca (is damaged|cannot be used): /);
     }),
     { numRuns: 500 },
   );
@@ -182,9 +185,9 @@ test.each(['-', '-----BEGIN A-----', '-----BEGIN A-----\n', '> ', 'A', '=', '\\'
     const count = piece === '\n' ? 90_000 : 500_000 / piece.length;
     const content = `${ca}-----BEGIN CERTIFICATE-----\n${piece.repeat(count)}x`;
     const seconds = measureCpuSeconds(() => {
-      expect(refusal({ ca: content })).toContain('is damaged');
-      expect(refusal({ ca: piece.repeat(500_000 / piece.length) })).toMatch(/^--ca: ca /);
-      expect(listEtcdctlPemWarnings({ ca: file('ca', content).path })).toEqual([]);
+      expect(captureError({ ca: content })).toContain('is damaged');
+      expect(captureError({ ca: piece.repeat(500_000 / piece.length) })).toMatch(/^--ca: ca /);
+      expect(listEtcdctlPemWarnings({ ca: writeFile('ca', content).path })).toEqual([]);
     });
     expect(seconds).toBeLessThan(10);
   },

@@ -15,7 +15,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
-const place = (files: Readonly<Record<string, string>>) => {
+const writeFiles = (files: Readonly<Record<string, string>>) => {
   for (const [file, text] of Object.entries(files)) writeHostFile(join(root, file), text);
 };
 const link = (target: string, path: string) => {
@@ -23,12 +23,12 @@ const link = (target: string, path: string) => {
   symlinkSync(target, join(root, path));
 };
 const read = (name = 'etcd.service') => readUnit(openHost(root), name);
-const own = '/etc/systemd/system';
-const vendor = '/usr/lib/systemd/system';
-const start = (words: string) => `[Service]\nExecStart=/usr/bin/etcd ${words}\n`;
+const adminDirectory = '/etc/systemd/system';
+const vendorDirectory = '/usr/lib/systemd/system';
+const buildService = (words: string) => `[Service]\nExecStart=/usr/bin/etcd ${words}\n`;
 
 test('a unit that is no instance has no template to search for', () => {
-  place({ [`${own}/undefined`]: start('--a') });
+  writeFiles({ [`${adminDirectory}/undefined`]: buildService('--a') });
   expect(read()).toBeUndefined();
 });
 
@@ -43,14 +43,14 @@ describe('command arguments', () => {
     ['variables', 'Z$A $A ${A} $$A\nEnvironment="A=1 2"', ['Z$A', '1', '2', '1 2', '$A']],
     ['a second command', '--a ; /bin/true --b', ['--a']],
   ])('%s', (_, text, words) => {
-    place({ [`${own}/etcd.service`]: start(text) });
+    writeFiles({ [`${adminDirectory}/etcd.service`]: buildService(text) });
     expect(read()?.args).toEqual(['/usr/bin/etcd', ...words]);
   });
 
   test('are taken from the script for a shell script', () => {
     // biome-ignore lint/suspicious/noTemplateCurlyInString: it is the unit that has it
     const script = 'ExecStart=/bin/sh -c "GOMAXPROCS=$$(nproc) exec /usr/bin/etcd --name=\\"$$A\\" --data-dir ${B}"';
-    place({ [`${own}/etcd.service`]: `[Service]\nEnvironment=A=1 B=/b\n${script}\n` });
+    writeFiles({ [`${adminDirectory}/etcd.service`]: `[Service]\nEnvironment=A=1 B=/b\n${script}\n` });
     expect(read()?.args).toEqual(expect.arrayContaining(['/usr/bin/etcd', '--name=1', '--data-dir', '/b']));
   });
 });
@@ -60,30 +60,42 @@ describe('drop-ins', () => {
   const valueOfA = () => read()?.environment.A;
 
   test('apply in name order, regardless of directory', () => {
-    place({ [`${vendor}/etcd.service`]: start(''), [`${own}/etcd.service.d/10-a.conf`]: sets('early') });
-    place({ [`${vendor}/etcd.service.d/50-b.conf`]: sets('late') });
+    writeFiles({
+      [`${vendorDirectory}/etcd.service`]: buildService(''),
+      [`${adminDirectory}/etcd.service.d/10-a.conf`]: sets('early'),
+    });
+    writeFiles({ [`${vendorDirectory}/etcd.service.d/50-b.conf`]: sets('late') });
     expect(valueOfA()).toBe('late');
   });
 
   test('an empty file or a link to /dev/null masks the packaged drop-in', () => {
-    place({ [`${vendor}/etcd.service`]: start(''), [`${vendor}/etcd.service.d/a.conf`]: sets('vendor') });
-    place({ [`${vendor}/etcd.service.d/b.conf`]: sets('vendor'), [`${own}/etcd.service.d/a.conf`]: '' });
-    link('/dev/null', `${own}/etcd.service.d/b.conf`);
+    writeFiles({
+      [`${vendorDirectory}/etcd.service`]: buildService(''),
+      [`${vendorDirectory}/etcd.service.d/a.conf`]: sets('vendor'),
+    });
+    writeFiles({
+      [`${vendorDirectory}/etcd.service.d/b.conf`]: sets('vendor'),
+      [`${adminDirectory}/etcd.service.d/a.conf`]: '',
+    });
+    link('/dev/null', `${adminDirectory}/etcd.service.d/b.conf`);
     expect(valueOfA()).toBeUndefined();
   });
 
   test("a unit's drop-in overrides one of the same name for all services", () => {
-    place({ [`${own}/etcd.service`]: start(''), [`${own}/service.d/50.conf`]: sets('all') });
+    writeFiles({
+      [`${adminDirectory}/etcd.service`]: buildService(''),
+      [`${adminDirectory}/service.d/50.conf`]: sets('all'),
+    });
     expect(valueOfA()).toBe('all');
-    place({ [`${vendor}/etcd.service.d/50.conf`]: sets('this') });
+    writeFiles({ [`${vendorDirectory}/etcd.service.d/50.conf`]: sets('this') });
     expect(valueOfA()).toBe('this');
   });
 
   test('an empty value resets earlier values', () => {
-    place({
-      [`${vendor}/etcd.service`]: `${start('--old')}EnvironmentFile=/etc/old\nEnvironment=A=1\n`,
+    writeFiles({
+      [`${vendorDirectory}/etcd.service`]: `${buildService('--old')}EnvironmentFile=/etc/old\nEnvironment=A=1\n`,
       '/etc/old': 'B=1\n',
-      [`${own}/etcd.service.d/a.conf`]: `[Service]\nEnvironmentFile=\nEnvironment=\nExecStart=\nExecStart=/opt/etcd --new\n`,
+      [`${adminDirectory}/etcd.service.d/a.conf`]: `[Service]\nEnvironmentFile=\nEnvironment=\nExecStart=\nExecStart=/opt/etcd --new\n`,
     });
     expect(read()).toMatchObject({ args: ['/opt/etcd', '--new'], environment: {}, environmentFiles: [] });
   });
@@ -91,25 +103,25 @@ describe('drop-ins', () => {
 
 describe('the unit', () => {
   test('is ignored if masked, despite the packaged file', () => {
-    place({ [`${vendor}/etcd.service`]: start('') });
+    writeFiles({ [`${vendorDirectory}/etcd.service`]: buildService('') });
     expect(read()).toBeDefined();
-    link('/dev/null', `${own}/etcd.service`);
+    link('/dev/null', `${adminDirectory}/etcd.service`);
     expect(read()).toBeUndefined();
   });
 
   test('resolves an alias to the target and its name', () => {
-    place({
-      [`${vendor}/etcd3.service`]: start('--name=%p'),
-      [`${own}/etcd3.service.d/a.conf`]: '[Service]\nEnvironment=A=1',
+    writeFiles({
+      [`${vendorDirectory}/etcd3.service`]: buildService('--name=%p'),
+      [`${adminDirectory}/etcd3.service.d/a.conf`]: '[Service]\nEnvironment=A=1',
     });
-    link(`${vendor}/etcd3.service`, `${own}/etcd.service`);
+    link(`${vendorDirectory}/etcd3.service`, `${adminDirectory}/etcd.service`);
     expect(read()).toMatchObject({ args: ['/usr/bin/etcd', '--name=etcd3'], environment: { A: '1' } });
   });
 
   test('uses the instance name for a template', () => {
-    place({
-      [`${own}/etcd@.service`]: start('--name=%i'),
-      [`${own}/etcd@.service.d/a.conf`]: '[Service]\nEnvironment=A=%p',
+    writeFiles({
+      [`${adminDirectory}/etcd@.service`]: buildService('--name=%i'),
+      [`${adminDirectory}/etcd@.service.d/a.conf`]: '[Service]\nEnvironment=A=%p',
     });
     expect(read('etcd@two.service')).toMatchObject({
       args: ['/usr/bin/etcd', '--name=two'],
@@ -120,8 +132,15 @@ describe('the unit', () => {
 
 describe('environment files', () => {
   test('support specifiers and wildcards in their paths', () => {
-    place({ [`${own}/etcd.service`]: `${start('')}EnvironmentFile=-/etc/%p/*.env\nEnvironmentFile=-/etc/none\n` });
-    place({ '/etc/etcd/1.env': 'A=1\nB=1', '/etc/etcd/2.env': 'A=2', '/etc/etcd/.3.env': 'A=3', '/etc/etcd/x': 'A=4' });
+    writeFiles({
+      [`${adminDirectory}/etcd.service`]: `${buildService('')}EnvironmentFile=-/etc/%p/*.env\nEnvironmentFile=-/etc/none\n`,
+    });
+    writeFiles({
+      '/etc/etcd/1.env': 'A=1\nB=1',
+      '/etc/etcd/2.env': 'A=2',
+      '/etc/etcd/.3.env': 'A=3',
+      '/etc/etcd/x': 'A=4',
+    });
     expect(read()).toMatchObject({
       environment: { A: '2', B: '1' },
       environmentFiles: ['/etc/etcd/1.env', '/etc/etcd/2.env'],
@@ -129,7 +148,10 @@ describe('environment files', () => {
   });
 
   test("use the mounted host's hostname, not the local one", () => {
-    place({ [`${own}/etcd.service`]: `[Service]\nEnvironment=A=%H`, '/etc/hostname': 'node-1.example.net\n' });
+    writeFiles({
+      [`${adminDirectory}/etcd.service`]: `[Service]\nEnvironment=A=%H`,
+      '/etc/hostname': 'node-1.example.net\n',
+    });
     expect(read()?.environment.A).toBe('node-1.example.net');
     expect(hostname()).not.toBe('node-1.example.net');
   });
@@ -171,7 +193,7 @@ test('variables round-trip through an environment file', () => {
 test('no unit file content makes parsing throw', () => {
   fc.assert(
     fc.property(arbitraryUnitFiles, ({ unit, environmentFiles }) => {
-      place({ [`${own}/etcd.service`]: unit });
+      writeFiles({ [`${adminDirectory}/etcd.service`]: unit });
       expect(read()?.args.length).toBeGreaterThanOrEqual(0);
       for (const text of Object.values(environmentFiles)) parseUnitEnvFile(text);
     }),

@@ -12,20 +12,20 @@ afterEach(async () => {
   for (const close of closers.splice(0).reverse()) await close();
 });
 
-function clientOf(url: string, user?: { name: string; password: string }, dialTimeoutMs = 10_000): EtcdClient {
+function openClient(url: string, user?: { name: string; password: string }, dialTimeoutMs = 10_000): EtcdClient {
   const tls = openTlsStore({ insecureSkipVerify: false });
   const client = createEtcdClient(url, { dialTimeoutMs, tls, tokens: createTokenCache(user) });
   closers.push(() => client.close());
   return client;
 }
 
-async function fake(answers: FakeGrpcResponses) {
+async function startServer(answers: FakeGrpcResponses) {
   const server = await startFakeGrpc(answers);
   closers.push(() => server.close());
   return server;
 }
 
-const failure = (client: EtcdClient, deadlineMs = 10_000) =>
+const captureFailure = (client: EtcdClient, deadlineMs = 10_000) =>
   client.status(deadlineMs).then(
     () => undefined,
     (error: { kind: string; message: string }) => ({ kind: error.kind, text: error.message }),
@@ -39,7 +39,7 @@ const header = encodeMessage([
 ]);
 
 test('decides once per connection whether to send the password', async () => {
-  const server = await fake({
+  const server = await startServer({
     'Auth/Authenticate': { message: encodeMessage([[2, 'token']]) },
     'Maintenance/Status': { message: encodeMessage([[2, '3.5.30']]) },
   });
@@ -67,8 +67,8 @@ describe('a response', () => {
       [6, 2],
       [8, 'etcdserver: no leader'],
     ]);
-    const server = await fake({ 'Maintenance/Status': { message } });
-    const { from, status } = await clientOf(server.url).status(3_000);
+    const server = await startServer({ 'Maintenance/Status': { message } });
+    const { from, status } = await openClient(server.url).status(3_000);
     expect(from).toEqual({ clusterId: 'fffffffffffffff5', memberId: 'f' });
     expect(status).toEqual({
       version: '3.5.30',
@@ -89,7 +89,7 @@ describe('a response', () => {
   });
 
   test('from 3.6 reports a downgrade only when enabled', async () => {
-    const telling = (info: Uint8Array) => ({
+    const buildResponses = (info: Uint8Array) => ({
       'Maintenance/Status': {
         message: encodeMessage([
           [2, '3.6.14'],
@@ -97,17 +97,17 @@ describe('a response', () => {
         ]),
       },
     });
-    const enabled = await fake(
-      telling(
+    const enabled = await startServer(
+      buildResponses(
         encodeMessage([
           [1, true],
           [2, '3.5.0'],
         ]),
       ),
     );
-    expect((await clientOf(enabled.url).status(3_000)).status.downgradeTo).toBe('3.5.0');
-    const not = await fake(telling(encodeMessage([])));
-    expect((await clientOf(not.url).status(3_000)).status.downgradeTo).toBeUndefined();
+    expect((await openClient(enabled.url).status(3_000)).status.downgradeTo).toBe('3.5.0');
+    const not = await startServer(buildResponses(encodeMessage([])));
+    expect((await openClient(not.url).status(3_000)).status.downgradeTo).toBeUndefined();
   });
 
   test('ignores unknown fields from a newer etcd', async () => {
@@ -116,19 +116,19 @@ describe('a response', () => {
       [900, 'new'],
       [901, 7],
     ]);
-    const server = await fake({ 'Maintenance/Status': { message } });
-    expect((await clientOf(server.url).status(3_000)).from.memberId).toBe('f');
+    const server = await startServer({ 'Maintenance/Status': { message } });
+    expect((await openClient(server.url).status(3_000)).from.memberId).toBe('f');
   });
 });
 
 test('responses carry the same connection start time until the server disconnects', async () => {
-  const server = await fake({ 'Maintenance/Status': { message: encodeMessage([[1, header]]) } });
-  const client = clientOf(server.url);
+  const server = await startServer({ 'Maintenance/Status': { message: encodeMessage([[1, header]]) } });
+  const client = openClient(server.url);
   const connected = async () => (await client.status(3_000)).status.connectedMono ?? Number.NaN;
   const first = await connected();
   expect(await connected()).toBe(first);
   server.responses['Maintenance/Status'] = 'close';
-  expect(await failure(client)).toMatchObject({ kind: 'reset' });
+  expect(await captureFailure(client)).toMatchObject({ kind: 'reset' });
   server.responses['Maintenance/Status'] = { message: encodeMessage([[1, header]]) };
   expect(await connected()).toBeGreaterThan(first);
 });
@@ -159,14 +159,17 @@ describe('each failure yields one typed error', () => {
     ['an unexpectedly compressed frame', { raw: encodeGrpcFrame(new Uint8Array(3), 3, true) }, 'rpc', /./],
     ['bytes that are no protobuf', { message: Buffer.from([0x0a, 0xff, 0xff, 0xff]) }, 'rpc', /./],
   ])('%s', async (_, answer, kind, text) => {
-    const server = await fake({ 'Maintenance/Status': answer });
-    // Only what never comes is to meet its deadline, however slow the machine.
+    const server = await startServer({ 'Maintenance/Status': answer });
+    // Only the timeout cases should hit the deadline, even on a slow machine.
     const deadlineMs = kind === 'timeout' ? 400 : 15_000;
-    expect(await failure(clientOf(server.url), deadlineMs)).toEqual({ kind, text: expect.stringMatching(text) });
+    expect(await captureFailure(openClient(server.url), deadlineMs)).toEqual({
+      kind,
+      text: expect.stringMatching(text),
+    });
   });
 
   test('connection refused', async () => {
-    expect(await failure(clientOf(await pickRefusedUrl()))).toEqual({
+    expect(await captureFailure(openClient(await pickRefusedUrl()))).toEqual({
       kind: 'refused',
       text: expect.stringContaining('nothing is listening on'),
     });
@@ -175,8 +178,8 @@ describe('each failure yields one typed error', () => {
   test('a port that accepts but never responds, with or without TLS', async () => {
     const silent = await startSilentTcp();
     closers.push(() => silent.close());
-    expect(await failure(clientOf(silent.url), 200)).toMatchObject({ kind: 'timeout' });
-    const tls = await failure(clientOf(silent.url.replace('http:', 'https:'), undefined, 200));
+    expect(await captureFailure(openClient(silent.url), 200)).toMatchObject({ kind: 'timeout' });
+    const tls = await captureFailure(openClient(silent.url.replace('http:', 'https:'), undefined, 200));
     expect(tls).toEqual({
       kind: 'timeout',
       text: expect.stringContaining('did not complete the TLS handshake within 200 ms'),
@@ -184,17 +187,17 @@ describe('each failure yields one typed error', () => {
   });
 
   test('a timeout drops the connection, and the next call reconnects', async () => {
-    const server = await fake({ 'Maintenance/Status': 'never' });
-    const client = clientOf(server.url);
-    expect(await failure(client, 200)).toMatchObject({ kind: 'timeout' });
+    const server = await startServer({ 'Maintenance/Status': 'never' });
+    const client = openClient(server.url);
+    expect(await captureFailure(client, 200)).toMatchObject({ kind: 'timeout' });
     server.responses['Maintenance/Status'] = { message: encodeMessage([[1, header]]) };
-    expect(await failure(client)).toBeUndefined();
+    expect(await captureFailure(client)).toBeUndefined();
   });
 
   test('when a timeout closes the connection, the other calls on it time out too', async () => {
-    const server = await fake({ 'Maintenance/Status': 'never', 'KV/Range': 'never' });
-    const client = clientOf(server.url);
-    const status = failure(client, 20_000);
+    const server = await startServer({ 'Maintenance/Status': 'never', 'KV/Range': 'never' });
+    const client = openClient(server.url);
+    const status = captureFailure(client, 20_000);
     await eventually(() => server.calls.includes('Maintenance/Status'), { label: 'the first call' });
     await expect(client.read('linearizable', 200)).rejects.toMatchObject({ kind: 'timeout' });
     expect(await status).toEqual({ kind: 'timeout', text: expect.stringContaining('did not respond within 200 ms') });
@@ -205,14 +208,14 @@ describe('a token', () => {
   test('is sent, and renewed once if the server rejects it', async () => {
     let issued = 0;
     const ok = { message: encodeMessage([[1, header]]) };
-    const server = await fake({
+    const server = await startServer({
       'Auth/Authenticate': () => ({ message: encodeMessage([[2, `token-${++issued}`]]) }),
       'Maintenance/Status': ({ token }) =>
         token === 'token-2' ? ok : { status: 16, text: 'etcdserver: invalid auth token' },
     });
-    const client = clientOf(server.url, { name: 'root', password: 'secret' });
-    expect(await failure(client)).toBeUndefined();
-    expect(await failure(client)).toBeUndefined();
+    const client = openClient(server.url, { name: 'root', password: 'secret' });
+    expect(await captureFailure(client)).toBeUndefined();
+    expect(await captureFailure(client)).toBeUndefined();
     expect(server.calls).toEqual([
       'Auth/Authenticate',
       'Maintenance/Status',
@@ -223,11 +226,13 @@ describe('a token', () => {
   });
 
   test('does not cause a retry loop if repeatedly rejected', async () => {
-    const server = await fake({
+    const server = await startServer({
       'Auth/Authenticate': { message: encodeMessage([[2, 'same']]) },
       'Maintenance/Status': { status: 3, text: 'etcdserver: user name is empty' },
     });
-    expect(await failure(clientOf(server.url, { name: 'root', password: 'secret' }))).toMatchObject({ kind: 'auth' });
+    expect(await captureFailure(openClient(server.url, { name: 'root', password: 'secret' }))).toMatchObject({
+      kind: 'auth',
+    });
     expect(server.calls.length).toBeLessThanOrEqual(4);
   });
 });

@@ -10,9 +10,9 @@ const header = encodeMessage([
   [1, 0xc1],
   [2, 1],
 ]);
-const member = (id: number, name: string, ...urls: Field[]) => encodeMessage([[1, id], [2, name], ...urls]);
+const encodeMember = (id: number, name: string, ...urls: Field[]) => encodeMessage([[1, id], [2, name], ...urls]);
 
-async function clusterOf(members: readonly Uint8Array[], ...status: Field[]) {
+async function startFakeCluster(members: readonly Uint8Array[], ...status: Field[]) {
   const list = encodeMessage([[1, header], ...members.map((one): Field => [2, one])]);
   const server = await startFakeGrpc({
     'Cluster/MemberList': { message: list },
@@ -23,7 +23,7 @@ async function clusterOf(members: readonly Uint8Array[], ...status: Field[]) {
   return server;
 }
 
-async function firstSample(url: string) {
+async function takeFirstSample(url: string) {
   const poller = createPoller(
     {
       endpoints: [url],
@@ -44,14 +44,14 @@ test("truncates a member's long strings on receipt", async () => {
   const long = 'http://'.repeat(9000);
   const errors = Array.from({ length: 2000 }, (): Field => [8, long.slice(0, 200)]);
   const urls = Array.from({ length: 2000 }, (_, port): Field => [3, `http://127.0.0.1:${port}`]);
-  const server = await clusterOf(
-    [member(1, long, ...urls)],
+  const server = await startFakeCluster(
+    [encodeMember(1, long, ...urls)],
     [2, long],
     [3, 0xffff_ffff_ffff_ffffn],
     [11, long],
     ...errors,
   );
-  const { members } = await firstSample(server.url);
+  const { members } = await takeFirstSample(server.url);
   const [only] = members;
   expect(only?.name).toHaveLength(maxTextLength);
   expect(only?.name).toMatch(/\.\.\. \(63000 characters\)$/);
@@ -65,10 +65,10 @@ test("truncates a member's long strings on receipt", async () => {
 
 test('uses only the first of 10,000 members and adds a notice', async () => {
   const members = Array.from({ length: 10_000 }, (_, index) =>
-    member(index + 1, `m${index}`, [3, 'http://127.0.0.1:2'], [4, 'http://127.0.0.1:1']),
+    encodeMember(index + 1, `m${index}`, [3, 'http://127.0.0.1:2'], [4, 'http://127.0.0.1:1']),
   );
-  const server = await clusterOf(members, [2, '3.5.30'], [3, 4096]);
-  const sample = await firstSample(server.url);
+  const server = await startFakeCluster(members, [2, '3.5.30'], [3, 4096]);
+  const sample = await takeFirstSample(server.url);
   expect(sample.members).toHaveLength(maxPolledMembers);
   const view = createMonitor({ windowSeconds: 60 }).push(sample);
   expect(view.notices).toEqual(['the member list has 10000 members: only the first 100 are monitored']);

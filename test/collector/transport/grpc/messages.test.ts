@@ -6,7 +6,7 @@ import { decodeMessage, type MessageSchema } from '../../../../src/collector/tra
 import { requestEncoders } from '../../../../src/collector/transport/grpc/rpcs.ts';
 import * as generated from './gen/etcd_pb.ts';
 
-// The protobuf library and what buf generates from etcd.proto say what is right.
+// The protobuf library and the code that buf generates from etcd.proto are the reference.
 
 test.each<[string, DescMessage, MessageSchema]>([
   ['StatusResponse', generated.StatusResponseSchema, answers.statusResponse],
@@ -26,23 +26,23 @@ test.each<[string, DescMessage, MessageSchema]>([
   ['MoveLeaderResponse', generated.MoveLeaderResponseSchema, answers.headerOnlyResponse],
   ['AuthenticateResponse', generated.AuthenticateResponseSchema, answers.authenticateResponse],
 ])('every field of %s is read', (_, schema, fields) => {
-  const filled = filledIn(schema);
+  const filled = buildFullMessage(schema);
   expect(decodeMessage(fields, toBinary(schema, create(schema, filled)))).toEqual(filled);
 });
 
 test('reads only the length of range values', () => {
   const schema = generated.RangeResponseSchema;
   const kvs = [{ key: Uint8Array.of(47, 97), value: new Uint8Array(300).fill(7) }];
-  const bytes = toBinary(schema, create(schema, { ...filledIn(schema), kvs }));
+  const bytes = toBinary(schema, create(schema, { ...buildFullMessage(schema), kvs }));
   expect(decodeMessage(answers.rangeResponse, bytes)).toEqual({
-    ...filledIn(schema),
+    ...buildFullMessage(schema),
     kvs: [{ key: Uint8Array.of(47, 97), value: 300 }],
   });
 });
 
 test('reads the key and value of watch events', () => {
   const schema = generated.WatchResponseSchema;
-  const filled = filledIn(schema);
+  const filled = buildFullMessage(schema);
   const events = [{ type: 1, kv: { key: Uint8Array.of(47), value: Uint8Array.of(7) } }];
   const bytes = toBinary(schema, create(schema, { ...filled, events }));
   expect(decodeMessage(answers.watchResponse, bytes)).toEqual({ ...filled, events });
@@ -142,13 +142,14 @@ test("encodes requests in etcd's wire format", () => {
   }
 });
 
-/** A message in which no field has the value that stands for a missing one. */
-function filledIn(schema: DescMessage): Record<string, unknown> {
-  return Object.fromEntries(schema.fields.map((field) => [field.localName, valueFor(field)]));
+/** Builds a message in which every field has a non-default value. */
+function buildFullMessage(schema: DescMessage): Record<string, unknown> {
+  return Object.fromEntries(schema.fields.map((field) => [field.localName, buildFieldValue(field)]));
 }
 
-function valueFor(field: DescField): unknown {
-  if (field.message) return field.fieldKind === 'list' ? [filledIn(field.message)] : filledIn(field.message);
+function buildFieldValue(field: DescField): unknown {
+  if (field.message)
+    return field.fieldKind === 'list' ? [buildFullMessage(field.message)] : buildFullMessage(field.message);
   if (field.fieldKind === 'list') return ['one', 'two'];
   switch (field.scalar) {
     case ScalarType.STRING:

@@ -20,7 +20,7 @@ import { onBun } from '../../../lab/runtime.ts';
 const [password, token] = ['the-password', 'the-token'];
 const refusal = { status: 3, text: 'etcdserver: user name is empty' } as const;
 
-/** A member of a cluster with authentication, by what it answers; `seen` holds every token it was sent. */
+/** Starts a fake member with authentication enabled. `seen` collects every token that it receives. */
 async function startMember(id: number, list: () => Uint8Array) {
   const seen: string[] = [];
   const header = encodeMessage([
@@ -49,8 +49,8 @@ async function startMember(id: number, list: () => Uint8Array) {
   return { server, seen };
 }
 
-/** Puts TLS in front of a server; gives its URL and the file of the CA. */
-async function behindTls(plainUrl: string) {
+/** Puts a TLS proxy in front of a server, and returns its URL and the CA file. */
+async function startTlsProxy(plainUrl: string) {
   const authority = await createAuthority();
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-password-rule-'));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
@@ -65,7 +65,7 @@ async function behindTls(plainUrl: string) {
   return { url: `https://127.0.0.1:${port}`, ca };
 }
 
-async function sampleOf(connection: Partial<Connection>): Promise<ClusterSample> {
+async function takeSample(connection: Partial<Connection>): Promise<ClusterSample> {
   const poller = createPoller(
     {
       endpoints: [],
@@ -84,7 +84,7 @@ async function sampleOf(connection: Partial<Connection>): Promise<ClusterSample>
   throw new Error('no sample');
 }
 
-const listed = (id: number, name: string, clientUrl: string) =>
+const encodeListedMember = (id: number, name: string, clientUrl: string) =>
   encodeMessage([
     [
       2,
@@ -97,10 +97,10 @@ const listed = (id: number, name: string, clientUrl: string) =>
     ],
   ]);
 
-/** Two members: the first is given, the second is known by what it advertises. */
+/** Starts two members. The first is a configured endpoint, and the second is known only by its advertised URL. */
 async function startTwo() {
   let urls: readonly string[] = [];
-  const list = () => Buffer.concat(urls.map((url, index) => listed(index + 1, `m${index + 1}`, url)));
+  const list = () => Buffer.concat(urls.map((url, index) => encodeListedMember(index + 1, `m${index + 1}`, url)));
   const [first, second] = [await startMember(1, list), await startMember(2, list)];
   const advertise = (...all: readonly string[]) => {
     urls = all;
@@ -110,9 +110,9 @@ async function startTwo() {
 
 test('sends no password or token to a member advertising http if https was configured', async () => {
   const { first, second, advertise } = await startTwo();
-  const { url, ca } = await behindTls(first.server.url);
+  const { url, ca } = await startTlsProxy(first.server.url);
   advertise(url, second.server.url);
-  const { members } = await sampleOf({ endpoints: [url], tls: { ca, insecureSkipVerify: false } });
+  const { members } = await takeSample({ endpoints: [url], tls: { ca, insecureSkipVerify: false } });
   expect(first.seen).toContain(token);
   expect(second.server.calls).toContain('Maintenance/Status');
   expect(second.server.calls).not.toContain('Auth/Authenticate');
@@ -125,7 +125,7 @@ test('sends no password or token to a member advertising http if https was confi
 test('sends the password to other members if no configured endpoint uses TLS', async () => {
   const { first, second, advertise } = await startTwo();
   advertise(first.server.url, second.server.url);
-  const { members } = await sampleOf({ endpoints: [first.server.url] });
+  const { members } = await takeSample({ endpoints: [first.server.url] });
   expect(members.map(({ status }) => status?.version)).toEqual(['3.5.30', '3.5.30']);
   expect(second.seen).toContain(token);
 });
@@ -133,7 +133,7 @@ test('sends the password to other members if no configured endpoint uses TLS', a
 test("sends no credentials to an endpoint from an untrusted user's process", async () => {
   const { first, advertise } = await startTwo();
   advertise(first.server.url);
-  const { endpoints } = await sampleOf({ endpoints: [first.server.url], untrustedUser: 'mallory (uid 1000)' });
+  const { endpoints } = await takeSample({ endpoints: [first.server.url], untrustedUser: 'mallory (uid 1000)' });
   expect(first.server.calls).not.toContain('Auth/Authenticate');
   expect(first.seen).toEqual([]);
   expect(endpoints[0]?.error.text).toContain(
@@ -162,7 +162,7 @@ describe.skipIf(onBun)('an endpoint that discovery found', () => {
   const self = process.geteuid?.() ?? 0;
   const openPort = async (uid: number) => {
     const server = createTcpServer();
-    // The kernel remembers who opened a socket.
+    // The kernel records which user opened a socket.
     process.seteuid?.(uid);
     server.listen(0);
     process.seteuid?.(self);

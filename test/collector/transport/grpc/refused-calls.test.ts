@@ -22,8 +22,10 @@ afterEach(async () => {
 const put = { key: Buffer.from('k'), value: Buffer.from('v'), lease: 1n };
 const done: FakeGrpcResponse = { message: encodeMessage([]) };
 
-/** A server that gives a new token each time. It refuses calls with one of the first `useless` tokens in these words. */
-async function serverWith(
+/**
+ * Starts a server that issues a new token on each login. Calls with one of the first `useless` tokens get `refusal`.
+ */
+async function startAuthServer(
   answers: FakeGrpcResponses,
   refusal: FakeGrpcResponse = done,
   useless = 0,
@@ -41,7 +43,7 @@ async function serverWith(
   return server;
 }
 
-function clientsOf({ url }: FakeGrpc, member?: TargetMember) {
+function openClients({ url }: FakeGrpc, member?: TargetMember) {
   const tls = openTlsStore({ insecureSkipVerify: false });
   const tokens = createTokenCache({ name: 'root', password: 'secret' });
   const context = { dialTimeoutMs: 10_000, tls, tokens, member: member && (() => member) };
@@ -56,8 +58,8 @@ describe('a call whose token is rejected', () => {
     [2, 'auth: revision in header is old'],
     [16, 'etcdserver: invalid auth token'],
   ])('is retried once with a new token: %i %s', async (status, text) => {
-    const server = await serverWith({ 'KV/Put': done, 'Maintenance/Status': done }, { status, text }, 1);
-    const { reader, writer } = clientsOf(server);
+    const server = await startAuthServer({ 'KV/Put': done, 'Maintenance/Status': done }, { status, text }, 1);
+    const { reader, writer } = openClients(server);
     await reader.status(10_000);
     await writer.put(put, 10_000);
     const renewed = ['Auth/Authenticate', 'Maintenance/Status', 'Auth/Authenticate', 'Maintenance/Status'];
@@ -66,8 +68,8 @@ describe('a call whose token is rejected', () => {
 
   test('does not request a third token, since each costs etcd a password hash', async () => {
     const refusal = { status: 16, text: 'etcdserver: invalid auth token' };
-    const server = await serverWith({ 'Maintenance/Status': done }, refusal, Number.POSITIVE_INFINITY);
-    const { reader } = clientsOf(server);
+    const server = await startAuthServer({ 'Maintenance/Status': done }, refusal, Number.POSITIVE_INFINITY);
+    const { reader } = openClients(server);
     for (let poll = 0; poll < 5; poll += 1) await expect(reader.status(10_000)).rejects.toThrow('invalid auth token');
     expect(server.calls.filter((method) => method === 'Auth/Authenticate')).toHaveLength(2);
   });
@@ -79,8 +81,8 @@ test.each<[string, FakeGrpcResponse]>([
   ['the connection ended', 'close'],
   ['the user may not', { status: 7, text: 'etcdserver: permission denied' }],
 ])('a write is not retried when %s', async (_, answer) => {
-  const server = await serverWith({ 'KV/Put': answer });
-  await expect(clientsOf(server).writer.put(put, 10_000)).rejects.toThrow();
+  const server = await startAuthServer({ 'KV/Put': answer });
+  await expect(openClients(server).writer.put(put, 10_000)).rejects.toThrow();
   expect(server.calls).toEqual(['Auth/Authenticate', 'KV/Put']);
 });
 
@@ -89,7 +91,7 @@ test('a wrong password is tried once, however many calls there are', async () =>
     'Auth/Authenticate': { status: 3, text: 'etcdserver: authentication failed, invalid user ID or password' },
   });
   closers.push(() => server.close());
-  const { reader } = clientsOf(server);
+  const { reader } = openClients(server);
   const calls = [reader.status(10_000), reader.memberList(10_000), reader.read('linearizable', 10_000)];
   for (const { status } of await Promise.allSettled(calls)) expect(status).toBe('rejected');
   await expect(reader.status(10_000)).rejects.toMatchObject({ kind: 'auth' });
@@ -101,20 +103,20 @@ describe('a member without a leader', () => {
     hasleader === 'true' ? { status: 14, text: 'etcdserver: no leader' } : 'never';
 
   test('is queried without a token, and reports the failed login if that is denied', async () => {
-    const server = await serverWith({
+    const server = await startAuthServer({
       'Maintenance/Status': done,
       'KV/Range': { status: 3, text: 'etcdserver: user name is empty' },
     });
     server.responses['Auth/Authenticate'] = blockOrRefuse;
-    const { reader } = clientsOf(server);
+    const { reader } = openClients(server);
     await reader.status(10_000);
     await expect(reader.read('serializable', 10_000)).rejects.toBeInstanceOf(LeaderlessError);
   });
 
   test('does not time out when it cannot verify the token', async () => {
-    const server = await serverWith({});
+    const server = await startAuthServer({});
     server.responses['Maintenance/Status'] = blockOrRefuse;
-    await expect(clientsOf(server).reader.status(10_000)).rejects.toBeInstanceOf(LeaderlessError);
+    await expect(openClients(server).reader.status(10_000)).rejects.toBeInstanceOf(LeaderlessError);
   });
 });
 
@@ -123,21 +125,21 @@ test('identifies a member that denies Status by its member list', async () => {
     [1, 0xc1n],
     [2, 0xa1n],
   ]);
-  const server = await serverWith({
+  const server = await startAuthServer({
     'Maintenance/Status': { status: 7, text: 'etcdserver: permission denied' },
     'Cluster/MemberList': { message: encodeMessage([[1, header]]) },
     'KV/Range': done,
   });
   const wanted = { clusterId: 'c1', addresses: [server.url], getLabel: (id: string) => id, timeoutMs: 10_000 };
-  await clientsOf(server, { ...wanted, id: 'a1' }).reader.read('serializable', 10_000);
+  await openClients(server, { ...wanted, id: 'a1' }).reader.read('serializable', 10_000);
   expect(server.calls).toContain('KV/Range');
-  await expect(clientsOf(server, { ...wanted, id: 'a2' }).reader.read('serializable', 10_000)).rejects.toThrow(
+  await expect(openClients(server, { ...wanted, id: 'a2' }).reader.read('serializable', 10_000)).rejects.toThrow(
     'is served by a1',
   );
 });
 
 test('a permission error says which user can change the cluster', async () => {
-  const server = await serverWith({ 'KV/Compact': { status: 7, text: 'etcdserver: permission denied' } });
-  const compacted = clientsOf(server).writer.compact(7n, 10_000, { everyMs: 10_000, timeoutMs: 10_000 });
+  const server = await startAuthServer({ 'KV/Compact': { status: 7, text: 'etcdserver: permission denied' } });
+  const compacted = openClients(server).writer.compact(7n, 10_000, { everyMs: 10_000, timeoutMs: 10_000 });
   await expect(compacted).rejects.toMatchObject({ kind: 'auth', message: expect.stringContaining('--user') });
 });

@@ -11,7 +11,7 @@ import { type FakeGrpcResponse, startFakeGrpc } from '../../../lab/hostile-grpc.
 import { encodeMessage } from '../../../lab/protobuf.ts';
 import { eventually, sleep } from '../../../lab/wait.ts';
 
-async function clientOf(answer: FakeGrpcResponse): Promise<EtcdClient> {
+async function openClient(answer: FakeGrpcResponse): Promise<EtcdClient> {
   const server = await startFakeGrpc({ 'Maintenance/Snapshot': answer });
   const tls = openTlsStore({ insecureSkipVerify: false });
   const client = createEtcdClient(server.url, { dialTimeoutMs: 10_000, tls, tokens: createTokenCache(undefined) });
@@ -22,51 +22,52 @@ async function clientOf(answer: FakeGrpcResponse): Promise<EtcdClient> {
   return client;
 }
 
-const part = (remaining: number, blob: Uint8Array) =>
+const encodePart = (remaining: number, blob: Uint8Array) =>
   encodeMessage([
     [2, remaining],
     [3, blob],
   ]);
 const piece = new Uint8Array(32 * 1024).fill(7);
-const patient = { idleTimeoutMs: 20_000 };
+const longIdleTimeout = { idleTimeoutMs: 20_000 };
 
 test('delivers chunks in order and then ends', async () => {
-  const client = await clientOf({
+  const client = await openClient({
     messages: (async function* () {
-      for (let left = 200; left >= 0; left -= 1) yield part(left, Uint8Array.of(left));
+      for (let left = 200; left >= 0; left -= 1) yield encodePart(left, Uint8Array.of(left));
     })(),
   });
-  const seen: string[] = [];
+  const received: string[] = [];
   const onPart = async ({ bytes, remainingBytes }: SnapshotPart) => {
-    seen.push(`${remainingBytes} ${bytes.join()}`);
+    received.push(`${remainingBytes} ${bytes.join()}`);
     await sleep(0);
-    seen.push('taken');
+    received.push('taken');
   };
-  await client.snapshot(onPart, patient);
-  expect(seen).toEqual(Array.from({ length: 201 }, (_, at) => [`${200 - at} ${200 - at}`, 'taken']).flat());
+  await client.snapshot(onPart, longIdleTimeout);
+  expect(received).toEqual(Array.from({ length: 201 }, (_, at) => [`${200 - at} ${200 - at}`, 'taken']).flat());
 });
 
 test('applies backpressure without counting it as idle time', async () => {
   const all = 3000;
   let sent = 0;
-  const client = await clientOf({
+  const client = await openClient({
     messages: (async function* () {
-      for (; sent < all; sent += 1) yield part(all - sent, piece);
+      for (; sent < all; sent += 1) yield encodePart(all - sent, piece);
     })(),
   });
   let taken = 0;
   const ahead: number[] = [];
   const onPart = async () => {
     taken += 1;
-    // A disk that stands still once, and one that is slow all the time.
+    // Simulates a disk that stalls once and is slow otherwise.
     if (taken === 10) await sleep(3500);
     else if (taken < 400) await sleep(2);
     if (taken < 400) ahead.push((sent - taken) * piece.length);
   };
-  // Long enough for a busy machine, and shorter than the disk stands still.
+  // The idle timeout is long enough for a busy machine, but shorter than the stall.
   await client.snapshot(onPart, { idleTimeoutMs: 3000 });
   expect(taken).toBe(all);
-  // As much as lets a distant member send without a pause, and what the buffers of both sides hold.
+  // The sender is ahead by the flow-control window, which is sized for a distant member, plus the buffers of both
+  // sides.
   const most = Math.max(...ahead);
   expect(most).toBeGreaterThan(3 * 2 ** 20);
   expect(most).toBeLessThan(12 * 2 ** 20);
@@ -74,18 +75,18 @@ test('applies backpressure without counting it as idle time', async () => {
 
 test('times out on a member that sends nothing or only empty chunks', async () => {
   const forever = new Promise(() => undefined);
-  const silent = await clientOf({
+  const silent = await openClient({
     messages: (async function* () {
-      yield part(10, piece);
+      yield encodePart(10, piece);
       await forever;
     })(),
   });
-  const empty = await clientOf({
+  const empty = await openClient({
     messages: (async function* () {
-      yield part(10, piece);
+      yield encodePart(10, piece);
       for (;;) {
         await sleep(5);
-        yield part(10, new Uint8Array());
+        yield encodePart(10, new Uint8Array());
       }
     })(),
   });
@@ -98,24 +99,24 @@ test('times out on a member that sends nothing or only empty chunks', async () =
 
 test('a consumer error cancels the call and propagates', async () => {
   let ended = false;
-  const client = await clientOf({
+  const client = await openClient({
     messages: (async function* () {
       try {
-        for (;;) yield part(10, piece);
+        for (;;) yield encodePart(10, piece);
       } finally {
         ended = true;
       }
     })(),
   });
   const full = new EtcdError('local', 'the disk is full');
-  await expect(client.snapshot(() => Promise.reject(full), patient)).rejects.toBe(full);
+  await expect(client.snapshot(() => Promise.reject(full), longIdleTimeout)).rejects.toBe(full);
   await eventually(() => ended, { label: 'the server has learnt of it' });
 });
 
 test.each([true, false])('reports why a member rejected the call (trailers only: %s)', async (trailersOnly) => {
   const refusal = { status: 7, text: 'etcdserver: permission denied', trailersOnly };
-  const client = await clientOf(refusal);
-  await expect(client.snapshot(async () => undefined, patient)).rejects.toMatchObject({
+  const client = await openClient(refusal);
+  await expect(client.snapshot(async () => undefined, longIdleTimeout)).rejects.toMatchObject({
     kind: 'auth',
     message: 'etcdserver: permission denied',
   });
