@@ -28,7 +28,8 @@ function readSources(folder: string): Sources {
   );
 }
 
-const problems = (violations: readonly Violation[]) => violations.map(({ path, problem }) => `${path}: ${problem}`);
+const formatViolations = (violations: readonly Violation[]) =>
+  violations.map(({ path, problem }) => `${path}: ${problem}`);
 
 /** Only the files that print a diagnostic's result need its table. */
 const tableRenderers = ['src/report/diagnostic-report.ts', 'src/ui/overlays/diagnostics.ts'];
@@ -56,16 +57,19 @@ describe('this project', () => {
     expect(Object.values(sources).flatMap(listImports).length).toBeGreaterThan(5);
   });
 
-  test('respects the layers', () => expect(problems(findForbiddenImports(sources))).toEqual([]));
+  test('respects the layers', () => expect(formatViolations(findForbiddenImports(sources))).toEqual([]));
   test('respects the module order within each layer', () =>
-    expect(problems(findModuleOrderViolations(sources))).toEqual([]));
-  test('keeps the model and util pure', () => expect(problems(findImpureCode(sources))).toEqual([]));
-  test('has no import cycles, including type imports', () => expect(problems(findImportCycles(sources))).toEqual([]));
-  test('never searches or edits its own messages', () => expect(problems(findProseSearches(sources))).toEqual([]));
-  test('uses only the typed data of a diagnostic', () => expect(problems(findUntypedResultUses(sources))).toEqual([]));
-  test('has unique export names', () => expect(problems(findDuplicateExports(sources))).toEqual([]));
-  test('wraps its comments', () => expect(problems(findLongComments(sources))).toEqual([]));
-  test('has small files', () => expect(problems(findLongFiles(sources))).toEqual([]));
+    expect(formatViolations(findModuleOrderViolations(sources))).toEqual([]));
+  test('keeps the model and util pure', () => expect(formatViolations(findImpureCode(sources))).toEqual([]));
+  test('has no import cycles, including type imports', () =>
+    expect(formatViolations(findImportCycles(sources))).toEqual([]));
+  test('never searches or edits its own messages', () =>
+    expect(formatViolations(findProseSearches(sources))).toEqual([]));
+  test('uses only the typed data of a diagnostic', () =>
+    expect(formatViolations(findUntypedResultUses(sources))).toEqual([]));
+  test('has unique export names', () => expect(formatViolations(findDuplicateExports(sources))).toEqual([]));
+  test('wraps its comments', () => expect(formatViolations(findLongComments(sources))).toEqual([]));
+  test('has small files', () => expect(formatViolations(findLongFiles(sources))).toEqual([]));
   test('resolves every relative import to an existing file', () => {
     const missing = Object.entries(sources).flatMap(([path, text]) =>
       listImports(text)
@@ -82,7 +86,7 @@ describe('scripts/', () => {
   test('has no import cycle among its files or folders', () => {
     const sources = readSources('scripts');
     expect(Object.keys(sources)).toContain('scripts/faults/catalogue.ts');
-    expect(problems([...findImportCycles(sources), ...findScriptCycles(sources)])).toEqual([]);
+    expect(formatViolations([...findImportCycles(sources), ...findScriptCycles(sources)])).toEqual([]);
   });
 
   test('a cycle between folders is found even if no file is part of a cycle', () => {
@@ -93,14 +97,14 @@ describe('scripts/', () => {
       'scripts/b/two.ts': "import type { X } from '../a/two.ts';",
     };
     expect(findImportCycles(sources)).toEqual([]);
-    expect(problems(findScriptCycles(sources))).toEqual([
+    expect(formatViolations(findScriptCycles(sources))).toEqual([
       'scripts/a: imports itself: scripts/a -> scripts/b -> scripts/a',
     ]);
   });
 });
 
 describe('layers', () => {
-  const check = (path: string, text: string) => problems(findForbiddenImports({ [path]: text }));
+  const check = (path: string, text: string) => formatViolations(findForbiddenImports({ [path]: text }));
 
   test.each([
     ['src/ui/a.ts', "import { x } from '../collector/b.ts';"],
@@ -148,7 +152,7 @@ describe('layers', () => {
 });
 
 describe('modules', () => {
-  const check = (path: string, text: string) => problems(findModuleOrderViolations({ [path]: text }));
+  const check = (path: string, text: string) => formatViolations(findModuleOrderViolations({ [path]: text }));
 
   test.each([
     ['src/model/sample/a.ts', "import type { X } from '../view/b.ts';"],
@@ -177,7 +181,7 @@ describe('modules', () => {
 });
 
 describe('the pure model', () => {
-  const check = (text: string) => problems(findImpureCode({ 'src/model/a.ts': text }));
+  const check = (text: string) => formatViolations(findImpureCode({ 'src/model/a.ts': text }));
 
   test.each([
     "import { x } from 'node:fs';",
@@ -263,7 +267,7 @@ describe('long files', () => {
   const lines = (count: number) => 'x;\n'.repeat(count);
 
   test('are reported above the limit', () => {
-    expect(problems(findLongFiles({ 'src/ui/a.tsx': lines(401) }))).toEqual([
+    expect(formatViolations(findLongFiles({ 'src/ui/a.tsx': lines(401) }))).toEqual([
       'src/ui/a.tsx: has 401 lines, but the limit is 400',
     ]);
     expect(findLongFiles({ 'src/ui/a.tsx': lines(400), 'src/ui/b.ts': lines(1) })).toEqual([]);
@@ -278,12 +282,12 @@ test('util must be as pure as the model', () =>
 
 test('an export name in two files is reported, but an overload is not', () => {
   const sources = { 'a.ts': 'export function run(): void;\nexport function run() {}', 'b.ts': 'export const run = 1;' };
-  expect(problems(findDuplicateExports(sources))).toEqual(['b.ts: exports run, and so does a.ts']);
+  expect(formatViolations(findDuplicateExports(sources))).toEqual(['b.ts: exports run, and so does a.ts']);
 });
 
 test.each(['// ', '/** ', ' * '])('a comment line that starts with "%s" is limited to 120 columns', (start) => {
   const sources = { 'a.ts': `${start.padEnd(120, 'x')}\n${start.padEnd(121, 'x')}` };
-  expect(problems(findLongComments(sources))).toEqual(['a.ts: the comment in line 2 exceeds 120 columns']);
+  expect(formatViolations(findLongComments(sources))).toEqual(['a.ts: the comment in line 2 exceeds 120 columns']);
 });
 
 describe('the lexer', () => {

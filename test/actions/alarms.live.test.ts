@@ -6,7 +6,7 @@ import type { LabCluster } from '../lab/lab-cluster.ts';
 import { waitForLeader } from '../lab/leadership.ts';
 import { createClusterRunner } from './cluster-runner.ts';
 
-/** The id of no member, as etcd has it in the alarm CORRUPT. */
+/** The member id that etcd puts in a CORRUPT alarm that belongs to no member. */
 const noMember = '0';
 
 describe('alarms without a member, and no quota', () => {

@@ -21,14 +21,14 @@ beforeAll(async () => {
 });
 afterAll(() => cluster?.stop());
 
-/** The followers in the order in which they are defragmented, then the leader. */
-async function inTurn(): Promise<LabMember[]> {
+/** Lists the members in defragmentation order: the followers, then the leader. */
+async function listInDefragOrder(): Promise<LabMember[]> {
   const leader = await waitForLeader(cluster);
   return [...cluster.members.filter((member) => member !== leader), leader];
 }
 
-/** Runs the program until a member with a slow disk is being defragmented, does something then, and gives how it ended. */
-async function during(member: LabMember, then: (child: { readonly signal: () => void }) => Promise<void>) {
+/** Runs defrag, calls `then` while a member with a slow disk is being defragmented, and returns the result. */
+async function runDuringDefrag(member: LabMember, then: (child: { readonly signal: () => void }) => Promise<void>) {
   // A slower disk would fail the write test before the defragmentation.
   const heal = await slowDownDisk(member, 700);
   const [file, ...words] = await resolveProgramCommand('defrag', '--cluster', '--compaction=false');
@@ -57,9 +57,9 @@ async function during(member: LabMember, then: (child: { readonly signal: () => 
 }
 
 test('Ctrl-C stops after the current member and reports what was not done', async () => {
-  const [first, second] = await inTurn();
+  const [first, second] = await listInDefragOrder();
   if (!first || !second) throw new Error('there are five members');
-  const { code, stdout } = await during(second, async ({ signal }) => signal());
+  const { code, stdout } = await runDuringDefrag(second, async ({ signal }) => signal());
   expect(code).toBe(130);
   expect(listDefragmentedMembers(stdout)).toEqual([first.name, second.name]);
   expect(stdout.replace(/\s+/g, ' ')).toMatch(
@@ -85,18 +85,18 @@ test('Ctrl-C in the pause after the leadership transfer stops there', async () =
 });
 
 test('when leadership changes midway, the new leader goes last', async () => {
-  const [first, , , fourth] = await inTurn();
+  const [first, , , fourth] = await listInDefragOrder();
   if (!first || !fourth) throw new Error('there are five members');
-  const { code, stdout } = await during(first, () => moveLeader(cluster, fourth));
+  const { code, stdout } = await runDuringDefrag(first, () => moveLeader(cluster, fourth));
   expect(code, stdout).toBe(0);
   expect(listDefragmentedMembers(stdout)).toHaveLength(5);
   expect(listDefragmentedMembers(stdout).at(-1)).toBe(fourth.name);
 });
 
 test('when a member dies half way the others are left alone', async () => {
-  const [first, second] = await inTurn();
+  const [first, second] = await listInDefragOrder();
   if (!first || !second) throw new Error('there are five members');
-  const { code, stdout } = await during(second, () => kill9(second));
+  const { code, stdout } = await runDuringDefrag(second, () => kill9(second));
   expect(code).toBe(1);
   expect(listDefragmentedMembers(stdout)).toEqual([first.name]);
   expect(stdout).toContain(`FAILED  ${second.name} could not be defragmented: `);
@@ -107,9 +107,9 @@ test('when a member dies half way the others are left alone', async () => {
 });
 
 test('pings detect a member that freezes midway', async () => {
-  const [first] = await inTurn();
+  const [first] = await listInDefragOrder();
   if (!first) throw new Error('there are five members');
-  const { code, stdout } = await during(first, async () => pause(first)).finally(() => resume(first));
+  const { code, stdout } = await runDuringDefrag(first, async () => pause(first)).finally(() => resume(first));
   expect(code).toBe(1);
   expect(stdout).toContain(`FAILED  ${first.name} could not be defragmented: `);
   expect(stdout).toMatch(/has not responded to a ping/);
@@ -117,7 +117,7 @@ test('pings detect a member that freezes midway', async () => {
 });
 
 test('a member that freezes right after its defragmentation blocks the remaining ones', async () => {
-  const [first] = await inTurn();
+  const [first] = await listInDefragOrder();
   if (!first) throw new Error('there are five members');
   let isFrozen = false;
   const onStdout = (text: string) => {

@@ -21,11 +21,11 @@ let cluster: LabCluster;
 let member: LabMember;
 let program: ReturnType<typeof createClusterRunner>;
 beforeAll(async () => {
-  // A release that ends with the next write after a defragmentation that had no room.
+  // This release crashes on the next write after a defragmentation that ran out of disk space.
   cluster = await startCluster({ members: 3, version: '3.4', quotaBytes });
   program = createClusterRunner(cluster);
   member = cluster.members[1] ?? expect.fail('there are members');
-  await onSmallDisk(member);
+  await moveToSmallDisk(member);
   // The database is full enough for a rescue, but stays below the quota.
   await fillQuotaUpTo(cluster, 0.85);
   fillDisk(member);
@@ -37,7 +37,7 @@ afterAll(async () => {
 });
 
 /** Moves the data of a member to a disk of its own. Needs root. */
-async function onSmallDisk(one: LabMember): Promise<void> {
+async function moveToSmallDisk(one: LabMember): Promise<void> {
   await terminate(one);
   const kept = join(cluster.directory, 'kept');
   cpSync(one.dataDir, kept, { recursive: true });
@@ -48,12 +48,12 @@ async function onSmallDisk(one: LabMember): Promise<void> {
   await restart(cluster, one);
 }
 
-const other = ({ dataDir }: LabMember) => join(dataDir, 'other-data');
+const getFillerPath = ({ dataDir }: LabMember) => join(dataDir, 'other-data');
 
-/** Leaves 8 MB, less than a copy of the data takes. */
+/** Leaves 8 MB free, which is too little for a copy of the data. */
 function fillDisk(one: LabMember): void {
   const { bavail, bsize } = statfsSync(one.dataDir);
-  writeFileSync(other(one), Buffer.alloc(bavail * bsize - 8 * mebi));
+  writeFileSync(getFillerPath(one), Buffer.alloc(bavail * bsize - 8 * mebi));
 }
 
 test('the plan reports a full local disk and advises checking the others', async () => {
@@ -75,7 +75,7 @@ test('warns that a member will exit on the next write after a failed defragmenta
   );
   await cluster.members[0]?.api.put('next', 'write');
   await eventually(() => !isRunning(member), { label: 'the end of m2' });
-  rmSync(other(member));
+  rmSync(getFillerPath(member));
   execFileSync('sh', ['-c', 'rm -f "$0"/member/snap/db.tmp.*', member.dataDir]);
   await restart(cluster, member);
   // After two exits in a row the member can count as crash-looping until it has run for a while.

@@ -17,7 +17,7 @@ beforeAll(async () => {
 });
 afterAll(() => cluster?.stop());
 
-const sizes = async () => [...(await program.readStatuses()).values()].map(({ dbSize }) => dbSize);
+const readDbSizes = async () => [...(await program.readStatuses()).values()].map(({ dbSize }) => dbSize);
 
 test('a dry run shows the plan and changes nothing, not even the raft index', async () => {
   const before = [...(await program.readStatuses()).values()].map(({ raftIndex }) => raftIndex);
@@ -40,7 +40,7 @@ test('a slow connection gets the full --dial-timeout', async () => {
 
 test('without a terminal, compacts and shrinks every database under load, leader last', async () => {
   await leaveUnusedSpace(cluster, 6);
-  const before = await sizes();
+  const before = await readDbSizes();
   const leader = await waitForLeader(cluster);
   const load = startLoad(cluster, { putsPerSecond: 20, seconds: 120 });
   try {
@@ -55,34 +55,34 @@ test('without a terminal, compacts and shrinks every database under load, leader
     expect(stdout).toMatch(new RegExp(`Z after +${state} (?!${leader.name})`));
     expect(listDefragmentedMembers(stdout).at(-1)).toBe(leader.name);
     expect(stdout).toMatch(/\nOK defrag: 3 members defragmented in .*: [\d.]+M before, \d+\S* now\n$/);
-    for (const [at, size] of (await sizes()).entries()) expect(size).toBeLessThan((before[at] ?? 0) / 4);
+    for (const [at, size] of (await readDbSizes()).entries()) expect(size).toBeLessThan((before[at] ?? 0) / 4);
     expect(await waitForLeader(cluster)).not.toBe(leader);
   } finally {
     await load.stop();
   }
 });
 
-// The calls that the documentation of etcd-defrag gives as examples.
+// These invocations are the examples in the etcd-defrag documentation.
 test('etcd-defrag invocations work the same: one endpoint, several, all, and by rule', async () => {
   const [first = '', second = '', third = ''] = cluster.members.map(({ name }) => name);
   const [one = '', two = ''] = cluster.endpoints;
   const tls = cluster.tls;
   const files = ['--cacert', tls?.ca ?? '', '--key', tls?.key ?? '', '--cert', tls?.cert ?? ''];
-  const defragmented = async (...flags: string[]) => {
+  const runDefrag = async (...flags: string[]) => {
     const { code, stdout } = await program.run(['defrag', ...flags, ...files]);
     expect(code, stdout).toBe(0);
     return listDefragmentedMembers(stdout).sort();
   };
-  expect(await defragmented(`--endpoints=${one}`)).toEqual([first]);
-  expect(await defragmented(`--endpoints=${one},${two}`)).toEqual([first, second]);
-  expect(await defragmented('--endpoints', one, '--cluster')).toEqual([first, second, third]);
+  expect(await runDefrag(`--endpoints=${one}`)).toEqual([first]);
+  expect(await runDefrag(`--endpoints=${one},${two}`)).toEqual([first, second]);
+  expect(await runDefrag('--endpoints', one, '--cluster')).toEqual([first, second, third]);
   const both = 'dbSize > dbQuota*80/100 || dbSize - dbSizeInUse > 200*1024*1024';
-  expect(await defragmented('--endpoints', one, '--cluster', `--defrag-rule=${both}`)).toEqual([]);
+  expect(await runDefrag('--endpoints', one, '--cluster', `--defrag-rule=${both}`)).toEqual([]);
   const short = 'dbQuotaUsage > 0.8 || dbSizeFree > 200*1024*1024';
-  expect(await defragmented('--endpoints', one, '--cluster', `--defrag-rule=${short}`)).toEqual([]);
-  // With the quota that is given the same rule is true.
+  expect(await runDefrag('--endpoints', one, '--cluster', `--defrag-rule=${short}`)).toEqual([]);
+  // With an explicit, smaller quota, the same rule matches.
   expect(
-    await defragmented('--endpoints', one, '--cluster', `--defrag-rule=${short}`, '--etcd-storage-quota-bytes', '1000'),
+    await runDefrag('--endpoints', one, '--cluster', `--defrag-rule=${short}`, '--etcd-storage-quota-bytes', '1000'),
   ).toEqual([first, second, third]);
 });
 

@@ -15,28 +15,28 @@ test('the CORRUPT alarm stays until the diverged member is replaced', async () =
   const { api } = leader;
   const odd = cluster.members.find((member) => member !== leader);
   if (odd === undefined) throw new Error('a follower');
-  const disarmSays = (code: number, said: RegExp, ...flags: readonly string[]) =>
+  const expectDisarmOutput = (code: number, expected: RegExp, ...flags: readonly string[]) =>
     retryUntilPassing(async () => {
       const ran = await createClusterRunner(cluster).run(['disarm', 'corrupt', '--yes', ...flags]);
-      expect(ran.stdout.replaceAll(/\s+/g, ' ')).toMatch(said);
+      expect(ran.stdout.replaceAll(/\s+/g, ' ')).toMatch(expected);
       expect(ran.code).toBe(code);
       expect((await api.status()).errors).toHaveLength(code === 0 ? 0 : 1);
     });
 
-  // This is why one of two alarms is not ended alone before 3.6: the member that was restarted refuses the write, and the others take it.
+  // Before 3.6, disarming one of two alarms is unsafe: the restarted member rejects a write that the others apply.
   for (const type of ['NOSPACE', 'CORRUPT'] as const) await api.raiseAlarm('0', type);
   await odd.api.disarmAlarm('0', 'NOSPACE');
   await restart(cluster, odd);
   await api.put('lost', 'value');
-  await disarmSays(1, new RegExp(`at different revisions.* ${odd.name} at 1\\b`));
+  await expectDisarmOutput(1, new RegExp(`at different revisions.* ${odd.name} at 1\\b`));
 
   await api.disarmAlarm('0', 'CORRUPT');
   await odd.api.put('later', 'value');
   await api.raiseAlarm('0', 'CORRUPT');
-  await disarmSays(1, /hold different data.* not done: disarming/);
-  await disarmSays(1, /--no-expand/, '--no-expand', '--endpoints', leader.clientUrl);
+  await expectDisarmOutput(1, /hold different data.* not done: disarming/);
+  await expectDisarmOutput(1, /--no-expand/, '--no-expand', '--endpoints', leader.clientUrl);
 
   await removeMember(cluster, odd);
   await addMember(cluster, 'new');
-  await disarmSays(0, /3 members have the same hash.* writes work/);
+  await expectDisarmOutput(0, /3 members have the same hash.* writes work/);
 });

@@ -23,8 +23,8 @@ test('low uptime alone does not end the wait; an earlier restart counts only wit
     code: 1,
     stdout: expect.stringContaining(`${name} has not gone down yet`),
   });
-  const said = await program.run(['drain-ready', name, '--wait', '--since', '10m']);
-  expect(said.code, said.stdout).toBe(0);
+  const result = await program.run(['drain-ready', name, '--wait', '--since', '10m']);
+  expect(result.code, result.stdout).toBe(0);
   const alone = await program.run(['drain-ready', name, '--since', '10m']);
   expect({ code: alone.code, stderr: alone.stderr }).toMatchObject({
     code: 2,
@@ -32,7 +32,7 @@ test('low uptime alone does not end the wait; an earlier restart counts only wit
   });
 });
 
-// This file runs the released timings, so the test waits a real minute for the uptime of the other voters.
+// This file uses the production timings, so the test waits a real minute for the uptime of the other voters.
 test('prepares a member for shutdown and waits for it to return', async () => {
   const leader = await waitForLeader(cluster);
   const ready = await program.run(['drain-ready', leader.name, '--yes']);
@@ -54,7 +54,7 @@ test('prepares a member for shutdown and waits for it to return', async () => {
     code: 1,
     stdout: expect.stringContaining(`${leader.name} is unreachable`),
   });
-  // It may be back before the wait begins.
+  // The member can be back before the wait begins.
   const waiting = program.run(['drain-ready', leader.name, '--wait', '--since', killedAt, ...endpoints]);
   await restart(cluster, leader);
   const back = await waiting;

@@ -6,20 +6,20 @@ import { type Cluster, fiveMembers, makeAlarmErrors } from '../model/maintenance
 import { makePage, startTimeMs, toMemberId } from '../model/samples.ts';
 import { failWithTimeout, finish, planFor, runAction, sleep, startAction, startFakeCluster } from './fake-cluster.ts';
 
-const drainReady = (name: string, timeoutSeconds = 60, isConfirmed = false) =>
+const planDrain = (name: string, timeoutSeconds = 60, isConfirmed = false) =>
   planFor(name, (member, view) => planDrainReady(view, member, timeoutSeconds, isConfirmed));
 
 const withoutMetrics = () => ({ page: false as const });
 const noMetrics: Cluster = { a: withoutMetrics, b: withoutMetrics, c: withoutMetrics };
 
-const restartedAt =
+const makeRestartedMember =
   (start: number): Cluster[string] =>
   (seconds) => ({ page: makePage(seconds - start, { process_start_time_seconds: startTimeMs / 1000 + start }) });
 
 describe('drain-ready', () => {
   test("holds the member's lock for 20 minutes after approving the drain", async () => {
     const cluster = startFakeCluster();
-    expect(await runAction(drainReady('b'))).toMatchObject({ status: 'done' });
+    expect(await runAction(planDrain('b'))).toMatchObject({ status: 'done' });
     expect(cluster.changes).toEqual([]);
     await finish(sleep(19 * 60));
     expect(cluster.lock.holder()).toMatchObject({ memberId: toMemberId('b') });
@@ -33,7 +33,7 @@ describe('drain-ready', () => {
   ])('two concurrent runs for %s', async (_, second, expected) => {
     const cluster = startFakeCluster();
     cluster.hooks.grantLease = () => sleep(1);
-    const results = await finish(Promise.all(['b', second].map((name) => startAction(drainReady(name, 20)))));
+    const results = await finish(Promise.all(['b', second].map((name) => startAction(planDrain(name, 20)))));
     expect(results.map(({ status }) => status)).toEqual(expected);
     expect(cluster.lock.holder()).toMatchObject({ memberId: toMemberId('b') });
   });
@@ -41,15 +41,15 @@ describe('drain-ready', () => {
   test('takes over the lock for another member only after that member has restarted', async () => {
     const cluster = startFakeCluster(fiveMembers);
     cluster.lock.giveToOther(1200, 'c');
-    expect(await runAction(drainReady('b', 5))).toMatchObject({ status: 'stopped' });
-    cluster.set({ c: restartedAt(cluster.now()) });
-    expect(await runAction(drainReady('b', 5))).toMatchObject({ status: 'done' });
+    expect(await runAction(planDrain('b', 5))).toMatchObject({ status: 'stopped' });
+    cluster.set({ c: makeRestartedMember(cluster.now()) });
+    expect(await runAction(planDrain('b', 5))).toMatchObject({ status: 'done' });
     expect(cluster.lock.holder()).toMatchObject({ memberId: toMemberId('b') });
   });
 
   test('transfers leadership before approving the drain', async () => {
     const cluster = startFakeCluster({ b: 'fragmented' });
-    expect(await runAction(drainReady('a'))).toMatchObject({ status: 'done' });
+    expect(await runAction(planDrain('a'))).toMatchObject({ status: 'done' });
     expect(cluster.changes).toEqual(['move-leader c']);
     expect(cluster.lock.holder()).toMatchObject({ memberId: toMemberId('a') });
   });
@@ -58,28 +58,28 @@ describe('drain-ready', () => {
     const cluster = startFakeCluster();
     const disconnect = () => cluster.set({ b: (seconds) => ({ page: makePeersPage(seconds, { c: 0 }) }) });
     const onPlanned = () => cluster.after(4, disconnect);
-    expect(await runAction(drainReady('a', 15), { onPlanned })).toMatchObject({ outcomes: [{ status: 'failed' }] });
+    expect(await runAction(planDrain('a', 15), { onPlanned })).toMatchObject({ outcomes: [{ status: 'failed' }] });
     expect(cluster.changes).toEqual([]);
   });
 
   test('does not approve a leader that fails to transfer leadership', async () => {
     const cluster = startFakeCluster();
     cluster.hooks.moveLeader = failWithTimeout;
-    expect(await runAction(drainReady('a'))).toMatchObject({ status: 'failed' });
+    expect(await runAction(planDrain('a'))).toMatchObject({ status: 'failed' });
     expect(cluster.lock.holder()).toBeUndefined();
   });
 
   test('does not move the leader without a confirmation', async () => {
     const cluster = startFakeCluster();
     const onPlanned = () => Object.assign(cluster, { leader: 'b', term: 3n });
-    expect(await runAction(drainReady('b'), { onPlanned })).toMatchObject({ outcomes: [{ status: 'failed' }] });
+    expect(await runAction(planDrain('b'), { onPlanned })).toMatchObject({ outcomes: [{ status: 'failed' }] });
     expect(cluster.changes).toEqual([]);
   });
 
   test('moves the leader off a member that has become the leader while it waited', async () => {
     const cluster = startFakeCluster();
     const onPlanned = () => Object.assign(cluster, { leader: 'b', term: 3n });
-    expect(await runAction(drainReady('b', 60, true), { onPlanned })).toMatchObject({ status: 'done' });
+    expect(await runAction(planDrain('b', 60, true), { onPlanned })).toMatchObject({ status: 'done' });
     expect([cluster.changes, cluster.lock.holder()?.memberId]).toEqual([['move-leader a'], toMemberId('b')]);
   });
 
@@ -89,7 +89,7 @@ describe('drain-ready', () => {
   ])('moves the leader back if %s after the transfer', async (_, breakLink) => {
     const cluster = startFakeCluster();
     cluster.hooks.moveLeader = (from) => from === 'a' && breakLink(cluster);
-    const { status, summary } = await runAction(drainReady('a', 1800));
+    const { status, summary } = await runAction(planDrain('a', 1800));
     expect([status, cluster.changes]).toEqual(['failed', ['move-leader b', 'move-leader a']]);
     expect(summary).toContain('the leader moved back to a');
     expect([cluster.now() < 120, cluster.lock.holder()]).toEqual([true, undefined]);
@@ -99,8 +99,8 @@ describe('drain-ready', () => {
     const cluster = startFakeCluster({ c: 'down' });
     cluster.pollSeconds = 4;
     cluster.lock.giveToOther(1200, 'c');
-    cluster.after(400, () => cluster.set({ c: restartedAt(400) }));
-    expect(await runAction(drainReady('b', 600))).toMatchObject({ status: 'done' });
+    cluster.after(400, () => cluster.set({ c: makeRestartedMember(400) }));
+    expect(await runAction(planDrain('b', 600))).toMatchObject({ status: 'done' });
     expect(cluster.now()).toBeGreaterThan(460);
   });
 
@@ -108,7 +108,7 @@ describe('drain-ready', () => {
     const cluster = startFakeCluster();
     const tested = new Set<string>();
     cluster.hooks.commitNoop = (member) => tested.add(member) && member === 'c' && failWithTimeout();
-    const { status, summary } = await runAction(drainReady('b', 5));
+    const { status, summary } = await runAction(planDrain('b', 5));
     expect([status, [...tested]]).toEqual(['failed', ['a', 'c']]);
     expect(summary).toContain('a test write through c failed');
   });
@@ -116,7 +116,7 @@ describe('drain-ready', () => {
   test('needs the write test for an unreachable member too, because it can still be voting', async () => {
     const cluster = startFakeCluster({ b: 'down' });
     cluster.hooks.commitNoop = (member) => member === 'c' && failWithTimeout();
-    expect(await runAction(drainReady('b', 5))).toMatchObject({ status: 'failed' });
+    expect(await runAction(planDrain('b', 5))).toMatchObject({ status: 'failed' });
   });
 
   test.each([
@@ -134,7 +134,7 @@ describe('drain-ready', () => {
     cluster.pollSeconds = 2;
     const approvals: number[] = [];
     const reboot = async (name: string) => {
-      const { status } = await startAction(drainReady(name, 1800, true));
+      const { status } = await startAction(planDrain(name, 1800, true));
       approvals.push(cluster.now());
       cluster.set({ [name]: 'down' });
       await sleep(20);
@@ -151,27 +151,27 @@ describe('drain-ready', () => {
 
   test('waits for a cordoned node that has no waiting run', async () => {
     startFakeCluster({ b: 'cordoned', c: 'cordoned' });
-    expect((await runAction(drainReady('b', 20))).summary).toContain('c is cordoned');
+    expect((await runAction(planDrain('b', 20))).summary).toContain('c is cordoned');
   });
 
   test('waits until the other voters have run for a minute', async () => {
-    const cluster = startFakeCluster({ c: restartedAt(0) });
+    const cluster = startFakeCluster({ c: makeRestartedMember(0) });
     cluster.pollSeconds = 4;
-    expect(await runAction(drainReady('b', 120))).toMatchObject({ status: 'done' });
+    expect(await runAction(planDrain('b', 120))).toMatchObject({ status: 'done' });
     expect(cluster.now()).toBeGreaterThan(60);
   });
 
   test.each(['a', 'b'])('times out for %s while another voter lags, and releases the lock', async (name) => {
     const cluster = startFakeCluster({ c: 'lagging' });
     cluster.pollSeconds = 3;
-    expect(await runAction(drainReady(name, 20))).toMatchObject({ outcomes: [{ status: 'failed' }] });
+    expect(await runAction(planDrain(name, 20))).toMatchObject({ outcomes: [{ status: 'failed' }] });
     expect([cluster.changes, cluster.lock.holder()]).toEqual([[], undefined]);
   });
 
   test('fails before the timeout when waiting cannot help', async () => {
     const cluster = startFakeCluster();
     const onPlanned = () => Object.assign(cluster, { alarms: makeAlarmErrors('c', 'NOSPACE') });
-    expect(await runAction(drainReady('b', 120), { onPlanned })).toMatchObject({ status: 'failed' });
+    expect(await runAction(planDrain('b', 120), { onPlanned })).toMatchObject({ status: 'failed' });
     expect(cluster.now()).toBeLessThan(60);
   });
 
@@ -179,14 +179,14 @@ describe('drain-ready', () => {
     const cluster = startFakeCluster();
     const onPlanned = () => Object.assign(cluster, { alarms: makeAlarmErrors('c', 'NOSPACE') });
     cluster.after(14, () => Object.assign(cluster, { alarms: [] }));
-    expect(await runAction(drainReady('b'), { onPlanned })).toMatchObject({ status: 'done' });
+    expect(await runAction(planDrain('b'), { onPlanned })).toMatchObject({ status: 'done' });
   });
 
   test('releases the lock when it is cancelled', async () => {
     const cluster = startFakeCluster({ c: 'lagging' });
     const user = new AbortController();
     cluster.after(10, () => user.abort());
-    expect(await runAction(drainReady('b'), { signal: user.signal })).toMatchObject({ status: 'cancelled' });
+    expect(await runAction(planDrain('b'), { signal: user.signal })).toMatchObject({ status: 'cancelled' });
     expect(cluster.now()).toBeLessThan(30);
     expect(cluster.lock.holder()).toBeUndefined();
   });
@@ -196,22 +196,22 @@ describe('drain-ready', () => {
     ['stalled', 'failed'],
   ] as const)('writes to an idle cluster to find out that a voter is %s', async (state, status) => {
     startFakeCluster({ c: state }).idleIndex = 1000n;
-    expect(await runAction(drainReady('b', 10))).toMatchObject({ status });
+    expect(await runAction(planDrain('b', 10))).toMatchObject({ status });
   });
 
   test('writes to an idle cluster again after a long wait', async () => {
-    const cluster = startFakeCluster({ c: restartedAt(0) });
+    const cluster = startFakeCluster({ c: makeRestartedMember(0) });
     const writtenAt: number[] = [];
     Object.assign(cluster, { idleIndex: 1000n, pollSeconds: 3 });
     cluster.hooks.commitNoop = () => writtenAt.push(cluster.now());
-    // Two entries early on are enough for a yes until they are a minute old.
+    // Two early entries are enough for an approval until they are a minute old.
     cluster.after(25, () => Object.assign(cluster, { idleIndex: 1010n }));
-    expect(await runAction(drainReady('b', 120))).toMatchObject({ status: 'done' });
+    expect(await runAction(planDrain('b', 120))).toMatchObject({ status: 'done' });
     expect(writtenAt.filter((seconds) => seconds >= 60)).toHaveLength(4);
   });
 });
 
-const waitForB = (timeoutSeconds: number) =>
+const planWaitForB = (timeoutSeconds: number) =>
   planFor('b', (member, view) => planWaitForRestart(view, member, timeoutSeconds));
 
 describe('the lock for an approved drain', () => {
@@ -222,13 +222,13 @@ describe('the lock for an approved drain', () => {
   };
 
   test.each([
-    ['--wait that times out', () => runAction(waitForB(5))],
-    ['--wait that is interrupted', () => runAction(waitForB(60), abortAfter(8))],
-    ['a second run that times out', () => runAction(drainReady('b', 5))],
-    ['a second run that is interrupted', () => runAction(drainReady('b'), abortAfter(8))],
+    ['--wait that times out', () => runAction(planWaitForB(5))],
+    ['--wait that is interrupted', () => runAction(planWaitForB(60), abortAfter(8))],
+    ['a second run that times out', () => runAction(planDrain('b', 5))],
+    ['a second run that is interrupted', () => runAction(planDrain('b'), abortAfter(8))],
   ])('survives %s', async (_, run) => {
     const cluster = startFakeCluster();
-    await runAction(drainReady('b'));
+    await runAction(planDrain('b'));
     const prepared = cluster.lock.holder();
     expect(prepared).toMatchObject({ memberId: toMemberId('b'), phase: 'prepared' });
     cluster.set({ c: 'lagging' });
@@ -238,10 +238,10 @@ describe('the lock for an approved drain', () => {
 
   test('is not released by a restart before the approval', async () => {
     const cluster = startFakeCluster({ ...fiveMembers, c: 'lagging', d: 'lagging' });
-    cluster.after(10, () => cluster.set({ b: restartedAt(10) }));
+    cluster.after(10, () => cluster.set({ b: makeRestartedMember(10) }));
     cluster.after(20, () => cluster.set({ c: 'healthy', d: 'healthy' }));
-    expect(await runAction(drainReady('b'))).toMatchObject({ status: 'done' });
-    expect(await runAction(drainReady('c', 5))).toMatchObject({ status: 'stopped' });
+    expect(await runAction(planDrain('b'))).toMatchObject({ status: 'done' });
+    expect(await runAction(planDrain('c', 5))).toMatchObject({ status: 'stopped' });
   });
 
   test.each(['getLinearizable', 'grantLease', 'putIf'] as const)(
@@ -250,7 +250,7 @@ describe('the lock for an approved drain', () => {
       startFakeCluster().hooks[call] = () => {
         throw new EtcdError('auth', 'etcdserver: permission denied', { grpcCode: 7, code: 'permission-denied' });
       };
-      const { status, summary } = await runAction(drainReady('b'));
+      const { status, summary } = await runAction(planDrain('b'));
       expect([status, summary]).toEqual([
         'unknown',
         expect.stringContaining('readwrite permission on etcdoc/reservation'),
@@ -261,13 +261,13 @@ describe('the lock for an approved drain', () => {
   test('the drain is not approved if the final lock write fails', async () => {
     const cluster = startFakeCluster();
     cluster.hooks.commitNoop = () => Object.assign(cluster.hooks, { putIf: failWithTimeout });
-    expect(await runAction(drainReady('b', 10))).toMatchObject({ status: 'failed' });
+    expect(await runAction(planDrain('b', 10))).toMatchObject({ status: 'failed' });
   });
 
   test('the drain is not approved if another run takes the lock during the write probe', async () => {
     const cluster = startFakeCluster();
     cluster.hooks.commitNoop = () => cluster.lock.giveToOther(1200, 'c');
-    expect((await runAction(drainReady('b', 10))).status).not.toBe('done');
+    expect((await runAction(planDrain('b', 10))).status).not.toBe('done');
     expect(cluster.lock.holder()?.memberId).toBe(toMemberId('c'));
   });
 });
@@ -283,8 +283,8 @@ describe('waiting for a member to come back', () => {
       cluster.set({ b: (seconds) => ({ page: restarted(seconds), status: { appliedIndex: 1n } }) }),
     );
     cluster.after(20, whileCatchingUp);
-    cluster.after(20, () => cluster.set({ b: restartedAt(12) }));
-    expect(await runAction(waitForB(60))).toMatchObject({ status: 'done' });
+    cluster.after(20, () => cluster.set({ b: makeRestartedMember(12) }));
+    expect(await runAction(planWaitForB(60))).toMatchObject({ status: 'done' });
     expect(whileCatchingUp).toHaveReturnedWith(toMemberId('b'));
     expect(cluster.lock.holder()).toBeUndefined();
   });
@@ -295,35 +295,35 @@ describe('waiting for a member to come back', () => {
   ] as const)('fails when the member %s', async (_, state, timeoutSeconds) => {
     const cluster = startFakeCluster({ b: state });
     cluster.pollSeconds = 60;
-    expect(await runAction(waitForB(timeoutSeconds))).toMatchObject({ status: 'failed' });
+    expect(await runAction(planWaitForB(timeoutSeconds))).toMatchObject({ status: 'failed' });
     expect(cluster.now()).toBeLessThan(1200);
   });
 
   test.each(['hung', 'down'] as const)('keeps the lock if a member without metrics was only %s', async (state) => {
     const cluster = startFakeCluster(noMetrics);
     cluster.pollSeconds = 4;
-    await runAction(drainReady('b', 120));
+    await runAction(planDrain('b', 120));
     cluster.after(20, () => cluster.set({ b: state }));
     cluster.after(50, () => cluster.set(noMetrics));
-    expect((await runAction(waitForB(90))).summary).toContain('nothing shows that it restarted');
+    expect((await runAction(planWaitForB(90))).summary).toContain('nothing shows that it restarted');
     expect(cluster.lock.holder()).toMatchObject({ memberId: toMemberId('b'), phase: 'prepared' });
   });
 
   test('sees a restart without metrics, even if it finished before the wait', async () => {
     const cluster = startFakeCluster(noMetrics);
     cluster.pollSeconds = 4;
-    await runAction(drainReady('b', 120));
+    await runAction(planDrain('b', 120));
     cluster.startedAt.b = cluster.now();
     await finish(sleep(120));
-    expect(await runAction(waitForB(60))).toMatchObject({ status: 'done' });
+    expect(await runAction(planWaitForB(60))).toMatchObject({ status: 'done' });
     expect(cluster.lock.holder()).toBeUndefined();
   });
 
   test('does not wait for the lock of another action, and leaves it alone', async () => {
     const cluster = startFakeCluster();
     cluster.lock.giveToOther(600);
-    cluster.after(8, () => cluster.set({ b: restartedAt(8) }));
-    expect(await runAction(waitForB(60))).toMatchObject({ status: 'done' });
+    cluster.after(8, () => cluster.set({ b: makeRestartedMember(8) }));
+    expect(await runAction(planWaitForB(60))).toMatchObject({ status: 'done' });
     expect(cluster.lock.holder()?.by).toBe('other');
   });
 });

@@ -19,11 +19,11 @@ beforeAll(async () => {
   // Old revisions are removed so slowly that a compaction takes seconds.
   cluster = await startCluster({ members: 3, extraArgs: ['--experimental-compaction-batch-limit=1'] });
   program = createClusterRunner(cluster);
-  for (let at = 0; at < 500; at += 1) await member().api.put('often', 'x');
+  for (let at = 0; at < 500; at += 1) await getMember().api.put('often', 'x');
 });
 afterAll(() => cluster?.stop());
 
-const member = () => cluster.members[0] ?? expect.fail('there are members');
+const getMember = () => cluster.members[0] ?? expect.fail('there are members');
 
 test('a compaction that etcd accepted counts as done even if the wait was interrupted', async () => {
   const ending = new AbortController();
@@ -75,7 +75,7 @@ test('closing the terminal also ends the run', async () => {
 
 test('Ctrl-C at the prompt changes nothing, and says so', async () => {
   const host = { ETCDOC_HOST_ROOT: '/nonexistent', HOME: '/nonexistent', XDG_CONFIG_HOME: '/nonexistent' };
-  await member().api.put('often', 'x');
+  await getMember().api.put('often', 'x');
   const terminal = await openProgram(['compact'], { columns: 160, env: { ...host, ...program.env } });
   try {
     await terminal.until((screen) => screen.includes('To confirm, type'), 'the question');
@@ -88,7 +88,7 @@ test('Ctrl-C at the prompt changes nothing, and says so', async () => {
 });
 
 test('a canceled snapshot leaves no file and is not reported as failed', async () => {
-  const { id, name, api } = member();
+  const { id, name, api } = getMember();
   const file = join(cluster.directory, 'ended.db');
   const step = { kind: 'snapshot', member: { id, label: name }, file, overwrite: false } as const;
   const plan: ActionPlan = { action: 'snapshot', title: 'a snapshot', steps: [step], skipped: [], cautions: [] };

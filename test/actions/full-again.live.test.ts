@@ -17,11 +17,11 @@ afterAll(() => cluster?.stop());
 test('a rescue fails if a writer refills the database, and advises stopping that writer first', async () => {
   const value = new Uint8Array(64 * 1024).fill(120);
   const writing = new AbortController();
-  // Clients try again for as long as they are refused.
+  // The clients keep retrying while their writes are rejected.
   const writers = cluster.members.map(async ({ api }) => {
     for (let key = 0; !writing.signal.aborted; key += 1) {
       await api.put(`busy/${key % 5}`, value).catch(() => undefined);
-      // At this pace it takes some seconds until it is full again.
+      // At this rate, the database takes a few seconds to fill up again.
       await sleep(200);
     }
   });

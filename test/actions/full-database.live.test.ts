@@ -19,12 +19,12 @@ beforeAll(async () => {
 });
 afterAll(() => cluster?.stop());
 
-const alarms = () => program.etcdctl('alarm', 'list');
+const listAlarms = () => program.etcdctl('alarm', 'list');
 const member = () => cluster.members[0]?.api ?? expect.fail('there are members');
-/** Writes the same keys again and again, so that what fills the database are old revisions. */
+/** Overwrites the same keys until old revisions fill the database. */
 async function fillWithRevisions(): Promise<void> {
   const value = new Uint8Array(64 * 1024).fill(120);
-  while (!(await alarms()).includes('NOSPACE'))
+  while (!(await listAlarms()).includes('NOSPACE'))
     for (let key = 0; key < 20; key += 1)
       await member()
         .put(`often/${key % 5}`, value)
@@ -38,14 +38,14 @@ test('one command recovers a full database: the alarm clears and writes resume',
   expect(refused.stdout.replace(/\s+/g, ' ')).toMatch(
     /REFUSED disarm: .* of its quota: the alarm would come back; free space first/,
   );
-  expect(await alarms()).toContain('NOSPACE');
+  expect(await listAlarms()).toContain('NOSPACE');
 
   const { code, stdout } = await program.run(['rescue', 'nospace', '--yes']);
   expect(code, stdout).toBe(0);
   expect(stdout).toMatch(/ done +\d+ keys, .*; the largest resource is /);
   expect(stdout).toMatch(/ done +the alarm NOSPACE is disarmed\n.* done +writes work: a test write took /);
   expect(stdout).toMatch(/ done +the data is not growing; no writes in \d+ s\n/);
-  expect(await alarms()).toBe('');
+  expect(await listAlarms()).toBe('');
   await member().put('after', 'it');
   for (const { dbSize } of (await program.readStatuses()).values()) expect(dbSize).toBeLessThan(quotaBytes / 2);
   expect(await program.etcdctl('get', '--prefix', 'etcdoc/')).toBe('');
@@ -57,20 +57,20 @@ test('etcd-defrag clears the alarm with --auto-disalarm, and leaves it active ot
   const alone = await program.run(['defrag', '--cluster']);
   expect(alone.code).toBe(0);
   expect(alone.stdout.replace(/\s+/g, ' ')).toMatch(/the NOSPACE alarm is still active.*etcdoc disarm/);
-  expect(await alarms()).toContain('NOSPACE');
+  expect(await listAlarms()).toContain('NOSPACE');
   const ended = await program.run(['disarm', '--yes']);
   expect(ended.stdout).toMatch(/\nOK disarm: the alarm NOSPACE is disarmed; writes work: /);
-  expect(await alarms()).toBe('');
+  expect(await listAlarms()).toBe('');
   await fillWithRevisions();
   const { code, stdout } = await program.run(['defrag', '--cluster', '--auto-disalarm']);
   expect(code, stdout).toBe(0);
   expect(stdout).not.toContain('still active');
-  expect(await alarms()).toBe('');
+  expect(await listAlarms()).toBe('');
 });
 
 test('reports when the live data is too large, and leaves the files unchanged', async () => {
   await fillQuota(cluster);
-  // With half of the quota the data alone is more than the members may hold.
+  // With half the quota, the live data alone exceeds it.
   for (const member of cluster.members) {
     const flags = member.flags.map((flag) => flag.replace(/(--quota-backend-bytes=).*/, `$1${quotaBytes / 2}`));
     await restart(cluster, Object.assign(member, { flags }));
@@ -81,5 +81,5 @@ test('reports when the live data is too large, and leaves the files unchanged', 
     /STOPPED the live data of m\d fills its quota: delete unneeded keys, or raise --quota-backend-bytes/,
   );
   expect(listDefragmentedMembers(stdout)).toEqual([]);
-  expect(await alarms()).toContain('NOSPACE');
+  expect(await listAlarms()).toContain('NOSPACE');
 });

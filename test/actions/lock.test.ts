@@ -8,7 +8,7 @@ const defragInPlace: typeof defragAll = (view) =>
 
 test('two actions that start at the same moment run one after the other', async () => {
   const cluster = startFakeCluster();
-  // Both read the key before either has written it.
+  // Both actions read the key before either writes it.
   cluster.hooks.grantLease = () => sleep(1);
   const results = await finish(Promise.all([startAction(defragInPlace), startAction(defragInPlace)]));
   expect(results).toMatchObject([{ status: 'done' }, { status: 'done' }]);

@@ -9,19 +9,19 @@ import { assertSerialDefrags, createClusterRunner, leaveUnusedSpace } from './cl
 
 runWithShortTimings();
 
-const open: LabCluster[] = [];
-afterEach(() => Promise.all(open.splice(0).map((cluster) => cluster.stop())));
+const openClusters: LabCluster[] = [];
+afterEach(() => Promise.all(openClusters.splice(0).map((cluster) => cluster.stop())));
 
-async function start(options: Parameters<typeof startCluster>[0]) {
+async function startTestCluster(options: Parameters<typeof startCluster>[0]) {
   const cluster = await startCluster({ members: 3, version: '3.6', ...options });
-  open.push(cluster);
+  openClusters.push(cluster);
   return { cluster, program: createClusterRunner(cluster) };
 }
 
 const oneDone = / done +m\d is defragmented/;
 
 test("a killed run's lock expires, and the next run waits for it", async () => {
-  const { cluster, program } = await start({});
+  const { cluster, program } = await startTestCluster({});
   await leaveUnusedSpace(cluster);
   const kill = new AbortController();
   const killed = await program.run(['defrag', '--cluster', '--wait-between-defrags', '60s'], {
@@ -30,18 +30,18 @@ test("a killed run's lock expires, and the next run waits for it", async () => {
     onStdout: (text) => oneDone.test(text) && kill.abort(),
   });
   expect(killed.stdout).toMatch(oneDone);
-  const reserved = () => program.etcdctl('get', 'etcdoc/reservation', '--print-value-only');
-  expect(JSON.parse(await reserved())).toMatchObject({ action: 'defrag', by: expect.any(String) });
+  const readReservation = () => program.etcdctl('get', 'etcdoc/reservation', '--print-value-only');
+  expect(JSON.parse(await readReservation())).toMatchObject({ action: 'defrag', by: expect.any(String) });
   const { code, stdout } = await program.run(['defrag', '--cluster']);
   expect(code, stdout).toBe(0);
   expect(stdout).toMatch(/^\S+Z waiting etcdoc defrag is running on host \S+ \(since \d\d:\d\d\), .*release/m);
   expect(assertSerialDefrags(cluster)).toBe(4);
-  expect(await reserved()).toBe('');
+  expect(await readReservation()).toBe('');
 });
 
-// Only chance keeps them apart here, so that nothing is promised of the order.
+// Nothing serializes the two rescues here, so the test does not assert their order.
 test('two rescues of a full, unwritable database do not block each other', async () => {
-  const { cluster, program } = await start({ quotaBytes: 8 * 2 ** 20 });
+  const { cluster, program } = await startTestCluster({ quotaBytes: 8 * 2 ** 20 });
   await leaveUnusedSpace(cluster, 5);
   await fillQuota(cluster);
   const runs = await Promise.all([1, 2].map(() => program.run(['rescue', 'nospace', '--yes'])));

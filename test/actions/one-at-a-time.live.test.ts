@@ -14,7 +14,7 @@ beforeAll(async () => {
 });
 afterAll(() => cluster?.stop());
 
-const reserved = async () => (await program.etcdctl('get', 'etcdoc/reservation', '--print-value-only')).trim();
+const readReservation = async () => (await program.etcdctl('get', 'etcdoc/reservation', '--print-value-only')).trim();
 
 test('defragmentations started simultaneously on every node run in sequence', async () => {
   const runs = await Promise.all(
@@ -22,5 +22,5 @@ test('defragmentations started simultaneously on every node run in sequence', as
   );
   expect(runs.map(({ code }) => code)).toEqual([0, 0, 0]);
   expect(assertSerialDefrags(cluster)).toBe(3);
-  expect(await reserved()).toBe('');
+  expect(await readReservation()).toBe('');
 });

@@ -23,38 +23,38 @@ afterAll(() => cluster?.stop());
 beforeEach(fillWithRevisions);
 
 const value = new Uint8Array(64 * 1024).fill(120);
-const there = (but?: LabMember) => cluster.members.filter((member) => member !== but);
-const alarms = () => program.etcdctl('alarm', 'list');
+const listMembersExcept = (excluded?: LabMember) => cluster.members.filter((member) => member !== excluded);
+const listAlarms = () => program.etcdctl('alarm', 'list');
 const run = (args: readonly string[], options: RunOptions = {}) =>
   program.run(args, { ...options, env: { ETCDCTL_ENDPOINTS: cluster.endpoints.join() } });
-const oneLine = (text: string) => text.replaceAll(/[\s\\]+/g, ' ');
+const toOneLine = (text: string) => text.replaceAll(/[\s\\]+/g, ' ');
 
-/** Writes the same keys again and again, so that what fills the database are old revisions. */
+/** Overwrites the same keys until old revisions fill the database. */
 async function fillWithRevisions(): Promise<void> {
-  while (!(await alarms()).includes('NOSPACE'))
+  while (!(await listAlarms()).includes('NOSPACE'))
     for (let key = 0; key < 20; key += 1)
       await cluster.members[0]?.api.put(`often/${key % 5}`, value).catch(() => undefined);
 }
 
-/** The words of the command that the text tells, with the agreement to it. */
-function toldCommand(text: string): string[] {
-  const [, words = ''] = /: etcdoc (rescue nospace .*--without m\d)/.exec(oneLine(text)) ?? expect.fail(text);
+/** Returns the arguments of the command that the text suggests, plus `--yes`. */
+function extractSuggestedCommand(text: string): string[] {
+  const [, words = ''] = /: etcdoc (rescue nospace .*--without m\d)/.exec(toOneLine(text)) ?? expect.fail(text);
   return [...words.split(' '), '--yes'];
 }
 
-/** Whoever brings the member back is told to do it once more, and that is right. */
+/** Restarts the member and checks that the second rescue, which the output advises, clears its alarm. */
 async function bringBack(member: LabMember): Promise<void> {
   await restart(cluster, member);
   const writes = async () => {
-    await there(member)[0]
+    await listMembersExcept(member)[0]
       ?.api.put('after', new Uint8Array(2 ** 20))
       .catch(() => undefined);
-    return (await alarms()).includes('NOSPACE');
+    return (await listAlarms()).includes('NOSPACE');
   };
   await eventually(writes, { label: 'the alarm of the member that is back' });
   const { code, stdout } = await run(['rescue', 'nospace', '--yes']);
   expect(code, stdout).toBe(0);
-  expect(await alarms()).toBe('');
+  expect(await listAlarms()).toBe('');
 }
 
 test('with a member down, both the refusal and check print the command that clears the others', async () => {
@@ -62,25 +62,25 @@ test('with a member down, both the refusal and check print the command that clea
   await kill9(dead);
   const at = [
     '--endpoints',
-    there(dead)
+    listMembersExcept(dead)
       .map(({ clientUrl }) => clientUrl)
       .join(),
   ];
   const refused = await run(['rescue', 'nospace', '--yes', ...at]);
   expect(refused.code).toBe(1);
-  expect(oneLine(refused.stdout)).toContain(
+  expect(toOneLine(refused.stdout)).toContain(
     `nothing was changed: ${dead.name} is unreachable; the other members have quorum`,
   );
-  const checked = oneLine((await run(['check', ...at])).stdout);
+  const checked = toOneLine((await run(['check', ...at])).stdout);
   expect(checked).toContain(`etcdoc rescue nospace --without ${dead.name} `);
   expect(checked).not.toContain('etcdctl defrag');
 
-  const { code, stdout } = await run(toldCommand(refused.stdout));
+  const { code, stdout } = await run(extractSuggestedCommand(refused.stdout));
   expect(code, stdout).toBe(0);
   expect(listDefragmentedMembers(stdout)).toHaveLength(2);
-  expect(oneLine(stdout)).toMatch(/ OK rescue: .*the alarm NOSPACE is disarmed; writes work: .*; when m\d is back, /);
-  expect(await alarms()).toBe('');
-  await there(dead)[0]?.api.put('clients', 'write again');
+  expect(toOneLine(stdout)).toMatch(/ OK rescue: .*the alarm NOSPACE is disarmed; writes work: .*; when m\d is back, /);
+  expect(await listAlarms()).toBe('');
+  await listMembersExcept(dead)[0]?.api.put('clients', 'write again');
   await bringBack(dead);
 });
 
@@ -94,8 +94,8 @@ test('prints the command to continue when a member dies midway', async () => {
   });
   await killed;
   expect(code, stdout).toBe(1);
-  const again = await run(toldCommand(stdout));
+  const again = await run(extractSuggestedCommand(stdout));
   expect(again.code, again.stdout).toBe(0);
-  expect(await alarms()).toBe('');
+  expect(await listAlarms()).toBe('');
   await bringBack(dead);
 });

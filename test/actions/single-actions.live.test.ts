@@ -31,7 +31,7 @@ describe('confirmation', () => {
 
   test("on a terminal accepts only the member's name", async () => {
     const target = await pickFollower(cluster);
-    const typed = async (word: string) => {
+    const typeConfirmation = async (word: string) => {
       const env = {
         ETCDOC_HOST_ROOT: '/nonexistent',
         HOME: '/nonexistent',
@@ -52,9 +52,12 @@ describe('confirmation', () => {
       }
     };
     const before = await waitForLeader(cluster);
-    expect(await typed('y')).toMatchObject({ code: 1, screen: expect.stringContaining('Nothing was changed.') });
+    expect(await typeConfirmation('y')).toMatchObject({
+      code: 1,
+      screen: expect.stringContaining('Nothing was changed.'),
+    });
     expect(await waitForLeader(cluster)).toBe(before);
-    expect(await typed(target.name)).toMatchObject({
+    expect(await typeConfirmation(target.name)).toMatchObject({
       code: 0,
       screen: expect.stringContaining(`to ${target.name}`),
     });
@@ -89,10 +92,10 @@ test('members with the same name are distinguished by id prefix', async () => {
     cautions: [],
   };
   const { clusterId } = await first.api.status();
-  const told: string[] = [];
+  const messages: string[] = [];
   for await (const event of runPlan(plan, clusterId, toLabConnection(cluster), {})(new AbortController().signal)) {
-    if (event.kind === 'progress') told.push(event.text);
+    if (event.kind === 'progress') messages.push(event.text);
   }
   for (const { id } of [first, second])
-    expect(told).toContainEqual(expect.stringMatching(new RegExp(`^compacting .*: default:${id.slice(0, 4)}$`)));
+    expect(messages).toContainEqual(expect.stringMatching(new RegExp(`^compacting .*: default:${id.slice(0, 4)}$`)));
 });

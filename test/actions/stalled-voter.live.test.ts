@@ -8,7 +8,7 @@ import type { LabMember } from '../lab/member.ts';
 import { slowDownDisk } from '../lab/slow-disk.ts';
 import { createClusterRunner } from './cluster-runner.ts';
 
-// Nobody writes, so that the voter that stores nothing looks like the others until an entry passes through the log.
+// The cluster is idle, so the stalled voter looks healthy until an entry is appended to the log.
 
 const faults: Readonly<Record<string, (cluster: LabCluster, member: LabMember) => Promise<() => Promise<void>>>> = {
   'whose disk hangs': (_, member) => slowDownDisk(member, 600_000),
@@ -29,7 +29,7 @@ test.each(Object.entries(faults))('with a voter %s no action runs, and it is not
   const stalled = cluster.members.find((member) => member !== leader) ?? leader;
   const heal = await begin(cluster, stalled);
   try {
-    // It answers no more when its database had something to store, too.
+    // The member also stops responding if its database had a pending write.
     const why = new RegExp(
       `${stalled.name} (has stored no new entry|is hung)|test write through ${stalled.name} failed`,
     );

@@ -25,7 +25,7 @@ afterAll(() => cluster?.stop());
 const drain = (member: LabMember | undefined, options?: Parameters<typeof program.run>[1]) =>
   program.run(['drain-ready', member?.name ?? '', '--yes'], options);
 
-/** The one that was told yes, and the other. */
+/** The member whose drain was approved, and the other follower. */
 let [first, second]: LabMember[] = [];
 
 test('of two simultaneous drains one proceeds, and the other reports which it waits for', async () => {

@@ -12,18 +12,23 @@ import { makeMember, makeMetricSet } from '../model/samples.ts';
 import { toStepTexts } from '../model/steps.ts';
 import { makeTempDirectory } from './log-files.ts';
 
-const line = (secondsAgo: number, level: string, msg: string, fields = {}) =>
+const makeLine = (secondsAgo: number, level: string, msg: string, fields = {}) =>
   `${JSON.stringify({ level, ts: new Date(Date.now() - secondsAgo * 1000), caller: 'etcdmain/etcd.go:1', msg, ...fields })}\n`;
-const fatal = (error: string, secondsAgo = 60) => line(secondsAgo, 'fatal', 'discovery failed', { error });
+const makeFatalLine = (error: string, secondsAgo = 60) => makeLine(secondsAgo, 'fatal', 'discovery failed', { error });
 
 const error = { kind: 'refused', code: 'port-closed', text: 'connection refused' } as const;
 const unreachable = { members: [], endpoints: [{ endpoint: 'http://127.0.0.1:1', error }] };
 const local = { ...makeMember('c', {}, 0), id: 'abc' };
-const stop = (member: MemberSample) => ({ ...member, status: undefined, metrics: undefined, statusError: error });
-const cluster = (...members: MemberSample[]) => ({ clusterId: '7', members, endpoints: [] });
+const markUnreachable = (member: MemberSample) => ({
+  ...member,
+  status: undefined,
+  metrics: undefined,
+  statusError: error,
+});
+const makeCluster = (...members: MemberSample[]) => ({ clusterId: '7', members, endpoints: [] });
 const [a, b] = [makeMember('a', {}, 0), makeMember('b', {}, 0)];
 
-/** A host with the log and the data of member abc. */
+/** Creates a host with the server log and the data directory of member abc. */
 function createHost(log: string, walSecondsAgo = 600) {
   const root = makeTempDirectory({ 'etcd.log': log });
   const dataDir = makeDataDirectory(join(root, 'data'));
@@ -57,59 +62,73 @@ describe('the exit reason', () => {
     ['something new at https://me:secret@h', 'something new at https://h', /^Fix this error/],
     ['cannot apply key:"a" value:"secret"', 'cannot apply key:"a" value:...', /^Fix this error/],
   ])('is the headline: %s', async (text, reason, step) => {
-    const { headline, steps } = await createHost(fatal(text, 90) + fatal(text)).poll(unreachable);
+    const { headline, steps } = await createHost(makeFatalLine(text, 90) + makeFatalLine(text)).poll(unreachable);
     expect(headline).toMatch(`The local etcd keeps exiting: ${reason}`);
     expect(steps[0]).toMatch(step);
     expect(steps.join()).not.toContain('Start etcd');
   });
 
   test.each([
-    ['etcd has started since', () => createHost(fatal('boom') + line(50, 'info', 'starting an etcd server'))],
-    ['the WAL is newer', () => createHost(fatal('boom'), 10)],
-    ['the log is of another member', () => createHost(line(60, 'fatal', 'boom', { 'local-member-id': 'def' }))],
-    ['etcd was stopped', () => createHost(fatal('boom') + line(10, 'info', 'received signal; shutting down'))],
+    [
+      'etcd has started since',
+      () => createHost(makeFatalLine('boom') + makeLine(50, 'info', 'starting an etcd server')),
+    ],
+    ['the WAL is newer', () => createHost(makeFatalLine('boom'), 10)],
+    ['the log is of another member', () => createHost(makeLine(60, 'fatal', 'boom', { 'local-member-id': 'def' }))],
+    [
+      'etcd was stopped',
+      () => createHost(makeFatalLine('boom') + makeLine(10, 'info', 'received signal; shutting down')),
+    ],
   ])('is not the headline if %s', async (_, create) => {
     expect((await create().poll(unreachable)).headline).toMatch(/^The endpoint is unreachable/);
   });
 
   test('is ignored if the member has responded since', async () => {
-    const host = createHost(fatal('boom'));
-    await host.poll(cluster(a, b, local));
-    expect((await host.poll(cluster(a, b, stop(local)))).headline).toMatch(/^c is (down|unreachable)/);
+    const host = createHost(makeFatalLine('boom'));
+    await host.poll(makeCluster(a, b, local));
+    expect((await host.poll(makeCluster(a, b, markUnreachable(local)))).headline).toMatch(/^c is (down|unreachable)/);
   });
 
   test('is dated by its file if the line has no time', async () => {
-    const host = createHost(`${line(300, 'info', 'starting an etcd server')}panic: boom\n`, 10);
+    const host = createHost(`${makeLine(300, 'info', 'starting an etcd server')}panic: boom\n`, 10);
     expect((await host.poll(unreachable)).headline).toBe('The local etcd exited: panic: boom.');
   });
 
   test('is found after a restore has changed the member ID', async () => {
-    const host = createHost(line(900, 'info', 'starting an etcd server', { 'local-member-id': 'def' }) + fatal('boom'));
+    const host = createHost(
+      makeLine(900, 'info', 'starting an etcd server', { 'local-member-id': 'def' }) + makeFatalLine('boom'),
+    );
     expect((await host.poll(unreachable)).headline).toBe('The local etcd exited: boom.');
   });
 
   test('explains an endpoint whose member was removed', async () => {
-    const host = createHost(fatal('the member has been permanently removed from the cluster'));
-    const parts = { ...cluster(a, b), endpoints: unreachable.endpoints, given: [a.endpoint, 'http://127.0.0.1:1'] };
+    const host = createHost(makeFatalLine('the member has been permanently removed from the cluster'));
+    const parts = { ...makeCluster(a, b), endpoints: unreachable.endpoints, given: [a.endpoint, 'http://127.0.0.1:1'] };
     expect((await host.poll(parts)).headline).toBe('The local etcd exited: it was removed from the cluster.');
   });
 
   test('belongs to the local member only', async () => {
-    expect((await createHost(fatal('boom')).poll(cluster(a, b, stop(local)))).headline).toBe('c exited: boom.');
-    expect((await createHost(fatal('boom')).poll(cluster(a, stop(b), local))).exits).toBeUndefined();
+    expect((await createHost(makeFatalLine('boom')).poll(makeCluster(a, b, markUnreachable(local)))).headline).toBe(
+      'c exited: boom.',
+    );
+    expect(
+      (await createHost(makeFatalLine('boom')).poll(makeCluster(a, markUnreachable(b), local))).exits,
+    ).toBeUndefined();
   });
 
   test('follows the log, without another search', async () => {
-    const host = createHost(fatal('first'));
+    const host = createHost(makeFatalLine('first'));
     await host.poll(unreachable);
-    appendFileSync(join(host.root, 'etcd.log'), fatal('second', 1));
+    appendFileSync(join(host.root, 'etcd.log'), makeFatalLine('second', 1));
     expect((await host.poll(unreachable)).headline).toBe('The local etcd exited: second.');
     expect(host.countSearches()).toBe(1);
   });
 });
 
 test('keeps the latest 20 disk stalls since the member started', async () => {
-  const log = Array.from({ length: 30 }, (_, at) => line(300 - 10 * at, 'warn', 'slow fdatasync', { took: `${at}s` }));
+  const log = Array.from({ length: 30 }, (_, at) =>
+    makeLine(300 - 10 * at, 'warn', 'slow fdatasync', { took: `${at}s` }),
+  );
   const readStalls = async (uptimeSeconds: number) => {
     const set = makeMetricSet({
       process_start_time_seconds: Date.now() / 1000 - uptimeSeconds,
@@ -117,7 +136,7 @@ test('keeps the latest 20 disk stalls since the member started', async () => {
       'etcd_disk_wal_fsync_duration_seconds_bucket{le="+Inf"}': 7,
     });
     const metrics = { from: '', seconds: 0, bytes: 0, mono: 0, set };
-    return (await createHost(log.join('')).poll(cluster({ ...local, metrics }))).diskStalls;
+    return (await createHost(log.join('')).poll(makeCluster({ ...local, metrics }))).diskStalls;
   };
   expect(await readStalls(29)).toMatchObject([{ memberId: 'abc', seconds: 28 }, { seconds: 29 }]);
   expect(await readStalls(999)).toHaveLength(20);
@@ -141,24 +160,27 @@ test.each([
   [5, 'client certificate authentication failed', 'c cannot join its peers: peer certificate rejected.'],
   [300, 'client certificate authentication failed', 'c is waiting for its peers.'],
 ])('a warning that a waiting member repeated %d s ago: %s', async (secondsAgo, error, headline) => {
-  const warning = (at: number) => line(secondsAgo - at, 'warn', 'rejected connection on peer endpoint', { error });
+  const warning = (at: number) => makeLine(secondsAgo - at, 'warn', 'rejected connection on peer endpoint', { error });
   const waiting: MemberSample = {
-    ...stop(local),
+    ...markUnreachable(local),
     statusError: { kind: 'timeout', text: 'timeout' },
     peerPort: { at: 0, url: 'http://c:2380', state: 'answers', clientState: 'silent' },
   };
   expect(
-    (await createHost(Array.from({ length: 30 }, (_, at) => warning(at / 10)).join('')).poll(cluster(a, b, waiting)))
-      .headline,
+    (
+      await createHost(Array.from({ length: 30 }, (_, at) => warning(at / 10)).join('')).poll(
+        makeCluster(a, b, waiting),
+      )
+    ).headline,
   ).toBe(headline);
 });
 
 describe('a start that has not finished', () => {
   const timeout = { kind: 'timeout', text: 'timeout' } as const;
-  const silentMember = cluster(a, b, { ...stop(local), statusError: timeout });
+  const silentMember = makeCluster(a, b, { ...markUnreachable(local), statusError: timeout });
   const silentEndpoint = { members: [], endpoints: [{ endpoint: 'http://127.0.0.1:1', error: timeout }] };
-  const start = (secondsAgo: number) => line(secondsAgo, 'info', 'starting an etcd server');
-  const locked = start(60) + line(50, 'info', 'db file is flocked by another process, or taking too long');
+  const start = (secondsAgo: number) => makeLine(secondsAgo, 'info', 'starting an etcd server');
+  const locked = start(60) + makeLine(50, 'info', 'db file is flocked by another process, or taking too long');
 
   test.each([
     ['c', silentMember],
@@ -170,22 +192,22 @@ describe('a start that has not finished', () => {
   });
 
   test('quotes a line that has no pattern', async () => {
-    const { headline } = await createHost(start(60) + line(59, 'info', 'something new')).poll(silentMember);
+    const { headline } = await createHost(start(60) + makeLine(59, 'info', 'something new')).poll(silentMember);
     expect(headline).toBe('c has not finished starting: something new.');
   });
 
   test.each([
     ['it has just begun', () => createHost(start(0)), silentMember],
-    ['raft runs', () => createHost(locked + line(40, 'info', 'abc became follower at term 2')), silentMember],
+    ['raft runs', () => createHost(locked + makeLine(40, 'info', 'abc became follower at term 2')), silentMember],
     ['a later run has written the WAL', () => createHost(locked, 10), silentMember],
-    ['the process is gone', () => createHost(locked), cluster(a, b, stop(local))],
+    ['the process is gone', () => createHost(locked), makeCluster(a, b, markUnreachable(local))],
   ])('is not reported if %s', async (_, create, sample) => {
     expect((await create().poll(sample)).headline).toMatch(/^c is (not responding|down)/);
   });
 
   test('is not reported if the member has responded since', async () => {
     const host = createHost(locked);
-    await host.poll(cluster(a, b, local));
+    await host.poll(makeCluster(a, b, local));
     expect((await host.poll(silentMember)).headline).toMatch(/^c is not responding/);
   });
 });

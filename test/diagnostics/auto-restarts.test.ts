@@ -8,12 +8,12 @@ import { findOngoingLoop } from '../../src/model/history/logged-loop.ts';
 import { diagnoseLogs, makeTempDirectory } from './log-files.ts';
 import { createPodHost, makePodLine, makeRunningMember, makeStoppedMember, podDirectory } from './pod-host.ts';
 
-const started = (at: number) =>
+const makeStartLines = (at: number) =>
   makePodLine(at, 'info', 'starting an etcd server') + makePodLine(at, 'info', 'ready to serve client requests');
-const stopped = (at: number) => makePodLine(at, 'info', 'received signal; shutting down');
-const failed = (at: number) =>
+const makeStopLine = (at: number) => makePodLine(at, 'info', 'received signal; shutting down');
+const makeFailureLine = (at: number) =>
   makePodLine(at, 'warn', 'failed to verify flags', { error: 'flag provided but not defined: -x' });
-const failedChecks = (at: number) =>
+const makeFailedCheckLines = (at: number) =>
   [30, 20, 10].map((before) => makePodLine(at + before, 'error', 'Health check error')).join('');
 /** The container's log files by restart count. The host booted long ago. */
 const toFiles = (logs: Record<number, string>) => ({
@@ -22,7 +22,7 @@ const toFiles = (logs: Record<number, string>) => ({
 });
 
 const id = 'a'.repeat(64);
-const killedContainer = (secondsAgo: number, reason = 'Error') => ({
+const makeKilledContainer = (secondsAgo: number, reason = 'Error') => ({
   [`var/log/containers/etcd-c_kube-system_etcd-${id}.log`]: '',
   [`var/lib/containerd/io.containerd.grpc.v1.cri/containers/${id}/status`]: JSON.stringify({
     FinishedAt: (Date.now() - secondsAgo * 1000) * 1e6,
@@ -35,12 +35,12 @@ describe('a pod that the kubelet keeps stopping', () => {
   const headline = 'c keeps being stopped (4 restarts): SIGTERM, without an error of its own.';
 
   test('has the same headline while it runs and while it is down', async () => {
-    const up = await createPodHost(toFiles({ 3: started(30) + stopped(15), 4: started(5) })).poll(
+    const up = await createPodHost(toFiles({ 3: makeStartLines(30) + makeStopLine(15), 4: makeStartLines(5) })).poll(
       makeRunningMember('c', 5),
     );
-    const down = await createPodHost(toFiles({ 3: started(45) + stopped(30), 4: started(20) + stopped(5) })).poll(
-      makeStoppedMember('c'),
-    );
+    const down = await createPodHost(
+      toFiles({ 3: makeStartLines(45) + makeStopLine(30), 4: makeStartLines(20) + makeStopLine(5) }),
+    ).poll(makeStoppedMember('c'));
     for (const diagnosis of [up, down]) {
       expect(diagnosis).toMatchObject({ headline, others: [] });
       expect(diagnosis.why.join()).toMatch(/after running for 15s.*CrashLoopBackOff/);
@@ -50,28 +50,33 @@ describe('a pod that the kubelet keeps stopping', () => {
   });
 
   test('is a warning of diagnose logs', async () => {
-    const { verdict, summary } = await diagnoseLogs(toFiles({ 3: started(30) + stopped(15), 4: started(5) }));
+    const { verdict, summary } = await diagnoseLogs(
+      toFiles({ 3: makeStartLines(30) + makeStopLine(15), 4: makeStartLines(5) }),
+    );
     expect(verdict).toBe('warning');
     expect(summary).toMatch(/^etcd keeps being stopped and reports no error \(CrashLoopBackOff, restart count 4\)/);
   });
 
   test('points to the probes if it failed health checks before each stop', async () => {
-    const files = toFiles({ 3: started(60) + failedChecks(15) + stopped(15), 4: started(5) });
+    const files = toFiles({
+      3: makeStartLines(60) + makeFailedCheckLines(15) + makeStopLine(15),
+      4: makeStartLines(5),
+    });
     const { headline, steps } = await createPodHost(files).poll(makeRunningMember('c', 5));
     expect(headline).toMatch(/^c keeps being stopped.*liveness probe/);
     expect(steps.join()).not.toContain('cgroup');
   });
 
   test.each([
-    ['its previous run was long', { 8: started(9000) + stopped(15), 9: started(5) }, 5],
-    ['it has restarted once', { 0: started(30) + stopped(15), 1: started(5) }, 5],
-    ['it has run much longer since', { 3: started(125) + stopped(110), 4: started(100) }, 100],
+    ['its previous run was long', { 8: makeStartLines(9000) + makeStopLine(15), 9: makeStartLines(5) }, 5],
+    ['it has restarted once', { 0: makeStartLines(30) + makeStopLine(15), 1: makeStartLines(5) }, 5],
+    ['it has run much longer since', { 3: makeStartLines(125) + makeStopLine(110), 4: makeStartLines(100) }, 100],
   ])('is not reported if %s', async (_, logs, uptime) => {
     expect((await createPodHost(toFiles(logs)).poll(makeRunningMember('c', uptime))).checks).toEqual([]);
   });
 });
 
-test.each([{ 1: failed(25), 2: failed(5) }, { 2: failed(5) }])(
+test.each([{ 1: makeFailureLine(25), 2: makeFailureLine(5) }, { 2: makeFailureLine(5) }])(
   'an error in a loop is named with CrashLoopBackOff: %#',
   async (logs) => {
     const { headline } = await createPodHost(toFiles(logs as Record<number, string>)).poll(makeStoppedMember('c'));
@@ -80,7 +85,9 @@ test.each([{ 1: failed(25), 2: failed(5) }, { 2: failed(5) }])(
 );
 
 test('a loop without any logged exit is still reported', async () => {
-  const { headline } = await createPodHost(toFiles({ 3: started(30), 4: started(5) })).poll(makeRunningMember('c', 5));
+  const { headline } = await createPodHost(toFiles({ 3: makeStartLines(30), 4: makeStartLines(5) })).poll(
+    makeRunningMember('c', 5),
+  );
   expect(headline).toMatch(/^c keeps restarting \(.*4 restarts\): it logs no error/);
 });
 
@@ -88,7 +95,7 @@ test.each([
   ['Error', 'c was killed: it probably fails its liveness probe.'],
   ['OOMKilled', 'c exited: OOM killed.'],
 ])('a container that was killed with the reason %s', async (reason, headline) => {
-  const host = createPodHost({ ...toFiles({ 0: started(9000) }), ...killedContainer(5, reason) });
+  const host = createPodHost({ ...toFiles({ 0: makeStartLines(9000) }), ...makeKilledContainer(5, reason) });
   expect((await host.poll(makeStoppedMember('c'))).headline).toBe(headline);
 });
 
@@ -97,8 +104,8 @@ test('a kill by the probe ranks above the slow requests and the client exit befo
   const exit =
     'F1230 20:00:00.000000 1 instance.go:232] Error creating leases: error creating storage factory: context deadline exceeded';
   const root = makeTempDirectory({
-    ...toFiles({ 0: started(9000) + slow, 1: started(2) }),
-    ...killedContainer(5),
+    ...toFiles({ 0: makeStartLines(9000) + slow, 1: makeStartLines(2) }),
+    ...makeKilledContainer(5),
     'var/log/pods/kube-system_kube-apiserver-c_1/kube-apiserver/0.log': `${new Date(Date.now() - 140_000).toISOString()} stderr F ${exit.replace(/\d{4} [\d:]{8}/, new Date(Date.now() - 140_000).toISOString().replace(/^\d+-(\d+)-(\d+)T(.{8}).*/, '$1$2 $3'))}\n`,
   });
   const location = { root, distribution: 'kubeadm', clientPorts: [] } as const;
@@ -109,11 +116,11 @@ test('a kill by the probe ranks above the slow requests and the client exit befo
 });
 
 test('a new log file is read at once, however long etcd has been down', async () => {
-  const host = createPodHost(toFiles({ 0: started(9000) + stopped(100) }));
+  const host = createPodHost(toFiles({ 0: makeStartLines(9000) + makeStopLine(100) }));
   for (let count = 0; count < 5; count++) await host.poll(makeStoppedMember('c'));
   const directory = join(host.root, podDirectory.replace('_1', '_2'));
   mkdirSync(directory, { recursive: true });
-  writeFileSync(join(directory, '0.log'), failed(0));
+  writeFileSync(join(directory, '0.log'), makeFailureLine(0));
   expect((await host.poll(makeStoppedMember('c'), { intervalSeconds: 1 })).headline).toBe(
     'c exited: unknown flag --x.',
   );

@@ -5,9 +5,9 @@ import { openLogFollower } from '../../src/diagnostics/auto/follow-log.ts';
 import { makeTempDirectory } from './log-files.ts';
 import { createPodHost, makePodLine, makeRunningMember, makeStoppedMember, podDirectory } from './pod-host.ts';
 
-const rejection = (error: string) =>
+const makeRejection = (error: string) =>
   ['rejected connection on client endpoint', { 'remote-addr': '127.0.0.1:5000', error }] as const;
-const expired = rejection(
+const expired = makeRejection(
   'tls: x509: certificate has expired or is not yet valid: current time X is after 2026-01-02T00:00:00Z',
 );
 const unknown = ['failed to revoke lease', { error: 'auth: invalid auth token' }] as const;
@@ -21,7 +21,7 @@ describe('a warning that a serving member keeps repeating', () => {
   test.each([
     [expired, 'UNHEALTHY', 'c: the certificate of 127.0.0.1 expired on 2026-01-02', /^Renew that certificate/],
     [
-      rejection('tls: failed to verify certificate: x509: certificate signed by unknown authority'),
+      makeRejection('tls: failed to verify certificate: x509: certificate signed by unknown authority'),
       'DEGRADED',
       'c: etcd rejects a client at 127.0.0.1: certificate signed by unknown authority',
       /CA that etcd does not trust/,
@@ -40,7 +40,7 @@ describe('a warning that a serving member keeps repeating', () => {
     ['it has stopped', () => repeat(expired, 55, 15)],
     ['it was one burst', () => makePodLine(1, 'warn', ...expired).repeat(100)],
     ['it is rare', () => [50, 35, 20, 5, 0].map((at) => makePodLine(at, 'warn', ...expired)).join('')],
-    ['a load balancer only hangs up', () => repeat(rejection('EOF'))],
+    ['a load balancer only hangs up', () => repeat(makeRejection('EOF'))],
     ['a check measures the same', () => repeat(['leader failed to send out heartbeat on time', {}])],
     ['it is about slow requests', () => repeat(['apply request took too long', { took: '1s', request: 'key:"/a"' }])],
     ['another member logged it', () => repeat([unknown[0], { 'local-member-id': 'def' }])],

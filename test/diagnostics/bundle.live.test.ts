@@ -136,14 +136,14 @@ test('secrets in values, flags, the environment and the log are in no file of th
   for (const secret of [...logged, password, value, inUrl, btoa(value)]) expect(everything).not.toContain(secret);
 });
 
-const closedPort = async () => ['--endpoints', `http://127.0.0.1:${await findFreePort()}`];
+const makeClosedPortFlags = async () => ['--endpoints', `http://127.0.0.1:${await findFreePort()}`];
 
 test('with etcd down, a bundle on standard output says what is missing', async () => {
   const path = join(makeDirectory(), 'b.tar.gz');
   const [file, ...args] = await resolveProgramCommand(
     'bundle',
     '-',
-    ...(await closedPort()),
+    ...(await makeClosedPortFlags()),
     '--host-root',
     makeDirectory(),
   );
@@ -152,7 +152,7 @@ test('with etcd down, a bundle on standard output says what is missing', async (
 });
 
 test('an existing or unwritable path fails at once, and an interrupted run leaves no file', async () => {
-  const [cwd, reach] = [makeDirectory(), await closedPort()];
+  const [cwd, reach] = [makeDirectory(), await makeClosedPortFlags()];
   writeFileSync(join(cwd, 'taken'), 'mine');
   for (const path of ['taken', 'missing/b.tar.gz', '.']) {
     const ended = await runProgram(['bundle', path, ...reach], { cwd });

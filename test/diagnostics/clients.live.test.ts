@@ -7,12 +7,12 @@ import { issueClientCert, writePem } from '../lab/certificates.ts';
 import { startCluster } from '../lab/cluster.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
 
-/** Whom etcd tells its Status when it has users. */
+/** Who can call Status when authentication is enabled. */
 type Audience = 'all' | 'users' | 'root';
 
-/** Who asks, what etcd takes him for, and the reason that is given where he gets no Status. */
-const askers: readonly { readonly who: string; readonly is: Audience | 'nobody'; readonly why: string }[] = [
-  // A certificate without a name passes for a user whom nobody knows.
+/** Each caller, how etcd classifies it, and the reason that etcdoc reports if Status is denied. */
+const callers: readonly { readonly who: string; readonly is: Audience | 'nobody'; readonly why: string }[] = [
+  // A certificate without a common name counts as an unknown user.
   { who: 'nobody', is: 'users', why: 'authentication is required, but no user was given' },
   { who: 'root', is: 'root', why: '' },
   { who: 'a user without a role', is: 'users', why: 'Status requires the root role' },
@@ -29,37 +29,37 @@ const flags: Readonly<Record<string, readonly string[]>> = {
   'a wrong password': ['--user', 'root:wrong'],
 };
 
-/** What must not be said of a cluster that is well, to whoever may not see it: neither that it is down, nor that it is well. */
-const lies = /(?<!-)\bdown\b|unreachable|not respond|no response|no leader|HEALTHY|writes work|all is well/i;
+/** A caller without access to a healthy cluster must see neither "down" nor "healthy". */
+const falseClaims = /(?<!-)\bdown\b|unreachable|not respond|no response|no leader|HEALTHY|writes work|all is well/i;
 
-/** By minor version, the first and the last release that tell their Status to the role root alone. */
-const faulty = new Map([
+/** By minor version, the first and the last patch release that restrict Status to the root role. */
+const faultyReleases = new Map([
   [4, { first: 42, last: 45 }],
   [5, { first: 28, last: 31 }],
   [6, { first: 0, last: 11 }],
 ]);
 
-/** Releases before the faulty ones tell it to everybody, later ones to every user. */
-function audienceOf(version: string): Audience {
+/** Releases before the faulty ones serve Status to everyone, and later ones serve it to every user. */
+function getAudience(version: string): Audience {
   const [, minor = 0, patch = 0] = version.split('.').map(Number);
-  const { first, last } = faulty.get(minor) ?? { first: 0, last: -1 };
+  const { first, last } = faultyReleases.get(minor) ?? { first: 0, last: -1 };
   if (patch < first) return 'all';
   return patch <= last ? 'root' : 'users';
 }
 
-/** `check` calls the cluster healthy, or says why nobody can tell; with one look, which reads no metrics, and with two. */
+/** Expects `check` to report healthy, or why it cannot verify that. Covers `--quick` (no metrics) and a window. */
 async function expectChecked(reach: readonly string[], why: string | undefined): Promise<void> {
   await retryUntilPassing(async () => {
     for (const look of [['--quick'], ['--window', '2']]) {
       const { code, stdout } = await runProgram(['check', ...look, ...reach]);
-      const said = stdout.replaceAll(/\s+/g, ' ');
-      expect({ code, word: /^\w+/.exec(said)?.[0] }).toEqual(
+      const output = stdout.replaceAll(/\s+/g, ' ');
+      expect({ code, word: /^\w+/.exec(output)?.[0] }).toEqual(
         why === undefined ? { code: 0, word: 'HEALTHY' } : { code: 3, word: 'UNKNOWN' },
       );
       if (why === undefined) continue;
-      expect(said.toLowerCase()).toContain(`${why.toLowerCase()} (--user): `);
-      expect(said).toMatch(/not(hing was)? measured/);
-      expect(said).not.toMatch(lies);
+      expect(output.toLowerCase()).toContain(`${why.toLowerCase()} (--user): `);
+      expect(output).toMatch(/not(hing was)? measured/);
+      expect(output).not.toMatch(falseClaims);
     }
   });
 }
@@ -82,26 +82,26 @@ describe.each(filterTestable('3.4', '3.5', '3.6.11', '3.6', '3.7'))('etcd %s wit
     await api.roleAdd('some');
     await api.grantKeys('some', '/app/');
     await api.grantRole('app', 'some');
-    audience = audienceOf((await api.status()).version);
-    const ofName = async (commonName: string) => {
+    audience = getAudience((await api.status()).version);
+    const makeCertFlags = async (commonName: string) => {
       const { cert, key } = writePem(cluster.directory, commonName, await issueClientCert(authority, { commonName }));
       return ['--cert', cert, '--key', key];
     };
     const unnamed = ['--cert', tls.cert, '--key', tls.key];
     const certificates: typeof reach = {
-      'a certificate of root': await ofName('root'),
-      'a certificate of a user with some keys': await ofName('app'),
+      'a certificate of root': await makeCertFlags('root'),
+      'a certificate of a user with some keys': await makeCertFlags('app'),
     };
     const to = ['--endpoints', member.clientUrl, '--cacert', tls.ca];
     reach = Object.fromEntries(
-      askers.map(({ who }) => [who, [...to, ...(certificates[who] ?? unnamed), ...(flags[who] ?? [])]]),
+      callers.map(({ who }) => [who, [...to, ...(certificates[who] ?? unnamed), ...(flags[who] ?? [])]]),
     );
   });
   afterAll(() => cluster?.stop());
 
-  test.each(askers)('queried as $who', async ({ who, is, why }) => {
-    const isTold = order.indexOf(is) >= order.indexOf(audience);
-    await expectChecked(reach[who] ?? [], isTold ? undefined : why);
+  test.each(callers)('queried as $who', async ({ who, is, why }) => {
+    const canReadStatus = order.indexOf(is) >= order.indexOf(audience);
+    await expectChecked(reach[who] ?? [], canReadStatus ? undefined : why);
   });
 
   test.each([
@@ -112,18 +112,18 @@ describe.each(filterTestable('3.4', '3.5', '3.6.11', '3.6', '3.7'))('etcd %s wit
     if (api === undefined || id === undefined) throw new Error('a member');
     await api.raiseAlarm(id, kind);
     await expect(api.put('key', 'value')).rejects.toThrow(/etcdserver/);
-    for (const { who, is } of askers) {
-      const isTold = order.indexOf(is) >= order.indexOf(audience);
+    for (const { who, is } of callers) {
+      const canReadStatus = order.indexOf(is) >= order.indexOf(audience);
       await retryUntilPassing(async () => {
         const { code, stdout } = await runProgram(['check', '--quick', ...(reach[who] ?? [])]);
         expect({ who, code, word: /^\w+/.exec(stdout)?.[0] }).toEqual(
-          isTold ? { who, code: 1, word: 'UNHEALTHY' } : { who, code: 3, word: 'UNKNOWN' },
+          canReadStatus ? { who, code: 1, word: 'UNHEALTHY' } : { who, code: 3, word: 'UNKNOWN' },
         );
         expect(stdout).not.toMatch(/writes work/i);
-        if (isTold) expect(stdout).toContain(kind);
+        if (canReadStatus) expect(stdout).toContain(kind);
       });
     }
-    // Where Status is refused, the metrics tell `check` of the alarm, and the alarm list tells the diagnostic.
+    // If Status is denied, `check` finds the alarm in the metrics, and the diagnostic finds it in the alarm list.
     for (const command of [
       ['check', '--window', '1'],
       ['diagnose', 'health'],
@@ -148,13 +148,16 @@ describe.each(filterTestable('3.4', '3.5', '3.6.11', '3.6', '3.7'))('etcd %s wit
 
   test('a daemon without the root role reports no member down and claims only what it knows', async () => {
     const running = await daemon(['--interval', '1s', ...(reach['a user without a role'] ?? [])]);
-    const told = audience === 'root' ? 'unknown' : 'healthy';
+    const expectedVerdict = audience === 'root' ? 'unknown' : 'healthy';
     await retryUntilPassing(async () => {
       const health = (await (await fetch(`${running.url}/health`)).json()) as {
         status: string;
         alerts: { check: string }[];
       };
-      expect(health).toMatchObject({ status: told, alerts: audience === 'root' ? [{ check: 'access-denied' }] : [] });
+      expect(health).toMatchObject({
+        status: expectedVerdict,
+        alerts: audience === 'root' ? [{ check: 'access-denied' }] : [],
+      });
     });
     const alerts = running.lines.flatMap(({ check }) => check ?? []);
     expect(alerts.filter((check) => check !== 'access-denied')).toEqual([]);

@@ -27,7 +27,7 @@ async function runOnHost(diagnostic: Diagnostic, files: Record<string, string | 
   return (await runToCompletion(diagnostic, context)).result ?? expect.fail('no result');
 }
 
-async function copy(files: Record<string, string | Buffer>, where: Partial<EtcdLocation> = inFile) {
+async function copyLogs(files: Record<string, string | Buffer>, where: Partial<EtcdLocation> = inFile) {
   const { data } = await runOnHost(logCopier, files, where);
   return Object.fromEntries(((data ?? []) as LogFileCopy[]).map(({ name, text }) => [name, text]));
 }
@@ -47,7 +47,7 @@ const fixtures = ['log-verdicts', 'server-logs', 'journal-forms', 'files'].flatM
 test.each(fixtures)('the copy of %s is judged like the original', async (path) => {
   const log = readFileSync(path);
   const name = /k3s/.test(path) ? 'k3s' : undefined;
-  const copied = await copy({ 'etcd.log': log }, { ...inFile, distribution: name });
+  const copied = await copyLogs({ 'etcd.log': log }, { ...inFile, distribution: name });
   for (const line of copied['etcd.log']?.trimEnd().split('\n') ?? []) JSON.parse(line);
   expect(summarize(await diagnoseLogs(copied))).toEqual(summarize(await diagnoseLogs({ 'etcd.log': log })));
 });
@@ -77,7 +77,7 @@ describe('secrets', () => {
   };
 
   test.each(Object.entries(forms))('in %s are neither copied nor quoted', async (_, form) => {
-    expectClean((await copy({ 'etcd.log': texts.map(form).join('') }))['etcd.log']);
+    expectClean((await copyLogs({ 'etcd.log': texts.map(form).join('') }))['etcd.log']);
     for (const text of texts) expectClean(JSON.stringify(await diagnoseLogs(form(text))));
   });
 
@@ -107,7 +107,7 @@ describe('secrets', () => {
       journal('etcd', `+ echo ${secret}`),
       `{"level":"warn","caller":"etcdserver/util.go:1","${secret}\n`,
     ].join('');
-    const { 'etcd.log': text } = await copy({ 'etcd.log': log });
+    const { 'etcd.log': text } = await copyLogs({ 'etcd.log': log });
     expectClean(text);
     expect(text).not.toContain('1234567');
     for (const kept of ['cp-1', 'ETCD_X', 'ETCD_Y', 'put:< key:\\"/a\\" other:... lease:7 >'])
@@ -132,7 +132,7 @@ test.each(['Error', 'OOMKilled', 'Unknown'])(
         Reason: reason,
       }),
     };
-    const copied = await copy(files, { distribution: 'kubeadm' });
+    const copied = await copyLogs(files, { distribution: 'kubeadm' });
     expect(Object.keys(copied)).toEqual(['etcd/3.log', 'etcd/4.log']);
     const onNode = await runOnHost(logsDiagnostic, files, { distribution: 'kubeadm' });
     if (reason === 'Error') expect(onNode.summary).toContain('restart count 4');

@@ -160,7 +160,7 @@ describe('hashkv', () => {
 });
 
 describe('network', () => {
-  /** A view in which the round trips from a to b take `seconds`, judged by these bounds. */
+  /** Builds a view in which the RTT from a to b is `seconds`, with the given thresholds. */
   const rtt = (seconds: number, peerRttP99?: Levels) => {
     const to = `etcd_network_peer_round_trip_time_seconds{To="${toMemberId('b')}"}`;
     const page = (at: number) =>

@@ -10,7 +10,7 @@ import { addLearner, promote } from '../lab/membership.ts';
 import { saveSnapshot } from '../lab/snapshots.ts';
 import { diagnoseLogs } from './log-files.ts';
 
-/** A busy test machine really is slow, so these can be true. */
+/** These findings can be correct, because a busy test machine really is slow. */
 const slowness = ['slow-apply', 'slow-request', 'slow-read-index', 'late-heartbeat', 'slow-fsync', 'defrag'];
 
 type Row = { id: string; severity: string; count: number; example: string };

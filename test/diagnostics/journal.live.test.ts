@@ -8,7 +8,7 @@ import { eventually } from '../lab/wait.ts';
 import { isolationSkipReason } from '../packaging/isolation.ts';
 import { bootHost, type SystemdHost } from '../packaging/systemd-host.ts';
 
-// The etcd of Debian as a service of a real systemd, and what a real journal keeps of its ends.
+// Runs Debian's etcd as a real systemd service, and checks what the journal records about its exits.
 
 describe.skipIf(isolationSkipReason !== undefined)('the journal', () => {
   let host: SystemdHost;
@@ -21,7 +21,7 @@ describe.skipIf(isolationSkipReason !== undefined)('the journal', () => {
       label: `the journal has "${words}"`,
     });
 
-  async function diagnosed(unit: string, form: string) {
+  async function diagnoseJournal(unit: string, form: string) {
     const read = `etcdoc diagnose logs --endpoints ${endpoint} --window 0.5 --log-file - -o json`;
     const { verdict, data } = JSON.parse(
       await shell(`journalctl --sync; journalctl -u ${unit} --all -o ${form} | ${read}`),
@@ -66,7 +66,7 @@ describe.skipIf(isolationSkipReason !== undefined)('the journal', () => {
     await untilJournalHas('etcd-member', 'Failed with result');
     for (const form of forms)
       expect
-        .soft(await diagnosed('etcd-member', form), form)
+        .soft(await diagnoseJournal('etcd-member', form), form)
         .toEqual({ verdict: 'critical', ends: ['killed'], isComplete: true });
   });
 
@@ -123,7 +123,7 @@ describe.skipIf(isolationSkipReason !== undefined)('the journal', () => {
     await shell(`systemd-run --unit etcd-main ${again} /usr/bin/etcd --no-such-flag`);
     await untilJournalHas('etcd-main', 'Failed to start');
     for (const form of forms) {
-      const { verdict, ends, isComplete } = await diagnosed('etcd-main', form);
+      const { verdict, ends, isComplete } = await diagnoseJournal('etcd-main', form);
       expect.soft({ verdict, ends: ends.toSorted(), isComplete }, form).toEqual({
         verdict: 'critical',
         ends: ['start-limit', 'unknown-flag', 'unknown-flag', 'unknown-flag'],

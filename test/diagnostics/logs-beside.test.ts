@@ -19,10 +19,10 @@ afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 const now = Math.floor(Date.now() / 1000) * 1000;
 const ago = (seconds: number) => new Date(now - seconds * 1000).toISOString();
-const ofEtcd = (rest: string, level = 'info') => `{"level":"${level}","ts":"${ago(90)}",${rest}}`;
-const quiet = ofEtcd('"msg":"quiet"');
+const makeEtcdLine = (rest: string, level = 'info') => `{"level":"${level}","ts":"${ago(90)}",${rest}}`;
+const quiet = makeEtcdLine('"msg":"quiet"');
 
-/** On the files of a host of kubeadm, or on a file with these lines. */
+/** Runs the diagnostic on the files of a kubeadm host, or on a log file with these lines. */
 async function run(lines?: readonly string[], diagnostic: Diagnostic = logsDiagnostic, dataDir?: string) {
   writeHostFile(join(root, '/var/log/pods/kube-system_etcd-cp-1_0a/etcd/0.log'), `${quiet}\n`);
   const file = lines && join(root, 'named.log');
@@ -37,9 +37,9 @@ async function run(lines?: readonly string[], diagnostic: Diagnostic = logsDiagn
   ).result;
 }
 
-const killedByKernel = (seconds: number, name = 'etcd') =>
+const makeOomKillLine = (seconds: number, name = 'etcd') =>
   `${ago(seconds)} cp-1 kernel: Memory cgroup out of memory: Killed process 911 (${name}) total-vm:11731748kB, anon-rss:2097152kB, file-rss:0kB`;
-const systemd = (seconds: number, text: string) => `${ago(seconds)} cp-1 systemd[1]: ${text}`;
+const makeSystemdLine = (seconds: number, text: string) => `${ago(seconds)} cp-1 systemd[1]: ${text}`;
 
 describe('the exit reason', () => {
   const id = 'a1'.repeat(32);
@@ -100,15 +100,15 @@ describe('the exit reason', () => {
     ['etcd', 'etcd backup', 'critical'],
     ['etcd', 'etcd-backup.service - etcd', 'critical'],
   ])('of %s, followed by "Started %s.", is %s', async (unit, description, verdict) => {
-    const exit = systemd(60, `${unit}.service: Main process exited, code=exited, status=1/FAILURE`);
-    expect(await run([exit, systemd(50, `Started ${description}.`)])).toMatchObject({ verdict });
+    const exit = makeSystemdLine(60, `${unit}.service: Main process exited, code=exited, status=1/FAILURE`);
+    expect(await run([exit, makeSystemdLine(50, `Started ${description}.`)])).toMatchObject({ verdict });
   });
 
   test('exit code 137 is not reported as OOM without kernel evidence', async () => {
     link('etcd');
     writeHostFile(join(root, containerd), status(137, 'Error'));
     expect((await run())?.summary).toMatch(/^killed once; /);
-    writeHostFile(join(root, '/var/log/kern.log'), `${killedByKernel(61)}\n${killedByKernel(30, 'java')}\n`);
+    writeHostFile(join(root, '/var/log/kern.log'), `${makeOomKillLine(61)}\n${makeOomKillLine(30, 'java')}\n`);
     const result = await run();
     expect(result?.summary).toMatch(/^OOM killed once; /);
     expect(result?.notes[0]).toContain('the kernel: out of memory, killed process 911 (etcd), which held 2.0G;');
@@ -116,37 +116,37 @@ describe('the exit reason', () => {
 
   test('counts each exit once, however many sources report it', async () => {
     const failed = (seconds: number) => [
-      systemd(seconds, 'etcd.service: Main process exited, code=exited, status=1/FAILURE'),
-      systemd(seconds, "etcd.service: Failed with result 'exit-code'."),
+      makeSystemdLine(seconds, 'etcd.service: Main process exited, code=exited, status=1/FAILURE'),
+      makeSystemdLine(seconds, "etcd.service: Failed with result 'exit-code'."),
     ];
     const result = await run([
-      killedByKernel(60),
-      systemd(60, 'etcd.service: Main process exited, code=killed, status=9/KILL'),
-      systemd(60, "etcd.service: Failed with result 'oom-kill'."),
+      makeOomKillLine(60),
+      makeSystemdLine(60, 'etcd.service: Main process exited, code=killed, status=9/KILL'),
+      makeSystemdLine(60, "etcd.service: Failed with result 'oom-kill'."),
       ...[59, 58].flatMap(failed),
-      systemd(40, 'etcd-backup.service: Main process exited, code=exited, status=2/INVALIDARGUMENT'),
+      makeSystemdLine(40, 'etcd-backup.service: Main process exited, code=exited, status=2/INVALIDARGUMENT'),
     ]);
     const once = { id: 'service-failed', exitCode: 1 };
     expect(result?.data).toMatchObject({ endings: [{ id: 'out-of-memory', exitCode: 137, at: ago(60) }, once, once] });
   });
 
   test('always has an integer exit code', () => {
-    const whole = fc.constantFrom(killedByKernel(1), 'etcd.service: Main process exited, code=killed, status=9/KILL');
+    const whole = fc.constantFrom(makeOomKillLine(1), 'etcd.service: Main process exited, code=killed, status=9/KILL');
     const damaged = fc
       .tuple(whole, fc.nat(150), fc.string())
       .map(([line, at, put]) => line.slice(0, at) + put + line.slice(at + 1));
-    const isSound = (lines: readonly string[]) =>
+    const hasIntegerExitCodes = (lines: readonly string[]) =>
       lines
         .map((text) => parseServiceEvent({ text }))
         .every((news) => news?.type !== 'exit' || Number.isInteger(news.report.exitCode));
-    fc.assert(fc.property(fc.array(damaged), isSound));
+    fc.assert(fc.property(fc.array(damaged), hasIntegerExitCodes));
   });
 });
 
 test('counts and shows each unclassified error', async () => {
   const broken = (peer: string) =>
     `${ago(90).replace('T', ' ').slice(0, -1)} E | rafthttp: failed to read ${peer} on stream Message (unexpected EOF)`;
-  const disk = ofEtcd('"msg":"failed to purge","error":"input/output error"', 'error');
+  const disk = makeEtcdLine('"msg":"failed to purge","error":"input/output error"', 'error');
   const result = await run([broken('12f01534567f2fe5'), broken('ca784cf8e4e20c0b'), disk]);
   expect(result?.data).toMatchObject({
     kinds: [{ id: 'other-error', count: 3 }],
@@ -164,14 +164,14 @@ test('counts and shows each unclassified error', async () => {
 
 test('a client disconnect is not a rejection', async () => {
   const error = 'read tcp 127.0.0.1:2379->127.0.0.1:45176: read: connection reset by peer';
-  const line = ofEtcd(`"msg":"rejected connection on client endpoint","error":"${error}"`, 'warn');
+  const line = makeEtcdLine(`"msg":"rejected connection on client endpoint","error":"${error}"`, 'warn');
   expect(await run([line])).toMatchObject({ verdict: 'ok' });
 });
 
 test('labels a full-keyspace read and gives the version-specific reason for an unknown client', async () => {
   const request = String.raw`"prefix":"read-only range ","request":"key:\"\\000\" range_end:\"\\000\" "`;
   const result = await run(
-    [ofEtcd(`"msg":"apply request took too long","took":"200ms",${request}`, 'warn')],
+    [makeEtcdLine(`"msg":"apply request took too long","took":"200ms",${request}`, 'warn')],
     clientsDiagnostic,
   );
   expect(result?.summary).toMatch(/1 slow request in the log, most for all keys$/);

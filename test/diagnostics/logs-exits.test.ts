@@ -8,38 +8,45 @@ import {
   toLogTime,
 } from './log-files.ts';
 
-const by = (program: string, seconds: number, text: string) =>
+const makeJournalLine = (program: string, seconds: number, text: string) =>
   `${toLogTime(seconds).replace(/\.\d+Z/, '+0000')} cp-1 ${program}: ${text.trimEnd()}\n`;
-const etcd = (seconds: number, line = makeRoutineLine(seconds)) => by('etcd[7]', seconds, line);
-const unit = (seconds: number, texts: readonly string[], name = 'etcd') =>
-  texts.map((text) => by('systemd[1]', seconds, `${name}.service: ${text}`)).join('');
-const exited = (status: string, how = 'exited') => `Main process exited, code=${how}, status=${status}`;
-const result = (word: string) => `Failed with result '${word}'.`;
-const failed = [exited('1/FAILURE'), result('exit-code')];
-const rows = async (log: Parameters<typeof diagnoseLogs>[0]) =>
+const makeEtcdLine = (seconds: number, line = makeRoutineLine(seconds)) => makeJournalLine('etcd[7]', seconds, line);
+const makeUnitLines = (seconds: number, texts: readonly string[], name = 'etcd') =>
+  texts.map((text) => makeJournalLine('systemd[1]', seconds, `${name}.service: ${text}`)).join('');
+const formatExit = (status: string, how = 'exited') => `Main process exited, code=${how}, status=${status}`;
+const formatResult = (word: string) => `Failed with result '${word}'.`;
+const failed = [formatExit('1/FAILURE'), formatResult('exit-code')];
+const listRows = async (log: Parameters<typeof diagnoseLogs>[0]) =>
   (await diagnoseLogs(log)).table?.rows.map(([title, count]) => `${title} ${count}`);
 
 describe('systemd output', () => {
   test.each([
     [
-      ['A process of this unit has been killed by the OOM killer.', exited('9/KILL', 'killed'), result('oom-kill')],
+      [
+        'A process of this unit has been killed by the OOM killer.',
+        formatExit('9/KILL', 'killed'),
+        formatResult('oom-kill'),
+      ],
       'OOM killed',
     ],
     [
       [
         'Failed at step EXEC spawning /usr/bin/etcd: No such file or directory',
-        exited('203/EXEC'),
-        result('exit-code'),
+        formatExit('203/EXEC'),
+        formatResult('exit-code'),
       ],
       'failed to start',
     ],
-    [['start operation timed out. Terminating.', result('timeout')], 'service timed out'],
-    [['Watchdog timeout (limit 30s)!', exited('6/ABRT', 'dumped'), result('watchdog')], 'killed by the watchdog'],
-    [['Start request repeated too quickly.', result('exit-code')], 'systemd gave up'],
-    [[exited('9/KILL', 'killed'), result('signal')], 'killed'],
+    [['start operation timed out. Terminating.', formatResult('timeout')], 'service timed out'],
+    [
+      ['Watchdog timeout (limit 30s)!', formatExit('6/ABRT', 'dumped'), formatResult('watchdog')],
+      'killed by the watchdog',
+    ],
+    [['Start request repeated too quickly.', formatResult('exit-code')], 'systemd gave up'],
+    [[formatExit('9/KILL', 'killed'), formatResult('signal')], 'killed'],
     [failed, 'service failed'],
   ])('%j is one exit', async (texts, title) => {
-    const { verdict, summary } = await diagnoseLogs(etcd(0) + unit(9, texts));
+    const { verdict, summary } = await diagnoseLogs(makeEtcdLine(0) + makeUnitLines(9, texts));
     expect(verdict).toBe('critical');
     expect(summary).toMatch(new RegExp(`^${title} once; the log ends with etcd down`));
   });
@@ -47,32 +54,35 @@ describe('systemd output', () => {
   test.each(['etcd-backup', 'etcdoc', 'docker', 'backup-etcd', 'rke2-agent'])(
     'for %s is not attributed to etcd',
     async (name) => {
-      const log = etcd(0) + unit(9, [...failed, 'Scheduled restart job, restart counter is at 9.'], name);
+      const log =
+        makeEtcdLine(0) + makeUnitLines(9, [...failed, 'Scheduled restart job, restart counter is at 9.'], name);
       expect(await diagnoseLogs(log)).toMatchObject({ verdict: 'ok', table: { rows: [] } });
     },
   );
 
   test('is not trusted from another program', async () => {
-    const log = etcd(0) + by('sudo[3]', 9, `etcd.service: ${result('oom-kill')}`);
+    const log = makeEtcdLine(0) + makeJournalLine('sudo[3]', 9, `etcd.service: ${formatResult('oom-kill')}`);
     expect((await diagnoseLogs(log)).verdict).toBe('ok');
   });
 
   test('is parsed without a log prefix', async () => {
-    expect(await rows(`${makeRoutineLine(0)}etcd.service: ${result('oom-kill')}\n`)).toEqual(['OOM killed 1']);
+    expect(await listRows(`${makeRoutineLine(0)}etcd.service: ${formatResult('oom-kill')}\n`)).toEqual([
+      'OOM killed 1',
+    ]);
   });
 
   test('raises a warning for a high restart counter', async () => {
     const counted = (count: number) =>
-      diagnoseLogs(etcd(0) + unit(1, [`Scheduled restart job, restart counter is at ${count}.`]));
+      diagnoseLogs(makeEtcdLine(0) + makeUnitLines(1, [`Scheduled restart job, restart counter is at ${count}.`]));
     expect((await counted(1)).verdict).toBe('ok');
     expect(await counted(57)).toMatchObject({ verdict: 'warning', summary: "systemd's restart counter is at 57" });
   });
 
   test('has its dropped-line counts summed', async () => {
     const dropped = (count: number, name: string) =>
-      by('systemd-journald[2]', 1, `Suppressed ${count} messages from ${name}.service`);
+      makeJournalLine('systemd-journald[2]', 1, `Suppressed ${count} messages from ${name}.service`);
     expect(
-      await diagnoseLogs(etcd(0) + dropped(43_000, 'etcd') + dropped(5, 'nginx') + dropped(120, 'etcd')),
+      await diagnoseLogs(makeEtcdLine(0) + dropped(43_000, 'etcd') + dropped(5, 'nginx') + dropped(120, 'etcd')),
     ).toMatchObject({
       verdict: 'unknown',
       summary: 'journald dropped 43,120 lines; no problems in the rest',
@@ -83,9 +93,9 @@ describe('systemd output', () => {
 
 describe('an exit counts once', () => {
   const crash = (seconds: number) =>
-    etcd(seconds, makeLogLine(seconds + 0.1, 'failed to open database', {}, 'panic')) +
-    etcd(seconds, 'panic: failed to open database') +
-    unit(seconds, [exited('2/INVALIDARGUMENT'), result('exit-code')]);
+    makeEtcdLine(seconds, makeLogLine(seconds + 0.1, 'failed to open database', {}, 'panic')) +
+    makeEtcdLine(seconds, 'panic: failed to open database') +
+    makeUnitLines(seconds, [formatExit('2/INVALIDARGUMENT'), formatResult('exit-code')]);
 
   test('when etcd, Go and systemd all report it', async () => {
     expect(await diagnoseLogs(crash(0))).toMatchObject({
@@ -96,22 +106,26 @@ describe('an exit counts once', () => {
 
   test('when etcd is slow to stop', async () => {
     expect(
-      await rows(etcd(0, makeLogLine(0, 'received signal; shutting down')) + unit(8, ['Deactivated successfully.'])),
+      await listRows(
+        makeEtcdLine(0, makeLogLine(0, 'received signal; shutting down')) +
+          makeUnitLines(8, ['Deactivated successfully.']),
+      ),
     ).toEqual(['stopped 1']);
   });
 
   test('when it appears in two files', async () => {
-    expect(await rows({ 'journal.txt': crash(0), syslog: crash(0) })).toEqual(['etcd exited 1']);
+    expect(await listRows({ 'journal.txt': crash(0), syslog: crash(0) })).toEqual(['etcd exited 1']);
   });
 
   test('when systemd gives up after it', async () => {
-    const log = crash(0) + crash(1) + unit(1, ['Start request repeated too quickly.', result('exit-code')]);
-    expect(await rows(log)).toEqual(['etcd exited 2', 'systemd gave up 1']);
+    const log =
+      crash(0) + crash(1) + makeUnitLines(1, ['Start request repeated too quickly.', formatResult('exit-code')]);
+    expect(await listRows(log)).toEqual(['etcd exited 2', 'systemd gave up 1']);
   });
 
   test('when there are more exits than are retained', async () => {
     const log = Array.from({ length: 3000 }, (_, index) => crash(index * 2)).join('');
-    expect(await rows(log)).toEqual(['etcd exited 3000']);
+    expect(await listRows(log)).toEqual(['etcd exited 3000']);
   });
 });
 
@@ -176,7 +190,7 @@ describe('a multi-member log', () => {
       'c.log': makeStartupLines(0, 'm3'),
     };
     expect((await diagnoseLogs(files)).summary).toBe('slow fdatasync 3 times on m1 and m2, longest 2 s');
-    expect((await rows(files))?.slice(0, 3)).toEqual(['slow fdatasync 3', '  on m2 2', '  on m1 1']);
+    expect((await listRows(files))?.slice(0, 3)).toEqual(['slow fdatasync 3', '  on m2 2', '  on m1 1']);
   });
 
   test('does not guess the member for merged lines without names', async () => {

@@ -15,10 +15,10 @@ type Input = Parameters<typeof diagnoseLogs>[0];
 
 const read = (name: string) => readFileSync(join(import.meta.dirname, '../fixtures/files', name), 'utf8');
 const reverse = (log: string) => `${log.trimEnd().split('\n').reverse().join('\n')}\n`;
-const warn = (seconds: number, message: string, fields = {}) => makeLogLine(seconds, message, fields, 'warn');
-const by = (program: string, seconds: number, text: string) =>
+const makeWarning = (seconds: number, message: string, fields = {}) => makeLogLine(seconds, message, fields, 'warn');
+const makeJournalLine = (program: string, seconds: number, text: string) =>
   `${toLogTime(seconds)} cp-1 ${program}[9]: ${text.trimEnd()}\n`;
-const judge = async (input: Input) => {
+const diagnose = async (input: Input) => {
   const { verdict, summary } = await diagnoseLogs(input);
   return `${verdict} ${summary}`;
 };
@@ -43,14 +43,14 @@ test.each([
   ['bare-expired.log', /^critical a certificate expired on 2023-12-03/],
   ['healthy-metrics.txt', /^unknown no etcd log line was found$/],
 ])('%s has its decisive fact first, in either order', async (name, expected) => {
-  expect(await judge(read(name))).toMatch(expected);
-  expect(await judge(reverse(read(name)))).toMatch(expected);
+  expect(await diagnose(read(name))).toMatch(expected);
+  expect(await diagnose(reverse(read(name)))).toMatch(expected);
 });
 
 describe('a program that manages etcd', () => {
-  const fatal = (seconds: number, program = 'rke2') => by(program, seconds, 'level=fatal msg="bad token"');
-  const ready = (seconds: number) => by('rke2', seconds, 'level=info msg="rke2 is up and running"');
-  const systemd = (seconds: number, text: string) => by('systemd', seconds, text);
+  const fatal = (seconds: number, program = 'rke2') => makeJournalLine(program, seconds, 'level=fatal msg="bad token"');
+  const ready = (seconds: number) => makeJournalLine('rke2', seconds, 'level=info msg="rke2 is up and running"');
+  const systemd = (seconds: number, text: string) => makeJournalLine('systemd', seconds, text);
   const failed = (seconds: number) =>
     systemd(seconds, 'rke2-server.service: Main process exited, code=killed, status=9/KILL') +
     systemd(seconds, "rke2-server.service: Failed with result 'signal'.");
@@ -58,7 +58,7 @@ describe('a program that manages etcd', () => {
   const talos = (seconds: number, text: string) =>
     `192.0.2.1: user: warning: [${toLogTime(seconds)}]: [talos] service[etcd]${text}\n`;
   const preStage = talos(9, '(Failed): Failed to run pre stage: failed to pull image');
-  const k0s = (rest: string) => by('k0s', 9, `time="2025-03-04 10:00:09" ${rest}`);
+  const k0s = (rest: string) => makeJournalLine('k0s', 9, `time="2025-03-04 10:00:09" ${rest}`);
 
   test.each([
     ['that exited long ago', fatal(-9000), /^critical RKE2 exited once \(bad token\)$/],
@@ -84,16 +84,20 @@ describe('a program that manages etcd', () => {
     ],
     [
       'that logs a sentence',
-      by('rke2', 9, 'this server is not a member of the etcd cluster'),
+      makeJournalLine('rke2', 9, 'this server is not a member of the etcd cluster'),
       /^critical server not in member list/,
     ],
     ['that runs', ready(9), /^ok/],
     [
       'MicroShift',
-      by('microshift', 9, 'F0304 10:00:09.000000 9 run.go:1] bad config'),
+      makeJournalLine('microshift', 9, 'F0304 10:00:09.000000 9 run.go:1] bad config'),
       /^critical MicroShift exited once \(bad config\)/,
     ],
-    ['k0s', by('k0s', 9, 'Error: invalid node config'), /^critical k0s exited once \(invalid node config\)/],
+    [
+      'k0s',
+      makeJournalLine('k0s', 9, 'Error: invalid node config'),
+      /^critical k0s exited once \(invalid node config\)/,
+    ],
     [
       'k0s, about etcd',
       k0s('level=warning msg="exit status 1" component=etcd'),
@@ -112,7 +116,7 @@ describe('a program that manages etcd', () => {
     ],
     [
       'etcd-manager',
-      by('etcd-manager', 9, 'F0304 10:00:09.000000 9 main.go:1] no volume'),
+      makeJournalLine('etcd-manager', 9, 'F0304 10:00:09.000000 9 main.go:1] no volume'),
       /^critical etcd-manager exited once \(no volume\)/,
     ],
     [
@@ -122,8 +126,8 @@ describe('a program that manages etcd', () => {
     ],
     ['but not any other program', fatal(9, 'containerd'), /^ok/],
   ])('%s', async (_, log, expected) => {
-    expect(await judge(by('etcd', 0, makeRoutineLine(0)) + log)).toMatch(expected);
-    expect(await judge({ 'etcd.log': healthy, 'journal.txt': reverse(log) })).toMatch(expected);
+    expect(await diagnose(makeJournalLine('etcd', 0, makeRoutineLine(0)) + log)).toMatch(expected);
+    expect(await diagnose({ 'etcd.log': healthy, 'journal.txt': reverse(log) })).toMatch(expected);
   });
 });
 
@@ -145,9 +149,9 @@ describe('text that is not a log', () => {
       'Our etcd timed out twice, and the storage backend had no leader.\nWe suspect data inconsistency or\na hash mismatch after the\ncluster id mismatch of last week.\n2025-03-04 10:00:00 we saw that etcd timed out\n',
     ],
   ])('gives no finding: %s', async (_, text) => {
-    expect(await judge(text)).toBe('unknown no etcd log line was found');
-    expect(await judge({ 'etcd.log': healthy, 'etcd-notes.txt': text })).toMatch(/^ok/);
-    expect(await judge(`${healthy}\n${text}`)).toMatch(/^ok/);
+    expect(await diagnose(text)).toBe('unknown no etcd log line was found');
+    expect(await diagnose({ 'etcd.log': healthy, 'etcd-notes.txt': text })).toMatch(/^ok/);
+    expect(await diagnose(`${healthy}\n${text}`)).toMatch(/^ok/);
   });
 
   test.each([
@@ -160,14 +164,14 @@ describe('text that is not a log', () => {
     ['Now I get x509: certificate has expired or is not yet valid', 'certificate expired'],
   ])('counts as a guess if it quotes a decisive message: %s', async (text, title) => {
     for (const input of [`${healthy}\n${text}\n`, `My etcd is broken, and I do not know why.\n${text}\n`]) {
-      expect(await judge(input)).toMatch(new RegExp(`^warning possibly ${title} \\(quoted in a.log: `));
+      expect(await diagnose(input)).toMatch(new RegExp(`^warning possibly ${title} \\(quoted in a.log: `));
       expect(JSON.stringify(await diagnoseLogs(input))).not.toContain('hunter2');
     }
   });
 
   test("counts another program's decisive message next to a quiet log", async () => {
-    const app = by('shop', 1, 'put failed: etcdserver: mvcc: database space exceeded');
-    expect(await judge({ 'etcd.log': healthy, 'shop.log': app })).toMatch(/quota exceeded \(quoted in shop.log/);
+    const app = makeJournalLine('shop', 1, 'put failed: etcdserver: mvcc: database space exceeded');
+    expect(await diagnose({ 'etcd.log': healthy, 'shop.log': app })).toMatch(/quota exceeded \(quoted in shop.log/);
   });
 
   test.each([
@@ -175,8 +179,8 @@ describe('text that is not a log', () => {
     'wal: sync duration of 3.1s, expected less than 1s',
     'etcdserver: request timed out',
   ])('is read only if nothing else was: %s', async (text) => {
-    expect(await judge(`${text}\n`)).toMatch(/^warning .*quoted in a.log/);
-    expect(await judge({ 'etcd.log': healthy, 'notes.txt': `${text}\n` })).toMatch(/^ok/);
+    expect(await diagnose(`${text}\n`)).toMatch(/^warning .*quoted in a.log/);
+    expect(await diagnose({ 'etcd.log': healthy, 'notes.txt': `${text}\n` })).toMatch(/^ok/);
   });
 });
 
@@ -188,7 +192,9 @@ describe('the logs of all members', () => {
 
   test('show that a rolling restart was clean', async () => {
     for (const files of [edit((log) => log), edit(reverse)]) {
-      expect(await judge(files)).toMatch(/^ok .*; clean rolling restart of m1, m2 and m3, each down for at most 9.4s$/);
+      expect(await diagnose(files)).toMatch(
+        /^ok .*; clean rolling restart of m1, m2 and m3, each down for at most 9.4s$/,
+      );
       expect((await diagnoseLogs(files)).table?.rows).toHaveLength(4);
     }
   });
@@ -211,7 +217,7 @@ describe('the logs of all members', () => {
       editFirst((log) => log.replaceAll('T09:44:31.', 'T09:44:43.')),
       /^warning no quorum for \S+: m1 and m2 were stopped at the same time/,
     ],
-  ])('do not excuse %s', async (_, files, expected) => expect(await judge(files)).toMatch(expected));
+  ])('do not excuse %s', async (_, files, expected) => expect(await diagnose(files)).toMatch(expected));
 
   const run = (seconds: number, name: string, id: string, cluster: string, leader = id) =>
     makeStartupLines(seconds, name) +
@@ -251,26 +257,26 @@ describe('the logs of all members', () => {
     ],
     ['a restore under a new name', { a: run(0, 'm0', 'a1', 'c1') + run(500, 'm1', 'a2', 'c2'), b: other }, /^ok/],
     ['a restore between two logs', { old: run(0, 'm1', 'a1', 'c1'), a: run(500, 'm1', 'a2', 'c2'), b: other }, /^ok/],
-  ])('are compared: %s', async (_, files, expected) => expect(await judge(files)).toMatch(expected));
+  ])('are compared: %s', async (_, files, expected) => expect(await diagnose(files)).toMatch(expected));
 });
 
 describe('the headline', () => {
   const apply = (seconds: number, took: string, size: number) =>
-    warn(seconds, 'apply request took too long', {
+    makeWarning(seconds, 'apply request took too long', {
       took,
       request: 'key:"/a" ',
       response: `range_response_count:1 size:${size}`,
     });
   const k3s = (error: string, fatal: string) =>
-    by('k3s', 1, `level=error msg="etcd client: dial tcp ${error}"`) +
-    by('k3s', 2, `time="${toLogTime(2)}" level=fatal msg="etcd cluster join failed: ${fatal}"`);
+    makeJournalLine('k3s', 1, `level=error msg="etcd client: dial tcp ${error}"`) +
+    makeJournalLine('k3s', 2, `time="${toLogTime(2)}" level=fatal msg="etcd cluster join failed: ${fatal}"`);
   const vote = (logTerm: number) =>
     makeLogLine(1, `a1 [logterm: ${logTerm}, index: 9] sent MsgVote request to b2 at term 40`);
 
   test.each([
     [
       'one unreachable peer',
-      healthy + warn(9, 'peer became inactive', { 'peer-id': 'b2' }),
+      healthy + makeWarning(9, 'peer became inactive', { 'peer-id': 'b2' }),
       /^warning peer unreachable once$/,
     ],
     ['many terms without an entry', vote(3), /^critical no quorum .*no response from peer b2, and about 37 elections/],
@@ -291,12 +297,12 @@ describe('the headline', () => {
     ['a join behind a firewall', k3s('192.0.2.1:2379: i/o timeout', 'timeout'), /^critical etcd unreachable/],
     [
       'a hint after an error',
-      by('etcd', 1, 'member 1 has previously registered') +
-        by('etcd', 1, 'Please check the given data dir path') +
-        by('systemd', 1, 'etcd.service: Main process exited, code=exited, status=1/FAILURE'),
+      makeJournalLine('etcd', 1, 'member 1 has previously registered') +
+        makeJournalLine('etcd', 1, 'Please check the given data dir path') +
+        makeJournalLine('systemd', 1, 'etcd.service: Main process exited, code=exited, status=1/FAILURE'),
       /last line: member 1 has previously registered/,
     ],
-  ])('of %s', async (_, log, expected) => expect(await judge(log)).toMatch(expected));
+  ])('of %s', async (_, log, expected) => expect(await diagnose(log)).toMatch(expected));
 
   test('of an early stop comes with advice', async () => {
     expect((await diagnoseLogs(read('sigterm-after-start.log'))).notes[0]).toMatch(/kubelet.*cgroup driver.*probes/);

@@ -139,7 +139,7 @@ describe('--since', () => {
 
   test('loses no piped lines in any order, and reports where counting began', () => {
     const large = 'x'.repeat(3_000_000);
-    const isSound = (times: readonly number[], span: number) => {
+    const isWindowCorrect = (times: readonly number[], span: number) => {
       const taken: number[] = [];
       let dropped = 0;
       const part = createTailWindow<[number, string]>(
@@ -154,7 +154,7 @@ describe('--since', () => {
       expect(taken.filter(isWanted).toSorted()).toEqual(times.filter(isWanted).toSorted());
       expect([taken.length + dropped, taken.filter((one) => one < from)]).toEqual([times.length, []]);
     };
-    fc.assert(fc.property(fc.array(fc.nat(99), { minLength: 7 }), fc.nat(99), isSound), { numRuns: 10 });
+    fc.assert(fc.property(fc.array(fc.nat(99), { minLength: 7 }), fc.nat(99), isWindowCorrect), { numRuns: 10 });
   });
 
   test.each([

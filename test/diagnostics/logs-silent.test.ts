@@ -12,11 +12,11 @@ import {
   toLogTime,
 } from './log-files.ts';
 
-// Logs with a trouble in them, in forms that once passed for a log without any.
+// These logs contain a problem, in formats that were once reported as clean.
 
-const ofSystem = (program: string, text: string) => `${toLogTime(1)} cp-1 ${program}[9]: ${text.trimEnd()}\n`;
-const killed = (unit: string) =>
-  ofSystem('systemd', `${unit}.service: Main process exited, code=killed, status=9/KILL`);
+const makeJournalLine = (program: string, text: string) => `${toLogTime(1)} cp-1 ${program}[9]: ${text.trimEnd()}\n`;
+const makeKillLine = (unit: string) =>
+  makeJournalLine('systemd', `${unit}.service: Main process exited, code=killed, status=9/KILL`);
 
 test.each<[string, string, RegExp]>([
   ['zeros of a loss of power', makeRoutineLine(0) + '\0'.repeat(4000) + makeSlowFsyncLine(1), /^slow fdatasync once/],
@@ -33,7 +33,7 @@ test.each<[string, string, RegExp]>([
   ],
   [
     'a unit with a word before etcd',
-    ofSystem('etcd', makeRoutineLine(0)) + killed('patroni-etcd'),
+    makeJournalLine('etcd', makeRoutineLine(0)) + makeKillLine('patroni-etcd'),
     /^killed once; the log ends with etcd down/,
   ],
   [
@@ -43,8 +43,8 @@ test.each<[string, string, RegExp]>([
   ],
   [
     'the last words of K3s',
-    ofSystem('k3s', makeRoutineLine(0)) +
-      ofSystem('k3s', `time="${toLogTime(1)}" level=fatal msg="etcd cluster join failed"`),
+    makeJournalLine('k3s', makeRoutineLine(0)) +
+      makeJournalLine('k3s', `time="${toLogTime(1)}" level=fatal msg="etcd cluster join failed"`),
     /^failed to join: K3s exited once \(.*join failed\); the log ends with etcd down/,
   ],
   ['nothing at all', '', /^a is not a log: it is empty$/],
@@ -55,24 +55,25 @@ test.each<[string, string, RegExp]>([
 });
 
 test.each([
-  ofSystem('etcd', makeRoutineLine(0)) + killed('backup-etcd'),
+  makeJournalLine('etcd', makeRoutineLine(0)) + makeKillLine('backup-etcd'),
   `etcd-1  | ${makeRoutineLine(0)}shop-1 exited with code 137\n`,
-  ofSystem('etcd', makeRoutineLine(0)) + ofSystem('dockerd', `time="${toLogTime(1)}" level=fatal msg="no"`),
+  makeJournalLine('etcd', makeRoutineLine(0)) +
+    makeJournalLine('dockerd', `time="${toLogTime(1)}" level=fatal msg="no"`),
 ])('the same line from another program is not a problem: %#', async (a) =>
   expect((await diagnoseLogs({ a })).verdict).toBe('ok'),
 );
 
 test('a log that stops abruptly is not problem-free while its member is down', async () => {
   const [up, down] = [makeMemberView('a', { id: 'a1' }), { ...makeDownMember('b'), id: 'b2' }];
-  const verdictOf = async (id: string, given: object, pid?: number) => {
+  const getVerdict = async (id: string, given: object, pid?: number) => {
     const root = makeTempDirectory({ 'etcd.log': makeLogLine(0, 'compact tree index', { 'local-member-id': id }) });
     const context = { ...makeFakeContext(makeClusterView([up, down])), ...given };
     const location = { root, clientPorts: [], logs: [{ files: '/etcd.log' }], pid };
     const log = 'view' in given ? { since: { at: 0 } } : { files: [join(root, 'etcd.log')] };
     return (await runToCompletion(logsDiagnostic, { ...context, location, log })).result?.verdict;
   };
-  expect([await verdictOf('a1', {}), await verdictOf('b2', {})]).toEqual(['ok', 'unknown']);
-  // On its host, where nobody answers: only a process shows that it runs.
+  expect([await getVerdict('a1', {}), await getVerdict('b2', {})]).toEqual(['ok', 'unknown']);
+  // If no member responds, only a local process proves that etcd is running.
   const nobody = { view: undefined };
-  expect([await verdictOf('a1', nobody, 7), await verdictOf('a1', nobody)]).toEqual(['ok', 'unknown']);
+  expect([await getVerdict('a1', nobody, 7), await getVerdict('a1', nobody)]).toEqual(['ok', 'unknown']);
 });

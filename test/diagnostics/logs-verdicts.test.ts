@@ -16,8 +16,8 @@ const fixtures = join(import.meta.dirname, '../fixtures/log-verdicts');
 const reverse = (log: string) => `${log.trimEnd().split('\n').reverse().join('\n')}\n`;
 const repeat = (count: number, toLine: (index: number) => string) =>
   Array.from({ length: count }, (_, index) => toLine(index)).join('');
-const warn = (seconds: number, message: string, fields = {}) => makeLogLine(seconds, message, fields, 'warn');
-const by = (program: string, seconds: number, text: string) =>
+const makeWarning = (seconds: number, message: string, fields = {}) => makeLogLine(seconds, message, fields, 'warn');
+const makeJournalLine = (program: string, seconds: number, text: string) =>
   `${toLogTime(seconds)} cp-1 ${program}[9]: ${text.trimEnd()}\n`;
 const background = repeat(30, makeRoutineLine);
 
@@ -53,7 +53,7 @@ const verdicts: Record<string, [verdict: string, summary: RegExp, note: string]>
 test.each(readdirSync(fixtures))('%s has the right verdict in either order', async (name) => {
   const [verdict, summary, note] = verdicts[name.replace('.log', '')] ?? expect.fail('no expected verdict');
   const log = readFileSync(join(fixtures, name), 'utf8');
-  // Only a journal is reversed, where every line has a time.
+  // Only journal output comes reversed, and there every line has a timestamp.
   for (const result of [await diagnoseLogs(log), await diagnoseLogs(reverse(log.replace(/^\s*panic: .*/gm, '')))]) {
     expect(result.summary).toMatch(summary);
     expect(result.verdict).toBe(verdict);
@@ -70,7 +70,7 @@ test('a bundle with a quiet log and a NOSPACE alarm is critical', async () => {
 });
 
 describe('a warning without a pattern', () => {
-  const failure = (seconds: number) => warn(seconds, 'failed to frobnicate', { error: `attempt ${seconds}` });
+  const failure = (seconds: number) => makeWarning(seconds, 'failed to frobnicate', { error: `attempt ${seconds}` });
 
   test('is listed if it is rare, and a problem if it repeats or the log is an excerpt', async () => {
     expect(await diagnoseLogs(background + failure(1))).toMatchObject({
@@ -86,7 +86,7 @@ describe('a warning without a pattern', () => {
   });
 
   test('has one JSON kind and at most five rows, however many messages there are', async () => {
-    const log = repeat(900, (index) => warn(index, `failed to ${'x'.repeat(index % 300)}`));
+    const log = repeat(900, (index) => makeWarning(index, `failed to ${'x'.repeat(index % 300)}`));
     const { table, data } = await diagnoseLogs(log);
     expect(table?.rows).toHaveLength(5);
     expect(data).toMatchObject({ kinds: [{ id: 'other-warning', count: 900 }] });
@@ -97,9 +97,9 @@ describe('a warning without a pattern', () => {
     '2025-03-04 10:00:00.000000 W | etcdserver: failed to apply request "authenticate:<password:\\"hunter2\\" >"',
     '2025-03-04 10:00:00.000000 C | pkg/flags: invalid environment variable ETCD_ROOT_PASSWORD=hunter2',
     makeLogLine(0, 'conflicting variable', { 'environment-variable': 'ETCD_A=hunter2', token: 'hunter2' }, 'fatal'),
-    by('patroni', 0, "ERROR: invalid etcd config {'password': 'a hunter2'}"),
-    by('patroni', 0, 'ERROR: etcd check failed: etcdctl --user root:hunter2 --password hunter2'),
-    by('patroni', 0, 'ERROR: Request to server https://root:hunter2@db-1:2379 failed'),
+    makeJournalLine('patroni', 0, "ERROR: invalid etcd config {'password': 'a hunter2'}"),
+    makeJournalLine('patroni', 0, 'ERROR: etcd check failed: etcdctl --user root:hunter2 --password hunter2'),
+    makeJournalLine('patroni', 0, 'ERROR: Request to server https://root:hunter2@db-1:2379 failed'),
   ])('is quoted without credentials: %s', async (log) => {
     const result = await diagnoseLogs(`${log}\n`);
     expect(result.verdict).toMatch(/warning|critical/);
@@ -113,7 +113,9 @@ describe('a start, a stop or an election', () => {
     makeLogLine(seconds, 'published local member', { 'local-member-id': id });
   const peer = { 'remote-peer-id': 'a27c44d09e6b13f8' };
   const waiting =
-    makeStartupLines(0) + makeLogLine(0, 'added remote peer', peer) + warn(5, 'prober detected unhealthy status', peer);
+    makeStartupLines(0) +
+    makeLogLine(0, 'added remote peer', peer) +
+    makeWarning(5, 'prober detected unhealthy status', peer);
   const joined = waiting + makeLogLine(9, 'peer became active', peer);
   const campaigns = repeat(3, (index) => makeLogLine(index, '1 is starting a new election at term 2'));
   const elected = makeLogLine(4, 'raft.node: 1 elected leader 2 at term 3');
@@ -139,12 +141,12 @@ describe('a start, a stop or an election', () => {
     ['with a peer that never starts', waiting, /^warning peer unreachable once/],
     [
       'with a peer that fails soon after',
-      joined + warn(11, 'peer became inactive', peer),
+      joined + makeWarning(11, 'peer became inactive', peer),
       /^warning peer unreachable once/,
     ],
     [
       'that closes its connections',
-      stop + warn(61, 'peer became inactive', peer),
+      stop + makeWarning(61, 'peer became inactive', peer),
       /^warning the log ends with etcd stopped$/,
     ],
     ['without a winner', campaigns, /^critical no quorum since at least .*: 3 elections without a winner$/],
@@ -158,7 +160,11 @@ describe('a start, a stop or an election', () => {
       campaigns + makeLogLine(50, '1 is starting a new election at term 2') + makeSlowFsyncLine(51),
       /^critical no quorum since/,
     ],
-    ['during a port scan', campaigns + warn(0, 'rejected connection on client endpoint'), /^critical no quorum since/],
+    [
+      'during a port scan',
+      campaigns + makeWarning(0, 'rejected connection on client endpoint'),
+      /^critical no quorum since/,
+    ],
     [
       'with a disk error',
       stop + makeLogLine(61, 'failed to close WAL', {}, 'error') + makeStartupLines(70),
@@ -167,7 +173,7 @@ describe('a start, a stop or an election', () => {
     ['with a winner', campaigns + elected, /^ok/],
     ['after a timeout', makeLogLine(3, '1 became pre-candidate at term 2') + lost, /^warning leader lost/],
     ['in which it only votes', voted + lost, /^ok/],
-    ['after the leader crashed', warn(1, 'peer became inactive', peer) + voted + lost, /also: leader lost/],
+    ['after the leader crashed', makeWarning(1, 'peer became inactive', peer) + voted + lost, /also: leader lost/],
     ['on request', makeLogLine(3, '1 [term 2] received MsgTimeoutNow from 3') + lost, /^ok/],
   ])('%s', async (_, log, expected) => {
     for (const { verdict, summary } of [await diagnoseLogs(log), await diagnoseLogs(reverse(log))])
@@ -190,7 +196,7 @@ describe('the headline', () => {
   });
 
   test('is the reason for the last exit, with its fields', async () => {
-    const noise = repeat(50, (index) => warn(index, 'request cluster ID mismatch'));
+    const noise = repeat(50, (index) => makeWarning(index, 'request cluster ID mismatch'));
     const fields = { 'current-server-version': '3.5.9', 'data-dir': '/data' };
     const { summary, notes } = await diagnoseLogs(
       makeLogLine(0, 'first', {}, 'fatal') + noise + makeLogLine(60, 'invalid downgrade', fields, 'fatal'),
@@ -211,7 +217,7 @@ describe('the headline', () => {
     ];
     return fc.assert(
       fc.asyncProperty(fc.array(fc.constantFrom(...effects), { maxLength: 60, size: 'max' }), async (messages) => {
-        const log = messages.map((message) => warn(1, message, { took: '3s' })).join('') + makeSlowFsyncLine(2);
+        const log = messages.map((message) => makeWarning(1, message, { took: '3s' })).join('') + makeSlowFsyncLine(2);
         expect((await diagnoseLogs(log)).summary).toMatch(/^slow fdatasync once/);
       }),
       { numRuns: 20 },
@@ -221,13 +227,13 @@ describe('the headline', () => {
 
 describe('the log of another program', () => {
   const refused = (program: string, seconds: number) =>
-    by(program, seconds, 'level=error msg="Failed: dial tcp 127.0.0.1:2379: connect: connection refused"');
-  const connected = by('rke2', 5, 'level=info msg="etcd data store connection OK"');
+    makeJournalLine(program, seconds, 'level=error msg="Failed: dial tcp 127.0.0.1:2379: connect: connection refused"');
+  const connected = makeJournalLine('rke2', 5, 'level=info msg="etcd data store connection OK"');
   const multiLine = (error: string) =>
     ['grpc: addrConn.createTransport failed to connect to {', '  "Addr": "127.0.0.1:2379",', `}. Err: ${error}`]
-      .map((line) => by('k3s', 1, line))
+      .map((line) => makeJournalLine('k3s', 1, line))
       .join('');
-  const etcd = by('etcd', 0, makeRoutineLine(0));
+  const etcd = makeJournalLine('etcd', 0, makeRoutineLine(0));
 
   test.each([
     ['without errors', connected, /^unknown .*this is the log of RKE2$/],
@@ -248,20 +254,24 @@ describe('the log of another program', () => {
     ['with a harmless multi-line error', etcd + multiLine('context canceled'), /^ok/],
     [
       'with a full backup disk',
-      etcd + by('k3s', 1, 'level=error msg="Failed to take etcd snapshot: no space left on device"'),
+      etcd + makeJournalLine('k3s', 1, 'level=error msg="Failed to take etcd snapshot: no space left on device"'),
       /^warning backup failed/,
     ],
     ['that could use another etcd', etcd + refused('shop', 1), /^ok/],
     ['that is all there is', refused('shop', 1), /^warning etcd unreachable once \(logged by shop/],
     [
       'about a pod named etcd',
-      etcd + by('k3s', 1, 'E0304 10:00:01.000000 9 pod_workers.go:1] failed to start "etcd": timed out'),
+      etcd + makeJournalLine('k3s', 1, 'E0304 10:00:01.000000 9 pod_workers.go:1] failed to start "etcd": timed out'),
       /^ok/,
     ],
     [
       'with a canceled dial',
       etcd +
-        by('k3s', 1, 'W0304 10:00:01.000000 9 logging.go:1] addrConn: dial tcp 127.0.0.1:2379: operation was canceled'),
+        makeJournalLine(
+          'k3s',
+          1,
+          'W0304 10:00:01.000000 9 logging.go:1] addrConn: dial tcp 127.0.0.1:2379: operation was canceled',
+        ),
       /^ok/,
     ],
     [
@@ -271,8 +281,8 @@ describe('the log of another program', () => {
     ],
     [
       'with a fatal error that a slow disk caused',
-      by('k3s', 1, makeSlowFsyncLine(1)) +
-        by('k3s', 9, `time="${toLogTime(9)}" level=fatal msg="leaderelection lost for k3s"`),
+      makeJournalLine('k3s', 1, makeSlowFsyncLine(1)) +
+        makeJournalLine('k3s', 9, `time="${toLogTime(9)}" level=fatal msg="leaderelection lost for k3s"`),
       /^critical slow fdatasync .*K3s exited/,
     ],
   ])('%s', async (_, log, expected) => {

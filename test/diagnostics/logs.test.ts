@@ -16,12 +16,12 @@ const directory = mkdtempSync(join(tmpdir(), 'etcdoc-logs-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 beforeEach(() => rmSync(join(directory, 'host'), { recursive: true, force: true }));
 
-/** Lines as etcd prints them, one a second, with the last one now. */
-function linesOf(messages: readonly string[], endsAt = Date.now()): string {
+/** Formats messages as etcd log lines, one second apart. The last line is at `endsAt`. */
+function makeLogText(messages: readonly string[], endsAt = Date.now()): string {
   const time = (index: number) => new Date(endsAt - (messages.length - 1 - index) * 1000).toISOString();
   return messages.map((rest, index) => `{"level":"warn","ts":"${time(index)}","caller":"a/b.go:1",${rest}}\n`).join('');
 }
-const fsync = (took: string) => `"msg":"slow fdatasync","took":"${took}","expected-duration":"1s"`;
+const makeFsyncFields = (took: string) => `"msg":"slow fdatasync","took":"${took}","expected-duration":"1s"`;
 
 const pod = '/var/log/pods/kube-system_etcd-cp-1_0a1b/etcd';
 function write(path: string, text: string | Buffer): string {
@@ -38,7 +38,15 @@ const run = async (log: LogSelection = {}, distribution?: DistributionId) => {
 
 describe('the log of a pod', () => {
   test('is found under the host root and counted by kind', async () => {
-    write(`${pod}/0.log`, linesOf([fsync('1.3s'), '"msg":"a flag is deprecated"', fsync('2.5s'), fsync('1.1s')]));
+    write(
+      `${pod}/0.log`,
+      makeLogText([
+        makeFsyncFields('1.3s'),
+        '"msg":"a flag is deprecated"',
+        makeFsyncFields('2.5s'),
+        makeFsyncFields('1.1s'),
+      ]),
+    );
     const result = await run({}, 'rke2');
     expect(result).toMatchObject({ verdict: 'warning', summary: 'slow fdatasync 3 times, longest 2.5 s' });
     expect(result?.table?.rows).toEqual([['slow fdatasync', '3', expect.any(String), expect.any(String), '2.5 s']]);
@@ -47,7 +55,7 @@ describe('the log of a pod', () => {
   });
 
   test("is read along with the API server's log", async () => {
-    write(`${pod}/0.log`, linesOf(['"msg":"quiet"']));
+    write(`${pod}/0.log`, makeLogText(['"msg":"quiet"']));
     const error =
       'grpc: addrConn.createTransport failed to connect to {Addr: "127.0.0.1:2379", ServerName: "", }. Err: tls: bad certificate';
     const line = `${new Date().toISOString()} stderr F W0101 00:00:00.000000 1 logging.go:55] ${error}\n`;
@@ -59,16 +67,16 @@ describe('the log of a pod', () => {
 
   test('covers the last day by default', async () => {
     const dayBefore = Date.now() - 30 * 3_600_000;
-    write(`${pod}/0.log`, linesOf([fsync('1.3s')], dayBefore) + linesOf([fsync('1.2s')]));
-    const old = write(`${pod}/0.log.20260101-000000`, linesOf([fsync('9s')], dayBefore - 1000));
+    write(`${pod}/0.log`, makeLogText([makeFsyncFields('1.3s')], dayBefore) + makeLogText([makeFsyncFields('1.2s')]));
+    const old = write(`${pod}/0.log.20260101-000000`, makeLogText([makeFsyncFields('9s')], dayBefore - 1000));
     utimesSync(old, dayBefore / 1000, dayBefore / 1000);
     expect((await run())?.table?.rows[0]?.[1]).toBe('1');
     expect((await run({ since: { seconds: 48 * 3600 } }))?.table?.rows[0]?.[1]).toBe('3');
   });
 
   test('is read with the files that kubelet has compressed', async () => {
-    write(`${pod}/0.log`, linesOf([fsync('1.3s')]));
-    write(`${pod}/0.log.20260101-000000.gz`, gzipSync(linesOf([fsync('9s')], Date.now() - 60_000)));
+    write(`${pod}/0.log`, makeLogText([makeFsyncFields('1.3s')]));
+    write(`${pod}/0.log.20260101-000000.gz`, gzipSync(makeLogText([makeFsyncFields('9s')], Date.now() - 60_000)));
     expect(await run({}, 'rke2')).toMatchObject({ summary: 'slow fdatasync 2 times, longest 9 s' });
   });
 
@@ -76,20 +84,23 @@ describe('the log of a pod', () => {
     const filler = `${'x'.repeat(2 ** 20 - 1)}\n`.repeat(65);
 
     test('is not reported as problem-free', async () => {
-      write(`${pod}/0.log`, linesOf([fsync('9s')]) + filler + linesOf(['"msg":"quiet"']));
+      write(`${pod}/0.log`, makeLogText([makeFsyncFields('9s')]) + filler + makeLogText(['"msg":"quiet"']));
       const result = await run({}, 'rke2');
       expect(result?.verdict).toBe('unknown');
       expect(result?.notes[0]).toMatch(/^Only the newest 64M of 65M were read\. To read all of it: .* --log-file /);
     });
 
     test('is complete if the part read goes back far enough', async () => {
-      write(`${pod}/0.log`, filler + linesOf(['"msg":"old"'], Date.now() - 30 * 3_600_000) + linesOf(['"msg":"new"']));
+      write(
+        `${pod}/0.log`,
+        filler + makeLogText(['"msg":"old"'], Date.now() - 30 * 3_600_000) + makeLogText(['"msg":"new"']),
+      );
       expect((await run({}, 'rke2'))?.verdict).toBe('ok');
     });
 
     test('reads the compressed file that crosses the limit from its start', async () => {
       write(`${pod}/0.log`, `${filler.slice(0, 64 * 1024 * 1024 - 20)}`);
-      const old = write(`${pod}/0.log.1.gz`, gzipSync(linesOf([fsync('9s')])));
+      const old = write(`${pod}/0.log.1.gz`, gzipSync(makeLogText([makeFsyncFields('9s')])));
       utimesSync(old, Date.now() / 1000 - 60, Date.now() / 1000 - 60);
       expect((await run({}, 'rke2'))?.summary).toMatch(/^slow fdatasync once/);
     });
@@ -105,13 +116,13 @@ test('reports past problems as warnings at most', async () => {
   const hourAgo = Date.now() - 3_600_000;
   const file = write(
     'a.log',
-    linesOf(['"msg":"alarm raised","alarm":"NOSPACE"'], hourAgo) + linesOf(['"msg":"quiet"']),
+    makeLogText(['"msg":"alarm raised","alarm":"NOSPACE"'], hourAgo) + makeLogText(['"msg":"quiet"']),
   );
   expect(await run({ files: [file] })).toMatchObject({
     verdict: 'warning',
     summary: 'no problems in the last 15 minutes of the log; earlier: quota exceeded',
   });
-  const now = write('b.log', linesOf(['"msg":"alarm raised","alarm":"NOSPACE"']));
+  const now = write('b.log', makeLogText(['"msg":"alarm raised","alarm":"NOSPACE"']));
   expect(await run({ files: [now] })).toMatchObject({ verdict: 'critical', summary: 'quota exceeded once' });
 });
 
@@ -120,72 +131,74 @@ test('refers to members by name', async () => {
   const [member] = view.members;
   const file = write(
     'a.log',
-    linesOf([`"msg":"peer became inactive (message send to peer failed)","peer-id":"${member?.id}"`]),
+    makeLogText([`"msg":"peer became inactive (message send to peer failed)","peer-id":"${member?.id}"`]),
   );
   expect((await run({ files: [file] }))?.notes[0]).toContain(`peer ${member?.label}`);
 });
 
-const older = (message: string) => parseOneLine(`2026-12-22 07:19:19.631000 W | ${message}`);
-const newer = (rest: string) => parseOneLine(linesOf([rest]).trim());
+const parseTextLine = (message: string) => parseOneLine(`2026-12-22 07:19:19.631000 W | ${message}`);
+const parseJsonLine = (rest: string) => parseOneLine(makeLogText([rest]).trim());
 
 test.each([
-  ['slow-fsync', older('wal: sync duration of 1.5s, expected less than 1s'), 1.5],
+  ['slow-fsync', parseTextLine('wal: sync duration of 1.5s, expected less than 1s'), 1.5],
   [
     'late-heartbeat',
-    older('etcdserver: failed to send out heartbeat on time (exceeded the 100ms timeout for 213ms, to d35e)'),
+    parseTextLine('etcdserver: failed to send out heartbeat on time (exceeded the 100ms timeout for 213ms, to d35e)'),
     0.213,
   ],
   [
     'late-heartbeat',
-    newer(
+    parseJsonLine(
       '"msg":"leader failed to send out heartbeat on time; took too long, leader is overloaded likely from slow disk","to":"6294","heartbeat-interval":"100ms","expected-duration":"200ms","exceeded-duration":"213ms"',
     ),
     0.213,
   ],
   [
     'slow-apply',
-    older(
+    parseTextLine(
       'etcdserver: read-only range request "key:\\"/a\\" " with result "range_response_count:0 size:4" took too long (198.5ms) to execute',
     ),
     0.1985,
   ],
-  ['slow-apply', newer('"msg":"apply request took too long","took":"1.25s","expected-duration":"100ms"'), 1.25],
+  ['slow-apply', parseJsonLine('"msg":"apply request took too long","took":"1.25s","expected-duration":"100ms"'), 1.25],
   [
     'slow-read-index',
-    newer('"msg":"waiting for ReadIndex response took too long, retrying","sent-request-id":1,"retry-timeout":"500ms"'),
+    parseJsonLine(
+      '"msg":"waiting for ReadIndex response took too long, retrying","sent-request-id":1,"retry-timeout":"500ms"',
+    ),
     undefined,
   ],
-  ['clock', older('rafthttp: the clock difference against peer aa4f is too high [1m47.5s > 1s]'), 107.5],
+  ['clock', parseTextLine('rafthttp: the clock difference against peer aa4f is too high [1m47.5s > 1s]'), 107.5],
   [
     'clock',
-    newer('"msg":"prober found high clock drift","remote-peer-id":"aa4f","clock-drift":"1ms","rtt":"1.5s"'),
+    parseJsonLine('"msg":"prober found high clock drift","remote-peer-id":"aa4f","clock-drift":"1ms","rtt":"1.5s"'),
     1.5,
   ],
-  ['cluster-mismatch', older('rafthttp: request cluster ID mismatch (got 9fc6 want 931d)'), undefined],
+  ['cluster-mismatch', parseTextLine('rafthttp: request cluster ID mismatch (got 9fc6 want 931d)'), undefined],
   [
     'tls-refused',
-    newer(
+    parseJsonLine(
       '"msg":"rejected connection on client endpoint","remote-addr":"10.0.0.9:4915","error":"remote error: tls: bad certificate"',
     ),
     undefined,
   ],
   [
     'peer-lost',
-    older('rafthttp: health check for peer aa4f could not connect: dial tcp: connection refused'),
+    parseTextLine('rafthttp: health check for peer aa4f could not connect: dial tcp: connection refused'),
     undefined,
   ],
-  ['no-space', newer('"msg":"failed to apply request","took":"8µs","error":"etcdserver: no space"'), undefined],
+  ['no-space', parseJsonLine('"msg":"failed to apply request","took":"8µs","error":"etcdserver: no space"'), undefined],
   [
     'disk-full',
-    newer('"msg":"failed to save","error":"write /var/lib/etcd/member/wal/0.tmp: no space left on device"'),
+    parseJsonLine('"msg":"failed to save","error":"write /var/lib/etcd/member/wal/0.tmp: no space left on device"'),
     undefined,
   ],
   [
     'snapshot',
-    older('rafthttp: received and saved database snapshot [index: 406027, from: f799] successfully'),
+    parseTextLine('rafthttp: received and saved database snapshot [index: 406027, from: f799] successfully'),
     undefined,
   ],
-  ['no-space', older('etcdserver: alarm NOSPACE raised by peer 2e12'), undefined],
+  ['no-space', parseTextLine('etcdserver: alarm NOSPACE raised by peer 2e12'), undefined],
   ['lost-leader', parseOneLine('raft2026/12/22 07:46:45 INFO: raft.node: 2e12 lost leader bdae at term 3'), undefined],
   ['data-lost', parseOneLine('panic: tocommit(11) is out of range [lastIndex(9)]'), undefined],
   ['fatal', parseOneLine('panic: runtime error: index out of range'), undefined],
@@ -200,10 +213,10 @@ test('pattern ids are unique', () => {
 });
 
 test('a panic that Go reprints counts once', async () => {
-  const said = 'tocommit(11) is out of range [lastIndex(0)]';
-  const file = write('a.log', `${linesOf([`"msg":"${said}"`]).replace('warn', 'panic')}panic: ${said}\n`);
+  const panicText = 'tocommit(11) is out of range [lastIndex(0)]';
+  const file = write('a.log', `${makeLogText([`"msg":"${panicText}"`]).replace('warn', 'panic')}panic: ${panicText}\n`);
   expect((await run({ files: [file] }))?.summary).toBe(
-    `data lost: etcd exited once (${said}); the log ends with etcd down`,
+    `data lost: etcd exited once (${panicText}); the log ends with etcd down`,
   );
 });
 
@@ -214,9 +227,9 @@ describe('shows current member status alongside a log file', () => {
     ['of no other cluster, whoever named the members', ',"cluster-id":"5"', false, false],
     ['that names no cluster, where a person named the members', '', false, true],
     ['that names no cluster, nowhere else', '', true, false],
-  ])('%s', async (_, field, isClusterImplicit, isTold) => {
-    const file = write('a.log', linesOf([fsync('1.3s') + field]));
+  ])('%s', async (_, field, isClusterImplicit, isReported) => {
+    const file = write('a.log', makeLogText([makeFsyncFields('1.3s') + field]));
     const result = await run({ files: [file], isClusterImplicit });
-    expect(JSON.stringify(result?.notes).includes('Now: ')).toBe(isTold);
+    expect(JSON.stringify(result?.notes).includes('Now: ')).toBe(isReported);
   });
 });

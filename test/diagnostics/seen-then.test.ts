@@ -4,17 +4,17 @@ import type { EventEntry } from '../../src/model/view/finding.ts';
 import { makeHealthyView } from '../model/views.ts';
 
 const at = Date.UTC(2026, 11, 21, 14, 0, 0);
-const event = (seconds: number, kind: EventEntry['kind'], text: string, subjectName?: string): EventEntry => {
+const makeEvent = (seconds: number, kind: EventEntry['kind'], text: string, subjectName?: string): EventEntry => {
   return { at: at + seconds * 1000, kind, text, subjectName };
 };
 const view = {
   ...makeHealthyView(),
   events: [
-    event(25, 'OK', 'fsync p99 is well again', 'cp-1'),
-    event(20, 'INFO', 'leader changed: cp-1 -> cp-2'),
-    { ...event(1, 'INFO', 'no member was found on the node cp-4'), alertKey: 'node-roles cluster' },
-    event(-10, 'WARN', 'fsync p99 93 ms > 10 ms', 'cp-1'),
-    event(-12, 'INFO', 'etcdoc started: 3 members'),
+    makeEvent(25, 'OK', 'fsync p99 is well again', 'cp-1'),
+    makeEvent(20, 'INFO', 'leader changed: cp-1 -> cp-2'),
+    { ...makeEvent(1, 'INFO', 'no member was found on the node cp-4'), alertKey: 'node-roles cluster' },
+    makeEvent(-10, 'WARN', 'fsync p99 93 ms > 10 ms', 'cp-1'),
+    makeEvent(-12, 'INFO', 'etcdoc started: 3 members'),
   ],
 };
 
@@ -22,8 +22,8 @@ test.each([
   [0, ' At that time etcdoc saw: cp-1 fsync p99 93 ms > 10 ms.'],
   [18, ' At that time etcdoc saw: leader changed: cp-1 -> cp-2.'],
   [90, ''],
-])('annotates a message %d s after the hour with what was observed then', (seconds, said) =>
-  expect(describeNearbyEvent(view, at + seconds * 1000)).toBe(said),
+])('annotates a message %d s after the hour with what was observed then', (seconds, expected) =>
+  expect(describeNearbyEvent(view, at + seconds * 1000)).toBe(expected),
 );
 
 test('adds nothing for unobserved periods', () => {

@@ -22,7 +22,7 @@ runWithShortTimings();
 const root = join(import.meta.dirname, '../..');
 const rke2 = 'var/lib/rancher/rke2/server';
 
-/** What the terminal shows while a block with that command runs. Every block needs a row. */
+/** The expected terminal output for a code block with each command. Every block needs a row. */
 const expectedOutput: readonly (readonly [command: RegExp, output: RegExp])[] = [
   [/npm run demo/, /cp-1 .*cp-2 .*cp-3 /],
   [/x64 demo/, /DEMO/],

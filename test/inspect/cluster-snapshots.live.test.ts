@@ -12,7 +12,7 @@ import { waitForLeader } from '../lab/leadership.ts';
 import type { LabMember } from '../lab/member.ts';
 import { eventually } from '../lab/wait.ts';
 
-// A member that was away for long has a log with a gap, which only a snapshot covers.
+// A member that was down for a long time has a gap in its WAL, which only a snapshot covers.
 
 describe.each(filterTestable('3.4', '3.5', '3.6', '3.7'))('a member of etcd %s that got a snapshot', (version) => {
   const copy = mkdtempSync(join(tmpdir(), 'etcdoc-received-'));
@@ -64,7 +64,7 @@ describe.each(filterTestable('3.4', '3.5', '3.6', '3.7'))('a member of etcd %s t
     ['with broken files of raft', version === '3.7', () => eachSnapshot(change)],
     ['without the files of raft', version === '3.7', () => eachSnapshot((path) => rmSync(path))],
   ])('%s', async (_, starts, damage) => {
-    // What the leader has seen confirmed must not be lost: that alone would end a member.
+    // Restore the latest data first: losing entries that the member has acknowledged would itself crash it.
     replace(copy, member.dataDir);
     damage();
     const inspected = (await inspectPath(member.dataDir)) ?? expect.fail('nothing was found');

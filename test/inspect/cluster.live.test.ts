@@ -27,7 +27,7 @@ beforeAll(async () => {
     const env = { ...process.env, ETCDCTL_API: '3', ETCDCTL_ENDPOINTS: member.clientUrl };
     return (await promisify(execFile)(program, args, { env })).stdout;
   };
-  // One object of several pages, and many that need a page above the others.
+  // One object spans several pages, and the many small ones need a branch page.
   await member.api.put('/registry/configmaps/shop/large', 'x'.repeat(500_000));
   for (let at = 0; at < 400; at += 1) await member.api.put(`/registry/pods/shop/web-${at % 150}`, `${at}`.padEnd(300));
   await member.api.deleteRange('/registry/pods/shop/web-1');
@@ -39,7 +39,7 @@ afterAll(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-const inspected = async (path: string) => {
+const runInspect = async (path: string) => {
   const { code, stdout, stderr } = await runProgram(['inspect', '-o', 'json', path]);
   expect(stderr).toBe('');
   return { code, ...JSON.parse(stdout).files[0] };
@@ -52,7 +52,7 @@ function freezeFiles(): void {
 }
 
 test('snapshot details match etcdctl and etcd', async () => {
-  const { code, database, judgement } = await inspected(snapshot);
+  const { code, database, judgement } = await runInspect(snapshot);
   const status = JSON.parse(await etcdctl('snapshot', 'status', snapshot, '-w', 'json'));
   const keys = (await etcdctl('get', '--prefix', '', '--keys-only')).split('\n').filter(Boolean);
   expect({ code, level: judgement.level, checksum: database.checksum }).toEqual({
@@ -67,7 +67,7 @@ test('snapshot details match etcdctl and etcd', async () => {
     totalSize: database.neededBytes,
   }).toEqual(status);
   expect(database).toMatchObject({ keys: keys.length, compacted: 200, faults: { count: 0 } });
-  // Deleted were web-1, web-10 to web-19, and web-100 to web-149.
+  // The deleted keys are web-1, web-10 to web-19, and web-100 to web-149.
   expect(database.places.map(({ resource, keys }: { resource: string; keys: number }) => [resource, keys])).toEqual([
     ['configmaps', 1],
     ['pods', 150 - 61],
@@ -76,12 +76,12 @@ test('snapshot details match etcdctl and etcd', async () => {
 
 test('reports a database that etcd has open as in use', async () => {
   freezeFiles();
-  const { judgement } = await inspected(join(member.dataDir, 'member/snap/db'));
+  const { judgement } = await runInspect(join(member.dataDir, 'member/snap/db'));
   expect(judgement.notes[0].text).toContain(`Process ${member.pid} has it open`);
 });
 
 test('the WAL has every counted write', async () => {
-  const { log } = await inspected(join(member.dataDir, 'member/wal'));
+  const { log } = await runInspect(join(member.dataDir, 'member/wal'));
   const { raftIndex, term, clusterId } = await member.api.status();
   expect(log).toMatchObject({
     clusterId,
@@ -92,14 +92,14 @@ test('the WAL has every counted write', async () => {
     gaps: [],
     broken: { count: 0 },
   });
-  const entriesOf = (kind: string) => log.kinds.find((one: { kind: string }) => one.kind === kind)?.entries;
-  expect([entriesOf('put'), entriesOf('delete'), entriesOf('compaction')]).toEqual([401, 1, 1]);
+  const countEntries = (kind: string) => log.kinds.find((one: { kind: string }) => one.kind === kind)?.entries;
+  expect([countEntries('put'), countEntries('delete'), countEntries('compaction')]).toEqual([401, 1, 1]);
 });
 
 test('--follow prints writes as they arrive, without values', async () => {
   const stop = new AbortController();
   const followed = runProgram(['inspect', '--follow', member.dataDir], { signal: stop.signal, closeAfter: 150 });
-  // It begins with what is written after it has started, which nobody is told.
+  // `--follow` shows only entries written after it starts and does not signal that, so keep writing.
   const writing = setInterval(() => void member.api.put('/registry/secrets/shop/token', 'hidden'), 100);
   const { stdout } = await followed.finally(() => clearInterval(writing));
   stop.abort();

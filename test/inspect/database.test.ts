@@ -17,7 +17,7 @@ const read = (bytes: Buffer) => {
   writeFileSync(path, bytes);
   return readDatabase(path);
 };
-const levelOf = async (bytes: Buffer) => {
+const assessLevel = async (bytes: Buffer) => {
   const database = await read(bytes);
   return database && assessDatabase(database).level;
 };
@@ -105,7 +105,7 @@ describe('a database', () => {
 describe('a snapshot', () => {
   test('is intact if its checksum matches', async () => {
     expect((await read(snapshot))?.checksum).toBe('right');
-    expect(await levelOf(snapshot)).toBe('ok');
+    expect(await assessLevel(snapshot)).toBe('ok');
   });
 
   test('is damaged if one bit of a value flips', async () => {
@@ -113,11 +113,11 @@ describe('a snapshot', () => {
     const at = changed.indexOf('x'.repeat(9000)) + 4000;
     changed.writeUInt8(changed.readUInt8(at) ^ 1, at);
     expect(await read(changed)).toMatchObject({ checksum: 'wrong', keys: 4, faults: { count: 0 } });
-    expect(await levelOf(changed)).toBe('critical');
+    expect(await assessLevel(changed)).toBe('critical');
   });
 
   test('is damaged if truncated', async () => {
-    expect(await levelOf(snapshot.subarray(0, snapshot.length - 8192 - 32))).toBe('critical');
+    expect(await assessLevel(snapshot.subarray(0, snapshot.length - 8192 - 32))).toBe('critical');
   });
 });
 

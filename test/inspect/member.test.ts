@@ -13,41 +13,41 @@ import { type DataDirectoryOptions, makeDataDirectory, makePutEntries } from './
 
 const folder = mkdtempSync(join(tmpdir(), 'etcdoc-member-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
-const dataDirectory = (shape: DataDirectoryOptions = {}) =>
+const makeMemberDirectory = (shape: DataDirectoryOptions = {}) =>
   makeDataDirectory(mkdtempSync(join(folder, 'etcd-')), shape);
 
-const judged = async (path: string) => {
+const assessPath = async (path: string) => {
   const inspection = (await inspectPath(path)) ?? expect.fail(`${path} holds nothing`);
   return { inspection, assessment: assessInspection(inspection) };
 };
-const verdict = async (shape: DataDirectoryOptions) => {
-  const { level, headline, notes } = (await judged(dataDirectory(shape))).assessment;
+const getVerdict = async (shape: DataDirectoryOptions) => {
+  const { level, headline, notes } = (await assessPath(makeMemberDirectory(shape))).assessment;
   return [level, headline, ...notes.map(({ text }) => text)];
 };
 
 describe('a member that can start', () => {
   test('has all committed entries', async () => {
-    expect(await verdict({ applied: 20 })).toEqual([
+    expect(await getVerdict({ applied: 20 })).toEqual([
       'ok',
       'This member can start: its database has every committed WAL entry, up to revision 20.',
     ]);
   });
 
   test('has a database behind its WAL', async () => {
-    expect((await verdict({ applied: 15 }))[1]).toBe(
+    expect((await getVerdict({ applied: 15 }))[1]).toBe(
       'This member can start: its database is at revision 15, and it will apply 5 more entries from its WAL.',
     );
   });
 
   test('has a snapshot from the leader that is ahead of its own entries', async () => {
     const files = [[...makePutEntries(1, 10), { snapshot: 50 }, { committed: 50 }]];
-    expect((await verdict({ applied: 50, files, snapshots: [50] }))[0]).toBe('ok');
+    expect((await getVerdict({ applied: 50, files, snapshots: [50] }))[0]).toBe('ok');
   });
 
   test('starts from a snapshot if the first WAL files are deleted', async () => {
     const files = [[{ snapshot: 10 }, ...makePutEntries(11, 20), { committed: 20 }]];
-    expect((await verdict({ applied: 20, files, snapshots: [10] }))[0]).toBe('ok');
-    expect(await verdict({ applied: 20, files })).toEqual([
+    expect((await getVerdict({ applied: 20, files, snapshots: [10] }))[0]).toBe('ok');
+    expect(await getVerdict({ applied: 20, files })).toEqual([
       'critical',
       'This member cannot start from these files.',
       'The WAL continues at entry 11, and there is no usable raft snapshot for the earlier entries. etcd 3.6 and earlier need its file in snap/.',
@@ -64,7 +64,7 @@ describe('a WAL with a gap that a snapshot covers', () => {
     ['needs it whole', { snapshots: [50], brokenSnapshots: [50] }],
     ['needs that of this snapshot and no other', { snapshots: [40] }],
   ])('%s', async (_, change) => {
-    const [level, , ...notes] = await verdict({ ...shape, ...change });
+    const [level, , ...notes] = await getVerdict({ ...shape, ...change });
     expect(level).toBe('critical');
     expect(notes.join('\n')).toContain('The WAL continues at entry 51, and there is no usable raft snapshot');
   });
@@ -74,12 +74,12 @@ describe('a WAL with a gap that a snapshot covers', () => {
     ['needs no file since 3.7', { storageVersion: '3.7.0' }],
     ['may have a broken one since 3.7', { storageVersion: '3.7.0', snapshots: [50], brokenSnapshots: [50] }],
   ])('%s', async (_, change) => {
-    expect((await verdict({ ...shape, ...change })).slice(2)).toEqual([]);
-    expect((await verdict({ ...shape, ...change }))[0]).toBe('ok');
+    expect((await getVerdict({ ...shape, ...change })).slice(2)).toEqual([]);
+    expect((await getVerdict({ ...shape, ...change }))[0]).toBe('ok');
   });
 
   test('is inconsistent with a database older than that snapshot', async () => {
-    const [level, , ...notes] = await verdict({ ...shape, applied: 9, storageVersion: '3.7.0' });
+    const [level, , ...notes] = await getVerdict({ ...shape, applied: 9, storageVersion: '3.7.0' });
     expect(level).toBe('critical');
     expect(notes.join('\n')).toMatch(/too old: it ends at entry 9, and the WAL continues from 50/);
   });
@@ -102,7 +102,7 @@ describe('the only member, with a database older than its raft snapshot', () => 
       snapshots: [5, 15],
       ...change,
     };
-    return toStepTexts((await judged(dataDirectory(shape))).assessment.notes[0]?.steps).join('\n');
+    return toStepTexts((await assessPath(makeMemberDirectory(shape))).assessment.notes[0]?.steps).join('\n');
   };
 
   test('replays its WAL after a copy', async () => {
@@ -136,22 +136,22 @@ describe('a member that cannot start', () => {
       /too old: it ends at entry 4, and the WAL continues from 10/,
     ],
   ])('%s', async (_, shape, reason) => {
-    const [level, , ...notes] = await verdict(shape);
+    const [level, , ...notes] = await getVerdict(shape);
     expect(level).toBe('critical');
     expect(notes.join('\n')).toMatch(reason);
   });
 });
 
 describe('a WAL', () => {
-  /** The log of a new member, after `change` was done to the bytes of a file of it. */
-  const changed = async (file: number, change: (bytes: Buffer) => Buffer) => {
-    const wal = join(dataDirectory(), 'member/wal');
+  /** Inspects a new member after applying `change` to one of its WAL files. */
+  const inspectChangedWal = async (file: number, change: (bytes: Buffer) => Buffer) => {
+    const wal = join(makeMemberDirectory(), 'member/wal');
     const path = join(
       wal,
       ['0000000000000000-0000000000000000.wal', '0000000000000001-000000000000000b.wal'][file] ?? '',
     );
     writeFileSync(path, change(readFileSync(path)));
-    const { inspection, assessment } = await judged(wal);
+    const { inspection, assessment } = await assessPath(wal);
     if (inspection.kind !== 'log') throw new Error(`${inspection.kind} is not a log`);
     return { ...inspection.log, level: assessment.level };
   };
@@ -167,7 +167,7 @@ describe('a WAL', () => {
         { committed: 6, term: 3 },
       ],
     ];
-    const { inspection } = await judged(join(dataDirectory({ files }), 'member/wal'));
+    const { inspection } = await assessPath(join(makeMemberDirectory({ files }), 'member/wal'));
     expect(inspection).toMatchObject({
       kind: 'log',
       log: {
@@ -190,7 +190,7 @@ describe('a WAL', () => {
   });
 
   test('with a changed byte reports the position and is read to the end', async () => {
-    const found = await changed(0, (bytes) => {
+    const found = await inspectChangedWal(0, (bytes) => {
       const at = bytes.indexOf('web-3');
       bytes.writeUInt8(0x58, at);
       return bytes;
@@ -200,12 +200,12 @@ describe('a WAL', () => {
   });
 
   test('with a torn last record is repairable by etcd', async () => {
-    const found = await changed(1, (bytes) => withoutEnd(bytes).subarray(0, -10));
+    const found = await inspectChangedWal(1, (bytes) => withoutEnd(bytes).subarray(0, -10));
     expect(found).toMatchObject({ level: 'ok', last: 20, broken: { count: 1, first: [{ kind: 'torn' }] } });
   });
 
   test('whose corrupt length hides complete records is not repairable', async () => {
-    const found = await changed(1, (bytes) => {
+    const found = await inspectChangedWal(1, (bytes) => {
       let at = 0;
       for (let record = 0; record < 5; record += 1) at += 8 + Math.ceil(bytes.readUInt32LE(at) / 8) * 8;
       bytes.writeUInt8(0x40, at + 2);
@@ -215,7 +215,7 @@ describe('a WAL', () => {
   });
 
   test('has lost entries if an older file is truncated', async () => {
-    const found = await changed(0, (bytes) => withoutEnd(bytes).subarray(0, -10));
+    const found = await inspectChangedWal(0, (bytes) => withoutEnd(bytes).subarray(0, -10));
     expect(found).toMatchObject({
       level: 'critical',
       broken: { first: [{ kind: 'end' }] },
@@ -225,7 +225,7 @@ describe('a WAL', () => {
 });
 
 test('no WAL content crashes the process', async () => {
-  const wal = join(dataDirectory(), 'member/wal');
+  const wal = join(makeMemberDirectory(), 'member/wal');
   const path = join(wal, '0000000000000000-0000000000000000.wal');
   const whole = readFileSync(path);
   const change = fc.record({ at: fc.nat(whole.length - 1), byte: fc.nat(255) });
@@ -241,27 +241,27 @@ test('no WAL content crashes the process', async () => {
 });
 
 describe('several directories', () => {
-  const compared = async (...shapes: readonly DataDirectoryOptions[]) =>
-    compareFiles(await Promise.all(shapes.map((shape) => judged(dataDirectory(shape)))));
+  const compareMembers = async (...shapes: readonly DataDirectoryOptions[]) =>
+    compareFiles(await Promise.all(shapes.map((shape) => assessPath(makeMemberDirectory(shape)))));
   const upTo = (last: number): DataDirectoryOptions => ({
     applied: 5,
     files: [[...makePutEntries(1, last), { committed: last }]],
   });
 
   test('the one with more committed entries is the newest', async () => {
-    const { headline, positions } = await compared(upTo(9), upTo(12), upTo(11));
+    const { headline, positions } = await compareMembers(upTo(9), upTo(12), upTo(11));
     expect(headline).toBe(`${positions[0]?.path} has the newest data, up to entry 12 and revision 5: recover from it.`);
     expect(positions.map(({ committed }) => committed)).toEqual([12, 11, 9]);
   });
 
   test('a damaged one is not chosen for recovery', async () => {
-    const { headline, positions } = await compared(upTo(9), { ...upTo(12), applied: 30 });
+    const { headline, positions } = await compareMembers(upTo(9), { ...upTo(12), applied: 30 });
     expect(headline).toContain(`${positions[1]?.path} has the newest data`);
     expect(headline).toContain(`${positions[0]?.path} is newer, but damaged.`);
   });
 
   test('with only WALs show which is ahead, and that this is not enough', async () => {
-    const logs = [upTo(9), upTo(12)].map(async (shape) => judged(join(dataDirectory(shape), 'member/wal')));
+    const logs = [upTo(9), upTo(12)].map(async (shape) => assessPath(join(makeMemberDirectory(shape), 'member/wal')));
     const { headline, level, positions } = compareFiles(await Promise.all(logs));
     expect(level).toBe('warning');
     expect(headline).toContain(`The WAL in ${positions[0]?.path} is the newest, up to entry 12.`);
@@ -269,23 +269,23 @@ describe('several directories', () => {
 
   test('snapshots without a common member are not compared', async () => {
     const snapshots = ['a', 'b'].map((id) => {
-      const path = join(dataDirectory(), `${id}.db`);
+      const path = join(makeMemberDirectory(), `${id}.db`);
       const members: BoltBuckets[string] = [[Buffer.from(id), Buffer.from(`{"name":"of-${id}"}`)]];
       writeFileSync(path, encodeBolt({ ...defaultBuckets, members, key: makeKeyBucket([{ key: '/a', value: 'v' }]) }));
-      return judged(path);
+      return assessPath(path);
     });
     const { headline, level } = compareFiles(await Promise.all(snapshots));
     expect({ level, headline }).toEqual({ level: 'warning', headline: expect.stringContaining('no member in common') });
   });
 
   test('from different clusters are not compared', async () => {
-    const { headline } = await compared(upTo(9), { ...upTo(12), cluster: 8 });
+    const { headline } = await compareMembers(upTo(9), { ...upTo(12), cluster: 8 });
     expect(headline).toContain('different clusters');
   });
 });
 
 test('reads a single WAL file and identifies a raft snapshot', async () => {
-  const member = join(dataDirectory({ snapshots: [10] }), 'member');
+  const member = join(makeMemberDirectory({ snapshots: [10] }), 'member');
   const file = join(member, 'wal/0000000000000001-000000000000000b.wal');
   expect(await inspectPath(file)).toMatchObject({ kind: 'log', log: { first: 11, last: 20, gaps: [] } });
   const snapshot = join(member, 'snap/0000000000000001-000000000000000a.snap');
@@ -296,7 +296,7 @@ test('reads a single WAL file and identifies a raft snapshot', async () => {
 });
 
 test('reads a WAL from a separate directory', async () => {
-  const path = dataDirectory({ applied: 20 });
+  const path = makeMemberDirectory({ applied: 20 });
   const elsewhere = join(path, 'elsewhere');
   renameSync(join(path, 'member/wal'), elsewhere);
   const levels = [undefined, elsewhere].map(async (walDir) => {

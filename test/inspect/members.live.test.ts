@@ -15,7 +15,7 @@ import type { LabCluster } from '../lab/lab-cluster.ts';
 import { waitForLeader } from '../lab/leadership.ts';
 import { addLearner, promote, removeMember } from '../lab/membership.ts';
 
-// What healthy members leave on their disks must not look like trouble.
+// The files of healthy members must not produce any finding.
 
 const upgrades: readonly (readonly [before: EtcdVersion, version: EtcdVersion])[] = [
   ['3.4', '3.5'],
@@ -38,7 +38,7 @@ describe.each(upgrades.filter(([, version]) => filterTestable(version).length > 
       for (let at = 0; at < 120; at += 1) await api.put(`/registry/pods/shop/web-${at % 30}`, 'v'.repeat(300));
     };
 
-    const judged = async (path: string) => {
+    const expectHealthyFiles = async (path: string) => {
       const inspected = (await inspectPath(path)) ?? expect.fail('nothing was found');
       const { level, notes, headline } = assessInspection(inspected);
       expect({ path, level, notes }, headline).toEqual({ path, level: 'ok', notes: [] });
@@ -53,7 +53,7 @@ describe.each(upgrades.filter(([, version]) => filterTestable(version).length > 
       await write();
       for (const member of [first, second]) {
         await terminate(member);
-        const { wal } = await judged(member.dataDir);
+        const { wal } = await expectHealthyFiles(member.dataDir);
         expect(wal?.kinds.map(({ kind }) => kind)).toEqual(expect.arrayContaining(['put', 'member attributes']));
         expect(wal?.kinds.map(({ kind }) => kind)).not.toContain('transaction');
         await restart(cluster, member, { version });
@@ -68,7 +68,7 @@ describe.each(upgrades.filter(([, version]) => filterTestable(version).length > 
       const learner = await addLearner(cluster, 'learner', { version });
       await write();
       await terminate(learner);
-      const { database } = await judged(learner.dataDir);
+      const { database } = await expectHealthyFiles(learner.dataDir);
       expect(database?.members.filter((member) => member.learner)).toHaveLength(1);
       await restart(cluster, learner);
       await promote(cluster, learner);
@@ -78,7 +78,7 @@ describe.each(upgrades.filter(([, version]) => filterTestable(version).length > 
       await write();
       for (const [at, member] of cluster.members.entries()) {
         await (at === 0 ? kill9(member) : terminate(member));
-        await judged(member.dataDir);
+        await expectHealthyFiles(member.dataDir);
         await restart(cluster, member);
       }
     });
@@ -89,14 +89,14 @@ describe.each(upgrades.filter(([, version]) => filterTestable(version).length > 
       if (!existsSync(etcdutl)) return;
       const [member] = cluster.members;
       const snapshot = join(cluster.directory, 'snapshot.db');
-      // etcdctl asks for ever where nobody answers.
+      // etcdctl retries forever if the endpoint is unreachable.
       const save = ['--endpoints', member?.clientUrl ?? '', 'snapshot', 'save', snapshot];
       await promisify(execFile)(etcdctl, save, { timeout: 20_000 });
-      const { database: saved } = await judged(snapshot);
+      const { database: saved } = await expectHealthyFiles(snapshot);
       const restored = join(cluster.directory, 'restored');
       const bump = version === '3.5' ? [] : ['--bump-revision', '1000', '--mark-compacted'];
       await promisify(execFile)(etcdutl, ['snapshot', 'restore', snapshot, '--data-dir', restored, ...bump]);
-      const { database } = await judged(restored);
+      const { database } = await expectHealthyFiles(restored);
       expect(database?.revision).toBe((saved?.revision ?? 0) + (bump.length === 0 ? 0 : 1000));
     });
   },

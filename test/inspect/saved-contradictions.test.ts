@@ -28,8 +28,8 @@ function assessFixture(name: string) {
 type RowOptions = Partial<Record<'term' | 'index' | 'revision' | 'size' | 'inUse', number>> &
   Partial<Record<'host' | 'leader', string>>;
 
-/** Member `a` leads by default. With a revision the row is JSON, and otherwise from a table. */
-function status(id: string, options: RowOptions = {}): Extract<SavedRecord, { kind: 'status' }> {
+/** Member `a` is the leader by default. A row with a revision models JSON output; one without models a table. */
+function makeStatus(id: string, options: RowOptions = {}): Extract<SavedRecord, { kind: 'status' }> {
   const { host = id, leader = 'a', term = 2, index = 9000, revision, size = 5e6, inUse } = options;
   const sample: StatusSample = {
     version: '3.5.30',
@@ -47,33 +47,37 @@ function status(id: string, options: RowOptions = {}): Extract<SavedRecord, { ki
   return { kind: 'status', id, endpoint: `https://${host}:2379`, status: sample, isExact: revision !== undefined };
 }
 
-const leader = (id: string, options: RowOptions = {}) => status(id, { ...options, leader: id });
-const cluster = (...options: RowOptions[]) => ['a', 'b', 'c'].map((id, index) => status(id, options[index]));
-const idle = cluster();
-const busy = cluster({ index: 9000 }, { index: 9004 }, { index: 9003 });
+const makeLeaderStatus = (id: string, options: RowOptions = {}) => makeStatus(id, { ...options, leader: id });
+const makeCluster = (...options: RowOptions[]) => ['a', 'b', 'c'].map((id, index) => makeStatus(id, options[index]));
+const idle = makeCluster();
+const busy = makeCluster({ index: 9000 }, { index: 9004 }, { index: 9003 });
 
-const list = (ids: string, domain = ''): SavedRecord[] =>
+const makeMemberList = (ids: string, domain = ''): SavedRecord[] =>
   [...ids].map((id) => {
     const [peerUrls, clientUrls] = [[`https://${id}:2380`], [`https://${id}${domain}:2379`]];
     return { kind: 'member', id, name: id, peerUrls, clientUrls, learner: false };
   });
 
-function masked(id: string, options: RowOptions = {}, cells: object = {}): SavedRecord {
-  const row = status(id, options);
+function makePartialStatus(id: string, options: RowOptions = {}, cells: object = {}): SavedRecord {
+  const row = makeStatus(id, options);
   const sample = { ...row.status, leaderId: undefined, ...cells };
   return { ...row, kind: 'partial-status', id: undefined, status: sample, isLeader: row.status.leaderId === id };
 }
 
-function page(id: string | undefined, series: Readonly<Record<string, number>>): SavedRecord[] {
+function makeMetricsPage(id: string | undefined, series: Readonly<Record<string, number>>): SavedRecord[] {
   const set = { shape: createShape(Object.keys(series)), values: Float64Array.from(Object.values(series)) };
   return [{ kind: 'page', id, endpoint: '', set }];
 }
 
-const leaderPage = (id: string, index: number) =>
-  page(id, { etcd_server_has_leader: 1, etcd_server_is_leader: 1, etcd_server_proposals_committed_total: index });
+const makeLeaderPage = (id: string, index: number) =>
+  makeMetricsPage(id, {
+    etcd_server_has_leader: 1,
+    etcd_server_is_leader: 1,
+    etcd_server_proposals_committed_total: index,
+  });
 
 /** One row for each letter of `values`. */
-const hashes = (values: string, revisions: number[] = [], compactRevisions: number[] = []): SavedRecord[] =>
+const makeHashes = (values: string, revisions: number[] = [], compactRevisions: number[] = []): SavedRecord[] =>
   [...values].map((hash, index) => {
     const [revision, compactRevision] = [revisions[index], compactRevisions[index]];
     return { kind: 'hash', endpoint: `https://${'abc'[index]}:2379`, id: undefined, hash, revision, compactRevision };
@@ -83,7 +87,7 @@ type Case = [name: string, verdict: string, ...commands: SavedRecord[][]];
 const expectVerdict = (...[, verdict, ...commands]: Case) => expect(assess(...commands).verdict).toBe(verdict);
 
 describe('a repeated member id', () => {
-  const at = (host: string, options: RowOptions = {}) => leader('a', { ...options, host });
+  const at = (host: string, options: RowOptions = {}) => makeLeaderStatus('a', { ...options, host });
   const defaultId = '8e9e05c52164694d';
   test.each<Case>([
     ['with an index that goes back', 'critical duplicate-id', [at('x'), at('y', { index: 8999 })]],
@@ -91,11 +95,16 @@ describe('a repeated member id', () => {
     ['with a far higher index', 'warning duplicate-id', [at('x', { index: 5 }), at('y')]],
     ['with a smaller file', 'warning duplicate-id', [at('x'), at('y', { size: 4e6 })]],
     ['as the leader on three hosts', 'warning duplicate-id', [at('x')], [at('y')], [at('z')]],
-    ['of default flags', 'warning duplicate-id', [leader(defaultId, { host: 'x', index: 8 })], [leader(defaultId)]],
+    [
+      'of default flags',
+      'warning duplicate-id',
+      [makeLeaderStatus(defaultId, { host: 'x', index: 8 })],
+      [makeLeaderStatus(defaultId)],
+    ],
     ['that goes back behind one address', 'warning duplicate-id', [at('x'), at('x', { index: 4 })]],
     ['at localhost, its host and a Service', 'ok', [at('localhost'), at('x'), at('service', { index: 9007 })]],
     ['behind a load balancer', 'ok', [...idle, at('lb1', { index: 9001 }), at('lb2', { index: 9002 })]],
-    ['in a later command', 'ok', idle, cluster({ index: 20_000 }, { index: 20_000 }, { index: 20_000 })],
+    ['in a later command', 'ok', idle, makeCluster({ index: 20_000 }, { index: 20_000 }, { index: 20_000 })],
     ['in an earlier command', 'ok', [at('x')], [at('service', { index: 20 })]],
   ])('%s is %s', expectVerdict);
 
@@ -108,29 +117,51 @@ describe('a repeated member id', () => {
 
 describe('leaders', () => {
   test.each<Case>([
-    ['of one term in two commands', 'critical split-view', [leader('a')], [leader('b', { index: 20 })]],
+    [
+      'of one term in two commands',
+      'critical split-view',
+      [makeLeaderStatus('a')],
+      [makeLeaderStatus('b', { index: 20 })],
+    ],
     [
       'that followers name',
       'critical split-view',
-      [status('c', { revision: 1 }), status('d', { revision: 1, leader: 'b' })],
+      [makeStatus('c', { revision: 1 }), makeStatus('d', { revision: 1, leader: 'b' })],
     ],
-    ['of three terms', 'critical split-view', [leader('a'), leader('b', { term: 3 }), leader('c', { term: 4 })]],
-    ['of two terms in one command', 'warning split-view', [leader('a'), leader('b', { term: 3, index: 9001 })]],
-    ['with other histories', 'critical split-view', [leader('a')], [leader('b', { term: 3, index: 20 })]],
-    ['with masked ids', 'critical split-view', ['a', 'b'].map((id) => masked(id, { host: 'xxx', leader: id }))],
-    ['before and after an election', 'ok', [leader('a')], [leader('b', { term: 3, index: 9001 })]],
-    ['after and before an election', 'ok', [leader('b', { term: 3, index: 9001 })], [leader('a')]],
+    [
+      'of three terms',
+      'critical split-view',
+      [makeLeaderStatus('a'), makeLeaderStatus('b', { term: 3 }), makeLeaderStatus('c', { term: 4 })],
+    ],
+    [
+      'of two terms in one command',
+      'warning split-view',
+      [makeLeaderStatus('a'), makeLeaderStatus('b', { term: 3, index: 9001 })],
+    ],
+    [
+      'with other histories',
+      'critical split-view',
+      [makeLeaderStatus('a')],
+      [makeLeaderStatus('b', { term: 3, index: 20 })],
+    ],
+    [
+      'with masked ids',
+      'critical split-view',
+      ['a', 'b'].map((id) => makePartialStatus(id, { host: 'xxx', leader: id })),
+    ],
+    ['before and after an election', 'ok', [makeLeaderStatus('a')], [makeLeaderStatus('b', { term: 3, index: 9001 })]],
+    ['after and before an election', 'ok', [makeLeaderStatus('b', { term: 3, index: 9001 })], [makeLeaderStatus('a')]],
     [
       'that only jq tells apart',
       'ok',
       ...['c6c7ebb7fc57f4de', roundIdLikeJq('c6c7ebb7fc57f4de')].map((id) => [
-        status('b', { revision: 1, leader: id }),
+        makeStatus('b', { revision: 1, leader: id }),
       ]),
     ],
-    ['on a page at the same index', 'critical split-view', idle, leaderPage('b', 9000)],
-    ['on two pages', 'warning split-view', leaderPage('a', 5), leaderPage('b', 9)],
-    ['on three pages', 'critical split-view', leaderPage('a', 5), leaderPage('b', 9), leaderPage('c', 7)],
-    ['on a page and in the status', 'ok', idle, leaderPage('a', 9500)],
+    ['on a page at the same index', 'critical split-view', idle, makeLeaderPage('b', 9000)],
+    ['on two pages', 'warning split-view', makeLeaderPage('a', 5), makeLeaderPage('b', 9)],
+    ['on three pages', 'critical split-view', makeLeaderPage('a', 5), makeLeaderPage('b', 9), makeLeaderPage('c', 7)],
+    ['on a page and in the status', 'ok', idle, makeLeaderPage('a', 9500)],
   ])('%s are %s', expectVerdict);
 
   test('are all shown as leaders', () => {
@@ -145,21 +176,31 @@ describe('leaders', () => {
 });
 
 test.each<Case>([
-  ['two member lists in one paste', 'warning cluster-mismatch', list('abc'), list('ab'), idle],
-  ['one id with different URLs', 'warning cluster-mismatch', list('a'), list('a', '.other'), [leader('a')]],
-  ['a status of an unlisted member', 'warning cluster-mismatch', list('abd'), idle],
-  ['an unlisted leader', 'warning cluster-mismatch', list('b'), [status('b', { revision: 5 })]],
-  ['the same list twice', 'ok', list('abc'), list('cba'), idle],
+  ['two member lists in one paste', 'warning cluster-mismatch', makeMemberList('abc'), makeMemberList('ab'), idle],
+  [
+    'one id with different URLs',
+    'warning cluster-mismatch',
+    makeMemberList('a'),
+    makeMemberList('a', '.other'),
+    [makeLeaderStatus('a')],
+  ],
+  ['a status of an unlisted member', 'warning cluster-mismatch', makeMemberList('abd'), idle],
+  ['an unlisted leader', 'warning cluster-mismatch', makeMemberList('b'), [makeStatus('b', { revision: 5 })]],
+  ['the same list twice', 'ok', makeMemberList('abc'), makeMemberList('cba'), idle],
   [
     'a page of another version',
     'warning version-skew',
     idle,
-    page('a', { 'etcd_server_version{server_version="3.6.9"}': 1 }),
+    makeMetricsPage('a', { 'etcd_server_version{server_version="3.6.9"}': 1 }),
   ],
-  ['masked ids', 'ok', ['a', 'b', 'c'].map((id) => masked(id))],
-  ['masked ids and a list', 'ok', list('abc'), ['a', 'b', 'c'].map((id) => masked(id))],
-  ['a follower without its errors', 'unknown', [masked('b', {}, { errors: undefined })]],
-  ['a cut row without a leader', 'critical no-leader', [masked('b', {}, { term: undefined, errors: ['no leader'] })]],
+  ['masked ids', 'ok', ['a', 'b', 'c'].map((id) => makePartialStatus(id))],
+  ['masked ids and a list', 'ok', makeMemberList('abc'), ['a', 'b', 'c'].map((id) => makePartialStatus(id))],
+  ['a follower without its errors', 'unknown', [makePartialStatus('b', {}, { errors: undefined })]],
+  [
+    'a cut row without a leader',
+    'critical no-leader',
+    [makePartialStatus('b', {}, { term: undefined, errors: ['no leader'] })],
+  ],
   [
     'an alarm without a member',
     'critical alarm-nospace',
@@ -168,18 +209,18 @@ test.each<Case>([
 ])('%s: %s', expectVerdict);
 
 describe('the data of members', () => {
-  const revisions = (...values: number[]) => cluster(...values.map((revision) => ({ revision })));
-  const sizes = (...values: number[]) => cluster(...values.map((size) => ({ size })));
-  const inUse = (...values: number[]) => cluster(...values.map((value) => ({ size: 1e9, inUse: value })));
+  const revisions = (...values: number[]) => makeCluster(...values.map((revision) => ({ revision })));
+  const sizes = (...values: number[]) => makeCluster(...values.map((size) => ({ size })));
+  const inUse = (...values: number[]) => makeCluster(...values.map((value) => ({ size: 1e9, inUse: value })));
   test.each<Case>([
     ['a few revisions behind', 'critical revision-lag', revisions(51, 51, 47)],
     ['far ahead', 'critical revision-lag', revisions(8000, 51, 51)],
     ['one revision apart', 'warning revision-lag', revisions(51, 51, 50)],
     ['with a newer table', 'critical revision-lag', revisions(51, 51, 47), busy],
-    ['under load', 'ok', cluster({ revision: 50 }, { revision: 57, index: 9007 }, { revision: 55, index: 9006 })],
+    ['under load', 'ok', makeCluster({ revision: 50 }, { revision: 57, index: 9007 }, { revision: 55, index: 9006 })],
     ['with a nearly empty file', 'warning size-mismatch', sizes(1.4e9, 1.4e9, 20e3)],
     ['with little in use', 'warning size-mismatch', inUse(8e8, 8e8, 1e8)],
-    ['with a small file and equal hashes', 'ok', sizes(1.4e9, 1.4e9, 20e3), hashes('111')],
+    ['with a small file and equal hashes', 'ok', sizes(1.4e9, 1.4e9, 20e3), makeHashes('111')],
     ['after one defragmentation', 'ok', sizes(1.4e9, 1.4e9, 9e7)],
     ['after two defragmentations', 'ok', sizes(1.4e9, 9e6, 9e6)],
     ['just after a compaction', 'ok', inUse(12e6, 13e6, 434e3)],
@@ -200,38 +241,42 @@ describe('the data of members', () => {
 
 describe('hashes', () => {
   test.each<Case>([
-    ['that differ at one revision', 'critical hash-mismatch', hashes('112', [5, 5, 5], [3, 3, 3])],
-    ['that differ in separate commands', 'critical hash-mismatch', ...hashes('12', [5, 5], [3, 3]).map((row) => [row])],
-    ['that differ with --rev under load', 'critical hash-mismatch', busy, hashes('112', [5, 7, 9], [3, 3, 3])],
-    ['with other compactions', 'unknown', idle, hashes('112', [5, 5, 5], [3, 3, 4])],
-    ['with a revision that goes back', 'warning hash-mismatch', hashes('112', [51, 51, 47])],
-    ['with a revision that can be a write', 'unknown', idle, hashes('122', [47, 51, 51])],
-    ['with revisions under load', 'ok', busy, hashes('123', [5, 9, 8])],
-    ['with one odd revision under load', 'unknown', busy, hashes('112', [5, 5, 6])],
-    ['without revisions while idle', 'warning hash-mismatch', idle, hashes('112')],
-    ['in an order that writes do not give', 'warning hash-mismatch', hashes('121')],
-    ['without revisions or status', 'unknown', hashes('112')],
+    ['that differ at one revision', 'critical hash-mismatch', makeHashes('112', [5, 5, 5], [3, 3, 3])],
+    [
+      'that differ in separate commands',
+      'critical hash-mismatch',
+      ...makeHashes('12', [5, 5], [3, 3]).map((row) => [row]),
+    ],
+    ['that differ with --rev under load', 'critical hash-mismatch', busy, makeHashes('112', [5, 7, 9], [3, 3, 3])],
+    ['with other compactions', 'unknown', idle, makeHashes('112', [5, 5, 5], [3, 3, 4])],
+    ['with a revision that goes back', 'warning hash-mismatch', makeHashes('112', [51, 51, 47])],
+    ['with a revision that can be a write', 'unknown', idle, makeHashes('122', [47, 51, 51])],
+    ['with revisions under load', 'ok', busy, makeHashes('123', [5, 9, 8])],
+    ['with one odd revision under load', 'unknown', busy, makeHashes('112', [5, 5, 6])],
+    ['without revisions while idle', 'warning hash-mismatch', idle, makeHashes('112')],
+    ['in an order that writes do not give', 'warning hash-mismatch', makeHashes('121')],
+    ['without revisions or status', 'unknown', makeHashes('112')],
     [
       'with masked endpoints',
       'warning hash-mismatch',
       idle,
-      hashes('112').map((row) => ({ ...row, endpoint: 'xxx:2379' })),
+      makeHashes('112').map((row) => ({ ...row, endpoint: 'xxx:2379' })),
     ],
-    ['that all differ under load', 'ok', busy, hashes('123')],
-    ['of which one differs under load', 'unknown', busy, hashes('112')],
-    ['that are equal in each command', 'ok', idle, hashes('111'), hashes('222')],
-    ['that are equal, without a status', 'unknown', hashes('111')],
+    ['that all differ under load', 'ok', busy, makeHashes('123')],
+    ['of which one differs under load', 'unknown', busy, makeHashes('112')],
+    ['that are equal in each command', 'ok', idle, makeHashes('111'), makeHashes('222')],
+    ['that are equal, without a status', 'unknown', makeHashes('111')],
   ])('%s are %s', expectVerdict);
 
   test('say what they prove', () => {
-    expect(assess(hashes('111')).headline).toMatch(/^The hashes are equal, but/);
-    expect(assess(idle, hashes('112')).headline).toMatch(/hash of c:2379 differs.*writes can explain/);
-    expect(assess(busy, hashes('123', [5, 9, 8])).text).toMatch(/cannot be compared.*--rev 5/);
+    expect(assess(makeHashes('111')).headline).toMatch(/^The hashes are equal, but/);
+    expect(assess(idle, makeHashes('112')).headline).toMatch(/hash of c:2379 differs.*writes can explain/);
+    expect(assess(busy, makeHashes('123', [5, 9, 8])).text).toMatch(/cannot be compared.*--rev 5/);
   });
 });
 
 describe("etcdctl's own failure", () => {
-  const logged = (error: string): SavedRecord => ({ kind: 'client-error', error });
+  const makeClientError = (error: string): SavedRecord => ({ kind: 'client-error', error });
   const health = (host: string, error = 'context deadline exceeded'): SavedRecord => ({
     kind: 'health',
     endpoint: `${host}:2379`,
@@ -245,7 +290,7 @@ describe("etcdctl's own failure", () => {
     'tls: first record does not look like a TLS handshake',
     'etcdserver: permission denied',
   ])('%s leaves the member unknown', (error) => {
-    for (const rows of [[logged(error), health('a')], [health('a', error)]]) {
+    for (const rows of [[makeClientError(error), health('a')], [health('a', error)]]) {
       const { verdict, headline, members } = assess(rows);
       expect([verdict, members[0]?.state]).toEqual(['unknown', 'unknown']);
       expect(headline).toMatch(/TLS|credentials/);
@@ -253,16 +298,24 @@ describe("etcdctl's own failure", () => {
   });
 
   test.each<Case>([
-    ['with a refused connection', 'critical member-down', [logged('dial tcp a:2379: connection refused'), health('a')]],
+    [
+      'with a refused connection',
+      'critical member-down',
+      [makeClientError('dial tcp a:2379: connection refused'), health('a')],
+    ],
     [
       'with a hung handshake',
       'critical member-down',
-      [logged('handshake failed: context deadline exceeded'), health('a')],
+      [makeClientError('handshake failed: context deadline exceeded'), health('a')],
     ],
-    ['beside a real timeout', 'critical member-down', [logged('EOF'), health('a'), health('b')]],
-    ['at one endpoint only', 'warning endpoint-down', [logged('EOF'), health('a', ''), health('b')]],
-    ['with an expired certificate', 'warning endpoint-down', [logged('x509: certificate has expired'), health('a')]],
-    ['before a successful attempt', 'ok', [logged('EOF'), health('a')], [health('a', '')]],
+    ['beside a real timeout', 'critical member-down', [makeClientError('EOF'), health('a'), health('b')]],
+    ['at one endpoint only', 'warning endpoint-down', [makeClientError('EOF'), health('a', ''), health('b')]],
+    [
+      'with an expired certificate',
+      'warning endpoint-down',
+      [makeClientError('x509: certificate has expired'), health('a')],
+    ],
+    ['before a successful attempt', 'ok', [makeClientError('EOF'), health('a')], [health('a', '')]],
   ])('%s is %s', expectVerdict);
 });
 
@@ -273,7 +326,7 @@ test('a timeout of every endpoint suggests TLS options first', () =>
 
 describe('an excerpt of a histogram', () => {
   const excerpt = (buckets: Record<string, number>) =>
-    page(
+    makeMetricsPage(
       undefined,
       Object.fromEntries(
         Object.entries(buckets).map(([le, count]) => [
@@ -293,13 +346,13 @@ describe('an excerpt of a histogram', () => {
 });
 
 test('claims the newest leader and the cluster id, unless jq rounded them', () => {
-  const newer = [leader('b', { term: 3, index: 9001 })];
+  const newer = [makeLeaderStatus('b', { term: 3, index: 9001 })];
   expect(assess(idle, newer, [{ kind: 'cluster', clusterId: '7' }])).toMatchObject({
     claims: [{ clusterId: '7', leader: { id: 'b', term: 3 } }],
     hasAlarmList: true,
   });
-  expect(assess(idle, [status('c', { term: 3, index: 9001, leader: 'b' })]).claims).toEqual([]);
-  expect(assess([masked('a')]).claims).toEqual([]);
+  expect(assess(idle, [makeStatus('c', { term: 3, index: 9001, leader: 'b' })]).claims).toEqual([]);
+  expect(assess([makePartialStatus('a')]).claims).toEqual([]);
   expect(assessFixture('revision-differs.txt').claims).toEqual([]);
 });
 

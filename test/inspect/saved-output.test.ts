@@ -13,8 +13,8 @@ const slowPage = readFixture('saved-output/metrics-page.txt').toString();
 
 /** stdout and stderr of real etcdctl on three members, by `version/state/format/command`. */
 const outputs: Record<string, string> = JSON.parse(gunzipSync(readFixture('saved-output/etcdctl.json.gz')).toString());
-const get = (name: string) => outputs[name] ?? expect.fail(`no output ${name}`);
-const select = (prefix: string) =>
+const getOutput = (name: string) => outputs[name] ?? expect.fail(`no output ${name}`);
+const selectOutputs = (prefix: string) =>
   Object.fromEntries(Object.entries(outputs).filter(([name]) => name.startsWith(prefix)));
 
 function assess(files: Readonly<Record<string, string>>) {
@@ -24,18 +24,18 @@ function assess(files: Readonly<Record<string, string>>) {
   return { ...result, checks: problems?.map(({ check }) => check), states: result?.members.map(({ state }) => state) };
 }
 
-const row = (id: string, { index = 10, term = 2, size = '20 kB', errors = '', host = id } = {}) =>
+const makeStatusRow = (id: string, { index = 10, term = 2, size = '20 kB', errors = '', host = id } = {}) =>
   `https://${host}:2379, ${id}, 3.5.30, ${size}, ${id === 'a'}, false, ${term}, ${index}, ${index}, ${errors}\n`;
-const list = (...ids: string[]) =>
+const makeMemberList = (...ids: string[]) =>
   ids.map((id) => `${id}, started, ${id}, https://${id}:2380, https://${id}:2379, false\n`).join('');
-const json = (id: bigint, revision = 5, cluster = 7) =>
+const makeStatusJson = (id: bigint, revision = 5, cluster = 7) =>
   `[{"Endpoint":"m${id}:2379","Status":{"header":{"cluster_id":${cluster},"member_id":${id},"revision":${revision}},"version":"3.5.30","dbSize":9,"leader":1,"raftIndex":9,"raftTerm":2,"raftAppliedIndex":9}}]\n`;
-const unhealthy = (host: string, error: string) =>
+const makeUnhealthyLine = (host: string, error: string) =>
   `https://${host}:2379 is unhealthy: failed to commit proposal: ${error}\n`;
 
 describe.each(['3.4', '3.5', '3.6', '3.7'])('etcdctl %s', (version) => {
   test.each(['table', 'simple', 'json'])('in %s format gives the state of the cluster', (format) => {
-    const read = (state: string) => select(`${version}/${state}/${format}`);
+    const read = (state: string) => selectOutputs(`${version}/${state}/${format}`);
     expect(assess(read('healthy'))).toMatchObject({ level: 'ok', states: ['up', 'up', 'up'] });
     expect(assess(read('down'))).toMatchObject({
       checks: ['member-down', 'quorum-margin'],
@@ -52,7 +52,7 @@ describe.each(['3.4', '3.5', '3.6', '3.7'])('etcdctl %s', (version) => {
   });
 
   test('shows NOSPACE in each output by itself', () => {
-    for (const [name, text] of Object.entries(select(`${version}/nospace`)))
+    for (const [name, text] of Object.entries(selectOutputs(`${version}/nospace`)))
       if (!name.endsWith('memberlist') && !/^3\.4.*health/.test(name))
         expect(assess({ text }).checks, name).toContain('alarm-nospace');
   });
@@ -60,10 +60,10 @@ describe.each(['3.4', '3.5', '3.6', '3.7'])('etcdctl %s', (version) => {
   test.each(['hex', 'gateway', 'healthy/json/memberlist'])(
     'has exact ids in %s, which alone proves nothing',
     (name) => {
-      const members = get(`${version}/${name}`);
+      const members = getOutput(`${version}/${name}`);
       expect(assess({ members })).toMatchObject({ level: 'unknown', states: ['unknown', 'unknown', 'unknown'] });
       for (const command of ['endpointstatus', 'endpointhealth'])
-        expect(assess({ members, other: get(`${version}/healthy/table/${command}`) }).states).toEqual([
+        expect(assess({ members, other: getOutput(`${version}/healthy/table/${command}`) }).states).toEqual([
           'up',
           'up',
           'up',
@@ -73,49 +73,70 @@ describe.each(['3.4', '3.5', '3.6', '3.7'])('etcdctl %s', (version) => {
 });
 
 test('indented JSON with rounded ids matches the member list', () => {
-  const status = JSON.stringify(JSON.parse(get('3.6/healthy/json/endpointstatus')), null, 2);
-  expect(assess({ status, list: get('3.6/hex') })).toMatchObject({ level: 'ok', states: ['up', 'up', 'up'] });
+  const status = JSON.stringify(JSON.parse(getOutput('3.6/healthy/json/endpointstatus')), null, 2);
+  expect(assess({ status, list: getOutput('3.6/hex') })).toMatchObject({ level: 'ok', states: ['up', 'up', 'up'] });
 });
 
 test.each<[string, Record<string, string>, string, string[]]>([
-  ['a follower alone', { a: row('b') }, 'ok', []],
-  ['members without output', { a: list('a', 'b', 'c') + row('a') }, 'unknown', []],
+  ['a follower alone', { a: makeStatusRow('b') }, 'ok', []],
+  ['members without output', { a: makeMemberList('a', 'b', 'c') + makeStatusRow('a') }, 'unknown', []],
   [
     'a member without a leader',
-    { a: row('a') + row('b', { errors: 'etcdserver: no leader' }) },
+    { a: makeStatusRow('a') + makeStatusRow('b', { errors: 'etcdserver: no leader' }) },
     'critical',
     ['no-leader'],
   ],
-  ['a member at an old term', { a: row('a') + row('b', { term: 1 }) }, 'warning', ['split-view']],
-  ['lag within one command', { a: row('b') + row('a', { index: 9000 }) }, 'critical', ['follower-lag']],
-  ['lag between files', { b: row('b'), a: row('a', { index: 9000 }) }, 'unknown', []],
-  ['a database near the default quota', { a: row('a', { size: '2.1 GB' }) }, 'unknown', []],
-  ['different revisions', { a: json(1n) + json(2n) + json(3n, 4) }, 'warning', ['revision-lag']],
-  ['two clusters', { a: json(1n), b: json(2n, 90_000, 8) }, 'critical', ['cluster-mismatch']],
-  ['different member lists', { a: list('a') + row('a'), b: list('b') }, 'warning', ['cluster-mismatch']],
+  ['a member at an old term', { a: makeStatusRow('a') + makeStatusRow('b', { term: 1 }) }, 'warning', ['split-view']],
+  [
+    'lag within one command',
+    { a: makeStatusRow('b') + makeStatusRow('a', { index: 9000 }) },
+    'critical',
+    ['follower-lag'],
+  ],
+  ['lag between files', { b: makeStatusRow('b'), a: makeStatusRow('a', { index: 9000 }) }, 'unknown', []],
+  ['a database near the default quota', { a: makeStatusRow('a', { size: '2.1 GB' }) }, 'unknown', []],
+  [
+    'different revisions',
+    { a: makeStatusJson(1n) + makeStatusJson(2n) + makeStatusJson(3n, 4) },
+    'warning',
+    ['revision-lag'],
+  ],
+  ['two clusters', { a: makeStatusJson(1n), b: makeStatusJson(2n, 90_000, 8) }, 'critical', ['cluster-mismatch']],
+  [
+    'different member lists',
+    { a: makeMemberList('a') + makeStatusRow('a'), b: makeMemberList('b') },
+    'warning',
+    ['cluster-mismatch'],
+  ],
   [
     'a member that never started',
-    { a: `${list('a')}b, unstarted, , https://b:2380, , true\n${row('a')}` },
+    { a: `${makeMemberList('a')}b, unstarted, , https://b:2380, , true\n${makeStatusRow('a')}` },
     'warning',
     ['member-unstarted'],
   ],
-  ['a rejected user', { a: unhealthy('a', 'etcdserver: user name is empty') }, 'unknown', []],
+  ['a rejected user', { a: makeUnhealthyLine('a', 'etcdserver: user name is empty') }, 'unknown', []],
   [
     "a learner's health",
-    { a: row('a') + row('b') + unhealthy('b', 'etcdserver: rpc not supported for learner') },
+    {
+      a: makeStatusRow('a') + makeStatusRow('b') + makeUnhealthyLine('b', 'etcdserver: rpc not supported for learner'),
+    },
     'ok',
     [],
   ],
-  ['a failed alarm list', { a: row('a'), alarmlist: 'sh: etcdctl: not found\n' }, 'unknown', []],
-  ['an alarm that only the list has', { a: row('a'), b: 'alarm:CORRUPT \n' }, 'critical', ['alarm-corrupt']],
-  ['a truncated row', { a: row('a') + row('b').slice(0, -8) }, 'unknown', []],
-  ['truncated JSON', { a: json(1n) + json(2n).slice(0, -8) }, 'unknown', []],
+  ['a failed alarm list', { a: makeStatusRow('a'), alarmlist: 'sh: etcdctl: not found\n' }, 'unknown', []],
+  ['an alarm that only the list has', { a: makeStatusRow('a'), b: 'alarm:CORRUPT \n' }, 'critical', ['alarm-corrupt']],
+  ['a truncated row', { a: makeStatusRow('a') + makeStatusRow('b').slice(0, -8) }, 'unknown', []],
+  ['truncated JSON', { a: makeStatusJson(1n) + makeStatusJson(2n).slice(0, -8) }, 'unknown', []],
 ])('assesses %s', (_, files, level, checks) => expect(assess(files)).toMatchObject({ level, checks }));
 
 test("a loopback endpoint is a different member in each node's bundle", () => {
   const host = '127.0.0.1';
-  const files = { 'a/s': row('a', { host }), 'b/s': row('b', { host }), 'b/h': unhealthy(host, 'timeout') };
-  expect(assess({ list: list('a', 'b', 'c'), ...files }).states).toEqual(['up', 'unhealthy', 'unknown']);
+  const files = {
+    'a/s': makeStatusRow('a', { host }),
+    'b/s': makeStatusRow('b', { host }),
+    'b/h': makeUnhealthyLine(host, 'timeout'),
+  };
+  expect(assess({ list: makeMemberList('a', 'b', 'c'), ...files }).states).toEqual(['up', 'unhealthy', 'unknown']);
 });
 
 describe('a metrics page', () => {
@@ -128,7 +149,7 @@ describe('a metrics page', () => {
   });
 
   test('shows a lost peer that has no output', () =>
-    expect(assess({ list: get('3.6/gateway'), page: get('3.6/down/pages/m1.txt') }).checks).toEqual([
+    expect(assess({ list: getOutput('3.6/gateway'), page: getOutput('3.6/down/pages/m1.txt') }).checks).toEqual([
       'peer-disconnected',
     ]));
 
@@ -151,7 +172,7 @@ describe('a metrics page', () => {
 test('every 64-bit id is read exactly', () =>
   fc.assert(
     fc.property(fc.bigInt(1n, 2n ** 64n - 1n), (id) => {
-      expect(assess({ status: json(id) }).members?.[0]?.id).toBe(id.toString(16));
+      expect(assess({ status: makeStatusJson(id) }).members?.[0]?.id).toBe(id.toString(16));
     }),
   ));
 
@@ -173,8 +194,12 @@ test.each([
     `a:2379 is healthy: successfully committed proposal: took = 9ms\nError: unhealthy cluster\n`,
     'unknown',
   ],
-  ['an alarm after a host name', `${row('a')}cp-2: memberID:10 alarm:NOSPACE\n`, 'critical'],
-  ['a whole cluster without a leader', list('b', 'c', 'd') + row('b') + row('c') + row('d'), 'unknown'],
+  ['an alarm after a host name', `${makeStatusRow('a')}cp-2: memberID:10 alarm:NOSPACE\n`, 'critical'],
+  [
+    'a whole cluster without a leader',
+    makeMemberList('b', 'c', 'd') + makeStatusRow('b') + makeStatusRow('c') + makeStatusRow('d'),
+    'unknown',
+  ],
 ])('%s is not ok', (_, output, level) => expect(assess({ output }).level).toBe(level));
 
 test('asks for the metrics page with curl if a K3s bundle has no etcd data', () => {
@@ -185,14 +210,14 @@ test('asks for the metrics page with curl if a K3s bundle has no etcd data', () 
 
 describe('millions of lines', () => {
   test.each(['\n', 'x\n', '> \n'])('of %j are skipped and counted', (filler) => {
-    const text = `${list('a')}${filler.repeat(2_000_000)}${row('a')}memberID:\n`;
+    const text = `${makeMemberList('a')}${filler.repeat(2_000_000)}${makeStatusRow('a')}memberID:\n`;
     const result = assess({ 'paste.txt': text });
     expect(result.states).toEqual(['up']);
     expect(inspect(result, { depth: 4 })).toContain('line 2000003 is truncated');
   });
 
   test('that could be output are reported as a gap', () => {
-    const result = assess({ 'paste.txt': `${list('a')}${row('a')}${'a_b\n'.repeat(2_000_000)}` });
+    const result = assess({ 'paste.txt': `${makeMemberList('a')}${makeStatusRow('a')}${'a_b\n'.repeat(2_000_000)}` });
     expect(result.level).toBe('unknown');
     expect(inspect(result, { depth: 4 })).toContain('it has too many lines to read in full');
   });

@@ -14,7 +14,7 @@ const readOutputs = (name: string): Record<string, string> =>
 
 /** stdout and stderr of real etcdctl and curl. */
 const outputs = { ...readOutputs('etcdctl'), ...readOutputs('etcdctl-fields-hashkv') };
-const get = (name: string) => outputs[name] ?? expect.fail(`no output ${name}`);
+const getOutput = (name: string) => outputs[name] ?? expect.fail(`no output ${name}`);
 
 const parse = (text: string, name = 'paste.txt') =>
   isLikelySavedOutput(text, name) ? parseSavedFiles([{ name, text }]) : [];
@@ -50,13 +50,13 @@ const talosAlarms = 'NODE         MEMBER             ALARM\n192.0.2.11   2ba6e48
 
 describe.each(['3.4.23', '3.5.16', '3.5.30', '3.6.17', '3.7.4'])('etcdctl %s', (version) => {
   test.each(['simple', 'table', 'json', 'fields'])('prints hashes as %s', (format) => {
-    const text = get(`${version}/healthy/endpoint hashkv/${format}`);
+    const text = getOutput(`${version}/healthy/endpoint hashkv/${format}`);
     expect(listKinds(text)).toEqual(['hash', 'hash', 'hash']);
     expect(selectRecords(parse(text), 'hash').map(({ hash }) => hash)).toEqual(Array(3).fill('3628877040'));
   });
 
   test('prints fields', () => {
-    const read = (name: string) => get(`${version}/${name}`);
+    const read = (name: string) => getOutput(`${version}/${name}`);
     const listIds = (name: string) => parse(read(name)).flatMap((record) => ('id' in record ? record.id : []));
     const all = ['endpoint status', 'endpoint health', 'member list'].map((name) => read(`healthy/${name}/fields`));
     expect(listKinds(all.join(''))).toEqual(['status', 'health', 'member'].flatMap((kind) => [kind, kind, kind]));
@@ -72,8 +72,8 @@ describe.each(['3.4.23', '3.5.16', '3.5.30', '3.6.17', '3.7.4'])('etcdctl %s', (
   });
 
   test('shows an alarm by a failed write, but not by disarming it', () => {
-    expect(listAlarms(get(`${version}/nospace/put`))).toEqual(['NOSPACE']);
-    const disarmed = get(`${version}/nospace/alarm disarm`);
+    expect(listAlarms(getOutput(`${version}/nospace/put`))).toEqual(['NOSPACE']);
+    const disarmed = getOutput(`${version}/nospace/alarm disarm`);
     for (const command of [
       '$ etcdctl alarm disarm',
       'etcdctl --cacert=a \\\n  alarm disarm',
@@ -107,16 +107,16 @@ test('reads the tables of talosctl', () => {
 });
 
 test.each<[string, object[]]>([
-  [get('3.4.23/healthy/health'), [{ kind: 'health', error: '' }]],
-  [get('3.4.23/nospace/health'), [{ kind: 'health', error: 'unhealthy' }]],
-  [get('3.6.17/nospace/health'), [{ alarms: [{ type: 'NOSPACE' }] }]],
+  [getOutput('3.4.23/healthy/health'), [{ kind: 'health', error: '' }]],
+  [getOutput('3.4.23/nospace/health'), [{ kind: 'health', error: 'unhealthy' }]],
+  [getOutput('3.6.17/nospace/health'), [{ alarms: [{ type: 'NOSPACE' }] }]],
   [
-    `$ curl https://a:2379/health\n${get('3.6.17/no-leader/health')}`,
+    `$ curl https://a:2379/health\n${getOutput('3.6.17/no-leader/health')}`,
     [{ endpoint: 'https://a:2379', error: 'RAFT NO LEADER' }],
   ],
   ['$ curl http://a:2381/health?serializable=true\n{"health":"true","reason":""}', []],
-  [get('3.6.17/healthy/readyz?verbose'), [{ kind: 'health', error: '' }]],
-  [get('3.6.17/healthy/livez?verbose'), []],
+  [getOutput('3.6.17/healthy/readyz?verbose'), [{ kind: 'health', error: '' }]],
+  [getOutput('3.6.17/healthy/livez?verbose'), []],
   ['[-]data_corruption failed: alarm activated: CORRUPT\n', [{ alarms: [{ type: 'CORRUPT' }] }]],
   [readFile('fsync-buckets-excerpt.txt'), [{ kind: 'page', set: { values: { length: 8 } } }, { kind: 'gap' }]],
   [readFile('health-without-tls.txt'), [{ kind: 'client-error', error: 'connection closed' }, { kind: 'health' }]],
@@ -179,9 +179,9 @@ test.each([
   '{"error":"etcdserver: mvcc: database space exceeded","code":8}',
   '    "stdout": "memberID:1 alarm:NOSPACE ",',
   '{{memberID:1 alarm:NOSPACE}}',
-  get('3.6/nospace/json/endpointstatus').slice(0, -30),
-  get('3.6/nospace/json/endpointstatus').replace(/\d{16,}/g, 'xxx'),
-  get('3.5/nospace/table/endpointstatus').replaceAll('\n', ' '),
+  getOutput('3.6/nospace/json/endpointstatus').slice(0, -30),
+  getOutput('3.6/nospace/json/endpointstatus').replace(/\d{16,}/g, 'xxx'),
+  getOutput('3.5/nospace/table/endpointstatus').replaceAll('\n', ' '),
   `${'Some words, and more.\n'.repeat(5000)}memberID:1 alarm:NOSPACE`,
 ])('finds the alarm in case %#', (text) => expect(listAlarms(text)).toEqual(['NOSPACE']));
 
@@ -216,13 +216,13 @@ test.each([
 test('log lines around output change nothing, wrapped or not', () => {
   const log = `${readFile('nospace-3.6-silent.log')}${readFile('quorum-lost.log')}${'2024-01-02 10:00:00.000000 W | etcdserver: failed to apply the request of a client with the error: etcdserver: no leader\n'.repeat(2)}`;
   expect(isLikelySavedOutput(log, 'etcd.log')).toBe(false);
-  const ticket = `${log}${get('3.6/healthy/table/endpointstatus')}${log}`;
+  const ticket = `${log}${getOutput('3.6/healthy/table/endpointstatus')}${log}`;
   for (const width of [61, 80, 97, 120, 9999])
     expect(listKinds(wrap(ticket, width)), String(width)).toEqual(['status', 'status', 'status']);
 });
 
 test('a metrics page is the same with a prefix or wrapped', () => {
-  const page = get('3.6/down/pages/m1.txt');
+  const page = getOutput('3.6/down/pages/m1.txt');
   const read = (text: string) =>
     parse(text).map((record) => (record.kind === 'page' ? [...record.set.values] : record));
   for (const text of [prefix(page, 'cp-1: '), wrap(page, 80), wrap(page, 63, true)])

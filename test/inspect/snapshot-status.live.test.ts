@@ -13,8 +13,8 @@ import { eventually } from '../lab/wait.ts';
 const run = promisify(execFile);
 const releases = filterTestable('3.4', '3.5', '3.6', '3.7');
 
-/** What `snapshot status` of each release here says of a file. 3.4 has it in etcdctl. */
-async function statusesOf(file: string) {
+/** Returns the `snapshot status` of a file from each installed release. In 3.4, the command is part of etcdctl. */
+async function readSnapshotStatuses(file: string) {
   const found = await Promise.all(
     releases.map(async (release) => {
       const { etcdctl = '' } = (await findEtcdBinary(release)) ?? {};
@@ -28,10 +28,10 @@ async function statusesOf(file: string) {
   return found.flat();
 }
 
-/** Writes all kinds of entries: users, a lease, an alarm, keys that are deleted, written again and compacted. */
+/** Writes every kind of entry: users, a lease, an alarm, and keys that are deleted, rewritten and compacted. */
 async function fill({ members: [member] }: LabCluster): Promise<void> {
   const { api, id } = member ?? expect.fail('the cluster has a member');
-  // A member that follows learns of the token a moment later.
+  // A follower receives the auth token with a short delay.
   await eventually(() => api.put('/first', 'v'), { label: 'the first write' });
   for (let at = 0; at < 60; at += 1) await api.put(`/registry/pods/shop/web-${at % 40}`, `${at}`);
   await api.deleteRange('/registry/pods/shop/web-1');
@@ -58,7 +58,7 @@ test.each(releases)('file details for etcd %s match what each release reports', 
         '3.6': { ...same, totalKey: keys, version: storageVersion ?? '' },
         '3.7': { ...same, totalKey: keys, version: storageVersion ?? '' },
       };
-      const statuses = await statusesOf(file);
+      const statuses = await readSnapshotStatuses(file);
       expect(statuses.length).toBeGreaterThan(0);
       for (const { release, ...status } of statuses)
         expect({ release, ...status }).toEqual({ release, ...expected[release as EtcdVersion] });

@@ -22,11 +22,11 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 afterEach(() => vi.restoreAllMocks());
 
 const path = join(folder, "Bob's file");
-async function judged(bytes: Buffer | string, at = path) {
+async function assessBytes(bytes: Buffer | string, at = path) {
   writeFileSync(at, bytes);
-  return await judgedAt(at);
+  return await assessPath(at);
 }
-async function judgedAt(at: string) {
+async function assessPath(at: string) {
   const inspection = (await inspectPath(at)) ?? expect.fail('a file gives a result');
   const assessment = assessInspection(inspection);
   const unverified = inspection.packed ? listUnverifiedData(inspection.packed) : [];
@@ -40,12 +40,12 @@ async function judgedAt(at: string) {
 const find = (key: string) => findKeyInFile(path, key, new AbortController().signal);
 
 const withChecksum = (bytes: Buffer) => Buffer.concat([bytes, createHash('sha256').update(bytes).digest()]);
-const databaseOf = (keys: number, valueBytes: number) =>
+const makeDatabase = (keys: number, valueBytes: number) =>
   encodeBolt({
     ...defaultBuckets,
     key: makeKeyBucket(Array.from({ length: keys }, (_, at) => ({ key: `/k/${at}`, value: 'v'.repeat(valueBytes) }))),
   });
-const snapshot = withChecksum(databaseOf(40, 900));
+const snapshot = withChecksum(makeDatabase(40, 900));
 
 const packings: Readonly<Record<string, (bytes: Buffer) => Buffer>> = {
   ...Object.fromEntries(compressors.map((program) => [program, (bytes: Buffer) => compressWith(program, bytes)])),
@@ -57,16 +57,16 @@ const packings: Readonly<Record<string, (bytes: Buffer) => Buffer>> = {
 };
 
 test('a compressed snapshot once misreported as damaged is intact', async () => {
-  const { level, headline } = await judgedAt('test/fixtures/files/07-snapshot.db.gz');
+  const { level, headline } = await assessPath('test/fixtures/files/07-snapshot.db.gz');
   expect(level).toBe('ok');
   expect(headline).toMatch(/^This snapshot is intact: \d+ keys at revision \d+, checksum verified\.$/);
 });
 
 describe.each(Object.entries(packings))('a snapshot in %s', (_, pack) => {
   test('gives the same report as the plain file', async () => {
-    const plain = await judged(snapshot);
+    const plain = await assessBytes(snapshot);
     const value = await find('/k/7');
-    const packed = await judged(pack(snapshot));
+    const packed = await assessBytes(pack(snapshot));
     expect(packed.inspection).toEqual({ ...plain.inspection, packed: expect.anything() });
     expect(packed.assessment).toEqual(plain.assessment);
     expect(await find('/k/7')).toEqual(value ?? expect.fail('the key is there'));
@@ -74,9 +74,10 @@ describe.each(Object.entries(packings))('a snapshot in %s', (_, pack) => {
 
   test('is damaged if truncated before or after compression', async () => {
     const bytes = pack(snapshot);
-    expect((await judged(pack(snapshot.subarray(0, 20_000)))).level).toBe('critical');
+    expect((await assessBytes(pack(snapshot.subarray(0, 20_000)))).level).toBe('critical');
     expect(
-      (await judged(bytes.subarray(0, Math.min(bytes.indexOf('s.gz') === 0 ? 700 : 20_000, bytes.length / 4)))).level,
+      (await assessBytes(bytes.subarray(0, Math.min(bytes.indexOf('s.gz') === 0 ? 700 : 20_000, bytes.length / 4))))
+        .level,
     ).toBe('critical');
   });
 });
@@ -85,7 +86,7 @@ test('a mutated compressed snapshot is either reported as damaged or has a valid
   const bytes = gzipSync(snapshot);
   await fc.assert(
     fc.asyncProperty(fc.integer({ min: 10, max: bytes.length - 1 }), fc.nat(255), async (at, byte) => {
-      const { level, inspection } = await judged(Buffer.from(bytes).fill(byte, at, at + 1));
+      const { level, inspection } = await assessBytes(Buffer.from(bytes).fill(byte, at, at + 1));
       if (level !== 'critical') expect(inspection).toMatchObject({ database: { checksum: 'right', keys: 40 } });
     }),
     { numRuns: 100 },
@@ -93,17 +94,17 @@ test('a mutated compressed snapshot is either reported as damaged or has a valid
 });
 
 describe('a snapshot too large to buffer', () => {
-  const database = databaseOf(90, 100_000);
+  const database = makeDatabase(90, 100_000);
   const large = withChecksum(database);
-  const judgedLarge = (bytes: Buffer) => {
+  const assessLarge = (bytes: Buffer) => {
     vi.spyOn(process, 'availableMemory').mockReturnValue(0);
-    return judged(bytes);
+    return assessBytes(bytes);
   };
 
   test.each(['gzip', 'zstd', 'zip', 'tar', 'tar.gz', 'gzip in tar'])(
     'in %s is intact, and its command decompresses it',
     async (name) => {
-      const { level, inspection } = await judgedLarge(packings[name]?.(large) ?? expect.fail(name));
+      const { level, inspection } = await assessLarge(packings[name]?.(large) ?? expect.fail(name));
       expect({ level, kind: inspection.kind }).toEqual({ level: 'ok', kind: 'outline' });
       const command = inspection.packed?.unpack ?? '';
       await expect(find('/k/7')).rejects.toThrow(`too large to hold in memory: unpack it first: ${command}`);
@@ -117,16 +118,16 @@ describe('a snapshot too large to buffer', () => {
     ['changed', Buffer.from(large).fill(0, 5e6, 5e6 + 9000), 'critical'],
     ['without a checksum', database, 'unknown'],
   ])('is not intact when it is %s', async (_, bytes, level) => {
-    expect(await judgedLarge(gzipSync(bytes))).toMatchObject({ level, inspection: { kind: 'outline' } });
+    expect(await assessLarge(gzipSync(bytes))).toMatchObject({ level, inspection: { kind: 'outline' } });
   });
 
   test("is distinguished from another program's database", async () => {
     const other = encodeBolt({ v1: makeKeyBucket([...'abc'].map((key) => ({ key, value: 'v'.repeat(3e6) }))) });
-    expect((await judgedLarge(gzipSync(other))).headline).toContain('another program (buckets: v1)');
+    expect((await assessLarge(gzipSync(other))).headline).toContain('another program (buckets: v1)');
   });
 
   test('is included in the search for the newest data', async () => {
-    const both = [await judgedLarge(gzipSync(large)), await judged(snapshot, join(folder, 'small'))];
+    const both = [await assessLarge(gzipSync(large)), await assessBytes(snapshot, join(folder, 'small'))];
     expect(compareFiles(both)).toMatchObject({ level: 'unknown', headline: expect.stringContaining('is unknown') });
   });
 
@@ -140,19 +141,19 @@ describe('a snapshot too large to buffer', () => {
 
 describe('an archive', () => {
   test('with several snapshots reports which was inspected and lists no keys', async () => {
-    const { said } = await judged(createArchive('tar', { 'a.db': snapshot, 'b.db': snapshot }));
+    const { said } = await assessBytes(createArchive('tar', { 'a.db': snapshot, 'b.db': snapshot }));
     expect(said).toContain('only b.db was verified, not a.db');
     await expect(find('/k/7')).rejects.toThrow('it contains several snapshots (b.db and a.db)');
   });
 
   test('ignores an empty file next to its snapshot', async () => {
-    expect((await judged(createArchive('tar', { 'a.db': snapshot, 'cache.db': '' }))).level).toBe('ok');
-    expect((await judged(createArchive('tar', { 'a.db': '' }))).level).toBe('critical');
+    expect((await assessBytes(createArchive('tar', { 'a.db': snapshot, 'cache.db': '' }))).level).toBe('ok');
+    expect((await assessBytes(createArchive('tar', { 'a.db': '' }))).level).toBe('critical');
   });
 
   test('of a data directory reports that the WAL was not inspected', async () => {
     const cwd = makeDataDirectory(join(folder, 'cp-1'), { applied: 20 });
-    const { headline, said } = await judged(execFileSync('tar', ['-cz', '.'], { cwd }));
+    const { headline, said } = await assessBytes(execFileSync('tar', ['-cz', '.'], { cwd }));
     expect(headline).toBe('This database is intact: 20 keys at revision 20.');
     expect(said).toContain('it is unknown whether a member can start from it');
   });
@@ -174,7 +175,7 @@ test.each<[string, Buffer | string]>([
   ['an archive of a.txt', createArchive('zip', { 'a.txt': 'a' })],
   ['s.age in it cannot be opened', createArchive('tar', { 's.age': 'age-encryption.org/v1\n' })],
 ])('identifies a non-snapshot without calling it damaged: %s', async (words, bytes) => {
-  expect(await judged(bytes)).toMatchObject({ level: 'unknown', headline: expect.stringContaining(words) });
+  expect(await assessBytes(bytes)).toMatchObject({ level: 'unknown', headline: expect.stringContaining(words) });
   await expect(find('/k/7')).rejects.toThrow(words.slice(1));
 });
 
@@ -185,5 +186,5 @@ test.each<[string, Buffer]>([
   ['corrupt or truncated header', snapshot.subarray(0, 40)],
 ])('reports a failed snapshot as damaged: %s', async (words, bytes) => {
   for (const one of [bytes, gzipSync(bytes)])
-    expect(await judged(one)).toMatchObject({ level: 'critical', headline: expect.stringContaining(words) });
+    expect(await assessBytes(one)).toMatchObject({ level: 'critical', headline: expect.stringContaining(words) });
 });

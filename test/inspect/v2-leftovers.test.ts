@@ -4,10 +4,10 @@ import { crc32c } from '../../src/collector/etcd-files/crc32c.ts';
 import { classifyV2Request, parseV2Store } from '../../src/inspect/upgrade/v2-leftovers.ts';
 import { encodeMessage } from '../lab/protobuf.ts';
 
-const directory = (children: object = {}) => ({ Children: children });
+const makeDirectoryNode = (children: object = {}) => ({ Children: children });
 
 function encodeSnapshot(children: object): Uint8Array {
-  const data = encodeMessage([[1, JSON.stringify({ Root: directory(children) })]]);
+  const data = encodeMessage([[1, JSON.stringify({ Root: makeDirectoryNode(children) })]]);
   return encodeMessage([
     [1, crc32c(data)],
     [2, data],
@@ -15,17 +15,17 @@ function encodeSnapshot(children: object): Uint8Array {
 }
 
 test.each([
-  ['members', { 0: directory({ members: {} }), 1: directory() }, false, false],
-  ['a key', { 1: directory({ key: {} }) }, true, false],
-  ['a hidden key', { 1: directory({ _key: {} }) }, false, false],
-  ['a user', { 2: directory({ users: directory({ root: {} }) }) }, true, true],
-  ['deleted users', { 2: directory({ users: directory(), enabled: { Children: null } }) }, false, true],
+  ['members', { 0: makeDirectoryNode({ members: {} }), 1: makeDirectoryNode() }, false, false],
+  ['a key', { 1: makeDirectoryNode({ key: {} }) }, true, false],
+  ['a hidden key', { 1: makeDirectoryNode({ _key: {} }) }, false, false],
+  ['a user', { 2: makeDirectoryNode({ users: makeDirectoryNode({ root: {} }) }) }, true, true],
+  ['deleted users', { 2: makeDirectoryNode({ users: makeDirectoryNode(), enabled: { Children: null } }) }, false, true],
 ])('parses a v2 store with %s', (_, children, hasKeys, hasAuthDirectories) => {
   expect(parseV2Store(encodeSnapshot(children))).toEqual({ hasKeys, hasAuthDirectories });
 });
 
 test('a damaged snapshot never counts as free of keys', () => {
-  const file = encodeSnapshot({ 1: directory({ key: {} }) });
+  const file = encodeSnapshot({ 1: makeDirectoryNode({ key: {} }) });
   const isClean = (bytes: Uint8Array) => {
     try {
       return !parseV2Store(bytes).hasKeys;

@@ -11,7 +11,7 @@ import { restart, terminate } from '../lab/faults.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
 import type { LabMember } from '../lab/member.ts';
 
-// What is said of damaged files must be what a real etcd does with them.
+// The verdict on damaged files must match what a real etcd does with them.
 
 /** etcd preallocates 64 MB for each WAL file. A sparse copy skips the unused part. */
 const copyDataDir = (from: string, to: string) => execFileSync('cp', ['-a', '--sparse=always', from, to]);
@@ -43,7 +43,7 @@ describe.each(filterTestable('3.4', '3.5', '3.6', '3.7'))('etcd %s', (version) =
     rmSync(directory, { recursive: true, force: true });
   });
 
-  /** A file of the member, and the same as it was earlier. */
+  /** Paths in the member's current data directory and in the earlier copy. */
   const lateFile = (path: string) => join(member.dataDir, 'member', path);
   const earlyFile = (path: string) => join(early, 'member', path);
   const logFile = () => lateFile(`wal/${readdirSync(lateFile('wal')).find((name) => name.endsWith('.wal'))}`);
@@ -65,7 +65,7 @@ describe.each(filterTestable('3.4', '3.5', '3.6', '3.7'))('etcd %s', (version) =
     ['with an older database', 'fails', () => cpSync(earlyFile('snap/db'), lateFile('snap/db'))],
     [
       'with an older database and without the snapshots of raft',
-      // Since 3.7 the log itself says where it goes on.
+      // Since 3.7, the WAL itself records the snapshot index to resume from.
       version === '3.7' ? 'fails' : 'starts',
       () => {
         cpSync(earlyFile('snap/db'), lateFile('snap/db'));

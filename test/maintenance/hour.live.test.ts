@@ -55,7 +55,7 @@ test.concurrent.for<[number, string, ControlPlaneOptions, TerminalOptions]>([
       await moveLeader(cluster, members[1]);
     }
     await expectCheck({ exitCode: 0 }, '--can-drain', node);
-    // The reboot counts as planned only for those who have seen the cordon.
+    // The reboot counts as planned only if the daemon has seen the cordon.
     await waitForSamples(daemon, 2);
 
     await kill9(member);

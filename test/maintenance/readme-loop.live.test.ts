@@ -16,13 +16,13 @@ import { nodes, rke2Names, startControlPlane } from './control-plane.ts';
 
 runWithShortTimings();
 
-/** Stands for kubectl and ssh: it says how it was called, and waits until the test has done that. */
-const askTheTest = 'echo "called $(basename "$0") $*"; read done';
+/** A stub for kubectl and ssh. It prints its arguments and waits until the test has simulated the command. */
+const stubScript = 'echo "called $(basename "$0") $*"; read done';
 
 test('the README loop reboots three nodes as written', async (context) => {
   const { cluster, members, kubernetes, config } = await startControlPlane({ names: rke2Names }, context);
   const [loop = ''] = /^for node in .*?^done$/ms.exec(readFileSync('docs/maintenance.md', 'utf8')) ?? [];
-  const path = await installPrograms(cluster.directory, '3.4', { kubectl: askTheTest, ssh: askTheTest });
+  const path = await installPrograms(cluster.directory, '3.4', { kubectl: stubScript, ssh: stubScript });
   const env = { PATH: path, ETCDCTL_ENDPOINTS: cluster.endpoints.join(), ETCDOC_CONFIG: config };
   const shell = spawn('timeout', ['580', 'sh', '-c', `exec 2>&1; ${loop}`], { env });
   context.onTestFinished(() => void shell.kill());
@@ -33,9 +33,9 @@ test('the README loop reboots three nodes as written', async (context) => {
 
   for await (const line of createInterface(shell.stdout)) {
     output.push(line);
-    // The command that waits has had its first look.
+    // The waiting command has taken its first sample.
     if (down !== undefined && line.startsWith('Plan:')) {
-      // The kernel tells the start of a process up to a second too early.
+      // The kernel reports the start time of a process up to a second too early.
       await sleep(2000);
       startedAt = Date.now();
       await restart(cluster, down);

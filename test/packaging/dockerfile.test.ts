@@ -36,7 +36,7 @@ test('the build context contains only the files that the build copies', () => {
   expect(all).toBe('*');
   expect(kept.every((line) => /^![\w.-]+$/.test(line))).toBe(true);
   const copied = build?.body.filter(({ name }) => name === 'COPY').flatMap(({ words }) => words.slice(0, -1));
-  // Of a folder a part may be copied earlier than the rest.
+  // Part of a folder can be copied before the rest.
   const folders = new Set(copied?.map((path) => path.split('/')[0]));
   expect(kept.map((line) => line.slice(1)).toSorted()).toEqual([...folders].toSorted());
   for (const path of copied ?? []) expect(existsSync(path), path).toBe(true);

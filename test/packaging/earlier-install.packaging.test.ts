@@ -17,7 +17,7 @@ afterEach(async () => {
   rmSync(directory, { recursive: true });
 });
 
-const onHost = test.skipIf(isolationSkipReason !== undefined);
+const testOnHost = test.skipIf(isolationSkipReason !== undefined);
 
 const shell = (command: string) => host.shell(command);
 
@@ -48,34 +48,37 @@ systemctl --quiet enable etcdoc.service etcdoc-certificates.path`;
 
 const extractCommands = (text: string) => [...text.matchAll(/^ {2}(\S.*)$/gm)].map(([, command]) => command).join('\n');
 
-onHost.each(['deb', 'rpm'] as const)('a %s over an install by hand says what to do, and that helps', async (kind) => {
-  await shell(`cp -r ${process.cwd()}/test/released/0.1.0+bc3dece/systemd /mnt/ && ${manualInstall}`);
-  const output = await shell(install[kind](await buildStubPackage('7.0.0', kind)));
-  expect(output).toContain('an earlier install is still used in the place of this package');
-  expect(await shell('etcdoc --version')).toBe('0.1.0\n');
+testOnHost.each(['deb', 'rpm'] as const)(
+  'a %s over an install by hand says what to do, and that helps',
+  async (kind) => {
+    await shell(`cp -r ${process.cwd()}/test/released/0.1.0+bc3dece/systemd /mnt/ && ${manualInstall}`);
+    const output = await shell(install[kind](await buildStubPackage('7.0.0', kind)));
+    expect(output).toContain('an earlier install is still used in the place of this package');
+    expect(await shell('etcdoc --version')).toBe('0.1.0\n');
 
-  expect(await shell(`etcdoc --version\n${extractCommands(output)}\netcdoc --version`)).toBe('0.1.0\n7.0.0\n');
-  const units = await shell('systemd-analyze cat-config systemd/system/etcdoc.service');
-  expect(units.match(/^ExecStart=.+/gm)).toEqual([
-    expect.stringMatching(/^ExecStart=\/usr\/bin\/etcdoc serve \\/),
-    'ExecStart=/usr/bin/etcdoc serve',
-  ]);
-  const enabled = 'systemctl is-enabled etcdoc.service etcdoc-certificates.path';
-  expect(await shell(enabled)).toBe('enabled\nenabled\n');
-  expect(await shell('tail -n 1 /etc/etcdoc/etcdoc.env')).toBe('ETCDOC_INTERVAL=7\n');
+    expect(await shell(`etcdoc --version\n${extractCommands(output)}\netcdoc --version`)).toBe('0.1.0\n7.0.0\n');
+    const units = await shell('systemd-analyze cat-config systemd/system/etcdoc.service');
+    expect(units.match(/^ExecStart=.+/gm)).toEqual([
+      expect.stringMatching(/^ExecStart=\/usr\/bin\/etcdoc serve \\/),
+      'ExecStart=/usr/bin/etcdoc serve',
+    ]);
+    const enabled = 'systemctl is-enabled etcdoc.service etcdoc-certificates.path';
+    expect(await shell(enabled)).toBe('enabled\nenabled\n');
+    expect(await shell('tail -n 1 /etc/etcdoc/etcdoc.env')).toBe('ETCDOC_INTERVAL=7\n');
 
-  expect(await shell(install[kind](await buildStubPackage('7.0.1', kind)))).not.toContain('earlier install');
-  expect(await shell(`etcdoc --version; ${enabled}`)).toBe('7.0.1\nenabled\nenabled\n');
-});
+    expect(await shell(install[kind](await buildStubPackage('7.0.1', kind)))).not.toContain('earlier install');
+    expect(await shell(`etcdoc --version; ${enabled}`)).toBe('7.0.1\nenabled\nenabled\n');
+  },
+);
 
-onHost.each(['deb', 'rpm'] as const)('a %s warns about a CPU without SSE 4.2, and still installs', async (kind) => {
+testOnHost.each(['deb', 'rpm'] as const)('a %s warns about a CPU without SSE 4.2, and still installs', async (kind) => {
   await shell(`echo 'flags : fpu sse sse2 pni' >/mnt/cpuinfo && mount --bind /mnt/cpuinfo /proc/cpuinfo`);
   const output = await shell(`exec 2>&1; ${install[kind](await buildStubPackage('7.0.0', kind))}`);
   expect(output.includes('lacks SSE 4.2')).toBe(process.arch === 'x64');
   expect(await shell('etcdoc --version')).toBe('7.0.0\n');
 });
 
-onHost('a program that npm installed is removed by npm', async () => {
+testOnHost('a program that npm installed is removed by npm', async () => {
   const folder = '/usr/local/lib/node_modules/etcdoc';
   await shell(`mkdir -p ${folder} && touch ${folder}/x && ln -s ${folder}/x /usr/local/bin/etcdoc`);
   const output = await shell(install.deb(await buildStubPackage('7.0.0', 'deb')));

@@ -11,7 +11,7 @@ test('the executable links only against libc', async () => {
 
 test('the executable needs no libc newer than 2012', async () => {
   const file = openSync(await resolveProgramFile(), 'r');
-  // An ELF file begins with the names of what it is linked with.
+  // The names of the linked libraries are near the start of an ELF file.
   const names = Buffer.alloc(2 ** 17);
   readSync(file, names);
   closeSync(file);

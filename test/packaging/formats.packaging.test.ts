@@ -10,7 +10,7 @@ afterAll(() => rmSync(directory, { recursive: true }));
 
 const run = (file: string, ...args: readonly string[]) => execFileSync(file, args, { encoding: 'utf8' });
 
-/** Packages of a program that is a few bytes: what they hold beside it is the same for every program. */
+/** Builds all packages around a tiny stub program. Their other contents do not depend on the program. */
 async function packAll(architecture: 'x64' | 'arm64', into: string): Promise<readonly string[]> {
   const target = join(directory, into);
   mkdirSync(target);
@@ -25,13 +25,13 @@ async function packAll(architecture: 'x64' | 'arm64', into: string): Promise<rea
   };
   const about = { description: 'for this test', licence: 'Apache-2.0' };
   const made: string[] = [];
-  // One after the other, as for a release: each links the executable, and tar takes a new link for a change of the file.
+  // Build serially, as a release does: each build links the executable, which tar treats as a file change.
   for (const format of formats) made.push(await buildPackage(format, { ...input, ...about }, target));
   return made;
 }
 
-/** Rights, owner and path of each file, links and directories left out. */
-function filesOf(listing: string): readonly string[] {
+/** Lists the mode and path of each regular file. */
+function listRegularFiles(listing: string): readonly string[] {
   const lines = listing.split('\n').filter((line) => line.startsWith('-'));
   return lines.map((line) => `${line.slice(0, 10)} ${line.replace(/^.* \.?/, '')}`).sort();
 }
@@ -61,10 +61,14 @@ describe.each([
       expect(info).toContain('change the cluster on request');
     const inDeb = run('dpkg-deb', '--contents', deb);
     const inRpm = run('rpm', '--query', '--list', '--verbose', '--package', red);
-    const elsewhere = filesOf(inRpm).map((line) => line.replace('zsh/site-functions', 'zsh/vendor-completions'));
-    expect(filesOf(inDeb).filter((line) => !/\/doc\/etcdoc\/(copyright|changelog\.gz)$/.test(line))).toEqual(elsewhere);
-    expect(filesOf(inRpm)).toContain('-rwxr-xr-x /usr/bin/etcdoc');
-    expect(filesOf(inRpm).filter((line) => !line.startsWith('-rw-r--r-- '))).toHaveLength(1);
+    const elsewhere = listRegularFiles(inRpm).map((line) =>
+      line.replace('zsh/site-functions', 'zsh/vendor-completions'),
+    );
+    expect(listRegularFiles(inDeb).filter((line) => !/\/doc\/etcdoc\/(copyright|changelog\.gz)$/.test(line))).toEqual(
+      elsewhere,
+    );
+    expect(listRegularFiles(inRpm)).toContain('-rwxr-xr-x /usr/bin/etcdoc');
+    expect(listRegularFiles(inRpm).filter((line) => !line.startsWith('-rw-r--r-- '))).toHaveLength(1);
     for (const line of `${inDeb}${inRpm}`.trim().split('\n')) expect(line).toMatch(/ root(\/| +)root /);
 
     const unit = `${basename(archive, '.tar.gz')}/lib/systemd/system/etcdoc.service`;

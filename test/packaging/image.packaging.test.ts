@@ -20,21 +20,21 @@ beforeAll(async () => {
 afterAll(() => image?.remove());
 
 const hardened = ['--read-only', '--read-only-tmpfs=false', '--cap-drop=ALL', '--security-opt=no-new-privileges'];
-// A container runtime raises the limits by default, which takes a capability that not every machine gives.
+// Container runtimes raise these limits by default, which needs a capability that some machines lack.
 const limits = ['--ulimit=nofile=1024:1024', '--ulimit=nproc=1024:1024'];
 
-/** `podman` with these words, to its end. */
+/** Runs `podman` and waits for it to exit. */
 function podman(...args: readonly string[]) {
   const call = image.podman(args);
   return runProcess(call.file, call.args);
 }
 
-/** Runs the image as it is meant to be run: root read-only, no capabilities, the host's network. */
+/** Runs the image as documented: read-only root, no capabilities, host network. */
 function run(options: readonly string[], ...args: readonly string[]) {
   return podman('run', '--rm', '--network=host', ...hardened, ...limits, ...options, image.name, ...args);
 }
 
-async function healthAt(port: number): Promise<string> {
+async function fetchHealth(port: number): Promise<string> {
   const answer = await fetch(`http://127.0.0.1:${port}/health`);
   return ((await answer.json()) as { status: string }).status;
 }
@@ -117,7 +117,7 @@ describe.skipIf(isolationSkipReason !== undefined)('the image', () => {
       try {
         const up = await compose.run(variables, ...own, 'up', '--no-build', '--detach');
         expect(up.code, up.stderr).toBe(0);
-        await eventually(async () => (await healthAt(port)) === 'healthy', {
+        await eventually(async () => (await fetchHealth(port)) === 'healthy', {
           label: 'it is healthy',
         });
         const { stdout } = await podman('container', 'inspect', `etcdoc-${port}-etcdoc-1`);
@@ -149,7 +149,7 @@ describe.skipIf(isolationSkipReason !== undefined)('the image', () => {
         ...connection,
       );
       try {
-        await eventually(async () => (await healthAt(port)) === 'healthy', {
+        await eventually(async () => (await fetchHealth(port)) === 'healthy', {
           label: 'it is healthy',
         });
         const inside = await podman('exec', name, 'etcdoc', '--once', '--window', '1', ...connection);
@@ -184,14 +184,14 @@ describe.skipIf(isolationSkipReason !== undefined)('the image', () => {
         mount('tls/etcd'),
         mount('db/etcd/config'),
         image.name,
-        // The runtime keeps containers by this name, for every containerd of the machine.
+        // The runtime shares container names between all containerd instances on a host.
         `once-${process.pid}`,
         'etcdoc',
         '--once',
         '--host-root',
         '/host',
       );
-    // As RKE2 leaves them.
+    // RKE2 creates these files with mode 0600.
     for (const path of ['tls/etcd/client.key', 'db/etcd/config']) chmodSync(join(server.hostRoot, data, path), 0o600);
     try {
       expect((await ctr('images', 'import', archive)).code).toBe(0);

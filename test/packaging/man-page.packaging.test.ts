@@ -7,14 +7,14 @@ import { createProgram } from '../../src/cli/command-line.ts';
 const program = createProgram();
 const page = renderManPage(program, '1.2.3', new Date('2026-12-17'));
 const mandoc = (input: string, ...flags: readonly string[]) =>
-  // A letter that is bold is printed twice, one that is underlined over a line.
+  // mandoc uses backspaces to overstrike bold and underlined letters.
   execFileSync('mandoc', flags, { input, encoding: 'utf8' }).replace(/.[\b]/g, '');
 
 test('the man page is valid roff', () => {
   expect(mandoc(page, '-Tlint', '-Wwarning')).toBe('');
 });
 
-/** What a short flag does stands in the same line. */
+/** A short flag has its description on the same line. */
 const hasEntry = (text: string, flags: string) =>
   [`\n       ${flags}\n`, `\n       ${flags} `].some((line) => text.includes(line));
 

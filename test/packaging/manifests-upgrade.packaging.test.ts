@@ -5,11 +5,11 @@ import { kustomize } from '../manifests/kubectl.ts';
 import { recordNames } from '../released/records.ts';
 import { type ApiServer, findApiServerSkipReason, startApiServer } from './api-server.ts';
 
-const missing = await findApiServerSkipReason();
+const skipReason = await findApiServerSkipReason();
 let server: ApiServer;
 
 beforeAll(async () => {
-  if (missing !== undefined) return;
+  if (skipReason !== undefined) return;
   server = await startApiServer();
   await server.kubectl('create', 'namespace', 'cattle-dashboards');
   await server.kubectl('apply', '--filename', 'test/fixtures/manifests/any-prometheus-operator.yaml');
@@ -17,7 +17,7 @@ beforeAll(async () => {
 });
 afterAll(async () => server?.stop());
 
-/** The rendered manifests of earlier releases, by the path that the docs tell users to apply. Duplicates are dropped. */
+/** Rendered manifests of earlier releases, without duplicates, by the path that the docs tell users to apply. */
 const earlierByPath = new Map<string, string[]>();
 const seen = new Set<string>();
 for (const name of recordNames) {
@@ -32,7 +32,7 @@ for (const name of recordNames) {
   }
 }
 
-describe.skipIf(missing !== undefined)('kubectl apply over an earlier release', () => {
+describe.skipIf(skipReason !== undefined)('kubectl apply over an earlier release', () => {
   test('the current manifests pass strict validation', async () => {
     const texts = await Promise.all([...earlierByPath.keys()].map((path) => render(join('manifests', path))));
     const documents = new Set(texts.flatMap((text) => text.split(/^---\n/m)));

@@ -32,15 +32,15 @@ afterAll(async () => {
   rmSync(directory, { recursive: true });
 });
 
-const onHost = test.skipIf(isolationSkipReason !== undefined);
+const testOnHost = test.skipIf(isolationSkipReason !== undefined);
 
 const shell = (command: string) => host.shell(command);
 
-onHost('dpkg installs the package: the program, its manual, its unit, disabled', async () => {
-  // Images of Debian leave documentation out.
+testOnHost('dpkg installs the package: the program, its manual, its unit, disabled', async () => {
+  // Debian images exclude documentation by default.
   await shell(`dpkg --path-include='/usr/share/*' --install ${deb}`);
   expect(await shell('etcdoc --version')).toBe(`${await readBuildVersion()}\n`);
-  // Pages of the usual width are kept.
+  // man caches pages of the default width, so use another width.
   expect(await shell('MANWIDTH=100 man -P cat etcdoc')).toMatch(/etcdoc check \[options\]/);
   expect((await host.run('systemctl', 'is-enabled', 'etcdoc.service')).stdout).toBe('disabled\n');
   const verified = await host.run(
@@ -53,14 +53,14 @@ onHost('dpkg installs the package: the program, its manual, its unit, disabled',
   expect(verified.stderr.split('\n').filter((line) => line.includes('etcdoc'))).toEqual([]);
 });
 
-onHost('every link in the installed documentation resolves', async () => {
+testOnHost('every link in the installed documentation resolves', async () => {
   await shell('cp -r /usr/share/doc/etcdoc /mnt/installed');
   const tree = readTree(join(directory, 'installed'));
   expect([...tree.keys()]).toEqual(expect.arrayContaining(['README.md', 'docs/architecture.md', 'docs/top.svg']));
   expect(findDeadLinks(tree)).toEqual([]);
 });
 
-onHost('bash, fish and zsh complete its commands', async () => {
+testOnHost('bash, fish and zsh complete its commands', async () => {
   const ask = 'COMP_WORDS=(etcdoc dia); COMP_CWORD=1; _etcdoc; echo "$COMPREPLY"';
   const load = 'source /usr/share/bash-completion/bash_completion; _completion_loader etcdoc';
   expect((await host.run('bash', '-c', `${load}; ${ask}`)).stdout).toBe('diagnose\n');
@@ -78,7 +78,7 @@ onHost('bash, fish and zsh complete its commands', async () => {
   }
 });
 
-onHost('removed, it leaves its configuration; purged, nothing', async () => {
+testOnHost('removed, it leaves its configuration; purged, nothing', async () => {
   await shell('systemctl --quiet enable etcdoc.service etcdoc-certificates.path');
   expect(await host.listWrittenFiles('multi-user.target.wants/etcdoc')).not.toBe('');
   await shell('echo "# mine" >> /etc/etcdoc/config.yaml && dpkg --remove etcdoc');
@@ -88,7 +88,7 @@ onHost('removed, it leaves its configuration; purged, nothing', async () => {
   expect(await host.listWrittenFiles('etcdoc')).toBe('');
 });
 
-onHost('rpm installs, verifies and removes its package', async () => {
+testOnHost('rpm installs, verifies and removes its package', async () => {
   const own = 'rpm --dbpath /var/lib/packages-of-this-test';
   await shell(`${own} --initdb && ${own} --install --nodeps --force-debian ${rpm}`);
   expect(await shell('etcdoc --version')).toBe(`${await readBuildVersion()}\n`);

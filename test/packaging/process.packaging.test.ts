@@ -8,8 +8,8 @@ import { resolveProgramCommand } from '../cli/program.ts';
 import { listen } from '../lab/listen.ts';
 import { eventually } from '../lab/wait.ts';
 
-/** The program in namespaces of its own, with nothing in its environment, as a container runtime or systemd may start it. */
-async function startApart(namespaces: readonly string[], args: readonly string[]) {
+/** Starts the program in its own namespaces with an empty environment, as a container runtime or systemd can. */
+async function startInNamespaces(namespaces: readonly string[], args: readonly string[]) {
   const command = [...namespaces, ...(await resolveProgramCommand(...args))];
   const child = spawn('unshare', command, { env: {}, stdio: ['ignore', 'pipe', 'pipe'] });
   return { child, ended: once(child, 'exit') as Promise<[number | null]>, stdout: text(child.stdout) };
@@ -22,7 +22,7 @@ test.each([
   let asked = 0;
   const silent = await listen(createServer(() => (asked += 1)));
   const args = ['check', '--endpoints', silent.url, '--command-timeout', '60s'];
-  const { child, ended } = await startApart(['--pid', '--fork', '--kill-child'], args);
+  const { child, ended } = await startInNamespaces(['--pid', '--fork', '--kill-child'], args);
   try {
     await eventually(() => asked > 0, { label: 'the check asks' });
     const first = Number(readFileSync(`/proc/${child.pid}/task/${child.pid}/children`, 'utf8'));
@@ -47,7 +47,7 @@ test('a user without an entry in passwd and without HOME can run it', async () =
     '--host-root',
     '/nonexistent',
   ];
-  const { ended, stdout } = await startApart(nobody, args);
+  const { ended, stdout } = await startInNamespaces(nobody, args);
   expect(JSON.parse(await stdout).verdict).toBe('unknown');
   expect((await ended)[0]).toBe(3);
 });

@@ -20,14 +20,14 @@ const authority = await createAuthority();
 let registry: ReturnType<typeof startChild>;
 let host: string;
 
-const ask = (path: string) =>
+const queryRegistry = (path: string) =>
   new Promise<Record<string, unknown>>((resolve, reject) => {
     get(`https://${host}/v2/${path}`, { ca: authority.pem, headers: { accept } }, (answer) =>
       json(answer).then((body) => resolve(body as Record<string, unknown>), reject),
     ).on('error', reject);
   });
 
-/** Runs a program with a store of images and a trusted authority of its own. */
+/** Runs a program with its own image store and trusted CA. */
 const run = (file: string, ...args: readonly string[]) =>
   promisify(execFile)(file, args, {
     env: {
@@ -38,7 +38,7 @@ const run = (file: string, ...args: readonly string[]) =>
     },
   });
 
-/** Starts a registry, and puts a base image for both architectures into it. */
+/** Starts a registry and pushes a base image for both architectures. */
 beforeAll(async () => {
   removeAtExit(directory);
   if (!existsSync(unpacked)) await unpackFromSuite('bookworm', ['docker-registry'], unpacked);
@@ -55,7 +55,7 @@ beforeAll(async () => {
   registry = startChild(join(unpacked, 'usr/bin/docker-registry'), ['serve', config], join(directory, 'log'));
   await eventually(
     () =>
-      ask('').then(
+      queryRegistry('').then(
         () => true,
         () => false,
       ),
@@ -84,7 +84,7 @@ test("the multi-arch release image contains each architecture's executable from 
   for (const path of ['scripts/push-image.sh', 'Dockerfile', '.dockerignore', 'LICENSE'])
     cpSync(path, join(checkout, path));
   mkdirSync(join(checkout, 'dist'));
-  // The script takes what is there: two files that can be told apart are enough.
+  // The script uses the existing build output, so two distinguishable files are enough.
   const files = { amd64: 'etcdoc-linux-x64', arm64: 'etcdoc-linux-arm64' };
   const notices = 'etcdoc-0.1.0-THIRD-PARTY-NOTICES.txt';
   for (const file of [...Object.values(files), notices]) writeFileSync(join(checkout, 'dist', file), file);
@@ -95,17 +95,17 @@ test("the multi-arch release image contains each architecture's executable from 
   const name = `${host}/etcdoc:0.1.0`;
   await run(join(checkout, 'scripts/push-image.sh'), name, '--build-arg', `RUNTIME_IMAGE=${host}/base:1`);
 
-  const { manifests } = (await ask('etcdoc/manifests/0.1.0')) as {
+  const { manifests } = (await queryRegistry('etcdoc/manifests/0.1.0')) as {
     manifests: { digest: string; platform: { architecture: keyof typeof files } }[];
   };
   expect(manifests.map(({ platform }) => platform.architecture)).toEqual(Object.keys(files));
   for (const { digest, platform } of manifests) {
-    const { layers, config } = (await ask(`etcdoc/manifests/${digest}`)) as {
+    const { layers, config } = (await queryRegistry(`etcdoc/manifests/${digest}`)) as {
       layers: { mediaType: string }[];
       config: { digest: string };
     };
     expect(layers.at(-1)?.mediaType).toBe('application/vnd.oci.image.layer.v1.tar+zstd');
-    expect(await ask(`etcdoc/blobs/${config.digest}`)).toMatchObject({
+    expect(await queryRegistry(`etcdoc/blobs/${config.digest}`)).toMatchObject({
       architecture: platform.architecture,
       config: { User: '65532:65532', Entrypoint: ['/usr/local/bin/etcdoc'] },
     });

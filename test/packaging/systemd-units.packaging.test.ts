@@ -9,13 +9,13 @@ const units = ['etcdoc.service', 'etcdoc-certificates.service', 'etcdoc-certific
 let directory: string;
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), 'etcdoc-units-'));
-  for (const unit of units) place(unit, readFileSync(join('systemd', unit), 'utf8'));
+  for (const unit of units) writeUnit(unit, readFileSync(join('systemd', unit), 'utf8'));
 });
 afterEach(() => rmSync(directory, { recursive: true }));
 
-const place = (unit: string, text: string) => writeFileSync(join(directory, unit), text);
+const writeUnit = (unit: string, text: string) => writeFileSync(join(directory, unit), text);
 
-/** What systemd-analyze says; a complaint about units of the machine itself is not ours. */
+/** Runs systemd-analyze, and ignores complaints about the host's own units. */
 function analyze(...args: readonly string[]) {
   const { status, stderr, error } = spawnSync('systemd-analyze', [...args], { cwd: directory, encoding: 'utf8' });
   if (error !== undefined) throw error;
@@ -38,14 +38,14 @@ describe('the units', () => {
     'test/released/0.1.0+0e779bd/systemd/before-systemd-247.conf',
   ])('are valid with the drop-in %s', (file) => {
     mkdirSync(join(directory, 'etcdoc.service.d'));
-    // Earlier ones name the program by its path: any program that is here does.
+    // Earlier releases use an absolute path in ExecStart. Any existing executable passes the check.
     const text = readFileSync(file, 'utf8').replace(/^ExecStart=\S+etcdoc /gm, `ExecStart=${process.execPath} `);
-    place(`etcdoc.service.d/${basename(file)}`, text);
+    writeUnit(`etcdoc.service.d/${basename(file)}`, text);
     expect(verify()).toEqual({ status: 0, complaints: [] });
   });
 
   test('fail validation with a misspelled setting', () => {
-    place(
+    writeUnit(
       'etcdoc.service',
       readFileSync('systemd/etcdoc.service', 'utf8').replace('NoNewPrivileges', 'NoNewPriviliges'),
     );

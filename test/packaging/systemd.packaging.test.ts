@@ -24,28 +24,28 @@ afterAll(async () => {
   await cluster?.stop();
 });
 
-async function healthy(): Promise<boolean> {
+async function isHealthy(): Promise<boolean> {
   const answer = await fetch(`http://127.0.0.1:${port}/health`);
   return ((await answer.json()) as { status: string }).status === 'healthy';
 }
 
 async function untilHealthy(): Promise<void> {
-  await eventually(healthy, { label: 'it is healthy' }).catch(async (error) => {
+  await eventually(isHealthy, { label: 'it is healthy' }).catch(async (error) => {
     throw new Error((await host.run('journalctl', '--unit=etcdoc', '--output=cat')).stdout, { cause: error });
   });
 }
 
-async function property(name: string): Promise<string> {
+async function readProperty(name: string): Promise<string> {
   return (await host.run('systemctl', 'show', '--value', '--property', name, 'etcdoc.service')).stdout.trim();
 }
 
-const onHost = test.skipIf(isolationSkipReason !== undefined);
+const testOnHost = test.skipIf(isolationSkipReason !== undefined);
 
-onHost('under systemd the daemon serves with a key that only root may read, and may do nothing else', async () => {
+testOnHost('under systemd the daemon serves with a key that only root may read, and may do nothing else', async () => {
   const started = await host.run('systemctl', 'start', 'etcdoc.service', 'etcdoc-certificates.path');
   expect(started).toMatchObject({ code: 0, stderr: '' });
   await untilHealthy();
-  const status = (await host.run('cat', `/proc/${await property('MainPID')}/status`)).stdout;
+  const status = (await host.run('cat', `/proc/${await readProperty('MainPID')}/status`)).stdout;
   const field = (name: string) => new RegExp(`^${name}:\\s+(\\S+)`, 'm').exec(status)?.[1];
   expect(Number(field('Uid'))).toBeGreaterThan(60_000);
   expect({ caps: field('CapBnd'), fresh: field('NoNewPrivs'), filtered: field('Seccomp') }).toEqual({
@@ -55,35 +55,35 @@ onHost('under systemd the daemon serves with a key that only root may read, and 
   });
 });
 
-onHost('it reads its configuration again on reload, in the same process', async () => {
-  const before = await property('MainPID');
+testOnHost('it reads its configuration again on reload, in the same process', async () => {
+  const before = await readProperty('MainPID');
   expect(await host.run('systemctl', 'reload', 'etcdoc.service')).toMatchObject({ code: 0, stderr: '' });
-  await eventually(healthy);
-  expect(await property('MainPID')).toBe(before);
+  await eventually(isHealthy);
+  expect(await readProperty('MainPID')).toBe(before);
 });
 
-onHost('a new certificate starts it again, and it stops when asked', async () => {
-  const before = await property('MainPID');
+testOnHost('a new certificate starts it again, and it stops when asked', async () => {
+  const before = await readProperty('MainPID');
   const file = join(host.pki, 'client.crt');
   writeFileSync(file, readFileSync(file));
-  const again = async () => !['0', before].includes(await property('MainPID')) && (await healthy());
+  const again = async () => !['0', before].includes(await readProperty('MainPID')) && (await isHealthy());
   await eventually(again, { label: 'it serves again' });
   expect((await host.run('systemctl', 'stop', 'etcdoc.service')).code).toBe(0);
-  expect([await property('Result'), await property('ExecMainStatus')]).toEqual(['success', '0']);
+  expect([await readProperty('Result'), await readProperty('ExecMainStatus')]).toEqual(['success', '0']);
 });
 
-/** Places a drop-in for the service, as the pages say. */
-async function place(name: string) {
+/** Installs a drop-in for the service, as the docs describe. */
+async function installDropIn(name: string) {
   const script = 'mkdir -p "$1" && printf %s "$2" >"$1/$3" && systemctl daemon-reload';
   const directory = '/run/systemd/system/etcdoc.service.d';
   const placed = await host.run('sh', '-c', script, 'sh', directory, readFileSync(join('systemd', name), 'utf8'), name);
   expect(placed).toMatchObject({ code: 0, stderr: '' });
 }
 
-onHost('with the drop-in for who writes it reads the log of another user, with that one capability', async () => {
-  await place('who-writes.conf');
+testOnHost('with the drop-in for who writes it reads the log of another user, with that one capability', async () => {
+  await installDropIn('who-writes.conf');
   expect(await host.run('systemctl', 'restart', 'etcdoc.service')).toMatchObject({ code: 0, stderr: '' });
-  const status = (await host.run('cat', `/proc/${await property('MainPID')}/status`)).stdout;
+  const status = (await host.run('cat', `/proc/${await readProperty('MainPID')}/status`)).stdout;
   expect(Number(/^Uid:\s+(\d+)/m.exec(status)?.[1])).toBeGreaterThan(60_000);
   expect(status).toMatch(/^CapEff:\s+0{15}4$/m);
   const written = async () => {
@@ -96,11 +96,11 @@ onHost('with the drop-in for who writes it reads the log of another user, with t
   expect((await host.run('systemctl', 'stop', 'etcdoc.service')).code).toBe(0);
 });
 
-onHost('with the drop-in for an older systemd it reads the key itself, as root without a capability', async () => {
-  await place('before-systemd-247.conf');
+testOnHost('with the drop-in for an older systemd it reads the key itself, as root without a capability', async () => {
+  await installDropIn('before-systemd-247.conf');
   expect(await host.run('systemctl', 'start', 'etcdoc.service')).toMatchObject({ code: 0, stderr: '' });
   await untilHealthy();
-  const status = (await host.run('cat', `/proc/${await property('MainPID')}/status`)).stdout;
+  const status = (await host.run('cat', `/proc/${await readProperty('MainPID')}/status`)).stdout;
   expect(status).toMatch(/^Uid:\s+0\s/m);
   expect(status).toMatch(/^CapEff:\s+0{16}$/m);
 });

@@ -44,15 +44,15 @@ test('publishing refuses a version that was set by hand', () => {
 });
 
 test('a release refuses bad arguments and uncommitted changes', () => {
-  expect(release()).toMatchObject(refusal(/usage/));
-  expect(release('major')).toMatchObject(refusal(/uncommitted changes/));
+  expect(release()).toMatchObject(makeRefusal(/usage/));
+  expect(release('major')).toMatchObject(makeRefusal(/uncommitted changes/));
   commitAll();
-  expect(release('--again')).toMatchObject(refusal(/has a section Unreleased/));
+  expect(release('--again')).toMatchObject(makeRefusal(/has a section Unreleased/));
 });
 
 test('a failed release leaves nothing behind', () => {
   const failed = run('env', 'FAIL_RECORDING=1', 'node', 'scripts/release.ts', 'major');
-  expect(failed).toMatchObject(refusal(/no cluster.*The checkout is unchanged/s));
+  expect(failed).toMatchObject(makeRefusal(/no cluster.*The checkout is unchanged/s));
   expect(run('git', 'status', '--porcelain').stdout).toBe('');
   expect(listClones()).toEqual([]);
 });
@@ -67,7 +67,7 @@ test('a release stages the version, the changelog, the hashes and the record', (
   expect(JSON.parse(read('test/released/7.0.0/contract.json'))).toBe('7.0.0\n');
   expect(npm('run', 'prepublishOnly').status).toBe(0);
   commitAll();
-  expect(release('major')).toMatchObject(refusal(/has no section Unreleased/));
+  expect(release('major')).toMatchObject(makeRefusal(/has no section Unreleased/));
 });
 
 test('publishing refuses a version whose record is missing', () => {
@@ -89,7 +89,7 @@ test('a modified tree builds as a development version, which cannot be published
 test('a release can be redone until it is tagged', () => {
   commitAll();
   run('git', 'tag', 'v7.0.0');
-  expect(release('--again')).toMatchObject(refusal(/the tag v7\.0\.0 exists/));
+  expect(release('--again')).toMatchObject(makeRefusal(/the tag v7\.0\.0 exists/));
   run('git', 'tag', '--delete', 'v7.0.0');
   expect(release('--again')).toMatchObject({ status: 0 });
   // The image is built from the program's sources alone.
@@ -109,7 +109,7 @@ function run(...words: readonly string[]) {
 
 const npm = (...words: readonly string[]) => run('npm', '--silent', ...words);
 const release = (...args: readonly string[]) => run('node', 'scripts/release.ts', ...args);
-const refusal = (message: RegExp) => ({ status: 1, stderr: expect.stringMatching(message) });
+const makeRefusal = (message: RegExp) => ({ status: 1, stderr: expect.stringMatching(message) });
 const read = (path: string) => readFileSync(inCopy(path), 'utf8');
 const listClones = () => readdirSync(scratch).filter((name) => name.startsWith('etcdoc-'));
 
@@ -121,7 +121,7 @@ function commitAll(): void {
 
 function expectPublishingRefused(message: RegExp): void {
   for (const script of ['package', 'prepublishOnly'])
-    expect(npm('run', script), script).toMatchObject(refusal(message));
+    expect(npm('run', script), script).toMatchObject(makeRefusal(message));
 }
 
 function buildAndGetVersion(): string {

@@ -9,7 +9,7 @@ import { generateScenario, type Scenario } from './scenario.ts';
 import { createTiredOperator } from './tired-operator.ts';
 
 // ETCDOC_TEST_RUNS=50 runs 50 seeds from ETCDOC_TEST_SEED on, five at a time unless --maxConcurrency is given.
-// A seed fixes the choices but not the timing of etcd, so a repeated run can differ. ETCDOC_TEST_TRACE=1 prints all traces.
+// A seed fixes the choices but not etcd's timing, so reruns can differ. ETCDOC_TEST_TRACE=1 prints all traces.
 const { seed: firstSeed = 1 } = fc.readConfigureGlobal();
 const runs = Number(process.env.ETCDOC_TEST_RUNS || 3);
 const scenarios = Array.from({ length: runs }, (_, index) => generateScenario(firstSeed + index));

@@ -8,11 +8,11 @@ beforeAll(async () => {
   started = await startCluster({ members: 3 });
 });
 afterAll(() => started?.stop());
-const cluster = () => {
+const getCluster = () => {
   if (started === undefined) throw new Error('the cluster has not started');
   return started;
 };
 
-testCompatibility('settings', cluster);
-testCompatibility('diagnostics', cluster);
-testCompatibility('daemon', cluster);
+testCompatibility('settings', getCluster);
+testCompatibility('diagnostics', getCluster);
+testCompatibility('daemon', getCluster);

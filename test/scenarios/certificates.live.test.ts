@@ -35,7 +35,7 @@ describe.each(
     const watched = await lab.watch(cluster);
     const before = watched.views.length;
     const next = await issueClientCert(authority, { commonName: 'etcdoc-next' });
-    // Half written: the new certificate with the old key is no pair.
+    // Mid-rotation, the new certificate does not match the old key.
     writeFileSync(client.cert, next.cert);
     await watched.expectView((view) => {
       expect(view.notices?.join()).toContain(client.key);
@@ -48,7 +48,7 @@ describe.each(
       for (const { label, access } of members) expect(`${label} ${access}`).toBe(`${label} full`);
     }
 
-    // One that is over is not accepted: so what lies on disk is what is used.
+    // An expired certificate is rejected, which proves that the files on disk are in use.
     writePem(cluster.directory, 'late', await issueClientCert(authority, makeExpiredOptions(1)));
     copyPair(join(cluster.directory, 'late'), client);
     await watched.expectView((view) => {
@@ -101,7 +101,7 @@ describe.each(
   });
 });
 
-/** With these TLS files every endpoint fails, and both the view and `check` give these details. */
+/** Expects every endpoint to fail with these TLS files, and both the view and `check` to show these details. */
 async function expectTlsError(
   cluster: LabCluster,
   files: Partial<NonNullable<LabCluster['tls']>>,

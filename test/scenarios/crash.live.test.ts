@@ -43,7 +43,7 @@ describe.each(
   test('reports a killed follower, and its restart without a spike in the rates', async () => {
     const cluster = await lab.cluster(options);
     const follower = await pickFollower(cluster);
-    // These writes are what the counters hold before and after the restart.
+    // The counters include these writes both before and after the restart.
     const puts = Array.from({ length: 100 }, (_, index) => [`key/${index}`, 'x'.repeat(1000)] as const);
     for (let batch = 0; batch < 9; batch += 1) await follower.api.putAll(puts);
     // Without a commit, the restart would apply them again, which is a real increase.
@@ -72,7 +72,7 @@ describe.each(
     });
     for (const view of watched.views.slice(watched.views.indexOf(down))) {
       const { putsPerSecond, cpuCores, clientReceivedBytesPerSecond } = getMemberRow(view, follower.name).readings;
-      // Nobody writes now: a counter's whole value taken for an increase would show as dozens per second.
+      // The cluster is idle. Mistaking a counter's total for an increase would show as dozens per second.
       for (const [value, most] of [
         [putsPerSecond.value, 20],
         [clientReceivedBytesPerSecond.value, 20_000],

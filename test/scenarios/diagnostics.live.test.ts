@@ -46,7 +46,7 @@ describe.each(
       const before = await member.api.status(5_000);
       await diagnose('health', 'hashkv', 'network', 'defrag-plan');
       const after = await member.api.status(5_000);
-      // An election adds an entry, too: then the test tries again.
+      // An election also adds an entry, in which case the test retries.
       expect(after.raftIndex).toBe(before.raftIndex);
     }));
 

@@ -36,7 +36,7 @@ describe.each(
       expect(view.quorum.state).toBe('ok');
       expect(view.alerts).toContainEqual(expect.objectContaining({ check: 'wal-fsync-p99', subject: follower.id }));
     });
-    // A busy machine can delay one fsync of another member: its level is unknown until the window has passed that one.
+    // A busy machine can delay one fsync of another member. Its level is unknown until that fsync leaves the window.
     await watched.untilView('the disks of the others are ok', (view) =>
       listOtherMembers(cluster, follower).every(
         ({ name }) => getMemberRow(view, name).readings.walFsyncP99.level === 'ok',
@@ -54,11 +54,11 @@ describe.each(
     const cluster = await lab.cluster({ ...options, quotaBytes: 4 * 2 ** 20 });
     const watched = await lab.watch(cluster);
     await fillQuota(cluster);
-    // Members raise it one after the other, each at the first write that it applies beyond its quota.
+    // Each member raises the alarm separately, at the first write that it applies beyond its quota.
     await eventually(async () => {
       const view = await watched.untilView('NOSPACE', (now) => listFindingKeys(now).includes('alarm-nospace cluster'));
       const full = view.members.filter(({ health }) => health === 'NOSPACE');
-      expect(new Set(full.map(({ label }) => label))).toEqual(await raisersOf(cluster));
+      expect(new Set(full.map(({ label }) => label))).toEqual(await listAlarmedMembers(cluster));
       for (const member of full) expect(member).toMatchObject({ level: 'critical', alarms: [{ type: 'NOSPACE' }] });
       return full.length > 0 && view.quorum.state === 'ok';
     });
@@ -72,8 +72,8 @@ describe.each(
   });
 });
 
-/** The names of the members that hold the alarm, as etcd itself tells. */
-async function raisersOf(cluster: LabCluster): Promise<Set<string>> {
+/** Returns the names of the members that etcd reports as having the alarm. */
+async function listAlarmedMembers(cluster: LabCluster): Promise<Set<string>> {
   const errors = (await cluster.members[0]?.api.status())?.errors.join(' ') ?? '';
   const ids = [...errors.matchAll(/memberID:(\d+) +alarm:NOSPACE/g)].map(([, id = '0']) => BigInt(id).toString(16));
   return new Set(cluster.members.filter(({ id }) => ids.includes(id)).map(({ name }) => name));

@@ -34,7 +34,7 @@ test('an endpoint of another cluster is reported and adds no member', async () =
 
 test('keeps monitoring members when the only configured endpoint is down', async () => {
   const cluster = await lab.cluster({ members: 3, version: '3.4', tls: 'none' });
-  // Without their leader the others would be NOLEADER for a moment.
+  // Killing the leader would briefly make the others NOLEADER.
   const member = await pickFollower(cluster);
   const watched = await lab.watch(cluster, { connection: { endpoints: [member.clientUrl] } });
   await kill9(member);

@@ -23,9 +23,9 @@ describe.each(selectClusters([{ version: '3.4' }, { version: '3.5' }]))(
   ({ version }) => {
     test('has a server log that shows a slow disk, a full quota and a lost leader', async () => {
       const cluster = await lab.cluster({ members: 3, version, quotaBytes: 4 * 2 ** 20 });
-      const says = (member: LabMember, words: RegExp) =>
+      const waitForLogLine = (member: LabMember, words: RegExp) =>
         eventually(() => words.test(readFileSync(member.logFile, 'utf8')), { label: `${words} in the log` });
-      const kindsOf = async ({ logFile }: LabMember) => {
+      const listLogKinds = async ({ logFile }: LabMember) => {
         const endpoint = cluster.members.at(-1)?.clientUrl ?? '';
         const args = [
           'diagnose',
@@ -46,11 +46,11 @@ describe.each(selectClusters([{ version: '3.4' }, { version: '3.5' }]))(
       const load = lab.keep(startLoad(cluster, { putsPerSecond: 10, seconds: 60 }));
       const slow = await waitForLeader(cluster);
       const heal = await slowDownDisk(slow, 1200);
-      await says(slow, /slow fdatasync/);
-      await says(slow, /apply request took too long/);
+      await waitForLogLine(slow, /slow fdatasync/);
+      await waitForLogLine(slow, /apply request took too long/);
       await heal();
       await load.stop();
-      const { result, ids } = await kindsOf(slow);
+      const { result, ids } = await listLogKinds(slow);
       expect(ids).toEqual(expect.arrayContaining(['slow-fsync', 'slow-apply']));
       const fsync = result.data.kinds.find(({ id }: { id: string }) => id === 'slow-fsync');
       expect(fsync.longestSeconds).toBeGreaterThan(1.2);
@@ -59,11 +59,11 @@ describe.each(selectClusters([{ version: '3.4' }, { version: '3.5' }]))(
       const leader = await waitForLeader(cluster);
       const [other] = listOtherMembers(cluster, leader);
       if (other === undefined) throw new Error('a cluster of three');
-      // From 3.6 on etcd writes of an alarm only when it is asked for its health, as a kubelet does.
+      // Since 3.6, etcd logs an alarm only on a health request, such as a kubelet probe.
       await fetch(`${other.metricsUrl}/health`);
       await kill9(leader);
-      await says(other, new RegExp(`lost leader ${leader.id}`));
-      const after = await kindsOf(other);
+      await waitForLogLine(other, new RegExp(`lost leader ${leader.id}`));
+      const after = await listLogKinds(other);
       expect(after.result.verdict).toBe('critical');
       expect(after.ids).toEqual(expect.arrayContaining(['no-space', 'lost-leader', 'peer-lost']));
     });
@@ -80,16 +80,16 @@ describe.each(selectClusters([{ version: '3.4' }, { version: '3.5' }]))(
       lab.keep({ stop: () => killChild(client) });
       await eventually(() => readFileSync(ready, 'utf8').includes('connected'), { label: 'three connections' });
       const heal = await slowDownDisk(member, 400);
-      const isTold = async () => {
+      const isReported = async () => {
         await member.api.put('/registry/pods/default/web', new Uint8Array(64));
         return /apply request took too long|request stats/.test(readFileSync(member.logFile, 'utf8'));
       };
-      await eventually(isTold, { label: 'a slow put' });
+      await eventually(isReported, { label: 'a slow put' });
       await heal();
 
       const log = ['--log-file', member.logFile, '-o', 'json'];
       const args = ['clients', ...log, '--window', '0.5', '--endpoints', member.clientUrl];
-      // The kernel's table can miss a connection while others come and go, as in other tests.
+      // The kernel's socket table can miss a connection while other tests open and close theirs.
       const data = await eventually(async () => {
         const [result] = JSON.parse((await runProgram(['diagnose', ...args])).stdout).results;
         expect(result.data.clients).toContainEqual({ name: '127.0.0.1 bash', connections: 3, slow: null });

@@ -22,7 +22,7 @@ describe.each(
     await watched.expectView((view) => {
       expect(isClusterHealthy(view, options.members + 1)).toBe(true);
       expect(getMemberRow(view, 'late')).toMatchObject({ role: 'learner', health: 'ok', access: 'full' });
-      // It has no vote: quorum stays as it was.
+      // A learner has no vote, so quorum is unchanged.
       expect(view.quorum.voters).toBe(options.members);
       expect(listFindingKeys(view)).toContain('learner late');
       expect(countMembershipEvents(view, learner)).toBeGreaterThan(0);
@@ -55,7 +55,7 @@ describe.each(
     await restart(cluster, joining);
     const well = await watched.untilView('all well', (view) => isClusterHealthy(view, options.members));
     expect(getMemberRow(well, 'new')).toMatchObject({ id: joining.id, health: 'ok' });
-    // A member that was removed did not crash.
+    // A removed member must not be reported as crashed.
     expect(well.alerts.filter(({ subject, clearedAt }) => subject === leaving.id && !clearedAt)).toEqual([]);
   });
 });

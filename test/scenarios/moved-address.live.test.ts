@@ -24,12 +24,12 @@ test('the printed command reconnects a member whose peer address changed', async
   cluster.members.splice(cluster.members.indexOf(moved), 1, again);
   await launchMember(again, { initialCluster: `${again.name}=${url}`, state: 'existing' });
   await waitUntilReady([again]);
-  const causeIn = ({ causes }: ClusterView) =>
+  const findCause = ({ causes }: ClusterView) =>
     causes.find(({ next }) => next.some((step) => / member update /.test(getCommand(step) ?? '')));
-  const view = await watched.untilView('its address', (now) => causeIn(now) !== undefined);
-  expect(causeIn(view)).toMatchObject({ cause: 'partition', subjectName: moved.name });
+  const view = await watched.untilView('its address', (now) => findCause(now) !== undefined);
+  expect(findCause(view)).toMatchObject({ cause: 'partition', subjectName: moved.name });
   const update =
-    causeIn(view)
+    findCause(view)
       ?.next.flatMap((step) => getCommand(step) ?? [])
       .at(-1) ?? '';
   expect(update).toContain(`member update ${getMemberRow(view, moved.name).id} `);

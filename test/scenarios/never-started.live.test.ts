@@ -15,12 +15,12 @@ test.each(selectClusters([{ version: '3.5' }, { version: '3.4' }]))(
     const cluster = await lab.cluster({ members: 3, version });
     const watched = await lab.watch(cluster);
     const forgotten = await addLearner(cluster, 'forgotten', { start: false });
-    const findingIn = (view: ReturnType<typeof watched.latest>) =>
+    const findFinding = (view: ReturnType<typeof watched.latest>) =>
       view.findings.find(({ check }) => check === 'member-unstarted');
-    const view = await watched.untilView('it unstarted', (now) => findingIn(now) !== undefined);
-    expect(findingIn(view)?.text).toContain(forgotten.peerUrl);
+    const view = await watched.untilView('it unstarted', (now) => findFinding(now) !== undefined);
+    expect(findFinding(view)?.text).toContain(forgotten.peerUrl);
     const follow = await createRescueFollower(cluster);
-    await follow(getCommand(findingIn(view)?.remedy ?? '') ?? '', forgotten, ['snapshot', 'remove']);
+    await follow(getCommand(findFinding(view)?.remedy ?? '') ?? '', forgotten, ['snapshot', 'remove']);
     cluster.members.splice(cluster.members.indexOf(forgotten), 1);
     await addLearner(cluster, 'late');
     const joined = await watched.untilView('another learner', ({ members }) =>

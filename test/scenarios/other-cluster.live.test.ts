@@ -16,20 +16,20 @@ import { startWatch, type Watch } from './watch.ts';
 
 const lab = setUpLab();
 
-const watchGiven = (cluster: LabCluster, endpoints: readonly string[]): Watch =>
+const watchEndpoints = (cluster: LabCluster, endpoints: readonly string[]): Watch =>
   lab.keep(startWatch(cluster, { connection: { endpoints, hasExplicitEndpoints: true } }));
 
-const loudFindings = ({ findings }: ClusterView) =>
+const listProblemFindings = ({ findings }: ClusterView) =>
   findings.filter(({ severity }) => severity !== 'info').map(({ check, subject }) => `${check} ${subject}`);
 
 /** Waits for a view with a `cluster-mismatch` cause and these findings. A stall can add others for a while. */
 const untilMismatch = (watched: Watch, findings: readonly string[]) =>
   watched.expectView((view) => {
     expect(view.causes[0]?.cause).toBe('cluster-mismatch');
-    expect(loudFindings(view)).toEqual(findings);
+    expect(listProblemFindings(view)).toEqual(findings);
   });
 
-const stepsOf = ({ causes }: ClusterView) => causes.flatMap((cause) => toStepTexts([...cause.do, ...cause.next]));
+const listSteps = ({ causes }: ClusterView) => causes.flatMap((cause) => toStepTexts([...cause.do, ...cause.next]));
 
 const versions = selectClusters([{ version: '3.5' }, { version: '3.4' }]);
 
@@ -39,10 +39,10 @@ test.each(versions)(
     const [stray, cluster] = await Promise.all([lab.cluster({ version }), lab.cluster({ members: 3, version })]);
     for (const value of ['1', '2', '3']) await cluster.members[0]?.api.put('a', value);
     const [foreign = ''] = stray.endpoints;
-    const watched = watchGiven(cluster, [foreign, ...cluster.endpoints]);
+    const watched = watchEndpoints(cluster, [foreign, ...cluster.endpoints]);
     const view = await untilMismatch(watched, [`cluster-mismatch ${foreign}`]);
     expect(view.members.map(({ label }) => label).sort()).toEqual(['m1', 'm2', 'm3']);
-    const steps = stepsOf(view).join('\n');
+    const steps = listSteps(view).join('\n');
     expect(steps).toContain(`rescue member OTHER_NAME --peer-url ${stray.members[0]?.peerUrl}`);
     expect(steps).not.toMatch(/empty|remove|rescue member m\d/);
   },
@@ -51,12 +51,12 @@ test.each(versions)(
 test.each(versions)('neither of two active clusters is reported as the wrong one ($version)', async ({ version }) => {
   const [one, other] = await Promise.all([lab.cluster({ version }), lab.cluster({ version })]);
   for (const { members } of [one, other]) await members[0]?.api.put('a', '1');
-  const watched = watchGiven(one, [...one.endpoints, ...other.endpoints]);
+  const watched = watchEndpoints(one, [...one.endpoints, ...other.endpoints]);
   const view = await untilMismatch(watched, ['cluster-mismatch cluster']);
   const finding = view.findings.find(({ check }) => check === 'cluster-mismatch');
   expect(finding?.value).toBe(2);
   for (const endpoint of [...one.endpoints, ...other.endpoints]) expect(finding?.text).toContain(endpoint);
-  expect(stepsOf(view).join()).not.toMatch(/empty|remove|rescue|data directory/);
+  expect(listSteps(view).join()).not.toMatch(/empty|remove|rescue|data directory/);
 });
 
 test.each(versions)(
@@ -67,7 +67,7 @@ test.each(versions)(
     const late = await addLearner(cluster, 'late', { start: false });
     await launchMember(late, { initialCluster: `late=${late.peerUrl}`, state: 'new' });
     await waitUntilReady([late]);
-    const watched = watchGiven(cluster, cluster.endpoints);
+    const watched = watchEndpoints(cluster, cluster.endpoints);
     const view = await untilMismatch(watched, [`cluster-mismatch ${late.clientUrl}`]);
     const [empty, start = ''] = toStepTexts(view.causes[0]?.next);
     expect(empty).toContain(late.clientUrl);
@@ -86,7 +86,7 @@ test.each(versions)(
   async ({ version }) => {
     const cluster = await lab.cluster({ members: 3, version });
     await cluster.members[0]?.api.put('a', '1');
-    const watched = watchGiven(cluster, cluster.endpoints);
+    const watched = watchEndpoints(cluster, cluster.endpoints);
     await watched.untilView('a cluster that is well', (view) => isClusterHealthy(view, 3));
     const lost = await pickFollower(cluster);
     await kill9(lost);
@@ -96,9 +96,9 @@ test.each(versions)(
       expect(toStepTexts(now.causes.find(({ cause }) => cause === 'cluster-mismatch')?.next).join()).toContain(
         'rescue member',
       );
-      expect(loudFindings(now)).toContain(`member-down ${lost.id}`);
+      expect(listProblemFindings(now)).toContain(`member-down ${lost.id}`);
     });
-    expect(loudFindings(view).join()).not.toContain('cluster-mismatch');
+    expect(listProblemFindings(view).join()).not.toContain('cluster-mismatch');
     const steps = view.causes.find(({ cause }) => cause === 'cluster-mismatch')?.next ?? [];
     const [rescue = ''] = steps.flatMap((step) => getCommand(step) ?? []);
     const follow = await createRescueFollower(cluster);
@@ -120,17 +120,17 @@ test.each(versions)(
     await launchMember(forced, { initialCluster: `${forced.name}=${forced.peerUrl}`, state: 'existing' });
     await waitUntilReady([forced]);
     await Promise.all(cluster.members.filter((member) => member !== forced).map(kill9));
-    const watched = watchGiven(cluster, cluster.endpoints);
+    const watched = watchEndpoints(cluster, cluster.endpoints);
     const flagFinding = `force-new-cluster ${forced.id}`;
     const view = await watched.expectView((now) => {
       expect(now.members).toHaveLength(1);
-      expect(loudFindings(now)).toEqual(['unlisted-endpoint cluster', flagFinding]);
+      expect(listProblemFindings(now)).toEqual(['unlisted-endpoint cluster', flagFinding]);
     });
     expect(view.findings.find(({ check }) => check === 'unlisted-endpoint')).toMatchObject({
       severity: 'critical',
       value: 2,
     });
     const found = lab.keep(startWatch(cluster, { connection: { endpoints: cluster.endpoints } }));
-    await found.expectView((now) => expect(loudFindings(now)).toEqual([flagFinding]));
+    await found.expectView((now) => expect(listProblemFindings(now)).toEqual([flagFinding]));
   },
 );

@@ -7,7 +7,7 @@ import { startCluster } from '../lab/cluster.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
 import { pemVariants } from '../system/pem/pem-variants.ts';
 
-// Each command that a refusal prints is run, and etcdoc and etcdctl then reach a real etcd with what it has made.
+// Runs the fix that each error suggests, and checks that etcdoc and etcdctl reach a real etcd with the new file.
 
 type Role = 'ca' | 'cert' | 'key';
 const roles = ['ca', 'cert', 'key'] as const;
@@ -20,8 +20,8 @@ beforeAll(async () => {
 });
 afterAll(() => cluster.stop());
 
-/** A new directory with the good files `ca`, `cert` and `key`, and what runs in it. */
-function place() {
+/** Creates a directory with valid `ca`, `cert` and `key` files, and returns functions that run commands in it. */
+function createWorkspace() {
   const cwd = mkdtempSync(join(cluster.directory, 'files-'));
   for (const role of roles) copyFileSync(cluster.tls?.[role] ?? '', join(cwd, role));
   const env = {
@@ -37,7 +37,7 @@ function place() {
   };
   return {
     cwd,
-    /** Without a terminal, so that each password is read from standard input. */
+    /** Runs without a terminal, so that each password is read from stdin. */
     shell: (line: string) => {
       const { status, stderr } = run(['setsid', '-w', 'sh', '-c', `umask 022; yes secret1 | { ${line}; }`]);
       expect(status, `${line}: ${stderr}`).toBe(0);
@@ -48,12 +48,12 @@ function place() {
   };
 }
 
-type Place = ReturnType<typeof place>;
+type Workspace = ReturnType<typeof createWorkspace>;
 const wrong = "it's wrong";
-const flagOf = { ca: '--cacert', cert: '--cert', key: '--key' };
+const flagByRole = { ca: '--cacert', cert: '--cert', key: '--key' };
 
-function expectMended({ cwd, shell, etcdoc, etcdctl }: Place, role: Role, said: string): void {
-  const [, command = expect.fail(said)] = /:\s+((?:\(umask|openssl|mkdir|cat) .*)\n$/.exec(said) ?? [];
+function expectFixWorks({ cwd, shell, etcdoc, etcdctl }: Workspace, role: Role, errorText: string): void {
+  const [, command = expect.fail(errorText)] = /:\s+((?:\(umask|openssl|mkdir|cat) .*)\n$/.exec(errorText) ?? [];
   const [before, original] = [readdirSync(cwd), readFileSync(join(cwd, wrong))];
   shell(command);
   expect(readFileSync(join(cwd, wrong))).toEqual(original);
@@ -65,15 +65,15 @@ function expectMended({ cwd, shell, etcdoc, etcdctl }: Place, role: Role, said: 
   expect(etcdctl(role, path)).toBe(0);
 }
 
-/** Ways to make a file whose refusal was compared on both runtimes. Once is enough, whichever role the file has. */
+/** The `make` commands whose error was already compared on both runtimes. One role per command is enough. */
 const compared = new Set<string>();
 
 /** Returns the error for the file that `make` writes. */
-function refusalOf({ shell, etcdoc }: Place, role: Role, make: string): string {
+function captureError({ shell, etcdoc }: Workspace, role: Role, make: string): string {
   shell(`{ ${make.replaceAll('FILE', role)}; } > "${wrong}"`);
   const { status, stdout, stderr } = etcdoc('check', role, wrong);
   expect({ status, stdout }).toEqual({ status: 2, stdout: '' });
-  expect(stderr).toMatch(new RegExp(`^etcdoc: ${flagOf[role]}: ${wrong} [^\n]+\n(  [^\n]+\n)?$`));
+  expect(stderr).toMatch(new RegExp(`^etcdoc: ${flagByRole[role]}: ${wrong} [^\n]+\n(  [^\n]+\n)?$`));
   if (!compared.has(make)) expect(etcdoc('check', role, wrong, forms[1]).stderr).toBe(stderr);
   compared.add(make);
   return stderr;
@@ -82,13 +82,13 @@ function refusalOf({ shell, etcdoc }: Place, role: Role, make: string): string {
 const p12 = 'openssl pkcs12 -export -in cert -inkey key -certfile ca -name etcd -passout pass:secret1';
 const pkcs7 = 'openssl crl2pkcs7 -nocrl -certfile FILE';
 const locked = '-in key -passout pass:secret1';
-const value = (name: string) => `$(base64 -w0 ${name})`;
-const secret = `printf 'kind: Secret\\ndata:\\n  ca.crt: %s\\n  tls.crt: %s\\n  tls.key: %s\\n' ${roles.map(value).join(' ')}`;
-const kubeconfig = `printf '{"kind":"Config","clusters":[{"cluster":{"certificate-authority-data":"%s"}}],"users":[{"user":{"client-certificate-data":"%s","client-key-data":"%s"}}]}' ${roles.map(value).join(' ')}`;
-const has = (program: string) => spawnSync('sh', ['-c', `command -v ${program}`]).status === 0;
+const toBase64Command = (name: string) => `$(base64 -w0 ${name})`;
+const secret = `printf 'kind: Secret\\ndata:\\n  ca.crt: %s\\n  tls.crt: %s\\n  tls.key: %s\\n' ${roles.map(toBase64Command).join(' ')}`;
+const kubeconfig = `printf '{"kind":"Config","clusters":[{"cluster":{"certificate-authority-data":"%s"}}],"users":[{"user":{"client-certificate-data":"%s","client-key-data":"%s"}}]}' ${roles.map(toBase64Command).join(' ')}`;
+const hasProgram = (program: string) => spawnSync('sh', ['-c', `command -v ${program}`]).status === 0;
 const jks = `${p12} > all.p12; keytool -importkeystore -srckeystore all.p12 -srcstorepass secret1 -destkeystore all.jks -deststoretype jks -deststorepass secret1 >&2; cat all.jks`;
 
-const mendable: readonly (readonly [cause: string, roles: readonly Role[], make: string])[] = [
+const fixableCases: readonly (readonly [cause: string, roles: readonly Role[], make: string])[] = [
   ['a DER certificate', ['ca', 'cert'], 'openssl x509 -in FILE -outform der'],
   ['a DER private key', ['key'], 'openssl pkey -in key -outform der'],
   ['a DER private key', ['key'], 'openssl pkcs8 -topk8 -nocrypt -in key -outform der'],
@@ -96,7 +96,7 @@ const mendable: readonly (readonly [cause: string, roles: readonly Role[], make:
   ['with an old cipher', roles, `${p12} -legacy`],
   ['PKCS#7', ['ca', 'cert'], pkcs7],
   ['PKCS#7', ['ca'], `${pkcs7} -outform der`],
-  ['a Java keystore', has('keytool') ? ['ca', 'key'] : [], jks],
+  ['a Java keystore', hasProgram('keytool') ? ['ca', 'key'] : [], jks],
   ['an encrypted key', ['key'], `openssl pkcs8 -topk8 ${locked}`],
   ['an encrypted key', ['key'], `openssl pkcs8 -topk8 ${locked} -outform der`],
   ['an encrypted key', ['key'], `openssl ec -aes128 ${locked}`],
@@ -111,16 +111,16 @@ const mendable: readonly (readonly [cause: string, roles: readonly Role[], make:
   ['breaks', ['cert'], `printf '{"pem":"'; awk '{ printf "%s\\\\r\\\\n", $0 }' FILE; echo '"}'`],
   ['a gzip file', ['ca', 'key'], 'gzip -c FILE'],
   ['a tar archive', ['key'], 'chmod 644 key; tar -c ca cert key'],
-  ['a zip archive', has('unzip') ? ['key'] : [], 'zip -q - ca cert key'],
+  ['a zip archive', hasProgram('unzip') ? ['key'] : [], 'zip -q - ca cert key'],
 ];
 
-test.each(mendable.flatMap(([cause, some, make]) => some.map((role) => [cause, role, make] as const)))(
+test.each(fixableCases.flatMap(([cause, some, make]) => some.map((role) => [cause, role, make] as const)))(
   '%s as %s',
   (cause, role, make) => {
-    const here = place();
-    const said = refusalOf(here, role, make);
-    expect(said).toContain(cause);
-    expectMended(here, role, said);
+    const here = createWorkspace();
+    const errorText = captureError(here, role, make);
+    expect(errorText).toContain(cause);
+    expectFixWorks(here, role, errorText);
   },
 );
 
@@ -133,9 +133,9 @@ test.each<[string, Role, string]>([
   ['is not the key of cert', 'key', 'openssl genrsa 2048'],
   ['is truncated (no END line', 'key', 'head -2 key'],
 ])('%s, as %s, cannot be converted', (cause, role, make) => {
-  const said = refusalOf(place(), role, make);
-  expect(said).toContain(cause);
-  expect(said).not.toContain('openssl');
+  const errorText = captureError(createWorkspace(), role, make);
+  expect(errorText).toContain(cause);
+  expect(errorText).not.toContain('openssl');
 });
 
 test.each(
@@ -143,20 +143,20 @@ test.each(
     (['ca', 'key'] as const).map((role) => [name, role, save] as const),
   ),
 )('%s as %s is read, and exported only where etcdctl reads it too', (_, role, save) => {
-  const here = place();
+  const here = createWorkspace();
   writeFileSync(join(here.cwd, wrong), save(readFileSync(join(here.cwd, role), 'utf8')));
   const { status, stdout, stderr } = here.etcdoc('env', role, wrong);
   expect(stderr).not.toContain('all voters are unreachable');
   if (here.etcdctl(role, wrong) === 0) return expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
   expect({ status, stdout }).toEqual({ status: 2, stdout: '' });
-  expect(stderr).toContain(`etcdoc: ${flagOf[role]}: etcdctl cannot read ${wrong}`);
-  expectMended(here, role, stderr);
+  expect(stderr).toContain(`etcdoc: ${flagByRole[role]}: etcdctl cannot read ${wrong}`);
+  expectFixWorks(here, role, stderr);
 });
 
 test.each(['cat ca key', 'openssl x509 -in ca -trustout -addtrust serverAuth'])('reads a CA written by %s', (make) => {
-  const here = place();
+  const here = createWorkspace();
   here.shell(`${make} > "${wrong}"`);
   const { status, stderr } = here.etcdoc('env', 'ca', wrong);
   expect([status, here.etcdctl('ca', wrong) === 0]).toEqual([2, false]);
-  expectMended(here, 'ca', stderr);
+  expectFixWorks(here, 'ca', stderr);
 });

@@ -30,7 +30,7 @@ describe.each(
     resume(follower);
     await watched.expectView((view) => {
       expect(isClusterHealthy(view, options.members)).toBe(true);
-      // A process that was frozen did not restart.
+      // A frozen process must not count as restarted.
       expect(getMemberRow(view, follower.name).health).toBe('ok');
       expect(hasResolved(view, 'member-down', follower.id)).toBe(true);
     });

@@ -13,7 +13,7 @@ const load = { putsPerSecond: 2, valueBytes: 4096, seconds: 300 };
 const findStalledCause = ({ causes }: ClusterView, { id }: LabMember) =>
   causes.find(({ cause, subject }) => cause === 'entries-not-stored' && subject === id);
 
-// These faults need the leader to stay where it is, so a stall must not cause an election.
+// These faults need a stable leader, so a stall must not cause an election.
 const electionMs = 3000;
 const clusters = selectClusters([
   { members: 3, version: '3.5', tls: 'none', electionMs },
@@ -30,7 +30,7 @@ test.each(clusters)(
     lab.keep({ stop: await slowDownDisk(hung, 600_000) });
     await watched.expectView((view) => {
       expect(findStalledCause(view, hung)?.why.join()).toContain('fdatasync');
-      // It hangs for its clients, too, when its database has something to store.
+      // The member also hangs for clients if its database has a pending write.
       expect(getHealthLabels(view)[hung.name]).toMatch(/^(STALLED|HUNG)$/);
       expect(view.quorum).toMatchObject({ state: 'ok', healthy: 2, canLose: 0 });
       expect(listFindingKeys(view)).toContain(`no-new-entry ${hung.name}`);

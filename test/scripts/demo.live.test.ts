@@ -10,26 +10,26 @@ import { openTerminal } from '../terminal/terminal.ts';
 
 const root = join(import.meta.dirname, '../..');
 const demo = [join(root, 'scripts/demo.ts')];
-const inheritedBy = (mark: string) => ({ ...process.env, DEMO_UNDER_TEST: mark });
+const makeMarkedEnv = (mark: string) => ({ ...process.env, DEMO_UNDER_TEST: mark });
 
 test('without a terminal the demo prints three samples of a real cluster, exits 0 and leaves nothing', async () => {
   const mark = `batch-${process.pid}`;
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-demo-test-'));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
-  // Whether the disk of the machine that runs the tests is fast is not what is asked.
-  const { code, stdout, stderr } = await run([...demo, '--config', writeLenientConfig(directory)], inheritedBy(mark));
+  // The lenient config keeps the test machine's disk speed out of the result.
+  const { code, stdout, stderr } = await run([...demo, '--config', writeLenientConfig(directory)], makeMarkedEnv(mark));
   expect({ code, stderr }).toMatchObject({ code: 0 });
   expect(stdout.match(/quorum 3\/3 ok/g)).toHaveLength(3);
   for (const name of ['cp-1', 'cp-2', 'cp-3'])
     expect(stdout.match(new RegExp(`^${name} .* ok `, 'gm'))).toHaveLength(3);
   expect(stderr).toMatch(/Starting three members of etcd 3\.\d+\.\d+ with mutual TLS on loopback/);
-  expect(processesWith(mark)).toEqual([]);
+  expect(listMarkedProcesses(mark)).toEqual([]);
 });
 
 test('without an etcd binary, the demo prints a one-line notice and replays the recording', async () => {
   const empty = mkdtempSync(join(tmpdir(), 'etcdoc-demo-test-'));
   try {
-    const env = { ...inheritedBy('none'), PATH: empty, ETCDOC_LAB_CACHE: empty, ETCD_BIN: '' };
+    const env = { ...makeMarkedEnv('none'), PATH: empty, ETCDOC_LAB_CACHE: empty, ETCD_BIN: '' };
     const { code, stdout, stderr } = await run(demo, { ...env, ETCD_BIN_3_4: '', ETCD_BIN_3_5: '' });
     expect({ code, stderr }).toMatchObject({ code: 0 });
     expect(stderr.split('\n').filter((line) => line.startsWith('etcd was not found '))).toHaveLength(1);
@@ -43,18 +43,18 @@ test('without an etcd binary, the demo prints a one-line notice and replays the 
 test('on a terminal the demo opens the UI; q and SIGTERM stop everything it started', async () => {
   for (const end of ['q', 'SIGTERM'] as const) {
     const mark = `${end}-${process.pid}`;
-    const terminal = openTerminal(process.execPath, [...demo, '--window', '30s'], { env: inheritedBy(mark) });
+    const terminal = openTerminal(process.execPath, [...demo, '--window', '30s'], { env: makeMarkedEnv(mark) });
     try {
       await terminal.until((screen) => countRespondingMembers(screen) === 3, 'three members');
       expect(terminal.alternateScreen).toBe(true);
-      expect(processesWith(mark).length).toBeGreaterThan(4);
-      const directories = directoriesOf(mark);
+      expect(listMarkedProcesses(mark).length).toBeGreaterThan(4);
+      const directories = listLabDirectories(mark);
       expect(directories.size).toBe(1);
       if (end === 'q') terminal.send('q');
       else terminal.kill('SIGTERM');
       await terminal.exited;
       await terminal.until(() => !terminal.alternateScreen && !terminal.cursorHidden, 'the main screen');
-      await eventually(() => processesWith(mark).length === 0, { label: 'nothing left' });
+      await eventually(() => listMarkedProcesses(mark).length === 0, { label: 'nothing left' });
       expect(readdirSync(tmpdir()).filter((name) => directories.has(name))).toEqual([]);
     } finally {
       await terminal.close();
@@ -63,13 +63,13 @@ test('on a terminal the demo opens the UI; q and SIGTERM stop everything it star
 });
 
 /** Lab directories named in the command lines of processes that carry the mark. */
-function directoriesOf(mark: string): Set<string> {
-  const lines = processesWith(mark).map((pid) => readFileSync(`/proc/${pid}/cmdline`, 'utf8'));
+function listLabDirectories(mark: string): Set<string> {
+  const lines = listMarkedProcesses(mark).map((pid) => readFileSync(`/proc/${pid}/cmdline`, 'utf8'));
   return new Set(lines.flatMap((line) => /etcdoc-lab-\w+/.exec(line) ?? []));
 }
 
 /** Processes that inherited the mark in their environment. */
-function processesWith(mark: string): string[] {
+function listMarkedProcesses(mark: string): string[] {
   return readdirSync('/proc').filter((pid) => {
     if (!/^\d+$/.test(pid)) return false;
     try {

@@ -11,12 +11,12 @@ const run = promisify(execFile);
 const checkout = fileURLToPath(new URL('../..', import.meta.url));
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-sources-'));
 const sources = join(directory, 'etcdoc');
-// The variables of the npm that runs the tests would make the others work for it.
+// The variables of the calling npm would point these commands at this checkout.
 const inherited = Object.entries(process.env).filter(([name]) => !/^npm_(?!config_)/.test(name));
 const env = { ...Object.fromEntries(inherited), npm_config_prefer_offline: 'true' };
 const withNode = { ...env, PATH: `${dirname(process.execPath)}:${process.env.PATH}` };
 
-/** A repository with the files as they are now, committed or not. An install does not use the tests. */
+/** Creates a repository from the working tree, including uncommitted files. An install does not need the tests. */
 beforeAll(async () => {
   const { stdout } = await run('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard', ':!test'], {
     cwd: checkout,
@@ -39,7 +39,7 @@ test('npm ci --omit=dev installs no build tools and changes no file', async () =
   expect((await run('git', ['status', '--short'], { cwd: sources })).stdout).toBe('');
 });
 
-// It fetches all packages for development, if only from npm's cache.
+// This install fetches all dev dependencies, at best from npm's cache.
 test('npm installs the program globally from its repository', async () => {
   const prefix = join(directory, 'global');
   const version = await readBuildVersion();

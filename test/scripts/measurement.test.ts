@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { type Measurement, pickQuantile, renderMeasurements, toRatio } from '../../scripts/bench/measurement.ts';
 
-const figure = (values: number[], more: Partial<Measurement> = {}): Measurement => ({
+const makeMeasurement = (values: number[], more: Partial<Measurement> = {}): Measurement => ({
   label: 'x',
   unit: 'ms',
   values,
@@ -16,7 +16,7 @@ test('quantiles are measured values, not interpolated', () => {
 });
 
 test('the table has one row per measurement', () => {
-  const lines = renderMeasurements([figure([1.234, 5, 1000], { note: 'why' })]).split('\n');
+  const lines = renderMeasurements([makeMeasurement([1.234, 5, 1000], { note: 'why' })]).split('\n');
   expect(lines[2]?.split('|').map((cell) => cell.trim())).toEqual(['', 'x (why)', 'ms', '5', '1000', '3', '']);
 });
 

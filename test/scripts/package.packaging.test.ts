@@ -13,7 +13,7 @@ import { copyCheckout } from '../packaging/copied-checkout.ts';
 const run = promisify(execFile);
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-package-'));
 const installed = join(directory, 'node_modules');
-// The variables of the npm that runs the tests would make the others work for it.
+// The variables of the calling npm would point these commands at this checkout.
 const inherited = Object.entries(process.env).filter(([name]) => !/^npm_(?!config_)/.test(name));
 const env = { ...Object.fromEntries(inherited), PATH: `${dirname(process.execPath)}:${process.env.PATH}` };
 

@@ -5,7 +5,7 @@ import { captureScreen, renderScreenSvg } from '../../scripts/picture/screen-svg
 import { openTerminal } from '../terminal/terminal.ts';
 import { makeCells } from './cells.ts';
 
-const drawn = (text: string, style = {}) => renderRowSvg(makeCells(text, style), terminalThemes.dark);
+const renderText = (text: string, style = {}) => renderRowSvg(makeCells(text, style), terminalThemes.dark);
 
 test('a terminal picture preserves text and colors and is deterministic', async () => {
   const written =
@@ -34,7 +34,7 @@ test.each([
   ['a column of dots on the left, and one below on the right', '⡇⢀', 'M0 2.5h5M0 7.5h5M0 12.5h5M0 17.5h5m10 0h5'],
   ['dots side by side are one stroke across cells', '⠒⠒ ⠒', 'M0 7.5h20m10 0h10'],
 ])('braille: %s', (_, text, path) => {
-  expect(drawn(text)).toBe(`<path class="braille" stroke="#d5dae2" d="${path}"/>`);
+  expect(renderText(text)).toBe(`<path class="braille" stroke="#d5dae2" d="${path}"/>`);
 });
 
 test.each([
@@ -45,19 +45,21 @@ test.each([
   ['a bend from below to the right', '╭', 'M4.4 20v-5a5.6 5.6 0 0 1 5.6 -5.6v1.2a4.4 4.4 0 0 0 -4.4 4.4v5z'],
   ['signs', '●▲■', 'M20.5 5.5h9v9h-9zM.5 10a4.5 4.5 0 1 0 9 0a4.5 4.5 0 1 0-9 0zM15 5l5 9.5h-10z'],
 ])('shapes: %s', (_, text, path) => {
-  expect(drawn(text)).toBe(`<path fill="#d5dae2" d="${path}"/>`);
+  expect(renderText(text)).toBe(`<path fill="#d5dae2" d="${path}"/>`);
 });
 
 test('same-color shapes share a path, and dim or shaded ones blend toward the background', () => {
-  expect(drawn('█', { foreground: 78, defaultColor: false })).toContain('fill="#5fd787"');
-  expect(drawn('█', { foreground: 239, defaultColor: false })).toContain('fill="#4e4e4e"');
-  expect(drawn('█', { foreground: 0xff0000, defaultColor: false, dim: true, rgb: true })).toContain('fill="#a10a0c"');
-  expect(drawn('▒', { foreground: 0xff0000, defaultColor: false, rgb: true })).toContain('fill="#8a0c10"');
+  expect(renderText('█', { foreground: 78, defaultColor: false })).toContain('fill="#5fd787"');
+  expect(renderText('█', { foreground: 239, defaultColor: false })).toContain('fill="#4e4e4e"');
+  expect(renderText('█', { foreground: 0xff0000, defaultColor: false, dim: true, rgb: true })).toContain(
+    'fill="#a10a0c"',
+  );
+  expect(renderText('▒', { foreground: 0xff0000, defaultColor: false, rgb: true })).toContain('fill="#8a0c10"');
 });
 
 test('separated words start at their own cells, and blank rows emit nothing', () => {
-  expect(drawn('db  2.1 GB')).toBe(
+  expect(renderText('db  2.1 GB')).toBe(
     '<text x="0" y="15" textLength="20">db</text><text x="40" y="15" textLength="60">2.1 GB</text>',
   );
-  expect(drawn('   ')).toBe('');
+  expect(renderText('   ')).toBe('');
 });

@@ -7,7 +7,7 @@ import { scenarios } from '../../scripts/recordings/scenarios.ts';
 
 const root = join(import.meta.dirname, '../..');
 const files = globSync('test/fixtures/recordings/*.gz', { cwd: root }).sort();
-const textOf = (file: string) => gunzipSync(readFileSync(join(root, file))).toString();
+const readRecordingText = (file: string) => gunzipSync(readFileSync(join(root, file))).toString();
 
 test('there is a recording of every scenario, and each is small', () => {
   const names = files.map((file) => /([^/]+)\.ndjson\.gz$/.exec(file)?.[1]);
@@ -16,11 +16,11 @@ test('there is a recording of every scenario, and each is small', () => {
 });
 
 test.each(files)('%s leaks no host details, keys, values or secrets', (file) => {
-  const text = textOf(file);
+  const text = readRecordingText(file);
   expect(listPrivateStrings().filter((word) => text.includes(word))).toEqual([]);
   const hosts = [...text.matchAll(/https?:\/\/([^:/"]+)/g)].map(([, host]) => host);
   expect(new Set(hosts)).toEqual(new Set(['127.0.0.1']));
-  // A path from the root, alone or within an error's words; /metrics and gRPC methods belong to URLs and labels.
+  // Matches absolute paths, also inside error messages. /metrics and gRPC methods belong to URLs and labels.
   const paths = [...text.matchAll(/["\s(](\/[a-z][\w.-]*\/[\w./-]+)/g)].map(([, path]) => path);
   expect(paths).toEqual([]);
 });

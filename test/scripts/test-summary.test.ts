@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { type FileResult, mergeRetry, selectRetries, summarize } from '../../scripts/test/summary.ts';
 
-const result = (changes: Partial<FileResult> = {}): FileResult => ({
+const makeResult = (changes: Partial<FileResult> = {}): FileResult => ({
   ...{ project: 'live', file: 'test/a.test.ts', seconds: 1, cpuSeconds: 1, passed: 2, failed: [], skipped: [] },
   canRetry: true,
   ...changes,
@@ -9,17 +9,17 @@ const result = (changes: Partial<FileResult> = {}): FileResult => ({
 const listedSkip = { project: 'bun', file: 'test/host-names.test.ts', skipped: ['without netlink, as in a sandbox'] };
 
 test.each([
-  ['all tests pass', true, [result(), result()], true, '4 passed, 0 failed, 0 skipped'],
-  ['a test fails', false, [result({ failed: ['one'] })], false, '2 passed, 1 failed, 0 skipped'],
-  ['a test passed its retry', true, [result({ flaky: ['one'] })], true, '2 passed, 0 failed, 0 skipped, 1 flaky'],
+  ['all tests pass', true, [makeResult(), makeResult()], true, '4 passed, 0 failed, 0 skipped'],
+  ['a test fails', false, [makeResult({ failed: ['one'] })], false, '2 passed, 1 failed, 0 skipped'],
+  ['a test passed its retry', true, [makeResult({ flaky: ['one'] })], true, '2 passed, 0 failed, 0 skipped, 1 flaky'],
   ['no test ran', false, [], false, '0 passed, 0 failed, 0 skipped'],
-  ['a test is skipped outside CI', false, [result({ skipped: ['one'] })], true, '2 passed, 0 failed, 1 skipped'],
-  ['CI has an unlisted skip', true, [result({ skipped: ['one'] })], false, '2 passed, 1 failed, 0 skipped'],
-  ['CI has a listed skip', true, [result(listedSkip)], true, '2 passed, 0 failed, 1 skipped'],
+  ['a test is skipped outside CI', false, [makeResult({ skipped: ['one'] })], true, '2 passed, 0 failed, 1 skipped'],
+  ['CI has an unlisted skip', true, [makeResult({ skipped: ['one'] })], false, '2 passed, 1 failed, 0 skipped'],
+  ['CI has a listed skip', true, [makeResult(listedSkip)], true, '2 passed, 0 failed, 1 skipped'],
   [
     'CI skips it in another project',
     true,
-    [result({ ...listedSkip, project: 'live' })],
+    [makeResult({ ...listedSkip, project: 'live' })],
     false,
     '2 passed, 1 failed, 0 skipped',
   ],
@@ -36,26 +36,28 @@ test.each<[string, Partial<FileResult>[], number]>([
   ['a live file beside a safety test', [{}, { canRetry: false }], 0],
   ['five files', [{}, {}, {}, {}, {}], 0],
 ])('retries after a failure of %s', (_, failed, count) => {
-  expect(selectRetries([result(), ...failed.map((one) => result({ failed: ['one'], ...one }))])).toHaveLength(count);
+  expect(selectRetries([makeResult(), ...failed.map((one) => makeResult({ failed: ['one'], ...one }))])).toHaveLength(
+    count,
+  );
 });
 
 test('a retry that passes also clears the skips that a failed hook caused', () => {
-  const first = result({ failed: ['(outside a test): timeout'], skipped: ['one'] });
-  const { lines, isGreen } = summarize([mergeRetry(first, [result()])], { isCi: true });
+  const first = makeResult({ failed: ['(outside a test): timeout'], skipped: ['one'] });
+  const { lines, isGreen } = summarize([mergeRetry(first, [makeResult()])], { isCi: true });
   expect(isGreen).toBe(true);
   expect(lines.at(-1)).toMatch(/0 failed, 0 skipped, 1 flaky$/);
 });
 
 test.each<[string, FileResult[]]>([
-  ['fails again', [result({ failed: ['one'] })]],
-  ['crashes', [result(), result({ file: 'vitest', failed: ['exit code 1'] })]],
+  ['fails again', [makeResult({ failed: ['one'] })]],
+  ['crashes', [makeResult(), makeResult({ file: 'vitest', failed: ['exit code 1'] })]],
   ['does not run the file', []],
 ])('a retry that %s keeps the failure', (_, retry) => {
-  const first = result({ failed: ['one'] });
+  const first = makeResult({ failed: ['one'] });
   expect(mergeRetry(first, retry)).toBe(first);
 });
 
 test('the summary says what was left out, and still ends with the totals', () => {
-  const { lines } = summarize([result()], { isCi: false, leftOut: ['the packaging tests'] });
+  const { lines } = summarize([makeResult()], { isCi: false, leftOut: ['the packaging tests'] });
   expect(lines.slice(-2)).toEqual(['Left out: the packaging tests', '2 passed, 0 failed, 0 skipped']);
 });

@@ -6,14 +6,14 @@ import { buildFastReplayArgs, openReplay, openTop, resolveRecording } from './to
 
 const esc = String.fromCharCode(27);
 /** Parameters of every SGR sequence in the output. */
-const styles = (output: string): number[] =>
+const listSgrParameters = (output: string): number[] =>
   [...output.matchAll(new RegExp(`${esc}\\[([\\d;:]*)m`, 'g'))].flatMap(([, text = '']) =>
     text.split(/[;:]/).map(Number),
   );
-/** The palettes that colours are taken from: the one that the user chose for the terminal, or the 256 by number. */
-const palettes = (output: string): Set<number> =>
+/** Returns the palettes that the output uses: the terminal's 16 colors, or the 256 indexed colors. */
+const listPalettes = (output: string): Set<number> =>
   new Set(
-    styles(output.replaceAll(/\b[34]8;5;\d+/g, '256'))
+    listSgrParameters(output.replaceAll(/\b[34]8;5;\d+/g, '256'))
       .filter((code) => code === 256 || (code !== 39 && code !== 49 && code >= 30 && code <= 107))
       .map((code) => (code === 256 ? 256 : 16)),
   );
@@ -25,7 +25,7 @@ test('a 256-color UTF-8 terminal gets bar and line charts, and colors only repea
   const terminal = await openReplay(resolveRecording('slow-disk'), [], { ...wide, rows: 50 });
   expect(terminal.screen()).toMatch(/[▁▂▃▄▅▆▇█]/);
   expect(terminal.screen()).toContain('───');
-  expect(palettes(terminal.takeOutput())).toEqual(new Set([256]));
+  expect(listPalettes(terminal.takeOutput())).toEqual(new Set([256]));
 });
 
 test.each([
@@ -40,8 +40,8 @@ test.each([
     `the words of the coloured screen:\n${colored.screen()}\n`,
   );
   const output = terminal.takeOutput();
-  expect(palettes(output)).toEqual(new Set());
-  expect(styles(output)).toContain(1);
+  expect(listPalettes(output)).toEqual(new Set());
+  expect(listSgrParameters(output)).toContain(1);
 });
 
 test.each([
@@ -53,9 +53,9 @@ test.each([
 ] as const)('%s: coloured', async (_, env, args, palette) => {
   const terminal = await openReplay(resolveRecording('slow-disk'), args, { env });
   const output = terminal.takeOutput();
-  expect(palettes(output)).toEqual(new Set([palette]));
-  // What is slow is yellow.
-  expect(styles(output)).toContain(palette === 16 ? 33 : 215);
+  expect(listPalettes(output)).toEqual(new Set([palette]));
+  // Slow values are yellow.
+  expect(listSgrParameters(output)).toContain(palette === 16 ? 33 : 215);
 });
 
 test.each([
@@ -113,7 +113,7 @@ test('--no-alt-screen leaves the last screen on the terminal', async () => {
   expect(terminal.takeOutput()).not.toContain(`${esc}[?1049l`);
 });
 
-/** Every page that lies over the screen, and every pane alone. */
+/** Opens every overlay and zooms every pane. */
 async function visitEverything(terminal: Terminal): Promise<void> {
   const pages: readonly (readonly [keys: string, title: string])[] = [
     ['?', 'Help'],
@@ -130,7 +130,7 @@ async function visitEverything(terminal: Terminal): Promise<void> {
     await terminal.until(isFrameShown, `the screen after ${title}`);
   }
   for (const digit of '123456789') {
-    // Where there is no room for a pane its digit alone shows it alone.
+    // If a pane does not fit, its digit zooms it directly.
     const hasRoom = !'5689'.includes(digit);
     await pressAll(terminal, [
       hasRoom ? [digit, /Esc back/, 'e'] : [digit, /zoomed; Esc goes back/],

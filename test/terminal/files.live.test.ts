@@ -12,14 +12,14 @@ import { buildFastReplayArgs, openReplay, openTop, resolveRecording } from './to
 
 const wide = { columns: 120, rows: 40 };
 
-function temporaryDirectory(): string {
+function createTestDirectory(): string {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-keys-'));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
   return directory;
 }
 
 test('o saves the sample and screen with owner-only permissions, and shows the path', async () => {
-  const cwd = temporaryDirectory();
+  const cwd = createTestDirectory();
   const terminal = await openReplay(resolveRecording('slow-disk'), [], { ...wide, cwd });
   const shown = terminal.lines();
   await pressAll(terminal, [['o', /wrote .*\.txt and .*\.(nd)?json/]]);
@@ -39,7 +39,7 @@ test('o saves the sample and screen with owner-only permissions, and shows the p
 });
 
 test('O writes a report of the retained history and shows its path', async () => {
-  const cwd = temporaryDirectory();
+  const cwd = createTestDirectory();
   const terminal = await openReplay(resolveRecording('slow-disk'), [], { ...wide, cwd });
   await pressAll(terminal, [['O', /wrote .*\.html/]]);
   const [page = ''] = readdirSync(cwd);
@@ -56,7 +56,7 @@ test.each([
 ] as const)(
   'y puts the text of the screen on the clipboard of %s, and says where it was saved',
   async (_, env, wrapped) => {
-    const cwd = temporaryDirectory();
+    const cwd = createTestDirectory();
     const terminal = await openReplay(resolveRecording('slow-disk'), [], { ...wide, cwd, env });
     const before = terminal.screen();
     terminal.takeOutput();
@@ -73,7 +73,7 @@ test.each([
 );
 
 test('if no file can be written, y still copies and o reports the error', async () => {
-  const cwd = temporaryDirectory();
+  const cwd = createTestDirectory();
   copyFileSync(resolveRecording('slow-disk'), join(cwd, 'r.gz'));
   const words = [...(await copyProgram(join(cwd, 'etcdoc'))), 'top', ...buildFastReplayArgs('r.gz')];
   chmodSync(cwd, 0o555);
@@ -94,7 +94,7 @@ test('if no file can be written, y still copies and o reports the error', async 
 });
 
 test('live session keys work while the endpoint refuses connections', async () => {
-  const cwd = temporaryDirectory();
+  const cwd = createTestDirectory();
   const terminal = await openTop(['--endpoints', await pickRefusedUrl()], { ...wide, cwd });
   await terminal.until((screen) => /REFUSED|refused/.test(screen), 'that it is refused');
   await pressAll(terminal, [

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { isReplayEndShown, isSampleShown } from './screen-queries.ts';
 import { openTop, resolveRecording } from './top.ts';
 
-const erasing = ['\u001b[J', '\u001b[0J', '\u001b[2J', '\u001b[3J'];
-const frames = (output: string) => output.split('\u001b[?2026l').length - 1;
+const eraseSequences = ['\u001b[J', '\u001b[0J', '\u001b[2J', '\u001b[3J'];
+const countFrames = (output: string) => output.split('\u001b[?2026l').length - 1;
 
 test.each([
   [80, 24],
@@ -13,10 +13,10 @@ test.each([
   const terminal = await openTop(['--replay', recording, '--speed', '10'], { columns, rows });
   await terminal.until(isSampleShown, 'the first sample');
   const first = terminal.takeOutput();
-  expect(frames(first)).toBeGreaterThan(0);
+  expect(countFrames(first)).toBeGreaterThan(0);
   await terminal.until(isReplayEndShown, 'the end of the recording');
   const output = terminal.takeOutput();
-  expect(frames(output)).toBeGreaterThanOrEqual(10);
-  expect(erasing.filter((sequence) => output.includes(sequence))).toEqual([]);
+  expect(countFrames(output)).toBeGreaterThanOrEqual(10);
+  expect(eraseSequences.filter((sequence) => output.includes(sequence))).toEqual([]);
   expect(terminal.scrolls).toBe(0);
 });

@@ -12,14 +12,14 @@ import type { Terminal } from './terminal.ts';
 import { openReplay, openTop } from './top.ts';
 
 const esc = '\x1b';
-/** All that the program itself has to say to a terminal: styles, cursor, cells and rows that go or come, its modes, and the clipboard. */
-const own = new RegExp(
+/** Every sequence that the program itself emits: styles, cursor moves, cell and row edits, modes and clipboard. */
+const ownSequences = new RegExp(
   `${esc}\\[(?:m\\r(?!\\n)|[\\d;]*m|\\d*[ABCDEGKHJP@]|\\d+;\\d+H|\\?(?:7|25|1049|2026|2004)[hl])|${esc}\\]11;\\?${esc}\\\\${esc}\\[c`,
   'g',
 );
 const controls = /[\p{Cc}\p{Cf}\p{Co}\p{Zl}\p{Zp}]/gu;
 
-/** What is looked at one after another: from `e` on each pane is alone on the screen. */
+/** The views to visit, in order. From `e` on, each pane is zoomed. */
 const views: readonly (readonly [key: string, what: string])[] = [
   ['e', 'the member table'],
   ['enter', 'the detail of a member'],
@@ -48,15 +48,15 @@ test.each([
   async (columns, rows) => {
     const terminal = await openReplay(writeHostileRecording(), [], { columns, rows });
     let output = await repaint(terminal);
-    await fitsExactly(terminal, 'the panes', columns);
+    await expectExactFit(terminal, 'the panes', columns);
     for (const [key, what] of views) {
-      // Nothing but keys changes the screen at the end of a recording.
+      // At the end of a recording, only key presses change the screen.
       const before = terminal.screen();
       await pressAll(terminal, [[key, (screen) => screen !== before]]);
       output += await repaint(terminal);
-      await fitsExactly(terminal, what, columns);
+      await expectExactFit(terminal, what, columns);
     }
-    expect(output.replaceAll(own, '').replaceAll('\r\n', '').match(controls) ?? []).toEqual([]);
+    expect(output.replaceAll(ownSequences, '').replaceAll('\r\n', '').match(controls) ?? []).toEqual([]);
     expect(terminal.title).toBe('');
     expect(terminal.alternateScreen).toBe(true);
     expect(terminal.cursorHidden).toBe(true);
@@ -66,11 +66,11 @@ test.each([
   },
 );
 
-/** No cell but those of the state in line 1 has a background, and no row is longer than the terminal is wide. */
-async function fitsExactly(terminal: Terminal, what: string, columns: number): Promise<void> {
+/** Expects a background only on the state badge in line 1, and no row wider than the terminal. */
+async function expectExactFit(terminal: Terminal, what: string, columns: number): Promise<void> {
   const state = readVerdict(terminal.screen());
   for (const [row, line] of terminal.lines().entries()) {
-    expect(await widthOf(line), `${what}, row ${row}: ${line}`).toBeLessThanOrEqual(columns);
+    expect(await measureWidth(line), `${what}, row ${row}: ${line}`).toBeLessThanOrEqual(columns);
     const first = row === 0 && state !== undefined ? ` ${state} `.length : 0;
     const cells = Array.from({ length: columns - first }, (_, index) => terminal.cell(row, first + index));
     expect(
@@ -81,7 +81,7 @@ async function fitsExactly(terminal: Terminal, what: string, columns: number): P
 }
 
 /** The width of a text as the emulator counts it. */
-async function widthOf(text: string): Promise<number> {
+async function measureWidth(text: string): Promise<number> {
   const emulator = new xterm.Terminal({ cols: 1000, rows: 1, allowProposedApi: true });
   await new Promise<void>((resolve) => emulator.write(text, resolve));
   const width = emulator.buffer.active.cursorX;
@@ -89,31 +89,32 @@ async function widthOf(text: string): Promise<number> {
   return width;
 }
 
-/** Servers whose own words are hostile: the message of a gRPC status, and the names in a certificate. */
-const speakers: Readonly<Record<string, () => Promise<{ readonly url: string; readonly close: () => Promise<void> }>>> =
-  {
-    'a gRPC message': () => {
-      const refusal = { status: 14, text: encodeURIComponent(`told: ${hostileTexts.join(' ')}`) };
-      return startFakeGrpc({ 'Cluster/MemberList': refusal, 'Maintenance/Status': refusal });
-    },
-    'a TLS certificate': async () => {
-      const authority = await createAuthority('told: \x1b[2Jgone \u009b2J \u2066isolated');
-      const { cert, key } = await issueServerCert(authority, {
-        commonName: 'told: \x1b[31mred \u202eright to left \u200b',
-      });
-      return listen(createServer({ cert, key }), 'https');
-    },
-  };
+/** Servers that send hostile text: in a gRPC status message, or in the names of a certificate. */
+const hostileServers: Readonly<
+  Record<string, () => Promise<{ readonly url: string; readonly close: () => Promise<void> }>>
+> = {
+  'a gRPC message': () => {
+    const refusal = { status: 14, text: encodeURIComponent(`told: ${hostileTexts.join(' ')}`) };
+    return startFakeGrpc({ 'Cluster/MemberList': refusal, 'Maintenance/Status': refusal });
+  },
+  'a TLS certificate': async () => {
+    const authority = await createAuthority('told: \x1b[2Jgone \u009b2J \u2066isolated');
+    const { cert, key } = await issueServerCert(authority, {
+      commonName: 'told: \x1b[31mred \u202eright to left \u200b',
+    });
+    return listen(createServer({ cert, key }), 'https');
+  },
+};
 
-test.each(Object.entries(speakers))('hostile %s is displayed, never interpreted', async (_, start) => {
+test.each(Object.entries(hostileServers))('hostile %s is displayed, never interpreted', async (_, start) => {
   const server = await start();
   onTestFinished(() => server.close());
   const terminal = await openTop(['--endpoints', server.url], { columns: 120, rows: 40 });
   await terminal.until((screen) => screen.includes('told:'), 'its words');
-  expect(terminal.takeOutput().replaceAll(own, '').replaceAll('\r\n', '').match(controls) ?? []).toEqual([]);
+  expect(terminal.takeOutput().replaceAll(ownSequences, '').replaceAll('\r\n', '').match(controls) ?? []).toEqual([]);
   expect(terminal.title).toBe('');
   expect(terminal.alternateScreen).toBe(true);
-  await fitsExactly(terminal, 'the start page', 120);
+  await expectExactFit(terminal, 'the start page', 120);
   terminal.send('q');
   expect(await terminal.exited).toMatchObject({ code: 0 });
   const plain = await runProgram(['check', '--window', '0.5', '--endpoints', server.url]);
@@ -135,7 +136,7 @@ test('a hostile name does not shift the columns to its right', async () => {
       expect(shown(row, end), `${title}: ${lines[row]}`).toBe('');
     }
   }
-  // What happened stands beside the charts, with a gap between them.
+  // The Events pane is next to the charts, with a gap between them.
   const events = lines.findIndex((line) => line.endsWith('   Events'));
   const first = lines[events]?.indexOf('Events') ?? 0;
   for (let row = events + 1; row < 38; row += 1) expect(shown(row, first - 1), lines[row]).toBe('');

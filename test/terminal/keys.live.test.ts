@@ -67,7 +67,7 @@ test('handles every key of a burst sent in one write', async () => {
   expect(await terminal.exited).toMatchObject({ code: 0 });
 });
 
-const meaningless = [
+const unboundKeys = [
   '\x1b[24~',
   '\x1bx',
   '\x1b[<0;10;10M',
@@ -83,8 +83,8 @@ const meaningless = [
 test('ignores unbound keys, and Esc never quits', async () => {
   const terminal = await openReplay(keyRecording, [], wide);
   const before = terminal.screen();
-  for (const [index, keys] of meaningless.entries()) {
-    // An answer to another key shows that the last ones were read; Esc takes it away.
+  for (const [index, keys] of unboundKeys.entries()) {
+    // The notice for another key proves that the previous keys were read. Esc dismisses it.
     await pressAll(terminal, [index % 2 === 0 ? ['t', /t: this is the newest/] : ['L', /L: already live/]]);
     terminal.send(keys);
     if (keys.endsWith('\x1b')) await terminal.until(isFrameShown, 'the keys in the last line');

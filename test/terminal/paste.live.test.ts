@@ -5,12 +5,12 @@ import { expect, onTestFinished, test } from 'vitest';
 import { sleep } from '../lab/wait.ts';
 import { openReplay, resolveRecording } from './top.ts';
 
-/** Every letter of it is a key: o and y write files, q ends the program. */
+/** Every letter is a key binding: o and y write files, and q quits. */
 const text = 'o y o y q\r\n';
 
 test.each([
   ['marked as one by the terminal', 9000, '\x1b[200~', '\x1b[201~'],
-  // As much as a terminal holds: it comes without a pause.
+  // This much fits the terminal's buffer, so it arrives without a pause.
   ['not marked', 300, '', ''],
 ])('a paste that is %s triggers no key, and a prompt takes it as text', async (_, lines, begin, end) => {
   const cwd = mkdtempSync(join(tmpdir(), 'etcdoc-paste-'));
@@ -18,7 +18,7 @@ test.each([
   const terminal = await openReplay(resolveRecording('slow-disk'), [], { columns: 120, rows: 40, cwd });
   terminal.send(`${begin}${text.repeat(lines)}${end}`);
   await terminal.until((screen) => screen.includes('pasted text is ignored'), 'that it is ignored');
-  // A key that means nothing takes the notice away, unless it counts as the end of the paste.
+  // An unbound key dismisses the notice, unless it counts as the end of the paste.
   const isIgnored = () => terminal.screen().includes('pasted text is ignored');
   while (isIgnored()) {
     terminal.send('é');

@@ -6,7 +6,7 @@ import { buildFastReplayArgs, openReplay, openTop, resolveRecording } from './to
 
 type Size = readonly [columns: number, rows: number];
 
-const named: readonly Size[] = [
+const namedSizes: readonly Size[] = [
   [60, 20],
   [200, 50],
   [20, 5],
@@ -14,12 +14,12 @@ const named: readonly Size[] = [
   [80, 24],
 ];
 
-/** A program that has known no other size. */
-const programAt = ([columns, rows]: Size) =>
+/** Starts a reference program that is never resized. */
+const openAtSize = ([columns, rows]: Size) =>
   openTop(buildFastReplayArgs(resolveRecording('slow-disk')), { columns, rows });
 
-/** Waits until both show the same; where there is no room for the time, nothing tells when a replay has ended. */
-const showsWhat = (terminal: Terminal, other: Terminal) =>
+/** Waits until both screens match. A screen too small for the clock does not show when the replay has finished. */
+const waitForSameScreen = (terminal: Terminal, other: Terminal) =>
   vi.waitFor(
     () => {
       expect(other.screen()).toMatch(/\S/);
@@ -30,10 +30,10 @@ const showsWhat = (terminal: Terminal, other: Terminal) =>
 
 test('resizing to 60x20, 200x50, 20x5, 3x2 and 80x24 matches a fresh start at each size', async () => {
   const terminal = await openReplay(resolveRecording('slow-disk'), [], { columns: 120, rows: 40 });
-  for (const size of named) {
-    const other = await programAt(size);
+  for (const size of namedSizes) {
+    const other = await openAtSize(size);
     await terminal.resize(...size);
-    await showsWhat(terminal, other);
+    await waitForSameScreen(terminal, other);
   }
   expect(terminal.alternateScreen).toBe(true);
   terminal.send('q');
@@ -42,10 +42,10 @@ test('resizing to 60x20, 200x50, 20x5, 3x2 and 80x24 matches a fresh start at ea
 
 test('sixty sizes in a row leave no stale cell, no line too long, and the header at the top', async () => {
   const terminal = await openReplay(resolveRecording('slow-disk'), [], { columns: 120, rows: 40 });
-  const random = numbersFrom(20_260_101);
+  const random = createRandom(20_260_101);
   for (let count = 0; count < 60; count += 1) {
     await terminal.resize(3 + random(218), 2 + random(60));
-    // Now and then the program is given time to draw, else several sizes meet one frame.
+    // Occasional pauses let the program draw. Without them, several resizes fall into one frame.
     if (count % 4 === 0) await sleep(random(60));
     if (count % 7 === 0) terminal.send(['?', '\x1b', 'l'][random(3)] ?? '');
   }
@@ -54,10 +54,10 @@ test('sixty sizes in a row leave no stale cell, no line too long, and the header
     [61, 13],
   ];
   for (const size of sizes) {
-    const other = await programAt(size);
+    const other = await openAtSize(size);
     terminal.send('\x1b');
     await terminal.resize(...size);
-    await showsWhat(terminal, other);
+    await waitForSameScreen(terminal, other);
   }
 });
 
@@ -86,8 +86,8 @@ test('a frame is never taller than the terminal: nothing scrolls, whatever the s
 
 const esc = '\x1b';
 
-/** Pseudo-random numbers below a bound, the same in every run. */
-function numbersFrom(seed: number): (below: number) => number {
+/** Returns a seeded generator of pseudo-random numbers below a limit. */
+function createRandom(seed: number): (below: number) => number {
   let state = seed;
   return (below) => {
     state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;

@@ -16,12 +16,12 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-/** Runs a command, then says its exit code and what the terminal was left like. */
-const around = (command: string) => `trap : INT QUIT; ${command}; echo "code=$?"; stty -a; echo done`;
+/** Wraps a command so that the shell then prints its exit code and the terminal settings. */
+const wrapCommand = (command: string) => `trap : INT QUIT; ${command}; echo "code=$?"; stty -a; echo done`;
 const topCommand = `$ETCDOC_TOP --replay ${resolveRecording('healthy-3')} --speed 100000`;
 
-async function started(command: string): Promise<Terminal> {
-  const terminal = await openShell('/bin/sh', ['-c', around(command)], { rows: 40 });
+async function startInShell(command: string): Promise<Terminal> {
+  const terminal = await openShell('/bin/sh', ['-c', wrapCommand(command)], { rows: 40 });
   await terminal.until(isHealthyShown, 'the header');
   expect(terminal.alternateScreen).toBe(true);
   expect(terminal.cursorHidden).toBe(true);
@@ -29,9 +29,9 @@ async function started(command: string): Promise<Terminal> {
   return terminal;
 }
 
-/** Waits for the shell's last words, asserts that the terminal is as it was, and returns what stands on it. */
-async function restored(terminal: Terminal): Promise<string> {
-  const screen = await terminal.until((seen) => seen.includes('\ndone'), 'the shell after the reader');
+/** Waits for the shell to finish, asserts that the terminal is restored, and returns the screen. */
+async function expectRestored(terminal: Terminal): Promise<string> {
+  const screen = await terminal.until((current) => current.includes('\ndone'), 'the shell after the reader');
   expect(terminal.alternateScreen).toBe(false);
   expect(terminal.cursorHidden).toBe(false);
   expect(terminal.autowrap).toBe(true);
@@ -44,9 +44,9 @@ test.each([
   ['q', 'q'],
   ['Ctrl-C', '\x03'],
 ])('%s exits with code 0 and restores the terminal', async (_, keys) => {
-  const terminal = await started(topCommand);
+  const terminal = await startInShell(topCommand);
   terminal.send(keys);
-  expect(await restored(terminal)).toMatch(/^code=0$/m);
+  expect(await expectRestored(terminal)).toMatch(/^code=0$/m);
 });
 
 test.each([
@@ -55,9 +55,9 @@ test.each([
   ['SIGHUP', 129],
   ['SIGQUIT', 131],
 ] as const)('%s exits with code %d and restores the terminal', async (signal, code) => {
-  const terminal = await started(topCommand);
+  const terminal = await startInShell(topCommand);
   process.kill(await waitForChildPid(terminal.pid), signal);
-  expect(await restored(terminal)).toMatch(new RegExp(`^code=${code}$`, 'm'));
+  expect(await expectRestored(terminal)).toMatch(new RegExp(`^code=${code}$`, 'm'));
 });
 
 test.each([
@@ -65,10 +65,10 @@ test.each([
   ['throw', 'broken timer'],
   ['rejection', 'broken promise'],
 ])('an error (%s) is printed after the terminal is restored', async (how, text) => {
-  const terminal = await started(`${process.execPath} ${broken} ${how} ${resolveRecording('healthy-3')}`);
+  const terminal = await startInShell(`${process.execPath} ${broken} ${how} ${resolveRecording('healthy-3')}`);
   terminal.takeOutput();
   terminal.send('r');
-  const screen = await restored(terminal);
+  const screen = await expectRestored(terminal);
   expect(screen).toContain(`etcdoc: ${text}\ncode=3\n`);
   const output = terminal.takeOutput();
   expect(output.indexOf(text)).toBeGreaterThan(output.lastIndexOf('\x1b[?1049l'));
@@ -76,21 +76,21 @@ test.each([
 });
 
 test('a failing pane shows the error in its own area, and keys still work', async () => {
-  const terminal = await started(`${process.execPath} ${broken} pane ${resolveRecording('healthy-3')}`);
+  const terminal = await startInShell(`${process.execPath} ${broken} pane ${resolveRecording('healthy-3')}`);
   terminal.send('r');
   await terminal.until((screen) => screen.includes('cannot be shown: broken \\x1b[31mpane'), 'the broken pane');
   expect(isHealthyShown(terminal.screen())).toBe(true);
   terminal.send('o');
   await terminal.until((screen) => screen.includes('the disk is full'), 'why it was not written');
   terminal.send('q');
-  expect(await restored(terminal)).toMatch(/^code=0$/m);
+  expect(await expectRestored(terminal)).toMatch(/^code=0$/m);
 });
 
 test.each([
   ['its controlling terminal', topCommand],
   ['a terminal that sends no SIGHUP', `setsid ${topCommand}`],
 ])('exits when %s closes', async (_, command) => {
-  const terminal = await started(command);
+  const terminal = await startInShell(command);
   const pid = await waitForChildPid(terminal.pid);
   onTestFinished(() => void (isRunning(pid) && process.kill(pid, 'SIGKILL')));
   terminal.kill('SIGKILL');

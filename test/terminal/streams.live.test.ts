@@ -13,7 +13,7 @@ test('renders when stdin is not a terminal, and exits on Ctrl-C', async () => {
   expect(terminal.alternateScreen).toBe(true);
   terminal.send('?');
   terminal.send('\x03');
-  const screen = await terminal.until((seen) => seen.includes('code='), 'the end');
+  const screen = await terminal.until((text) => text.includes('code='), 'the end');
   expect(screen).not.toContain('Raw mode');
   expect(isHelpShown(screen)).toBe(false);
   expect(screen).toMatch(/code=(0|130)/);
@@ -32,7 +32,7 @@ test('exits on SIGTERM when there is no keyboard input', async () => {
 
 test('non-terminal output is one block of plain text without escape sequences', async () => {
   const terminal = await sh(`${replay} | cat -v; echo "code=\${PIPESTATUS[0]}"`);
-  const screen = await terminal.until((seen) => seen.includes('code='), 'the end');
+  const screen = await terminal.until((text) => text.includes('code='), 'the end');
   expect(screen).toContain('code=0');
   expect(screen.match(/quorum 3\/3 ok/g)).toHaveLength(1);
   expect(screen).not.toContain('^[');
@@ -44,15 +44,15 @@ test.each([
   ['a reader that never reads', `${replay} -b -o json | true`],
 ])('output closed early by %s is not an error', async (_, command) => {
   const terminal = await sh(`${command}; code=\${PIPESTATUS[0]}; echo; echo "code=$code"`);
-  const screen = await terminal.until((seen) => seen.includes('code='), 'the end');
+  const screen = await terminal.until((text) => text.includes('code='), 'the end');
   expect(screen).toContain('code=0');
   expect(screen).not.toMatch(/EPIPE|Error|\bat .*:\d+:\d+/);
 });
 
 test('usage errors print one line, exit with code 2 and leave the terminal untouched', async () => {
-  // A short path: the line must fit the terminal, wherever the checkout lies.
+  // The path is short so that the line fits the terminal, wherever the checkout is.
   const terminal = await sh('cd / && $ETCDOC_TOP --replay no.recording; echo "code=$?"');
-  const screen = await terminal.until((seen) => seen.includes('code='), 'the end');
+  const screen = await terminal.until((text) => text.includes('code='), 'the end');
   expect(screen).toMatch(/^etcdoc: --replay: .*no\.recording.*\ncode=2$/m);
   expect(terminal.alternateScreen).toBe(false);
   expect(terminal.cursorHidden).toBe(false);

@@ -36,7 +36,7 @@ test.each([
   terminal.send('?');
   await terminal.until(isHelpShown, 'help');
   terminal.send('q');
-  // What is typed before the shell is ready stands above its prompt.
+  // Input typed before the shell is ready would be echoed above its prompt.
   await terminal.until((screen) => !terminal.alternateScreen && /\n\$$/.test(screen.trimEnd()), 'the prompt again');
   terminal.send('echo "code=$?"\r');
   await terminal.until((screen) => screen.includes('\ncode=0'), 'exit code 0');

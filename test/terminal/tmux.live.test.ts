@@ -9,7 +9,7 @@ import { resolveRecording } from './top.ts';
 
 /** Starts a tmux server with its default settings, and a shell in it. */
 async function startTmux() {
-  // Not under TMPDIR: the path of a socket must be short.
+  // A socket path must be short, so this does not use TMPDIR.
   const directory = mkdtempSync('/tmp/etcdoc-tmux-');
   const socket = join(directory, 'socket');
   const { TMUX: _, ...env } = process.env;
@@ -23,7 +23,7 @@ async function startTmux() {
     rmSync(directory, { recursive: true, force: true });
   });
   const screen = () => tmux('capture-pane', '-p', '-t', 'top').replace(/\n$/, '');
-  const shows = (what: RegExp | ((screen: string) => boolean)) =>
+  const waitForScreen = (what: RegExp | ((screen: string) => boolean)) =>
     eventually(() => (what instanceof RegExp ? what.test(screen()) : what(screen())), { label: `${what}` });
   const flags = () => tmux('display-message', '-p', '-t', 'top', '#{alternate_on} #{cursor_flag} #{wrap_flag}').trim();
   const isLeft = (wanted: string) => eventually(() => flags() === wanted, { label: `the terminal as ${wanted}` });
@@ -39,11 +39,11 @@ async function startTmux() {
     '40',
     'env PS1="$ " HOME=/nonexistent /bin/bash --norc --noprofile -i',
   );
-  await shows(/\$/);
+  await waitForScreen(/\$/);
   const recording = resolveRecording('slow-disk');
   const command = `cd ${directory}; ${(await resolveProgramCommand()).join(' ')} top --replay '${recording}' --speed 100000`;
   const startTop = () => tmux('send-keys', '-t', 'top', command, 'Enter');
-  return { tmux, shows, isLeft, startTop };
+  return { tmux, shows: waitForScreen, isLeft, startTop };
 }
 
 test('in tmux: renders, handles keys and resizes, and restores the shell', async () => {

@@ -19,15 +19,15 @@ const plan = planDefragmentation(makeClusterView(members), {
   moveLeader: true,
   isWholeCluster: true,
 }) as ActionPlan;
-const settled = () => new Promise((resolve) => setTimeout(resolve));
+const flushTimers = () => new Promise((resolve) => setTimeout(resolve));
 const outcome: StepOutcome = {
   step: plan.steps[0] ?? { kind: 'compact' },
   status: 'done',
   text: 'compacted to revision 7',
 };
 
-/** A screen whose action plans, asks, and then takes one step each time `go` is called. */
-function acting() {
+/** Creates a screen whose action plans, asks for confirmation, and then runs one step per call to `go`. */
+function createActionScreen() {
   const asked: string[] = [];
   let go = () => {};
   const screen = makeScreen({
@@ -63,54 +63,54 @@ describe('an action on the cluster', () => {
   });
 
   test('is chosen from a list, shows its plan and runs only after typed confirmation', async () => {
-    const { press, asked } = acting();
+    const { press, asked } = createActionScreen();
     press('X');
     expect(press('down').overlay).toEqual({ kind: 'actions', cursor: 1 });
     expect(press('enter').actionRun).toMatchObject({ id: 'defrag', running: true });
-    await settled();
+    await flushTimers();
     expect(press().actionRun?.question?.confirm?.word).toBe('9c1f');
-    // Every key is part of the word, also those that mean something elsewhere.
+    // Every key is typed into the confirmation word, including keys that have a binding elsewhere.
     expect(press(...'9cq', 'backspace').actionRun?.typed).toBe('9c');
     expect(press('enter').message?.text).toContain('type 9c1f');
-    await settled();
+    await flushTimers();
     expect(asked).toEqual(['defrag']);
     expect(press(...'9c1f', 'enter').overlay).toEqual({ kind: 'none' });
-    await settled();
+    await flushTimers();
     expect(asked).toEqual(['defrag', 'agreed']);
   });
 
   test('continues in the background; its key shows progress, and Esc does not cancel it', async () => {
-    const { press, go } = acting();
+    const { press, go } = createActionScreen();
     press('X', 'down', 'enter');
-    await settled();
+    await flushTimers();
     press(...'9c1f', 'enter');
-    await settled();
+    await flushTimers();
     expect(press('j', 'k').actionRun).toMatchObject({ running: true, progress: 'defragmenting cp-2: 3s' });
     expect(press('X').overlay).toEqual({ kind: 'actionRun' });
     expect(press('esc')).toMatchObject({ overlay: { kind: 'none' }, actionRun: { running: true } });
     go();
-    await settled();
+    await flushTimers();
     expect(press().actionRun).toMatchObject({ running: false, outcomes: [outcome], result: { status: 'done' } });
   });
 
   test('is canceled by Esc at the prompt', async () => {
-    const { press, asked } = acting();
+    const { press, asked } = createActionScreen();
     press('X', 'down', 'enter');
-    await settled();
+    await flushTimers();
     expect(press('esc').actionRun).toBeUndefined();
-    await settled();
+    await flushTimers();
     expect(asked).toEqual(['defrag', 'declined']);
   });
 
   test('stops after the current step when the UI closes', async () => {
-    const { press, go, screen } = acting();
+    const { press, go, screen } = createActionScreen();
     press('X', 'down', 'enter');
-    await settled();
+    await flushTimers();
     press(...'9c1f', 'enter');
-    await settled();
+    await flushTimers();
     screen.close();
     go();
-    await settled();
+    await flushTimers();
     expect(screen.frame().state.actionRun?.result).toMatchObject({
       status: 'cancelled',
       remaining: plan.steps.slice(1),

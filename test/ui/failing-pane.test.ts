@@ -12,8 +12,8 @@ const view = makeClusterView([
   makeMemberView('cp-3'),
 ]);
 
-/** What a person reads where the trend of one metric fails. */
-function screenWithout(metric: MetricId | undefined, state: Partial<UiState>): readonly string[] {
+/** Renders the screen while the trend of one metric throws. */
+function renderWithFailingTrend(metric: MetricId | undefined, state: Partial<UiState>): readonly string[] {
   const whole = makeFakeMonitor([view]);
   const trend: Monitor['trend'] = (request, number) => {
     if (request.metric === metric) throw new Error('bad\u001b[2J number');
@@ -27,7 +27,7 @@ test.each([
   ['members', 'walFsyncP99', {}],
   ['chart', 'rangesPerSecond', { zoomed: true, focus: 'chart' }],
 ] as const)('%s shows its error in its own area while other panes keep working', (name, metric, state) => {
-  const [broken, well] = [screenWithout(metric, state), screenWithout(undefined, state)];
+  const [broken, well] = [renderWithFailingTrend(metric, state), renderWithFailingTrend(undefined, state)];
   const at = broken.indexOf(`${name} cannot be shown: bad\\x1b[2J number`);
   expect(at).toBeGreaterThan(1);
   expect(broken).toHaveLength(24);

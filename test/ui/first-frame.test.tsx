@@ -10,13 +10,13 @@ import { makeFakeMonitor } from './fake-monitor.ts';
 import { makeFakeHost } from './host.ts';
 import { scenarios } from './scenarios.ts';
 
-/** A terminal that notes what is asked of it, in order. */
-function notingTerminal() {
-  const asked: string[] = [];
+/** Creates a fake terminal that records its calls in order. */
+function createRecordingTerminal() {
+  const calls: string[] = [];
   const stdout = Object.assign(new EventEmitter(), {
     ...{ isTTY: true, columns: 80, rows: 24, writable: true },
     write(text: string, ...more: readonly unknown[]) {
-      asked.push(text);
+      calls.push(text);
       for (const done of more) if (typeof done === 'function') done();
       return true;
     },
@@ -24,17 +24,17 @@ function notingTerminal() {
   const stdin = Object.assign(new EventEmitter(), {
     ...{ isTTY: true, setEncoding() {}, ref() {}, unref() {}, read: () => null },
     setRawMode(on: boolean) {
-      asked.push(on ? 'raw' : 'cooked');
+      calls.push(on ? 'raw' : 'cooked');
     },
   });
   return {
-    asked,
+    asked: calls,
     streams: { stdout: stdout as unknown as NodeJS.WriteStream, stdin: stdin as unknown as NodeJS.ReadStream },
   };
 }
 
 test('configures key input and disables line wrapping before the first frame', async () => {
-  const { asked, streams } = notingTerminal();
+  const { asked, streams } = createRecordingTerminal();
   const { host } = makeFakeHost(makeFakeMonitor([scenarios['slow-disk'] ?? makeClusterView([])]));
   const screen = createScreen(host, {
     ...{ display: { glyphs: 'ascii', colors: 'none' }, state: initialState, columns: 80, rows: 24 },

@@ -7,15 +7,15 @@ import { diagnosticLetters } from '../../src/ui/keys/keymap.ts';
 import { makeScreen } from './make-screen.ts';
 import { replayUntil } from './replay/replay.ts';
 
-async function viewOf(recording: string, seconds: number): Promise<ClusterView> {
+async function replayView(recording: string, seconds: number): Promise<ClusterView> {
   const { latest } = await replayUntil(recording, seconds);
   if (latest === undefined) throw new Error('an empty recording');
   return latest;
 }
 
-/** The screen of a moment of a recording as if it were live, and the diagnostics that were started. */
-async function live(recording: string, seconds: number, offered = diagnostics) {
-  const view = await viewOf(recording, seconds);
+/** Shows a moment of a recording as a live screen, and records which diagnostics are started. */
+async function createLiveScreen(recording: string, seconds: number, offered = diagnostics) {
+  const view = await replayView(recording, seconds);
   const started: string[] = [];
   const { press, screen } = makeScreen({
     views: [view],
@@ -40,34 +40,34 @@ test.each([
   ['../incidents/slow-network', 120, 'network'],
   ['../incidents/large-reads', 18, 'clients'],
 ])('%s after %i s is explained by %s', async (recording, seconds, id) => {
-  const view = await viewOf(recording, seconds);
+  const view = await replayView(recording, seconds);
   const breaches = (view.timeline ?? []).flatMap((one) => suggestEntryDiagnostic(one, view)?.id ?? []);
   expect([suggestDiagnostic(view)?.id, ...breaches]).toEqual([id, id]);
 });
 
 describe('D', () => {
   test('opens on the diagnostic for the current problem, runs nothing, and closes again', async () => {
-    const { seenAfter, started } = await live('slow-disk', 34);
+    const { seenAfter, started } = await createLiveScreen('slow-disk', 34);
     expect(seenAfter('D')).toMatch(/^> d {2}disk /m);
     expect(seenAfter('D')).not.toMatch(/^Diagnostics$/m);
     expect(started).toEqual([]);
   });
 
   test('opens on the first diagnostic when the cluster is healthy', async () => {
-    expect((await live('healthy-3', 19)).seenAfter('D')).toMatch(/^> h {2}health /m);
+    expect((await createLiveScreen('healthy-3', 19)).seenAfter('D')).toMatch(/^> h {2}health /m);
   });
 });
 
 describe('Enter on a breach', () => {
   test('runs the diagnostic shown in the footer, which states the host it inspects', async () => {
-    const { seenAfter, started } = await live('slow-disk', 34);
+    const { seenAfter, started } = await createLiveScreen('slow-disk', 34);
     expect(seenAfter('7')).toContain('Enter diagnose disk');
     expect(seenAfter('enter')).toMatch(/If cp-2 runs elsewhere, run it there: *\n +etcdoc diagnose disk/);
     expect(started).toEqual(['disk']);
   });
 
   test('shows the cost of an expensive diagnostic, and runs it on the next Enter', async () => {
-    const { seenAfter, started } = await live('nospace', 14);
+    const { seenAfter, started } = await createLiveScreen('nospace', 14);
     expect(seenAfter('7', 'enter')).toMatch(/^> s {2}keyspace .*\n +Counts keys/m);
     expect(started).toEqual([]);
     seenAfter('enter');
@@ -75,7 +75,7 @@ describe('Enter on a breach', () => {
   });
 
   test('keeps its events available with the l key', async () => {
-    const { seenAfter } = await live('slow-disk', 34);
+    const { seenAfter } = await createLiveScreen('slow-disk', 34);
     expect(seenAfter('7', 'l', 'enter')).toMatch(/^ +[\d:]+ {2}cp-2 WAL fsync/m);
     expect(seenAfter('D')).toMatch(/^> d {2}disk /m);
   });
@@ -84,7 +84,7 @@ describe('Enter on a breach', () => {
     ['that is over', 'member-killed', 29, diagnostics],
     ['where nothing can be asked', 'slow-disk', 34, []],
   ])('%s opens the log', async (_, recording, seconds, offered) => {
-    const { seenAfter, started } = await live(recording, seconds, offered);
+    const { seenAfter, started } = await createLiveScreen(recording, seconds, offered);
     expect(seenAfter('7', 'enter')).toContain('Event log');
     expect(started).toEqual([]);
   });
@@ -92,13 +92,13 @@ describe('Enter on a breach', () => {
 
 describe('D and a letter', () => {
   test('runs that diagnostic below the members', async () => {
-    const { seenAfter, started } = await live('slow-disk', 34);
+    const { seenAfter, started } = await createLiveScreen('slow-disk', 34);
     expect(seenAfter('D', 'n')).toMatch(/MEMBER.*\n(. cp-\d.*\n){3}\nDiagnostic: /);
     expect(started).toEqual(['network']);
   });
 
   test('shows the cost of an expensive diagnostic first', async () => {
-    const { seenAfter, started } = await live('slow-disk', 34);
+    const { seenAfter, started } = await createLiveScreen('slow-disk', 34);
     expect(seenAfter('D', 'v')).toMatch(/^> v {2}hashkv[\s\S]*press the letter again/m);
     expect(started).toEqual([]);
     seenAfter('v');

@@ -21,11 +21,11 @@ const sizes = [
   [80, 12],
 ] as const;
 
-const fixture = (path: string) => join(import.meta.dirname, '../fixtures', `${path}.ndjson.gz`);
+const resolveFixture = (path: string) => join(import.meta.dirname, '../fixtures', `${path}.ndjson.gz`);
 
 const recordings = [
   ...galleryFaults.map(
-    ({ name }) => [`incidents/${name}`, `gallery/${name}`].find((path) => existsSync(fixture(path))) ?? name,
+    ({ name }) => [`incidents/${name}`, `gallery/${name}`].find((path) => existsSync(resolveFixture(path))) ?? name,
   ),
   'kubernetes/node-maintenance',
   'kubernetes/long-reboot',
@@ -52,7 +52,7 @@ describe.each(recordings)('%s', (recording) => {
   test('shows four panes, the table at a fixed line and the first step in every state', async () => {
     const monitor = createMonitor({ windowSeconds: 60 });
     const states = new Set<string>();
-    for await (const sample of readSamples(fixture(recording))) {
+    for await (const sample of readSamples(resolveFixture(recording))) {
       const view = monitor.push(sample);
       const { badge, goOn } = getDiagnosis(view);
       const state = [badge.label, goOn?.word, view.causes[0]?.cause, view.members.length].join();

@@ -83,7 +83,7 @@ const overlays: readonly UiState['overlay'][] = [
   { kind: 'prompt', purpose: 'mark', text: 'x' },
 ];
 
-const given = fc.record({
+const frameInput = fc.record({
   view: views,
   columns: fc.integer({ min: 10, max: 220 }),
   rows: fc.integer({ min: 3, max: 60 }),
@@ -96,17 +96,17 @@ const given = fc.record({
   message: fc.option(hostile),
 });
 
-type Given = typeof given extends fc.Arbitrary<infer T> ? T : never;
+type FrameInput = typeof frameInput extends fc.Arbitrary<infer T> ? T : never;
 
-function frameFrom({ view, columns, rows, glyphs, message, ...state }: Given): Frame {
-  const said: Partial<UiState> = message === null ? {} : { message: { text: message, tone: 'warning' } };
-  return makeFrame(view, { columns, rows, look: { glyphs, colors: 'none' }, state: { ...state, ...said } });
+function buildTestFrame({ view, columns, rows, glyphs, message, ...state }: FrameInput): Frame {
+  const messageState: Partial<UiState> = message === null ? {} : { message: { text: message, tone: 'warning' } };
+  return makeFrame(view, { columns, rows, look: { glyphs, colors: 'none' }, state: { ...state, ...messageState } });
 }
 
 test('a frame fits its terminal, no pane fails, and untrusted text injects no control sequence', () => {
   fc.assert(
-    fc.property(given, (parts) => {
-      const frame = frameFrom(parts);
+    fc.property(frameInput, (parts) => {
+      const frame = buildTestFrame(parts);
       // Without colors, the screen's only sequences are bold and inverse.
       const lines = renderAnsiScreen(frame).replaceAll(ownStyles, '').split('\n');
       expect(lines).toHaveLength(frame.rows);

@@ -7,15 +7,15 @@ import { makeClusterView, makeMemberView, viewTimeMs } from '../model/views.ts';
 import { makeFrame, renderPlainScreen } from './render.ts';
 import { scenarios } from './scenarios.ts';
 
-const scenario = (name: string): ClusterView => {
+const getScenario = (name: string): ClusterView => {
   const view = scenarios[name];
   if (view === undefined) throw new Error(`no scenario ${name}`);
   return view;
 };
-const healthy = scenario('healthy-3');
-const textOf = (line: Line | undefined) => (line ?? []).map(({ text }) => text).join('');
+const healthy = getScenario('healthy-3');
+const toText = (line: Line | undefined) => (line ?? []).map(({ text }) => text).join('');
 
-function header(view: ClusterView, columns = 80, facts: Partial<FrameFacts> = {}): readonly Line[] {
+function drawTestHeader(view: ClusterView, columns = 80, facts: Partial<FrameFacts> = {}): readonly Line[] {
   const frame = makeFrame(view, { columns });
   return drawHeader(selectHeader({ ...frame.context, rows: 3 }, { ...frame.facts, ...facts }));
 }
@@ -34,36 +34,36 @@ describe('the right end of line 1', () => {
     ['replay ended  14:02:11', healthy, { mode: 'replay', replay: { speed: 0, ended: true } }],
     ['recording 41M  live  14:02:11', healthy, { recordingBytes: 41 * 2 ** 20 }],
   ] as const)('%s', (expected, view, facts) => {
-    expect(textOf(header(view, 120, facts)[0]).endsWith(` ${expected}`)).toBe(true);
+    expect(toText(drawTestHeader(view, 120, facts)[0]).endsWith(` ${expected}`)).toBe(true);
   });
 
   test.each([60, 80, 120])('names the cluster at %i columns', (columns) => {
-    expect(textOf(header(healthy, columns)[0])).toContain(healthy.clusterId?.slice(0, 8));
+    expect(toText(drawTestHeader(healthy, columns)[0])).toContain(healthy.clusterId?.slice(0, 8));
   });
 
   test('names every version of a cluster that is being upgraded', () => {
     const mixed = makeClusterView([makeMemberView('a', { version: '3.5.9' }), makeMemberView('b', { role: 'leader' })]);
-    expect(textOf(header(mixed, 120)[0])).toContain('etcd 3.5.9, 3.6.4');
+    expect(toText(drawTestHeader(mixed, 120)[0])).toContain('etcd 3.5.9, 3.6.4');
   });
 
   test('gives way to the headline, but always says that the screen is not live', () => {
-    const sick = scenario('slow-disk');
-    expect(textOf(header(sick, 60)[0])).toMatch(/cp-3 has a slow disk\. .* 14:02:11$/);
-    expect(textOf(header(sick, 32)[0])).toBe(' DEGRADED  cp-3 has a slow disk.');
-    expect(textOf(header(sick, 48, { now: viewTimeMs + 60_000 })[0])).toMatch(/no response for 1m00s$/);
-    expect(textOf(header(sick, 48, { mode: 'replay' })[0])).toMatch(/replay$/);
+    const sick = getScenario('slow-disk');
+    expect(toText(drawTestHeader(sick, 60)[0])).toMatch(/cp-3 has a slow disk\. .* 14:02:11$/);
+    expect(toText(drawTestHeader(sick, 32)[0])).toBe(' DEGRADED  cp-3 has a slow disk.');
+    expect(toText(drawTestHeader(sick, 48, { now: viewTimeMs + 60_000 })[0])).toMatch(/no response for 1m00s$/);
+    expect(toText(drawTestHeader(sick, 48, { mode: 'replay' })[0])).toMatch(/replay$/);
   });
 });
 
 describe('the past', () => {
   test.each([40, 60, 80, 200])('fills line 1 from edge to edge, at %d columns', (columns) => {
-    const [line = []] = header(healthy, columns, { paused: true, newestAt: viewTimeMs + 92_000 });
+    const [line = []] = drawTestHeader(healthy, columns, { paused: true, newestAt: viewTimeMs + 92_000 });
     expect(line.map(({ tone }) => tone)).toEqual(['past']);
-    expect(textOf(line)).toMatch(/^ 1m32s AGO {2}HEALTHY {2}3\/3 members up/);
+    expect(toText(line)).toMatch(/^ 1m32s AGO {2}HEALTHY {2}3\/3 members up/);
   });
 
   test('is PAUSED at the newest sample', () => {
-    expect(textOf(header(healthy, 80, { paused: true })[0])).toMatch(/^ PAUSED {2}HEALTHY /);
+    expect(toText(drawTestHeader(healthy, 80, { paused: true })[0])).toMatch(/^ PAUSED {2}HEALTHY /);
   });
 });
 
@@ -75,19 +75,19 @@ describe.each([40, 60, 80, 120, 200])('at %d columns', (columns) => {
     ['quorum-lost', ' NO WRITES ', 'badge-critical', /\w/],
     ['nospace', ' NO WRITES ', 'badge-critical', /NOSPACE/],
   ] as const)('%s has its badge and a whole sentence', (name, text, tone, sentence) => {
-    const [first = []] = header(scenario(name), columns);
+    const [first = []] = drawTestHeader(getScenario(name), columns);
     expect(first[0]).toEqual({ text, tone });
-    expect(textOf(first)).toMatch(sentence);
-    expect(textOf(first)).not.toContain('~');
+    expect(toText(first)).toMatch(sentence);
+    expect(toText(first)).not.toContain('~');
   });
 });
 
 describe('line 2', () => {
   test('names the members that are safe to take down, and counts leader changes', () => {
-    expect(textOf(header(healthy, 100)[1])).toMatch(
+    expect(toText(drawTestHeader(healthy, 100)[1])).toMatch(
       /^Safe to take down: cp-1 or cp-3\. For cp-2, move the leader first\. +leader changes \(1h\): 0$/,
     );
-    expect(textOf(header(healthy, 80)[1])).toMatch(/^Safe to take down: cp-1 or cp-3\. +leader changes/);
+    expect(toText(drawTestHeader(healthy, 80)[1])).toMatch(/^Safe to take down: cp-1 or cp-3\. +leader changes/);
   });
 
   test.each([
@@ -95,11 +95,11 @@ describe('line 2', () => {
     [{ coveredSeconds: 750, changes: 2 }, '(12m): 2'],
     [{ spans: [] }, '(1h): -'],
   ])('claims no more than etcdoc has seen: %j', (leader, expected) => {
-    expect(textOf(header({ ...healthy, leader: { ...healthy.leader, ...leader } })[1])).toContain(expected);
+    expect(toText(drawTestHeader({ ...healthy, leader: { ...healthy.leader, ...leader } })[1])).toContain(expected);
   });
 
   test('continues on the blank line rather than lose the impact', () => {
-    const [, second, third] = header(scenario('slow-disk')).map(textOf);
+    const [, second, third] = drawTestHeader(getScenario('slow-disk')).map(toText);
     expect(second).toMatch(/^Reads and writes work\. +leader changes/);
     expect(third?.trim()).toBe('If another member fails, writes become slow.');
   });
@@ -134,7 +134,7 @@ test('a replay says that it is still loading history behind the preview', () => 
 });
 
 test('a healthy cluster becomes UNKNOWN when samples stop', () => {
-  const late = (name: string) => renderPlainScreen(scenario(name), { host: { now: () => viewTimeMs + 300_000 } });
+  const late = (name: string) => renderPlainScreen(getScenario(name), { host: { now: () => viewTimeMs + 300_000 } });
   expect(late('healthy-3')).toMatch(/^ UNKNOWN {2}The current state is unknown.* no response for 5m00s/);
   expect(late('healthy-3')).toContain('Alerts: unknown');
   expect(late('slow-disk')).toMatch(/^ DEGRADED /);

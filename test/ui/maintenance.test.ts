@@ -8,14 +8,14 @@ import { simulateReboots, toWallMs } from '../model/maintenance/rolling-reboot.t
 import { makeFakeHost } from './host.ts';
 import { hasTone, renderAnsiScreen } from './render.ts';
 
-function framesOf(samples: readonly ClusterSample[], lateMs = 0): (columns: number, rows: number) => Frame {
+function createFrameBuilder(samples: readonly ClusterSample[], lateMs = 0): (columns: number, rows: number) => Frame {
   const monitor = createMonitor({ windowSeconds: 60 });
   for (const sample of samples) monitor.push(sample);
   const { host } = makeFakeHost(monitor, { now: () => (monitor.latest?.at ?? 0) + lateMs });
   return (columns, rows) => buildFrame(host, initialState, { glyphs: 'block', colors: '256' }, columns, rows);
 }
 
-const rebooting = framesOf(simulateReboots(270));
+const rebooting = createFrameBuilder(simulateReboots(270));
 
 test.each([
   [80, 24],
@@ -50,12 +50,14 @@ test("shows the untruncated message when a member's node is not found", () => {
     ...sample,
     members: sample.members.map((one) => (one.name === 'c' ? { ...one, node: undefined, nodeProblem } : one)),
   }));
-  expect(renderScreenText(framesOf(samples)(80, 24))).toMatch(/^● c +follower +node unknown /m);
+  expect(renderScreenText(createFrameBuilder(samples)(80, 24))).toMatch(/^● c +follower +node unknown /m);
 });
 
 test('GO clears when samples stop arriving', () => {
-  expect(renderScreenText(framesOf(simulateReboots(180))(80, 24))).toMatch(/^ GO +c is next/m);
-  expect(renderScreenText(framesOf(simulateReboots(180), 60_000)(80, 24))).toMatch(/^ WAIT +The last sample is stale/m);
+  expect(renderScreenText(createFrameBuilder(simulateReboots(180))(80, 24))).toMatch(/^ GO +c is next/m);
+  expect(renderScreenText(createFrameBuilder(simulateReboots(180), 60_000)(80, 24))).toMatch(
+    /^ WAIT +The last sample is stale/m,
+  );
 });
 
 test('steps and user notes are marks on the chart', () => {
@@ -63,7 +65,7 @@ test('steps and user notes are marks on the chart', () => {
   const samples = simulateReboots(180).map((sample) =>
     sample.at === at ? { ...sample, marks: [{ at, text: '再起動' }] } : sample,
   );
-  const text = renderScreenText(framesOf(samples)(120, 40));
+  const text = renderScreenText(createFrameBuilder(samples)(120, 40));
   expect(text).toContain('再起動 ▴');
   expect(text).toMatch(/b (cordoned|down) ▴/);
 });

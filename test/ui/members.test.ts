@@ -9,7 +9,7 @@ import { makeClusterView, makeDownMember, makeMemberView, makeReadings } from '.
 import { makePaneContext } from './panes/fixtures.ts';
 import { plainDisplay as look, renderPaneLines } from './render.ts';
 
-const table = (view: ClusterView, columns = 80, rows = 3, state: Partial<UiState> = {}) =>
+const renderTable = (view: ClusterView, columns = 80, rows = 3, state: Partial<UiState> = {}) =>
   renderPaneLines(
     createElement(
       Members,
@@ -17,14 +17,17 @@ const table = (view: ClusterView, columns = 80, rows = 3, state: Partial<UiState
     ),
     columns,
   );
-const rowOf = (member: MemberView, columns = 80) =>
-  table(makeClusterView([makeMemberView('other'), member]), columns)[2] ?? '';
-const shown = (columns: number, wanted: UiState['columns'] = {}, view = makeClusterView([makeMemberView('cp-1')])) =>
-  fitTableShape(view, columns, wanted, look).columns.map(({ header }) => header);
+const renderRow = (member: MemberView, columns = 80) =>
+  renderTable(makeClusterView([makeMemberView('other'), member]), columns)[2] ?? '';
+const listHeaders = (
+  columns: number,
+  wanted: UiState['columns'] = {},
+  view = makeClusterView([makeMemberView('cp-1')]),
+) => fitTableShape(view, columns, wanted, look).columns.map(({ header }) => header);
 
 describe('the columns', () => {
   test.each([56, 60, 80, 120, 160, 200])('are chosen by weight and shown in table order at %d', (columns) => {
-    const headers = shown(columns);
+    const headers = listHeaders(columns);
     const order = optionalColumns.map(({ key }) => key);
     const keys = fitTableShape(makeClusterView([makeMemberView('cp-1')]), columns, {}, look).columns.map(
       ({ key }) => key,
@@ -37,9 +40,9 @@ describe('the columns', () => {
   test("follow the user's choice over weight", () => {
     const [last] = optionalColumns.toSorted((a, b) => a.weight - b.weight);
     if (last === undefined) throw new Error('no columns');
-    expect(shown(80)).not.toContain(last.header);
-    expect(shown(80, { [last.key]: true })).toContain(last.header);
-    expect(shown(80, { walFsyncP99: false })).not.toContain('fsync');
+    expect(listHeaders(80)).not.toContain(last.header);
+    expect(listHeaders(80, { [last.key]: true })).toContain(last.header);
+    expect(listHeaders(80, { walFsyncP99: false })).not.toContain('fsync');
   });
 
   test('include both sparklines at every width, with headers right-aligned to their values', () => {
@@ -47,7 +50,7 @@ describe('the columns', () => {
     const ends = (text: string) => [...text.matchAll(/\S(?= {2}|$)/g)].map(({ index }) => index);
     for (let columns = 56; columns <= 200; columns += 3) {
       const wanted = { quotaUsedRatio: false };
-      const [head = '', line = ''] = table(view, columns, 3, { columns: wanted });
+      const [head = '', line = ''] = renderTable(view, columns, 3, { columns: wanted });
       expect(head).toMatch(/ FSYNC p99 \(1m\) +COMMIT p99( \(1m\))?/);
       const count = fitTableShape(view, columns, wanted, look).columns.length - 2;
       if (count > 0) expect([columns, ...ends(head).slice(-count)]).toEqual([columns, ...ends(line).slice(-count)]);
@@ -56,7 +59,7 @@ describe('the columns', () => {
 
   test('show the version at 80 columns while there are several', () => {
     const mixed = makeClusterView([makeMemberView('a', { version: '3.5.9' }), makeMemberView('b')]);
-    expect(shown(80, {}, mixed)).toContain('etcd');
+    expect(listHeaders(80, {}, mixed)).toContain('etcd');
   });
 });
 
@@ -67,26 +70,26 @@ describe('a line', () => {
       health: 'SLOW',
       readings: makeReadings({ walFsyncP99: 0.0382, backendCommitP99: 0.3 }),
     });
-    expect(rowOf(slow)).toMatch(/^! cp-3 .* 38 ms! +300 ms!! /);
+    expect(renderRow(slow)).toMatch(/^! cp-3 .* 38 ms! +300 ms!! /);
   });
 
   test('says why a member has no numbers and since when, and keeps that at every width', () => {
     for (const columns of [60, 80, 120, 200]) {
-      const row = rowOf(makeDownMember('cp-3'), columns);
+      const row = renderRow(makeDownMember('cp-3'), columns);
       expect(row).toMatch(/^X cp-3 /);
       expect(row).toMatch(/ for 14s$/);
     }
     const down = makeDownMember('cp-3');
     const odd = { ...down, sample: { ...down.sample, statusError: { kind: 'other', text: 'x'.repeat(200) } } } as const;
-    expect(rowOf(odd)).toMatch(/x~$/);
+    expect(renderRow(odd)).toMatch(/x~$/);
   });
 
   test('shows `...` when more history is needed and `-` for unknown values', () => {
     const collecting = makeMemberView('cp-3', {
       readings: makeReadings({}, { reason: 'collecting', secondsLeft: 40 }),
     });
-    expect(rowOf(collecting)).toContain('... ');
-    expect(rowOf(makeMemberView('cp-3', { readings: makeReadings({ walFsyncP99: undefined }) }))).toContain(' - ');
+    expect(renderRow(collecting)).toContain('... ');
+    expect(renderRow(makeMemberView('cp-3', { readings: makeReadings({ walFsyncP99: undefined }) }))).toContain(' - ');
   });
 
   test('of a member without metrics keeps its gRPC values', () => {
@@ -95,7 +98,7 @@ describe('a line', () => {
       { reason: 'no-metrics' },
     );
     const member = makeMemberView('cp-3', { access: 'api-only', health: 'NOMETRICS', readings });
-    expect(rowOf(member, 120)).toContain('2.0G');
+    expect(renderRow(member, 120)).toContain('2.0G');
   });
 
   test('that is selected is distinguishable without color', () => {
@@ -106,7 +109,7 @@ describe('a line', () => {
 
   test('stays visible in an overflowing list, and the rest are counted', () => {
     const members = Array.from({ length: 20 }, (_, index) => makeMemberView(`m${index}`, { id: `${index}` }));
-    const lines = table(makeClusterView(members), 80, 6, { selectedId: '17' });
+    const lines = renderTable(makeClusterView(members), 80, 6, { selectedId: '17' });
     expect(lines).toHaveLength(6);
     expect(lines.join('\n')).toMatch(/ m17 /);
     expect(lines[0]).toContain('MEMBER +15 more');
@@ -117,13 +120,13 @@ test('an unhealthy member stays visible when not all fit, and the others keep th
   const members = Array.from({ length: 5 }, (_, index) =>
     makeMemberView(`cp-${index + 1}`, { id: `${index}`, ...(index === 4 && { level: 'critical' }) }),
   );
-  const [head, ...lines] = table(makeClusterView(members), 60, 4);
+  const [head, ...lines] = renderTable(makeClusterView(members), 60, 4);
   expect(lines.map((line) => line.slice(2, 6))).toEqual(['cp-1', 'cp-2', 'cp-5']);
   expect(head).toMatch(/^ {2}(MEMBER )?\+2/);
 });
 
 test('a hidden table says how to get it back', () => {
-  expect(table(makeClusterView([makeMemberView('a')]), 80, 1, { hidden: ['members'] })).toEqual([
+  expect(renderTable(makeClusterView([makeMemberView('a')]), 80, 1, { hidden: ['members'] })).toEqual([
     'members hidden: 2 shows them',
   ]);
 });

@@ -8,21 +8,21 @@ import { build } from 'esbuild';
 import { expect, test } from 'vitest';
 import { programOptions } from '../../scripts/program-options.ts';
 
-const here = (path: string) => fileURLToPath(new URL(path, import.meta.url));
+const resolvePath = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 
 test('a thousand full refreshes do not leak memory', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'etcdoc-refreshes-'));
   try {
     const outfile = join(directory, 'refreshes.mjs');
-    await build({ ...programOptions, outfile, entryPoints: [here('refreshes.tsx')] });
-    const recording = here('../fixtures/recordings/slow-disk.ndjson.gz');
+    await build({ ...programOptions, outfile, entryPoints: [resolvePath('refreshes.tsx')] });
+    const recording = resolvePath('../fixtures/recordings/slow-disk.ndjson.gz');
     // The heap grows by a megabyte until about the 1,200th refresh, and then levels off.
     const counts = ['1200', '1250', '1300', '2200', '2250', '2300'];
     const run = promisify(execFile)(process.execPath, ['--expose-gc', outfile, recording, ...counts]);
     const held = JSON.parse((await run).stdout) as { frames: number; bytes: number }[];
     const [early, late] = [held.slice(0, 3), held.slice(3)];
     expect((late[0]?.frames ?? 0) - (early[0]?.frames ?? 0)).toBeGreaterThan(700);
-    // The engine keeps a megabyte of code and forgets it again as it likes: the least of three is what the screen holds.
+    // The engine caches and drops a megabyte of code unpredictably, so use the minimum of three readings.
     // A view of this cluster takes about 100 kB, so the test detects one leaked view per 70 refreshes.
     const least = (of: typeof held) => Math.min(...of.map(({ bytes }) => bytes));
     expect((least(late) - least(early)) / 1e6).toBeLessThan(1.5);

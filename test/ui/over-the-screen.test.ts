@@ -120,20 +120,20 @@ describe('diagnostics', () => {
         await new Promise(() => {});
       },
     });
-    const settled = () => new Promise((resolve) => setTimeout(resolve));
+    const flushTimers = () => new Promise((resolve) => setTimeout(resolve));
     press('D', 'enter');
-    await settled();
+    await flushTimers();
     expect(press().overlay).toMatchObject({ question: 'It writes 10M. ', events: [] });
     press('esc');
-    await settled();
+    await flushTimers();
     press('enter');
-    await settled();
+    await flushTimers();
     expect(answers).toEqual([false]);
     press('enter');
-    await settled();
+    await flushTimers();
     expect(answers).toEqual([false, true]);
     expect(press().overlay).not.toHaveProperty('question');
-    // Who presses Enter once more does not end it.
+    // Pressing Enter again does not cancel the diagnostic.
     expect(press('enter').overlay).toMatchObject({ running: true, events: [{ text: 'writing' }] });
   });
 
@@ -154,15 +154,15 @@ describe('diagnostics', () => {
 describe('exports', () => {
   test('y, o and R report their result in the status line', async () => {
     const { press, screen } = makeScreen();
-    const said = async (key: string) => {
+    const pressForMessage = async (key: string) => {
       press(key);
       await new Promise((resolve) => setTimeout(resolve));
       return screen.frame().state.message?.text;
     };
-    expect(await said('y')).toBe('copied 2 lines');
-    expect(await said('o')).toBe('wrote sample 29');
-    expect(await said('O')).toBe('wrote the report');
-    expect(await said('R')).toBe('recording');
+    expect(await pressForMessage('y')).toBe('copied 2 lines');
+    expect(await pressForMessage('o')).toBe('wrote sample 29');
+    expect(await pressForMessage('O')).toBe('wrote the report');
+    expect(await pressForMessage('R')).toBe('recording');
   });
 
   test('a failure is reported, not thrown', async () => {

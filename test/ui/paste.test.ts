@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { createPasteDetector, sanitizePaste } from '../../src/ui/keys/terminal-input.ts';
 
-function watch() {
+function createDetector() {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const isPaste = createPasteDetector();
@@ -12,7 +12,7 @@ function watch() {
 }
 
 test('treats untypable text as a paste, along with input that immediately follows', () => {
-  const after = watch();
+  const after = createDetector();
   expect(after(0, 'jjjjjjjj')).toBe(false);
   expect(after(1, 'o'.repeat(4000))).toBe(true);
   expect(after(190, 'oyq')).toBe(true);
@@ -21,7 +21,7 @@ test('treats untypable text as a paste, along with input that immediately follow
 });
 
 test('detects a paste that arrives in small chunks', () => {
-  const after = watch();
+  const after = createDetector();
   const pieces = (text: string) => Array.from({ length: 20 }, () => after(30, text));
   expect(pieces('o y '.repeat(10))).not.toContain(false);
   after(210, '');
@@ -29,7 +29,7 @@ test('detects a paste that arrives in small chunks', () => {
 });
 
 test('does not treat fast typing or key repeat as a paste', () => {
-  const after = watch();
+  const after = createDetector();
   expect([...'the quick brown fox jumps over the lazy dog'].map((key) => after(40, key))).not.toContain(true);
   expect(Array.from({ length: 100 }, () => after(5, 'j'))).not.toContain(true);
   expect(after(1000, 'j'.repeat(40))).toBe(false);

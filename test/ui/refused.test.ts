@@ -4,7 +4,7 @@ import { simulateView } from '../model/causes/views.ts';
 import { makePage, makeSample } from '../model/samples.ts';
 import { renderPlainScreen } from './render.ts';
 
-const lies = /\bdown\b|unreachable|not respond|no response|HEALTHY/i;
+const falseClaims = /\bdown\b|unreachable|not respond|no response|HEALTHY/i;
 const denied = { status: false, page: false, error: 'auth' } as const;
 const metricsOnly = (at: number) => ({ ...denied, page: makePage(at) });
 
@@ -15,7 +15,7 @@ test.each([60, 80, 120])('a user denied Status sees why, and no member is shown 
     const text = renderPlainScreen(view, { columns, rows: 40, host: { now: () => view.at } });
     expect(text).toContain('UNKNOWN');
     expect(text.replaceAll(/\s+/g, ' ')).toContain('Status requires the root');
-    expect(text).not.toMatch(lies);
+    expect(text).not.toMatch(falseClaims);
   }
 });
 
@@ -27,5 +27,5 @@ test('reports the missing user and its flag before any member is known', () => {
   const text = renderPlainScreen(view, { columns: 100, host: { endpoints: [endpoint], now: () => view.at } });
   expect(text).toContain('authentication is required, but no user was given');
   expect(text).toContain('--user root');
-  expect(text).not.toMatch(lies);
+  expect(text).not.toMatch(falseClaims);
 });

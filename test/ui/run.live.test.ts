@@ -36,7 +36,7 @@ async function open(options: TerminalOptions = {}, args: readonly string[] = [])
   return terminal;
 }
 
-const left = (output: string) => output.lastIndexOf('\u001b[?1049l');
+const findAltScreenExit = (output: string) => output.lastIndexOf('\u001b[?1049l');
 
 describe('restores the terminal', () => {
   test.each([
@@ -50,7 +50,7 @@ describe('restores the terminal', () => {
     expect(shown.alternateScreen).toBe(false);
     expect(shown.cursorHidden).toBe(false);
     const output = shown.takeOutput();
-    expect(output.slice(left(output))).toContain(`left: ${reason}`);
+    expect(output.slice(findAltScreenExit(output))).toContain(`left: ${reason}`);
     expect(output.lastIndexOf('\u001b[?7h')).toBeGreaterThan(output.lastIndexOf('\u001b[?7l'));
   });
 
@@ -59,7 +59,7 @@ describe('restores the terminal', () => {
     shown.kill(signal);
     await shown.exited;
     const output = shown.takeOutput();
-    expect(left(output)).toBeGreaterThan(0);
+    expect(findAltScreenExit(output)).toBeGreaterThan(0);
     expect(shown.cursorHidden).toBe(false);
     expect(output.lastIndexOf('\u001b[?7h')).toBeGreaterThan(output.lastIndexOf('\u001b[?7l'));
   });
@@ -72,7 +72,7 @@ describe('restores the terminal', () => {
     shown.send('r');
     expect((await shown.exited).code).not.toBe(0);
     const output = shown.takeOutput();
-    expect(output.slice(left(output))).toContain(text);
+    expect(output.slice(findAltScreenExit(output))).toContain(text);
     expect(shown.cursorHidden).toBe(false);
   });
 });
@@ -106,7 +106,7 @@ describe('on a terminal', () => {
     await shown.until((screen) => screen === first, `the frame of 80x24 as it was at first:\n${first}\n`);
   });
 
-  /** The first frame, of a program that a shell with job control started. */
+  /** Starts the program from a shell with job control, and waits for the first frame. */
   const openInShell = async () => {
     const shown = openTerminal('bash', ['--norc', '--noprofile', '-i'], { env: { PS1: 'shell> ' } });
     terminal = shown;
@@ -150,7 +150,7 @@ describe('on a terminal', () => {
     await shown.until(isSampleShown, 'the first frame');
     shown.send('\u0003');
     await shown.exited;
-    expect(left(shown.takeOutput())).toBeGreaterThan(0);
+    expect(findAltScreenExit(shown.takeOutput())).toBeGreaterThan(0);
     expect(shown.cursorHidden).toBe(false);
   });
 

@@ -10,15 +10,15 @@ import { panes } from '../../src/ui/pane.ts';
 import { captureView, formatDefaultView, formatViewConfig, restoreView } from '../../src/ui/saved-view.ts';
 import { initialState, type SortColumn, type UiState } from '../../src/ui/state.ts';
 
-type Kept = Pick<
+type SavedState = Pick<
   UiState,
   'hidden' | 'sort' | 'columns' | 'windowSeconds' | 'chart' | 'autoScale' | 'density' | 'hasFullHeader' | 'ongoingOnly'
 >;
 
 const sortColumns: readonly SortColumn[] = ['name', 'health', 'role', ...columnIds];
 
-/** All that keys can do to what is kept. */
-const kept: fc.Arbitrary<Kept> = fc.record({
+/** Every saved state that key presses can produce. */
+const savedStates: fc.Arbitrary<SavedState> = fc.record({
   hidden: fc.subarray([...paneIds]),
   sort: fc.record({ column: fc.constantFrom(...sortColumns), inverted: fc.boolean() }),
   columns: fc.dictionary(fc.constantFrom(...columnIds), fc.boolean(), { noNullPrototype: true }),
@@ -30,7 +30,7 @@ const kept: fc.Arbitrary<Kept> = fc.record({
   ongoingOnly: fc.boolean(),
 });
 
-const around: fc.Arbitrary<Pick<Host, 'intervalSeconds' | 'config'>> = fc.record({
+const hostSettings: fc.Arbitrary<Pick<Host, 'intervalSeconds' | 'config'>> = fc.record({
   intervalSeconds: fc.double({ min: 0.5, max: 3600, noNaN: true }),
   config: fc.record({
     file: fc.constant('config.yaml'),
@@ -42,7 +42,7 @@ const around: fc.Arbitrary<Pick<Host, 'intervalSeconds' | 'config'>> = fc.record
 
 test('a view saved in the config file is restored at startup', () => {
   fc.assert(
-    fc.property(kept, around, (changes, host) => {
+    fc.property(savedStates, hostSettings, (changes, host) => {
       const left: UiState = { ...initialState, ...changes, filter: 'cp', zoomed: true };
       const text = formatViewConfig(captureView(left, host)).join('\n');
       const view = parseConfig(text, 'config.yaml').view ?? {};

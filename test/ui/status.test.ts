@@ -9,7 +9,7 @@ import { replayUntil } from './replay/replay.ts';
 
 const monitor = await replayUntil('slow-disk', 60);
 
-function status(columns: number, rows: number, state: Partial<UiState> = {}, given: Partial<Host> = {}): string {
+function renderStatus(columns: number, rows: number, state: Partial<UiState> = {}, given: Partial<Host> = {}): string {
   const { host } = makeFakeHost(monitor, { now: () => monitor.latest?.at ?? 0, ...given });
   return renderScreenText(buildFrame(host, { ...initialState, ...state }, plainDisplay, columns, rows)).trimEnd();
 }
@@ -20,20 +20,22 @@ test.each([
   [28, /^ DEGRADED {2}cp-2: slow disk$/],
   [20, /^ DEGRADED {2}3\/3 up$/],
   [12, /^ DEGRADED$/],
-])('one line of %i columns is a complete status', (columns, expected) => expect(status(columns, 1)).toMatch(expected));
+])('one line of %i columns is a complete status', (columns, expected) =>
+  expect(renderStatus(columns, 1)).toMatch(expected),
+);
 
 test('spare rows add only whole sentences', () => {
-  const below = (rows: number) => status(50, rows).split('\n').slice(1).join(' ');
+  const below = (rows: number) => renderStatus(50, rows).split('\n').slice(1).join(' ');
   expect(below(2)).toBe('Reads and writes work.');
   expect(below(5)).toBe('Reads and writes work. If another member fails, every write waits for this disk.');
 });
 
 test('past and replayed data never appear live', () => {
-  expect(status(39, 5, { paused: 30 })).toMatch(/^ \d+s AGO {2}[A-Z]+ /);
-  expect(status(20, 1, {}, { mode: 'replay' })).toMatch(/\breplay$/);
+  expect(renderStatus(39, 5, { paused: 30 })).toMatch(/^ \d+s AGO {2}[A-Z]+ /);
+  expect(renderStatus(20, 1, {}, { mode: 'replay' })).toMatch(/\breplay$/);
 });
 
 test('overlays still open at 40x6 and larger', () => {
-  expect(status(40, 6)).toMatch(/\n\? help {3}q quit/);
-  expect(status(40, 6, { overlay: { kind: 'log' } })).toMatch(/^ DEGRADED .*\nEvent log/);
+  expect(renderStatus(40, 6)).toMatch(/\n\? help {3}q quit/);
+  expect(renderStatus(40, 6, { overlay: { kind: 'log' } })).toMatch(/^ DEGRADED .*\nEvent log/);
 });

@@ -3,7 +3,7 @@ import { detectTerminal, type TerminalFacts } from '../../src/ui/terminal.ts';
 
 const utf8 = { TERM: 'xterm-256color', LANG: 'en_US.UTF-8' };
 
-function use(env: TerminalFacts['env'], facts: Partial<TerminalFacts> = {}): string {
+function describeTerminal(env: TerminalFacts['env'], facts: Partial<TerminalFacts> = {}): string {
   const { mode, display, readsKeys } = detectTerminal({ env, stdoutIsTerminal: true, stdinIsTerminal: true, ...facts });
   return `${mode} ${display.glyphs} ${display.colors} ${readsKeys ? 'keys' : 'no keys'}`;
 }
@@ -32,7 +32,7 @@ describe('terminal mode selection', () => {
     ['stdout is no terminal', utf8, { stdoutIsTerminal: false }, 'batch block 256 no keys'],
     ['stdin is no terminal', utf8, { stdinIsTerminal: false }, 'screen block 256 no keys'],
   ])('%s', (_, env, facts, expected) => {
-    expect(use(env, facts)).toBe(expected);
+    expect(describeTerminal(env, facts)).toBe(expected);
   });
 });
 

@@ -12,7 +12,7 @@ const textTones: readonly Tone[] = [
 const chartTones: readonly Tone[] = ['normal', 'spike', 'series'];
 
 /** The relative luminance of WCAG 2. */
-function luminance(color: string): number {
+function computeLuminance(color: string): number {
   const [red = 0, green = 0, blue = 0] = [1, 3, 5]
     .map((at) => Number.parseInt(color.slice(at, at + 2), 16) / 255)
     .map((part) => (part <= 0.04045 ? part / 12.92 : ((part + 0.055) / 1.055) ** 2.4));
@@ -23,11 +23,13 @@ function luminance(color: string): number {
 function listFaintTones(tones: readonly Tone[], background: Background, terminal: string, minimum: number) {
   return tones.flatMap((tone) => {
     const painted = paintLine([span('x', tone)], { glyphs: 'block', colors: '256', background, showsRed: true });
-    const colorOf = (pattern: RegExp) => {
+    const readColor = (pattern: RegExp) => {
       const number = pattern.exec(painted)?.[1];
       return number === undefined ? undefined : resolveColor(terminalThemes.dark, Number(number), false);
     };
-    const [text, behind] = [colorOf(/38;5;(\d+)/) ?? terminal, colorOf(/48;5;(\d+)/) ?? terminal].map(luminance);
+    const [text, behind] = [readColor(/38;5;(\d+)/) ?? terminal, readColor(/48;5;(\d+)/) ?? terminal].map(
+      computeLuminance,
+    );
     const [darker = 0, lighter = 0] = [text ?? 0, behind ?? 0].toSorted((a, b) => a - b);
     const contrast = (lighter + 0.05) / (darker + 0.05);
     return contrast >= minimum ? [] : `${tone}: ${contrast.toFixed(2)}`;

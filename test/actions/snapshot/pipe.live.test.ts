@@ -19,7 +19,7 @@ let program: ReturnType<typeof createClusterRunner>;
 beforeAll(async () => {
   cluster = await startCluster({ members: 1 });
   program = createClusterRunner(cluster);
-  // More than a pipe holds.
+  // The snapshot must be larger than the pipe buffer.
   for (let key = 0; key < 64; key += 1) await cluster.members[0]?.api.put(`large/${key}`, new Uint8Array(256 * 1024));
 });
 afterAll(async () => {
@@ -27,8 +27,8 @@ afterAll(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-/** Runs a line of a shell in which `snapshot` stands for the command. Gives what each side of the pipe ended with, and stderr. */
-async function shell(line: string) {
+/** Runs a shell line in which `snapshot` calls etcdoc. Returns the exit codes of the pipeline, and stderr. */
+async function runShell(line: string) {
   const [file, ...words] = await resolveProgramCommand('snapshot', '-', '--daemon-port', '0');
   const script = `snapshot() { "$0" "$@"; }; set -- ${words.map((word) => `'${word}'`).join(' ')}; ${line}; echo "\${PIPESTATUS[*]}"`;
   const env = { PATH: process.env.PATH, HOME: '/nonexistent', ETCDOC_HOST_ROOT: '/nonexistent', ...program.env };
@@ -37,7 +37,7 @@ async function shell(line: string) {
 }
 
 test('streams an intact snapshot to a pipe, with all text on stderr', async () => {
-  const { codes, stderr } = await shell('snapshot "$@" | gzip > backup.db.gz');
+  const { codes, stderr } = await runShell('snapshot "$@" | gzip > backup.db.gz');
   expect(codes, stderr).toBe('0 0');
   expect(readdirSync(directory)).toEqual(['backup.db.gz']);
   await promisify(execFile)('gunzip', ['backup.db.gz'], { cwd: directory });
@@ -49,19 +49,19 @@ test('streams an intact snapshot to a pipe, with all text on stderr', async () =
 });
 
 test('-o json writes the report to stderr', async () => {
-  const { codes, stderr } = await shell('snapshot "$@" -o json > plain.db');
+  const { codes, stderr } = await runShell('snapshot "$@" -o json > plain.db');
   expect(codes).toBe('0');
   expect(JSON.parse(stderr)).toMatchObject({ action: 'snapshot', result: 'done', exitCode: 0 });
   expect(await program.etcdctl('snapshot', 'status', join(directory, 'plain.db'))).toMatch(/\w/);
 });
 
 test('reports a closed pipe and a full disk as failures', async () => {
-  const early = await shell('snapshot "$@" | head -c 1000 > /dev/null');
+  const early = await runShell('snapshot "$@" | head -c 1000 > /dev/null');
   expect(early.codes).toBe('1 0');
   expect(early.stderr.replaceAll(/\s+/g, ' ')).toContain(
     'FAILED snapshot: the snapshot of m1 failed: cannot write to standard output: the reader has exited; the snapshot on standard output is incomplete',
   );
-  const full = await shell('snapshot "$@" > /dev/full');
+  const full = await runShell('snapshot "$@" > /dev/full');
   expect(full.codes).toBe('1');
   expect(full.stderr).toContain('no space left on device');
 });

@@ -30,7 +30,7 @@ afterEach(async () => {
 });
 
 const content = randomBytes(4 * 2 ** 20);
-const files = () => readdirSync(directory);
+const listFiles = () => readdirSync(directory);
 
 async function save(sent: Partial<SnapshotStream> = {}, options: SaveOptions = {}) {
   server.responses['Maintenance/Snapshot'] = { messages: streamSnapshot({ content, ...sent }) };
@@ -47,8 +47,8 @@ test('saves and reports the snapshot with its checksum', async () => {
   revision.writeBigUInt64BE(8_412_771n);
   revision[8] = 0x5f;
   const database = encodeBolt({ key: [[revision, Buffer.from('value')]] });
-  const seen: string[] = [];
-  const onProgress = (done: number, total: number) => seen.push(`${done}/${total}`);
+  const progress: string[] = [];
+  const onProgress = (done: number, total: number) => progress.push(`${done}/${total}`);
   const saved = await save({ content: database }, { onProgress });
   const file = readFileSync(path);
   const sha256 = (bytes: Buffer) => createHash('sha256').update(bytes);
@@ -60,8 +60,8 @@ test('saves and reports the snapshot with its checksum', async () => {
     memberId: 'ab',
     seconds: expect.any(Number),
   });
-  expect(seen.at(-1)).toBe(`${database.length}/${database.length}`);
-  expect(files()).toEqual(['backup.db']);
+  expect(progress.at(-1)).toBe(`${database.length}/${database.length}`);
+  expect(listFiles()).toEqual(['backup.db']);
 });
 
 describe('leaves no file and prints a one-line error when', () => {
@@ -70,7 +70,7 @@ describe('leaves no file and prints a one-line error when', () => {
     save(sent, options).then(
       () => 'saved',
       (error) => {
-        expect(files()).toEqual([]);
+        expect(listFiles()).toEqual([]);
         return error.message.replace(host(), 'HOST').replaceAll(directory, 'DIR');
       },
     );
@@ -92,7 +92,7 @@ describe('leaves no file and prints a one-line error when', () => {
     const client = createTestClient(server.url);
     const saving = saveSnapshot(client, path).finally(() => client.close());
     await expect(saving).rejects.toThrow(`${host()} stopped sending after 1.0M of its 4.0M snapshot`);
-    expect(files()).toEqual([]);
+    expect(listFiles()).toEqual([]);
   });
 
   test('the stream stalls', async () => {
@@ -125,7 +125,7 @@ describe('leaves no file and prints a one-line error when', () => {
       `cannot write ${path}: the file already exists and will not be overwritten`,
     );
     expect(readFileSync(path, 'utf8')).toBe('of another');
-    expect(files()).toEqual(['backup.db']);
+    expect(listFiles()).toEqual(['backup.db']);
   });
 });
 
@@ -139,19 +139,19 @@ test('overwrites an existing file only on request, and otherwise contacts no mem
   expect(readFileSync(path, 'utf8')).toBe('old');
   await save({}, { replace: true });
   expect(readFileSync(path).subarray(0, -32).equals(content)).toBe(true);
-  expect(files()).toEqual(['backup.db']);
+  expect(listFiles()).toEqual(['backup.db']);
 });
 
 describe('in a separate process', () => {
   const script = new URL('run-save.ts', import.meta.url).pathname;
 
-  /** Saves with these words before the command. Gives what it says, or nothing when it was killed. */
+  /** Saves with `words` as a command prefix. Returns the output, which is empty if the process was killed. */
   async function run(words: readonly string[], options: SaveOptions = {}, sent: Partial<SnapshotStream> = {}) {
     server.responses['Maintenance/Snapshot'] = { messages: streamSnapshot({ content, ...sent }) };
     const [command = '', ...rest] = [...words, ...runtimeCommand, script, server.url, path, JSON.stringify(options)];
     const child = spawn(command, rest, { stdio: ['ignore', 'pipe', 'inherit'] });
-    const said = await allText(child.stdout);
-    return said === '' ? undefined : JSON.parse(said);
+    const output = await allText(child.stdout);
+    return output === '' ? undefined : JSON.parse(output);
   }
 
   test('removes a file that exceeds the file size limit', async () => {
@@ -179,12 +179,12 @@ describe('in a separate process', () => {
     const before = (sent: number) => sent > 2 ** 21 && process.kill(Number(readFileSync(killed, 'utf8')), 'SIGKILL');
     expect(await run(['sh', '-c', 'echo $$ > "$0" && exec "$@"', killed], {}, { before })).toBeUndefined();
     rmSync(killed);
-    expect(files()).toEqual([expect.stringMatching(/^\.backup\.db\.etcdoc-/)]);
+    expect(listFiles()).toEqual([expect.stringMatching(/^\.backup\.db\.etcdoc-/)]);
     const foreign = join(directory, '.backup.db.etcdoc-0123456789ab-1-1-0a1b2c');
     writeFileSync(foreign, '');
     const notices: string[] = [];
     await save({}, { onWarning: (text) => notices.push(text) });
     expect(notices).toEqual([expect.stringContaining(`${foreign} was possibly left by a killed`)]);
-    expect(files().sort()).toEqual(['.backup.db.etcdoc-0123456789ab-1-1-0a1b2c', 'backup.db']);
+    expect(listFiles().sort()).toEqual(['.backup.db.etcdoc-0123456789ab-1-1-0a1b2c', 'backup.db']);
   });
 });

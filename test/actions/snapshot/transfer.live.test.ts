@@ -28,7 +28,7 @@ describe.each([
   beforeAll(async () => {
     cluster = await startCluster({ version, tls });
     [member] = cluster.members as [LabMember];
-    // More than there is room for on the way, so that the member has not sent all when something happens.
+    // The data exceeds the network buffers, so the member is still sending when the fault occurs.
     for (let at = 0; at < 40; at += 1) await member.api.put(`/large/${at}`, randomBytes(1_000_000));
     directory = join(cluster.directory, 'backups');
     path = join(directory, 'backup.db');
@@ -45,8 +45,8 @@ describe.each([
     return saveSnapshot(client, path, change);
   }
 
-  /** What a save fails with that is told of its progress; then there must be nothing of it. */
-  async function failure(change: SaveOptions, user?: Connection['user']): Promise<string> {
+  /** Returns the error of a failed save, and checks that the save left no file behind. */
+  async function expectSaveToFail(change: SaveOptions, user?: Connection['user']): Promise<string> {
     const error = await save(change, user).then(
       () => 'saved',
       ({ message }) => message,
@@ -55,8 +55,8 @@ describe.each([
     return error.replace(new URL(member.clientUrl).host, 'HOST');
   }
 
-  /** Does it once, when some of the snapshot is there. */
-  const halfWay = (act: () => void) => {
+  /** Returns a progress callback that calls `act` once, after part of the snapshot has arrived. */
+  const callOnceMidway = (act: () => void) => {
     let isDone = false;
     return (done: number) => {
       if (isDone || done < 4_000_000) return;
@@ -89,14 +89,14 @@ describe.each([
 
   test('is discarded when canceled midway', async () => {
     const stopping = new AbortController();
-    const onProgress = halfWay(() => stopping.abort());
-    expect(await failure({ signal: stopping.signal, onProgress })).toBe('stopped');
+    const onProgress = callOnceMidway(() => stopping.abort());
+    expect(await expectSaveToFail({ signal: stopping.signal, onProgress })).toBe('stopped');
   });
 
   test('is discarded when the member hangs midway', async () => {
-    const onProgress = halfWay(() => pause(member));
+    const onProgress = callOnceMidway(() => pause(member));
     try {
-      expect(await failure({ silenceMs: 1_000, onProgress })).toMatch(
+      expect(await expectSaveToFail({ silenceMs: 1_000, onProgress })).toMatch(
         /^HOST sent nothing for 1s after \S+M of its \S+M snapshot$/,
       );
     } finally {
@@ -105,8 +105,10 @@ describe.each([
   });
 
   test('is discarded when the member is killed midway', async () => {
-    const onProgress = halfWay(() => void kill9(member));
-    expect(await failure({ onProgress })).toMatch(/^HOST closed the connection after \S+M of its \S+M snapshot$/);
+    const onProgress = callOnceMidway(() => void kill9(member));
+    expect(await expectSaveToFail({ onProgress })).toMatch(
+      /^HOST closed the connection after \S+M of its \S+M snapshot$/,
+    );
     await restart(cluster, member);
   });
 
@@ -114,10 +116,10 @@ describe.each([
     const password = 'lab';
     await enableAuth(cluster, password);
     await addUser(cluster, 'ann', password);
-    expect(await failure({}, { name: 'ann', password })).toMatch(
+    expect(await expectSaveToFail({}, { name: 'ann', password })).toMatch(
       /^a snapshot requires the root role \(.*permission denied\)$/,
     );
-    expect(await failure({})).toMatch(/user name is empty|user (name )?not found/);
+    expect(await expectSaveToFail({})).toMatch(/user name is empty|user (name )?not found/);
     expect(await save({}, { name: 'root', password })).toMatchObject({ memberId: member.id });
   });
 });

@@ -20,21 +20,21 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 beforeEach(() => rmSync(root, { recursive: true, force: true }));
 
 const view = makeHealthyView();
-const membersOf = (ids: readonly string[]): BoltBuckets[string] =>
+const makeMemberBucket = (ids: readonly string[]): BoltBuckets[string] =>
   ids.toSorted().map((id) => [Buffer.from(id), Buffer.from(`{"name":"of-${id}"}`)]);
-/** A snapshot as etcdctl writes it, by default of the cluster of the view. */
-function snapshotOf(ids = view.members.map(({ id }) => id)): Buffer {
+/** Builds a snapshot as etcdctl writes it. By default it has the members of `view`. */
+function makeSnapshot(ids = view.members.map(({ id }) => id)): Buffer {
   const writes = Array.from({ length: 40 }, (_, at) => ({
     key: `/registry/pods/shop/web-${at}`,
     value: 'v'.repeat(99),
   }));
-  const bytes = encodeBolt({ ...defaultBuckets, members: membersOf(ids), key: makeKeyBucket(writes) });
+  const bytes = encodeBolt({ ...defaultBuckets, members: makeMemberBucket(ids), key: makeKeyBucket(writes) });
   return Buffer.concat([bytes, createHash('sha256').update(bytes).digest()]);
 }
-const whole = snapshotOf();
+const intact = makeSnapshot();
 
-const zipOf = (name: string, content: Buffer) => createArchive('zip', { [name]: content });
-const tarOf = (files: Readonly<Record<string, Buffer | string>>) => createArchive('tar', files);
+const makeZip = (name: string, content: Buffer) => createArchive('zip', { [name]: content });
+const makeTar = (files: Readonly<Record<string, Buffer | string>>) => createArchive('tar', files);
 
 const hour = 3_600_000;
 function write(path: string, content: string | Buffer, ageHours = 1): void {
@@ -63,7 +63,7 @@ describe('on an RKE2 host', () => {
     config(
       'etcd-snapshot-schedule-cron: "0 */6 * * *"\netcd-s3: true\netcd-s3-bucket: safe\netcd-s3-secret-key: hidden\n',
     );
-    write(`${snapshots}/etcd-snapshot-cp-1-1766390400`, whole, 3);
+    write(`${snapshots}/etcd-snapshot-cp-1-1766390400`, intact, 3);
     const fresh = await run(rke2);
     expect(fresh).toMatchObject({ verdict: 'unknown', summary: expect.stringMatching(/^S3 uploads are not verified/) });
     expect(fresh.table?.rows[0]?.slice(2, 6)).toEqual(['intact', 'right', '40', '40']);
@@ -74,7 +74,7 @@ describe('on an RKE2 host', () => {
     expect(fresh.notes).toContain('by hand: rke2 etcd-snapshot save');
     expect(JSON.stringify(fresh)).not.toContain('hidden');
 
-    write(`${snapshots}/etcd-snapshot-cp-1-1766390400`, whole, 8);
+    write(`${snapshots}/etcd-snapshot-cp-1-1766390400`, intact, 8);
     expect(await run(rke2)).toMatchObject({
       verdict: 'warning',
       summary: 'the newest intact snapshot is 8h00m old, and one is due every 6h00m',
@@ -83,7 +83,7 @@ describe('on an RKE2 host', () => {
 
   test('only a recorded copy silences the same-disk warning', async () => {
     config('etcd-s3: true\n');
-    write(`${snapshots}/etcd-snapshot-cp-1-1766390400`, whole);
+    write(`${snapshots}/etcd-snapshot-cp-1-1766390400`, intact);
     const place = { ...rke2, dataDir: join(root, snapshots, '../etcd') };
     mkdirSync(place.dataDir);
     expect((await run(place)).summary).toMatch(/same disk .* copies elsewhere are not verified$/);
@@ -113,14 +113,14 @@ describe('on an RKE2 host', () => {
 
   test('the configuration can name another directory', async () => {
     config('etcd-snapshot-dir: /srv/safe\n');
-    write('srv/safe/monthly-cp-1-1766390400', whole);
+    write('srv/safe/monthly-cp-1-1766390400', intact);
     expect((await run(rke2)).states).toEqual(['intact']);
   });
 
   test('compressed snapshots are decompressed as far as the checksum requires', async () => {
-    write(`${snapshots}/mine-cp-1-1766390400.zip`, zipOf('mine', whole), 1);
-    write(`${snapshots}/mine-cp-1-1766380400.zip`, zipOf('mine', changed(whole)), 2);
-    write(`${snapshots}/mine-cp-1-1766370400.zip`, zipOf('mine', whole).subarray(0, 200), 3);
+    write(`${snapshots}/mine-cp-1-1766390400.zip`, makeZip('mine', intact), 1);
+    write(`${snapshots}/mine-cp-1-1766380400.zip`, makeZip('mine', flipBit(intact)), 2);
+    write(`${snapshots}/mine-cp-1-1766370400.zip`, makeZip('mine', intact).subarray(0, 200), 3);
     expect((await run(rke2)).states).toEqual(['intact', 'damaged', 'damaged']);
   });
 
@@ -136,34 +136,34 @@ describe('on other hosts', () => {
   test('searches common directories and ignores unrelated files', async () => {
     write('var/backups/dpkg.status.1.gz', gzipSync('packages'));
     write('var/backups/notes.txt', 'buy milk');
-    write('var/backups/etcd-2026-12-21/snapshot.db', whole);
-    write('backup/copied', whole.subarray(0, -32), 2);
+    write('var/backups/etcd-2026-12-21/snapshot.db', intact);
+    write('backup/copied', intact.subarray(0, -32), 2);
     const { states, verdict } = await run({ distribution: 'kubeadm' });
     expect({ states, verdict }).toEqual({ states: ['intact', 'intact'], verdict: 'ok' });
   });
 
   test('searches dated and etcd directories, but not full host backups', async () => {
-    write('backup/2026/12/22/snapshot.db', whole);
-    write('backup/etcd/daily/monday.gz', gzipSync(whole), 2);
-    write('backup/web-1/var/lib/copied', whole, 3);
+    write('backup/2026/12/22/snapshot.db', intact);
+    write('backup/etcd/daily/monday.gz', gzipSync(intact), 2);
+    write('backup/web-1/var/lib/copied', intact, 3);
     expect((await run({ distribution: 'kubeadm' })).states).toEqual(['intact', 'intact']);
   });
 
   test('does not report a script or executable as a damaged snapshot', async () => {
     write('opt/backup/etcd-backup', '#!/bin/sh\netcdctl snapshot save x\n');
     write('opt/backup/etcdctl', Buffer.alloc(9000, 0x7f));
-    write('opt/backup/etcd.db', whole, 2);
+    write('opt/backup/etcd.db', intact, 2);
     expect((await run({ distribution: 'kubeadm' })).states).toEqual(['intact']);
   });
 
   test('finds the snapshot in a k0s archive', async () => {
     write(
       'root/k0s_backup_2026-12-21T10_00_00_000Z.tar.gz',
-      gzipSync(tarOf({ 'k0s.yaml': Buffer.from('a: 1'), 'etcd-snapshot.db': whole })),
+      gzipSync(makeTar({ 'k0s.yaml': Buffer.from('a: 1'), 'etcd-snapshot.db': intact })),
     );
     write(
       'root/k0s_backup_2026-12-20T10_00_00_000Z.tar.gz',
-      gzipSync(tarOf({ 'etcd-snapshot.db': changed(whole) })),
+      gzipSync(makeTar({ 'etcd-snapshot.db': flipBit(intact) })),
       30,
     );
     expect((await run({ distribution: 'k0s' })).states).toEqual(['intact', 'damaged']);
@@ -181,17 +181,21 @@ describe('on other hosts', () => {
 });
 
 describe('the newest intact snapshot is flagged', () => {
-  const named = () => run({}, join(root, 'mine'));
+  const runWithBackupPath = () => run({}, join(root, 'mine'));
 
   test.each<[string, Buffer]>([
-    ['cut', whole.subarray(0, 9000)],
-    ['changed', changed(whole)],
+    ['cut', intact.subarray(0, 9000)],
+    ['changed', flipBit(intact)],
     ['empty', Buffer.alloc(0)],
   ])('when it is %s', async (_, bytes) => {
     write('mine/snapshot.db', bytes);
-    expect(await named()).toMatchObject({ verdict: 'critical', summary: 'no snapshot is intact', states: ['damaged'] });
-    write('mine/older.db', whole, 5);
-    expect(await named()).toMatchObject({
+    expect(await runWithBackupPath()).toMatchObject({
+      verdict: 'critical',
+      summary: 'no snapshot is intact',
+      states: ['damaged'],
+    });
+    write('mine/older.db', intact, 5);
+    expect(await runWithBackupPath()).toMatchObject({
       verdict: 'warning',
       summary: 'the newest snapshot is damaged; only an older one is intact',
       states: ['damaged', 'intact'],
@@ -199,25 +203,28 @@ describe('the newest intact snapshot is flagged', () => {
   });
 
   test('when it is older than a day', async () => {
-    write('mine/snapshot.db', whole, 25);
-    expect(await named()).toMatchObject({ verdict: 'warning', summary: 'the newest intact snapshot is 1d01h old' });
+    write('mine/snapshot.db', intact, 25);
+    expect(await runWithBackupPath()).toMatchObject({
+      verdict: 'warning',
+      summary: 'the newest intact snapshot is 1d01h old',
+    });
   });
 
   test.each([
-    ['from another cluster', snapshotOf(['abc', 'def']), 1],
-    ['dated in the future', whole, -48],
+    ['from another cluster', makeSnapshot(['abc', 'def']), 1],
+    ['dated in the future', intact, -48],
   ])('when it is %s', async (reason, bytes, ageHours) => {
     write('mine/snapshot.db', bytes, ageHours);
     const summary = `${root}/mine/snapshot.db is ${reason}`;
-    expect(await named()).toMatchObject({ verdict: 'warning', summary, data: { newest: null } });
-    write('mine/older.db', whole, 30);
-    const result = await named();
+    expect(await runWithBackupPath()).toMatchObject({ verdict: 'warning', summary, data: { newest: null } });
+    write('mine/older.db', intact, 30);
+    const result = await runWithBackupPath();
     expect(result).toMatchObject({ summary, data: { newest: `${root}/mine/older.db` } });
     expect(result.notes).toContain('The newest intact snapshot is 1d06h old.');
   });
 
   test("when it is on etcd's disk", async () => {
-    write('mine/snapshot.db', whole);
+    write('mine/snapshot.db', intact);
     const { verdict, summary } = await run({ dataDir: directory }, join(root, 'mine'));
     expect({ verdict, summary }).toEqual({
       verdict: 'warning',
@@ -229,7 +236,7 @@ describe('the newest intact snapshot is flagged', () => {
 });
 
 test('does not read a file system that is not responding', async () => {
-  write('snapshot.db', whole);
+  write('snapshot.db', intact);
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
   const blocked = Promise.withResolvers<void>();
   onTestFinished(() => blocked.resolve());
@@ -246,16 +253,16 @@ test('does not read a file system that is not responding', async () => {
 
 describe('in an explicit directory', () => {
   const mine = join(root, 'mine');
-  const named = (place: Partial<EtcdLocation> = {}) => run(place, mine);
+  const runWithBackupPath = (place: Partial<EtcdLocation> = {}) => run(place, mine);
   const encrypted = Buffer.from('age-encryption.org/v1\n-> X25519 abc\n');
 
   test.each<[string, () => Buffer]>([
-    ...compressors.map((program): [string, () => Buffer] => [`${program}.db`, () => compressWith(program, whole)]),
-    ['2026/12/22/03/snap', () => whole],
-    ['cluster/daily/monday.tar', () => tarOf({ 'notes.txt': 'a', 'backup/monday': whole })],
+    ...compressors.map((program): [string, () => Buffer] => [`${program}.db`, () => compressWith(program, intact)]),
+    ['2026/12/22/03/snap', () => intact],
+    ['cluster/daily/monday.tar', () => makeTar({ 'notes.txt': 'a', 'backup/monday': intact })],
   ])('%s is detected by content', async (name, bytes) => {
     write(`mine/${name}`, bytes());
-    expect(await named()).toMatchObject({
+    expect(await runWithBackupPath()).toMatchObject({
       verdict: 'ok',
       summary: 'the newest snapshot is intact and 1h00m old: 40 keys',
     });
@@ -265,10 +272,10 @@ describe('in an explicit directory', () => {
     ['snapshot.db.age', encrypted],
     ['monday', Buffer.from('7z\xbc\xaf\x27\x1c\0\x04', 'latin1')],
     ['monday.bin', Buffer.from([9, 0, 200, 31, 0, 0, 7, 99])],
-    ['two.tar', tarOf({ 'a.db': whole, 'b.db': changed(whole) })],
+    ['two.tar', makeTar({ 'a.db': intact, 'b.db': flipBit(intact) })],
   ])('%s is reported as not inspected rather than missing', async (name, bytes) => {
     write(`mine/${name}`, bytes);
-    expect(await named()).toMatchObject({
+    expect(await runWithBackupPath()).toMatchObject({
       verdict: 'unknown',
       summary: `it is unknown whether an intact snapshot exists: ${mine}/${name} was not verified`,
       states: ['not verified'],
@@ -277,65 +284,67 @@ describe('in an explicit directory', () => {
 
   test('an encrypted snapshot has the kind "encrypted" in JSON', async () => {
     write('mine/new.age', encrypted);
-    expect((await named()).data).toMatchObject({ snapshots: [{ kind: 'encrypted' }] });
+    expect((await runWithBackupPath()).data).toMatchObject({ snapshots: [{ kind: 'encrypted' }] });
   });
 
   test('a recent uninspected snapshot is reported as neither intact nor missing', async () => {
     write('mine/new.age', encrypted);
-    write('mine/old.db', whole, 5);
-    expect((await named()).summary).toBe('the newest snapshot that was verified is intact and 5h00m old: 40 keys');
-    write('mine/old.db', whole, 50);
-    expect((await named()).verdict).toBe('unknown');
+    write('mine/old.db', intact, 5);
+    expect((await runWithBackupPath()).summary).toBe(
+      'the newest snapshot that was verified is intact and 5h00m old: 40 keys',
+    );
+    write('mine/old.db', intact, 50);
+    expect((await runWithBackupPath()).verdict).toBe('unknown');
   });
 
   test('other files are listed if there is no snapshot, and never mask one', async () => {
     write('mine/notes.txt', 'buy milk');
     write('mine/meta.db', encodeBolt({ v1: [] }));
-    const { verdict, summary, notes } = await named();
+    const { verdict, summary, notes } = await runWithBackupPath();
     expect({ verdict, summary }).toEqual({ verdict: 'critical', summary: `no snapshot was found in ${mine}` });
     expect(notes.slice(0, 2)).toEqual([
       `${mine}/meta.db: it is a bolt database of another program (buckets: v1), not an etcd snapshot`,
       `Ignored, because they are not snapshots: ${mine}/notes.txt.`,
     ]);
     for (let at = 0; at < 7; at += 1) write(`mine/${at}.log.gz`, gzipSync('saved'));
-    write('mine/snapshot.db', whole, 2);
-    expect(await named()).toMatchObject({ verdict: 'ok', states: ['intact'] });
+    write('mine/snapshot.db', intact, 2);
+    expect(await runWithBackupPath()).toMatchObject({ verdict: 'ok', states: ['intact'] });
   });
 
   test('an error page in place of the newest snapshot is a warning', async () => {
     write('mine/etcd-2.db', '<html>403</html>');
-    write('mine/etcd-1.db', whole, 2);
-    expect(await named()).toMatchObject({
+    write('mine/etcd-1.db', intact, 2);
+    expect(await runWithBackupPath()).toMatchObject({
       verdict: 'warning',
       summary: expect.stringContaining('etcd-2.db is not a snapshot'),
     });
   });
 
   test('the live database is not a backup, but a copy of it is', async () => {
-    write('mine/etcd/member/snap/db', whole.subarray(0, -32));
-    expect((await named({ dataDir: join(mine, 'etcd') })).states).toEqual([]);
+    write('mine/etcd/member/snap/db', intact.subarray(0, -32));
+    expect((await runWithBackupPath({ dataDir: join(mine, 'etcd') })).states).toEqual([]);
     expect((await run({}, join(mine, 'etcd'))).states).toEqual([]);
-    expect((await named({ dataDir: directory })).states).toEqual(['intact']);
+    expect((await runWithBackupPath({ dataDir: directory })).states).toEqual(['intact']);
   });
 
   test('does not loop on symlink cycles', async () => {
-    write('mine/a/snapshot.db', whole);
+    write('mine/a/snapshot.db', intact);
     symlinkSync('..', join(mine, 'a/up'));
     symlinkSync('a', join(mine, 'latest'));
-    expect(await named()).toMatchObject({ states: ['intact'], data: { notSearched: [] } });
+    expect(await runWithBackupPath()).toMatchObject({ states: ['intact'], data: { notSearched: [] } });
   });
 
   test('reports when the search hits its limit', async () => {
-    write(`mine/${'a/'.repeat(15)}snapshot.db`, whole);
-    expect(await named()).toMatchObject({
+    write(`mine/${'a/'.repeat(15)}snapshot.db`, intact);
+    expect(await runWithBackupPath()).toMatchObject({
       verdict: 'unknown',
       summary: `no intact snapshot was found, but ${mine} was only partly searched`,
     });
   });
 });
 
-/** The same with one bit changed inside a value. */
-function changed(bytes: Buffer): Buffer {
+/** Returns a copy with one bit flipped inside a value. */
+function flipBit(bytes: Buffer): Buffer {
   const copy = Buffer.from(bytes);
   const at = copy.indexOf('vvvv');
   copy.writeUInt8(copy.readUInt8(at) ^ 1, at);

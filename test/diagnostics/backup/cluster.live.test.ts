@@ -29,7 +29,7 @@ describe.each(['3.4', '3.5'] as const)('snapshots of etcd %s', (version) => {
 
   beforeAll(async () => {
     clusters = await Promise.all([startCluster({ version }), startCluster({ version })]);
-    snapshots = await Promise.all(clusters.map((cluster) => snapshotOf(cluster)));
+    snapshots = await Promise.all(clusters.map((cluster) => saveSnapshot(cluster)));
     backups = join(clusters[0]?.directory ?? '', 'backups');
   });
   beforeEach(() => {
@@ -38,7 +38,7 @@ describe.each(['3.4', '3.5'] as const)('snapshots of etcd %s', (version) => {
   });
   afterAll(() => Promise.all(clusters.map((cluster) => cluster.stop())));
 
-  async function snapshotOf({ members: [member], directory }: LabCluster): Promise<string> {
+  async function saveSnapshot({ members: [member], directory }: LabCluster): Promise<string> {
     if (member === undefined) throw new Error('a cluster of one');
     for (let at = 0; at < 120; at += 1) await member.api.put(`/registry/pods/shop/web-${at}`, 'spec'.repeat(50));
     const path = join(directory, 'snapshot.db');
@@ -47,7 +47,7 @@ describe.each(['3.4', '3.5'] as const)('snapshots of etcd %s', (version) => {
     return path;
   }
 
-  /** Puts the snapshot of a cluster there, as old as is said. */
+  /** Copies a cluster's snapshot to the backup directory and sets its age. */
   function put(name: string, { of = 0, ageHours = 1, damage = (_: string): void => undefined } = {}): void {
     const path = join(backups, name);
     copyFileSync(snapshots[of] ?? '', path);

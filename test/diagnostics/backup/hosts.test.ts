@@ -13,7 +13,7 @@ import { runWithConsent } from '../run-with-consent.ts';
 const base = mkdtempSync(join(tmpdir(), 'etcdoc-backup-hosts-'));
 afterAll(() => rmSync(base, { recursive: true, force: true }));
 
-/** One of the directories that are searched on a host, and the verdict when nothing is there. */
+/** Each row has a directory that is searched on that host, and the verdict if no backup is found. */
 test.each([
   ['rke2', '/var/lib/rancher/rke2/server/db/snapshots', 'critical'],
   ['rke2-moved', '/srv/rke2/server/db/snapshots', 'critical'],

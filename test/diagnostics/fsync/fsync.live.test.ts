@@ -37,13 +37,13 @@ const view = makeClusterView([makeMemberView('a', { role: 'leader' })]);
 
 test("the test file is next to etcd's data, stays within its size and is removed on cancel", async () => {
   const cancel = new AbortController();
-  let seen = 0;
+  let probeBytes = 0;
   const took = await probeDisk(root, cancel.signal, (count) => {
-    seen = statSync(join(root, probeFileName)).size;
+    probeBytes = statSync(join(root, probeFileName)).size;
     if (count === 20) cancel.abort();
   });
   expect(took).toHaveLength(20);
-  expect(seen).toBe(maxProbeWrites * probeWriteBytes);
+  expect(probeBytes).toBe(maxProbeWrites * probeWriteBytes);
   expect(readdirSync(root)).toEqual(['etcd']);
 });
 
@@ -77,7 +77,7 @@ const module = new URL('../../../src/diagnostics/fsync/probe.ts', import.meta.ur
 
 test.skipIf(process.getuid?.() !== 0)('advises a non-root user to run as root', () => {
   for (const path of [root, dataDir, join(dataDir, 'member'), join(dataDir, 'member', 'wal')]) chmodSync(path, 0o755);
-  // The user changes after the import: the checkout may lie where only root can read.
+  // The script drops privileges after the import, because the checkout can be readable only by root.
   const script = `import { findProbeTarget } from ${JSON.stringify(module.href)}; process.setgid(65534); process.setuid(65534); console.log(findProbeTarget(${JSON.stringify({ dataDir })}).problem)`;
   const args = ['--disable-warning=ExperimentalWarning', '--input-type=module', '-e', script];
   const { stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8', cwd: '/' });
@@ -94,17 +94,17 @@ test.skipIf(process.getuid?.() !== 0)('does not write to a nearly full disk', ()
   expect(`${stdout}${stderr}`).toMatch(/^.* has only [78](\.\d)?M free, which etcd needs\n$/);
 });
 
-// A directory that is a disk of its own has none beside it there.
+// If the WAL directory is a mount point, its parent is on another disk and cannot be used for the probe.
 test.skipIf(process.getuid?.() !== 0).each([['etcd'], ['']])(
   'tests a separate WAL disk, in its directory "%s"',
   (name) => {
     const [wal, sub] = [join(root, 'wal'), join(root, 'wal', name)];
     const place = { dataDir, walDir: sub };
-    const tell = `import { findProbeTarget } from ${JSON.stringify(module.href)};
+    const probeScript = `import { findProbeTarget } from ${JSON.stringify(module.href)};
 import { describeSeparateWal } from ${JSON.stringify(new URL('../../../src/diagnostics/host/data-directory.ts', import.meta.url).href)};
 const place = ${JSON.stringify(place)}; console.log(findProbeTarget(place).directory); console.log(describeSeparateWal(place));`;
     const script = 'mkdir -p "$0" && mount -t tmpfs -o size=600m none "$0" && mkdir -p "$1" && shift && exec "$@"';
-    const node = [process.execPath, '--disable-warning=ExperimentalWarning', '--input-type=module', '-e', tell];
+    const node = [process.execPath, '--disable-warning=ExperimentalWarning', '--input-type=module', '-e', probeScript];
     const { stdout, stderr } = spawnSync('unshare', ['-m', 'sh', '-c', script, wal, sub, ...node], {
       encoding: 'utf8',
     });
@@ -119,7 +119,7 @@ const place = ${JSON.stringify(place)}; console.log(findProbeTarget(place).direc
 
 test("never writes inside etcd's private directories", () => {
   expect(findProbeTarget({ dataDir })).toEqual({ directory: root });
-  // Some name the directory `member` itself.
+  // Some users pass the `member` directory itself.
   expect(findProbeTarget({ dataDir: join(dataDir, 'member') })).toEqual({ directory: dataDir });
 });
 

@@ -8,7 +8,7 @@ import { watchProcessWrites } from '../../../src/diagnostics/host/disk-writers.t
 const root = mkdtempSync(join(tmpdir(), 'etcdoc-writes-'));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 
-function running(pid: number, name: string, parent: number, bytes: number): void {
+function writeProcess(pid: number, name: string, parent: number, bytes: number): void {
   const directory = join(root, 'proc', String(pid));
   mkdirSync(directory, { recursive: true });
   writeFileSync(join(directory, 'comm'), `${name}\n`);
@@ -18,20 +18,20 @@ function running(pid: number, name: string, parent: number, bytes: number): void
 
 test("does not attribute a child's earlier writes to its parent when it exits", async () => {
   const watch = watchProcessWrites(openHost(root), new AbortController().signal);
-  running(4_000_001, 'a) b (shell', 1, 10);
-  running(4_000_002, 'backup', 4_000_001, 5000);
-  running(4_000_003, 'idle', 1, 7);
-  running(4_000_005, 'shell', 4_000_003, 30);
-  running(4_000_006, 'copy', 4_000_005, 900);
+  writeProcess(4_000_001, 'a) b (shell', 1, 10);
+  writeProcess(4_000_002, 'backup', 4_000_001, 5000);
+  writeProcess(4_000_003, 'idle', 1, 7);
+  writeProcess(4_000_005, 'shell', 4_000_003, 30);
+  writeProcess(4_000_006, 'copy', 4_000_005, 900);
   await watch.read();
-  running(4_000_002, 'backup', 4_000_001, 5600);
-  running(4_000_004, 'new', 1, 40);
+  writeProcess(4_000_002, 'backup', 4_000_001, 5600);
+  writeProcess(4_000_004, 'new', 1, 40);
   await watch.read();
-  // The kernel has added all of it: what was known, and 100 since.
+  // The kernel adds an exited child's bytes to its parent: the 5600 already counted, and 100 more.
   rmSync(join(root, 'proc/4000002'), { recursive: true });
-  running(4_000_001, 'a) b (shell', 1, 10 + 5700);
+  writeProcess(4_000_001, 'a) b (shell', 1, 10 + 5700);
   for (const pid of [4_000_005, 4_000_006]) rmSync(join(root, `proc/${pid}`), { recursive: true });
-  running(4_000_003, 'idle', 1, 7 + 30 + 900);
+  writeProcess(4_000_003, 'idle', 1, 7 + 30 + 900);
   await watch.read();
   await watch.read();
   expect(watch.writers()).toEqual([

@@ -6,12 +6,12 @@ import { type FetchPage, walkRange } from '../../../src/diagnostics/key-list/wal
 
 type Found = { readonly key: Uint8Array; readonly value: Uint8Array };
 
-/** Walks keys as etcd would give them, and counts what that costs it. `more` is added to each count, as if the range were large. */
+/** Walks keys on a fake etcd and measures the cost. `more` is added to each count to simulate a large range. */
 async function walk(given: readonly Buffer[], { prefix = '', valueBytes = 0, more = 0 } = {}) {
   const keys = given.toSorted(Buffer.compare);
   const value = new Uint8Array(valueBytes);
   const cost = { requests: 0, counted: 0 };
-  const placeOf = (key: Uint8Array) => {
+  const findIndex = (key: Uint8Array) => {
     let [low, high] = [0, keys.length];
     while (low < high) {
       const middle = (low + high) >> 1;
@@ -21,8 +21,8 @@ async function walk(given: readonly Buffer[], { prefix = '', valueBytes = 0, mor
     return low;
   };
   const ask: FetchPage<Found> = async ({ key, end, limit }) => {
-    const from = placeOf(key);
-    const count = (Buffer.compare(end, unboundedKey) === 0 ? keys.length : placeOf(end)) - from;
+    const from = findIndex(key);
+    const count = (Buffer.compare(end, unboundedKey) === 0 ? keys.length : findIndex(end)) - from;
     cost.requests += 1;
     cost.counted += count;
     const kvs = keys.slice(from, from + Math.min(count, limit)).map((one) => ({ key: one, value }));
@@ -56,19 +56,22 @@ test('yields every key once and in order, for arbitrary key bytes', async () => 
   await fc.assert(property, { numRuns: 60 });
 });
 
-const scattered = (at: number) => (Math.imul(at + 1, 0x9e3779b1) >>> 0).toString(36);
+const makeScatteredName = (at: number) => (Math.imul(at + 1, 0x9e3779b1) >>> 0).toString(36);
 
 test.each<[string, (at: number) => string]>([
   ['numbers', (at) => `/jobs/${at}`],
-  ['one namespace', (at) => `/registry/events/shop/web-5d9c7-${scattered(at)}.17a9`],
-  ['many small namespaces', (at) => `/registry/pods/team-${at % 900}/web-${scattered(at)}`],
-  ['large namespaces', (at) => `/registry/pods/team-${at % 20}/a-long-name-of-a-deployment-${scattered(at)}`],
-  ['resources', (at) => `/registry/${['events', 'pods', 'secrets'][at % 3]}/${scattered(at % 40)}/${scattered(at)}`],
+  ['one namespace', (at) => `/registry/events/shop/web-5d9c7-${makeScatteredName(at)}.17a9`],
+  ['many small namespaces', (at) => `/registry/pods/team-${at % 900}/web-${makeScatteredName(at)}`],
+  ['large namespaces', (at) => `/registry/pods/team-${at % 20}/a-long-name-of-a-deployment-${makeScatteredName(at)}`],
+  [
+    'resources',
+    (at) => `/registry/${['events', 'pods', 'secrets'][at % 3]}/${makeScatteredName(at % 40)}/${makeScatteredName(at)}`,
+  ],
 ])('with 100,000 keys (%s) etcd scans each key a few times, not once per page', async (_, name) => {
   const all = Array.from({ length: 100_000 }, (__, at) => Buffer.from(name(at)));
   const { found, requests, counted } = await walk(all);
   expect(found).toHaveLength(all.length);
-  // To ask for the rest each time would take 200 looks.
+  // Requesting the whole remaining range for each page would scan each key 200 times.
   expect(counted / all.length).toBeLessThan(10);
   expect(requests).toBeLessThan(3000);
 });

@@ -29,22 +29,22 @@ const put = (resource: string, from: number, to: number) =>
       (_, at) => [`/registry/${resource}/shop/o-${from + at}`, 'x'.repeat(500)] as const,
     ),
   );
-const keyspace = async (...args: string[]) => {
+const runKeyspace = async (...args: string[]) => {
   const asked = ['diagnose', 'keyspace', '--window', '0.5', '-o', 'json', '--endpoints', member.clientUrl, ...args];
   const { stdout, stderr } = await runProgram(asked);
   expect(stderr).toBe('');
   return { stdout, result: JSON.parse(stdout).results[0] };
 };
-const file = (name: string) => join(clusters[0]?.directory ?? '', name);
+const resolveFile = (name: string) => join(clusters[0]?.directory ?? '', name);
 
 test('a count is compared with an earlier one', async () => {
   await put('pods', 0, 100);
   await put('jobs', 0, 8);
-  writeFileSync(file('before.json'), (await keyspace()).stdout);
+  writeFileSync(resolveFile('before.json'), (await runKeyspace()).stdout);
   await put('pods', 100, 110);
   await put('events', 0, 120);
   await member.api.deleteRange('/registry/jobs/');
-  const { result } = await keyspace('--compare', file('before.json'));
+  const { result } = await runKeyspace('--compare', resolveFile('before.json'));
   expect(result.summary).toMatch(/^\+122 keys and .* since the earlier count; events grew most: \+120 keys, /);
   expect(result.table.columns.slice(5, 7)).toEqual(['KEY DELTA', 'SIZE DELTA']);
   expect(result.table.rows.map((row: string[]) => [row[0], row[1], row[5]])).toEqual([
@@ -56,12 +56,12 @@ test('a count is compared with an earlier one', async () => {
 
 test('a count is compared with a recording, which shows the writes made during it', async () => {
   const writing = setInterval(() => void put('leases', 0, 1).catch(() => undefined), 200);
-  const args = ['record', file('r.ndjson'), '-d', '1', '-n', '4', '--endpoints', member.clientUrl];
+  const args = ['record', resolveFile('r.ndjson'), '-d', '1', '-n', '4', '--endpoints', member.clientUrl];
   const { code } = await runProgram([...args, '--data-dir', member.dataDir]).finally(() => clearInterval(writing));
   expect(code).toBe(0);
-  writeFileSync(file('r.ndjson.gz'), gzipSync(readFileSync(file('r.ndjson'))));
+  writeFileSync(resolveFile('r.ndjson.gz'), gzipSync(readFileSync(resolveFile('r.ndjson'))));
   await put('pods', 110, 130);
-  const { result } = await keyspace('--compare', file('r.ndjson.gz'));
+  const { result } = await runKeyspace('--compare', resolveFile('r.ndjson.gz'));
   expect(result.summary).toMatch(/^\+20 keys and .* since the recording ended\. Now /);
   const [leases] = result.table.rows;
   expect([leases[0], leases[6]]).toEqual(['leases', '0']);
@@ -111,6 +111,13 @@ test('in top the second count is compared with the first', async () => {
 
 test('does not compare counts from different clusters', async () => {
   const other = clusters[1]?.endpoints[0] ?? '';
-  const { stdout } = await runProgram(['diagnose', 'keyspace', '--compare', file('before.json'), '--endpoints', other]);
+  const { stdout } = await runProgram([
+    'diagnose',
+    'keyspace',
+    '--compare',
+    resolveFile('before.json'),
+    '--endpoints',
+    other,
+  ]);
   expect(stdout).toContain('- Not compared: the given file is from another cluster.');
 });

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { parseKeyspaceBaseline } from '../../../src/diagnostics/keyspace/baseline.ts';
 import { describeKeyChanges, diffKeyGroups } from '../../../src/diagnostics/keyspace/changes.ts';
 
-const size = (bytes: number, error = 0) => ({
+const makeSize = (bytes: number, error = 0) => ({
   bytes,
   error,
   minBytes: error === 0 ? bytes : 100,
@@ -21,11 +21,11 @@ const data = {
 };
 const earlier = parseKeyspaceBaseline(data) ?? expect.fail('this is a result of keyspace');
 const now = [
-  // More bytes, but no more than the estimates may be off.
-  { resource: 'pods', count: 110, size: size(11_500, 1000) },
-  // As many as before, and larger.
-  { resource: 'events', count: 50, size: size(25_000) },
-  { resource: 'leases', count: 5, size: size(500) },
+  // The size grew, but within the error of the estimates.
+  { resource: 'pods', count: 110, size: makeSize(11_500, 1000) },
+  // The count is unchanged, but the size grew.
+  { resource: 'events', count: 50, size: makeSize(25_000) },
+  { resource: 'leases', count: 5, size: makeSize(500) },
 ];
 
 test('sorts by growth and also reports removals', () => {
@@ -45,16 +45,16 @@ test('the summary reports the amount, period and rate of change', () => {
   );
 });
 
-const withOutliers = { ...size(90_000), sample: { bytes: 5000, error: 0 } };
+const withOutliers = { ...makeSize(90_000), sample: { bytes: 5000, error: 0 } };
 
 test.each([
-  ['two full reads', size(5000), withOutliers, 85_000, true],
+  ['two full reads', makeSize(5000), withOutliers, 85_000, true],
   ['a full read by an older release', { bytes: 5000, error: 0, read: 50 }, withOutliers, 85_000, true],
   ["an older release's sample that missed outliers", { bytes: 5000, error: 0, read: 8 }, withOutliers, 0, false],
-  ['a full read, then a sample that misses outliers', withOutliers, size(5000, 10), 0, false],
-  ['two samples that differ', size(5000, 10), size(9000, 10), 4000, false],
-  ['no earlier size', undefined, size(5000), 0, false],
-  ['no current size', size(5000), undefined, 0, false],
+  ['a full read, then a sample that misses outliers', withOutliers, makeSize(5000, 10), 0, false],
+  ['two samples that differ', makeSize(5000, 10), makeSize(9000, 10), 4000, false],
+  ['no earlier size', undefined, makeSize(5000), 0, false],
+  ['no current size', makeSize(5000), undefined, 0, false],
 ])('the size change with %s', (_, before, after, bytes, isExact) => {
   const group = { resource: 'secrets', count: 50 };
   const baseline = parseKeyspaceBaseline({ ...data, resources: [{ ...group, size: before }] });

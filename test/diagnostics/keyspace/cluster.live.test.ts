@@ -9,7 +9,7 @@ import type { LabCluster } from '../../lab/lab-cluster.ts';
 let cluster: LabCluster | undefined;
 afterEach(() => cluster?.stop());
 
-/** What is written: resource, namespaces, and objects in each. */
+/** The test data: each resource with its number of namespaces and objects. */
 const load = [
   { resource: 'pods', namespaces: 40, objects: 2000 },
   { resource: 'events', namespaces: 9, objects: 10_000 },
@@ -17,8 +17,8 @@ const load = [
   { resource: 'configmaps', namespaces: 2, objects: 12_500 },
 ] as const;
 
-/** The sizes are different in each namespace, and follow no order. */
-function* objects(share: number) {
+/** Object sizes differ between namespaces and are unordered. */
+function* generateObjects(share: number) {
   for (const { resource, namespaces, objects: count } of load)
     for (let namespace = 0; namespace < namespaces; namespace += 1)
       for (let at = 0; at < count * share; at += 1) {
@@ -31,7 +31,7 @@ describe.each([
   // The diagnostic reads up to 50,000 keys, and samples beyond that.
   ['3.4', 20_000],
   ['3.5', 100_000],
-] as const)('diagnose keyspace on etcd %s with %i keys', (version, inAll) => {
+] as const)('diagnose keyspace on etcd %s with %i keys', (version, totalKeys) => {
   test('counts the keys as etcdctl does, and estimates their bytes', async () => {
     cluster = await startCluster({ version, quotaBytes: 2 * 2 ** 30 });
     const [member] = cluster.members;
@@ -40,7 +40,7 @@ describe.each([
     const namespaces = Array.from({ length: 40 }, (_, at) => [`/registry/namespaces/team-${at}`, 'ns'] as const);
     await member.api.putAll(namespaces);
     let puts: (readonly [string, string])[] = [];
-    for (const { resource, key, value } of objects(inAll / 200_000)) {
+    for (const { resource, key, value } of generateObjects(totalKeys / 200_000)) {
       const sum = sums.get(resource) ?? { count: 0, bytes: 0 };
       sums.set(resource, { count: sum.count + 1, bytes: sum.bytes + key.length + value.length });
       puts.push([key, value]);
@@ -58,7 +58,7 @@ describe.each([
     const env = { ...process.env, ETCDCTL_API: '3', ETCDCTL_ENDPOINTS: member.clientUrl };
     const command = `${(await resolveEtcdBinary(version)).etcdctl} get "" --prefix --keys-only | grep -c .`;
     const counted = Number(execFileSync('sh', ['-c', command], { env, encoding: 'utf8' }));
-    expect({ counted, keys: data.keys }).toEqual({ counted: inAll + 40, keys: inAll + 40 });
+    expect({ counted, keys: data.keys }).toEqual({ counted: totalKeys + 40, keys: totalKeys + 40 });
     for (const [resource, { count, bytes }] of sums) {
       const found = data.resources.find((one: { resource: string }) => one.resource === resource);
       expect(found.count, resource).toBe(count);

@@ -16,15 +16,15 @@ test('only objects of varying size have a margin of error', () => {
   });
   const { bytes, error } = estimateGroupSize([{ ...large, count: 100, batches: [[40], [50], [60]] }], 100);
   expect(bytes).toBe(5000);
-  // The standard deviation is 10, and 3 of 100 were read; Student's factor for that is 4.30.
+  // The standard deviation is 10, and 3 of 100 values were read. Student's t for that sample is 4.30.
   expect(error / (100 * Math.sqrt((100 * 0.97) / 3))).toBeCloseTo(4.3, 0);
 });
 
 test('objects read together count as one observation', () => {
-  const errorOf = (batches: readonly (readonly number[])[]) =>
+  const estimateError = (batches: readonly (readonly number[])[]) =>
     estimateGroupSize([{ ...large, count: 1000, batches }], 1000).error;
-  const apart = errorOf([[40], [40], [40], [60], [60], [60]]);
-  const together = errorOf([
+  const apart = estimateError([[40], [40], [40], [60], [60], [60]]);
+  const together = estimateError([
     [40, 40, 40],
     [60, 60, 60],
   ]);

@@ -5,7 +5,7 @@ import { createFakeMember, type StoredObject } from './fake-member.ts';
 
 const prefix = '/registry/pods/';
 
-/** The same numbers in each run. */
+/** Returns a seeded random number generator. */
 function createRandom(seed: number) {
   let state = seed;
   const next = () => {
@@ -18,7 +18,7 @@ function createRandom(seed: number) {
 }
 type Random = ReturnType<typeof createRandom>;
 
-/** How names and sizes go together in a namespace. */
+/** Ways in which names and sizes correlate within a namespace. */
 const kinds: Readonly<
   Record<string, (count: number, random: Random) => readonly (readonly [name: string, bytes: number])[]>
 > = {
@@ -58,6 +58,6 @@ test.each(cases)('with %s in %i namespaces the error margin meets its stated con
     const all = objects.reduce((sum, { key, valueBytes }) => sum + key.length + valueBytes, 0);
     if (Math.abs(bytes - all) <= error) within += 1;
   }
-  // 95 % are said. Of 150 trials with that chance, fewer than 130 are within once in ten thousand times.
+  // The stated confidence is 95%. At that rate, fewer than 130 hits in 150 trials occur once in 10,000 runs.
   expect(within).toBeGreaterThanOrEqual(130);
 });

@@ -70,7 +70,7 @@ test('a value from standard input needs no etcd', async () => {
   expect(stdout).not.toContain(planted);
 });
 
-// The last one: it ends the member, so that its database is whole.
+// This test must run last: it stops the member to get a consistent database file.
 test('shows the newest revision from a database file, and still hides Secrets', async () => {
   const [member] = cluster.members;
   if (member === undefined) throw new Error('no member');
@@ -85,15 +85,15 @@ test('shows the newest revision from a database file, and still hides Secrets', 
     modRevision: '4',
     metadata: { managedFields: [{ manager: 'kubelet' }] },
   });
-  const ofSecret = await show(secretKey, '--file', file, '--show-value');
-  expect(ofSecret.stdout).toContain('shop');
-  expect(ofSecret.stdout).not.toContain(planted);
+  const secretResult = await show(secretKey, '--file', file, '--show-value');
+  expect(secretResult.stdout).toContain('shop');
+  expect(secretResult.stdout).not.toContain(planted);
   expect((await show('/registry/pods/shop/gone', '--file', file)).stdout).toContain('does not exist');
   expect((await show(podKey, '--file', member.dataDir)).stdout).toContain('kind: Pod');
 
-  // Only its first two pages are left, which say where all others are.
+  // Only the two meta pages remain, and they point to pages that are gone.
   truncateSync(file, 8192);
-  const ofDamaged = await show(podKey, '--file', file);
-  expect(ofDamaged.stdout.replace(/\s+/g, ' ')).toMatch(/the key was not found, but .* is damaged/);
-  expect(ofDamaged.code).toBe(3);
+  const damagedResult = await show(podKey, '--file', file);
+  expect(damagedResult.stdout.replace(/\s+/g, ' ')).toMatch(/the key was not found, but .* is damaged/);
+  expect(damagedResult.code).toBe(3);
 });

@@ -7,7 +7,7 @@ import { encodeEncryptedObject } from '../../lab/kubernetes-object.ts';
 const objects = ['deployment.pb', 'lease.pb', 'widget.json', 'widget.cbor'].map((name) =>
   readFileSync(new URL(`../../fixtures/kubernetes/from-go/${name}`, import.meta.url)),
 );
-const lines = (...parts: readonly (string | Uint8Array)[]) =>
+const joinLines = (...parts: readonly (string | Uint8Array)[]) =>
   Buffer.concat(parts.flatMap((part) => [Buffer.from(part), Buffer.from('\n')]));
 const runs = { numRuns: 200 };
 
@@ -19,7 +19,7 @@ test('separates keys from values in any order', () => {
   const keys = fc.array(fc.record({ key, value: fc.constantFrom(...objects, ...others) }), { minLength: 1 });
   fc.assert(
     fc.property(keys, (given) => {
-      expect(parseEtcdctlOutput(lines(...given.flatMap(({ key, value }) => [key, value])))).toEqual(given);
+      expect(parseEtcdctlOutput(joinLines(...given.flatMap(({ key, value }) => [key, value])))).toEqual(given);
     }),
     runs,
   );
@@ -31,13 +31,13 @@ test.each(objects)("separates other programs' keys before and after an object: %
     { key: '/registry/a', value },
     { key: 'compact_rev_key', value: Buffer.from('7') },
   ];
-  expect(parseEtcdctlOutput(lines(...given.flatMap(({ key, value }) => [key, value])))).toEqual(given);
+  expect(parseEtcdctlOutput(joinLines(...given.flatMap(({ key, value }) => [key, value])))).toEqual(given);
 });
 
 test('separates objects without keys', () =>
   fc.assert(
     fc.property(fc.array(fc.constantFrom(...objects), { minLength: 1 }), (values) => {
-      expect(parseEtcdctlOutput(lines(...values))).toEqual(values.map((value) => ({ key: undefined, value })));
+      expect(parseEtcdctlOutput(joinLines(...values))).toEqual(values.map((value) => ({ key: undefined, value })));
     }),
     runs,
   ));
@@ -54,7 +54,7 @@ test('preserves all bytes except line breaks', () =>
   ));
 
 test('does not mistake the first line of a text value for a key and print it', () =>
-  expect(parseEtcdctlOutput(lines('hunter2', 'more'))).toEqual([
+  expect(parseEtcdctlOutput(joinLines('hunter2', 'more'))).toEqual([
     { key: undefined, value: Buffer.from('hunter2\nmore') },
   ]));
 

@@ -15,8 +15,8 @@ const planted = 'hunter2-planted';
 const applied = 'kubectl.kubernetes.io/last-applied-configuration';
 const base64 = Buffer.from(planted).toString('base64');
 
-/** All that is printed of an object, in every way. */
-async function printed(value: Uint8Array | string, showValue: boolean, key = '-') {
+/** Returns the output for an object in every format. */
+async function printObject(value: Uint8Array | string, showValue: boolean, key = '-') {
   const source = async () => [{ key: key === '-' ? undefined : key, value: Buffer.from(value), modRevision: 42n }];
   const { result } = await runToCompletion(
     diagnoseOfflineObject(source, key, showValue),
@@ -30,16 +30,17 @@ async function printed(value: Uint8Array | string, showValue: boolean, key = '-'
   };
 }
 
-const protobufOf = (object: object) => encodeStoredObject({ apiVersion: 'v1', ...object }, { encoding: 'protobuf' });
+const encodeAsProtobuf = (object: object) =>
+  encodeStoredObject({ apiVersion: 'v1', ...object }, { encoding: 'protobuf' });
 
-const pair = (key: string, value: string) =>
+const encodePair = (key: string, value: string) =>
   encodeMessage([
     [1, key],
     [2, value],
   ]);
 
 /** An object with every field of ObjectMeta. */
-function fullObject(kind: string): Uint8Array {
+function encodeFullObject(kind: string): Uint8Array {
   const time = (seconds: number) => encodeMessage([[1, seconds]]);
   const metadata = encodeMessage([
     ...([
@@ -52,11 +53,11 @@ function fullObject(kind: string): Uint8Array {
       [9, time(1_790_000_060)],
       [10, 30],
     ] as Field[]),
-    [11, pair('app', 'web')],
-    [11, pair('tier', 'front')],
-    [12, pair('note', planted)],
-    [12, pair(applied, JSON.stringify({ kind, data: { password: base64 }, spec: { replicas: 3 } }))],
-    [12, pair('kubernetes.io/service-account.name', 'builder')],
+    [11, encodePair('app', 'web')],
+    [11, encodePair('tier', 'front')],
+    [12, encodePair('note', planted)],
+    [12, encodePair(applied, JSON.stringify({ kind, data: { password: base64 }, spec: { replicas: 3 } }))],
+    [12, encodePair('kubernetes.io/service-account.name', 'builder')],
     [
       13,
       encodeMessage([
@@ -84,7 +85,7 @@ function fullObject(kind: string): Uint8Array {
   ]);
   const raw = encodeMessage([
     [1, metadata],
-    [2, pair('password', planted)],
+    [2, encodePair('password', planted)],
     [3, 'Opaque'],
   ]);
   return Buffer.concat([
@@ -105,7 +106,7 @@ function fullObject(kind: string): Uint8Array {
 }
 
 test('prints valid YAML with all metadata except managed field lists', async () => {
-  const { text } = await printed(fullObject('ConfigMap'), false, '/registry/configmaps/shop/web');
+  const { text } = await printObject(encodeFullObject('ConfigMap'), false, '/registry/configmaps/shop/web');
   expect(text).toMatch(/^# OK object: ConfigMap shop\/web, /);
   expect(load(text)).toMatchObject({
     key: '/registry/configmaps/shop/web',
@@ -144,7 +145,7 @@ test('prints valid YAML with all metadata except managed field lists', async () 
 });
 
 test('--show-value shows named fields, mismatched ones by number, and the applied configuration', async () => {
-  const { text, result } = await printed(fullObject('ConfigMap'), true);
+  const { text, result } = await printObject(encodeFullObject('ConfigMap'), true);
   expect(result.data).toMatchObject({
     body: { data: { password: planted }, 'field 3': 'Opaque' },
   });
@@ -163,17 +164,17 @@ describe('a planted secret never appears in output', () => {
     stringData: { password: planted },
   };
   const forms: [string, Uint8Array | string, string][] = [
-    ['protobuf', fullObject('Secret'), '/registry/secrets/shop/web'],
-    ['protobuf from standard input', fullObject('Secret'), '-'],
+    ['protobuf', encodeFullObject('Secret'), '/registry/secrets/shop/web'],
+    ['protobuf from standard input', encodeFullObject('Secret'), '-'],
     ['an object of the lab', encodeProtobufObject({ kind: 'Secret', name: 'db', data: { password: planted } }), '-'],
-    ['a key of a Secret that says it is something else', fullObject('ConfigMap'), '/registry/secrets/shop/web'],
-    ['the same below another prefix', fullObject('ConfigMap'), '/tenant-7/registry/secrets/shop/web'],
+    ['a key of a Secret that says it is something else', encodeFullObject('ConfigMap'), '/registry/secrets/shop/web'],
+    ['the same below another prefix', encodeFullObject('ConfigMap'), '/tenant-7/registry/secrets/shop/web'],
     ['no object under the key of a Secret', planted, '/registry/secrets/shop/web'],
     ['JSON', JSON.stringify(secretJson), '-'],
     ['JSON that is cut short', JSON.stringify(secretJson).slice(0, -3), '-'],
     ['YAML of kubectl', dump(secretJson), '-'],
     ['a JSON array', JSON.stringify([secretJson]), '-'],
-    ['protobuf that is cut short', fullObject('Secret').subarray(0, -9), '-'],
+    ['protobuf that is cut short', encodeFullObject('Secret').subarray(0, -9), '-'],
     ['a list of kubectl', JSON.stringify({ kind: 'List', items: [secretJson] }), '-'],
     [
       'another object that holds one',
@@ -201,30 +202,42 @@ describe('a planted secret never appears in output', () => {
     inText('a template in protobuf with objects in JSON', JSON.stringify(secretJson)),
     inText('manifests in YAML', `apiVersion: v1\n---\n${dump(secretJson)}`),
     inText('JSON in JSON', JSON.stringify({ manifest: JSON.stringify([secretJson]) })),
-    inText('a whole object within another', Buffer.from(fullObject('Secret')).toString('latin1')),
+    inText('a whole object within another', Buffer.from(encodeFullObject('Secret')).toString('latin1')),
     ['CBOR', writeCbor(secretJson), '-'],
     ['CBOR that is cut short', writeCbor(secretJson).subarray(0, -3), '-'],
     ['CBOR that holds one', writeCbor({ kind: 'Bundle', spec: [secretJson] }), '-'],
-    ['bytes of a ConfigMap', protobufOf({ kind: 'ConfigMap', binaryData: { a: Buffer.from(dump(secretJson)) } }), '-'],
-    ['a stored one in bytes', protobufOf({ kind: 'ConfigMap', binaryData: { a: fullObject('Secret') } }), '-'],
-    ['an extension', protobufOf({ apiVersion: 'apps/v1', kind: 'ControllerRevision', data: secretJson }), '-'],
-    ['a stored one under the key of another program', Buffer.concat([Buffer.of(0), fullObject('Secret')]), '/backup/1'],
+    [
+      'bytes of a ConfigMap',
+      encodeAsProtobuf({ kind: 'ConfigMap', binaryData: { a: Buffer.from(dump(secretJson)) } }),
+      '-',
+    ],
+    [
+      'a stored one in bytes',
+      encodeAsProtobuf({ kind: 'ConfigMap', binaryData: { a: encodeFullObject('Secret') } }),
+      '-',
+    ],
+    ['an extension', encodeAsProtobuf({ apiVersion: 'apps/v1', kind: 'ControllerRevision', data: secretJson }), '-'],
+    [
+      'a stored one under the key of another program',
+      Buffer.concat([Buffer.of(0), encodeFullObject('Secret')]),
+      '/backup/1',
+    ],
     ['a text of another program', JSON.stringify([secretJson]), '/service/size'],
   );
   test.each(forms)('%s', async (_, value, key) => {
     for (const showValue of [false, true]) {
-      const { all, text } = await printed(value, showValue, key);
+      const { all, text } = await printObject(value, showValue, key);
       expect(all).not.toContain(planted);
       expect(all).not.toContain(base64);
       const decoded = (all.match(/[A-Za-z0-9+/]{24,}/g) ?? []).map((word) => Buffer.from(word, 'base64'));
       expect(decoded.filter((bytes) => bytes.includes(planted))).toEqual([]);
-      // What is printed has a hole, and no object may be made of it.
+      // The output is redacted, so encoding it back into an object must fail.
       expect(() => encodeDocument(Buffer.from(text))).toThrow(/was hidden|not the whole object/);
     }
   });
 
   test('but its non-sensitive metadata does', async () => {
-    const { text } = await printed(fullObject('Secret'), true);
+    const { text } = await printObject(encodeFullObject('Secret'), true);
     expect(text).toContain('# - The content is not shown: it is a Secret.');
     expect(text).toContain('kubernetes.io/service-account.name: builder');
     expect(text).toMatch(/last-applied-configuration: \(\d+ characters, not shown\)/);
@@ -232,14 +245,14 @@ describe('a planted secret never appears in output', () => {
 });
 
 test('reports the provider of an encrypted object', async () => {
-  const { text } = await printed(encodeEncryptedObject(40), true, '/registry/configmaps/a/b');
+  const { text } = await printObject(encodeEncryptedObject(40), true, '/registry/configmaps/a/b');
   expect(text).toMatch(/^# OK object: encrypted by the API server's aescbc provider/);
   expect(load(text)).toMatchObject({ encoding: 'encrypted', encryptedBy: { provider: 'aescbc', key: 'key1' } });
 });
 
 test('shows a non-Kubernetes value on request', async () => {
-  expect((await printed('three', false, '/service/size')).all).not.toContain('three');
-  expect(load((await printed('three', true, '/service/size')).text)).toMatchObject({
+  expect((await printObject('three', false, '/service/size')).all).not.toContain('three');
+  expect(load((await printObject('three', true, '/service/size')).text)).toMatchObject({
     encoding: 'other',
     body: 'three',
   });
@@ -250,15 +263,15 @@ test.each([
   ['a text among the keys of Kubernetes', Buffer.from('{"health":"true"}'), '/registry/health', '{"health":"true"}'],
   ['bytes', Buffer.of(0, 255, 7), '/service/blob', { base64: 'AP8H' }],
 ])('shows %s on request', async (_, value, key, body) => {
-  expect(load((await printed(value, false, key)).text)).not.toHaveProperty('body');
-  expect(load((await printed(value, true, key)).text)).toMatchObject({ body });
+  expect(load((await printObject(value, false, key)).text)).not.toHaveProperty('body');
+  expect(load((await printObject(value, true, key)).text)).toMatchObject({ body });
 });
 
 test('does not redact an object that only references a Secret', async () => {
   const refs = [{ group: '', kind: 'Secret', name: 'tls' }];
   const annotations = { [applied]: `${JSON.stringify({ refs })}\n` };
   const object = { apiVersion: 'example.com/v1', kind: 'Gateway', metadata: { annotations }, spec: { refs } };
-  expect(load((await printed(JSON.stringify(object), true)).text)).toEqual(object);
+  expect(load((await printObject(JSON.stringify(object), true)).text)).toEqual(object);
 });
 
 test('a custom resource shows its body as YAML', () => {
@@ -282,6 +295,6 @@ test.each(['k8s\0\xff\xff', '{"kind":', '', 'plain'])('describes a non-object wi
 
 test('gives a clear message for an object that is nested too deeply', async () => {
   const spec = `${'{"a":'.repeat(10_000)}1${'}'.repeat(10_000)}`;
-  const { text } = await printed(`{"apiVersion":"x/v1","kind":"Foo","metadata":{"name":"a"},"spec":${spec}}`, true);
+  const { text } = await printObject(`{"apiVersion":"x/v1","kind":"Foo","metadata":{"name":"a"},"spec":${spec}}`, true);
   expect(text).toContain('nested too deeply');
 });

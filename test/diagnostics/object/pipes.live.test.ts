@@ -9,15 +9,15 @@ import { encodeEncryptedObject, encodeProtobufObject } from '../../lab/kubernete
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { openProgram } from '../../terminal/program.ts';
 
-const pathOf = (name: string) => fileURLToPath(new URL(`../../fixtures/kubernetes/${name}`, import.meta.url));
+const resolveFixture = (name: string) => fileURLToPath(new URL(`../../fixtures/kubernetes/${name}`, import.meta.url));
 const planted = 'hunter2-planted';
 const nodeKey = '/registry/minions/cp-1';
 const secretKey = '/registry/secrets/shop/db';
 const objects: Readonly<Record<string, Buffer>> = {
-  '/registry/deployments/shop/web': readFileSync(pathOf('from-go/deployment.pb')),
-  '/registry/example.com/widgets/cbor': readFileSync(pathOf('from-go/widget.cbor')),
-  '/registry/example.com/widgets/json': readFileSync(pathOf('from-go/widget.json')),
-  [nodeKey]: readFileSync(pathOf('objects/node-cp-1-ready.pb')),
+  '/registry/deployments/shop/web': readFileSync(resolveFixture('from-go/deployment.pb')),
+  '/registry/example.com/widgets/cbor': readFileSync(resolveFixture('from-go/widget.cbor')),
+  '/registry/example.com/widgets/json': readFileSync(resolveFixture('from-go/widget.json')),
+  [nodeKey]: readFileSync(resolveFixture('objects/node-cp-1-ready.pb')),
 };
 
 let cluster: LabCluster;
@@ -31,8 +31,8 @@ beforeAll(async () => {
 });
 afterAll(() => cluster?.stop());
 
-/** Runs a line as a person types it. */
-async function typed(line: string): Promise<{ code: unknown; stdout: Buffer; text: string; stderr: string }> {
+/** Runs a shell command line as a user would type it. */
+async function runShell(line: string): Promise<{ code: unknown; stdout: Buffer; text: string; stderr: string }> {
   const script = `program=("$@"); etcdoc() { "\${program[@]}" "$@"; }; ${line}`;
   const words = ['-c', script, 'bash', ...(await resolveProgramCommand())];
   const env = { PATH: process.env.PATH, HOME: '/nonexistent', ETCDCTL_ENDPOINTS: cluster.endpoints[0] };
@@ -44,11 +44,11 @@ async function typed(line: string): Promise<{ code: unknown; stdout: Buffer; tex
 }
 
 test.each(['', '--print-value-only', '-w json'])('reads the unmodified output of etcdctl get %s', async (flag) => {
-  const one = await typed(`etcdctl get ${nodeKey} ${flag} | etcdoc diagnose object -`);
+  const one = await runShell(`etcdctl get ${nodeKey} ${flag} | etcdoc diagnose object -`);
   expect(load(one.text)).toMatchObject({ kind: 'Node', metadata: { name: 'cp-1' }, bytes: objects[nodeKey]?.length });
   expect(one.text).not.toContain('nodeInfo');
 
-  const all = await typed(`etcdctl get /registry/ --prefix ${flag} | etcdoc diagnose object - --show-value`);
+  const all = await runShell(`etcdctl get /registry/ --prefix ${flag} | etcdoc diagnose object - --show-value`);
   expect(loadAll(all.text)).toMatchObject([
     { encoding: 'encrypted' },
     { kind: 'Deployment', spec: { replicas: 0 } },
@@ -63,19 +63,19 @@ test.each(['', '--print-value-only', '-w json'])('reads the unmodified output of
 
 test.each(Object.entries(objects))('%s round-trips through YAML byte for byte', async (key, value) => {
   const line = `etcdctl get ${key} | etcdoc diagnose object - --show-value | etcdoc diagnose object - --encode`;
-  expect(await typed(line)).toMatchObject({ code: 0, stderr: '', stdout: value });
+  expect(await runShell(line)).toMatchObject({ code: 0, stderr: '', stdout: value });
 });
 
 test('a 64-bit integer keeps its precision in JSON', async () => {
-  const { text } = await typed(
-    `etcdoc diagnose object - --file '${pathOf('from-go/widget.cbor')}' --show-value -o json`,
+  const { text } = await runShell(
+    `etcdoc diagnose object - --file '${resolveFixture('from-go/widget.cbor')}' --show-value -o json`,
   );
   expect(text).toContain('"large": 9007199254740993');
 });
 
 test('refuses to encode the printed summary of a Secret', async () => {
   const line = `etcdctl get ${secretKey} | etcdoc diagnose object - --show-value | etcdoc diagnose object - --encode`;
-  const { code, text, stderr } = await typed(line);
+  const { code, text, stderr } = await runShell(line);
   expect({ code, text }).toEqual({ code: 2, text: '' });
   expect(stderr).toMatch(/^etcdoc: standard input: it is a summary, not the whole object: .*\n$/);
 });
@@ -97,7 +97,7 @@ test.each([
 );
 
 test('never writes the storage encoding to a terminal', async () => {
-  const words = ['diagnose', 'object', pathOf('from-go/lease.yaml'), '--encode'];
+  const words = ['diagnose', 'object', resolveFixture('from-go/lease.yaml'), '--encode'];
   const terminal = await openProgram(words, { columns: 160 });
   try {
     expect((await terminal.exited).code).toBe(2);

@@ -9,10 +9,10 @@ import { compressWith, createArchive, textEncoders } from '../../lab/file-format
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-saved-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-const fixture = (name: string) => readFileSync(new URL(`../../fixtures/${name}`, import.meta.url));
-const printed = fixture('files/10-etcdctl-get.txt').toString();
+const readFixture = (name: string) => readFileSync(new URL(`../../fixtures/${name}`, import.meta.url));
+const printed = readFixture('files/10-etcdctl-get.txt').toString();
 const [key = '', json = ''] = printed.split('\n');
-const lease = fixture('kubernetes/from-go/lease.pb');
+const lease = readFixture('kubernetes/from-go/lease.pb');
 
 function read(content: Buffer | string) {
   writeFileSync(join(directory, 'saved'), content);
@@ -51,7 +51,7 @@ test.each<[string, Buffer | string]>([
   ['-w fields', '"ClusterID" : 14841639068965178418\n'],
   ['--hex', '\\x2f\\x72\\x65\\x67\\x69\n'],
   ['an etcdctl', 'Error: context deadline exceeded\n'],
-  ['it is a database', fixture('files/07-snapshot.db.gz')],
+  ['it is a database', readFixture('files/07-snapshot.db.gz')],
   ['several files', createArchive('tar', { a: printed, b: printed })],
 ])('rejects bad input with "%s"', (words, saved) => expect(read(saved)).rejects.toThrow(words));
 

@@ -12,19 +12,19 @@ import { formatDiagnosticJson, formatDiagnosticResult } from '../../../src/repor
 import { encodeMessage } from '../../lab/protobuf.ts';
 
 const fixtures = new URL('../../fixtures/kubernetes/', import.meta.url);
-const fixture = (path: string) => readFileSync(new URL(path, fixtures));
+const readFixture = (path: string) => readFileSync(new URL(path, fixtures));
 
-function resultOf(value: Uint8Array) {
+function makeResult(value: Uint8Array) {
   const found = concludeObjects([reportObject({ key: '/registry/a/b', value, modRevision: 7n }, true)]);
   return { id: 'object', ...found, notes: found.notes.filter((note) => typeof note === 'string') };
 }
 
-/** What `--show-value` prints. */
-const shown = (value: Uint8Array): string => formatDiagnosticResult(resultOf(value));
-const encoded = (text: string | Uint8Array, encoding?: ObjectEncoding) =>
+/** Returns the output of `--show-value`. */
+const showValue = (value: Uint8Array): string => formatDiagnosticResult(makeResult(value));
+const encode = (text: string | Uint8Array, encoding?: ObjectEncoding) =>
   Buffer.from(encodeDocument(Buffer.from(text), encoding));
 
-const stored = (apiVersion: string, kind: string, raw: Uint8Array) =>
+const encodeEnvelope = (apiVersion: string, kind: string, raw: Uint8Array) =>
   Buffer.concat([
     Buffer.from('k8s\0'),
     encodeMessage([
@@ -49,56 +49,56 @@ describe.each([
   ['widget.json', undefined],
   ['widget.cbor', 'cbor'],
 ] as const)('%s, as written by Kubernetes', (name, encoding) => {
-  const value = fixture(`from-go/${name}`);
-  const yaml = fixture(`from-go/${name.replace(/\w+$/, 'yaml')}`).toString();
+  const value = readFixture(`from-go/${name}`);
+  const yaml = readFixture(`from-go/${name.replace(/\w+$/, 'yaml')}`).toString();
 
   test('decodes to its source YAML', () => {
-    expect(shown(value).replace(/^(#.*|---)\n/gm, '')).toBe(yaml);
-    expect(resultOf(value).notes).toEqual([]);
+    expect(showValue(value).replace(/^(#.*|---)\n/gm, '')).toBe(yaml);
+    expect(makeResult(value).notes).toEqual([]);
   });
-  test('encodes from its source YAML', () => expect(encoded(yaml, encoding)).toEqual(value));
-  test('round-trips through the printed output', () => expect(encoded(shown(value))).toEqual(value));
+  test('encodes from its source YAML', () => expect(encode(yaml, encoding)).toEqual(value));
+  test('round-trips through the printed output', () => expect(encode(showValue(value))).toEqual(value));
   test('round-trips through the JSON output', () => {
-    const report = formatDiagnosticJson([resultOf(value)], 0, 0);
+    const report = formatDiagnosticJson([makeResult(value)], 0, 0);
     const [, object = ''] = /^ {8}"object": (\{.*?^ {8}\})/ms.exec(report) ?? [];
-    expect(encoded(object, encoding)).toEqual(value);
+    expect(encode(object, encoding)).toEqual(value);
   });
 });
 
 test.each(readdirSync(new URL('objects', fixtures)).filter((name) => !/cordoned|lost/.test(name)))(
   '%s from Kubernetes 1.20 round-trips byte for byte despite different empty fields',
   (name) => {
-    const value = fixture(`objects/${name}`);
-    expect(resultOf(value).notes).toEqual([]);
-    expect(encoded(shown(value))).toEqual(value);
+    const value = readFixture(`objects/${name}`);
+    expect(makeResult(value).notes).toEqual([]);
+    expect(encode(showValue(value))).toEqual(value);
   },
 );
 
 test('reports that bytes no API server wrote do not round-trip, but preserves their content', () => {
-  const text = shown(fixture('objects/node-cp-1-cordoned.pb'));
+  const text = showValue(readFixture('objects/node-cp-1-cordoned.pb'));
   expect(text).toContain('does not reproduce the exact stored bytes');
   expect(load(text)).toMatchObject({ spec: { unschedulable: true } });
-  expect(load(shown(encoded(text)))).toEqual(load(text));
+  expect(load(showValue(encode(text)))).toEqual(load(text));
 });
 
 test("encodes an edit, even to a field newer than the object's release", () => {
-  const text = shown(fixture('objects/lease-cp-1.pb')).replace('leaseDurationSeconds: 40', 'strategy: Oldest');
-  const { spec } = Object(load(shown(encoded(text))));
+  const text = showValue(readFixture('objects/lease-cp-1.pb')).replace('leaseDurationSeconds: 40', 'strategy: Oldest');
+  const { spec } = Object(load(showValue(encode(text))));
   expect(spec).toMatchObject({ strategy: 'Oldest' });
   expect(spec).not.toHaveProperty('leaseDurationSeconds');
 });
 
-const pod = (spec: string, metadata = '{name: a}') =>
+const makePodYaml = (spec: string, metadata = '{name: a}') =>
   `apiVersion: v1\nkind: Pod\nmetadata: ${metadata}\nspec: ${spec}\n`;
 
 test('the resourceVersion that kubectl shows is not stored', () =>
-  expect(encoded(pod('{}', '{name: a, resourceVersion: "7"}'))).toEqual(encoded(pod('{}'))));
+  expect(encode(makePodYaml('{}', '{name: a, resourceVersion: "7"}'))).toEqual(encode(makePodYaml('{}'))));
 
 test('parses a leading-zero mode as octal and an omitted quantity as 0, like Kubernetes', () => {
-  const text = pod(
+  const text = makePodYaml(
     '{volumes: [{secret: {defaultMode: 0644}}], containers: [{env: [{valueFrom: {resourceFieldRef: {}}}]}]}',
   );
-  expect(shown(encoded(text))).toMatch(/divisor: "0".*defaultMode: 420/s);
+  expect(showValue(encode(text))).toMatch(/divisor: "0".*defaultMode: 420/s);
 });
 
 test('preserves newer Kubernetes fields by number, even in an inlined struct or a time', () => {
@@ -111,39 +111,39 @@ test('preserves newer Kubernetes fields by number, even in an inlined struct or 
     ],
   };
   const metadata = { deletionTimestamp: { 'field 1': 5, 'field 3': 1 } };
-  const value = encoded(pod(JSON.stringify(spec), JSON.stringify(metadata)));
-  expect(load(shown(value))).toMatchObject({ metadata, spec });
-  expect(resultOf(value).notes).toEqual([expect.stringContaining('are shown by number.')]);
-  expect(encoded(shown(value))).toEqual(value);
-  expect(() => encoded(shown(value), 'json')).toThrow('only protobuf can store');
+  const value = encode(makePodYaml(JSON.stringify(spec), JSON.stringify(metadata)));
+  expect(load(showValue(value))).toMatchObject({ metadata, spec });
+  expect(makeResult(value).notes).toEqual([expect.stringContaining('are shown by number.')]);
+  expect(encode(showValue(value))).toEqual(value);
+  expect(() => encode(showValue(value), 'json')).toThrow('only protobuf can store');
 });
 
 test('decodes metadata field names for a kind without a schema', () => {
-  const value = encoded('{apiVersion: route.openshift.io/v1, kind: Route, metadata: {name: a}, field 2: {field 1: b}}');
+  const value = encode('{apiVersion: route.openshift.io/v1, kind: Route, metadata: {name: a}, field 2: {field 1: b}}');
   expect(value.subarray(0, 4).toString()).toBe('k8s\0');
-  expect(load(shown(value))).toMatchObject({ metadata: { name: 'a' }, 'field 2': { 'field 1': 'b' } });
+  expect(load(showValue(value))).toMatchObject({ metadata: { name: 'a' }, 'field 2': { 'field 1': 'b' } });
 });
 
 test.each([
-  [pod('{nodeNam: a}'), /^spec\.nodeNam: Kubernetes up to 1\.\d+ has no such field: did you mean nodeName\?$/],
+  [makePodYaml('{nodeNam: a}'), /^spec\.nodeNam: Kubernetes up to 1\.\d+ has no such field: did you mean nodeName\?$/],
   [
-    pod('{containers: [{env: [{value: 80}]}]}'),
+    makePodYaml('{containers: [{env: [{value: 80}]}]}'),
     /^spec\.containers\[0\]\.env\[0\]\.value: expected a string \(quoted if/,
   ],
-  [pod('{priority: 2147483648}'), /^spec\.priority: expected a 32-bit integer$/],
-  [pod('{overhead: {cpu: much}}'), /^spec\.overhead\.cpu: expected a quantity/],
-  [pod('{containers: {}}'), /^spec\.containers: expected a list$/],
-  [pod('{hostPID: "true"}'), /^spec\.hostPID: expected true or false$/],
-  [pod('{nodeName: a, field 10: b}'), /^spec\.nodeName: expected either its name or field 10, not both$/],
-  [pod('{}', '{creationTimestamp: 2026-02-30T00:00:00Z}'), /^metadata\.creationTimestamp: expected a time/],
+  [makePodYaml('{priority: 2147483648}'), /^spec\.priority: expected a 32-bit integer$/],
+  [makePodYaml('{overhead: {cpu: much}}'), /^spec\.overhead\.cpu: expected a quantity/],
+  [makePodYaml('{containers: {}}'), /^spec\.containers: expected a list$/],
+  [makePodYaml('{hostPID: "true"}'), /^spec\.hostPID: expected true or false$/],
+  [makePodYaml('{nodeName: a, field 10: b}'), /^spec\.nodeName: expected either its name or field 10, not both$/],
+  [makePodYaml('{}', '{creationTimestamp: 2026-02-30T00:00:00Z}'), /^metadata\.creationTimestamp: expected a time/],
   ['{apiVersion: v1, kind: Secret, data: {password: hunter2!}}', /^data\.password: expected base64$/],
-  [pod('{nodeName: "(12 characters, not shown)"}'), /^spec\.nodeName: this value was hidden/],
-  [pod('{a: &a [1], b: *a}'), /^invalid YAML on line 4/],
+  [makePodYaml('{nodeName: "(12 characters, not shown)"}'), /^spec\.nodeName: this value was hidden/],
+  [makePodYaml('{a: &a [1], b: *a}'), /^invalid YAML on line 4/],
   ['{apiVersion: v1, kind: List, items: []}', /^it is a list/],
-  [`${pod('{}')}---\n${pod('{}')}`, /^it has 2 documents/],
+  [`${makePodYaml('{}')}---\n${makePodYaml('{}')}`, /^it has 2 documents/],
   ['name: a', /^it is not a Kubernetes/],
-  [fixture('from-go/deployment.pb'), /remove --encode to read/],
-])('rejects unencodable input with its location: %#', (text, error) => expect(() => encoded(text)).toThrow(error));
+  [readFixture('from-go/deployment.pb'), /remove --encode to read/],
+])('rejects unencodable input with its location: %#', (text, error) => expect(() => encode(text)).toThrow(error));
 
 test('every schema field has a known type', () => {
   const plain = ['string', 'bytes', 'bool', 'int32', 'int64', 'double'];
@@ -178,9 +178,9 @@ describe('round trips', () => {
     fc.assert(
       fc.property(fc.dictionary(text, text), fc.constantFrom('protobuf', 'json', 'cbor'), (data, encoding) => {
         const value = Buffer.from(encodeStoredObject({ apiVersion: 'v1', data, kind: 'ConfigMap' }, { encoding }));
-        expect(shown(value).replaceAll('\n', '')).not.toMatch(/\p{C}/u);
-        expect(Object.entries(Object(load(shown(value))).data ?? {}).sort()).toEqual(Object.entries(data).sort());
-        expect(encoded(shown(value))).toEqual(value);
+        expect(showValue(value).replaceAll('\n', '')).not.toMatch(/\p{C}/u);
+        expect(Object.entries(Object(load(showValue(value))).data ?? {}).sort()).toEqual(Object.entries(data).sort());
+        expect(encode(showValue(value))).toEqual(value);
       }),
       runs,
     ));
@@ -189,7 +189,7 @@ describe('round trips', () => {
     fc.assert(
       fc.property(fc.jsonValue(), (spec) => {
         const value = Buffer.from(encodeStoredObject({ apiVersion: 'a/v1', kind: 'A', spec }, { encoding: 'json' }));
-        expect(encoded(shown(value))).toEqual(value);
+        expect(encode(showValue(value))).toEqual(value);
       }),
       runs,
     ));
@@ -210,20 +210,20 @@ describe('round trips', () => {
     const metadata = empty.subarray(empty.indexOf('A') + 3, -4);
     fc.assert(
       fc.property(message, (fields) => {
-        const value = stored('a/v1', 'A', Buffer.concat([metadata, fields]));
-        expect(encoded(shown(value))).toEqual(value);
+        const value = encodeEnvelope('a/v1', 'A', Buffer.concat([metadata, fields]));
+        expect(encode(showValue(value))).toEqual(value);
       }),
       runs,
     );
   });
 
   test('a corrupt object round-trips or is reported as lossy', () => {
-    const whole = fixture('from-go/deployment.pb');
+    const whole = readFixture('from-go/deployment.pb');
     fc.assert(
       fc.property(fc.nat(whole.length - 1), fc.nat(255), (at, byte) => {
         const value = Buffer.from(whole).fill(byte, at, at + 1);
-        const text = shown(value);
-        if (!/not shown|does not reproduce/.test(resultOf(value).notes.join())) expect(encoded(text)).toEqual(value);
+        const text = showValue(value);
+        if (!/not shown|does not reproduce/.test(makeResult(value).notes.join())) expect(encode(text)).toEqual(value);
       }),
       runs,
     );
@@ -247,6 +247,6 @@ test.each([
     { parameters: { kind: 'Config', name: 'lb' } },
   ],
 ])('decodes a %s %s that was stored before a field changed its type', (apiVersion, kind, field, spec) => {
-  const value = stored(apiVersion, kind, encodeMessage([[2, encodeMessage([[2, field]])]]));
-  expect(load(shown(value))).toEqual({ apiVersion, kind, spec });
+  const value = encodeEnvelope(apiVersion, kind, encodeMessage([[2, encodeMessage([[2, field]])]]));
+  expect(load(showValue(value))).toEqual({ apiVersion, kind, spec });
 });

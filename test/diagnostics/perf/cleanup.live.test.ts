@@ -30,14 +30,14 @@ const start = async (options: ClusterOptions = {}) => {
   return cluster;
 };
 
-/** How many keys of any run there are, as this member has it. */
-const keysOn = async ({ api }: LabMember) => Number(getInteger(await api.range('etcdoc/', { prefix: true }), 4));
+/** Counts the keys on this member that any perf run has written. */
+const countPerfKeys = async ({ api }: LabMember) => Number(getInteger(await api.range('etcdoc/', { prefix: true }), 4));
 
-const perfOn = ({ endpoints }: LabCluster, ...more: readonly string[]) => [
+const makePerfArgs = ({ endpoints }: LabCluster, ...more: readonly string[]) => [
   ...['diagnose', 'perf', '--endpoints', endpoints.join(','), '--window', '0.5', ...more],
 ];
 
-async function subjectOf(of: LabCluster, seconds: number): Promise<DiagnosticInput> {
+async function makeDiagnosticInput(of: LabCluster, seconds: number): Promise<DiagnosticInput> {
   const connection = toLabConnection(of);
   const monitor = createMonitor({ windowSeconds: 1 });
   const poller = createPoller(connection, { intervalSeconds: 0.5 });
@@ -50,8 +50,8 @@ test('runs and evaluates a load, leaving no keys', async () => {
   const on = await start();
   const [member] = on.members as [LabMember];
   const { revision } = await member.api.status();
-  const run = runProgram([...perfOn(on), '--duration', '4', '--yes', '-o', 'json']);
-  await eventually(async () => (await keysOn(member)) > 0, { label: 'keys of the load' });
+  const run = runProgram([...makePerfArgs(on), '--duration', '4', '--yes', '-o', 'json']);
+  await eventually(async () => (await countPerfKeys(member)) > 0, { label: 'keys of the load' });
   const { stdout, stderr } = await run;
   expect(stderr).toMatch(/^Writes 150 times per second for 4 s to keys under etcdoc\/perf\/, \S+ in total\. This/);
   const [{ summary, data, table }] = JSON.parse(stdout).results;
@@ -60,48 +60,48 @@ test('runs and evaluates a load, leaving no keys', async () => {
   expect(data.left).toBeNull();
   expect(data.writesPerSecond).toBeGreaterThan(10);
   expect(table.rows).toHaveLength(3);
-  // Never more than stated.
+  // The run never writes more than it announced.
   const written = (await member.api.status()).revision - revision;
   expect(written).toBeGreaterThan(40n);
   expect(written).toBeLessThanOrEqual(4n * 150n + 1n);
-  for (const one of on.members) await eventually(async () => (await keysOn(one)) === 0, { label: 'no key' });
+  for (const one of on.members) await eventually(async () => (await countPerfKeys(one)) === 0, { label: 'no key' });
 });
 
 test('Ctrl-C midway removes the keys before exiting', async () => {
   const on = await start();
   const [member] = on.members as [LabMember];
   const interrupt = new AbortController();
-  const run = runProgram([...perfOn(on), '--yes'], { signal: interrupt.signal });
-  await eventually(async () => (await keysOn(member)) > 50, { label: 'keys of the load' });
+  const run = runProgram([...makePerfArgs(on), '--yes'], { signal: interrupt.signal });
+  await eventually(async () => (await countPerfKeys(member)) > 50, { label: 'keys of the load' });
   interrupt.abort();
   expect(await run).toMatchObject({ code: 130, stdout: '' });
-  for (const one of on.members) await eventually(async () => (await keysOn(one)) === 0, { label: 'no key' });
+  for (const one of on.members) await eventually(async () => (await countPerfKeys(one)) === 0, { label: 'no key' });
 });
 
 test('killing a member midway stops the load and leaves no keys', async () => {
   const on = await start();
   const [killed, member] = on.members as [LabMember, LabMember];
-  const run = runWithConsent(perfDiagnostic, await subjectOf(on, 60));
-  await eventually(async () => (await keysOn(member)) > 50, { label: 'keys of the load' });
+  const run = runWithConsent(perfDiagnostic, await makeDiagnosticInput(on, 60));
+  await eventually(async () => (await countPerfKeys(member)) > 50, { label: 'keys of the load' });
   await kill9(killed);
   const { result } = await run;
   expect(result).toMatchObject({ verdict: 'critical', data: { passes: false, left: null } });
   expect(result?.summary).toContain(`stopped early, ${killed.name} is unreachable`);
-  expect(await keysOn(member)).toBe(0);
+  expect(await countPerfKeys(member)).toBe(0);
 });
 
 test('reports leftover keys with a cleanup command, and they are gone once quorum returns', async () => {
   const on = await start();
   const [member, ...others] = on.members as [LabMember, LabMember, LabMember];
   const cancel = new AbortController();
-  const subject = await subjectOf(on, 1);
+  const subject = await makeDiagnosticInput(on, 1);
   const connection = { ...subject.connection, commandTimeoutMs: 1500 };
   const run = runWithConsent(
     perfDiagnostic,
     { ...subject, connection, load: { size: 's', seconds: 30 } },
     cancel.signal,
   );
-  await eventually(async () => (await keysOn(member)) > 50, { label: 'keys of the load' });
+  await eventually(async () => (await countPerfKeys(member)) > 50, { label: 'keys of the load' });
   for (const other of others) pause(other);
   cancel.abort();
   const { result } = await run;
@@ -109,7 +109,7 @@ test('reports leftover keys with a cleanup command, and they are gone once quoru
   expect(result?.summary).toMatch(
     /keys are left under (etcdoc\/perf\/\w+\/), .* etcdctl del --prefix \1, or etcd deletes them/,
   );
-  await eventually(async () => (await keysOn(member)) === 0, { timeoutMs: 150_000, label: 'no key' });
+  await eventually(async () => (await countPerfKeys(member)) === 0, { timeoutMs: 150_000, label: 'no key' });
 });
 
 test('in top Enter confirms, Esc removes the keys, and quitting removes them first', async () => {
@@ -118,25 +118,25 @@ test('in top Enter confirms, Esc removes the keys, and quitting removes them fir
   const terminal = await openProgram(['top', '--endpoints', on.endpoints.join(',')], { columns: 120 });
   try {
     await terminal.until((screen) => screen.includes(member.name), 'the member');
-    // A disk that is slow here would open the list at another one.
+    // A slow disk on the test machine would preselect another diagnostic, so `g` jumps to the top.
     terminal.send('Dg');
     await terminal.until((screen) => screen.includes('> h  health'), 'the list');
     terminal.send('j'.repeat(diagnostics.findIndex(({ id }) => id === 'perf')));
     await terminal.until((screen) => screen.includes('> p  perf'), 'perf in the list');
     terminal.send('\r');
     await terminal.until((screen) => /Writes 150 times[\s\S]*Enter runs it/.test(screen), 'the question');
-    expect(await keysOn(member)).toBe(0);
+    expect(await countPerfKeys(member)).toBe(0);
     terminal.send('\r');
-    await eventually(async () => (await keysOn(member)) > 50, { label: 'keys of the load' });
+    await eventually(async () => (await countPerfKeys(member)) > 50, { label: 'keys of the load' });
     terminal.send('\u001b');
-    await eventually(async () => (await keysOn(member)) === 0, { label: 'no key after Esc' });
+    await eventually(async () => (await countPerfKeys(member)) === 0, { label: 'no key after Esc' });
     terminal.send('\r');
     await terminal.until((screen) => screen.includes('Enter runs it'), 'the question again');
     terminal.send('\r');
-    await eventually(async () => (await keysOn(member)) > 50, { label: 'keys of the second load' });
+    await eventually(async () => (await countPerfKeys(member)) > 50, { label: 'keys of the second load' });
     terminal.send('q');
     expect((await terminal.exited).code).toBe(0);
-    expect(await keysOn(member)).toBe(0);
+    expect(await countPerfKeys(member)).toBe(0);
   } finally {
     await terminal.close();
   }
@@ -144,16 +144,16 @@ test('in top Enter confirms, Esc removes the keys, and quitting removes them fir
 
 test('refuses without prompting during an alarm or near the quota', async () => {
   const on = await start({ members: 1, quotaBytes: 16 * 1024 * 1024 });
-  // Two minutes of this load are more than 70% of the quota.
-  const tooLong = await runProgram(perfOn(on, '--duration', '2m'));
+  // Two minutes of this load would exceed 70% of the quota.
+  const tooLong = await runProgram(makePerfArgs(on, '--duration', '2m'));
   expect(tooLong).toMatchObject({ code: 3, stderr: '' });
   expect(tooLong.stdout.replace(/\s+/g, ' ')).toMatch(
     /no load was written: with \S+ more, the database would use \d+%/,
   );
   await fillQuota(on);
-  const full = await runProgram(perfOn(on));
+  const full = await runProgram(makePerfArgs(on));
   expect(full).toMatchObject({ code: 3, stderr: '' });
   expect(full.stdout.replace(/\s+/g, ' ')).toContain('no load was written: alarm NOSPACE of');
   const [member] = on.members as [LabMember];
-  expect(await keysOn(member)).toBe(0);
+  expect(await countPerfKeys(member)).toBe(0);
 });

@@ -7,33 +7,38 @@ import type { ClusterView, MemberView } from '../../../src/model/view/view.ts';
 import { makeBreach, makeClusterView, makeDownMember, makeMemberView, makeReadings } from '../../model/views.ts';
 
 const mebi = 2 ** 20;
-const readings = (given: Partial<Record<MetricId, number | undefined>>) => ({ readings: makeReadings(given) });
-const threeWith = (third: Partial<MemberView> = {}, view: Partial<ClusterView> = {}) =>
+const withReadings = (given: Partial<Record<MetricId, number | undefined>>) => ({ readings: makeReadings(given) });
+const makeThreeMemberView = (third: Partial<MemberView> = {}, view: Partial<ClusterView> = {}) =>
   makeClusterView([makeMemberView('a', { role: 'leader' }), makeMemberView('b'), makeMemberView('c', third)], view);
 const alarm = { memberId: '1', memberName: 'c', type: 'NOSPACE' } as const;
-const slow = makeMemberView('c', readings({ walFsyncP99: 0.9 }));
+const slow = makeMemberView('c', withReadings({ walFsyncP99: 0.9 }));
 
 describe('refuses to run a load test', () => {
   test.each<[string, ClusterView, number, string | undefined]>([
-    ['by nobody who is well', threeWith(), mebi, undefined],
-    ['while an alarm is active', threeWith({ alarms: [alarm] }), mebi, 'alarm NOSPACE of c is active'],
+    ['by nobody who is well', makeThreeMemberView(), mebi, undefined],
+    ['while an alarm is active', makeThreeMemberView({ alarms: [alarm] }), mebi, 'alarm NOSPACE of c is active'],
     [
       'while a member is rebooting',
       makeClusterView([makeMemberView('a', { role: 'leader' }), makeMemberView('b'), makeDownMember('c')]),
       mebi,
       'c is unreachable',
     ],
-    ['beyond 70% of the quota', threeWith(readings({ dbSizeBytes: 5800 * mebi })), mebi, 'uses 71% of its 8.0G quota'],
-    ['when it would go there', threeWith(), 4000 * mebi, 'with 3.9G more, the database would use 75%'],
+    [
+      'beyond 70% of the quota',
+      makeThreeMemberView(withReadings({ dbSizeBytes: 5800 * mebi })),
+      mebi,
+      'uses 71% of its 8.0G quota',
+    ],
+    ['when it would go there', makeThreeMemberView(), 4000 * mebi, 'with 3.9G more, the database would use 75%'],
     [
       'when the quota is not known',
-      makeClusterView([makeMemberView('a', { role: 'leader', ...readings({ quotaBytes: undefined }) })]),
+      makeClusterView([makeMemberView('a', { role: 'leader', ...withReadings({ quotaBytes: undefined }) })]),
       mebi,
       'the database quota is unknown',
     ],
     [
       'when something critical is found',
-      threeWith({}, { findings: [{ ...makeBreach(slow, 'walFsyncP99', 9).finding, severity: 'critical' }] }),
+      makeThreeMemberView({}, { findings: [{ ...makeBreach(slow, 'walFsyncP99', 9).finding, severity: 'critical' }] }),
       mebi,
       'the cluster is not healthy: ',
     ],
@@ -52,12 +57,12 @@ describe('the bottleneck is', () => {
     ['its own host', { walFsyncP99: 0.05 }, 0.97, 'the host that runs etcdoc, which could not send faster'],
     ['not found', {}, 0.1, undefined],
   ])('%s', (_, given, cores, text) => {
-    expect(findBottleneck(threeWith(readings(given)), cores)?.text).toBe(text);
+    expect(findBottleneck(makeThreeMemberView(withReadings(given)), cores)?.text).toBe(text);
   });
 });
 
 describe('the verdict matches etcdctl check perf', () => {
-  const outcomeOf = (count: number, seconds: number, slowest = 0.004): LoadOutcome => ({
+  const makeOutcome = (count: number, seconds: number, slowest = 0.004): LoadOutcome => ({
     seconds: 10,
     latencies: new Float64Array(count).fill(seconds).fill(slowest, count - 1),
     errors: new Map(),
@@ -65,9 +70,9 @@ describe('the verdict matches etcdctl check perf', () => {
   const conclude = (given: Partial<PerfEvidence>) =>
     concludePerf({
       size: 's',
-      outcome: outcomeOf(1500, 0.002),
-      before: threeWith(),
-      during: threeWith(readings({ walFsyncP99: 0.05 })),
+      outcome: makeOutcome(1500, 0.002),
+      before: makeThreeMemberView(),
+      during: makeThreeMemberView(withReadings({ walFsyncP99: 0.05 })),
       clientCores: 0.1,
       stopReason: undefined,
       cleanupError: undefined,
@@ -76,9 +81,9 @@ describe('the verdict matches etcdctl check perf', () => {
 
   test.each<[string, Partial<PerfEvidence>, string]>([
     ['all written in time', {}, 'PASS for load s: 150 of 150 writes/s, p50 2 ms, p99 2 ms'],
-    ['a tenth less', { outcome: outcomeOf(1350, 0.002) }, 'throughput is too low'],
-    ['one of 600 ms', { outcome: outcomeOf(1500, 0.002, 0.6) }, 'the slowest took 600 ms'],
-    ['an error', { outcome: { ...outcomeOf(1500, 0.002), errors: new Map([['refused', 1]]) } }, '1 put failed'],
+    ['a tenth less', { outcome: makeOutcome(1350, 0.002) }, 'throughput is too low'],
+    ['one of 600 ms', { outcome: makeOutcome(1500, 0.002, 0.6) }, 'the slowest took 600 ms'],
+    ['an error', { outcome: { ...makeOutcome(1500, 0.002), errors: new Map([['refused', 1]]) } }, '1 put failed'],
     ['an early end', { stopReason: 'c is unreachable' }, 'stopped early, c is unreachable'],
   ])('%s', (what, given, says) => {
     const { summary, verdict, notes } = conclude(given);

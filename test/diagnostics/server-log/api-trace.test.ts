@@ -7,7 +7,11 @@ const started = '(started: 2026-12-22 08:19:17.131 +0100 CET m=+80.8)';
 const collector =
   'kube-controller-manager/v1.31.2 (linux/amd64) kubernetes/5864a46/system:serviceaccount:kube-system:generic-garbage-collector';
 const newest = `${head}"List" accept:application/json, */*,audit-id:7f,client:10.0.0.7,protocol:HTTP/2.0,resource:pods,scope:cluster,url:/api/v1/pods,user-agent:${collector},verb:LIST (22-Dec-2026 07:19:17.131) (total time: 2500ms):`;
-const ofCollector = { verb: 'List', resource: 'pods', client: 'kube-controller-manager (generic-garbage-collector)' };
+const collectorRequest = {
+  verb: 'List',
+  resource: 'pods',
+  client: 'kube-controller-manager (generic-garbage-collector)',
+};
 
 test.each([
   [
@@ -20,9 +24,9 @@ test.each([
     `${head}"Update" url:/apis/apps/v1/namespaces/shop/deployments/web/status,user-agent:kubectl/v1.17.0 (linux/amd64) kubernetes/70132b0,client:10.0.0.7 ${started} (total time: 2.5s):`,
     { verb: 'Update', resource: 'deployments', client: 'kubectl' },
   ],
-  ['of today', newest, { ...ofCollector, at: new Date(2026, 11, 22, 7, 19, 17, 131).getTime() }],
+  ['of today', newest, { ...collectorRequest, at: new Date(2026, 11, 22, 7, 19, 17, 131).getTime() }],
   ['in the log of a pod', `2026-12-22T07:19:19.7Z stderr F ${newest}`, { at: Date.parse('2026-12-22T07:19:19.7Z') }],
-  ['in JSON', JSON.stringify({ ts: 1797923959631.5, msg: newest.slice(newest.indexOf('Trace[')) }), ofCollector],
+  ['in JSON', JSON.stringify({ ts: 1797923959631.5, msg: newest.slice(newest.indexOf('Trace[')) }), collectorRequest],
   [
     'about a namespace',
     `${head}"Update /api/v1/namespaces/shop/finalize" ${started} (total time: 2.5s):`,
@@ -51,11 +55,11 @@ test('any trace yields a short result with valid numbers', () => {
   const damaged = fc
     .tuple(fc.nat(newest.length), fc.nat(20), fc.string({ unit: 'binary', maxLength: 200 }))
     .map(([at, gone, put]) => newest.slice(0, at) + put + newest.slice(at + gone));
-  const isSound = (line: string) => {
+  const hasValidFields = (line: string) => {
     const { at = 0, seconds = 0, ...names } = parseTrace(line) ?? {};
     return Number.isFinite(at + seconds) && Object.values(names).every((name) => String(name).length <= 80);
   };
-  fc.assert(fc.property(damaged, isSound), { numRuns: 2000 });
+  fc.assert(fc.property(damaged, hasValidFields), { numRuns: 2000 });
 });
 
 test('handles a maximum-length line of repeated trace prefixes', () => {

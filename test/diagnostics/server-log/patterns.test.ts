@@ -5,11 +5,11 @@ import { extractLoggedSeconds, matchLogPattern } from '../../../src/diagnostics/
 import { logPatterns } from '../../../src/diagnostics/server-log/patterns/server.ts';
 import { parseOneLine } from './parse/entries.ts';
 
-// Lines of real servers, each below the id of its pattern; below "none" are harmless warnings.
+// Log lines from real servers, grouped under the id of their pattern. The group "none" has harmless warnings.
 const fixtures = join(import.meta.dirname, '../../fixtures/server-logs');
 const releases = readdirSync(fixtures).map((name) => name.replace('.txt', ''));
 
-function linesOf(release: string): { readonly id: string; readonly text: string }[] {
+function readFixtureLines(release: string): { readonly id: string; readonly text: string }[] {
   let id = '';
   return readFileSync(join(fixtures, `${release}.txt`), 'utf8')
     .trim()
@@ -22,7 +22,7 @@ function linesOf(release: string): { readonly id: string; readonly text: string 
 }
 
 describe.each(releases)('the log of etcd %s', (release) => {
-  const lines = linesOf(release);
+  const lines = readFixtureLines(release);
 
   test('has every line classified correctly', () => {
     const found = lines.map(({ text }) => {
@@ -33,7 +33,7 @@ describe.each(releases)('the log of etcd %s', (release) => {
   });
 
   test('has a line for each pattern', () => {
-    // 3.4 tells of slow requests at level debug alone, and does not say which port rejected a connection.
+    // 3.4 logs slow requests only at debug level, and does not log which port rejected a connection.
     const others = release.startsWith('3.4') ? ['slow-request', 'peer-scheme', 'peer-certificate-expired'] : [];
     // Its text format does not log how long a defragmentation took.
     if (release === '3.4-text') others.push('defrag');

@@ -2,11 +2,11 @@ import { expect, test } from 'vitest';
 import { parseSlowRequest } from '../../../src/diagnostics/server-log/slow-requests.ts';
 import { parseOneLine } from './parse/entries.ts';
 
-const requestOf = (text: string) => {
+const parseRequest = (text: string) => {
   const line = parseOneLine(text);
   return line && parseSlowRequest(line);
 };
-const zap = (fields: object) => JSON.stringify({ level: 'warn', ts: '2026-12-22T07:19:52.265Z', ...fields });
+const makeZapLine = (fields: object) => JSON.stringify({ level: 'warn', ts: '2026-12-22T07:19:52.265Z', ...fields });
 
 test('extracts the client from a 3.5 "request stats" line', () => {
   const fields = {
@@ -21,7 +21,7 @@ test('extracts the client from a 3.5 "request stats" line', () => {
     'response size': 73400320,
     'request content': 'key:"/registry/pods/" range_end:"/registry/pods0" limit:10000 ',
   };
-  expect(requestOf(zap(fields))).toEqual({
+  expect(parseRequest(makeZapLine(fields))).toEqual({
     at: Date.parse('2026-12-22T07:19:52.265Z'),
     from: { address: '::1', port: 55514 },
     method: 'Range',
@@ -36,7 +36,7 @@ test('extracts the client from a 3.5 "request stats" line', () => {
 test.each([
   [
     'Range',
-    zap({
+    makeZapLine({
       msg: 'apply request took too long',
       took: '1.25s',
       prefix: 'read-only range ',
@@ -49,13 +49,18 @@ test.each([
     '2026-12-22 07:19:52.265000 W | etcdserver: read-only range request "key:\\"/registry/secrets/\\" range_end:\\"/registry/secrets0\\" " with result "range_response_count:12 size:685" took too long (1.25s) to execute',
   ],
 ])('parses a slow apply of %s in both log formats', (method, text) => {
-  expect(requestOf(text)).toMatchObject({ method, resource: 'secrets', seconds: 1.25, count: 12, bytes: 685 });
+  expect(parseRequest(text)).toMatchObject({ method, resource: 'secrets', seconds: 1.25, count: 12, bytes: 685 });
 });
 
 test('distinguishes kinds of writes', () => {
   const apply = (request: string) =>
-    requestOf(
-      zap({ msg: 'apply request took too long', took: '1s', request: `header:<ID:1 > ${request}`, response: 'size:4' }),
+    parseRequest(
+      makeZapLine({
+        msg: 'apply request took too long',
+        took: '1s',
+        request: `header:<ID:1 > ${request}`,
+        response: 'size:4',
+      }),
     );
   expect(apply('put:<key:"/a/b/c" value_size:256 >')).toMatchObject({ method: 'Put', resource: '/a/b/' });
   const txn =
@@ -64,4 +69,4 @@ test('distinguishes kinds of writes', () => {
 });
 
 test('other lines yield no request', () =>
-  expect(requestOf(zap({ msg: 'slow fdatasync', took: '1s' }))).toBeUndefined());
+  expect(parseRequest(makeZapLine({ msg: 'slow fdatasync', took: '1s' }))).toBeUndefined());

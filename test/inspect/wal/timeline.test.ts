@@ -4,20 +4,20 @@ import { createWriteHistogram } from '../../../src/inspect/wal/read-wal.ts';
 const minute = 60;
 const start = 1_766_000_040;
 
-/** An entry that puts one object; without a time it is one of another program. */
-const entry = (index: number, changedAt?: number, resource = 'pods', bytes = 100) => ({
+/** Builds an entry that puts one object. Without `changedAt`, it models a client other than Kubernetes. */
+const makeEntry = (index: number, changedAt?: number, resource = 'pods', bytes = 100) => ({
   ...{ index, term: 1, kind: 'put', bytes },
   writes: [{ kind: 'put' as const, key: 'k', resource, bytes, writer: 'kubelet', changedAt }],
 });
 
 test('dates entries by their objects, falling back to the previous timestamp', () => {
   const timeline = createWriteHistogram();
-  timeline.add(entry(1));
-  timeline.add(entry(2, start));
-  timeline.add(entry(3, undefined, 'pods'));
-  timeline.add(entry(4, start + minute, 'configmaps', 900));
-  // An object that was changed earlier, and written now.
-  timeline.add(entry(5, start - 9 * minute));
+  timeline.add(makeEntry(1));
+  timeline.add(makeEntry(2, start));
+  timeline.add(makeEntry(3, undefined, 'pods'));
+  timeline.add(makeEntry(4, start + minute, 'configmaps', 900));
+  // This object has an old timestamp but is written now.
+  timeline.add(makeEntry(5, start - 9 * minute));
   const spans = timeline.spans();
   expect(spans.map(({ entries, bytes, mostly }) => [entries, bytes, mostly?.resource])).toEqual([
     [2, 200, 'pods'],
@@ -29,7 +29,7 @@ test('dates entries by their objects, falling back to the previous timestamp', (
 
 test('summarizes a long period in at most 12 spans without loss', () => {
   const timeline = createWriteHistogram();
-  for (let at = 0; at < 5000; at += 1) timeline.add(entry(at, start + at * 5 * minute));
+  for (let at = 0; at < 5000; at += 1) timeline.add(makeEntry(at, start + at * 5 * minute));
   const spans = timeline.spans();
   expect(spans.length).toBeGreaterThan(5);
   expect(spans.length).toBeLessThanOrEqual(12);
@@ -38,6 +38,6 @@ test('summarizes a long period in at most 12 spans without loss', () => {
 
 test('reports no times without Kubernetes objects', () => {
   const timeline = createWriteHistogram();
-  timeline.add(entry(1));
+  timeline.add(makeEntry(1));
   expect(timeline.spans()).toEqual([]);
 });

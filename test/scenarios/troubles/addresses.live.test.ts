@@ -16,13 +16,13 @@ import type { LabMember } from '../../lab/member.ts';
 
 const { startTestCluster, startTestPolling, open } = setUpPolling();
 
-async function opened<T extends ListeningServer>(opening: Promise<T>): Promise<T> {
+async function registerServer<T extends ListeningServer>(opening: Promise<T>): Promise<T> {
   const one = await opening;
   open.push({ stop: one.close });
   return one;
 }
 
-/** Watches a cluster through one endpoint; `statusOnly` as `check --quick` does. */
+/** Watches a cluster through one endpoint. `statusOnly` polls like `check --quick`. */
 function watch(cluster: LabCluster, endpoint: string, statusOnly = false) {
   const { until, samples, stop } = startTestPolling(toLabConnection(cluster, { endpoints: [endpoint] }), {
     intervalSeconds: 0.5,
@@ -49,25 +49,25 @@ const untilQuickView = (cluster: LabCluster, endpoint: string, assertions: (view
     assertions(await next().finally(stop));
   });
 
-const healthOf = ({ members }: ClusterView, { id }: LabMember) => members.find((one) => one.id === id)?.health;
-const unknownIn = ({ members }: ClusterView) => members.filter(({ health }) => health === 'UNKNOWN').length;
-const critical = ({ findings }: ClusterView) => findings.filter(({ severity }) => severity === 'critical');
-const causeIn = ({ causes }: ClusterView) => causes.find(({ cause }) => cause === 'address-unknown');
-const areAllRead = ({ members }: ClusterView) => members.every(({ access }) => access === 'full');
+const getHealth = ({ members }: ClusterView, { id }: LabMember) => members.find((one) => one.id === id)?.health;
+const countUnknown = ({ members }: ClusterView) => members.filter(({ health }) => health === 'UNKNOWN').length;
+const listCriticalFindings = ({ findings }: ClusterView) => findings.filter(({ severity }) => severity === 'critical');
+const findAddressCause = ({ causes }: ClusterView) => causes.find(({ cause }) => cause === 'address-unknown');
+const hasFullAccess = ({ members }: ClusterView) => members.every(({ access }) => access === 'full');
 
 test('behind a load balancer each member has a row: down if it exits, hung if it freezes', async () => {
   // A member that its peers have lost is down. On 3.4, they lose a frozen member within seconds.
   const cluster = await startTestCluster({ members: 3, tls: 'mtls', version: '3.5' });
   await advertiseClientUrls(cluster, pickClosedUrl);
-  const { url } = await opened(startLoadBalancer(cluster.endpoints));
+  const { url } = await registerServer(startLoadBalancer(cluster.endpoints));
   const { when } = watch(cluster, url);
-  await when((view) => areAllRead(view) && causeIn(view)?.severity === 'info');
+  await when((view) => hasFullAccess(view) && findAddressCause(view)?.severity === 'info');
 
   const member = await pickFollower(cluster);
   await kill9(member);
-  await when((view) => healthOf(view, member) === 'DOWN');
+  await when((view) => getHealth(view, member) === 'DOWN');
   await restart(cluster, member);
-  await when(areAllRead);
+  await when(hasFullAccess);
 
   const frozen = await pickFollower(cluster);
   await when(({ members }) =>
@@ -77,53 +77,53 @@ test('behind a load balancer each member has a row: down if it exits, hung if it
     ),
   );
   pause(frozen);
-  await when((view) => healthOf(view, frozen) === 'HUNG');
+  await when((view) => getHealth(view, frozen) === 'HUNG');
   resume(frozen);
-  await when(areAllRead);
+  await when(hasFullAccess);
 
   await advertiseClientUrls(cluster, ({ clientUrl }) => clientUrl);
-  await when((view) => areAllRead(view) && causeIn(view) === undefined);
+  await when((view) => hasFullAccess(view) && findAddressCause(view) === undefined);
 });
 
 // Without TLS: a single sample searches for one second, which is too short for the handshakes on a busy machine.
 test('a single sample finds all members behind a load balancer, and the one that is down', async () => {
   const cluster = await startTestCluster({ members: 3 });
   await advertiseClientUrls(cluster, pickClosedUrl);
-  const { url } = await opened(startLoadBalancer(cluster.endpoints));
+  const { url } = await registerServer(startLoadBalancer(cluster.endpoints));
   await untilQuickView(cluster, url, ({ quorum }) => expect(quorum).toMatchObject({ state: 'ok', healthy: 3 }));
   const member = await pickFollower(cluster);
   await kill9(member);
-  await untilQuickView(cluster, url, (view) => expect(healthOf(view, member)).toBe('DOWN'));
+  await untilQuickView(cluster, url, (view) => expect(getHealth(view, member)).toBe('DOWN'));
 });
 
 test('does not report a load balancer if members respond at their own addresses', async () => {
   const cluster = await startTestCluster({ members: 3 });
-  const { url } = await opened(startLoadBalancer(cluster.endpoints));
-  expect(causeIn(await watch(cluster, url).when(areAllRead))).toBeUndefined();
+  const { url } = await registerServer(startLoadBalancer(cluster.endpoints));
+  expect(findAddressCause(await watch(cluster, url).when(hasFullAccess))).toBeUndefined();
 });
 
 test.each([
   ['refuse', pickClosedUrl],
-  ['are silent', async () => (await opened(listen(createServer()))).url],
+  ['are silent', async () => (await registerServer(listen(createServer()))).url],
   ['are 0.0.0.0', undefined],
 ])('a port that is forwarded to one member, while the advertised addresses %s', async (_, urlOf) => {
   const cluster = await startTestCluster({ members: 3 });
   const [first, , third] = cluster.members;
   if (!first || !third) throw new Error('there are three members');
   await advertiseClientUrls(cluster, urlOf ?? (() => first.clientUrl.replace('127.0.0.1', '0.0.0.0')));
-  const { url } = await opened(startTcpProxy(first.clientUrl));
+  const { url } = await registerServer(startTcpProxy(first.clientUrl));
   const top = watch(cluster, url);
   const expectTwoUnknown = (view: ClusterView) => {
-    expect([unknownIn(view), critical(view), view.quorum.state]).toEqual([2, [], 'ok']);
-    expect(causeIn(view)?.severity).toBe('warning');
+    expect([countUnknown(view), listCriticalFindings(view), view.quorum.state]).toEqual([2, [], 'ok']);
+    expect(findAddressCause(view)?.severity).toBe('warning');
   };
   await Promise.all([
     retryUntilPassing(async () => expectTwoUnknown(await top.next())),
     untilQuickView(cluster, url, expectTwoUnknown),
   ]);
   await kill9(third);
-  await top.when((view) => healthOf(view, third) === 'DOWN' && unknownIn(view) === 1);
-  await untilQuickView(cluster, url, (view) => expect(healthOf(view, third)).toBe('DOWN'));
+  await top.when((view) => getHealth(view, third) === 'DOWN' && countUnknown(view) === 1);
+  await untilQuickView(cluster, url, (view) => expect(getHealth(view, third)).toBe('DOWN'));
 });
 
 test('two frozen members are not reported as unknown', async () => {
@@ -132,13 +132,15 @@ test('two frozen members are not reported as unknown', async () => {
   for (const member of others) pause(member);
   const view = await watch(cluster, first?.clientUrl ?? '').next();
   for (const member of others) resume(member);
-  expect(others.map((member) => healthOf(view, member))).toEqual(['HUNG', 'HUNG']);
+  expect(others.map((member) => getHealth(view, member))).toEqual(['HUNG', 'HUNG']);
 });
 
 test('advertising the suggested URLs clears the finding', async () => {
   const cluster = await startTestCluster({ members: 3, advertise: 'loopback' });
   const { when } = watch(cluster, cluster.members[0]?.advertisedUrl ?? '');
-  const cause = causeIn(await when((view) => areAllRead(view) && causeIn(view)?.severity === 'info'));
+  const cause = findAddressCause(
+    await when((view) => hasFullAccess(view) && findAddressCause(view)?.severity === 'info'),
+  );
   const steps = cause?.do.filter((step) => typeof step === 'string') ?? [];
   await advertiseClientUrls(
     cluster,
@@ -146,5 +148,5 @@ test('advertising the suggested URLs clears the finding', async () => {
   );
   const advertisesOwn = ({ members }: ClusterView) =>
     members.every(({ sample }) => cluster.endpoints.includes(sample.clientUrls.join()));
-  expect(causeIn(await when((view) => areAllRead(view) && advertisesOwn(view)))).toBeUndefined();
+  expect(findAddressCause(await when((view) => hasFullAccess(view) && advertisesOwn(view)))).toBeUndefined();
 });

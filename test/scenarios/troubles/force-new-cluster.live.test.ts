@@ -21,7 +21,7 @@ test('the printed steps restore members dropped by --force-new-cluster', async (
   await forceNewCluster(cluster, forced);
   const watched = lab.keep(startWatch(cluster, { connection: { hasExplicitEndpoints: true } }));
   const cause = await waitForCause(watched, 'endpoints-unlisted');
-  // Without the flag.
+  // The member restarts without --force-new-cluster.
   await restart(cluster, forced);
   const follow = await createRescueFollower(cluster);
   for (const member of others) {

@@ -11,9 +11,9 @@ test('attributes space to leases and estimates its size', async () => {
     await Promise.all(Array.from({ length: 100 }, () => api.leaseGrant(36_000)));
   await api.hash();
   const { stdout } = await runProgram(['diagnose', 'keyspace', '--endpoints', clientUrl, '--daemon-port', '0']);
-  const said = stdout.replaceAll(/\s+/g, ' ');
+  const output = stdout.replaceAll(/\s+/g, ' ');
   const [, inUse, ofLeases] =
-    /(\d+)K of the database are in use: at least 3,000 leases use about (\d+)K/.exec(said) ?? [];
-  expect(Number(ofLeases) / Number(inUse), said).toBeGreaterThan(0.7);
-  expect(said).not.toContain('older revisions');
+    /(\d+)K of the database are in use: at least 3,000 leases use about (\d+)K/.exec(output) ?? [];
+  expect(Number(ofLeases) / Number(inUse), output).toBeGreaterThan(0.7);
+  expect(output).not.toContain('older revisions');
 });

@@ -14,7 +14,7 @@ beforeAll(async () => {
     PATH: await installPrograms(cluster.directory, '3.5'),
     HOME: cluster.directory,
     ETCDOC_DAEMON_PORT: '0',
-    // Go asks no loopback address through a proxy, but this one, which leads to the same place.
+    // Go bypasses the proxy for loopback addresses, but not for 0.0.0.0, which reaches the same host.
     ETCDCTL_ENDPOINTS: cluster.endpoints.join().replace('127.0.0.1', '0.0.0.0'),
     https_proxy: `http://me:secret@127.0.0.1:${await findFreePort()}`,
     no_proxy: '.example.org',
@@ -23,17 +23,18 @@ beforeAll(async () => {
 afterAll(() => cluster?.stop());
 
 const check = 'etcdoc check --quick -o json';
-const causesIn = (json: string) => (JSON.parse(json) as CheckV1).causes.filter(({ cause }) => cause === 'proxy-set');
+const listProxyCauses = (json: string) =>
+  (JSON.parse(json) as CheckV1).causes.filter(({ cause }) => cause === 'proxy-set');
 
 test('etcdoc reports that etcdctl fails behind the proxy, and its step fixes that', async () => {
   const failed = await runShellLine('etcdctl --command-timeout=1s member list', env);
   expect(failed.stderr).toContain('context deadline exceeded');
   const { stdout } = await runShellLine(check, env);
   expect(stdout).not.toContain('secret');
-  const [step = ''] = causesIn(stdout).map(({ next }) => next[0]?.replace(/ +# .*/, ''));
+  const [step = ''] = listProxyCauses(stdout).map(({ next }) => next[0]?.replace(/ +# .*/, ''));
   const after = await runShellLine(`${step} && etcdctl member list >&2 && ${check}`, env);
   expect(after.stderr).toContain('started');
-  expect(causesIn(after.stdout)).toEqual([]);
+  expect(listProxyCauses(after.stdout)).toEqual([]);
 });
 
 test('the step works in fish and preserves NO_PROXY entries', async () => {

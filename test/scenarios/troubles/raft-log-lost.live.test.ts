@@ -36,7 +36,7 @@ test('a member without its WAL crash-loops, and rejoins after the printed steps'
 
   const keepsRestarting = async () => {
     const { stdout } = await runProgram(['check', '--window', '3', ...flags]);
-    // The report has the flags in the line that exports them.
+    // The report has the connection flags in its `etcdoc env` line.
     const [, connection, rescue] = /etcdoc env ([^)]+)\)".*?(etcdoc rescue member \S+)/s.exec(stdout) ?? [];
     const command = rescue !== undefined && `${rescue} ${connection}`;
     return /If one more voter fails.*Only if its data is permanently lost/s.test(stdout) && command;

@@ -14,8 +14,8 @@ import { setUpLab } from '../lab.ts';
 const lab = setUpLab();
 const versions = filterTestable('3.4', '3.7');
 
-/** What a command prints of the cluster of this member, in one line. */
-async function printed({ clientUrl }: LabMember, ...words: readonly string[]): Promise<string> {
+/** Runs a command against this member and returns the output as one line. */
+async function runCommand({ clientUrl }: LabMember, ...words: readonly string[]): Promise<string> {
   const { stdout } = await runProgram([
     ...words,
     '--endpoints',
@@ -28,8 +28,8 @@ async function printed({ clientUrl }: LabMember, ...words: readonly string[]): P
   return stdout.replaceAll(/\s+/g, ' ');
 }
 
-/** Waits until a check has these words, and each error that the clients have got. */
-const untilChecked = (
+/** Waits until `check` prints the expected text and every error that the clients received. */
+const waitForCheckOutput = (
   member: LabMember,
   clients: readonly RepeatingClient[],
   words: readonly RegExp[],
@@ -37,15 +37,15 @@ const untilChecked = (
 ) =>
   eventually(
     async () => {
-      const said = await printed(member, 'check', ...flags);
-      for (const wanted of words) expect(said).toMatch(wanted);
-      for (const error of clients.flatMap(({ errors }) => [...errors])) expect(said).toContain(`"${error}"`);
+      const output = await runCommand(member, 'check', ...flags);
+      for (const wanted of words) expect(output).toMatch(wanted);
+      for (const error of clients.flatMap(({ errors }) => [...errors])) expect(output).toContain(`"${error}"`);
       return true;
     },
     { label: 'the refusals in a check', timeoutMs: 90_000 },
   );
 
-function channelTo({ clientUrl }: LabMember) {
+function openMemberChannel({ clientUrl }: LabMember) {
   const channel = openChannel(clientUrl, undefined);
   lab.keep({ stop: async () => channel.close() });
   return channel;
@@ -57,7 +57,7 @@ test.each(versions)(
     const member = pickMember(await lab.cluster({ version }), 0);
     for (const value of 'abc') await member.api.put('key', value);
     await member.api.compact(4n);
-    const channel = channelTo(member);
+    const channel = openMemberChannel(member);
     const oldRead = encodeMessage([
       [1, 'key'],
       [4, 2],
@@ -71,12 +71,17 @@ test.each(versions)(
       repeatCall(9, () => channel.call('etcdserverpb.KV/Range', oldRead)),
     ].map(lab.keep);
     lab.keep(repeatCall(9, () => member.api.leaseKeepAlive(77n)));
-    const watches = channelTo(member);
+    const watches = openMemberChannel(member);
     lab.keep(
       repeatCall(9, () => watches.call('etcdserverpb.Watch/Watch', encodeMessage([[1, oldWatch]]), { deadlineMs: 50 })),
     );
 
-    await untilChecked(member, clients, [/\[requests-refused/, /compacted revision/, /lease not found/, /watches/]);
+    await waitForCheckOutput(member, clients, [
+      /\[requests-refused/,
+      /compacted revision/,
+      /lease not found/,
+      /watches/,
+    ]);
     expect(clients.flatMap(({ errors }) => [...errors])).toHaveLength(3);
   },
 );
@@ -85,14 +90,14 @@ test.each(versions)("etcd %s: reports unauthorized clients, but not etcdoc's own
   const cluster = await lab.cluster({ version, auth: { password: 'secret' } });
   const member = pickMember(cluster, 0);
   await addUser(cluster, 'guest', 'secret');
-  expect(await printed(member, 'check')).not.toContain('[requests-refused');
+  expect(await runCommand(member, 'check')).not.toContain('[requests-refused');
 
   const token = await member.api.authenticate('guest', 'secret');
-  const channel = channelTo(member);
+  const channel = openMemberChannel(member);
   const clients = [undefined, token, 'unknown.1'].map((one) =>
     lab.keep(repeatCall(9, () => createEtcdApi(channel, () => one).put('/app/config/a', 'v'))),
   );
-  await untilChecked(
+  await waitForCheckOutput(
     member,
     clients,
     [/\[requests-refused/, /user name is empty/, /permission denied/, /invalid auth token/],
@@ -100,16 +105,16 @@ test.each(versions)("etcd %s: reports unauthorized clients, but not etcdoc's own
     'root:secret',
   );
 
-  const said = await retryUntilPassing(async () => {
-    const text = await printed(member, 'diagnose', 'clients', '--log-file', member.logFile, '--user', 'root:secret');
+  const output = await retryUntilPassing(async () => {
+    const text = await runCommand(member, 'diagnose', 'clients', '--log-file', member.logFile, '--user', 'root:secret');
     expect(text).toMatch(/Put \d+ .*?"etcdserver: permission denied"/);
     return text;
   });
-  expect(said).toMatch(/rejected Put \d+ times: "etcdserver: permission denied"/);
-  expect(said).toMatch(/In the log \d+ times: "etcdserver: permission denied", for user guest, for \/app\/config\//);
-  expect(said).toMatch(/In the log \d+ times: "etcdserver: invalid auth token"/);
-  expect(said).not.toContain('unknown.1');
-  expect(said).not.toMatch(/127\.0\.0\.1 etcd /);
+  expect(output).toMatch(/rejected Put \d+ times: "etcdserver: permission denied"/);
+  expect(output).toMatch(/In the log \d+ times: "etcdserver: permission denied", for user guest, for \/app\/config\//);
+  expect(output).toMatch(/In the log \d+ times: "etcdserver: invalid auth token"/);
+  expect(output).not.toContain('unknown.1');
+  expect(output).not.toMatch(/127\.0\.0\.1 etcd /);
 });
 
 test('reports rejections from all members without access to any host', async () => {

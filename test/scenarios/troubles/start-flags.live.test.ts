@@ -10,14 +10,14 @@ import { setUpLab } from '../lab.ts';
 
 const lab = setUpLab();
 
-/** A finding, as soon as a check has it. */
-function foundIn({ endpoints, tls }: LabCluster, id: string): Promise<CheckV1['findings'][number]> {
+/** Waits until `check` reports the finding, and returns it. */
+function waitForFinding({ endpoints, tls }: LabCluster, id: string): Promise<CheckV1['findings'][number]> {
   const files = tls === undefined ? [] : ['--cacert', tls.ca, '--cert', tls.cert, '--key', tls.key];
-  const look = async () => {
+  const findInCheck = async () => {
     const { stdout } = await runProgram(['check', '-w', '1', '-o', 'json', '--endpoints', endpoints.join(), ...files]);
     return (JSON.parse(stdout) as CheckV1).findings.find(({ check }) => check === id);
   };
-  return eventually(look, { label: id });
+  return eventually(findInCheck, { label: id });
 }
 
 test.each(filterTestable('3.4', '3.5', '3.7'))(
@@ -27,7 +27,7 @@ test.each(filterTestable('3.4', '3.5', '3.7'))(
     const member = await pickFollower(cluster);
     member.flags = [...member.flags, '--heartbeat-interval=100', '--election-timeout=1000'];
     await restart(cluster, member);
-    expect(await foundIn(cluster, 'election-timeout')).toMatchObject({
+    expect(await waitForFinding(cluster, 'election-timeout')).toMatchObject({
       subject: member.name,
       text: expect.stringMatching(/1000 ms.*600 ms/),
     });
@@ -40,5 +40,5 @@ test('detects --force-new-cluster on the only remaining member', async () => {
     member.flags = [...member.flags, '--force-new-cluster'];
     await restart(cluster, member);
   }
-  expect(await foundIn(cluster, 'force-new-cluster')).toMatchObject({ subject: 'm1', severity: 'warning' });
+  expect(await waitForFinding(cluster, 'force-new-cluster')).toMatchObject({ subject: 'm1', severity: 'warning' });
 });

@@ -24,12 +24,12 @@ import { waitForCause } from './member-advice.ts';
 
 const lab = setUpLab();
 
-/** Each peer port follows its client port, as 2380 does 2379. The lab gives them so, unless another process has taken one. */
-async function withUsualPorts(options: ClusterOptions): Promise<LabCluster> {
+/** Starts a cluster with peer port = client port + 1. The lab assigns ports that way unless one is taken. */
+async function startWithAdjacentPorts(options: ClusterOptions): Promise<LabCluster> {
   const cluster = await lab.cluster({ members: 3, version: '3.5', ...options });
   const isUsual = ({ clientUrl, peerUrl }: LabMember) =>
     Number(new URL(peerUrl).port) === Number(new URL(clientUrl).port) + 1;
-  return cluster.members.every(isUsual) ? cluster : withUsualPorts(options);
+  return cluster.members.every(isUsual) ? cluster : startWithAdjacentPorts(options);
 }
 
 test.each<[string, () => Promise<PeerCertificateOptions>, string]>([
@@ -50,7 +50,7 @@ test.each<[string, () => Promise<PeerCertificateOptions>, string]>([
 });
 
 test('reports all peer certificates that lack clientAuth, even without a member list', async () => {
-  const cluster = await withUsualPorts({ tls: 'mtls' });
+  const cluster = await startWithAdjacentPorts({ tls: 'mtls' });
   await startWithPeerCertificate(cluster, cluster.members, { usage: ['server'] });
   const watched = lab.keep(startWatch(cluster, { connection: { endpoints: cluster.endpoints } }));
   await watched.untilView('the missing key usage', (view) => /\b3\b.*clientAuth/.test(getDiagnosis(view).headline));
@@ -59,7 +59,7 @@ test('reports all peer certificates that lack clientAuth, even without a member 
 });
 
 test('the only restarted member shows as waiting for the others until it is frozen', async () => {
-  const cluster = await withUsualPorts({});
+  const cluster = await startWithAdjacentPorts({});
   const [back] = cluster.members as [LabMember];
   await startAlone(cluster, back);
   const watched = lab.keep(startWatch(cluster, { connection: { endpoints: cluster.endpoints } }));
@@ -92,10 +92,13 @@ test('the printed command reconnects a member on another host', async () => {
   const watched = await lab.watch(cluster);
   const member = await pickFollower(cluster);
   const peerUrl = await moveToOtherHost(member);
-  const updateIn = (steps: readonly Parameters<typeof getCommand>[0][]) =>
+  const findUpdateCommand = (steps: readonly Parameters<typeof getCommand>[0][]) =>
     steps.map((step) => getCommand(step)).find((command) => command?.endsWith(`--peer-urls=${peerUrl}`));
-  const view = await watched.untilView('; use the address', (now) => updateIn(getDiagnosis(now).do) !== undefined);
+  const view = await watched.untilView(
+    '; use the address',
+    (now) => findUpdateCommand(getDiagnosis(now).do) !== undefined,
+  );
   const env = { PATH: [dirname((await resolveEtcdBinary('3.5')).etcdctl), process.env.PATH].join(delimiter) };
-  expect(await runShellLine(updateIn(getDiagnosis(view).do) ?? '', env)).toMatchObject({ code: 0 });
+  expect(await runShellLine(findUpdateCommand(getDiagnosis(view).do) ?? '', env)).toMatchObject({ code: 0 });
   await watched.untilView('a cluster that is well', (now) => isClusterHealthy(now, 3));
 });

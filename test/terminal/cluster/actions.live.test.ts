@@ -23,7 +23,7 @@ afterAll(() => cluster?.stop());
 
 const isFull = async () => (await program.etcdctl('alarm', 'list')).includes('NOSPACE');
 
-async function onScreen(
+async function withTerminal(
   flags: readonly string[],
   use: (terminal: Awaited<ReturnType<typeof openProgram>>) => Promise<void>,
 ) {
@@ -43,7 +43,7 @@ async function onScreen(
 }
 
 test('without the flag the screen only says how to allow actions', () =>
-  onScreen([], async (terminal) => {
+  withTerminal([], async (terminal) => {
     expect(terminal.screen()).not.toMatch(/press X/);
     terminal.send('X');
     await terminal.until((screen) => screen.includes('X: start etcdoc top with --allow-actions'), 'how to allow it');
@@ -51,7 +51,7 @@ test('without the flag the screen only says how to allow actions', () =>
   }));
 
 test('with the flag, a key recovers a full database while the screen keeps updating', () =>
-  onScreen(['--allow-actions'], async (terminal) => {
+  withTerminal(['--allow-actions'], async (terminal) => {
     await terminal.until(
       (screen) => /or press X:\n(?: +eval .*\n)? +etcdoc rescue nospace/.test(screen),
       'the key beside the step',

@@ -26,18 +26,19 @@ beforeAll(async () => {
 });
 afterAll(() => cluster.stop());
 
-/** All members answer, whatever their disks are like, and this is the present. */
-const isWhole = (screen: string) => countRespondingMembers(screen) === 3 && / live /.test(screen.split('\n')[0] ?? '');
+/** True if the view is live and all members respond, regardless of disk health. */
+const isLiveWithAllMembers = (screen: string) =>
+  countRespondingMembers(screen) === 3 && / live /.test(screen.split('\n')[0] ?? '');
 
 async function openLive(args: readonly string[] = [], cwd?: string): Promise<Terminal> {
   const { ca = '', cert = '', key = '' } = cluster.tls ?? {};
   const connection = ['--endpoints', cluster.endpoints[0] ?? '', '--cacert', ca, '--cert', cert, '--key', key];
   const terminal = await openTop([...connection, '-d', '0.5', ...args], cwd === undefined ? size : { ...size, cwd });
-  await terminal.until(isWhole, 'a live cluster');
+  await terminal.until(isLiveWithAllMembers, 'a live cluster');
   return terminal;
 }
 
-function temporaryDirectory(): string {
+function createTestDirectory(): string {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-live-'));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
   return directory;
@@ -60,7 +61,7 @@ test('ten live refreshes erase nothing and scroll nothing', async () => {
 });
 
 test('marking and recording a live session show on screen and in the file', async () => {
-  const cwd = temporaryDirectory();
+  const cwd = createTestDirectory();
   const terminal = await openLive([], cwd);
   await pressAll(terminal, [
     ['R', /recording to .*\.ndjson/],
@@ -72,7 +73,7 @@ test('marking and recording a live session show on screen and in the file', asyn
     ['R', /recording stopped: .*\.ndjson, \d+ bytes/],
     ['space', (screen) => readPauseLabel(screen) !== undefined],
     ['[', (screen) => /^\d/.test(readPauseLabel(screen) ?? '')],
-    ['L', isWhole],
+    ['L', isLiveWithAllMembers],
     ['+', /interval 1 s/],
     ['-', /interval 0\.5 s/],
   ]);
@@ -94,7 +95,7 @@ test('a diagnostic runs from the list, shows its verdict, and Esc goes back step
     ['enter', /^Diagnostic: .*\n(OK|WARNING) /m],
     ['esc', /^Diagnostics\n[\s\S]*^> . {2}health/m],
     ['down', /^> . {2}writers/m],
-    // The log of the etcd that is asked is on this host.
+    // The WAL of the queried member is on this host.
     ['enter', /^Diagnostic: Top writers +running[\s\S]*reading the WAL/m],
     ['esc', /^Diagnostics\n[\s\S]*^> . {2}writers/m],
     ['esc', isFrameShown],
@@ -102,7 +103,7 @@ test('a diagnostic runs from the list, shows its verdict, and Esc goes back step
 });
 
 test('-n exits automatically with the verdict as the exit code', async () => {
-  // Long enough to be seen before it closes; what the machine's disk does is no verdict here.
+  // Eight refreshes leave time to see the screen. The lenient config keeps disk speed out of the verdict.
   const terminal = await openLive(['-n', '8', '--config', writeLenientConfig(cluster.directory)]);
   expect(await terminal.exited).toMatchObject({ code: 0 });
   expect(terminal.alternateScreen).toBe(false);
@@ -124,5 +125,5 @@ test('reports a hung member and stays responsive', async () => {
   } finally {
     resume(frozen);
   }
-  await terminal.until(isWhole, 'all members again');
+  await terminal.until(isLiveWithAllMembers, 'all members again');
 });

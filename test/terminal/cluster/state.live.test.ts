@@ -23,7 +23,7 @@ test("a slow disk is marked only in its member's columns and chart", async () =>
     new RegExp(`^ DEGRADED .*${name}`),
     buildRowPattern(name, 'attention', '.* \\d+ ms! .* \\d+ ms! '),
     ...listOtherMembers(cluster, follower).map((other) => buildRowPattern(other.name, 'well', '[^!\\n]*$')),
-    // The chart is drawn by the bound of the configuration too.
+    // The chart also uses the configured threshold.
     new RegExp(`^WAL fsync p99 +${name}: \\d+ ms > 128 ms`, 'm'),
   );
   await top.waitForEvents(buildEventPattern(name, 'attention'));

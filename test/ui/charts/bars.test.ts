@@ -19,7 +19,8 @@ type Values = readonly (number | undefined)[];
 
 const [fsync] = makeSlowDiskView().alerts;
 if (fsync === undefined) throw new Error('the slow disk has an alert');
-const calm = (changes: Partial<ClusterView> = {}) => makePaneView([makePaneMember('d2034aa1', 'cp-3')], changes);
+const makeCalmView = (changes: Partial<ClusterView> = {}) =>
+  makePaneView([makePaneMember('d2034aa1', 'cp-3')], changes);
 
 /** Draws the fsync history of the last member in buckets of ten seconds. */
 function draw(shown: ClusterView, values: Values, { failed = [] as number[], rows = 1, stretch = 1 } = {}) {
@@ -32,18 +33,18 @@ function draw(shown: ClusterView, values: Values, { failed = [] as number[], row
 
 describe('the height', () => {
   test('of a strip reaches the upper row only above the threshold', () => {
-    const lines = draw(calm(), [0, 0.005, 0.01, 0.0101, 0.5, 9], { rows: 2 });
+    const lines = draw(makeCalmView(), [0, 0.005, 0.01, 0.0101, 0.5, 9], { rows: 2 });
     expect(toLineTexts(lines)).toEqual(['   ▁▅█', '▁▇████']);
   });
 
   test('of a sparkline stays low up to the threshold', () => {
-    expect(toLineTexts(draw(calm(), [0.001, 0.01, 0.0101, 0.5]))).toEqual(['▁▃▄█']);
+    expect(toLineTexts(draw(makeCalmView(), [0.001, 0.01, 0.0101, 0.5]))).toEqual(['▁▃▄█']);
   });
 
   test('is blank for a gap and x for a failed poll', () => {
-    expect(toLineTexts(draw(calm(), [0.001, undefined, undefined, 0.001], { failed: [-2], stretch: 2 }))).toEqual([
-      '▁▁  xx▁▁',
-    ]);
+    expect(
+      toLineTexts(draw(makeCalmView(), [0.001, undefined, undefined, 0.001], { failed: [-2], stretch: 2 })),
+    ).toEqual(['▁▁  xx▁▁']);
   });
 });
 
@@ -75,21 +76,24 @@ describe('the color', () => {
     ["ignores another check's alert", [since(25, { check: 'backend-commit-p99' })], ['spike 8']],
     ['ignores an info alert', [since(25, { severity: 'info' })], ['spike 8']],
   ] as const)('%s', (_, alerts, expected) => {
-    expect(runs(calm({ alerts }))).toEqual(expected);
+    expect(runs(makeCalmView({ alerts }))).toEqual(expected);
   });
 
   test('is green within the threshold even during an alert, so orange is never lower than green', () => {
-    const shown = calm({ alerts: [since(60, { severity: 'critical' })] });
+    const shown = makeCalmView({ alerts: [since(60, { severity: 'critical' })] });
     expect(runs(shown, [0.02, 0.009, 0.9])).toEqual(['warning 1', 'normal 1', 'critical 1']);
   });
 
   test('follows the threshold alone while the config delays the alert', () => {
-    expect(runs(calm({ alertDelays: { 'wal-fsync-p99': 600 } }), [0.001, 0.02])).toEqual(['normal 1', 'warning 1']);
+    expect(runs(makeCalmView({ alertDelays: { 'wal-fsync-p99': 600 } }), [0.001, 0.02])).toEqual([
+      'normal 1',
+      'warning 1',
+    ]);
   });
 
   test('of a failed poll is red only during the current outage', () => {
     const failures = (shown: ClusterView) => listTones(draw(shown, [0, 0, 0, 0, 0], { failed: [-5, -1] })[0]);
-    expect(failures(calm())).toEqual(['dim:x', 'normal:▁▁▁', 'dim:x']);
+    expect(failures(makeCalmView())).toEqual(['dim:x', 'normal:▁▁▁', 'dim:x']);
     expect(failures(makePaneView([makeDownMember('cp-3')]))).toEqual(['dim:x', 'normal:▁▁▁', 'critical:x']);
   });
 });

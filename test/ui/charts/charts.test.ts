@@ -10,28 +10,28 @@ import { makeCause } from '../../model/make-cause.ts';
 import { defaultUiState, makePaneMember, makePaneView, makeSlowDiskView, makeTrend } from '../panes/fixtures.ts';
 import { drawChart } from './drawn-chart.ts';
 
-const well = makePaneView([makePaneMember('a', 'cp-1'), makePaneMember('b', 'cp-2', { role: 'leader' })]);
-const shownFor = (seen: ClusterView, chart?: ChartId) =>
+const healthy = makePaneView([makePaneMember('a', 'cp-1'), makePaneMember('b', 'cp-2', { role: 'leader' })]);
+const listCharts = (seen: ClusterView, chart?: ChartId) =>
   placeCharts(seen, getDiagnosis(seen), { ...defaultUiState, chart }).map((placed) => placed.chart);
 
 describe('chart slots', () => {
   const slow = makeSlowDiskView({ causes: [makeCause({ cause: 'slow-disk', subject: 'd2034aa1', chart: 'fsync' })] });
 
   test.each([
-    ['begin with what clients do while all is well', well, undefined, ['load', 'fsync', 'database', 'commit']],
+    ['begin with what clients do while all is well', healthy, undefined, ['load', 'fsync', 'database', 'commit']],
     ['begin with what shows the trouble', slow, undefined, ['fsync', 'load', 'database', 'commit']],
     ['begin with what the person chose', slow, 'cpu', ['cpu', 'load', 'fsync', 'database']],
   ] as const)('%s', (_, seen, chart, expected) => {
-    expect(shownFor(seen, chart).slice(0, 4)).toEqual(expected);
+    expect(listCharts(seen, chart).slice(0, 4)).toEqual(expected);
   });
 
   test('show gRPC data when no member has metrics', () => {
     const silent = makePaneView(['a', 'b'].map((id) => makePaneMember(id, id, { access: 'api-only' })));
-    expect(shownFor(silent).slice(0, 3)).toEqual(['load', 'database', 'answer-time']);
+    expect(listCharts(silent).slice(0, 3)).toEqual(['load', 'database', 'answer-time']);
   });
 
   test('never show the same chart twice', () => {
-    for (const chart of chartIds) expect(new Set(shownFor(slow, chart)).size).toBe(shownFor(slow, chart).length);
+    for (const chart of chartIds) expect(new Set(listCharts(slow, chart)).size).toBe(listCharts(slow, chart).length);
   });
 });
 

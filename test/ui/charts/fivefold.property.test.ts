@@ -28,7 +28,7 @@ const onLogScale = (min: number, max: number) =>
   fc.integer({ min: 0, max: 1000 }).map((step) => min * (max / min) ** (step / 1000));
 
 /** A steady value, and then three buckets of five times or a fifth of it. */
-function changeOf(chart: ChartId) {
+function makeChangeArbitrary(chart: ChartId) {
   const [min, max] = ranges[chart];
   const peak = withPeaks.includes(chart) ? fc.option(onLogScale(min, max)) : fc.constant(null);
   return fc.record({ low: onLogScale(min, max / 5), isRise: fc.boolean(), peak });
@@ -40,7 +40,7 @@ function toTrend({ low, isRise, peak }: { low: number; isRise: boolean; peak: nu
 }
 
 const glyphs = fc.constantFrom('ascii', 'block' as const);
-const membersOf = (count: number) =>
+const makeMembers = (count: number) =>
   Array.from({ length: count }, (_, index) => makePaneMember(`${index}`, `cp-${index}`));
 
 const readColumn = (lines: readonly string[], column: number) => lines.map((line) => line[column] ?? ' ').join('');
@@ -54,7 +54,7 @@ describe.each(chartIds)('the chart %s', (chart) => {
   test('shows a fivefold change and its scale at every size', () =>
     fc.assert(
       fc.property(
-        changeOf(chart),
+        makeChangeArbitrary(chart),
         fc.record({
           columns: fc.integer({ min: 56, max: 200 }),
           extraRows: fc.nat(30),
@@ -65,7 +65,7 @@ describe.each(chartIds)('the chart %s', (chart) => {
         (change, { columns, extraRows, members, glyphs, zoomed }) => {
           const rows = (isStrips ? 1 + members : minChartRows) + extraRows;
           const lines = drawChart(chart, {
-            view: makePaneView(membersOf(members), fullHistory),
+            view: makePaneView(makeMembers(members), fullHistory),
             // A line is linear, so a peak can flatten it.
             trend: toTrend(zoomed ? { ...change, peak: null } : change),
             columns,
@@ -89,8 +89,8 @@ describe.each(chartIds)('the chart %s', (chart) => {
 
 test.each(['walFsyncP99', 'backendCommitP99'] as const)('the sparkline of %s shows a fivefold change', (metric) =>
   fc.assert(
-    fc.property(changeOf('fsync'), fc.integer({ min: 4, max: 40 }), glyphs, (change, columns, glyphs) => {
-      const shown = makePaneView(membersOf(1), fullHistory);
+    fc.property(makeChangeArbitrary('fsync'), fc.integer({ min: 4, max: 40 }), glyphs, (change, columns, glyphs) => {
+      const shown = makePaneView(makeMembers(1), fullHistory);
       const context = makePaneContext({ view: shown, trend: toTrend(change), display: { glyphs, colors: 'none' } });
       const text = joinSpans(drawSparklines(context, shown.members, metric, columns).get('0') ?? []);
       expect(text.at(-1)).toMatch(/\S/);

@@ -17,7 +17,7 @@ type Values = readonly (number | undefined)[];
 
 const members = [makePaneMember('a', 'cp-1'), makePaneMember('b', 'cp-2', { role: 'leader' })];
 const gibi = 2 ** 30;
-const trendsOf =
+const makeTrends =
   (values: Partial<Record<MetricId, Values>>): PaneContext['trend'] =>
   (request) =>
     makeTrend(values[request.metric as MetricId] ?? [])(request);
@@ -49,7 +49,7 @@ describe('the database', () => {
       members.map((one, index) => (index === 0 ? one : { ...one, readings: { ...one.readings, ...readings } })),
     );
   const sized = { dbSizeBytes: makePaneReading(7 * gibi), dbInUseBytes: makePaneReading(1.25 * gibi) };
-  const trend = trendsOf({ dbSizeBytes: [6 * gibi, 7 * gibi], dbInUseBytes: [1.3 * gibi, 1.25 * gibi] });
+  const trend = makeTrends({ dbSizeBytes: [6 * gibi, 7 * gibi], dbInUseBytes: [1.3 * gibi, 1.25 * gibi] });
   const draw = (readings: object, state = defaultUiState) =>
     drawChart('database', { view: withReadings({ ...sized, ...readings }), trend, state, rows: 4 }).map((line) =>
       line.replace(/ +/g, ' '),

@@ -4,7 +4,7 @@ import { fitTimeScale, getColumnSeconds, maxSpanSeconds, spreadBuckets } from '.
 import { toLineTexts } from '../panes/fixtures.ts';
 import { plainDisplay } from '../render.ts';
 
-const scaleFor = (history: number, intervalSeconds = 2, max: number = maxSpanSeconds.chart) =>
+const fitScale = (history: number, intervalSeconds = 2, max: number = maxSpanSeconds.chart) =>
   fitTimeScale({ intervalSeconds, leader: { changes: 0, coveredSeconds: history, spans: [] } }, 70, max);
 
 test.each([
@@ -15,12 +15,12 @@ test.each([
   [300, 420],
   [3600, 700],
 ])('with %i s of history, 70 columns cover %i s', (history, seconds) => {
-  expect(Math.round(70 * getColumnSeconds(scaleFor(history)))).toBe(seconds);
+  expect(Math.round(70 * getColumnSeconds(fitScale(history)))).toBe(seconds);
 });
 
 test('a zoomed chart covers up to an hour, and a bucket holds at least three polls', () => {
-  expect(70 * getColumnSeconds(scaleFor(3600, 2, maxSpanSeconds.zoomed))).toBeGreaterThanOrEqual(3600);
-  expect(scaleFor(0, 30).bucketSeconds).toBe(90);
+  expect(70 * getColumnSeconds(fitScale(3600, 2, maxSpanSeconds.zoomed))).toBeGreaterThanOrEqual(3600);
+  expect(fitScale(0, 30).bucketSeconds).toBe(90);
 });
 
 test('the newest bucket is complete, and the oldest may be partial', () => {

@@ -5,7 +5,7 @@ import { openInk, type Size } from './ink-terminal.ts';
 
 type Cell = readonly [style: string, character: string];
 type Line = readonly Cell[];
-/** What becomes of a line in the next frame; a chart moves. */
+/** How a line changes in the next frame. `moves` models a scrolling chart. */
 type Change = 'stays' | { readonly moves: Cell } | { readonly becomes: Line };
 type Step = { readonly size: Size | 'stays'; readonly missingRows: number; readonly changes: readonly Change[] };
 
@@ -26,7 +26,7 @@ const usual = fc.constantFrom(...' ab12●▲■┈·▁▅█⠁⣀⣿');
 const unusual = fc.constantFrom('漢', 'e\u0301', '✅');
 const character = fc.oneof({ weight: 60, arbitrary: usual }, { weight: 1, arbitrary: unusual });
 const cell = fc.tuple(fc.constantFrom(...Object.keys(styles)), character);
-/** Cells of one style stand beside each other. */
+/** A run of adjacent cells with the same style. */
 const span = fc
   .tuple(fc.constantFrom(...Object.keys(styles)), fc.array(character, { minLength: 1, maxLength: 25 }))
   .map(([style, characters]): Line => characters.map((one) => [style, one]));
@@ -43,12 +43,12 @@ const step: fc.Arbitrary<Step> = fc.record({
   changes: fc.array(change, { minLength: 6, maxLength: 6 }),
 });
 
-function changed(before: Line, change: Change | undefined): Line {
+function applyChange(before: Line, change: Change | undefined): Line {
   if (change === undefined || change === 'stays') return before;
   return 'becomes' in change ? change.becomes : [...before.slice(1), change.moves];
 }
 
-const painted = (cells: Line) => cells.map(([style, text]) => styles[style]?.(text) ?? text).join('');
+const paintCells = (cells: Line) => cells.map(([style, text]) => styles[style]?.(text) ?? text).join('');
 
 test('after any frame sequence, the terminal matches a fresh render of the last frame', async () => {
   await fc.assert(
@@ -62,8 +62,8 @@ test('after any frame sequence, the terminal matches a fresh render of the last 
           lastSize = size;
           await terminal.resize(size);
         }
-        lines = lines.map((cells, row) => changed(cells, changes[row]));
-        frame = lines.slice(0, Math.max(1, lastSize[1] - missingRows)).map(painted);
+        lines = lines.map((cells, row) => applyChange(cells, changes[row]));
+        frame = lines.slice(0, Math.max(1, lastSize[1] - missingRows)).map(paintCells);
         await terminal.draw(frame);
       }
       const anew = openInk(ink, lastSize);

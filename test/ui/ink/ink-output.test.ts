@@ -9,8 +9,8 @@ type Step = { x: number; y: number; text: string } | Clip | 'unclip';
 const size = { width: 40, height: 6 };
 const red = (text: string) => `\u001b[31m${text}\u001b[39m`;
 
-/** Both ways of drawing, style by style: what the lean one gives is put through Ink's own, which writes styles in one way only. */
-function bothOf(steps: readonly Step[]): readonly [string, string] {
+/** Draws with both outputs. The lean result is passed through Ink's output to normalize its style sequences. */
+function drawWithBoth(steps: readonly Step[]): readonly [string, string] {
   const outputs = [new Output(size), new WholeOutput(size)] as const;
   for (const output of outputs)
     for (const step of steps) {
@@ -25,11 +25,11 @@ function bothOf(steps: readonly Step[]): readonly [string, string] {
 }
 
 function expectSame(steps: readonly Step[]): void {
-  const [lean, whole] = bothOf(steps);
+  const [lean, whole] = drawWithBoth(steps);
   expect(lean).toBe(whole);
 }
 
-const box = (x1: number, x2: number, y1: number, y2: number): Clip => ({ x1, x2, y1, y2 });
+const makeClip = (x1: number, x2: number, y1: number, y2: number): Clip => ({ x1, x2, y1, y2 });
 
 describe("the bundle's output matches Ink's", () => {
   test.each<[string, Step[]]>([
@@ -50,13 +50,19 @@ describe("the bundle's output matches Ink's", () => {
       ],
     ],
     ['a line below the last one', [{ x: 0, y: 6, text: 'too low' }]],
-    ['a line cut at the right', [box(0, 4, 0, 2), { x: 0, y: 0, text: red('cut here') }, 'unclip']],
-    ['a line cut at the left', [box(3, 20, 0, 2), { x: 1, y: 0, text: red('cut here') }, 'unclip']],
-    ['a line below its box', [box(0, 20, 0, 2), { x: 0, y: 2, text: 'below' }, 'unclip', { x: 0, y: 3, text: 'free' }]],
-    ['a box in a box', [box(0, 20, 0, 2), box(0, 30, 1, 5), { x: 0, y: 0, text: 'a' }, { x: 0, y: 1, text: 'b' }]],
+    ['a line cut at the right', [makeClip(0, 4, 0, 2), { x: 0, y: 0, text: red('cut here') }, 'unclip']],
+    ['a line cut at the left', [makeClip(3, 20, 0, 2), { x: 1, y: 0, text: red('cut here') }, 'unclip']],
+    [
+      'a line below its box',
+      [makeClip(0, 20, 0, 2), { x: 0, y: 2, text: 'below' }, 'unclip', { x: 0, y: 3, text: 'free' }],
+    ],
+    [
+      'a box in a box',
+      [makeClip(0, 20, 0, 2), makeClip(0, 30, 1, 5), { x: 0, y: 0, text: 'a' }, { x: 0, y: 1, text: 'b' }],
+    ],
     ['two lines in one text', [{ x: 1, y: 1, text: `${red('one')}\n${red('two')} three` }]],
     ['a style that goes on in the next line', [{ x: 1, y: 1, text: red('one\ntwo') }]],
-    ['two lines of which one is below its box', [box(0, 20, 0, 2), { x: 0, y: 1, text: 'in\nbelow' }, 'unclip']],
+    ['two lines of which one is below its box', [makeClip(0, 20, 0, 2), { x: 0, y: 1, text: 'in\nbelow' }, 'unclip']],
     [
       'wide characters',
       [
@@ -65,7 +71,7 @@ describe("the bundle's output matches Ink's", () => {
         { x: 8, y: 0, text: '|' },
       ],
     ],
-    ['a wide character cut in half', [box(0, 3, 0, 1), { x: 0, y: 0, text: '日本' }, 'unclip']],
+    ['a wide character cut in half', [makeClip(0, 3, 0, 1), { x: 0, y: 0, text: '日本' }, 'unclip']],
     [
       'an accent of its own, a joiner, a tab',
       [
@@ -94,7 +100,7 @@ describe("the bundle's output matches Ink's", () => {
     });
     const clip = fc
       .tuple(fc.nat(20), fc.nat(20), fc.nat(3), fc.nat(4))
-      .map(([x, wide, y, high]) => box(x, x + wide, y, y + high));
+      .map(([x, wide, y, high]) => makeClip(x, x + wide, y, y + high));
     const clipped = fc.tuple(clip, fc.array(write)).map(([inside, writes]): Step[] => [inside, ...writes, 'unclip']);
     fc.assert(
       fc.property(

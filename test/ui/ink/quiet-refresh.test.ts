@@ -9,7 +9,7 @@ import { makeFakeHost } from '../host.ts';
 import { bundleInk } from './bundled-ink.ts';
 
 const [columns, rows] = [80, 24];
-const nothing = () => undefined;
+const noop = () => undefined;
 
 test('a refresh of a quiet cluster at 80x24 takes fewer than 250 bytes', async () => {
   const { render, createElement, App } = await bundleInk();
@@ -26,9 +26,9 @@ test('a refresh of a quiet cluster at 80x24 takes fewer than 250 bytes', async (
   const monitor = createMonitor({ windowSeconds: 60, memberSamples: 360 });
   const { host, tick } = makeFakeHost(monitor, { now: () => monitor.latest?.at ?? 0 });
   const display = { glyphs: 'block', colors: '256' } as const;
-  const tools = { quit: nothing, repaint: nothing, suspend: nothing, renderText: () => '' };
+  const tools = { quit: noop, repaint: noop, suspend: noop, renderText: () => '' };
   const screen = createScreen(host, { display, state: initialState, columns, rows, tools });
-  const app = render(createElement(App, { screen, readsKeys: false, onStart: nothing, onResize: nothing }), {
+  const app = render(createElement(App, { screen, readsKeys: false, onStart: noop, onResize: noop }), {
     stdout,
     interactive: true,
     incrementalRendering: true,
@@ -43,7 +43,7 @@ test('a refresh of a quiet cluster at 80x24 takes fewer than 250 bytes', async (
     refreshes.push(bytes - before);
   }
   app.unmount();
-  // The first frames are whole, and the next show figures for the first time.
+  // Skip the warm-up: the first frames are full redraws, and the next ones show values for the first time.
   const usual = refreshes.slice(refreshes.length / 2);
   expect(usual.length).toBeGreaterThanOrEqual(10);
   expect(Math.min(...usual)).toBeGreaterThan(0);

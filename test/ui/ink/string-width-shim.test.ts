@@ -20,7 +20,7 @@ test.each([
   expect(stringWidth(text)).toBe(columns);
 });
 
-/** What half an escape sequence is worth, each parser decides for itself. */
+/** ESC is excluded, because parsers disagree on the width of an incomplete escape sequence. */
 const escapeCode = 0x1b;
 
 test('matches string-width for the characters that the UI uses', () => {

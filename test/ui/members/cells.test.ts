@@ -7,7 +7,7 @@ import { listTones, makePaneContext, makePaneMember, makePaneView } from '../pan
 import { plainDisplay } from '../render.ts';
 
 /** Returns `tone:text` of a metric's figure in the table. */
-function cellOf(metric: MetricId, reading: Reading, columns = 100, more = {}): string | undefined {
+function describeCell(metric: MetricId, reading: Reading, columns = 100, more = {}): string | undefined {
   const base = makePaneMember('a', 'cp-1');
   const shown = { ...base, readings: { ...base.readings, [metric]: reading, ...more } };
   const context = makePaneContext({ view: makePaneView([shown]) });
@@ -20,8 +20,8 @@ function cellOf(metric: MetricId, reading: Reading, columns = 100, more = {}): s
 
 test('a wide table shows the database next to its quota', () => {
   const none = { level: 'ok', unknown: { reason: 'no-quota' } } as const;
-  expect(cellOf('quotaUsedRatio', { value: 0.26, level: 'ok' }, 120)).toBe('plain:2.1G / 8.0G   26%');
-  expect(cellOf('quotaUsedRatio', none, 120, { quotaBytes: none })).toBe('dim:2.1G / no quota');
+  expect(describeCell('quotaUsedRatio', { value: 0.26, level: 'ok' }, 120)).toBe('plain:2.1G / 8.0G   26%');
+  expect(describeCell('quotaUsedRatio', none, 120, { quotaBytes: none })).toBe('dim:2.1G / no quota');
 });
 
 test.each([
@@ -42,5 +42,5 @@ test.each([
   ['as none without a quota', 'quotaUsedRatio', { level: 'ok', unknown: { reason: 'no-quota' } }, 'dim:none'],
   ['as a dash where nobody knows it', 'walFsyncP99', { value: undefined, level: 'unknown' }, 'dim:-'],
 ] as const)('a number is shown %s', (_, metric, reading, expected) => {
-  expect(cellOf(metric, reading)).toBe(expected);
+  expect(describeCell(metric, reading)).toBe(expected);
 });

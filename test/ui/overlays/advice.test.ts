@@ -9,13 +9,13 @@ import { makeCause } from '../../model/make-cause.ts';
 import { makePaneMember, makePaneView, makeSlowDiskView, toScreenText } from '../panes/fixtures.ts';
 import { makeOverlayProps } from './fixtures.ts';
 
-const pageOf = (shown: ClusterView, columns = 80) =>
+const renderPage = (shown: ClusterView, columns = 80) =>
   toScreenText(overlays.advice(makeOverlayProps({ view: shown, columns, rows: 80 })));
-const pageAbout = (cause: Partial<Cause>, columns?: number) =>
-  pageOf(makeSlowDiskView({ causes: [makeCause(cause)] }), columns);
+const renderCausePage = (cause: Partial<Cause>, columns?: number) =>
+  renderPage(makeSlowDiskView({ causes: [makeCause(cause)] }), columns);
 
-/** What `etcdctl` is given when a person pastes what stands below "do". */
-function calledWith(page: string, last: string): string[] {
+/** Returns the environment and arguments that `etcdctl` receives when a user pastes the command under "do". */
+function runPastedCommand(page: string, last: string): string[] {
   const [, pasted = ''] = new RegExp(`^  do {4}Run: *\\n(.*?${last})$`, 'ms').exec(page) ?? [];
   const script = `etcdctl() { printf '%s\\n' "$ETCDCTL_CACERT" "$ETCDCTL_ENDPOINTS" "$@"; }; ${pasted}`;
   return execFileSync('sh', ['-c', script], { encoding: 'utf8' }).split('\n').slice(0, -1);
@@ -33,8 +33,8 @@ describe('a command is valid shell as displayed', () => {
   ])('%s', (_, certificate, asked) => {
     const command = `ETCDCTL_CACERT=${quoteShellArg(certificate)} ETCDCTL_ENDPOINTS=${asked} etcdctl alarm disarm`;
     for (let columns = 48; columns < 130; columns += 9) {
-      const page = pageAbout({ next: [{ command }] }, columns);
-      expect(calledWith(page, 'disarm')).toEqual([certificate, asked, 'alarm', 'disarm']);
+      const page = renderCausePage({ next: [{ command }] }, columns);
+      expect(runPastedCommand(page, 'disarm')).toEqual([certificate, asked, 'alarm', 'disarm']);
     }
   });
 });
@@ -43,8 +43,15 @@ test('a cause has all its evidence and all its steps, however long', () => {
   const numbers = ['one', 'two', 'three', 'four', 'five'];
   const evidence = numbers.map((word) => `the evidence number ${word}`);
   const next = numbers.map((word) => `do the step number ${word}`);
-  const text = pageAbout({ evidence, next, against: 'not only the network', dont: 'restart cp-1', confidence: 'low' });
-  for (const said of [...evidence, ...next, 'not only the network', 'low confidence']) expect(text).toContain(said);
+  const text = renderCausePage({
+    evidence,
+    next,
+    against: 'not only the network',
+    dont: 'restart cp-1',
+    confidence: 'low',
+  });
+  for (const expected of [...evidence, ...next, 'not only the network', 'low confidence'])
+    expect(text).toContain(expected);
   expect(text).toMatch(/^ {2}why {3}the evidence number one$/m);
   expect(text).toMatch(/^ {2}do {4}1\. do the step number one$/m);
   expect(text).toMatch(/^ {2}don't {1}restart cp-1$/m);
@@ -55,7 +62,7 @@ test('explained findings are not repeated, and unexplained ones have their own r
   const { findings } = makeSlowDiskView();
   const [fsync, commit] = findings;
   if (fsync === undefined || commit === undefined) throw new Error('the slow disk has two findings');
-  const text = pageOf(makeSlowDiskView({ causes: [makeCause({ because: [fsync.check], explains: [fsync] })] }));
+  const text = renderPage(makeSlowDiskView({ causes: [makeCause({ because: [fsync.check], explains: [fsync] })] }));
   expect(text).not.toContain(fsync.text);
   expect(text).toContain(`cp-3: ${commit.text}`);
   expect(text).toContain('Look at its disk (iostat -x 1)');
@@ -63,7 +70,7 @@ test('explained findings are not repeated, and unexplained ones have their own r
 });
 
 test('shows the exports for short commands once', () => {
-  const text = pageAbout({ exports: 'eval "$(etcdoc env)"', next: [{ command: 'etcdctl defrag' }] });
+  const text = renderCausePage({ exports: 'eval "$(etcdoc env)"', next: [{ command: 'etcdctl defrag' }] });
   expect(text.replace(/\s+/g, ' ').split('on the main screen: eval "$(etcdoc env)"')).toHaveLength(2);
 });
 
@@ -73,24 +80,24 @@ describe('an unmeasured check', () => {
     const without = (unknown: UnknownValue) => ({ level: 'unknown', unknown }) as const;
     return { ...base, readings: { ...base.readings, walFsyncP99: without(fsync), backendCommitP99: without(commit) } };
   };
-  const seen = (...members: readonly MemberView[]) => pageOf(makePaneView(members)).replace(/\s+/g, ' ');
+  const renderText = (...members: readonly MemberView[]) => renderPage(makePaneView(members)).replace(/\s+/g, ' ');
 
   test('is listed with its subject and reason', () => {
     const without = { reason: 'no-metrics' } as const;
-    expect(seen(blind('x', without), blind('y', without))).toContain(
+    expect(renderText(blind('x', without), blind('y', without))).toContain(
       'not measured on x, y: WAL fsync p99, backend commit p99 (no metrics)',
     );
   });
 
   test('shows one shared remaining time', () => {
     const young = (secondsLeft: number) => ({ reason: 'collecting', secondsLeft }) as const;
-    expect(seen(blind('x', young(39.2)))).toContain('backend commit p99 (needs 40s more)');
-    expect(seen(blind('x', young(2), young(39.2)))).toContain('(needs up to 40s more)');
+    expect(renderText(blind('x', young(39.2)))).toContain('backend commit p99 (needs 40s more)');
+    expect(renderText(blind('x', young(2), young(39.2)))).toContain('(needs up to 40s more)');
   });
 });
 
 test('is empty for a healthy cluster', () => {
-  expect(pageOf(makePaneView([makePaneMember('a', 'cp-1')]))).toContain(
+  expect(renderPage(makePaneView([makePaneMember('a', 'cp-1')]))).toContain(
     'no problem was found in what could be measured',
   );
 });

@@ -15,18 +15,18 @@ import {
 } from '../panes/fixtures.ts';
 import { makeOverlayHost, makeOverlayProps } from './fixtures.ts';
 
-const detail = (given: Partial<OverlayProps>) =>
+const renderDetail = (given: Partial<OverlayProps>) =>
   toScreenText(overlays.detail(makeOverlayProps({ rows: 80, ...given })));
-const detailOf = (changes: Partial<MemberView>, sample: Partial<MemberView['sample']>, columns = 100) => {
+const renderMemberDetail = (changes: Partial<MemberView>, sample: Partial<MemberView['sample']>, columns = 100) => {
   const base = makePaneMember('a', 'cp-1', changes);
-  return detail({ view: makePaneView([{ ...base, sample: { ...base.sample, ...sample } }]), columns });
+  return renderDetail({ view: makePaneView([{ ...base, sample: { ...base.sample, ...sample } }]), columns });
 };
 
 test('shows the selected member, or the first by default', () => {
-  expect(detail({ state: { ...defaultUiState, selectedId: 'd2034aa1' } })).toMatch(
+  expect(renderDetail({ state: { ...defaultUiState, selectedId: 'd2034aa1' } })).toMatch(
     /^Member cp-3$[^~]*^ {2}state +SLOW$/m,
   );
-  expect(detail({})).toMatch(/^Member cp-1$/m);
+  expect(renderDetail({})).toMatch(/^Member cp-1$/m);
 });
 
 test('quantiles and buckets cover the window', () => {
@@ -36,7 +36,7 @@ test('quantiles and buckets cover the window', () => {
     return { seconds, members: { a: { id: '8e9e05c5', page } } };
   };
   const samples = [plan(0, 0), plan(2, 100), plan(4, 200)].map(makeSample);
-  const text = detail({ host: makeOverlayHost(makeSlowDiskView(), samples) });
+  const text = renderDetail({ host: makeOverlayHost(makeSlowDiskView(), samples) });
   expect(text).toMatch(/WAL fsync {2}800 observations in 4s/);
   expect(text).toMatch(/p50 1\.5 ms {2}p90 39 ms {2}p99 62 ms/);
   expect(text).toMatch(/1 to 2 ms +400 {2}#+/);
@@ -51,26 +51,26 @@ describe('the metrics source', () => {
   };
 
   test('shows the address, size and time', () => {
-    expect(detailOf({}, { metrics: read })).toMatch(/metrics +http:\/\/cp-1:2381\/metrics \(180K in 4 ms\)/);
+    expect(renderMemberDetail({}, { metrics: read })).toMatch(/metrics +http:\/\/cp-1:2381\/metrics \(180K in 4 ms\)/);
   });
 
   test('lists the attempts when none responds', () => {
-    const text = detailOf(
+    const text = renderMemberDetail(
       { access: 'api-only' },
       { metricsError: { kind: 'http', text: 'http://cp-1:2381/metrics: 403' } },
     );
     expect(text).toContain('HTTP error: http://cp-1:2381/metrics: 403');
     expect(text).toContain('api-only: gRPC is reachable, metrics are not');
     expect(text).toMatch(/serving certificate +unknown/);
-    expect(detailOf({}, {})).toMatch(/metrics +unavailable$/m);
-    expect(detailOf({}, { metricsError: { kind: 'refused', text: 'port 2381' } })).toMatch(
+    expect(renderMemberDetail({}, {})).toMatch(/metrics +unavailable$/m);
+    expect(renderMemberDetail({}, { metricsError: { kind: 'refused', text: 'port 2381' } })).toMatch(
       /metrics +unreachable: port/,
     );
   });
 
   test("shows a peer daemon with the data's age and origin", () => {
     const relay = { from: 'http://127.0.0.1:2381/metrics\u001b[2J', everySeconds: 15 };
-    const text = detailOf(
+    const text = renderMemberDetail(
       { relayAgeSeconds: 6 },
       { metrics: { ...read, from: 'http://10.0.0.12:8080/member', relay } },
     );
@@ -83,7 +83,7 @@ describe('the metrics source', () => {
 test('round trips to its peers are a dash where unknown, never a zero', () => {
   const members = ['a', 'b', 'c'].map((id) => makePaneMember(id, `cp-${id}`));
   const rtt = { a: { b: { ...makePaneReading(0.061, 'warning'), observations: 40 } } };
-  const text = detail({ view: makePaneView(members, { rtt }) });
+  const text = renderDetail({ view: makePaneView(members, { rtt }) });
   expect(text).toMatch(/^ {2}cp-b +61\.0 ms ! over 40 probes$/m);
   expect(text).toMatch(/^ {2}cp-c +-$/m);
 });
@@ -92,30 +92,32 @@ test("shows only the member's own events", () => {
   const events = ['a', 'b'].map(
     (id) => ({ at: 0, kind: 'OK', subject: id, subjectName: id, text: `${id} is back` }) as const,
   );
-  const text = detail({ view: makePaneView([makePaneMember('a', 'cp-1'), makePaneMember('b', 'cp-2')], { events }) });
+  const text = renderDetail({
+    view: makePaneView([makePaneMember('a', 'cp-1'), makePaneMember('b', 'cp-2')], { events }),
+  });
   expect(text).toContain('a is back');
   expect(text).not.toContain('b is back');
 });
 
 test("a wide screen shows all the narrow layout's content in two columns", () => {
-  const words = (columns: number) => new Set(detail({ columns }).split(/ {2,}|\n/));
-  expect(detail({ columns: 160 })).toMatch(/^Identity +Connection$/m);
+  const words = (columns: number) => new Set(renderDetail({ columns }).split(/ {2,}|\n/));
+  expect(renderDetail({ columns: 160 })).toMatch(/^Identity +Connection$/m);
   expect([...words(80)].filter((word) => !words(160).has(word))).toEqual([]);
 });
 
 test('shows the available host stats and their source', () => {
-  expect(detailOf({}, {})).toMatch(/^Host\n {2}source +none: needs etcdoc on that host/m);
+  expect(renderMemberDetail({}, {})).toMatch(/^Host\n {2}source +none: needs etcdoc on that host/m);
   const readings = { ...makePaneMember('a', 'cp-1').readings, hostCpuRatio: { value: 0.97, level: 'ok' } as const };
-  const text = detailOf({ readings }, { host: { upSeconds: 1, from: 'http://10.0.0.11:8080/member' } });
+  const text = renderMemberDetail({ readings }, { host: { upSeconds: 1, from: 'http://10.0.0.11:8080/member' } });
   expect(text).toMatch(/^Host\n {2}source +the etcdoc daemon at 10.0.0.11:8080\n {2}host CPU used +97%$/m);
   expect(text).not.toContain('host CPU steal');
-  expect(detailOf({}, { host: { upSeconds: 1 } })).toMatch(/^ {2}source +local$/m);
+  expect(renderMemberDetail({}, { host: { upSeconds: 1 } })).toMatch(/^ {2}source +local$/m);
 });
 
 test('shows the control plane if its leases are in etcd', () => {
-  expect(detail({})).not.toContain('control plane');
+  expect(renderDetail({})).not.toContain('control plane');
   const components = [{ kind: 'scheduler', host: 'cp-2', renewedAt: 0, lives: true }] as const;
-  const text = detail({
+  const text = renderDetail({
     view: { ...makePaneView([makePaneMember('a', 'cp-1')]), controlPlane: { readAt: 0, components } },
   });
   expect(text).toMatch(/^Kubernetes control plane\n.*\n {2}scheduler +cp-2 is the leader$/m);

@@ -21,11 +21,11 @@ const result: DiagnosticResult = {
   data: {},
 };
 
-const linesOf = (events: readonly DiagnosticEvent[], running: boolean) => {
+const renderLines = (events: readonly DiagnosticEvent[], running: boolean) => {
   const state = { ...defaultUiState, overlay: { kind: 'diagnostic', id: 'hashkv', events, running } } as const;
   return overlays.diagnostic(makeOverlayProps({ state }));
 };
-const progress = (done: number, total: number, text: string): DiagnosticEvent => ({
+const makeProgress = (done: number, total: number, text: string): DiagnosticEvent => ({
   kind: 'progress',
   done,
   total,
@@ -34,13 +34,17 @@ const progress = (done: number, total: number, text: string): DiagnosticEvent =>
 
 describe('a running diagnostic', () => {
   test('shows progress, its requests and how to cancel', () => {
-    const text = toScreenText(linesOf([progress(0, 4, 'asking cp-1'), progress(2, 4, 'asking cp-2')], true));
+    const text = toScreenText(
+      renderLines([makeProgress(0, 4, 'asking cp-1'), makeProgress(2, 4, 'asking cp-2')], true),
+    );
     expect(text).toMatch(/^Diagnostic: compare content .*Esc cancels$/m);
     expect(text).toMatch(/^\[############\.{12}\] 2\/4\n {2}asking cp-1\n {2}asking cp-2$/m);
   });
 
   test('lists a long-running step once', () => {
-    const text = toScreenText(linesOf([progress(1, 60, 'reading the WAL'), progress(2, 60, 'reading the WAL')], true));
+    const text = toScreenText(
+      renderLines([makeProgress(1, 60, 'reading the WAL'), makeProgress(2, 60, 'reading the WAL')], true),
+    );
     expect(text).toMatch(/2\/60\n {2}reading the WAL$/m);
     expect(text.match(/reading the WAL/g)).toHaveLength(1);
   });
@@ -49,14 +53,14 @@ describe('a running diagnostic', () => {
     [true, 'starting'],
     [false, 'finished without a result'],
   ])('running %s without a response: %s', (running, expected) => {
-    expect(toLineTexts(linesOf([], running))[1]?.trim()).toBe(expected);
+    expect(toLineTexts(renderLines([], running))[1]?.trim()).toBe(expected);
   });
 
   test.each([
     [9, 0, /^\[\.{24}\] 9\/0$/],
     [9, 3, /^\[#{24}\] 9\/3$/],
   ])('clamps the progress bar at %i of %i', (done, total, expected) => {
-    expect(toLineTexts(linesOf([progress(done, total, '')], true))[1]?.trim()).toMatch(expected);
+    expect(toLineTexts(renderLines([makeProgress(done, total, '')], true))[1]?.trim()).toMatch(expected);
   });
 });
 
@@ -74,12 +78,12 @@ describe('its result', () => {
     ['critical', 'critical'],
     ['unknown', 'warning'],
   ] as const)('shows the verdict %s as text with the tone %s', (verdict, tone) => {
-    const [, first] = linesOf([{ kind: 'result', result: { ...result, verdict } }], false);
+    const [, first] = renderLines([{ kind: 'result', result: { ...result, verdict } }], false);
     expect(listTones(first)[0]).toBe(`${tone}:${verdict.toUpperCase()}`);
   });
 
   test('is shown in full, with aligned evidence and notes', () => {
-    const text = toScreenText(linesOf([progress(1, 1, 'asking cp-1'), { kind: 'result', result }], false));
+    const text = toScreenText(renderLines([makeProgress(1, 1, 'asking cp-1'), { kind: 'result', result }], false));
     expect(text.replace(/\s+/g, ' ')).toContain(result.summary);
     expect(text).toContain('member       revision  hash\ncp-1         8412771   1fe3a9\ncp-2\\x1b[2J  8412771');
     expect(text).toContain('- Take a snapshot of cp-1');

@@ -9,8 +9,8 @@ beforeAll(async () => {
   monitor = await replayFixture('kubernetes/node-maintenance');
 });
 
-/** The page of all that happened; the function presses keys and returns the screen. */
-function page(given: Parameters<typeof makeScreen>[0] = {}): (...keys: string[]) => string {
+/** Opens the event log, and returns a function that presses keys and returns the screen. */
+function openEventLog(given: Parameters<typeof makeScreen>[0] = {}): (...keys: string[]) => string {
   const { screen, press } = makeScreen({ monitor, columns: 80, rows: 24, ...given });
   press('l');
   return (...keys) => {
@@ -20,37 +20,39 @@ function page(given: Parameters<typeof makeScreen>[0] = {}): (...keys: string[])
 }
 
 test.each([40, 60, 80, 120, 200])('at %i columns each entry has one untruncated line', (columns) => {
-  const lines = page({ columns })().match(/^19:.*/gm);
+  const lines = openEventLog({ columns })().match(/^19:.*/gm);
   expect(lines).toHaveLength(6);
   expect(lines?.join()).not.toContain('~');
 });
 
 test("Enter expands an entry's events, and collapses them from any event", () => {
-  const press = page();
+  const press = openEventLog();
   const closed = press('down', 'down', 'down');
   expect(press('enter')).toMatch(/etcd restarted on cp-2.*\n +19:05:55 {2}cp-2 cordoned\n/);
   expect(press('down', 'down', 'enter')).toBe(closed);
 });
 
 test('b jumps to the time of the selected row', () => {
-  const screen = page()('j', 'j', 'j', 'enter', 'j', 'j', 'b');
+  const screen = openEventLog()('j', 'j', 'j', 'enter', 'j', 'j', 'b');
   expect(screen.split('\n')[0]).toContain('19:06:04');
   expect(screen).toContain('v cp-2 rebooting as planned');
 });
 
 test('b reports when that time is no longer in history', () => {
-  expect(page({ monitor: { ...monitor, oldest: 50 } })('G', 'b')).toContain('19:03:45 is no longer in the history');
+  expect(openEventLog({ monitor: { ...monitor, oldest: 50 } })('G', 'b')).toContain(
+    '19:03:45 is no longer in the history',
+  );
 });
 
 test('stays open while typing a filter, which also matches individual events', () => {
-  const press = page();
+  const press = openEventLog();
   expect(press('/', ...'uncord')).toMatch(/6 events {3}3 with uncord[\s\S]*filter: uncord_/);
   expect(press('enter')).toMatch(/3 with uncord[\s\S]*y copy/);
   expect(press('/', 'x', 'esc')).toMatch(/6 events +duration/);
 });
 
 test('the selected row stays visible', () => {
-  const press = page({ rows: 12 });
+  const press = openEventLog({ rows: 12 });
   expect(press('j', 'enter')).toContain('more below');
   expect(press('G')).toContain('etcdoc started');
 });

@@ -14,15 +14,15 @@ import {
   toLineTexts,
 } from '../panes/fixtures.ts';
 
-function linesOf(given: Partial<PaneContext> = {}) {
+function drawLines(given: Partial<PaneContext> = {}) {
   const props = makePaneContext({ view: makeSlowDiskView(), rows: 8, columns: 100, ...given });
   return listMemberEvents(props, 'd2034aa1').flatMap((entry) => drawMemberEvent(entry(), props.columns, props.display));
 }
-const seen = (given: Partial<PaneContext> = {}) => toLineTexts(linesOf(given)).map((line) => line.trimEnd());
+const renderText = (given: Partial<PaneContext> = {}) => toLineTexts(drawLines(given)).map((line) => line.trimEnd());
 
 describe('an alert in the member detail view', () => {
   test('shows duration and severity', () => {
-    const [first, second] = seen();
+    const [first, second] = renderText();
     expect(first).toMatch(/^14:01:48 ! cp-3 WAL fsync p99 38\.2 ms > 10 ms +23s, ongoing, worst 71\.4 ms$/);
     expect(second).toMatch(/^14:01:50 ! cp-3 backend commit p99 .* 21s, ongoing, worst 118 ms$/);
   });
@@ -31,27 +31,27 @@ describe('an alert in the member detail view', () => {
     const findings = makeSlowDiskView().findings;
     const because = findings.map(({ check }) => check);
     const causes = [makeCause({ cause: 'slow-disk', because, explains: findings })];
-    expect(seen({ view: makeSlowDiskView({ causes }) })[0]).toContain('> 10 ms (slow disk) ');
+    expect(renderText({ view: makeSlowDiskView({ causes }) })[0]).toContain('> 10 ms (slow disk) ');
   });
 
   test('lists consequences last', () => {
     const { findings } = makeSlowDiskView();
     const causes = [makeCause({ cause: 'slow-disk', because: ['backend-commit-p99'], explains: findings })];
-    const [first, second] = seen({ view: makeSlowDiskView({ causes }) });
+    const [first, second] = renderText({ view: makeSlowDiskView({ causes }) });
     expect(first).toMatch(/ commit p99/);
     expect(second).toMatch(/ fsync p99/);
   });
 
   test('is distinguished from one that is about to resolve', () => {
     const { findings } = makeSlowDiskView();
-    const [first, second] = linesOf({ view: makeSlowDiskView({ findings: findings.slice(1) }) });
+    const [first, second] = drawLines({ view: makeSlowDiskView({ findings: findings.slice(1) }) });
     expect(toLineTexts([first ?? []])[0]).toMatch(/backend commit .* 21s, ongoing/);
     expect(toLineTexts([second ?? []])[0]).toMatch(/WAL fsync .* just resolved/);
     expect(listTones(second).join()).not.toContain('warning');
   });
 
   test('is dim once it is acknowledged', () => {
-    const [first, second] = linesOf({ state: { ...defaultUiState, acknowledged: ['wal-fsync-p99 d2034aa1'] } });
+    const [first, second] = drawLines({ state: { ...defaultUiState, acknowledged: ['wal-fsync-p99 d2034aa1'] } });
     expect(listTones(first).map((one) => one.split(':')[0])).toEqual(['dim']);
     expect(listTones(second)).toContain('warning:!');
   });
@@ -64,7 +64,7 @@ describe('a line', () => {
     [62, 'cp-3 fsync p99 38.2 ms', '23s, ongoing, worst 71.4 ms'],
     [80, 'cp-3 WAL fsync p99 38.2 ms > 10 ms', '23s, ongoing, worst 71.4 ms'],
   ])('of %i columns shows the problem, duration and severity', (columns, what, how) => {
-    const text = seen({ columns }).join(' ').replace(/\s+/g, ' ');
+    const text = renderText({ columns }).join(' ').replace(/\s+/g, ' ');
     expect(text).toContain(`! ${what} ${how}`);
   });
 
@@ -77,6 +77,6 @@ describe('a line', () => {
     const shown = makePaneView([makePaneMember('a', 'cp-1')], {
       events: [{ ...makeEvent('OK', viewTimeMs, undefined, text.trim()), subject: 'd2034aa1' }],
     });
-    expect(seen({ view: shown, columns: 40 })).toEqual(expected);
+    expect(renderText({ view: shown, columns: 40 })).toEqual(expected);
   });
 });

@@ -9,7 +9,7 @@ import { formatFamilyConfig } from '../../../src/ui/widgets/family-list.ts';
 import { fixturePages } from '../../collector/metrics/fixture-pages.ts';
 import { sampleCluster } from '../../model/samples.ts';
 
-function pagesOf(text: string, wanted?: ReadonlySet<string>) {
+function buildPages(text: string, wanted?: ReadonlySet<string>) {
   const declared = parseDeclarations(Buffer.from(text));
   const set = parseMetrics(Buffer.from(text), wanted ?? new Set(declared.keys()));
   const sample = sampleCluster(0);
@@ -18,7 +18,7 @@ function pagesOf(text: string, wanted?: ReadonlySet<string>) {
 }
 
 describe.each([...fixturePages])('the metrics page of etcd %s', (_, text) => {
-  const { declared, pages } = pagesOf(text);
+  const { declared, pages } = buildPages(text);
 
   test('has each of its families listed, with its type', () => {
     const types = [...declared].map(([name, { type }]) => `${name} ${type}`).sort();
@@ -26,7 +26,7 @@ describe.each([...fixturePages])('the metrics page of etcd %s', (_, text) => {
   });
 
   test('has the same types in a recording, which has no type declarations', () => {
-    const { families } = pagesOf(text, collectedFamilies).pages;
+    const { families } = buildPages(text, collectedFamilies).pages;
     expect(families.filter(({ name, type }) => declared.get(name)?.type !== type).map(({ name }) => name)).toEqual([]);
   });
 

@@ -16,10 +16,10 @@ import {
 } from '../panes/fixtures.ts';
 import { makeOverlayProps } from './fixtures.ts';
 
-type Shown = Exclude<OverlayState, { kind: 'none' | 'prompt' }>;
+type OpenOverlay = Exclude<OverlayState, { kind: 'none' | 'prompt' }>;
 
-/** Each overlay once, as the person sees it after a key or two. */
-const shown: readonly Shown[] = [
+/** One state for each overlay that a user can open with a key or two. */
+const shown: readonly OpenOverlay[] = [
   ...(['help', 'detail', 'advice', 'log', 'metrics', 'view'] as const).map((kind) => ({ kind })),
   { kind: 'help', isSecondPage: true },
   { kind: 'columns', cursor: 3 },
@@ -30,7 +30,7 @@ const shown: readonly Shown[] = [
   { kind: 'diagnostic', id: 'hashkv', events: [{ kind: 'progress', done: 1, total: 3, text: 'cp-1' }], running: true },
 ];
 
-function draw(overlay: Shown, given: Partial<OverlayProps> = {}) {
+function draw(overlay: OpenOverlay, given: Partial<OverlayProps> = {}) {
   const state = { ...defaultUiState, ...given.state, overlay };
   return overlays[overlay.kind](makeOverlayProps({ ...given, state }));
 }
@@ -50,9 +50,9 @@ describe.each(shown)('the overlay $kind', (overlay) => {
         (columns, rows, text, scroll) => {
           const odd = makePaneMember(text, text, { problem: text, version: text });
           const hostile = { ...odd, sample: { ...odd.sample, peerUrls: [text, text], clientUrls: [], endpoint: text } };
-          const seen = makePaneView([hostile], { events: [makeEvent('CRIT', scroll, text, text)] });
+          const hostileView = makePaneView([hostile], { events: [makeEvent('CRIT', scroll, text, text)] });
           const state = { ...defaultUiState, overlayScroll: scroll, filter: text.slice(0, 3) };
-          const lines = draw(overlay, { view: seen, columns, rows, state, now: scroll });
+          const lines = draw(overlay, { view: hostileView, columns, rows, state, now: scroll });
           expect(checkPaneSize(lines, makeOverlayProps({ columns, rows }))).toEqual([]);
           expect(toLineTexts(lines).join('')).not.toMatch(/\p{C}/u);
         },
@@ -103,19 +103,25 @@ describe('a page', () => {
   const lines = Array.from({ length: 10 }, (_, index) => row(20, [span(`line ${index}`)]));
   const reached: number[] = [];
   const props = makeOverlayProps({ columns: 20, rows: 5, onScrolled: (_, first) => reached.push(first) });
-  const told = (drawn: ReturnType<typeof drawPage>) => toLineTexts(drawn).map((line) => line.trim());
+  const toTrimmedLines = (drawn: ReturnType<typeof drawPage>) => toLineTexts(drawn).map((line) => line.trim());
 
   test('shows how many lines are below', () => {
-    expect(told(drawPage('T', lines, 0, props))).toEqual(['T', 'line 0', 'line 1', 'line 2', '7 more lines below']);
+    expect(toTrimmedLines(drawPage('T', lines, 0, props))).toEqual([
+      'T',
+      'line 0',
+      'line 1',
+      'line 2',
+      '7 more lines below',
+    ]);
   });
 
   test('stops at the end and reports its scroll limit', () => {
-    expect(told(drawPage('T', lines, 99, props))).toEqual(['T', 'line 6', 'line 7', 'line 8', 'line 9']);
+    expect(toTrimmedLines(drawPage('T', lines, 99, props))).toEqual(['T', 'line 6', 'line 7', 'line 8', 'line 9']);
     expect(reached.at(-1)).toBe(6);
   });
 
   test('keeps the cursor row visible', () => {
     for (const [index] of lines.entries())
-      expect(told(drawPageAtCursor('T', lines, index, props))).toContain(`line ${index}`);
+      expect(toTrimmedLines(drawPageAtCursor('T', lines, index, props))).toContain(`line ${index}`);
   });
 });

@@ -9,8 +9,8 @@ import { makeFakeHost } from '../host.ts';
 
 const config = { file: '/etc/etcdoc/config.yaml', hasView: false, color: 'auto', glyphs: 'auto' } as const;
 
-/** A screen on which V was pressed, after other keys. */
-function screenAfter(keys: readonly string[], given: Partial<Host> = {}) {
+/** Creates a screen, presses `keys`, and then presses V. */
+function openSettings(keys: readonly string[], given: Partial<Host> = {}) {
   const copied: string[] = [];
   const copy = async (text: string) => {
     copied.push(text);
@@ -37,7 +37,7 @@ function screenAfter(keys: readonly string[], given: Partial<Host> = {}) {
 
 describe('V', () => {
   test('shows the changes and the file to save them in', () => {
-    const { text, press } = screenAfter(['I', 'H']);
+    const { text, press } = openSettings(['I', 'H']);
     expect(text).toContain('\nAdd these lines to /etc/etcdoc/config.yaml to start etcdoc top with this view.');
     expect(text).toContain('\nview:\n  reverse: true\n  header: false\n\n');
     expect(press('esc')).not.toContain('view:');
@@ -45,18 +45,18 @@ describe('V', () => {
 
   test('says to remove an existing view', () => {
     const hasView = { config: { ...config, hasView: true } };
-    expect(screenAfter(['I'], hasView).text).toContain('config.yaml, replacing its view: section, to');
-    expect(screenAfter([], hasView).text).toContain('Remove view: from /etc/etcdoc/config.yaml to start');
+    expect(openSettings(['I'], hasView).text).toContain('config.yaml, replacing its view: section, to');
+    expect(openSettings([], hasView).text).toContain('Remove view: from /etc/etcdoc/config.yaml to start');
   });
 
   test('shows the available settings if nothing changed', () => {
-    const { text } = screenAfter([]);
+    const { text } = openSettings([]);
     expect(text).toContain('\nThis is the default view.');
     expect(text).toMatch(/\n#view:\n# {2}interval: 2 +# seconds between samples, at least 0\.5\n/);
   });
 
   test('lets y copy only these lines, even before the first sample', () => {
-    const { press, copied } = screenAfter(['I'], { monitor: makeFakeMonitor([]) });
+    const { press, copied } = openSettings(['I'], { monitor: makeFakeMonitor([]) });
     press('y');
     press('esc', 'y');
     expect(copied).toEqual(['view:\n  reverse: true']);

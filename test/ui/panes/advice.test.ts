@@ -11,15 +11,15 @@ const longCommand = `ETCDCTL_ENDPOINTS=${endpoints} etcdctl defrag`;
 const findings = makeSlowDiskView().findings;
 const cp3 = { label: 'cp-3' };
 
-/** What stands about a slow disk, and nothing else. */
-function adviceOn(cause: Partial<Cause>, columns = 80, rows = 20) {
+/** Builds a pane context whose only cause is a slow disk. */
+function makeAdviceContext(cause: Partial<Cause>, columns = 80, rows = 20) {
   const slow = { cause: 'slow-disk', subject: 'd2034aa1', because: findings.map(({ check }) => check) } as const;
   const shown = makeSlowDiskView({ causes: [makeCause({ ...slow, explains: findings, ...cause })] });
   return makePaneContext({ view: shown, columns, rows });
 }
 const draw = (context: PaneContext) => drawAdvice(selectAdvice(context), context);
-const seen = (...given: Parameters<typeof adviceOn>) =>
-  toLineTexts(draw(adviceOn(...given))).map((line) => line.trimEnd());
+const renderText = (...given: Parameters<typeof makeAdviceContext>) =>
+  toLineTexts(draw(makeAdviceContext(...given))).map((line) => line.trimEnd());
 
 test('says why, what to do and what not to do', () => {
   const why = ['WAL fsync p99 38 ms, usually 4 ms', 'the others 4 ms'];
@@ -28,7 +28,7 @@ test('says why, what to do and what not to do', () => {
     onHost(cp3, 'pidstat -d 1', 'who writes'),
     'Move it.',
   ];
-  expect(seen({ why, do: steps, dont: 'drain cp-1 or cp-2' })).toEqual([
+  expect(renderText({ why, do: steps, dont: 'drain cp-1 or cp-2' })).toEqual([
     'why   WAL fsync p99 38 ms, usually 4 ms',
     '      the others 4 ms',
     'do    1. On cp-3:',
@@ -40,11 +40,11 @@ test('says why, what to do and what not to do', () => {
 });
 
 test('a first command stays in one row, with its host as the comment', () => {
-  expect(seen({ do: [onHost(cp3, 'iostat -x 1'), 'Do that.'] }, 80, 1)).toEqual(['      iostat -x 1  # On cp-3']);
+  expect(renderText({ do: [onHost(cp3, 'iostat -x 1'), 'Do that.'] }, 80, 1)).toEqual(['      iostat -x 1  # On cp-3']);
 });
 
 test('highlights warnings and commands', () => {
-  const [, first, second] = draw(adviceOn({ do: [onHost(cp3, 'iostat -x 1')], dont: 'drain cp-1' }));
+  const [, first, second] = draw(makeAdviceContext({ do: [onHost(cp3, 'iostat -x 1')], dont: 'drain cp-1' }));
   expect(listTones(first)).toContain('bold:iostat -x 1');
   expect(listTones(second)[0]).toBe("warning:don't");
 });
@@ -57,7 +57,7 @@ describe('a command', () => {
     ];
     const whole = new Set<boolean>();
     for (let columns = 40; columns <= 160; columns++) {
-      const text = seen({ do: steps }, columns).join('\n');
+      const text = renderText({ do: steps }, columns).join('\n');
       expect(text).toContain('iostat -x 1');
       expect(text).not.toContain('~');
       const fits = text.includes(longCommand);
@@ -71,23 +71,25 @@ describe('a command', () => {
   test('follows the shell exports it needs, and is never shown without them', () => {
     const disarm = { command: longCommand, short: 'etcdctl alarm disarm', needsExports: true };
     const steps = { do: ['Do this first.', disarm], exports: 'eval "$(etcdoc env)"' };
-    expect(seen(steps)).toEqual([
+    expect(renderText(steps)).toEqual([
       'do    1. Do this first.',
       '      2. Run:',
       '           eval "$(etcdoc env)"  # once per shell',
       '           etcdctl alarm disarm',
     ]);
-    expect(seen(steps, 80, 3)).toEqual(['do    1. Do this first.', '      Enter: 1 more step']);
-    expect(seen({ ...steps, exports: longCommand })[1]).toBe('      2. Run: Enter shows the exports to run first');
+    expect(renderText(steps, 80, 3)).toEqual(['do    1. Do this first.', '      Enter: 1 more step']);
+    expect(renderText({ ...steps, exports: longCommand })[1]).toBe(
+      '      2. Run: Enter shows the exports to run first',
+    );
   });
 });
 
 test('a small pane keeps the first reason, the first step and the warning', () => {
   const cause = { why: ['one', 'two'], do: ['Do this.', 'Do that.'], dont: 'do nothing' };
-  expect(seen(cause, 80, 3)).toEqual(['why   one', 'do    1. Do this.', "don't do nothing"]);
-  expect(seen(cause, 80, 1)).toEqual(['do    1. Do this.']);
-  expect(seen(cause, 80, 2)).toEqual(['why   one', 'do    1. Do this.']);
-  expect(seen(cause, 80, 0)).toEqual([]);
+  expect(renderText(cause, 80, 3)).toEqual(['why   one', 'do    1. Do this.', "don't do nothing"]);
+  expect(renderText(cause, 80, 1)).toEqual(['do    1. Do this.']);
+  expect(renderText(cause, 80, 2)).toEqual(['why   one', 'do    1. Do this.']);
+  expect(renderText(cause, 80, 0)).toEqual([]);
 });
 
 test('lists other problems', () => {
@@ -97,28 +99,34 @@ test('lists other problems', () => {
     subject: 'a',
     headline: 'cp-1 is behind.',
   });
-  const props = adviceOn({ do: ['Do this.'] });
+  const props = makeAdviceContext({ do: ['Do this.'] });
   const lines = draw(makePaneContext({ view: { ...props.view, causes: [...props.view.causes, other] }, rows: 9 }));
   expect(toLineTexts(lines).join('\n')).toMatch(/^also {2}cp-1 is behind *$/m);
 });
 
 test('never truncates a sentence or shows a step without the previous one', () => {
   const long = 'Stop every client that writes, unless it is the API server.';
-  expect(seen({ why: [long], do: ['Do this.'], dont: 'restart' }, 40, 2)).toEqual(['do    Do this.', "don't restart"]);
-  expect(seen({ do: ['Do this.', long, 'Do that.'] }, 40, 2)).toEqual([
+  expect(renderText({ why: [long], do: ['Do this.'], dont: 'restart' }, 40, 2)).toEqual([
+    'do    Do this.',
+    "don't restart",
+  ]);
+  expect(renderText({ do: ['Do this.', long, 'Do that.'] }, 40, 2)).toEqual([
     'do    1. Do this.',
     '      Enter: 2 more steps',
   ]);
 });
 
 test('a long procedure shows its first steps and counts the rest', () => {
-  const lines = seen({ do: [1, 2, 3, 4, 5, 6, 7].map((step) => `Step ${step}.`) });
+  const lines = renderText({ do: [1, 2, 3, 4, 5, 6, 7].map((step) => `Step ${step}.`) });
   expect(lines.slice(2)).toEqual(['      3. Step 3.', '      Enter: 4 more steps']);
 });
 
 test('requests one row per line, and none for a healthy cluster', () => {
   const count = (context: PaneContext) => countAdviceRows(selectAdvice(context), context);
-  expect(count(adviceOn({ why: ['one'], do: ['Do this.'], dont: 'do nothing' }))).toEqual({ first: 1, all: 3 });
+  expect(count(makeAdviceContext({ why: ['one'], do: ['Do this.'], dont: 'do nothing' }))).toEqual({
+    first: 1,
+    all: 3,
+  });
   const calm = makePaneContext({
     view: makePaneView([makePaneMember('a', 'cp-1'), makePaneMember('b', 'cp-2', { role: 'leader' })]),
   });

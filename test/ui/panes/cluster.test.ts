@@ -10,7 +10,7 @@ import { makePaneContext } from './fixtures.ts';
 const [hour, day] = [3600, 86_400];
 
 /** A member that started `uptime` seconds before the first sample, and has counted this many leader changes. */
-const started = (uptime: number, changes: number, page = {}): MemberPlan => ({
+const makeStartedMember = (uptime: number, changes: number, page = {}): MemberPlan => ({
   page: {
     process_start_time_seconds: startTimeMs / 1000 - uptime,
     etcd_server_leader_changes_seen_total: changes,
@@ -19,7 +19,7 @@ const started = (uptime: number, changes: number, page = {}): MemberPlan => ({
 });
 
 /** Returns the view after two minutes of these samples. The first member is the leader. */
-function viewOf(members: (seconds: number) => Record<string, MemberPlan>, more: Partial<ClusterSample> = {}) {
+function buildView(members: (seconds: number) => Record<string, MemberPlan>, more: Partial<ClusterSample> = {}) {
   const monitor = createMonitor({ windowSeconds: 60 });
   const push = (seconds: number) =>
     monitor.push({ ...makeSample({ seconds, interval: 10, members: members(seconds) }), ...more });
@@ -27,8 +27,8 @@ function viewOf(members: (seconds: number) => Record<string, MemberPlan>, more: 
   return push(120);
 }
 
-const figuresOf = (...args: Parameters<typeof viewOf>) =>
-  Object.fromEntries(listClusterFigures(viewOf(...args)).map(({ label, value }) => [label, value]));
+const getFigures = (...args: Parameters<typeof buildView>) =>
+  Object.fromEntries(listClusterFigures(buildView(...args)).map(({ label, value }) => [label, value]));
 
 const counts = {
   etcd_debugging_mvcc_keys_total: 18_204,
@@ -37,14 +37,18 @@ const counts = {
   etcd_debugging_lease_revoked_total: 4,
   etcd_debugging_lease_ttl_total_sum: 3000,
 };
-const full = () => ({ a: started(3 * day, 1, counts), b: started(3 * day, 1, counts), c: started(hour, 1, counts) });
+const makeFullCluster = () => ({
+  a: makeStartedMember(3 * day, 1, counts),
+  b: makeStartedMember(3 * day, 1, counts),
+  c: makeStartedMember(hour, 1, counts),
+});
 const files = {
   certificates: [{ what: 'client', notAfter: startTimeMs + 211.5 * day * 1000 }],
   diagnostics: { snapshotFileAt: startTimeMs - 4 * hour * 1000 },
 };
 
 function draw(columns: number, rows: number): string[] {
-  const view = viewOf(full, files);
+  const view = buildView(makeFullCluster, files);
   const props = selectCluster(makePaneContext({ view, columns, rows }), listClusterFigures(view));
   return renderPaneLines(createElement(Cluster, props), columns);
 }
@@ -67,25 +71,26 @@ test('a single line keeps the most important figures whole', () => {
 });
 
 test('unknown figures are left out, and a partial count is a lower bound', () => {
-  expect(Object.keys(figuresOf(() => ({ a: {}, b: {}, c: {} })))).toEqual(['revision', 'leader for']);
-  expect(figuresOf(() => ({ ...full(), c: {} })).watchers).toBe('at least 800');
-  const unwatched = started(hour, 1, { etcd_debugging_mvcc_watcher_total: 0 });
-  expect(figuresOf(() => ({ a: unwatched, b: {}, c: {} })).watchers).toBeUndefined();
+  expect(Object.keys(getFigures(() => ({ a: {}, b: {}, c: {} })))).toEqual(['revision', 'leader for']);
+  expect(getFigures(() => ({ ...makeFullCluster(), c: {} })).watchers).toBe('at least 800');
+  const unwatched = makeStartedMember(hour, 1, { etcd_debugging_mvcc_watcher_total: 0 });
+  expect(getFigures(() => ({ a: unwatched, b: {}, c: {} })).watchers).toBeUndefined();
 });
 
 test('the first certificate to expire can be a file or one that a member serves', () => {
   const expiringIn = (days: number) => () => ({ a: { servingCertNotAfter: startTimeMs + days * day * 1000 } });
-  expect(figuresOf(expiringIn(40.5), files)['first cert expires']).toBe('in 40d');
-  expect(figuresOf(expiringIn(900), files)['first cert expires']).toBe('in 211d');
-  expect(figuresOf(expiringIn(-2), files)['first cert expired']).toBe('2d ago');
+  expect(getFigures(expiringIn(40.5), files)['first cert expires']).toBe('in 40d');
+  expect(getFigures(expiringIn(900), files)['first cert expires']).toBe('in 211d');
+  expect(getFigures(expiringIn(-2), files)['first cert expired']).toBe('2d ago');
 });
 
 describe("the leader's tenure", () => {
-  const tenureOf = (members: Parameters<typeof viewOf>[0]) => figuresOf(members)['leader for']?.replace(/ \(.*/, '');
+  const getTenure = (members: Parameters<typeof buildView>[0]) =>
+    getFigures(members)['leader for']?.replace(/ \(.*/, '');
 
   test('is exact after an observed election', () => {
     const elect = (seconds: number) => ({ status: { leaderId: toMemberId(seconds < 60 ? 'a' : 'b') } });
-    expect(tenureOf((seconds) => ({ a: elect(seconds), b: elect(seconds), c: elect(seconds) }))).toBe('1m');
+    expect(getTenure((seconds) => ({ a: elect(seconds), b: elect(seconds), c: elect(seconds) }))).toBe('1m');
   });
 
   test.each([
@@ -94,6 +99,12 @@ describe("the leader's tenure", () => {
     ['that member had to wait for a quorum', [hour, 1], [hour, 1], [day, 1], 'about 1h02m or more'],
     ['the leader started last', [hour, 1], [day, 1], [day, 1], 'about 1h02m or more'],
   ] as const)('when %s', (_, a, b, c, expected) => {
-    expect(tenureOf(() => ({ a: started(a[0], a[1]), b: started(b[0], b[1]), c: started(c[0], c[1]) }))).toBe(expected);
+    expect(
+      getTenure(() => ({
+        a: makeStartedMember(a[0], a[1]),
+        b: makeStartedMember(b[0], b[1]),
+        c: makeStartedMember(c[0], c[1]),
+      })),
+    ).toBe(expected);
   });
 });

@@ -15,13 +15,13 @@ import {
   toLineTexts,
 } from './fixtures.ts';
 
-const linesOf = (given: Partial<PaneContext> = {}) =>
+const drawLines = (given: Partial<PaneContext> = {}) =>
   drawEvents(selectEvents(makePaneContext({ view: makeSlowDiskView(), rows: 8, columns: 100, ...given })));
-const seen = (given: Partial<PaneContext> = {}) => toLineTexts(linesOf(given)).map((line) => line.trimEnd());
-const seenWith = (state: Partial<UiState>, given: Partial<PaneContext> = {}) =>
-  seen({ ...given, state: { ...defaultUiState, ...state } });
+const renderText = (given: Partial<PaneContext> = {}) => toLineTexts(drawLines(given)).map((line) => line.trimEnd());
+const renderWithState = (state: Partial<UiState>, given: Partial<PaneContext> = {}) =>
+  renderText({ ...given, state: { ...defaultUiState, ...state } });
 
-const having = (...some: readonly Partial<TimelineEntry>[]) =>
+const makeViewWithEvents = (...some: readonly Partial<TimelineEntry>[]) =>
   makeSlowDiskView({
     timeline: some.map((one) => ({
       id: '1',
@@ -37,12 +37,12 @@ const having = (...some: readonly Partial<TimelineEntry>[]) =>
 
 describe('an ongoing entry', () => {
   test('is listed first, worst on top', () => {
-    const view = having(
+    const view = makeViewWithEvents(
       { text: 'over', endedAt: viewTimeMs - 1000 },
       { text: 'slow', severity: 'warning' },
       { text: 'down', severity: 'critical' },
     );
-    expect(seen({ view }).map((line) => line.replace(/ +/g, ' '))).toEqual([
+    expect(renderText({ view }).map((line) => line.replace(/ +/g, ' '))).toEqual([
       'Events',
       '14:01:21 X down 50s, ongoing',
       '14:01:21 ! slow 50s, ongoing',
@@ -51,18 +51,18 @@ describe('an ongoing entry', () => {
   });
 
   test('is dim once all its alerts are acknowledged', () => {
-    const view = having({ severity: 'warning', alertKeys: ['one', 'two'] });
+    const view = makeViewWithEvents({ severity: 'warning', alertKeys: ['one', 'two'] });
     const tones = (...acknowledged: string[]) =>
-      listTones(linesOf({ view, state: { ...defaultUiState, acknowledged } })[1]).join();
+      listTones(drawLines({ view, state: { ...defaultUiState, acknowledged } })[1]).join();
     expect(tones('one')).toContain('warning');
     expect(tones('one', 'two')).not.toContain('warning');
   });
 
   test('is shown alone on request', () => {
-    const [title, ...lines] = seenWith({ ongoingOnly: true });
+    const [title, ...lines] = renderWithState({ ongoingOnly: true });
     expect(title).toContain('x shows all');
     expect(lines.filter(Boolean)).toHaveLength(2);
-    expect(seenWith({ ongoingOnly: true }, { view: makePaneView([makePaneMember('a', 'cp-1')]) })[1]).toBe(
+    expect(renderWithState({ ongoingOnly: true }, { view: makePaneView([makePaneMember('a', 'cp-1')]) })[1]).toBe(
       'no ongoing events',
     );
   });
@@ -78,12 +78,12 @@ describe('a line', () => {
     [50, `${short}: 70 writes/s`],
     [70, medium],
     [90, text],
-  ])('of %i columns says "%s"', (columns, said) => {
-    const [, line, more] = seen({
-      view: having({ kind: 'load', short, shorter: [medium, `${short}: 70 writes/s`], text }),
+  ])('of %i columns says "%s"', (columns, expected) => {
+    const [, line, more] = renderText({
+      view: makeViewWithEvents({ kind: 'load', short, shorter: [medium, `${short}: 70 writes/s`], text }),
       columns,
     });
-    expect(line?.replace(/ +/g, ' ')).toBe(`14:01 ${said} 50s`);
+    expect(line?.replace(/ +/g, ' ')).toBe(`14:01 ${expected} 50s`);
     expect(more).toBeUndefined();
   });
 
@@ -95,7 +95,7 @@ describe('a line', () => {
     [{ kind: 'load' }, ' '],
     [{ kind: 'mark' }, 'm'],
   ])('of %j has the marker "%s"', (happening, sign) => {
-    expect(seen({ view: having(happening) })[1]?.[9]).toBe(sign);
+    expect(renderText({ view: makeViewWithEvents(happening) })[1]?.[9]).toBe(sign);
   });
 });
 
@@ -105,15 +105,15 @@ describe('a filter', () => {
     ['(', 2, 'restart, 3.6.3'],
     ['commit', 1, 'backend commit'],
   ])('%s is a pattern, or literal text if invalid', (filter, count, first) => {
-    const [title, line, ...others] = seenWith({ filter });
+    const [title, line, ...others] = renderWithState({ filter });
     expect(title).toContain(`${count} with ${filter}`);
     expect(line).toContain(first);
     expect(others.filter(Boolean)).toHaveLength(count - 1);
   });
 
   test('reports when nothing matches', () => {
-    expect(seenWith({ filter: 'zzz' })[1]).toBe('nothing matches the filter');
-    expect(seen({ view: makePaneView([makePaneMember('a', 'cp-1')]) })[1]).toBe('no events yet');
+    expect(renderWithState({ filter: 'zzz' })[1]).toBe('nothing matches the filter');
+    expect(renderText({ view: makePaneView([makePaneMember('a', 'cp-1')]) })[1]).toBe('no events yet');
   });
 });
 
@@ -121,7 +121,7 @@ describe('scrolling', () => {
   test('stops at the last line and reports its scroll limit', () => {
     const reached: unknown[] = [];
     const onScrolled: PaneContext['onScrolled'] = (pane, first) => reached.push(`${pane} ${first}`);
-    const first = (events: number) => seenWith({ scroll: { events } }, { rows: 4, onScrolled })[1];
+    const first = (events: number) => renderWithState({ scroll: { events } }, { rows: 4, onScrolled })[1];
     expect(first(1)).toContain('WAL fsync');
     expect(first(99)).toContain('unreachable');
     expect(first(-3)).toContain('backend commit');
@@ -131,15 +131,15 @@ describe('scrolling', () => {
 
 test('a pane of two lines has no title', () => {
   const props = { rows: 2 };
-  expect(seen(props)[0]).toContain('backend commit');
-  expect(checkPaneSize(linesOf(props), makePaneContext({ view: makeSlowDiskView(), rows: 2, columns: 100 }))).toEqual(
+  expect(renderText(props)[0]).toContain('backend commit');
+  expect(checkPaneSize(drawLines(props), makePaneContext({ view: makeSlowDiskView(), rows: 2, columns: 100 }))).toEqual(
     [],
   );
 });
 
 test('an event that does not fit wraps while there are spare rows', () => {
   const text = '3 members: quota almost exhausted';
-  const view = having({ text, short: text, kind: 'note' });
-  expect(seen({ view, columns: 40 }).slice(1)).toEqual(['14:01   3 members: quota almost', '        exhausted']);
-  expect(seen({ view, columns: 40, rows: 1 })).toEqual(['14:01   3 members: quota almost exhaust~']);
+  const view = makeViewWithEvents({ text, short: text, kind: 'note' });
+  expect(renderText({ view, columns: 40 }).slice(1)).toEqual(['14:01   3 members: quota almost', '        exhausted']);
+  expect(renderText({ view, columns: 40, rows: 1 })).toEqual(['14:01   3 members: quota almost exhaust~']);
 });

@@ -15,7 +15,7 @@ const overlays: readonly OverlayState[] = [
   { kind: 'diagnostics', cursor: 0 },
 ];
 
-const footerOf = (state: Partial<UiState>, columns = 200) => {
+const renderFooter = (state: Partial<UiState>, columns = 200) => {
   const { host } = makeFakeHost(makeFakeMonitor([makeClusterView([makeMemberView('cp-1')])]));
   return drawFooter(
     selectFooter(buildFrame(host, { ...initialState, ...state }, { glyphs: 'ascii', colors: 'none' }, columns, 24)),
@@ -23,7 +23,7 @@ const footerOf = (state: Partial<UiState>, columns = 200) => {
 };
 
 test.each(overlays)('the footer has no conflicting keys in the $kind overlay', (overlay) => {
-  const keys = footerOf({ overlay })
+  const keys = renderFooter({ overlay })
     .filter(({ tone }) => tone === 'key')
     .map(({ text }) => text.trim());
   expect(keys).toContain('Esc');
@@ -37,12 +37,12 @@ test.each<[string, Partial<UiState>, string]>([
   ['the past', { paused: 0 }, 'Esc back to live'],
   ['hidden panes', { hidden: ['events'], hiddenByConfig: [] }, 'Esc unhide panes'],
 ])('the footer shows what Esc does next: it undoes %s', (_, state, expected) => {
-  const text = footerOf(state).map(({ text }) => text);
+  const text = renderFooter(state).map(({ text }) => text);
   expect(text.join('')).toMatch(new RegExp(`^\\? help   q quit   ${expected}(   |$)`));
 });
 
 test.each([60, 80, 100])('shows the help, quit and diagnostics keys at %i columns', (columns) => {
-  const text = footerOf({}, columns).map(({ text }) => text);
+  const text = renderFooter({}, columns).map(({ text }) => text);
   expect(text.join('')).toMatch(/^\? help {3}q quit {3}D diagnose {3}Enter details/);
 });
 
@@ -50,6 +50,6 @@ test.each([
   [100, '? help   q quit   D diagnose   Enter details   l events   Space pause'],
   [200, '? help   q quit   D diagnose   Enter details   l events   W writers   Space pause   [ ] rewind'],
 ])('shows only the most used keys at %i columns', (columns, expected) => {
-  const text = footerOf({}, columns).map(({ text }) => text);
+  const text = renderFooter({}, columns).map(({ text }) => text);
   expect(text.join('').trimEnd()).toBe(expected);
 });

@@ -5,39 +5,39 @@ import { initialState } from '../../../src/ui/state.ts';
 import { makeClusterView, makeMemberView, makeReadings } from '../../model/views.ts';
 import { makePaneContext, makeSlowDiskView, toLineTexts } from './fixtures.ts';
 
-const askedFor = { ...initialState, focus: 'may', zoomed: true } as const;
+const zoomedState = { ...initialState, focus: 'may', zoomed: true } as const;
 const draw = (given: Parameters<typeof makePaneContext>[0]) =>
   toLineTexts(drawMaintenance(selectMaintenance(makePaneContext(given))));
 const long = { uptimeSeconds: 86_400 };
-const well = ['cp-1', 'cp-2', 'cp-3'].map((name, index) =>
+const healthy = ['cp-1', 'cp-2', 'cp-3'].map((name, index) =>
   makeMemberView(name, { role: index === 1 ? 'leader' : 'follower', readings: makeReadings(long) }),
 );
-const down = (name: string) => makeMemberView(name, { access: 'down', health: 'DOWN', level: 'critical' });
-/** What stands behind `what`. */
-const seen = (what: string, members: readonly MemberView[], columns = 120) =>
-  draw({ view: makeClusterView(members), columns, state: askedFor })
+const makeDownMember = (name: string) => makeMemberView(name, { access: 'down', health: 'DOWN', level: 'critical' });
+/** Returns the text after the label `what`. */
+const readLabeledLine = (what: string, members: readonly MemberView[], columns = 120) =>
+  draw({ view: makeClusterView(members), columns, state: zoomedState })
     .find((line) => line.startsWith(what))
     ?.slice(8)
     .trimEnd();
 const withReadings = (given: Parameters<typeof makeReadings>[0]) =>
-  well.map((member) => ({ ...member, readings: makeReadings({ ...long, ...given }) }));
+  healthy.map((member) => ({ ...member, readings: makeReadings({ ...long, ...given }) }));
 
 describe('whether a member is safe to stop', () => {
   test.each([
     [
       'any follower, and the leader after a move',
-      well,
+      healthy,
       'Safe to take down: cp-1 or cp-3. For cp-2, move the leader first.',
     ],
-    ['not the only one', well.slice(1, 2), 'Not safe to take a member down: etcd has only one voter.'],
+    ['not the only one', healthy.slice(1, 2), 'Not safe to take a member down: etcd has only one voter.'],
     [
       'none beside one that is down',
-      [...well.slice(0, 2), down('cp-3')],
+      [...healthy.slice(0, 2), makeDownMember('cp-3')],
       'Not safe to take a member down: cp-3 is unreachable.',
     ],
     [
       'one more of five',
-      [...well, makeMemberView('cp-4', { readings: makeReadings(long) }), down('cp-5')],
+      [...healthy, makeMemberView('cp-4', { readings: makeReadings(long) }), makeDownMember('cp-5')],
       'Safe to take down: cp-1, cp-3 or cp-4. For cp-2, move the leader first.',
     ],
     [
@@ -46,7 +46,7 @@ describe('whether a member is safe to stop', () => {
       'Safe to take down one member in 40s: 3 voters just started. For cp-2, move the leader first.',
     ],
   ])('%s', (_, members, expected) => {
-    expect(seen('drain', members)).toBe(expected);
+    expect(readLabeledLine('drain', members)).toBe(expected);
   });
 });
 
@@ -57,19 +57,22 @@ describe('database headroom', () => {
     ['where the quota is not known', { quotaBytes: undefined, dbGrowthBytesPerSecond: 0 }, '26% of the quota used'],
     ['and is not named where nobody knows its share', { quotaUsedRatio: undefined }, undefined],
   ])('%s', (_, given, expected) => {
-    expect(seen('quota', withReadings(given))).toBe(expected);
+    expect(readLabeledLine('quota', withReadings(given))).toBe(expected);
   });
 
   test('shows the size when no quota is set', () => {
     const none = { level: 'ok', unknown: { reason: 'no-quota' } } as const;
-    const free = well.map((one) => ({ ...one, readings: { ...one.readings, quotaBytes: none, quotaUsedRatio: none } }));
-    expect(seen('quota', free)).toBe('2.1G used, no quota is set, growing 1.1M/h');
+    const free = healthy.map((one) => ({
+      ...one,
+      readings: { ...one.readings, quotaBytes: none, quotaUsedRatio: none },
+    }));
+    expect(readLabeledLine('quota', free)).toBe('2.1G used, no quota is set, growing 1.1M/h');
   });
 
   test('uses the fullest member', () => {
-    const [first, ...others] = well;
+    const [first, ...others] = healthy;
     const fuller = makeMemberView('cp-1', { ...first, readings: makeReadings({ ...long, quotaUsedRatio: 0.5 }) });
-    expect(seen('quota', [...others, fuller])).toMatch(/^50% /);
+    expect(readLabeledLine('quota', [...others, fuller])).toMatch(/^50% /);
   });
 });
 
@@ -84,13 +87,13 @@ describe('a defragmentation', () => {
     ],
     ['is not named where sizes are not known', { dbInUseBytes: undefined, dbInUseRatio: undefined }, undefined],
   ])('%s', (_, given, expected) => {
-    expect(seen('defrag', withReadings(given))).toBe(expected);
+    expect(readLabeledLine('defrag', withReadings(given))).toBe(expected);
   });
 });
 
 test('next to other panes it appears only if something is due and nothing is wrong', () => {
   const rows = (view: ReturnType<typeof makeSlowDiskView>) => countMaintenanceRows(makePaneContext({ view }));
   const filling = makeClusterView(withReadings({ quotaUsedRatio: 0.6 }));
-  expect([makeSlowDiskView(), makeClusterView([]), makeClusterView(well), filling].map(rows)).toEqual([0, 0, 0, 2]);
+  expect([makeSlowDiskView(), makeClusterView([]), makeClusterView(healthy), filling].map(rows)).toEqual([0, 0, 0, 2]);
   expect(draw({ view: filling })[1]).toContain('60% of 8.0G used');
 });

@@ -7,36 +7,43 @@ import { initialState, type UiState } from '../../../src/ui/state.ts';
 import { makeSample, makeWrites } from '../../model/samples.ts';
 import { renderReplayScreen } from '../replay/replay.ts';
 
-const row = (resource: string, writer: string | undefined, puts: number, more: Partial<WriterSample> = {}) => ({
+const makeRow = (resource: string, writer: string | undefined, puts: number, more: Partial<WriterSample> = {}) => ({
   ...{ resource, writer, puts, namespace: 'ci' },
   ...more,
 });
 const busy = makeWrites([
-  row('configmaps', 'label-sync', 100, { keys: [{ key: '/registry/configmaps/ci/labels-7', writes: 60, bytes: 6e5 }] }),
-  row('leases', 'kubelet', 4, { namespace: 'kube-node-lease' }),
-  row('pods', undefined, 0, { deletes: 6, namespace: 'web' }),
-  row('pods', undefined, 0, { deletes: 2, namespace: 'ci' }),
-  row('nodes', 'kubelet', 1, { namespace: undefined, bytes: 2e5 }),
+  makeRow('configmaps', 'label-sync', 100, {
+    keys: [{ key: '/registry/configmaps/ci/labels-7', writes: 60, bytes: 6e5 }],
+  }),
+  makeRow('leases', 'kubelet', 4, { namespace: 'kube-node-lease' }),
+  makeRow('pods', undefined, 0, { deletes: 6, namespace: 'web' }),
+  makeRow('pods', undefined, 0, { deletes: 2, namespace: 'ci' }),
+  makeRow('nodes', 'kubelet', 1, { namespace: undefined, bytes: 2e5 }),
 ]);
 
-/** The screen after six samples that all say this of who writes. */
-function shown(writes: WritesSample | undefined, state: Partial<UiState> = {}, columns = 120, rows = 40): string[] {
+/** Renders the screen after six samples that all have these writes. */
+function renderLines(
+  writes: WritesSample | undefined,
+  state: Partial<UiState> = {},
+  columns = 120,
+  rows = 40,
+): string[] {
   const monitor = createMonitor({ windowSeconds: 30 });
   for (let seconds = 0; seconds <= 10; seconds += 2)
     monitor.push({ ...makeSample({ seconds, members: { a: {}, b: {}, c: {} } }), ...(writes && { writes }) });
   return renderReplayScreen(monitor, columns, rows, { focus: 'members', ...state }).split('\n');
 }
 
-const alone = { focus: 'writers', zoomed: true } as const;
-/** Who and what, without the figures, from the line below the heads on. */
-const order = (lines: readonly string[]) => {
+const zoomedState = { focus: 'writers', zoomed: true } as const;
+/** Returns the writer and resource of the first rows below the header, without the numbers. */
+const listWriterOrder = (lines: readonly string[]) => {
   const from = lines.findIndex((line) => line.startsWith('WRITER')) + 1;
   return lines.slice(from, from + 4).map((line) => line.trim().split(/ {2,}/).slice(0, 2).join(': '));
 };
 
 test('next to the charts, each writer has one row with its whole name, sorted by rate', () => {
-  const manager = row('leases', 'kube-controller-manager', 1);
-  const lines = shown(makeWrites([...busy.writers, manager, row('masterleases', undefined, 1)]));
+  const manager = makeRow('leases', 'kube-controller-manager', 1);
+  const lines = renderLines(makeWrites([...busy.writers, manager, makeRow('masterleases', undefined, 1)]));
   const at = lines.findIndex((line) => line.includes('Top writers'));
   expect(lines.slice(at + 1, at + 6).map((line) => line.slice(80).replace(/ +/g, ' '))).toEqual([
     'label-sync ▇▇▇▇▇▇▇▇▇▇ 50/s',
@@ -48,21 +55,21 @@ test('next to the charts, each writer has one row with its whole name, sorted by
 });
 
 /** The rows of the pane next to the charts. */
-function listed(writes: WritesSample): string[] {
-  const lines = shown(writes);
+function listPaneRows(writes: WritesSample): string[] {
+  const lines = renderLines(writes);
   const at = lines.findIndex((line) => line.includes('Top writers'));
   return lines.slice(at + 1, at + 1 + writes.writers.length).map((line) => line.slice(80).replace(/[ ▇]+/g, ' '));
 }
 
 test('a writer of few but large values comes first, and the rows then show bytes', () => {
-  const writes = makeWrites([row('leases', 'kubelet', 20), row('configmaps', 'backup', 2, { bytes: 2 ** 21 })]);
-  expect(listed(writes)).toEqual(['backup 60M/min', 'kubelet 352K/min']);
+  const writes = makeWrites([makeRow('leases', 'kubelet', 20), makeRow('configmaps', 'backup', 2, { bytes: 2 ** 21 })]);
+  expect(listPaneRows(writes)).toEqual(['backup 60M/min', 'kubelet 352K/min']);
 });
 
 test('without any named writer, the rows have only the prefix', () => {
-  const writes = makeWrites([2, 8].map((puts) => row(`/app/${puts}/`, undefined, puts, { namespace: undefined })));
-  expect(listed(writes)).toEqual(['/app/8/ 4/s', '/app/2/ 1/s']);
-  expect(shown(writes, alone, 100)[4]).toMatch(/^RESOURCE /);
+  const writes = makeWrites([2, 8].map((puts) => makeRow(`/app/${puts}/`, undefined, puts, { namespace: undefined })));
+  expect(listPaneRows(writes)).toEqual(['/app/8/ 4/s', '/app/2/ 1/s']);
+  expect(renderLines(writes, zoomedState, 100)[4]).toMatch(/^RESOURCE /);
 });
 
 test('the heading refers to the past once all frequent writers have stopped', () => {
@@ -81,8 +88,8 @@ test('the heading refers to the past once all frequent writers have stopped', ()
 
 describe('alone on the screen', () => {
   test('it says who writes what, where, how often and how much', () => {
-    expect(shown(busy, alone, 100)[3]).toMatch(/^Top writers +57\/s, 7.6M\/min$/);
-    expect(order(shown(busy, alone, 100))).toEqual([
+    expect(renderLines(busy, zoomedState, 100)[3]).toMatch(/^Top writers +57\/s, 7.6M\/min$/);
+    expect(listWriterOrder(renderLines(busy, zoomedState, 100))).toEqual([
       'label-sync: configmaps in ci',
       'unknown: pods, deleted, in web and ci',
       'kubelet: leases in kube-node-lease',
@@ -91,7 +98,7 @@ describe('alone on the screen', () => {
   });
 
   test("follows the user's sort and filter", () => {
-    const first = (state: Partial<UiState>) => order(shown(busy, { ...alone, ...state }, 100))[0];
+    const first = (state: Partial<UiState>) => listWriterOrder(renderLines(busy, { ...zoomedState, ...state }, 100))[0];
     expect(first({ writers: { sort: 'writes', inverted: false } })).toBe('label-sync: configmaps in ci');
     expect(first({ writers: { sort: 'writes', inverted: true } })).toBe('kubelet: nodes');
     expect(first({ writers: { sort: 'deletes', inverted: false } })).toBe('unknown: pods, deleted, in web and ci');
@@ -100,7 +107,7 @@ describe('alone on the screen', () => {
 
   test('aggregates the remaining writers in one line', () => {
     const others = { puts: 40, deletes: 0, bytes: 9_000 };
-    expect(shown({ ...busy, others }, alone, 100).join('\n')).toMatch(/^and others, 20\/s *$/m);
+    expect(renderLines({ ...busy, others }, zoomedState, 100).join('\n')).toMatch(/^and others, 20\/s *$/m);
   });
 
   test.each([
@@ -108,14 +115,16 @@ describe('alone on the screen', () => {
     [makeWrites([], { seconds: 0, problem: 'only root can read the WAL in /x' }), /only root can read/],
     [makeWrites([], { seconds: 0 }), /waiting for the next sample/],
     [makeWrites([]), /no writes/],
-  ])('explains an empty list', (writes, expected) => expect(shown(writes, alone).join(' ')).toMatch(expected));
+  ])('explains an empty list', (writes, expected) =>
+    expect(renderLines(writes, zoomedState).join(' ')).toMatch(expected),
+  );
 });
 
 test('Enter opens the selected writer even when light writers are hidden', () => {
   const monitor = createMonitor({ windowSeconds: 300 });
-  const rare = row('leases', 'rare', 1, { bytes: 1 });
+  const rare = makeRow('leases', 'rare', 1, { bytes: 1 });
   for (let seconds = 0; seconds <= 60; seconds += 2) {
-    const writes = makeWrites([row('pods', 'often', 100), ...(seconds === 44 ? [rare] : [])]);
+    const writes = makeWrites([makeRow('pods', 'often', 100), ...(seconds === 44 ? [rare] : [])]);
     monitor.push({ ...makeSample({ seconds, members: { a: {} } }), writes });
   }
   const view = monitor.latest;
@@ -139,7 +148,7 @@ test('Enter opens the selected writer even when light writers are hidden', () =>
 
 test('one writer shows its keys', () => {
   const overlay = { kind: 'writer', resource: 'configmaps', writer: 'label-sync' } as const;
-  const text = shown(busy, { overlay }, 80, 24).join('\n');
+  const text = renderLines(busy, { overlay }, 80, 24).join('\n');
   expect(text).toMatch(/label-sync, configmaps/);
   expect(text).toMatch(/^\/registry\/configmaps\/ci\/labels-7 +>30\/s +>17M$/m);
 });
@@ -149,10 +158,10 @@ test('shows a past writer when the screen is paused at that time', () => {
   for (let seconds = 0; seconds <= 40; seconds += 2)
     monitor.push({
       ...makeSample({ seconds, members: { a: {}, b: {}, c: {} } }),
-      writes: makeWrites([row(seconds < 20 ? 'old' : 'new', 'x', 9)]),
+      writes: makeWrites([makeRow(seconds < 20 ? 'old' : 'new', 'x', 9)]),
     });
   const at = (paused: number | undefined) =>
-    renderReplayScreen(monitor, 100, 24, { ...initialState, ...alone, paused });
+    renderReplayScreen(monitor, 100, 24, { ...initialState, ...zoomedState, paused });
   expect(at(undefined)).toMatch(/^x +new in ci/m);
   expect(at(6)).toMatch(/^x +old in ci/m);
 });

@@ -37,11 +37,11 @@ const sizes = [
   [200, 50],
 ] as const;
 
-/** A member has just been killed. */
-const played = (names: readonly string[]) =>
+/** Replays up to just after a member is killed, with these member names. */
+const replayWithNames = (names: readonly string[]) =>
   replayUntil('member-killed', 16, 30, { 'cp-1': names[0] ?? '', 'cp-2': names[1] ?? '', 'cp-3': names[2] ?? '' });
 
-const latest = (monitor: Monitor): ClusterView => {
+const getLatestView = (monitor: Monitor): ClusterView => {
   if (!monitor.latest) throw new Error('the recording is empty');
   return monitor.latest;
 };
@@ -54,7 +54,7 @@ test.each([
   ['no names, told apart by their ids', ['', '', ''], ['3779f08e', 'b854a81e', 'c4dded6a']],
   ['one name of three', ['', 'etcd-1', ''], ['3779f08e', 'etcd-1', 'c4dded6a']],
 ])('members with %s have a line each at every size', async (_, whole, short) => {
-  const monitor = await played(whole);
+  const monitor = await replayWithNames(whole);
   for (const [columns, rows] of sizes) {
     const lines = renderReplayScreen(monitor, columns, rows).split('\n');
     for (const name of short) expect(lines.filter((line) => line.slice(2).startsWith(`${name} `))).toHaveLength(1);
@@ -64,9 +64,9 @@ test.each([
 
 describe.each(clusters)('%j', (whole, short) => {
   test.each(sizes)('are distinguishable everywhere at %ix%i', async (columns, rows) => {
-    const screen = renderReplayScreen(await played(whole), columns, rows);
+    const screen = renderReplayScreen(await replayWithNames(whole), columns, rows);
     const lines = screen.split('\n');
-    // The table: a line for each, called by what no other has.
+    // The table has one row per member, labeled with the unique part of its name.
     for (const name of short) expect(lines.filter((line) => line.slice(2).startsWith(`${name} `))).toHaveLength(1);
     expect(screen).toMatch(new RegExp(`^ AT RISK {2}(${short.join('|')})( is unreachable|: member down)`));
     if (rows > 12) expect(screen).toMatch(new RegExp(`■ (${short.join('|')}) down`));
@@ -74,22 +74,22 @@ describe.each(clusters)('%j', (whole, short) => {
   });
 
   test('are shortened in report tables and the status line', async () => {
-    const view = latest(await played(whole));
+    const view = getLatestView(await replayWithNames(whole));
     for (const name of short)
       expect(print('text', view)).toMatch(new RegExp(`^${name} +(leader|follower|unknown) `, 'm'));
     expect(print('line', view)).toMatch(new RegExp(` L=(${short.join('|')}) `));
   });
 
   test('appear in full in the detail view, JSON and alert lines', async () => {
-    const monitor = await played(whole);
-    const view = latest(monitor);
+    const monitor = await replayWithNames(whole);
+    const view = getLatestView(monitor);
     const [first = ''] = whole;
     expect(renderReplayScreen(monitor, 80, 24, { overlay: { kind: 'detail' } })).toContain(first);
     for (const name of whole) expect(print('ndjson', view)).toContain(`"${name}"`);
     const alert = view.alerts.find(({ check }) => check === 'member-down');
     if (!alert) throw new Error('no alert of the member that is down');
     const { severity } = alert;
-    const said = {
+    const outputs = {
       kind: 'alert',
       at: view.at,
       state: 'firing',
@@ -98,6 +98,6 @@ describe.each(clusters)('%j', (whole, short) => {
       severity,
       forSeconds: 0,
     } as const;
-    expect(whole).toContain(toDaemonLogEntry(said, 'host').fields.member);
+    expect(whole).toContain(toDaemonLogEntry(outputs, 'host').fields.member);
   });
 });

@@ -13,7 +13,7 @@ import { renderReplayScreen } from './replay.ts';
 const recording = join(import.meta.dirname, '../../fixtures/kubernetes/maintenance-hour.ndjson.gz');
 const time = (clock: string) => Date.parse(`2026-12-17T${clock}:00Z`);
 
-/** Five minutes in which a real Kubernetes did nothing but what it always does, at 80x24, a frame every two seconds. */
+/** Five minutes of an idle, real Kubernetes cluster at 80x24, with one frame every two seconds. */
 const frames: string[][] = [];
 /** The bytes that each refresh sends to a terminal of 200x50 with colors. */
 const refreshBytes: number[] = [];
@@ -37,13 +37,13 @@ beforeAll(async () => {
 });
 
 /** Charts are drawn with lines and blocks. */
-const drawn = /[\u2500-\u259f]/g;
+const chartGlyphs = /[\u2500-\u259f]/g;
 const figure = /(?<![\w-])\d[\d.,:]*( ?(ms|[smhkGM%])(?=\s|$))?/g;
 
 describe('over five quiet minutes', () => {
   test('no word changes and none moves to another line', () => {
     const words = frames.map((lines) =>
-      lines.map((line) => line.replace(drawn, ' ').replace(figure, '#').replace(/\s+/g, ' ').trim()),
+      lines.map((line) => line.replace(chartGlyphs, ' ').replace(figure, '#').replace(/\s+/g, ' ').trim()),
     );
     expect(words.filter((lines) => lines.join('\n') !== words[0]?.join('\n'))).toEqual([]);
   });
@@ -61,7 +61,7 @@ describe('over five quiet minutes', () => {
     expect(table.filter((lines) => JSON.stringify(lines) !== JSON.stringify(table[0]))).toEqual([]);
   });
 
-  // When a column is full, all of them move by one: the only change of what is past.
+  // When a column is full, all columns shift by one. Past columns never change otherwise.
   test.each([
     ['sparklines', 4, 7, 20, 32, 10],
     ['chart', 11, 15, 12, 80, 0],
@@ -78,7 +78,7 @@ describe('over five quiet minutes', () => {
       moves += 1;
       expect(without(next, 0, width - 2)).toEqual(without(before, 1, width - 1));
     }
-    // A column stands for five seconds at least.
+    // A column covers at least five seconds.
     expect(moves).toBeGreaterThanOrEqual(minMoves);
     expect(moves).toBeLessThanOrEqual(61);
   });

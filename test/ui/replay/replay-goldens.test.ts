@@ -7,7 +7,7 @@ type Moment = {
   /** Seconds after the first sample. */
   readonly at: number;
   readonly moment: string;
-  /** What a person must read at 80x24 as well as at 120x40. */
+  /** Text that must be visible at both 80x24 and 120x40. */
   readonly says: readonly RegExp[];
 };
 

@@ -47,11 +47,11 @@ describe.each([...namedEnvelopes, ...unnamedEnvelopes])('inside of %s', (_, wrap
   });
 });
 
-const ofShop =
+const shopLine =
   '{"level":"error","ts":"2026-12-22T07:19:19Z","caller":"cart/cart.go:8","msg":"from etcd: no space left on device"}';
 
 test.each(namedEnvelopes)("inside %s, another program's lines are not attributed to etcd", (_, wrap) => {
-  expect(summarizeEntries(parseLogText(wrap([ofShop, panicLine, ...stackTrace], 'shop-api')).entries)).toEqual([]);
+  expect(summarizeEntries(parseLogText(wrap([shopLine, panicLine, ...stackTrace], 'shop-api')).entries)).toEqual([]);
   for (const name of ['etcd-backup', 'etcdoc'])
     expect(summarizeEntries(parseLogText(wrap(lines, name)).entries)).toEqual([]);
 });

@@ -15,7 +15,7 @@ import {
   summarizeEntries,
 } from './entries.ts';
 
-const inJournal = (tag: string, ...lines: readonly string[]) =>
+const makeJournalLines = (tag: string, ...lines: readonly string[]) =>
   lines.map((line) => `${lineTimeMs / 1000} cp-1 ${tag}: ${line}`);
 const usage = ['Usage:', '', '  etcd [flags]', '    Start an etcd server.', 'Member:', "  --name 'default'"];
 const flag = 'flag provided but not defined: -enable-v2';
@@ -53,9 +53,9 @@ describe('a crash yields one entry', () => {
   ])('%j', (lines, message) => {
     for (const all of [
       lines,
-      inJournal('etcd[8]', ...lines),
-      inJournal('etcd[8]', ...lines).toReversed(),
-      inJournal('k3s[8]', ...lines),
+      makeJournalLines('etcd[8]', ...lines),
+      makeJournalLines('etcd[8]', ...lines).toReversed(),
+      makeJournalLines('k3s[8]', ...lines),
     ])
       expect(summarizeEntries(parseEntries(...all))).toEqual([`fatal: ${message}`]);
   });
@@ -69,23 +69,25 @@ describe('a crash yields one entry', () => {
 });
 
 test('recognizes a generically named etcd by its usage text or stack trace', () => {
-  expect(parseEtcdLines(...inJournal('bash[8]', flag, ...usage))).toHaveLength(1);
-  expect(parseEtcdLines(...inJournal('bash[8]', panicLine, 'go.etcd.io/etcd/server/v3/etcdmain.Main()'))).toHaveLength(
-    1,
-  );
-  expect(parseEtcdLines(...inJournal('bash[8]', panicLine, 'go.etcd.io/etcd/client/v3.New()'))).toEqual([]);
-  expect(parseEtcdLines(...inJournal('bash[8]', slowFsyncLine), ...inJournal('bash[9]', panicLine))).toHaveLength(1);
+  expect(parseEtcdLines(...makeJournalLines('bash[8]', flag, ...usage))).toHaveLength(1);
+  expect(
+    parseEtcdLines(...makeJournalLines('bash[8]', panicLine, 'go.etcd.io/etcd/server/v3/etcdmain.Main()')),
+  ).toHaveLength(1);
+  expect(parseEtcdLines(...makeJournalLines('bash[8]', panicLine, 'go.etcd.io/etcd/client/v3.New()'))).toEqual([]);
+  expect(
+    parseEtcdLines(...makeJournalLines('bash[8]', slowFsyncLine), ...makeJournalLines('bash[9]', panicLine)),
+  ).toHaveLength(1);
 });
 
 test("keeps only etcd's lines from dockerd's container logs", () => {
   const shop = `{"level":"error","ts":"${lineTimeIso}","caller":"cart/cart.go:8","msg":"no"}`;
-  expect(summarizeEntries(parseEntries(...inJournal('dockerd[8]', slowFsyncLine, shop)))).toEqual([
+  expect(summarizeEntries(parseEntries(...makeJournalLines('dockerd[8]', slowFsyncLine, shop)))).toEqual([
     'warning: slow fdatasync',
   ]);
 });
 
 test.each(['etcd[8]', 'etcd2[8]', 'etcd'])('parses bare messages from old releases in the journal of %s', (tag) =>
-  expect(parseEtcdLines(...inJournal(tag, capnslogMessage))).toEqual([
+  expect(parseEtcdLines(...makeJournalLines(tag, capnslogMessage))).toEqual([
     { at: lineTimeMs, level: 'unknown', message: capnslogMessage, fields: {} },
   ]),
 );
@@ -99,7 +101,7 @@ test.each([
   ['systemd-journald[8]', 'Suppressed 43120 messages from etcd.service'],
   ['backup[8]', 'fetching snapshot from etcd: panic: no space left on device'],
 ])('keeps a line from %s intact: %s', (tag, text) =>
-  expect(parseEntries(...inJournal(tag, text))).toEqual([
+  expect(parseEntries(...makeJournalLines(tag, text))).toEqual([
     { kind: 'other', text, program: tag.slice(0, -3), source: 'cp-1', at: lineTimeMs },
   ]),
 );
@@ -122,7 +124,7 @@ test('drops the stored values that old releases logged', () => {
 });
 
 describe('previously misparsed files', () => {
-  const gistsIn = (name: string) =>
+  const readGists = (name: string) =>
     summarizeEntries(
       parseLogText(decodeText(readFileSync(join(import.meta.dirname, `../../../fixtures/files/${name}.log`)))).entries,
     );
@@ -148,8 +150,8 @@ describe('previously misparsed files', () => {
     ],
     ['06-syslog-with-other-program', 'info info', []],
   ])('%s', (name, levels, alike) => {
-    const gists = gistsIn(name);
+    const gists = readGists(name);
     expect(gists.map((gist) => gist.split(':')[0]).join(' ')).toBe(levels);
-    for (const other of alike) expect(gistsIn(other)).toEqual(gists);
+    for (const other of alike) expect(readGists(other)).toEqual(gists);
   });
 });
