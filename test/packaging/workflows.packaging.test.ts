@@ -31,8 +31,8 @@ describe.runIf(hasLinters)('actionlint', () => {
 
   test.each([
     { fault: 'an unknown matrix key', file: 'ci.yml', from: 'matrix.shard', to: 'matrix.part', error: '"part"' },
-    { fault: 'an unknown input of run.yml', file: 'ci.yml', from: 'tools: live', to: 'tool: live', error: '"tool"' },
-    { fault: 'an unquoted shell variable', file: 'run.yml', from: '"$TIER"', to: '$TIER', error: 'SC2086' },
+    { fault: 'an unknown input of run.yml', file: 'ci.yml', from: 'tools: true', to: 'tool: true', error: '"tool"' },
+    { fault: 'an unquoted shell variable', file: 'run.yml', from: '"$GITHUB_WORKSPACE"', to: '$DIR', error: 'SC2086' },
   ])('rejects $fault', ({ file, from, to, error }) => {
     const path = `.github/workflows/${file}`;
     const broken = readFileSync(path, 'utf8').replace(from, to);

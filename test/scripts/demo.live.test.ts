@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -49,13 +49,13 @@ test('on a terminal the demo opens the UI; q and SIGTERM stop everything it star
       expect(terminal.alternateScreen).toBe(true);
       expect(listMarkedProcesses(mark).length).toBeGreaterThan(4);
       const directories = listLabDirectories(mark);
-      expect(directories.size).toBe(1);
+      expect(directories.filter(existsSync)).toHaveLength(1);
       if (end === 'q') terminal.send('q');
       else terminal.kill('SIGTERM');
       await terminal.exited;
       await terminal.until(() => !terminal.alternateScreen && !terminal.cursorHidden, 'the main screen');
       await eventually(() => listMarkedProcesses(mark).length === 0, { label: 'nothing left' });
-      expect(readdirSync(tmpdir()).filter((name) => directories.has(name))).toEqual([]);
+      expect(directories.filter(existsSync)).toEqual([]);
     } finally {
       await terminal.close();
     }
@@ -63,21 +63,24 @@ test('on a terminal the demo opens the UI; q and SIGTERM stop everything it star
 });
 
 /** Lab directories named in the command lines of processes that carry the mark. */
-function listLabDirectories(mark: string): Set<string> {
-  const lines = listMarkedProcesses(mark).map((pid) => readFileSync(`/proc/${pid}/cmdline`, 'utf8'));
-  return new Set(lines.flatMap((line) => /etcdoc-lab-\w+/.exec(line) ?? []));
+function listLabDirectories(mark: string): string[] {
+  const lines = listMarkedProcesses(mark).map((pid) => readProcessFile(pid, 'cmdline'));
+  return [...new Set(lines.flatMap((line) => /\/[^\0=]*etcdoc-lab-\w+/.exec(line) ?? []))];
 }
 
 /** Processes that inherited the mark in their environment. */
 function listMarkedProcesses(mark: string): string[] {
-  return readdirSync('/proc').filter((pid) => {
-    if (!/^\d+$/.test(pid)) return false;
-    try {
-      return readFileSync(`/proc/${pid}/environ`, 'utf8').includes(`DEMO_UNDER_TEST=${mark}`);
-    } catch {
-      return false;
-    }
-  });
+  const pids = readdirSync('/proc').filter((name) => /^\d+$/.test(name));
+  return pids.filter((pid) => readProcessFile(pid, 'environ').includes(`DEMO_UNDER_TEST=${mark}`));
+}
+
+/** Returns an empty string if the process has exited or belongs to another user. */
+function readProcessFile(pid: string, name: string): string {
+  try {
+    return readFileSync(`/proc/${pid}/${name}`, 'utf8');
+  } catch {
+    return '';
+  }
 }
 
 function run(args: readonly string[], env: NodeJS.ProcessEnv) {

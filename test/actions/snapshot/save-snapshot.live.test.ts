@@ -2,6 +2,7 @@
 
 import { spawn } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
+import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -150,7 +151,8 @@ describe('in a separate process', () => {
     server.responses['Maintenance/Snapshot'] = { messages: streamSnapshot({ content, ...sent }) };
     const [command = '', ...rest] = [...words, ...runtimeCommand, script, server.url, path, JSON.stringify(options)];
     const child = spawn(command, rest, { stdio: ['ignore', 'pipe', 'inherit'] });
-    const output = await allText(child.stdout);
+    // A killed process still exists until it is reaped, which can be after its output ends.
+    const [output] = await Promise.all([allText(child.stdout), once(child, 'exit')]);
     return output === '' ? undefined : JSON.parse(output);
   }
 

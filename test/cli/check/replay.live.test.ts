@@ -27,7 +27,7 @@ afterAll(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-// biome-ignore lint/suspicious/noExplicitAny: checkedJson has held it against the schema
+// biome-ignore lint/suspicious/noExplicitAny: runJsonCheck has validated it against the schema
 const summarizeDiagnosis = (report: any) => ({
   verdict: report.verdict,
   exitCode: report.exitCode,

@@ -142,10 +142,10 @@ describe('receivers that misbehave', () => {
     const root = new URL('../../../', import.meta.url);
     const program = `
       import { openOutputs } from '${new URL('src/daemon/outputs/outputs.ts', root)}';
-      import { contextOf, noticeOf } from '${new URL('test/daemon/outputs/notifications.ts', root)}';
+      import { makeOutputContext, makeNotification } from '${new URL('test/daemon/outputs/notifications.ts', root)}';
       const url = '${silent.url}';
-      const outputs = openOutputs({ alertmanager: { urls: [url, url], timeout_seconds: 60 }, webhook: { url, timeout_seconds: 60 } }, contextOf());
-      for (const output of outputs) output.enqueue([noticeOf()]);
+      const outputs = openOutputs({ alertmanager: { urls: [url, url], timeout_seconds: 60 }, webhook: { url, timeout_seconds: 60 } }, makeOutputContext());
+      for (const output of outputs) output.enqueue([makeNotification()]);
       process.stdin.resume().on('end', async () => {
         await Promise.all(outputs.map((output) => output.close(50)));
         console.log(JSON.stringify(outputs.map((output) => output.getCounts())));

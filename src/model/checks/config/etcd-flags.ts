@@ -17,7 +17,7 @@ const added = (since: string, names: string, prefix = ''): FlagLifetime => ({
 });
 const experimental = (since: string, names: string) => ({ ...added(since, names, 'experimental-'), until: '3.7.0' });
 
-/** From the flag definitions of each release. `test/model/checks/upgrade-facts.live.test.ts` compares them with binaries. */
+/** From the source of each release. `test/model/checks/upgrade-facts.live.test.ts` compares them with binaries. */
 const lifetimes: readonly FlagLifetime[] = [
   { ...added('3.4.0', 'debug log-output log-package-levels logger=capnslog'), until: '3.5.0' },
   { ...added('3.4.0', 'experimental-backend-bbolt-freelist-type'), until: '3.5.0' },
