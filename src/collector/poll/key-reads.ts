@@ -2,6 +2,7 @@ import { slowReadSeconds } from '../../model/metrics/evaluate-query.ts';
 import { seesLeader } from '../../model/sample/access.ts';
 import { findHighestStatus } from '../../model/sample/raft-status.ts';
 import type { ClusterSample, LinearizableSample, MemberSample } from '../../model/sample/sample.ts';
+import { waitAtMost } from '../../system/deadline.ts';
 import { EtcdError, toSampleError } from '../transport/etcd-error.ts';
 import type { EtcdClient } from '../transport/grpc/etcd-client.ts';
 import { grpcCodes } from '../transport/grpc/grpc-call.ts';
@@ -12,6 +13,7 @@ import { decodeLock, lockKey } from '../transport/lock-key.ts';
 export type VoterClient = { readonly id: string; readonly client: EtcdClient };
 
 const retrySeconds = 5;
+const readWaitMs = 200;
 
 /**
  * Runs linearizable reads on their own schedule and deadline. Each costs the leader a round of heartbeats (but no raft
@@ -23,7 +25,7 @@ export function createLinearizableReads(everySeconds: number, deadlineMs: number
   const retryIds = new Set<string>();
   let readAt = Number.NEGATIVE_INFINITY;
   let turnAt = Number.NEGATIVE_INFINITY;
-  let busy = false;
+  let running: Promise<void> | undefined;
   let nextIndex = 0;
 
   const read = async ({ id, client }: VoterClient) => {
@@ -48,7 +50,7 @@ export function createLinearizableReads(everySeconds: number, deadlineMs: number
       if (seconds > slowReadSeconds) retryIds.add(id);
       // The first slow read is confirmed or refuted with the next sample.
       if (seconds > slowReadSeconds && Number.isFinite(seconds) && !wasSlow) readAt = Number.NEGATIVE_INFINITY;
-      busy = false;
+      running = undefined;
     }
   };
 
@@ -61,14 +63,18 @@ export function createLinearizableReads(everySeconds: number, deadlineMs: number
       const isTurnDue = now >= turnAt + everySeconds * 1000;
       const isRetryDue = now >= readAt + retrySeconds * 1000;
       const reader = isTurnDue ? readers[nextIndex % readers.length] : isRetryDue && retry;
-      if (busy || !reader) return;
-      busy = true;
+      if (running || !reader) return;
       readAt = now;
       if (isTurnDue) {
         nextIndex += 1;
         turnAt = now;
       }
-      void read(reader);
+      running = read(reader);
+    },
+    /** Starts a read unless one is running, and waits briefly. A slower result goes into a later sample. */
+    readNow: async (reader: VoterClient) => {
+      running ??= read(reader);
+      await waitAtMost(running, readWaitMs);
     },
     getLast: (id: string) => last.get(id),
   };

@@ -1,5 +1,5 @@
 import { collectedFamilies } from '../../model/metrics/registry.ts';
-import { seesLeader } from '../../model/sample/access.ts';
+import { countVoters, seesLeader } from '../../model/sample/access.ts';
 import type { ClusterSample, EndpointSample, MemberSample, Source } from '../../model/sample/sample.ts';
 import { getRemainingMs, waitAtMost } from '../../system/deadline.ts';
 import type { ConfiguredPeers } from '../discovery/candidate.ts';
@@ -94,7 +94,7 @@ async function takeSample(context: PollContext, intervalSeconds: number): Promis
   context.leaderlessIds = new Set(members.flatMap((member) => (seesLeader(member) === false ? member.id : [])));
   context.learnerEndpoints = new Set(members.flatMap(({ status, endpoint }) => (status?.learner ? endpoint : [])));
   const voters = listReachableVoters(context);
-  if (!context.options.statusOnly) context.linearizable.readIfDue(voters);
+  await readLinearizable(context, members, voters);
   context.polls.closeUnused();
 
   let sample = assembleSample(context, round, members);
@@ -169,6 +169,18 @@ async function locateUnreachableMembers(context: PollContext, { samples, timeout
   await context.polls.searchSharedAddresses(samples, timeoutMs);
   const members = context.cluster.members().flatMap(({ id }) => samples.get(id) ?? []);
   return context.markUnknownAddresses((await context.tunnels?.add(members)) ?? members);
+}
+
+/** While only a minority reports a leader, each poll reads, because nothing else shows whether that leader works. */
+async function readLinearizable(
+  { cluster, linearizable, options }: PollContext,
+  members: readonly MemberSample[],
+  voters: readonly VoterClient[],
+): Promise<void> {
+  const { healthy, needed } = countVoters({ members, unasked: cluster.listUnpolled() });
+  const reader = voters.find(({ id }) => members.some((member) => member.id === id && seesLeader(member)));
+  if (healthy < needed && reader !== undefined) await linearizable.readNow(reader);
+  else if (!options.statusOnly) linearizable.readIfDue(voters);
 }
 
 function assembleSample(context: PollContext, { time }: Round, members: readonly MemberSample[]): ClusterSample {

@@ -24,6 +24,8 @@ export const timings = {
   recentRestartSeconds: 300,
   /** How long two stored entries prove that a member's disk works. */
   writeEvidenceSeconds: 20,
+  /** How long a linearizable read or a commit proves quorum while no majority responds. */
+  quorumProofSeconds: 5,
   /** How long a member stays diverged while load prevents another exact comparison. */
   divergenceSeconds: 60,
   /** How long a voter must have been up before the next one can be taken down. */

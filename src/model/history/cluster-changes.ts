@@ -8,6 +8,7 @@ import { createDivergenceDetector, type Divergence } from './divergence.ts';
 import { createLockTracker, type LockProgress } from './lock-progress.ts';
 import { createMaintenanceTracker, type NodeMaintenance } from './node-maintenance.ts';
 import { getLocalStartTime } from './process-start.ts';
+import { createQuorumTracker, type QuorumProof } from './quorum-proof.ts';
 import { type Comeback, createResetDetector, createRestartDetector } from './restart-detector.ts';
 import { createRollbackDetector, type Rollback } from './rollback.ts';
 import { createValueChanges, type SampleTime, type ValueChanges } from './value-changes.ts';
@@ -16,7 +17,7 @@ import { createCommitStallDetector, deriveWritesState, type WritesState } from '
 /** Cluster state that is derived across samples and stored as a list of changes. */
 export type ClusterValues = {
   readonly leader: ReportedLeader;
-  readonly quorumSeesLeader: boolean;
+  readonly quorumProof: QuorumProof;
   /** The number of voters, in the samples that have a member list. */
   readonly voterCount: number;
   /** Since when (wall ms) the leader has had pending proposals without a commit. Undefined while it commits. */
@@ -61,7 +62,7 @@ export type ClusterChanges = {
 export function createClusterChanges(): ClusterChanges {
   const cluster: ChangeLists<ClusterValues> = {
     leader: createValueChanges(isSameLeader),
-    quorumSeesLeader: createValueChanges(),
+    quorumProof: createValueChanges(),
     voterCount: createValueChanges(),
     commitStall: createValueChanges(),
     writes: createValueChanges(),
@@ -72,6 +73,7 @@ export function createClusterChanges(): ClusterChanges {
     maintenances: createValueChanges(),
     lock: createValueChanges(),
   };
+  const trackQuorum = createQuorumTracker();
   const detectCommitStall = createCommitStallDetector();
   const detectRollback = createRollbackDetector();
   const trackCordons = createCordonTracker();
@@ -84,15 +86,16 @@ export function createClusterChanges(): ClusterChanges {
     member: (id) => members.get(id),
     record(time, sample, gapFrom) {
       cluster.leader.record(time, findReportedLeader(sample));
+      const quorum = trackQuorum(sample, gapFrom !== undefined);
+      cluster.quorumProof.record(time, quorum);
       const voters = countVoters(sample);
-      cluster.quorumSeesLeader.record(time, voters.healthy >= voters.needed);
       if (sample.clusterId !== undefined && voters.polled.length > 0)
         cluster.voterCount.record(time, voters.polled.length + voters.unpolled);
       const stalledSince = detectCommitStall(sample);
       cluster.commitStall.record(time, stalledSince);
       if (gapFrom !== undefined)
         cluster.writes.record({ sampleNumber: time.sampleNumber, mono: time.mono, at: gapFrom }, 'unknown');
-      cluster.writes.record(time, deriveWritesState(sample, stalledSince !== undefined));
+      cluster.writes.record(time, deriveWritesState(sample, quorum, stalledSince !== undefined));
       cluster.rollback.record(time, detectRollback(sample));
       const started = sample.members.filter((member) => !isUnstarted(member));
       cluster.allResponded.record(time, started.length > 0 && !started.some(hasNoData));

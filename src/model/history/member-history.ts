@@ -1,13 +1,12 @@
 import { getOrCreate } from '../../util/collections.ts';
 import { timings } from '../core/timings.ts';
 import { hasResponded, isUnstarted, seesLeader } from '../sample/access.ts';
-import { findHighestStatus } from '../sample/raft-status.ts';
+import { findHighestStatus, getCommitIndex } from '../sample/raft-status.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import type { ProcessRun } from './cluster-changes.ts';
 import type { ColumnDefinition, Moment } from './moment.ts';
 import { getStartTime } from './process-start.ts';
 import type { SampleTime, ValueChange } from './value-changes.ts';
-import { getCommitIndex } from './write-availability.ts';
 
 /** Returns for how many seconds (up to about `maxSeconds`) a member has matched, or undefined if it does not now. */
 export function measureMemberStreak(

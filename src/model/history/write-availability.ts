@@ -1,7 +1,8 @@
-import { canAcceptWrites, getMetricsRoute, hasNoData } from '../sample/access.ts';
-import { findLeaderSample } from '../sample/raft-status.ts';
+import { canAcceptWrites, hasNoData } from '../sample/access.ts';
+import { findLeaderSample, getCommitIndex } from '../sample/raft-status.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import { sumSeries } from '../sample/series-index.ts';
+import { provesQuorum, type QuorumProof } from './quorum-proof.ts';
 import type { ValueChange } from './value-changes.ts';
 
 /** Whether etcd accepts writes. An election that fits between two samples goes unnoticed. */
@@ -12,9 +13,10 @@ export type WriteOutage = { readonly failedSeconds: number; readonly unknownSeco
 type WritesChanges = readonly ValueChange<WritesState>[];
 type WithChanges = { changes(key: 'writes'): WritesChanges };
 
-export function deriveWritesState(sample: ClusterSample, isStalled: boolean): WritesState {
+export function deriveWritesState(sample: ClusterSample, quorum: QuorumProof, isStalled: boolean): WritesState {
   if (sample.members.every(hasNoData)) return 'unknown';
-  if (!canAcceptWrites(sample) || isStalled) return 'fail';
+  if (!canAcceptWrites(sample) || isStalled || quorum === 'refuted') return 'fail';
+  if (!provesQuorum(quorum)) return 'unknown';
   // Followers keep reporting a dead leader until their election timeout.
   const leader = findLeaderSample(sample);
   return leader && hasNoData(leader) ? 'unknown' : 'ok';
@@ -31,14 +33,6 @@ export function sumWriteOutage(changes: WritesChanges, fromAt: number, toAt: num
   for (const [index, { at, value }] of changes.entries())
     ms[value] += Math.max(0, Math.min(toAt, changes[index + 1]?.at ?? toAt) - Math.max(fromAt, at));
   return { failedSeconds: ms.fail / 1000, unknownSeconds: ms.unknown / 1000 };
-}
-
-/** Reads the commit index from Status, or else from a metrics page. A daemon's page is too old for this. */
-export function getCommitIndex({ status, metrics }: MemberSample): number | undefined {
-  if (status) return Number(status.raftIndex);
-  return metrics && getMetricsRoute(metrics) !== 'daemon'
-    ? sumSeries(metrics.set, 'etcd_server_proposals_committed_total')
-    : undefined;
 }
 
 export const isDefragmenting = ({ metrics }: Pick<MemberSample, 'metrics'>): boolean =>

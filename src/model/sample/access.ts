@@ -83,6 +83,10 @@ export const areAlarmsHidden = (members: readonly MemberSample[]): boolean =>
 export const isUnstarted = (member: MemberSample): boolean =>
   member.name === '' && member.clientUrls.length === 0 && member.peerUrls.length > 0 && !hasResponded(member);
 
+/** A member that is listed only because of --initial-cluster. Any data on its host is from another cluster. */
+export const hasNeverJoined = (member: Pick<MemberSample, 'name' | 'peerUrls' | 'clientUrls'>): boolean =>
+  member.name !== '' && member.clientUrls.length === 0 && member.peerUrls.length > 0;
+
 /** Returns undefined if the member did not respond. */
 export function seesLeader(member: MemberSample): boolean | undefined {
   if (member.status) {
@@ -137,7 +141,7 @@ export type VoterCounts = {
   readonly hasLeader: boolean;
 };
 
-export function countVoters(sample: ClusterSample): VoterCounts {
+export function countVoters(sample: Pick<ClusterSample, 'members' | 'unasked'>): VoterCounts {
   const polled = sample.members.filter((member) => !isLearner(member));
   const unpolled = sample.unasked?.filter(({ learner }) => !learner).length ?? 0;
   return {
@@ -147,9 +151,11 @@ export function countVoters(sample: ClusterSample): VoterCounts {
     unobservable: polled.filter(isUnobservable).length + unpolled,
     healthy: polled.filter((member) => seesLeader(member) === true).length,
     hasLeader: sample.members.some((member) => seesLeader(member) === true),
-    needed: Math.floor((polled.length + unpolled) / 2) + 1,
+    needed: getQuorumSize(polled.length + unpolled),
   };
 }
+
+export const getQuorumSize = (voters: number): number => Math.floor(voters / 2) + 1;
 
 export const canAcceptWrites = (sample: ClusterSample): boolean => countVoters(sample).hasLeader && !hasAlarm(sample);
 

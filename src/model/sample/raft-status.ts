@@ -1,4 +1,4 @@
-import { getUniqueLabel, seesLeader } from './access.ts';
+import { getMetricsRoute, getUniqueLabel, seesLeader } from './access.ts';
 import type { ClusterSample, MemberSample, StatusSample } from './sample.ts';
 import { sumSeries } from './series-index.ts';
 
@@ -52,6 +52,14 @@ export function findHighestStatus(
   let highest: StatusSample | undefined;
   for (const { status } of members) if (status && (!highest || status[field] > highest[field])) highest = status;
   return highest;
+}
+
+/** Reads the commit index from Status, or else from a metrics page. A daemon's page is too old for this. */
+export function getCommitIndex({ status, metrics }: MemberSample): number | undefined {
+  if (status) return Number(status.raftIndex);
+  return metrics && getMetricsRoute(metrics) !== 'daemon'
+    ? sumSeries(metrics.set, 'etcd_server_proposals_committed_total')
+    : undefined;
 }
 
 /** The lag, in entries, that still counts as caught up. Members are polled at slightly different times. */

@@ -1,6 +1,7 @@
 import { joinNames, plural } from '../../util/format.ts';
 import { timings } from '../core/timings.ts';
 import type { Moment } from '../history/moment.ts';
+import { countElecting, provesQuorum } from '../history/quorum-proof.ts';
 import {
   anySeesLeader,
   areMembersKnown,
@@ -12,48 +13,40 @@ import {
   lacksAddress,
   seesLeader,
 } from '../sample/access.ts';
-import type { EndpointSample, MemberSample, UnpolledMember } from '../sample/sample.ts';
+import type { EndpointSample, UnpolledMember } from '../sample/sample.ts';
 import { hasIssue, isUnavailable } from './member-state.ts';
-import { getMaxTerm } from './revision.ts';
 import type { ClusterView, MemberView, Quorum } from './view.ts';
 
-/**
- * An unreachable member can still be healthy, so missing responses prove nothing. A member that keeps seeing a leader
- * proves that there is a quorum. Quorum is lost if members respond but see no leader for longer than an election takes.
- * Without the member list that is unknown, as they could be partitioned from a healthy majority.
- */
+/** The screen, the gates and recovery all read this decision. */
 export function deriveQuorum(moment: Moment, members: readonly MemberView[]): Quorum {
-  const {
-    polled,
-    unpolled,
-    responded,
-    unobservable,
-    healthy: seeingLeader,
-    needed,
-    hasLeader,
-  } = countVoters(moment.sample);
-  // If a quorum sees the leader, a voter that does not could be partitioned rather than electing.
-  const electing = hasLeader && seeingLeader < needed ? polled.filter((voter) => isElecting(moment, voter)).length : 0;
-  const healthy = members.filter(countsTowardsQuorum).length + electing;
+  const { polled, unpolled, needed } = countVoters(moment.sample);
+  const healthy = members.filter(countsTowardsQuorum).length + countElecting(moment.sample, moment.previous?.sample);
   const unknown = polled.filter(lacksAddress).length + unpolled;
-  const changes = [moment.changes('leader').at(-1), moment.changes('quorumSeesLeader').at(-1)];
-  const isSettled = changes.every((last) => last !== undefined && moment.secondsSince(last) >= timings.failoverSeconds);
-  const getState = (): Quorum['state'] => {
-    if (polled.length === 0 || responded === 0) return 'unknown';
-    if (healthy >= needed || (hasLeader && healthy + unknown >= needed)) return 'ok';
-    if (hasLeader) return isSettled ? 'ok' : 'unknown';
-    if (!areMembersKnown(moment.sample) || (responded < needed && responded + unobservable >= needed)) return 'unknown';
-    return responded < needed || isSettled ? 'lost' : 'unknown';
-  };
-  const canLose = Math.max(0, healthy - needed);
   return {
-    state: getState(),
+    state: decideQuorumState(moment),
     voters: polled.length + unpolled,
     healthy,
     ...(unknown > 0 && { unknown }),
     needed,
-    canLose,
+    canLose: Math.max(0, healthy - needed),
   };
+}
+
+/**
+ * Both `ok` and `lost` need evidence, because an unreachable member can still be healthy. Quorum is lost if too few
+ * voters respond and they have no working leader, or if enough respond but elect none in the time that an election
+ * takes. Without the member list that is unknown, as they could be partitioned from a healthy majority.
+ */
+function decideQuorumState(moment: Moment): Quorum['state'] {
+  const { responded, unobservable, needed, hasLeader } = countVoters(moment.sample);
+  const evidence = moment.changes('quorumProof').at(-1)?.value;
+  if (responded === 0) return 'unknown';
+  if (provesQuorum(evidence)) return 'ok';
+  if (!areMembersKnown(moment.sample) || (hasLeader && evidence !== 'refuted')) return 'unknown';
+  if (responded < needed) return responded + unobservable < needed ? 'lost' : 'unknown';
+  const leaderChange = moment.changes('leader').at(-1);
+  const isSettled = leaderChange !== undefined && moment.secondsSince(leaderChange) >= timings.failoverSeconds;
+  return !hasLeader && isSettled ? 'lost' : 'unknown';
 }
 
 export const countsTowardsQuorum = (member: MemberView): boolean =>
@@ -65,14 +58,6 @@ export const countsTowardsQuorum = (member: MemberView): boolean =>
 
 /** A member that was added as a voter counts towards the quorum even if it has never started. */
 export const isVoter = ({ sample }: MemberView): boolean => !isLearner(sample);
-
-/** During a leader transfer, a member can respond in the few milliseconds between the old and the new leader. */
-function isElecting({ previous, sample }: Moment, member: MemberSample): boolean {
-  if (previous === undefined || seesLeader(member) !== false) return false;
-  const earlier = previous.member(member.id);
-  if (earlier === undefined || seesLeader(earlier) !== true) return false;
-  return (getMaxTerm(sample) ?? 0n) > (getMaxTerm(previous.sample) ?? 0n);
-}
 
 /** Whether only learners responded. They serve no member list, so the voters are unknown. */
 export const hasOnlyLearners = ({ members, quorum }: Pick<ClusterView, 'members' | 'quorum'>): boolean =>

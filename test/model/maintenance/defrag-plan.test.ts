@@ -65,7 +65,11 @@ describe('the plan', () => {
   });
 
   test('warns when there is no quorum', () => {
-    const { warnings } = planDefragFor({ a: makeSizedMember(500, 120), b: { status: false }, c: { status: false } });
+    const { warnings } = planDefragFor({
+      a: { status: { leaderId: undefined } },
+      b: { status: false },
+      c: { status: false },
+    });
     expect(warnings[0]).toBe('The cluster has no quorum. Do not defragment now.');
   });
 

@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
-import { type MemberPlan, sampleCluster, toMemberId } from '../samples.ts';
+import { simulateSamples } from '../causes/views.ts';
+import { type MemberPlan, sampleCluster, startTimeMs, toMemberId } from '../samples.ts';
 
 const buildLastView = (samples: readonly ClusterSample[]) => {
   const monitor = createMonitor({ windowSeconds: 60 });
@@ -15,6 +16,7 @@ const repeatSamples = (seconds: number, plan: Parameters<typeof sampleCluster>[1
 const listChecks = (samples: readonly ClusterSample[]) => buildLastView(samples).findings.map(({ check }) => check);
 
 const noLeader: MemberPlan = { status: { leaderId: undefined, errors: ['etcdserver: no leader'] } };
+const idle = { status: { raftIndex: 1000n, appliedIndex: 1000n } };
 const learner: MemberPlan = { learner: true };
 
 describe('quorum', () => {
@@ -26,13 +28,21 @@ describe('quorum', () => {
     ['two hung, the survivor sees no leader', repeatSamples(0, { a: noLeader, b: 'hung', c: 'hung' }), 'lost', 3, 0, 0],
     [
       'two down a moment ago, the survivor still names a leader',
-      repeatSamples(2, { b: 'down', c: 'down' }),
+      repeatSamples(2, { a: idle, b: 'down', c: 'down' }),
       'unknown',
       3,
       1,
       0,
     ],
-    ['one answers and goes on seeing a leader', repeatSamples(20, { b: 'hung', c: 'hung' }), 'ok', 3, 1, 0],
+    ['one answers and keeps committing', repeatSamples(20, { b: 'hung', c: 'hung' }), 'ok', 3, 1, 0],
+    [
+      'one answers and only calls itself leader',
+      repeatSamples(60, { a: idle, b: 'down', c: 'down' }),
+      'unknown',
+      3,
+      1,
+      0,
+    ],
     ['cluster unreachable', repeatSamples(60, { a: 'down', b: 'down', c: 'down' }), 'unknown', 3, 0, 0],
     ['an election with all up', repeatSamples(4, { a: noLeader, b: noLeader, c: noLeader }), 'unknown', 3, 0, 0],
     ['all up and no leader for long', repeatSamples(20, { a: noLeader, b: noLeader, c: noLeader }), 'lost', 3, 0, 0],
@@ -73,6 +83,29 @@ describe('quorum', () => {
       canLose,
     }),
   );
+
+  const timedOut = { kind: 'timeout', text: 'timed out' } as const;
+  test.each([
+    ['succeeded just now', 18, undefined, 'ok'],
+    ['succeeded a while ago', 12, undefined, 'unknown'],
+    ['timed out', 12, timedOut, 'lost'],
+    ['timed out before the followers left', 8, timedOut, 'unknown'],
+    ['could not be sent', 18, { kind: 'local', text: 'too many open files' }, 'unknown'],
+  ] as const)('without followers since second 10, after a read that %s', (_, readSecond, error, state) => {
+    const linearizable = { at: startTimeMs + readSecond * 1000, error };
+    const samples = simulateSamples(20, (second) => ({
+      a: second < readSecond ? idle : { ...idle, linearizable },
+      ...(second < 10 ? { b: idle, c: idle } : { b: 'down', c: 'down' }),
+    }));
+    expect(buildLastView(samples).quorum.state).toBe(state);
+  });
+
+  test('a read or a commit from before the followers left proves nothing', () => {
+    const a = { linearizable: { at: startTimeMs + 1, seconds: 0.002 } };
+    const view = buildLastView([sampleCluster(0), sampleCluster(2, { a, b: 'down', c: 'down' })]);
+    expect(view.quorum.state).toBe('unknown');
+    expect(view.writeAvailability?.at(-1)?.value).toBe('unknown');
+  });
 
   test('is lost and regained', () => {
     const monitor = createMonitor({ windowSeconds: 60 });
@@ -117,9 +150,14 @@ describe('a metrics page alone', () => {
     seconds: number,
     peers: Readonly<Record<string, number>>,
     hasLeader: number,
+    committed = 0,
   ): ClusterSample => {
     const links = Object.entries(peers).map(([id, up]) => [`etcd_network_active_peers{Local="1",Remote="${id}"}`, up]);
-    const page = { etcd_server_has_leader: hasLeader, ...Object.fromEntries(links) };
+    const page = {
+      etcd_server_has_leader: hasLeader,
+      etcd_server_proposals_committed_total: committed,
+      ...Object.fromEntries(links),
+    };
     return { ...sampleCluster(seconds, { a: { status: false, page }, b: 'gone', c: 'gone' }), clusterId: undefined };
   };
   const sampleLeaderless = (peers: Readonly<Record<string, number>>) =>
@@ -138,8 +176,13 @@ describe('a metrics page alone', () => {
     );
     expect(describeFinding(sampleLeaderless({}), 'no-leader')).toMatch(/: a sees none; the view of the other/);
   });
-  test('implies a quorum if its member sees a leader', () =>
-    expect(buildLastView([makeSingleMemberSample(0, { '2': 1 }, 1)]).quorum.state).toBe('ok'));
+  test('proves quorum by a commit, unless its member has no peers', () => {
+    const getState = (peers: Record<string, number>, ...commits: number[]) =>
+      buildLastView(commits.map((count, index) => makeSingleMemberSample(2 * index, peers, 1, count))).quorum.state;
+    expect(getState({ '2': 1 }, 70, 70)).toBe('unknown');
+    expect(getState({ '2': 1 }, 70, 71)).toBe('ok');
+    expect(getState({}, 70, 70)).toBe('ok');
+  });
 
   test('or two are not assumed to cover all voters', () => {
     const page = { etcd_server_has_leader: 1 };
