@@ -42,8 +42,11 @@ export const tunnelOpening: SampleError = {
   text: 'waiting for a port-forward from the API server',
 };
 
+const importTunnels = async (options: TunnelsOptions): Promise<Tunnels> =>
+  (await import('../kubernetes/tunnels.ts')).createTunnels(options);
+
 /** The first poll that needs a tunnel waits up to `openWaitMs` for it. The others never wait for one to open. */
-export function createTunnelMetrics(options: TunnelsOptions, openWaitMs: number): TunnelMetrics {
+export function createTunnelMetrics(options: TunnelsOptions, openWaitMs: number, load = importTunnels): TunnelMetrics {
   const states = new Map<string, MemberState>();
   let round = { startedAt: 0, previousAt: 0, intervalSeconds: 1 };
   let loading: Promise<Tunnels> | undefined;
@@ -52,8 +55,7 @@ export function createTunnelMetrics(options: TunnelsOptions, openWaitMs: number)
   function loadTunnels(): Promise<Tunnels> | undefined {
     if (loading !== undefined || performance.now() - checkedAt < kubeconfigCheckMs) return loading;
     checkedAt = performance.now();
-    if (options.access.isChosen || options.access.files.some(isReadable))
-      loading = import('../kubernetes/tunnels.ts').then(({ createTunnels }) => createTunnels(options));
+    if (options.access.isChosen || options.access.files.some(isReadable)) loading = load(options);
     return loading;
   }
 
