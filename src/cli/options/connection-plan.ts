@@ -172,7 +172,7 @@ function buildCommandSettings(
 ): ConnectionSettings {
   const { tls } = plan;
   const { hostRoot, discoverySrv } = raw;
-  const { tls: foundTls = {}, dataDir } = discovered?.found ?? {};
+  const { tls: foundTls = {}, dataDir, unit } = discovered?.found ?? {};
   const discoveredPaths = [...Object.values(foundTls), dataDir];
   const toHostPath = (path: string | undefined): string | undefined => {
     if (path === undefined) return undefined;
@@ -186,6 +186,7 @@ function buildCommandSettings(
     cert: toHostPath(tls.cert),
     key: toHostPath(tls.key),
     dataDir: toHostPath(dataDir),
+    ...(unit && { unit }),
     insecureSkipVerify: tls.insecureSkipVerify,
     user: pickUserName(raw),
     srv: discoverySrv !== undefined,

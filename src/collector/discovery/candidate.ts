@@ -1,4 +1,5 @@
 import type { DistributionId } from '../../model/commands/distributions.ts';
+import type { ServiceUnit } from '../../model/commands/etcdctl.ts';
 import type { ConfiguredMember } from '../../model/sample/sample.ts';
 import type { EtcdServer } from './etcd-server.ts';
 import type { HostFiles, HostReadFailure } from './host-files.ts';
@@ -23,6 +24,8 @@ export type DiscoveredEtcd = {
   readonly unreadFiles?: readonly CertificateFile[] | undefined;
   /** Set only if the details come from a process rather than a file. */
   readonly owner?: ProcessOwner | undefined;
+  /** Set only if the distribution does not imply it: for a process, and for a masked unit. */
+  readonly unit?: ServiceUnit | undefined;
 };
 
 /** The other members in the `--initial-cluster` setting of the local member. The setting may be out of date. */

@@ -1,5 +1,9 @@
 import { statSync } from 'node:fs';
-import { type DistributionId, distributionProfiles } from '../../model/commands/distributions.ts';
+import {
+  type DistributionId,
+  distributionProfiles,
+  getDistributionProfile,
+} from '../../model/commands/distributions.ts';
 import { canBlockOn } from '../../system/guarded-fs/guarded-fs.ts';
 import type { Candidate, DiscoveredEtcd, DiscoveryOutcome, DistributionProbe } from './candidate.ts';
 import { k0s, microshift, talos } from './distributions/embedded.ts';
@@ -18,7 +22,9 @@ import {
 import { runningProcess } from './distributions/process.ts';
 import { k3s, rke2 } from './distributions/rancher.ts';
 import { apiserver, eksAnywhere, kind, kops, kubeadm, minikube } from './distributions/static-pods.ts';
-import { openHost } from './host-files.ts';
+import { type HostFiles, openHost } from './host-files.ts';
+import { readProcessPlacement } from './processes.ts';
+import { isUnitMasked } from './systemd/read-unit.ts';
 import { isPortClosed } from './tcp-table.ts';
 import { canSeePath, detectVisibility, explainInvisible } from './visibility.ts';
 
@@ -65,7 +71,10 @@ export function discover(options: DiscoverOptions = {}): Discovery {
         ? [{ id: isExternal ? undefined : id, distribution, path, found: outcome.found }]
         : [],
     );
-  const choose = (chosen: ChosenCandidate | undefined) => ({ chosen, skipped: findSkipped(candidates, chosen) });
+  const choose = (chosen: ChosenCandidate | undefined) => ({
+    chosen: chosen && addUnit(host, chosen, candidates),
+    skipped: findSkipped(candidates, chosen),
+  });
   for (const { id, probe } of distributionProbes) {
     for (const { distribution = distributionProfiles[id].name, ...location } of probe(host))
       candidates.push({ id, distribution, ...location });
@@ -74,6 +83,17 @@ export function discover(options: DiscoverOptions = {}): Discovery {
     if (result !== undefined && !all) break;
   }
   return { candidates, ...(result ?? choose(listMatches()[0])) };
+}
+
+function addUnit(host: HostFiles, chosen: ChosenCandidate, candidates: readonly Candidate[]): ChosenCandidate {
+  const pid = candidates.find(({ path }) => path === chosen.path)?.outcome.server?.pid;
+  const placed = pid === undefined ? undefined : readProcessPlacement(host, pid).unit;
+  // A process that was started by hand can be in any unit, such as that of sshd.
+  const own = placed?.includes('etcd') ? placed.replace(/\.service$/, '') : undefined;
+  const name = own ?? getDistributionProfile(chosen.id).unit;
+  const isMasked = name !== undefined && isUnitMasked(host, `${name}.service`);
+  if (name === undefined || (own === undefined && !isMasked)) return chosen;
+  return { ...chosen, found: { ...chosen.found, unit: { name, isMasked } } };
 }
 
 /**

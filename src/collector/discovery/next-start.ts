@@ -8,7 +8,7 @@ import { listTrustedServers, readProcessServer } from './distributions/process.t
 import type { EtcdServer } from './etcd-server.ts';
 import type { HostFiles } from './host-files.ts';
 import { openProcessRoot, readEtcdProcess, readProcessPlacement } from './processes.ts';
-import { readUnit, type SystemdUnit, type VariableSource } from './systemd/read-unit.ts';
+import { isUnitMasked, readUnit, type SystemdUnit, type VariableSource } from './systemd/read-unit.ts';
 
 /** One description of how etcd is started: a unit, a manifest, a distribution's files or the running process. */
 export type Launch = {
@@ -122,7 +122,9 @@ function findConfigured(host: HostFiles, dataDir: string | undefined, pid: numbe
   if (own?.isComplete) return own;
   const managed = findFileLaunch(host, dataDir, ['manager', 'command']);
   if (managed !== undefined || placement?.isPod) return managed;
-  const unit = own ?? readUnitLaunch(host, 'etcd.service');
+  // A masked unit cannot have started a process outside its cgroup.
+  const isRuledOut = pid !== undefined && own === undefined && isUnitMasked(host, 'etcd.service');
+  const unit = isRuledOut ? undefined : (own ?? readUnitLaunch(host, 'etcd.service'));
   if (hasDataDir(unit?.server, dataDir)) return unit;
   const usual = findFileLaunch(host, dataDir, ['usual']);
   return usual ? { ...usual, unit: own?.unit } : own;

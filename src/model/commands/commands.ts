@@ -5,7 +5,7 @@ import { listVotersLeaderLast } from '../view/members.ts';
 import type { MemberView } from '../view/view.ts';
 import { type ApiServerCommands, buildApiServerCommands } from './api-server.ts';
 import { buildHostStep, buildLogStep } from './distribution-profile.ts';
-import { type DistributionId, genericProfile, getDistributionProfile } from './distributions.ts';
+import { applyUnit, type DistributionId, genericProfile, getDistributionProfile } from './distributions.ts';
 import {
   type Addressable,
   type CommandTarget,
@@ -82,7 +82,7 @@ export function createCommands(
   initial: ConnectionSettings = {},
   { members, ...revisions }: CommandContext = { members: [] },
 ): Commands {
-  const profile = getDistributionProfile(distribution);
+  const profile = applyUnit(getDistributionProfile(distribution), initial.unit);
   const toAddressable = createEndpointResolver(members);
   const voters = listVotersLeaderLast(members);
   const contact = pickContactMember(members) ?? placeholderTarget;

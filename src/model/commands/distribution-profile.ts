@@ -38,6 +38,8 @@ export type DistributionProfile = {
     | 'openshift'
     | { readonly guide: string }
     | undefined;
+  /** Whether the recovery steps have run on a real installation. Otherwise each of them says that it is untested. */
+  readonly isRecoveryTested?: boolean | undefined;
   /** Matches the compressed backups that the distribution restores as they are. */
   readonly restorableArchive?: RegExp | undefined;
   /** How the distribution's installer sets up a replacement host. */

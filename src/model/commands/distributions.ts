@@ -8,6 +8,7 @@ import {
   type EtcdctlFlag,
   formatEtcdctlEnv,
   formatEtcdctlFlags,
+  type ServiceUnit,
 } from './etcdctl.ts';
 
 /** Common backup directories, for distributions that define none. */
@@ -87,6 +88,7 @@ export const genericProfile: DistributionProfile = {
   logRemark: 'or the log of its container',
   statusCommand: 'ps -fC etcd,k3s-server',
   certRenewal: showExpiryStep,
+  isRecoveryTested: true,
   addsMembers: false,
 };
 
@@ -150,7 +152,7 @@ export const distributionProfiles = {
     etcdctl: execInPod(buildRke2Exec, '/var/lib/rancher/rke2/server/tls/etcd', ['server-ca.crt', 'server-client']),
   },
   k3s: { ...createRancherProfile('K3s', 'k3s', 'k3s'), kubectl: () => 'k3s kubectl', lacksEtcdctl: true },
-  kubeadm,
+  kubeadm: { ...kubeadm, isRecoveryTested: true },
   minikube: { ...kubeadm, name: 'minikube', certRenewal: 'Run minikube start, which renews expired certificates' },
   kind: { ...kubeadm, name: 'kind' },
   'eks-anywhere': {
@@ -278,8 +280,8 @@ export const distributionProfiles = {
     lacksEtcdctl: true,
   },
   process: { ...genericProfile, name: 'running process' },
-  systemd: createServiceProfile('systemd'),
-  debian: createServiceProfile('Debian'),
+  systemd: { ...createServiceProfile('systemd'), isRecoveryTested: true },
+  debian: { ...createServiceProfile('Debian'), isRecoveryTested: true },
   'red-hat': createServiceProfile('Red Hat'),
   'config-file': { ...genericProfile, name: 'etcd config file' },
   'kube-apiserver': { ...genericProfile, name: 'kube-apiserver' },
@@ -289,6 +291,15 @@ export type DistributionId = keyof typeof distributionProfiles;
 
 export const getDistributionProfile = (id: DistributionId | undefined): DistributionProfile =>
   id === undefined ? genericProfile : distributionProfiles[id];
+
+/** Uses the unit that discovery found for starting etcd and for showing its state. */
+export function applyUnit(profile: DistributionProfile, unit: ServiceUnit | undefined): DistributionProfile {
+  if (unit === undefined) return profile;
+  const name = quoteShellArg(unit.name);
+  const unmask = unit.isMasked ? `systemctl unmask ${name} && ` : '';
+  const supervisor = { start: `${unmask}systemctl start ${name}`, restart: `${unmask}systemctl restart ${name}` };
+  return { ...profile, supervisor, statusCommand: `systemctl status ${name}` };
+}
 
 export const getBackupLocations = (id: DistributionId | undefined): BackupLocations =>
   getDistributionProfile(id).backups ?? { directories: backupDirs };

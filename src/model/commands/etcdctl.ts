@@ -18,6 +18,7 @@ export type ConnectionSettings = {
   readonly srv?: boolean | undefined;
   /** The data directory that discovery found. */
   readonly dataDir?: string | undefined;
+  readonly unit?: ServiceUnit | undefined;
   /** The explicit or discovered endpoints. */
   readonly endpoints?: readonly string[] | undefined;
   /** The flags, if any, that `etcdoc env` needs to find the same cluster, ready for the shell. */
@@ -30,6 +31,9 @@ export type ConnectionSettings = {
   /** Only a kubeconfig is known here, so commands for etcd must run on one of its nodes. */
   readonly needsNodeShell?: boolean | undefined;
 };
+
+/** The systemd unit of the local etcd. */
+export type ServiceUnit = { readonly name: string; readonly isMasked: boolean };
 
 /** The etcdctl commands that steps recommend. A test runs each of them on a real cluster. */
 export const etcdctlCommands = [

@@ -28,6 +28,26 @@ const discoverConnection = () => discover({ hostRoot: root }).chosen?.found;
 const explainFailure = () => explainFailedDiscovery(discover({ hostRoot: root }).candidates).replaceAll(root, '');
 const listenVariable = 'ETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:12379\n';
 
+test('a masked unit still gives its data directory', () => {
+  put('/usr/lib/systemd/system/etcd.service', '[Service]\nExecStart=/usr/bin/etcd --data-dir /var/lib/etcd/default\n');
+  expect(discoverConnection()?.unit).toBeUndefined();
+  put(unitFile, '');
+  expect(discoverConnection()).toMatchObject({
+    dataDir: join(root, 'var/lib/etcd/default'),
+    unit: { name: 'etcd', isMasked: true },
+  });
+});
+
+test.each([
+  ['etcd.service', { name: 'etcd', isMasked: false }],
+  ['ssh.service', undefined],
+])('the unit of a process in %s', (name, unit) => {
+  writeProcess(root, { pid: 70, words: ['etcd', '--listen-client-urls=http://127.0.0.1:12379'] });
+  put('/proc/70/cgroup', `0::/system.slice/${name}\n`);
+  expect(discoverConnection()).toMatchObject({ endpoints: ['http://127.0.0.1:12379'] });
+  expect(discoverConnection()?.unit).toEqual(unit);
+});
+
 function writeCertificates(directory: string, save: (text: string) => Buffer | string = String): void {
   put(`${directory}/ca.crt`, save(authority.pem));
   put(`${directory}/client.crt`, save(client.cert));

@@ -106,6 +106,7 @@ function formatDetails({ found }: NonNullable<Discovery['chosen']>, kubeconfig: 
     ['data', dataDir],
     ['log', walDir],
     ['run by', owner?.name],
+    ['unit', found.unit && `${found.unit.name}${found.unit.isMasked ? ' (masked)' : ''}`],
     ...readCertificateExpiries(certificateFiles).map(
       ({ what, notAfter }) => ['', `${what} expires ${formatDay(notAfter)}`] as const,
     ),

@@ -32,7 +32,13 @@ export type VariableSource = {
   readonly isEnvFile: boolean;
 };
 
-/** Reads a service and its drop-ins. Returns undefined if the service is absent or masked. */
+/** Whether systemd refuses to start the unit. */
+export function isUnitMasked(host: HostFiles, name: string): boolean {
+  const [path] = listUnitPaths(host, name);
+  return path !== undefined && isMasked(host, path);
+}
+
+/** Reads a service and its drop-ins. For a masked one, it reads the file that the mask hides. */
 export function readUnit(host: HostFiles, requestedName: string): SystemdUnit | undefined {
   const unit = findUnitFiles(host, requestedName);
   if (unit === undefined) return undefined;
@@ -119,11 +125,10 @@ type UnitFiles = {
   readonly dropIns: readonly string[];
 };
 
-/** Returns undefined if the unit is absent or masked. */
 function findUnitFiles(host: HostFiles, requestedName: string): UnitFiles | undefined {
   const template = toTemplateName(requestedName);
   const path = findUnitPath(host, requestedName) ?? (template && findUnitPath(host, template));
-  if (path === undefined || isMasked(host, path)) return undefined;
+  if (path === undefined) return undefined;
   const name = resolveAlias(host, path) ?? requestedName;
   const names = [...new Set([name, requestedName])];
   const suffix = name.slice(name.lastIndexOf('.') + 1);
@@ -142,8 +147,14 @@ function findUnitFiles(host: HostFiles, requestedName: string): UnitFiles | unde
   return { name, path, dropIns: dropIns.filter((file) => !isMasked(host, file)) };
 }
 
+const listUnitPaths = (host: HostFiles, name: string): IteratorObject<string> =>
+  unitDirs
+    .values()
+    .map((directory) => `${directory}/${name}`)
+    .filter((file) => host.readLink(file) ?? host.stat(file));
+
 const findUnitPath = (host: HostFiles, name: string): string | undefined =>
-  unitDirs.map((directory) => `${directory}/${name}`).find((file) => host.readLink(file) ?? host.stat(file));
+  listUnitPaths(host, name).find((file) => !isMasked(host, file));
 
 /** Maps `etcd@a.service` to `etcd@.service`. */
 const toTemplateName = (name: string): string | undefined =>

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { openHost } from '../../../../src/collector/discovery/host-files.ts';
-import { readUnit } from '../../../../src/collector/discovery/systemd/read-unit.ts';
+import { isUnitMasked, readUnit } from '../../../../src/collector/discovery/systemd/read-unit.ts';
 import { parseUnitEnvFile, splitUnitValue } from '../../../../src/collector/discovery/systemd/unit-syntax.ts';
 import { writeHostFile } from '../write-host.ts';
 import { arbitraryUnitFiles } from './unit-arbitraries.ts';
@@ -102,11 +102,12 @@ describe('drop-ins', () => {
 });
 
 describe('the unit', () => {
-  test('is ignored if masked, despite the packaged file', () => {
+  test('is read from the packaged file if it is masked', () => {
     writeFiles({ [`${vendorDirectory}/etcd.service`]: buildService('') });
-    expect(read()).toBeDefined();
+    expect(isUnitMasked(openHost(root), 'etcd.service')).toBe(false);
     link('/dev/null', `${adminDirectory}/etcd.service`);
-    expect(read()).toBeUndefined();
+    expect(isUnitMasked(openHost(root), 'etcd.service')).toBe(true);
+    expect(read()?.path).toBe(`${vendorDirectory}/etcd.service`);
   });
 
   test('resolves an alias to the target and its name', () => {
