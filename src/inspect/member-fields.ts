@@ -1,6 +1,16 @@
+import { readMember } from '../collector/etcd-files/database-entries.ts';
+import type { StoredMember } from '../model/files/database.ts';
 import type { EntryDetails } from '../model/files/entry-details.ts';
 import { redactUrls } from '../text/clean.ts';
 import { shorten, shortenAll } from '../text/shorten.ts';
+import { tryParseJson } from '../util/json.ts';
+
+/** Takes an entry of the database's `members` bucket. */
+export function readStoredMember(key: Buffer, value: Buffer): StoredMember {
+  const { id, name, learner } = readMember(key, value);
+  const { peerUrls = [], clientUrls = [] } = pickMemberFields(tryParseJson(value.toString('utf8')));
+  return { id: shorten(id), name: shorten(name), learner, peerUrls, clientUrls };
+}
 
 /** Takes a member as etcd stores it in JSON, both in the WAL and in the database. */
 export function pickMemberFields(member: unknown): Pick<EntryDetails, 'name' | 'peerUrls' | 'clientUrls'> {

@@ -184,6 +184,7 @@ export function formatGuideJson(problem: string, guide: RescueGuide, at: number)
     exitCode: guideExitCodes[result],
     summary: guide.headline,
     next: findNextStage(guide)?.id ?? null,
+    otherHistory: guide.hasOtherHistory === true,
     evidence,
     advice: advice.map(toStepJson),
     begin: guide.begin?.map(toStepJson) ?? null,

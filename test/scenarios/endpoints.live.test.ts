@@ -17,6 +17,10 @@ test('two endpoints of one member share a row, and one endpoint discovers all me
   const only = lab.keep(startWatch(cluster, { connection: { endpoints, expand: false } }));
   const view = await only.untilView('one row', ({ members }) => members.length > 0);
   expect(view.members).toMatchObject([{ label: 'm1' }]);
+  // Only a read shows that the other voters are there, so each poll has one. The usual ones are 30 seconds apart.
+  await only.untilView('quorum by a read of this poll', ({ at, members, quorum }) => {
+    return quorum.state === 'ok' && (members[0]?.sample.linearizable?.at ?? 0) >= at;
+  });
 });
 
 test('an endpoint of another cluster is reported and adds no member', async () => {

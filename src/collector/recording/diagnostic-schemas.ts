@@ -1,5 +1,12 @@
 import * as z from 'zod';
-import type { AutoDiagnostics, DiskHog, KeyspaceSample, LoggedStall } from '../../model/sample/auto-diagnostics.ts';
+import {
+  type AutoDiagnostics,
+  type DiskHog,
+  historyConflicts,
+  type KeyspaceSample,
+  type LoggedStall,
+  type OtherHistory,
+} from '../../model/sample/auto-diagnostics.ts';
 import type {
   BackupFile,
   BackupSample,
@@ -129,6 +136,12 @@ const diskHog = z.object({
   bytesPerSecond: zUnsigned,
 } satisfies FieldSchemas<DiskHog>);
 
+const otherHistory = z.object({
+  memberId: zText,
+  revision: zUnsigned,
+  conflict: z.enum(historyConflicts),
+} satisfies FieldSchemas<OtherHistory>);
+
 export const autoDiagnosticsSchema = z.object({
   diskStalls: z.array(stall).optional(),
   exits: z.array(exit).optional(),
@@ -138,4 +151,5 @@ export const autoDiagnosticsSchema = z.object({
   backups: backups.optional(),
   snapshotFileAt: zTime.optional(),
   diskHog: diskHog.optional(),
+  otherHistory: otherHistory.optional(),
 } satisfies FieldSchemas<AutoDiagnostics>);

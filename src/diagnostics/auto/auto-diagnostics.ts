@@ -5,6 +5,7 @@ import { getRemainingMs, waitAtMost } from '../../system/deadline.ts';
 import { createLocalServers } from './local-servers.ts';
 import { type BackupWatch, watchBackups } from './watch-backups.ts';
 import { watchDiskHog } from './watch-disk-hog.ts';
+import { watchHistory } from './watch-history.ts';
 import { watchKeyspace } from './watch-keyspace.ts';
 import { watchExits, watchStalls } from './watch-log.ts';
 import { watchSnapshotFiles } from './watch-snapshot-files.ts';
@@ -26,6 +27,7 @@ export function createAutoDiagnostics(baseConnection: LocalConnection, waitMs = 
     watchStalls(findServers),
     watchKeyspace(connection),
     watchDiskHog(findServers),
+    watchHistory(findServers, connection),
   ];
   const running = new Map<Watcher, Promise<void>>();
   const closing = new AbortController();

@@ -50,7 +50,7 @@ function* searchAll(directories: readonly string[], options: SearchOptions): Gen
     const shouldEnter = ({ path, name, stat, depth }: WalkEntry): boolean => {
       // Neither etcd's live database nor what a recovery leaves next to it is a backup.
       const isInUse =
-        (/^(member(\.old-\d+)?|restored(\.old-\d+)?)$/.test(name) && depth === 1) ||
+        (/^(member(\.(other-)?old-\d+)?|restored(\.old-\d+)?)$/.test(name) && depth === 1) ||
         (stat.ino === memberDir?.ino && stat.dev === memberDir.dev);
       // A general backup directory can contain whole file systems.
       const isRelevant = depth === 1 || isForEtcd(path) || /^\d/.test(name);

@@ -1,10 +1,19 @@
+import { join, relative } from 'node:path';
 import { toSampleError } from '../../collector/transport/etcd-error.ts';
 import { createEtcdClient } from '../../collector/transport/grpc/etcd-client.ts';
 import { createClientContext } from '../../collector/transport/member-clients.ts';
 import { probePeerPort } from '../../collector/transport/port-probe.ts';
 import type { LocalConnection } from '../../collector/wal/local-connection.ts';
+import { unpackSnapshot } from '../../inspect/snapshot/unpack-snapshot.ts';
+import type { StoredHistory } from '../../model/files/data-history.ts';
 import type { StoredMember } from '../../model/files/database.ts';
-import type { HashComparison, ProbedMember } from '../../model/recovery/evidence.ts';
+import type { DataFile } from '../../model/recovery/data-file.ts';
+import {
+  getRescuePaths,
+  type HashComparison,
+  type HistoryComparison,
+  type ProbedMember,
+} from '../../model/recovery/evidence.ts';
 import { toUnpolledSample } from '../../model/recovery/shared-steps.ts';
 import type { SampleError } from '../../model/sample/sample.ts';
 import { toDisposable } from '../../system/disposable.ts';
@@ -12,6 +21,9 @@ import { isLoopback, parseUrlHost } from '../../util/address.ts';
 import { backupDiagnostic } from '../backup/backup.ts';
 import { hashKvDiagnostic } from '../hashkv.ts';
 import { collectDiagnosticResult, type DiagnosticInput } from '../run.ts';
+import { compareWithMember, readDataDirHistory } from './compare-history.ts';
+import { parseStoredHistory, readStoredHistory } from './read-history.ts';
+import type { LocalMember } from './read-host.ts';
 
 /** Requests Status at each member's client URL, whichever cluster responds there. */
 export const probeMembers = (connection: LocalConnection, members: readonly StoredMember[]): Promise<ProbedMember[]> =>
@@ -67,6 +79,58 @@ async function probePeer(
   if (state === 'unreachable')
     return { kind: 'timeout', code: 'connect-timeout', text: `${url.host} does not respond` };
   return { kind: 'rpc', text: 'its client URL is unknown (pass it with --endpoints)' };
+}
+
+/** Compares the local data, the work directory and the `backups` with each voter that responds. */
+export async function compareCopies(
+  connection: LocalConnection,
+  local: LocalMember | undefined,
+  backups: readonly DataFile[],
+  members: readonly ProbedMember[],
+): Promise<HistoryComparison[]> {
+  const responding = members.filter(({ status }) => status?.learner === false);
+  const voters = new Map(
+    responding.map((member) => {
+      const id = member.respondingId ?? member.id;
+      return [`${member.clusterId}/${id}`, { ...member, id }];
+    }),
+  );
+  if (voters.size === 0) return [];
+  const copies = local ? await readOwnCopies(local) : [];
+  for (const file of backups.filter(({ isRestorable }) => isRestorable))
+    copies.push({ kind: 'backup', path: file.path, clusterId: undefined, stored: await readBackupHistory(file) });
+  const comparisons: HistoryComparison[] = [];
+  for (const { stored, ...copy } of copies) {
+    if (stored === undefined) continue;
+    const compare = async (member: ProbedMember) => {
+      const verdict = await compareWithMember(stored, member, connection);
+      return { ...copy, revision: stored.revision, member, verdict };
+    };
+    comparisons.push(...(await Promise.all([...voters.values()].map(compare))));
+  }
+  return comparisons;
+}
+
+type Copy = Pick<HistoryComparison, 'kind' | 'path' | 'clusterId'> & { readonly stored: StoredHistory | undefined };
+
+async function readOwnCopies(local: LocalMember): Promise<Copy[]> {
+  const paths = getRescuePaths(local.dataDir);
+  const onHost = getRescuePaths(local.host.dataDir);
+  const data = await readDataDirHistory(local);
+  const copy = await readDataDirHistory({ dataDir: paths.workDir });
+  const snapshot = await readStoredHistory(paths.snapshot).catch(() => undefined);
+  const clusterId = (copy ?? data)?.raft?.clusterId;
+  return [
+    { kind: 'local', path: local.host.dataDir, clusterId: data?.raft?.clusterId, stored: data },
+    { kind: 'work', path: onHost.workDir, clusterId, stored: copy },
+    { kind: 'work', path: onHost.snapshot, clusterId, stored: snapshot },
+  ];
+}
+
+async function readBackupHistory({ argument, path, databasePath, isPacked }: DataFile) {
+  if (!isPacked) return readStoredHistory(join(argument, relative(path, databasePath))).catch(() => undefined);
+  const { snapshot } = await unpackSnapshot(argument, {});
+  return 'bolt' in snapshot && snapshot.isInMemory ? parseStoredHistory(snapshot.bolt) : undefined;
 }
 
 export async function compareMemberHashes(input: DiagnosticInput, signal: AbortSignal): Promise<HashComparison> {

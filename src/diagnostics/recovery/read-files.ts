@@ -67,8 +67,8 @@ export async function readWorkFiles(read: ReadDataFile, member: LocalMember | un
   if (ageSeconds === undefined || inode === undefined) return undefined;
   const copy = existsSync(`${paths.workDir}/member`) ? await read(paths.workDir) : undefined;
   const givenUp: DataFile[] = [];
-  for (const name of tryOr(() => readdirSync(paths.workDir), [])) {
-    const path = join(paths.workDir, name);
+  const entries = tryOr(() => readdirSync(paths.workDir), []).map((name) => join(paths.workDir, name));
+  for (const path of entries) {
     const file = path.startsWith(paths.givenUpPrefix) && path.endsWith('.db') ? await read(path) : undefined;
     if (file !== undefined) givenUp.push(file);
   }
@@ -82,6 +82,9 @@ export async function readWorkFiles(read: ReadDataFile, member: LocalMember | un
     copy,
     givenUp,
     isCopyStale: current !== undefined && copied !== undefined && Math.abs(current - copied) >= 1000,
+    stoppedIds: entries
+      .filter((path) => path.startsWith(paths.stoppedPrefix))
+      .map((path) => path.slice(paths.stoppedPrefix.length)),
     hasReplayed: existsSync(paths.beforeReplay),
     snapshot: await read(paths.snapshot),
     source: link === undefined ? undefined : source,

@@ -5,17 +5,14 @@ import {
   type DatabaseMeta,
   readAlarm,
   readClusterVersion,
-  readMember,
   readMetaEntry,
 } from '../../collector/etcd-files/database-entries.ts';
 import { createTrailingChecksum, getDatabaseBytes } from '../../collector/etcd-files/snapshot-checksum.ts';
 import type { Checksum, DatabaseSummary } from '../../model/files/database.ts';
 import { openRegularFile } from '../../system/regular-file.ts';
 import { runInSlices } from '../../system/slices.ts';
-import { shorten } from '../../text/shorten.ts';
-import { tryParseJson } from '../../util/json.ts';
 import { findFileLock } from '../file-lock.ts';
-import { pickMemberFields } from '../member-fields.ts';
+import { readStoredMember } from '../member-fields.ts';
 import type { OnProgress } from '../progress.ts';
 import { createKeyStats } from './key-stats.ts';
 
@@ -79,11 +76,7 @@ function createContentCollector() {
   const readers: Readonly<Record<string, (key: Buffer, value: Buffer) => void>> = {
     key: keys.add,
     meta: (key, value) => Object.assign(meta, readMetaEntry(key, value)),
-    members: (key, value) => {
-      const { id, name, learner } = readMember(key, value);
-      const { peerUrls = [], clientUrls = [] } = pickMemberFields(tryParseJson(value.toString('utf8')));
-      members.push({ id: shorten(id), name: shorten(name), learner, peerUrls, clientUrls });
-    },
+    members: (key, value) => members.push(readStoredMember(key, value)),
     alarm: (key) => alarms.push(readAlarm(key)),
     cluster: (key, value) => {
       clusterVersion ??= readClusterVersion(key, value);

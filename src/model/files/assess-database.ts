@@ -81,14 +81,15 @@ const rules: readonly FileRule<DatabaseSummary>[] = [
       steps: damagedSnapshotSteps,
     };
   },
-  ({ lock, changed }) => {
+  ({ lock, changed, faults }) => {
     if (changed)
       return {
         severity: 'warning',
         text: 'It changed while it was read, so the numbers are approximate and damage cannot be detected.',
         steps: snapshotAdvice,
       };
-    return lock && { severity: 'info', text: describeFileLock(lock), steps: snapshotAdvice };
+    // An etcd that keeps crashing on corrupt pages holds the lock too, but serves no snapshot.
+    return lock && { severity: 'info', text: describeFileLock(lock), steps: faults.count > 0 ? [] : snapshotAdvice };
   },
   metaPageRule,
   ({ alarms }) => {

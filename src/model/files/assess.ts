@@ -33,20 +33,13 @@ export function assessInspection(inspection: Inspection): FileAssessment {
   return { level: broken ? 'critical' : 'unknown', headline: text, notes: listArchiveNotes(packed), steps };
 }
 
+export const canRepair = (member: DataDirSummary): boolean => examineDataDir(member).repair !== undefined;
+
 /** Assesses whether a member can start from its data directory, with the checks that etcd runs at startup. */
 function assessDataDir(member: DataDirSummary): FileAssessment {
   const { database, log } = member;
-  const unreadable = [database, log].filter(isUnreadableFile);
-  const [db, wal] = [getIfReadable(database), getIfReadable(log)];
-  const files = db && wal && { database: db, wal, member };
-  const problems = sortBySeverity([
-    ...unreadable.map(({ text, broken }): FileNote => ({ severity: broken ? 'critical' : 'warning', text })),
-    ...(db ? assessDatabase(db).notes : []),
-    ...(wal ? assessWal(wal).notes : []),
-    ...applyFileRules(missingFileRules, member),
-    ...(files ? applyFileRules(consistencyRules, files) : []),
-  ]);
-  const recovery = (files && planRepair(files, problems)) ?? adviseMemberRecovery(wal, db);
+  const { files, problems, repair } = examineDataDir(member);
+  const recovery = repair ?? adviseMemberRecovery(getIfReadable(log), getIfReadable(database));
   const notes = problems.map(withRecoverySteps(recovery));
   const level = getNotesLevel(notes);
   if (files && (isAheadOfWal(files) || wouldLoseWrites(files.wal)))
@@ -58,6 +51,21 @@ function assessDataDir(member: DataDirSummary): FileAssessment {
   const lock = files.database.lock ?? files.wal.lock;
   if (lock !== undefined || files.database.changed) return assessRunning(files, notes, lock);
   return assessOwner(member, notes) ?? { level, headline: `This member can start: ${describeStart(files)}.`, notes };
+}
+
+function examineDataDir(member: DataDirSummary) {
+  const { database, log } = member;
+  const unreadable = [database, log].filter(isUnreadableFile);
+  const [db, wal] = [getIfReadable(database), getIfReadable(log)];
+  const files = db && wal && { database: db, wal, member };
+  const problems = sortBySeverity([
+    ...unreadable.map(({ text, broken }): FileNote => ({ severity: broken ? 'critical' : 'warning', text })),
+    ...(db ? assessDatabase(db).notes : []),
+    ...(wal ? assessWal(wal).notes : []),
+    ...applyFileRules(missingFileRules, member),
+    ...(files ? applyFileRules(consistencyRules, files) : []),
+  ]);
+  return { files, problems, repair: files && planRepair(files, problems) };
 }
 
 /** For intact files that etcd's user cannot open. They need a new owner, not a recovery. */

@@ -1,8 +1,10 @@
 import { formatDuration, formatInteger, plural } from '../../util/format.ts';
 import { isPresent } from '../core/step.ts';
+import { type HistoryVerdict, isHistoryConflict } from '../files/data-history.ts';
 import type { StoredMember } from '../files/database.ts';
+import { historyConflictTexts } from '../sample/auto-diagnostics.ts';
 import { type DataFile, getFileRevision } from './data-file.ts';
-import type { QuorumEvidence } from './evidence.ts';
+import { isRebuilt, type QuorumEvidence } from './evidence.ts';
 import { sharesPeerUrl } from './shared-steps.ts';
 
 type Members = readonly Pick<StoredMember, 'id' | 'learner' | 'peerUrls'>[];
@@ -15,8 +17,10 @@ export function findLargerPast(evidence: QuorumEvidence, members: Members): Data
 
 /** A copy that contradicts the data of a cluster, which therefore can be the wrong data. */
 export const findDoubtingCopy = (evidence: QuorumEvidence, members: Members, revision: number): DataFile | undefined =>
-  listCopies(evidence).find((file) => isRelated(file, members) && (getFileRevision(file) ?? 0) > revision) ??
-  findLargerPast(evidence, members);
+  listCopies(evidence).find(
+    (file) =>
+      isRelated(file, members) && ((getFileRevision(file) ?? 0) > revision || isDoubtful(findVerdict(evidence, file))),
+  ) ?? findLargerPast(evidence, members);
 
 export const formatVotersAndRevision = (members: Members, revision: number): string =>
   `${plural(countVoters(members), '# voter')} at revision ${formatInteger(revision)}`;
@@ -27,13 +31,33 @@ export function describeCopies(evidence: QuorumEvidence, members: Members): stri
     const revision = getFileRevision(file);
     if (revision === undefined) return `${file.path} was not compared, because it is compressed`;
     const origin = isRelated(file, members) ? '' : ', from another cluster';
-    return `${file.path} has ${formatVotersAndRevision(file.members, revision)} (${formatDuration(file.ageSeconds)} old${origin})`;
+    const verdict = origin === '' ? findVerdict(evidence, file) : undefined;
+    return `${file.path} has ${formatVotersAndRevision(file.members, revision)} (${formatDuration(file.ageSeconds)} old${origin})${verdict ? describeVerdict(verdict) : ''}`;
   });
   return typeof evidence.backup === 'string' ? [...lines, `no backup was compared: ${evidence.backup}`] : lines;
 }
 
+/** The worst result among the members. Undefined if none responded. */
+export function findVerdict({ histories = [] }: QuorumEvidence, file: DataFile): HistoryVerdict | undefined {
+  const verdicts = histories.filter(({ path }) => path === file.path).map(({ verdict }) => verdict);
+  return verdicts.find(isHistoryConflict) ?? verdicts.find((verdict) => verdict !== 'unknown') ?? verdicts[0];
+}
+
+const isDoubtful = (verdict: HistoryVerdict | undefined): boolean =>
+  verdict !== undefined && verdict !== 'shared' && verdict !== 'unknown';
+
+function describeVerdict(verdict: HistoryVerdict): string {
+  if (verdict === 'shared' || verdict === 'revision') return '';
+  if (verdict === 'unknown') return '; its keys could not be compared';
+  return `; ${verdict === 'no-common-key' ? 'the cluster has none of its oldest and newest keys' : historyConflictTexts[verdict]}`;
+}
+
+/** After a restore, the work directory is meant to differ from the cluster. */
 function listCopies({ files, backup }: QuorumEvidence): DataFile[] {
-  const copies = [files.from, ...files.given, typeof backup === 'object' && backup].filter(isPresent);
+  const work = isRebuilt(files) ? undefined : files.work;
+  const copies = [files.from, ...files.given, work?.copy, work?.snapshot, typeof backup === 'object' && backup].filter(
+    isPresent,
+  );
   return [...new Map(copies.map((file) => [file.path, file])).values()].filter(
     ({ path }) => path !== files.local?.path,
   );

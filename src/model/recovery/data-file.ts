@@ -1,5 +1,5 @@
 import { parseUrlHost } from '../../util/address.ts';
-import { assessInspection } from '../files/assess.ts';
+import { assessInspection, canRepair } from '../files/assess.ts';
 import { assessDatabase } from '../files/assess-database.ts';
 import type { DatabaseSummary, StoredMember } from '../files/database.ts';
 import { getReadableParts, type Inspection } from '../files/inspection.ts';
@@ -21,6 +21,8 @@ export type DataFile = {
   /** Whether a restore can use it, for which an intact database is enough. */
   readonly isRestorable: boolean;
   readonly isDamaged: boolean;
+  /** Whether `inspect` prints a repair for the damage. Otherwise it only refers to `rescue`. */
+  readonly isRepairable?: boolean | undefined;
   /** Whether a part could not be opened, usually for lack of permission. */
   readonly isUnreadable: boolean;
   readonly isPacked: boolean;
@@ -43,6 +45,7 @@ export function toDataFile(inspection: Inspection, ageSeconds: number, toHostPat
     members: database?.members ?? [],
     isRestorable: database ? isIntact : inspection.kind === 'outline' && level === 'ok',
     isDamaged: level === 'critical',
+    isRepairable: member !== undefined && canRepair(member),
     isUnreadable: parts.some((part) => part !== undefined && 'text' in part && !part.broken),
     isPacked: inspection.packed !== undefined,
     ageSeconds,

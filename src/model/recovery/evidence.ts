@@ -1,6 +1,7 @@
 import type { DistributionId } from '../commands/distributions.ts';
 import type { ConnectionSettings } from '../commands/etcdctl.ts';
 import type { Level } from '../core/severity.ts';
+import type { HistoryVerdict } from '../files/data-history.ts';
 import type { SettingOrigin } from '../sample/next-start.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import type { ClusterView } from '../view/view.ts';
@@ -71,6 +72,8 @@ export const getRescuePaths = (dataDir: string) => ({
   snapshot: `${dataDir}-rescue/snapshot.db`,
   beforeReplay: `${dataDir}-rescue/before-replay`,
   givenUpPrefix: `${dataDir}-rescue/given-up-`,
+  // With a member ID, the operator's confirmation that etcd is stopped on that member's host.
+  stoppedPrefix: `${dataDir}-rescue/stopped-`,
   // A symbolic link to the data that was restored.
   source: `${dataDir}-rescue/source`,
   // On the data directory's file system, which is often a mount of its own, so that a rename installs it.
@@ -105,6 +108,7 @@ type WorkFiles = {
   readonly copy?: DataFile | undefined;
   /** Whether etcd has written to its database since the copy. */
   readonly isCopyStale?: boolean | undefined;
+  readonly stoppedIds?: readonly string[] | undefined;
   readonly hasReplayed?: boolean | undefined;
   readonly source?: DataFile | undefined;
   readonly snapshot?: DataFile | undefined;
@@ -122,6 +126,19 @@ export type ProbedMember = MemberSample & {
 export type FileEvidence = RescueEvidence & {
   readonly files: RescueFiles;
   readonly probed: readonly ProbedMember[];
+  readonly histories?: readonly HistoryComparison[] | undefined;
+};
+
+/** One copy of the data, compared with one running member. */
+export type HistoryComparison = {
+  readonly kind: 'local' | 'work' | 'backup';
+  readonly path: string;
+  readonly revision: number;
+  /** Undefined for a backup. A snapshot in the work directory has that of the data beside it. */
+  readonly clusterId: string | undefined;
+  /** Its `id` is that of the member that responded. */
+  readonly member: ProbedMember;
+  readonly verdict: HistoryVerdict;
 };
 
 export type QuorumEvidence = FileEvidence & {

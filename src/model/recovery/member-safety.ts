@@ -5,7 +5,7 @@ import type { ClusterProblem } from '../maintenance/cluster-problems.ts';
 import { listGateProblems } from '../maintenance/gates.ts';
 import { findLargestGroup } from '../maintenance/peer-links.ts';
 import { explainIneligibility } from '../maintenance/voter-problems.ts';
-import { isUnobservable, lacksAddress } from '../sample/access.ts';
+import { getQuorumSize, isUnobservable, lacksAddress } from '../sample/access.ts';
 import { hasConnectedPeer } from '../sample/peer-link-state.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { hasIssue } from '../view/member-state.ts';
@@ -81,7 +81,7 @@ export function checkRemoval(evidence: ReplacementEvidence, member: MemberView):
   if (isUnobservable(member.sample) || hasIssue(member, 'defragmenting'))
     return stopRescue('unknown', `${explainIneligibility(member)}, so it is possibly healthy.`, check);
   const healthy = listHealthyOthers(view, member);
-  const needed = Math.floor(others.length / 2) + 1;
+  const needed = getQuorumSize(others.length);
   if (isVoter(member) && healthy.length < needed) {
     const unhealthy = others.filter((other) => !healthy.includes(other));
     const guide = stopRescue(

@@ -9,6 +9,7 @@ import {
   type RescueFiles,
 } from './evidence.ts';
 import { type RescueGuide, type Stage, stopRescue } from './guide.ts';
+import { listHistoryConflicts } from './other-history.ts';
 import { revisionBump } from './procedures/etcd-tools.ts';
 import { createFenceStage } from './service-steps.ts';
 import {
@@ -109,9 +110,11 @@ function findNewerData(evidence: FileEvidence, restored: number) {
   const { files } = evidence;
   const oldClusterId = files.work?.copy?.wal?.clusterId;
   const members = listOldMembers(evidence);
+  const conflicts = listHistoryConflicts(evidence);
   const running = members.map((member) => {
     const { clusterId } = member.sample;
-    const isOldCluster = oldClusterId === undefined || clusterId === oldClusterId;
+    const hasOldId = oldClusterId === undefined || clusterId === oldClusterId;
+    const isOldCluster = hasOldId && !conflicts.some((conflict) => conflict.member.endpoint === member.sample.endpoint);
     const hosts = joinLabels(members.filter(({ sample }) => sample.clusterId === clusterId));
     const name = `${isOldCluster ? 'The old cluster' : 'Another cluster'} on ${hosts}`;
     return { name, member, revision: member.revision ?? 0, isOldCluster };
@@ -151,6 +154,7 @@ function describeOldData(evidence: FileEvidence, members: readonly OldMember[]):
     return `The data of ${joinLabels(silent)} cannot be compared from here. If etcdoc inspect there shows more than ${source}, it has writes that the restore lacks. To keep those, run etcdoc rescue quorum --undo.`;
   const newest = Math.max(...members.map(({ revision }) => revision ?? 0));
   const state = `Its data is at revision ${formatInteger(newest)}`;
+  if (listHistoryConflicts(evidence).length > 0) return `${state}, with another history. All its writes are given up.`;
   if (newest <= restored) return `${state}, which is not newer than ${source}.`;
   return `${state}. The writes after ${source} are given up. To keep them, run etcdoc rescue quorum --undo.`;
 }

@@ -2,15 +2,15 @@ import { joinLabels } from '../../util/format.ts';
 import { countUnapplied, type DataFile, getFileRevision } from './data-file.ts';
 import { getRescuePaths, isRebuilt, type QuorumEvidence, type RescueFiles, type RescueHost } from './evidence.ts';
 import { createStage, type Stage } from './guide.ts';
-import { createWorkDir, requireSameData, requireWorkSpace, undoRebuild } from './procedures/common-steps.ts';
+import { createWorkDir, requireSameData, requireWorkSpace, startHint, undoRebuild } from './procedures/common-steps.ts';
 import { revisionBump } from './procedures/etcd-tools.ts';
 import type { RebuildContext } from './procedures/procedure.ts';
 import { pickProcedure } from './procedures/procedures.ts';
 import { createArchiveStep, createFenceStage } from './service-steps.ts';
-import { buildSnapshotCommand, requireSamePlan } from './shared-steps.ts';
+import { buildSnapshotCommand, requireNoOtherHistory, requireSamePlan } from './shared-steps.ts';
 import type { DataSource } from './sources.ts';
 import { measureSteps } from './space.ts';
-import { requireOwner, requireStopped } from './steps/preconditions.ts';
+import { requireOwner, requireOwnerOrNoData, requirePath, requireStopped } from './steps/preconditions.ts';
 import { sh, toShellPaths } from './steps/shell.ts';
 import { type RescueTarget, renderStep } from './steps/step-record.ts';
 
@@ -19,6 +19,8 @@ export type Rebuild = Pick<RebuildContext, 'host' | 'self' | 'isRunning' | 'loss
   readonly source: DataSource;
   /** The other members that are running. */
   readonly stillRunning: readonly RescueTarget[];
+  /** The other members whose host is up, but refuses connections. */
+  readonly lost: readonly RescueTarget[];
   readonly hasShell: boolean;
   readonly rerun: string;
 };
@@ -34,8 +36,10 @@ export function listRebuildStages(evidence: QuorumEvidence, rebuild: Rebuild): S
 
   const stages: Stage[] = [];
   if (files.work !== undefined && isWorkOutdated(files)) stages.push(createArchiveStage(host, self, files.work.inode));
-  if (!hasReplayed && needsReplay(rebuild)) stages.push(createReplayStage(evidence, context));
   if (context.hasSnapshot) stages.push({ ...createSnapshotStage(evidence, rebuild, context), isDone: isSaved });
+  const unfenced = listUnfenced(evidence, rebuild);
+  if (unfenced.length > 0) stages.push(fenceLostHosts(evidence, rebuild, unfenced));
+  if (!hasReplayed && needsReplay(rebuild)) stages.push(createReplayStage(evidence, context));
   if (hasShell && stillRunning.length > 0) stages.push(fenceSurvivors(evidence, rebuild));
   for (const stage of pickProcedure(evidence).rebuild(context))
     stages.push(stage.id === 'restore' ? { ...stage, isDone: isRestored } : stage);
@@ -51,6 +55,7 @@ function createContext(evidence: QuorumEvidence, rebuild: Rebuild): RebuildConte
   const isOutdated = isWorkOutdated(files);
   const work = isOutdated ? undefined : files.work;
   const from = source.isLocal ? undefined : source.file;
+  const [unfenced] = isRunning ? listUnfenced(evidence, rebuild) : [];
   const canSnapshot = hasShell && from === undefined && self.sample.status?.learner === false;
   return {
     ...{ self, host, programs, local, from, isRunning, loss },
@@ -61,6 +66,7 @@ function createContext(evidence: QuorumEvidence, rebuild: Rebuild): RebuildConte
     hasWorkDisk: files.disk?.workFreeBytes !== undefined,
     alarms: source.kind === 'member' ? evidence.view?.alarms.map(({ type }) => type) : source.file?.database?.alarms,
     isCopied: work !== undefined && (local === undefined || work.copy !== undefined),
+    requireFence: unfenced && requirePath(toStoppedMarker(host, unfenced), `stop etcd on ${unfenced.label} first`),
     requireNext: (id) => hasShell && requireSamePlan(evidence, rerun, id),
   };
 }
@@ -94,6 +100,39 @@ function createSnapshotStage(
   return createStage('snapshot', `Save a snapshot of ${self.label}`, [step]);
 }
 
+/** The lost hosts that must be stopped before the survivor is. */
+function listUnfenced(evidence: QuorumEvidence, { lost, isRunning }: Rebuild): readonly RescueTarget[] {
+  const work = isWorkOutdated(evidence.files) ? undefined : evidence.files.work;
+  // A distribution with its own restore leaves the survivor running, and manages the other members itself.
+  if (pickProcedure(evidence).manualUndo !== undefined || (work?.copy !== undefined && !isRunning)) return [];
+  return lost.filter(({ sample }) => !work?.stoppedIds?.includes(sample.id));
+}
+
+const toStoppedMarker = (host: RescueHost, { sample }: RescueTarget): string =>
+  toShellPaths(host).stoppedPrefix + sh`${sample.id}`;
+
+/**
+ * A member without data exits at each start only as long as the survivor rejects it. Nothing shows from here whether a
+ * supervisor keeps trying, so the operator confirms the stop.
+ */
+function fenceLostHosts(evidence: QuorumEvidence, { host, self }: Rebuild, members: readonly RescueTarget[]): Stage {
+  const ids = members.map(({ sample }) => sample.id);
+  const stage = createFenceStage(evidence, members, {
+    title: `Stop etcd on ${joinLabels(members)}, so that nothing restarts it`,
+    loss: 'It is not running now, but members that restart without their data create an empty cluster.',
+    requireOld: (paths) => requireOwnerOrNoData(paths, ids, 'this is not a lost member'),
+  });
+  const markers = members.map((member) => toStoppedMarker(host, member));
+  const confirm = renderStep({
+    host: self,
+    paths: host,
+    commands: [createWorkDir(host), `touch ${markers.join(' ')}`],
+    effect: 'This records that you have done so.',
+    undo: undoRebuild,
+  });
+  return { ...stage, steps: [...stage.steps, confirm] };
+}
+
 function fenceSurvivors(evidence: QuorumEvidence, { stillRunning, loss }: Rebuild): Stage {
   const clusterId = evidence.view?.clusterId ?? evidence.files.local?.wal?.clusterId;
   return createFenceStage(evidence, stillRunning, {
@@ -118,7 +157,13 @@ function createReplayStage(evidence: QuorumEvidence, context: RebuildContext): S
   const step = renderStep({
     host: self,
     paths: host,
-    requires: [requireSameData(context), requireStopped(host), !isCopied && requireWorkSpace(context, copyBytes)],
+    requires: [
+      requireSameData(context),
+      requireStopped(host),
+      !isCopied && requireWorkSpace(context, copyBytes),
+      service && requireNoOtherHistory(evidence),
+    ],
+    remark: service && startHint,
     commands: [createWorkDir(host), `{ [ -e ${beforeReplay} ] || cp -aLT ${member} ${beforeReplay}; }`, service?.start],
     effect: `This copies the data to ${copy}${service ? ' and starts etcd with its old data' : ''}.`,
     undo: undoRebuild,

@@ -1,7 +1,7 @@
 import { formatInteger, joinLabels, plural } from '../../util/format.ts';
 import { getDistributionProfile } from '../commands/distributions.ts';
 import { isPresent, type Optional, onHost, type Step } from '../core/step.ts';
-import { isUnstarted } from '../sample/access.ts';
+import { getMemberLabel, isUnstarted } from '../sample/access.ts';
 import { countUnapplied, countUncommitted, type DataFile, findOwnRecord } from './data-file.ts';
 import { getRescuePaths, isRebuilt, type QuorumEvidence } from './evidence.ts';
 import { createStage, type RescueGuide, type Stage, stopRescue } from './guide.ts';
@@ -19,6 +19,7 @@ import { checkSource, type DataSource, listDataSources, toSourceRows } from './s
 import { assessSpace } from './space.ts';
 import { chainCommands, sh } from './steps/shell.ts';
 import type { RescueStep, RescueTarget } from './steps/step-record.ts';
+import { isMemberStopped } from './survivors.ts';
 
 /** Picks the data, and lists the stages that create a new cluster from it. The headline adds to that of the outage. */
 export function planRebuild(
@@ -54,7 +55,8 @@ export function planRebuild(
   const [others, stillRunning] = [members.filter(isOther), running.filter(isOther)];
   const isRunning = running.length > stillRunning.length || host.pid !== undefined;
   const loss = describeLoss({ source, sources, unseen });
-  const rebuild = { host, self, source, stillRunning, isRunning, hasShell, loss, rerun: buildRerun(evidence) };
+  const lost = others.filter(({ sample }) => isMemberStopped(sample));
+  const rebuild = { host, self, source, stillRunning, lost, isRunning, hasShell, loss, rerun: buildRerun(evidence) };
   const stages = listRebuildStages(evidence, rebuild);
   const space = assessSpace(evidence, source, stages);
   if (space.refusal !== undefined) return { ...guide, ...space.refusal, cautions };
@@ -113,6 +115,7 @@ const noData = stopRescue(
   'No usable copy of the data was found here.',
   'Run this command on the other hosts, or search a directory with --backups',
   'To restore a snapshot even if it is from another cluster, pass it with --from',
+  'If no host has intact data or a backup, etcd cannot be restored. Keep any damaged files: etcdoc keys --file DATA_DIR lists the keys that are still readable',
 );
 
 const unknownMember = stopRescue(
@@ -196,6 +199,16 @@ function findNewerSource({ source, sources }: DataChoice): DataSource | undefine
 }
 
 function describeLoss(choice: DataChoice): string {
+  const { file, member, name } = choice.source;
+  const uncommitted = file ? countUncommitted(file) : 0;
+  if (uncommitted === 0) return describeLaterWrites(choice);
+  const owner = member ? getMemberLabel(member) : name;
+  return `${describeLaterWrites(choice)} This also gives up ${formatEntries(uncommitted)} that ${owner} did not see committed.`;
+}
+
+const formatEntries = (count: number): string => plural(count, '# WAL entry', '# WAL entries');
+
+function describeLaterWrites(choice: DataChoice): string {
   const { source, unseen } = choice;
   if (source.revision === undefined) return `All writes after ${source.name} are given up.`;
   const end = `Writes after revision ${formatInteger(source.revision)}`;
@@ -212,7 +225,6 @@ function listDataCautions({ backup, files, programs, host }: QuorumEvidence, cho
   const newer = findNewerSource(choice);
   const unapplied = file && kind !== 'member' ? countUnapplied(file) : 0;
   const uncommitted = file ? countUncommitted(file) : 0;
-  const formatEntries = (count: number) => plural(count, '# WAL entry', '# WAL entries');
   return [
     newer &&
       `${newer.name} is at revision ${formatInteger(newer.revision ?? 0)}, and ${name} at ${formatInteger(revision)}. This restore gives up ${formatRevisions((newer.revision ?? 0) - revision)}.`,

@@ -1,5 +1,4 @@
 import { formatInteger, joinLabels } from '../../util/format.ts';
-import { createCommands } from '../commands/commands.ts';
 import { getDistributionProfile } from '../commands/distributions.ts';
 import { isPresent, prefixStep } from '../core/step.ts';
 import { isVoter } from '../view/quorum.ts';
@@ -87,11 +86,7 @@ export function planRegrowth(evidence: QuorumEvidence): RescueGuide | undefined 
     evidence: describeOutcome(evidence),
     cautions: [...warnAboutNewAddresses(evidence, missing), ...warnAboutOldMembers(missing)],
     stages,
-    notes: [
-      view
-        ? restartClients
-        : prefixStep('if it does not start', createCommands(evidence.distribution).logs(self), ', '),
-    ],
+    notes: view ? [restartClients] : [],
     rerun: buildEtcdocCommand(evidence, 'rescue quorum'),
   };
 }
@@ -251,7 +246,7 @@ function warnAboutNewAddresses(evidence: QuorumEvidence, missing: readonly Rescu
 export function warnAboutOldMembers(members: readonly RescueTarget[]): string[] {
   if (members.length < 2) return [];
   return [
-    `Keep clients away from ${joinLabels(members)} until they have rejoined. With their old data they can form a second cluster, whose writes are lost.`,
+    `Keep clients away from ${joinLabels(members)} until they have rejoined. With their old data, or with none, they can form a second cluster, whose writes are lost.`,
   ];
 }
 

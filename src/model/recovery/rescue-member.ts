@@ -3,6 +3,7 @@ import { createCommands } from '../commands/commands.ts';
 import { getDistributionProfile } from '../commands/distributions.ts';
 import { isPresent } from '../core/step.ts';
 import { findVoterProblem } from '../maintenance/voter-problems.ts';
+import { getQuorumSize, hasNeverJoined } from '../sample/access.ts';
 import type { Cause } from '../view/cause.ts';
 import { isVoter } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
@@ -12,6 +13,7 @@ import { checkJoin, checkRemoval, isHashOutlier, isParticipating, listHealthyOth
 import { listReplacementStages, type Phase } from './member-stages.ts';
 import type { MemberSubject, ReplacementEvidence } from './member-subject.ts';
 import { questionRestore } from './old-cluster.ts';
+import { questionHistory } from './other-history.ts';
 import type { JoinContext } from './procedures/procedure.ts';
 import { pickProcedure } from './procedures/procedures.ts';
 import {
@@ -28,9 +30,16 @@ import {
 } from './shared-steps.ts';
 import { sh } from './steps/shell.ts';
 import type { RescueStep, RescueTarget } from './steps/step-record.ts';
+import { markUntested } from './untested.ts';
 
 /** Plans the replacement of one member in a cluster that has quorum. */
 export function planMemberRescue(evidence: ReplacementEvidence, subject: MemberSubject): RescueGuide {
+  // A first server that has lost its data creates a cluster in which it is the only voter.
+  const replacedId = evidence.view.quorum.voters > 1 ? subject.sample.id : undefined;
+  return markUntested(evidence, questionHistory(evidence, replacedId) ?? planReplacement(evidence, subject));
+}
+
+function planReplacement(evidence: ReplacementEvidence, subject: MemberSubject): RescueGuide {
   const { view, files } = evidence;
   const { listed, sample } = subject;
   const phase = findPhase(evidence, subject);
@@ -99,6 +108,8 @@ function describePhase({ hashes }: ReplacementEvidence, phase: Phase, listed: Me
   if (listed === undefined) return 'is not in the member list';
   if (phase === 'join') return 'was added, but has not started';
   if (phase === 'promote') return 'has joined as a learner';
+  if (hasNeverJoined(listed.sample))
+    return 'never joined this cluster. If its host has data, stop here and run etcdoc rescue quorum there, because that can be the only copy of an earlier cluster';
   if (isHashOutlier(hashes, listed)) return 'holds different data than the other members';
   return findVoterProblem(listed)?.text ?? 'is unhealthy';
 }
@@ -167,14 +178,17 @@ function createJoinContext(
 
 function listRemovalCautions({ view, hashes, occupant }: ReplacementEvidence, member: MemberView): string[] {
   const voters = view.quorum.voters - Number(isVoter(member));
-  const spare = listHealthyOthers(view, member).length - (Math.floor(voters / 2) + 1);
+  const spare = listHealthyOthers(view, member).length - getQuorumSize(voters);
   const { label, role, sample } = member;
   const differs = isHashOutlier(hashes, member);
   const revision = occupant?.status ? `, at revision ${formatInteger(Number(occupant.status.revision))}` : '';
   return [
     sample.statusError?.kind === 'cluster-mismatch' &&
       `A different cluster responds on ${label}${revision}. It has the only copy of its writes, so save what you need.`,
-    role !== 'unstarted' && !differs && `If ${label} can come back with its data, repair or start it instead.`,
+    role !== 'unstarted' &&
+      !hasNeverJoined(sample) &&
+      !differs &&
+      `If ${label} can come back with its data, repair or start it instead.`,
     differs && voters === 1 && 'With two voters, the hashes cannot show whose data is correct.',
     role === 'leader' && `${label} is the leader, so writes pause for one election.`,
     spare === 0 && 'The cluster tolerates no failure until the new member is promoted.',

@@ -1,14 +1,16 @@
 import { formatInteger, joinLabels } from '../../util/format.ts';
 import { isPresent } from '../core/step.ts';
-import { seesLeader } from '../sample/access.ts';
+import { getQuorumSize, hasNeverJoined, seesLeader } from '../sample/access.ts';
 import type { MemberSample } from '../sample/sample.ts';
+import { hasIssue } from '../view/member-state.ts';
 import { explainNoMember } from '../view/members.ts';
 import { describeUnqueriedVoters, listUnqueriedVoters } from '../view/quorum.ts';
-import { describeCopies, findDoubtingCopy, formatVotersAndRevision } from './backup-doubts.ts';
+import { describeCopies, findDoubtingCopy, findVerdict, formatVotersAndRevision } from './backup-doubts.ts';
 import { type DataFile, getFileRevision } from './data-file.ts';
-import { isRebuilt, type QuorumEvidence } from './evidence.ts';
+import { getRescuePaths, isRebuilt, type QuorumEvidence } from './evidence.ts';
 import { type RescueGuide, stopRescue } from './guide.ts';
 import { questionRestore } from './old-cluster.ts';
+import { listHistoryConflicts, questionHistory } from './other-history.ts';
 import { planRebuild } from './rebuild.ts';
 import { planRegrowth } from './regrow.ts';
 import {
@@ -24,20 +26,31 @@ import {
   adviseStart,
   describeMemberState,
   findAddressChange,
+  isLocalMember,
   isMemberStopped,
   lacksData,
   listClusterMembers,
   listStartSteps,
+  warnIfNeverJoined,
 } from './survivors.ts';
+import { markUntested } from './untested.ts';
 
 /** Decides whether the cluster has to be rebuilt, and how far that has come. */
 export function planQuorumRescue(evidence: QuorumEvidence): RescueGuide {
+  return {
+    ...markUntested(evidence, chooseGuide(evidence)),
+    hasOtherHistory: listHistoryConflicts(evidence).length > 0,
+  };
+}
+
+function chooseGuide(evidence: QuorumEvidence): RescueGuide {
   if (isRebuilt(evidence.files)) {
     const guide = questionRestore(evidence) ?? findAccessDenial(evidence, 'rescue quorum') ?? planRegrowth(evidence);
     if (guide !== undefined) return guide;
   }
   const members = listClusterMembers(evidence).map((member) => toRescueTarget(evidence, member));
   return (
+    questionHistory(evidence) ??
     findSecondCluster(evidence, members) ??
     findQuorum(evidence, members) ??
     findBlindSpot(evidence, members) ??
@@ -50,7 +63,7 @@ function planOutage(evidence: QuorumEvidence, members: readonly RescueTarget[]):
   const voters = members.filter(({ sample }) => !sample.learner);
   const allRunning = members.filter(({ sample }) => isMemberRunning(sample));
   const running = voters.filter((voter) => allRunning.includes(voter));
-  const needed = Math.floor(voters.length / 2) + 1;
+  const needed = getQuorumSize(voters.length);
   const states = members.map(({ label, sample }) => `${label} ${describeMemberState(sample)}`);
   if (running.length >= needed) return { ...refuseWhileRunning(evidence, running), evidence: states };
 
@@ -92,7 +105,7 @@ function adviseLocalStart(evidence: QuorumEvidence, { self, local, running }: Lo
   if (running.length > 0)
     return stopRescue(
       'refused',
-      `etcd is running on ${joinLabels(running)}, so quorum returns without a rebuild once ${self.label} starts. Nothing is lost.`,
+      `etcd is running on ${joinLabels(running)}, so quorum returns without a rebuild once ${self.label} starts. Nothing is lost, provided that ${joinLabels(running)} did not start without data.`,
       ...start,
       `If ${self.label} cannot start, run this command on ${joinLabels(running, 'or')}`,
       suggestUndo(evidence),
@@ -165,9 +178,14 @@ function findQuorum(evidence: QuorumEvidence, members: readonly RescueTarget[]):
   const listed = members.map(({ sample }) => sample);
   const samples = [...listed, ...(view?.members ?? []).map(({ sample }) => sample)];
   // A learner never campaigns, so it keeps a leader that is long gone.
-  if (!samples.some((sample) => !sample.learner && seesLeader(sample))) return undefined;
-  if (view?.clusterId !== undefined && view.quorum.state !== 'ok')
-    return stopRescue('unknown', 'Too few voters respond, but one still sees a leader.', 'Run this command again');
+  const isLeaderReported = samples.some((sample) => !sample.learner && seesLeader(sample));
+  if (view?.quorum.state === 'lost' || !isLeaderReported) return undefined;
+  if (view?.quorum.state !== 'ok')
+    return stopRescue(
+      'unknown',
+      'A member reports a leader, but too few voters respond, and no read or commit confirms a quorum.',
+      'Run this command again. If the result stays the same, run it on the host of that member',
+    );
 
   const revision = findNewestRevision(samples);
   const size = revision === undefined ? 'its revision is unknown' : formatVotersAndRevision(listed, revision);
@@ -187,11 +205,13 @@ function findQuorum(evidence: QuorumEvidence, members: readonly RescueTarget[]):
       `The cluster has quorum, but possibly not the right data: ${size}.`,
       'If it started without its data, or was restored from an older snapshot by mistake, stop etcd on its members',
       suggestRestore(evidence, doubt, 'then restore the backup, which gives up any write that only this cluster has'),
-      'If this is the intended data, take a new backup',
+      `If this is the intended data, take a new backup${files.work && !isRebuilt(files) ? `, and rename ${getRescuePaths(evidence.host?.dataDir ?? '').workDir}` : ''}`,
     );
     return { ...guide, evidence: copies };
   }
   const down = members.filter(({ sample }) => sample.statusError !== undefined && seesLeader(sample) !== true);
+  const uncompared = findUncomparedData(evidence, down, `The cluster has quorum (${size})`);
+  if (uncompared !== undefined) return { ...uncompared, evidence: copies };
   const guide = stopRescue(
     'nothing',
     `The cluster has quorum: ${size}. Do not restore anything.`,
@@ -210,6 +230,32 @@ function findQuorum(evidence: QuorumEvidence, members: readonly RescueTarget[]):
     },
   );
   return { ...guide, evidence: copies };
+}
+
+/** Returns why a cluster with quorum is not known to hold the data of all its members, if there is a reason. */
+function findUncomparedData(evidence: QuorumEvidence, down: readonly RescueTarget[], quorum: string) {
+  const { view, files, hashes } = evidence;
+  if (hashes?.level === 'critical' || view?.members.some((member) => hasIssue(member, 'diverged')))
+    return stopRescue('refused', `${quorum}, but its members hold different data.`, {
+      where: 'to see which of them differ',
+      command: buildEtcdocCommand(evidence, 'diagnose hashkv'),
+    });
+  const warning = warnIfNeverJoined(evidence, down);
+  if (warning !== undefined)
+    return stopRescue(
+      'unknown',
+      `${quorum}, but possibly not the right data. Members that start without their data create a new cluster with the old ID.`,
+      warning,
+    );
+  const self = down.find(({ sample }) => isLocalMember(evidence, sample));
+  if (self === undefined || files.local === undefined || lacksData(evidence, self.sample)) return undefined;
+  // A member that has joined this cluster shares its raft log.
+  if (!hasNeverJoined(self.sample) || findVerdict(evidence, files.local) === 'shared') return undefined;
+  return stopRescue(
+    'unknown',
+    `${quorum}, but ${self.label} never joined it, and ${files.local.path} could not be compared with it.`,
+    'Run this command as root, and with an etcd user that can read all keys. Until then, do not start or replace that member',
+  );
 }
 
 function findNewestRevision(samples: readonly MemberSample[]): number | undefined {

@@ -2,8 +2,9 @@ import { joinLabels } from '../../util/format.ts';
 import type { Optional } from '../core/step.ts';
 import { getRescuePaths, type RescueEvidence, type RescueHost } from './evidence.ts';
 import { createStage, type Stage } from './guide.ts';
+import { startHint } from './procedures/common-steps.ts';
 import { pickProcedure } from './procedures/procedures.ts';
-import { hasSamePaths } from './shared-steps.ts';
+import { hasSamePaths, requireNoOtherHistory } from './shared-steps.ts';
 import { type Precondition, requireData } from './steps/preconditions.ts';
 import { moveAside, runIfExists, toShellPaths } from './steps/shell.ts';
 import { type GuardedStep, type RescueStep, type RescueTarget, renderStep } from './steps/step-record.ts';
@@ -13,11 +14,13 @@ export function createReviveStep(evidence: RescueEvidence, members: readonly Res
   const { service } = pickProcedure(evidence);
   if (service === undefined || members.length === 0) return undefined;
   const paths = findSharedPaths(evidence, members);
+  const isLocal = members.some(({ sample }) => sample.name === evidence.host?.name);
   return renderStep({
     host: `on ${joinLabels(members, 'or')}`,
     paths,
-    requires: [paths && requireData(paths)],
+    requires: [paths && requireData(paths), isLocal && requireNoOtherHistory(evidence)],
     commands: [service.start, service.revive],
+    remark: startHint,
     effect: 'This starts etcd with the data that it has.',
     undo: 'Stop etcd.',
   });
@@ -75,5 +78,5 @@ export function createArchiveStep(
   });
 }
 
-const findSharedPaths = ({ host }: RescueEvidence, members: readonly RescueTarget[]): RescueHost | undefined =>
+export const findSharedPaths = ({ host }: RescueEvidence, members: readonly RescueTarget[]): RescueHost | undefined =>
   host && members.every(({ sample }) => hasSamePaths(host, sample.name)) ? host : undefined;

@@ -60,6 +60,16 @@ export function requireSamePlan(
   return programs.addresses && requireGuideField(asJson, expected === 'refused' ? 'result' : 'next', expected);
 }
 
+/**
+ * Guards a start of the local member with its old data. Members without data can create another cluster between the
+ * run of the guide and the paste. The block can also be for other hosts, so a missing etcdoc does not fail it.
+ */
+export const requireNoOtherHistory = (evidence: RescueEvidence): Optional<Precondition> =>
+  evidence.programs.addresses && {
+    test: `! ${buildEtcdocCommand(evidence, 'rescue -o json quorum')} 2>&1 | grep -q '"otherHistory": true'`,
+    failure: 'another cluster has formed',
+  };
+
 /** A restore or a replacement keeps the alarms, which block writes. */
 export function createDisarmStage(evidence: RescueEvidence, view: ClusterView): Stage | undefined {
   const commands = [

@@ -2,7 +2,7 @@ import { isIpAddress, parseUrlHost } from '../../util/address.ts';
 import { joinLabels } from '../../util/format.ts';
 import { createCommands } from '../commands/commands.ts';
 import { isPresent } from '../core/step.ts';
-import { isUnstarted, lacksAddress } from '../sample/access.ts';
+import { hasNeverJoined, isUnstarted, lacksAddress, seesLeader } from '../sample/access.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { sortMembers } from '../view/members.ts';
 import { findLargerPast } from './backup-doubts.ts';
@@ -54,7 +54,9 @@ export const isMemberStopped = (member: MemberSample): boolean =>
 
 export function describeMemberState(member: MemberSample): string {
   const { status, statusError } = member;
-  if (status !== undefined) return member.learner ? 'responds, but is a learner' : 'responds, and sees no leader';
+  if (status !== undefined && member.learner) return 'responds, but is a learner';
+  if (status !== undefined)
+    return `responds, and ${seesLeader(member) ? 'reports a leader that does not work' : 'sees no leader'}`;
   if (isUnstarted(member)) return `was added at ${member.peerUrls.join()}, but never started`;
   if (statusError === undefined) return 'was not contacted';
   if (isMemberStopped(member)) return 'is not running';
@@ -73,14 +75,16 @@ export function adviseStart(
   const { local } = evidence.files;
   const unstarted = missing.find(({ sample }) => isUnstarted(sample));
   const first = unstarted && count === 1 ? [adviseFirstStart(members, unstarted)] : [];
-  const repair = local?.isDamaged
+  const repair = local?.isRepairable
     ? [
         {
-          where: 'check first whether the local data can be repaired',
+          where: 'first repair the local data, which loses nothing',
           command: buildInspectCommand(evidence.programs, local),
         },
       ]
     : [];
+  const warning = warnIfNeverJoined(evidence, missing);
+  if (warning !== undefined) return [warning];
   const startable = missing.filter(({ sample }) => !isUnstarted(sample) && !lacksData(evidence, sample));
   if (startable.length < count) return [...first, ...repair];
   return [
@@ -90,6 +94,17 @@ export function adviseStart(
     ...repair,
   ];
 }
+
+/** Only the host of such a member can compare its data. The member list of an older snapshot has no client URLs. */
+export function warnIfNeverJoined(evidence: QuorumEvidence, members: readonly RescueTarget[]): string | undefined {
+  if (evidence.view?.clusterId === undefined && evidence.files.local?.wal === undefined) return undefined;
+  const absent = members.filter(({ sample }) => hasNeverJoined(sample) && !isLocalMember(evidence, sample));
+  if (absent.length === 0) return undefined;
+  return `Run this command on ${joinLabels(absent, 'or')} before you start or replace it. It never joined this cluster, so it can have the only copy of an earlier one`;
+}
+
+export const isLocalMember = ({ files, host }: QuorumEvidence, { id, name }: MemberSample): boolean =>
+  id === files.local?.wal?.memberId || name === host?.name;
 
 function adviseFirstStart(members: readonly RescueTarget[], unstarted: RescueTarget): string {
   const joining = { ...unstarted.sample, name: 'NAME' };
@@ -117,8 +132,8 @@ export function lacksData(evidence: QuorumEvidence, sample: MemberSample): boole
 export function listStartSteps(evidence: QuorumEvidence, members: readonly RescueTarget[]): RescueStep[] {
   const [first] = members;
   if (first === undefined) return [];
-  return [
-    createReviveStep(evidence, members) ?? 'Do not start a member whose data is gone',
-    createCommands(evidence.distribution).logs(first),
-  ];
+  const revive = createReviveStep(evidence, members);
+  return revive
+    ? [revive]
+    : ['Do not start a member whose data is gone', createCommands(evidence.distribution).logs(first)];
 }

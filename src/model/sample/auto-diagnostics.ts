@@ -16,6 +16,21 @@ export type AutoDiagnostics = {
   /** When the newest local snapshot of RKE2 or K3s was taken, according to its name. The file is not verified. */
   readonly snapshotFileAt?: number | undefined;
   readonly diskHog?: DiskHog | undefined;
+  readonly otherHistory?: OtherHistory | undefined;
+};
+
+/** The data of a local member is not an earlier state of the cluster that serves without it. */
+export type OtherHistory = { readonly memberId: string; readonly revision: number; readonly conflict: HistoryConflict };
+
+export const historyConflicts = ['revision', 'never-joined', 'raft-log', 'write'] as const;
+
+export type HistoryConflict = (typeof historyConflicts)[number];
+
+export const historyConflictTexts: Readonly<Record<HistoryConflict, string>> = {
+  revision: 'the stored data has a higher revision than the running cluster',
+  'never-joined': 'the running cluster has no record that this member ever started',
+  'raft-log': 'the stored data has a higher raft term or index than the running cluster',
+  write: 'the stored data and the running cluster have different writes at the same revision',
 };
 
 /** The process that writes most to the slow disk of a local member. `name` is its `comm`, never its command line. */

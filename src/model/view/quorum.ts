@@ -1,7 +1,7 @@
 import { joinNames, plural } from '../../util/format.ts';
 import { timings } from '../core/timings.ts';
 import type { Moment } from '../history/moment.ts';
-import { countElecting, provesQuorum } from '../history/quorum-proof.ts';
+import { countElecting } from '../history/quorum-proof.ts';
 import {
   anySeesLeader,
   areMembersKnown,
@@ -23,7 +23,7 @@ export function deriveQuorum(moment: Moment, members: readonly MemberView[]): Qu
   const healthy = members.filter(countsTowardsQuorum).length + countElecting(moment.sample, moment.previous?.sample);
   const unknown = polled.filter(lacksAddress).length + unpolled;
   return {
-    state: decideQuorumState(moment),
+    state: decideQuorumState(moment, members),
     voters: polled.length + unpolled,
     healthy,
     ...(unknown > 0 && { unknown }),
@@ -37,12 +37,14 @@ export function deriveQuorum(moment: Moment, members: readonly MemberView[]): Qu
  * voters respond and they have no working leader, or if enough respond but elect none in the time that an election
  * takes. Without the member list that is unknown, as they could be partitioned from a healthy majority.
  */
-function decideQuorumState(moment: Moment): Quorum['state'] {
+function decideQuorumState(moment: Moment, members: readonly MemberView[]): Quorum['state'] {
   const { responded, unobservable, needed, hasLeader } = countVoters(moment.sample);
-  const evidence = moment.changes('quorumProof').at(-1)?.value;
+  const proof = moment.changes('quorumProof').at(-1)?.value;
   if (responded === 0) return 'unknown';
-  if (provesQuorum(evidence)) return 'ok';
-  if (!areMembersKnown(moment.sample) || (hasLeader && evidence !== 'refuted')) return 'unknown';
+  // A hung member can still serve metrics that report a leader.
+  const available = members.filter((member) => isVoter(member) && !isUnavailable(member)).length;
+  if (proof === 'confirmed' || (proof === 'majority' && available >= needed)) return 'ok';
+  if (!areMembersKnown(moment.sample) || (hasLeader && proof !== 'refuted')) return 'unknown';
   if (responded < needed) return responded + unobservable < needed ? 'lost' : 'unknown';
   const leaderChange = moment.changes('leader').at(-1);
   const isSettled = leaderChange !== undefined && moment.secondsSince(leaderChange) >= timings.failoverSeconds;

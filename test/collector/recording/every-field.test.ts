@@ -211,6 +211,7 @@ const sample: EveryField<ClusterSample> = {
     problem: 'etcd’s log',
   },
   diagnostics: {
+    otherHistory: { memberId: 'a', revision: 188, conflict: 'never-joined' },
     backups: {
       scannedAt: 5,
       directory: '/backup',

@@ -115,6 +115,7 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
   ['restore data until you know', warns],
   ['Do not delete or restore data until you know', warns],
   ['delete anything under member/', warns],
+  ['Do not start or replace that member', warns],
   ['Test a restore on another host', 'on another host'],
   ['snapshot. A restore would lose them', noStep],
   ['was possibly started with --force-new-cluster', noStep],

@@ -4,6 +4,7 @@ import { createMonitor } from '../../../src/model/monitor.ts';
 import type { StatusSample } from '../../../src/model/sample/sample.ts';
 import { formatBriefReport } from '../../../src/report/check-text.ts';
 import { renderReplayScreen } from '../../ui/replay/replay.ts';
+import { toMemberId } from '../samples.ts';
 import { memberStarting } from './troubles/member-starting.ts';
 import { makeView, simulateSamples, simulateView } from './views.ts';
 
@@ -42,6 +43,37 @@ test.each(Object.entries(survivors))('the screen and check point a %s survivor t
     ] as const)
       expect(renderReplayScreen(monitor, columns, rows)).toContain(`etcdoc rescue quorum ${envFlags}`.trimEnd());
   }
+});
+
+test('check reports a cluster that lacks the local data, and does not advise a start or a replacement', () => {
+  const otherHistory = { memberId: toMemberId('c'), revision: 188, conflict: 'never-joined' } as const;
+  const samples = simulateSamples(30, () => ({ c: 'down' })).map((sample) => ({
+    ...sample,
+    diagnostics: { otherHistory },
+  }));
+  const report = formatBriefReport(makeView(samples, { distribution: 'systemd' }), { failOn: 'warning' });
+  expect(report).toMatch(/^UNHEALTHY: The cluster \(revision 900\) lacks the data of c \(revision 188\)/);
+  expect(report).toContain('etcdoc rescue quorum');
+  expect(report).not.toMatch(/systemctl start|rescue member/);
+});
+
+test('a member that never joined is compared before it is started', () => {
+  const c = { status: false, page: false, clientUrls: [] } as const;
+  const steps = simulateView(30, () => ({ c })).causes[0]?.do.map(formatStep);
+  expect(steps?.[0]).toMatch(/^on c: etcdoc rescue quorum/);
+  expect(steps?.join()).not.toContain('Start etcd');
+});
+
+test('the start of a masked unit unmasks it, also for a process that discovery found', () => {
+  const connection = { unit: { name: 'etcd', isMasked: true } };
+  const view = makeView(
+    simulateSamples(30, () => ({ c: 'down' })),
+    { distribution: 'process', connection },
+  );
+  expect(view.causes[0]?.do.slice(0, 2).map(formatStep)).toEqual([
+    'on c: systemctl unmask etcd && systemctl start etcd',
+    'on c: systemctl status etcd',
+  ]);
 });
 
 test.each(['down', 'hung'] as const)('the advice for a member that stays %s ends with rescue member', (c) => {

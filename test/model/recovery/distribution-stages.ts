@@ -48,6 +48,7 @@ export function planEveryStage(distribution: DistributionId, root = ''): Record<
     withAddresses(makeDataDir('a', revision, { path, database: { alarms, fileBytes: root ? 4096 : 2 ** 31 } }));
   const local = makeData(dataDir);
   const work = { ageSeconds: 60, inode: 12_345_678n };
+  const stoppedIds = local.members.map(({ id }) => id);
   const copied = { ...work, copy: makeData(`${dataDir}-rescue`) };
   const saved = withAddresses(makeSnapshot(revision, { ageSeconds: 5 }));
   const backup = dataDir.replace(/etcd$/, 'snapshots/etcd-snapshot-cp-1-1767225600.zip');
@@ -82,7 +83,8 @@ export function planEveryStage(distribution: DistributionId, root = ''): Record<
   return {
     begin: planQuorumStage({}, { view }),
     snapshot: planQuorumStage({ work }, { view }),
-    'copy while running': planQuorumStage({ work: { ...work, snapshot: saved } }, { view }),
+    fence: planQuorumStage({ work: { ...work, snapshot: saved } }, { view }),
+    'copy while running': planQuorumStage({ work: { ...work, snapshot: saved, stoppedIds } }, { view }),
     copy: planQuorumStage({ work }),
     'restore a snapshot': planQuorumStage({ work: { ...copied, snapshot: saved } }),
     'restore the data': planQuorumStage({ work: copied }),

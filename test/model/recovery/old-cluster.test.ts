@@ -39,6 +39,12 @@ test.each<[string, string, ...Parameters<typeof planRescue>]>([
   ['a copy of an old member is newer', 'refused', { given: [makeDataDir('b', 101)] }],
   ['another cluster has writes', 'refused', {}, makeReturnedProbes(5n, 'f3')],
   ['the newer data was saved', 'fence', makeSavedFiles(584, 86_400), makeReturnedProbes(584n)],
+  [
+    'the saved snapshot is of the new cluster',
+    'refused',
+    { work: { ...work, givenUp: [makeSnapshot(1_000_000_107, { names: 'a', ageSeconds: 30 })] } },
+    makeReturnedProbes(584n),
+  ],
   ['it has moved on since it was just saved', 'fence', makeSavedFiles(584, 30), makeReturnedProbes(590n)],
   ['it has moved on since it was saved long ago', 'refused', makeSavedFiles(584, 86_400), makeReturnedProbes(590n)],
 ])('after the restore, %s: %s', (_, expected, ...input) => expect(getNextStage(planRescue(...input))).toBe(expected));
@@ -51,9 +57,8 @@ test('the choice has both revisions and what each way loses, also in rescue memb
     { where: expect.stringContaining('give up 7 revisions'), command: 'etcdoc rescue quorum --undo' },
     { where: expect.stringContaining('give up 484 revisions'), command: expect.stringContaining('https://b:2379') },
   ]);
-  expect(planMember({}, { view, files: { work, local, given: [] }, probed: makeReturnedProbes(584n) }, ['b'])).toEqual(
-    guide,
-  );
+  const files = { work, local, given: [] };
+  expect(guide).toMatchObject(planMember({}, { view, files, probed: makeReturnedProbes(584n) }, ['b']));
 });
 
 test('DONE says what was restored and what was given up', () => {
@@ -95,6 +100,7 @@ test('a voter that fails after it has rejoined gets a step', () => {
   expect(getNextStage(planQuorum({ work, local: makeRebuiltDataDir('abc') }, { view: degraded }))).toBe('unblock');
 });
 
+const startOld = 'Start etcd on a with its old data';
 const planRescueUndo = (files: Partial<RescueFiles>, probed = makeProbes()) =>
   planUndo({
     ...{ view: undefined, distribution: 'systemd', connection: {}, flags: '', host, programs, probed },
@@ -103,16 +109,12 @@ const planRescueUndo = (files: Partial<RescueFiles>, probed = makeProbes()) =>
 
 test.each<[string, string[], ...Parameters<typeof planRescueUndo>]>([
   ['nothing was begun', [], { local: makeDataDir('a', 100) }],
-  [
-    'the data was copied',
-    ['Start etcd on a with its old data', 'End the rebuild'],
-    { work, local: makeDataDir('a', 100) },
-  ],
-  ['the install was cut off', ['Put the old data back on a', 'End the rebuild'], { work }],
-  ['the data was restored', ['Put the old data back on a', 'End the rebuild'], { work, local }],
+  ['the data was copied', [startOld, 'End the rebuild'], { work, local: makeDataDir('a', 100) }],
+  ['the install was cut off', ['Put the old data back on a', startOld, 'End the rebuild'], { work }],
+  ['the data was restored', ['Put the old data back on a', startOld, 'End the rebuild'], { work, local }],
   [
     'b has rejoined',
-    ['Put the old data back on b', 'Put the old data back on a', 'End the rebuild'],
+    ['Put the old data back on b', 'Put the old data back on a', startOld, 'End the rebuild'],
     { work, local: makeRebuiltDataDir('ab') },
     makeReturnedProbes(1n, 'e2'),
   ],

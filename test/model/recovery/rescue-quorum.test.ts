@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { RescueGuide } from '../../../src/model/recovery/guide.ts';
+import { startTimeMs, toMemberId } from '../samples.ts';
 import {
   getNextStage,
   host,
@@ -12,17 +13,25 @@ import {
   programs,
 } from './evidence.ts';
 
+const poweredOff = { status: false, error: 'timeout', errorCode: 'connect-timeout' } as const;
 const waiting = { status: false, error: 'timeout' } as const;
 const work = { ageSeconds: 60, inode: 7n, copy: makeDataDir('a', 100, { path: '/srv/etcd-rescue' }) };
 const makeRebuiltDataDir = (revision: number, names = 'a') =>
   makeDataDir('a', 1, { names, database: { revision }, wal: { clusterId: 'e2' } });
 const restoredOnA = { path: host.dataDir, database: { revision: 1_000_000_100 }, wal: { clusterId: 'e2' } };
+const begun = { ageSeconds: 60, inode: 7n };
+const fenced = { ...begun, stoppedIds: ['b', 'c'].map(toMemberId) };
 const disk = { dataBytes: 500e6, partBytes: 0 };
 const damaged = makeDataDir('a', 100, { isDamaged: true, isRestorable: false });
 
 test.each<[string, string, ...Parameters<typeof planQuorum>]>([
-  ['all members are stopped', 'copy'],
-  ['the local member is cut off from a majority', 'nothing', {}, { probed: makeProbes({ a: waiting, b: {}, c: {} }) }],
+  ['all members are stopped', 'fence'],
+  ['the lost hosts are off', 'copy', {}, { probed: makeProbes({ b: poweredOff, c: poweredOff }) }],
+  ['etcd was stopped on the lost hosts', 'copy', { work: fenced }],
+  ['another lost host is up since then', 'fence', { work: { ...fenced, stoppedIds: [toMemberId('b')] } }],
+  ['the vendor restores without a stop', 'copy', {}, { distribution: 'openshift' }],
+  ['the local member is cut off from a majority', 'nothing', {}, { view: makeViewWith({ a: 'hung' }) }],
+  ['only a probe reports a leader', 'unknown', {}, { probed: makeProbes({ b: {} }) }],
   ['a majority waits for its peers', 'refused', {}, { probed: makeProbes({ a: waiting, b: waiting }) }],
   [
     'a member rejects our certificate',
@@ -53,13 +62,21 @@ test.each<[string, string, ...Parameters<typeof planQuorum>]>([
   ['the only backup is foreign', 'refused', { local: damaged }, { backup: makeSnapshot(50, { names: 'xyz' }) }],
   ['the backup is compressed', 'refused', { from: makeSnapshot(50, { isPacked: true }) }],
   ['entries and revisions disagree', 'unknown', { given: [makeDataDir('b', 90, { database: { revision: 500 } })] }],
-  ['the database is behind the WAL', 'replay', { local: makeDataDir('a', 100, { wal: { committed: 105 } }) }],
+  [
+    'the database is behind the WAL',
+    'replay',
+    { work: fenced, local: makeDataDir('a', 100, { wal: { committed: 105 } }) },
+  ],
   ["another member's WAL is ahead", 'change-host', { given: [makeDataDir('b', 90, { wal: { committed: 105 } })] }],
   ['no member is local', 'change-host', { local: undefined, given: [makeDataDir('b', 90)] }, { host: undefined }],
-  ['etcdutl is missing', 'tool', {}, { programs: { ...programs, restoreTools: [] } }],
-  ['etcdutl is too old', 'tool', { local: makeDataDir('a', 100, { database: { clusterVersion: '3.7.0' } }) }],
+  ['etcdutl is missing', 'tool', { work: fenced }, { programs: { ...programs, restoreTools: [] } }],
+  [
+    'etcdutl is too old',
+    'tool',
+    { work: fenced, local: makeDataDir('a', 100, { database: { clusterVersion: '3.7.0' } }) },
+  ],
   ['the copy exists', 'restore', { work }],
-  ['etcd runs again after the copy', 'copy', { work }, { probed: makeProbes({ a: waiting }) }],
+  ['etcd runs again after the copy', 'copy', { work: { ...work, ...fenced } }, { probed: makeProbes({ a: waiting }) }],
   ['the copy is outdated', 'archive', { work: { ...work, isCopyStale: true } }],
   ['the copy is behind the WAL', 'replay', { work, local: makeDataDir('a', 100, { wal: { committed: 105 } }) }],
   ['--from is behind its WAL', 'refused', { from: makeDataDir('b', 90, { wal: { committed: 105 } }) }],
@@ -97,8 +114,16 @@ test.each<[string, string, ...Parameters<typeof planQuorum>]>([
     { work, local: makeDataDir('b', 1, { ...restoredOnA, names: 'b' }) },
   ],
   ['the disk is too full for a copy', 'refused', { disk: { ...disk, freeBytes: 400e6 } }],
-  ['the copy goes to another disk', 'copy', { disk: { ...disk, freeBytes: 400e6, workFreeBytes: 900e6 } }],
-  ['an incomplete copy takes the space', 'copy', { disk: { ...disk, freeBytes: 400e6, partBytes: 300e6 } }],
+  [
+    'the copy goes to another disk',
+    'copy',
+    { work: fenced, disk: { ...disk, freeBytes: 400e6, workFreeBytes: 900e6 } },
+  ],
+  [
+    'an incomplete copy takes the space',
+    'copy',
+    { work: fenced, disk: { ...disk, freeBytes: 400e6, partBytes: 300e6 } },
+  ],
   ['only a learner still sees a leader', 'change-host', {}, { probed: makeProbes({ b: { learner: true } }) }],
   ['a backup is older than the cluster', 'nothing', {}, { view: makeViewWith({}), backup: makeSnapshot(1) }],
   ['a backup is newer than the cluster', 'unknown', {}, { view: makeViewWith({}), backup: makeSnapshot(1e8) }],
@@ -137,9 +162,59 @@ test('a backup wins over a member that has been down for longer', () =>
   expect(getChosen(planQuorum({}, { backup: makeSnapshot(500) }))).toBe('/backup/etcd.db'));
 
 test('a hint for this host works with --host-root and without etcdoc on the PATH', () => {
-  const local = { ...damaged, argument: '/host/srv/etcd' };
+  const local = { ...damaged, isRepairable: true, argument: '/host/srv/etcd' };
   const { advice } = planQuorum({ local }, { programs: { ...programs, etcdoc: '/tmp/etcdoc' } });
   expect(advice).toContainEqual(expect.objectContaining({ command: '/tmp/etcdoc inspect /host/srv/etcd' }));
+});
+
+test('damage that inspect cannot repair does not lead back to inspect', () => {
+  const guide = planQuorum({ local: { ...damaged, members: damaged.members.slice(0, 1) } });
+  expect(JSON.stringify(guide)).not.toContain('inspect');
+  expect(guide.advice?.at(-1)).toMatch(/etcd cannot be restored/);
+});
+
+test.each([
+  ['two voters that could form a quorum', { b: poweredOff, c: poweredOff }, 'No quorum is visible from here', true],
+  ['one voter', { b: poweredOff }, 'Quorum is lost', false],
+])('the warning of a second cluster, with %s out of sight', (_, plans, headline, warns) => {
+  const guide = planQuorum({}, { probed: makeProbes(plans) });
+  expect(guide.headline).toContain(`${headline}:`);
+  expect(guide.cautions?.some((text) => text.startsWith('Confirm that etcd is stopped'))).toBe(warns);
+});
+
+test('the survivor does not stop before the lost hosts are confirmed as stopped', () => {
+  const guide = planQuorum(
+    { work: begun },
+    { view: makeViewWith({ a: { status: { leaderId: undefined } }, b: 'down', c: 'down' }) },
+  );
+  expect(guide.stages?.slice(0, 3).map(({ id }) => id)).toEqual(['snapshot', 'fence', 'copy']);
+  const [, stop, confirm, copy] = listPendingCommands(guide);
+  expect(stop).toContain('systemctl stop etcd');
+  expect(confirm).toContain(`touch $d-rescue/stopped-${toMemberId('b')} $d-rescue/stopped-${toMemberId('c')}`);
+  expect(copy).toContain(`[ -e $d-rescue/stopped-${toMemberId('b')} ] || die`);
+});
+
+test.each([
+  ['has not been tested', undefined, 'unknown', /no read or commit confirms a quorum/],
+  [
+    'fails a read',
+    { error: { kind: 'timeout', text: 'timed out' } },
+    'planned',
+    /^Quorum is lost: 1\/3 voters running/,
+  ],
+  ['serves a read', { seconds: 0.002 }, 'nothing', /^The cluster has quorum/],
+] as const)('a leader without followers that %s', (_, read, result, headline) => {
+  const status = { raftIndex: 100n, appliedIndex: 100n, revision: 100n };
+  const a = { status, ...(read && { linearizable: { ...read, at: startTimeMs + 8000 } }) };
+  const guide = planQuorum({}, { view: makeViewWith({ a, b: 'down', c: 'down' }) });
+  expect(guide).toMatchObject({ result, headline: expect.stringMatching(headline) });
+});
+
+test('the install says that it gives up uncommitted entries, because cautions can be off the screen', () => {
+  const { stages } = planQuorum({ work, local: makeDataDir('a', 100, { wal: { last: 102 } }) });
+  expect(stages?.find(({ id }) => id === 'install')?.steps).toMatchObject([
+    { effect: expect.stringContaining('gives up 2 WAL entries that a did not see committed') },
+  ]);
 });
 
 test('a removed member is never chosen', () =>

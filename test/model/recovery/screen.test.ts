@@ -3,6 +3,7 @@ import type { DistributionId } from '../../../src/model/commands/distributions.t
 import type { RescueGuide } from '../../../src/model/recovery/guide.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { formatGuideText } from '../../../src/report/rescue-guide.ts';
+import { toMemberId } from '../samples.ts';
 import {
   host as defaultHost,
   getNextStage,
@@ -37,6 +38,8 @@ function planEachStage(distribution: DistributionId): RescueGuide[] {
   const view = makeViewWith({ a: { status }, b: 'down', c: 'down' });
   const local = makeDataDir('a', 100, { path: dataDir });
   const begun = { ageSeconds: 60, inode: 7n };
+  const saved = { ...begun, snapshot: makeSnapshot(100) };
+  const fenced = { ...begun, stoppedIds: ['b', 'c'].map(toMemberId) };
   const work = { ...begun, copy: makeDataDir('a', 100, { path: `${dataDir}-rescue` }) };
   const rebuilt = makeDataDir('a', 1, { names: 'a', database: { revision: 1_000_000_100 }, wal: { clusterId: 'e2' } });
   const learner = { name: '', clientUrls: [], status: false, page: false, learner: true } as const;
@@ -45,7 +48,9 @@ function planEachStage(distribution: DistributionId): RescueGuide[] {
   return [
     planQuorum({ local }, { ...setup, view }),
     planQuorum({ local, work: begun }, { ...setup, view }),
-    planQuorum({ local, work: begun }, setup),
+    planQuorum({ local, work: saved }, { ...setup, view }),
+    planQuorum({ local }, setup),
+    planQuorum({ local, work: fenced }, setup),
     planQuorum({ local, work }, setup),
     planQuorum({ local, work, restored: rebuilt }, setup),
     planQuorum({ local: rebuilt, work }, { ...setup, host: { ...host, peerUrls: [] } }),
@@ -66,11 +71,11 @@ const countRows = (text: string) =>
 test.each(['systemd', 'kubeadm'] as const)('each stage on %s leaves a row of 24 for the prompt', async (id) => {
   const guides = planEachStage(id);
   expect(guides.map(getNextStage).join(' ')).toBe(
-    'snapshot snapshot copy restore install start snapshot remove add join promote',
+    'snapshot snapshot fence fence copy restore install start snapshot remove add join promote',
   );
   const texts = guides.map((guide) => formatGuideText(guide));
   await expect(texts.join('\n=====\n')).toMatchFileSnapshot(`../../goldens/rescue/${id}-screens.txt`);
-  for (const text of texts) expect(countRows(text), text).toBeLessThanOrEqual(23);
+  for (const text of texts) expect.soft(countRows(text), text).toBeLessThanOrEqual(23);
 });
 
 test('no command of the rebuild is shown while a start can still restore quorum', () => {

@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import type { LocalConnection } from '../../../collector/wal/local-connection.ts';
 import {
+  compareCopies,
   compareMemberHashes,
   probeMembers,
   probeOccupant,
@@ -11,17 +12,19 @@ import { type LocalMember, readLocalMember } from '../../../diagnostics/recovery
 import { readHostPrograms } from '../../../diagnostics/recovery/read-programs.ts';
 import { createWindowFeed } from '../../../loop/feed.ts';
 import { sampleFeed } from '../../../loop/measure.ts';
+import { isPresent } from '../../../model/core/step.ts';
 import { timings } from '../../../model/core/timings.ts';
-import { findOwnRecord, listNamedMembers } from '../../../model/recovery/data-file.ts';
-import { isRebuilt, listFormerMembers, type RescueFiles } from '../../../model/recovery/evidence.ts';
+import { type DataFile, findOwnRecord, listNamedMembers } from '../../../model/recovery/data-file.ts';
+import { isRebuilt, listFormerMembers, type ProbedMember, type RescueFiles } from '../../../model/recovery/evidence.ts';
 import { planUndo } from '../../../model/recovery/go-back.ts';
 import type { RescueGuide } from '../../../model/recovery/guide.ts';
 import { checkCluster, explainNoMemberList } from '../../../model/recovery/member-safety.ts';
-import { findMemberSubjects } from '../../../model/recovery/member-subject.ts';
+import { findMemberSubjects, type MemberSubject } from '../../../model/recovery/member-subject.ts';
 import { planMemberRescue } from '../../../model/recovery/rescue-member.ts';
 import { planQuorumRescue } from '../../../model/recovery/rescue-quorum.ts';
-import { sharesPeerUrl } from '../../../model/recovery/shared-steps.ts';
+import { isMemberRunning, sharesPeerUrl } from '../../../model/recovery/shared-steps.ts';
 import { sh } from '../../../model/recovery/steps/shell.ts';
+import { seesLeader } from '../../../model/sample/access.ts';
 import type { ClusterView } from '../../../model/view/view.ts';
 import { formatGuideJson, formatGuideText, guideExitCodes } from '../../../report/rescue-guide.ts';
 import { raceAbort } from '../../../system/deadline.ts';
@@ -53,28 +56,54 @@ export async function runRescueQuorum(paths: readonly string[], flags: GuideFlag
     const connection = pinLocalCluster(session.connection, files);
     show('checking the members ...');
     const stored = [...(files.local?.members ?? []), ...listFormerMembers(files)];
-    const [view, probed] = await Promise.all([sampleSettledView(connection), probeMembers(connection, stored)]);
-    const evidence = { ...base, view, files, probed, peerUrls: flags.peerUrl, backupDir: backups };
-    if (flags.undo) return planUndo(evidence);
-    if (view?.quorum.state === 'ok' && view.clusterId !== undefined && isRebuilt(files))
-      return planQuorumRescue({ ...evidence, hashes: await compareMemberHashes({ view, connection }, signal) });
+    const [firstView, probed] = await Promise.all([sampleSettledView(connection), probeMembers(connection, stored)]);
+    const observe = async (members: readonly ProbedMember[], copies: readonly DataFile[]) => {
+      const view = (await sampleThroughPeers(connection, firstView, members, files)) ?? firstView;
+      const histories = await compareCopies(connection, local, copies, [...members, ...listViewMembers(view)]);
+      // A member that was started during a rebuild can have joined a cluster with another history.
+      const needsHashes = files.work !== undefined && view?.quorum.state === 'ok' && view.clusterId !== undefined;
+      const hashes = needsHashes && !flags.undo ? await compareMemberHashes({ view, connection }, signal) : undefined;
+      return { ...base, view, files, probed: members, histories, hashes, peerUrls: flags.peerUrl, backupDir: backups };
+    };
+    if (flags.undo) return planUndo(await observe(probed, []));
+    const hasQuorum = firstView?.quorum.state === 'ok' && firstView.clusterId !== undefined;
+    if (hasQuorum && isRebuilt(files)) return planQuorumRescue(await observe(probed, []));
     show('verifying backups ...');
     const found = await searchBackups(
       {
-        view,
+        view: firstView,
         connection: local ? { ...connection, searchLocal: async () => ({ found: [local] }) } : connection,
         backups,
       },
       signal,
     );
     const backup = found.path === undefined ? undefined : await read(found.path);
+    const copies = [files.from, ...files.given, backup].filter(isPresent).filter((file) => file !== files.local);
     // A host that has lost its data knows its peers only from what it is about to restore. They can still have quorum.
-    const isAlone = local !== undefined && new Set(stored.map(({ id }) => id)).size <= 1 && view?.quorum.state !== 'ok';
-    const others = isAlone ? [files.from, ...files.given, backup].flatMap(listNamedMembers) : [];
-    const all = [...probed, ...(await probeMembers(connection, others))];
-    return planQuorumRescue({ ...evidence, probed: all, backup: backup ?? found.summary });
+    const isAlone = local !== undefined && new Set(stored.map(({ id }) => id)).size <= 1 && !hasQuorum;
+    const others = await probeMembers(connection, isAlone ? copies.flatMap(listNamedMembers) : []);
+    return planQuorumRescue({ ...(await observe([...probed, ...others], copies)), backup: backup ?? found.summary });
   });
 }
+
+/** Only a view decides on quorum. If the endpoints gave none, a member from the files that reports a leader can. */
+async function sampleThroughPeers(
+  connection: LocalConnection,
+  view: ClusterView | undefined,
+  probed: readonly ProbedMember[],
+  files: RescueFiles,
+): Promise<ClusterView | undefined> {
+  if (isRebuilt(files) || (view?.clusterId !== undefined && view.quorum.voters > 0)) return undefined;
+  const isOwn = ({ clusterId }: ProbedMember) => clusterId === (files.local?.wal?.clusterId ?? clusterId);
+  const endpoints = probed
+    .filter((member) => !member.learner && seesLeader(member) && isOwn(member))
+    .map(({ endpoint }) => endpoint);
+  if (endpoints.length === 0) return undefined;
+  return sampleSettledView({ ...connection, endpoints, trustedEndpoints: connection.endpoints });
+}
+
+const listViewMembers = (view: ClusterView | undefined): ProbedMember[] =>
+  view?.members.map(({ sample }) => ({ ...sample, clusterId: view.clusterId })) ?? [];
 
 /** After a rebuild, the other endpoints can lead to the old cluster, which the poller would prefer for its size. */
 function pinLocalCluster(connection: LocalConnection, files: RescueFiles): LocalConnection {
@@ -115,11 +144,24 @@ export const runRescueMember = (name: string, flags: GuideFlags): Promise<number
     if (others.length > 0) throw new UsageError(`${name} matches several members`, 'use the member id');
     const isServing = subject.listed?.sample.status?.learner === false;
     const hashes = isServing ? await compareMemberHashes({ view, connection }, signal) : undefined;
-    const peer = view.members.find(({ sample }) => sample.status !== undefined)?.sample;
-    const known = probed.find((member) => sharesPeerUrl(member, subject.sample) && member.endpoint !== '');
-    const occupant = isServing ? undefined : (known ?? (await probeOccupant(connection, subject.sample, peer)));
-    return planMemberRescue({ ...evidence, hashes, occupant }, subject);
+    const occupant = isServing ? undefined : await findOccupant(connection, view, subject, probed);
+    const histories = await compareCopies(connection, local, [], [...probed, ...listViewMembers(view)]);
+    return planMemberRescue({ ...evidence, hashes, occupant, histories }, subject);
   });
+
+async function findOccupant(
+  connection: LocalConnection,
+  view: ClusterView,
+  { sample, listed }: MemberSubject,
+  probed: readonly ProbedMember[],
+): Promise<ProbedMember | undefined> {
+  const peer = view.members.find((member) => member.sample.status !== undefined)?.sample;
+  const known = probed.find((member) => sharesPeerUrl(member, sample) && member.endpoint !== '');
+  const occupant = known ?? (await probeOccupant(connection, sample, peer));
+  // A member that was just started accepts connections for a few seconds before it says who it is.
+  const couldBeJoining = listed?.role === 'unstarted' && occupant?.status === undefined;
+  return couldBeJoining && occupant && isMemberRunning(occupant) ? probeOccupant(connection, sample, peer) : occupant;
+}
 
 const windowSeconds = 1;
 

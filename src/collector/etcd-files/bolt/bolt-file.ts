@@ -22,8 +22,8 @@ export function readBoltFile(source: BoltSource, bytes: number) {
     /** Reads only a few pages. Returns undefined if the bucket is empty or unreadable. */
     readLastKey: (bucket: string) => readLastKey(openPages(source, meta, bytes), meta.rootPage, bucket),
     /** Reads only the pages of one bucket, and skips corrupt ones. */
-    readBucket: (bucket: string, visit: VisitElement) =>
-      walkBucket(openPages(source, meta, bytes), meta.rootPage, bucket, visit),
+    readBucket: (bucket: string, visit: VisitElement, direction?: Direction) =>
+      walkBucket(openPages(source, meta, bytes), meta.rootPage, bucket, visit, direction),
     /** Reads only a few pages. Returns undefined if they are corrupt. */
     readBucketNames: () => readNames(openPages(source, meta, bytes), meta.rootPage),
     /** `usedBytes` and `faults` are only complete after `read` has finished. */
@@ -74,14 +74,17 @@ function* readLastKey(pages: BoltPages, root: number, bucketName: string): Gener
   const visit = (key: Buffer) => {
     last = Buffer.from(key);
   };
-  yield* walkBucket(pages, root, bucketName, visit, 'last');
+  for (const _ of walkBucket(pages, root, bucketName, visit, 'backward')) {
+    if (last !== undefined || pages.faults().count > 0) break;
+    yield;
+  }
   return last;
 }
 
-function* walkBucket(pages: BoltPages, root: number, bucketName: string, visit: VisitElement, leaves?: 'last') {
+function* walkBucket(pages: BoltPages, root: number, bucketName: string, visit: VisitElement, direction?: Direction) {
   const bucket = (yield* readBuckets(pages, root)).find(({ name }) => name === bucketName);
   if (bucket?.root === 0) walkInline(pages, bucket.inline, root, visit);
-  else if (bucket) yield* walk(pages, bucket.root, visit, leaves);
+  else if (bucket) yield* walk(pages, bucket.root, visit, direction);
 }
 
 /** Checks that no page is both free and in use. IDs are u64, preceded by their count if it is 65,535 or more. */
@@ -99,15 +102,18 @@ function checkFreelist(pages: BoltPages, id: number): void {
 /** Visits a key-value pair or nested bucket of a leaf page. The buffers are valid until the next page is read. */
 type VisitElement = (key: Buffer, value: Buffer, isBucket: boolean) => void;
 
-/** Visits a subtree, or only its last leaf, in key order. Yields per page, and reports and skips corrupt ones. */
-function* walk(pages: BoltPages, root: number, visit: VisitElement, leaves: 'all' | 'last' = 'all'): Generator<void> {
+/** The order of the leaf pages. The keys of one page are always visited in ascending order. */
+type Direction = 'forward' | 'backward';
+
+/** Visits a subtree. Yields per page, and reports and skips corrupt ones. */
+function* walk(pages: BoltPages, root: number, visit: VisitElement, direction: Direction = 'forward'): Generator<void> {
   const stack = pages.claim(root) ? [root] : [];
   const visitLeaf = createLeafVisitor(pages, visit);
   for (let id = stack.pop(); id !== undefined; id = stack.pop()) {
     const page = pages.read(id);
     if (page?.kind === 'branch') {
       const children = claimChildren(page, id, pages);
-      stack.push(...(leaves === 'last' ? children.slice(-1) : children.reverse()));
+      stack.push(...(direction === 'forward' ? children.reverse() : children));
     } else if (page?.kind === 'leaf') visitLeaf(page, id);
     else if (page) pages.reportFault(id, 'it has the wrong page type');
     yield;

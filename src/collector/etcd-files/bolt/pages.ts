@@ -4,8 +4,8 @@ import { type BoltMeta, pageHeaderBytes, readUint64 } from './meta.ts';
 /** An in-memory part of a database. */
 type BufferedPart = { readonly offset: number; readonly bytes: Buffer };
 
-/** A file descriptor, or the parts of a database that are in memory. */
-export type BoltSource = number | readonly BufferedPart[];
+/** A file descriptor, the parts of a database that are in memory, or a function like `readBoltSource`. */
+export type BoltSource = number | readonly BufferedPart[] | ((into: Buffer, length: number, offset: number) => number);
 
 type PageFault = { readonly page: number; readonly text: string };
 
@@ -102,6 +102,7 @@ export function openPages(source: BoltSource, { pageBytes, pageCount }: BoltMeta
 /** Returns the number of bytes read. */
 export function readBoltSource(source: BoltSource, into: Buffer, length: number, offset: number): number {
   if (typeof source === 'number') return readSync(source, into, 0, length, offset);
+  if (typeof source === 'function') return source(into, length, offset);
   const part = source.findLast((candidate) => candidate.offset <= offset);
   return part === undefined ? 0 : part.bytes.subarray(offset - part.offset, offset - part.offset + length).copy(into);
 }

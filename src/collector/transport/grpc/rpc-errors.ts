@@ -45,6 +45,10 @@ export const isDenied = (error: unknown): error is EtcdError => error instanceof
 export const isAlarmRefusal = (error: unknown): boolean =>
   error instanceof EtcdError && /database space exceeded|corrupt cluster/.test(error.message);
 
+export const compactedMessage = /required revision has been compacted/;
+
+export const isCompacted = (error: unknown): boolean => error instanceof Error && compactedMessage.test(error.message);
+
 export function isLearnerRefusal(error: unknown): boolean {
   return error instanceof EtcdError && /not supported for learner/.test(error.message);
 }

@@ -2,6 +2,7 @@ import { formatDuration, joinNames, plural } from '../../../util/format.ts';
 import { type CommandTarget, getClientPort, getPeerHost, getPeerPort } from '../../commands/endpoint.ts';
 import { type Optional, onHost, type Step } from '../../core/step.ts';
 import { timings } from '../../core/timings.ts';
+import { hasNeverJoined } from '../../sample/access.ts';
 import type { MemberView } from '../../view/view.ts';
 import type { CauseContext } from '../cause-definition.ts';
 import { listFirewallSteps } from '../network/firewall-steps.ts';
@@ -193,7 +194,9 @@ function describeUnresponsive({ context, member, witnesses }: Case): Wording {
 }
 
 const listStartSteps = ({ context: { commands }, member, isRecent }: Case): readonly Optional<Step>[] => [
-  commands.startEtcd({ hosts: member.label, isRecent }),
+  hasNeverJoined(member.sample)
+    ? onHost(member, 'etcdoc rescue quorum', 'it never joined: shows whether a start is safe')
+    : commands.startEtcd({ hosts: member.label, isRecent }),
   commands.processStatus(member),
   commands.logs(member),
   commands.supervisorStatus(member) ?? 'If it exits again, fix the error that its log shows',

@@ -1,21 +1,31 @@
 import { formatDuration, formatInteger, joinLabels } from '../../../util/format.ts';
 import { capitalize } from '../../../util/strings.ts';
 import { formatClock } from '../../../util/time.ts';
-import { describeRollback, findCurrentRollback } from '../../checks/storage/rollback.ts';
+import { describeOtherHistory, describeRollback, findCurrentRollback } from '../../checks/storage/rollback.ts';
 import { type ClusterContents, type Rollback, rollbackReportSeconds } from '../../history/rollback.ts';
-import { type CauseContext, type CauseDefinition, detail, type PossibleCause } from '../cause-definition.ts';
+import { historyConflictTexts, type OtherHistory } from '../../sample/auto-diagnostics.ts';
+import type { Finding } from '../../view/finding.ts';
+import {
+  type CauseContext,
+  type CauseDefinition,
+  detail,
+  downtimeChecks,
+  type PossibleCause,
+} from '../cause-definition.ts';
 import { getFindings, pickLeaderOrVoter } from '../evidence.ts';
 
-/** The cluster lost data or members while being monitored: it was restored, emptied or forced to one member. */
+/** The cluster lost data or members: it was restored, emptied or forced to one member. */
 export const dataRollback: CauseDefinition = {
   id: 'went-back',
   title: 'data rolled back',
   states: ['no-tolerance', 'unhealthy', 'notice'],
   isTitleRedundant: true,
-  inputs: 'revision, key count and voters, now and in earlier samples',
+  inputs: 'revision, key count and voters, now and in earlier samples; the data of a local member that is down',
   namedBy: ['went-back'],
   find: (context) => {
     const support = getFindings(context, ['went-back']);
+    const other = context.moment.sample.diagnostics?.otherHistory;
+    if (other !== undefined && support.length > 0) return explainOtherHistory(context, other, support);
     const rollback = findCurrentRollback(context.moment);
     if (rollback === undefined || support.length === 0) return [];
     const { before, after } = rollback;
@@ -37,6 +47,27 @@ export const dataRollback: CauseDefinition = {
     };
   },
 };
+
+function explainOtherHistory(context: CauseContext, other: OtherHistory, support: readonly Finding[]): PossibleCause {
+  const label = context.view.members.find(({ id }) => id === other.memberId)?.label ?? 'the local member';
+  return {
+    confidence: 'high',
+    headline: `${capitalize(describeOtherHistory(context.view, other))}.`,
+    brief: `The cluster lacks the data of ${label}`,
+    effect: 'Clients read and write other data than before. The two cannot be merged.',
+    support,
+    consequences: [
+      ...downtimeChecks.filter((id) => id !== 'member-down'),
+      ...getFindings(context, ['member-down'], other.memberId),
+    ],
+    evidence: [
+      historyConflictTexts[other.conflict],
+      'members that start without their data create a new cluster with the same ID',
+    ],
+    steps: ['Keep clients away from the cluster', context.commands.rescueQuorum('to choose a side, on this host')],
+    dont: `start or replace ${label}`,
+  };
+}
 
 type Advice = Pick<PossibleCause, 'effect' | 'steps' | 'dont'> & { readonly reason: string };
 

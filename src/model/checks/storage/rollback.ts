@@ -2,6 +2,8 @@ import { formatInteger } from '../../../util/format.ts';
 import type { Severity } from '../../core/severity.ts';
 import type { Moment } from '../../history/moment.ts';
 import type { ClusterContents, Rollback } from '../../history/rollback.ts';
+import type { OtherHistory } from '../../sample/auto-diagnostics.ts';
+import type { Facts } from '../../view/facts.ts';
 import { type Check, markUnmeasuredIfNoApi } from '../check.ts';
 
 export const rollbackCheck: Check = {
@@ -9,8 +11,17 @@ export const rollbackCheck: Check = {
   title: 'data rolled back',
   runbook: 'data-inconsistency',
   states: ['no-tolerance', 'unhealthy'],
-  inputs: 'revision, etcd_debugging_mvcc_keys_total and the member list, now and in earlier samples',
-  evaluate: (_, { moment }) => {
+  inputs:
+    'revision, etcd_debugging_mvcc_keys_total and the member list, now and in earlier samples; the data of a local member that is down',
+  evaluate: (facts, { moment }) => {
+    const other = moment.sample.diagnostics?.otherHistory;
+    if (other !== undefined)
+      return {
+        severity: 'critical',
+        text: describeOtherHistory(facts, other),
+        remedy: 'Do not start or replace that member. Run etcdoc rescue quorum on its host.',
+        source: "the member's data directory",
+      };
     const rollback = findCurrentRollback(moment);
     if (rollback === undefined) return [];
     const { severity, remedy } = kinds[rollback.kind];
@@ -21,6 +32,12 @@ export const rollbackCheck: Check = {
 };
 
 export const findCurrentRollback = (moment: Moment): Rollback | undefined => moment.changes('rollback').at(-1)?.value;
+
+/** "the cluster (revision 34) lacks the data of cp-1 (revision 188)" */
+export function describeOtherHistory({ members, revision }: Facts, other: OtherHistory): string {
+  const label = members.find(({ id }) => id === other.memberId)?.label ?? 'the local member';
+  return `the cluster (revision ${formatInteger(revision ?? 0)}) lacks the data of ${label} (revision ${formatInteger(other.revision)})`;
+}
 
 /** "the revision dropped from 171 to 21" */
 export function describeRollback({ kind, before, after }: Rollback): string {

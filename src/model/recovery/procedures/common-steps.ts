@@ -9,14 +9,21 @@ import {
   requireNoPath,
   requireOtherOwner,
   requireOwner,
+  requireOwnerOrNoData,
   requireStopped,
 } from '../steps/preconditions.ts';
-import { type DataPaths, moveDataAside, sh, testWalOwner, toShellPaths, waitForExit } from '../steps/shell.ts';
+import { type DataPaths, moveDataAside, sh, toShellPaths, waitForExit } from '../steps/shell.ts';
 import { type GuardedStep, type RescueTarget, renderStep, type StepRecord } from '../steps/step-record.ts';
 import type { EtcdService, JoinContext, RebuildContext } from './procedure.ts';
 
 /** The undo of every step of a rebuild. That command derives the way back from the current state. */
 export const undoRebuild = 'Run etcdoc rescue quorum --undo.';
+
+/** The remark of every step that starts etcd. The guide cannot tell a start that failed from one that was not tried. */
+export const startHint = 'if it fails, see etcdoc diagnose logs';
+
+export const warnUntestedWipe = (distribution: string): string =>
+  `This block has never run on ${distribution}, so compare it with the documentation of your release first.`;
 
 /**
  * The kubelet rereads its manifests every 20 seconds. Until then it can restart a crashed etcd with the old settings,
@@ -77,7 +84,7 @@ export function createCopyStage(
   const step = renderStep({
     host: self,
     paths: host,
-    requires: [requireSameData(context), ...copy.requires],
+    requires: [requireSameData(context), context.requireFence, ...copy.requires],
     commands: [service?.stop, waitForExit(host), ...copy.commands, ...extra],
     effect: `This ${effects.join(' and ') || 'waits for etcd to exit'}. The data does not change.`,
     undo: undoRebuild,
@@ -100,12 +107,14 @@ export const linkSource = ({ host, from }: RebuildContext): string =>
 
 export function createStartStage(self: RescueTarget, paths: DataPaths, start: string | undefined): Stage<'start'> {
   const title = `Start etcd on ${self.label}`;
-  if (start === undefined) return createStage('start', title, [`${title} with the same settings as before`]);
+  if (start === undefined)
+    return createStage('start', title, [`${title} with the same settings as before (${startHint})`]);
   const step = renderStep({
     host: self,
     paths,
     requires: [requireData(paths)],
     commands: [start],
+    remark: startHint,
     effect: 'This starts the new cluster, which accepts writes at once.',
     undo: undoRebuild,
   });
@@ -147,6 +156,7 @@ export function createJoinStep(context: JoinContext, join: Join): GuardedStep {
     paths,
     requires: [...requires, requireOldMember(context, paths), requireStopped(paths)],
     commands: [service.stop, ...(configure?.commands ?? []), waitForExit(paths), ...move.commands, service.start],
+    remark: startHint,
     effect: `This ${stops}${edits}renames the data to ${move.to} and starts etcd.${warning}`,
     undo: isRegrowing ? `Run rescue quorum --undo on ${via.label}.` : 'Stop etcd. The old data is kept.',
   });
@@ -158,10 +168,9 @@ export const requireSameDataDir = ({ host, target }: JoinContext, test: string):
 
 /** The data on the target's host is not that of the member which takes its place. */
 export function requireOldMember({ newId, formerIds }: JoinContext, paths: DataPaths): Optional<Precondition> {
-  const { wal } = toShellPaths(paths);
   const failure = 'it has already rejoined';
   if (newId !== undefined) return requireOtherOwner(paths, newId, failure);
-  return formerIds.length > 0 && { test: `[ ! -e ${wal} ] || ${testWalOwner(wal, formerIds)}`, failure };
+  return formerIds.length > 0 && requireOwnerOrNoData(paths, formerIds, failure);
 }
 
 /** Ends the effect of a step that would harm a member which has rejoined, if `guard` is not available. */

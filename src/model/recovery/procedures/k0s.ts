@@ -3,7 +3,7 @@ import { type Optional, onHost } from '../../core/step.ts';
 import type { RescueHost } from '../evidence.ts';
 import { createStage, type RebuildStageId, type Stage } from '../guide.ts';
 import { type Precondition, requireNoPath, requireStopped } from '../steps/preconditions.ts';
-import { chainCommands, runIfExists, sh, toShellPaths, waitForExit } from '../steps/shell.ts';
+import { chainCommands, runIfExists, sh, startUnit, toShellPaths, waitForExit } from '../steps/shell.ts';
 import { type GuardedStep, type RescueStep, renderStep } from '../steps/step-record.ts';
 import {
   createCopyStage,
@@ -16,12 +16,13 @@ import {
   requireRestoreSpace,
   undoRebuild,
   warnIfUnguarded,
+  warnUntestedWipe,
 } from './common-steps.ts';
 import { putBackDirectory } from './old-directories.ts';
 import type { JoinContext, RebuildContext, RecoveryProcedure } from './procedure.ts';
 
 const unit = 'k0scontroller';
-const service = { stop: `systemctl stop ${unit}`, start: `systemctl start ${unit}`, scope: 'k0s' };
+const service = { stop: `systemctl stop ${unit}`, start: startUnit(unit), scope: 'k0s' };
 const defaultRoot = '/var/lib/k0s';
 const tokenFile = '/root/k0s-token';
 
@@ -156,7 +157,7 @@ function createResetStep(root: string, context: JoinContext): GuardedStep {
       buildK0s(root, 'reset'),
       'reboot',
     ],
-    effect: `This moves etcd's data and the unit with its flags to ${getResetPrefix(root)}-TIME, deletes all other k0s data, and reboots.${warning}`,
+    effect: `This moves etcd's data and the unit with its flags to ${getResetPrefix(root)}-TIME, deletes all other k0s data, and reboots.${warning} ${warnUntestedWipe('k0s')}`,
     undo: isRegrowing ? `After the join, run rescue quorum --undo on ${via.label}.` : 'There is none.',
   });
 }

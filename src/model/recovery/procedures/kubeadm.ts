@@ -41,6 +41,7 @@ function listNewHostSteps({ target, via, requireNext }: JoinContext): RescueStep
     host: via,
     requires: [requireNext('join')],
     commands: [sh`kubectl --kubeconfig /etc/kubernetes/admin.conf delete node ${target.label} --ignore-not-found`],
+    remark: 'untested on kubeadm',
     effect: `This deletes the Node object of ${target.label}, with any labels that were set by hand.`,
     undo: 'The join creates it again.',
   });
@@ -51,7 +52,7 @@ function listNewHostSteps({ target, via, requireNext }: JoinContext): RescueStep
   ];
   return [
     deleteNode,
-    onHost(via, printJoinCommand.join(' && ')),
+    onHost(via, printJoinCommand.join(' && '), 'untested on kubeadm'),
     `Run the printed kubeadm join command on ${target.label}`,
   ];
 }

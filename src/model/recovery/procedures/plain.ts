@@ -2,19 +2,15 @@ import { quoteShellArg } from '../../../util/strings.ts';
 import type { Optional } from '../../core/step.ts';
 import type { RescueHost } from '../evidence.ts';
 import type { Precondition } from '../steps/preconditions.ts';
-import { sh } from '../steps/shell.ts';
+import { chainCommands, sh, startUnit } from '../steps/shell.ts';
 import type { RescueStep } from '../steps/step-record.ts';
 import { createJoinStep, requireSameDataDir } from './common-steps.ts';
 import { rebuildWithEtcdutl } from './etcd-tools.ts';
 import type { EtcdService, JoinContext, RecoveryProcedure } from './procedure.ts';
 
 /** For an etcd that systemd or the user starts. */
-export function createPlainProcedure(unit: string | undefined): RecoveryProcedure {
-  // etcd reports readiness only once it has quorum, so a blocking start can hang.
-  const service =
-    unit === undefined
-      ? undefined
-      : { stop: sh`systemctl stop ${unit}`, start: sh`systemctl start --no-block ${unit}` };
+export function createPlainProcedure(unit: string | undefined, isMasked = false): RecoveryProcedure {
+  const service = unit === undefined ? undefined : toService(unit, isMasked);
   return {
     service,
     rebuild: (context) => rebuildWithEtcdutl(context, service),
@@ -22,6 +18,11 @@ export function createPlainProcedure(unit: string | undefined): RecoveryProcedur
     addsMember: () => false,
   };
 }
+
+const toService = (unit: string, isMasked: boolean): EtcdService => ({
+  stop: sh`systemctl stop ${unit}`,
+  start: chainCommands(isMasked && sh`systemctl unmask ${unit}`, startUnit(unit)),
+});
 
 function describeInstall({ target }: JoinContext): string {
   const { name, peerUrls } = target.sample;
@@ -65,7 +66,10 @@ function buildEdit({ initialCluster }: JoinContext, kind: string | undefined, fi
     ];
   if (kind !== 'variable') return undefined;
   const value = initialCluster.includes(' ') ? `"${initialCluster}"` : initialCluster;
-  return [append(`ETCD_INITIAL_CLUSTER=${value}`, 'ETCD_INITIAL_CLUSTER_STATE=existing')];
+  return [
+    sh`sed -i -E --follow-symlinks '/^ETCD_INITIAL_CLUSTER(_STATE)?=/d' ${file}`,
+    append(`ETCD_INITIAL_CLUSTER=${value}`, 'ETCD_INITIAL_CLUSTER_STATE=existing'),
+  ];
 }
 
 /** Gives the settings in the form in which this etcd reads them. */

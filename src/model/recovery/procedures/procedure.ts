@@ -65,6 +65,8 @@ export type RebuildContext = {
   readonly restoreBytes: number;
   /** A sentence that says where the restored data ends, and whose later writes are given up. */
   readonly loss: string;
+  /** Keeps a running survivor from being stopped before the lost hosts that are up. */
+  readonly requireFence: Optional<Precondition>;
   /** A precondition for a step on this host: a new run still plans this stage next. */
   readonly requireNext: (id: RebuildStageId) => Optional<Precondition>;
 };

@@ -9,9 +9,9 @@ import type { RecoveryProcedure } from './procedure.ts';
 import { createRancherProcedure } from './rancher.ts';
 import { talosProcedure } from './talos.ts';
 
-export function pickProcedure({ distribution, host }: RescueEvidence): RecoveryProcedure {
+export function pickProcedure({ distribution, host, connection }: RescueEvidence): RecoveryProcedure {
   const { name, recovery, unit } = getDistributionProfile(distribution);
-  if (recovery === undefined) return createPlainProcedure(unit ?? host?.unit);
+  if (recovery === undefined) return createPlainProcedure(unit ?? host?.unit, connection.unit?.isMasked);
   if (typeof recovery === 'object')
     return createGuideProcedure(recovery.guide, `Remove the node as the guide of ${name} describes`);
   if (recovery === 'k0s') return createK0sProcedure(host);

@@ -1,6 +1,6 @@
 import { getRancherRoot } from '../../commands/distributions.ts';
 import type { RescueHost } from '../evidence.ts';
-import { sh, toShellPaths } from '../steps/shell.ts';
+import { sh, startUnit, toShellPaths } from '../steps/shell.ts';
 
 export type RancherServer = ReturnType<typeof describeRancherServer>;
 
@@ -19,6 +19,6 @@ export function describeRancherServer(product: 'rke2' | 'k3s', host: RescueHost 
     token: `${toShellPaths(paths).data.replace('$d', `\${d%/db/*}`)}/token`,
     scope: product === 'rke2' ? 'all pods' : undefined,
     stop: product === 'rke2' ? killAll : `systemctl stop ${unit}`,
-    start: `systemctl start --no-block ${unit}`,
+    start: startUnit(unit, true),
   };
 }

@@ -3,9 +3,9 @@ import { quoteShellArg } from '../../../util/strings.ts';
 import type { Optional } from '../../core/step.ts';
 import type { RescueHost } from '../evidence.ts';
 import { requireNoPath, requirePath } from '../steps/preconditions.ts';
-import { sh, toShellPaths } from '../steps/shell.ts';
+import { limitWait, sh, toShellPaths } from '../steps/shell.ts';
 import { type GuardedStep, type RescueStep, renderStep } from '../steps/step-record.ts';
-import { createJoinStep, createRemoveStep, requireOldMember, warnIfUnguarded } from './common-steps.ts';
+import { createJoinStep, createRemoveStep, requireOldMember, startHint, warnIfUnguarded } from './common-steps.ts';
 import { moveMemberFiles, putBackDirectory } from './old-directories.ts';
 import type { JoinContext, RecoveryProcedure } from './procedure.ts';
 import { listResetStages } from './rancher-reset.ts';
@@ -106,13 +106,14 @@ function listNewHostSteps(server: RancherServer, context: JoinContext): Optional
       requireNoPath(toShellPaths(paths).member, 'it was started before'),
       requirePath(sh`${config}.token`, 'copy the token first'),
     ],
-    commands: [...writeDropIn(server, context), `systemctl enable --now --no-block ${unit}`],
+    commands: [...writeDropIn(server, context), `{ ${limitWait(`systemctl enable --now ${unit}`)}; }`],
+    remark: startHint,
     effect: `This adds ${dropInName} and starts the server.`,
     undo: 'Delete its Node.',
   });
   return [
     // Once the new server is a member, the Node can be its own.
-    newId === undefined && createDeleteNodeStep(context, 'join', 'This deletes the old Node and its password.'),
+    newId === undefined && createDeleteNodeStep(context, 'join', 'This deletes the old Node.'),
     `Install the same ${product} release and configuration on ${target.label}, but do not start it. Copy ${root}/server/token from ${via.label} to ${config}.token`,
     start,
   ];

@@ -3,6 +3,7 @@ import { createStage, type RebuildStageId, type Stage } from '../guide.ts';
 import { requireNoPath, requirePath } from '../steps/preconditions.ts';
 import { sh } from '../steps/shell.ts';
 import { type GuardedStep, type RescueTarget, renderStep } from '../steps/step-record.ts';
+import { warnUntestedWipe } from './common-steps.ts';
 import type { JoinContext, RebuildContext, RecoveryProcedure } from './procedure.ts';
 
 /** The reset wipes the node, so all copies go to the host where talosctl runs. */
@@ -100,4 +101,4 @@ const listWipeCommands = (node: RescueTarget): string[] => [
 ];
 
 const describeWipe = ({ label }: RescueTarget): string =>
-  `This reboots ${label} and wipes its ETCD partition, or else EPHEMERAL with all local pod data.`;
+  `This reboots ${label} and wipes its ETCD partition, or else EPHEMERAL with all local pod data. ${warnUntestedWipe('Talos')}`;

@@ -14,9 +14,11 @@ export const requirePath = (path: string, failure: string): Precondition => ({ t
 
 export const requireNoPath = (path: string, failure: string): Precondition => ({ test: `[ ! -e ${path} ]`, failure });
 
-/** A member that starts without data can create a second cluster. */
-export const requireData = (paths: DataPaths): Precondition =>
-  requirePath(toShellPaths(paths).database, 'this host has no data');
+/** A member that starts without data can create a second cluster. A failed start leaves a database, but no WAL. */
+export function requireData(paths: DataPaths): Precondition {
+  const { database, wal } = toShellPaths(paths);
+  return { test: `ls ${database} ${wal}/*.wal >/dev/null 2>&1`, failure: 'this host has no data' };
+}
 
 export const requireFreeSpace = (path: string, bytes: number): Precondition => ({
   test: `[ $(df -k --output=avail ${path} | tail -1) -gt ${Math.ceil(bytes / 1024)} ]`,
@@ -28,6 +30,11 @@ export const requireOwner = (paths: DataPaths, ids: readonly string[], failure: 
   test: testWalOwner(toShellPaths(paths).wal, ids),
   failure,
 });
+
+export function requireOwnerOrNoData(paths: DataPaths, ids: readonly string[], failure: string): Precondition {
+  const { wal } = toShellPaths(paths);
+  return { test: `[ ! -e ${wal} ] || ${testWalOwner(wal, ids)}`, failure };
+}
 
 export const requireOtherOwner = (paths: DataPaths, id: string, failure: string): Precondition => ({
   test: `! ${testWalOwner(toShellPaths(paths).wal, [id])}`,

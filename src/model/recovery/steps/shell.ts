@@ -33,8 +33,20 @@ export const definePaths = ({ dataDir }: DataPaths, script: string): string =>
 /** `path` is a shell word, here and below. */
 export const runIfExists = (path: string, command: string): string => `{ [ ! -e ${path} ] || ${command}; }`;
 
+/**
+ * Starts a systemd unit even if it has hit its start limit, and fails if the start does. A unit that does not report
+ * its readiness has started as soon as its process exists, so its state is checked again shortly after.
+ */
+export function startUnit(unit: string, reportsReadiness = false): string {
+  const verify = reportsReadiness ? '' : sh` && sleep 2 && systemctl is-active ${unit}`;
+  return `{ ${sh`systemctl reset-failed ${unit}`} 2>/dev/null; ${limitWait(sh`systemctl start ${unit}` + verify)}; }`;
+}
+
+/** etcd is ready only once it has quorum, so a start that is still under way after 10 seconds has not failed. */
+export const limitWait = (command: string): string => `timeout 10 ${command} || [ $? = 124 ]`;
+
 /** No step deletes data. */
-export const moveAside = (path: string, time = '$(date +%s)'): string => `mv -T ${path} ${path}.old-${time}`;
+export const moveAside = (path: string, suffix = 'old-$(date +%s)'): string => `mv -T ${path} ${path}.${suffix}`;
 
 /** etcd locks its database for as long as it runs. A kubelet stops it asynchronously. */
 export function waitForExit(paths: DataPaths): string {
@@ -42,11 +54,14 @@ export function waitForExit(paths: DataPaths): string {
   return runIfExists(database, `flock --verbose -w 120 ${database} true`);
 }
 
-/** Moves `member` rather than the data directory, which is often a mount point. A separate WAL gets the same suffix. */
-export function moveDataAside(paths: DataPaths): string[] {
+/**
+ * Moves `member` rather than the data directory, which is often a mount point. A separate WAL gets the same suffix.
+ * `putBackMember` finds only the default `label`.
+ */
+export function moveDataAside(paths: DataPaths, label = 'old'): string[] {
   const { member, separateWal } = toShellPaths(paths);
-  if (separateWal === undefined) return [runIfExists(member, moveAside(member))];
-  return ['t=$(date +%s)', ...[member, separateWal].map((path) => runIfExists(path, moveAside(path, '$t')))];
+  if (separateWal === undefined) return [runIfExists(member, moveAside(member, `${label}-$(date +%s)`))];
+  return ['t=$(date +%s)', ...[member, separateWal].map((path) => runIfExists(path, moveAside(path, `${label}-$t`)))];
 }
 
 /** The inverse of `moveDataAside`. It skips the data of the new cluster, and fails if no other data was moved aside. */

@@ -62,5 +62,5 @@ const defineDie = 'die() { echo "Not run: $1"; exit 1; };';
 function requireHost({ label, sample, address }: RescueTarget, test: string | undefined): Precondition {
   const host = address ?? parseUrlHost(sample.peerUrls[0] ?? '') ?? '';
   const resolved = isIpAddress(host) ? sh`${host}` : sh`$(getent ahosts ${host} | sed 's/ .*//;q')`;
-  return { test: test ?? `ip -o a show to ${resolved} | grep -q .`, failure: `this is not the host of ${label}` };
+  return { test: test ?? `ip -o a show to ${resolved} | grep -q .`, failure: `not the host of ${label}` };
 }
