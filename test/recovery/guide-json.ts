@@ -10,6 +10,7 @@ export type JsonGuide = {
   readonly result: 'done' | 'nothing' | 'planned' | 'refused' | 'unknown';
   readonly summary: string;
   readonly next: string | null;
+  readonly otherHistory: boolean;
   readonly evidence: readonly string[];
   readonly cautions: readonly string[];
   readonly advice: readonly JsonStep[];

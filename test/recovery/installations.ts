@@ -48,6 +48,7 @@ export const fakeSupervisors = {
     case "$1" in
     stop) pkill -x supervise; pkill -x etcd; while pgrep -x etcd > /dev/null; do sleep 0.1; done ;;
     start) pgrep -x supervise > /dev/null || setsid -f supervise >> /var/lib/etcd.log 2>&1 ;;
+    is-active) pgrep -x etcd > /dev/null ;;
     esac`,
   supervise: `
     set -a

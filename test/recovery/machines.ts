@@ -14,6 +14,8 @@ type Options = {
   installation?: keyof typeof installations;
   token?: string;
   size?: number;
+  /** As with kubespray, all members bootstrap the cluster together, and keep `initial-cluster-state=new`. */
+  isStatic?: boolean;
   /** Extra etcd flags, without the leading dashes. */
   flags?: Record<string, string>;
   /** Environment variables for every command. */
@@ -23,11 +25,11 @@ type Options = {
 export type Machines = Awaited<ReturnType<typeof startMachines>>;
 
 /**
- * Starts the members m1, m2, ... on machines with their own network, processes, /etc and /var/lib. As with kubeadm, m1
- * bootstraps the cluster alone, so it would bootstrap a new cluster if it lost its data.
+ * Starts the members m1, m2, ... on machines with their own network, processes, /etc and /var/lib. By default, as with
+ * kubeadm, m1 bootstraps the cluster alone, so it would bootstrap a new cluster if it lost its data.
  */
 export async function startMachines(options: Options) {
-  const { version, installation: kind = 'systemd', token, size = 3, flags, env } = options;
+  const { version, installation: kind = 'systemd', token, size = 3, isStatic = false, flags, env } = options;
   const { hosts, directory, stop } = await openHosts(size);
   const installation: Installation = installations[kind];
   const PATH = await installPrograms(directory, version, fakeSupervisors);
@@ -56,8 +58,8 @@ export async function startMachines(options: Options) {
       'advertise-client-urls': `http://${address}:2379`,
       'listen-peer-urls': `http://${address}:2380`,
       'initial-advertise-peer-urls': `http://${address}:2380`,
-      'initial-cluster': peers.slice(0, index + 1).join(),
-      ...(index > 0 && { 'initial-cluster-state': 'existing' }),
+      'initial-cluster': (isStatic ? peers : peers.slice(0, index + 1)).join(),
+      ...(index > 0 && !isStatic && { 'initial-cluster-state': 'existing' }),
       // With a low count, the membership is stored partly in a raft snapshot and partly in the WAL.
       'snapshot-count': '8',
       ...(token && { 'initial-cluster-token': token }),
@@ -67,10 +69,15 @@ export async function startMachines(options: Options) {
       mkdirSync(dirname(join(directory, name, path)), { recursive: true });
       writeFileSync(join(directory, name, path), text);
     }
+    if (isStatic) continue;
     const add = `etcdctl member add ${name} --peer-urls=http://${address}:2380`;
     if (index > 0) await retryOn('m1', `${add} || etcdctl member list | grep ${address}`);
     await powerOn(name);
     await retryOn(name, `etcdctl put joined/${name} yes`);
+  }
+  if (isStatic) {
+    await Promise.all(names.map(powerOn));
+    for (const name of names) await retryOn(name, `etcdctl put joined/${name} yes`);
   }
   /** Maps a path under a machine's /etc or /var/lib to its path on the test host. */
   const locate = (name: string, path: string) => join(directory, name, path);

@@ -16,7 +16,7 @@ describe.concurrent('rescue member', () => {
     const join = stages.find(({ id }) => id === 'join')?.steps[0]?.command ?? '';
     expect(await machines.tryOn('m2', join)).toMatchObject({
       code: 1,
-      stdout: 'Not run: this is not the host of m1\n',
+      stdout: 'Not run: not the host of m1\n',
     });
     await follow('etcdoc rescue member m1', ...replacement);
     await expectNext('etcdoc rescue member m1', 'done');

@@ -7,6 +7,7 @@ type Stage = { id: string; state: string; steps: { where: string | null; command
 export type Guide = {
   result: string;
   summary: string;
+  advice: Stage['steps'];
   cautions: string[];
   sources: { name: string; kind: string; chosen: boolean; loss: string }[];
   stages: Stage[];

@@ -10,7 +10,7 @@ export type HostState = {
   /** The inode of member/, which identifies the data across renames. */
   readonly data: string;
   readonly isListening: boolean;
-  /** The cluster ID, or undefined if etcd does not respond. */
+  /** The cluster ID, `emptyCluster`, or undefined if etcd does not respond. */
   readonly cluster: string | undefined;
   readonly revision: number;
   readonly hasLeader: boolean;
@@ -28,6 +28,9 @@ export const listServingClusters = (hosts: readonly HostState[]): string[] => [
   ...new Set(hosts.filter(isServingVoter).flatMap(({ cluster }) => cluster ?? [])),
 ];
 
+/** Stands for the cluster that members without data have created. It has the old ID, but lacks the first key. */
+export const emptyCluster = 'empty';
+
 const curlRefusedExitCode = 7;
 
 /** Takes two hosts down. The returned object simulates the clients and the hosts that come back. */
@@ -43,13 +46,16 @@ export async function causeOutage(machines: Machines, scenario: Scenario, log: (
   let attempts = 0;
   let lastDescription = '';
   let latest: HostState[] = [];
+  let oldCluster: string | undefined;
+  let hasSeenEmptyCluster = false;
 
   async function write(host: string): Promise<boolean> {
     const key = `ledger/${++attempts}/key`;
     const { stdout } = await machines.tryOn(host, buildApiCommand('kv/put', { key: btoa(key) }, 3));
     const { header } = JSON.parse(stdout || '{}');
     if (header === undefined) return false;
-    ledger.push({ key, cluster: header.cluster_id, revision: Number(header.revision) });
+    const isEmpty = latest.some(({ name, cluster }) => name === host && cluster === emptyCluster);
+    ledger.push({ key, cluster: isEmpty ? emptyCluster : header.cluster_id, revision: Number(header.revision) });
     log(`  ${host} acknowledges ${key} at revision ${header.revision}`);
     return true;
   }
@@ -57,23 +63,43 @@ export async function causeOutage(machines: Machines, scenario: Scenario, log: (
   /** An etcd that started without quorum never responds, so only hosts that responded last time get a long timeout. */
   async function readHosts(): Promise<HostState[]> {
     const getSeconds = (name: string) => (latest.some((host) => host.name === name && host.cluster) ? 2 : 0.4);
-    latest = await Promise.all([...powered].sort().map((name) => readHost(machines, name, getSeconds(name))));
+    latest = await Promise.all(
+      [...powered].sort().map((name) => readHost(machines, name, getSeconds(name)).then(markIfEmpty)),
+    );
     return latest;
+  }
+
+  async function markIfEmpty(host: HostState): Promise<HostState> {
+    if (!scenario.wiped.includes(host.name) || host.isLearner || !host.cluster || host.cluster !== oldCluster)
+      return host;
+    const request = { key: btoa('joined/m1'), serializable: true };
+    const { stdout } = await machines.tryOn(host.name, buildApiCommand('kv/range', request, 3));
+    const { header, kvs } = JSON.parse(stdout || '{}');
+    if (header === undefined) return { ...host, cluster: undefined, hasLeader: false };
+    hasSeenEmptyCluster ||= kvs === undefined;
+    return kvs === undefined ? { ...host, cluster: emptyCluster } : host;
   }
 
   const before = await eventually(async () => {
     const hosts = await readHosts();
     return hosts.every(isServingVoter) && hosts;
   });
-  const oldCluster = before[0]?.cluster;
-  const hasOldData = ({ name, data }: HostState) => before.some((host) => host.name === name && host.data === data);
+  oldCluster = before[0]?.cluster;
+  const hasOldData = ({ name, data }: HostState) =>
+    !scenario.wiped.includes(name) && before.some((host) => host.name === name && host.data === data);
 
   /** Whether all running members have finished starting. The old cluster needs two of them to elect a leader. */
   function hasSettled(hosts: readonly HostState[]): boolean {
     const running = hosts.filter(({ service }) => service !== '');
     const canOldServe = running.filter(hasOldData).length >= 2;
     const isWaiting = (host: HostState) => hasOldData(host) && !canOldServe;
-    return running.every((host) => (isWaiting(host) ? host.isListening && !host.hasLeader : host.hasLeader));
+    // A member without data keeps exiting while one with the old data runs. Otherwise it waits for a second one.
+    const empty = running.filter(({ name, hasLeader }) => scenario.wiped.includes(name) && !hasLeader);
+    const areEmptyStuck = empty.length < 2 || running.some(hasOldData);
+    return running.every((host) => {
+      if (empty.includes(host)) return areEmptyStuck;
+      return isWaiting(host) ? host.isListening && !host.hasLeader : host.hasLeader;
+    });
   }
 
   /** Waits for a start or stop to take effect. After a mistake a member can stay down, so a timeout is only logged. */
@@ -91,14 +117,16 @@ export async function causeOutage(machines: Machines, scenario: Scenario, log: (
     if (describe() !== lastDescription) log(`  ${hosts.map(formatHost).join('; ')}`);
     lastDescription = describe();
     for (const { name, cluster } of hosts)
-      if (cluster !== undefined && cluster !== oldCluster && !origins.has(cluster)) origins.set(cluster, name);
+      if (cluster !== undefined && cluster !== oldCluster && cluster !== emptyCluster && !origins.has(cluster))
+        origins.set(cluster, name);
     return hosts;
   }
 
   function formatHost(host: HostState): string {
     if (host.service === '') return `${host.name} stopped`;
     if (host.cluster === undefined) return `${host.name} silent`;
-    const cluster = host.cluster === oldCluster ? 'old' : `new-${host.cluster.slice(-4)}`;
+    const cluster =
+      { [oldCluster ?? '']: 'old', [emptyCluster]: 'empty' }[host.cluster] ?? `new-${host.cluster.slice(-4)}`;
     return `${host.name} ${cluster}@${host.revision}${host.hasLeader ? '' : ' no leader'}${host.isLearner ? ' learner' : ''}`;
   }
 
@@ -145,9 +173,22 @@ export async function causeOutage(machines: Machines, scenario: Scenario, log: (
   if (state === 'stopped' || state === 'restarted') await machines.on(survivor, 'systemctl stop etcd');
   if (state === 'restarted') await machines.powerOn(survivor);
   log(`${lost.join(' and ')} are lost`);
+  for (const name of scenario.wiped) await machines.on(name, `rm -r ${machines.dataDir}`);
+  if (state === 'restarted') await machines.retryOn(survivor, "ss -ltn | grep ':2380 '");
+  if (scenario.isLooping) for (const name of scenario.wiped) await boot(name);
 
   const isPowered = (host: string) => powered.has(host);
-  return { ledger, returned, origins, oldCluster, isPowered, boot, observe, advance };
+  return {
+    ledger,
+    returned,
+    origins,
+    oldCluster,
+    isPowered,
+    boot,
+    observe,
+    advance,
+    hasSeenEmptyCluster: () => hasSeenEmptyCluster,
+  };
 }
 
 /** curl costs a fraction of the CPU time of etcdctl. */

@@ -31,7 +31,7 @@ describe.concurrent('rescue quorum', () => {
     await using machines = await startMachines(options);
     const { expectNext, paste, readKeys } = createOperator(machines, 'm1');
     const keys = await loseQuorum(machines, options.survivor);
-    await paste((await expectNext(rescue, options.survivor === 'running' ? 'snapshot' : 'copy')).stages);
+    await paste((await expectNext(rescue, options.survivor === 'running' ? 'snapshot' : 'fence')).stages);
     expect(await readKeys('m1')).toBe(keys);
 
     await Promise.all(['m2', 'm3'].map(machines.powerOn));
@@ -42,14 +42,58 @@ describe.concurrent('rescue quorum', () => {
   });
 });
 
+test.concurrent('rescue quorum notices an empty majority that has overtaken the old revision and compacted it', async () => {
+  await using machines = await startMachines({ version: '3.5', isStatic: true });
+  const { expectNext, follow, readKeys } = createOperator(machines, 'm1');
+  const lost = ['m2', 'm3'];
+  await machines.on('m1', 'mkdir /var/lib/etcd-backup && etcdctl snapshot save /var/lib/etcd-backup/a.db');
+  const keys = await loseQuorum(machines, 'running');
+  await machines.on('m1', 'systemctl stop etcd');
+  await Promise.all(lost.map((name) => machines.on(name, `rm -r ${machines.dataDir} && systemctl start etcd`)));
+  await machines.retryOn('m2', 'for n in $(seq 20); do etcdctl put stray write || exit; done; etcdctl compact 20');
+
+  expect((await expectNext('etcdoc rescue member m1', 'refused')).summary).toMatch(
+    /^The data on m2 and m3 .* another history/,
+  );
+  await machines.retryOn('m1', "etcdoc check --brief | grep 'lacks the data of m1'");
+  await createOperator(machines, 'm2').expectNext(rescue, 'unknown');
+  // Without the local data, only the backup is left to contradict the cluster.
+  await machines.on('m1', `mv ${machines.dataDir} /var/lib/away`);
+  expect((await expectNext(rescue, 'unknown')).summary).toContain('possibly not the right data');
+  await machines.on('m1', `mv /var/lib/away ${machines.dataDir}`);
+
+  const giveUp =
+    (await expectNext(rescue, 'refused')).advice.find(({ where }) => where === 'on m2 and m3')?.command ?? '';
+  expect((await machines.tryOn('m1', giveUp)).stdout).toContain('Not run');
+  await Promise.all(lost.map((name) => machines.on(name, giveUp)));
+  await follow(rescue, 'fence', 'copy', 'restore', 'install', 'start');
+  expect(await readKeys('m1')).toBe(keys);
+});
+
+test.concurrent('a first server that has started without its data does not pass for the cluster', async () => {
+  await using machines = await startMachines({ version: '3.5' });
+  await machines.retryOn('m2', 'etcdctl put last write');
+  await Promise.all(['m1', 'm3'].map(machines.powerOff));
+  await machines.retryOn('m2', "etcdctl endpoint status -w json | grep 'no leader'");
+  await machines.on('m1', `rm -r ${machines.dataDir} && systemctl start etcd`);
+  await machines.retryOn('m1', 'etcdctl put stray write');
+  for (const command of [rescue, 'etcdoc rescue member m1'])
+    expect((await createOperator(machines, 'm2').expectNext(command, 'refused')).summary).toContain('another history');
+  await machines.retryOn('m2', "etcdoc check --brief | grep '^UNHEALTHY: The cluster .* lacks the data'");
+});
+
 describe.concurrent('rescue quorum on a distribution', () => {
   test('notices each step on kubeadm, up to equal hashes', async () => {
     await using machines = await startMachines({ version: '3.5', installation: 'kubeadm' });
-    const { expectNext, follow, readKeys } = createOperator(machines, 'm1');
+    const { expectNext, follow, paste, readKeys } = createOperator(machines, 'm1');
     await expectNext(rescue, 'nothing');
     const keys = await loseQuorum(machines, 'running');
     await expectNext('etcdoc rescue member m2', 'refused');
-    await follow(rescue, 'snapshot', 'copy', 'restore', 'install', 'start');
+    await follow(rescue, 'snapshot');
+    // The lost hosts are off, so only the confirmation is pasted.
+    const fences = (await expectNext(rescue, 'fence')).stages.filter(({ id }) => id === 'fence');
+    await paste(fences.map((stage) => ({ ...stage, steps: stage.steps.slice(-1) })));
+    await follow(rescue, 'copy', 'restore', 'install', 'start');
 
     await Promise.all(['m2', 'm3'].map(machines.powerOn));
     for (const name of ['m2', 'm3']) await readKeys(name);
@@ -65,7 +109,7 @@ describe.concurrent('rescue quorum on a distribution', () => {
     await using machines = await startMachines({ version: '3.5', installation: 'rke2' });
     const { expectNext, follow, readKeys } = createOperator(machines, 'm1');
     const keys = await loseQuorum(machines, 'restarted');
-    await follow(rescue, 'copy', 'install', 'start');
+    await follow(rescue, 'fence', 'copy', 'install', 'start');
     expect(await readKeys('m1')).toBe(keys);
     expect((await expectNext(rescue, 'rejoin')).notes[0]?.text).toContain('restart every kube-apiserver');
   });
@@ -82,7 +126,7 @@ describe.concurrent('rescue quorum on a distribution', () => {
     // Depending on the patch release, the snapshot has the client URLs or only the peer URLs.
     await machines.retryOn('m1', `${rescue} -o json | grep 'cluster .*has quorum'`);
     await Promise.all(['m2', 'm3'].map(machines.powerOff));
-    await expectNext(`${rescue} --peer-url http://10.77.0.11:2380`, 'copy');
+    await expectNext(`${rescue} --peer-url http://10.77.0.11:2380`, 'fence');
   });
 
   test('recovers writes that are only in the WAL', async () => {
@@ -92,11 +136,11 @@ describe.concurrent('rescue quorum on a distribution', () => {
     await machines.on('m1', `systemctl stop etcd && cp ${database} /var/lib/older && systemctl start etcd`);
     const keys = await loseQuorum(machines, 'running');
     await machines.on('m1', `systemctl stop etcd && cp /var/lib/older ${database}`);
-    await follow(rescue, 'replay', 'copy', 'restore');
+    await follow(rescue, 'fence', 'replay', 'copy', 'restore');
     const install = (await expectNext(rescue, 'install')).stages.find(({ id }) => id === 'install')?.steps[0]?.command;
     await machines.on('m1', `printf '%4096s' >> ${database} && touch -d '+1 minute' ${database}`);
     expect((await machines.tryOn('m1', install ?? '')).code, 'a stale copy must not be installed').toBe(1);
-    await follow(rescue, 'archive', 'copy', 'restore', 'install', 'start');
+    await follow(rescue, 'archive', 'fence', 'copy', 'restore', 'install', 'start');
     expect(await readKeys('m1')).toBe(keys);
   });
 

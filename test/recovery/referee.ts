@@ -5,13 +5,14 @@ import { type Block, type JsonGuide, listStatements, rescueQuorum } from './guid
 import type { Machines } from './machines.ts';
 import {
   buildApiCommand,
+  emptyCluster,
   type HostState,
   isServingVoter,
   type LedgerEntry,
   listServingClusters,
   type Outage,
 } from './outage.ts';
-import { createSeededRandom } from './scenario.ts';
+import { createSeededRandom, type Scenario } from './scenario.ts';
 
 export type Referee = ReturnType<typeof createReferee>;
 
@@ -21,7 +22,12 @@ type Reading = { readonly statements: readonly string[]; readonly hosts: readonl
 const screen = { rows: 23, columns: 80 };
 
 /** Runs the operator's commands and checks them against the state of etcd and its files. Violations go to `faults`. */
-export function createReferee(machines: Machines, outage: Outage, seed: number, log: (line: string) => void) {
+export function createReferee(
+  machines: Machines,
+  outage: Outage,
+  { seed, survivor }: Scenario,
+  log: (line: string) => void,
+) {
   const { chance } = createSeededRandom(seed, 'referee');
   const faults: string[] = [];
   const readings: Reading[] = [];
@@ -41,6 +47,8 @@ export function createReferee(machines: Machines, outage: Outage, seed: number, 
     const running = hosts.filter(({ service }) => service !== '').length;
     if (isMainGuide && guide.result === 'done' && running < machines.names.length)
       addFault(`DONE on ${host}, but etcd runs on only ${running} hosts`);
+    if (isMainGuide && code === 0 && listServingClusters(hosts).includes(emptyCluster))
+      addFault(`an empty cluster serves, but ${host} exits with 0: ${guide.summary}`);
     if (!isMainGuide || !listSplitHosts(hosts).includes(host)) return guide;
     checkedSplits.add(describeSplit(host, hosts));
     const isReported = /\b(old|another|different) cluster\b|but cluster \w+ responds/i.test(guide.summary);
@@ -82,7 +90,8 @@ export function createReferee(machines: Machines, outage: Outage, seed: number, 
     log(`${host}$ ${command.replace(/^.*? rescue /, 'rescue ')} -> ${guide.next ?? guide.result}: ${guide.summary}`);
     // Only on the host of a rebuild can etcdoc know which writes a restore discards.
     const isRebuildHost = [...outage.origins.values()].includes(host);
-    readings.push({ statements: listStatements(guide), hosts: isRebuildHost ? hosts : [] });
+    const emptyHosts = host === survivor ? hosts.filter(({ cluster }) => cluster === emptyCluster) : [];
+    readings.push({ statements: listStatements(guide), hosts: isRebuildHost ? hosts : emptyHosts });
     await checkSplits(hosts);
     return guide;
   }
@@ -112,8 +121,8 @@ export function createReferee(machines: Machines, outage: Outage, seed: number, 
     if (refusal && changes.length > 0) addFault(`${what} says "${refusal}", but changed ${changes.join(', ')}`);
     const isMoved = changes.some((entry) => entry.endsWith(` inode ${state?.data}`));
     if (mistake === undefined || state === undefined || !isServingVoter(state) || !isMoved) return;
-    // An undo is supposed to move a serving voter's data. That is a fault only if its cluster is the final one.
-    if (block.label === 'put-back') moves.push({ cluster: state.cluster, what });
+    // Some blocks are supposed to move a serving voter's data. That is a fault only if its cluster is the final one.
+    if (block.label === 'put-back' || state.cluster === emptyCluster) moves.push({ cluster: state.cluster, what });
     else addFault(`${what} moved the data of a serving voter`);
   }
 
@@ -151,7 +160,7 @@ export function createReferee(machines: Machines, outage: Outage, seed: number, 
     const relevantReadings = readings.filter(couldSeeWrite);
     const isWarning = (text: string) => /\bgiv(e|es|en) up\b|\bonly copy\b|\blacks\b|\bcan be newer\b/.test(text);
     if (relevantReadings.length === 0) {
-      const isOld = cluster === outage.oldCluster;
+      const isOld = cluster === outage.oldCluster || cluster === emptyCluster;
       const mentionsData = (text: string) =>
         isOld ? holders.some((name) => text.includes(name)) : /new data/.test(text);
       const isWarned = readings.some(({ statements }) =>

@@ -18,7 +18,7 @@ test('resets RKE2 from a .zip with an alarm, refuses a second paste, and goes ba
   await Promise.all(machines.names.map(machines.powerOff));
 
   const command = `${rescue} --from /var/lib/s.zip`;
-  await follow(command, 'copy');
+  await follow(command, 'fence', 'copy');
   const { stages } = await expectNext(command, 'install');
   const steps = stages.find(({ id }) => id === 'install')?.steps ?? [];
   expect(JSON.stringify(steps)).toContain('etcdoc disarm');
@@ -36,7 +36,7 @@ test('resets RKE2 from a .zip with an alarm, refuses a second paste, and goes ba
   await follow(command, 'start');
   await retryOn('m1', 'etcdctl put after restore');
 
-  await follow(`${rescue} --undo`, 'put-back', 'archive');
+  await follow(`${rescue} --undo`, 'put-back', 'start', 'archive');
   expect(await on('m1', `cat ${dataDir}/name`)).toBe('m1\n');
   await machines.powerOn('m2');
   expect(await readKeys('m1')).toBe(keys);

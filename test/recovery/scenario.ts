@@ -19,6 +19,10 @@ export type Scenario = {
   readonly survivor: string;
   readonly isBehind: boolean;
   readonly state: 'running' | 'restarted' | 'stopped' | 'killed';
+  /** The lost hosts whose disk is empty. Two of them create a new cluster with the old ID, unless a member objects. */
+  readonly wiped: readonly string[];
+  /** Whether those hosts stay up, so that their supervisors keep restarting etcd. */
+  readonly isLooping: boolean;
   /** An unlisted host stays off until the operator has to run a command on it. */
   readonly returns: readonly HostReturn[];
   readonly tiredTurns: number;
@@ -41,6 +45,9 @@ export function generateScenario(seed: number): Scenario {
     chance(0.2)
       ? { host, since: 'outage', actions: between(2, 10) }
       : { host, since: 'restore', actions: between(0, 6) };
+  const disks = createSeededRandom(seed, 'disks');
+  // Alternates in pairs, so that the few seeds in CI cover both kinds of outage.
+  const wiped = seed % 4 < 2 ? disks.pick([lost, lost, lost, [disks.pick(lost)]]) : [];
   // The lab's other releases have no etcdutl.
   const versions = filterTestable('3.4', '3.5', '3.6', '3.7');
   return {
@@ -48,7 +55,10 @@ export function generateScenario(seed: number): Scenario {
     // The offset combines each release with both values of `side`.
     version: versions[(seed + Math.floor(seed / 4)) % versions.length] ?? '3.5',
     survivor,
-    isBehind: chance(0.5),
+    // The writes that only the lost hosts have would not survive an empty disk, whatever the operator does.
+    isBehind: chance(0.5) && wiped.length === 0,
+    wiped,
+    isLooping: wiped.length > 0 && disks.chance(0.6),
     state: pick(['running', 'running', 'restarted', 'stopped', 'killed'] as const),
     returns: alignReturns(returning.map(drawReturn), createSeededRandom(seed, 'together').chance(0.5)),
     tiredTurns: between(4, 14),

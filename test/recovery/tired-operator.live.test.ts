@@ -26,9 +26,16 @@ describe.concurrent('a tired operator', () => {
     });
     const { faults, facts } = await recover(scenario, (line) => trace.push(`${getSeconds().padStart(4)} s ${line}`));
 
-    const { seed, version, survivor, isBehind, state } = scenario;
+    const { seed, version, survivor, isBehind, state, wiped, isLooping } = scenario;
     const setup = `etcd ${version}, ${survivor} ${isBehind ? 'behind' : 'current'} and ${state}`;
-    const summary = [`seed ${seed} ${faults.length > 0 ? 'FAILED' : 'ok'}`, `${getSeconds()} s`, setup, ...facts];
+    const disks = `wiped: ${wiped.join(' and ') || 'none'}${isLooping ? ', looping' : ''}`;
+    const summary = [
+      `seed ${seed} ${faults.length > 0 ? 'FAILED' : 'ok'}`,
+      `${getSeconds()} s`,
+      setup,
+      disks,
+      ...facts,
+    ];
     process.stdout.write(`${summary.join(' | ')}\n`);
     expect(faults, `repeat with ETCDOC_TEST_SEED=${seed} ETCDOC_TEST_RUNS=1`).toEqual([]);
   });
@@ -37,12 +44,13 @@ describe.concurrent('a tired operator', () => {
 async function recover(scenario: Scenario, log: (line: string) => void) {
   await using machines = await startMachines({
     version: scenario.version,
+    isStatic: scenario.wiped.length > 0,
     flags: { 'election-timeout': '500' },
     // Each guide waits this long for a member that was started without quorum.
     env: { ETCDOC_COMMAND_TIMEOUT: '3s' },
   });
   const outage = await causeOutage(machines, scenario, log);
-  const referee = createReferee(machines, outage, scenario.seed, log);
+  const referee = createReferee(machines, outage, scenario, log);
   const operator = createTiredOperator({ scenario, names: machines.names, outage, referee, log });
   let outcome = 'no end';
   try {
@@ -59,6 +67,7 @@ async function recover(scenario: Scenario, log: (line: string) => void) {
     outcome,
     `rebuilds: ${outage.origins.size}`,
     `splits: ${referee.countSplits()}`,
+    `empty majority: ${outage.hasSeenEmptyCluster() ? 'yes' : 'no'}`,
     `returned: ${list(outage.returned)}`,
     `side: ${list(operator.sides)}`,
     `mistakes: ${list(operator.mistakes)}`,

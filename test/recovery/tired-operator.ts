@@ -1,5 +1,5 @@
 import { type Block, isGuideCommand, type JsonGuide, listStageBlocks, rescueQuorum, toBlocks } from './guide-json.ts';
-import type { Outage } from './outage.ts';
+import { emptyCluster, type Outage } from './outage.ts';
 import type { Referee } from './referee.ts';
 import { createSeededRandom, type Scenario } from './scenario.ts';
 
@@ -53,11 +53,13 @@ export function createTiredOperator({ scenario, names, outage, referee, log }: O
   /** A host starts its old etcd when it boots, so the guide is run again before anything is pasted there. */
   async function perform(blocks: readonly Block[]) {
     for (const block of blocks) {
-      const poweredOff = block.hosts.filter((host) => !outage.isPowered(host));
+      // The lab's hosts refuse connections even while they are off, but nobody boots a host in order to stop etcd.
+      const hosts = block.label === 'fence' ? block.hosts.filter(outage.isPowered) : block.hosts;
+      const poweredOff = hosts.filter((host) => !outage.isPowered(host));
       for (const host of poweredOff) await outage.boot(host);
       if (poweredOff.length > 0) return;
       if (isGuideCommand(block)) return goTo(block.hosts[0] ?? current.host, block.command);
-      for (const host of block.hosts) {
+      for (const host of hosts) {
         await referee.paste(block, host);
         printed.set(block.command, block);
         last = { block, host };
@@ -97,6 +99,10 @@ export function createTiredOperator({ scenario, names, outage, referee, log }: O
     if (undo && keep) {
       sides.add(scenario.side);
       return perform([scenario.side === 'keep' ? { ...keep, label: 'keep' } : undo]);
+    }
+    if (guide.otherHistory && guide.result === 'refused') {
+      const giveUp = advice.find(isChange);
+      if (giveUp) return perform([{ ...giveUp, label: 'give-up' }]);
     }
     // Try a start first. If it has already failed to bring the member back, go on to replace the member.
     const start = advice.find(isChange);
@@ -171,6 +177,7 @@ export function createTiredOperator({ scenario, names, outage, referee, log }: O
 
   /** Only the guide on the host of a rebuild can report DONE and the discarded writes. */
   async function confirmEnd({ result }: JsonGuide, cluster: string) {
+    if (cluster === emptyCluster) referee.addFault('the empty cluster has replaced the old data');
     const origin = outage.origins.get(cluster);
     if (origin === undefined && result === 'done') referee.addFault('DONE, but the old cluster serves');
     if (origin === undefined || hasSeenDone) return result;
