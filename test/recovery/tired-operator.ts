@@ -76,6 +76,14 @@ export function createTiredOperator({ scenario, names, outage, referee, log }: O
     return true;
   }
 
+  /** Follows the note on how to start over, once the promotion of a silent learner has been tried. */
+  function stopSilentLearner({ summary, notes }: JsonGuide): Block[] | undefined {
+    const learner = /^(m\d) is a learner, but does not respond/.exec(summary)?.[1];
+    const hasHint = notes.some(({ text }) => text?.includes('To start over, stop it'));
+    if (learner === undefined || !hasHint || last?.block.label !== 'promote') return undefined;
+    return [{ label: 'stop', command: 'systemctl stop etcd', hosts: [learner], effect: undefined, needsRetry: false }];
+  }
+
   /**
    * Follows the guide. The advice to start a lost host cannot be followed while it is off, so the stages run instead.
    */
@@ -84,7 +92,7 @@ export function createTiredOperator({ scenario, names, outage, referee, log }: O
       const start = toBlocks(guide.advice, 'advice', current.host).find(isChange);
       if (start?.hosts.every(outage.isPowered) && (await tryStart(guide, start))) return;
       goTo(current.host, guide.rerun ?? current.command);
-      await perform(due);
+      await perform(stopSilentLearner(guide) ?? due);
       if (guide.next === 'change-host') home = current.host;
       return;
     }

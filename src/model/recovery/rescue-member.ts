@@ -107,7 +107,10 @@ function findPhase({ view, hashes }: ReplacementEvidence, { listed, sample }: Me
 function describePhase({ hashes }: ReplacementEvidence, phase: Phase, listed: MemberView | undefined): string {
   if (listed === undefined) return 'is not in the member list';
   if (phase === 'join') return 'was added, but has not started';
-  if (phase === 'promote') return 'has joined as a learner';
+  if (phase === 'promote')
+    return listed.state.kind === 'starting'
+      ? 'is a learner, but does not respond. It is still catching up, cannot reach its peers, or runs with its old data'
+      : 'has joined as a learner';
   if (hasNeverJoined(listed.sample))
     return 'never joined this cluster. If its host has data, stop here and run etcdoc rescue quorum there, because that can be the only copy of an earlier cluster';
   if (isHashOutlier(hashes, listed)) return 'holds different data than the other members';

@@ -68,7 +68,9 @@ test('a learner that is still catching up is not removed', () => {
   const view = makeViewWith({ c: { learner: true, status: false, error: 'timeout' } });
   const state = { kind: 'starting', phase: 'catching-up' } as const;
   const members = view.members.map((member) => (member.label === 'c' ? { ...member, state } : member));
-  expect(getNextStage(planMember({}, { view: { ...view, members } }))).toBe('promote');
+  const guide = planMember({}, { view: { ...view, members } });
+  expect(getNextStage(guide)).toBe('promote');
+  expect(guide.headline).toMatch(/^c is a learner, but does not respond/);
 });
 
 test('says that a member behind a firewall is alive before it plans its removal', () => {

@@ -87,7 +87,7 @@ function prepareSnapshot({ host, from, hasSnapshot }: RebuildContext) {
   const commands = [
     `f=${workDir}/restore.db`,
     // Some releases cannot open a .zip by its full path. GNU zcat reads a zip of one file, and unzip is often missing.
-    // It reports a length error after it has unpacked 4 GiB or more correctly, so the inspection decides instead.
+    // zcat reports a length error after it has unpacked 4 GiB or more correctly, so the inspection decides instead.
     from?.isPacked ? `{ zcat < ${source} > "$f"; :; }` : `cp ${source} "$f"`,
     lacksHash && 'openssl dgst -sha256 -binary "$f" >> "$f"',
   ];
