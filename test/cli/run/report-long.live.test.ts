@@ -13,7 +13,8 @@ test('reports the operations performed during an hour on a real Kubernetes clust
     /07:13:.*critical.*quorum lost for /,
     /07:15:.*critical.*quorum lost for /,
     /07:25:.*all 3 members restarted/,
-    /without writes: 52s from 07:15:46/,
+    // In the samples before and after the outage, only a minority reports a leader, which does not prove writes.
+    /without writes: at least 50s from 07:15:46/,
     /never decreased/,
   ])
     expect(stdout).toMatch(line);
