@@ -53,7 +53,7 @@ test.concurrent('rescue quorum notices an empty majority that has overtaken the 
   await machines.retryOn('m2', 'for n in $(seq 20); do etcdctl put stray write || exit; done; etcdctl compact 20');
 
   expect((await expectNext('etcdoc rescue member m1', 'refused')).summary).toMatch(
-    /^The data on m2 and m3 .* another history/,
+    /^The data on m2 and m3 .* a different history/,
   );
   await machines.retryOn('m1', "etcdoc check --brief | grep 'lacks the data of m1'");
   await createOperator(machines, 'm2').expectNext(rescue, 'unknown');
@@ -78,7 +78,9 @@ test.concurrent('a first server that has started without its data does not pass 
   await machines.on('m1', `rm -r ${machines.dataDir} && systemctl start etcd`);
   await machines.retryOn('m1', 'etcdctl put stray write');
   for (const command of [rescue, 'etcdoc rescue member m1'])
-    expect((await createOperator(machines, 'm2').expectNext(command, 'refused')).summary).toContain('another history');
+    expect((await createOperator(machines, 'm2').expectNext(command, 'refused')).summary).toContain(
+      'a different history',
+    );
   await machines.retryOn('m2', "etcdoc check --brief | grep '^UNHEALTHY: The cluster .* lacks the data'");
 });
 

@@ -15,8 +15,7 @@ import type { ClusterSample, MemberSample } from '../sample/sample.ts';
  */
 export type QuorumProof = 'majority' | 'confirmed' | 'refuted' | 'none';
 
-export const provesQuorum = (evidence: QuorumProof | undefined): boolean =>
-  evidence === 'majority' || evidence === 'confirmed';
+export const provesQuorum = (proof: QuorumProof | undefined): boolean => proof === 'majority' || proof === 'confirmed';
 
 /** Returns a function that takes samples in order. Reads and commits count only after the majority was last seen. */
 export function createQuorumTracker(): (sample: ClusterSample, isAfterGap: boolean) => QuorumProof {

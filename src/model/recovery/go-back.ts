@@ -48,7 +48,7 @@ function planWayBack(evidence: QuorumEvidence): RescueGuide {
   // While restored data is in place, the work directory is the only record of the members that it lacks.
   const isBack = requireSamePlan(evidence, guide.rerun, 'archive');
   const archive = createStage('archive', 'End the rebuild', [createArchiveStep(self, host, work.inode, isBack)]);
-  // The old data must not start into a cluster that has its ID, but another history.
+  // The old data must not start into a cluster that has its ID, but a different history.
   const canStart = listHistoryConflicts(evidence).length === 0;
   const revive = createReviveStep(evidence, [self]) ?? 'Start it with the same settings as before';
   const start = canStart ? [createStage('start', `Start etcd on ${self.label} with its old data`, [revive])] : [];

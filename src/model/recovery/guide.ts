@@ -16,7 +16,7 @@ export type RescueGuide = {
   readonly cautions?: readonly string[] | undefined;
   readonly stages?: readonly Stage[] | undefined;
   readonly notes?: readonly RescueStep[] | undefined;
-  /** A cluster with the ID of the local data, but another history, is running. The guard of a start reads this. */
+  /** A cluster with the ID of the local data, but a different history, is running. The guard of a start reads this. */
   readonly hasOtherHistory?: boolean | undefined;
   /** The command that verifies progress. */
   readonly rerun?: string | undefined;

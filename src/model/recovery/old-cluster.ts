@@ -154,7 +154,8 @@ function describeOldData(evidence: FileEvidence, members: readonly OldMember[]):
     return `The data of ${joinLabels(silent)} cannot be compared from here. If etcdoc inspect there shows more than ${source}, it has writes that the restore lacks. To keep those, run etcdoc rescue quorum --undo.`;
   const newest = Math.max(...members.map(({ revision }) => revision ?? 0));
   const state = `Its data is at revision ${formatInteger(newest)}`;
-  if (listHistoryConflicts(evidence).length > 0) return `${state}, with another history. All its writes are given up.`;
+  if (listHistoryConflicts(evidence).length > 0)
+    return `${state}, with a different history. All its writes are given up.`;
   if (newest <= restored) return `${state}, which is not newer than ${source}.`;
   return `${state}. The writes after ${source} are given up. To keep them, run etcdoc rescue quorum --undo.`;
 }

@@ -21,7 +21,7 @@ export function listHistoryConflicts({ histories = [], files }: FileEvidence): H
 }
 
 /**
- * Stops a recovery until the operator has chosen between the data of this host and a cluster with another history.
+ * Stops a recovery until the operator has chosen between the data of this host and a cluster with a different history.
  * Raft cannot detect that, so a start would silently drop or mix writes. `replacedId` is about to lose its data anyway.
  */
 export function questionHistory(evidence: FileEvidence, replacedId?: string): RescueGuide | undefined {
@@ -45,7 +45,7 @@ export function questionHistory(evidence: FileEvidence, replacedId?: string): Re
   ].filter(Boolean);
   const guide = stopRescue(
     'refused',
-    `The data on ${joinLabels(members)} (${theirs}) has another history than ${first.path} (${own}), although the cluster ID is the same. Choose one side, because they cannot be merged. Until then, keep clients away, and do not start or replace a member.`,
+    `The data on ${joinLabels(members)} (${theirs}) has a different history than ${first.path} (${own}), although the cluster ID is the same. Choose one side, because they cannot be merged. Until then, keep clients away, and do not start or replace a member.`,
     `To keep the data of this host, give up all writes on ${joinLabels(members)}, up to ${theirs}`,
     createGiveUpStep(evidence, members),
     {

@@ -58,7 +58,7 @@ test('both commands name both sides and their losses, and offer neither a start 
   expect(guide).toMatchObject(planMember({}, { view, histories, files: { local, work, given: [] } }, ['a']));
 });
 
-test('a member with another history can be replaced from a host that has the right one', () => {
+test('a member with a different history can be replaced from a host that has the right one', () => {
   const histories = compare('local', 'write', probed.slice(2));
   expect(getNextStage(planMember({ c: 'down' }, { histories }))).toBe('snapshot');
 });

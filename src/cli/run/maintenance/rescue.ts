@@ -60,7 +60,7 @@ export async function runRescueQuorum(paths: readonly string[], flags: GuideFlag
     const observe = async (members: readonly ProbedMember[], copies: readonly DataFile[]) => {
       const view = (await sampleThroughPeers(connection, firstView, members, files)) ?? firstView;
       const histories = await compareCopies(connection, local, copies, [...members, ...listViewMembers(view)]);
-      // A member that was started during a rebuild can have joined a cluster with another history.
+      // A member that was started during a rebuild can have joined a cluster with a different history.
       const needsHashes = files.work !== undefined && view?.quorum.state === 'ok' && view.clusterId !== undefined;
       const hashes = needsHashes && !flags.undo ? await compareMemberHashes({ view, connection }, signal) : undefined;
       return { ...base, view, files, probed: members, histories, hashes, peerUrls: flags.peerUrl, backupDir: backups };

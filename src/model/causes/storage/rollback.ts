@@ -54,7 +54,7 @@ function explainOtherHistory(context: CauseContext, other: OtherHistory, support
     confidence: 'high',
     headline: `${capitalize(describeOtherHistory(context.view, other))}.`,
     brief: `The cluster lacks the data of ${label}`,
-    effect: 'Clients read and write other data than before. The two cannot be merged.',
+    effect: 'Clients read and write different data than before. The two cannot be merged.',
     support,
     consequences: [
       ...downtimeChecks.filter((id) => id !== 'member-down'),
