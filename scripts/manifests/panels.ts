@@ -1,4 +1,5 @@
-import type { Levels, MetricEntry, MetricId } from '../../src/model/metrics/registry.ts';
+import type { Levels, MetricEntry } from '../../src/model/metrics/registry/entry.ts';
+import type { MetricId } from '../../src/model/metrics/registry.ts';
 import { toExportedName } from '../../src/report/metrics/view-families.ts';
 import type { Unit } from '../../src/util/format.ts';
 

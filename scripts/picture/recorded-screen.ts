@@ -18,7 +18,7 @@ import type { Size } from './top.ts';
 export type ReplayStep = { readonly monitor: Monitor; readonly view: ClusterView };
 
 export async function* replayRecording(file: string): AsyncGenerator<ReplayStep> {
-  const monitor = createMonitor({ windowSeconds: defaultWindowSeconds });
+  const monitor = createMonitor({ windowSeconds: defaultWindowSeconds, waitsForAlerts: true });
   for await (const sample of readSamples(file)) yield { monitor, view: monitor.push(sample) };
 }
 

@@ -1,4 +1,4 @@
-import type { Levels } from '../../src/model/metrics/registry.ts';
+import type { Levels } from '../../src/model/metrics/registry/entry.ts';
 import type { Unit } from '../../src/util/format.ts';
 
 /** Returns the cells for the warning and the critical threshold. */

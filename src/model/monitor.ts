@@ -1,7 +1,8 @@
-import { type AlertDelay, getAlertDelay } from './alerts/alert-delay.ts';
+import { type AlertDelay, getAlertDelay, markPending } from './alerts/alert-delay.ts';
 import { createAlertTracker } from './alerts/alerts.ts';
 import { deriveEvents } from './alerts/event-log.ts';
 import { assessFindings } from './causes/assess-findings.ts';
+import { listEndedCauses } from './causes/ended-causes.ts';
 import type { SharedCheckContext } from './checks/check.ts';
 import { evaluateChecks } from './checks/evaluate-checks.ts';
 import { createCommands } from './commands/commands.ts';
@@ -17,6 +18,7 @@ import { createRuleEvaluator, type RuleResults } from './rules/rule-findings.ts'
 import { getRuleSet } from './rules/rule-sets.ts';
 import type { ClusterSample } from './sample/sample.ts';
 import { createTimelineBuilder } from './timeline/timeline.ts';
+import type { Cause } from './view/cause.ts';
 import { deriveFacts } from './view/facts.ts';
 import type { Alert, EventEntry } from './view/finding.ts';
 import type { TimelineEntry } from './view/timeline-entry.ts';
@@ -30,6 +32,8 @@ export type MonitorOptions = {
   readonly rulesStepSeconds?: number | undefined;
   /** When a finding becomes an alert. Defaults to the delay that its check defines. */
   readonly alertDelay?: AlertDelay | undefined;
+  /** A pending warning does not change the state. A command that gives one verdict cannot wait for it. */
+  readonly waitsForAlerts?: boolean | undefined;
   readonly windowSeconds: number;
   /** History capacity, as samples times members. The oldest samples are dropped first. */
   readonly memberSamples?: number | undefined;
@@ -66,6 +70,9 @@ const maxEvents = 1000;
 /** Tracks an immutable value by reference, with no limit on the number of changes. */
 const createChangeLog = <T>() => createValueChanges<T>((a, b) => a === b, Infinity);
 
+const createListLog = <T>() =>
+  createValueChanges<readonly T[]>((a, b) => a.length === b.length && a.every((item, index) => item === b[index]));
+
 /** The monitor never reads a clock: all times come from the samples. */
 export function createMonitor(options: MonitorOptions): Monitor & Appendable {
   const { thresholds } = options;
@@ -79,6 +86,8 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
   const alerts = createAlertTracker(rules === undefined ? options.alertDelay : 'none');
   /** The alerts at each sample. */
   const alertLists = createChangeLog<readonly Alert[]>();
+  const pendingKeys = createListLog<string>();
+  const endedCauses = createListLog<Cause>();
   const updateTimeline = createTimelineBuilder();
   const timelines = createChangeLog<readonly TimelineEntry[]>();
   let events: readonly { readonly number: number; readonly entry: EventEntry }[] = [];
@@ -90,7 +99,7 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
   let cachedPast: { readonly number: number; readonly view: ClusterView } | undefined;
   let latest: ClusterView | undefined;
 
-  function deriveView(moment: Moment): ClusterView {
+  function deriveView(moment: Moment, earlierCauses: readonly Cause[]): ClusterView {
     const number = moment.sampleNumber;
     const facts = deriveFacts(moment, getLevels, windowSeconds, thresholds);
     const commands = createCommands(options.distribution, options.connection, facts);
@@ -107,12 +116,17 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
       levelOverrides,
       alertDelays: rules === undefined ? thresholds?.alertDelays : undefined,
       connectionFlags: commands.connectionFlags,
-      ...assessFindings(context, { thresholds, hasRuleSet: rules !== undefined }),
+      ...assessFindings(context, { thresholds, hasRuleSet: rules !== undefined, earlierCauses }),
       unmeasured,
       alerts: currentAlerts,
       events: listEventsUpTo(number),
       timeline: timelines.at(number)?.value,
     };
+  }
+
+  function restoreView(moment: Moment): ClusterView {
+    const view = deriveView(moment, endedCauses.at(moment.sampleNumber)?.value ?? []);
+    return markPending(view, pendingKeys.at(moment.sampleNumber)?.value ?? []);
   }
 
   function listEventsUpTo(number: number): readonly EventEntry[] {
@@ -135,7 +149,9 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
       const previous = history.at(history.newest)?.sample;
       const moment = append(sample);
       const number = moment.sampleNumber;
-      const derived = deriveView(moment);
+      const earlierCauses = [...(endedCauses.at(number)?.value ?? []), ...(latest?.causes ?? [])];
+      const derived = deriveView(moment, earlierCauses);
+      endedCauses.record(moment, listEndedCauses(earlierCauses, moment.at, derived.causes));
       const changes = alerts.update(derived, derived.findings, moment.mono, (finding, defaultWait) =>
         getAlertDelay(finding, derived, defaultWait),
       );
@@ -146,7 +162,9 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
         events = [...events, ...entries.map((entry) => ({ number, entry }))].slice(-maxEvents);
         newestFirst = events.map(({ entry }) => entry).reverse();
       }
-      const view = { ...derived, alerts: alerts.list, events: listEventsUpTo(number) };
+      const pending = options.waitsForAlerts ? alerts.listPendingKeys() : [];
+      pendingKeys.record(moment, pending);
+      const view = markPending({ ...derived, alerts: alerts.list, events: listEventsUpTo(number) }, pending);
       const timeline = updateTimeline({ moment, view, events: entries });
       timelines.record(moment, timeline);
       timelines.evictBefore(history.oldest);
@@ -168,7 +186,7 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
       if (number === history.newest) return latest;
       if (cachedPast?.number !== number) {
         const moment = history.at(number);
-        cachedPast = moment && { number, view: deriveView(moment) };
+        cachedPast = moment && { number, view: restoreView(moment) };
       }
       return cachedPast?.view;
     },
@@ -179,7 +197,7 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
       windowSeconds = seconds;
       cachedPast = undefined;
       const newest = history.at(history.newest);
-      latest = newest && deriveView(newest);
+      latest = newest && restoreView(newest);
     },
     sampleAt: (number) => history.at(number)?.sample,
   };

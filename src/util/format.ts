@@ -116,3 +116,10 @@ export function plural(items: number | readonly unknown[], one: string, many = `
 /** Formats a table cell, with a dash for an unknown value. */
 export const orDash = (value: number | undefined, format: (value: number) => string): string =>
   value === undefined ? '-' : format(value);
+
+/** "20s to 31s", or one duration if the shortest and the longest read the same. */
+export function formatDurationRange(seconds: readonly number[]): string {
+  const shortest = formatDuration(Math.min(...seconds));
+  const longest = formatDuration(Math.max(...seconds));
+  return shortest === longest ? longest : `${shortest} to ${longest}`;
+}

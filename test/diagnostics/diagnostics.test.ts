@@ -4,7 +4,7 @@ import { diagnostics } from '../../src/diagnostics/diagnostics.ts';
 import { hashKvDiagnostic } from '../../src/diagnostics/hashkv.ts';
 import { healthDiagnostic } from '../../src/diagnostics/health.ts';
 import { networkDiagnostic } from '../../src/diagnostics/network.ts';
-import type { Levels } from '../../src/model/metrics/registry.ts';
+import type { Levels } from '../../src/model/metrics/registry/entry.ts';
 import { simulateView } from '../model/causes/views.ts';
 import { countRoundTrips, makePage, toMemberId } from '../model/samples.ts';
 import { makeHealthyView, makeLatestView } from '../model/views.ts';

@@ -1,3 +1,4 @@
+import { countVoters, seesLeader } from '../../src/model/sample/access.ts';
 import type { HostSample, HostStats } from '../../src/model/sample/host-sample.ts';
 import type { MemberNode } from '../../src/model/sample/kubernetes-sample.ts';
 import { createShape, type MetricSet, type PageShape } from '../../src/model/sample/metric-set.ts';
@@ -235,7 +236,19 @@ export function sampleCluster(
       members[name] = { status: false, page: false, error: member === 'hung' ? 'timeout' : 'refused' };
     } else members[name] = { page: makePage(seconds), ...member };
   }
-  return makeSample({ seconds, members, ...plan });
+  return withRead(makeSample({ seconds, members, ...plan }));
+}
+
+/** Adds a successful linearizable read if the sample has quorum and no read. */
+export function withRead(sample: ClusterSample): ClusterSample {
+  const { healthy, needed } = countVoters(sample);
+  if (healthy < needed || sample.members.some(({ linearizable }) => linearizable)) return sample;
+  const reader = sample.members.find((member) => member.status && seesLeader(member));
+  const linearizable = { at: sample.at, seconds: 0.002 };
+  return {
+    ...sample,
+    members: sample.members.map((member) => (member === reader ? { ...member, linearizable } : member)),
+  };
 }
 
 /** Counts the RTT observations for one peer after `seconds`. Its two probers each add one at 2, 18, 34 and so on. */

@@ -6,7 +6,7 @@ import type { MemberSample } from '../../src/model/sample/sample.ts';
 import type { Alert, EventEntry, Finding } from '../../src/model/view/finding.ts';
 import type { MemberIssue, MemberState } from '../../src/model/view/member-state.ts';
 import type { ClusterView, MemberView } from '../../src/model/view/view.ts';
-import { type MemberPlan, makeMember, makeSample, type Page } from './samples.ts';
+import { type MemberPlan, makeMember, makeSample, type Page, withRead } from './samples.ts';
 import { withTimeline } from './timeline-entries.ts';
 
 /** The wall-clock time of every synthetic view. */
@@ -151,6 +151,7 @@ export function makeClusterView(memberViews: readonly MemberView[], overrides: P
       needed,
       canLose: Math.max(0, healthy - needed),
     },
+    isLeaderWorking: leader !== undefined,
     leader: {
       id: leader?.id,
       name: leader?.label,
@@ -245,7 +246,8 @@ function makeMemberSample(id: string, name: string): MemberSample {
     ...{ version: '3.6.4', leaderId: placeholderLeaderId, term: 42n, raftIndex: 9_000_000n, appliedIndex: 9_000_000n },
     ...{ revision: 8_412_771n, dbSizeBytes: 2150 * mebibyte, dbInUseBytes: undefined, rttSeconds: 0.0012 },
   };
-  const { metrics, ...sample } = makeMember(name, { id, status, page: {} }, 0);
+  const linearizable = { at: viewTimeMs, seconds: 0.002 };
+  const { metrics, ...sample } = makeMember(name, { id, status, page: {}, linearizable }, 0);
   return {
     ...sample,
     endpoint: 'https://10.0.0.11:2379',
@@ -296,7 +298,7 @@ export function makeHealthyView(): ClusterView {
 export function makeLatestView(members: (seconds: number) => Readonly<Record<string, MemberPlan>>): ClusterView {
   const monitor = createMonitor({ windowSeconds: 60 });
   for (let seconds = 0; seconds <= 10; seconds += 2)
-    monitor.push(makeSample({ seconds, members: members(seconds + 100) }));
+    monitor.push(withRead(makeSample({ seconds, members: members(seconds + 100) })));
   if (!monitor.latest) throw new Error('the monitor has no view');
   return monitor.latest;
 }

@@ -51,9 +51,9 @@ const hasSettled = (member: MemberView): boolean =>
 const describeNotReady = (member: MemberView): string | undefined =>
   explainIneligibility(member) ?? (isCaughtUp(member) ? undefined : describeLagging([member]));
 
-function describeNoRestart({ label, lastComeback }: MemberView): string {
-  if (lastComeback === undefined) return `${label} has not gone down yet`;
-  if (lastComeback === 'same-process') return `${label} was unreachable for a while, but did not restart`;
+function describeNoRestart({ label, lastOutcome }: MemberView): string {
+  if (lastOutcome === undefined) return `${label} has not gone down yet`;
+  if (lastOutcome === 'same-process') return `${label} was unreachable for a while, but did not restart`;
   return `${label} was unreachable for a while, but nothing shows that it restarted`;
 }
 

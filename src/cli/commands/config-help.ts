@@ -1,7 +1,8 @@
 import { Command } from 'commander';
 import { outputIds } from '../../daemon/outputs/outputs.ts';
 import { checks } from '../../model/checks/checks.ts';
-import { type Levels, metricIds, metricRegistry } from '../../model/metrics/registry.ts';
+import type { Levels } from '../../model/metrics/registry/entry.ts';
+import { metricIds, metricRegistry } from '../../model/metrics/registry.ts';
 import { viewKeys, viewOptions } from '../../model/view/view-options.ts';
 import { formatValue, type Unit } from '../../util/format.ts';
 import { listConfigCandidates } from '../options/config-file.ts';

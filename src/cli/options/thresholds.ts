@@ -6,7 +6,8 @@ import {
   createCustomMetric,
   getMetric,
 } from '../../model/metrics/custom-metrics.ts';
-import { type Levels, type MetricId, metricRegistry } from '../../model/metrics/registry.ts';
+import type { Levels } from '../../model/metrics/registry/entry.ts';
+import { type MetricId, metricRegistry } from '../../model/metrics/registry.ts';
 import {
   type CheckThresholds,
   createLevelsLookup,

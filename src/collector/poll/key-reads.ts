@@ -25,6 +25,7 @@ export function createLinearizableReads(everySeconds: number, deadlineMs: number
   const retryIds = new Set<string>();
   let readAt = Number.NEGATIVE_INFINITY;
   let turnAt = Number.NEGATIVE_INFINITY;
+  let turnTerm: bigint | undefined;
   let running: Promise<void> | undefined;
   let nextIndex = 0;
 
@@ -55,12 +56,12 @@ export function createLinearizableReads(everySeconds: number, deadlineMs: number
   };
 
   return {
-    /** Starts a read in the background if one is due and none is running. */
-    readIfDue: (readers: readonly VoterClient[]) => {
+    /** Starts a read in the background if none is running, and one is due or the term is new. */
+    readIfDue: (readers: readonly VoterClient[], term?: bigint) => {
       const [retry] = [...retryIds].flatMap((id) => readers.find((reader) => reader.id === id) ?? []);
       const now = performance.now();
       // Retries do not postpone the turn of the next member.
-      const isTurnDue = now >= turnAt + everySeconds * 1000;
+      const isTurnDue = now >= turnAt + everySeconds * 1000 || term !== turnTerm;
       const isRetryDue = now >= readAt + retrySeconds * 1000;
       const reader = isTurnDue ? readers[nextIndex % readers.length] : isRetryDue && retry;
       if (running || !reader) return;
@@ -68,6 +69,7 @@ export function createLinearizableReads(everySeconds: number, deadlineMs: number
       if (isTurnDue) {
         nextIndex += 1;
         turnAt = now;
+        turnTerm = term;
       }
       running = read(reader);
     },

@@ -1,5 +1,6 @@
 import { collectedFamilies } from '../../model/metrics/registry.ts';
 import { countVoters, seesLeader } from '../../model/sample/access.ts';
+import { findHighestStatus } from '../../model/sample/raft-status.ts';
 import type { ClusterSample, EndpointSample, MemberSample, Source } from '../../model/sample/sample.ts';
 import { getRemainingMs, waitAtMost } from '../../system/deadline.ts';
 import type { ConfiguredPeers } from '../discovery/candidate.ts';
@@ -180,7 +181,8 @@ async function readLinearizable(
   const { healthy, needed } = countVoters({ members, unasked: cluster.listUnpolled() });
   const reader = voters.find(({ id }) => members.some((member) => member.id === id && seesLeader(member)));
   if (healthy < needed && reader !== undefined) await linearizable.readNow(reader);
-  else if (!options.statusOnly) linearizable.readIfDue(voters);
+  else if (!options.statusOnly)
+    linearizable.readIfDue(voters, findHighestStatus({ members: members.filter(seesLeader) }, 'term')?.term);
 }
 
 function assembleSample(context: PollContext, { time }: Round, members: readonly MemberSample[]): ClusterSample {

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { listSegments, resolveWalDirectory } from '../../collector/wal/wal-files.ts';
 import { genericProfile, getDistributionProfile } from '../../model/commands/distributions.ts';
-import { findLoggedLoop } from '../../model/history/logged-loop.ts';
+import { findLoggedLoop } from '../../model/history/crash-loop.ts';
 import type { LoggedStall } from '../../model/sample/auto-diagnostics.ts';
 import type { LoggedExit, UnfinishedStart } from '../../model/sample/log-sample.ts';
 import { guardedFs, runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';

@@ -1,8 +1,9 @@
 import { getDistributionProfile } from '../../model/commands/distributions.ts';
-import { findOngoingLoop, maxLoopRunSeconds } from '../../model/history/logged-loop.ts';
-import { getStartTime } from '../../model/history/process-start.ts';
+import { findOngoingLoop, maxLoopRunSeconds } from '../../model/history/crash-loop.ts';
+import { getStartTime, hasRestartedBetween } from '../../model/history/process-start.ts';
 import type { LoggedStall } from '../../model/sample/auto-diagnostics.ts';
 import type { LoggedExit, UnfinishedStart } from '../../model/sample/log-sample.ts';
+import type { MetricSet } from '../../model/sample/metric-set.ts';
 import type { ClusterSample, MemberSample, SampleError } from '../../model/sample/sample.ts';
 import { sumSeries } from '../../model/sample/series-index.ts';
 import { dropUnlistedIds } from '../../util/collections.ts';
@@ -16,7 +17,7 @@ const recheckMs = { first: 2000, max: 30_000 };
 /** An exit explains a crash loop for this long after etcd has started again. */
 const exitRetentionMs = 120_000;
 
-type MemberUptime = { readonly respondedAt: number; readonly startedAt: number | undefined };
+type MemberUptime = { readonly respondedAt: number; readonly page: MetricSet | undefined };
 type LogTailResult = {
   readonly fingerprint: LogFingerprint | undefined;
   readonly exit: LoggedExit | undefined;
@@ -39,11 +40,12 @@ export function watchExits(findServers: FindServers): Watcher {
     dropUnlistedIds(uptimes, members);
     for (const { id, status, metrics } of members) {
       if (status === undefined) continue;
-      const before = uptimes.get(id)?.startedAt;
-      const now = (metrics && getStartTime(metrics.set)) ?? before;
+      const { page: before, respondedAt = at } = uptimes.get(id) ?? {};
+      const page = metrics?.set ?? before;
       // A member that is young when it is first seen could be between two failures.
-      if (now !== before && (before !== undefined || at < (now ?? 0) + maxLoopRunSeconds * 1000)) restarted.add(id);
-      uptimes.set(id, { respondedAt: at, startedAt: now });
+      const isYoung = before === undefined && at < ((page && getStartTime(page)) ?? 0) + maxLoopRunSeconds * 1000;
+      if (isYoung || (before && page && hasRestartedBetween(before, page, respondedAt))) restarted.add(id);
+      uptimes.set(id, { respondedAt: at, page });
     }
   };
 

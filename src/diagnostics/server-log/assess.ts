@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import { describeProbe, formatExitAdvice } from '../../model/commands/exit-advice.ts';
 import type { Level, Severity } from '../../model/core/severity.ts';
-import { findLoggedLoop } from '../../model/history/logged-loop.ts';
+import { findLoggedLoop } from '../../model/history/crash-loop.ts';
 import { formatDuration, formatSeconds, joinLabels } from '../../util/format.ts';
 import { joinFirstFew } from '../../util/strings.ts';
 import { formatDayTime } from '../../util/time.ts';

@@ -1,3 +1,4 @@
+import { crashLoopExits, maxBackoffSeconds, maxLoopRunSeconds } from '../../model/history/crash-loop.ts';
 import type { LoggedRuns, ProbeEvidence } from '../../model/sample/log-sample.ts';
 import {
   describeServerExit,
@@ -308,8 +309,8 @@ const pickLater = (a: Position | undefined, b: Position): Position =>
   a !== undefined && comparePositions(a, b) > 0 ? a : b;
 
 /** More starts than maintenance explains. The window allows for kubelet's restart backoff of up to five minutes. */
-export const minBurstStarts = 4;
-const burstWindowMs = 30 * 60_000;
+export const minBurstStarts = crashLoopExits + 1;
+const burstWindowMs = crashLoopExits * (maxLoopRunSeconds + maxBackoffSeconds) * 1000;
 
 function findLastBurst(times: readonly number[]): StartBurst | undefined {
   // An identical millisecond timestamp is the same line from another file.

@@ -1,5 +1,6 @@
 import type { Check } from '../checks/check.ts';
 import type { Severity } from '../core/severity.ts';
+import { listUnexplained } from '../view/cause.ts';
 import type { Facts } from '../view/facts.ts';
 import type { Finding } from '../view/finding.ts';
 import type { ClusterView } from '../view/view.ts';
@@ -37,4 +38,21 @@ export function getAlertDelay(
   return checks.length === 0
     ? fallback
     : Math.max(fallback, Math.min(...checks.map((check) => alertDelays[check] ?? 0)));
+}
+
+/** Marks the findings with these alert keys, and the causes that rest only on them. Any other cause confirms them. */
+export function markPending(view: ClusterView, keys: readonly string[]): ClusterView {
+  if (keys.length === 0) return view;
+  const isNew = ({ check, subject }: Finding) => keys.includes(`${check} ${subject}`);
+  const confirmed = view.causes.filter(
+    ({ severity, isConclusive, explains }) =>
+      severity === 'info' || isConclusive || explains.some((finding) => finding.severity !== 'info' && !isNew(finding)),
+  );
+  const pending = listUnexplained(view.findings, confirmed).filter(isNew);
+  const marked = new Map(pending.map((finding) => [finding, { ...finding, isPending: true }]));
+  const mark = (finding: Finding): Finding => marked.get(finding) ?? finding;
+  const causes = view.causes.map((cause) =>
+    confirmed.includes(cause) ? cause : { ...cause, isPending: true, explains: cause.explains.map(mark) },
+  );
+  return { ...view, findings: view.findings.map(mark), causes };
 }

@@ -24,6 +24,8 @@ export type AlertTracker = {
   update(facts: Facts, findings: readonly Finding[], mono: number, getDelay?: AlertDelayLookup): readonly AlertChange[];
   /** Active alerts, worst first, then resolved ones, newest first. Replaced on every change. */
   readonly list: readonly Alert[];
+  /** The keys of the warnings that have not fired yet. One that can predate etcdoc has possibly lasted long enough. */
+  listPendingKeys(): readonly string[];
 };
 
 type AlertDelayLookup = (finding: Finding, defaultSeconds: number) => number;
@@ -142,6 +144,10 @@ export function createAlertTracker(delay: AlertDelay = 'none'): AlertTracker {
       if (hadFindings || states.size > 0) list = listAlerts(states, resolved);
       return changes;
     },
+    listPendingKeys: () =>
+      [...states].flatMap(([key, { alert, preexisting, finding }]) =>
+        alert || preexisting || finding.severity !== 'warning' ? [] : key,
+      ),
     get list() {
       return list;
     },

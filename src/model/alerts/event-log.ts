@@ -4,7 +4,7 @@ import { formatCauseNote } from '../causes/causes.ts';
 import { withDetails } from '../core/message.ts';
 import { severityLabels } from '../core/severity.ts';
 import type { CordonedNode } from '../history/cordoned-nodes.ts';
-import { findLastRestart } from '../history/member-history.ts';
+import { findLastRestart } from '../history/episodes.ts';
 import type { Moment } from '../history/moment.ts';
 import type { NodeMaintenance } from '../history/node-maintenance.ts';
 import { getUniqueLabel, isLearner, isUnstarted } from '../sample/access.ts';

@@ -96,7 +96,7 @@ export function createNotifier(repeatSeconds: number): Notifier {
           alert.clearedAt === undefined &&
           alert.finding.severity !== 'info' &&
           !nonAlertingChecks.includes(alert.check) &&
-          (firing.has(alert.key) || !findCause(alert, view.causes)?.isInGracePeriod),
+          (firing.has(alert.key) || !isInGracePeriod(alert, view)),
       );
       const keys = new Set(present.map(({ key }) => key));
       const missing = [...firing].filter(([key]) => !keys.has(key));
@@ -193,3 +193,7 @@ export function createQuietNotifier(): (view: ClusterView, ownsAlert: AlertFilte
     return unsent.map((alert) => ({ kind: 'quiet', at, alert }));
   };
 }
+
+/** A suspected restart is not sent yet, unless it costs quorum. */
+const isInGracePeriod = (alert: Alert, { causes, quorum }: ClusterView): boolean =>
+  findCause(alert, causes)?.severity === 'info' && quorum.healthy >= quorum.needed;

@@ -1,25 +1,36 @@
 import { toList } from '../../util/collections.ts';
+import { formatDuration } from '../../util/format.ts';
+import type { Check } from '../checks/check.ts';
 import { findCheck, labelCustomThreshold } from '../checks/custom-thresholds.ts';
-import { compareSeverity, getWorstSeverity, maxSeverity, type Severity, sortBySeverity } from '../core/severity.ts';
+import { getWorstSeverity, type Severity, sortBySeverity } from '../core/severity.ts';
 import { addManualSteps, isPresent } from '../core/step.ts';
 import { timings } from '../core/timings.ts';
 import type { CheckTag } from '../core/traits.ts';
 import type { Thresholds } from '../metrics/thresholds.ts';
-import type { Cause, Confidence } from '../view/cause.ts';
+import { type Disturbance, findDisturbance, isRejectingAsLearner } from '../view/after-effects.ts';
+import { type Cause, type CauseId, listUnexplained } from '../view/cause.ts';
 import type { Finding } from '../view/finding.ts';
 import { getCurrentState } from '../view/member-state.ts';
-import { describeEndedOutage, hasRecentPlannedElection, isRejectingAsLearner } from '../view/outage.ts';
-import { findPlannedReboot, isRebooting, measureRebootSeconds, wasReadDuringElection } from '../view/reboots.ts';
+import { compareNames } from '../view/members.ts';
+import { findPlannedReboot, isRebooting, measureRebootSeconds } from '../view/reboots.ts';
 import { assessService } from '../view/service.ts';
 import type { ClusterView } from '../view/view.ts';
 import type { CauseContext, CauseDefinition, Detailed, PossibleCause } from './cause-definition.ts';
 import { causeDefinitions } from './causes.ts';
+import { listEndedCauses, retainCause, toDisturbance } from './ended-causes.ts';
 import { getFindings } from './evidence.ts';
 import { addGeneralEvidence, describeUnexplained } from './general-evidence.ts';
+import { addSeriesClause } from './members/flapping.ts';
+import { compareRanks, rankCause } from './ranking.ts';
 import { isCausedByDefrag } from './storage/defragmentation.ts';
 import { diskChecks } from './storage/slow-disk.ts';
 
-type AssessOptions = { readonly thresholds: Thresholds | undefined; readonly hasRuleSet: boolean };
+type AssessOptions = {
+  readonly thresholds: Thresholds | undefined;
+  readonly hasRuleSet: boolean;
+  /** The causes of earlier samples, the oldest first. */
+  readonly earlierCauses: readonly Cause[];
+};
 
 /**
  * Applies the inhibit rules, finds the causes and sets the final severities, which every output shows as they are.
@@ -27,60 +38,52 @@ type AssessOptions = { readonly thresholds: Thresholds | undefined; readonly has
  */
 export function assessFindings(
   context: CauseContext,
-  { thresholds, hasRuleSet }: AssessOptions,
+  { thresholds, hasRuleSet, earlierCauses }: AssessOptions,
 ): Pick<ClusterView, 'findings' | 'causes'> {
-  const assess = (finding: Finding) => labelCustomThreshold(inhibit(finding, context), thresholds);
-  const findings = hasRuleSet
-    ? context.findings
-    : sortBySeverity([...context.findings.map(assess), ...retainFindings(context)]);
-  const { healthy, needed } = context.view.quorum;
-  const causes = evaluateCauses({ ...context, findings }).map((cause): Cause => {
-    const severity = hasRuleSet ? getWorstSeverity(cause.explains) : cause.severity;
-    const effectiveSeverity = maxSeverity(severity, cause.explains[0]?.severity ?? 'info');
-    return { ...cause, severity, effectiveSeverity, isInGracePeriod: severity === 'info' && healthy >= needed };
-  });
-  const isUnexplained = (finding: Finding) =>
-    finding.severity !== 'info' && !causes.some(({ explains }) => explains.includes(finding));
+  const { at } = context.view;
+  const evaluate = (disturbances: readonly Disturbance[]) => {
+    const assess = (finding: Finding) => labelCustomThreshold(inhibit(finding, context, disturbances), thresholds);
+    const findings = hasRuleSet
+      ? context.findings
+      : sortBySeverity([...context.findings.map(assess), ...retainFindings(context)]);
+    return { findings, found: evaluateCauses({ ...context, findings: findings.filter((one) => !one.afterEffectOf) }) };
+  };
+  // Only the first pass shows which causes have ended. Their after-effects must not suggest new ones.
+  const current = evaluate([]);
+  const ended = listEndedCauses(earlierCauses, at, current.found);
+  const disturbances = ended.flatMap((cause) => toDisturbance(cause, current.findings));
+  const { findings, found } = disturbances.length === 0 ? current : evaluate(disturbances);
+  for (const cause of ended) found.push(...toList(retainCause(cause, listUnexplained(findings, found), at)));
+  const causes = hasRuleSet ? found.map((cause) => ({ ...cause, severity: getWorstSeverity(cause.explains) })) : found;
+  const unexplained = listUnexplained(findings, causes);
   return {
-    findings: findings.map((finding) => (isUnexplained(finding) ? describeUnexplained(context, finding) : finding)),
+    findings: findings.map((finding) =>
+      unexplained.includes(finding) ? describeUnexplained(context, finding) : finding,
+    ),
     causes: sortBySeverity(causes),
   };
 }
 
-/** Returns whether the rule applies, or a reason to append to the finding. */
-type InhibitRule = (finding: Finding, tags: readonly CheckTag[], context: CauseContext) => boolean | string | undefined;
-
-const explainByPastOutage: InhibitRule = ({ severity, subject }, tags, { moment }) =>
-  severity !== 'info' && describeEndedOutage(moment, tags, subject);
-
-const explainByLearner: InhibitRule = ({ subject }, tags, { moment }) =>
-  isRejectingAsLearner(moment.member(subject), tags) && 'a learner rejects requests until it is promoted';
-
-/** The first matching rule lowers a finding to info. */
-const inhibitRules: readonly (readonly [Finding['inhibitedBy'], InhibitRule])[] = [
-  ['planned-reboot', (_, tags, { moment }) => hasRecentPlannedElection(moment, tags)],
-  ['planned-reboot', isCausedByReboot],
-  ['defragmentation', isCausedByDefrag],
-  ['learner', explainByLearner],
-  ['outage-over', explainByPastOutage],
-];
-
-function inhibit(finding: Finding, context: CauseContext): Finding {
-  const tags = findCheck(finding.check)?.tags ?? [];
-  for (const [inhibitedBy, rule] of inhibitRules) {
-    const reason = rule(finding, tags, context);
-    if (!reason) continue;
-    const text = reason === true ? finding.text : `${finding.text}; ${reason}`;
-    // The learner's own finding has the advice.
-    return { ...finding, severity: 'info', inhibitedBy, text, ...(inhibitedBy === 'learner' && { remedy: '' }) };
-  }
-  return finding;
+/** Lowers a finding to info if something harmless, or something that is over, accounts for it. */
+function inhibit(finding: Finding, context: CauseContext, disturbances: readonly Disturbance[]): Finding {
+  const { moment } = context;
+  const { subject, severity, text } = finding;
+  const check: Partial<Check> = findCheck(finding.check) ?? {};
+  const lower = (inhibitedBy: Finding['inhibitedBy']): Finding => ({ ...finding, severity: 'info', inhibitedBy });
+  if (isCausedByReboot(finding, check.tags ?? [], context)) return lower('planned-reboot');
+  if (isCausedByDefrag(finding, context)) return lower('defragmentation');
+  // The learner's own finding has the advice.
+  if (isRejectingAsLearner(moment, subject, check))
+    return { ...lower('learner'), text: `${text}; a learner rejects requests until it is promoted`, remedy: '' };
+  const disturbance = severity === 'info' ? undefined : findDisturbance(moment, subject, check, disturbances);
+  if (disturbance === undefined) return finding;
+  const afterEffectOf = `${disturbance.text} until ${formatDuration(Math.max(1, (moment.at - disturbance.endedAt) / 1000))} ago`;
+  return { ...lower('outage-over'), text: `${text}; ${afterEffectOf}`, afterEffectOf };
 }
 
 function isCausedByReboot({ check, subject, severity }: Finding, tags: readonly CheckTag[], context: CauseContext) {
   const { view } = context;
   return view.members.some((member) => {
-    if (check === 'linearizable-read' && subject === member.id && wasReadDuringElection(view, member)) return true;
     const steps = isRebooting(context, member) ? findPlannedReboot(view, member) : undefined;
     if (steps === undefined || check === 'planned-reboot') return false;
     if (subject === member.id || (check === 'quorum-margin' && severity !== 'critical')) return true;
@@ -104,36 +107,35 @@ function retainFindings({ view, findings, alerts }: CauseContext): readonly Find
   });
 }
 
-const confidenceRank: Readonly<Record<Confidence, number>> = { high: 0, medium: 1, low: 2 };
-
 /** Returns the current causes, worst first. Omits a cause if others already explain all its supporting findings. */
 function evaluateCauses(context: CauseContext): Cause[] {
-  const candidates = causeDefinitions.flatMap((definition, rank) =>
-    toList(definition.find(context)).map((cause) => {
+  const candidates = causeDefinitions.flatMap((definition) =>
+    toList(definition.find(context)).map((found) => {
+      const cause = addSeriesClause(context, found);
       const consequences = findConsequences(context, cause);
-      return { definition, rank, cause, consequences, severity: deriveSeverity(cause, consequences) };
+      const rank = rankCause(definition.id, { ...cause, severity: deriveSeverity(cause, consequences) });
+      return { definition, cause, consequences, rank };
     }),
   );
-  candidates.sort(
-    (a, b) =>
-      compareSeverity(a.severity, b.severity) ||
-      a.rank - b.rank ||
-      confidenceRank[a.cause.confidence] - confidenceRank[b.cause.confidence],
-  );
-  const explained = new Set<Finding>();
-  const isUnexplained = (finding: Finding) => !explained.has(finding);
-  const accepted = candidates.flatMap(({ definition, cause, consequences }) => {
-    if (cause.support.length > 0 && !cause.support.some(isUnexplained)) return [];
+  candidates.sort((a, b) => compareRanks(a.rank, b.rank) || compareNames(a.definition.id, b.definition.id));
+  const accepted: (Cause & { readonly displaced: CauseId[] })[] = [];
+  const findOwner = (finding: Finding) => accepted.find(({ explains }) => explains.includes(finding));
+  for (const { definition, cause, consequences } of candidates) {
+    const owners = cause.support.map(findOwner);
+    if (owners.length > 0 && !owners.includes(undefined)) {
+      owners[0]?.displaced.push(definition.id);
+      continue;
+    }
+    const explains = [...new Set([...cause.support, ...consequences])].filter((finding) => !findOwner(finding));
     // Findings that a worse cause explains do not raise the severity of this one.
-    const severity = deriveSeverity(cause, consequences.filter(isUnexplained));
-    const explains = [...new Set([...cause.support, ...consequences])].filter(isUnexplained);
-    for (const finding of explains) explained.add(finding);
-    return [toCause(context, definition, addGeneralEvidence(context, cause), severity, explains)];
-  });
-  return accepted.sort((a, b) => compareSeverity(a.severity, b.severity) || Number(isGuess(a)) - Number(isGuess(b)));
+    const severity = deriveSeverity(cause, explains);
+    accepted.push({
+      ...toCause(context, definition, addGeneralEvidence(context, cause), severity, explains),
+      displaced: [],
+    });
+  }
+  return accepted;
 }
-
-const isGuess = ({ confidence }: Cause): boolean => confidence === 'low';
 
 function toCause(
   context: CauseContext,
@@ -157,6 +159,8 @@ function toCause(
   return {
     cause: definition.id,
     severity,
+    isConclusive: cause.severity !== undefined || confidence === 'high',
+    seenAt: context.view.at,
     subject: about?.id ?? 'cluster',
     subjectName: about?.label ?? 'cluster',
     confidence,
@@ -164,6 +168,7 @@ function toCause(
     brief,
     effect: effect !== undefined && canStateEffect(context, definition) ? effect : undefined,
     affectsClients: cause.affectsClients,
+    isForecast: cause.isForecast,
     why: [...evidence.flatMap((reason) => (isDetail(reason) ? [] : reason)), against].filter(isPresent),
     do: mainSteps,
     exports: mainSteps.some((step) => typeof step === 'object' && step.needsExports) ? exports : undefined,

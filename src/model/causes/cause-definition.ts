@@ -14,6 +14,12 @@ import type { MemberView } from '../view/view.ts';
 export type CauseDefinition = ProblemTraits & {
   readonly id: CauseId;
   readonly title: string;
+  /** The causes that this one can look like, or whose findings it accounts for. It ranks above them. */
+  readonly explains?: readonly CauseId[] | undefined;
+  /** Set if the cause leaves after-effects. It follows the member's name: "was overloaded". */
+  readonly pastState?: string | undefined;
+  /** The cause describes something that is over. */
+  readonly isPast?: true;
   /** The data that `find` reads, for the generated documentation. */
   readonly inputs: string;
   /** At severity info, the screen shows the cause as a note. */
@@ -24,8 +30,8 @@ export type CauseDefinition = ProblemTraits & {
   readonly isTitleRedundant?: true;
   /** Its `effect` never claims that the cluster serves requests, so it needs no evidence of that. */
   readonly hasOutageEffect?: true;
-  /** Checks whose finding already names this cause, so that the cause is not appended to it. */
-  readonly namedBy?: readonly CheckId[] | undefined;
+  /** Its supporting findings do not name the cause, so its title is appended to them too. */
+  readonly isInferred?: true;
   readonly find: (context: CauseContext) => PossibleCause | readonly PossibleCause[];
 };
 
@@ -40,6 +46,7 @@ export type PossibleCause = {
   readonly brief?: string | undefined;
   /** Shown only while `assessService` says that reads and writes work, unless `hasOutageEffect` is set. */
   readonly effect?: string | undefined;
+  readonly isForecast?: boolean | undefined;
   readonly affectsClients?: boolean | undefined;
   /** Strongest first. If empty, the texts of the supporting findings are used. */
   readonly evidence: readonly Optional<Detailed<string>>[];
@@ -78,23 +85,10 @@ export type CauseContext = {
 export const downtimeChecks = listChecksTagged('absence');
 
 /** The symptoms that clients see when a member cannot serve their requests. */
-export const slowRequestChecks = [
-  'grpc-failed',
-  'grpc-slow',
-  'proposals-failed',
-  'proposals-pending',
-  'slow-read-index',
-  'slow-apply',
-] as const;
+export const slowRequestChecks = listChecksTagged('request');
 
 /** The symptoms on all members when the leader or its network is slow. */
-export const slowLeaderChecks = [
-  'leader-changes',
-  'no-leader',
-  'linearizable-read',
-  'proposals-pending',
-  'proposals-failed',
-  'slow-read-index',
-  'grpc-slow',
-  'heartbeat-failures',
-] as const;
+export const slowLeaderChecks = listChecksTagged('slow-leader');
+
+/** The symptoms on a member that cannot keep up. A complete standstill needs a cause of its own. */
+export const slowMemberChecks = listChecksTagged('request', 'heartbeat', 'lag').filter((id) => id !== 'no-new-entry');

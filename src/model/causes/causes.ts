@@ -1,3 +1,5 @@
+import { findCheck } from '../checks/custom-thresholds.ts';
+import type { CheckId } from '../core/check-id.ts';
 import type { Cause } from '../view/cause.ts';
 import type { Alert, Finding } from '../view/finding.ts';
 import type { CauseDefinition } from './cause-definition.ts';
@@ -39,7 +41,7 @@ import { earlierStall, recentStall } from './storage/past-stall.ts';
 import { dataRollback } from './storage/rollback.ts';
 import { slowDisk } from './storage/slow-disk.ts';
 
-/** At equal severity, the earlier cause claims findings first. List each cause before those it can trigger. */
+/** The order matters only for the documentation. `compareRanks` decides between causes. */
 export const causeDefinitions: readonly CauseDefinition[] = [
   certificate,
   peerCertificate,
@@ -107,10 +109,15 @@ export function findCause(alert: Pick<Alert, 'check' | 'subject'>, active: reado
  */
 export function formatCauseNote({ check, subject, severity }: Finding, active: readonly Cause[]): string {
   const cause = findCause({ check, subject }, active);
-  if (!cause || severity === 'info' || findCauseDefinition(cause)?.namedBy?.includes(check)) return '';
+  if (!cause || severity === 'info') return '';
+  if (isRestatedBy(cause, check) && !findCauseDefinition(cause)?.isInferred) return '';
   const prefix = cause.subject === subject || cause.subject === 'cluster' ? '' : `${cause.subjectName}: `;
   return `${prefix}${formatCauseTitle(cause)}`;
 }
+
+/** A cause restates the findings that point to it, and those about the members that it misses. */
+export const isRestatedBy = (cause: Cause, check: CheckId): boolean =>
+  cause.because.includes(check) || [findCauseDefinition(cause), findCheck(check)].every((one) => one?.reportsDowntime);
 
 export function formatCauseTitle(cause: Cause): string {
   const title = findCauseDefinition(cause)?.title ?? cause.cause;

@@ -3,7 +3,7 @@ import type { CheckId } from '../core/check-id.ts';
 import { isBreached } from '../core/severity.ts';
 import { onHost, type Step } from '../core/step.ts';
 import { timings } from '../core/timings.ts';
-import { getSecondsSinceRestart } from '../history/member-history.ts';
+import { getSecondsSinceRestart } from '../history/episodes.ts';
 import { type MetricId, metricRegistry } from '../metrics/registry.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { sumSeries } from '../sample/series-index.ts';
@@ -74,6 +74,10 @@ export const countActiveLinks = ({ metrics }: MemberSample, peer: string): numbe
 
 export const listAffectedMembers = ({ view }: CauseContext, findings: readonly Finding[]): MemberView[] =>
   view.members.filter(({ id }) => findings.some(({ subject }) => subject === id));
+
+/** If no member responds, none can be singled out: this host is cut off, or the whole cluster is gone or replaced. */
+export const listDiagnosableMembers = ({ view: { members } }: CauseContext): readonly MemberView[] =>
+  members.some(({ access }) => access !== 'down') ? members : [];
 
 export const suggestClientCheck = (member: MemberView, remark = 'shows the connected clients'): Step =>
   onHost(member, 'etcdoc diagnose clients', remark);

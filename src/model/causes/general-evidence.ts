@@ -106,7 +106,9 @@ export function addLoggedWarning({ moment, view }: CauseContext, cause: Possible
       count >= minRepeats &&
       (view.clusterId === undefined || cause.support.some(({ subject }) => subject === memberId)),
   );
-  if (warning === undefined || cause.severity === 'info') return cause;
+  const port = moment.member(cause.about?.id ?? '')?.peerPort;
+  // What a frozen process logged earlier is not the reason.
+  if (warning === undefined || cause.severity === 'info' || port?.state === 'silent') return cause;
   const { title, advice, count, text } = warning;
   const logged = `the local etcd logged this ${formatTimes(count)} in a minute: ${text}`;
   if (title === undefined) return { ...cause, evidence: [...cause.evidence, logged] };

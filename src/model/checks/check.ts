@@ -5,7 +5,8 @@ import { type Reading, type UnknownValue, unknownReasons } from '../core/reading
 import { isBreached } from '../core/severity.ts';
 import type { Moment } from '../history/moment.ts';
 import { type AnyMetricId, getReading, isInRegistry } from '../metrics/custom-metrics.ts';
-import { type CheckTraits, type Levels, type MetricId, metricRegistry } from '../metrics/registry.ts';
+import type { CheckTraits, Levels } from '../metrics/registry/entry.ts';
+import { type MetricId, metricRegistry } from '../metrics/registry.ts';
 import type { CheckThresholds, LevelsLookup } from '../metrics/thresholds.ts';
 import { findDenialReason } from '../sample/connection-errors.ts';
 import type { Facts } from '../view/facts.ts';

@@ -1,7 +1,8 @@
 import { formatRatio, formatValue, type Unit } from '../../util/format.ts';
 import { type AnyMetricId, getMetric, getReading, isInRegistry } from '../metrics/custom-metrics.ts';
 import { findLastReading } from '../metrics/read-metric.ts';
-import { type LevelCheck, metricIds, metricRegistry } from '../metrics/registry.ts';
+import type { LevelCheck } from '../metrics/registry/entry.ts';
+import { metricIds, metricRegistry } from '../metrics/registry.ts';
 import { findBreachedLevel, hasThresholds } from '../metrics/thresholds.ts';
 import { type Check, listMissingReadings, toBreach, type UnmeasuredSubject } from './check.ts';
 

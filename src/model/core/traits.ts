@@ -1,4 +1,5 @@
 import type { DiagnosticId } from './diagnostic.ts';
+
 /** The traits that checks and causes share. Each definition declares its own, so no other list of ids exists. */
 export type ProblemTraits = {
   /** The chart that shows the problem over time. The default is the load chart. */
@@ -36,7 +37,6 @@ export type CheckTag =
   | 'heartbeat' // The measurement depends on the leader's heartbeats.
   | 'latency' // The disk or the network is slow.
   | 'lag' // A member falls behind.
-  | 'link' // A peer connection fails.
   | 'absence' // A missing member causes the finding.
   | 'election' // An election causes the finding.
   | 'load' // Too many requests cause the finding.

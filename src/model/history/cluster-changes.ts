@@ -1,15 +1,15 @@
 import { dropOldestEntries } from '../../util/collections.ts';
-import { type Absence, classifyAbsence } from '../sample/absence.ts';
 import { type Access, countVoters, getAccess, hasNoData, hasResponded, isUnstarted } from '../sample/access.ts';
 import { findReportedLeader, isSameLeader, type ReportedLeader } from '../sample/raft-status.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import { type CordonedNode, createCordonTracker } from './cordoned-nodes.ts';
 import { createDivergenceDetector, type Divergence } from './divergence.ts';
+import { createEpisodeTracker } from './episode-tracker.ts';
+import type { Episode } from './episodes.ts';
 import { createLockTracker, type LockProgress } from './lock-progress.ts';
 import { createMaintenanceTracker, type NodeMaintenance } from './node-maintenance.ts';
-import { getLocalStartTime } from './process-start.ts';
 import { createQuorumTracker, type QuorumProof } from './quorum-proof.ts';
-import { type Comeback, createResetDetector, createRestartDetector } from './restart-detector.ts';
+import { createResetDetector } from './restart-detector.ts';
 import { createRollbackDetector, type Rollback } from './rollback.ts';
 import { createValueChanges, type SampleTime, type ValueChanges } from './value-changes.ts';
 import { createCommitStallDetector, deriveWritesState, type WritesState } from './write-availability.ts';
@@ -37,18 +37,11 @@ export type ClusterValues = {
 
 export type MemberValues = {
   readonly access: Access;
-  readonly absence: Absence | undefined;
-  readonly run: ProcessRun;
-  readonly comeback: Comeback;
-  /** When the process started, in wall ms. It is kept without metrics for as long as the connection lasts. */
-  readonly startedAt: number | undefined;
+  readonly episodes: readonly Episode[];
   readonly divergence: Divergence | undefined;
   /** Changes with the first metrics page after each restart. The value is the sample number of the previous page. */
   readonly reset: number;
 };
-
-/** One run of a member's process, from start to exit. `run` counts the observed runs from 0. */
-export type ProcessRun = { readonly run: number; readonly version?: string | undefined };
 
 type ChangeLists<Values> = { readonly [Key in keyof Values]: ValueChanges<Values[Key]> };
 
@@ -102,18 +95,17 @@ export function createClusterChanges(): ClusterChanges {
       cluster.anyResponded.record(time, sample.members.some(hasResponded));
       const cordoned = trackCordons(sample);
       cluster.cordoned.record(time, cordoned);
-      const comebacks = new Map<string, Comeback>();
+      const episodes = new Map<string, readonly Episode[]>();
       const divergence = detectDivergence(sample);
       for (const member of sample.members) {
         const changes = members.get(member.id) ?? createMemberChanges();
         members.delete(member.id);
         members.set(member.id, changes);
         changes.divergence.record(time, divergence.get(member.id));
-        const comeback = changes.record(time, sample, member);
-        if (comeback !== undefined) comebacks.set(member.id, comeback);
+        episodes.set(member.id, changes.record(time, sample, member));
       }
-      cluster.maintenances.record(time, trackMaintenance(sample, { cordoned, comebacks }));
-      cluster.lock.record(time, trackLock(sample, comebacks));
+      cluster.maintenances.record(time, trackMaintenance(sample, { cordoned, episodes }));
+      cluster.lock.record(time, trackLock(sample, episodes));
       dropOldestEntries(members, Math.max(64, 2 * sample.members.length));
     },
   };
@@ -121,49 +113,22 @@ export function createClusterChanges(): ClusterChanges {
 
 function createMemberChanges() {
   const access = createValueChanges<Access>();
-  const absence = createValueChanges<Absence | undefined>();
-  const runs = createValueChanges<ProcessRun>((a, b) => a.run === b.run && a.version === b.version);
-  const comebacks = createValueChanges<Comeback>();
-  const startedAt = createValueChanges<number | undefined>();
-  const trackStart = createStartTracker();
-  const detectRestart = createRestartDetector();
+  const episodes = createValueChanges<readonly Episode[]>();
+  const trackEpisodes = createEpisodeTracker();
   const reset = createValueChanges<number>();
   const detectReset = createResetDetector();
-  let run = 0;
-  let version: string | undefined;
   return {
     access,
-    absence,
-    run: runs,
-    comeback: comebacks,
-    startedAt,
+    episodes,
     reset,
     divergence: createValueChanges<Divergence | undefined>(),
-    record(time: SampleTime, sample: ClusterSample, member: MemberSample): Comeback | undefined {
+    record(time: SampleTime, sample: ClusterSample, member: MemberSample): readonly Episode[] {
       access.record(time, getAccess(member));
-      absence.record(time, classifyAbsence(sample, member));
-      version = member.status?.version ?? version;
       const lastBeforeReset = detectReset(time.sampleNumber, sample, member);
-      if (lastBeforeReset !== undefined) reset.record(time, lastBeforeReset);
-      startedAt.record(time, trackStart(member));
-      const comeback = detectRestart(time.sampleNumber, sample, member);
-      if (comeback !== undefined) comebacks.record(time, comeback);
-      if (comeback?.outcome === 'restarted') run += 1;
-      if (hasResponded(member)) runs.record(time, { run, version });
-      return comeback;
+      if (lastBeforeReset !== undefined) reset.record(time, lastBeforeReset.sampleNumber);
+      const list = trackEpisodes(time, sample, member);
+      episodes.record(time, list);
+      return list;
     },
-  };
-}
-
-/** Remembers the start time from a direct page, so that one slow scrape does not make the uptime unknown. */
-function createStartTracker(): (member: MemberSample) => number | undefined {
-  let known: { readonly connectedMono: number; readonly startedAt: number } | undefined;
-  return ({ status, metrics }) => {
-    const connectedMono = status?.connectedMono;
-    if (known?.connectedMono !== connectedMono) known = undefined;
-    if (known !== undefined || connectedMono === undefined || metrics?.relay !== undefined) return known?.startedAt;
-    const startedAt = getLocalStartTime(metrics);
-    if (startedAt !== undefined) known = { connectedMono, startedAt };
-    return startedAt;
   };
 }

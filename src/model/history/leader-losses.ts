@@ -1,9 +1,7 @@
-import { timings } from '../core/timings.ts';
-import { seesLeader } from '../sample/access.ts';
 import { listSeries, type MetricSet } from '../sample/metric-set.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { sumSeries } from '../sample/series-index.ts';
-import { findLastRestart } from './member-history.ts';
+import { findLastRestart, isLasting, listEpisodes } from './episodes.ts';
 import type { Moment } from './moment.ts';
 import { getStartTime } from './process-start.ts';
 
@@ -22,7 +20,7 @@ export function countRecentLeaderLosses(moment: Moment, id: string, seconds: num
   const past = moment.past(Math.min(seconds, (moment.mono - from) / 1000));
   const current = moment.member(id)?.metrics?.set;
   if (current === undefined)
-    return { count: countLeaderGaps(past, id), seconds: moment.secondsSince(past[0] ?? moment) };
+    return { count: countLeaderGaps(moment, id, past[0] ?? moment), seconds: moment.secondsSince(past[0] ?? moment) };
   const first = past.find((earlier) => (earlier.member(id)?.metrics?.mono ?? Number.NaN) >= from) ?? moment;
   const before = first.member(id)?.metrics?.set ?? current;
   const increase = countLeaders(current) - countLeaders(before);
@@ -69,20 +67,7 @@ function countDisconnects(current: MetricSet, before?: MetricSet): number {
 }
 
 /** The fallback without metrics: counts the brief periods in which Status reported no leader. */
-function countLeaderGaps(past: readonly Moment[], id: string): number {
-  let gaps = 0;
-  let hadLeader = false;
-  let lost: Moment | undefined;
-  for (const earlier of past) {
-    const member = earlier.member(id);
-    const hasLeader = member && seesLeader(member);
-    if (hasLeader === false) {
-      if (hadLeader) lost ??= earlier;
-      continue;
-    }
-    if (hasLeader && lost && earlier.secondsSince(lost) <= timings.electionSeconds) gaps += 1;
-    hadLeader = hasLeader === true;
-    lost = undefined;
-  }
-  return gaps;
-}
+const countLeaderGaps = (moment: Moment, id: string, from: Moment): number =>
+  listEpisodes(moment, id)
+    .filter(({ kind, start, end }) => kind === 'cut-off' && end !== undefined && start.sampleNumber > from.sampleNumber)
+    .filter((episode) => !isLasting(episode, moment.at)).length;

@@ -3,8 +3,8 @@ import { seesLeader } from '../sample/access.ts';
 import { isPreparedLock, isSameLock, type MaintenanceLock } from '../sample/lock-sample.ts';
 import { findHighestStatus, maxCaughtUpLag } from '../sample/raft-status.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
+import { type Episode, findLastStart } from './episodes.ts';
 import { getLocalStartTime, startErrorMs } from './process-start.ts';
-import type { Comeback } from './restart-detector.ts';
 import { hasRestartedSince } from './restart-evidence.ts';
 
 /** How far the maintenance of a prepared lock has got. Each flag stays set once it is set. */
@@ -18,12 +18,15 @@ export type LockProgress = {
   readonly isSpent: boolean;
 };
 
-type LockTracker = (sample: ClusterSample, comebacks: ReadonlyMap<string, Comeback>) => LockProgress | undefined;
+type LockTracker = (
+  sample: ClusterSample,
+  episodes: ReadonlyMap<string, readonly Episode[]>,
+) => LockProgress | undefined;
 
 /** Follows the last prepared lock across samples. The result keeps its identity until it changes. */
 export function createLockTracker(): LockTracker {
   let progress: LockProgress | undefined;
-  return (sample, comebacks) => {
+  return (sample, episodes) => {
     const { reservation, at, mono } = sample;
     if (reservation && isPreparedLock(reservation) && !(progress && isSameLock(progress.lock, reservation)))
       progress = { lock: reservation, seenAt: at, seenMono: mono, hasRestarted: false, isSpent: false };
@@ -31,8 +34,8 @@ export function createLockTracker(): LockTracker {
     const { lock, seenAt } = progress;
     const member = sample.members.find(({ id }) => id === lock.memberId);
     if (member === undefined) return progress;
-    const comeback = comebacks.get(member.id);
-    const sawRestart = comeback?.outcome === 'restarted' && comeback.after >= seenAt - startErrorMs;
+    const restart = findLastStart(episodes.get(member.id) ?? []);
+    const sawRestart = restart?.mono === mono && restart.after >= seenAt - startErrorMs;
     const hasRestarted = progress.hasRestarted || sawRestart || hasRestartedSince(lock, member);
     const isSpent = (hasRestarted && hasRejoined(member, sample)) || hasExpired(progress, sample);
     if (hasRestarted !== progress.hasRestarted || isSpent) progress = { ...progress, hasRestarted, isSpent };

@@ -1,12 +1,11 @@
-import { getOrCreate } from '../../util/collections.ts';
 import { timings } from '../core/timings.ts';
 import { hasResponded, isUnstarted, seesLeader } from '../sample/access.ts';
 import { findHighestStatus, getCommitIndex } from '../sample/raft-status.ts';
 import type { MemberSample } from '../sample/sample.ts';
-import type { ProcessRun } from './cluster-changes.ts';
+import { getSecondsSinceRestart } from './episodes.ts';
 import type { ColumnDefinition, Moment } from './moment.ts';
 import { getStartTime } from './process-start.ts';
-import type { SampleTime, ValueChange } from './value-changes.ts';
+import { isLeaderWorking } from './write-availability.ts';
 
 /** Returns for how many seconds (up to about `maxSeconds`) a member has matched, or undefined if it does not now. */
 export function measureMemberStreak(
@@ -30,7 +29,16 @@ export function measureLeaderless(moment: Moment, id: string): number | undefine
   // Members are not polled at the same instant, so one that responded during the election lacks the new leader.
   const seconds = Math.min(leaderless, moment.secondsSince(leader));
   if (seconds < timings.electionSeconds) return undefined;
+  // The first follower to give up on a failed leader is not the one that is cut off.
+  if (seconds < timings.failoverSeconds && isLeaderWorking(moment.sample, moment.previous?.sample) === false)
+    return undefined;
   return getSecondsSinceRestart(moment, id) < timings.startSeconds ? undefined : seconds;
+}
+
+/** Returns the member's last sample with a metrics page, if it still has its API but has lost its metrics. */
+export function findLastScraped(moment: Moment, id: string): MemberSample | undefined {
+  const [before, loss] = moment.memberChanges(id, 'access').slice(-2);
+  return before?.value === 'full' && loss ? moment.earlier(loss.sampleNumber - 1)?.member(id) : undefined;
 }
 
 /** Whether an unresponsive member was just added or first started, and is therefore joining rather than hung. */
@@ -38,6 +46,8 @@ export function isJoining(moment: Moment, id: string): boolean {
   let past: Moment | undefined = moment;
   for (; past && moment.secondsSince(past) <= timings.joinSeconds; past = past.previous) {
     const member = past.member(id);
+    // Only a member list shows that it was not a member yet.
+    if (past.sample.clusterId === undefined) return false;
     if (!member || isUnstarted(member)) return past !== moment;
     if (hasResponded(member)) return false;
   }
@@ -49,6 +59,17 @@ export function isJoining(moment: Moment, id: string): boolean {
  * respond. A member with a hung disk, or one that only small packets reach, stalls without lagging far behind.
  */
 export function measureStall(moment: Moment, id: string): number | undefined {
+  const { previous } = moment;
+  const seconds = measureUnchangedIndex(moment, id);
+  if (seconds !== 0 || previous === undefined) return seconds;
+  // A stall ends once the member has what the others had a sample ago. Its Status can arrive after its metrics.
+  const { metrics, status } = moment.member(id) ?? {};
+  const index = getCommitIndex({ metrics }) ?? getCommitIndex({ status }) ?? 0;
+  const isBehind = index < (moment.column(highestIndexColumn).at(previous.sampleNumber) ?? 0);
+  return isBehind ? (measureUnchangedIndex(previous, id) ?? 0) : 0;
+}
+
+function measureUnchangedIndex(moment: Moment, id: string): number | undefined {
   const indexes = moment.column(indexColumn, id);
   const highest = moment.column(highestIndexColumn);
   const index = indexes.at(moment.sampleNumber);
@@ -83,68 +104,6 @@ const indexColumn: ColumnDefinition = (moment, id) => {
 
 const highestIndexColumn: ColumnDefinition = ({ sample: { members } }) =>
   members.reduce((highest, member) => Math.max(highest, getCommitIndex(member) ?? 0), 0);
-
-/** A restart of a member that responded both before and after it. */
-export type MemberRestart = SampleTime & {
-  /** The old and the new version, if they differ. */
-  readonly versions?: readonly [string, string] | undefined;
-  /** The last response before the restart, in wall ms. */
-  readonly lastSeenAt: number;
-  /** From the first to the last response of the previous process, including any unresponsive periods. */
-  readonly ranSeconds: number;
-};
-
-/** Returns a member's restarts, oldest first. */
-export function listRestarts(moment: Moment, id: string): readonly MemberRestart[] {
-  const runs = moment.memberChanges(id, 'run');
-  const last = runs[runs.length - 1];
-  return last === undefined ? [] : getOrCreate(restartCache, last, () => extractRestarts(runs));
-}
-
-const restartCache = new WeakMap<ValueChange<ProcessRun>, readonly MemberRestart[]>();
-
-function extractRestarts(runs: readonly ValueChange<ProcessRun>[]): readonly MemberRestart[] {
-  const restarts: MemberRestart[] = [];
-  let first = runs[0];
-  for (let index = 1; index < runs.length; index++) {
-    const [before, after] = [runs[index - 1], runs[index]];
-    if (!first || !before || !after || after.value.run === before.value.run) continue;
-    const lastSeenAt = after.previousAt ?? after.at;
-    const [from, to] = [before.value.version, after.value.version];
-    const versions = from && to && from !== to ? ([from, to] as const) : undefined;
-    const ranSeconds = Math.max(0, lastSeenAt - first.at) / 1000;
-    restarts.push({
-      sampleNumber: after.sampleNumber,
-      at: after.at,
-      mono: after.mono,
-      versions,
-      lastSeenAt,
-      ranSeconds,
-    });
-    first = after;
-  }
-  return restarts;
-}
-
-/** Returns the seconds of uninterrupted responses before a restart. Earlier ones may be from another process. */
-export function measureUptimeBefore(moment: Moment, id: string, restart: MemberRestart): number {
-  const { sampleNumber, lastSeenAt, ranSeconds } = restart;
-  const changes = moment.memberChanges(id, 'access');
-  const recovery = changes.findLast(
-    (change, index) =>
-      change.sampleNumber <= sampleNumber && change.at <= lastSeenAt && changes[index - 1]?.value === 'down',
-  );
-  return recovery === undefined ? ranSeconds : Math.min(ranSeconds, (lastSeenAt - recovery.at) / 1000);
-}
-
-export const findLastRestart = (moment: Moment, id: string): MemberRestart | undefined =>
-  listRestarts(moment, id).at(-1);
-
-/** Returns Infinity if no restart was observed. */
-export function getSecondsSinceRestart(moment: Moment, id: string): number {
-  const restart = findLastRestart(moment, id);
-  return restart === undefined ? Number.POSITIVE_INFINITY : (moment.at - restart.at) / 1000;
-}
 
 /** A learner that is at most this many entries behind has caught up. */
 export const caughtUpEntries = 100;

@@ -1,10 +1,9 @@
 import { timings } from '../core/timings.ts';
-import { isStatusDenied, isUnobservable, seesLeader } from '../sample/access.ts';
 import type { MemberNode } from '../sample/kubernetes-sample.ts';
-import type { ClusterSample, ErrorKind, MemberSample } from '../sample/sample.ts';
+import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import { type CordonedNode, findMemberNode, inferMaintenance, maxMaintenanceSeconds } from './cordoned-nodes.ts';
+import { type Episode, isDowntime } from './episodes.ts';
 import { getLocalStartTime } from './process-start.ts';
-import type { Comeback } from './restart-detector.ts';
 
 /** One maintenance of a member's node. Times are wall ms, and undefined if the step is pending or was not observed. */
 export type NodeMaintenance = {
@@ -57,25 +56,17 @@ export const getDowntimeSeconds = ({ downAt, backAt, wasAlreadyDown }: NodeMaint
 /** A script can uncordon a node before its kubelet has reported the boot, so the record follows it for this long. */
 export const bootReportMs = 180_000;
 
-type DerivedState = { readonly cordoned: readonly CordonedNode[]; readonly comebacks: ReadonlyMap<string, Comeback> };
-
-type Downtime = Pick<NodeMaintenance, 'downAt' | 'backAt' | 'wasAlreadyDown' | 'isUnplanned' | 'wasLeader'>;
-
-/** One period in which the member did not respond, until it is known whether it restarted. */
-type Outage = {
-  readonly at: number;
-  /** The record goes back to this if the same process returns. */
-  readonly earlier: Downtime;
-  outcome: Comeback['outcome'];
+type DerivedState = {
+  readonly cordoned: readonly CordonedNode[];
+  readonly episodes: ReadonlyMap<string, readonly Episode[]>;
 };
 
+/** One member in one sample. */
 type Observation = {
   readonly at: number;
-  readonly cordoned: boolean | undefined;
-  readonly downSince: number | undefined;
-  readonly hadStatus: boolean;
-  readonly wasLeader: boolean;
-  outage?: Outage | undefined;
+  readonly member: MemberSample;
+  readonly node: MemberNode | undefined;
+  readonly episodes: readonly Episode[];
 };
 
 const maxRecords = 100;
@@ -85,69 +76,54 @@ type Tracker = (sample: ClusterSample, derived: DerivedState) => readonly NodeMa
 /** Tracks node maintenances across samples, oldest first. The list keeps its identity until it changes. */
 export function createMaintenanceTracker(): Tracker {
   let records: readonly NodeMaintenance[] = [];
-  let last = new Map<string, Observation>();
+  /** Whether each member's node was cordoned in the previous sample. */
+  let cordons = new Map<string, boolean | undefined>();
+  /** Each member's latest record as it began, and the sample number at which its last earlier episode ended. */
+  const initial = new Map<string, readonly [NodeMaintenance, number]>();
 
-  function update(sample: ClusterSample, member: MemberSample, node: MemberNode | undefined, comeback?: Comeback) {
-    const before = last.get(member.id);
-    const now = observeMember(sample.at, member, node, before);
+  function update(sample: ClusterSample, now: Observation): void {
+    const { member, node } = now;
     const latest = records.findLast((item) => item.memberId === member.id);
-    const open = latest && isMaintenanceOpen(latest) ? latest : undefined;
-    const record =
-      open ?? (node?.cordoned && !before?.cordoned ? startMaintenance(sample, member, node, before) : undefined);
-    if (record !== undefined && open === undefined) records = [...records, record].slice(-maxRecords);
-    const current = record ?? latest;
-    if (current === undefined) return now;
-    now.outage = trackOutage(current, record === open ? before?.outage : undefined, now, comeback);
-    const transition = { member, node, now, before, restarted: comeback?.outcome === 'restarted' };
-    const changes = record ? advanceMaintenance(record, transition) : followEndedMaintenance(current, transition);
+    const isNew = node?.cordoned && !cordons.get(member.id) && !(latest && isMaintenanceOpen(latest));
+    const started = isNew ? startMaintenance(sample, member, node, cordons.get(member.id)) : undefined;
+    if (started !== undefined) {
+      records = [...records, started].slice(-maxRecords);
+      const earlier = now.episodes.findLast(({ end }) => end !== undefined && end.mono !== sample.mono);
+      initial.set(member.id, [started, earlier?.end?.sampleNumber ?? 0]);
+    }
+    const current = started ?? latest;
+    if (current === undefined) return;
+    const [first, from] = initial.get(member.id) ?? [current, 0];
+    const episodes = now.episodes.filter(({ end }) => end === undefined || end.sampleNumber > from);
+    const changes = advanceMaintenance(current, first, { ...now, episodes });
     if (Object.entries(changes).some(([name, value]) => current[name as keyof NodeMaintenance] !== value))
       records = records.map((item) => (item === current ? { ...current, ...changes } : item));
-    return now;
   }
 
-  return (sample, { cordoned, comebacks }) => {
+  return (sample, { cordoned, episodes }) => {
     if (sample.clusterId === undefined) return records;
-    const observations = new Map<string, Observation>();
+    const observed = new Map<string, boolean | undefined>();
     for (const member of sample.members) {
       const node = findMemberNode(member, cordoned);
       if (node === undefined && member.nodeProblem !== undefined) continue;
-      observations.set(member.id, update(sample, member, node, comebacks.get(member.id)));
+      update(sample, { at: sample.at, member, node, episodes: episodes.get(member.id) ?? [] });
+      observed.set(member.id, node?.cordoned);
     }
-    last = observations;
+    cordons = observed;
     // Drop open maintenances of removed members, unknown nodes and permanently cordoned nodes.
     const shouldKeep = (item: NodeMaintenance) =>
       !isMaintenanceOpen(item) ||
-      (observations.has(item.memberId) && sample.at - (item.cordonedAt ?? item.seenAt) < maxMaintenanceSeconds * 1000);
+      (observed.has(item.memberId) && sample.at - (item.cordonedAt ?? item.seenAt) < maxMaintenanceSeconds * 1000);
     if (!records.every(shouldKeep)) records = records.filter(shouldKeep);
     return records;
   };
 }
 
-/** A reboot cannot explain these errors. */
-export const isMisconfigured = ({ statusError }: MemberSample): boolean => configErrors.has(statusError?.kind);
-
-const configErrors: ReadonlySet<ErrorKind | undefined> = new Set(['tls', 'cluster-mismatch', 'unstarted'] as const);
-
-function observeMember(at: number, member: MemberSample, node?: MemberNode, before?: Observation): Observation {
-  const { status, statusError, metrics } = member;
-  const hadStatus = status !== undefined || before?.hadStatus === true;
-  const isSilent =
-    statusError !== undefined && !isMisconfigured(member) && !isStatusDenied(member) && !isUnobservable(member);
-  // While etcd stops or starts, it serves metrics but not its API.
-  const isOffline = isSilent && (metrics === undefined || hadStatus);
-  const downSince = isOffline ? (before?.downSince ?? at) : undefined;
-  const wasLeader = status ? status.leaderId === member.id : before?.wasLeader === true;
-  return { at, cordoned: node?.cordoned, downSince, hadStatus, wasLeader };
-}
-
-/** A cordon can be reported this long after the member went down. */
-const maxCordonDelayMs = 5000;
-
 function startMaintenance(
   sample: ClusterSample,
   member: MemberSample,
   node: MemberNode,
-  before?: Observation,
+  wasCordoned: boolean | undefined,
 ): NodeMaintenance | undefined {
   const { at } = sample;
   const record = {
@@ -156,106 +132,83 @@ function startMaintenance(
     seenAt: at,
     ...(node.kubeletVersion && { kubeletVersion: node.kubeletVersion }),
   };
-  const wasObserved = before?.cordoned === false || node.cordonedAt === at;
-  if (!wasObserved) {
-    const inferred = inferMaintenance(sample, member, node);
-    // If the member has already restarted, the boot id can be the new one.
-    return inferred && { ...record, ...inferred, bootId: inferred.backAt === undefined ? node.bootId : undefined };
-  }
-  const downAt = before?.downSince;
-  const isUnplanned = downAt !== undefined && at - downAt > maxCordonDelayMs;
-  return { ...record, cordonedAt: at, downAt, isUnplanned, bootId: node.bootId };
+  if (wasCordoned === false || node.cordonedAt === at) return { ...record, cordonedAt: at, bootId: node.bootId };
+  const inferred = inferMaintenance(sample, member, node);
+  // If the member has already restarted, the boot id can be the new one.
+  return inferred && { ...record, ...inferred, bootId: inferred.backAt === undefined ? node.bootId : undefined };
 }
 
-type Transition = {
-  readonly member: MemberSample;
-  readonly node: MemberNode | undefined;
-  readonly now: Observation;
-  readonly before: Observation | undefined;
-  readonly restarted: boolean;
-};
-
-function advanceMaintenance(record: NodeMaintenance, transition: Transition): Partial<NodeMaintenance> {
-  const uncordonedAt = transition.node?.cordoned ? undefined : (record.uncordonedAt ?? transition.now.at);
-  const { isUpgrading, kubeletVersion = record.kubeletVersion } = transition.node ?? {};
+function advanceMaintenance(
+  record: NodeMaintenance,
+  initial: NodeMaintenance,
+  now: Observation,
+): Partial<NodeMaintenance> {
+  if (!isMaintenanceOpen(record)) {
+    const { uncordonedAt = 0, backAt, isUnconfirmed } = record;
+    if (now.at - uncordonedAt > bootReportMs || (backAt === undefined && !isUnconfirmed)) return {};
+    return { ...(isUnconfirmed && deriveSteps(initial, now, uncordonedAt)), ...compareBootId(record, now) };
+  }
+  const uncordonedAt = now.node?.cordoned ? undefined : (record.uncordonedAt ?? now.at);
+  const { isUpgrading, kubeletVersion = record.kubeletVersion } = now.node ?? {};
   const isUpgrade = isUpgrading || (record.kubeletVersion !== undefined && kubeletVersion !== record.kubeletVersion);
   return {
-    drainedAt: findDrainTime(record, transition),
-    ...updateDowntime(record, transition),
-    ...compareBootId(record, transition),
+    drainedAt: findDrainTime(record, now),
+    ...deriveSteps(initial, now),
+    ...compareBootId(record, now),
     uncordonedAt,
     ...(isUpgrade && { isUpgrade }),
   };
 }
 
-function followEndedMaintenance(record: NodeMaintenance, transition: Transition): Partial<NodeMaintenance> {
-  const { uncordonedAt = 0, backAt, isUnconfirmed } = record;
-  const { at, downSince } = transition.now;
-  if (at - uncordonedAt > bootReportMs || downSince !== undefined) return {};
-  if (isUnconfirmed) return { ...settleOutage(record, transition), ...compareBootId(record, transition) };
-  return backAt === undefined ? {} : compareBootId(record, transition);
-}
-
-const compareBootId = ({ bootId }: NodeMaintenance, { node }: Transition): Partial<NodeMaintenance> =>
+const compareBootId = ({ bootId }: NodeMaintenance, { node }: Observation): Partial<NodeMaintenance> =>
   bootId === undefined || node?.bootId === undefined ? {} : { hasRebooted: node.bootId !== bootId };
 
 /** A node is drained only when all its pods are known, and all are gone. */
-function findDrainTime(record: NodeMaintenance, { node, now }: Transition): number | undefined {
+function findDrainTime(record: NodeMaintenance, { node, at }: Observation): number | undefined {
   const isDrained = record.downAt === undefined && node?.hasAllPods && node.podsLeft === 0;
-  return record.drainedAt ?? (isDrained ? (node.evictedAt ?? now.at) : undefined);
+  return record.drainedAt ?? (isDrained ? (node.evictedAt ?? at) : undefined);
 }
 
 /** A shorter run is not a recovery, so a crash-looping member becomes overdue like one that stays down. */
 const shortRunMs = 60_000;
+/** A cordon can be reported this long after the member went down. */
+const maxCordonDelayMs = 5000;
 
-function updateDowntime(record: NodeMaintenance, transition: Transition): Partial<NodeMaintenance> {
-  const { member, now, before, restarted } = transition;
-  const { downAt, backAt, isUnconfirmed } = record;
-  if (isStillDown(record))
-    return now.downSince === undefined && seesLeader(member) ? settleOutage(record, transition) : {};
-  const returnedAt = isUnconfirmed ? record.returnedAt : backAt;
-  const wasShort = downAt !== undefined && returnedAt !== undefined && now.at - returnedAt < shortRunMs;
-  const shutdown = { wasAlreadyDown: false, isUnplanned: false, wasLeader: before?.wasLeader };
-  if (now.downSince !== undefined)
-    return { ...(!wasShort && { ...shutdown, downAt: now.at }), backAt: undefined, isUnconfirmed: undefined };
-  if (isUnconfirmed) return settleOutage(record, transition);
-  // The member restarted between two samples.
-  return restarted && backAt === undefined ? { ...shutdown, downAt: before?.at, backAt: now.at } : {};
+const notDown = { downAt: undefined, wasAlreadyDown: undefined, isUnplanned: undefined, wasLeader: undefined };
+
+/** Only a proven restart advances the maintenance. After a pause or a network gap, it stays at its earlier step. */
+function deriveSteps(initial: NodeMaintenance, { episodes, member }: Observation, until = Infinity) {
+  let steps: Partial<NodeMaintenance> = { ...notDown, backAt: initial.backAt, isUnconfirmed: undefined };
+  for (const [index, episode] of episodes.entries()) {
+    const returnedAt = findRejoinTime(episode, episodes[index + 1]);
+    if (!isDowntime(episode) || episode.start.at > until) continue;
+    const wasShort = episode.start.at - (steps.backAt ?? steps.returnedAt ?? 0) < shortRunMs;
+    const shutdown = steps.downAt !== undefined && wasShort ? {} : describeShutdown(initial, episode);
+    const down = { ...steps, ...shutdown, backAt: undefined, isUnconfirmed: undefined };
+    if (returnedAt === undefined) return down;
+    const returned = { returnedAt, unreachableSeconds: Math.max(0, returnedAt - episode.start.at) / 1000 };
+    if (episode.outcome === 'restarted' || hasStartedUnseen({ ...initial, ...down }, member))
+      steps = { ...down, backAt: returnedAt };
+    else if (episode.outcome === 'same-process') steps = { ...steps, ...returned };
+    else steps = { ...down, ...returned, isUnconfirmed: true };
+  }
+  return steps;
 }
 
-/** Starts an outage when the member goes down, and adds the evidence about it. A proven restart stays proven. */
-function trackOutage(
-  record: NodeMaintenance,
-  last: Outage | undefined,
-  now: Observation,
-  comeback: Comeback | undefined,
-): Outage | undefined {
-  const { downAt, backAt, wasAlreadyDown, isUnplanned, wasLeader, isUnconfirmed } = record;
-  let outage = last;
-  if (isStillDown(record) || isUnconfirmed) {
-    const earlier = { downAt: undefined, wasAlreadyDown: undefined, isUnplanned: undefined };
-    outage ??= { at: downAt ?? now.at, earlier, outcome: 'unconfirmed' };
-  } else if (now.downSince === undefined) return undefined;
-  else
-    outage = {
-      at: now.at,
-      earlier: { downAt, backAt, wasAlreadyDown, isUnplanned, wasLeader },
-      outcome: 'unconfirmed',
-    };
-  if (comeback !== undefined && outage.outcome !== 'restarted') outage.outcome = comeback.outcome;
-  return outage;
-}
+/** A member that responds again is not back until it follows the leader. */
+const findRejoinTime = ({ end }: Episode, next: Episode | undefined): number | undefined =>
+  next?.kind === 'cut-off' && next.start === end ? next.end?.at : end?.at;
 
-/** Only a proven restart advances the maintenance. After a pause or a network gap, the record goes back a step. */
-function settleOutage(record: NodeMaintenance, { member, now }: Transition): Partial<NodeMaintenance> {
-  if (now.outage === undefined) return {};
-  const { at, earlier, outcome } = now.outage;
-  const returnedAt = (record.isUnconfirmed ? record.returnedAt : undefined) ?? now.at;
-  if (outcome === 'restarted' || hasStartedUnseen(record, member))
-    return { backAt: returnedAt, isUnconfirmed: undefined };
-  const returned = { returnedAt, unreachableSeconds: Math.max(0, returnedAt - at) / 1000 };
-  if (outcome === 'same-process') return { ...earlier, ...returned, isUnconfirmed: undefined };
-  return { ...returned, isUnconfirmed: true };
+function describeShutdown(initial: NodeMaintenance, episode: Episode): Partial<NodeMaintenance> {
+  const { start, end, lastSeenAt, wasLeader } = episode;
+  const { seenAt, cordonedAt = 0, downAt, wasAlreadyDown, isUnplanned } = initial;
+  if (wasAlreadyDown && start.at <= seenAt) return { downAt, wasAlreadyDown, isUnplanned };
+  return {
+    downAt: start === end ? lastSeenAt : start.at,
+    wasAlreadyDown: false,
+    isUnplanned: cordonedAt - start.at > maxCordonDelayMs,
+    wasLeader,
+  };
 }
 
 /** A member that was down in the first sample can have been starting already. */

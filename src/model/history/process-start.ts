@@ -28,6 +28,12 @@ export function getLocalStartTime(page: MetricsSample | undefined): number | und
   return page && start && start - getClockOffsetMs(page);
 }
 
+/** The uptime in seconds at wall time `at`, or Infinity if the page does not show it. */
+export function getProcessAge(page: MetricsSample | undefined, at: number): number {
+  const start = getLocalStartTime(page);
+  return start === undefined || start > at ? Number.POSITIVE_INFINITY : (at - start) / 1000;
+}
+
 /** When a page was scraped, in wall ms. A relayed page is older than its sample. */
 export function getScrapeTime(sample: ClusterSample, page: MetricsSample): number {
   return sample.at + Math.min(0, page.mono - sample.mono);

@@ -1,8 +1,8 @@
 import { timings } from '../core/timings.ts';
-import { areMembersKnown, countVoters, getQuorumSize, seesLeader } from '../sample/access.ts';
+import { areMembersKnown, countVoters, getQuorumSize, isConnectionRejected, seesLeader } from '../sample/access.ts';
 import { listSeries } from '../sample/metric-set.ts';
 import { listMetricSets } from '../sample/peer-link-state.ts';
-import { findHighestStatus, getCommitIndex } from '../sample/raft-status.ts';
+import { findHighestStatus, findLeaderSample, getCommitIndex } from '../sample/raft-status.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 
 /**
@@ -44,9 +44,9 @@ export function createQuorumTracker(): (sample: ClusterSample, isAfterGap: boole
 }
 
 function hasMajority(sample: ClusterSample, previous: ClusterSample | undefined): boolean {
-  const { healthy, needed, polled } = countVoters(sample);
+  const { healthy, needed, polled, hasLeader } = countVoters(sample);
   if (!areMembersKnown(sample)) return healthy >= getQuorumSize(polled.length + countUnlistedPeers(sample));
-  return healthy + countElecting(sample, previous) >= needed;
+  return hasLeader && healthy + countElecting(sample, previous) >= needed;
 }
 
 /** Without a member list, the metrics pages still name the peers to which they were connected. */
@@ -59,15 +59,26 @@ function countUnlistedPeers({ members }: ClusterSample): number {
 /** During a leader transfer, a voter can respond in the few milliseconds between the old and the new leader. */
 export function countElecting(sample: ClusterSample, previous: ClusterSample | undefined): number {
   const { polled, healthy, needed, hasLeader } = countVoters(sample);
-  // If a majority sees the leader, a voter that does not could be partitioned rather than electing.
-  if (previous === undefined || !hasLeader || healthy >= needed) return 0;
+  if (previous === undefined || healthy === polled.length) return 0;
   const getTerm = (cluster: ClusterSample) => findHighestStatus(cluster, 'term')?.term ?? 0n;
-  if (getTerm(sample) <= getTerm(previous)) return 0;
+  // If a majority sees the leader, a voter that does not could be partitioned rather than electing.
+  const hasNewTerm = hasLeader && healthy < needed && getTerm(sample) > getTerm(previous);
+  if (!hasNewTerm && !hasLeaderJustStopped(sample, previous)) return 0;
   const sawLeader = ({ id }: MemberSample) => previous.members.some((member) => member.id === id && seesLeader(member));
-  return polled.filter((voter) => seesLeader(voter) === false && sawLeader(voter)).length;
+  const electing = polled.filter((voter) => seesLeader(voter) === false && sawLeader(voter)).length;
+  return healthy + electing >= needed ? electing : 0;
 }
 
-const hasCommitted = (before: ClusterSample, { members }: ClusterSample): boolean =>
+/** A leader closes its client port before it hands over, and the closed connection triggers a poll at that moment. */
+function hasLeaderJustStopped(sample: ClusterSample, previous: ClusterSample): boolean {
+  const former = findLeaderSample(previous);
+  const isStopped = sample.members.some(
+    (member) => member.id === former?.id && isConnectionRejected(member.statusError),
+  );
+  return isStopped && former?.status !== undefined && sample.mono - previous.mono <= timings.electionSeconds * 1000;
+}
+
+export const hasCommitted = (before: ClusterSample, { members }: ClusterSample): boolean =>
   members.some((member) => {
     const earlier = before.members.find(({ id }) => id === member.id);
     const earlierIndex = (earlier && getCommitIndex(earlier)) ?? Number.POSITIVE_INFINITY;

@@ -4,16 +4,19 @@ import type { ClusterSample, MemberSample, MetricsSample } from '../sample/sampl
 import { getScrapeTime, getStartTime, hasRestartedBetween, startErrorMs } from './process-start.ts';
 import { hasRestartedSince, markProcess } from './restart-evidence.ts';
 
-/** A member's return after an interruption, or a restart between two samples. Later evidence can settle the outcome. */
-export type Comeback = {
-  /** The first sample after the interruption. */
+export type RestartOutcome = 'restarted' | 'same-process' | 'unconfirmed';
+
+/** Whether a member restarted while it was away, or between two samples. Later evidence can settle the outcome. */
+export type RestartVerdict = {
+  /** The first sample in which the member served again. */
   readonly sampleNumber: number;
   /** The process could only have restarted after this time, in wall ms. */
   readonly after: number;
-  readonly outcome: 'restarted' | 'same-process' | 'unconfirmed';
+  readonly outcome: RestartOutcome;
 };
 
-type Interruption = {
+/** What identified the process before contact was lost. It is kept until the outcome is certain. */
+type Baseline = {
   readonly mark: ProcessMark;
   readonly bootId: string | undefined;
   /** The first sample in which the member served again. */
@@ -21,57 +24,63 @@ type Interruption = {
 };
 
 type Sighting = { readonly member: MemberSample; readonly sample: ClusterSample };
-type RestartDetector = (sampleNumber: number, sample: ClusterSample, member: MemberSample) => Comeback | undefined;
+type RestartDetector = (
+  sampleNumber: number,
+  sample: ClusterSample,
+  member: MemberSample,
+) => RestartVerdict | undefined;
 
 /**
- * Returns a function that takes one member's samples in order, and reports each comeback and each change of its
- * outcome. Several kinds of evidence for one restart can arrive at different times, and only the first one counts.
+ * Returns a function that takes one member's samples in order, and gives a verdict on each return and on later
+ * evidence. Several kinds of evidence for one restart can arrive at different times, and only the first one counts.
  */
 export function createRestartDetector(): RestartDetector {
-  const comparePage = createPageComparer();
+  let detectReset = createResetDetector();
   let hadStatus = false;
   /** The last sample in which the current process served. */
   let last: Sighting | undefined;
-  let interruption: Interruption | undefined;
+  let baseline: Baseline | undefined;
   /** The metrics have shown a new process, which does not serve clients yet. */
   let isStarting = false;
 
-  function trackInterruption(sampleNumber: number, now: Sighting): void {
+  function trackContact(sampleNumber: number, now: Sighting): void {
     const { status, metrics } = now.member;
     hadStatus ||= status !== undefined;
     const isServing = (hadStatus ? status : metrics) !== undefined;
     const isContinuous = isServing && (last === undefined || hasSameConnection(last.member, now.member));
-    if (!isContinuous && !isStarting && (interruption === undefined || interruption.end !== undefined))
-      interruption = beginInterruption(last, now);
+    if (!isContinuous && !isStarting && (baseline === undefined || baseline.end !== undefined))
+      baseline = takeBaseline(last, now);
     if (!isServing) return;
-    if (interruption) interruption.end ??= { sampleNumber, mono: now.sample.mono, appliedIndex: status?.appliedIndex };
+    if (baseline) baseline.end ??= { sampleNumber, mono: now.sample.mono, appliedIndex: status?.appliedIndex };
     [last, isStarting] = [now, false];
   }
 
-  function countRestart(sampleNumber: number, member: MemberSample, after: number): Comeback {
-    const first = interruption?.end?.sampleNumber ?? sampleNumber;
+  function countRestart(sampleNumber: number, member: MemberSample, after: number): RestartVerdict {
+    const first = baseline?.end?.sampleNumber ?? sampleNumber;
     isStarting = last?.member !== member;
     if (isStarting) last = undefined;
-    interruption = undefined;
+    baseline = undefined;
     return { sampleNumber: first, after, outcome: 'restarted' };
   }
 
   return (sampleNumber, sample, member) => {
-    trackInterruption(sampleNumber, { member, sample });
+    trackContact(sampleNumber, { member, sample });
     if (!hasResponded(member)) return undefined;
-    if (interruption !== undefined && hasRestarted(interruption, member)) {
-      comparePage.restart(sample, member);
-      return countRestart(sampleNumber, member, interruption.mark.since);
+    if (baseline !== undefined && hasRestarted(baseline, member)) {
+      // The pages of the previous process must not show the same restart again.
+      detectReset = createResetDetector(sample.mono);
+      detectReset(sampleNumber, sample, member);
+      return countRestart(sampleNumber, member, baseline.mark.since);
     }
-    const restartedAfter = comparePage.next(sample, member);
+    const restartedAfter = detectReset(sampleNumber, sample, member)?.at;
     if (restartedAfter !== undefined) return countRestart(sampleNumber, member, restartedAfter);
-    if (interruption?.end === undefined) return undefined;
-    const { mark, end } = interruption;
-    const comeback = { sampleNumber: end.sampleNumber, after: mark.since };
-    if (!isSameProcess(interruption, sample, member))
-      return end.sampleNumber === sampleNumber ? { ...comeback, outcome: 'unconfirmed' } : undefined;
-    interruption = undefined;
-    return { ...comeback, outcome: 'same-process' };
+    if (baseline?.end === undefined) return undefined;
+    const { mark, end } = baseline;
+    const verdict = { sampleNumber: end.sampleNumber, after: mark.since };
+    if (!isSameProcess(baseline, sample, member))
+      return end.sampleNumber === sampleNumber ? { ...verdict, outcome: 'unconfirmed' } : undefined;
+    baseline = undefined;
+    return { ...verdict, outcome: 'same-process' };
   };
 }
 
@@ -79,20 +88,20 @@ export function createRestartDetector(): RestartDetector {
 const hasSameConnection = ({ status: before }: MemberSample, { status: now }: MemberSample): boolean =>
   before === undefined || (before.connectedMono === now?.connectedMono && before.version === now?.version);
 
-function beginInterruption(last: Sighting | undefined, now: Sighting): Interruption {
+function takeBaseline(last: Sighting | undefined, now: Sighting): Baseline {
   const { member, sample } = last ?? now;
   const at = last === undefined ? sample.at - startErrorMs : sample.at;
   return { mark: markProcess(member, { at, members: sample.members }), bootId: member.node?.bootId };
 }
 
 /** The kubelet reports a new boot id up to a minute after etcd is back. */
-function hasRestarted({ mark, bootId }: Interruption, member: MemberSample): boolean {
+function hasRestarted({ mark, bootId }: Baseline, member: MemberSample): boolean {
   const hasRebooted = bootId !== undefined && (member.node?.bootId ?? bootId) !== bootId;
   return hasRebooted || hasRestartedSince(mark, member);
 }
 
 /** Whether a source that would have shown a restart has been read since the member came back. */
-function isSameProcess({ mark, end }: Interruption, { writes }: ClusterSample, { metrics }: MemberSample): boolean {
+function isSameProcess({ mark, end }: Baseline, { writes }: ClusterSample, { metrics }: MemberSample): boolean {
   if (end === undefined) return false;
   const isPageCurrent = metrics !== undefined && (metrics.relay === undefined || metrics.mono >= end.mono);
   if (isPageCurrent && getStartTime(metrics.set) !== undefined) return true;
@@ -100,38 +109,20 @@ function isSameProcess({ mark, end }: Interruption, { writes }: ClusterSample, {
   return (writes.searchedFrom ?? Number.POSITIVE_INFINITY) <= mark.raftIndex + 1 && writes.index >= end.appliedIndex;
 }
 
-/** Compares each metrics page with the previous one. Unlike a mark, that works even if the clock was set. */
-function createPageComparer() {
-  let previous: { readonly page: MetricsSample; readonly at: number } | undefined;
-  /** A relayed page from before this time can belong to the previous process. */
-  let validFromMono = Number.NEGATIVE_INFINITY;
+type EarlierPage = { readonly sampleNumber: number; readonly page: MetricsSample; readonly at: number };
 
-  /** Returns the time of the previous page if the process has restarted since. */
-  const next = (sample: ClusterSample, { metrics: page }: MemberSample): number | undefined => {
-    if (page === undefined || (page.relay !== undefined && page.mono < validFromMono)) return undefined;
-    const before = previous;
-    previous = { page, at: getScrapeTime(sample, page) };
-    return before && hasRestartedBetween(before.page.set, page.set, before.at) ? before.at : undefined;
-  };
-
-  /** Starts over, because other evidence has shown the restart. */
-  const restart = (sample: ClusterSample, member: MemberSample): void => {
-    [previous, validFromMono] = [undefined, sample.mono];
-    next(sample, member);
-  };
-  return { next, restart };
-}
-
-/** Takes a member's samples in order. After a counter reset, it returns the previous page's sample number. */
-type ResetDetector = (number: number, sample: ClusterSample, member: MemberSample) => number | undefined;
-
-export function createResetDetector(): ResetDetector {
-  let previous: { readonly number: number; readonly page: MetricsSample; readonly at: number } | undefined;
-  return (number, sample, { metrics: page }) => {
+/**
+ * Returns a function that takes a member's samples in order, and returns the previous metrics page if the counters have
+ * been reset since. Unlike a mark, that works even if the clock was set. Relayed pages before `fromMono` are skipped.
+ */
+export function createResetDetector(fromMono = Number.NEGATIVE_INFINITY) {
+  let previous: EarlierPage | undefined;
+  return (sampleNumber: number, sample: ClusterSample, { metrics: page }: MemberSample): EarlierPage | undefined => {
     const before = previous;
     // A relayed page appears in several samples.
-    if (page === undefined || (page.relay && page.mono === before?.page.mono)) return undefined;
-    previous = { number, page, at: getScrapeTime(sample, page) };
-    return before && hasRestartedBetween(before.page.set, page.set, before.at) ? before.number : undefined;
+    if (page === undefined || (page.relay && (page.mono < fromMono || page.mono === before?.page.mono)))
+      return undefined;
+    previous = { sampleNumber, page, at: getScrapeTime(sample, page) };
+    return before && hasRestartedBetween(before.page.set, page.set, before.at) ? before : undefined;
   };
 }

@@ -1,8 +1,8 @@
-import { canAcceptWrites, hasNoData } from '../sample/access.ts';
-import { findLeaderSample, getCommitIndex } from '../sample/raft-status.ts';
+import { canAcceptWrites, hasNoData, isStatusDenied, isUnobservable, seesLeader } from '../sample/access.ts';
+import { countPendingProposals, findLeaderSample, getCommitIndex } from '../sample/raft-status.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import { sumSeries } from '../sample/series-index.ts';
-import { provesQuorum, type QuorumProof } from './quorum-proof.ts';
+import { hasCommitted, provesQuorum, type QuorumProof } from './quorum-proof.ts';
 import type { ValueChange } from './value-changes.ts';
 
 /** Whether etcd accepts writes. An election that fits between two samples goes unnoticed. */
@@ -20,6 +20,20 @@ export function deriveWritesState(sample: ClusterSample, quorum: QuorumProof, is
   // Followers keep reporting a dead leader until their election timeout.
   const leader = findLeaderSample(sample);
   return leader && hasNoData(leader) ? 'unknown' : 'ok';
+}
+
+/**
+ * Whether the leader commits, or responds while no write is waiting. Followers keep reporting one that is frozen or cut
+ * off until their election timeout. Returns undefined if an idle cluster would look the same.
+ */
+export function isLeaderWorking(sample: ClusterSample, previous: ClusterSample | undefined): boolean | undefined {
+  const leader = findLeaderSample(sample);
+  const isSilent = leader?.statusError !== undefined && !isUnobservable(leader) && !isStatusDenied(leader);
+  // If the leader has only just stopped responding, the commits can be from before that.
+  const hasJustFailed = isSilent && previous?.members.some(({ id, status }) => id === leader.id && status);
+  if (previous && hasCommitted(previous, sample)) return !hasJustFailed;
+  if (isSilent || sample.members.filter(seesLeader).some(countPendingProposals)) return false;
+  return leader?.metrics === undefined ? undefined : true;
 }
 
 export const getWritesState = (moment: WithChanges): WritesState => moment.changes('writes').at(-1)?.value ?? 'unknown';
@@ -60,7 +74,7 @@ export function createCommitStallDetector(): (sample: ClusterSample) => number |
       firstPending = undefined;
       isStalled = false;
     }
-    const pending = member.metrics && sumSeries(member.metrics.set, 'etcd_server_proposals_pending');
+    const pending = countPendingProposals(member);
     // Proposals stay pending until they are applied, which a defragmentation blocks.
     if (pending && !isDefragmenting(member)) {
       firstPending ??= sample;

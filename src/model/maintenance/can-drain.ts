@@ -138,6 +138,7 @@ function buildSummary(view: ClusterView): Message {
   const blocked = drains.find((drain) => !safe.includes(drain));
   if (safe.length > 0 && view.members.some(({ sample }) => sample.isNodeEncrypted))
     return buildMessage('Nodes are encrypted in etcd, so cordons are not seen');
+  if (safe.length > 0 && view.isLeaderWorking === false) return buildMessage('Do not drain yet', 'writes are waiting');
   if (blocked === undefined) {
     const followers = safe.filter(({ leader }) => !leader);
     if (followers.length === 0) return buildMessage('Not verified as safe to take a member down');

@@ -45,14 +45,15 @@ export function findRecentMaintenance(view: ClusterView): RollingMaintenance | u
   // The node that runs etcdoc goes last, and the leader before it, so that leadership moves as little as possible.
   const rank = (member: MemberView) =>
     4 * Number(isOnlyLocalMember(view, member)) +
-    2 * Number(isPossiblyDone(member, since)) +
+    2 * Number(member.access !== 'down' && isPossiblyDone(member, since)) +
     Number(member.role === 'leader');
   const [next] = voters.filter(({ id }) => !steps.has(id)).toSorted((a, b) => rank(a) - rank(b));
   return { since, endedAt: view.at >= endsAt ? lastAt : undefined, steps, done, next };
 }
 
 /** A member that started shortly before the first known step could have been rebooted before etcdoc started. */
-export const isPossiblyDone = ({ startedAt = 0 }: MemberView, since: number): boolean => startedAt > since - hourMs;
+export const isPossiblyDone = ({ startedAt }: MemberView, since: number): boolean =>
+  startedAt === undefined || startedAt > since - hourMs;
 
 /** Whether etcdoc runs on the host of this member, and of no other. */
 export function isOnlyLocalMember({ members, writes }: ClusterView, { id }: MemberView): boolean {

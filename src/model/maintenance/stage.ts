@@ -1,6 +1,7 @@
 import { formatDuration, joinLabels, joinNames, plural } from '../../util/format.ts';
+import { hourMs } from '../../util/time.ts';
 import { findCordonConflict } from '../checks/host/nodes.ts';
-import type { Message } from '../core/message.ts';
+import { listForms, type Message } from '../core/message.ts';
 import { getDowntimeSeconds, isRebootInDoubt, isStillDown, type NodeMaintenance } from '../history/node-maintenance.ts';
 import { isUnavailable } from '../view/member-state.ts';
 import { isVoter, listOtherAvailableVoters, listUnqueriedVoters } from '../view/quorum.ts';
@@ -33,17 +34,25 @@ export function deriveMaintenanceStage(view: ClusterView): MaintenanceStage | un
   // Waiting does not help with encrypted nodes, because no later step can be seen.
   if (view.members.some(({ sample }) => sample.isNodeEncrypted))
     return { ...stage, goOn: stop('Nodes are encrypted in etcd, so cordons are not seen.') };
-  const stopReason = stage.goOn.word === 'GO' ? findStopReason(view) : undefined;
-  return stopReason ? { ...stage, goOn: stop(stopReason) } : stage;
+  return stage.goOn.word === 'GO' ? { ...stage, goOn: confirmGo(view, stage.goOn) } : stage;
 }
 
 const fixFirst = 'Fix this first.';
 
-/** Returns a reason against any GO. This also covers the last uncordon, which bypasses the drain gate. */
-function findStopReason({ members, quorum, alarms, commitsStalledSince }: ClusterView): string | undefined {
-  if (quorum.healthy < quorum.needed || alarms.length > 0 || commitsStalledSince !== undefined) return fixFirst;
-  const unseen = members.find((member) => isVoter(member) && member.sample.nodeProblem !== undefined);
-  return unseen && `The node of ${unseen.label} is unknown, so a cordon would not be seen.`;
+/** Applies the reasons against any GO. This also covers the last uncordon, which bypasses the drain gate. */
+function confirmGo(view: ClusterView, signal: MaintenanceSignal): MaintenanceSignal {
+  const { quorum, alarms, commitsStalledSince } = view;
+  if (quorum.healthy < quorum.needed || alarms.length > 0 || commitsStalledSince !== undefined) return stop(fixFirst);
+  const voters = view.members.filter(isVoter);
+  const unseen = voters.find(({ sample }) => sample.nodeProblem !== undefined);
+  if (unseen) return stop(`The node of ${unseen.label} is unknown, so a cordon would not be seen.`);
+  if (!view.isLeaderWorking) return wait('Keep all nodes up until a write is committed.', keepAll);
+  // A slow disk would hold the maintenance, so the loss of its metrics must not release it.
+  const unmeasured = voters.filter(({ access }) => access === 'api-only');
+  if (unmeasured.length === 0) return signal;
+  const check = `Check the ${plural(unmeasured, 'disk')} of ${joinLabels(unmeasured)} (no metrics).`;
+  const short = 'Check the disks (no metrics).';
+  return wait(`${check} Then: ${signal.text}`, ...listForms(signal).map((form) => `${short} Then: ${form}`), short);
 }
 
 function findStage(view: ClusterView): MaintenanceStage | undefined {
@@ -114,11 +123,8 @@ function describeBeforeReboot({ view, member, steps }: NodeContext): Maintenance
   if (steps.isUpgrade)
     return { headline: `${label} is being upgraded.`, goOn: keepOthersUntil(view, member, 'is uncordoned') };
   if (steps.drainedAt !== undefined) {
-    const moveFirst = `Move the leader, then reboot ${label}`;
-    const signal = drain.leader
-      ? go(`${moveFirst}: ${formatMoveLeader(view)}`, `${moveFirst}.`)
-      : go(`Reboot ${label} now.`);
-    return { headline: `${label} is drained.`, detail, goOn: toBlockedSignal(view, drain) ?? signal };
+    const goOn = toBlockedSignal(view, drain) ?? adviseReboot(view, member, steps);
+    return { headline: `${label} is drained.`, detail, goOn };
   }
   const state = `${label} is ${evictedAt === undefined ? 'cordoned' : 'being drained'}`;
   if (podsLeft === 0)
@@ -150,6 +156,18 @@ function describeBeforeReboot({ view, member, steps }: NodeContext): Maintenance
       evictedAt === undefined ? `Drain ${label} before any reboot.` : `Do not reboot ${label} yet.`,
     ),
   };
+}
+
+function adviseReboot(view: ClusterView, member: MemberView, steps: NodeMaintenance): MaintenanceSignal {
+  const { label, role, startedAt = view.at } = member;
+  // A cordon that etcdoc did not see can be older than the member's process.
+  const { seenAt, cordonedAt = seenAt - hourMs } = steps;
+  if (cordonedAt < seenAt && startedAt > cordonedAt)
+    return waitOnNode(view, member, `Reboot ${label} only if that is not done yet.`);
+  const moveFirst = `Move the leader, then reboot ${label}`;
+  return role === 'leader'
+    ? go(`${moveFirst}: ${formatMoveLeader(view)}`, `${moveFirst}.`)
+    : go(`Reboot ${label} now.`);
 }
 
 function describeWhileDown({ view, member, steps }: NodeContext): MaintenanceStage {
@@ -214,7 +232,8 @@ function describeBetweenNodes(view: ClusterView, maintenance: RollingMaintenance
     notRebooted.length === 0 ? undefined : `etcd restarted on ${joinLabels(notRebooted)}, but no reboot was reported.`;
   const goOn = assessNextNode(view, next);
   if (!isUncertain || goOn.word !== 'GO') return { headline, detail, goOn };
-  return { headline, detail, goOn: wait(`${next.label} restarted within the last hour and is possibly done.`) };
+  const evidence = next.startedAt === undefined ? 'reports no uptime' : 'restarted within the last hour';
+  return { headline, detail, goOn: wait(`${next.label} ${evidence} and is possibly done.`) };
 }
 
 function assessNextNode(view: ClusterView, next: MemberView): MaintenanceSignal {

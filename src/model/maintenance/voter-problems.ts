@@ -1,5 +1,14 @@
-import { formatDuration, formatValue, joinLabels, joinLabelsWithCommas, plural } from '../../util/format.ts';
+import {
+  formatDuration,
+  formatDurationRange,
+  formatValue,
+  joinLabels,
+  joinLabelsWithCommas,
+  plural,
+} from '../../util/format.ts';
 import { timings } from '../core/timings.ts';
+import { seesLeader } from '../sample/access.ts';
+import { servesPeersOnly } from '../sample/peer-port-sample.ts';
 import { maxCaughtUpLag } from '../sample/raft-status.ts';
 import { getCurrentState, hasIssue, type MemberIssue } from '../view/member-state.ts';
 import { isVoter } from '../view/quorum.ts';
@@ -59,7 +68,10 @@ const issueProblems: Readonly<Record<MemberIssue, (member: MemberView) => VoterP
     return { text, isTransient: value < timings.diskStallSeconds };
   },
   'cut-off': () => ({ text: 'sees no leader', isTransient: false }),
-  'no-leader': () => ({ text: 'sees no leader', isTransient: true }),
+  'no-leader': ({ sample }) => ({
+    text: seesLeader(sample) ? 'has missed an election' : 'sees no leader',
+    isTransient: true,
+  }),
   'old-term': () => ({ text: 'does not follow the current leader yet', isTransient: true, isMinor: true }),
   slow: ({ readings }) => {
     const { value } = readings.walFsyncP99;
@@ -85,7 +97,9 @@ export const describeWriteFailures = (failed: readonly MemberView[]): string =>
 
 /** Whether the member does not respond to etcdoc. It can still be voting. */
 export const isDownAlready = (member: MemberView): boolean =>
-  member.access === 'down' && ['down', 'hung', 'stopping'].includes(getCurrentState(member).kind);
+  member.access === 'down' &&
+  !servesPeersOnly(member.sample.peerPort) &&
+  ['down', 'hung', 'stopping'].includes(getCurrentState(member).kind);
 
 /** The greater of the replication lag and the apply backlog, or undefined if unknown. */
 export function countEntriesBehind({ readings }: MemberView): number | undefined {
@@ -131,11 +145,8 @@ export function describeRecentStarts(recent: readonly MemberView[]): string {
   return `${parts.join(', ')} (needs ${formatDuration(timings.minVoterUptimeSeconds)} uptime)`;
 }
 
-function formatUptimes(members: readonly MemberView[]): string {
-  const seconds = members.map(getMinUptime).map(Math.floor);
-  const [min, max] = [formatDuration(Math.min(...seconds)), formatDuration(Math.max(...seconds))];
-  return min === max ? min : `${min} to ${max}`;
-}
+const formatUptimes = (members: readonly MemberView[]): string =>
+  formatDurationRange(members.map(getMinUptime).map(Math.floor));
 
 /** Seconds until `needed` of these voters have enough uptime, or undefined if they already do. */
 export function getUptimeWaitSeconds(running: readonly MemberView[], needed: number): number | undefined {

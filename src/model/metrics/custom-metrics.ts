@@ -2,7 +2,8 @@ import type { Unit } from '../../util/format.ts';
 import type { Reading } from '../core/reading.ts';
 import type { LabelFilter } from '../sample/metric-set.ts';
 import { listQueryFamilies, type MetricQuery } from './query.ts';
-import { type MetricEntry, type MetricId, metricRegistry } from './registry.ts';
+import type { MetricEntry } from './registry/entry.ts';
+import { type MetricId, metricRegistry } from './registry.ts';
 
 /** The name of a metric that the config file defines. */
 export type CustomMetricId = string & { readonly isCustomMetric: true };

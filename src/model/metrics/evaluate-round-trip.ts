@@ -1,13 +1,12 @@
 import { getOrCreate, memoizeRecent } from '../../util/collections.ts';
-import { timings } from '../core/timings.ts';
+import { isLasting, listRecentEpisodes } from '../history/episodes.ts';
 import type { ColumnDefinition, Moment } from '../history/moment.ts';
 import { getStartTime } from '../history/process-start.ts';
-import { hasResponded, isUnstarted, seesLeader } from '../sample/access.ts';
 import type { LabelFilter, MetricSet } from '../sample/metric-set.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { sumSeries, toSumFamily } from '../sample/series-index.ts';
 import { type Evaluation, explainNoPage, type MetricContext, stillCollecting, unknownValue } from './evaluation.ts';
-import { findSilentPairs } from './silent-links.ts';
+import { findSilentPairs, type SilentPair } from './silent-links.ts';
 
 /** etcd smooths this RTT: each new probe has a weight of 1/8 (rafthttp/probing_status.go, xiang90/probing). */
 export const roundTripFamily = 'etcd_network_peer_round_trip_time_seconds';
@@ -122,7 +121,7 @@ function findRecords(moment: Moment, id: string, where: LabelFilter, first: numb
     const seconds = Math.max(0, later.sum - base.sum) / observations;
     const maxExpected = probersPerPeer * (1 + Math.floor((later.mono - page.mono) / (periodSeconds * 1000)));
     const record = records.at(-1);
-    if (observations > 0 && record && record.mono - later.mono < sameRecordMs) {
+    if (observations > 0 && record && isSameRecord(record, later.mono)) {
       record.seconds =
         (record.seconds * record.observations + seconds * observations) / (record.observations + observations);
       record.observations += observations;
@@ -137,72 +136,28 @@ function findRecords(moment: Moment, id: string, where: LabelFilter, first: numb
   return { records, from: Math.max(past?.sampleNumber ?? first, first) };
 }
 
-/** A member counts as down after this long, because a single failed poll is no proof. */
-const minDownSeconds = 10;
+/** An outage shifts the two probers apart and delays only one, so a record is comparable only if it has both. */
+const isSameRecord = (record: ProbeRecord & { readonly mono: number }, mono: number): boolean =>
+  record.observations < probersPerPeer || record.mono - mono < sameRecordMs;
+
 /** An RTT can be stale for this long after an outage. */
 const outdatedSeconds = 90;
-
-/** Members and links with an outage in the last 90 seconds. */
-type Outages = {
-  /** Members that did not respond. The RTTs to them are stale. */
-  readonly down: ReadonlySet<string>;
-  /** Members that saw no leader while others did. The RTTs to and from them are stale. */
-  readonly withoutLeader: ReadonlySet<string>;
-  /** Pairs in which one member received nothing from the other. */
-  readonly silent: ReadonlySet<string>;
-};
 
 /**
  * Whether a recent outage distorts the RTT between two members. During an outage, etcd keeps recording the last RTT,
  * and afterward one as long as the outage (rafthttp/probing_status.go).
  */
 export function isRoundTripOutdated(moment: Moment, from: string, to: string): boolean {
-  const { down, withoutLeader, silent } = getRecentOutages(moment);
-  if (down.has(to) || withoutLeader.has(from) || withoutLeader.has(to)) return true;
-  return silent.size > 0 && silent.has(toPairKey(from, to));
+  // A new process starts with new probers.
+  const own = listRecentEpisodes(moment, from, outdatedSeconds).filter(({ outcome }) => outcome !== 'restarted');
+  const episodes = [...own, ...listRecentEpisodes(moment, to, outdatedSeconds)];
+  if (episodes.some((episode) => isLasting(episode, moment.at))) return true;
+  return listRecentSilentPairs(moment).some((pair) => [pair.from, pair.to].every((id) => id === from || id === to));
 }
 
-const getRecentOutages = memoizeRecent(findOutages);
+const listRecentSilentPairs = memoizeRecent((moment: Moment): readonly SilentPair[] => {
+  const counts = moment.column(silentPairsColumn);
+  return moment.past(outdatedSeconds).flatMap((past) => (counts.at(past.sampleNumber) ? findSilentPairs(past) : []));
+});
 
-const toPairKey = (a: string, b: string): string => (a < b ? `${a} ${b}` : `${b} ${a}`);
-
-/** 1 if a sample shows no sign of an outage. */
-const healthyColumn: ColumnDefinition = (moment) => {
-  const isHealthy = (member: MemberSample) => hasResponded(member) && seesLeader(member) !== false;
-  return Number(moment.sample.members.every(isHealthy) && findSilentPairs(moment).length === 0);
-};
-
-function findOutages(moment: Moment): Outages {
-  /** The seconds for which each member did not respond. */
-  const downtimes = new Map<string, number>();
-  /** Since when each member has seen no leader, in monotonic ms. */
-  const leaderLostAt = new Map<string, number>();
-  const withoutLeader = new Set<string>();
-  const silent = new Set<string>();
-  const healthy = moment.column(healthyColumn);
-  for (const past of moment.past(outdatedSeconds)) {
-    if (leaderLostAt.size === 0 && healthy.at(past.sampleNumber) === 1) continue;
-    const { members, intervalSeconds } = past.sample;
-    for (const member of members) {
-      const { id } = member;
-      if (!hasResponded(member) && !isUnstarted(member)) downtimes.set(id, (downtimes.get(id) ?? 0) + intervalSeconds);
-    }
-    trackLeaderLoss(past, leaderLostAt, withoutLeader);
-    for (const { from, to } of findSilentPairs(past)) silent.add(toPairKey(from, to));
-  }
-  const down = new Set([...downtimes].flatMap(([id, seconds]) => (seconds >= minDownSeconds ? [id] : [])));
-  return { down, withoutLeader, silent };
-}
-
-function trackLeaderLoss({ sample }: Moment, lostAt: Map<string, number>, withoutLeader: Set<string>): void {
-  const hasLeader = sample.members.some((member) => seesLeader(member) === true);
-  for (const member of sample.members) {
-    if (!hasLeader || seesLeader(member) !== false) lostAt.delete(member.id);
-    else {
-      // The loss happened between two polls, on average half an interval ago.
-      const since = lostAt.get(member.id) ?? sample.mono - (sample.intervalSeconds * 1000) / 2;
-      lostAt.set(member.id, since);
-      if (sample.mono - since >= timings.electionSeconds * 1000) withoutLeader.add(member.id);
-    }
-  }
-}
+const silentPairsColumn: ColumnDefinition = (moment) => findSilentPairs(moment).length;

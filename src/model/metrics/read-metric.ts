@@ -3,12 +3,13 @@ import { hasNoQuota, type Reading, type UnknownValue } from '../core/reading.ts'
 import { isBreached, type Level } from '../core/severity.ts';
 import type { BucketIncrease } from '../history/increase.ts';
 import type { ColumnDefinition, Moment } from '../history/moment.ts';
-import { sumSeries } from '../sample/series-index.ts';
+import { countPendingProposals } from '../sample/raft-status.ts';
 import { evaluateQuery } from './evaluate-query.ts';
 import { createMetricContext, type Evaluation, type MetricContext } from './evaluation.ts';
 import { countAbove } from './quantile.ts';
 import type { MetricQuery } from './query.ts';
-import { type Levels, type MetricId, metricRegistry } from './registry.ts';
+import type { Levels } from './registry/entry.ts';
+import { type MetricId, metricRegistry } from './registry.ts';
 import { findBreachedLevel } from './thresholds.ts';
 
 /** Evaluates a query and assigns its level. A problem that ended within the window no longer counts. */
@@ -123,7 +124,7 @@ function evaluateSinceRecovery(
     const seconds = evaluation.windowSeconds ?? quiet.seconds;
     const predicted = ((breaches - tolerated) * seconds) / (windowSeconds - seconds);
     if (seconds < longPauseSeconds ? !hasClearlyEnded(spans, quiet, expected) : predicted < expected) continue;
-    return evaluation.value === undefined && hasPendingProposals(context) ? undefined : evaluation;
+    return evaluation.value === undefined && countPendingProposals(context.member) ? undefined : evaluation;
   }
   return undefined;
 }
@@ -174,9 +175,6 @@ function findLongestPause(spans: readonly Span[]): number {
 
 const countBreaches = ({ buckets, events }: Evaluation, bound: number): number | undefined =>
   buckets ? countAbove(buckets, bound) : events;
-
-const hasPendingProposals = ({ member: { metrics } }: MetricContext): boolean =>
-  metrics !== undefined && (sumSeries(metrics.set, 'etcd_server_proposals_pending') ?? 0) > 0;
 
 const getLevel = (value: number, levels: Levels): Level => findBreachedLevel(value, levels)?.severity ?? 'ok';
 

@@ -8,7 +8,7 @@ import { raftMetrics } from './registry/raft.ts';
 import { probeMetrics, requestMetrics } from './registry/requests.ts';
 import { databaseMetrics, diskMetrics } from './registry/storage.ts';
 
-export type { CheckTraits, LevelCheck, Levels, MetricEntry } from './registry/entry.ts';
+export type { MetricEntry } from './registry/entry.ts';
 
 const entries = {
   ...diskMetrics,

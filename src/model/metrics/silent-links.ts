@@ -1,6 +1,7 @@
 import { memoizeRecent } from '../../util/collections.ts';
-import type { ColumnDefinition, Moment } from '../history/moment.ts';
-import { hasResponded, isLearner, isUnstarted, seesLeader } from '../sample/access.ts';
+import { isDowntime, isUnreached, listRecentEpisodes } from '../history/episodes.ts';
+import type { Moment } from '../history/moment.ts';
+import { isLearner, isUnstarted, seesLeader } from '../sample/access.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { listVersions, toMinorVersion } from '../sample/versions.ts';
 import { createMetricContext, evaluateCounter, type MetricContext } from './evaluation.ts';
@@ -54,7 +55,13 @@ function detectPairs(moment: Moment): readonly SilentPair[] {
   if (connected.length < 3 || members.length > maxMembers) return [];
   // The size of a heartbeat differs between minor releases.
   if (new Set(listVersions(moment.sample).map(toMinorVersion)).size !== 1) return [];
-  if (!haveAllResponded(moment, 2 * window.exactly)) return [];
+  // A member that was away or has just joined has sent little.
+  const hasChanged = moment.since(2 * window.exactly).sample.members.length !== members.length;
+  const wasAway = (member: MemberSample) =>
+    listRecentEpisodes(moment, member.id, 2 * window.exactly).some(
+      (episode) => isUnreached(episode) || isDowntime(episode),
+    );
+  if (hasChanged || members.some((member) => !isUnstarted(member) && wasAway(member))) return [];
   const contexts = connected.map((member) => createMetricContext(moment, member, 0));
   const peers = members.filter((member) => !isUnstarted(member)).length - 1;
   const inbound = contexts.flatMap((context) => measureInbound(context, contexts, peers) ?? []);
@@ -69,17 +76,6 @@ function detectPairs(moment: Moment): readonly SilentPair[] {
     return silent.flatMap((from) => (isLearner(from) ? [] : [{ from: from.id, to: member.id }]));
   });
 }
-
-/** Whether all members responded throughout the last `seconds`. One that has just started has sent little. */
-function haveAllResponded(moment: Moment, seconds: number): boolean {
-  const sizes = moment.column(completeSizeColumn);
-  const size = moment.sample.members.length;
-  return moment.findFirst(({ sampleNumber }) => sizes.at(sampleNumber) !== size, seconds) === undefined;
-}
-
-/** The number of members, if all that were ever started responded. */
-const completeSizeColumn: ColumnDefinition = ({ sample: { members } }) =>
-  members.every((member) => hasResponded(member) || isUnstarted(member)) ? members.length : undefined;
 
 function measureInbound(
   to: MetricContext,

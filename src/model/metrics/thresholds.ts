@@ -1,6 +1,7 @@
 import type { CheckId } from '../core/check-id.ts';
 import { type AnyMetricId, type CustomMetrics, getMetric, listCustomMetricIds } from './custom-metrics.ts';
-import { type Levels, metricIds } from './registry.ts';
+import type { Levels } from './registry/entry.ts';
+import { metricIds } from './registry.ts';
 
 /** The thresholds of a check, in the unit of its value. */
 export type CheckThresholds = Pick<Levels, 'warning' | 'critical'> & {

@@ -3,7 +3,8 @@ import { sharedRemedies } from '../checks/check.ts';
 import type { CheckId } from '../core/check-id.ts';
 import type { RuleSetId } from '../core/option-values.ts';
 import type { RunbookSection } from '../core/runbook.ts';
-import { type MetricEntry, metricIds, metricRegistry } from '../metrics/registry.ts';
+import type { MetricEntry } from '../metrics/registry/entry.ts';
+import { metricIds, metricRegistry } from '../metrics/registry.ts';
 import type { Expression } from './expression.ts';
 
 export type Rule = {

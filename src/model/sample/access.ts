@@ -40,6 +40,10 @@ export const isFullyDenied = (member: MemberSample): boolean => isStatusDenied(m
 export const isHostUnreachable = (error: SampleError | undefined): boolean =>
   error?.code === 'no-route' || error?.code === 'connect-timeout';
 
+/** Whether the host is up, and refuses or resets connections. */
+export const isConnectionRejected = (error: SampleError | undefined): boolean =>
+  error?.code === 'port-closed' || error?.kind === 'reset';
+
 /** Whether the scrape was skipped on purpose, as by `check --quick`. A failed scrape has an error. */
 export const isScrapeSkipped = ({ metrics, metricsError }: MemberSample): boolean =>
   metrics === undefined && metricsError === undefined;

@@ -55,12 +55,15 @@ export function findHighestStatus(
 }
 
 /** Reads the commit index from Status, or else from a metrics page. A daemon's page is too old for this. */
-export function getCommitIndex({ status, metrics }: MemberSample): number | undefined {
+export function getCommitIndex({ status, metrics }: Pick<MemberSample, 'status' | 'metrics'>): number | undefined {
   if (status) return Number(status.raftIndex);
   return metrics && getMetricsRoute(metrics) !== 'daemon'
     ? sumSeries(metrics.set, 'etcd_server_proposals_committed_total')
     : undefined;
 }
+
+export const countPendingProposals = ({ metrics }: MemberSample): number | undefined =>
+  metrics && sumSeries(metrics.set, 'etcd_server_proposals_pending');
 
 /** The lag, in entries, that still counts as caught up. Members are polled at slightly different times. */
 export const maxCaughtUpLag = 1000;

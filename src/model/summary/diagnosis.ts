@@ -4,19 +4,24 @@ import { formatClock } from '../../util/time.ts';
 import { findCauseDefinition } from '../causes/causes.ts';
 import { isUnusedCluster } from '../causes/load/unusual-load.ts';
 import { describeLearners } from '../checks/members/membership.ts';
+import { trimPeriod } from '../core/message.ts';
 import type { Step } from '../core/step.ts';
+import { isMaintenanceOpen } from '../history/node-maintenance.ts';
 import { listDrains } from '../maintenance/can-drain.ts';
 import { summarizeEndedMaintenance } from '../maintenance/progress.ts';
 import { deriveMaintenanceStage, type MaintenanceSignal } from '../maintenance/stage.ts';
 import { areMembersKnown, findLabelById } from '../sample/access.ts';
 import type { AnyChart } from '../view/cause.ts';
 import type { Alert } from '../view/finding.ts';
+import { isUnavailable } from '../view/member-state.ts';
+import { compareNames } from '../view/members.ts';
 import { isVoter } from '../view/quorum.ts';
 import { assessService } from '../view/service.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { type Problem, rankProblems } from './problems.ts';
 import type { Badge, StateDefinition } from './state-definition.ts';
 import { findClusterState, toBadge } from './states.ts';
+import { assessCluster } from './verdict.ts';
 
 /** The summary at the top of the screen and of reports: state, problem, impact, evidence and advice. */
 export type Diagnosis = {
@@ -63,37 +68,60 @@ function diagnose(view: ClusterView): Diagnosis {
     return {
       ...base,
       badge: toBadge(view, state),
-      ...heading,
+      ...addAfterEffect(view, heading),
       effect: view.kubernetes ? needsNodeShell : '',
       notes: notes.filter((note) => note !== unused),
     };
   }
-  if (state.level !== 'ok') return { ...diagnoseProblems(view, state, notes), goOn: stage?.goOn };
+  const hasProblem = state.level !== 'ok' || assessCluster(view).verdict !== 'healthy';
+  // The drain gate reads only facts, so it can pass a member while a check reports a problem.
+  const goOn = hasProblem && stage?.goOn.word === 'GO' ? waitForProblem : stage?.goOn;
+  if (state.level !== 'ok') return { ...diagnoseProblems(view, state, notes), goOn };
   const effect = [stage?.detail, describeEffect(state, view)].filter(Boolean).join(' ');
   const badge = toBadge(view, state);
-  const headline = stage?.headline ?? state.headline(view);
-  return { ...base, badge, headline, brief: stage?.brief, effect, goOn: stage?.goOn };
+  const heading = addAfterEffect(view, { headline: stage?.headline ?? state.headline(view), brief: stage?.brief });
+  return { ...base, badge, ...heading, effect, goOn };
 }
+
+type Heading = Pick<Diagnosis, 'headline' | 'brief'>;
+
+/** Names the episode whose after-effects the alerts pane still lists, unless line 1 is about a node's reboot. */
+function addAfterEffect({ findings, nodeSteps }: ClusterView, heading: Heading): Heading {
+  const episode = findings.find(({ afterEffectOf }) => afterEffectOf)?.afterEffectOf;
+  if (episode === undefined || nodeSteps?.some(isMaintenanceOpen)) return heading;
+  const brief = heading.brief ?? trimPeriod(heading.headline);
+  return { headline: `${brief}; ${episode}.`, brief };
+}
+
+const waitForProblem: MaintenanceSignal = { word: 'WAIT', text: 'Keep all nodes up until the problem is resolved.' };
 
 function diagnoseProblems(view: ClusterView, state: StateDefinition, notes: readonly string[]): Diagnosis {
   const badge = toBadge(view, state);
   const problems = rankProblems(view, state.id);
-  const [first] = problems;
+  // A planned reboot needs no advice, so any other problem provides it.
+  const reboot = problems.find(({ id }) => id === 'planned-reboot');
+  const first = problems.find((problem) => problem !== reboot) ?? reboot;
   // If requests fail or a voter is lost, the state describes the effect better than the problem does.
   const isStateWorse = state.outage || state.label === 'AT RISK' || assessService(view) === 'no-connection';
   const effect = (isStateWorse ? undefined : first?.effect) ?? describeEffect(state, view);
   if (first === undefined) return { ...noProblem, badge, headline: state.headline(view), effect, notes };
   // Several unreachable members share one headline.
   const isUnreachable = ({ isAbsence, subject }: Problem) =>
-    isAbsence && view.members.some((member) => member.id === subject && member.access === 'down');
+    isAbsence && view.members.some((member) => member.id === subject && isUnavailable(member));
   const down = isUnreachable(first) ? problems.filter(isUnreachable) : [];
-  const others = problems.filter((other) => other !== first && !down.includes(other) && other.severity !== 'info');
+  const isMinor = ({ severity, isSymptom }: Problem) =>
+    severity === 'info' || (severity === 'warning' && isSymptom && !first.isSymptom);
+  const others = problems.filter((other) => other !== first && !down.includes(other) && !isMinor(other));
   const { why, do: steps, exports, chart, subject, source, headline, brief, short } = first;
-  const dont = first.dont ?? others.find(({ id }) => id === 'planned-reboot')?.dont;
+  const dont = first.dont ?? reboot?.dont;
   const diagnosis = { badge, effect, why, do: steps, exports, dont, chart, subject, source, others, notes };
-  if (state.keepsHeadline && !first.explainsState) return { ...diagnosis, headline: state.headline(view) };
+  if (reboot && reboot !== first && !first.explainsState && !state.outage) {
+    const rebooting = `${reboot.source.subjectName} is rebooting`;
+    return { ...diagnosis, headline: `${rebooting}. ${headline}`, brief: `${rebooting}. ${short}`, short: rebooting };
+  }
+  if (!state.isGeneric && !first.explainsState) return { ...diagnosis, headline: state.headline(view) };
   if (down.length < 2) return { ...diagnosis, headline, brief, short };
-  const names = joinNames(down.map((other) => findLabelById(view.members, other.subject)));
+  const names = joinNames(down.map((other) => findLabelById(view.members, other.subject)).sort(compareNames));
   return { ...diagnosis, headline: `${names} are unreachable.` };
 }
 
@@ -102,7 +130,7 @@ const needsNodeShell = 'Alarms, writers, logs and drain checks need a shell on a
 const noProblem = { why: [], do: [], chart: 'load', subject: 'cluster', others: [] } as const;
 
 /** "3/3 members up. Tolerates 1 failure." */
-function describeHealthy(view: ClusterView): Pick<Diagnosis, 'headline' | 'brief'> {
+function describeHealthy(view: ClusterView): Heading {
   const { members, kubernetes } = view;
   if (!areMembersKnown(view)) return { headline: 'The metrics show no problem.' };
   const brief = `${members.filter(({ access }) => access !== 'down').length}/${members.length} ${plural(members, 'member')} up`;

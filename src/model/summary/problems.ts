@@ -1,99 +1,69 @@
 import { formatDuration, formatValue } from '../../util/format.ts';
 import { capitalize } from '../../util/strings.ts';
-import { slowRequestChecks } from '../causes/cause-definition.ts';
 import { findCause, findCauseDefinition, formatCauseTitle } from '../causes/causes.ts';
+import { compareRanks, type Rank, rankCause } from '../causes/ranking.ts';
 import { findCheck } from '../checks/custom-thresholds.ts';
 import { type CheckId, getThresholdMetric, isThresholdId } from '../core/check-id.ts';
 import type { DiagnosticId } from '../core/diagnostic.ts';
 import { trimPeriod } from '../core/message.ts';
-import { sortBySeverity } from '../core/severity.ts';
 import { isPresent } from '../core/step.ts';
 import type { ClusterStateId, ProblemTraits } from '../core/traits.ts';
 import type { AnyMetricId } from '../metrics/custom-metrics.ts';
-import type { AnyChart, Cause, CauseId } from '../view/cause.ts';
+import { isSymptom } from '../view/after-effects.ts';
+import { type AnyChart, type Cause, type CauseId, getShownSeverity, listUnexplained } from '../view/cause.ts';
 import type { Finding } from '../view/finding.ts';
-import { findPlannedReboot } from '../view/reboots.ts';
+import { countsTowardsQuorum, isVoter } from '../view/quorum.ts';
 import type { TimelineEntry } from '../view/timeline-entry.ts';
 import type { ClusterView } from '../view/view.ts';
-import { isStalledByDisks } from './disk-stall.ts';
 import { findClusterState } from './states.ts';
 
 /** A cause, or a finding that no cause explains, prepared for display. */
-export type Problem = Pick<
-  Cause,
-  'headline' | 'brief' | 'effect' | 'why' | 'do' | 'exports' | 'dont' | 'severity' | 'subject'
-> & {
-  readonly id: CauseId | CheckId;
-  readonly source: Cause | Finding;
-  readonly chart: AnyChart;
-  readonly diagnostic: DiagnosticId | undefined;
-  readonly isAbsence: boolean | undefined;
-  readonly explainsState: boolean;
-  /** The subject and the name of the problem: "cp-3: slow disk". */
-  readonly short: string;
-};
+export type Problem = Pick<Cause, 'headline' | 'brief' | 'effect' | 'why' | 'do' | 'exports' | 'dont' | 'subject'> &
+  Rank & {
+    readonly id: CauseId | CheckId;
+    readonly source: Cause | Finding;
+    readonly chart: AnyChart;
+    readonly diagnostic: DiagnosticId | undefined;
+    readonly isAbsence: boolean | undefined;
+    /** The subject and the name of the problem: "cp-3: slow disk". */
+    readonly short: string;
+  };
 
-/**
- * Ranks the problem that explains the cluster state first, then the rest by severity. If there is a more specific
- * problem, symptoms are listed last, and only if they are critical. A planned reboot yields to every other problem.
- * Within a severity, a member that refuses connections comes first, unless it went down for a reboot.
- */
+/** Returns the problems in the order of `compareRanks`. Pending ones are left out. */
 export function rankProblems(view: ClusterView, state: ClusterStateId | undefined): readonly Problem[] {
-  const causes = view.causes
-    .map((cause) => ({
-      ...cause,
-      ...pickTraits(findCauseDefinition(cause), state),
-      id: cause.cause,
-      source: cause,
-      severity: cause.effectiveSeverity ?? cause.severity,
-      short: formatShortTitle(cause, formatCauseTitle(cause)),
+  const causes = view.causes.map((cause) => ({
+    ...cause,
+    ...withDiagnostic(cause),
+    isAbsence: findCauseDefinition(cause)?.reportsDowntime,
+    ...rankCause(cause.cause, { ...cause, severity: getShownSeverity(cause) }),
+    id: cause.cause,
+    source: cause,
+    short: formatShortTitle(cause, formatCauseTitle(cause)),
+  }));
+  const findings = listUnexplained(view.findings, view.causes).map((finding) => toProblem(finding, view));
+  return [...causes, ...findings]
+    .map((problem) => ({
+      ...problem,
+      explainsState: state !== undefined && explainsState(problem.source, state, view),
     }))
-    .filter(({ severity, explainsState }) => severity !== 'info' || explainsState);
-  const unexplained = view.findings.filter(
-    (finding) => finding.severity !== 'info' && !causes.some(({ explains }) => explains.includes(finding)),
+    .filter(({ source, severity, explainsState }) => !source.isPending && (severity !== 'info' || explainsState))
+    .sort(compareRanks);
+}
+
+/** A cause explains the states that its findings do. A lack of voters is explained only by those that are missing. */
+function explainsState(problem: Cause | Finding, state: ClusterStateId, view: ClusterView): boolean {
+  const isPresentMember = view.members.some(
+    (member) => member.id === problem.subject && (!isVoter(member) || countsTowardsQuorum(member)),
   );
-  const isRefusing = ({ isAbsence, subject }: Problem) =>
-    isAbsence === true &&
-    view.members.some(
-      (member) =>
-        member.id === subject && member.sample.statusError?.code === 'port-closed' && !findPlannedReboot(view, member),
-    );
-  const listFindings = (isDirect: boolean) =>
-    unexplained
-      .filter(({ isDirectEvidence = false }) => isDirectEvidence === isDirect)
-      .map((finding) => toProblem(finding, view, state));
-  const found: readonly Problem[] = [...listFindings(true), ...causes, ...listFindings(false)];
-  const all = isStalledByDisks(view, state)
-    ? found.map((problem) => ({ ...problem, explainsState: problem.id === 'slow-disk' }))
-    : found;
-  const problems = sortBySeverity(all.toSorted((a, b) => Number(isRefusing(b)) - Number(isRefusing(a))));
-  const unplanned = problems.filter(({ id }) => id !== 'planned-reboot');
-  if (unplanned.every(({ severity }) => severity === 'info')) return orderProblems(problems);
-  return [...orderProblems(unplanned), ...problems.filter((problem) => !unplanned.includes(problem))];
+  if (isPresentMember && (state === 'too-few-voters' || state === 'no-tolerance')) return false;
+  const hasState = (traits: ProblemTraits | undefined) => traits?.states?.includes(state) === true;
+  // By itself, the finding about the margin only repeats the state.
+  if ('check' in problem) return problem.check !== 'quorum-margin' && hasState(findCheck(problem.check));
+  const findings = problem.explains.filter(({ severity }) => severity !== 'info');
+  return hasState(findCauseDefinition(problem)) || findings.some(({ check }) => hasState(findCheck(check)));
 }
 
-function orderProblems(problems: readonly Problem[]): readonly Problem[] {
-  const specific = problems.filter(({ id }) => !symptoms.has(id));
-  const critical = problems.filter(({ id, severity }) => symptoms.has(id) && severity === 'critical');
-  const ranked = specific.some(({ severity }) => severity !== 'info') ? [...specific, ...critical] : problems;
-  const first = ranked.find(({ explainsState }) => explainsState);
-  return first ? [first, ...ranked.filter((problem) => problem !== first)] : ranked;
-}
-
-const pickTraits = (traits: ProblemTraits | undefined, state: ClusterStateId | undefined) => ({
-  diagnostic: traits?.diagnostic,
-  isAbsence: traits?.reportsDowntime,
-  explainsState: traits?.states?.some((id) => id === state) ?? false,
-});
-
-/** Almost any problem makes requests slow down or fail for a while. */
-const symptoms: ReadonlySet<string> = new Set([...slowRequestChecks, 'linearizable-read', 'heartbeat-failures']);
-
-function toProblem(
-  finding: Finding,
-  { members, alertDelays }: ClusterView,
-  state: ClusterStateId | undefined,
-): Problem {
+function toProblem(finding: Finding, { members, alertDelays }: ClusterView): Problem {
   const { check, severity, subject, subjectName, text, remedy, value, threshold, unit } = finding;
   const delay = alertDelays?.[check];
   const traits = findCheck(check);
@@ -101,10 +71,15 @@ function toProblem(
   const addSubject = (message: string) =>
     subject === 'cluster' ? capitalize(message, names) : `${subjectName}: ${message}`;
   return {
-    ...pickTraits(traits, state),
+    diagnostic: traits?.diagnostic,
+    isAbsence: traits?.reportsDowntime,
+    isSymptom: isSymptom(traits ?? {}),
+    confidence: finding.isDirectEvidence ? 'high' : 'low',
+    depth: 0,
+    severity,
+    ...(traits?.reportsDowntime && rankCause('member-down', { severity, confidence: 'medium' })),
     id: check,
     source: finding,
-    severity,
     subject,
     headline: `${trimPeriod(addSubject(text))}.`,
     brief: finding.shorter?.slice(0, 1).map(addSubject)[0],

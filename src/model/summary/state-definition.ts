@@ -30,9 +30,9 @@ export type StateDefinition = Omit<Badge, 'color'> & {
   readonly applies: (view: ClusterView) => boolean;
   /** Checks and causes that explain this state name it by this id. */
   readonly id?: ClusterStateId;
-  /** The state's headline takes precedence over problems that do not explain the state. */
-  readonly keepsHeadline?: true;
-  /** The headline if no problem is found. */
+  /** Any problem explains this state, because the state only repeats that there is one. */
+  readonly isGeneric?: true;
+  /** The headline unless a problem explains the state. */
   readonly headline: (view: ClusterView) => string;
   /** Describes the requests that still work. */
   readonly stillWorks: string | ((view: ClusterView) => string);

@@ -1,21 +1,26 @@
-import { plural } from '../../util/format.ts';
+import { joinNames, plural } from '../../util/format.ts';
 import { capitalize } from '../../util/strings.ts';
 import { findCauseDefinition } from '../causes/causes.ts';
 import { describeLearners } from '../checks/members/membership.ts';
 import { describeLeaderlessEndpoints } from '../checks/raft/quorum.ts';
 import { describeNospaceImpact } from '../checks/storage/alarms.ts';
 import { findActiveMaintenance } from '../maintenance/progress.ts';
-import { areMembersKnown, isUnobservable } from '../sample/access.ts';
+import { findVoterProblem } from '../maintenance/voter-problems.ts';
+import { areMembersKnown, isUnobservable, seesLeader } from '../sample/access.ts';
 import { findDenialReason } from '../sample/connection-errors.ts';
+import { listUnexplained } from '../view/cause.ts';
 import {
   describeUnqueriedVoters,
   hasNoLeader,
   hasOnlyLearners,
   hasUnseenNode,
+  isVoter,
   listLeaderlessEndpoints,
+  listMissingVoters,
   listUnqueriedVoters,
 } from '../view/quorum.ts';
-import { assessService, describeService } from '../view/service.ts';
+import { isRebooting } from '../view/reboots.ts';
+import { assessReads, assessService, describeService } from '../view/service.ts';
 import type { Alarm, ClusterView } from '../view/view.ts';
 import { pickStateColor } from './impact.ts';
 import type { Badge, StateDefinition } from './state-definition.ts';
@@ -36,7 +41,6 @@ const clusterStates: readonly StateDefinition[] = [
     level: 'unknown',
     // The way to etcd is broken, which says nothing about etcd.
     applies: ({ kubernetes }) => kubernetes?.problem !== undefined,
-    keepsHeadline: true,
     headline: () => 'Kubernetes provides no metrics of etcd.',
     // The reason is often too long for the headline.
     stillWorks: ({ kubernetes }) => `${capitalize(kubernetes?.problem?.text ?? '')}.`,
@@ -47,7 +51,6 @@ const clusterStates: readonly StateDefinition[] = [
     // Without a member list, these members could be cut off from a majority that still accepts writes.
     applies: (view) => listLeaderlessEndpoints(view).length > 0,
     affectsClients: () => true,
-    keepsHeadline: true,
     headline: (view) => `${describeLeaderlessEndpoints(view)}.`,
     stillWorks: 'No writes or logins through these endpoints. The member list needs a login, so quorum is unknown.',
   },
@@ -79,9 +82,12 @@ const clusterStates: readonly StateDefinition[] = [
     level: 'critical',
     reason: 'no leader',
     // A member queried on its own can be cut off from a leader that the others still see.
-    applies: (view) => canSeeCluster(view) && hasNoLeader(view),
+    applies: (view) => canSeeCluster(view) && hasNoLeader(view) && view.quorum.healthy < view.quorum.needed,
     id: 'no-leader',
-    headline: () => 'The cluster has no leader. An election is running.',
+    headline: ({ leader }) => {
+      const last = leader.spans.findLast(({ name }) => name !== undefined)?.name;
+      return `The cluster has no leader${last ? ` since it lost ${last}` : ''}. An election is running.`;
+    },
     ...withoutLeader,
   },
   {
@@ -91,7 +97,7 @@ const clusterStates: readonly StateDefinition[] = [
     applies: ({ commitsStalledSince }) => commitsStalledSince !== undefined,
     id: 'no-commits',
     headline: () => 'The leader is not committing writes.',
-    stillWorks: 'Reads work.',
+    stillWorks: '',
     outage: { text: 'No writes', check: 'nothing-committed' },
   },
   {
@@ -101,7 +107,7 @@ const clusterStates: readonly StateDefinition[] = [
     applies: hasAlarm('CORRUPT'),
     id: 'corrupt',
     headline: () => 'The members disagree on data.',
-    stillWorks: 'Reads work, but results can differ between members.',
+    stillWorks: 'Reads can return different results on different members.',
     outage: { text: 'Writes and deletes fail', check: 'alarm-corrupt' },
   },
   {
@@ -111,7 +117,8 @@ const clusterStates: readonly StateDefinition[] = [
     applies: hasAlarm('NOSPACE'),
     id: 'nospace',
     headline: () => 'The database is full: etcd rejects all writes.',
-    stillWorks: (view) => `${capitalize(describeNospaceImpact(view))}.`,
+    stillWorks: (view) =>
+      assessReads(view) === 'work' ? `${capitalize(describeNospaceImpact(view))}.` : 'The alarm does not block reads.',
     outage: { text: 'No writes', check: 'alarm-nospace' },
   },
   {
@@ -135,7 +142,6 @@ const clusterStates: readonly StateDefinition[] = [
     id: 'too-few-voters',
     // A member that remains the leader has a majority, even if etcdoc cannot reach it.
     affectsClients: ({ quorum }) => quorum.state !== 'ok',
-    keepsHeadline: true,
     headline: ({ quorum: { healthy, voters, needed } }) =>
       `Only ${healthy} of ${voters} voters ${plural(healthy, 'is', 'are')} healthy, ${needed} needed.`,
     stillWorks: 'Whether writes work is unknown.',
@@ -158,7 +164,7 @@ const clusterStates: readonly StateDefinition[] = [
     // Excludes clusters that are too small to ever tolerate a failure.
     applies: ({ quorum: { healthy, unknown = 0, voters, needed } }) => healthy + unknown === needed && needed < voters,
     id: 'no-tolerance',
-    headline: ({ quorum: { healthy, voters } }) => `Only ${healthy} of ${voters} voters are healthy.`,
+    headline: describeMissingVoters,
     stillWorks: (view) => `${describeService(view)} ${describeMargin(view)}`,
   },
   {
@@ -175,6 +181,7 @@ const clusterStates: readonly StateDefinition[] = [
     level: 'warning',
     applies: (view) => assessCluster(view).verdict === 'unhealthy',
     id: 'unhealthy',
+    isGeneric: true,
     headline: () => 'A check has failed.',
     stillWorks: describeServiceAndTolerance,
   },
@@ -182,6 +189,7 @@ const clusterStates: readonly StateDefinition[] = [
     label: 'DEGRADED',
     level: 'warning',
     applies: (view) => assessCluster(view).verdict === 'degraded',
+    isGeneric: true,
     headline: () => 'A check has failed.',
     stillWorks: describeServiceAndTolerance,
   },
@@ -189,7 +197,6 @@ const clusterStates: readonly StateDefinition[] = [
     label: 'UNKNOWN',
     level: 'unknown',
     applies: (view) => listUnqueriedVoters(view).length > 0,
-    keepsHeadline: true,
     headline: (view) => `${describeUnqueriedVoters(view)}.`,
     stillWorks: 'Fault tolerance is unknown.',
   },
@@ -197,7 +204,6 @@ const clusterStates: readonly StateDefinition[] = [
     label: 'UNKNOWN',
     level: 'unknown',
     applies: hasOnlyLearners,
-    keepsHeadline: true,
     headline: ({ members }) => `${describeLearners(members)}.`,
     stillWorks: 'Quorum is unknown, because no voter was reached. Pass one with --endpoints.',
   },
@@ -205,6 +211,7 @@ const clusterStates: readonly StateDefinition[] = [
     label: 'UNKNOWN',
     level: 'unknown',
     applies: hasUnseenNode,
+    isGeneric: true,
     headline: () => 'Some members cannot be queried through Kubernetes.',
     stillWorks: 'Fault tolerance is unknown.',
   },
@@ -229,7 +236,6 @@ const clusterStates: readonly StateDefinition[] = [
     level: 'unknown',
     isInformational: true,
     applies: ({ fallbackReason }) => fallbackReason !== undefined,
-    keepsHeadline: true,
     headline: () => "Only one member's metrics are visible. They show no problem.",
     stillWorks: ({ fallbackReason = '' }) => `${capitalize(fallbackReason)}.`,
   },
@@ -237,7 +243,8 @@ const clusterStates: readonly StateDefinition[] = [
     label: 'NOTICE',
     level: 'unknown',
     isInformational: true,
-    applies: ({ causes }) => causes.some((cause) => findCauseDefinition(cause)?.states?.includes('notice')),
+    applies: ({ causes }) =>
+      causes.some((cause) => !cause.isPending && findCauseDefinition(cause)?.states?.includes('notice')),
     id: 'notice',
     headline: () => 'The cluster is healthy, but needs attention.',
     stillWorks: 'The cluster itself is healthy.',
@@ -254,6 +261,18 @@ function describeServiceAndTolerance(view: ClusterView): string {
   if (up === members.length || !isCountKnown || hasUnobservable || quorum.canLose === 0) return describeService(view);
   const tolerance = `Tolerates ${plural(quorum.canLose, '# more failure')}.`;
   return `${describeService(view)} ${up}/${members.length} members up. ${tolerance}`;
+}
+
+/** "cp-3 is rebooting." */
+function describeMissingVoters(view: ClusterView): string {
+  const clauses = listMissingVoters(view).map((member) => {
+    if (isRebooting(view, member)) return `${member.label} is rebooting`;
+    // Either of the two can be at fault.
+    if (seesLeader(member.sample) === false && view.leader.name)
+      return `${member.label} has lost contact with the leader ${view.leader.name}`;
+    return `${member.label} ${findVoterProblem(member)?.text ?? 'is not healthy'}`;
+  });
+  return `${joinNames(clauses)}.`;
 }
 
 /** A member that only its peers can reach still votes, so the margin is unknown. */
@@ -274,10 +293,14 @@ function failsOnlyLocally({ members, endpoints }: ClusterView): boolean {
 const canSeeCluster = (view: ClusterView): boolean =>
   areMembersKnown(view) && !hasUnseenNode(view) && !hasOnlyLearners(view);
 
+/** Problems that are over do not count either. */
 function isHealthyExceptReboot(view: ClusterView): boolean {
-  const findings = view.findings.filter(({ check }) => check !== 'planned-reboot');
-  const causes = view.causes.filter(({ cause }) => cause !== 'planned-reboot');
-  const rebooting = view.findings.length - findings.length;
+  const expected = view.causes.filter(
+    (cause) => cause.cause === 'planned-reboot' || findCauseDefinition(cause)?.isPast,
+  );
+  const causes = view.causes.filter((cause) => !expected.includes(cause));
+  const findings = listUnexplained(view.findings, expected);
+  const rebooting = view.members.filter((member) => isVoter(member) && isRebooting(view, member)).length;
   const { healthy, voters } = view.quorum;
   return healthy + rebooting >= voters && assessCluster({ ...view, findings, causes }).verdict === 'healthy';
 }

@@ -13,7 +13,8 @@ import { getBadge } from './states.ts';
 export function formatStatusLine(view: ClusterView): string {
   const { quorum, leader, freshness } = view;
   const state = { ok: 'OK', lost: 'LOST', unknown: '?' }[quorum.state];
-  const countFindings = (severity: string) => view.findings.filter((finding) => finding.severity === severity).length;
+  const countFindings = (severity: string) =>
+    view.findings.filter((one) => one.severity === severity && !one.isPending).length;
   // Metrics pages alone show neither the member count nor the leader.
   const hasMemberList = (areMembersKnown(view) && !hasOnlyLearners(view)) || view.members.length === 0;
   const [critical, warnings] = [countFindings('critical'), countFindings('warning')];
@@ -40,7 +41,7 @@ const formatNoLeader = (view: ClusterView): string => (hasNoLeader(view) ? 'no-l
 
 /** For example, "slow disk cp-3". Omitted if another field shows that cause, since a lesser one would mislead. */
 function formatWorstCause({ causes }: ClusterView): string | undefined {
-  const [cause] = causes;
+  const cause = causes.find(({ isPending }) => !isPending);
   if (!cause || cause.severity === 'info' || findCauseDefinition(cause)?.isInStatusLine) return undefined;
   return `${formatCauseTitle(cause)}${cause.subject === 'cluster' ? '' : ` ${cause.subjectName}`}`;
 }

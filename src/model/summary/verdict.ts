@@ -61,7 +61,7 @@ const canReadAlarms = ({ members }: ClusterView): boolean => !areAlarmsHidden(me
 const findWorstSeverity = ({ findings, causes, alarms, members }: ClusterView): Severity =>
   alarms.length > 0 || members.some((member) => hasIssue(member, 'diverged'))
     ? 'critical'
-    : getWorstSeverity([...findings, ...causes]);
+    : getWorstSeverity([...findings, ...causes].filter(({ isPending }) => !isPending));
 
 const verdicts: Readonly<Record<Severity, ClusterVerdict>> = {
   critical: 'unhealthy',

@@ -1,59 +1,47 @@
 import { formatClock } from '../../util/time.ts';
+import { type Episode, getEpisodeSeconds, isUnreached, listEpisodes } from '../history/episodes.ts';
+import type { Moment } from '../history/moment.ts';
 import { qualifyDuration } from '../history/streak.ts';
-import type { Finding } from '../view/finding.ts';
-import { isUnavailable } from '../view/member-state.ts';
 import { formatWholeSeconds, listOrCount } from './labels.ts';
-import type { EntrySpan, TimelineTick } from './open-entry.ts';
+import type { EntrySpan } from './open-entry.ts';
 
-/** One uninterrupted period in which a member was down. */
-export type MemberAbsence = {
-  readonly id: string;
-  readonly name: string;
-  readonly at: number;
-  readonly preexisting: boolean;
-  endedAt: number | undefined;
-};
+/** An episode with the name of its member. */
+export type NamedEpisode = Episode & { readonly name: string };
 
-/** Starts an absence for each new member-down finding, and ends those of the members that are back. */
-export function trackAbsences(absences: MemberAbsence[], down: readonly Finding[], tick: TimelineTick): void {
-  const { at, members } = tick.view;
-  const isDown = (id: string): boolean =>
-    down.some(({ subject }) => subject === id) || members.some((member) => member.id === id && isUnavailable(member));
-  for (const absence of listOngoing(absences)) if (!isDown(absence.id)) absence.endedAt = at;
-  for (const finding of down)
-    if (!listOngoing(absences).some(({ id }) => id === finding.subject)) absences.push(startAbsence(finding, tick));
-  if (absences.length > maxAbsences)
-    absences.splice(
-      absences.findIndex(({ endedAt }) => endedAt !== undefined),
-      1,
-    );
+/** Returns the episodes since wall time `from` in which these members did not respond or restarted, oldest first. */
+export function listNamedEpisodes(
+  names: ReadonlyMap<string, string>,
+  from: number,
+  moment: Moment,
+): readonly NamedEpisode[] {
+  return [...names]
+    .flatMap(([id, name]) => listEpisodes(moment, id).map((episode) => ({ ...episode, name })))
+    .filter(
+      (one) => (isUnreached(one) && (one.end?.at ?? Infinity) > from) || one.restarts.some(({ at }) => at >= from),
+    )
+    .sort((a, b) => a.start.at - b.start.at);
 }
 
 /** The time for which all of these members have been down. */
-export function findCommonSpan(absences: readonly MemberAbsence[], names: readonly string[]): EntrySpan | undefined {
-  const latest = listOngoing(absences)
-    .filter(({ name }) => names.includes(name))
-    .toSorted((a, b) => a.at - b.at)
-    .at(-1);
-  return latest && { at: latest.at, endedAt: undefined, preexisting: latest.preexisting };
+export function findCommonSpan(episodes: readonly NamedEpisode[], names: readonly string[]): EntrySpan | undefined {
+  const latest = episodes.findLast(({ name, end }) => end === undefined && names.includes(name));
+  return latest && { at: latest.start.at, endedAt: undefined, preexisting: isPreexisting(latest) };
 }
 
 /** "m1 down since 14:01:20", for the member that has been down longest, if that began well before `at`. */
-export function describeEarlierAbsence(absences: readonly MemberAbsence[], at: number): string | undefined {
-  const [first] = listOngoing(absences).toSorted((a, b) => a.at - b.at);
-  if (first === undefined || isSimultaneous([first.at, at])) return undefined;
-  return `${first.name} down since ${first.preexisting ? 'before ' : ''}${formatClock(first.at)}`;
+export function describeEarlierAbsence(episodes: readonly NamedEpisode[], at: number): string | undefined {
+  const first = episodes.find(({ end }) => end === undefined);
+  if (first === undefined || isSimultaneous([first.start.at, at])) return undefined;
+  return `${first.name} down since ${isPreexisting(first) ? 'before ' : ''}${formatClock(first.start.at)}`;
 }
 
-/** "m1 down 1m36s", "m2 and m3 down 45s": each member's longest finished absence, longest first. */
-export function describeAbsences(absences: readonly MemberAbsence[]): readonly string[] {
-  const finished = absences
-    .filter(({ endedAt }) => endedAt !== undefined)
-    .toSorted((a, b) => getSeconds(b) - getSeconds(a));
-  const longest = finished.filter((absence) => finished.find(({ id }) => id === absence.id) === absence);
-  const formatLength = (absence: MemberAbsence): string => {
-    const duration = qualifyDuration(formatWholeSeconds(getSeconds(absence)), absence.preexisting);
-    const times = finished.filter(({ id }) => id === absence.id).length;
+/** "m1 down 1m36s", "m2 and m3 down 45s": each member's longest finished episode, longest first. */
+export function describeAbsences(episodes: readonly NamedEpisode[]): readonly string[] {
+  const finished = episodes.filter(({ end }) => end !== undefined).toSorted((a, b) => getSeconds(b) - getSeconds(a));
+  const longest = finished.filter((episode) => finished.find(({ name }) => name === episode.name) === episode);
+  const formatLength = (episode: NamedEpisode): string => {
+    const duration = qualifyDuration(formatWholeSeconds(getSeconds(episode)), isPreexisting(episode));
+    const times = finished.filter(({ name }) => name === episode.name).length;
     return times > 1 ? `${times} times, up to ${duration}` : duration;
   };
   return Array.from(Map.groupBy(longest, formatLength), ([length, group]) => {
@@ -62,33 +50,17 @@ export function describeAbsences(absences: readonly MemberAbsence[]): readonly s
   });
 }
 
-export const haveStartedTogether = (absences: readonly MemberAbsence[]): boolean =>
-  isSimultaneous(absences.map(({ at }) => at));
+export const haveStartedTogether = (episodes: readonly NamedEpisode[]): boolean =>
+  isSimultaneous(episodes.map(({ start }) => start.at));
 
-export const haveEndedTogether = (absences: readonly MemberAbsence[]): boolean =>
-  isSimultaneous(absences.flatMap(({ endedAt }) => endedAt ?? []));
-
-/** Bounds the memory of a member that flaps while another stays down. */
-const maxAbsences = 200;
+export const haveEndedTogether = (episodes: readonly NamedEpisode[]): boolean =>
+  isSimultaneous(episodes.flatMap(({ end }) => end?.at ?? []));
 
 /** Members that fail together can be noticed a few samples apart. */
 const simultaneousMs = 5000;
 
 const isSimultaneous = (times: readonly number[]): boolean => Math.max(...times) - Math.min(...times) <= simultaneousMs;
 
-const listOngoing = (absences: readonly MemberAbsence[]): readonly MemberAbsence[] =>
-  absences.filter(({ endedAt }) => endedAt === undefined);
+const isPreexisting = ({ lastSeenAt }: Episode): boolean => lastSeenAt === undefined;
 
-const getSeconds = ({ at, endedAt = at }: MemberAbsence): number => (endedAt - at) / 1000;
-
-/** The finding can be older than its entry, for example if it belonged to a planned reboot at first. */
-function startAbsence({ subject: id, subjectName: name }: Finding, { view, moment }: TimelineTick): MemberAbsence {
-  const access = moment.memberChanges(id, 'access').at(-1);
-  const alert = view.alerts.find(
-    ({ check, subject, clearedAt, flaps }) =>
-      check === 'member-down' && subject === id && clearedAt === undefined && flaps === 0,
-  );
-  const at = Math.min(alert?.raisedAt ?? view.at, access?.value === 'down' ? access.at : view.at);
-  const preexisting = alert?.preexisting === true || at === moment.earlier(0)?.at;
-  return { id, name, at, preexisting, endedAt: undefined };
-}
+const getSeconds = (episode: Episode): number => getEpisodeSeconds(episode, episode.start.at);

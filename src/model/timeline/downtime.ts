@@ -1,10 +1,10 @@
-import { getOrCreate, incrementCount } from '../../util/collections.ts';
+import { getOrCreate } from '../../util/collections.ts';
 import { plural } from '../../util/format.ts';
+import { sumBy } from '../../util/math.ts';
 import { findCauseDefinition } from '../causes/causes.ts';
 import { listForms, trimPeriod } from '../core/message.ts';
 import { timings } from '../core/timings.ts';
-import { findLastRestart } from '../history/member-history.ts';
-import type { CauseId } from '../view/cause.ts';
+import { findLastStart, wasGone } from '../history/episodes.ts';
 import type { Finding } from '../view/finding.ts';
 import {
   describeAbsences,
@@ -12,8 +12,8 @@ import {
   findCommonSpan,
   haveEndedTogether,
   haveStartedTogether,
-  type MemberAbsence,
-  trackAbsences,
+  listNamedEpisodes,
+  type NamedEpisode,
 } from './absences.ts';
 import { buildLabel, describeWritePause, formatWholeSeconds, listOrCount, measurePauseSince } from './labels.ts';
 import {
@@ -29,18 +29,16 @@ import { getOutageSpan, getOutageTitle, labelEndedOutage, type Outage, trackOuta
 /** The topic for members that are down, hung or restarting, and for the resulting quorum loss. */
 export const downtimeTopic = 'absent';
 
-/** The observations for one timeline entry. Members are identified by name. */
+/** The episodes and outages of one timeline entry. */
 type Downtime = {
-  readonly names: Set<string>;
-  readonly restarts: Map<string, number>;
-  readonly causes: Set<CauseId>;
-  readonly absences: MemberAbsence[];
+  /** The members that were reported down or restarted, by id. */
+  readonly names: Map<string, string>;
+  episodes: readonly NamedEpisode[];
   readonly outages: Outage[];
   /** The downtime began before the first sample. */
   readonly preexisting: boolean;
   /** Too few voters were healthy in some sample, even if the rest still reported a leader. */
   lostQuorum?: boolean | undefined;
-  version?: string | undefined;
   /** The number of downtimes merged into this one. */
   count: number;
   maxSeconds: number;
@@ -91,10 +89,8 @@ export function createDowntimeTracker(entries: EntryStore) {
 
 const createDowntime = (preexisting: boolean): Downtime => ({
   preexisting,
-  names: new Set(),
-  restarts: new Map(),
-  causes: new Set(),
-  absences: [],
+  names: new Map(),
+  episodes: [],
   outages: [],
   count: 1,
   maxSeconds: 0,
@@ -110,24 +106,22 @@ const isSlowFirstResponse = (downtime: Downtime): boolean =>
 
 const isMemberDown = ({ check, subjectType }: Finding): boolean => check === 'member-down' && subjectType === 'member';
 
-function recordSample(downtime: Downtime, { events }: OpenEntry, down: readonly Finding[], tick: TimelineTick): void {
+function recordSample(
+  downtime: Downtime,
+  { at, events }: OpenEntry,
+  down: readonly Finding[],
+  tick: TimelineTick,
+): void {
   downtime.lostQuorum ||= tick.view.quorum.healthy + (tick.view.quorum.unknown ?? 0) < tick.view.quorum.needed;
-  for (const { subjectName } of down) downtime.names.add(subjectName);
-  trackAbsences(downtime.absences, down, tick);
-  for (const { cause } of tick.view.causes)
-    if (findCauseDefinition({ cause })?.reportsDowntime) downtime.causes.add(cause);
-  for (const { category, subject = '', subjectName = '' } of tick.events.filter((event) => events.includes(event))) {
-    if (category !== 'restart') continue;
-    downtime.names.add(subjectName);
-    incrementCount(downtime.restarts, subjectName);
-    downtime.version = findLastRestart(tick.moment, subject)?.versions?.[1] ?? downtime.version;
-  }
+  const restarts = events.filter(({ category }) => category === 'restart');
+  for (const { subject = '', subjectName = '' } of [...down, ...restarts]) downtime.names.set(subject, subjectName);
+  downtime.episodes = listNamedEpisodes(downtime.names, at, tick.moment);
 }
 
 /** An election between two samples pauses writes unnoticed, so a measured pause of zero then means unknown. */
 function measurePause({ at, events }: OpenEntry, downtime: Downtime, { moment }: TimelineTick) {
-  const { lostQuorum, preexisting, causes } = downtime;
-  if (preexisting || causes.has('no-answer')) return undefined;
+  const { lostQuorum, preexisting, outages } = downtime;
+  if (preexisting || outages.some(({ cause }) => cause === 'no-answer')) return undefined;
   const seconds = measurePauseSince(at, moment);
   const couldMissPause = lostQuorum || at === moment.at || events.some(({ category }) => category === 'leader');
   return seconds === 0 && couldMissPause ? undefined : seconds;
@@ -137,16 +131,14 @@ const isOutage = ({ outages }: Downtime): boolean => outages.length > 0;
 
 /** Whether `next` continues a rolling restart with one new member, or repeats the same single member. */
 function canMerge(before: Downtime, next: Downtime): boolean {
-  const [name, other] = next.names;
-  if (name === undefined || other !== undefined || isOutage(before)) return false;
-  return !before.preexisting && before.names.size === (before.names.has(name) ? 1 : before.count);
+  const [id, other] = next.names.keys();
+  if (id === undefined || other !== undefined || isOutage(before)) return false;
+  return !before.preexisting && before.names.size === (before.names.has(id) ? 1 : before.count);
 }
 
 function mergeDowntime(target: Downtime, source: Downtime): void {
-  for (const name of source.names) target.names.add(name);
-  for (const cause of source.causes) target.causes.add(cause);
-  for (const [name, times] of source.restarts) target.restarts.set(name, (target.restarts.get(name) ?? 0) + times);
-  target.version = source.version ?? target.version;
+  for (const [id, name] of source.names) target.names.set(id, name);
+  target.episodes = [...target.episodes, ...source.episodes];
   target.count += 1;
   target.maxSeconds = Math.max(target.maxSeconds, source.maxSeconds);
   const pauses = [target.pauseSeconds, source.pauseSeconds];
@@ -157,21 +149,21 @@ function mergeDowntime(target: Downtime, source: Downtime): void {
 const listDown = (findings: readonly Finding[]): readonly string[] =>
   findings.filter(isMemberDown).map(({ subjectName }) => subjectName);
 
-function describeOngoingOutage(outage: Outage, { absences }: Downtime, findings: readonly Finding[]): EntryLabel {
+function describeOngoingOutage(outage: Outage, { episodes }: Downtime, findings: readonly Finding[]): EntryLabel {
   const down = listDown(findings);
   const effects = [down.length > 0 && `${listOrCount(down, 'members')} down`, 'no writes'];
-  const details = [...(outage.cause === 'quorum-lost' ? effects : []), describeEarlierAbsence(absences, outage.at)];
+  const details = [...(outage.cause === 'quorum-lost' ? effects : []), describeEarlierAbsence(episodes, outage.at)];
   return { ...buildLabel(getOutageTitle(outage), details), span: getOutageSpan(outage) };
 }
 
-function describeOngoing({ absences }: Downtime, findings: readonly Finding[], { view }: TimelineTick): EntryLabel {
+function describeOngoing({ episodes }: Downtime, findings: readonly Finding[], { view }: TimelineTick): EntryLabel {
   const causes = view.causes.filter(({ cause }) => findCauseDefinition({ cause })?.reportsDowntime);
   const down = listDown(findings);
   if (down.length === 0) return buildLabel(trimPeriod(causes[0]?.headline ?? findings[0]?.text ?? ''), []);
   const state = causes.some(({ cause }) => cause === 'member-down') ? 'down' : 'not responding';
   const finding = findings.find(isMemberDown);
-  const span = findCommonSpan(absences, down);
-  const earlier = span && down.length > 1 && describeEarlierAbsence(absences, span.at);
+  const span = findCommonSpan(episodes, down);
+  const earlier = span && down.length > 1 && describeEarlierAbsence(episodes, span.at);
   const details = [earlier, finding?.shorter?.[0] ?? finding?.text];
   return { ...buildLabel(`${listOrCount(down, 'members')} ${state}`, details), span };
 }
@@ -183,11 +175,11 @@ function concludeOutages(
   entries: EntryStore,
   tick: TimelineTick,
 ): EntryLabel | undefined {
-  const { outages, absences } = downtime;
+  const { outages, episodes } = downtime;
   const loss = outages.findLast(({ cause }) => cause === 'quorum-lost');
   // When all members restart, the first one back has no quorum until the next has started.
   const isPartOfStart = loss === undefined || (includesAll(downtime, tick) && loss.seconds <= timings.startSeconds);
-  if (hasRestarted(downtime) && haveStartedTogether(absences) && isPartOfStart) {
+  if (hasRestarted(downtime) && haveStartedTogether(episodes) && isPartOfStart) {
     absorbOutages(outages, entry, entries);
     return describeEnded(downtime, tick);
   }
@@ -195,7 +187,7 @@ function concludeOutages(
   if (main === undefined) return undefined;
   absorbOutages([main], entry, entries);
   // Members that were only out of sight are not known to have been down.
-  const known = loss || hasRestarted(downtime) ? absences : absences.filter(({ at }) => at < main.at);
+  const known = loss || hasRestarted(downtime) ? episodes : episodes.filter(({ start }) => start.at < main.at);
   const label = labelEndedOutage(main, describeAbsences(known));
   if (!includesAll(downtime, tick) || !hasRestarted(downtime)) return label;
   const text = `${label.text}; all ${downtime.names.size} members restarted`;
@@ -207,28 +199,31 @@ function absorbOutages(outages: readonly Outage[], target: OpenEntry, entries: E
 }
 
 const includesAll = ({ names }: Downtime, { view }: TimelineTick): boolean =>
-  names.size > 1 && view.members.every(({ label }) => names.has(label));
+  names.size > 1 && view.members.every(({ id }) => names.has(id));
 
-const hasRestarted = ({ names, restarts }: Downtime): boolean => names.size > 0 && restarts.size === names.size;
+const hasRestarted = ({ names, episodes }: Downtime): boolean =>
+  names.size > 0 && new Set(episodes.flatMap(({ name, restarts }) => restarts.map(() => name))).size === names.size;
 
 function describeEnded(downtime: Downtime, tick: TimelineTick): EntryLabel | undefined {
-  const { names, absences, version, count, pauseSeconds } = downtime;
+  const { names, episodes, count, pauseSeconds } = downtime;
   if (names.size === 0) return undefined;
-  const subject = includesAll(downtime, tick) ? `all ${names.size} members` : listOrCount(names, 'members');
-  const lostQuorum = downtime.causes.has('quorum-lost');
+  const version = findLastStart(episodes)?.versions?.[1];
+  const subject = includesAll(downtime, tick) ? `all ${names.size} members` : listOrCount(names.values(), 'members');
+  const lostQuorum = downtime.outages.some(({ cause }) => cause === 'quorum-lost');
   const writes = lostQuorum && !pauseSeconds ? 'writes stopped' : describeWritePause(pauseSeconds);
-  const isStaggered = names.size > 1 && count === 1 && !(haveStartedTogether(absences) && haveEndedTogether(absences));
+  const isStaggered = names.size > 1 && count === 1 && !(haveStartedTogether(episodes) && haveEndedTogether(episodes));
   if (!isStaggered) return describeRecovered(downtime, subject, writes);
   // "m1 and m2 were down" would give both the duration of the whole entry.
   const short = hasRestarted(downtime) ? `${subject} restarted` : `downtime of ${subject}`;
-  return buildLabel(short, [version && `now ${version}`, ...describeAbsences(absences), writes]);
+  return buildLabel(short, [version && `now ${version}`, ...describeAbsences(episodes), writes]);
 }
 
 function describeRecovered(downtime: Downtime, subject: string, writes: string | undefined): EntryLabel {
-  const { names, restarts, causes, version, count, maxSeconds } = downtime;
+  const { names, episodes, count, maxSeconds } = downtime;
+  const version = findLastStart(episodes)?.versions?.[1];
   const isRestart = hasRestarted(downtime);
-  const state = `${plural(names.size, 'was', 'were')} ${causes.has('member-down') ? 'down' : 'unresponsive'}`;
-  const times = names.size > 1 ? 1 : isRestart ? Math.max(...restarts.values()) : count;
+  const state = `${plural(names.size, 'was', 'were')} ${episodes.some(wasGone) ? 'down' : 'unresponsive'}`;
+  const times = names.size > 1 ? 1 : isRestart ? sumBy(episodes, ({ restarts }) => restarts.length) : count;
   const short = `${subject} ${isRestart ? 'restarted' : state}${times > 1 ? ` ${times} times` : ''}`;
   const manner = names.size === 1 ? '' : count > 1 ? ' one by one' : ' at once';
   const duration =

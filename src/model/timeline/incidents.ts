@@ -152,7 +152,7 @@ export function createIncidentTracker(entries: EntryStore, maintenances: Mainten
       for (const alert of active) if (hasFinding(alert, view)) assignAlert(alert, tick, burst);
       for (const cause of view.causes) {
         const hasEntry = findReboot(cause, tick) || (cause.cause === 'runaway-writer' && burst);
-        if (cause.severity === 'info' || hasEntry || isDelayed(cause, view)) continue;
+        if (cause.severity === 'info' || cause.isPending || hasEntry || isDelayed(cause, view)) continue;
         const entry = getOrOpen(getTopic(cause), view.at);
         if (tick.moment.sampleNumber === 0) entry.preexisting = true;
       }

@@ -1,6 +1,6 @@
 import type { CheckId } from '../core/check-id.ts';
 import { trimPeriod } from '../core/message.ts';
-import { compareSeverity, type Severity } from '../core/severity.ts';
+import { getWorstSeverity, type Severity } from '../core/severity.ts';
 import type { Step } from '../core/step.ts';
 import type { ChartId } from '../core/traits.ts';
 import type { AnyMetricId } from '../metrics/custom-metrics.ts';
@@ -80,10 +80,16 @@ export type AnyChart = ChartId | AnyMetricId;
 export type Cause = {
   readonly cause: CauseId;
   readonly severity: Severity;
-  /** The severity for ranking. It exceeds `severity` while the main finding is worse, as in a suspected restart. */
-  readonly effectiveSeverity?: Severity | undefined;
-  /** The daemon waits before it sends the alerts that this cause explains. */
-  readonly isInGracePeriod?: boolean | undefined;
+  /** The cause warns of something that has not happened yet. */
+  readonly isForecast?: boolean | undefined;
+  /** The cause is certain or has a severity of its own, so it does not wait for the alerts of its findings. */
+  readonly isConclusive?: boolean | undefined;
+  /** See `Finding.isPending`. */
+  readonly isPending?: boolean | undefined;
+  /** When the evidence last showed the cause, in epoch ms. */
+  readonly seenAt?: number | undefined;
+  /** The other causes that were possible, but whose findings this one explains. */
+  readonly displaced?: readonly CauseId[] | undefined;
   /** Member id, or 'cluster'. */
   readonly subject: string;
   readonly subjectName: string;
@@ -122,9 +128,11 @@ export type Cause = {
 export const formatCause = ({ headline, effect }: Cause): string =>
   trimPeriod([headline, effect].filter(Boolean).join(' '));
 
-/** Whether a cause of at least equal severity explains the finding, which then need not be listed separately. */
-export function isExplained(finding: Finding, causes: readonly Cause[]): boolean {
-  return causes.some(
-    ({ explains, severity }) => explains.includes(finding) && compareSeverity(severity, finding.severity) <= 0,
+/** A cause is shown as severe as its worst finding, even while it is only a suspected restart. */
+export const getShownSeverity = ({ explains, severity }: Cause): Severity => getWorstSeverity(explains, severity);
+
+/** The warnings and critical findings that none of the causes explains. */
+export const listUnexplained = (findings: readonly Finding[], causes: readonly Cause[]): readonly Finding[] =>
+  findings.filter(
+    (finding) => finding.severity !== 'info' && !causes.some(({ explains }) => explains.includes(finding)),
   );
-}

@@ -5,9 +5,11 @@ import { isInCrashLoop } from '../history/member-exits.ts';
 import { isJoining, measureLeaderless } from '../history/member-history.ts';
 import type { Moment } from '../history/moment.ts';
 import { type MetricId, metricRegistry } from '../metrics/registry.ts';
+import { isMisconfigured } from '../sample/absence.ts';
 import {
   hasLocalError,
   hasResponded,
+  isConnectionRejected,
   isFullyDenied,
   isHostUnreachable,
   isLearner,
@@ -21,7 +23,7 @@ import type { MemberSample } from '../sample/sample.ts';
 import { sumSeries } from '../sample/series-index.ts';
 import { isAlarmActive } from './alarms.ts';
 import { type CurrentMemberState, type MemberIssue, type MemberState, memberIssues } from './member-state.ts';
-import { isPeerPortWaiting, isWaitingForPeers } from './starting.ts';
+import { isNewProcess, isPeerPortWaiting, isWaitingForPeers } from './starting.ts';
 import type { Alarm, ClusterView } from './view.ts';
 
 export type StateEvidence = {
@@ -39,10 +41,9 @@ export type StateContext = Pick<ClusterView, 'leader' | 'rtt'> & {
 export function deriveMemberState(evidence: StateEvidence, context: StateContext): MemberState {
   const { member } = evidence;
   const current = deriveCurrentState(evidence, context);
-  const errorKind = member.statusError?.kind;
   // A bad certificate or another cluster at its address explains the failures better than restarts do.
-  const isMisconfigured = errorKind === 'tls' || errorKind === 'cluster-mismatch';
-  return !isMisconfigured && isInCrashLoop(context.moment, member.id) ? { kind: 'crash-looping', current } : current;
+  if (isMisconfigured(member)) return current;
+  return isInCrashLoop(context.moment, member.id) ? { kind: 'crash-looping', current } : current;
 }
 
 function deriveCurrentState(evidence: StateEvidence, context: StateContext): CurrentMemberState {
@@ -67,36 +68,34 @@ function deriveUnavailableState(member: MemberSample, moment: Moment): CurrentMe
   const { statusError } = member;
   const isUnresponsive = statusError?.kind === 'timeout' && (hasResponded(member) || !isHostUnreachable(statusError));
   if (isUnresponsive && isJoining(moment, member.id)) return { kind: 'starting', phase: 'joining' };
-  const isClosed = statusError?.code === 'port-closed' || statusError?.kind === 'reset';
-  const transition =
-    isUnresponsive || (isClosed && isAlive(moment, member.id)) ? findTransition(moment, member.id) : undefined;
-  if (transition === 'starting') return { kind: 'starting', phase: 'loading' };
-  if (isUnresponsive)
-    return isCatchingUp(moment, member) ? { kind: 'starting', phase: 'catching-up' } : { kind: 'hung' };
-  if (transition === 'stopping') return { kind: 'stopping' };
+  const transition = findTransition(moment, member.id);
+  const isClosing = isConnectionRejected(statusError) && isAlive(moment, member.id);
+  if (transition === 'starting' && (isUnresponsive || isClosing)) return { kind: 'starting', phase: 'loading' };
+  // A frozen process does not respond on its peer port either.
+  if (isUnresponsive && isPeerPortWaiting(member.peerPort) && isNewProcess(moment, member))
+    return { kind: 'starting', phase: 'catching-up' };
+  if (isUnresponsive) return { kind: 'hung' };
+  if (transition === 'stopping' && isClosing) return { kind: 'stopping' };
   return hasResponded(member) ? undefined : { kind: 'down' };
 }
 
 /** A process without a client API is starting if it was just gone, and stopping if it just served clients. */
 function findTransition(moment: Moment, id: string): 'starting' | 'stopping' | undefined {
-  const last = findLastUpOrGone(moment, id, timings.shutdownSeconds);
+  const last = moment.findLast((past) => {
+    const { status, statusError: error } = past.member(id) ?? {};
+    return status !== undefined || (error?.code === 'port-closed' && !isAlive(past, id));
+  }, timings.shutdownSeconds);
   if (last === undefined) return undefined;
   if (last.member(id)?.status) return 'stopping';
   return moment.secondsSince(last) <= timings.startSeconds ? 'starting' : undefined;
 }
 
-/** A frozen process does not respond on its peer port either. */
-const isCatchingUp = (moment: Moment, { id, peerPort }: MemberSample): boolean =>
-  isPeerPortWaiting(peerPort) && findLastUpOrGone(moment, id)?.member(id)?.status === undefined;
-
-const findLastUpOrGone = (moment: Moment, id: string, seconds?: number): Moment | undefined =>
-  moment.findLast((past) => {
-    const { status, statusError: error } = past.member(id) ?? {};
-    return status !== undefined || ((error?.code === 'port-closed' || isHostUnreachable(error)) && !isAlive(past, id));
-  }, seconds);
-
 const isAlive = (moment: Moment, id: string): boolean =>
   moment.member(id)?.metrics !== undefined || hasConnectedPeer(moment.sample.members, id);
+
+/** A leader that is cut off reports itself for a while after the others have replaced it. */
+const isDeposed = ({ id, status }: MemberSample, { moment, leader }: StateContext): boolean =>
+  status?.leaderId === id && leader.id !== id && status.raftIndex === moment.previous?.member(id)?.status?.raftIndex;
 
 const issueRules: Readonly<Record<MemberIssue, (evidence: StateEvidence, context: StateContext) => boolean>> = {
   defragmenting: ({ read }) => (read('defragInFlight').value ?? 0) > 0,
@@ -104,7 +103,7 @@ const issueRules: Readonly<Record<MemberIssue, (evidence: StateEvidence, context
   diverged: ({ member }, { moment }) => moment.memberChanges(member.id, 'divergence').at(-1)?.value === 'confirmed',
   stalled: ({ member, read }) => !isLearner(member) && isBreached(read('standstillSeconds').level),
   'cut-off': ({ member }, { moment }) => measureLeaderless(moment, member.id) !== undefined,
-  'no-leader': ({ member }) => seesLeader(member) === false,
+  'no-leader': ({ member }, context) => seesLeader(member) === false || isDeposed(member, context),
   'old-term': ({ member: { status } }, { leader }) => {
     if (status?.leaderId === undefined || leader.id === undefined) return false;
     return status.leaderId !== leader.id || status.term !== (leader.spans.at(-1)?.term ?? status.term);

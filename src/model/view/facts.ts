@@ -3,10 +3,12 @@ import { sum } from '../../util/math.ts';
 import type { Reading } from '../core/reading.ts';
 import { isBreached } from '../core/severity.ts';
 import { timings } from '../core/timings.ts';
-import { getSecondsSinceRestart, hasStoredEntry } from '../history/member-history.ts';
+import { findLastStart, getSecondsSinceRestart, listEpisodes } from '../history/episodes.ts';
+import { findLastScraped, hasStoredEntry } from '../history/member-history.ts';
 import type { Moment } from '../history/moment.ts';
-import { getLocalStartTime } from '../history/process-start.ts';
+import { getLocalStartTime, getProcessAge } from '../history/process-start.ts';
 import { getRateOverTime } from '../history/rate-over-time.ts';
+import { isLeaderWorking } from '../history/write-availability.ts';
 import { type CustomMetrics, getMetric, listCustomMetricIds, type Readings } from '../metrics/custom-metrics.ts';
 import { evaluateQuery } from '../metrics/evaluate-query.ts';
 import { createMetricContext, type MetricContext } from '../metrics/evaluation.ts';
@@ -18,6 +20,7 @@ import { getAccess, getUniqueLabel, hasNoData, hasResponded, isLearner, isUnstar
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import { sumSeries } from '../sample/series-index.ts';
 import { getClusterVersion, getMemberVersion, listVersions } from '../sample/versions.ts';
+import { findDisturbance, isRejectingAsLearner } from './after-effects.ts';
 import { deriveAlarms } from './alarms.ts';
 import { deriveControlPlane } from './control-plane.ts';
 import { deriveMemberState, type StateEvidence } from './derive-member-state.ts';
@@ -25,7 +28,6 @@ import { deriveHealth } from './health.ts';
 import { deriveLeadership, isLeaderUnstable } from './leadership.ts';
 import type { MemberState } from './member-state.ts';
 import { sortMembers } from './members.ts';
-import { describeEndedOutage, hasRecentPlannedElection, isRejectingAsLearner } from './outage.ts';
 import { deriveQuorum } from './quorum.ts';
 import { getMaxRevision, getMaxTerm, measureClusterRevisionRate } from './revision.ts';
 import type { Alarm, ClusterView, MemberRole, MemberView, ViewFreshness } from './view.ts';
@@ -70,6 +72,7 @@ export function deriveFacts(
     leader,
     isLeaderUnstable: isLeaderUnstable(moment),
     commitsStalledSince: moment.changes('commitStall').at(-1)?.value,
+    isLeaderWorking: isLeaderWorking(sample, moment.previous?.sample),
     term: getMaxTerm(sample),
     revision: getMaxRevision(sample),
     revisionPerSecond: measureClusterRevisionRate(moment),
@@ -153,7 +156,7 @@ function deriveMemberView(evidence: MemberEvidence, state: MemberState, leaderId
   const { context, alarms } = evidence;
   const { member, moment } = context;
   const readings = dropStaleDiskLatency(evidence.readings);
-  const comebacks = moment.memberChanges(member.id, 'comeback');
+  const episodes = listEpisodes(moment, member.id);
   const health = deriveHealth({
     member,
     readings,
@@ -161,10 +164,10 @@ function deriveMemberView(evidence: MemberEvidence, state: MemberState, leaderId
     secondsSinceRestart: getSecondsSinceRestart(moment, member.id),
     state,
     isApiReachable: moment.sample.clusterId !== undefined,
-    isExpected: (tags) =>
-      isRejectingAsLearner(member, tags) ||
-      describeEndedOutage(moment, tags, member.id) !== undefined ||
-      hasRecentPlannedElection(moment, tags),
+    isExpected: (metric) => {
+      const check = { metric, tags: metricRegistry[metric].check?.tags };
+      return isRejectingAsLearner(moment, member.id, check) || findDisturbance(moment, member.id, check) !== undefined;
+    },
   });
   return {
     id: member.id,
@@ -178,8 +181,8 @@ function deriveMemberView(evidence: MemberEvidence, state: MemberState, leaderId
     observedUptimeSeconds: measureObservedUptime(context),
     startedAt: getLocalStartTime(member.metrics),
     recalledUptimeSeconds: recallUptime(context),
-    restartedAt: comebacks.findLast(({ value }) => value.outcome === 'restarted')?.at,
-    lastComeback: comebacks.at(-1)?.value.outcome,
+    restartedAt: findLastStart(episodes)?.at,
+    lastOutcome: episodes.findLast(({ kind, end }) => kind !== 'cut-off' && end !== undefined)?.outcome,
     mayHaveDiverged: moment.memberChanges(member.id, 'divergence').at(-1)?.value === 'suspected',
     isDiskUnverified: !hasStoredEntry(moment, member.id),
     relayAgeSeconds: measureRelayAge(context),
@@ -206,9 +209,12 @@ function measureResponseAge({ member, moment }: MetricContext): number | undefin
   return lastResponseAt === undefined ? undefined : Math.max(0, (moment.at - lastResponseAt) / 1000);
 }
 
-function recallUptime({ member, moment }: MetricContext): number | undefined {
-  const startedAt = moment.memberChanges(member.id, 'startedAt').at(-1)?.value;
-  return startedAt === undefined || startedAt > moment.at ? undefined : (moment.at - startedAt) / 1000;
+/** Reads the last direct page on this connection, so that one slow scrape does not make the uptime unknown. */
+function recallUptime({ member: { id, status }, moment }: MetricContext): number | undefined {
+  const { metrics, status: earlier } = findLastScraped(moment, id) ?? {};
+  const isSameProcess = status?.connectedMono !== undefined && status.connectedMono === earlier?.connectedMono;
+  const seconds = getProcessAge(metrics, moment.at);
+  return isSameProcess && !metrics?.relay && Number.isFinite(seconds) ? seconds : undefined;
 }
 
 /** A lower bound for the uptime. A restart between two polls shows only as a new connection. */

@@ -21,6 +21,10 @@ export type Finding = {
   readonly isCarriedOver?: true | undefined;
   /** The inhibit rule that lowered its severity to info. */
   readonly inhibitedBy?: 'planned-reboot' | 'outage-over' | 'defragmentation' | 'learner' | undefined;
+  /** What the finding is left over from: "cp-2 was down until 12s ago". */
+  readonly afterEffectOf?: string | undefined;
+  /** A new warning whose alert has not fired yet. It is listed, but does not change the state of the cluster. */
+  readonly isPending?: boolean | undefined;
   /** Set on a symptom that no cause explains: the evidence at hand, and the diagnostic to run. */
   readonly unexplained?: { readonly evidence: readonly string[]; readonly step: Step } | undefined;
   readonly unit?: Unit | undefined;
@@ -30,7 +34,7 @@ export type Finding = {
   readonly shorter?: readonly string[] | undefined;
   /** Details that support `text`, shown if no cause explains the finding. */
   readonly evidence?: readonly string[] | undefined;
-  /** It names the reason for failing requests, so it precedes other problems of its severity. */
+  /** It names the reason for failing requests, so it ranks like a cause. */
   readonly isDirectEvidence?: boolean | undefined;
   readonly remedy: Step;
   readonly source: string;

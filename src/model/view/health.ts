@@ -1,9 +1,8 @@
 import { unknownReasons } from '../core/reading.ts';
 import { isBreached, type Level } from '../core/severity.ts';
 import { timings } from '../core/timings.ts';
-import type { CheckTag } from '../core/traits.ts';
 import { type AnyMetricId, getReading, isInRegistry, type Readings } from '../metrics/custom-metrics.ts';
-import { type MetricId, metricRegistry } from '../metrics/registry.ts';
+import type { MetricId } from '../metrics/registry.ts';
 import {
   findStalledScrapeUrl,
   getAccess,
@@ -26,8 +25,8 @@ type HealthFacts = {
   readonly alarms: readonly Alarm[];
   readonly secondsSinceRestart: number;
   readonly state: MemberState;
-  /** Whether checks with these tags report nothing new, such as an outage that has ended. */
-  readonly isExpected: (tags: readonly CheckTag[]) => boolean;
+  /** Whether a breach of this metric is nothing new, such as the after-effect of an outage. */
+  readonly isExpected: (metric: MetricId) => boolean;
   /** Whether any endpoint's API responds. If none does, that is one cluster finding rather than one per member. */
   readonly isApiReachable: boolean;
 };
@@ -150,8 +149,7 @@ const listLevels = (facts: HealthFacts): readonly Level[] =>
 
 function getLevel(facts: HealthFacts, metric: AnyMetricId): Level {
   const { level } = getReading(facts, metric);
-  const tags = isBreached(level) && isInRegistry(metric) ? metricRegistry[metric].check?.tags : undefined;
-  return tags !== undefined && facts.isExpected(tags) ? 'ok' : level;
+  return isBreached(level) && isInRegistry(metric) && facts.isExpected(metric) ? 'ok' : level;
 }
 
 /** Lists possible reasons for a timeout. The error comes last, because a narrow screen truncates the text. */

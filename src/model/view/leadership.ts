@@ -1,6 +1,6 @@
 import { getOrCreate, memoizeRecent } from '../../util/collections.ts';
 import { hourMs } from '../../util/time.ts';
-import { getSecondsSinceRestart } from '../history/member-history.ts';
+import { getSecondsSinceRestart, isDowntime, listEpisodes } from '../history/episodes.ts';
 import type { Moment } from '../history/moment.ts';
 import type { ValueChange } from '../history/value-changes.ts';
 import { evaluateQuery } from '../metrics/evaluate-query.ts';
@@ -52,13 +52,11 @@ function followsDowntime(moment: Moment, { from, to }: LeaderChange): boolean {
   const before = moment.earlier(to.sampleNumber - 1);
   const voters = before && countVoters(before.sample);
   if (voters && voters.responded + voters.polled.filter(lacksAddress).length < voters.needed) return true;
-  const former = moment.earlier(to.sampleNumber)?.member(from.value.id);
-  if (former && lacksAddress(former)) return false;
-  const changes = moment.memberChanges(from.value.id, 'access');
-  return changes.some(({ value, mono }, index) => {
-    const until = changes[index + 1]?.mono ?? Number.POSITIVE_INFINITY;
-    return value === 'down' && mono <= to.mono + downtimeMarginMs && until >= to.mono - downtimeMarginMs;
-  });
+  return listEpisodes(moment, from.value.id)
+    .filter(isDowntime)
+    .some(
+      ({ start, end = moment }) => start.mono <= to.mono + downtimeMarginMs && end.mono >= to.mono - downtimeMarginMs,
+    );
 }
 
 function listKnownLeaders(changes: readonly ValueChange<ReportedLeader>[]): KnownLeader[] {

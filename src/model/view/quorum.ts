@@ -55,8 +55,12 @@ export const countsTowardsQuorum = (member: MemberView): boolean =>
   isVoter(member) &&
   (member.state.kind === 'up' || member.state.kind === 'degraded') &&
   seesLeader(member.sample) === true &&
+  !hasIssue(member, 'no-leader') &&
   !hasIssue(member, 'stalled') &&
   !hasIssue(member, 'diverged');
+
+export const listMissingVoters = ({ members }: Pick<ClusterView, 'members'>): readonly MemberView[] =>
+  members.filter((member) => isVoter(member) && !countsTowardsQuorum(member) && !lacksAddress(member.sample));
 
 /** A member that was added as a voter counts towards the quorum even if it has never started. */
 export const isVoter = ({ sample }: MemberView): boolean => !isLearner(sample);

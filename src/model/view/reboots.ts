@@ -1,5 +1,4 @@
 import { formatDuration } from '../../util/format.ts';
-import { timings } from '../core/timings.ts';
 import {
   getDowntimeSeconds,
   isMaintenanceOpen,
@@ -67,19 +66,3 @@ export const listPastReboots = ({ nodeSteps = [] }: RebootFacts): readonly { mem
     if (seconds === undefined || steps.isUnplanned || (steps.hasRebooted === false && !steps.isUpgrade)) return [];
     return [{ memberId: steps.memberId, seconds }];
   });
-
-type Timing = Pick<ClusterView, 'at' | 'intervalSeconds' | 'nodeSteps'>;
-
-/**
- * Whether the member's latest linearizable read began during the failover of a planned reboot. That result is retained
- * until the next read.
- */
-export function wasReadDuringElection({ intervalSeconds, nodeSteps = [] }: Timing, { sample }: MemberView): boolean {
-  const readAt = sample.linearizable?.at;
-  if (readAt === undefined) return false;
-  // The loss of a leader is noticed up to one interval late.
-  return nodeSteps.some(
-    ({ wasLeader, downAt = 0 }) =>
-      wasLeader && readAt >= downAt - intervalSeconds * 1000 && readAt <= downAt + timings.failoverSeconds * 1000,
-  );
-}

@@ -6,10 +6,10 @@ import { hasIssue } from './member-state.ts';
 import { countsTowardsQuorum } from './quorum.ts';
 
 /**
- * What the evidence says about clients' reads and writes. Only `works` allows the claim that they work.
- * `no-connection`: every API fails the TLS handshake for a reason on the server's side.
+ * What the evidence says about clients' reads and writes. Only `works` allows the claim that both work.
+ * `writes`: no linearizable read is known. `no-connection`: every API fails the TLS handshake on the server's side.
  */
-export type ServiceState = 'works' | 'no-connection' | 'alarms-hidden' | 'unknown';
+export type ServiceState = 'works' | 'writes' | 'no-connection' | 'alarms-hidden' | 'unknown';
 
 export function assessService(facts: Facts): ServiceState {
   const { members, quorum, alarms, commitsStalledSince } = facts;
@@ -17,9 +17,23 @@ export function assessService(facts: Facts): ServiceState {
   // The put rate cannot replace the alarms: it stays above zero for a while after one is raised.
   if (areAlarmsHidden(members.map(({ sample }) => sample))) return 'alarms-hidden';
   const hasQuorum = quorum.state === 'ok' && quorum.healthy + (quorum.unknown ?? 0) >= quorum.needed;
-  if (!hasQuorum || alarms.length > 0 || commitsStalledSince !== undefined || areReadsFailing(facts)) return 'unknown';
+  if (!hasQuorum || alarms.length > 0 || commitsStalledSince !== undefined || !facts.isLeaderWorking) return 'unknown';
   const hasApi = members.some(({ sample }) => sample.status !== undefined && seesLeader(sample));
-  return hasApi || isStoringWrites(facts) ? 'works' : 'unknown';
+  const reads = assessReads(facts);
+  if (reads === 'fail' || !hasApi) return 'unknown';
+  return reads === 'work' ? 'works' : 'writes';
+}
+
+/** Goes by the latest linearizable read under this leader. A failure counts only on a healthy member. */
+export function assessReads({ members, leader }: Pick<Facts, 'members' | 'leader'>): 'work' | 'fail' | 'unknown' {
+  const reads = members.flatMap((member) => {
+    const read = member.sample.linearizable;
+    const isServing = countsTowardsQuorum(member) && !hasIssue(member, 'defragmenting');
+    return read && (read.error === undefined || (isServing && read.error.kind !== 'auth')) ? read : [];
+  });
+  const [latest] = reads.sort((a, b) => b.at - a.at);
+  if (latest?.error !== undefined) return 'fail';
+  return latest !== undefined && latest.at >= (leader.since ?? Number.POSITIVE_INFINITY) ? 'work' : 'unknown';
 }
 
 /** The state in one sentence. */
@@ -27,6 +41,8 @@ export function describeService(facts: Facts): string {
   switch (assessService(facts)) {
     case 'works':
       return 'Reads and writes work.';
+    case 'writes':
+      return 'Writes work.';
     case 'no-connection': {
       const scope = areMembersKnown(facts) ? '' : ` to ${plural(facts.endpoints, 'this endpoint', 'these endpoints')}`;
       return `Clients cannot connect${scope}.${isStoringWrites(facts) ? ' Open connections still work.' : ''}`;
@@ -34,6 +50,9 @@ export function describeService(facts: Facts): string {
     case 'alarms-hidden':
       return 'Whether writes work is unknown: this user cannot read alarms.';
     case 'unknown':
+      // Metrics show no alarms, so they prove only the past.
+      if (facts.clusterId === undefined && facts.isLeaderWorking && isStoringWrites(facts))
+        return 'Writes were stored in the last few seconds.';
       return 'Whether writes work is unknown.';
   }
 }
@@ -49,13 +68,6 @@ function isServerRejectedEverywhere({ members, endpoints }: Facts): boolean {
   const errors = [...members.map(({ sample }) => sample.statusError), ...endpoints.map(({ error }) => error)];
   const isRejected = (code: ErrorCode | undefined) => serverFaults.has(code) || code === 'port-closed';
   return errors.some((error) => serverFaults.has(error?.code)) && errors.every((error) => isRejected(error?.code));
-}
-
-/** Goes by the latest linearizable read. A member with a known problem of its own says nothing about the others. */
-function areReadsFailing({ members }: Facts): boolean {
-  const serving = members.filter((member) => countsTowardsQuorum(member) && !hasIssue(member, 'defragmenting'));
-  const [latest] = serving.flatMap(({ sample }) => sample.linearizable ?? []).sort((a, b) => b.at - a.at);
-  return latest?.error !== undefined && latest.error.kind !== 'auth';
 }
 
 const isStoringWrites = ({ members }: Facts): boolean =>

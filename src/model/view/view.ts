@@ -3,7 +3,7 @@ import type { Reading } from '../core/reading.ts';
 import type { Level } from '../core/severity.ts';
 import type { LockProgress } from '../history/lock-progress.ts';
 import type { NodeMaintenance } from '../history/node-maintenance.ts';
-import type { Comeback } from '../history/restart-detector.ts';
+import type { RestartOutcome } from '../history/restart-detector.ts';
 import type { ValueChange } from '../history/value-changes.ts';
 import type { WritesState } from '../history/write-availability.ts';
 import type { CustomMetrics, Readings } from '../metrics/custom-metrics.ts';
@@ -54,6 +54,8 @@ export type ClusterView = {
   readonly isLeaderUnstable?: boolean | undefined;
   /** Since when the leader has had pending proposals without committing any, in epoch ms. */
   readonly commitsStalledSince?: number | undefined;
+  /** Whether the leader commits, or responds while no write is waiting. */
+  readonly isLeaderWorking?: boolean | undefined;
   readonly term?: bigint | undefined;
   readonly revision?: bigint | undefined;
   readonly revisionPerSecond?: number | undefined;
@@ -201,12 +203,12 @@ export type MemberView = {
   readonly observedUptimeSeconds?: number | undefined;
   /** When the process started, in epoch ms on the local clock. */
   readonly startedAt?: number | undefined;
-  /** The uptime according to an earlier metrics page, for as long as the connection lasts. */
+  /** The uptime according to a recent metrics page on the same connection. */
   readonly recalledUptimeSeconds?: number | undefined;
   /** When the last restart was proven, in epoch ms. */
   readonly restartedAt?: number | undefined;
-  /** The outcome of the last interruption. */
-  readonly lastComeback?: Comeback['outcome'] | undefined;
+  /** Whether the member restarted in its last finished episode. */
+  readonly lastOutcome?: RestartOutcome | undefined;
   /** Whether the member has not been seen storing an entry recently. */
   readonly isDiskUnverified?: boolean | undefined;
   /** Why a write test through this member failed. */

@@ -1,3 +1,7 @@
+import { findDecidingCriterion } from '../../model/causes/ranking.ts';
+import { isPresent } from '../../model/core/step.ts';
+import { type Problem, rankProblems } from '../../model/summary/problems.ts';
+import { findClusterState } from '../../model/summary/states.ts';
 import { assessCluster } from '../../model/summary/verdict.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { describeWriteTarget, type WritesView } from '../../model/view/writes-view.ts';
@@ -30,6 +34,7 @@ export function formatCheckDetails(view: ClusterView, brief: Brief, options: Rep
   const gaps = quick ? [] : explainMissingData(view, results, from?.samples, verbose);
   return [
     first,
+    formatSection('RANKING', verbose ? wrapParagraphs(explainRanking(view), bullet) : ''),
     formatSection('WRITERS', formatTopWriters(view.writes)),
     formatSection('CLUSTER', formatRaftState(view) + formatMemberUrls(view)),
     formatSection('CONTROL PLANE', verbose ? formatControlPlane(view) : ''),
@@ -46,6 +51,22 @@ const formatSection = (title: string, text: string): string => (text === '' ? ''
 
 const formatExitCode = (view: ClusterView, options: ReportOptions): string =>
   `Exit code ${adjustExitCode(assessCluster(view, options.failOn).exitCode, options)}.\n`;
+
+/** Says why each problem ranks below the one before it, and which possible causes were dropped. */
+function explainRanking(view: ClusterView): readonly string[] {
+  const problems = rankProblems(view, findClusterState(view)?.id);
+  const name = ({ id, subject, source }: Problem) =>
+    `[${id}]${subject === 'cluster' ? '' : ` on ${source.subjectName}`}`;
+  return problems.flatMap((problem, index) => {
+    const above = problems[index - 1];
+    const reason = above && findDecidingCriterion(above, problem)?.text;
+    const displaced = new Set('cause' in problem.source ? problem.source.displaced : []);
+    return [
+      above && `${name(problem)} ${reason ? `${reason}, so it ranks below` : 'has the same rank as'} ${name(above)}.`,
+      ...[...displaced].map((id) => `${name(problem)} displaced [${id}], whose findings it explains.`),
+    ].filter(isPresent);
+  });
+}
 
 /** Omits what is unknown. */
 function formatRaftState({ clusterId, quorum, term, revision, freshness }: ClusterView): string {

@@ -1,12 +1,12 @@
 import { getAlertDelay } from '../../model/alerts/alert-delay.ts';
-import { findCauseDefinition, formatCauseTitle } from '../../model/causes/causes.ts';
+import { formatCauseTitle, isRestatedBy } from '../../model/causes/causes.ts';
 import { findCheck } from '../../model/checks/custom-thresholds.ts';
 import { trimPeriod } from '../../model/core/message.ts';
-import { compareSeverity, type Severity, severityLabels } from '../../model/core/severity.ts';
+import { type Severity, severityLabels } from '../../model/core/severity.ts';
 import { formatStep, isPresent, type Optional, type Step } from '../../model/core/step.ts';
 import { describeAlertDelay } from '../../model/summary/problems.ts';
 import { findClusterState } from '../../model/summary/states.ts';
-import type { Cause } from '../../model/view/cause.ts';
+import { type Cause, getShownSeverity } from '../../model/view/cause.ts';
 import type { Finding } from '../../model/view/finding.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { wrapLabeled, wrapParagraph, wrapSteps } from '../text-layout.ts';
@@ -45,18 +45,9 @@ export function formatProblemDetails(view: ClusterView, brief: Brief, verbose: b
   };
 }
 
-/** A suspected restart is as severe as its findings here, as it is in the headline. */
-const getSeverity = (cause: Cause): Severity => cause.effectiveSeverity ?? cause.severity;
-
-const isExplainedBy = (cause: Cause, finding: Finding): boolean =>
-  cause.explains.includes(finding) && compareSeverity(getSeverity(cause), finding.severity) <= 0;
-
-/** A cause's evidence restates the findings that point to it, and the members that it misses, so ids are enough. */
-function isEvidenceOf(cause: Cause, finding: Finding): boolean {
-  if (!isExplainedBy(cause, finding)) return false;
-  if (cause.because.includes(finding.check)) return true;
-  return findCauseDefinition(cause)?.reportsDowntime === true && findCheck(finding.check)?.reportsDowntime === true;
-}
+/** For these findings, ids are enough. */
+const isEvidenceOf = (cause: Cause, finding: Finding): boolean =>
+  cause.explains.includes(finding) && isRestatedBy(cause, finding.check);
 
 /** The impact line of the brief report already says that one more failure stops writes. */
 const isStatedAsImpact = ({ check }: Finding, view: ClusterView): boolean =>
@@ -109,7 +100,10 @@ function formatCause(cause: Cause, context: DetailsContext): string {
     ...takeNewEvidence([...cause.evidence, cause.against], isMain, context),
   ];
   return [
-    wrapParagraph(`${heading} [${cause.cause}, ${cause.confidence} confidence]`, formatSeverity(getSeverity(cause))),
+    wrapParagraph(
+      `${heading} [${cause.cause}, ${cause.confidence} confidence]`,
+      formatSeverity(getShownSeverity(cause)),
+    ),
     context.verbose || checks.size === 0 ? '' : wrapParagraph(`[${[...checks].join('] [')}]`, toLabel('check')),
     wrapLabeled(evidence, toLabel('why')),
     isMain ? formatRemainingSteps(cause.next, context) : formatNewSteps(cause.next, context),
@@ -138,7 +132,7 @@ function formatFindingGroup(group: readonly Finding[], next: Finding | undefined
   const delay = isMain ? undefined : getAlertDelay(first, view);
   const evidence = isMain ? brief.diagnosis.why : (first.unexplained?.evidence ?? []);
   const steps = [first.unexplained?.step, first.remedy !== '' && first.remedy].filter(isPresent);
-  const hasOwnSteps = !view.causes.some((cause) => isExplainedBy(cause, first)) && !isSetupAdvice(first, context);
+  const hasOwnSteps = !view.causes.some((cause) => cause.explains.includes(first)) && !isSetupAdvice(first, context);
   const hasSource = verbose && first.source !== '' && !(next?.check === first.check && next.source === first.source);
   return [
     wrapParagraph(

@@ -1,7 +1,7 @@
 import { listMetricChecks } from '../../model/checks/custom-thresholds.ts';
 import { isBreached } from '../../model/core/severity.ts';
 import { getReading } from '../../model/metrics/custom-metrics.ts';
-import type { Levels } from '../../model/metrics/registry.ts';
+import type { Levels } from '../../model/metrics/registry/entry.ts';
 import { findBreachedLevel, getMetricLevels, hasThresholds } from '../../model/metrics/thresholds.ts';
 import type { Trend, TrendRequest } from '../../model/metrics/trends.ts';
 import { isRebooting } from '../../model/view/reboots.ts';

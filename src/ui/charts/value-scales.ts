@@ -1,4 +1,4 @@
-import type { Levels } from '../../model/metrics/registry.ts';
+import type { Levels } from '../../model/metrics/registry/entry.ts';
 import type { Unit } from '../../util/format.ts';
 import { clamp, median } from '../../util/math.ts';
 

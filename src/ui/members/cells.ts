@@ -9,7 +9,8 @@ import {
 import { assessDrain } from '../../model/maintenance/can-drain.ts';
 import type { RollingMaintenance } from '../../model/maintenance/progress.ts';
 import { getReading } from '../../model/metrics/custom-metrics.ts';
-import type { MetricEntry, MetricId } from '../../model/metrics/registry.ts';
+import type { MetricEntry } from '../../model/metrics/registry/entry.ts';
+import type { MetricId } from '../../model/metrics/registry.ts';
 import { getMetricLevels } from '../../model/metrics/thresholds.ts';
 import { isVoter } from '../../model/view/quorum.ts';
 import { isDrainUnfinished, isRebooting, measureRebootSeconds } from '../../model/view/reboots.ts';

@@ -1,6 +1,7 @@
 import { findActiveMaintenance } from '../../model/maintenance/progress.ts';
 import { type AnyMetricId, getMetric, listCustomMetricIds } from '../../model/metrics/custom-metrics.ts';
-import { type MetricEntry, type MetricId, metricIds, metricRegistry } from '../../model/metrics/registry.ts';
+import type { MetricEntry } from '../../model/metrics/registry/entry.ts';
+import { type MetricId, metricIds, metricRegistry } from '../../model/metrics/registry.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { measureWidth } from '../../text/width.ts';
 import type { Display } from '../pane.ts';

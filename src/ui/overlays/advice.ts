@@ -1,6 +1,7 @@
 import type { UnknownValue } from '../../model/core/reading.ts';
+import { compareSeverity } from '../../model/core/severity.ts';
 import { metricIds, metricRegistry } from '../../model/metrics/registry.ts';
-import { type Cause, isExplained } from '../../model/view/cause.ts';
+import type { Cause } from '../../model/view/cause.ts';
 import type { Finding } from '../../model/view/finding.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { joinLabelsWithCommas } from '../../util/format.ts';
@@ -14,7 +15,12 @@ import { drawPage, type OverlayProps } from './page.ts';
 /** Draws every problem, worst first, with all evidence and steps. The commands here need no exported variables. */
 export function drawFullAdvice(props: OverlayProps): Line[] {
   const { view, columns, state, display } = props;
-  const unexplained = view.findings.filter((finding) => !isExplained(finding, view.causes));
+  const unexplained = view.findings.filter(
+    (finding) =>
+      !view.causes.some(
+        ({ explains, severity }) => explains.includes(finding) && compareSeverity(severity, finding.severity) <= 0,
+      ),
+  );
   const lines = [
     ...view.causes.flatMap((cause) => drawCause(cause, props)),
     ...unexplained.flatMap((finding) => drawFinding(finding, props)),

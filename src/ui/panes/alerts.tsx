@@ -40,13 +40,15 @@ export const Alerts = memo(function Alerts(props: AlertsProps): ReactElement {
 export function selectAlerts(context: PaneContext, showsRates: boolean): AlertsProps {
   const { view, diagnosis } = context;
   const { badge } = diagnosis;
-  const breaches = listFindings(context).map((finding) => describeBreach(context, finding));
+  const findings = listFindings(context);
+  const active = findings.filter(isActive).length;
+  const breaches = findings.map((finding) => describeBreach(context, finding));
   const title = [...drawTitle(context, 'advice', 'Alerts'), span(': ')];
-  if (breaches.length > 0) title.push(span(`${breaches.length} active`, 'bold'));
+  if (active > 0) title.push(span(`${active} active`, 'bold'));
   else if (badge.level === 'ok') title.push(span('none active', 'ok'));
   else if (badge.label === 'NOTICE') title.push(span('none active', 'dim'));
   else title.push(span(badge.label === 'UNKNOWN' ? 'unknown' : 'no threshold breached', 'dim'));
-  if (showsRates && badge.level === 'ok') {
+  if (showsRates && badge.level === 'ok' && findings.length === 0) {
     const reads = span(formatRate(view.totals.rangesPerSecond));
     title.push(span('   Writes ', 'bold'), drawWriteRate(context), span('   Reads ', 'bold'), reads);
   }
@@ -60,9 +62,14 @@ export function countAlertRows(context: PaneContext): { min: number; compact: nu
   return { min: 1 + first, compact: 1 + all, full: 1 + Math.ceil(lines / heightStep) * heightStep };
 }
 
-/** The list shows findings rather than alerts, because the badge does not wait for an alert to fire or clear either. */
-const listFindings = ({ view, diagnosis }: PaneContext): readonly Finding[] =>
-  diagnosis.badge.level === 'ok' ? [] : view.findings.filter(({ severity }) => severity !== 'info');
+/** The findings behind the badge come first, followed by pending ones and after-effects. Line 1 shows a reboot. */
+function listFindings({ view: { findings }, diagnosis }: PaneContext): readonly Finding[] {
+  const isShown = ({ check }: Finding) => diagnosis.badge.level !== 'ok' || check !== 'planned-reboot';
+  const inactive = findings.filter(({ isPending, afterEffectOf }) => isPending || afterEffectOf);
+  return [...findings.filter(isActive).filter(isShown), ...inactive];
+}
+
+const isActive = ({ severity, isPending }: Finding): boolean => severity !== 'info' && !isPending;
 
 function describeBreach({ view, state, diagnosis }: PaneContext, finding: Finding): Breach {
   const { check, subject, subjectName, severity } = finding;
@@ -80,12 +87,13 @@ function describeBreach({ view, state, diagnosis }: PaneContext, finding: Findin
     cause.headline === diagnosis.headline &&
     cause.explains.includes(finding);
   const forms = isQuoted ? ['TLS handshake fails'] : [...listForms(finding), ...(metric === undefined ? [title] : [])];
+  const since = alert && !alert.preexisting && isActive(finding) ? `since ${formatClock(alert.raisedAt)}` : '';
   const isAcknowledged = alert !== undefined && state.acknowledged.includes(alert.key);
   return {
     marker: severityToMarker(severity),
-    tone: isAcknowledged || severity === 'info' ? 'dim' : severity,
+    tone: isAcknowledged || finding.isPending || severity === 'info' ? 'dim' : severity,
     variants: forms.map((text) => name + text),
-    since: alert === undefined ? 'pending' : alert.preexisting ? '' : `since ${formatClock(alert.raisedAt)}`,
+    since: finding.isPending ? 'pending' : since,
   };
 }
 

@@ -1,7 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { type MetricEntry, metricRegistry } from '../../../src/model/metrics/registry.ts';
+import type { MetricEntry } from '../../../src/model/metrics/registry/entry.ts';
+import { metricRegistry } from '../../../src/model/metrics/registry.ts';
 import { measureWidth } from '../../../src/text/width.ts';
 import { eventually } from '../../lab/wait.ts';
 import { checkReportShape } from '../../report/check-shape.ts';

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { formatStep } from '../../../src/model/core/step.ts';
 import type { HostStats } from '../../../src/model/sample/host-sample.ts';
+import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { formatCheckReport } from '../../../src/report/check-text.ts';
 import { makeHostSample, makePage, type Page } from '../samples.ts';
@@ -80,8 +81,8 @@ describe('a busy host', () => {
       '256M of etcd',
       'memory',
     ],
-    ['CPU steal is high', 'medium', { stolenSeconds: 1.2 }, {}, '60%', 'credits'],
-    ['the host is overloaded', 'medium', { ...unseen, busySeconds: 2 }, {}, 'host CPU usage is 100%', 'top'],
+    ['CPU steal is high', 'low', { stolenSeconds: 1.2 }, {}, '60%', 'credits'],
+    ['the host is overloaded', 'low', { ...unseen, busySeconds: 2 }, {}, 'host CPU usage is 100%', 'top'],
   ])('explains a slow member: %s, %s', (what, confidence, perSecond, now, evidence, step) => {
     const { causes } = simulateHost(makeSlowApplyPage, perSecond, now);
     expect(summarizeCauses(causes)).toEqual([`busy-host b ${confidence}`]);
@@ -167,7 +168,8 @@ describe('a CPU limit', () => {
       100,
       planAll((at) => ({ host: makeThrottledHost(at, 10, 70), page: page(at) })),
     );
-    expect(listHeadlines(view)).toEqual([expect.stringMatching(/^All 3 members were starved of CPU until 2\ds ago/)]);
+    expect(listHeadlines(view)).toEqual([]);
+    expect(getDiagnosis(view).headline).toMatch(/^3\/3 members up; the cluster responded slowly until \d+s ago/);
   });
 });
 

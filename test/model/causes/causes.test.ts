@@ -463,7 +463,7 @@ describe('causes', () => {
     expect(summarizeCauses(simulateRestarts(20))).toEqual(['member-down c high']);
     expect(simulateRestarts(20)[0]?.why[0]).toBe('its process exited 3 times in the last 52s');
     expect(simulateRestarts(120)).toMatchObject([
-      { cause: 'restart', severity: 'info', headline: 'c restarted 3 times and is back.' },
+      { cause: 'restart', severity: 'info', headline: 'c restarted and is back.' },
     ]);
   });
   test('claim no unobserved reason for leader changes', () => {
@@ -488,14 +488,14 @@ describe('causes', () => {
     expect(simulateLeaderMove(0, 4)).toMatchObject(flapping);
     expect(simulateLeaderMove(0, 4)?.evidence).toContain('in the same period: c was temporarily unreachable');
   });
-  test('do not count unresponsive periods as observed uptime', () => {
+  test('count a pause of the same process as part of its run', () => {
     const away = (at: number) => (at >= 20 && at < 26) || (at >= 60 && at < 66);
     const makeStartTime = (at: number) =>
       at < 66 ? {} : { process_start_time_seconds: startTimeMs / 1000 + 66, process_cpu_seconds_total: at - 66 };
     const [cause] = simulateView(70, (at) => ({
       c: away(at) ? 'down' : { page: makePage(at, makeStartTime(at)) },
     })).causes;
-    expect(cause?.evidence).toEqual(['restarted 4s ago', 'before that it ran for 32s']);
+    expect(cause?.evidence).toEqual(['restarted 4s ago', 'before that it ran for 58s']);
   });
   test('detect that space was freed and only the alarm remains', () => {
     const [cause] = simulateView(

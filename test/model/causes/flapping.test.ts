@@ -12,16 +12,17 @@ const planPauses =
 const listChecks = (seconds: number, plans: MemberPlans) =>
   simulateView(seconds, plans).findings.map(({ check }) => check);
 
-test('a member that pauses again and again keeps one headline, during and between the episodes', () => {
-  for (const seconds of [48, 60, 70, 78, 90]) {
-    const { headline, others } = getDiagnosis(simulateView(seconds, planPauses()));
-    expect(headline).toMatch(/^c keeps dropping out: [23] times in /);
-    expect(others).toEqual([]);
-  }
+test('a series adds a clause while the member is away, and is the problem in between', () => {
+  const diagnoses = [48, 60, 78].map((seconds) => getDiagnosis(simulateView(seconds, planPauses())));
+  expect(diagnoses.map(({ headline }) => headline)).toEqual([
+    'c is not responding: frozen, powered off or cut off (2 times in 38s).',
+    'c is back, but keeps dropping out: 2 times in 50s.',
+    'c is not responding: frozen, powered off or cut off (3 times in 1m08s).',
+  ]);
+  expect(diagnoses.flatMap(({ others }) => others)).toEqual([]);
   expect(getDiagnosis(simulateView(90, planPauses())).why).toEqual([
-    'each time, requests to it timed out for about 10s',
+    'each time, it was unresponsive for 10s',
     'it happens about every 30s, as a scheduled job would',
-    'it is back now',
     'not a crash: the process kept running',
   ]);
 });
@@ -43,11 +44,15 @@ test('on the host that loses its network, its own member is named, and not its p
     return isOut(at) ? { a: 'hung', b: 'hung', c } : { c };
   });
   expect(view.causes.map(({ headline }) => headline)).toEqual([
-    expect.stringMatching(/^c keeps losing its network: 3 times/),
+    expect.stringMatching(/^c is back, but keeps dropping out: 3 times/),
   ]);
 });
 
 test.each<[string, MemberPlans]>([
+  [
+    'a pause followed by a partition',
+    (at) => (isOut(at) ? { c: at < 30 ? 'hung' : { status: { leaderId: undefined } } } : {}),
+  ],
   ['one pause', planPauses(30)],
   ['single missed polls', (at) => (at % 10 === 4 ? { c: 'hung' } : {})],
   ["a flapping link of etcdoc's own host", (at) => (isOut(at) ? { a: 'hung', b: 'hung', c: 'hung' } : {})],

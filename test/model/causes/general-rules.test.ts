@@ -186,14 +186,14 @@ describe('history', () => {
     expect(find(view, 'past-trouble')?.text).toMatch(/^in the past.*2 stalled fsyncs.*70 failed proposals/);
     expect(getDiagnosis(view)).toMatchObject({
       badge: { label: 'HEALTHY' },
-      notes: ['The disk of b stalled 2 times since its start 1h00m ago.'],
+      notes: ['b works now, but its fsync stalled 2 times since its start 1h00m ago.'],
     });
   });
 
   test('the local log dates a stall', () => {
     const diskStalls = [{ memberId: toMemberId('b'), at: startTimeMs - 20_000, seconds: 8 }];
     const view = makeView(samples.map((sample) => ({ ...sample, diagnostics: { diskStalls } })));
-    expect(getDiagnosis(view).headline).toBe('The disk of b stalled 2 times, most recently 24s ago.');
+    expect(getDiagnosis(view).headline).toBe('b works now, but its fsync stalled 2 times, most recently 24s ago.');
     expect(assessCluster(view, 'warning').exitCode).toBe(0);
   });
 });

@@ -197,7 +197,7 @@ export const incidents: Readonly<Record<CauseId, readonly Incident[]>> = {
       },
     })),
   ],
-  'member-flapping': [makeIncident(70, (at) => (at % 30 >= 10 && at % 30 < 20 ? { c: 'hung' } : {}))],
+  'member-flapping': [makeIncident(66, (at) => (at % 30 >= 10 && at % 30 < 20 ? { c: 'hung' } : {}))],
   'member-hung': [makeIncident(30, (at) => (at < 10 ? {} : { c: 'hung' }))],
   'no-answer': [
     makeIncident(30, (at) => (at < 10 ? {} : { a: 'hung', b: 'hung', c: 'hung' })),

@@ -59,12 +59,12 @@ describe('a member that is never up when sampled', () => {
     expect(getDiagnosis(makeView([at(0, first), at(5, second)])).headline).toBe(headline);
   });
 
-  test('is detected without metrics by alternating refused and reset connections', () => {
+  test('is only down if nothing but alternating refused and reset connections is seen', () => {
     const view = simulateView(24, (at) => ({
       ...{ a: { page: false }, b: { page: false } },
       c: { ...refusingMember, error: at % 6 === 2 ? 'reset' : 'refused' },
     }));
-    expect(view.causes[0]?.headline).toBe('c keeps restarting.');
+    expect(view.causes[0]?.headline).toBe('c is down.');
   });
 
   test('is referred to rescue member only while the others have a quorum', () => {

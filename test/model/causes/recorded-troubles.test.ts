@@ -16,7 +16,12 @@ test.each([
   ['login-per-request', /^m1 is busy with password logins/, /reuse the token/, /slow disk|network/],
   ['quota-differs', /smaller quota \(32M\).* is full/, /--quota-backend-bytes=134217728/, /rescue/],
   ['learner-gets-no-entry', /^Learner m4 is not catching up/, /ping/, /powered off|Kill/],
-  ['disk-stalls', /^The disk of m1 stalled 3 times, most recently/, /Move other I\/O/, /too few members|MTU/],
+  [
+    'disk-stalls',
+    /^m1 works now, but its fsync stalled 3 times, most recently/,
+    /Move other I\/O/,
+    /too few members|MTU/,
+  ],
 ])('%s: the cause is the headline, and wrong advice never appears', async (name, headline, firstStep, wrong) => {
   const diagnoses = (await replay(name)).map(getDiagnosis);
   expect(formatStep(diagnoses.findLast((one) => headline.test(one.headline))?.do[0] ?? '')).toMatch(firstStep);

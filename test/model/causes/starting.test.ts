@@ -33,13 +33,16 @@ describe('an unresponsive member', () => {
     ['speaks on both ports, as one whose disk hangs', { ...makePeerPort('c'), clientState: 'answers' }, 'HUNG'],
   ])('and %s', (_, port, health) => expect(getHealthOfMemberC(withPorts(silent, { c: port }))).toBe(health));
 
-  test('does not wait for peers that are connected to it', () => {
+  test.each([
+    ['down', 'not-catching-up'],
+    ['hung', 'member-hung'],
+  ] as const)('that is connected to its peers and was %s at first is %s', (first, cause) => {
     const connected = simulateSamples(20, (at) => ({
       a: { page: makePeersPage(at, { c: 1 }) },
       b: { page: makePeersPage(at, { c: 1 }) },
-      c: 'hung',
+      c: at === 0 ? first : 'hung',
     }));
-    expect(makeView(withPorts(connected, { c: makeWaitingPort('c') })).causes[0]?.cause).toBe('not-catching-up');
+    expect(makeView(withPorts(connected, { c: makeWaitingPort('c') })).causes[0]?.cause).toBe(cause);
   });
 
   test('is detected as starting from metrics alone if it has never seen a leader', () => {

@@ -48,11 +48,9 @@ describe('linearizable-read', () => {
     expect(alerts.find(({ check }) => check === 'linearizable-read')?.clearedAt).toBeUndefined();
   });
   test('does not pass before the first read', () =>
-    expect(listUnmeasuredFor('linearizable-read', read(undefined))).toMatchObject([
-      {},
-      { text: 'not queried yet' },
-      {},
-    ]));
+    expect(listUnmeasuredFor('linearizable-read', read(undefined))).toContainEqual(
+      expect.objectContaining({ subjectName: 'b', text: 'not queried yet' }),
+    ));
 });
 
 describe('write-load', () => {
@@ -204,7 +202,7 @@ describe('known real-world false positives do not fire', () => {
     }));
     expect(findings(hung, 45)).toEqual([]);
     expect(listFindingsFor('grpc-failed', hung.slice(0, 46))).toMatchObject([
-      { severity: 'info', text: expect.stringMatching(/; it was unreachable until 2s ago$/) },
+      { severity: 'info', text: expect.stringMatching(/; b was down until 1s ago$/) },
     ]);
   });
   test('a small fragmented database', () =>

@@ -1,13 +1,15 @@
 import { describe, expect, test } from 'vitest';
+import { findLastRestart, listEpisodes } from '../../../src/model/history/episodes.ts';
 import { createHistory } from '../../../src/model/history/history.ts';
-import { findLastRestart } from '../../../src/model/history/member-history.ts';
 import { type MemberPlan, makePage, sampleCluster, startTimeMs, toMemberId } from '../samples.ts';
 
 /** The runs of member c, each with its version. Samples are two seconds apart. */
 function listRuns(plans: readonly (MemberPlan | 'down')[]): string[] {
   const history = createHistory();
   const last = plans.map((c, number) => history.push(sampleCluster(number * 2, { c }))).at(-1);
-  return last?.memberChanges(toMemberId('c'), 'run').map(({ value }) => `${value.run} ${value.version}`) ?? [];
+  const restarts = listEpisodes(last ?? expect.fail(), toMemberId('c')).flatMap((episode) => episode.restarts);
+  const first = history.at(0)?.member(toMemberId('c'))?.status?.version;
+  return [first, ...restarts.map(({ versions }) => versions?.[1] ?? first)].map((version, run) => `${run} ${version}`);
 }
 const makeMemberPlan = (version: string, page: NonNullable<MemberPlan['page']>): MemberPlan => ({
   status: { version },

@@ -1,6 +1,6 @@
 import type { MemberNode } from '../../../src/model/sample/kubernetes-sample.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
-import { type MemberPlan, makePage, makeSample, startTimeMs, toMemberId } from '../samples.ts';
+import { type MemberPlan, makePage, makeSample, startTimeMs, toMemberId, withRead } from '../samples.ts';
 
 /**
  * The second at which a node reaches each step of a reboot. An omitted step never happens. With `drained`, the samples
@@ -51,7 +51,7 @@ export function simulateReboots(
     ]);
     samples.push(makeSample({ seconds, members: Object.fromEntries(members) }));
   }
-  return samples;
+  return samples.map(withRead);
 }
 
 function planMemberAt(seconds: number, schedule: RebootSchedule): MemberPlan {

@@ -23,16 +23,16 @@ describe('round trips are stale for 90 seconds', () => {
   const blind = { leaderId: undefined, errors: ['etcdserver: no leader'] };
   const cutOff = (from: number, to: number) => (at: number) =>
     at >= from && at < to ? { c: { page: makePage(at), status: blind } } : {};
-  test('to a member that was unresponsive', () => {
+  test('to and from a member that was unresponsive', () => {
     const hung = sampleEvery(2, 60, (at) => (at >= 10 && at < 30 ? { c: 'hung' } : {}));
-    expect(listStalePairs(hung)).toEqual(['a>c', 'b>c']);
+    expect(listStalePairs(hung)).toEqual(['a>c', 'b>c', 'c>a', 'c>b']);
   });
   test('to and from a member that was leaderless longer than an election while others were not', () => {
     expect(listStalePairs(sampleEvery(2, 60, cutOff(10, 30)))).toEqual(['a>c', 'b>c', 'c>a', 'c>b']);
     expect(listStalePairs(sampleEvery(2, 112, cutOff(10, 30)))).toEqual(['a>c', 'b>c', 'c>a', 'c>b']);
     expect(listStalePairs(sampleEvery(2, 120, cutOff(10, 30)))).toEqual([]);
     expect(listStalePairs(sampleEvery(2, 60, cutOff(10, 12)))).toEqual([]);
-    // One leaderless sample counts as half an interval: within an election at 5 s, but longer than one at 15 s.
+    // One leaderless sample counts as one interval: a short pause at 5 s, but an outage at 15 s.
     expect(listStalePairs(sampleEvery(5, 60, cutOff(10, 15)))).toEqual([]);
     expect(listStalePairs(sampleEvery(15, 60, cutOff(15, 30)))).toEqual(['a>c', 'b>c', 'c>a', 'c>b']);
   });

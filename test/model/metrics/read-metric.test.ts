@@ -72,7 +72,7 @@ describe('an unknown reading', () => {
       },
     ));
   test('gives the reason: not requested', () =>
-    expect(reason('linearizableReadSeconds', sampleCluster(0))).toBe('not-asked'));
+    expect(reason('linearizableReadSeconds', makeSample({ seconds: 0, members: { a: {} } }))).toBe('not-asked'));
   test('is never a number', () => {
     const { readings: all } = buildView([sampleCluster(0, { b: 'down' })]).members[1] ?? {};
     for (const reading of Object.values(all ?? {}))

@@ -47,7 +47,11 @@ const withAlarms = (...errors: string[]): MemberPlan => ({ page: makePage(100), 
 
 describe('while an alarm is active', () => {
   test.each([
-    ['alarm:CORRUPT ', 'NO WRITES', /^Writes and deletes fail\. Reads work, but results can differ between members\.$/],
+    [
+      'alarm:CORRUPT ',
+      'NO WRITES',
+      /^Writes and deletes fail\. Reads can return different results on different members\.$/,
+    ],
     ['alarm:NOSPACE', 'NO WRITES', /^No writes\. Reads and deletes still work\.$/],
     ['alarm:3 ', 'AT RISK', /^Whether writes work is unknown\.$/],
   ])('%s: no message claims that writes work', (error, badge, effect) => {

@@ -53,9 +53,11 @@ describe('"reads and writes work"', () => {
   const slow = (plan: MemberPlan = {}) =>
     planAll((seconds) => ({ page: makeSlowPage(seconds, 0.512, 0.512), ...plan }));
 
-  test('is said if the API responds, or if the metrics show writes', () => {
+  test('is said only if the API responds, because metrics show neither reads nor alarms', () => {
     expect(listEffects(simulateView(10, slow()))).toContain('Reads and writes work');
-    expect(listEffects(simulateView(10, slow({ status: false, error: 'reset' })))).toContain('Reads and writes work');
+    expect(listEffects(simulateView(10, slow({ status: false, error: 'reset' })))).not.toContain(
+      'Reads and writes work',
+    );
   });
 
   test.each<[string, MemberPlan]>([
@@ -103,13 +105,14 @@ describe('members that stop responding', () => {
 });
 
 test.each([
-  ['an open port', 'response-timeout', 'degraded'],
-  ['a port behind a firewall', undefined, 'healthy'],
-] as const)('a metrics timeout on %s', (_, code, verdict) => {
+  ['a port that has served a page', 'response-timeout', 1, 'degraded'],
+  ['an open port that never has', 'response-timeout', 0, 'healthy'],
+  ['a port behind a firewall', undefined, 0, 'healthy'],
+] as const)('a metrics timeout on %s', (_, code, pageSeconds, verdict) => {
   const metricsError = { kind: 'timeout', text: 'timed out', attempts: [{ url: 'http://a:2381', code }] } as const;
   const samples = simulateSamples(
     4,
-    planAll(() => ({ page: false })),
+    planAll((at) => (at < pageSeconds ? {} : { page: false })),
   );
   const view = makeView(
     samples.map((sample) => ({ ...sample, members: sample.members.map((member) => ({ ...member, metricsError })) })),

@@ -19,10 +19,10 @@ test('a planned reboot alone has the headline', () => {
   });
 });
 
-test('the problem that makes a planned reboot AT RISK has the headline', () => {
+test('the problem that makes a planned reboot AT RISK follows it in the headline', () => {
   expect(diagnoseReboot(0.016)).toMatchObject({
     badge: { label: 'AT RISK' },
-    headline: expect.stringMatching(/^c .*disk|disk.* c\b/i),
+    headline: 'b is rebooting. c has a slow disk.',
     others: [{ id: 'planned-reboot' }],
     goOn: { word: 'WAIT' },
   });

@@ -9,6 +9,8 @@ import { listFields, parseJsonOutput } from './json-fields.ts';
 
 const directory = join(import.meta.dirname, '../../fixtures/recordings');
 const locateRecording = (name: string) => join(directory, `${name}.ndjson.gz`);
+/** `diagnosis.others` has entries only during two problems at once. */
+const twoProblems = join(directory, '../incidents/fragmentation.ndjson.gz');
 
 /** Lists the machine-readable output: JSON fields, CSV columns and the first words of the status line. */
 export async function probeMachineOutput(): Promise<Contract> {
@@ -17,7 +19,7 @@ export async function probeMachineOutput(): Promise<Contract> {
   const [columns = ''] = await replayToLines(healthy, 'top', '--batch', '-o', 'csv');
   return {
     'check -o json': await listOutputFields(all, 'check', '--can-drain', 'all', '-o', 'json'),
-    'top -o ndjson': await listOutputFields(all, 'top', '--batch', '-o', 'ndjson'),
+    'top -o ndjson': await listOutputFields([...all, twoProblems], 'top', '--batch', '-o', 'ndjson'),
     'discover -o json': await probeDiscovery(),
     'top -o csv': numberByPosition(columns.split(',')),
     'top -o line': {

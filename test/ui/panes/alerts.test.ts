@@ -35,7 +35,10 @@ test('breaches share the title line before the advice loses a line', () => {
 });
 
 test('a breach whose alert has not fired is pending, and an acknowledged one is dim', () => {
-  expect(toScreenText(draw({ view: makeSlowDiskView({ alerts: [] }), rows: full }))).toContain('> 10 ms   pending');
+  const findings = makeSlowDiskView().findings.map((finding) => ({ ...finding, isPending: true }));
+  const text = toScreenText(draw({ view: makeSlowDiskView({ alerts: [], findings }), rows: full }));
+  expect(text).not.toMatch(/\d active/);
+  expect(text).toContain('> 10 ms   pending');
   const state = { ...defaultUiState, acknowledged: ['wal-fsync-p99 d2034aa1'] };
   expect(
     draw({ state, rows: full })

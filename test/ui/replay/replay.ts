@@ -18,7 +18,7 @@ export async function replayUntil(
   connection?: ConnectionSettings,
 ): Promise<Monitor> {
   const replay = createReplay(join(recordings, `${recording}.ndjson.gz`), { speed: Number.POSITIVE_INFINITY });
-  const monitor = createMonitor({ windowSeconds, connection });
+  const monitor = createMonitor({ windowSeconds, connection, waitsForAlerts: true });
   let first: number | undefined;
   for await (const sample of replay) {
     first ??= sample.mono;

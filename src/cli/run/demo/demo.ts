@@ -24,7 +24,7 @@ export async function runDemoCommand(): Promise<number> {
     stdoutIsTerminal: process.stdout.isTTY === true,
     stdinIsTerminal: process.stdin.isTTY === true,
   });
-  const monitor = createMonitor({ windowSeconds: defaultWindowSeconds });
+  const monitor = createMonitor({ windowSeconds: defaultWindowSeconds, waitsForAlerts: true });
   const samples = readDemoSamples();
   if (terminal.mode === 'screen') await playOnScreen(monitor, samples, terminal);
   else await printReports(monitor, samples);

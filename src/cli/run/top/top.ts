@@ -77,7 +77,14 @@ async function runMonitor(flags: TopFlags, report?: ReportFile): Promise<number>
   // The saved screen preferences do not affect batch output.
   const { interval = defaultIntervalSeconds, window: windowSeconds = defaultWindowSeconds } = onScreen ? view : flags;
   const { distribution, connection } = plan;
-  const monitorOptions = { windowSeconds, thresholds, rules: flags.rules, distribution, connection };
+  const monitorOptions = {
+    windowSeconds,
+    thresholds,
+    rules: flags.rules,
+    distribution,
+    connection,
+    waitsForAlerts: true,
+  };
   const monitor = createMonitor(monitorOptions);
   let recording: RecordingSwitch | undefined;
   // Messages about recording and report files are buffered until the screen closes.

@@ -14,15 +14,15 @@ import type { Finding } from '../../view/finding.ts';
 import { listUnavailableVoters } from '../../view/quorum.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type CauseContext, type CauseDefinition, detail, type PossibleCause } from '../cause-definition.ts';
-import { getFindings, pickLeaderOrVoter } from '../evidence.ts';
+import { getFindings, listDiagnosableMembers, pickLeaderOrVoter } from '../evidence.ts';
 import { adviseMemberAdd, formatJoinFlags } from '../members/join-steps.ts';
 
 /** Some endpoints belong to another cluster. The advice picks a side only if the intended cluster is certain. */
 export const clusterMismatch: CauseDefinition = {
   id: 'cluster-mismatch',
   title: 'endpoint of another cluster',
+  explains: ['member-down', 'never-started', 'endpoints-unlisted'],
   inputs: 'cluster id of every endpoint, and voters and revision of each cluster',
-  namedBy: ['cluster-mismatch'],
   find: (context) => {
     const others = findForeignClusters(context.view);
     const isCertain = isIntendedCluster(context.view, others);
@@ -33,10 +33,12 @@ export const clusterMismatch: CauseDefinition = {
           ? explainMultipleClusters(finding)
           : explainForeignEndpoint(context, finding, other, isCertain);
       }),
-      ...context.view.members.filter(isAddressTakenOver).map((member) => {
-        const other = others.find(({ expectedMember }) => expectedMember?.id === member.id);
-        return explainDisplacedMember(context, member, other, isCertain);
-      }),
+      ...listDiagnosableMembers(context)
+        .filter(isAddressTakenOver)
+        .map((member) => {
+          const other = others.find(({ expectedMember }) => expectedMember?.id === member.id);
+          return explainDisplacedMember(context, member, other, isCertain);
+        }),
     ];
   },
 };

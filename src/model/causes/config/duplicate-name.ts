@@ -8,7 +8,6 @@ export const duplicateName: CauseDefinition = {
   title: 'duplicate member name',
   states: ['notice'],
   inputs: 'member list',
-  namedBy: ['same-name'],
   find: (context) => {
     const support = getFindings(context, ['same-name']);
     const [finding] = support;

@@ -10,9 +10,9 @@ import { adviseMemberAdd } from '../members/join-steps.ts';
 export const nodeWithoutMember: CauseDefinition = {
   id: 'node-without-member',
   title: 'node without a member',
+  explains: ['went-back'],
   states: ['unhealthy'],
   inputs: 'member list; the leases and peer ports of the nodes with the etcd or control-plane role',
-  namedBy: ['node-roles'],
   find: (context) => {
     const support = getFindings(context, ['node-roles']);
     const nodes = support.length > 0 ? findLiveMemberlessNodes(context.view) : [];

@@ -15,11 +15,11 @@ const leaderLossChecks = ['no-leader', 'proposals-failed', 'slow-read-index', 'm
 export const timeoutsDiffer: CauseDefinition = {
   id: 'timeouts-differ',
   title: 'timeouts differ',
+  explains: ['partition'],
   diagnostic: 'network',
   inputs:
     'leader changes counted by each member, compared with the term and the other members; the flags of each member',
   chart: 'round-trip',
-  namedBy: ['leader-lost', 'election-timeout'],
   find: (context) => {
     const [flagFindings, losses] = [getFindings(context, ['election-timeout']), getFindings(context, ['leader-lost'])];
     const support = [...flagFindings, ...losses];

@@ -1,9 +1,9 @@
-import { toList } from '../../../util/collections.ts';
-import { formatDuration, joinLabels, plural } from '../../../util/format.ts';
+import { joinLabels, plural } from '../../../util/format.ts';
 import type { CheckId } from '../../core/check-id.ts';
 import { getWorstSeverity, isBreached } from '../../core/severity.ts';
 import { pickHealthySuccessor } from '../../maintenance/successor.ts';
 import { hasSlowResponse } from '../../sample/access.ts';
+import type { Confidence } from '../../view/cause.ts';
 import type { Finding } from '../../view/finding.ts';
 import type { MemberView } from '../../view/view.ts';
 import {
@@ -13,12 +13,11 @@ import {
   downtimeChecks,
   type PossibleCause,
   slowLeaderChecks,
+  slowMemberChecks,
 } from '../cause-definition.ts';
 import { getFindings, getSoleMember } from '../evidence.ts';
-import { overload } from '../load/overload.ts';
-import { diskChecks, slowMemberChecks } from '../storage/slow-disk.ts';
+import { diskChecks } from '../storage/slow-disk.ts';
 import {
-  detectThrottling,
   guessShortage,
   inferShortage,
   measureCpuWait,
@@ -31,8 +30,10 @@ import {
 export const busyHost: CauseDefinition = {
   id: 'busy-host',
   title: 'resource starvation',
+  isInferred: true,
+  explains: ['no-answer', 'slow-disk', 'slow-network'],
+  pastState: 'responded slowly',
   hasOutageEffect: true,
-  states: ['too-few-voters'],
   inputs:
     'cpuWaitSeconds, cpuThrottledPerSecond, majorFaultsPerSecond, hostCpuRatio, hostCpuStolenRatio and hostSwapPagesPerSecond of a slow member; for remote members, the response times of Status and /metrics',
   chart: 'slow-requests',
@@ -50,7 +51,7 @@ export const busyHost: CauseDefinition = {
 type StarvedMember = {
   readonly member: MemberView;
   readonly shortage: Shortage;
-  readonly isMeasured: boolean;
+  readonly confidence: Confidence;
   readonly support: readonly Finding[];
   /** The member times out for lack of CPU time. */
   readonly isTimingOut: boolean;
@@ -73,17 +74,18 @@ function assessMember(context: CauseContext, member: MemberView): StarvedMember 
   const support = [...getFindings(context, isWeak ? slowMemberChecks : latencyChecks, id), ...diskFindings];
   if (isWeak && (support.length === 0 || hasBetterExplanation(context))) return undefined;
   const isStopped = isMeasured && measureCpuWait(moment, member) < minCpuWaitSeconds;
-  const isSlowNow = isSlow && !isWeak && shortage.resource !== 'memory' && shortage.endedSeconds === undefined;
+  const isSlowNow = isSlow && !isWeak && shortage.resource !== 'memory';
   const isTimingOut = isSlowNow && !isStopped && sample.statusError?.kind === 'timeout';
 
   // A member that is down for another reason gets its own cause.
   if (member.access === 'down' && !isTimingOut) return undefined;
   if (isSlowNow) support.unshift(...findTimeouts(context, member, isTimingOut));
-  return { member, shortage, isMeasured, support, isTimingOut, isSlowNow };
+  const confidence = isMeasured ? 'high' : 'medium';
+  return { member, shortage, confidence: isWeak ? 'low' : confidence, support, isTimingOut, isSlowNow };
 }
 
 function pickShortage(context: CauseContext, member: MemberView) {
-  const measured = measureShortage(context, member) ?? detectThrottling(context.moment, member);
+  const measured = measureShortage(context, member);
   if (measured) return { shortage: measured, isMeasured: true, isGuess: false };
   const inferred = inferShortage(context.moment, member);
   const guessed = inferred?.isConclusive ? undefined : guessShortage(member);
@@ -103,18 +105,15 @@ const symptomChecks: readonly CheckId[] = [...latencyChecks, ...diskChecks];
 function explainGroup(
   context: CauseContext,
   summary: string,
-  starved: readonly StarvedMember[],
+  group: readonly StarvedMember[],
 ): PossibleCause | undefined {
-  const ongoing = starved.filter(({ shortage }) => shortage.endedSeconds === undefined);
-  const group = ongoing.length > 0 ? ongoing : starved;
   const first = group.find(({ shortage }) => shortage.summary === summary) ?? group[0];
   const members = group.map(({ member }) => member);
-  const support = starved.flatMap((entry) => entry.support);
-  const slowLinks = starved.some(({ shortage }) => shortage.isMild) ? [] : findRttFindings(context, starved);
+  const support = group.flatMap((entry) => entry.support);
+  const slowLinks = group.some(({ shortage }) => shortage.isMild) ? [] : findRttFindings(context, group);
   const isConclusive = group.some(({ isSlowNow, shortage }) => isSlowNow && shortage.isConclusive);
   if (first === undefined || (support.length + slowLinks.length === 0 && !isConclusive)) return undefined;
-  const { shortage, isMeasured } = first;
-  const isOver = ongoing.length === 0;
+  const { shortage, confidence } = first;
   const timedOut = group.filter(({ isTimingOut }) => isTimingOut).map(({ member }) => member);
   const isOtherDown = context.view.members.some((member) => member.access === 'down' && !timedOut.includes(member));
   const isLeader = members.some(({ role }) => role === 'leader');
@@ -122,19 +121,18 @@ function explainGroup(
     ...slowLinks,
     ...(isLeader && !isOtherDown ? getFindings(context, [...slowLeaderChecks, ...slowMemberChecks]) : []),
     ...(timedOut.length > 0 && !isOtherDown ? getFindings(context, timeoutConsequences) : []),
-    ...(isOver ? [] : members.flatMap(({ id }) => getFindings(context, ['no-new-entry'], id))),
+    ...members.flatMap(({ id }) => getFindings(context, ['no-new-entry'], id)),
   ];
   const successor = pickHealthySuccessor(context.view);
   const mainReasons = new Set(group.flatMap((entry) => entry.shortage.evidence.slice(0, 1)));
-  const canMove =
-    isLeader && !isOver && timedOut.length === 0 && successor !== undefined && !members.includes(successor);
+  const canMove = isLeader && timedOut.length === 0 && successor !== undefined && !members.includes(successor);
   return {
     about: getSoleMember(members),
-    confidence: isMeasured ? 'high' : 'medium',
+    confidence,
     // Capped at warning, so that the cause of the other member's outage ranks first.
     severity: isOtherDown ? 'warning' : getWorstSeverity([...support, ...consequences], 'warning'),
     ...formatHeadline(context, members, shortage),
-    effect: isOver || timedOut.length > 0 ? undefined : describeEffect(members, isLeader),
+    effect: timedOut.length > 0 ? undefined : describeEffect(members, isLeader),
     dont: timedOut.length > 0 ? 'take a voter down: etcd is starved, not frozen' : undefined,
     support,
     consequences,
@@ -146,9 +144,10 @@ function explainGroup(
     against: support.some(({ check }) => diskChecks.includes(check))
       ? 'not only the disk: fsync latency includes this wait'
       : undefined,
-    steps: isOver
-      ? ["Wait a minute: etcd's metrics still include that period"]
-      : [...shortage.steps, canMove && context.commands.moveLeader(successor, 'takes this host out of the write path')],
+    steps: [
+      ...shortage.steps,
+      canMove && context.commands.moveLeader(successor, 'takes this host out of the write path'),
+    ],
   };
 }
 
@@ -165,15 +164,11 @@ function findRttFindings(context: CauseContext, starved: readonly StarvedMember[
 }
 
 function formatHeadline({ view }: CauseContext, members: readonly MemberView[], shortage: Shortage) {
-  const { resource, summary, endedSeconds } = shortage;
+  const { resource, summary } = shortage;
   const isAll = members.length > 2 && members.length === view.members.length;
   const subject = isAll ? `All ${members.length} members` : joinLabels(members);
   const starved = `${resource === 'likely-cpu' ? 'probably ' : ''}starved of CPU`;
   if (resource === 'memory') return { headline: `etcd on ${joinLabels(members)} is short of memory: ${summary}.` };
-  if (endedSeconds !== undefined) {
-    const state = resource === 'cpu-or-network' ? 'responded slowly' : `${plural(members, 'was', 'were')} ${starved}`;
-    return { headline: `${subject} ${state} until ${formatDuration(Math.round(endedSeconds))} ago.` };
-  }
   const brief = `${subject} ${resource === 'cpu-or-network' ? `${plural(members, 'responds', 'respond')} slowly` : `${plural(members, 'is', 'are')} ${starved}`}`;
   return { headline: resource === 'likely-cpu' ? `${brief}.` : `${brief}: ${summary}.`, brief };
 }
@@ -189,5 +184,4 @@ const hasBetterExplanation = (context: CauseContext): boolean =>
   getFindings(context, ['write-load', 'unusual-writes']).length > 0 ||
   context.view.members.some(
     (member) => guessShortage(member) && getFindings(context, slowMemberChecks, member.id).length === 0,
-  ) ||
-  toList(overload.find(context)).length > 0;
+  );

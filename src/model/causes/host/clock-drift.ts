@@ -7,7 +7,6 @@ export const clockDrift: CauseDefinition = {
   id: 'clock-drift',
   title: 'clock drift',
   inputs: 'clock-skew',
-  namedBy: ['clock-skew'],
   find: (context) => {
     const support = getFindings(context, ['clock-skew']);
     const members = listAffectedMembers(context, support);

@@ -1,7 +1,7 @@
 import { formatBytes, formatRatio } from '../../../util/format.ts';
 import { freeSpaceThresholds } from '../../checks/storage/file-system.ts';
 import { onHost, type Step } from '../../core/step.ts';
-import { findLastRestart } from '../../history/member-history.ts';
+import { isDowntime, listEpisodes } from '../../history/episodes.ts';
 import type { Moment } from '../../history/moment.ts';
 import { findLastReading } from '../../metrics/read-metric.ts';
 import { type MetricId, metricRegistry } from '../../metrics/registry.ts';
@@ -58,13 +58,8 @@ export const suggestOomCheck = (member: Pick<MemberView, 'label'>, remark: strin
   onHost(member, 'dmesg | grep -i oom', remark);
 
 function findMomentBeforeExit(moment: Moment, id: string): Moment | undefined {
-  const access = moment.memberChanges(id, 'access');
-  const wentDown = access.findLast(({ value }) => value === 'down');
-  const restart = findLastRestart(moment, id)?.sampleNumber;
-  // A restart first seen when the member came back belongs to the same exit.
-  const isSeparateExit = restart !== undefined && !access.some(({ sampleNumber }) => sampleNumber === restart);
-  const exitSample = Math.max(wentDown?.sampleNumber ?? 0, isSeparateExit ? restart : 0);
-  return moment.earlier(exitSample)?.previous;
+  const episode = listEpisodes(moment, id).findLast(isDowntime);
+  return episode && moment.earlier(episode.start.sampleNumber)?.previous;
 }
 
 const describeLowDisk = (member: MemberView, free: number): Exhaustion => ({

@@ -24,38 +24,27 @@ export type Shortage = {
   readonly isMild?: boolean;
   /** If true, slow responses alone are enough to report the shortage. Otherwise a check must have fired too. */
   readonly isConclusive?: boolean;
-  /** Seconds since the shortage ended. Undefined while it lasts. */
-  readonly endedSeconds?: number | undefined;
 };
 
 /** A shortage counts as ongoing through pauses up to this long. */
 const maxPauseSeconds = 8;
-/** How long etcd's metrics still show a shortage: RTTs are smoothed, and late heartbeats are counted per minute. */
-const lookbackSeconds = 90;
 
-/** Wraps `detect` in a function that returns its last result in the look-back window, and how long ago that was. */
+/** Wraps `detect` in a function that returns its last result within `seconds`. */
 function trackLatest<T>(detect: (past: Moment, id: string) => T | undefined) {
   const foundColumn: ColumnDefinition = (past, id) => Number(detect(past, id) !== undefined);
-  return (moment: Moment, id: string): { readonly found: T; readonly endedSeconds: number | undefined } | undefined => {
+  return (moment: Moment, id: string, seconds = maxPauseSeconds): T | undefined => {
     const isFound = moment.column(foundColumn, id);
-    const last = moment.findLast(({ sampleNumber }) => isFound.at(sampleNumber) === 1, lookbackSeconds);
-    const found = last && detect(last, id);
-    if (last === undefined || found === undefined) return undefined;
-    const seconds = moment.secondsSince(last);
-    return { found, endedSeconds: seconds > maxPauseSeconds ? seconds : undefined };
+    const last = moment.findLast(({ sampleNumber }) => isFound.at(sampleNumber) === 1, seconds);
+    return last && detect(last, id);
   };
 }
 
 /** Detects throttling at the member's cgroup CPU limit, from the kernel's counters. */
-export function detectThrottling(moment: Moment, member: MemberView): Shortage | undefined {
+function detectThrottling(moment: Moment, member: MemberView): Shortage | undefined {
   const light = member.sample.host && findLightThrottling(moment, member.id);
   if (light === undefined) return undefined;
   const heavy = findHeavyThrottling(moment, member.id);
-  // The last seconds of heavy throttling look like light throttling.
-  const isHeavy =
-    heavy !== undefined && (heavy.endedSeconds ?? 0) - (light.endedSeconds ?? 0) < 3 * throttleWindowSeconds;
-  const last = isHeavy ? heavy : light;
-  const { throttles, wait } = last.found;
+  const { throttles, wait } = heavy ?? light;
   return {
     summary: 'its CPU limit is too low',
     resource: 'cpu',
@@ -65,9 +54,8 @@ export function detectThrottling(moment: Moment, member: MemberView): Shortage |
     ],
     steps: ["Remove etcd's CPU limit (resources.limits.cpu, CPUQuota or --cpus)"],
     explainsDiskLatency: canExplainDiskLatency(member, wait ?? 0),
-    isMild: !isHeavy,
-    isConclusive: isHeavy,
-    endedSeconds: last.endedSeconds,
+    isMild: heavy === undefined,
+    isConclusive: heavy !== undefined,
   };
 }
 
@@ -112,7 +100,8 @@ function measureThrottling(moment: Moment, id: string, minPerSecond: number) {
 export function measureShortage(context: CauseContext, member: MemberView): Shortage | undefined {
   const throttling = detectThrottling(context.moment, member);
   // Throttling explains the CPU waits in the window, even after it has ended.
-  if (throttling?.endedSeconds !== undefined) return detectEtcdSwapping(member);
+  if (!throttling && member.sample.host && findLightThrottling(context.moment, member.id, context.view.windowSeconds))
+    return detectEtcdSwapping(member);
   const waits = detectCpuWait(context, member);
   return detectEtcdSwapping(member) ?? (throttling && waits ? { ...throttling, isMild: false } : (throttling ?? waits));
 }
@@ -204,15 +193,11 @@ export const isSaturated = ({ readings }: MemberView): boolean =>
 export function inferShortage(moment: Moment, member: MemberView): Shortage | undefined {
   const last = findSlowResponses(moment, member.id);
   if (last === undefined) return undefined;
-  const { responseTimes, internalDelays } = last.found;
+  const { responseTimes, internalDelays } = last;
   const variation = `response times of ${member.label} vary: ${responseTimes}`;
-  const common = {
-    explainsDiskLatency: internalDelays !== undefined || canExplainDiskLatency(member, 0),
-    endedSeconds: last.endedSeconds,
-  };
   if (internalDelays !== undefined)
     return {
-      ...common,
+      explainsDiskLatency: true,
       summary: 'all responses are slow',
       resource: 'likely-cpu',
       isConclusive: true,
@@ -225,7 +210,7 @@ export function inferShortage(moment: Moment, member: MemberView): Shortage | un
     remark: 'loss or high latency points to the network',
   };
   return {
-    ...common,
+    explainsDiskLatency: canExplainDiskLatency(member, 0),
     summary: 'CPU starvation or a bad network',
     resource: 'cpu-or-network',
     evidence: [variation, 'its metrics, which would show the difference, time out'],

@@ -15,11 +15,11 @@ import { getFindings, getSoleMember, listAffectedMembers, pickLeaderOrVoter, sug
 export const leaseLeak: CauseDefinition = {
   id: 'lease-leak',
   title: 'lease leak',
+  explains: ['quota-soon', 'resource-leak'],
   diagnostic: 'clients',
   states: ['notice'],
   isTitleRedundant: true,
   inputs: 'the lease-leak finding, and LeaseGrant calls per member',
-  namedBy: ['lease-leak'],
   find: (context) => {
     const { view, moment } = context;
     const support = getFindings(context, ['lease-leak']);
@@ -83,7 +83,6 @@ export const resourceLeak: CauseDefinition = {
   states: ['notice'],
   isTitleRedundant: true,
   inputs: 'the steady-growth finding',
-  namedBy: ['steady-growth'],
   find: (context) => {
     const support = getFindings(context, ['steady-growth']);
     const leaks = listAffectedMembers(context, support).flatMap((member) =>

@@ -30,6 +30,9 @@ const busyCores = 1.5;
 export const overload: CauseDefinition = {
   id: 'overload',
   title: 'overload',
+  isInferred: true,
+  explains: ['leader-flapping', 'runaway-writer'],
+  pastState: 'was overloaded',
   diagnostic: 'clients',
   inputs:
     'slowApplyPerSecond, clientSentBytesPerSecond, cpuCores and proposalsPending, while walFsyncP99 and peerRttP99 are normal',
@@ -109,11 +112,12 @@ function explainOverload(
 export const expensiveCalls: CauseDefinition = {
   id: 'expensive-calls',
   title: 'expensive calls',
+  explains: ['busy-host'],
+  pastState: 'was busy',
   chart: 'cpu',
   diagnostic: 'clients',
   states: ['notice'],
   inputs: 'the unusual-cpu finding',
-  namedBy: ['unusual-cpu'],
   find: (context) =>
     context.view.members.flatMap((member) => {
       const support = getFindings(context, ['unusual-cpu'], member.id);

@@ -12,7 +12,6 @@ export const requestsRefused: CauseDefinition = {
   diagnostic: 'clients',
   states: ['notice'],
   inputs: 'the requests-refused finding, whether authentication is enabled, and the compacted revision',
-  namedBy: ['requests-refused'],
   find: (context) => {
     const support = getFindings(context, ['requests-refused']);
     const found = support.length === 0 ? [] : findRejectedCalls(context.view, context.moment);

@@ -64,7 +64,6 @@ export const clientsGone: CauseDefinition = {
   title: 'clients gone',
   isNote: true,
   inputs: 'revisions per second now and before, watchers, the leases-stale finding',
-  namedBy: ['leases-stale'],
   find: (context) => {
     const [stale] = getFindings(context, ['leases-stale']);
     if (stale !== undefined) return explainStaleLeases(context, stale);
@@ -177,6 +176,8 @@ function hasLostAllWatchers({ view, moment }: CauseContext): boolean {
 export const runawayWriter: CauseDefinition = {
   id: 'runaway-writer',
   title: 'runaway writer',
+  isInferred: true,
+  explains: ['write-burst'],
   diagnostic: 'writers',
   inputs: 'revisions per second now and before, putsPerSecond, dbGrowthBytesPerSecond',
   find: (context) => {

@@ -1,6 +1,6 @@
 import { formatCount, formatDuration, plural } from '../../../util/format.ts';
 import { describeLearners, forgottenLearnerSeconds } from '../../checks/members/membership.ts';
-import { caughtUpEntries, measureLearnerWait, measureMemberStreak } from '../../history/member-history.ts';
+import { caughtUpEntries, measureLearnerWait, measureStall } from '../../history/member-history.ts';
 import { seesLeader } from '../../sample/access.ts';
 import { findLeader } from '../../view/members.ts';
 import { type CauseDefinition, detail } from '../cause-definition.ts';
@@ -16,7 +16,6 @@ export const learnerNotPromoted: CauseDefinition = {
   title: 'learner not promoted',
   states: ['notice'],
   inputs: 'raft index of the learner over time, and its start time',
-  namedBy: ['learner'],
   find: (context) => {
     const { moment, view, commands } = context;
     const leader = findLeader(view.members);
@@ -58,10 +57,10 @@ const onlyWithoutSnapshot = 'Only if it stays stalled and its log shows no incom
 export const learnerStalled: CauseDefinition = {
   id: 'learner-stalled',
   title: 'learner stalled',
+  explains: ['learner-not-promoted'],
   diagnostic: 'health',
   inputs: 'raft index of the learner over time, raftIndexLag, etcd_network_active_peers',
   chart: 'behind',
-  namedBy: ['learner-stuck'],
   find: (context) =>
     context.view.members.flatMap((member) => {
       const index = member.sample.status?.raftIndex;
@@ -69,8 +68,7 @@ export const learnerStalled: CauseDefinition = {
       const isStuck = support.some(({ check }) => check === 'learner-stuck');
       if (member.role !== 'learner' || index === undefined) return [];
       const lag = member.readings.raftIndexLag.value ?? 0;
-      const stalledFor =
-        measureMemberStreak(context.moment, member.id, ({ status }) => status?.raftIndex === index) ?? 0;
+      const stalledFor = measureStall(context.moment, member.id) ?? 0;
       if (!isStuck && (lag <= caughtUpEntries || stalledFor < minStallSeconds)) return [];
       const { disconnectedPeers } = getPeerConnections(context, member.id);
       const voter = pickLeaderOrVoter(context.view);

@@ -1,8 +1,8 @@
 import { formatDuration, joinNames } from '../../../util/format.ts';
 import { timings } from '../../core/timings.ts';
-import { findFrequentDisconnects, findRecentExits } from '../../history/member-exits.ts';
+import { findFrequentDisconnects } from '../../history/failed-starts.ts';
+import { findRecentExits } from '../../history/member-exits.ts';
 import { hasOnlyTunnel } from '../../sample/access.ts';
-import type { ErrorKind } from '../../sample/sample.ts';
 import { isStarting } from '../../view/member-state.ts';
 import type { MemberView } from '../../view/view.ts';
 import {
@@ -12,7 +12,8 @@ import {
   downtimeChecks,
   type PossibleCause,
 } from '../cause-definition.ts';
-import { getFindings } from '../evidence.ts';
+import { getFindings, listDiagnosableMembers } from '../evidence.ts';
+import { addLoggedWarning } from '../general-evidence.ts';
 import { type Exhaustion, findExhaustion } from '../host/exhaustion.ts';
 import { measureShortage } from '../host/shortage.ts';
 import { adviseReplacement } from './join-steps.ts';
@@ -25,17 +26,17 @@ import { concludeUnreachable, isRunningElsewhere, type MemberConclusion } from '
 export const memberDown: CauseDefinition = {
   id: 'member-down',
   title: 'member down',
+  explains: ['slow-disk'],
   diagnostic: 'health',
-  states: ['no-leader', 'too-few-voters', 'no-tolerance'],
   reportsDowntime: true,
   inputs:
     'Status and /metrics of each member, etcd_network_active_peers, etcd_network_disconnected_peers_total and etcd_network_peer_received_bytes_total of its peers, its node and lease, and the last readings of its host',
-  namedBy: ['member-down'],
   find: (context) => [
-    ...filterMembers(context, ({ state }) => state.kind === 'down' || state.kind === 'stopping')
+    ...listDiagnosableMembers(context)
+      .filter(({ state }) => state.kind === 'down' || state.kind === 'stopping')
       .filter((member) => !isRunningElsewhere(concludeUnreachable(context, member)))
       .map((member) => withLoggedExit(context, member, explainDownMember(context, member))),
-    ...(isAnyMemberUp(context) ? context.view.members : [])
+    ...listDiagnosableMembers(context)
       .filter(({ state }) => state.kind === 'crash-looping')
       .map((member) => withExitReason(explainExit(context, [member]), explainCrashLoop(context, member))),
   ],
@@ -48,10 +49,10 @@ const withLoggedExit = (context: CauseContext, member: MemberView, cause: Possib
   );
 
 function explainDownMember(context: CauseContext, member: MemberView): PossibleCause {
-  const { observed, repeated, isLoop } = findRecentExits(context.moment, member.id);
+  const { exits, isLoop } = findRecentExits(context.moment, member.id);
   const exhaustion = findExhaustion(context, member);
   const isStopping = member.state.kind === 'stopping';
-  const hasFailedToStart = isLoop || repeated.at(-1)?.evidence === 'peers';
+  const hasFailedToStart = isLoop || exits.at(-1)?.evidence === 'peers';
   const isRecent =
     !hasFailedToStart &&
     !exhaustion?.isCurrent &&
@@ -74,7 +75,7 @@ function explainDownMember(context: CauseContext, member: MemberView): PossibleC
     ownConsequences: ['disk-space'],
     evidence: [
       exhaustion?.evidence,
-      hasFailedToStart && describeMemberExits(context, observed),
+      hasFailedToStart && describeMemberExits(context, exits),
       mayBeLooping && disconnects,
       ...conclusion.evidence,
       describeLastResponse(member),
@@ -123,20 +124,22 @@ const maxLoopSeconds = 600;
 const hasFrequentDisconnects = ({ moment }: CauseContext, { id, ageSeconds }: MemberView): boolean =>
   ageSeconds === undefined &&
   moment.historySeconds() < maxLoopSeconds &&
-  (findFrequentDisconnects(moment, id)?.everySeconds ?? maxLoopSeconds) < maxLoopSeconds;
+  (findFrequentDisconnects(moment.sample, id)?.everySeconds ?? maxLoopSeconds) < maxLoopSeconds;
 
 /** The process exists but does not respond: it is stopped, blocked on disk I/O, or its packets are dropped. */
 export const memberHung: CauseDefinition = {
   id: 'member-hung',
   title: 'member hung',
+  explains: ['slow-disk'],
   diagnostic: 'health',
-  states: ['no-leader', 'no-tolerance'],
   isNote: true,
   reportsDowntime: true,
   inputs:
     'Status timeouts of each member, etcd_network_active_peers of its peers, its lease, and its process if it is local',
-  namedBy: ['member-down'],
-  find: (context) => filterMembers(context, isUnresponsive).map((member) => explainHungMember(context, member)),
+  find: (context) =>
+    listDiagnosableMembers(context)
+      .filter(isUnresponsive)
+      .map((member) => addLoggedWarning(context, explainHungMember(context, member))),
 };
 
 function explainHungMember(context: CauseContext, member: MemberView): PossibleCause {
@@ -178,21 +181,9 @@ function explainHungMember(context: CauseContext, member: MemberView): PossibleC
   });
 }
 
-const reportedElsewhere: ReadonlySet<ErrorKind | undefined> = new Set(['tls', 'cluster-mismatch']);
-
-/** Omits members that the no-answer, certificate or cluster-mismatch cause reports. */
-function filterMembers(context: CauseContext, matches: (member: MemberView) => boolean): MemberView[] {
-  if (!isAnyMemberUp(context)) return [];
-  return context.view.members.filter(
-    (member) => matches(member) && !reportedElsewhere.has(member.sample.statusError?.kind),
-  );
-}
-
 /** If the metrics of a hung member respond, its disk or its load is the cause. */
 const isUnresponsive = ({ state, access }: MemberView): boolean =>
   state.kind === 'starting' ? state.phase !== 'waiting-for-peers' : state.kind === 'hung' && access === 'down';
-
-const isAnyMemberUp = ({ view }: CauseContext): boolean => view.members.some(({ access }) => access !== 'down');
 
 /** On average, a member fails half an interval after its last response. One that never responded is not restarting. */
 const hasJustFailed = ({ view }: CauseContext, { ageSeconds }: MemberView, graceSeconds: number): boolean =>

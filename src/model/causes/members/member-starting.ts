@@ -14,7 +14,6 @@ import { measureMemberStreak } from '../../history/member-history.ts';
 import { isHostUnreachable, seesLeader } from '../../sample/access.ts';
 import type { Finding } from '../../view/finding.ts';
 import { isStarting } from '../../view/member-state.ts';
-import { isRebooting } from '../../view/reboots.ts';
 import { isPeerPortWaiting } from '../../view/starting.ts';
 import {
   type CauseContext,
@@ -22,7 +21,7 @@ import {
   detail,
   downtimeChecks,
   type PossibleCause,
-  slowRequestChecks,
+  slowMemberChecks,
 } from '../cause-definition.ts';
 import { getFindings, getPeerConnections } from '../evidence.ts';
 import { addLoggedWarning } from '../general-evidence.ts';
@@ -32,11 +31,10 @@ import { classifyConnectFailure } from './witnesses.ts';
 export const memberStarting: CauseDefinition = {
   id: 'member-starting',
   title: 'waiting for peers',
+  explains: ['no-answer'],
   hasOutageEffect: true,
   diagnostic: 'logs',
-  states: ['unreachable', 'no-quorum', 'no-tolerance'],
   inputs: 'the peer port, client port and metrics of an unresponsive member, etcd_network_active_peers of its peers',
-  namedBy: ['member-down', 'endpoint-down'],
   find: (context) => {
     const { view } = context;
     if (view.endpoints.length === 0 && view.members.every((member) => !isStarting(member, 'waiting-for-peers')))
@@ -78,13 +76,8 @@ export const memberStarting: CauseDefinition = {
 };
 
 /** Without a member list, endpoints that time out count as waiting if as many metrics pages show a waiting member. */
-function isWaiting({ view, findings }: CauseContext, { member, peerPort, error }: PolledTarget): boolean {
-  if (member)
-    return (
-      member.state.kind === 'starting' &&
-      member.state.phase === 'waiting-for-peers' &&
-      !isRebooting({ findings }, member)
-    );
+function isWaiting({ view }: CauseContext, { member, peerPort, error }: PolledTarget): boolean {
+  if (member) return member.state.kind === 'starting' && member.state.phase === 'waiting-for-peers';
   if (isPeerPortWaiting(peerPort)) return true;
   const starting = view.members.filter((other) => isStarting(other, 'waiting-for-peers'));
   const timedOut = view.endpoints.filter((other) => other.error.kind === 'timeout');
@@ -125,13 +118,7 @@ export function listWaitingEffects(context: CauseContext, waiting: readonly Poll
   ];
 }
 
-const waitingChecks: readonly CheckId[] = [
-  'member-down',
-  'linearizable-read',
-  'no-new-entry',
-  'follower-lag',
-  ...slowRequestChecks,
-];
+const waitingChecks: readonly CheckId[] = ['member-down', 'no-new-entry', ...slowMemberChecks];
 
 function formatHeadline(
   waiting: readonly PolledTarget[],
@@ -147,14 +134,11 @@ function formatHeadline(
   return `${prefix} ${formatTargetNames(down)}${areDown ? `, which ${plural(down, 'is', 'are')} down` : ''}.`;
 }
 
-/** Returns undefined if the member has been timing out since etcdoc started. */
-function measureTimeoutSeconds({ moment }: CauseContext, { id }: PolledTarget): number | undefined {
-  const seconds = measureMemberStreak(moment, id, ({ statusError }) => statusError?.kind === 'timeout');
-  return seconds !== undefined && seconds < moment.historySeconds() ? seconds : undefined;
+/** Returns undefined if the member has been timing out since etcdoc started, and reports no uptime. */
+function measureWaitSeconds({ moment }: CauseContext, { id, member }: PolledTarget): number | undefined {
+  const seconds = measureMemberStreak(moment, id, ({ statusError }) => statusError?.kind === 'timeout') ?? Infinity;
+  return member?.readings.uptimeSeconds.value ?? (seconds < moment.historySeconds() ? seconds : undefined);
 }
-
-const measureWaitSeconds = (context: CauseContext, target: PolledTarget): number | undefined =>
-  target.member?.readings.uptimeSeconds.value ?? measureTimeoutSeconds(context, target);
 
 const hasJustStarted = (context: CauseContext, target: PolledTarget): boolean =>
   (measureWaitSeconds(context, target) ?? Number.POSITIVE_INFINITY) < timings.startSeconds;

@@ -21,7 +21,6 @@ export const neverStarted: CauseDefinition = {
   id: 'never-started',
   title: 'member never started',
   inputs: 'member list',
-  namedBy: ['member-unstarted'],
   find: (context) =>
     getFindings(context, ['member-unstarted']).flatMap((finding) => {
       const member = context.view.members.find(({ id }) => id === finding.subject);

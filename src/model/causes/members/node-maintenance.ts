@@ -11,9 +11,8 @@ import { getFindings } from '../evidence.ts';
 export const plannedReboot: CauseDefinition = {
   id: 'planned-reboot',
   title: 'planned reboot',
-  states: ['no-tolerance'],
+  explains: ['partition'],
   inputs: 'Status of each member and its node',
-  namedBy: ['planned-reboot'],
   find: (context) =>
     context.view.members.flatMap((member): PossibleCause | [] => {
       const [finding] = getFindings(context, ['planned-reboot'], member.id);
@@ -39,9 +38,8 @@ export const plannedReboot: CauseDefinition = {
 export const nodesCordoned: CauseDefinition = {
   id: 'nodes-cordoned',
   title: 'second node cordoned',
-  states: ['no-tolerance', 'cordons'],
+  explains: ['planned-reboot'],
   inputs: 'the nodes of the voters',
-  namedBy: ['nodes-cordoned'],
   find: (context) => {
     const support = getFindings(context, ['nodes-cordoned']);
     const conflict = support.length > 0 ? findCordonConflict(context.view) : undefined;

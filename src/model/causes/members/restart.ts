@@ -1,13 +1,11 @@
 import { formatDuration, formatTimes, joinLabels, joinNames } from '../../../util/format.ts';
-import { listChecksTagged } from '../../checks/checks.ts';
 import { listRestartRisks } from '../../checks/config/restart-risks.ts';
 import { describeProbe } from '../../commands/exit-advice.ts';
-import type { CheckId } from '../../core/check-id.ts';
-import { onHost, type Step } from '../../core/step.ts';
-import { findFrequentDisconnects, findRecentExits, type MemberExit } from '../../history/member-exits.ts';
-import { listRestarts, type MemberRestart, measureUptimeBefore } from '../../history/member-history.ts';
+import { type Optional, onHost, type Step } from '../../core/step.ts';
+import { isDowntime, listEpisodes, type MemberExit } from '../../history/episodes.ts';
+import { findFrequentDisconnects } from '../../history/failed-starts.ts';
+import { findRecentExits } from '../../history/member-exits.ts';
 import { findLabelById } from '../../sample/access.ts';
-import type { Finding } from '../../view/finding.ts';
 import { isUnavailable } from '../../view/member-state.ts';
 import type { MemberView } from '../../view/view.ts';
 import {
@@ -16,6 +14,7 @@ import {
   detail,
   downtimeChecks,
   type PossibleCause,
+  slowMemberChecks,
 } from '../cause-definition.ts';
 import { describeReading, getFindings, getSoleMember } from '../evidence.ts';
 import { findExhaustion, suggestOomCheck } from '../host/exhaustion.ts';
@@ -24,14 +23,13 @@ import { adviseReplacement } from './join-steps.ts';
 export const restart: CauseDefinition = {
   id: 'restart',
   title: 'restart',
+  isPast: true,
   diagnostic: 'logs',
-  states: ['no-tolerance'],
   inputs: 'process_start_time_seconds and counters of each member',
   find: (context) =>
     context.view.members.flatMap((member) => {
       const support = getFindings(context, ['member-restarted'], member.id);
       const [finding] = support;
-      const restarts = listRestarts(context.moment, member.id);
       if (!finding || isUnavailable(member) || member.state.kind === 'crash-looping') return [];
       const probe = context.moment.sample.diagnostics?.exits?.find(({ memberId }) => memberId === member.id)?.probe;
       const exhaustion = findExhaustion(context, member);
@@ -39,33 +37,24 @@ export const restart: CauseDefinition = {
         about: member,
         confidence: 'medium',
         severity: 'info',
-        headline: `${member.label} restarted${restarts.length > 1 ? ` ${restarts.length} times` : ''} and is back.`,
+        headline: `${member.label} restarted and is back.`,
         support,
         evidence: [
           exhaustion?.isCurrent === false && `it exited with ${exhaustion.summary}`,
           probe && `it was restarted ${describeProbe(probe)}`,
           finding.text,
-          describeRunTimes(context, member, restarts.slice(-1)),
+          describeRunTimes(listEpisodes(context.moment, member.id).findLast(isDowntime)?.exits ?? []),
         ],
         steps: [context.commands.logs(member, 'if unplanned, look for an OOM kill, a panic or a failed probe')],
       };
     }),
 };
 
-/** The findings that the episodes of a repeating failure leave behind. Only elections affect the other members. */
-export function listSeriesEffects(context: CauseContext, { id }: MemberView): readonly (CheckId | Finding)[] {
-  const requests = getFindings(context, requestChecks, context.view.leader.changes > 0 ? undefined : id);
-  return [...downtimeChecks, ...requests, ...getFindings(context, ['leader-lost'], id)];
-}
-
-const requestChecks = listChecksTagged('election', 'request', 'heartbeat');
-
 /** The result is the same whether or not the process happened to be running at the last sample. */
 export function explainCrashLoop(context: CauseContext, member: MemberView): PossibleCause {
   const { label, id, access } = member;
   const exhaustion = findExhaustion(context, member);
-  const { observed } = findRecentExits(context.moment, id);
-  const restarts = listRestarts(context.moment, id).filter(({ mono }) => mono >= (observed[0]?.mono ?? 0));
+  const { exits } = findRecentExits(context.moment, id);
   const downFindings = getFindings(context, ['member-down'], id);
   return {
     about: member,
@@ -75,14 +64,14 @@ export function explainCrashLoop(context: CauseContext, member: MemberView): Pos
     brief: `${label} keeps restarting`,
     dont: 'take another voter down',
     support: [...downFindings, ...getFindings(context, ['repeated-failure', 'member-restarted'], id)],
-    consequences: listSeriesEffects(context, member),
-    ownConsequences: ['disk-space', 'fd-usage', 'metrics-unavailable', 'linearizable-read', 'follower-lag'],
+    consequences: downtimeChecks,
+    ownConsequences: ['disk-space', 'fd-usage', 'metrics-unavailable', 'leader-lost', ...slowMemberChecks],
     evidence: [
       exhaustion?.evidence,
-      observed.length > 0 && describeMemberExits(context, observed),
+      exits.length > 0 && describeMemberExits(context, exits),
       describeDisconnects(context, member),
-      observed.length === 0 && describeReading(member, 'uptimeSeconds'),
-      restarts.length > 0 && detail(describeRunTimes(context, member, restarts.slice(-maxListedRuns))),
+      exits.length === 0 && describeReading(member, 'uptimeSeconds'),
+      detail(describeRunTimes(exits)),
       access === 'down' && detail(member.sample.statusError?.text),
     ],
     steps: exhaustion ? [...exhaustion.steps, context.commands.logs(member)] : listCrashSteps(context, member),
@@ -94,9 +83,7 @@ export function listCrashSteps({ commands, view, moment }: CauseContext, member:
   // A member that has lost its WAL exits at the first heartbeat.
   const hasData =
     (member.observedUptimeSeconds ?? 0) > 0 ||
-    findRecentExits(moment, member.id).repeated.some(
-      ({ evidence, ranSeconds }) => evidence === 'responses' && ranSeconds > 0,
-    );
+    findRecentExits(moment, member.id).exits.some(({ seconds = 0 }, index) => index > 0 && seconds > 0);
   return [
     commands.logs(member),
     onHost(member, 'df -h', 'on "no space left", free disk space'),
@@ -110,25 +97,23 @@ export function listCrashSteps({ commands, view, moment }: CauseContext, member:
 const dataLossHint = 'If its log shows "tocommit" or "bootstrapped", it has lost its data';
 
 export function describeMemberExits({ moment }: CauseContext, exits: readonly MemberExit[]): string {
-  const [first = moment] = exits;
-  const seconds = moment.secondsSince(first) + moment.sample.intervalSeconds;
-  const frequency = `${formatTimes(exits.length)} in the last ${formatDuration(seconds)}`;
-  return exits.some(({ evidence }) => evidence === 'port')
-    ? `its port opened and closed again ${frequency}`
-    : `its process exited ${frequency}`;
+  const seconds = (moment.at - (exits[0]?.endedAt ?? moment.at)) / 1000 + moment.sample.intervalSeconds;
+  return `its process exited ${formatTimes(exits.length)} in the last ${formatDuration(seconds)}`;
 }
 
 /** Uses the peers' counters, which also cover the time before etcdoc started. */
 export function describeDisconnects({ moment, view }: CauseContext, { id }: MemberView): string | undefined {
-  const lost = findFrequentDisconnects(moment, id);
+  const lost = findFrequentDisconnects(moment.sample, id);
   if (!lost) return undefined;
   return `${findLabelById(view.members, lost.peer.id)} has lost the connection to it ${formatTimes(lost.times)} since starting`;
 }
 
 const maxListedRuns = 5;
 
-const describeRunTimes = ({ moment }: CauseContext, { id }: MemberView, restarts: readonly MemberRestart[]): string =>
-  `before that it ran for ${joinNames(restarts.map((restart) => formatDuration(measureUptimeBefore(moment, id, restart))))}`;
+function describeRunTimes(exits: readonly MemberExit[]): Optional<string> {
+  const runs = exits.flatMap(({ seconds }) => (seconds ? formatDuration(seconds) : [])).slice(-maxListedRuns);
+  return runs.length > 0 && `before that it ran for ${joinNames(runs)}`;
+}
 
 /** Members that share a risk are reported together. */
 export const restartRisk: CauseDefinition = {
@@ -136,7 +121,6 @@ export const restartRisk: CauseDefinition = {
   title: 'restart risk',
   hasOutageEffect: true,
   inputs: "the open data files, mounts and CA files of each member's process",
-  namedBy: ['restart-risk'],
   find: (context) => {
     const { view, commands } = context;
     const affected = getFindings(context, ['restart-risk']).flatMap((finding) => {

@@ -1,10 +1,10 @@
-import { formatDuration, plural } from '../../../util/format.ts';
+import { formatDuration, formatDurationRange, plural } from '../../../util/format.ts';
 import type { CommandTarget } from '../../commands/endpoint.ts';
 import { describeProbe, getExitAdvice } from '../../commands/exit-advice.ts';
 import { localHostLabel } from '../../commands/polled-targets.ts';
 import { type Optional, onHost, type Step } from '../../core/step.ts';
 import { timings } from '../../core/timings.ts';
-import { findOngoingLoop, type LoggedLoop } from '../../history/logged-loop.ts';
+import { findOngoingLoop, type LoggedLoop } from '../../history/crash-loop.ts';
 import type { LoggedExit } from '../../sample/log-sample.ts';
 import type { SampleError } from '../../sample/sample.ts';
 import type { MemberView } from '../../view/view.ts';
@@ -102,7 +102,8 @@ type ExitContext = {
 function describeExit(exitContext: ExitContext): ExitEvidence {
   const { context, exit, loop, member } = exitContext;
   const age = formatDuration(Math.max(0, context.moment.at - exit.at) / 1000);
-  const ran = loop && loop.longestSeconds >= 1 ? `, after running for ${describeRunTimes(loop)}` : '';
+  const lengths = loop?.runs.map(({ seconds = 0 }) => seconds) ?? [];
+  const ran = Math.max(...lengths) >= 1 ? `, after running for ${formatDurationRange(lengths)}` : '';
   const exits = exit.count > 1 ? `${exit.count} exits, the last` : 'an exit';
   const evidence = `its log shows ${exits} ${age} ago${ran}: ${exit.text}${exit.probe ? `, ${describeProbe(exit.probe)}` : ''}`;
   const failure = kindsWithoutReason.has(exit.kind) ? explainStop(exitContext) : explainError(exitContext);
@@ -118,12 +119,6 @@ function describeExit(exitContext: ExitContext): ExitEvidence {
 const kindsWithoutReason = new Set(['stopped', 'killed', 'service-failed', 'service-timeout', 'unlogged']);
 
 const nameServer = ({ member }: ExitContext): string => member?.label ?? 'The local etcd';
-
-function describeRunTimes({ runs, longestSeconds }: LoggedLoop): string {
-  const shortest = formatDuration(Math.min(...runs.map(({ seconds = 0 }) => seconds)));
-  const longest = formatDuration(longestSeconds);
-  return shortest === longest ? longest : `${shortest} to ${longest}`;
-}
 
 function explainError(exitContext: ExitContext): ExitFailure {
   const { exit, loop } = exitContext;

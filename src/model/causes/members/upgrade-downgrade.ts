@@ -11,6 +11,8 @@ import { getFindings } from '../evidence.ts';
 export const upgradeInProgress: CauseDefinition = {
   id: 'upgrade-in-progress',
   title: 'upgrade in progress',
+  isInferred: true,
+  explains: ['restart'],
   isNote: true,
   inputs: 'version of each member, restarts',
   find: (context) => {
@@ -33,9 +35,9 @@ export const upgradeInProgress: CauseDefinition = {
 export const downgradeInProgress: CauseDefinition = {
   id: 'downgrade-in-progress',
   title: 'downgrade in progress',
+  explains: ['restart'],
   isNote: true,
   inputs: 'version of each member, restarts, downgradeInfo in the Status of each member',
-  namedBy: ['downgrade-enabled'],
   find: (context) => {
     const direction = inferVersionDirection(context.moment, context.view);
     const highest = context.view.versions.at(-1) ?? 'the newer version';

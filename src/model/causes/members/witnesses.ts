@@ -2,7 +2,7 @@ import { getOrCreate, memoizeRecent } from '../../../util/collections.ts';
 import { timings } from '../../core/timings.ts';
 import type { Moment } from '../../history/moment.ts';
 import { getPageSpanBetween, sumIncrease } from '../../history/page-span.ts';
-import { hasResponded, isHostUnreachable, isOnThisHost } from '../../sample/access.ts';
+import { isHostUnreachable, isOnThisHost } from '../../sample/access.ts';
 import type { EtcdProcess } from '../../sample/host-sample.ts';
 import { isNamedAfterNode } from '../../sample/kubernetes-sample.ts';
 import { hasNewSendFailures } from '../../sample/peer-link-state.ts';
@@ -91,11 +91,8 @@ const lookBackSeconds = 30;
 /** The recent moments since the member last responded, oldest first. Includes the previous one at any interval. */
 function listOutageMoments(moment: Moment, id: string): readonly Moment[] {
   const recent = moment.past(Math.max(lookBackSeconds, 2.5 * moment.sample.intervalSeconds));
-  const lastUp = recent.findLastIndex((past) => {
-    const member = past.member(id);
-    return member === undefined || hasResponded(member);
-  });
-  return recent.slice(lastUp + 1);
+  const since = moment.memberChanges(id, 'access').at(-1);
+  return since?.value === 'down' ? recent.filter(({ sampleNumber }) => sampleNumber >= since.sampleNumber) : [];
 }
 
 /**

@@ -23,12 +23,11 @@ import { type ConnectFailure, classifyConnectFailure } from '../members/witnesse
 export const clusterUnreachable: CauseDefinition = {
   id: 'no-answer',
   title: 'cluster unreachable',
+  explains: ['quorum-lost'],
   hasOutageEffect: true,
   diagnostic: 'health',
-  states: ['unreachable'],
   reportsDowntime: true,
   inputs: 'Status and /metrics of each member, and endpoint errors',
-  namedBy: ['endpoint-down', 'member-down', 'stale'],
   find: (context) => {
     const { members } = context.view;
     const started = members.filter(({ role }) => role !== 'unstarted');

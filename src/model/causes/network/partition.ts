@@ -6,7 +6,8 @@ import { findBrokenLinks } from '../../checks/network/peer-disconnected.ts';
 import { buildMtuPingStep, getClientPort, getPeerHost, getPeerPort } from '../../commands/endpoint.ts';
 import { addRemark, type CommandStep, type Optional, onHost, type Step } from '../../core/step.ts';
 import { timings } from '../../core/timings.ts';
-import { getSecondsSinceRestart, measureLeaderless, measureMemberStreak } from '../../history/member-history.ts';
+import { getSecondsSinceRestart } from '../../history/episodes.ts';
+import { measureLeaderless, measureMemberStreak } from '../../history/member-history.ts';
 import { formatObservedDuration } from '../../history/streak.ts';
 import { seesLeader } from '../../sample/access.ts';
 import type { MemberSample } from '../../sample/sample.ts';
@@ -18,6 +19,7 @@ import {
   detail,
   downtimeChecks,
   type PossibleCause,
+  slowMemberChecks,
 } from '../cause-definition.ts';
 import {
   countActiveLinks,
@@ -38,8 +40,9 @@ const partitionSeconds = 8;
 export const partition: CauseDefinition = {
   id: 'partition',
   title: 'partition',
+  isInferred: true,
+  explains: ['entries-not-stored'],
   diagnostic: 'network',
-  states: ['no-quorum', 'no-leader', 'too-few-voters', 'no-tolerance'],
   inputs:
     'the leader that each member sees, peer connections (etcd_network_active_peers, link heartbeats), Status of the members',
   chart: 'round-trip',
@@ -82,8 +85,7 @@ function explainIsolatedMember(context: CauseContext, member: MemberView): Possi
   if (measureShortage(context, member) !== undefined) return undefined;
   const leaderlessSeconds = measureLeaderless(context.moment, member.id);
   const { disconnectedPeers, connectedPeers } = getPeerConnections(context, member.id);
-  const uptimeSeconds = getFindings(context, ['member-restarted'], member.id)[0]?.value;
-  if (uptimeSeconds !== undefined && uptimeSeconds < timings.startSeconds) return undefined;
+  if (getSecondsSinceRestart(context.moment, member.id) < timings.startSeconds) return undefined;
   const { status } = member.sample;
   const isLost = disconnectedPeers.length > 0 && connectedPeers.length === 0;
   const support = getFindings(context, ['no-leader', 'peer-disconnected'], member.id);
@@ -97,7 +99,7 @@ function explainIsolatedMember(context: CauseContext, member: MemberView): Possi
     headline: `${member.label} is cut off from the other members.`,
     dont: 'take another voter down',
     support,
-    ownConsequences: ['follower-lag', 'revision-lag', 'apply-backlog', 'linearizable-read', 'grpc-failed'],
+    ownConsequences: slowMemberChecks,
     consequences: [...downtimeChecks, 'split-view', 'proposals-failed'],
     evidence: [
       leaderlessSeconds !== undefined &&
@@ -159,8 +161,7 @@ function findLostLinks({ view, moment }: CauseContext): (readonly [MemberView, M
       return (measureMemberStreak(moment, to.id, isClosed) ?? 0) >= partitionSeconds ? [[from, to] as const] : [];
     }),
   );
-  const broken = findBrokenLinks(moment, view).filter(({ from, to }) => isSettled(from) && isSettled(to));
-  return [...closed, ...broken.map(({ from, to }) => [from, to] as const)];
+  return [...closed, ...findBrokenLinks(moment, view).map(({ from, to }) => [from, to] as const)];
 }
 
 /** The member does not respond to etcdoc, but its peers show that it is running. */

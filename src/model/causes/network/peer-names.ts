@@ -12,8 +12,9 @@ import { listWaitingEffects } from '../members/member-starting.ts';
 export const peerNameUnresolved: CauseDefinition = {
   id: 'peer-name-unresolved',
   title: 'peer name does not resolve',
+  isInferred: true,
+  explains: ['member-starting'],
   diagnostic: 'logs',
-  states: ['unreachable', 'no-quorum', 'no-leader', 'too-few-voters', 'no-tolerance'],
   inputs: 'the names in the peer URLs, which are resolved while a member lacks its peers',
   find: (context) => {
     const { view, commands } = context;

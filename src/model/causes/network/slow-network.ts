@@ -14,6 +14,8 @@ type Link = { readonly from: MemberView; readonly to: MemberView; readonly rtt: 
 export const slowNetwork: CauseDefinition = {
   id: 'slow-network',
   title: 'slow network',
+  isInferred: true,
+  explains: ['learner-stalled', 'leader-flapping'],
   diagnostic: 'network',
   inputs: 'peer RTT of every pair of members, walFsyncP99',
   chart: 'round-trip',

@@ -1,6 +1,6 @@
 import { formatDuration, formatInteger, formatTimes } from '../../../util/format.ts';
 import type { CheckId } from '../../core/check-id.ts';
-import { getSecondsSinceRestart } from '../../history/member-history.ts';
+import { getSecondsSinceRestart, isUnreached, listRecentEpisodes } from '../../history/episodes.ts';
 import { evaluateQuery } from '../../metrics/evaluate-query.ts';
 import { createMetricContext } from '../../metrics/evaluation.ts';
 import { increase } from '../../metrics/query.ts';
@@ -21,7 +21,6 @@ export const leaderFlapping: CauseDefinition = {
   diagnostic: 'network',
   inputs: 'leader changes, heartbeat failures, restarts, outages, slow disks and slow links in the last 15 minutes',
   chart: 'round-trip',
-  namedBy: ['leader-changes'],
   find: (context) => {
     const support = getFindings(context, ['leader-changes']).filter(({ severity }) => severity !== 'info');
     if (support.length === 0) return [];
@@ -76,11 +75,9 @@ function listElectionTriggers(context: CauseContext): string[] {
   const memberEvents = view.members.flatMap((member) => {
     const { id, label } = member;
     const late = countLateHeartbeats(context, member);
-    const changes = moment.memberChanges(id, 'access');
-    const wasDown = changes.some(({ value }, index) => value === 'down' && (changes[index + 1]?.at ?? view.at) > from);
     return [
       getSecondsSinceRestart(moment, id) < windowSeconds && `${label} restarted`,
-      wasDown && `${label} was temporarily unreachable`,
+      listRecentEpisodes(moment, id, windowSeconds).some(isUnreached) && `${label} was temporarily unreachable`,
       late && `${label} sent ${formatInteger(late)} late heartbeats`,
     ].filter((text) => typeof text === 'string');
   });

@@ -28,11 +28,10 @@ import { listMtuSteps } from './replication-stalled.ts';
 export const notCatchingUp: CauseDefinition = {
   id: 'not-catching-up',
   title: 'not catching up',
+  explains: ['member-hung', 'never-started'],
   chart: 'behind',
   diagnostic: 'logs',
-  states: ['no-tolerance'],
   inputs: 'the peer port of a member that serves no clients, and the bytes that its peers receive from it',
-  namedBy: ['member-down', 'member-unstarted'],
   find: (context) => {
     const { view, moment } = context;
     const leader = findLeader(view.members);
@@ -80,9 +79,10 @@ function explainDelay(context: CauseContext, member: MemberView, leader: MemberV
 export const snapshotFailing: CauseDefinition = {
   id: 'snapshot-failing',
   title: 'snapshot transfer fails',
+  isInferred: true,
+  explains: ['not-catching-up', 'member-starting', 'learner-stalled'],
   chart: 'behind',
   diagnostic: 'logs',
-  states: ['no-tolerance'],
   inputs: "the leader's etcd_network_snapshot_send_failures for a member that is not caught up",
   find: (context) => {
     const leader = findLeader(context.view.members);

@@ -2,7 +2,8 @@ import { formatInteger, joinLabels, plural } from '../../../util/format.ts';
 import { addRemark, onHost, prefixStep, type Step } from '../../core/step.ts';
 import { measureMemberStreak } from '../../history/member-history.ts';
 import { formatObservedDuration } from '../../history/streak.ts';
-import { hasResponded, isHostUnreachable, isLearner, isLostByPeers, isOnThisHost } from '../../sample/access.ts';
+import { areOtherHostsSilent } from '../../sample/absence.ts';
+import { hasResponded, isLearner, isLostByPeers, isOnThisHost } from '../../sample/access.ts';
 import { getCurrentState } from '../../view/member-state.ts';
 import { isVoter } from '../../view/quorum.ts';
 import type { MemberView } from '../../view/view.ts';
@@ -14,7 +15,7 @@ import {
   type PossibleCause,
   slowRequestChecks,
 } from '../cause-definition.ts';
-import { getFindings } from '../evidence.ts';
+import { getFindings, getSoleMember } from '../evidence.ts';
 import { describeExhaustions } from '../host/exhaustion.ts';
 import { explainExit } from '../members/server-log-evidence.ts';
 import { concludeUnreachable } from '../members/unreachable-member.ts';
@@ -22,13 +23,11 @@ import { concludeUnreachable } from '../members/unreachable-member.ts';
 export const quorumLost: CauseDefinition = {
   id: 'quorum-lost',
   title: 'quorum lost',
+  explains: ['partition', 'member-down', 'member-hung'],
   diagnostic: 'health',
-  states: ['no-quorum'],
   reportsDowntime: true,
   isInStatusLine: true,
   inputs: 'Status of the voters',
-  // The members that are down are the reason for the lost quorum, so their findings need no note about it.
-  namedBy: ['quorum-lost', 'member-down'],
   find: (context) => {
     const support = getFindings(context, ['quorum-lost']);
     const voters = context.view.members.filter(isVoter);
@@ -95,14 +94,9 @@ export const quorumLost: CauseDefinition = {
 };
 
 /** The local member, if no other host responds at all. One broken link is then likelier than several failed hosts. */
-function findIsolatedLocalMember({ view }: CauseContext, down: readonly MemberView[]): MemberView | undefined {
-  const [local, ...others] = view.members.filter(({ access }) => access !== 'down');
-  const isSilent = ({ sample: { statusError } }: MemberView) =>
-    isHostUnreachable(statusError) || statusError?.kind === 'timeout';
-  const isAlone = local !== undefined && others.length === 0 && isOnThisHost(local.sample);
-  return isAlone && down.length > 1 && down.every((member) => isSilent(member) && !isOnThisHost(member.sample))
-    ? local
-    : undefined;
+function findIsolatedLocalMember({ view, moment }: CauseContext, down: readonly MemberView[]): MemberView | undefined {
+  const local = getSoleMember(view.members.filter(({ sample }) => isOnThisHost(sample)));
+  return local?.access !== 'down' && down.length > 1 && areOtherHostsSilent(moment.sample) ? local : undefined;
 }
 
 const withIsolatedHost = ({ label }: MemberView, cause: PossibleCause): PossibleCause => ({

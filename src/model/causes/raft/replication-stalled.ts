@@ -1,9 +1,13 @@
 import { formatBytes, joinLabels } from '../../../util/format.ts';
 import { clamp } from '../../../util/math.ts';
+import { peerRemedy } from '../../checks/network/peer-disconnected.ts';
 import { buildMtuPingStep } from '../../commands/endpoint.ts';
 import { type Optional, onHost, type Step } from '../../core/step.ts';
 import { formatObservedDuration } from '../../history/streak.ts';
 import { createMetricContext, evaluateCounter } from '../../metrics/evaluation.ts';
+import { countVoters } from '../../sample/access.ts';
+import { hasIssue } from '../../view/member-state.ts';
+import { findLeader } from '../../view/members.ts';
 import { listOtherAvailableVoters } from '../../view/quorum.ts';
 import type { MemberView } from '../../view/view.ts';
 import {
@@ -11,30 +15,28 @@ import {
   type CauseDefinition,
   detail,
   type PossibleCause,
-  slowRequestChecks,
+  slowMemberChecks,
 } from '../cause-definition.ts';
-import { getFindings } from '../evidence.ts';
+import { getFindings, listAffectedMembers } from '../evidence.ts';
 
-const memberConsequences = [
-  ...slowRequestChecks,
-  ...(['linearizable-read', 'follower-lag', 'revision-lag', 'peer-disconnected'] as const),
-];
+const memberConsequences = [...slowMemberChecks, 'peer-disconnected'] as const;
 
 /** A voter responds and follows the leader but stores no entries: its disk hangs, or large packets are dropped. */
 export const replicationStalled: CauseDefinition = {
   id: 'entries-not-stored',
   title: 'replication stalled',
+  explains: ['member-hung', 'member-down'],
+  pastState: 'was not replicating',
   diagnostic: 'disk',
-  states: ['no-commits', 'no-tolerance'],
   inputs: 'standstillSeconds, bytes sent by the leader and received by the member, completed fsyncs',
   chart: 'behind',
-  namedBy: ['no-new-entry', 'nothing-committed'],
   find: (context) => {
-    if (getFindings(context, ['nothing-committed']).length > 0) return explainStalledCluster(context);
-    return getFindings(context, ['no-new-entry']).flatMap((finding) => {
-      const member = context.view.members.find(({ id }) => id === finding.subject);
-      return member === undefined ? [] : explainStalledMember(context, member);
-    });
+    const { responded, needed, unobservable } = countVoters(context.moment.sample);
+    // Without a responding majority, the missing voters are the cause.
+    if (getFindings(context, ['nothing-committed']).length > 0)
+      return responded + unobservable < needed ? [] : explainStalledCluster(context);
+    const stalled = listAffectedMembers(context, getFindings(context, ['no-new-entry']));
+    return stalled.flatMap((member) => (hasIssue(member, 'no-leader') ? [] : explainStalledMember(context, member)));
   },
 };
 
@@ -74,7 +76,13 @@ function explainStalledCluster(context: CauseContext): PossibleCause {
   const reasons = followers.map((member) => ({ member, ...diagnoseStall(context, member, stallSeconds) }));
   const conclusive = reasons.filter(({ kind }) => kind !== undefined);
   const [first = reasons[0]] = conclusive;
-  const soleVoter = context.view.quorum.voters === 1 ? members.find(({ id }) => id === leader.id) : undefined;
+  const name = leader.name ?? 'the leader';
+  const reason =
+    conclusive.length > 0
+      ? `too few members replicate from ${name}`
+      : `${name} is stalled, or too few members replicate from it`;
+  const leading = findLeader(members);
+  const soleVoter = context.view.quorum.voters === 1 ? leading : undefined;
   return {
     confidence: conclusive.length > 0 ? 'high' : 'medium',
     severity: 'critical',
@@ -82,7 +90,7 @@ function explainStalledCluster(context: CauseContext): PossibleCause {
     chart: 'load',
     headline: soleVoter
       ? `No writes are committed: the disk of ${soleVoter.label} is probably stalled.`
-      : `No writes are committed: too few members replicate from ${leader.name ?? 'the leader'}.`,
+      : `No writes are committed: ${reason}.`,
     brief: 'No writes are committed',
     dont: 'restart a member until you know the cause',
     support: getFindings(context, ['nothing-committed']),
@@ -92,7 +100,9 @@ function explainStalledCluster(context: CauseContext): PossibleCause {
       ...conclusive.flatMap(({ member, text, evidence }) => [`${member.label}: ${text}`, ...evidence]),
       detail(getFindings(context, ['nothing-committed'])[0]?.text),
     ],
-    steps: soleVoter ? listDiskSteps(soleVoter) : (first?.steps ?? []),
+    steps: soleVoter
+      ? listDiskSteps(soleVoter)
+      : [...(first?.steps ?? []), ...(conclusive.length === 0 && leading ? listDiskSteps(leading) : [])],
   };
 }
 
@@ -125,6 +135,8 @@ function diagnoseStall(context: CauseContext, member: MemberView, stallSeconds: 
     return { kind: undefined, evidence: [], steps: [...steps.disk, ...steps.lost] };
   const isLost = arrived < sent * minArrivedShare;
   const traffic = `${leader.label} sends ${formatBytes(sent)}/s to ${member.label}, ${isLost ? 'but only' : 'and'} ${formatBytes(arrived)}/s arrive`;
+  // If not even heartbeats arrive, the size of the packets is not the reason.
+  if (arrived === 0) return { kind: undefined, evidence: [traffic], steps: [peerRemedy, ...steps.disk, ...steps.lost] };
   if (isLost) {
     const text = 'small packets arrive, large ones do not (MTU)';
     return { kind: 'lost', text, evidence: [traffic], steps: steps.lost };

@@ -36,6 +36,7 @@ export function explainApiServerExpiry(
     return {
       ...base,
       headline: `The API server's client certificate expires in ${formatDuration((notAfter - view.at) / 1000)}.`,
+      isForecast: true,
       effect: 'After that, etcd rejects the API server.',
     };
   if (rejections.length === 0)

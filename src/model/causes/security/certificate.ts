@@ -18,10 +18,9 @@ const criticalSeconds = 7 * daySeconds;
 export const certificate: CauseDefinition = {
   id: 'certificate',
   title: 'certificate',
+  explains: ['peer-certificate', 'clients-gone'],
   hasOutageEffect: true,
-  states: ['unreachable', 'no-quorum', 'too-few-voters', 'no-tolerance'],
   inputs: 'serving certificates, certificate files, TLS errors of members and endpoints',
-  namedBy: ['cert-expiry'],
   find: (context) => explainTlsErrors(context) ?? explainExpiries(context),
 };
 
@@ -136,6 +135,7 @@ function explainExpiry(context: CauseContext, support: readonly Finding[]): Poss
       : 'After that, members and clients reject each other.',
     dont: isExpired ? 'restart a member with an expired certificate: it cannot rejoin' : undefined,
     support,
+    isForecast: !isExpired,
     consequences: isExpired ? ['leases-stale'] : [],
     evidence:
       support.length > 0

@@ -21,11 +21,10 @@ import { listWaitingEffects } from '../members/member-starting.ts';
 export const peerCertificate: CauseDefinition = {
   id: 'peer-certificate',
   title: 'peer certificate',
+  explains: ['member-starting'],
   hasOutageEffect: true,
   diagnostic: 'logs',
-  states: ['unreachable', 'no-quorum', 'no-tolerance'],
   inputs: 'the certificate on the peer port of each member, and the peer URLs in the member list',
-  namedBy: ['peer-certificate'],
   find: (context) => {
     const { view, moment, commands } = context;
     const support = getFindings(context, ['peer-certificate']);

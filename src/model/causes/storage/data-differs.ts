@@ -11,9 +11,8 @@ export const dataDiffers: CauseDefinition = {
   title: 'data inconsistency',
   hasOutageEffect: true,
   diagnostic: 'hashkv',
-  states: ['corrupt', 'too-few-voters', 'no-tolerance', 'unhealthy'],
+  states: ['unhealthy'],
   inputs: 'alarms in Status.errors; revision and applied index of each member',
-  namedBy: ['alarm-corrupt'],
   find: (context) => {
     const support = getFindings(context, ['alarm-corrupt']);
     if (support.length === 0) return explainDivergence(context);

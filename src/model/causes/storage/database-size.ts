@@ -32,12 +32,11 @@ const stopAndDelete = 'Find what fills the database, stop the writer and delete 
 export const quotaExhausted: CauseDefinition = {
   id: 'quota-exhausted',
   title: 'quota exhausted',
+  explains: ['quota-soon'],
   diagnostic: 'keyspace',
-  states: ['nospace'],
   isInStatusLine: true,
   inputs: 'alarms in Status.errors, dbSizeBytes, quotaBytes, dbInUseBytes',
   chart: 'database',
-  namedBy: ['alarm-nospace'],
   find: (context) => {
     const support = getFindings(context, ['alarm-nospace']);
     const fullest = findMaxReading(context.view.members, 'quotaUsedRatio');
@@ -91,6 +90,8 @@ const isMostlyFree = ({ readings: { dbInUseRatio } }: MemberView): boolean =>
 export const quotaNearlyFull: CauseDefinition = {
   id: 'quota-soon',
   title: 'quota almost exhausted',
+  isInferred: true,
+  explains: ['quota-differs', 'runaway-writer', 'no-compaction', 'fragmentation'],
   diagnostic: 'keyspace',
   inputs: 'quotaUsedRatio, secondsToQuota, dbInUseRatio',
   chart: 'database',
@@ -151,10 +152,10 @@ export const quotaNearlyFull: CauseDefinition = {
 export const noCompaction: CauseDefinition = {
   id: 'no-compaction',
   title: 'no compaction',
+  explains: ['fragmentation'],
   diagnostic: 'logs',
   inputs: 'secondsSinceCompaction, compacted revision, revision',
   chart: 'database',
-  namedBy: ['compaction-stalled'],
   find: (context) => {
     const support = getFindings(context, ['compaction-stalled']);
     const { revision, compactRevision, members } = context.view;
@@ -190,7 +191,6 @@ export const fragmentation: CauseDefinition = {
   diagnostic: 'defrag-plan',
   inputs: 'dbInUseRatio, dbInUseBytes, dbSizeBytes',
   chart: 'database',
-  namedBy: ['fragmentation'],
   find: (context) => {
     const support = getFindings(context, ['fragmentation']);
     const members = listAffectedMembers(context, support);
@@ -253,7 +253,6 @@ export const quotaDiffers: CauseDefinition = {
   title: 'quotas differ',
   chart: 'database',
   inputs: 'quotaBytes and dbSizeBytes of all members',
-  namedBy: ['member-differs'],
   find: (context) => {
     const support = getFindings(context, ['member-differs']).filter(({ severity }) => severity !== 'info');
     return (support.length > 0 && explainSmallQuota(context, support)) || [];

@@ -8,16 +8,17 @@ import { isDefragmenting } from '../../history/write-availability.ts';
 import type { Finding } from '../../view/finding.ts';
 import type { CauseContext, CauseDefinition } from '../cause-definition.ts';
 import { describeReading, getFindings, getSoleMember, listAffectedMembers } from '../evidence.ts';
+
 /** A member that is being defragmented blocks its clients and stops applying entries, but still stores them. */
 export const defragmentation: CauseDefinition = {
   id: 'defragmentation',
   title: 'defragmentation',
+  explains: ['busy-host'],
+  pastState: 'was being defragmented',
   hasOutageEffect: true,
   chart: 'database',
-  states: ['no-commits', 'too-few-voters'],
   isTitleRedundant: true,
   inputs: 'defragInFlight',
-  namedBy: ['defrag-in-flight'],
   find: (context) => {
     const support = getFindings(context, ['defrag-in-flight']);
     const members = listAffectedMembers(context, support);
@@ -56,7 +57,7 @@ export const defragmentation: CauseDefinition = {
 /** After this long, a defragmentation no longer inhibits the alerts of its member. */
 const maxDefragSeconds = 300;
 
-export const isCausedByDefrag = (finding: Finding, _: unknown, context: CauseContext): boolean =>
+export const isCausedByDefrag = (finding: Finding, context: CauseContext): boolean =>
   getFindings(context, ['defrag-in-flight'], finding.subject).length > 0 &&
   isBlocked(finding) &&
   (measureDefragSeconds(context, finding.subject) ?? maxDefragSeconds) < maxDefragSeconds;

@@ -9,21 +9,21 @@ import {
   type Stalls,
 } from '../../checks/members/past-failures.ts';
 import { onHost } from '../../core/step.ts';
+import { findOngoingEpisode } from '../../history/episodes.ts';
 import type { Moment } from '../../history/moment.ts';
 import { sumSeries } from '../../sample/series-index.ts';
 import type { CauseContext, CauseDefinition, PossibleCause } from '../cause-definition.ts';
 import { getFindings } from '../evidence.ts';
-import { diskChecks } from './slow-disk.ts';
 
 /** A disk that stalled recently. People often start etcdoc only after their clients have failed. */
 export const recentStall: CauseDefinition = {
   id: 'recent-stall',
   title: 'recent disk stall',
+  isPast: true,
   chart: 'fsync',
   diagnostic: 'disk',
   states: ['notice'],
   inputs: 'fsyncs above 2 s in the last 15 minutes, dated by the samples, the local log or the uptime',
-  namedBy: ['past-trouble'],
   find: (context) => explainStalls(context, (ageSeconds) => ageSeconds <= recentSeconds),
 };
 
@@ -31,10 +31,10 @@ export const recentStall: CauseDefinition = {
 export const earlierStall: CauseDefinition = {
   id: 'earlier-stall',
   title: 'earlier disk stall',
+  isPast: true,
   chart: 'fsync',
   isNote: true,
   inputs: 'older or undated fsyncs above 2 s, during the first two minutes of monitoring',
-  namedBy: ['past-trouble'],
   find: (context) =>
     context.moment.historySeconds() < 120 ? explainStalls(context, (ageSeconds) => ageSeconds > recentSeconds) : [],
 };
@@ -47,9 +47,7 @@ function explainStalls(context: CauseContext, matchesAge: (maxSeconds: number) =
     const support = getFindings(context, ['past-trouble'], member.id);
     const stalls = support.length > 0 ? countStalls(member.sample) : undefined;
     const set = member.sample.metrics?.set;
-    if (stalls === undefined || set === undefined) return [];
-    // The problem is not in the past, and slow-disk reports it.
-    if (getFindings(context, diskChecks, member.id).some(({ severity }) => severity !== 'info')) return [];
+    if (stalls === undefined || set === undefined || findOngoingEpisode(moment, member.id)) return [];
     const logged = moment.sample.diagnostics?.diskStalls?.findLast(
       ({ memberId, seconds, at }) =>
         memberId === member.id && seconds > minStallSeconds && at > (member.startedAt ?? 0),
@@ -69,8 +67,8 @@ function explainStalls(context: CauseContext, matchesAge: (maxSeconds: number) =
       about: member,
       confidence: 'high',
       severity: 'info',
-      headline: `The disk of ${member.label} stalled ${formatTimes(stalls.count)}${when}.`,
-      brief: `The disk of ${member.label} stalled earlier`,
+      headline: `${member.label} works now, but its fsync stalled ${formatTimes(stalls.count)}${when}.`,
+      brief: `${member.label} works now, but its fsync stalled earlier`,
       effect: 'Reads and writes work now. During a stall, requests time out and leases can expire.',
       since: lastAt,
       support,

@@ -18,10 +18,10 @@ import { getFindings, pickLeaderOrVoter } from '../evidence.ts';
 export const dataRollback: CauseDefinition = {
   id: 'went-back',
   title: 'data rolled back',
-  states: ['no-tolerance', 'unhealthy', 'notice'],
+  explains: ['member-down'],
+  states: ['unhealthy', 'notice'],
   isTitleRedundant: true,
   inputs: 'revision, key count and voters, now and in earlier samples; the data of a local member that is down',
-  namedBy: ['went-back'],
   find: (context) => {
     const support = getFindings(context, ['went-back']);
     const other = context.moment.sample.diagnostics?.otherHistory;

@@ -6,7 +6,8 @@ import { metricRegistry } from '../../metrics/registry.ts';
 import type { Confidence } from '../../view/cause.ts';
 import type { Finding } from '../../view/finding.ts';
 import { findOutlierBaseline } from '../../view/member-differences.ts';
-import { listOtherAvailableVoters } from '../../view/quorum.ts';
+import { getCurrentState } from '../../view/member-state.ts';
+import { listMissingVoters, listOtherAvailableVoters } from '../../view/quorum.ts';
 import type { MemberView } from '../../view/view.ts';
 import {
   type CauseContext,
@@ -14,22 +15,20 @@ import {
   detail,
   type PossibleCause,
   slowLeaderChecks,
-  slowRequestChecks,
+  slowMemberChecks,
 } from '../cause-definition.ts';
 import { findMaxIfHealthy, findMaxReading, getFindings, isOverThreshold, listReadingTexts } from '../evidence.ts';
 
 export const diskChecks: readonly CheckId[] = ['wal-fsync-p99', 'backend-commit-p99'];
 const diskMetrics = ['walFsyncP99', 'backendCommitP99'] as const;
 
-export const slowMemberChecks = [
-  ...slowRequestChecks,
-  ...(['apply-backlog', 'follower-lag', 'revision-lag', 'heartbeat-failures', 'linearizable-read'] as const),
-];
-
 /** Normal RTTs rule out the network, and fast disks on the other members rule out the load. */
 export const slowDisk: CauseDefinition = {
   id: 'slow-disk',
   title: 'slow disk',
+  isInferred: true,
+  explains: ['slow-network', 'overload'],
+  pastState: 'had high disk latency',
   diagnostic: 'disk',
   inputs: 'walFsyncP99, backendCommitP99, peerRttP99 of all members',
   chart: 'fsync',
@@ -92,8 +91,11 @@ function explainSlowDisk(context: CauseContext, member: MemberView, measured: re
           dont: warnAgainstDrain(context, member),
         }),
     support,
-    ownConsequences: slowMemberChecks,
-    consequences: isLeader || wasRecentLeader(context, member) ? slowLeaderChecks : [],
+    ownConsequences: [...slowMemberChecks, 'past-trouble'],
+    consequences: [
+      ...(isLeader || wasRecentLeader(context, member) ? slowLeaderChecks : []),
+      ...listStallFindings(context, support),
+    ],
     evidence: [
       describeLatency(member, others?.value),
       hog?.evidence,
@@ -114,6 +116,19 @@ function explainSlowDisk(context: CauseContext, member: MemberView, measured: re
       detail(`Move other I/O off the disk of ${member.label}, or give etcd a faster disk`),
     ],
   };
+}
+
+/** etcd's default heartbeat interval. Many disks are slower than the thresholds and still never stall. */
+const minStallLatencySeconds = 0.1;
+
+/** Voters that time out for a moment are probably waiting for disks that are known to be very slow. */
+function listStallFindings(context: CauseContext, support: readonly Finding[]): readonly (CheckId | Finding)[] {
+  const isWaiting = (member: MemberView) =>
+    ['hung', 'degraded'].includes(getCurrentState(member).kind) &&
+    support.some(({ subject, value = 0 }) => subject === member.id && value >= minStallLatencySeconds);
+  const missing = listMissingVoters(context.view);
+  if (missing.length === 0 || !missing.every(isWaiting)) return [];
+  return [...missing.flatMap(({ id }) => getFindings(context, ['member-down'], id)), 'quorum-margin', 'endpoint-down'];
 }
 
 /** Names the process that saturates the disk of one of these members, and what to do about it. */
@@ -169,7 +184,7 @@ function explainAllDisks(context: CauseContext, slow: readonly MemberView[]): Po
           dont: 'take a voter down until the disks recover',
         }),
     support,
-    consequences: [...slowMemberChecks, ...slowLeaderChecks],
+    consequences: [...slowMemberChecks, ...slowLeaderChecks, 'past-trouble', ...listStallFindings(context, support)],
     evidence: [
       hog?.evidence,
       ...slow.map((member) => `${member.label}: ${listReadingTexts(member, diskMetrics).join(', ')}`),

@@ -1,7 +1,7 @@
 import { joinLabels, joinNames, plural } from '../../../util/format.ts';
 import { clamp, median } from '../../../util/math.ts';
 import { timings } from '../../core/timings.ts';
-import { isMisconfigured } from '../../history/node-maintenance.ts';
+import { isMisconfigured } from '../../sample/absence.ts';
 import { isLearner } from '../../sample/access.ts';
 import { isNamedAfterNode, type MemberlessNode } from '../../sample/kubernetes-sample.ts';
 import type { Facts } from '../../view/facts.ts';
@@ -33,7 +33,6 @@ export const plannedRebootCheck: Check = {
   id: 'planned-reboot',
   title: 'planned reboot',
   runbook: 'member-down',
-  states: ['no-tolerance'],
   inputs: 'Status of each member and its node',
   thresholdUnit: 'seconds of downtime, learned unless set',
   levels: {},

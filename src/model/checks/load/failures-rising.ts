@@ -1,5 +1,5 @@
 import { formatDuration, formatInteger } from '../../../util/format.ts';
-import { getSecondsSinceRestart } from '../../history/member-history.ts';
+import { getSecondsSinceRestart } from '../../history/episodes.ts';
 import type { Moment } from '../../history/moment.ts';
 import { getPageSpan, getPageSpanBetween, rankIncreases, sumIncrease } from '../../history/page-span.ts';
 import { findLastStreak } from '../../history/streak.ts';
@@ -8,6 +8,7 @@ import { sumSeries } from '../../sample/series-index.ts';
 import type { Facts } from '../../view/facts.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type Check, lacksMetrics, listMissingMetrics } from '../check.ts';
+
 /** Reports every failure counter that keeps rising and has no check with its own thresholds. */
 export const failuresRisingCheck: Check = {
   id: 'failures-rising',

@@ -1,6 +1,6 @@
 import { formatDuration, formatValue } from '../../../util/format.ts';
 import { sum } from '../../../util/math.ts';
-import { getSecondsSinceRestart } from '../../history/member-history.ts';
+import { getSecondsSinceRestart } from '../../history/episodes.ts';
 import type { Moment } from '../../history/moment.ts';
 import { getReadingColumn } from '../../metrics/read-metric.ts';
 import type { LeakRule } from '../../metrics/registry/entry.ts';

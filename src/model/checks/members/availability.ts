@@ -1,7 +1,8 @@
 import { formatDuration } from '../../../util/format.ts';
 import { unknownReasons } from '../../core/reading.ts';
 import { timings } from '../../core/timings.ts';
-import { findLastRestart, getSecondsSinceRestart, isJoining } from '../../history/member-history.ts';
+import { findLastRestart, getSecondsSinceRestart } from '../../history/episodes.ts';
+import { findLastScraped, isJoining } from '../../history/member-history.ts';
 import type { Moment } from '../../history/moment.ts';
 import {
   findStalledScrapeUrl,
@@ -30,7 +31,7 @@ export const memberDownCheck: Check = {
   runbook: 'member-down',
   reportsDowntime: true,
   diagnostic: 'health',
-  states: ['no-leader', 'no-tolerance'],
+  states: ['unreachable', 'no-leader', 'no-commits', 'too-few-voters', 'no-tolerance'],
   inputs: 'Status and /metrics of each member',
   evaluateMember: (member, { moment }, facts) => {
     const { sample } = member;
@@ -122,14 +123,15 @@ export const metricsUnavailableCheck: Check = {
   forSeconds: 10,
   evaluateMember: (member, { moment, localId }) => {
     if (member.access !== 'api-only' || isScrapeSkipped(member.sample)) return undefined;
-    if (findStalledScrapeUrl(member.sample) !== undefined) return reportStalledScrape(member);
     // Losing the metrics is a problem, unless the member restarted without them, which is a config change.
     const hadMetrics = moment.memberChanges(member.id, 'access').at(-2)?.value === 'full';
     // A lost port-forward is a fault of the API server or the kubelet, and says nothing about the member.
     const isLost = hadMetrics && !wasTunneled(moment, member.id);
+    const severity = isLost || member.id === localId ? 'warning' : 'info';
+    if (findStalledScrapeUrl(member.sample) !== undefined) return { severity, ...describeStalledScrape(member) };
     const { metricsError } = member.sample;
     return {
-      severity: isLost || member.id === localId ? 'warning' : 'info',
+      severity,
       text: isLost
         ? `metrics became unreachable: ${metricsError?.text}`
         : `no metrics: ${summarizeMetricsError(member.sample)}`,
@@ -144,8 +146,7 @@ export const metricsUnavailableCheck: Check = {
   formatCleared: (_, after) => `metrics are reachable again ${after}`,
 };
 
-const reportStalledScrape = ({ sample }: MemberView): CheckFinding => ({
-  severity: 'warning',
+const describeStalledScrape = ({ sample }: MemberView): Omit<CheckFinding, 'severity'> => ({
   text: `its metrics page times out (${findStalledScrapeUrl(sample)})`,
   shorter: ['its metrics page times out'],
   remedy: 'Check the CPU, memory and disk of its host, and the load on the host that runs etcdoc.',
@@ -154,8 +155,7 @@ const reportStalledScrape = ({ sample }: MemberView): CheckFinding => ({
 
 /** Whether the member's last metrics came through a port-forward. */
 function wasTunneled(moment: Moment, id: string): boolean {
-  const lostIn = moment.memberChanges(id, 'access').at(-1)?.sampleNumber ?? 0;
-  const page = moment.earlier(lostIn - 1)?.member(id)?.metrics;
+  const page = findLastScraped(moment, id)?.metrics;
   // That sample can have left the history.
   return page === undefined ? moment.member(id)?.tunnelError !== undefined : getMetricsRoute(page) === 'port-forward';
 }

@@ -1,6 +1,7 @@
 import { isLoopback } from '../../../util/address.ts';
 import { formatDuration, formatTimes } from '../../../util/format.ts';
 import { timings } from '../../core/timings.ts';
+import { listEpisodes } from '../../history/episodes.ts';
 import type { Moment } from '../../history/moment.ts';
 import type { LoggedWarning, WarningFinding } from '../../sample/log-sample.ts';
 import type { Facts } from '../../view/facts.ts';
@@ -75,8 +76,10 @@ const describeClient = (address: string, facts: Facts): string =>
 /** Since when all members have been serving, in wall ms. An outage or alarm makes etcd log all kinds of errors. */
 function findCalmSince(moment: Moment, { members, alarms, quorum }: Facts): number {
   if (alarms.length > 0 || quorum.healthy < quorum.voters || members.some(isUnready)) return Number.POSITIVE_INFINITY;
-  const recovery = moment.changes('allResponded').at(-1);
-  const changes = [recovery?.sampleNumber ? recovery.at : 0, ...members.map(({ startedAt = 0 }) => startedAt)];
+  const changes = members.flatMap(({ id, startedAt = 0 }) => [
+    startedAt,
+    listEpisodes(moment, id).at(-1)?.end?.at ?? 0,
+  ]);
   return Math.max(...changes) + timings.startSeconds * 1000;
 }
 

@@ -1,7 +1,7 @@
 import { formatCount, formatDuration, joinLabels, plural } from '../../../util/format.ts';
 import { prefixStep, type Step } from '../../core/step.ts';
 import { timings } from '../../core/timings.ts';
-import { caughtUpEntries, hasCaughtUp, measureLearnerWait } from '../../history/member-history.ts';
+import { caughtUpEntries, hasCaughtUp, measureLearnerWait, measureStall } from '../../history/member-history.ts';
 import type { Moment } from '../../history/moment.ts';
 import { getPageSpan, sumIncrease } from '../../history/page-span.ts';
 import { findBreachedLevel } from '../../metrics/thresholds.ts';
@@ -125,9 +125,7 @@ export const learnerStuckCheck: Check = {
   evaluateMember: (member, context) => {
     if (!isRespondingLearner(member)) return undefined;
     const lag = member.readings.raftIndexLag.value ?? 0;
-    const { warning = stuckSeconds, critical = warning } = context.thresholds;
-    const maxSeconds = Math.max(warning, critical);
-    const stallSeconds = lag > caughtUpEntries ? measureStallSeconds(context.moment, member.id, maxSeconds) : 0;
+    const stallSeconds = lag > caughtUpEntries ? (measureStall(context.moment, member.id) ?? 0) : 0;
     const breach = findBreachedLevel(stallSeconds, context.thresholds);
     if (!breach) return undefined;
     return {
@@ -149,15 +147,6 @@ export const learnerStuckCheck: Check = {
   },
   isInconclusive: isSubjectDown,
 };
-
-/** How long a member's raft index has been unchanged, capped at about twice the threshold. */
-function measureStallSeconds(moment: Moment, id: string, threshold: number): number {
-  const index = moment.member(id)?.status?.raftIndex;
-  return moment.secondsWhile((past) => {
-    const status = past.member(id)?.status;
-    return status && status.raftIndex === index;
-  }, 2 * threshold);
-}
 
 const isRespondingLearner = ({ role, sample }: MemberView): boolean =>
   role === 'learner' && sample.status !== undefined;

@@ -1,12 +1,13 @@
 import { formatDuration, formatInteger, formatSeconds, plural } from '../../../util/format.ts';
 import { isPresent } from '../../core/step.ts';
-import { findLastRestart } from '../../history/member-history.ts';
+import { findLastRestart } from '../../history/episodes.ts';
 import type { Moment } from '../../history/moment.ts';
 import { failureCounters } from '../../metrics/failure-counters.ts';
 import type { MemberSample } from '../../sample/sample.ts';
 import { getHistogramIndex, sumSeries } from '../../sample/series-index.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type Check, listMissingMetrics } from '../check.ts';
+
 /** Reports what a member has counted since its start. It is always info, so it never changes the exit code. */
 export const pastFailuresCheck: Check = {
   id: 'past-trouble',

@@ -1,7 +1,7 @@
 import { getOrCreate } from '../../../util/collections.ts';
 import { formatPerSecond, joinLabelsWithCommas } from '../../../util/format.ts';
 import { timings } from '../../core/timings.ts';
-import { getSecondsSinceRestart } from '../../history/member-history.ts';
+import { isDowntime, listRecentEpisodes } from '../../history/episodes.ts';
 import type { Moment } from '../../history/moment.ts';
 import { evaluateQuery } from '../../metrics/evaluate-query.ts';
 import { createMetricContext } from '../../metrics/evaluation.ts';
@@ -26,7 +26,7 @@ export const peerDisconnectedCheck: Check = {
   id: 'peer-disconnected',
   title: 'peer disconnected',
   runbook: 'peer-network',
-  tags: ['link', 'absence'],
+  tags: ['absence'],
   diagnostic: 'network',
   chart: 'round-trip',
   inputs:
@@ -134,14 +134,11 @@ function checkSends(member: MemberView, facts: Facts, { moment, thresholds }: Ch
   };
 }
 
-/** Whether the member was down or restarted in the last `seconds`. */
-function wasDown(moment: Moment, id: string, seconds: number): boolean {
-  const from = moment.mono - seconds * 1000;
-  return (
-    getSecondsSinceRestart(moment, id) <= seconds ||
-    moment.memberChanges(id, 'access').findLast(({ value, mono }) => value === 'down' || mono <= from)?.value === 'down'
+/** Whether the member is down, or was away in the last `seconds`. */
+const wasDown = (moment: Moment, id: string, seconds: number): boolean =>
+  listRecentEpisodes(moment, id, seconds).some(
+    (episode) => isDowntime(episode) || (episode.kind !== 'unobserved' && episode.end !== undefined),
   );
-}
 
 const queryCache = new Map<string, MetricQuery>();
 

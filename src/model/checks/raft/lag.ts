@@ -1,6 +1,6 @@
 import { formatCount } from '../../../util/format.ts';
 import { formatObservedDuration } from '../../history/streak.ts';
-import { isLearner, seesLeader } from '../../sample/access.ts';
+import { isLearner } from '../../sample/access.ts';
 import type { Facts } from '../../view/facts.ts';
 import { hasIssue } from '../../view/member-state.ts';
 import type { MemberView } from '../../view/view.ts';
@@ -91,10 +91,11 @@ export const noNewEntryCheck: Check = {
   metric: 'standstillSeconds',
   forSeconds: 5,
   clearSeconds: 10,
-  evaluateMember: (member, { getLevels, moment }) => {
+  evaluateMember: (member, { getLevels, moment }, { quorum }) => {
     const breach = toBreach(member.readings.standstillSeconds, getLevels('standstillSeconds'));
-    // A member without a leader also gets no entries, but no-leader reports that.
-    if (isLearner(member.sample) || seesLeader(member.sample) === false || breach === undefined) return undefined;
+    // A member without a leader also gets no entries, which no-leader or quorum-margin usually reports.
+    const isLeaderless = hasIssue(member, 'cut-off') || (hasIssue(member, 'no-leader') && quorum.canLose === 0);
+    if (isLearner(member.sample) || isLeaderless || breach === undefined) return undefined;
     const lag = member.readings.raftIndexLag.value;
     return {
       ...breach,

@@ -16,6 +16,7 @@ import {
   leaderChangeThreshold,
   measureStableSeconds,
 } from '../../view/leadership.ts';
+import { isUnavailable } from '../../view/member-state.ts';
 import { findLeader } from '../../view/members.ts';
 import type { MemberView } from '../../view/view.ts';
 import {
@@ -95,7 +96,7 @@ export const leaderLostCheck: Check = {
   inputs: 'leader changes counted by each member, the term and start times; Status if there are no metrics',
   evaluateMember: (member, { moment }, { members }) => {
     const leader = findLeader(members);
-    if (leader === undefined || member.role !== 'follower') return undefined;
+    if (leader === undefined || isUnavailable(leader) || member.role !== 'follower') return undefined;
     const losses = findFrequentLosses(moment, member, leader);
     if (losses === undefined || hasOtherReason(moment, member, leader)) return undefined;
     return {

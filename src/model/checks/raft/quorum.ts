@@ -53,6 +53,7 @@ export const quorumMarginCheck: Check = {
   title: 'no fault tolerance',
   runbook: 'member-down',
   tags: ['absence', 'election'],
+  states: ['too-few-voters', 'no-tolerance'],
   diagnostic: 'health',
   inputs: 'Status of the voters',
   evaluate: ({ quorum }, { moment }) => {

@@ -1,7 +1,7 @@
 import { isLoopback, parseUrlHost } from '../../../util/address.ts';
 import { formatDuration } from '../../../util/format.ts';
 import { formatDay } from '../../../util/time.ts';
-import type { Levels } from '../../metrics/registry.ts';
+import type { Levels } from '../../metrics/registry/entry.ts';
 import { findBreachedLevel } from '../../metrics/thresholds.ts';
 import type { Facts } from '../../view/facts.ts';
 import { type Check, type CheckFinding, listUnmeasured, sharedRemedies } from '../check.ts';

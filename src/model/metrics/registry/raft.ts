@@ -112,7 +112,7 @@ export const raftMetrics = {
     check: {
       id: 'slow-apply',
       runbook: 'slow-requests',
-      tags: ['request', 'load'],
+      tags: ['request', 'load', 'slow-leader'],
       diagnostic: 'clients',
       chart: 'slow-requests',
       remedy:

@@ -1,7 +1,6 @@
 import { defaultWindowSeconds } from '../../core/option-values.ts';
-import { findLastRestart } from '../../history/member-history.ts';
+import { findLastRestart, findOngoingEpisode, isDowntime } from '../../history/episodes.ts';
 import type { Moment } from '../../history/moment.ts';
-import { isStillDown } from '../../history/node-maintenance.ts';
 import { getScrapeTime, hasRestartedBetween } from '../../history/process-start.ts';
 import { evaluateQuery } from '../../metrics/evaluate-query.ts';
 import { createMetricContext } from '../../metrics/evaluation.ts';
@@ -105,8 +104,8 @@ export function createMemberPeriod(id: string): MemberAggregator {
 /** Returns undefined if the member could not be queried. */
 export function getPeriodState(moment: Moment, member: MemberSample): keyof typeof periodStateValues | undefined {
   if (isUnstarted(member) || isUnobservable(member)) return undefined;
-  const steps = moment.changes('maintenances').at(-1)?.value ?? [];
-  if (!hasResponded(member) || steps.some((node) => node.memberId === member.id && isStillDown(node))) return 'down';
+  const episode = findOngoingEpisode(moment, member.id);
+  if (!hasResponded(member) || (episode && isDowntime(episode))) return 'down';
   const leader = moment.changes('leader').at(-1)?.value;
   return leader?.state === 'leader' && leader.id === member.id ? 'leader' : 'up';
 }

@@ -33,7 +33,7 @@ export const withFailedSnapshots =
 const connected = simulateSamples(20, (at) => ({
   a: { page: makePeersPage(at, { c: 1 }) },
   b: { page: makePeersPage(at, { c: 1 }) },
-  c: 'hung',
+  c: at === 0 ? 'down' : 'hung',
 }));
 const peerPort = { at: 0, url: 'https://c:2380', state: 'answers', clientState: 'silent' } as const;
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { makePage, sampleCluster, toMemberId } from '../samples.ts';
 
-test('requests that keep failing after an outage are information for one minute, then critical', () => {
+test('requests that keep failing after an outage are an after-effect only until new failures prove otherwise', () => {
   const monitor = createMonitor({ windowSeconds: 60 });
   const severities = new Map<number, string | undefined>();
   const lastSecondDown = 10;
@@ -17,5 +17,5 @@ test('requests that keep failing after an outage are information for one minute,
     const finding = view.findings.find(({ check, subject }) => check === 'grpc-failed' && subject === toMemberId('b'));
     severities.set(seconds - lastSecondDown, finding?.severity);
   }
-  expect([10, 50, 80].map((seconds) => severities.get(seconds))).toEqual(['info', 'info', 'critical']);
+  expect([10, 50, 80].map((seconds) => severities.get(seconds))).toEqual(['info', 'critical', 'critical']);
 });

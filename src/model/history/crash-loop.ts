@@ -8,7 +8,6 @@ export type LoggedLoop = {
   readonly restarts: number;
   /** The runs of the series that the log still has, oldest first. */
   readonly runs: readonly LoggedRun[];
-  readonly longestSeconds: number;
   /** The loop is over if nothing happens until then, in wall ms. */
   readonly expiresAt: number;
 };
@@ -19,24 +18,32 @@ export const maxBackoffSeconds = 330;
 export const crashLoopExits = 3;
 /** kubeadm's startup probe gives etcd four minutes, and its liveness probe up to three. */
 export const maxLoopRunSeconds = 360;
-/** An exit after a longer run can be intentional, and counts half. */
-export const weighRun = (seconds: number): number => (seconds < 20 ? 1 : 0.5);
+const minWaitSeconds = 30;
+/** The kubelet doubles its backoff each time. This adds a margin. */
+const backoffFactor = 2.5;
 
-/** A process is expected to fail again until it has run twice as long as before. */
-export const estimateNextExitSeconds = (longestSeconds: number): number =>
-  clamp(2 * longestSeconds, timings.startSeconds, maxLoopRunSeconds);
+/** The one rule for a crash loop, whether the series of runs comes from a log or from a member's episodes. */
+export const isCrashLoop = (runs: readonly LoggedRun[]): boolean => sumBy(runs, weighExit) >= crashLoopExits;
+
+/** An exit without an error after a longer run can be intentional, and counts half. */
+const weighExit = (run: LoggedRun): number => (hasFailed(run) || (run.seconds ?? 0) < 20 ? 1 : 0.5);
+
+const hasFailed = ({ kind }: LoggedRun): boolean => kind !== undefined && kind !== 'stopped';
+
+/** A loop is over once the process has run twice as long as before, or its supervisor has given up. Returns wall ms. */
+export function estimateLoopExpiry({ runs, startedAt }: LoggedRuns, maxRunSeconds = maxLoopRunSeconds): number {
+  const longestSeconds = Math.max(0, ...runs.map(({ seconds = 0 }) => seconds));
+  if (startedAt !== undefined) return startedAt + clamp(2 * longestSeconds, timings.startSeconds, maxRunSeconds) * 1000;
+  const lastAt = runs.at(-1)?.endedAt ?? 0;
+  const backoffSeconds = (lastAt - (runs.findLast(({ endedAt }) => endedAt < lastAt)?.endedAt ?? 0)) / 1000;
+  return lastAt + clamp(backoffSeconds * backoffFactor, minWaitSeconds, maxBackoffSeconds) * 1000;
+}
 
 export function findLoggedLoop(history: LoggedRuns | undefined): LoggedLoop | undefined {
   const runs = history === undefined ? [] : listShortRuns(history);
-  const last = runs.at(-1);
-  if (history === undefined || last === undefined || !isLoop(history, runs)) return undefined;
-  const { startedAt, containerRestarts } = history;
-  const longestSeconds = Math.max(...runs.map(({ seconds = 0 }) => seconds));
-  const expiresAt =
-    startedAt === undefined
-      ? last.endedAt + maxBackoffSeconds * 1000
-      : startedAt + estimateNextExitSeconds(longestSeconds) * 1000;
-  return { restarts: containerRestarts ?? runs.length, runs, longestSeconds, expiresAt };
+  if (history === undefined || !isLoggedLoop(history, runs)) return undefined;
+  const expiresAt = estimateLoopExpiry({ ...history, runs });
+  return { restarts: history.containerRestarts ?? runs.length, runs, expiresAt };
 }
 
 /** Returns the loop only while another exit is expected. */
@@ -46,14 +53,17 @@ export function findOngoingLoop(history: LoggedRuns | undefined, now: number): L
 }
 
 /** The last runs since the host booted that each ended early and were followed promptly by the next. */
-function listShortRuns({ runs, startedAt, bootedAt = 0 }: LoggedRuns): readonly LoggedRun[] {
+export function listShortRuns(
+  { runs, startedAt, bootedAt = 0 }: LoggedRuns,
+  maxRunSeconds = maxLoopRunSeconds,
+): readonly LoggedRun[] {
   const series: LoggedRun[] = [];
   let nextStart = startedAt;
   for (const run of runs.toReversed()) {
     const { endedAt, seconds = Number.POSITIVE_INFINITY } = run;
     const waitSeconds = ((nextStart ?? endedAt) - endedAt) / 1000;
     nextStart = endedAt - seconds * 1000;
-    if (seconds >= maxLoopRunSeconds || waitSeconds > maxBackoffSeconds || nextStart < bootedAt) break;
+    if (seconds >= maxRunSeconds || waitSeconds > maxBackoffSeconds || nextStart < bootedAt) break;
     series.unshift(run);
   }
   return series;
@@ -64,10 +74,9 @@ const bootSeconds = 180;
 /** The kubelet restarts a container at once after its first exit, and waits at least this long after the next. */
 const minBackoffSeconds = 9;
 
-function isLoop({ containerRestarts, startedAt, bootedAt = 0 }: LoggedRuns, runs: readonly LoggedRun[]): boolean {
-  const hasFailed = ({ kind }: LoggedRun) => kind !== undefined && kind !== 'stopped';
-  if (containerRestarts === undefined)
-    return sumBy(runs, (run) => (hasFailed(run) ? 1 : weighRun(run.seconds ?? 0))) >= crashLoopExits;
+/** The kubelet keeps too few logs for the rule, so its restart count stands in for the missing runs. */
+function isLoggedLoop({ containerRestarts, startedAt, bootedAt = 0 }: LoggedRuns, runs: readonly LoggedRun[]): boolean {
+  if (containerRestarts === undefined) return isCrashLoop(runs);
   // A changed manifest makes a new pod, whose count starts at 0. Earlier runs ended because of that change.
   const ofPod = startedAt === undefined ? containerRestarts + 1 : containerRestarts;
   const [only] = runs;

@@ -1,0 +1,78 @@
+import { isBreached } from '../core/severity.ts';
+import { timings } from '../core/timings.ts';
+import type { CheckTag } from '../core/traits.ts';
+import { findOngoingEpisode, isDowntime, isLasting, listEpisodes } from '../history/episodes.ts';
+import type { Moment } from '../history/moment.ts';
+import { getPageSpan } from '../history/page-span.ts';
+import { getWritesState } from '../history/write-availability.ts';
+import { type AnyMetricId, isInRegistry } from '../metrics/custom-metrics.ts';
+import { evaluateQuery } from '../metrics/evaluate-query.ts';
+import { withLevel } from '../metrics/read-metric.ts';
+import { metricRegistry } from '../metrics/registry.ts';
+import { pastAbsences } from '../sample/absence.ts';
+import { getUniqueLabel, isLearner } from '../sample/access.ts';
+
+/** Something that made requests slow or fail until `endedAt` (wall ms). `text` is a clause: "cp-2 was down". */
+export type Disturbance = { readonly text: string; readonly endedAt: number };
+
+/** Rates and smoothed RTTs still show a disturbance for this long. */
+export const afterEffectSeconds = 90;
+/** Requests that began during a disturbance time out within this time, even with an election timeout of 5 seconds. */
+const settleSeconds = 15;
+
+type Measurement = { readonly tags?: readonly CheckTag[] | undefined; readonly metric?: AnyMetricId | undefined };
+
+/** Almost any problem makes requests slow down or fail for a while. */
+export const isSymptom = ({ tags = [] }: Measurement): boolean =>
+  tags.includes('request') || tags.includes('heartbeat');
+
+/** Returns the disturbance that a member's symptom is left over from. `others` are those that are not episodes. */
+export function findDisturbance(
+  moment: Moment,
+  id: string,
+  measurement: Measurement,
+  others: readonly Disturbance[] = [],
+): Disturbance | undefined {
+  if (!isSymptom(measurement) && measurement.metric !== 'peerRttP99') return undefined;
+  if (getWritesState(moment) === 'fail' || findOngoingEpisode(moment, id)) return undefined;
+  const [last] = [...listDisturbances(moment, id), ...others].sort((a, b) => b.endedAt - a.endedAt);
+  if (last === undefined || Math.abs(moment.at - last.endedAt) > afterEffectSeconds * 1000) return undefined;
+  return hasContinued(moment, id, measurement, last) ? undefined : last;
+}
+
+/** A learner rejects almost every request by design, such as those of the API server on its node. */
+export function isRejectingAsLearner(moment: Moment, id: string, { tags = [] }: Measurement): boolean {
+  const wasLearner = ({ sample }: Moment) => sample.members.some((member) => member.id === id && isLearner(member));
+  return tags.includes('server-error') && moment.findLast(wasLearner, afterEffectSeconds) !== undefined;
+}
+
+/** A member's own episodes affect it, and so do those of the leader and any time without writes. */
+function listDisturbances(moment: Moment, id: string): readonly Disturbance[] {
+  const { members } = moment.sample;
+  const episodes = members.flatMap((member) => {
+    const episode = listEpisodes(moment, member.id).findLast(
+      (one) => (member.id === id || one.wasLeader) && (isDowntime(one) || isLasting(one, moment.at)),
+    );
+    if (episode === undefined) return [];
+    const { kind, start, end } = episode;
+    if (end) return { text: `${getUniqueLabel(members, member)} ${pastAbsences[kind]}`, endedAt: end.at };
+    const elected = moment.changes('leader').find(({ at, value }) => at >= start.at && value.state === 'leader');
+    const endedAt = Math.min((elected ?? moment).at, start.at + timings.failoverSeconds * 1000);
+    return { text: 'the leader was failing over', endedAt };
+  });
+  const recovery = moment.changes('writes').findLast((_, index, changes) => changes[index - 1]?.value === 'fail');
+  return recovery ? [...episodes, { text: 'writes failed', endedAt: recovery.at }] : episodes;
+}
+
+/** Whether the time after the disturbance breaches the default threshold by itself. A gauge has no window. */
+function hasContinued(moment: Moment, id: string, { metric }: Measurement, { endedAt }: Disturbance): boolean {
+  const member = moment.member(id);
+  if (member === undefined || metric === undefined || !isInRegistry(metric)) return false;
+  const { query, levels } = metricRegistry[metric];
+  if (query.kind === 'gauge') return true;
+  if (query.kind === 'linearizable') return (member.linearizable?.at ?? 0) > endedAt + 1000;
+  const seconds = (moment.at - endedAt) / 1000 - settleSeconds;
+  if (seconds <= 0 || query.kind === 'roundTrip') return false;
+  const context = { moment, member, pageSpan: () => getPageSpan(moment, id, seconds) };
+  return isBreached(withLevel(evaluateQuery(query, context), levels).level);
+}
