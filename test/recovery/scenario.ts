@@ -7,7 +7,11 @@ export function createSeededRandom(seed: number, stream: string) {
   const draw = () => createHash('sha256').update(`${seed}/${stream}/${count++}`).digest().readUInt32BE() / 2 ** 32;
   const between = (min: number, max: number) => min + Math.floor(draw() * (max - min + 1));
   const pick = <T>(choices: readonly T[]) => choices[between(0, choices.length - 1)] as T;
-  return { between, pick, chance: (probability: number) => draw() < probability };
+  const shuffle = <T>(items: readonly T[]): T[] => {
+    const rest = [...items];
+    return items.flatMap(() => rest.splice(between(0, rest.length - 1), 1));
+  };
+  return { between, pick, shuffle, chance: (probability: number) => draw() < probability };
 }
 
 /** A lost host boots after this many actions of the operator, counted from the outage or from the restore. */

@@ -1,0 +1,31 @@
+import { parseArgs } from 'node:util';
+import { judgeRun } from '../test/oracle/judge.ts';
+import { recordRun } from '../test/oracle/record-run.ts';
+import { buildExecutableIfStale } from './fresh-build.ts';
+import { step } from './steps.ts';
+
+const usage = `usage: npm run oracle -- [--members 3|5] [DIR...]
+Scores the first two lines of top against what really happened. Without DIR, it first records a new run of the seed
+ETCDOC_TEST_SEED in .reports/, which takes about 11 minutes and needs strace.`;
+
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { members: { type: 'string', default: '3' } },
+});
+const members = Number(values.members);
+if (members !== 3 && members !== 5) {
+  console.error(usage);
+  process.exit(2);
+}
+if (positionals.length === 0) {
+  const seed = Number(process.env.ETCDOC_TEST_SEED || 1);
+  const directory = `.reports/oracle-${members}-${seed}`;
+  const program = process.env.ETCDOC_TESTED_PROGRAM ?? (await buildExecutableIfStale());
+  await step(`Recording seed ${seed} on ${members} members`, () => recordRun({ seed, members, program, directory }));
+  positionals.push(directory);
+}
+for (const directory of positionals) {
+  const { samples, errors } = await judgeRun(directory);
+  console.log([...errors, `${directory}: ${errors.length} errors in ${samples} samples`].join('\n'));
+  if (errors.length > 0) process.exitCode = 1;
+}

@@ -1,0 +1,34 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+
+export type FaultKind =
+  | ('planned-reboot' | 'restart' | 'move-leader')
+  | ('kill' | 'crash' | 'power-cut' | 'freeze' | 'slow-disk' | 'hung-disk' | 'peer-firewall' | 'quorum-lost');
+
+/** A fault that was really applied. Times are epoch ms. */
+export type AppliedFault = {
+  readonly kind: FaultKind;
+  readonly members: readonly string[];
+  /** The leader when the fault began. */
+  readonly leader: string;
+  readonly startedAt: number;
+  readonly removedAt: number;
+  /** When every member accepted a write again. */
+  readonly recoveredAt: number;
+  readonly uncordonedAt?: number | undefined;
+};
+
+/** What happened during a recording, independently of etcdoc. */
+export type Truth = {
+  /** The proxies that cut the links between peers really delay etcd's RTT probes, so RTTs are not checked. */
+  readonly hasPeerProxies?: boolean;
+  readonly faults: readonly AppliedFault[];
+  /** When each write of the test's own client was acknowledged. It writes through every member once per second. */
+  readonly acknowledgedAt: readonly number[];
+};
+
+export const runFiles = { truth: 'truth.json.gz', recording: 'recording.ndjson.gz' } as const;
+
+export const readTruth = (directory: string): Truth =>
+  JSON.parse(gunzipSync(readFileSync(join(directory, runFiles.truth))).toString());
