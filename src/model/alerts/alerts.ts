@@ -24,7 +24,7 @@ export type AlertTracker = {
   update(facts: Facts, findings: readonly Finding[], mono: number, getDelay?: AlertDelayLookup): readonly AlertChange[];
   /** Active alerts, worst first, then resolved ones, newest first. Replaced on every change. */
   readonly list: readonly Alert[];
-  /** The keys of the warnings that have not fired yet. One that can predate etcdoc has possibly lasted long enough. */
+  /** The keys of the warnings that have not fired yet. Those present at start-up may be old, so they are excluded. */
   listPendingKeys(): readonly string[];
 };
 

@@ -115,7 +115,7 @@ export function formatCauseNote({ check, subject, severity }: Finding, active: r
   return `${prefix}${formatCauseTitle(cause)}`;
 }
 
-/** A cause restates the findings that point to it, and those about the members that it misses. */
+/** A cause restates the findings that point to it, and those about the unreachable members. */
 export const isRestatedBy = (cause: Cause, check: CheckId): boolean =>
   cause.because.includes(check) || [findCauseDefinition(cause), findCheck(check)].every((one) => one?.reportsDowntime);
 

@@ -28,7 +28,7 @@ const criteria: readonly {
   { text: 'is less certain', isLower: ({ confidence }) => confidence !== 'high' },
 ];
 
-/** The one comparator. It decides which cause gets a finding, and which problem gets the headline. */
+/** Decides which cause gets a finding, and which problem gets the headline. */
 export function compareRanks(a: Rank, b: Rank): number {
   const criterion = findDecidingCriterion(a, b);
   if (criterion === undefined) return 0;

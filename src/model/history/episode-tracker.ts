@@ -83,7 +83,7 @@ export function createEpisodeTracker(): EpisodeTracker {
   }
 
   return ({ sampleNumber, at, mono }, sample, member) => {
-    // A moment would keep its sample in memory.
+    // The time is copied, because a reference to the moment would keep its sample in memory.
     const time = { sampleNumber, at, mono };
     trackAbsence(classifyAbsence(sample, member, hadStatus), time, member);
     const verdict = detectRestart(sampleNumber, sample, member);

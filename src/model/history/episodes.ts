@@ -14,7 +14,7 @@ export type Episode = {
   readonly lastSeenAt: number | undefined;
   readonly wasLeader: boolean;
   readonly wasCordoned: boolean;
-  /** At some point no other host responded either, so the fault can have been on etcdoc's side. */
+  /** At some point no other host responded either, so the fault may have been on etcdoc's side. */
   readonly wasOutOfSight?: boolean | undefined;
   /** The evidence can arrive after the end. */
   readonly outcome: RestartOutcome;

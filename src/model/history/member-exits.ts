@@ -46,7 +46,7 @@ export function isInCrashLoop(moment: Moment, id: string): boolean {
 export const findLoopInLog = ({ sample, at }: Moment, id: string): LoggedLoop | undefined =>
   findOngoingLoop(sample.diagnostics?.exits?.find(({ memberId }) => memberId === id)?.history, at);
 
-/** So do the peers' counters. They carry no times, so they count only together with a new start. */
+/** The peers' counters show exits before the first sample. They lack timestamps, so a new start is needed too. */
 function wasLoopingBefore(moment: Moment, id: string, exits: readonly MemberExit[]): boolean {
   const { oldest } = moment;
   const [first] = listEpisodes(moment, id);

@@ -39,7 +39,7 @@ export function deriveMaintenanceStage(view: ClusterView): MaintenanceStage | un
 
 const fixFirst = 'Fix this first.';
 
-/** Applies the reasons against any GO. This also covers the last uncordon, which bypasses the drain gate. */
+/** Applies the conditions that block every GO. This also covers the last uncordon, which bypasses the drain gate. */
 function confirmGo(view: ClusterView, signal: MaintenanceSignal): MaintenanceSignal {
   const { quorum, alarms, commitsStalledSince } = view;
   if (quorum.healthy < quorum.needed || alarms.length > 0 || commitsStalledSince !== undefined) return stop(fixFirst);
@@ -47,7 +47,7 @@ function confirmGo(view: ClusterView, signal: MaintenanceSignal): MaintenanceSig
   const unseen = voters.find(({ sample }) => sample.nodeProblem !== undefined);
   if (unseen) return stop(`The node of ${unseen.label} is unknown, so a cordon would not be seen.`);
   if (!view.isLeaderWorking) return wait('Keep all nodes up until a write is committed.', keepAll);
-  // A slow disk would hold the maintenance, so the loss of its metrics must not release it.
+  // A slow disk blocks the maintenance, so missing metrics must block it too.
   const unmeasured = voters.filter(({ access }) => access === 'api-only');
   if (unmeasured.length === 0) return signal;
   const check = `Check the ${plural(unmeasured, 'disk')} of ${joinLabels(unmeasured)} (no metrics).`;

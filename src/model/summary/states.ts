@@ -267,7 +267,7 @@ function describeServiceAndTolerance(view: ClusterView): string {
 function describeMissingVoters(view: ClusterView): string {
   const clauses = listMissingVoters(view).map((member) => {
     if (isRebooting(view, member)) return `${member.label} is rebooting`;
-    // Either of the two can be at fault.
+    // Either the member or the leader may be at fault.
     if (seesLeader(member.sample) === false && view.leader.name)
       return `${member.label} has lost contact with the leader ${view.leader.name}`;
     return `${member.label} ${findVoterProblem(member)?.text ?? 'is not healthy'}`;

@@ -25,7 +25,7 @@ type HealthFacts = {
   readonly alarms: readonly Alarm[];
   readonly secondsSinceRestart: number;
   readonly state: MemberState;
-  /** Whether a breach of this metric is nothing new, such as the after-effect of an outage. */
+  /** Whether a breach of this metric is expected, such as the after-effect of an outage. */
   readonly isExpected: (metric: MetricId) => boolean;
   /** Whether any endpoint's API responds. If none does, that is one cluster finding rather than one per member. */
   readonly isApiReachable: boolean;

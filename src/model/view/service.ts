@@ -24,7 +24,7 @@ export function assessService(facts: Facts): ServiceState {
   return reads === 'work' ? 'works' : 'writes';
 }
 
-/** Goes by the latest linearizable read under this leader. A failure counts only on a healthy member. */
+/** Uses the latest linearizable read under this leader. A failure counts only on a healthy member. */
 export function assessReads({ members, leader }: Pick<Facts, 'members' | 'leader'>): 'work' | 'fail' | 'unknown' {
   const reads = members.flatMap((member) => {
     const read = member.sample.linearizable;
