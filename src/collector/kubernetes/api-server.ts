@@ -39,7 +39,9 @@ export function createApiServer(access: KubernetesAccess, timeoutMs: number, sto
       return await raceAbort(deadline, send({ ...request, ...credentials, url, deadline }));
     } catch (error) {
       const failure = toApiError(error, url, credentials);
-      if (failure.kind === 'auth' || failure.kind === 'tls') login.invalidate();
+      // A denial proves that the login works, and a credential plugin could not prompt again.
+      const isRejected = failure.kind === 'auth' && failure.errorCode !== 'permission-denied';
+      if (isRejected || failure.kind === 'tls') login.invalidate();
       throw failure;
     } finally {
       done();
@@ -106,7 +108,9 @@ async function readBody(response: IncomingMessage, maxBytes: number): Promise<st
 async function explainStatus(response: IncomingMessage, attempt: Attempt): Promise<EtcdError> {
   const { statusCode } = response;
   const body = await readBody(response, maxErrorBytes).catch(() => '');
-  if (statusCode === 401) return createLoginError(attempt);
+  // Rancher passes a rejected token on as a user without a login, who is then denied.
+  const isAnonymous = statusCode === 403 && /system:(?:unauthenticated|anonymous)/.test(body);
+  if (statusCode === 401 || isAnonymous) return createLoginError(attempt);
   if (statusCode === 403) {
     const text = `context ${attempt.context} is not allowed to ${attempt.permission}`;
     return new EtcdError('auth', text, { code: 'permission-denied' });

@@ -81,7 +81,9 @@ function openSession(context: KubeContext, isChosen: boolean) {
     const text = "the distribution's kubeconfig needs a credential plugin, which runs only if you pass --kubeconfig";
     throw new EtcdError('auth', text);
   }
-  const proxyUrl = context.cluster.proxyUrl ?? (isChosen && !isPlain ? findProxy(server) : undefined);
+  const proxy = context.cluster.proxyUrl ?? (isChosen && !isPlain ? findProxy(server) : undefined);
+  // kubectl lets a SOCKS proxy resolve the server's name. The official client does that only for socks5h.
+  const proxyUrl = proxy && String(proxy).replace(/^socks5:/i, 'socks5h:');
   const config = new KubeConfig();
   config.loadFromClusterAndUser(
     { ...context.cluster, ...(proxyUrl && { proxyUrl }), ...(isPlain && { skipTLSVerify: true }) },
