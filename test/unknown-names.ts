@@ -120,7 +120,7 @@ const otherFlags = new Set([
 const otherIds = new Set([
   ...['control-plane', 'docker-compose', 'etcd-server', 'instance-type', 'kube-system', 'string-width'],
   ...['api-only', 'metrics-only', 'port-forward', 'kubectl-etcdoc', 'disable-etcd', 'proxy-url'],
-  ...['saved-output', 'server-log'],
+  ...['saved-output', 'server-log', 'etcd-arg', 'rke2-server'],
 ]);
 
 /** Words that follow "etcdoc" in prose and are not commands. `lab` comes from the certificate issuer in recordings. */

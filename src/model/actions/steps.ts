@@ -1,5 +1,6 @@
 import { formatBytes, formatDuration, formatInteger } from '../../util/format.ts';
 import { blocked, type GuardResult, notChecked, passed } from '../core/guard.ts';
+import { inEtcdArg } from '../core/step.ts';
 import { pickSuccessor } from '../maintenance/successor.ts';
 import { explainIneligibility, isCaughtUp } from '../maintenance/voter-problems.ts';
 import { formatAlarm, formatAlarmTypes, isAlarmActive } from '../view/alarms.ts';
@@ -112,7 +113,7 @@ const defragment: StepDefinition<DefragmentStep> = {
     // All voters hold the same data, but some may not have accounted for the compaction yet.
     if (stopsIfFull && voters.every(isFullOfLiveData))
       return blocked(
-        `the live data of ${member.label} fills its quota: delete unneeded keys, or raise --quota-backend-bytes`,
+        `the live data of ${member.label} fills its quota: delete unneeded keys, or raise --quota-backend-bytes ${inEtcdArg}`,
       );
     if (condition === undefined) return passed;
     const isMet = shouldDefragment(current, condition, view);

@@ -201,7 +201,7 @@ export function createCommands(
   });
 
   return {
-    ...createSupervisionSteps(profile),
+    ...createSupervisionSteps(profile, connection),
     logs: (target, remark) => buildLogStep(profile, target, remark),
     processStatus: (target, remark) => ({ ...buildHostStep(profile, 'state', target), remark }),
     etcdoc,

@@ -13,6 +13,8 @@ export type DistributionProfile = {
   readonly supervisor?: Supervisor | undefined;
   /** The static pod manifest in which users edit etcd's flags. */
   readonly manifest?: string | undefined;
+  /** Set if the distribution rewrites etcd's config at each start, from `etcd-arg` in this file. */
+  readonly configFile?: string | undefined;
   /** Overrides the log command that is derived from `logs[0]`. */
   readonly logCommand?: string | undefined;
   /** A hint on where else the log can be. */
@@ -71,7 +73,7 @@ export type DistributionProfile = {
 
 /** What starts etcd: a service that the user starts, or a program that restarts etcd on its own. */
 export type Supervisor =
-  | { readonly start: string; readonly restart: string }
+  | { readonly start: string; readonly restart: string | ((connection: ConnectionSettings) => string) }
   | {
       readonly program: string;
       /** Shows whether that program is able to start etcd. */

@@ -37,9 +37,9 @@ const execInPod =
     return `${exec(connection)} etcdctl ${formatEtcdctlFlags([...files, ...flags])}`;
   };
 
-/** Unlike kubectl, crictl needs no API server. */
-const buildCrictlExec = (crictl: string) =>
-  `${crictl} exec $(${crictl} ps -q --label io.kubernetes.container.name=etcd --label io.kubernetes.pod.namespace=kube-system)`;
+/** Runs `exec` or `stop` on etcd's container. Unlike kubectl, crictl needs no API server. */
+const buildCrictl = (crictl: string, verb: string) =>
+  `${crictl} ${verb} $(${crictl} ps -q --label io.kubernetes.container.name=etcd --label io.kubernetes.pod.namespace=kube-system)`;
 
 const execInKubeadmPod = (exec: string) => execInPod(() => exec, '/etc/kubernetes/pki/etcd', ['ca.crt', 'server']);
 
@@ -67,7 +67,7 @@ const kubeadm: DistributionProfile = {
   bundlesEtcd: true,
   recovery: 'kubeadm',
   needsLocalPod: true,
-  etcdctl: execInKubeadmPod(buildCrictlExec('crictl')),
+  etcdctl: execInKubeadmPod(buildCrictl('crictl', 'exec')),
 };
 
 const createServiceProfile = (name: string, unit = 'etcd'): DistributionProfile => ({
@@ -96,8 +96,8 @@ const createRancherProfile = (name: string, id: 'k3s' | 'rke2', unit: string): D
   name,
   logs: id === 'k3s' ? [{ unit, isShared: true }] : [podLogs],
   kubeconfig: `/etc/rancher/${id}/${id}.yaml`,
-  supervisor: superviseByUnit(unit, id === 'rke2' ? 'restart' : 'start'),
-  supervisorUnit: id === 'rke2' ? unit : undefined,
+  configFile: `/etc/rancher/${id}/config.yaml`,
+  supervisor: superviseByUnit(unit),
   statusCommand: `systemctl status ${unit}`,
   certRenewal: {
     where: 'one server at a time',
@@ -118,9 +118,10 @@ export const getRancherRoot = (id: 'k3s' | 'rke2', dataDir: string | undefined):
 /** RKE2 keeps its binaries in a directory that is not on the PATH. */
 const toRke2Path = ({ dataDir }: ConnectionSettings, path: string) =>
   quoteShellArg(`${getRancherRoot('rke2', dataDir)}/${path}`);
-const buildRke2Exec = (connection: ConnectionSettings) =>
-  buildCrictlExec(
+const buildRke2Crictl = (verb: string) => (connection: ConnectionSettings) =>
+  buildCrictl(
     `${toRke2Path(connection, 'bin/crictl')} --config ${toRke2Path(connection, 'agent/etc/crictl.yaml')}`,
+    verb,
   );
 
 const kubespray = {
@@ -147,9 +148,15 @@ function toTalosCommand(
 export const distributionProfiles = {
   rke2: {
     ...createRancherProfile('RKE2', 'rke2', 'rke2-server'),
+    // A restart of the unit leaves a running etcd pod alone, unless its config or certificates have changed.
+    supervisor: { start: 'systemctl restart rke2-server', restart: buildRke2Crictl('stop') },
+    supervisorUnit: 'rke2-server',
     kubectl: (connection) => `${toRke2Path(connection, 'bin/kubectl')} --kubeconfig /etc/rancher/rke2/rke2.yaml`,
     needsLocalPod: true,
-    etcdctl: execInPod(buildRke2Exec, '/var/lib/rancher/rke2/server/tls/etcd', ['server-ca.crt', 'server-client']),
+    etcdctl: execInPod(buildRke2Crictl('exec'), '/var/lib/rancher/rke2/server/tls/etcd', [
+      'server-ca.crt',
+      'server-client',
+    ]),
   },
   k3s: { ...createRancherProfile('K3s', 'k3s', 'k3s'), kubectl: () => 'k3s kubectl', lacksEtcdctl: true },
   kubeadm: { ...kubeadm, isRecoveryTested: true },

@@ -8,6 +8,7 @@ type ExitDetails = {
   readonly subject?: string | undefined;
   readonly host?: { readonly label: string } | undefined;
   readonly manifest?: string | undefined;
+  readonly configFile?: string | undefined;
   readonly dataDir?: string | undefined;
   readonly walDir?: string | undefined;
   /** The command that replaces this member. */
@@ -25,8 +26,8 @@ export type ExitAdvice = {
   readonly coversRestart?: true | undefined;
 };
 
-const locateSettings = ({ manifest }: ExitDetails): string =>
-  manifest ?? "etcd's arguments, environment or config file";
+const locateSettings = ({ manifest, configFile }: ExitDetails): string =>
+  manifest ?? (configFile && `${configFile} (see etcd-arg)`) ?? "etcd's arguments, environment or config file";
 
 const run = ({ host }: ExitDetails, command: string, remark: string): Step => onHost(host ?? '', command, remark);
 

@@ -1,6 +1,7 @@
 import { onHost, type Step } from '../core/step.ts';
 import type { DistributionProfile } from './distribution-profile.ts';
 import type { CommandTarget } from './endpoint.ts';
+import type { ConnectionSettings } from './etcdctl.ts';
 
 type StartRequest = {
   /** Where etcd has to run, such as "cp-1 or cp-2". */
@@ -19,9 +20,16 @@ export type SupervisionSteps = {
   readonly supervisorStatus: (target: CommandTarget) => Step | undefined;
   /** `condition` is a phrase such as "only once the host is healthy". */
   readonly restartEtcd: (target: CommandTarget, condition: string) => Step;
+  /** Adds to advice about flags where they are set, if the distribution generates them. */
+  readonly locateFlags: (advice: string, key?: 'etcd-arg' | 'kube-apiserver-arg') => string;
+  /** The file from which it generates them. */
+  readonly configFile: string | undefined;
 };
 
-export const createSupervisionSteps = ({ supervisor, wrapCommand }: DistributionProfile): SupervisionSteps => ({
+export const createSupervisionSteps = (
+  { name, configFile, supervisor, wrapCommand }: DistributionProfile,
+  connection: ConnectionSettings,
+): SupervisionSteps => ({
   startEtcd: ({ hosts, goal, isRecent }) => {
     if (supervisor === undefined) return `Start etcd on ${hosts} ${goal ?? 'with its existing data directory'}`;
     if ('start' in supervisor) return onHost(`on ${hosts}`, supervisor.start, goal);
@@ -35,7 +43,11 @@ export const createSupervisionSteps = ({ supervisor, wrapCommand }: Distribution
   restartEtcd: (target, condition) => {
     if (supervisor === undefined) return `Restart etcd on ${target.label} ${condition}`;
     if (supervisor.restart === undefined) return `Reboot ${target.label} ${condition}`;
-    const step = wrapCommand?.(target, supervisor.restart) ?? onHost(target, supervisor.restart);
+    const command = typeof supervisor.restart === 'string' ? supervisor.restart : supervisor.restart(connection);
+    const step = wrapCommand?.(target, command) ?? onHost(target, command);
     return { ...step, remark: `restarts etcd; ${condition}` };
   },
+  locateFlags: (advice, key = 'etcd-arg') =>
+    configFile === undefined ? advice : `${advice}. ${name} reads flags from ${key} in ${configFile} when it restarts`,
+  configFile,
 });

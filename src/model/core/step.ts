@@ -39,6 +39,9 @@ export const onHost = (host: string | { readonly label: string }, command: strin
   remark,
 });
 
+/** Follows an etcd flag in advice that is the same for all distributions. These two rewrite etcd's config file. */
+export const inEtcdArg = '(in etcd-arg on RKE2 and K3s)';
+
 export const addRemark = (step: CommandStep, remark: string): CommandStep => ({
   ...step,
   remark: step.remark === undefined ? remark : `${step.remark}; ${remark}`,

@@ -1,6 +1,8 @@
 import { formatBytes, joinLabels, plural } from '../../util/format.ts';
 import { hasNoQuota } from '../core/reading.ts';
+import { inEtcdArg } from '../core/step.ts';
 import type { ClusterView, MemberView } from './view.ts';
+
 /** The members whose quota is below the largest one. The smallest quota stops writes on all members. */
 export type QuotaMismatch = {
   readonly members: readonly MemberView[];
@@ -20,7 +22,7 @@ export function findQuotaMismatch({ members: allMembers }: Pick<ClusterView, 'me
   return {
     members,
     text: `${joinLabels(members)} ${plural(members, 'has', 'have')} a smaller quota (${formatBytes(smallest)}) than ${reference} (${size})`,
-    remedy: `restart ${joinLabels(members)} with --quota-backend-bytes=${flag}${plural(members, '', ', one at a time')}`,
+    remedy: `restart ${joinLabels(members)} with --quota-backend-bytes=${flag} ${inEtcdArg}${plural(members, '', ', one at a time')}`,
     fitsLargestQuota: allMembers.every(({ readings }) => (readings.dbSizeBytes.value ?? 0) < 0.8 * largest),
   };
 }

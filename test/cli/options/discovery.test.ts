@@ -203,6 +203,11 @@ describe('an RKE2 server', () => {
     expect((await discoverWith('no-proxy', disabled))?.noEtcdError).toMatch(/^this RKE2 server has disable-etcd set/);
   });
 
+  test('with disable-etcd and no server to join uses SQLite', async () => {
+    const files = { ...disabled, 'var/lib/rancher/rke2/server/db/state.db': '' };
+    expect((await discoverWith('sqlite', files))?.noEtcdError).toMatch(/^RKE2 uses SQLite/);
+  });
+
   test('that has lost its data still counts as a member', async () => {
     expect(await discoverWith('wiped', {})).toMatchObject({ found: undefined, noEtcdError: undefined });
   });

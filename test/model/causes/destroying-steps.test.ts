@@ -97,7 +97,6 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
     'Restore that file, or correct',
     'Remove size and time limits',
   ].map((part) => [part, 'it changes only configuration'] as const),
-  ['to reset its connections', 'it restarts a member that serves no clients, and keeps its data'],
   // Texts that are not steps
   ['a restore loses every write', noStep],
   ['prints the restore steps', noStep],

@@ -18,9 +18,9 @@ const nodes: Readonly<Record<DistributionId, Node>> = {
   rke2: {
     programs: 'rke2 kubectl crictl',
     units: 'rke2-server',
-    paths: `/var/lib/rancher/rke2/ /etc/rancher/rke2/rke2.yaml ${podLogs}`,
+    paths: `/var/lib/rancher/rke2/ /etc/rancher/rke2/ ${podLogs}`,
   },
-  k3s: { programs: 'k3s', units: 'k3s', paths: '/var/lib/rancher/k3s/server/db' },
+  k3s: { programs: 'k3s', units: 'k3s', paths: '/var/lib/rancher/k3s/server/db /etc/rancher/k3s/' },
   kubeadm: { programs: 'kubeadm kubectl crictl', ...staticPods },
   minikube: { programs: 'kubectl crictl', ...staticPods },
   kind: { programs: 'kubeadm kubectl crictl', ...staticPods },
@@ -118,6 +118,15 @@ test.each(ids)('commands for %s use only programs, units and paths that exist on
       [],
     );
   }
+});
+
+test.each(['rke2', 'k3s'] as const)('advice on %s says where a tuning flag is set', (id) => {
+  const steps = (printed.get(id) ?? []).flatMap(({ steps }) => steps.map(formatStep));
+  const tuning = steps.filter((step) =>
+    /--(quota-|heartbeat-|election-|max-|snapshot-count|\w+-compaction)/.test(step),
+  );
+  expect(tuning.length).toBeGreaterThan(5);
+  expect(tuning.filter((step) => !/(etcd|kube-apiserver)-arg/.test(step))).toEqual([]);
 });
 
 const belongsToDistribution = new Set(

@@ -40,7 +40,11 @@ function probeDatastore(host: HostFiles, product: RancherProduct, config: string
     const distribution = `${name} with external etcd`;
     return { path: config, outcome, distribution, isExternal: true };
   }
-  if (settings['disable-etcd'] === 'true') return probeProxy(host, dataDir, config, name);
+  if (settings['disable-etcd'] === 'true') {
+    // Without a server to join, RKE2 takes this setting as a request for SQLite.
+    const isSqlite = product === 'rke2' && !settings.server && existsOnHost(host, `${dataDir}/server/db/state.db`);
+    if (!isSqlite) return probeProxy(host, dataDir, config, name);
+  }
   const path = `${dataDir}/server/db/etcd/config`;
   if (hasOnlyCertificates(host, dataDir)) return probeCertificates(host, dataDir);
   return { path, outcome: evaluateEmbedded(host, path, dataDir, name) };

@@ -1,4 +1,5 @@
 import { joinLabels } from '../../../util/format.ts';
+import type { Commands } from '../../commands/commands.ts';
 import { onHost } from '../../core/step.ts';
 import { seesLeader } from '../../sample/access.ts';
 import { findLeader } from '../../view/members.ts';
@@ -48,14 +49,26 @@ export const timeoutsDiffer: CauseDefinition = {
       ],
       against: losses.length === 0 ? undefined : `not an election: ${leader.label} is still the leader`,
       steps: [
-        'Set the same --heartbeat-interval and --election-timeout on all members, and restart them one at a time',
-        onHost('on each host', showFlags),
-        detail(
-          'If ps shows neither flag, check ETCD_HEARTBEAT_INTERVAL, ETCD_ELECTION_TIMEOUT and the config file. The defaults are 100 and 1000 ms',
+        context.commands.locateFlags(
+          'Set the same --heartbeat-interval and --election-timeout on all members, and restart them one at a time',
         ),
+        ...suggestTimeoutChecks(context.commands),
         losses.length > 0 && `If they already match, check the network of ${names}`,
         detail(context.commands.etcdoc('diagnose network')),
       ],
     };
   },
 };
+
+function suggestTimeoutChecks({ configFile }: Commands) {
+  const where = 'on each host';
+  // The wildcard includes the drop-in directory.
+  if (configFile !== undefined)
+    return [onHost(where, `grep -rE 'heartbeat|election' ${configFile}* | sort`, 'the defaults are 500 and 5000 ms')];
+  return [
+    onHost(where, showFlags),
+    detail(
+      'If ps shows neither flag, check ETCD_HEARTBEAT_INTERVAL, ETCD_ELECTION_TIMEOUT and the config file. The defaults are 100 and 1000 ms',
+    ),
+  ];
+}

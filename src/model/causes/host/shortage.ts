@@ -52,7 +52,9 @@ function detectThrottling(moment: Moment, member: MemberView): Shortage | undefi
       `the kernel throttles ${member.label} at its CPU limit ${formatCount(throttles)} times per second`,
       ...(wait === undefined ? [] : [`it waits ${formatSeconds(wait)} for a CPU each time it is runnable`]),
     ],
-    steps: ["Remove etcd's CPU limit (resources.limits.cpu, CPUQuota or --cpus)"],
+    steps: [
+      "Remove etcd's CPU limit (resources.limits.cpu, CPUQuota, --cpus, or RKE2's control-plane-resource-limits)",
+    ],
     explainsDiskLatency: canExplainDiskLatency(member, wait ?? 0),
     isMild: heavy === undefined,
     isConclusive: heavy !== undefined,
@@ -135,7 +137,7 @@ export function describeBusyHost(member: MemberView, busy?: number): Shortage {
     resource: 'cpu',
     evidence: busy === undefined ? [] : [`host CPU usage is ${formatRatio(busy)}`],
     steps: [
-      'Move other work off the host, or give etcd priority (resources.requests.cpu for a pod, CPUWeight for a service)',
+      'Move other work off the host, or give etcd priority (resources.requests.cpu for a pod, CPUWeight for a service, control-plane-resource-requests on RKE2)',
       onHost(member, 'top', 'shows what uses the CPU'),
     ],
   };
@@ -218,7 +220,8 @@ export function inferShortage(moment: Moment, member: MemberView): Shortage | un
   };
 }
 
-const removeCpuLimit = "If etcd's count grows, remove its CPU limit (resources.limits.cpu, CPUQuota or --cpus)";
+const removeCpuLimit =
+  "If etcd's count grows, remove its CPU limit (resources.limits.cpu, CPUQuota, --cpus, or RKE2's control-plane-resource-limits)";
 
 /** Works with cgroup v1 and v2, and also shows a limit on the enclosing pod or slice. */
 const showThrottling = (member: MemberView): CommandStep =>

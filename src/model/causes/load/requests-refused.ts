@@ -1,5 +1,6 @@
 import { formatDuration, formatInteger, joinLabels, joinNames } from '../../../util/format.ts';
 import { describeRejectedCalls, findRejectedCalls, type RejectedCalls } from '../../checks/load/requests-refused.ts';
+import { inEtcdArg } from '../../core/step.ts';
 import { type ClientErrorId, clientErrors } from '../../sample/client-errors.ts';
 import type { Cause } from '../../view/cause.ts';
 import { type CauseDefinition, detail } from '../cause-definition.ts';
@@ -80,8 +81,8 @@ const raiseLimit =
   'Restart the members one at a time to apply a higher limit. A large request delays all others while it is written';
 
 const adviceByError: Readonly<Record<ClientErrorId, string>> = {
-  tooLarge: 'Send smaller requests, or raise --max-request-bytes (default 1.5 MiB)',
-  tooManyOperations: 'Split the transaction, or raise --max-txn-ops (default 128)',
+  tooLarge: `Send smaller requests, or raise --max-request-bytes from its default of 1.5 MiB ${inEtcdArg}`,
+  tooManyOperations: `Split the transaction, or raise --max-txn-ops from its default of 128 ${inEtcdArg}`,
   duplicateKey: 'Change the client to write each key only once per transaction',
   noKey: 'Change the client to send a key with each request',
   keyNotFound: 'Change the client to use ignore_value and ignore_lease only for keys that exist',

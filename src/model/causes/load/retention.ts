@@ -19,7 +19,7 @@ const windowSeconds = 60;
 const maxShortSeconds = 120;
 
 /** Estimates the retention from the most revisions that were kept within the last minute, and the write rate. */
-export function findShortRetention({ moment, view }: CauseContext): ShortRetention | undefined {
+export function findShortRetention({ moment, view, commands }: CauseContext): ShortRetention | undefined {
   const ranges = moment.past(windowSeconds).flatMap(({ sample }) => readHistoryRange(sample) ?? []);
   const [first, last] = [ranges[0], ranges.at(-1)];
   if (first === undefined || last === undefined || last.revision <= first.revision) return undefined;
@@ -35,8 +35,13 @@ export function findShortRetention({ moment, view }: CauseContext): ShortRetenti
     .find((flag) => /^auto-compaction-retention=.*[1-9]/.test(flag));
   const fix =
     setting === undefined && view.controlPlane !== undefined
-      ? "--etcd-compaction-interval of the API servers (default 5m), or etcd's --auto-compaction-retention if it is set"
-      : '--auto-compaction-retention on every member (such as 1h, with --auto-compaction-mode=periodic), and restart them one at a time';
+      ? commands.locateFlags(
+          "--etcd-compaction-interval of the API servers (default 5m), or etcd's --auto-compaction-retention if it is set",
+          'kube-apiserver-arg',
+        )
+      : commands.locateFlags(
+          '--auto-compaction-retention on every member (such as 1h, with --auto-compaction-mode=periodic), and restart them one at a time',
+        );
   return {
     seconds,
     isRecurring,

@@ -158,7 +158,7 @@ function advise(id: string, { context, exit, member, host }: ExitContext): reado
   const restart = exit.hitStartLimit
     ? getExitAdvice('start-limit').steps({})
     : [!coversRestart && !isInPod && 'After the fix, restart etcd unless it restarts automatically'];
-  return [...steps({ ...exit, host, replacement }), ...restart, commands.logs(host)];
+  return [...steps({ ...exit, host, replacement, configFile: commands.configFile }), ...restart, commands.logs(host)];
 }
 
 /** A start that takes too long looks like a frozen process. Its last log line shows what it waits for. */
@@ -184,7 +184,7 @@ export function withUnfinishedStart(
       against: undefined,
       steps: [
         advice,
-        onHost(host, 'ps -o pid,stat,wchan:24,cmd -C etcd', 'T is stopped, D is waiting for the disk'),
+        onHost(host, 'ps -o pid,stat,wchan:24,cmd -C etcd,k3s-server', 'T is stopped, D is waiting for the disk'),
         commands.logs(host),
       ],
     };

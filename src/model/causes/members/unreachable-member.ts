@@ -241,7 +241,11 @@ const showAddresses = (member: MemberView): Step =>
   onHost(member, 'ip -brief address', 'if no rule matches, check that the host still has its address');
 
 const inspectProcess = (member: MemberView): Step =>
-  onHost(member, 'ps -o pid,stat,wchan:24,cmd -C etcd', 'T is stopped and needs kill -CONT, D is waiting for the disk');
+  onHost(
+    member,
+    'ps -o pid,stat,wchan:24,cmd -C etcd,k3s-server',
+    'T is stopped and needs kill -CONT, D waits for the disk',
+  );
 
 const inspectDisk = (member: MemberView): Step => onHost(member, 'iostat -x 1 3; dmesg | tail');
 

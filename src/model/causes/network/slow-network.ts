@@ -49,7 +49,9 @@ export const slowNetwork: CauseDefinition = {
           'ss -ti',
           'retransmits point to a saturated uplink, a lossy port, a tunnel or a migrated VM',
         ),
-        'Raise --heartbeat-interval and --election-timeout only if the latency is permanent',
+        context.commands.locateFlags(
+          'Raise --heartbeat-interval and --election-timeout only if the latency is permanent',
+        ),
       ],
     };
   },

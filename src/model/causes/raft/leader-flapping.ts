@@ -63,7 +63,7 @@ export const leaderFlapping: CauseDefinition = {
         leader && !isUnexplained && context.commands.logs(leader),
         'Compare the times with restarts, leader moves and CPU steal (top, %st) on each host',
         context.commands.etcdoc('diagnose network'),
-        !isUnexplained && 'Set --election-timeout to at least ten times the RTT',
+        !isUnexplained && context.commands.locateFlags('Set --election-timeout to at least ten times the RTT'),
       ],
     };
   },

@@ -69,7 +69,7 @@ function explainDelay(context: CauseContext, member: MemberView, leader: MemberV
     against: 'not frozen: it responds to its peers',
     steps: [
       ...listMtuSteps(leader, member),
-      `If it is still behind after that fix, restart etcd on ${member.label} to reset its connections`,
+      context.commands.restartEtcd(member, 'only if it is still behind after that fix'),
       logs,
     ],
   };

@@ -76,7 +76,7 @@ function adviseRescue(context: CauseContext, member: MemberView, overrideSteps: 
     dont: 'disarm before you defragment: the alarm comes back immediately',
     evidence: [...describeSpaceUse(context), describeQuotaUse(member), reason],
     steps: [
-      ...(isAllLive ? [deleteOrRaise, commands.keyspace()] : []),
+      ...(isAllLive ? [commands.locateFlags(deleteOrRaise), commands.keyspace()] : []),
       ...(overrideSteps ?? [isAllLive ? prefixStep('only after that, run', rescue, ', ') : rescue]),
       // Defragmentation does not free live data, so the next writes would fill the database again.
       ...(isMostlyFree(member) || isAllLive ? [] : [stopAndDelete, commands.keyspace()]),
@@ -143,7 +143,11 @@ export const quotaNearlyFull: CauseDefinition = {
             : commands.defrag('one member at a time, the leader last'),
         ]),
         !mostlyFree &&
-          detail('Raise --quota-backend-bytes only if you need the data (8 GiB is the recommended maximum)'),
+          detail(
+            context.commands.locateFlags(
+              'Raise --quota-backend-bytes only if you need the data (8 GiB is the recommended maximum)',
+            ),
+          ),
       ],
     };
   },
@@ -175,8 +179,11 @@ export const noCompaction: CauseDefinition = {
         growth !== undefined && growth.value > 0 && describeReading(growth.member, 'dbGrowthBytesPerSecond'),
       ],
       steps: [
-        hasKubernetesData(context)
-          ? 'Make sure that a kube-apiserver reaches etcd and that its --etcd-compaction-interval is not 0'
+        hasKubernetesData(context) || context.commands.addsMembers
+          ? context.commands.locateFlags(
+              'Make sure that a kube-apiserver reaches etcd and that its --etcd-compaction-interval is not 0',
+              'kube-apiserver-arg',
+            )
           : 'Start etcd with --auto-compaction-mode=periodic --auto-compaction-retention=1h. On Kubernetes, check --etcd-compaction-interval of kube-apiserver instead',
         ...(adviseWithVotersDown(context, false) ?? [context.commands.compact('compacts once')]),
       ],

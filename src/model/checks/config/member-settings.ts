@@ -1,5 +1,6 @@
 import { formatBytes, joinLabels } from '../../../util/format.ts';
 import { capitalize, joinFirstFew } from '../../../util/strings.ts';
+import { inEtcdArg } from '../../core/step.ts';
 import type { Facts } from '../../view/facts.ts';
 import { findDifferences } from '../../view/member-differences.ts';
 import { findQuotaMismatch } from '../../view/quota.ts';
@@ -48,8 +49,7 @@ export const electionTimeoutCheck: Check = {
     return {
       severity: 'warning',
       text: `has an election timeout of ${timeout}, but the heartbeat interval of ${joinLabels(slow)} is ${interval}`,
-      remedy:
-        'Set the same --heartbeat-interval and --election-timeout on all members, and restart them one at a time.',
+      remedy: `Set the same --heartbeat-interval and --election-timeout on all members ${inEtcdArg}, and restart them one at a time.`,
       source: 'etcd tuning guide: use the same values on all members',
     };
   },

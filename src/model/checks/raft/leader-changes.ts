@@ -1,5 +1,6 @@
 import { formatDuration, formatTimes, plural } from '../../../util/format.ts';
 import { isBreached } from '../../core/severity.ts';
+import { inEtcdArg } from '../../core/step.ts';
 import { timings } from '../../core/timings.ts';
 import {
   countLeaderLossesSinceStart,
@@ -105,8 +106,7 @@ export const leaderLostCheck: Check = {
       threshold: minLosses,
       unit: 'count',
       text: `lost the leader ${formatTimes(losses.count)} in ${formatDuration(Math.round(losses.seconds))} while the other members did not`,
-      remedy:
-        "Set the same --heartbeat-interval and --election-timeout on all members. If they already match, check this member's network.",
+      remedy: `Set the same --heartbeat-interval and --election-timeout ${inEtcdArg} on all members. If they already match, check this member's network.`,
       source: 'etcd tuning guide: use the same values on all members',
     };
   },

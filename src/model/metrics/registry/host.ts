@@ -1,3 +1,4 @@
+import { inEtcdArg } from '../../core/step.ts';
 import { hostGauge, hostRate, ratio } from '../query.ts';
 import type { MetricEntry } from './entry.ts';
 
@@ -110,7 +111,7 @@ export const hostMetrics = {
       minGrowth: 2 ** 30,
       minSeconds: 600,
       likelyCause: 'WAL files are written faster than etcd purges them',
-      remedy: 'Lower --snapshot-count, and make sure that --max-wals and --max-snapshots are not 0',
+      remedy: `Lower --snapshot-count ${inEtcdArg}, and make sure that --max-wals and --max-snapshots are not 0`,
       diagnostic: 'disk',
     },
     unit: 'bytes',

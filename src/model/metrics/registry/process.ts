@@ -1,3 +1,4 @@
+import { inEtcdArg } from '../../core/step.ts';
 import { gauge, rate, ratio, timeSince } from '../query.ts';
 import type { MetricEntry } from './entry.ts';
 
@@ -15,8 +16,7 @@ export const processMetrics = {
       minGrowth: 256 * 2 ** 20,
       minSeconds: 60,
       likelyCause: 'large writes accumulate in the raft log',
-      remedy:
-        'If the writes are large, lower --snapshot-count: etcd keeps those entries in memory. Otherwise look for large reads',
+      remedy: `If the writes are large, lower --snapshot-count ${inEtcdArg}: etcd keeps those entries in memory. Otherwise look for large reads`,
       diagnostic: 'writers',
     },
     unit: 'bytes',
