@@ -27,6 +27,8 @@ export type SamplingExtension = {
   /** Adds outside data to a view before `isNeeded` sees it. It can request the next sample early. */
   readonly refine?: ((view: ClusterView, sampleNow: () => void) => ClusterView) | undefined;
   readonly maxMs: number;
+  /** The user asked for `maxMs`, so it is granted even if the regular samples are late. */
+  readonly isRequested?: boolean | undefined;
   /** The interval during the extension. Unchanged by default. */
   readonly intervalSeconds?: number | undefined;
 };
@@ -53,7 +55,8 @@ export async function sampleFeed(open: OpenFeed, options: MeasureOptions): Promi
     await sleep(ms, undefined, { ref: false });
     // Each request has its own deadline, so a late sample still arrives, and it says more than a timeout.
     await waitAtMost(firstSample.promise, lateSampleFactor * ms);
-    if (hasEnough() && options.extension !== undefined) await sleep(options.extension.maxMs, undefined, { ref: false });
+    const { extension } = options;
+    if (extension && (hasEnough() || extension.isRequested)) await sleep(extension.maxMs, undefined, { ref: false });
   };
   const addSample = (sample: ClusterSample) => {
     const rawView = monitor.push(sample);

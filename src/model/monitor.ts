@@ -116,6 +116,7 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
       levelOverrides,
       alertDelays: rules === undefined ? thresholds?.alertDelays : undefined,
       connectionFlags: commands.connectionFlags,
+      configFile: commands.configFile,
       ...assessFindings(context, { thresholds, hasRuleSet: rules !== undefined, earlierCauses }),
       unmeasured,
       alerts: currentAlerts,

@@ -214,6 +214,15 @@ describe('drain-ready', () => {
 const planWaitForB = (timeoutSeconds: number) =>
   planFor('b', (member, view) => planWaitForRestart(view, member, timeoutSeconds));
 
+test.each([
+  [false, /gave up after 5m00s: b has not gone down yet; pass --timeout/],
+  [true, /timed out after 5m20s: b has not gone down yet/],
+])('--wait for a member that stays up says why it ended (explicit timeout: %s)', async (isExplicit, reason) => {
+  startFakeCluster();
+  const plan = planFor('b', (member, view) => planWaitForRestart(view, member, 320, undefined, isExplicit));
+  expect((await runAction(plan)).summary).toMatch(reason);
+});
+
 describe('the lock for an approved drain', () => {
   const abortAfter = (seconds: number) => {
     const user = new AbortController();

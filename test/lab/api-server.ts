@@ -10,7 +10,12 @@ import { createAuthority, issueClientCert, issueServerCert } from './certificate
 import { listen } from './listen.ts';
 
 /** `metricsUrl` is where a port-forward to port 2381 of this node leads. */
-export type ApiNode = { readonly name: string; readonly metricsUrl: string; readonly address?: string };
+export type ApiNode = {
+  readonly name: string;
+  readonly metricsUrl: string;
+  readonly address?: string;
+  readonly cordoned?: boolean;
+};
 
 export type ApiServerState = {
   nodes: readonly ApiNode[];
@@ -19,6 +24,8 @@ export type ApiServerState = {
   /** Applies to new requests. `no-quorum` serves lists, but opens no tunnels. */
   health: 'ok' | 'no-quorum' | 'frozen' | 'down' | 'error';
   token: string;
+  /** Rancher denies a rejected token with 403, as the user system:unauthenticated. */
+  isRancher: boolean;
   forbidden: readonly ('pods' | 'nodes' | 'portforward')[];
   /** Open tunnels pass on a request once this has resolved. */
   released: Promise<void>;
@@ -36,6 +43,7 @@ export async function startApiServer(nodes: readonly ApiNode[]) {
     layout: 'rke2',
     health: 'ok',
     token: 'secret-token-1',
+    isRancher: false,
     forbidden: [],
     released: Promise.resolve(),
   } as const;
@@ -66,6 +74,10 @@ export async function startApiServer(nodes: readonly ApiNode[]) {
   const server = createServer(tls, (request, response) => {
     const url = new URL(request.url ?? '', 'https://api');
     const status = authorize(request, url.pathname.split('/').at(-1) ?? '');
+    if (status === 401 && state.isRancher)
+      return void response
+        .writeHead(403)
+        .end(JSON.stringify({ message: 'User "system:unauthenticated" cannot get it' }));
     // Like some proxies, an error repeats the request's credentials.
     const error = { kind: 'Status', message: `rejected ${request.headers.authorization}` };
     if (status !== undefined) response.writeHead(status).end(JSON.stringify(status === 200 ? list(url, state) : error));
@@ -140,8 +152,9 @@ function list({ pathname, searchParams }: URL, state: ApiServerState) {
   const labels = searchParams.get('labelSelector');
   if (pathname.endsWith('/nodes')) {
     const hasRole = state.layout !== 'managed' && (state.layout !== 'kubeadm' || labels?.endsWith('/control-plane'));
-    const toNode = ({ name, address }: ApiNode) => ({
+    const toNode = ({ name, address, cordoned }: ApiNode) => ({
       metadata: { name },
+      spec: { unschedulable: cordoned },
       status: { addresses: address ? [{ type: 'InternalIP', address }] : [] },
     });
     return { items: hasRole ? state.nodes.map(toNode) : [] };

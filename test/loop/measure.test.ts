@@ -37,6 +37,20 @@ test('observes members with unknown uptime for a minute before one is safe to st
   ]);
 });
 
+test('a requested wait goes on if the second sample arrives after the time limit', async () => {
+  const open = async () => ({
+    ...(await createFeed(5, () => ({}))()),
+    source: (async function* () {
+      yield sampleCluster(0);
+      await sleep(50);
+      yield sampleCluster(5);
+    })(),
+  });
+  const extension = { isNeeded: () => false, maxMs: 600_000, isRequested: true };
+  const view = await sampleFeed(open, { windowSeconds: 5, samples: 2, timeoutMs: 10, extension });
+  expect(view?.at).toBe(sampleCluster(5).at);
+});
+
 test('reports a first sample that arrives after the time limit', async () => {
   const open = async () => ({
     ...(await createFeed(5, () => ({}))()),

@@ -36,8 +36,9 @@ const rules: Readonly<Record<string, (scene: Scene) => boolean | undefined>> = {
   'misses the fault': (scene) =>
     hasLasted(scene, 10) && scene.isFaultMeasurable && isSettled(scene) && !reportsFault(scene),
   'allows a drain during the fault': (scene) =>
-    hasLasted(scene, 6) && scene.allowsDrain && (scene.isFaultMeasurable || scene.badge !== 'HEALTHY'),
-  'allows a drain below a problem': ({ badge, allowsDrain }) => allowsDrain && !calmBadges.includes(badge),
+    hasLasted(scene, 6) && scene.allowsDrain && (scene.isFaultMeasurable || !calmBadges.includes(scene.badge)),
+  'allows a drain below a problem': ({ badge, allowsDrain }) =>
+    allowsDrain && ![...calmBadges, 'DEGRADED'].includes(badge),
   'blames another member': ({ at, badge, headline, fault }) =>
     fault &&
     ['AT RISK', 'UNHEALTHY', 'DEGRADED'].includes(badge) &&

@@ -44,7 +44,7 @@ function replay(samples: readonly (ClusterSample | undefined)[], from: number) {
   return views;
 }
 
-/** The one exception: no monitor can know a latency, a rate or an election from before its start. */
+/** No monitor can know a latency, a rate or an election from before its start. */
 function restsOnEarlierSamples(full: ClusterView, reduced: ClusterView): boolean {
   const isOverTime = ({ check }: Finding) =>
     findCheck(check)?.tags?.some((tag) => ['latency', 'request', 'slow-leader'].includes(tag));
@@ -53,6 +53,11 @@ function restsOnEarlierSamples(full: ClusterView, reduced: ClusterView): boolean
     full.findings.some((finding) => finding.severity !== 'info' && isOverTime(finding))
   );
 }
+
+/** Only its own metrics show that a member is slow. Like `drain-ready`, the screen then names that gap. */
+const admitsUnknownLatency = (full: ClusterView, text: string): boolean =>
+  /disk latency of .* is unknown/.test(text) &&
+  full.findings.some(({ check, severity }) => severity !== 'info' && findCheck(check)?.tags?.includes('latency'));
 
 function listStrongerClaims(full: ClusterView, reduced: ClusterView): string[] {
   const [before, after] = [getDiagnosis(full), getDiagnosis(reduced)];
@@ -67,6 +72,7 @@ function listStrongerClaims(full: ClusterView, reduced: ClusterView): string[] {
       before.goOn.word !== 'GO' &&
       after.goOn?.word === 'GO' &&
       !restsOnEarlierSamples(full, reduced) &&
+      !admitsUnknownLatency(full, after.goOn.text) &&
       `GO ${after.goOn.text} instead of ${before.goOn.text}`,
     (strengths[reducedService] ?? 0) > (strengths[service] ?? 0) && `"${reducedService}" instead of "${service}"`,
     ...started.map(({ label, problem }) => `${label} ${problem}`),

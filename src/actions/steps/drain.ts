@@ -48,7 +48,9 @@ export const runReadyStep: RunStep<WaitUntilSafeStep> = async function* (step, c
       if (attempt.isApproved) return { text: attempt.text, seconds: elapsed(), nextSteps: attempt.nextSteps };
       const { id, text, key = id } = attempt;
       blockedSince = attempt.isTransient ? undefined : (blockedSince ?? elapsed());
-      if (cancelled.aborted || elapsed() - (blockedSince ?? elapsed()) > graceSeconds) throw new Error(text);
+      if (cancelled.aborted) throw new Error(text);
+      if (elapsed() - (blockedSince ?? elapsed()) > graceSeconds)
+        throw new Error(`${text}; waiting is unlikely to help`);
       if (id !== 'links' && isTimedOut()) throw createTimeoutError(attempt, timeout);
       await keepTurn(attempt);
       const blockedBy = key === reportedKey ? undefined : text;
@@ -72,7 +74,7 @@ function createTimeoutError({ id, text }: Refusal, seconds: number): Error {
 function createTurnKeeper(step: WaitUntilSafeStep, { lock }: StepContext): (refusal: Refusal) => Promise<void> {
   let lastCountdown = performance.now();
   return async ({ id }) => {
-    if (id === 'uptime' || id === 'links') lastCountdown = performance.now();
+    if (['uptime', 'links', 'round-trips'].includes(id)) lastCountdown = performance.now();
     if (id === 'lock' || getElapsedSeconds(lastCountdown) > timings.drainBlockerGraceSeconds) await lock.giveUp();
     else await lock.tryAcquire(step);
   };

@@ -30,10 +30,12 @@ export const runBackStep: RunStep<WaitForRestartStep> = async function* (step, c
     }
     const state = problem ?? describeNoRestart(current);
     if (cancelled.aborted) throw new Error(state);
-    if (hasSettled(current) && elapsed() > timings.rebootSeconds)
-      throw new Error(`gave up after ${formatDuration(timings.rebootSeconds)}: ${state}`);
+    if (!step.hasExplicitTimeout && hasSettled(current) && elapsed() > timings.rebootSeconds)
+      throw new Error(
+        `gave up after ${formatDuration(timings.rebootSeconds)}: ${state}; pass --timeout to wait longer`,
+      );
     if (elapsed() > timeout) throw new Error(`timed out after ${formatDuration(timeout)}: ${state}`);
-    yield toProgress(`waiting for ${member.label}: ${state}`);
+    yield { kind: 'progress', text: `waiting for ${member.label}: ${state}`, blockedBy: state };
   }
 };
 

@@ -3,7 +3,7 @@ import { shorten } from '../../text/shorten.ts';
 import { isRecord } from '../../util/json.ts';
 import { maxDateMs } from '../../util/time.ts';
 import { readObjectEnvelope } from './object-envelope.ts';
-import { decodeUtf8, type FieldValue, forEachField, readBytesField, readNumberField } from './protobuf-fields.ts';
+import { decodeUtf8, type FieldValue, forEachField, readNumberField } from './protobuf-fields.ts';
 
 // Field numbers come from generated.proto in k8s.io/api (core/v1, coordination/v1) and k8s.io/apimachinery (meta/v1).
 // Every parser returns undefined for a value that it cannot read.
@@ -16,19 +16,27 @@ type FieldName = readonly [name: string, number: number];
 
 export type NodeState = Pick<MemberNode, 'cordoned' | 'cordonedAt' | 'ready' | 'bootId' | 'kubeletVersion'>;
 
-export const parseNodeState = (value: Uint8Array): NodeState | undefined =>
-  parseObjectAs(value, 'Node', (node) => {
-    const cordoned = getBooleanField(getSpec(node), 'unschedulable', 4);
-    const info = getField(getStatus(node), 'nodeInfo', 7);
-    const bootId = getStringField(info, 'bootID', 3);
-    const version = cordoned ? getStringField(info, 'kubeletVersion', 7) : '';
-    return {
-      cordoned,
-      cordonedAt: cordoned ? findCordonTime(node) : undefined,
-      ready: isReady(node),
-      ...(bootId && { bootId: shorten(bootId) }),
-      ...(version && { kubeletVersion: shorten(version) }),
-    };
+export const parseNodeState = (value: Uint8Array): NodeState | undefined => parseObjectAs(value, 'Node', toNodeState);
+
+export function toNodeState(node: ObjectPart): NodeState {
+  const cordoned = getBooleanField(getSpec(node), 'unschedulable', 4);
+  const info = getField(getStatus(node), 'nodeInfo', 7);
+  const bootId = getStringField(info, 'bootID', 3);
+  const version = cordoned ? getStringField(info, 'kubeletVersion', 7) : '';
+  return {
+    cordoned,
+    cordonedAt: cordoned ? findCordonTime(node) : undefined,
+    ready: isReady(node),
+    ...(bootId && { bootId: shorten(bootId) }),
+    ...(version && { kubeletVersion: shorten(version) }),
+  };
+}
+
+/** Returns the time of the Event with which a kubelet reports this boot, in epoch ms. */
+export const parseRebootTime = (value: Uint8Array, bootId: string): number | undefined =>
+  parseObjectAs(value, 'Event', (event) => {
+    const isReboot = getStringField(event, 'reason', 3) === 'Rebooted';
+    return isReboot && getStringField(event, 'message', 4).endsWith(bootId) ? getCreationTime(event) : undefined;
   });
 
 /** Returns both IP addresses and host names. */
@@ -37,14 +45,9 @@ export const parseNodeAddresses = (value: Uint8Array): readonly string[] | undef
     getListField(getStatus(node), 'addresses', 5).map((item) => getStringField(item, 'address', 2)),
   );
 
-/** Reads metadata (1), creationTimestamp (8) and seconds (1), and returns epoch ms. */
-export function parseNodeCreation(node: Uint8Array): number | undefined {
-  const stored = readObjectEnvelope(node);
-  const metadata = stored.encoding === 'protobuf' ? readBytesField(stored.raw, 1) : undefined;
-  const time = metadata && readBytesField(metadata, 8);
-  const at = 1000 * ((time && readNumberField(time, 1)) ?? 0);
-  return at > 0 && at <= maxDateMs ? at : undefined;
-}
+/** Returns epoch ms. */
+export const parseNodeCreation = (value: Uint8Array): number | undefined =>
+  parseObjectAs(value, 'Node', getCreationTime);
 
 /** Returns epoch ms. */
 export const parseLeaseRenewal = (value: Uint8Array): number | undefined =>
@@ -73,7 +76,7 @@ export const parsePodState = (value: Uint8Array, node: string): PodState | 'othe
     return {
       node,
       uid: shorten(getStringField(metadata, 'uid', 5)),
-      createdAt: getTimeField(metadata, 'creationTimestamp', 8),
+      createdAt: getCreationTime(pod),
       isTerminating: getTimeField(metadata, 'deletionTimestamp', 9) !== undefined,
       isUpgradeJob: getObjectLabels(pod).has('upgrade.cattle.io/plan') && !hasEnded(pod),
     };
@@ -121,6 +124,7 @@ const hasEnded = (pod: ObjectPart): boolean =>
 const getMetadata = (object: ObjectPart): ObjectPart => getField(object, 'metadata', 1);
 const getSpec = (object: ObjectPart): ObjectPart => getField(object, 'spec', 2);
 const getStatus = (object: ObjectPart): ObjectPart => getField(object, 'status', 3);
+const getCreationTime = (object: ObjectPart) => getTimeField(getMetadata(object), 'creationTimestamp', 8);
 
 /** Uses the time of the last change by the field manager that owns `unschedulable`. */
 function findCordonTime(node: ObjectPart): number | undefined {

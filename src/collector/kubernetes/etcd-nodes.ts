@@ -3,14 +3,20 @@ import { getUrlPort, isLoopback } from '../../util/address.ts';
 import { getNested, isRecord } from '../../util/json.ts';
 import { readFlags } from '../discovery/command-line.ts';
 import { splitUrls } from '../discovery/urls.ts';
+import { type NodeState, toNodeState } from '../etcd-files/kubernetes-objects.ts';
 import { EtcdError } from '../transport/etcd-error.ts';
 import type { ApiServer } from './api-server.ts';
 
 /** A Kubernetes node that has an etcd pod, or a role that implies one. */
-export type EtcdNode = { readonly name: string; readonly addresses: readonly string[]; readonly pod?: Pod | undefined };
+export type EtcdNode = {
+  readonly name: string;
+  readonly addresses: readonly string[];
+  readonly pod?: Pod | undefined;
+  readonly state?: NodeState | undefined;
+};
 
-/** `isComplete` is false if the nodes could not be listed, so that only those with an etcd pod are known. */
-export type EtcdNodes = { readonly nodes: readonly EtcdNode[]; readonly isComplete: boolean };
+/** `role` selected the nodes. It is undefined if they could not be listed, so that only those with a pod are known. */
+export type EtcdNodes = { readonly nodes: readonly EtcdNode[]; readonly role: string | undefined };
 
 /** A port on the loopback interface of a node, and the pod through which it is reached. */
 export type ForwardTarget = { readonly namespace: string; readonly pod: string; readonly port: number };
@@ -19,25 +25,29 @@ const systemNamespace = 'kube-system';
 
 /** Finds etcd's static pods (kubeadm, RKE2) and the nodes with the etcd role (RKE2, K3s). */
 export async function listEtcdNodes(api: ApiServer): Promise<EtcdNodes> {
-  const listNodes = (role: string) =>
-    list<Node>(api, 'nodes', { labelSelector: `node-role.kubernetes.io/${role}` }).catch(ignoreDenial);
-  const [pods, etcdRole] = await Promise.all([
+  const [pods, withEtcdRole] = await Promise.all([
     list<Pod>(api, 'pods', { labelSelector: 'component=etcd' }, systemNamespace),
-    listNodes('etcd'),
+    listNodesWithRole(api, 'etcd').catch(ignoreDenial),
   ]);
   // A stopped static pod is not listed, but its control-plane node is.
-  const listed = etcdRole?.length === 0 && pods.length > 0 ? await listNodes('control-plane') : etcdRole;
-  const nodes = new Map<string, EtcdNode>();
-  for (const { metadata, status } of listed ?? []) {
-    const addresses = status?.addresses?.map(({ address }) => address) ?? [];
-    if (metadata?.name) nodes.set(metadata.name, { name: metadata.name, addresses });
-  }
+  const role = withEtcdRole?.length === 0 && pods.length > 0 ? 'control-plane' : 'etcd';
+  const listed = role === 'etcd' ? withEtcdRole : await listNodesWithRole(api, role).catch(ignoreDenial);
+  const nodes = new Map(listed?.map((node) => [node.name, node]));
   for (const pod of pods.filter(({ spec }) => spec?.hostNetwork)) {
     const name = pod.spec?.nodeName;
-    const addresses = [nodes.get(name ?? '')?.addresses ?? [], pod.status?.hostIP ?? []].flat();
-    if (name) nodes.set(name, { name, addresses, pod });
+    const node = nodes.get(name ?? '');
+    const addresses = [node?.addresses ?? [], pod.status?.hostIP ?? []].flat();
+    if (name) nodes.set(name, { ...node, name, addresses, pod });
   }
-  return { nodes: [...nodes.values()], isComplete: listed !== undefined };
+  return { nodes: [...nodes.values()], role: listed && role };
+}
+
+export async function listNodesWithRole(api: ApiServer, role: string): Promise<readonly EtcdNode[]> {
+  const nodes = await list<Node>(api, 'nodes', { labelSelector: `node-role.kubernetes.io/${role}` });
+  return nodes.flatMap((node) => {
+    const addresses = node.status?.addresses?.map(({ address }) => address) ?? [];
+    return node.metadata?.name ? { name: node.metadata.name, addresses, state: toNodeState(node) } : [];
+  });
 }
 
 /** Prefers etcd's own pod. Any other pod in the host's network shares its loopback interface. */

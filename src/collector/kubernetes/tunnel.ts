@@ -13,7 +13,7 @@ export type Tunnel = {
   readonly page: () => MetricsSample | undefined;
   /** Why there is no current page. Undefined until the first attempt has finished. */
   readonly problem: () => SampleError | undefined;
-  /** Ends the backoff, for when the member has come back. */
+  /** Suspends the backoff, for when the member has come back. */
   readonly retryNow: () => void;
   readonly close: () => void;
 };
@@ -30,6 +30,11 @@ type TunnelOptions = {
 /** Doubles with each failure in a row, up to 30 s. That includes denials, which a starting API server sends too. */
 export const getRetryDelayMs = (failures: number): number => Math.min(30_000, 1000 * 2 ** (failures - 1));
 
+/** After a boot, the kubelet can need this much longer than etcd. Retries are frequent until then. */
+const afterBoot = { durationMs: 120_000, retryDelayMs: 3000 };
+/** A rebooting API server leaves its connections open, so a replacement starts after this share of the stall time. */
+const lateShare = 0.3;
+
 export function createTunnel({ open, families, memberId, stallMs }: TunnelOptions): Tunnel {
   let forward: PortForward | undefined;
   let reading: { readonly done: Promise<void>; readonly since: number } | undefined;
@@ -37,6 +42,7 @@ export function createTunnel({ open, families, memberId, stallMs }: TunnelOption
   let page: MetricsSample | undefined;
   let shape: PageShape | undefined;
   let problem: SampleError | undefined;
+  let backoffFrom = 0;
   let [failures, retryAt, everySeconds, isClosed] = [0, 0, 1, false];
 
   async function readPage(source: PortForward): Promise<MetricsSample> {
@@ -57,7 +63,8 @@ export function createTunnel({ open, families, memberId, stallMs }: TunnelOption
   function recordFailure(error: unknown): void {
     problem = toSampleError(error);
     failures += 1;
-    retryAt = performance.now() + getRetryDelayMs(failures);
+    const now = performance.now();
+    retryAt = now + Math.min(getRetryDelayMs(failures), now < backoffFrom ? afterBoot.retryDelayMs : Infinity);
   }
 
   async function read(source: PortForward): Promise<void> {
@@ -110,13 +117,15 @@ export function createTunnel({ open, families, memberId, stallMs }: TunnelOption
       if (forward === undefined) return openIfDue();
       reading ??= { since: performance.now(), done: read(forward) };
       // Without quorum no new port-forward opens, so a stalled one is kept until its replacement works.
-      if (performance.now() - reading.since > stallMs) void openIfDue();
+      const lateMs = lateShare * stallMs + 1000 * (page?.seconds ?? 0);
+      if (performance.now() - reading.since > lateMs) void openIfDue();
       return reading.done;
     },
     page: () => (forward?.isClosed() === false ? page : undefined),
     problem: () => problem ?? (forward && toSampleError(createStallError(forward.pod))),
     retryNow: () => {
       [failures, retryAt] = [0, 0];
+      backoffFrom = performance.now() + afterBoot.durationMs;
     },
     close: () => {
       isClosed = true;

@@ -1,7 +1,7 @@
 import { getUrlPort, isLoopback } from '../../util/address.ts';
 import type { Connection, KubernetesAccess } from '../transport/connection.ts';
 import { createApiServer } from './api-server.ts';
-import { type EtcdNode, type EtcdNodes, findForwardTarget, listEtcdNodes } from './etcd-nodes.ts';
+import { type EtcdNode, type EtcdNodes, findForwardTarget, listEtcdNodes, listNodesWithRole } from './etcd-nodes.ts';
 import { openPortForward } from './port-forward.ts';
 import { createTunnel, type Tunnel } from './tunnel.ts';
 
@@ -11,6 +11,8 @@ type PickNode = (nodes: readonly EtcdNode[]) => EtcdNode;
 export type Tunnels = {
   /** Rejects with an EtcdError. */
   readonly listNodes: () => Promise<EtcdNodes>;
+  /** Takes one request instead of three, and finds no pods. */
+  readonly listNodesWithRole: (role: string) => Promise<readonly EtcdNode[]>;
   readonly create: (pickNode: PickNode, memberId?: string) => Tunnel;
 };
 
@@ -46,6 +48,7 @@ export function createTunnels(options: TunnelsOptions): Tunnels {
 
   return {
     listNodes,
+    listNodesWithRole: (role) => listNodesWithRole(api, role),
     create: (pickNode, memberId) => {
       const open = async () => {
         const target = await findForwardTarget(api, pickNode((await listNodes()).nodes), defaultPort);

@@ -18,7 +18,7 @@ type AddWrites = (sample: ClusterSample, listener: WalListener) => Promise<Clust
 export type NodeOptions = {
   /** Also reads the control plane; see `createControlPlane`. */
   readonly controlPlane?: { readonly hasAllMembers: boolean } | undefined;
-  /** Follows the pods of cordoned nodes. */
+  /** Follows the pods of cordoned nodes, and reads the reboot events of all nodes. */
   readonly followsPods?: boolean | undefined;
 };
 
@@ -42,7 +42,7 @@ export function createMemberNodes(addWrites: AddWrites, options: NodeOptions = {
 }
 
 function createClusterNodes(addWrites: AddWrites, { controlPlane, followsPods }: NodeOptions) {
-  const cache = createNodeCache();
+  const cache = createNodeCache(followsPods);
   const schedule = createReadSchedule();
   const walTracker = createNodeWalTracker();
   let addControlPlane: ReturnType<typeof createControlPlane> | undefined;
@@ -56,10 +56,10 @@ function createClusterNodes(addWrites: AddWrites, { controlPlane, followsPods }:
       : [[stored.name, stored.state]];
   };
 
-  const toMemberNode = ({ name, state, lease }: StoredNode): MemberNode | undefined => {
+  const toMemberNode = ({ name, state, lease, rebootedAt }: StoredNode): MemberNode | undefined => {
     if (name === undefined || state === undefined) return undefined;
     const kubeletAt = Math.max(lease?.renewedAt ?? 0, walTracker.getRenewalTime(name) ?? 0) || undefined;
-    return { name, ...state, kubeletAt, ...pods?.getProgress(name) };
+    return { name, ...state, kubeletAt, rebootedAt, ...pods?.getProgress(name) };
   };
 
   /** Reads pods from the member that the nodes came from, so that they are at least as recent as the cordon. */

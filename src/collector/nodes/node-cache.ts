@@ -22,7 +22,7 @@ const maxFailures = 6;
 const maxBackoffMs = 60_000;
 
 /** Reads nodes from the most up-to-date member, one read per member at a time. Stale responses are dropped. */
-export function createNodeCache() {
+export function createNodeCache(readsEvents = false) {
   let last: LastNodeRead | undefined;
   /** Responses below this revision are stale. */
   let minRevision = 0n;
@@ -40,7 +40,7 @@ export function createNodeCache() {
     const isNewest = () => last === undefined || last.sample.mono < sample.mono;
     busyIds.add(from.id);
     try {
-      const stored = await readNodes({ read, members: sample.members, isFull, now: sample.mono }, last);
+      const stored = await readNodes({ read, members: sample.members, isFull, readsEvents, now: sample.mono }, last);
       if (!isNewest() || revision < minRevision) return;
       last = { ...stored, sample, from };
       minRevision = revision;

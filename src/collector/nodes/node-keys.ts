@@ -21,6 +21,10 @@ export const toNodeLeaseKey = (prefix: string, name: string): Uint8Array =>
 
 export const toNodeRange = (prefix: string): KeyRange => toPrefixRange(`${prefix}/minions/`);
 
+/** An event is named after its object and its time. Those of nodes are in the default namespace. */
+export const toNodeEventRange = (prefix: string, name: string): KeyRange =>
+  toPrefixRange(`${prefix}/events/default/${name}.`);
+
 export const getKeyBasename = (key: string): string => key.slice(key.lastIndexOf('/') + 1);
 
 export const decodeObjectName = (key: Uint8Array): string => shorten(getKeyBasename(decodeUtf8(key)));

@@ -1,7 +1,13 @@
 import { guessNodeNames } from '../../model/sample/kubernetes-sample.ts';
-import { type NodeState, parseLeaseRenewal, parseNodeState } from '../etcd-files/kubernetes-objects.ts';
+import {
+  type NodeState,
+  parseLeaseRenewal,
+  parseNodeState,
+  parseRebootTime,
+} from '../etcd-files/kubernetes-objects.ts';
 import { readObjectEnvelope } from '../etcd-files/object-envelope.ts';
 import { isDenied, needsNewToken } from '../transport/grpc/rpc-errors.ts';
+import type { KeyRange } from '../transport/grpc/rpcs.ts';
 import {
   type AddressSearch,
   advanceAddressSearch,
@@ -9,7 +15,14 @@ import {
   listUniqueHosts,
   type MemberAddresses,
 } from './address-search.ts';
-import { nodePrefixes, type ReadValues, toNodeKey, toNodeLeaseKey, toNodeRange } from './node-keys.ts';
+import {
+  nodePrefixes,
+  type ReadValues,
+  toNodeEventRange,
+  toNodeKey,
+  toNodeLeaseKey,
+  toNodeRange,
+} from './node-keys.ts';
 
 /** The members' nodes as stored in etcd. `prefix` is undefined if etcd holds no nodes. */
 export type StoredNodes = {
@@ -26,6 +39,7 @@ export type StoredNode = {
   readonly problem?: string | undefined;
   readonly isEncrypted?: boolean | undefined;
   readonly revision?: bigint | undefined;
+  readonly rebootedAt?: number | undefined;
   readonly lease?: StoredLease | undefined;
 };
 
@@ -41,6 +55,7 @@ export type NodeRequest = {
   readonly members: readonly MemberAddresses[];
   /** Ignores cached revisions, which are meaningless after a restore. */
   readonly isFull: boolean;
+  readonly readsEvents?: boolean | undefined;
   /** Monotonic ms. */
   readonly now: number;
 };
@@ -49,6 +64,8 @@ export type NodeRequest = {
 export const deniedBackoffMs = 300_000;
 /** Half of the kubelet's lease renewal interval. */
 const leaseEveryMs = 5000;
+/** One reboot leaves about 20 events. */
+const maxEvents = 200;
 
 /** Reads the nodes of all members. etcd sends only values that changed since `last`. Rejects if a call fails. */
 export async function readNodes(request: NodeRequest, last: StoredNodes | undefined): Promise<StoredNodes> {
@@ -111,7 +128,18 @@ async function readNode(
   const node = await readKey(request, toNodeKey(prefix, name), cached, decodeNode);
   if (node === undefined) return undefined;
   const lease = node.state && (await readLease(request, toNodeLeaseKey(prefix, name), cached?.lease));
-  return { ...node, name, lease };
+  const { bootId } = node.state ?? {};
+  let rebootedAt = bootId === cached?.state?.bootId ? cached?.rebootedAt : undefined;
+  // The event can be stored after the new boot id, so each change of the node repeats the search.
+  if (request.readsEvents && bootId !== undefined && node.revision !== cached?.revision)
+    rebootedAt ??= await readRebootTime(request.read, toNodeEventRange(prefix, name), bootId);
+  return { ...node, name, lease, rebootedAt };
+}
+
+/** Events are optional evidence, so a failure does not fail the read of the node. */
+async function readRebootTime(read: ReadValues, events: KeyRange, bootId: string): Promise<number | undefined> {
+  const response = await read({ ...events, limit: maxEvents }).catch(() => undefined);
+  return response?.kvs.map(({ value }) => parseRebootTime(value, bootId)).find((at) => at !== undefined);
 }
 
 function decodeNode(value: Uint8Array): StoredNode {

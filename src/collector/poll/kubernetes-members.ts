@@ -1,3 +1,5 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { placeholderPrefix } from '../../model/sample/access.ts';
 import { findPageMemberId } from '../../model/sample/metric-set.ts';
 import type { ClusterSample, MemberSample, MetricsSample, SampleError } from '../../model/sample/sample.ts';
 import { sumSeries } from '../../model/sample/series-index.ts';
@@ -24,9 +26,13 @@ type NodeState = {
   /** The page of this sample. */
   page?: MetricsSample | undefined;
   report?: PeerReport | undefined;
+  /** Whether its peers have lost it since it was last known to run. */
+  wasGone?: boolean | undefined;
 };
 
 const listEveryMs = 60_000;
+/** A cordon must be seen before its node goes down. */
+const refreshEveryMs = 5000;
 /** A tunnel that failed last time does not hold up the others. Its page goes into the next sample. */
 const shortWaitMs = 150;
 
@@ -38,14 +44,28 @@ export function createKubernetesSampler(options: TunnelsOptions): KubernetesSamp
 
   return async (intervalSeconds, timeoutMs) => {
     const isNew = await nodes.update();
-    const time = { at: Date.now(), mono: performance.now(), intervalSeconds };
     const states = nodes.list();
-    await readPages(states, intervalSeconds, isNew ? options.commandTimeoutMs : 0, timeoutMs);
+    const hadPages = states.some(({ page }) => page);
+    const retryUntil = performance.now() + (hadPages ? getReconnectTimeoutMs(states, options.commandTimeoutMs) : 0);
+    let time = await readPages(states, intervalSeconds, isNew ? options.commandTimeoutMs : 0, timeoutMs);
+    while (areAllTunnelsBroken(states) && performance.now() < retryUntil && !options.signal.aborted) {
+      await sleep(shortWaitMs);
+      time = await readPages(states, intervalSeconds, 0, timeoutMs);
+    }
     const members = toMembers(states, witness);
     const problem = members.some(({ metrics }) => metrics) ? undefined : explainNoPages(members, nodes.problem());
     return { ...time, members, endpoints: [], kubernetes: { context, ...(problem && { problem }) } };
   };
 }
+
+/** All tunnels fail together if their API server does. A closed port is a response from the node. */
+const areAllTunnelsBroken = (states: readonly NodeState[]): boolean =>
+  states.every(({ page }) => page === undefined) &&
+  states.some(({ tunnel }) => tunnel.problem()?.code !== 'port-closed');
+
+/** How long a sample waits for new tunnels. The API server of a cordoned node is expected to fail over. */
+const getReconnectTimeoutMs = (states: readonly NodeState[], commandTimeoutMs: number): number =>
+  commandTimeoutMs * (states.some(({ node }) => node.state?.cordoned) ? 2 : 0.8);
 
 /** Matches the nodes with the member IDs that the pages mention. */
 function toMembers(states: readonly NodeState[], witness: ReturnType<typeof createPeerWitness>): MemberSample[] {
@@ -60,10 +80,11 @@ function toMembers(states: readonly NodeState[], witness: ReturnType<typeof crea
     // The node has not joined etcd yet, or its member was removed.
     if (peers.isComplete && state.page === undefined && !ids.some((id) => peers.possible.includes(id))) return [];
     const report = state.page ? 'running' : getReport(ids);
-    if (report === 'running' && state.report !== 'running' && state.page === undefined) state.tunnel.retryNow();
+    if (report === 'running' && state.wasGone) state.tunnel.retryNow();
+    if (report !== 'unknown') state.wasGone = report !== 'running';
     state.report = report;
     const isIdentified = ids.length === 1 && (state.memberId !== undefined || unread.length === 1);
-    return toMemberSample(state, (isIdentified && ids[0]) || `node/${state.node.name}`);
+    return toMemberSample(state, (isIdentified && ids[0]) || placeholderPrefix + state.node.name);
   });
   const withoutNode = unread.length > 0 ? [] : unmatched.filter((id) => peers.certain.includes(id));
   return [
@@ -78,6 +99,8 @@ function watchNodes(options: TunnelsOptions, context: string) {
   const states = new Map<string, NodeState>();
   let listing: Promise<void> | undefined;
   let problem: SampleError | undefined;
+  let listedRole: string | undefined;
+  let refreshAt = 0;
   let [failures, listAt] = [0, 0];
 
   const addNode = (node: EtcdNode): NodeState => {
@@ -85,11 +108,28 @@ function watchNodes(options: TunnelsOptions, context: string) {
     return { node, tunnel: tunnels.create(pickNode) };
   };
 
+  function storeNodes(nodes: readonly EtcdNode[]): void {
+    for (const node of nodes) {
+      const state = getOrCreate(states, node.name, () => addNode(node));
+      state.node = { ...state.node, ...node };
+    }
+    refreshAt = performance.now() + refreshEveryMs;
+  }
+
+  /** After a failure, the nodes keep their last known state. */
+  async function refreshNodes(role: string): Promise<void> {
+    storeNodes(await tunnels.listNodesWithRole(role).catch(() => []));
+    listing = undefined;
+  }
+
   async function listNodes(): Promise<void> {
     try {
-      const { nodes, isComplete } = await tunnels.listNodes();
+      const { nodes, role } = await tunnels.listNodes();
+      const isComplete = role !== undefined;
       if (nodes.length === 0) throw new EtcdError('address', describeNoNodes(context, isComplete));
-      for (const node of nodes) getOrCreate(states, node.name, () => addNode(node));
+      storeNodes(nodes);
+      // A starting API server denies requests too, so a role that was listed once is kept.
+      listedRole = role ?? listedRole;
       // A stopped static pod is not listed, so only the list of nodes shows that a member is gone.
       for (const [name, { tunnel }] of isComplete ? states : []) {
         if (nodes.some((node) => node.name === name)) continue;
@@ -111,6 +151,7 @@ function watchNodes(options: TunnelsOptions, context: string) {
     /** Waits only while no node is known. Returns whether it did. */
     update: async (): Promise<boolean> => {
       if (performance.now() >= listAt) listing ??= listNodes();
+      else if (listedRole && performance.now() >= refreshAt) listing ??= refreshNodes(listedRole);
       if (states.size > 0) return false;
       await listing;
       return true;
@@ -123,8 +164,9 @@ function describeNoNodes(context: string, canListNodes: boolean): string {
   return `context ${context} has no etcd pods or etcd nodes: the control plane is managed, or etcd runs outside Kubernetes`;
 }
 
-/** New tunnels get `openMs` until the first page arrives, and then the usual time. */
+/** New tunnels get `openMs` until the first page arrives, and then the usual time. Returns the sample's time. */
 async function readPages(states: readonly NodeState[], intervalSeconds: number, openMs: number, timeoutMs: number) {
+  const time = { at: Date.now(), mono: performance.now(), intervalSeconds };
   const reads = states.map(({ tunnel }) => tunnel.refresh(intervalSeconds));
   if (openMs > 0 && reads.length > 0) await waitAtMost(Promise.race(reads), openMs);
   const expected = reads.filter((_, index) => openMs > 0 || states[index]?.page !== undefined);
@@ -138,6 +180,7 @@ async function readPages(states: readonly NodeState[], intervalSeconds: number, 
     state.memberId = findPageMemberId(state.page.set);
     state.learner = sumSeries(state.page.set, 'etcd_server_is_learner') === 1;
   }
+  return time;
 }
 
 const blankMember = { name: '', endpoint: '', peerUrls: [], clientUrls: [], learner: false } as const;
@@ -148,7 +191,13 @@ function toMemberSample(
   { node, tunnel, page, report, memberId, learner = false }: NodeState,
   id: string,
 ): MemberSample {
-  const identity = { ...blankMember, id, name: node.name, learner };
+  const identity = {
+    ...blankMember,
+    id,
+    name: node.name,
+    learner,
+    node: node.state && { name: node.name, ...node.state },
+  };
   if (page !== undefined) return { ...identity, metrics: page };
   return { ...identity, ...toErrors(tunnel.problem() ?? tunnelOpening, report, memberId !== undefined) };
 }

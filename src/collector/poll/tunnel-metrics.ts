@@ -59,11 +59,11 @@ export function createTunnelMetrics(options: TunnelsOptions, openWaitMs: number,
     return loading;
   }
 
-  async function open(member: MemberSample, state: MemberState): Promise<void> {
+  async function open(member: MemberSample, state: MemberState, isBack: boolean): Promise<void> {
     const tunnels = await loadTunnels();
     if (!state.isWanted) return;
     state.tunnel ??= tunnels?.create((nodes) => pickNode(member, nodes), member.id);
-    state.tunnel?.retryNow();
+    if (isBack) state.tunnel?.retryNow();
     await state.tunnel?.refresh(round.intervalSeconds);
   }
 
@@ -81,7 +81,7 @@ export function createTunnelMetrics(options: TunnelsOptions, openWaitMs: number,
     state.failures = isUp ? state.failures + 1 : 0;
     state.isWanted = state.hadDirectMetrics ? state.failures >= maxDirectFailures : isUp || isHung(member);
     if (!state.isWanted || (state.tunnel !== undefined && !isBack) || loadTunnels() === undefined) return undefined;
-    const opened = open(member, state);
+    const opened = open(member, state, isBack);
     return isUp ? opened : undefined;
   }
 

@@ -56,6 +56,7 @@ export const memberNodeSchema = z.object({
   evictedAt: zTime.optional(),
   isUpgrading: z.boolean().optional(),
   bootId: zText.optional(),
+  rebootedAt: zTime.optional(),
   kubeletVersion: zText.optional(),
 } satisfies FieldSchemas<MemberNode>);
 

@@ -58,9 +58,10 @@ export const planWaitForRestart = (
   member: MemberView,
   seconds: number,
   since?: number,
+  hasExplicitTimeout = false,
 ): ActionPlan => ({
   action: 'drain-ready',
   title: `wait for ${member.label}`,
-  steps: [{ kind: 'back', member: toNamedMember(member), seconds, since, plannedAt: view.at }],
+  steps: [{ kind: 'back', member: toNamedMember(member), seconds, since, hasExplicitTimeout, plannedAt: view.at }],
   cautions: [],
 });

@@ -101,6 +101,8 @@ export type WaitForRestartStep = {
   /** A restart after this time (wall ms) counts. Defaults to the member's approval, or else `plannedAt`. */
   readonly since?: number | undefined;
   readonly plannedAt: number;
+  /** With the default timeout, the wait ends early if the member does not go down. */
+  readonly hasExplicitTimeout?: boolean | undefined;
 };
 
 /** Releases the maintenance lock, because the member stays up. */

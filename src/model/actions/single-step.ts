@@ -4,8 +4,8 @@ import { pickSuccessor } from '../maintenance/successor.ts';
 import { explainIneligibility, isCaughtUp } from '../maintenance/voter-problems.ts';
 import { findDenialReason } from '../sample/connection-errors.ts';
 import { isAlarmActive } from '../view/alarms.ts';
-import { hasIssue } from '../view/member-state.ts';
 import { isVoter } from '../view/quorum.ts';
+import { formatSlowness } from '../view/slowness.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import {
   type ActionPlan,
@@ -45,7 +45,9 @@ export function planMoveLeader(view: ClusterView, target: MemberView | undefined
     cautions: [
       'Writes pause for a few milliseconds, and in-flight writes can fail.',
       ...listPartitionCautions(to, view),
-      ...(hasIssue(to, 'slow') ? [`${to.label} has a slow disk and would slow down every write as the leader.`] : []),
+      ...(to.slowness
+        ? [`${to.label} is slow (${formatSlowness(to.slowness)}) and would slow down every write as the leader.`]
+        : []),
     ],
     confirm: confirmMember(to),
   };

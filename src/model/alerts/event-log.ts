@@ -7,7 +7,7 @@ import type { CordonedNode } from '../history/cordoned-nodes.ts';
 import { findLastRestart } from '../history/episodes.ts';
 import type { Moment } from '../history/moment.ts';
 import type { NodeMaintenance } from '../history/node-maintenance.ts';
-import { getUniqueLabel, isLearner, isUnstarted } from '../sample/access.ts';
+import { getUniqueLabel, hasOnlyTunnel, hasPlaceholderId, isLearner, isUnstarted } from '../sample/access.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import type { Cause } from '../view/cause.ts';
 import type { Alert, EventEntry, NodeStep } from '../view/finding.ts';
@@ -72,25 +72,31 @@ function toMemberEvent({ at, members }: ClusterSample, member: MemberSample, tex
 function listMembershipEvents(sample: ClusterSample, before: ClusterSample): EventEntry[] {
   // An empty member list means that no member responded, not that the membership changed.
   if (sample.members.length === 0 || before.members.length === 0) return [];
+  // A node keeps its name when its placeholder ID is replaced.
+  const isSame = (a: MemberSample, b: MemberSample) =>
+    a.id === b.id || (a.name === b.name && [a, b].some(hasPlaceholderId));
   const toEvent = (member: MemberSample, text: string, short?: string) => toMemberEvent(sample, member, text, short);
   const removed = before.members
-    .filter(({ id }) => !sample.members.some((member) => member.id === id))
+    .filter((old) => !hasPlaceholderId(old) && !sample.members.some((member) => isSame(member, old)))
     .map((member) => toEvent(member, 'was removed from the cluster', 'was removed'));
-  const others = sample.members.flatMap((member) => {
-    const old = before.members.find(({ id }) => id === member.id);
-    if (!old) {
-      const role = isLearner(member) ? ' as a learner' : '';
-      const state = isUnstarted(member) ? ', not started yet' : '';
-      return [toEvent(member, `was added to the cluster${role}${state}`, 'was added')];
-    }
-    const events: EventEntry[] = [];
-    if (isLearner(old) && !isLearner(member))
-      events.push(toEvent(member, 'was promoted from learner to voter', 'was promoted'));
-    if (old.name !== member.name) {
-      events.push(toEvent(member, old.name === '' ? `started as ${member.name}` : `was renamed from ${old.name}`));
-    }
-    return events;
-  });
+  const others = sample.members
+    .filter((member) => !hasPlaceholderId(member))
+    .flatMap((member) => {
+      const old = before.members.find((other) => isSame(other, member));
+      if (!old) {
+        // Without its page, the role of a member behind a tunnel is a guess.
+        const role = isLearner(member) && !hasOnlyTunnel(member) ? ' as a learner' : '';
+        const state = isUnstarted(member) ? ', not started yet' : '';
+        return [toEvent(member, `was added to the cluster${role}${state}`, 'was added')];
+      }
+      const events: EventEntry[] = [];
+      if (isLearner(old) && !isLearner(member) && !hasOnlyTunnel(old))
+        events.push(toEvent(member, 'was promoted from learner to voter', 'was promoted'));
+      if (old.name !== member.name) {
+        events.push(toEvent(member, old.name === '' ? `started as ${member.name}` : `was renamed from ${old.name}`));
+      }
+      return events;
+    });
   return [...removed, ...others];
 }
 

@@ -30,6 +30,8 @@ export const timings = {
   divergenceSeconds: 60,
   /** How long a voter must have been up before the next one can be taken down. */
   minVoterUptimeSeconds: 60,
+  /** The gates judge latencies over this window, whatever window the screen or a command uses. */
+  gateWindowSeconds: 60,
   /** How long `drain-ready` tolerates a blocker that waiting will not clear. One late response must not fail it. */
   drainBlockerGraceSeconds: 15,
   /** How long `check --can-drain` waits for writes. A cluster that is in use writes within this time. */

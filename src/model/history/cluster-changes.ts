@@ -8,6 +8,7 @@ import { createEpisodeTracker } from './episode-tracker.ts';
 import type { Episode } from './episodes.ts';
 import { createLockTracker, type LockProgress } from './lock-progress.ts';
 import { createMaintenanceTracker, type NodeMaintenance } from './node-maintenance.ts';
+import { createFirstRunTracker, type FirstRun } from './process-start.ts';
 import { createQuorumTracker, type QuorumProof } from './quorum-proof.ts';
 import { createResetDetector } from './restart-detector.ts';
 import { createRollbackDetector, type Rollback } from './rollback.ts';
@@ -38,6 +39,7 @@ export type ClusterValues = {
 export type MemberValues = {
   readonly access: Access;
   readonly episodes: readonly Episode[];
+  readonly firstRun: FirstRun;
   readonly divergence: Divergence | undefined;
   /** Changes with the first metrics page after each restart. The value is the sample number of the previous page. */
   readonly reset: number;
@@ -115,15 +117,19 @@ function createMemberChanges() {
   const access = createValueChanges<Access>();
   const episodes = createValueChanges<readonly Episode[]>();
   const trackEpisodes = createEpisodeTracker();
+  const firstRun = createValueChanges<FirstRun>();
+  const trackFirstRun = createFirstRunTracker();
   const reset = createValueChanges<number>();
   const detectReset = createResetDetector();
   return {
     access,
     episodes,
+    firstRun,
     reset,
     divergence: createValueChanges<Divergence | undefined>(),
     record(time: SampleTime, sample: ClusterSample, member: MemberSample): readonly Episode[] {
       access.record(time, getAccess(member));
+      firstRun.record(time, trackFirstRun(time.at, member));
       const lastBeforeReset = detectReset(time.sampleNumber, sample, member);
       if (lastBeforeReset !== undefined) reset.record(time, lastBeforeReset.sampleNumber);
       const list = trackEpisodes(time, sample, member);

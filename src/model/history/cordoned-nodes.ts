@@ -1,7 +1,6 @@
 import { hasResponded, isUnobservable } from '../sample/access.ts';
 import { guessNodeNames, type MemberNode } from '../sample/kubernetes-sample.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
-import { getLocalStartTime } from './process-start.ts';
 
 /** `since` is in wall ms. It is undefined if the node was already cordoned when it was first seen. */
 export type CordonedNode = { readonly name: string; readonly since?: number | undefined };
@@ -51,7 +50,6 @@ const maxRebootMs = 30 * 60_000;
 type InferredMaintenance = {
   readonly cordonedAt: number | undefined;
   readonly downAt?: number;
-  readonly backAt?: number | undefined;
   readonly wasAlreadyDown?: boolean;
   readonly isUnplanned?: boolean;
 };
@@ -66,11 +64,7 @@ export function inferMaintenance(
   const { cordonedAt } = node;
   if (cordonedAt === undefined && members.length > 1 && members.every((other) => other.node?.cordoned))
     return undefined;
-  if (hasResponded(member) || isUnobservable(member)) {
-    const started = getLocalStartTime(member.metrics);
-    const isBack = started !== undefined && cordonedAt !== undefined && started > cordonedAt;
-    return { cordonedAt, backAt: isBack ? started : undefined };
-  }
+  if (hasResponded(member) || isUnobservable(member)) return { cordonedAt };
   const downAt = findKubeletStopTime(sample, node);
   if (downAt === undefined)
     return { cordonedAt, downAt: at, wasAlreadyDown: true, isUnplanned: at - (cordonedAt ?? at) > maxRebootMs };

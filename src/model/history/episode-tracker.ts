@@ -1,5 +1,6 @@
 import { type AbsenceKind, areOtherHostsSilent, classifyAbsence, downKinds } from '../sample/absence.ts';
-import { hasResponded, isConnectionRejected, isOnThisHost } from '../sample/access.ts';
+import { hasResponded, isConnectionRejected, isOnThisHost, isReconnecting } from '../sample/access.ts';
+import { claimsLeadership } from '../sample/raft-status.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import { getMemberVersion } from '../sample/versions.ts';
 import { type Episode, isDowntime, type MemberExit } from './episodes.ts';
@@ -59,7 +60,11 @@ export function createEpisodeTracker(): EpisodeTracker {
 
   function trackOutcome({ sampleNumber, outcome, after }: RestartVerdict, time: SampleTime, member: MemberSample) {
     const ended = episodes.findLast(({ end }) => end?.sampleNumber === sampleNumber);
-    const episode = ended ?? findOngoing() ?? begin('unobserved', time, member, time);
+    // The peers can show that a member is back before its own page shows the restart.
+    const unconfirmed = episodes.findLast(
+      (one) => one.outcome === 'unconfirmed' && isDowntime(one) && one.start.at > after,
+    );
+    const episode = unconfirmed ?? ended ?? findOngoing() ?? begin('unobserved', time, member, time);
     if (outcome !== 'restarted') return episode.outcome === 'restarted' ? undefined : update(episode, { outcome });
     const current = getMemberVersion(member);
     const versions = version && current && version !== current ? ([version, current] as const) : undefined;
@@ -96,7 +101,7 @@ export function createEpisodeTracker(): EpisodeTracker {
       version = getMemberVersion(member) ?? version;
     }
     hadStatus ||= member.status !== undefined;
-    if (!ongoing) wasLeader = member.status?.leaderId === member.id;
+    if (!ongoing && !isReconnecting(member)) wasLeader = claimsLeadership(member);
     return episodes;
   };
 }

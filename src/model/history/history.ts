@@ -6,6 +6,7 @@ import { createClusterChanges } from './cluster-changes.ts';
 import { ColumnStore } from './column.ts';
 import { type HistoryState, Moment } from './moment.ts';
 import { SampleStore } from './sample-store.ts';
+import { createTunnelGapFiller } from './tunnel-gaps.ts';
 
 /** One hour of seven members, polled every two seconds. */
 const defaultMemberSamples = 1800 * 7;
@@ -47,6 +48,7 @@ export function createHistory(maxMemberSamples = defaultMemberSamples, maxBytes 
   const sizes: number[] = [];
   const estimateSize = createSizeEstimator();
   let bytes = 0;
+  const fillTunnelGaps = createTunnelGapFiller();
 
   function evictOldest() {
     while ((totalMembers > maxMemberSamples || bytes > maxBytes) && moments.length > 1) {
@@ -60,7 +62,7 @@ export function createHistory(maxMemberSamples = defaultMemberSamples, maxBytes 
   return {
     push(sample) {
       const before = moments.at(-1);
-      const shared = shareLists(sample, before?.sample);
+      const shared = shareLists(fillTunnelGaps(sample), before?.sample);
       const sampleNumber = before ? before.sampleNumber + 1 : 0;
       const firstAfterGap = before && !isGapBetween(before.sample, sample) ? before.firstAfterGap : sampleNumber;
       const firstAfterClockReset = before && sample.at >= before.at ? before.firstAfterClockReset : sampleNumber;

@@ -36,9 +36,18 @@ export function measureLeaderless(moment: Moment, id: string): number | undefine
 }
 
 /** Returns the member's last sample with a metrics page, if it still has its API but has lost its metrics. */
-export function findLastScraped(moment: Moment, id: string): MemberSample | undefined {
+export function findLastScrape(moment: Moment, id: string): Moment | undefined {
   const [before, loss] = moment.memberChanges(id, 'access').slice(-2);
-  return before?.value === 'full' && loss ? moment.earlier(loss.sampleNumber - 1)?.member(id) : undefined;
+  return before?.value === 'full' && loss ? moment.earlier(loss.sampleNumber - 1) : undefined;
+}
+
+/** Like `findLastScrape`, but only if that page is from the process that responds now. */
+export function findLastScrapeOfProcess(moment: Moment, { id, status }: MemberSample): Moment | undefined {
+  const last = status && findLastScrape(moment, id);
+  const { metrics, status: earlier } = last?.member(id) ?? {};
+  if (status?.connectedMono === undefined || status.connectedMono !== earlier?.connectedMono) return undefined;
+  // A relayed page can be older than its sample.
+  return metrics?.relay && metrics.mono - metrics.seconds * 1000 < status.connectedMono ? undefined : last;
 }
 
 /** Whether an unresponsive member was just added or first started, and is therefore joining rather than hung. */
@@ -46,8 +55,8 @@ export function isJoining(moment: Moment, id: string): boolean {
   let past: Moment | undefined = moment;
   for (; past && moment.secondsSince(past) <= timings.joinSeconds; past = past.previous) {
     const member = past.member(id);
-    // Only a member list shows that it was not a member yet.
-    if (past.sample.clusterId === undefined) return false;
+    // Only a member list shows that it was not a member yet. With a kubeconfig, new members are marked as learners.
+    if (past.sample.clusterId === undefined && !(past.sample.kubernetes && moment.member(id)?.learner)) return false;
     if (!member || isUnstarted(member)) return past !== moment;
     if (hasResponded(member)) return false;
   }

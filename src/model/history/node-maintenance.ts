@@ -1,4 +1,5 @@
 import { timings } from '../core/timings.ts';
+import { areMembersKnown } from '../sample/access.ts';
 import type { MemberNode } from '../sample/kubernetes-sample.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import { type CordonedNode, findMemberNode, inferMaintenance, maxMaintenanceSeconds } from './cordoned-nodes.ts';
@@ -29,7 +30,7 @@ export type NodeMaintenance = {
   readonly isUnconfirmed?: boolean | undefined;
   /** The node's boot id at the start. */
   readonly bootId?: string | undefined;
-  /** Whether the node has reported another boot id since. Undefined if there is none to compare. */
+  /** Whether the node has reported a reboot since. Undefined if that is unknown. */
   readonly hasRebooted?: boolean | undefined;
   readonly uncordonedAt?: number | undefined;
   /** The kubelet version at the cordon. */
@@ -95,13 +96,15 @@ export function createMaintenanceTracker(): Tracker {
     if (current === undefined) return;
     const [first, from] = initial.get(member.id) ?? [current, 0];
     const episodes = now.episodes.filter(({ end }) => end === undefined || end.sampleNumber > from);
-    const changes = advanceMaintenance(current, first, { ...now, episodes });
+    const start = { ...first, backAt: first.backAt ?? findEarlierReturn(first, member) };
+    initial.set(member.id, [start, from]);
+    const changes = advanceMaintenance(current, start, { ...now, episodes });
     if (Object.entries(changes).some(([name, value]) => current[name as keyof NodeMaintenance] !== value))
       records = records.map((item) => (item === current ? { ...current, ...changes } : item));
   }
 
   return (sample, { cordoned, episodes }) => {
-    if (sample.clusterId === undefined) return records;
+    if (!areMembersKnown(sample)) return records;
     const observed = new Map<string, boolean | undefined>();
     for (const member of sample.members) {
       const node = findMemberNode(member, cordoned);
@@ -134,8 +137,7 @@ function startMaintenance(
   };
   if (wasCordoned === false || node.cordonedAt === at) return { ...record, cordonedAt: at, bootId: node.bootId };
   const inferred = inferMaintenance(sample, member, node);
-  // If the member has already restarted, the boot id can be the new one.
-  return inferred && { ...record, ...inferred, bootId: inferred.backAt === undefined ? node.bootId : undefined };
+  return inferred && { ...record, ...inferred, bootId: node.bootId };
 }
 
 function advanceMaintenance(
@@ -146,7 +148,7 @@ function advanceMaintenance(
   if (!isMaintenanceOpen(record)) {
     const { uncordonedAt = 0, backAt, isUnconfirmed } = record;
     if (now.at - uncordonedAt > bootReportMs || (backAt === undefined && !isUnconfirmed)) return {};
-    return { ...(isUnconfirmed && deriveSteps(initial, now, uncordonedAt)), ...compareBootId(record, now) };
+    return { ...(isUnconfirmed && deriveSteps(initial, now, uncordonedAt)), ...findReboot(initial, now) };
   }
   const uncordonedAt = now.node?.cordoned ? undefined : (record.uncordonedAt ?? now.at);
   const { isUpgrading, kubeletVersion = record.kubeletVersion } = now.node ?? {};
@@ -154,14 +156,27 @@ function advanceMaintenance(
   return {
     drainedAt: findDrainTime(record, now),
     ...deriveSteps(initial, now),
-    ...compareBootId(record, now),
+    ...findReboot(initial, now),
     uncordonedAt,
     ...(isUpgrade && { isUpgrade }),
   };
 }
 
-const compareBootId = ({ bootId }: NodeMaintenance, { node }: Observation): Partial<NodeMaintenance> =>
-  bootId === undefined || node?.bootId === undefined ? {} : { hasRebooted: node.bootId !== bootId };
+/** Returns when the member came back, if that was before its cordon was seen. The evidence can arrive late. */
+function findEarlierReturn(initial: NodeMaintenance, { metrics, node }: MemberSample): number | undefined {
+  const { seenAt, cordonedAt = seenAt, wasAlreadyDown } = initial;
+  if (wasAlreadyDown) return undefined;
+  return [getLocalStartTime(metrics), node?.rebootedAt].find((at = 0) => at > cordonedAt && at < seenAt);
+}
+
+/** If the maintenance began before the history, the first boot id can already be the new one. */
+function findReboot(initial: NodeMaintenance, { node }: Observation): Partial<NodeMaintenance> {
+  const { bootId, seenAt, cordonedAt = seenAt, backAt } = initial;
+  if (bootId === undefined || node?.bootId === undefined) return {};
+  if (node.bootId !== bootId || (cordonedAt < seenAt && (node.rebootedAt ?? 0) > cordonedAt))
+    return { hasRebooted: true };
+  return { hasRebooted: backAt === undefined ? false : undefined };
+}
 
 /** A node is drained only when all its pods are known, and all are gone. */
 function findDrainTime(record: NodeMaintenance, { node, at }: Observation): number | undefined {

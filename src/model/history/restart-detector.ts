@@ -1,4 +1,4 @@
-import { hasResponded } from '../sample/access.ts';
+import { hasResponded, isReconnecting } from '../sample/access.ts';
 import type { ProcessMark } from '../sample/lock-sample.ts';
 import type { ClusterSample, MemberSample, MetricsSample } from '../sample/sample.ts';
 import { getScrapeTime, getStartTime, hasRestartedBetween, startErrorMs } from './process-start.ts';
@@ -65,7 +65,7 @@ export function createRestartDetector(): RestartDetector {
 
   return (sampleNumber, sample, member) => {
     trackContact(sampleNumber, { member, sample });
-    if (!hasResponded(member)) return undefined;
+    if (!hasResponded(member) && !isReconnecting(member)) return undefined;
     if (baseline !== undefined && hasRestarted(baseline, member)) {
       // The pages of the previous process must not show the same restart again.
       detectReset = createResetDetector(sample.mono);

@@ -82,6 +82,10 @@ export function assessDrain(facts: Facts, member: MemberView, commands?: Command
   return { ...subject, answer: 'after', reasons: [brief, ...reasons], brief, first, isTransient: false };
 }
 
+/** Puts the answer that names the worst voter first, and keeps the order of the others. */
+export const sortWorstFirst = (drains: readonly DrainAssessment[]): DrainAssessment[] =>
+  drains.toSorted((a, b) => (b.blockers[0]?.excess ?? 0) - (a.blockers[0]?.excess ?? 0));
+
 /** Returns 0 for yes, 1 for no and 3 for unknown. With `isForAll`, the answer `after` counts as yes. */
 export function getDrainExitCode(drains: readonly DrainAssessment[], isForAll: boolean): 0 | 1 | 3 {
   if (drains.some(({ answer }) => answer === 'no' || answer === 'wait' || (answer === 'after' && !isForAll))) return 1;
@@ -135,7 +139,7 @@ function buildSummary(view: ClusterView): Message {
     return { text, shorter: [...shorter, `Safe to take one down in ${time}.`] };
   }
   const safe = drains.filter(({ answer }) => answer === 'yes' || answer === 'after');
-  const blocked = drains.find((drain) => !safe.includes(drain));
+  const blocked = sortWorstFirst(drains).find((drain) => !safe.includes(drain));
   if (safe.length > 0 && view.members.some(({ sample }) => sample.isNodeEncrypted))
     return buildMessage('Nodes are encrypted in etcd, so cordons are not seen');
   if (safe.length > 0 && view.isLeaderWorking === false) return buildMessage('Do not drain yet', 'writes are waiting');

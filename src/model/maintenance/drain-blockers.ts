@@ -35,6 +35,8 @@ export type Blocker = {
   /** The blocker can clear without intervention, so waiting is worthwhile. */
   readonly isTransient: boolean;
   readonly secondsLeft?: number | undefined;
+  /** If too few healthy voters would remain: how far the worst one exceeds its threshold. */
+  readonly excess?: number | undefined;
 };
 
 /**
@@ -53,7 +55,7 @@ export function findDrainBlockers(facts: Facts, member: MemberView): readonly Bl
   if (facts.quorum.voters === 1) return [onlyVoter];
   const others = facts.members.filter((other) => other.id !== member.id && isVoter(other));
   const context = { facts, member, others, healthy: others.filter((other) => findVoterProblem(other) === undefined) };
-  const quorum = [checkVoterCount(context), checkPeerLinks(context), checkUptime(context)];
+  const quorum = [checkVoterCount(context), checkPeerLinks(context), checkUptime(context), checkRoundTrips(context)];
   return [...quorum, ...problems, checkNodes(context), checkWriteEvidence(context), ...rejoin]
     .filter((blocker) => blocker !== undefined)
     .toSorted((a, b) => rank(a) - rank(b));
@@ -104,22 +106,27 @@ function checkVoterCount({ facts, member, others, healthy }: DrainContext): Bloc
     const problem = findVoterProblem(other);
     // The holder of the lock is expected back, however long it has been down.
     const isTransient = problem?.isTransient || other.id === findActiveLock(facts)?.memberId;
-    return problem ? { ...problem, isTransient, label: other.label } : [];
+    // A failed voter is worse than any slow one.
+    const excess = problem?.isMinor ? (problem.excess ?? 1) : Number.MAX_SAFE_INTEGER;
+    return problem ? { ...problem, isTransient, excess, label: other.label } : [];
   });
+  const id = `voters ${problems.map(({ label }) => label)}`;
+  problems.sort((a, b) => b.excess - a.excess);
   const texts = problems.map(({ label, text }) => `${label} ${text}`);
   const prefix = isDownAlready(member)
     ? 'it is already unreachable, but its host could be needed to bring it back; '
     : '';
   return {
     ...no(
-      `voters ${problems.map(({ label }) => label)}`,
+      id,
       prefix + [describeVotersLeft(facts, member), texts.join(', ')].filter(Boolean).join(': '),
       problems.length === 0
         ? 'add a voter before you take this one down'
         : 'wait until the other voters are healthy, or fix them',
       problems.filter(({ isTransient }) => isTransient).length >= missing,
     ),
-    brief: problems[0] ? `${problems[0].label} ${problems[0].brief ?? problems[0].text}` : 'writes would stop',
+    brief: texts[0] ?? 'writes would stop',
+    excess: problems[0]?.excess,
   };
 }
 
@@ -143,6 +150,13 @@ function checkUptime({ facts, healthy }: DrainContext): Blocker | undefined {
   );
   const blocker = wait('uptime', describeRecentStarts(recent), uptimeRemedy);
   return { ...blocker, brief: summarizeRecentStarts(recent), secondsLeft: getUptimeWaitSeconds(healthy, needed) };
+}
+
+function checkRoundTrips({ facts, healthy }: DrainContext): Blocker | undefined {
+  const suspects = healthy.filter(({ mayHaveSlowNetwork }) => mayHaveSlowNetwork);
+  if (suspects.length === 0 || healthy.length - suspects.length >= facts.quorum.needed) return undefined;
+  const brief = `still measuring the peer RTT of ${joinLabels(suspects)}`;
+  return { ...unknown('round-trips', `${brief}, which has been high before`, 'try again with --wait 2m', true), brief };
 }
 
 /** One node at a time: even a healthy voter can go down at any moment if its node is cordoned or not ready. */

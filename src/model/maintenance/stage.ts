@@ -1,5 +1,5 @@
 import { formatDuration, joinLabels, joinNames, plural } from '../../util/format.ts';
-import { hourMs } from '../../util/time.ts';
+import { formatClock, hourMs } from '../../util/time.ts';
 import { findCordonConflict } from '../checks/host/nodes.ts';
 import { listForms, type Message } from '../core/message.ts';
 import { getDowntimeSeconds, isRebootInDoubt, isStillDown, type NodeMaintenance } from '../history/node-maintenance.ts';
@@ -13,12 +13,20 @@ import {
   isRebooting,
 } from '../view/reboots.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
-import { assessDrain, type DrainAssessment } from './can-drain.ts';
+import { assessDrain, type DrainAssessment, listDrains, sortWorstFirst } from './can-drain.ts';
 import { findDrainBlockers } from './drain-blockers.ts';
-import { findActiveMaintenance, isOnlyLocalMember, isPossiblyDone, type RollingMaintenance } from './progress.ts';
+import { wasSeenLate } from './earlier-steps.ts';
+import {
+  describeWork,
+  findActiveMaintenance,
+  findRecentMaintenance,
+  isOnlyLocalMember,
+  isPossiblyDone,
+  type RollingMaintenance,
+} from './progress.ts';
 
 /** Whether to continue a maintenance. `WAIT` clears by itself or with the next step. `STOP` needs intervention. */
-export type MaintenanceSignal = { readonly word: 'GO' | 'WAIT' | 'STOP' } & Message;
+export type MaintenanceSignal = { readonly word: 'GO' | 'WAIT' | 'STOP' | 'DONE' } & Message;
 
 export type MaintenanceStage = {
   readonly headline: string;
@@ -37,6 +45,13 @@ export function deriveMaintenanceStage(view: ClusterView): MaintenanceStage | un
   return stage.goOn.word === 'GO' ? { ...stage, goOn: confirmGo(view, stage.goOn) } : stage;
 }
 
+/** Returns undefined unless the last of several nodes was finished a short time ago. */
+export function deriveEndSignal(view: ClusterView): MaintenanceSignal | undefined {
+  const maintenance = findRecentMaintenance(view);
+  if (!maintenance?.isComplete || maintenance.done.length < 2) return undefined;
+  return { word: 'DONE', text: `No node is left: ${describeWork(maintenance)}.`, shorter: ['No node is left.'] };
+}
+
 const fixFirst = 'Fix this first.';
 
 /** Applies the conditions that block every GO. This also covers the last uncordon, which bypasses the drain gate. */
@@ -47,12 +62,16 @@ function confirmGo(view: ClusterView, signal: MaintenanceSignal): MaintenanceSig
   const unseen = voters.find(({ sample }) => sample.nodeProblem !== undefined);
   if (unseen) return stop(`The node of ${unseen.label} is unknown, so a cordon would not be seen.`);
   if (!view.isLeaderWorking) return wait('Keep all nodes up until a write is committed.', keepAll);
-  // A slow disk blocks the maintenance, so missing metrics must block it too.
+  // The drain gate passes with the same caveat.
   const unmeasured = voters.filter(({ access }) => access === 'api-only');
   if (unmeasured.length === 0) return signal;
-  const check = `Check the ${plural(unmeasured, 'disk')} of ${joinLabels(unmeasured)} (no metrics).`;
-  const short = 'Check the disks (no metrics).';
-  return wait(`${check} Then: ${signal.text}`, ...listForms(signal).map((form) => `${short} Then: ${form}`), short);
+  const forms = listForms(signal);
+  const sentence = forms.at(-1);
+  return go(
+    `${sentence} The disk latency of ${joinLabels(unmeasured)} is unknown.`,
+    `${sentence} Disk latency is unknown.`,
+    ...forms,
+  );
 }
 
 function findStage(view: ClusterView): MaintenanceStage | undefined {
@@ -159,7 +178,7 @@ function describeBeforeReboot({ view, member, steps }: NodeContext): Maintenance
 }
 
 function adviseReboot(view: ClusterView, member: MemberView, steps: NodeMaintenance): MaintenanceSignal {
-  const { label, role, startedAt = view.at } = member;
+  const { label, role, firstRun: { startedAt = view.at } = {} } = member;
   // A cordon that etcdoc did not see can be older than the member's process.
   const { seenAt, cordonedAt = seenAt - hourMs } = steps;
   if (cordonedAt < seenAt && startedAt > cordonedAt)
@@ -212,28 +231,39 @@ function describeAfterReboot({ view, member, steps, next }: NodeContext): Mainte
   if (steps.isUpgrade) return { headline: `${back}.`, goOn: keepOthersUntil(view, member, 'is uncordoned') };
   // The headline is not an instruction, because the line below it can say WAIT for the next node.
   const headline = `${back} and can be uncordoned.`;
-  if (next !== undefined) return { headline, brief: `${label} can be uncordoned`, goOn: assessNextNode(view, next) };
+  const brief = `${label} can be uncordoned`;
+  const blockers = next === undefined ? [] : findDrainBlockers(view, next);
+  if (view.kubernetes || (blockers.length === 1 && blockers[0]?.id === 'still-cordoned'))
+    return { headline, brief, goOn: waitOnNode(view, member, `Uncordon ${label}.`) };
+  if (next !== undefined) return { headline, brief, goOn: assessNextNode(view, next) };
   const { healthy, needed, voters } = view.quorum;
   if (healthy < voters && healthy <= needed) return { headline, goOn: stop(fixFirst) };
   return { headline, goOn: go(`Uncordon ${label}${voters > 1 ? '. It is the last node' : ''}.`) };
 }
 
 function describeBetweenNodes(view: ClusterView, maintenance: RollingMaintenance): MaintenanceStage | undefined {
-  const { done, next, since, steps } = maintenance;
+  const { done, next, steps } = maintenance;
   if (next === undefined) return undefined;
-  // If etcdoc started mid-maintenance, it missed the earlier nodes.
-  const wasStartedLate = [...steps.values()].some(
-    ({ seenAt, backAt = seenAt, wasAlreadyDown }) => wasAlreadyDown || backAt < seenAt,
-  );
-  const isUncertain = wasStartedLate && isPossiblyDone(next, since);
-  const headline = `${isUncertain ? 'At least ' : ''}${done.length} of ${view.quorum.voters} nodes ${plural(done, 'is', 'are')} done.`;
+  const doubt = explainPossiblyDone(view, maintenance, next);
+  const headline = `${doubt ? 'At least ' : ''}${done.length} of ${view.quorum.voters} nodes ${plural(done, 'is', 'are')} done.`;
   const notRebooted = done.filter(({ id }) => isRebootInDoubt(steps.get(id) ?? {}));
   const detail =
     notRebooted.length === 0 ? undefined : `etcd restarted on ${joinLabels(notRebooted)}, but no reboot was reported.`;
   const goOn = assessNextNode(view, next);
-  if (!isUncertain || goOn.word !== 'GO') return { headline, detail, goOn };
-  const evidence = next.startedAt === undefined ? 'reports no uptime' : 'restarted within the last hour';
-  return { headline, detail, goOn: wait(`${next.label} ${evidence} and is possibly done.`) };
+  if (doubt === undefined || (goOn.word !== 'GO' && !view.kubernetes)) return { headline, detail, goOn };
+  const advice = `Check whether ${next.label} is done`;
+  return { headline, detail, goOn: wait(`${advice}: ${doubt}.`, `${advice}.`) };
+}
+
+function explainPossiblyDone(view: ClusterView, { since, steps }: RollingMaintenance, member: MemberView) {
+  const last = view.nodeSteps?.findLast(({ memberId }) => memberId === member.id);
+  if (last?.isUnconfirmed && last.seenAt > since - hourMs) return 'it was down, but no restart is confirmed';
+  const { startedAt, rebootedAt = 0 } = member.firstRun ?? {};
+  // If every node has an earlier reboot, those belong to a maintenance that is over.
+  const isUnfinished = view.members.some((other) => isVoter(other) && other.firstRun?.rebootedAt === undefined);
+  if (isUnfinished && rebootedAt > since - hourMs) return `it was rebooted at ${formatClock(rebootedAt)}`;
+  if (![...steps.values()].some(wasSeenLate) || !isPossiblyDone(member, since)) return undefined;
+  return startedAt === undefined ? 'its etcd reports no uptime' : `its etcd started at ${formatClock(startedAt)}`;
 }
 
 function assessNextNode(view: ClusterView, next: MemberView): MaintenanceSignal {
@@ -243,7 +273,7 @@ function assessNextNode(view: ClusterView, next: MemberView): MaintenanceSignal 
   if (blocked) return blocked;
   const text = `${next.label} is next.`;
   if (isOnlyLocalMember(view, next))
-    return go(`${text} This monitor runs on it, so watch from another node.`, `${text} This monitor runs on it.`);
+    return go(`${text} This monitor runs on it, so start it again after the boot.`, `${text} This monitor runs on it.`);
   const move = `${text} Move the leader first`;
   return drain.leader ? go(`${move}: ${formatMoveLeader(view)}`, `${move}.`) : go(text);
 }
@@ -252,8 +282,13 @@ const stopUntilBack = ({ label }: MemberView) => stop(`Bring ${label} back befor
 
 /** Returns undefined if the member is safe to stop. Otherwise it names every voter that the drain gate holds. */
 function toBlockedSignal(view: ClusterView, drain: DrainAssessment): MaintenanceSignal | undefined {
-  const { memberId, blockers, isTransient, brief, secondsLeft } = drain;
+  const { memberId, label, blockers, isTransient, secondsLeft } = drain;
   if (blockers.length === 0) return undefined;
+  const ask = `Ask on a node before you reboot ${label}`;
+  if (view.kubernetes) return wait(`${ask}: etcdoc check --can-drain all`, `${ask}.`);
+  // The member's own blockers leave out its own problem, which can be the worst one.
+  const lacksVoters = blockers[0]?.excess !== undefined;
+  const { brief } = (lacksVoters && sortWorstFirst([drain, ...listDrains(view)])[0]) || drain;
   const isHeld = (member: MemberView): boolean =>
     isVoter(member) && !isUnavailable(member) && findDrainBlockers(view, member).length > 0;
   const held = view.members.filter((member) => member.id === memberId || isHeld(member));

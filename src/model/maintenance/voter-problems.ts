@@ -1,24 +1,26 @@
 import {
   formatDuration,
   formatDurationRange,
-  formatValue,
+  formatInteger,
   joinLabels,
   joinLabelsWithCommas,
   plural,
 } from '../../util/format.ts';
 import { timings } from '../core/timings.ts';
-import { seesLeader } from '../sample/access.ts';
+import { lacksAddress, seesLeader } from '../sample/access.ts';
 import { servesPeersOnly } from '../sample/peer-port-sample.ts';
 import { maxCaughtUpLag } from '../sample/raft-status.ts';
 import { getCurrentState, hasIssue, type MemberIssue } from '../view/member-state.ts';
 import { isVoter } from '../view/quorum.ts';
+import { formatSlowness } from '../view/slowness.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 
 /** Why a voter cannot be relied on to commit writes. */
 export type VoterProblem = {
   /** Follows the name of the voter in a sentence. */
   readonly text: string;
-  readonly brief?: string | undefined;
+  /** How many times a measurement exceeds its threshold. */
+  readonly excess?: number | undefined;
   /** The problem can clear without intervention, so waiting is worthwhile. */
   readonly isTransient: boolean;
   /** The voter still takes part in raft, so actions that stop no member can proceed. */
@@ -51,7 +53,7 @@ export function findVoterProblem(member: MemberView): VoterProblem | undefined {
       return { text: 'never started', isTransient: false };
     case 'unknown':
       return {
-        text: state.reason === 'no-address' ? 'cannot be queried from here' : `is not measured: ${member.problem}`,
+        text: lacksAddress(sample) ? 'cannot be queried from here' : `is not measured: ${member.problem}`,
         isTransient: false,
       };
   }
@@ -73,12 +75,16 @@ const issueProblems: Readonly<Record<MemberIssue, (member: MemberView) => VoterP
     isTransient: true,
   }),
   'old-term': () => ({ text: 'does not follow the current leader yet', isTransient: true, isMinor: true }),
-  slow: ({ readings }) => {
-    const { value } = readings.walFsyncP99;
-    const detail = value === undefined ? '' : ` (fsync p99 ${formatValue(value, 'seconds')})`;
-    return { text: `is SLOW${detail}`, brief: 'is SLOW', isTransient: true, isMinor: true };
+  slow: ({ slowness }) => ({
+    text: `is SLOW${slowness ? ` (${formatSlowness(slowness)})` : ''}`,
+    excess: slowness?.excess,
+    isTransient: true,
+    isMinor: true,
+  }),
+  lagging: (member) => {
+    const entries = countEntriesBehind(member) ?? member.readings.applyBacklog.value ?? 0;
+    return { text: `is lagging (${formatInteger(entries)} entries)`, isTransient: true, isMinor: true };
   },
-  lagging: () => ({ text: 'is lagging', isTransient: true, isMinor: true }),
   // The drain gate already blocks on a snapshot transfer anywhere in the cluster.
   'snapshot-transfer': () => undefined,
   // Raft does not need the client port.

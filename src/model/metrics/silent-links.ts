@@ -1,4 +1,5 @@
 import { memoizeRecent } from '../../util/collections.ts';
+import { timings } from '../core/timings.ts';
 import { isDowntime, isUnreached, listRecentEpisodes } from '../history/episodes.ts';
 import type { Moment } from '../history/moment.ts';
 import { isLearner, isUnstarted, seesLeader } from '../sample/access.ts';
@@ -62,6 +63,10 @@ function detectPairs(moment: Moment): readonly SilentPair[] {
       (episode) => isUnreached(episode) || isDowntime(episode),
     );
   if (hasChanged || members.some((member) => !isUnstarted(member) && wasAway(member))) return [];
+  // A new leader's page can count messages that an older, relayed page of the receiver does not have yet.
+  const election = moment.changes('leader').at(-1);
+  const isLeaderNew = election?.previousAt !== undefined && moment.secondsSince(election) < timings.pauseSeconds;
+  if (isLeaderNew && connected.some(({ metrics }) => metrics?.relay)) return [];
   const contexts = connected.map((member) => createMetricContext(moment, member, 0));
   const peers = members.filter((member) => !isUnstarted(member)).length - 1;
   const inbound = contexts.flatMap((context) => measureInbound(context, contexts, peers) ?? []);

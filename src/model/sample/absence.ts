@@ -4,6 +4,7 @@ import {
   isConnectionRejected,
   isHostUnreachable,
   isOnThisHost,
+  isReconnecting,
   isRefusal,
   isUnobservable,
   seesLeader,
@@ -45,6 +46,7 @@ export function classifyAbsence(
   // While etcd stops or starts, it serves metrics but not its API. Some clusters never show us more than that.
   if (metrics !== undefined && (error === undefined || (!hadStatus && error.kind !== 'timeout')))
     return classifyResponding(sample, member);
+  if (isReconnecting(member)) return undefined;
   if (isUnobservable(member) || isMisconfigured(member)) return 'unobserved';
   if (isConnectionRejected(error)) return 'port-closed';
   if (metrics !== undefined) return 'hung';

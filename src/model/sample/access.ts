@@ -71,6 +71,14 @@ export const lacksAddress = (member: MemberSample): boolean => member.statusErro
 /** Whether the only evidence is that its peers have no connection to it. It could be running behind a partition. */
 export const isLostByPeers = ({ statusError }: MemberSample): boolean => statusError?.code === 'lost-by-peers';
 
+/** Whether only the port-forward to a running member is missing. */
+export const isReconnecting = ({ statusError }: MemberSample): boolean => statusError?.code === 'reconnecting';
+
+/** Starts the ID of a Kubernetes node whose member is not identified yet. */
+export const placeholderPrefix = 'node/';
+
+export const hasPlaceholderId = ({ id }: MemberSample): boolean => id.startsWith(placeholderPrefix);
+
 /** Whether a port-forward is the only way to the member, and has failed. */
 export const hasOnlyTunnel = ({ endpoint, tunnelError }: MemberSample): boolean =>
   endpoint === '' && tunnelError !== undefined;

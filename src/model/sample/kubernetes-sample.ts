@@ -48,7 +48,7 @@ export type ControlPlaneSample = {
   readonly roleNodes?: RoleNodes | undefined;
 };
 
-/** A member's Kubernetes node, as stored in etcd. Times are wall ms. */
+/** A member's Kubernetes node. Times are wall ms. */
 export type MemberNode = {
   readonly name: string;
   readonly cordoned: boolean;
@@ -60,6 +60,8 @@ export type MemberNode = {
   readonly kubeletAt?: number | undefined;
   /** Changes with each boot of the node, once its kubelet has reported. */
   readonly bootId?: string | undefined;
+  /** When the kubelet reported that boot as a reboot. By default, Kubernetes keeps the event for an hour. */
+  readonly rebootedAt?: number | undefined;
   /** The remaining fields are set only while the node is cordoned. */
   readonly kubeletVersion?: string | undefined;
   /** The pods that a drain still has to evict. A lower bound without `hasAllPods`, as in recordings up to 0.8. */

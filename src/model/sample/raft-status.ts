@@ -22,12 +22,15 @@ export function findReportedLeader(sample: ClusterSample): ReportedLeader {
     }
   }
   if (best) return { state: 'leader', id: best.id, name: findLabel(sample, best.id), term: best.term };
-  const byMetrics = sample.members.find(
-    ({ status, metrics }) => !status && metrics && (sumSeries(metrics.set, 'etcd_server_is_leader') ?? 0) > 0,
-  );
+  const byMetrics = sample.members.find((member) => !member.status && claimsLeadership(member));
   if (byMetrics) return { state: 'leader', id: byMetrics.id, name: getUniqueLabel(sample.members, byMetrics) };
   const hasLeader = sample.members.some((member) => seesLeader(member));
   return hasResponse && !hasLeader ? { state: 'none' } : { state: 'unknown' };
+}
+
+export function claimsLeadership({ id, status, metrics }: MemberSample): boolean {
+  if (status) return status.leaderId === id;
+  return metrics !== undefined && (sumSeries(metrics.set, 'etcd_server_is_leader') ?? 0) > 0;
 }
 
 export function findLeaderSample(sample: ClusterSample): MemberSample | undefined {

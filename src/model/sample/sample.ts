@@ -62,6 +62,8 @@ export const errorCodes = [
   'tunnel-opening',
   // The member cannot be queried, and the others have no connection to it. It is down or partitioned.
   'lost-by-peers',
+  // The member's port-forward is late or lost, but it was just seen running. The model derives this code.
+  'reconnecting',
   // The member responded, but could not log us in or serve the call without a leader.
   'no-leader',
   'password-withheld',

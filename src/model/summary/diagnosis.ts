@@ -7,13 +7,14 @@ import { describeLearners } from '../checks/members/membership.ts';
 import { trimPeriod } from '../core/message.ts';
 import type { Step } from '../core/step.ts';
 import { isMaintenanceOpen } from '../history/node-maintenance.ts';
-import { listDrains } from '../maintenance/can-drain.ts';
+import { listDrains, sortWorstFirst } from '../maintenance/can-drain.ts';
 import { summarizeEndedMaintenance } from '../maintenance/progress.ts';
-import { deriveMaintenanceStage, type MaintenanceSignal } from '../maintenance/stage.ts';
-import { areMembersKnown, findLabelById } from '../sample/access.ts';
+import { deriveEndSignal, deriveMaintenanceStage, type MaintenanceSignal } from '../maintenance/stage.ts';
+import { findVoterProblem } from '../maintenance/voter-problems.ts';
+import { areMembersKnown, findLabelById, isReconnecting } from '../sample/access.ts';
 import type { AnyChart } from '../view/cause.ts';
 import type { Alert } from '../view/finding.ts';
-import { isUnavailable } from '../view/member-state.ts';
+import { isStarting, isUnavailable } from '../view/member-state.ts';
 import { compareNames } from '../view/members.ts';
 import { isVoter } from '../view/quorum.ts';
 import { assessService } from '../view/service.ts';
@@ -57,25 +58,25 @@ export const getDiagnosis: (view: ClusterView) => Diagnosis = memoizeRecent(diag
 function diagnose(view: ClusterView): Diagnosis {
   const state = findClusterState(view);
   const stage = deriveMaintenanceStage(view);
+  const signal = stage?.goOn ?? deriveEndSignal(view);
+  const goOn = (signal?.word === 'GO' || signal?.word === 'DONE') && hasFault(view) ? waitForProblem : signal;
   const notes = view.causes.flatMap(({ cause, severity, headline }) =>
     severity === 'info' && findCauseDefinition({ cause })?.isNote ? [headline] : [],
   );
   const base = { ...noProblem, notes };
   if (state === undefined) {
     const unused = view.causes.find(isUnusedCluster)?.headline;
-    const override = unused ?? summarizeEndedMaintenance(view);
-    const heading = override === undefined ? describeHealthy(view) : { headline: override };
+    const heading =
+      unused === undefined ? (summarizeEndedMaintenance(view) ?? describeHealthy(view)) : { headline: unused };
     return {
       ...base,
       badge: toBadge(view, state),
       ...addAfterEffect(view, heading),
       effect: view.kubernetes ? needsNodeShell : '',
       notes: notes.filter((note) => note !== unused),
+      goOn: signal,
     };
   }
-  const hasProblem = state.level !== 'ok' || assessCluster(view).verdict !== 'healthy';
-  // The drain gate reads only facts, so it can pass a member while a check reports a problem.
-  const goOn = hasProblem && stage?.goOn.word === 'GO' ? waitForProblem : stage?.goOn;
   if (state.level !== 'ok') return { ...diagnoseProblems(view, state, notes), goOn };
   const effect = [stage?.detail, describeEffect(state, view)].filter(Boolean).join(' ');
   const badge = toBadge(view, state);
@@ -92,6 +93,11 @@ function addAfterEffect({ findings, nodeSteps }: ClusterView, heading: Heading):
   const brief = heading.brief ?? trimPeriod(heading.headline);
   return { headline: `${brief}; ${episode}.`, brief };
 }
+
+/** The drain gate can pass a member beside a fault, as in a cluster of five. A warning is not a fault. */
+const hasFault = (view: ClusterView): boolean =>
+  !['healthy', 'degraded'].includes(assessCluster(view).verdict) ||
+  view.members.some((member) => isVoter(member) && !member.sample.node?.cordoned && findVoterProblem(member));
 
 const waitForProblem: MaintenanceSignal = { word: 'WAIT', text: 'Keep all nodes up until the problem is resolved.' };
 
@@ -133,10 +139,15 @@ const noProblem = { why: [], do: [], chart: 'load', subject: 'cluster', others: 
 function describeHealthy(view: ClusterView): Heading {
   const { members, kubernetes } = view;
   if (!areMembersKnown(view)) return { headline: 'The metrics show no problem.' };
-  const brief = `${members.filter(({ access }) => access !== 'down').length}/${members.length} ${plural(members, 'member')} up`;
+  const unread = members.filter(({ sample }) => isReconnecting(sample));
+  const brief = `${members.filter(({ access }) => access !== 'down').length + unread.length}/${members.length} ${plural(members, 'member')} up`;
   const learners = members.filter(({ role }) => role === 'learner');
   if (learners.length > 0 && members.every(({ access }) => access !== 'down'))
     return { headline: `${brief}. ${describeLearners(learners)}.`, brief: describeLearners(learners) };
+  const joining = members.filter((member) => isStarting(member, 'joining'));
+  if (kubernetes && joining.length > 0)
+    return { headline: `${brief}. Waiting for ${formatMembers(joining)} to join.`, brief };
+  if (unread.length > 0) return { headline: `${brief}. Waiting for the metrics of ${formatMembers(unread)}.`, brief };
   // The nodes are not the member list, so the fault tolerance is unknown.
   return { headline: `${brief}. ${kubernetes ? 'The metrics show no problem' : describeTolerance(view)}.`, brief };
 }
@@ -151,7 +162,7 @@ function describeTolerance(view: ClusterView): string {
   if (unknown.length > 0)
     return `Disk latency${unknown.length === members.length ? '' : ` of ${formatMembers(unknown)}`} is unknown`;
   if (quorum.canLose === 0) return 'No fault tolerance';
-  const drains = listDrains(view).filter(({ memberId }) =>
+  const drains = sortWorstFirst(listDrains(view)).filter(({ memberId }) =>
     members.some((member) => member.id === memberId && isVoter(member)),
   );
   // The lock does not reduce the fault tolerance, and the line below the headline names its holder.

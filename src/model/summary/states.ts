@@ -6,7 +6,7 @@ import { describeLeaderlessEndpoints } from '../checks/raft/quorum.ts';
 import { describeNospaceImpact } from '../checks/storage/alarms.ts';
 import { findActiveMaintenance } from '../maintenance/progress.ts';
 import { findVoterProblem } from '../maintenance/voter-problems.ts';
-import { areMembersKnown, isUnobservable, seesLeader } from '../sample/access.ts';
+import { areMembersKnown, isReconnecting, isUnobservable, seesLeader } from '../sample/access.ts';
 import { findDenialReason } from '../sample/connection-errors.ts';
 import { listUnexplained } from '../view/cause.ts';
 import {
@@ -154,8 +154,8 @@ const clusterStates: readonly StateDefinition[] = [
     applies: (view) => findActiveMaintenance(view) !== undefined && isHealthyExceptReboot(view),
     headline: () => 'Nodes are in maintenance.',
     stillWorks: (view) => {
-      const { canLose, healthy, voters } = view.quorum;
-      return `${describeService(view)}${canLose === 0 && healthy < voters ? ' If one more node fails, writes stop.' : ''}`;
+      const { healthy, unknown = 0, needed, voters } = view.quorum;
+      return `${describeService(view)}${healthy + unknown <= needed && healthy + unknown < voters ? ' If one more node fails, writes stop.' : ''}`;
     },
   },
   {
@@ -291,7 +291,7 @@ function failsOnlyLocally({ members, endpoints }: ClusterView): boolean {
 }
 
 const canSeeCluster = (view: ClusterView): boolean =>
-  areMembersKnown(view) && !hasUnseenNode(view) && !hasOnlyLearners(view);
+  areMembersKnown(view) && !(view.kubernetes && view.quorum.unknown) && !hasOnlyLearners(view);
 
 /** Problems that are over do not count either. */
 function isHealthyExceptReboot(view: ClusterView): boolean {
@@ -300,9 +300,11 @@ function isHealthyExceptReboot(view: ClusterView): boolean {
   );
   const causes = view.causes.filter((cause) => !expected.includes(cause));
   const findings = listUnexplained(view.findings, expected);
-  const rebooting = view.members.filter((member) => isVoter(member) && isRebooting(view, member)).length;
+  const excused = view.members.filter(
+    (member) => isVoter(member) && (isRebooting(view, member) || isReconnecting(member.sample)),
+  );
   const { healthy, voters } = view.quorum;
-  return healthy + rebooting >= voters && assessCluster({ ...view, findings, causes }).verdict === 'healthy';
+  return healthy + excused.length >= voters && assessCluster({ ...view, findings, causes }).verdict === 'healthy';
 }
 
 function hasAlarm(type: Alarm['type']) {

@@ -1,5 +1,5 @@
 import { getWorstSeverity, type Level, type Severity } from '../core/severity.ts';
-import { areAlarmsHidden, isUnobservable, seesLeader } from '../sample/access.ts';
+import { areAlarmsHidden, isReconnecting, isUnobservable, seesLeader } from '../sample/access.ts';
 import { hasIssue } from '../view/member-state.ts';
 import { hasUnseenNode, listLeaderlessEndpoints, listUnqueriedVoters } from '../view/quorum.ts';
 import type { ClusterView } from '../view/view.ts';
@@ -52,7 +52,7 @@ const hasEnoughVoters = ({ quorum, members, unpolled }: ClusterView): boolean =>
   quorum.voters > 0 &&
   listUnqueriedVoters({ unpolled }).length === 0 &&
   ((quorum.state === 'ok' ? quorum.healthy + (quorum.unknown ?? 0) : quorum.healthy) >= quorum.needed ||
-    !members.some(({ sample }) => isUnobservable(sample)));
+    !members.some(({ sample }) => isUnobservable(sample) && !isReconnecting(sample)));
 
 /** Alarms must be readable, because an alarm blocks all writes in a cluster that otherwise looks healthy. */
 const canReadAlarms = ({ members }: ClusterView): boolean => !areAlarmsHidden(members.map(({ sample }) => sample));

@@ -4,15 +4,17 @@ import { timings } from '../core/timings.ts';
 import { isInCrashLoop } from '../history/member-exits.ts';
 import { isJoining, measureLeaderless } from '../history/member-history.ts';
 import type { Moment } from '../history/moment.ts';
-import { type MetricId, metricRegistry } from '../metrics/registry.ts';
+import type { MetricId } from '../metrics/registry.ts';
 import { isMisconfigured } from '../sample/absence.ts';
 import {
   hasLocalError,
+  hasOnlyTunnel,
   hasResponded,
   isConnectionRejected,
   isFullyDenied,
   isHostUnreachable,
   isLearner,
+  isReconnecting,
   isRefusal,
   isUnstarted,
   lacksAddress,
@@ -23,6 +25,7 @@ import type { MemberSample } from '../sample/sample.ts';
 import { sumSeries } from '../sample/series-index.ts';
 import { isAlarmActive } from './alarms.ts';
 import { type CurrentMemberState, type MemberIssue, type MemberState, memberIssues } from './member-state.ts';
+import type { Slowness } from './slowness.ts';
 import { isNewProcess, isPeerPortWaiting, isWaitingForPeers } from './starting.ts';
 import type { Alarm, ClusterView } from './view.ts';
 
@@ -31,12 +34,10 @@ export type StateEvidence = {
   readonly alarms: readonly Alarm[];
   /** Reads a metric against the default thresholds, ignoring the config file. */
   readonly read: (metric: MetricId) => Reading;
+  readonly slowness?: Slowness | undefined;
 };
 
-export type StateContext = Pick<ClusterView, 'leader' | 'rtt'> & {
-  readonly moment: Moment;
-  readonly allEvidence: readonly StateEvidence[];
-};
+export type StateContext = Pick<ClusterView, 'leader'> & { readonly moment: Moment };
 
 export function deriveMemberState(evidence: StateEvidence, context: StateContext): MemberState {
   const { member } = evidence;
@@ -61,13 +62,13 @@ const up: CurrentMemberState = { kind: 'up' };
 /** The state of a member that returned no Status. Undefined if its metrics show that it runs normally. */
 function deriveUnavailableState(member: MemberSample, moment: Moment): CurrentMemberState | undefined {
   if (isUnstarted(member)) return { kind: 'never-started' };
-  if (isFullyDenied(member)) return { kind: 'unknown', reason: 'denied' };
-  if (lacksAddress(member)) return { kind: 'unknown', reason: 'no-address' };
-  if (!hasResponded(member) && hasLocalError(member)) return { kind: 'unknown', reason: 'local-error' };
+  const reason = findUnknownReason(member);
+  if (reason !== undefined) return { kind: 'unknown', reason };
   if (isWaitingForPeers(moment, member)) return { kind: 'starting', phase: 'waiting-for-peers' };
   const { statusError } = member;
   const isUnresponsive = statusError?.kind === 'timeout' && (hasResponded(member) || !isHostUnreachable(statusError));
-  if (isUnresponsive && isJoining(moment, member.id)) return { kind: 'starting', phase: 'joining' };
+  if ((isUnresponsive || hasOnlyTunnel(member)) && isJoining(moment, member.id))
+    return { kind: 'starting', phase: 'joining' };
   const transition = findTransition(moment, member.id);
   const isClosing = isConnectionRejected(statusError) && isAlive(moment, member.id);
   if (transition === 'starting' && (isUnresponsive || isClosing)) return { kind: 'starting', phase: 'loading' };
@@ -77,6 +78,12 @@ function deriveUnavailableState(member: MemberSample, moment: Moment): CurrentMe
   if (isUnresponsive) return { kind: 'hung' };
   if (transition === 'stopping' && isClosing) return { kind: 'stopping' };
   return hasResponded(member) ? undefined : { kind: 'down' };
+}
+
+function findUnknownReason(member: MemberSample) {
+  if (isFullyDenied(member)) return 'denied';
+  if (lacksAddress(member)) return isReconnecting(member) ? 'reconnecting' : 'no-address';
+  return !hasResponded(member) && hasLocalError(member) ? 'local-error' : undefined;
 }
 
 /** A process without a client API is starting if it was just gone, and stopping if it just served clients. */
@@ -108,10 +115,7 @@ const issueRules: Readonly<Record<MemberIssue, (evidence: StateEvidence, context
     if (status?.leaderId === undefined || leader.id === undefined) return false;
     return status.leaderId !== leader.id || status.term !== (leader.spans.at(-1)?.term ?? status.term);
   },
-  slow: (evidence, context) =>
-    hasSlowDisk(evidence, 'walFsyncP99', context) ||
-    hasSlowDisk(evidence, 'backendCommitP99', context) ||
-    hasSlowNetwork(evidence, context),
+  slow: ({ slowness }) => slowness !== undefined,
   lagging: ({ read }) => isBreached(read('raftIndexLag').level) || isBreached(read('applyBacklog').level),
   'snapshot-transfer': ({ member, read }) =>
     (read('snapshotsInFlight').value ?? 0) > 0 || findSnapshotPhase(member) !== undefined,
@@ -122,30 +126,4 @@ export function findSnapshotPhase({ metrics }: MemberSample): 'receiving' | 'ins
   if (metrics === undefined) return undefined;
   if (sumSeries(metrics.set, 'etcd_server_snapshot_apply_in_progress_total')) return 'installing';
   return sumSeries(metrics.set, 'etcd_network_snapshot_receive_inflights_total') ? 'receiving' : undefined;
-}
-
-/**
- * A member is slow above the critical threshold, or above the warning threshold if it also takes this many times as
- * long as the fastest voter. If all voters have the same modest hardware, none is less reliable than another.
- */
-const slowFactor = 2;
-
-function hasSlowDisk({ member, read }: StateEvidence, metric: MetricId, { allEvidence }: StateContext): boolean {
-  const { level, value = 0 } = read(metric);
-  if (level !== 'warning') return level === 'critical';
-  const others = allEvidence.filter((other) => other.member !== member && !isLearner(other.member));
-  const values = others.flatMap((other) => other.read(metric).value ?? []);
-  return values.length === 0 || value > slowFactor * Math.min(...values);
-}
-
-/** One distant peer raises the round-trip time of every member, so the member's fastest link decides. */
-function hasSlowNetwork({ member, read }: StateEvidence, { rtt }: StateContext): boolean {
-  const { level } = read('peerRttP99');
-  if (!isBreached(level)) return false;
-  const findFastest = (id: string) => Math.min(...Object.values(rtt[id] ?? {}).flatMap(({ value }) => value ?? []));
-  const fastest = findFastest(member.id);
-  const { warning = 0, critical = Number.POSITIVE_INFINITY } = metricRegistry.peerRttP99.levels ?? {};
-  return (
-    fastest > critical || (fastest > warning && fastest > slowFactor * Math.min(...Object.keys(rtt).map(findFastest)))
-  );
 }

@@ -4,7 +4,7 @@ import type { Reading } from '../core/reading.ts';
 import { isBreached } from '../core/severity.ts';
 import { timings } from '../core/timings.ts';
 import { findLastStart, getSecondsSinceRestart, listEpisodes } from '../history/episodes.ts';
-import { findLastScraped, hasStoredEntry } from '../history/member-history.ts';
+import { findLastScrapeOfProcess, hasStoredEntry } from '../history/member-history.ts';
 import type { Moment } from '../history/moment.ts';
 import { getLocalStartTime, getProcessAge } from '../history/process-start.ts';
 import { getRateOverTime } from '../history/rate-over-time.ts';
@@ -30,6 +30,7 @@ import type { MemberState } from './member-state.ts';
 import { sortMembers } from './members.ts';
 import { deriveQuorum } from './quorum.ts';
 import { getMaxRevision, getMaxTerm, measureClusterRevisionRate } from './revision.ts';
+import { canHaveSlowNetwork, findSlowness, type Latencies, readLatencies } from './slowness.ts';
 import type { Alarm, ClusterView, MemberRole, MemberView, ViewFreshness } from './view.ts';
 import { deriveWrites, getWritesWindow } from './writes.ts';
 
@@ -55,9 +56,13 @@ export function deriveFacts(
   );
   const allEvidence = contexts.map((context) => collectEvidence(context, alarms, getLevels, customMetrics));
   const members = sortMembers(
-    allEvidence.map((evidence) =>
-      deriveMemberView(evidence, deriveMemberState(evidence, { moment, allEvidence, leader, rtt }), leader.id),
-    ),
+    allEvidence.map((own) => {
+      const otherVoters = allEvidence.flatMap((other) =>
+        other === own || isLearner(other.member) ? [] : other.latencies,
+      );
+      const evidence = { ...own, slowness: findSlowness(own.latencies, otherVoters) };
+      return deriveMemberView(evidence, deriveMemberState(evidence, { moment, leader }), leader.id);
+    }),
   );
   return {
     at: sample.at,
@@ -135,7 +140,11 @@ function readRtt(context: MetricContext, getLevels: LevelsLookup): Readonly<Reco
   return row;
 }
 
-type MemberEvidence = StateEvidence & { readonly context: MetricContext; readonly readings: Readings };
+type MemberEvidence = StateEvidence & {
+  readonly context: MetricContext;
+  readonly readings: Readings;
+  readonly latencies: Latencies;
+};
 
 function collectEvidence(
   context: MetricContext,
@@ -149,7 +158,15 @@ function collectEvidence(
     const { query, levels } = metricRegistry[metric];
     return getLevels(metric) === levels ? readings[metric] : readMetric(query, context, levels);
   };
-  return { context, member, readings, read, alarms: alarms.filter(({ memberId }) => memberId === member.id) };
+  const latencies = readLatencies(context, read);
+  return {
+    context,
+    member,
+    readings,
+    read,
+    latencies,
+    alarms: alarms.filter(({ memberId }) => memberId === member.id),
+  };
 }
 
 function deriveMemberView(evidence: MemberEvidence, state: MemberState, leaderId: string | undefined): MemberView {
@@ -180,11 +197,14 @@ function deriveMemberView(evidence: MemberEvidence, state: MemberState, leaderId
     ageSeconds: measureResponseAge(context),
     observedUptimeSeconds: measureObservedUptime(context),
     startedAt: getLocalStartTime(member.metrics),
+    firstRun: moment.memberChanges(member.id, 'firstRun').at(-1)?.value,
     recalledUptimeSeconds: recallUptime(context),
     restartedAt: findLastStart(episodes)?.at,
     lastOutcome: episodes.findLast(({ kind, end }) => kind !== 'cut-off' && end !== undefined)?.outcome,
     mayHaveDiverged: moment.memberChanges(member.id, 'divergence').at(-1)?.value === 'suspected',
     isDiskUnverified: !hasStoredEntry(moment, member.id),
+    slowness: evidence.slowness,
+    mayHaveSlowNetwork: canHaveSlowNetwork(context),
     relayAgeSeconds: measureRelayAge(context),
     readings,
     alarms,
@@ -209,12 +229,10 @@ function measureResponseAge({ member, moment }: MetricContext): number | undefin
   return lastResponseAt === undefined ? undefined : Math.max(0, (moment.at - lastResponseAt) / 1000);
 }
 
-/** Reads the last direct page on this connection, so that one slow scrape does not make the uptime unknown. */
-function recallUptime({ member: { id, status }, moment }: MetricContext): number | undefined {
-  const { metrics, status: earlier } = findLastScraped(moment, id) ?? {};
-  const isSameProcess = status?.connectedMono !== undefined && status.connectedMono === earlier?.connectedMono;
-  const seconds = getProcessAge(metrics, moment.at);
-  return isSameProcess && !metrics?.relay && Number.isFinite(seconds) ? seconds : undefined;
+/** Reads the last page, so that a slow scrape or a lost tunnel does not make the uptime unknown. */
+function recallUptime({ member, moment }: MetricContext): number | undefined {
+  const seconds = getProcessAge(findLastScrapeOfProcess(moment, member)?.member(member.id)?.metrics, moment.at);
+  return Number.isFinite(seconds) ? seconds : undefined;
 }
 
 /** A lower bound for the uptime. A restart between two polls shows only as a new connection. */

@@ -10,7 +10,7 @@ export type CurrentMemberState =
   | { readonly kind: 'degraded'; readonly issues: readonly MemberIssue[] }
   | { readonly kind: 'starting'; readonly phase: StartPhase }
   | { readonly kind: 'stopping' | 'hung' | 'down' | 'never-started' }
-  | { readonly kind: 'unknown'; readonly reason: 'denied' | 'no-address' | 'local-error' };
+  | { readonly kind: 'unknown'; readonly reason: 'denied' | 'reconnecting' | 'no-address' | 'local-error' };
 
 /**
  * `joining`: a new member copies the database. `loading`: the process runs, but does not serve clients yet.
@@ -50,10 +50,11 @@ export function isStarting(member: WithState, phase: StartPhase): boolean {
   return state.kind === 'starting' && state.phase === phase;
 }
 
-/** Whether the member serves none of our requests. One that is degraded or rejects our user is still available. */
+/** A member that is degraded, rejects our user or only lacks a tunnel is still available. */
 export function isUnavailable(member: WithState): boolean {
   const state = getCurrentState(member);
-  return state.kind === 'unknown' ? state.reason !== 'denied' : state.kind !== 'up' && state.kind !== 'degraded';
+  if (state.kind === 'unknown') return state.reason !== 'denied' && state.reason !== 'reconnecting';
+  return state.kind !== 'up' && state.kind !== 'degraded';
 }
 
 export function removeIssue(state: MemberState, issue: MemberIssue): MemberState {

@@ -9,6 +9,7 @@ import {
   getMemberLabel,
   isLeaderless,
   isLearner,
+  isReconnecting,
   isUnobservable,
   lacksAddress,
   seesLeader,
@@ -103,6 +104,6 @@ export function describeUnqueriedVoters(view: Pick<ClusterView, 'unpolled'>): st
   return `${joinNames(names)} ${plural(names, 'was', 'were')} not queried (--no-expand)`;
 }
 
-/** Whether a node of a cluster that is seen only through Kubernetes is neither readable nor known to be down. */
+/** Whether etcdoc has only a kubeconfig, and a node is neither readable nor known to be up or down. */
 export const hasUnseenNode = ({ kubernetes, members }: Pick<ClusterView, 'kubernetes' | 'members'>): boolean =>
-  kubernetes !== undefined && members.some(({ sample }) => isUnobservable(sample));
+  kubernetes !== undefined && members.some(({ sample }) => isUnobservable(sample) && !isReconnecting(sample));

@@ -3,6 +3,7 @@ import type { Reading } from '../core/reading.ts';
 import type { Level } from '../core/severity.ts';
 import type { LockProgress } from '../history/lock-progress.ts';
 import type { NodeMaintenance } from '../history/node-maintenance.ts';
+import type { FirstRun } from '../history/process-start.ts';
 import type { RestartOutcome } from '../history/restart-detector.ts';
 import type { ValueChange } from '../history/value-changes.ts';
 import type { WritesState } from '../history/write-availability.ts';
@@ -25,6 +26,7 @@ import type { Cause } from './cause.ts';
 import type { ControlPlaneView } from './control-plane.ts';
 import type { Alert, EventEntry, Finding, UnmeasuredCheck } from './finding.ts';
 import type { MemberState } from './member-state.ts';
+import type { Slowness } from './slowness.ts';
 import type { TimelineEntry } from './timeline-entry.ts';
 import type { WritesView } from './writes-view.ts';
 
@@ -95,6 +97,8 @@ export type ClusterView = {
   readonly nodeSteps?: readonly NodeMaintenance[] | undefined;
   /** The flags, if any, that another etcdoc command needs to reach this cluster. */
   readonly connectionFlags?: string | undefined;
+  /** The config file of RKE2 or K3s, if etcdoc runs on one of their servers. */
+  readonly configFile?: string | undefined;
   /** Changes in write availability, oldest first. */
   readonly writeAvailability?: readonly ValueChange<WritesState>[] | undefined;
   /** Set if the cluster is seen only through a kubeconfig. */
@@ -203,6 +207,7 @@ export type MemberView = {
   readonly observedUptimeSeconds?: number | undefined;
   /** When the process started, in epoch ms on the local clock. */
   readonly startedAt?: number | undefined;
+  readonly firstRun?: FirstRun | undefined;
   /** The uptime according to a recent metrics page on the same connection. */
   readonly recalledUptimeSeconds?: number | undefined;
   /** When the last restart was proven, in epoch ms. */
@@ -211,6 +216,10 @@ export type MemberView = {
   readonly lastOutcome?: RestartOutcome | undefined;
   /** Whether the member has not been seen storing an entry recently. */
   readonly isDiskUnverified?: boolean | undefined;
+  /** The measurement behind the issue `slow`. */
+  readonly slowness?: Slowness | undefined;
+  /** A longer history could show that the member has a slow network. */
+  readonly mayHaveSlowNetwork?: boolean | undefined;
   /** Why a write test through this member failed. */
   readonly writeError?: string | undefined;
   /** One sample showed a revision that contradicts the other members. The next samples confirm or refute that. */

@@ -1,4 +1,5 @@
 import { type Diagnosis, getDiagnosis } from '../../model/summary/diagnosis.ts';
+import { adviseOnMissingMetrics } from '../../model/summary/metrics-hint.ts';
 import { getBadge } from '../../model/summary/states.ts';
 import { listPendingChecks, listUnconfirmed } from '../../model/summary/unconfirmed.ts';
 import { assessCluster } from '../../model/summary/verdict.ts';
@@ -62,6 +63,7 @@ export function buildBrief(view: ClusterView, options: ReportOptions): Brief {
     table,
     createListBlock(4, [7.5], [describeMainWriter(view)], 'load  '),
     createListBlock(4, [5.1], also, 'also  '),
+    createListBlock(4, [6.5], [adviseOnMissingMetrics(view)?.text]),
     createTextBlock(4, 5.05, formatNotChecked(view, options)),
     {
       ...createListBlock(4, [9], advisories),

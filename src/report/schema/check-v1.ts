@@ -146,9 +146,9 @@ const diagnosis = z.strictObject({
   others: texts.describe('other problems, worst first'),
   notes: texts.describe('notable activity that is not a problem'),
   goOn: z
-    .strictObject({ word: openEnum(['GO', 'WAIT', 'STOP']), text: z.string().min(1) })
+    .strictObject({ word: openEnum(['GO', 'WAIT', 'STOP', 'DONE']), text: z.string().min(1) })
     .optional()
-    .describe('during node maintenance, whether it is safe to continue'),
+    .describe('during node maintenance, whether it is safe to continue; DONE follows the last node'),
   unjudged: z
     .array(
       z.strictObject({

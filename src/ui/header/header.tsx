@@ -46,6 +46,7 @@ const proceedTones: Readonly<Record<MaintenanceSignal['word'], Tone>> = {
   GO: 'badge-ok',
   WAIT: 'badge-caution',
   STOP: 'badge-critical',
+  DONE: 'badge-ok',
 };
 
 const badgeTones: Readonly<Record<Diagnosis['badge']['color'], Tone>> = {
@@ -208,7 +209,7 @@ const maxContextLength = 28;
 const padBadge = (word: string, columns: number): string =>
   ` ${word.padEnd(columns < minColumnsForPadding ? 0 : badgeColumns)} `;
 
-/** Draws GO, WAIT or STOP. A past moment's badge has no color, so that nobody acts on it. */
+/** Draws GO, WAIT, STOP or DONE. A past moment's badge has no color, so that nobody acts on it. */
 const drawProceedBadge = ({ word }: MaintenanceSignal, columns: number, isPast: boolean): Span =>
   span(padBadge(word, columns), isPast ? 'badge-unknown' : proceedTones[word]);
 

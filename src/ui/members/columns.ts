@@ -87,8 +87,11 @@ export function fitTableShape(
   const role = remaining - 10 >= sparks * 4 ? 9 : 0;
   if (role > 0) remaining -= role + 1;
   const drain = { key: 'safe', width: drainColumns, weight: drainWeight };
+  // The measurement behind a refusal of the drain gate stays visible.
+  const isPinned = (key: string) =>
+    toggles[key] || (hasStep && view.members.some(({ slowness }) => slowness?.metric === key));
   const weigh = ({ key, weight }: typeof drain) =>
-    weight + (toggles[key] ? pinnedWeight : 0) + (key === 'version' && view.versions.length > 1 ? 38 : 0);
+    weight + (isPinned(key) ? pinnedWeight : 0) + (key === 'version' && view.versions.length > 1 ? 38 : 0);
   const optional = [...sized.filter((column) => !visible.has(column)), ...(hasStep ? [drain] : [])];
   for (const column of optional.toSorted((a, b) => weigh(b) - weigh(a))) {
     if (remaining - gap - column.width >= sparks * getMinSpark(weigh(column))) {

@@ -217,9 +217,11 @@ function describeProblem(member: MemberView): string | undefined {
   if (hasIssue(member, 'defragmenting')) return 'defragmenting';
   if (state.kind === 'starting') return state.phase === 'waiting-for-peers' ? 'waiting for its peers' : 'starting';
   if (state.kind === 'stopping') return 'shutting down';
-  if (state.kind === 'unknown' && hasOnlyTunnel(sample)) return `unknown: ${sample.tunnelError?.text}`;
-  if (state.kind === 'unknown')
+  if (state.kind === 'unknown') {
+    if (state.reason === 'reconnecting') return 'running, but no port-forward';
+    if (hasOnlyTunnel(sample)) return `unknown: ${sample.tunnelError?.text}`;
     return { denied: problem, 'no-address': 'address unknown', 'local-error': 'not queried' }[state.reason];
+  }
   if (member.access !== 'down') return undefined;
   // A firewall looks the same as a host that is down.
   if (isHostUnreachable(sample.statusError)) return 'unreachable';

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { memo, type ReactElement } from 'react';
 import { findCheck } from '../../model/checks/custom-thresholds.ts';
 import { listForms } from '../../model/core/message.ts';
+import { adviseOnMissingMetrics } from '../../model/summary/metrics-hint.ts';
 import type { Finding } from '../../model/view/finding.ts';
 import { measureWidth } from '../../text/width.ts';
 import { formatClock } from '../../util/time.ts';
@@ -17,6 +18,8 @@ type AlertsProps = {
   readonly title: readonly Span[];
   readonly breaches: readonly Breach[];
   readonly advice: Advice;
+  /** How to get missing metrics. It takes a row that nothing else needs. */
+  readonly hint?: string | undefined;
 };
 
 type Breach = {
@@ -52,12 +55,19 @@ export function selectAlerts(context: PaneContext, showsRates: boolean): AlertsP
     const reads = span(formatRate(view.totals.rangesPerSecond));
     title.push(span('   Writes ', 'bold'), drawWriteRate(context), span('   Reads ', 'bold'), reads);
   }
-  return { area: pickArea(context), title, breaches, advice: selectAdvice(context) };
+  return { area: pickArea(context), title, breaches, advice: selectAdvice(context), hint: selectHint(context) };
+}
+
+function selectHint({ view, columns, display }: PaneContext): string | undefined {
+  const hint = adviseOnMissingMetrics(view);
+  const forms = hint === undefined ? [] : listForms(hint);
+  return forms.map((form) => sanitize(form, display)).find((form) => measureWidth(form) <= columns);
 }
 
 export function countAlertRows(context: PaneContext): { min: number; compact: number; full: number } {
   const { first, all } = countAdviceRows(selectAdvice(context), context);
   const lines = all + Math.min(maxBreachRows, listFindings(context).length);
+  if (lines === 0 && selectHint(context) !== undefined) return { min: 1, compact: 2, full: 2 };
   // The height grows in steps, so that the charts below do not move whenever a breach comes or goes.
   return { min: 1 + first, compact: 1 + all, full: 1 + Math.ceil(lines / heightStep) * heightStep };
 }
@@ -98,7 +108,7 @@ function describeBreach({ view, state, diagnosis }: PaneContext, finding: Findin
 }
 
 /** Breaches get a line each if the advice leaves room. Otherwise they share the title line. */
-export function drawAlerts({ area, title, breaches, advice }: AlertsProps): Line[] {
+export function drawAlerts({ area, title, breaches, advice, hint }: AlertsProps): Line[] {
   const lines = drawAdvice(advice, { ...area, rows: area.rows - 1 });
   const spare = area.rows - 1 - lines.length;
   if (spare < Math.min(maxBreachRows, breaches.length)) return [drawInline(title, breaches, area), ...lines];
@@ -109,6 +119,7 @@ export function drawAlerts({ area, title, breaches, advice }: AlertsProps): Line
     ...listed.map((breach) => drawBreach(breach, area)),
     ...(more > 0 ? [row(area.columns, [span(`  +${more} more`, 'dim')])] : []),
     ...lines,
+    ...(hint && spare > breaches.length ? [row(area.columns, [span(hint, 'dim')])] : []),
   ];
 }
 

@@ -1,9 +1,10 @@
 // @module-tag safety
 
 import { execFile } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
-import { connect } from 'node:net';
+import { connect, createServer as createTcpServer } from 'node:net';
 import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
@@ -97,6 +98,7 @@ describe('on a node', () => {
       expect(text).toMatch(
         /^HEALTHY.* INFO cp-1, cp-2, cp-3: no metrics: not exposed to this host \[metrics-unavailable\] (?!do )/,
       );
+      expect(text).toContain('run etcdoc serve there, or set etcd-expose-metrics: true.');
       expect(text).not.toMatch(/refused|0a1b2c3d/);
     });
   });
@@ -212,6 +214,29 @@ describe('from a laptop', () => {
     expect([...targets]).toEqual([new URL(api.url).host]);
   });
 
+  test('a socks5 proxy resolves the name of the server', async () => {
+    const requested = new Set<string>();
+    const server = createTcpServer(async (socket) => {
+      socket.on('error', () => undefined);
+      await once(socket, 'data');
+      socket.write(Buffer.of(5, 0));
+      // The request has four bytes of header, the length of the name, the name and the port.
+      const [request] = await once(socket, 'data');
+      requested.add(request.subarray(5, -2).toString());
+      const upstream = connect(Number(new URL(api.url).port), '127.0.0.1').on('error', () => socket.destroy());
+      socket.write(Buffer.of(5, 0, 0, 1, 0, 0, 0, 0, 0, 0));
+      socket.pipe(upstream).pipe(socket);
+    });
+    const proxy = await listen(server);
+    const keys = {
+      server: 'https://api.invalid:6443',
+      'tls-server-name': 'localhost',
+      'proxy-url': proxy.url.replace('http', 'socks5'),
+    };
+    await expectForwarded(['--kubeconfig', api.writeKubeconfig(toPath('socks'), undefined, keys)]).finally(proxy.close);
+    expect([...requested]).toEqual(['api.invalid']);
+  });
+
   function writePluginConfig(script: string): string {
     writeFile('plugin/login', `#!/bin/sh\n${script}\n`, 0o700);
     const env = [{ name: 'RUNS', value: toPath('plugin/runs') }];
@@ -220,7 +245,8 @@ describe('from a laptop', () => {
     return api.writeKubeconfig(toPath('plugin/kubeconfig'), { exec });
   }
 
-  test('a credential plugin runs once, gets KUBERNETES_EXEC_INFO and can prompt', async () => {
+  test('a credential plugin runs once despite a denial, gets KUBERNETES_EXEC_INFO and can prompt', async () => {
+    api.state.forbidden = ['nodes'];
     await retryUntilPassing(async () => {
       const output = JSON.stringify({ kind: 'ExecCredential', status: { token: api.state.token } });
       const file = writePluginConfig(
@@ -256,6 +282,7 @@ describe('from a laptop', () => {
       'context lab is not allowed to port-forward in kube-system: it needs get and create on pods/portforward',
     ],
     [{ token: 'secret-token-2' }, 'the login of context lab has expired or is invalid: log in again'],
+    [{ token: 'secret-token-2', isRancher: true }, 'the login of context lab has expired or is invalid: log in again'],
   ])('%j gets one sentence', async (state, sentence) => {
     const file = api.writeKubeconfig(toPath('user'), { token: api.state.token });
     Object.assign(api.state, state);

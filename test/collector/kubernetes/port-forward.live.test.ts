@@ -231,6 +231,20 @@ describe('with only a kubeconfig', () => {
     await untilView('all members again', hasStates('up', 'up', 'up'));
   });
 
+  test('a cordon is seen, and makes the next stop of its member a planned reboot', async () => {
+    const index = await findFollower();
+    const { untilView } = pollKubernetes();
+    await untilView('all members', hasStates('up', 'up', 'up'));
+    api.state.nodes = api.state.nodes.map((node, i) => ({ ...node, cordoned: i === index }));
+    await untilView('the cordon', ({ nodeSteps }) => nodeSteps?.length === 1);
+    await kill9(getMember(index));
+    api.closeTunnels();
+    await untilView('a planned reboot', ({ findings }) => findings.some(({ check }) => check === 'planned-reboot'));
+    await restart(cluster, getMember(index));
+    const view = await untilView('its return', ({ nodeSteps }) => nodeSteps?.[0]?.backAt !== undefined);
+    expect(getDiagnosis(view).goOn?.text).toContain(`Uncordon cp-${index + 1}.`);
+  });
+
   test('an open tunnel shows a loss of quorum, and losing it too makes the state unknown', async () => {
     const { untilView } = pollKubernetes();
     await untilView('all members', hasStates('up', 'up', 'up'));

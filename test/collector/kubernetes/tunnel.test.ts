@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { createTunnel } from '../../../src/collector/kubernetes/tunnel.ts';
 
-test('a tunnel that fails to open is retried with backoff, and at once when its member is back', async () => {
+test('a tunnel that fails to open is retried with backoff, and often for two minutes after its member is back', async () => {
   let seconds = 0;
   const clock = vi.spyOn(performance, 'now').mockImplementation(() => seconds * 1000);
   onTestFinished(() => clock.mockRestore());
@@ -13,8 +13,9 @@ test('a tunnel that fails to open is retried with backoff, and at once when its 
   const tunnel = createTunnel({ open, families: new Set(), stallMs: 5000 });
   for (; seconds < 100; seconds += 1) await tunnel.refresh(1);
   tunnel.retryNow();
-  await tunnel.refresh(1);
-  expect(attempts).toEqual([0, 1, 3, 7, 15, 31, 61, 91, 100]);
+  for (; seconds < 300; seconds += 1) await tunnel.refresh(1);
+  expect(attempts.slice(0, 13)).toEqual([0, 1, 3, 7, 15, 31, 61, 91, 100, 101, 103, 106, 109]);
+  expect(attempts.slice(-4)).toEqual([217, 220, 250, 280]);
   expect(tunnel.problem()?.text).toBe('refused');
 });
 

@@ -13,7 +13,11 @@ test('a page proves that a member without Status runs only if it was requested a
     ...{ access: { files: [], isChosen: true, isOnlySource: false }, families: new Set<string>() },
     ...{ commandTimeoutMs: 5000, metricsUrls: [], signal: new AbortController().signal },
   };
-  const metrics = createTunnelMetrics(options, 60_000, async () => ({ listNodes: expect.fail, create: () => tunnel }));
+  const metrics = createTunnelMetrics(options, 60_000, async () => ({
+    listNodes: expect.fail,
+    listNodesWithRole: expect.fail,
+    create: () => tunnel,
+  }));
   const poll = async (plan: MemberPlan) => {
     metrics.start(1);
     const [member] = await metrics.add([makeMember('a', plan, now)]);

@@ -149,6 +149,7 @@ const sample: EveryField<ClusterSample> = {
         cordonedAt: 1_759_999_900_000,
         ready: true,
         kubeletAt: 1_759_999_995_000,
+        rebootedAt: 1_700_000_000_000,
         podsLeft: 14,
         hasAllPods: true,
         lastPods: ['shop/db-0'],

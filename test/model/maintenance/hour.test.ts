@@ -50,7 +50,10 @@ describe('three nodes in turn', () => {
     ],
     [622, 'MAINTENANCE a is drained. | GO Move the leader, then reboot a: etcdoc move-leader | 00'],
     [690, 'MAINTENANCE a is back after 50s and can be uncordoned. | GO Uncordon a. It is the last node. | 00'],
-    [700, 'HEALTHY 3 nodes rebooted in 11m; writes never stopped. | 00'],
+    [
+      700,
+      'HEALTHY All 3 nodes were rebooted in 11m; writes never stopped. | DONE No node is left: all 3 nodes were rebooted. | 00',
+    ],
     [1602, healthyStatus],
   ])('second %i: %s', (seconds, wanted) => expect(formatStatus(views[seconds / 2] ?? expect.fail())).toContain(wanted));
 
@@ -72,15 +75,13 @@ describe('three nodes in turn', () => {
 
   test('maintenance ends after one node if no other follows, and immediately if the cordon is reverted', () => {
     expect(formatStatusAt(1020, { b: rollingReboot.b }, { handsOver: 2000 })).toBe(
-      'HEALTHY 1 node rebooted in 1m40s; writes never stopped. | 00',
+      'HEALTHY 1 node was rebooted in 1m40s; writes never stopped. | 00',
     );
     expect(formatStatusAt(20, { b: { cordoned: 10, uncordoned: 20 } })).toBe(healthyStatus);
   });
 
   test('the next one waits for the uncordon', () => {
-    expect(formatStatusAt(200, { b: { ...rebooting, back: 40 } })).toContain(
-      'WAIT Keep a and c up: b is still cordoned.',
-    );
+    expect(formatStatusAt(200, { b: { ...rebooting, back: 40 } })).toContain('WAIT Uncordon b. Keep a and c up.');
   });
 });
 
@@ -101,7 +102,7 @@ test('rebooting the only member never shows GO and produces one line', () => {
   expect(formatStatus(alone(18))).toContain('STOP Keep a up: etcd has only one voter.');
   expect(formatStatus(alone(30))).toMatch(/^NO ANSWER /);
   expect(formatStatus(alone(54))).toContain('GO Uncordon a.');
-  expect(formatStatus(alone(70))).toContain('HEALTHY 1 node rebooted in 50s; etcd was down for 30s.');
+  expect(formatStatus(alone(70))).toContain('HEALTHY 1 node was rebooted in 50s; etcd was down for 30s.');
   expect(listTimeline(alone(70)).map(({ text }) => text)).toEqual(['a rebooted with an alert: down 30s']);
 });
 

@@ -2,7 +2,12 @@ import { applyProbe, listRemainingMembers, probeWrites, type WriteProbe } from '
 import { createMemberClients } from '../../../collector/transport/member-clients.ts';
 import type { SamplingExtension } from '../../../loop/measure.ts';
 import { timings } from '../../../model/core/timings.ts';
-import { assessDrains, getDrainExitCode, selectDrainsByName } from '../../../model/maintenance/can-drain.ts';
+import {
+  assessDrains,
+  getDrainExitCode,
+  selectDrainsByName,
+  sortWorstFirst,
+} from '../../../model/maintenance/can-drain.ts';
 import { isRecentlyStarted, reportsUptime } from '../../../model/maintenance/voter-problems.ts';
 import type { ExitCode } from '../../../model/summary/verdict.ts';
 import { isUnavailable } from '../../../model/view/member-state.ts';
@@ -18,7 +23,7 @@ import { buildCheckReport, formatCheckJson, toDrainJson } from '../../../report/
 import { adjustExitCode, type ReportOptions } from '../../../report/report-options.ts';
 import { formatJson, redactUrls } from '../../../text/clean.ts';
 import { errorMessage, UsageError } from '../../../text/errors.ts';
-import { joinLabelsWithCommas } from '../../../util/format.ts';
+import { formatDuration, joinLabelsWithCommas } from '../../../util/format.ts';
 import { formatClock } from '../../../util/time.ts';
 import type { ConnectionPlan } from '../../options/connection-plan.ts';
 import { createConnector } from '../../options/read-connection.ts';
@@ -33,14 +38,18 @@ export type DrainFlags = {
 
 type RunningProbe = { result?: WriteProbe };
 
+const repeatProgressMs = 30_000;
+
 /** `check --can-drain NAME`: decides how long to keep sampling, and prints the answer. */
 export function createDrainCheck(name: string, { wait, writeTest, output }: DrainFlags, plan: ConnectionPlan) {
   const isAll = name === 'all';
   const assess = (view: ClusterView) =>
     selectDrainsByName(assessDrains(view, plan.distribution, plan.connection), name);
-  const waitEndsAt = performance.now() + (wait ?? 0) * 1000;
+  const startedAt = performance.now();
+  const waitEndsAt = startedAt + (wait ?? 0) * 1000;
   let firstAt: number | undefined;
   let lastReason: string | undefined;
+  let printedAt = 0;
   let probe: RunningProbe | undefined;
   let lastResult: WriteProbe | undefined;
   let probeEndedAt = 0;
@@ -83,24 +92,28 @@ export function createDrainCheck(name: string, { wait, writeTest, output }: Drai
       (member) => isVoter(member) && !isUnavailable(member) && !reportsUptime(member) && isRecentlyStarted(member),
     );
     if (lacksUptime && drains.some(({ answer }) => answer === 'wait')) return true;
+    if (drains.some(({ blockers }) => blockers[0]?.id === 'round-trips')) return true;
     const isEarly = view.at - firstAt < timings.idleClusterSeconds * 1000 || (probe !== undefined && probeCount === 1);
     return isEarly && drains.some(({ answer, isTransient }) => answer === 'unknown' && isTransient);
   }
 
-  /** Prints each new reason once, on stderr. */
+  /** Prints each new reason on stderr, and repeats it with the current figures. */
   function shouldKeepWaiting(view: ClusterView): boolean {
     const drains = assess(view);
     // Waiting does not help if no member has that name.
     if (view.members.length > 0 && getDrainExitCode(drains, isAll) === 0) return false;
     if (probe !== undefined) return probeCount === 1 || performance.now() < waitEndsAt;
     if (performance.now() >= waitEndsAt) return false;
-    const blocked = drains.filter((drain) => getDrainExitCode([drain], isAll) !== 0);
+    const blocked = sortWorstFirst(drains).filter((drain) => getDrainExitCode([drain], isAll) !== 0);
     const drain = blocked.find(({ answer }) => answer !== 'unknown') ?? blocked[0];
     // The text of an unknown has no countdown, so it changes only if the reason does.
     const detail = drain?.answer === 'unknown' ? drain.brief : drain?.blockers[0]?.id;
     const reason = `${drain?.answer} ${detail}`;
     const text = drain === undefined ? formatNoMember(view) : formatDrainProgress(drain);
-    if (reason !== lastReason) process.stderr.write(`${formatClock(view.at)} ${redactUrls(text)}`);
+    if (reason !== lastReason || performance.now() - printedAt > repeatProgressMs) {
+      process.stderr.write(`${formatClock(view.at)} ${redactUrls(text)}`);
+      printedAt = performance.now();
+    }
     lastReason = reason;
     if (!isAll && drain?.leader && view.quorum.voters > 1 && !hasNamedLeader) {
       hasNamedLeader = true;
@@ -109,11 +122,19 @@ export function createDrainCheck(name: string, { wait, writeTest, output }: Drai
     return true;
   }
 
+  function printEndOfWait(isSafe: boolean): void {
+    if (wait === undefined || (isSafe && lastReason === undefined)) return;
+    const elapsed = formatDuration(Math.round((performance.now() - startedAt) / 1000));
+    const reason = isSafe ? 'nothing blocks the drain anymore' : `--wait ${formatDuration(wait)} has expired`;
+    process.stderr.write(`${formatClock(Date.now())} the wait ended after ${elapsed}: ${reason}\n`);
+  }
+
   return {
     extension: {
       isNeeded: wait === undefined ? canLearnMore : shouldKeepWaiting,
       refine: writeTest ? refine : undefined,
       maxMs: ((wait ?? timings.minVoterUptimeSeconds) + (wait === undefined || writeTest ? 10 : 0)) * 1000,
+      isRequested: wait !== undefined,
       intervalSeconds: 2,
       label: wait === undefined ? 'the members until there is enough data' : name,
     } satisfies SamplingExtension & { label: string },
@@ -125,6 +146,7 @@ export function createDrainCheck(name: string, { wait, writeTest, output }: Drai
       assess(view).length === 0,
     async printAnswer(view: ClusterView, options: ReportOptions): Promise<ExitCode> {
       if (view.members.length === 0) {
+        printEndOfWait(false);
         await print(output === 'json' ? formatCheckJson(view, options) : formatNoMember(view));
         return 3;
       }
@@ -134,6 +156,7 @@ export function createDrainCheck(name: string, { wait, writeTest, output }: Drai
           '--can-drain',
           `unknown member ${name}; the members are ${joinLabelsWithCommas(view.members)}`,
         );
+      printEndOfWait(getDrainExitCode(drains, isAll) === 0);
       const exitCode = adjustExitCode(getDrainExitCode(drains, isAll), options);
       const report = { ...buildCheckReport(view, options), exitCode, maintenance: drains.map(toDrainJson) };
       await print(redactUrls(output === 'json' ? formatJson(report, 2) : formatDrainAnswers(drains, isAll)));

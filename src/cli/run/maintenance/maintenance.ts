@@ -1,3 +1,4 @@
+import type { Command } from 'commander';
 import type { MakePlan } from '../../../actions/run-action.ts';
 import { planDisarm } from '../../../model/actions/disarm.ts';
 import { planDrainReady, planRelease, planWaitForRestart } from '../../../model/actions/drain-ready.ts';
@@ -30,14 +31,15 @@ export type DrainReadyFlags = ActionFlags & {
 };
 
 /** Prepares a member to be taken down, or waits for it to return. */
-export function runDrainReady(name: string, flags: DrainReadyFlags): Promise<number> {
+export function runDrainReady(name: string, flags: DrainReadyFlags, command: Command): Promise<number> {
   const { wait = false, timeout, since } = flags;
   if (since !== undefined && !wait) throw new UsageError('--since', 'it applies only with --wait', 'add --wait');
   return connectAndRun('drain-ready', flags, (view) => {
     const member = resolveMember(view, name);
     if (member === undefined) return reportNoResponse(view);
     if (flags.release === true) return planRelease(member);
-    if (wait) return planWaitForRestart(view, member, timeout, since);
+    if (wait)
+      return planWaitForRestart(view, member, timeout, since, command.getOptionValueSource('timeout') !== 'default');
     return planDrainReady(view, member, timeout, flags.yes === true);
   });
 }

@@ -2,7 +2,7 @@ import { formatDuration } from '../../../util/format.ts';
 import { unknownReasons } from '../../core/reading.ts';
 import { timings } from '../../core/timings.ts';
 import { findLastRestart, getSecondsSinceRestart } from '../../history/episodes.ts';
-import { findLastScraped, isJoining } from '../../history/member-history.ts';
+import { findLastScrape, isJoining } from '../../history/member-history.ts';
 import type { Moment } from '../../history/moment.ts';
 import {
   findStalledScrapeUrl,
@@ -155,7 +155,7 @@ const describeStalledScrape = ({ sample }: MemberView): Omit<CheckFinding, 'seve
 
 /** Whether the member's last metrics came through a port-forward. */
 function wasTunneled(moment: Moment, id: string): boolean {
-  const page = findLastScraped(moment, id)?.metrics;
+  const page = findLastScrape(moment, id)?.member(id)?.metrics;
   // That sample can have left the history.
   return page === undefined ? moment.member(id)?.tunnelError !== undefined : getMetricsRoute(page) === 'port-forward';
 }

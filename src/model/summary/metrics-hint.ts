@@ -1,0 +1,21 @@
+import { joinLabels } from '../../util/format.ts';
+import type { Message } from '../core/message.ts';
+import { findStalledScrapeUrl } from '../sample/access.ts';
+import { guessNodeNames } from '../sample/kubernetes-sample.ts';
+import type { ClusterView } from '../view/view.ts';
+
+/** Says how to get the metrics of members that have never served any. Returns undefined if there are none. */
+export function adviseOnMissingMetrics({ members, configFile }: ClusterView): Message | undefined {
+  const missing = members.filter(({ sample, firstRun }) => {
+    const isLate = sample.tunnelError?.code === 'tunnel-opening' || findStalledScrapeUrl(sample) !== undefined;
+    return sample.status && sample.metricsError && firstRun?.startedAt === undefined && !isLate;
+  });
+  if (missing.length === 0) return undefined;
+  // RKE2 and K3s add a suffix to the member names, which also identifies them from another host.
+  const isRancher = configFile !== undefined || members.every(({ sample }) => guessNodeNames(sample.name).length > 1);
+  const setting = isRancher ? 'etcd-expose-metrics: true' : '--listen-metrics-urls';
+  return {
+    text: `For the metrics of ${joinLabels(missing)}, run etcdoc serve there, or set ${setting}.`,
+    shorter: [`For metrics, run etcdoc serve on each node, or set ${setting}.`, `For metrics, set ${setting}.`],
+  };
+}
