@@ -39,7 +39,7 @@ export function createApiServer(access: KubernetesAccess, timeoutMs: number, sto
       return await raceAbort(deadline, send({ ...request, ...credentials, url, deadline }));
     } catch (error) {
       const failure = toApiError(error, url, credentials);
-      // A denial proves that the login works, and a credential plugin could not prompt again.
+      // A denied request proves that the login works. It is kept, because a plugin cannot prompt a second time.
       const isRejected = failure.kind === 'auth' && failure.errorCode !== 'permission-denied';
       if (isRejected || failure.kind === 'tls') login.invalidate();
       throw failure;

@@ -20,9 +20,9 @@ export type SupervisionSteps = {
   readonly supervisorStatus: (target: CommandTarget) => Step | undefined;
   /** `condition` is a phrase such as "only once the host is healthy". */
   readonly restartEtcd: (target: CommandTarget, condition: string) => Step;
-  /** Adds to advice about flags where they are set, if the distribution generates them. */
+  /** Appends where to set a flag, if the distribution generates etcd's config. */
   readonly locateFlags: (advice: string, key?: 'etcd-arg' | 'kube-apiserver-arg') => string;
-  /** The file from which it generates them. */
+  /** The distribution's config file that holds those flags. */
   readonly configFile: string | undefined;
 };
 

@@ -49,7 +49,11 @@ export function deriveMaintenanceStage(view: ClusterView): MaintenanceStage | un
 export function deriveEndSignal(view: ClusterView): MaintenanceSignal | undefined {
   const maintenance = findRecentMaintenance(view);
   if (!maintenance?.isComplete || maintenance.done.length < 2) return undefined;
-  return { word: 'DONE', text: `No node is left: ${describeWork(maintenance)}.`, shorter: ['No node is left.'] };
+  return {
+    word: 'DONE',
+    text: `Nothing is left to do: ${describeWork(maintenance)}.`,
+    shorter: ['Nothing is left to do.'],
+  };
 }
 
 const fixFirst = 'Fix this first.';

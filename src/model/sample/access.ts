@@ -74,7 +74,7 @@ export const isLostByPeers = ({ statusError }: MemberSample): boolean => statusE
 /** Whether only the port-forward to a running member is missing. */
 export const isReconnecting = ({ statusError }: MemberSample): boolean => statusError?.code === 'reconnecting';
 
-/** Starts the ID of a Kubernetes node whose member is not identified yet. */
+/** The ID prefix of a Kubernetes node whose member is not identified yet. */
 export const placeholderPrefix = 'node/';
 
 export const hasPlaceholderId = ({ id }: MemberSample): boolean => id.startsWith(placeholderPrefix);

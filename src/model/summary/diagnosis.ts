@@ -59,7 +59,7 @@ function diagnose(view: ClusterView): Diagnosis {
   const state = findClusterState(view);
   const stage = deriveMaintenanceStage(view);
   const signal = stage?.goOn ?? deriveEndSignal(view);
-  const goOn = (signal?.word === 'GO' || signal?.word === 'DONE') && hasFault(view) ? waitForProblem : signal;
+  const goOn = signal?.word === 'GO' || signal?.word === 'DONE' ? (waitForFault(view) ?? signal) : signal;
   const notes = view.causes.flatMap(({ cause, severity, headline }) =>
     severity === 'info' && findCauseDefinition({ cause })?.isNote ? [headline] : [],
   );
@@ -95,11 +95,18 @@ function addAfterEffect({ findings, nodeSteps }: ClusterView, heading: Heading):
 }
 
 /** The drain gate can pass a member beside a fault, as in a cluster of five. A warning is not a fault. */
-const hasFault = (view: ClusterView): boolean =>
-  !['healthy', 'degraded'].includes(assessCluster(view).verdict) ||
-  view.members.some((member) => isVoter(member) && !member.sample.node?.cordoned && findVoterProblem(member));
-
-const waitForProblem: MaintenanceSignal = { word: 'WAIT', text: 'Keep all nodes up until the problem is resolved.' };
+function waitForFault(view: ClusterView): MaintenanceSignal | undefined {
+  const general = 'Keep all nodes up until the problem is resolved.';
+  const { verdict } = assessCluster(view);
+  if (verdict === 'unhealthy' || verdict === 'unknown') return { word: 'WAIT', text: general };
+  for (const member of view.members.filter(isVoter)) {
+    const problem = member.sample.node?.cordoned ? undefined : findVoterProblem(member);
+    // Line 1 does not show the problem if its check is disabled.
+    if (problem)
+      return { word: 'WAIT', text: `Keep all nodes up: ${member.label} ${problem.text}.`, shorter: [general] };
+  }
+  return undefined;
+}
 
 function diagnoseProblems(view: ClusterView, state: StateDefinition, notes: readonly string[]): Diagnosis {
   const badge = toBadge(view, state);

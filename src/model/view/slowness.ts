@@ -28,8 +28,8 @@ export const formatSlowness = ({ metric, seconds }: Slowness): string =>
   `${slownessLabels[metric]} ${formatValue(seconds, 'seconds')}`;
 
 /**
- * `read` has the readings of `context`. Losing the metrics does not cure a slow member, so its last page counts for a
- * few minutes.
+ * `read` has the readings of `context`. A member that loses its metrics can still be slow, so its last page counts
+ * for a few minutes.
  */
 export function readLatencies(context: MetricContext, read: (metric: MetricId) => Reading): Latencies {
   const lastScrape = findLastScrapeOfProcess(context.moment, context.member);

@@ -52,7 +52,7 @@ describe('three nodes in turn', () => {
     [690, 'MAINTENANCE a is back after 50s and can be uncordoned. | GO Uncordon a. It is the last node. | 00'],
     [
       700,
-      'HEALTHY All 3 nodes were rebooted in 11m; writes never stopped. | DONE No node is left: all 3 nodes were rebooted. | 00',
+      'HEALTHY All 3 nodes were rebooted in 11m; writes never stopped. | DONE Nothing is left to do: all 3 nodes were rebooted. | 00',
     ],
     [1602, healthyStatus],
   ])('second %i: %s', (seconds, wanted) => expect(formatStatus(views[seconds / 2] ?? expect.fail())).toContain(wanted));

@@ -50,7 +50,7 @@ test.each([
   [
     'started in turn',
     { a: { back: 4000 }, b: { back: 4500 }, c: withoutEvent },
-    'DONE No node is left: etcd restarted on all 3 nodes',
+    'DONE Nothing is left to do: etcd restarted on all 3 nodes',
   ],
   ['started together', { a: { back: 4490 }, b: { back: 4500 }, c: withoutEvent }, 'WAIT Check whether a is done'],
   [
@@ -76,7 +76,7 @@ test('a maintenance that follows a finished one starts from zero', () => {
     ...simulateReboots(1008, earlier, { first: 1000 }),
     ...simulateReboots(1100, { ...earlier, a: scheduleReboot(1010) }, { first: 1010 }),
   ]);
-  expect(screens[0]).toContain('DONE No node is left: all 3 nodes were rebooted');
+  expect(screens[0]).toContain('DONE Nothing is left to do: all 3 nodes were rebooted');
   expect(screens.at(-1)).toBe('MAINTENANCE 1 of 3 nodes is done. GO c is next.');
 });
 
@@ -88,5 +88,5 @@ test.each(['after-own-reboot', 'laptop-reboots'])('%s stays in MAINTENANCE until
   expect(screens.slice(start).filter((screen) => !/^MAINTENANCE|^HEALTHY All/.test(screen))).toEqual([]);
   const afterSecondReboot = screens.slice(screens.findLastIndex((screen) => screen.includes('cp-1 is rebooting')) + 1);
   expect(afterSecondReboot.filter((screen) => /reboot cp-[12]|cp-[12] is next/i.test(screen))).toEqual([]);
-  expect(screens.at(-1)).toContain('DONE No node is left: all 3 nodes were rebooted');
+  expect(screens.at(-1)).toContain('DONE Nothing is left to do: all 3 nodes were rebooted');
 });

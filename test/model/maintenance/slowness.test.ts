@@ -92,3 +92,14 @@ test('a warning that the gate accepts does not hold up line 2', () => {
   expect(askAboutC(view)?.answer).toBe('yes');
   expect(getDiagnosis(view)).toMatchObject({ badge: { label: 'DEGRADED' }, goOn: { word: 'GO' } });
 });
+
+test('line 2 gives the figure of a slow voter that five could spare', () => {
+  const plan: Plan = (second) => ({
+    c: { node: { cordoned: second > 0, podsLeft: 0, hasAllPods: true } },
+    d: { page: makePage(second, slowCommit(second)) },
+    e: {},
+  });
+  expect(watch(0, 20, plan).map(getDiagnosis).at(-1)?.goOn?.text).toBe(
+    'Keep all nodes up: d is SLOW (commit p99 64 ms).',
+  );
+});
