@@ -10,7 +10,6 @@ import {
   hasOnlyTunnel,
   isScrapeSkipped,
   isStatusDenied,
-  summarizeMetricsError,
 } from '../sample/access.ts';
 import { explainDenial } from '../sample/connection-errors.ts';
 import type { MemberSample, SampleError } from '../sample/sample.ts';
@@ -174,7 +173,8 @@ function describeMissingAccess(member: MemberSample): string | undefined {
   if (isScrapeSkipped(member)) return 'its metrics were not queried';
   if (findStalledScrapeUrl(member) !== undefined)
     return 'its metrics page times out, so disk latency, RTT and rates are unknown';
-  return `no metrics (${summarizeMetricsError(member)}), so disk latency, RTT and rates are unknown; set --listen-metrics-urls (etcd-expose-metrics: true on RKE2 and K3s), or run etcdoc serve on its host`;
+  const errors = [member.tunnelError ?? [], member.metricsError ?? []].flat().map(({ text }) => text);
+  return `no metrics (${errors.join('; ')}), so disk latency, RTT and rates are unknown; set --listen-metrics-urls (etcd-expose-metrics: true on RKE2 and K3s), or run etcdoc serve on its host`;
 }
 
 const formatError = (error: SampleError | undefined): string => error?.text ?? unknownReasons['not-asked'].text;

@@ -55,8 +55,15 @@ test('the demo shows four scenes in order, each with its own cause and no other'
     ['1/4 Healthy cluster', 'HEALTHY'],
     ['2/4 Slow disk', 'HEALTHY', 'DEGRADED slow-disk'],
     ['3/4 Runaway writer', 'HEALTHY', 'DEGRADED runaway-writer'],
-    ['4/4 Rolling reboot', 'HEALTHY', 'MAINTENANCE WAIT', 'MAINTENANCE GO', 'MAINTENANCE WAIT planned-reboot'],
-    ['The recording has ended', 'HEALTHY'],
+    [
+      '4/4 Rolling reboot',
+      'HEALTHY',
+      'MAINTENANCE WAIT',
+      'MAINTENANCE GO',
+      'MAINTENANCE WAIT planned-reboot',
+      'HEALTHY DONE',
+    ],
+    ['The recording has ended', 'HEALTHY DONE'],
   ]);
 });
 
