@@ -97,11 +97,13 @@ const createRancherProfile = (name: string, id: 'k3s' | 'rke2', unit: string): D
   logs: id === 'k3s' ? [{ unit, isShared: true }] : [podLogs],
   kubeconfig: `/etc/rancher/${id}/${id}.yaml`,
   configFile: `/etc/rancher/${id}/config.yaml`,
-  supervisor: superviseByUnit(unit),
+  // The unit has no start timeout, and becomes ready only with quorum.
+  supervisor: { start: `systemctl start ${unit} --no-block`, restart: `systemctl restart ${unit} --no-block` },
   statusCommand: `systemctl status ${unit}`,
   certRenewal: {
     where: 'one server at a time',
-    command: `systemctl stop ${unit} && ${id} certificate rotate && systemctl start ${unit}`,
+    command: `systemctl stop ${unit} && ${id} certificate rotate; systemctl start ${unit}`,
+    remark: 'without quorum, it waits until you renew the next server',
   },
   backups: { directories: [], siblingDirectory: 'snapshots' },
   snapshot: () => ({ command: `${id} etcd-snapshot save` }),
@@ -149,7 +151,7 @@ export const distributionProfiles = {
   rke2: {
     ...createRancherProfile('RKE2', 'rke2', 'rke2-server'),
     // A restart of the unit leaves a running etcd pod alone, unless its config or certificates have changed.
-    supervisor: { start: 'systemctl restart rke2-server', restart: buildRke2Crictl('stop') },
+    supervisor: { start: 'systemctl restart rke2-server --no-block', restart: buildRke2Crictl('stop') },
     supervisorUnit: 'rke2-server',
     kubectl: (connection) => `${toRke2Path(connection, 'bin/kubectl')} --kubeconfig /etc/rancher/rke2/rke2.yaml`,
     needsLocalPod: true,

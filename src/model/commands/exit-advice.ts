@@ -68,7 +68,7 @@ const exitAdvice = {
     reason: ({ subject }) => subject && `${subject} is not an address of its host`,
     meaning: 'The host does not have that IP address.',
     steps: (details) => [
-      `Give the host that IP address back, or correct the URLs in ${locateSettings(details)}`,
+      `Give the host that IP address back, or correct ${details.configFile ? `node-ip in ${details.configFile}` : `the URLs in ${locateSettings(details)}`}`,
       run(details, 'ip -brief address', 'a new address also needs new certificates and etcdctl member update'),
     ],
   },
@@ -184,7 +184,7 @@ const exitAdvice = {
       'Find why etcd failed its probes: no leader, an alarm, a stalled disk, too little CPU, or a frozen process',
       run(details, 'etcdoc diagnose disk logs', 'shows the state of the disk, and the errors before the restart'),
       onHost(
-        'on a healthy node',
+        'wherever kubectl works',
         'kubectl -n kube-system describe pod -l component=etcd',
         'its events show the failed probes',
       ),
@@ -196,8 +196,12 @@ const exitAdvice = {
     meaning: 'The kubelet stops etcd if its pod sandbox is lost, its manifest changes or a probe fails.',
     steps: (details) => [
       run(details, `${readKubeletLog(details)} | grep -iE 'etcd|sandbox'`, 'shows why the kubelet restarts it'),
-      'Use the same cgroup driver in the kubelet and the runtime: cgroupDriver: systemd needs SystemdCgroup = true in containerd',
-      `Check that the probes in ${details.manifest ?? 'its manifest'} use an address that etcd listens on, and that nothing rewrites the file`,
+      // RKE2 chooses the cgroup driver of both programs, and rewrites the manifest.
+      details.configFile === undefined &&
+        'Use the same cgroup driver in the kubelet and the runtime: cgroupDriver: systemd needs SystemdCgroup = true in containerd',
+      details.configFile === undefined
+        ? `Check that the probes in ${details.manifest ?? 'its manifest'} use an address that etcd listens on, and that nothing rewrites the file`
+        : `Check control-plane-probe-configuration, etcd-arg and kubelet-arg in ${details.configFile}`,
     ],
     coversRestart: true,
   },

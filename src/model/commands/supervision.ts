@@ -22,6 +22,8 @@ export type SupervisionSteps = {
   readonly restartEtcd: (target: CommandTarget, condition: string) => Step;
   /** Appends where to set a flag, if the distribution generates etcd's config. */
   readonly locateFlags: (advice: string, key?: 'etcd-arg' | 'kube-apiserver-arg') => string;
+  /** Searches the distribution's config. Undefined if etcd has its flags on the command line instead. */
+  readonly findSetting: (where: string, pattern: string, remark: string) => Step | undefined;
   /** The distribution's config file that holds those flags. */
   readonly configFile: string | undefined;
 };
@@ -49,5 +51,8 @@ export const createSupervisionSteps = (
   },
   locateFlags: (advice, key = 'etcd-arg') =>
     configFile === undefined ? advice : `${advice}. ${name} reads flags from ${key} in ${configFile} when it restarts`,
+  // The wildcard includes the drop-in directory.
+  findSetting: (where, pattern, remark) =>
+    configFile === undefined ? undefined : onHost(where, `grep -rE '${pattern}' ${configFile}* | sort`, remark),
   configFile,
 });

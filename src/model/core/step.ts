@@ -42,6 +42,10 @@ export const onHost = (host: string | { readonly label: string }, command: strin
 /** Follows an etcd flag in advice that is the same for all distributions. These two rewrite etcd's config file. */
 export const inEtcdArg = '(in etcd-arg on RKE2 and K3s)';
 
+/** Accompanies advice to change a CA. At startup, these two compare their CA files with the copies in etcd. */
+export const rotateCaAdvice =
+  'On RKE2 and K3s, change a CA only with certificate rotate-ca: they do not start with an edited CA file';
+
 export const addRemark = (step: CommandStep, remark: string): CommandStep => ({
   ...step,
   remark: step.remark === undefined ? remark : `${step.remark}; ${remark}`,

@@ -75,7 +75,7 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
     'replace all --experimental-* settings',
     'replace --debug, --log-output',
     'Remove the flag after one start',
-    'restore --listen-peer-urls',
+    `Otherwise restore $\{} of`,
     'Restore the network between',
     'to restore quorum',
     'replace ENDPOINT with',
@@ -95,6 +95,8 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
     'Remove WatchdogSec=',
     `Remove $\{} from $\{}`,
     'Restore that file, or correct',
+    'If you edited the file, restore it',
+    'remove these settings before its next start',
     'Remove size and time limits',
   ].map((part) => [part, 'it changes only configuration'] as const),
   // Texts that are not steps

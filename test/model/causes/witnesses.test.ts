@@ -185,8 +185,8 @@ test('a member that loses its peers while it shuts down does not get another mem
 test.each([
   ['kubeadm', 'Find out why the kubelet does not restart etcd on c'],
   ['talos', 'Find out why Talos does not restart etcd on c'],
-  ['rke2', 'on c: systemctl restart rke2-server'],
-  ['k3s', 'on c: systemctl start k3s'],
+  ['rke2', 'on c: systemctl restart rke2-server --no-block'],
+  ['k3s', 'on c: systemctl start k3s --no-block'],
   ['debian', 'on c: systemctl start etcd'],
 ] as const)('on %s the first step fits who runs etcd', (distribution, step) =>
   expect(

@@ -129,6 +129,15 @@ test.each(['rke2', 'k3s'] as const)('advice on %s says where a tuning flag is se
   expect(tuning.filter((step) => !/(etcd|kube-apiserver)-arg/.test(step))).toEqual([]);
 });
 
+test.each(['rke2', 'k3s'] as const)('advice on %s does not treat etcd as a standalone service', (id) => {
+  const steps = (printed.get(id) ?? []).flatMap(({ steps }) => steps.map(formatStep));
+  expect(steps.filter((step) => /ps -o args|etcdutl/.test(step))).toEqual([]);
+  // A blocking start does not return until the next server has started.
+  const starts = steps.filter((step) => /: systemctl (re)?start/.test(step));
+  expect(starts.length).toBeGreaterThan(3);
+  expect(starts.filter((step) => !step.includes('--no-block'))).toEqual([]);
+});
+
 const belongsToDistribution = new Set(
   'crictl eksctl etcdctl k0s k3s k8s kubeadm kubectl microk8s oc rke2 rke2-killall.sh talosctl'.split(' '),
 );

@@ -82,6 +82,12 @@ test.each<[string, string, string | undefined, Changes]>([
   ],
   ['peer CA added', 'yes', 'restart-risk', applyToAll(makeCaSample({ change: 'extended' }))],
   ['peer CA replaced', 'unknown', 'restart-risk', applyToAll(makeCaSample({ change: 'replaced' }))],
+  [
+    'peer CA edited on RKE2',
+    'unknown',
+    'restart-risk',
+    { b: makeCaSample({ change: 'extended', path: '/var/lib/rancher/rke2/server/tls/etcd/peer-ca.crt' }) },
+  ],
   ['peer CA expired', 'no', 'restart-risk', applyToAll(makeCaSample(expired))],
   ['overlay', 'no', 'restart-risk', { b: makeStorageSample('overlay') }],
   ['overlay of another member', 'yes', 'restart-risk', { c: makeStorageSample('overlay') }],

@@ -1,5 +1,6 @@
 import { parseUrlHost } from '../../../util/address.ts';
 import { quoteShellArg } from '../../../util/strings.ts';
+import { forcingSettings } from '../../checks/config/forced-start.ts';
 import {
   areAllOnUnstartedHosts,
   describeUnlistedEndpoints,
@@ -84,7 +85,8 @@ function explainSoleVoter(context: CauseContext, voter: MemberView, unlisted: re
       'or the other members were removed and the endpoint list is out of date',
     ],
     steps: [
-      onHost(voter, 'ps -o args= -C etcd | grep -o force-new-cluster | sort', 'also check its config file'),
+      commands.findSetting(`on ${label}`, forcingSettings, 'also check its unit') ??
+        onHost(voter, 'ps -o args= -C etcd | grep -o force-new-cluster | sort', 'also check its config file'),
       'Remove that flag: with it, the member drops all other members at every start',
       commands.etcdoc('snapshot backup.db', undefined, voter),
       first && detail(commands.logs(first)),

@@ -60,11 +60,10 @@ export const timeoutsDiffer: CauseDefinition = {
   },
 };
 
-function suggestTimeoutChecks({ configFile }: Commands) {
+function suggestTimeoutChecks({ findSetting }: Commands) {
   const where = 'on each host';
-  // The wildcard includes the drop-in directory.
-  if (configFile !== undefined)
-    return [onHost(where, `grep -rE 'heartbeat|election' ${configFile}* | sort`, 'the defaults are 500 and 5000 ms')];
+  const inConfig = findSetting(where, 'heartbeat|election', 'the defaults are 500 and 5000 ms');
+  if (inConfig) return [inConfig];
   return [
     onHost(where, showFlags),
     detail(

@@ -3,7 +3,7 @@ import { joinLabels, joinNames, plural } from '../../../util/format.ts';
 import { type AddressProblem, findAddressProblem, nodeShellAdvice } from '../../checks/network/address-unknown.ts';
 import { getClientPort } from '../../commands/endpoint.ts';
 import { trimPeriod } from '../../core/message.ts';
-import { onHost } from '../../core/step.ts';
+import { inEtcdArg, onHost } from '../../core/step.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type CauseContext, type CauseDefinition, detail, type PossibleCause } from '../cause-definition.ts';
 import { getFindings, getPeerConnections } from '../evidence.ts';
@@ -58,7 +58,7 @@ function buildAdvice(problem: AddressProblem, members: readonly MemberView[]): A
         ...problem.members.map(
           (member) => `Set --advertise-client-urls=${suggestUrl(member, members)} on ${member.label}`,
         ),
-        'Add that address to --listen-client-urls, then restart the member',
+        `Add that address to --listen-client-urls ${inEtcdArg}, then restart the member`,
         unknown.length > 0 && 'Until then, pass one address per member with --endpoints',
       ],
       dont: 'restart the next member before the previous one is back',
@@ -96,7 +96,7 @@ function buildAdvice(problem: AddressProblem, members: readonly MemberView[]): A
 const workarounds = [
   'Pass one address per member with --endpoints (forward a port for each)',
   'Or run etcdoc on the host of a member, or in its pod',
-  'Or set --advertise-client-urls to addresses that this host can reach',
+  `Or set --advertise-client-urls ${inEtcdArg} to addresses that this host can reach`,
 ];
 
 const listAdvertisedUrls = (members: readonly MemberView[]): string[] => [

@@ -295,7 +295,8 @@ function listMoveSteps(
   return [
     update &&
       addRemark(update, `if it has moved permanently${isMoved ? '' : '; use the address that its peers can reach'}`),
-    isMoved && `Otherwise restore --listen-peer-urls of ${label}. If that is unchanged, check the firewall`,
+    isMoved &&
+      `Otherwise restore ${commands.configFile ? 'the node-ip' : '--listen-peer-urls'} of ${label}. If that is unchanged, check the firewall`,
   ];
 }
 

@@ -2,7 +2,7 @@ import { stripUrlScheme } from '../../../util/address.ts';
 import { formatDuration, joinNames } from '../../../util/format.ts';
 import { capitalize } from '../../../util/strings.ts';
 import type { Commands } from '../../commands/commands.ts';
-import { isPresent, type Step } from '../../core/step.ts';
+import { isPresent, rotateCaAdvice, type Step } from '../../core/step.ts';
 import { groupTlsErrors } from '../../sample/connection-errors.ts';
 import type { EndpointSample, ErrorCode, TlsErrorCode } from '../../sample/sample.ts';
 import type { Finding } from '../../view/finding.ts';
@@ -48,7 +48,7 @@ function explainTlsErrors(context: CauseContext): PossibleCause | undefined {
     failing.length === view.members.length &&
     main.length >= Math.max(failures.length, view.endpoints.length);
   const names = main.map(({ name }) => name);
-  const { headline, effect, evidence, steps, dont, isGuess } = adviseOnTlsError(code, {
+  const { headline, effect, evidence, steps, dont, isGuess, changesCa } = adviseOnTlsError(code, {
     subject: isAll ? 'the members' : joinNames(names),
     conjugate: (singular, plural) => (main.length === 1 ? singular : plural),
     commands,
@@ -79,7 +79,7 @@ function explainTlsErrors(context: CauseContext): PossibleCause | undefined {
       ...groupTlsErrors(failures).map((group) => `${group.map(({ name }) => name).join(', ')}: ${group[0].error.text}`),
     ],
     against: 'not a crash: the port responds to the handshake',
-    steps,
+    steps: [changesCa && commands.configFile !== undefined && rotateCaAdvice, ...steps],
   };
 }
 
@@ -153,6 +153,8 @@ function describeExpiry(secondsLeft: number): string {
 type TlsAdvice = Pick<PossibleCause, 'headline' | 'effect' | 'steps' | 'dont'> & {
   readonly evidence?: string;
   readonly isGuess?: true;
+  /** The steps replace a CA file, or restart etcd to load one. */
+  readonly changesCa?: true;
 };
 
 type TlsContext = {
@@ -188,7 +190,7 @@ const adviceByCode: Readonly<Record<TlsErrorCode, (context: TlsContext) => TlsAd
   'server-cert-expired': ({ subject, commands }) => ({
     headline: `The serving certificate of ${subject} has expired.`,
     steps: [
-      `Renew the --cert-file. ${noRestart}`,
+      commands.configFile === undefined && `Renew the --cert-file. ${noRestart}`,
       commands.renewCertificates,
       'Check the peer certificates, which often expire at the same time',
     ],
@@ -196,6 +198,7 @@ const adviceByCode: Readonly<Record<TlsErrorCode, (context: TlsContext) => TlsAd
   }),
   'server-ca-expired': ({ subject, commands }) => ({
     headline: `The CA certificate for ${subject} has expired.`,
+    changesCa: true,
     steps: [
       'If the CA was already renewed, pass the new file with --cacert',
       'Otherwise renew the CA on all members and clients, then restart the members',
@@ -214,11 +217,13 @@ const adviceByCode: Readonly<Record<TlsErrorCode, (context: TlsContext) => TlsAd
     headline: `etcdoc does not trust the CA of ${subject}.`,
     steps: ['Pass the CA that signed the serving certificate with --cacert', discover, showServingCert('-issuer')],
   }),
-  'server-name-mismatch': ({ subject, showServingCert }) => ({
+  'server-name-mismatch': ({ subject, commands, showServingCert }) => ({
     headline: `The serving certificate of ${subject} does not match the address.`,
     steps: [
       'Pass a name from the certificate with --endpoints',
-      `Or reissue the --cert-file with this address in its SANs. ${noRestart}`,
+      commands.configFile
+        ? `Or add this address to tls-san in ${commands.configFile}, and restart the servers one at a time`
+        : `Or reissue the --cert-file with this address in its SANs. ${noRestart}`,
       showServingCert('-ext subjectAltName'),
     ],
   }),
@@ -279,6 +284,7 @@ const adviceByCode: Readonly<Record<TlsErrorCode, (context: TlsContext) => TlsAd
   // etcd can also have separate CAs for servers and clients on purpose.
   'shared-ca-unknown': ({ subject, conjugate }) => ({
     headline: `${subject} probably still ${conjugate('trusts', 'trust')} an old CA.`,
+    changesCa: true,
     isGuess: true,
     evidence: "the same CA signed the serving certificate and etcdoc's, and both are valid",
     steps: [
@@ -289,6 +295,7 @@ const adviceByCode: Readonly<Record<TlsErrorCode, (context: TlsContext) => TlsAd
   }),
   'ca-not-reloaded': ({ subject, conjugate }) => ({
     headline: `${subject} still ${conjugate('trusts', 'trust')} the old CA.`,
+    changesCa: true,
     evidence: 'the CA file on this host has a certificate that is newer than the etcd process',
     steps: [`Restart the affected members ${restartForCa}`, peerCaCaution],
   }),

@@ -10,7 +10,7 @@ import {
   listPolledTargets,
   type PolledTarget,
 } from '../../commands/polled-targets.ts';
-import type { CommandStep } from '../../core/step.ts';
+import { type CommandStep, rotateCaAdvice } from '../../core/step.ts';
 import { servesPeersOnly } from '../../sample/peer-port-sample.ts';
 import type { Finding } from '../../view/finding.ts';
 import { type CauseContext, type CauseDefinition, detail } from '../cause-definition.ts';
@@ -64,7 +64,7 @@ export const peerCertificate: CauseDefinition = {
       steps: [
         `Issue a new --peer-cert-file ${isSingle ? `for ${first.target.name}` : 'for each of them'} ${joinNames([...requirements])}. etcd loads it without a restart`,
         fault.kind === 'trust'
-          ? 'To change the CA, first put both CAs in every --peer-trusted-ca-file and restart the members one at a time'
+          ? `To change the CA, first put both CAs in every --peer-trusted-ca-file and restart the members one at a time. ${rotateCaAdvice}`
           : commands.renewCertificates !== showExpiryStep && commands.renewCertificates,
         showCertificate(getTargetPeerUrl(first.target) ?? '', opensslFlags[fault.kind]),
         detail(commands.logs(first.target)),

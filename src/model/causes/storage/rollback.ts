@@ -1,6 +1,7 @@
 import { formatDuration, formatInteger, joinLabels } from '../../../util/format.ts';
 import { capitalize } from '../../../util/strings.ts';
 import { formatClock } from '../../../util/time.ts';
+import { forcingSettings } from '../../checks/config/forced-start.ts';
 import { describeOtherHistory, describeRollback, findCurrentRollback } from '../../checks/storage/rollback.ts';
 import { type ClusterContents, type Rollback, rollbackReportSeconds } from '../../history/rollback.ts';
 import { historyConflictTexts, type OtherHistory } from '../../sample/auto-diagnostics.ts';
@@ -78,9 +79,11 @@ const adviceByKind: Readonly<Record<Rollback['kind'], (context: CauseContext, ro
     steps: [
       adviseClientRestart(context),
       'If this was not intended, find the previous data directory and keep it',
-      detail(
-        'For future restores, pass --bump-revision 1000000000 --mark-compacted to etcdutl, so that clients reload their data',
-      ),
+      // RKE2 and K3s restore without etcdutl.
+      context.commands.configFile === undefined &&
+        detail(
+          'For future restores, pass --bump-revision 1000000000 --mark-compacted to etcdutl, so that clients reload their data',
+        ),
     ],
   }),
   keys: (context) => ({
@@ -95,7 +98,13 @@ const adviceByKind: Readonly<Record<Rollback['kind'], (context: CauseContext, ro
     return {
       reason: 'a new cluster was forced',
       steps: [
-        survivor && context.commands.processStatus(survivor, 'remove --force-new-cluster before its next start'),
+        survivor &&
+          (context.commands.findSetting(
+            `on ${survivor.label}`,
+            forcingSettings,
+            'remove these settings before its next start',
+          ) ??
+            context.commands.processStatus(survivor, 'remove --force-new-cluster before its next start')),
         `Add ${names} again, one at a time`,
         context.commands.rescueMember('for each of them', 'NAME', 'PEER_URL'),
       ],

@@ -34,6 +34,9 @@ export function describeForcedStart(forced: ForcedStart): { readonly text: strin
   };
 }
 
+/** Matches the settings of RKE2 and K3s that force a new cluster. */
+export const forcingSettings = 'cluster-reset|force-new-cluster';
+
 const plainSettings = {
   flag: '--force-new-cluster',
   variable: 'ETCD_FORCE_NEW_CLUSTER',

@@ -2,6 +2,7 @@ import { getOrCreate, memoizeRecent } from '../../../util/collections.ts';
 import { formatDuration, joinLabels, joinNames, plural } from '../../../util/format.ts';
 import { formatDay } from '../../../util/time.ts';
 import type { CheckId } from '../../core/check-id.ts';
+import { rotateCaAdvice } from '../../core/step.ts';
 import { timings } from '../../core/timings.ts';
 import { seesLeader } from '../../sample/access.ts';
 import type { CaFile, VolatileData } from '../../sample/host-sample.ts';
@@ -144,7 +145,7 @@ function checkPeersCertificates(member: MemberView, facts: Facts): RestartRisk |
     id: 'untrusted-peers',
     canRejoin: allowIfPartitioned(member, 'unknown'),
     text: `it does not trust the peer CA of ${joinLabels(untrusted)}`,
-    remedy: 'Make sure that its --peer-trusted-ca-file contains the CAs of all members, then restart etcd',
+    remedy: `Make sure that its --peer-trusted-ca-file contains the CAs of all members, then restart etcd. ${rotateCaAdvice}`,
   };
 }
 
@@ -167,8 +168,15 @@ function checkCaFiles(member: MemberView, { at, quorum }: Facts): RestartRisk | 
       text: `its peer CA expired on ${formatDay(peerCa.notAfter)}`,
       effect: 'Open peer connections keep working, but new ones fail.',
       evidence: `every certificate in ${peerCa.path} has expired`,
-      remedy: 'Renew the CA on all members, then restart them all. Expect a short loss of quorum',
+      remedy: `Renew the CA on all members, then restart them all. Expect a short loss of quorum. ${rotateCaAdvice}`,
     };
+  if (changed === undefined) return undefined;
+  const text = 'its CA file changed after etcd started';
+  // RKE2 restarts etcd when it writes the file itself, so this is probably a manual edit.
+  if (/\/server\/tls\/etcd\/(peer|server)-ca\.crt$/.test(changed.path)) {
+    const remedy = `If you edited the file, restore it. ${rotateCaAdvice}`;
+    return { id: 'ca-edited', check, canRejoin: 'unknown', text, effect, evidence, remedy };
+  }
   // A CA that was renewed with the same key is harmless, but the old key is not known.
   if (peerCa?.change === 'replaced')
     return {
@@ -181,9 +189,7 @@ function checkCaFiles(member: MemberView, { at, quorum }: Facts): RestartRisk | 
       remedy:
         'Put both CAs in the file and keep the old peer certificates. Restart the members one at a time, then switch the certificates',
     };
-  if (changed === undefined) return undefined;
   const remedy = 'Restart the members one at a time. Keep the old CA in the file while certificates from it are in use';
-  const text = 'its CA file changed after etcd started';
   return { id: 'ca-changed', check, canRejoin: 'yes', text, effect, evidence, remedy };
 }
 

@@ -1,6 +1,7 @@
 import { joinLabels } from '../../../util/format.ts';
 import { isFlagAccepted } from '../../checks/config/etcd-flags.ts';
 import { getDefaultSnapshotCount, v2Releases } from '../../checks/config/upgrade-facts.ts';
+import { inEtcdArg } from '../../core/step.ts';
 import { compareVersions } from '../../sample/versions.ts';
 import {
   liveCheckRemedy,
@@ -68,7 +69,7 @@ function hasRejectedKeys({ version, settings }: UpgradeMember, data: V2Leftovers
   return data.hasKeys || (data.hasAuthDirectories && !isAtLeast(target, v2Releases.acceptsEmptyAuth));
 }
 
-const forceSnapshot = 'restart one member at a time with --snapshot-count=1 to force a raft snapshot';
+const forceSnapshot = `restart one member at a time with --snapshot-count=1 ${inEtcdArg} to force a raft snapshot`;
 
 /** While the v2 API is enabled, even /health writes a v2 request to the WAL. */
 function checkV2Api({ members, target }: UpgradeContext) {
