@@ -1,5 +1,5 @@
 import { slowReadSeconds } from '../../model/metrics/evaluate-query.ts';
-import { seesLeader } from '../../model/sample/access.ts';
+import { getAccess, seesLeader } from '../../model/sample/access.ts';
 import { findHighestStatus } from '../../model/sample/raft-status.ts';
 import type { ClusterSample, LinearizableSample, MemberSample } from '../../model/sample/sample.ts';
 import { waitAtMost } from '../../system/deadline.ts';
@@ -13,6 +13,7 @@ import { decodeLock, lockKey } from '../transport/lock-key.ts';
 export type VoterClient = { readonly id: string; readonly client: EtcdClient };
 
 const retrySeconds = 5;
+const maintenanceSeconds = 3;
 const readWaitMs = 200;
 
 /**
@@ -28,6 +29,7 @@ export function createLinearizableReads(everySeconds: number, deadlineMs: number
   let turnTerm: bigint | undefined;
   let running: Promise<void> | undefined;
   let nextIndex = 0;
+  let turnSeconds = everySeconds;
 
   const read = async ({ id, client }: VoterClient) => {
     const at = Date.now();
@@ -61,7 +63,7 @@ export function createLinearizableReads(everySeconds: number, deadlineMs: number
       const [retry] = [...retryIds].flatMap((id) => readers.find((reader) => reader.id === id) ?? []);
       const now = performance.now();
       // Retries do not postpone the turn of the next member.
-      const isTurnDue = now >= turnAt + everySeconds * 1000 || term !== turnTerm;
+      const isTurnDue = now >= turnAt + turnSeconds * 1000 || term !== turnTerm;
       const isRetryDue = now >= readAt + retrySeconds * 1000;
       const reader = isTurnDue ? readers[nextIndex % readers.length] : isRetryDue && retry;
       if (running || !reader) return;
@@ -77,6 +79,12 @@ export function createLinearizableReads(everySeconds: number, deadlineMs: number
     readNow: async (reader: VoterClient) => {
       running ??= read(reader);
       await waitAtMost(running, readWaitMs);
+    },
+    /** Reads more often during a maintenance without metrics, because only these reads then show a slow member. */
+    adjustInterval: ({ members, reservation }: ClusterSample) => {
+      const isMaintenance = reservation !== undefined || members.some(({ node }) => node?.cordoned);
+      const isUnmeasured = members.some((member) => getAccess(member) === 'api-only');
+      turnSeconds = isMaintenance && isUnmeasured ? Math.min(maintenanceSeconds, everySeconds) : everySeconds;
     },
     getLast: (id: string) => last.get(id),
   };

@@ -106,6 +106,7 @@ async function takeSample(context: PollContext, intervalSeconds: number): Promis
   sample = await addProbes(context, { ...sample, ...lock });
   // The WAL is read after the timed requests, so that parsing it cannot inflate their latency.
   sample = await context.content.add(sample, voters);
+  context.linearizable.adjustInterval(sample);
   sample = context.addPeerTls?.(sample) ?? sample;
   const unusedUrls = context.connection.hasExplicitMetricsUrls ? context.metricsUrls.describeUnused(polled) : [];
   const notices = collectNotices(context, [unusedUrls, context.connection.discoveryWarning ?? []].flat());

@@ -196,7 +196,8 @@ function checkWriteEvidence({ facts, member, healthy }: DrainContext): Blocker |
     };
   }
   const problem = `the ${plural(unverified, 'disk')} of ${joinLabels(unverified)} ${plural(unverified, 'is', 'are')} not verified`;
-  if (facts.isHistoryShort)
+  // If another voter is storing entries, the cluster is not idle.
+  if (facts.isHistoryShort || verified.length > 0)
     return { ...pending('write-evidence', `${problem} yet`), brief: 'still checking the disks' };
   // A working control plane renews its leases every few seconds, so it is never idle.
   if (facts.controlPlane !== undefined) {

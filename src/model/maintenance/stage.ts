@@ -26,7 +26,11 @@ import {
 } from './progress.ts';
 
 /** Whether to continue a maintenance. `WAIT` clears by itself or with the next step. `STOP` needs intervention. */
-export type MaintenanceSignal = { readonly word: 'GO' | 'WAIT' | 'STOP' | 'DONE' } & Message;
+export type MaintenanceSignal = {
+  readonly word: 'GO' | 'WAIT' | 'STOP' | 'DONE';
+  /** The label of the member that the drain gate has passed. */
+  readonly approved?: string | undefined;
+} & Message;
 
 export type MaintenanceStage = {
   readonly headline: string;
@@ -71,11 +75,8 @@ function confirmGo(view: ClusterView, signal: MaintenanceSignal): MaintenanceSig
   if (unmeasured.length === 0) return signal;
   const forms = listForms(signal);
   const sentence = forms.at(-1);
-  return go(
-    `${sentence} The disk latency of ${joinLabels(unmeasured)} is unknown.`,
-    `${sentence} Disk latency is unknown.`,
-    ...forms,
-  );
+  const text = `${sentence} The disk latency of ${joinLabels(unmeasured)} is unknown.`;
+  return { ...signal, text, shorter: [`${sentence} Disk latency is unknown.`, ...forms] };
 }
 
 function findStage(view: ClusterView): MaintenanceStage | undefined {
@@ -146,7 +147,7 @@ function describeBeforeReboot({ view, member, steps }: NodeContext): Maintenance
   if (steps.isUpgrade)
     return { headline: `${label} is being upgraded.`, goOn: keepOthersUntil(view, member, 'is uncordoned') };
   if (steps.drainedAt !== undefined) {
-    const goOn = toBlockedSignal(view, drain) ?? adviseReboot(view, member, steps);
+    const goOn = toBlockedSignal(view, drain) ?? { ...adviseReboot(view, member, steps), approved: label };
     return { headline: `${label} is drained.`, detail, goOn };
   }
   const state = `${label} is ${evictedAt === undefined ? 'cordoned' : 'being drained'}`;
@@ -273,8 +274,10 @@ function explainPossiblyDone(view: ClusterView, { since, steps }: RollingMainten
 function assessNextNode(view: ClusterView, next: MemberView): MaintenanceSignal {
   if (isUnavailable(next)) return stopUntilBack(next);
   const drain = assessDrain(view, next);
-  const blocked = toBlockedSignal(view, drain);
-  if (blocked) return blocked;
+  return toBlockedSignal(view, drain) ?? { ...adviseNextNode(view, next, drain), approved: next.label };
+}
+
+function adviseNextNode(view: ClusterView, next: MemberView, drain: DrainAssessment): MaintenanceSignal {
   const text = `${next.label} is next.`;
   if (isOnlyLocalMember(view, next))
     return go(`${text} This monitor runs on it, so start it again after the boot.`, `${text} This monitor runs on it.`);

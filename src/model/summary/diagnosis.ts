@@ -59,7 +59,7 @@ function diagnose(view: ClusterView): Diagnosis {
   const state = findClusterState(view);
   const stage = deriveMaintenanceStage(view);
   const signal = stage?.goOn ?? deriveEndSignal(view);
-  const goOn = signal?.word === 'GO' || signal?.word === 'DONE' ? (waitForFault(view) ?? signal) : signal;
+  const goOn = signal?.word === 'GO' || signal?.word === 'DONE' ? (waitForFault(view, signal) ?? signal) : signal;
   const notes = view.causes.flatMap(({ cause, severity, headline }) =>
     severity === 'info' && findCauseDefinition({ cause })?.isNote ? [headline] : [],
   );
@@ -94,18 +94,28 @@ function addAfterEffect({ findings, nodeSteps }: ClusterView, heading: Heading):
   return { headline: `${brief}; ${episode}.`, brief };
 }
 
-/** The drain gate can pass a member beside a fault, as in a cluster of five. A warning is not a fault. */
-function waitForFault(view: ClusterView): MaintenanceSignal | undefined {
-  const general = 'Keep all nodes up until the problem is resolved.';
+/**
+ * The drain gate can pass a member beside a fault: its own, or one that five voters can spare. Line 2 then gives the
+ * gate's answer, but without `GO`. A warning is not a fault.
+ */
+function waitForFault(view: ClusterView, { approved }: MaintenanceSignal): MaintenanceSignal | undefined {
   const { verdict } = assessCluster(view);
-  if (verdict === 'unhealthy' || verdict === 'unknown') return { word: 'WAIT', text: general };
-  for (const member of view.members.filter(isVoter)) {
+  // Line 1 does not show such a fault if its check is disabled.
+  const [fault] = view.members.filter(isVoter).flatMap((member) => {
     const problem = member.sample.node?.cordoned ? undefined : findVoterProblem(member);
-    // Line 1 does not show the problem if its check is disabled.
-    if (problem)
-      return { word: 'WAIT', text: `Keep all nodes up: ${member.label} ${problem.text}.`, shorter: [general] };
-  }
-  return undefined;
+    return problem ? `${member.label} ${problem.text}` : [];
+  });
+  if (fault === undefined && verdict !== 'unhealthy' && verdict !== 'unknown') return undefined;
+  const check = 'Check the problem first.';
+  if (approved === undefined || verdict === 'unknown')
+    return {
+      word: 'WAIT',
+      text: `Keep all nodes up${fault ? `: ${fault}` : ' until the problem is resolved'}.`,
+      shorter: [check],
+    };
+  const answer = `drain-ready allows ${approved}, but`;
+  const general = `${answer} check the problem first.`;
+  return { word: 'WAIT', text: fault ? `${answer} ${fault}. Check that first.` : general, shorter: [general, check] };
 }
 
 function diagnoseProblems(view: ClusterView, state: StateDefinition, notes: readonly string[]): Diagnosis {

@@ -9,6 +9,7 @@ import { createMetricContext, type MetricContext } from '../metrics/evaluation.t
 import { countAbove } from '../metrics/quantile.ts';
 import { readMetric, withLevel } from '../metrics/read-metric.ts';
 import { type MetricId, metricRegistry } from '../metrics/registry.ts';
+import { getAccess } from '../sample/access.ts';
 import type { MemberSample } from '../sample/sample.ts';
 
 /** The measurement that makes a member too slow to rely on. `excess` is its ratio to the default warning threshold. */
@@ -18,7 +19,12 @@ export type Slowness = {
   readonly excess: number;
 };
 
-const slownessLabels = { walFsyncP99: 'fsync p99', backendCommitP99: 'commit p99', peerRttP99: 'peer RTT' } as const;
+const slownessLabels = {
+  walFsyncP99: 'fsync p99',
+  backendCommitP99: 'commit p99',
+  peerRttP99: 'peer RTT',
+  linearizableReadSeconds: 'read latency',
+} as const;
 
 /** A member's latencies against the default thresholds. */
 export type Latencies = Readonly<Record<Slowness['metric'], Pick<Reading, 'value' | 'level'>>>;
@@ -46,10 +52,13 @@ export function readLatencies(context: MetricContext, read: (metric: MetricId) =
       ? read(metric)
       : readMetric(query, source, levels);
   };
+  const { value, level } = read('linearizableReadSeconds');
   return {
     walFsyncP99: readDisk('walFsyncP99'),
     backendCommitP99: readDisk('backendCommitP99'),
     peerRttP99: readFastestLink(source),
+    // A read waits for the member's disk and network, so it replaces missing metrics.
+    linearizableReadSeconds: { value, level: getAccess(context.member) === 'api-only' ? level : 'unknown' },
   };
 }
 
@@ -65,9 +74,13 @@ export function findSlowness(own: Latencies, otherVoters: readonly Latencies[]):
     const { level, value: seconds = 0 } = own[metric];
     if (!isBreached(level)) return [];
     const others = otherVoters.flatMap((other) => other[metric].value ?? []);
+    const isRead = metric === 'linearizableReadSeconds';
     // Without another measurement, a slow link says nothing about which of its ends is at fault.
-    const isUsual = others.length === 0 ? metric === 'peerRttP99' : seconds <= slowFactor * Math.min(...others);
-    return level === 'warning' && isUsual ? [] : { metric, seconds, excess: seconds / getWarningSeconds(metric) };
+    const isUsual =
+      others.length === 0 ? isRead || metric === 'peerRttP99' : seconds <= slowFactor * Math.min(...others);
+    // A read includes etcdoc's own distance from the cluster, so it never counts by itself.
+    if (isUsual && (isRead || level === 'warning')) return [];
+    return { metric, seconds, excess: seconds / getWarningSeconds(metric) };
   });
   return slow.sort((a, b) => b.excess - a.excess)[0];
 }

@@ -38,6 +38,17 @@ test('reads from members round-robin, one every 30 seconds', async () => {
   expect(asked).toEqual(['a', 'b', 'a', 'b']);
 });
 
+test.each([
+  ['a cordon and no metrics', { node: { cordoned: true }, page: false }, ['a', 'b', 'a', 'b']],
+  ['only a cordon', { node: { cordoned: true } }, ['a']],
+  ['no cordon and no metrics', { page: false }, ['a']],
+] as const)('the reads of ten seconds with %s', async (_, a, expected) => {
+  const { asked, clock, run } = setUpReads({ a: 0.001, b: 0.001 });
+  clock.adjustInterval(sampleCluster(0, { a }));
+  await run(10);
+  expect(asked).toEqual(expected);
+});
+
 test('retries a failed or slow read early until one is fast', async () => {
   const { asked, run, reads, clock } = setUpReads({ a: new EtcdError('reset', 'gone'), b: 0.001 });
   await run(11);

@@ -100,6 +100,33 @@ test('line 2 gives the figure of a slow voter that five could spare', () => {
     e: {},
   });
   expect(watch(0, 20, plan).map(getDiagnosis).at(-1)?.goOn?.text).toBe(
-    'Keep all nodes up: d is SLOW (commit p99 64 ms).',
+    'drain-ready allows c, but d is SLOW (commit p99 64 ms). Check that first.',
   );
+});
+
+test("line 2 gives the gate's answer if only the drained member is slow", () => {
+  const plan: Plan = (second) => ({
+    c: { page: makePage(second, slowFsync(second)), node: { cordoned: second > 0, podsLeft: 0, hasAllPods: true } },
+  });
+  const view = watch(0, 20, plan).at(-1) ?? expect.fail();
+  expect(askAboutC(view)?.answer).toBe('yes');
+  expect(getDiagnosis(view).goOn).toMatchObject({
+    word: 'WAIT',
+    text: 'drain-ready allows c, but check the problem first.',
+  });
+});
+
+test.each([
+  ['a slow read through one voter blocks', 0.002, ['b is SLOW (read latency 2.5 s)']],
+  ['equally slow reads do not block', 2.5, []],
+])('without metrics, %s the drain', (_, otherSeconds, blockers) => {
+  const plan: Plan = (second) => {
+    const readIn = (seconds: number): MemberPlan => ({
+      status: { connectedMono: 0 },
+      page: false,
+      linearizable: { at: sampleCluster(second, {}).at, seconds },
+    });
+    return { a: readIn(otherSeconds), b: readIn(2.5), c: readIn(otherSeconds) };
+  };
+  expect(askAboutC(watch(0, 70, plan).at(-1))?.blockers.map(({ brief }) => brief)).toEqual(blockers);
 });
