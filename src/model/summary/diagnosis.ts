@@ -103,7 +103,9 @@ function waitForFault(view: ClusterView, { approved }: MaintenanceSignal): Maint
   // Line 1 does not show such a fault if its check is disabled.
   const [fault] = view.members.filter(isVoter).flatMap((member) => {
     const problem = member.sample.node?.cordoned ? undefined : findVoterProblem(member);
-    return problem ? `${member.label} ${problem.text}` : [];
+    // The cluster does not rely on the member that goes down next, so it can be slow.
+    if (problem === undefined || (problem.isMinor && member.label === approved)) return [];
+    return `${member.label} ${problem.text}`;
   });
   if (fault === undefined && verdict !== 'unhealthy' && verdict !== 'unknown') return undefined;
   const check = 'Check the problem first.';

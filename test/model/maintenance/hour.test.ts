@@ -57,6 +57,22 @@ describe('three nodes in turn', () => {
     [1602, healthyStatus],
   ])('second %i: %s', (seconds, wanted) => expect(formatStatus(views[seconds / 2] ?? expect.fail())).toContain(wanted));
 
+  test('the next node gets GO although its own commits are somewhat slow', () => {
+    const samples = simulateReboots(160).map((sample, index) => {
+      const seconds = 2 * index;
+      const commits = { 0.032: 0, 0.064: seconds, Infinity: 0 };
+      const page = makePage(seconds, { etcd_disk_backend_commit_duration_seconds: commits });
+      const { metrics } = sampleCluster(seconds, { c: { page } }).members[2] ?? expect.fail();
+      return {
+        ...sample,
+        members: sample.members.map((member) => (member.name === 'c' ? { ...member, metrics } : member)),
+      };
+    });
+    const view = makeView(samples);
+    expect(view.members[2]?.slowness?.metric).toBe('backendCommitP99');
+    expect(formatStatus(view)).toMatch(/^DEGRADED .* GO c is next/);
+  });
+
   test.each([false, true])('no alert fires, whether a host refuses connections or times out (%s)', async (hangs) => {
     const { lines } = await watchSamples(
       simulateReboots(760, { ...rollingReboot, c: { ...rollingReboot.c, hangs } }),
