@@ -28,7 +28,7 @@ import {
 /** Whether to continue a maintenance. `WAIT` clears by itself or with the next step. `STOP` needs intervention. */
 export type MaintenanceSignal = {
   readonly word: 'GO' | 'WAIT' | 'STOP' | 'DONE';
-  /** The label of the member that the drain gate has passed. */
+  /** The label of the member that the drain gate has approved. */
   readonly approved?: string | undefined;
 } & Message;
 

@@ -95,8 +95,8 @@ function addAfterEffect({ findings, nodeSteps }: ClusterView, heading: Heading):
 }
 
 /**
- * The drain gate can pass a member beside a fault: its own, or one that five voters can spare. Line 2 then gives the
- * gate's answer, but without `GO`. A warning is not a fault.
+ * The drain gate can approve a member despite a fault: its own, or one that a larger cluster tolerates. Line 2 then
+ * gives the gate's answer, but without `GO`. A warning is not a fault.
  */
 function waitForFault(view: ClusterView, { approved }: MaintenanceSignal): MaintenanceSignal | undefined {
   const { verdict } = assessCluster(view);

@@ -78,7 +78,7 @@ export function findSlowness(own: Latencies, otherVoters: readonly Latencies[]):
     // Without another measurement, a slow link says nothing about which of its ends is at fault.
     const isUsual =
       others.length === 0 ? isRead || metric === 'peerRttP99' : seconds <= slowFactor * Math.min(...others);
-    // A read includes etcdoc's own distance from the cluster, so it never counts by itself.
+    // Read latency includes the network delay from etcdoc, so it counts only relative to the other voters.
     if (isUsual && (isRead || level === 'warning')) return [];
     return { metric, seconds, excess: seconds / getWarningSeconds(metric) };
   });
