@@ -59,7 +59,8 @@ export const dependencyPatches: readonly DependencyPatch[] = [
   {
     name: '@kubernetes/client-node',
     version: '2.0.2',
-    replaces: 'the API clients, HTTP stack and auth providers that config.js imports with stubs',
+    replaces:
+      'the API clients, HTTP stack and auth providers that config.js imports with stubs, and login.ts replaces its private execAuth.execFn',
     hooks: [stubKubernetesImports],
   },
   {

@@ -15,6 +15,7 @@ import {
   type Sources,
   type Violation,
 } from './architecture-rules.ts';
+import { createBlockingCallSearch } from './blocking-calls.ts';
 import { lex } from './source-lexer.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -80,6 +81,33 @@ describe('this project', () => {
     );
     expect(missing).toEqual([]);
   });
+});
+
+describe('top and serve', () => {
+  const sources = readSources('src');
+  const roots = ['runTopCommand', 'runServeCommand'];
+  /** Declarations and files that can make synchronous file calls, with the reason why that cannot freeze the loop. */
+  const exceptions = {
+    directCalls: 'It runs at start-up and for /proc. hung-disk.live.test.ts checks that with strace.',
+    'src/collector/host/kernel-files.ts': '/proc and /sys have no disk.',
+    readTableLines: '/proc has no disk.',
+    readConfigLines:
+      "The runtime's resolver also reads /etc/hosts and resolv.conf, and every lookup keeps them cached.",
+    'src/cli/process/standard-output.ts':
+      'Batch mode waits for its output before the next poll, as it does for a pipe.',
+    parseBoltPages: 'It passes the parser loaded pages instead of a file descriptor.',
+    checkSnapshots: 'top runs it in a child process.',
+    expandLogPaths: 'Only the command line can name log files.',
+    unblockPipe: 'Only the command line can name a pipe.',
+    createDatabaseSource: 'Only the command line can name a database file.',
+  };
+  const names = Object.keys(exceptions);
+  const findCalls = createBlockingCallSearch(sources, roots);
+
+  test('make no synchronous file call', () => expect(findCalls(names)).toEqual([]));
+  test.each(names)('still need the exception for %s', (name) =>
+    expect(findCalls(names.filter((other) => other !== name))).not.toEqual([]),
+  );
 });
 
 describe('scripts/', () => {

@@ -23,15 +23,16 @@ export function startRecording(cluster: LabCluster, options: RecordingOptions) {
     { intervalSeconds },
   );
   const file = join(cluster.directory, 'recording.ndjson');
-  const recorder = openRecorder(file);
+  const opening = openRecorder(file);
   const polling = (async () => {
+    const recorder = await opening;
     for await (const sample of poller) {
       recorder.write(sample);
       onSample?.(sample);
     }
-  })().finally(recorder.close);
+  })().finally(async () => (await opening).close());
   return {
-    mark: (text: string) => recorder.mark({ at: Date.now(), text }),
+    mark: (text: string) => void opening.then((recorder) => recorder.mark({ at: Date.now(), text })),
     stop: () => {
       poller.close();
       return polling;

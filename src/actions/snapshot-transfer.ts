@@ -1,5 +1,5 @@
 import { dirname, resolve } from 'node:path';
-import { readBoltFile } from '../collector/etcd-files/bolt/bolt-file.ts';
+import { parseBoltPages } from '../collector/etcd-files/bolt/parse-pages.ts';
 import { readRevision } from '../collector/etcd-files/database-entries.ts';
 import { createTrailingChecksum, hasChecksum } from '../collector/etcd-files/snapshot-checksum.ts';
 import { parseEndpoint } from '../collector/transport/endpoint.ts';
@@ -8,6 +8,7 @@ import type { EtcdClient, SnapshotPart } from '../collector/transport/grpc/etcd-
 import type { DataLocation } from '../collector/wal/wal-files.ts';
 import { createAtomicFile } from '../system/atomic-file.ts';
 import { raceAbort, waitAtMost } from '../system/deadline.ts';
+import { threadCalls } from '../system/guarded-fs/file-calls.ts';
 import { runInSlices } from '../system/slices.ts';
 import { describeWriteError, errorMessage, UsageError } from '../text/errors.ts';
 import { formatBytes, formatDuration } from '../util/format.ts';
@@ -108,8 +109,8 @@ export async function saveSnapshot(
 
 /** The `key` bucket is sorted by revision. Returns undefined if it is empty. */
 async function readLastRevision(fd: number, bytes: number): Promise<number | undefined> {
-  const bolt = readBoltFile(fd, bytes);
-  const last = bolt && (await runInSlices(bolt.readLastKey('key')));
+  const read = (buffer: Buffer, position: number) => threadCalls.read(fd, buffer, position);
+  const last = await parseBoltPages(read, bytes, (bolt) => runInSlices(bolt.readLastKey('key')));
   return last && readRevision(last)?.revision;
 }
 

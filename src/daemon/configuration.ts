@@ -26,6 +26,8 @@ export type DaemonConfig = {
   readonly openFeed: OpenFeed;
   readonly thresholds: Thresholds | undefined;
   readonly outputs: OutputsConfig;
+  /** Reads the settings again. Rejects with a UsageError if they are invalid. */
+  readonly reload: () => Promise<DaemonConfig>;
 };
 
 export function toDaemonSettings({ settings, thresholds, plan }: DaemonConfig): DaemonSettings {

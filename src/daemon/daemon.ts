@@ -1,3 +1,5 @@
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
+import { alertMemoryMs } from '../loop/measure-recording.ts';
 import type { AlertNotification, Notification } from '../model/alerts/notification.ts';
 import {
   createHeartbeatClock,
@@ -125,13 +127,17 @@ export function createDaemon(options: DaemonOptions) {
       const { at, mono } = clock();
       report(notifier.raiseSelfAlert(createStaleAlert(at, secondsSinceSample(), getStaleSeconds(state)), at, mono));
     },
-    /** Applies new settings and preserves samples and alerts. */
-    reconfigure(next: DaemonSettings) {
+    /** Applies new settings and preserves samples and alerts. Calls must not overlap. */
+    async reconfigure(next: DaemonSettings) {
       const needsNewMonitor = JSON.stringify(toMonitorOptions(next)) !== JSON.stringify(toMonitorOptions(settings));
       settings = next;
       notifier.setRepeatSeconds(next.repeatSeconds);
       heartbeat.setInterval(next.heartbeatSeconds);
-      if (needsNewMonitor) monitor = copyHistory(monitor, buildMonitor(next, getLocalId));
+      if (!needsNewMonitor) return;
+      const rebuilt = buildMonitor(next, getLocalId);
+      // The old monitor keeps taking samples and serving pages until the new one has caught up.
+      for (const _ of copyHistory(monitor, rebuilt)) await yieldToEventLoop();
+      monitor = rebuilt;
     },
     /** Call this before the first sample. The URL is known only once the listener has its port. */
     setOwnRunbookUrl(url: string) {
@@ -144,7 +150,7 @@ export function createDaemon(options: DaemonOptions) {
   };
 }
 
-function buildMonitor(settings: DaemonSettings, getLocalId: () => string | undefined): Monitor {
+function buildMonitor(settings: DaemonSettings, getLocalId: () => string | undefined) {
   const memberSamples = getHistorySize(settings.intervalSeconds);
   return createMonitor({ ...toMonitorOptions(settings), memberSamples, alertDelay: 'outlast-window', getLocalId });
 }
@@ -157,13 +163,21 @@ function toMonitorOptions({ windowSeconds, thresholds, rules, distribution, conn
 const getHistorySize = (intervalSeconds: number): number =>
   Math.ceil((7 * historySeconds) / Math.max(4, intervalSeconds));
 
-/** Replays the history, so that alerts that also fire under the new settings do not resolve. */
-function copyHistory(old: Monitor, next: Monitor): Monitor {
+/**
+ * Replays the history, so that alerts that also fire under the new settings do not resolve. It yields after each
+ * sample, and checks only those that can affect a current alert.
+ */
+function* copyHistory(old: Monitor, next: ReturnType<typeof createMonitor>): Generator<void, void> {
+  const { at = 0, alerts = [] } = old.latest ?? {};
+  const firing = alerts.filter(({ severity }) => severity !== 'info');
+  const checkedFrom = Math.min(at, ...firing.map(({ raisedAt }) => raisedAt)) - alertMemoryMs;
   for (let number = Math.max(0, old.oldest); number <= old.newest; number += 1) {
-    const sample = old.sampleAt(number);
-    if (sample) next.push(sample);
+    const sample = number < old.oldest ? undefined : old.sampleAt(number);
+    if (sample === undefined) continue;
+    if (sample.at < checkedFrom && number < old.newest) next.append(sample);
+    else next.push(sample);
+    yield;
   }
-  return next;
 }
 
 function createCounters(sources: Pick<DaemonOptions, 'lines' | 'getOutputCounts'>) {

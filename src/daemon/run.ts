@@ -1,19 +1,11 @@
-import { describeFileError } from '../system/input/input-error.ts';
-import { readSmallText } from '../system/input/text.ts';
+import { runDeferredReads, startMonitoring } from '../system/guarded-fs/deferred-fs.ts';
 import { repeatEvery } from '../system/repeat.ts';
-import { fingerprintFiles } from '../system/watched-files.ts';
-import { errorMessage } from '../text/errors.ts';
 import { joinHostPort } from '../util/address.ts';
 import { assembleDaemon, type DaemonComponents } from './assembly.ts';
-import {
-  type ConfigChanges,
-  type DaemonConfig,
-  diffConfigs,
-  mergeReloadable,
-  toDaemonSettings,
-} from './configuration.ts';
+import type { DaemonConfig } from './configuration.ts';
 import { type HttpListener, type ListenerOptions, openListener } from './http/listener.ts';
 import type { LineSink } from './log/line-queue.ts';
+import { createReloader, watchConfig } from './reload.ts';
 import { buildOwnRunbookUrl } from './state/runbook-url.ts';
 import type { ServeSettings } from './state/settings.ts';
 
@@ -32,6 +24,8 @@ const deadlines = { listenerMs: 1000, outputsMs: 3000, linesMs: 2000 };
 /** Runs until a signal stops the daemon, regardless of etcd's state. */
 export async function runDaemon(program: DaemonProgram): Promise<void> {
   const onStarted = installSignalHandlers();
+  // This comes before the first read, so that an edit during start-up counts as a change.
+  const configWatch = await runDeferredReads(() => watchConfig(program.configFiles));
   const configuration = await program.readConfig();
   const components = assembleDaemon(configuration, program);
   const { daemon, sessions, outputs, memberPage, log } = components;
@@ -42,9 +36,10 @@ export async function runDaemon(program: DaemonProgram): Promise<void> {
   daemon.setOwnRunbookUrl(buildOwnRunbookUrl(listener.address, options.tls !== undefined));
   logStart(program.version, components, listener);
 
+  using _ = startMonitoring();
   const stopChecks = startPeriodicChecks(components, listener);
-  const reload = createReloader(program.readConfig, components);
-  const unwatchConfig = watchConfig(program.configFiles, () => reload('the file changed'));
+  const reload = createReloader(components);
+  const unwatchConfig = configWatch.start(() => reload('the file changed'));
   onStarted({ reload: () => reload('SIGHUP'), stop: sessions.stop });
   try {
     await sessions.run(async () => feed);
@@ -118,99 +113,4 @@ export function installSignalHandlers(): (handlers: SignalHandlers) => void {
     handlers = started;
     if (reloadRequested) started.reload();
   };
-}
-
-/** Returns a function that reloads the configuration and logs the result. An invalid one changes nothing. */
-function createReloader(read: () => Promise<DaemonConfig>, components: DaemonComponents): (reason: string) => void {
-  const { daemon, log } = components;
-  return coalesceCalls(async (reason) => {
-    try {
-      const changes = await applyConfig(read, components);
-      daemon.counters.countReload('ok');
-      const level = changes.deferred.length > 0 ? 'warn' : 'info';
-      log.message(level, 'ETCD_CONFIG', `configuration reloaded (${reason}): ${describeChanges(changes)}`);
-    } catch (error) {
-      daemon.counters.countReload('failed');
-      const message = `reload failed, the old configuration stays in use (${reason}): ${errorMessage(error)}`;
-      log.message('error', 'ETCD_CONFIG', message);
-    }
-  });
-}
-
-async function applyConfig(read: () => Promise<DaemonConfig>, components: DaemonComponents): Promise<ConfigChanges> {
-  const { active, daemon, outputs, sessions } = components;
-  const next = await read();
-  const { intervalSeconds } = next.settings;
-  const changes = diffConfigs(active.configuration, next);
-  const { applied } = changes;
-  // Open the new feed and outputs before closing the old ones, which stay in use on failure.
-  const feed = applied.includes('connection') || applied.includes('backups') ? await next.openFeed() : undefined;
-  try {
-    if (applied.includes('outputs')) outputs.open(next.outputs, daemon.state);
-  } catch (error) {
-    feed?.close();
-    throw error;
-  }
-  active.configuration = mergeReloadable(active.configuration, next);
-  daemon.reconfigure(toDaemonSettings(active.configuration));
-  if (feed) {
-    if (applied.includes('connection')) daemon.resetLocalId();
-    sessions.replaceWith(async () => feed);
-  } else if (applied.includes('interval')) sessions.setInterval(intervalSeconds);
-  return changes;
-}
-
-function describeChanges({ applied, deferred }: ConfigChanges): string {
-  const summary = applied.length > 0 ? `applied: ${applied.join(', ')}` : 'no reloadable setting changed';
-  return deferred.length > 0 ? `${summary}; needs a restart: ${deferred.join(', ')}` : summary;
-}
-
-/** Serializes calls to `work`. All calls that arrive during a run are coalesced into one more run. */
-export function coalesceCalls(work: (reason: string) => Promise<void>): (reason: string) => void {
-  let busy = false;
-  let queued: string | undefined;
-  const run = async (reason: string) => {
-    if (busy) {
-      queued = reason;
-      return;
-    }
-    busy = true;
-    await work(reason);
-    busy = false;
-    const next = queued;
-    queued = undefined;
-    if (next !== undefined) void run(next);
-  };
-  return (reason) => void run(reason);
-}
-
-/** Calls `onChange` when the content of a file changes, following symlinks. Returns a function that stops watching. */
-export function watchConfig(files: readonly string[], onChange: () => void, intervalMs = 1000): () => void {
-  const read = () => files.map(readOrError).join('\0');
-  let lastFingerprint = fingerprintFiles(files);
-  let reported = read();
-  let lastContent = reported;
-  let isSteady = false;
-  return repeatEvery(intervalMs, () => {
-    const fingerprint = fingerprintFiles(files);
-    // Timestamps are coarse, so the files are read until two reads agree.
-    if (isSteady && fingerprint === lastFingerprint) return;
-    const content = read();
-    // Wait for a stable read, because the file could be half written or briefly missing.
-    const isSame = content === lastContent;
-    isSteady = isSame && fingerprint === lastFingerprint;
-    lastFingerprint = fingerprint;
-    lastContent = content;
-    if (!isSame || content === reported) return;
-    reported = content;
-    onChange();
-  });
-}
-
-function readOrError(file: string): string {
-  try {
-    return `+${readSmallText(file)}`;
-  } catch (error) {
-    return `-${describeFileError(error)}`;
-  }
 }

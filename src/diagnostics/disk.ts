@@ -73,7 +73,7 @@ export const diskDiagnostic: Diagnostic<DiskData> = {
   help: `Watches the WAL disk on this host, and the processes that write to it, for ${watchSeconds} seconds. Writes nothing and sends no request to etcd.`,
   examples: [['Watch the disk of the member on this host', 'sudo etcdoc diagnose disk']],
   async *run({ location, view, signal }) {
-    const lookup = findWalDevice(location);
+    const lookup = await findWalDevice(location);
     if ('problem' in lookup) return concludeUnknown(lookup.problem);
     const { device, dataDir } = lookup;
     const local = openHost();
@@ -99,8 +99,8 @@ export const diskDiagnostic: Diagnostic<DiskData> = {
     const observed = canSeeProcesses(visibility)
       ? { writers: writers.writers(), deniedProcesses: writers.countDenied() }
       : { writers: [], deniedProcesses: 0, hiddenProcesses: explainInvisible(visibility, "the host's processes") };
-    const note = canSeePath(visibility, location.dataDir ?? dataDir) ? describeSeparateWal(location) : undefined;
-    const dataLookup = findWalDevice({ dataDir: location.dataDir });
+    const note = canSeePath(visibility, location.dataDir ?? dataDir) ? await describeSeparateWal(location) : undefined;
+    const dataLookup = await findWalDevice({ dataDir: location.dataDir });
     const dataLayers = 'device' in dataLookup ? measureActivity(dataLookup.device) : [];
     const dataDisk = note === undefined ? undefined : { note, layers: dataLayers };
     const memberId = (await findWalOwner(toDataLocation(location)))?.memberId;

@@ -8,7 +8,8 @@ import type { DiagnosticEvent, DiagnosticResult } from '../model/core/diagnostic
 import type { CheckThresholds } from '../model/metrics/thresholds.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { toDisposable } from '../system/disposable.ts';
-import { canBlockOn, guardedFs, runBlockingReads } from '../system/guarded-fs/guarded-fs.ts';
+import { runDeferredReads } from '../system/guarded-fs/deferred-fs.ts';
+import { findHungPath, guardedFs } from '../system/guarded-fs/guarded-fs.ts';
 import { getUrlPort } from '../util/address.ts';
 import {
   concludeUnknown,
@@ -130,7 +131,9 @@ async function locateEtcd(connection: LocalConnection, view: ClusterView | undef
   const { found, reason, couldBeLocal } = await findQueriedEtcd(connection, view?.clusterId);
   const [server, ...others] = found;
   const isAbsent = server === undefined ? !couldBeLocal : await isUnusedInstallation(server, connection, view);
-  const visibility = detectVisibility(connection, isAbsent && isServedElsewhere(view?.members));
+  const visibility = await runDeferredReads(() =>
+    detectVisibility(connection, isAbsent && isServedElsewhere(view?.members)),
+  );
   const invisible = explainInvisible(visibility, "etcd's host");
   if (visibility.kind === 'remote' || (reason !== undefined && (server === undefined || others.length > 0))) {
     const isSearchBlind = visibility.kind === 'pod' && !couldBeLocal && !canSeePath(visibility, root);
@@ -145,10 +148,7 @@ async function locateEtcd(connection: LocalConnection, view: ClusterView | undef
   const data = server && toDataLocation(server);
   const needsOwner = server !== undefined && (connection.dataDir === undefined || visibility.kind === 'pod');
   const lacksOwner = needsOwner && (await findWalOwner(data)) === undefined;
-  // Diagnostics read these directories with blocking calls.
-  const hung = await runBlockingReads(() =>
-    [server?.dataDir, server?.walDir].find((path) => path && !canBlockOn(path)),
-  );
+  const hung = await findHungPath([server?.dataDir, server?.walDir]);
   if (hung !== undefined) return { ...withoutDirectories, problem: `the file system of ${hung} is not responding` };
   // The directory can exist in the container only as the parent of a mounted file.
   if (data && lacksOwner && !canSeePath(visibility, await resolveWalDirectory(data))) return withoutDirectories;

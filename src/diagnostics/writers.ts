@@ -13,6 +13,7 @@ import { sumWrites } from '../model/view/writes.ts';
 import { describeWriteTarget, type WritesView } from '../model/view/writes-view.ts';
 import { awaitWithTimeout } from '../system/deadline.ts';
 import { toDisposable } from '../system/disposable.ts';
+import { runDeferredReads } from '../system/guarded-fs/deferred-fs.ts';
 import { formatBytes, formatPerSecond, formatRatio } from '../util/format.ts';
 import {
   awaitWithProgress,
@@ -45,7 +46,7 @@ export const writersDiagnostic: MemberDiagnostic<WritersData> = {
   ],
   async getPrompt({ view, connection }) {
     const { location, reason: problem } = await findLocalWal(connection, view.clusterId);
-    const reason = location === undefined ? explainNoWal(connection, problem) : await checkWal(location, view);
+    const reason = location === undefined ? await explainNoWal(connection, problem) : await checkWal(location, view);
     if (reason === undefined) return undefined;
     return `Writers can only be found by watching all keys (${reason}). One member sends every write with its value for ${getDurationSeconds(view)} s, ${formatBytes(maxWatchBytes)} at most. Nothing is written, and no value is stored.`;
   },
@@ -61,8 +62,8 @@ export const writersDiagnostic: MemberDiagnostic<WritersData> = {
 
 const getDurationSeconds = ({ windowSeconds }: ClusterView) => Math.max(minSeconds, windowSeconds);
 
-function explainNoWal(connection: LocalConnection, problem = 'no WAL was found on this host'): string {
-  const visibility = detectVisibility(connection);
+async function explainNoWal(connection: LocalConnection, problem = 'no WAL was found on this host'): Promise<string> {
+  const visibility = await runDeferredReads(() => detectVisibility(connection));
   return canSeePath(visibility, connection.hostRoot ?? '/') ? problem : explainInvisible(visibility, 'the WAL');
 }
 

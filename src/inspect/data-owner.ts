@@ -8,7 +8,7 @@ import { readHostYaml, toYamlList } from '../collector/discovery/yaml-values.ts'
 import { listWalFiles } from '../collector/etcd-files/wal-file.ts';
 import { getDistributionProfile } from '../model/commands/distributions.ts';
 import type { DataDirSummary, OwnerMismatch } from '../model/files/inspection.ts';
-import { runBlockingReads } from '../system/guarded-fs/guarded-fs.ts';
+import { runDeferredReads } from '../system/guarded-fs/deferred-fs.ts';
 import { tryOr } from '../system/try-or.ts';
 import { getNested } from '../util/json.ts';
 
@@ -18,7 +18,7 @@ type EtcdUser = { readonly uid: number; readonly configuredIn?: string | undefin
 /** Finds the first path that etcd must write to and that its user cannot. ACLs and capabilities are not considered. */
 export async function findOwnerMismatch(paths: DataPaths, hostRoot = '/'): Promise<OwnerMismatch | undefined> {
   const host = openHost(hostRoot);
-  const configured = await runBlockingReads(() => findConfiguredUser(host, paths.data));
+  const configured = await runDeferredReads(() => findConfiguredUser(host, paths.data));
   const user: EtcdUser = configured ?? { uid: statSync(paths.data).uid };
   if (user.uid === 0) return undefined;
   const walFiles = tryOr(() => listWalFiles(paths.wal), []).map((name) => join(paths.wal, name));

@@ -1,7 +1,7 @@
 import { readdirSync, readSync, type Stats, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { getErrnoCode } from '../system/errno.ts';
-import { openRegularFile } from '../system/regular-file.ts';
+import { openRegularFile } from '../system/guarded-fs/direct-calls.ts';
 import { tryOr } from '../system/try-or.ts';
 
 /** A file or directory found by a walk. Direct children have depth 1. */

@@ -2,6 +2,7 @@ import type { PollerOptions } from '../collector/poll/poller.ts';
 import type { ReplayOptions } from '../collector/recording/replay.ts';
 import type { Connection } from '../collector/transport/connection.ts';
 import type { ClusterSample, Source } from '../model/sample/sample.ts';
+import { runDeferredReads } from '../system/guarded-fs/deferred-fs.ts';
 import { toUsageError, withUsageErrors } from '../text/errors.ts';
 
 /** A source and its controls. Controls that do not apply to the source do nothing. */
@@ -42,7 +43,8 @@ const createPollerFeed =
   async () => {
     const [{ createPoller }, connection] = await Promise.all([import('../collector/poll/poller.ts'), connect()]);
     const enricher = await enrich?.(connection);
-    const poller = withUsageErrors(() => createPoller(enricher?.connection ?? connection, options));
+    const open = () => createPoller(enricher?.connection ?? connection, options);
+    const poller = await runDeferredReads(() => withUsageErrors(open));
     if (enricher === undefined) return { source: poller, ...poller };
     const source = {
       async *[Symbol.asyncIterator]() {

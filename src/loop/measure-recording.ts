@@ -17,7 +17,7 @@ type ReplayOptions = MonitorOptions & {
 /** An alert without a finding ends within a minute, and can return as the same alert for another 30 seconds. */
 const settleMs = 120_000;
 /** A runaway writer is the only finding that depends on its own alert, and does so for 15 minutes. */
-const tailMs = 15 * 60_000 + settleMs;
+export const alertMemoryMs = 15 * 60_000 + settleMs;
 
 /**
  * Returns the last view of a recording. Its events and timeline can be incomplete.
@@ -26,7 +26,7 @@ const tailMs = 15 * 60_000 + settleMs;
  * the tail of the recording. They run on all of it if a current problem was already there when the tail began.
  */
 export async function measureRecording(path: string, options: ReplayOptions): Promise<SampledView> {
-  const measured = await replay(path, options, canReadTwice(path) ? tailMs : undefined);
+  const measured = await replay(path, options, canReadTwice(path) ? alertMemoryMs : undefined);
   return measured.hasOlderProblem ? replay(path, options, undefined) : measured;
 }
 

@@ -1,6 +1,7 @@
 import type { Monitor } from '../model/monitor.ts';
 import type { ClusterSample, Mark, Source } from '../model/sample/sample.ts';
 import { createGarbageCollection } from '../system/garbage-collection.ts';
+import { startMonitoring } from '../system/guarded-fs/deferred-fs.ts';
 import { errorMessage } from '../text/errors.ts';
 import type { Feed, OpenFeed } from './feed.ts';
 import { runLoop } from './loop.ts';
@@ -9,7 +10,9 @@ export type SessionOptions = {
   readonly monitor: Pick<Monitor, 'push'>;
   readonly open: OpenFeed;
   /** The active recorder, if any, gets each sample first. */
-  readonly getRecorder?: () => { readonly write: (sample: ClusterSample) => void } | undefined;
+  readonly getRecorder?: () =>
+    | { readonly write: (sample: ClusterSample) => void; readonly flush?: () => unknown }
+    | undefined;
   readonly onError?: ((step: string, error: unknown) => void) | undefined;
 };
 
@@ -27,6 +30,7 @@ export function createSession({ monitor, open, getRecorder, onError }: SessionOp
   let marks: Mark[] = [];
   let problem: string | undefined;
   let ended = false;
+  let monitoring: Disposable | undefined;
 
   const notify = () => Promise.all([...listeners].map((listener) => listener()));
   const fail = (step: string, error: unknown) => {
@@ -34,14 +38,22 @@ export function createSession({ monitor, open, getRecorder, onError }: SessionOp
     onError?.(step, error);
     void notify();
   };
+  const record = async (sample: ClusterSample) => {
+    getRecorder?.()?.write(sample);
+    // A replay can wait for the disk, and so loses no sample.
+    if (feed?.setSpeed !== undefined) await getRecorder?.()?.flush?.();
+  };
   const steps = [
-    { name: 'recording', run: (sample: ClusterSample) => getRecorder?.()?.write(sample) },
+    { name: 'recording', run: record },
     { name: 'deriving the view', run: (sample: ClusterSample) => void monitor.push(sample) },
     { name: 'drawing', run: async () => void (await notify()) },
     { name: 'collecting garbage', run: createGarbageCollection() },
   ];
   async function* withMarks(source: Source): AsyncGenerator<ClusterSample> {
     for await (const sample of source) {
+      // Start-up ends with the first sample.
+      monitoring ??= startMonitoring();
+      problem = undefined;
       const added = marks;
       marks = [];
       yield added.length === 0 ? sample : { ...sample, marks: [...(sample.marks ?? []), ...added] };
@@ -58,7 +70,8 @@ export function createSession({ monitor, open, getRecorder, onError }: SessionOp
       queued = [];
       const source = { [Symbol.asyncIterator]: () => withMarks(opened.source) };
       const isReplay = opened.setSpeed !== undefined;
-      await runLoop(source, { steps, onError: fail, signal: stopping.signal, retryMs: isReplay ? undefined : retryMs });
+      const options = { steps, onError: fail, signal: stopping.signal, retryMs: isReplay ? undefined : retryMs };
+      await runLoop(source, options).finally(() => monitoring?.[Symbol.dispose]());
       ended = !stopping.signal.aborted;
       void notify();
     },
@@ -79,6 +92,7 @@ export function createSession({ monitor, open, getRecorder, onError }: SessionOp
       else queued.push(command);
     },
     ended: () => ended,
+    /** The step that has failed since the last sample arrived, if any. */
     problem: () => problem,
   };
 }

@@ -1,8 +1,9 @@
 import { randomBytes } from 'node:crypto';
-import { constants, readFileSync, readlinkSync } from 'node:fs';
+import { constants } from 'node:fs';
 import { access, type FileHandle, link, lstat, open, readdir, rename, rm, unlink } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { createErrnoError, getErrnoCode } from './errno.ts';
+import { kernelFs } from './guarded-fs/deferred-fs.ts';
 
 /** Small writes cost time, and on Bun also memory, because it collects their buffers late. */
 const bufferBytes = 1024 * 1024;
@@ -152,8 +153,8 @@ export function hasProcessExited(tag: string): boolean {
 
 function readPidScope(): string | undefined {
   try {
-    const boot = readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').replaceAll('-', '').slice(0, 12);
-    const [namespace] = /\d+/.exec(readlinkSync('/proc/self/ns/pid')) ?? [];
+    const boot = kernelFs.readFile('/proc/sys/kernel/random/boot_id', 1).toString().replaceAll('-', '').slice(0, 12);
+    const [namespace] = /\d+/.exec(kernelFs.readLink('/proc/self/ns/pid') ?? '') ?? [];
     return namespace && `${boot}-${namespace}`;
   } catch {
     return undefined;

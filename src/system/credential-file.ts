@@ -1,10 +1,10 @@
-import { existsSync } from 'node:fs';
 import { dirname, join, parse, resolve } from 'node:path';
 import { quoteShellArg } from '../util/strings.ts';
+import { HungError } from './guarded-fs/call-queue.ts';
 import { createFileKindError, detectFileKind } from './input/file-kinds.ts';
 import { describeFileError, type FileFix } from './input/input-error.ts';
 import { decodeText, hasTooManyLines, isText, maxSmallFileLines } from './input/text.ts';
-import { isWritable, readRegularFile } from './regular-file.ts';
+import { isWritable, pathExists, readRegularFile } from './regular-file.ts';
 
 /** A certificate, key or token file. `from` is the flag, variable or config line that specified it. */
 export type CredentialFile = { readonly path: string; readonly from?: string | undefined };
@@ -43,9 +43,26 @@ export function readCredentialFile(file: CredentialFile): Buffer {
   throw createFileError(file, `is ${kind.name}`, { where: instruction, command: fixCommand });
 }
 
+const lastContents = new Map<string, Buffer>();
+const maxRememberedFiles = 64;
+
+/** Returns the last content if the disk hangs. The alert about that disk must get out, even if its token is there. */
+export function readDespiteHang(path: string): Buffer {
+  try {
+    const bytes = readRegularFile(path);
+    // The configured files are read first. Later ones belong to processes, which come and go.
+    if (lastContents.has(path) || lastContents.size < maxRememberedFiles) lastContents.set(path, bytes);
+    return bytes;
+  } catch (error) {
+    const last = lastContents.get(path);
+    if (last === undefined || !(error instanceof HungError)) throw error;
+    return last;
+  }
+}
+
 function readBytes({ path, from }: CredentialFile): Buffer {
   try {
-    return readRegularFile(path);
+    return readDespiteHang(path);
   } catch (error) {
     throw joinError(from, `cannot read ${path}`, describeFileError(error));
   }
@@ -63,7 +80,7 @@ export function findUnusedPath({ path }: CredentialFile, suffix: string, extensi
   const directory = isWritable(dirname(path)) ? dirname(path) : '.';
   const stem = join(directory, name.endsWith(suffix) ? name : `${name}-${suffix}`);
   let candidate = stem + extension;
-  for (let count = 2; existsSync(candidate); count += 1) candidate = `${stem}-${count}${extension}`;
+  for (let count = 2; pathExists(candidate); count += 1) candidate = `${stem}-${count}${extension}`;
   return quotePathArgument(candidate);
 }
 

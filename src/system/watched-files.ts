@@ -1,42 +1,37 @@
-import { statSync } from 'node:fs';
+import { HungError } from './guarded-fs/call-queue.ts';
+import { deferredFs, runUnlessHung } from './guarded-fs/deferred-fs.ts';
 
 /** A value that is reloaded when its files change. The last good value stays while the new files are invalid. */
 export type WatchedFiles<T> = {
   readonly current: () => T;
-  /** Checks for changes. Returns true if a new value was loaded. */
-  readonly refresh: () => boolean;
+  /** Checks for changes off the main thread. A hung file system changes nothing. */
+  readonly refresh: () => Promise<void>;
   /** The error of the last reload, if it failed. */
   readonly problem: () => string | undefined;
 };
 
 /**
- * Throws if the first load fails. `isFirst` lets errors omit a config line number, which can be outdated on a reload.
+ * Throws if the first load fails. `load` gets the previous value on a reload, so that errors can omit a config line
+ * number, which can be outdated by then.
  */
-export function watchFiles<T>(paths: Paths, load: (isFirst: boolean) => T): WatchedFiles<T> {
+export function watchFiles<T>(paths: Paths, load: (previous?: T) => T): WatchedFiles<T> {
   let lastFingerprint = fingerprintFiles(paths);
-  let value = load(true);
+  let value = load();
   let problem: string | undefined;
-  return {
-    current: () => value,
-    problem: () => problem,
-    refresh: () => {
-      const current = fingerprintFiles(paths);
-      if (current === lastFingerprint) {
-        problem = undefined;
-        return false;
-      }
-      try {
-        value = load(false);
-        // Keep the fingerprint from before the load, so that a change during the load is detected next time.
-        lastFingerprint = current;
-        problem = undefined;
-        return true;
-      } catch (error) {
-        problem = (error as Error).message;
-        return false;
-      }
-    },
+  let refreshing: Promise<void> | undefined;
+  const reload = async () => {
+    try {
+      const fingerprint = await runUnlessHung(() => fingerprintFiles(paths));
+      if (fingerprint !== lastFingerprint) value = await runUnlessHung(() => load(value));
+      // Keep the fingerprint from before the load, so that a change during the load is detected next time.
+      lastFingerprint = fingerprint;
+      problem = undefined;
+    } catch (error) {
+      if (!(error instanceof HungError)) problem = (error as Error).message;
+    }
+    refreshing = undefined;
   };
+  return { current: () => value, problem: () => problem, refresh: () => (refreshing ??= reload()) };
 }
 
 type Paths = readonly (string | undefined)[];
@@ -47,8 +42,8 @@ export const fingerprintFiles = (paths: Paths): string =>
 /** Changes if the file is rewritten or replaced, including by a symlink swap as in mounted Kubernetes Secrets. */
 function fingerprintFile(path: string): string {
   try {
-    const stat = statSync(path, { bigint: true, throwIfNoEntry: false });
-    return stat === undefined ? 'absent' : `${stat.dev} ${stat.ino} ${stat.mtimeNs} ${stat.ctimeNs} ${stat.size}`;
+    const stat = deferredFs.stat(path);
+    return stat === undefined ? 'absent' : `${stat.dev} ${stat.ino} ${stat.mtimeMs} ${stat.ctimeMs} ${stat.size}`;
   } catch {
     return 'unreadable';
   }

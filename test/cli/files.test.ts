@@ -15,18 +15,18 @@ const directory = mkdtempSync(join(tmpdir(), 'etcdoc-files-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 describe('an output file', () => {
-  test('is owner-only and never overwrites a file or follows a symlink', () => {
+  test('is owner-only and never overwrites a file or follows a symlink', async () => {
     const path = join(directory, 'a.txt');
-    expect(writeNewFile(path, 'one')).toBe(path);
+    expect(await writeNewFile(path, 'one')).toBe(path);
     expect(statSync(path).mode & 0o777).toBe(0o600);
-    expect(writeNewFile(path, 'two')).toBe(join(directory, 'a-2.txt'));
+    expect(await writeNewFile(path, 'two')).toBe(join(directory, 'a-2.txt'));
     expect(readFileSync(path, 'utf8')).toBe('one');
     symlinkSync('/nope/target', join(directory, 'b.txt'));
-    expect(writeNewFile(join(directory, 'b.txt'), 'x')).toBe(join(directory, 'b-2.txt'));
+    expect(await writeNewFile(join(directory, 'b.txt'), 'x')).toBe(join(directory, 'b-2.txt'));
   });
 
-  test('has a timestamp in its name', () => {
-    expect(buildOutputPath(Date.UTC(2026, 10, 21, 14, 2, 11), '.txt')).toMatch(/\/etcdoc-20261121T140211Z\.txt$/);
+  test('has a timestamp in its name', async () => {
+    expect(await buildOutputPath(Date.UTC(2026, 10, 21, 14, 2, 11), '.txt')).toMatch(/\/etcdoc-20261121T140211Z\.txt$/);
   });
 });
 
@@ -66,18 +66,19 @@ describe('the clipboard', () => {
 describe('recording', () => {
   const sample = makeSample({ seconds: 0, members: { a: {} } });
 
-  test('reports how much it wrote when stopped', () => {
+  test('reports how much it wrote when stopped', async () => {
     const path = join(directory, 'r.ndjson');
-    const recording = createRecordingSwitch(path);
+    const recording = await createRecordingSwitch(path);
     recording.write(sample);
+    await recording.flush();
     const bytes = recording.current()?.bytes ?? 0;
     expect(bytes).toBeGreaterThan(100);
-    expect(recording.toggle()).toBe(`recording stopped: ${shortenPath(path)}, ${bytes} bytes`);
+    expect(await recording.toggle()).toBe(`recording stopped: ${shortenPath(path)}, ${bytes} bytes`);
     expect(recording.current()).toBeUndefined();
   });
 
-  test('to an existing file is a usage error', () => {
-    expect(() => createRecordingSwitch(join(directory, 'a.txt'))).toThrow('--record: cannot record to');
+  test('to an existing file is a usage error', async () => {
+    await expect(createRecordingSwitch(join(directory, 'a.txt'))).rejects.toThrow('--record: cannot record to');
   });
 });
 

@@ -180,7 +180,7 @@ describe('a daemon', () => {
     expect(addSample(sampleCluster(15, full))).toContain('raised alarm-nospace cluster');
   });
 
-  test('resolves only the alerts that new thresholds no longer raise', () => {
+  test('resolves only the alerts that new thresholds no longer raise', async () => {
     const { addSample, reconfigure, news } = createTestDaemon({ scope: 'cluster' });
     const slow: MemberPlan = {
       status: { rttSeconds: 0.002, errors: ['memberID:1 alarm:NOSPACE'], dbSizeBytes: 1.8e9, dbInUseBytes: 1.8e9 },
@@ -193,7 +193,11 @@ describe('a daemon', () => {
     };
     const lines = [...next(), ...next(), ...next(), ...next(), ...next(), ...next()];
     expect(lines).toEqual(expect.arrayContaining(['raised alarm-nospace cluster', 'raised quota-used a']));
-    reconfigure({ ...settings, scope: 'cluster', thresholds: { metrics: { quotaUsedRatio: { warning: 0.99 } } } });
+    await reconfigure({
+      ...settings,
+      scope: 'cluster',
+      thresholds: { metrics: { quotaUsedRatio: { warning: 0.99 } } },
+    });
     expect(news()).toEqual([]);
     const after = [...next(), ...next()];
     expect(after).toContain('cleared quota-used a');

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, expect, test } from 'vitest';
-import { coalesceCalls, watchConfig } from '../../src/daemon/run.ts';
+import { coalesceCalls, watchConfig } from '../../src/daemon/reload.ts';
 import { eventually, sleep } from '../lab/wait.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'etcdoc-watch-'));
@@ -23,7 +23,7 @@ async function waitForPolls(file: string): Promise<void> {
 
 async function countChangesAfter(file: string, work: () => void): Promise<number> {
   let changes = 0;
-  close = watchConfig([file], () => void changes++, everyMs);
+  close = watchConfig([file], everyMs).start(() => void changes++);
   await waitForPolls(file);
   expect(changes).toBe(0);
   work();
@@ -68,6 +68,16 @@ test('creating or deleting a file triggers one change', async () => {
   expect(await countChangesAfter(file, () => writeFileSync(file, 'a'))).toBe(1);
   close();
   expect(await countChangesAfter(file, () => unlinkSync(file))).toBe(1);
+});
+
+test('an edit between the first read and the start counts as a change', async () => {
+  const file = join(folder, 'early.yaml');
+  writeFileSync(file, 'a');
+  const watch = watchConfig([file], everyMs);
+  writeFileSync(file, 'b');
+  let changes = 0;
+  close = watch.start(() => void changes++);
+  await eventually(() => changes === 1);
 });
 
 test('calls during a run coalesce into one follow-up run', async () => {

@@ -69,9 +69,9 @@ test("a recording keeps the process, and the API server's certificate", async ()
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-disk-hog-'));
   try {
     const path = join(directory, 'recording.ndjson');
-    const recorder = openRecorder(path);
+    const recorder = await openRecorder(path);
     recorder.write({ ...sampleCluster(0), ...added });
-    recorder.close();
+    await recorder.close();
     expect(await Array.fromAsync(readSamples(path))).toMatchObject([added]);
   } finally {
     rmSync(directory, { recursive: true, force: true });

@@ -38,10 +38,10 @@ test.each([
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-tail-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const path = join(directory, 'down.ndjson');
-  const recorder = openRecorder(path);
+  const recorder = await openRecorder(path);
   for (let second = 0; second < 1600; second += 10)
     recorder.write(sampleCluster(second, second < start ? {} : { c: 'down' }, { interval: 10 }));
-  recorder.close();
+  await recorder.close();
   const { view } = await measureRecording(path, options);
   expect(view?.causes[0]?.since).toBe(startTimeMs + start * 1000);
   expect(view?.events.some(({ at }) => at === startTimeMs)).toBe(checksAll);

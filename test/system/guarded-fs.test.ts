@@ -4,10 +4,14 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { readSecret } from '../../src/system/credential-file.ts';
+import { getErrnoCode } from '../../src/system/errno.ts';
 import { createCallQueue, HungError } from '../../src/system/guarded-fs/call-queue.ts';
-import { findFileSystem } from '../../src/system/guarded-fs/file-systems.ts';
-import { canBlockOn, guardedFs, runBlockingReads } from '../../src/system/guarded-fs/guarded-fs.ts';
+import { deferredFs, runDeferredReads, startMonitoring } from '../../src/system/guarded-fs/deferred-fs.ts';
+import { findFileSystem, isRiskyPath } from '../../src/system/guarded-fs/file-systems.ts';
+import { callWithDeadline, guardedFs, listHangs } from '../../src/system/guarded-fs/guarded-fs.ts';
 import { startHelper } from '../../src/system/guarded-fs/helper-process.ts';
+import { watchFiles } from '../../src/system/watched-files.ts';
 
 const toSourcePath = (path: string) => join(import.meta.dirname, '../../src', path);
 
@@ -33,7 +37,7 @@ test('a hang blocks one call, fails the others without a wait, and ends when tha
   const blocked = Promise.withResolvers<number>();
   const [other, onLate, cleanUp] = [vi.fn(async () => 1), vi.fn(), vi.fn(async () => {})];
   const results = Promise.allSettled([queue.run('/a', () => blocked.promise, onLate), queue.run('/b', other)]);
-  queue.cleanUp('/c', cleanUp);
+  void queue.runEventually('/c', cleanUp);
   vi.advanceTimersByTime(2000);
   expect(await results).toMatchObject([{ reason: expect.any(HungError) }, { reason: expect.any(HungError) }]);
   await expect(queue.run('/b', other)).rejects.toThrow('the file system of /b is not responding');
@@ -68,20 +72,64 @@ test('a pipe is refused instead of awaited', async () => {
   await expect(guardedFs.open(fifo)).rejects.toThrow('is not a regular file');
 });
 
-test('a remote file system is recognized from the mount table, also behind a link', () => {
+test('a remote file system is recognized from the mount table, also behind a link', async () => {
   const root = makeRootWithNfs();
-  expect(findFileSystem(join(root, 'var/lib/etcd'))).toMatchObject({ mountPoint: '/', isRemote: false });
-  expect(findFileSystem(join(root, 'link/member'))).toMatchObject({ mountPoint: '/nfs', isRemote: true });
+  expect(await findFileSystem(join(root, 'var/lib/etcd'))).toMatchObject({ mountPoint: '/', isRemote: false });
+  expect(await findFileSystem(join(root, 'link/member'))).toMatchObject({ mountPoint: '/nfs', isRemote: true });
 });
 
-test('synchronous code reads a remote file system only after a probe', async () => {
+test('before monitoring starts, only reads of a remote file system are deferred', () => {
   const root = makeRootWithNfs();
-  const attempts: boolean[][] = [];
-  await runBlockingReads(() => attempts.push([canBlockOn(join(root, 'etc')), canBlockOn(join(root, 'nfs/etcd'))]));
-  expect(attempts).toEqual([
-    [true, false],
-    [true, true],
-  ]);
+  expect(['etc', 'nfs/etcd', 'link'].map((path) => isRiskyPath(join(root, path)))).toEqual([false, true, true]);
+});
+
+test('deferred reads have the results and error codes of direct ones', async () => {
+  const directory = makeDirectory();
+  writeFileSync(join(directory, 'file'), 'text');
+  writeFileSync(join(directory, 'large'), Buffer.alloc(2 ** 20 + 1));
+  execFileSync('mkfifo', [join(directory, 'pipe')]);
+  for (const target of ['file', 'none', 'to-loop'])
+    symlinkSync(target, join(directory, `to-${target.replace('to-', '')}`));
+  let rounds = 0;
+  const readAll = () => {
+    rounds += 1;
+    return ['.', 'none', ...deferredFs.list(directory)].flatMap((name) =>
+      Object.entries(deferredFs).map(([call, read]) => {
+        try {
+          return [name, call, read(join(directory, name), 1)];
+        } catch (error) {
+          return [name, call, getErrnoCode(error)];
+        }
+      }),
+    );
+  };
+  const direct = await runDeferredReads(readAll);
+  expect(rounds).toBe(1);
+  using _ = startMonitoring();
+  expect(await runDeferredReads(readAll)).toEqual(direct);
+  // One round asks for the names, one for their files, and the last has everything.
+  expect(rounds).toBe(1 + 3);
+});
+
+test('a hang keeps the last token and watched value, and is not reported for an unrelated disk', async () => {
+  const root = makeRootWithNfs();
+  const path = join(root, 'token');
+  writeFileSync(path, 'old');
+  const read = () => readSecret({ path }, 'token');
+  const watched = watchFiles([path], read);
+  writeFileSync(path, 'newer');
+  const blocked = Promise.withResolvers<void>();
+  onTestFinished(() => blocked.resolve());
+  await expect(callWithDeadline(path, () => blocked.promise)).rejects.toThrow(HungError);
+
+  await watched.refresh();
+  expect([watched.current(), watched.problem(), await runDeferredReads(read)]).toEqual(['old', undefined, 'old']);
+  expect(await listHangs()).toEqual([]);
+
+  blocked.resolve();
+  await new Promise(setImmediate);
+  await watched.refresh();
+  expect(watched.current()).toBe('newer');
 });
 
 test('the helper process passes on bytes and error codes, and its calls fail once it is gone', async () => {
@@ -94,6 +142,9 @@ test('the helper process passes on bytes and error codes, and its calls fail onc
   const buffer = Buffer.alloc(8);
   const count = await calls.read(await calls.open(join(directory, 'file')), buffer, 1);
   expect([...buffer.subarray(0, count)]).toEqual([255, 10, 13]);
+
+  await calls.write(await calls.create(join(directory, 'new')), Buffer.from([0, 255]));
+  expect([...(await calls.readFile(join(directory, 'new'), 1))]).toEqual([0, 255]);
 
   process.kill(Number((await calls.realpath('/proc/self')).split('/')[2]), 'SIGKILL');
   await exited.promise;

@@ -28,12 +28,13 @@ test('only regular files up to 16 MiB are read', () => {
     expect(() => readRegularFile(other)).toThrow(`${other} is not a regular file`);
 });
 
-test('when a pipe replaces a watched key, the last good key stays in use', () => {
+test('when a pipe replaces a watched key, the last good key stays in use', async () => {
   const key = join(directory, 'key');
   writeFileSync(key, 'good');
   const watched = watchFiles([key], () => String(readCredentialFile({ path: key })));
   renameSync(pipe, key);
-  expect([watched.refresh(), watched.current()]).toEqual([false, 'good']);
+  await watched.refresh();
+  expect(watched.current()).toBe('good');
   expect(watched.problem()).toBe(`cannot read ${key}: it is not a regular file`);
 });
 

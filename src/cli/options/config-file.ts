@@ -1,6 +1,6 @@
-import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { getErrnoCode } from '../../system/errno.ts';
+import { deferredFs, runDeferredReads, runUnlessHung } from '../../system/guarded-fs/deferred-fs.ts';
 import { describeFileError, InputError } from '../../system/input/input-error.ts';
 import { readSmallText } from '../../system/input/text.ts';
 import { isWritable } from '../../system/regular-file.ts';
@@ -13,14 +13,14 @@ import { readVariable } from './user-input.ts';
 
 /** Reads the file named by flag or variable, or else the first default file that exists. */
 export async function readConfigFile(flag: string | undefined, env: Environment): Promise<Config | undefined> {
-  for (const { file, namedBy } of listConfigCandidates(flag, env)) {
-    const text = readIfPresent(file, namedBy);
+  for (const { file, namedBy } of await runDeferredReads(() => listConfigCandidates(flag, env))) {
+    const text = await runUnlessHung(() => readIfPresent(file, namedBy));
     if (text === undefined) continue;
     // The packaged config file has only comments. Avoid loading the YAML parser and the schema for it.
     if (!/^[^\S\n]*[^\s#]/m.test(text)) return undefined;
     const { parseConfig } = await import('./parse-config.ts');
     try {
-      return parseConfig(text, file, env);
+      return await runDeferredReads(() => parseConfig(text, file, env));
     } catch (error) {
       throw error instanceof UsageError ? pointToHelp(error, 'etcdoc help config') : error;
     }
@@ -47,8 +47,7 @@ export function listConfigCandidates(flag: string | undefined, env: Environment)
 /** An inaccessible path counts as missing. Under `runuser`, cron or in a container, HOME is often another user's. */
 function mayExist(file: string): boolean {
   try {
-    statSync(file);
-    return true;
+    return deferredFs.stat(file) !== undefined;
   } catch (error) {
     return !['ENOENT', 'ENOTDIR', 'EACCES'].includes(getErrnoCode(error));
   }

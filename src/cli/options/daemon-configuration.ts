@@ -1,35 +1,79 @@
+import { isDeepStrictEqual } from 'node:util';
 import { type DaemonConfig, toBackupWatch } from '../../daemon/configuration.ts';
 import { type OutputsConfig, outputIds } from '../../daemon/outputs/outputs.ts';
 import { daemonFields, type ServeSettings, toSettingName } from '../../daemon/state/settings.ts';
 import { createLiveFeed } from '../../loop/feed.ts';
+import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
+import { UsageError } from '../../text/errors.ts';
 import type { Environment } from '../process/environment.ts';
 import type { ConnectionPlan } from './connection-plan.ts';
+import { logInToKubernetes } from './kubernetes-plan.ts';
 import type { Config } from './parse-config.ts';
-import { autoDiagnose, createConnector, readConnection } from './read-connection.ts';
-import { type FlagValues, getFlagName, parseSetting, readSettings } from './read-settings.ts';
+import {
+  addCustomFamilies,
+  autoDiagnose,
+  createConnector,
+  ensurePassword,
+  findConnection,
+  readConnectionSettings,
+} from './read-connection.ts';
+import { type FlagValues, getFlagName, parseSetting, type RawConnection, readSettings } from './read-settings.ts';
 import { checkKeyPair } from './readable-files.ts';
-import { type DaemonKey, daemonKeys } from './settings.ts';
+import { connectionKeys, type DaemonKey, daemonKeys } from './settings.ts';
 import type { ConnectionFlags } from './shared-flags.ts';
 
 export type ServeFlags = ConnectionFlags & FlagValues<DaemonKey>;
 
-export async function readDaemonConfig(flags: ServeFlags): Promise<DaemonConfig & { readonly plan: ConnectionPlan }> {
-  const { plan, thresholds, config } = await readConnection(flags, { needsOnlyMetrics: true });
+/** What a reload keeps. `plan` is the result of connecting with `raw`. */
+type Previous = { readonly raw: RawConnection; readonly plan: ConnectionPlan; readonly startSettings: ServeSettings };
+
+/** Reads the settings. It connects at start-up, and on a reload only if a connection setting was edited. */
+export async function readDaemonConfig(
+  flags: ServeFlags,
+  previous?: Previous,
+): Promise<DaemonConfig & { readonly plan: ConnectionPlan }> {
+  const { raw, thresholds, config } = await readConnectionSettings(flags);
   const outputs: OutputsConfig = Object.fromEntries(outputIds.map((key) => [key, config?.serve?.[key]]));
-  const settings = readServeSettings(flags, process.env, config);
+  const settings = await runDeferredReads(() => readServeSettings(flags, process.env, config));
+  const startSettings = previous?.startSettings ?? settings;
+  const isUnedited = previous && connectionKeys.every((key) => raw[key]?.value === previous.raw[key]?.value);
+  const plan = isUnedited
+    ? previous.plan
+    : await logIn(await findConnection(raw, config, flags, { needsOnlyMetrics: true }), previous?.plan);
   // Commands in alerts run in another shell, without the daemon's user, password and proxy variables.
   const connection = { ...plan.connection, user: plan.user?.name.split(':')[0], proxy: undefined };
   // A daemon runs for months, so it uses the distribution's admin credentials only on request.
   const usesKubernetes = plan.kubernetes?.isChosen || settings.portForward;
   const daemonPlan = {
-    ...plan,
+    ...addCustomFamilies(plan, thresholds),
     connection,
     kubernetes: usesKubernetes ? plan.kubernetes : undefined,
-    daemons: resolvePeerDaemons(plan, settings),
+    daemons: resolvePeerDaemons(plan, startSettings),
   };
   const enrich = autoDiagnose(0, toBackupWatch({ settings, thresholds }));
   const openFeed = createLiveFeed(createConnector(daemonPlan), settings.intervalSeconds, { enrich });
-  return { settings, plan: daemonPlan, openFeed, thresholds, outputs };
+  const reload = () => readDaemonConfig(flags, { raw, plan, startSettings });
+  return { settings, plan: daemonPlan, openFeed, thresholds, outputs, reload };
+}
+
+/** Only the start-up can prompt. A reload keeps the login and the typed password if their settings are unchanged. */
+async function logIn(plan: ConnectionPlan, old: ConnectionPlan | undefined): Promise<ConnectionPlan> {
+  if (old !== undefined && hasLostEtcd(plan, old))
+    throw new UsageError('discovery found no etcd', 'set etcd.endpoints, or reload again once etcd runs');
+  const kubernetes = isDeepStrictEqual(plan.kubernetes, old?.kubernetes) ? old?.kubernetes : plan.kubernetes;
+  await logInToKubernetes(kubernetes, old === undefined);
+  if (old === undefined) return ensurePassword(plan);
+  const { user } = plan;
+  if (user === undefined || user.password !== undefined) return { ...plan, kubernetes };
+  if (user.name === old.user?.name) return { ...plan, kubernetes, user: old.user };
+  throw new UsageError(user.from, `no password for ${user.name}`, 'set it, because a reload cannot prompt');
+}
+
+/** Whether the new plan would replace a known etcd with the default address. */
+function hasLostEtcd(plan: ConnectionPlan, old: ConnectionPlan): boolean {
+  const isUndiscovered = ({ origin, distribution }: ConnectionPlan) =>
+    origin !== undefined && distribution === undefined;
+  return isUndiscovered(plan) && !isUndiscovered(old);
 }
 
 export function readServeSettings(
@@ -50,7 +94,7 @@ function dropAbsentNegations(flags: FlagValues<DaemonKey>): FlagValues<DaemonKey
   return Object.fromEntries(daemonKeys.filter((key) => !isAbsent(key)).map((key) => [key, flags[key]]));
 }
 
-/** Peer daemons are assumed to use this daemon's port and token, unless configured otherwise. */
+/** Peer daemons are assumed to use the port and token with which this daemon started, unless configured otherwise. */
 function resolvePeerDaemons(plan: ConnectionPlan, settings: ServeSettings): ConnectionPlan['daemons'] {
   const { daemons, hasExplicitDaemonPort } = plan;
   if (daemons === undefined) return undefined;

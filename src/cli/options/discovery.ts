@@ -1,6 +1,6 @@
 import type { DiscoveredEtcd } from '../../collector/discovery/candidate.ts';
 import type { DistributionId } from '../../model/commands/distributions.ts';
-import { runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
+import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { getUrlPort } from '../../util/address.ts';
 import type { RawConnection } from './read-settings.ts';
 import { requireDirectory } from './readable-files.ts';
@@ -29,14 +29,14 @@ export async function discoverIfNeeded(settings: RawConnection): Promise<Discove
   const { endpoints, cert, discoverySrv } = settings;
   const isExported = endpoints?.from === 'ETCDCTL_ENDPOINTS' && cert?.from === 'ETCDCTL_CERT';
   if ((endpoints !== undefined && !isExported) || discoverySrv !== undefined) return undefined;
-  const hostRoot = resolveHostRoot(settings);
+  const hostRoot = await runDeferredReads(() => resolveHostRoot(settings));
   const { discover, explainFailedDiscovery, explainNodeWithoutEtcd, explainSkippedEtcd, formatFallbackWarning } =
     await import('../../collector/discovery/discover.ts');
   const search = (options: Parameters<typeof discover>[0] = {}) =>
-    runBlockingReads(() => discover({ hostRoot, ...options }));
+    runDeferredReads(() => discover({ hostRoot, ...options }));
   const describe = async ({ found, id }: NonNullable<ReturnType<typeof discover>['chosen']>) => {
     const { findApiServerCertificate } = await import('../../collector/discovery/api-server-certificate.ts');
-    const apiServerCertificate = await runBlockingReads(() => findApiServerCertificate(hostRoot, id, found));
+    const apiServerCertificate = await runDeferredReads(() => findApiServerCertificate(hostRoot, id, found));
     return { found, distribution: id, apiServerCertificate };
   };
   if (isExported) {
@@ -53,13 +53,13 @@ export async function discoverIfNeeded(settings: RawConnection): Promise<Discove
     maintenanceError: skipped.outcome.unreadEtcd === 'running' ? explainSkippedEtcd(skipped) : undefined,
   };
   if (chosen === undefined)
-    return {
+    return runDeferredReads(() => ({
       ...problems,
       found: undefined,
       fallbackReason: skipped && (skipped.outcome.state === 'denied' ? needsRoot : explainSkippedEtcd(skipped)),
       noEtcdError: (settings.dataDir ?? settings.metricsUrls) ? undefined : explainNodeWithoutEtcd(discovery, hostRoot),
       origin: `the default, because discovery found no etcd: ${explainFailedDiscovery(candidates, hostRoot)}`,
-    };
+    }));
   return { ...problems, ...(await describe(chosen)), origin: `discovery: ${chosen.distribution}, ${chosen.path}` };
 }
 

@@ -58,14 +58,14 @@ function listDefaultFiles(): readonly string[] {
 }
 
 /** Checks a kubeconfig that the user chose, and lets its credential plugin prompt before the screen opens. */
-export async function logInToKubernetes(access: KubernetesAccess | undefined): Promise<void> {
+export async function logInToKubernetes(access: KubernetesAccess | undefined, canPrompt = true): Promise<void> {
   if (access?.isChosen !== true) return;
   const login = (await import('../../collector/kubernetes/login.ts')).getLogin(access);
   try {
-    login.readContext();
+    await login.readContext();
   } catch (error) {
     throw toUsageError(error);
   }
   // The samples report a failed login.
-  await login.getCredentials(true).catch(() => undefined);
+  if (canPrompt) await login.getCredentials(true).catch(() => undefined);
 }

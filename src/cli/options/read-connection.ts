@@ -6,7 +6,7 @@ import { readShellProxy } from '../../model/commands/proxy.ts';
 import { listCustomFamilies } from '../../model/metrics/custom-metrics.ts';
 import type { Thresholds } from '../../model/metrics/thresholds.ts';
 import { awaitWithTimeout } from '../../system/deadline.ts';
-import { runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
+import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { UsageError } from '../../text/errors.ts';
 import { isKubectlPlugin } from '../process/environment.ts';
 import { printError } from '../process/standard-output.ts';
@@ -47,36 +47,54 @@ export async function readConnection(flags: ConnectionFlags, options?: Connectio
 /** Like `readConnection`, but never prompts. A replay ignores the connection settings. */
 export async function readConnectionPlan(
   flags: ConnectionFlags,
-  { envPrefix, isMaintenance, needsOnlyMetrics, isEtcdOptional }: ConnectionOptions = {},
+  options?: ConnectionOptions,
 ): Promise<ConnectionSetup> {
+  const { raw, thresholds, config } = await readConnectionSettings(flags, options?.envPrefix);
+  if (flags.replay !== undefined) return { plan: planConnection({}), thresholds, config };
+  return { plan: addCustomFamilies(await findConnection(raw, config, flags, options), thresholds), thresholds, config };
+}
+
+/** Reads only what the user wrote: the flags, the variables and the config file. */
+export async function readConnectionSettings(flags: ConnectionFlags, envPrefix?: string) {
   if (flags.at !== undefined && flags.replay === undefined)
     throw new UsageError('--at', 'it applies only to a replay', 'add --replay FILE');
   const config = await readConfigFile(flags.config, process.env);
   const thresholds = readThresholds(process.env, config);
-  if (flags.replay !== undefined) return { plan: planConnection({}), thresholds, config };
   const values = {
     ...flags,
     noExpand: flags.expand === false ? true : undefined,
     noNodes: flags.nodes === false ? true : undefined,
     ...(flags.kubeconfig === false && { kubeconfig: undefined, noKubeconfig: true }),
   };
-  const allSettings = readSettings(connectionKeys, values, process.env, config, envPrefix);
-  const { settings, discovered, kubernetes } = await locateCluster(allSettings);
+  const read = () => readSettings(connectionKeys, values, process.env, config, envPrefix);
+  const raw: RawConnection = flags.replay === undefined ? await runDeferredReads(read) : {};
+  return { raw, thresholds, config };
+}
+
+/** Completes the settings by discovery, and checks their files. */
+export async function findConnection(
+  raw: RawConnection,
+  config: Config | undefined,
+  flags: Pick<ConnectionFlags, 'config'>,
+  { isMaintenance, needsOnlyMetrics, isEtcdOptional }: ConnectionOptions = {},
+): Promise<ConnectionPlan> {
+  const { settings, discovered, kubernetes } = await locateCluster(raw);
   if (kubernetes?.isOnlySource && !needsOnlyMetrics) {
     const remedy = 'run it on an etcd node without a kubeconfig, or pass --endpoints and certificates';
     throw new UsageError("this command needs etcd's API, and a kubeconfig reaches only the metrics", remedy);
   }
   if (isMaintenance && discovered?.maintenanceError) throw new UsageError(discovered.maintenanceError);
   if (!isEtcdOptional && discovered?.noEtcdError) throw new UsageError(discovered.noEtcdError);
-  const planned = await runBlockingReads(() => planConnection(settings, discovered, flags.config, kubernetes));
+  const planned = await runDeferredReads(() => planConnection(settings, discovered, flags.config, kubernetes));
   // `password: null` means no password, but the user could have meant the string "null".
   const pitfall = planned.user && planned.user.password === undefined && config?.findPitfall('etcd.password');
   if (pitfall) throw new UsageError(config?.locate('etcd.password'), pitfall);
   if (discovered?.warning) warnOnce(discovered.warning);
-  const plan = { ...planned, connection: { ...planned.connection, proxy: readShellProxy(process.env) } };
-  const customFamilies = thresholds?.customMetrics && { families: listCustomFamilies(thresholds) };
-  return { plan: { ...plan, ...customFamilies }, thresholds, config };
+  return { ...planned, connection: { ...planned.connection, proxy: readShellProxy(process.env) } };
 }
+
+export const addCustomFamilies = (plan: ConnectionPlan, thresholds: Thresholds | undefined): ConnectionPlan =>
+  thresholds?.customMetrics ? { ...plan, families: listCustomFamilies(thresholds) } : plan;
 
 /** Searches this host for etcd unless the settings name the cluster. */
 async function locateCluster(settings: RawConnection) {
@@ -91,7 +109,7 @@ async function locateCluster(settings: RawConnection) {
 
 const printedWarnings = new Set<string>();
 
-/** Warns only once, because the daemon reads its settings on every reload. */
+/** Warns only once, because a reload of the daemon can connect again. */
 function warnOnce(warning: string): void {
   if (!printedWarnings.has(warning)) printError(warning);
   printedWarnings.add(warning);

@@ -1,5 +1,7 @@
-import { accessSync, constants, statSync } from 'node:fs';
-import { canBlockOn, runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
+import { constants } from 'node:fs';
+import { getErrnoCode } from '../../system/errno.ts';
+import { HungError } from '../../system/guarded-fs/call-queue.ts';
+import { deferredFs, runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { UsageError } from '../../text/errors.ts';
 import type { RawConnection, RawSetting } from './read-settings.ts';
 
@@ -23,10 +25,10 @@ export function checkKeyPair(
 export function checkReadable({ value, from }: Pick<RawSetting, 'value' | 'from'>, allowPipes = false): void {
   if (value === '') throw new UsageError(from, 'the path is empty', 'pass a file');
   try {
-    accessSync(value, constants.R_OK);
-    const stat = statSync(value);
-    if (!stat.isFile() && !(allowPipes && stat.isFIFO()))
-      throw Object.assign(new Error(), { code: stat.isDirectory() ? 'EISDIR' : 'EFTYPE' });
+    deferredFs.access(value, constants.R_OK);
+    const stat = deferredFs.stat(value);
+    if (!stat?.isFile && !(allowPipes && stat?.isPipe))
+      throw Object.assign(new Error(), { code: stat?.isDirectory ? 'EISDIR' : 'EFTYPE' });
   } catch (error) {
     throw unreadableError(from, value, error);
   }
@@ -34,18 +36,23 @@ export function checkReadable({ value, from }: Pick<RawSetting, 'value' | 'from'
 
 /** Returns the path, or throws a UsageError that asks for `expected` if it is not a directory. */
 export function requireDirectory({ value, from }: Pick<RawSetting, 'value' | 'from'>, expected: string): string {
-  // A hung file system is not a usage error. The samples report it.
-  if (!canBlockOn(value)) return value;
   try {
-    if (statSync(value).isDirectory()) return value;
+    deferredFs.access(value, constants.F_OK);
+    if (deferredFs.stat(value)?.isDirectory) return value;
   } catch (error) {
+    // A hung file system is not a usage error. The samples report it.
+    if (error instanceof HungError) return value;
     throw unreadableError(from, value, error);
   }
   throw new UsageError(from, `${value} is not a directory`, `pass ${expected}`);
 }
 
 export const unreadableError = (from: string, path: string, error: unknown): UsageError =>
-  new UsageError(from, `cannot read ${path}`, getReadErrorHint((error as NodeJS.ErrnoException).code));
+  new UsageError(
+    from,
+    `cannot read ${path}`,
+    error instanceof HungError ? error.message : getReadErrorHint(getErrnoCode(error)),
+  );
 
 export function getReadErrorHint(code: string | undefined): string {
   if (code === 'ENOENT' || code === 'ENOTDIR') return 'no such file, check the path';
@@ -59,7 +66,7 @@ export function getReadErrorHint(code: string | undefined): string {
 
 export async function checkBackupsFlag(value: string | undefined): Promise<void> {
   if (value === undefined) return;
-  await runBlockingReads(() =>
+  await runDeferredReads(() =>
     requireDirectory({ value, from: '--backups' }, 'the directory that contains the snapshots'),
   );
 }

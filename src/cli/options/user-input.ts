@@ -1,7 +1,7 @@
 import type { EventEmitter } from 'node:events';
-import { existsSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import type { Command, Option } from 'commander';
+import { pathExists } from '../../system/regular-file.ts';
 import { UsageError } from '../../text/errors.ts';
 import { findSecrets, isKeyMaterial, noteSecrets } from '../../text/secrets.ts';
 import { type Environment, getHomeDirectory } from '../process/environment.ts';
@@ -49,7 +49,7 @@ export function normalizeInput(
   }
   const expanded = /^~(\/|$)/.test(text) ? join(getHomeDirectory(env), text.slice(1)) : text;
   const path = configFile === undefined ? expanded : resolveConfigPath(expanded, configFile);
-  if (secrets.length === 0 || existsSync(path)) return path;
+  if (secrets.length === 0 || pathExists(path)) return path;
   // Reports and alerts also name paths, so a secret must not get that far.
   if (!newFileFlags.includes(from) && (isKeyMaterial(text) || !/^[.~]*\/|\.[a-z]{2,6}$/.test(text)))
     throw new UsageError(from, 'no such file, and the value looks like a key, token or password', 'pass a path');
@@ -75,7 +75,7 @@ export function findCredentialPitfall(text: string): string | undefined {
 
 /** Resolves relative to the config file. For compatibility with 0.7, a match in the working directory wins. */
 const resolveConfigPath = (path: string, configFile: string): string =>
-  isAbsolute(path) || existsSync(path) ? path : resolve(dirname(configFile), path);
+  isAbsolute(path) || pathExists(path) ? path : resolve(dirname(configFile), path);
 
 /** Drops empty items, which template loops tend to leave. */
 export const splitCommaList = (text: string): string[] =>

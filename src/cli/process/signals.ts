@@ -1,11 +1,32 @@
 import { isatty } from 'node:tty';
+import { waitAtMost } from '../../system/deadline.ts';
 
 const exitCodes = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 } as const;
 
 /** PID 1 receives only the signals that it handles, so `docker run etcdoc --once` could not be stopped. */
 export function exitOnSignalIfPid1(): void {
   if (process.pid !== 1) return;
-  for (const [signal, code] of Object.entries(exitCodes)) process.on(signal, () => process.exit(code));
+  for (const [signal, code] of Object.entries(exitCodes))
+    process.on(signal, () => (cleanup === undefined ? process.exit(code) : cleanup.then(() => process.exit(code))));
+}
+
+let cleanup: Promise<unknown> | undefined;
+const maxCleanupMs = 5000;
+
+/** On a signal, runs `work` and raises the signal again, so that the process exits as it would have. */
+export function cleanUpOnSignal(work: () => Promise<unknown>): { readonly cancel: () => void } {
+  const signals: NodeJS.Signals[] = hasTerminal() ? ['SIGINT', 'SIGTERM', 'SIGHUP'] : ['SIGINT', 'SIGTERM'];
+  const onSignal = async (signal: NodeJS.Signals) => {
+    cleanup ??= waitAtMost(work(), maxCleanupMs);
+    await cleanup;
+    cancel();
+    process.kill(process.pid, signal);
+  };
+  const cancel = () => {
+    for (const signal of signals) process.off(signal, onSignal);
+  };
+  for (const signal of signals) process.prependListener(signal, onSignal);
+  return { cancel };
 }
 
 export const hasTerminal = (): boolean => [0, 1, 2].some(isatty);

@@ -1,10 +1,10 @@
-import { statSync } from 'node:fs';
 import {
   type DistributionId,
   distributionProfiles,
   getDistributionProfile,
 } from '../../model/commands/distributions.ts';
-import { canBlockOn } from '../../system/guarded-fs/guarded-fs.ts';
+import { deferredFs } from '../../system/guarded-fs/deferred-fs.ts';
+import { tryOr } from '../../system/try-or.ts';
 import type { Candidate, DiscoveredEtcd, DiscoveryOutcome, DistributionProbe } from './candidate.ts';
 import { k0s, microshift, talos } from './distributions/embedded.ts';
 import {
@@ -197,11 +197,6 @@ export const distributionProbes: readonly DistributionProbe[] = [
 export function isSameDataDir(left: string, right: string): boolean {
   const [a = '', b = ''] = [left, right].map((path) => path.replace(/\/+(member\/*)?$/, ''));
   if (a === b) return true;
-  if (!canBlockOn(a) || !canBlockOn(b)) return false;
-  try {
-    const [first, second] = [statSync(a), statSync(b)];
-    return first.ino === second.ino && first.dev === second.dev;
-  } catch {
-    return false;
-  }
+  const [first, second] = [a, b].map((path) => tryOr(() => deferredFs.stat(path), undefined));
+  return first !== undefined && first.ino === second?.ino && first.dev === second.dev;
 }

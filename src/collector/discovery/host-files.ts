@@ -1,22 +1,9 @@
-import {
-  accessSync,
-  closeSync,
-  constants,
-  fstatSync,
-  lstatSync,
-  openSync,
-  readdirSync,
-  readlinkSync,
-  readSync,
-  type Stats,
-  statSync,
-} from 'node:fs';
+import { constants, type Stats } from 'node:fs';
 import { join } from 'node:path';
 import { HungError } from '../../system/guarded-fs/call-queue.ts';
-import { canBlockOn } from '../../system/guarded-fs/guarded-fs.ts';
+import { deferredFs, kernelFs } from '../../system/guarded-fs/deferred-fs.ts';
 import { decodeText } from '../../system/input/text.ts';
 import { tryOr } from '../../system/try-or.ts';
-import { clamp } from '../../util/math.ts';
 
 export type HostReadFailure =
   | { readonly state: 'absent' }
@@ -27,22 +14,20 @@ export type FileRead = { readonly state: 'text'; readonly text: string } | HostR
 /** Reads the host's file system. Takes paths as the host sees them, wherever its root is mounted. */
 export type HostFiles = ReturnType<typeof openHost>;
 
-const maxFileBytes = 1 << 20;
-const pageBytes = 4096;
-
-/** `root` is where the host's `/` is mounted. */
+/** `root` is where the host's `/` is mounted. Outside `/proc` and `/sys`, use it inside `runDeferredReads`. */
 export function openHost(root = '/') {
   const path = (hostPath: string) => (root === '/' ? hostPath : resolveInRoot(root, hostPath));
-  // Skip encoding detection for kernel files: a command line of short arguments would look like UTF-16.
   const readText = (hostPath: string): FileRead => {
-    if (isKernelFile(hostPath)) return readBounded(path(hostPath), String);
     const file = path(hostPath);
-    if (!canBlockOn(file)) return hungFailure;
-    return isAbsent(file) ? { state: 'absent' } : readBounded(file, decodeText);
+    try {
+      // Skip encoding detection for kernel files: a command line of short arguments would look like UTF-16.
+      if (isKernelFile(hostPath)) return { state: 'text', text: kernelFs.readFile(file, 1).toString() };
+      if (deferredFs.stat(file) === undefined) return { state: 'absent' };
+      return { state: 'text', text: decodeText(deferredFs.readFile(file, 1)) };
+    } catch (error) {
+      return toReadFailure(error);
+    }
   };
-  /** Throws for a file on a hung file system, which then counts as absent. */
-  const toGuardedPath = (hostPath: string, file = path(hostPath)) =>
-    isKernelFile(hostPath) ? file : throwIfHung(file);
   return {
     root,
     /** Maps a host path to one that this process can open. Symlinks are resolved within the host. */
@@ -57,20 +42,20 @@ export function openHost(root = '/') {
     /** Checks read permission without opening the file, as private keys require. */
     checkAccess: (hostPath: string) => {
       try {
-        const file = toGuardedPath(hostPath);
-        if (isAbsent(file)) return 'absent';
-        accessSync(file, constants.R_OK);
+        const file = path(hostPath);
+        if (pickReads(hostPath).stat(file) === undefined) return 'absent';
+        pickReads(hostPath).access(file, constants.R_OK);
         return 'readable';
       } catch (error) {
         return toReadFailure(error).state === 'denied' ? 'denied' : 'absent';
       }
     },
     /** Returns an empty list if the directory is absent or unreadable. */
-    list: (hostPath: string) => orUndefined(() => readdirSync(toGuardedPath(hostPath))) ?? [],
+    list: (hostPath: string) => orUndefined(() => pickReads(hostPath).list(path(hostPath))) ?? [],
     stat: (hostPath: string): (Pick<Stats, 'uid' | 'mode'> & Partial<Pick<Stats, 'size' | 'ctimeMs'>>) | undefined =>
-      orUndefined(() => statSync(toGuardedPath(hostPath), ignoreAbsent)),
+      orUndefined(() => pickReads(hostPath).stat(path(hostPath))),
     /** Returns the target of a symlink, or undefined if the path is not a readable symlink. */
-    readLink: (hostPath: string) => orUndefined(() => readSymlink(toGuardedPath(hostPath, join(root, hostPath)))),
+    readLink: (hostPath: string) => orUndefined(() => pickReads(hostPath).readLink(join(root, hostPath))),
   };
 }
 
@@ -92,63 +77,21 @@ export function globHostFiles(host: HostFiles, pattern: string): string[] {
   return paths;
 }
 
-const isKernelFile = (path: string): boolean => /^\/(?:proc|sys)\/(?!\d+\/root\/)/.test(path);
-
-const hungFailure: HostReadFailure = { state: 'unusable', reason: 'is on a file system that is not responding' };
-
-function throwIfHung(file: string): string {
-  if (!canBlockOn(file)) throw new HungError(file);
-  return file;
-}
-
-/** Most paths that discovery tries are absent, and an exception costs much more than the system call. */
-const ignoreAbsent = { throwIfNoEntry: false } as const;
-
-/** False after any other error, which the caller's own system call then reports. */
-const isAbsent = (file: string): boolean => tryOr(() => statSync(file, ignoreAbsent) === undefined, false);
-
-const readSymlink = (file: string): string | undefined =>
-  lstatSync(file, ignoreAbsent)?.isSymbolicLink() ? readlinkSync(file) : undefined;
-
-function readBounded(file: string, decode: (bytes: Buffer) => string): FileRead {
-  let handle: number | undefined;
-  try {
-    // Without O_NONBLOCK, opening a pipe would wait for its writer.
-    handle = openSync(file, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOCTTY);
-    const stat = fstatSync(handle);
-    if (!stat.isFile()) return { state: 'unusable', reason: 'is not a regular file' };
-    const buffer = Buffer.allocUnsafe(clamp(stat.size, pageBytes, 16 * pageBytes));
-    const chunks: Buffer[] = [];
-    // Files in /proc report a size of 0, so read until EOF.
-    for (let total = 0; ; ) {
-      const count = readSync(handle, buffer);
-      if (count === 0) return { state: 'text', text: decode(Buffer.concat(chunks)) };
-      total += count;
-      if (total > maxFileBytes) return { state: 'unusable', reason: 'is larger than 1 MiB' };
-      chunks.push(Buffer.from(buffer.subarray(0, count)));
-    }
-  } catch (error) {
-    return toReadFailure(error);
-  } finally {
-    if (handle !== undefined) closeSync(handle);
-  }
-}
+const isKernelFile = (path: string): boolean => /^\/(?:proc|sys)(?:$|\/(?!\d+\/root\/))/.test(path);
+const pickReads = (path: string) => (isKernelFile(path) ? kernelFs : deferredFs);
 
 function toReadFailure(error: unknown): HostReadFailure {
+  if (error instanceof HungError) return { state: 'unusable', reason: 'is on a file system that is not responding' };
   const { code = 'unknown error' } = error as NodeJS.ErrnoException;
   if (code === 'EACCES' || code === 'EPERM') return { state: 'denied' };
   // ESRCH means that the process exited during the read.
   if (['ENOENT', 'ENOTDIR', 'ESRCH', 'ENODEV'].includes(code)) return { state: 'absent' };
+  if (code === 'EISDIR' || code === 'EFTYPE') return { state: 'unusable', reason: 'is not a regular file' };
+  if (code === 'EFBIG') return { state: 'unusable', reason: 'is larger than 1 MiB' };
   return { state: 'unusable', reason: `cannot be read: ${code}` };
 }
 
-function orUndefined<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
-}
+const orUndefined = <T>(read: () => T): T | undefined => tryOr(read, undefined);
 
 const maxSymlinks = 40;
 
@@ -164,7 +107,7 @@ function resolveInRoot(root: string, path: string): string {
       continue;
     }
     const file = join(root, ...resolved, part);
-    const target = isKernelFile(path) || canBlockOn(file) ? orUndefined(() => readSymlink(file)) : undefined;
+    const target = orUndefined(() => pickReads(path).readLink(file));
     if (target === undefined) {
       resolved.push(part);
       continue;

@@ -1,6 +1,6 @@
 import type { ServerLogLocation } from '../../model/commands/distribution-profile.ts';
 import type { DistributionId } from '../../model/commands/distributions.ts';
-import { runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
+import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { getUrlPort } from '../../util/address.ts';
 import type { DiscoveryOutcome } from './candidate.ts';
 import { distributionProbes, dropFallbacks, isSameDataDir } from './discover.ts';
@@ -54,12 +54,12 @@ export async function findLocalEtcd(query: LocalEtcdQuery): Promise<LocalEtcdSea
     };
   const urls = query.dataDir === undefined ? query.endpoints.map((endpoint) => new URL(endpoint)) : [];
   const localAddresses = (await Promise.all(urls.map((url) => resolveToLocalAddresses(url, query.timeoutMs)))).flat();
-  return runBlockingReads(() => searchFiles(query, urls, localAddresses));
+  return runDeferredReads(() => searchFiles(query, urls, localAddresses));
 }
 
 /** Lists every description of the etcd with this data directory, such as its manifest and its process. */
 export function listServerEntries(hostRoot: string | undefined, dataDir: string): Promise<readonly ServerEntry[]> {
-  return runBlockingReads(() =>
+  return runDeferredReads(() =>
     listServers(openHost(hostRoot), true).servers.filter(
       ({ server, isTrusted }) => isTrusted && server.dataDir !== undefined && isSameDataDir(server.dataDir, dataDir),
     ),

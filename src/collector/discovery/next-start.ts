@@ -37,7 +37,7 @@ export type NextStart = {
 /** Identifies a local etcd. `dataDir` includes the host root. */
 export type NextStartQuery = { readonly dataDir?: string | undefined; readonly pid?: number | undefined };
 
-/** Decides which settings a local etcd reads when it starts again. Call it inside `runBlockingReads`. */
+/** Decides which settings a local etcd reads when it starts again. Call it inside `runDeferredReads`. */
 export function readNextStart(host: HostFiles, query: NextStartQuery): NextStart | undefined {
   const running = findRunning(host, query);
   const configured = findConfigured(host, query.dataDir ?? running?.server.dataDir, query.pid ?? running?.server.pid);

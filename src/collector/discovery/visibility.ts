@@ -1,6 +1,7 @@
-import { existsSync, realpathSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { deferredFs } from '../../system/guarded-fs/deferred-fs.ts';
 import { parseMounts } from '../../system/mount-table.ts';
+import { pathExists } from '../../system/regular-file.ts';
 import { tryOr } from '../../system/try-or.ts';
 import { type HostFiles, openHost } from './host-files.ts';
 import { listPids } from './processes.ts';
@@ -45,7 +46,7 @@ export function detectVisibility(
   const mounts = parseMounts(files.text('/proc/self/mountinfo') ?? '').map(({ mountPoint }) => mountPoint);
   const volumes = mounts.filter((mountPoint) => mountPoint !== '/');
   // A root that is given as a symlink is not in the mount table under that name.
-  const realRoot = tryOr(() => realpathSync(hostRoot), hostRoot);
+  const realRoot = tryOr(() => deferredFs.realpath(hostRoot), hostRoot);
   if (isInVolume(volumes, realRoot)) volumes.push(resolve(hostRoot));
   // The journal is read with the host's journalctl.
   const hasChroot = (env.PATH ?? '').split(':').some((directory) => has(files, join(directory, 'chroot')));
@@ -74,7 +75,7 @@ export function explainInvisible(visibility: Visibility | undefined, subject: st
   return `this pod cannot see ${subject}: run etcdoc on the node, or ${remedy} --host-root /host`;
 }
 
-const has = (files: HostFiles, path: string): boolean => existsSync(files.path(path));
+const has = (files: HostFiles, path: string): boolean => pathExists(files.path(path));
 
 const isInVolume = (volumes: readonly string[], path: string): boolean =>
   volumes.some((volume) => `${resolve(path)}/`.startsWith(`${volume}/`));

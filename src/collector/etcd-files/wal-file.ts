@@ -1,5 +1,5 @@
 import { closeSync, fstatSync, readdirSync, readSync } from 'node:fs';
-import { openRegularFile } from '../../system/regular-file.ts';
+import { openRegularFile } from '../../system/guarded-fs/direct-calls.ts';
 import { decodeMessage, uint64 } from '../transport/grpc/responses.ts';
 import { forEachField, readNumberField } from './protobuf-fields.ts';
 import { createRecordParser, type WalRecord, walChunkBytes } from './record-parser.ts';

@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import { type ForcedStart, isTrueSetting, type NextStartSample } from '../../model/sample/next-start.ts';
-import { runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
+import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { shorten } from '../../text/shorten.ts';
 import { findK0sForcedStart } from '../discovery/distributions/embedded.ts';
 import { findRancherForcedStart } from '../discovery/distributions/rancher.ts';
@@ -26,9 +26,9 @@ export async function inspectNextStart(
   needsReload: ReloadQuery = askSystemd,
 ): Promise<NextStartSample | undefined> {
   const host = openHost(hostRoot);
-  const next = await runBlockingReads(() => readNextStart(host, query));
+  const next = await runDeferredReads(() => readNextStart(host, query));
   if (next === undefined) return undefined;
-  const inFiles = await runBlockingReads(() => findInFiles(host, next));
+  const inFiles = await runDeferredReads(() => findInFiles(host, next));
   if (inFiles !== undefined) return { forced: { ...inFiles, file: inFiles.file && shorten(inFiles.file) } };
   const { configured, running } = next;
   // K3s embeds etcd, so there is no process to compare with.
@@ -39,7 +39,7 @@ export async function inspectNextStart(
   // The process has the setting, and the files do not. That is a correction only if a file has changed since.
   const forced = { kind: inProcess.kind, file: undefined };
   if (!configured?.isComplete) return { forced };
-  const changes = await runBlockingReads(() => listChanges(host, configured, running));
+  const changes = await runDeferredReads(() => listChanges(host, configured, running));
   if (!changes.hasNewUnit && !changes.hasNewFile) return { forced };
   if (configured.unit === undefined) return rereadingIds.has(configured.id) ? {} : { forced };
   const isStale = (await needsReload(host, configured.unit.name)) ?? changes.hasNewUnit;

@@ -47,8 +47,7 @@ type MemberRun = {
   space?: CachedRead<HostStats>;
   processFiles?: { readonly mono: number; readonly threads: number | undefined; readonly files: ProcessFiles };
   nextStart?: CachedRead<NextStartSample>;
-  readStartFiles?: () => Promise<StartFiles | undefined>;
-  startFiles?: { readonly mono: number; readonly files: StartFiles | undefined };
+  startFiles?: CachedRead<StartFiles>;
 };
 
 const measureEverySeconds = 10;
@@ -106,12 +105,12 @@ export function createLocalHosts(connection: Partial<LocalConnection>) {
       }),
     );
 
-  const inspectStartFiles = async ({ mono, intervalSeconds }: ClusterSample) => {
+  const inspectStartFiles = async (sample: ClusterSample) => {
     for (const run of runs.values()) {
       const process = run.local?.process;
-      if (process === undefined || !isDue(mono, run.startFiles?.mono, inspectEverySeconds, intervalSeconds)) continue;
-      run.readStartFiles ??= watchStartFiles(host, process);
-      run.startFiles = { mono, files: await run.readStartFiles() };
+      if (process === undefined) continue;
+      run.startFiles ??= createCachedRead(inspectEverySeconds, watchStartFiles(host, process));
+      await run.startFiles.refresh(sample);
     }
   };
 
@@ -147,10 +146,11 @@ export function createLocalHosts(connection: Partial<LocalConnection>) {
       if (detected) exitedPids.set(id, detected.pid);
       return undefined;
     }
+    const startFiles = run.startFiles?.get();
     const etcdStats = current && {
       etcdStartSeconds: current.startTicks / ticksPerSecond,
       ...(member.statusError && !hasResponded(member) && { etcdProcess: readProcessState(host, current.pid) }),
-      ...(run.startFiles?.files && { startFiles: run.startFiles.files }),
+      ...(startFiles && { startFiles }),
       ...readStallStats(host.polled, current, {
         ...listFiles(run, current, member, sample),
         swapUsedBytes: machine.swapUsedBytes,
@@ -202,7 +202,7 @@ export function createLocalHosts(connection: Partial<LocalConnection>) {
 
   return async (sample: ClusterSample): Promise<ClusterSample> => {
     const withHosts = addExits(await offlineDisks.add(await addRunningHosts(sample)));
-    return addConfiguredMember(addHungFileSystems(withHosts), connection);
+    return addConfiguredMember(await addHungFileSystems(withHosts), connection);
   };
 }
 
@@ -216,8 +216,8 @@ function watchNextStart(hostRoot: string | undefined, getQuery: () => NextStartQ
 const getDataDir = (disk: MemberDisk | undefined): string | undefined =>
   disk?.databaseDirectory?.replace(/(\/member)?\/snap$/, '');
 
-function addHungFileSystems(sample: ClusterSample): ClusterSample {
-  const hungFileSystems = listHangs().map(({ mountPoint, type, path, seconds }) => ({
+async function addHungFileSystems(sample: ClusterSample): Promise<ClusterSample> {
+  const hungFileSystems = (await listHangs()).map(({ mountPoint, type, path, seconds }) => ({
     mountPoint: shorten(mountPoint),
     type: shorten(type),
     path: shorten(path),

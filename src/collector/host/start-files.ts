@@ -1,8 +1,8 @@
-import { statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { type CaFile, caFlags, type StartFiles, type VolatileData } from '../../model/sample/host-sample.ts';
 import { toVariableName } from '../../model/sample/next-start.ts';
-import { guardedFs, runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
+import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
+import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
 import { findMountForPath } from '../../system/mount-table.ts';
 import { readTrustedCas } from '../../system/pem/pem-files.ts';
 import { shorten } from '../../text/shorten.ts';
@@ -31,7 +31,7 @@ export function watchStartFiles(host: HostFiles, process: ProcessStat): () => Pr
       volatileData ??= storage && { storage, path: shorten(dirname(file).replace(/\/member\/(snap|wal)$/, '')) };
     }
     const readers = caReaders;
-    return { volatileData, caFiles: await runBlockingReads(() => readers.flatMap((read) => read() ?? [])) };
+    return { volatileData, caFiles: await runDeferredReads(() => readers.flatMap((read) => read() ?? [])) };
   };
 }
 
@@ -65,13 +65,13 @@ async function openCaFiles(host: HostFiles, { pid, name, startTicks }: ProcessSt
   const process = { pid, args: (host.text(`/proc/${pid}/cmdline`) ?? '').split('\0') };
   const [flags, environment] = [readFlags(process.args), readEtcdEnvironment(host, process)];
   if (environment === undefined) return [];
-  const files = openProcessRoot(openHost(host.root), process);
+  const files = await runDeferredReads(() => openProcessRoot(openHost(host.root), process));
   const toAbsolute = (path: string) => resolve(host.readLink(`/proc/${pid}/cwd`) ?? '/', path);
   let readSetting = (flag: string) => flags[flag] ?? environment[toVariableName(flag)];
   const configFile = readSetting('config-file');
   if (configFile) {
     const { readEtcdConfigFile } = await import('../discovery/evaluate-settings.ts');
-    const config = await runBlockingReads(() => readEtcdConfigFile(files, toAbsolute(configFile)));
+    const config = await runDeferredReads(() => readEtcdConfigFile(files, toAbsolute(configFile)));
     readSetting = (flag) => (config.state === 'settings' ? config.settings[flag] : undefined);
   }
   const ageSeconds = Number.parseFloat(host.text('/proc/uptime') ?? '') - startTicks / ticksPerSecond;
@@ -97,7 +97,7 @@ export function watchCaFile(files: HostFiles, flag: CaFile['flag'], path: string
     try {
       const { certificates } = readTrustedCas({ path: files.path(path) });
       firstSeen ??= certificates.map(({ fingerprint256 }) => fingerprint256);
-      const isRewritten = statSync(files.path(path)).ctimeMs > loadedAt;
+      const isRewritten = (files.stat(path)?.ctimeMs ?? 0) > loadedAt;
       const added = certificates.filter(
         (cert) => !firstSeen?.includes(cert.fingerprint256) || (isRewritten && Date.parse(cert.validFrom) > loadedAt),
       );

@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 // The package's entry point would also load the generated clients of every API group.
 import { KubeConfig } from '@kubernetes/client-node/dist/config.js';
@@ -6,6 +5,7 @@ import type { Cluster, User } from '@kubernetes/client-node/dist/config_types.js
 import { load, YAMLException } from 'js-yaml';
 import { describeFileError } from '../../system/input/input-error.ts';
 import { readSmallText } from '../../system/input/text.ts';
+import { pathExists } from '../../system/regular-file.ts';
 import { findSecrets, noteSecrets, redactSecrets } from '../../text/secrets.ts';
 import { getNested, isRecord } from '../../util/json.ts';
 import { joinFirstFew } from '../../util/strings.ts';
@@ -52,7 +52,7 @@ export function readKubeContext(access: KubernetesAccess): KubeContext {
 
 /** Like kubectl, skips the missing files of a list. Distributions' files are alternatives, so only one is read. */
 function listFiles({ files, isChosen }: KubernetesAccess): readonly string[] {
-  const existing = files.filter((path) => existsSync(path));
+  const existing = files.filter((path) => pathExists(path));
   if (existing.length === 0) return files.slice(0, 1);
   return isChosen ? existing : existing.slice(0, 1);
 }

@@ -5,9 +5,11 @@ import { KubeConfig } from '@kubernetes/client-node/dist/config.js';
 import type { Cluster, User } from '@kubernetes/client-node/dist/config_types.js';
 import { ExecCredentialPluginDeniedError } from '@kubernetes/client-node/dist/exec_credential_policy.js';
 import { listProxiedHosts, readShellProxy } from '../../model/commands/proxy.ts';
-import { readSecret } from '../../system/credential-file.ts';
+import { readDespiteHang, readSecret } from '../../system/credential-file.ts';
 import { awaitWithTimeout } from '../../system/deadline.ts';
+import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { describeFileError } from '../../system/input/input-error.ts';
+import type { PemRole } from '../../system/pem/credential-formats.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { isKeyMaterial, redactSecrets } from '../../text/secrets.ts';
 import { getUrlPort } from '../../util/address.ts';
@@ -20,8 +22,8 @@ import { type KubeContext, readKubeContext } from './kubeconfig.ts';
 export type ApiCredentials = { readonly context: string; readonly server: string; readonly options: RequestOptions };
 
 export type Login = {
-  /** Throws an EtcdError if the kubeconfig is unusable. */
-  readonly readContext: () => KubeContext;
+  /** Rejects with an EtcdError if the kubeconfig is unusable. */
+  readonly readContext: () => Promise<KubeContext>;
   /** With `isInteractive`, a credential plugin can use the terminal. Rejects with an EtcdError. */
   readonly getCredentials: (isInteractive?: boolean) => Promise<ApiCredentials>;
   /** Discards the credentials, so that the next request reads the kubeconfig and runs its plugin again. */
@@ -40,13 +42,13 @@ function createLogin(access: KubernetesAccess): Login {
   let session: ReturnType<typeof openSession> | undefined;
   let pending: Promise<ApiCredentials> | undefined;
   let retryAt = Number.POSITIVE_INFINITY;
-  const getSession = () => {
-    session ??= openSession(readKubeContext(access), access.isChosen);
+  const getSession = async () => {
+    session ??= await runDeferredReads(() => openSession(readKubeContext(access), access.isChosen));
     return session;
   };
   const authenticate = async (isInteractive: boolean) => {
     try {
-      const credentials = await getSession().authenticate(isInteractive);
+      const credentials = await (await getSession()).authenticate(isInteractive);
       retryAt = 0;
       return credentials;
     } catch (error) {
@@ -56,7 +58,7 @@ function createLogin(access: KubernetesAccess): Login {
     }
   };
   return {
-    readContext: () => getSession().context,
+    readContext: async () => (await getSession()).context,
     getCredentials: (isInteractive = false) => {
       if (pending !== undefined && performance.now() < retryAt) return pending;
       retryAt = Number.POSITIVE_INFINITY;
@@ -85,11 +87,13 @@ function openSession(context: KubeContext, isChosen: boolean) {
   // kubectl lets a SOCKS proxy resolve the server's name. The official client does that only for socks5h.
   const proxyUrl = proxy && String(proxy).replace(/^socks5:/i, 'socks5h:');
   const config = new KubeConfig();
-  config.loadFromClusterAndUser(
-    { ...context.cluster, ...(proxyUrl && { proxyUrl }), ...(isPlain && { skipTLSVerify: true }) },
-    user,
-  );
-
+  const cluster = { ...context.cluster, ...(proxyUrl && { proxyUrl }), ...(isPlain && { skipTLSVerify: true }) };
+  // The official client would read these files with blocking calls.
+  const loadFiles = () =>
+    config.loadFromClusterAndUser(
+      { ...cluster, ...inlineFile('ca', cluster.caFile) },
+      { ...user, ...inlineFile('cert', user.certFile), ...inlineFile('key', user.keyFile) },
+    );
   const authenticate = async (isInteractive: boolean): Promise<ApiCredentials> => {
     let plugin: ChildProcess | undefined;
     replacePluginSpawn(config, (command, args, options) => {
@@ -98,6 +102,7 @@ function openSession(context: KubeContext, isChosen: boolean) {
     });
     const options: RequestOptions = {};
     try {
+      await runDeferredReads(loadFiles);
       if (user.exec) config.loadExecCredentialPluginPolicyFromKuberc();
       const timeoutMs = isInteractive ? pluginTimeoutMs.interactive : pluginTimeoutMs.background;
       await awaitWithTimeout(config.applyToHTTPSOptions(options), timeoutMs);
@@ -110,6 +115,9 @@ function openSession(context: KubeContext, isChosen: boolean) {
   };
   return { context, hasPlugin: Boolean(user.exec), authenticate };
 }
+
+const inlineFile = (role: PemRole, path: string | undefined) =>
+  path ? { [`${role}File`]: undefined, [`${role}Data`]: readDespiteHang(path).toString('base64') } : {};
 
 /** Applies kubectl's rules where the official client has others. */
 function adaptUser({ user, tokenFile, directory }: KubeContext): User {

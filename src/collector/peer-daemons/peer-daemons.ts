@@ -2,6 +2,7 @@ import type { HostSample } from '../../model/sample/host-sample.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
 import { type CredentialFile, readDaemonToken, toCredentialFile } from '../../system/credential-file.ts';
 import { waitAtMost } from '../../system/deadline.ts';
+import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { isLoopback } from '../../util/address.ts';
 import { dropUnlistedIds, getOrCreate } from '../../util/collections.ts';
@@ -19,12 +20,13 @@ export type PeerDaemonAccess = NonNullable<ReturnType<typeof openPeerDaemons>>;
 export function openPeerDaemons(connection: Connection, signal: AbortSignal) {
   const { daemons, dialTimeoutMs } = connection;
   if (daemons === undefined) return undefined;
-  const { port, ca, caFrom, tokenFrom } = daemons;
+  const { port, ca, tokenFrom } = daemons;
   // When an untrusted process named the endpoints, only TLS proves that a daemon is ours.
   const tokenFile = connection.untrustedUser === undefined || ca !== undefined ? daemons.tokenFile : undefined;
   // Omits etcd's client certificate, which a daemon must not see.
-  const tls = openTlsStore({ ca, caFrom, insecureSkipVerify: false });
-  const headers = () => ({ accept: 'application/json', ...readAuthHeader(toCredentialFile(tokenFile, tokenFrom)) });
+  const tls = openTlsStore(daemons);
+  const token = toCredentialFile(tokenFile, tokenFrom);
+  const headers = async () => ({ accept: 'application/json', ...(await readAuthHeader(token)) });
   const pages = createHttpPageReader({ tls, dialTimeoutMs, signal, label: 'member page', maxMiB: 4, headers });
   const scheme = ca === undefined ? 'http' : 'https';
   return {
@@ -38,17 +40,15 @@ export function openPeerDaemons(connection: Connection, signal: AbortSignal) {
       const hosts = [polled, ...peers].filter((host) => host && isMemberHost(host));
       return [...new Set(hosts)].map((host) => `${scheme}://${host}:${port}/member`);
     },
-    reloadTls: () => {
-      if (tls.refresh()) pages.drop();
-    },
+    tls,
   };
 }
 
 /** The token is read for each request, because it can be rotated on disk. */
-function readAuthHeader(file: CredentialFile | undefined): Readonly<Record<string, string>> {
+async function readAuthHeader(file: CredentialFile | undefined): Promise<Readonly<Record<string, string>>> {
   if (file === undefined) return {};
   try {
-    return { authorization: `Bearer ${readDaemonToken(file)}` };
+    return { authorization: `Bearer ${await runDeferredReads(() => readDaemonToken(file))}` };
   } catch (error) {
     throw new EtcdError('auth', errorMessage(error), { cause: error });
   }

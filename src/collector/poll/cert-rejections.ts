@@ -1,5 +1,6 @@
 import type { ClusterSample, SampleError } from '../../model/sample/sample.ts';
 import { waitAtMost } from '../../system/deadline.ts';
+import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { readTrustedCas } from '../../system/pem/pem-files.ts';
 import { shorten } from '../../text/shorten.ts';
 import { joinNames } from '../../util/format.ts';
@@ -60,8 +61,9 @@ async function findStaleCa(
   { dialTimeoutMs, hostRoot }: Options,
   signal: AbortSignal,
 ): Promise<SampleError | undefined> {
-  if (clientCert === undefined || files.ca === undefined) return undefined;
-  const cas = readTrustedCas({ path: files.ca }).certificates;
+  const { ca: path } = files;
+  if (clientCert === undefined || path === undefined) return undefined;
+  const cas = await runDeferredReads(() => readTrustedCas({ path }).certificates);
   const ca = cas.find(({ publicKey }) => clientCert.verify(publicKey));
   if (ca === undefined) return undefined;
   const { chain, trustedNames } = await readServerHello(new URL(endpoint), dialTimeoutMs, signal);

@@ -1,4 +1,5 @@
 import type { CertificateSample } from '../../model/sample/sample.ts';
+import { runUnlessHung } from '../../system/guarded-fs/deferred-fs.ts';
 import { readCertificates, readTrustedCas, type TrustedCas } from '../../system/pem/pem-files.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { getOrCreate } from '../../util/collections.ts';
@@ -43,17 +44,22 @@ export function watchCertificates(files: readonly CertificateFile[]) {
   let expiries: readonly CertificateSample[] = [];
   let problems: readonly string[] = [];
   let dueAt = Number.NEGATIVE_INFINITY;
+  const readAll = () => {
+    const read = createExpiryReader();
+    return { expiries: readCertificateExpiries(files, read), unreadable: listUnreadableCertificates(files, read) };
+  };
   return {
-    /** Returns undefined if there are no certificates. */
-    getExpiries: (): readonly CertificateSample[] | undefined => {
-      if (performance.now() >= dueAt) {
-        const read = createExpiryReader();
-        expiries = readCertificateExpiries(files, read);
-        problems = listUnreadableCertificates(files, read).map(({ text }) => `${text}; its expiry is not monitored`);
-        dueAt = performance.now() + pickCacheMs(expiries);
-      }
-      return expiries.length > 0 ? expiries : undefined;
+    /** A hung file system changes nothing. */
+    refresh: async (): Promise<void> => {
+      if (performance.now() < dueAt) return;
+      const found = await runUnlessHung(readAll).catch(() => undefined);
+      if (found === undefined) return;
+      expiries = found.expiries;
+      problems = found.unreadable.map(({ text }) => `${text}; its expiry is not monitored`);
+      dueAt = performance.now() + pickCacheMs(expiries);
     },
+    /** Returns undefined if there are no certificates. */
+    getExpiries: (): readonly CertificateSample[] | undefined => (expiries.length > 0 ? expiries : undefined),
     problems: () => problems,
     invalidate: () => {
       dueAt = Number.NEGATIVE_INFINITY;

@@ -37,8 +37,8 @@ const refreshEveryMs = 5000;
 const shortWaitMs = 150;
 
 /** Samples a cluster through its kubeconfig alone: the members are the etcd nodes, and only metrics are read. */
-export function createKubernetesSampler(options: TunnelsOptions): KubernetesSampler {
-  const context = getLogin(options.access).readContext().name;
+export async function createKubernetesSampler(options: TunnelsOptions): Promise<KubernetesSampler> {
+  const context = (await getLogin(options.access).readContext()).name;
   const nodes = watchNodes(options, context);
   const witness = createPeerWitness();
 

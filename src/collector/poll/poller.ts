@@ -3,6 +3,8 @@ import { countVoters, seesLeader } from '../../model/sample/access.ts';
 import { findHighestStatus } from '../../model/sample/raft-status.ts';
 import type { ClusterSample, EndpointSample, MemberSample, Source } from '../../model/sample/sample.ts';
 import { getRemainingMs, waitAtMost } from '../../system/deadline.ts';
+import { isMonitoring } from '../../system/guarded-fs/deferred-fs.ts';
+import { isDue } from '../../util/time.ts';
 import type { ConfiguredPeers } from '../discovery/candidate.ts';
 import { createLocalHosts } from '../host/local-hosts.ts';
 import { createScraper } from '../metrics/scrape.ts';
@@ -83,9 +85,9 @@ export function createPoller(connection: LocalConnection, options: PollerOptions
 
 async function takeSample(context: PollContext, intervalSeconds: number): Promise<ClusterSample> {
   const { cluster } = context;
+  await reloadTlsFiles(context, intervalSeconds);
   const round = startRound(context, intervalSeconds);
   if (context.kubernetesOnly !== undefined) return (await context.kubernetesOnly)(intervalSeconds, round.timeoutMs);
-  reloadTlsFiles(context);
   context.tunnels?.start(intervalSeconds);
   if (cluster.clusterId() === undefined) await pollNewCluster(context, round);
   else await pollKnownCluster(context, round);
@@ -94,6 +96,7 @@ async function takeSample(context: PollContext, intervalSeconds: number): Promis
   const members = await locateUnreachableMembers(context, round);
   context.leaderlessIds = new Set(members.flatMap((member) => (seesLeader(member) === false ? member.id : [])));
   context.learnerEndpoints = new Set(members.flatMap(({ status, endpoint }) => (status?.learner ? endpoint : [])));
+  if (members.some(({ statusError }) => statusError?.kind === 'tls')) context.tlsCheckedMono = undefined;
   const voters = listReachableVoters(context);
   await readLinearizable(context, members, voters);
   context.polls.closeUnused();
@@ -128,12 +131,23 @@ function startRound({ connection, options, cluster, polls }: PollContext, interv
   return { time, timeoutMs, deadlines, query, samples: new Map<string, MemberSample>() };
 }
 
-function reloadTlsFiles(context: PollContext): void {
-  if (context.tls.refresh()) {
+/** A TLS error makes the next poll check the files too. A slower result is used by a later poll. */
+const tlsCheck = { everySeconds: 10, waitMs: 200 };
+
+async function reloadTlsFiles(context: PollContext, intervalSeconds: number): Promise<void> {
+  const { tlsStores, certificates } = context;
+  const now = performance.now();
+  if (!isDue(now, context.tlsCheckedMono, tlsCheck.everySeconds, intervalSeconds)) return;
+  context.tlsCheckedMono = context.cluster.clusterId() === undefined ? undefined : now;
+  await waitAtMost(Promise.all(tlsStores.map(({ refresh }) => refresh())), tlsCheck.waitMs);
+  const loaded = tlsStores.map(({ current }) => current());
+  if (loaded.some((material) => !context.tlsInUse.includes(material))) {
+    context.tlsInUse = loaded;
     dropConnections(context);
-    context.certificates.invalidate();
+    certificates.invalidate();
   }
-  context.peerDaemons?.reloadTls();
+  // A one-shot command has no later poll.
+  await (isMonitoring() ? waitAtMost(certificates.refresh(), tlsCheck.waitMs) : certificates.refresh());
 }
 
 async function pollNewCluster(context: PollContext, round: Round): Promise<void> {
@@ -286,6 +300,7 @@ function createContext(
   const openScraper = () => createScraper({ tls, dialTimeoutMs, families, urls, signal });
   const scraper = openScraper();
   const peerDaemons = statusOnly ? undefined : openPeerDaemons(connection, signal);
+  const tlsStores = peerDaemons ? [tls, peerDaemons.tls] : [tls];
   const metricsUrls = createMetricsUrls(statusOnly ? [] : [...urls.keys()], scraper);
   const cluster = createKnownCluster(endpoints, connection.expand);
   const polls = createMemberPolls({
@@ -305,6 +320,10 @@ function createContext(
     options,
     endpoints,
     tls,
+    tlsStores,
+    /** The files with which the open connections were made. */
+    tlsInUse: tlsStores.map(({ current }) => current()),
+    tlsCheckedMono: undefined as number | undefined,
     tokens,
     scraper,
     peerDaemons,

@@ -1,6 +1,7 @@
 import type { DistributionId } from '../../model/commands/distributions.ts';
 import type { ConfiguredMember } from '../../model/sample/sample.ts';
 import type { ConfiguredPeers } from '../discovery/candidate.ts';
+
 /** How to reach a cluster, as decided by flags, variables, the config file and discovery. */
 export type Connection = {
   /** URLs with scheme, host and port. */
@@ -82,7 +83,7 @@ export type TlsFiles = {
   readonly caFrom?: string | undefined;
   readonly certFrom?: string | undefined;
   readonly keyFrom?: string | undefined;
-  readonly insecureSkipVerify: boolean;
+  readonly insecureSkipVerify?: boolean | undefined;
 };
 
 /** The default of etcdctl. */

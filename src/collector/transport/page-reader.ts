@@ -27,7 +27,7 @@ export type HttpPageOptions = {
   readonly label: string;
   readonly maxMiB: number;
   /** Called for each request. If it throws, the read fails with that error. */
-  readonly headers: () => Readonly<Record<string, string>>;
+  readonly headers: () => PageRequest['headers'] | Promise<PageRequest['headers']>;
   readonly signal: AbortSignal;
 };
 
@@ -53,7 +53,7 @@ export function createHttpPageReader({ tls, dialTimeoutMs, signal: stop, ...opti
   const loadAgent = async () => (await import('./page-agent.ts')).openPageAgent(connect);
 
   const fetchPage = async (url: URL, signal: AbortSignal, pageAgent: Promise<PageAgent>, onHead: () => void) => {
-    const request = { label, maxMiB, headers: headers(), signal, onHead };
+    const request = { label, maxMiB, headers: await headers(), signal, onHead };
     return requestPage(await pageAgent, url, request);
   };
 

@@ -21,18 +21,26 @@ export type TlsMaterial = {
 /** Reloads the TLS files when they change. The last good ones stay in use while the new ones are unusable. */
 export type TlsStore = WatchedFiles<TlsMaterial>;
 
-/** Throws an EtcdError that names the unusable file. */
+const stores = new WeakMap<TlsFiles, TlsStore>();
+
+/**
+ * Throws an EtcdError that names the unusable file. All clients of a connection share the store that its poller
+ * refreshes, so a diagnostic or an action can start while the files' disk hangs.
+ */
 export function openTlsStore(files: TlsFiles): TlsStore {
+  const store = stores.get(files) ?? createStore(files);
+  stores.set(files, store);
+  return store;
+}
+
+function createStore(files: TlsFiles): TlsStore {
   if ((files.cert === undefined) !== (files.key === undefined)) {
     const [present, missing] = files.cert === undefined ? ['key', 'certificate'] : ['certificate', 'key'];
     throw new EtcdError('tls', `a client ${present} was given without its ${missing}: pass both --cert and --key`);
   }
-  let wasIntact = false;
-  const watched = watchFiles([files.ca, files.cert, files.key], (isFirst) => {
+  const watched = watchFiles([files.ca, files.cert, files.key], (previous?: TlsMaterial) => {
     try {
-      const material = loadTls(files, isFirst ? files : {}, wasIntact);
-      wasIntact = material.isCaIntact;
-      return material;
+      return loadTls(files, previous ? {} : files, previous?.isCaIntact === true);
     } catch (error) {
       throw new EtcdError('tls', errorMessage(error), { cause: error });
     }

@@ -56,9 +56,10 @@ export async function openListener(
   const connections = limitConnections({ transport, http, limits, traffic });
   const address = await startListening(transport.server, options.listen);
 
-  function refresh() {
-    if (tls?.refresh()) transport.renewTls();
-    token?.refresh();
+  async function refresh() {
+    const before = tls?.current();
+    await Promise.all([tls?.refresh(), token?.refresh()]);
+    if (tls?.current() !== before) transport.renewTls();
   }
   const stopRefreshing = repeatEvery(refreshIntervalMs, refresh);
   return {

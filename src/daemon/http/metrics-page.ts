@@ -1,4 +1,3 @@
-import { readdirSync, readFileSync } from 'node:fs';
 import { listChecks } from '../../model/checks/custom-thresholds.ts';
 import type { CheckId } from '../../model/core/check-id.ts';
 import { errorKinds } from '../../model/sample/sample.ts';
@@ -15,6 +14,7 @@ import {
   toStateSeries,
 } from '../../report/metrics/metric-family.ts';
 import { buildViewFamilies, toSubjectLabels } from '../../report/metrics/view-families.ts';
+import { kernelFs } from '../../system/guarded-fs/deferred-fs.ts';
 import { repeatEvery } from '../../system/repeat.ts';
 import { sum } from '../../util/math.ts';
 import { type DaemonState, getHealthStatus, isLoopStalled, toAlertCountKey } from '../state/daemon-state.ts';
@@ -241,7 +241,7 @@ export function watchProcess() {
 function countOpenFds(): number | undefined {
   try {
     // Exclude the descriptor of the directory being read.
-    return readdirSync('/proc/self/fd').length - 1;
+    return kernelFs.list('/proc/self/fd').length - 1;
   } catch {
     return undefined;
   }
@@ -249,7 +249,7 @@ function countOpenFds(): number | undefined {
 
 function readFdLimit(): number | undefined {
   try {
-    const [, soft] = /^Max open files\s+(\d+)/m.exec(readFileSync('/proc/self/limits', 'utf8')) ?? [];
+    const [, soft] = /^Max open files\s+(\d+)/m.exec(kernelFs.readFile('/proc/self/limits', 1).toString()) ?? [];
     return soft === undefined ? undefined : Number(soft);
   } catch {
     return undefined;

@@ -156,7 +156,7 @@ export function limitPendingResponses(limits: ListenerLimits, onSlow: () => void
 
 /** Throws a UsageError if the file is empty, because an empty token must not grant access. */
 export function openToken(path: string, from?: string): TokenHash {
-  const load = (isFirst: boolean) => hashToken(readDaemonToken({ path, from: isFirst ? from : undefined }));
+  const load = (previous?: Buffer) => hashToken(readDaemonToken({ path, from: previous ? undefined : from }));
   return withUsageErrors(() => watchFiles([path], load));
 }
 

@@ -85,8 +85,8 @@ const listenErrorHints: Readonly<Record<string, (host: string) => string>> = {
 
 /** Throws a UsageError if the certificate and key are unusable or do not match. */
 export function openListenerTls(files: ListenerTlsFiles): ListenerTls {
-  const load = (isFirst: boolean) => {
-    const { certFrom, keyFrom }: Partial<ListenerTlsFiles> = isFirst ? files : {};
+  const load = (previous?: unknown) => {
+    const { certFrom, keyFrom }: Partial<ListenerTlsFiles> = previous ? {} : files;
     const certFile = { path: files.cert, from: certFrom };
     const { cert, key } = readKeyPair(certFile, { path: files.key, from: keyFrom });
     buildSecureContext({ cert, key }, certFile);

@@ -1,5 +1,9 @@
-import { writeSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { waitAtMost } from '../../system/deadline.ts';
+import { kernelFs } from '../../system/guarded-fs/deferred-fs.ts';
+import { threadCalls } from '../../system/guarded-fs/file-calls.ts';
+import { findFileSystem } from '../../system/guarded-fs/file-systems.ts';
+import { tryOr } from '../../system/try-or.ts';
 
 /** A bounded queue in front of a stream that can stall. `write` never blocks. */
 export type LineQueue = ReturnType<typeof createLineQueue>;
@@ -81,31 +85,27 @@ export function createLineQueue(
   };
 }
 
-/** If the disk is full, retries later from the byte where the write stopped. */
+/** Writes off the main thread. If the disk is full, retries later from the byte where the write stopped. */
 export function createFileSink(fd: number, retryMs = 1000): LineSink {
-  let unwritten = Buffer.alloc(0);
-  const drainListeners: (() => void)[] = [];
+  const path = tryOr(() => kernelFs.readLink(`/proc/self/fd/${fd}`), undefined) ?? '/dev';
+  let writing = Promise.resolve();
 
-  function tryFlush(): boolean {
-    try {
-      while (unwritten.length > 0) unwritten = unwritten.subarray(writeSync(fd, unwritten));
-      return true;
-    } catch {
-      setTimeout(retry, retryMs);
-      return false;
+  async function writeAll(bytes: Buffer): Promise<void> {
+    const { queue } = await findFileSystem(path);
+    for (let offset = 0; offset < bytes.length; ) {
+      try {
+        offset += await queue.runEventually(path, () => threadCalls.write(fd, bytes.subarray(offset)));
+      } catch {
+        await sleep(retryMs);
+      }
     }
-  }
-
-  function retry() {
-    if (!tryFlush()) return;
-    for (const listener of drainListeners.splice(0)) listener();
   }
 
   return {
     write: (text) => {
-      unwritten = Buffer.concat([unwritten, Buffer.from(text)]);
-      return tryFlush();
+      writing = writeAll(Buffer.from(text));
+      return false;
     },
-    once: (_, listener) => void drainListeners.push(listener),
+    once: (_, listener) => writing.then(listener),
   };
 }

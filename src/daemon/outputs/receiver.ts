@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import type { AlertNotification } from '../../model/alerts/notification.ts';
 import { readSecret } from '../../system/credential-file.ts';
+import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { type HttpResult, sendHttpRequest } from '../../system/http-request.ts';
 import { readTrustedCas } from '../../system/pem/pem-files.ts';
 import { clean, redactUrls } from '../../text/clean.ts';
@@ -63,8 +64,9 @@ export async function postToReceiver(
   signal: AbortSignal,
 ): Promise<AttemptResult> {
   try {
-    const ca = receiver.ca_file === undefined ? undefined : readTrustedCas({ path: receiver.ca_file });
-    const { header, secrets } = readCredentials(receiver);
+    const { ca_file: path } = receiver;
+    const ca = path === undefined ? undefined : await runDeferredReads(() => readTrustedCas({ path }));
+    const { header, secrets } = await runDeferredReads(() => readCredentials(receiver));
     const headers = { 'user-agent': userAgent, ...(header !== undefined && { authorization: header }) };
     const result = await postJsonOnce({ url, ...content, headers, ca: ca?.pem, secrets }, signal);
     const hasSkippedCa = result.kind === 'retryable' && ca?.warning !== undefined;

@@ -1,7 +1,8 @@
 import { globHostFiles, openHost } from '../../collector/discovery/host-files.ts';
 import type { ServerLogLocation } from '../../model/commands/distribution-profile.ts';
 import { toDisposable } from '../../system/disposable.ts';
-import { guardedFs, runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
+import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
+import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
 import type { EtcdLocation } from '../diagnostic.ts';
 
 /** Whole lines of a log. `followsGap` is set if lines before them were skipped. */
@@ -38,7 +39,7 @@ export async function openLogFollower(
 
 export async function findNewestFile(pattern: string, root: string): Promise<string | undefined> {
   const host = openHost(root);
-  const paths = await runBlockingReads(() => globHostFiles(host, pattern).map((path) => host.path(path)));
+  const paths = await runDeferredReads(() => globHostFiles(host, pattern).map((path) => host.path(path)));
   let newest: { readonly path: string; readonly mtimeMs: number } | undefined;
   // A rotated file has a suffix after `.log`, and can be compressed after etcd's last line.
   for (const path of paths.filter((name) => paths.length === 1 || !/\.log[.-]/.test(name)).slice(-20)) {
@@ -84,7 +85,7 @@ async function followJournal(unit: string, etcd: EtcdLocation, windowMs: number)
   async function read(signal: AbortSignal): Promise<readonly LogChunk[] | undefined> {
     // journalctl takes whole seconds. Ending at one keeps two reads from overlapping.
     const [from, until] = [Math.max(since, Date.now() - windowMs), Math.floor(Date.now() / 1000) * 1000];
-    const [source] = findJournal(unit, etcd, from, journalLines);
+    const [source] = await findJournal(unit, etcd, from, journalLines);
     const parts: Buffer[] = [];
     let isComplete = source !== undefined;
     try {

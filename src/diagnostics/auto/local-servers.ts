@@ -3,6 +3,7 @@ import { detectVisibility, type Visibility } from '../../collector/discovery/vis
 import { type LocalConnection, toDataLocation } from '../../collector/wal/local-connection.ts';
 import { findWalOwner } from '../../collector/wal/wal-files.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
+import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import type { EtcdLocation } from '../diagnostic.ts';
 
 /** An etcd on this host. `memberId` comes from its WAL. */
@@ -47,10 +48,10 @@ export function createLocalServers(base: LocalConnection) {
     );
     const servers = [...discovered, ...exited];
     const owners = await Promise.all(servers.map((server) => findWalOwner(toDataLocation(server))));
+    if (servers.length > 0) visibility ??= await runDeferredReads(() => detectVisibility(base));
     return servers.flatMap((server, index): LocalServer | [] => {
       const owner = owners[index];
       const isPolled = owner && clusterId !== undefined ? owner.clusterId === clusterId : found.includes(server);
-      visibility ??= detectVisibility(base);
       const location = { root, visibility, distribution, ...server, clientPorts: server.clientPorts ?? [] };
       return isPolled ? { location, memberId: owner?.memberId } : [];
     });

@@ -4,7 +4,8 @@ import { genericProfile, getDistributionProfile } from '../../model/commands/dis
 import { findLoggedLoop } from '../../model/history/crash-loop.ts';
 import type { LoggedStall } from '../../model/sample/auto-diagnostics.ts';
 import type { LoggedExit, UnfinishedStart } from '../../model/sample/log-sample.ts';
-import { guardedFs, runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
+import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
+import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
 import { shorten } from '../../text/shorten.ts';
 import { type EtcdLocation, type LogSelection, type LogTail, runToEnd } from '../diagnostic.ts';
 import { type MemberEvidence, readLogEvidence } from '../server-log/evidence.ts';
@@ -79,7 +80,7 @@ async function findLoggedExit(member: MemberEvidence, location: EtcdLocation): P
 
 /** `files` changes with each new log file, and `content` whenever they grow. Undefined for a journal. */
 export async function fingerprintLog({ location }: LocalServer): Promise<LogFingerprint | undefined> {
-  const { sources } = await runBlockingReads(() =>
+  const { sources } = await runDeferredReads(() =>
     findServerLog(getLogLocations(location), location, resolveLocalSince({}), { ...exitTail, bytes: Number.MAX_VALUE }),
   );
   if (sources.some(({ bytes }) => bytes === undefined)) return undefined;

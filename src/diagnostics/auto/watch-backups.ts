@@ -57,7 +57,7 @@ export function watchBackups(
       lastRunMono = sample.mono;
       const result = await scan(sample).catch((error): BackupSample => ({ problem: errorMessage(error) }));
       const path = result?.directory ?? directory;
-      const isShared = path !== undefined && findFileSystem(path).isRemote;
+      const isShared = path !== undefined && (await findFileSystem(path)).isRemote;
       backups = result && { ...result, scannedAt: sample.at, directory: path, isExplicit, ...(!isShared && { host }) };
     },
     report: () => backups && { backups },

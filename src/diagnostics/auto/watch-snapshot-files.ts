@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import type { ClusterSample } from '../../model/sample/sample.ts';
-import { guardedFs, runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
+import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
+import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
 import type { FindServers } from './local-servers.ts';
 import type { Watcher } from './watcher.ts';
 
@@ -33,9 +34,9 @@ async function findDirectory(findServers: FindServers, sample: ClusterSample): P
   const [server] = await findServers(sample);
   if (server === undefined) return undefined;
   const { listBackupDirs, readBackupSettings } = await import('../backup/settings.ts');
-  const settings = await runBlockingReads(() => readBackupSettings(server.location));
+  const settings = await runDeferredReads(() => readBackupSettings(server.location));
   // An unreadable config can name another directory, and the default one would then hold only old files.
-  return settings && listBackupDirs({ location: server.location }, settings).directories[0];
+  return settings && runDeferredReads(() => listBackupDirs({ location: server.location }, settings).directories[0]);
 }
 
 /** RKE2 and K3s end each name with a Unix timestamp. A snapshot that is still being written ends in `.part`. */

@@ -62,10 +62,13 @@ type CheckedFiles = Pick<BackupEvidence, 'checked' | 'view' | 'at'>;
 export const findNewestBackup = (files: CheckedFiles): CheckedSnapshot | undefined =>
   files.checked.find((file) => file.state === 'whole' && explainRejection(file, files) === undefined);
 
+/** Undefined without a member list. */
+export const listKnownMemberIds = (view: ClusterView | undefined): readonly string[] | undefined =>
+  view?.clusterId === undefined ? undefined : [...view.members, ...(view.unpolled ?? [])].map(({ id }) => id);
+
 function explainRejection({ path, changedAt, database }: CheckedSnapshot, { view, at }: CheckedFiles) {
-  const members = view?.clusterId === undefined ? undefined : [...view.members, ...(view.unpolled ?? [])];
-  const [savedIds = [], memberIds] = [database?.members, members].map((list) => list?.map(({ id }) => id));
-  const rejection = findRejection(at - changedAt, savedIds, memberIds);
+  const savedIds = database?.members.map(({ id }) => id) ?? [];
+  const rejection = findRejection(at - changedAt, savedIds, listKnownMemberIds(view));
   return rejection && warning(`${path} ${rejection}`);
 }
 

@@ -1,6 +1,5 @@
 import { canSeePath, explainInvisible } from '../../collector/discovery/visibility.ts';
 import { findWalOwner } from '../../collector/wal/wal-files.ts';
-import { tryStatPath } from '../../inspect/walk.ts';
 import { describeRecordedCopy } from '../../model/checks/storage/snapshot-records.ts';
 import { createCommands } from '../../model/commands/commands.ts';
 import { getBackupLocations } from '../../model/commands/distributions.ts';
@@ -8,29 +7,26 @@ import { addManualSteps, prefixStep, type Step } from '../../model/core/step.ts'
 import { summarizeNames } from '../../model/files/archive.ts';
 import type { SnapshotRecords } from '../../model/sample/backup-sample.ts';
 import type { ClusterView } from '../../model/view/view.ts';
-import { canBlockOn, runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
+import { isMonitoring, runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
+import { findHungPath, guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
 import { formatBytes, formatDuration, formatInteger, orDash } from '../../util/format.ts';
 import { capitalize } from '../../util/strings.ts';
 import { formatIsoTime } from '../../util/time.ts';
+import type { Conclusion, Diagnostic, EtcdLocation, HostContext } from '../diagnostic.ts';
 import {
-  type Conclusion,
-  createProgress,
-  type Diagnostic,
-  type EtcdLocation,
-  type HostContext,
-} from '../diagnostic.ts';
-import { assessBackups, type BackupEvidence, findNewestBackup, findRecentCopy } from './assess-backups.ts';
+  assessBackups,
+  type BackupEvidence,
+  findNewestBackup,
+  findRecentCopy,
+  listKnownMemberIds,
+} from './assess-backups.ts';
+import { type CheckedDirectories, checkSnapshots, maxVerifySeconds } from './check-snapshots.ts';
 import { describeRecords, toRecordsData } from './describe-records.ts';
-import { findSnapshots } from './find-snapshots.ts';
 import { readSnapshotRecords } from './read-records.ts';
 import { type BackupSettings, findInvisibleConfig, listBackupDirs, readBackupSettings } from './settings.ts';
-import { type CheckedSnapshot, type NonSnapshot, verifyBackup } from './verify-backup.ts';
+import type { CheckedSnapshot } from './verify-backup.ts';
 
-const maxChecked = 5;
 const maxListedFiles = 5;
-/** The time limit for finding one intact snapshot, and the extra time for verifying others after that. */
-const maxVerifySeconds = 60;
-const extraVerifySeconds = 5;
 
 export type BackupData = {
   readonly directories: readonly string[];
@@ -62,39 +58,27 @@ export const backupDiagnostic: Diagnostic<BackupData> = {
   hasNamedFiles: ({ backups }) => backups !== undefined,
   async *run(context) {
     const { location, backups, view, signal } = context;
-    const settings = readBackupSettings(location);
-    const { directories: known, isDedicated } = listBackupDirs(context, settings);
+    const settings = await runDeferredReads(() => readBackupSettings(location));
+    const { directories: known, isDedicated } = await runDeferredReads(() => listBackupDirs(context, settings));
     const candidates = known.filter((path) => backups !== undefined || canSeePath(location.visibility, path));
     const invisible = known.filter((path) => !candidates.includes(path));
-    const directories = await runBlockingReads(() => candidates.filter(canBlockOn));
-    const search = findSnapshots(directories, { isDedicated, dataDir: location.dataDir, signal });
-    const found = await search.catch((error: unknown) => (signal.aborted ? undefined : Promise.reject(error)));
-    if (found === undefined) return undefined;
-    const { snapshots, ...searched } = found;
-    const checked: CheckedSnapshot[] = [];
-    const nonSnapshots: NonSnapshot[] = [];
-    const total = Math.min(maxChecked, snapshots.length);
-    let deadline = performance.now() + maxVerifySeconds * 1000;
-    for (const snapshot of snapshots) {
-      if (checked.length === maxChecked) break;
-      yield createProgress(checked.length, total, `reading ${snapshot.path}`);
-      const result = await verifyBackup(snapshot, deadline - performance.now(), signal);
-      if (signal.aborted) return undefined;
-      if (result.state === 'other') nonSnapshots.push({ ...snapshot, reason: result.reason });
-      else checked.push({ ...snapshot, ...result });
-      if (findNewestBackup({ checked, view, at: Date.now() }) !== undefined)
-        deadline = Math.min(deadline, performance.now() + extraVerifySeconds * 1000);
+    const hung = await Promise.all(candidates.map((path) => findHungPath([path])));
+    const directories = candidates.filter((path) => !hung.includes(path));
+    const request = { directories, isDedicated, dataDir: location.dataDir, memberIds: listKnownMemberIds(view) };
+    const check = isMonitoring() ? (await import('./scan-process.ts')).checkSnapshotsInChild : checkSnapshots;
+    let files: CheckedDirectories | undefined;
+    for await (const event of check(request, signal)) {
+      if (event.kind === 'checked') files = event.files;
+      else yield event;
     }
+    if (files === undefined) return undefined;
     const records = await readRecords(context);
     if (signal.aborted) return undefined;
     const elsewhere = backups === undefined ? getBackupLocations(location.distribution).remoteHint : undefined;
     const evidence: BackupEvidence = {
-      checked,
-      uncheckedCount: snapshots.length - checked.length - nonSnapshots.length,
-      nonSnapshots,
+      ...files,
       directories,
       hungDirectory: candidates.find((path) => !directories.includes(path)),
-      ...searched,
       explicitDir: backups,
       invisible,
       inconclusive: backups === undefined ? explainInconclusive(location, invisible) : undefined,
@@ -102,7 +86,7 @@ export const backupDiagnostic: Diagnostic<BackupData> = {
       settings,
       records,
       thresholds: context.backupThresholds,
-      dataDevice: readDataDevice(location),
+      dataDevice: await readDataDevice(location),
       view,
       at: Date.now(),
     };
@@ -130,10 +114,10 @@ function explainInconclusive(location: EtcdLocation, invisible: readonly string[
 }
 
 /** Without the snapshot settings, it is unknown whether sharing a disk with the data matters. */
-function readDataDevice(location: EtcdLocation): number | undefined {
+async function readDataDevice(location: EtcdLocation): Promise<number | undefined> {
   const { dataDir, visibility } = location;
   if (dataDir === undefined || !canSeePath(visibility, dataDir) || findInvisibleConfig(location)) return undefined;
-  return tryStatPath(dataDir)?.dev;
+  return (await guardedFs.stat(dataDir).catch(() => undefined))?.dev;
 }
 
 function concludeBackup(evidence: BackupEvidence, location: EtcdLocation): Conclusion<BackupData> {

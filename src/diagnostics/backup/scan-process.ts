@@ -4,6 +4,7 @@ import { createInterface } from 'node:readline';
 import type { BackupSample } from '../../model/sample/backup-sample.ts';
 import { getHelperArgs } from '../../system/guarded-fs/helper-process.ts';
 import { tryOr } from '../../system/try-or.ts';
+import type { SnapshotCheckEvent, SnapshotCheckRequest } from './check-snapshots.ts';
 import type { FileVerdicts, ScanEvent, ScanRequest } from './scan-backups.ts';
 
 // A scan runs in a short-lived child process. A hung mount then blocks only that process, the daemon's latency
@@ -60,13 +61,40 @@ export function createBackupScanner(
   };
 }
 
+/** Like `checkSnapshots`. Throws if the process exits or hangs. */
+export async function* checkSnapshotsInChild(
+  request: SnapshotCheckRequest,
+  cancel: AbortSignal,
+): AsyncGenerator<SnapshotCheckEvent, void> {
+  const signal = AbortSignal.any([cancel, AbortSignal.timeout(2 * defaultDeadlines.searchMs)]);
+  const child = spawn(process.execPath, getHelperArgs('backup'), { stdio: ['pipe', 'pipe', 'ignore'] });
+  child.on('error', () => child.stdout.push(null));
+  child.stdin.on('error', () => {});
+  child.stdin.end(`${JSON.stringify(request)}\n`);
+  try {
+    for await (const line of createInterface({ input: child.stdout, signal })) {
+      const event: SnapshotCheckEvent = JSON.parse(line);
+      yield event;
+      if (event.kind === 'checked') return;
+    }
+    if (!cancel.aborted) throw new Error(signal.aborted ? hungProblem : 'the process that reads the snapshots exited');
+  } finally {
+    child.kill('SIGKILL');
+  }
+}
+
 /** The main function of the child process. */
 export async function runBackupHelper(): Promise<never> {
   // A sandbox can forbid this call.
   tryOr(() => setPriority(constants.priority.PRIORITY_BELOW_NORMAL), undefined);
   const { scanBackups } = await import('./scan-backups.ts');
-  for await (const line of createInterface({ input: process.stdin }))
-    for await (const event of scanBackups(JSON.parse(line)))
+  const { checkSnapshots } = await import('./check-snapshots.ts');
+  for await (const line of createInterface({ input: process.stdin })) {
+    const request: ScanRequest | SnapshotCheckRequest = JSON.parse(line);
+    const events =
+      'directories' in request ? checkSnapshots(request, new AbortController().signal) : scanBackups(request);
+    for await (const event of events)
       await new Promise((resolve) => process.stdout.write(`${JSON.stringify(event)}\n`, resolve));
+  }
   process.exit();
 }

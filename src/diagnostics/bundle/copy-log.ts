@@ -1,7 +1,7 @@
 import { getDistributionProfile } from '../../model/commands/distributions.ts';
 import { formatStep } from '../../model/core/step.ts';
 import { bundleFiles } from '../../model/files/bundle-layout.ts';
-import { runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
+import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { formatBytes } from '../../util/format.ts';
 import { concludeUnknown, type Diagnostic, type EtcdLocation, type HostContext, type Progress } from '../diagnostic.ts';
 import { createApiServerLog, parseTrace } from '../server-log/api-server.ts';
@@ -67,7 +67,7 @@ type AddLine = (line: CopiedLine) => void;
 async function* copyServerLog(context: HostContext, add: AddLine): AsyncGenerator<Progress, readonly string[]> {
   const { location, log, signal } = context;
   const [locations, since] = [getLogLocations(location), resolveLocalSince(log)];
-  const { sources, limitNote } = await runBlockingReads(() => findServerLog(locations, location, since));
+  const { sources, limitNote } = await runDeferredReads(() => findServerLog(locations, location, since));
   if (sources.length === 0) return [explainInvisibleLog(locations, location) ?? describeMissingLog(locations)];
   // A journal is read newest first.
   const isJournal = sources.some(({ bytes }) => bytes === undefined);
@@ -104,12 +104,12 @@ async function* copyHostLogs(context: HostContext, add: AddLine): AsyncGenerator
     return (entry: Extract<ServerLogEntry, { kind: 'other' }>) => void addText(format(entry, entry.at), entry.at);
   };
   const exitNotes = yield* readHostExits(context, (report) => addText(formatRuntimeReport(report), report.at));
-  yield* readOtherLog(kernelLogFiles, context, copyFrom('kernel'), findJournal(undefined, location, since));
+  yield* readOtherLog(kernelLogFiles, context, copyFrom('kernel'), await findJournal(undefined, location, since));
   const { supervisorUnit: unit } = getDistributionProfile(location.distribution);
   const supervisor =
     unit === undefined
       ? undefined
-      : yield* readOtherLog([], context, copyFrom(unit), findJournal(unit, location, since));
+      : yield* readOtherLog([], context, copyFrom(unit), await findJournal(unit, location, since));
   const apiServer = yield* createApiServerLog(context).finish(copyFrom('kube-apiserver'));
   return [...exitNotes, ...(supervisor?.notes ?? []), ...apiServer.notes];
 }

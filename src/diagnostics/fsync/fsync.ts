@@ -29,13 +29,13 @@ export const fsyncDiagnostic: Diagnostic<FsyncData> = {
   help: `Writes up to ${maxSize} to a file on the WAL disk of this host for ${probeSeconds} s, the way etcd writes its WAL, and removes the file. Asks first, because it competes with etcd for the disk.`,
   flags: ['--window', '--yes'],
   examples: [['Test the disk of the member on this host', 'sudo etcdoc diagnose fsync']],
-  getPrompt({ location }) {
-    const target = findProbeTarget(location);
+  async getPrompt({ location }) {
+    const target = await findProbeTarget(location);
     if ('problem' in target) return undefined;
     return `Writes ${probeWriteBytes} bytes up to ${maxProbeRate} times per second for ${probeSeconds} s to a file in ${target.directory} (${maxSize} at most), with an fdatasync after each write, and removes the file. It competes with etcd for the disk, so a slow disk slows etcd down meanwhile.`;
   },
   async *run({ confirmed, location, view, signal }) {
-    const target = findProbeTarget(location);
+    const target = await findProbeTarget(location);
     if ('problem' in target) return concludeUnknown(target.problem);
     if (!confirmed) return concludeUnknown('not confirmed');
     const { directory } = target;
@@ -56,7 +56,7 @@ export const fsyncDiagnostic: Diagnostic<FsyncData> = {
     if (signal.aborted) return undefined;
     const owner = await findWalOwner(toDataLocation(location));
     const member = view?.members.find(({ id }) => id === owner?.memberId);
-    return concludeFsync(latencies, { directory, view, member, note: describeSeparateWal(location) });
+    return concludeFsync(latencies, { directory, view, member, note: await describeSeparateWal(location) });
   },
 };
 

@@ -1,9 +1,10 @@
-import { existsSync, realpathSync, statfsSync, statSync } from 'node:fs';
 import { type FileHandle, open, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { etcdReserveBytes } from '../../collector/etcd-files/wal-file.ts';
-import { isWritable } from '../../system/regular-file.ts';
+import { deferredFs, runUnlessHung } from '../../system/guarded-fs/deferred-fs.ts';
+import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
+import { isWritable, pathExists } from '../../system/regular-file.ts';
 import { formatBytes } from '../../util/format.ts';
 import type { EtcdDirectories } from '../diagnostic.ts';
 import { describeDataDirError, explainNoDataDir } from '../host/data-directory.ts';
@@ -63,24 +64,15 @@ export type ProbeTarget = { readonly directory: string } | { readonly problem: s
  * the parent of a separate WAL directory. Uses the WAL directory itself only if it is a mount point; etcd ignores
  * unknown files there.
  */
-export function findProbeTarget(location: EtcdDirectories): ProbeTarget {
+export async function findProbeTarget(location: EtcdDirectories): Promise<ProbeTarget> {
   const { dataDir, walDir, isUnverified } = location;
   if (dataDir === undefined) return { problem: explainNoDataDir(location) };
   if (isUnverified)
     return { problem: `cannot verify that ${dataDir} belongs to this etcd: run as root, or pass --data-dir` };
   try {
-    const real = realpathSync(dataDir);
-    const wal = walDir === undefined ? resolveWalDir(real) : realpathSync(walDir);
-    const { dev } = statSync(wal);
-    // The WAL's parent is usually `member`, which is reserved for etcd.
-    const candidates = [dirname(real), real, dirname(wal)].filter((path) => !isMemberDir(path));
-    const isMountPoint = wal !== real && statSync(dirname(wal)).dev !== dev;
-    // The `/.` also checks the search permission, which creating a file requires.
-    const directory = [...candidates, ...(isMountPoint ? [wal] : [])].find(
-      (path) => statSync(path).dev === dev && isWritable(`${path}/.`),
-    );
+    const directory = await runUnlessHung(() => pickDirectory(dataDir, walDir));
     if (directory !== undefined) {
-      const { bavail, bsize } = statfsSync(directory);
+      const { bavail, bsize } = await guardedFs.statfs(directory);
       if (bavail * bsize >= etcdReserveBytes) return { directory };
       return { problem: `${directory} has only ${formatBytes(bavail * bsize)} free, which etcd needs` };
     }
@@ -92,13 +84,26 @@ export function findProbeTarget(location: EtcdDirectories): ProbeTarget {
   }
 }
 
+function pickDirectory(dataDir: string, walDir: string | undefined): string | undefined {
+  const real = deferredFs.realpath(dataDir);
+  const wal = walDir === undefined ? resolveWalDir(real) : deferredFs.realpath(walDir);
+  const dev = deferredFs.stat(wal)?.dev;
+  // The WAL's parent is usually `member`, which is reserved for etcd.
+  const candidates = [dirname(real), real, dirname(wal)].filter((path) => !isMemberDir(path));
+  const isMountPoint = wal !== real && deferredFs.stat(dirname(wal))?.dev !== dev;
+  // The `/.` also checks the search permission, which creating a file requires.
+  return [...candidates, ...(isMountPoint ? [wal] : [])].find(
+    (path) => deferredFs.stat(path)?.dev === dev && isWritable(`${path}/.`),
+  );
+}
+
 /** `wal` can be a symlink to another disk. Falls back to the data directory if the WAL is missing or unreadable. */
 function resolveWalDir(dataDir: string): string {
   try {
-    return realpathSync([join(dataDir, 'wal')].find(existsSync) ?? join(dataDir, 'member', 'wal'));
+    return deferredFs.realpath([join(dataDir, 'wal')].find(pathExists) ?? join(dataDir, 'member', 'wal'));
   } catch {
     return dataDir;
   }
 }
 
-const isMemberDir = (path: string) => basename(path) === 'member' || existsSync(join(path, 'snap', 'db'));
+const isMemberDir = (path: string) => basename(path) === 'member' || pathExists(join(path, 'snap', 'db'));

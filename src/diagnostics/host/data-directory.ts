@@ -1,5 +1,5 @@
-import { statSync } from 'node:fs';
 import { canSeePath, explainInvisible } from '../../collector/discovery/visibility.ts';
+import { deferredFs, runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import type { EtcdDirectories, EtcdLocation } from '../diagnostic.ts';
 
 export function explainNoDataDir({ problem, visibility, root = '/' }: EtcdDirectories): string {
@@ -9,9 +9,12 @@ export function explainNoDataDir({ problem, visibility, root = '/' }: EtcdDirect
 }
 
 /** Returns undefined unless the WAL and the data are on different disks. */
-export function describeSeparateWal({ dataDir, walDir }: Pick<EtcdLocation, 'dataDir' | 'walDir'>): string | undefined {
+export async function describeSeparateWal({
+  dataDir,
+  walDir,
+}: Pick<EtcdLocation, 'dataDir' | 'walDir'>): Promise<string | undefined> {
   if (dataDir === undefined || walDir === undefined) return undefined;
-  const [data, wal] = [dataDir, walDir].map((path) => statSync(path, { throwIfNoEntry: false })?.dev);
+  const [data, wal] = await runDeferredReads(() => [dataDir, walDir].map((path) => deferredFs.stat(path)?.dev));
   if (data === wal) return undefined;
   return `This is the disk of the WAL, ${walDir}, because etcd waits for that one. The data is on another disk, in ${dataDir}.`;
 }

@@ -20,7 +20,7 @@ type ProcessRate = Omit<DiskHog, 'memberId'>;
 
 export async function findDiskHog(location: EtcdLocation, signal: AbortSignal): Promise<ProcessRate | undefined> {
   if (!canSeeProcesses(location.visibility)) return undefined;
-  const lookup = findWalDevice(location);
+  const lookup = await findWalDevice(location);
   if ('problem' in lookup) return undefined;
   const writers = watchWalDiskWriters(location, lookup, signal);
   const [startMs, before] = [performance.now(), readDiskCounters(openHost())];

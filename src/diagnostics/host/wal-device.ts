@@ -1,9 +1,9 @@
-import { realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { openHost } from '../../collector/discovery/host-files.ts';
 import { canSeePath } from '../../collector/discovery/visibility.ts';
 import { type BlockDevice, findBlockDevice, readProcessMounts } from '../../collector/host/block-device.ts';
 import { openHostWithProc } from '../../collector/host/kernel-files.ts';
+import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
 import { findMountForPath, type MountInfo } from '../../system/mount-table.ts';
 import type { EtcdDirectories, EtcdLocation } from '../diagnostic.ts';
 import { describeDataDirError, explainNoDataDir } from './data-directory.ts';
@@ -12,14 +12,14 @@ import { watchDiskWriters } from './disk-writers.ts';
 type WalDevice = { readonly dataDir: string; readonly device: BlockDevice; readonly mounts: readonly MountInfo[] };
 
 /** Finds the device of the WAL, because that is the one etcd waits for. */
-export function findWalDevice(location: EtcdDirectories): WalDevice | { readonly problem: string } {
+export async function findWalDevice(location: EtcdDirectories): Promise<WalDevice | { readonly problem: string }> {
   const dataDir = location.walDir ?? findVisibleDirectory(location);
   if (dataDir === undefined) return { problem: explainNoDataDir(location) };
   const local = openHost();
   const mounts = readProcessMounts(local, 'self');
   let mount: MountInfo | undefined;
   try {
-    mount = findMountForPath(mounts, realpathSync(dataDir));
+    mount = findMountForPath(mounts, await guardedFs.realpath(dataDir));
   } catch (error) {
     return { problem: describeDataDirError(dataDir, error) };
   }

@@ -1,4 +1,5 @@
-import { type BoltFile, readBoltFile } from '../../collector/etcd-files/bolt/bolt-file.ts';
+import type { BoltFile } from '../../collector/etcd-files/bolt/bolt-file.ts';
+import { parseBoltPages } from '../../collector/etcd-files/bolt/parse-pages.ts';
 import { crc32c } from '../../collector/etcd-files/crc32c.ts';
 import { type DatabaseMeta, readMetaEntry, readRevision } from '../../collector/etcd-files/database-entries.ts';
 import { isSecretKey } from '../../collector/etcd-files/keys.ts';
@@ -21,35 +22,8 @@ const maxPages = 24;
 export async function readStoredHistory(path: string, owner?: WalOwner): Promise<StoredHistory | undefined> {
   using file = toDisposable(await guardedFs.open(path));
   const before = await file.stat();
-  const chunks = new Map<string, Buffer>();
-  const readLoaded = (into: Buffer, length: number, offset: number): number => {
-    const chunk = chunks.get(`${offset}+${length}`);
-    if (chunk === undefined) throw new MissingChunk(offset, length);
-    return chunk.copy(into);
-  };
-  // The parser is synchronous, so it starts again after each chunk that it lacked.
-  for (;;) {
-    try {
-      const bolt = readBoltFile(readLoaded, before.size);
-      const history = bolt && parseStoredHistory(bolt, owner);
-      return (await file.stat()).mtimeMs === before.mtimeMs ? history : undefined;
-    } catch (error) {
-      if (!(error instanceof MissingChunk)) throw error;
-      const chunk = Buffer.alloc(error.length);
-      chunks.set(`${error.offset}+${error.length}`, chunk.subarray(0, await file.read(chunk, error.offset)));
-    }
-  }
-}
-
-class MissingChunk extends Error {
-  readonly offset: number;
-  readonly length: number;
-
-  constructor(offset: number, length: number) {
-    super('the chunk is not loaded');
-    this.offset = offset;
-    this.length = length;
-  }
+  const history = await parseBoltPages(file.read, before.size, (bolt) => parseStoredHistory(bolt, owner));
+  return (await file.stat()).mtimeMs === before.mtimeMs ? history : undefined;
 }
 
 export function parseStoredHistory(bolt: BoltFile, owner?: WalOwner): StoredHistory {

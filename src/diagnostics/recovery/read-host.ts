@@ -11,7 +11,8 @@ import { canSeePath, detectVisibility } from '../../collector/discovery/visibili
 import { findQueriedEtcd, type LocalConnection } from '../../collector/wal/local-connection.ts';
 import { type DistributionId, getRancherRoot } from '../../model/commands/distributions.ts';
 import { getRescuePaths, type RancherSetup, type RescueHost } from '../../model/recovery/evidence.ts';
-import { canBlockOn, runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
+import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
+import { findHungPath } from '../../system/guarded-fs/guarded-fs.ts';
 import { UsageError } from '../../text/errors.ts';
 
 /** The local member. Its own `dataDir` and `walDir` include the host root. */
@@ -32,9 +33,7 @@ export function stripHostRoot(path: string, hostRoot = '/'): string {
 export async function readLocalMember(connection: LocalConnection): Promise<LocalMember | undefined> {
   const { hostRoot = '/' } = connection;
   const { found } = await findQueriedEtcd(connection, undefined);
-  const hung = await runBlockingReads(() =>
-    found.flatMap(({ dataDir, walDir }) => [dataDir, walDir]).find((path) => path && !canBlockOn(path)),
-  );
+  const hung = await findHungPath(found.flatMap(({ dataDir, walDir }) => [dataDir, walDir]));
   if (hung) throw new UsageError(hung, 'its file system is not responding', "run this on another member's host");
   const has = (toPath: (dataDir: string) => string) =>
     found.find(({ dataDir }) => dataDir && existsSync(toPath(dataDir)));
@@ -50,7 +49,7 @@ export async function readLocalMember(connection: LocalConnection): Promise<Loca
   const dataDir = resolve(etcd.dataDir).replace(/\/member$/, '');
   const { walDir, distribution, pid, logs = [] } = etcd;
   const files = openHost(hostRoot);
-  const next = await runBlockingReads(() => readNextStart(files, { dataDir }));
+  const next = await runDeferredReads(() => readNextStart(files, { dataDir }));
   // Some distributions build their settings in, and only discovery knows those.
   const { settings = {} } = (next?.launch ?? (await listServerEntries(hostRoot, dataDir))[0])?.server ?? {};
   const host: RescueHost = {
@@ -64,7 +63,7 @@ export async function readLocalMember(connection: LocalConnection): Promise<Loca
     unit:
       next?.configured?.unit?.name ??
       logs.flatMap((log) => ('unit' in log && log.unit.includes('etcd') ? log.unit : []))[0],
-    clusterSettings: next && (await runBlockingReads(() => locateClusterSettings(files, next))),
+    clusterSettings: next && (await runDeferredReads(() => locateClusterSettings(files, next))),
     rancher: distribution === 'rke2' || distribution === 'k3s' ? readRancherSetup(files, distribution) : undefined,
   };
   return { hostRoot, dataDir, walDir, distribution, host };

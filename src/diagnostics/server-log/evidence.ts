@@ -92,7 +92,7 @@ export async function* readLogEvidence(options: LogReadOptions): AsyncGenerator<
     notes.push(...(yield* readHostExits(options, (report) => addExitReport(hostTally, report))));
     const { supervisorUnit: unit } = getDistributionProfile(options.location.distribution);
     if (unit !== undefined && options.log.tail === undefined) {
-      const journal = findJournal(unit, options.location, resolveLocalSince(options.log));
+      const journal = await findJournal(unit, options.location, resolveLocalSince(options.log));
       notes.push(...(yield* readOtherLog([], options, listenTo(unit), journal)).notes);
     }
   }

@@ -5,10 +5,12 @@ import { canSeeJournal, canSeePath, explainInvisible } from '../../collector/dis
 import type { ServerLogLocation } from '../../model/commands/distribution-profile.ts';
 import { getDistributionProfile } from '../../model/commands/distributions.ts';
 import { bundleReports } from '../../model/files/bundle-layout.ts';
-import { canBlockOn, guardRead } from '../../system/guarded-fs/guarded-fs.ts';
+import { deferredFs } from '../../system/guarded-fs/deferred-fs.ts';
+import { guardRead } from '../../system/guarded-fs/guarded-fs.ts';
 import { describeFileError } from '../../system/input/input-error.ts';
 import { openInputFiles } from '../../system/input/input-files.ts';
 import { type OpenOptions, standardInput, streamRawBytes } from '../../system/input/open-file.ts';
+import { tryOr } from '../../system/try-or.ts';
 import { formatBytes } from '../../util/format.ts';
 import { quoteShellArg } from '../../util/strings.ts';
 import type { EtcdLocation, LogTail } from '../diagnostic.ts';
@@ -90,13 +92,8 @@ function findLogFiles(pattern: string, root: string, since: number, maxBytes = d
 }
 
 function statFile(path: string) {
-  if (!canBlockOn(path)) return undefined;
-  try {
-    const stat = statSync(path);
-    return stat.isFile() ? { path, bytes: stat.size, changedAt: stat.mtimeMs } : undefined;
-  } catch {
-    return undefined;
-  }
+  const stat = tryOr(() => deferredFs.stat(path), undefined);
+  return stat?.isFile ? { path, bytes: stat.size, changedAt: stat.mtimeMs } : undefined;
 }
 
 /** Starts at the first full line after `start`. A compressed file is read from its beginning. */

@@ -1,6 +1,7 @@
 import { join, relative } from 'node:path';
 import { globHostFiles, type HostFiles, openHost } from '../../collector/discovery/host-files.ts';
 import type { ServerLogLocation } from '../../model/commands/distribution-profile.ts';
+import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { getNested, tryParseJson } from '../../util/json.ts';
 import { maxDateMs } from '../../util/time.ts';
 import type { EtcdLocation, Progress } from '../diagnostic.ts';
@@ -22,15 +23,17 @@ export async function* readHostExits(
   const { location, log } = options;
   const since = resolveLocalSince(log);
   const host = openHost(location.root);
-  const ids = getLogLocations(location).flatMap((logLocation) => listContainerIds(host, logLocation));
-  const reports = ids.map((id) => readContainerExit(host, location, id));
+  const reports = await runDeferredReads(() => {
+    const ids = getLogLocations(location).flatMap((logLocation) => listContainerIds(host, logLocation));
+    return ids.map((id) => readContainerExit(host, location, id));
+  });
   for (const report of reports) if (typeof report === 'object' && (report.at ?? since) >= since) onReport(report);
   const denied = reports.includes('denied') ? ['Only root can read the exit status of the etcd container.'] : [];
   const onKernelLine = (line: OtherLine) => {
     const event = parseServiceEvent(line);
     if (event?.type === 'exit' && event.report.source === 'the kernel') onReport(event.report);
   };
-  const journal = findJournal(undefined, location, since, log.tail?.lines);
+  const journal = await findJournal(undefined, location, since, log.tail?.lines);
   const { notes } = yield* readOtherLog(kernelLogFiles, options, onKernelLine, journal);
   return [...denied, ...notes];
 }

@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { existsOnHost, openHost } from '../../collector/discovery/host-files.ts';
 import { canSeeJournal } from '../../collector/discovery/visibility.ts';
+import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { formatInteger } from '../../util/format.ts';
 import type { EtcdLocation } from '../diagnostic.ts';
 import type { LogSource } from './log-source.ts';
@@ -33,14 +34,16 @@ export function createJournalSource(
 }
 
 /** Like `createJournalSource`, but empty if the host has no journal or it is not visible. */
-export function findJournal(
+export async function findJournal(
   unit: string | undefined,
   { root, visibility }: EtcdLocation,
   since: number,
   maxLines?: number,
-): LogSource[] {
+): Promise<LogSource[]> {
   if (!canSeeJournal(visibility)) return [];
-  const hasJournal = ['/var/log/journal', '/run/log/journal'].some((path) => existsOnHost(openHost(root), path));
+  const hasJournal = await runDeferredReads(() =>
+    ['/var/log/journal', '/run/log/journal'].some((path) => existsOnHost(openHost(root), path)),
+  );
   return hasJournal ? [createJournalSource(unit, root, since, maxLines)] : [];
 }
 

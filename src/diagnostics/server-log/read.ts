@@ -1,5 +1,5 @@
 import { formatStep } from '../../model/core/step.ts';
-import { runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
+import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { dayMs } from '../../util/time.ts';
 import type { HostContext, LogSelection, Progress } from '../diagnostic.ts';
 import { type OtherLine, parseServiceEvent, type ServiceEvent } from './exits.ts';
@@ -175,7 +175,7 @@ export async function* readServerLog(
 
 async function findSources({ location, log, openFiles, found }: LogReadOptions, since: number): Promise<FoundLogs> {
   if (log.files !== undefined) return found ?? expandLogPaths(log.files, openFiles);
-  return await runBlockingReads(() => findServerLog(getLogLocations(location), location, since, log.tail));
+  return await runDeferredReads(() => findServerLog(getLogLocations(location), location, since, log.tail));
 }
 
 const parseEvent = (line: OtherLine, units: readonly string[]): ServiceEvent | undefined =>
@@ -230,7 +230,7 @@ export async function* readOtherLog(
 ): AsyncGenerator<Progress, OtherLogRead> {
   const since = resolveLocalSince(log);
   const locations = patterns.map((files) => ({ files }));
-  const { sources, limitNote } = await runBlockingReads(() => findServerLog(locations, location, since, log.tail));
+  const { sources, limitNote } = await runDeferredReads(() => findServerLog(locations, location, since, log.tail));
   let hasOlder = false;
   const { names, failures } = yield* readLogSources(sources.length > 0 ? sources : fallback, signal, () => (entry) => {
     if (entry.kind !== 'other') return;

@@ -9,7 +9,7 @@ import {
 } from '../../collector/etcd-files/database-entries.ts';
 import { createTrailingChecksum, getDatabaseBytes } from '../../collector/etcd-files/snapshot-checksum.ts';
 import type { Checksum, DatabaseSummary } from '../../model/files/database.ts';
-import { openRegularFile } from '../../system/regular-file.ts';
+import { openRegularFile } from '../../system/guarded-fs/direct-calls.ts';
 import { runInSlices } from '../../system/slices.ts';
 import { findFileLock } from '../file-lock.ts';
 import { readStoredMember } from '../member-fields.ts';

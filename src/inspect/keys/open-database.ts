@@ -4,8 +4,8 @@ import { type BoltFile, readBoltFile } from '../../collector/etcd-files/bolt/bol
 import { readRevision, readStoredKey } from '../../collector/etcd-files/database-entries.ts';
 import { getDatabaseBytes } from '../../collector/etcd-files/snapshot-checksum.ts';
 import { summarizeNames } from '../../model/files/archive.ts';
+import { openRegularFile } from '../../system/guarded-fs/direct-calls.ts';
 import { type FileFix, InputError } from '../../system/input/input-error.ts';
-import { openRegularFile } from '../../system/regular-file.ts';
 import { runInSlices } from '../../system/slices.ts';
 import { UsageError } from '../../text/errors.ts';
 import { formatBytes } from '../../util/format.ts';

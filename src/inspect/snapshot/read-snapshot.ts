@@ -1,8 +1,8 @@
 import { readBoltFile } from '../../collector/etcd-files/bolt/bolt-file.ts';
 import type { ArchiveInfo } from '../../model/files/archive.ts';
 import type { DatabaseOutline, DatabaseSummary } from '../../model/files/database.ts';
+import { openRegularFile } from '../../system/guarded-fs/direct-calls.ts';
 import { standardInput } from '../../system/input/open-file.ts';
-import { openRegularFile } from '../../system/regular-file.ts';
 import { readDatabase, scanDatabase } from '../database/read-database.ts';
 import { detectForeignBolt, type SnapshotFailure } from './snapshot-failure.ts';
 import { type UnpackOptions, unpackSnapshot } from './unpack-snapshot.ts';

@@ -23,7 +23,7 @@ import { needsV2Check } from '../../model/maintenance/upgrade/v2-rules.ts';
 import { isTrueSetting, type SettingKind } from '../../model/sample/next-start.ts';
 import type { MemberSample } from '../../model/sample/sample.ts';
 import type { ClusterView } from '../../model/view/view.ts';
-import { runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
+import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { readV2Leftovers } from './v2-leftovers.ts';
 import { listRejectedValues } from './validate-settings.ts';
@@ -59,7 +59,7 @@ export async function collectUpgradeEvidence(view: ClusterView, target: string, 
   const evidence = new Map<string, UpgradeEvidence>();
   for (const [index, { id, status, host }] of samples.entries()) {
     const [location, response] = [locations.get(id), responses[index]];
-    const next = location && (await runBlockingReads(() => readNextStart(openHost(hostRoot), location)));
+    const next = location && (await runDeferredReads(() => readNextStart(openHost(hostRoot), location)));
     const local = location ? await readLocalSettings(hostRoot, location, next) : [];
     const all = [...local, ...(response?.settings ?? [])];
     const effective = all.filter(({ values }) => values['config-file'] === undefined);

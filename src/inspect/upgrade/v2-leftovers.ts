@@ -8,8 +8,9 @@ import type { WalRecord } from '../../collector/etcd-files/record-parser.ts';
 import { listWalFiles, readHardState, readRaftEntry, readSnapshotIndex } from '../../collector/etcd-files/wal-file.ts';
 import { type DataLocation, resolveWalDirectory } from '../../collector/wal/wal-files.ts';
 import type { V2Leftovers } from '../../model/maintenance/upgrade/context.ts';
-import { canBlockOn, runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
-import { openRegularFile, readRegularFile } from '../../system/regular-file.ts';
+import { openRegularFile } from '../../system/guarded-fs/direct-calls.ts';
+import { findHungPath } from '../../system/guarded-fs/guarded-fs.ts';
+import { readRegularFile } from '../../system/regular-file.ts';
 import { runInSlices } from '../../system/slices.ts';
 import { getNested, isRecord, tryParseJson } from '../../util/json.ts';
 import { readWalFiles } from '../wal/read-wal.ts';
@@ -18,7 +19,7 @@ import { readWalFiles } from '../wal/read-wal.ts';
 export async function readV2Leftovers(location: DataLocation, appliedIndex: number): Promise<V2Leftovers> {
   const { dataDir } = location;
   const walDir = await resolveWalDirectory(location);
-  if (!(await runBlockingReads(() => canBlockOn(dataDir) && canBlockOn(walDir))))
+  if ((await findHungPath([dataDir, walDir])) !== undefined)
     throw new Error(`the file system of ${dataDir} is not responding`);
   const snapDir = join(dataDir, existsSync(join(dataDir, 'snap')) ? 'snap' : 'member/snap');
   const { lastIndex, ...wal } = await scanWal(walDir);

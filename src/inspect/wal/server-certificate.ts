@@ -1,12 +1,12 @@
 import { discover, isSameDataDir } from '../../collector/discovery/discover.ts';
 import { readCommonName } from '../../collector/transport/tls-errors.ts';
-import { runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
+import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { readCertificates } from '../../system/pem/pem-files.ts';
 import { tryOr } from '../../system/try-or.ts';
 
 /** Returns the common name in the --cert-file of the local etcd that writes this WAL, if it can be read. */
 export const findServerCommonName = (walDirectory: string): Promise<string | undefined> =>
-  runBlockingReads(() => {
+  runDeferredReads(() => {
     const { chosen } = discover({
       filter: ({ dataDir, walDir }) => isSameDataDir(walDir ?? `${dataDir}/member/wal`, walDirectory),
     });

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { readBoltFile } from '../../collector/etcd-files/bolt/bolt-file.ts';
 import { readMember } from '../../collector/etcd-files/database-entries.ts';
 import { type IsServerName, matchServerNames } from '../../collector/etcd-files/server-names.ts';
-import { openRegularFile } from '../../system/regular-file.ts';
+import { openRegularFile } from '../../system/guarded-fs/direct-calls.ts';
 import { tryOr } from '../../system/try-or.ts';
 import { shorten } from '../../text/shorten.ts';
 import { findFileLock } from '../file-lock.ts';

@@ -60,9 +60,11 @@ export function createCallQueue() {
         const settle = (result: T) => (hang === undefined ? resolve(result) : onLate?.(result));
         void enqueue({ path, reject, call: () => Promise.resolve().then(call).then(settle, reject) });
       }),
-    /** Makes a call whose result does not matter, as soon as the file system responds. */
-    cleanUp: (path: string, call: () => Promise<void>): void =>
-      void enqueue({ path, call: () => call().catch(() => {}) }),
+    /** Makes a call that must not be skipped, as soon as the file system responds. */
+    runEventually: <T>(path: string, call: () => Promise<T>): Promise<T> =>
+      new Promise((resolve, reject) => {
+        void enqueue({ path, call: () => Promise.resolve().then(call).then(resolve, reject) });
+      }),
     getHang: () => hang,
     isBusy: () => isRunning,
   };

@@ -1,9 +1,10 @@
-import { lstatSync, readFileSync, readlinkSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { getOrCreate } from '../../util/collections.ts';
 import { findMountForPath, type MountInfo, parseMounts } from '../mount-table.ts';
 import { tryOr } from '../try-or.ts';
 import { type CallQueue, createCallQueue } from './call-queue.ts';
+import { directCalls } from './direct-calls.ts';
+import { threadCalls } from './file-calls.ts';
 
 export type FileSystem = {
   readonly mountPoint: string;
@@ -11,22 +12,49 @@ export type FileSystem = {
   /** Whether a server or a FUSE daemon answers its calls. Even a `stat` can block there. */
   readonly isRemote: boolean;
   readonly queue: CallQueue;
+  /** Whether it holds a member's data or log. Otherwise its hang says nothing about etcd. */
+  hasMemberFiles: boolean;
 };
 
 /** By device number, so that bind mounts and containers share a queue. */
 const fileSystems = new Map<string, FileSystem>();
-const cache = { paths: new Map<string, FileSystem>(), tables: new Map<string, readonly MountInfo[]>(), expiresMono: 0 };
-const cacheMs = 60_000;
+const paths = new Map<string, FileSystem>();
+const tables = new Map<string, readonly MountInfo[]>();
+/** The target of each part of a path, or undefined if it is not a link. */
+const links = new Map<string, string | undefined>();
+const expiresMono = { mounts: 0, links: 0 };
+/** Discovery asks for hundreds of links, which change less often than mounts. */
+const cacheMs = { mounts: 60_000, links: 900_000 };
 const maxLinks = 40;
 
+/** Yields each link that it needs and has not cached. */
+type Lookup = Generator<{ readonly link: string; readonly queue: CallQueue }, FileSystem>;
+
 /** The file system that holds a path. The lookup reads the mount table and never touches a remote file system. */
-export function findFileSystem(path: string): FileSystem {
-  if (performance.now() >= cache.expiresMono) {
-    cache.paths.clear();
-    cache.tables.clear();
-    cache.expiresMono = performance.now() + cacheMs;
+export async function findFileSystem(path: string): Promise<FileSystem> {
+  const lookup = lookUp(path);
+  for (let step = lookup.next(); ; step = lookup.next()) {
+    if (step.done) return step.value;
+    const { link, queue } = step.value;
+    const read = async () => {
+      if (!links.has(link)) links.set(link, await threadCalls.readLink(link).catch(() => undefined));
+    };
+    // A part that cannot be read because of a hang is taken for a directory.
+    await queue.run(link, read).catch(() => {});
   }
-  return getOrCreate(cache.paths, path, () => resolveFileSystem(resolve(path), maxLinks));
+}
+
+/** Whether a path is on a remote or hung file system. It reads links with blocking calls, but only on other ones. */
+export function isRiskyPath(path: string): boolean {
+  const isHung = ({ queue }: FileSystem) => queue.getHang() !== undefined;
+  if (!listFileSystems().some(isHung) && !readMounts(splitProcessRoot(path).procDir).some(isRemote)) return false;
+  const lookup = lookUp(path);
+  for (let step = lookup.next(); ; step = lookup.next()) {
+    if (step.done) return step.value.isRemote || isHung(step.value);
+    const { link } = step.value;
+    const target = tryOr(() => directCalls.readLink(link), undefined);
+    links.set(link, target);
+  }
 }
 
 /** The file systems that have been looked up. */
@@ -38,9 +66,27 @@ export function splitProcessRoot(path: string): { readonly procDir: string | und
   return { procDir, innerPath };
 }
 
-function resolveFileSystem(path: string, linksLeft: number): FileSystem {
+function* lookUp(path: string): Lookup {
+  expireCaches();
+  const fileSystem = paths.get(path) ?? (yield* resolveFileSystem(resolve(path), maxLinks));
+  paths.set(path, fileSystem);
+  return fileSystem;
+}
+
+function expireCaches(): void {
+  const now = performance.now();
+  if (now < expiresMono.mounts) return;
+  paths.clear();
+  tables.clear();
+  expiresMono.mounts = now + cacheMs.mounts;
+  if (now < expiresMono.links) return;
+  links.clear();
+  expiresMono.links = now + cacheMs.links;
+}
+
+function* resolveFileSystem(path: string, linksLeft: number): Lookup {
   const { procDir, innerPath } = splitProcessRoot(path);
-  const mounts = readMounts(procDir ?? '/proc/self');
+  const mounts = readMounts(procDir);
   const hasRemote = mounts.some(isRemote);
   const parts = innerPath.split('/');
   for (let count = 2; count <= parts.length && linksLeft > 0; count += 1) {
@@ -48,11 +94,12 @@ function resolveFileSystem(path: string, linksLeft: number): FileSystem {
     const current = toFileSystem(findMountForPath(mounts, prefix));
     if (current.isRemote) return current;
     // Reading a link blocks too. On a data disk that risk is taken only if the link can lead to a remote file system.
-    if (current.queue.getHang() !== undefined || (current.mountPoint !== '/' && !hasRemote)) break;
+    if (current.mountPoint !== '/' && !hasRemote) break;
     const link = procDir === undefined ? prefix : `${procDir}/root${prefix}`;
-    const target = readLink(link);
+    if (!links.has(link) && current.queue.getHang() === undefined) yield { link, queue: current.queue };
+    const target = links.get(link);
     if (target !== undefined)
-      return resolveFileSystem(resolve(link, '..', target, ...parts.slice(count)), linksLeft - 1);
+      return yield* resolveFileSystem(resolve(link, '..', target, ...parts.slice(count)), linksLeft - 1);
   }
   return toFileSystem(findMountForPath(mounts, innerPath));
 }
@@ -65,6 +112,7 @@ function toFileSystem(mount: MountInfo | undefined): FileSystem {
     type,
     isRemote: mount !== undefined && isRemote(mount),
     queue: createCallQueue(),
+    hasMemberFiles: false,
   }));
 }
 
@@ -74,12 +122,8 @@ const remoteTypes = /^(fuse(blk|\..*)?|virtiofs|nfs4?|ceph|cifs|smb3|9p|afs|lust
 const isRemote = ({ type, mountPoint }: MountInfo): boolean =>
   remoteTypes.test(type) && !/^\/($|proc\/|sys\/)/.test(mountPoint);
 
-function readMounts(procDir: string): readonly MountInfo[] {
-  const read = () => parseMounts(readFileSync(`${procDir}/mountinfo`, 'utf8'));
-  return getOrCreate(cache.tables, procDir, () => tryOr(read, []));
-}
-
-function readLink(path: string): string | undefined {
-  const read = () => (lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() ? readlinkSync(path) : undefined);
-  return tryOr(read, undefined);
+function readMounts(procDir = '/proc/self'): readonly MountInfo[] {
+  expireCaches();
+  const read = () => parseMounts(directCalls.readFile(`${procDir}/mountinfo`, 64).toString());
+  return getOrCreate(tables, procDir, () => tryOr(read, []));
 }

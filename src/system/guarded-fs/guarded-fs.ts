@@ -1,10 +1,9 @@
-import { closeSync } from 'node:fs';
 import { getOrCreate } from '../../util/collections.ts';
 import { HungError } from './call-queue.ts';
 import { type FileCalls, threadCalls } from './file-calls.ts';
 import { type FileSystem, findFileSystem, listFileSystems, splitProcessRoot } from './file-systems.ts';
 
-/** Reads files off the main thread. A call fails with a HungError if its file system does not respond. */
+/** Reads a member's files off the main thread. A call fails with a HungError if its file system does not respond. */
 export const guardedFs = {
   stat: (path: string) => guard(path, (calls) => calls.stat(path)),
   lstat: (path: string) => guard(path, (calls) => calls.lstat(path)),
@@ -21,36 +20,64 @@ export const guardedFs = {
 };
 
 /** Applies the queue and the deadline of a path to a read that the caller makes itself. */
-export const guardRead = <T>(path: string, read: () => Promise<T>): Promise<T> =>
-  findFileSystem(path).queue.run(path, read);
+export const guardRead = async <T>(path: string, read: () => Promise<T>): Promise<T> =>
+  (await findMemberFileSystem(path)).queue.run(path, read);
 
-/** The file systems that are not responding now. One that has been unmounted since is left out. */
-export function listHangs() {
-  return listFileSystems().flatMap((fileSystem) => {
-    const hang = fileSystem.queue.getHang();
-    if (hang === undefined || findFileSystem(hang.path) !== fileSystem) return [];
-    const { mountPoint, type } = fileSystem;
-    const seconds = Math.round((performance.now() - hang.startedMono) / 1000);
-    return { mountPoint, type, path: splitProcessRoot(hang.path).innerPath, seconds };
-  });
-}
-
-async function guard<T>(path: string, call: (calls: FileCalls) => Promise<T>): Promise<T> {
-  const fileSystem = findFileSystem(path);
+/** Like `guardedFs`, for any path. A hang is reported only if a member's files are on the same file system. */
+export async function callWithDeadline<T>(path: string, call: FileCall<T>): Promise<T> {
+  const fileSystem = await findFileSystem(path);
   const calls = await getCalls(fileSystem);
   return fileSystem.queue.run(path, () => call(calls));
 }
 
+/** Returns a function that makes calls to the file system of `path`. They wait for as long as it hangs. */
+export async function openWithoutDeadline(path: string) {
+  const fileSystem = await findFileSystem(path);
+  const calls = await getCalls(fileSystem);
+  return <T>(call: FileCall<T>): Promise<T> => fileSystem.queue.runEventually(path, () => call(calls));
+}
+
+/** Returns the first path whose file system does not respond. Unlike `stat`, `statfs` always asks a remote server. */
+export async function findHungPath(paths: readonly (string | undefined)[]): Promise<string | undefined> {
+  for (const path of paths) {
+    const result = path && (await callWithDeadline(path, (calls) => calls.statfs(path)).catch((error) => error));
+    if (result instanceof HungError) return path;
+  }
+  return undefined;
+}
+
+/** The members' file systems that are not responding now. One that has been unmounted since is left out. */
+export async function listHangs() {
+  const hangs = [];
+  for (const fileSystem of listFileSystems()) {
+    const { mountPoint, type, hasMemberFiles, queue } = fileSystem;
+    const hang = queue.getHang();
+    if (hang === undefined || !hasMemberFiles || (await findFileSystem(hang.path)) !== fileSystem) continue;
+    const seconds = Math.round((performance.now() - hang.startedMono) / 1000);
+    hangs.push({ mountPoint, type, path: splitProcessRoot(hang.path).innerPath, seconds });
+  }
+  return hangs;
+}
+
+type FileCall<T> = (calls: FileCalls) => Promise<T>;
+
+async function findMemberFileSystem(path: string): Promise<FileSystem> {
+  const fileSystem = await findFileSystem(path);
+  fileSystem.hasMemberFiles = true;
+  return fileSystem;
+}
+
+async function guard<T>(path: string, call: FileCall<T>): Promise<T> {
+  await findMemberFileSystem(path);
+  return callWithDeadline(path, call);
+}
+
 /** Opens a regular file for reading. */
 async function openFile(path: string) {
-  const fileSystem = findFileSystem(path);
+  const fileSystem = await findMemberFileSystem(path);
   const { queue } = fileSystem;
   const calls = await getCalls(fileSystem);
-  const closeFd = (fd: number) => {
-    // Closing a local file that was only read never waits for the disk.
-    if (!fileSystem.isRemote && !queue.isBusy()) closeSync(fd);
-    else queue.cleanUp(path, () => calls.close(fd));
-  };
+  const closeFd = (fd: number) => void queue.runEventually(path, () => calls.close(fd)).catch(() => {});
   const fd = await queue.run(path, () => calls.open(path), closeFd);
   let isClosed = false;
   // A closed file descriptor can already belong to another file.
@@ -94,41 +121,3 @@ function exitWithoutJoin(code: number): void {
 }
 
 if (process.versions.bun === undefined) process.on('exit', exitWithoutJoin);
-
-// Discovery and option checks are synchronous and run rarely. They skip a hung file system, and read a remote one only
-// right after it has responded to a guarded call.
-
-type Attempt = { readonly probed: Set<FileSystem>; readonly requested: Map<FileSystem, string> };
-
-let attempt: Attempt | undefined;
-
-/** Whether a synchronous call can read this path. If not, the caller treats the path as unreadable. */
-export function canBlockOn(path: string): boolean {
-  if (attempt === undefined && !listFileSystems().some(({ queue }) => queue.getHang())) return true;
-  const fileSystem = findFileSystem(path);
-  if (fileSystem.queue.getHang() !== undefined) return false;
-  if (attempt === undefined || !fileSystem.isRemote || attempt.probed.has(fileSystem)) return true;
-  attempt.requested.set(fileSystem, path);
-  return false;
-}
-
-/**
- * Runs synchronous code that calls `canBlockOn` before each read. If the code needs a remote file system, probes it and
- * runs the code again, so the code must be repeatable.
- */
-export async function runBlockingReads<T>(read: () => T): Promise<T> {
-  const probed = new Set<FileSystem>();
-  for (;;) {
-    const requested = new Map<FileSystem, string>();
-    attempt = { probed, requested };
-    try {
-      const result = read();
-      if (requested.size === 0) return result;
-    } finally {
-      attempt = undefined;
-    }
-    // Unlike `stat`, `statfs` is never answered from a cache.
-    await Promise.allSettled([...requested.values()].map(guardedFs.statfs));
-    for (const fileSystem of requested.keys()) probed.add(fileSystem);
-  }
-}

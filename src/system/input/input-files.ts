@@ -1,5 +1,5 @@
-import { statSync } from 'node:fs';
 import { createErrnoError } from '../errno.ts';
+import { deferredFs, runDeferredReads } from '../guarded-fs/deferred-fs.ts';
 import { tryOr } from '../try-or.ts';
 import { createFileKindError, detectFileKind, type FileKind, signatureBytes } from './file-kinds.ts';
 import { InputError } from './input-error.ts';
@@ -34,8 +34,8 @@ type Origin = Pick<InputFile, 'name' | 'entry' | 'archive' | 'formats' | 'mtimeM
  * The entry point for all user-supplied files and `-`. Detects formats by content and unpacks them as a stream, without
  * temporary files. The generator itself throws only if it cannot advance to an archive's next entry.
  */
-export function openInputFiles(path: string, options: OpenOptions = {}): AsyncGenerator<InputFile, void> {
-  const mtimeMs = path === standardInput ? undefined : readMtime(path);
+export async function* openInputFiles(path: string, options: OpenOptions = {}): AsyncGenerator<InputFile, void> {
+  const mtimeMs = path === standardInput ? undefined : await runDeferredReads(() => readMtime(path));
   const origin = {
     name: getInputName(path),
     entry: undefined,
@@ -43,15 +43,15 @@ export function openInputFiles(path: string, options: OpenOptions = {}): AsyncGe
     mtimeMs,
     path: mtimeMs === undefined ? undefined : path,
   };
-  return unpack(streamRawBytes(path, options), origin, options);
+  yield* unpack(streamRawBytes(path, options), origin, options);
 }
 
 export const getInputName = (path: string): string => (path === standardInput ? 'standard input' : path);
 
 /** Returns undefined unless the path is a regular file. */
 function readMtime(path: string): number | undefined {
-  const stat = tryOr(() => statSync(path), undefined);
-  return stat?.isFile() ? stat.mtimeMs : undefined;
+  const stat = tryOr(() => deferredFs.stat(path), undefined);
+  return stat?.isFile ? stat.mtimeMs : undefined;
 }
 
 /** Allows rotated logs in a tar in a zip, as in support bundles, but stops an archive that contains itself. */

@@ -39,10 +39,10 @@ const lateReader = '| { head -c 1; sleep 1; cat; }; exit $PIPESTATUS';
 describe('a slow reader', () => {
   test("gets the full check report and the verdict's exit code", async () => {
     const path = join(directory, 'many.ndjson');
-    const recorder = openRecorder(path);
+    const recorder = await openRecorder(path);
     const members = Object.fromEntries(Array.from({ length: 30 }, (_, index) => [`m${index}`, {}]));
     for (const seconds of [0, 5]) recorder.write(makeSample({ seconds, members }));
-    recorder.close();
+    await recorder.close();
     const args = ['check', '-o', 'json', '--replay', path];
     const late = await runInShell(lateReader, args);
     expect(late.stdout.length).toBeGreaterThan(pipeBytes);

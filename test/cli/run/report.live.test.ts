@@ -4,8 +4,10 @@ import { join, resolve } from 'node:path';
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
 import { writeHistoryReport } from '../../../src/cli/run/top/history-report.ts';
 import { openReportFile } from '../../../src/cli/run/top/report-file.ts';
+import { createSavedFiles } from '../../../src/cli/run/top/saved-files.ts';
 import { openRecorder } from '../../../src/collector/recording/recorder.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
+import { eventually } from '../../lab/wait.ts';
 import { simulateReboots } from '../../model/maintenance/rolling-reboot.ts';
 import { sampleCluster } from '../../model/samples.ts';
 import { runProgram } from '../program.ts';
@@ -43,18 +45,18 @@ describe('etcdoc report', () => {
   });
 
   test('finds the time of day in a recording that goes past midnight', async () => {
-    const recorder = openRecorder(join(cwd, 'night.ndjson'));
+    const recorder = await openRecorder(join(cwd, 'night.ndjson'));
     const shiftMs = (9 * 60 + 58) * 60_000;
     for (const sample of maintenance) recorder.write({ ...sample, at: sample.at + shiftMs });
-    recorder.close();
+    await recorder.close();
     const { stdout } = await runProgram(['report', recorder.path, '--from', '23:59', '--to', '0:01']);
     expect(stdout).toContain('61 samples');
   });
 
   test('reads all files of a recording', async () => {
-    const recorder = openRecorder(join(cwd, 'parts.ndjson'), { maxBytes: 50_000 });
+    const recorder = await openRecorder(join(cwd, 'parts.ndjson'), { maxBytes: 50_000 });
     maintenance.forEach(recorder.write);
-    recorder.close();
+    await recorder.close();
     expect(recorder.files()).toBeGreaterThan(1);
     expect((await runProgram(['report', recorder.path])).stdout).toContain('150 samples');
   });
@@ -96,11 +98,12 @@ describe('top --report', () => {
     expect(read(`${killSignal}.txt`)).toContain('Losses');
   });
 
-  test('writes once at the end of a maintenance', () => {
+  test('writes once at the end of a maintenance', async () => {
     const messages: string[] = [];
-    const file = openReportFile(join(cwd, 'each.md'), undefined);
-    onTestFinished(() => void file.close());
+    const file = await openReportFile(join(cwd, 'each.md'), undefined);
+    onTestFinished(async () => void (await file.close()));
     maintenance.forEach(file.wrapMonitor(createMonitor({ windowSeconds: 60 }), (text) => messages.push(text)).push);
+    await eventually(() => messages.length > 0);
     expect(messages).toHaveLength(1);
     expect(read('each.md')).toContain('In 4m40s, a, b and c rebooted as planned');
   });
@@ -113,7 +116,12 @@ test.each([
   const monitor = createMonitor({ windowSeconds: 60 });
   maintenance.slice(0, count).forEach(monitor.push);
   setImmediate(() => monitor.push(sampleCluster(2 * count)));
-  const path = (await writeHistoryReport(monitor)).replace('wrote ', '');
+  const path = (
+    await writeHistoryReport(
+      monitor,
+      createSavedFiles(() => {}),
+    )
+  ).replace('wrote ', '');
   onTestFinished(() => rmSync(path));
   expect(monitor.newest).toBe(count);
   expect(readFileSync(path, 'utf8')).toContain(time);

@@ -43,7 +43,7 @@ test('a hung data directory is reported, its numbers become unknown, and everyth
   expect((await poll()).writes.problem).toBe('the WAL cannot be read: its file system is not responding');
   const during = await poll();
   expect(during).toMatchObject({ diskBytes: undefined, finding: { severity: 'warning', subjectType: 'file' } });
-  expect(during.finding?.text).toContain(`a read of ${dataDir}/member/wal/`);
+  expect(during.finding?.text).toContain(`an access to ${dataDir}/member/wal/`);
   expect(read).toHaveBeenCalledOnce();
   // Synchronous calls do not touch the hung file system.
   expect(openHost().list(dataDir)).toEqual([]);

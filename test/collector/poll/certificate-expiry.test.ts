@@ -50,32 +50,37 @@ test('skips missing files, directories and files without a certificate', async (
   expect(readCertificateExpiries(paths.map((path) => ({ what: 'x', path })))).toEqual([]);
 });
 
+async function readDays(watch: ReturnType<typeof watchCertificates>) {
+  await watch.refresh();
+  return watch.getExpiries()?.map(daysFromNow);
+}
+
 test('the files are read again after an hour, and after a change', async () => {
   const authority = await createAuthority();
   const { cert: path } = writePem(directory, 'watched', await issueClientCert(authority, { untilDays: 10 }));
-  const { getExpiries, invalidate: lookAgain } = watchCertificates([{ what: 'client certificate', path }]);
-  expect(getExpiries()?.map(daysFromNow)).toEqual([10]);
+  const watch = watchCertificates([{ what: 'client certificate', path }]);
+  expect(await readDays(watch)).toEqual([10]);
   writePem(directory, 'watched', await issueClientCert(authority, { untilDays: 20 }));
-  expect(getExpiries()?.map(daysFromNow)).toEqual([10]);
+  expect(await readDays(watch)).toEqual([10]);
   const now = performance.now();
   const clock = vi.spyOn(performance, 'now').mockReturnValue(now + 3_600_001);
-  expect(getExpiries()?.map(daysFromNow)).toEqual([20]);
+  expect(await readDays(watch)).toEqual([20]);
   clock.mockRestore();
   writePem(directory, 'watched', await issueClientCert(authority, { untilDays: 30 }));
-  expect(getExpiries()?.map(daysFromNow)).toEqual([20]);
-  lookAgain();
-  expect(getExpiries()?.map(daysFromNow)).toEqual([30]);
+  expect(await readDays(watch)).toEqual([20]);
+  watch.invalidate();
+  expect(await readDays(watch)).toEqual([30]);
   expect(watchCertificates([]).getExpiries()).toBeUndefined();
 });
 
 test('notices the renewal of an expired certificate within seconds', async () => {
   const authority = await createAuthority();
   const { cert: path } = writePem(directory, 'renewed', await issueClientCert(authority, makeExpiredOptions(5)));
-  const { getExpiries } = watchCertificates([{ what: apiServerRole, path }]);
-  expect(getExpiries()?.map(daysFromNow)).toEqual([-5]);
+  const watch = watchCertificates([{ what: apiServerRole, path }]);
+  expect(await readDays(watch)).toEqual([-5]);
   writePem(directory, 'renewed', await issueClientCert(authority, { untilDays: 300 }));
   const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 10_001);
-  const days = getExpiries()?.map(daysFromNow);
+  const days = await readDays(watch);
   clock.mockRestore();
   expect(days).toEqual([300]);
 });
@@ -86,21 +91,21 @@ test('lists a file that etcdoc shares with the API server once', async () => {
   expect(readCertificateExpiries(files)).toMatchObject([{ what: `client certificate ${path}`, isOfApiServer: true }]);
 });
 
-test('reports one message per file whose last read failed', () => {
+test('reports one message per file whose last read failed', async () => {
   const path = join(directory, 'later.crt');
   const watch = watchCertificates([
     { what: 'peer certificate', path },
     { what: 'x', path: directory },
   ]);
   expect(watch.problems()).toEqual([]);
-  watch.getExpiries();
+  await watch.refresh();
   expect(watch.problems()).toEqual([
     `peer certificate ${path} is configured but does not exist; its expiry is not monitored`,
     `x ${directory} is not a regular file; its expiry is not monitored`,
   ]);
   writeFileSync(path, '');
   watch.invalidate();
-  watch.getExpiries();
+  await watch.refresh();
   expect(watch.problems()).toEqual([
     expect.stringContaining(`${path} contains no PEM certificate: it is empty`),
     `x ${directory} is not a regular file; its expiry is not monitored`,

@@ -297,9 +297,9 @@ test('a sample with every field is replayed as it was recorded', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-every-field-'));
   try {
     const path = join(directory, 'recording.ndjson');
-    const recorder = openRecorder(path);
+    const recorder = await openRecorder(path);
     recorder.write(sample);
-    recorder.close();
+    await recorder.close();
     const replayed: ClusterSample[] = [];
     for await (const one of readSamples(path)) replayed.push(one);
     expect(replayed).toStrictEqual([sample]);

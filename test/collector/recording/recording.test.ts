@@ -90,10 +90,10 @@ async function collectSamples(source: AsyncIterable<ClusterSample>): Promise<Clu
   return samples;
 }
 
-function record(...samples: ClusterSample[]): void {
-  const recorder = openRecorder(path);
+async function record(...samples: ClusterSample[]) {
+  const recorder = await openRecorder(path);
   for (const sample of samples) recorder.write(sample);
-  recorder.close();
+  await recorder.close();
 }
 
 describe('a recording', () => {
@@ -104,12 +104,12 @@ describe('a recording', () => {
       ...second,
       members: second.members.map((one) => (one.metrics ? { ...one, metrics: { ...one.metrics, set: gappy } } : one)),
     };
-    record(first, odd);
+    await record(first, odd);
     expect(await collectSamples(readSamples(path))).toEqual([first, odd]);
   });
 
   test('stores keys once, not in every sample', async () => {
-    record(buildSample(0), buildSample(1), buildSample(2));
+    await record(buildSample(0), buildSample(1), buildSample(2));
     const lines = readFileSync(path, 'utf8').trim().split('\n');
     expect(lines.map((line) => Object.keys(JSON.parse(line))[0])).toEqual([
       'etcdoc',
@@ -122,33 +122,33 @@ describe('a recording', () => {
   });
 
   test('carries marks in the next sample', async () => {
-    const recorder = openRecorder(path);
+    const recorder = await openRecorder(path);
     recorder.mark({ at: 7, text: 'deploy' });
     recorder.write(buildSample(0));
     recorder.write(buildSample(1));
-    recorder.close();
+    await recorder.close();
     expect((await collectSamples(readSamples(path))).map(({ marks }) => marks)).toEqual([
       [{ at: 7, text: 'deploy' }],
       undefined,
     ]);
   });
 
-  test('is readable by its owner only, overwrites nothing and follows no link', () => {
-    openRecorder(path).close();
+  test('is readable by its owner only, overwrites nothing and follows no link', async () => {
+    await record();
     expect(statSync(path).mode & 0o777).toBe(0o600);
-    expect(() => openRecorder(path)).toThrow(`cannot record to ${path}: the file already`);
+    await expect(openRecorder(path)).rejects.toThrow(`cannot record to ${path}: the file already`);
     const link = join(directory, 'link');
     symlinkSync(join(directory, 'target'), link);
-    expect(() => openRecorder(link)).toThrow('cannot record to');
+    await expect(openRecorder(link)).rejects.toThrow('cannot record to');
     expect(existsSync(join(directory, 'target'))).toBe(false);
-    expect(() => openRecorder(join(directory, 'none', 'x'))).toThrow('its directory does not exist');
+    await expect(openRecorder(join(directory, 'none', 'x'))).rejects.toThrow('its directory does not exist');
   });
 
   const small = { maxBytes: 12_000 };
-  const recorded = (from: number, to: number, options: RecorderOptions = small) => {
-    const recorder = openRecorder(path, options);
+  const recorded = async (from: number, to: number, options: RecorderOptions = small) => {
+    const recorder = await openRecorder(path, options);
     for (let second = from; second < to; second += 1) recorder.write(buildSample(second));
-    recorder.close();
+    await recorder.close();
     return recorder;
   };
   const readSeconds = async (file: string) =>
@@ -157,7 +157,7 @@ describe('a recording', () => {
 
   test('split across files replays together or separately, compressed or not', async () => {
     const messages: string[] = [];
-    const recorder = recorded(0, 10, { ...small, notify: (text) => messages.push(text) });
+    const recorder = await recorded(0, 10, { ...small, notify: (text) => messages.push(text) });
     const names = readdirSync(directory).sort();
     expect(names.length).toBeGreaterThan(3);
     expect(names).toEqual(['one.ndjson', ...range(1, names.length).map((number) => `one.ndjson.${number}`)]);
@@ -175,7 +175,7 @@ describe('a recording', () => {
   });
 
   test('can be symlinked or concatenated, and reports missing files', async () => {
-    recorded(0, 10);
+    await recorded(0, 10);
     const parts = readdirSync(directory).length - 1;
     const link = join(mkdtempSync(join(directory, 'elsewhere-')), 'link.ndjson');
     symlinkSync(path, link);
@@ -197,7 +197,7 @@ describe('a recording', () => {
 
   test('keeps the newest files when there are too many', async () => {
     const messages: string[] = [];
-    recorded(0, 30, { ...small, maxFiles: 3, notify: (text) => messages.push(text) });
+    await recorded(0, 30, { ...small, maxFiles: 3, notify: (text) => messages.push(text) });
     expect(readdirSync(directory)).toHaveLength(3);
     const kept = await readSeconds(path);
     expect(kept).toEqual(range(30 - kept.length, 30));
@@ -205,22 +205,44 @@ describe('a recording', () => {
   });
 
   test('neither changes nor replays the files of an earlier recording', async () => {
-    recorded(0, 30);
+    await recorded(0, 30);
     const earlier = readdirSync(directory).filter((name) => name !== 'one.ndjson');
     const contents = () => earlier.map((name) => readFileSync(join(directory, name), 'utf8'));
     const before = contents();
     rmSync(path);
-    recorded(100, 130, { ...small, maxFiles: 2 });
+    await recorded(100, 130, { ...small, maxFiles: 2 });
     expect(contents()).toEqual(before);
     const kept = await readSeconds(path);
     expect(kept).toEqual(range(130 - kept.length, 130));
   });
 
-  test.runIf(existsSync('/dev/full'))('stops with a message on a full disk while sampling continues', async () => {
-    const recorder = openRecorder(path, { maxBytes: 1 });
+  test('drops samples while its queue is full, and marks the gap', async () => {
+    const recorder = await openRecorder(path, { maxQueuedBytes: 1 });
+    await recorder.flush();
+    // The disk gets no turn between these calls, so only the first sample fits.
     recorder.write(buildSample(0));
+    recorder.write({ ...buildSample(1), marks: [{ at: 7, text: 'deploy' }] });
+    recorder.write(buildSample(2));
+    expect(recorder.isDropping()).toBe(true);
+    await recorder.flush();
+    recorder.write(buildSample(3));
+    expect(recorder.isDropping()).toBe(false);
+    await recorder.close();
+    const samples = await Array.fromAsync(readSamples(path));
+    expect(samples.map(({ at }) => at)).toEqual([buildSample(0).at, buildSample(3).at]);
+    expect(samples[1]?.marks).toEqual([
+      { at: buildSample(1).at, text: 'the recording lacks 2 samples, because its disk was not responding' },
+      { at: 7, text: 'deploy' },
+    ]);
+  });
+
+  test.runIf(existsSync('/dev/full'))('stops with a message on a full disk while sampling continues', async () => {
+    const recorder = await openRecorder(path, { maxBytes: 1 });
+    recorder.write(buildSample(0));
+    await recorder.flush();
     rmSync(directory, { recursive: true });
     recorder.write(buildSample(1));
+    await recorder.flush();
     expect(recorder.problem()).toMatch(/^recording to .* stopped: its directory does not exist/);
     expect(() => recorder.write(buildSample(2))).not.toThrow();
   });
@@ -238,7 +260,7 @@ describe('a replay', () => {
   });
 
   test('reads a compressed file directly, and a truncated one as far as possible', async () => {
-    record(...Array.from({ length: 200 }, (_, n) => buildSample(n)));
+    await record(...Array.from({ length: 200 }, (_, n) => buildSample(n)));
     const packed = gzipSync(readFileSync(path));
     writeFileSync(`${path}.gz`, packed);
     expect(await collectSamples(readSamples(`${path}.gz`))).toHaveLength(200);
@@ -284,7 +306,7 @@ describe('a replay', () => {
   });
 
   test('honors the speed and emits samples before its start time immediately', async () => {
-    record(...[0, 1, 2, 3].map(buildSample));
+    await record(...[0, 1, 2, 3].map(buildSample));
     const started = performance.now();
     const replay = createReplay(path, { at: buildSample(2).at, speed: 20 });
     expect(await collectSamples(replay)).toHaveLength(4);
@@ -293,7 +315,7 @@ describe('a replay', () => {
   });
 
   test('pauses at speed 0 and resumes', async () => {
-    record(...[0, 1000, 2000].map(buildSample));
+    await record(...[0, 1000, 2000].map(buildSample));
     const replay = createReplay(path, { speed: 0 });
     const observed: number[] = [];
     const reading = (async () => {
@@ -308,7 +330,7 @@ describe('a replay', () => {
 });
 
 test('shapes are shared between the samples of a replay', async () => {
-  record(buildSample(0), buildSample(1));
+  await record(buildSample(0), buildSample(1));
   const [first, second] = await collectSamples(readSamples(path));
   expect(first?.members[0]?.metrics?.set.shape).toBe(second?.members[0]?.metrics?.set.shape);
   expect(first?.members[0]?.metrics?.set.shape).toEqual(createShape(set.shape.keys));

@@ -120,7 +120,7 @@ describe('a token', () => {
     expect(await status(url, '/health', 'Bearer first')).toBe(200);
     symlinkSync('v2', join(directory, 'next'));
     renameSync(join(directory, 'next'), file());
-    refresh();
+    await refresh();
     expect(await status(url, '/health', 'Bearer first')).toBe(401);
     expect(await status(url, '/health', 'Bearer second')).toBe(200);
   });
@@ -132,13 +132,13 @@ describe('a token', () => {
     });
     for (const spoil of [() => writeFileSync(file(), '\n'), () => rmSync(file())]) {
       spoil();
-      refresh();
+      await refresh();
       expect(problems()).toEqual([expect.stringMatching(/token.*; the previous one stays in use$/)]);
       expect(await status(url, '/health')).toBe(401);
       expect(await status(url, '/health', 'Bearer right')).toBe(200);
     }
     writeFileSync(file(), 'right');
-    refresh();
+    await refresh();
     expect(problems()).toEqual([]);
   });
 
@@ -179,13 +179,13 @@ describe('TLS', () => {
 
     const next = await issueServerCert(other);
     writeFileSync(tls.cert, next.cert);
-    refresh();
+    await refresh();
     expect(problems()).toEqual([
       expect.stringMatching(/tls\.key is not the key of .*; the previous one stays in use$/),
     ]);
     expect(await ask(`${url}/health`, one)).toBe(200);
     writeFileSync(tls.key, next.key);
-    refresh();
+    await refresh();
     expect(problems()).toEqual([]);
     expect(await ask(`${url}/health`, other)).toBe(200);
     await expect(ask(`${url}/health`, one)).rejects.toThrow();

@@ -240,9 +240,7 @@ test('does not read a file system that is not responding', async () => {
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
   const blocked = Promise.withResolvers<void>();
   onTestFinished(() => blocked.resolve());
-  findFileSystem(root)
-    .queue.run(root, () => blocked.promise)
-    .catch(() => {});
+  (await findFileSystem(root)).queue.run(root, () => blocked.promise).catch(() => {});
   vi.advanceTimersByTime(2000);
   vi.useRealTimers();
   expect(await run({}, root)).toMatchObject({

@@ -78,7 +78,7 @@ const module = new URL('../../../src/diagnostics/fsync/probe.ts', import.meta.ur
 test.skipIf(process.getuid?.() !== 0)('advises a non-root user to run as root', () => {
   for (const path of [root, dataDir, join(dataDir, 'member'), join(dataDir, 'member', 'wal')]) chmodSync(path, 0o755);
   // The script drops privileges after the import, because the checkout can be readable only by root.
-  const script = `import { findProbeTarget } from ${JSON.stringify(module.href)}; process.setgid(65534); process.setuid(65534); console.log(findProbeTarget(${JSON.stringify({ dataDir })}).problem)`;
+  const script = `import { findProbeTarget } from ${JSON.stringify(module.href)}; process.setgid(65534); process.setuid(65534); console.log((await findProbeTarget(${JSON.stringify({ dataDir })})).problem)`;
   const args = ['--disable-warning=ExperimentalWarning', '--input-type=module', '-e', script];
   const { stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8', cwd: '/' });
   expect(`${stdout}${stderr}`).toBe(
@@ -87,7 +87,7 @@ test.skipIf(process.getuid?.() !== 0)('advises a non-root user to run as root', 
 });
 
 test.skipIf(process.getuid?.() !== 0)('does not write to a nearly full disk', () => {
-  const run = `import { findProbeTarget } from ${JSON.stringify(module.href)}; console.log(findProbeTarget({ dataDir: process.argv[1] }).problem)`;
+  const run = `import { findProbeTarget } from ${JSON.stringify(module.href)}; console.log((await findProbeTarget({ dataDir: process.argv[1] })).problem)`;
   const script = 'mount -t tmpfs -o size=8m none "$0" && mkdir -p "$0/etcd/member/wal" && exec "$@" "$0/etcd"';
   const command = [process.execPath, '--disable-warning=ExperimentalWarning', '--input-type=module', '-e', run];
   const { stdout, stderr } = spawnSync('unshare', ['-m', 'sh', '-c', script, root, ...command], { encoding: 'utf8' });
@@ -102,7 +102,7 @@ test.skipIf(process.getuid?.() !== 0).each([['etcd'], ['']])(
     const place = { dataDir, walDir: sub };
     const probeScript = `import { findProbeTarget } from ${JSON.stringify(module.href)};
 import { describeSeparateWal } from ${JSON.stringify(new URL('../../../src/diagnostics/host/data-directory.ts', import.meta.url).href)};
-const place = ${JSON.stringify(place)}; console.log(findProbeTarget(place).directory); console.log(describeSeparateWal(place));`;
+const place = ${JSON.stringify(place)}; console.log((await findProbeTarget(place)).directory); console.log(await describeSeparateWal(place));`;
     const script = 'mkdir -p "$0" && mount -t tmpfs -o size=600m none "$0" && mkdir -p "$1" && shift && exec "$@"';
     const node = [process.execPath, '--disable-warning=ExperimentalWarning', '--input-type=module', '-e', probeScript];
     const { stdout, stderr } = spawnSync('unshare', ['-m', 'sh', '-c', script, wal, sub, ...node], {
@@ -118,9 +118,9 @@ const place = ${JSON.stringify(place)}; console.log(findProbeTarget(place).direc
 );
 
 test("never writes inside etcd's private directories", () => {
-  expect(findProbeTarget({ dataDir })).toEqual({ directory: root });
+  expect(await findProbeTarget({ dataDir })).toEqual({ directory: root });
   // Some users pass the `member` directory itself.
-  expect(findProbeTarget({ dataDir: join(dataDir, 'member') })).toEqual({ directory: dataDir });
+  expect(await findProbeTarget({ dataDir: join(dataDir, 'member') })).toEqual({ directory: dataDir });
 });
 
 test.each([

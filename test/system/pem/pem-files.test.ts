@@ -6,7 +6,7 @@ import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
 import { listUnreadableCertificates } from '../../../src/collector/poll/certificate-expiry.ts';
-import { openTlsStore } from '../../../src/collector/transport/tls-store.ts';
+import { openTlsStore, type TlsStore } from '../../../src/collector/transport/tls-store.ts';
 import { listEtcdctlPemWarnings } from '../../../src/system/pem/etcdctl-compatibility.ts';
 import { readCertificates, readKeyPair, readTrustedCas } from '../../../src/system/pem/pem-files.ts';
 import { measureCpuSeconds } from '../../cpu-time.ts';
@@ -40,6 +40,12 @@ function captureError(given: { readonly [role in 'ca' | 'cert' | 'key']?: Buffer
   return 'read';
 }
 
+async function reloads(store: TlsStore) {
+  const before = store.current();
+  await store.refresh();
+  return store.current() !== before;
+}
+
 describe('accepted input', () => {
   test.each(Object.entries(pemVariants))('%s', (_, save) => {
     expect(readCertificates(writeFile('ca', save(ca + otherCa))).pem).toBe(ca + otherCa);
@@ -59,13 +65,13 @@ describe('accepted input', () => {
     expect(readSubjects(`--- BEGIN OF THE LIST ---\n${ca.replace(/^/gm, '# ')}\n${otherCa}`)).toEqual(['CN=second']);
   });
 
-  test('a changed file is parsed the same way, and an invalid one keeps the last good one in use', () => {
+  test('a changed file is parsed the same way, and an invalid one keeps the last good one in use', async () => {
     const { path, from } = writeFile('ca', ca);
     const store = openTlsStore({ ca: path, caFrom: from, insecureSkipVerify: false });
     writeFile('ca', Buffer.from(`\ufeff${otherCa}`, 'utf16le'));
-    expect(store.refresh()).toBe(true);
+    expect(await reloads(store)).toBe(true);
     writeFile('ca', new X509Certificate(ca).raw);
-    expect(store.refresh()).toBe(false);
+    expect(await reloads(store)).toBe(false);
     expect(store.problem()).toContain(`stay in use: ${path} is a DER certificate`);
   });
 });
@@ -150,7 +156,7 @@ describe('reports the invalid file and the reason', () => {
   });
 });
 
-test('uses and reports the valid CAs of a damaged bundle, and keeps an intact bundle during a partial write', () => {
+test('uses and reports the valid CAs of a damaged bundle, and keeps an intact bundle during a partial write', async () => {
   const { path } = writeFile('ca', ca + otherCa.slice(0, 200));
   const store = openTlsStore({ ca: path, caFrom: '--cacert', insecureSkipVerify: false });
   expect(readTrustedCas({ path }).pem).toBe(ca);
@@ -158,9 +164,9 @@ test('uses and reports the valid CAs of a damaged bundle, and keeps an intact bu
     /is damaged: .* is truncated .*others in it are used/,
   );
   writeFile('ca', ca + otherCa);
-  expect([store.refresh(), store.problem()]).toEqual([true, undefined]);
+  expect([await reloads(store), store.problem()]).toEqual([true, undefined]);
   writeFile('ca', ca + otherCa.slice(0, 300));
-  expect([store.refresh(), store.problem()]).toEqual([false, expect.stringContaining('the previous ones stay')]);
+  expect([await reloads(store), store.problem()]).toEqual([false, expect.stringContaining('the previous ones stay')]);
   expect(() => readTrustedCas(writeFile('ca', ca.slice(0, 200)))).toThrow('is damaged');
 });
 

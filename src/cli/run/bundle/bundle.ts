@@ -23,7 +23,7 @@ export async function runBundleCommand(file: string | undefined, flags: Connecti
   const origin = { etcdoc: version, host: hostname(), at: Date.now() };
   const suffix = `-${origin.host.replace(/[^\w.-]/g, '_')}`;
   const folder = `etcdoc-${formatIsoTime(origin.at).replace(/[-:]|\.\d+/g, '')}${suffix}`;
-  const path = file ?? shortenPath(buildOutputPath(origin.at, `${suffix}.tar.gz`));
+  const path = file ?? shortenPath(await buildOutputPath(origin.at, `${suffix}.tar.gz`));
   await assertCanWrite(path);
   const check = await createDefaultCheck(flags);
   return runUntilSignal(async (cancelled) => {

@@ -45,7 +45,7 @@ async function printReports(monitor: Monitor, samples: Samples): Promise<void> {
 
 async function playOnScreen(monitor: Monitor, samples: Samples, terminal: TerminalSetup): Promise<void> {
   const [{ runScreen }] = await Promise.all([import('../../../ui/run.tsx'), advanceTo(demoStartAt, monitor, samples)]);
-  const recording = createRecordingSwitch(undefined);
+  const recording = await createRecordingSwitch(undefined);
   const open = createReplayFeed(samples, { getPace: getDemoPace });
   const session = createSession({ monitor, open, getRecorder: () => recording });
   const host = createScreenHost({
@@ -70,7 +70,8 @@ async function playOnScreen(monitor: Monitor, samples: Samples, terminal: Termin
     // The screen stays open after the recording has ended.
     await Promise.all([screen.finally(session.stop), session.run()]);
   } finally {
-    recording.close();
+    await host.waitForFiles();
+    await recording.close();
   }
 }
 

@@ -21,7 +21,7 @@ const windowSeconds = 60;
 export async function runRecordCommand(file: string, flags: RecordFlags): Promise<number> {
   const { plan, thresholds } = await readConnection(flags, { needsOnlyMetrics: true });
   const progress = openProgress();
-  const recording = createRecordingSwitch(file, 'record', (message) => {
+  const recording = await createRecordingSwitch(file, 'record', (message) => {
     progress.clear();
     printError(message);
   });
@@ -33,11 +33,9 @@ export async function runRecordCommand(file: string, flags: RecordFlags): Promis
     getRecorder: () => recording,
   });
   let problem: string | undefined;
-  let written = recording.current();
   session.subscribe(() => {
     const samples = monitor.newest + 1;
     problem = session.problem();
-    written = recording.current() ?? written;
     progress.show(`${file}: ${samples} samples, ${recording.current()?.bytes ?? 0} bytes; Ctrl-C stops`);
     if (samples === flags.count || recording.current() === undefined) session.stop();
   });
@@ -50,9 +48,8 @@ export async function runRecordCommand(file: string, flags: RecordFlags): Promis
     clearTimeout(timer);
     progress.clear();
   }
-  const { bytes, files } = recording.current() ?? written ?? { bytes: 0, files: 1 };
-  const isComplete = recording.current() !== undefined;
-  recording.close();
+  const isComplete = await recording.close();
+  const { bytes = 0, files = 1 } = recording.describe() ?? {};
   process.stderr.write(cleanLines(`${file}: ${monitor.newest + 1} samples, ${formatRecordingSize(bytes, files)}\n`));
   if (problem !== undefined) printError(problem);
   const { exitCode } = assessCluster(monitor.latest && { ...monitor.latest, unpolled: undefined });

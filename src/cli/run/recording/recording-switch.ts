@@ -1,50 +1,64 @@
 import { openRecorder, type Recorder, type RecorderOptions } from '../../../collector/recording/recorder.ts';
 import type { ClusterSample } from '../../../model/sample/sample.ts';
 import { errorMessage, UsageError } from '../../../text/errors.ts';
-import { buildOutputPath, shortenPath } from '../../process/output-file.ts';
+import { buildOutputPath, shortenPath, waitForDisk } from '../../process/output-file.ts';
 
-export type RecordingSwitch = ReturnType<typeof createRecordingSwitch>;
+export type RecordingSwitch = Awaited<ReturnType<typeof createRecordingSwitch>>;
 
-/** A recording that can be toggled. With `path`, it starts immediately or throws a UsageError. */
-export function createRecordingSwitch(
+/** A recording that can be toggled. With `path`, it starts immediately or rejects with a UsageError. */
+export async function createRecordingSwitch(
   path: string | undefined,
   flag = '--record',
   onMessage?: RecorderOptions['notify'],
 ) {
-  let recorder: Recorder | undefined = path === undefined ? undefined : openOrThrow(path, flag, onMessage);
-  const stop = (): Recorder | undefined => {
-    const stopped = recorder;
-    recorder = undefined;
-    stopped?.close();
-    return stopped;
-  };
+  let recorder = path === undefined ? undefined : await openOrThrow(path, flag, onMessage);
+  let hasGap = false;
+  let reportedProblem: string | undefined;
+  const describe = () => recorder && { path: recorder.path, bytes: recorder.bytes(), files: recorder.files() };
   return {
+    /** Throws for each sample that is not recorded. */
     write: (sample: ClusterSample) => {
       recorder?.write(sample);
-      const problem = recorder?.problem();
-      if (problem === undefined) return;
-      stop();
-      throw new Error(problem);
+      reportedProblem = recorder?.problem();
+      if (reportedProblem !== undefined) throw new Error(reportedProblem);
+      if (!recorder?.isDropping()) return;
+      hasGap = true;
+      throw new Error('samples are dropped until its disk responds');
     },
-    /** Returns a status message. */
-    toggle: () => {
-      const stopped = stop();
-      if (stopped)
-        return `recording stopped: ${shortenPath(stopped.path)}, ${formatRecordingSize(stopped.bytes(), stopped.files())}`;
-      recorder = openRecorder(buildOutputPath(Date.now(), '.ndjson'), { notify: onMessage });
+    flush: () => recorder?.flush(),
+    /** Returns a status message. Calls must not overlap. */
+    toggle: async () => {
+      const stopped = recorder;
+      const wasRunning = stopped !== undefined && stopped.problem() === undefined;
+      recorder = undefined;
+      await stopped?.close();
+      if (wasRunning) {
+        const size = formatRecordingSize(stopped.bytes(), stopped.files());
+        return stopped.problem() ?? `recording stopped: ${shortenPath(stopped.path)}, ${size}`;
+      }
+      recorder = await openRecorder(await buildOutputPath(Date.now(), '.ndjson'), { notify: onMessage });
       return `recording to ${shortenPath(recorder.path)}`;
     },
-    current: () => recorder && { path: recorder.path, bytes: recorder.bytes(), files: recorder.files() },
-    close: () => void stop(),
+    /** Unlike `describe`, returns undefined after a failure. */
+    current: () => (recorder?.problem() === undefined ? describe() : undefined),
+    describe,
+    /** Resolves to whether every sample was recorded. */
+    close: async (): Promise<boolean> => {
+      if (recorder !== undefined) await waitForDisk(recorder.close(), recorder.path);
+      const problem = recorder?.problem();
+      if (problem !== undefined && problem !== reportedProblem) onMessage?.(problem);
+      reportedProblem = problem;
+      return problem === undefined && !hasGap;
+    },
   };
 }
 
 export const formatRecordingSize = (bytes: number, files: number): string =>
   files === 1 ? `${bytes} bytes` : `${bytes} bytes, ${files} files`;
 
-function openOrThrow(path: string, flag: string, onMessage: RecorderOptions['notify']): Recorder {
+async function openOrThrow(path: string, flag: string, onMessage: RecorderOptions['notify']): Promise<Recorder> {
   try {
-    return openRecorder(path, { notify: onMessage });
+    return await openRecorder(path, { notify: onMessage });
   } catch (error) {
     throw new UsageError(flag, errorMessage(error), 'choose a new file');
   }

@@ -5,6 +5,7 @@ import { createPeriod } from '../../../model/summary/period/period.ts';
 import { renderPeriodReport } from '../../../report/period/period-report.ts';
 import { buildOutputPath, shortenPath, writeNewFile } from '../../process/output-file.ts';
 import { listRetainedSamples } from './retained-samples.ts';
+import type { SavedFiles } from './saved-files.ts';
 
 /** The charts start this long before a maintenance, to show the baseline. */
 const leadInMs = 60_000;
@@ -13,7 +14,7 @@ const leadInMs = 60_000;
 const batchSize = 20;
 
 /** Writes a report on the maintenance, or else on the whole history, to a new file. Returns a status message. */
-export async function writeHistoryReport(monitor: Monitor): Promise<string> {
+export async function writeHistoryReport(monitor: Monitor, files: SavedFiles): Promise<string> {
   const { latest, oldest, newest } = monitor;
   const maintenance = latest && findRecentMaintenance(latest);
   // Copy the samples first, because the monitor keeps dropping the oldest ones.
@@ -29,6 +30,9 @@ export async function writeHistoryReport(monitor: Monitor): Promise<string> {
   if (period === undefined) return 'there is no sample to report on yet';
   const isTruncated = maintenance !== undefined && maintenance.since < oldestAt;
   const source = `etcdoc top${isTruncated ? ', whose history does not include the start of the maintenance' : ''}`;
-  const path = writeNewFile(buildOutputPath(period.to, '-report.html'), renderPeriodReport(period, 'html', source));
-  return `wrote ${shortenPath(path)}`;
+  const html = renderPeriodReport(period, 'html', source);
+  return files.save(html.length, async () => {
+    const path = await writeNewFile(await buildOutputPath(period.to, '-report.html'), html);
+    return `wrote ${shortenPath(path)}`;
+  });
 }

@@ -1,12 +1,14 @@
 import { randomUUID } from 'node:crypto';
-import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { extname } from 'node:path';
 import { findRecentMaintenance } from '../../../model/maintenance/progress.ts';
 import type { Monitor } from '../../../model/monitor.ts';
 import { createPeriod } from '../../../model/summary/period/period.ts';
 import { type PeriodFormat, renderPeriodReport } from '../../../report/period/period-report.ts';
+import { openWithoutDeadline } from '../../../system/guarded-fs/guarded-fs.ts';
+import { createWriteQueue, writePrivateFile } from '../../../system/guarded-fs/write-queue.ts';
 import { describeWriteError, UsageError } from '../../../text/errors.ts';
-import { hasTerminal } from '../../process/signals.ts';
+import { waitForDisk } from '../../process/output-file.ts';
+import { cleanUpOnSignal } from '../../process/signals.ts';
 import { printError } from '../../process/standard-output.ts';
 
 /** The file of `top --report`. It covers the whole run, so a later maintenance never displaces an earlier one. */
@@ -14,26 +16,27 @@ export type ReportFile = {
   /** Wraps the monitor so that the file is written whenever a maintenance ends. */
   wrapMonitor(monitor: Monitor, onMessage: MessageHandler): Pick<Monitor, 'push'>;
   /** Writes the final report, and returns whether that succeeded. */
-  close(): boolean;
+  close(): Promise<boolean>;
 };
 
 type MessageHandler = (message: string) => void;
 
 const formats: Readonly<Record<string, PeriodFormat>> = { '.html': 'html', '.md': 'md', '.txt': 'text' };
 
-const newFile = { flag: 'wx', mode: 0o600 } as const;
-
 /** Creates the file immediately, so that a bad path is a usage error. */
-export function openReportFile(path: string, from: number | undefined): ReportFile {
-  const format = createFile(path);
+export async function openReportFile(path: string, from: number | undefined): Promise<ReportFile> {
+  const format = await createFile(path);
+  const queue = createWriteQueue();
   const builder = createPeriod(from);
   let lastEndedAt: number | undefined;
+  let closing: Promise<boolean> | undefined;
 
-  function write(onMessage: MessageHandler): boolean {
+  async function write(onMessage: MessageHandler): Promise<boolean> {
     const period = builder.result();
     if (period === undefined) return false;
     try {
-      replaceAtomically(path, renderPeriodReport(period, format, 'etcdoc top'));
+      const text = renderPeriodReport(period, format, 'etcdoc top');
+      await queue.add(text.length, () => replaceAtomically(path, text));
       onMessage(`wrote the report ${path}`);
       return true;
     } catch (error) {
@@ -42,20 +45,15 @@ export function openReportFile(path: string, from: number | undefined): ReportFi
     }
   }
 
-  function close(): boolean {
-    for (const signal of signals) process.off(signal, onSignal);
-    if (builder.result() === undefined) rmSync(path, { force: true });
-    return write(printError);
+  async function finish(): Promise<boolean> {
+    if (builder.result() !== undefined) return write(printError);
+    await removeFile(path);
+    return false;
   }
 
-  /** Re-raises the signal, so that the process exits as it would without a report. */
-  function onSignal(signal: NodeJS.Signals): void {
-    close();
-    process.kill(process.pid, signal);
-  }
+  const close = (): Promise<boolean> => (closing ??= waitForDisk(finish(), path).finally(onSignal.cancel));
+  const onSignal = cleanUpOnSignal(close);
 
-  const signals: NodeJS.Signals[] = hasTerminal() ? ['SIGINT', 'SIGTERM', 'SIGHUP'] : ['SIGINT', 'SIGTERM'];
-  for (const signal of signals) process.prependListener(signal, onSignal);
   return {
     wrapMonitor: (monitor, onMessage) => ({
       push(sample) {
@@ -63,7 +61,8 @@ export function openReportFile(path: string, from: number | undefined): ReportFi
         builder.add(sample);
         builder.addView(view);
         const endedAt = findRecentMaintenance(view)?.endedAt;
-        if (endedAt !== undefined && endedAt !== lastEndedAt) write(onMessage);
+        // A later report includes one that is skipped.
+        if (endedAt !== undefined && endedAt !== lastEndedAt && !queue.isFull()) void write(onMessage);
         lastEndedAt = endedAt;
         return view;
       },
@@ -72,12 +71,12 @@ export function openReportFile(path: string, from: number | undefined): ReportFi
   };
 }
 
-function createFile(path: string): PeriodFormat {
+async function createFile(path: string): Promise<PeriodFormat> {
   const format = formats[extname(path).toLowerCase()];
   if (format === undefined)
     throw new UsageError('--report', `${path} has an unknown extension`, 'use .html, .md or .txt');
   try {
-    writeFileSync(path, '', newFile);
+    await writePrivateFile(path, '');
     return format;
   } catch (error) {
     throw new UsageError('--report', `cannot write ${path}`, describeWriteError(error), 'choose a new file');
@@ -85,12 +84,18 @@ function createFile(path: string): PeriodFormat {
 }
 
 /** Keeps the previous report intact if the disk is full. */
-function replaceAtomically(path: string, text: string): void {
+async function replaceAtomically(path: string, text: string): Promise<void> {
   const partial = `${path}.${randomUUID()}`;
   try {
-    writeFileSync(partial, text, newFile);
-    renameSync(partial, path);
+    await writePrivateFile(partial, text);
+    const run = await openWithoutDeadline(path);
+    await run((calls) => calls.rename(partial, path));
   } finally {
-    rmSync(partial, { force: true });
+    await removeFile(partial);
   }
+}
+
+async function removeFile(path: string): Promise<void> {
+  const run = await openWithoutDeadline(path);
+  await run((calls) => calls.remove(path));
 }

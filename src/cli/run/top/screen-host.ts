@@ -4,13 +4,15 @@ import type { Session } from '../../../loop/session.ts';
 import type { ActionEvent } from '../../../model/actions/outcome.ts';
 import type { AskUser } from '../../../model/core/consent.ts';
 import type { DiagnosticEvent, DiagnosticResult } from '../../../model/core/diagnostic.ts';
-import type { Monitor } from '../../../model/monitor.ts';
+import type { ClusterSample } from '../../../model/sample/sample.ts';
+import { writePrivateFile } from '../../../system/guarded-fs/write-queue.ts';
 import { cleanLines } from '../../../text/clean.ts';
 import { errorMessage } from '../../../text/errors.ts';
 import type { Host } from '../../../ui/host.ts';
 import { copyToClipboard } from '../../process/clipboard.ts';
 import { buildOutputPath, shortenPath, writeNewFile } from '../../process/output-file.ts';
 import type { RecordingSwitch } from '../recording/recording-switch.ts';
+import { createSavedFiles, type SavedFiles } from './saved-files.ts';
 import { createMetricPages } from './screen-metrics.ts';
 import { createSeek, type Seek } from './seek.ts';
 
@@ -28,8 +30,11 @@ type ScreenHostOptions = Pick<
   readonly connect: (() => Promise<Connection>) | undefined;
 };
 
-/** `waitForCleanup` resolves once no diagnostic or action is writing to the cluster, with messages for the user. */
-type ScreenHost = Host & { readonly waitForCleanup: () => Promise<readonly string[]> };
+type ScreenHost = Host & {
+  /** Resolves once no diagnostic or action is writing to the cluster, with messages for the user. */
+  readonly waitForCleanup: () => Promise<readonly string[]>;
+  readonly waitForFiles: () => Promise<unknown>;
+};
 
 export function createScreenHost(options: ScreenHostOptions): ScreenHost {
   const { session, mode, recording, connect, actionsDisabledReason } = options;
@@ -39,6 +44,7 @@ export function createScreenHost(options: ScreenHostOptions): ScreenHost {
   let isPaused = false;
   const pendingWrites = new Set<Promise<void>>();
   const exitMessages: string[] = [];
+  const files = createSavedFiles((message) => exitMessages.push(message));
   const firstResults = new Map<string, DiagnosticResult>();
   const applySpeed = () => session.control((feed) => feed.setSpeed?.(isPaused ? 0 : speed));
   /** Forwards the events. If the user quits during a write, the program waits for it and prints its result. */
@@ -92,10 +98,10 @@ export function createScreenHost(options: ScreenHostOptions): ScreenHost {
       return mode === 'replay' ? { speed, ended, seek: seek.progress() } : undefined;
     },
     mark: (text) => session.mark({ at: Date.now(), text }),
-    writeSample: async (number, screen) => writeSample(monitor, number, screen),
-    writeReport: async () => (await import('./history-report.ts')).writeHistoryReport(monitor),
-    copy,
-    toggleRecording: async () => (await recording.get()).toggle(),
+    writeSample: async (number, screen) => writeSample(monitor.sampleAt(number), screen, files),
+    writeReport: async () => (await import('./history-report.ts')).writeHistoryReport(monitor, files),
+    copy: (text) => copy(text, files),
+    toggleRecording: async () => files.save(0, (await recording.get()).toggle),
     diagnostics: connect === undefined ? [] : diagnostics,
     runDiagnostic: (id, signal, ask) => {
       const writes = diagnostics.some((entry) => entry.id === id && entry.effect === 'write');
@@ -118,34 +124,32 @@ export function createScreenHost(options: ScreenHostOptions): ScreenHost {
       await Promise.all(pendingWrites);
       return exitMessages;
     },
+    waitForFiles: files.close,
     config: options.config,
     getDemoCaption: options.getDemoCaption,
     suspend: process.platform === 'win32' ? undefined : suspend,
   };
 }
 
-async function writeSample(monitor: Monitor, number: number, screen: string): Promise<string> {
-  const sample = monitor.sampleAt(number);
+async function writeSample(sample: ClusterSample | undefined, screen: string, files: SavedFiles): Promise<string> {
   if (sample === undefined) return 'there is no sample to write yet';
-  const { openRecorder } = await import('../../../collector/recording/recorder.ts');
-  const textPath = writeNewFile(buildOutputPath(sample.at, '.txt'), `${screen}\n`);
-  const recorder = openRecorder(textPath.replace(/\.txt$/, '.ndjson'));
-  recorder.write(sample);
-  recorder.close();
-  const problem = recorder.problem();
-  if (problem !== undefined) throw new Error(problem);
-  return `wrote ${shortenPath(textPath)} and a matching .ndjson`;
+  const recording = (await import('../../../collector/recording/recorder.ts')).formatRecording([sample]);
+  return files.save(screen.length + recording.length, async () => {
+    const textPath = await writeNewFile(await buildOutputPath(sample.at, '.txt'), `${screen}\n`);
+    await writePrivateFile(textPath.replace(/\.txt$/, '.ndjson'), recording);
+    return `wrote ${shortenPath(textPath)} and a matching .ndjson`;
+  });
 }
 
 /** A terminal does not report whether it has copied the text, so the text is also written to a file. */
-async function copy(text: string): Promise<string> {
+async function copy(text: string, files: SavedFiles): Promise<string> {
   const copied = await copyToClipboard(text, process.env, (sequence) => process.stdout.write(sequence));
-  try {
-    const path = writeNewFile(buildOutputPath(Date.now(), '-copy.txt'), cleanLines(`${text}\n`));
+  const at = Date.now();
+  const save = async () => {
+    const path = await writeNewFile(await buildOutputPath(at, '-copy.txt'), cleanLines(`${text}\n`));
     return `${copied}, saved to ${shortenPath(path)}`;
-  } catch (error) {
-    return `${copied}, not saved: ${errorMessage(error)}`;
-  }
+  };
+  return files.save(text.length, save).catch((error: unknown) => `${copied}, not saved: ${errorMessage(error)}`);
 }
 
 type RunOptions = Pick<ScreenHostOptions, 'monitor' | 'connect'> & {

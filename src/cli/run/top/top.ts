@@ -53,12 +53,12 @@ const fastIntervalSeconds = 0.5;
 
 export async function runTopCommand(flags: TopFlags): Promise<number> {
   if (flags.report === undefined) return runMonitor(flags);
-  const report = (await import('./report-file.ts')).openReportFile(flags.report, flags.at);
-  const exitCode = await runMonitor(flags, report).catch((error: unknown) => {
-    report.close();
+  const report = await (await import('./report-file.ts')).openReportFile(flags.report, flags.at);
+  const exitCode = await runMonitor(flags, report).catch(async (error: unknown) => {
+    await report.close();
     throw error;
   });
-  return report.close() ? exitCode : 3;
+  return (await report.close()) ? exitCode : 3;
 }
 
 async function runMonitor(flags: TopFlags, report?: ReportFile): Promise<number> {
@@ -94,11 +94,9 @@ async function runMonitor(flags: TopFlags, report?: ReportFile): Promise<number>
     else printError(message);
   };
   const loadRecording = async () => {
-    recording ??= (await import('../recording/recording-switch.ts')).createRecordingSwitch(
-      flags.record,
-      '--record',
-      onMessage,
-    );
+    const { createRecordingSwitch } = await import('../recording/recording-switch.ts');
+    const opened = recording ?? (await createRecordingSwitch(flags.record, '--record', onMessage));
+    recording ??= opened;
     return recording;
   };
   if (flags.record !== undefined) await loadRecording();
@@ -128,7 +126,7 @@ async function runMonitor(flags: TopFlags, report?: ReportFile): Promise<number>
       isReady: isSingleLine ? createDiskDataTest() : undefined,
     });
     // An incomplete recording is an error if `--record` requested it.
-    return flags.record !== undefined && recording?.current() === undefined ? 3 : exitCode;
+    return (await recording?.close()) === false ? 3 : exitCode;
   }
 
   async function runOnScreen(): Promise<number> {
@@ -158,6 +156,8 @@ async function runMonitor(flags: TopFlags, report?: ReportFile): Promise<number>
     try {
       await showScreen(host, session, terminal, flags, view);
     } finally {
+      session.stop();
+      await host.waitForFiles();
       const cleanup = host.waitForCleanup();
       if (!(await waitAtMost(cleanup, 1000))) printError('cleaning up on the cluster ...');
       messages.push(...(await cleanup));
@@ -169,7 +169,7 @@ async function runMonitor(flags: TopFlags, report?: ReportFile): Promise<number>
     return await (onScreen ? runOnScreen() : runInBatchMode());
   } finally {
     session.stop();
-    recording?.close();
+    await recording?.close();
     for (const message of messages) printError(message);
   }
 }

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { waitAtMost } from '../../../system/deadline.ts';
+import { runDeferredReads } from '../../../system/guarded-fs/deferred-fs.ts';
 import { isLoopback } from '../../../util/address.ts';
 import { getOrCreate } from '../../../util/collections.ts';
 import type { TcpAddress } from '../../discovery/tcp-table.ts';
@@ -124,7 +125,8 @@ export function createPasswordRule(connection: Pick<Connection, 'endpoints'> & P
   // Loaded lazily. Like discovery, it reads the settings of a running etcd.
   const portOwner = import('../../discovery/port-owner.ts');
   const checkListener = async (endpoint: URL, local: TcpAddress): Promise<WithholdReason> => {
-    const listener = (await portOwner).findUntrustedListener(local, hostRoot);
+    const { findUntrustedListener } = await portOwner;
+    const listener = await runDeferredReads(() => findUntrustedListener(local, hostRoot));
     if (listener === undefined) return checkAddress(endpoint);
     return `the password is not sent to ${endpoint.origin}, where a process of ${listener} is listening: ${trustHint}`;
   };

@@ -73,7 +73,7 @@ export const staleCheck: Check = {
     };
   },
   unmeasured: () => [],
-  formatCleared: (_, after) => `a member is responding again ${after}`,
+  formatCleared: (_, after) => `the data is current again ${after}`,
 };
 
 /** Each unreachable member has its own finding. This one adds that no member is left. */

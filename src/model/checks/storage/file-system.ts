@@ -48,7 +48,7 @@ export const fileSystemHungCheck: Check = {
   title: 'hung file system',
   runbook: 'slow-disk',
   inputs:
-    "the duration of etcdoc's own reads of the data directory, the WAL and the server log on this host (limit: 2 s)",
+    "the duration of etcdoc's own calls to the file systems of the local data directory, WAL and server log (limit: 2 s)",
   clearSeconds: 10,
   evaluate: (_, { moment }) =>
     (moment.sample.hungFileSystems ?? []).map(({ mountPoint, type, path, seconds }) => ({
@@ -59,7 +59,7 @@ export const fileSystemHungCheck: Check = {
       severity: 'warning',
       value: seconds,
       unit: 'seconds',
-      text: `file system (${type}) is not responding: a read of ${path} has been blocked for ${formatDuration(seconds)}`,
+      text: `file system (${type}) is not responding: an access to ${path} has been blocked for ${formatDuration(seconds)}`,
       remedy: sharedRemedies['file-system-hung'],
       source: 'etcd stops at its next write to a hung file system',
     })),

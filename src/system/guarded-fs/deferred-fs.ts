@@ -1,0 +1,104 @@
+import { getOrCreate } from '../../util/collections.ts';
+import { getErrnoCode } from '../errno.ts';
+import { HungError } from './call-queue.ts';
+import { directCalls } from './direct-calls.ts';
+import { isRiskyPath } from './file-systems.ts';
+import { callWithDeadline } from './guarded-fs.ts';
+
+// Discovery and the parsers of config and TLS files are synchronous. To keep them from blocking, a read that could
+// block fails at first. It then runs off the main thread, and the code runs again with its result.
+
+type Reads = typeof directCalls;
+type Request = readonly [name: keyof Reads, path: string, argument?: number];
+type Outcome = { readonly value?: unknown; readonly error?: unknown };
+
+/** Both maps are keyed by request. */
+type Run = { readonly outcomes: Map<string, Outcome>; readonly deferred: Map<string, Request> };
+
+let run: Run | undefined;
+let monitors = 0;
+const notReadYet = new Error('the file has not been read yet');
+
+/** Never blocks inside `runDeferredReads`. A read throws a HungError if its file system does not respond. */
+export const deferredFs = createReads((path) => isMonitoring() || isRiskyPath(path));
+
+/** For `/proc` and `/sys`, which have no disk. One run reads each file once. */
+export const kernelFs = createReads(() => false);
+
+/**
+ * Call this after start-up, to defer reads of local disks too. Deferring costs CPU, so until then, and in one-shot
+ * commands, it applies only to remote and hung file systems.
+ */
+export function startMonitoring(): Disposable {
+  monitors += 1;
+  return { [Symbol.dispose]: () => void monitors-- };
+}
+
+export const isMonitoring = (): boolean => monitors > 0;
+
+/** Runs `read` until it has had the results of all its reads, so it must have no side effect before that. */
+export const runDeferredReads = <T>(read: () => T): Promise<T> => repeatUntilRead(read, () => {});
+
+/** Like `runDeferredReads`, but rejects after a hang, so that the caller can keep its last result. */
+export const runUnlessHung = <T>(read: () => T): Promise<T> =>
+  repeatUntilRead(read, (error) => {
+    throw error;
+  });
+
+async function repeatUntilRead<T>(read: () => T, onHang: (error: HungError) => void): Promise<T> {
+  const outcomes = new Map<string, Outcome>();
+  for (;;) {
+    const deferred = new Map<string, Request>();
+    run = { outcomes, deferred };
+    const result = attempt(read);
+    run = undefined;
+    if (deferred.size === 0) return unwrap(result) as T;
+    for (const [key, request] of deferred) {
+      const outcome = await readOffThread(request);
+      if (outcome.error instanceof HungError) onHang(outcome.error);
+      outcomes.set(key, outcome);
+    }
+  }
+}
+
+function createReads(mustDefer: (path: string) => boolean): Reads {
+  const read = (...request: Request): unknown => {
+    const [name, path, argument = 0] = request;
+    const readNow = () => directCalls[name](path, argument);
+    if (run === undefined) return readNow();
+    const key = request.join('\0');
+    if (run.outcomes.has(key) || !mustDefer(path))
+      return unwrap(getOrCreate(run.outcomes, key, () => attempt(readNow)));
+    run.deferred.set(key, request);
+    throw notReadYet;
+  };
+  const names = Object.keys(directCalls) as (keyof Reads)[];
+  return Object.fromEntries(names.map((name) => [name, read.bind(undefined, name)])) as Reads;
+}
+
+/** The errors for which `directCalls` returns undefined. */
+const absentCodes: Partial<Record<keyof Reads, readonly string[]>> = {
+  stat: ['ENOENT', 'ENOTDIR'],
+  readLink: ['ENOENT', 'ENOTDIR', 'EINVAL'],
+};
+
+async function readOffThread([name, path, argument = 0]: Request): Promise<Outcome> {
+  try {
+    return { value: await callWithDeadline<unknown>(path, (calls) => calls[name](path, argument)) };
+  } catch (error) {
+    return absentCodes[name]?.includes(getErrnoCode(error)) ? {} : { error };
+  }
+}
+
+function attempt(read: () => unknown): Outcome {
+  try {
+    return { value: read() };
+  } catch (error) {
+    return { error };
+  }
+}
+
+function unwrap({ value, error }: Outcome): unknown {
+  if (error !== undefined) throw error;
+  return value;
+}
