@@ -28,12 +28,12 @@ type HedgedRequest<T> = {
 export async function sendHedged<T>(
   { send, sendHedge, dropStalled }: HedgedRequest<T>,
   deadlineMs: number,
-  isResponding = () => false,
+  skipsHedge = () => false,
 ): Promise<T> {
   const deadlineAt = performance.now() + deadlineMs;
   const primary = send();
   const settled = Promise.allSettled([primary]);
-  if ((await waitAtMost(settled, Math.min(deadlineMs / 2, maxHedgeDelayMs))) || isResponding()) return primary;
+  if ((await waitAtMost(settled, Math.min(deadlineMs / 2, maxHedgeDelayMs))) || skipsHedge()) return primary;
   const ended = new AbortController();
   const hedge = sendHedge(getRemainingMs(deadlineAt), ended.signal).then((response) => {
     if (!ended.signal.aborted) dropStalled();

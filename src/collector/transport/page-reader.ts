@@ -31,10 +31,18 @@ export type HttpPageOptions = {
   readonly signal: AbortSignal;
 };
 
+/**
+ * If a second request did not help, the member is slow and must not build its page twice. Requests are repeated again
+ * once it has been fast for this long.
+ */
+const hedgePauseMs = 120_000;
+
 /** Follows no redirects, uses no proxy, and rejects pages that are compressed or larger than `maxMiB`. */
 export function createHttpPageReader({ tls, dialTimeoutMs, signal: stop, ...options }: HttpPageOptions) {
   const { label, maxMiB, headers } = options;
   const grpcOnlyHosts = new Set<string>();
+  /** When each host was last slow although its connection was not to blame. */
+  const slowAt = new Map<string, number>();
   const connect: OpenSocket = (url, done) => {
     const { signal } = connecting;
     openSocket(url, { tls: tls.current(), timeoutMs: dialTimeoutMs, protocol: 'http/1.1', signal }).then(
@@ -72,7 +80,18 @@ export function createHttpPageReader({ tls, dialTimeoutMs, signal: stop, ...opti
       ended.addEventListener('abort', () => void second.then((hedgeAgent) => hedgeAgent.destroy()));
       return fetchPage(url, signal, second, onHead);
     };
-    return sendHedged({ send, sendHedge, dropStalled: () => stalled.abort() }, deadlineMs, () => isResponding);
+    const skipsHedge = () => {
+      if (isResponding) return true;
+      const now = performance.now();
+      const wasSlow = now - (slowAt.get(url.host) ?? Number.NEGATIVE_INFINITY) < hedgePauseMs;
+      slowAt.set(url.host, now);
+      return wasSlow;
+    };
+    const dropStalled = () => {
+      slowAt.delete(url.host);
+      stalled.abort();
+    };
+    return sendHedged({ send, sendHedge, dropStalled }, deadlineMs, skipsHedge);
   };
 
   return {
