@@ -9,7 +9,7 @@ import { createWalSampler } from '../collector/wal/wal-sampler.ts';
 import { createWriteCounter } from '../collector/wal/write-counter.ts';
 import { gatewayWriter, gatewayWriterNote, type WritesSample } from '../model/sample/writes-sample.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
-import { sumWrites } from '../model/view/writes.ts';
+import { sumWrites, writeEstimateNote } from '../model/view/writes.ts';
 import { describeWriteTarget, type WritesView } from '../model/view/writes-view.ts';
 import { awaitWithTimeout } from '../system/deadline.ts';
 import { toDisposable } from '../system/disposable.ts';
@@ -150,6 +150,7 @@ function conclude({ sample, source }: Observation): Conclusion<WritersData> {
       ranked.some(({ writer }) => writer === gatewayWriter) &&
         `${gatewayWriterNote}. Run etcdoc diagnose clients to list the connections.`,
       others.writesPerSecond > 0 && `Others write ${formatPerSecond(others.writesPerSecond)}.`,
+      sample.isEstimate === true && `The figures are ${writeEstimateNote}.`,
       `Observed for ${Math.round(seconds)} s in ${source}.`,
     ],
     data: { seconds, total, writers: ranked },

@@ -74,7 +74,7 @@ export async function openRecorder(path: string, options: RecorderOptions = {}) 
 
   const endGap = () => {
     if (gap === undefined) return;
-    const text = `the recording lacks ${gap.count} ${plural(gap.count, 'sample')}, because its disk was not responding`;
+    const text = `the recording lacks ${plural(gap.count, '# sample')}, because its disk was not responding`;
     marks.unshift({ at: gap.at, text });
     notify(`${path}: ${text}`);
     gap = undefined;

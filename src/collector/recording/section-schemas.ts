@@ -199,6 +199,7 @@ export const writesSchema = z.object({
   writers: z.array(writer).max(1000).readonly(),
   others: z.object(writeCount),
   nodes: z.array(node).max(1000).readonly().optional(),
+  isEstimate: z.boolean().optional(),
   unread: z.object({ entries: zUnsigned, bytes: zUnsigned }).optional(),
   problem: zText.optional(),
 } satisfies FieldSchemas<writes.WritesSample>);

@@ -11,10 +11,10 @@ import { type DataLocation, resolveWalDirectory } from './wal-files.ts';
 import { createWalFollower } from './wal-follower.ts';
 import { createWriteCounter, type WalListener } from './write-counter.ts';
 
-/** The share of one core that decoding can use. Entries beyond this budget are only counted. */
+/** The share of one core that decoding can use. Of the entries beyond this budget, only a sample is decoded. */
 const maxCpuShare = 0.1;
-/** Decoded regardless of the budget, because a busy host can use it up while etcdoc waits for a CPU. */
-const minDecodedEntries = 64;
+/** The sample halves its rate after this many entries, so its cost grows only with the logarithm of a storm. */
+const entriesPerStride = 256;
 /** Limits how long decoding blocks the event loop, and so how much it can skew a latency measurement. */
 const sliceMs = 5;
 /** A slow disk delays a sample by about this long at most. The next sample gets the remaining entries. */
@@ -32,28 +32,33 @@ export function createWalSampler(location: DataLocation, skipNodes = false, isSe
   let readAt: number | undefined;
   let [isReading, closed] = [false, false];
 
-  const readNew = async (follower: Follower, budgetMs: number, listener?: WalListener) => {
-    const unread = { entries: 0, bytes: 0 };
-    let [count, remainingMs, waitedMs] = [0, budgetMs, 0];
-
+  /** Returns whether entries were skipped. */
+  const readNew = async (follower: Follower, budgetMs: number, listener?: WalListener): Promise<boolean> => {
+    const sampleWeights = generateWeights();
+    /** How many entries the next one stands for. 0 skips it. */
+    let weight = 1;
+    let isEstimate = false;
+    let remainingMs = budgetMs;
+    let waitedMs = 0;
     /** Returns whether entries of the chunk are left. */
     const readSlice = (): boolean => {
       const start = performance.now();
+      const startUsage = process.cpuUsage();
       let spentMs = 0;
       for (; spentMs < sliceMs; spentMs = performance.now() - start) {
-        const hasBudget = count < minDecodedEntries || spentMs < remainingMs;
-        const entry = follower.next(hasBudget);
+        const entry = follower.next(weight > 0);
         if (entry === undefined) break;
-        count += 1;
         // Elections and membership changes are not client requests.
         if (entry.type !== 0 || entry.data.length === 0) continue;
-        if (hasBudget) addRequest(entry.data, listener);
-        else [unread.entries, unread.bytes] = [unread.entries + 1, unread.bytes + entry.data.length];
+        if (weight > 0) addRequest(entry.data, weight, listener);
+        isEstimate ||= weight !== 1;
+        if (remainingMs <= 0) weight = sampleWeights.next().value;
       }
-      remainingMs -= spentMs;
+      // The elapsed time includes waiting for a CPU, and the CPU time includes other threads.
+      const { user, system } = process.cpuUsage(startUsage);
+      remainingMs -= Math.min(spentMs, (user + system) / 1000);
       return spentMs >= sliceMs;
     };
-
     let loadStartedAt = performance.now();
     for await (const _ of follower.loadNew()) {
       const loadMs = performance.now() - loadStartedAt;
@@ -62,12 +67,12 @@ export function createWalSampler(location: DataLocation, skipNodes = false, isSe
       if (waitedMs > maxWaitMs) break;
       loadStartedAt = performance.now();
     }
-    return unread.entries > 0 ? unread : undefined;
+    return isEstimate;
   };
 
-  const addRequest = (data: Uint8Array, listener?: WalListener) => {
+  const addRequest = (data: Uint8Array, weight: number, listener?: WalListener) => {
     try {
-      counter.add(readRequest(data), listener);
+      counter.add(readRequest(data), listener, weight);
     } catch {
       // A v2 request, with which etcd 3.5 and older publish their members. It writes no key.
     }
@@ -80,21 +85,21 @@ export function createWalSampler(location: DataLocation, skipNodes = false, isSe
     const { follower } = wal;
     const isForeign = () => clusterId !== undefined && (follower.owner()?.clusterId ?? clusterId) !== clusterId;
     const gaps = follower.gaps();
-    let unread: WritesSample['unread'];
+    let isEstimate = false;
     if (isForeign()) for await (const _ of follower.loadNew()) follower.skipChunk();
-    else unread = await readNew(follower, intervalSeconds * 1000 * maxCpuShare, listener);
+    else isEstimate = await readNew(follower, intervalSeconds * 1000 * maxCpuShare, listener);
     const isNew = await follower.openAtEnd();
     follower.erase();
     const counts = counter.flush();
     const owner = follower.owner();
     if (isForeign())
       return { ...emptyWrites, problem: `${directory} belongs to another cluster (${owner?.clusterId})` };
-    if (isNew || unread !== undefined || follower.gaps() > gaps) listener?.onMissed();
+    if (isNew || isEstimate || follower.gaps() > gaps) listener?.onMissed();
     const seconds = isNew ? 0 : (now - (readAt ?? now)) / 1000;
     readAt = now;
     const [index, searchedFrom] = [follower.index() || undefined, follower.searchedFrom() || undefined];
     const from = { memberId: owner?.memberId, index, searchedFrom };
-    return isNew ? { ...emptyWrites, ...from } : { seconds, ...from, ...counts, ...(unread && { unread }) };
+    return isNew ? { ...emptyWrites, ...from } : { seconds, ...from, ...counts, ...(isEstimate && { isEstimate }) };
   };
 
   const closeWal = () => {
@@ -138,6 +143,15 @@ export function createWalSampler(location: DataLocation, skipNodes = false, isSe
       if (!isReading) closeWal();
     },
   };
+}
+
+/** Picks one entry of each stride to stand for all of them. The pick is random, because clients can write in turns. */
+function* generateWeights(): Generator<number, never> {
+  for (let picked = 0; ; picked += 1) {
+    const stride = 2 ** Math.floor(picked / entriesPerStride);
+    const pick = Math.floor(Math.random() * stride);
+    for (let position = 0; position < stride; position += 1) yield position === pick ? stride : 0;
+  }
 }
 
 function describeWalError(error: unknown): string {

@@ -62,23 +62,24 @@ export function createWriteCounter(skipNodes = false, isServerName?: IsServerNam
     return row;
   };
 
-  const addWrite = (write: KeyWrite, user: string | undefined, listener: WalListener | undefined) => {
+  const addWrite = (write: KeyWrite, user: string | undefined, listener: WalListener | undefined, weight: number) => {
     const { key, scope } = parseCached(formatKey(write.key));
     const { writer, owner } = findAuthor(write, scope, user);
     if (scope.resource === 'nodes' && !skipNodes) addNode(key, write);
     listener?.onWrite(key, scope, write);
     const row = getRow(scope, writer, owner);
     const count = row ?? others;
-    count.bytes += write.bytes;
-    if (write.kind === 'put') count.puts += 1;
-    else count.deletes += 1;
+    const bytes = weight * write.bytes;
+    count.bytes += bytes;
+    if (write.kind === 'put') count.puts += weight;
+    else count.deletes += weight;
     if (row === undefined) return;
     row.owner = findCommonOwner(row.owner, owner);
     const written = row.keys.get(key);
     if (written !== undefined) {
-      written.writes += 1;
-      written.bytes += write.bytes;
-    } else if (row.keys.size < maxKeysPerWriter) row.keys.set(key, { writes: 1, bytes: write.bytes });
+      written.writes += weight;
+      written.bytes += bytes;
+    } else if (row.keys.size < maxKeysPerWriter) row.keys.set(key, { writes: weight, bytes });
   };
 
   const addNode = (key: string, write: KeyWrite) => {
@@ -88,8 +89,9 @@ export function createWriteCounter(skipNodes = false, isServerName?: IsServerNam
   };
 
   return {
-    add: ({ writes, user }: RaftRequest, listener?: WalListener) => {
-      for (const write of writes) addWrite(write, user, listener);
+    /** In a sample, the request stands for `weight` requests. */
+    add: ({ writes, user }: RaftRequest, listener?: WalListener, weight = 1) => {
+      for (const write of writes) addWrite(write, user, listener, weight);
     },
     /** Returns the totals since the last call, and resets them. */
     flush: () => {

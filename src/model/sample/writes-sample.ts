@@ -53,7 +53,9 @@ export type WritesSample = {
   readonly others: WriteCount;
   /** The latest state of each node that was written. */
   readonly nodes?: readonly NodeSample[] | undefined;
-  /** Entries that were counted but not decoded, because there were too many. */
+  /** Whether the counts were scaled up from a sample of the entries, because there were too many. */
+  readonly isEstimate?: boolean | undefined;
+  /** Only in recordings up to 0.16: entries that were counted but not decoded. */
   readonly unread?: { readonly entries: number; readonly bytes: number } | undefined;
   /** Why the WAL could not be read. */
   readonly problem?: string | undefined;

@@ -37,6 +37,8 @@ export type WriterView = WriteRates & {
   /** The most written keys. Samples hold only some keys, so the rates are lower bounds unless `exact` is set. */
   readonly keys: readonly KeyRates[];
   readonly exact: boolean;
+  /** Set if all figures come from a sample of the writes. */
+  readonly isEstimate?: true;
 };
 
 export type KeyRates = { readonly key: string; readonly writesPerSecond: number; readonly bytesPerSecond: number };

@@ -57,6 +57,8 @@ function isCatchingUp({ sample, previous }: Moment): boolean {
   return (sample.writes?.index ?? from) - from > 2 * newEntries;
 }
 
+export const writeEstimateNote = 'estimated from a sample of the writes';
+
 /** A larger lag is no longer a normal delay: the member is probably partitioned from the leader. */
 const maxWalLagEntries = 1000;
 
@@ -73,6 +75,7 @@ function findWalProblem(sample: ClusterSample, samples: readonly ClusterSample[]
   const isDown = owner !== undefined && !hasResponded(owner);
   if (isWalStalled(isDown ? samples.slice(-2) : samples))
     return 'the local WAL has no new entries: its member is down or cut off';
+  if (samples.some((past) => past.writes?.isEstimate)) return writeEstimateNote;
   return unread > 0 ? `${unread} more entries were counted but not decoded, because they arrived too fast` : undefined;
 }
 
@@ -137,9 +140,10 @@ export function sumWrites(
         row.nowPerSecond += (writer.puts + writer.deletes) / Math.max(1e-3, last.seconds);
     }
   }
+  const estimate = samples.some(({ isEstimate }) => isEstimate) && ({ isEstimate: true, exact: false } as const);
   const writers = [...rows.values()]
     .sort((a, b) => weighWrites(b.writes, b.bytes) - weighWrites(a.writes, a.bytes))
-    .map((row) => toWriterView(row, seconds, total.writes));
+    .map((row) => ({ ...toWriterView(row, seconds, total.writes), ...estimate }));
   return { seconds, writers, others: toRates(others, seconds), total: toRates(total, seconds), unread };
 }
 
@@ -229,7 +233,7 @@ export function findMainWriter(moment: Moment): WriterView | undefined {
 
 /** "label-sync writes configmaps in ci at 40/s" */
 export const describeWriter = (writer: WriterView): string =>
-  `${writer.writer ?? 'an unknown client'} writes ${describeWriteTarget(writer)} at ${formatPerSecond(writer.writesPerSecond)}`;
+  `${writer.writer ?? 'an unknown client'} writes ${describeWriteTarget(writer)} at ${writer.isEstimate ? 'about ' : ''}${formatPerSecond(writer.writesPerSecond)}`;
 
 /** "81% of all writes, 13M/min" */
 export const formatWriterShare = ({ share, bytesPerSecond }: WriterView): string =>

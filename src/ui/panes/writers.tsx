@@ -67,11 +67,13 @@ export function selectWriters(context: PaneContext): WritersProps {
   const highest = Math.max(0, ...ordered.map(measure));
   const writers = ordered.slice(first, first + listRows).map((writer, index): WriterRow => {
     const isSelected = state.focus === 'writers' && first + index === cursor;
-    const [rate, bytes] = [formatPerSecond(writer.writesPerSecond), formatBytes(writer.bytesPerSecond * 60)];
+    const about = writer.isEstimate ? '~' : '';
+    const rate = about + formatPerSecond(writer.writesPerSecond);
+    const bytes = about + formatBytes(writer.bytesPerSecond * 60);
     return {
       name: writer.writer,
       resources: listResources(writer, context),
-      share: formatRatio(writer.share),
+      share: about + formatRatio(writer.share),
       rate,
       bytes,
       measure: { text: shownSort === 'bytes' ? `${bytes}/min` : rate, fraction: measure(writer) / (highest || 1) },

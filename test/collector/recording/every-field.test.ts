@@ -208,6 +208,7 @@ const sample: EveryField<ClusterSample> = {
     ],
     others: { puts: 7, deletes: 2, bytes: 900 },
     nodes: [{ name: 'w-01', state: 'cordoned', cordonedAt: 1_766_000_000_000 }],
+    isEstimate: true,
     unread: { entries: 12, bytes: 44_000 },
     problem: 'etcd’s log',
   },

@@ -1,9 +1,10 @@
 import { mkdtempSync, readdirSync, readlinkSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { createWalSampler } from '../../../src/collector/wal/wal-sampler.ts';
 import type { WritesSample } from '../../../src/model/sample/writes-sample.ts';
+import { guardedFs } from '../../../src/system/guarded-fs/guarded-fs.ts';
 import { encodeProtobufObject } from '../../lab/kubernetes-object.ts';
 import { createWalWriter } from '../../lab/wal-writer.ts';
 
@@ -133,19 +134,32 @@ test("does not read another cluster's WAL", async () => {
   });
 });
 
-test('only counts entries once over its CPU budget', async () => {
+test.each([
+  ['in turns', (index: number) => index % 2 === 0],
+  ['one after the other', (index: number) => index <= 2000],
+])('beyond its CPU budget, estimates two equal writers that write %s', async (_, isFirst) => {
   await read();
-  for (let index = 1; index <= 800; index += 1) etcd.put(index, `/a/a/${index}`, 'x'.repeat(100));
-  const { unread, writers } = await log.read(1e-9, 'c1');
-  expect(unread?.entries ?? 0).toBeGreaterThan(700);
-  expect((unread?.entries ?? 0) + (writers[0]?.puts ?? 0)).toBe(800);
+  for (let index = 1; index <= 4000; index += 1) etcd.put(index, isFirst(index) ? '/a/a/1' : '/b/b/1', 'x');
+  const { isEstimate, writers } = await log.read(0, 'c1');
+  expect([isEstimate, writers.length]).toEqual([true, 2]);
+  // The limit is six standard deviations of the random sample.
+  for (const { puts } of writers) expect(Math.abs(puts - 2000)).toBeLessThan(470);
+});
+
+test('waiting for a CPU does not use up the budget', async () => {
+  await read();
+  for (let index = 1; index <= 400; index += 1) etcd.put(index, '/a/a/1', 'x');
+  const sleepBriefly = () => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300);
+  const onWrite = vi.fn().mockImplementationOnce(sleepBriefly);
+  const { isEstimate, writers } = await log.read(2, 'c1', { onWrite, onMissed: () => {} });
+  expect([isEstimate, writers[0]?.puts]).toEqual([undefined, 400]);
 });
 
 test('decodes a few entries even with no budget left', async () => {
   await read();
   for (let index = 1; index <= 40; index += 1) etcd.put(index, `/a/a/${index}`, 'x');
-  const { unread, writers } = await log.read(1e-9, 'c1');
-  expect([unread, writers[0]?.puts]).toEqual([undefined, 40]);
+  const { isEstimate, writers } = await log.read(0, 'c1');
+  expect([isEstimate, writers[0]?.puts]).toEqual([undefined, 40]);
 });
 
 test('lists the top writers and aggregates the rest without loss', async () => {
@@ -189,6 +203,8 @@ test('nothing is written, and no file is left open', async () => {
 test('does not reopen a closed WAL', async () => {
   await read();
   log.close();
+  // The file closes in the background, before the next call to its file system.
+  await guardedFs.stat(dataDir);
   const open = countOpenFiles();
   etcd.put(1, '/a/a/1');
   expect(await read()).toMatchObject({ seconds: 0, writers: [] });

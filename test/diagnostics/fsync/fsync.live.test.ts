@@ -117,7 +117,7 @@ const place = ${JSON.stringify(place)}; console.log((await findProbeTarget(place
   },
 );
 
-test("never writes inside etcd's private directories", () => {
+test("never writes inside etcd's private directories", async () => {
   expect(await findProbeTarget({ dataDir })).toEqual({ directory: root });
   // Some users pass the `member` directory itself.
   expect(await findProbeTarget({ dataDir: join(dataDir, 'member') })).toEqual({ directory: dataDir });

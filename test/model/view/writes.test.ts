@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { WriterSample, WritesSample } from '../../../src/model/sample/writes-sample.ts';
+import { describeWriter } from '../../../src/model/view/writes.ts';
 import { makeSample, makeWrites, toMemberId } from '../samples.ts';
 
 /** The view's writes after samples two seconds apart. `reached` is the cluster's raft index; `writes` has the WAL's. */
@@ -37,6 +38,12 @@ test.each([
       ?.writers[0]?.owner,
   ).toBe(both),
 );
+
+test('rates from a sample of the entries are marked as estimates', () => {
+  const found = simulateWrites([{ writes: makeWrites([makeWriter('a')], { isEstimate: true }) }]);
+  expect(found?.writers.map(describeWriter)).toEqual([expect.stringContaining(' at about ')]);
+  expect(found?.problem).toBe('estimated from a sample of the writes');
+});
 
 test('the total includes entries that were counted but not decoded', () => {
   const found = simulateWrites([{ writes: makeWrites([makeWriter('a')], { unread: { entries: 90, bytes: 9000 } }) }]);
