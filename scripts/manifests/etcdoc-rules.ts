@@ -1,8 +1,10 @@
 import { toAlertName } from '../../src/daemon/outputs/alertmanager.ts';
-import { checks, nonAlertingChecks } from '../../src/model/checks/checks.ts';
+import { nonAlertingChecks } from '../../src/model/checks/checks.ts';
 import { customThresholdRemedy, getCheckRunbook } from '../../src/model/checks/custom-thresholds.ts';
 import { type CheckId, checkIds, toThresholdId } from '../../src/model/core/check-id.ts';
+import { metricIds, metricRegistry } from '../../src/model/metrics/registry.ts';
 import { getDefaultRuleRemedy } from '../../src/model/rules/rule.ts';
+import { alertTexts } from './alert-texts.ts';
 import { type AlertingRule, buildPrometheusRule } from './rule-object.ts';
 import { buildRunbookTemplate, lastConfiguredPages } from './runbook-link.ts';
 
@@ -17,19 +19,29 @@ export function buildEtcdocRules() {
   ]);
 }
 
+const subject = 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ $labels.member }}';
+
+/** A quorum alert is about the whole cluster, so it looks up the members that no daemon reaches. */
+const unreachableMembers =
+  '{{ range printf "max by (member) (etcdoc_up{namespace=%q, cluster=%q}) == 0" $labels.namespace $labels.cluster | query | sortByLabel "member" }} {{ .Labels.member }} is unreachable.{{ end }}';
+
 /**
  * Uses the same alert name as the Alertmanager output, and the daemon's severity. There is no `for`, because the daemon
  * has already waited. `max` deduplicates across daemons. It keeps `namespace`, on which the Prometheus Operator matches
  * AlertmanagerConfig routes.
  */
 function buildCheckRule(id: CheckId): AlertingRule {
-  const title = checks.find((check) => check.id === id)?.title ?? id;
+  const metric = metricIds.map((name) => metricRegistry[name]).find(({ check }) => check?.id === id);
+  const problem = alertTexts[id]?.problem ?? (metric && `${metric.title} has crossed its threshold`);
+  const remedy = alertTexts[id]?.remedy ?? getDefaultRuleRemedy(id);
+  if (problem === undefined || remedy === undefined)
+    throw new Error(`the alert for ${id} needs a problem and a remedy in scripts/manifests/alert-texts.ts`);
   return {
     alert: toAlertName(id),
     expr: `max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="${id}", severity=~"warning|critical"}) > 0`,
     annotations: {
-      summary: `etcd, {{ $labels.member }}: ${title}.`,
-      description: getDefaultRuleRemedy(id),
+      summary: `${subject}: ${problem}.${id.startsWith('quorum-') ? unreachableMembers : ''}`,
+      description: remedy,
       runbook_url: buildRunbookTemplate(getCheckRunbook(id)),
     },
   };
@@ -40,7 +52,7 @@ const thresholdRule: AlertingRule = {
   alert: 'EtcdLimit',
   expr: `max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check=~"${toThresholdId('.+')}", severity=~"warning|critical"}) > 0`,
   annotations: {
-    summary: 'etcd, {{ $labels.member }}: a metric crossed your threshold ({{ $labels.check }}).',
+    summary: `${subject}: a metric crossed your threshold ({{ $labels.check }}).`,
     description: customThresholdRemedy,
     runbook_url: buildRunbookTemplate(getCheckRunbook(toThresholdId('any'))),
   },

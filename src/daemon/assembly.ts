@@ -3,6 +3,7 @@ import { openMemberPage } from '../collector/peer-daemons/member-page.ts';
 import type { OpenFeed } from '../loop/feed.ts';
 import { createSession, type Session, type SessionOptions } from '../loop/session.ts';
 import { listDisabledChecks } from '../model/rules/rule-sets.ts';
+import type { ClusterSample } from '../model/sample/sample.ts';
 import { assessCluster } from '../model/summary/verdict.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { formatCheckReport } from '../report/check-text.ts';
@@ -57,12 +58,20 @@ export function assembleDaemon(
   });
   const periodicReport = createPeriodicReport();
   const logBackupGap = createBackupGapLog((text) => log.message('warn', 'ETCD_BACKUP', text));
+  let walProblem: string | undefined;
+  /** No alert reports this, because the cluster is not at fault. */
+  const logWalProblem = ({ writes }: ClusterSample) => {
+    if (writes === undefined || writes.problem === walProblem) return;
+    walProblem = writes.problem;
+    if (walProblem !== undefined) log.message('warn', 'ETCD_CONFIG', `writers are not tracked: ${walProblem}`);
+  };
   const sessions = createSessions({
     monitor: {
       push: (sample) => {
         const view = daemon.addSample(sample);
         memberPage.update(sample, daemon.state.localId);
         logBackupGap(view);
+        logWalProblem(sample);
         const entry = periodicReport.takeDue(view, sample.mono, active.configuration);
         if (entry) log.writeEntry(entry);
         return view;

@@ -5,6 +5,7 @@ import type { Service } from 'kubernetes-types/core/v1.d.ts';
 import { describe, expect, test, vi } from 'vitest';
 import type * as z from 'zod';
 import { nonAlertingChecks } from '../../src/model/checks/checks.ts';
+import { getCheckRunbook } from '../../src/model/checks/custom-thresholds.ts';
 import { checkIds } from '../../src/model/core/check-id.ts';
 import { mixinRules } from '../../src/model/rules/mixin.ts';
 import { platform9Rules } from '../../src/model/rules/platform9.ts';
@@ -148,7 +149,7 @@ describe("the rules for etcdoc's metrics", () => {
                 {
                   exp_labels: { severity: 'warning', check: 'wal-fsync-p99', member: 'cp-3', member_id: 'c3' },
                   exp_annotations: {
-                    summary: 'etcd, cp-3: WAL fsync p99.',
+                    summary: 'etcd, cp-3: WAL fsyncs are slow.',
                     description: ownRules.find(({ alert }) => alert === 'EtcdWalFsyncP99')?.annotations?.description,
                     runbook_url: 'docs/runbooks.md#slow-disk',
                   },
@@ -161,6 +162,26 @@ describe("the rules for etcdoc's metrics", () => {
         },
       ]),
     ).toBe('');
+  });
+
+  test('name the members of its own cluster that no daemon reaches in a quorum alert', async () => {
+    const input_series = [
+      ['etcdoc_alert_active{check="quorum-margin",severity="warning",member="cluster",cluster="prod"}', '1'],
+      ['etcdoc_up{member="cp-2",cluster="prod",instance="a"}', '0'],
+      ['etcdoc_up{member="cp-2",cluster="prod",instance="b"}', '1'],
+      ['etcdoc_up{member="cp-3",cluster="prod",instance="a"}', '0'],
+      ['etcdoc_up{member="cp-1",cluster="test",instance="c"}', '0'],
+    ].map(([series, values]) => ({ series, values }));
+    const alert = {
+      exp_labels: { severity: 'warning', check: 'quorum-margin', member: 'cluster', cluster: 'prod' },
+      exp_annotations: {
+        summary: 'etcd in prod, cluster: one more failed voter would lose quorum. cp-3 is unreachable.',
+        description: 'Bring the missing voters back, and do not drain or restart another one.',
+        runbook_url: `docs/runbooks.md#${getCheckRunbook('quorum-margin')}`,
+      },
+    };
+    const alert_rule_test = [{ eval_time: '1m', alertname: 'EtcdQuorumMargin', exp_alerts: [alert] }];
+    expect(await testRules(own.spec, [{ interval: '30s', input_series, alert_rule_test }])).toBe('');
   });
 
   test('alert when all daemons are gone, one is gone, one has no data or an output fails', async () => {

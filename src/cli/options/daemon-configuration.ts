@@ -1,9 +1,11 @@
+import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { type DaemonConfig, toBackupWatch } from '../../daemon/configuration.ts';
 import { type OutputsConfig, outputIds } from '../../daemon/outputs/outputs.ts';
 import { daemonFields, type ServeSettings, toSettingName } from '../../daemon/state/settings.ts';
 import { createLiveFeed } from '../../loop/feed.ts';
 import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
+import { pathExists } from '../../system/regular-file.ts';
 import { UsageError } from '../../text/errors.ts';
 import type { Environment } from '../process/environment.ts';
 import type { ConnectionPlan } from './connection-plan.ts';
@@ -39,7 +41,10 @@ export async function readDaemonConfig(
   const isUnedited = previous && connectionKeys.every((key) => raw[key]?.value === previous.raw[key]?.value);
   const plan = isUnedited
     ? previous.plan
-    : await logIn(await findConnection(raw, config, flags, { needsOnlyMetrics: true }), previous?.plan);
+    : await logIn(
+        await findConnection(await findPackagedData(raw), config, flags, { needsOnlyMetrics: true }),
+        previous?.plan,
+      );
   // Commands in alerts run in another shell, without the daemon's user, password and proxy variables.
   const connection = { ...plan.connection, user: plan.user?.name.split(':')[0], proxy: undefined };
   // A daemon runs for months, so it uses the distribution's admin credentials only on request.
@@ -54,6 +59,15 @@ export async function readDaemonConfig(
   const openFeed = createLiveFeed(createConnector(daemonPlan), settings.intervalSeconds, { enrich });
   const reload = () => readDaemonConfig(flags, { raw, plan, startSettings });
   return { settings, plan: daemonPlan, openFeed, thresholds, outputs, reload };
+}
+
+/** The unit's drop-in names /var/lib/etcd, but the packages of Debian and Red Hat keep their data one level below. */
+async function findPackagedData(raw: RawConnection): Promise<RawConnection> {
+  const { dataDir } = raw;
+  if (dataDir === undefined) return raw;
+  const candidates = [dataDir.value, join(dataDir.value, 'default'), join(dataDir.value, 'default.etcd')];
+  const found = await runDeferredReads(() => candidates.find((path) => pathExists(join(path, 'member'))));
+  return { ...raw, dataDir: { ...dataDir, value: found ?? dataDir.value } };
 }
 
 /** Only the start-up can prompt. A reload keeps the login and the typed password if their settings are unchanged. */

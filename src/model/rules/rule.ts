@@ -38,10 +38,11 @@ const ruleRemedies: Readonly<Partial<Record<CheckId, string>>> = {
   'metrics-unavailable': 'Check the log of the job.',
 };
 
-export const getDefaultRuleRemedy = (check: CheckId): string =>
-  ruleRemedies[check] ?? findMetric(check)?.check?.remedy ?? 'Check the members that it names.';
+export const getDefaultRuleRemedy = (check: CheckId): string | undefined =>
+  ruleRemedies[check] ?? findMetric(check)?.check?.remedy;
 
-export const getRuleRemedy = ({ remedy, check }: Rule): string => remedy ?? getDefaultRuleRemedy(check);
+export const getRuleRemedy = ({ remedy, check }: Rule): string =>
+  remedy ?? getDefaultRuleRemedy(check) ?? 'Run etcdoc check.';
 
 export function describeRuleValue({ check, valueText, unit }: Rule): { readonly title: string; readonly unit: Unit } {
   const metric = valueText === undefined ? findMetric(check) : undefined;
