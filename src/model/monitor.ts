@@ -11,6 +11,7 @@ import type { ConnectionSettings } from './commands/etcdctl.ts';
 import type { RulesOption } from './core/option-values.ts';
 import { createHistory } from './history/history.ts';
 import type { Moment } from './history/moment.ts';
+import { SampleStore, type StoredSample } from './history/sample-store.ts';
 import { createValueChanges } from './history/value-changes.ts';
 import { createLevelsLookup, getLevelOverrides, type Thresholds } from './metrics/thresholds.ts';
 import { createTrends, type Trend, type TrendRequest } from './metrics/trends.ts';
@@ -85,7 +86,12 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
   // A rule set applies its own `for` delay.
   const alerts = createAlertTracker(rules === undefined ? options.alertDelay : 'none');
   /** The alerts at each sample. */
-  const alertLists = createChangeLog<readonly Alert[]>();
+  const alertLists = createChangeLog<StoredSample<readonly Alert[]>>();
+  const alertStore = new SampleStore<readonly Alert[]>();
+  const alertsAt = (number: number): readonly Alert[] => {
+    const stored = alertLists.at(number)?.value;
+    return stored === undefined ? [] : alertStore.read(stored);
+  };
   const pendingKeys = createListLog<string>();
   const endedCauses = createListLog<Cause>();
   const updateTimeline = createTimelineBuilder();
@@ -103,9 +109,9 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
     const number = moment.sampleNumber;
     const facts = deriveFacts(moment, getLevels, windowSeconds, thresholds);
     const commands = createCommands(options.distribution, options.connection, facts);
-    const currentAlerts = alertLists.at(number)?.value ?? [];
+    const currentAlerts = alertsAt(number);
     // Checks get the previous sample's alerts, because this sample's alerts depend on their findings.
-    const previousAlerts = alertLists.at(number - 1)?.value ?? [];
+    const previousAlerts = alertsAt(number - 1);
     const localId = options.getLocalId?.();
     const checksContext = { moment, getLevels, alerts: previousAlerts, commands, localId };
     const { findings, unmeasured } = ruleResults.at(number)?.value ?? evaluateChecks(facts, checksContext, thresholds);
@@ -156,7 +162,7 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
       const changes = alerts.update(derived, derived.findings, moment.mono, (finding, defaultWait) =>
         getAlertDelay(finding, derived, defaultWait),
       );
-      alertLists.record(moment, alerts.list);
+      if (alerts.list !== alertsAt(number - 1)) alertLists.record(moment, alertStore.add(alerts.list));
       alertLists.evictBefore(history.oldest);
       const entries = deriveEvents(moment, previous, changes, derived.causes);
       if (entries.length > 0) {

@@ -1,7 +1,7 @@
 /** A full collection costs about as much CPU as half a sample, so most collections cover only new objects. */
 const intervalMs = { young: 8000, full: 120_000 };
 /** Garbage grows per sample, so a short interval needs more collections. A full-speed replay uses `max`. */
-const fullEverySamples = { min: 60, max: 400 };
+const fullEverySamples = { min: 60, max: 200 };
 
 /**
  * Returns a function to call after each sample, which periodically forces a collection. Without it, Bun keeps about 15
@@ -21,6 +21,20 @@ export function createGarbageCollection(collect = getBunGc(), clock = () => perf
     collect(isFull);
     last = now;
     if (isFull) [lastFull, samples] = [now, 0];
+  };
+}
+
+/** A parser leaves about eight times its input as garbage, which only a full collection frees. */
+const collectEveryBytes = 1024 * 1024;
+
+/** Returns a function to call with the size of each chunk of a large input. */
+export function createInputCollection(): (bytes: number) => void {
+  let uncollected = 0;
+  return (bytes) => {
+    uncollected += bytes;
+    if (uncollected < collectEveryBytes) return;
+    uncollected = 0;
+    getBunGc()?.(true);
   };
 }
 

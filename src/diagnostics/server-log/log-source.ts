@@ -1,5 +1,7 @@
 import { prefixStep, type Step } from '../../model/core/step.ts';
 import { getErrnoCode } from '../../system/errno.ts';
+import { createInputCollection } from '../../system/garbage-collection.ts';
+import { isMonitoring } from '../../system/guarded-fs/deferred-fs.ts';
 import { createFileKindError, signatureBytes } from '../../system/input/file-kinds.ts';
 import { describeFileError, InputError } from '../../system/input/input-error.ts';
 import { getInputName, type InputFile, openInputFiles } from '../../system/input/input-files.ts';
@@ -129,11 +131,14 @@ async function readLog(content: LogContent, isLocal: boolean, signal: AbortSigna
   const { mtimeMs, formats = [] } = content;
   let failure: unknown;
   let endsWithNewline = true;
+  const collectGarbage = createInputCollection();
   async function* readChunks(): AsyncGenerator<Buffer, void> {
     try {
       for await (const chunk of content.bytes) {
         if (signal.aborted) return;
         yield chunk;
+        // A one-shot command has no history, and needs the speed more than the memory.
+        if (isMonitoring()) collectGarbage(chunk.length);
       }
     } catch (error) {
       failure = error;

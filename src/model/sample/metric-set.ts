@@ -1,4 +1,4 @@
-import { getOrCreate } from '../../util/collections.ts';
+import { getOrCreate, memoizeRecent } from '../../util/collections.ts';
 
 /** The series keys (`name{a="b"}`) of a metrics page, in order. They rarely change, so samples share one shape. */
 export type PageShape = {
@@ -19,12 +19,15 @@ export type MetricSet = { readonly shape: PageShape; readonly values: Float64Arr
 /** Throws on a key that is not `name` or `name{label="value",...}`. */
 export function createShape(keys: readonly string[]): PageShape {
   const families = new Map<string, SeriesKey[]>();
-  keys.forEach((key, index) => {
-    const { name, labels } = parseSeriesKey(key);
+  const series = keys.map((key) => parseSharedKey(key));
+  series.forEach(({ name, labels }, index) => {
     getOrCreate(families, name, () => []).push({ index, labels });
   });
-  return { keys, families };
+  return { keys: series.map(({ key }) => key), families };
 }
+
+/** Each restart adds several shapes to the history. They have mostly the same keys, and so do all members. */
+const parseSharedKey = memoizeRecent((key: string) => ({ key, ...parseSeriesKey(key) }), 2000);
 
 /** Omits series whose value is NaN. */
 export function listSeries(set: MetricSet, name: string): { labels: Labels; value: number }[] {

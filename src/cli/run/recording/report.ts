@@ -5,6 +5,7 @@ import { createMonitor } from '../../../model/monitor.ts';
 import type { ClusterSample } from '../../../model/sample/sample.ts';
 import { createPeriod } from '../../../model/summary/period/period.ts';
 import { type PeriodFormat, renderPeriodReport } from '../../../report/period/period-report.ts';
+import { createGarbageCollection } from '../../../system/garbage-collection.ts';
 import { toUsageError, UsageError } from '../../../text/errors.ts';
 import { dayMs, formatDayTime, formatIsoTime, resolveTimeOfDay } from '../../../util/time.ts';
 import { readConfigFile } from '../../options/config-file.ts';
@@ -21,12 +22,16 @@ type ReportFlags = {
   readonly config?: string | undefined;
 };
 
+/** A report never rewinds, so it keeps only as much history as the daemon. */
+const memberSamples = 6300;
+
 export async function runReportCommand(path: string, flags: ReportFlags): Promise<number> {
   const { from, to } = await resolveRange(path, flags);
   if (from > to) throw new UsageError('--from', 'it is later than --to', 'choose an earlier time');
   const thresholds = readThresholds(process.env, await readConfigFile(flags.config, process.env));
-  const monitor = createMonitor({ windowSeconds: defaultWindowSeconds, thresholds });
+  const monitor = createMonitor({ windowSeconds: defaultWindowSeconds, thresholds, memberSamples });
   const builder = createPeriod(from);
+  const collectGarbage = createGarbageCollection();
   let nextAt: number | undefined;
   for await (const sample of readWithProgress(path)) {
     if (sample.at > to) {
@@ -35,6 +40,7 @@ export async function runReportCommand(path: string, flags: ReportFlags): Promis
     }
     builder.add(sample);
     builder.addView(monitor.push(sample));
+    collectGarbage();
   }
   const period = builder.result();
   if (period === undefined) throw noSampleError(path, monitor.latest?.at, nextAt);

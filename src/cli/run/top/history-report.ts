@@ -3,8 +3,8 @@ import { findRecentMaintenance } from '../../../model/maintenance/progress.ts';
 import type { Monitor } from '../../../model/monitor.ts';
 import { createPeriod } from '../../../model/summary/period/period.ts';
 import { renderPeriodReport } from '../../../report/period/period-report.ts';
+import { createGarbageCollection } from '../../../system/garbage-collection.ts';
 import { buildOutputPath, shortenPath, writeNewFile } from '../../process/output-file.ts';
-import { listRetainedSamples } from './retained-samples.ts';
 import type { SavedFiles } from './saved-files.ts';
 
 /** The charts start this long before a maintenance, to show the baseline. */
@@ -17,14 +17,16 @@ const batchSize = 20;
 export async function writeHistoryReport(monitor: Monitor, files: SavedFiles): Promise<string> {
   const { latest, oldest, newest } = monitor;
   const maintenance = latest && findRecentMaintenance(latest);
-  // Copy the samples first, because the monitor keeps dropping the oldest ones.
-  const samples = listRetainedSamples(monitor, oldest, newest);
-  const oldestAt = samples[0]?.at ?? 0;
+  const oldestAt = monitor.sampleAt(oldest)?.at ?? 0;
   const builder = createPeriod(Math.max(oldestAt, maintenance ? maintenance.since - leadInMs : 0));
   if (latest) builder.addView(latest);
-  for (const [index, sample] of samples.entries()) {
-    builder.add(sample);
-    if (index % batchSize === 0) await setImmediate();
+  const collectGarbage = createGarbageCollection();
+  // The monitor drops its oldest samples meanwhile, but far more slowly than they are read.
+  for (let number = oldest; number <= newest; number += 1) {
+    const sample = number < monitor.oldest ? undefined : monitor.sampleAt(number);
+    if (sample !== undefined) builder.add(sample);
+    collectGarbage();
+    if ((number - oldest + 1) % batchSize === 0) await setImmediate();
   }
   const period = builder.result();
   if (period === undefined) return 'there is no sample to report on yet';
