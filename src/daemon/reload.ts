@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { runDeferredReads, runUnlessHung } from '../system/guarded-fs/deferred-fs.ts';
+import { runDeferredReads, runUnlessHung, startMonitoring } from '../system/guarded-fs/deferred-fs.ts';
 import { describeFileError } from '../system/input/input-error.ts';
 import { readSmallText } from '../system/input/text.ts';
 import { repeatEvery } from '../system/repeat.ts';
@@ -12,6 +12,8 @@ import { type ConfigChanges, diffConfigs, mergeReloadable, toDaemonSettings } fr
 export function createReloader(components: DaemonComponents): (reason: string) => void {
   const { daemon, log } = components;
   return coalesceCalls(async (reason) => {
+    // A session counts its first sample as start-up, but that of a later session must not block.
+    startMonitoring();
     try {
       const changes = await applyConfig(components);
       daemon.counters.countReload('ok');
@@ -73,25 +75,25 @@ export function coalesceCalls(work: (reason: string) => Promise<void>): (reason:
 }
 
 /** Reads the files now. `start` calls `onChange` when their content changes, and returns a function that stops it. */
-export function watchConfig(files: readonly string[], intervalMs = 2000) {
+export function watchConfig(files: readonly string[]) {
   const read = () => files.map(readOrError).join('\0');
   let reported = read();
   let lastFingerprint: string | undefined;
-  const hasChanged = async (): Promise<boolean> => {
+  const hasChanged = async (settleMs: number): Promise<boolean> => {
     const fingerprint = await runUnlessHung(() => fingerprintFiles(files));
     if (fingerprint === lastFingerprint) return false;
     // Two reads must agree, because timestamps are coarse and the file could be half written or briefly missing.
     const content = await runUnlessHung(read);
-    await sleep(intervalMs / 2);
+    await sleep(settleMs);
     if (content !== (await runUnlessHung(read))) return false;
     lastFingerprint = fingerprint;
     if (content === reported) return false;
     reported = content;
     return true;
   };
-  const start = (onChange: () => void): (() => void) => {
+  const start = (intervalMs: number, onChange: () => void): (() => void) => {
     const check = coalesceCalls(async () => {
-      if (await hasChanged().catch(() => false)) onChange();
+      if (await hasChanged(Math.min(intervalMs, 1000)).catch(() => false)) onChange();
     });
     return repeatEvery(intervalMs, () => check('the timer'));
   };

@@ -1,4 +1,4 @@
-import { runDeferredReads, startMonitoring } from '../system/guarded-fs/deferred-fs.ts';
+import { runDeferredReads } from '../system/guarded-fs/deferred-fs.ts';
 import { repeatEvery } from '../system/repeat.ts';
 import { joinHostPort } from '../util/address.ts';
 import { assembleDaemon, type DaemonComponents } from './assembly.ts';
@@ -36,10 +36,11 @@ export async function runDaemon(program: DaemonProgram): Promise<void> {
   daemon.setOwnRunbookUrl(buildOwnRunbookUrl(listener.address, options.tls !== undefined));
   logStart(program.version, components, listener);
 
-  using _ = startMonitoring();
-  const stopChecks = startPeriodicChecks(components, listener);
+  // At the default interval, a check per second would cost a third as much CPU as the polls.
+  const checkEveryMs = configuration.settings.intervalSeconds < 5 ? 1000 : 5000;
+  const stopChecks = startPeriodicChecks(components, listener, checkEveryMs);
   const reload = createReloader(components);
-  const unwatchConfig = configWatch.start(() => reload('the file changed'));
+  const unwatchConfig = configWatch.start(checkEveryMs, () => reload('the file changed'));
   onStarted({ reload: () => reload('SIGHUP'), stop: sessions.stop });
   try {
     await sessions.run(async () => feed);
@@ -68,12 +69,12 @@ function logStart(version: string, { active, log }: DaemonComponents, { address 
   log.message('info', 'ETCD_START', `etcdoc ${version} is listening on ${listen} and monitoring ${target}`, start);
 }
 
-/** Checks for a stalled loop and logs new problems every second. Returns a function that stops the checks. */
-export function startPeriodicChecks(components: DaemonComponents, listener: HttpListener): () => void {
+/** Checks for a stalled loop and logs new problems. Returns a function that stops the checks. */
+export function startPeriodicChecks(components: DaemonComponents, listener: HttpListener, everyMs = 1000): () => void {
   const { daemon, outputs, log, peers } = components;
   let logged: readonly string[] = [];
   let lastDnsProblem: string | undefined;
-  return repeatEvery(1000, () => {
+  return repeatEvery(everyMs, () => {
     daemon.checkStalled();
     for (const problem of outputs.takeNewProblems()) log.message('warn', 'ETCD_OUTPUT', problem);
     const problems = [...listener.problems(), ...(daemon.state.sample?.notices ?? [])];

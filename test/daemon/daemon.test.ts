@@ -193,11 +193,14 @@ describe('a daemon', () => {
     };
     const lines = [...next(), ...next(), ...next(), ...next(), ...next(), ...next()];
     expect(lines).toEqual(expect.arrayContaining(['raised alarm-nospace cluster', 'raised quota-used a']));
-    await reconfigure({
+    const reloading = reconfigure({
       ...settings,
       scope: 'cluster',
       thresholds: { metrics: { quotaUsedRatio: { warning: 0.99 } } },
     });
+    // The old thresholds judge a sample that arrives while the history is copied.
+    expect(next()).not.toContain('cleared quota-used a');
+    await reloading;
     expect(news()).toEqual([]);
     const after = [...next(), ...next()];
     expect(after).toContain('cleared quota-used a');

@@ -23,7 +23,7 @@ async function waitForPolls(file: string): Promise<void> {
 
 async function countChangesAfter(file: string, work: () => void): Promise<number> {
   let changes = 0;
-  close = watchConfig([file], everyMs).start(() => void changes++);
+  close = watchConfig([file]).start(everyMs, () => void changes++);
   await waitForPolls(file);
   expect(changes).toBe(0);
   work();
@@ -73,10 +73,10 @@ test('creating or deleting a file triggers one change', async () => {
 test('an edit between the first read and the start counts as a change', async () => {
   const file = join(folder, 'early.yaml');
   writeFileSync(file, 'a');
-  const watch = watchConfig([file], everyMs);
+  const watch = watchConfig([file]);
   writeFileSync(file, 'b');
   let changes = 0;
-  close = watch.start(() => void changes++);
+  close = watch.start(everyMs, () => void changes++);
   await eventually(() => changes === 1);
 });
 

@@ -116,6 +116,22 @@ describe('a session', () => {
     expect(monitor.newest).toBe(2);
   });
 
+  test('forgets a failure at the next sample', async () => {
+    const monitor = createMonitor({ windowSeconds: 60 });
+    const write = () => {
+      if (monitor.latest === undefined) throw new Error('no space');
+    };
+    const session = createSession({
+      monitor,
+      open: async () => makeFeed(repeatableSource),
+      getRecorder: () => ({ write }),
+    });
+    const problems = new Set();
+    session.subscribe(() => void problems.add(session.problem()));
+    await session.run();
+    expect([...problems]).toEqual(['recording failed: no space', undefined]);
+  });
+
   test('controls a feed that opens later, and closes it', async () => {
     const steered: string[] = [];
     const monitor = createMonitor({ windowSeconds: 60 });

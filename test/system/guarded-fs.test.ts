@@ -106,9 +106,12 @@ test('deferred reads have the results and error codes of direct ones', async () 
   const direct = await runDeferredReads(readAll);
   expect(rounds).toBe(1);
   using _ = startMonitoring();
-  expect(await runDeferredReads(readAll)).toEqual(direct);
+  const requests = new Map();
+  expect(await runDeferredReads(readAll, requests)).toEqual(direct);
   // One round asks for the names, one for their files, and the last has everything.
   expect(rounds).toBe(1 + 3);
+  expect(await runDeferredReads(readAll, requests)).toEqual(direct);
+  expect(rounds).toBe(1 + 3 + 1);
 });
 
 test('a hang keeps the last token and watched value, and is not reported for an unrelated disk', async () => {

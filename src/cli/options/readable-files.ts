@@ -1,5 +1,5 @@
 import { constants } from 'node:fs';
-import { getErrnoCode } from '../../system/errno.ts';
+import { createErrnoError, getErrnoCode } from '../../system/errno.ts';
 import { HungError } from '../../system/guarded-fs/call-queue.ts';
 import { deferredFs, runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { UsageError } from '../../text/errors.ts';
@@ -37,8 +37,10 @@ export function checkReadable({ value, from }: Pick<RawSetting, 'value' | 'from'
 /** Returns the path, or throws a UsageError that asks for `expected` if it is not a directory. */
 export function requireDirectory({ value, from }: Pick<RawSetting, 'value' | 'from'>, expected: string): string {
   try {
-    deferredFs.access(value, constants.F_OK);
-    if (deferredFs.stat(value)?.isDirectory) return value;
+    // `access` would ignore the capability that lets the daemon read etcd's directory.
+    const stat = deferredFs.stat(value);
+    if (stat === undefined) throw createErrnoError('ENOENT', `${value} does not exist`);
+    if (stat.isDirectory) return value;
   } catch (error) {
     // A hung file system is not a usage error. The samples report it.
     if (error instanceof HungError) return value;

@@ -1,3 +1,4 @@
+import { loadProgram } from '../../system/guarded-fs/load-program.ts';
 import { cleanLines } from '../../text/clean.ts';
 import type { Environment } from './environment.ts';
 
@@ -10,7 +11,7 @@ export async function copyToClipboard(
   env: Environment,
   write: (sequence: string) => void,
 ): Promise<string> {
-  if (env.TMUX && (await loadTmuxBuffer(cleanLines(text), env))) return 'copied to the tmux buffer';
+  if (env.TMUX && (await loadTmuxBuffer(cleanLines(text), env).catch(() => false))) return 'copied to the tmux buffer';
   const sequence = buildClipboardSequence(text, env);
   if (sequence === undefined) return 'too long for the clipboard';
   write(sequence);
@@ -19,6 +20,7 @@ export async function copyToClipboard(
 
 /** `-w` also sets the clipboard of the terminal around tmux. It needs tmux 3.2. */
 async function loadTmuxBuffer(text: string, env: Environment): Promise<boolean> {
+  await loadProgram('tmux', env.PATH);
   const { execFile } = await import('node:child_process');
   return new Promise((resolve) => {
     const child = execFile('tmux', ['load-buffer', '-w', '-'], { env, timeout: 2000 }, (error) => resolve(!error));

@@ -51,7 +51,10 @@ export function openHost(root = '/') {
       }
     },
     /** Returns an empty list if the directory is absent or unreadable. */
-    list: (hostPath: string) => orUndefined(() => pickReads(hostPath).list(path(hostPath))) ?? [],
+    list: (hostPath: string) => {
+      const [reads, directory] = [pickReads(hostPath), path(hostPath)];
+      return orUndefined(() => reads.stat(directory) && reads.list(directory)) ?? [];
+    },
     stat: (hostPath: string): (Pick<Stats, 'uid' | 'mode'> & Partial<Pick<Stats, 'size' | 'ctimeMs'>>) | undefined =>
       orUndefined(() => pickReads(hostPath).stat(path(hostPath))),
     /** Returns the target of a symlink, or undefined if the path is not a readable symlink. */

@@ -1,6 +1,7 @@
 import { dirname } from 'node:path';
 import { type ForcedStart, isTrueSetting, type NextStartSample } from '../../model/sample/next-start.ts';
-import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
+import { type DeferredRequests, runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
+import { loadProgram } from '../../system/guarded-fs/load-program.ts';
 import { shorten } from '../../text/shorten.ts';
 import { findK0sForcedStart } from '../discovery/distributions/embedded.ts';
 import { findRancherForcedStart } from '../discovery/distributions/rancher.ts';
@@ -22,11 +23,11 @@ type ReloadQuery = (host: HostFiles, unit: string) => Promise<boolean | undefine
 /** Looks for force-new-cluster in a local member's next start. Returns undefined if its settings cannot be seen. */
 export async function inspectNextStart(
   hostRoot: string | undefined,
-  query: NextStartQuery,
+  query: NextStartQuery & { readonly requests?: DeferredRequests },
   needsReload: ReloadQuery = askSystemd,
 ): Promise<NextStartSample | undefined> {
   const host = openHost(hostRoot);
-  const next = await runDeferredReads(() => readNextStart(host, query));
+  const next = await runDeferredReads(() => readNextStart(host, query), query.requests);
   if (next === undefined) return undefined;
   const inFiles = await runDeferredReads(() => findInFiles(host, next));
   if (inFiles !== undefined) return { forced: { ...inFiles, file: inFiles.file && shorten(inFiles.file) } };
@@ -42,7 +43,7 @@ export async function inspectNextStart(
   const changes = await runDeferredReads(() => listChanges(host, configured, running));
   if (!changes.hasNewUnit && !changes.hasNewFile) return { forced };
   if (configured.unit === undefined) return rereadingIds.has(configured.id) ? {} : { forced };
-  const isStale = (await needsReload(host, configured.unit.name)) ?? changes.hasNewUnit;
+  const isStale = (await needsReload(host, configured.unit.name).catch(() => undefined)) ?? changes.hasNewUnit;
   return isStale ? { forced: { ...forced, needsReload: true } } : {};
 }
 
@@ -97,6 +98,7 @@ const systemdTimeoutMs = 1000;
 
 async function askSystemd(host: HostFiles, unit: string): Promise<boolean | undefined> {
   if (host.root !== '/') return undefined;
+  await loadProgram('systemctl');
   const { execFile } = await import('node:child_process');
   const args = ['show', '--property=NeedDaemonReload', '--', unit];
   return new Promise((resolve) => {

@@ -1,4 +1,5 @@
-import { closeSync, constants, openSync, readSync } from 'node:fs';
+import { closeSync, constants, openSync, readlinkSync, readSync } from 'node:fs';
+import { tryOr } from '../../system/try-or.ts';
 import { memoizeRecent } from '../../util/collections.ts';
 import { sum } from '../../util/math.ts';
 import { type HostFiles, openHost } from '../discovery/host-files.ts';
@@ -14,7 +15,8 @@ export function openKernelFiles(root = '/'): HostFiles & { readonly polled: Host
   const host = openHostWithProc(root);
   const prefix = host.root === '/' ? '' : host.root;
   const polled = { ...host, text: (path: string) => readPolledFile(prefix + path) };
-  return { ...host, text: (path) => readKernelFile(prefix + path), polled };
+  const readLink = (path: string) => tryOr(() => readlinkSync(prefix + path), undefined);
+  return { ...host, text: (path) => readKernelFile(prefix + path), readLink, polled };
 }
 
 /** USER_HZ, the unit of times in `/proc`. It does not depend on the kernel's tick rate. */

@@ -4,6 +4,7 @@ import type { HostSample, HostStats, StartFiles } from '../../model/sample/host-
 import type { NextStartSample } from '../../model/sample/next-start.ts';
 import type { ClusterSample, MemberSample, StartFlags } from '../../model/sample/sample.ts';
 import { waitAtMost } from '../../system/deadline.ts';
+import type { DeferredRequests } from '../../system/guarded-fs/deferred-fs.ts';
 import { listHangs } from '../../system/guarded-fs/guarded-fs.ts';
 import { shorten } from '../../text/shorten.ts';
 import { dropUnlistedIds, getOrCreate } from '../../util/collections.ts';
@@ -121,8 +122,9 @@ export function createLocalHosts(connection: Partial<LocalConnection>) {
         pid: run.local?.process?.pid,
         dataDir: getDataDir(run.disk),
       }));
-      await run.nextStart.refresh(sample);
     }
+    // Members that are inspected together share their reads.
+    await Promise.all([...runs.values()].map(({ nextStart }) => nextStart?.refresh(sample)));
   };
 
   const listFiles = (run: MemberRun, { pid, threads }: ProcessStat, member: MemberSample, sample: ClusterSample) => {
@@ -151,10 +153,12 @@ export function createLocalHosts(connection: Partial<LocalConnection>) {
       etcdStartSeconds: current.startTicks / ticksPerSecond,
       ...(member.statusError && !hasResponded(member) && { etcdProcess: readProcessState(host, current.pid) }),
       ...(startFiles && { startFiles }),
-      ...readStallStats(host.polled, current, {
-        ...listFiles(run, current, member, sample),
-        swapUsedBytes: machine.swapUsedBytes,
-      }),
+      // These are counters, which a single status-only poll cannot use.
+      ...(!sample.members.every(isScrapeSkipped) &&
+        readStallStats(host.polled, current, {
+          ...listFiles(run, current, member, sample),
+          swapUsedBytes: machine.swapUsedBytes,
+        })),
     };
     const nextStart = run.nextStart?.get();
     const deviceStats = run.disk && readDeviceStats(host.polled, run.disk);
@@ -207,9 +211,10 @@ export function createLocalHosts(connection: Partial<LocalConnection>) {
 }
 
 function watchNextStart(hostRoot: string | undefined, getQuery: () => NextStartQuery): CachedRead<NextStartSample> {
+  const requests: DeferredRequests = new Map();
   return createCachedRead(inspectEverySeconds, async () => {
     const { inspectNextStart } = await import('./forced-start.ts');
-    return inspectNextStart(hostRoot, getQuery());
+    return inspectNextStart(hostRoot, { ...getQuery(), requests });
   });
 }
 

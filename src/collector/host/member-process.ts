@@ -47,9 +47,12 @@ export async function matchByListener(
   processes: readonly ProcessStat[],
   { endpoint }: Pick<MemberSample, 'endpoint'>,
 ): Promise<LocalProcessMatch | undefined> {
-  const sockets = processes.length === 0 ? [] : listSockets(await resolveLocalUrls([endpoint]));
-  const process = sockets.length === 0 ? undefined : processes.find(({ pid }) => ownsSocket(host, pid, sockets));
-  return process && { process };
+  if (processes.length === 0) return undefined;
+  for (const socket of findSockets(await resolveLocalUrls([endpoint]))) {
+    const process = processes.find(({ pid }) => ownsSocket(host, pid, [socket]));
+    if (process !== undefined) return { process };
+  }
+  return undefined;
 }
 
 /** Returns the PID of a stopped etcd that listens on this endpoint. */
@@ -75,24 +78,24 @@ async function hasHiddenListener(host: HostFiles, { peerUrls }: MemberSample, pa
   if (readProcessStat(host, 2)?.name === 'kthreadd') return false;
   const addresses = await resolveLocalUrls([page.from]);
   if (addresses.length === 0 || (peerUrls.length > 0 && (await resolveLocalUrls(peerUrls)).length === 0)) return false;
-  const sockets = listSockets(addresses);
+  const sockets = [...findSockets(addresses)];
   return sockets.length > 0 && !listPids(host).some((pid) => ownsSocket(host, pid, sockets));
 }
 
-/** Lists the sockets that listen on these addresses, as they are named in `/proc/PID/fd`. */
-function listSockets(addresses: readonly TcpAddress[]): readonly string[] {
+/** Yields the sockets that listen on these addresses, as they are named in `/proc/PID/fd`. */
+function* findSockets(addresses: readonly TcpAddress[]): Generator<string> {
   // Reading a table takes the kernel several milliseconds, and a remote member has no local address.
-  if (addresses.length === 0) return [];
-  return ['tcp', 'tcp6']
-    .flatMap((table) => [...readListeningSockets(`/proc/self/net/${table}`)])
-    .filter(({ local }) =>
-      addresses.some(({ address, port }) => port === local.port && [address, '0.0.0.0', '::'].includes(local.address)),
-    )
-    .map(({ inode }) => `socket:[${inode}]`);
+  if (addresses.length === 0) return;
+  for (const table of ['tcp', 'tcp6'])
+    for (const { local, inode } of readListeningSockets(`/proc/self/net/${table}`))
+      if (
+        addresses.some(({ address, port }) => port === local.port && [address, '0.0.0.0', '::'].includes(local.address))
+      )
+        yield `socket:[${inode}]`;
 }
 
 const ownsSocket = (host: HostFiles, pid: number, sockets: readonly string[]): boolean =>
-  listOpenFiles(host, pid).some((file) => sockets.includes(file));
+  readOpenFiles(host, pid).some((file) => sockets.includes(file));
 
 const dnsTimeoutMs = 300;
 
@@ -105,7 +108,12 @@ async function resolveLocalUrls(urls: readonly string[]) {
 const maxDescriptors = 2000;
 
 /** Returns paths in the mount namespace of the process, or none if permission is denied. */
-export function listOpenFiles(host: HostFiles, pid: number): readonly string[] {
+export const listOpenFiles = (host: HostFiles, pid: number): readonly string[] => [...readOpenFiles(host, pid)];
+
+function* readOpenFiles(host: HostFiles, pid: number): Generator<string> {
   const descriptors = host.list(`/proc/${pid}/fd`).toSorted((a, b) => Number(a) - Number(b));
-  return descriptors.slice(0, maxDescriptors).flatMap((fd) => host.readLink(`/proc/${pid}/fd/${fd}`) ?? []);
+  for (const fd of descriptors.slice(0, maxDescriptors)) {
+    const file = host.readLink(`/proc/${pid}/fd/${fd}`);
+    if (file !== undefined) yield file;
+  }
 }

@@ -1,6 +1,7 @@
 import { findLatentCertificateFaults } from '../../model/checks/security/certificate-faults.ts';
 import type { PeerTlsSample } from '../../model/sample/peer-port-sample.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
+import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { isLoopback, stripBrackets } from '../../util/address.ts';
 import { dropUnlistedIds, getOrCreate } from '../../util/collections.ts';
 import { hourMs } from '../../util/time.ts';
@@ -21,7 +22,7 @@ export function createPeerTls({ dialTimeoutMs, tls }: Pick<Connection, 'dialTime
 
   const read = async (url: URL): Promise<PeerTlsSample> => {
     const { chain, trustedNames, alert } = await readServerHello(url, dialTimeoutMs, signal);
-    const certificate = chain[0] && describeCertificate(chain[0], url, tls.ca);
+    const certificate = await runDeferredReads(() => chain[0] && describeCertificate(chain[0], url, tls.ca));
     const at = Date.now();
     if (certificate === undefined)
       return { at, state: alert === internalErrorAlert ? 'internal-error' : 'unreachable' };

@@ -4,6 +4,7 @@ import { connect as connectTls, type TLSSocket } from 'node:tls';
 import type { KnownPeer, PeerPortSample, PortState } from '../../model/sample/peer-port-sample.ts';
 import { maxPolledMembers } from '../../model/sample/sample.ts';
 import { waitAtMost } from '../../system/deadline.ts';
+import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { shorten, shortenAll } from '../../text/shorten.ts';
 import { getUrlPort } from '../../util/address.ts';
 import { toSocketTarget } from './open-socket.ts';
@@ -24,7 +25,7 @@ export async function probePeerPort(url: URL, { timeoutMs, caFile, signal }: Pee
     at: Date.now(),
     url: url.origin,
     state,
-    certificate: certificate && describeCertificate(certificate, url, caFile),
+    certificate: await runDeferredReads(() => certificate && describeCertificate(certificate, url, caFile)),
     wantsCertificate: url.protocol === 'https:' && state === 'answers' ? isClosed && text === '' : undefined,
     members: parseMembers(text),
   };

@@ -34,6 +34,8 @@ export function limitConnections({ transport, http, limits, traffic }: Connectio
   /** Keyed by client address and port, with the longest-idle connection first. */
   const active = new Map<string, OpenConnection>();
   let closing = false;
+  /** The timer runs only while there are connections. */
+  let stopTimer: (() => void) | undefined;
 
   const tryAdmit = (address: string): boolean => {
     const conns = [...active.values()];
@@ -82,10 +84,14 @@ export function limitConnections({ transport, http, limits, traffic }: Connectio
     const key = getSocketKey(socket);
     const conn: OpenConnection = { key, address, socket, inFlight: 0, waitingSince: 0 };
     active.set(key, conn);
+    stopTimer ??= repeatEvery(Math.min(1000, limits.headersMs), closeTimedOut);
     traffic.openConnections = active.size;
     socket.once('close', () => {
       if (active.get(key) === conn) active.delete(key);
       traffic.openConnections = active.size;
+      if (active.size > 0) return;
+      stopTimer?.();
+      stopTimer = undefined;
     });
   });
   transport.onReady((socket) => {
@@ -111,9 +117,6 @@ export function limitConnections({ transport, http, limits, traffic }: Connectio
       active.set(conn.key, conn);
       if (closing && isIdle(conn)) destroy(conn);
     });
-  });
-  transport.server.once('listening', () => {
-    transport.server.once('close', repeatEvery(Math.min(1000, limits.headersMs), closeTimedOut));
   });
   return {
     /** Stops accepting. Closes idle connections now, busy ones after their response, and all after `deadlineMs`. */

@@ -201,8 +201,8 @@ function collectLegacyMetrics({ totals, view }: DaemonState): readonly ExportedF
 }
 
 /** A timer measures the lag, because the frequent wakeups of `monitorEventLoopDelay` cost more than polling. */
-const lagIntervalMs = 1000;
-const maxLagSamples = 120;
+const lagIntervalMs = 5000;
+const maxLagSamples = 24;
 
 /**
  * Uses the names of prom-client's default metrics, but not their implementation, whose counters start at creation,

@@ -3,6 +3,7 @@ import { constants, setPriority } from 'node:os';
 import { createInterface } from 'node:readline';
 import type { BackupSample } from '../../model/sample/backup-sample.ts';
 import { getHelperArgs } from '../../system/guarded-fs/helper-process.ts';
+import { loadProgram } from '../../system/guarded-fs/load-program.ts';
 import { tryOr } from '../../system/try-or.ts';
 import type { SnapshotCheckEvent, SnapshotCheckRequest } from './check-snapshots.ts';
 import type { FileVerdicts, ScanEvent, ScanRequest } from './scan-backups.ts';
@@ -26,6 +27,7 @@ export function createBackupScanner(
   let stuck: BackupSample | undefined;
 
   return async (request) => {
+    await loadProgram(process.execPath);
     closing.throwIfAborted();
     if (stuck !== undefined) return stuck;
     const { promise, resolve, reject } = Promise.withResolvers<BackupSample>();
@@ -67,6 +69,7 @@ export async function* checkSnapshotsInChild(
   cancel: AbortSignal,
 ): AsyncGenerator<SnapshotCheckEvent, void> {
   const signal = AbortSignal.any([cancel, AbortSignal.timeout(2 * defaultDeadlines.searchMs)]);
+  await loadProgram(process.execPath);
   const child = spawn(process.execPath, getHelperArgs('backup'), { stdio: ['pipe', 'pipe', 'ignore'] });
   child.on('error', () => child.stdout.push(null));
   child.stdin.on('error', () => {});

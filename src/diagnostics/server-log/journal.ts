@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { existsOnHost, openHost } from '../../collector/discovery/host-files.ts';
 import { canSeeJournal } from '../../collector/discovery/visibility.ts';
 import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
+import { loadProgram } from '../../system/guarded-fs/load-program.ts';
 import { formatInteger } from '../../util/format.ts';
 import type { EtcdLocation } from '../diagnostic.ts';
 import type { LogSource } from './log-source.ts';
@@ -54,6 +55,7 @@ async function* readJournal(filter: readonly string[], root: string, maxLines: n
   const format = ['-r', '-n', String(maxLines), '-o', 'short-unix'];
   const [program = '', ...args] = [...chroot, 'journalctl', ...filter, ...format];
   const manualCommand = `journalctl ${filter.join(' ')} -o short-iso | etcdoc diagnose logs --log-file -`;
+  await loadProgram(program);
   const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'pipe'] });
   const exited = new Promise<number | null | 'missing'>((resolve) => {
     child.once('error', () => resolve('missing')).once('close', resolve);

@@ -12,10 +12,12 @@ type Reads = typeof directCalls;
 type Request = readonly [name: keyof Reads, path: string, argument?: number];
 type Outcome = { readonly value?: unknown; readonly error?: unknown };
 
-/** Both maps are keyed by request. */
-type Run = { readonly outcomes: Map<string, Outcome>; readonly deferred: Map<string, Request> };
+/** The deferred reads of the last round, by key. */
+export type DeferredRequests = Map<string, Request>;
+type Run = { readonly outcomes: Map<string, Outcome>; readonly requests: DeferredRequests };
 
 let run: Run | undefined;
+const inFlight = new Map<string, Promise<Outcome>>();
 let monitors = 0;
 const notReadYet = new Error('the file has not been read yet');
 
@@ -36,28 +38,39 @@ export function startMonitoring(): Disposable {
 
 export const isMonitoring = (): boolean => monitors > 0;
 
-/** Runs `read` until it has had the results of all its reads, so it must have no side effect before that. */
-export const runDeferredReads = <T>(read: () => T): Promise<T> => repeatUntilRead(read, () => {});
+/**
+ * Runs `read` until it has had the results of all its reads, so it must have no side effect before that. A periodic
+ * caller passes the same `requests` each time, and then needs only one round unless it reads other files.
+ */
+export const runDeferredReads = <T>(read: () => T, requests: DeferredRequests = new Map()): Promise<T> =>
+  repeatUntilRead(read, requests, () => {});
 
 /** Like `runDeferredReads`, but rejects after a hang, so that the caller can keep its last result. */
 export const runUnlessHung = <T>(read: () => T): Promise<T> =>
-  repeatUntilRead(read, (error) => {
+  repeatUntilRead(read, new Map(), (error) => {
     throw error;
   });
 
-async function repeatUntilRead<T>(read: () => T, onHang: (error: HungError) => void): Promise<T> {
+async function repeatUntilRead<T>(
+  read: () => T,
+  requests: DeferredRequests,
+  onHang: (error: HungError) => void,
+): Promise<T> {
   const outcomes = new Map<string, Outcome>();
   for (;;) {
-    const deferred = new Map<string, Request>();
-    run = { outcomes, deferred };
-    const result = attempt(read);
-    run = undefined;
-    if (deferred.size === 0) return unwrap(result) as T;
-    for (const [key, request] of deferred) {
-      const outcome = await readOffThread(request);
+    for (const [key, request] of requests) {
+      if (outcomes.has(key)) continue;
+      const outcome = await getOrCreate(inFlight, key, () =>
+        readOffThread(request).finally(() => inFlight.delete(key)),
+      );
       if (outcome.error instanceof HungError) onHang(outcome.error);
       outcomes.set(key, outcome);
     }
+    requests.clear();
+    run = { outcomes, requests };
+    const result = attempt(read);
+    run = undefined;
+    if (requests.keys().every((key) => outcomes.has(key))) return unwrap(result) as T;
   }
 }
 
@@ -67,10 +80,9 @@ function createReads(mustDefer: (path: string) => boolean): Reads {
     const readNow = () => directCalls[name](path, argument);
     if (run === undefined) return readNow();
     const key = request.join('\0');
-    if (run.outcomes.has(key) || !mustDefer(path))
-      return unwrap(getOrCreate(run.outcomes, key, () => attempt(readNow)));
-    run.deferred.set(key, request);
-    throw notReadYet;
+    if (!mustDefer(path)) return unwrap(getOrCreate(run.outcomes, key, () => attempt(readNow)));
+    run.requests.set(key, request);
+    return unwrap(run.outcomes.get(key) ?? { error: notReadYet });
   };
   const names = Object.keys(directCalls) as (keyof Reads)[];
   return Object.fromEntries(names.map((name) => [name, read.bind(undefined, name)])) as Reads;

@@ -19,7 +19,7 @@ export type FileSystem = {
 /** By device number, so that bind mounts and containers share a queue. */
 const fileSystems = new Map<string, FileSystem>();
 const paths = new Map<string, FileSystem>();
-const tables = new Map<string, readonly MountInfo[]>();
+const tables = new Map<string, { readonly text: string; readonly mounts: readonly MountInfo[] }>();
 /** The target of each part of a path, or undefined if it is not a link. */
 const links = new Map<string, string | undefined>();
 const expiresMono = { mounts: 0, links: 0 };
@@ -76,11 +76,17 @@ function* lookUp(path: string): Lookup {
 function expireCaches(): void {
   const now = performance.now();
   if (now < expiresMono.mounts) return;
-  paths.clear();
-  tables.clear();
+  // The paths stay valid for as long as the mounts are the same.
+  for (const [procDir, { text }] of tables) {
+    if (readMountInfo(procDir) === text) continue;
+    tables.delete(procDir);
+    paths.clear();
+  }
   expiresMono.mounts = now + cacheMs.mounts;
   if (now < expiresMono.links) return;
   links.clear();
+  paths.clear();
+  tables.clear();
   expiresMono.links = now + cacheMs.links;
 }
 
@@ -124,6 +130,12 @@ const isRemote = ({ type, mountPoint }: MountInfo): boolean =>
 
 function readMounts(procDir = '/proc/self'): readonly MountInfo[] {
   expireCaches();
-  const read = () => parseMounts(directCalls.readFile(`${procDir}/mountinfo`, 64).toString());
-  return getOrCreate(tables, procDir, () => tryOr(read, []));
+  const read = () => {
+    const text = readMountInfo(procDir);
+    return { text, mounts: parseMounts(text) };
+  };
+  return getOrCreate(tables, procDir, read).mounts;
 }
+
+const readMountInfo = (procDir: string): string =>
+  tryOr(() => directCalls.readFile(`${procDir}/mountinfo`, 64).toString(), '');

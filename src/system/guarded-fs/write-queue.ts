@@ -1,6 +1,6 @@
 import { openWithoutDeadline } from './guarded-fs.ts';
 
-/** About ten minutes of a recording of three members. */
+/** About 15 minutes of a recording of three members. */
 const defaultMaxBytes = 4 * 2 ** 20;
 
 /** Runs writes in order, in the background. It holds about `maxBytes` while a disk is slow or hangs. */

@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import type { Readable, Writable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
+import { loadProgram } from '../guarded-fs/load-program.ts';
 import { createCorruptError, createTruncatedError, InputError } from './input-error.ts';
 import { inputChunkBytes } from './open-file.ts';
 
@@ -35,6 +36,7 @@ export async function* decompressWith(
   bytes: Bytes,
   refusal: InputError,
 ): AsyncGenerator<Buffer, void> {
+  await loadProgram(program);
   const child = spawn(program, ['-dc'], { stdio: 'pipe' });
   const exited = new Promise<number | null | 'missing'>((resolve) => {
     child.once('error', () => resolve('missing')).once('close', resolve);

@@ -224,3 +224,13 @@ describe('the Date response header', () => {
     expect(estimateClockOffset(date, at + 100, at)).toBeUndefined();
   });
 });
+
+test('a request is not repeated once a repeat has not helped', async () => {
+  let requests = 0;
+  const url = await serve(() => void requests++);
+  await expect(scraper.scrape(url, 1000)).rejects.toThrow('did not send');
+  await expect(scraper.scrape(url, 1000)).rejects.toThrow('did not send');
+  // The first read sends two requests, and the second only one.
+  expect(requests).toBeLessThanOrEqual(3);
+  expect(requests).toBeGreaterThan(0);
+});

@@ -14,6 +14,7 @@ import type { SavedViewSettings } from '../../../model/view/view-options.ts';
 import type { FormatId } from '../../../report/format-id.ts';
 import { batchFormatters, formatColoredStatus } from '../../../report/formats.ts';
 import { waitAtMost } from '../../../system/deadline.ts';
+import { preloadExecutable } from '../../../system/guarded-fs/load-program.ts';
 import { UsageError } from '../../../text/errors.ts';
 import type { Host } from '../../../ui/host.ts';
 import { restoreView } from '../../../ui/saved-view.ts';
@@ -153,6 +154,8 @@ async function runMonitor(flags: TopFlags, report?: ReportFile): Promise<number>
         glyphs: view.glyphs ?? 'auto',
       },
     });
+    // The delay keeps this out of the start-up. An unreadable executable only loses the protection.
+    if (replay === undefined) setTimeout(() => preloadExecutable().catch(() => {}), 1000).unref();
     try {
       await showScreen(host, session, terminal, flags, view);
     } finally {
