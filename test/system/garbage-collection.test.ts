@@ -25,7 +25,7 @@ test('a full collection runs every two minutes', () => {
 
 test.each([
   [500, 60],
-  [1, 400],
+  [1, 200],
 ])('with a sample every %i ms, a full collection runs every %i samples', (ms, samples) => {
   let now = 0;
   const full: number[] = [];

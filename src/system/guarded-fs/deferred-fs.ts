@@ -2,7 +2,7 @@ import { getOrCreate } from '../../util/collections.ts';
 import { getErrnoCode } from '../errno.ts';
 import { HungError } from './call-queue.ts';
 import { directCalls } from './direct-calls.ts';
-import { isRiskyPath } from './file-systems.ts';
+import { isHungPath, isRiskyPath } from './file-systems.ts';
 import { callWithDeadline } from './guarded-fs.ts';
 
 // Discovery and the parsers of config and TLS files are synchronous. To keep them from blocking, a read that could
@@ -22,10 +22,10 @@ let monitors = 0;
 const notReadYet = new Error('the file has not been read yet');
 
 /** Never blocks inside `runDeferredReads`. A read throws a HungError if its file system does not respond. */
-export const deferredFs = createReads((path) => isMonitoring() || isRiskyPath(path));
+export const deferredFs = createReads({ hasDisk: true });
 
 /** For `/proc` and `/sys`, which have no disk. One run reads each file once. */
-export const kernelFs = createReads(() => false);
+export const kernelFs = createReads({ hasDisk: false });
 
 /**
  * Call this after start-up, to defer reads of local disks too. Deferring costs CPU, so until then, and in one-shot
@@ -74,13 +74,17 @@ async function repeatUntilRead<T>(
   }
 }
 
-function createReads(mustDefer: (path: string) => boolean): Reads {
+function createReads({ hasDisk }: { readonly hasDisk: boolean }): Reads {
   const read = (...request: Request): unknown => {
     const [name, path, argument = 0] = request;
     const readNow = () => directCalls[name](path, argument);
-    if (run === undefined) return readNow();
+    if (run === undefined) {
+      if (hasDisk && isHungPath(path)) throw new HungError(path);
+      return readNow();
+    }
     const key = request.join('\0');
-    if (!mustDefer(path)) return unwrap(getOrCreate(run.outcomes, key, () => attempt(readNow)));
+    const mustDefer = hasDisk && (isMonitoring() || isRiskyPath(path));
+    if (!mustDefer) return unwrap(getOrCreate(run.outcomes, key, () => attempt(readNow)));
     run.requests.set(key, request);
     return unwrap(run.outcomes.get(key) ?? { error: notReadYet });
   };

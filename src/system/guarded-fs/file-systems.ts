@@ -44,13 +44,19 @@ export async function findFileSystem(path: string): Promise<FileSystem> {
   }
 }
 
-/** Whether a path is on a remote or hung file system. It reads links with blocking calls, but only on other ones. */
-export function isRiskyPath(path: string): boolean {
-  const isHung = ({ queue }: FileSystem) => queue.getHang() !== undefined;
-  if (!listFileSystems().some(isHung) && !readMounts(splitProcessRoot(path).procDir).some(isRemote)) return false;
+const isHung = ({ queue }: FileSystem): boolean => queue.getHang() !== undefined;
+
+export const isHungPath = (path: string): boolean => listFileSystems().some(isHung) && isHung(lookUpDirectly(path));
+
+/** Whether a path is on a hung or remote file system. */
+export const isRiskyPath = (path: string): boolean =>
+  isHungPath(path) || (readMounts(splitProcessRoot(path).procDir).some(isRemote) && lookUpDirectly(path).isRemote);
+
+/** Reads links with blocking calls, but not on a hung or remote file system. */
+function lookUpDirectly(path: string): FileSystem {
   const lookup = lookUp(path);
   for (let step = lookup.next(); ; step = lookup.next()) {
-    if (step.done) return step.value.isRemote || isHung(step.value);
+    if (step.done) return step.value;
     const { link } = step.value;
     const target = tryOr(() => directCalls.readLink(link), undefined);
     links.set(link, target);

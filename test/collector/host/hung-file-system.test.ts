@@ -51,7 +51,7 @@ test('a hung data directory is reported, its numbers become unknown, and everyth
 
   read.mockRestore();
   blocked.resolve(0);
-  await eventually(() => expect(listHangs()).toEqual([]));
+  await eventually(async () => expect(await listHangs()).toEqual([]));
   await eventually(async () =>
     expect(await poll()).toMatchObject({ diskBytes: expect.any(Number), finding: undefined }),
   );

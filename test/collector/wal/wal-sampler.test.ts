@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, readlinkSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { createWalSampler } from '../../../src/collector/wal/wal-sampler.ts';
 import type { WritesSample } from '../../../src/model/sample/writes-sample.ts';
 import { guardedFs } from '../../../src/system/guarded-fs/guarded-fs.ts';
@@ -149,6 +149,9 @@ test.each([
 test('waiting for a CPU does not use up the budget', async () => {
   await read();
   for (let index = 1; index <= 400; index += 1) etcd.put(index, '/a/a/1', 'x');
+  // The real counter would include the other threads of the test runner.
+  const usage = vi.spyOn(process, 'cpuUsage').mockReturnValue({ user: 100, system: 0 });
+  onTestFinished(() => usage.mockRestore());
   const sleepBriefly = () => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300);
   const onWrite = vi.fn().mockImplementationOnce(sleepBriefly);
   const { isEstimate, writers } = await log.read(2, 'c1', { onWrite, onMissed: () => {} });

@@ -65,7 +65,7 @@ test('without write permission, prints one line and does not prompt', async () =
     confirmed: false,
     location: { root: '/', clientPorts: [], dataDir: join(root, 'no') },
   };
-  expect(fsyncDiagnostic.needs === 'host' && fsyncDiagnostic.getPrompt?.(context)).toBeUndefined();
+  expect(fsyncDiagnostic.needs === 'host' && (await fsyncDiagnostic.getPrompt?.(context))).toBeUndefined();
   const { result } = await runToCompletion(fsyncDiagnostic, context);
   expect(result).toMatchObject({
     verdict: 'unknown',
