@@ -12,7 +12,7 @@ import { type ConfigChanges, diffConfigs, mergeReloadable, toDaemonSettings } fr
 export function createReloader(components: DaemonComponents): (reason: string) => void {
   const { daemon, log } = components;
   return coalesceCalls(async (reason) => {
-    // A session counts its first sample as start-up, but that of a later session must not block.
+    // A session defers reads only after its first sample. After a reload, that sample must not block either.
     startMonitoring();
     try {
       const changes = await applyConfig(components);

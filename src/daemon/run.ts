@@ -36,7 +36,7 @@ export async function runDaemon(program: DaemonProgram): Promise<void> {
   daemon.setOwnRunbookUrl(buildOwnRunbookUrl(listener.address, options.tls !== undefined));
   logStart(program.version, components, listener);
 
-  // At the default interval, a check per second would cost a third as much CPU as the polls.
+  // At a long poll interval, waking every second would be a large part of the daemon's CPU time.
   const checkEveryMs = configuration.settings.intervalSeconds < 5 ? 1000 : 5000;
   const stopChecks = startPeriodicChecks(components, listener, checkEveryMs);
   const reload = createReloader(components);

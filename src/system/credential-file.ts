@@ -46,11 +46,11 @@ export function readCredentialFile(file: CredentialFile): Buffer {
 const lastContents = new Map<string, Buffer>();
 const maxRememberedFiles = 64;
 
-/** Returns the last content if the disk hangs. The alert about that disk must get out, even if its token is there. */
+/** Returns the cached content if the disk hangs, so that alerts can still be sent with a token from that disk. */
 export function readDespiteHang(path: string): Buffer {
   try {
     const bytes = readRegularFile(path);
-    // The configured files are read first. Later ones belong to processes, which come and go.
+    // The configured files are read first, so a full cache skips only the files of later etcd processes.
     if (lastContents.has(path) || lastContents.size < maxRememberedFiles) lastContents.set(path, bytes);
     return bytes;
   } catch (error) {

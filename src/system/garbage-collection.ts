@@ -24,7 +24,7 @@ export function createGarbageCollection(collect = getBunGc(), clock = () => perf
   };
 }
 
-/** A parser leaves about eight times its input as garbage, which only a full collection frees. */
+/** Parsing leaves several times the input's size as garbage, which only a full collection frees. */
 const collectEveryBytes = 1024 * 1024;
 
 /** Returns a function to call with the size of each chunk of a large input. */

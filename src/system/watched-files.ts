@@ -4,7 +4,7 @@ import { deferredFs, runUnlessHung } from './guarded-fs/deferred-fs.ts';
 /** A value that is reloaded when its files change. The last good value stays while the new files are invalid. */
 export type WatchedFiles<T> = {
   readonly current: () => T;
-  /** Checks for changes off the main thread. A hung file system changes nothing. */
+  /** Checks for changes off the main thread. Keeps the last value while the file system hangs. */
   readonly refresh: () => Promise<void>;
   /** The error of the last reload, if it failed. */
   readonly problem: () => string | undefined;

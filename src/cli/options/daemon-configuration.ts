@@ -27,12 +27,16 @@ import type { ConnectionFlags } from './shared-flags.ts';
 export type ServeFlags = ConnectionFlags & FlagValues<DaemonKey>;
 
 /** What a reload keeps. `plan` is the result of connecting with `raw`. */
-type Previous = { readonly raw: RawConnection; readonly plan: ConnectionPlan; readonly startSettings: ServeSettings };
+type ReloadState = {
+  readonly raw: RawConnection;
+  readonly plan: ConnectionPlan;
+  readonly startSettings: ServeSettings;
+};
 
 /** Reads the settings. It connects at start-up, and on a reload only if a connection setting was edited. */
 export async function readDaemonConfig(
   flags: ServeFlags,
-  previous?: Previous,
+  previous?: ReloadState,
 ): Promise<DaemonConfig & { readonly plan: ConnectionPlan }> {
   const { raw, thresholds, config } = await readConnectionSettings(flags);
   const outputs: OutputsConfig = Object.fromEntries(outputIds.map((key) => [key, config?.serve?.[key]]));

@@ -49,7 +49,7 @@ export function watchCertificates(files: readonly CertificateFile[]) {
     return { expiries: readCertificateExpiries(files, read), unreadable: listUnreadableCertificates(files, read) };
   };
   return {
-    /** A hung file system changes nothing. */
+    /** Keeps the last results while the file system hangs. */
     refresh: async (): Promise<void> => {
       if (performance.now() < dueAt) return;
       const found = await runUnlessHung(readAll).catch(() => undefined);

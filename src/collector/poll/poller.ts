@@ -131,7 +131,7 @@ function startRound({ connection, options, cluster, polls }: PollContext, interv
   return { time, timeoutMs, deadlines, query, samples: new Map<string, MemberSample>() };
 }
 
-/** A TLS error makes the next poll check the files too. A slower result is used by a later poll. */
+/** The files are also checked after a TLS error. A poll waits at most `waitMs` for the check. */
 const tlsCheck = { everySeconds: 10, waitMs: 200 };
 
 async function reloadTlsFiles(context: PollContext, intervalSeconds: number): Promise<void> {

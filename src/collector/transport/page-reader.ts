@@ -41,7 +41,7 @@ const hedgePauseMs = 120_000;
 export function createHttpPageReader({ tls, dialTimeoutMs, signal: stop, ...options }: HttpPageOptions) {
   const { label, maxMiB, headers } = options;
   const grpcOnlyHosts = new Set<string>();
-  /** When each host was last slow although its connection was not to blame. */
+  /** The time of each host's last slow response, unless a second connection was faster. */
   const slowAt = new Map<string, number>();
   const connect: OpenSocket = (url, done) => {
     const { signal } = connecting;

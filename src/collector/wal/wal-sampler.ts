@@ -13,7 +13,7 @@ import { createWriteCounter, type WalListener } from './write-counter.ts';
 
 /** The share of one core that decoding can use. Of the entries beyond this budget, only a sample is decoded. */
 const maxCpuShare = 0.1;
-/** The sample halves its rate after this many entries, so its cost grows only with the logarithm of a storm. */
+/** The sampling rate halves after this many decoded entries, so the cost is logarithmic in the write rate. */
 const entriesPerStride = 256;
 /** Limits how long decoding blocks the event loop, and so how much it can skew a latency measurement. */
 const sliceMs = 5;

@@ -137,7 +137,7 @@ async function readLog(content: LogContent, isLocal: boolean, signal: AbortSigna
       for await (const chunk of content.bytes) {
         if (signal.aborted) return;
         yield chunk;
-        // A one-shot command has no history, and needs the speed more than the memory.
+        // A one-shot command has no history, so it skips these collections to run faster.
         if (isMonitoring()) collectGarbage(chunk.length);
       }
     } catch (error) {

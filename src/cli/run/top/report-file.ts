@@ -61,7 +61,7 @@ export async function openReportFile(path: string, from: number | undefined): Pr
         builder.add(sample);
         builder.addView(view);
         const endedAt = findRecentMaintenance(view)?.endedAt;
-        // A later report includes one that is skipped.
+        // If the queue is full, the next report covers this maintenance too.
         if (endedAt !== undefined && endedAt !== lastEndedAt && !queue.isFull()) void write(onMessage);
         lastEndedAt = endedAt;
         return view;

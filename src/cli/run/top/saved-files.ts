@@ -8,7 +8,7 @@ export type SavedFiles = ReturnType<typeof createSavedFiles>;
 /** After this time, the screen says that a file is waiting. */
 const waitMs = 2000;
 
-/** Writes the files that keys ask for. A result that comes too late for the screen goes to `onLate`. */
+/** Writes the files that the user saves from the screen. `onLate` gets the result of a delayed write. */
 export function createSavedFiles(onLate: (message: string) => void) {
   const queue = createWriteQueue();
   return {

@@ -4,7 +4,6 @@ import { buildMetricPages, familyWindowSeconds, type MetricPages } from '../../.
 import type { Monitor } from '../../../model/monitor.ts';
 import type { ClusterSample } from '../../../model/sample/sample.ts';
 import type { Host } from '../../../ui/host.ts';
-import { listRetainedSamples } from './retained-samples.ts';
 
 /** Provides all metric families while the screen watches a live cluster, and otherwise those in the history. */
 export function createMetricPages(
@@ -71,3 +70,7 @@ function waitForSample(session: Pick<Session, 'subscribe'>, signal: AbortSignal)
     signal.addEventListener('abort', finish);
   });
 }
+
+/** `first` and `last` are sample numbers, both inclusive. */
+const listRetainedSamples = (monitor: Monitor, first: number, last: number): ClusterSample[] =>
+  Array.from({ length: last - first + 1 }, (_, offset) => monitor.sampleAt(first + offset) ?? []).flat();

@@ -154,7 +154,7 @@ async function runMonitor(flags: TopFlags, report?: ReportFile): Promise<number>
         glyphs: view.glyphs ?? 'auto',
       },
     });
-    // The delay keeps this out of the start-up. An unreadable executable only loses the protection.
+    // The preload is optional, and is delayed so that it does not slow the first frame.
     if (replay === undefined) setTimeout(() => preloadExecutable().catch(() => {}), 1000).unref();
     try {
       await showScreen(host, session, terminal, flags, view);

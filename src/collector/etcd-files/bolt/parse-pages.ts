@@ -1,6 +1,6 @@
 import { type BoltFile, readBoltFile } from './bolt-file.ts';
 
-/** Runs a parser that needs only a few pages, without blocking reads. Returns undefined if the file is no database. */
+/** Runs a parser that needs only a few pages, without blocking. Returns undefined if the file is not a database. */
 export async function parseBoltPages<T>(
   read: (buffer: Buffer, position: number) => Promise<number>,
   fileBytes: number,
