@@ -198,7 +198,7 @@ export function concludeLogs(evidence: LogEvidence, context: HostInput): Conclus
       hidden.length > 0 && `-o json lists ${plural(hidden.length, '# more message')} that etcdoc does not know.`,
       ...(read.lines === 0 ? locateEtcdLog(evidence) : []),
       ...(kinds.has(slowApiServerKind) ? [] : buildApiServerNotes(apiServer)),
-      log.files === undefined && describeExitSources(context, isAnyDown && exits.length === 0),
+      log.files === undefined && describeExitSources(context, isAnyDown && exits.length + read.failures.length === 0),
       ...buildLogReadNotes(read, members, log),
       isSameCluster && describeClusterNow(view),
     ],

@@ -146,6 +146,7 @@ export const autoDiagnosticsSchema = z.object({
   diskStalls: z.array(stall).optional(),
   exits: z.array(exit).optional(),
   warnings: z.array(warning).optional(),
+  logError: zText.optional(),
   starts: z.array(start).optional(),
   keyspace: keyspace.optional(),
   backups: backups.optional(),

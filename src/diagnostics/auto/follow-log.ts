@@ -12,8 +12,8 @@ type LogChunk = { readonly text: string; readonly followsGap: boolean };
 export type LogFollower = {
   /** The path of the file, or the unit. */
   readonly name: string;
-  /** Returns the chunks oldest first, or undefined if the log cannot be read. */
-  readonly read: (signal: AbortSignal) => Promise<readonly LogChunk[] | undefined>;
+  /** Returns the chunks oldest first. Throws if the log cannot be read. */
+  readonly read: (signal: AbortSignal) => Promise<readonly LogChunk[]>;
   /** Each read of a journal starts a process. */
   readonly isJournal: boolean;
 };
@@ -21,7 +21,8 @@ export type LogFollower = {
 const chunkBytes = 32 * 1024;
 /** The first read takes one chunk at each of these distances from the end, to cover a minute of a fast log too. */
 const firstDistances = [256, 128, 64, 32, 16, 8, 4, 3, 2, 1].map((chunks) => chunks * chunkBytes);
-const journalLines = 500;
+/** A journal with more new lines than this is sampled, once for each step back in time. */
+const journalPart = { maxLines: 300, stepMs: 10_000 };
 
 /** Follows the first location that has a log. `windowMs` is how far back the first read of a journal goes. */
 export async function openLogFollower(
@@ -74,31 +75,32 @@ function followFile(path: string): LogFollower {
     position = { inode: ino, offset };
     return chunks;
   }
-  return { name: path, isJournal: false, read: () => read().catch(() => undefined) };
+  return { name: path, isJournal: false, read };
 }
 
 const maxLineBytes = 4096;
 
 async function followJournal(unit: string, etcd: EtcdLocation, windowMs: number): Promise<LogFollower | undefined> {
-  const { findJournal } = await import('../server-log/journal.ts');
-  let since = Date.now() - windowMs;
-  async function read(signal: AbortSignal): Promise<readonly LogChunk[] | undefined> {
+  const { findJournal, readJournalPart } = await import('../server-log/journal.ts');
+  if ((await findJournal(unit, etcd, 0)).length === 0) return undefined;
+  const { maxLines, stepMs } = journalPart;
+  let readUntil = 0;
+
+  async function read(signal: AbortSignal): Promise<readonly LogChunk[]> {
     // journalctl takes whole seconds. Ending at one keeps two reads from overlapping.
-    const [from, until] = [Math.max(since, Date.now() - windowMs), Math.floor(Date.now() / 1000) * 1000];
-    const [source] = await findJournal(unit, etcd, from, journalLines);
-    const parts: Buffer[] = [];
-    let isComplete = source !== undefined;
-    try {
-      for await (const content of source?.open({ signal }) ?? [])
-        for await (const part of content.bytes) parts.push(part);
-    } catch {
-      isComplete = false;
+    const now = Math.floor(Date.now() / 1000) * 1000;
+    const since = Math.max(readUntil, now - windowMs);
+    const chunks: LogChunk[] = [];
+    let until = now;
+    while (until > since) {
+      const { lines, isComplete } = await readJournalPart(unit, etcd.root, { since, until, maxLines }, signal);
+      chunks.unshift({ text: `${lines.join('\n')}\n`, followsGap: !isComplete });
+      if (isComplete || lines[0] === undefined) break;
+      until = Math.min(until - stepMs, Number.parseInt(lines[0], 10) * 1000);
     }
-    if (!isComplete && parts.length === 0) return undefined;
-    since = until;
-    const lines = Buffer.concat(parts).toString().split('\n');
-    const text = lines.filter((line) => Number.parseFloat(line) * 1000 < until).reverse();
-    return [{ text: `${text.join('\n')}\n`, followsGap: !isComplete }];
+    readUntil = now;
+    return chunks;
   }
+
   return { name: unit, isJournal: true, read };
 }

@@ -27,11 +27,11 @@ const maxWarnings = 3;
 const minPauseMs = 6000;
 const periodMs = 5000;
 
-/** If the log's location is a guess, its lines count only once one of them has named this member. */
-export function createWarningTally(memberId: string | undefined, isGuessed: boolean): WarningTally {
+/** Lists nothing while the lines name another member as their writer. */
+export function createWarningTally(memberId: string | undefined): WarningTally {
   const groups = new Map<LogKind, Group>();
   const resolveKind = createKindResolver();
-  let isOwnLog = !isGuessed;
+  let isOwnLog = true;
   let part = 0;
 
   function addLine(line: LogLine): void {
@@ -79,16 +79,22 @@ type Entry = readonly [LogKind, Group];
 
 /** A reason comes before its effects, which are mostly measured or unknown messages. */
 const compareGroups = ([a, groupA]: Entry, [b, groupB]: Entry): number =>
-  Number(b.blocksJoin ?? 0) - Number(a.blocksJoin ?? 0) ||
+  Number(blocksJoin(b, groupB.line)) - Number(blocksJoin(a, groupA.line)) ||
   Number(a.isMeasured ?? 0) - Number(b.isMeasured ?? 0) ||
   Number(a.isFallback ?? 0) - Number(b.isFallback ?? 0) ||
   compareSeverity(a.severity, b.severity) ||
   groupB.occurrences.length - groupA.occurrences.length;
 
+const isAboutClient = ({ message }: LogLine): boolean => message.endsWith('on client endpoint');
+
+/** Whether the line is a known reason, and not only a symptom, of a member that lacks its peers. */
+const blocksJoin = ({ explains, isMeasured }: LogKind, line: LogLine): boolean =>
+  !isMeasured && !isAboutClient(line) && explains?.includes('not-published') === true;
+
 function toWarning(kind: LogKind, { line, occurrences }: Group): LoggedWarning {
   const text = formatExitLine(line);
   const times = occurrences.map(({ at }) => at);
-  const client = line.message.endsWith('on client endpoint') ? readAddress(line) : undefined;
+  const client = isAboutClient(line) ? readAddress(line) : undefined;
   const finding = {
     kind: kind.id,
     severity: kind.severity,
@@ -102,7 +108,7 @@ function toWarning(kind: LogKind, { line, occurrences }: Group): LoggedWarning {
   return {
     count: times.length,
     text,
-    title: kind.blocksJoin && kind.title,
+    title: blocksJoin(kind, line) ? (kind.describe?.(getMessageWithError(line), line) ?? kind.title) : undefined,
     advice: pickAdvice(kind, line) || undefined,
     finding: kind.isMeasured ? undefined : finding,
   };

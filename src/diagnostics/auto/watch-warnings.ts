@@ -1,10 +1,12 @@
 import { genericProfile, getDistributionProfile } from '../../model/commands/distributions.ts';
+import type { AutoDiagnostics } from '../../model/sample/auto-diagnostics.ts';
 import type { LoggedWarning } from '../../model/sample/log-sample.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
+import { shorten } from '../../text/shorten.ts';
 import { type LogFollower, openLogFollower } from './follow-log.ts';
 import type { FindServers, LocalServer } from './local-servers.ts';
 import type { WarningTally } from './tally-warnings.ts';
-import type { Watcher } from './watcher.ts';
+import { hasConnectionProblem, type Watcher } from './watcher.ts';
 
 const windowMs = 60_000;
 /** The time between two reads. A log with many new warnings is `busy`. A few are read sooner, to notice their end. */
@@ -21,18 +23,21 @@ const slowRequest = /request took too long|"request stats"|took too long \(/;
 type FollowedLog = {
   readonly server: LocalServer;
   readonly follower: LogFollower;
-  readonly isGuessed: boolean;
+  /** A log whose location is a guess counts only once it has named the member. */
+  isOwn: boolean;
   unparsed: string[];
   tally?: WarningTally;
   /** Undefined if the last read failed. */
   warnings?: readonly LoggedWarning[] | undefined;
+  error?: string | undefined;
 };
 
 /** Follows the log of each local etcd, and reports the warnings that it keeps repeating. */
 export function watchWarnings(findServers: FindServers): Watcher {
   let servers: readonly LocalServer[] = [];
   let logs: readonly FollowedLog[] = [];
-  let result: { readonly warnings: readonly LoggedWarning[] } | undefined;
+  let result: AutoDiagnostics | undefined;
+  let troubleSince: number | undefined;
   let searchedFor: number | undefined;
   let [lastRunMono, waitMs] = [Number.NEGATIVE_INFINITY, 0];
 
@@ -44,16 +49,18 @@ export function watchWarnings(findServers: FindServers): Watcher {
       const locations = location.logs ?? getDistributionProfile(location.distribution).logs;
       const follower = await openLogFollower(locations, location, windowMs);
       const known = logs.find((log) => log.follower.name === follower?.name && log.server.memberId === memberId);
-      if (follower)
-        opened.push(known ?? { server, follower, isGuessed: locations === genericProfile.logs, unparsed: [] });
+      if (follower) opened.push(known ?? { server, follower, isOwn: locations !== genericProfile.logs, unparsed: [] });
     }
     return opened;
   }
 
   return {
     observe(sample) {
+      troubleSince = hasConnectionProblem(sample) ? (troubleSince ?? sample.mono) : undefined;
       if (hashConnections(sample, servers) !== searchedFor) return sample.mono >= lastRunMono + delayMs.short;
-      return servers.length > 0 && sample.mono >= lastRunMono + waitMs;
+      // The log is read often while a connection problem is new, because it can have the reason.
+      const troubleMs = troubleSince === undefined ? waitMs : Math.max(delayMs.short, (sample.mono - troubleSince) / 3);
+      return servers.length > 0 && sample.mono >= lastRunMono + Math.min(waitMs, troubleMs);
     },
     async run(sample, signal) {
       [lastRunMono, waitMs] = [sample.mono, delayMs.normal];
@@ -67,11 +74,17 @@ export function watchWarnings(findServers: FindServers): Watcher {
       const waits: number[] = [];
       for (const log of logs) waits.push(pickDelay(log, await readWarnings(log, signal), isServing(log)));
       waitMs = Math.min(delayMs.journal, ...waits);
-      const lists = logs.flatMap(({ warnings }) => (warnings === undefined ? [] : [warnings]));
-      result = lists.length === 0 ? undefined : { warnings: lists.flat() };
+      result = summarize(logs);
     },
     report: () => result,
   };
+}
+
+function summarize(logs: readonly FollowedLog[]): AutoDiagnostics | undefined {
+  const read = logs.filter(({ isOwn, warnings }) => isOwn && warnings !== undefined);
+  if (read.length > 0) return { warnings: read.flatMap(({ warnings = [] }) => warnings) };
+  const logError = logs.find(({ error }) => error)?.error;
+  return logError === undefined ? undefined : { logError };
 }
 
 /** Changes when a local member restarts, which starts a new log file. Until one is known, any member can be local. */
@@ -86,14 +99,21 @@ function hashConnections({ members }: ClusterSample, servers: readonly LocalServ
 /** Returns the number of new warnings. */
 async function readWarnings(log: FollowedLog, signal: AbortSignal): Promise<number> {
   const readAt = Date.now();
-  const chunks = await log.follower.read(signal);
+  const { memberId } = log.server;
+  log.error = undefined;
+  const chunks = await log.follower.read(signal).catch((error: Error) => {
+    // The rest of the message is advice, which `etcdoc diagnose logs` prints.
+    log.error = shorten(error.message.replace(/; .*/s, ''));
+    return undefined;
+  });
   let count = 0;
   for (const { text, followsGap } of chunks ?? []) {
+    log.isOwn ||= memberId !== undefined && text.includes(memberId);
     const lines = extractWarnings(text);
     count += lines.length;
     log.unparsed.push(...lines);
     if (log.tally === undefined && log.unparsed.length < minLines) continue;
-    log.tally ??= (await import('./tally-warnings.ts')).createWarningTally(log.server.memberId, log.isGuessed);
+    log.tally ??= (await import('./tally-warnings.ts')).createWarningTally(memberId);
     log.tally.add(log.unparsed.splice(0), followsGap);
   }
   log.warnings = chunks && (log.tally?.list(readAt, windowMs) ?? []);

@@ -9,3 +9,7 @@ export type Watcher = {
   readonly run: (sample: ClusterSample, signal: AbortSignal) => Promise<void>;
   readonly report: (sample: ClusterSample) => AutoDiagnostics | undefined;
 };
+
+/** A peer port is probed only while a member lacks its leader or a peer, or does not respond. */
+export const hasConnectionProblem = ({ members, endpoints }: ClusterSample): boolean =>
+  endpoints.length > 0 || members.some(({ statusError, peerPort }) => statusError ?? peerPort);

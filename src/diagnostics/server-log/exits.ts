@@ -275,7 +275,7 @@ function parseOomKill(line: string, at: number | undefined): ServiceEvent | unde
 const stopSignal = /^received signal; shutting down|^(?:pkg\/)?osutil: received \w+ signal, shutting down/;
 /** etcd logs these as warnings, but exits afterwards. */
 const fatalWarning =
-  /^(?:failed to verify flags|failed to start(?: etcd|$)|failed to bootstrap; |server error$|etcdmain: error verifying flags|(?:etcdmain: )?--initial-cluster (?:must include|has ))/;
+  /^(?:failed to verify flags|failed to start(?: etcd|$)|failed to bootstrap; |server error$|(?:etcdmain: )?(?:error verifying flags|--initial-cluster (?:must include|has )))/;
 
 /** Go's names for the signals that etcd handles. */
 const signalNames: Readonly<Record<string, string>> = { terminated: 'SIGTERM', interrupt: 'SIGINT' };

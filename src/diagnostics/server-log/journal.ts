@@ -23,14 +23,11 @@ export function createJournalSource(
   maxLines = defaultMaxLines,
 ): LogSource {
   const name = unit === undefined ? 'the kernel log' : `the journal of ${unit}`;
-  // -k would be limited to the current boot.
-  const match = unit === undefined ? ['_TRANSPORT=kernel'] : ['-u', unit];
-  const filter = [...match, '--since', `@${Math.max(0, Math.floor(since / 1000))}`];
   return {
     name,
     unit,
     isLocal: true,
-    open: ({ signal }) => [{ name, bytes: readJournal(filter, root, maxLines, signal) }],
+    open: ({ signal }) => [{ name, bytes: readJournal(toFilter(unit, since), root, maxLines, signal) }],
   };
 }
 
@@ -48,11 +45,42 @@ export async function findJournal(
   return hasJournal ? [createJournalSource(unit, root, since, maxLines)] : [];
 }
 
+/** The newest lines of a unit from `since` to before `until` (epoch ms), oldest first. Throws if they are unreadable. */
+export async function readJournalPart(
+  unit: string,
+  root: string,
+  { since, until, maxLines }: { readonly since: number; readonly until: number; readonly maxLines: number },
+  signal: AbortSignal,
+): Promise<{ readonly lines: readonly string[]; readonly isComplete: boolean }> {
+  const filter = [...toFilter(unit, since), '--until', formatTime(until)];
+  const chunks: Buffer[] = [];
+  let isComplete = true;
+  try {
+    for await (const chunk of readJournal(filter, root, maxLines, signal)) chunks.push(chunk);
+  } catch (error) {
+    if (!(error instanceof LineLimitError)) throw error;
+    isComplete = false;
+  }
+  const lines = Buffer.concat(chunks).toString().split('\n');
+  return { lines: lines.filter((line) => Number.parseFloat(line) * 1000 < until).reverse(), isComplete };
+}
+
+class LineLimitError extends Error {}
+
+function toFilter(unit: string | undefined, since: number): readonly string[] {
+  // -k would be limited to the current boot.
+  const match = unit === undefined ? ['_TRANSPORT=kernel'] : ['-u', unit];
+  return [...match, '--since', formatTime(since)];
+}
+
+const formatTime = (at: number): string => `@${Math.max(0, Math.floor(at / 1000))}`;
+
 /** Yields the newest line first. Throws at the end if the read was incomplete. */
 async function* readJournal(filter: readonly string[], root: string, maxLines: number, signal?: AbortSignal) {
   const chroot = root === '/' ? [] : ['chroot', root];
   // Up to 3.3, etcd's journal lines have no timestamp of their own. -q would hide the warning about permissions.
-  const format = ['-r', '-n', String(maxLines), '-o', 'short-unix'];
+  // Before systemd 245, as on RHEL 8, -n with -r skips the newest lines, so the lines are counted here.
+  const format = ['-r', '-o', 'short-unix'];
   const [program = '', ...args] = [...chroot, 'journalctl', ...filter, ...format];
   const manualCommand = `journalctl ${filter.join(' ')} -o short-iso | etcdoc diagnose logs --log-file -`;
   await loadProgram(program);
@@ -78,17 +106,20 @@ async function* readJournal(filter: readonly string[], root: string, maxLines: n
   signal?.addEventListener('abort', stop, { once: true });
   try {
     for await (const chunk of child.stdout as AsyncIterable<Buffer>) {
-      for (let index = chunk.indexOf(10); index >= 0; index = chunk.indexOf(10, index + 1)) lines += 1;
+      for (let index = chunk.indexOf('\n'); index >= 0; index = chunk.indexOf('\n', index + 1)) {
+        lines += 1;
+        if (lines < maxLines) continue;
+        yield chunk.subarray(0, index + 1);
+        throw new LineLimitError(
+          `only its newest ${formatInteger(maxLines)} lines were read. Use a shorter --since, or read all of it: ${manualCommand}`,
+        );
+      }
       yield chunk;
     }
     const code = await exited;
     if (code === 'missing') throw missing;
     if (/not seeing messages from|insufficient permissions/.test(stderr)) throw new Error(journalAccessHint);
     if (code !== 0) throw new Error(stderr.trim().split('\n', 1)[0] || `journalctl exited with code ${code}`);
-    if (lines >= maxLines)
-      throw new Error(
-        `only its newest ${formatInteger(maxLines)} lines were read. Use a shorter --since, or read all of it: ${manualCommand}`,
-      );
   } catch (error) {
     if (!hasTimedOut) throw error;
     const seconds = journalTimeoutMs / 1000;

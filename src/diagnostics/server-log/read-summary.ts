@@ -45,7 +45,7 @@ export function explainEmptyLog(read: LogReadResult): string {
   if (invisible !== undefined) return invisible;
   const [only] = names.length === 0 && nonLogs.length === 1 ? nonLogs : [];
   if (only !== undefined) return `${only.name} is not a log: ${only.reason}`;
-  if (unparsed.length > 0) return 'no etcd log line could be read';
+  if (unparsed.length > 0 || (read.hasJournal && read.failures.length > 0)) return 'no etcd log line could be read';
   if (read.programs.length > 0 && window.older === 0)
     return `no etcd log line was found: this is the log of ${formatList(read.programs.map(({ name }) => name))}`;
   return `no etcd log line was found${window.older > 0 ? ` since ${formatDayTime(window.since)}` : ''}`;

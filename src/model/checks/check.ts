@@ -86,7 +86,7 @@ export const lacksMetrics = (_: Facts, member?: MemberView): boolean => member !
 export const lacksReading = (metric: MetricId) => (_: Facts, member?: MemberView) =>
   member !== undefined && member.readings[metric].value === undefined;
 
-type ReasonDetails = Pick<UnmeasuredSubject, 'text' | 'reason' | 'secondsLeft'>;
+type ReasonDetails = Pick<UnmeasuredSubject, 'text' | 'reason' | 'secondsLeft' | 'isNotable'>;
 /** A number is the missing history, in seconds. */
 type UnmeasuredReason = string | number | ReasonDetails;
 

@@ -9,6 +9,8 @@ export type AutoDiagnostics = {
   readonly exits?: readonly LoggedExit[] | undefined;
   /** The repeated warnings of each running local etcd, the most important first. Empty if its log has none. */
   readonly warnings?: readonly LoggedWarning[] | undefined;
+  /** Set instead of `warnings` if the log of a local etcd could not be read. */
+  readonly logError?: string | undefined;
   /** Each local etcd that is running but has not started raft yet. */
   readonly starts?: readonly UnfinishedStart[] | undefined;
   readonly keyspace?: KeyspaceSample | undefined;

@@ -50,6 +50,8 @@ export type UnmeasuredCheck = {
   readonly text: string;
   /** The reason as a code, if it is one of the common ones. */
   readonly reason?: UnknownValue['reason'] | undefined;
+  /** The reason is a finding in itself, such as a read error, so the short report prints it. */
+  readonly isNotable?: boolean | undefined;
   /** Seconds until the check can run, if it only lacks history. */
   readonly secondsLeft?: number | undefined;
 };

@@ -50,6 +50,7 @@ export function buildBrief(view: ClusterView, options: ReportOptions): Brief {
   const steps = createStepsBlock(advice);
   const table = createTextBlock(3, 5, formatMembers(view, members, options));
   const advisories = view.findings.filter(isInfoAdvisory).map(({ text }) => text);
+  const gaps = (view.unmeasured ?? []).flatMap(({ text, isNotable }) => (isNotable && !why.includes(text) ? text : []));
   const also = others.map((other) => other.headline);
   const blocks: readonly Block[] = [
     createListBlock(1, [0], options.omitHeadline ? [] : [headline], `${formatVerdict(view, options)}: `),
@@ -64,6 +65,7 @@ export function buildBrief(view: ClusterView, options: ReportOptions): Brief {
     createListBlock(4, [7.5], [describeMainWriter(view)], 'load  '),
     createListBlock(4, [5.1], also, 'also  '),
     createListBlock(4, [6.5], [adviseOnMissingMetrics(view)?.text]),
+    createListBlock(4, [5.02], gaps, 'note  '),
     createTextBlock(4, 5.05, formatNotChecked(view, options)),
     {
       ...createListBlock(4, [9], advisories),

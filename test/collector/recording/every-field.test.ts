@@ -213,6 +213,7 @@ const sample: EveryField<ClusterSample> = {
     problem: 'etcd’s log',
   },
   diagnostics: {
+    logError: 'permission denied',
     otherHistory: { memberId: 'a', revision: 188, conflict: 'never-joined' },
     backups: {
       scannedAt: 5,

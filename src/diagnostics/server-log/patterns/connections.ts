@@ -40,14 +40,12 @@ export const connectionPatterns: readonly LogPattern[] = [
     id: 'peer-certificate-expired',
     title: 'peer certificate expired',
     regex: new RegExp(`(?:${peerMessage}).*(?:${expiry})`),
-    blocksJoin: true,
     explains: ['peer-tls', ...peerLoss],
   },
   expiredPattern,
   {
     id: 'peer-address',
     explains: peerLoss,
-    blocksJoin: true,
     title: 'peer certificate lacks address',
     // etcd checks the remote address against the certificate only for peers.
     regex: new RegExp(
@@ -60,7 +58,6 @@ export const connectionPatterns: readonly LogPattern[] = [
   {
     id: 'key-usage',
     explains: peerLoss,
-    blocksJoin: true,
     title: 'certificate lacks key usage',
     regex: /incompatible key usage/,
     severity: 'warning',
@@ -70,7 +67,6 @@ export const connectionPatterns: readonly LogPattern[] = [
   {
     id: 'peer-tls',
     explains: peerLoss,
-    blocksJoin: true,
     title: 'peer certificate rejected',
     regex: new RegExp(
       `(?:${peerMessage}).*(?:x509: |remote error: tls: |certificate authentication failed|certificate serial \\w+ revoked)`,
@@ -81,7 +77,6 @@ export const connectionPatterns: readonly LogPattern[] = [
   },
   {
     id: 'peer-scheme',
-    blocksJoin: true,
     title: 'peers mix http and https',
     regex: new RegExp(`(?:${peerMessage}).*(?:does not look like a TLS handshake|HTTP response to HTTPS client)`),
     severity: 'warning',

@@ -22,8 +22,6 @@ export type LogPattern = {
   readonly peerAdvice?: string | undefined;
   /** The ids of the patterns that this one can cause. It ranks above them if they occur at the same time. */
   readonly explains?: readonly string[] | undefined;
-  /** The message explains why a running member cannot join its peers. */
-  readonly blocksJoin?: true | undefined;
   /** Extracts the flag, file or address from the message and its error. */
   readonly extractSubject?: ((text: string) => string | undefined) | undefined;
   /** States the problem with the names and dates in a line. Replaces the title in the summary. */

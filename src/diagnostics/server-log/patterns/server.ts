@@ -85,7 +85,6 @@ export const logPatterns: readonly LogPattern[] = [
   {
     id: 'open-files',
     explains: peerLoss,
-    blocksJoin: true,
     title: 'too many open files',
     regex: /too many open files/i,
     severity: 'critical',
@@ -150,7 +149,6 @@ export const logPatterns: readonly LogPattern[] = [
   {
     id: 'cluster-mismatch',
     explains: peerLoss,
-    blocksJoin: true,
     title: 'cluster id mismatch',
     regex: /cluster id mismatch/i,
     severity: 'critical',

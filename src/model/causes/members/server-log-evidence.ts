@@ -106,7 +106,9 @@ function describeExit(exitContext: ExitContext): ExitEvidence {
   const ran = Math.max(...lengths) >= 1 ? `, after running for ${formatDurationRange(lengths)}` : '';
   const exits = exit.count > 1 ? `${exit.count} exits, the last` : 'an exit';
   const evidence = `its log shows ${exits} ${age} ago${ran}: ${exit.text}${exit.probe ? `, ${describeProbe(exit.probe)}` : ''}`;
-  const failure = kindsWithoutReason.has(exit.kind) ? explainStop(exitContext) : explainError(exitContext);
+  // A service that fails at every start has an error, even if no pattern knows its last line.
+  const hasError = !kindsWithoutReason.has(exit.kind) || (exit.kind === 'service-failed' && exit.count > 1 && !loop);
+  const failure = hasError ? explainError(exitContext) : explainStop(exitContext);
   if (failure === undefined) return { member, evidence };
   if (loop === undefined) return { member, evidence, failure };
   const restarts = plural(loop.restarts, '# restart');

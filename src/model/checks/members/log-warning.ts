@@ -35,8 +35,11 @@ export const logWarningCheck: Check = {
       source: 'the server log',
     };
   },
-  unmeasured: (_, { moment }) =>
-    moment.sample.diagnostics?.warnings === undefined ? markUnmeasured('no server log is readable on this host') : [],
+  unmeasured: (_, { moment }) => {
+    if (moment.sample.diagnostics?.warnings !== undefined) return [];
+    const text = describeUnreadLog(moment);
+    return markUnmeasured(text === undefined ? 'no server log is readable on this host' : { text, isNotable: true });
+  },
   isInconclusive: isSubjectDown,
 };
 
@@ -60,6 +63,11 @@ export function findRepeatedWarning(moment: Moment, facts: Facts, member: Member
     const isLasting = finding.lastAt - since >= sustained.seconds * 1000;
     return isLasting && count >= sustained.count && finding.periods >= sustained.periods;
   });
+}
+
+export function describeUnreadLog({ sample }: Moment): string | undefined {
+  const error = sample.diagnostics?.logError;
+  return error && `the log of the local etcd could not be read: ${error}`;
 }
 
 export const describeRepeats = ({ count, text, finding: { firstAt, lastAt } }: RepeatedWarning): string =>
