@@ -5,7 +5,13 @@ import { explainIneligibility } from '../maintenance/voter-problems.ts';
 import { isAlarmActive } from '../view/alarms.ts';
 import { isUnavailable } from '../view/member-state.ts';
 import { countToleratedFailures, listUnavailableVoters } from '../view/quorum.ts';
-import { findQuotaMismatch, isBeyondRescue, quotaFullRatio } from '../view/quota.ts';
+import {
+  autoCompactionFlags,
+  findQuotaMismatch,
+  isBeyondRescue,
+  quotaFullRatio,
+  wasNeverCompacted,
+} from '../view/quota.ts';
 import type { ClusterView } from '../view/view.ts';
 import { type DefragRequest, planDefragmentation } from './defrag.ts';
 import { type ActionPlan, isPlan, type NamedMember, type NoPlan, refuseAction, skipAction } from './plan.ts';
@@ -69,12 +75,15 @@ export function planRescue(
     cautions: excluded.length === 0 ? plan.cautions : [...listExclusionCautions(view, excluded), ...plan.cautions],
     excludedMembers: without,
     suggestNext: (current, isDone) => {
-      if (isDone) return excluded.length === 0 ? undefined : describeReturnRisk(excluded);
+      if (isDone && excluded.length > 0) return describeReturnRisk(excluded);
+      if (isDone) return wasNeverCompacted(view) ? preventRefill : undefined;
       const retry = planRescue(current, undefined, request);
       return isPlan(retry) ? undefined : retry.advice;
     },
   };
 }
+
+const preventRefill = `nothing had ever compacted the database, so it will fill again. Start etcd with ${autoCompactionFlags}, or on Kubernetes check --etcd-compaction-interval of the API servers`;
 
 /** Suggests --without if the cluster has quorum without the members that are down. */
 function suggestWithoutFlag(plan: NoPlan, fullView: ClusterView, request: RescueRequest): NoPlan {

@@ -51,3 +51,16 @@ export function isBeyondRescue(
 
 /** Above this fraction of its quota, a database counts as full. */
 export const quotaFullRatio = 0.98;
+
+/** Whether keys were rewritten many times, and no compaction has ever dropped their old revisions. */
+export function wasNeverCompacted({
+  members,
+  revision,
+  compactRevision,
+}: Pick<ClusterView, 'members' | 'revision' | 'compactRevision'>): boolean {
+  // The number of keys comes from the same page as the compacted revision.
+  const keys = members.map(({ readings }) => readings.keys.value).find((count) => count !== undefined);
+  return !compactRevision && keys !== undefined && Number(revision) > 2 * (keys + 1);
+}
+
+export const autoCompactionFlags = '--auto-compaction-mode=periodic --auto-compaction-retention=1h';

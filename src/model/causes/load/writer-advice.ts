@@ -38,10 +38,17 @@ export function describeSpaceUse(context: CauseContext): readonly Optional<strin
 /** Pages are only partly filled, so even a database with a single resource is larger than its keys and values. */
 const minContentShare = 0.3;
 
-function describeContents({ resource, keys, bytes, totalBytes, secrets, inUseBytes }: KeyspaceSample) {
+/** Whether the current keys account for the space in use. Undefined if too few of them were sampled. */
+export function isMostlyLive({ bytes, totalBytes, inUseBytes }: KeyspaceSample): boolean | undefined {
+  if ((totalBytes ?? bytes) >= minContentShare * inUseBytes) return true;
+  return totalBytes === undefined ? undefined : false;
+}
+
+function describeContents(keyspace: KeyspaceSample) {
+  const { resource, keys, bytes, totalBytes, secrets, inUseBytes } = keyspace;
   const formatShare = (part: number) =>
     `about ${formatBytes(Math.min(part, inUseBytes))} of the ${formatBytes(inUseBytes)} in use`;
-  if ((totalBytes ?? bytes) >= minContentShare * inUseBytes)
+  if (isMostlyLive(keyspace))
     return `the largest sampled resource is ${resource} (${plural(keys, '# key')}, ${formatShare(bytes)})`;
   if (totalBytes === undefined) return undefined;
   const unread = secrets > 0 ? ` or ${plural(secrets, '# Secret')} (not sampled)` : ' or leases';

@@ -1,7 +1,6 @@
 import { formatBytes, formatDuration, formatInteger, formatRatio, joinLabels, plural } from '../../../util/format.ts';
 import { capitalize, quoteShellArg } from '../../../util/strings.ts';
 import { listChecksTagged } from '../../checks/checks.ts';
-import { fragmentationThresholds } from '../../checks/storage/database-size.ts';
 import type { CheckId } from '../../core/check-id.ts';
 import { hasNoQuota } from '../../core/reading.ts';
 import { prefixStep, type Step } from '../../core/step.ts';
@@ -19,7 +18,8 @@ import {
   listAffectedMembers,
   listReadingTexts,
 } from '../evidence.ts';
-import { adviseObjectQuota, describeSpaceUse, hasKubernetesData } from '../load/writer-advice.ts';
+import { adviseObjectQuota, describeSpaceUse } from '../load/writer-advice.ts';
+import { adviseCompaction, findFillReason, isMostlyFree } from './fill-reason.ts';
 
 const spaceChecks: readonly CheckId[] = ['quota-used', 'growth-forecast', 'fragmentation', 'db-size'];
 
@@ -68,24 +68,23 @@ const adviseDisarm = ({ commands }: CauseContext, overrideSteps: readonly Step[]
 function adviseRescue(context: CauseContext, member: MemberView, overrideSteps: readonly Step[] | undefined) {
   const { commands, view } = context;
   const isAllLive = overrideSteps === undefined && isBeyondRescue(member, view);
-  const reason = isAllLive ? onlyLiveData : 'only defragmentation frees unused space';
+  const reason = findFillReason(context, member);
+  const brief = `The database is full${reason?.clause ?? ''}`;
   const rescue = commands.rescue('frees space member by member, then disarms the alarm');
   return {
-    headline: 'The database is full: etcd rejects all writes.',
-    brief: 'The database is full',
+    headline: `${brief}: etcd rejects all writes.`,
+    brief,
     dont: 'disarm before you defragment: the alarm comes back immediately',
-    evidence: [...describeSpaceUse(context), describeQuotaUse(member), reason],
+    evidence: [...describeSpaceUse(context), reason?.evidence, describeQuotaUse(member), isAllLive && onlyLiveData],
     steps: [
       ...(isAllLive ? [commands.locateFlags(deleteOrRaise), commands.keyspace()] : []),
       ...(overrideSteps ?? [isAllLive ? prefixStep('only after that, run', rescue, ', ') : rescue]),
+      reason?.step,
       // Defragmentation does not free live data, so the next writes would fill the database again.
-      ...(isMostlyFree(member) || isAllLive ? [] : [stopAndDelete, commands.keyspace()]),
+      ...(reason || isAllLive ? [] : [stopAndDelete, commands.keyspace()]),
     ],
   };
 }
-
-const isMostlyFree = ({ readings: { dbInUseRatio } }: MemberView): boolean =>
-  dbInUseRatio.value !== undefined && dbInUseRatio.value < fragmentationThresholds.inUseRatio;
 
 export const quotaNearlyFull: CauseDefinition = {
   id: 'quota-soon',
@@ -105,6 +104,7 @@ export const quotaNearlyFull: CauseDefinition = {
     if (smallQuota) return smallQuota;
     const secondsLeft = member.readings.secondsToQuota.value;
     const mostlyFree = isMostlyFree(member);
+    const reason = findFillReason(context, member);
     const isFull = value >= 1;
     const fullIn =
       !isFull && secondsLeft !== undefined && secondsLeft > 0
@@ -129,19 +129,21 @@ export const quotaNearlyFull: CauseDefinition = {
       evidence: [
         ...describeSpaceUse(context),
         fullIn && describeGrowth(member),
+        reason?.evidence,
         // A forecast can fire while most of the quota is still free.
         isUrgent ? describeQuotaUse(member) : detail(describeQuotaUse(member)),
         ...context.view.members.flatMap(describeSize).map(detail),
       ],
       against: mostlyFree ? 'not live data: most of the file is unused' : undefined,
       steps: [
-        ...(mostlyFree ? [] : [limitAndDelete, commands.keyspace(), ...adviseObjectQuota(context)]),
+        ...(reason ? [] : [limitAndDelete, commands.keyspace(), ...adviseObjectQuota(context)]),
         // Without the API, the alarm state is unknown. If the alarm is not active yet, the next write raises it.
         ...(overrideSteps ?? [
           isFull
             ? commands.rescue('frees space and disarms the alarm')
             : commands.defrag('one member at a time, the leader last'),
         ]),
+        reason?.step,
         !mostlyFree &&
           detail(
             context.commands.locateFlags(
@@ -179,12 +181,7 @@ export const noCompaction: CauseDefinition = {
         growth !== undefined && growth.value > 0 && describeReading(growth.member, 'dbGrowthBytesPerSecond'),
       ],
       steps: [
-        hasKubernetesData(context) || context.commands.addsMembers
-          ? context.commands.locateFlags(
-              'Make sure that a kube-apiserver reaches etcd and that its --etcd-compaction-interval is not 0',
-              'kube-apiserver-arg',
-            )
-          : 'Start etcd with --auto-compaction-mode=periodic --auto-compaction-retention=1h. On Kubernetes, check --etcd-compaction-interval of kube-apiserver instead',
+        adviseCompaction(context),
         ...(adviseWithVotersDown(context, false) ?? [context.commands.compact('compacts once')]),
       ],
     };
