@@ -5,7 +5,7 @@ import { compareVersions } from '../model/sample/versions.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { formatBytes, formatInteger, formatSeconds, orDash, plural } from '../util/format.ts';
 import { sumBy } from '../util/math.ts';
-import { describeClusterNow } from './cluster-notes.ts';
+import { describeClusterNow, describeUnloggedReads } from './cluster-notes.ts';
 import { type Conclusion, createProgress, type Diagnostic, type EtcdLocation, type HostContext } from './diagnostic.ts';
 import { type ClientConnection, listClientConnections } from './host/connections.ts';
 import {
@@ -182,6 +182,7 @@ function conclude(evidence: ClientEvidence, { view, location, log }: HostContext
       isSlowNow &&
         `Slow requests are from ${recentLogLabel}. ${byResource.keys().next().value === loginResource ? loginAdvice : listAdvice}`,
       ...buildRejectionNotes(rejections, view),
+      describeUnloggedReads(view),
       ...buildLogReadNotes(read, read.members, log),
       isSameCluster && describeClusterNow(view),
     ],

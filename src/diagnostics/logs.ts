@@ -12,7 +12,7 @@ import { formatSeconds, orDash, plural } from '../util/format.ts';
 import { sumBy } from '../util/math.ts';
 import { joinFirstFew, quoteShellArg } from '../util/strings.ts';
 import { formatDayTime, toIsoOrNull } from '../util/time.ts';
-import { describeClusterNow, describeNearbyEvent } from './cluster-notes.ts';
+import { describeClusterNow, describeNearbyEvent, describeUnloggedReads } from './cluster-notes.ts';
 import type { Conclusion, Diagnostic, HostInput } from './diagnostic.ts';
 import { buildApiServerNotes, toApiServerData } from './server-log/api-server.ts';
 import { assessLog, buildLogRows, formatOccurrences, type LogSummaryRow } from './server-log/assess.ts';
@@ -199,6 +199,7 @@ export function concludeLogs(evidence: LogEvidence, context: HostInput): Conclus
       ...(read.lines === 0 ? locateEtcdLog(evidence) : []),
       ...(kinds.has(slowApiServerKind) ? [] : buildApiServerNotes(apiServer)),
       log.files === undefined && describeExitSources(context, isAnyDown && exits.length + read.failures.length === 0),
+      describeUnloggedReads(view),
       ...buildLogReadNotes(read, members, log),
       isSameCluster && describeClusterNow(view),
     ],
