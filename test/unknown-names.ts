@@ -92,7 +92,7 @@ const otherFlags = new Set([
   // kube-apiserver
   ...['--etcd-cafile', '--etcd-certfile', '--etcd-compaction-interval', '--etcd-servers', '--v'],
   // etcdctl, journalctl, crictl, kubectl
-  ...['--learner', '--no-pager', '--peer-urls'],
+  ...['--learner', '--no-pager', '--until', '--peer-urls'],
   // etcdutl, talosctl, k0s, cluster-backup.sh of OpenShift, docker, grep
   ...['--bump-revision', '--mark-compacted', '--graceful', '--reboot', '--system-labels-to-wipe', '--recover-from'],
   ...['--recover-skip-hash-check', '--save-path', '--role', '--force', '--cpus', '--include'],

@@ -484,6 +484,12 @@ spec:
             summary: "etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ $labels.member }}: Kubernetes leases are not being renewed."
             description: Check that the API server is running, then its log and its client certificate for etcd.
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#clients-failing'
+        - alert: EtcdSettingsDiffer
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="settings-differ", severity=~"warning|critical"}) > 0
+          annotations:
+            summary: "etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ $labels.member }}: the member does not run with the settings in its files."
+            description: Run etcdoc check on its host, which shows both values.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#configuration-risks'
         - alert: EtcdLimit
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check=~"limit-.+", severity=~"warning|critical"}) > 0
           annotations:

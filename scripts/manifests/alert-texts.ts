@@ -159,6 +159,10 @@ export const alertTexts: Readonly<Partial<Record<CheckId, { readonly problem: st
     problem: 'a peer certificate is not acceptable to the other members',
     remedy: "Check the certificate's CA, addresses and key usages before you restart a member.",
   },
+  'settings-differ': {
+    problem: 'the member does not run with the settings in its files',
+    remedy: 'Run etcdoc check on its host, which shows both values.',
+  },
   'restart-risk': {
     problem: 'the member might not survive a restart',
     remedy: 'Do not restart it. Run etcdoc check on its host, which names the file at fault.',

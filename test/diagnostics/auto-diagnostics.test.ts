@@ -156,8 +156,12 @@ test('the keyspace sample finds the largest resource by bytes, and reads no Secr
 });
 
 test.each([
-  [5, 'tls: first record does not look like a TLS handshake', 'c cannot join its peers: peers mix http and https.'],
-  [5, 'client certificate authentication failed', 'c cannot join its peers: peer certificate rejected.'],
+  [
+    5,
+    'tls: first record does not look like a TLS handshake',
+    'c cannot connect to its peers: peers mix http and https.',
+  ],
+  [5, 'client certificate authentication failed', 'c cannot connect to its peers: peer certificate rejected.'],
   [300, 'client certificate authentication failed', 'c is not responding, although its host is up.'],
 ])('a warning that a waiting member repeated %d s ago: %s', async (secondsAgo, error, headline) => {
   const warning = (at: number) => makeLine(secondsAgo - at, 'warn', 'rejected connection on peer endpoint', { error });

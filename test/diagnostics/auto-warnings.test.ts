@@ -77,6 +77,12 @@ describe('a warning that a serving member keeps repeating', () => {
   });
 });
 
+test('a first sample that is late waits for the log, because a check can end with it', async () => {
+  const time = { at: Date.now(), mono: performance.now() - 60_000, intervalSeconds: 5 };
+  const sample = await createHost(repeat(unknown)).auto.add({ ...time, members: [], endpoints: [] });
+  expect(sample.diagnostics?.warnings).toHaveLength(1);
+});
+
 test('the check has not passed without a log', async () => {
   const isUnmeasured = async (files: Record<string, string>) =>
     (await createPodHost(files).poll(makeRunningMember('c'))).view.unmeasured?.some(

@@ -83,6 +83,23 @@ describe.skipIf(isolationSkipReason !== undefined)('the journal', () => {
     });
   });
 
+  test('check compares the failed address with the sockets of the process', async () => {
+    await shell(`systemd-run --unit etcd-server /usr/bin/etcd ${flags}`);
+    onTestFinished(async () => void (await shell('systemctl stop etcd-server')));
+    await untilJournalHas('etcd-server', 'ready to serve client requests');
+    const check = `etcdoc check --endpoints ${endpoint.replace('127.0.0.1', '127.0.0.2')} -o json`;
+    await eventually(
+      async () => /is running, but listens on 127.0.0.1:\d+, not on 127.0.0.2/.test(await shell(check)),
+      { label: 'the headline' },
+    );
+  });
+
+  test('takes an invalid variable for the reason of an exit', async () => {
+    await shell('systemd-run --unit etcd-events -E ETCD_QUOTA_BACKEND_BYTES=8G /usr/bin/etcd');
+    await untilJournalHas('etcd-events', 'Failed with result');
+    expect((await diagnoseJournal('etcd-events', 'short-unix')).ends).toEqual(['fatal']);
+  });
+
   test("reads what RKE2's own unit says about etcd", async () => {
     const directory = '/var/lib/rancher/rke2/server/db/etcd';
     await shell(`mkdir -p ${directory}; echo 'listen-client-urls: ${endpoint}' > ${directory}/config`);

@@ -54,5 +54,5 @@ export function createPodHost(files: Record<string, string>) {
     const checks = view.findings.filter(({ severity }) => severity !== 'info').map(({ check }) => check);
     return { ...diagnosis, checks, view, steps: toStepTexts(diagnosis.do), diagnostics: samples.at(-1)?.diagnostics };
   }
-  return { root, poll };
+  return { root, poll, auto };
 }

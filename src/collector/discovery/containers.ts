@@ -27,6 +27,7 @@ export type ContainerRun = {
 type ContainerMount = readonly [containerPath: string, hostPath: string];
 
 type PodContainer = {
+  readonly image: string | undefined;
   /** The command and its arguments. A shell script is a single argument. */
   readonly args: readonly string[];
   readonly environment: Variables;
@@ -157,6 +158,7 @@ export function evaluatePod(
 export function parsePodContainers(manifest: unknown): PodContainer[] {
   const volumes = new Map(readPairs(getNested(manifest, 'spec', 'volumes'), ['name'], ['hostPath', 'path']));
   return toYamlList(getNested(manifest, 'spec', 'containers')).map((container) => ({
+    image: toFlagValue(getNested(container, 'image')),
     args: [...toYamlList(getNested(container, 'command')), ...toYamlList(getNested(container, 'args'))].flatMap(
       (arg) => toFlagValue(arg) ?? [],
     ),

@@ -17,6 +17,8 @@ export type EtcdServer = {
   /** All settings by flag name, without the host root. They can include credentials, so never print them whole. */
   readonly settings: Readonly<Record<string, string>>;
   readonly sources?: SettingsBySource | undefined;
+  /** Set only if the settings come from a manifest. */
+  readonly image?: string | undefined;
   /** Set only if the settings come from a process. */
   readonly pid?: number | undefined;
 };
@@ -34,6 +36,7 @@ type ConfigFileDetails = {
 };
 
 type ServerOptions = {
+  readonly image?: string | undefined;
   readonly sources?: SettingsBySource | undefined;
   readonly endpoints?: readonly string[] | undefined;
   readonly sameNetwork?: boolean | undefined;
@@ -43,7 +46,7 @@ type ServerOptions = {
 export function toEtcdServer(
   host: HostFiles,
   settings: Readonly<Record<string, string>>,
-  { endpoints, sameNetwork = true, sources }: ServerOptions,
+  { endpoints, sameNetwork = true, sources, image }: ServerOptions,
 ): EtcdServer | undefined {
   if (Object.keys(settings).length === 0) return undefined;
   const { 'data-dir': dataDir, 'wal-dir': walDir } = settings;
@@ -54,6 +57,7 @@ export function toEtcdServer(
     sameNetwork,
     settings,
     sources,
+    image,
     ...(dataDir?.startsWith('/') && { dataDir: host.path(dataDir) }),
     ...(walDir?.startsWith('/') && { walDir: host.path(walDir) }),
     logFiles: outputs.filter((path) => path.startsWith('/')).map(host.path),

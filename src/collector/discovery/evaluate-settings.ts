@@ -22,6 +22,7 @@ export type SettingsRead =
   | { readonly state: 'none'; readonly outcome: DiscoveryOutcome };
 
 type EvaluateOptions = {
+  readonly image?: string | undefined;
   readonly sources?: SettingsBySource | undefined;
   /** The distribution's client certificates, which are tried before those next to the server certificate. */
   readonly pairs?: readonly ClientPair[] | undefined;
@@ -179,7 +180,7 @@ export function resolveEtcdSettings(
   const file = nonEmpty(flags['config-file'] ?? environment?.ETCD_CONFIG_FILE);
   if (file !== undefined && !existsOnHost(host, toHostPath(file)))
     return { state: 'none', outcome: toMissingConfig(toHostPath(file)) };
-  const variables = environment && fromEnvironment(environment);
+  const variables = environment && readEtcdVariables(environment);
   const read: SettingsRead =
     file === undefined
       ? { state: 'settings', settings: { ...variables, ...flags }, sources: { environment: variables } }
@@ -235,7 +236,7 @@ function checkConfigEntry(name: string, value: unknown): string | undefined {
 }
 
 /** Maps `ETCD_LISTEN_CLIENT_URLS` to `listen-client-urls`. */
-function fromEnvironment(environment: Readonly<Record<string, string>>): EtcdSettings {
+export function readEtcdVariables(environment: Readonly<Record<string, string>>): EtcdSettings {
   const variables = Object.entries(environment).filter(([name]) => name.startsWith('ETCD_'));
   return Object.fromEntries(
     variables.map(([name, value]) => [name.slice(5).toLowerCase().replaceAll('_', '-'), value]),

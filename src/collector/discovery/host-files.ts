@@ -55,7 +55,9 @@ export function openHost(root = '/') {
       const [reads, directory] = [pickReads(hostPath), path(hostPath)];
       return orUndefined(() => reads.stat(directory) && reads.list(directory)) ?? [];
     },
-    stat: (hostPath: string): (Pick<Stats, 'uid' | 'mode'> & Partial<Pick<Stats, 'size' | 'ctimeMs'>>) | undefined =>
+    stat: (
+      hostPath: string,
+    ): (Pick<Stats, 'uid' | 'mode'> & Partial<Pick<Stats, 'size' | 'mtimeMs' | 'ctimeMs'>>) | undefined =>
       orUndefined(() => pickReads(hostPath).stat(path(hostPath))),
     /** Returns the target of a symlink, or undefined if the path is not a readable symlink. */
     readLink: (hostPath: string) => orUndefined(() => pickReads(hostPath).readLink(join(root, hostPath))),

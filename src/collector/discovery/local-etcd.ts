@@ -29,6 +29,8 @@ export type LocalEtcdSearch = {
   readonly found: readonly LocalEtcd[];
   /** The other local servers, one of which could be behind an endpoint through a proxy. */
   readonly others?: readonly LocalEtcd[] | undefined;
+  /** The local servers, if all endpoints are on other hosts. They can still be members of that cluster. */
+  readonly unaddressed?: readonly LocalEtcd[] | undefined;
   /** A message that explains why no single server was found. */
   readonly reason?: string | undefined;
   /** Whether the server could still be local, although it was not identified. */
@@ -91,15 +93,19 @@ function searchFiles(
   const endpointList = endpoints.join(', ');
   if (found.length > 1) return { found, reason: formatAmbiguity(found, endpointList), couldBeLocal: true };
   if (found.length === 1) return { found };
+  const others = dedupeServers(trusted).map(describe);
   if (localAddresses.length === 0)
-    return { found, reason: `${endpointList} is not on this host: run etcdoc there, or pass --data-dir` };
+    return {
+      found,
+      unaddressed: others,
+      reason: `${endpointList} is not on this host: run etcdoc there, or pass --data-dir`,
+    };
   if (discovered.unread !== undefined) {
     const reason = `cannot determine which local etcd listens at ${endpointList}: ${discovered.unread}: pass --data-dir`;
     return { found, reason, couldBeLocal: true };
   }
   // Without any local etcd, there is no ambiguity to report.
   if (discovered.servers.length === 0 && discovered.denied === undefined) return { found };
-  const others = dedupeServers(trusted).map(describe);
   const reason =
     discovered.denied === undefined
       ? `no local etcd is known to listen at ${endpointList}: pass its directory with --data-dir`

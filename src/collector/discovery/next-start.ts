@@ -18,6 +18,8 @@ export type Launch = {
   /** False for a wrapper script, or a file that is only known by its usual location. Either can have more settings. */
   readonly isComplete: boolean;
   readonly unit?: SystemdUnit | undefined;
+  /** The etcd executable, if a unit starts it directly. */
+  readonly program?: string | undefined;
   /** The file that has the command line. */
   readonly flagFile?: string | undefined;
   /** Lowest priority first. */
@@ -40,7 +42,11 @@ export type NextStartQuery = { readonly dataDir?: string | undefined; readonly p
 /** Decides which settings a local etcd reads when it starts again. Call it inside `runDeferredReads`. */
 export function readNextStart(host: HostFiles, query: NextStartQuery): NextStart | undefined {
   const running = findRunning(host, query);
-  const configured = findConfigured(host, query.dataDir ?? running?.server.dataDir, query.pid ?? running?.server.pid);
+  const dataDir = query.dataDir ?? running?.server.dataDir;
+  // The files of a running member can already name another data directory.
+  const isSame: ServerTest = (server) =>
+    hasDataDir(server, dataDir) || (query.pid !== undefined && hasSameAddress(server, running?.server));
+  const configured = findConfigured(host, isSame, query.pid ?? running?.server.pid);
   if (configured?.isComplete) return { launch: configured, configured, running };
   // Whatever a wrapper adds is visible only in the process.
   const launch = running ?? configured;
@@ -115,26 +121,28 @@ const fileRoles: Readonly<Partial<Record<DistributionId, 'manager' | 'command' |
   'config-file': 'usual',
 };
 
-function findConfigured(host: HostFiles, dataDir: string | undefined, pid: number | undefined): Launch | undefined {
+type ServerTest = (server: EtcdServer | undefined) => boolean;
+
+function findConfigured(host: HostFiles, isSame: ServerTest, pid: number | undefined): Launch | undefined {
   const placement = pid === undefined ? undefined : readProcessPlacement(host, pid);
   // A process that was started by hand can be in any unit, such as that of sshd.
   const own = placement?.unit?.includes('etcd') ? readUnitLaunch(host, placement.unit) : undefined;
   if (own?.isComplete) return own;
-  const managed = findFileLaunch(host, dataDir, ['manager', 'command']);
+  const managed = findFileLaunch(host, isSame, ['manager', 'command']);
   if (managed !== undefined || placement?.isPod) return managed;
   // A masked unit cannot have started a process outside its cgroup.
   const isRuledOut = pid !== undefined && own === undefined && isUnitMasked(host, 'etcd.service');
   const unit = isRuledOut ? undefined : (own ?? readUnitLaunch(host, 'etcd.service'));
-  if (hasDataDir(unit?.server, dataDir)) return unit;
-  const usual = findFileLaunch(host, dataDir, ['usual']);
+  if (isSame(unit?.server)) return unit;
+  const usual = findFileLaunch(host, isSame, ['usual']);
   return usual ? { ...usual, unit: own?.unit } : own;
 }
 
-function findFileLaunch(host: HostFiles, dataDir: string | undefined, roles: readonly string[]): Launch | undefined {
+function findFileLaunch(host: HostFiles, isSame: ServerTest, roles: readonly string[]): Launch | undefined {
   for (const { id, probe } of distributionProbes) {
     const role = fileRoles[id];
     if (role === undefined || !roles.includes(role)) continue;
-    const { path, outcome } = probe(host).find((location) => hasDataDir(location.outcome.server, dataDir)) ?? {};
+    const { path, outcome } = probe(host).find((location) => isSame(location.outcome.server)) ?? {};
     const server = outcome?.server;
     if (path === undefined || server === undefined) continue;
     const { environment = {}, config } = server.sources ?? {};
@@ -154,8 +162,8 @@ function findFileLaunch(host: HostFiles, dataDir: string | undefined, roles: rea
   return undefined;
 }
 
-function readUnitLaunch(host: HostFiles, name: string): Launch | undefined {
-  const unit = readUnit(host, name);
+export function readUnitLaunch(host: HostFiles, name: string, withDropIns = true): Launch | undefined {
+  const unit = readUnit(host, name, withDropIns);
   const location = unit && probeUnit(host, unit);
   const server = location?.outcome.server;
   if (unit === undefined || server === undefined) return undefined;
@@ -165,11 +173,13 @@ function readUnitLaunch(host: HostFiles, name: string): Launch | undefined {
     variables,
     isEnvFile: file !== undefined,
   }));
+  const program = container === undefined ? findEtcdProgram(host, unit) : undefined;
   return {
     id: 'systemd',
     path: location?.path ?? unit.path,
     server,
-    isComplete: container !== undefined || startsEtcdDirectly(host, unit),
+    isComplete: container !== undefined || program !== undefined,
+    program,
     unit,
     flagFile: unit.execStart.file,
     variableSources: inContainer ?? unit.variableSources,
@@ -181,12 +191,17 @@ function readUnitLaunch(host: HostFiles, name: string): Launch | undefined {
 const maxScriptBytes = 1 << 18;
 
 /** kubespray installs a script under the name etcd. */
-function startsEtcdDirectly(host: HostFiles, { args }: SystemdUnit): boolean {
+function findEtcdProgram(host: HostFiles, { args }: SystemdUnit): string | undefined {
   const program = args.find((arg) => /^etcd[\d.v-]*$/.test(basename(arg)) || arg.startsWith('-'));
-  if (program === undefined || program.startsWith('-')) return false;
+  if (program === undefined || program.startsWith('-')) return undefined;
   const isSmall = (host.stat(program)?.size ?? 0) < maxScriptBytes;
-  return !(isSmall && host.text(program)?.startsWith('#!'));
+  return isSmall && host.text(program)?.startsWith('#!') ? undefined : program;
 }
 
 const hasDataDir = (server: EtcdServer | undefined, dataDir: string | undefined): boolean =>
   server?.dataDir !== undefined && dataDir !== undefined && isSameDataDir(server.dataDir, dataDir);
+
+const hasSameAddress = (server: EtcdServer | undefined, other: EtcdServer | undefined): boolean =>
+  ['name', 'advertise-client-urls'].every(
+    (key) => server?.settings[key] && server.settings[key] === other?.settings[key],
+  );

@@ -8,7 +8,10 @@ const waitMs = { first: 2500, later: 200 };
 export type CachedRead<T> = ReturnType<typeof createCachedRead<T>>;
 
 /** Caches a periodic disk read, so that a slow disk cannot delay samples. A failed read makes the value unknown. */
-export function createCachedRead<T>(everySeconds: number, read: (sample: ClusterSample) => Promise<T | undefined>) {
+export function createCachedRead<T>(
+  period: number | ((value: T | undefined) => number),
+  read: (sample: ClusterSample) => Promise<T | undefined>,
+) {
   let value: T | undefined;
   let readMono: number | undefined;
   let isReading = false;
@@ -24,6 +27,7 @@ export function createCachedRead<T>(everySeconds: number, read: (sample: Cluster
     /** Returns undefined if no read is due. */
     refresh: (sample: ClusterSample): Promise<unknown> | undefined => {
       const { mono, intervalSeconds } = sample;
+      const everySeconds = typeof period === 'number' ? period : period(value);
       if (isReading || !isDue(mono, readMono, everySeconds, intervalSeconds)) return undefined;
       const ms = readMono === undefined ? waitMs.first : waitMs.later;
       readMono = mono;

@@ -1,7 +1,6 @@
 import { dirname } from 'node:path';
 import { type ForcedStart, isTrueSetting, type NextStartSample } from '../../model/sample/next-start.ts';
-import { type DeferredRequests, runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
-import { loadProgram } from '../../system/guarded-fs/load-program.ts';
+import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { shorten } from '../../text/shorten.ts';
 import { findK0sForcedStart } from '../discovery/distributions/embedded.ts';
 import { findRancherForcedStart } from '../discovery/distributions/rancher.ts';
@@ -14,8 +13,8 @@ import {
   readNextStart,
 } from '../discovery/next-start.ts';
 import type { SystemdUnit } from '../discovery/systemd/read-unit.ts';
-import { ticksPerSecond } from './kernel-files.ts';
-import { readProcessStat } from './process-stats.ts';
+import { readProcessStart } from './process-stats.ts';
+import { readProgramOutput } from './program-output.ts';
 
 /** Whether systemd holds an older version of a unit than its files. Undefined if systemd cannot be asked. */
 type ReloadQuery = (host: HostFiles, unit: string) => Promise<boolean | undefined>;
@@ -23,12 +22,19 @@ type ReloadQuery = (host: HostFiles, unit: string) => Promise<boolean | undefine
 /** Looks for force-new-cluster in a local member's next start. Returns undefined if its settings cannot be seen. */
 export async function inspectNextStart(
   hostRoot: string | undefined,
-  query: NextStartQuery & { readonly requests?: DeferredRequests },
-  needsReload: ReloadQuery = askSystemd,
+  query: NextStartQuery,
+  needsReload?: ReloadQuery,
 ): Promise<NextStartSample | undefined> {
   const host = openHost(hostRoot);
-  const next = await runDeferredReads(() => readNextStart(host, query), query.requests);
-  if (next === undefined) return undefined;
+  const next = await runDeferredReads(() => readNextStart(host, query));
+  return next && inspectForcedStart(host, next, needsReload);
+}
+
+export async function inspectForcedStart(
+  host: HostFiles,
+  next: NextStart,
+  needsReload: ReloadQuery = askSystemd,
+): Promise<NextStartSample | undefined> {
   const inFiles = await runDeferredReads(() => findInFiles(host, next));
   if (inFiles !== undefined) return { forced: { ...inFiles, file: inFiles.file && shorten(inFiles.file) } };
   const { configured, running } = next;
@@ -77,9 +83,8 @@ function findForcedSetting(launch: Launch): ForcedStart | undefined {
 
 /** Whether the unit, or a file that each start reads again, has changed since the process started. */
 function listChanges(host: HostFiles, { unit, path, variableSources }: Launch, { server }: Launch) {
-  const startTicks = server.pid === undefined ? undefined : readProcessStat(host, server.pid)?.startTicks;
-  const ageSeconds = Number.parseFloat(host.text('/proc/uptime') ?? '') - (startTicks ?? Number.NaN) / ticksPerSecond;
-  const isNew = (file: string) => (host.stat(file)?.ctimeMs ?? 0) > Date.now() - ageSeconds * 1000;
+  const startedAt = readProcessStart(host, server.pid);
+  const isNew = (file: string) => (host.stat(file)?.ctimeMs ?? 0) > startedAt;
   const envFiles = variableSources.flatMap(({ file, isEnvFile }) => (isEnvFile ? file : []));
   return {
     hasNewUnit: unit !== undefined && listUnitPaths(unit).some(isNew),
@@ -94,17 +99,9 @@ const listUnitPaths = ({ name, files }: SystemdUnit): readonly string[] => [
   ...['/etc/systemd/system', '/run/systemd/system'].flatMap((directory) => [directory, `${directory}/${name}.d`]),
 ];
 
-const systemdTimeoutMs = 1000;
-
 async function askSystemd(host: HostFiles, unit: string): Promise<boolean | undefined> {
   if (host.root !== '/') return undefined;
-  await loadProgram('systemctl');
-  const { execFile } = await import('node:child_process');
-  const args = ['show', '--property=NeedDaemonReload', '--', unit];
-  return new Promise((resolve) => {
-    execFile('systemctl', args, { timeout: systemdTimeoutMs }, (error, output) => {
-      const answer = error ? undefined : /^NeedDaemonReload=(yes|no)$/m.exec(output)?.[1];
-      resolve(answer === undefined ? undefined : answer === 'yes');
-    });
-  });
+  const output = await readProgramOutput('systemctl', ['show', '--property=NeedDaemonReload', '--', unit]);
+  const answer = /^NeedDaemonReload=(yes|no)$/m.exec(output ?? '')?.[1];
+  return answer === undefined ? undefined : answer === 'yes';
 }

@@ -4,7 +4,6 @@ import type { HostSample, HostStats, StartFiles } from '../../model/sample/host-
 import type { NextStartSample } from '../../model/sample/next-start.ts';
 import type { ClusterSample, MemberSample, StartFlags } from '../../model/sample/sample.ts';
 import { waitAtMost } from '../../system/deadline.ts';
-import type { DeferredRequests } from '../../system/guarded-fs/deferred-fs.ts';
 import { listHangs } from '../../system/guarded-fs/guarded-fs.ts';
 import { shorten } from '../../text/shorten.ts';
 import { dropUnlistedIds, getOrCreate } from '../../util/collections.ts';
@@ -17,6 +16,7 @@ import { type DataLocation, findWalOwner } from '../wal/wal-files.ts';
 import { type CachedRead, createCachedRead } from './cached-read.ts';
 import { addConfiguredMember } from './configured-member.ts';
 import { listNetworkDevices, readHostStats, readUptime } from './host-stats.ts';
+import type { SettingsInspector } from './inspect-settings.ts';
 import { openKernelFiles, ticksPerSecond } from './kernel-files.ts';
 import {
   createSpaceReader,
@@ -116,9 +116,9 @@ export function createLocalHosts(connection: Partial<LocalConnection>) {
   };
 
   const inspectSettings = async (sample: ClusterSample) => {
-    for (const run of runs.values()) {
+    for (const [id, run] of runs) {
       if (run.local === undefined) continue;
-      run.nextStart ??= watchNextStart(connection.hostRoot, () => ({
+      run.nextStart ??= watchNextStart(connection.hostRoot, id, () => ({
         pid: run.local?.process?.pid,
         dataDir: getDataDir(run.disk),
       }));
@@ -210,11 +210,17 @@ export function createLocalHosts(connection: Partial<LocalConnection>) {
   };
 }
 
-function watchNextStart(hostRoot: string | undefined, getQuery: () => NextStartQuery): CachedRead<NextStartSample> {
-  const requests: DeferredRequests = new Map();
-  return createCachedRead(inspectEverySeconds, async () => {
-    const { inspectNextStart } = await import('./forced-start.ts');
-    return inspectNextStart(hostRoot, { ...getQuery(), requests });
+function watchNextStart(hostRoot: string | undefined, id: string, getQuery: () => NextStartQuery) {
+  let inspect: SettingsInspector | undefined;
+  // Files that differ from the process are about to be corrected or applied.
+  const getPeriod = (last: NextStartSample | undefined) =>
+    last?.drift?.differences.length ? measureEverySeconds : inspectEverySeconds;
+  return createCachedRead(getPeriod, async ({ members }) => {
+    inspect ??= (await import('./inspect-settings.ts')).createSettingsInspector(hostRoot);
+    return inspect(
+      getQuery(),
+      members.find((member) => member.id === id),
+    );
   });
 }
 
@@ -264,7 +270,7 @@ function createOfflineDisks(
         (await findDiskByPath(toDataLocation(connection), id)) ?? (await findDiskByPath(locations.get(id), id));
       const upSeconds = disk && readUptime(files);
       if (disk === undefined || upSeconds === undefined) return undefined;
-      settings ??= watchNextStart(connection.hostRoot, () => ({ dataDir: getDataDir(disk) }));
+      settings ??= watchNextStart(connection.hostRoot, id, () => ({ dataDir: getDataDir(disk) }));
       const [space] = await Promise.all([readSpace(disk), settings.refresh(sample)]);
       const nextStart = settings.get();
       return { upSeconds, ...space, ...(nextStart && { nextStart }) };

@@ -1,6 +1,6 @@
 import type { EtcdProcess, HostStats } from '../../model/sample/host-sample.ts';
 import type { HostFiles } from '../discovery/host-files.ts';
-import { findProcCount, parseProcCount } from './kernel-files.ts';
+import { findProcCount, parseProcCount, ticksPerSecond } from './kernel-files.ts';
 
 /** Fields of `/proc/PID/stat`. */
 export type ProcessStat = {
@@ -24,6 +24,13 @@ export function readProcessStat(host: HostFiles, pid: number): ProcessStat | und
   const startTicks = parseProcCount(fields[19]);
   if (name === undefined || startTicks === undefined || fields[0] === 'Z') return undefined;
   return { pid, name, startTicks, majorFaults: parseProcCount(fields[9]), threads: parseProcCount(fields[17]) };
+}
+
+/** When a process started, in wall ms. NaN if it has exited. */
+export function readProcessStart(host: HostFiles, pid: number | undefined): number {
+  const startTicks = pid === undefined ? undefined : readProcessStat(host, pid)?.startTicks;
+  const ageSeconds = Number.parseFloat(host.text('/proc/uptime') ?? '') - (startTicks ?? Number.NaN) / ticksPerSecond;
+  return Date.now() - ageSeconds * 1000;
 }
 
 /** Reads every thread, because the main thread of a Go program sleeps while another one waits for the disk. */

@@ -10,9 +10,8 @@ import { readFlags } from '../discovery/command-line.ts';
 import { type HostFiles, openHost } from '../discovery/host-files.ts';
 import { openProcessRoot, readEtcdEnvironment } from '../discovery/processes.ts';
 import { readProcessMounts } from './block-device.ts';
-import { ticksPerSecond } from './kernel-files.ts';
 import { listOpenFiles } from './member-process.ts';
-import type { ProcessStat } from './process-stats.ts';
+import { type ProcessStat, readProcessStart } from './process-stats.ts';
 
 /** Returns a function that inspects the files that etcd needs at its next start, skipping unreadable ones. */
 export function watchStartFiles(host: HostFiles, process: ProcessStat): () => Promise<StartFiles | undefined> {
@@ -59,7 +58,7 @@ type CaReader = () => CaFile | undefined;
 /** etcd reads its CA files shortly after the process starts. */
 const startupMs = 2000;
 
-async function openCaFiles(host: HostFiles, { pid, name, startTicks }: ProcessStat): Promise<readonly CaReader[]> {
+async function openCaFiles(host: HostFiles, { pid, name }: ProcessStat): Promise<readonly CaReader[]> {
   // A program that embeds etcd has other flags, and creates its CAs after it has started.
   if (!name.startsWith('etcd')) return [];
   const process = { pid, args: (host.text(`/proc/${pid}/cmdline`) ?? '').split('\0') };
@@ -74,8 +73,7 @@ async function openCaFiles(host: HostFiles, { pid, name, startTicks }: ProcessSt
     const config = await runDeferredReads(() => readEtcdConfigFile(files, toAbsolute(configFile)));
     readSetting = (flag) => (config.state === 'settings' ? config.settings[flag] : undefined);
   }
-  const ageSeconds = Number.parseFloat(host.text('/proc/uptime') ?? '') - startTicks / ticksPerSecond;
-  const loadedAt = Date.now() - ageSeconds * 1000 + startupMs;
+  const loadedAt = readProcessStart(host, pid) + startupMs;
   return caFlags.flatMap((flag) => {
     const path = readSetting(flag);
     return path ? watchCaFile(files, flag, toAbsolute(path), loadedAt) : [];

@@ -4,6 +4,7 @@ import {
   type DiskHog,
   historyConflicts,
   type KeyspaceSample,
+  type LocalProcess,
   type LoggedStall,
   type OtherHistory,
 } from '../../model/sample/auto-diagnostics.ts';
@@ -25,6 +26,7 @@ import {
   type WarningFinding,
 } from '../../model/sample/log-sample.ts';
 import { type FieldSchemas, zNumber, zSeconds, zText, zTime, zUnsigned } from './field-schemas.ts';
+import { unusualStartSchema } from './section-schemas.ts';
 
 // Schemas for the results of the automatic diagnostics.
 
@@ -56,6 +58,7 @@ const exit = z.object({
   history: runs.optional(),
   dataDir: zText.optional(),
   walDir: zText.optional(),
+  unusualFlags: z.array(zText).optional(),
   manifest: zText.optional(),
 } satisfies FieldSchemas<LoggedExit>);
 
@@ -86,6 +89,16 @@ const start = z.object({
   title: zText.optional(),
   advice: zText.optional(),
 } satisfies FieldSchemas<UnfinishedStart>);
+
+const localProcess = z.object({
+  pid: zUnsigned,
+  startedAt: zTime,
+  targets: z.array(zText),
+  listeners: z.object({ clients: z.array(zText), peers: z.array(zText) }).optional(),
+  isIsolated: z.boolean().optional(),
+  peerUrl: zText.optional(),
+  unusual: unusualStartSchema.optional(),
+} satisfies FieldSchemas<LocalProcess>);
 
 const keyspace = z.object({
   resource: zText,
@@ -148,6 +161,7 @@ export const autoDiagnosticsSchema = z.object({
   warnings: z.array(warning).optional(),
   logError: zText.optional(),
   starts: z.array(start).optional(),
+  processes: z.array(localProcess).optional(),
   keyspace: keyspace.optional(),
   backups: backups.optional(),
   snapshotFileAt: zTime.optional(),

@@ -20,7 +20,14 @@ import {
   type MemberNode,
   type RoleNodes,
 } from '../../model/sample/kubernetes-sample.ts';
-import { type ForcedStart, forcingOptions, settingKinds } from '../../model/sample/next-start.ts';
+import {
+  type ForcedStart,
+  forcingOptions,
+  type NextStartSample,
+  type SettingDifference,
+  type SettingsDrift,
+  settingKinds,
+} from '../../model/sample/next-start.ts';
 import {
   certificateUsages,
   type KnownPeer,
@@ -90,6 +97,29 @@ const forcedStart = z
   } satisfies Record<keyof ForcedStart, z.ZodType>)
   .transform((forced): ForcedStart => ({ ...forced, file: forced.file }));
 
+const difference = z.object({
+  name: zText,
+  file: zText,
+  configured: zText.optional(),
+  running: zText.optional(),
+  overriddenBy: zText.optional(),
+} satisfies FieldSchemas<SettingDifference>);
+
+const drift = z.object({
+  differences: z.array(difference),
+  changedAt: zTime,
+  otherManifest: zText.optional(),
+  uncompared: zText.optional(),
+} satisfies FieldSchemas<SettingsDrift>);
+
+export const unusualStartSchema = z.object({ connections: z.array(zText), speed: z.array(zText) });
+
+const nextStart = z.object({
+  forced: forcedStart.optional(),
+  drift: drift.optional(),
+  unusual: unusualStartSchema.optional(),
+} satisfies FieldSchemas<NextStartSample>);
+
 const etcdProcess = z.object({ pid: zUnsigned, state: z.enum(processStates) } satisfies FieldSchemas<EtcdProcess>);
 
 const hostNumber = zNumber.min(0).optional();
@@ -100,7 +130,7 @@ export const hostSchema = z.object({
   upSeconds: zSeconds,
   etcdStartSeconds: zSeconds.optional(),
   startFiles: startFiles.optional(),
-  nextStart: z.object({ forced: forcedStart.optional() }).optional(),
+  nextStart: nextStart.optional(),
   etcdProcess: etcdProcess.optional(),
   from: zText.optional(),
 } satisfies FieldSchemas<HostSample>);

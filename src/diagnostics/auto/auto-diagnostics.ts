@@ -1,13 +1,14 @@
 import type { LocalConnection } from '../../collector/wal/local-connection.ts';
 import type { AutoDiagnostics } from '../../model/sample/auto-diagnostics.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
-import { getRemainingMs, waitAtMost } from '../../system/deadline.ts';
+import { getRemainingMs, hasTimeLeft, waitAtMost } from '../../system/deadline.ts';
 import { createLocalServers } from './local-servers.ts';
 import { type BackupWatch, watchBackups } from './watch-backups.ts';
 import { watchDiskHog } from './watch-disk-hog.ts';
 import { watchHistory } from './watch-history.ts';
 import { watchKeyspace } from './watch-keyspace.ts';
 import { watchExits, watchStalls } from './watch-log.ts';
+import { watchProcesses } from './watch-processes.ts';
 import { watchSnapshotFiles } from './watch-snapshot-files.ts';
 import { watchWarnings } from './watch-warnings.ts';
 import type { Watcher } from './watcher.ts';
@@ -16,7 +17,7 @@ const timeoutMs = 10_000;
 
 /**
  * Runs cheap diagnostics in the background when a sample calls for them, and adds their results to later samples.
- * `waitMs` is for commands that exit after a few samples: each sample but the first waits that long from its start.
+ * `waitMs` is for commands that exit after a few samples: each later sample waits that long from its start.
  */
 export function createAutoDiagnostics(baseConnection: LocalConnection, waitMs = 0, backups?: BackupWatch) {
   const { connection, findServers } = createLocalServers(baseConnection);
@@ -24,6 +25,7 @@ export function createAutoDiagnostics(baseConnection: LocalConnection, waitMs = 
   const watchers = [
     watchExits(findServers),
     watchWarnings(findServers),
+    watchProcesses(findServers, connection),
     watchStalls(findServers),
     watchKeyspace(connection),
     watchDiskHog(findServers),
@@ -53,7 +55,11 @@ export function createAutoDiagnostics(baseConnection: LocalConnection, waitMs = 
         const task = run(watcher, sample).finally(() => running.delete(watcher));
         running.set(watcher, task);
       }
-      if (waitMs > 0 && !isFirst) await waitAtMost(Promise.all(running.values()), getRemainingMs(sample.mono + waitMs));
+      const deadline = sample.mono + waitMs;
+      // If a member times out, the first sample is late and can be the only one.
+      const firstWaitMs = hasTimeLeft(deadline) ? 0 : waitMs;
+      const ms = isFirst ? firstWaitMs : getRemainingMs(deadline);
+      if (waitMs > 0 && ms > 0) await waitAtMost(Promise.all(running.values()), ms);
       isFirst = false;
       const results = watchers.flatMap((watcher) => watcher.report(sample) ?? []);
       if (results.length === 0) return sample;

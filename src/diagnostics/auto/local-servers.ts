@@ -7,7 +7,12 @@ import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import type { EtcdLocation } from '../diagnostic.ts';
 
 /** An etcd on this host. `memberId` comes from its WAL. */
-export type LocalServer = { readonly location: EtcdLocation; readonly memberId: string | undefined };
+export type LocalServer = {
+  readonly location: EtcdLocation;
+  readonly memberId: string | undefined;
+  /** The missing member that it is configured to be, if its data belongs to another cluster. */
+  readonly listedId?: string | undefined;
+};
 
 export type FindServers = (sample: ClusterSample) => Promise<readonly LocalServer[]>;
 
@@ -39,21 +44,24 @@ export function createLocalServers(base: LocalConnection) {
     return result;
   };
 
-  const findServers: FindServers = async ({ clusterId }) => {
+  const findServers: FindServers = async ({ clusterId, members }) => {
     if (performance.now() >= expiresMono) await search();
-    const { found, others = [] } = latest;
-    const discovered = [...found, ...others];
+    const { found, others = [], unaddressed = [] } = latest;
+    // All single members with the default settings have the same IDs.
+    const discovered = [...found, ...others, ...(members.length > 1 ? unaddressed : [])];
     const exited = [...seenRunning.values()].filter(
       ({ dataDir }) => !discovered.some((other) => other.dataDir === dataDir),
     );
     const servers = [...discovered, ...exited];
     const owners = await Promise.all(servers.map((server) => findWalOwner(toDataLocation(server))));
     if (servers.length > 0) visibility ??= await runDeferredReads(() => detectVisibility(base));
+    const missing = members.find(({ status, peerUrls }) => !status && peerUrls.includes(base.member?.peerUrl ?? ''));
     return servers.flatMap((server, index): LocalServer | [] => {
       const owner = owners[index];
       const isPolled = owner && clusterId !== undefined ? owner.clusterId === clusterId : found.includes(server);
       const location = { root, visibility, distribution, ...server, clientPorts: server.clientPorts ?? [] };
-      return isPolled ? { location, memberId: owner?.memberId } : [];
+      const listedId = !isPolled && found.includes(server) ? missing?.id : undefined;
+      return isPolled || listedId ? { location, memberId: owner?.memberId, listedId } : [];
     });
   };
 

@@ -1,4 +1,7 @@
 import { join } from 'node:path';
+import { openHost } from '../../collector/discovery/host-files.ts';
+import { readNextStart } from '../../collector/discovery/next-start.ts';
+import { findUnusualStart } from '../../collector/discovery/unusual-start.ts';
 import { listSegments, resolveWalDirectory } from '../../collector/wal/wal-files.ts';
 import { genericProfile, getDistributionProfile } from '../../model/commands/distributions.ts';
 import { findLoggedLoop } from '../../model/history/crash-loop.ts';
@@ -44,12 +47,20 @@ export async function readLastExit(server: LocalServer, signal: AbortSignal): Pr
       memberId: server.memberId ?? member.id,
       name: shorten(member.label) || undefined,
       ...exit,
+      unusualFlags: exit.kind === fatalPattern.id ? await readUnusualFlags(location) : undefined,
       history: member.history,
       dataDir: location.dataDir,
       walDir: location.walDir,
       manifest: getDistributionProfile(location.distribution).manifest,
     }
   );
+}
+
+async function readUnusualFlags({ root, dataDir }: EtcdLocation): Promise<readonly string[] | undefined> {
+  const host = openHost(root);
+  const next = await runDeferredReads(() => readNextStart(host, { dataDir }));
+  const unusual = next && findUnusualStart(host, next.launch.server);
+  return unusual && [...new Set([...unusual.connections, ...unusual.speed])];
 }
 
 /** SIGKILL and a power failure leave nothing but the next start. That matters only if it keeps happening. */

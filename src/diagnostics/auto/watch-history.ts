@@ -23,7 +23,9 @@ export function watchHistory(findServers: FindServers, connection: Connection): 
   async function compare(sample: ClusterSample): Promise<OtherHistory | undefined> {
     const serving = findServingVoter(sample);
     const isFollowing = (id: string) => sample.members.some((member) => member.id === id && seesLeader(member));
-    const server = (await findServers(sample)).find(({ memberId }) => memberId && !isFollowing(memberId));
+    const server = (await findServers(sample)).find(
+      ({ memberId, listedId }) => memberId && !listedId && !isFollowing(memberId),
+    );
     const location = server && toDataLocation(server.location);
     if (serving === undefined || location === undefined || server?.memberId === undefined) {
       attemptsLeft = 0;

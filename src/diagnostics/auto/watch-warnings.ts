@@ -6,7 +6,7 @@ import { shorten } from '../../text/shorten.ts';
 import { type LogFollower, openLogFollower } from './follow-log.ts';
 import type { FindServers, LocalServer } from './local-servers.ts';
 import type { WarningTally } from './tally-warnings.ts';
-import { hasConnectionProblem, type Watcher } from './watcher.ts';
+import { createProblemBackoff, type Watcher } from './watcher.ts';
 
 const windowMs = 60_000;
 /** The time between two reads. A log with many new warnings is `busy`. A few are read sooner, to notice their end. */
@@ -37,7 +37,7 @@ export function watchWarnings(findServers: FindServers): Watcher {
   let servers: readonly LocalServer[] = [];
   let logs: readonly FollowedLog[] = [];
   let result: AutoDiagnostics | undefined;
-  let troubleSince: number | undefined;
+  const getProblemPause = createProblemBackoff();
   let searchedFor: number | undefined;
   let [lastRunMono, waitMs] = [Number.NEGATIVE_INFINITY, 0];
 
@@ -56,11 +56,9 @@ export function watchWarnings(findServers: FindServers): Watcher {
 
   return {
     observe(sample) {
-      troubleSince = hasConnectionProblem(sample) ? (troubleSince ?? sample.mono) : undefined;
+      const pauseMs = Math.min(waitMs, getProblemPause(sample) ?? waitMs);
       if (hashConnections(sample, servers) !== searchedFor) return sample.mono >= lastRunMono + delayMs.short;
-      // The log is read often while a connection problem is new, because it can have the reason.
-      const troubleMs = troubleSince === undefined ? waitMs : Math.max(delayMs.short, (sample.mono - troubleSince) / 3);
-      return servers.length > 0 && sample.mono >= lastRunMono + Math.min(waitMs, troubleMs);
+      return servers.length > 0 && sample.mono >= lastRunMono + pauseMs;
     },
     async run(sample, signal) {
       [lastRunMono, waitMs] = [sample.mono, delayMs.normal];

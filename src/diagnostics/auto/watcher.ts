@@ -1,7 +1,7 @@
 import type { AutoDiagnostics } from '../../model/sample/auto-diagnostics.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
 
-/** One automatic diagnostic. `observe` and `report` are called for every sample and do no I/O. */
+/** One automatic diagnostic. `observe` and `report` are called for every sample and never wait for I/O. */
 export type Watcher = {
   /** Returns whether a run is due. */
   readonly observe: (sample: ClusterSample) => boolean;
@@ -10,6 +10,23 @@ export type Watcher = {
   readonly report: (sample: ClusterSample) => AutoDiagnostics | undefined;
 };
 
-/** A peer port is probed only while a member lacks its leader or a peer, or does not respond. */
-export const hasConnectionProblem = ({ members, endpoints }: ClusterSample): boolean =>
-  endpoints.length > 0 || members.some(({ statusError, peerPort }) => statusError ?? peerPort);
+const minPauseMs = 4000;
+
+/**
+ * Returns a function to call with every sample. It returns the pause between two looks at a connection problem, which
+ * grows with the problem's age, or undefined if there is none.
+ */
+export function createProblemBackoff(): (sample: ClusterSample) => number | undefined {
+  let problem: { readonly key: string; readonly since: number } | undefined;
+  return ({ members, endpoints, mono }) => {
+    // A peer port is probed only while some member lacks its leader or a peer, or does not respond.
+    const affected = members.filter(({ statusError, peerPort }) => statusError ?? peerPort);
+    if (affected.length + endpoints.length === 0) {
+      problem = undefined;
+      return undefined;
+    }
+    const key = affected.map(({ id, status }) => `${id} ${status === undefined}`).join();
+    if (problem?.key !== key) problem = { key, since: mono };
+    return Math.max(minPauseMs, (mono - problem.since) / 3);
+  };
+}

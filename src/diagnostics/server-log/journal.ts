@@ -45,7 +45,7 @@ export async function findJournal(
   return hasJournal ? [createJournalSource(unit, root, since, maxLines)] : [];
 }
 
-/** The newest lines of a unit from `since` to before `until` (epoch ms), oldest first. Throws if they are unreadable. */
+/** The newest lines of a unit from `since` to before `until` (epoch ms), oldest first. Throws on a failure. */
 export async function readJournalPart(
   unit: string,
   root: string,

@@ -15,11 +15,12 @@ import { compareNames } from '../view/members.ts';
 import { findPlannedReboot, isRebooting, measureRebootSeconds } from '../view/reboots.ts';
 import { assessService } from '../view/service.ts';
 import type { ClusterView } from '../view/view.ts';
-import type { CauseContext, CauseDefinition, Detailed, PossibleCause } from './cause-definition.ts';
+import { type CauseContext, type CauseDefinition, isDetail, type PossibleCause } from './cause-definition.ts';
 import { causeDefinitions } from './causes.ts';
 import { listEndedCauses, retainCause, toDisturbance } from './ended-causes.ts';
 import { getFindings } from './evidence.ts';
-import { addGeneralEvidence, describeUnexplained } from './general-evidence.ts';
+import { addGeneralEvidence, addLocalEvidence, describeUnexplained } from './general-evidence.ts';
+import { applyLoggedReason } from './logged-reason.ts';
 import { addSeriesClause } from './members/flapping.ts';
 import { compareRanks, rankCause } from './ranking.ts';
 import { isCausedByDefrag } from './storage/defragmentation.ts';
@@ -46,7 +47,10 @@ export function assessFindings(
     const findings = hasRuleSet
       ? context.findings
       : sortBySeverity([...context.findings.map(assess), ...retainFindings(context)]);
-    return { findings, found: evaluateCauses({ ...context, findings: findings.filter((one) => !one.afterEffectOf) }) };
+    return {
+      findings,
+      found: evaluateCauses({ ...context, earlierCauses, findings: findings.filter((one) => !one.afterEffectOf) }),
+    };
   };
   // Only the first pass shows which causes have ended. Their after-effects must not suggest new ones.
   const current = evaluate([]);
@@ -109,14 +113,15 @@ function retainFindings({ view, findings, alerts }: CauseContext): readonly Find
 
 /** Returns the current causes, worst first. Omits a cause if others already explain all its supporting findings. */
 function evaluateCauses(context: CauseContext): Cause[] {
-  const candidates = causeDefinitions.flatMap((definition) =>
-    toList(definition.find(context)).map((found) => {
-      const cause = addSeriesClause(context, found);
-      const consequences = findConsequences(context, cause);
-      const rank = rankCause(definition.id, { ...cause, severity: deriveSeverity(cause, consequences) });
-      return { definition, cause, consequences, rank };
-    }),
+  const found = causeDefinitions.flatMap((definition) =>
+    toList(definition.find(context)).map((cause) => ({ definition, cause })),
   );
+  const candidates = applyLoggedReason(context, found).map(({ definition, cause: proposed }) => {
+    const cause = addSeriesClause(context, proposed);
+    const consequences = findConsequences(context, cause);
+    const rank = rankCause(definition.id, { ...cause, severity: deriveSeverity(cause, consequences) });
+    return { definition, cause, consequences, rank };
+  });
   candidates.sort((a, b) => compareRanks(a.rank, b.rank) || compareNames(a.definition.id, b.definition.id));
   const accepted: (Cause & { readonly displaced: CauseId[] })[] = [];
   const findOwner = (finding: Finding) => accepted.find(({ explains }) => explains.includes(finding));
@@ -130,7 +135,13 @@ function evaluateCauses(context: CauseContext): Cause[] {
     // Findings that a worse cause explains do not raise the severity of this one.
     const severity = deriveSeverity(cause, explains);
     accepted.push({
-      ...toCause(context, definition, addGeneralEvidence(context, cause), severity, explains),
+      ...toCause(
+        context,
+        definition,
+        addLocalEvidence(context, definition, addGeneralEvidence(context, cause), explains),
+        severity,
+        explains,
+      ),
       displaced: [],
     });
   }
@@ -190,9 +201,6 @@ const canStateEffect = ({ view }: CauseContext, { hasOutageEffect }: CauseDefini
 /** Cites the finding first if only custom thresholds were exceeded, since the cluster can still meet the defaults. */
 const describeCustomThreshold = (support: readonly Finding[]): readonly string[] =>
   support.every(({ isCustomThreshold }) => isCustomThreshold) ? support.slice(0, 1).map(({ text }) => text) : [];
-
-const isDetail = <T>(item: Detailed<T>): item is { readonly detail: T } =>
-  typeof item === 'object' && item !== null && 'detail' in item;
 
 function findConsequences(context: CauseContext, cause: PossibleCause): readonly Finding[] {
   const { about, ownConsequences = [], consequences = [] } = cause;

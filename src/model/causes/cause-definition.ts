@@ -5,7 +5,7 @@ import type { Severity } from '../core/severity.ts';
 import { isPresent, type Optional, type Step } from '../core/step.ts';
 import type { ChartId, ProblemTraits } from '../core/traits.ts';
 import type { Moment } from '../history/moment.ts';
-import type { CauseId, Confidence } from '../view/cause.ts';
+import type { Cause, CauseId, Confidence } from '../view/cause.ts';
 import type { Facts } from '../view/facts.ts';
 import type { Alert, Finding } from '../view/finding.ts';
 import type { MemberView } from '../view/view.ts';
@@ -16,6 +16,10 @@ export type CauseDefinition = ProblemTraits & {
   readonly title: string;
   /** The causes that this one can look like, or whose findings it accounts for. It ranks above them. */
   readonly explains?: readonly CauseId[] | undefined;
+  /** The ids of the log patterns whose reason this cause names more exactly. */
+  readonly explainsLog?: readonly string[] | undefined;
+  /** The cause is a state that has many reasons, so it is open to local evidence even when it is certain. */
+  readonly lacksReason?: true;
   /** Set if the cause leaves after-effects. It follows the member's name: "was overloaded". */
   readonly pastState?: string | undefined;
   /** The cause describes something that is over. */
@@ -46,6 +50,8 @@ export type PossibleCause = {
   readonly brief?: string | undefined;
   /** Shown only while `assessService` says that reads and writes work, unless `hasOutageEffect` is set. */
   readonly effect?: string | undefined;
+  /** The headline and the evidence already quote the local log. */
+  readonly isLogged?: boolean | undefined;
   readonly isForecast?: boolean | undefined;
   readonly affectsClients?: boolean | undefined;
   /** Strongest first. If empty, the texts of the supporting findings are used. */
@@ -72,7 +78,11 @@ export type PossibleCause = {
 /** Evidence or a step. Details appear only in the full output. */
 export type Detailed<T> = T | { readonly detail: T };
 
-export const detail = <T>(item: Optional<T>): Optional<{ readonly detail: T }> => isPresent(item) && { detail: item };
+export const detail = <T>(item: Optional<Detailed<T>>): Optional<{ readonly detail: T }> =>
+  isPresent(item) && (isDetail(item) ? item : { detail: item });
+
+export const isDetail = <T>(item: Detailed<T>): item is { readonly detail: T } =>
+  typeof item === 'object' && item !== null && 'detail' in item;
 
 export type CauseContext = {
   readonly moment: Moment;
@@ -80,7 +90,21 @@ export type CauseContext = {
   readonly findings: readonly Finding[];
   readonly alerts: readonly Alert[];
   readonly commands: Commands;
+  /** The causes of earlier samples, the oldest first. */
+  readonly earlierCauses?: readonly Cause[] | undefined;
 };
+
+/** The symptoms of a member that lacks its peers. Until it has joined them, it serves no clients either. */
+export const connectionChecks: readonly CheckId[] = [
+  'endpoint-down',
+  'member-down',
+  'address-unknown',
+  'member-unstarted',
+  'learner-stuck',
+  'peer-disconnected',
+  'no-leader',
+  'quorum-lost',
+];
 
 export const downtimeChecks = listChecksTagged('absence');
 

@@ -1,6 +1,6 @@
-import { formatInteger, formatRatio, formatTimes, joinLabels } from '../../util/format.ts';
+import { formatInteger, formatRatio, joinLabels } from '../../util/format.ts';
 import { findCheck } from '../checks/custom-thresholds.ts';
-import { findRepeatedWarning, type RepeatedWarning } from '../checks/members/log-warning.ts';
+import { getWorstSeverity } from '../core/severity.ts';
 import { isPresent, type Optional, onHost } from '../core/step.ts';
 import type { CheckTag } from '../core/traits.ts';
 import { getPageSpan, rankIncreases } from '../history/page-span.ts';
@@ -10,9 +10,16 @@ import { handledCallsFamily } from '../sample/client-errors.ts';
 import type { Finding } from '../view/finding.ts';
 import { findDifferences } from '../view/member-differences.ts';
 import type { MemberView } from '../view/view.ts';
-import { type CauseContext, detail, type PossibleCause } from './cause-definition.ts';
-import { getFindings, listAffectedMembers } from './evidence.ts';
+import {
+  type CauseContext,
+  type CauseDefinition,
+  connectionChecks,
+  detail,
+  type PossibleCause,
+} from './cause-definition.ts';
 import { describeBusyHost, isSaturated } from './host/shortage.ts';
+import { listLocalFacts } from './local-process.ts';
+import { needsReason, quoteLocalLog } from './logged-reason.ts';
 
 /** Adds the evidence that applies to any cause: a saturated host, and how its member differs from the others. */
 export function addGeneralEvidence(context: CauseContext, cause: PossibleCause): PossibleCause {
@@ -46,16 +53,43 @@ export function addGeneralEvidence(context: CauseContext, cause: PossibleCause):
   };
 }
 
+/** Adds what the local log and process show. These facts come before a guess, and after the proof of a sure cause. */
+export function addLocalEvidence(
+  context: CauseContext,
+  definition: CauseDefinition,
+  cause: PossibleCause,
+  explains: readonly Finding[],
+): PossibleCause {
+  if (cause.isLogged || (cause.severity ?? getWorstSeverity(explains)) === 'info') return cause;
+  const isSure = !needsReason(definition, cause);
+  // Of a member that is certainly down, the log of a peer only says that it is unreachable.
+  const isDown = definition.reportsDowntime === true && cause.confidence === 'high';
+  const facts = [
+    ...(isSure ? [] : listLocalFacts(context, cause.support)),
+    quoteLocalLog(context, isSure || isDown),
+  ].filter(isPresent);
+  if (facts.length === 0) return cause;
+  const own = cause.evidence.some(isPresent) ? cause.evidence.filter(isPresent) : cause.support.map(({ text }) => text);
+  // The measured symptom stays first. In an outage, nothing was measured.
+  const position = isSure ? own.length : definition.hasOutageEffect ? 0 : 1;
+  return { ...cause, evidence: [...new Set(own.toSpliced(position, 0, ...facts))] };
+}
+
 /** Marks a symptom that no cause explains, and adds the available evidence and the diagnostic to run next. */
 export function describeUnexplained(context: CauseContext, finding: Finding): Finding {
   const { members } = context.view;
   const member = members.find(({ id }) => id === finding.subject);
   const { tags = [], diagnostic } = findCheck(finding.check) ?? {};
-  if (!member || !diagnostic || !tags.some((tag) => symptomTags.includes(tag))) return finding;
+  const isSymptom = tags.some((tag) => symptomTags.includes(tag));
+  const isOpen = finding.severity !== 'info' && (isSymptom || connectionChecks.includes(finding.check));
+  const facts = isOpen ? [...listLocalFacts(context, [finding]), quoteLocalLog(context, false)].filter(isPresent) : [];
+  if (!member || !diagnostic || !isSymptom)
+    return facts.length === 0 ? finding : { ...finding, evidence: [...(finding.evidence ?? []), ...facts] };
   const evidence = [
     'the cause is unknown',
     finding.check === 'grpc-failed' && describeFailedCalls(context, member),
     isSaturated(member) && describeSaturation(member),
+    ...facts,
     ...describeDifferences(member, members),
   ].filter(isPresent);
   // A cluster of one has no peer network, so only its disk or CPU can delay it.
@@ -95,33 +129,3 @@ function describeFailedCalls({ moment }: CauseContext, { id }: MemberView): Opti
   const [code] = rankIncreases(span, handledCallsFamily, 'grpc_code', methodFailures);
   return method && code && `${formatInteger(code.count)} ${method.name} calls failed with ${code.name}`;
 }
-
-/** Peers retry several times per second. etcdoc's own probes of the peer port cause fewer warnings than this. */
-const minRepeats = 20;
-
-/** Adds the warning that an unresponsive local etcd keeps logging. A known reason replaces the guessed headline. */
-export function addLoggedWarning({ moment, view }: CauseContext, cause: PossibleCause): PossibleCause {
-  const warning = moment.sample.diagnostics?.warnings?.find(
-    ({ memberId, count }) =>
-      count >= minRepeats &&
-      (view.clusterId === undefined || cause.support.some(({ subject }) => subject === memberId)),
-  );
-  const port = moment.member(cause.about?.id ?? '')?.peerPort;
-  // What a frozen process logged earlier is not the reason.
-  if (warning === undefined || cause.severity === 'info' || port?.state === 'silent') return cause;
-  const { title, advice, count, text } = warning;
-  const logged = `the local etcd logged this ${formatTimes(count)} in a minute: ${text}`;
-  if (title === undefined) return { ...cause, evidence: [...cause.evidence, logged] };
-  const brief = `${cause.about?.label ?? 'The local etcd'} cannot join its peers`;
-  return { ...cause, headline: `${brief}: ${title}.`, brief, evidence: [logged, ...cause.evidence], steps: [advice] };
-}
-
-/** The warnings behind the `log-warning` findings. */
-export const listRepeatedWarnings = (context: CauseContext): readonly RepeatedWarning[] =>
-  listAffectedMembers(context, getFindings(context, ['log-warning'])).flatMap(
-    (member) => findRepeatedWarning(context.moment, context.view, member) ?? [],
-  );
-
-/** A repeated warning about TLS connections to the client port. */
-export const findRejectedClient = (context: CauseContext): RepeatedWarning | undefined =>
-  listRepeatedWarnings(context).find(({ finding }) => finding.client !== undefined);

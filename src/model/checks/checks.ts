@@ -5,6 +5,7 @@ import type { Check } from './check.ts';
 import { largeQuotaCheck, manyWatchersCheck } from './config/known-limits.ts';
 import { electionTimeoutCheck, forceNewClusterCheck, memberDiffersCheck } from './config/member-settings.ts';
 import { restartRiskCheck } from './config/restart-risks.ts';
+import { settingsDriftCheck } from './config/settings-drift.ts';
 import { downgradeEnabledCheck, versionAdvisoryCheck, versionSkewCheck } from './config/versions.ts';
 import { clockSkewCheck } from './host/clock-skew.ts';
 import { nodeRolesCheck, nodesCordonedCheck, plannedRebootCheck } from './host/nodes.ts';
@@ -105,6 +106,7 @@ export const checks: readonly Check[] = [
   certExpiryCheck,
   peerCertificateCheck,
   restartRiskCheck,
+  settingsDriftCheck,
   backupAgeCheck,
   clockSkewCheck,
   nodeRolesCheck,

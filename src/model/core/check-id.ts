@@ -81,6 +81,7 @@ export const checkIds = [
   'log-warning',
   'repeated-failure',
   'leases-stale',
+  'settings-differ',
 ] as const;
 
 /** The check for a threshold that the config sets on a metric, such as `limit-watchers`. */

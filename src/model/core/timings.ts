@@ -18,6 +18,8 @@ export const timings = {
   restartSeconds: 15,
   /** Waiting for a member is worthwhile for this long after it went down. */
   rebootSeconds: 300,
+  /** How long the files of a member can differ from its process before a restart counts as missing. */
+  settingsGraceSeconds: 60,
   /** Waiting for a stalled disk is worthwhile for this long. */
   diskStallSeconds: 30,
   /** How long a restart is reported. */

@@ -1,5 +1,6 @@
 import type { BackupSample } from './backup-sample.ts';
 import type { LoggedExit, LoggedWarning, UnfinishedStart } from './log-sample.ts';
+import type { UnusualStart } from './next-start.ts';
 
 /** Results of the diagnostics that etcdoc runs automatically. They stay in every sample while their incident lasts. */
 export type AutoDiagnostics = {
@@ -13,12 +14,27 @@ export type AutoDiagnostics = {
   readonly logError?: string | undefined;
   /** Each local etcd that is running but has not started raft yet. */
   readonly starts?: readonly UnfinishedStart[] | undefined;
+  /** Set while a connection fails. Empty if this host has the files of a member, but no etcd process. */
+  readonly processes?: readonly LocalProcess[] | undefined;
   readonly keyspace?: KeyspaceSample | undefined;
   readonly backups?: BackupSample | undefined;
   /** When the newest local snapshot of RKE2 or K3s was taken, according to its name. The file is not verified. */
   readonly snapshotFileAt?: number | undefined;
   readonly diskHog?: DiskHog | undefined;
   readonly otherHistory?: OtherHistory | undefined;
+};
+
+export type LocalProcess = {
+  readonly pid: number;
+  readonly startedAt: number;
+  /** Its member ID and its failed endpoints. Empty if it is merely the only etcd on this host. */
+  readonly targets: readonly string[];
+  /** Its open ports, as `HOST:PORT`. Undefined without permission to list its sockets. */
+  readonly listeners?: { readonly clients: readonly string[]; readonly peers: readonly string[] } | undefined;
+  /** It has a network namespace of its own, so a port can be published at another address. */
+  readonly isIsolated?: boolean | undefined;
+  readonly peerUrl?: string | undefined;
+  readonly unusual?: UnusualStart | undefined;
 };
 
 /** The data of a local member is not an earlier state of the cluster that serves without it. */

@@ -19,6 +19,8 @@ export type LoggedExit = {
   /** systemd no longer starts the unit. */
   readonly hitStartLimit?: boolean | undefined;
   readonly probe?: ProbeEvidence | undefined;
+  /** Set if no pattern knows the error. */
+  readonly unusualFlags?: readonly string[] | undefined;
   readonly history?: LoggedRuns | undefined;
   readonly dataDir?: string | undefined;
   readonly walDir?: string | undefined;

@@ -8,8 +8,37 @@ export type SettingOrigin = {
   readonly file: string | undefined;
 };
 
-/** The risks in the settings of a local member. An empty object means that they were read and have none. */
-export type NextStartSample = { readonly forced?: ForcedStart | undefined };
+/** The risks in the settings of a local member. It exists only if they were read. */
+export type NextStartSample = {
+  readonly forced?: ForcedStart | undefined;
+  /** Undefined if there are no files to compare the process with. */
+  readonly drift?: SettingsDrift | undefined;
+  readonly unusual?: UnusualStart | undefined;
+};
+
+/** How a running etcd differs from its files. */
+export type SettingsDrift = {
+  readonly differences: readonly SettingDifference[];
+  /** When the files last changed, in wall ms. */
+  readonly changedAt: number;
+  /** Another file in the manifests directory that starts etcd. */
+  readonly otherManifest?: string | undefined;
+  /** A file that changed after etcd started, and whose earlier contents are unknown. */
+  readonly uncompared?: string | undefined;
+};
+
+/** `name` is a flag or `version`. A value is undefined if it is unset, and replaced if it can be a secret. */
+export type SettingDifference = {
+  readonly name: string;
+  readonly file: string;
+  readonly configured?: string | undefined;
+  readonly running?: string | undefined;
+  /** The file whose value wins, so that a restart would change nothing. */
+  readonly overriddenBy?: string | undefined;
+};
+
+/** What few servers are started with, by what it affects. Each item completes "it was started with". */
+export type UnusualStart = { readonly connections: readonly string[]; readonly speed: readonly string[] };
 
 /** The settings through which a distribution passes force-new-cluster to etcd. */
 export const forcingOptions = ['etcd-arg', 'cluster-reset', 'extraArgs'] as const;

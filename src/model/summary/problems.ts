@@ -31,16 +31,20 @@ export type Problem = Pick<Cause, 'headline' | 'brief' | 'effect' | 'why' | 'do'
 
 /** Returns the problems in the order of `compareRanks`. Pending ones are left out. */
 export function rankProblems(view: ClusterView, state: ClusterStateId | undefined): readonly Problem[] {
+  const unexplained = listUnexplained(view.findings, view.causes);
+  // Beside a known reason in the log, every cause that is not certain ranks as a guess.
+  const hasLoggedReason = unexplained.some(({ isDirectEvidence }) => isDirectEvidence);
   const causes = view.causes.map((cause) => ({
     ...cause,
     ...withDiagnostic(cause),
     isAbsence: findCauseDefinition(cause)?.reportsDowntime,
     ...rankCause(cause.cause, { ...cause, severity: getShownSeverity(cause) }),
+    ...(hasLoggedReason && cause.confidence === 'medium' && { confidence: 'low' as const }),
     id: cause.cause,
     source: cause,
     short: formatShortTitle(cause, formatCauseTitle(cause)),
   }));
-  const findings = listUnexplained(view.findings, view.causes).map((finding) => toProblem(finding, view));
+  const findings = unexplained.map((finding) => toProblem(finding, view));
   return [...causes, ...findings]
     .map((problem) => ({
       ...problem,

@@ -2,7 +2,7 @@ import { getWorstSeverity, type Level, type Severity } from '../core/severity.ts
 import { areAlarmsHidden, isReconnecting, isUnobservable, seesLeader } from '../sample/access.ts';
 import { hasIssue } from '../view/member-state.ts';
 import { hasUnseenNode, listLeaderlessEndpoints, listUnqueriedVoters } from '../view/quorum.ts';
-import type { ClusterView } from '../view/view.ts';
+import type { ClusterView, MemberView } from '../view/view.ts';
 
 export type ClusterVerdict = 'healthy' | 'degraded' | 'unhealthy' | 'unknown';
 
@@ -42,6 +42,10 @@ export const needsMoreSamples = ({ members, leader }: ClusterView): boolean =>
         hasIssue(member, 'no-leader') &&
         !hasIssue(member, 'cut-off')),
   );
+
+/** Rates need two metrics pages. A busy member or a port-forward that is slow to open can miss one. */
+export const lacksSecondPage = ({ sample, readings }: MemberView): boolean =>
+  sample.metrics !== undefined && readings.walFsyncP99.unknown?.reason === 'collecting';
 
 /** A rejected request or an empty metrics page is a response without data. */
 const hasMeasurement = (view: ClusterView): boolean =>

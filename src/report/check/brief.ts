@@ -1,13 +1,15 @@
+import { findMaxReading } from '../../model/causes/evidence.ts';
+import { largeReadBytesPerSecond } from '../../model/causes/load/overload.ts';
 import { type Diagnosis, getDiagnosis } from '../../model/summary/diagnosis.ts';
 import { adviseOnMissingMetrics } from '../../model/summary/metrics-hint.ts';
 import { getBadge } from '../../model/summary/states.ts';
 import { listPendingChecks, listUnconfirmed } from '../../model/summary/unconfirmed.ts';
-import { assessCluster } from '../../model/summary/verdict.ts';
+import { assessCluster, lacksSecondPage } from '../../model/summary/verdict.ts';
 import type { Finding } from '../../model/view/finding.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import { describeWriteTarget } from '../../model/view/writes-view.ts';
 import { getReportWidth } from '../../text/report-width.ts';
-import { formatPerSecond, formatRatio, plural } from '../../util/format.ts';
+import { formatBytes, formatPerSecond, formatRatio, joinLabels, plural } from '../../util/format.ts';
 import { joinFirstFew } from '../../util/strings.ts';
 import { formatRfc3339 } from '../../util/time.ts';
 import { listCheckResults } from '../check-results.ts';
@@ -50,10 +52,15 @@ export function buildBrief(view: ClusterView, options: ReportOptions): Brief {
   const steps = createStepsBlock(advice);
   const table = createTextBlock(3, 5, formatMembers(view, members, options));
   const advisories = view.findings.filter(isInfoAdvisory).map(({ text }) => text);
-  const gaps = (view.unmeasured ?? []).flatMap(({ text, isNotable }) => (isNotable && !why.includes(text) ? text : []));
+  const gaps = (view.unmeasured ?? []).flatMap(({ text, isNotable }) => (isNotable ? text : []));
   const also = others.map((other) => other.headline);
   const blocks: readonly Block[] = [
-    createListBlock(1, [0], options.omitHeadline ? [] : [headline], `${formatVerdict(view, options)}: `),
+    createListBlock(
+      1,
+      [0],
+      options.omitHeadline ? [] : [describeMissingRates(view, options) ?? headline],
+      `${formatVerdict(view, options)}: `,
+    ),
     createListBlock(1, [0.5], [goOn?.text], `${goOn?.word}: `),
     createListBlock(1, [1], [effect]),
     createTextBlock(1, 1.2, formatNotConfirmed(view)),
@@ -62,7 +69,7 @@ export function buildBrief(view: ClusterView, options: ReportOptions): Brief {
     steps,
     createListBlock(2, [4], [dont], "don't "),
     table,
-    createListBlock(4, [7.5], [describeMainWriter(view)], 'load  '),
+    createListBlock(4, [7.5], [describeLargeReads(view, diagnosis), describeMainWriter(view)], 'load  '),
     createListBlock(4, [5.1], also, 'also  '),
     createListBlock(4, [6.5], [adviseOnMissingMetrics(view)?.text]),
     createListBlock(4, [5.02], gaps, 'note  '),
@@ -99,6 +106,14 @@ function formatVerdict(view: ClusterView, { quick }: ReportOptions): string {
   if (quick) return `${word} (quick check)`;
   const ruleSet = view.rules === undefined ? '' : ` by the ${view.rules} rules`;
   return `${word}${ruleSet}${view.clusterId === undefined && view.members.length > 0 ? ' (metrics only)' : ''}`;
+}
+
+/** A member that is too busy to serve two metrics pages has no finding, because nothing was measured. */
+function describeMissingRates(view: ClusterView, { quick }: ReportOptions): string | undefined {
+  const unmeasured = view.members.filter(lacksSecondPage);
+  if (quick || unmeasured.length === 0 || getBadge(view).label !== 'HEALTHY') return undefined;
+  const scope = unmeasured.length < view.members.length ? ` on ${joinLabels(unmeasured)}` : '';
+  return `${getDiagnosis(view).brief ?? 'The metrics show no problem'}, but no latency or rate could be measured${scope}.`;
 }
 
 /** Informational advisories are the same in every report, so they come after the measurements. */
@@ -198,6 +213,14 @@ function nameCluster({ clusterId, kubernetes, endpoints, members }: ClusterView)
   if (kubernetes !== undefined) return `context ${kubernetes.context}`;
   const names = members.length > 0 ? members.map(({ label }) => label) : endpoints.map(({ endpoint }) => endpoint);
   return joinFirstFew(names, 1) || 'no endpoint';
+}
+
+/** A single check has no baseline from which it could see a burst. */
+function describeLargeReads({ members }: ClusterView, { source }: Diagnosis): string | undefined {
+  const busiest = findMaxReading(members, 'clientSentBytesPerSecond');
+  const isInHeadline = source !== undefined && 'cause' in source && source.cause === 'overload';
+  if (busiest === undefined || busiest.value < largeReadBytesPerSecond || isInHeadline) return undefined;
+  return `large reads: ${busiest.member.label} sends ${formatBytes(busiest.value)}/s to clients (etcdoc diagnose clients)`;
 }
 
 /** An idle Kubernetes cluster writes less than this. */

@@ -62,7 +62,7 @@ describe('with several etcd instances on a host', () => {
 
   test('a remote address matches none', async () => {
     const elsewhere = await search('http://192.0.2.1:2379');
-    expect(elsewhere).toEqual({
+    expect(elsewhere).toMatchObject({
       found: [],
       reason: 'http://192.0.2.1:2379 is not on this host: run etcdoc there, or pass --data-dir',
     });

@@ -135,6 +135,13 @@ const sample: EveryField<ClusterSample> = {
         etcdStartSeconds: 31.07,
         etcdProcess: { pid: 77, state: 'stopped' },
         nextStart: {
+          drift: {
+            differences: [{ name: 'name', file: '/a', configured: 'a', running: 'b', overriddenBy: '/b' }],
+            changedAt: 1000,
+            otherManifest: '/c',
+            uncompared: '/d',
+          },
+          unusual: { connections: ['HTTP_PROXY set'], speed: ['GOGC=1'] },
           forced: { kind: 'flag', file: '/etc/unit', option: 'etcd-arg', needsReload: true, isInUnit: true },
         },
         startFiles: {
@@ -213,6 +220,17 @@ const sample: EveryField<ClusterSample> = {
     problem: 'etcd’s log',
   },
   diagnostics: {
+    processes: [
+      {
+        pid: 7,
+        startedAt: 1000,
+        targets: ['a'],
+        listeners: { clients: ['[::]:2379'], peers: ['[::]:2380'] },
+        isIsolated: true,
+        peerUrl: 'http://a:2380',
+        unusual: { connections: ['HTTP_PROXY set'], speed: ['GOGC=1'] },
+      },
+    ],
     logError: 'permission denied',
     otherHistory: { memberId: 'a', revision: 188, conflict: 'never-joined' },
     backups: {
@@ -277,6 +295,7 @@ const sample: EveryField<ClusterSample> = {
         text: 'not defined',
         count: 2,
         hasRestarted: true,
+        unusualFlags: ['--max-wals=1'],
         hitStartLimit: true,
         probe: 'killed',
         history: {

@@ -77,3 +77,11 @@ describe('the recorded incident', () => {
     expect(watched.getDetection()).toMatchObject({ first: expected.cause, falseAlarms: [] });
   });
 });
+
+test('large reads stay the cause between two slow lists', async () => {
+  const monitor = createMonitor({ windowSeconds: 60 });
+  let timeline = '';
+  for await (const sample of readSamples(join(fixtures, 'incidents/large-reads.ndjson.gz')))
+    timeline += monitor.push(sample).causes.some(({ cause }) => cause === 'overload') ? '#' : '.';
+  expect(timeline).toMatch(/^\.+#{10,}\.+$/);
+});

@@ -8,7 +8,13 @@ import type { MonitorOptions } from '../../../model/monitor.ts';
 import { listDisabledChecks } from '../../../model/rules/rule-sets.ts';
 import { hasConnectedPeer } from '../../../model/sample/peer-link-state.ts';
 import { getBadge } from '../../../model/summary/states.ts';
-import { assessCluster, type ExitCode, type FailOn, needsMoreSamples } from '../../../model/summary/verdict.ts';
+import {
+  assessCluster,
+  type ExitCode,
+  type FailOn,
+  lacksSecondPage,
+  needsMoreSamples,
+} from '../../../model/summary/verdict.ts';
 import { blankView, type ClusterView, type MemberView } from '../../../model/view/view.ts';
 import { formatCheckJson } from '../../../report/check-json.ts';
 import { formatBriefReport, formatCheckReport, formatTerminalReport } from '../../../report/check-text.ts';
@@ -253,7 +259,7 @@ const confirmProblems: SamplingPolicy['extension'] = {
   isNeeded: (view) =>
     needsMoreSamples(view) ||
     isPeerProbePending(view) ||
-    view.members.some(hasOnlyOneTunnelPage) ||
+    view.members.some(expectsSecondPage) ||
     view.members.some(({ access, sample }) => access === 'down' && sample.nodePending),
   maxMs: 6000,
   intervalSeconds: 1,
@@ -272,7 +278,8 @@ function isPeerProbePending({ members }: ClusterView): boolean {
       hasConnectedPeer(samples, id),
   );
 }
-
-/** A port-forward that was slow to open has delivered too few pages for rates. */
-const hasOnlyOneTunnelPage = ({ sample, readings }: MemberView): boolean =>
-  sample.metrics?.relay?.pod !== undefined && readings.walFsyncP99.unknown?.reason === 'collecting';
+/** A daemon relays pages at its own interval, which can be longer than a check. */
+function expectsSecondPage(member: MemberView): boolean {
+  const relay = member.sample.metrics?.relay;
+  return lacksSecondPage(member) && (relay === undefined || relay.pod !== undefined);
+}

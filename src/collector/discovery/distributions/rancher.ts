@@ -140,12 +140,16 @@ export function findRancherForcedStart(host: HostFiles, product: RancherProduct)
     return { kind: 'config-key', file, option: 'cluster-reset' };
   }
   if (args.some(hasForcingArg)) return { ...inUnit, option: 'etcd-arg' };
-  // A later file replaces the list, unless its key ends with a plus sign.
+  const forcing = listEtcdArgs(files).find(({ text }) => hasForcingArg(text));
+  return forcing && { kind: 'config-key', file: forcing.file, option: 'etcd-arg' };
+}
+
+/** The `etcd-arg` of each file. A later file replaces the list, unless its key ends with a plus sign. */
+export function listEtcdArgs(files: ReturnType<typeof readRancherSettings>['files']) {
   const first = files.findLastIndex(({ values }) => values['etcd-arg'] !== undefined);
-  const forcing = files
+  return files
     .slice(Math.max(first, 0))
-    .find(({ values }) => hasForcingArg(`${values['etcd-arg']},${values['etcd-arg+']}`));
-  return forcing && { kind: 'config-key', file: forcing.path, option: 'etcd-arg' };
+    .map(({ path, values }) => ({ file: path, text: [values['etcd-arg'], values['etcd-arg+']].join() }));
 }
 
 const hasForcingArg = (text: string): boolean => /(^|[,=])-*force-new-cluster=true(,|$)/i.test(text);

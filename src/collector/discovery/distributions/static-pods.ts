@@ -53,8 +53,8 @@ function createMarkerProbe(id: DistributionId, marker: string, path = etcdManife
 const etcdContainer = { pattern: /(^|\/)etcd$/, noMatchReason: 'has no container that starts etcd' };
 
 const evaluateManifest = (host: HostFiles, path: string): DiscoveryOutcome =>
-  evaluatePod(host, path, etcdContainer, ({ args, environment, toHostPath }) =>
-    evaluateRead(host, resolveEtcdSettings(host, readFlags(args), environment, toHostPath)),
+  evaluatePod(host, path, etcdContainer, ({ image, args, environment, toHostPath }) =>
+    evaluateRead(host, resolveEtcdSettings(host, readFlags(args), environment, toHostPath), { image }),
   );
 
 /** kOps: etcd-manager runs several clusters, each with its own ports. The main one comes first. */

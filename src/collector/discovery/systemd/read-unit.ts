@@ -39,10 +39,11 @@ export function isUnitMasked(host: HostFiles, name: string): boolean {
 }
 
 /** Reads a service and its drop-ins. For a masked one, it reads the file that the mask hides. */
-export function readUnit(host: HostFiles, requestedName: string): SystemdUnit | undefined {
+export function readUnit(host: HostFiles, requestedName: string, withDropIns = true): SystemdUnit | undefined {
   const unit = findUnitFiles(host, requestedName);
   if (unit === undefined) return undefined;
-  const { name, path, dropIns } = unit;
+  const { name, path } = unit;
+  const dropIns = withDropIns ? unit.dropIns : [];
   const denied: string[] = [];
   const readFiles = (paths: readonly string[]) =>
     paths.flatMap((file) => {

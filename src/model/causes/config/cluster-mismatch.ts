@@ -22,6 +22,7 @@ export const clusterMismatch: CauseDefinition = {
   id: 'cluster-mismatch',
   title: 'endpoint of another cluster',
   explains: ['member-down', 'never-started', 'endpoints-unlisted'],
+  explainsLog: ['cluster-mismatch'],
   inputs: 'cluster id of every endpoint, and voters and revision of each cluster',
   find: (context) => {
     const others = findForeignClusters(context.view);

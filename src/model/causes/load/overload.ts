@@ -3,6 +3,7 @@ import { listChecksTagged } from '../../checks/checks.ts';
 import { describeCalls, explainCpuUsage } from '../../checks/load/unusual-cpu.ts';
 import { getWorstSeverity } from '../../core/severity.ts';
 import { onHost } from '../../core/step.ts';
+import { getPageSpan, sumIncrease } from '../../history/page-span.ts';
 import type { Finding } from '../../view/finding.ts';
 import type { MemberView } from '../../view/view.ts';
 import { describeWriter, findMainWriter, formatWriterShare } from '../../view/writes.ts';
@@ -21,7 +22,7 @@ const loadMetrics = [
 export const loadChecks = listChecksTagged('load');
 
 const minSlowAppliesPerSecond = 0.1;
-const largeReadBytesPerSecond = 8 * 2 ** 20;
+export const largeReadBytesPerSecond = 8 * 2 ** 20;
 /** The capacity of a 1 Gbit/s link. More harms other traffic even if the member responds in time. */
 const gigabitBytesPerSecond = 120 * 2 ** 20;
 const busyCores = 1.5;
@@ -43,26 +44,36 @@ export const overload: CauseDefinition = {
         return [];
       const { slowApplyPerSecond, clientSentBytesPerSecond, cpuCores } = member.readings;
       const support = getFindings(context, loadChecks, member.id);
-      const isSlow = (slowApplyPerSecond.value ?? 0) >= minSlowAppliesPerSecond || support.length > 0;
       const sent = clientSentBytesPerSecond.value ?? 0;
-      if (!(isSlow || sent >= gigabitBytesPerSecond)) return [];
+      const isOngoing = isStillOverloaded(context, member);
+      const hasLargeReads = sent >= largeReadBytesPerSecond / (isOngoing ? 2 : 1);
       const isBusy =
-        sent >= largeReadBytesPerSecond ||
+        hasLargeReads ||
         (cpuCores.value ?? 0) >= busyCores ||
         getFindings(context, ['proposals-pending', 'apply-backlog'], member.id).length > 0;
-      return isBusy ? explainOverload(context, member, support, isSlow) : [];
+      if (!isBusy) return [];
+      const isSlow = isOngoing || support.length > 0 || (slowApplyPerSecond.value ?? 0) >= minSlowAppliesPerSecond;
+      return isSlow || sent >= gigabitBytesPerSecond
+        ? explainOverload(context, member, support, { isSlow, hasLargeReads })
+        : [];
     }),
 };
+
+/** Lists come in bursts, so a known overload lasts until the load halves or no request is slow for a minute. */
+function isStillOverloaded({ moment, earlierCauses = [] }: CauseContext, { id }: MemberView): boolean {
+  const last = earlierCauses.findLast(({ cause, subject }) => cause === 'overload' && subject === id);
+  if (last?.seenAt === undefined || last.seenAt < (moment.previous?.at ?? moment.at)) return false;
+  return sumIncrease(getPageSpan(moment, id, 60), 'etcd_server_slow_apply_total') > 0;
+}
 
 function explainOverload(
   context: CauseContext,
   member: MemberView,
   support: Finding[],
-  isSlow: boolean,
+  { isSlow, hasLargeReads }: { readonly isSlow: boolean; readonly hasLargeReads: boolean },
 ): PossibleCause {
   const { clientSentBytesPerSecond, walFsyncP99 } = member.readings;
   const sent = clientSentBytesPerSecond.value ?? 0;
-  const hasLargeReads = sent >= largeReadBytesPerSecond;
   const isLeader = member.role === 'leader';
   const writer = hasLargeReads ? undefined : findMainWriter(context.moment);
   const gateway = explainGatewayWriter(writer);

@@ -22,7 +22,7 @@ import { describeWriter, findMainWriter, formatWriterShare } from '../../view/wr
 import { describeWriteTarget, type WriterView } from '../../view/writes-view.ts';
 import { type CauseContext, type CauseDefinition, detail, type PossibleCause } from '../cause-definition.ts';
 import { findMaxReading, getFindings, suggestClientCheck } from '../evidence.ts';
-import { findRejectedClient } from '../general-evidence.ts';
+import { findRejectedClient } from '../logged-reason.ts';
 import { detectActivity, detectBurst } from './burst.ts';
 import { loadChecks } from './overload.ts';
 import { adviseObjectQuota, adviseRateLimit, adviseStopWriter, explainGatewayWriter } from './writer-advice.ts';
@@ -116,6 +116,7 @@ function explainStaleLeases(context: CauseContext, stale: Finding): PossibleCaus
     effect: 'etcd has quorum, but the control plane is not working.',
     support: [stale],
     // The API server also runs the compaction.
+    isLogged: rejected !== undefined,
     consequences: rejected ? ['compaction-stalled', 'log-warning'] : ['compaction-stalled'],
     evidence: [
       rejected && `etcd ${describeRepeats(rejected)}`,

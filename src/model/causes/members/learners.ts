@@ -58,6 +58,7 @@ export const learnerStalled: CauseDefinition = {
   id: 'learner-stalled',
   title: 'learner stalled',
   explains: ['learner-not-promoted'],
+  lacksReason: true,
   diagnostic: 'health',
   inputs: 'raft index of the learner over time, raftIndexLag, etcd_network_active_peers',
   chart: 'behind',

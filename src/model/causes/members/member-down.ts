@@ -13,7 +13,6 @@ import {
   type PossibleCause,
 } from '../cause-definition.ts';
 import { getFindings, listDiagnosableMembers } from '../evidence.ts';
-import { addLoggedWarning } from '../general-evidence.ts';
 import { type Exhaustion, findExhaustion } from '../host/exhaustion.ts';
 import { measureShortage } from '../host/shortage.ts';
 import { adviseReplacement } from './join-steps.ts';
@@ -27,6 +26,7 @@ export const memberDown: CauseDefinition = {
   id: 'member-down',
   title: 'member down',
   explains: ['slow-disk'],
+  lacksReason: true,
   diagnostic: 'health',
   reportsDowntime: true,
   inputs:
@@ -61,14 +61,16 @@ function explainDownMember(context: CauseContext, member: MemberView): PossibleC
   const { disconnectedPeers, failure } = conclusion.witnesses;
   const disconnects = describeDisconnects(context, member);
   const isRetired = conclusion.id === 'node-deleted';
-  const mayBeLooping = !isRecent && !isRetired && (hasFailedToStart || hasFrequentDisconnects(context, member));
+  const isRunning = conclusion.id === 'port-closed';
+  const mayBeLooping =
+    !isRecent && !isRetired && !isRunning && (hasFailedToStart || hasFrequentDisconnects(context, member));
   const isPortClosed = failure === 'closed';
   return {
     about: member,
     confidence: rateConfidence(isRecent, disconnectedPeers.length > 0 && !conclusion.isGuess),
     severity: isRecent ? 'info' : undefined,
     headline: `${member.label} ${isStopping ? 'is shutting down' : describeState(conclusion, exhaustion, isRecent, mayBeLooping)}.`,
-    brief: formatBrief(member, isPortClosed && !isRecent),
+    brief: formatBrief(member, isPortClosed && !isRecent && !isRunning),
     dont: `take another voter down${mayBeLooping || isRetired ? '' : ', or remove a member that still has its data'}`,
     support: getFindings(context, ['member-down'], member.id),
     consequences: downtimeChecks,
@@ -86,7 +88,11 @@ function explainDownMember(context: CauseContext, member: MemberView): PossibleC
     steps:
       mayBeLooping && !exhaustion
         ? [adviseStart(conclusion, isLoop), ...listCrashSteps(context, member)]
-        : [...(exhaustion?.steps ?? []), ...conclusion.steps, !isRetired && adviseIfGone(context, member, isRecent)],
+        : [
+            ...(exhaustion?.steps ?? []),
+            ...conclusion.steps,
+            !isRetired && !isRunning && adviseIfGone(context, member, isRecent),
+          ],
   };
 }
 
@@ -132,6 +138,7 @@ export const memberHung: CauseDefinition = {
   title: 'member hung',
   explains: ['slow-disk'],
   diagnostic: 'health',
+  lacksReason: true,
   isNote: true,
   reportsDowntime: true,
   inputs:
@@ -139,7 +146,7 @@ export const memberHung: CauseDefinition = {
   find: (context) =>
     listDiagnosableMembers(context)
       .filter(isUnresponsive)
-      .map((member) => addLoggedWarning(context, explainHungMember(context, member))),
+      .map((member) => explainHungMember(context, member)),
 };
 
 function explainHungMember(context: CauseContext, member: MemberView): PossibleCause {

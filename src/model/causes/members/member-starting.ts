@@ -20,11 +20,10 @@ import {
   type CauseDefinition,
   detail,
   downtimeChecks,
-  type PossibleCause,
   slowMemberChecks,
 } from '../cause-definition.ts';
 import { getFindings, getPeerConnections } from '../evidence.ts';
-import { addLoggedWarning } from '../general-evidence.ts';
+import { explainClosedPort } from '../local-process.ts';
 import { classifyConnectFailure } from './witnesses.ts';
 
 /** etcd opens its client port but serves nothing until it reaches its peers, so peer problems look like a hang. */
@@ -32,6 +31,7 @@ export const memberStarting: CauseDefinition = {
   id: 'member-starting',
   title: 'waiting for peers',
   explains: ['no-answer'],
+  lacksReason: true,
   hasOutageEffect: true,
   diagnostic: 'logs',
   inputs: 'the peer port, client port and metrics of an unresponsive member, etcd_network_active_peers of its peers',
@@ -46,14 +46,14 @@ export const memberStarting: CauseDefinition = {
     const isOtherRunning = targets.some((target) => !waiting.includes(target) && isRunning(target));
     // If other members are serving, a member that is down gets its own cause.
     const down = isOtherRunning ? [] : targets.filter((target) => !waiting.includes(target));
-    const stopped = down.filter(isRefusing);
+    const stopped = down.filter((target) => isRefusing(target) && !explainClosedPort(context, target, target.error));
     const isNormalStart = isOtherRunning && waiting.every((target) => hasJustStarted(context, target));
 
     const disconnected = first.member ? getPeerConnections(context, first.id).disconnectedPeers : [];
     const unresolved = first.peerPort?.unresolved?.names;
     const [fix, ...checks] =
       stopped.length > 0 ? adviseStart(context, stopped) : advisePeerChecks(context, first, targets).filter(isPresent);
-    const cause: PossibleCause = {
+    return {
       about: waiting.length === 1 ? first.member : undefined,
       confidence: isNormalStart ? 'low' : first.peerPort?.members || disconnected.length > 0 ? 'high' : 'medium',
       severity: isNormalStart ? 'info' : undefined,
@@ -71,7 +71,6 @@ export const memberStarting: CauseDefinition = {
       ],
       steps: [fix, !isOtherRunning && context.commands.rescueQuorum('if the others cannot come back'), ...checks],
     };
-    return down.some(({ error }) => error?.kind === 'refused') ? cause : addLoggedWarning(context, cause);
   },
 };
 

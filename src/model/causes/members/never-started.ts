@@ -19,6 +19,7 @@ import { blocksLearnersText, formatJoinFlags } from './join-steps.ts';
 
 export const neverStarted: CauseDefinition = {
   id: 'never-started',
+  lacksReason: true,
   title: 'member never started',
   inputs: 'member list',
   find: (context) =>

@@ -1,4 +1,5 @@
 import { formatDuration, formatDurationRange, plural } from '../../../util/format.ts';
+import { joinFirstFew } from '../../../util/strings.ts';
 import type { CommandTarget } from '../../commands/endpoint.ts';
 import { describeProbe, getExitAdvice } from '../../commands/exit-advice.ts';
 import { localHostLabel } from '../../commands/polled-targets.ts';
@@ -53,13 +54,10 @@ export function withExitReason(report: ExitEvidence | undefined, cause: Possible
   return {
     ...cause,
     confidence: 'high',
+    isLogged: true,
     headline: formatHeadline(failure),
     brief: `${failure.brief}: ${truncate(failure.reason, maxBriefLength - failure.brief.length)}`,
-    evidence: [
-      evidence,
-      failure.backoff,
-      ...cause.evidence.map((item) => (typeof item === 'string' ? detail(item) : item)),
-    ],
+    evidence: [evidence, failure.backoff, ...cause.evidence.map(detail)],
     against: undefined,
     steps: failure.steps,
   };
@@ -105,7 +103,8 @@ function describeExit(exitContext: ExitContext): ExitEvidence {
   const lengths = loop?.runs.map(({ seconds = 0 }) => seconds) ?? [];
   const ran = Math.max(...lengths) >= 1 ? `, after running for ${formatDurationRange(lengths)}` : '';
   const exits = exit.count > 1 ? `${exit.count} exits, the last` : 'an exit';
-  const evidence = `its log shows ${exits} ${age} ago${ran}: ${exit.text}${exit.probe ? `, ${describeProbe(exit.probe)}` : ''}`;
+  const flags = exit.unusualFlags ? `; it is started with ${joinFirstFew(exit.unusualFlags, 3)}` : '';
+  const evidence = `its log shows ${exits} ${age} ago${ran}: ${exit.text}${exit.probe ? `, ${describeProbe(exit.probe)}` : ''}${flags}`;
   // A service that fails at every start has an error, even if no pattern knows its last line.
   const hasError = !kindsWithoutReason.has(exit.kind) || (exit.kind === 'service-failed' && exit.count > 1 && !loop);
   const failure = hasError ? explainError(exitContext) : explainStop(exitContext);
@@ -180,6 +179,7 @@ export function withUnfinishedStart(
     return {
       ...cause,
       confidence: 'high',
+      isLogged: true,
       headline: `${brief}: ${title}.`,
       brief,
       evidence: [`it started ${formatDuration(seconds)} ago, and its log ends with: ${lastLine}`],

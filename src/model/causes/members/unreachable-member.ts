@@ -5,13 +5,15 @@ import { timings } from '../../core/timings.ts';
 import { hasNeverJoined } from '../../sample/access.ts';
 import type { MemberView } from '../../view/view.ts';
 import type { CauseContext } from '../cause-definition.ts';
+import { explainClosedPort } from '../local-process.ts';
 import { listFirewallSteps } from '../network/firewall-steps.ts';
 import { adviseReplacement } from './join-steps.ts';
 import { collectWitnesses, type Witnesses } from './witnesses.ts';
 
 /** What the witnesses say about a member that does not respond. */
 export type MemberConclusion = {
-  readonly id: ConclusionId;
+  /** `port-closed` is a process on this host that runs, but refuses connections. */
+  readonly id: ConclusionId | 'port-closed';
   readonly witnesses: Witnesses;
   /** Completes a sentence that starts with the member's name. */
   readonly state: string;
@@ -29,8 +31,12 @@ type ConclusionId =
 
 export function concludeUnreachable(context: CauseContext, member: MemberView, isRecent = false): MemberConclusion {
   const witnesses = collectWitnesses(context, member);
-  const id = decide(witnesses, member);
-  const { proof, ...wording } = wordings[id]({ context, member, witnesses, isRecent });
+  const decided = decide(witnesses, member);
+  const closed =
+    member.state.kind === 'down' ? explainClosedPort(context, member, member.sample.statusError) : undefined;
+  const isRunningHere = closed !== undefined && (decided === 'not-running' || !closed.isGuess);
+  const id = isRunningHere ? 'port-closed' : decided;
+  const { proof, ...wording } = isRunningHere ? closed : wordings[decided]({ context, member, witnesses, isRecent });
   return { id, witnesses, ...wording, evidence: [proof, witnesses.errorText] };
 }
 

@@ -14,6 +14,7 @@ import {
 } from '../cause-definition.ts';
 import { getFindings, getSoleMember } from '../evidence.ts';
 import { describeExhaustions } from '../host/exhaustion.ts';
+import { explainClosedPort } from '../local-process.ts';
 import { explainCrashLoop } from '../members/restart.ts';
 import { explainExit, withExitReason, withUnfinishedStart } from '../members/server-log-evidence.ts';
 import { concludeUnreachable, describeStoppedProcess } from '../members/unreachable-member.ts';
@@ -71,7 +72,7 @@ function withSeries(context: CauseContext, cause: PossibleCause): PossibleCause 
   return { ...cause, about, confidence, headline, brief, evidence, steps, consequences };
 }
 
-/** A local process that is stopped or blocked is the only certain fact, so it comes first. */
+/** A local process that is stopped, blocked or not listening is the only certain fact, so it comes first. */
 function withLocalProcess(context: CauseContext, failed: readonly FailedTarget[], cause: PossibleCause): PossibleCause {
   const [local] = failed.flatMap((target) => findBlockedProcess(context, target) ?? []);
   if (local === undefined) return cause;
@@ -81,7 +82,8 @@ function withLocalProcess(context: CauseContext, failed: readonly FailedTarget[]
     confidence: local.isStopped ? 'high' : 'medium',
     headline: `${local.name} ${local.state}.`,
     brief: undefined,
-    effect: isOnlyMember ? 'Reads and writes fail.' : cause.effect,
+    effect: isOnlyMember && !('isClosed' in local) ? 'Reads and writes fail.' : cause.effect,
+    dont: failed.length === 1 ? 'restore a snapshot or delete data' : cause.dont,
     evidence: [local.proof, ...(failed.length === 1 ? [] : cause.evidence)],
     steps: [...local.steps, ...(failed.length === 1 ? [] : cause.steps)],
   };
@@ -91,6 +93,9 @@ function findBlockedProcess(context: CauseContext, target: FailedTarget) {
   const { member, name, peerPort } = target;
   if (peerPort?.stoppedPid !== undefined)
     return { name, isStopped: true, ...describeStoppedProcess(target, peerPort.stoppedPid) };
+  const closed = explainClosedPort(context, target, target.error);
+  if (closed !== undefined)
+    return { ...closed, name: member ? name : 'The local etcd', isStopped: false, isClosed: true };
   if (member?.sample.host?.etcdProcess === undefined) return undefined;
   const { id, state, evidence, steps } = concludeUnreachable(context, member);
   if (id !== 'stopped' && id !== 'disk-wait') return undefined;

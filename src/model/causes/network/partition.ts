@@ -1,8 +1,6 @@
 import { isLoopback, parseUrlHost, stripUrlScheme } from '../../../util/address.ts';
-import { toList } from '../../../util/collections.ts';
 import { joinLabels, joinNames } from '../../../util/format.ts';
-import { describeRepeats } from '../../checks/members/log-warning.ts';
-import { findBrokenLinks } from '../../checks/network/peer-disconnected.ts';
+import { findBrokenLinks, peerRemedy } from '../../checks/network/peer-disconnected.ts';
 import { buildMtuPingStep, getClientPort, getPeerHost, getPeerPort } from '../../commands/endpoint.ts';
 import { addRemark, type CommandStep, type Optional, onHost, type Step } from '../../core/step.ts';
 import { timings } from '../../core/timings.ts';
@@ -28,8 +26,8 @@ import {
   getPeerConnections,
   pickLeaderOrVoter,
 } from '../evidence.ts';
-import { listRepeatedWarnings } from '../general-evidence.ts';
 import { measureShortage } from '../host/shortage.ts';
+import { findLoggedReason } from '../logged-reason.ts';
 import { concludeUnreachable, isRunningElsewhere } from '../members/unreachable-member.ts';
 import { listFirewallSteps } from './firewall-steps.ts';
 
@@ -42,11 +40,12 @@ export const partition: CauseDefinition = {
   title: 'partition',
   isInferred: true,
   explains: ['entries-not-stored'],
+  lacksReason: true,
   diagnostic: 'network',
   inputs:
     'the leader that each member sees, peer connections (etcd_network_active_peers, link heartbeats), Status of the members',
   chart: 'round-trip',
-  find: (context) => toList(findPartitions(context)).map((cause) => addPeerWarning(context, cause)),
+  find: findPartitions,
 };
 
 function findPartitions(context: CauseContext): PossibleCause | readonly PossibleCause[] {
@@ -60,23 +59,28 @@ function findPartitions(context: CauseContext): PossibleCause | readonly Possibl
       []
     );
   });
-  return isolated.length > 0 ? isolated : explainSplitFollowers(context);
+  return isolated.length > 0 ? isolated : (explainRejectedLinks(context) ?? explainSplitFollowers(context));
 }
 
-/** The metrics show only that a link fails. The local log says why, if etcd itself rejects the connections. */
-function addPeerWarning(context: CauseContext, cause: PossibleCause): PossibleCause {
-  const warning = listRepeatedWarnings(context).find(({ title }) => title !== undefined);
-  if (warning === undefined) return cause;
-  const brief = `${cause.about?.label ?? 'A member'} cannot connect to its peers`;
+/** A lost link needs no time to prove itself if the local log says why it fails. */
+function explainRejectedLinks(context: CauseContext): PossibleCause | undefined {
+  const support = findLoggedReason(context)?.findings.filter(({ check }) => check === 'peer-disconnected') ?? [];
+  if (support.length === 0) return undefined;
+  const evidence = support.map(formatWithSubject);
   return {
-    ...cause,
-    headline: `${brief}: ${warning.title}.`,
-    brief,
-    consequences: [...(cause.consequences ?? []), 'log-warning'],
-    evidence: [`the local etcd ${describeRepeats(warning)}`, ...cause.evidence],
-    steps: [warning.advice, ...cause.steps.map((step) => (typeof step === 'string' ? detail(step) : step))],
+    ...lostLinkRisk,
+    confidence: 'medium',
+    headline: 'Members cannot connect.',
+    support,
+    evidence,
+    steps: [peerRemedy],
   };
 }
+
+const lostLinkRisk = {
+  effect: 'Reads and writes work while the leader is up. An election could fail.',
+  dont: 'stop the leader until they can reach each other',
+};
 
 /** The member responds to etcdoc, but it sees no leader while others do, or its peers have lost it. */
 function explainIsolatedMember(context: CauseContext, member: MemberView): PossibleCause | undefined {
@@ -135,8 +139,7 @@ function explainSplitFollowers(context: CauseContext): PossibleCause[] {
   return [...pairs.values()].map(([first, second]) => ({
     confidence: 'medium',
     headline: `${first.label} and ${second.label} cannot reach each other.`,
-    effect: 'Reads and writes work while the leader is up. An election could fail.',
-    dont: 'stop the leader until they can reach each other',
+    ...lostLinkRisk,
     support: [first, second].flatMap(({ id }) => getFindings(context, ['peer-disconnected'], id)),
     evidence: getFindings(context, ['peer-disconnected']).map(formatWithSubject),
     against: 'not a crash: both respond and see the leader',

@@ -14,6 +14,7 @@ export const peerNameUnresolved: CauseDefinition = {
   title: 'peer name does not resolve',
   isInferred: true,
   explains: ['member-starting'],
+  explainsLog: ['name-not-resolved'],
   diagnostic: 'logs',
   inputs: 'the names in the peer URLs, which are resolved while a member lacks its peers',
   find: (context) => {

@@ -21,7 +21,6 @@ import {
   slowRequestChecks,
 } from '../cause-definition.ts';
 import { getFindings } from '../evidence.ts';
-import { addLoggedWarning } from '../general-evidence.ts';
 import { listMtuSteps } from './replication-stalled.ts';
 
 /** A member serves clients only after applying the raft log, so without entries it looks frozen or unstarted. */
@@ -43,7 +42,7 @@ export const notCatchingUp: CauseDefinition = {
       if (support.every(({ severity }) => severity === 'info')) return [];
       const asVoter = !isLearner(member.sample) && { dont: 'take another voter down', consequences: downtimeChecks };
       const explanation = explainDelay(context, member, leader);
-      return addLoggedWarning(context, { about: member, support, ...asVoter, ...explanation });
+      return { about: member, support, ...asVoter, ...explanation };
     });
   },
 };

@@ -24,6 +24,7 @@ export const quorumLost: CauseDefinition = {
   id: 'quorum-lost',
   title: 'quorum lost',
   explains: ['partition', 'member-down', 'member-hung'],
+  lacksReason: true,
   diagnostic: 'health',
   reportsDowntime: true,
   isInStatusLine: true,
@@ -42,7 +43,9 @@ export const quorumLost: CauseDefinition = {
     const exhaustions = describeExhaustions(context, down);
     const conclusions = down.map((member) => ({ member, ...concludeUnreachable(context, member) }));
     // These members need something else than a start.
-    const alive = conclusions.filter(({ id }) => ['stopped', 'disk-wait', 'blocked', 'host-up'].includes(id));
+    const alive = conclusions.filter(({ id }) =>
+      ['stopped', 'disk-wait', 'port-closed', 'blocked', 'host-up'].includes(id),
+    );
     const isolated = findIsolatedLocalMember(context, down);
     const areDown =
       isolated === undefined &&
@@ -56,6 +59,7 @@ export const quorumLost: CauseDefinition = {
     const backup = missing > 0 ? adviseBackup(context, down) : [];
     const cause: PossibleCause = {
       confidence: areDown ? 'high' : 'medium',
+      isLogged: failure !== undefined,
       severity: 'critical',
       headline: `Quorum is lost: ${down.length} of ${voters.length} voters ${plural(down, 'is', 'are')} ${areDown ? 'down' : 'unreachable'}.${failure ? ` ${failure.brief}: ${failure.reason}.` : ''}`,
       brief: 'Quorum is lost',

@@ -7,7 +7,7 @@ import type { CertificateSample } from '../../sample/sample.ts';
 import type { Finding } from '../../view/finding.ts';
 import type { CauseContext, PossibleCause } from '../cause-definition.ts';
 import { formatWithSubject, getFindings } from '../evidence.ts';
-import { findRejectedClient } from '../general-evidence.ts';
+import { findRejectedClient } from '../logged-reason.ts';
 
 export const apiServerRejectedHeadline = "The API server's client certificate has expired: etcd rejects it.";
 
@@ -51,6 +51,7 @@ export function explainApiServerExpiry(
     headline: apiServerRejectedHeadline,
     brief: "The API server's client certificate has expired",
     affectsClients: true,
+    isLogged: findExpiredClient(context) !== undefined,
     effect: 'An API server with this certificate can neither read nor write.',
     consequences: ['leases-stale', ...(findExpiredClient(context) ? (['log-warning'] as const) : [])],
     steps: [...base.steps, 'If the API server does not reconnect, restart it'],
