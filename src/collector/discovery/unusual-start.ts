@@ -6,10 +6,10 @@ import type { HostFiles } from './host-files.ts';
 
 /** Lists what a server is started with that most others are not. Returns undefined if there is nothing. */
 export function findUnusualStart(host: HostFiles, { pid, settings }: EtcdServer): UnusualStart | undefined {
-  const flags = Object.entries(settings)
-    .filter(([name, value]) => value !== '' && canShowSetting(name, value))
-    .map(([name, value]) => `--${name}=${value}`)
-    .filter((flag) => !ordinaryFlag.test(flag) && !defaults.has(flag));
+  const flags = Object.entries(settings).flatMap(([name, value]) => {
+    const flag = `--${name}=${value}`;
+    return value === '' || ordinaryFlag.test(flag) || defaults.has(flag) || !canShowSetting(name, value) ? [] : flag;
+  });
   const environment = pid === undefined ? [] : (host.text(`/proc/${pid}/environ`)?.split('\0') ?? []);
   // Peer connections honor a proxy. Its URL can hold a password.
   const proxies = environment.flatMap((entry) => /^https?_proxy(?==.)/i.exec(entry)?.[0].concat(' set') ?? []);

@@ -21,6 +21,7 @@ export function createSettingsInspector(hostRoot: string | undefined) {
   const host = openHost(hostRoot);
   const requests: DeferredRequests = new Map();
   const versions = new Map<string, Promise<string | undefined>>();
+  let start: Pick<NextStartSample, 'unusual'> | undefined;
   let loadedConfig: EtcdSettings | undefined;
 
   const read = (query: NextStartQuery) => {
@@ -44,7 +45,8 @@ export function createSettingsInspector(hostRoot: string | undefined) {
       newProgram: program && { ...program, version },
     };
     const drift = await runDeferredReads(() => findDrift(host, next, process));
-    return { ...risks, drift, unusual: next.running && findUnusualStart(host, next.running.server) };
+    start ??= next.running && { unusual: findUnusualStart(host, next.running.server) };
+    return { ...risks, ...start, drift };
   };
 }
 

@@ -45,21 +45,20 @@ export const overload: CauseDefinition = {
       const { slowApplyPerSecond, clientSentBytesPerSecond, cpuCores } = member.readings;
       const support = getFindings(context, loadChecks, member.id);
       const sent = clientSentBytesPerSecond.value ?? 0;
-      const isOngoing = isStillOverloaded(context, member);
-      const hasLargeReads = sent >= largeReadBytesPerSecond / (isOngoing ? 2 : 1);
       const isBusy =
-        hasLargeReads ||
+        sent >= largeReadBytesPerSecond ||
         (cpuCores.value ?? 0) >= busyCores ||
         getFindings(context, ['proposals-pending', 'apply-backlog'], member.id).length > 0;
       if (!isBusy) return [];
-      const isSlow = isOngoing || support.length > 0 || (slowApplyPerSecond.value ?? 0) >= minSlowAppliesPerSecond;
-      return isSlow || sent >= gigabitBytesPerSecond
-        ? explainOverload(context, member, support, { isSlow, hasLargeReads })
-        : [];
+      const isSlow =
+        support.length > 0 ||
+        (slowApplyPerSecond.value ?? 0) >= minSlowAppliesPerSecond ||
+        isStillOverloaded(context, member);
+      return isSlow || sent >= gigabitBytesPerSecond ? explainOverload(context, member, support, isSlow) : [];
     }),
 };
 
-/** Lists come in bursts, so a known overload lasts until the load halves or no request is slow for a minute. */
+/** Lists come in bursts, so a known overload lasts until no request has been slow for a minute. */
 function isStillOverloaded({ moment, earlierCauses = [] }: CauseContext, { id }: MemberView): boolean {
   const last = earlierCauses.findLast(({ cause, subject }) => cause === 'overload' && subject === id);
   if (last?.seenAt === undefined || last.seenAt < (moment.previous?.at ?? moment.at)) return false;
@@ -70,10 +69,11 @@ function explainOverload(
   context: CauseContext,
   member: MemberView,
   support: Finding[],
-  { isSlow, hasLargeReads }: { readonly isSlow: boolean; readonly hasLargeReads: boolean },
+  isSlow: boolean,
 ): PossibleCause {
   const { clientSentBytesPerSecond, walFsyncP99 } = member.readings;
   const sent = clientSentBytesPerSecond.value ?? 0;
+  const hasLargeReads = sent >= largeReadBytesPerSecond;
   const isLeader = member.role === 'leader';
   const writer = hasLargeReads ? undefined : findMainWriter(context.moment);
   const gateway = explainGatewayWriter(writer);
