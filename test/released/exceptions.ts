@@ -63,8 +63,8 @@ export const exceptions: readonly Exception[] = [
   {
     releases: ['0.1.0+bc3dece'],
     part: 'recordings',
-    removed: /^large-reads \/ cause overload$/,
-    reason: 'The large reads stop three seconds before the recording ends, so the overload is no longer current.',
+    removed: /^large-reads \/ verdict healthy$/,
+    reason: 'The verdict was "healthy" although an overload was reported as a cause.',
   },
   {
     releases: ['0.1.0+bc3dece'],
