@@ -60,7 +60,7 @@ const expectedResults: readonly (readonly [words: string, ending: Partial<Proces
   ],
   ['^etcdoc check$', { code: 3, stdout: expect.stringMatching(/no\s+etcd\s+was\s+found/) }],
   ['etcdoc diagnose disk', { code: 3, stdout: expect.stringContaining("etcd's data directory was not found") }],
-  ['etcdoc diagnose logs', { code: 3, stdout: expect.stringContaining('no etcd log line was found') }],
+  ['etcdoc diagnose logs', { code: 3, stdout: expect.stringContaining('no etcd log line could be read') }],
   ['^etcdoc diagnose writers', { code: 3, stderr: expect.stringContaining('all members are unreachable') }],
   ['etcdoc discover', { code: 1, stdout: expect.stringContaining('no etcd was found on this host') }],
 ];
