@@ -9,6 +9,7 @@ import { createCommands } from './commands/commands.ts';
 import type { DistributionId } from './commands/distributions.ts';
 import type { ConnectionSettings } from './commands/etcdctl.ts';
 import type { RulesOption } from './core/option-values.ts';
+import { defaultWindowSeconds } from './core/option-values.ts';
 import { createHistory } from './history/history.ts';
 import type { Moment } from './history/moment.ts';
 import { SampleStore, type StoredSample } from './history/sample-store.ts';
@@ -33,7 +34,7 @@ export type MonitorOptions = {
   readonly rulesStepSeconds?: number | undefined;
   /** When a finding becomes an alert. Defaults to the delay that its check defines. */
   readonly alertDelay?: AlertDelay | undefined;
-  /** A pending warning does not change the state. A command that gives one verdict cannot wait for it. */
+  /** A pending warning does not change the state. A check of a live cluster cannot wait for it. */
   readonly waitsForAlerts?: boolean | undefined;
   readonly windowSeconds: number;
   /** History capacity, as samples times members. The oldest samples are dropped first. */
@@ -44,6 +45,9 @@ export type MonitorOptions = {
   readonly connection?: ConnectionSettings | undefined;
   readonly getLocalId?: (() => SharedCheckContext['localId']) | undefined;
 };
+
+/** The screen's defaults. Every command that reads a recording uses them, so that all give the same state and cause. */
+export const screenOptions: MonitorOptions = { windowSeconds: defaultWindowSeconds, waitsForAlerts: true };
 
 /** Turns samples into views, and retains the samples, alerts and events. Samples are numbered from 0. */
 export type Monitor = {

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
-import { createMonitor } from '../../src/model/monitor.ts';
+import { createMonitor, screenOptions } from '../../src/model/monitor.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
-import { createPeriod, maxPeriodColumns, type Period } from '../../src/model/summary/period/period.ts';
+import { createPeriod, maxPeriodColumns, type Period } from '../../src/model/timeline/period/period.ts';
 import { renderPeriodReport } from '../../src/report/period/period-report.ts';
 import { type MemberPlan, makePage, makeSample, sampleCluster, startTimeMs } from '../model/samples.ts';
 
@@ -10,10 +10,9 @@ async function buildPeriod(
   samples: AsyncIterable<ClusterSample> | Iterable<ClusterSample>,
   since?: number,
 ): Promise<Period> {
-  const [monitor, counter] = [createMonitor({ windowSeconds: 60 }), createPeriod(since)];
+  const [monitor, counter] = [createMonitor(screenOptions), createPeriod(since)];
   for await (const sample of samples) {
-    counter.add(sample);
-    counter.addView(monitor.push(sample));
+    counter.add(sample, monitor.push(sample));
   }
   return counter.result() ?? expect.fail('no sample');
 }

@@ -125,8 +125,11 @@ export function createIncidentTracker(entries: EntryStore, maintenances: Mainten
   function updateEntry(entry: OpenEntry, tick: TimelineTick): void {
     const { view } = tick;
     const alerts = activeAlerts.get(entry) ?? [];
+    // An alert that cannot be measured keeps its entry open, unless it is only a symptom of the entry's cause.
+    const isSupporting = ({ check }: Alert) =>
+      entry.topic !== downtimeTopic && (summaries.get(entry)?.cause?.because.includes(check) ?? true);
     const findings = alerts
-      .filter((alert) => entry.topic !== downtimeTopic || hasFinding(alert, view))
+      .filter((alert) => hasFinding(alert, view) || isSupporting(alert))
       .map((alert) => alert.finding);
     const causes = view.causes.filter((cause) => getTopic(cause) === entry.topic && !findReboot(cause, tick));
     const problems = [...findings, ...causes].filter(({ severity }) => severity !== 'info');

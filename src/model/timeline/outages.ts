@@ -1,4 +1,6 @@
 import { qualifyDuration } from '../history/streak.ts';
+import type { Alert } from '../view/finding.ts';
+import type { ClusterView } from '../view/view.ts';
 import { formatWholeSeconds } from './labels.ts';
 import {
   addEvents,
@@ -9,6 +11,8 @@ import {
   type OpenEntry,
   type TimelineTick,
 } from './open-entry.ts';
+
+export const outageTopic = 'outage';
 
 /** The part of a downtime in which the whole cluster failed. A recurrence soon afterwards continues it. */
 export type Outage = {
@@ -41,7 +45,7 @@ export function trackOutages(
     entries.merge(last.entry, parent);
     return Object.assign(last, { entry: undefined, count: last.count + 1, lastAt: view.at });
   }
-  const alert = cause === 'quorum-lost' ? findQuorumAlert(tick) : undefined;
+  const alert = cause === 'quorum-lost' ? findQuorumAlert(tick.view) : undefined;
   const at = alert?.flaps === 0 ? alert.raisedAt : view.at;
   const preexisting = (alert?.flaps === 0 && alert.preexisting === true) || at === moment.earlier(0)?.at;
   outages.push({ cause, at, preexisting, count: 1, lastAt: at, seconds: 0 });
@@ -79,16 +83,16 @@ export function labelEndedOutage(outage: Outage, absences: readonly string[]): E
 /** As in the header, a quorum loss lasts as long as its alert, even if the last member stops responding too. */
 function findOutageCause(ongoing: Outage | undefined, tick: TimelineTick): Outage['cause'] | undefined {
   const hasCause = (id: Outage['cause']): boolean => tick.view.causes.some(({ cause }) => cause === id);
-  if (hasCause('quorum-lost') || (ongoing?.cause === 'quorum-lost' && findQuorumAlert(tick))) return 'quorum-lost';
+  if (hasCause('quorum-lost') || (ongoing?.cause === 'quorum-lost' && findQuorumAlert(tick.view))) return 'quorum-lost';
   return hasCause('no-answer') ? 'no-answer' : undefined;
 }
 
-const findQuorumAlert = ({ view }: TimelineTick) =>
+export const findQuorumAlert = (view: ClusterView): Alert | undefined =>
   view.alerts.find(({ check, clearedAt }) => check === 'quorum-lost' && clearedAt === undefined);
 
 /** A member can stay down for long afterwards, so the outage moves to an entry of its own, with its events. */
 function endOutage(outage: Outage, parent: OpenEntry, entries: EntryStore, at: number): void {
-  const entry = entries.open('outage', 'incident', outage.at);
+  const entry = entries.open(outageTopic, 'incident', outage.at);
   entry.endedAt = at;
   entry.severity = parent.severity;
   outage.entry = entry;

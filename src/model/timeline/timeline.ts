@@ -2,6 +2,7 @@ import { formatResolvedNotice } from '../alerts/event-log.ts';
 import type { CheckId } from '../core/check-id.ts';
 import type { EventEntry } from '../view/finding.ts';
 import type { TimelineEntry } from '../view/timeline-entry.ts';
+import { downtimeTopic } from './downtime.ts';
 import { createIncidentTracker } from './incidents.ts';
 import { buildLabel, getCheckTitle, listOrCount } from './labels.ts';
 import { createLoadTracker } from './load.ts';
@@ -14,6 +15,7 @@ import {
   type OpenEntry,
   type TimelineTick,
 } from './open-entry.ts';
+import { outageTopic } from './outages.ts';
 
 /** Returns a function that takes each sample and returns the timeline, newest first. An unchanged list is reused. */
 export function createTimelineBuilder(): (tick: TimelineTick) => readonly TimelineEntry[] {
@@ -30,9 +32,10 @@ export function createTimelineBuilder(): (tick: TimelineTick) => readonly Timeli
       const alertKeys = incidents.getActiveAlerts(entry).map(({ key }) => key);
       const before = snapshots.get(entry);
       if (before && isSame(before, entry, alertKeys)) return before;
-      const { topic: _, label, ...rest } = entry;
+      const { topic, label, ...rest } = entry;
       const { span, ...texts } = label;
-      const snapshot = { ...rest, ...texts, ...span, alertKeys };
+      const isDowntime = topic === downtimeTopic || topic === outageTopic;
+      const snapshot = { ...rest, ...texts, ...span, alertKeys, isDowntime };
       snapshots.set(entry, snapshot);
       hasChanged = true;
       return snapshot;

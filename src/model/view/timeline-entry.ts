@@ -23,6 +23,8 @@ export type TimelineEntry = {
   readonly shorter?: readonly string[] | undefined;
   /** The cause that the entry is named after. */
   readonly cause?: CauseId | undefined;
+  /** The entry groups the episodes of unavailable members, and any resulting outage. */
+  readonly isDowntime?: boolean | undefined;
   /** For narrow screens: "cp-2 rebooted as planned". */
   readonly short: string;
   /** The keys of the active alerts that this entry represents. */

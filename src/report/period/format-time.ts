@@ -1,5 +1,5 @@
-import type { Period } from '../../model/summary/period/period.ts';
-import { getSpanSeconds, type SpanSummary, type TimeSpan } from '../../model/summary/period/spans.ts';
+import type { Period } from '../../model/timeline/period/period.ts';
+import { getSpanSeconds, type SpanSummary, type TimeSpan } from '../../model/timeline/period/spans.ts';
 import { formatDuration } from '../../util/format.ts';
 import { formatClock, formatDayTime } from '../../util/time.ts';
 

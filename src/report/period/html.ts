@@ -1,60 +1,51 @@
 import type { NodeMaintenance } from '../../model/history/node-maintenance.ts';
 import { type MetricId, metricRegistry } from '../../model/metrics/registry.ts';
-import { chartMetrics, periodStateValues, toMemberSeriesKey } from '../../model/summary/period/member-period.ts';
-import { type Period, type PeriodColumn, writesKey } from '../../model/summary/period/period.ts';
-import { shortenNames } from '../../model/view/short-names.ts';
+import { chartMetrics, periodStateValues, toMemberSeriesKey } from '../../model/timeline/period/member-period.ts';
+import { colorKey, colorOrder, type Period, type PeriodColumn } from '../../model/timeline/period/period.ts';
 import { formatValue, type Unit } from '../../util/format.ts';
 import { capitalize } from '../../util/strings.ts';
-import {
-  layoutMarkLabels,
-  listFigureMarks,
-  plotArea,
-  renderFigure,
-  renderLegendItem,
-  renderMarkLine,
-  renderTimeBar,
-  scaleTime,
-} from './figure.ts';
-import { html, type Markup } from './markup.ts';
-import type { PeriodContent, PeriodSection, SectionRow, SectionTable } from './sections.ts';
+import { baseStylesheet, renderBadge, renderDocument, renderHtmlTable } from '../html/document.ts';
+import { html, type Markup } from '../html/markup.ts';
+import { renderAxisLabel, renderFigure, renderLegendItem, renderTimeBar, scaleTime } from './figure.ts';
+import type { PeriodContent, PeriodSection, SectionRow } from './sections.ts';
 
-/** Renders a self-contained page without scripts. */
-export const renderPeriodHtml = ({ title, summary, severity, sections }: PeriodContent, period: Period): string =>
-  html`<!doctype html>
-<html lang="en">
-<head>
-<meta charset="utf-8">
-<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<title>${title}</title>
-<style>${pageStylesheet}</style>
-</head>
-<body>
-<h1>${title}</h1>
-<p class="answer ${severity}">${summary}</p>
-${period.to > period.from ? [renderMemberLanes(period), ...renderMetricCharts(period)] : []}
-${sections.map(renderSection)}</body>
-</html>
-`.markup;
+export function renderPeriodHtml(content: PeriodContent, period: Period): string {
+  const { title, summary, color, facts, timeline, sections } = content;
+  const hasDuration = period.to > period.from;
+  const charts = hasDuration ? renderMetricCharts(period) : [];
+  const body = html`<h1>${title}</h1>
+<p class="answer ${color}">${summary}</p>
+${facts.map(renderParagraph)}${renderSection(timeline, hasDuration ? [renderMemberLanes(period)] : [])}
+${charts.length > 0 ? renderSection({ title: 'Charts', sentences: [] }, charts) : []}
+${sections.map((section) => renderSection(section))}`;
+  return renderDocument(title, pageStylesheet, body);
+}
 
-const renderSection = ({ title, table, sentences }: PeriodSection): Markup =>
-  html`<section><h2>${title}</h2>\n${table && renderTable(table)}${sentences.map((sentence) => html`<p>${sentence}</p>\n`)}</section>\n`;
+const renderParagraph = (text: string): Markup => html`<p>${text}</p>\n`;
 
-const renderTable = ({ columns, rows }: SectionTable): Markup =>
-  html`<table><thead><tr>${columns.map((name) => html`<th>${name}</th>`)}</tr></thead>\n${rows.map(renderRow)}</table>\n`;
+function renderSection({ title, table, sentences }: PeriodSection, figures: readonly Markup[] = []): Markup {
+  const rendered = table && renderHtmlTable(table.columns, table.rows.map(renderCells));
+  return html`<section><h2>${title}</h2>\n${figures}${rendered}${sentences.map(renderParagraph)}</section>\n`;
+}
 
-const renderRow = ({ cells, severity }: SectionRow): Markup =>
-  html`<tr>${cells.map((cell) => (cell === severity ? html`<td><b class="${severity}">${cell}</b></td>` : html`<td>${cell}</td>`))}</tr>\n`;
+const renderCells = ({ cells, badge, quote }: SectionRow): (string | Markup)[] =>
+  cells.map((cell, index) => {
+    if (quote && index === cells.length - 1) return html`${cell}<small>${quote}</small>`;
+    return cell === badge?.label ? renderBadge(cell, badge.color) : cell;
+  });
 
 /** Legend labels by CSS class, in drawing order, so that short outages end up on top. */
 const barLabels = {
-  answers: 'answers',
-  leads: 'leads',
+  green: 'healthy',
+  blue: 'planned or notice',
+  gray: 'unknown',
+  orange: 'needs attention',
+  red: 'clients affected',
+  up: 'member up',
+  leader: 'leader',
   cordon: 'cordoned',
   planned: 'planned downtime',
-  away: 'away',
-  work: 'writes work',
-  fail: 'writes fail',
+  down: 'unavailable',
   gap: 'not recorded',
 } as const;
 
@@ -65,26 +56,19 @@ const laneHeight = 24;
 
 const hatching = html`<defs><pattern id="gap" width="5" height="5" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><path d="M1 0v5" stroke="#aab3bd"/></pattern></defs>`;
 
-/** Renders one lane per member and one for writes. Unknown periods stay empty. */
+/** Renders one lane for the cluster's state, and one per member. A member's unknown periods stay empty. */
 function renderMemberLanes(period: Period): Markup {
-  const shortNames = shortenNames(period.members.map(({ label }) => label));
-  const writeSegments = toSegments(period, ({ values }) => (['work', 'fail'] as const)[values.get(writesKey) ?? -1]);
   const lanes = [
-    ...period.members.map(({ id, label }) => ({
-      label: shortNames.get(label),
-      segments: toMemberSegments(period, id),
-    })),
-    { label: 'writes', segments: writeSegments },
+    { label: 'cluster', segments: toSegments(period, ({ values }) => colorOrder[values.get(colorKey) ?? -1]) },
+    ...period.members.map(({ id, label }) => ({ label, segments: toMemberSegments(period, id) })),
   ];
-  const labels = layoutMarkLabels(listFigureMarks(period));
-  const [top, bottom] = [labels.height, labels.height + lanes.length * laneHeight];
   const usedStyles = (Object.keys(barLabels) as BarStyle[]).filter((style) =>
     style === 'gap'
       ? period.gaps.count > 0
       : lanes.some(({ segments }) => segments.some((segment) => segment.style === style)),
   );
   const drawn = lanes.map(({ label, segments }, lane) => {
-    const y = top + lane * laneHeight;
+    const y = lane * laneHeight;
     const bars = segments
       .toSorted((a, b) => usedStyles.indexOf(a.style) - usedStyles.indexOf(b.style))
       .map((segment) =>
@@ -92,7 +76,7 @@ function renderMemberLanes(period: Period): Markup {
           ? renderTimeBar(period, segment, y + 16, 4)
           : renderTimeBar(period, segment, y + 2, 14),
       );
-    return html`<text class="name" x="${plotArea.left - 8}" y="${y + 13}" text-anchor="end">${label}</text>${bars}`;
+    return html`${renderAxisLabel(label, y + 13)}${bars}`;
   });
   const legend = usedStyles.map((style) =>
     renderLegendItem(
@@ -100,8 +84,8 @@ function renderMemberLanes(period: Period): Markup {
       barLabels[style],
     ),
   );
-  const drawing = [hatching, ...labels.draw(bottom), ...drawn];
-  return renderFigure(period, { title: 'Members', legend, top, bottom, drawing });
+  const drawing = [hatching, ...drawn];
+  return renderFigure(period, { title: 'States', legend, height: lanes.length * laneHeight, drawing });
 }
 
 const toCordonSegment = ({ to }: Period, { seenAt, uncordonedAt }: NodeMaintenance): Segment => ({
@@ -115,12 +99,12 @@ function toMemberSegments(period: Period, id: string): Segment[] {
   const segments = toSegments(period, ({ at, lastAt, values }) => {
     const state = values.get(toMemberSeriesKey(id, 'state'));
     if (state === undefined) return undefined;
-    if (state !== periodStateValues.down) return state === periodStateValues.leader ? 'leads' : 'answers';
+    if (state !== periodStateValues.down) return state === periodStateValues.leader ? 'leader' : 'up';
     const isPlanned = steps.some(
       ({ isUnplanned, downAt, backAt = at }) =>
         !isUnplanned && downAt !== undefined && downAt <= lastAt && at <= backAt,
     );
-    return isPlanned ? 'planned' : 'away';
+    return isPlanned ? 'planned' : 'down';
   });
   return [...segments, ...steps.map((node) => toCordonSegment(period, node))];
 }
@@ -143,32 +127,31 @@ const renderMetricCharts = (period: Period): Markup[] =>
     .filter((metric) => period.members.some(({ worst }) => worst.has(metric)))
     .map((metric) => renderChart(period, metric));
 
-const [chartTop, chartBottom] = [10, 80];
+const chartHeight = 70;
 
 function renderChart(period: Period, metric: MetricId): Markup {
   const { title, unit } = metricRegistry[metric];
   const max = roundAxisMax(Math.max(...period.members.map(({ worst }) => worst.get(metric)?.value ?? 0)), unit);
-  const scaleY = (value: number): number => chartBottom - ((chartBottom - chartTop) * value) / max;
+  const scaleY = (value: number): number => chartHeight * (1 - value / max);
   const scale = [0, max / 2, max].map(
     (value) =>
-      html`<path class="grid" d="M${plotArea.left} ${scaleY(value)}H${plotArea.right}"/><text x="${plotArea.left - 8}" y="${scaleY(value) + 4}" text-anchor="end">${formatValue(value, unit)}</text>`,
+      html`<line x2="100%" y1="${scaleY(value)}" y2="${scaleY(value)}"/>${renderAxisLabel(formatValue(value, unit), scaleY(value) + 4)}`,
   );
   const renderLine = (index: number, path: Markup): Markup =>
     html`<path class="line line${index % lineStyleCount}" d="${path}"/>`;
+  const lines = period.members.map(({ id }, index) =>
+    renderLine(index, buildLinePath(period, toMemberSeriesKey(id, metric), scaleY)),
+  );
   return renderFigure(period, {
     title: capitalize(title),
     legend: period.members.map(({ label }, index) => renderLegendItem(renderLine(index, html`M1 5H23`), label)),
-    top: chartTop,
-    bottom: chartBottom,
+    height: chartHeight,
     drawing: [
       ...period.nodeSteps.map((steps) =>
-        renderTimeBar(period, { ...toCordonSegment(period, steps), style: 'shade' }, chartTop, chartBottom - chartTop),
+        renderTimeBar(period, { ...toCordonSegment(period, steps), style: 'shade' }, 0, chartHeight),
       ),
       ...scale,
-      ...listFigureMarks(period).map((mark) => renderMarkLine(mark, chartTop, chartBottom)),
-      ...period.members.map(({ id }, index) =>
-        renderLine(index, buildLinePath(period, toMemberSeriesKey(id, metric), scaleY)),
-      ),
+      html`<svg height="${chartHeight}" viewBox="0 0 100 ${chartHeight}" preserveAspectRatio="none">${lines}</svg>`,
     ],
   });
 }
@@ -196,50 +179,34 @@ function roundAxisMax(value: number, unit: Unit): number {
 const lineStyleCount = 7;
 
 /** Colors also differ in lightness or dash pattern, so that the page works in grayscale print. */
-const pageStylesheet: Markup = html`
-body { max-width: 860px; margin: 40px auto; padding: 0 20px; background: #fff; color: #1c2530; font: 15px/1.45 system-ui, sans-serif;
-  font-variant-numeric: tabular-nums; overflow-wrap: anywhere; print-color-adjust: exact }
-h1 { margin: 0; font-size: 1em; font-weight: 500; color: #566270 }
-h2 { margin: 1.6em 0 .4em; font-size: 1.1em; break-after: avoid }
-p { margin: .35em 0 }
-.info { border-color: #1b7a4b; background: #edf7f1 }
-.warning { border-color: #946000; background: #fdf5e3 }
-.critical { border-color: #b3261e; background: #fcefee }
-.answer { margin: .6em 0 1.1em; padding: .7em .9em; border-width: 0 0 0 5px; border-style: solid; font-size: 1.3em }
-b.warning, b.critical { color: #946000 }
-body:has(.answer.critical) b.critical { color: #b3261e }
-section { overflow-x: auto }
-table { width: 100%; border-collapse: collapse }
-th, td { padding: .3em 1.6em .3em 0; border-bottom: 1px solid #e1e5ea; text-align: left; vertical-align: top; white-space: nowrap }
-th { font-size: .85em; font-weight: 500; color: #566270 }
-td:last-child { width: 100%; min-width: 9em; padding-right: 0; white-space: normal }
-tr, figure { break-inside: avoid }
-figure { margin: 0 0 .7em }
-figcaption { display: flex; flex-wrap: wrap; justify-content: end; gap: 0 1em; font-size: .8em }
+const pageStylesheet: Markup = html`${baseStylesheet}
+figure { margin: 0 0 .9em; break-inside: avoid }
+figcaption { display: flex; flex-wrap: wrap; gap: 0 .8em; margin-bottom: .7em; font-size: .85em }
 figcaption b { margin-right: auto }
 figcaption svg { width: 24px; height: 10px; margin-right: .35em }
-figure > svg { display: block; width: 100% }
-text { font-size: 11.5px; fill: #566270; stroke: #fff; stroke-width: 3; paint-order: stroke }
-.name { fill: #1c2530 }
-.grid { stroke: #e1e5ea }
-.step { stroke: #7b8794; stroke-dasharray: 2 3 }
-.answers { fill: #c9dcee }
-.work { fill: #b5dcc5 }
-.leads { fill: #5b96cc }
-.away { fill: #946000 }
-.fail { fill: #8f1d17 }
-.planned { fill: #fff; stroke: #39434e }
-.cordon { fill: #f0b93a }
-.shade { fill: #f0b93a; opacity: .13 }
+svg { overflow: visible }
+figure > svg { display: block; width: calc(100% - 88px); margin-left: 72px }
+text { font-size: 12px; fill: var(--dim) }
+line { stroke: var(--rule) }
+rect { fill: var(--state) }
+.mark { stroke: var(--text); stroke-dasharray: 2 3 }
+.up { fill: var(--rule) }
+.leader { fill: var(--dim) }
+.down { fill: var(--page); stroke: #ff8700; stroke-width: 2 }
+.planned { fill: var(--page); stroke: #5fafff; stroke-width: 2; stroke-dasharray: 3 2 }
+.cordon { fill: #5fafff }
+.shade { fill: #5fafff; opacity: .15 }
 .gap { fill: url(#gap) }
-.line { fill: none; stroke-width: 1.5; stroke-linejoin: round; stroke-linecap: round }
-.line0 { stroke: #1667ad }
-.line1 { stroke: #d1600a; stroke-dasharray: 6 3 }
-.line2 { stroke: #0b8a63; stroke-dasharray: 1 3 }
-.line3 { stroke: #a0479a; stroke-dasharray: 8 3 1 3 }
-.line4 { stroke: #39434e; stroke-dasharray: 3 4 }
-.line5 { stroke: #a58500; stroke-dasharray: 12 4 }
+.line { fill: none; stroke-width: 1.5; stroke-linejoin: round; stroke-linecap: round; vector-effect: non-scaling-stroke }
+.line0 { stroke: #2f86d6 }
+.line1 { stroke: #b865c9; stroke-dasharray: 6 3 }
+.line2 { stroke: #12a08f; stroke-dasharray: 1 3 }
+.line3 { stroke: #a58500; stroke-dasharray: 8 3 1 3 }
+.line4 { stroke: var(--text); stroke-dasharray: 3 4 }
+.line5 { stroke: #7f7ff0; stroke-dasharray: 12 4 }
 .line6 { stroke: #3aa6d0; stroke-dasharray: 1 3 1 7 }
-@page { margin: 14mm }
-@media print { body { max-width: none; margin: 0; padding: 0; font-size: 8.8pt } section { overflow: visible } }
+@media screen and (max-width: 640px) {
+  .axis text:nth-of-type(even), :is([data-name=state], [data-name=event], [data-name=alert])::before { display: none }
+  [data-name=event], [data-name=alert] { flex-basis: 100% }
+}
 `;

@@ -1,9 +1,15 @@
+import { listForms, trimPeriod } from '../../model/core/message.ts';
 import { defaultWindowSeconds } from '../../model/core/option-values.ts';
-import { type Severity, sortBySeverity } from '../../model/core/severity.ts';
-import { qualifyDuration } from '../../model/history/streak.ts';
+import { severityLabels } from '../../model/core/severity.ts';
+import { isPresent } from '../../model/core/step.ts';
 import { type MetricId, metricRegistry } from '../../model/metrics/registry.ts';
-import { failureMetrics, latencyMetrics, type MemberPeriod } from '../../model/summary/period/member-period.ts';
-import type { ArchivedEntry, Availability, Period } from '../../model/summary/period/period.ts';
+import { getDiagnosis } from '../../model/summary/diagnosis.ts';
+import type { Badge, StateColor } from '../../model/summary/state-definition.ts';
+import { failureMetrics, latencyMetrics } from '../../model/timeline/period/member-period.ts';
+import type { Availability, Period } from '../../model/timeline/period/period.ts';
+import type { PeriodRow } from '../../model/timeline/period/period-timeline.ts';
+import { shortenViewNames } from '../../model/view/short-names.ts';
+import { clean, redactUrls } from '../../text/clean.ts';
 import {
   formatDuration,
   formatInteger,
@@ -16,105 +22,145 @@ import {
 import { sumBy } from '../../util/math.ts';
 import { formatClock } from '../../util/time.ts';
 import { formatIsoDay, formatPeriodTime, formatSpanLength, formatSpanList, formatSpanTotal } from './format-time.ts';
+import { pickPeriodColor, summarizePeriod } from './summary.ts';
 
 /** The raw text of a report. Each output format must sanitize and escape all of it. */
 export type PeriodContent = {
   readonly title: string;
   readonly summary: string;
-  readonly severity: Severity;
+  readonly color: StateColor;
+  /** Paragraphs between the summary and the timeline. */
+  readonly facts: readonly string[];
+  readonly timeline: PeriodSection;
   readonly sections: readonly PeriodSection[];
 };
 
 /** The sentences are printed below the table. */
 export type PeriodSection = {
   readonly title: string;
-  readonly table?: SectionTable;
+  readonly table?: SectionTable | undefined;
   readonly sentences: readonly string[];
 };
 
 /** Only the last column can hold long text. */
 export type SectionTable = { readonly columns: readonly string[]; readonly rows: readonly SectionRow[] };
 
-export type SectionRow = { readonly cells: readonly string[]; readonly severity?: Severity | undefined };
+export type SectionRow = {
+  readonly cells: readonly string[];
+  /** Colors the cell that holds its label. */
+  readonly badge?: Badge | undefined;
+  /** The screen's headline, which is printed below the last cell. */
+  readonly quote?: string | undefined;
+};
 
 /** Builds the content that all output formats share. */
 export function buildPeriodContent(period: Period, source: string): PeriodContent {
   const { from, to } = period;
   const end = formatIsoDay(to) === formatIsoDay(from) ? formatClock(to) : `${formatIsoDay(to)} ${formatClock(to)}`;
   const sections = [
-    buildEventSection,
+    buildImpactSection,
+    buildMemberSection,
     buildMaintenanceSection,
-    buildDowntimeSection,
-    buildAvailabilitySection,
     buildLatencySection,
-    buildProblemSection,
-    buildLossSection,
+    buildAlertSection,
   ].map((build) => build(period));
   return {
     title: `etcd from ${formatIsoDay(from)} ${formatClock(from)} to ${end} UTC`,
-    summary: formatPeriodSummary(period),
-    severity: getPeriodSeverity(period),
-    sections: [...sections, buildAccuracySection(period, source)].flatMap(({ table, ...section }) => {
-      if (table?.rows.length) return [{ ...section, table }];
-      return section.sentences.length > 0 ? [section] : [];
-    }),
+    summary: summarizePeriod(period),
+    color: pickPeriodColor(period),
+    facts: listFacts(period),
+    timeline: buildTimelineSection(period),
+    sections: [...sections, buildAccuracySection(period, source)].filter(
+      ({ table, sentences }) => table || sentences.length > 0,
+    ),
   };
 }
 
-function toTimeCells(period: Period, { at, endedAt, preexisting }: ArchivedEntry): string[] {
-  const duration = qualifyDuration(formatDuration(Math.max(0, (endedAt ?? period.to) - at) / 1000), preexisting);
-  return [formatPeriodTime(period, at), endedAt === at ? '' : `${duration}${endedAt === undefined ? ', ongoing' : ''}`];
+const toTable = (columns: readonly string[], rows: readonly SectionRow[]): SectionTable | undefined =>
+  rows.length === 0 ? undefined : { columns, rows };
+
+function listFacts({ data, members, seconds, missingSeconds, lastView }: Period): readonly string[] {
+  const failed = sumBy(members, ({ failures }) => failures.get('grpcFailedRatio') ?? 0);
+  const losses = [
+    data.kind === 'intact' && 'There is no sign of lost data.',
+    data.kind !== 'intact' && data.kind !== 'rolled-back' && 'It is unknown whether data was lost.',
+    failed > 0 && `etcd counted ${plural(failed, '# failed request')}.`,
+    missingSeconds > 0 && `Of ${formatDuration(seconds)}, ${formatDuration(missingSeconds)} were not recorded.`,
+  ];
+  const { badge, headline } = getDiagnosis(shortenViewNames(lastView));
+  return [losses.filter(isPresent).join(' '), `At the end: ${badge.label}. ${redactUrls(clean(headline))}`].filter(
+    Boolean,
+  );
 }
 
-function buildEventSection(period: Period): PeriodSection {
-  const events = period.timeline.filter(({ kind, severity }) => severity === 'info' || kind === 'maintenance');
-  const rows = events.map((entry) => ({ cells: [...toTimeCells(period, entry), describeEntry(entry)] }));
-  return {
-    title: 'Events',
-    table: { columns: ['at', 'for', 'what'], rows },
-    sentences: rows.length > 0 ? [] : ['The samples show no events.'],
-  };
+function toTimeCells(period: Period, { at, endedAt, isPartial }: PeriodRow): string[] {
+  const seconds = Math.max(0, Math.round(((endedAt ?? period.to) - at) / 1000));
+  const duration = `${formatDuration(seconds)}${isPartial || endedAt === undefined ? '+' : ''}`;
+  return [formatPeriodTime(period, at), endedAt === at ? '' : duration];
 }
 
-/** A note longer than this is a list of errors, so its short form is used. */
-const maxNoteLength = 160;
-
-function describeEntry({ kind, text, short }: ArchivedEntry): string {
-  if (kind === 'mark') return `mark: ${text}`;
-  return kind === 'note' && text.length > maxNoteLength ? short : text;
+function buildTimelineSection(period: Period): PeriodSection {
+  const rows = period.timeline
+    .filter(({ kind }) => kind !== 'alert')
+    .map((row): SectionRow => {
+      const { badge, headline } = row;
+      const quote = headline === undefined || trimPeriod(headline) === row.text ? undefined : `"${headline}"`;
+      return { cells: [...toTimeCells(period, row), badge?.label ?? '', describeRow(row)], badge, quote };
+    });
+  const others = period.timeline.length - rows.length;
+  const sentences = [
+    rows.length === 0 && 'The samples show no events.',
+    rows.some(({ quote }) => quote) && 'States and quotes are from the first line of etcdoc top.',
+    others > 0 && `${plural(others, '# other alert is', '# other alerts are')} listed below.`,
+  ].filter(isPresent);
+  const table = toTable(['at', 'for', 'state', 'event'], rows);
+  return { title: 'Timeline', table, sentences: sentences.length === 0 ? [] : [sentences.join(' ')] };
 }
 
-export const nodeStepNames = ['cordoned', 'drained', 'down', 'back', 'uncordoned'] as const;
+/** A longer text is a list of errors or measurements, so a shorter form is used. */
+const maxTextLength = 90;
+
+function describeRow(row: PeriodRow): string {
+  if (row.kind === 'mark') return `mark: ${row.text}`;
+  const fitting = listForms(row).find(({ length }) => length <= maxTextLength) ?? row.short;
+  // The last finding of an incident can have a duration of its own, which would contradict the row's.
+  const text = row.kind === 'incident' || row.kind === 'alert' ? row.short : fitting;
+  return row.endedAt === undefined ? `${text} (ongoing)` : text;
+}
+
+const nodeStepNames = ['cordoned', 'drained', 'down', 'back', 'uncordoned'] as const;
 
 function buildMaintenanceSection(period: Period): PeriodSection {
   const rows = period.nodeSteps.map((node) => {
     const times = nodeStepNames.map((step) => (step === 'down' && node.wasAlreadyDown ? undefined : node[`${step}At`]));
     return { cells: [node.node, ...times.map((at) => (at === undefined ? 'not seen' : formatPeriodTime(period, at)))] };
   });
-  return { title: 'Node maintenance', table: { columns: ['node', ...nodeStepNames], rows }, sentences: [] };
+  return { title: 'Node maintenance', table: toTable(['node', ...nodeStepNames], rows), sentences: [] };
 }
 
-function buildDowntimeSection(period: Period): PeriodSection {
-  const rows = period.members.map(({ label, downtime: spans, restarts }): SectionRow => {
-    if (spans === undefined) return { cells: [label, 'unknown', '', 'it could not be queried'] };
-    if (spans.count === 0) return { cells: [label, restarts > 0 ? 'between samples' : 'never', `${restarts}`, ''] };
-    const when = `${formatSpanList(period, spans)}${spans.isOngoing ? '; not back at the end' : ''}`;
-    return { cells: [label, formatSpanTotal(spans), `${restarts}`, when] };
+function buildMemberSection({ members, lastView }: Period): PeriodSection {
+  const rows = members.map(({ id, label, downtime, restarts }): SectionRow => {
+    const name = lastView.members.find((member) => member.id === id)?.label ?? label;
+    const identity = name === label ? id : `${id} (${redactUrls(clean(name))})`;
+    if (downtime === undefined) return { cells: [label, 'unknown', '', identity] };
+    const unseen = restarts > 0 ? 'between samples' : 'never';
+    return { cells: [label, downtime.count > 0 ? formatSpanTotal(downtime) : unseen, `${restarts}`, identity] };
   });
-  const columns = ['member', 'down', 'restarts seen', 'when'];
-  return { title: 'Downtime per member', table: { columns, rows }, sentences: [] };
+  return { title: 'Members', table: toTable(['member', 'unavailable', 'restarts seen', 'id'], rows), sentences: [] };
 }
 
-function buildAvailabilitySection(period: Period): PeriodSection {
+function buildImpactSection(period: Period): PeriodSection {
   const { leader, writes, leaderChanges } = period;
-  return {
-    title: 'Leader and writes',
-    sentences: [
-      `Longest time without a leader: ${describeLongestOutage(period, leader)}.`,
-      `Longest time without writes: ${describeLongestOutage(period, writes)}.`,
-      ...(leaderChanges > 0 ? [`A leader was elected ${formatTimes(leaderChanges)}.`] : []),
-    ],
-  };
+  const wasAnyDown = period.members.some(({ downtime, restarts }) => restarts > 0 || downtime?.count !== 0);
+  const sentences = [
+    `Longest time without writes: ${describeLongestOutage(period, writes)}.`,
+    `Longest time without a leader: ${describeLongestOutage(period, leader)}.`,
+    leaderChanges > 0 && `A leader was elected ${formatTimes(leaderChanges)}.`,
+    explainDataLoss(period),
+    ...[...failureMetrics].map(([metric, noun]) => `Failed ${noun}s: ${formatFailureCounts(period, metric)}.`),
+    wasAnyDown && 'Requests sent to a member while it was down are not counted, because only their clients saw them.',
+  ];
+  return { title: 'Impact', sentences: sentences.filter(isPresent) };
 }
 
 function describeLongestOutage(period: Period, { unavailable, unknown, wasKnown }: Availability): string {
@@ -143,30 +189,27 @@ function buildLatencySection(period: Period): PeriodSection {
   }
   return {
     title: 'Worst latencies',
-    table: { columns: ['what', 'worst', 'at', 'member'], rows },
+    table: toTable(['metric', 'worst', 'at', 'member'], rows),
     sentences: unmeasured.length > 0 ? [`Not measured: ${joinNames(unmeasured)}.`] : [],
   };
 }
 
-function buildProblemSection(period: Period): PeriodSection {
+function buildAlertSection(period: Period): PeriodSection {
   const rows = period.timeline
-    .filter(({ severity }) => severity !== 'info')
-    .map((entry) => ({ cells: [...toTimeCells(period, entry), entry.severity, entry.text], severity: entry.severity }));
-  return {
-    title: 'Problems',
-    table: { columns: ['at', 'for', 'severity', 'what'], rows },
-    sentences: rows.length > 0 ? [] : ['No measurement raised a warning.'],
-  };
+    .filter(({ kind }) => kind === 'alert')
+    .map((row) => ({ cells: [...toTimeCells(period, row), severityLabels[row.severity], describeRow(row)] }));
+  return { title: 'Other alerts', table: toTable(['at', 'for', 'severity', 'alert'], rows), sentences: [] };
 }
 
 function buildAccuracySection(period: Period, source: string): PeriodSection {
-  const { samples, clusterId, gaps, omittedCount } = period;
+  const { samples, gaps, omittedCount } = period;
+  const { clusterId } = period.lastView;
   const interval = formatDuration(period.intervalSeconds);
   return {
     title: 'Accuracy',
     sentences: [
       `${plural(samples, '# sample')}${clusterId === undefined ? '' : ` of cluster ${clusterId}`}, from ${source}.`,
-      `Times are UTC and accurate to the sample interval of ${interval}. Shorter events, such as an election, can be missed. A percentile covers the ${defaultWindowSeconds} seconds before its time. A member counts as down while it does not respond to etcdoc.`,
+      `Times are UTC and accurate to the sample interval of ${interval}. Shorter events, such as an election, can be missed. A percentile covers the ${defaultWindowSeconds} seconds before its time. A duration with + is a lower bound. A member counts as unavailable while it does not respond to etcdoc.`,
       gaps.count === 0
         ? 'The samples have no gaps.'
         : `The samples have ${plural(gaps.count, '# gap')}: ${formatSpanList(period, gaps)}. These periods are unknown.`,
@@ -174,20 +217,6 @@ function buildAccuracySection(period: Period, source: string): PeriodSection {
         ? [
             `Omitted: ${plural(omittedCount, '# event')}, the oldest and least severe. Report on a shorter period to see them.`,
           ]
-        : []),
-    ],
-  };
-}
-
-function buildLossSection(period: Period): PeriodSection {
-  const wasAnyDown = period.members.some(({ downtime, restarts }) => restarts > 0 || downtime?.count !== 0);
-  return {
-    title: 'Losses',
-    sentences: [
-      explainDataLoss(period),
-      ...[...failureMetrics].map(([metric, noun]) => `Failed ${noun}s: ${formatFailureCounts(period, metric)}.`),
-      ...(wasAnyDown
-        ? ['Requests sent to a member while it was down are not counted, because only their clients saw them.']
         : []),
     ],
   };
@@ -221,94 +250,4 @@ function formatFailureCounts({ members }: Period, metric: MetricId): string {
     return count ? [`${formatInteger(count)} on ${label}`] : [];
   });
   return `${perMember.join(', ') || 'none counted'}${unmeasured.length > 0 ? `; unknown for ${joinLabels(unmeasured)}` : ''}`;
-}
-
-/** Summarizes the period in one sentence. */
-function formatPeriodSummary(period: Period): string {
-  const { seconds, missingSeconds } = period;
-  const missing = missingSeconds > 0 ? `, of which ${formatDuration(missingSeconds)} were not recorded` : '';
-  const parts = [
-    describeMembers(period),
-    describeWrites(period),
-    ...describeFailedRequests(period),
-    ...describeProblems(period),
-    describeDataLoss(period),
-  ];
-  return `In ${formatDuration(seconds)}${missing}, ${parts.join('; ')}.`;
-}
-
-/**
- * Critical, which the page shows in red, needs evidence that clients were affected: lost writes, or an outage. Unknown
- * data loss or write availability counts as a warning.
- */
-function getPeriodSeverity({ timeline, data, writes }: Period): Severity {
-  const worst = sortBySeverity(timeline)[0]?.severity ?? 'info';
-  if (data.kind === 'rolled-back' || (worst === 'critical' && writes.unavailable.count > 0)) return 'critical';
-  if (worst === 'critical') return 'warning';
-  return data.kind === 'intact' && writes.wasKnown && writes.unavailable.count === 0 ? worst : 'warning';
-}
-
-function describeMembers(period: Period): string {
-  if (period.members.every(({ downtime }) => downtime === undefined)) return 'no member could be queried';
-  const groups = [...Map.groupBy(period.members, (member) => classifyMember(period, member))];
-  const parts = groups.flatMap(([outcome, members]) => {
-    if (outcome === undefined) return [];
-    const [one, many] = outcomes[outcome];
-    return `${joinLabels(members)} ${plural(members, one, many)}`;
-  });
-  return joinNames(parts) || 'no member was down';
-}
-
-const outcomes = {
-  unknown: ['could not be queried', 'could not be queried'],
-  stillDown: ['was still down at the end', 'were still down at the end'],
-  rebooted: ['rebooted as planned', 'rebooted as planned'],
-  planned: ['restarted etcd as planned', 'restarted etcd as planned'],
-  wasDown: ['was temporarily down', 'were temporarily down'],
-  restarted: ['restarted', 'restarted'],
-} as const satisfies Record<string, readonly [one: string, many: string]>;
-
-function classifyMember({ nodeSteps, from }: Period, member: MemberPeriod): keyof typeof outcomes | undefined {
-  const { id, downtime, restarts } = member;
-  if (downtime === undefined) return 'unknown';
-  if (downtime.isOngoing) return 'stillDown';
-  const times = Math.max(downtime.count, restarts);
-  if (times === 0) return undefined;
-  const planned = nodeSteps.filter(
-    ({ memberId, isUnplanned, backAt = 0 }) => memberId === id && !isUnplanned && backAt > from,
-  );
-  if (planned.length >= times) return planned.every(({ hasRebooted }) => hasRebooted) ? 'rebooted' : 'planned';
-  return downtime.count > 0 ? 'wasDown' : 'restarted';
-}
-
-function describeWrites({ writes: { unavailable, unknown, wasKnown }, gaps, leaderChanges }: Period): string {
-  if (!wasKnown) return 'it is unknown whether writes worked';
-  if (unavailable.count === 0 && unknown.count + gaps.count > 0) return 'no write outage was seen';
-  if (unavailable.count === 0)
-    return leaderChanges > 0 ? 'writes paused only for leader elections' : 'writes never stopped';
-  const duration =
-    unavailable.count === 1
-      ? `for ${formatSpanTotal(unavailable)}`
-      : `${formatTimes(unavailable.count)}, for ${formatSpanTotal(unavailable)} in total`;
-  return `writes stopped ${duration}${unavailable.isOngoing ? ' and still failed at the end' : ''}`;
-}
-
-function describeFailedRequests({ members }: Period): string[] {
-  const count = sumBy(members, ({ failures }) => failures.get('grpcFailedRatio') ?? 0);
-  return count === 0 ? [] : [`etcd counted ${plural(count, '# failed request')}`];
-}
-
-function describeProblems({ timeline, omittedCount }: Period): string[] {
-  const problems = sortBySeverity(timeline.filter(({ severity }) => severity !== 'info'));
-  const [worst] = problems;
-  if (worst === undefined) return [];
-  const qualifier = omittedCount > 0 ? 'at least ' : '';
-  if (problems.length === 1) return [`there was ${qualifier}1 problem (${worst.short})`];
-  const critical = problems.filter(({ severity }) => severity === 'critical').length;
-  return [`there were ${qualifier}${plural(problems.length, '# problem')}, ${critical || 'none'} of them critical`];
-}
-
-function describeDataLoss({ data }: Period): string {
-  if (data.kind === 'intact') return 'there is no sign of lost data';
-  return data.kind === 'rolled-back' ? 'data was lost' : 'it is unknown whether data was lost';
 }

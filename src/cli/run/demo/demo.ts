@@ -1,7 +1,7 @@
 import { createReplayFeed } from '../../../loop/feed.ts';
 import { createSession } from '../../../loop/session.ts';
-import { defaultIntervalSeconds, defaultWindowSeconds } from '../../../model/core/option-values.ts';
-import { createMonitor, type Monitor } from '../../../model/monitor.ts';
+import { defaultIntervalSeconds } from '../../../model/core/option-values.ts';
+import { createMonitor, type Monitor, screenOptions } from '../../../model/monitor.ts';
 import type { ClusterSample } from '../../../model/sample/sample.ts';
 import { formatBriefReport } from '../../../report/check-text.ts';
 import { cleanLines } from '../../../text/clean.ts';
@@ -24,7 +24,7 @@ export async function runDemoCommand(): Promise<number> {
     stdoutIsTerminal: process.stdout.isTTY === true,
     stdinIsTerminal: process.stdin.isTTY === true,
   });
-  const monitor = createMonitor({ windowSeconds: defaultWindowSeconds, waitsForAlerts: true });
+  const monitor = createMonitor(screenOptions);
   const samples = readDemoSamples();
   if (terminal.mode === 'screen') await playOnScreen(monitor, samples, terminal);
   else await printReports(monitor, samples);

@@ -1,9 +1,8 @@
 import { basename } from 'node:path';
 import { readSamples } from '../../../collector/recording/read-samples.ts';
-import { defaultWindowSeconds } from '../../../model/core/option-values.ts';
-import { createMonitor } from '../../../model/monitor.ts';
+import { createMonitor, screenOptions } from '../../../model/monitor.ts';
 import type { ClusterSample } from '../../../model/sample/sample.ts';
-import { createPeriod } from '../../../model/summary/period/period.ts';
+import { createPeriod } from '../../../model/timeline/period/period.ts';
 import { type PeriodFormat, renderPeriodReport } from '../../../report/period/period-report.ts';
 import { createGarbageCollection } from '../../../system/garbage-collection.ts';
 import { toUsageError, UsageError } from '../../../text/errors.ts';
@@ -29,7 +28,7 @@ export async function runReportCommand(path: string, flags: ReportFlags): Promis
   const { from, to } = await resolveRange(path, flags);
   if (from > to) throw new UsageError('--from', 'it is later than --to', 'choose an earlier time');
   const thresholds = readThresholds(process.env, await readConfigFile(flags.config, process.env));
-  const monitor = createMonitor({ windowSeconds: defaultWindowSeconds, thresholds, memberSamples });
+  const monitor = createMonitor({ ...screenOptions, thresholds, memberSamples });
   const builder = createPeriod(from);
   const collectGarbage = createGarbageCollection();
   let nextAt: number | undefined;
@@ -38,8 +37,7 @@ export async function runReportCommand(path: string, flags: ReportFlags): Promis
       nextAt = sample.at;
       break;
     }
-    builder.add(sample);
-    builder.addView(monitor.push(sample));
+    builder.add(sample, monitor.push(sample));
     collectGarbage();
   }
   const period = builder.result();

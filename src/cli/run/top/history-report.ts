@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { findRecentMaintenance } from '../../../model/maintenance/progress.ts';
 import type { Monitor } from '../../../model/monitor.ts';
-import { createPeriod } from '../../../model/summary/period/period.ts';
+import { createPeriod } from '../../../model/timeline/period/period.ts';
 import { renderPeriodReport } from '../../../report/period/period-report.ts';
 import { createGarbageCollection } from '../../../system/garbage-collection.ts';
 import { buildOutputPath, shortenPath, writeNewFile } from '../../process/output-file.ts';
@@ -11,7 +11,7 @@ import type { SavedFiles } from './saved-files.ts';
 const leadInMs = 60_000;
 
 /** Yield after this many samples, to keep the screen responsive. */
-const batchSize = 20;
+const batchSize = 5;
 
 /** Writes a report on the maintenance, or else on the whole history, to a new file. Returns a status message. */
 export async function writeHistoryReport(monitor: Monitor, files: SavedFiles): Promise<string> {
@@ -19,12 +19,12 @@ export async function writeHistoryReport(monitor: Monitor, files: SavedFiles): P
   const maintenance = latest && findRecentMaintenance(latest);
   const oldestAt = monitor.sampleAt(oldest)?.at ?? 0;
   const builder = createPeriod(Math.max(oldestAt, maintenance ? maintenance.since - leadInMs : 0));
-  if (latest) builder.addView(latest);
   const collectGarbage = createGarbageCollection();
   // The monitor drops its oldest samples meanwhile, but far more slowly than they are read.
   for (let number = oldest; number <= newest; number += 1) {
     const sample = number < monitor.oldest ? undefined : monitor.sampleAt(number);
-    if (sample !== undefined) builder.add(sample);
+    const view = sample && monitor.viewAt(number);
+    if (sample && view) builder.add(sample, view);
     collectGarbage();
     if ((number - oldest + 1) % batchSize === 0) await setImmediate();
   }

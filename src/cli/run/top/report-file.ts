@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { extname } from 'node:path';
 import { findRecentMaintenance } from '../../../model/maintenance/progress.ts';
 import type { Monitor } from '../../../model/monitor.ts';
-import { createPeriod } from '../../../model/summary/period/period.ts';
+import { createPeriod } from '../../../model/timeline/period/period.ts';
 import { type PeriodFormat, renderPeriodReport } from '../../../report/period/period-report.ts';
 import { openWithoutDeadline } from '../../../system/guarded-fs/guarded-fs.ts';
 import { createWriteQueue, writePrivateFile } from '../../../system/guarded-fs/write-queue.ts';
@@ -58,8 +58,7 @@ export async function openReportFile(path: string, from: number | undefined): Pr
     wrapMonitor: (monitor, onMessage) => ({
       push(sample) {
         const view = monitor.push(sample);
-        builder.add(sample);
-        builder.addView(view);
+        builder.add(sample, view);
         const endedAt = findRecentMaintenance(view)?.endedAt;
         // If the queue is full, the next report covers this maintenance too.
         if (endedAt !== undefined && endedAt !== lastEndedAt && !queue.isFull()) void write(onMessage);

@@ -1,20 +1,22 @@
 import { getOrCreate } from '../../../util/collections.ts';
-import { compareSeverity } from '../../core/severity.ts';
 import { createHistory, isContinuous } from '../../history/history.ts';
 import type { Moment } from '../../history/moment.ts';
 import type { NodeMaintenance } from '../../history/node-maintenance.ts';
 import { getWritesState } from '../../history/write-availability.ts';
 import { findReportedLeader } from '../../sample/raft-status.ts';
 import type { ClusterSample } from '../../sample/sample.ts';
+import type { StateColor } from '../../summary/state-definition.ts';
+import { getBadge } from '../../summary/states.ts';
 import { listLeaderChanges } from '../../view/leadership.ts';
-import type { TimelineEntry } from '../../view/timeline-entry.ts';
 import type { ClusterView } from '../../view/view.ts';
 import { createRevisionTracker, type DataVerdict } from './data-loss.ts';
 import { createMemberPeriod, getPeriodState, type MemberAggregator, type MemberPeriod } from './member-period.ts';
+import type { PeriodTimeline } from './period-timeline.ts';
+import { createPeriodTimeline, isWriteOutage } from './period-timeline.ts';
 import { createSpanTracker, noSpans, type SpanSummary, withSpan } from './spans.ts';
 
 /** The statistics of a time range, for reports. Times are wall-clock ms. */
-export type Period = ArchivedTimeline & {
+export type Period = PeriodTimeline & {
   readonly from: number;
   readonly to: number;
   readonly samples: number;
@@ -25,14 +27,17 @@ export type Period = ArchivedTimeline & {
   readonly intervalSeconds: number;
   /** Spans without samples. A gap that ends before it begins means that the clock was set back. */
   readonly gaps: SpanSummary;
-  readonly clusterId: string | undefined;
+  /** The view of the last sample. */
+  readonly lastView: ClusterView;
   readonly members: readonly MemberPeriod[];
   readonly nodeSteps: readonly NodeMaintenance[];
   readonly leader: Availability;
   readonly leaderChanges: number;
   readonly writes: Availability;
+  /** The spans in which the screen's state was red. */
+  readonly clientImpact: SpanSummary;
   readonly data: DataVerdict;
-  /** The series of the members, and `writesKey`. */
+  /** The series of the members, and `colorKey`. */
   readonly columns: readonly PeriodColumn[];
 };
 
@@ -43,11 +48,6 @@ export type Availability = {
   readonly wasKnown: boolean;
 };
 
-export type ArchivedEntry = Omit<TimelineEntry, 'events'>;
-
-/** The timeline of a period, oldest first, and the number of entries dropped to bound its size. */
-type ArchivedTimeline = { readonly timeline: readonly ArchivedEntry[]; readonly omittedCount: number };
-
 /** One chart column: the times of its first and last sample (wall-clock ms), and the maximum of each series. */
 export type PeriodColumn = {
   readonly at: number;
@@ -56,14 +56,13 @@ export type PeriodColumn = {
   readonly values: ReadonlyMap<string, number>;
 };
 
-/** The series that is 1 while writes fail, and 0 while they work. */
-export const writesKey = 'writes';
+/** The series of the state's color, as an index of `colorOrder`. */
+export const colorKey = 'color';
+export const colorOrder: readonly StateColor[] = ['green', 'blue', 'gray', 'orange', 'red'];
 
 export type PeriodAggregator = {
   /** Takes every sample in order, including those before the period, which rates need. */
-  add(sample: ClusterSample): void;
-  /** Records the view's timeline. Views evict old entries, so a long period needs every view. */
-  addView(view: ClusterView): void;
+  add(sample: ClusterSample, view: ClusterView): void;
   /** Undefined while the period has no sample. */
   result(): Period | undefined;
 };
@@ -75,10 +74,14 @@ const maxMemberSamples = 2000;
 export function createPeriod(since = Number.NEGATIVE_INFINITY): PeriodAggregator {
   const history = createHistory(maxMemberSamples);
   const members = new Map<string, MemberAggregator>();
-  const [leader, writes] = [createAvailability(), createAvailability()];
-  const [revisions, columns, archive] = [createRevisionTracker(), createDownsampler(), createTimelineArchive(since)];
+  const leader = createAvailability();
+  const writes = createAvailability();
+  const clientImpact = createSpanTracker();
+  const revisions = createRevisionTracker();
+  const columns = createDownsampler();
+  const timeline = createPeriodTimeline(since);
   const counts = { samples: 0, seconds: 0, missingSeconds: 0, intervalSeconds: 0, leaderChanges: 0, gaps: noSpans };
-  let nodeSteps: readonly NodeMaintenance[] = [];
+  let lastView: ClusterView | undefined;
   let last: ClusterSample | undefined;
 
   function countSample(moment: Moment): void {
@@ -98,36 +101,38 @@ export function createPeriod(since = Number.NEGATIVE_INFINITY): PeriodAggregator
   }
 
   return {
-    add(sample) {
+    add(sample, view) {
       const moment = history.push(sample);
       if (sample.at < since) return;
       countSample(moment);
       revisions.add(sample);
-      const fails = { ok: false, fail: true, unknown: undefined }[getWritesState(moment)];
-      writes.add(moment, fails);
-      leader.add(moment, isLeaderless(moment));
+      const isOutage = isWriteOutage(view);
+      writes.add(moment, isOutage, isOutage || getWritesState(moment) === 'ok');
+      leader.add(moment, isLeaderless(moment, view));
+      const { color } = getBadge(view);
+      clientImpact.add(moment, color === 'red');
       for (const { id } of sample.members) getOrCreate(members, id, () => createMemberPeriod(id));
       const values = new Map([...members.values()].flatMap((member) => member.add(moment)));
-      columns.add(moment, fails === undefined ? values : values.set(writesKey, Number(fails)));
-    },
-    addView(view) {
-      archive.add(view.timeline ?? []);
-      nodeSteps = view.nodeSteps ?? [];
+      columns.add(moment, values.set(colorKey, colorOrder.indexOf(color)));
+      timeline.add(moment, view, [...members.keys()]);
+      lastView = view;
     },
     result() {
       const chart = columns.result();
       const [from, to] = [chart[0]?.at, chart.at(-1)?.lastAt];
-      if (from === undefined || to === undefined) return undefined;
+      if (from === undefined || to === undefined || lastView === undefined) return undefined;
+      const { nodeSteps = [] } = lastView;
       return {
         ...counts,
-        ...archive.result(),
+        ...timeline.result(),
         from,
         to,
-        clusterId: last?.clusterId,
+        lastView,
         members: [...members.values()].map((member) => member.result()).sort((a, b) => a.label.localeCompare(b.label)),
         nodeSteps: nodeSteps.filter(({ uncordonedAt = to, backAt = 0 }) => Math.max(uncordonedAt, backAt) >= from),
         leader: leader.result(),
         writes: writes.result(),
+        clientImpact: clientImpact.result(),
         data: revisions.result(),
         columns: chart,
       };
@@ -135,10 +140,11 @@ export function createPeriod(since = Number.NEGATIVE_INFINITY): PeriodAggregator
   };
 }
 
-/** Followers report an exited leader until the next election, so an unreachable leader means unknown. */
-function isLeaderless(moment: Moment): boolean | undefined {
+/** A reported leader is unconfirmed without a response or quorum, because members report it until an election. */
+function isLeaderless(moment: Moment, { quorum }: ClusterView): boolean | undefined {
   const leader = findReportedLeader(moment.sample);
   if (leader.state !== 'leader') return leader.state === 'none' ? true : undefined;
+  if (quorum.state === 'lost') return undefined;
   const member = moment.member(leader.id);
   return member && getPeriodState(moment, member) === 'down' ? undefined : false;
 }
@@ -147,46 +153,14 @@ function createAvailability() {
   const [unavailable, unknown] = [createSpanTracker(), createSpanTracker()];
   let wasKnown = false;
   return {
-    add(moment: Moment, isUnavailable: boolean | undefined): void {
+    add(moment: Moment, isUnavailable: boolean | undefined, isKnown = isUnavailable !== undefined): void {
       unavailable.add(moment, isUnavailable);
-      unknown.add(moment, isUnavailable === undefined);
-      wasKnown ||= isUnavailable !== undefined;
+      unknown.add(moment, !isKnown);
+      wasKnown ||= isKnown;
     },
     result: (): Availability => ({ unavailable: unavailable.result(), unknown: unknown.result(), wasKnown }),
   };
 }
-
-const maxArchivedEntries = 500;
-
-/** Retains timeline entries after the view evicts them. Skips entries that ended before `since` (wall-clock ms). */
-function createTimelineArchive(since: number) {
-  let latest: readonly TimelineEntry[] = [];
-  let archived: ArchivedEntry[] = [];
-  let omittedCount = 0;
-  const isInPeriod = ({ endedAt = since }: ArchivedEntry): boolean => endedAt >= since;
-  return {
-    add(entries: readonly TimelineEntry[]) {
-      if (entries === latest) return;
-      const ids = new Set(entries.map(({ id }) => id));
-      const evicted = latest.filter((entry) => !ids.has(entry.id) && isInPeriod(entry) && !wasMerged(entry, entries));
-      latest = entries;
-      if (evicted.length === 0) return;
-      const merged = [...archived, ...evicted.map(({ events, ...entry }) => entry)];
-      archived = merged
-        .sort((a, b) => compareSeverity(a.severity, b.severity) || b.at - a.at)
-        .slice(0, maxArchivedEntries);
-      omittedCount += merged.length - archived.length;
-    },
-    result(): ArchivedTimeline {
-      const byId = new Map([...archived, ...latest.filter(isInPeriod).toReversed()].map((entry) => [entry.id, entry]));
-      return { timeline: [...byId.values()].sort((a, b) => a.at - b.at), omittedCount };
-    },
-  };
-}
-
-/** An entry also leaves the view when it is merged into another. */
-const wasMerged = ({ endedAt, events }: TimelineEntry, entries: readonly TimelineEntry[]): boolean =>
-  endedAt === undefined || entries.some((other) => other.events.some((event) => events.includes(event)));
 
 export const maxPeriodColumns = 700;
 

@@ -11,7 +11,7 @@ export const html = (literals: TemplateStringsArray, ...values: readonly Templat
 });
 
 function serialize(value: TemplateValue = ''): string {
-  if (typeof value === 'number') return `${Number(value.toFixed(1))}`;
+  if (typeof value === 'number') return `${Number(value.toFixed(2))}`;
   if (typeof value === 'string')
     return clean(value).replace(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
   return 'markup' in value ? value.markup : value.map(serialize).join('');

@@ -30,25 +30,29 @@ export const withSpan = (spans: SpanSummary, span: TimeSpan): SpanSummary => ({
   longest: [...spans.longest, span].sort((a, b) => getSpanSeconds(b) - getSpanSeconds(a)).slice(0, maxSpans),
 });
 
-type SpanTracker = { add(moment: Moment, isActive: boolean | undefined): void; result(): SpanSummary };
+export type SpanTracker = {
+  /** Returns the span that this sample ended, and the one that it began or continued. */
+  add(moment: Moment, isActive: boolean | undefined): Readonly<Record<'ended' | 'open', TimeSpan | undefined>>;
+  result(): SpanSummary;
+};
 
 /** Tracks a condition over time. An unknown value or a gap in the samples ends the current span. */
 export function createSpanTracker(): SpanTracker {
-  let ended = noSpans;
+  let summary = noSpans;
   let open: TimeSpan | undefined;
   let wasActive: boolean | undefined;
   return {
     add({ at, previous }, isActive) {
+      let ended: TimeSpan | undefined;
       if (open && (!previous || !isActive)) {
-        ended = withSpan(
-          ended,
-          previous && isActive === false ? { ...open, endedAt: at } : { ...open, isPartial: true },
-        );
+        ended = previous && isActive === false ? { ...open, endedAt: at } : { ...open, isPartial: true };
+        summary = withSpan(summary, ended);
         open = undefined;
       }
       if (isActive) open = { at, isPartial: !previous || wasActive === undefined, ...open, endedAt: at };
       wasActive = isActive;
+      return { ended, open };
     },
-    result: () => (open ? { ...withSpan(ended, { ...open, isPartial: true }), isOngoing: true } : ended),
+    result: () => (open ? { ...withSpan(summary, { ...open, isPartial: true }), isOngoing: true } : summary),
   };
 }

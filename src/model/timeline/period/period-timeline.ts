@@ -1,0 +1,253 @@
+import { getOrCreate } from '../../../util/collections.ts';
+import { trimPeriod } from '../../core/message.ts';
+import { compareSeverity } from '../../core/severity.ts';
+import { isPresent } from '../../core/step.ts';
+import type { Episode } from '../../history/episodes.ts';
+import { findLastRestart, isDowntime, isUnreached, listEpisodes } from '../../history/episodes.ts';
+import type { Moment } from '../../history/moment.ts';
+import { getUniqueLabel } from '../../sample/access.ts';
+import type { Diagnosis } from '../../summary/diagnosis.ts';
+import { getDiagnosis } from '../../summary/diagnosis.ts';
+import type { Badge } from '../../summary/state-definition.ts';
+import { badgeLabels } from '../../summary/state-definition.ts';
+import { getBadge } from '../../summary/states.ts';
+import type { Finding } from '../../view/finding.ts';
+import type { TimelineEntry } from '../../view/timeline-entry.ts';
+import type { ClusterView } from '../../view/view.ts';
+import type { NamedEpisode } from '../absences.ts';
+import { buildLabel } from '../labels.ts';
+import { findQuorumAlert } from '../outages.ts';
+import { getPeriodState } from './member-period.ts';
+import type { SpanTracker } from './spans.ts';
+import { createSpanTracker } from './spans.ts';
+
+/** One row of a report's timeline: an event of the screen, a member's episode, or a state of the whole cluster. */
+export type PeriodRow = Pick<TimelineEntry, 'at' | 'endedAt' | 'severity' | 'text' | 'shorter' | 'short'> & {
+  /** An `alert` never reached the screen's first line. */
+  readonly kind: TimelineEntry['kind'] | 'episode' | 'state' | 'alert';
+  /** The duration is a lower bound. */
+  readonly isPartial?: boolean | undefined;
+  /** The worst state, and the headline that was shown longest, while the screen's first line was about this row. */
+  readonly badge?: Badge | undefined;
+  readonly headline?: string | undefined;
+  readonly memberId?: string | undefined;
+  readonly episode?: NamedEpisode | undefined;
+};
+
+/** The rows of a period, oldest first, and the number of rows dropped to bound its size. */
+export type PeriodTimeline = { readonly timeline: readonly PeriodRow[]; readonly omittedCount: number };
+
+const maxRows = 1000;
+
+/**
+ * The screen groups a series of episodes into one event, whereas a report lists each of them. Every sample with a
+ * problem belongs to one row. Events that ended before `since` (wall-clock ms) are skipped.
+ */
+export function createPeriodTimeline(since: number) {
+  const rows = new Map<string, PeriodRow>();
+  const trackers = new Map<string, SpanTracker>();
+  /** The id of the last row of each tracker. */
+  const lastIds = new Map<string, string>();
+  const pickers = new Map<string, HeadlinePicker>();
+  let entries: readonly TimelineEntry[] = [];
+  let omittedCount = 0;
+
+  function update(id: string, changes: Partial<PeriodRow>): void {
+    rows.set(id, { ...(rows.get(id) ?? blankRow), ...changes });
+  }
+
+  /** Keeps one row for each span in which a condition holds. Returns the id of the ongoing row. */
+  function track(key: string, moment: Moment, isActive: boolean | undefined): string | undefined {
+    const { ended, open } = getOrCreate(trackers, key, createSpanTracker).add(moment, isActive);
+    if (ended) update(`${key} ${ended.at}`, ended);
+    if (!open) return undefined;
+    const id = `${key} ${open.at}`;
+    lastIds.set(key, id);
+    update(id, { ...open, endedAt: undefined });
+    return id;
+  }
+
+  function addEntries(current: readonly TimelineEntry[]): void {
+    if (current === entries) return;
+    const ids = new Set(current.map(({ id }) => id));
+    for (const entry of entries) if (!ids.has(entry.id) && wasMerged(entry, current)) rows.delete(entry.id);
+    const unchanged = new Set(entries);
+    const changed = current.filter((entry) => !unchanged.has(entry)).reverse();
+    for (const [id, row] of changed.flatMap(toRows)) {
+      if ((row.endedAt ?? since) >= since) update(id, row);
+      else rows.delete(id);
+    }
+    entries = current;
+  }
+
+  /** Returns the id of the row of the member's ongoing episode. */
+  function addMember(moment: Moment, memberId: string, badge: Badge): string | undefined {
+    const member = moment.member(memberId);
+    const state = member && getPeriodState(moment, member);
+    const ongoingId = track(memberId, moment, state && state === 'down');
+    const episode = listEpisodes(moment, memberId).findLast((one) => isUnreached(one) || isDowntime(one));
+    if (!member || !episode) return ongoingId;
+    const name = getUniqueLabel(moment.sample.members, member);
+    const label = { memberId, ...describeEpisode({ ...episode, name }) };
+    const lastId = lastIds.get(memberId) ?? '';
+    const last = rows.get(lastId);
+    // The evidence of a restart can arrive after the end of the episode.
+    if (last && (last.endedAt ?? Infinity) > episode.start.at) update(lastId, { ...label, badge: last.badge ?? badge });
+    else if (findLastRestart(moment, memberId)?.sampleNumber === moment.sampleNumber)
+      update(`${memberId} ${moment.at}`, { ...label, at: episode.start.at, endedAt: episode.start.at });
+    return ongoingId;
+  }
+
+  function addDiagnosis(id: string, current: Diagnosis): void {
+    const { kind, badge: earlier } = rows.get(id) ?? blankRow;
+    if (compareBadges(current.badge, earlier) < 0) update(id, { badge: current.badge });
+    const { badge, source, headline, short } = getOrCreate(pickers, id, createHeadlinePicker)(current);
+    if (kind === 'state') {
+      update(id, { ...buildLabel(badge.reason ?? short ?? trimPeriod(headline), []), headline });
+      return;
+    }
+    // A headline that is only a measurement would repeat the row, with the value of another moment.
+    const isExplanation = source !== undefined && ('cause' in source || source.isDirectEvidence) && kind !== 'load';
+    if (isExplanation) update(id, { headline });
+  }
+
+  function dropExcessRows(): void {
+    if (rows.size <= maxRows) return;
+    const ended = [...rows].filter(([, { endedAt }]) => endedAt !== undefined);
+    ended.sort(([, a], [, b]) => compareSeverity(b.severity, a.severity) || a.at - b.at);
+    for (const [id] of ended.slice(0, rows.size - maxRows)) {
+      rows.delete(id);
+      pickers.delete(id);
+      omittedCount += 1;
+    }
+  }
+
+  return {
+    /** `memberIds` includes the members that have left, so that their rows end. */
+    add(moment: Moment, view: ClusterView, memberIds: readonly string[]): void {
+      const badge = getBadge(view);
+      const episodeIds = new Map(memberIds.map((id) => [id, addMember(moment, id, badge)]));
+      const outageId = track('outage', moment, isWriteOutage(view));
+      addEntries(view.timeline ?? []);
+      const diagnosis = isProblemState(badge) ? getDiagnosis(view) : undefined;
+      const ownerId = diagnosis && (outageId ?? findEntry(entries, diagnosis)?.id ?? episodeIds.get(diagnosis.subject));
+      const stateId = track('state', moment, diagnosis !== undefined && ownerId === undefined);
+      const id = ownerId ?? stateId;
+      // An outage keeps its reason if the last member stops responding too.
+      if (diagnosis && id && (id !== outageId || badge.label === 'NO WRITES')) addDiagnosis(id, diagnosis);
+      dropExcessRows();
+    },
+    result(): PeriodTimeline {
+      const timeline = mergeReboots([...rows.values()]).map(markAsAlert);
+      return { timeline: timeline.sort((a, b) => a.at - b.at), omittedCount };
+    },
+  };
+}
+
+/** As on the screen, a quorum loss lasts as long as its alert. Returns undefined if the cluster cannot be seen. */
+export function isWriteOutage(view: ClusterView): boolean | undefined {
+  const { label } = getBadge(view);
+  if (label === 'NO ANSWER') return findQuorumAlert(view) ? true : undefined;
+  return label === 'UNKNOWN' ? undefined : label === 'NO WRITES';
+}
+
+export const isProblemState = ({ color }: Badge): boolean => color !== 'green' && color !== 'blue';
+
+/** For sorting, worst first. A red state is worse than any other. */
+export function compareBadges(a: Badge | undefined, b: Badge | undefined): number {
+  const getIndex = (badge: Badge | undefined) => (badge ? badgeLabels.indexOf(badge.label) : badgeLabels.length);
+  return Number(b?.color === 'red') - Number(a?.color === 'red') || getIndex(a) - getIndex(b);
+}
+
+/** If no other host responded either, the fault can be on etcdoc's side. */
+export function nameAbsence(episode: Episode): 'down' | 'unreachable' | 'unresponsive' {
+  if (episode.outcome === 'restarted' || episode.kind === 'port-closed') return 'down';
+  return episode.wasOutOfSight || episode.kind === 'host-unreachable' ? 'unreachable' : 'unresponsive';
+}
+
+const blankRow: PeriodRow = { kind: 'state', at: 0, severity: 'critical', text: '', short: '' };
+
+/** Returns rows with their ids. The episodes of a downtime have their own rows, so only its elections are left. */
+function toRows({ id, events, preexisting, ...entry }: TimelineEntry): [string, PeriodRow][] {
+  const kind = entry.kind === 'note' && events[0]?.alertKey !== undefined ? 'alert' : entry.kind;
+  const memberId = events.find(({ step }) => step !== undefined)?.subject;
+  if (!entry.isDowntime) return [[id, { ...entry, shorter: entry.shorter, kind, memberId, isPartial: preexisting }]];
+  return events
+    .filter(({ category }) => category === 'leader')
+    .map(({ at, text, shorter: [short = text] = [] }) => [
+      `leader ${at}`,
+      { kind: 'note', at, endedAt: at, severity: 'info', text: short, short },
+    ]);
+}
+
+function describeEpisode(episode: NamedEpisode): Partial<PeriodRow> {
+  const { name, restarts, start, end } = episode;
+  const short = `${name} ${start === end ? 'restarted' : nameAbsence(episode)}`;
+  const version = restarts.at(-1)?.versions?.[1];
+  const times = restarts.length > 1 ? ` ${restarts.length} times` : '';
+  const restart = restarts.length > 0 && start !== end && `then restarted${times}`;
+  const text = [short, restart, version && `now ${version}`].filter(isPresent).join(', ');
+  return { kind: 'episode', episode, text, short };
+}
+
+type HeadlinePicker = (diagnosis: Diagnosis) => Diagnosis;
+
+/**
+ * The first and last headlines of a problem rest on partial evidence. The picker therefore returns the problem that was
+ * shown most often, in the wording that stayed longest.
+ */
+function createHeadlinePicker(): HeadlinePicker {
+  const problems = new Map<string, { samples: number; longestStreak: number; diagnosis: Diagnosis }>();
+  let lastHeadline = '';
+  let streak = 0;
+  return (diagnosis) => {
+    const { source, subject, headline } = diagnosis;
+    streak = headline === lastHeadline ? streak + 1 : 1;
+    lastHeadline = headline;
+    const key = `${source && ('cause' in source ? source.cause : source.check)} ${subject}`;
+    const problem = getOrCreate(problems, key, () => ({ samples: 0, longestStreak: 0, diagnosis }));
+    problem.samples += 1;
+    if (streak >= problem.longestStreak) {
+      problem.longestStreak = streak;
+      problem.diagnosis = diagnosis;
+    }
+    return [...problems.values()].reduce((most, other) => (other.samples >= most.samples ? other : most)).diagnosis;
+  };
+}
+
+/** Returns the ongoing event of the headline's problem. */
+function findEntry(entries: readonly TimelineEntry[], { source }: Diagnosis): TimelineEntry | undefined {
+  if (source === undefined) return undefined;
+  const ongoing = entries.filter(({ endedAt, isDowntime }) => endedAt === undefined && !isDowntime);
+  const hasAlert = ({ alertKeys }: TimelineEntry, { check, subject }: Finding) =>
+    alertKeys?.includes(`${check} ${subject}`);
+  if ('check' in source) return ongoing.find((entry) => entry.cause === undefined && hasAlert(entry, source));
+  const supporting = source.explains.filter(({ check }) => source.because.includes(check));
+  return (
+    ongoing.find(({ cause }) => cause === source.cause) ??
+    ongoing.find((entry) => supporting.some((finding) => hasAlert(entry, finding)))
+  );
+}
+
+/** An entry also leaves the view when it is merged into another. */
+const wasMerged = ({ endedAt, events }: TimelineEntry, entries: readonly TimelineEntry[]): boolean =>
+  endedAt === undefined || entries.some((other) => other.events.some((event) => events.includes(event)));
+
+/** A planned reboot is both a maintenance and an episode, but gets one row. */
+function mergeReboots(rows: readonly PeriodRow[]): readonly PeriodRow[] {
+  const merged = new Set(rows);
+  for (const reboot of rows.filter(({ kind }) => kind === 'maintenance')) {
+    const downtime = [...merged].find(
+      ({ kind, memberId, at, endedAt }) =>
+        kind === 'episode' && memberId === reboot.memberId && at === reboot.at && endedAt === reboot.endedAt,
+    );
+    if (downtime === undefined) continue;
+    merged.delete(reboot);
+    merged.delete(downtime);
+    merged.add({ ...downtime, ...reboot });
+  }
+  return [...merged];
+}
+
+const markAsAlert = (row: PeriodRow): PeriodRow =>
+  row.kind === 'incident' && row.badge === undefined ? { ...row, kind: 'alert' } : row;
