@@ -12,6 +12,7 @@ import {
   translateCommanderError,
   unknownCommandError,
 } from './commands/usage-errors.ts';
+import { expandCommandAlias, expandFlagAliases } from './options/aliases.ts';
 import { isSubcommandWord } from './options/etcdctl-hints.ts';
 import { addHelp, configureHelp, type HelpSections } from './options/help.ts';
 import { appendHelpPointer, formatHelpCommand, pointToHelp } from './options/help-pointer.ts';
@@ -51,7 +52,8 @@ async function runCommand([name = '', ...given]: readonly string[]): Promise<voi
   }
   const program = createProgram(name, columns);
   const command = program.commands.find((candidate) => candidate.name() === name);
-  const args = closeSwitches(given, command?.options ?? []);
+  const options = command?.options ?? [];
+  const args = closeSwitches(expandFlagAliases(given, options), options);
   if (command !== undefined && !hasHelpFlag(args)) rejectSubcommandWords(command, args);
   let isParsed = false;
   program.hook('preAction', (_, action) => {
@@ -75,7 +77,7 @@ const help: HelpSections = {
     ],
   ],
   notes: [
-    'Run etcdoc help COMMAND for its options, etcdoc help connection for the connection options, and etcdoc help config for the config file.',
+    'Run etcdoc help COMMAND for its options, etcdoc help CHECK-ID for the runbook of a finding, etcdoc help connection for the connection options, and etcdoc help config for the config file.',
   ],
 };
 
@@ -85,7 +87,7 @@ export function createProgram(commandName?: string, columns = 80): Command {
     .description('top for etcd: monitor, diagnose and maintain etcd clusters')
     .version(version, '-V, --version', 'print the version')
     .commandsGroup('Help:')
-    .helpCommand('help [command]', 'print help for a command, "connection" or "config"');
+    .helpCommand('help [command]', 'print help for a command, a check, "connection" or "config"');
   addHelp(program, help);
   // Help and completion need all commands.
   const selected = commandName === undefined || commandName === 'completion' ? undefined : commands[commandName];
@@ -138,9 +140,14 @@ function moveCommandFirst(argv: readonly string[], isTerminal: boolean): string[
   if (first === undefined) return isTerminal ? ['top'] : ['help'];
   if (globalFlags.has(first) || names.includes(first)) return args;
   if ((first === '-v' || first === 'version') && args.length === 1) return ['--version'];
+  const checkOptions = commands.check?.().options ?? [];
+  return expandCommandAlias(closeSwitches(args, checkOptions), checkOptions) ?? findCommandAfterFlags(args, names);
+}
+
+function findCommandAfterFlags(args: readonly string[], names: readonly string[]): string[] {
   const listWords = (start: number) =>
     findOperands(args.slice(start), commands.top?.().options ?? []).map((index) => args[start + index] ?? '');
-  if (!first.startsWith('-')) throw unknownCommandError(listWords(0), names);
+  if (!args[0]?.startsWith('-')) throw unknownCommandError(listWords(0), names);
   const commandIndex = args.findIndex((arg, index) => names.includes(arg) && !isFlagValue(args, index, arg));
   const strayIndex = args.findIndex((arg, index) => !arg.startsWith('-') && /^[^-]|=/.test(args[index - 1] ?? ''));
   const command = args[commandIndex];

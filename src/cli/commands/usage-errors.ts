@@ -85,9 +85,7 @@ function unknownFlagError(arg: string, command: Command): UsageError {
   const flags = command.options.flatMap(({ long, short }) => [long ?? [], short ?? []].flat());
   const { name, closest } = splitFlag(arg, listFlags([command]));
   const isOperand = getOperandRole(command) !== undefined && pathFlags.includes(name);
-  const advice = isOperand
-    ? 'pass the path as an argument, without a flag'
-    : getFlagHint(name === '--json' && !printsJson(command) ? '--format' : name, flags);
+  const advice = isOperand ? 'pass the path as an argument, without a flag' : getFlagHint(name, flags);
   const suggestion = closest && { text: `did you mean ${closest}?`, help: findFlagHelp(command, closest) };
   const equivalent = flags.find((flag) => advice === `use ${flag}`);
   const hint = advice
@@ -95,9 +93,6 @@ function unknownFlagError(arg: string, command: Command): UsageError {
     : (explainForeignFlag(name, command) ?? (suggestion || undefined));
   return toError([`unknown option '${name}'`], hint);
 }
-
-const printsJson = ({ options }: Command): boolean =>
-  options.some(({ long, description }) => long === '--output' && description.includes('json'));
 
 function explainForeignFlag(flag: string, command: Command): Hint | undefined {
   const owners = Object.values(commands)

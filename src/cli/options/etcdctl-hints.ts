@@ -124,8 +124,7 @@ const otherSubcommands = `help, add, remove, promote, update, enable, disable, g
 
 /** The first row whose flag the command has applies. */
 const flagEquivalents: readonly (readonly [flags: string, usage: string])[] = [
-  ['--json', '-o json'],
-  ['-w, --write-out, --yaml, --format, --output-format', '-o FORMAT'],
+  ['-w, --write-out, --json, --yaml, --format, --output-format', '-o FORMAT'],
   ['--ca, --ca-file, --cafile, --trusted-ca-file, --certificate-authority', '--cacert'],
   ['--cert-file, --client-certificate', '--cert'],
   ['--key-file, --client-key', '--key'],
@@ -135,7 +134,7 @@ const flagEquivalents: readonly (readonly [flags: string, usage: string])[] = [
   ['--timeout', '--command-timeout'],
   ['-c', '--config'],
   ['--force, --overwrite', '--replace'],
-  ['-y, --force', '--yes'],
+  ['--force', '--yes'],
   ['--from-key', '--after KEY'],
   ['--sort-by', '--sort'],
   ['--tail', '--since'],

@@ -26,7 +26,7 @@ export const closeSwitches = (args: readonly string[], options: readonly Option[
 
 const isFlag = (arg: string): boolean => /^-./s.test(arg);
 
-const findOption = (options: readonly Option[], arg: string): Option | undefined =>
+export const findOption = (options: readonly Option[], arg: string): Option | undefined =>
   options.find(({ long, short }) => arg === long || arg === short);
 
 const takesValue = (option: Option | undefined, next = '--'): boolean =>

@@ -41,8 +41,8 @@ describe('the command', () => {
   test.each([
     [['chek'], 'unknown command chek: did you mean check?'],
     [['--endpoints', 'http://a:2379', 'chek'], 'unknown command chek: did you mean check?'],
-    [['--endpoints=http://a:2379', 'member', 'list'], 'unknown command member: use etcdoc check'],
-    [['endpoint', 'status'], 'unknown command endpoint: use etcdoc check'],
+    [['--endpoints=http://a:2379', 'member', 'add'], 'unknown command member: use etcdoc rescue member'],
+    [['endpoint', 'hashkv'], 'unknown command endpoint: use etcdoc diagnose hashkv'],
     [['toString'], 'unknown command toString'],
   ])('%j gets a suggestion', (words, error) => {
     expect(() => chooseCommand(words, true)).toThrow(error);
