@@ -3,17 +3,21 @@ import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { slug } from 'github-slugger';
 import { Marked } from 'marked';
+import { alertTexts } from './manifests/alert-texts.ts';
 import { buildRuleFiles } from './manifests/files.ts';
 import { wrapParagraph } from './reference/markdown.ts';
 
 const pagePath = 'docs/runbooks.md';
 const htmlPath = 'src/daemon/http/runbooks.json';
 
-/** Returns the page with the current alert names in each section, and the HTML that the daemon serves. */
+/** Returns the page with the current alert names in each section, and the data of `/runbooks` and `etcdoc help`. */
 export function regenerateRunbooks(): readonly { readonly path: string; readonly generated: string }[] {
-  const page = addAlertLines(readFileSync(new URL(`../${pagePath}`, import.meta.url), 'utf8'), listAlertLinks());
+  const page = addContents(
+    addAlertLines(readFileSync(new URL(`../${pagePath}`, import.meta.url), 'utf8'), listAlertLinks()),
+  );
   const styleHash = `sha256-${createHash('sha256').update(style).digest('base64')}`;
-  const html = { styleHash, lines: renderRunbooksHtml(page).split('\n') };
+  const meanings = Object.fromEntries(Object.entries(alertTexts).map(([id, texts]) => [id, texts?.problem]));
+  const html = { styleHash, meanings, lines: renderRunbooksHtml(page).split('\n') };
   return [
     { path: pagePath, generated: page },
     { path: htmlPath, generated: `${JSON.stringify(html, null, 2)}\n` },
@@ -43,9 +47,16 @@ export function addAlertLines(page: string, links: readonly AlertLink[]): string
   return `${intro}${completed.join('\n')}`;
 }
 
+/** Replaces the list of sections at the end of the introduction. */
+function addContents(page: string): string {
+  const links = Array.from(page.matchAll(/^## (.*)/gm), ([, title = '']) => `- [${title}](#${slug(title)})\n`);
+  return page.replace(/^(?:- \[.*\n+)*(?=## )/m, `${links.join('')}\n`);
+}
+
 const style = [
   ':root{color-scheme:light dark}',
-  'body{font:16px/1.5 system-ui,sans-serif;max-width:52em;margin:0 auto;padding:0 1em 80vh}',
+  'body{font:16px/1.5 system-ui,sans-serif;max-width:52em;margin:0 auto;padding:0 1em 80vh;overflow-wrap:break-word}',
+  'ul:first-of-type{columns:16em}',
   'h2{margin-top:2em;border-bottom:1px solid #8886}',
   'pre{padding:.7em;overflow-x:auto;background:#8882}',
   'table{border-collapse:collapse}',

@@ -87,7 +87,7 @@ function listThresholds(): HelpList[] {
   ];
 }
 
-function describeThreshold(title: string, unit: Unit, levels: Levels = {}): string {
+export function describeThreshold(title: string, unit: Unit, levels: Levels = {}): string {
   const defaults = (['warning', 'critical'] as const).flatMap((level) => {
     const value = levels[level];
     return value === undefined ? [] : `${level} ${levels.below ? 'below ' : ''}${formatExactly(value, unit)}`;

@@ -33,8 +33,16 @@ export async function formatHelpTopic(
   const name = isDiagnosticId(topic) ? 'diagnose' : topic;
   const isCommand = Object.hasOwn(commands, name);
   const command = isCommand ? createProgram(name).commands.find((candidate) => candidate.name() === name) : undefined;
-  if (command === undefined)
-    throw unknownCommandError(words, [...Object.keys(commands), 'connection', 'config'], 'help topic');
+  if (command === undefined) {
+    const { formatCheckHelp, checkHelpTopics } = await import('./check-help.ts');
+    const text = formatCheckHelp(topic);
+    if (text !== undefined) return text;
+    throw unknownCommandError(
+      words,
+      [...Object.keys(commands), 'connection', 'config', ...checkHelpTopics],
+      'help topic',
+    );
+  }
   const page =
     name === 'diagnose'
       ? (await import('./diagnostic-help.ts')).createDiagnosePage(command, name === topic ? id : topic, showsAll)
