@@ -36,7 +36,8 @@ test('every command, flag, diagnostic, metric and variable named in a message ex
     readdirSync(new URL(layer, root), { recursive: true, encoding: 'utf8' }).map((file) => layer + file),
   );
   const unknown = files
-    .filter((file) => /\.tsx?$/.test(file))
+    // CSS variables look like flags.
+    .filter((file) => /\.tsx?$/.test(file) && !/^src\/report\/(html\/|period\/html)/.test(file))
     .flatMap((file) => {
       const { strings, templates } = lex(read(file));
       return [...strings, ...templates].flatMap((text) =>

@@ -45,7 +45,7 @@ export function planNodeReboot(cluster: LabCluster, terminal: Terminal, member: 
     await waitForScreen(/can be uncordoned/);
   };
   return {
-    waitForTurn: () => waitForScreen(/Safe to take down: |GO .* is next/),
+    waitForTurn: () => waitForScreen(/Safe to take down: |(YES|NOT YET) .* is next/),
     drain: async () => {
       await kubernetes.putNode(member.name, 'cordoned', { bootId: oldBootId });
       for (const pod of pods) await kubernetes.evictPod(pod, member.name);
@@ -54,7 +54,7 @@ export function planNodeReboot(cluster: LabCluster, terminal: Terminal, member: 
         await kubernetes.deletePod(pod);
         await sleep(500);
       }
-      await waitForScreen(/GO +Reboot/);
+      await waitForScreen(/YES +Reboot/);
     },
     shutDown: async (downMs) => {
       const { recover } = await injectFault(faults.crash, cluster, member);

@@ -3,8 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
-import { defaultWindowSeconds } from '../../src/model/core/option-values.ts';
-import { createMonitor, type Monitor } from '../../src/model/monitor.ts';
+import { createMonitor, type Monitor, screenOptions } from '../../src/model/monitor.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
 import { removeAtExit } from '../../test/lab/children.ts';
 import { openTerminal } from '../../test/terminal/terminal.ts';
@@ -18,7 +17,7 @@ import type { Size } from './top.ts';
 export type ReplayStep = { readonly monitor: Monitor; readonly view: ClusterView };
 
 export async function* replayRecording(file: string): AsyncGenerator<ReplayStep> {
-  const monitor = createMonitor({ windowSeconds: defaultWindowSeconds, waitsForAlerts: true });
+  const monitor = createMonitor(screenOptions);
   for await (const sample of readSamples(file)) yield { monitor, view: monitor.push(sample) };
 }
 

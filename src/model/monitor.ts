@@ -17,7 +17,7 @@ import { createValueChanges } from './history/value-changes.ts';
 import { createLevelsLookup, getLevelOverrides, type Thresholds } from './metrics/thresholds.ts';
 import { createTrends, type Trend, type TrendRequest } from './metrics/trends.ts';
 import { createRuleEvaluator, type RuleResults } from './rules/rule-findings.ts';
-import { getRuleSet } from './rules/rule-sets.ts';
+import { getRuleSet, listDisabledChecks } from './rules/rule-sets.ts';
 import type { ClusterSample } from './sample/sample.ts';
 import { createTimelineBuilder } from './timeline/timeline.ts';
 import type { Cause } from './view/cause.ts';
@@ -63,6 +63,7 @@ export type Monitor = {
   trend(request: TrendRequest, number?: number): Trend;
   setWindow(seconds: number): void;
   sampleAt(number: number): ClusterSample | undefined;
+  momentAt(number: number): Moment | undefined;
 };
 
 type Appendable = {
@@ -104,6 +105,7 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
   let newestFirst: readonly EventEntry[] = [];
   const getLevels = createLevelsLookup(thresholds);
   const levelOverrides = getLevelOverrides(thresholds);
+  const disabledChecks = rules === undefined ? [...listDisabledChecks(thresholds, 'etcdoc').keys()] : undefined;
   let windowSeconds = options.windowSeconds;
   /** The most recently requested view of an earlier moment. */
   let cachedPast: { readonly number: number; readonly view: ClusterView } | undefined;
@@ -124,6 +126,7 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
       ...facts,
       rules,
       levelOverrides,
+      disabledChecks,
       alertDelays: rules === undefined ? thresholds?.alertDelays : undefined,
       connectionFlags: commands.connectionFlags,
       configFile: commands.configFile,
@@ -211,5 +214,6 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
       latest = newest && restoreView(newest);
     },
     sampleAt: (number) => history.at(number)?.sample,
+    momentAt: history.at,
   };
 }

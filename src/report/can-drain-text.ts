@@ -1,19 +1,11 @@
 import type { Step } from '../model/core/step.ts';
-import { type DrainAnswer, type DrainAssessment, getDrainExitCode } from '../model/maintenance/can-drain.ts';
+import { answerLabels, type DrainAssessment, getDrainExitCode } from '../model/maintenance/can-drain.ts';
 import { explainDenial, listAuthErrors } from '../model/sample/connection-errors.ts';
 import { formatCause } from '../model/view/cause.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { clean, cleanLines, type PrintableText } from '../text/clean.ts';
 import { formatDuration } from '../util/format.ts';
 import { wrapParagraph, wrapSteps } from './text-layout.ts';
-
-const answerLabels: Readonly<Record<DrainAnswer, string>> = {
-  yes: 'YES',
-  after: 'NOT YET',
-  wait: 'WAIT',
-  no: 'NO',
-  unknown: 'UNKNOWN',
-};
 
 /** The result of `--can-drain` if no member was found. */
 export function formatNoMember(view: ClusterView): PrintableText {

@@ -11,9 +11,10 @@ const ansiColors: Readonly<Record<StateColor, string>> = {
 };
 
 const labelColors: Readonly<Record<string, StateColor>> = {
-  GO: 'green',
+  YES: 'green',
+  'NOT YET': 'orange',
   WAIT: 'orange',
-  STOP: 'red',
+  NO: 'red',
   "don't": 'red',
   DAMAGED: 'red',
   WARNING: 'orange',

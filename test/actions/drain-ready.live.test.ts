@@ -39,7 +39,7 @@ test('prepares a member for shutdown and waits for it to return', async () => {
   expect(ready.code, ready.stdout).toBe(0);
   // The kernel reports the start time of a process up to a second too early.
   expect(performance.now() - startedAt).toBeGreaterThan(58_000);
-  expect(ready.stdout).toMatch(new RegExp(`OK drain-ready: ${leader.name} is safe to take down now`));
+  expect(ready.stdout).toMatch(new RegExp(`OK drain-ready: YES, ${leader.name} is safe to take down now`));
   expect(await waitForLeader(cluster)).not.toBe(leader);
   const killedAt = new Date().toISOString();
   await kill9(leader);

@@ -13,7 +13,9 @@ test('prompts for a password without echoing it', async () => {
     await terminal.until((screen) => screen.includes('Password for root:'), 'the prompt');
     terminal.send('hunteq\x7f2\r');
     expect((await terminal.exited).code).toBe(3);
-    expect(collapseScreenText(terminal.screen())).toMatch(/^Password for root: UNKNOWN: The endpoint is unreachable/);
+    expect(collapseScreenText(terminal.screen())).toMatch(
+      /^Password for root: UNKNOWN: NO ANSWER\. The endpoint is unreachable/,
+    );
     expect(terminal.takeOutput()).not.toMatch(/hunte/);
   } finally {
     await terminal.close();
@@ -81,7 +83,7 @@ test('a report fits a 24-line terminal without scrolling, and is complete in a p
   const terminal = await openProgram(args);
   try {
     expect((await terminal.exited).code).toBe(1);
-    expect(terminal.lines()[0]).toMatch(/^UNHEALTHY: The database is full/);
+    expect(terminal.lines()[0]).toMatch(/^UNHEALTHY: NO WRITES\. The database is full/);
     expect(terminal.screen()).toContain('Run etcdoc check -v for details.');
   } finally {
     await terminal.close();

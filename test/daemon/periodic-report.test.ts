@@ -35,5 +35,5 @@ test('there is no report unless it is configured', () => {
 test('the report contains the output and verdict of check', () => {
   const [{ entry } = { entry: undefined }] = collectReports('30', [0, 15], 'down');
   expect(entry).toMatchObject({ msg: 'ETCD_REPORT', level: 'info', fields: { verdict: 'unhealthy' } });
-  expect(entry?.lines?.join('\n')).toMatch(/^UNHEALTHY: c is down.*\bmember-down\b/s);
+  expect(entry?.lines?.join('\n')).toMatch(/^UNHEALTHY: AT RISK\. c is down.*\bmember-down\b/s);
 });

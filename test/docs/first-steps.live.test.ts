@@ -52,7 +52,10 @@ test.for(['README.md', 'docs/getting-started.md'])('the commands of %s run as pr
   const [check = ''] = /^.*sudo etcdoc check$/m.exec(readCodeBlocks(page, 'sh').join('\n')) ?? [];
   await kill9(cluster.members[2] as LabMember);
   await retryUntilPassing(async () =>
-    expect(await runBlock(check)).toEqual({ code: 1, text: expect.stringMatching(/^UNHEALTHY: cp-3 is down/) }),
+    expect(await runBlock(check)).toEqual({
+      code: 1,
+      text: expect.stringMatching(/^UNHEALTHY: AT RISK\. cp-3 is down/),
+    }),
   );
 });
 

@@ -81,7 +81,7 @@ test.concurrent('a first server that has started without its data does not pass 
     expect((await createOperator(machines, 'm2').expectNext(command, 'refused')).summary).toContain(
       'a different history',
     );
-  await machines.retryOn('m2', "etcdoc check --brief | grep '^UNHEALTHY: The cluster .* lacks the data'");
+  await machines.retryOn('m2', "etcdoc check --brief | grep '^UNHEALTHY: .*The cluster .* lacks the data'");
 });
 
 describe.concurrent('rescue quorum on a distribution', () => {

@@ -12,9 +12,9 @@ const formatLines = (view: ClusterView) => formatTerminalReport(view, { failOn: 
 describe('a real fault fits on a terminal of 24 lines with the prompt', () => {
   test.each([
     ['slow-disk', 34, /^DEGRADED: cp-2 has a slow disk\.$/, 'etcdoc diagnose disk'],
-    ['member-killed', 16, /^UNHEALTHY: cp-1 is unreachable/, 'do    1. Start etcd on cp-1'],
-    ['quorum-lost-and-regained', 18, /^UNHEALTHY: Quorum is lost/, 'do    1. Start etcd on cp-1 or cp-2'],
-    ['nospace', 14, /^UNHEALTHY: The database is full/, 'do    1. Delete unneeded keys'],
+    ['member-killed', 16, /^UNHEALTHY: AT RISK\. cp-1 is unreachable/, 'do    1. Start etcd on cp-1'],
+    ['quorum-lost-and-regained', 18, /^UNHEALTHY: NO WRITES\. Quorum is lost/, 'do    1. Start etcd on cp-1 or cp-2'],
+    ['nospace', 14, /^UNHEALTHY: NO WRITES\. The database is full/, 'do    1. Delete unneeded keys'],
   ])('%s', async (recording, seconds, sentence, step) => {
     const lines = formatLines((await replayUntil(recording, seconds)).latest ?? makeClusterView([]));
     expect(lines[0]).toMatch(sentence);

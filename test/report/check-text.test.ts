@@ -22,7 +22,7 @@ const makeRespondingView = (metrics: boolean, status: boolean) =>
 describe('the report', () => {
   test('starts with the verdict and lists the worst findings first', () => {
     const report = formatReport(makeTroubledView(), { from });
-    expect(report).toMatch(/^UNHEALTHY: c is not responding/);
+    expect(report).toMatch(/^UNHEALTHY: AT RISK\. c is not responding/);
     expect(listSections(report)).toEqual(['CAUSES', 'FINDINGS', 'CLUSTER', 'NOT MEASURED']);
     expect(report).toMatch(/^CAUSES\n {2}CRIT c: .*^ {2}WARN b/ms);
   });
@@ -118,7 +118,7 @@ describe('an unmeasured check does not pass', () => {
 
   test('with no responding member', () => {
     const report = formatReport(makeRespondingView(false, false));
-    expect(report).toMatch(/^UNKNOWN: The only member is unreachable\.\n/);
+    expect(report).toMatch(/^UNKNOWN: NO ANSWER\. The only member is unreachable\.\n/);
     const passed = listCheckResults(makeRespondingView(false, false)).filter(
       ({ state }) => state === 'pass' || state === 'part',
     );
@@ -136,7 +136,7 @@ describe('an unmeasured check does not pass', () => {
     const sample = { ...makeSample({ seconds: 0, members: {}, endpoints }), clusterId: undefined };
     const none = formatReport(createMonitor({ windowSeconds: 60 }).push(sample));
     expect(none.match(/b:2379: connection/g)).toHaveLength(1);
-    expect(none).toMatch(/^UNKNOWN: All 2 endpoints are unreachable\./);
+    expect(none).toMatch(/^UNKNOWN: NO ANSWER\. All 2 endpoints are unreachable\./);
   });
 });
 
@@ -176,9 +176,9 @@ test('members with the same message share a line', () => {
 test('colors only repeat what the text says', () => {
   const plain = formatReport(makeTroubledView(), { verbose: true });
   const drawn = colorizeReport(plain, 'red');
-  expect(drawn).toContain('\x1b[1;31mUNHEALTHY\x1b[0m: c ');
+  expect(drawn).toContain('\x1b[1;31mUNHEALTHY\x1b[0m: AT RISK. c ');
   expect(drawn).toContain('  \x1b[31mCRIT\x1b[0m c: hung');
-  expect(colorizeReport(plain, 'orange')).toContain('\x1b[1;33mUNHEALTHY\x1b[0m: c ');
+  expect(colorizeReport(plain, 'orange')).toContain('\x1b[1;33mUNHEALTHY\x1b[0m: AT RISK. c ');
   expect(colorizeReport(plain, 'orange')).not.toContain('31m');
   expect(drawn).toContain('\x1b[1mNOT MEASURED\x1b[0m\n');
   expect(stripVTControlCharacters(drawn)).toBe(plain);

@@ -31,9 +31,11 @@ describe.each(Object.entries(views))('%s', (_, view) => {
     expect(full).not.toMatch(/for details\.\n./s);
   });
 
-  test('has one verdict as its first word, names the cluster, and has the id of every problem', () => {
+  test('starts with the verdict and the state, names the cluster, and has the id of every problem', () => {
     const verdict = assessCluster(view).verdict.toUpperCase();
-    expect(full.match(/\b(?:UNHEALTHY|HEALTHY|DEGRADED|AT RISK|NO WRITES)\b/g)).toEqual([verdict]);
+    expect(full.match(/\b(?:UNHEALTHY|HEALTHY|DEGRADED|AT RISK|NO WRITES)\b/g)).toEqual([
+      ...new Set([verdict, getBadge(view).label]),
+    ]);
     expect(full.split(':')[0]).toBe(verdict);
     expect(brief).toMatch(/^Checked cluster \w+ \(etcd [\d.]+\) at \S+Z\.$/m);
     for (const { cause } of view.causes) expect(full).toContain(`[${cause},`);

@@ -3,8 +3,13 @@ import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import { createMonitor, screenOptions } from '../../src/model/monitor.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import { createPeriod, maxPeriodColumns, type Period } from '../../src/model/timeline/period/period.ts';
+import type { PeriodRow } from '../../src/model/timeline/period/period-timeline.ts';
 import { renderPeriodReport } from '../../src/report/period/period-report.ts';
+import { summarizePeriod } from '../../src/report/period/summary.ts';
+import { joinNames } from '../../src/util/format.ts';
+import { sumBy } from '../../src/util/math.ts';
 import { type MemberPlan, makePage, makeSample, sampleCluster, startTimeMs } from '../model/samples.ts';
+import { readTruth } from '../oracle/truth.ts';
 
 async function buildPeriod(
   samples: AsyncIterable<ClusterSample> | Iterable<ClusterSample>,
@@ -12,7 +17,8 @@ async function buildPeriod(
 ): Promise<Period> {
   const [monitor, counter] = [createMonitor(screenOptions), createPeriod(since)];
   for await (const sample of samples) {
-    counter.add(sample, monitor.push(sample));
+    monitor.push(sample);
+    counter.add(monitor);
   }
   return counter.result() ?? expect.fail('no sample');
 }
@@ -43,25 +49,43 @@ describe('reports for real clusters', () => {
   test('the page has charts with the steps, and loads no external resources', async () => {
     const page = renderPeriodReport(await readPeriod('kubernetes/node-maintenance'), 'html', 'a test');
     expect(page.match(/<figure>/g)).toHaveLength(5);
-    for (const step of ['cordoned', 'down', 'back', 'uncordoned'])
-      expect(page.split(`>${step}</text>`)).toHaveLength(3);
+    for (const style of ['cordon', 'planned'])
+      expect(page.match(new RegExp(`class="${style}" x="[\\d.]+%`, 'g'))).toHaveLength(2);
     expect(page).not.toMatch(/<script|<link|src=|href=|@import|url\((?!#)|NaN|undefined/);
   });
+});
+
+test.each(['three-hosts-leader-faults', 'five-members'])('the timeline of %s has what really happened', async (run) => {
+  const period = await readPeriod(`oracle/${run}/recording`);
+  const { timeline, members, writes } = period;
+  const sumSeconds = (rows: readonly PeriodRow[]) => sumBy(rows, ({ at, endedAt = period.to }) => endedAt - at) / 1000;
+  for (const fault of readTruth(`test/fixtures/oracle/${run}`).faults.filter(({ kind }) => kind !== 'move-leader')) {
+    const shown = timeline.filter(
+      ({ kind, at, endedAt = at }) => kind !== 'alert' && at <= fault.recoveredAt && endedAt >= fault.startedAt,
+    );
+    for (const name of fault.members) expect(shown.map(({ short }) => short).join(), fault.kind).toContain(name);
+    if (fault.members.length > 1)
+      expect(summarizePeriod(period)).toContain(`no quorum while ${joinNames(fault.members.toSorted())} were down`);
+  }
+  for (const { id, downtime } of members)
+    expect(downtime?.seconds).toBeCloseTo(sumSeconds(timeline.filter(({ memberId }) => memberId === id)));
+  const outages = timeline.filter(({ kind, badge }) => kind === 'state' && badge?.label === 'NO WRITES');
+  expect(writes.unavailable.seconds).toBeCloseTo(sumSeconds(outages));
 });
 
 describe('time', () => {
   test('spent down runs from the first failed sample to the first successful one', async () => {
     const samples = [0, 2, 4, 6, 8].map((at) => sampleCluster(at, at === 2 || at === 4 ? { b: 'down' } : {}));
-    expect(await renderMarkdown(samples)).toContain('| b | 4s | 0 | 4s from 14:00:02 |');
+    expect(await renderMarkdown(samples)).toContain('| 14:00:02 | 4s | AT RISK | b down.');
     expect(await renderMarkdown(samples, startTimeMs + 4000)).toContain('| b | at least 2s |');
-    expect(await renderMarkdown(samples.slice(0, 3))).toContain('b was still down at the end');
+    expect(await renderMarkdown(samples.slice(0, 3))).toContain('| 2s+ | AT RISK | b down (ongoing)');
   });
 
   test('in a gap is not counted, and no line crosses it', async () => {
     const samples = [0, 2, 4, 104, 106].map((at) => sampleCluster(at, { b: 'down' }));
     const text = await renderMarkdown(samples);
-    expect(text).toContain('of which 1m40s were not recorded');
-    expect(text).toContain('no write outage was seen');
+    expect(text).toContain('Of 1m46s, 1m40s were not recorded');
+    expect(text).toContain('No write outage was seen');
     expect(text).toContain('| b | at least 6s |');
     const page = renderPeriodReport(await buildPeriod(samples), 'html', 'a test');
     expect(page).toContain('<rect class="gap" x=');
@@ -87,7 +111,7 @@ describe('time', () => {
   test('without responses implies nothing about leader, writes or data', async () => {
     const text = await renderMarkdown(makeSingleMemberSamples([{ status: false }, { status: false }]));
     for (const what of ['a leader', 'writes', 'proposals']) expect(text).toContain(`${what}: unknown`);
-    expect(text).toContain('it is unknown whether data was lost');
+    expect(text).toContain('It is unknown whether data was lost');
   });
 });
 

@@ -43,5 +43,6 @@ export function makeFakeMonitor(views: readonly ClusterView[]): Monitor {
     trend: (request, number) => makeWavyTrend(number === undefined ? views.at(-1) : views[clamp(number)])(request),
     setWindow() {},
     sampleAt: () => undefined,
+    momentAt: () => undefined,
   };
 }

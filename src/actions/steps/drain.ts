@@ -1,7 +1,7 @@
 import type { PlanStep, WaitUntilSafeStep } from '../../model/actions/plan.ts';
 import { formatStep } from '../../model/core/step.ts';
 import { timings } from '../../model/core/timings.ts';
-import { assessDrain, type DrainAssessment } from '../../model/maintenance/can-drain.ts';
+import { answerLabels, assessDrain, type DrainAssessment } from '../../model/maintenance/can-drain.ts';
 import { getLinkDetectionSeconds } from '../../model/metrics/silent-links.ts';
 import { hasIssue } from '../../model/view/member-state.ts';
 import { isVoter } from '../../model/view/quorum.ts';
@@ -126,7 +126,10 @@ async function attemptDrain(
   if (!isLastStep) return approveTransfer(fresh, step);
   if (context.cancelled.aborted || !(await context.lock.prepare(fresh, findMember(fresh, step.member), leaseClock)))
     return wait('lock-unknown', 'the lock is not confirmed');
-  return { isApproved: true, text: `${label} is safe to take down now: ${drain.reasons.join('; ')}` };
+  return {
+    isApproved: true,
+    text: `${answerLabels.yes}, ${label} is safe to take down now: ${drain.reasons.join('; ')}`,
+  };
 }
 
 const isGateOpen = ({ answer }: DrainAssessment, { allowsLeader, canMoveLeader }: WaitUntilSafeStep): boolean =>

@@ -96,6 +96,7 @@ export function createCheckCommand(): Command {
   )
     .argParser(asEtcdVersion('--upgrade-to'))
     .conflicts(['quick', 'canDrain', 'rules', 'failOn']);
+  const replay = new Option('--replay <file>', 'check the end of a recording, with the window of top');
   const command = new Command('check')
     .description('check the cluster once and print a report')
     .addOption(createOutputOption())
@@ -117,7 +118,7 @@ export function createCheckCommand(): Command {
     .option('-v, --verbose', 'show all details and the result of every check')
     .addOption(new Option('--brief', 'omit the details, as on a terminal: at most 23 lines').conflicts('verbose'))
     .option('--color <when>', colorChoices.join(', '), asEnum(colorChoices)('--color'), 'auto')
-    .option('--replay <file>', 'check the end of a recording')
+    .addOption(replay.implies({ window: defaultWindowSeconds }))
     .option('--at <time>', 'check the recording at this time, such as 13:54:30 (UTC)', asReplayTime('--at'));
   addHelp(command, {
     examples: [

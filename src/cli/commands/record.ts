@@ -1,8 +1,10 @@
 import { Command } from 'commander';
 import { timings } from '../../model/core/timings.ts';
+import { parseDuration } from '../../util/duration.ts';
 import { addHelp } from '../options/help.ts';
 import { asCount, asEnum, asSeconds, asTimeOrClock } from '../options/parsers.ts';
 import { addConnectionFlags } from '../options/shared-flags.ts';
+import type { ReportStart } from '../run/recording/report.ts';
 import { setRunner } from './set-runner.ts';
 
 export function createRecordCommand(): Command {
@@ -28,17 +30,22 @@ export function createRecordCommand(): Command {
   );
 }
 
+function parseReportStart(text: string): ReportStart {
+  const msBeforeEnd = parseDuration(text);
+  return msBeforeEnd === undefined ? asTimeOrClock('--from')(text) : { msBeforeEnd };
+}
+
 export function createReportCommand(): Command {
   const command = new Command('report')
     .description('summarize a recording on one page')
     .argument('<recording>', 'a file from record, top --record or bundle')
     .option('-o, --output <format>', 'text, md or html', asEnum(['text', 'md', 'html'])('--output'), 'text')
-    .option('--from <time>', 'start at this time', asTimeOrClock('--from'))
+    .option('--from <time>', 'start at this time, or this long before the end, such as 10m', parseReportStart)
     .option('--to <time>', 'stop at this time', asTimeOrClock('--to'))
     .option('--config <file>', 'config file with thresholds');
   addHelp(command, {
     examples: [
-      ['Summarize events, problems and losses', 'etcdoc report night.ndjson'],
+      ['Print the impact, its cause and a timeline', 'etcdoc report night.ndjson'],
       ['Write a self-contained page with charts', 'etcdoc report night.ndjson -o html > night.html'],
       ['Write one hour as Markdown for a ticket', 'etcdoc report night.ndjson -o md --from 02:00 --to 03:00'],
     ],

@@ -1,19 +1,18 @@
 import type { AlertNotification, Heartbeat } from '../../model/alerts/notification.ts';
 import { getCheckMetric } from '../../report/check-metric.ts';
 import { expositionTypes, negotiateFormat } from '../../report/metrics/exposition-format.ts';
-import { clean, formatJson, redactUrls } from '../../text/clean.ts';
-import { joinLabelsWithCommas } from '../../util/format.ts';
+import { formatJson, redactUrls } from '../../text/clean.ts';
 import { formatIsoTime } from '../../util/time.ts';
 import { formatFiring } from '../log/daemon-log.ts';
 import { type DaemonState, getHealthStatus } from '../state/daemon-state.ts';
 import { runbooksPath } from '../state/runbook-url.ts';
-import { contentTypes, type HttpPage, memberHeader, type PageData, type PageResponse, silentHeader } from './page.ts';
+import { contentTypes, type HttpPage, memberHeader, type PageResponse, silentHeader } from './page.ts';
 
 export const daemonPages: readonly HttpPage[] = [
   {
     path: '/',
     description: 'this page',
-    render: (data) => ({ status: 200, type: contentTypes.html, body: renderIndex(data) }),
+    render: async (data) => (await import('./index-page.ts')).renderIndexPage(data),
   },
   {
     path: '/health',
@@ -86,40 +85,6 @@ function buildSilentHeader({ totals }: DaemonState): PageResponse['headers'] {
 /** After this long without a sample, only a restart helps. Even with etcd down, timeouts bound each poll. */
 function getDeadlockSeconds({ intervalSeconds }: DaemonState): number {
   return Math.max(60, 5 * intervalSeconds);
-}
-
-const maxListedMembers = 32;
-
-/** The page loads no resources and has no scripts or styles. */
-function renderIndex({ daemonState, version, pages }: PageData): string {
-  const { view, scope, node, intervalSeconds } = daemonState;
-  const members = (view?.members ?? []).slice(0, maxListedMembers);
-  const clusterText =
-    view === undefined
-      ? 'waiting for the first sample'
-      : `cluster ${view.clusterId ?? '(unknown id)'}, ${joinLabelsWithCommas(members) || 'no member found'}`;
-  const scopeText = scope === 'local' ? 'the member on this host' : 'the whole cluster';
-  return `<!DOCTYPE html>
-<html lang="en">
-<head><meta charset="utf-8"><title>etcdoc</title></head>
-<body>
-<h1>etcdoc ${toSafeHtml(version)}</h1>
-<p>On ${toSafeHtml(node)}, watching ${scopeText} every ${intervalSeconds} s: ${toSafeHtml(clusterText)}.</p>
-<ul>
-${pages.map(({ path, description }) => `<li><a href="${path}">${path}</a>: ${description}</li>`).join('\n')}
-</ul>
-</body>
-</html>
-`;
-}
-
-function toSafeHtml(text: string): string {
-  return redactUrls(clean(text.slice(0, 4000)))
-    .replaceAll('&', '&amp;')
-    .replaceAll('<', '&lt;')
-    .replaceAll('>', '&gt;')
-    .replaceAll('"', '&quot;')
-    .replaceAll("'", '&#39;');
 }
 
 function renderHealth(status: Heartbeat['status'], { sample, firing }: DaemonState): string {

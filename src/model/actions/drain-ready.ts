@@ -1,4 +1,4 @@
-import { assessDrains } from '../maintenance/can-drain.ts';
+import { answerLabels, assessDrains } from '../maintenance/can-drain.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { type ActionPlan, confirmMember, type NoPlan, type PlanStep, refuseAction } from './plan.ts';
 import { toNamedMember } from './preconditions.ts';
@@ -18,7 +18,7 @@ export function planDrainReady(
   const [reason, advice] = [drain.reasons.join('; '), drain.first[0]];
   if (drain.answer === 'unknown' && !drain.isTransient) return { kind: 'unknown', reason, advice };
   const isSafe = drain.answer === 'yes' || drain.answer === 'after';
-  if (!isSafe && !drain.isTransient) return refuseAction(reason, advice);
+  if (!isSafe && !drain.isTransient) return refuseAction(`${answerLabels[drain.answer]}, ${reason}`, advice);
   const isLeader = member.id === view.leader.id;
   const named = toNamedMember(member);
   const canMoveLeader = isLeader || isConfirmed;

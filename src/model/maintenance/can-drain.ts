@@ -169,3 +169,12 @@ function buildMessage(answer: string, reason?: string, advice = ''): Message {
   const forms = listForms(withDetails(answer, [reason])).map((form) => `${form}.`);
   return { text: forms[0] + advice, shorter: forms };
 }
+
+/** Every output answers "can I reboot?" with these words. Scripts match them in `check --can-drain`. */
+export const answerLabels = {
+  yes: 'YES',
+  after: 'NOT YET',
+  wait: 'WAIT',
+  no: 'NO',
+  unknown: 'UNKNOWN',
+} as const satisfies Readonly<Record<DrainAnswer, string>>;

@@ -13,7 +13,8 @@ import {
   isRebooting,
 } from '../view/reboots.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
-import { assessDrain, type DrainAssessment, listDrains, sortWorstFirst } from './can-drain.ts';
+import type { DrainAnswer } from './can-drain.ts';
+import { answerLabels, assessDrain, type DrainAssessment, listDrains, sortWorstFirst } from './can-drain.ts';
 import { findDrainBlockers } from './drain-blockers.ts';
 import { wasSeenLate } from './earlier-steps.ts';
 import {
@@ -27,7 +28,10 @@ import {
 
 /** Whether to continue a maintenance. `WAIT` clears by itself or with the next step. `STOP` needs intervention. */
 export type MaintenanceSignal = {
+  /** The value in JSON. Text output uses `formatSignal`. */
   readonly word: 'GO' | 'WAIT' | 'STOP' | 'DONE';
+  /** The answer to "can I reboot?", if `word` does not imply it. It is `after` if another step comes first. */
+  readonly answer?: DrainAnswer | undefined;
   /** The label of the member that the drain gate has approved. */
   readonly approved?: string | undefined;
 } & Message;
@@ -48,6 +52,13 @@ export function deriveMaintenanceStage(view: ClusterView): MaintenanceStage | un
     return { ...stage, goOn: stop('Nodes are encrypted in etcd, so cordons are not seen.') };
   return stage.goOn.word === 'GO' ? { ...stage, goOn: confirmGo(view, stage.goOn) } : stage;
 }
+
+/** Returns the signal in the words of the drain gate. */
+export function formatSignal({ word, answer }: MaintenanceSignal): string {
+  return word === 'DONE' ? word : answerLabels[answer ?? impliedAnswers[word]];
+}
+
+const impliedAnswers = { GO: 'yes', WAIT: 'wait', STOP: 'no' } as const;
 
 /** Returns undefined unless the last of several nodes was finished a short time ago. */
 export function deriveEndSignal(view: ClusterView): MaintenanceSignal | undefined {
@@ -105,6 +116,10 @@ type NodeContext = {
 };
 
 const go = (text: string, ...shorter: string[]): MaintenanceSignal => ({ word: 'GO', text, shorter });
+const prepare = (text: string, ...shorter: string[]): MaintenanceSignal => ({
+  ...go(text, ...shorter),
+  answer: 'after',
+});
 const wait = (text: string, ...shorter: string[]): MaintenanceSignal => ({ word: 'WAIT', text, shorter });
 const stop = (text: string): MaintenanceSignal => ({ word: 'STOP', text });
 
@@ -190,7 +205,7 @@ function adviseReboot(view: ClusterView, member: MemberView, steps: NodeMaintena
     return waitOnNode(view, member, `Reboot ${label} only if that is not done yet.`);
   const moveFirst = `Move the leader, then reboot ${label}`;
   return role === 'leader'
-    ? go(`${moveFirst}: ${formatMoveLeader(view)}`, `${moveFirst}.`)
+    ? prepare(`${moveFirst}: ${formatMoveLeader(view)}`, `${moveFirst}.`)
     : go(`Reboot ${label} now.`);
 }
 
@@ -243,7 +258,7 @@ function describeAfterReboot({ view, member, steps, next }: NodeContext): Mainte
   if (next !== undefined) return { headline, brief, goOn: assessNextNode(view, next) };
   const { healthy, needed, voters } = view.quorum;
   if (healthy < voters && healthy <= needed) return { headline, goOn: stop(fixFirst) };
-  return { headline, goOn: go(`Uncordon ${label}${voters > 1 ? '. It is the last node' : ''}.`) };
+  return { headline, goOn: prepare(`Uncordon ${label}${voters > 1 ? '. It is the last node' : ''}.`) };
 }
 
 function describeBetweenNodes(view: ClusterView, maintenance: RollingMaintenance): MaintenanceStage | undefined {
@@ -279,10 +294,15 @@ function assessNextNode(view: ClusterView, next: MemberView): MaintenanceSignal 
 
 function adviseNextNode(view: ClusterView, next: MemberView, drain: DrainAssessment): MaintenanceSignal {
   const text = `${next.label} is next.`;
-  if (isOnlyLocalMember(view, next))
-    return go(`${text} This monitor runs on it, so start it again after the boot.`, `${text} This monitor runs on it.`);
   const move = `${text} Move the leader first`;
-  return drain.leader ? go(`${move}: ${formatMoveLeader(view)}`, `${move}.`) : go(text);
+  const signal = drain.leader ? prepare(`${move}: ${formatMoveLeader(view)}`, `${move}.`) : go(text);
+  if (!isOnlyLocalMember(view, next)) return signal;
+  const local = `${drain.leader ? `${move}.` : text} This monitor runs on ${next.label}`;
+  return {
+    ...signal,
+    text: `${local}, so start it again after the boot.`,
+    shorter: [`${local}.`, ...(signal.shorter ?? [])],
+  };
 }
 
 const stopUntilBack = ({ label }: MemberView) => stop(`Bring ${label} back before you take another node down.`);
@@ -303,7 +323,7 @@ function toBlockedSignal(view: ClusterView, drain: DrainAssessment): Maintenance
   const detail = secondsLeft === undefined ? `: ${brief}` : ` for another ${formatDuration(secondsLeft)}`;
   const text = `Keep ${names} up${detail}.`;
   const shorter = names.length > 'all nodes'.length ? [`Keep all nodes up${detail}.`, keepAll] : [`Keep ${names} up.`];
-  return { word: isTransient || secondsLeft !== undefined ? 'WAIT' : 'STOP', text, shorter };
+  return { word: isTransient || secondsLeft !== undefined ? 'WAIT' : 'STOP', answer: drain.answer, text, shorter };
 }
 
 /** Names no successor, because the best candidate changes from sample to sample. */

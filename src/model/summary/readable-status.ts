@@ -5,10 +5,17 @@ import { findCheck } from '../checks/custom-thresholds.ts';
 import { areMembersKnown, isUnobservable } from '../sample/access.ts';
 import { hasOnlyLearners, isQuorumUnobservable } from '../view/quorum.ts';
 import { isRebooting } from '../view/reboots.ts';
+import { shortenViewNames } from '../view/short-names.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { getDiagnosis } from './diagnosis.ts';
 
 const maxNames = 2;
+
+/** The first line of the screen as text: "AT RISK. cp-3 is down." */
+export function formatFirstLine(view: ClusterView): string {
+  const { badge, headline } = getDiagnosis(shortenViewNames(view));
+  return `${badge.label}. ${headline}`;
+}
 
 /** The cluster in one line for people: "AT RISK 2/3 up, m2 down, fsync 1ms, db 11%". Omits what is unknown. */
 export function formatReadableStatus(view: ClusterView): string {

@@ -1,3 +1,4 @@
+import type { CheckId } from '../core/check-id.ts';
 import type { RuleSetId } from '../core/option-values.ts';
 import type { Reading } from '../core/reading.ts';
 import type { Level } from '../core/severity.ts';
@@ -40,6 +41,8 @@ export type ClusterView = {
   readonly rules?: RuleSetId | undefined;
   /** Threshold overrides from the config file. */
   readonly levelOverrides?: LevelOverrides | undefined;
+  /** The checks that the config file disables. Their metrics keep their levels. */
+  readonly disabledChecks?: readonly CheckId[] | undefined;
   readonly backupThresholds?: CheckThresholds | undefined;
   readonly alertDelays?: AlertDelays | undefined;
   /** The metrics that the config file defines. Each member has readings for them. */

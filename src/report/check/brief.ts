@@ -1,5 +1,7 @@
 import { findMaxReading } from '../../model/causes/evidence.ts';
 import { largeReadBytesPerSecond } from '../../model/causes/load/overload.ts';
+import { isPresent } from '../../model/core/step.ts';
+import { formatSignal } from '../../model/maintenance/stage.ts';
 import { type Diagnosis, getDiagnosis } from '../../model/summary/diagnosis.ts';
 import { adviseOnMissingMetrics } from '../../model/summary/metrics-hint.ts';
 import { getBadge } from '../../model/summary/states.ts';
@@ -46,7 +48,7 @@ const maxMembers = 9;
 /** Has the same diagnosis as the screen. */
 export function buildBrief(view: ClusterView, options: ReportOptions): Brief {
   const diagnosis = getDiagnosis(view);
-  const { headline, effect, why, dont, others, notes, goOn } = diagnosis;
+  const { badge, headline, effect, why, dont, others, notes, goOn } = diagnosis;
   const advice = numberAdvice(diagnosis);
   const members = pickMembers(view);
   const steps = createStepsBlock(advice);
@@ -54,14 +56,19 @@ export function buildBrief(view: ClusterView, options: ReportOptions): Brief {
   const advisories = view.findings.filter(isInfoAdvisory).map(({ text }) => text);
   const gaps = (view.unmeasured ?? []).flatMap(({ text, isNotable }) => (isNotable ? text : []));
   const also = others.map((other) => other.headline);
+  const verdict = pickFirstWord(view);
+  const state = badge.label === verdict ? '' : `${badge.label}. `;
   const blocks: readonly Block[] = [
-    createListBlock(
-      1,
-      [0],
-      options.omitHeadline ? [] : [describeMissingRates(view, options) ?? headline],
-      `${formatVerdict(view, options)}: `,
-    ),
-    createListBlock(1, [0.5], [goOn?.text], `${goOn?.word}: `),
+    {
+      ...createListBlock(
+        1,
+        [0],
+        options.omitHeadline ? [] : [state + (describeMissingRates(view, options) ?? headline)],
+        `${verdict}${qualifyVerdict(view, options)}: `,
+      ),
+      sentences: [headline],
+    },
+    createListBlock(1, [0.5], [goOn?.text], goOn && `${formatSignal(goOn)}: `),
     createListBlock(1, [1], [effect]),
     createTextBlock(1, 1.2, formatNotConfirmed(view)),
     createListBlock(1, [8], notes),
@@ -72,6 +79,7 @@ export function buildBrief(view: ClusterView, options: ReportOptions): Brief {
     createListBlock(4, [7.5], [describeLargeReads(view, diagnosis), describeMainWriter(view)], 'load  '),
     createListBlock(4, [5.1], also, 'also  '),
     createListBlock(4, [6.5], [adviseOnMissingMetrics(view)?.text]),
+    createListBlock(4, [5.01], listInactiveNotes(view), 'note  '),
     createListBlock(4, [5.02], gaps, 'note  '),
     createTextBlock(4, 5.05, formatNotChecked(view, options)),
     {
@@ -92,20 +100,21 @@ export function buildBrief(view: ClusterView, options: ReportOptions): Brief {
   };
 }
 
-/**
- * Scripts read the first word, so it is the verdict and not the state on the screen, such as NO WRITES. The impact line
- * says what that state means.
- */
-function formatVerdict(view: ClusterView, { quick }: ReportOptions): string {
+/** Scripts read the first word, so it is the verdict. The screen's state, such as NO WRITES, follows the colon. */
+function pickFirstWord(view: ClusterView): string {
   const { label, level } = getBadge(view);
   const { verdict } = assessCluster(view);
   if (verdict === 'unknown') return 'UNKNOWN';
   // The report must not start with HEALTHY if the user has to act. The verdict of another rule set stands on its own.
   const isContradicted = verdict === 'healthy' && level !== 'ok' && view.rules === undefined;
-  const word = isContradicted || label === 'NOTICE' ? label : verdict.toUpperCase();
-  if (quick) return `${word} (quick check)`;
+  return isContradicted || label === 'NOTICE' ? label : verdict.toUpperCase();
+}
+
+function qualifyVerdict(view: ClusterView, { quick }: ReportOptions): string {
+  if (assessCluster(view).verdict === 'unknown') return '';
+  if (quick) return ' (quick check)';
   const ruleSet = view.rules === undefined ? '' : ` by the ${view.rules} rules`;
-  return `${word}${ruleSet}${view.clusterId === undefined && view.members.length > 0 ? ' (metrics only)' : ''}`;
+  return `${ruleSet}${view.clusterId === undefined && view.members.length > 0 ? ' (metrics only)' : ''}`;
 }
 
 /** A member that is too busy to serve two metrics pages has no finding, because nothing was measured. */
@@ -179,6 +188,16 @@ function formatMembers(view: ClusterView, members: readonly MemberView[], { quic
   const omitted = view.members.length - members.length;
   const table = formatMemberTable({ ...view, members }, quick ? statusColumns : undefined);
   return omitted === 0 ? table : `${table}and ${omitted} more\n`;
+}
+
+/** Explains why a member can be marked although the verdict ignores it. */
+function listInactiveNotes({ disabledChecks = [], findings }: ClusterView): readonly string[] {
+  const pending = [...new Set(findings.filter(({ isPending }) => isPending).map(({ check }) => check))];
+  return [
+    disabledChecks.length > 0 &&
+      `${plural(disabledChecks, '# check is', '# checks are')} disabled in the config file: ${joinFirstFew(disabledChecks, 3)}`,
+    pending.length > 0 && `${plural(pending, '# alert is', '# alerts are')} pending: ${joinFirstFew(pending, 3)}`,
+  ].filter(isPresent);
 }
 
 /** Possible problems that need a longer window. */

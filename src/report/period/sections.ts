@@ -1,14 +1,12 @@
-import { listForms, trimPeriod } from '../../model/core/message.ts';
-import { defaultWindowSeconds } from '../../model/core/option-values.ts';
+import { listForms } from '../../model/core/message.ts';
 import { severityLabels } from '../../model/core/severity.ts';
 import { isPresent } from '../../model/core/step.ts';
 import { type MetricId, metricRegistry } from '../../model/metrics/registry.ts';
-import { getDiagnosis } from '../../model/summary/diagnosis.ts';
+import { formatFirstLine } from '../../model/summary/readable-status.ts';
 import type { Badge, StateColor } from '../../model/summary/state-definition.ts';
 import { failureMetrics, latencyMetrics } from '../../model/timeline/period/member-period.ts';
 import type { Availability, Period } from '../../model/timeline/period/period.ts';
 import type { PeriodRow } from '../../model/timeline/period/period-timeline.ts';
-import { shortenViewNames } from '../../model/view/short-names.ts';
 import { clean, redactUrls } from '../../text/clean.ts';
 import {
   formatDuration,
@@ -87,10 +85,8 @@ function listFacts({ data, members, seconds, missingSeconds, lastView }: Period)
     failed > 0 && `etcd counted ${plural(failed, '# failed request')}.`,
     missingSeconds > 0 && `Of ${formatDuration(seconds)}, ${formatDuration(missingSeconds)} were not recorded.`,
   ];
-  const { badge, headline } = getDiagnosis(shortenViewNames(lastView));
-  return [losses.filter(isPresent).join(' '), `At the end: ${badge.label}. ${redactUrls(clean(headline))}`].filter(
-    Boolean,
-  );
+  const end = `At the end: ${redactUrls(formatFirstLine(lastView))}`;
+  return [losses.filter(isPresent).join(' '), end].filter(Boolean);
 }
 
 function toTimeCells(period: Period, { at, endedAt, isPartial }: PeriodRow): string[] {
@@ -102,9 +98,10 @@ function toTimeCells(period: Period, { at, endedAt, isPartial }: PeriodRow): str
 function buildTimelineSection(period: Period): PeriodSection {
   const rows = period.timeline
     .filter(({ kind }) => kind !== 'alert')
-    .map((row): SectionRow => {
+    .map((row, index, all): SectionRow => {
       const { badge, headline } = row;
-      const quote = headline === undefined || trimPeriod(headline) === row.text ? undefined : `"${headline}"`;
+      const isRepeated = headline === `${row.text}.` || headline === all[index - 1]?.headline;
+      const quote = headline === undefined || isRepeated ? undefined : `"${headline}"`;
       return { cells: [...toTimeCells(period, row), badge?.label ?? '', describeRow(row)], badge, quote };
     });
   const others = period.timeline.length - rows.length;
@@ -203,13 +200,13 @@ function buildAlertSection(period: Period): PeriodSection {
 
 function buildAccuracySection(period: Period, source: string): PeriodSection {
   const { samples, gaps, omittedCount } = period;
-  const { clusterId } = period.lastView;
+  const { clusterId, windowSeconds } = period.lastView;
   const interval = formatDuration(period.intervalSeconds);
   return {
     title: 'Accuracy',
     sentences: [
       `${plural(samples, '# sample')}${clusterId === undefined ? '' : ` of cluster ${clusterId}`}, from ${source}.`,
-      `Times are UTC and accurate to the sample interval of ${interval}. Shorter events, such as an election, can be missed. A percentile covers the ${defaultWindowSeconds} seconds before its time. A duration with + is a lower bound. A member counts as unavailable while it does not respond to etcdoc.`,
+      `Times are UTC and accurate to the sample interval of ${interval}. Shorter events, such as an election, can be missed. A percentile covers at most the ${windowSeconds} seconds before its time. A duration with + is a lower bound. A member counts as unavailable while it does not respond to etcdoc.`,
       gaps.count === 0
         ? 'The samples have no gaps.'
         : `The samples have ${plural(gaps.count, '# gap')}: ${formatSpanList(period, gaps)}. These periods are unknown.`,

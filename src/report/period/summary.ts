@@ -3,7 +3,7 @@ import type { Period } from '../../model/timeline/period/period.ts';
 import type { PeriodRow } from '../../model/timeline/period/period-timeline.ts';
 import { compareBadges, isProblemState, nameAbsence } from '../../model/timeline/period/period-timeline.ts';
 import { compareNames } from '../../model/view/members.ts';
-import { formatTimes, joinLabels, joinNames, plural } from '../../util/format.ts';
+import { formatInteger, formatTimes, joinLabels, joinNames, plural } from '../../util/format.ts';
 import { formatPeriodTime, formatSpanLength, formatSpanTotal } from './format-time.ts';
 
 /** States the impact and its cause in one or two sentences. */
@@ -26,10 +26,12 @@ export function pickPeriodColor({ timeline, data, writes, clientImpact }: Period
 
 const isProblem = ({ badge }: PeriodRow): boolean => badge !== undefined && isProblemState(badge);
 
-/** Returns the longest of the rows with the worst state. */
+/** Returns the longest of the rows with the worst state, and prefers one that has a headline. */
 function findMainProblem({ to }: Period, rows: readonly PeriodRow[]): PeriodRow | undefined {
   const measure = ({ at, endedAt = to }: PeriodRow) => endedAt - at;
-  return rows.toSorted((a, b) => compareBadges(a.badge, b.badge) || measure(b) - measure(a))[0];
+  return rows.toSorted(
+    (a, b) => compareBadges(a.badge, b.badge) || measure(b) - measure(a) || Number(!a.headline) - Number(!b.headline),
+  )[0];
 }
 
 function describeOutages(period: Period, longest: PeriodRow): readonly string[] {
@@ -58,29 +60,31 @@ function describeAbsentMembers({ timeline, to }: Period, { at, endedAt = to }: P
 }
 
 function describeService({ writes, gaps, leaderChanges, clientImpact, data, timeline }: Period): string {
-  if (data.kind === 'rolled-back') return 'Stored data was lost';
+  if (data.kind === 'rolled-back')
+    return `Stored data was lost when the revision dropped from ${formatInteger(data.from)} to ${formatInteger(data.to)}`;
   if (!writes.wasKnown) return 'It is unknown whether writes worked';
   const isUnobserved = timeline.some(({ badge }) => badge?.label === 'NO ANSWER');
   if (clientImpact.count > 0 && !isUnobserved) return `Clients were affected for ${formatSpanTotal(clientImpact)}`;
-  if (writes.unknown.seconds > 0)
-    return `Writes worked, except for ${formatSpanTotal(writes.unknown)} in which that is unknown`;
+  if (writes.unknown.seconds > 0) return `For ${formatSpanTotal(writes.unknown)}, it is unknown whether writes worked`;
   if (writes.unknown.count + gaps.count > 0) return 'No write outage was seen';
   return leaderChanges > 0 ? 'Writes paused only for leader elections' : 'Writes never stopped';
 }
 
-function describeMaintenance({ nodeSteps, members, from }: Period): string {
+function describeMaintenance({ nodeSteps, members, from, clientImpact }: Period): string {
   const planned = nodeSteps.filter(({ isUnplanned, backAt = 0 }) => !isUnplanned && backAt > from);
-  if (planned.length === 0) return '';
+  // Next to an impact, the maintenance would read as its cause.
+  if (planned.length === 0 || clientImpact.count > 0) return '';
   const names = joinLabels(members.filter(({ id }) => planned.some(({ memberId }) => memberId === id)));
   return `; ${names} ${planned.every(({ hasRebooted }) => hasRebooted) ? 'rebooted' : 'restarted etcd'} as planned`;
 }
 
 function describeMainProblem(period: Period): string {
   const problems = period.timeline.filter(isProblem);
-  const main = findMainProblem(period, problems);
+  const main = problems.find(({ cause }) => cause === 'went-back') ?? findMainProblem(period, problems);
   if (main === undefined) return 'The samples show no problem.';
-  const subject = problems.length === 1 ? 'The problem' : 'The worst problem';
-  return `${subject} (${main.short}) lasted ${formatRowSpan(period, main)}.`;
+  const subject = problems.length === 1 ? 'The only problem' : 'The worst problem';
+  const cause = main.headline === undefined ? ` (${main.short}).` : `: "${main.headline}"`;
+  return `${subject} lasted ${formatRowSpan(period, main)}${cause}`;
 }
 
 /** For example, "at least 50s from 06:46:10". */

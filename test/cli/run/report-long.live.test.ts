@@ -10,13 +10,12 @@ test('reports the operations performed during an hour on a real Kubernetes clust
     /06:4[56]:.*etcd restarted on cp-2: down 52s/,
     /06:48:.*runaway writer/,
     /06:51:.*read burst/,
-    /07:13:.*critical.*quorum lost for /,
-    /07:15:.*critical.*quorum lost for /,
-    /07:25:.*all 3 members restarted/,
-    // In the samples before and after the outage, only a minority reports a leader, which does not prove writes.
-    /without writes: at least 50s from 07:15:46/,
+    /07:13:.*NO WRITES.*no quorum/,
+    /07:15:.*NO WRITES.*no quorum/,
+    /07:25:.*cp-3 down, then restarted/,
+    /longest outage lasted 52s from 07:15:46: no quorum while cp-2 and cp-3 were down/,
     /never decreased/,
   ])
     expect(stdout).toMatch(line);
-  expect(stdout).not.toMatch(/^\| 06:5[7-9]:.*\| (warning|critical) \|/m);
+  expect(stdout).not.toMatch(/^\| 06:5[7-9]:.*\| (DEGRADED|UNHEALTHY|AT RISK|WARN|CRIT) \|/m);
 });

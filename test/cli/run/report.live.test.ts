@@ -29,7 +29,7 @@ describe('etcdoc report', () => {
     const { code, stdout } = await runProgram(['report', nodes, '-o', 'md', ...range], { env: { TZ: 'Asia/Tokyo' } });
     expect(code).toBe(0);
     expect(stdout).toMatch(
-      /^# etcd from 2026-12-22 19:07:2\d to 19:08:5\d UTC\n\n.*s, cp-1 restarted etcd as planned;/,
+      /^# etcd from 2026-12-22 19:07:2\d to 19:08:5\d UTC\n\n.*; cp-1 restarted etcd as planned\./,
     );
     expect(stdout).toContain('| cp-2 | never |');
     expect(stdout).not.toContain('etcd restarted on cp-2');
@@ -42,6 +42,10 @@ describe('etcdoc report', () => {
   ])("parses a time of day as printed, regardless of the host's time zone: %j", async (range, wanted) => {
     const { stdout } = await runProgram(['report', nodes, ...range], { env: { TZ: 'Asia/Tokyo' } });
     expect(stdout).toMatch(wanted);
+  });
+
+  test('counts an age from the end of the recording', async () => {
+    expect((await runProgram(['report', nodes, '--since', '1m'])).stdout).toMatch(/ 19:08:2\d to 19:09:26 UTC/);
   });
 
   test('finds the time of day in a recording that goes past midnight', async () => {
@@ -95,7 +99,7 @@ describe('top --report', () => {
     const options = { cwd, killSignal, signal: stop.signal, onStdout: () => stop.abort() };
     const { code } = await runProgram(['top', '-b', '--replay', nodes, '--report', `${killSignal}.txt`], options);
     expect(code).toBeNull();
-    expect(read(`${killSignal}.txt`)).toContain('Losses');
+    expect(read(`${killSignal}.txt`)).toContain('Accuracy');
   });
 
   test('writes once at the end of a maintenance', async () => {
@@ -105,7 +109,7 @@ describe('top --report', () => {
     maintenance.forEach(file.wrapMonitor(createMonitor({ windowSeconds: 60 }), (text) => messages.push(text)).push);
     await eventually(() => messages.length > 0);
     expect(messages).toHaveLength(1);
-    expect(read('each.md')).toContain('In 4m40s, a, b and c rebooted as planned');
+    expect(read('each.md')).toContain('a, b and c rebooted as planned');
   });
 });
 

@@ -151,7 +151,7 @@ describe('/member', () => {
 });
 
 describe('/', () => {
-  test('links to every page and shows the monitored target, without scripts', async () => {
+  test('links to every page and shows the state and the members, without scripts', async () => {
     const { url } = await openTestListener(makeDaemonState(makeTroubledView('<script>alert(1)</script>')));
     const { status, headers, text } = await get(`${url}/`);
     expect(status).toBe(200);
@@ -159,9 +159,16 @@ describe('/', () => {
     expect(headers.get('content-security-policy')).toContain("default-src 'none'");
     for (const { path } of daemonPages) expect(text).toContain(`<a href="${path}">`);
     expect(text).toContain('etcdoc 9.9.9');
-    expect(text).toContain('On node-1, watching the whole cluster every 2 s: cluster cdf818194e3a8c32');
+    expect(text).toMatch(/on node-1.*AT RISK<\/b> c is not responding.*>leader<.*>HUNG<.*cluster cdf818194e3a8c32/s);
     expect(text).not.toContain('<script');
-    expect(text).toContain('&lt;script&gt;');
+    expect(text).toContain('&#60;script&#62;');
+  });
+
+  test('does not show the state of an old sample', async () => {
+    const { url } = await openTestListener({ ...makeDaemonState(makeHealthyView()), secondsSinceSample: () => 600 });
+    const { text } = await get(`${url}/`);
+    expect(text).toContain('UNKNOWN</b> No new samples');
+    expect(text).not.toContain('HEALTHY');
   });
 
   test('shows that there is no sample yet', async () => {

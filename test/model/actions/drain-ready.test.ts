@@ -23,7 +23,7 @@ test('waits only for transient conditions', () => {
   const fresh = simulateView(4, (at) => ({ c: makeYoungMember(at) }));
   expect([planDrainFor('a', fresh), planDrainFor('b', fresh)]).toEqual([['ready', 'move-leader', 'ready'], ['ready']]);
   const down = simulateView(4, () => ({ c: 'down' }));
-  expect(planDrainFor('b', down)).toBe('refused: 1 healthy voter of 3 would remain, 2 needed: c is unreachable');
+  expect(planDrainFor('b', down)).toBe('refused: NO, 1 healthy voter of 3 would remain, 2 needed: c is unreachable');
   expect(
     planDrainFor(
       'b',

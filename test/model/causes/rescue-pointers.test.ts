@@ -52,7 +52,7 @@ test('check reports a cluster that lacks the local data, and does not advise a s
     diagnostics: { otherHistory },
   }));
   const report = formatBriefReport(makeView(samples, { distribution: 'systemd' }), { failOn: 'warning' });
-  expect(report).toMatch(/^UNHEALTHY: The cluster \(revision 900\) lacks the data of c \(revision 188\)/);
+  expect(report).toMatch(/^UNHEALTHY: AT RISK\. The cluster \(revision 900\) lacks the data of c \(revision\s+188\)/);
   expect(report).toContain('etcdoc rescue quorum');
   expect(report).not.toMatch(/systemctl start|rescue member/);
 });

@@ -58,7 +58,7 @@ describe('maintenance on Kubernetes', () => {
     const diagnoseAt = (time: string) => getDiagnosis(findViewAt(views, time));
     expect(diagnoseAt('13:55:52').goOn).toMatchObject({ word: 'GO', text: expect.stringMatching(/^cp-1 /) });
     expect(diagnoseAt('13:56:00').headline).toContain('at least 3 pods');
-    expect(diagnoseAt('13:58:33').goOn?.text).toContain('This monitor runs on it');
+    expect(diagnoseAt('13:58:33').goOn?.text).toContain('Move the leader first. This monitor runs on cp-3');
   });
 
   test('a reboot of more than two minutes is not a crash loop', async () => {

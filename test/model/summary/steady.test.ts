@@ -87,7 +87,8 @@ test('check has the same headline as top for every cause, after one verdict', ()
     const [, verdict, rest = ''] = /^([A-Z ]+)[^:]*: (.*)/s.exec(formatCheckReport(view, { failOn: 'critical' })) ?? [];
     const { headline, badge } = getDiagnosis(shortenViewNames(view));
     expect([badge.label, assessCluster(view).verdict.toUpperCase()]).toContain(verdict?.trim());
-    expect(rest.replace(/\s+/g, ' ').slice(0, headline.length)).toBe(headline);
+    const expected = verdict?.trim() === badge.label ? headline : `${badge.label}. ${headline}`;
+    expect(rest.replace(/\s+/g, ' ').slice(0, expected.length)).toBe(expected);
   }
 });
 

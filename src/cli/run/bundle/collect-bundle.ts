@@ -15,6 +15,7 @@ import { timings } from '../../../model/core/timings.ts';
 import { assessInspection } from '../../../model/files/assess.ts';
 import { bundleFiles } from '../../../model/files/bundle-layout.ts';
 import { getBackupThresholds } from '../../../model/metrics/thresholds.ts';
+import { screenOptions } from '../../../model/monitor.ts';
 import type { ClusterSample } from '../../../model/sample/sample.ts';
 import { assessCluster, levelsToExitCode } from '../../../model/summary/verdict.ts';
 import type { ClusterView } from '../../../model/view/view.ts';
@@ -80,6 +81,8 @@ async function recordCluster(
     createWindowFeed(async () => connection, defaultIntervalSeconds, commandTimeoutMs, enrich),
     {
       ...check.settings,
+      // A replay of the bundle's recording must give the same verdict.
+      ...screenOptions,
       samples: total,
       timeoutMs: timings.bundleSeconds * 1000 + commandTimeoutMs,
       onSample: (count) => {

@@ -77,7 +77,7 @@ export async function runCheckCommand(flags: CheckFlags): Promise<number> {
   }
 }
 
-/** The settings of a `check` without options, so that `check --replay` gives the same verdict. */
+/** The settings of a `check` without options. */
 export const createDefaultCheck = (flags: ConnectionFlags): Promise<CheckSetup> =>
   createContext({
     ...flags,
@@ -149,8 +149,9 @@ async function createContext(flags: CheckFlags): Promise<CheckSetup> {
     distribution: plan.distribution,
     connection: plan.connection,
     rules: flags.rules,
+    waitsForAlerts: flags.replay !== undefined,
     // Rules must be evaluated at both samples, and near the end of a recording.
-    rulesStepSeconds: Math.min(windowSeconds, 30),
+    rulesStepSeconds: Math.min(windowSeconds, flags.replay === undefined ? 30 : defaultCheckSeconds),
   };
   return { flags, plan, settings };
 }

@@ -1,11 +1,10 @@
-import { defaultCheckSeconds } from '../../../model/core/option-values.ts';
 import type { Level } from '../../../model/core/severity.ts';
-import { createMonitor } from '../../../model/monitor.ts';
+import { createMonitor, screenOptions } from '../../../model/monitor.ts';
 import type { ClusterSample } from '../../../model/sample/sample.ts';
-import { getDiagnosis } from '../../../model/summary/diagnosis.ts';
+import { formatFirstLine } from '../../../model/summary/readable-status.ts';
 import { assessCluster, verdictLevels } from '../../../model/summary/verdict.ts';
 import type { Alert } from '../../../model/view/finding.ts';
-import { shortenViewNames } from '../../../model/view/short-names.ts';
+import { shortenNamesInText } from '../../../model/view/short-names.ts';
 import type { ClusterView } from '../../../model/view/view.ts';
 import { buildCheckReport } from '../../../report/check-json.ts';
 import { formatBriefReport } from '../../../report/check-text.ts';
@@ -28,7 +27,7 @@ export async function assessRecording(
   name: string,
   path: string,
 ): Promise<RecordingResult> {
-  const monitor = createMonitor({ windowSeconds: defaultCheckSeconds });
+  const monitor = createMonitor(screenOptions);
   const collectGarbage = createGarbageCollection();
   let lastCritical: Alert | undefined;
   let error: string | undefined;
@@ -49,12 +48,13 @@ export async function assessRecording(
 function buildPart(view: ClusterView, lastCritical: Alert | undefined, name: string, path: string): ReportPart {
   const options = { failOn: 'critical', omitHeadline: true } as const;
   const atEnd = verdictLevels[assessCluster(view).verdict];
-  const diagnosis = getDiagnosis(shortenViewNames(view)).headline;
+  const diagnosis = formatFirstLine(view);
   const isActive = view.alerts.some(({ key, clearedAt }) => key === lastCritical?.key && clearedAt === undefined);
   const earlier = atEnd === 'critical' || isActive ? undefined : lastCritical;
   // Unreachable endpoints leave the cluster's state unknown, but they are a problem.
   const level: Level = atEnd === 'critical' || lastCritical === undefined ? atEnd : 'warning';
-  const headline = earlier === undefined ? diagnosis : addEarlierProblem(diagnosis, atEnd, earlier);
+  const headline =
+    earlier === undefined ? diagnosis : shortenNamesInText(addEarlierProblem(diagnosis, atEnd, earlier), view);
   const step = { where: 'For its timeline', command: `etcdoc report ${quoteShellArg(path)}` };
   const { clusterId, leader } = view;
   const term = leader.spans.at(-1)?.term;

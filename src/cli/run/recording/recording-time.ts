@@ -6,19 +6,29 @@ import { dayMs, hourMs, resolveTimeOfDay } from '../../../util/time.ts';
 
 /** Returns the first occurrence of a UTC time of day in a recording, in ms since the epoch. */
 export async function findTimeInRecording(path: string, msOfDay: number, flag: string): Promise<number> {
-  if (tryOr(() => statSync(path).isFIFO() || statSync(path).isSocket(), false))
-    throw new UsageError(flag, 'a time of day needs a file, not a pipe', 'add the date, as in 2026-11-21T14:02:11Z');
-  return resolveTimeOfDay(msOfDay, (await readStartTime(path)) - slackMs + dayMs - 1);
+  return resolveTimeOfDay(msOfDay, (await readRecordingTime(path, 'first', flag)) - slackMs + dayMs - 1);
 }
 
 /** Users pick round times, which can be slightly before the first sample. */
 const slackMs = hourMs;
 
-async function readStartTime(path: string): Promise<number> {
+/** Returns the time of the first or last sample. The caller reads the recording again, so it cannot be a pipe. */
+export async function readRecordingTime(path: string, sample: 'first' | 'last', flag: string): Promise<number> {
+  if (tryOr(() => statSync(path).isFIFO() || statSync(path).isSocket(), false))
+    throw new UsageError(
+      flag,
+      'a time without a date needs a file, not a pipe',
+      'add the date, as in 2026-11-21T14:02:11Z',
+    );
+  let time: number | undefined;
   try {
-    for await (const { at } of readSamples(path)) return at;
+    for await (const { at } of readSamples(path)) {
+      time = at;
+      if (sample === 'first') break;
+    }
   } catch (error) {
     throw toUsageError(error);
   }
-  throw new UsageError(`${path} has no sample`);
+  if (time === undefined) throw new UsageError(`${path} has no sample`);
+  return time;
 }

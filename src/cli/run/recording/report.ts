@@ -12,11 +12,13 @@ import type { TimeOrClock } from '../../options/parsers.ts';
 import { readThresholds } from '../../options/thresholds.ts';
 import { print } from '../../process/standard-output.ts';
 import { openProgress } from '../progress.ts';
-import { findTimeInRecording } from './recording-time.ts';
+import { findTimeInRecording, readRecordingTime } from './recording-time.ts';
+
+export type ReportStart = TimeOrClock | { readonly msBeforeEnd: number };
 
 type ReportFlags = {
   readonly output: PeriodFormat;
-  readonly from?: TimeOrClock | undefined;
+  readonly from?: ReportStart | undefined;
   readonly to?: TimeOrClock | undefined;
   readonly config?: string | undefined;
 };
@@ -37,7 +39,8 @@ export async function runReportCommand(path: string, flags: ReportFlags): Promis
       nextAt = sample.at;
       break;
     }
-    builder.add(sample, monitor.push(sample));
+    monitor.push(sample);
+    builder.add(monitor);
     collectGarbage();
   }
   const period = builder.result();
@@ -49,8 +52,9 @@ export async function runReportCommand(path: string, flags: ReportFlags): Promis
 /** A time of day means its first occurrence in the recording, or after a `--from` that has a date. */
 async function resolveRange(path: string, flags: ReportFlags): Promise<{ readonly from: number; readonly to: number }> {
   const { from = Number.NEGATIVE_INFINITY, to = Number.POSITIVE_INFINITY } = flags;
-  const resolve = async (time: TimeOrClock, flag: string) => {
+  const resolve = async (time: ReportStart, flag: string) => {
     if (typeof time === 'number') return time;
+    if ('msBeforeEnd' in time) return (await readRecordingTime(path, 'last', flag)) - time.msBeforeEnd;
     if (typeof from === 'number' && Number.isFinite(from)) return resolveTimeOfDay(time.msOfDay, from + dayMs - 1);
     return findTimeInRecording(path, time.msOfDay, flag);
   };

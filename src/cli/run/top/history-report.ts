@@ -22,9 +22,7 @@ export async function writeHistoryReport(monitor: Monitor, files: SavedFiles): P
   const collectGarbage = createGarbageCollection();
   // The monitor drops its oldest samples meanwhile, but far more slowly than they are read.
   for (let number = oldest; number <= newest; number += 1) {
-    const sample = number < monitor.oldest ? undefined : monitor.sampleAt(number);
-    const view = sample && monitor.viewAt(number);
-    if (sample && view) builder.add(sample, view);
+    if (number >= monitor.oldest) builder.add(monitor, number);
     collectGarbage();
     if ((number - oldest + 1) % batchSize === 0) await setImmediate();
   }

@@ -58,7 +58,7 @@ export async function openReportFile(path: string, from: number | undefined): Pr
     wrapMonitor: (monitor, onMessage) => ({
       push(sample) {
         const view = monitor.push(sample);
-        builder.add(sample, view);
+        builder.add(monitor);
         const endedAt = findRecentMaintenance(view)?.endedAt;
         // If the queue is full, the next report covers this maintenance too.
         if (endedAt !== undefined && endedAt !== lastEndedAt && !queue.isFull()) void write(onMessage);

@@ -108,6 +108,7 @@ function switchMonitor(full: Monitor, getPreview: () => Preview | undefined): Mo
     numberAt: (at) => getActive().numberAt(at) + offset(),
     trend: (request, number) => getActive().trend(request, number === undefined ? undefined : number - offset()),
     sampleAt: (number) => getActive().sampleAt(number - offset()),
+    momentAt: (number) => getActive().momentAt(number - offset()),
     setWindow(seconds) {
       full.setWindow(seconds);
       getPreview()?.monitor.setWindow(seconds);

@@ -1,14 +1,13 @@
-import { defaultWindowSeconds } from '../../core/option-values.ts';
 import { findLastRestart, findOngoingEpisode, isDowntime } from '../../history/episodes.ts';
 import type { Moment } from '../../history/moment.ts';
 import { getScrapeTime, hasRestartedBetween } from '../../history/process-start.ts';
 import { evaluateQuery } from '../../metrics/evaluate-query.ts';
-import { createMetricContext } from '../../metrics/evaluation.ts';
 import { listSubqueries } from '../../metrics/query.ts';
 import { type MetricId, metricRegistry } from '../../metrics/registry.ts';
 import { getUniqueLabel, hasResponded, isUnobservable, isUnstarted } from '../../sample/access.ts';
 import type { MetricSet } from '../../sample/metric-set.ts';
 import type { MemberSample } from '../../sample/sample.ts';
+import type { ClusterView } from '../../view/view.ts';
 import { createSpanTracker, type SpanSummary } from './spans.ts';
 
 /** A report lists the worst value of these metrics. */
@@ -45,7 +44,10 @@ export type MemberPeriod = {
 };
 
 /** `add` returns the values of the member's series at that moment. */
-export type MemberAggregator = { add(moment: Moment): [key: string, value: number][]; result(): MemberPeriod };
+export type MemberAggregator = {
+  add(moment: Moment, view: ClusterView): [key: string, value: number][];
+  result(): MemberPeriod;
+};
 
 const trackedMetrics: ReadonlySet<MetricId> = new Set([...latencyMetrics, ...chartMetrics]);
 
@@ -75,18 +77,18 @@ export function createMemberPeriod(id: string): MemberAggregator {
     }
   }
 
-  function readValues(moment: Moment, member: MemberSample): [string, number][] {
-    const context = createMetricContext(moment, member, defaultWindowSeconds);
+  function readValues({ at, members }: ClusterView): [string, number][] {
+    const readings = members.find((member) => member.id === id)?.readings;
     return [...trackedMetrics].flatMap((metric): [string, number][] => {
-      const { value } = evaluateQuery(metricRegistry[metric].query, context);
+      const value = readings?.[metric].value;
       if (value === undefined || !Number.isFinite(value)) return [];
-      if (value > (worst.get(metric)?.value ?? -1)) worst.set(metric, { value, at: moment.at });
+      if (value > (worst.get(metric)?.value ?? -1)) worst.set(metric, { value, at });
       return [[toMemberSeriesKey(id, metric), value]];
     });
   }
 
   return {
-    add(moment) {
+    add(moment, view) {
       const member = moment.member(id);
       const state = member && getPeriodState(moment, member);
       downtime.add(moment, state && state === 'down');
@@ -95,7 +97,7 @@ export function createMemberPeriod(id: string): MemberAggregator {
       wasQueried = true;
       if (findLastRestart(moment, id)?.sampleNumber === moment.sampleNumber) restarts += 1;
       countFailures(moment, member);
-      return [[toMemberSeriesKey(id, 'state'), periodStateValues[state]], ...readValues(moment, member)];
+      return [[toMemberSeriesKey(id, 'state'), periodStateValues[state]], ...readValues(view)];
     },
     result: () => ({ id, label, downtime: wasQueried ? downtime.result() : undefined, restarts, worst, failures }),
   };

@@ -15,14 +15,13 @@ import type { Finding } from '../../view/finding.ts';
 import type { TimelineEntry } from '../../view/timeline-entry.ts';
 import type { ClusterView } from '../../view/view.ts';
 import type { NamedEpisode } from '../absences.ts';
-import { buildLabel } from '../labels.ts';
 import { findQuorumAlert } from '../outages.ts';
 import { getPeriodState } from './member-period.ts';
 import type { SpanTracker } from './spans.ts';
 import { createSpanTracker } from './spans.ts';
 
 /** One row of a report's timeline: an event of the screen, a member's episode, or a state of the whole cluster. */
-export type PeriodRow = Pick<TimelineEntry, 'at' | 'endedAt' | 'severity' | 'text' | 'shorter' | 'short'> & {
+export type PeriodRow = Pick<TimelineEntry, 'at' | 'endedAt' | 'severity' | 'text' | 'shorter' | 'short' | 'cause'> & {
   /** An `alert` never reached the screen's first line. */
   readonly kind: TimelineEntry['kind'] | 'episode' | 'state' | 'alert';
   /** The duration is a lower bound. */
@@ -30,6 +29,8 @@ export type PeriodRow = Pick<TimelineEntry, 'at' | 'endedAt' | 'severity' | 'tex
   /** The worst state, and the headline that was shown longest, while the screen's first line was about this row. */
   readonly badge?: Badge | undefined;
   readonly headline?: string | undefined;
+  /** The reasons for an outage, in order. */
+  readonly reasons?: readonly string[] | undefined;
   readonly memberId?: string | undefined;
   readonly episode?: NamedEpisode | undefined;
 };
@@ -41,7 +42,7 @@ const maxRows = 1000;
 
 /**
  * The screen groups a series of episodes into one event, whereas a report lists each of them. Every sample with a
- * problem belongs to one row. Events that ended before `since` (wall-clock ms) are skipped.
+ * problem belongs to a row. Events that ended before `since` (wall-clock ms) are skipped.
  */
 export function createPeriodTimeline(since: number) {
   const rows = new Map<string, PeriodRow>();
@@ -99,11 +100,13 @@ export function createPeriodTimeline(since: number) {
   }
 
   function addDiagnosis(id: string, current: Diagnosis): void {
-    const { kind, badge: earlier } = rows.get(id) ?? blankRow;
+    const { kind, badge: earlier, reasons: before = [] } = rows.get(id) ?? blankRow;
     if (compareBadges(current.badge, earlier) < 0) update(id, { badge: current.badge });
-    const { badge, source, headline, short } = getOrCreate(pickers, id, createHeadlinePicker)(current);
+    const { badge, source, headline } = getOrCreate(pickers, id, createHeadlinePicker)(current);
     if (kind === 'state') {
-      update(id, { ...buildLabel(badge.reason ?? short ?? trimPeriod(headline), []), headline });
+      const reasons = [...new Set([...before, current.badge.reason])].filter(isPresent);
+      const name = badge.reason ?? trimPeriod(headline);
+      update(id, { reasons, short: name, text: reasons.join(', then ') || name, headline });
       return;
     }
     // A headline that is only a measurement would repeat the row, with the value of another moment.
@@ -130,11 +133,12 @@ export function createPeriodTimeline(since: number) {
       const outageId = track('outage', moment, isWriteOutage(view));
       addEntries(view.timeline ?? []);
       const diagnosis = isProblemState(badge) ? getDiagnosis(view) : undefined;
-      const ownerId = diagnosis && (outageId ?? findEntry(entries, diagnosis)?.id ?? episodeIds.get(diagnosis.subject));
-      const stateId = track('state', moment, diagnosis !== undefined && ownerId === undefined);
-      const id = ownerId ?? stateId;
+      const owners = diagnosis ? [findEntry(entries, diagnosis)?.id, episodeIds.get(diagnosis.subject)] : [];
+      const ownerIds = outageId ? [outageId] : owners.filter(isPresent);
+      const stateId = track('state', moment, diagnosis !== undefined && ownerIds.length === 0);
       // An outage keeps its reason if the last member stops responding too.
-      if (diagnosis && id && (id !== outageId || badge.label === 'NO WRITES')) addDiagnosis(id, diagnosis);
+      if (diagnosis && (outageId === undefined || badge.label === 'NO WRITES'))
+        for (const id of stateId ? [stateId] : ownerIds) addDiagnosis(id, diagnosis);
       dropExcessRows();
     },
     result(): PeriodTimeline {
@@ -216,8 +220,9 @@ function createHeadlinePicker(): HeadlinePicker {
 }
 
 /** Returns the ongoing event of the headline's problem. */
-function findEntry(entries: readonly TimelineEntry[], { source }: Diagnosis): TimelineEntry | undefined {
-  if (source === undefined) return undefined;
+function findEntry(entries: readonly TimelineEntry[], { source, short }: Diagnosis): TimelineEntry | undefined {
+  // A headline without a short form describes the state, and not one problem.
+  if (source === undefined || short === undefined) return undefined;
   const ongoing = entries.filter(({ endedAt, isDowntime }) => endedAt === undefined && !isDowntime);
   const hasAlert = ({ alertKeys }: TimelineEntry, { check, subject }: Finding) =>
     alertKeys?.includes(`${check} ${subject}`);

@@ -1,5 +1,5 @@
 import { getOrCreate } from '../../../util/collections.ts';
-import { createHistory, isContinuous } from '../../history/history.ts';
+import { isContinuous } from '../../history/history.ts';
 import type { Moment } from '../../history/moment.ts';
 import type { NodeMaintenance } from '../../history/node-maintenance.ts';
 import { getWritesState } from '../../history/write-availability.ts';
@@ -61,18 +61,21 @@ export const colorKey = 'color';
 export const colorOrder: readonly StateColor[] = ['green', 'blue', 'gray', 'orange', 'red'];
 
 export type PeriodAggregator = {
-  /** Takes every sample in order, including those before the period, which rates need. */
-  add(sample: ClusterSample, view: ClusterView): void;
+  /** Takes the monitor's samples in order. `number` defaults to the newest. */
+  add(monitor: ViewSource, number?: number): void;
   /** Undefined while the period has no sample. */
   result(): Period | undefined;
 };
 
-/** Covers the longest window used here, for seven members at the shortest interval. */
-const maxMemberSamples = 2000;
+/** The part of a monitor that a period reads. */
+type ViewSource = {
+  readonly newest: number;
+  momentAt(number: number): Moment | undefined;
+  viewAt(number: number): ClusterView | undefined;
+};
 
 /** Aggregates the samples from `since` (wall-clock ms) on, in constant memory. */
 export function createPeriod(since = Number.NEGATIVE_INFINITY): PeriodAggregator {
-  const history = createHistory(maxMemberSamples);
   const members = new Map<string, MemberAggregator>();
   const leader = createAvailability();
   const writes = createAvailability();
@@ -101,9 +104,11 @@ export function createPeriod(since = Number.NEGATIVE_INFINITY): PeriodAggregator
   }
 
   return {
-    add(sample, view) {
-      const moment = history.push(sample);
-      if (sample.at < since) return;
+    add(monitor, number = monitor.newest) {
+      const moment = monitor.momentAt(number);
+      const view = moment && moment.at >= since ? monitor.viewAt(number) : undefined;
+      if (moment === undefined || view === undefined) return;
+      const { sample } = moment;
       countSample(moment);
       revisions.add(sample);
       const isOutage = isWriteOutage(view);
@@ -112,7 +117,7 @@ export function createPeriod(since = Number.NEGATIVE_INFINITY): PeriodAggregator
       const { color } = getBadge(view);
       clientImpact.add(moment, color === 'red');
       for (const { id } of sample.members) getOrCreate(members, id, () => createMemberPeriod(id));
-      const values = new Map([...members.values()].flatMap((member) => member.add(moment)));
+      const values = new Map([...members.values()].flatMap((member) => member.add(moment, view)));
       columns.add(moment, values.set(colorKey, colorOrder.indexOf(color)));
       timeline.add(moment, view, [...members.keys()]);
       lastView = view;
