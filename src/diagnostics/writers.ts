@@ -7,7 +7,7 @@ import { findLocalWal, type LocalConnection } from '../collector/wal/local-conne
 import type { DataLocation } from '../collector/wal/wal-files.ts';
 import { createWalSampler } from '../collector/wal/wal-sampler.ts';
 import { createWriteCounter } from '../collector/wal/write-counter.ts';
-import { gatewayWriter, gatewayWriterNote, type WritesSample } from '../model/sample/writes-sample.ts';
+import { gatewayWriter, gatewayWriterNote } from '../model/sample/writes-sample.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
 import { sumWrites, writeEstimateNote } from '../model/view/writes.ts';
 import { describeWriteTarget, type WritesView } from '../model/view/writes-view.ts';
@@ -52,6 +52,10 @@ export const writersDiagnostic: MemberDiagnostic<WritersData> = {
   },
   async *run(context) {
     const { view, confirmed, signal } = context;
+    // The screen has already read the WAL.
+    const { writes } = view;
+    if (!confirmed && writes && writes.problem === undefined && writes.seconds >= minSeconds)
+      return conclude({ writes, source: 'the WAL' });
     const seconds = getDurationSeconds(view);
     const observation = confirmed
       ? yield* callAnyMember(context, (member) => observeWatch(member, context, seconds))
@@ -60,7 +64,8 @@ export const writersDiagnostic: MemberDiagnostic<WritersData> = {
   },
 };
 
-const getDurationSeconds = ({ windowSeconds }: ClusterView) => Math.max(minSeconds, windowSeconds);
+/** `etcdoc diagnose` samples once per --window. The window of the screen would be a long wait. */
+const getDurationSeconds = ({ intervalSeconds }: ClusterView) => Math.max(minSeconds, intervalSeconds);
 
 async function explainNoWal(connection: LocalConnection, problem = 'no WAL was found on this host'): Promise<string> {
   const visibility = await runDeferredReads(() => detectVisibility(connection));
@@ -73,7 +78,7 @@ async function checkWal(location: DataLocation, { clusterId }: ClusterView): Pro
   return (await wal.read(1, clusterId)).problem;
 }
 
-type Observation = { readonly sample: WritesSample; readonly source: string };
+type Observation = { readonly writes: WritersData & Pick<WritesView, 'others'>; readonly source: string };
 
 async function* observeWal(
   { connection, view, signal }: DiagnosticContext,
@@ -91,7 +96,7 @@ async function* observeWal(
   }
   const sample = await wal.read(seconds, view.clusterId);
   if (sample.problem !== undefined) throw new Error(sample.problem);
-  return { sample, source: `the WAL in ${location.walDir ?? location.dataDir}` };
+  return { writes: sumWrites([sample]), source: `the WAL in ${location.walDir ?? location.dataDir}` };
 }
 
 async function* observeWatch(
@@ -120,11 +125,11 @@ async function* observeWatch(
     createProgress(Math.min(second, seconds), seconds, `${member.label} has sent ${formatBytes(bytes)}`),
   );
   const sample = { seconds: (performance.now() - started) / 1000, ...counter.flush() };
-  return { sample, source: `a watch on all keys (${member.label} sent ${formatBytes(bytes)})` };
+  return { writes: sumWrites([sample]), source: `a watch on all keys (${member.label} sent ${formatBytes(bytes)})` };
 }
 
-function conclude({ sample, source }: Observation): Conclusion<WritersData> {
-  const { seconds, total, writers: ranked, others } = sumWrites([sample]);
+function conclude({ writes, source }: Observation): Conclusion<WritersData> {
+  const { seconds, total, writers: ranked, others } = writes;
   const [first] = ranked;
   return {
     verdict: seconds > 0 ? 'ok' : 'unknown',
@@ -150,7 +155,7 @@ function conclude({ sample, source }: Observation): Conclusion<WritersData> {
       ranked.some(({ writer }) => writer === gatewayWriter) &&
         `${gatewayWriterNote}. Run etcdoc diagnose clients to list the connections.`,
       others.writesPerSecond > 0 && `Others write ${formatPerSecond(others.writesPerSecond)}.`,
-      sample.isEstimate === true && `The figures are ${writeEstimateNote}.`,
+      ranked.some(({ isEstimate }) => isEstimate) && `The figures are ${writeEstimateNote}.`,
       `Observed for ${Math.round(seconds)} s in ${source}.`,
     ],
     data: { seconds, total, writers: ranked },

@@ -95,7 +95,7 @@ function Body({ frame, layout }: FrameProps & { readonly layout: Layout }): Reac
       </Box>
       <Box columnGap={gutter}>
         {layout.stacks.map((stack) => (
-          <PaneStack key={hasCharts(stack) ? 'charts' : 'lists'} frame={frame} stack={stack} />
+          <PaneStack key={stack === layout.stacks.at(-1) ? 'lists' : 'charts'} frame={frame} stack={stack} />
         ))}
       </Box>
     </>

@@ -19,7 +19,7 @@ export type Layout = {
 
 /** The rows that each pane needs for its content. */
 export type LayoutNeeds = StackNeeds & {
-  /** Whether the header has the GO, WAIT, STOP or DONE line of a maintenance. */
+  /** Whether the header has the line that says whether a maintenance can proceed. */
   readonly hasProceedLine: boolean;
   /** `min` holds the first step, `compact` all advice, and `full` also one line per breach. */
   readonly alerts: { readonly min: number; readonly compact: number; readonly full: number };

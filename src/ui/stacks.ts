@@ -1,5 +1,5 @@
 import type { AnyChart } from '../model/view/cause.ts';
-import { clamp } from '../util/math.ts';
+import { clamp, sumBy } from '../util/math.ts';
 import { minChartRows, minRowsForReads } from './charts/chart.tsx';
 import type { PlacedChart } from './charts/charts.ts';
 import type { PaneId, UiState } from './state.ts';
@@ -32,18 +32,22 @@ type RowRequest = readonly [pane: PaneId, min: number, max?: number];
 export const gutter = 3;
 
 const minTwoStackColumns = 100;
+/** From this width on, both stacks have charts. */
+const minLargeColumns = 180;
+/** The rows that the charts leave to the panes above them. */
+const minTextRows = 16;
 const minEventRows = 3;
 const minWriterRows = 4;
 const usualWriterRows = 6;
 const writerRowsStep = 3;
 
-/** These charts keep their order, whichever is the main one. Any other main chart goes above them. */
-const fixedOrder: readonly AnyChart[] = ['fsync', 'commit', 'load'];
+/** These charts have their own place in the order of requests. */
+const usualCharts: readonly AnyChart[] = ['fsync', 'commit', 'load'];
 
 /** Events come last, because they take the remaining rows. */
 const textPanes: readonly PaneId[] = ['cluster', 'may', 'writers', 'events'];
 
-/** Returns the width of the stack that holds the events. */
+/** Returns the minimum width of the stack that holds the events. */
 export const getSideColumns = (columns: number): number =>
   columns < minTwoStackColumns ? columns : clamp(Math.floor(columns / 3), 40, 64);
 
@@ -51,6 +55,8 @@ export const getSideColumns = (columns: number): number =>
 export function layOutStacks(columns: number, rows: number, needs: StackNeeds, state: UiState): readonly Stack[] {
   const shown = needs.charts.filter(({ pane }) => !state.hidden.includes(pane));
   const charts = shown.slice(0, { normal: shown.length, wide: 1, compact: 0 }[state.density]);
+  if (columns >= minLargeColumns && rows > minChartRows + needs.members && charts.length > 2)
+    return layOutLarge(columns, rows, { ...needs, charts }, state);
   const allocate = (requests: readonly RowRequest[]) => allocateRows(rows, requests, charts, state.hidden);
   const chartRequests = requestCharts(charts, needs.members, rows, state);
   const { main, others, growth } = chartRequests;
@@ -64,6 +70,22 @@ export function layOutStacks(columns: number, rows: number, needs: StackNeeds, s
   ];
 }
 
+/** The stacks have the same width, so that their charts have the same time scale. */
+function layOutLarge(columns: number, rows: number, needs: StackNeeds, state: UiState): readonly Stack[] {
+  const allocateCharts = (charts: readonly PlacedChart[], maxRows: number) => {
+    const { main, others, growth } = requestCharts(charts, needs.members, maxRows, state);
+    return allocateRows(maxRows, [...main, ...others, ...growth], charts, state.hidden);
+  };
+  const lower = allocateCharts(needs.charts.slice(2), Math.min(rows >> 1, rows - minTextRows));
+  const textRows = rows - sumBy(lower, (slot) => 1 + slot.rows + Number(slot.hasAxis));
+  const upper = allocateRows(textRows, requestSide(needs, rows, 2), [], state.hidden);
+  const width = (columns - gutter) >> 1;
+  return [
+    { columns: width, slots: allocateCharts(needs.charts.slice(0, 2), rows) },
+    { columns: width, slots: [...upper, ...lower] },
+  ];
+}
+
 const requestWriters = ({ writers }: StackNeeds, min: number, max: number): RowRequest[] =>
   writers === 'none' ? [] : [['writers', min, max]];
 
@@ -73,9 +95,9 @@ const requestEssentials = (needs: StackNeeds, eventRows: number): RowRequest[] =
 ];
 
 /** The writers grow in steps, so that the events rarely move when a client starts to write. */
-function requestSide(needs: StackNeeds, rows: number): RowRequest[] {
+function requestSide(needs: StackNeeds, rows: number, clusterRows = 1 + needs.figures): RowRequest[] {
   const writerRows = Math.ceil((1 + needs.writerCount) / writerRowsStep) * writerRowsStep;
-  const cluster: RowRequest[] = needs.figures === 0 ? [] : [['cluster', 1 + needs.figures]];
+  const cluster: RowRequest[] = needs.figures === 0 ? [] : [['cluster', clusterRows]];
   return [
     ...requestEssentials(needs, minEventRows),
     ['may', needs.maintenance],
@@ -128,7 +150,7 @@ function requestCharts(charts: readonly PlacedChart[], members: number, rows: nu
     others: [
       ...[...findCharts('fsync'), ...findCharts('load')].map(requestUsual),
       ...findCharts('load').map(({ pane }): RowRequest => [pane, minRowsForReads]),
-      ...charts.filter(({ chart }) => !fixedOrder.includes(chart)).map(requestUsual),
+      ...charts.filter(({ chart }) => !usualCharts.includes(chart)).map(requestUsual),
       ...findCharts('load').map(({ pane }): RowRequest => [pane, minRowsForReads, minRowsForReads + 3]),
       ...findCharts('commit').map(requestUsual),
     ],
@@ -136,7 +158,7 @@ function requestCharts(charts: readonly PlacedChart[], members: number, rows: nu
   };
 }
 
-/** Serves the requests in order, and skips those that do not fit. */
+/** Serves the requests in order, and skips those that do not fit. The charts are in the order of their digits. */
 function allocateRows(
   rows: number,
   requests: readonly RowRequest[],
@@ -155,11 +177,7 @@ function allocateRows(
     remaining -= height - current + overhead;
     heights.set(pane, height);
   }
-  const rank = (placed: PlacedChart) => {
-    const index = fixedOrder.indexOf(placed.chart);
-    return index < 0 && placed !== charts[0] ? fixedOrder.length : index;
-  };
-  const order = [...charts.toSorted((a, b) => rank(a) - rank(b)).map(({ pane }) => pane), ...textPanes];
+  const order = [...charts.map(({ pane }) => pane), ...textPanes];
   const panes = order.filter((pane) => heights.has(pane));
   return panes.map((pane) => ({ pane, rows: heights.get(pane) ?? 0, hasAxis: pane === panes.findLast(isChart) }));
 }

@@ -49,7 +49,7 @@ test.concurrent.for<[number, string, ControlPlaneOptions, TerminalOptions]>([
     await shows(`MAINTENANCE .*${node}.*\\b14\\b`, 'WAIT ');
     for (const pod of pods) await kubernetes.evictPod(pod, node);
     for (const pod of pods) await kubernetes.deletePod(pod);
-    await shows(`MAINTENANCE .*${node}`, `GO .*${node}`);
+    await shows(`MAINTENANCE .*${node}`, `${next ? 'YES' : 'NOT YET'} .*${node}`);
     if (next === undefined) {
       await expectCheck({ exitCode: 1 }, '--can-drain', node);
       await moveLeader(cluster, members[1]);
@@ -76,7 +76,7 @@ test.concurrent.for<[number, string, ControlPlaneOptions, TerminalOptions]>([
     expect({ code, stderr }).toEqual({ code: 0, stderr: expect.stringContaining('WAIT') });
     // Progress is printed when the reason changes, not for each second of the countdown.
     expect(stderr.match(/WAIT/g)?.length).toBeLessThan(shortTimings.minVoterUptimeSeconds);
-    await shows('MAINTENANCE', `GO .*${next}`);
+    await shows('MAINTENANCE', `${next === 'cp-1' ? 'NOT YET' : 'YES'} .*${next}`);
   }
 
   if (reboots < nodes.length) return;
@@ -103,18 +103,18 @@ test.concurrent('a second node is cordoned too early, and a reboot never ends', 
   await kubernetes.putNode('cp-2', 'cordoned');
   await shows('MAINTENANCE .*cp-2');
   await kubernetes.putNode('cp-3', 'cordoned');
-  await shows('AT RISK .*cp-2.*cp-3', 'STOP .*cp-3');
+  await shows('AT RISK .*cp-2.*cp-3', 'NO .*cp-3');
   await expectCheck({ exitCode: 1, cause: 'nodes-cordoned' });
   await daemon.until('nodes-cordoned', (line) => isAlertLine(line, 'nodes-cordoned', 'cluster', 'firing'));
 
   await kill9(members[1]);
   const killedAt = Date.now();
   await daemon.until('member-down', (line) => isAlertLine(line, 'member-down', 'cp-2', 'firing'));
-  await shows('AT RISK', 'STOP .*cp-3', '■ cp-2');
+  await shows('AT RISK', 'NO .*cp-3', '■ cp-2');
   await kubernetes.putNode('cp-3', 'ready');
   await shows('MAINTENANCE .*cp-2');
 
-  await shows('AT RISK .*cp-2', 'STOP ');
+  await shows('AT RISK .*cp-2', 'NO ');
   // A new process learns from the node's lease how long the member has been down.
   await kubernetes.renewLease('cp-1');
   await kubernetes.renewLease('cp-2', killedAt - 10_000);

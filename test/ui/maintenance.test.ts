@@ -36,7 +36,7 @@ test('shows WAIT at every size, and both sparklines whenever the table is visibl
     for (const rows of [1, 5, 9, 12, 24, 50]) {
       const text = renderScreenText(rebooting(columns, rows));
       expect(text).toContain('WAIT');
-      if (columns >= 56 && rows >= 9) expect(text).toMatch(/STEP +FSYNC p99.* COMMIT p99/);
+      if (columns >= 56 && rows >= 9) expect(text).toMatch(/STEP .* FSYNC p99.* COMMIT p99/);
     }
 });
 
@@ -53,8 +53,8 @@ test("shows the untruncated message when a member's node is not found", () => {
   expect(renderScreenText(createFrameBuilder(samples)(80, 24))).toMatch(/^● c +follower +node unknown /m);
 });
 
-test('GO clears when samples stop arriving', () => {
-  expect(renderScreenText(createFrameBuilder(simulateReboots(180))(80, 24))).toMatch(/^ GO +c is next/m);
+test('YES clears when samples stop arriving', () => {
+  expect(renderScreenText(createFrameBuilder(simulateReboots(180))(80, 24))).toMatch(/^ YES +c is next/m);
   expect(renderScreenText(createFrameBuilder(simulateReboots(180), 60_000)(80, 24))).toMatch(
     /^ WAIT +The last sample is stale/m,
   );

@@ -51,7 +51,9 @@ describe('the columns', () => {
     for (let columns = 56; columns <= 200; columns += 3) {
       const wanted = { quotaUsedRatio: false };
       const [head = '', line = ''] = renderTable(view, columns, 3, { columns: wanted });
-      expect(head).toMatch(/ FSYNC p99 \(1m\) +COMMIT p99( \(1m\))?/);
+      expect(head).toMatch(/ FSYNC p99.* COMMIT p99/);
+      const valueEnds = Array.from(line.matchAll(/ ms/g), ({ index }) => index + 2);
+      expect(ends(head)).toEqual(expect.arrayContaining(valueEnds));
       const count = fitTableShape(view, columns, wanted, look).columns.length - 2;
       if (count > 0) expect([columns, ...ends(head).slice(-count)]).toEqual([columns, ...ends(line).slice(-count)]);
     }
@@ -112,7 +114,7 @@ describe('a line', () => {
     const lines = renderTable(makeClusterView(members), 80, 6, { selectedId: '17' });
     expect(lines).toHaveLength(6);
     expect(lines.join('\n')).toMatch(/ m17 /);
-    expect(lines[0]).toContain('MEMBER +15 more');
+    expect(lines[0]).toContain('MEMBER  +15 more');
   });
 });
 
@@ -122,7 +124,7 @@ test('an unhealthy member stays visible when not all fit, and the others keep th
   );
   const [head, ...lines] = renderTable(makeClusterView(members), 60, 4);
   expect(lines.map((line) => line.slice(2, 6))).toEqual(['cp-1', 'cp-2', 'cp-5']);
-  expect(head).toMatch(/^ {2}(MEMBER )?\+2/);
+  expect(head).toMatch(/^ {2}(MEMBER {2})?\+2/);
 });
 
 test('a hidden table says how to get it back', () => {

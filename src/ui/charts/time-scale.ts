@@ -1,4 +1,5 @@
 import type { ClusterView } from '../../model/view/view.ts';
+import { formatElapsed } from '../widgets/format.ts';
 
 /** Maps time to chart columns. Each bucket is `stretch` columns wide, and the newest one is on the right. */
 export type TimeScale = { readonly columns: number; readonly bucketSeconds: number; readonly stretch: number };
@@ -9,7 +10,7 @@ export const maxSpanSeconds = { sparkline: 240, chart: 600, zoomed: 3600 } as co
 const minSpanSeconds = 60;
 const bucketSizes = [2, 4, 6, 8, 10, 15, 20, 30, 40, 60, 90, 120, 180, 300, 600, 900, 1800, 3600];
 /** The scale changes in few steps, so that charts rarely change their shape. */
-const stretches = [12, 8, 6, 4, 3, 2];
+const stretches = [4, 3, 2];
 const minBuckets = 15;
 /** With fewer polls, a delayed poll would look like a gap, and charts would scroll with nearly every sample. */
 const minPollsPerBucket = 3;
@@ -30,6 +31,9 @@ export function fitTimeScale(
 export const countBuckets = ({ columns, stretch }: TimeScale): number => Math.ceil(columns / stretch);
 
 export const getColumnSeconds = ({ bucketSeconds, stretch }: TimeScale): number => bucketSeconds / stretch;
+
+/** The time that all columns cover, such as "4m". */
+export const formatScaleSpan = (time: TimeScale): string => formatElapsed(countBuckets(time) * time.bucketSeconds);
 
 /** Repeats each bucket once per column that it covers. */
 export function spreadBuckets<T>(buckets: readonly T[], { columns, stretch }: TimeScale): (T | undefined)[] {

@@ -4,6 +4,7 @@ import { listForms, type Message, trimPeriod } from '../../model/core/message.ts
 import { isPresent } from '../../model/core/step.ts';
 import { summarizeSafeToStop } from '../../model/maintenance/can-drain.ts';
 import type { MaintenanceSignal } from '../../model/maintenance/stage.ts';
+import { formatSignal } from '../../model/maintenance/stage.ts';
 import type { Diagnosis } from '../../model/summary/diagnosis.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { fitText, measureWidth, splitSentences, wrapText } from '../../text/width.ts';
@@ -209,9 +210,11 @@ const maxContextLength = 28;
 const padBadge = (word: string, columns: number): string =>
   ` ${word.padEnd(columns < minColumnsForPadding ? 0 : badgeColumns)} `;
 
-/** Draws GO, WAIT, STOP or DONE. A past moment's badge has no color, so that nobody acts on it. */
-const drawProceedBadge = ({ word }: MaintenanceSignal, columns: number, isPast: boolean): Span =>
-  span(padBadge(word, columns), isPast ? 'badge-unknown' : proceedTones[word]);
+/** A past moment's badge has no color, so that nobody acts on it. */
+function drawProceedBadge(signal: MaintenanceSignal, columns: number, isPast: boolean): Span {
+  const tone = signal.answer === 'after' ? 'badge-caution' : proceedTones[signal.word];
+  return span(padBadge(formatSignal(signal), columns), isPast ? 'badge-unknown' : tone);
+}
 
 export function drawStateBadge(
   { badge: { label, color }, goOn }: Pick<Diagnosis, 'badge' | 'goOn'>,

@@ -1,5 +1,6 @@
 import type { ReactElement } from 'react';
 import { listForms } from '../../model/core/message.ts';
+import { formatSignal } from '../../model/maintenance/stage.ts';
 import { measureWidth, splitSentences, wrapText } from '../../text/width.ts';
 import { formatClock } from '../../util/time.ts';
 import type { Frame } from '../frame.ts';
@@ -18,9 +19,9 @@ function drawStatus(frame: Frame, rows: number): Line[] {
   if (!view) return [row(columns, [span(describeWait(frame))])];
   const { goOn, headline, effect, others } = diagnosis;
   const verdict = { ...selectVerdict(frame.context, frame.facts), badge: drawStateBadge(diagnosis, 0) };
-  const instructions = goOn ? listForms(goOn).map((text) => `${goOn.word}: ${text}`) : [];
-  // GO alone would not say what is safe.
-  const fallback = goOn && goOn.word !== 'GO' ? goOn.word : verdict.fallback;
+  const instructions = goOn ? listForms(goOn).map((text) => `${formatSignal(goOn)}: ${text}`) : [];
+  // YES alone would not say what is safe.
+  const fallback = goOn && goOn.word !== 'GO' ? formatSignal(goOn) : verdict.fallback;
   const isPlanned = goOn && diagnosis.badge.level === 'ok';
   const lines = [
     drawVerdict(isPlanned ? { ...verdict, headlines: instructions, short: undefined, fallback } : verdict, frame),

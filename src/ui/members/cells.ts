@@ -1,3 +1,4 @@
+import { defaultWindowSeconds } from '../../model/core/option-values.ts';
 import { hasNoQuota, type Reading } from '../../model/core/reading.ts';
 import { getSeverityMarker, isBreached } from '../../model/core/severity.ts';
 import {
@@ -6,7 +7,7 @@ import {
   isStillDown,
   type NodeMaintenance,
 } from '../../model/history/node-maintenance.ts';
-import { assessDrain } from '../../model/maintenance/can-drain.ts';
+import { answerLabels, assessDrain } from '../../model/maintenance/can-drain.ts';
 import type { RollingMaintenance } from '../../model/maintenance/progress.ts';
 import { getReading } from '../../model/metrics/custom-metrics.ts';
 import type { MetricEntry } from '../../model/metrics/registry/entry.ts';
@@ -18,7 +19,7 @@ import type { ClusterView, MemberRole, MemberView } from '../../model/view/view.
 import { fitText, measureWidth } from '../../text/width.ts';
 import { formatBytes, formatDuration, formatRatio, formatSeconds } from '../../util/format.ts';
 import { drawBars, hasNoBars, selectBars } from '../charts/bars.ts';
-import { fitTimeScale, maxSpanSeconds } from '../charts/time-scale.ts';
+import { fitTimeScale, formatScaleSpan, maxSpanSeconds } from '../charts/time-scale.ts';
 import { fitStripScale } from '../charts/value-scales.ts';
 import type { Display, Line, PaneContext, Span, Tone } from '../pane.ts';
 import { describeGap, formatBareReading, formatElapsed, formatWithUnit, isIdle } from '../widgets/format.ts';
@@ -34,12 +35,19 @@ export const formatColumnHeader = ({ key, header }: MemberColumn): string =>
 export const formatValueHead = (column: MemberColumn): string =>
   fitText(formatColumnHeader(column), column.width, 'right');
 
-/** Returns the column header of a sparkline and its value. It names the window of the value: `FSYNC p99 (1m)`. */
-export function formatSparkHead({ view }: PaneContext, column: MemberColumn, columns: number): string {
-  const title = `${formatColumnHeader(column)} p99`;
-  const withWindow = `${title} (${formatElapsed(view.windowSeconds)})`;
-  const maxWidth = columns + column.width;
-  return fitText(withWindow.length <= maxWidth ? withWindow : title, maxWidth);
+/** Puts the sparkline's time span above its start, and the title above the value: `last 4m   FSYNC p99 (1m)`. */
+export function formatSparkHead({ view }: PaneContext, column: MemberColumn, columns: number, order: string): string {
+  const title = `${order}${formatColumnHeader(column)} p99`;
+  const history = `last ${formatScaleSpan(fitTimeScale(view, columns, maxSpanSeconds.sparkline))}`;
+  // The title ends with the value, before its marker.
+  const width = columns + column.width - markerColumns;
+  const window = ` (${formatElapsed(view.windowSeconds)})`;
+  // Both sparklines get the same form, so the longer title decides.
+  const fits = (text: string) => `${text} COMMIT p99`.length < width;
+  const showsWindow = fits(view.windowSeconds === defaultWindowSeconds ? history + window : window);
+  const left = fits(showsWindow ? history + window : history) ? history : '';
+  const right = showsWindow ? title + window : title;
+  return fitText(left + right.padStart(width - left.length), columns + column.width);
 }
 
 /**
@@ -148,8 +156,8 @@ export function drawNodeStep(view: ClusterView, member: MemberView, maintenance:
 export function drawSafeToDrain(view: ClusterView, member: MemberView): Span {
   if (member.access === 'down') return span('-', 'dim');
   const { answer, secondsLeft } = assessDrain(view, member);
-  if (secondsLeft !== undefined) return span(`in ${formatDuration(secondsLeft)}`);
-  return span({ yes: 'yes', after: 'move leader', wait: 'not yet', no: 'no', unknown: 'unknown' }[answer]);
+  if (secondsLeft !== undefined) return span(`${answerLabels[answer]} ${formatDuration(secondsLeft)}`);
+  return span(answerLabels[answer]);
 }
 
 function describeWaiting(member: MemberView, { next }: RollingMaintenance): [string, Tone] {

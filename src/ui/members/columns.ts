@@ -85,7 +85,7 @@ export function fitTableShape(
   const sparks = visible.size;
   let remaining = columns - 2 - name - (hasStep ? stepColumns + 1 : 0) - sparks * (gap + sparkValueColumns);
   const role = remaining - 10 >= sparks * 4 ? 9 : 0;
-  if (role > 0) remaining -= role + 1;
+  remaining -= role > 0 ? role + gap : Number(hasStep);
   const drain = { key: 'safe', width: drainColumns, weight: drainWeight };
   // The measurement behind a refusal of the drain gate stays visible.
   const isPinned = (key: string) =>

@@ -127,15 +127,15 @@ export function buildTableColumns(context: PaneContext, shape: TableShape, hidde
   const count = hiddenCount > 0 ? `+${hiddenCount}` : '';
   return [
     ...leftAligned('name', shape.role > 0 || count === '' ? '  MEMBER' : `  ${count}`, shape.name + 2, 0),
-    ...leftAligned('role', count === '' ? 'ROLE' : `${count} more`, shape.role, 1),
-    ...leftAligned('step', 'STEP', shape.hasStep ? stepColumns : 0, 1),
+    ...leftAligned('role', count === '' ? 'ROLE' : `${count} more`, shape.role, 2),
+    ...leftAligned('step', 'STEP', shape.hasStep ? stepColumns : 0, shape.role > 0 ? 1 : 2),
     ...shape.columns.map((column): TableColumn => {
       const { column: sorted, inverted } = context.state.sort;
       const order = column.key !== sorted ? '' : inverted ? '^' : 'v';
       const isSpark = hasSparkline(column);
-      const head = isSpark ? formatSparkHead(context, column, shape.spark) : formatValueHead(column);
-      const spans = [span(order + head, order ? 'accent' : 'dim')];
-      return { key: column.key, head: spans, align: isSpark ? 'left' : 'right', gap: 2 - order.length };
+      const head = isSpark ? formatSparkHead(context, column, shape.spark, order) : order + formatValueHead(column);
+      const spans = [span(head, order ? 'accent' : 'dim')];
+      return { key: column.key, head: spans, align: isSpark ? 'left' : 'right', gap: isSpark ? 2 : 2 - order.length };
     }),
     ...leftAligned('safe', 'SAFE TO DRAIN', shape.hasDrain ? drainColumns : 0, 2),
   ];

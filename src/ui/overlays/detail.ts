@@ -1,5 +1,6 @@
 import { hasNoQuota } from '../../model/core/reading.ts';
 import { isBreached, withSeverityMarker } from '../../model/core/severity.ts';
+import { answerLabels, assessDrain } from '../../model/maintenance/can-drain.ts';
 import { type HistogramWindow, measureRttSpread, readHistogramWindow } from '../../model/metrics/distributions.ts';
 import { computeQuantile } from '../../model/metrics/quantile.ts';
 import type { Levels } from '../../model/metrics/registry/entry.ts';
@@ -10,7 +11,6 @@ import { type Access, getMetricsRoute, getUniqueLabel, isStatusDenied } from '..
 import { getAlarmName, noMemberId } from '../../model/sample/alarms.ts';
 import type { ErrorKind, MetricsSample } from '../../model/sample/sample.ts';
 import { describeControlPlane } from '../../model/view/control-plane.ts';
-import { formatHealth } from '../../model/view/reboots.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import { formatCount, formatInteger, formatSeconds, formatValue } from '../../util/format.ts';
 import { sum } from '../../util/math.ts';
@@ -19,12 +19,13 @@ import type { Display, Line, PaneContext, Tone } from '../pane.ts';
 import { formatBare, formatElapsed, formatMissing } from '../widgets/format.ts';
 import { drawMemberEvent, listMemberEvents } from '../widgets/member-events.ts';
 import { cell, drawTwoBlocks, row, sanitize, span } from '../widgets/row.ts';
+import { drawMemberReason } from './member-reason.ts';
 import { drawFields, drawPage, type OverlayProps, type PageField } from './page.ts';
 
 const maxRecentEvents = 5;
 const maxEvents = 20;
 
-/** Shows everything about the selected member, starting with its state and recent events. */
+/** Shows everything about the selected member, from the reason for its state down to its identity. */
 export function drawMemberDetail(props: OverlayProps): Line[] {
   const { view, state, columns, display } = props;
   const member = view.members.find(({ id }) => id === state.selectedId) ?? view.members[0];
@@ -35,30 +36,33 @@ export function drawMemberDetail(props: OverlayProps): Line[] {
       section.length === 0 ? [] : [row(width, [span(heading, 'bold')]), ...drawFields(section, width)],
     );
   const left = {
-    Identity: listIdentityFields(member, view, display),
-    'Raft and database': listRaftFields(member, display),
+    'Raft and database': [...listStateFields(member, view, display), ...listRaftFields(member, display)],
+    Process: listProcessFields(member, props),
     'Kubernetes control plane': listControlPlaneFields(view, display),
   };
   const right = {
-    Connection: listAccessFields(member, props),
-    Process: listProcessFields(member, props),
     'Mean peer RTT': listPeerFields(member, props),
-    Host: listHostFields(member, display),
+    Host: [...listNodeFields(member, view, display), ...listHostFields(member, display)],
+    Connection: listAccessFields(member, props),
   };
   const entries = listMemberEvents(props, member.id);
   const drawEventRange = (from: number, to: number) =>
     entries.slice(from, to).flatMap((entry) => drawMemberEvent(entry(), columns, display));
   const [recent, earlier] = [drawEventRange(0, maxRecentEvents), drawEventRange(maxRecentEvents, maxEvents)];
   const lines: Line[] = [
-    ...drawFields(listStateFields(member, view, display), columns),
+    ...drawMemberReason(member, props),
     row(columns, [span('Recent events', 'bold')]),
     ...(recent.length > 0 ? recent : [row(columns, [span('  none', 'dim')])]),
     ...drawTwoBlocks(columns, 110, (width) => [drawSections(left, width), drawSections(right, width)]),
     ...drawLatencies(member, props),
     ...(earlier.length > 0 ? [row(columns, [span('Earlier events', 'bold')]), ...earlier] : []),
+    ...drawSections({ Identity: listIdentityFields(member, view, display) }, columns),
   ];
-  const samples = view.members.map(({ sample }) => sample);
-  const title = `Member ${sanitize(getUniqueLabel(samples, member.sample), display)}`;
+  const name = getUniqueLabel(
+    view.members.map(({ sample }) => sample),
+    member.sample,
+  );
+  const title = `Member ${sanitize(name, display)}${member.role === 'unknown' ? '' : `, ${member.role}`}`;
   return drawPage(title, lines, state.overlayScroll ?? 0, props);
 }
 
@@ -143,12 +147,13 @@ function formatBoundMs(seconds: number): string {
 }
 
 function listStateFields(member: MemberView, view: ClusterView, display: Display): PageField[] {
+  const { status } = member.sample;
   const alarms = view.alarms.filter(({ memberId }) => [member.id, noMemberId].includes(memberId)).map(getAlarmName);
+  const { answer, reasons } = assessDrain(view, member);
   return [
-    ['state', `${formatHealth(view, member)}${member.problem ? `: ${sanitize(member.problem, display)}` : ''}`],
-    ['role', member.role],
-    ...listNodeFields(member, view, display),
-    ['alarms', alarms.join(', ') || (member.sample.status ? 'none' : 'unknown')],
+    ['safe to drain', sanitize(`${answerLabels[answer]}, ${reasons.join('; ')}`, display)],
+    ['alarms', alarms.join(', ') || (status ? 'none' : 'unknown')],
+    ['reported errors', status ? joinValues(status.errors, display) || 'none' : ''],
   ];
 }
 
@@ -163,7 +168,6 @@ function listIdentityFields(member: MemberView, view: ClusterView, display: Disp
     ['version', `${sanitize(member.version, display)}${storage ? ` (storage ${sanitize(storage, display)})` : ''}`],
     ['client URLs', joinValues(sample.clientUrls, display)],
     ['peer URLs', joinValues(sample.peerUrls, display)],
-    ['reported errors', sample.status ? joinValues(sample.status.errors, display) || 'none' : ''],
   ];
 }
 

@@ -1,4 +1,5 @@
 import { type DiagnosticEvent, type DiagnosticResult, listDiagnosticNotes } from '../../model/core/diagnostic.ts';
+import { severityLabels } from '../../model/core/severity.ts';
 import { shortenNamesInText } from '../../model/view/short-names.ts';
 import { fitText, measureWidth } from '../../text/width.ts';
 import { clamp } from '../../util/math.ts';
@@ -92,7 +93,7 @@ function formatBar(done: number, total: number): string {
 }
 
 function drawResult(result: DiagnosticResult, { columns, display, view }: OverlayProps): Line[] {
-  const label = result.verdict.toUpperCase();
+  const label = severityLabels[result.verdict];
   const tone = result.verdict === 'unknown' ? 'warning' : result.verdict;
   const format = (text: string) => sanitize(shortenNamesInText(text, view), display);
   return [

@@ -4,10 +4,13 @@ import { findCheck } from '../../model/checks/custom-thresholds.ts';
 import { listForms } from '../../model/core/message.ts';
 import { adviseOnMissingMetrics } from '../../model/summary/metrics-hint.ts';
 import type { Finding } from '../../model/view/finding.ts';
+import type { ClusterView } from '../../model/view/view.ts';
 import { measureWidth } from '../../text/width.ts';
+import { plural } from '../../util/format.ts';
 import { formatClock } from '../../util/time.ts';
 import { drawWriteRate, formatRate } from '../charts/rate-chart.tsx';
 import { type Area, type Line, type PaneContext, pickArea, type Span, type Tone } from '../pane.ts';
+import { listBreachedReadings } from '../widgets/breached-readings.ts';
 import { Lines } from '../widgets/lines.tsx';
 import { drawMarker, type Marker, severityToMarker } from '../widgets/markers.ts';
 import { drawTitle, measureSpans, row, sanitize, span } from '../widgets/row.ts';
@@ -45,13 +48,14 @@ export function selectAlerts(context: PaneContext, showsRates: boolean): AlertsP
   const { badge } = diagnosis;
   const findings = listFindings(context);
   const active = findings.filter(isActive).length;
-  const breaches = findings.map((finding) => describeBreach(context, finding));
+  const breaches = [...findings.map((finding) => describeBreach(context, finding)), ...listDisabledBreaches(view)];
   const title = [...drawTitle(context, 'advice', 'Alerts'), span(': ')];
   if (active > 0) title.push(span(`${active} active`, 'bold'));
   else if (badge.level === 'ok') title.push(span('none active', 'ok'));
   else if (badge.label === 'NOTICE') title.push(span('none active', 'dim'));
   else title.push(span(badge.label === 'UNKNOWN' ? 'unknown' : 'no threshold breached', 'dim'));
-  if (showsRates && badge.level === 'ok' && findings.length === 0) {
+  if (view.disabledChecks?.length) title.push(span(`, ${plural(view.disabledChecks, '# check')} disabled`, 'dim'));
+  if (showsRates && badge.level === 'ok' && breaches.length === 0) {
     const reads = span(formatRate(view.totals.rangesPerSecond));
     title.push(span('   Writes ', 'bold'), drawWriteRate(context), span('   Reads ', 'bold'), reads);
   }
@@ -66,7 +70,7 @@ function selectHint({ view, columns, display }: PaneContext): string | undefined
 
 export function countAlertRows(context: PaneContext): { min: number; compact: number; full: number } {
   const { first, all } = countAdviceRows(selectAdvice(context), context);
-  const lines = all + Math.min(maxBreachRows, listFindings(context).length);
+  const lines = all + Math.min(maxBreachRows, listFindings(context).length + listDisabledBreaches(context.view).length);
   if (lines === 0 && selectHint(context) !== undefined) return { min: 1, compact: 2, full: 2 };
   // The height grows in steps, so that the charts below do not move whenever a breach comes or goes.
   return { min: 1 + first, compact: 1 + all, full: 1 + Math.ceil(lines / heightStep) * heightStep };
@@ -77,6 +81,23 @@ function listFindings({ view: { findings }, diagnosis }: PaneContext): readonly 
   const isShown = ({ check }: Finding) => diagnosis.badge.level !== 'ok' || check !== 'planned-reboot';
   const inactive = findings.filter(({ isPending, afterEffectOf }) => isPending || afterEffectOf);
   return [...findings.filter(isActive).filter(isShown), ...inactive];
+}
+
+/** The table still marks these values, and the drain gate still reads them. */
+function listDisabledBreaches(view: ClusterView): readonly Breach[] {
+  if (!view.disabledChecks?.length) return [];
+  return view.members.flatMap((member) =>
+    listBreachedReadings(view, member)
+      .filter(({ isDisabled }) => isDisabled)
+      .map(
+        ({ text }): Breach => ({
+          marker: 'attention',
+          tone: 'dim',
+          variants: [`${member.label}: ${text}`],
+          since: 'disabled',
+        }),
+      ),
+  );
 }
 
 const isActive = ({ severity, isPending }: Finding): boolean => severity !== 'info' && !isPending;

@@ -4,7 +4,7 @@ import { defaultWindowSeconds } from '../../model/core/option-values.ts';
 import type { AnyChart } from '../../model/view/cause.ts';
 import { minWriterShare } from '../../model/view/writes.ts';
 import { describeWriteTarget, type WriterView } from '../../model/view/writes-view.ts';
-import { measureWidth } from '../../text/width.ts';
+import { fitText, measureWidth } from '../../text/width.ts';
 import { formatBytes, formatPerSecond, formatRatio } from '../../util/format.ts';
 import { clamp } from '../../util/math.ts';
 import type { LayoutNeeds } from '../layout.ts';
@@ -147,7 +147,7 @@ function drawWriters(props: WritersProps): Line[] {
 
 const barColumns = 10;
 
-/** A bar gives way to the text of its row, and a resource is omitted rather than truncated. */
+/** A wide pane truncates a resource before the bar. A narrow one names only the culprit's, in place of its bar. */
 function drawBarList({ area: { columns, display }, writers }: WritersProps): Line[] {
   const hasNames = writers.some(({ name }) => name !== undefined);
   const valueColumns = 1 + Math.max(5, ...writers.map(({ measure }) => measure.text.length));
@@ -164,7 +164,10 @@ function drawBarList({ area: { columns, display }, writers }: WritersProps): Lin
     const label = labels[index] ?? '';
     const labelColumns = Math.min(Math.max(measureWidth(label), Math.min(alignedColumns, columns >> 1)), textColumns);
     const findResource = (width: number) => texts.find((text) => labelColumns + 2 + measureWidth(text) <= width);
-    const resource = hasNames ? (findResource(textColumns - barColumns - 1) ?? findResource(textColumns)) : undefined;
+    const beforeBar = textColumns - barColumns - 1;
+    const fallback =
+      alignedColumns > 0 ? fitText(texts.at(-1) ?? '', beforeBar - labelColumns - 2) : findResource(textColumns);
+    const resource = hasNames ? (findResource(beforeBar) ?? fallback) : undefined;
     const isUnnamed = hasNames && name === undefined;
     const text = [
       cell(label, labelColumns, isUnnamed && tone === 'plain' ? 'dim' : tone),

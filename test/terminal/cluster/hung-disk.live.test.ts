@@ -56,7 +56,7 @@ test('after start-up, the main thread of top touches no disk', async () => {
     ['O', /wrote .*\.html/],
     ['R', /recording stopped/],
   ]);
-  const hasResult = /^Diagnostic: .*\n(OK|WARNING|CRITICAL|UNKNOWN) /m;
+  const hasResult = /^Diagnostic: .*\n(OK|WARN|CRIT|UNKNOWN) /m;
   const expected = { h: hasResult, l: hasResult, c: hasResult, b: /Searched: /, d: hasResult };
   await pressAll(top, [['D', /^Diagnostics$/m]]);
   for (const [key, result] of Object.entries(expected))

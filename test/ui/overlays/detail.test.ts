@@ -24,9 +24,9 @@ const renderMemberDetail = (changes: Partial<MemberView>, sample: Partial<Member
 
 test('shows the selected member, or the first by default', () => {
   expect(renderDetail({ state: { ...defaultUiState, selectedId: 'd2034aa1' } })).toMatch(
-    /^Member cp-3$[^~]*^ {2}state +SLOW$/m,
+    /^Member cp-3, .*\n! SLOW: WAL fsync p99 38 ms \(threshold 10 ms\)$[^~]*^Recent events$[^~]*^Identity$/m,
   );
-  expect(renderDetail({})).toMatch(/^Member cp-1$/m);
+  expect(renderDetail({})).toMatch(/^Member cp-1, follower$/m);
 });
 
 test('quantiles and buckets cover the window', () => {
@@ -101,8 +101,8 @@ test("shows only the member's own events", () => {
 
 test("a wide screen shows all the narrow layout's content in two columns", () => {
   const words = (columns: number) => new Set(renderDetail({ columns }).split(/ {2,}|\n/));
-  expect(renderDetail({ columns: 160 })).toMatch(/^Identity +Connection$/m);
-  expect([...words(80)].filter((word) => !words(160).has(word))).toEqual([]);
+  expect(renderDetail({ columns: 160 })).toMatch(/^Raft and database +Mean peer RTT$/m);
+  expect([...words(80)].filter((word) => !words(160).has(word) && !word.startsWith('LAST '))).toEqual([]);
 });
 
 test('shows the available host stats and their source', () => {

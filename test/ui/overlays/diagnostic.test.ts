@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { DiagnosticEvent, DiagnosticResult } from '../../../src/model/core/diagnostic.ts';
+import { severityLabels } from '../../../src/model/core/severity.ts';
 import { overlays } from '../../../src/ui/overlays/overlays.tsx';
 import { defaultUiState, listTones, toLineTexts, toScreenText } from '../panes/fixtures.ts';
 import { makeOverlayProps } from './fixtures.ts';
@@ -79,7 +80,7 @@ describe('its result', () => {
     ['unknown', 'warning'],
   ] as const)('shows the verdict %s as text with the tone %s', (verdict, tone) => {
     const [, first] = renderLines([{ kind: 'result', result: { ...result, verdict } }], false);
-    expect(listTones(first)[0]).toBe(`${tone}:${verdict.toUpperCase()}`);
+    expect(listTones(first)[0]).toBe(`${tone}:${severityLabels[verdict]}`);
   });
 
   test('is shown in full, with aligned evidence and notes', () => {

@@ -63,7 +63,7 @@ describe('over five quiet minutes', () => {
 
   // When a column is full, all columns shift by one. Past columns never change otherwise.
   test.each([
-    ['sparklines', 4, 7, 20, 32, 10],
+    ['sparklines', 4, 7, 21, 32, 9],
     ['chart', 11, 15, 12, 80, 0],
   ])('only the newest column of the %s changes until a new one begins', (_, top, bottom, left, right, minMoves) => {
     const charts = frames.map((lines) => lines.slice(top, bottom).map((line) => line.padEnd(80).slice(left, right)));
