@@ -53,7 +53,7 @@ test('in tmux: renders, handles keys and resizes, and restores the shell', async
   await isLeft('1 0 0');
 
   tmux('send-keys', '-t', 'top', 'j', 'Enter');
-  await shows(/^Member cp-1$/m);
+  await shows(/^Member cp-1, /m);
   tmux('send-keys', '-t', 'top', 'Escape');
   tmux('resize-window', '-t', 'top', '-x', '80', '-y', '24');
   await shows((text) => isReplayEndShown(text) && isFrameShown(text) && text.split('\n').length === 24);
