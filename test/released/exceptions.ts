@@ -13,6 +13,12 @@ export type Exception = {
 /** Each entry breaks something that users rely on. Before adding one, try to support both behaviors. */
 export const exceptions: readonly Exception[] = [
   {
+    releases: ['0.16.0', '0.15.4', '0.8.0', '0.1.0+0e779bd', '0.1.0+bc3dece'],
+    part: 'thresholds',
+    removed: /^levels \/ cp-[13] (?:walFsyncP99|backendCommitP99): unknown$/,
+    reason: 'check --replay measured only five seconds, so it lacked levels that top had. --window 5 still does that.',
+  },
+  {
     releases: ['0.15.4', '0.8.0'],
     part: 'command line',
     removed: /^commands \/ entries \/ arguments \/ <path>$/,
@@ -41,12 +47,6 @@ export const exceptions: readonly Exception[] = [
     part: 'keys',
     removed: /^panes \/ /,
     reason: 'The next release replaced the panes and numbered them in screen order. A digit cannot select both.',
-  },
-  {
-    releases: ['0.1.0+bc3dece'],
-    part: 'thresholds',
-    removed: /^levels \/ cp-\d backendCommitP99: warning$/,
-    reason: 'Fewer than five slow writes raised a warning. The value is still reported, without a level.',
   },
   {
     releases: ['0.1.0+bc3dece'],
