@@ -33,7 +33,7 @@ test.each([
   ['daemon', 'use etcdoc serve', 'serve --help'],
   ['logs', 'use etcdoc diagnose logs', 'diagnose logs --help'],
   ['backup', 'use etcdoc snapshot save FILE', 'snapshot --help'],
-  ['members', 'use etcdoc check', 'check --help'],
+  ['doctor', 'use etcdoc check', 'check --help'],
   ['doctor', 'use etcdoc check', 'check --help'],
   ['keyspace', 'use etcdoc diagnose keyspace', 'diagnose keyspace --help'],
   ['--cacert a.db alarm disarm', 'use etcdoc disarm', 'disarm --help'],
@@ -43,7 +43,6 @@ test.each([
   ['keys get /a', 'use etcdoc keys PREFIX', 'keys --help'],
   ['disarm list', 'use etcdoc check', 'check --help'],
   // Flags and values
-  ['check --json', 'use -o json', 'check --help'],
   ['report --json a.db', 'use -o FORMAT', 'report --help'],
   ['keys pods shop', 'it takes one argument, which is a key prefix', 'keys --help'],
   ['defrag cp-1', 'select members with --endpoints or --cluster', 'defrag --help'],

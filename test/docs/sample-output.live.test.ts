@@ -4,13 +4,15 @@ import { matchesExcerpt, readCodeBlocks } from './code-blocks.ts';
 
 const fixtures = new URL('../fixtures/', import.meta.url).pathname;
 const slowDisk = 'incidents/slow-disk-follower.ndjson.gz';
+/** The pages show a live check, whose window is shorter than that of a replay. */
+const liveWindow = ['--window', '5'];
 
 /** A recording lacks the metrics of later checks, so each new check would otherwise need an edit of the guides. */
 const maskCheckCount = (text: string): string => text.replace(/^(Not checked: .* and )\d+(?= more\.$)/m, '$1N');
 
 test.each([
-  ['README.md', ['check', '--brief', '--replay', slowDisk, '--at', '2026-12-17T11:52:24Z']],
-  ['docs/getting-started.md', ['check', '--brief', '--replay', 'recordings/healthy-3.ndjson.gz']],
+  ['README.md', ['check', '--brief', ...liveWindow, '--replay', slowDisk, '--at', '2026-12-17T11:52:24Z']],
+  ['docs/getting-started.md', ['check', '--brief', ...liveWindow, '--replay', 'recordings/healthy-3.ndjson.gz']],
   ['docs/offline.md', ['inspect', 'saved-output/rancher-bundle']],
   ['docs/offline.md', ['inspect', 'log-verdicts/slow-disk-among-its-effects.log']],
   ['docs/offline.md', ['report', 'recordings/member-killed.ndjson.gz']],
