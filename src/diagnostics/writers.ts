@@ -64,7 +64,7 @@ export const writersDiagnostic: MemberDiagnostic<WritersData> = {
   },
 };
 
-/** `etcdoc diagnose` samples once per --window. The window of the screen would be a long wait. */
+/** In `etcdoc diagnose`, the interval equals --window. The screen's own window is too long to wait for. */
 const getDurationSeconds = ({ intervalSeconds }: ClusterView) => Math.max(minSeconds, intervalSeconds);
 
 async function explainNoWal(connection: LocalConnection, problem = 'no WAL was found on this host'): Promise<string> {

@@ -41,7 +41,7 @@ const minWriterRows = 4;
 const usualWriterRows = 6;
 const writerRowsStep = 3;
 
-/** These charts have their own place in the order of requests. */
+/** `requestCharts` gives these charts a fixed priority. */
 const usualCharts: readonly AnyChart[] = ['fsync', 'commit', 'load'];
 
 /** Events come last, because they take the remaining rows. */

@@ -36,18 +36,18 @@ function findMainProblem({ to }: Period, rows: readonly PeriodRow[]): PeriodRow 
 
 function describeOutages(period: Period, longest: PeriodRow): readonly string[] {
   const { unavailable } = period.writes;
-  const loss = period.data.kind === 'rolled-back' ? 'Stored data was lost, and writes' : 'Writes';
+  const subject = period.data.kind === 'rolled-back' ? 'Stored data was lost, and writes' : 'Writes';
   const outage = `${formatRowSpan(period, longest)}: ${longest.short}${describeAbsentMembers(period, longest)}`;
   if (unavailable.count === 1)
-    return [`${loss} stopped for ${outage}.`, ...(unavailable.isOngoing ? ['They still failed at the end.'] : [])];
+    return [`${subject} stopped for ${outage}.`, ...(unavailable.isOngoing ? ['They still failed at the end.'] : [])];
   const end = unavailable.isOngoing ? ', and still failed at the end' : '';
   return [
-    `${loss} stopped ${formatTimes(unavailable.count)}, for ${formatSpanTotal(unavailable)} in total${end}.`,
+    `${subject} stopped ${formatTimes(unavailable.count)}, for ${formatSpanTotal(unavailable)} in total${end}.`,
     `The longest outage lasted ${outage}.`,
   ];
 }
 
-/** Names the members that were away for at least half of the outage: " while cp-2 and cp-3 were down". */
+/** Names the members that were unavailable for at least half of the outage: " while cp-2 and cp-3 were down". */
 function describeAbsentMembers({ timeline, to }: Period, { at, endedAt = to }: PeriodRow): string {
   const episodes = timeline
     .filter((row) => Math.min(endedAt, row.endedAt ?? to) - Math.max(at, row.at) >= (endedAt - at) / 2)

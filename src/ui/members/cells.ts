@@ -39,7 +39,7 @@ export const formatValueHead = (column: MemberColumn): string =>
 export function formatSparkHead({ view }: PaneContext, column: MemberColumn, columns: number, order: string): string {
   const title = `${order}${formatColumnHeader(column)} p99`;
   const history = `last ${formatScaleSpan(fitTimeScale(view, columns, maxSpanSeconds.sparkline))}`;
-  // The title ends with the value, before its marker.
+  // The title is right-aligned with the value, excluding its marker.
   const width = columns + column.width - markerColumns;
   const window = ` (${formatElapsed(view.windowSeconds)})`;
   // Both sparklines get the same form, so the longer title decides.

@@ -14,7 +14,7 @@ import { formatDuration } from '../../util/format.ts';
 import { sumBy } from '../../util/math.ts';
 import { type Area, type Line, type PaneContext, pickArea, type Span } from '../pane.ts';
 import { paintLine } from '../theme.ts';
-import { drawMarker, drawMemberMarker } from '../widgets/markers.ts';
+import { drawMemberMarker } from '../widgets/markers.ts';
 import { cell, clippedSpan, joinSpans, measureSpans, sanitize, span } from '../widgets/row.ts';
 import {
   drawNodeStep,
@@ -189,7 +189,7 @@ function drawName(
   const tone = isPlanned ? 'bold' : isBreached(member.level) ? member.level : defaultTone;
   const label = shortenLabel(sanitize(member.label, display), columns);
   return [
-    isPlanned ? drawMarker('planned', 'accent', display) : drawMemberMarker(member, display),
+    drawMemberMarker(view, member, display),
     cell(label, columns, state.selectedId === member.id ? 'selected' : tone),
   ];
 }

@@ -14,7 +14,7 @@ import type { Line, PaneContext, Span } from '../pane.ts';
 import type { BreachedReading } from '../widgets/breached-readings.ts';
 import { formatMemberThreshold, listBreachedReadings } from '../widgets/breached-readings.ts';
 import { formatMissing } from '../widgets/format.ts';
-import { drawMarker, drawMemberMarker } from '../widgets/markers.ts';
+import { drawMemberMarker } from '../widgets/markers.ts';
 import { cell, drawText, measureSpans, row, sanitize, span } from '../widgets/row.ts';
 
 /** These values are listed even while they are within their thresholds. */
@@ -28,12 +28,8 @@ const maxHistoryColumns = 60;
 export function drawMemberReason(member: MemberView, context: PaneContext): Line[] {
   const { view, columns, display } = context;
   const breaches = listBreachedReadings(view, member);
-  const isPlanned = isRebooting(view, member);
-  const tone = isBreached(member.level) && !isPlanned ? member.level : 'bold';
-  const prefix = [
-    isPlanned ? drawMarker('planned', 'accent', display) : drawMemberMarker(member, display),
-    span(`${formatHealth(view, member)}: `, tone),
-  ];
+  const tone = isBreached(member.level) && !isRebooting(view, member) ? member.level : 'bold';
+  const prefix = [drawMemberMarker(view, member, display), span(`${formatHealth(view, member)}: `, tone)];
   const metrics = new Set([...breaches.map(({ metric }) => metric), ...usualMetrics]);
   const indent = [cell('', measureSpans(prefix))];
   const reasons = listReasons(view, member, breaches).flatMap((reason, index) =>

@@ -1,5 +1,6 @@
 import type { Severity } from '../../model/core/severity.ts';
-import type { MemberView } from '../../model/view/view.ts';
+import { isRebooting } from '../../model/view/reboots.ts';
+import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import type { Display, Span, Tone } from '../pane.ts';
 import { span } from './row.ts';
 
@@ -30,7 +31,9 @@ export function drawMarker(marker: Marker, tone: Tone, display: Display): Span {
 }
 
 /** Distinguishes a member that is not serving at all from one that needs attention. */
-export function drawMemberMarker({ access, health, level }: MemberView, display: Display): Span {
+export function drawMemberMarker(view: ClusterView, member: MemberView, display: Display): Span {
+  if (isRebooting(view, member)) return drawMarker('planned', 'accent', display);
+  const { access, health, level } = member;
   const tone = level === 'unknown' ? 'dim' : level;
   if (health === 'UNKNOWN' || (level === 'unknown' && access !== 'down')) return drawMarker('unknown', 'dim', display);
   if (access === 'down' || notServing.has(health)) return drawMarker('down', tone, display);

@@ -7,7 +7,7 @@ import {
   type GlyphChoice,
   type RulesOption,
 } from '../../../model/core/option-values.ts';
-import { createMonitor } from '../../../model/monitor.ts';
+import { createMonitor, screenOptions } from '../../../model/monitor.ts';
 import { assessCluster } from '../../../model/summary/verdict.ts';
 import type { ClusterView, MemberView } from '../../../model/view/view.ts';
 import type { SavedViewSettings } from '../../../model/view/view-options.ts';
@@ -79,12 +79,12 @@ async function runMonitor(flags: TopFlags, report?: ReportFile): Promise<number>
   const { interval = defaultIntervalSeconds, window: windowSeconds = defaultWindowSeconds } = onScreen ? view : flags;
   const { distribution, connection } = plan;
   const monitorOptions = {
+    ...screenOptions,
     windowSeconds,
     thresholds,
     rules: flags.rules,
     distribution,
     connection,
-    waitsForAlerts: true,
   };
   const monitor = createMonitor(monitorOptions);
   let recording: RecordingSwitch | undefined;

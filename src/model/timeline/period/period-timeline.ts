@@ -22,7 +22,7 @@ import { createSpanTracker } from './spans.ts';
 
 /** One row of a report's timeline: an event of the screen, a member's episode, or a state of the whole cluster. */
 export type PeriodRow = Pick<TimelineEntry, 'at' | 'endedAt' | 'severity' | 'text' | 'shorter' | 'short' | 'cause'> & {
-  /** An `alert` never reached the screen's first line. */
+  /** An `alert` is a problem that was never the headline. */
   readonly kind: TimelineEntry['kind'] | 'episode' | 'state' | 'alert';
   /** The duration is a lower bound. */
   readonly isPartial?: boolean | undefined;
@@ -100,11 +100,11 @@ export function createPeriodTimeline(since: number) {
   }
 
   function addDiagnosis(id: string, current: Diagnosis): void {
-    const { kind, badge: earlier, reasons: before = [] } = rows.get(id) ?? blankRow;
-    if (compareBadges(current.badge, earlier) < 0) update(id, { badge: current.badge });
+    const { kind, badge: worst, reasons: earlierReasons = [] } = rows.get(id) ?? blankRow;
+    if (compareBadges(current.badge, worst) < 0) update(id, { badge: current.badge });
     const { badge, source, headline } = getOrCreate(pickers, id, createHeadlinePicker)(current);
     if (kind === 'state') {
-      const reasons = [...new Set([...before, current.badge.reason])].filter(isPresent);
+      const reasons = [...new Set([...earlierReasons, current.badge.reason])].filter(isPresent);
       const name = badge.reason ?? trimPeriod(headline);
       update(id, { reasons, short: name, text: reasons.join(', then ') || name, headline });
       return;
@@ -197,8 +197,8 @@ function describeEpisode(episode: NamedEpisode): Partial<PeriodRow> {
 type HeadlinePicker = (diagnosis: Diagnosis) => Diagnosis;
 
 /**
- * The first and last headlines of a problem rest on partial evidence. The picker therefore returns the problem that was
- * shown most often, in the wording that stayed longest.
+ * The first and last headlines of a problem are based on partial evidence. The picker therefore returns the most
+ * frequent problem, with its longest-lasting headline.
  */
 function createHeadlinePicker(): HeadlinePicker {
   const problems = new Map<string, { samples: number; longestStreak: number; diagnosis: Diagnosis }>();
