@@ -141,7 +141,8 @@ function moveCommandFirst(argv: readonly string[], isTerminal: boolean): string[
   if (globalFlags.has(first) || names.includes(first)) return args;
   if ((first === '-v' || first === 'version') && args.length === 1) return ['--version'];
   const checkOptions = commands.check?.().options ?? [];
-  return expandCommandAlias(closeSwitches(args, checkOptions), checkOptions) ?? findCommandAfterFlags(args, names);
+  const checkArgs = closeSwitches(expandFlagAliases(args, checkOptions), checkOptions);
+  return expandCommandAlias(checkArgs, checkOptions) ?? findCommandAfterFlags(args, names);
 }
 
 function findCommandAfterFlags(args: readonly string[], names: readonly string[]): string[] {

@@ -6,17 +6,12 @@ import { parseSeconds } from './parsers.ts';
 
 const checkAliases = ['status', 'health', 'members', 'member list', 'endpoint status', 'endpoint health', 'alarm list'];
 
-/** Returns the arguments of `check` if they name one of its aliases. Its `options` can precede the alias. */
+/** Returns the arguments for `check` if the operands are exactly one of its aliases. `options` are those of `check`. */
 export function expandCommandAlias(args: readonly string[], options: readonly Option[]): string[] | undefined {
-  const indexes = findOperands(args, options);
-  const operands = indexes.map((index) => args[index]);
-  const alias = checkAliases
-    .map((phrase) => phrase.split(' '))
-    .find((words) => words.every((word, index) => operands[index] === word));
-  if (alias === undefined) return undefined;
-  const used = indexes.slice(0, alias.length);
+  const indexes = findOperands(args, options).filter((index) => args[index - 1] !== '--write-out');
+  if (!checkAliases.includes(indexes.map((index) => args[index]).join(' '))) return undefined;
   // `check` covers the whole cluster anyway.
-  return ['check', ...args.filter((arg, index) => !used.includes(index) && !/^--cluster(=true)?$/.test(arg))];
+  return ['check', ...args.filter((arg, index) => !indexes.includes(index) && !/^--cluster(=true)?$/.test(arg))];
 }
 
 /** Rewrites flags that the command knows by another name. Values, and everything after `--`, stay as they are. */

@@ -14,6 +14,8 @@ test.each([
   ['members', 'check'],
   ['--endpoints a:2379 endpoint status --cluster -w table', 'check --endpoints a:2379'],
   ['member list -w json', 'check -o json'],
+  ['endpoint health --write-out json', 'check -o json'],
+  ['--bucket members keys', 'keys --bucket members'],
   ['compact -y', 'compact --yes'],
   ['drain-ready cp-1 --wait 10m', 'drain-ready cp-1 --wait --timeout 10m'],
   ['drain-ready --wait 600 cp-1', 'drain-ready --wait --timeout 600 cp-1'],
