@@ -17,7 +17,8 @@ const marginSeconds = 3;
 
 type Approval = { readonly isApproved: true; readonly text: string; readonly nextSteps?: readonly PlanStep[] };
 
-type Refusal = {
+/** Why an attempt has to be repeated: the gate's refusals, or a change of the lock or the leader. */
+type FailedAttempt = {
   readonly isApproved: false;
   readonly text: string;
   readonly id: string;
@@ -62,7 +63,7 @@ export const runReadyStep: RunStep<WaitUntilSafeStep> = async function* (step, c
   }
 };
 
-function createTimeoutError({ id, text }: Refusal, seconds: number): Error {
+function createTimeoutError({ id, text }: FailedAttempt, seconds: number): Error {
   const message = `timed out after ${formatDuration(seconds)}: ${text}`;
   return id === 'lock' ? new StepStoppedError(message) : new Error(message);
 }
@@ -71,7 +72,7 @@ function createTimeoutError({ id, text }: Refusal, seconds: number): Error {
  * A waiting run holds the lock, so that the first caller goes first. It gives the lock up if it waits for more than
  * time to pass, because the maintenance of another member can be what it is waiting for.
  */
-function createTurnKeeper(step: WaitUntilSafeStep, { lock }: StepContext): (refusal: Refusal) => Promise<void> {
+function createTurnKeeper(step: WaitUntilSafeStep, { lock }: StepContext): (attempt: FailedAttempt) => Promise<void> {
   let lastCountdown = performance.now();
   return async ({ id }) => {
     if (['uptime', 'links', 'round-trips'].includes(id)) lastCountdown = performance.now();
@@ -102,7 +103,7 @@ async function attemptDrain(
   step: WaitUntilSafeStep,
   context: StepContext,
   waitedSeconds: number,
-): Promise<Approval | Refusal> {
+): Promise<Approval | FailedAttempt> {
   const { id, label } = step.member;
   const assess = (current: ClusterView) => assessDrain(current, findMember(current, step.member));
   const expected = assess(assumeProbePasses(view));
@@ -146,9 +147,9 @@ function approveTransfer({ members }: ClusterView, step: WaitUntilSafeStep): App
   return { isApproved: true, text, nextSteps: [{ kind: 'move-leader', from: step.member }, step] };
 }
 
-const wait = (id: string, text: string): Refusal => ({ isApproved: false, id, text, isTransient: true });
+const wait = (id: string, text: string): FailedAttempt => ({ isApproved: false, id, text, isTransient: true });
 
-function refuseDrain(drain: DrainAssessment, { members }: ClusterView, context: StepContext): Refusal {
+function refuseDrain(drain: DrainAssessment, { members }: ClusterView, context: StepContext): FailedAttempt {
   const { answer, reasons, blockers } = drain;
   if (answer === 'after') {
     const text = 'it has become the leader: run the command again, or add --yes to allow a leader transfer';

@@ -10,12 +10,13 @@ import type { Facts } from '../view/facts.ts';
 import { selectMembersByName } from '../view/members.ts';
 import { isVoter } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
-import { type Blocker, describeVotersLeft, findDrainBlockers, listRejoinCaveats } from './drain-blockers.ts';
+import { describeVotersLeft, findDrainBlockers, listRejoinCaveats } from './drain-blockers.ts';
+import type { Refusal } from './refusal.ts';
 import { pickSuccessor } from './successor.ts';
 import { isDownAlready } from './voter-problems.ts';
 
 /** `after`: yes, once the leader has been moved. */
-export type DrainAnswer = 'yes' | 'after' | Blocker['answer'];
+export type DrainAnswer = 'yes' | 'after' | Refusal['answer'];
 
 /** Whether one member can be taken down now, why, and what to do first. */
 export type DrainAssessment = {
@@ -25,7 +26,7 @@ export type DrainAssessment = {
   readonly node?: string | undefined;
   readonly leader: boolean;
   readonly answer: DrainAnswer;
-  readonly blockers: readonly Blocker[];
+  readonly blockers: readonly Refusal[];
   readonly reasons: readonly string[];
   /** The main reason in a few words. */
   readonly brief: string;

@@ -1,6 +1,6 @@
 import { memoizeRecent } from '../../util/collections.ts';
 import { joinLabels } from '../../util/format.ts';
-import { isPresent, type Step } from '../core/step.ts';
+import { isPresent } from '../core/step.ts';
 import { lacksAddress } from '../sample/access.ts';
 import { getAlarmName } from '../sample/alarms.ts';
 import { findAlarmDenial, findDenialReason, formatDenial } from '../sample/connection-errors.ts';
@@ -12,23 +12,12 @@ import type { Alarm, MemberView } from '../view/view.ts';
 import { listForcedMembers } from './forced-cluster.ts';
 import { describeLock, findActiveLock, grantLockPermission, lockPermission } from './lock.ts';
 import { listPartitionedPairs } from './peer-links.ts';
+import { type Refusal, refusals } from './refusal.ts';
 import { findVoterProblem } from './voter-problems.ts';
 
-/** A reason why the cluster is not fit for some maintenance. `gates.ts` says which. */
-export type ClusterProblem = {
-  readonly id: ProblemId;
-  /** `unknown`: something could not be checked. */
-  readonly answer: 'no' | 'unknown';
-  readonly reason: string;
-  /** The reason in a few words. */
-  readonly brief?: string | undefined;
-  readonly remedy: Step;
-  /** The problem can clear without intervention, so waiting is worthwhile. */
-  readonly isTransient: boolean;
-  /** The problem does not block the maintenance of this member itself. */
-  readonly exemptId?: string | undefined;
-};
+const { no, unknown, pending } = refusals;
 
+/** A reason why the cluster is not fit for some maintenance. `gates.ts` says which. */
 export type ProblemId =
   | 'unreachable'
   | 'member-list'
@@ -57,7 +46,7 @@ export type ProblemId =
  * Lists the problems, most fundamental first. It reads facts and never findings, so alert settings cannot open a gate.
  * Cached, because each frame asks the drain gate about every member.
  */
-export const listClusterProblems: (facts: Facts) => readonly ClusterProblem[] = memoizeRecent((facts: Facts) => {
+export const listClusterProblems: (facts: Facts) => readonly Refusal<ProblemId>[] = memoizeRecent((facts: Facts) => {
   const blindness = checkVisibility(facts);
   if (blindness !== undefined) return [blindness];
   return [
@@ -72,11 +61,10 @@ export const listClusterProblems: (facts: Facts) => readonly ClusterProblem[] = 
 }, 1);
 
 const investigate = 'run etcdoc check';
-const retry = 'try again in a few seconds';
 export const waitAndRetry = 'wait until that finishes, then try again';
 
 /** Without a member list, nothing else can be evaluated. */
-function checkVisibility(facts: Facts): ClusterProblem | undefined {
+function checkVisibility(facts: Facts): Refusal<ProblemId> | undefined {
   const { members, endpoints } = facts;
   if (facts.freshness.state === 'stale' || members.every(({ access }) => access === 'down')) {
     const denial = members.length === 0 ? findDenialReason(facts) : undefined;
@@ -94,13 +82,13 @@ function checkVisibility(facts: Facts): ClusterProblem | undefined {
   return unknown('member-list', reason, 'pass a client endpoint with --endpoints');
 }
 
-function checkAlarms(facts: Facts): readonly ClusterProblem[] {
+function checkAlarms(facts: Facts): readonly Refusal<ProblemId>[] {
   const denial = facts.alarms.length === 0 ? findAlarmDenial(facts) : undefined;
   if (denial !== undefined) return [unknown('alarms-hidden', `alarms cannot be read: ${denial.reason}`, denial.remedy)];
   return [...new Map(facts.alarms.map((alarm) => [getAlarmName(alarm), alarm])).values()].map(describeAlarm);
 }
 
-function describeAlarm(alarm: Alarm): ClusterProblem {
+function describeAlarm(alarm: Alarm): Refusal<ProblemId> {
   const brief = `alarm ${getAlarmName(alarm)} is active`;
   if (alarm.type === 'NOSPACE') return no('nospace', brief, 'resolve the alarm (see etcdoc check), then try again');
   if (alarm.type !== 'CORRUPT') return { ...no('alarm', describeUnknownAlarm(alarm), investigate), brief };
@@ -110,7 +98,7 @@ function describeAlarm(alarm: Alarm): ClusterProblem {
   };
 }
 
-function checkLock(facts: Facts): ClusterProblem | undefined {
+function checkLock(facts: Facts): Refusal<ProblemId> | undefined {
   if (facts.lockProblem === 'denied') {
     const reason = `this user cannot read the maintenance lock, and needs ${lockPermission}`;
     return { ...unknown('lock-unknown', reason, grantLockPermission), brief: 'this user cannot read the lock' };
@@ -123,14 +111,14 @@ function checkLock(facts: Facts): ClusterProblem | undefined {
 }
 
 /** Blocks the maintenance of every member, because the forced one can restart at any time. */
-function checkForcedStarts(facts: Facts): readonly ClusterProblem[] {
+function checkForcedStarts(facts: Facts): readonly Refusal<ProblemId>[] {
   return listForcedMembers(facts).map(({ member, isCertain, reason, remedy }) => ({
     ...(isCertain ? no : unknown)('force-new-cluster', reason, remedy),
     brief: `${member.label} ${isCertain ? 'has' : 'was started with'} force-new-cluster`,
   }));
 }
 
-function checkMember(member: MemberView): ClusterProblem | undefined {
+function checkMember(member: MemberView): Refusal<ProblemId> | undefined {
   const { id: exemptId, label, state, sample } = member;
   const problem = findVoterProblem(member);
   if (problem === undefined)
@@ -185,14 +173,3 @@ function checkRaft(facts: Facts) {
       no('no-commits', 'the leader is not committing writes', investigate, true),
   ];
 }
-
-function no(id: ProblemId, reason: string, remedy: Step, isTransient = false): ClusterProblem {
-  return { id, answer: 'no', reason, remedy, isTransient };
-}
-
-function unknown(id: ProblemId, reason: string, remedy: Step, isTransient = false): ClusterProblem {
-  return { id, answer: 'unknown', reason, remedy, isTransient };
-}
-
-/** An unknown that the next samples are likely to resolve. */
-const pending = (id: ProblemId, reason: string): ClusterProblem => unknown(id, reason, retry, true);

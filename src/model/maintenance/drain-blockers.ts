@@ -1,7 +1,6 @@
 import { joinLabels, plural } from '../../util/format.ts';
 import { quoteShellArg } from '../../util/strings.ts';
 import { listRestartRisks } from '../checks/config/restart-risks.ts';
-import type { Step } from '../core/step.ts';
 import { lacksAddress } from '../sample/access.ts';
 import type { Facts } from '../view/facts.ts';
 import { isVoter, listUnqueriedVoters } from '../view/quorum.ts';
@@ -11,6 +10,7 @@ import { type ProblemId, waitAndRetry } from './cluster-problems.ts';
 import { listGateProblems } from './gates.ts';
 import { findActiveLock } from './lock.ts';
 import { findLargestGroup, listPartitionedPairs } from './peer-links.ts';
+import { type Refusal, refusals } from './refusal.ts';
 import {
   describeRecentStarts,
   describeWriteFailures,
@@ -22,28 +22,13 @@ import {
   uptimeRemedy,
 } from './voter-problems.ts';
 
-/** One reason why a member cannot be taken down now. */
-export type Blocker = {
-  /** Identifies the reason across polls, even if numbers in the text change. */
-  readonly id: string;
-  /** `wait`: other members have just started or are in maintenance. */
-  readonly answer: 'no' | 'wait' | 'unknown';
-  readonly reason: string;
-  /** The reason in a few words. */
-  readonly brief?: string | undefined;
-  readonly remedy: Step;
-  /** The blocker can clear without intervention, so waiting is worthwhile. */
-  readonly isTransient: boolean;
-  readonly secondsLeft?: number | undefined;
-  /** If too few healthy voters would remain: how far the worst one exceeds its threshold. */
-  readonly excess?: number | undefined;
-};
+const { no, wait, unknown, pending } = refusals;
 
 /**
  * The drain gate: returns everything that forbids taking a member down, most important first. The rules about the
  * remaining voters also apply to a member that seems down, because it can be unreachable only from here.
  */
-export function findDrainBlockers(facts: Facts, member: MemberView): readonly Blocker[] {
+export function findDrainBlockers(facts: Facts, member: MemberView): readonly Refusal[] {
   const isDown = isDownAlready(member);
   const voterGate = isDown ? 'drain-down' : 'drain';
   const problems = listGateProblems(facts, isVoter(member) ? voterGate : 'drain-learner', member.id);
@@ -80,7 +65,7 @@ type DrainContext = {
 /** With one of these problems, the remaining voters cannot be assessed. */
 const prerequisiteIds = new Set<ProblemId>(['unreachable', 'member-list', 'no-quorum', 'alarms-hidden', 'no-leader']);
 
-const onlyVoter: Blocker = {
+const onlyVoter: Refusal = {
   ...no(
     'only-voter',
     'it is the only voter, so etcd would stop',
@@ -90,7 +75,7 @@ const onlyVoter: Blocker = {
 };
 
 /** The lock and a planned reboot explain the transient problems that come with them, so they are reported first. */
-function rank({ id, answer, isTransient }: Blocker): number {
+function rank({ id, answer, isTransient }: Refusal): number {
   if (id === 'lock') return -1;
   if (answer === 'no') return isTransient ? 2 : 0;
   if (answer === 'wait') return { reboot: 1, uptime: 5 }[id] ?? 4;
@@ -98,7 +83,7 @@ function rank({ id, answer, isTransient }: Blocker): number {
 }
 
 /** Voters of unknown health count as healthy here, because they are a cluster problem of their own. */
-function checkVoterCount({ facts, member, others, healthy }: DrainContext): Blocker | undefined {
+function checkVoterCount({ facts, member, others, healthy }: DrainContext): Refusal | undefined {
   const unknownCount = others.filter(({ sample }) => lacksAddress(sample)).length + listUnqueriedVoters(facts).length;
   const missing = facts.quorum.needed - healthy.length - unknownCount;
   if (missing <= 0) return undefined;
@@ -130,7 +115,7 @@ function checkVoterCount({ facts, member, others, healthy }: DrainContext): Bloc
   };
 }
 
-function checkPeerLinks({ facts, member, healthy }: DrainContext): Blocker | undefined {
+function checkPeerLinks({ facts, member, healthy }: DrainContext): Refusal | undefined {
   // A member that has just started may still be connecting.
   const settled = healthy.filter((other) => !isRecentlyStarted(other));
   if (settled.length < facts.quorum.needed || findLargestGroup(settled, facts).length >= facts.quorum.needed)
@@ -140,7 +125,7 @@ function checkPeerLinks({ facts, member, healthy }: DrainContext): Blocker | und
   return no('peer-links', reason, 'fix the peer network between them');
 }
 
-function checkUptime({ facts, healthy }: DrainContext): Blocker | undefined {
+function checkUptime({ facts, healthy }: DrainContext): Refusal | undefined {
   const { needed } = facts.quorum;
   if (healthy.length < needed || healthy.filter((other) => !isRecentlyStarted(other)).length >= needed)
     return undefined;
@@ -152,7 +137,7 @@ function checkUptime({ facts, healthy }: DrainContext): Blocker | undefined {
   return { ...blocker, brief: summarizeRecentStarts(recent), secondsLeft: getUptimeWaitSeconds(healthy, needed) };
 }
 
-function checkRoundTrips({ facts, healthy }: DrainContext): Blocker | undefined {
+function checkRoundTrips({ facts, healthy }: DrainContext): Refusal | undefined {
   const suspects = healthy.filter(({ mayHaveSlowNetwork }) => mayHaveSlowNetwork);
   if (suspects.length === 0 || healthy.length - suspects.length >= facts.quorum.needed) return undefined;
   const brief = `still measuring the peer RTT of ${joinLabels(suspects)}`;
@@ -160,7 +145,7 @@ function checkRoundTrips({ facts, healthy }: DrainContext): Blocker | undefined 
 }
 
 /** One node at a time: even a healthy voter can go down at any moment if its node is cordoned or not ready. */
-function checkNodes({ facts, member, others }: DrainContext): Blocker | undefined {
+function checkNodes({ facts, member, others }: DrainContext): Refusal | undefined {
   const rebooting = others.find((other) => findPlannedReboot(facts, other) !== undefined);
   if (rebooting)
     return {
@@ -181,7 +166,7 @@ function checkNodes({ facts, member, others }: DrainContext): Blocker | undefine
 }
 
 /** In an idle cluster, a hung disk or a link that drops large packets has no visible effect. */
-function checkWriteEvidence({ facts, member, healthy }: DrainContext): Blocker | undefined {
+function checkWriteEvidence({ facts, member, healthy }: DrainContext): Refusal | undefined {
   const { needed } = facts.quorum;
   const verified = healthy.filter((other) => !other.isDiskUnverified && !isRecentlyStarted(other));
   const unverified = healthy.filter((other) => other.isDiskUnverified);
@@ -214,18 +199,23 @@ function checkWriteEvidence({ facts, member, healthy }: DrainContext): Blocker |
   return { ...unknown('write-evidence', reason, remedy, true), brief: 'cluster is idle, disks not verified' };
 }
 
-/** Checks whether the member would rejoin after a restart. */
-function findRejoinBlockers(facts: Facts, member: MemberView): readonly Blocker[] {
-  const risks = listRestartRisks(member, facts);
-  const risk =
-    risks.find(({ canRejoin }) => canRejoin === 'no') ?? risks.find(({ canRejoin }) => canRejoin === 'unknown');
-  if (risk !== undefined && risk.canRejoin !== 'yes') {
-    const { id, canRejoin: answer, text, remedy } = risk;
-    const verdict = answer === 'no' ? 'could not rejoin' : 'is not verified as safe to restart';
-    return [
-      { id, answer, reason: `it ${verdict}: ${text}`, brief: `${member.label} ${verdict}`, remedy, isTransient: false },
-    ];
-  }
+/** Returns the worst reason why the member would not rejoin after a restart. */
+function findRejoinBlockers(facts: Facts, member: MemberView): readonly Refusal[] {
+  const risks = listRestartRefusals(facts, member);
+  const risk = risks.find(({ answer }) => answer === 'no') ?? risks[0];
+  if (risk === undefined) return checkPendingCertificates(facts);
+  const verdict = risk.answer === 'no' ? 'could not rejoin' : 'is not verified as safe to restart';
+  return [{ ...risk, reason: `it ${verdict}: ${risk.reason}`, brief: `${member.label} ${verdict}` }];
+}
+
+/** The restart risks that could keep a member from rejoining. Each reason is a clause about the member. */
+export const listRestartRefusals = (facts: Facts, member: MemberView): readonly Refusal[] =>
+  listRestartRisks(member, facts).flatMap(({ id, canRejoin, text, remedy }) =>
+    canRejoin === 'yes' ? [] : refusals[canRejoin](id, text, remedy),
+  );
+
+/** The restart risks are incomplete until the peer certificates have been read. */
+export function checkPendingCertificates(facts: Facts): readonly Refusal[] {
   if (!facts.members.some(({ sample }) => sample.peerTls?.state === 'pending')) return [];
   return [pending('peer-tls-pending', 'the peer certificates have not been read yet')];
 }
@@ -236,19 +226,4 @@ export function listRejoinCaveats(facts: Facts, member: MemberView): readonly st
   const caveats = listRestartRisks(member, facts).flatMap(({ check, text }) => (check === undefined ? text : []));
   if (unread.length === 0) return caveats;
   return [...caveats, `the peer certificates of ${joinLabels(unread)} are not verified (peer port unreachable)`];
-}
-
-function no(id: string, reason: string, remedy: Step, isTransient = false): Blocker {
-  return { id, answer: 'no', reason, remedy, isTransient };
-}
-
-function wait(id: string, reason: string, remedy: Step): Blocker {
-  return { id, answer: 'wait', reason, remedy, isTransient: true };
-}
-
-/** An unknown that the next samples are likely to resolve. */
-const pending = (id: string, reason: string): Blocker => unknown(id, reason, 'try again in a few seconds', true);
-
-function unknown(id: string, reason: string, remedy: Step, isTransient = false): Blocker {
-  return { id, answer: 'unknown', reason, remedy, isTransient };
 }

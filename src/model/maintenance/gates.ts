@@ -1,5 +1,6 @@
 import type { Facts } from '../view/facts.ts';
-import { type ClusterProblem, listClusterProblems, type ProblemId } from './cluster-problems.ts';
+import { listClusterProblems, type ProblemId } from './cluster-problems.ts';
+import type { Refusal } from './refusal.ts';
 
 /**
  * Each gate protects one kind of maintenance. `drain-down` is the drain of a voter that is already unreachable,
@@ -43,7 +44,7 @@ const blockedGates: Readonly<Record<ProblemId, readonly Gate[]>> = {
 };
 
 /** Returns the problems that block a gate, most fundamental first. `subjectId` is the member under maintenance. */
-export const listGateProblems = (facts: Facts, gate: Gate, subjectId?: string): readonly ClusterProblem[] =>
+export const listGateProblems = (facts: Facts, gate: Gate, subjectId?: string): readonly Refusal<ProblemId>[] =>
   listClusterProblems(facts).filter(
     ({ id, exemptId }) => blockedGates[id].includes(gate) && (exemptId === undefined || exemptId !== subjectId),
   );

@@ -1,9 +1,10 @@
 import { isLoopback, parseUrlHost } from '../../util/address.ts';
 import { joinLabels } from '../../util/format.ts';
 import { capitalize } from '../../util/strings.ts';
-import type { ClusterProblem } from '../maintenance/cluster-problems.ts';
+import type { ProblemId } from '../maintenance/cluster-problems.ts';
 import { listGateProblems } from '../maintenance/gates.ts';
 import { findLargestGroup } from '../maintenance/peer-links.ts';
+import type { Refusal } from '../maintenance/refusal.ts';
 import { explainIneligibility } from '../maintenance/voter-problems.ts';
 import { getQuorumSize, isUnobservable, lacksAddress } from '../sample/access.ts';
 import { hasConnectedPeer } from '../sample/peer-link-state.ts';
@@ -38,7 +39,7 @@ export function checkCluster(evidence: RescueEvidence & { readonly view: Cluster
   return problem && refuseForProblem(evidence, problem);
 }
 
-function refuseForProblem(evidence: RescueEvidence, { id, answer, reason, remedy }: ClusterProblem): RescueGuide {
+function refuseForProblem(evidence: RescueEvidence, { id, answer, reason, remedy }: Refusal<ProblemId>): RescueGuide {
   const suggest = (args: string) => ({ command: buildEtcdocCommand(evidence, args) });
   if (id === 'no-quorum')
     return stopRescue('refused', 'Quorum is lost, so no member can be removed or added.', suggest('rescue quorum'));

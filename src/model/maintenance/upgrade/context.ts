@@ -5,6 +5,7 @@ import type { DistributionId } from '../../commands/distributions.ts';
 import type { Step } from '../../core/step.ts';
 import type { ForcedStart, SettingKind, SettingOrigin } from '../../sample/next-start.ts';
 import type { Facts } from '../../view/facts.ts';
+import type { Refusal } from '../refusal.ts';
 
 /** What was read about a member in addition to the samples. It holds no setting's value and no key. */
 export type UpgradeEvidence = {
@@ -66,21 +67,19 @@ export type UpgradeContext = {
   readonly isReplay: boolean;
 };
 
-/** A `note` does not change the answer. */
-export type UpgradeReason = {
+/** A remark that does not change the answer. */
+type UpgradeNote = {
   readonly id: string;
-  readonly answer: 'no' | 'unknown' | 'note';
-  readonly text: string;
+  readonly answer: 'note';
+  readonly reason: string;
   readonly remedy?: Step | undefined;
 };
 
-const createReason =
-  (answer: UpgradeReason['answer']) =>
-  (id: string, text: string, remedy?: Step): UpgradeReason => ({ id, answer, text, remedy });
-
-export const upgradeReasons = { no: createReason('no'), unknown: createReason('unknown'), note: createReason('note') };
+export function createNote(id: string, reason: string, remedy?: Step): UpgradeNote {
+  return { id, answer: 'note', reason, remedy };
+}
 
 /** Returns `false` or undefined in place of a reason that does not apply. */
-export type UpgradeRule = (context: UpgradeContext) => readonly (UpgradeReason | false | undefined)[];
+export type UpgradeRule = (context: UpgradeContext) => readonly (Refusal | UpgradeNote | false | undefined)[];
 
 export const liveCheckRemedy = 'run this check on the live cluster, because a recording does not have that data';

@@ -8,15 +8,10 @@ import {
 import { getDistributionUpgrade } from '../../checks/config/upgrade-facts.ts';
 import { getDistributionProfile } from '../../commands/distributions.ts';
 import { type SettingKind, toVariableName } from '../../sample/next-start.ts';
-import {
-  liveCheckRemedy,
-  type UpgradeContext,
-  type UpgradeMember,
-  type UpgradeRule,
-  upgradeReasons,
-} from './context.ts';
+import { refusals } from '../refusal.ts';
+import { createNote, liveCheckRemedy, type UpgradeContext, type UpgradeMember, type UpgradeRule } from './context.ts';
 
-const { no, unknown, note } = upgradeReasons;
+const { no, unknown } = refusals;
 
 export const flagRules: readonly UpgradeRule[] = [
   checkRemovedSettings,
@@ -72,12 +67,12 @@ function explainSetting({ flag, kind }: SettingUse, uses: readonly SettingUse[],
   const ifCustom = `if you added it to the settings of ${name}, ${change}`;
   const effect = getSettingEffect(flag, kind, target);
   if (effect === 'ignored')
-    return note('ignored-setting', `${target} ignores ${setting}`, bundlesEtcd ? ifCustom : change);
+    return createNote('ignored-setting', `${target} ignores ${setting}`, bundlesEtcd ? ifCustom : change);
   if (effect === 'breaks-peers')
     return no('removed-flag', `${target} ignores ${setting}, so peer TLS can fail`, remedy);
   const text = `${target} does not start with ${setting}`;
   if (ownFlags?.includes(flag))
-    return note(
+    return createNote(
       'distribution-flag',
       `${text}; upgrading ${name} replaces it, unlike changing only etcd's image`,
       ifCustom,
@@ -124,5 +119,5 @@ function checkUnreadSettings(context: UpgradeContext) {
     getDistributionUpgrade(distribution).usesConfigFile || unread.some((member) => member.isConfiguredElsewhere);
   if (holdsSettings && !members.some(wasRead))
     return [unknown('settings-unread', text, isReplay ? liveCheckRemedy : "run this check as root on a member's host")];
-  return [note('settings-unread', text, 'run this check as root on each host that is configured differently')];
+  return [createNote('settings-unread', text, 'run this check as root on each host that is configured differently')];
 }

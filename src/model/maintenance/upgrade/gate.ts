@@ -6,7 +6,7 @@ import type { ConnectionSettings } from '../../commands/etcdctl.ts';
 import { isPresent } from '../../core/step.ts';
 import { compareVersions, toMinorVersion } from '../../sample/versions.ts';
 import type { Facts } from '../../view/facts.ts';
-import type { UpgradeContext, UpgradeEvidence, UpgradeReason } from './context.ts';
+import type { UpgradeContext, UpgradeEvidence } from './context.ts';
 import { flagRules, getFlagCoverage } from './flag-rules.ts';
 import { healthRules } from './health-rules.ts';
 import { checkDowngrade, pathRules } from './path-rules.ts';
@@ -24,14 +24,20 @@ export type UpgradeAssessment = ReturnType<typeof assessUpgrade>;
 /** In the order of the remedies. Deleting v2 keys needs --enable-v2, and enabling a downgrade comes last. */
 const rules = [...pathRules, ...healthRules, ...v2Rules, ...flagRules, checkDowngrade];
 
+/** The output of this gate has no `wait`. */
+const upgradeAnswers = { no: 'no', wait: 'no', unknown: 'unknown', note: 'note' } as const;
+
 /**
  * The upgrade gate: whether the members can be restarted with the requested release, one at a time. Like the drain
  * gate, it reads facts and never findings.
  */
 export function assessUpgrade(facts: Facts, requested: string, options: UpgradeOptions) {
   const context = createContext(facts, resolveUpgradeTarget(requested, facts.versions), options);
-  const reasons = rules.flatMap((rule) => rule(context)).filter(isPresent);
-  const select = (answer: UpgradeReason['answer']) => reasons.filter((reason) => reason.answer === answer);
+  const reasons = rules
+    .flatMap((rule) => rule(context))
+    .filter(isPresent)
+    .map(({ id, answer, reason, remedy }) => ({ id, answer: upgradeAnswers[answer], text: reason, remedy }));
+  const select = (answer: 'no' | 'unknown' | 'note') => reasons.filter((reason) => reason.answer === answer);
   return {
     answer: (['no', 'unknown'] as const).find((answer) => select(answer).length > 0) ?? ('yes' as const),
     requested,

@@ -1,11 +1,12 @@
 import { plural } from '../../../util/format.ts';
 import { describeForcedStart, isForcedStartCertain } from '../../checks/config/forced-start.ts';
-import { listRestartRisks } from '../../checks/config/restart-risks.ts';
 import type { ProblemId } from '../cluster-problems.ts';
+import { checkPendingCertificates, listRestartRefusals } from '../drain-blockers.ts';
 import { listGateProblems } from '../gates.ts';
-import { type UpgradeContext, type UpgradeRule, upgradeReasons } from './context.ts';
+import { refusals } from '../refusal.ts';
+import { createNote, type UpgradeContext, type UpgradeRule } from './context.ts';
 
-const { no, unknown, note } = upgradeReasons;
+const { no, unknown } = refusals;
 
 export const healthRules: readonly UpgradeRule[] = [checkCluster, checkLearners, checkRestartRisks, checkForcedStarts];
 
@@ -25,12 +26,10 @@ const releasedIds: Readonly<Partial<Record<ProblemId, string>>> = {
 function checkCluster({ facts }: UpgradeContext) {
   const { voters, needed } = facts.quorum;
   return [
-    ...listGateProblems(facts, 'upgrade').map(({ id, answer, reason, remedy }) =>
-      upgradeReasons[answer](releasedIds[id] ?? id, reason, remedy),
-    ),
+    ...listGateProblems(facts, 'upgrade').map((refusal) => ({ ...refusal, id: releasedIds[refusal.id] ?? refusal.id })),
     facts.clusterId !== undefined &&
       voters === needed &&
-      note('downtime', `with ${plural(voters, '# voter')}, etcd is unavailable during each restart`),
+      createNote('downtime', `with ${plural(voters, '# voter')}, etcd is unavailable during each restart`),
   ];
 }
 
@@ -50,13 +49,10 @@ function checkLearners({ facts }: UpgradeContext) {
 
 function checkRestartRisks({ facts }: UpgradeContext) {
   const risks = facts.members.flatMap((member) =>
-    listRestartRisks(member, facts).map(
-      ({ canRejoin, text, remedy }) =>
-        canRejoin !== 'yes' &&
-        upgradeReasons[canRejoin]('restart-risk', `restarting ${member.label} is a risk: ${text}`, remedy),
-    ),
+    listRestartRefusals(facts, member).map((risk) => ({
+      ...risk,
+      reason: `restarting ${member.label} is a risk: ${risk.reason}`,
+    })),
   );
-  const isPending = facts.members.some(({ sample }) => sample.peerTls?.state === 'pending');
-  const retry = 'try again in a few seconds';
-  return [...risks, isPending && unknown('restart-risk', 'the peer certificates have not been read yet', retry)];
+  return [...risks, ...checkPendingCertificates(facts)].map((refusal) => ({ ...refusal, id: 'restart-risk' }));
 }

@@ -10,9 +10,10 @@ import { getDistributionProfile } from '../../commands/distributions.ts';
 import type { Step } from '../../core/step.ts';
 import { compareVersions, countMinorsApart, toMinorVersion } from '../../sample/versions.ts';
 import { findDowngradeTarget } from '../../view/version-direction.ts';
-import { type UpgradeContext, type UpgradeRule, upgradeReasons } from './context.ts';
+import { refusals } from '../refusal.ts';
+import { createNote, type UpgradeContext, type UpgradeRule } from './context.ts';
 
-const { no, unknown, note } = upgradeReasons;
+const { no, unknown } = refusals;
 
 export const pathRules: readonly UpgradeRule[] = [
   checkKnownReleases,
@@ -103,8 +104,9 @@ function checkPatchRelease(context: UpgradeContext) {
   return [
     tooOld.length > 0
       ? no('min-patch', text, `upgrade ${subject} ${advised} or a later ${guide.from}`)
-      : listBefore(advised).length > 0 && note('recommended-patch', `etcd recommends upgrading to ${advised} first`),
-    hint !== undefined && note('distribution', hint),
+      : listBefore(advised).length > 0 &&
+        createNote('recommended-patch', `etcd recommends upgrading to ${advised} first`),
+    hint !== undefined && createNote('distribution', hint),
   ];
 }
 
@@ -130,6 +132,8 @@ function checkEnabledDowngrade({ facts, target, commands }: UpgradeContext) {
 
 function checkTargetAdvisories({ target, conditions }: UpgradeContext) {
   return findAdvisories(target, [target], () => conditions).map(({ severity, text }) =>
-    severity === 'critical' ? no('advisory', text, 'choose a later release') : note('advisory', `${target}: ${text}`),
+    severity === 'critical'
+      ? no('advisory', text, 'choose a later release')
+      : createNote('advisory', `${target}: ${text}`),
   );
 }

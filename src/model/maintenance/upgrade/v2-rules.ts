@@ -3,16 +3,16 @@ import { isFlagAccepted } from '../../checks/config/etcd-flags.ts';
 import { getDefaultSnapshotCount, v2Releases } from '../../checks/config/upgrade-facts.ts';
 import { inEtcdArg } from '../../core/step.ts';
 import { compareVersions } from '../../sample/versions.ts';
+import { refusals } from '../refusal.ts';
 import {
   liveCheckRemedy,
   type UpgradeContext,
   type UpgradeMember,
   type UpgradeRule,
-  upgradeReasons,
   type V2Leftovers,
 } from './context.ts';
 
-const { no, unknown } = upgradeReasons;
+const { no, unknown } = refusals;
 
 export const v2Rules: readonly UpgradeRule[] = [
   checkV2Keys,
