@@ -1,6 +1,6 @@
 import { advertisesLoopback } from '../../model/checks/network/advertised-urls.ts';
 import { timings } from '../../model/core/timings.ts';
-import { getAccess, hasNoData, hasResponded, isLearner, seesLeader } from '../../model/sample/access.ts';
+import { getAccess, getQuorumSize, hasNoData, hasResponded, isLearner, seesLeader } from '../../model/sample/access.ts';
 import { findPageMemberId, type MetricSet } from '../../model/sample/metric-set.ts';
 import {
   getPeerLinkState,
@@ -162,7 +162,7 @@ const probeTimeoutMs = 1_000;
 /** A linearizable read that succeeds without a reachable quorum proves that unreachable members are running. */
 async function hasHiddenQuorum(members: readonly MemberSample[], { findClient }: Clients): Promise<boolean> {
   const voters = members.filter((member) => !isLearner(member));
-  if (voters.filter((member) => !hasNoData(member)).length > voters.length / 2) return false;
+  if (voters.filter((member) => !hasNoData(member)).length >= getQuorumSize(voters.length)) return false;
   const [reader] = voters.flatMap((member) => (seesLeader(member) === true ? (findClient(member.id) ?? []) : []));
   // etcd checks permissions after confirming leadership, so a denial counts as success.
   return (await reader?.read('linearizable', probeTimeoutMs).then(() => true, isDenied)) ?? false;

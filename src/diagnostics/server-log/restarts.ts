@@ -1,3 +1,4 @@
+import { getQuorumSize } from '../../model/sample/access.ts';
 import { formatDuration, joinLabels } from '../../util/format.ts';
 import { exitKinds } from './exits.ts';
 import { getPeerId } from './format-line.ts';
@@ -64,7 +65,7 @@ export function reviewRestarts(logs: readonly MemberLog[]): RestartReview {
     const down = new Set(stopped.map(({ id }) => id));
     // A peer that connects much later can be a new member.
     const { size } = new Set([...down, ...listContacts(restart.id, restart, settleMs)]);
-    return size > 1 && size - down.size <= size / 2 ? [stopped] : [];
+    return size > 1 && size - down.size < getQuorumSize(size) ? [stopped] : [];
   });
   const isConfirmed = (restart: CleanRestart) => {
     const peers = [...listContacts(restart.id, restart)];

@@ -3,7 +3,7 @@ import { describeUnreadLog, findRepeatedWarning, type RepeatedWarning } from '..
 import { listPolledTargets, type PolledTarget } from '../commands/polled-targets.ts';
 import type { CheckId } from '../core/check-id.ts';
 import { timings } from '../core/timings.ts';
-import { hasNeverJoined } from '../sample/access.ts';
+import { getQuorumSize, hasNeverJoined } from '../sample/access.ts';
 import type { LoggedWarning } from '../sample/log-sample.ts';
 import type { Finding } from '../view/finding.ts';
 import {
@@ -27,7 +27,7 @@ export function findLoggedReason(context: CauseContext): LoggedReason | undefine
   const targets = listPolledTargets(context.view);
   const gone = targets.filter(isGone);
   // No fix of the connections would give the others a quorum.
-  if (2 * gone.length >= targets.length) return undefined;
+  if (targets.length - gone.length < getQuorumSize(targets.length)) return undefined;
   const findings = getFindings(context, connectionChecks).filter(
     ({ subject, severity }) => severity !== 'info' && !gone.some(({ id }) => id === subject),
   );

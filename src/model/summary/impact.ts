@@ -1,7 +1,7 @@
 import { findCheck } from '../checks/custom-thresholds.ts';
 import type { ClientImpact } from '../core/traits.ts';
 import type { Finding } from '../view/finding.ts';
-import { countsTowardsQuorum } from '../view/quorum.ts';
+import { countsTowardsQuorum, getBestCaseMargin } from '../view/quorum.ts';
 import { assessService } from '../view/service.ts';
 import type { ClusterView } from '../view/view.ts';
 import type { StateColor, StateDefinition } from './state-definition.ts';
@@ -48,5 +48,5 @@ function isWritePathSlow({ members, leader, quorum }: ClusterView, delays: reado
   const slow = new Set(delays.map(({ subject }) => subject));
   if (leader.id !== undefined && slow.has(leader.id)) return true;
   const slowVoters = members.filter((member) => countsTowardsQuorum(member) && slow.has(member.id)).length;
-  return slowVoters > 0 && quorum.healthy + (quorum.unknown ?? 0) - slowVoters < quorum.needed;
+  return slowVoters > 0 && slowVoters > getBestCaseMargin(quorum);
 }

@@ -11,6 +11,7 @@ import { findDenialReason } from '../sample/connection-errors.ts';
 import { listUnexplained } from '../view/cause.ts';
 import {
   describeUnqueriedVoters,
+  getBestCaseMargin,
   hasNoLeader,
   hasOnlyLearners,
   hasUnseenNode,
@@ -134,10 +135,10 @@ const clusterStates: readonly StateDefinition[] = [
     label: 'AT RISK',
     level: 'critical',
     // Transient: the next samples show whether quorum is lost, or whether a leader exists that etcdoc cannot reach.
-    applies: ({ clusterId, kubernetes, members, quorum: { healthy, unknown = 0, voters, needed } }) =>
+    applies: ({ clusterId, kubernetes, members, quorum }) =>
       areMembersKnown({ clusterId, kubernetes }) &&
-      voters > 0 &&
-      healthy + unknown < needed &&
+      quorum.voters > 0 &&
+      getBestCaseMargin(quorum) < 0 &&
       !members.some(({ sample }) => isUnobservable(sample)),
     id: 'too-few-voters',
     // A member that remains the leader has a majority, even if etcdoc cannot reach it.
@@ -154,15 +155,16 @@ const clusterStates: readonly StateDefinition[] = [
     applies: (view) => findActiveMaintenance(view) !== undefined && isHealthyExceptReboot(view),
     headline: () => 'Nodes are in maintenance.',
     stillWorks: (view) => {
-      const { healthy, unknown = 0, needed, voters } = view.quorum;
-      return `${describeService(view)}${healthy + unknown <= needed && healthy + unknown < voters ? ' If one more node fails, writes stop.' : ''}`;
+      const { healthy, unknown = 0, voters } = view.quorum;
+      const isAtLimit = getBestCaseMargin(view.quorum) <= 0 && healthy + unknown < voters;
+      return `${describeService(view)}${isAtLimit ? ' If one more node fails, writes stop.' : ''}`;
     },
   },
   {
     label: 'AT RISK',
     level: 'warning',
     // Excludes clusters that are too small to ever tolerate a failure.
-    applies: ({ quorum: { healthy, unknown = 0, voters, needed } }) => healthy + unknown === needed && needed < voters,
+    applies: ({ quorum }) => getBestCaseMargin(quorum) === 0 && quorum.needed < quorum.voters,
     id: 'no-tolerance',
     headline: describeMissingVoters,
     stillWorks: (view) => `${describeService(view)} ${describeMargin(view)}`,

@@ -1,7 +1,7 @@
 import { getWorstSeverity, type Level, type Severity } from '../core/severity.ts';
 import { areAlarmsHidden, isReconnecting, isUnobservable, seesLeader } from '../sample/access.ts';
 import { hasIssue } from '../view/member-state.ts';
-import { hasUnseenNode, listLeaderlessEndpoints, listUnqueriedVoters } from '../view/quorum.ts';
+import { getBestCaseMargin, hasUnseenNode, listLeaderlessEndpoints, listUnqueriedVoters } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 
 export type ClusterVerdict = 'healthy' | 'degraded' | 'unhealthy' | 'unknown';
@@ -55,7 +55,7 @@ const hasMeasurement = (view: ClusterView): boolean =>
 const hasEnoughVoters = ({ quorum, members, unpolled }: ClusterView): boolean =>
   quorum.voters > 0 &&
   listUnqueriedVoters({ unpolled }).length === 0 &&
-  ((quorum.state === 'ok' ? quorum.healthy + (quorum.unknown ?? 0) : quorum.healthy) >= quorum.needed ||
+  ((quorum.state === 'ok' ? getBestCaseMargin(quorum) >= 0 : quorum.healthy >= quorum.needed) ||
     !members.some(({ sample }) => isUnobservable(sample) && !isReconnecting(sample)));
 
 /** Alarms must be readable, because an alarm blocks all writes in a cluster that otherwise looks healthy. */

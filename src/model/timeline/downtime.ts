@@ -6,6 +6,7 @@ import { listForms, trimPeriod } from '../core/message.ts';
 import { timings } from '../core/timings.ts';
 import { findLastStart, wasGone } from '../history/episodes.ts';
 import type { Finding } from '../view/finding.ts';
+import { getBestCaseMargin } from '../view/quorum.ts';
 import {
   describeAbsences,
   describeEarlierAbsence,
@@ -112,7 +113,7 @@ function recordSample(
   down: readonly Finding[],
   tick: TimelineTick,
 ): void {
-  downtime.lostQuorum ||= tick.view.quorum.healthy + (tick.view.quorum.unknown ?? 0) < tick.view.quorum.needed;
+  downtime.lostQuorum ||= getBestCaseMargin(tick.view.quorum) < 0;
   const restarts = events.filter(({ category }) => category === 'restart');
   for (const { subject = '', subjectName = '' } of [...down, ...restarts]) downtime.names.set(subject, subjectName);
   downtime.episodes = listNamedEpisodes(downtime.names, at, tick.moment);

@@ -9,6 +9,7 @@ import {
   type NodeMaintenance,
 } from '../history/node-maintenance.ts';
 import type { EventEntry } from '../view/finding.ts';
+import { getBestCaseMargin } from '../view/quorum.ts';
 import { isDrainUnfinished, isRebooting } from '../view/reboots.ts';
 import { buildLabel, describeWritePause, formatWholeSeconds, measurePauseSince } from './labels.ts';
 import {
@@ -113,7 +114,7 @@ function abandonMaintenance({ entry, name, steps }: Maintenance, { view, moment 
 function updateMaintenance(state: Maintenance, steps: NodeMaintenance, { view, moment }: TimelineTick): void {
   const { entry } = state;
   state.steps = steps;
-  state.lostQuorum ||= isStillDown(steps) && view.quorum.healthy + (view.quorum.unknown ?? 0) < view.quorum.needed;
+  state.lostQuorum ||= isStillDown(steps) && getBestCaseMargin(view.quorum) < 0;
   state.isDrainUnfinished = view.members.some(
     (member) => member.id === steps.memberId && isDrainUnfinished(member, steps),
   );

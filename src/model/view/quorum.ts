@@ -52,6 +52,9 @@ function decideQuorumState(moment: Moment, members: readonly MemberView[]): Quor
   return !hasLeader && isSettled ? 'lost' : 'unknown';
 }
 
+/** The voters beyond the quorum, if those of unknown health are healthy. A negative margin proves a lack of voters. */
+export const getBestCaseMargin = ({ healthy, unknown = 0, needed }: Quorum): number => healthy + unknown - needed;
+
 export const countsTowardsQuorum = (member: MemberView): boolean =>
   isVoter(member) &&
   (member.state.kind === 'up' || member.state.kind === 'degraded') &&

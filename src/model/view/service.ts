@@ -3,7 +3,7 @@ import { areAlarmsHidden, areMembersKnown, seesLeader } from '../sample/access.t
 import type { ErrorCode } from '../sample/sample.ts';
 import type { Facts } from './facts.ts';
 import { hasIssue } from './member-state.ts';
-import { countsTowardsQuorum } from './quorum.ts';
+import { countsTowardsQuorum, getBestCaseMargin } from './quorum.ts';
 
 /**
  * What the evidence says about clients' reads and writes. Only `works` allows the claim that both work.
@@ -16,7 +16,7 @@ export function assessService(facts: Facts): ServiceState {
   if (isServerRejectedEverywhere(facts)) return 'no-connection';
   // The put rate cannot replace the alarms: it stays above zero for a while after one is raised.
   if (areAlarmsHidden(members.map(({ sample }) => sample))) return 'alarms-hidden';
-  const hasQuorum = quorum.state === 'ok' && quorum.healthy + (quorum.unknown ?? 0) >= quorum.needed;
+  const hasQuorum = quorum.state === 'ok' && getBestCaseMargin(quorum) >= 0;
   if (!hasQuorum || alarms.length > 0 || commitsStalledSince !== undefined || !facts.isLeaderWorking) return 'unknown';
   const hasApi = members.some(({ sample }) => sample.status !== undefined && seesLeader(sample));
   const reads = assessReads(facts);

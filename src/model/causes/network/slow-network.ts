@@ -3,7 +3,7 @@ import { getPeerHost } from '../../commands/endpoint.ts';
 import type { Reading } from '../../core/reading.ts';
 import { isBreached } from '../../core/severity.ts';
 import { onHost } from '../../core/step.ts';
-import { countsTowardsQuorum } from '../../view/quorum.ts';
+import { countsTowardsQuorum, getBestCaseMargin } from '../../view/quorum.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type CauseContext, type CauseDefinition, slowLeaderChecks } from '../cause-definition.ts';
 import { findMaxIfHealthy, getFindings } from '../evidence.ts';
@@ -73,7 +73,7 @@ function isQuorumDistant({ view: { leader, quorum } }: CauseContext, slow: reado
   const distant = slow.filter(
     ({ from, to, rtt }) => from.id === leader.id && rtt.level === 'critical' && countsTowardsQuorum(to),
   );
-  return distant.length > 0 && quorum.healthy + (quorum.unknown ?? 0) - distant.length < quorum.needed;
+  return distant.length > 0 && distant.length > getBestCaseMargin(quorum);
 }
 
 /** Names the slow link, or the member that all slow links share. */
