@@ -20,7 +20,10 @@ export function createGarbageCollection(collect = getBunGc(), clock = () => perf
     if (collect === undefined || (!isFull && now - last < intervalMs.young)) return;
     collect(isFull);
     last = now;
-    if (isFull) [lastFull, samples] = [now, 0];
+    if (isFull) {
+      lastFull = now;
+      samples = 0;
+    }
   };
 }
 

@@ -107,7 +107,8 @@ export function createScreen(host: Host, options: ScreenOptions) {
       emitChange();
     },
     resize(newColumns: number, newRows: number) {
-      [columns, rows] = [newColumns, newRows];
+      columns = newColumns;
+      rows = newRows;
       emitChange();
     },
     /** Redraws a stale view, so that its age keeps counting while no samples arrive. */

@@ -43,7 +43,10 @@ export function createTunnel({ open, families, memberId, stallMs }: TunnelOption
   let shape: PageShape | undefined;
   let problem: SampleError | undefined;
   let backoffFrom = 0;
-  let [failures, retryAt, everySeconds, isClosed] = [0, 0, 1, false];
+  let failures = 0;
+  let retryAt = 0;
+  let everySeconds = 1;
+  let isClosed = false;
 
   async function readPage(source: PortForward): Promise<MetricsSample> {
     const { body, ...timing } = await source.read();
@@ -72,7 +75,11 @@ export function createTunnel({ open, families, memberId, stallMs }: TunnelOption
       const result = await readPage(source);
       if (source !== forward) return;
       // A stalled page could have been in transit all that time.
-      if (result.seconds * 1000 < stallMs) [page, problem, failures] = [result, undefined, 0];
+      if (result.seconds * 1000 < stallMs) {
+        page = result;
+        problem = undefined;
+        failures = 0;
+      }
     } catch (error) {
       source.close();
       if (source !== forward) return;
@@ -94,7 +101,9 @@ export function createTunnel({ open, families, memberId, stallMs }: TunnelOption
       const first = await Promise.race([readPage(next), stalled]);
       if (isClosed) return;
       [forward, next] = [next, forward];
-      [page, problem, reading] = [first, undefined, undefined];
+      page = first;
+      problem = undefined;
+      reading = undefined;
     } catch (error) {
       recordFailure(error);
     } finally {
@@ -124,7 +133,8 @@ export function createTunnel({ open, families, memberId, stallMs }: TunnelOption
     page: () => (forward?.isClosed() === false ? page : undefined),
     problem: () => problem ?? (forward && toSampleError(createStallError(forward.pod))),
     retryNow: () => {
-      [failures, retryAt] = [0, 0];
+      failures = 0;
+      retryAt = 0;
       backoffFrom = performance.now() + afterBoot.durationMs;
     },
     close: () => {

@@ -101,7 +101,8 @@ function watchNodes(options: TunnelsOptions, context: string) {
   let problem: SampleError | undefined;
   let listedRole: string | undefined;
   let refreshAt = 0;
-  let [failures, listAt] = [0, 0];
+  let failures = 0;
+  let listAt = 0;
 
   const addNode = (node: EtcdNode): NodeState => {
     const pickNode = (nodes: readonly EtcdNode[]) => nodes.find(({ name }) => name === node.name) ?? node;
@@ -136,7 +137,9 @@ function watchNodes(options: TunnelsOptions, context: string) {
         tunnel.close();
         states.delete(name);
       }
-      [problem, failures, listAt] = [undefined, 0, performance.now() + listEveryMs];
+      problem = undefined;
+      failures = 0;
+      listAt = performance.now() + listEveryMs;
     } catch (error) {
       problem = toSampleError(error);
       failures += 1;

@@ -64,7 +64,8 @@ export function createPeerTls({ dialTimeoutMs, tls }: Pick<Connection, 'dialTime
     );
     // The results are compared with each other, so all members are probed together.
     for (const { member, probe, trigger } of isDue ? idle : []) {
-      [probe.trigger, probe.startedMono] = [trigger, mono];
+      probe.trigger = trigger;
+      probe.startedMono = mono;
       const url = pickPeerUrl(member);
       if (url === undefined) probe.result = { at, state: 'unreachable' };
       else void run(probe, url);

@@ -149,7 +149,8 @@ export async function* readRecordedLines(
   // Only the start is checked, because a file can end in zeros after a power loss.
   if (kind === undefined && !isText(head.subarray(0, 16)))
     throw new NotRecordingError(`${name}: not an etcdoc recording: it is not text`);
-  let [number, parsedCount] = [0, 0];
+  let number = 0;
+  let parsedCount = 0;
   const parseLine = (text: string, isIncomplete: boolean | undefined): unknown => {
     number += 1;
     if (text.length > maxLineLength)

@@ -19,7 +19,8 @@ export async function openSegment(directory: string, name: string) {
   const file = await guardedFs.open(join(directory, name));
   const { next, getOffset, isPartial, erase, ...parser } = createRecordParser();
   let isAtEof = false;
-  let [lastOffset, readBytes] = [0, 0];
+  let lastOffset = 0;
+  let readBytes = 0;
 
   /** Whether the last chunk ended before the records did. */
   const hasMore = () => parser.neededBytes() > 0 && !isAtEof;

@@ -66,7 +66,8 @@ export function createWalFollower(directory: string) {
     const newest = (await listSegments(directory)).at(-1);
     if (newest === undefined) throw new Error(`there is no WAL in ${directory}`);
     current = await openSegment(directory, newest);
-    [highestIndex, oldestSearched] = [0, newest];
+    highestIndex = 0;
+    oldestSearched = newest;
     announcements.clear();
     for await (const _ of loadChunks(current)) skipChunk();
     return true;

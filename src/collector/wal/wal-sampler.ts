@@ -30,7 +30,8 @@ export function createWalSampler(location: DataLocation, skipNodes = false, isSe
   let wal: { readonly directory: string; readonly follower: Follower } | undefined;
   const counter = createWriteCounter(skipNodes, isServerName);
   let readAt: number | undefined;
-  let [isReading, closed] = [false, false];
+  let isReading = false;
+  let closed = false;
 
   /** Returns whether entries were skipped. */
   const readNew = async (follower: Follower, budgetMs: number, listener?: WalListener): Promise<boolean> => {

@@ -66,7 +66,9 @@ type DeliveryOptions<T> = {
 /** Sends messages in order, one attempt at a time, and retries transient failures with backoff. */
 export function createDelivery<T>({ batchSize, send, limits }: DeliveryOptions<T>): Delivery<T> {
   const queue = createMessageQueue<T>(limits.maxQueued);
-  let [sent, failed, failureStreak] = [0, 0, 0];
+  let sent = 0;
+  let failed = 0;
+  let failureStreak = 0;
   let problem: string | undefined;
   let retryTimer: NodeJS.Timeout | undefined;
   let attempt: AbortController | undefined;

@@ -59,7 +59,8 @@ const bySize = (a: SizedGroup, b: SizedGroup) => b.bytes - a.bytes;
 
 function limitRequests(fetchKeys: FetchKeys): FetchKeys {
   const deadline = performance.now() + limits.totalMs;
-  let [requests, bytes] = [0, 0];
+  let requests = 0;
+  let bytes = 0;
   return async (range) => {
     requests += 1;
     if (requests > limits.requests || bytes > limits.bytes || performance.now() > deadline)

@@ -20,7 +20,8 @@ export function watchDiskHog(findServers: FindServers): Watcher {
   const histories = new Map<string, FsyncHistory>();
   let slowIds: readonly string[] = [];
   let hog: DiskHog | undefined;
-  let [lastRunMono, delayMs] = [Number.NEGATIVE_INFINITY, pauseMs.first];
+  let lastRunMono = Number.NEGATIVE_INFINITY;
+  let delayMs = pauseMs.first;
 
   /** Returns whether the member just had a slow fsync, and more than 1% of its recent ones were slow. */
   const trackFsyncs = (member: MemberSample): boolean => {

@@ -34,7 +34,9 @@ export function watchExits(findServers: FindServers): Watcher {
   let servers: readonly LocalServer[] = [];
   let exits: readonly LoggedExit[] = [];
   let isNewIncident = false;
-  let [lastRunMono, nextReadMono, delayMs] = [Number.NEGATIVE_INFINITY, 0, recheckMs.first];
+  let lastRunMono = Number.NEGATIVE_INFINITY;
+  let nextReadMono = 0;
+  let delayMs = recheckMs.first;
 
   const trackRestarts = ({ members, at }: ClusterSample) => {
     dropUnlistedIds(uptimes, members);
@@ -79,7 +81,9 @@ export function watchExits(findServers: FindServers): Watcher {
       restarted.clear();
       lastRunMono = sample.mono;
       if (isNewIncident) {
-        [isNewIncident, nextReadMono, delayMs] = [false, 0, recheckMs.first];
+        isNewIncident = false;
+        nextReadMono = 0;
+        delayMs = recheckMs.first;
         servers = await findServers(sample);
         reads.clear();
         lastSeen.clear();

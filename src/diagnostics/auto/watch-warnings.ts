@@ -39,7 +39,8 @@ export function watchWarnings(findServers: FindServers): Watcher {
   let result: AutoDiagnostics | undefined;
   const getProblemPause = createProblemBackoff();
   let searchedFor: number | undefined;
-  let [lastRunMono, waitMs] = [Number.NEGATIVE_INFINITY, 0];
+  let lastRunMono = Number.NEGATIVE_INFINITY;
+  let waitMs = 0;
 
   /** Keeps the position in each log that is still the newest. */
   async function openLogs(): Promise<readonly FollowedLog[]> {
@@ -61,7 +62,8 @@ export function watchWarnings(findServers: FindServers): Watcher {
       return servers.length > 0 && sample.mono >= lastRunMono + pauseMs;
     },
     async run(sample, signal) {
-      [lastRunMono, waitMs] = [sample.mono, delayMs.normal];
+      lastRunMono = sample.mono;
+      waitMs = delayMs.normal;
       const isServing = ({ server }: FollowedLog) =>
         sample.members.some(({ id, status }) => id === server.memberId && status !== undefined);
       const hasChanged = hashConnections(sample, servers) !== searchedFor;

@@ -73,7 +73,8 @@ async function* copyServerLog(context: HostContext, add: AddLine): AsyncGenerato
   if (sources.length === 0) return [explainInvisibleLog(locations, location) ?? describeMissingLog(locations)];
   // A journal is read newest first.
   const isJournal = sources.some(({ bytes }) => bytes === undefined);
-  let [count, hasOlder] = [0, false];
+  let count = 0;
+  let hasOlder = false;
   const { failures } = yield* readLogSources(sources, { signal }, ({ name }) => {
     const format = createRecordFormatter(name, location);
     const file = /\/(etcd\/\d+\.log)[^/]*$/.exec(name)?.[1] ?? bundleFiles.log;
@@ -143,7 +144,8 @@ function createRecordFormatter(name: string, location: EtcdLocation, program?: s
 /** Keeps the newest lines, whatever order they come in. */
 function createTail() {
   let lines: CopiedLine[] = [];
-  let [chars, isCut] = [0, false];
+  let chars = 0;
+  let isCut = false;
   const trim = () => {
     lines.sort((a, b) => a.at - b.at || a.order - b.order);
     let first = 0;

@@ -40,7 +40,9 @@ export async function runLoad(
   const latencies = new Float64Array(maxPuts);
   const errors = new Map<string, number>();
   const inFlight = new Set<Promise<void>>();
-  let [sent, completed, tokens] = [0, 0, 1];
+  let sent = 0;
+  let completed = 0;
+  let tokens = 1;
   const send = async (index: number) => {
     try {
       const latency = await put(index);

@@ -90,7 +90,9 @@ async function* readJournal(filter: readonly string[], root: string, maxLines: n
   });
   const missing = new Error(`${program} cannot be run here; on a host that has it, run: ${manualCommand}`);
   if (child.pid === undefined) throw missing;
-  let [stderr, lines, hasTimedOut] = ['', 0, false];
+  let stderr = '';
+  let lines = 0;
+  let hasTimedOut = false;
   child.stderr.on('data', (text: Buffer) => {
     stderr = (stderr + text.toString()).slice(0, 1000);
   });

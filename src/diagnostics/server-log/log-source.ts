@@ -72,7 +72,8 @@ export async function* readLogSources(
   const [names, failures, assumptions] = [[] as string[], [] as Step[], new Set<string>()];
   let lastError: unknown;
   const nonLogs: SourcesRead['nonLogs'][number][] = [];
-  let [finishedBytes, currentBytes] = [0, 0];
+  let finishedBytes = 0;
+  let currentBytes = 0;
   const onRead = (bytes: number) => {
     currentBytes = bytes;
   };
@@ -103,7 +104,8 @@ export async function* readLogSources(
         if (!isSameFailure(error, lastError)) failures.push(describeFailure(name, error));
       }
       if (signal.aborted) return;
-      [finishedBytes, currentBytes] = [finishedBytes + (bytes ?? currentBytes), 0];
+      finishedBytes = finishedBytes + (bytes ?? currentBytes);
+      currentBytes = 0;
     }
   };
   const total = Math.ceil(sumBy(sources, ({ bytes }) => bytes ?? Number.NaN) / mebibyte);

@@ -30,7 +30,9 @@ export async function startHelper(onExit: () => void, args = getHelperArgs('file
   child.stdin.on('error', () => {});
   if ((await lines.next()).value !== 'ready') return void child.kill();
 
-  let [openFiles, isWaiting, hasExited] = [0, false, false];
+  let openFiles = 0;
+  let isWaiting = false;
+  let hasExited = false;
   const stop = () => {
     if (!hasExited) onExit();
     hasExited = true;

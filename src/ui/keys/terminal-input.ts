@@ -132,7 +132,10 @@ export function createPasteDetector(): (input: string) => boolean {
   let last = '';
   const isTyped = (input: string) => {
     const now = performance.now();
-    if (now - countedFrom > pasteGapMs) [pressed, countedFrom] = [0, now];
+    if (now - countedFrom > pasteGapMs) {
+      pressed = 0;
+      countedFrom = now;
+    }
     for (const character of input) {
       if (character !== last) pressed += 1;
       last = character;

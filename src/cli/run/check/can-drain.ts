@@ -60,7 +60,8 @@ export function createDrainCheck(name: string, { wait, writeTest, output }: Drai
   const refine: SamplingExtension['refine'] = (view, sampleNow) => {
     const result = view.at >= probeEndedAt ? probe?.result : undefined;
     if (result !== undefined) {
-      [probe, lastResult] = [undefined, result];
+      probe = undefined;
+      lastResult = result;
       return applyProbe(view, result);
     }
     // The leader gets no yes until it has been moved, so repeating the probe would only add writes.
@@ -77,7 +78,8 @@ export function createDrainCheck(name: string, { wait, writeTest, output }: Drai
       probeCount += 1;
       const leavingId = isAll ? undefined : assess(view)[0]?.memberId;
       void runProbe(view, plan, leavingId).then((outcome) => {
-        [running.result, probeEndedAt] = [outcome, Date.now()];
+        running.result = outcome;
+        probeEndedAt = Date.now();
         sampleNow();
       });
     }

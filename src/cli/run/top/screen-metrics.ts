@@ -47,7 +47,8 @@ export function createMetricPages(
         .catch(onError);
       return () => {
         controller.abort();
-        [live, cached] = [undefined, undefined];
+        live = undefined;
+        cached = undefined;
       };
     },
     metricPages(paused) {
