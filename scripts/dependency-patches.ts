@@ -31,12 +31,6 @@ export const dependencyPatches: readonly DependencyPatch[] = [
     alias: { 'string-width': join(root, 'src/ui/ink/string-width.ts') },
   },
   {
-    name: 'yoga-layout',
-    version: '3.2.1',
-    replaces: 'the test for fetch in its WASM loader',
-    hooks: [disableYogaFetch],
-  },
-  {
     name: 'ink-table',
     version: '3.1.0',
     // patch-package applies this patch after the install, and only warns about another version.
@@ -123,16 +117,6 @@ function replaceInkModules({ onResolve }: PluginBuild): void {
 /** Ink's React DevTools bridge imports an optional package that is not installed, which would fail the build. */
 function stubInkDevtools({ onLoad }: PluginBuild): void {
   onLoad({ filter: /\/node_modules\/ink\/build\/devtools\.js$/ }, () => ({ contents: 'export {};' }));
-}
-
-/** Yoga loads its embedded WASM with `fetch`, which makes Node load an HTTP client before the first frame. */
-function disableYogaFetch({ onLoad }: PluginBuild): void {
-  onLoad({ filter: /yoga-wasm-base64-esm\.js$/ }, ({ path }) => {
-    const source = readFileSync(path, 'utf8');
-    const contents = source.replaceAll('"function"!=typeof fetch', 'true');
-    if (contents === source) throw new Error('yoga-layout no longer has the test for fetch that its patch replaces');
-    return { contents };
-  });
 }
 
 /** Drops the half of undici that handles bodies, forms and HTTP/2. Scrapes only need GET over HTTP/1. */
