@@ -25,7 +25,7 @@ services:
       ETCDOC_KEY: /etc/etcd/pki/client.key
       ETCDOC_LISTEN: "${ETCDOC_LISTEN:-0.0.0.0:8080}"
     volumes:
-      # Mount only the three client files, never the CA key.
+      # This directory must have only the three client files, never the CA key.
       - "${ETCDOC_PKI:-/etc/etcd/pki}:/etc/etcd/pki:ro"
       # The directory of the optional config.yaml. Mounting the directory lets the daemon see changes.
       - "${ETCDOC_CONFIG_DIR:-/etc/etcdoc}:/etc/etcdoc:ro"

@@ -46,7 +46,7 @@ test('without a terminal, compacts and shrinks every database under load, leader
   try {
     const { code, stdout, stderr } = await program.run(['defrag', '--cluster', '--move-leader']);
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
-    expect(stdout).toMatch(/ done +compacted to revision/);
+    expect(stdout).toMatch(/ defrag runs without asking, and compacts all history .* done +compacted to revision/s);
     expect(listDefragmentedMembers(stdout)).toHaveLength(3);
     const state = `${leader.name} is healthy \\(read in .*\\): id ${leader.id}, leader`;
     expect(stdout).toMatch(

@@ -185,7 +185,7 @@ export function createDrainReadyCommand(): Command {
     notes: [
       'The command takes the maintenance lock, which blocks other actions until the member is back, for 20 minutes at most. --wait also releases it, and accepts only a proven restart since the approval, its own start or --since.',
       'For a rolling reboot, run both examples for one member at a time, and stop if either fails.',
-      confirmationNote,
+      'It asks only before it moves the leader. A script needs --yes for that, because any member can be the leader.',
     ],
   });
 }
@@ -213,7 +213,7 @@ export function createDefragCommand(): Command {
     ],
     notes: [
       'Members are defragmented one at a time, the leader last, and each must catch up before the next starts. Nothing starts while a voter is missing. The health, id, leader, revision, term, index and size of each member are printed before and after.',
-      'On a terminal, defrag shows its plan and asks. Elsewhere it runs without --yes, so that a CronJob can use it. It accepts the flags of etcdctl defrag and etcd-defrag, and the ETCD_DEFRAG_* variables.',
+      'On a terminal, defrag shows its plan and asks. Elsewhere it compacts and defragments without asking, so that a CronJob can use it. It accepts the flags of etcdctl defrag and etcd-defrag, and the ETCD_DEFRAG_* variables.',
     ],
     exitCodes,
   });

@@ -29,7 +29,7 @@ import {
 import { setRunner } from './set-runner.ts';
 
 export function createTopCommand(): Command {
-  const quick = new Option('--quick', 'print one line from a single sample; no rates, and no quota before etcd 3.6');
+  const quick = new Option('--quick', 'print one line from a single sample; no rates, and no quota before etcd 3.6.6');
   const command = new Command('top')
     .description('monitor the cluster live')
     .option(
@@ -65,7 +65,7 @@ export function createTopCommand(): Command {
   addHelp(command, {
     examples: [
       ['Monitor the cluster of this node; press ? for keys', 'sudo etcdoc top'],
-      ['Sample every five seconds, with rates over five minutes', 'etcdoc top -d 5 -w 5m'],
+      ['Sample every five seconds, with latencies over five minutes', 'etcdoc top -d 5 -w 5m'],
       ['Print one line for the tmux status bar', 'etcdoc top -b -n 1 -o status'],
       ['Export three samples as CSV', 'etcdoc top -b -n 3 -o csv > cp.csv'],
       ['Replay a recording', 'etcdoc top --replay night.ndjson --speed 10'],
