@@ -16,6 +16,9 @@ describe('peer daemon samples', () => {
   beforeEach(() => vi.useFakeTimers({ toFake: ['performance', 'Date'] }));
   afterEach(() => vi.useRealTimers());
 
+  /** How long the daemon takes for a sample. */
+  const sampleMs = 5;
+
   /** Fakes a daemon whose clock is `ahead` ms ahead of the local one. Each response takes `delay` ms. */
   function createPeerDaemon(ahead = 1_000_000) {
     const theirs = () => performance.now() + ahead;
@@ -38,8 +41,8 @@ describe('peer daemon samples', () => {
     return {
       state,
       sample: (change?: Parameters<typeof makeDaemonSample>[1]) => {
-        vi.advanceTimersByTime(5);
-        page.update(makeDaemonSample(theirs() - 5, change), memberId);
+        vi.advanceTimersByTime(sampleMs);
+        page.update(makeDaemonSample(theirs() - sampleMs, change), memberId);
       },
       startAgain: () => {
         page = openMemberPage(theirs);
@@ -71,17 +74,20 @@ describe('peer daemon samples', () => {
     const { sample, read, state } = createPeerDaemon();
     sample();
     const one = await read();
-    for (let poll = 0; poll < 7; poll += 1) {
-      vi.advanceTimersByTime(2_000);
+    const pollMs = 2_000;
+    const daemonIntervalMs = 15_000;
+    const pollsUntilDue = Math.ceil(daemonIntervalMs / pollMs);
+    for (let poll = 1; poll < pollsUntilDue; poll += 1) {
+      vi.advanceTimersByTime(pollMs);
       expect(await read()).toBe(one);
     }
     expect(state.asked).toBe(1);
-    vi.advanceTimersByTime(2_000);
+    vi.advanceTimersByTime(pollMs);
     expect(await read()).toBe(one);
     expect(state.asked).toBe(2);
     sample();
     const two = await read();
-    expect(two.mono - one.mono).toBe(16_005);
+    expect(two.mono - one.mono).toBe(pollsUntilDue * pollMs + sampleMs);
     expect(two.set.shape).toBe(one.set.shape);
   });
 

@@ -57,7 +57,8 @@ describe('computeIncrease', () => {
     fc.assert(
       fc.property(fc.nat(1e6), fc.nat(1e6), (before, grows) => {
         const grown = computeIncrease(makeMetricPair({ x: before }, { x: grows }), 'x') ?? Number.NaN;
-        return grown >= 0 && grown <= grows;
+        // The counter was reset, and has since reached `grows`. Only a decrease reveals the reset.
+        return grown === (grows < before ? grows : grows - before);
       }),
     );
   });
