@@ -7,6 +7,7 @@ import { goReleases } from './test/lab/go-servers.ts';
 type Project = NonNullable<TestProjectInlineConfiguration['test']>;
 
 const minute = 60_000;
+const slowFiles = 'test/**/*.slow.test.{ts,tsx}';
 const liveFiles = 'test/**/*.live.test.ts';
 const packagingFiles = 'test/**/*.packaging.test.ts';
 
@@ -33,9 +34,11 @@ const tiers: readonly Project[] = [
     ...oneWorkerPerCore,
     name: 'unit',
     include: ['test/**/*.test.{ts,tsx}'],
-    exclude: [liveFiles, packagingFiles],
+    exclude: [slowFiles, liveFiles, packagingFiles],
     env: { ETCDOC_TEST_TIER: 'unit' },
   },
+  // These are unit tests too, and may use no more than those.
+  { ...oneWorkerPerCore, name: 'slow', include: [slowFiles], env: { ETCDOC_TEST_TIER: 'unit' } },
   { ...fiveWorkers, name: 'live', include: [liveFiles] },
   // Building the image or a package takes minutes.
   { ...oneWorkerPerCore, name: 'packaging', include: [packagingFiles], testTimeout: 30 * minute },

@@ -7,7 +7,7 @@ import { resolveHostRuntime } from './executable.ts';
 import { planSuite, type Run } from './test/suites.ts';
 import { type FileResult, mergeRetry, selectRetries, summarize } from './test/summary.ts';
 
-// Runs a test suite: node scripts/test.ts default|live|packaging|variants [arguments for vitest]
+// Runs a test suite: node scripts/test.ts default|slow|live|packaging|variants [arguments for vitest]
 
 const [suite = '', ...vitestArgs] = process.argv.slice(2);
 const isCi = Boolean(process.env.CI);

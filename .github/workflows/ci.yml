@@ -19,7 +19,13 @@ jobs:
     uses: ./.github/workflows/run.yml
     with:
       # These tests must pass for a normal user on a machine without the tools of the other tiers.
-      command: chown -R node:node . && runuser -u node -- npm test
+      # The keyring lets them unpack Debian's etcd.
+      command: sudo apt-get update && sudo apt-get install -y debian-archive-keyring && npm test
+      timeout-minutes: 30
+  slow:
+    uses: ./.github/workflows/run.yml
+    with:
+      command: npm run test:slow
       timeout-minutes: 30
   live:
     strategy:

@@ -24,7 +24,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        command: [npm test, "npm run test:live", npm run oracle, npm run oracle -- --members 5]
+        command: [npm test, "npm run test:slow", "npm run test:live", npm run oracle, npm run oracle -- --members 5]
     uses: ./.github/workflows/run.yml
     with:
       command: ${{ matrix.command }}

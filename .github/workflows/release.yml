@@ -14,25 +14,19 @@ jobs:
       packages: write
     runs-on: ubuntu-24.04
     timeout-minutes: 120
-    container:
-      image: node:24-bookworm
-      # --init reaps the processes that the tests orphan. Privileges let them start containers and slow disks down.
-      # Many test clusters keep their data in /dev/shm, and a single member needs more than the default 64 MB.
-      options: --init --shm-size=4g --privileged
     defaults:
       run:
         shell: bash
-    env:
-      BUILDAH_ISOLATION: chroot
-      STORAGE_DRIVER: vfs
     steps:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
         with:
           # A test runs an earlier release from its commit.
           fetch-depth: 0
           persist-credentials: false
-      - name: Trust the checkout, which belongs to another user than this container's
-        run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-node@2028fbc5c25fe9cf00d9f06a71cc4710d4507903 # v6.0.0
+        with:
+          node-version: 24
+          package-manager-cache: false
       - name: Check the tag against the version and the changelog
         run: scripts/release.sh "$GITHUB_REF_NAME" --notes
       - name: Install Go, which builds etcd 3.6 and 3.7 for the tests
@@ -45,17 +39,15 @@ jobs:
         with:
           init-shell: none
           generate-run-shell: false
-      - name: Install the tools of a release
-        run: apt-get update && apt-get install -y --no-install-recommends buildah gh rpm
-      - run: .ci/run
-      - run: npm run package
+      - run: .ci/as-root .ci/run
+      - run: .ci/as-root npm run package
       - run: scripts/release.sh "$GITHUB_REF_NAME" --dry-run
-      - run: buildah login --username "$GITHUB_ACTOR" --password-stdin ghcr.io <<<"$GH_TOKEN"
+      - run: .ci/as-root buildah login --username "$GITHUB_ACTOR" --password-stdin ghcr.io <<<"$GH_TOKEN"
         env:
           GH_TOKEN: ${{ github.token }}
       - name: Push the image
         run: >-
-          scripts/push-image.sh "ghcr.io/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}"
+          .ci/as-root scripts/push-image.sh "ghcr.io/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}"
           --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
       # This is the only step that cannot be repeated, so it comes last.
       - name: Publish the release

@@ -1,14 +1,15 @@
-# Runs one command in a fresh checkout on Debian 12. Every job of ci.yml and nightly.yml calls this workflow.
+# Runs one command in a fresh checkout. Every job of ci.yml and nightly.yml calls this workflow.
+# It uses the runner itself, because a job's container has no cgroup controllers and no visible disk.
 name: run
 on:
   workflow_call:
     inputs:
       command:
-        description: The shell command, which runs as root after `npm ci`
+        description: The shell command, which runs after `npm ci`
         type: string
         required: true
       tools:
-        description: Whether the command needs Go, the Debian packages of .ci/install and a privileged container
+        description: Whether the command needs root, Go and the packages of .ci/install
         type: boolean
         default: false
       micromamba:
@@ -29,17 +30,11 @@ jobs:
   run:
     runs-on: ubuntu-24.04
     timeout-minutes: ${{ inputs.timeout-minutes }}
-    container:
-      image: node:24-bookworm
-      # --init reaps the processes that the tests orphan. Privileges let them start containers and slow disks down.
-      # Many test clusters keep their data in /dev/shm, and a single member needs more than the default 64 MB.
-      options: --init --shm-size=4g ${{ inputs.tools && '--privileged' || '' }}
     defaults:
       run:
         shell: bash
     env:
-      BUILDAH_ISOLATION: chroot
-      STORAGE_DRIVER: vfs
+      ETCDOC_LAB_CACHE: /var/tmp/etcdoc-lab
       ETCDOC_TEST_SEED: ${{ inputs.seed }}
     steps:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
@@ -47,8 +42,10 @@ jobs:
           # A test runs an earlier release from its commit.
           fetch-depth: 0
           persist-credentials: false
-      - name: Trust the checkout, which belongs to another user than this container's
-        run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-node@2028fbc5c25fe9cf00d9f06a71cc4710d4507903 # v6.0.0
+        with:
+          node-version: 24
+          package-manager-cache: false
       - name: Install Go, which builds etcd 3.6 and 3.7
         if: inputs.tools
         uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
@@ -59,11 +56,11 @@ jobs:
         if: inputs.tools
         uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:
-          path: ~/.cache/etcdoc-lab
-          key: lab-${{ inputs.micromamba }}-${{ hashFiles('test/lab/servers/**/go.sum', 'test/lab/servers/go.sh') }}
-      - name: Install the Debian packages
+          path: ${{ env.ETCDOC_LAB_CACHE }}/3.*
+          key: lab-${{ hashFiles('test/lab/servers/**/go.sum', 'test/lab/servers/go.sh') }}
+      - name: Install the packages
         if: inputs.tools
-        run: .ci/install
+        run: sudo .ci/install
       - name: Install micromamba
         if: inputs.micromamba
         uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
@@ -74,4 +71,4 @@ jobs:
       - name: Print the seed
         if: inputs.seed
         run: echo "To repeat this run, set ETCDOC_TEST_SEED=$ETCDOC_TEST_SEED" | tee -a "$GITHUB_STEP_SUMMARY"
-      - run: ${{ inputs.command }}
+      - run: ${{ inputs.tools && '.ci/as-root' || '' }} ${{ inputs.command }}

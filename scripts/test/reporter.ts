@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { Reporter, TestModule } from 'vitest/node';
+import type { Reporter, TestCase, TestModule } from 'vitest/node';
 import { type FileResult, formatCost } from './summary.ts';
 
 /** Prints a line per finished test file, and writes all results to the path in ETCDOC_TEST_REPORT. */
@@ -18,8 +18,6 @@ export default class FileResultReporter implements Reporter {
 }
 
 function toFileResult(module: TestModule): FileResult {
-  const listTests = (state: 'passed' | 'skipped') =>
-    Array.from(module.children.allTests(state), ({ fullName }) => fullName);
   // The summary is often all that is kept of a CI run, so it has the start of each error.
   const describeFailure = (name: string, errors: readonly { message: string }[] = []) =>
     `${name}: ${(errors[0]?.message ?? '').replaceAll(/\s+/g, ' ').slice(0, 600)}`;
@@ -38,9 +36,18 @@ function toFileResult(module: TestModule): FileResult {
     file: module.relativeModuleId,
     seconds: module.diagnostic().duration / 1000,
     cpuSeconds: module.meta().cpuSeconds ?? 0,
-    passed: listTests('passed').length,
+    passed: Array.from(module.children.allTests('passed')).length,
     failed,
-    skipped: listTests('skipped'),
+    skipped: Array.from(module.children.allTests('skipped'), (test) => ({
+      name: test.fullName,
+      reason: findSkipReason(test),
+    })),
     canRetry: tests.length > 0 && !tests.some(({ tags }) => tags.includes('safety')),
   };
+}
+
+/** A test gives its reason when it is declared (test/skips.ts), or while it runs. */
+function findSkipReason(test: TestCase): string | undefined {
+  const result = test.result();
+  return test.meta().skipReason ?? (result.state === 'skipped' ? result.note : undefined);
 }

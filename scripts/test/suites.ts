@@ -12,15 +12,17 @@ type Plan = { readonly runs: readonly Run[]; readonly leftOut: readonly string[]
 type Options = { readonly isCi: boolean };
 
 /** Fetches or builds the servers that a suite needs, and returns the runs that this machine can do. */
-export function planSuite(suite: string, options: Options): Promise<Plan> {
+export async function planSuite(suite: string, options: Options): Promise<Plan> {
   if (suite === 'default') return planDefaultSuite(options);
+  if (suite === 'slow') return { runs: [{ project: 'slow' }], leftOut: [] };
   if (suite === 'live' || suite === 'packaging') return planWithGoReleases([suite], options);
   if (suite === 'variants') return planWithGoReleases(['newest', 'node', 'bun'], options);
-  throw new Error(`unknown suite "${suite}": use default, live, packaging or variants`);
+  throw new Error(`unknown suite "${suite}": use default, slow, live, packaging or variants`);
 }
 
 async function planDefaultSuite({ isCi }: Options): Promise<Plan> {
   const otherSuites = [
+    'the tests on whole recordings, large inputs and memory (npm run test:slow)',
     'most live tests (npm run test:live)',
     'the packaging tests (npm run test:packaging)',
     'the repeats on etcd 3.7, the Node.js bundle and Bun (npm run test:variants)',

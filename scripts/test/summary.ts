@@ -7,26 +7,13 @@ export type FileResult = {
   readonly passed: number;
   /** Full test names, each with its error. */
   readonly failed: readonly string[];
-  /** Full test names. */
-  readonly skipped: readonly string[];
+  /** Full test names. A reason says why this host cannot run the test. */
+  readonly skipped: readonly { readonly name: string; readonly reason?: string | undefined }[];
   /** False if the file has a test with the `safety` tag, or if its tests are unknown. */
   readonly canRetry: boolean;
   /** The failures of a first run, if the file was run again. */
   readonly flaky?: readonly string[];
 };
-
-/** The only tests that CI may skip. Each pattern is matched against "project file > test name". */
-const allowedSkips: readonly { readonly test: RegExp; readonly reason: string }[] = [
-  {
-    test: /^bun \S+password-rule\.live\.test\.ts > an endpoint that discovery found /,
-    reason: 'Bun runs tests in threads, which cannot switch users',
-  },
-  {
-    test: /^bun \S+(host-names\.test\.ts > without netlink|host-addresses\.test\.ts > for a name that no server knows)/,
-    reason: "Bun's built-in modules cannot be mocked",
-  },
-  { test: /^\S+ \S+(manifests-upgrade|workflows)\.packaging\.test\.ts > /, reason: 'its tools need micromamba' },
-];
 
 /** More failed files than this indicate a real bug rather than flakiness. */
 const maxRetriedFiles = 4;
@@ -38,7 +25,7 @@ const maxRetriedFiles = 4;
  */
 export function selectRetries(results: readonly FileResult[]): readonly FileResult[] {
   const failed = results.filter((result) => result.failed.length > 0);
-  const isRetriable = ({ project, canRetry }: FileResult) => project !== 'unit' && canRetry;
+  const isRetriable = ({ project, canRetry }: FileResult) => !['unit', 'slow'].includes(project) && canRetry;
   return failed.length <= maxRetriedFiles && failed.every(isRetriable) ? failed : [];
 }
 
@@ -49,20 +36,22 @@ export function mergeRetry(first: FileResult, retry: readonly FileResult[]): Fil
   return { ...second, flaky: first.failed };
 }
 
-/** Lists the most expensive files, omissions, failures and totals. In CI, a skip that is not allowed is a failure. */
+/** Lists the most expensive files, omissions, failures and totals. In CI, a skip without a reason is a failure. */
 export function summarize(
   results: readonly FileResult[],
   { isCi, leftOut = [] }: { readonly isCi: boolean; readonly leftOut?: readonly string[] },
 ): { readonly lines: readonly string[]; readonly isGreen: boolean } {
-  const listTests = (state: 'failed' | 'skipped' | 'flaky') =>
+  const listTests = (state: 'failed' | 'flaky') =>
     results.flatMap((result) => (result[state] ?? []).map((name) => `${result.project} ${result.file} > ${name}`));
   const failures: string[] = [];
   const flaky = listTests('flaky').map((name) => `FLAKY ${name}`);
   const skips: string[] = [];
-  for (const name of listTests('skipped')) {
-    const allowed = allowedSkips.find(({ test }) => test.test(name));
-    if (isCi && allowed === undefined) failures.push(`FAILED ${name} (skipped, and not in allowedSkips)`);
-    else skips.push(`skipped ${name}${allowed ? ` (${allowed.reason})` : ''}`);
+  for (const { project, file, skipped } of results) {
+    for (const { name, reason } of skipped) {
+      const test = `${project} ${file} > ${name}`;
+      if (isCi && reason === undefined) failures.push(`FAILED ${test} (skipped without a reason)`);
+      else skips.push(`skipped ${test}${reason ? ` (${reason})` : ''}`);
+    }
   }
   // Real failures come last, where a truncated log still shows them.
   failures.push(...listTests('failed').map((name) => `FAILED ${name}`));

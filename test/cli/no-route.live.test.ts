@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
+import { skipUnless } from '../skips.ts';
 import { resolveProgramCommand } from './program.ts';
 
 /** A link on which no other host answers ARP, and a network that the routing table rejects. */
@@ -14,15 +15,19 @@ const setUpNetwork = [
 
 const hasNamespaces = spawnSync('unshare', ['--net', 'sh', '-c', setUpNetwork]).status === 0;
 
-test.runIf(hasNamespaces)('a host that is off is reported as unreachable, not as a closed port', async () => {
-  const endpoints = ['http://10.9.0.2:2379', 'http://10.8.0.2:2379', 'http://127.0.0.1:2379'];
-  const flags = ['--quick', '-o', 'json', '--dial-timeout', '20s', '--endpoints', endpoints.join()];
-  const script = `${setUpNetwork} && exec "$@"`;
-  const command = ['--net', 'sh', '-c', script, 'sh', ...(await resolveProgramCommand('check', ...flags))];
-  const { stdout } = spawnSync('unshare', command, { env: { PATH: process.env.PATH }, encoding: 'utf8' });
-  expect(JSON.parse(stdout).endpoints).toEqual([
-    { endpoint: endpoints[0], error: expect.stringContaining('EHOSTUNREACH') },
-    { endpoint: endpoints[1], error: expect.stringContaining('EHOSTUNREACH') },
-    { endpoint: endpoints[2], error: expect.stringContaining('connection refused') },
-  ]);
-});
+test(
+  'a host that is off is reported as unreachable, not as a closed port',
+  skipUnless(hasNamespaces, 'it needs a network namespace'),
+  async () => {
+    const endpoints = ['http://10.9.0.2:2379', 'http://10.8.0.2:2379', 'http://127.0.0.1:2379'];
+    const flags = ['--quick', '-o', 'json', '--dial-timeout', '20s', '--endpoints', endpoints.join()];
+    const script = `${setUpNetwork} && exec "$@"`;
+    const command = ['--net', 'sh', '-c', script, 'sh', ...(await resolveProgramCommand('check', ...flags))];
+    const { stdout } = spawnSync('unshare', command, { env: { PATH: process.env.PATH }, encoding: 'utf8' });
+    expect(JSON.parse(stdout).endpoints).toEqual([
+      { endpoint: endpoints[0], error: expect.stringContaining('EHOSTUNREACH') },
+      { endpoint: endpoints[1], error: expect.stringContaining('EHOSTUNREACH') },
+      { endpoint: endpoints[2], error: expect.stringContaining('connection refused') },
+    ]);
+  },
+);

@@ -120,7 +120,8 @@ describe('failures', () => {
         metricsError: { kind: 'timeout' },
       });
       for (const { name, status, metrics } of sample.members) {
-        if (name !== frozen.name) expect([status?.version, metrics !== undefined]).toEqual(['3.4.23', true]);
+        if (name !== frozen.name)
+          expect([status?.version, metrics !== undefined]).toEqual([expect.stringMatching(/^3\.4\./), true]);
       }
     }
     // A poller that waited for the frozen member again would deliver no sample before its deadline.

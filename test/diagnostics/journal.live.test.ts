@@ -7,10 +7,11 @@ import { findFreePort } from '../lab/ports.ts';
 import { eventually } from '../lab/wait.ts';
 import { isolationSkipReason } from '../packaging/isolation.ts';
 import { bootHost, type SystemdHost } from '../packaging/systemd-host.ts';
+import { skipFor } from '../skips.ts';
 
 // Runs Debian's etcd as a real systemd service, and checks what the journal records about its exits.
 
-describe.skipIf(isolationSkipReason !== undefined)('the journal', () => {
+describe('the journal', skipFor(isolationSkipReason), () => {
   let host: SystemdHost;
   let endpoint = '';
   let peerUrl = '';

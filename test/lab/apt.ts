@@ -1,4 +1,5 @@
 import { execFile } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -11,8 +12,8 @@ export type Mirror = { readonly uri: string; readonly signedBy?: string | undefi
 
 /** Unpacks apt-verified packages of another Debian suite into `target`, without changing the system's apt state. */
 export async function unpackFromSuite(suite: string, packages: readonly string[], target: string): Promise<void> {
-  const mirror = findMirror(await readAptSources());
-  if (mirror === undefined) throw new Error('apt names no Debian archive on this machine');
+  const mirror = findMirror(await readAptSources()) ?? findDefaultMirror();
+  if (mirror === undefined) throw new Error('this needs Debian, or Ubuntu with debian-archive-keyring');
   const workDir = `${target}.${process.pid}`;
   // All downloads from a suite share its package index, which apt then fetches only if it has changed.
   const stateDir = resolveCachePath(`apt-${suite}`);
@@ -55,6 +56,12 @@ export function findMirror(files: readonly { readonly name: string; readonly tex
     file.name.endsWith('.sources') ? parseDeb822Mirrors(file.text) : parseOneLineMirrors(file.text),
   );
   return mirrors.find((mirror) => /\/debian\/?$/.test(mirror.uri));
+}
+
+/** On a derivative such as Ubuntu, apt can verify Debian's own archive if its keyring is installed. */
+function findDefaultMirror(): Mirror | undefined {
+  const signedBy = '/usr/share/keyrings/debian-archive-keyring.gpg';
+  return existsSync(signedBy) ? { uri: 'http://deb.debian.org/debian', signedBy } : undefined;
 }
 
 function formatSources(mirror: Mirror, suite: string): string {

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { buildPackage, formats } from '../../scripts/package/formats.ts';
+import { skipFor } from '../skips.ts';
 import { type CopiedHost, copyHost } from './copied-host.ts';
 import { isolationSkipReason } from './isolation.ts';
 
@@ -17,7 +18,7 @@ afterEach(async () => {
   rmSync(directory, { recursive: true });
 });
 
-const testOnHost = test.skipIf(isolationSkipReason !== undefined);
+const needsHost = skipFor(isolationSkipReason);
 
 const shell = (command: string) => host.shell(command);
 
@@ -48,8 +49,9 @@ systemctl --quiet enable etcdoc.service etcdoc-certificates.path`;
 
 const extractCommands = (text: string) => [...text.matchAll(/^ {2}(\S.*)$/gm)].map(([, command]) => command).join('\n');
 
-testOnHost.each(['deb', 'rpm'] as const)(
+test.each(['deb', 'rpm'] as const)(
   'a %s over an install by hand says what to do, and that helps',
+  needsHost,
   async (kind) => {
     await shell(`cp -r ${process.cwd()}/test/released/0.1.0+bc3dece/systemd /mnt/ && ${manualInstall}`);
     const output = await shell(install[kind](await buildStubPackage('7.0.0', kind)));
@@ -71,14 +73,18 @@ testOnHost.each(['deb', 'rpm'] as const)(
   },
 );
 
-testOnHost.each(['deb', 'rpm'] as const)('a %s warns about a CPU without SSE 4.2, and still installs', async (kind) => {
-  await shell(`echo 'flags : fpu sse sse2 pni' >/mnt/cpuinfo && mount --bind /mnt/cpuinfo /proc/cpuinfo`);
-  const output = await shell(`exec 2>&1; ${install[kind](await buildStubPackage('7.0.0', kind))}`);
-  expect(output.includes('lacks SSE 4.2')).toBe(process.arch === 'x64');
-  expect(await shell('etcdoc --version')).toBe('7.0.0\n');
-});
+test.each(['deb', 'rpm'] as const)(
+  'a %s warns about a CPU without SSE 4.2, and still installs',
+  needsHost,
+  async (kind) => {
+    await shell(`echo 'flags : fpu sse sse2 pni' >/mnt/cpuinfo && mount --bind /mnt/cpuinfo /proc/cpuinfo`);
+    const output = await shell(`exec 2>&1; ${install[kind](await buildStubPackage('7.0.0', kind))}`);
+    expect(output.includes('lacks SSE 4.2')).toBe(process.arch === 'x64');
+    expect(await shell('etcdoc --version')).toBe('7.0.0\n');
+  },
+);
 
-testOnHost('a program that npm installed is removed by npm', async () => {
+test('a program that npm installed is removed by npm', needsHost, async () => {
   const folder = '/usr/local/lib/node_modules/etcdoc';
   await shell(`mkdir -p ${folder} && touch ${folder}/x && ln -s ${folder}/x /usr/local/bin/etcdoc`);
   const output = await shell(install.deb(await buildStubPackage('7.0.0', 'deb')));

@@ -7,15 +7,16 @@ import { startCluster } from '../lab/cluster.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
 import { findFreePort } from '../lab/ports.ts';
 import { eventually } from '../lab/wait.ts';
+import { skipFor } from '../skips.ts';
 import { startCompose } from './compose.ts';
 import { startContainerd } from './containerd.ts';
-import { isolationSkipReason } from './isolation.ts';
+import { containerSkipReason } from './isolation.ts';
 import { buildImage, type LocalImage } from './local-image.ts';
 import { runProcess } from './run-process.ts';
 
 let image: LocalImage;
 beforeAll(async () => {
-  if (isolationSkipReason === undefined) image = await buildImage();
+  if (containerSkipReason === undefined) image = await buildImage();
 });
 afterAll(() => image?.remove());
 
@@ -39,7 +40,7 @@ async function fetchHealth(port: number): Promise<string> {
   return ((await answer.json()) as { status: string }).status;
 }
 
-describe.skipIf(isolationSkipReason !== undefined)('the image', () => {
+describe('the image', skipFor(containerSkipReason), () => {
   test('declares its identity and how it runs', async () => {
     const { stdout } = await podman('image', 'inspect', image.name);
     const [{ Config }] = JSON.parse(stdout);

@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -21,9 +21,11 @@ export type LocalImage = {
   readonly remove: () => Promise<void>;
 };
 
-/** vfs copies every layer for each container. Select it where the temporary directory is itself on overlayfs. */
+const overlayFsMagic = 0x794c7630;
+
+/** vfs copies every layer for each container, but the overlay driver cannot keep its layers on an overlay. */
 const storageFlags =
-  process.env.STORAGE_DRIVER === 'vfs'
+  statfsSync(tmpdir()).type === overlayFsMagic
     ? ['--storage-driver', 'vfs']
     : ['--storage-driver', 'overlay', '--storage-opt', 'overlay.skip_mount_home=true'];
 

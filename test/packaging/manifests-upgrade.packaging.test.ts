@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { kustomize } from '../manifests/kubectl.ts';
 import { recordNames } from '../released/records.ts';
+import { skipFor } from '../skips.ts';
 import { type ApiServer, findApiServerSkipReason, startApiServer } from './api-server.ts';
 
 const skipReason = await findApiServerSkipReason();
@@ -32,7 +33,7 @@ for (const name of recordNames) {
   }
 }
 
-describe.skipIf(skipReason !== undefined)('kubectl apply over an earlier release', () => {
+describe('kubectl apply over an earlier release', skipFor(skipReason), () => {
   test('the current manifests pass strict validation', async () => {
     const texts = await Promise.all([...earlierByPath.keys()].map((path) => render(join('manifests', path))));
     const documents = new Set(texts.flatMap((text) => text.split(/^---\n/m)));

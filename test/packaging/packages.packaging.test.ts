@@ -6,6 +6,7 @@ import { getHostArchitecture } from '../../scripts/executable.ts';
 import { buildPackage, formats } from '../../scripts/package/formats.ts';
 import { version } from '../../src/cli/process/version.ts';
 import { readBuildVersion, resolveProgramFile } from '../cli/program.ts';
+import { skipFor } from '../skips.ts';
 import { openTerminal } from '../terminal/terminal.ts';
 import { type CopiedHost, copyHost } from './copied-host.ts';
 import { isolationSkipReason } from './isolation.ts';
@@ -32,11 +33,11 @@ afterAll(async () => {
   rmSync(directory, { recursive: true });
 });
 
-const testOnHost = test.skipIf(isolationSkipReason !== undefined);
+const needsHost = skipFor(isolationSkipReason);
 
 const shell = (command: string) => host.shell(command);
 
-testOnHost('dpkg installs the package: the program, its manual, its unit, disabled', async () => {
+test('dpkg installs the package: the program, its manual, its unit, disabled', needsHost, async () => {
   // Debian images exclude documentation by default.
   await shell(`dpkg --path-include='/usr/share/*' --install ${deb}`);
   expect(await shell('etcdoc --version')).toBe(`${await readBuildVersion()}\n`);
@@ -53,14 +54,14 @@ testOnHost('dpkg installs the package: the program, its manual, its unit, disabl
   expect(verified.stderr.split('\n').filter((line) => line.includes('etcdoc'))).toEqual([]);
 });
 
-testOnHost('every link in the installed documentation resolves', async () => {
+test('every link in the installed documentation resolves', needsHost, async () => {
   await shell('cp -r /usr/share/doc/etcdoc /mnt/installed');
   const tree = readTree(join(directory, 'installed'));
   expect([...tree.keys()]).toEqual(expect.arrayContaining(['README.md', 'docs/architecture.md', 'docs/top.svg']));
   expect(findDeadLinks(tree)).toEqual([]);
 });
 
-testOnHost('bash, fish and zsh complete its commands', async () => {
+test('bash, fish and zsh complete its commands', needsHost, async () => {
   const ask = 'COMP_WORDS=(etcdoc dia); COMP_CWORD=1; _etcdoc; echo "$COMPREPLY"';
   const load = 'source /usr/share/bash-completion/bash_completion; _completion_loader etcdoc';
   expect((await host.run('bash', '-c', `${load}; ${ask}`)).stdout).toBe('diagnose\n');
@@ -78,7 +79,7 @@ testOnHost('bash, fish and zsh complete its commands', async () => {
   }
 });
 
-testOnHost('removed, it leaves its configuration; purged, nothing', async () => {
+test('removed, it leaves its configuration; purged, nothing', needsHost, async () => {
   await shell('systemctl --quiet enable etcdoc.service etcdoc-certificates.path');
   expect(await host.listWrittenFiles('multi-user.target.wants/etcdoc')).not.toBe('');
   await shell('echo "# mine" >> /etc/etcdoc/config.yaml && dpkg --remove etcdoc');
@@ -88,7 +89,7 @@ testOnHost('removed, it leaves its configuration; purged, nothing', async () => 
   expect(await host.listWrittenFiles('etcdoc')).toBe('');
 });
 
-testOnHost('rpm installs, verifies and removes its package', async () => {
+test('rpm installs, verifies and removes its package', needsHost, async () => {
   const own = 'rpm --dbpath /var/lib/packages-of-this-test';
   await shell(`${own} --initdb && ${own} --install --nodeps --force-debian ${rpm}`);
   expect(await shell('etcdoc --version')).toBe(`${await readBuildVersion()}\n`);

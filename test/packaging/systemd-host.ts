@@ -1,4 +1,13 @@
-import { chmodSync, copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { resolveProgramFile } from '../cli/program.ts';
@@ -52,7 +61,9 @@ export async function bootHost(tls: TlsFiles, environment: string, dataDir: stri
   const child = startChild(
     'systemd-nspawn',
     [
-      ...['--directory=/', '--volatile=yes', '--boot', '--register=no', '--keep-unit', '--console=pipe'],
+      ...['--directory=/', '--volatile=yes', '--boot', '--register=no', '--console=pipe'],
+      // If systemd manages this machine, it gives the container a cgroup of its own.
+      ...(existsSync('/run/systemd/system') ? [] : ['--keep-unit']),
       ...[`--machine=${machine}`, '--tmpfs=/usr/local/bin', `--bind=${pki}:/etc/etcd/pki`],
       ...readOnlyMounts.map(([from, to]) => `--bind-ro=${from}:${to}`),
       ...['systemd.unit=basic.target', 'systemd.firstboot=off'],

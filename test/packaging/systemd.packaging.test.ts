@@ -5,6 +5,7 @@ import { startCluster } from '../lab/cluster.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
 import { findFreePort } from '../lab/ports.ts';
 import { eventually } from '../lab/wait.ts';
+import { skipFor } from '../skips.ts';
 import { isolationSkipReason } from './isolation.ts';
 import { bootHost, type SystemdHost } from './systemd-host.ts';
 
@@ -39,30 +40,34 @@ async function readProperty(name: string): Promise<string> {
   return (await host.run('systemctl', 'show', '--value', '--property', name, 'etcdoc.service')).stdout.trim();
 }
 
-const testOnHost = test.skipIf(isolationSkipReason !== undefined);
+const needsHost = skipFor(isolationSkipReason);
 
-testOnHost('under systemd the daemon serves with a key that only root may read, and may do nothing else', async () => {
-  const started = await host.run('systemctl', 'start', 'etcdoc.service', 'etcdoc-certificates.path');
-  expect(started).toMatchObject({ code: 0, stderr: '' });
-  await untilHealthy();
-  const status = (await host.run('cat', `/proc/${await readProperty('MainPID')}/status`)).stdout;
-  const field = (name: string) => new RegExp(`^${name}:\\s+(\\S+)`, 'm').exec(status)?.[1];
-  expect(Number(field('Uid'))).toBeGreaterThan(60_000);
-  expect({ caps: field('CapBnd'), fresh: field('NoNewPrivs'), filtered: field('Seccomp') }).toEqual({
-    caps: '0'.repeat(16),
-    fresh: '1',
-    filtered: '2',
-  });
-});
+test(
+  'under systemd the daemon serves with a key that only root may read, and may do nothing else',
+  needsHost,
+  async () => {
+    const started = await host.run('systemctl', 'start', 'etcdoc.service', 'etcdoc-certificates.path');
+    expect(started).toMatchObject({ code: 0, stderr: '' });
+    await untilHealthy();
+    const status = (await host.run('cat', `/proc/${await readProperty('MainPID')}/status`)).stdout;
+    const field = (name: string) => new RegExp(`^${name}:\\s+(\\S+)`, 'm').exec(status)?.[1];
+    expect(Number(field('Uid'))).toBeGreaterThan(60_000);
+    expect({ caps: field('CapBnd'), fresh: field('NoNewPrivs'), filtered: field('Seccomp') }).toEqual({
+      caps: '0'.repeat(16),
+      fresh: '1',
+      filtered: '2',
+    });
+  },
+);
 
-testOnHost('it reads its configuration again on reload, in the same process', async () => {
+test('it reads its configuration again on reload, in the same process', needsHost, async () => {
   const before = await readProperty('MainPID');
   expect(await host.run('systemctl', 'reload', 'etcdoc.service')).toMatchObject({ code: 0, stderr: '' });
   await eventually(isHealthy);
   expect(await readProperty('MainPID')).toBe(before);
 });
 
-testOnHost('a new certificate starts it again, and it stops when asked', async () => {
+test('a new certificate starts it again, and it stops when asked', needsHost, async () => {
   const before = await readProperty('MainPID');
   const file = join(host.pki, 'client.crt');
   writeFileSync(file, readFileSync(file));
@@ -80,27 +85,35 @@ async function installDropIn(name: string) {
   expect(placed).toMatchObject({ code: 0, stderr: '' });
 }
 
-testOnHost('with the drop-in for who writes it reads the log of another user, with that one capability', async () => {
-  await installDropIn('who-writes.conf');
-  expect(await host.run('systemctl', 'restart', 'etcdoc.service')).toMatchObject({ code: 0, stderr: '' });
-  const status = (await host.run('cat', `/proc/${await readProperty('MainPID')}/status`)).stdout;
-  expect(Number(/^Uid:\s+(\d+)/m.exec(status)?.[1])).toBeGreaterThan(60_000);
-  expect(status).toMatch(/^CapEff:\s+0{15}4$/m);
-  const written = async () => {
-    await cluster.members[0]?.api.put('/app/a/1', 'x');
-    const page = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
-    return /^etcdoc_resource_writes_per_second\{resource="\/app\/"\}/m.test(page);
-  };
-  await eventually(written, { label: 'who writes is told' });
-  expect((await host.run('rm', '/run/systemd/system/etcdoc.service.d/who-writes.conf')).code).toBe(0);
-  expect((await host.run('systemctl', 'stop', 'etcdoc.service')).code).toBe(0);
-});
+test(
+  'with the drop-in for who writes it reads the log of another user, with that one capability',
+  needsHost,
+  async () => {
+    await installDropIn('who-writes.conf');
+    expect(await host.run('systemctl', 'restart', 'etcdoc.service')).toMatchObject({ code: 0, stderr: '' });
+    const status = (await host.run('cat', `/proc/${await readProperty('MainPID')}/status`)).stdout;
+    expect(Number(/^Uid:\s+(\d+)/m.exec(status)?.[1])).toBeGreaterThan(60_000);
+    expect(status).toMatch(/^CapEff:\s+0{15}4$/m);
+    const written = async () => {
+      await cluster.members[0]?.api.put('/app/a/1', 'x');
+      const page = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
+      return /^etcdoc_resource_writes_per_second\{resource="\/app\/"\}/m.test(page);
+    };
+    await eventually(written, { label: 'who writes is told' });
+    expect((await host.run('rm', '/run/systemd/system/etcdoc.service.d/who-writes.conf')).code).toBe(0);
+    expect((await host.run('systemctl', 'stop', 'etcdoc.service')).code).toBe(0);
+  },
+);
 
-testOnHost('with the drop-in for an older systemd it reads the key itself, as root without a capability', async () => {
-  await installDropIn('before-systemd-247.conf');
-  expect(await host.run('systemctl', 'start', 'etcdoc.service')).toMatchObject({ code: 0, stderr: '' });
-  await untilHealthy();
-  const status = (await host.run('cat', `/proc/${await readProperty('MainPID')}/status`)).stdout;
-  expect(status).toMatch(/^Uid:\s+0\s/m);
-  expect(status).toMatch(/^CapEff:\s+0{16}$/m);
-});
+test(
+  'with the drop-in for an older systemd it reads the key itself, as root without a capability',
+  needsHost,
+  async () => {
+    await installDropIn('before-systemd-247.conf');
+    expect(await host.run('systemctl', 'start', 'etcdoc.service')).toMatchObject({ code: 0, stderr: '' });
+    await untilHealthy();
+    const status = (await host.run('cat', `/proc/${await readProperty('MainPID')}/status`)).stdout;
+    expect(status).toMatch(/^Uid:\s+0\s/m);
+    expect(status).toMatch(/^CapEff:\s+0{16}$/m);
+  },
+);

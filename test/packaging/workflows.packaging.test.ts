@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { beforeAll, describe, expect, test } from 'vitest';
+import { skipUnless } from '../skips.ts';
 import { type CondaProgram, canFetchCondaProgram, fetchCondaProgram } from './conda-forge.ts';
 
 const actionlint: CondaProgram = { name: 'actionlint', version: '1.7' };
@@ -8,7 +9,7 @@ const actionlint: CondaProgram = { name: 'actionlint', version: '1.7' };
 const shellcheck: CondaProgram = { name: 'shellcheck', version: '0.11' };
 const hasLinters = (await canFetchCondaProgram(actionlint)) && (await canFetchCondaProgram(shellcheck));
 
-describe.runIf(hasLinters)('actionlint', () => {
+describe('actionlint', skipUnless(hasLinters, 'it needs micromamba'), () => {
   let actionlintPath: string;
   let shellcheckPath: string;
 
@@ -32,7 +33,13 @@ describe.runIf(hasLinters)('actionlint', () => {
   test.each([
     { fault: 'an unknown matrix key', file: 'ci.yml', from: 'matrix.shard', to: 'matrix.part', error: '"part"' },
     { fault: 'an unknown input of run.yml', file: 'ci.yml', from: 'tools: true', to: 'tool: true', error: '"tool"' },
-    { fault: 'an unquoted shell variable', file: 'run.yml', from: '"$GITHUB_WORKSPACE"', to: '$DIR', error: 'SC2086' },
+    {
+      fault: 'an unquoted shell variable',
+      file: 'run.yml',
+      from: '"$GITHUB_STEP_SUMMARY"',
+      to: '$DIR',
+      error: 'SC2086',
+    },
   ])('rejects $fault', ({ file, from, to, error }) => {
     const path = `.github/workflows/${file}`;
     const broken = readFileSync(path, 'utf8').replace(from, to);

@@ -7,6 +7,7 @@ import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { createDnsLookup, resolveHostName } from '../../src/system/host-addresses.ts';
 import { type NameAnswer, startNameServer } from '../lab/name-server.ts';
 import { onBun } from '../lab/runtime.ts';
+import { skipUnless } from '../skips.ts';
 
 const system = vi
   .spyOn(dns, 'lookup')
@@ -68,14 +69,18 @@ test.each([
   expect([...new Set(server.queriedNames)]).toEqual(names);
 });
 
-test.skipIf(onBun)('for a name that no server knows the system is asked, once', async () => {
-  const { sources } = await openSources({});
-  system.mockResolvedValueOnce([{ address: '10.0.0.7', family: 4 }] as never);
-  const found = await Promise.all([1, 2, 3].map(() => resolveHostName('printer', minute, sources)));
-  expect(found.flat()).toEqual(Array.from({ length: 3 }, () => ({ address: '10.0.0.7', family: 4 })));
-  expect(system).toHaveBeenCalledTimes(1);
-  await expect(resolveHostName('nobody', minute, sources)).rejects.toMatchObject({ code: 'ENOTFOUND' });
-});
+test(
+  'for a name that no server knows the system is asked, once',
+  skipUnless(!onBun, "Bun's built-in modules cannot be mocked"),
+  async () => {
+    const { sources } = await openSources({});
+    system.mockResolvedValueOnce([{ address: '10.0.0.7', family: 4 }] as never);
+    const found = await Promise.all([1, 2, 3].map(() => resolveHostName('printer', minute, sources)));
+    expect(found.flat()).toEqual(Array.from({ length: 3 }, () => ({ address: '10.0.0.7', family: 4 })));
+    expect(system).toHaveBeenCalledTimes(1);
+    await expect(resolveHostName('nobody', minute, sources)).rejects.toMatchObject({ code: 'ENOTFOUND' });
+  },
+);
 
 test('resolves the local host name even when no name server responds', async () => {
   const own = hostname().toLowerCase();

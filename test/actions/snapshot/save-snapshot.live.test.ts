@@ -14,6 +14,7 @@ import { encodeBolt } from '../../collector/etcd-files/write-bolt.ts';
 import { type FakeGrpc, startFakeGrpc } from '../../lab/hostile-grpc.ts';
 import { encodeMessage } from '../../lab/protobuf.ts';
 import { runtimeCommand } from '../../lab/runtime.ts';
+import { needsRoot } from '../../skips.ts';
 import { type SnapshotStream, streamSnapshot } from './snapshot-parts.ts';
 import { createTestClient } from './test-client.ts';
 
@@ -161,7 +162,7 @@ describe('in a separate process', () => {
     expect({ error, left }).toEqual({ error: `cannot write ${path}: the file would become too large`, left: [] });
   });
 
-  test.skipIf(process.getuid?.() !== 0)('leaves no partial file when other processes fill the disk', async () => {
+  test('leaves no partial file when other processes fill the disk', needsRoot, async () => {
     const onSmallDisk = 'mount -t tmpfs -o size=2m none "$0" && exec "$@"';
     const { error, left } = await run(['unshare', '-m', 'sh', '-c', onSmallDisk, directory], {}, { claimed: 2 ** 20 });
     expect({ error, left }).toEqual({ error: `cannot write ${path}: no space left on device`, left: [] });

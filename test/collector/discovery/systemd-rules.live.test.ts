@@ -8,6 +8,7 @@ import { readUnit } from '../../../src/collector/discovery/systemd/read-unit.ts'
 import { removeAtExit } from '../../lab/children.ts';
 import { isolationSkipReason } from '../../packaging/isolation.ts';
 import { bootHost } from '../../packaging/systemd-host.ts';
+import { skipFor } from '../../skips.ts';
 import { arbitraryUnitFiles } from './systemd/unit-arbitraries.ts';
 import { writeHostFile } from './write-host.ts';
 
@@ -18,7 +19,7 @@ for word; do printf '%s\\001' "$word"; done
 printf 'A=%s\\001B=%s\\001' "\${A-unset}" "\${B-unset}"
 `;
 
-test.skipIf(isolationSkipReason !== undefined)('etcdoc parses units the same way as systemd', async () => {
+test('etcdoc parses units the same way as systemd', skipFor(isolationSkipReason), async () => {
   const tree = mkdtempSync(join(tmpdir(), 'etcdoc-units-'));
   removeAtExit(tree);
   mkdirSync(join(tree, 'run'), { recursive: true });

@@ -9,6 +9,7 @@ import { toLabConnection } from '../../lab/connection.ts';
 import { createCpuLimit } from '../../lab/cpu-limit.ts';
 import { pickFollower } from '../../lab/leadership.ts';
 import { startLoad } from '../../lab/load.ts';
+import { skipUnless } from '../../skips.ts';
 import { setUpPolling } from '../polling.ts';
 
 const { startTestCluster, startTestPolling, open } = setUpPolling();
@@ -16,7 +17,7 @@ const { startTestCluster, startTestPolling, open } = setUpPolling();
 test.for(['before', 'after'])('reports a CPU-throttled member when monitoring since %s', async (since, { skip }) => {
   const cluster = await startTestCluster({ members: 3, version: '3.5' });
   const follower = await pickFollower(cluster);
-  const limit = createCpuLimit(0.01) ?? skip('no control group can be made');
+  const limit = createCpuLimit(0.01) ?? skip('it needs a cgroup with the cpu controller');
   open.push({ stop: async () => limit.remove() }, startLoad(cluster, { putsPerSecond: 50, seconds: 60 }));
   if (since === 'after') limit.applyTo(follower);
   const { until } = startTestPolling(toLabConnection(cluster), { intervalSeconds: 1 });
@@ -30,8 +31,9 @@ test.for(['before', 'after'])('reports a CPU-throttled member when monitoring si
 
 const inPod = ['--pid', '--fork', '--mount-proc', '--kill-child'];
 
-test.skipIf(spawnSync('unshare', [...inPod, 'true']).status !== 0)(
+test(
   'reports host stats but no process stats when host processes are hidden',
+  skipUnless(spawnSync('unshare', [...inPod, 'true']).status === 0, 'it needs a PID namespace'),
   async () => {
     const cluster = await startTestCluster({});
     const [{ dataDir } = expect.fail()] = cluster.members;

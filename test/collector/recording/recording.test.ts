@@ -20,6 +20,7 @@ import { createReplay } from '../../../src/collector/recording/replay.ts';
 import { collectedFamilies } from '../../../src/model/metrics/registry.ts';
 import { createShape } from '../../../src/model/sample/metric-set.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
+import { skipUnless } from '../../skips.ts';
 import { fixturePages } from '../metrics/fixture-pages.ts';
 
 let directory = '';
@@ -236,16 +237,20 @@ describe('a recording', () => {
     ]);
   });
 
-  test.runIf(existsSync('/dev/full'))('stops with a message on a full disk while sampling continues', async () => {
-    const recorder = await openRecorder(path, { maxBytes: 1 });
-    recorder.write(buildSample(0));
-    await recorder.flush();
-    rmSync(directory, { recursive: true });
-    recorder.write(buildSample(1));
-    await recorder.flush();
-    expect(recorder.problem()).toMatch(/^recording to .* stopped: its directory does not exist/);
-    expect(() => recorder.write(buildSample(2))).not.toThrow();
-  });
+  test(
+    'stops with a message on a full disk while sampling continues',
+    skipUnless(existsSync('/dev/full'), 'it needs /dev/full'),
+    async () => {
+      const recorder = await openRecorder(path, { maxBytes: 1 });
+      recorder.write(buildSample(0));
+      await recorder.flush();
+      rmSync(directory, { recursive: true });
+      recorder.write(buildSample(1));
+      await recorder.flush();
+      expect(recorder.problem()).toMatch(/^recording to .* stopped: its directory does not exist/);
+      expect(() => recorder.write(buildSample(2))).not.toThrow();
+    },
+  );
 });
 
 describe('a replay', () => {

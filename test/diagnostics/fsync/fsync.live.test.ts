@@ -22,6 +22,7 @@ import {
   probeWriteBytes,
 } from '../../../src/diagnostics/fsync/probe.ts';
 import { makeClusterView, makeMemberView, makeReadings } from '../../model/views.ts';
+import { needsRoot } from '../../skips.ts';
 import { makeFakeContext, runToCompletion } from '../fake-context.ts';
 
 let root: string;
@@ -75,7 +76,7 @@ test('without write permission, prints one line and does not prompt', async () =
 
 const module = new URL('../../../src/diagnostics/fsync/probe.ts', import.meta.url);
 
-test.skipIf(process.getuid?.() !== 0)('advises a non-root user to run as root', () => {
+test('advises a non-root user to run as root', needsRoot, () => {
   for (const path of [root, dataDir, join(dataDir, 'member'), join(dataDir, 'member', 'wal')]) chmodSync(path, 0o755);
   // The script drops privileges after the import, because the checkout can be readable only by root.
   const script = `import { findProbeTarget } from ${JSON.stringify(module.href)}; process.setgid(65534); process.setuid(65534); console.log((await findProbeTarget(${JSON.stringify({ dataDir })})).problem)`;
@@ -86,7 +87,7 @@ test.skipIf(process.getuid?.() !== 0)('advises a non-root user to run as root', 
   );
 });
 
-test.skipIf(process.getuid?.() !== 0)('does not write to a nearly full disk', () => {
+test('does not write to a nearly full disk', needsRoot, () => {
   const run = `import { findProbeTarget } from ${JSON.stringify(module.href)}; console.log((await findProbeTarget({ dataDir: process.argv[1] })).problem)`;
   const script = 'mount -t tmpfs -o size=8m none "$0" && mkdir -p "$0/etcd/member/wal" && exec "$@" "$0/etcd"';
   const command = [process.execPath, '--disable-warning=ExperimentalWarning', '--input-type=module', '-e', run];
@@ -95,27 +96,24 @@ test.skipIf(process.getuid?.() !== 0)('does not write to a nearly full disk', ()
 });
 
 // If the WAL directory is a mount point, its parent is on another disk and cannot be used for the probe.
-test.skipIf(process.getuid?.() !== 0).each([['etcd'], ['']])(
-  'tests a separate WAL disk, in its directory "%s"',
-  (name) => {
-    const [wal, sub] = [join(root, 'wal'), join(root, 'wal', name)];
-    const place = { dataDir, walDir: sub };
-    const probeScript = `import { findProbeTarget } from ${JSON.stringify(module.href)};
+test.each([['etcd'], ['']])('tests a separate WAL disk, in its directory "%s"', needsRoot, (name) => {
+  const [wal, sub] = [join(root, 'wal'), join(root, 'wal', name)];
+  const place = { dataDir, walDir: sub };
+  const probeScript = `import { findProbeTarget } from ${JSON.stringify(module.href)};
 import { describeSeparateWal } from ${JSON.stringify(new URL('../../../src/diagnostics/host/data-directory.ts', import.meta.url).href)};
 const place = ${JSON.stringify(place)}; console.log((await findProbeTarget(place)).directory); console.log(await describeSeparateWal(place));`;
-    const script = 'mkdir -p "$0" && mount -t tmpfs -o size=600m none "$0" && mkdir -p "$1" && shift && exec "$@"';
-    const node = [process.execPath, '--disable-warning=ExperimentalWarning', '--input-type=module', '-e', probeScript];
-    const { stdout, stderr } = spawnSync('unshare', ['-m', 'sh', '-c', script, wal, sub, ...node], {
-      encoding: 'utf8',
-    });
-    expect(stderr).toBe('');
-    const [directory, note] = stdout.split('\n');
-    expect(directory).toBe(wal);
-    expect(note).toBe(
-      `This is the disk of the WAL, ${sub}, because etcd waits for that one. The data is on another disk, in ${dataDir}.`,
-    );
-  },
-);
+  const script = 'mkdir -p "$0" && mount -t tmpfs -o size=600m none "$0" && mkdir -p "$1" && shift && exec "$@"';
+  const node = [process.execPath, '--disable-warning=ExperimentalWarning', '--input-type=module', '-e', probeScript];
+  const { stdout, stderr } = spawnSync('unshare', ['-m', 'sh', '-c', script, wal, sub, ...node], {
+    encoding: 'utf8',
+  });
+  expect(stderr).toBe('');
+  const [directory, note] = stdout.split('\n');
+  expect(directory).toBe(wal);
+  expect(note).toBe(
+    `This is the disk of the WAL, ${sub}, because etcd waits for that one. The data is on another disk, in ${dataDir}.`,
+  );
+});
 
 test("never writes inside etcd's private directories", async () => {
   expect(await findProbeTarget({ dataDir })).toEqual({ directory: root });

@@ -4,8 +4,9 @@ import { startCluster } from '../../lab/cluster.ts';
 import { kill9 } from '../../lab/faults.ts';
 import { pickFollower } from '../../lab/leadership.ts';
 import { moveToSmallDisk } from '../../lab/small-disk.ts';
+import { needsRoot } from '../../skips.ts';
 
-test.runIf(process.getuid?.() === 0)('detects a full disk whether its member is running or down', async () => {
+test('detects a full disk whether its member is running or down', needsRoot, async () => {
   const cluster = await startCluster({ members: 3, version: '3.5' });
   onTestFinished(cluster.stop);
   const member = await pickFollower(cluster);

@@ -16,6 +16,7 @@ import { type FakeGrpc, type FakeGrpcResponses, startFakeGrpc } from '../../../l
 import { listen } from '../../../lab/listen.ts';
 import { encodeMessage } from '../../../lab/protobuf.ts';
 import { onBun } from '../../../lab/runtime.ts';
+import { needsRoot, skipUnless } from '../../../skips.ts';
 
 const [password, token] = ['the-password', 'the-token'];
 const refusal = { status: 3, text: 'etcdserver: user name is empty' } as const;
@@ -157,43 +158,47 @@ test.each([
   expect(createPasswordRule({ endpoints })(new URL(url)) === undefined).toBe(sent);
 });
 
-describe.skipIf(onBun)('an endpoint that discovery found', () => {
-  const found = { origin: 'the default' };
-  const self = process.geteuid?.() ?? 0;
-  const openPort = async (uid: number) => {
-    const server = createTcpServer();
-    // The kernel records which user opened a socket.
-    process.seteuid?.(uid);
-    server.listen(0);
-    process.seteuid?.(self);
-    onTestFinished(() => void server.close());
-    await once(server, 'listening');
-    return (server.address() as AddressInfo).port;
-  };
+describe(
+  'an endpoint that discovery found',
+  skipUnless(!onBun, 'Bun runs tests in threads, which cannot switch users'),
+  () => {
+    const found = { origin: 'the default' };
+    const self = process.geteuid?.() ?? 0;
+    const openPort = async (uid: number) => {
+      const server = createTcpServer();
+      // The kernel records which user opened a socket.
+      process.seteuid?.(uid);
+      server.listen(0);
+      process.seteuid?.(self);
+      onTestFinished(() => void server.close());
+      await once(server, 'listening');
+      return (server.address() as AddressInfo).port;
+    };
 
-  test.runIf(self === 0)('no password is sent where a process of another user listens', async () => {
-    const port = await openPort(54_321);
-    const url = `http://localhost:${port}`;
-    for (const address of ['127.0.0.1', '::1']) {
-      expect(await createPasswordRule({ endpoints: [url], ...found })(new URL(url), { address, port })).toBe(
-        `the password is not sent to ${url}, where a process of uid 54321 is listening: if you trust it, pass it with --endpoints`,
-      );
-      expect(createPasswordRule({ endpoints: [url] })(new URL(url), { address, port })).toBeUndefined();
-    }
-    expect(createPasswordRule({ endpoints: [url], ...found })(new URL(url))).toBeUndefined();
-    const secure = `https://127.0.0.1:${port}`;
-    const evaluate = (insecureSkipVerify: boolean) =>
-      createPasswordRule({ endpoints: [secure], ...found, tls: { insecureSkipVerify } })(new URL(secure), {
-        address: '127.0.0.1',
-        port,
-      });
-    expect([await evaluate(false), await evaluate(true)]).toEqual([undefined, expect.stringContaining('uid 54321')]);
-  });
+    test('no password is sent where a process of another user listens', needsRoot, async () => {
+      const port = await openPort(54_321);
+      const url = `http://localhost:${port}`;
+      for (const address of ['127.0.0.1', '::1']) {
+        expect(await createPasswordRule({ endpoints: [url], ...found })(new URL(url), { address, port })).toBe(
+          `the password is not sent to ${url}, where a process of uid 54321 is listening: if you trust it, pass it with --endpoints`,
+        );
+        expect(createPasswordRule({ endpoints: [url] })(new URL(url), { address, port })).toBeUndefined();
+      }
+      expect(createPasswordRule({ endpoints: [url], ...found })(new URL(url))).toBeUndefined();
+      const secure = `https://127.0.0.1:${port}`;
+      const evaluate = (insecureSkipVerify: boolean) =>
+        createPasswordRule({ endpoints: [secure], ...found, tls: { insecureSkipVerify } })(new URL(secure), {
+          address: '127.0.0.1',
+          port,
+        });
+      expect([await evaluate(false), await evaluate(true)]).toEqual([undefined, expect.stringContaining('uid 54321')]);
+    });
 
-  test('it is sent where a process of our own user listens', async () => {
-    const port = await openPort(self);
-    const url = `http://127.0.0.1:${port}`;
-    const end = { address: '127.0.0.1', port };
-    expect(await createPasswordRule({ endpoints: [url], ...found })(new URL(url), end)).toBeUndefined();
-  });
-});
+    test('it is sent where a process of our own user listens', async () => {
+      const port = await openPort(self);
+      const url = `http://127.0.0.1:${port}`;
+      const end = { address: '127.0.0.1', port };
+      expect(await createPasswordRule({ endpoints: [url], ...found })(new URL(url), end)).toBeUndefined();
+    });
+  },
+);
