@@ -16,7 +16,7 @@ runWithShortTimings();
 
 const startDaemon = setUpDaemons();
 
-// These tests wait for verdict words and ids. test/model/maintenance/hour.test.ts asserts the sentences.
+// These tests wait for verdict words and ids. test/model/maintenance/hour.slow.test.ts asserts the sentences.
 
 test.concurrent.for<[number, string, ControlPlaneOptions, TerminalOptions]>([
   [3, 'on a member host', { version: '3.5' }, { columns: 80, rows: 24 }],

@@ -1,12 +1,10 @@
-import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { judgeRun, listMistakes } from './judge.ts';
 
-const directory = join(import.meta.dirname, '../fixtures/oracle');
-
-test.each(readdirSync(directory))('the first two lines are true throughout the run on %s', async (run) => {
-  const { samples, errors } = await judgeRun(join(directory, run));
+// recorded-runs.slow.test.ts judges all stored runs.
+test('the first two lines are true throughout a recorded run', async () => {
+  const { samples, errors } = await judgeRun(join(import.meta.dirname, '../fixtures/oracle/three-hosts'));
   expect(errors).toEqual([]);
   expect(samples).toBeGreaterThan(500);
 });

@@ -1,0 +1,12 @@
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { judgeRun } from './judge.ts';
+
+const directory = join(import.meta.dirname, '../fixtures/oracle');
+
+test.each(readdirSync(directory))('the first two lines are true throughout the run on %s', async (run) => {
+  const { samples, errors } = await judgeRun(join(directory, run));
+  expect(errors).toEqual([]);
+  expect(samples).toBeGreaterThan(500);
+});
