@@ -20,9 +20,9 @@ test.each([
 test('every test file has the suffix of a tier', () => {
   const files = globSync('test/**/*.test.*', { cwd: root });
   expect(files).toContain('test/tiers.test.ts');
-  expect(files.filter((file) => !/\/[\w-]+(\.property)?\.(test\.tsx?|(live|packaging)\.test\.ts)$/.test(file))).toEqual(
-    [],
-  );
+  expect(
+    files.filter((file) => !/\/[\w-]+(\.property)?\.((slow\.)?test\.tsx?|(live|packaging)\.test\.ts)$/.test(file)),
+  ).toEqual([]);
 });
 
 /** The gates, the commands that change a cluster, and the code behind them. */

@@ -23,6 +23,8 @@ export async function unpackFromSuite(suite: string, packages: readonly string[]
     'Dir::Etc::sourceparts=-',
     'Dir::Etc::preferencesparts=-',
     `Dir::State::Lists=${join(stateDir, 'lists')}`,
+    // Otherwise apt prefers a newer version that is installed, which this suite does not have.
+    'Dir::State::status=/dev/null',
     `Dir::Cache=${join(stateDir, 'cache')}`,
     'Acquire::Languages=none',
     // apt's sandbox user has no access to these directories.

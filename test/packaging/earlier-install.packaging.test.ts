@@ -36,7 +36,7 @@ const rpm = 'rpm --dbpath /var/lib/packages-of-this-test';
 const install = {
   // The default answer to each prompt keeps the existing config file.
   deb: (file: string) => `yes '' | dpkg --force-architecture --install ${file}`,
-  rpm: (file: string) => `${rpm} --initdb && ${rpm} --upgrade --nodeps --force-debian --ignorearch ${file}`,
+  rpm: (file: string) => `${rpm} --initdb && ${rpm} --upgrade --nodeps --ignorearch ${file}`,
 };
 
 /** The manual installation that 0.1.0 documented. */

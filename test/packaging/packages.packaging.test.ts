@@ -91,7 +91,7 @@ test('removed, it leaves its configuration; purged, nothing', needsHost, async (
 
 test('rpm installs, verifies and removes its package', needsHost, async () => {
   const own = 'rpm --dbpath /var/lib/packages-of-this-test';
-  await shell(`${own} --initdb && ${own} --install --nodeps --force-debian ${rpm}`);
+  await shell(`${own} --initdb && ${own} --install --nodeps ${rpm}`);
   expect(await shell('etcdoc --version')).toBe(`${await readBuildVersion()}\n`);
   expect(await shell(`${own} --verify --nodeps etcdoc`)).toBe('');
   expect((await host.run('systemctl', 'is-enabled', 'etcdoc.service')).stdout).toBe('disabled\n');

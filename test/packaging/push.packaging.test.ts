@@ -14,7 +14,12 @@ import { findFreePort } from '../lab/ports.ts';
 import { eventually } from '../lab/wait.ts';
 
 const unpacked = resolveCachePath('docker-registry');
-const accept = 'application/vnd.oci.image.manifest.v1+json, application/vnd.docker.distribution.manifest.list.v2+json';
+/** The type of the list depends on buildah's version. */
+const accept = [
+  'application/vnd.oci.image.manifest.v1+json',
+  'application/vnd.oci.image.index.v1+json',
+  'application/vnd.docker.distribution.manifest.list.v2+json',
+].join(', ');
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-push-'));
 const authority = await createAuthority();
 let registry: ReturnType<typeof startChild>;

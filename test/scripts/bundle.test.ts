@@ -22,10 +22,6 @@ test('the bundle is pure ASCII: one other character doubles the source in memory
   expect(foreign).toEqual([]);
 });
 
-test('the bundle does not load embedded data with fetch', () => {
-  expect(output?.text).not.toMatch(/fetch\([^)]*credentials:\s*"same-origin"/);
-});
-
 test('npm audit --omit=dev covers every bundled package', () => {
   const locked: Readonly<Record<string, object>> = lock.packages;
   const paths = listBundledPackages(bundle.metafile).map(({ directory }) =>

@@ -1,7 +1,10 @@
 import { execFile } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { unpackFromSuite } from '../../../lab/apt.ts';
+import { resolveCachePath } from '../../../lab/cache.ts';
+import { withLock } from '../../../lab/lock.ts';
 import type { EvaluatedAlert, Scene } from '../evaluate-scene.ts';
 
 /** Checks with promtool that `expected` lists the alerts at each step. Returns its output if not, and '' otherwise. */
@@ -15,10 +18,19 @@ export async function findPromtoolMismatches(
     const file = join(directory, 'test.yaml');
     // JSON is valid YAML and avoids quoting problems.
     writeFileSync(file, JSON.stringify(buildTestFile(rulesFile, scene, expected)));
-    return await runPromtool(file);
+    return await runPromtool(await resolvePromtool(), file);
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }
+}
+
+/** Uses Debian 12's Prometheus 2.42, because later releases extrapolate a counter that starts near zero differently. */
+async function resolvePromtool(): Promise<string> {
+  const unpacked = resolveCachePath('prometheus');
+  await withLock(`${unpacked}.lock`, async () => {
+    if (!existsSync(unpacked)) await unpackFromSuite('bookworm', ['prometheus'], unpacked);
+  });
+  return join(unpacked, 'usr/bin/promtool');
 }
 
 function buildTestFile(
@@ -62,9 +74,9 @@ function formatValues(values: readonly (number | undefined)[]): string {
     .join(' ');
 }
 
-function runPromtool(file: string): Promise<string> {
+function runPromtool(promtool: string, file: string): Promise<string> {
   return new Promise((resolve, reject) => {
-    execFile('promtool', ['test', 'rules', file], { maxBuffer: 1e8 }, (error, stdout, stderr) => {
+    execFile(promtool, ['test', 'rules', file], { maxBuffer: 1e8 }, (error, stdout, stderr) => {
       if (!error) resolve('');
       else if (typeof error.code === 'number') resolve(`${stdout}${stderr}`);
       else reject(error);
