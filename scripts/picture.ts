@@ -10,8 +10,8 @@ import { scenes } from './picture/scenes.ts';
 import { parseOrExit, printStatus } from './steps.ts';
 
 // Records real clusters under a load like that of Kubernetes, and draws the README's pictures from the recordings.
-// All scenes together take about five minutes. They need strace and an idle machine.
-// picture.ts [slow-disk] [writers] [maintenance] [--redraw] [--in-memory] [--recordings DIR] [--out DIR]
+// All scenes together take about ten minutes. They need strace and an idle machine.
+// picture.ts [slow-disk] [writers] [laptop] [maintenance] [--redraw] [--in-memory] [--recordings DIR] [--out DIR]
 // --redraw draws the saved recordings again, which takes seconds.
 // --in-memory keeps slow-disk on tmpfs too, if the real disk is too slow to be healthy. Its charts are then flat.
 // The exit code is 1 if a scene failed or a picture shows a problem that its scene did not cause.

@@ -1,5 +1,6 @@
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { startApiServer } from '../../test/lab/api-server.ts';
 import type { LabCluster } from '../../test/lab/lab-cluster.ts';
 import { sleep } from '../../test/lab/wait.ts';
 import { buildTopFlags } from '../bench/bench-lab.ts';
@@ -53,7 +54,10 @@ type SceneCluster<T> = { readonly scene: T; readonly cluster: LabCluster };
 
 async function startSceneCluster<T extends Scene>(scene: T): Promise<SceneCluster<T>> {
   const inMemory = !scene.usesDisk && canKeepDataInMemory();
-  const cluster = await startFaultCluster({ cluster: { version: '3.6', tls: 'mtls', inMemory }, prepare: seedCluster });
+  const cluster = await startFaultCluster({
+    cluster: { version: '3.6', tls: 'mtls', inMemory, metricsUrls: scene.isFromLaptop === true },
+    prepare: seedCluster,
+  });
   return { scene, cluster };
 }
 
@@ -63,7 +67,12 @@ async function recordScene(scene: Scene, cluster: LabCluster, directory: string)
   await sleep(settleMs);
   const partialFile = join(directory, `${scene.name}.partial.ndjson.gz`);
   rmSync(partialFile, { force: true });
-  const terminal = openTop([...buildTopFlags(cluster), '--record', partialFile], { columns: 120, rows: 40 }, 'dark');
+  const api =
+    scene.isFromLaptop && (await startApiServer(cluster.members.map(({ name, metricsUrl }) => ({ name, metricsUrl }))));
+  const kubeconfig = join(cluster.directory, 'kubeconfig');
+  api?.writeKubeconfig(kubeconfig);
+  const connection = api ? ['--kubeconfig', kubeconfig] : buildTopFlags(cluster);
+  const terminal = openTop([...connection, '--record', partialFile], { columns: 120, rows: 40 }, 'dark');
   const times: MomentTimes = {};
   const note = (moment: string) => {
     times[moment] = Date.now();
@@ -73,6 +82,7 @@ async function recordScene(scene: Scene, cluster: LabCluster, directory: string)
     note('end');
   } finally {
     await closeTop(terminal);
+    await api?.close();
     load.stop();
     await cluster.stop();
   }

@@ -14,6 +14,8 @@ export type Script<Name extends string> = {
   readonly name: string;
   /** A real disk gives the fsync charts a shape. Clusters that share a disk slow each other down, so the rest use tmpfs. */
   readonly usesDisk?: true;
+  /** `top` gets only a kubeconfig, for a stand-in API server that forwards to the real members. */
+  readonly isFromLaptop?: true;
   /** Runs before the recording starts. */
   readonly prepare?: (cluster: LabCluster) => Promise<void>;
   readonly play: (stage: Stage<Name>) => Promise<void>;
@@ -82,6 +84,20 @@ export const scenes: readonly Scene[] = [
         title: 'etcdoc top: a client writes the same objects repeatedly',
         size: { columns: 100, rows: 30 },
         moment: 'end',
+      },
+    ],
+  },
+  {
+    name: 'laptop',
+    cause: 'slow-disk',
+    isFromLaptop: true,
+    play: playSlowDisk,
+    pictures: [
+      {
+        file: 'top-laptop.svg',
+        title: 'etcdoc top with only a kubeconfig: one member has a slow disk',
+        size: { columns: 100, rows: 30 },
+        moment: 'incident',
       },
     ],
   },
