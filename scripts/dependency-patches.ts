@@ -16,27 +16,31 @@ type DependencyPatch = {
   readonly define?: Readonly<Record<string, string>>;
 };
 
-/** docs/measurements.md#dependency-patches shows what each patch saves. */
+/** To measure what a patch saves, remove it and build again. `npm run bench -- ink` does that for Ink's modules. */
 export const dependencyPatches: readonly DependencyPatch[] = [
   {
+    // Ink's own modules use more CPU, and redraw whole lines.
     name: 'ink',
     version: '8.0.0',
     replaces: 'output.js and log-update.js with src/ui/ink, and devtools.js with a stub',
     hooks: [replaceInkModules, stubInkDevtools],
   },
   {
+    // Ink must measure text as etcdoc does.
     name: 'string-width',
     version: '8.3.0',
     replaces: 'the whole package with src/ui/ink/string-width.ts',
     alias: { 'string-width': join(root, 'src/ui/ink/string-width.ts') },
   },
   {
+    // Node.js cannot `require` Ink, and a box for each cell costs CPU in every frame.
     name: 'ink-table',
     version: '3.1.0',
     // patch-package applies this patch after the install, and only warns about another version.
     replaces: 'its module format, column padding and borderless rows (see patches/)',
   },
   {
+    // The bundle would otherwise contain the development build too.
     name: 'react',
     version: '19.3.1',
     replaces: 'NODE_ENV with a constant that selects the production build',
