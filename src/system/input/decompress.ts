@@ -7,7 +7,8 @@ import { inputChunkBytes } from './open-file.ts';
 
 type Bytes = AsyncIterable<Buffer>;
 
-const truncatedPattern = /unexpected end|premature end|ends unexpectedly|unfinished|cannot read|short read/i;
+const truncatedPattern =
+  /unexpected end|premature end|ends unexpectedly|unfinished|could not complete|cannot read|short read/i;
 const corruptPattern =
   /corrupt|decompression ?(?:error|failed)|checksum|integrity|crc|unknown (?:frame|header)|format not recognized/i;
 
