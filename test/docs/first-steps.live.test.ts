@@ -38,7 +38,10 @@ const expectedOutput: readonly (readonly [command: RegExp, output: RegExp])[] = 
 
 test.for(['README.md', 'docs/getting-started.md'])('the commands of %s run as printed', async (page, context) => {
   const { cluster, runBlock } = await startSite(context);
-  for (const block of readCodeBlocks(page, 'sh')) {
+  // The README shows what etcdoc does before it shows how to install it.
+  const isSetUp = (block: string) => /npm |sudo install/.test(block);
+  const blocks = readCodeBlocks(page, 'sh');
+  for (const block of [...blocks.filter(isSetUp), ...blocks.filter((block) => !isSetUp(block))]) {
     const [, output] = expectedOutput.find(([command]) => command.test(block)) ?? [];
     if (output === undefined) throw new Error(`add the expected output of: ${block}`);
     await retryUntilPassing(async () => {
@@ -49,7 +52,7 @@ test.for(['README.md', 'docs/getting-started.md'])('the commands of %s run as pr
   }
 
   // The page's first check names the cause on a broken cluster.
-  const [check = ''] = /^.*sudo etcdoc check$/m.exec(readCodeBlocks(page, 'sh').join('\n')) ?? [];
+  const [check = ''] = /^.*sudo etcdoc check$/m.exec(blocks.join('\n')) ?? [];
   await kill9(cluster.members[2] as LabMember);
   await retryUntilPassing(async () =>
     expect(await runBlock(check)).toEqual({

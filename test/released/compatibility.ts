@@ -1,4 +1,6 @@
-import { readFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { LabCluster } from '../lab/lab-cluster.ts';
@@ -15,11 +17,20 @@ export function testCompatibility(part: Part, cluster: () => LabCluster = failWi
     shared ??= partsWithOwnInput.includes(part) ? undefined : probe(release);
     const lines = listRemoved(readContract(release)[part], await (shared ?? probe(release)));
     const allowed = exceptions.filter((one) => one.part === part && one.releases.includes(release));
-    const broken = lines.filter((line) => allowed.every(({ removed }) => !removed.test(line)));
+    const broken = lines.filter((line) => allowed.every(({ removed }) => !removed.test(line)) && canHostProvide(line));
     expect(broken, 'Restore these, or explain in test/released/exceptions.ts why they were wrong').toEqual([]);
     const unused = allowed.filter(({ removed }) => !lines.some((line) => removed.test(line)));
     expect(unused, 'These exceptions match nothing').toEqual([]);
   });
+}
+
+/** An unknown value has no series, and some values are unknown without a block device or a cgroup's CPU statistics. */
+function canHostProvide(line: string): boolean {
+  if (/etcdoc_host_disk_(busy_ratio|wait_seconds)/.test(line))
+    return execFileSync('findmnt', ['-no', 'SOURCE', '-T', tmpdir()], { encoding: 'utf8' }).startsWith('/dev/');
+  if (!line.includes('etcdoc_cpu_throttled_per_second')) return true;
+  const group = /^0::(.*)/m.exec(readFileSync('/proc/self/cgroup', 'utf8'))?.[1];
+  return existsSync('/sys/fs/cgroup/cpu/cpu.stat') || existsSync(`/sys/fs/cgroup${group}/cpu.max`);
 }
 
 const readContract = (release: string) =>

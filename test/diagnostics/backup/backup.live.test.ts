@@ -101,7 +101,10 @@ describe('on an RKE2 host', () => {
     config('{}');
     expect(await run(rke2, undefined, uploaded)).toMatchObject({
       verdict: 'warning',
-      summary: 'no snapshot was found on this host; b recorded an S3 upload 1h00m ago (file not verified)',
+      // The age counts from when this worker loaded stored-records.ts, possibly for an earlier file.
+      summary: expect.stringMatching(
+        /^no snapshot was found on this host; b recorded an S3 upload 1h\d\dm ago \(file not verified\)$/,
+      ),
       data: { newest: null, snapshots: [] },
     });
     expect((await run(rke2, root, uploaded)).verdict).toBe('critical');
