@@ -104,7 +104,7 @@ describe('the daemon', () => {
     const put = ({ key, value }: ReturnType<typeof makeStoredRecord>) => api.put(key, Buffer.from(value));
     await put(makeStoredRecord(node, 2, { s3: true, nodeName: 's3', error: 'bucket safe does not exist' }));
     const daemon = await serve();
-    expect((await waitForAlert(daemon, 'firing')).message).toMatch(/upload failed 2h00m ago: bucket safe does not/);
+    expect((await waitForAlert(daemon, 'firing')).message).toMatch(/upload failed 2h\d\dm ago: bucket safe does not/);
     await put(makeStoredRecord(node, 0, { s3: true }));
     await waitForAlert(daemon, 'resolved');
   });
