@@ -104,7 +104,7 @@ export async function* readLogSources(
         if (!isSameFailure(error, lastError)) failures.push(describeFailure(name, error));
       }
       if (signal.aborted) return;
-      finishedBytes = finishedBytes + (bytes ?? currentBytes);
+      finishedBytes += bytes ?? currentBytes;
       currentBytes = 0;
     }
   };

@@ -52,7 +52,7 @@ function decideQuorumState(moment: Moment, members: readonly MemberView[]): Quor
   return !hasLeader && isSettled ? 'lost' : 'unknown';
 }
 
-/** The voters beyond the quorum, if those of unknown health are healthy. A negative margin proves a lack of voters. */
+/** How many voter failures the cluster tolerates if all unknown voters are healthy. Negative if too few remain. */
 export const getBestCaseMargin = ({ healthy, unknown = 0, needed }: Quorum): number => healthy + unknown - needed;
 
 export const countsTowardsQuorum = (member: MemberView): boolean =>
