@@ -24,7 +24,10 @@ export async function* benchNodes(lab: BenchLab): AsyncGenerator<Measurement> {
   const names = Array.from({ length: 100 }, (_, index) => cluster.members[index]?.name ?? `w-${index}`);
   const node = (name: string, state: 'ready' | 'cordoned' = 'ready'): Put => [
     `/registry/minions/${name}`,
-    encodeNode(name, state, { address: `192.0.2.${names.indexOf(name)}` }),
+    encodeNode(name, state, {
+      address: `192.0.2.${names.indexOf(name)}`,
+      ...(name.startsWith('w-') && { roles: ['worker'] }),
+    }),
   ];
   const pods = (round: number): Put[] =>
     names.map((name) => [`/registry/pods/shop/${name}-${round}`, encodePod(`${name}-${round}`, name)]);
