@@ -58,7 +58,7 @@ metadata:
   namespace: kube-system
   labels:
     app.kubernetes.io/name: etcdoc
-    app.kubernetes.io/version: 0.16.0
+    app.kubernetes.io/version: 0.17.0
 spec:
   selector:
     matchLabels:
@@ -71,7 +71,7 @@ spec:
     metadata:
       labels:
         app.kubernetes.io/name: etcdoc
-        app.kubernetes.io/version: 0.16.0
+        app.kubernetes.io/version: 0.17.0
     spec:
       serviceAccountName: etcdoc
       automountServiceAccountToken: false
@@ -115,7 +115,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: etcdoc
-          image: etcdoc:0.16.0
+          image: etcdoc:0.17.0
           imagePullPolicy: IfNotPresent
           args: [serve, --config, /etc/etcdoc/config.yaml]
           env:
