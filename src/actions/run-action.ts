@@ -154,6 +154,7 @@ export const runPlan = (
       if (next === undefined || outcome === undefined) return false;
       remaining =
         outcome.status === 'stopped' ? [next.step, ...next.rest] : [...(outcome.nextSteps ?? []), ...next.rest];
+      if (outcome.stopReason !== undefined) return false;
       if (outcome.status === 'done' && next.step.kind !== 'compact' && remaining.length > 0)
         yield* pauseBetweenSteps(shared);
       if (outcome.status !== 'failed') return outcome.status !== 'stopped';

@@ -68,7 +68,7 @@ test('etcd-defrag clears the alarm with --auto-disalarm, and leaves it active ot
   expect(await listAlarms()).toBe('');
 });
 
-test('reports when the live data is too large, and leaves the files unchanged', async () => {
+test('stops after one member when the live data is too large', async () => {
   await fillQuota(cluster);
   // With half the quota, the live data alone exceeds it.
   for (const member of cluster.members) {
@@ -78,8 +78,8 @@ test('reports when the live data is too large, and leaves the files unchanged', 
   const { code, stdout } = await program.run(['rescue', 'nospace', '--yes']);
   expect(code).toBe(1);
   expect(stdout.replace(/\s+/g, ' ')).toMatch(
-    /STOPPED the live data of m\d fills its quota: delete unneeded keys, or raise --quota-backend-bytes/,
+    /FAILED rescue: m\d still fills its quota after the defragmentation: delete unneeded keys, or raise --quota-backend-bytes/,
   );
-  expect(listDefragmentedMembers(stdout)).toEqual([]);
+  expect(listDefragmentedMembers(stdout)).toHaveLength(1);
   expect(await listAlarms()).toContain('NOSPACE');
 });

@@ -2,6 +2,7 @@ import { isDenied, withRootHint } from '../../collector/transport/grpc/rpc-error
 import { toDataLocation } from '../../collector/wal/local-connection.ts';
 import { adviseDefragCleanup } from '../../model/actions/defrag.ts';
 import type { CompactStep, DefragmentStep, NamedMember } from '../../model/actions/plan.ts';
+import { explainStillFull } from '../../model/actions/space.ts';
 import { countEntriesBehind, explainIneligibility, isCaughtUp } from '../../model/maintenance/voter-problems.ts';
 import { isVoter } from '../../model/view/quorum.ts';
 import { waitAtMost } from '../../system/deadline.ts';
@@ -107,7 +108,8 @@ export const runDefragmentStep: RunStep<DefragmentStep> = async function* (step,
   const after = await readSize();
   if (!cancelled.aborted) yield* waitForCatchUp(step, context);
   const text = `${label} is defragmented: ${formatBytes(before)} before, ${formatBytes(after)} now, in ${formatSeconds(seconds)}`;
-  return { text, seconds, bytes: { before, after }, isInterrupted: cancelled.aborted };
+  const stopReason = step.stopsIfFull ? explainStillFull(step.member, after, view) : undefined;
+  return { text, seconds, bytes: { before, after }, stopReason, isInterrupted: cancelled.aborted };
 };
 
 /** etcd copies the data in use next to the database. Free space is only known for the local member. */

@@ -30,7 +30,7 @@ export type DefragRequest = {
   readonly compaction: boolean;
   /** Moves the leader away before defragmenting it, because only the leader renews client leases. */
   readonly moveLeader: boolean;
-  /** Stops at a member whose live data fills its quota. */
+  /** Stops after a member that still fills its quota. */
   readonly stopsIfFull?: boolean | undefined;
   /** If set, the NOSPACE alarm is disarmed at the end. */
   readonly disarm?: Omit<DisarmStep, 'kind' | 'alarms'> | undefined;

@@ -14,6 +14,8 @@ export type StepOutcome = {
   readonly isFatal?: boolean | undefined;
   /** The step is done, but the user did not wait for its full effect. */
   readonly isInterrupted?: boolean | undefined;
+  /** The step is done, but its result shows that the run cannot succeed. */
+  readonly stopReason?: string | undefined;
   /** One sentence without the final period. */
   readonly text: string;
   readonly seconds?: number | undefined;
@@ -72,6 +74,8 @@ export function concludeAction(plan: ActionPlan, run: FinishedRun): ActionResult
     ({ step, status, isFatal }) =>
       (status === 'failed' || status === 'stopped') && (isFatal === true || !isOptionalStep(step)),
   );
+  const last = outcomes.at(-1);
+  if (last?.stopReason !== undefined) failures.push({ ...last, status: 'stopped', text: last.stopReason });
   const lostEffects = findLostEffects(outcomes, view);
   const problems = [...new Set([...failures.map(({ text }) => text), ...lostEffects.values()])];
   const status = cancelled ? 'cancelled' : (failures.at(-1)?.status ?? (lostEffects.size > 0 ? 'failed' : 'done'));

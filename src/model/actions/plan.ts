@@ -39,7 +39,7 @@ export type DefragmentStep = {
   /** Whether the member is the leader at planning time. `movesLeader` applies if it is the leader at run time. */
   readonly isLeader: boolean;
   readonly movesLeader: boolean;
-  /** Stops the run if the member's live data fills its quota. */
+  /** Stops the run if the member still fills its quota afterwards. */
   readonly stopsIfFull?: boolean | undefined;
   /** If omitted, the member is always defragmented. `isMet` is the rule's result at planning time. */
   readonly condition?: (DefragCondition & { readonly isMet: boolean }) | undefined;

@@ -1,10 +1,11 @@
 import { formatBytes, formatDuration, formatRatio } from '../../util/format.ts';
 import { hasNoQuota } from '../core/reading.ts';
+import { inEtcdArg } from '../core/step.ts';
 import { isAlarmActive } from '../view/alarms.ts';
-import { quotaFullRatio } from '../view/quota.ts';
+import { findQuotaMismatch, quotaFullRatio } from '../view/quota.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { toRuleVariables } from './defrag-rule.ts';
-import type { DefragCondition, DisarmStep } from './plan.ts';
+import type { DefragCondition, DisarmStep, NamedMember } from './plan.ts';
 
 const defaultQuotaBytes = 2 * 2 ** 30;
 
@@ -21,8 +22,18 @@ export function listFullMembers(
   });
 }
 
-export function isFullOfLiveData({ readings: { dbInUseBytes, quotaBytes } }: MemberView): boolean {
-  return (dbInUseBytes.value ?? 0) > (quotaBytes.value ?? Number.POSITIVE_INFINITY) * quotaFullRatio;
+/**
+ * Says what to do if a member's file fills its quota right after a defragmentation. The size in use cannot predict
+ * that: it counts partly empty pages, and compacted ones until etcd's next writes, which NOSPACE blocks.
+ */
+export function explainStillFull({ id, label }: NamedMember, sizeBytes: number, view: ClusterView): string | undefined {
+  const quota = view.members.find((member) => member.id === id)?.readings.quotaBytes.value;
+  if (quota === undefined || sizeBytes <= quota * quotaFullRatio) return undefined;
+  const mismatch = findQuotaMismatch(view);
+  const remedy = mismatch?.fitsLargestQuota
+    ? mismatch.remedy
+    : `delete unneeded keys, or raise --quota-backend-bytes ${inEtcdArg}`;
+  return `${label} still fills its quota after the defragmentation: ${remedy}`;
 }
 
 /** Evaluates a defrag rule for a member. Returns undefined if its sizes are unknown. */

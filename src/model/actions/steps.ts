@@ -1,6 +1,5 @@
 import { formatBytes, formatDuration, formatInteger } from '../../util/format.ts';
 import { blocked, type GuardResult, notChecked, passed } from '../core/guard.ts';
-import { inEtcdArg } from '../core/step.ts';
 import { pickSuccessor } from '../maintenance/successor.ts';
 import { explainIneligibility, isCaughtUp } from '../maintenance/voter-problems.ts';
 import { formatAlarm, formatAlarmTypes, isAlarmActive } from '../view/alarms.ts';
@@ -23,7 +22,7 @@ import type {
   WaitUntilSafeStep,
 } from './plan.ts';
 import { checkChange, checkDisarm, describeLagging, findLeaderBlocker } from './preconditions.ts';
-import { formatDbSizes, isFullOfLiveData, listFullMembers, shouldDefragment } from './space.ts';
+import { formatDbSizes, listFullMembers, shouldDefragment } from './space.ts';
 
 /** `skip` means that the step is no longer needed. Any other result but `passed` ends the run. */
 export type StepVerdict = GuardResult | { readonly kind: 'skip'; readonly reason: string };
@@ -103,18 +102,12 @@ const defragment: StepDefinition<DefragmentStep> = {
     ].filter((detail) => detail !== '');
     return `defragment ${member.label}${clause}${details.length === 0 ? '' : `: ${details.join('; ')}`}`;
   },
-  check: ({ member, condition, stopsIfFull }, view) => {
+  check: ({ member, condition }, view) => {
     const current = view.members.find(({ id }) => id === member.id);
     if (current === undefined) return skip(`${member.label} is no longer a member`);
     if (!isVoter(current)) return skip(`${member.label} is a learner, and learners reject defragmentation`);
-    const voters = view.members.filter(isVoter);
-    const lagging = voters.filter((voter) => !isCaughtUp(voter));
+    const lagging = view.members.filter((other) => isVoter(other) && !isCaughtUp(other));
     if (lagging.length > 0) return blocked(describeLagging(lagging));
-    // All voters hold the same data, but some may not have accounted for the compaction yet.
-    if (stopsIfFull && voters.every(isFullOfLiveData))
-      return blocked(
-        `the live data of ${member.label} fills its quota: delete unneeded keys, or raise --quota-backend-bytes ${inEtcdArg}`,
-      );
     if (condition === undefined) return passed;
     const isMet = shouldDefragment(current, condition, view);
     const sizes = formatDbSizes(current.readings.dbSizeBytes.value, current.readings.dbInUseBytes.value);

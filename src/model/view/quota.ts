@@ -43,7 +43,8 @@ export function isBeyondRescue(
 ): boolean {
   const [inUse, quota, keys] = [readings.dbInUseBytes.value, readings.quotaBytes.value, readings.keys.value];
   if (inUse === undefined || quota === undefined || keys === undefined || revision === undefined) return false;
-  if (compactRevision) return compactRevision >= revision && inUse > quotaFullRatio * quota;
+  // The size in use includes compacted revisions until etcd's next writes, which a full database rejects.
+  if (compactRevision) return false;
   // Each revision that left no key behind can be freed. The estimate fails if revisions create several keys.
   const oldRevisions = Number(revision) - 1 - keys;
   return oldRevisions >= 0 && inUse - oldRevisions * maxRevisionBytes > quotaFullRatio * quota;
