@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
+import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
-import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { resolveHostRuntime } from './executable.ts';
@@ -67,7 +68,9 @@ async function runVitest(run: Run, filters: readonly string[], reportName: strin
 /** Holds the temporary files of a run, so that a failed test leaves none behind. */
 function createTemporaryDirectory(): Disposable & { readonly path: string } {
   // The name is short, because the path of a Unix socket has at most 107 bytes.
-  const path = mkdtempSync(join(tmpdir(), 't'));
+  // It has no upper case, because a path with two `mkdtemp` names can look like a token, which errors redact.
+  const path = join(tmpdir(), `t${randomInt(100_000, 1_000_000)}`);
+  mkdirSync(path);
   // Some tests run as another user.
   chmodSync(path, 0o1777);
   return { path, [Symbol.dispose]: () => rmSync(path, { recursive: true, force: true }) };
