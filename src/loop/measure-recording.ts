@@ -92,9 +92,10 @@ function listDatedProblems(view: ClusterView): readonly string[] {
     .map(toProblemKey);
 }
 
+/** A usual latency is dated by the history, and not by its alert. */
 const listProblems = ({ findings, alerts }: ClusterView) => [
-  ...findings,
-  ...alerts.filter(({ clearedAt }) => clearedAt === undefined),
+  ...findings.filter(({ isUsual }) => !isUsual),
+  ...alerts.filter(({ clearedAt, finding }) => clearedAt === undefined && !finding.isUsual),
 ];
 
 const toProblemKey = ({ check, subject }: Pick<Finding, 'check' | 'subject'>): string => `${check} ${subject}`;

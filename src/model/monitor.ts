@@ -14,6 +14,7 @@ import { createHistory } from './history/history.ts';
 import type { Moment } from './history/moment.ts';
 import { SampleStore, type StoredSample } from './history/sample-store.ts';
 import { createValueChanges } from './history/value-changes.ts';
+import { type ClusterLatency, createLatencyTracker } from './metrics/latency/tracker.ts';
 import { createLevelsLookup, getLevelOverrides, type Thresholds } from './metrics/thresholds.ts';
 import { createTrends, type Trend, type TrendRequest } from './metrics/trends.ts';
 import { createRuleEvaluator, type RuleResults } from './rules/rule-findings.ts';
@@ -87,6 +88,8 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
   const evaluateRules = rules && createRuleEvaluator(getRuleSet(rules), options.rulesStepSeconds);
   const ruleResults = createChangeLog<RuleResults>();
   const history = createHistory(options.memberSamples);
+  const trackLatency = createLatencyTracker();
+  const latencies = createChangeLog<ClusterLatency>();
   const computeTrend = createTrends(thresholds?.customMetrics);
   // A rule set applies its own `for` delay.
   const alerts = createAlertTracker(rules === undefined ? options.alertDelay : 'none');
@@ -113,7 +116,7 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
 
   function deriveView(moment: Moment, earlierCauses: readonly Cause[]): ClusterView {
     const number = moment.sampleNumber;
-    const facts = deriveFacts(moment, getLevels, windowSeconds, thresholds);
+    const facts = deriveFacts(moment, windowSeconds, { getLevels, thresholds, latency: latencies.at(number)?.value });
     const commands = createCommands(options.distribution, options.connection, facts);
     const currentAlerts = alertsAt(number);
     // Checks get the previous sample's alerts, because this sample's alerts depend on their findings.
@@ -154,6 +157,8 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
     const moment = history.push(sample);
     if (evaluateRules) ruleResults.record(moment, evaluateRules(moment.sample));
     ruleResults.evictBefore(history.oldest);
+    latencies.record(moment, trackLatency(moment));
+    latencies.evictBefore(history.oldest);
     return moment;
   }
 

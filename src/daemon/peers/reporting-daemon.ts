@@ -29,7 +29,10 @@ export function createAlertFilter(
   const lowest = [...reachable.map(({ id }) => id), ...connected].sort(compareIds)[0];
   const reportsCluster = lowest === undefined || lowest === localId;
   const isMember = (subject: string) => view.members.some(({ id }) => id === subject);
-  return ({ subject, finding: { subjectType } }) => {
+  const hasPeerMetrics = view.members.some(({ id, sample }) => id !== localId && sample.metrics !== undefined);
+  return ({ subject, finding: { subjectType, isUsual } }) => {
+    // If metrics are visible only locally, the elected daemon does not know this member's latency.
+    if (isUsual && !hasPeerMetrics) return true;
     if (subject === localId || subjectType === 'file' || subjectType === 'endpoint') return true;
     return reportsCluster && !(isMember(subject) && isDaemonAlive(subject) === true);
   };

@@ -242,7 +242,8 @@ function createStartupDetector(): (facts: Facts, findings: readonly Finding[], m
     isOver ||= responding < respondedBefore || ms - firstMs > maxStartupMs;
     respondedBefore = responding;
     const isStartup = !isOver;
-    isOver ||= ms - firstMs >= minStartupMs && findings.every(({ severity }) => severity === 'info');
+    isOver ||=
+      ms - firstMs >= minStartupMs && findings.every(({ severity, isUsual }) => severity === 'info' || isUsual);
     if (members.every(({ sample }) => hasNoData(sample))) [firstMs, isOver] = [undefined, false];
     return isStartup;
   };

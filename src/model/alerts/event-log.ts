@@ -132,7 +132,7 @@ function toAlertEvent(
   { kind, alert, check, seconds }: AlertChange,
   causes: readonly Cause[],
 ): EventEntry | undefined {
-  if (check.omitsEvents || alert.flaps > maxLoggedFlaps) return undefined;
+  if (check.omitsEvents || alert.finding.isUsual || alert.flaps > maxLoggedFlaps) return undefined;
   const subject = alert.subject === 'cluster' ? undefined : alert.subject;
   const base = { at: sample.at, subject, subjectName: subject && alert.subjectName, alertKey: alert.key };
   if (kind !== 'cleared') {

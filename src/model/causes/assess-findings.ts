@@ -49,7 +49,11 @@ export function assessFindings(
       : sortBySeverity([...context.findings.map(assess), ...retainFindings(context)]);
     return {
       findings,
-      found: evaluateCauses({ ...context, earlierCauses, findings: findings.filter((one) => !one.afterEffectOf) }),
+      found: evaluateCauses({
+        ...context,
+        earlierCauses,
+        findings: findings.filter((one) => !one.afterEffectOf && !one.isUsual),
+      }),
     };
   };
   // Only the first pass shows which causes have ended. Their after-effects must not suggest new ones.
@@ -70,6 +74,7 @@ export function assessFindings(
 
 /** Lowers a finding to info if something harmless, or something that is over, accounts for it. */
 function inhibit(finding: Finding, context: CauseContext, disturbances: readonly Disturbance[]): Finding {
+  if (finding.isUsual) return finding;
   const { moment } = context;
   const { subject, severity, text } = finding;
   const check: Partial<Check> = findCheck(finding.check) ?? {};

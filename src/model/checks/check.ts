@@ -7,7 +7,7 @@ import type { Moment } from '../history/moment.ts';
 import { type AnyMetricId, getReading, isInRegistry } from '../metrics/custom-metrics.ts';
 import type { CheckTraits, Levels } from '../metrics/registry/entry.ts';
 import { type MetricId, metricRegistry } from '../metrics/registry.ts';
-import type { CheckThresholds, LevelsLookup } from '../metrics/thresholds.ts';
+import type { CheckThresholds, LevelsLookup, Thresholds } from '../metrics/thresholds.ts';
 import { findDenialReason } from '../sample/connection-errors.ts';
 import type { Facts } from '../view/facts.ts';
 import type { Alert, Finding, UnmeasuredCheck } from '../view/finding.ts';
@@ -63,6 +63,8 @@ export type CheckContext = {
   readonly commands: Pick<Commands, 'etcdctl' | 'rescueMember'>;
   /** The member that this daemon is responsible for. Without its metrics, nobody monitors its disk. */
   readonly localId?: string | undefined;
+  /** The thresholds that the config file sets. */
+  readonly config?: Thresholds | undefined;
   /** This check's thresholds, including overrides from the config file. */
   readonly thresholds: Levels & CheckThresholds;
 };

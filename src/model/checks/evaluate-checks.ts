@@ -28,7 +28,15 @@ export function evaluateChecks(facts: Facts, shared: SharedCheckContext, thresho
   const { moment, getLevels, alerts, commands, localId } = shared;
   for (const check of listEnabledChecks(thresholds)) {
     const { id } = check;
-    const context: CheckContext = { moment, getLevels, alerts, commands, localId, thresholds: check.levels };
+    const context: CheckContext = {
+      moment,
+      getLevels,
+      alerts,
+      commands,
+      localId,
+      config: thresholds,
+      thresholds: check.levels,
+    };
     if (check.evaluateMember)
       for (const member of facts.members) {
         const finding = check.evaluateMember(member, context, facts);

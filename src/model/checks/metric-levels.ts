@@ -1,10 +1,12 @@
 import { formatRatio, formatValue, type Unit } from '../../util/format.ts';
 import { type AnyMetricId, getMetric, getReading, isInRegistry } from '../metrics/custom-metrics.ts';
+import { compareWithUsual } from '../metrics/latency/read-latency.ts';
 import { findLastReading } from '../metrics/read-metric.ts';
 import type { LevelCheck } from '../metrics/registry/entry.ts';
-import { metricIds, metricRegistry } from '../metrics/registry.ts';
-import { findBreachedLevel, hasThresholds } from '../metrics/thresholds.ts';
+import { type MetricId, metricIds, metricRegistry } from '../metrics/registry.ts';
+import { findBreachedLevel, hasCustomWarning, hasThresholds } from '../metrics/thresholds.ts';
 import { type Check, listMissingReadings, toBreach, type UnmeasuredSubject } from './check.ts';
+import { reportUsualLatency } from './usual-latency.ts';
 
 /** etcd opens a file twice a minute and exits if that fails, so exhaustion cannot last longer than this. */
 const maxExhaustionSeconds = 90;
@@ -30,9 +32,15 @@ export function createLevelCheck(metric: AnyMetricId, rule: LevelCheck): Check {
       const { value, threshold } = breach;
       const { title: fullTitle, shortTitle = fullTitle, unit } = getMetric(facts, metric);
       const comparison = formatComparison(value, threshold, unit, getLevels(metric)?.below === true);
-      const shorter = [`${shortTitle} ${comparison}`, `${shortTitle} ${formatValue(value, unit)}`];
-      return { ...breach, unit, text: `${fullTitle} ${comparison}`, shorter, remedy: rule.remedy, source: rule.source };
+      const usual = compareWithUsual(getReading(member, metric), unit);
+      const brief = `${shortTitle} ${formatValue(value, unit)}`;
+      const text = `${fullTitle} ${comparison}${usual ? `, ${usual}` : ''}`;
+      const shorter = [usual ? `${brief}, ${usual}` : `${shortTitle} ${comparison}`, brief];
+      return { ...breach, unit, text, shorter, remedy: rule.remedy, source: rule.source };
     },
+    evaluate: hasBaseline(metric)
+      ? (facts, { config }) => (hasCustomWarning(config, metric) ? [] : reportUsualLatency(metric, facts))
+      : undefined,
     unmeasured: (facts, { getLevels }) => (hasThresholds(getLevels(metric)) ? listMissingReadings(facts, metric) : []),
     isInconclusive: (_, member) => inconclusiveReasons.has(member && getReading(member, metric).unknown?.reason),
     formatCleared: ({ min, max, finding: { value = 0, threshold = 0, unit = 'count' } }, after) => {
@@ -40,6 +48,10 @@ export function createLevelCheck(metric: AnyMetricId, rule: LevelCheck): Check {
       return `${title} is back to normal ${after}${worst}`;
     },
   };
+}
+
+function hasBaseline(metric: AnyMetricId): metric is MetricId {
+  return metric === 'peerRttP99' || (isInRegistry(metric) && metricRegistry[metric].latency !== undefined);
 }
 
 function formatComparison(value: number, threshold: number | undefined, unit: Unit, below: boolean): string {

@@ -37,6 +37,10 @@ export type Reading = {
   readonly bucket?: readonly [number, number] | undefined;
   /** For an unconfirmed quantile: how many observations are above the threshold, and how many a warning needs. */
   readonly slow?: { readonly count: number; readonly needed: number; readonly isExact: boolean } | undefined;
+  /** For a latency above its default threshold: the member's usual value. */
+  readonly usual?: number | undefined;
+  /** For a slow disk: its median now, and its usual one. */
+  readonly median?: { readonly value: number; readonly usual: number } | undefined;
   /** The time actually covered, which is less than the window while the history is short. */
   readonly windowSeconds?: number | undefined;
 };

@@ -87,7 +87,7 @@ export function deriveSavedFacts(saved: SavedCluster, getLevels: LevelsLookup): 
   const clusterId = isListed ? (saved.clusterIds[0] ?? 'unknown') : undefined;
   const sample = { at: 0, mono: 0, intervalSeconds: 1, clusterId, members: samples, endpoints: [] };
   const moment = createHistory().push(sample);
-  const facts = deriveFacts(moment, getLevels, 0);
+  const facts = deriveFacts(moment, 0, { getLevels });
   const members = facts.members.map((member) => ({
     ...member,
     readings: {

@@ -94,7 +94,7 @@ export function evaluateQuantile(query: QueryOfKind<'quantile'>, context: Metric
       return exposed ? undefined : unknownValue('no-observations');
     }
     const quantile = computeQuantile(buckets, query.q);
-    if (!quantile) return unknownValue('no-observations');
+    if (!quantile) return { ...unknownValue('no-observations'), buckets };
     const sum = sumPairs(pairs, (pair) => computeIncrease(pair, toSumFamily(query.family), query.where));
     const { value, observations, bucket } = quantile;
     return { value, observations, bucket, buckets, sum, windowSeconds: seconds };

@@ -35,6 +35,14 @@ export function createLevelsLookup(thresholds: Thresholds | undefined): LevelsLo
   };
 }
 
+/** Whether the config sets or removes the warning threshold of a metric. */
+export function hasCustomWarning(thresholds: Thresholds | undefined, metric: AnyMetricId): boolean {
+  const id = getMetric(thresholds, metric).check?.id;
+  return [thresholds?.metrics?.[metric], id && thresholds?.checks?.[id]].some(
+    (levels) => levels && 'warning' in levels,
+  );
+}
+
 /** Returns the thresholds that the config overrides, or undefined if there are none. */
 export function getLevelOverrides(thresholds: Thresholds | undefined): LevelOverrides | undefined {
   const getLevels = createLevelsLookup(thresholds);

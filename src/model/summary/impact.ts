@@ -32,7 +32,7 @@ function areClientsAffected(view: ClusterView): boolean {
 }
 
 function getImpact(finding: Finding): ClientImpact | undefined {
-  if (finding.severity === 'info' || finding.isPending) return undefined;
+  if (finding.severity === 'info' || finding.isPending || finding.isUsual) return undefined;
   const impact = findCheck(finding.check)?.clientImpact;
   return typeof impact === 'function' ? impact(finding) : impact;
 }

@@ -14,7 +14,7 @@ export function formatStatusLine(view: ClusterView): string {
   const { quorum, leader, freshness } = view;
   const state = { ok: 'OK', lost: 'LOST', unknown: '?' }[quorum.state];
   const countFindings = (severity: string) =>
-    view.findings.filter((one) => one.severity === severity && !one.isPending).length;
+    view.findings.filter((one) => one.severity === severity && !one.isPending && !one.isUsual).length;
   // Metrics pages alone show neither the member count nor the leader.
   const hasMemberList = (areMembersKnown(view) && !hasOnlyLearners(view)) || view.members.length === 0;
   const [critical, warnings] = [countFindings('critical'), countFindings('warning')];

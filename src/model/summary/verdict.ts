@@ -27,15 +27,17 @@ export function assessCluster(view: ClusterView | undefined, failOn: FailOn = 'c
   const worst = findWorstSeverity(view);
   if (worst !== 'critical' && (!hasEnoughVoters(view) || !canReadAlarms(view) || hasUnseenNode(view)))
     return { verdict: 'unknown', exitCode: 3 };
-  const fails = worst === 'critical' || (worst === 'warning' && failOn === 'warning');
+  const hasWarning = worst === 'warning' || view.findings.some(({ isUsual }) => isUsual);
+  const fails = worst === 'critical' || (hasWarning && failOn === 'warning');
   return { verdict: verdicts[worst], exitCode: fails ? 1 : 0 };
 }
 
-/** More samples distinguish a partition from an election, divergence from a race, and slow reads from noise. */
+/** More samples distinguish a partition from an election, divergence from a race, and slowness from a burst. */
 export const needsMoreSamples = ({ members, leader }: ClusterView): boolean =>
   members.some(
     (member) =>
       member.mayHaveDiverged ||
+      Object.values(member.latency?.judgments ?? {}).some(({ state }) => state === 'suspected') ||
       member.readings.linearizableReadSeconds.unknown?.reason === 'collecting' ||
       (leader.id !== undefined &&
         member.role !== 'learner' &&
@@ -65,7 +67,9 @@ const canReadAlarms = ({ members }: ClusterView): boolean => !areAlarmsHidden(me
 const findWorstSeverity = ({ findings, causes, alarms, members }: ClusterView): Severity =>
   alarms.length > 0 || members.some((member) => hasIssue(member, 'diverged'))
     ? 'critical'
-    : getWorstSeverity([...findings, ...causes].filter(({ isPending }) => !isPending));
+    : getWorstSeverity(
+        [...findings.filter(({ isUsual }) => !isUsual), ...causes].filter(({ isPending }) => !isPending),
+      );
 
 const verdicts: Readonly<Record<Severity, ClusterVerdict>> = {
   critical: 'unhealthy',

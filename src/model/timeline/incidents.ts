@@ -150,7 +150,8 @@ export function createIncidentTracker(entries: EntryStore, maintenances: Mainten
     assignAlerts(tick, burst) {
       const { view } = tick;
       const active = view.alerts.filter(
-        ({ clearedAt, absentSince }) => clearedAt === undefined && absentSince === undefined,
+        ({ clearedAt, absentSince, finding }) =>
+          clearedAt === undefined && absentSince === undefined && !finding.isUsual,
       );
       for (const alert of active) if (hasFinding(alert, view)) assignAlert(alert, tick, burst);
       for (const cause of view.causes) {

@@ -131,8 +131,9 @@ export const formatCause = ({ headline, effect }: Cause): string =>
 /** A cause is shown as severe as its worst finding, even while it is only a suspected restart. */
 export const getShownSeverity = ({ explains, severity }: Cause): Severity => getWorstSeverity(explains, severity);
 
-/** The warnings and critical findings that none of the causes explains. */
+/** The warnings and critical findings that none of the causes explains. A usual latency needs no explanation. */
 export const listUnexplained = (findings: readonly Finding[], causes: readonly Cause[]): readonly Finding[] =>
   findings.filter(
-    (finding) => finding.severity !== 'info' && !causes.some(({ explains }) => explains.includes(finding)),
+    (finding) =>
+      finding.severity !== 'info' && !finding.isUsual && !causes.some(({ explains }) => explains.includes(finding)),
   );

@@ -1,4 +1,3 @@
-import { memoizeRecent } from '../../util/collections.ts';
 import { sum } from '../../util/math.ts';
 import type { Reading } from '../core/reading.ts';
 import { isBreached } from '../core/severity.ts';
@@ -9,13 +8,11 @@ import type { Moment } from '../history/moment.ts';
 import { getLocalStartTime, getProcessAge } from '../history/process-start.ts';
 import { getRateOverTime } from '../history/rate-over-time.ts';
 import { isLeaderWorking } from '../history/write-availability.ts';
-import { type CustomMetrics, getMetric, listCustomMetricIds, type Readings } from '../metrics/custom-metrics.ts';
-import { evaluateQuery } from '../metrics/evaluate-query.ts';
+import type { Readings } from '../metrics/custom-metrics.ts';
 import { createMetricContext, type MetricContext } from '../metrics/evaluation.ts';
-import { readMetric, withLevel } from '../metrics/read-metric.ts';
-import { type MetricId, metricIds, metricRegistry } from '../metrics/registry.ts';
+import { type MetricId, metricRegistry } from '../metrics/registry.ts';
 import { findSilentPairs } from '../metrics/silent-links.ts';
-import { getBackupThresholds, type LevelsLookup, type Thresholds } from '../metrics/thresholds.ts';
+import { getBackupThresholds } from '../metrics/thresholds.ts';
 import { getAccess, getUniqueLabel, hasNoData, hasResponded, isLearner, isUnstarted } from '../sample/access.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import { sumSeries } from '../sample/series-index.ts';
@@ -29,38 +26,36 @@ import { deriveLeadership, isLeaderUnstable } from './leadership.ts';
 import type { MemberState } from './member-state.ts';
 import { sortMembers } from './members.ts';
 import { deriveQuorum } from './quorum.ts';
+import { type MemberReadings, type ReadingOptions, readMember } from './readings.ts';
 import { getMaxRevision, getMaxTerm, measureClusterRevisionRate } from './revision.ts';
-import { canHaveSlowNetwork, findSlowness, type Latencies, readLatencies } from './slowness.ts';
-import type { Alarm, ClusterView, MemberRole, MemberView, ViewFreshness } from './view.ts';
+import { canHaveSlowNetwork, findSlowness } from './slowness.ts';
+import type { ClusterView, MemberRole, MemberView, ViewFreshness } from './view.ts';
 import { deriveWrites, getWritesWindow } from './writes.ts';
 
 /** The input of the checks: the view without findings or anything derived from them. */
 export type Facts = Omit<ClusterView, 'findings' | 'causes' | 'unmeasured' | 'alerts' | 'events' | 'timeline'>;
 
 /** Rates and percentiles cover the `windowSeconds` before the moment. */
-export function deriveFacts(
-  moment: Moment,
-  getLevels: LevelsLookup,
-  windowSeconds: number,
-  thresholds?: Thresholds,
-): Facts {
+export function deriveFacts(moment: Moment, windowSeconds: number, options: ReadingOptions): Facts {
+  const { thresholds, latency } = options;
   const customMetrics = thresholds?.customMetrics;
   const { sample } = moment;
   const alarms = deriveAlarms(sample);
   const leader = deriveLeadership(moment);
   const contexts = sample.members.map((member) => createMetricContext(moment, member, windowSeconds));
+  const measured = contexts.map((context) => ({ ...readMember(context, options), context, member: context.member }));
   const rtt = Object.fromEntries(
-    contexts
-      .filter(({ member }) => hasResponded(member))
-      .map((context) => [context.member.id, readRtt(context, getLevels)]),
+    measured.filter(({ member }) => hasResponded(member)).map((one) => [one.member.id, one.rtt]),
   );
-  const allEvidence = contexts.map((context) => collectEvidence(context, alarms, getLevels, customMetrics));
   const members = sortMembers(
-    allEvidence.map((own) => {
-      const otherVoters = allEvidence.flatMap((other) =>
-        other === own || isLearner(other.member) ? [] : other.latencies,
-      );
-      const evidence = { ...own, slowness: findSlowness(own.latencies, otherVoters) };
+    measured.map((own) => {
+      const otherVoters = measured.filter((other) => other !== own && !isLearner(other.member));
+      const evidence = {
+        ...own,
+        alarms: alarms.filter(({ memberId }) => memberId === own.member.id),
+        latency: latency?.get(own.member.id),
+        slowness: findSlowness(own, otherVoters, options),
+      };
       return deriveMemberView(evidence, deriveMemberState(evidence, { moment, leader }), leader.id);
     }),
   );
@@ -130,44 +125,9 @@ function deriveFreshness(moment: Moment): ViewFreshness {
   return { state: isStale ? 'stale' : 'partial', completeAt: complete?.previousAt };
 }
 
-/** The RTT from a member to each peer, as the member itself measures it. */
-function readRtt(context: MetricContext, getLevels: LevelsLookup): Readonly<Record<string, Reading>> {
-  const row: Record<string, Reading> = {};
-  for (const { id } of context.moment.sample.members) {
-    if (id === context.member.id) continue;
-    row[id] = withLevel(evaluateQuery({ kind: 'roundTrip', to: id }, context), getLevels('peerRttP99'));
-  }
-  return row;
-}
-
-type MemberEvidence = StateEvidence & {
-  readonly context: MetricContext;
-  readonly readings: Readings;
-  readonly latencies: Latencies;
-};
-
-function collectEvidence(
-  context: MetricContext,
-  alarms: readonly Alarm[],
-  getLevels: LevelsLookup,
-  customMetrics?: CustomMetrics,
-): MemberEvidence {
-  const { member } = context;
-  const readings = readAllMetrics(context, getLevels, customMetrics);
-  const read = (metric: MetricId): Reading => {
-    const { query, levels } = metricRegistry[metric];
-    return getLevels(metric) === levels ? readings[metric] : readMetric(query, context, levels);
-  };
-  const latencies = readLatencies(context, read);
-  return {
-    context,
-    member,
-    readings,
-    read,
-    latencies,
-    alarms: alarms.filter(({ memberId }) => memberId === member.id),
-  };
-}
+type MemberEvidence = StateEvidence &
+  MemberReadings &
+  Pick<MemberView, 'latency'> & { readonly context: MetricContext };
 
 function deriveMemberView(evidence: MemberEvidence, state: MemberState, leaderId: string | undefined): MemberView {
   const { context, alarms } = evidence;
@@ -180,6 +140,7 @@ function deriveMemberView(evidence: MemberEvidence, state: MemberState, leaderId
     alarms,
     secondsSinceRestart: getSecondsSinceRestart(moment, member.id),
     state,
+    slowness: evidence.slowness,
     isApiReachable: moment.sample.clusterId !== undefined,
     isExpected: (metric) => {
       const check = { metric, tags: metricRegistry[metric].check?.tags };
@@ -204,7 +165,8 @@ function deriveMemberView(evidence: MemberEvidence, state: MemberState, leaderId
     mayHaveDiverged: moment.memberChanges(member.id, 'divergence').at(-1)?.value === 'suspected',
     isDiskUnverified: !hasStoredEntry(moment, member.id),
     slowness: evidence.slowness,
-    mayHaveSlowNetwork: canHaveSlowNetwork(context),
+    mayHaveSlowNetwork: canHaveSlowNetwork(evidence),
+    latency: evidence.latency,
     relayAgeSeconds: measureRelayAge(context),
     readings,
     alarms,
@@ -249,26 +211,6 @@ function dropStaleDiskLatency(readings: Readings): Readings {
   if (!isBreached(readings.standstillSeconds.level)) return readings;
   const none: Reading = { level: 'unknown', unknown: { reason: 'no-observations' } };
   return { ...readings, walFsyncP99: none, backendCommitP99: none };
-}
-
-const listMetricQueries = memoizeRecent((getLevels: LevelsLookup) =>
-  metricIds.map((metric) => ({ metric, query: metricRegistry[metric].query, levels: getLevels(metric) })),
-);
-
-/** Copying an object is faster than adding its properties one by one. */
-const blankReadings = Object.fromEntries(metricIds.map((metric) => [metric, { level: 'unknown' } as const]));
-
-function readAllMetrics(context: MetricContext, getLevels: LevelsLookup, customMetrics?: CustomMetrics): Readings {
-  const readings: Record<string, Reading> = { ...blankReadings };
-  for (const { metric, query, levels } of listMetricQueries(getLevels))
-    readings[metric] = readMetric(query, context, levels);
-  for (const metric of listCustomMetricIds({ customMetrics })) {
-    const reading = readMetric(getMetric({ customMetrics }, metric).query, context, getLevels(metric));
-    // A recording or a peer daemon could have dropped the family, so do not blame the etcd version.
-    readings[metric] =
-      reading.unknown?.reason === 'not-exposed' ? { ...reading, unknown: { reason: 'not-read' } } : reading;
-  }
-  return readings as Readings;
 }
 
 /** Each member counts its own share of these, so the cluster total is the sum. */

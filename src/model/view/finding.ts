@@ -17,6 +17,8 @@ export type Finding = {
   readonly threshold?: number | undefined;
   /** Whether the threshold comes from the config file. */
   readonly isCustomThreshold?: true | undefined;
+  /** A latency that has always been above its default threshold. It alerts, but the cluster is healthy. */
+  readonly isUsual?: true | undefined;
   /** Carried over from an earlier sample, because this sample cannot measure it. */
   readonly isCarriedOver?: true | undefined;
   /** The inhibit rule that lowered its severity to info. */

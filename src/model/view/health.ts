@@ -25,6 +25,7 @@ type HealthFacts = {
   readonly alarms: readonly Alarm[];
   readonly secondsSinceRestart: number;
   readonly state: MemberState;
+  readonly slowness: MemberView['slowness'];
   /** Whether a breach of this metric is expected, such as the after-effect of an outage. */
   readonly isExpected: (metric: MetricId) => boolean;
   /** Whether any endpoint's API responds. If none does, that is one cluster finding rather than one per member. */
@@ -89,7 +90,7 @@ const healthRules: readonly HealthRule[] = [
     matches: (facts) => hasIssue(facts, 'stalled'),
     text: () => 'its replication is stalled, so it does not count toward quorum',
   },
-  { label: 'SLOW', level: 'warning', matches: isAnyBreached('walFsyncP99', 'backendCommitP99', 'peerRttP99') },
+  { label: 'SLOW', level: 'warning', matches: isSlow },
   { label: 'LAG', level: 'warning', matches: isAnyBreached('raftIndexLag', 'applyBacklog') },
   { label: 'WARN', level: 'warning', matches: (facts) => facts.isApiReachable && hasIssue(facts, 'api-unreachable') },
   { label: 'WARN', level: 'warning', matches: (facts) => listLevels(facts).some(isBreached) },
@@ -138,6 +139,11 @@ function describeStart(member: MemberSample, phase: StartPhase): string {
       ? 'it serves metrics and has seen no leader yet'
       : 'its peer port responds, but its client port does not yet';
   return `is waiting for its peers: ${evidence}`;
+}
+
+/** A slow link is a warning at both ends, but only `slowness` says which member it is due to. */
+function isSlow(facts: HealthFacts): boolean {
+  return isAnyBreached('walFsyncP99', 'backendCommitP99', ...(facts.slowness ? [facts.slowness.metric] : []))(facts);
 }
 
 function isAnyBreached(...metrics: readonly MetricId[]) {

@@ -9,6 +9,7 @@ import type { RestartOutcome } from '../history/restart-detector.ts';
 import type { ValueChange } from '../history/value-changes.ts';
 import type { WritesState } from '../history/write-availability.ts';
 import type { CustomMetrics, Readings } from '../metrics/custom-metrics.ts';
+import type { MemberLatency } from '../metrics/latency/tracker.ts';
 import type { MetricId } from '../metrics/registry.ts';
 import type { SilentPair } from '../metrics/silent-links.ts';
 import type { AlertDelays, CheckThresholds, LevelOverrides } from '../metrics/thresholds.ts';
@@ -219,6 +220,8 @@ export type MemberView = {
   readonly lastOutcome?: RestartOutcome | undefined;
   /** Whether the member has not been seen storing an entry recently. */
   readonly isDiskUnverified?: boolean | undefined;
+  /** What is usual for the member, and whether it is slow now. */
+  readonly latency?: MemberLatency | undefined;
   /** The measurement behind the issue `slow`. */
   readonly slowness?: Slowness | undefined;
   /** A longer history could show that the member has a slow network. */

@@ -39,6 +39,7 @@ export const electionTimeoutCheck: Check = {
   id: 'election-timeout',
   title: 'election timeout too short',
   runbook: 'configuration-risks',
+  standingUpTo: 'warning',
   inputs: '--heartbeat-interval and --election-timeout of each member, from /debug/vars or its process',
   ...flagCheckDefaults,
   evaluateMember: (member, _, facts) => {
@@ -89,6 +90,7 @@ export const memberDiffersCheck: Check = {
   id: 'member-differs',
   title: 'member differs',
   runbook: 'configuration-risks',
+  standingUpTo: 'warning',
   inputs: 'the quota, the tuning flags and all sizes and counts of each member',
   // A rolling change of the configuration passes through this state.
   forSeconds: 900,

@@ -11,6 +11,7 @@ export const settingsDriftCheck: Check = {
   id: 'settings-differ',
   title: 'process differs from its files',
   runbook: 'configuration-risks',
+  standingUpTo: 'warning',
   inputs: "the flags, environment and version of each member's process, and its manifest, unit or config file",
   evaluateMember: (member, _, { at }) => {
     const drift = getDrift(member);

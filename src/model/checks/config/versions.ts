@@ -52,6 +52,7 @@ export const downgradeEnabledCheck: Check = {
   id: 'downgrade-enabled',
   title: 'downgrade enabled',
   runbook: 'versions',
+  standingUpTo: 'warning',
   inputs: 'downgradeInfo in the Status of each member (3.6)',
   // An administrator who has just enabled it needs time to replace the first member.
   forSeconds: 900,
@@ -76,6 +77,7 @@ export const versionAdvisoryCheck: Check = {
   id: 'version-advisory',
   title: 'version advisory',
   runbook: 'versions',
+  standingUpTo: 'critical',
   inputs: 'version of each member and a dated table of advisories',
   evaluateMember: ({ version }, { moment }, facts) => {
     // Advisories on an upgrade between two versions do not apply to a downgrade.

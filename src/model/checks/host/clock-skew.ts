@@ -15,6 +15,7 @@ export const clockSkewCheck: Check = {
   id: 'clock-skew',
   title: 'clock skew',
   runbook: 'host-resources',
+  standingUpTo: 'warning',
   inputs: 'Date header of /metrics of each member',
   thresholdUnit: 'seconds',
   formatPassed: ({ sample: { metrics } }) =>

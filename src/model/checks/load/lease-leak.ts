@@ -12,6 +12,7 @@ export const leaseLeakCheck: Check = {
   id: 'lease-leak',
   title: 'lease leak',
   runbook: 'leaks',
+  standingUpTo: 'warning',
   diagnostic: 'clients',
   inputs:
     'growth of granted minus revoked leases (etcd_debugging_lease_granted_total, etcd_debugging_lease_revoked_total, etcd_debugging_lease_ttl_total)',

@@ -14,6 +14,7 @@ export const steadyGrowthCheck: Check = {
   id: 'steady-growth',
   title: 'steady growth',
   runbook: 'leaks',
+  standingUpTo: 'warning',
   inputs:
     'watchers, watch streams, pending events, file descriptors, read transactions, goroutines, keys, memory and the data directory, over 30 seconds to 30 minutes',
   clearSeconds: 60,

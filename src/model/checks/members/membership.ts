@@ -56,6 +56,7 @@ export const tooManyMembersCheck: Check = {
   id: 'too-many-members',
   title: 'too many voters',
   runbook: 'membership',
+  standingUpTo: 'warning',
   inputs: 'member list',
   levels: { warning: maxVoters },
   evaluate: ({ quorum: { voters }, clusterId }, { thresholds }) => {
@@ -90,6 +91,7 @@ export const learnerCheck: Check = {
   id: 'learner',
   title: 'learner',
   runbook: 'membership',
+  standingUpTo: 'warning',
   inputs: 'Status of the member, raftIndexLag, its start time',
   evaluateMember: (member, context, { members }) => {
     if (!isRespondingLearner(member)) return undefined;

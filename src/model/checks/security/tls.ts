@@ -13,6 +13,7 @@ export const certExpiryCheck: Check = {
   id: 'cert-expiry',
   title: 'certificate expiry',
   runbook: 'certificate-expiry',
+  standingUpTo: 'warning',
   inputs: "each member's serving and peer certificates, the client's, and files that discovery found",
   thresholdUnit: 'seconds left',
   formatPassed: ({ sample: { servingCertNotAfter } }, at) =>
@@ -84,6 +85,7 @@ export const clientUrlCheck: Check = {
   id: 'client-url-without-tls',
   title: 'client URL without TLS',
   runbook: 'configuration-risks',
+  standingUpTo: 'warning',
   inputs: 'the client URLs in the member list, and the endpoints in use',
   evaluateMember: (member, _, { members }) => {
     const urls = findPlaintextUrls(member.sample.clientUrls);

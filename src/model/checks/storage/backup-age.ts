@@ -31,6 +31,7 @@ export const backupAgeCheck: Check = {
   id: 'backup-age',
   title: 'no recent backup',
   runbook: 'backups',
+  standingUpTo: 'critical',
   diagnostic: 'backup',
   inputs: "the newest intact snapshot in the daemon's backup directory; the snapshot records of RKE2 and K3s",
   thresholdUnit: 'seconds, by default the snapshot interval (or a day) plus an hour',

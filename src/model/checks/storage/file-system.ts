@@ -13,6 +13,7 @@ export const diskSpaceCheck: Check = {
   id: 'disk-space',
   title: 'low disk space',
   runbook: 'host-resources',
+  standingUpTo: 'warning',
   diagnostic: 'disk',
   inputs: "free space under the data directory and the WAL, read on each member's host",
   levels: freeSpaceThresholds,

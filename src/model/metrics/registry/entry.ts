@@ -2,6 +2,7 @@ import type { Unit } from '../../../util/format.ts';
 import type { CheckId } from '../../core/check-id.ts';
 import type { DiagnosticId } from '../../core/diagnostic.ts';
 import type { RunbookSection } from '../../core/runbook.ts';
+import type { Severity } from '../../core/severity.ts';
 import type { CheckTag, ClientImpact, ProblemTraits } from '../../core/traits.ts';
 import type { MetricQuery } from '../query.ts';
 
@@ -25,6 +26,11 @@ export type MetricEntry = {
   readonly requiredOption?: string | undefined;
   /** The value depends on a member's role or age, so a difference between members means nothing. */
   readonly isIncomparable?: true | undefined;
+  /**
+   * The default thresholds apply only to what is unusual for the member. For a `disk`, that judgment decides the level.
+   * For a `symptom` of slow disks, it can only rule out a warning.
+   */
+  readonly latency?: 'disk' | 'symptom' | undefined;
   readonly leak?: LeakRule | undefined;
   readonly help: string;
 };
@@ -67,6 +73,11 @@ export type CheckTraits = ProblemTraits & {
     | ClientImpact
     | ((finding: { readonly value?: number | undefined }) => ClientImpact)
     | undefined;
+  /**
+   * Up to this severity, the finding is a condition that lasts for days. It never displaces a maintenance, or an equally
+   * severe problem that is happening now.
+   */
+  readonly standingUpTo?: Severity | undefined;
   /** How long the finding must last before it becomes an alert. Defaults to 0. */
   readonly forSeconds?: number | undefined;
   /** The daemon reports a warning only once it outlasts the window, which a few slow observations cannot cause. */

@@ -109,6 +109,7 @@ export const raftMetrics = {
     query: rate('etcd_server_slow_apply_total', undefined, { atLeast: minutes(1) }),
     column: { header: 'slow/s', width: 6, weight: 33 },
     levels: { warning: 0.1, minEvents: 5 },
+    latency: 'symptom',
     check: {
       id: 'slow-apply',
       runbook: 'slow-requests',
@@ -127,6 +128,7 @@ export const raftMetrics = {
     unit: 'perSecond',
     query: rate('etcd_server_slow_read_indexes_total', undefined, { atLeast: minutes(1) }),
     levels: { warning: 0.1, minEvents: 5 },
+    latency: 'symptom',
     check: {
       id: 'slow-read-index',
       runbook: 'slow-requests',
@@ -145,6 +147,7 @@ export const raftMetrics = {
     query: rate('etcd_server_heartbeat_send_failures_total', undefined, { atLeast: minutes(1) }),
     column: { header: 'hb fails/s', width: 4, weight: 28 },
     levels: { warning: 0.1, minEvents: 5 },
+    latency: 'symptom',
     check: {
       id: 'heartbeat-failures',
       runbook: 'leader-changes',

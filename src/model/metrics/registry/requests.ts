@@ -59,6 +59,7 @@ export const requestMetrics = {
       quantile(0.99, 'etcd_server_request_duration_seconds', { atLeast: minutes(1) }, { type: clientRequestTypes }),
     ),
     levels: { warning: 0.15, critical: 3 },
+    latency: 'symptom',
     check: {
       id: 'grpc-slow',
       runbook: 'slow-requests',

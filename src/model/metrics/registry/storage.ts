@@ -15,6 +15,7 @@ export const databaseMetrics = {
     check: {
       id: 'db-size',
       runbook: 'database-full',
+      standingUpTo: 'warning',
       diagnostic: 'keyspace',
       chart: 'database',
       remedy: 'Find what is growing, then free space (etcdoc defrag --cluster).',
@@ -54,6 +55,7 @@ export const databaseMetrics = {
     check: {
       id: 'quota-used',
       runbook: 'database-full',
+      standingUpTo: 'warning',
       diagnostic: 'keyspace',
       chart: 'database',
       remedy:
@@ -115,6 +117,7 @@ export const diskMetrics = {
     query: quantile(0.99, 'etcd_disk_wal_fsync_duration_seconds'),
     column: { header: 'fsync', width: 5, weight: 95 },
     levels: { warning: 0.01, critical: 0.5 },
+    latency: 'disk',
     check: {
       id: 'wal-fsync-p99',
       runbook: 'slow-disk',
@@ -135,6 +138,7 @@ export const diskMetrics = {
     query: quantile(0.99, 'etcd_disk_backend_commit_duration_seconds'),
     column: { header: 'commit', width: 6, weight: 94 },
     levels: { warning: 0.025, critical: 0.25 },
+    latency: 'disk',
     check: {
       id: 'backend-commit-p99',
       runbook: 'slow-disk',

@@ -1,0 +1,54 @@
+import { formatValue, joinLabels, plural } from '../../util/format.ts';
+import { dayMs, formatClock, formatDay } from '../../util/time.ts';
+import { isBreached } from '../core/severity.ts';
+import type { StandingExcess } from '../metrics/latency/judgment.ts';
+import { type MetricId, metricRegistry } from '../metrics/registry.ts';
+import type { Facts } from '../view/facts.ts';
+import type { MemberView } from '../view/view.ts';
+import type { CheckFinding } from './check.ts';
+
+/**
+ * Reports the members whose usual latency is above the default warning threshold. The finding is about the cluster, so
+ * that a member that becomes slow still raises an alert of its own.
+ */
+export function reportUsualLatency(metric: MetricId, { members, at }: Facts): CheckFinding | [] {
+  const affected = members.flatMap((member) => {
+    const excess = metric === 'peerRttP99' ? findDistantLink(member) : member.latency?.judgments[metric]?.standing;
+    return excess ? { ...excess, label: member.label } : [];
+  });
+  if (affected.length === 0) return [];
+  const { title, shortTitle = title, unit, levels, latency, check } = metricRegistry[metric];
+  const threshold = levels?.warning ?? 0;
+  const value = Math.max(...affected.map((excess) => excess.value));
+  const sinceAt = Math.min(...affected.map((excess) => excess.since));
+  const since = `since ${at - sinceAt < dayMs / 2 ? formatClock(sinceAt).slice(0, 5) : formatDay(sinceAt)}`;
+  const figure = `${shortTitle} ${formatValue(value, unit)} > ${formatValue(threshold, unit)}`;
+  const isAll = affected.length > 2 && affected.length === members.length;
+  const names = isAll ? 'all members' : joinLabels(affected);
+  const disks = isAll ? 'all disks' : `the ${plural(affected, 'disk')} of ${names}`;
+  const statement =
+    latency === 'disk' ? `${disks} ${plural(affected, 'misses', 'miss')} etcd's guideline` : `as usual on ${names}`;
+  const brief = latency === 'disk' ? plural(affected, 'modest disk') : 'as usual';
+  return {
+    severity: 'warning',
+    isUsual: true,
+    value,
+    threshold,
+    unit,
+    text: `${statement}: ${figure} ${since}`,
+    shorter: [`${brief}: ${figure} ${since}`, `${brief}: ${figure}`, ...(latency === 'disk' ? [brief] : [])],
+    remedy: `This is not a change, and it is not urgent. ${latency === 'disk' ? diskRemedy : check?.remedy}`,
+    source: check?.source ?? '',
+  };
+}
+
+const diskRemedy = 'Give etcd a faster or dedicated disk before the load grows, or set your own threshold.';
+
+/** A link that is a problem has a finding of its own, and one that has become fast is no longer distant. */
+function findDistantLink({ latency, readings: { peerRttP99 } }: MemberView): StandingExcess | undefined {
+  const warning = metricRegistry.peerRttP99.levels?.warning ?? 0;
+  const links = [...(latency?.links.values() ?? [])].sort((a, b) => a.mean - b.mean);
+  const slowest = links.at(-1);
+  if (slowest === undefined || slowest.mean <= warning || (peerRttP99.value ?? warning) < warning / 2) return undefined;
+  return isBreached(peerRttP99.level) ? undefined : { value: slowest.mean, since: slowest.since };
+}

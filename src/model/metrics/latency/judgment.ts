@@ -1,0 +1,95 @@
+import type { Moment } from '../../history/moment.ts';
+import type { MetricEntry } from '../registry/entry.ts';
+import { establishedSeconds, predictEventRate, tailShare } from './allowance.ts';
+import type { LatencySeries, SlowPeriod } from './series.ts';
+import { findBound, getShareAbove, getTallyQuantile, measureSurprise, type Tally, ticksPerSecond } from './tally.ts';
+
+/** The decision about one latency of one member. It depends on no setting. Values are in the unit of the metric. */
+export type LatencyJudgment = {
+  readonly state: 'normal' | 'suspected' | 'slow';
+  readonly lastSlowPeriod?: SlowPeriod | undefined;
+  readonly usual?: number | undefined;
+  readonly usualMedian?: number | undefined;
+  /** Whether the member's past or its disks account for a value above the warning threshold. */
+  readonly isExcessExpected: boolean;
+  readonly standing?: StandingExcess | undefined;
+};
+
+/** A long-term value above the warning threshold. `since` (wall ms) is the earliest time that the data covers. */
+export type StandingExcess = { readonly value: number; readonly since: number };
+
+type JudgmentInput = {
+  readonly entry: MetricEntry;
+  readonly series: LatencySeries;
+  readonly moment: Moment;
+  /** See `predictEventRate`. */
+  readonly diskDelays: number;
+};
+
+/** Returns `last` unless something has changed. */
+export function updateJudgment(last: LatencyJudgment | undefined, input: JudgmentInput): LatencyJudgment {
+  const { entry, series, diskDelays } = input;
+  const baseline = series.usual.total >= minOperations ? series.usual : series.normal;
+  const isCounter = entry.unit === 'perSecond';
+  const isCredible = entry.latency === 'disk' || baseline.seconds >= establishedSeconds;
+  const usual = steady(last?.usual, readValue(baseline, entry));
+  const expected = isCounter ? predictEventRate(baseline, diskDelays) : Number(isCredible) * (usual ?? 0);
+  const judgment: LatencyJudgment = {
+    state: getState(series),
+    lastSlowPeriod: series.lastSlowPeriod,
+    usual,
+    usualMedian: entry.latency === 'disk' ? steady(last?.usualMedian, getTallyQuantile(baseline, 0.5)) : undefined,
+    isExcessExpected: Math.max(expected / getWarning(entry), diskDelays) >= (isCounter ? 0.1 : 0.02),
+    standing: isCredible ? updateStanding(last?.standing, series.longTerm ?? baseline, input) : undefined,
+  };
+  return last && judgmentKeys.every((key) => last[key] === judgment[key]) ? last : judgment;
+}
+
+const judgmentKeys = ['state', 'lastSlowPeriod', 'usual', 'usualMedian', 'isExcessExpected', 'standing'] as const;
+
+const minOperations = 20;
+
+function getState({ isSlow, isSuspected }: LatencySeries): LatencyJudgment['state'] {
+  if (isSlow) return 'slow';
+  return isSuspected ? 'suspected' : 'normal';
+}
+
+const getWarning = ({ levels }: MetricEntry): number => levels?.warning ?? 0;
+
+const readValue = (tally: Tally, { unit }: MetricEntry): number | undefined =>
+  unit === 'perSecond' ? getShareAbove(tally, 0) * ticksPerSecond : getTallyQuantile(tally, 1 - tailShare);
+
+/** A figure on the screen stays until it is off by a fifth. */
+const steady = (last: number | undefined, value: number | undefined): number | undefined =>
+  last !== undefined && value !== undefined && Math.abs(value - last) <= last / 5 ? last : value;
+
+/** It begins when chance is unlikely to explain the excess, and ends at half of the allowed share. */
+function updateStanding(
+  last: StandingExcess | undefined,
+  tally: Tally,
+  { entry, series, moment }: JudgmentInput,
+): StandingExcess | undefined {
+  const warning = getWarning(entry);
+  const isCounter = entry.unit === 'perSecond';
+  const allowed = isCounter ? warning / ticksPerSecond : tailShare;
+  const share = isCounter ? getShareAbove(tally, 0) : estimateShareAbove(tally, warning);
+  if (share < allowed / 2) return undefined;
+  const value = steady(last?.value, readValue(tally, entry)) ?? 0;
+  if (last) return value <= warning || value === last.value ? last : { ...last, value };
+  const isCertain = share * tally.total >= 5 && tally.total * measureSurprise(share, allowed) >= 2;
+  // On a disk that is far within its guideline now, the excess is a fault that is over.
+  const isPlausible = (readValue(series.recent, entry) ?? 0) > warning / 4;
+  if (!isCertain || !isPlausible || series.isSlow || series.isSuspected) return undefined;
+  return { value, since: moment.at - tally.seconds * 1000 };
+}
+
+/** Interpolates like a quantile. If the bucket with the threshold has most operations, their mean is more exact. */
+function estimateShareAbove(tally: Tally, seconds: number): number {
+  const index = findBound(tally, seconds);
+  const low = tally.bounds[index] ?? 0;
+  const high = tally.bounds[index + 1] ?? low;
+  const beyond = getShareAbove(tally, index + 1);
+  const inside = (index < 0 ? 1 : getShareAbove(tally, index)) - beyond;
+  if (inside > 0.5 && tally.sum <= seconds * tally.total) return beyond;
+  return beyond + inside * (1 - (seconds - low) / (high - low));
+}

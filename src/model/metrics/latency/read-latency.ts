@@ -1,0 +1,60 @@
+import { formatValue } from '../../../util/format.ts';
+import type { Reading } from '../../core/reading.ts';
+import { isBreached } from '../../core/severity.ts';
+import { timings } from '../../core/timings.ts';
+import { evaluateQuery } from '../evaluate-query.ts';
+import type { MetricContext } from '../evaluation.ts';
+import { computeQuantile } from '../quantile.ts';
+import { readMetric, withLevel } from '../read-metric.ts';
+import type { MetricEntry } from '../registry/entry.ts';
+import { usualFactor } from './allowance.ts';
+import type { LatencyJudgment } from './judgment.ts';
+
+/** Reads a latency with the default thresholds. Its level is a breach only if the judgment agrees. */
+export function readLatency(entry: MetricEntry, context: MetricContext, judgment: LatencyJudgment): Reading {
+  if (entry.latency === 'disk')
+    return judgment.state === 'slow'
+      ? readSlowDisk(entry, context, judgment)
+      : readNormalDisk(entry, context, judgment);
+  const { state, isExcessExpected, usual } = judgment;
+  const reading = readMetric(entry.query, context, entry.levels);
+  if (!isExcessExpected) return reading;
+  const isUsual = state !== 'slow' && reading.level !== 'critical' && reading.value !== undefined;
+  return isUsual ? { ...reading, level: 'ok', usual } : { ...reading, usual };
+}
+
+/** "usually 12 ms". Undefined if the member has always been about this slow. */
+export function compareWithUsual({ value = 0, usual, median }: Reading, unit: MetricEntry['unit']): string | undefined {
+  if (usual !== undefined && value > usualFactor * usual) return `usually ${formatValue(usual, unit)}`;
+  // A disk with a long tail can become many times slower without a change in its p99.
+  if (median === undefined || median.value <= usualFactor * median.usual) return undefined;
+  return `median ${formatValue(median.value, unit)}, usually ${formatValue(median.usual, unit)}`;
+}
+
+/** The value covers the slow period, so that earlier operations do not dilute it. */
+function readSlowDisk({ query, levels }: MetricEntry, context: MetricContext, judgment: LatencyJudgment): Reading {
+  const { usual, usualMedian, lastSlowPeriod } = judgment;
+  const period = limitWindow(context, lastSlowPeriod?.fromMono, timings.gateWindowSeconds);
+  const evaluation = evaluateQuery(query, period);
+  const current = readMetric(query, period, levels);
+  if (evaluation.value === undefined) return current;
+  const reading: Reading = isBreached(current.level)
+    ? current
+    : { ...withLevel(evaluation, undefined), level: 'warning' };
+  const value = evaluation.buckets && computeQuantile(evaluation.buckets, 0.5)?.value;
+  return { ...reading, usual, median: value && usualMedian ? { value, usual: usualMedian } : undefined };
+}
+
+/** The value leaves out a slow period that is over. */
+function readNormalDisk({ query, levels }: MetricEntry, context: MetricContext, judgment: LatencyJudgment): Reading {
+  const { state, standing, usual, lastSlowPeriod } = judgment;
+  const period = lastSlowPeriod ? limitWindow(context, lastSlowPeriod.toMono, context.windowSeconds) : context;
+  const reading = withLevel(evaluateQuery(query, period), levels);
+  if (reading.value === undefined || reading.level === 'ok') return reading;
+  return { ...reading, level: state === 'normal' && standing ? 'ok' : 'unknown', usual };
+}
+
+function limitWindow(context: MetricContext, fromMono = 0, maxSeconds = 0): MetricContext {
+  const seconds = ((context.member.metrics ?? context.moment).mono - fromMono) / 1000;
+  return { ...context, pageSpan: () => context.pageSpan({ exactly: Math.min(seconds, maxSeconds) }) };
+}

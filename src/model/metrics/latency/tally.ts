@@ -1,0 +1,82 @@
+import type { BucketIncrease } from '../../history/increase.ts';
+import { computeQuantile } from '../quantile.ts';
+
+/** The operations of a period, by duration. Tallies can be added if they have the same bounds. */
+export type Tally = {
+  readonly seconds: number;
+  readonly total: number;
+  /** The sum of all durations. */
+  readonly sum: number;
+  readonly bounds: readonly number[];
+  /** How many operations took longer than each bound. */
+  readonly above: readonly number[];
+};
+
+export function tallyHistogram({ bounds, counts }: BucketIncrease, sum: number, seconds: number): Tally {
+  const above = [...counts];
+  let total = 0;
+  for (let index = counts.length - 1; index >= 0; index -= 1) {
+    above[index] = total;
+    total += counts[index] ?? 0;
+  }
+  return { seconds, total, sum, bounds, above };
+}
+
+/** A counter of slow events has no total, so each tick of the clock counts as an operation that can be slow. */
+export const ticksPerSecond = 1e6;
+const counterBounds = [Number.POSITIVE_INFINITY];
+
+export function tallyCounter(events: number, seconds: number): Tally {
+  return { seconds, total: seconds * ticksPerSecond, sum: 0, bounds: counterBounds, above: [events] };
+}
+
+export function addTally(tally: Tally, other: Tally, sign: 1 | -1 = 1): Tally {
+  return {
+    seconds: tally.seconds + sign * other.seconds,
+    total: tally.total + sign * other.total,
+    sum: tally.sum + sign * other.sum,
+    bounds: tally.bounds,
+    above: tally.above.map((count, index) => count + sign * (other.above[index] ?? 0)),
+  };
+}
+
+export const subtractTally = (tally: Tally, part: Tally): Tally => addTally(tally, part, -1);
+
+export const clearTally = (tally: Tally): Tally => subtractTally(tally, tally);
+
+export const getShareAbove = ({ above, total }: Tally, index: number): number =>
+  total > 0 ? (above[index] ?? 0) / total : 0;
+
+/** Returns the index of the highest bound up to `seconds`, or -1. */
+export function findBound({ bounds }: Tally, seconds: number): number {
+  let index = -1;
+  while ((bounds[index + 1] ?? Number.POSITIVE_INFINITY) <= seconds) index += 1;
+  return index;
+}
+
+export function getTallyQuantile({ bounds, above, total }: Tally, q: number): number | undefined {
+  const counts = above.map((count, index) => (above[index - 1] ?? total) - count);
+  return computeQuantile({ bounds, counts }, q)?.value;
+}
+
+/**
+ * The chance that another operation takes longer than `seconds`. It is never 0, because a small tally can lack a rare
+ * duration. Beyond the slowest operation, it halves with each doubling of the duration.
+ */
+export function predictShareAbove(tally: Tally, seconds: number): number {
+  const { bounds, above, total } = tally;
+  const count = above[findBound(tally, seconds)];
+  if (count === undefined || total <= 0) return 1;
+  const unseen = Math.min(1, (bounds[above.indexOf(0)] ?? seconds) / seconds);
+  return (count + unseen) / (total + 1);
+}
+
+/**
+ * How strongly one operation of a period with this `share` of slow ones argues against an `expected` share (their
+ * Kullback-Leibler divergence). For n independent operations, chance explains it with a probability below exp(-n * x).
+ * It is negative if the share is lower than expected.
+ */
+export function measureSurprise(share: number, expected: number): number {
+  const term = (a: number, b: number) => (a > 0 ? a * Math.log(a / Math.max(b, 1e-15)) : 0);
+  return Math.sign(share - expected) * (term(share, expected) + term(1 - share, 1 - expected));
+}

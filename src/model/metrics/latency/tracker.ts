@@ -1,0 +1,153 @@
+import { dropOldestEntries, getOrCreate } from '../../../util/collections.ts';
+import { timings } from '../../core/timings.ts';
+import type { Moment } from '../../history/moment.ts';
+import { type PageSpan, sumIncrease } from '../../history/page-span.ts';
+import { getProcessAge } from '../../history/process-start.ts';
+import { isLearner } from '../../sample/access.ts';
+import type { MemberSample, MetricsSample } from '../../sample/sample.ts';
+import { evaluateQuery } from '../evaluate-query.ts';
+import { type MetricId, metricIds, metricRegistry } from '../registry.ts';
+import { allowDurations, allowEvents } from './allowance.ts';
+import { type LatencyJudgment, updateJudgment } from './judgment.ts';
+import { addUsualLinks, type UsualLinks } from './round-trips.ts';
+import { LatencySeries } from './series.ts';
+import { findBound, type Tally, tallyCounter, tallyHistogram } from './tally.ts';
+
+/** A member without a metrics page keeps its last judgments. */
+export type MemberLatency = {
+  readonly judgments: Readonly<Partial<Record<MetricId, LatencyJudgment>>>;
+  readonly links: UsualLinks;
+};
+
+/** By member id. */
+export type ClusterLatency = ReadonlyMap<string, MemberLatency>;
+
+export const judgedMetrics = metricIds.filter((metric) => metricRegistry[metric].latency !== undefined);
+const diskMetrics = judgedMetrics.filter((metric) => metricRegistry[metric].latency === 'disk');
+
+type TrackedMember = {
+  readonly series: Map<MetricId, LatencySeries>;
+  page?: MetricsSample | undefined;
+  /** When the member last saw an election or a failed proposal. */
+  harmMono?: number | undefined;
+  latency: MemberLatency;
+};
+
+/** Returns a function that takes every moment in order. Its result keeps its identity until a judgment changes. */
+export function createLatencyTracker(): (moment: Moment) => ClusterLatency {
+  const tracked = new Map<string, TrackedMember>();
+  const track = (id: string) =>
+    getOrCreate(tracked, id, () => ({ series: new Map(), latency: { judgments: {}, links: new Map() } }));
+  let result: ClusterLatency = new Map();
+  return (moment) => {
+    const { members } = moment.sample;
+    if (moment.firstAfterGap === moment.sampleNumber) tracked.forEach(forgetRecent);
+    const updated = members.filter((member) => addPage(track(member.id), member, moment));
+    const voters = members.filter((member) => !isLearner(member)).map(({ id }) => track(id));
+    const diskDelays = Math.max(0, ...voters.map(measureDiskDelays));
+    for (const member of updated) judgeMember(track(member.id), { member, moment, voters, diskDelays });
+    if (members.some(({ id }) => result.get(id) !== track(id).latency))
+      result = new Map(members.map(({ id }) => [id, track(id).latency]));
+    dropOldestEntries(tracked, Math.max(64, 2 * members.length));
+    return result;
+  };
+}
+
+function forgetRecent(member: TrackedMember): void {
+  member.page = undefined;
+  member.harmMono = undefined;
+  for (const series of member.series.values()) series.forgetRecent();
+}
+
+const harmFamilies = ['etcd_server_proposals_failed_total', 'etcd_server_leader_changes_seen_total'];
+
+/** Returns whether the member has a new page. A relayed page appears in several samples. */
+function addPage(tracked: TrackedMember, member: MemberSample, moment: Moment): boolean {
+  const last = tracked.page;
+  const page = member.metrics;
+  if (page === undefined || (last !== undefined && page.mono <= last.mono)) return false;
+  tracked.page = page;
+  const age = getProcessAge(page, moment.at);
+  const restarted = moment.memberChanges(member.id, 'reset').at(-1)?.sampleNumber === moment.sampleNumber;
+  const span = last && {
+    pairs: [{ from: last.set, to: page.set, restarted }],
+    seconds: Math.min((page.mono - last.mono) / 1000, restarted ? Math.max(1, age) : Number.POSITIVE_INFINITY),
+  };
+  const sinceStart = {
+    pairs: [{ from: page.set, to: page.set, restarted: true }],
+    seconds: Number.isFinite(age) ? age : 0,
+  };
+  if (!restarted && harmFamilies.some((family) => sumIncrease(span, family) > 0)) tracked.harmMono = moment.mono;
+  for (const metric of judgedMetrics) {
+    const read = (pages: PageSpan | undefined) => pages && readTally(metric, pages, member, moment);
+    updateSeries(tracked, metric, read(span), () => read(sinceStart));
+  }
+  return true;
+}
+
+function updateSeries(
+  tracked: TrackedMember,
+  metric: MetricId,
+  interval: Tally | undefined,
+  readSinceStart: () => Tally | undefined,
+): void {
+  const series = tracked.series.get(metric);
+  if (series && (!interval || hasSameBounds(interval, series.usual))) {
+    if (interval) series.add(interval);
+    return;
+  }
+  const sinceStart = readSinceStart();
+  if (sinceStart) tracked.series.set(metric, new LatencySeries(sinceStart));
+}
+
+const hasSameBounds = ({ bounds }: Tally, other: Tally): boolean =>
+  bounds === other.bounds ||
+  (bounds.length === other.bounds.length && bounds.every((bound, index) => bound === other.bounds[index]));
+
+function readTally(metric: MetricId, span: PageSpan, member: MemberSample, moment: Moment): Tally | undefined {
+  const context = { moment, member, pageSpan: () => span };
+  const { buckets, sum = 0, events } = evaluateQuery(metricRegistry[metric].query, context);
+  if (buckets) return tallyHistogram(buckets, sum, span.seconds);
+  return events === undefined ? undefined : tallyCounter(events, span.seconds);
+}
+
+/** etcd counts a request as slow after this time, which is also its default heartbeat interval. */
+const delaySeconds = 0.1;
+
+/** How many of a member's disk operations per second usually take long enough to make a request slow. */
+function measureDiskDelays({ series }: TrackedMember): number {
+  let rate = 0;
+  for (const metric of diskMetrics) {
+    const normal = series.get(metric)?.normal;
+    if (normal?.seconds) rate += (normal.above[findBound(normal, delaySeconds)] ?? 0) / normal.seconds;
+  }
+  return rate;
+}
+
+type JudgeContext = {
+  readonly member: MemberSample;
+  readonly moment: Moment;
+  readonly voters: readonly TrackedMember[];
+  readonly diskDelays: number;
+};
+
+function judgeMember(tracked: TrackedMember, { member, moment, voters, diskDelays }: JudgeContext): void {
+  const { harmMono = Number.NEGATIVE_INFINITY, page } = tracked;
+  const hasHarm = moment.secondsSince({ mono: harmMono }) <= timings.gateWindowSeconds;
+  let { judgments } = tracked.latency;
+  for (const [metric, series] of tracked.series) {
+    const entry = metricRegistry[metric];
+    const { levels = {}, latency, unit } = entry;
+    // The requests of members differ, but all of them write the same data.
+    const peers = latency === 'disk' ? voters : [];
+    const listPeers = () => peers.flatMap((peer) => (peer === tracked ? [] : (peer.series.get(metric)?.normal ?? [])));
+    const allow = unit === 'perSecond' ? allowEvents(diskDelays) : allowDurations(levels, { listPeers, hasHarm });
+    series.judge(page?.mono ?? moment.mono, allow);
+    if (latency === 'disk') series.adoptImprovement(findBound(series.usual, levels.warning ?? 0));
+    const judgment = updateJudgment(judgments[metric], { entry, series, moment, diskDelays });
+    if (judgment !== judgments[metric]) judgments = { ...judgments, [metric]: judgment };
+  }
+  const links = addUsualLinks(tracked.latency.links, member, moment);
+  if (judgments !== tracked.latency.judgments || links !== tracked.latency.links)
+    tracked.latency = { judgments, links };
+}
