@@ -1,4 +1,5 @@
 import { parseArgs } from 'node:util';
+import { fieldDisks } from '../test/lab/field-disks.ts';
 import { judgeRun } from '../test/oracle/judge.ts';
 import { recordRun } from '../test/oracle/record-run.ts';
 import { buildExecutableIfStale } from './fresh-build.ts';
@@ -6,7 +7,7 @@ import { step } from './steps.ts';
 
 const usage = `usage: npm run oracle -- [--members 3|5] [DIR...]
 Scores the first two lines of top against what really happened. Without DIR, it first records a new run of the seed
-ETCDOC_TEST_SEED in .reports/, which takes about 11 minutes and needs strace.`;
+ETCDOC_TEST_SEED in .reports/, which takes about 11 minutes and needs strace and cc. The seed also picks the disks.`;
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -19,9 +20,12 @@ if (members !== 3 && members !== 5) {
 }
 if (positionals.length === 0) {
   const seed = Number(process.env.ETCDOC_TEST_SEED || 1);
+  const disk = fieldDisks[seed % fieldDisks.length] ?? 'good';
   const directory = `.reports/oracle-${members}-${seed}`;
   const program = process.env.ETCDOC_TESTED_PROGRAM ?? (await buildExecutableIfStale());
-  await step(`Recording seed ${seed} on ${members} members`, () => recordRun({ seed, members, program, directory }));
+  await step(`Recording seed ${seed} on ${members} members with the disk ${disk}`, () =>
+    recordRun({ seed, members, disk, program, directory }),
+  );
   positionals.push(directory);
 }
 for (const directory of positionals) {

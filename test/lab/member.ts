@@ -28,6 +28,8 @@ export type LabMember = MemberUrls & {
   readonly logFile: string;
   /** All flags except the name, URLs and initial cluster. */
   flags: readonly string[];
+  /** A command that runs etcd in its own place. */
+  readonly launcher?: readonly string[] | undefined;
   readonly api: EtcdApi;
   version: EtcdVersion;
   /** The member ID in hex. Empty until it is known. */
@@ -42,7 +44,8 @@ export type Bootstrap = { readonly initialCluster: string; readonly state: 'new'
 /** Starts the member's etcd, which ignores `bootstrap` if its data directory exists. */
 export async function launchMember(member: LabMember, bootstrap: Bootstrap): Promise<void> {
   const binary = await resolveEtcdBinary(member.version);
-  member.child = startChild(binary.etcd, buildArgs(member, bootstrap), member.logFile);
+  const [command = '', ...args] = [...(member.launcher ?? []), binary.etcd, ...buildArgs(member, bootstrap)];
+  member.child = startChild(command, args, member.logFile);
 }
 
 /** Starts a newly added member. Retries, because etcd exits if it queries a peer that has not applied the addition. */

@@ -1,5 +1,6 @@
 import type { EtcdVersion } from './binaries.ts';
 import type { Usage } from './certificates.ts';
+import type { FieldDisk } from './field-disks.ts';
 
 /** The default is one member of etcd 3.4 without TLS. */
 export type ClusterOptions = {
@@ -29,5 +30,7 @@ export type ClusterOptions = {
   readonly auth?: { readonly password: string } | undefined;
   /** Keeps the data on tmpfs, so that other tests cannot slow the disk. A slow disk blocks a drain. */
   readonly inMemory?: boolean | undefined;
+  /** Gives every member the fsync times of a production disk. Use it with `inMemory`. */
+  readonly disk?: FieldDisk | undefined;
   readonly extraArgs?: readonly string[] | undefined;
 };

@@ -12,6 +12,7 @@ import {
   writePem,
 } from './certificates.ts';
 import { killChild, removeAtExit, removeDirectory } from './children.ts';
+import { prepareFieldDisk } from './delay-fsync.ts';
 import { createEtcdApi } from './etcd-api.ts';
 import { openChannel } from './grpc.ts';
 import type { LabCluster, TlsFiles } from './lab-cluster.ts';
@@ -80,6 +81,7 @@ export async function prepareMember(cluster: LabCluster, name: string, version: 
     dataDir: join(directory, `data-${index}`),
     logFile: join(directory, `etcd-${index}.log`),
     flags: buildEtcdFlags(options, urls, pki, directory.slice(-6)),
+    launcher: options.disk && (await prepareFieldDisk(options.disk, directory, name)),
     api: createEtcdApi(openChannel(urls.clientUrl, readTlsOptions(cluster.tls)), () => cluster.token),
   };
   cluster.members.push(member);

@@ -1,18 +1,23 @@
 import { join } from 'node:path';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
-import { summarizeSafeToStop } from '../../src/model/maintenance/can-drain.ts';
+import { assessDrain, summarizeSafeToStop } from '../../src/model/maintenance/can-drain.ts';
 import type { Thresholds } from '../../src/model/metrics/thresholds.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import { type Diagnosis, getDiagnosis } from '../../src/model/summary/diagnosis.ts';
+import { isUnavailable } from '../../src/model/view/member-state.ts';
+import type { FieldDisk } from '../lab/field-disks.ts';
 import { formatUtcTime } from '../model/watch-recording.ts';
+import { moveToDisk } from './move-to-disk.ts';
 import { removeMetrics, startLater } from './reduce-evidence.ts';
 import { type AppliedFault, type FaultKind, readTruth, runFiles, type Truth } from './truth.ts';
 
 export type OracleScore = { readonly samples: number; readonly errors: readonly string[] };
 
 /** The first two lines of the screen, and what was true at that time. */
-type Scene = Pick<Diagnosis, 'headline' | 'effect'> & {
+type Scene = Pick<Diagnosis, 'headline' | 'effect' | 'dont'> & {
+  /** The running members that the gate allows, except for the subject of the headline. */
+  readonly approved?: readonly string[];
   readonly at: number;
   readonly badge: string;
   readonly allowsDrain: boolean;
@@ -39,6 +44,8 @@ const rules: Readonly<Record<string, (scene: Scene) => boolean | undefined>> = {
     hasLasted(scene, 6) && scene.allowsDrain && (scene.isFaultMeasurable || !calmBadges.includes(scene.badge)),
   'allows a drain below a problem': ({ badge, allowsDrain }) =>
     allowsDrain && ![...calmBadges, 'DEGRADED'].includes(badge),
+  'forbids what the gate allows': ({ dont = '', approved = [] }) =>
+    approved.some((name) => new RegExp(`take (a|another) voter down|take down .*${name}`).test(dont)),
   'blames another member': ({ at, badge, headline, fault }) =>
     fault &&
     ['AT RISK', 'UNHEALTHY', 'DEGRADED'].includes(badge) &&
@@ -67,9 +74,10 @@ const claims: readonly (readonly [RegExp, ...FaultKind[]])[] = [
 ];
 
 /** Replays a run whole and from 8 s into each fault, with all metrics and with only those of cp-1. */
-export async function judgeRun(directory: string): Promise<OracleScore> {
+export async function judgeRun(directory: string, disk?: FieldDisk, seed = 1): Promise<OracleScore> {
   const truth = readTruth(directory);
-  const recorded = await Array.fromAsync(readSamples(join(directory, runFiles.recording)));
+  const original = await Array.fromAsync(readSamples(join(directory, runFiles.recording)));
+  const recorded = disk ? moveToDisk(original, disk, seed) : original;
   const reduced = recorded.map((sample) => removeMetrics(sample, ({ name }) => name === 'cp-1'));
   const errors: string[] = [];
   let count = 0;
@@ -96,7 +104,10 @@ function replayScenes(samples: readonly ClusterSample[], truth: Truth): readonly
   return samples.map((sample) => {
     const { at, members } = sample;
     const view = monitor.push(sample);
-    const { badge, headline, effect, goOn } = getDiagnosis(view);
+    const { badge, headline, effect, goOn, dont, subject } = getDiagnosis(view);
+    const approved = view.members
+      .filter((member) => member.id !== subject && !isUnavailable(member) && assessDrain(view, member).answer === 'yes')
+      .map(({ label }) => label);
     const faults = truth.faults.filter(({ startedAt }) => startedAt <= at);
     const fault = faults.at(-1);
     // Only a member's own metrics show the latency of its disk.
@@ -104,7 +115,14 @@ function replayScenes(samples: readonly ClusterSample[], truth: Truth): readonly
       fault?.kind !== 'slow-disk' ||
       members.some(({ name, metricsError }) => fault.members.includes(name) && metricsError?.kind !== 'refused');
     const isSafe = badge.level === 'ok' && summarizeSafeToStop(view).text.startsWith('Safe to take down:');
-    const screen = { badge: badge.label, headline, effect, allowsDrain: goOn ? goOn.word === 'GO' : isSafe };
+    const screen = {
+      badge: badge.label,
+      headline,
+      effect,
+      dont,
+      approved,
+      allowsDrain: goOn ? goOn.word === 'GO' : isSafe,
+    };
     return { ...screen, at, truth, faults, fault, isFaultMeasurable, openedAt: samples[0]?.at ?? at };
   });
 }

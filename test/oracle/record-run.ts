@@ -4,6 +4,7 @@ import { gzipSync } from 'node:zlib';
 import { killChild, startChild } from '../lab/children.ts';
 import { startCluster } from '../lab/cluster.ts';
 import { kill9, pause, restart, resume, terminate } from '../lab/faults.ts';
+import type { FieldDisk } from '../lab/field-disks.ts';
 import { createFakeKubernetes } from '../lab/kubernetes-nodes.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
 import { moveLeader, waitForLeader } from '../lab/leadership.ts';
@@ -16,6 +17,7 @@ import { type AppliedFault, type FaultKind, runFiles, type Truth } from './truth
 export type RunOptions = {
   readonly seed: number;
   readonly members: 3 | 5;
+  readonly disk: FieldDisk;
   readonly program: string;
   readonly directory: string;
 };
@@ -63,10 +65,18 @@ const schedule: readonly (readonly [FaultKind, seconds: number, Injector])[] = [
 ];
 
 /** Records every fault once, in a seeded order, on real members with RKE2's raft timeouts. */
-export async function recordRun({ seed, members, program, directory }: RunOptions): Promise<void> {
+export async function recordRun({ seed, members, disk, program, directory }: RunOptions): Promise<void> {
   const names = Array.from({ length: members }, (_, index) => `cp-${index + 1}`);
   const timeouts = { heartbeatMs: 500, electionMs: 5000 };
-  const cluster = await startCluster({ members, names, version: '3.6', proxyPeers: true, inMemory: true, ...timeouts });
+  const cluster = await startCluster({
+    members,
+    names,
+    version: '3.6',
+    proxyPeers: true,
+    inMemory: true,
+    disk,
+    ...timeouts,
+  });
   const acknowledgedAt: number[] = [];
   const write = ({ api }: LabMember) => api.put('/probe', 'x', 8000).then(() => acknowledgedAt.push(Date.now()));
   const writer = setInterval(() => Promise.allSettled(cluster.members.map(write)), 1000);
@@ -75,7 +85,7 @@ export async function recordRun({ seed, members, program, directory }: RunOption
     const file = join(cluster.directory, 'recording.ndjson');
     const recorder = startChild(program, ['record', file, '--endpoints', cluster.endpoints.join()], `${file}.log`);
     await sleep(20_000);
-    const truth: Truth = { faults: await applyFaults(cluster, seed), acknowledgedAt, hasPeerProxies: true };
+    const truth: Truth = { faults: await applyFaults(cluster, seed), acknowledgedAt, hasPeerProxies: true, disk };
     await killChild(recorder, 'SIGINT');
     mkdirSync(directory, { recursive: true });
     writeFileSync(join(directory, runFiles.recording), gzipSync(readFileSync(file), { level: 9 }));

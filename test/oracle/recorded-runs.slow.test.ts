@@ -10,3 +10,13 @@ test.each(readdirSync(directory))('the first two lines are true throughout the r
   expect(errors).toEqual([]);
   expect(samples).toBeGreaterThan(500);
 });
+
+test.each([
+  ['three-hosts', 'good'],
+  ['three-hosts', 'shared-bursts'],
+  ['three-hosts-leader-faults', 'shared'],
+  ['three-hosts-leader-faults', 'good-bursts'],
+] as const)('the first two lines are true throughout the run on %s with the disk %s', async (run, disk) => {
+  const { errors } = await judgeRun(join(directory, run), disk);
+  expect(errors).toEqual([]);
+});

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
+import type { FieldDisk } from '../lab/field-disks.ts';
 
 export type FaultKind =
   | ('planned-reboot' | 'restart' | 'move-leader')
@@ -23,6 +24,8 @@ export type AppliedFault = {
 export type Truth = {
   /** The proxies that cut the links between peers really delay etcd's RTT probes, so RTTs are not checked. */
   readonly hasPeerProxies?: boolean;
+  /** Undefined if the members had only memory. */
+  readonly disk?: FieldDisk | undefined;
   readonly faults: readonly AppliedFault[];
   /** When each write of the test's own client was acknowledged. It writes through every member once per second. */
   readonly acknowledgedAt: readonly number[];
