@@ -143,7 +143,7 @@ export function concludeLogs(evidence: LogEvidence, context: HostInput): Conclus
   }));
   const down = members.filter((member) => member.finalExit !== undefined && !isRunning(member, view, context));
   const lastTimes = [read.lastAt, ...[...kinds.values()].map(({ last }) => last)];
-  const rows = buildLogRows({ ...evidence, members }, findLogEnd(read, log, lastTimes), down);
+  const rows = buildLogRows({ ...evidence, members }, findLogEnd(read, log, lastTimes), down, view);
   const assessment = assessLog(rows, evidence, down);
   const isUnexplained = assessment.verdict === 'ok' && members.some((member) => isDown(member, view, context));
   const contradictions = findContradictions(listLogClaims(evidence));

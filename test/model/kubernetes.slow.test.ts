@@ -20,7 +20,7 @@ const moments: readonly (readonly [
   readonly CheckId[],
 ])[] = [
   ['06:28:30', 'idle', 'healthy', undefined, []],
-  ['06:29:50', 'idle, a noisy disk', 'degraded', 'slow-disk', ['wal-fsync-p99', 'backend-commit-p99']],
+  ['06:29:50', 'idle, the disk is as noisy as it was earlier', 'healthy', undefined, []],
   ['06:34:00', 'idle', 'healthy', undefined, []],
   ['06:36:00', 'the API server is gone', 'healthy', 'clients-gone', []],
   ['06:42:30', 'idle', 'healthy', undefined, []],
@@ -114,13 +114,12 @@ describe.each(['screen', 'check', 'daemon'] as const)(
       seen = await watchHour(who);
     });
 
-    // Five seconds of an idle cluster contain too few writes to evaluate a disk.
-    const checkedMoments =
-      who === 'daemon' ? [] : moments.filter(([, , , cause]) => who === 'screen' || cause !== 'slow-disk');
-    test.each(checkedMoments)('%s %s: %s, %s', (utc, _what, verdict, cause, checks) => {
+    test.each(who === 'daemon' ? [] : moments)('%s %s: %s, %s', (utc, _what, verdict, cause, checks) => {
       const view = seen.views.findLast((one) => formatUtcTime(one.at) <= utc);
       expect({ verdict: assessCluster(view).verdict, cause: view?.causes[0]?.cause }).toEqual({ verdict, cause });
-      const loud = new Set(view?.findings.filter(({ severity }) => severity !== 'info').map(({ check }) => check));
+      const loud = new Set(
+        view?.findings.filter(({ severity, isUsual }) => severity !== 'info' && !isUsual).map(({ check }) => check),
+      );
       if (verdict === 'healthy') expect([...loud]).toEqual([]);
       else expect([...loud]).toEqual(expect.arrayContaining([...checks]));
     });
@@ -131,8 +130,9 @@ describe.each(['screen', 'check', 'daemon'] as const)(
       expect(view?.causes[0]?.headline).toMatch(headline);
     });
 
-    test('no finding, cause, event or line exceeds info while the cluster is healthy', () => {
-      expect(listAboveInfo(seen, isQuiet)).toEqual([]);
+    test('only the notice about the disks exceeds info while the cluster is healthy', () => {
+      const isNotice = (text: string) => /etcd's guideline|line wal-fsync-p99/.test(text);
+      expect(listAboveInfo(seen, isQuiet).filter((text) => !isNotice(text))).toEqual([]);
     });
 
     test('no member is safe to stop just after another returns, even without its uptime', () => {
@@ -162,7 +162,7 @@ describe('the timeline', () => {
   });
 
   test.each([
-    ['06:26', '06:35', ['3 members: slow disk']],
+    ['06:26', '06:35', []],
     ['06:35', '06:36', ['clients gone: no watchers, no writes']],
     ['06:39', '06:43', []],
     ['06:43', '06:45', ['w-01, w-02 and w-03 drained: no impact, 98 writes/s, 44x the usual rate']],

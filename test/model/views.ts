@@ -265,7 +265,7 @@ function hashText(text: string): string {
 
 /** Builds the page of a busy member at `seconds`, with 100 fsyncs per second that take up to `fsync` seconds each. */
 const makeBusyPage = (seconds: number, fsync: number): Page => ({
-  etcd_disk_wal_fsync_duration_seconds: { 0.001: 0, [fsync]: 100 * seconds, Infinity: 0 },
+  etcd_disk_wal_fsync_duration_seconds: { [fsync / 2]: 0, [fsync]: 100 * seconds, Infinity: 0 },
   etcd_disk_backend_commit_duration_seconds: { 0.001: 0, 0.004: 10 * seconds, Infinity: 0 },
   etcd_server_quota_backend_bytes: 2048 * mebibyte,
   etcd_server_has_leader: 1,

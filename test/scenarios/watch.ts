@@ -1,5 +1,6 @@
 import { createPoller, type Poller } from '../../src/collector/poll/poller.ts';
 import type { Connection } from '../../src/collector/transport/connection.ts';
+import type { Thresholds } from '../../src/model/metrics/thresholds.ts';
 import { createMonitor, type Monitor } from '../../src/model/monitor.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
 import { sampleDeadlineMs } from '../collector/polling.ts';
@@ -26,6 +27,7 @@ export type Watch = {
 
 export type WatchOptions = {
   readonly windowSeconds?: number | undefined;
+  readonly thresholds?: Thresholds | undefined;
   readonly connection?: Partial<Connection> | undefined;
 };
 
@@ -33,10 +35,10 @@ const timeoutMs = 60_000;
 
 /** Starts watching in the background. */
 export function startWatch(cluster: LabCluster, options: WatchOptions = {}): Watch {
-  const { windowSeconds = 10 } = options;
+  const { windowSeconds = 10, thresholds = lenientThresholds } = options;
   const connection = toLabConnection(cluster, { dialTimeoutMs: sampleDeadlineMs, ...options.connection });
   const poller = createPoller(connection, { intervalSeconds: 1, minDeadlineMs: sampleDeadlineMs });
-  const monitor = createMonitor({ windowSeconds, thresholds: lenientThresholds });
+  const monitor = createMonitor({ windowSeconds, thresholds });
   const views: ClusterView[] = [];
   let onView = () => {};
   const reading = (async () => {

@@ -2,6 +2,7 @@ import { describeProbe, formatExitAdvice } from '../../model/commands/exit-advic
 import type { Level, Severity } from '../../model/core/severity.ts';
 import { decisiveMessage, reportsFailure } from '../../model/files/about-etcd.ts';
 import { findLoggedLoop } from '../../model/history/crash-loop.ts';
+import type { ClusterView } from '../../model/view/view.ts';
 import { formatDuration, formatSeconds, joinLabels } from '../../util/format.ts';
 import { joinFirstFew } from '../../util/strings.ts';
 import { formatDayTime } from '../../util/time.ts';
@@ -22,6 +23,7 @@ import { explainEmptyLog, isNearLogEnd, recentLogLabel, summarizeLogGaps } from 
 import { describeRestarts, overlappingStopsKind } from './restarts.ts';
 import { describeLargeResponses, listAdvice } from './slow-requests.ts';
 import { describeStop } from './stops.ts';
+import { areLinesUsual } from './usual-lines.ts';
 
 /** One kind of message, with its assessment. */
 export type LogSummaryRow = RankedRow & {
@@ -32,6 +34,7 @@ export type LogSummaryRow = RankedRow & {
   readonly name: string;
   /** Replaces the advice of the pattern. */
   readonly advice?: string | undefined;
+  readonly isUsual?: boolean | undefined;
   /** The problem rules out OK, however long ago it was. */
   readonly isLasting?: boolean | undefined;
 };
@@ -39,7 +42,12 @@ export type LogSummaryRow = RankedRow & {
 export const formatOccurrences = (count: number): string => (count === 1 ? 'once' : `${count} times`);
 
 /** Sorted by importance. `end` is the end of the log, and `down` lists the members whose log ends with an exit. */
-export function buildLogRows(evidence: LogEvidence, end: number, down: readonly MemberEvidence[]): LogSummaryRow[] {
+export function buildLogRows(
+  evidence: LogEvidence,
+  end: number,
+  down: readonly MemberEvidence[],
+  view?: ClusterView,
+): LogSummaryRow[] {
   const { members, read } = evidence;
   const kinds = new Map(evidence.kinds);
   for (const { unfinishedStart } of members)
@@ -72,6 +80,7 @@ export function buildLogRows(evidence: LogEvidence, end: number, down: readonly 
       byMember: byMember.toSorted((a, b) => b.count - a.count),
       ...describeRow(pattern, stats, formatScope(byMember)),
     };
+    if (areLinesUsual(pattern, stats, view)) return { ...row, severity: 'info', isUsual: true };
     if (pattern === noLeaderPattern && loss !== undefined) {
       const scope = formatScope(losses.map(({ member }) => member));
       return { ...row, severity: 'critical', ...describeQuorumLoss(loss, scope, members) };
@@ -228,6 +237,7 @@ export function assessLog(
   const earlier = problems.filter((row) => !row.isRecent);
   const listNames = (list: readonly LogSummaryRow[]) =>
     joinFirstFew([...new Set(list.map(({ name }) => name))], maxNames);
+  const usual = rows.filter(({ isUsual }) => isUsual);
   const isQuiet = first === undefined && down.length === 0;
   const parts = [
     isQuiet &&
@@ -238,6 +248,7 @@ export function assessLog(
       `the log ends with etcd ${down.every(isStopped) ? 'stopped' : 'down'}${members.length > 1 ? formatMembers(down) : ''}${describeStop(down)}`,
     isQuiet && restarts.length > 0 && describeRestarts(restarts),
     earlier.length > 0 && `earlier: ${listNames(earlier)}`,
+    usual.length > 0 && `as usual for this cluster: ${listNames(usual)}`,
     !isQuiet && missing,
   ];
   const summary = parts.filter((part) => typeof part === 'string').join('; ');

@@ -11,12 +11,18 @@ export type LineStats = {
   /** When the latest unbroken series of lines began. */
   readonly since?: number | undefined;
   readonly longestSeconds?: number | undefined;
+  /** The count at `last`, in which a line's weight decays over `recentCountSeconds`. Defaults to `count`. */
+  readonly recentCount?: number | undefined;
+  /** The last line about a delay of at least a second, or about a request that failed. */
+  readonly lastStallAt?: number | undefined;
   /** The line with the longest duration, or else the newest. */
   readonly example: LogLine;
   readonly exits?: ExitStats | undefined;
   /** How many of the lines were about a large response, and the largest one. */
   readonly large?: { readonly count: number; readonly bytes: number; readonly line: LogLine } | undefined;
 };
+
+export const recentCountSeconds = 900;
 
 /** How many of the lines were exits, and the reason for the last one. */
 type ExitStats = {
@@ -54,17 +60,30 @@ export const addLineStats = (kinds: Map<LogKind, LineStats>, kind: LogKind, stat
   void kinds.set(kind, mergeLineStats(kinds.get(kind), stats));
 
 export function toLineStats(line: LogLine, longestSeconds?: number, large?: LineStats['large']): LineStats {
-  return { count: 1, first: line.at, last: line.at, since: line.at, longestSeconds, example: line, large };
+  const isStall = (longestSeconds ?? 0) >= 1 || 'error' in line.fields || 'timeout' in line.fields;
+  return {
+    count: 1,
+    first: line.at,
+    last: line.at,
+    since: line.at,
+    longestSeconds,
+    lastStallAt: isStall ? line.at : undefined,
+    example: line,
+    large,
+  };
 }
 
 export function mergeLineStats(current: LineStats | undefined, added: LineStats): LineStats {
   if (current === undefined) return added;
   const isLonger = (added.longestSeconds ?? 0) > (current.longestSeconds ?? 0);
   const isNewer = current.longestSeconds === undefined && (added.last ?? 0) >= (current.last ?? 0);
+  const last = maxDefined(current.last, added.last);
   return {
     count: current.count + added.count,
     first: minDefined(current.first, added.first),
-    last: maxDefined(current.last, added.last),
+    last,
+    recentCount: decayCount(current, last) + decayCount(added, last),
+    lastStallAt: maxDefined(current.lastStallAt, added.lastStallAt),
     since: (added.last ?? 0) >= (current.last ?? 0) ? extendSeries(added, current) : extendSeries(current, added),
     longestSeconds: isLonger ? added.longestSeconds : current.longestSeconds,
     example: isLonger || isNewer ? added.example : current.example,
@@ -72,6 +91,9 @@ export function mergeLineStats(current: LineStats | undefined, added: LineStats)
     large: mergeLarge(current.large, added.large),
   };
 }
+
+const decayCount = ({ count, recentCount = count, last }: LineStats, at = 0): number =>
+  recentCount * Math.exp(((last ?? at) - at) / (recentCountSeconds * 1000));
 
 const maxSeriesGapMs = 60_000;
 

@@ -6,6 +6,7 @@ import { getWorstSeverity, type Severity, sortBySeverity } from '../core/severit
 import { addManualSteps, isPresent } from '../core/step.ts';
 import { timings } from '../core/timings.ts';
 import type { CheckTag } from '../core/traits.ts';
+import { describeHeldVoters } from '../maintenance/can-drain.ts';
 import type { Thresholds } from '../metrics/thresholds.ts';
 import { type Disturbance, findDisturbance, isRejectingAsLearner } from '../view/after-effects.ts';
 import { type Cause, type CauseId, listUnexplained } from '../view/cause.ts';
@@ -160,7 +161,7 @@ function toCause(
   severity: Severity,
   explains: readonly Finding[],
 ): Cause {
-  const { about, confidence, headline, brief, effect, dont, support, against } = cause;
+  const { about, confidence, headline, brief, effect, support, against } = cause;
   const reasons = cause.evidence.filter(isPresent);
   const evidence =
     reasons.length > 0 ? [...describeCustomThreshold(support), ...reasons] : support.map((finding) => finding.text);
@@ -180,6 +181,7 @@ function toCause(
     subject: about?.id ?? 'cluster',
     subjectName: about?.label ?? 'cluster',
     confidence,
+    title: cause.title,
     headline,
     brief,
     effect: effect !== undefined && canStateEffect(context, definition) ? effect : undefined,
@@ -188,7 +190,9 @@ function toCause(
     why: [...evidence.flatMap((reason) => (isDetail(reason) ? [] : reason)), against].filter(isPresent),
     do: mainSteps,
     exports: mainSteps.some((step) => typeof step === 'object' && step.needsExports) ? exports : undefined,
-    dont,
+    dont:
+      [cause.holdsVoters && describeHeldVoters(context.view, about?.id), cause.dont].filter(isPresent).join(', or ') ||
+      undefined,
     chart: cause.chart ?? definition.chart ?? 'load',
     because: [...new Set(support.map(({ check }) => check))],
     explains,

@@ -46,6 +46,7 @@ export type PossibleCause = {
   readonly confidence: Confidence;
   /** Defaults to the worst severity of the findings that it explains. */
   readonly severity?: Severity | undefined;
+  readonly title?: string | undefined;
   readonly headline: string;
   readonly brief?: string | undefined;
   /** Shown only while `assessService` says that reads and writes work, unless `hasOutageEffect` is set. */
@@ -62,6 +63,8 @@ export type PossibleCause = {
   readonly cpuSymptom?: Optional<string>;
   /** Safest first. */
   readonly steps: readonly Optional<Detailed<Step>>[];
+  /** Adds the voters that the drain gate refuses to `dont`. A cause never decides that itself. */
+  readonly holdsVoters?: boolean | undefined;
   readonly dont?: string | undefined;
   /** Overrides the chart of the definition. */
   readonly chart?: ChartId | undefined;

@@ -120,7 +120,7 @@ export const isRestatedBy = (cause: Cause, check: CheckId): boolean =>
   cause.because.includes(check) || [findCauseDefinition(cause), findCheck(check)].every((one) => one?.reportsDowntime);
 
 export function formatCauseTitle(cause: Cause): string {
-  const title = findCauseDefinition(cause)?.title ?? cause.cause;
+  const title = cause.title ?? findCauseDefinition(cause)?.title ?? cause.cause;
   return cause.confidence === 'low' ? `${title}?` : title;
 }
 

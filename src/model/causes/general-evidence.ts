@@ -43,11 +43,11 @@ export function addGeneralEvidence(context: CauseContext, cause: PossibleCause):
   return {
     ...cause,
     confidence: 'low',
+    title: 'saturated host CPU',
     headline: `${brief}, which possibly causes the ${cause.cpuSymptom}.`,
     brief,
     effect: 'Reads and writes work, but can be slow.',
     against: undefined,
-    dont: undefined,
     evidence: [describeSaturation(host), ...evidence],
     steps: [...describeBusyHost(host).steps, 'If the problem persists with idle CPU time, continue:', ...cause.steps],
   };

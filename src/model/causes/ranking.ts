@@ -7,6 +7,7 @@ import { findCauseDefinition } from './causes.ts';
 export type Rank = {
   readonly explainsState?: boolean | undefined;
   readonly severity: Severity;
+  readonly isStanding?: boolean | undefined;
   readonly isInactive?: boolean | undefined;
   readonly isSymptom?: boolean | undefined;
   readonly confidence: Confidence;
@@ -21,6 +22,7 @@ const criteria: readonly {
 }[] = [
   { text: 'does not explain the state of the cluster', isLower: ({ explainsState }) => !explainsState },
   { text: 'is less severe', isLower: (rank, other) => compareSeverity(rank.severity, other.severity) > 0 },
+  { text: 'is a standing condition', isLower: ({ isStanding }) => isStanding },
   { text: 'is not happening now', isLower: ({ isInactive }) => isInactive },
   { text: 'is only a symptom', isLower: ({ isSymptom }) => isSymptom },
   { text: 'has no certain cause', isLower: ({ confidence }) => confidence === 'low' },

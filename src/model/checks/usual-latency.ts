@@ -1,6 +1,7 @@
 import { formatValue, joinLabels, plural } from '../../util/format.ts';
 import { dayMs, formatClock, formatDay } from '../../util/time.ts';
 import { isBreached } from '../core/severity.ts';
+import { establishedSeconds } from '../metrics/latency/allowance.ts';
 import type { StandingExcess } from '../metrics/latency/judgment.ts';
 import { type MetricId, metricRegistry } from '../metrics/registry.ts';
 import type { Facts } from '../view/facts.ts';
@@ -13,7 +14,7 @@ import type { CheckFinding } from './check.ts';
  */
 export function reportUsualLatency(metric: MetricId, { members, at }: Facts): CheckFinding | [] {
   const affected = members.flatMap((member) => {
-    const excess = metric === 'peerRttP99' ? findDistantLink(member) : member.latency?.judgments[metric]?.standing;
+    const excess = metric === 'peerRttP99' ? findDistantLink(member) : findExcess(member, metric, at);
     return excess ? { ...excess, label: member.label } : [];
   });
   if (affected.length === 0) return [];
@@ -36,13 +37,24 @@ export function reportUsualLatency(metric: MetricId, { members, at }: Facts): Ch
     threshold,
     unit,
     text: `${statement}: ${figure} ${since}`,
-    shorter: [`${brief}: ${figure} ${since}`, `${brief}: ${figure}`, ...(latency === 'disk' ? [brief] : [])],
-    remedy: `This is not a change, and it is not urgent. ${latency === 'disk' ? diskRemedy : check?.remedy}`,
+    shorter: [
+      `${latency === 'disk' ? `${plural(affected, '# disk misses', '# disks miss')} etcd's guideline` : brief}: ${figure} ${since}`,
+      `${brief}: ${figure}`,
+      ...(latency === 'disk' ? [brief] : []),
+    ],
+    remedy: `${latency === 'disk' ? diskRemedy : check?.remedy} A value that is usual is not urgent.`,
     source: check?.source ?? '',
   };
 }
 
-const diskRemedy = 'Give etcd a faster or dedicated disk before the load grows, or set your own threshold.';
+const diskRemedy = 'Give etcd a faster or dedicated disk before the load grows.';
+
+/** With a fast fsync, the other latencies depend on the load, which a short past does not represent. */
+function findExcess({ latency }: MemberView, metric: MetricId, at: number): StandingExcess | undefined {
+  const excess = latency?.judgments[metric]?.standing;
+  const isEstablished = at - (excess?.since ?? at) >= establishedSeconds * 1000;
+  return isEstablished || latency?.judgments.walFsyncP99?.standing ? excess : undefined;
+}
 
 /** A link that is a problem has a finding of its own, and one that has become fast is no longer distant. */
 function findDistantLink({ latency, readings: { peerRttP99 } }: MemberView): StandingExcess | undefined {

@@ -7,6 +7,7 @@ import { listForms, type Message, withDetails } from '../core/message.ts';
 import type { Step } from '../core/step.ts';
 import type { Access } from '../sample/access.ts';
 import type { Facts } from '../view/facts.ts';
+import { isUnavailable } from '../view/member-state.ts';
 import { selectMembersByName } from '../view/members.ts';
 import { isVoter } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
@@ -86,6 +87,21 @@ export function assessDrain(facts: Facts, member: MemberView, commands?: Command
 /** Puts the answer that names the worst voter first, and keeps the order of the others. */
 export const sortWorstFirst = (drains: readonly DrainAssessment[]): DrainAssessment[] =>
   drains.toSorted((a, b) => (b.blockers[0]?.excess ?? 0) - (a.blockers[0]?.excess ?? 0));
+
+/** The running voters that the gate refuses. */
+export const listHeldVoters = (facts: Facts): readonly MemberView[] =>
+  listRunningVoters(facts).filter((member) => findDrainBlockers(facts, member).length > 0);
+
+const listRunningVoters = ({ members }: Facts) => members.filter((member) => isVoter(member) && !isUnavailable(member));
+
+/** Completes "don't ..." for a problem of the member `subjectId`. Undefined if the gate allows all others. */
+export function describeHeldVoters(facts: Facts, subjectId: string | undefined): string | undefined {
+  const isOther = ({ id }: MemberView) => id !== subjectId;
+  const held = listHeldVoters(facts).filter(isOther);
+  if (held.length === 0) return undefined;
+  if (held.length < listRunningVoters(facts).filter(isOther).length) return `take down ${joinLabels(held, 'or')}`;
+  return `take ${subjectId === undefined ? 'a' : 'another'} voter down`;
+}
 
 /** Returns 0 for yes, 1 for no and 3 for unknown. With `isForAll`, the answer `after` counts as yes. */
 export function getDrainExitCode(drains: readonly DrainAssessment[], isForAll: boolean): 0 | 1 | 3 {

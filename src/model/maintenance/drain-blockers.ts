@@ -40,7 +40,13 @@ export function findDrainBlockers(facts: Facts, member: MemberView): readonly Re
   if (facts.quorum.voters === 1) return [onlyVoter];
   const others = facts.members.filter((other) => other.id !== member.id && isVoter(other));
   const context = { facts, member, others, healthy: others.filter((other) => findVoterProblem(other) === undefined) };
-  const quorum = [checkVoterCount(context), checkPeerLinks(context), checkUptime(context), checkRoundTrips(context)];
+  const quorum = [
+    checkVoterCount(context),
+    checkPeerLinks(context),
+    checkUptime(context),
+    checkRoundTrips(context),
+    checkSuspectedDisks(context),
+  ];
   return [...quorum, ...problems, checkNodes(context), checkWriteEvidence(context), ...rejoin]
     .filter((blocker) => blocker !== undefined)
     .toSorted((a, b) => rank(a) - rank(b));
@@ -142,6 +148,16 @@ function checkRoundTrips({ facts, healthy }: DrainContext): Refusal | undefined 
   if (suspects.length === 0 || healthy.length - suspects.length >= facts.quorum.needed) return undefined;
   const brief = `still measuring the peer RTT of ${joinLabels(suspects)}`;
   return { ...unknown('round-trips', `${brief}, which has been high before`, 'try again with --wait 2m', true), brief };
+}
+
+/** A process that has just started cannot tell a burst from a slow disk that an older one would refuse. */
+function checkSuspectedDisks({ facts, healthy }: DrainContext): Refusal | undefined {
+  const suspects = healthy.filter(({ latency: { judgments } = {} }) =>
+    [judgments?.walFsyncP99, judgments?.backendCommitP99].some((judgment) => judgment?.state === 'suspected'),
+  );
+  if (!facts.isHistoryShort || suspects.length === 0 || healthy.length - suspects.length >= facts.quorum.needed)
+    return undefined;
+  return pending('disk-latency', `still measuring the disk latency of ${joinLabels(suspects)}`);
 }
 
 /** One node at a time: even a healthy voter can go down at any moment if its node is cordoned or not ready. */

@@ -14,7 +14,7 @@ import {
 } from '../view/reboots.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import type { DrainAnswer } from './can-drain.ts';
-import { answerLabels, assessDrain, type DrainAssessment, listDrains, sortWorstFirst } from './can-drain.ts';
+import { answerLabels, assessDrain, type DrainAssessment, listHeldVoters } from './can-drain.ts';
 import { findDrainBlockers } from './drain-blockers.ts';
 import { wasSeenLate } from './earlier-steps.ts';
 import {
@@ -25,6 +25,7 @@ import {
   isPossiblyDone,
   type RollingMaintenance,
 } from './progress.ts';
+import { describeWorstVoter } from './voter-problems.ts';
 
 /** Whether to continue a maintenance. `WAIT` clears by itself or with the next step. `STOP` needs intervention. */
 export type MaintenanceSignal = {
@@ -315,10 +316,9 @@ function toBlockedSignal(view: ClusterView, drain: DrainAssessment): Maintenance
   if (view.kubernetes) return wait(`${ask}: etcdoc check --can-drain all`, `${ask}.`);
   // The member's own blockers leave out its own problem, which can be the worst one.
   const lacksVoters = blockers[0]?.excess !== undefined;
-  const { brief } = (lacksVoters && sortWorstFirst([drain, ...listDrains(view)])[0]) || drain;
-  const isHeld = (member: MemberView): boolean =>
-    isVoter(member) && !isUnavailable(member) && findDrainBlockers(view, member).length > 0;
-  const held = view.members.filter((member) => member.id === memberId || isHeld(member));
+  const brief = (lacksVoters && describeWorstVoter(view, view.members.filter(isVoter))) || drain.brief;
+  const refused = listHeldVoters(view);
+  const held = view.members.filter((member) => member.id === memberId || refused.includes(member));
   const names = listUnqueriedVoters(view).length > 0 ? 'all nodes' : joinLabels(held);
   const detail = secondsLeft === undefined ? `: ${brief}` : ` for another ${formatDuration(secondsLeft)}`;
   const text = `Keep ${names} up${detail}.`;

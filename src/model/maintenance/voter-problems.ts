@@ -59,6 +59,20 @@ export function findVoterProblem(member: MemberView): VoterProblem | undefined {
   }
 }
 
+/** "cp-2 is SLOW (...)". A failed voter comes first, and then the one that the headline's cause is about. */
+export function describeWorstVoter({ causes }: ClusterView, voters: readonly MemberView[]): string | undefined {
+  const subjects = causes.flatMap(({ subject, severity }) => (severity === 'info' ? [] : subject));
+  const problems = voters.flatMap((member) => {
+    const problem = findVoterProblem(member);
+    return problem ? { ...problem, label: member.label, position: [...subjects, member.id].indexOf(member.id) } : [];
+  });
+  const [worst] = problems.sort(
+    (a, b) =>
+      Number(a.isMinor ?? 0) - Number(b.isMinor ?? 0) || a.position - b.position || (b.excess ?? 1) - (a.excess ?? 1),
+  );
+  return worst && `${worst.label} ${worst.text}`;
+}
+
 /** A full database is not listed, because it must not block the actions that fix it. */
 const issueProblems: Readonly<Record<MemberIssue, (member: MemberView) => VoterProblem | undefined>> = {
   defragmenting: () => ({ text: 'is being defragmented', isTransient: true }),

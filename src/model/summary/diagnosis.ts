@@ -10,7 +10,7 @@ import { isMaintenanceOpen } from '../history/node-maintenance.ts';
 import { listDrains, sortWorstFirst } from '../maintenance/can-drain.ts';
 import { summarizeEndedMaintenance } from '../maintenance/progress.ts';
 import { deriveEndSignal, deriveMaintenanceStage, type MaintenanceSignal } from '../maintenance/stage.ts';
-import { findVoterProblem } from '../maintenance/voter-problems.ts';
+import { describeWorstVoter, findVoterProblem } from '../maintenance/voter-problems.ts';
 import { areMembersKnown, findLabelById, isReconnecting } from '../sample/access.ts';
 import type { AnyChart } from '../view/cause.ts';
 import type { Alert } from '../view/finding.ts';
@@ -20,6 +20,7 @@ import { isVoter } from '../view/quorum.ts';
 import { assessService } from '../view/service.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { type Problem, rankProblems } from './problems.ts';
+import { omitStanding } from './standing.ts';
 import type { Badge, StateDefinition } from './state-definition.ts';
 import { findClusterState, toBadge } from './states.ts';
 import { assessCluster } from './verdict.ts';
@@ -81,7 +82,8 @@ function diagnose(view: ClusterView): Diagnosis {
   const effect = [stage?.detail, describeEffect(state, view)].filter(Boolean).join(' ');
   const badge = toBadge(view, state);
   const heading = addAfterEffect(view, { headline: stage?.headline ?? state.headline(view), brief: stage?.brief });
-  return { ...base, badge, ...heading, effect, goOn };
+  const others = rankProblems(view, undefined).filter(({ isStanding }) => isStanding);
+  return { ...base, badge, ...heading, effect, goOn, others };
 }
 
 type Heading = Pick<Diagnosis, 'headline' | 'brief'>;
@@ -99,14 +101,15 @@ function addAfterEffect({ findings, nodeSteps }: ClusterView, heading: Heading):
  * gives the gate's answer, but without `GO`. A warning is not a fault.
  */
 function waitForFault(view: ClusterView, { approved }: MaintenanceSignal): MaintenanceSignal | undefined {
-  const { verdict } = assessCluster(view);
+  const { verdict } = assessCluster(omitStanding(view));
+  const voters = view.members.filter(isVoter);
   // Line 1 does not show such a fault if its check is disabled.
-  const [fault] = view.members.filter(isVoter).flatMap((member) => {
+  const hasFault = voters.some((member) => {
     const problem = member.sample.node?.cordoned ? undefined : findVoterProblem(member);
     // The cluster does not rely on the member that goes down next, so it can be slow.
-    if (problem === undefined || (problem.isMinor && member.label === approved)) return [];
-    return `${member.label} ${problem.text}`;
+    return problem !== undefined && !(problem.isMinor && member.label === approved);
   });
+  const fault = hasFault ? describeWorstVoter(view, voters) : undefined;
   if (fault === undefined && verdict !== 'unhealthy' && verdict !== 'unknown') return undefined;
   const check = 'Check the problem first.';
   if (approved === undefined || verdict === 'unknown')

@@ -15,6 +15,7 @@ import type { Finding } from '../view/finding.ts';
 import { countsTowardsQuorum, isVoter } from '../view/quorum.ts';
 import type { TimelineEntry } from '../view/timeline-entry.ts';
 import type { ClusterView } from '../view/view.ts';
+import { isStanding } from './standing.ts';
 import { findClusterState } from './states.ts';
 
 /** A cause, or a finding that no cause explains, prepared for display. */
@@ -48,6 +49,7 @@ export function rankProblems(view: ClusterView, state: ClusterStateId | undefine
   return [...causes, ...findings]
     .map((problem) => ({
       ...problem,
+      isStanding: isStanding(problem.source),
       explainsState: state !== undefined && explainsState(problem.source, state, view),
     }))
     .filter(({ source, severity, explainsState }) => !source.isPending && (severity !== 'info' || explainsState))

@@ -24,6 +24,7 @@ import { isRebooting } from '../view/reboots.ts';
 import { assessReads, assessService, describeService } from '../view/service.ts';
 import type { Alarm, ClusterView } from '../view/view.ts';
 import { pickStateColor } from './impact.ts';
+import { omitStanding } from './standing.ts';
 import type { Badge, StateDefinition } from './state-definition.ts';
 import { assessCluster } from './verdict.ts';
 
@@ -152,7 +153,7 @@ const clusterStates: readonly StateDefinition[] = [
     level: 'ok',
     isInformational: true,
     // Listed before the states that a planned reboot alone would trigger.
-    applies: (view) => findActiveMaintenance(view) !== undefined && isHealthyExceptReboot(view),
+    applies: (view) => findActiveMaintenance(view) !== undefined && isHealthyExceptReboot(omitStanding(view)),
     headline: () => 'Nodes are in maintenance.',
     stillWorks: (view) => {
       const { healthy, unknown = 0, voters } = view.quorum;

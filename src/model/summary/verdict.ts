@@ -37,13 +37,16 @@ export const needsMoreSamples = ({ members, leader }: ClusterView): boolean =>
   members.some(
     (member) =>
       member.mayHaveDiverged ||
-      Object.values(member.latency?.judgments ?? {}).some(({ state }) => state === 'suspected') ||
+      (hasSuspectedLatency(member) && !members.some(({ slowness }) => slowness)) ||
       member.readings.linearizableReadSeconds.unknown?.reason === 'collecting' ||
       (leader.id !== undefined &&
         member.role !== 'learner' &&
         hasIssue(member, 'no-leader') &&
         !hasIssue(member, 'cut-off')),
   );
+
+const hasSuspectedLatency = ({ latency }: MemberView): boolean =>
+  Object.values(latency?.judgments ?? {}).some(({ state }) => state === 'suspected');
 
 /** Rates need two metrics pages. A busy member or a port-forward that is slow to open can miss one. */
 export const lacksSecondPage = ({ sample, readings }: MemberView): boolean =>

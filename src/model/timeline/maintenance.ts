@@ -8,6 +8,7 @@ import {
   isStillDown,
   type NodeMaintenance,
 } from '../history/node-maintenance.ts';
+import { isStanding } from '../summary/standing.ts';
 import type { EventEntry } from '../view/finding.ts';
 import { getBestCaseMargin } from '../view/quorum.ts';
 import { isDrainUnfinished, isRebooting } from '../view/reboots.ts';
@@ -122,7 +123,9 @@ function updateMaintenance(state: Maintenance, steps: NodeMaintenance, { view, m
     state.pauseSeconds = steps.wasAlreadyDown ? undefined : measurePauseSince(steps.downAt, moment);
     state.leader = view.leader.name;
   }
-  const hasAlert = view.findings.some(({ subject, severity }) => subject === steps.memberId && severity === 'critical');
+  const hasAlert = view.findings.some(
+    (finding) => finding.subject === steps.memberId && finding.severity === 'critical' && !isStanding(finding),
+  );
   if (hasAlert && isStillDown(steps) && !steps.isUnplanned) raiseSeverity(entry, 'critical');
   // Like the headline, the entry returns to info once the reboot is back on track.
   else if (

@@ -94,6 +94,8 @@ export type Cause = {
   readonly subject: string;
   readonly subjectName: string;
   readonly confidence: Confidence;
+  /** Replaces the title of the definition if the headline blames something else. */
+  readonly title?: string | undefined;
   /** One sentence that names the member: "cp-3 has a slow disk." */
   readonly headline: string;
   /** The headline without its details, for narrow screens. */

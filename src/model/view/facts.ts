@@ -26,7 +26,7 @@ import { deriveLeadership, isLeaderUnstable } from './leadership.ts';
 import type { MemberState } from './member-state.ts';
 import { sortMembers } from './members.ts';
 import { deriveQuorum } from './quorum.ts';
-import { type MemberReadings, type ReadingOptions, readMember } from './readings.ts';
+import { type MemberReadings, type ReadingOptions, readMemberMetrics } from './readings.ts';
 import { getMaxRevision, getMaxTerm, measureClusterRevisionRate } from './revision.ts';
 import { canHaveSlowNetwork, findSlowness } from './slowness.ts';
 import type { ClusterView, MemberRole, MemberView, ViewFreshness } from './view.ts';
@@ -43,7 +43,11 @@ export function deriveFacts(moment: Moment, windowSeconds: number, options: Read
   const alarms = deriveAlarms(sample);
   const leader = deriveLeadership(moment);
   const contexts = sample.members.map((member) => createMetricContext(moment, member, windowSeconds));
-  const measured = contexts.map((context) => ({ ...readMember(context, options), context, member: context.member }));
+  const measured = contexts.map((context) => ({
+    ...readMemberMetrics(context, options),
+    context,
+    member: context.member,
+  }));
   const rtt = Object.fromEntries(
     measured.filter(({ member }) => hasResponded(member)).map((one) => [one.member.id, one.rtt]),
   );

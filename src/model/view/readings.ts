@@ -27,7 +27,7 @@ export type MemberReadings = {
   readonly links: readonly Reading[];
 };
 
-export function readMember(context: MetricContext, options: ReadingOptions): MemberReadings {
+export function readMemberMetrics(context: MetricContext, options: ReadingOptions): MemberReadings {
   const { getLevels, thresholds, latency } = options;
   const judgments = latency?.get(context.member.id)?.judgments;
   const readDefault = (metric: MetricId): Reading => {

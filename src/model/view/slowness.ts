@@ -8,10 +8,11 @@ import { roundTripFamily, rttAssessmentSeconds } from '../metrics/evaluate-round
 import { createMetricContext, type MetricContext } from '../metrics/evaluation.ts';
 import { usualFactor } from '../metrics/latency/allowance.ts';
 import { countAbove } from '../metrics/quantile.ts';
+import { withLevel } from '../metrics/read-metric.ts';
 import { type MetricId, metricRegistry } from '../metrics/registry.ts';
 import { getAccess } from '../sample/access.ts';
 import type { MemberSample } from '../sample/sample.ts';
-import { type MemberReadings, type ReadingOptions, readMember } from './readings.ts';
+import { type MemberReadings, type ReadingOptions, readMemberMetrics } from './readings.ts';
 
 /** The measurement that makes a member too slow to rely on. `excess` is its ratio to the default warning threshold. */
 export type Slowness = {
@@ -43,14 +44,18 @@ export function findSlowness(
   const latencies: Readonly<Record<Slowness['metric'], Reading | undefined>> = {
     walFsyncP99: read('walFsyncP99'),
     backendCommitP99: read('backendCommitP99'),
-    peerRttP99: pickFastestLink(links),
+    peerRttP99: findSlowLink(links, otherVoters),
     linearizableReadSeconds: findSlowRead(own, otherVoters),
   };
   const slow = (Object.keys(latencies) as Slowness['metric'][]).flatMap((metric) => {
     const { level = 'unknown', value: seconds = 0 } = latencies[metric] ?? {};
     return isBreached(level) ? { metric, seconds, excess: seconds / getWarningSeconds(metric) } : [];
   });
-  return slow.sort((a, b) => b.excess - a.excess)[0];
+  // A slow fsync makes commits slow too, and the two would take turns on the screen.
+  const hasSlowFsync = slow.some(({ metric }) => metric === 'walFsyncP99');
+  return slow
+    .filter(({ metric }) => !hasSlowFsync || metric !== 'backendCommitP99')
+    .sort((a, b) => b.excess - a.excess)[0];
 }
 
 /**
@@ -73,13 +78,22 @@ export function canHaveSlowNetwork({ context: { moment, member }, links }: Measu
 function recallReadings({ moment, member }: MetricContext, options: ReadingOptions): MemberReadings | undefined {
   const last = findLastScrapeOfProcess(moment, member);
   if (last === undefined || moment.secondsSince(last) >= timings.rebootSeconds) return undefined;
-  return readMember(createMetricContext(last, last.member(member.id) ?? member, timings.gateWindowSeconds), options);
+  return readMemberMetrics(
+    createMetricContext(last, last.member(member.id) ?? member, timings.gateWindowSeconds),
+    options,
+  );
 }
 
-/** One distant peer slows a link of every member, so a member is slow only if none of its links is normal. */
-function pickFastestLink(links: readonly Reading[]): Reading | undefined {
-  if (links.some(({ level }) => level === 'ok')) return undefined;
-  return links.filter(({ level }) => isBreached(level)).sort((a, b) => (a.value ?? 0) - (b.value ?? 0))[0];
+/** One distant peer slows a link of every member, so the member's fastest link decides. */
+function findSlowLink(links: readonly Reading[], otherVoters: readonly MeasuredMember[]): Reading | undefined {
+  if (!links.some(({ level }) => isBreached(level)) || links.some(({ level }) => level === 'ok')) return undefined;
+  const listValues = (readings: readonly Reading[]) => readings.flatMap(({ value }) => value ?? []);
+  const value = Math.min(...listValues(links));
+  const others = otherVoters.flatMap((other) => listValues(other.links));
+  const reading = withLevel({ value }, metricRegistry.peerRttP99.levels);
+  // If all links are about as slow, the problem is the network and not this member.
+  const isShared = others.length > 0 && value <= usualFactor * Math.min(...others);
+  return isShared && reading.level === 'warning' ? undefined : reading;
 }
 
 /**

@@ -194,6 +194,7 @@ function formatMembers(view: ClusterView, members: readonly MemberView[], { quic
 function listInactiveNotes({ disabledChecks = [], findings }: ClusterView): readonly string[] {
   const pending = [...new Set(findings.filter(({ isPending }) => isPending).map(({ check }) => check))];
   return [
+    findings.find(({ isUsual }) => isUsual)?.text,
     disabledChecks.length > 0 &&
       `${plural(disabledChecks, '# check is', '# checks are')} disabled in the config file: ${joinFirstFew(disabledChecks, 3)}`,
     pending.length > 0 && `${plural(pending, '# alert is', '# alerts are')} pending: ${joinFirstFew(pending, 3)}`,

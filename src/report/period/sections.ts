@@ -18,6 +18,7 @@ import {
   plural,
 } from '../../util/format.ts';
 import { sumBy } from '../../util/math.ts';
+import { capitalize } from '../../util/strings.ts';
 import { formatClock } from '../../util/time.ts';
 import { formatIsoDay, formatPeriodTime, formatSpanLength, formatSpanList, formatSpanTotal } from './format-time.ts';
 import { pickPeriodColor, summarizePeriod } from './summary.ts';
@@ -86,7 +87,8 @@ function listFacts({ data, members, seconds, missingSeconds, lastView }: Period)
     missingSeconds > 0 && `Of ${formatDuration(seconds)}, ${formatDuration(missingSeconds)} were not recorded.`,
   ];
   const end = `At the end: ${redactUrls(formatFirstLine(lastView))}`;
-  return [losses.filter(isPresent).join(' '), end].filter(Boolean);
+  const usual = lastView.findings.find(({ isUsual }) => isUsual);
+  return [losses.filter(isPresent).join(' '), end, usual ? `${capitalize(usual.text)}.` : ''].filter(Boolean);
 }
 
 function toTimeCells(period: Period, { at, endedAt, isPartial }: PeriodRow): string[] {

@@ -164,7 +164,13 @@ const observationNames: Readonly<Partial<Record<AnyMetricId, string>>> = {
   backendCommitP99: 'commits',
 };
 
-function explainExcess({ slow, observations }: Reading, name: string, breachText: string, noun: string): string[] {
+function explainExcess(
+  { slow, observations, level, usual }: Reading,
+  name: string,
+  breachText: string,
+  noun: string,
+): string[] {
+  if (level === 'ok' && usual !== undefined) return [`${breachText}, as usual`, 'as usual'];
   if (slow === undefined || observations === undefined)
     return [`${name} is ${breachText}, not confirmed`, 'not confirmed'];
   // The threshold can lie inside a histogram bucket, whose observations can be on either side.
@@ -172,7 +178,7 @@ function explainExcess({ slow, observations }: Reading, name: string, breachText
   const share = `${count} of ${formatCount(observations)} ${noun} ${breachText}`;
   // A p99 also needs more than 1% of the observations.
   const needed = Math.max(slow.needed, Math.floor(observations / 100) + 1);
-  const rule = slow.count < needed ? `warns at ${needed}` : 'not confirmed';
+  const rule = usual === undefined && slow.count < needed ? `warns at ${needed}` : 'not confirmed';
   return [
     `${name}: ${share}, ${rule}`,
     `${share}, ${rule}`,

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { memo, type ReactElement } from 'react';
+import { findCauseDefinition } from '../../model/causes/causes.ts';
 import { listForms, type Message, trimPeriod } from '../../model/core/message.ts';
 import { isPresent } from '../../model/core/step.ts';
 import { summarizeSafeToStop } from '../../model/maintenance/can-drain.ts';
@@ -78,7 +79,9 @@ export function selectHeader(context: PaneContext, facts: FrameFacts): HeaderPro
 
 function selectMessage({ view, diagnosis }: PaneContext): Pick<Summary, 'message' | 'tone'> {
   const { badge, notes, goOn, effect } = diagnosis;
-  const [note] = badge.level === 'ok' ? notes : [];
+  // The alerts pane shows what is over.
+  const past = view.causes.filter((cause) => findCauseDefinition(cause)?.isPast).map(({ headline }) => headline);
+  const note = badge.level === 'ok' ? notes.find((text) => !past.includes(text)) : undefined;
   // A note takes priority over "Reads and writes work", but not over a warning that follows that sentence.
   if (note !== undefined && splitSentences(effect).length <= 1) {
     const sentences = splitSentences(note);

@@ -44,7 +44,10 @@ function listReasons(view: ClusterView, member: MemberView, breaches: readonly B
   const values = breaches.map((breach) => breach.text + explainMissingAlert(breach));
   const isDueToValue = member.health === 'SLOW' || member.health === 'LAG';
   const reasons = isDueToValue ? values : [hint ?? member.problem, ...values].filter(isPresent);
-  return reasons.length > 0 ? reasons : ['no measured value is beyond its threshold'];
+  const isUsual = Object.values(member.readings).some(({ usual }) => usual !== undefined);
+  return reasons.length > 0
+    ? reasons
+    : [`no measured value is ${isUsual ? 'clearly worse than usual' : 'beyond its threshold'}`];
 }
 
 function explainMissingAlert({ isDisabled, finding }: BreachedReading): string {

@@ -30,7 +30,8 @@ const maxSteps = 3;
 
 export function selectAdvice({ diagnosis, state, canAct = false }: PaneContext): Advice {
   const { why, do: steps, exports, dont, others } = diagnosis;
-  const headlines = others.map(({ headline }) => headline);
+  // A standing condition already has its row among the alerts.
+  const headlines = others.flatMap(({ headline, isStanding }) => (isStanding ? [] : headline));
   return { why, do: steps, exports, dont, others: headlines, canAct, maxSteps: state.zoomed ? steps.length : maxSteps };
 }
 

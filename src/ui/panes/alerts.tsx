@@ -1,8 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
 import { memo, type ReactElement } from 'react';
+import { findCause } from '../../model/causes/causes.ts';
 import { findCheck } from '../../model/checks/custom-thresholds.ts';
 import { listForms } from '../../model/core/message.ts';
+import { sortBySeverity } from '../../model/core/severity.ts';
 import { adviseOnMissingMetrics } from '../../model/summary/metrics-hint.ts';
+import { describeUsualLatency, isStanding } from '../../model/summary/standing.ts';
 import type { Finding } from '../../model/view/finding.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { measureWidth } from '../../text/width.ts';
@@ -46,9 +49,13 @@ export const Alerts = memo(function Alerts(props: AlertsProps): ReactElement {
 export function selectAlerts(context: PaneContext, showsRates: boolean): AlertsProps {
   const { view, diagnosis } = context;
   const { badge } = diagnosis;
-  const findings = listFindings(context);
-  const active = findings.filter(isActive).length;
-  const breaches = [...findings.map((finding) => describeBreach(context, finding)), ...listDisabledBreaches(view)];
+  const groups = groupFindings(context);
+  const active = groups.flat().filter(isActive).length;
+  const breaches = [
+    ...groups.map((group) => describeGroup(context, group)),
+    ...listDisabledBreaches(view),
+    ...listNotices(view),
+  ];
   const title = [...drawTitle(context, 'advice', 'Alerts'), span(': ')];
   if (active > 0) title.push(span(`${active} active`, 'bold'));
   else if (badge.level === 'ok') title.push(span('none active', 'ok'));
@@ -70,17 +77,65 @@ function selectHint({ view, columns, display }: PaneContext): string | undefined
 
 export function countAlertRows(context: PaneContext): { min: number; compact: number; full: number } {
   const { first, all } = countAdviceRows(selectAdvice(context), context);
-  const lines = all + Math.min(maxBreachRows, listFindings(context).length + listDisabledBreaches(context.view).length);
-  if (lines === 0 && selectHint(context) !== undefined) return { min: 1, compact: 2, full: 2 };
+  const groups = groupFindings(context);
+  const disabled = listDisabledBreaches(context.view).length;
+  const lines = all + Math.min(maxBreachRows, groups.length + disabled + listNotices(context.view).length);
+  if (all + disabled === 0 && groups.flat().every(isStanding)) {
+    const steady = 1 + lines + Number(selectHint(context) !== undefined);
+    return { min: 1, compact: Math.min(2, steady), full: steady };
+  }
   // The height grows in steps, so that the charts below do not move whenever a breach comes or goes.
   return { min: 1 + first, compact: 1 + all, full: 1 + Math.ceil(lines / heightStep) * heightStep };
 }
 
-/** The findings behind the badge come first, followed by pending ones and after-effects. Line 1 shows a reboot. */
-function listFindings({ view: { findings }, diagnosis }: PaneContext): readonly Finding[] {
+/** The findings of one cause. The first one points to that cause. */
+type FindingGroup = readonly [Finding, ...Finding[]];
+
+/** Current findings come first, followed by standing ones, pending ones and after-effects. Line 1 shows a reboot. */
+function groupFindings({ view: { findings, causes }, diagnosis }: PaneContext): readonly FindingGroup[] {
   const isShown = ({ check }: Finding) => diagnosis.badge.level !== 'ok' || check !== 'planned-reboot';
+  const active = findings
+    .filter(isActive)
+    .filter(isShown)
+    .sort((a, b) => Number(isStanding(a)) - Number(isStanding(b)));
   const inactive = findings.filter(({ isPending, afterEffectOf }) => isPending || afterEffectOf);
-  return [...findings.filter(isActive).filter(isShown), ...inactive];
+  const groups = Map.groupBy([...active, ...inactive], (finding) => {
+    const sameCondition = isStanding(finding) ? finding.check : finding;
+    return findCause(finding, causes) ?? finding.afterEffectOf ?? sameCondition;
+  });
+  const getPosition = (finding: Finding) => findCause(finding, causes)?.explains.indexOf(finding) ?? 0;
+  return [...groups.values()].flatMap((group): FindingGroup[] => {
+    const [first, ...others] = group.sort((a, b) => getPosition(a) - getPosition(b));
+    return first ? [[first, ...others]] : [];
+  });
+}
+
+/** Names as many of the other findings as fit, and counts the rest. */
+function describeGroup(context: PaneContext, group: FindingGroup): Breach {
+  const [first, ...others] = group;
+  const breach = describeBreach(context, first);
+  if (others.length === 0) return breach;
+  const texts = others.map((finding, index) => {
+    const isNamed = finding.subject === 'cluster' || finding.subject === group[index]?.subject;
+    return `; ${isNamed ? '' : `${finding.subjectName}: `}${listFindingForms(finding).at(-1)}`;
+  });
+  const [full = '', short = full] = breach.variants;
+  const extend = (text: string, count: number) =>
+    text + texts.slice(0, count).join('') + (count < texts.length ? ` (+${texts.length - count})` : '');
+  const variants = [
+    extend(full, texts.length),
+    ...texts.map((_, dropped) => extend(short, texts.length - dropped)),
+    extend(breach.variants.at(-1) ?? '', texts.length),
+    ...breach.variants.map((text) => extend(text, 0)),
+  ];
+  const rows = sortBySeverity(group).map((finding) => describeBreach(context, finding));
+  const { marker, tone } = rows.find((one) => one.tone !== 'dim') ?? breach;
+  return { ...breach, marker, tone, variants };
+}
+
+function listNotices(view: ClusterView): readonly Breach[] {
+  const notice = describeUsualLatency(view);
+  return notice ? [{ marker: severityToMarker('info'), tone: 'dim', variants: listForms(notice), since: '' }] : [];
 }
 
 /** The table still marks these values, and the drain gate still reads them. */
@@ -100,7 +155,7 @@ function listDisabledBreaches(view: ClusterView): readonly Breach[] {
   );
 }
 
-const isActive = ({ severity, isPending }: Finding): boolean => severity !== 'info' && !isPending;
+const isActive = ({ severity, isPending, isUsual }: Finding): boolean => severity !== 'info' && !isPending && !isUsual;
 
 function describeBreach({ view, state, diagnosis }: PaneContext, finding: Finding): Breach {
   const { check, subject, subjectName, severity } = finding;
@@ -108,8 +163,6 @@ function describeBreach({ view, state, diagnosis }: PaneContext, finding: Findin
     (other) => other.check === check && other.subject === subject && other.clearedAt === undefined,
   );
   const name = subject === 'cluster' ? '' : `${subjectName}: `;
-  // The title of a metric, such as "WAL fsync p99", would not say what is wrong.
-  const { title = check, metric } = findCheck(check) ?? {};
   // TLS errors are long, and the advice below quotes them.
   const [cause] = view.causes;
   const isQuoted =
@@ -117,7 +170,7 @@ function describeBreach({ view, state, diagnosis }: PaneContext, finding: Findin
     cause?.cause === 'certificate' &&
     cause.headline === diagnosis.headline &&
     cause.explains.includes(finding);
-  const forms = isQuoted ? ['TLS handshake fails'] : [...listForms(finding), ...(metric === undefined ? [title] : [])];
+  const forms = isQuoted ? ['TLS handshake fails'] : listFindingForms(finding);
   const since = alert && !alert.preexisting && isActive(finding) ? `since ${formatClock(alert.raisedAt)}` : '';
   const isAcknowledged = alert !== undefined && state.acknowledged.includes(alert.key);
   return {
@@ -126,6 +179,12 @@ function describeBreach({ view, state, diagnosis }: PaneContext, finding: Findin
     variants: forms.map((text) => name + text),
     since: finding.isPending ? 'pending' : since,
   };
+}
+
+function listFindingForms(finding: Finding): readonly string[] {
+  const { title = finding.check, metric } = findCheck(finding.check) ?? {};
+  // The title of a metric, such as "WAL fsync p99", would not say what is wrong.
+  return [...listForms(finding), ...(metric === undefined ? [title] : [])];
 }
 
 /** Breaches get a line each if the advice leaves room. Otherwise they share the title line. */

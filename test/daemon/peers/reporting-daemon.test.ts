@@ -37,6 +37,13 @@ describe('with a daemon on each of three member hosts', () => {
     expect(listReportedSubjects({})).toEqual({ a: 'cluster a b c', b: 'b', c: 'c' });
   });
 
+  test('each reports a modest disk only if no other daemon can see it', () => {
+    const alert = { subject: 'cluster', finding: { isUsual: true } } as Alert;
+    const isReported = (over: Parameters<typeof buildView>[0]) =>
+      createAlertFilter(buildView(over), { scope: 'local', localId: c, isDaemonAlive: () => true })(alert);
+    expect([isReported({}), isReported({ a: { page: false }, b: { page: false } })]).toEqual([false, true]);
+  });
+
   test('each reports the files of its own host', () => {
     const isReported = (localId: string) =>
       createAlertFilter(buildView(), { scope: 'local', localId, isDaemonAlive: () => true });

@@ -35,7 +35,7 @@ describe("an incident's cause comes first, with nothing else above info", () => 
     [
       'all disks slow at once',
       20,
-      planAll((at) => ({ page: makeSlowPage(at, 0.064, 0.128) })),
+      planAll((at) => ({ page: makeSlowPage(at, 0.128, 0.128) })),
       'slow-disk cluster medium',
     ],
     [
@@ -361,9 +361,9 @@ describe('causes', () => {
   });
   test('rank first a disk that is far slower than other slow disks', () => {
     const view = simulateView(20, (at) => ({
-      a: { page: makeSlowPage(at, 0.016, 0.032) },
-      b: { page: makeSlowPage(at, 0.016, 0.032) },
-      c: { page: makeSlowPage(at, 0.128, 0.128) },
+      a: { page: makeSlowPage(at, 0.128, 0.256) },
+      b: { page: makeSlowPage(at, 0.128, 0.256) },
+      c: { page: makeSlowPage(at, 1.024, 2.048) },
     }));
     expect(summarizeCauses(listSeriousCauses(view))).toEqual([
       'slow-disk c high',
@@ -419,11 +419,11 @@ describe('causes', () => {
       why: expect.arrayContaining([expect.stringContaining('unknown')]),
     });
   });
-  test('ignore a handful of writes', () => {
+  test('are only a guess after a handful of writes', () => {
     const page = (at: number) =>
       makePage(at, { etcd_disk_wal_fsync_duration_seconds: { 0.032: 0, 0.064: Math.floor(at / 6), Infinity: 0 } });
     expect(simulateView(20, (at) => ({ c: { page: page(at) } })).causes).toMatchObject([
-      { cause: 'slow-disk', severity: 'info', confidence: 'low' },
+      { cause: 'slow-disk', headline: 'c possibly has a slow disk.', confidence: 'low' },
     ]);
   });
   test('are delayed for a member that may be restarting, but not for one that never responded', () => {

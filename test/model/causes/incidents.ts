@@ -131,7 +131,7 @@ export const incidents: Readonly<Record<CauseId, readonly Incident[]>> = {
     makeIncident(20, (at) => ({ a: { page: makeSlowPage(at, 0.064, 0.128) } })),
     makeIncident(
       20,
-      planAll((at) => ({ page: makeSlowPage(at, 0.064, 0.128) })),
+      planAll((at) => ({ page: makeSlowPage(at, 0.128, 0.128) })),
     ),
     makeIncident(20, (at) => {
       const makeStatus = (index: number) => ({ raftIndex: BigInt(index), appliedIndex: BigInt(index) });

@@ -83,14 +83,14 @@ test('a slow member stays slow when its metrics are lost', () => {
   expect(askAboutC(watch(0, 100, plan).at(-1))?.brief).toBe('b is SLOW (fsync p99 509 ms)');
 });
 
-test('a warning that the gate accepts does not hold up line 2', () => {
+test('equally modest disks do not hold up line 2', () => {
   const plan: Plan = (second) => {
     const page = makePage(second, slowCommit(second));
     return { a: { page }, b: { page }, c: { page, node: { cordoned: second > 0, podsLeft: 0, hasAllPods: true } } };
   };
   const view = watch(0, 20, plan).at(-1) ?? expect.fail();
   expect(askAboutC(view)?.answer).toBe('yes');
-  expect(getDiagnosis(view)).toMatchObject({ badge: { label: 'DEGRADED' }, goOn: { word: 'GO' } });
+  expect(getDiagnosis(view)).toMatchObject({ badge: { label: 'MAINTENANCE' }, goOn: { word: 'GO' } });
 });
 
 test('line 2 gives the figure of a slow voter that five could spare', () => {
@@ -129,4 +129,19 @@ test.each([
     return { a: readIn(otherSeconds), b: readIn(2.5), c: readIn(otherSeconds) };
   };
   expect(askAboutC(watch(0, 70, plan).at(-1))?.blockers.map(({ brief }) => brief)).toEqual(blockers);
+});
+
+test('lines 1 and 2 name the same member if several are slow', () => {
+  const plan: Plan = (second) => ({
+    a: { page: makePage(second, slowCommit(second)) },
+    b: { page: makePage(second, slowFsync(second)) },
+    c: { node: { cordoned: second > 0, podsLeft: 0, hasAllPods: true } },
+    ...{ d: {}, e: {}, f: {}, g: {} },
+  });
+  const { headline, goOn, dont } = getDiagnosis(watch(0, 20, plan).at(-1) ?? expect.fail());
+  expect([headline, goOn?.text, dont]).toEqual([
+    'b has a slow disk.',
+    'drain-ready allows c, but b is SLOW (fsync p99 509 ms). Check that first.',
+    'take down a, d, e, f or g',
+  ]);
 });

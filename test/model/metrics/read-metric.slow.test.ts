@@ -190,6 +190,11 @@ describe('a restart', () => {
 });
 
 describe('levels', () => {
+  /** A threshold from the config file applies to every window, even if it equals the default. */
+  const getConfiguredLevel = (samples: readonly ClusterSample[]) => {
+    const monitor = createMonitor({ windowSeconds: 60, thresholds: { metrics: { walFsyncP99: { warning: 0.01 } } } });
+    return samples.map((sample) => monitor.push(sample)).at(-1)?.members[0]?.readings.walFsyncP99.level;
+  };
   const slow = (fast: number, slowOnes: number) => [
     makeSample({
       seconds: 0,
@@ -210,7 +215,7 @@ describe('levels', () => {
       },
     }),
   ];
-  const level = (fast: number, slowOnes: number) => getReadings(slow(fast, slowOnes)).walFsyncP99.level;
+  const level = (fast: number, slowOnes: number) => getConfiguredLevel(slow(fast, slowOnes));
 
   test('follow the thresholds', () => {
     expect(level(1000, 0)).toBe('ok');
@@ -254,10 +259,10 @@ describe('levels', () => {
       },
     });
     const at = (counts: number[]) =>
-      getReadings([
+      getConfiguredLevel([
         makeSample({ seconds: 0, members: { a: { page: page([]) } } }),
         makeSample({ seconds: 2, members: { a: { page: page(counts) } } }),
-      ]).walFsyncP99.level;
+      ]);
     expect(at([50, 5, 1])).toBe('warning');
     expect(at([50, 5, 5])).toBe('critical');
   });
@@ -294,7 +299,12 @@ describe('levels', () => {
       ).toEqual(['ok', 'ok']));
     test('but an intermittently slow disk is not healthy in between', () => {
       const page = (at: number): Page => ({
-        etcd_disk_wal_fsync_duration_seconds: { 0.002: at * 20, 0.128: 0, 0.256: Math.ceil(at / 5) * 20, Infinity: 0 },
+        etcd_disk_wal_fsync_duration_seconds: {
+          0.002: 10_000 + at * 20,
+          0.128: 0,
+          0.256: Math.ceil(at / 5) * 20,
+          Infinity: 0,
+        },
       });
       const samples = Array.from({ length: 60 }, (_, at) =>
         makeSample({ seconds: at, interval: 1, members: { a: { page: page(at) } } }),

@@ -66,7 +66,8 @@ test('reports a member that just went down, even if two of five may fail', () =>
     );
   const { badge, headline, others, dont } = getDiagnosis(monitor.latest ?? makeClusterView([]));
   expect([badge.label, headline, others]).toEqual(['UNHEALTHY', 'e is unreachable: restarting or failed.', []]);
-  expect(dont).toContain('take another voter down');
+  // The gate still allows one more voter.
+  expect(dont).toBe('remove a member that still has its data');
 });
 
 test('never claims that writes work while less than a quorum responds', async () => {

@@ -24,7 +24,7 @@ describe('the ranking', () => {
     const view = simulateView(40, (at) => ({
       a: 'down',
       b: 'down',
-      c: { ...leaderless, page: makeSlowPage(at, 0.064, 0.064) },
+      c: { ...leaderless, page: makeSlowPage(at, 0.128, 0.128) },
     }));
     const report = formatCheckReport(view, { failOn: 'critical', verbose: true }).replace(/\s+/g, ' ');
     expect(report).toContain('[quorum-lost] displaced [member-down]');

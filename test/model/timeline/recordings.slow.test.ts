@@ -9,22 +9,15 @@ describe('a maintenance of two nodes of a real Kubernetes', () => {
   });
   const viewAt = (utc: string) => monitor.viewAt(monitor.numberAt(Date.parse(`2026-12-22T${utc}.999Z`)));
 
-  test('has six timeline entries', () => {
+  test('has five timeline entries', () => {
     expect(monitor.latest?.timeline?.map(formatTimelineLine)).toEqual([
-      '19:08:50 cp-2, cp-3: slow disk, WAL fsync p99 24 ms > 10 ms; backend commit p99 63 ms > 25 ms',
       '19:07:58 etcd restarted on cp-1: down 44s; leader moved to cp-3',
       '19:07:28 deployments rolled out in 4 namespaces: no impact, 106 writes/s, 46x the usual rate',
       '19:06:04 etcd restarted on cp-2: down 50s, writes continued',
       '19:05:03 w-01 and w-02 drained: no impact, 70 writes/s, 30x the usual rate',
       '19:03:45 etcdoc started: 3 members, interval 2s',
     ]);
-    expect(listTimeline(monitor.latest).map(({ severity }) => severity)).toEqual([
-      'info',
-      'info',
-      'info',
-      'info',
-      'warning',
-    ]);
+    expect(listTimeline(monitor.latest).map(({ severity }) => severity)).toEqual(['info', 'info', 'info', 'info']);
   });
 
   test('shows no later events at a past moment', () => {

@@ -21,19 +21,19 @@ function openEventLog(given: Parameters<typeof makeScreen>[0] = {}): (...keys: s
 
 test.each([40, 60, 80, 120, 200])('at %i columns each entry has one untruncated line', (columns) => {
   const lines = openEventLog({ columns })().match(/^19:.*/gm);
-  expect(lines).toHaveLength(6);
+  expect(lines).toHaveLength(5);
   expect(lines?.join()).not.toContain('~');
 });
 
 test("Enter expands an entry's events, and collapses them from any event", () => {
   const press = openEventLog();
-  const closed = press('down', 'down', 'down');
+  const closed = press('down', 'down');
   expect(press('enter')).toMatch(/etcd restarted on cp-2.*\n +19:05:55 {2}cp-2 cordoned\n/);
   expect(press('down', 'down', 'enter')).toBe(closed);
 });
 
 test('b jumps to the time of the selected row', () => {
-  const screen = openEventLog()('j', 'j', 'j', 'enter', 'j', 'j', 'b');
+  const screen = openEventLog()('j', 'j', 'enter', 'j', 'j', 'b');
   expect(screen.split('\n')[0]).toContain('19:06:04');
   expect(screen).toContain('v cp-2 rebooting as planned');
 });
@@ -46,13 +46,13 @@ test('b reports when that time is no longer in history', () => {
 
 test('stays open while typing a filter, which also matches individual events', () => {
   const press = openEventLog();
-  expect(press('/', ...'uncord')).toMatch(/6 events {3}3 with uncord[\s\S]*filter: uncord_/);
+  expect(press('/', ...'uncord')).toMatch(/5 events {3}3 with uncord[\s\S]*filter: uncord_/);
   expect(press('enter')).toMatch(/3 with uncord[\s\S]*y copy/);
-  expect(press('/', 'x', 'esc')).toMatch(/6 events +duration/);
+  expect(press('/', 'x', 'esc')).toMatch(/5 events +duration/);
 });
 
 test('the selected row stays visible', () => {
   const press = openEventLog({ rows: 12 });
-  expect(press('j', 'enter')).toContain('more below');
+  expect(press('enter')).toContain('more below');
   expect(press('G')).toContain('etcdoc started');
 });

@@ -1,4 +1,5 @@
 import type { Severity } from '../../../model/core/severity.ts';
+import type { MetricId } from '../../../model/metrics/registry.ts';
 import type { LogLine } from '../parse/log-entry.ts';
 
 /** A kind of log message that is relevant to etcd's health. */
@@ -30,6 +31,8 @@ export type LogPattern = {
   readonly isTransient?: true | undefined;
   /** A check measures the same against a threshold, so repeating this message is not a finding of its own. */
   readonly isMeasured?: true | undefined;
+  /** The metric whose usual rate shows how many of these lines are normal. */
+  readonly countedBy?: MetricId | undefined;
   /** Matches what no other pattern does. Each distinct message gets its own row, without advice. */
   readonly isFallback?: true | undefined;
 };

@@ -216,6 +216,7 @@ export const logPatterns: readonly LogPattern[] = [
   {
     id: 'late-heartbeat',
     isMeasured: true,
+    countedBy: 'heartbeatFailuresPerSecond',
     explains: [...leaderLoss, ...slowRequests],
     title: 'late heartbeat',
     regex: /failed to send out heartbeat on time/i,
@@ -227,6 +228,7 @@ export const logPatterns: readonly LogPattern[] = [
   {
     id: 'slow-read-index',
     isMeasured: true,
+    countedBy: 'slowReadIndexPerSecond',
     isTransient: true,
     title: 'slow read index',
     regex: /ReadIndex response took too long|timed out waiting for read index|read indexes queueing up/i,
@@ -237,6 +239,7 @@ export const logPatterns: readonly LogPattern[] = [
   {
     id: 'slow-apply',
     isMeasured: true,
+    countedBy: 'slowApplyPerSecond',
     explains: ['slow-request', 'api-server-slow', 'client-timeout', 'lease-lost'],
     title: 'slow apply',
     regex: /apply (?:request|entries) took too long|took too long .*to execute/i,
@@ -248,6 +251,7 @@ export const logPatterns: readonly LogPattern[] = [
   {
     id: 'slow-request',
     isMeasured: true,
+    countedBy: 'slowApplyPerSecond',
     title: 'slow request',
     regex: /^request stats$/,
     severity: 'warning',

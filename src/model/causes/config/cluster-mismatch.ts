@@ -117,7 +117,7 @@ function explainDisplacedMember(
     about: member,
     confidence: 'high',
     headline: `${member.label} is running as a separate cluster.`,
-    dont: 'take another voter down',
+    holdsVoters: true,
     support: getFindings(context, ['member-down'], member.id),
     consequences: ['cluster-mismatch', 'quorum-margin', 'peer-disconnected'],
     evidence: [

@@ -133,7 +133,7 @@ function explainGroup(
     severity: isOtherDown ? 'warning' : getWorstSeverity([...support, ...consequences], 'warning'),
     ...formatHeadline(context, members, shortage),
     effect: timedOut.length > 0 ? undefined : describeEffect(members, isLeader),
-    dont: timedOut.length > 0 ? 'take a voter down: etcd is starved, not frozen' : undefined,
+    holdsVoters: true,
     support,
     consequences,
     evidence: [

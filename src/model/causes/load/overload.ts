@@ -4,6 +4,7 @@ import { describeCalls, explainCpuUsage } from '../../checks/load/unusual-cpu.ts
 import { getWorstSeverity } from '../../core/severity.ts';
 import { onHost } from '../../core/step.ts';
 import { getPageSpan, sumIncrease } from '../../history/page-span.ts';
+import { isExpectedLatency } from '../../metrics/latency/judgment.ts';
 import type { Finding } from '../../view/finding.ts';
 import type { MemberView } from '../../view/view.ts';
 import { describeWriter, findMainWriter, formatWriterShare } from '../../view/writes.ts';
@@ -50,10 +51,11 @@ export const overload: CauseDefinition = {
         (cpuCores.value ?? 0) >= busyCores ||
         getFindings(context, ['proposals-pending', 'apply-backlog'], member.id).length > 0;
       if (!isBusy) return [];
+      const isUsual = isExpectedLatency(member.latency?.judgments.slowApplyPerSecond);
       const isSlow =
         support.length > 0 ||
-        (slowApplyPerSecond.value ?? 0) >= minSlowAppliesPerSecond ||
-        isStillOverloaded(context, member);
+        (!isUsual &&
+          ((slowApplyPerSecond.value ?? 0) >= minSlowAppliesPerSecond || isStillOverloaded(context, member)));
       return isSlow || sent >= gigabitBytesPerSecond ? explainOverload(context, member, support, isSlow) : [];
     }),
 };

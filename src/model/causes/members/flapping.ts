@@ -55,7 +55,7 @@ function explainSeries(
     confidence: 'high',
     headline: `${brief}: ${countEpisodes(context.moment, series)}.`,
     brief,
-    dont: 'take another voter down',
+    holdsVoters: true,
     support: getFindings(context, ['repeated-failure'], member.id),
     evidence: [`each time, it ${pastAbsences[kind]} for ${formatDurationRange(lengths)}`, describePeriod(series)],
     against: outcome === 'same-process' ? 'not a crash: the process kept running' : undefined,

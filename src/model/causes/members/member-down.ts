@@ -71,7 +71,8 @@ function explainDownMember(context: CauseContext, member: MemberView): PossibleC
     severity: isRecent ? 'info' : undefined,
     headline: `${member.label} ${isStopping ? 'is shutting down' : describeState(conclusion, exhaustion, isRecent, mayBeLooping)}.`,
     brief: formatBrief(member, isPortClosed && !isRecent && !isRunning),
-    dont: `take another voter down${mayBeLooping || isRetired ? '' : ', or remove a member that still has its data'}`,
+    holdsVoters: true,
+    dont: mayBeLooping || isRetired ? undefined : 'remove a member that still has its data',
     support: getFindings(context, ['member-down'], member.id),
     consequences: downtimeChecks,
     ownConsequences: ['disk-space'],
@@ -165,7 +166,7 @@ function explainHungMember(context: CauseContext, member: MemberView): PossibleC
     severity: isRecent ? 'info' : undefined,
     headline: `${member.label} ${(!isStopped && startState) || conclusion.state}.`,
     brief: isJoining || isLoading ? undefined : `${member.label} is not responding`,
-    dont: isJoining ? undefined : 'take another voter down',
+    holdsVoters: !isJoining,
     support: getFindings(context, ['member-down'], member.id),
     consequences: downtimeChecks,
     evidence: [

@@ -93,7 +93,7 @@ const isRunning = ({ error, member }: PolledTarget): boolean =>
   (member !== undefined && seesLeader(member.sample) === true);
 
 const describeDegraded = (context: CauseContext, waiting: readonly PolledTarget[]) => ({
-  dont: 'take another voter down',
+  holdsVoters: true,
   support: waiting.flatMap(({ id }) => getFindings(context, ['member-down'], id)),
 });
 

@@ -48,7 +48,7 @@ function explainUnstarted(context: CauseContext, member: MemberView, finding: Fi
     confidence: 'high',
     severity: isJoining ? 'info' : undefined,
     headline: `${isVoter ? 'Voter' : 'Learner'} ${id} was added ${isJoining ? 'and has not started yet' : 'but never started'}.`,
-    dont: isVoter && !stopsWrites ? 'take another voter down' : undefined,
+    holdsVoters: isVoter && !stopsWrites,
     support: [finding],
     consequences: [
       ...(onlyUnstartedMissing ? (['quorum-margin', 'even-members'] as const) : []),

@@ -21,7 +21,7 @@ export const plannedReboot: CauseDefinition = {
         about: member,
         confidence: 'high',
         headline: `${member.label} ${finding.text}.`,
-        dont: 'cordon or reboot the node of another voter',
+        holdsVoters: true,
         support: [finding],
         consequences: context.findings.filter(
           (other) =>
@@ -48,7 +48,7 @@ export const nodesCordoned: CauseDefinition = {
     return {
       confidence: 'high',
       headline: `${conflict.text}.`,
-      dont: 'reboot any node now',
+      holdsVoters: true,
       support,
       evidence: [
         `a cordon usually precedes a reboot, and etcd needs ${needed} of its ${voters} voters`,

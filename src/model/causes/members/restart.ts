@@ -62,7 +62,7 @@ export function explainCrashLoop(context: CauseContext, member: MemberView): Pos
     severity: downFindings.length > 0 ? undefined : 'warning',
     headline: `${label} keeps restarting${exhaustion === undefined ? '' : `${exhaustion.isCurrent ? ':' : ', with'} ${exhaustion.summary}`}.`,
     brief: `${label} keeps restarting`,
-    dont: 'take another voter down',
+    holdsVoters: true,
     support: [...downFindings, ...getFindings(context, ['repeated-failure', 'member-restarted'], id)],
     consequences: downtimeChecks,
     ownConsequences: ['disk-space', 'fd-usage', 'metrics-unavailable', 'leader-lost', ...slowMemberChecks],

@@ -33,7 +33,8 @@ export const addressUnknown: CauseDefinition = {
         allReached || context.view.leader.id === undefined
           ? undefined
           : `The cluster has quorum. The health of ${names} is unknown.`,
-      dont: dont ?? (allReached ? undefined : `take a voter down while the health of ${names} is unknown`),
+      dont,
+      holdsVoters: dont === undefined && !allReached,
       support,
       evidence: [...evidence, ...describeLiveness(context, unknown)],
       steps,

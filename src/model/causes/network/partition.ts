@@ -79,7 +79,7 @@ function explainRejectedLinks(context: CauseContext): PossibleCause | undefined 
 
 const lostLinkRisk = {
   effect: 'Reads and writes work while the leader is up. An election could fail.',
-  dont: 'stop the leader until they can reach each other',
+  holdsVoters: true,
 };
 
 /** The member responds to etcdoc, but it sees no leader while others do, or its peers have lost it. */
@@ -101,7 +101,7 @@ function explainIsolatedMember(context: CauseContext, member: MemberView): Possi
       leaderlessSeconds !== undefined && (leaderlessSeconds >= partitionSeconds || isLost) ? 'high' : 'medium',
     severity: member.role === 'leader' || leaderlessSeconds !== undefined ? 'critical' : 'warning',
     headline: `${member.label} is cut off from the other members.`,
-    dont: 'take another voter down',
+    holdsVoters: true,
     support,
     ownConsequences: slowMemberChecks,
     consequences: [...downtimeChecks, 'split-view', 'proposals-failed'],
@@ -181,7 +181,8 @@ function explainBlockedMember(context: CauseContext, member: MemberView): Possib
     headline: `${label} ${conclusion.state}.`,
     brief: isLost ? `${label} is running, but accepts no connections` : `${label} is unreachable from here`,
     effect: isLost ? `${label} can only connect outward, so it could not receive a snapshot.` : undefined,
-    dont: `take another voter down, or remove ${label}`,
+    holdsVoters: true,
+    dont: `remove ${label}`,
     support: getFindings(context, ['member-down'], id),
     consequences: isLost ? ['quorum-margin', 'peer-disconnected'] : ['quorum-margin'],
     evidence: [...conclusion.evidence, isLost && `${joinNames(disconnectedPeers)} cannot connect to it either`],

@@ -40,7 +40,7 @@ export const notCatchingUp: CauseDefinition = {
       if (leader === undefined || !isRunning || member.state.kind === 'crash-looping') return [];
       const support = getFindings(context, ['member-down', 'member-unstarted'], member.id);
       if (support.every(({ severity }) => severity === 'info')) return [];
-      const asVoter = !isLearner(member.sample) && { dont: 'take another voter down', consequences: downtimeChecks };
+      const asVoter = !isLearner(member.sample) && { holdsVoters: true, consequences: downtimeChecks };
       const explanation = explainDelay(context, member, leader);
       return { about: member, support, ...asVoter, ...explanation };
     });

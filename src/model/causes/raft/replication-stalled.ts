@@ -1,4 +1,4 @@
-import { formatBytes, joinLabels } from '../../../util/format.ts';
+import { formatBytes } from '../../../util/format.ts';
 import { clamp } from '../../../util/math.ts';
 import { peerRemedy } from '../../checks/network/peer-disconnected.ts';
 import { buildMtuPingStep } from '../../commands/endpoint.ts';
@@ -8,7 +8,6 @@ import { createMetricContext, evaluateCounter } from '../../metrics/evaluation.t
 import { countVoters } from '../../sample/access.ts';
 import { hasIssue } from '../../view/member-state.ts';
 import { findLeader } from '../../view/members.ts';
-import { listOtherAvailableVoters } from '../../view/quorum.ts';
 import type { MemberView } from '../../view/view.ts';
 import {
   type CauseContext,
@@ -41,18 +40,17 @@ export const replicationStalled: CauseDefinition = {
 };
 
 function explainStalledMember(context: CauseContext, member: MemberView): PossibleCause {
-  const { quorum, members } = context.view;
+  const { quorum } = context.view;
   const stallSeconds = member.readings.standstillSeconds.value ?? 0;
   const reason = diagnoseStall(context, member, stallSeconds);
   const duration = formatObservedDuration(context.moment, stallSeconds);
-  const others = listOtherAvailableVoters(members, member);
   return {
     about: member,
     confidence: reason.kind === undefined ? 'medium' : 'high',
     headline: `${member.label} has stored no new entry for ${duration}${headlines[reason.kind ?? 'unknown']}.`,
     brief: `${member.label} has stored no new entry for ${duration}`,
     effect: `Reads and writes work, but not through ${member.label}.${quorum.canLose === 0 ? ' If one more voter fails, writes stop.' : ''}`,
-    dont: others.length === 0 ? undefined : `take down ${joinLabels(others, 'or')}`,
+    holdsVoters: true,
     // Its clients also block if its database is on the same disk.
     support: getFindings(context, ['no-new-entry', 'member-down'], member.id),
     ownConsequences: memberConsequences,

@@ -34,7 +34,8 @@ export const defragmentation: CauseDefinition = {
       brief,
       affectsClients: members.some(({ id }) => id === context.view.leader.id),
       effect: `Requests through ${joinLabels(members)} are blocked.`,
-      dont: 'restart it, or take another member down',
+      holdsVoters: true,
+      dont: 'interrupt the defragmentation with a restart',
       support,
       consequences: [
         ...context.findings.filter((finding) => isBlocked(finding) && members.some(({ id }) => id === finding.subject)),

@@ -1,11 +1,12 @@
-import { formatSeconds, formatValue, joinLabels } from '../../../util/format.ts';
+import { formatSeconds, formatValue } from '../../../util/format.ts';
 import type { CheckId } from '../../core/check-id.ts';
-import { type Optional, onHost } from '../../core/step.ts';
+import { onHost } from '../../core/step.ts';
 import { pickHealthySuccessor } from '../../maintenance/successor.ts';
+import { peerFactor, usualFactor } from '../../metrics/latency/allowance.ts';
+import { compareWithUsual } from '../../metrics/latency/read-latency.ts';
 import { metricRegistry } from '../../metrics/registry.ts';
 import type { Confidence } from '../../view/cause.ts';
 import type { Finding } from '../../view/finding.ts';
-import { findOutlierBaseline } from '../../view/member-differences.ts';
 import { getCurrentState } from '../../view/member-state.ts';
 import { listMissingVoters, listOtherAvailableVoters } from '../../view/quorum.ts';
 import type { MemberView } from '../../view/view.ts';
@@ -38,26 +39,26 @@ export const slowDisk: CauseDefinition = {
     if (slow.length > 1 && measured.every((member) => slow.includes(member)) && !hasOutlier(slow))
       return [explainAllDisks(context, slow)];
     return [
-      ...slow.toSorted((a, b) => getFsync(b) - getFsync(a)).map((member) => explainSlowDisk(context, member, measured)),
+      ...slow
+        .toSorted((a, b) => (b.slowness?.excess ?? 0) - (a.slowness?.excess ?? 0))
+        .map((member) => explainSlowDisk(context, member, measured)),
       ...explainLagWithoutMetrics(context),
     ];
   },
 };
 
 /** A commit also needs CPU time, so a slow commit alone does not prove a slow disk. */
-const hasFastFsync = ({ readings }: MemberView): boolean => readings.walFsyncP99.level === 'ok';
+const hasNormalFsync = ({ readings, latency }: MemberView): boolean =>
+  readings.walFsyncP99.level === 'ok' && latency?.judgments.walFsyncP99?.state !== 'suspected';
 
-/** In the first seconds of a slow disk, these are still too few to raise the p99 of the window. */
-const hasSlowFsyncs = ({
-  readings: {
-    walFsyncP99: { slow },
-  },
-}: MemberView): boolean => slow !== undefined && slow.count >= slow.needed;
+/** The median is steadier than the p99 of a short period. */
+const getFsync = ({ readings: { walFsyncP99 } }: MemberView): number =>
+  walFsyncP99.median?.value ?? walFsyncP99.value ?? 0;
 
-const getFsync = ({ readings }: MemberView): number => readings.walFsyncP99.value ?? 0;
-
-const hasOutlier = (slow: readonly MemberView[]): boolean =>
-  slow.some((member) => findOutlierBaseline(member, slow, 'walFsyncP99') !== undefined);
+function hasOutlier(slow: readonly MemberView[]): boolean {
+  const [first = 0, second = 0] = slow.map(getFsync).sort((a, b) => b - a);
+  return second > 0 && first >= peerFactor * second;
+}
 
 function explainSlowDisk(context: CauseContext, member: MemberView, measured: readonly MemberView[]): PossibleCause {
   const support = getFindings(context, diskChecks, member.id);
@@ -78,17 +79,15 @@ function explainSlowDisk(context: CauseContext, member: MemberView, measured: re
   return {
     about: member,
     confidence,
-    severity: hasFewWrites(member) ? 'info' : undefined,
-    cpuSymptom: hasFastFsync(member) && 'slow commits',
+    cpuSymptom: hasNormalFsync(member) && 'slow commits',
     ...(isWithinDefaults(support)
       ? describeCustomBreach(`The disk of ${member.label} is`)
       : {
-          headline:
-            hasFastFsync(member) && !hasSlowFsyncs(member)
-              ? `${member.label} commits slowly, although its fsync is fast.`
-              : `${member.label} ${confidence === 'low' && slowCommit !== slowFsync ? 'possibly ' : ''}has a slow disk.`,
+          headline: hasNormalFsync(member)
+            ? `${member.label} commits slowly, although its fsync is normal.`
+            : `${member.label} ${confidence === 'low' && slowCommit !== slowFsync ? 'possibly ' : ''}has a slow disk.`,
           effect: describeEffect(context, member),
-          dont: warnAgainstDrain(context, member),
+          holdsVoters: true,
         }),
     support,
     ownConsequences: [...slowMemberChecks, 'past-trouble'],
@@ -135,7 +134,7 @@ function listStallFindings(context: CauseContext, support: readonly Finding[]): 
 function describeDiskHog({ moment }: CauseContext, members: readonly MemberView[]) {
   const hog = moment.sample.diagnostics?.diskHog;
   const member = members.find(({ id }) => id === hog?.memberId);
-  if (hog === undefined || member === undefined || hasFastFsync(member)) return undefined;
+  if (hog === undefined || member === undefined || hasNormalFsync(member)) return undefined;
   const process = `${hog.name} (pid ${hog.pid})`;
   const disk = members.length === 1 ? 'the same disk' : `the disk of ${member.label}`;
   return {
@@ -156,15 +155,9 @@ const describeCustomBreach = (prefix: string) => ({
   effect: 'Reads and writes work.',
 });
 
-/** With fewer than five writes the p99 is just the slowest of them. */
-function hasFewWrites({ readings }: MemberView): boolean {
-  const { observations } = readings.walFsyncP99;
-  return observations !== undefined && observations < 5;
-}
-
 function rateConfidence(member: MemberView, slowFsync: boolean, slowCommit: boolean): Confidence {
   const observations = member.readings.walFsyncP99.observations ?? 0;
-  if (!slowFsync || hasFewWrites(member)) return 'low';
+  if (!slowFsync || observations < 5) return 'low';
   return slowCommit && observations >= 20 && member.readings.peerRttP99.level !== 'warning' ? 'high' : 'medium';
 }
 
@@ -178,16 +171,18 @@ function explainAllDisks(context: CauseContext, slow: readonly MemberView[]): Po
     ...(isWithinDefaults(support)
       ? describeCustomBreach(prefix)
       : {
-          headline: slow.every(hasFastFsync) ? 'The members commit slowly, although fsync is fast.' : `${prefix} slow.`,
-          cpuSymptom: slow.every(hasFastFsync) && 'slow commits',
+          headline: slow.every(hasNormalFsync)
+            ? 'The members commit slowly, although fsync is normal.'
+            : `${prefix} slow.`,
+          cpuSymptom: slow.every(hasNormalFsync) && 'slow commits',
           effect: 'Reads and writes work, but every write is slow.',
-          dont: 'take a voter down until the disks recover',
+          holdsVoters: true,
         }),
     support,
     consequences: [...slowMemberChecks, ...slowLeaderChecks, 'past-trouble', ...listStallFindings(context, support)],
     evidence: [
       hog?.evidence,
-      ...slow.map((member) => `${member.label}: ${listReadingTexts(member, diskMetrics).join(', ')}`),
+      ...slow.map((member) => `${member.label}: ${describeLatency(member)}`),
       detail('likely causes: shared storage, a shared host, or too many writes'),
     ],
     steps: [
@@ -220,12 +215,15 @@ function explainLagWithoutMetrics(context: CauseContext): PossibleCause[] {
   });
 }
 
-function describeLatency({ readings }: MemberView, others: number | undefined): Optional<string> {
-  const { walFsyncP99, backendCommitP99 } = readings;
-  if (walFsyncP99.value === undefined || walFsyncP99.level === 'ok')
-    return backendCommitP99.value !== undefined && `commit p99 is ${formatSeconds(backendCommitP99.value)}`;
-  const compared = others === undefined ? '' : ` (other members: ${formatSeconds(others)} at most)`;
-  return `fsync p99 is ${formatSeconds(walFsyncP99.value)}${compared}`;
+/** "fsync p99 254 ms, usually 12 ms (other members: 15 ms at most)". `others` is their highest fsync p99. */
+function describeLatency(member: MemberView, others = Number.POSITIVE_INFINITY): string {
+  const isFsync = isOverThreshold(member, 'walFsyncP99') || !isOverThreshold(member, 'backendCommitP99');
+  const reading = member.readings[isFsync ? 'walFsyncP99' : 'backendCommitP99'];
+  if (reading.value === undefined) return 'its last measured disk latency was high';
+  const usual = compareWithUsual(reading, 'seconds');
+  const peers =
+    isFsync && usualFactor * others < reading.value ? ` (other members: ${formatSeconds(others)} at most)` : '';
+  return `${isFsync ? 'fsync' : 'commit'} p99 ${formatSeconds(reading.value)}${usual ? `, ${usual}` : ''}${peers}`;
 }
 
 function describeEffect({ view: { quorum, members } }: CauseContext, member: MemberView): string {
@@ -238,12 +236,6 @@ function describeEffect({ view: { quorum, members } }: CauseContext, member: Mem
   return fast - 1 < quorum.needed
     ? 'Reads and writes work. If another member fails, every write waits for this disk.'
     : 'Reads and writes work without this disk.';
-}
-
-function warnAgainstDrain({ view: { members } }: CauseContext, member: MemberView): string | undefined {
-  const others = listOtherAvailableVoters(members, member);
-  const names = others.length > 3 ? 'another voter' : joinLabels(others, 'or');
-  return others.length === 0 ? undefined : `drain or restart ${names} until ${member.label} recovers`;
 }
 
 function wasRecentLeader({ view }: CauseContext, { id }: MemberView): boolean {

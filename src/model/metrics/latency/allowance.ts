@@ -1,14 +1,20 @@
 import type { Levels } from '../registry/entry.ts';
-import { findBound, getShareAbove, predictShareAbove, type Tally, ticksPerSecond } from './tally.ts';
-
-/** What a member's latency is compared with: its own past, the other voters, or a duration that always hurts. */
-export type Comparison = 'usual' | 'peers' | 'limit';
+import {
+  burstOperations,
+  findBound,
+  getShareAbove,
+  measureSurprise,
+  predictShareAbove,
+  type Tally,
+  trialsPerSecond,
+} from './tally.ts';
 
 /** How many operations can take longer than a bound before that is a problem. */
 export type Allowance = {
-  readonly comparison: Comparison;
   readonly share: number;
-  /** Two stalls are enough, because they have already done harm. */
+  /** The past rules out that more of them are one of the disk's ordinary bursts. */
+  readonly excludesBurst?: boolean;
+  /** Two stalls are enough, because such stalls are known to hurt. */
   readonly isHarmful?: boolean;
 };
 
@@ -22,8 +28,11 @@ export const peerFactor = 4;
 /** The thresholds apply to the p99. */
 export const tailShare = 0.01;
 
-/** No disk is only modest if this share of its operations takes this many times as long as etcd's guideline. */
-const bulkLimit = { share: 0.2, factor: 5 };
+/** A single peer counts only if it is this much faster, because the first new disk does not make the others slow. */
+const singlePeerFactor = 16;
+
+/** However usual it is, at most this share can take `factor` times as long as the warning threshold, or `seconds`. */
+const bulkLimit = { share: 0.2, factor: 5, seconds: 0.1 };
 
 /** etcd's default election timeout. */
 const stallSeconds = 1;
@@ -38,28 +47,58 @@ type Surroundings = {
 /** The strictest comparison decides, so a member's past never excuses what its peers or the limits rule out. */
 export function allowDurations(levels: Levels, { listPeers, hasHarm }: Surroundings): AllowanceLookup {
   const { warning = 0, critical = Number.POSITIVE_INFINITY } = levels;
-  const peerShares: number[] = [];
+  const peerLimits: number[] = [];
   return (usual, period, index) => {
     const bound = period.bounds[index] ?? 0;
     // If the threshold is inside a bucket, only the mean shows on which side the operations are.
     if (bound < warning && (index < findBound(period, warning) || period.sum <= warning * period.total))
       return undefined;
-    if (hasHarm && bound >= stallSeconds) return { comparison: 'limit', share: 1e-6, isHarmful: true };
-    const own = predictShareAbove(usual, bound / usualFactor);
-    const peers = peerShares[index] ?? predictPeerShare(listPeers(), bound / peerFactor);
-    peerShares[index] = peers;
-    let limit = bound >= bulkLimit.factor * warning ? bulkLimit.share : 1;
-    // A p99 that has always been critical needs less new evidence.
-    if (bound >= critical) limit = getShareAbove(usual, index) > tailShare ? tailShare / 10 : tailShare;
-    if (own <= Math.min(peers, limit)) return { comparison: 'usual', share: own };
-    return peers <= limit ? { comparison: 'peers', share: peers } : { comparison: 'limit', share: limit };
+    if ((hasHarm && bound >= stallSeconds) || isAlwaysCritical(usual, index, critical))
+      return { share: 1e-6, isHarmful: true };
+    const peerLimit = peerLimits[index] ?? getPeerLimit(listPeers(), bound);
+    peerLimits[index] = peerLimit;
+    // A tail that does not usually reach the p99 is tolerated, even if the peers have none.
+    const floor = getShareAbove(usual, index) > tailShare ? 0 : tailShare;
+    const limit = Math.min(getFixedLimit(bound, levels), Math.max(floor, peerLimit));
+    const isUnprecedented = isFastDisk(usual, warning) && usual.above[findBound(usual, bound / peerFactor)] === 0;
+    const isChronic =
+      (usual.total / burstOperations) * measureSurprise(getShareAbove(usual, index), limit) >= minChronicEvidence;
+    const share = Math.min(limit, predictShareAbove(usual, bound / usualFactor));
+    return { share, excludesBurst: isUnprecedented || isChronic };
   };
 }
 
-/** Most peers must be faster. Otherwise the first new disk in a cluster would make all the others slow. */
-function predictPeerShare(peers: readonly Tally[], seconds: number): number {
-  const shares = peers.map((peer) => predictShareAbove(peer, seconds)).sort((a, b) => a - b);
-  return Math.max(tailShare, shares[shares.length >> 1] ?? 1);
+const minChronicEvidence = 12;
+
+/** Whether nine of ten operations take less than a quarter of the warning threshold. */
+function isFastDisk(tally: Tally, warning: number): boolean {
+  const count = tally.above[findBound(tally, warning / 4)];
+  return count !== undefined && count + 1 <= tally.total / 10;
+}
+
+function getFixedLimit(bound: number, { warning = 0, critical = Number.POSITIVE_INFINITY }: Levels): number {
+  if (bound >= critical) return tailShare;
+  const { share, factor, seconds } = bulkLimit;
+  return bound >= Math.min(factor * warning, seconds) ? Math.min(share, warning / bound) : 1;
+}
+
+/** Whether the usual p99 is clearly critical: by twice the share of operations, or by twice the duration. */
+function isAlwaysCritical(usual: Tally, index: number, critical: number): boolean {
+  const bound = usual.bounds[index] ?? 0;
+  if (bound < critical || (usual.above[index] ?? 0) < minCriticalOperations) return false;
+  return getShareAbove(usual, index) > (bound >= 2 * critical ? 1 : 2) * tailShare;
+}
+
+/** Fewer can be a single burst. */
+const minCriticalOperations = 20;
+
+/** A member is compared with most of its peers in full, and with the fastest one by its median. */
+function getPeerLimit(peers: readonly Tally[], bound: number): number {
+  const predict = (factor: number) =>
+    peers.map((peer) => predictShareAbove(peer, bound / factor)).sort((a, b) => a - b);
+  const most = predict(peerFactor)[peers.length >> 1] ?? 1;
+  const [fastest = 1] = predict(singlePeerFactor);
+  return Math.min(most, Math.max(0.5, fastest));
 }
 
 /** A shorter past can consist mostly of the current fault. */
@@ -69,14 +108,13 @@ export const establishedSeconds = 600;
  * The slow events per second that are normal for a member. `diskDelays` is the usual rate of disk operations that are
  * long enough to cause some. It also predicts the late heartbeats of a member that has never been the leader.
  */
-export function predictEventRate(usual: Tally, diskDelays: number): number {
+function predictEventRate(usual: Tally, diskDelays: number): number {
   const isCredible = diskDelays > 0 || usual.seconds >= establishedSeconds;
-  return (isCredible ? getShareAbove(usual, 0) * ticksPerSecond : 0) + diskDelays;
+  return (isCredible ? getShareAbove(usual, 0) * trialsPerSecond : 0) + diskDelays;
 }
 
 export const allowEvents =
   (diskDelays: number): AllowanceLookup =>
   (usual) => ({
-    comparison: 'usual',
-    share: (usualFactor * predictEventRate(usual, diskDelays) + 1 / establishedSeconds) / ticksPerSecond,
+    share: (usualFactor * predictEventRate(usual, diskDelays) + 1 / establishedSeconds) / trialsPerSecond,
   });

@@ -4,7 +4,12 @@ import { addTally, clearTally, getShareAbove, measureSurprise, subtractTally, ty
 // Finds where a slow period begins and ends. `intervals` are the tallies between a member's metrics pages, oldest
 // first. Evidence is in the unit of `measureSurprise`, so 12 means a chance of less than 1 in 160,000.
 
-const minEvidence = { onset: 12, separateBursts: 16, recovery: 8, suspicion: 6, continuation: 2 };
+const minEvidence = { onset: 12, separateBursts: 16, recovery: 8 };
+
+/** What counts as an excess. A slow period continues on less than it needs to begin, so that it does not flap. */
+type Minimum = { readonly evidence: number; readonly share: number };
+const toBegin: Minimum = { evidence: 6, share: tailShare };
+const toContinue: Minimum = { evidence: 2, share: tailShare / 4 };
 
 /** Ordinary disks have bursts of slow operations, which can last this long. */
 const maxBurstSeconds = 6;
@@ -21,17 +26,29 @@ type Excess = Allowance & { readonly index: number; readonly count: number; read
 /** `start` is the index of the first slow interval. Unless `isConfirmed`, it can still be a burst. */
 export type Onset = Excess & { readonly start: number; readonly isConfirmed: boolean };
 
-/** Compares each period that ends now with all that came before it. `known` includes the intervals. */
-export function findOnset(intervals: readonly Tally[], known: Tally, allow: AllowanceLookup): Onset | undefined {
+/**
+ * Compares each period that ends now with all that came before it. `known` includes the intervals. `wasNormal` means
+ * that the member was seen without a problem before them.
+ */
+export function findOnset(
+  intervals: readonly Tally[],
+  known: Tally,
+  allow: AllowanceLookup,
+  wasNormal: boolean,
+): Onset | undefined {
   const newest = intervals.at(-1);
   if (!newest?.above.some((count, index) => count > 0 && allow(known, newest, index))) return undefined;
   let period = clearTally(known);
   let best: Onset | undefined;
   for (let start = intervals.length - 1; start >= 0; start -= 1) {
     period = addTally(period, intervals[start] ?? period);
-    for (const excess of listExcesses(period, subtractTally(known, period), allow, minEvidence.suspicion)) {
+    for (const excess of listExcesses(period, subtractTally(known, period), allow, toBegin)) {
       if (!newest.above[excess.index]) continue;
-      const onset = { ...excess, start, isConfirmed: isBeyondChance(excess, period, intervals, start) };
+      const onset = {
+        ...excess,
+        start,
+        isConfirmed: isBeyondChance(excess, period, intervals.slice(start), start === 0 && !wasNormal),
+      };
       if (best === undefined || isStronger(onset, best)) best = onset;
     }
   }
@@ -48,7 +65,7 @@ export function findRecovery(
   allow: AllowanceLookup,
   earlierPause: number,
 ): number | undefined {
-  const list = (period: Tally) => listExcesses(period, usual, allow, minEvidence.continuation);
+  const list = (period: Tally) => listExcesses(period, usual, allow, toContinue);
   const all = intervals.reduce((sum, interval) => addTally(sum, interval), clearTally(usual));
   const [worst] = list(all).sort((a, b) => b.evidence - a.evidence);
   if (worst === undefined) return intervals.length;
@@ -75,16 +92,16 @@ export const isClearlyFaster = (period: Tally, usual: Tally, index: number): boo
     -measureSurprise(getShareAbove(period, index), (usual.above[index] ?? 0) / (usual.total + 1)) >=
   minEvidence.onset;
 
-function listExcesses(period: Tally, usual: Tally, allow: AllowanceLookup, threshold: number): Excess[] {
+function listExcesses(period: Tally, usual: Tally, allow: AllowanceLookup, minimum: Minimum): Excess[] {
   const excesses: Excess[] = [];
   for (let index = 0; (period.above[index] ?? 0) > 0; index += 1) {
     const allowance = allow(usual, period, index);
     const share = getShareAbove(period, index);
     if (allowance === undefined || share <= allowance.share) continue;
     // A shorter tail does not affect the p99. Counters have only one bound.
-    if (share <= tailShare && period.bounds.length > 1 && !allowance.isHarmful) continue;
+    if (share <= minimum.share && period.bounds.length > 1 && !allowance.isHarmful) continue;
     const evidence = period.total * measureSurprise(share, allowance.share);
-    if (evidence >= threshold) excesses.push({ ...allowance, index, count: period.above[index] ?? 0, evidence });
+    if (evidence >= minimum.evidence) excesses.push({ ...allowance, index, count: period.above[index] ?? 0, evidence });
   }
   return excesses;
 }
@@ -93,20 +110,23 @@ const isStronger = (onset: Onset, other: Onset): boolean =>
   onset.isConfirmed === other.isConfirmed ? onset.evidence > other.evidence : onset.isConfirmed;
 
 /** The operations of a burst are not independent. So the excess must outlast a burst, or come from too many of them. */
-function isBeyondChance(excess: Excess, period: Tally, intervals: readonly Tally[], start: number): boolean {
+function isBeyondChance(excess: Excess, period: Tally, intervals: readonly Tally[], isFromStart: boolean): boolean {
   const { index, count, evidence, isHarmful } = excess;
   if (isHarmful) return count > 1;
   if (evidence < minEvidence.onset || count < Math.max(2, Math.min(minSlowOperations, period.total / 2))) return false;
+  if (excess.excludesBurst) return true;
+  let busySeconds = 0;
   let slowSeconds = 0;
   let events = 0;
-  for (const interval of intervals.slice(start)) {
+  for (const interval of intervals) {
     const share = getShareAbove(interval, index);
     const slots = interval.seconds / eventSeconds;
+    if (interval.total > 0) busySeconds += interval.seconds;
     slowSeconds += share * interval.seconds;
     // The slow operations of a long interval can be spread over it, or be one burst.
     events += Math.min(interval.above[index] ?? 0, Math.max(share * slots, Math.min(slots, Math.sqrt(slots))));
   }
   // If the excess was there from the first sample, nothing suggests that it is brief.
-  const isLasting = slowSeconds >= 0.75 * period.seconds && (slowSeconds > maxBurstSeconds || start === 0);
+  const isLasting = slowSeconds >= 0.75 * busySeconds && (slowSeconds > maxBurstSeconds || isFromStart);
   return isLasting || (evidence * events) / count >= minEvidence.separateBursts;
 }

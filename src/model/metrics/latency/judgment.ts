@@ -1,8 +1,8 @@
 import type { Moment } from '../../history/moment.ts';
 import type { MetricEntry } from '../registry/entry.ts';
-import { establishedSeconds, predictEventRate, tailShare } from './allowance.ts';
-import type { LatencySeries, SlowPeriod } from './series.ts';
-import { findBound, getShareAbove, getTallyQuantile, measureSurprise, type Tally, ticksPerSecond } from './tally.ts';
+import { establishedSeconds, tailShare } from './allowance.ts';
+import { type LatencySeries, minLearnedOperations, type SlowPeriod } from './series.ts';
+import { findBound, getShareAbove, getTallyQuantile, measureSurprise, type Tally, trialsPerSecond } from './tally.ts';
 
 /** The decision about one latency of one member. It depends on no setting. Values are in the unit of the metric. */
 export type LatencyJudgment = {
@@ -18,6 +18,10 @@ export type LatencyJudgment = {
 /** A long-term value above the warning threshold. `since` (wall ms) is the earliest time that the data covers. */
 export type StandingExcess = { readonly value: number; readonly since: number };
 
+/** Whether the member has such slow operations all the time, and no more of them now. */
+export const isExpectedLatency = (judgment: LatencyJudgment | undefined): boolean =>
+  judgment?.isExcessExpected === true && judgment.state !== 'slow';
+
 type JudgmentInput = {
   readonly entry: MetricEntry;
   readonly series: LatencySeries;
@@ -30,16 +34,14 @@ type JudgmentInput = {
 export function updateJudgment(last: LatencyJudgment | undefined, input: JudgmentInput): LatencyJudgment {
   const { entry, series, diskDelays } = input;
   const baseline = series.usual.total >= minOperations ? series.usual : series.normal;
-  const isCounter = entry.unit === 'perSecond';
   const isCredible = entry.latency === 'disk' || baseline.seconds >= establishedSeconds;
   const usual = steady(last?.usual, readValue(baseline, entry));
-  const expected = isCounter ? predictEventRate(baseline, diskDelays) : Number(isCredible) * (usual ?? 0);
   const judgment: LatencyJudgment = {
     state: getState(series),
     lastSlowPeriod: series.lastSlowPeriod,
     usual,
     usualMedian: entry.latency === 'disk' ? steady(last?.usualMedian, getTallyQuantile(baseline, 0.5)) : undefined,
-    isExcessExpected: Math.max(expected / getWarning(entry), diskDelays) >= (isCounter ? 0.1 : 0.02),
+    isExcessExpected: diskDelays >= minDiskDelays || (isCredible && (usual ?? 0) > getWarning(entry) / 4),
     standing: isCredible ? updateStanding(last?.standing, series.longTerm ?? baseline, input) : undefined,
   };
   return last && judgmentKeys.every((key) => last[key] === judgment[key]) ? last : judgment;
@@ -47,7 +49,9 @@ export function updateJudgment(last: LatencyJudgment | undefined, input: Judgmen
 
 const judgmentKeys = ['state', 'lastSlowPeriod', 'usual', 'usualMedian', 'isExcessExpected', 'standing'] as const;
 
-const minOperations = 20;
+const minOperations = 50;
+/** One delay in five minutes. */
+const minDiskDelays = 1 / 300;
 
 function getState({ isSlow, isSuspected }: LatencySeries): LatencyJudgment['state'] {
   if (isSlow) return 'slow';
@@ -57,7 +61,7 @@ function getState({ isSlow, isSuspected }: LatencySeries): LatencyJudgment['stat
 const getWarning = ({ levels }: MetricEntry): number => levels?.warning ?? 0;
 
 const readValue = (tally: Tally, { unit }: MetricEntry): number | undefined =>
-  unit === 'perSecond' ? getShareAbove(tally, 0) * ticksPerSecond : getTallyQuantile(tally, 1 - tailShare);
+  unit === 'perSecond' ? getShareAbove(tally, 0) * trialsPerSecond : getTallyQuantile(tally, 1 - tailShare);
 
 /** A figure on the screen stays until it is off by a fifth. */
 const steady = (last: number | undefined, value: number | undefined): number | undefined =>
@@ -71,15 +75,21 @@ function updateStanding(
 ): StandingExcess | undefined {
   const warning = getWarning(entry);
   const isCounter = entry.unit === 'perSecond';
-  const allowed = isCounter ? warning / ticksPerSecond : tailShare;
+  const allowed = isCounter ? warning / trialsPerSecond : tailShare;
   const share = isCounter ? getShareAbove(tally, 0) : estimateShareAbove(tally, warning);
   if (share < allowed / 2) return undefined;
   const value = steady(last?.value, readValue(tally, entry)) ?? 0;
   if (last) return value <= warning || value === last.value ? last : { ...last, value };
-  const isCertain = share * tally.total >= 5 && tally.total * measureSurprise(share, allowed) >= 2;
+  // If most operations are fast, a few dozen slow ones are probably one incident.
+  const minSlow = (getTallyQuantile(tally, 0.5) ?? 0) < warning / 6 ? 100 : 5;
+  const isCertain =
+    tally.total >= minOperations &&
+    share * tally.total >= minSlow &&
+    tally.total * measureSurprise(share, allowed) >= 2;
   // On a disk that is far within its guideline now, the excess is a fault that is over.
   const isPlausible = (readValue(series.recent, entry) ?? 0) > warning / 4;
-  if (!isCertain || !isPlausible || series.isSlow || series.isSuspected) return undefined;
+  const canBeFault = series.isSlow || (series.isSuspected && tally.total < minLearnedOperations);
+  if (!isCertain || !isPlausible || canBeFault) return undefined;
   return { value, since: moment.at - tally.seconds * 1000 };
 }
 

@@ -6,6 +6,7 @@ import type { MemberSample } from '../../sample/sample.ts';
 import { sumSeries, toSumFamily } from '../../sample/series-index.ts';
 import { roundTripFamily } from '../evaluate-round-trip.ts';
 import { computeQuantile } from '../quantile.ts';
+import { metricRegistry } from '../registry.ts';
 import { peerFactor, usualFactor } from './allowance.ts';
 
 /** The RTT of a link from the member's start (`since`, wall ms) to its first page with a record, in seconds. */
@@ -24,11 +25,12 @@ export function addUsualLinks(links: UsualLinks, member: MemberSample, moment: M
   return result;
 }
 
-/** `fastest` is the lowest usual p90 of all links. A warning does not count if the cluster has always been like this. */
+/** `fastest` is the lowest usual p90 of all links. A link far slower than that is a problem, even if usual. */
 export function judgeRoundTrip(reading: Reading, link: UsualLink | undefined, fastest: number): Reading {
   const { value, level } = reading;
   if (link === undefined || value === undefined || level === 'ok') return reading;
-  const isUsual = level !== 'critical' && value <= Math.min(usualFactor * link.p90, peerFactor * fastest);
+  const critical = metricRegistry.peerRttP99.levels?.critical ?? 0;
+  const isUsual = value <= Math.min(critical, usualFactor * link.p90, peerFactor * fastest);
   return isUsual ? { ...reading, level: 'ok', usual: link.mean } : { ...reading, usual: link.mean };
 }
 

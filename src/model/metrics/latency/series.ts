@@ -1,17 +1,18 @@
 import { timings } from '../../core/timings.ts';
-import { type AllowanceLookup, type Comparison, establishedSeconds } from './allowance.ts';
+import { type AllowanceLookup, establishedSeconds } from './allowance.ts';
 import { findOnset, findRecovery, isClearlyFaster } from './change-points.ts';
 import { addTally, clearTally, getShareAbove, subtractTally, type Tally } from './tally.ts';
 
 /** A period in which a latency is a problem. Times are monotonic ms. */
 export type SlowPeriod = {
-  readonly comparison: Comparison;
   readonly fromMono: number;
   readonly toMono?: number | undefined;
 };
 
 /** The baseline stops growing at this length, so that a gradual decline cannot enter it. */
 const learningSeconds = 3600;
+/** An idle member needs more time to show its tail. */
+export const minLearnedOperations = 5000;
 /** A shorter period would make the notice about a modest disk come and go with its bursts. */
 const longTermSeconds = 1800;
 
@@ -66,14 +67,14 @@ export class LatencySeries {
       if (!this.#wasNormal && this.usual.seconds < establishedSeconds) this.usual = clearTally(this.usual);
       return;
     }
-    const onset = findOnset(this.#intervals, addTally(this.usual, this.recent), allow);
+    const onset = findOnset(this.#intervals, addTally(this.usual, this.recent), allow, this.#wasNormal);
     this.isSuspected = onset?.isConfirmed === false;
     if (!onset?.isConfirmed) return;
     this.#retire(onset.start);
     const fromMono = mono - this.recent.seconds * 1000;
     const pause = (fromMono - (last?.toMono ?? Number.NEGATIVE_INFINITY)) / 1000;
     this.#earlierPause = pause < timings.gateWindowSeconds ? pause : 0;
-    this.lastSlowPeriod = { comparison: onset.comparison, fromMono };
+    this.lastSlowPeriod = { fromMono };
   }
 
   /** Starts a new baseline if operations above the bound at `index` were common and have ceased, as on a new disk. */
@@ -90,6 +91,7 @@ export class LatencySeries {
     this.#intervals = [];
     this.recent = clearTally(this.recent);
     this.lastSlowPeriod = undefined;
+    this.#wasNormal = false;
     this.isSuspected = false;
   }
 
@@ -108,6 +110,3 @@ export class LatencySeries {
     }
   }
 }
-
-/** An idle member needs more time to show its tail. */
-const minLearnedOperations = 5000;

@@ -22,12 +22,12 @@ export function tallyHistogram({ bounds, counts }: BucketIncrease, sum: number, 
   return { seconds, total, sum, bounds, above };
 }
 
-/** A counter of slow events has no total, so each tick of the clock counts as an operation that can be slow. */
-export const ticksPerSecond = 1e6;
+/** A counter of slow events has no total, so each microsecond counts as an operation that can be slow. */
+export const trialsPerSecond = 1e6;
 const counterBounds = [Number.POSITIVE_INFINITY];
 
 export function tallyCounter(events: number, seconds: number): Tally {
-  return { seconds, total: seconds * ticksPerSecond, sum: 0, bounds: counterBounds, above: [events] };
+  return { seconds, total: seconds * trialsPerSecond, sum: 0, bounds: counterBounds, above: [events] };
 }
 
 export function addTally(tally: Tally, other: Tally, sign: 1 | -1 = 1): Tally {
@@ -59,16 +59,19 @@ export function getTallyQuantile({ bounds, above, total }: Tally, q: number): nu
   return computeQuantile({ bounds, counts }, q)?.value;
 }
 
+/** A tally can lack a whole burst of this many slow operations by chance. */
+export const burstOperations = 6;
+
 /**
- * The chance that another operation takes longer than `seconds`. It is never 0, because a small tally can lack a rare
- * duration. Beyond the slowest operation, it halves with each doubling of the duration.
+ * A high estimate of the share of operations that take longer than `seconds`, so that a short past proves little.
+ * Beyond the slowest operation, it halves with each doubling of the duration.
  */
 export function predictShareAbove(tally: Tally, seconds: number): number {
   const { bounds, above, total } = tally;
   const count = above[findBound(tally, seconds)];
   if (count === undefined || total <= 0) return 1;
   const unseen = Math.min(1, (bounds[above.indexOf(0)] ?? seconds) / seconds);
-  return (count + unseen) / (total + 1);
+  return Math.min(1, (count + Math.sqrt(burstOperations * count) + burstOperations * unseen) / (total + 1));
 }
 
 /**

@@ -11,7 +11,7 @@ import { allowDurations, allowEvents } from './allowance.ts';
 import { type LatencyJudgment, updateJudgment } from './judgment.ts';
 import { addUsualLinks, type UsualLinks } from './round-trips.ts';
 import { LatencySeries } from './series.ts';
-import { findBound, type Tally, tallyCounter, tallyHistogram } from './tally.ts';
+import { burstOperations, findBound, type Tally, tallyCounter, tallyHistogram } from './tally.ts';
 
 /** A member without a metrics page keeps its last judgments. */
 export type MemberLatency = {
@@ -22,8 +22,9 @@ export type MemberLatency = {
 /** By member id. */
 export type ClusterLatency = ReadonlyMap<string, MemberLatency>;
 
-export const judgedMetrics = metricIds.filter((metric) => metricRegistry[metric].latency !== undefined);
+const judgedMetrics = metricIds.filter((metric) => metricRegistry[metric].latency !== undefined);
 const diskMetrics = judgedMetrics.filter((metric) => metricRegistry[metric].latency === 'disk');
+const symptomMetrics = judgedMetrics.filter((metric) => !diskMetrics.includes(metric));
 
 type TrackedMember = {
   readonly series: Map<MetricId, LatencySeries>;
@@ -44,8 +45,10 @@ export function createLatencyTracker(): (moment: Moment) => ClusterLatency {
     if (moment.firstAfterGap === moment.sampleNumber) tracked.forEach(forgetRecent);
     const updated = members.filter((member) => addPage(track(member.id), member, moment));
     const voters = members.filter((member) => !isLearner(member)).map(({ id }) => track(id));
+    for (const { id } of updated) judgeMember(track(id), diskMetrics, { moment, peers: voters, diskDelays: 0 });
     const diskDelays = Math.max(0, ...voters.map(measureDiskDelays));
-    for (const member of updated) judgeMember(track(member.id), { member, moment, voters, diskDelays });
+    // All members write the same data, but their requests differ, so symptoms are not compared between them.
+    for (const { id } of updated) judgeMember(track(id), symptomMetrics, { moment, peers: [], diskDelays });
     if (members.some(({ id }) => result.get(id) !== track(id).latency))
       result = new Map(members.map(({ id }) => [id, track(id).latency]));
     dropOldestEntries(tracked, Math.max(64, 2 * members.length));
@@ -82,6 +85,8 @@ function addPage(tracked: TrackedMember, member: MemberSample, moment: Moment): 
     const read = (pages: PageSpan | undefined) => pages && readTally(metric, pages, member, moment);
     updateSeries(tracked, metric, read(span), () => read(sinceStart));
   }
+  const links = addUsualLinks(tracked.latency.links, member, moment);
+  if (links !== tracked.latency.links) tracked.latency = { ...tracked.latency, links };
   return true;
 }
 
@@ -114,32 +119,37 @@ function readTally(metric: MetricId, span: PageSpan, member: MemberSample, momen
 /** etcd counts a request as slow after this time, which is also its default heartbeat interval. */
 const delaySeconds = 0.1;
 
-/** How many of a member's disk operations per second usually take long enough to make a request slow. */
-function measureDiskDelays({ series }: TrackedMember): number {
+/** How many operations per second of a member's disk usually take long enough to make a request slow. */
+function measureDiskDelays({ series, latency }: TrackedMember): number {
   let rate = 0;
   for (const metric of diskMetrics) {
     const normal = series.get(metric)?.normal;
-    if (normal?.seconds) rate += (normal.above[findBound(normal, delaySeconds)] ?? 0) / normal.seconds;
+    if (!normal?.seconds) continue;
+    const delays = normal.above[findBound(normal, delaySeconds)] ?? 0;
+    if (delays > burstOperations || latency.judgments[metric]?.standing) rate += delays / normal.seconds;
   }
   return rate;
 }
 
 type JudgeContext = {
-  readonly member: MemberSample;
   readonly moment: Moment;
-  readonly voters: readonly TrackedMember[];
+  readonly peers: readonly TrackedMember[];
   readonly diskDelays: number;
 };
 
-function judgeMember(tracked: TrackedMember, { member, moment, voters, diskDelays }: JudgeContext): void {
+function judgeMember(
+  tracked: TrackedMember,
+  metrics: readonly MetricId[],
+  { moment, peers, diskDelays }: JudgeContext,
+): void {
   const { harmMono = Number.NEGATIVE_INFINITY, page } = tracked;
   const hasHarm = moment.secondsSince({ mono: harmMono }) <= timings.gateWindowSeconds;
   let { judgments } = tracked.latency;
-  for (const [metric, series] of tracked.series) {
+  for (const metric of metrics) {
+    const series = tracked.series.get(metric);
+    if (series === undefined) continue;
     const entry = metricRegistry[metric];
     const { levels = {}, latency, unit } = entry;
-    // The requests of members differ, but all of them write the same data.
-    const peers = latency === 'disk' ? voters : [];
     const listPeers = () => peers.flatMap((peer) => (peer === tracked ? [] : (peer.series.get(metric)?.normal ?? [])));
     const allow = unit === 'perSecond' ? allowEvents(diskDelays) : allowDurations(levels, { listPeers, hasHarm });
     series.judge(page?.mono ?? moment.mono, allow);
@@ -147,7 +157,5 @@ function judgeMember(tracked: TrackedMember, { member, moment, voters, diskDelay
     const judgment = updateJudgment(judgments[metric], { entry, series, moment, diskDelays });
     if (judgment !== judgments[metric]) judgments = { ...judgments, [metric]: judgment };
   }
-  const links = addUsualLinks(tracked.latency.links, member, moment);
-  if (judgments !== tracked.latency.judgments || links !== tracked.latency.links)
-    tracked.latency = { judgments, links };
+  if (judgments !== tracked.latency.judgments) tracked.latency = { ...tracked.latency, judgments };
 }

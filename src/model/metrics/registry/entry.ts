@@ -74,8 +74,8 @@ export type CheckTraits = ProblemTraits & {
     | ((finding: { readonly value?: number | undefined }) => ClientImpact)
     | undefined;
   /**
-   * Up to this severity, the finding is a condition that lasts for days. It never displaces a maintenance, or an equally
-   * severe problem that is happening now.
+   * Up to this severity, the finding is a condition that lasts for days. It never displaces a maintenance, or an
+   * equally severe problem that is happening now.
    */
   readonly standingUpTo?: Severity | undefined;
   /** How long the finding must last before it becomes an alert. Defaults to 0. */

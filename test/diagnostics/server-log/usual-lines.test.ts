@@ -1,0 +1,39 @@
+import { expect, test } from 'vitest';
+import {
+  type LineStats,
+  mergeLineStats,
+  toLineStats,
+  toLogLine,
+} from '../../../src/diagnostics/server-log/line-stats.ts';
+import { matchLogPattern } from '../../../src/diagnostics/server-log/patterns/match-pattern.ts';
+import { areLinesUsual } from '../../../src/diagnostics/server-log/usual-lines.ts';
+import { createMonitor, screenOptions } from '../../../src/model/monitor.ts';
+import { simulateFieldCluster } from '../../model/field-cluster.ts';
+import { startTimeMs } from '../../model/samples.ts';
+
+const message = 'apply request took too long';
+const pattern = matchLogPattern(toLogLine(message)) ?? expect.fail();
+const monitor = createMonitor(screenOptions);
+// One slow apply every ten seconds.
+const page = () => ({ etcd_server_slow_apply_total: 120 });
+for (const sample of simulateFieldCluster({ disk: 'shared', uptime: 1200, seconds: 2, page })) monitor.push(sample);
+
+const log = (count: number, everySeconds: number, took = 0.2, secondsAgo = 0) =>
+  Array.from({ length: count }, (_, index) =>
+    toLineStats(toLogLine(message, startTimeMs - 1000 * (secondsAgo + index * everySeconds)), took),
+  );
+const merge = (lines: readonly LineStats[]) => lines.reduce((all, line) => mergeLineStats(all, line));
+const day = log(8640, 10);
+
+test.each([
+  ['nothing else', [], true],
+  ['a stall hours ago', log(1, 1, 3, 10_000), true],
+  ['a recent stall', log(1, 1, 3, 100), false],
+  ['five minutes at ten times the rate', log(300, 1), false],
+])('a day of slow applies at the usual rate, and %s', (_, others, isUsual) => {
+  expect(areLinesUsual(pattern, merge([...day, ...others]), monitor.latest)).toBe(isUsual);
+});
+
+test('no line is usual without metrics', () => {
+  expect(areLinesUsual(pattern, merge(day), undefined)).toBe(false);
+});
