@@ -189,9 +189,10 @@ const describeClusterUnlessOutdated = (view: ClusterView | undefined, isSlow: bo
 /** etcd's own measurement, if it has a worse level than that of the device, or is ten times as long. */
 function findSlowFsync({ view, memberId }: DiskEvidence, deviceLevel: Level, deviceSeconds = 0) {
   const reading = view?.members.find(({ id }) => id === memberId)?.readings.walFsyncP99;
-  if (reading?.value === undefined || !isBreached(reading.level)) return undefined;
+  // This run can be too short to tell a fault from a burst, but the disk is not OK while enough fsyncs are slow.
+  if (reading?.value === undefined || reading.level === 'ok' || reading.slow) return undefined;
   // With fewer than five fsyncs, the p99 is just the slowest of them.
-  const level = (reading.observations ?? 0) < 5 ? 'warning' : reading.level;
+  const level: Level = reading.level === 'critical' && (reading.observations ?? 0) >= 5 ? 'critical' : 'warning';
   const text = `etcd's fsync p99 is ${formatSeconds(reading.value)}`;
   if (levelRank[level] > levelRank[deviceLevel]) return { level, text };
   return reading.value > 10 * deviceSeconds ? { level: deviceLevel, text } : undefined;

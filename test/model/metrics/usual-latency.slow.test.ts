@@ -180,3 +180,21 @@ test('a new process does not rely on a disk that has just slowed down', () => {
   );
   expect([...new Set(answers)]).toEqual(['unknown', 'no']);
 });
+
+describe('a fault that fills half of the past of a member without peers', () => {
+  const watchUntil = (end: number, seconds: number) => {
+    const fault: FieldPlan['fault'] = (_, second, duration) =>
+      second > -60 && second < end && second % 3 !== 0 ? 0.4 : duration;
+    return watch({ disk: 'shared', uptime: 120, writesPerSecond: 1, seconds, member: onlyC, fault });
+  };
+
+  test('is a fault after a few fsyncs, and never a modest disk', () => {
+    const views = watchUntil(Infinity, 20);
+    expect(views.slice(2).every(({ members }) => members[2]?.slowness?.metric === 'walFsyncP99')).toBe(true);
+    expect(views.flatMap(({ findings }) => findings.filter(({ isUsual }) => isUsual))).toEqual([]);
+  });
+
+  test('does not turn the ordinary tail into a fault once it is over', () => {
+    expect(watchUntil(0, 400).flatMap(listSlow)).toEqual([]);
+  });
+});

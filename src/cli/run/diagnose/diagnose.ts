@@ -199,7 +199,11 @@ const slowDiskWindowSeconds = 6;
 const confirmSlowDisk: SamplingExtension = {
   isNeeded: ({ members, historySeconds }) =>
     historySeconds < slowDiskWindowSeconds - 1.5 &&
-    members.some(({ sample, readings }) => isOnThisHost(sample) && (readings.walFsyncP99.observations ?? 0) < 5),
+    members.some(
+      ({ sample, readings }) =>
+        isOnThisHost(sample) &&
+        ((readings.walFsyncP99.observations ?? 0) < 5 || readings.walFsyncP99.level === 'unknown'),
+    ),
   maxMs: 4000,
 };
 

@@ -42,18 +42,19 @@ type Surroundings = {
   readonly listPeers: () => readonly Tally[];
   /** The member has recently seen an election or a failed proposal. */
   readonly hasHarm: boolean;
+  readonly recent: Tally;
 };
 
 /** The strictest comparison decides, so a member's past never excuses what its peers or the limits rule out. */
-export function allowDurations(levels: Levels, { listPeers, hasHarm }: Surroundings): AllowanceLookup {
-  const { warning = 0, critical = Number.POSITIVE_INFINITY } = levels;
+export function allowDurations(levels: Levels, { listPeers, hasHarm, recent }: Surroundings): AllowanceLookup {
+  const { warning = 0 } = levels;
   const peerLimits: number[] = [];
   return (usual, period, index) => {
     const bound = period.bounds[index] ?? 0;
     // If the threshold is inside a bucket, only the mean shows on which side the operations are.
     if (bound < warning && (index < findBound(period, warning) || period.sum <= warning * period.total))
       return undefined;
-    if ((hasHarm && bound >= stallSeconds) || isAlwaysCritical(usual, index, critical))
+    if ((hasHarm && bound >= stallSeconds) || hasAlwaysHurt(usual, recent, index, levels))
       return { share: 1e-6, isHarmful: true };
     const peerLimit = peerLimits[index] ?? getPeerLimit(listPeers(), bound);
     peerLimits[index] = peerLimit;
@@ -82,15 +83,22 @@ function getFixedLimit(bound: number, { warning = 0, critical = Number.POSITIVE_
   return bound >= Math.min(factor * warning, seconds) ? Math.min(share, warning / bound) : 1;
 }
 
-/** Whether the usual p99 is clearly critical: by twice the share of operations, or by twice the duration. */
-function isAlwaysCritical(usual: Tally, index: number, critical: number): boolean {
+/** Whether the past clearly breaks a fixed limit, by twice the share or the duration, and the present resembles it. */
+function hasAlwaysHurt(usual: Tally, recent: Tally, index: number, levels: Levels): boolean {
   const bound = usual.bounds[index] ?? 0;
-  if (bound < critical || (usual.above[index] ?? 0) < minCriticalOperations) return false;
-  return getShareAbove(usual, index) > (bound >= 2 * critical ? 1 : 2) * tailShare;
+  const share = getShareAbove(usual, index);
+  if ((usual.above[index] ?? 0) < minHarmfulOperations || getShareAbove(recent, index) < share / 3) return false;
+  return share > Math.min(2 * getFixedLimit(bound, levels), getFixedLimit(bound / 2, levels));
 }
 
+/** Whether so many operations are far too slow that the tally describes a fault, and not a modest disk. */
+export const exceedsBulkLimit = (tally: Tally, warning: number): boolean =>
+  tally.bounds.some(
+    (bound, index) => bound >= bulkLimit.factor * warning && getShareAbove(tally, index) > bulkLimit.share,
+  );
+
 /** Fewer can be a single burst. */
-const minCriticalOperations = 20;
+const minHarmfulOperations = 20;
 
 /** A member is compared with most of its peers in full, and with the fastest one by its median. */
 function getPeerLimit(peers: readonly Tally[], bound: number): number {

@@ -1,6 +1,6 @@
 import type { Moment } from '../../history/moment.ts';
 import type { MetricEntry } from '../registry/entry.ts';
-import { establishedSeconds, tailShare } from './allowance.ts';
+import { establishedSeconds, exceedsBulkLimit, tailShare } from './allowance.ts';
 import { type LatencySeries, minLearnedOperations, type SlowPeriod } from './series.ts';
 import { findBound, getShareAbove, getTallyQuantile, measureSurprise, type Tally, trialsPerSecond } from './tally.ts';
 
@@ -88,7 +88,8 @@ function updateStanding(
     tally.total * measureSurprise(share, allowed) >= 2;
   // On a disk that is far within its guideline now, the excess is a fault that is over.
   const isPlausible = (readValue(series.recent, entry) ?? 0) > warning / 4;
-  const canBeFault = series.isSlow || (series.isSuspected && tally.total < minLearnedOperations);
+  const canBeFault =
+    series.isSlow || exceedsBulkLimit(tally, warning) || (series.isSuspected && tally.total < minLearnedOperations);
   if (!isCertain || !isPlausible || canBeFault) return undefined;
   return { value, since: moment.at - tally.seconds * 1000 };
 }

@@ -151,7 +151,10 @@ function judgeMember(
     const entry = metricRegistry[metric];
     const { levels = {}, latency, unit } = entry;
     const listPeers = () => peers.flatMap((peer) => (peer === tracked ? [] : (peer.series.get(metric)?.normal ?? [])));
-    const allow = unit === 'perSecond' ? allowEvents(diskDelays) : allowDurations(levels, { listPeers, hasHarm });
+    const allow =
+      unit === 'perSecond'
+        ? allowEvents(diskDelays)
+        : allowDurations(levels, { listPeers, hasHarm, recent: series.recent });
     series.judge(page?.mono ?? moment.mono, allow);
     if (latency === 'disk') series.adoptImprovement(findBound(series.usual, levels.warning ?? 0));
     const judgment = updateJudgment(judgments[metric], { entry, series, moment, diskDelays });
