@@ -57,6 +57,12 @@ export const exceptions: readonly Exception[] = [
   {
     releases: ['0.1.0+bc3dece'],
     part: 'recordings',
+    removed: /^snapshot-taken \/ verdict degraded$/,
+    reason: 'A few slow writes during a routine snapshot marked a healthy cluster as degraded.',
+  },
+  {
+    releases: ['0.1.0+bc3dece'],
+    part: 'recordings',
     removed: /^furious-client \/ verdict healthy$/,
     reason: 'The verdict was "healthy" although a runaway writer was reported as a cause.',
   },

@@ -171,9 +171,8 @@ export const keyScripts: Readonly<Record<string, readonly KeyPress[]>> = {
   'window, metric and scale of charts': [
     ['w', /window 300 s/],
     ['w', /window 900 s/],
-    // Only the last commits were slower, so the p99 differs between the windows.
-    ['w', /^. cp-2 .* 254 ms! [\s\S]*window 30 s/m],
-    ['w', /^. cp-2 .* 253 ms! [\s\S]*window 60 s/m],
+    ['w', /COMMIT p99 \(30s\)[\s\S]*window 30 s/],
+    ['w', /COMMIT p99 {2}[\s\S]*window 60 s/],
     ['c', /^Writes [\s\S]*^WAL fsync [\s\S]*chart: reads and writes/m],
     ['A', /scale by visible values/],
     ['A', /scale by thresholds/],

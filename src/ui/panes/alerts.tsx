@@ -128,8 +128,7 @@ function describeGroup(context: PaneContext, group: FindingGroup): Breach {
     extend(breach.variants.at(-1) ?? '', texts.length),
     ...breach.variants.map((text) => extend(text, 0)),
   ];
-  const rows = sortBySeverity(group).map((finding) => describeBreach(context, finding));
-  const { marker, tone } = rows.find((one) => one.tone !== 'dim') ?? breach;
+  const { marker, tone } = describeBreach(context, sortBySeverity(group)[0] ?? first);
   return { ...breach, marker, tone, variants };
 }
 

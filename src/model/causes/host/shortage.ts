@@ -55,15 +55,16 @@ function detectThrottling(moment: Moment, member: MemberView): Shortage | undefi
     steps: [
       "Remove etcd's CPU limit (resources.limits.cpu, CPUQuota, --cpus, or RKE2's control-plane-resource-limits)",
     ],
-    explainsDiskLatency: canExplainDiskLatency(member, wait ?? 0),
+    // The p99 of a slow period is its longest pause, which heavy throttling can stretch to many CFS periods.
+    explainsDiskLatency: canExplainDiskLatency(member, wait ?? 0, heavy && member.readings.walFsyncP99.median?.value),
     isMild: heavy === undefined,
     isConclusive: heavy !== undefined,
   };
 }
 
 /** Whether this run-queue wait per timeslice explains the disk latency that etcd reports. */
-const canExplainDiskLatency = ({ readings }: MemberView, waitSeconds: number): boolean =>
-  (readings.walFsyncP99.value ?? 0) <= Math.max(fastFsyncSeconds, waitSeconds * p99WaitFactor) &&
+const canExplainDiskLatency = ({ readings }: MemberView, waitSeconds: number, fsyncSeconds?: number): boolean =>
+  (fsyncSeconds ?? readings.walFsyncP99.value ?? 0) <= Math.max(fastFsyncSeconds, waitSeconds * p99WaitFactor) &&
   (readings.hostDiskWaitSeconds.value ?? 0) < fastFsyncSeconds;
 
 /** A p99 write can wait for a CPU this many times as long as the average timeslice does. */
