@@ -49,7 +49,7 @@ export function reportUsualLatency(metric: MetricId, { members, at }: Facts): Ch
 
 const diskRemedy = 'Give etcd a faster or dedicated disk before the load grows.';
 
-/** With a fast fsync, the other latencies depend on the load, which a short past does not represent. */
+/** With a fast fsync, the other latencies depend on the load, which a short baseline does not represent. */
 function findExcess({ latency }: MemberView, metric: MetricId, at: number): StandingExcess | undefined {
   const excess = latency?.judgments[metric]?.standing;
   const isEstablished = at - (excess?.since ?? at) >= establishedSeconds * 1000;

@@ -12,13 +12,13 @@ import {
 /** How many operations can take longer than a bound before that is a problem. */
 export type Allowance = {
   readonly share: number;
-  /** The past rules out that more of them are one of the disk's ordinary bursts. */
+  /** The baseline rules out that more of them are one of the disk's ordinary bursts. */
   readonly excludesBurst?: boolean;
   /** Two stalls are enough, because such stalls are known to hurt. */
   readonly isHarmful?: boolean;
 };
 
-/** `usual` is the member's own past. Returns undefined if the bound at `index` is not beyond the warning threshold. */
+/** `usual` is the member's baseline. Returns undefined if the bound at `index` is not beyond the warning threshold. */
 export type AllowanceLookup = (usual: Tally, period: Tally, index: number) => Allowance | undefined;
 
 /** A change of load doubles latency easily, and that is only one bucket of etcd's histograms. */
@@ -37,7 +37,7 @@ const bulkLimit = { share: 0.2, factor: 5, seconds: 0.1 };
 /** etcd's default election timeout. */
 const stallSeconds = 1;
 
-type Surroundings = {
+type AllowanceContext = {
   /** The normal operations of each other voter. */
   readonly listPeers: () => readonly Tally[];
   /** The member has recently seen an election or a failed proposal. */
@@ -45,8 +45,8 @@ type Surroundings = {
   readonly recent: Tally;
 };
 
-/** The strictest comparison decides, so a member's past never excuses what its peers or the limits rule out. */
-export function allowDurations(levels: Levels, { listPeers, hasHarm, recent }: Surroundings): AllowanceLookup {
+/** The strictest comparison decides, so a member's baseline never excuses what its peers or the limits rule out. */
+export function allowDurations(levels: Levels, { listPeers, hasHarm, recent }: AllowanceContext): AllowanceLookup {
   const { warning = 0 } = levels;
   const peerLimits: number[] = [];
   return (usual, period, index) => {
@@ -54,7 +54,7 @@ export function allowDurations(levels: Levels, { listPeers, hasHarm, recent }: S
     // If the threshold is inside a bucket, only the mean shows on which side the operations are.
     if (bound < warning && (index < findBound(period, warning) || period.sum <= warning * period.total))
       return undefined;
-    if ((hasHarm && bound >= stallSeconds) || hasAlwaysHurt(usual, recent, index, levels))
+    if ((hasHarm && bound >= stallSeconds) || isPersistentBreach(usual, recent, index, levels))
       return { share: 1e-6, isHarmful: true };
     const peerLimit = peerLimits[index] ?? getPeerLimit(listPeers(), bound);
     peerLimits[index] = peerLimit;
@@ -83,8 +83,8 @@ function getFixedLimit(bound: number, { warning = 0, critical = Number.POSITIVE_
   return bound >= Math.min(factor * warning, seconds) ? Math.min(share, warning / bound) : 1;
 }
 
-/** Whether the past clearly breaks a fixed limit, by twice the share or the duration, and the present resembles it. */
-function hasAlwaysHurt(usual: Tally, recent: Tally, index: number, levels: Levels): boolean {
+/** Whether the baseline is at twice a fixed limit, by share or by duration, and recent operations are similar. */
+function isPersistentBreach(usual: Tally, recent: Tally, index: number, levels: Levels): boolean {
   const bound = usual.bounds[index] ?? 0;
   const share = getShareAbove(usual, index);
   if ((usual.above[index] ?? 0) < minHarmfulOperations || getShareAbove(recent, index) < share / 3) return false;
@@ -109,7 +109,7 @@ function getPeerLimit(peers: readonly Tally[], bound: number): number {
   return Math.min(most, Math.max(0.5, fastest));
 }
 
-/** A shorter past can consist mostly of the current fault. */
+/** A shorter baseline can consist mostly of the current fault. */
 export const establishedSeconds = 600;
 
 /**

@@ -10,7 +10,7 @@ export type LatencyJudgment = {
   readonly lastSlowPeriod?: SlowPeriod | undefined;
   readonly usual?: number | undefined;
   readonly usualMedian?: number | undefined;
-  /** Whether the member's past or its disks account for a value above the warning threshold. */
+  /** Whether the member's baseline or its disks account for a value above the warning threshold. */
   readonly isExcessExpected: boolean;
   readonly standing?: StandingExcess | undefined;
 };
@@ -35,12 +35,13 @@ export function updateJudgment(last: LatencyJudgment | undefined, input: Judgmen
   const { entry, series, diskDelays } = input;
   const baseline = series.usual.total >= minOperations ? series.usual : series.normal;
   const isCredible = entry.latency === 'disk' || baseline.seconds >= establishedSeconds;
-  const usual = steady(last?.usual, readValue(baseline, entry));
+  const usual = applyHysteresis(last?.usual, readValue(baseline, entry));
   const judgment: LatencyJudgment = {
     state: getState(series),
     lastSlowPeriod: series.lastSlowPeriod,
     usual,
-    usualMedian: entry.latency === 'disk' ? steady(last?.usualMedian, getTallyQuantile(baseline, 0.5)) : undefined,
+    usualMedian:
+      entry.latency === 'disk' ? applyHysteresis(last?.usualMedian, getTallyQuantile(baseline, 0.5)) : undefined,
     isExcessExpected: diskDelays >= minDiskDelays || (isCredible && (usual ?? 0) > getWarning(entry) / 4),
     standing: isCredible ? updateStanding(last?.standing, series.longTerm ?? baseline, input) : undefined,
   };
@@ -64,10 +65,10 @@ const readValue = (tally: Tally, { unit }: MetricEntry): number | undefined =>
   unit === 'perSecond' ? getShareAbove(tally, 0) * trialsPerSecond : getTallyQuantile(tally, 1 - tailShare);
 
 /** A figure on the screen stays until it is off by a fifth. */
-const steady = (last: number | undefined, value: number | undefined): number | undefined =>
+const applyHysteresis = (last: number | undefined, value: number | undefined): number | undefined =>
   last !== undefined && value !== undefined && Math.abs(value - last) <= last / 5 ? last : value;
 
-/** It begins when chance is unlikely to explain the excess, and ends at half of the allowed share. */
+/** The notice begins when chance is unlikely to explain the excess, and ends at half of the allowed share. */
 function updateStanding(
   last: StandingExcess | undefined,
   tally: Tally,
@@ -78,7 +79,7 @@ function updateStanding(
   const allowed = isCounter ? warning / trialsPerSecond : tailShare;
   const share = isCounter ? getShareAbove(tally, 0) : estimateShareAbove(tally, warning);
   if (share < allowed / 2) return undefined;
-  const value = steady(last?.value, readValue(tally, entry)) ?? 0;
+  const value = applyHysteresis(last?.value, readValue(tally, entry)) ?? 0;
   if (last) return value <= warning || value === last.value ? last : { ...last, value };
   // If most operations are fast, a few dozen slow ones are probably one incident.
   const minSlow = (getTallyQuantile(tally, 0.5) ?? 0) < warning / 6 ? 100 : 5;

@@ -63,7 +63,7 @@ export function getTallyQuantile({ bounds, above, total }: Tally, q: number): nu
 export const burstOperations = 6;
 
 /**
- * A high estimate of the share of operations that take longer than `seconds`, so that a short past proves little.
+ * A high estimate of the share of operations that take longer than `seconds`, so that a short baseline proves little.
  * Beyond the slowest operation, it halves with each doubling of the duration.
  */
 export function predictShareAbove(tally: Tally, seconds: number): number {
