@@ -25,29 +25,24 @@ export function reportUsualLatency(metric: MetricId, { members, at }: Facts): Ch
   const since = `since ${at - sinceAt < dayMs / 2 ? formatClock(sinceAt).slice(0, 5) : formatDay(sinceAt)}`;
   const figure = `${shortTitle} ${formatValue(value, unit)} > ${formatValue(threshold, unit)}`;
   const isAll = affected.length > 2 && affected.length === members.length;
-  const names = isAll ? 'all members' : joinLabels(affected);
-  const disks = isAll ? 'all disks' : `the ${plural(affected, 'disk')} of ${names}`;
-  const statement =
-    latency === 'disk' ? `${disks} ${plural(affected, 'misses', 'miss')} etcd's guideline` : `as usual on ${names}`;
-  const brief = latency === 'disk' ? plural(affected, 'modest disk') : 'as usual';
+  const base = { severity: 'warning', isUsual: true, value, threshold, unit, source: check?.source ?? '' } as const;
+  if (latency !== 'disk')
+    return {
+      ...base,
+      text: `as usual on ${isAll ? 'all members' : joinLabels(affected)}: ${figure} ${since}`,
+      shorter: [`as usual: ${figure} ${since}`, `as usual: ${figure}`],
+      remedy: `${check?.remedy} This is not urgent, because the value has not changed.`,
+    };
+  const disks = isAll ? 'all disks' : `the ${plural(affected, 'disk')} of ${joinLabels(affected)}`;
+  const predicate = `${plural(affected, 'misses', 'miss')} etcd's guideline: ${figure} ${since}`;
+  const brief = plural(affected, 'modest disk');
   return {
-    severity: 'warning',
-    isUsual: true,
-    value,
-    threshold,
-    unit,
-    text: `${statement}: ${figure} ${since}`,
-    shorter: [
-      `${latency === 'disk' ? `${plural(affected, '# disk misses', '# disks miss')} etcd's guideline` : brief}: ${figure} ${since}`,
-      `${brief}: ${figure}`,
-      ...(latency === 'disk' ? [brief] : []),
-    ],
-    remedy: `${latency === 'disk' ? diskRemedy : check?.remedy} A value that is usual is not urgent.`,
-    source: check?.source ?? '',
+    ...base,
+    text: `${disks} ${predicate}`,
+    shorter: [`${plural(affected, '# disk')} ${predicate}`, `${brief}: ${figure}`, brief],
+    remedy: 'This is not urgent, but give etcd a faster or dedicated disk before the load grows.',
   };
 }
-
-const diskRemedy = 'Give etcd a faster or dedicated disk before the load grows.';
 
 /** With a fast fsync, the other latencies depend on the load, which a short baseline does not represent. */
 function findExcess({ latency }: MemberView, metric: MetricId, at: number): StandingExcess | undefined {

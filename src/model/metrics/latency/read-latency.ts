@@ -8,7 +8,7 @@ import { computeQuantile } from '../quantile.ts';
 import { readMetric, withLevel } from '../read-metric.ts';
 import type { MetricEntry } from '../registry/entry.ts';
 import { usualFactor } from './allowance.ts';
-import type { LatencyJudgment } from './judgment.ts';
+import { isExpectedLatency, type LatencyJudgment } from './judgment.ts';
 
 /** Reads a latency with the default thresholds. Its level is a breach only if the judgment agrees. */
 export function readLatency(entry: MetricEntry, context: MetricContext, judgment: LatencyJudgment): Reading {
@@ -16,10 +16,10 @@ export function readLatency(entry: MetricEntry, context: MetricContext, judgment
     return judgment.state === 'slow'
       ? readSlowDisk(entry, context, judgment)
       : readNormalDisk(entry, context, judgment);
-  const { state, isExcessExpected, usual } = judgment;
+  const { isExcessExpected, usual } = judgment;
   const reading = readMetric(entry.query, context, entry.levels);
   if (!isExcessExpected) return reading;
-  const isUsual = state !== 'slow' && reading.level !== 'critical' && reading.value !== undefined;
+  const isUsual = isExpectedLatency(judgment) && reading.level !== 'critical' && reading.value !== undefined;
   return isUsual ? { ...reading, level: 'ok', usual } : { ...reading, usual };
 }
 
