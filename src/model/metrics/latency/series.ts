@@ -29,6 +29,7 @@ export class LatencySeries {
   isSuspected = false;
   #intervals: Tally[] = [];
   #nextLongTerm: Tally;
+  #cache: Readonly<Record<'usual' | 'recent' | 'sum', Tally>> | undefined;
   #earlierPause = 0;
   /** Whether the member was ever seen without the current problem. */
   #wasNormal = false;
@@ -45,7 +46,15 @@ export class LatencySeries {
 
   /** All operations that are known to be normal. */
   get normal(): Tally {
-    return this.isSlow || this.isSuspected ? this.usual : addTally(this.usual, this.recent);
+    return this.isSlow || this.isSuspected ? this.usual : this.#known;
+  }
+
+  /** Cached, because each member is compared with all of its peers. */
+  get #known(): Tally {
+    const { usual, recent } = this;
+    if (this.#cache?.usual !== usual || this.#cache.recent !== recent)
+      this.#cache = { usual, recent, sum: addTally(usual, recent) };
+    return this.#cache.sum;
   }
 
   add(interval: Tally): void {
@@ -67,7 +76,7 @@ export class LatencySeries {
       if (!this.#wasNormal && this.usual.seconds < establishedSeconds) this.usual = clearTally(this.usual);
       return;
     }
-    const onset = findOnset(this.#intervals, addTally(this.usual, this.recent), allow, this.#wasNormal);
+    const onset = findOnset(this.#intervals, this.#known, allow, this.#wasNormal);
     this.isSuspected = onset?.isConfirmed === false;
     if (!onset?.isConfirmed) return;
     this.#retire(onset.start);

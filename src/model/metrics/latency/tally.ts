@@ -36,7 +36,8 @@ export function addTally(tally: Tally, other: Tally, sign: 1 | -1 = 1): Tally {
     total: tally.total + sign * other.total,
     sum: tally.sum + sign * other.sum,
     bounds: tally.bounds,
-    above: tally.above.map((count, index) => count + sign * (other.above[index] ?? 0)),
+    // Most intervals have no operation above the lowest bound, and then none above the others.
+    above: other.above[0] ? tally.above.map((count, index) => count + sign * (other.above[index] ?? 0)) : tally.above,
   };
 }
 
