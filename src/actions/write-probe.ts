@@ -41,6 +41,7 @@ export const applyProbe = (view: ClusterView, probe: WriteProbe): ClusterView =>
     return {
       ...member,
       isDiskUnverified: result !== 'stored',
+      leaderContact: result === 'stored' ? 'proven' : member.leaderContact,
       writeError: result === 'stored' ? undefined : result?.error,
     };
   }),
@@ -49,5 +50,5 @@ export const applyProbe = (view: ClusterView, probe: WriteProbe): ClusterView =>
 /** Returns the view as if every voter had passed a probe. Probing is pointless unless this view allows the drain. */
 export const assumeProbePasses = (view: ClusterView): ClusterView => ({
   ...view,
-  members: view.members.map((member) => ({ ...member, isDiskUnverified: false })),
+  members: view.members.map((member) => ({ ...member, isDiskUnverified: false, leaderContact: 'proven' })),
 });

@@ -239,15 +239,16 @@ export function sampleCluster(
   return withRead(makeSample({ seconds, members, ...plan }));
 }
 
-/** Adds a successful linearizable read if the sample has quorum and no read. */
+/** Adds a successful linearizable read through each member if the sample has quorum and no read. */
 export function withRead(sample: ClusterSample): ClusterSample {
   const { healthy, needed } = countVoters(sample);
   if (healthy < needed || sample.members.some(({ linearizable }) => linearizable)) return sample;
-  const reader = sample.members.find((member) => member.status && seesLeader(member));
   const linearizable = { at: sample.at, seconds: 0.002 };
   return {
     ...sample,
-    members: sample.members.map((member) => (member === reader ? { ...member, linearizable } : member)),
+    members: sample.members.map((member) =>
+      member.status && seesLeader(member) ? { ...member, linearizable } : member,
+    ),
   };
 }
 

@@ -2,6 +2,7 @@ import type { PlanStep, WaitUntilSafeStep } from '../../model/actions/plan.ts';
 import { formatStep } from '../../model/core/step.ts';
 import { timings } from '../../model/core/timings.ts';
 import { answerLabels, assessDrain, type DrainAssessment } from '../../model/maintenance/can-drain.ts';
+import { describeUnseenLinks } from '../../model/maintenance/peer-links.ts';
 import { getLinkDetectionSeconds } from '../../model/metrics/silent-links.ts';
 import { hasIssue } from '../../model/view/member-state.ts';
 import { isVoter } from '../../model/view/quorum.ts';
@@ -137,12 +138,11 @@ const isGateOpen = ({ answer }: DrainAssessment, { allowsLeader, canMoveLeader }
   answer === 'yes' || (answer === 'after' && (allowsLeader || canMoveLeader));
 
 /** Adds the transfer to the plan if the member has become the leader while it waited. */
-function approveTransfer({ members }: ClusterView, step: WaitUntilSafeStep): Approval {
-  const { id, label } = step.member;
-  const hasMetrics = members.every((other) => other.id === id || !isVoter(other) || other.sample.metrics);
-  const text = hasMetrics
-    ? `the other members keep quorum without ${label}`
-    : 'the other members are healthy, but the links between them are not verified (no metrics)';
+function approveTransfer(view: ClusterView, step: WaitUntilSafeStep): Approval {
+  const unseen = describeUnseenLinks(view, findMember(view, step.member));
+  const text = unseen
+    ? `the other members are healthy, but ${unseen} (no metrics)`
+    : `the other members keep quorum without ${step.member.label}`;
   if (step.allowsLeader) return { isApproved: true, text };
   return { isApproved: true, text, nextSteps: [{ kind: 'move-leader', from: step.member }, step] };
 }

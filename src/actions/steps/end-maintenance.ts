@@ -6,11 +6,12 @@ import { hasRestartedSince } from '../../model/history/restart-evidence.ts';
 import { findLockProgress } from '../../model/maintenance/lock.ts';
 import { explainIneligibility, isCaughtUp } from '../../model/maintenance/voter-problems.ts';
 import type { MaintenanceLock } from '../../model/sample/lock-sample.ts';
+import { describeShortfall } from '../../model/view/node-return.ts';
 import type { MemberView } from '../../model/view/view.ts';
 import { formatDuration } from '../../util/format.ts';
 import { findMember, getElapsedSeconds, type RunStep, toProgress } from '../action-context.ts';
 
-/** Waits until a member has provably restarted and caught up. Being up is not enough: the reboot can be pending. */
+/** Waits until a member has provably restarted and caught up, and the rest of its node is back. */
 export const runBackStep: RunStep<WaitForRestartStep> = async function* (step, context) {
   const { member, seconds: timeout } = step;
   const { refresh, lock, cancelled } = context;
@@ -21,16 +22,15 @@ export const runBackStep: RunStep<WaitForRestartStep> = async function* (step, c
   await lock.holdIfFree();
   for (let view = context.view; ; view = await refresh(1000)) {
     const current = findMember(view, member);
-    const problem = describeNotReady(current);
     const spentLock = approval && findLockProgress(approval, view)?.hasRestarted ? approval : undefined;
-    if (problem === undefined && hasRestartedInTime(current, step, spentLock)) {
+    const state = describeNotReady(current) ?? describeMissing(current, hasRestartedInTime(current, step, spentLock));
+    if (state === undefined) {
       // `--since` can match a restart from before the approval, which must not release the lock.
       if (stored && spentLock) await lock.release(stored).catch(() => undefined);
       return { text: `${member.label} is back and caught up`, seconds: elapsed() };
     }
-    const state = problem ?? describeNoRestart(current);
     if (cancelled.aborted) throw new Error(state);
-    if (!step.hasExplicitTimeout && hasSettled(current) && elapsed() > timings.rebootSeconds)
+    if (!step.hasExplicitTimeout && hasWaitedEnough(current, elapsed()))
       throw new Error(
         `gave up after ${formatDuration(timings.rebootSeconds)}: ${state}; pass --timeout to wait longer`,
       );
@@ -46,9 +46,15 @@ function hasRestartedInTime(member: MemberView, step: WaitForRestartStep, spentL
   return member.restartedAt !== undefined || hasRestartedSince({ since: since ?? plannedAt }, member.sample);
 }
 
-/** The evidence of a restart can follow the member's first response. */
-const hasSettled = (member: MemberView): boolean =>
-  describeNotReady(member) === undefined && (member.observedUptimeSeconds ?? 0) > timings.startSeconds;
+/** The evidence of a restart can follow the member's first response, and the rest of its node starts after etcd. */
+function hasWaitedEnough(member: MemberView, seconds: number): boolean {
+  const { observedUptimeSeconds = 0, shortfall } = member;
+  const hasSettled = observedUptimeSeconds > (shortfall ? timings.rebootSeconds : timings.startSeconds);
+  return describeNotReady(member) === undefined && hasSettled && seconds > timings.rebootSeconds;
+}
+
+const describeMissing = (member: MemberView, hasRestarted: boolean): string | undefined =>
+  hasRestarted ? member.shortfall && describeShortfall(member.shortfall, member.label) : describeNoRestart(member);
 
 const describeNotReady = (member: MemberView): string | undefined =>
   explainIneligibility(member) ?? (isCaughtUp(member) ? undefined : describeLagging([member]));

@@ -32,11 +32,11 @@ export function toNodeState(node: ObjectPart): NodeState {
   };
 }
 
-/** Returns the time of the Event with which a kubelet reports this boot, in epoch ms. */
-export const parseRebootTime = (value: Uint8Array, bootId: string): number | undefined =>
+/** Reads an Event with which a kubelet reports a reboot. `at` is epoch ms, and the message ends with the boot id. */
+export const parseRebootEvent = (value: Uint8Array): { readonly at: number; readonly message: string } | undefined =>
   parseObjectAs(value, 'Event', (event) => {
-    const isReboot = getStringField(event, 'reason', 3) === 'Rebooted';
-    return isReboot && getStringField(event, 'message', 4).endsWith(bootId) ? getCreationTime(event) : undefined;
+    const at = getStringField(event, 'reason', 3) === 'Rebooted' ? getCreationTime(event) : undefined;
+    return at === undefined ? undefined : { at, message: getStringField(event, 'message', 4) };
   });
 
 /** Returns both IP addresses and host names. */

@@ -1,3 +1,5 @@
+import { isMaintenanceLikely } from '../../model/history/cordoned-nodes.ts';
+import { leaseReadDelayMs } from '../../model/history/lease-renewals.ts';
 import { seesLeader } from '../../model/sample/access.ts';
 import type { ComponentKind, ComponentLease, ControlPlaneSample } from '../../model/sample/kubernetes-sample.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
@@ -22,7 +24,8 @@ type StoredLeases = {
   readonly hasUnreadable: boolean;
 };
 
-const intervalMs = 15_000;
+/** The operator waits for these leases after each reboot. */
+const intervalMs = { normal: leaseReadDelayMs, maintenance: 5000 };
 /** How long a sample waits for its read. The first waits longer, because one-shot commands take no other. */
 const waitMs = { first: 1000, later: 100 };
 /** A result is dropped when its refresh is this much overdue. */
@@ -44,7 +47,7 @@ export function createControlPlane(prefix: string, hasAllMembers: boolean, probe
   const readAll = async (read: ReadValues, sample: ClusterSample) => {
     const { at, mono, members } = sample;
     isBusy = true;
-    dueAt = mono + intervalMs;
+    dueAt = mono + (isMaintenanceLikely(sample) ? intervalMs.maintenance : intervalMs.normal);
     const backOffIfDenied = (error: unknown): undefined => {
       if (isDenied(error)) dueAt = mono + deniedBackoffMs;
     };

@@ -56,10 +56,10 @@ function createClusterNodes(addWrites: AddWrites, { controlPlane, followsPods }:
       : [[stored.name, stored.state]];
   };
 
-  const toMemberNode = ({ name, state, lease, rebootedAt }: StoredNode): MemberNode | undefined => {
+  const toMemberNode = ({ name, state, lease, reboots }: StoredNode): MemberNode | undefined => {
     if (name === undefined || state === undefined) return undefined;
     const kubeletAt = Math.max(lease?.renewedAt ?? 0, walTracker.getRenewalTime(name) ?? 0) || undefined;
-    return { name, ...state, kubeletAt, rebootedAt, ...pods?.getProgress(name) };
+    return { name, ...state, kubeletAt, ...reboots, ...pods?.getProgress(name) };
   };
 
   /** Reads pods from the member that the nodes came from, so that they are at least as recent as the cordon. */

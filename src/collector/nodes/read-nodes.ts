@@ -1,9 +1,9 @@
-import { guessNodeNames } from '../../model/sample/kubernetes-sample.ts';
+import { guessNodeNames, type MemberNode } from '../../model/sample/kubernetes-sample.ts';
 import {
   type NodeState,
   parseLeaseRenewal,
   parseNodeState,
-  parseRebootTime,
+  parseRebootEvent,
 } from '../etcd-files/kubernetes-objects.ts';
 import { readObjectEnvelope } from '../etcd-files/object-envelope.ts';
 import { isDenied, needsNewToken } from '../transport/grpc/rpc-errors.ts';
@@ -39,7 +39,7 @@ export type StoredNode = {
   readonly problem?: string | undefined;
   readonly isEncrypted?: boolean | undefined;
   readonly revision?: bigint | undefined;
-  readonly rebootedAt?: number | undefined;
+  readonly reboots?: Pick<MemberNode, 'rebootedAt' | 'previousRebootAt'> | undefined;
   readonly lease?: StoredLease | undefined;
 };
 
@@ -129,17 +129,21 @@ async function readNode(
   if (node === undefined) return undefined;
   const lease = node.state && (await readLease(request, toNodeLeaseKey(prefix, name), cached?.lease));
   const { bootId } = node.state ?? {};
-  let rebootedAt = bootId === cached?.state?.bootId ? cached?.rebootedAt : undefined;
+  let reboots = bootId === cached?.state?.bootId ? cached?.reboots : undefined;
   // The event can be stored after the new boot id, so each change of the node repeats the search.
   if (request.readsEvents && bootId !== undefined && node.revision !== cached?.revision)
-    rebootedAt ??= await readRebootTime(request.read, toNodeEventRange(prefix, name), bootId);
-  return { ...node, name, lease, rebootedAt };
+    reboots ??= await readReboots(request.read, toNodeEventRange(prefix, name), bootId);
+  return { ...node, name, lease, reboots };
 }
 
 /** Events are optional evidence, so a failure does not fail the read of the node. */
-async function readRebootTime(read: ReadValues, events: KeyRange, bootId: string): Promise<number | undefined> {
+async function readReboots(read: ReadValues, events: KeyRange, bootId: string): Promise<StoredNode['reboots']> {
   const response = await read({ ...events, limit: maxEvents }).catch(() => undefined);
-  return response?.kvs.map(({ value }) => parseRebootTime(value, bootId)).find((at) => at !== undefined);
+  const reboots = response?.kvs.flatMap(({ value }) => parseRebootEvent(value) ?? []) ?? [];
+  const current = reboots.find(({ message }) => message.endsWith(bootId));
+  // Events are named after their time, so the keys are in order.
+  const previous = reboots.findLast(({ message }) => !message.endsWith(bootId));
+  return current && { rebootedAt: current.at, ...(previous && { previousRebootAt: previous.at }) };
 }
 
 function decodeNode(value: Uint8Array): StoredNode {

@@ -1,8 +1,10 @@
+import { isMaintenanceLikely } from '../../model/history/cordoned-nodes.ts';
 import { slowReadSeconds } from '../../model/metrics/evaluate-query.ts';
-import { getAccess, seesLeader } from '../../model/sample/access.ts';
-import { findHighestStatus } from '../../model/sample/raft-status.ts';
+import { seesLeader } from '../../model/sample/access.ts';
+import { findHighestStatus, findLeaderSample } from '../../model/sample/raft-status.ts';
 import type { ClusterSample, LinearizableSample, MemberSample } from '../../model/sample/sample.ts';
 import { waitAtMost } from '../../system/deadline.ts';
+import { getOrCreate } from '../../util/collections.ts';
 import { EtcdError, toSampleError } from '../transport/etcd-error.ts';
 import type { EtcdClient } from '../transport/grpc/etcd-client.ts';
 import { grpcCodes } from '../transport/grpc/grpc-call.ts';
@@ -13,12 +15,14 @@ import { decodeLock, lockKey } from '../transport/lock-key.ts';
 export type VoterClient = { readonly id: string; readonly client: EtcdClient };
 
 const retrySeconds = 5;
-const maintenanceSeconds = 3;
+/** How often every voter reads if that is the only proof that it reaches the leader, and during a maintenance. */
+const proofSeconds = { normal: 5, maintenance: 1.5 };
+const overdueMs = 1000;
 const readWaitMs = 200;
 
 /**
  * Runs linearizable reads on their own schedule and deadline. Each costs the leader a round of heartbeats (but no raft
- * entry), so members read one at a time, round-robin. A failed or slow read is repeated soon.
+ * entry), so members normally take turns. A failed or slow read is repeated soon.
  */
 export function createLinearizableReads(everySeconds: number, deadlineMs: number, signal: AbortSignal) {
   const last = new Map<string, LinearizableSample>();
@@ -27,9 +31,10 @@ export function createLinearizableReads(everySeconds: number, deadlineMs: number
   let readAt = Number.NEGATIVE_INFINITY;
   let turnAt = Number.NEGATIVE_INFINITY;
   let turnTerm: bigint | undefined;
-  let running: Promise<void> | undefined;
+  /** At most one read per member, with its start in monotonic ms. */
+  const running = new Map<string, { readonly since: number; readonly done: Promise<void> }>();
   let nextIndex = 0;
-  let turnSeconds = everySeconds;
+  let proof: { readonly mono: number; readonly leaderId: string } | undefined;
 
   const read = async ({ id, client }: VoterClient) => {
     const at = Date.now();
@@ -53,40 +58,52 @@ export function createLinearizableReads(everySeconds: number, deadlineMs: number
       if (seconds > slowReadSeconds) retryIds.add(id);
       // The first slow read is confirmed or refuted with the next sample.
       if (seconds > slowReadSeconds && Number.isFinite(seconds) && !wasSlow) readAt = Number.NEGATIVE_INFINITY;
-      running = undefined;
+      running.delete(id);
     }
   };
 
+  const start = (reader: VoterClient): Promise<void> =>
+    getOrCreate(running, reader.id, () => ({ since: performance.now(), done: read(reader) })).done;
+
   return {
-    /** Starts a read in the background if none is running, and one is due or the term is new. */
+    /** Starts a read in the background if one is due or the term is new. */
     readIfDue: (readers: readonly VoterClient[], term?: bigint) => {
       const [retry] = [...retryIds].flatMap((id) => readers.find((reader) => reader.id === id) ?? []);
       const now = performance.now();
       // Retries do not postpone the turn of the next member.
-      const isTurnDue = now >= turnAt + turnSeconds * 1000 || term !== turnTerm;
+      const isTurnDue = now >= turnAt + everySeconds * 1000 || term !== turnTerm;
       const isRetryDue = now >= readAt + retrySeconds * 1000;
       const reader = isTurnDue ? readers[nextIndex % readers.length] : isRetryDue && retry;
-      if (running || !reader) return;
+      if (!reader || running.has(reader.id)) return;
       readAt = now;
       if (isTurnDue) {
         nextIndex += 1;
         turnAt = now;
         turnTerm = term;
       }
-      running = read(reader);
+      void start(reader);
     },
     /** Starts a read unless one is running, and waits briefly. A slower result goes into a later sample. */
     readNow: async (reader: VoterClient) => {
-      running ??= read(reader);
-      await waitAtMost(running, readWaitMs);
+      await waitAtMost(start(reader), readWaitMs);
     },
-    /** Reads more often during a maintenance without metrics, because only these reads then show a slow member. */
-    adjustInterval: ({ members, reservation }: ClusterSample) => {
-      const isMaintenance = reservation !== undefined || members.some(({ node }) => node?.cordoned);
-      const isUnmeasured = members.some((member) => getAccess(member) === 'api-only');
-      turnSeconds = isMaintenance && isUnmeasured ? Math.min(maintenanceSeconds, everySeconds) : everySeconds;
+    /** The drain gate needs recent proof from each follower. The leader's own page gives that at no cost. */
+    readAllIfDue: (sample: ClusterSample, readers: readonly VoterClient[]) => {
+      const { mono, lockProblem } = sample;
+      const leader = findLeaderSample(sample);
+      // etcd counts and logs each denied request, and the gate is closed to such a user anyway.
+      if (leader?.status === undefined || lockProblem === 'denied') return;
+      const isUrgent = isMaintenanceLikely(sample);
+      if (!isUrgent && leader.metrics !== undefined && leader.metrics.relay === undefined) return;
+      const seconds = isUrgent ? proofSeconds.maintenance : proofSeconds.normal;
+      if (proof?.leaderId === leader.id && mono < proof.mono + seconds * 1000) return;
+      proof = { mono, leaderId: leader.id };
+      for (const reader of readers) if (isUrgent || reader.id !== leader.id) void start(reader);
     },
-    getLast: (id: string) => last.get(id),
+    getResult: (id: string): Pick<MemberSample, 'linearizable' | 'isReadOverdue'> => ({
+      linearizable: last.get(id),
+      ...(performance.now() - (running.get(id)?.since ?? Infinity) > overdueMs && { isReadOverdue: true }),
+    }),
   };
 }
 

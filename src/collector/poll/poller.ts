@@ -109,7 +109,7 @@ async function takeSample(context: PollContext, intervalSeconds: number): Promis
   sample = await addProbes(context, { ...sample, ...lock });
   // The WAL is read after the timed requests, so that parsing it cannot inflate their latency.
   sample = await context.content.add(sample, voters);
-  context.linearizable.adjustInterval(sample);
+  if (!context.options.statusOnly) context.linearizable.readAllIfDue(sample, voters);
   sample = context.addPeerTls?.(sample) ?? sample;
   const unusedUrls = context.connection.hasExplicitMetricsUrls ? context.metricsUrls.describeUnused(polled) : [];
   const notices = collectNotices(context, [unusedUrls, context.connection.discoveryWarning ?? []].flat());
@@ -208,7 +208,7 @@ function assembleSample(context: PollContext, { time }: Round, members: readonly
     ...time,
     clusterId: cluster.clusterId(),
     ...(unpolled.length > 0 && { unasked: unpolled }),
-    members: context.addFlags(members).map((member) => ({ ...member, linearizable: linearizable.getLast(member.id) })),
+    members: context.addFlags(members).map((member) => ({ ...member, ...linearizable.getResult(member.id) })),
     endpoints: unassigned,
     given: context.connection.hasExplicitEndpoints && unassigned.length > 0 ? context.endpoints : undefined,
     certificates: context.certificates.getExpiries(),

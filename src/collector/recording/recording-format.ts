@@ -92,6 +92,7 @@ const member = z.object({
   metricsError: recordedError.optional(),
   tunnelError: recordedError.optional(),
   linearizable: linearizable.optional(),
+  isReadOverdue: z.boolean().optional(),
   announcedIndex: zUnsigned.optional(),
   leaseClock: leaseClock.optional(),
   servingCertNotAfter: zTime.optional(),

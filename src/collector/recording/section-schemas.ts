@@ -64,6 +64,7 @@ export const memberNodeSchema = z.object({
   isUpgrading: z.boolean().optional(),
   bootId: zText.optional(),
   rebootedAt: zTime.optional(),
+  previousRebootAt: zTime.optional(),
   kubeletVersion: zText.optional(),
 } satisfies FieldSchemas<MemberNode>);
 

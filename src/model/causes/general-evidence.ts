@@ -9,6 +9,7 @@ import { metricRegistry } from '../metrics/registry.ts';
 import { handledCallsFamily } from '../sample/client-errors.ts';
 import type { Finding } from '../view/finding.ts';
 import { findDifferences } from '../view/member-differences.ts';
+import { isSaturated } from '../view/shortage.ts';
 import type { MemberView } from '../view/view.ts';
 import {
   type CauseContext,
@@ -17,7 +18,7 @@ import {
   detail,
   type PossibleCause,
 } from './cause-definition.ts';
-import { describeBusyHost, isSaturated } from './host/shortage.ts';
+import { shortageSteps } from './host/shortage-steps.ts';
 import { listLocalFacts } from './local-process.ts';
 import { needsReason, quoteLocalLog } from './logged-reason.ts';
 
@@ -49,7 +50,11 @@ export function addGeneralEvidence(context: CauseContext, cause: PossibleCause):
     effect: 'Reads and writes work, but can be slow.',
     against: undefined,
     evidence: [describeSaturation(host), ...evidence],
-    steps: [...describeBusyHost(host).steps, 'If the problem persists with idle CPU time, continue:', ...cause.steps],
+    steps: [
+      ...shortageSteps['busy-host'](host),
+      'If the problem persists with idle CPU time, continue:',
+      ...cause.steps,
+    ],
   };
 }
 

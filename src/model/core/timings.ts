@@ -16,6 +16,10 @@ export const timings = {
   pauseSeconds: 5,
   /** A process restart takes less than this. */
   restartSeconds: 15,
+  /** From the boot of a host until its etcd serves clients. */
+  bootSeconds: 180,
+  /** Three times the duration of a node lease. A kubelet and an API server get this long to return after etcd has. */
+  leaseOverdueSeconds: 120,
   /** Waiting for a member is worthwhile for this long after it went down. */
   rebootSeconds: 300,
   /** How long the files of a member can differ from its process before a restart counts as missing. */
@@ -26,6 +30,8 @@ export const timings = {
   recentRestartSeconds: 300,
   /** How long two stored entries prove that a member's disk works. */
   writeEvidenceSeconds: 20,
+  /** How long a linearizable read proves that a member reaches the leader. */
+  leaderProofSeconds: 10,
   /** How long a linearizable read or a commit proves quorum while no majority responds. */
   quorumProofSeconds: 5,
   /** How long a member stays diverged while load prevents another exact comparison. */

@@ -6,12 +6,13 @@ import { type CordonedNode, createCordonTracker } from './cordoned-nodes.ts';
 import { createDivergenceDetector, type Divergence } from './divergence.ts';
 import { createEpisodeTracker } from './episode-tracker.ts';
 import type { Episode } from './episodes.ts';
+import { createRenewalTracker, type LeaseRenewals } from './lease-renewals.ts';
 import { createLockTracker, type LockProgress } from './lock-progress.ts';
 import { createMaintenanceTracker, type NodeMaintenance } from './node-maintenance.ts';
-import { createFirstRunTracker, type FirstRun } from './process-start.ts';
 import { createQuorumTracker, type QuorumProof } from './quorum-proof.ts';
 import { createResetDetector } from './restart-detector.ts';
 import { createRollbackDetector, type Rollback } from './rollback.ts';
+import { createUnseenRestartTracker, type UnseenRestart } from './unseen-restart.ts';
 import { createValueChanges, type SampleTime, type ValueChanges } from './value-changes.ts';
 import { createCommitStallDetector, deriveWritesState, type WritesState } from './write-availability.ts';
 
@@ -39,7 +40,8 @@ export type ClusterValues = {
 export type MemberValues = {
   readonly access: Access;
   readonly episodes: readonly Episode[];
-  readonly firstRun: FirstRun;
+  readonly unseenRestart: UnseenRestart;
+  readonly renewals: LeaseRenewals;
   readonly divergence: Divergence | undefined;
   /** Changes with the first metrics page after each restart. The value is the sample number of the previous page. */
   readonly reset: number;
@@ -104,7 +106,7 @@ export function createClusterChanges(): ClusterChanges {
         members.delete(member.id);
         members.set(member.id, changes);
         changes.divergence.record(time, divergence.get(member.id));
-        episodes.set(member.id, changes.record(time, sample, member));
+        episodes.set(member.id, changes.record(time, sample, member, gapFrom !== undefined));
       }
       cluster.maintenances.record(time, trackMaintenance(sample, { cordoned, episodes }));
       cluster.lock.record(time, trackLock(sample, episodes));
@@ -117,23 +119,27 @@ function createMemberChanges() {
   const access = createValueChanges<Access>();
   const episodes = createValueChanges<readonly Episode[]>();
   const trackEpisodes = createEpisodeTracker();
-  const firstRun = createValueChanges<FirstRun>();
-  const trackFirstRun = createFirstRunTracker();
+  const unseenRestart = createValueChanges<UnseenRestart>();
+  const trackUnseenRestart = createUnseenRestartTracker();
+  const renewals = createValueChanges<LeaseRenewals>();
+  const trackRenewals = createRenewalTracker();
   const reset = createValueChanges<number>();
   const detectReset = createResetDetector();
   return {
     access,
     episodes,
-    firstRun,
+    unseenRestart,
+    renewals,
     reset,
     divergence: createValueChanges<Divergence | undefined>(),
-    record(time: SampleTime, sample: ClusterSample, member: MemberSample): readonly Episode[] {
+    record(time: SampleTime, sample: ClusterSample, member: MemberSample, followsGap: boolean): readonly Episode[] {
       access.record(time, getAccess(member));
-      firstRun.record(time, trackFirstRun(time.at, member));
+      renewals.record(time, trackRenewals(sample, member));
       const lastBeforeReset = detectReset(time.sampleNumber, sample, member);
       if (lastBeforeReset !== undefined) reset.record(time, lastBeforeReset.sampleNumber);
       const list = trackEpisodes(time, sample, member);
       episodes.record(time, list);
+      unseenRestart.record(time, trackUnseenRestart(time, { member, episodes: list, followsGap }));
       return list;
     },
   };

@@ -39,6 +39,12 @@ export function findMemberNode(member: MemberSample, cordoned: readonly Cordoned
 /** Some clusters keep their control plane cordoned permanently, so an older cordon does not count as maintenance. */
 export const maxMaintenanceSeconds = 12 * 3600;
 
+/** Whether the lock is held, or some of the nodes have a recent cordon. The collector then reads more often. */
+export const isMaintenanceLikely = ({ at, members, reservation }: ClusterSample): boolean =>
+  reservation !== undefined ||
+  (members.some(({ node }) => node?.cordoned && at - (node.cordonedAt ?? at) < maxMaintenanceSeconds * 1000) &&
+    members.some(({ node }) => !node?.cordoned));
+
 /** A kubelet renews its lease every 10 seconds, and the lease expires after 40. */
 const leaseRenewalMs = 10_000;
 const leaseExpiryMs = 40_000;

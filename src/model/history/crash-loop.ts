@@ -69,8 +69,6 @@ export function listShortRuns(
   return series;
 }
 
-/** The kubelet starts its pods within this time after a boot. */
-const bootSeconds = 180;
 /** The kubelet restarts a container at once after its first exit, and waits at least this long after the next. */
 const minBackoffSeconds = 9;
 
@@ -83,7 +81,7 @@ function isLoggedLoop({ containerRestarts, startedAt, bootedAt = 0 }: LoggedRuns
   if (ofPod < 2 || only === undefined) return false;
   if (runs.length > 1) return true;
   // The kubelet soon deletes all but the last log. The count includes every reboot, so it proves nothing by itself.
-  const wasRestart = only.endedAt - (only.seconds ?? 0) * 1000 > bootedAt + bootSeconds * 1000;
+  const wasRestart = only.endedAt - (only.seconds ?? 0) * 1000 > bootedAt + timings.bootSeconds * 1000;
   if (startedAt !== undefined) return wasRestart || startedAt - only.endedAt >= minBackoffSeconds * 1000;
   return hasFailed(only) || (wasRestart && containerRestarts >= crashLoopExits);
 }

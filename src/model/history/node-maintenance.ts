@@ -1,5 +1,5 @@
 import { timings } from '../core/timings.ts';
-import { areMembersKnown } from '../sample/access.ts';
+import { areMembersKnown, seesLeader } from '../sample/access.ts';
 import type { MemberNode } from '../sample/kubernetes-sample.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import { type CordonedNode, findMemberNode, inferMaintenance, maxMaintenanceSeconds } from './cordoned-nodes.ts';
@@ -33,6 +33,8 @@ export type NodeMaintenance = {
   /** Whether the node has reported a reboot since. Undefined if that is unknown. */
   readonly hasRebooted?: boolean | undefined;
   readonly uncordonedAt?: number | undefined;
+  /** In the last sample with the cordon, pods were left, or another voter was cordoned or down. */
+  readonly wasInterrupted?: boolean | undefined;
   /** The kubelet version at the cordon. */
   readonly kubeletVersion?: string | undefined;
   /** The node was cordoned for an upgrade, which does not always drain it or restart etcd. */
@@ -68,6 +70,7 @@ type Observation = {
   readonly member: MemberSample;
   readonly node: MemberNode | undefined;
   readonly episodes: readonly Episode[];
+  readonly members: readonly MemberSample[];
 };
 
 const maxRecords = 100;
@@ -109,7 +112,7 @@ export function createMaintenanceTracker(): Tracker {
     for (const member of sample.members) {
       const node = findMemberNode(member, cordoned);
       if (node === undefined && member.nodeProblem !== undefined) continue;
-      update(sample, { at: sample.at, member, node, episodes: episodes.get(member.id) ?? [] });
+      update(sample, { at: sample.at, members: sample.members, member, node, episodes: episodes.get(member.id) ?? [] });
       observed.set(member.id, node?.cordoned);
     }
     cordons = observed;
@@ -158,9 +161,14 @@ function advanceMaintenance(
     ...deriveSteps(initial, now),
     ...findReboot(initial, now),
     uncordonedAt,
+    ...(now.node?.cordoned && { wasInterrupted: isHeldUp(now) || undefined }),
     ...(isUpgrade && { isUpgrade }),
   };
 }
+
+const isHeldUp = ({ member, members, node }: Observation): boolean =>
+  (node?.podsLeft ?? 0) > 0 ||
+  members.some((other) => other !== member && !other.learner && (other.node?.cordoned || !seesLeader(other)));
 
 /** Returns when the member came back, if that was before its cordon was seen. The evidence can arrive late. */
 function findEarlierReturn(initial: NodeMaintenance, { metrics, node }: MemberSample): number | undefined {

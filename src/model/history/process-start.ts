@@ -1,5 +1,5 @@
 import type { MetricSet } from '../sample/metric-set.ts';
-import type { ClusterSample, MemberSample, MetricsSample } from '../sample/sample.ts';
+import type { ClusterSample, MetricsSample } from '../sample/sample.ts';
 import { sumSeries } from '../sample/series-index.ts';
 
 /** Counters that every member exposes and that a restart resets to 0. */
@@ -26,22 +26,6 @@ export function getClockOffsetMs({ clock }: MetricsSample): number {
 export function getLocalStartTime(page: MetricsSample | undefined): number | undefined {
   const start = page && getStartTime(page.set);
   return page && start && start - getClockOffsetMs(page);
-}
-
-/** The first known start of a member's process, and a reboot of its node from before the history. Times are wall ms. */
-export type FirstRun = { readonly startedAt?: number | undefined; readonly rebootedAt?: number | undefined };
-
-/** Returns a function that takes one member's samples in order. The result keeps its identity until it changes. */
-export function createFirstRunTracker(): (at: number, member: MemberSample) => FirstRun {
-  let firstAt: number | undefined;
-  let run: FirstRun = {};
-  return (at, { metrics, node }) => {
-    firstAt ??= at;
-    const startedAt = run.startedAt ?? getLocalStartTime(metrics);
-    const rebootedAt = node?.rebootedAt !== undefined && node.rebootedAt < firstAt ? node.rebootedAt : run.rebootedAt;
-    if (startedAt !== run.startedAt || rebootedAt !== run.rebootedAt) run = { startedAt, rebootedAt };
-    return run;
-  };
 }
 
 /** The uptime in seconds at wall time `at`, or Infinity if the page does not show it. */

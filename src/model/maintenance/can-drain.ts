@@ -12,6 +12,7 @@ import { selectMembersByName } from '../view/members.ts';
 import { isVoter } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { describeVotersLeft, findDrainBlockers, listRejoinCaveats } from './drain-blockers.ts';
+import { describeUnseenLinks } from './peer-links.ts';
 import type { Refusal } from './refusal.ts';
 import { pickSuccessor } from './successor.ts';
 import { isDownAlready } from './voter-problems.ts';
@@ -130,6 +131,8 @@ function explainApproval(facts: Facts, member: MemberView): string[] {
   return [
     remaining,
     nodeProblem && `a cordon of ${joinLabelsWithCommas(withoutNode)} would not be seen (${nodeProblem})`,
+    facts.controlPlane?.problem && `the API servers are not verified (${facts.controlPlane.problem})`,
+    describeUnseenLinks(facts, member),
     withoutMetrics && `the disk latency of ${withoutMetrics} is unknown (no metrics)`,
     withoutApi && `only the metrics of ${withoutApi} are reachable, not the API`,
     ...listRejoinCaveats(facts, member),

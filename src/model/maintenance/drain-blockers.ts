@@ -1,14 +1,14 @@
 import { joinLabels, plural } from '../../util/format.ts';
 import { quoteShellArg } from '../../util/strings.ts';
 import { listRestartRisks } from '../checks/config/restart-risks.ts';
-import { lacksAddress } from '../sample/access.ts';
+import { hasSlowScrape, lacksAddress } from '../sample/access.ts';
 import type { Facts } from '../view/facts.ts';
 import { isVoter, listUnqueriedVoters } from '../view/quorum.ts';
-import { findOpenMaintenance, findPlannedReboot, listCordonedVoters } from '../view/reboots.ts';
 import type { MemberView } from '../view/view.ts';
-import { type ProblemId, waitAndRetry } from './cluster-problems.ts';
+import type { ProblemId } from './cluster-problems.ts';
 import { listGateProblems } from './gates.ts';
 import { findActiveLock } from './lock.ts';
+import { checkLastApiServer, checkNodes } from './node-blockers.ts';
 import { findLargestGroup, listPartitionedPairs } from './peer-links.ts';
 import { type Refusal, refusals } from './refusal.ts';
 import {
@@ -36,7 +36,8 @@ export function findDrainBlockers(facts: Facts, member: MemberView): readonly Re
   if (member.state.kind === 'never-started' && prerequisite?.id !== 'unreachable') return [];
   if (prerequisite !== undefined) return [prerequisite];
   const rejoin = isDown ? [] : findRejoinBlockers(facts, member);
-  if (!isVoter(member)) return [...problems, ...rejoin].toSorted((a, b) => rank(a) - rank(b));
+  const lastApiServer = checkLastApiServer(facts, member);
+  if (!isVoter(member)) return sortBlockers([...problems, lastApiServer, ...rejoin]);
   if (facts.quorum.voters === 1) return [onlyVoter];
   const others = facts.members.filter((other) => other.id !== member.id && isVoter(other));
   const context = { facts, member, others, healthy: others.filter((other) => findVoterProblem(other) === undefined) };
@@ -45,11 +46,11 @@ export function findDrainBlockers(facts: Facts, member: MemberView): readonly Re
     checkPeerLinks(context),
     checkUptime(context),
     checkRoundTrips(context),
-    checkSuspectedDisks(context),
+    checkSuspectedDisks(context) ?? checkSlowResponses(context),
   ];
-  return [...quorum, ...problems, checkNodes(context), checkWriteEvidence(context), ...rejoin]
-    .filter((blocker) => blocker !== undefined)
-    .toSorted((a, b) => rank(a) - rank(b));
+  const proof = checkWriteEvidence(context) ?? checkLeaderContact(context);
+  const nodes = checkNodes(facts, member, others);
+  return sortBlockers([...quorum, ...problems, lastApiServer, nodes, proof, ...rejoin]);
 }
 
 /** "1 healthy voter of 3 would remain, 2 needed" */
@@ -79,6 +80,9 @@ const onlyVoter: Refusal = {
   ),
   brief: 'etcd has only one voter',
 };
+
+const sortBlockers = (blockers: readonly (Refusal | undefined)[]): readonly Refusal[] =>
+  blockers.filter((blocker) => blocker !== undefined).sort((a, b) => rank(a) - rank(b));
 
 /** The lock and a planned reboot explain the transient problems that come with them, so they are reported first. */
 function rank({ id, answer, isTransient }: Refusal): number {
@@ -160,25 +164,24 @@ function checkSuspectedDisks({ facts, healthy }: DrainContext): Refusal | undefi
   return pending('disk-latency', `still measuring the disk latency of ${joinLabels(suspects)}`);
 }
 
-/** One node at a time: even a healthy voter can go down at any moment if its node is cordoned or not ready. */
-function checkNodes({ facts, member, others }: DrainContext): Refusal | undefined {
-  const rebooting = others.find((other) => findPlannedReboot(facts, other) !== undefined);
-  if (rebooting)
-    return {
-      ...wait('reboot', `${rebooting.label} is rebooting as planned`, waitAndRetry),
-      brief: `${rebooting.label} is rebooting`,
-    };
-  const cordoned = listCordonedVoters(facts).find(({ id }) => id !== member.id && !facts.waitingIds?.includes(id));
-  if (cordoned) {
-    const isBack = findOpenMaintenance(facts, cordoned)?.backAt !== undefined;
-    const remedy = `finish the maintenance of ${cordoned.label} and uncordon its node`;
-    if (isBack) return wait('still-cordoned', `${cordoned.label} is still cordoned`, remedy);
-    return wait('cordoned', `${cordoned.label} is cordoned`, remedy);
-  }
-  const notReady = others.find(({ access, sample }) => access !== 'down' && sample.node?.ready === false);
-  if (notReady) return wait('node-not-ready', `the node of ${notReady.label} is not ready`, waitAndRetry);
-  const isPending = others.some(({ sample }) => sample.nodePending);
-  return isPending ? pending('nodes-pending', 'the nodes have not been read yet') : undefined;
+/** It takes several samples to tell starvation from one slow response. */
+function checkSlowResponses({ facts, healthy }: DrainContext): Refusal | undefined {
+  const suspects = healthy.filter(({ sample }) => hasSlowScrape(sample));
+  if (!facts.isHistoryShort || suspects.length === 0 || healthy.length - suspects.length >= facts.quorum.needed)
+    return undefined;
+  return pending('response-time', `still measuring the response time of ${joinLabels(suspects)}`);
+}
+
+/** A follower that the leader cannot hear still stores every entry, but its vote is missing. */
+function checkLeaderContact({ facts, healthy }: DrainContext): Refusal | undefined {
+  const unproven = healthy.filter(({ leaderContact }) => leaderContact !== 'proven');
+  if (unproven.length === 0 || healthy.length - unproven.length >= facts.quorum.needed) return undefined;
+  const failing = unproven.filter(({ leaderContact }) => leaderContact === 'failing');
+  const reason =
+    failing.length > 0
+      ? `reads through ${joinLabels(failing)} do not complete`
+      : `no proof yet that ${joinLabels(unproven)} ${plural(unproven, 'reaches', 'reach')} the leader`;
+  return unknown('leader-link', reason, 'if this lasts, check the peer network in both directions', true);
 }
 
 /** In an idle cluster, a hung disk or a link that drops large packets has no visible effect. */

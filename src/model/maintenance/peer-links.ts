@@ -1,4 +1,5 @@
 import { getOrCreate } from '../../util/collections.ts';
+import { joinLabels } from '../../util/format.ts';
 import { sumSeries } from '../sample/series-index.ts';
 import type { Facts } from '../view/facts.ts';
 import type { MemberView } from '../view/view.ts';
@@ -20,6 +21,14 @@ export const listPartitionedPairs = (members: readonly MemberView[], facts: Fact
       .slice(index + 1)
       .flatMap((other) => (arePartitioned(member, other, facts) ? [[member, other] as const] : [])),
   );
+
+/** "the link between cp-1 and cp-3 cannot be seen". Followers need their links only once the leader has gone. */
+export function describeUnseenLinks({ members }: Facts, leaving: MemberView): string | undefined {
+  if (leaving.role !== 'leader') return undefined;
+  const followers = members.filter(({ role }) => role === 'follower');
+  if (followers.length < 2 || [leaving, ...followers].every(({ sample }) => sample.metrics)) return undefined;
+  return `the ${followers.length === 2 ? `link between ${joinLabels(followers)}` : 'links between the followers'} cannot be seen`;
+}
 
 const arePartitioned = (a: MemberView, b: MemberView, { silentPairs = [] }: Facts): boolean =>
   hasNoConnection(a, b) ||

@@ -1,4 +1,4 @@
-import { formatDuration, plural } from '../../util/format.ts';
+import { formatDuration, joinLabels, plural } from '../../util/format.ts';
 import { capitalize } from '../../util/strings.ts';
 import { formatClock, hourMs } from '../../util/time.ts';
 import { timings } from '../core/timings.ts';
@@ -6,7 +6,7 @@ import { getDowntimeSeconds, isMaintenanceOpen, type NodeMaintenance } from '../
 import { sumWriteOutage } from '../history/write-availability.ts';
 import { isVoter } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
-import { inferEarlierSteps, wasSeenLate } from './earlier-steps.ts';
+import { inferUnseenSteps, wasSeenLate } from './unseen-steps.ts';
 
 /** A maintenance of the members' nodes, one node at a time. Times are epoch ms. */
 export type RollingMaintenance = {
@@ -15,13 +15,15 @@ export type RollingMaintenance = {
   readonly endedAt?: number | undefined;
   /** The latest steps, by member id. */
   readonly steps: ReadonlyMap<string, NodeMaintenance>;
-  /** The voters that were restarted and uncordoned. */
+  /** The voters that were maintained and uncordoned, and whose nodes are back. */
   readonly done: readonly MemberView[];
   /** The recommended next voter. */
   readonly next?: MemberView | undefined;
+  /** Why `next` is possibly done already. */
+  readonly doubt?: string | undefined;
   readonly isComplete: boolean;
-  /** Some nodes were done before etcdoc started. */
-  readonly isPartlyInferred: boolean;
+  /** The steps that etcdoc did not watch. */
+  readonly unseen: readonly NodeMaintenance[];
 };
 
 /**
@@ -33,54 +35,120 @@ const idleMs = 15 * 60_000;
 /** Returns the maintenance that is in progress or has just ended. */
 export function findRecentMaintenance(view: ClusterView): RollingMaintenance | undefined {
   const voters = view.members.filter(isVoter);
-  const steps = new Map<string, NodeMaintenance>();
-  const listDone = () => voters.filter(({ id }) => isDone(steps.get(id)));
-  let [since, lastAt] = [0, Number.NEGATIVE_INFINITY];
   // Ignore a cordon that was reverted before anything happened.
-  const observed = view.nodeSteps?.filter((entry) => isMaintenanceOpen(entry) || isDone(entry)) ?? [];
-  const earlier = listEarlierSteps(voters, observed[0]);
-  for (const node of [...earlier, ...observed]) {
+  const observed = view.nodeSteps?.filter((entry) => isMaintenanceOpen(entry) || isFinished(entry)) ?? [];
+  const inferred = listUnseenSteps(voters, observed);
+  const all = [...inferred, ...observed].sort((a, b) => a.seenAt - b.seenAt);
+  const { steps, since, lastAt, previous } = findLastWindow(all, voters, view.at);
+  const finished = voters.filter(({ id }) => isFinished(steps.get(id)));
+  const done = finished.filter(({ shortfall }) => shortfall === undefined);
+  const isComplete = done.length === voters.length && ![...steps.values()].some(isMaintenanceOpen);
+  const endsAt = isComplete ? lastAt : lastAt + idleMs;
+  if (steps.size === 0 || view.at > (finished.length === voters.length ? lastAt : endsAt) + idleMs) return undefined;
+  // Without any cordon, the reboots of only some nodes can have been failures.
+  if (observed.length === 0 && (finished.length < voters.length || voters.length === 1)) return undefined;
+  // The boundary between two windows is certain only if the first was watched, and its last node is not repeated.
+  const isNewWindow = previous.every((step) => observed.includes(step)) && !isRepeat(previous, steps);
+  const pending = voters.filter(({ id }) => !steps.has(id));
+  const { next, doubt } = pickNextVoter(view, pending, { since, steps, previous, isNewWindow });
+  const unseen = inferred.filter((node) => steps.get(node.memberId) === node);
+  const endedAt = view.at >= endsAt ? lastAt : undefined;
+  return { since, endedAt, steps, done, next, doubt, isComplete, unseen };
+}
+
+/** `previous` has the steps of the window before this one. */
+type Window = Pick<RollingMaintenance, 'since' | 'steps'> & { readonly previous: readonly NodeMaintenance[] };
+
+function findLastWindow(
+  all: readonly NodeMaintenance[],
+  voters: readonly MemberView[],
+  now: number,
+): Window & { readonly lastAt: number } {
+  const steps = new Map<string, NodeMaintenance>();
+  let previous: readonly NodeMaintenance[] = [];
+  let [since, lastAt] = [0, Number.NEGATIVE_INFINITY];
+  for (const node of all) {
     const beganAt = node.cordonedAt ?? node.seenAt;
-    if (beganAt - lastAt > hourMs || (node.seenAt > lastAt && listDone().length === voters.length)) steps.clear();
+    if (beganAt - lastAt > hourMs || (node.seenAt > lastAt && voters.every(({ id }) => isFinished(steps.get(id))))) {
+      previous = [...steps.values()];
+      steps.clear();
+    }
     if (steps.size === 0) since = beganAt;
     steps.set(node.memberId, node);
     const { backAt = 0, uncordonedAt = 0 } = node;
-    lastAt = Math.max(lastAt, isMaintenanceOpen(node) ? view.at : Math.max(backAt, uncordonedAt));
+    lastAt = Math.max(lastAt, isMaintenanceOpen(node) ? now : Math.max(backAt, uncordonedAt));
   }
-  const done = listDone();
-  const isComplete = done.length === voters.length && ![...steps.values()].some(isMaintenanceOpen);
-  const endsAt = isComplete ? lastAt : lastAt + idleMs;
-  if (steps.size === 0 || view.at > endsAt + idleMs) return undefined;
-  // Without any cordon, the reboots of only some nodes can have been failures.
-  if (observed.length === 0 && (!isComplete || voters.length === 1)) return undefined;
-  const pending = voters.filter(({ id }) => !steps.has(id));
-  const next = pickNextVoter(view, pending, since);
-  const isPartlyInferred = earlier.some((node) => steps.get(node.memberId) === node);
-  return { since, endedAt: view.at >= endsAt ? lastAt : undefined, steps, done, next, isComplete, isPartlyInferred };
+  return { steps, since, lastAt, previous };
 }
 
+const isRepeat = (previous: Window['previous'], steps: Window['steps']): boolean =>
+  steps.size === 1 && steps.has(previous.at(-1)?.memberId ?? '');
+
+type DoubtContext = Window & { readonly isNewWindow: boolean };
+
 /** The node that runs etcdoc goes last, and the leader before it, so that leadership moves as little as possible. */
-function pickNextVoter(view: ClusterView, pending: readonly MemberView[], since: number): MemberView | undefined {
-  const rank = (member: MemberView) =>
-    4 * Number(isOnlyLocalMember(view, member)) +
-    2 * Number(member.access !== 'down' && isPossiblyDone(member, since)) +
-    Number(member.role === 'leader');
-  return pending.toSorted((a, b) => rank(a) - rank(b))[0];
+function pickNextVoter(
+  view: ClusterView,
+  pending: readonly MemberView[],
+  window: DoubtContext,
+): Pick<RollingMaintenance, 'next' | 'doubt'> {
+  const candidates = pending.map((next) => {
+    const doubt = explainPossiblyDone(view, next, window);
+    const isUncertain = next.access !== 'down' && (doubt !== undefined || hasRecentStart(next, window.since));
+    const rank =
+      8 * Number(isOnlyLocalMember(view, next)) +
+      4 * Number(isUncertain && doubt !== undefined) +
+      2 * Number(isUncertain) +
+      Number(next.role === 'leader');
+    return { next, doubt, rank };
+  });
+  return candidates.sort((a, b) => a.rank - b.rank)[0] ?? {};
+}
+
+/** Returns what is known about a member that has no step in this window, if that suggests one. */
+function explainPossiblyDone(view: ClusterView, member: MemberView, window: DoubtContext): string | undefined {
+  const { since, steps, previous } = window;
+  const last = view.nodeSteps?.findLast(({ memberId }) => memberId === member.id);
+  if (last?.isUnconfirmed && last.seenAt > since - hourMs) return 'it was down, but no restart is confirmed';
+  if (last && !isFinished(last) && !last.wasInterrupted && last.seenAt > since - idleMs)
+    return `it was ${withoutRestart}`;
+  const { startedAt, rebootedAt = 0, wasInGap } = member.unseenRestart ?? {};
+  if (wasInGap && startedAt !== undefined && startedAt > since - idleMs && startedAt > (last?.uncordonedAt ?? 0))
+    return `its etcd restarted at ${formatClock(startedAt)}`;
+  const earlier = previous.find(({ memberId }) => memberId === member.id);
+  if (earlier) return describeEarlierStep(earlier, window);
+  // If every node has an earlier reboot, those belong to a maintenance that is over.
+  const isUnfinished = view.members.some((other) => isVoter(other) && other.unseenRestart?.rebootedAt === undefined);
+  if (isUnfinished && rebootedAt > since - hourMs) return `it was rebooted at ${formatClock(rebootedAt)}`;
+  if (![...steps.values()].some(wasSeenLate) || !hasRecentStart(member, since)) return undefined;
+  return startedAt === undefined ? 'its etcd reports no uptime' : `its etcd started at ${formatClock(startedAt)}`;
+}
+
+function describeEarlierStep(
+  step: NodeMaintenance,
+  { since, previous, isNewWindow }: DoubtContext,
+): string | undefined {
+  const { backAt = step.seenAt, hasRebooted } = step;
+  const isRecent = !isNewWindow && (previous.at(-1)?.uncordonedAt ?? 0) > since - idleMs;
+  return isRecent ? `it was ${hasRebooted ? 'rebooted' : 'maintained'} at ${formatClock(backAt)}` : undefined;
 }
 
 /** If etcdoc saw a maintenance begin, only recent reboots belong to it. Counting an unrelated one would skip a node. */
-function listEarlierSteps(
+function listUnseenSteps(
   voters: readonly MemberView[],
-  first: NodeMaintenance | undefined,
+  observed: readonly NodeMaintenance[],
 ): readonly NodeMaintenance[] {
-  const earlier = inferEarlierSteps(voters, first);
-  if (first === undefined || wasSeenLate(first)) return earlier;
-  return (first.cordonedAt ?? first.seenAt) - (earlier.at(-1)?.seenAt ?? 0) < idleMs ? earlier : [];
+  const unseen = inferUnseenSteps(voters, observed);
+  const [first] = observed;
+  if (first === undefined || wasSeenLate(first)) return unseen;
+  const beganAt = first.cordonedAt ?? first.seenAt;
+  const isContinued = unseen.some(({ seenAt }) => seenAt < beganAt && beganAt - seenAt < idleMs);
+  return isContinued ? unseen : unseen.filter(({ seenAt }) => seenAt >= beganAt);
 }
 
 /** A member that started shortly before the first known step could have been rebooted before etcdoc started. */
-export const isPossiblyDone = ({ firstRun }: MemberView, since: number): boolean =>
-  (firstRun?.startedAt ?? since) > since - hourMs;
+const hasRecentStart = ({ unseenRestart }: MemberView, since: number): boolean =>
+  (unseenRestart?.startedAt ?? since) > since - hourMs;
 
 /** Whether etcdoc runs on the host of this member, and of no other. */
 export function isOnlyLocalMember({ members, writes }: ClusterView, { id }: MemberView): boolean {
@@ -93,19 +161,36 @@ export function findActiveMaintenance(view: ClusterView): RollingMaintenance | u
   return maintenance?.endedAt === undefined ? maintenance : undefined;
 }
 
-const isDone = (steps: NodeMaintenance | undefined): boolean =>
-  steps !== undefined && (steps.backAt !== undefined || steps.isUpgrade === true) && !isMaintenanceOpen(steps);
+const isFinished = (steps: NodeMaintenance | undefined): boolean =>
+  steps !== undefined &&
+  !isMaintenanceOpen(steps) &&
+  (steps.backAt !== undefined || steps.isUpgrade === true || neededNoRestart(steps));
+
+/** Whether the node was drained and then uncordoned, although nothing kept it from a reboot. */
+const neededNoRestart = ({ drainedAt, downAt, backAt, wasInterrupted, isUpgrade }: NodeMaintenance): boolean =>
+  drainedAt !== undefined && downAt === undefined && backAt === undefined && !wasInterrupted && !isUpgrade;
+
+const withoutRestart = 'uncordoned without a restart';
+
+/** "cp-2 was uncordoned without a restart" */
+export function describeNotRestarted({ done, steps }: RollingMaintenance): string | undefined {
+  const ids = [...steps.values()].filter(neededNoRestart).map(({ memberId }) => memberId);
+  const members = done.filter(({ id }) => ids.includes(id));
+  return members.length === 0
+    ? undefined
+    : `${joinLabels(members)} ${plural(members, 'was', 'were')} ${withoutRestart}`;
+}
 
 /** "All 3 nodes were rebooted in 21m; writes never stopped." Undefined unless a maintenance has just ended. */
 export function summarizeEndedMaintenance(view: ClusterView): { headline: string; brief: string } | undefined {
   const maintenance = findRecentMaintenance(view);
   if (maintenance?.endedAt === undefined) return undefined;
-  const { since, endedAt, isPartlyInferred } = maintenance;
+  const { since, endedAt, unseen } = maintenance;
   // The summary would be misleading if writes have failed or a member has restarted since.
   if (sumWriteOutage(view.writeAvailability ?? [], endedAt, view.at).failedSeconds > 0) return undefined;
   if (view.members.some(({ startedAt = 0 }) => startedAt > endedAt + clockErrorMs)) return undefined;
   const brief = capitalize(describeWork(maintenance), ['etcd']);
-  if (isPartlyInferred) return { headline: `${brief} since ${formatClock(since)}.`, brief };
+  if (unseen.length > 0) return { headline: `${brief} since ${formatClock(since)}.`, brief };
   const seconds = Math.round((endedAt - since) / 1000);
   const duration = seconds >= 600 && seconds < 3600 ? `${Math.round(seconds / 60)}m` : formatDuration(seconds);
   return { headline: `${brief} in ${duration}; ${describeImpact(view, maintenance, endedAt)}.`, brief };

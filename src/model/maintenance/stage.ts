@@ -1,10 +1,11 @@
 import { formatDuration, joinLabels, joinNames, plural } from '../../util/format.ts';
+import { capitalize } from '../../util/strings.ts';
 import { formatClock, hourMs } from '../../util/time.ts';
 import { findCordonConflict } from '../checks/host/nodes.ts';
-import { listForms, type Message } from '../core/message.ts';
+import { isPresent } from '../core/step.ts';
 import { getDowntimeSeconds, isRebootInDoubt, isStillDown, type NodeMaintenance } from '../history/node-maintenance.ts';
 import { isUnavailable } from '../view/member-state.ts';
-import { isVoter, listOtherAvailableVoters, listUnqueriedVoters } from '../view/quorum.ts';
+import { describeShortfall, isOverdue, type NodeShortfall } from '../view/node-return.ts';
 import {
   findOpenMaintenance,
   formatRebootDowntime,
@@ -13,29 +14,29 @@ import {
   isRebooting,
 } from '../view/reboots.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
-import type { DrainAnswer } from './can-drain.ts';
-import { answerLabels, assessDrain, type DrainAssessment, listHeldVoters } from './can-drain.ts';
+import { assessDrain, type DrainAssessment } from './can-drain.ts';
 import { findDrainBlockers } from './drain-blockers.ts';
-import { wasSeenLate } from './earlier-steps.ts';
 import {
+  describeNotRestarted,
   describeWork,
   findActiveMaintenance,
   findRecentMaintenance,
   isOnlyLocalMember,
-  isPossiblyDone,
   type RollingMaintenance,
 } from './progress.ts';
-import { describeWorstVoter } from './voter-problems.ts';
+import {
+  confirmGo,
+  fixFirst,
+  formatMoveLeader,
+  keepOthersUntil,
+  listKeepOthersForms,
+  type MaintenanceSignal,
+  signals,
+  toBlockedSignal,
+  waitOnNode,
+} from './signal.ts';
 
-/** Whether to continue a maintenance. `WAIT` clears by itself or with the next step. `STOP` needs intervention. */
-export type MaintenanceSignal = {
-  /** The value in JSON. Text output uses `formatSignal`. */
-  readonly word: 'GO' | 'WAIT' | 'STOP' | 'DONE';
-  /** The answer to "can I reboot?", if `word` does not imply it. It is `after` if another step comes first. */
-  readonly answer?: DrainAnswer | undefined;
-  /** The label of the member that the drain gate has approved. */
-  readonly approved?: string | undefined;
-} & Message;
+const { go, prepare, wait, stop } = signals;
 
 export type MaintenanceStage = {
   readonly headline: string;
@@ -54,41 +55,22 @@ export function deriveMaintenanceStage(view: ClusterView): MaintenanceStage | un
   return stage.goOn.word === 'GO' ? { ...stage, goOn: confirmGo(view, stage.goOn) } : stage;
 }
 
-/** Returns the signal in the words of the drain gate. */
-export function formatSignal({ word, answer }: MaintenanceSignal): string {
-  return word === 'DONE' ? word : answerLabels[answer ?? impliedAnswers[word]];
-}
-
-const impliedAnswers = { GO: 'yes', WAIT: 'wait', STOP: 'no' } as const;
-
 /** Returns undefined unless the last of several nodes was finished a short time ago. */
 export function deriveEndSignal(view: ClusterView): MaintenanceSignal | undefined {
   const maintenance = findRecentMaintenance(view);
   if (!maintenance?.isComplete || maintenance.done.length < 2) return undefined;
+  const notRestarted = describeNotRestarted(maintenance);
+  if (notRestarted)
+    return {
+      word: 'DONE',
+      text: `No node is left, but ${notRestarted}.`,
+      shorter: [`${notRestarted}.`, 'Not all nodes were restarted.'],
+    };
   return {
     word: 'DONE',
     text: `Nothing is left to do: ${describeWork(maintenance)}.`,
     shorter: ['Nothing is left to do.'],
   };
-}
-
-const fixFirst = 'Fix this first.';
-
-/** Applies the conditions that block every GO. This also covers the last uncordon, which bypasses the drain gate. */
-function confirmGo(view: ClusterView, signal: MaintenanceSignal): MaintenanceSignal {
-  const { quorum, alarms, commitsStalledSince } = view;
-  if (quorum.healthy < quorum.needed || alarms.length > 0 || commitsStalledSince !== undefined) return stop(fixFirst);
-  const voters = view.members.filter(isVoter);
-  const unseen = voters.find(({ sample }) => sample.nodeProblem !== undefined);
-  if (unseen) return stop(`The node of ${unseen.label} is unknown, so a cordon would not be seen.`);
-  if (!view.isLeaderWorking) return wait('Keep all nodes up until a write is committed.', keepAll);
-  // The drain gate passes with the same caveat.
-  const unmeasured = voters.filter(({ access }) => access === 'api-only');
-  if (unmeasured.length === 0) return signal;
-  const forms = listForms(signal);
-  const sentence = forms.at(-1);
-  const text = `${sentence} The disk latency of ${joinLabels(unmeasured)} is unknown.`;
-  return { ...signal, text, shorter: [`${sentence} Disk latency is unknown.`, ...forms] };
 }
 
 function findStage(view: ClusterView): MaintenanceStage | undefined {
@@ -104,6 +86,9 @@ function findStage(view: ClusterView): MaintenanceStage | undefined {
   if (current === undefined) return describeBetweenNodes(view, maintenance);
   const context = { view, next: maintenance.next, ...current };
   if (isStillDown(current.steps)) return describeWhileDown(context);
+  const { shortfall } = current.member;
+  if (shortfall && current.steps.backAt !== undefined && !isDrainUnfinished(current.member, current.steps))
+    return describeNotBack(view, current.member, shortfall);
   if (!isRebootInDoubt(current.steps))
     return current.steps.backAt === undefined ? describeBeforeReboot(context) : describeAfterReboot(context);
   return isDrainUnfinished(current.member, current.steps) ? describeBeforeReboot(context) : describeDoubt(context);
@@ -115,45 +100,6 @@ type NodeContext = {
   readonly steps: NodeMaintenance;
   readonly next: MemberView | undefined;
 };
-
-const go = (text: string, ...shorter: string[]): MaintenanceSignal => ({ word: 'GO', text, shorter });
-const prepare = (text: string, ...shorter: string[]): MaintenanceSignal => ({
-  ...go(text, ...shorter),
-  answer: 'after',
-});
-const wait = (text: string, ...shorter: string[]): MaintenanceSignal => ({ word: 'WAIT', text, shorter });
-const stop = (text: string): MaintenanceSignal => ({ word: 'STOP', text });
-
-/**
- * "Keep cp-1 and cp-3 up", then shorter forms. A node that is not named reads as free, so no form names only some.
- * Empty if no other voter is up.
- */
-function listKeepOthersForms(view: ClusterView, member: MemberView): readonly string[] {
-  const others = listOtherAvailableVoters(view.members, member);
-  const general = 'Keep the others up';
-  if (listUnqueriedVoters(view).length > 0) return [general];
-  if (others.length === 0) return [];
-  const named = `Keep ${joinLabels(others)} up`;
-  return named.length > general.length ? [named, general] : [named];
-}
-
-/** Waits until `member` meets the condition, such as "is back". */
-function keepOthersUntil(view: ClusterView, member: MemberView, condition: string): MaintenanceSignal {
-  const forms = listKeepOthersForms(view, member);
-  const until = `until ${member.label} ${condition}.`;
-  const [text = `Wait ${until}`, ...shorter] = forms.map((form) => `${form} ${until}`);
-  return wait(text, ...shorter, ...forms.map((form) => `${form}.`));
-}
-
-/** An instruction for a node that is up, in one or more forms. The other nodes must stay up meanwhile. */
-function waitOnNode(view: ClusterView, member: MemberView, ...instructions: readonly string[]): MaintenanceSignal {
-  const keep = listKeepOthersForms(view, member);
-  const forms = instructions.flatMap((instruction) => keep.map((form) => `${instruction} ${form}.`));
-  const [text = '', ...shorter] = keep.length === 0 ? instructions : [...forms, keepAll];
-  return wait(text, ...shorter);
-}
-
-const keepAll = 'Keep all nodes up.';
 
 function describeBeforeReboot({ view, member, steps }: NodeContext): MaintenanceStage {
   const { label } = member;
@@ -171,15 +117,7 @@ function describeBeforeReboot({ view, member, steps }: NodeContext): Maintenance
     return {
       headline: `${state}; pods left: unknown.`,
       detail,
-      // A countdown would suggest that the node is safe to reboot when it ends.
-      goOn:
-        (drain.secondsLeft === undefined ? toBlockedSignal(view, drain) : undefined) ??
-        waitOnNode(
-          view,
-          member,
-          `Reboot ${label} only after kubectl drain has finished.`,
-          `Reboot ${label} only after the drain.`,
-        ),
+      goOn: waitForDrain(view, member, drain),
     };
   const left = `${hasAllPods ? '' : 'at least '}${plural(podsLeft, '# pod is', '# pods are')} left`;
   const eviction =
@@ -198,8 +136,21 @@ function describeBeforeReboot({ view, member, steps }: NodeContext): Maintenance
   };
 }
 
+function waitForDrain(view: ClusterView, member: MemberView, drain: DrainAssessment): MaintenanceSignal {
+  const reboot = `Reboot ${member.label} only after`;
+  if (view.kubernetes)
+    return wait(
+      `${reboot} the drain has finished. Ask on a node first: etcdoc check --can-drain all`,
+      `${reboot} the drain has finished. Ask on a node.`,
+      `${reboot} the drain.`,
+    );
+  // A countdown would suggest that the node is safe to reboot when it ends.
+  const blocked = drain.secondsLeft === undefined ? toBlockedSignal(view, drain) : undefined;
+  return blocked ?? waitOnNode(view, member, `${reboot} kubectl drain has finished.`, `${reboot} the drain.`);
+}
+
 function adviseReboot(view: ClusterView, member: MemberView, steps: NodeMaintenance): MaintenanceSignal {
-  const { label, role, firstRun: { startedAt = view.at } = {} } = member;
+  const { label, role, unseenRestart: { startedAt = view.at } = {} } = member;
   // A cordon that etcdoc did not see can be older than the member's process.
   const { seenAt, cordonedAt = seenAt - hourMs } = steps;
   if (cordonedAt < seenAt && startedAt > cordonedAt)
@@ -240,15 +191,24 @@ function describeDoubt({ view, member, steps }: NodeContext): MaintenanceStage {
   };
 }
 
+function describeNotBack(view: ClusterView, member: MemberView, shortfall: NodeShortfall): MaintenanceStage {
+  const named = describeShortfall(shortfall, member.label);
+  const keep = listKeepOthersForms(view, member);
+  const [text = `Fix ${member.label} first.`, ...shorter] = [
+    ...keep.map((form) => `${form}: ${named}.`),
+    ...keep.map((form) => `${form}.`),
+  ];
+  return {
+    headline: `etcd is back on ${member.label}, but ${describeShortfall(shortfall)}.`,
+    brief: capitalize(named),
+    goOn: isOverdue(shortfall) ? { word: 'STOP', text, shorter } : keepOthersUntil(view, member, 'is fully back'),
+  };
+}
+
 function describeAfterReboot({ view, member, steps, next }: NodeContext): MaintenanceStage {
-  const { label, sample } = member;
+  const { label } = member;
   const downSeconds = getDowntimeSeconds(steps);
   const back = `${label} is back${downSeconds === undefined ? '' : ` after ${formatDuration(Math.round(downSeconds))}`}`;
-  if (sample.node?.ready === false)
-    return {
-      headline: `${back}; its node is not ready yet.`,
-      goOn: waitOnNode(view, member, `Uncordon ${label} when its node is ready.`),
-    };
   if (steps.isUpgrade) return { headline: `${back}.`, goOn: keepOthersUntil(view, member, 'is uncordoned') };
   // The headline is not an instruction, because the line below it can say WAIT for the next node.
   const headline = `${back} and can be uncordoned.`;
@@ -263,28 +223,25 @@ function describeAfterReboot({ view, member, steps, next }: NodeContext): Mainte
 }
 
 function describeBetweenNodes(view: ClusterView, maintenance: RollingMaintenance): MaintenanceStage | undefined {
-  const { done, next, steps } = maintenance;
+  const { done, next, steps, doubt, unseen } = maintenance;
+  const notBack = view.members.find(({ id, shortfall }) => steps.has(id) && shortfall);
+  if (notBack?.shortfall) return describeNotBack(view, notBack, notBack.shortfall);
   if (next === undefined) return undefined;
-  const doubt = explainPossiblyDone(view, maintenance, next);
   const headline = `${doubt ? 'At least ' : ''}${done.length} of ${view.quorum.voters} nodes ${plural(done, 'is', 'are')} done.`;
   const notRebooted = done.filter(({ id }) => isRebootInDoubt(steps.get(id) ?? {}));
-  const detail =
-    notRebooted.length === 0 ? undefined : `etcd restarted on ${joinLabels(notRebooted)}, but no reboot was reported.`;
+  const known = [
+    notRebooted.length > 0 && `etcd restarted on ${joinLabels(notRebooted)}, but no reboot was reported`,
+    describeNotRestarted(maintenance),
+    ...unseen.map(
+      ({ node, hasRebooted, seenAt }) =>
+        `${node} was ${hasRebooted ? 'rebooted' : 'restarted'} at ${formatClock(seenAt)}`,
+    ),
+  ].filter(isPresent);
+  const detail = known.length === 0 ? undefined : `${known.join('; ')}.`;
   const goOn = assessNextNode(view, next);
   if (doubt === undefined || (goOn.word !== 'GO' && !view.kubernetes)) return { headline, detail, goOn };
   const advice = `Check whether ${next.label} is done`;
   return { headline, detail, goOn: wait(`${advice}: ${doubt}.`, `${advice}.`) };
-}
-
-function explainPossiblyDone(view: ClusterView, { since, steps }: RollingMaintenance, member: MemberView) {
-  const last = view.nodeSteps?.findLast(({ memberId }) => memberId === member.id);
-  if (last?.isUnconfirmed && last.seenAt > since - hourMs) return 'it was down, but no restart is confirmed';
-  const { startedAt, rebootedAt = 0 } = member.firstRun ?? {};
-  // If every node has an earlier reboot, those belong to a maintenance that is over.
-  const isUnfinished = view.members.some((other) => isVoter(other) && other.firstRun?.rebootedAt === undefined);
-  if (isUnfinished && rebootedAt > since - hourMs) return `it was rebooted at ${formatClock(rebootedAt)}`;
-  if (![...steps.values()].some(wasSeenLate) || !isPossiblyDone(member, since)) return undefined;
-  return startedAt === undefined ? 'its etcd reports no uptime' : `its etcd started at ${formatClock(startedAt)}`;
 }
 
 function assessNextNode(view: ClusterView, next: MemberView): MaintenanceSignal {
@@ -307,25 +264,3 @@ function adviseNextNode(view: ClusterView, next: MemberView, drain: DrainAssessm
 }
 
 const stopUntilBack = ({ label }: MemberView) => stop(`Bring ${label} back before you take another node down.`);
-
-/** Returns undefined if the member is safe to stop. Otherwise it names every voter that the drain gate holds. */
-function toBlockedSignal(view: ClusterView, drain: DrainAssessment): MaintenanceSignal | undefined {
-  const { memberId, label, blockers, isTransient, secondsLeft } = drain;
-  if (blockers.length === 0) return undefined;
-  const ask = `Ask on a node before you reboot ${label}`;
-  if (view.kubernetes) return wait(`${ask}: etcdoc check --can-drain all`, `${ask}.`);
-  // The member's own blockers leave out its own problem, which can be the worst one.
-  const lacksVoters = blockers[0]?.excess !== undefined;
-  const brief = (lacksVoters && describeWorstVoter(view, view.members.filter(isVoter))) || drain.brief;
-  const refused = listHeldVoters(view);
-  const held = view.members.filter((member) => member.id === memberId || refused.includes(member));
-  const names = listUnqueriedVoters(view).length > 0 ? 'all nodes' : joinLabels(held);
-  const detail = secondsLeft === undefined ? `: ${brief}` : ` for another ${formatDuration(secondsLeft)}`;
-  const text = `Keep ${names} up${detail}.`;
-  const shorter = names.length > 'all nodes'.length ? [`Keep all nodes up${detail}.`, keepAll] : [`Keep ${names} up.`];
-  return { word: isTransient || secondsLeft !== undefined ? 'WAIT' : 'STOP', answer: drain.answer, text, shorter };
-}
-
-/** Names no successor, because the best candidate changes from sample to sample. */
-const formatMoveLeader = ({ connectionFlags = '' }: ClusterView): string =>
-  `etcdoc move-leader ${connectionFlags}`.trimEnd();

@@ -33,7 +33,8 @@ export function countFollowers(member: MemberView, facts: Facts): number {
   return listReachableMembers(member, voters, facts).length;
 }
 
-const isNodeAtRisk = ({ sample: { node } }: MemberView): boolean => node?.cordoned === true || node?.ready === false;
+const isNodeAtRisk = ({ sample, shortfall }: MemberView): boolean =>
+  sample.node?.cordoned === true || shortfall !== undefined;
 
 const measureUnusedBytes = ({ readings }: MemberView): number =>
   (readings.dbSizeBytes.value ?? 0) - (readings.dbInUseBytes.value ?? 0);

@@ -13,6 +13,7 @@ import { maxCaughtUpLag } from '../sample/raft-status.ts';
 import { getCurrentState, hasIssue, type MemberIssue } from '../view/member-state.ts';
 import { isVoter } from '../view/quorum.ts';
 import { formatSlowness } from '../view/slowness.ts';
+import type { Starvation } from '../view/starvation.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 
 /** Why a voter cannot be relied on to commit writes. */
@@ -33,9 +34,12 @@ export function findVoterProblem(member: MemberView): VoterProblem | undefined {
   const isExpectedBack = ageSeconds < timings.rebootSeconds || sample.node?.cordoned === true;
   switch (state.kind) {
     case 'up':
-      return undefined;
+      return findWeakness(member);
     case 'degraded':
-      return state.issues.map((issue) => issueProblems[issue](member)).find((problem) => problem !== undefined);
+      return (
+        state.issues.map((issue) => issueProblems[issue](member)).find((problem) => problem !== undefined) ??
+        findWeakness(member)
+      );
     case 'starting':
       return {
         text: state.phase === 'waiting-for-peers' ? 'is waiting for its peers' : 'is starting',
@@ -57,6 +61,18 @@ export function findVoterProblem(member: MemberView): VoterProblem | undefined {
         isTransient: false,
       };
   }
+}
+
+/** The problems that can leave a member's state and disk latency normal. */
+function findWeakness({ starvation, leaderLosses }: MemberView): VoterProblem | undefined {
+  const minor = { isTransient: true, isMinor: true };
+  if (starvation?.isHarmful) return { ...minor, text: describeStarvation(starvation) };
+  return leaderLosses && { ...minor, text: 'keeps losing the leader' };
+}
+
+function describeStarvation({ shortage: { kind }, isMeasured }: Starvation): string {
+  if (kind === 'cpu-or-network') return 'responds slowly';
+  return `is ${isMeasured ? '' : 'probably '}${kind === 'memory' ? 'short of memory' : 'starved of CPU'}`;
 }
 
 /** "cp-2 is SLOW (...)". A failed voter comes first, and then the one that the headline's cause is about. */

@@ -1,3 +1,5 @@
+import { isIpAddress, parseUrlHost } from '../../util/address.ts';
+
 /** The Kubernetes control plane components whose leases are read. */
 export const componentKinds = ['apiserver', 'scheduler', 'controller-manager'] as const;
 
@@ -62,6 +64,8 @@ export type MemberNode = {
   readonly bootId?: string | undefined;
   /** When the kubelet reported that boot as a reboot. By default, Kubernetes keeps the event for an hour. */
   readonly rebootedAt?: number | undefined;
+  /** The reboot before that one, if its event still exists. */
+  readonly previousRebootAt?: number | undefined;
   /** The remaining fields are set only while the node is cordoned. */
   readonly kubeletVersion?: string | undefined;
   /** The pods that a drain still has to evict. A lower bound without `hasAllPods`, as in recordings up to 0.8. */
@@ -86,3 +90,19 @@ export const isNamedAfterNode = ({
   readonly name: string;
   readonly node?: MemberNode | undefined;
 }): boolean => node !== undefined && guessNodeNames(name).includes(node.name);
+
+type NodeHost = { readonly node?: MemberNode | undefined; readonly peerUrls: readonly string[] };
+
+/** The newest lease of an API server on the member's node. It has the node's address or host name. */
+export function findApiServerLease<Lease extends Pick<ComponentLease, 'kind' | 'host' | 'renewedAt'>>(
+  leases: readonly Lease[],
+  { node, peerUrls }: NodeHost,
+): Lease | undefined {
+  if (node === undefined) return undefined;
+  const isOnNode = (host: string): boolean =>
+    isIpAddress(host)
+      ? peerUrls.some((url) => parseUrlHost(url) === host)
+      : host === node.name || host.startsWith(`${node.name}.`) || node.name.startsWith(`${host}.`);
+  const own = leases.filter(({ kind, host }) => kind === 'apiserver' && host && isOnNode(host.toLowerCase()));
+  return own.sort((a, b) => b.renewedAt - a.renewedAt)[0];
+}

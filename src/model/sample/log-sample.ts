@@ -27,6 +27,11 @@ export type LoggedExit = {
   readonly manifest?: string | undefined;
 };
 
+const kindsWithoutReason = new Set(['stopped', 'killed', 'service-failed', 'service-timeout', 'unlogged']);
+
+/** Whether etcd exited with an error, rather than being stopped or killed. */
+export const hasExitError = ({ kind }: LoggedExit): boolean => !kindsWithoutReason.has(kind);
+
 /** Why the liveness probe is suspected: etcd logged failed checks, or its container was killed without an OOM. */
 export const probeEvidence = ['failed-checks', 'killed'] as const;
 

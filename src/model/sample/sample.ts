@@ -166,6 +166,8 @@ export type MemberSample = {
   /** Why a Kubernetes port-forward did not provide the metrics. Undefined if none was tried. */
   readonly tunnelError?: SampleError | undefined;
   readonly linearizable?: LinearizableSample | undefined;
+  /** A newer linearizable read has had no response for a second. */
+  readonly isReadOverdue?: boolean | undefined;
   /** The raft index at which the member last announced its start, if the local WAL has that entry. */
   readonly announcedIndex?: number | undefined;
   /** Only an action reads this, because it takes a write. */

@@ -3,13 +3,15 @@ import { formatDuration, joinLabelsWithCommas, joinNames, plural } from '../../u
 import { formatClock } from '../../util/time.ts';
 import { findCauseDefinition } from '../causes/causes.ts';
 import { isUnusedCluster } from '../causes/load/unusual-load.ts';
+import { findCheck } from '../checks/custom-thresholds.ts';
 import { describeLearners } from '../checks/members/membership.ts';
 import { trimPeriod } from '../core/message.ts';
 import type { Step } from '../core/step.ts';
 import { isMaintenanceOpen } from '../history/node-maintenance.ts';
 import { listDrains, sortWorstFirst } from '../maintenance/can-drain.ts';
 import { summarizeEndedMaintenance } from '../maintenance/progress.ts';
-import { deriveEndSignal, deriveMaintenanceStage, type MaintenanceSignal } from '../maintenance/stage.ts';
+import type { MaintenanceSignal } from '../maintenance/signal.ts';
+import { deriveEndSignal, deriveMaintenanceStage } from '../maintenance/stage.ts';
 import { describeWorstVoter, findVoterProblem } from '../maintenance/voter-problems.ts';
 import { areMembersKnown, findLabelById, isReconnecting } from '../sample/access.ts';
 import type { AnyChart } from '../view/cause.ts';
@@ -98,7 +100,7 @@ function addAfterEffect({ findings, nodeSteps }: ClusterView, heading: Heading):
 
 /**
  * The drain gate can approve a member despite a fault: its own, or one that a larger cluster tolerates. Line 2 then
- * gives the gate's answer, but without `GO`. A warning is not a fault.
+ * gives the gate's answer, but without `GO`. A warning is a fault only if a voter that must stay up struggles.
  */
 function waitForFault(view: ClusterView, { approved }: MaintenanceSignal): MaintenanceSignal | undefined {
   const { verdict } = assessCluster(omitStanding(view));
@@ -110,7 +112,8 @@ function waitForFault(view: ClusterView, { approved }: MaintenanceSignal): Maint
     return problem !== undefined && !(problem.isMinor && member.label === approved);
   });
   const fault = hasFault ? describeWorstVoter(view, voters) : undefined;
-  if (fault === undefined && verdict !== 'unhealthy' && verdict !== 'unknown') return undefined;
+  if (fault === undefined && !blamesNeededVoter(view, approved) && verdict !== 'unhealthy' && verdict !== 'unknown')
+    return undefined;
   const check = 'Check the problem first.';
   if (approved === undefined || verdict === 'unknown')
     return {
@@ -121,6 +124,17 @@ function waitForFault(view: ClusterView, { approved }: MaintenanceSignal): Maint
   const answer = `drain-ready allows ${approved}, but`;
   const general = `${answer} check the problem first.`;
   return { word: 'WAIT', text: fault ? `${answer} ${fault}. Check that first.` : general, shorter: [general, check] };
+}
+
+/** Covers what the gate ignores by design, such as a custom threshold or failing client requests. */
+function blamesNeededVoter(view: ClusterView, approved: string | undefined): boolean {
+  const [first] = approved === undefined ? [] : rankProblems(view, undefined);
+  if (first === undefined || first.isStanding) return false;
+  const findings = 'check' in first.source ? [first.source] : first.source.explains;
+  return (
+    view.members.some((member) => member.id === first.subject && member.label !== approved && isVoter(member)) &&
+    findings.some(({ check, severity }) => severity !== 'info' && findCheck(check)?.tags !== undefined)
+  );
 }
 
 function diagnoseProblems(view: ClusterView, state: StateDefinition, notes: readonly string[]): Diagnosis {

@@ -6,9 +6,9 @@ import type { ClusterView } from '../view/view.ts';
 
 /** Says how to get the metrics of members that have never served any. Returns undefined if there are none. */
 export function adviseOnMissingMetrics({ members, configFile }: ClusterView): Message | undefined {
-  const missing = members.filter(({ sample, firstRun }) => {
+  const missing = members.filter(({ sample, unseenRestart }) => {
     const isLate = sample.tunnelError?.code === 'tunnel-opening' || findStalledScrapeUrl(sample) !== undefined;
-    return sample.status && sample.metricsError && firstRun?.startedAt === undefined && !isLate;
+    return sample.status && sample.metricsError && unseenRestart?.startedAt === undefined && !isLate;
   });
   if (missing.length === 0) return undefined;
   // RKE2 and K3s add a suffix to the member names, which also identifies them from another host.

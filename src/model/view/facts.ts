@@ -21,14 +21,18 @@ import { findDisturbance, isRejectingAsLearner } from './after-effects.ts';
 import { deriveAlarms } from './alarms.ts';
 import { deriveControlPlane } from './control-plane.ts';
 import { deriveMemberState, type StateEvidence } from './derive-member-state.ts';
+import { isFailingOnLiveHost } from './failed-boot.ts';
 import { deriveHealth } from './health.ts';
+import { addLeaderLosses, assessLeaderContact } from './leader-contact.ts';
 import { deriveLeadership, isLeaderUnstable } from './leadership.ts';
 import type { MemberState } from './member-state.ts';
 import { sortMembers } from './members.ts';
+import { findNodeShortfall } from './node-return.ts';
 import { deriveQuorum } from './quorum.ts';
 import { type MemberReadings, type ReadingOptions, readMemberMetrics } from './readings.ts';
 import { getMaxRevision, getMaxTerm, measureClusterRevisionRate } from './revision.ts';
 import { canHaveSlowNetwork, findSlowness } from './slowness.ts';
+import { assessStarvation } from './starvation.ts';
 import type { ClusterView, MemberRole, MemberView, ViewFreshness } from './view.ts';
 import { deriveWrites, getWritesWindow } from './writes.ts';
 
@@ -51,7 +55,7 @@ export function deriveFacts(moment: Moment, windowSeconds: number, options: Read
   const rtt = Object.fromEntries(
     measured.filter(({ member }) => hasResponded(member)).map((one) => [one.member.id, one.rtt]),
   );
-  const members = sortMembers(
+  const sorted = sortMembers(
     measured.map((own) => {
       const otherVoters = measured.filter((other) => other !== own && !isLearner(other.member));
       const evidence = {
@@ -60,9 +64,10 @@ export function deriveFacts(moment: Moment, windowSeconds: number, options: Read
         latency: latency?.get(own.member.id),
         slowness: findSlowness(own, otherVoters, options),
       };
-      return deriveMemberView(evidence, deriveMemberState(evidence, { moment, leader }), leader.id);
+      return deriveMemberView(evidence, deriveMemberState(evidence, { moment, leader }), leader);
     }),
   );
+  const members = addLeaderLosses(moment, sorted);
   return {
     at: sample.at,
     intervalSeconds: sample.intervalSeconds,
@@ -133,11 +138,17 @@ type MemberEvidence = StateEvidence &
   MemberReadings &
   Pick<MemberView, 'latency'> & { readonly context: MetricContext };
 
-function deriveMemberView(evidence: MemberEvidence, state: MemberState, leaderId: string | undefined): MemberView {
-  const { context, alarms } = evidence;
+function deriveMemberView(evidence: MemberEvidence, state: MemberState, leader: Facts['leader']): MemberView {
+  const { context, alarms, read, links } = evidence;
   const { member, moment } = context;
   const readings = dropStaleDiskLatency(evidence.readings);
   const episodes = listEpisodes(moment, member.id);
+  const isExpected = (metric: MetricId): boolean => {
+    const check = { metric, tags: metricRegistry[metric].check?.tags };
+    return isRejectingAsLearner(moment, member.id, check) || findDisturbance(moment, member.id, check) !== undefined;
+  };
+  const label = getUniqueLabel(moment.sample.members, member);
+  const symptoms = { read, links, windowSeconds: context.windowSeconds ?? timings.gateWindowSeconds, isExpected };
   const health = deriveHealth({
     member,
     readings,
@@ -146,15 +157,12 @@ function deriveMemberView(evidence: MemberEvidence, state: MemberState, leaderId
     state,
     slowness: evidence.slowness,
     isApiReachable: moment.sample.clusterId !== undefined,
-    isExpected: (metric) => {
-      const check = { metric, tags: metricRegistry[metric].check?.tags };
-      return isRejectingAsLearner(moment, member.id, check) || findDisturbance(moment, member.id, check) !== undefined;
-    },
+    isExpected,
   });
   return {
     id: member.id,
-    label: getUniqueLabel(moment.sample.members, member),
-    role: deriveRole(member, leaderId),
+    label,
+    role: deriveRole(member, leader.id),
     state,
     ...health,
     access: getAccess(member),
@@ -162,13 +170,17 @@ function deriveMemberView(evidence: MemberEvidence, state: MemberState, leaderId
     ageSeconds: measureResponseAge(context),
     observedUptimeSeconds: measureObservedUptime(context),
     startedAt: getLocalStartTime(member.metrics),
-    firstRun: moment.memberChanges(member.id, 'firstRun').at(-1)?.value,
+    unseenRestart: moment.memberChanges(member.id, 'unseenRestart').at(-1)?.value,
     recalledUptimeSeconds: recallUptime(context),
     restartedAt: findLastStart(episodes)?.at,
     lastOutcome: episodes.findLast(({ kind, end }) => kind !== 'cut-off' && end !== undefined)?.outcome,
     mayHaveDiverged: moment.memberChanges(member.id, 'divergence').at(-1)?.value === 'suspected',
+    shortfall: findNodeShortfall(moment, member),
+    failsOnLiveHost: isFailingOnLiveHost(moment, member, state),
     isDiskUnverified: !hasStoredEntry(moment, member.id),
     slowness: evidence.slowness,
+    starvation: assessStarvation(moment, { id: member.id, label, sample: member, readings }, symptoms),
+    leaderContact: assessLeaderContact(moment, member, leader),
     mayHaveSlowNetwork: canHaveSlowNetwork(evidence),
     latency: evidence.latency,
     relayAgeSeconds: measureRelayAge(context),

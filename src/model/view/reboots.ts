@@ -20,9 +20,9 @@ export const listCordonedVoters = ({ members, nodeSteps = [] }: RebootFacts): re
     .toSorted((a, b) => (a.cordonedAt ?? a.seenAt) - (b.cordonedAt ?? b.seenAt) || a.node.localeCompare(b.node))
     .flatMap(({ memberId }) => members.filter(({ id, sample }) => id === memberId && !isLearner(sample)));
 
-/** Returns the steps of a member that went down after its node was cordoned, while it is still down and cordoned. */
+/** Returns the steps of a member that went down after its node was cordoned, while a reboot can explain that. */
 export function findPlannedReboot(view: RebootFacts, member: MemberView): NodeMaintenance | undefined {
-  const steps = findOpenMaintenance(view, member);
+  const steps = member.failsOnLiveHost ? undefined : findOpenMaintenance(view, member);
   return steps && isStillDown(steps) && !steps.isUnplanned && steps.uncordonedAt === undefined ? steps : undefined;
 }
 

@@ -2,10 +2,11 @@ import type { CheckId } from '../core/check-id.ts';
 import type { RuleSetId } from '../core/option-values.ts';
 import type { Reading } from '../core/reading.ts';
 import type { Level } from '../core/severity.ts';
+import type { LeaderLosses } from '../history/leader-losses.ts';
 import type { LockProgress } from '../history/lock-progress.ts';
 import type { NodeMaintenance } from '../history/node-maintenance.ts';
-import type { FirstRun } from '../history/process-start.ts';
 import type { RestartOutcome } from '../history/restart-detector.ts';
+import type { UnseenRestart } from '../history/unseen-restart.ts';
 import type { ValueChange } from '../history/value-changes.ts';
 import type { WritesState } from '../history/write-availability.ts';
 import type { CustomMetrics, Readings } from '../metrics/custom-metrics.ts';
@@ -27,8 +28,11 @@ import type {
 import type { Cause } from './cause.ts';
 import type { ControlPlaneView } from './control-plane.ts';
 import type { Alert, EventEntry, Finding, UnmeasuredCheck } from './finding.ts';
+import type { LeaderContact } from './leader-contact.ts';
 import type { MemberState } from './member-state.ts';
+import type { NodeShortfall } from './node-return.ts';
 import type { Slowness } from './slowness.ts';
+import type { Starvation } from './starvation.ts';
 import type { TimelineEntry } from './timeline-entry.ts';
 import type { WritesView } from './writes-view.ts';
 
@@ -211,19 +215,27 @@ export type MemberView = {
   readonly observedUptimeSeconds?: number | undefined;
   /** When the process started, in epoch ms on the local clock. */
   readonly startedAt?: number | undefined;
-  readonly firstRun?: FirstRun | undefined;
+  readonly unseenRestart?: UnseenRestart | undefined;
   /** The uptime according to a recent metrics page on the same connection. */
   readonly recalledUptimeSeconds?: number | undefined;
   /** When the last restart was proven, in epoch ms. */
   readonly restartedAt?: number | undefined;
   /** Whether the member restarted in its last finished episode. */
   readonly lastOutcome?: RestartOutcome | undefined;
+  /** Set while etcd is running, but the rest of its node is not. */
+  readonly shortfall?: NodeShortfall | undefined;
+  /** The member went down for a maintenance, but its host is up and a reboot does not explain its state. */
+  readonly failsOnLiveHost?: boolean | undefined;
   /** Whether the member has not been seen storing an entry recently. */
   readonly isDiskUnverified?: boolean | undefined;
   /** What is usual for the member, and whether it is slow now. */
   readonly latency?: MemberLatency | undefined;
   /** The measurement behind the issue `slow`. */
   readonly slowness?: Slowness | undefined;
+  readonly starvation?: Starvation | undefined;
+  readonly leaderContact?: LeaderContact | undefined;
+  /** Set if the member keeps losing a leader that the others keep. */
+  readonly leaderLosses?: LeaderLosses | undefined;
   /** A longer history could show that the member has a slow network. */
   readonly mayHaveSlowNetwork?: boolean | undefined;
   /** Why a write test through this member failed. */

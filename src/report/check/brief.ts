@@ -1,7 +1,7 @@
 import { findMaxReading } from '../../model/causes/evidence.ts';
 import { largeReadBytesPerSecond } from '../../model/causes/load/overload.ts';
 import { isPresent } from '../../model/core/step.ts';
-import { formatSignal } from '../../model/maintenance/stage.ts';
+import { formatSignal } from '../../model/maintenance/signal.ts';
 import { type Diagnosis, getDiagnosis } from '../../model/summary/diagnosis.ts';
 import { adviseOnMissingMetrics } from '../../model/summary/metrics-hint.ts';
 import { getBadge } from '../../model/summary/states.ts';

@@ -1,6 +1,6 @@
 import type { ReactElement } from 'react';
 import { listForms } from '../../model/core/message.ts';
-import { formatSignal } from '../../model/maintenance/stage.ts';
+import { formatSignal } from '../../model/maintenance/signal.ts';
 import { measureWidth, splitSentences, wrapText } from '../../text/width.ts';
 import { formatClock } from '../../util/time.ts';
 import type { Frame } from '../frame.ts';

@@ -13,6 +13,7 @@ import { getReading } from '../../model/metrics/custom-metrics.ts';
 import type { MetricEntry } from '../../model/metrics/registry/entry.ts';
 import type { MetricId } from '../../model/metrics/registry.ts';
 import { getMetricLevels } from '../../model/metrics/thresholds.ts';
+import { isOverdue } from '../../model/view/node-return.ts';
 import { isVoter } from '../../model/view/quorum.ts';
 import { isDrainUnfinished, isRebooting, measureRebootSeconds } from '../../model/view/reboots.ts';
 import type { ClusterView, MemberRole, MemberView } from '../../model/view/view.ts';
@@ -163,11 +164,17 @@ export function drawSafeToDrain(view: ClusterView, member: MemberView): Span {
 function describeWaiting(member: MemberView, { next }: RollingMaintenance): [string, Tone] {
   const { node, nodeProblem, isNodeEncrypted } = member.sample;
   if (nodeProblem) return [isNodeEncrypted ? 'node encrypted' : 'node unknown', 'dim'];
-  if (node?.ready === false) return ['node not ready', 'plain'];
+  if (member.shortfall || node?.ready === false) return describeMissing(member);
   return member === next ? ['next', 'plain'] : [isVoter(member) ? 'pending' : '-', 'dim'];
 }
 
+function describeMissing({ shortfall }: MemberView): [string, Tone] {
+  const [program] = shortfall?.programs ?? [];
+  return [program ? `no ${program}` : 'node not ready', shortfall && isOverdue(shortfall) ? 'warning' : 'plain'];
+}
+
 function describeSteps(view: ClusterView, member: MemberView, steps: NodeMaintenance): [string, Tone] {
+  if (member.shortfall && (steps.backAt !== undefined || !isMaintenanceOpen(steps))) return describeMissing(member);
   if (!isMaintenanceOpen(steps)) return ['done', 'dim'];
   if (isStillDown(steps)) {
     const time = `${steps.wasAlreadyDown ? '>' : ''}${formatDuration(Math.round(measureRebootSeconds(view, steps)))}`;

@@ -27,7 +27,7 @@ test('a reboot event counts for its own boot, can arrive late, and outlives its 
     };
     const members = [{ id: 'a', name: 'cp-1', endpoint: '', peerUrls: [], clientUrls: [] }];
     last = await readNodes({ read, members, isFull: false, readsEvents: true, now: 0 }, last);
-    return last.nodes.get('a')?.rebootedAt;
+    return last.nodes.get('a')?.reboots?.rebootedAt;
   }
   const reportedAt = Date.parse('2026-12-31T23:47:49Z');
   expect(await readAfterUpdate(reportedBoot, 'denied')).toBeUndefined();

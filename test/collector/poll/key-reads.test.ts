@@ -29,7 +29,7 @@ function setUpReads(reads: Record<string, number | Error>) {
       vi.advanceTimersByTime(1_000);
     }
   };
-  return { asked, clock, run, reads };
+  return { asked, clock, run, reads, reader };
 }
 
 test('reads from members round-robin, one every 30 seconds', async () => {
@@ -39,27 +39,41 @@ test('reads from members round-robin, one every 30 seconds', async () => {
 });
 
 test.each([
-  ['a cordon and no metrics', { node: { cordoned: true }, page: false }, ['a', 'b', 'a', 'b']],
-  ['only a cordon', { node: { cordoned: true } }, ['a']],
-  ['no cordon and no metrics', { page: false }, ['a']],
-] as const)('the reads of ten seconds with %s', async (_, a, expected) => {
-  const { asked, clock, run } = setUpReads({ a: 0.001, b: 0.001 });
-  clock.adjustInterval(sampleCluster(0, { a }));
-  await run(10);
-  expect(asked).toEqual(expected);
+  ['a cordon', { node: { cordoned: true } }, 'ababababab'],
+  ['no metrics of the leader', { page: false }, 'bb'],
+  ['neither', {}, ''],
+] as const)('the reads that prove contact with the leader, in ten seconds with %s', async (_, a, expected) => {
+  const { asked, clock, reader } = setUpReads({});
+  for (let second = 0; second < 10; second += 2) {
+    clock.readAllIfDue(sampleCluster(second, { a }), ['a', 'b'].map(toMemberId).map(reader));
+    await new Promise((resolve) => setImmediate(resolve));
+  }
+  expect(asked).toEqual([...expected].map(toMemberId));
+});
+
+test('a read without a response is overdue after a second, and is not repeated meanwhile', () => {
+  const { clock } = setUpReads({});
+  const getLinearizable = vi.fn(() => new Promise(() => undefined));
+  const readers = [{ id: 'a', client: { getLinearizable } as unknown as EtcdClient }];
+  clock.readIfDue(readers);
+  expect(clock.getResult('a').isReadOverdue).toBeUndefined();
+  vi.advanceTimersByTime(1100);
+  clock.readIfDue(readers, 2n);
+  expect(clock.getResult('a').isReadOverdue).toBe(true);
+  expect(getLinearizable).toHaveBeenCalledOnce();
 });
 
 test('retries a failed or slow read early until one is fast', async () => {
   const { asked, run, reads, clock } = setUpReads({ a: new EtcdError('reset', 'gone'), b: 0.001 });
   await run(11);
   expect(asked).toEqual(['a', 'a', 'a']);
-  expect(clock.getLast('a')?.error?.text).toBe('gone');
+  expect(clock.getResult('a').linearizable?.error?.text).toBe('gone');
   reads.a = 0.7;
   await run(5);
   reads.a = 0.001;
   await run(5);
   expect(asked).toEqual(['a', 'a', 'a', 'a', 'a']);
-  expect(clock.getLast('a')).toMatchObject({ seconds: 0.001 });
+  expect(clock.getResult('a').linearizable).toMatchObject({ seconds: 0.001 });
   await run(30);
   expect(asked.slice(5)).toEqual(['b']);
 });
@@ -73,8 +87,8 @@ test('a permission-denied read counts as successful, since it went through the l
   });
   await run(95);
   for (const id of ['a', 'b'])
-    expect(clock.getLast(id)).toEqual({ at: expect.any(Number), seconds: expect.any(Number) });
-  expect(clock.getLast('c')?.error?.kind).toBe('auth');
+    expect(clock.getResult(id).linearizable).toEqual({ at: expect.any(Number), seconds: expect.any(Number) });
+  expect(clock.getResult('c').linearizable?.error?.kind).toBe('auth');
 });
 
 test('reads from a member as soon as it recovers', async () => {
@@ -84,7 +98,7 @@ test('reads from a member as soon as it recovers', async () => {
   reads.a = 0.001;
   await run(2);
   expect(asked).toEqual(['a', 'b', 'a']);
-  expect(clock.getLast('a')?.error).toBeUndefined();
+  expect(clock.getResult('a').linearizable?.error).toBeUndefined();
 });
 
 test('a member whose reads keep failing does not take the turns of the others', async () => {

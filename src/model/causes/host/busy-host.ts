@@ -2,9 +2,9 @@ import { joinLabels, plural } from '../../../util/format.ts';
 import type { CheckId } from '../../core/check-id.ts';
 import { getWorstSeverity, isBreached } from '../../core/severity.ts';
 import { pickHealthySuccessor } from '../../maintenance/successor.ts';
-import { hasSlowResponse } from '../../sample/access.ts';
 import type { Confidence } from '../../view/cause.ts';
 import type { Finding } from '../../view/finding.ts';
+import { guessShortage, measureCpuWait, minCpuWaitSeconds, type Shortage } from '../../view/shortage.ts';
 import type { MemberView } from '../../view/view.ts';
 import {
   type CauseContext,
@@ -17,14 +17,7 @@ import {
 } from '../cause-definition.ts';
 import { getFindings, getSoleMember } from '../evidence.ts';
 import { diskChecks } from '../storage/slow-disk.ts';
-import {
-  guessShortage,
-  inferShortage,
-  measureCpuWait,
-  measureShortage,
-  minCpuWaitSeconds,
-  type Shortage,
-} from './shortage.ts';
+import { shortageSteps } from './shortage-steps.ts';
 
 /** Members respond slowly or time out because their hosts starve them. A busy host alone is not a problem. */
 export const busyHost: CauseDefinition = {
@@ -40,9 +33,9 @@ export const busyHost: CauseDefinition = {
   find: (context) => {
     const starved = context.view.members.flatMap((member) => assessMember(context, member) ?? []);
     // One member's likely shortage is the best guess for another member that is equally slow.
-    const likely = starved.find(({ shortage }) => shortage.resource === 'likely-cpu')?.shortage;
+    const likely = starved.find(({ shortage }) => shortage.kind === 'likely-cpu')?.shortage;
     const groups = Map.groupBy(starved, ({ shortage }) =>
-      shortage.resource === 'cpu-or-network' ? (likely ?? shortage).summary : shortage.summary,
+      shortage.kind === 'cpu-or-network' ? (likely ?? shortage).summary : shortage.summary,
     );
     return [...groups].flatMap(([summary, group]) => explainGroup(context, summary, group) ?? []);
   },
@@ -61,20 +54,16 @@ type StarvedMember = {
 
 function assessMember(context: CauseContext, member: MemberView): StarvedMember | undefined {
   const { moment } = context;
-  const { id, sample } = member;
-  const isSlow = moment.findLast((past) => hasSlowResponse(past.member(id) ?? sample), slowWindowSeconds) !== undefined;
-  const hasSymptoms =
-    getFindings(context, symptomChecks, id).length + getFindings(context, ['peer-rtt-p99']).length > 0;
-  if (!isSlow && !hasSymptoms && !sample.host?.etcdThrottles) return undefined;
-  const { shortage, isMeasured, isGuess } = pickShortage(context, member);
-  if (shortage === undefined) return undefined;
+  const { id, sample, starvation } = member;
+  if (starvation === undefined) return undefined;
+  const { shortage, isMeasured, isWeak, isSlowNow } = starvation;
   const diskFindings = getFindings(context, diskChecks, id);
   if (diskFindings.length > 0 && !shortage.explainsDiskLatency) return undefined;
-  const isWeak = isGuess || shortage.isMild === true;
   const support = [...getFindings(context, isWeak ? slowMemberChecks : latencyChecks, id), ...diskFindings];
+  const hasSymptoms = support.length > 0 || getFindings(context, ['peer-rtt-p99']).length > 0;
+  if (!isSlowNow && !hasSymptoms && !sample.host?.etcdThrottles) return undefined;
   if (isWeak && (support.length === 0 || hasBetterExplanation(context))) return undefined;
   const isStopped = isMeasured && measureCpuWait(moment, member) < minCpuWaitSeconds;
-  const isSlowNow = isSlow && !isWeak && shortage.resource !== 'memory';
   const isTimingOut = isSlowNow && !isStopped && sample.statusError?.kind === 'timeout';
 
   // A member that is down for another reason gets its own cause.
@@ -84,23 +73,12 @@ function assessMember(context: CauseContext, member: MemberView): StarvedMember 
   return { member, shortage, confidence: isWeak ? 'low' : confidence, support, isTimingOut, isSlowNow };
 }
 
-function pickShortage(context: CauseContext, member: MemberView) {
-  const measured = measureShortage(context, member);
-  if (measured) return { shortage: measured, isMeasured: true, isGuess: false };
-  const inferred = inferShortage(context.moment, member);
-  const guessed = inferred?.isConclusive ? undefined : guessShortage(member);
-  return { shortage: guessed ?? inferred, isMeasured: false, isGuess: guessed !== undefined };
-}
-
 const findTimeouts = (context: CauseContext, { id, sample }: MemberView, isTimingOut: boolean): Finding[] => [
   ...(isTimingOut ? getFindings(context, ['member-down'], id) : []),
   ...(sample.metricsError?.kind === 'timeout' ? getFindings(context, ['metrics-unavailable'], id) : []),
 ];
 
-/** Look-back window for slow responses. */
-const slowWindowSeconds = 10;
 const latencyChecks: readonly CheckId[] = [...slowMemberChecks, 'peer-rtt-p99'];
-const symptomChecks: readonly CheckId[] = [...latencyChecks, ...diskChecks];
 
 function explainGroup(
   context: CauseContext,
@@ -145,7 +123,7 @@ function explainGroup(
       ? 'not only the disk: fsync latency includes this wait'
       : undefined,
     steps: [
-      ...shortage.steps,
+      ...shortageSteps[shortage.kind](first.member),
       canMove && context.commands.moveLeader(successor, 'takes this host out of the write path'),
     ],
   };
@@ -164,13 +142,13 @@ function findRttFindings(context: CauseContext, starved: readonly StarvedMember[
 }
 
 function formatHeadline({ view }: CauseContext, members: readonly MemberView[], shortage: Shortage) {
-  const { resource, summary } = shortage;
+  const { kind, summary } = shortage;
   const isAll = members.length > 2 && members.length === view.members.length;
   const subject = isAll ? `All ${members.length} members` : joinLabels(members);
-  const starved = `${resource === 'likely-cpu' ? 'probably ' : ''}starved of CPU`;
-  if (resource === 'memory') return { headline: `etcd on ${joinLabels(members)} is short of memory: ${summary}.` };
-  const brief = `${subject} ${resource === 'cpu-or-network' ? `${plural(members, 'responds', 'respond')} slowly` : `${plural(members, 'is', 'are')} ${starved}`}`;
-  return { headline: resource === 'likely-cpu' ? `${brief}.` : `${brief}: ${summary}.`, brief };
+  const starved = `${kind === 'likely-cpu' ? 'probably ' : ''}starved of CPU`;
+  if (kind === 'memory') return { headline: `etcd on ${joinLabels(members)} is short of memory: ${summary}.` };
+  const brief = `${subject} ${kind === 'cpu-or-network' ? `${plural(members, 'responds', 'respond')} slowly` : `${plural(members, 'is', 'are')} ${starved}`}`;
+  return { headline: kind === 'likely-cpu' ? `${brief}.` : `${brief}: ${summary}.`, brief };
 }
 
 function describeEffect(members: readonly MemberView[], isLeader: boolean): string {

@@ -65,7 +65,7 @@ export const clientsGone: CauseDefinition = {
   isNote: true,
   inputs: 'revisions per second now and before, watchers, the leases-stale finding',
   find: (context) => {
-    const [stale] = getFindings(context, ['leases-stale']);
+    const [stale] = getFindings(context, ['leases-stale'], 'cluster');
     if (stale !== undefined) return explainStaleLeases(context, stale);
     const rate = getRateOverTime(context.moment, getMaxRevision);
     if (rate === undefined || rate.current >= maxIdleRate || hasWarnings(context)) return [];

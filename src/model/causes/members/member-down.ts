@@ -14,7 +14,7 @@ import {
 } from '../cause-definition.ts';
 import { getFindings, listDiagnosableMembers } from '../evidence.ts';
 import { type Exhaustion, findExhaustion } from '../host/exhaustion.ts';
-import { measureShortage } from '../host/shortage.ts';
+import { shortageSteps } from '../host/shortage-steps.ts';
 import { adviseReplacement } from './join-steps.ts';
 import { withFailedReboot } from './node-maintenance.ts';
 import { describeDisconnects, describeMemberExits, explainCrashLoop, listCrashSteps } from './restart.ts';
@@ -158,7 +158,7 @@ function explainHungMember(context: CauseContext, member: MemberView): PossibleC
   const { connectedPeers, disconnectedPeers } = conclusion.witnesses;
   const isStopped = conclusion.id === 'stopped';
   const isConnected = connectedPeers.length > 0 && disconnectedPeers.length === 0;
-  const shortage = isStopped ? undefined : measureShortage(context, member);
+  const shortage = !isStopped && member.starvation?.isMeasured ? member.starvation.shortage : undefined;
   const startState = isJoining ? 'was just added and does not serve clients yet' : isLoading && 'is starting';
   return withLoggedExit(context, member, {
     about: member,
@@ -182,7 +182,7 @@ function explainHungMember(context: CauseContext, member: MemberView): PossibleC
         ? undefined
         : 'not an exited process: connections are not refused',
     steps: [
-      ...(shortage?.steps ?? []),
+      ...(shortage ? shortageSteps[shortage.kind](member) : []),
       ...conclusion.steps,
       !conclusion.witnesses.isLocal && adviseIfGone(context, member, isRecent),
     ],

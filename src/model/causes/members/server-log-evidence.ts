@@ -7,6 +7,7 @@ import { type Optional, onHost, type Step } from '../../core/step.ts';
 import { timings } from '../../core/timings.ts';
 import { findOngoingLoop, type LoggedLoop } from '../../history/crash-loop.ts';
 import type { LoggedExit } from '../../sample/log-sample.ts';
+import { hasExitError } from '../../sample/log-sample.ts';
 import type { SampleError } from '../../sample/sample.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type CauseContext, detail, type PossibleCause } from '../cause-definition.ts';
@@ -106,7 +107,7 @@ function describeExit(exitContext: ExitContext): ExitEvidence {
   const flags = exit.unusualFlags ? `; it is started with ${joinFirstFew(exit.unusualFlags, 3)}` : '';
   const evidence = `its log shows ${exits} ${age} ago${ran}: ${exit.text}${exit.probe ? `, ${describeProbe(exit.probe)}` : ''}${flags}`;
   // A service that fails at every start has an error, even if no pattern knows its last line.
-  const hasError = !kindsWithoutReason.has(exit.kind) || (exit.kind === 'service-failed' && exit.count > 1 && !loop);
+  const hasError = hasExitError(exit) || (exit.kind === 'service-failed' && exit.count > 1 && !loop);
   const failure = hasError ? explainError(exitContext) : explainStop(exitContext);
   if (failure === undefined) return { member, evidence };
   if (loop === undefined) return { member, evidence, failure };
@@ -116,8 +117,6 @@ function describeExit(exitContext: ExitContext): ExitEvidence {
   const backoff = `its pod is in CrashLoopBackOff after ${restarts}: the kubelet waits longer before each start`;
   return { member, evidence, failure: { ...failure, notes: [`CrashLoopBackOff, ${restarts}`, restarts], backoff } };
 }
-
-const kindsWithoutReason = new Set(['stopped', 'killed', 'service-failed', 'service-timeout', 'unlogged']);
 
 const nameServer = ({ member }: ExitContext): string => member?.label ?? 'The local etcd';
 

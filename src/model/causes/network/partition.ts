@@ -26,7 +26,6 @@ import {
   getPeerConnections,
   pickLeaderOrVoter,
 } from '../evidence.ts';
-import { measureShortage } from '../host/shortage.ts';
 import { findLoggedReason } from '../logged-reason.ts';
 import { concludeUnreachable, isRunningElsewhere } from '../members/unreachable-member.ts';
 import { listFirewallSteps } from './firewall-steps.ts';
@@ -86,7 +85,7 @@ const lostLinkRisk = {
 function explainIsolatedMember(context: CauseContext, member: MemberView): PossibleCause | undefined {
   if (member.access === 'down' || context.view.leader.id === undefined) return undefined;
   // A starved member loses its leader and peers even on a perfect network.
-  if (measureShortage(context, member) !== undefined) return undefined;
+  if (member.starvation?.isMeasured) return undefined;
   const leaderlessSeconds = measureLeaderless(context.moment, member.id);
   const { disconnectedPeers, connectedPeers } = getPeerConnections(context, member.id);
   if (getSecondsSinceRestart(context.moment, member.id) < timings.startSeconds) return undefined;

@@ -60,7 +60,7 @@ export function explainApiServerExpiry(
 
 /** Open connections outlive the expiry, so the date alone does not prove a rejection. */
 function listRejectionEvidence(context: CauseContext, notAfter: number): readonly string[] {
-  const stale = getFindings(context, ['leases-stale']).map(({ text }) => text);
+  const stale = getFindings(context, ['leases-stale'], 'cluster').map(({ text }) => text);
   const logged = findExpiredClient(context);
   const evidence = logged ? `etcd ${describeRepeats(logged)}` : describeLaterStart(context, notAfter);
   return [evidence, ...stale].filter(isPresent);

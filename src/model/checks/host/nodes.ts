@@ -1,7 +1,6 @@
 import { joinLabels, joinNames, plural } from '../../../util/format.ts';
 import { clamp, median } from '../../../util/math.ts';
 import { timings } from '../../core/timings.ts';
-import { isMisconfigured } from '../../sample/absence.ts';
 import { isLearner } from '../../sample/access.ts';
 import { isNamedAfterNode, type MemberlessNode } from '../../sample/kubernetes-sample.ts';
 import type { Facts } from '../../view/facts.ts';
@@ -41,7 +40,7 @@ export const plannedRebootCheck: Check = {
   ...nodeCheckDefaults,
   evaluateMember: (member, { thresholds }, facts) => {
     const reboot = findPlannedReboot(facts, member);
-    if (reboot === undefined || isMisconfigured(member.sample) || hasIssue(member, 'cut-off')) return undefined;
+    if (reboot === undefined) return undefined;
     const value = measureRebootSeconds(facts, reboot);
     const threshold = thresholds.critical ?? thresholds.warning ?? estimateMaxDowntime(facts);
     if (value > threshold || findRebootBlocker(facts, member) !== undefined) return undefined;

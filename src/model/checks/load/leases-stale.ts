@@ -1,15 +1,18 @@
-import { formatDuration } from '../../../util/format.ts';
+import { formatDuration, joinNames, plural } from '../../../util/format.ts';
 import { sum } from '../../../util/math.ts';
+import { timings } from '../../core/timings.ts';
 import type { Moment } from '../../history/moment.ts';
 import { getClockOffsetMs } from '../../history/process-start.ts';
+import { getWritesState } from '../../history/write-availability.ts';
 import type { ClusterSample } from '../../sample/sample.ts';
 import type { Facts } from '../../view/facts.ts';
+import { describeShortfall, isOverdue } from '../../view/node-return.ts';
 import { isVoter } from '../../view/quorum.ts';
 import { getMaxRevision } from '../../view/revision.ts';
-import { type Check, markUnmeasured, markUnmeasuredIfNoApi } from '../check.ts';
+import type { MemberView } from '../../view/view.ts';
+import { type Check, type CheckFinding, markUnmeasured, markUnmeasuredIfNoApi, toMemberSubject } from '../check.ts';
 
-/** Three times the duration of a node lease. An API server also gets this long to return after etcd has. */
-const staleSeconds = 120;
+const staleSeconds = timings.leaseOverdueSeconds;
 /** Longer than the renewal interval of a leader lease (2 s), and of the other leases (10 s). */
 const quietSeconds = { leader: 4, others: 15 };
 /** A leader lease with a longer duration is also renewed less often. */
@@ -24,11 +27,13 @@ export const leasesStaleCheck: Check = {
   runbook: 'clients-failing',
   diagnostic: 'clients',
   inputs: "the leases of the API servers, scheduler, controller manager and the members' nodes; the revision",
-  clientImpact: 'failure',
-  effect: 'Kubernetes is not writing to etcd.',
+  // Only the finding about the whole control plane has a value.
+  clientImpact: ({ value }) => (value === undefined ? undefined : 'failure'),
   evaluate: (facts, { moment }) => {
     const seconds = measureLeaseAge(moment.sample);
-    if (seconds === undefined || seconds < staleSeconds || !hasBeenWritable(facts, moment)) return [];
+    if (seconds === undefined) return [];
+    if (seconds < staleSeconds) return facts.members.flatMap((member) => reportShortfall(member, moment));
+    if (!hasBeenWritable(facts, moment)) return [];
     // The age depends on the holders' clocks, so it needs a confirmation that does not.
     if (!hasNoWrites(facts, moment) && !areLeasesUnchanged(moment)) return [];
     return {
@@ -47,6 +52,22 @@ export const leasesStaleCheck: Check = {
   notApplicable: (_, { controlPlane }) => (controlPlane ? undefined : 'no Kubernetes lease was found'),
   isInconclusive: ({ controlPlane }) => controlPlane === undefined || controlPlane.problem !== undefined,
 };
+
+/** Reports a node that has not come back with its etcd. A program that fails later is not etcd's concern. */
+function reportShortfall(member: MemberView, moment: Moment): CheckFinding | [] {
+  const { shortfall, label } = member;
+  if (!shortfall?.isSinceRestart || !isOverdue(shortfall) || getWritesState(moment) !== 'ok') return [];
+  const { programs, seconds } = shortfall;
+  return {
+    ...toMemberSubject(member),
+    severity: 'warning',
+    text: `${describeShortfall(shortfall)}, ${formatDuration(Math.round(seconds))} after etcd`,
+    shorter: [describeShortfall(shortfall)],
+    evidence: [`the ${plural(programs, 'lease has', 'leases have')} not been renewed since etcd restarted`],
+    remedy: `Read the log of the ${joinNames(programs)} on ${label}, and undo the last change to that node.`,
+    source: 'the kubelet and the API server renew their leases every 10 seconds',
+  };
+}
 
 const listRenewals = ({ controlPlane, members }: ClusterSample): readonly number[] => [
   ...(controlPlane?.leases ?? []).map(({ renewedAt }) => renewedAt),

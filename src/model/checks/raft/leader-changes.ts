@@ -1,24 +1,13 @@
 import { formatDuration, formatTimes, plural } from '../../../util/format.ts';
-import { isBreached } from '../../core/severity.ts';
 import { inEtcdArg } from '../../core/step.ts';
-import { timings } from '../../core/timings.ts';
-import {
-  countLeaderLossesSinceStart,
-  countRecentLeaderLosses,
-  hasRunAsLong,
-  type LeaderLosses,
-} from '../../history/leader-losses.ts';
-import { measureLeaderless } from '../../history/member-history.ts';
-import type { Moment } from '../../history/moment.ts';
 import { sumSeries } from '../../sample/series-index.ts';
+import { minLeaderLosses } from '../../view/leader-contact.ts';
 import {
   countLeaderChanges,
   leaderChangeFamily,
   leaderChangeThreshold,
   measureStableSeconds,
 } from '../../view/leadership.ts';
-import { isUnavailable } from '../../view/member-state.ts';
-import { findLeader } from '../../view/members.ts';
 import type { MemberView } from '../../view/view.ts';
 import {
   type Check,
@@ -83,27 +72,18 @@ const hasFewerTotalChanges = ({ sample, readings }: MemberView, threshold: numbe
   (sample.metrics === undefined ? Infinity : (sumSeries(sample.metrics.set, leaderChangeFamily) ?? Infinity)) <
     threshold;
 
-/** One loss is normal at startup. */
-const minLosses = 2;
-const lossWindowSeconds = 300;
-/** Losses at unknown times count as resolved once none has been observed for this long. */
-const lossExpirySeconds = 150;
-
 export const leaderLostCheck: Check = {
   id: 'leader-lost',
   title: 'member keeps losing the leader',
   runbook: 'leader-changes',
   diagnostic: 'network',
   inputs: 'leader changes counted by each member, the term and start times; Status if there are no metrics',
-  evaluateMember: (member, { moment }, { members }) => {
-    const leader = findLeader(members);
-    if (leader === undefined || isUnavailable(leader) || member.role !== 'follower') return undefined;
-    const losses = findFrequentLosses(moment, member, leader);
-    if (losses === undefined || hasOtherReason(moment, member, leader)) return undefined;
+  evaluateMember: ({ leaderLosses: losses }) => {
+    if (losses === undefined) return undefined;
     return {
       severity: 'warning',
       value: losses.count,
-      threshold: minLosses,
+      threshold: minLeaderLosses,
       unit: 'count',
       text: `lost the leader ${formatTimes(losses.count)} in ${formatDuration(Math.round(losses.seconds))} while the other members did not`,
       remedy: `Set the same --heartbeat-interval and --election-timeout ${inEtcdArg} on all members. If they already match, check this member's network.`,
@@ -115,24 +95,3 @@ export const leaderLostCheck: Check = {
   isInconclusive: isSubjectDown,
   formatCleared: () => 'no longer loses the leader',
 };
-
-/** Returns the losses observed or inferred from counters, or undefined if they are few or possibly long past. */
-function findFrequentLosses(moment: Moment, member: MemberView, leader: MemberView): LeaderLosses | undefined {
-  const observed = countRecentLeaderLosses(moment, member.id, lossWindowSeconds);
-  const sinceStart = {
-    count: countLeaderLossesSinceStart(moment, member.sample),
-    seconds: member.readings.uptimeSeconds.value ?? 0,
-  };
-  const isFrequent = sinceStart.count >= minLosses * Math.max(1, sinceStart.seconds / lossWindowSeconds);
-  // A leader that has restarted since then could have different flags now.
-  const canBeOngoing =
-    hasRunAsLong(leader.sample, member.sample) &&
-    (sinceStart.seconds <= lossWindowSeconds || observed.seconds < lossExpirySeconds);
-  if (isFrequent && sinceStart.count > observed.count && (observed.count > 0 || canBeOngoing)) return sinceStart;
-  return observed.count >= minLosses ? observed : undefined;
-}
-
-/** Whether the leader sends heartbeats late, or the gap is too long for any heartbeat interval to explain. */
-const hasOtherReason = (moment: Moment, { id }: MemberView, leader: MemberView): boolean =>
-  isBreached(leader.readings.heartbeatFailuresPerSecond.level) ||
-  (measureLeaderless(moment, id) ?? 0) > timings.failoverSeconds;

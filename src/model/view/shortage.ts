@@ -1,30 +1,29 @@
-import { formatBytes, formatCount, formatRatio, formatSeconds } from '../../../util/format.ts';
-import { getPeerHost } from '../../commands/endpoint.ts';
-import { type CommandStep, isPresent, onHost, type Step } from '../../core/step.ts';
-import type { ColumnDefinition, Moment } from '../../history/moment.ts';
-import { evaluateHostRate, evaluateQuery } from '../../metrics/evaluate-query.ts';
-import { createMetricContext } from '../../metrics/evaluation.ts';
-import { type MetricQuery, quantile, rate } from '../../metrics/query.ts';
-import { metricRegistry } from '../../metrics/registry.ts';
-import { hasSlowResponse, hasSlowScrape, hasSlowStatus } from '../../sample/access.ts';
-import type { MemberSample } from '../../sample/sample.ts';
-import type { MemberView } from '../../view/view.ts';
-import type { CauseContext } from '../cause-definition.ts';
+import { formatBytes, formatCount, formatRatio, formatSeconds } from '../../util/format.ts';
+import { isPresent } from '../core/step.ts';
+import type { ColumnDefinition, Moment } from '../history/moment.ts';
+import { evaluateHostRate, evaluateQuery } from '../metrics/evaluate-query.ts';
+import { createMetricContext } from '../metrics/evaluation.ts';
+import { type MetricQuery, quantile, rate } from '../metrics/query.ts';
+import { metricRegistry } from '../metrics/registry.ts';
+import { hasSlowResponse, hasSlowScrape, hasSlowStatus } from '../sample/access.ts';
+import type { MemberSample } from '../sample/sample.ts';
+import type { MemberView } from './view.ts';
 
 /** A lack of CPU or memory that slows a member down. */
 export type Shortage = {
   /** Members with the same summary are reported together. */
   readonly summary: string;
-  /** The scarce resource. `memory` and `cpu` are measured by the kernel, and the others are inferred. */
-  readonly resource: 'memory' | 'cpu' | 'likely-cpu' | 'cpu-or-network';
+  /** The last two are inferred, and the kernel measures the others. */
+  readonly kind: 'memory' | 'cpu-limit' | 'busy-host' | 'steal' | 'likely-cpu' | 'cpu-or-network';
   readonly evidence: readonly string[];
-  readonly steps: readonly Step[];
   readonly explainsDiskLatency?: boolean;
   /** A mild shortage yields to any other measured problem. */
   readonly isMild?: boolean;
   /** If true, slow responses alone are enough to report the shortage. Otherwise a check must have fired too. */
   readonly isConclusive?: boolean;
 };
+
+export type ShortageSubject = Pick<MemberView, 'id' | 'label' | 'sample' | 'readings'>;
 
 /** A shortage counts as ongoing through pauses up to this long. */
 const maxPauseSeconds = 8;
@@ -40,20 +39,17 @@ function trackLatest<T>(detect: (past: Moment, id: string) => T | undefined) {
 }
 
 /** Detects throttling at the member's cgroup CPU limit, from the kernel's counters. */
-function detectThrottling(moment: Moment, member: MemberView): Shortage | undefined {
-  const light = member.sample.host && findLightThrottling(moment, member.id);
+function detectThrottling(moment: Moment, member: ShortageSubject): Shortage | undefined {
+  const light = member.sample.host?.etcdThrottles ? findLightThrottling(moment, member.id) : undefined;
   if (light === undefined) return undefined;
   const heavy = findHeavyThrottling(moment, member.id);
   const { throttles, wait } = heavy ?? light;
   return {
     summary: 'its CPU limit is too low',
-    resource: 'cpu',
+    kind: 'cpu-limit',
     evidence: [
       `the kernel throttles ${member.label} at its CPU limit ${formatCount(throttles)} times per second`,
       ...(wait === undefined ? [] : [`it waits ${formatSeconds(wait)} for a CPU each time it is runnable`]),
-    ],
-    steps: [
-      "Remove etcd's CPU limit (resources.limits.cpu, CPUQuota, --cpus, or RKE2's control-plane-resource-limits)",
     ],
     // The p99 of a slow period is its longest pause, which heavy throttling can stretch to many CFS periods.
     explainsDiskLatency: canExplainDiskLatency(member, wait ?? 0, heavy && member.readings.walFsyncP99.median?.value),
@@ -63,7 +59,7 @@ function detectThrottling(moment: Moment, member: MemberView): Shortage | undefi
 }
 
 /** Whether this run-queue wait per timeslice explains the disk latency that etcd reports. */
-const canExplainDiskLatency = ({ readings }: MemberView, waitSeconds: number, fsyncSeconds?: number): boolean =>
+const canExplainDiskLatency = ({ readings }: ShortageSubject, waitSeconds: number, fsyncSeconds?: number): boolean =>
   (fsyncSeconds ?? readings.walFsyncP99.value ?? 0) <= Math.max(fastFsyncSeconds, waitSeconds * p99WaitFactor) &&
   (readings.hostDiskWaitSeconds.value ?? 0) < fastFsyncSeconds;
 
@@ -82,7 +78,7 @@ export const minCpuWaitSeconds = 0.2;
 const throttleWindowSeconds = 4;
 
 /** The seconds per second that the member's threads currently wait for a CPU. */
-export const measureCpuWait = (moment: Moment, { sample }: MemberView): number =>
+export const measureCpuWait = (moment: Moment, { sample }: ShortageSubject): number =>
   evaluateHostRate('etcdWaitSeconds', createMetricContext(moment, sample, throttleWindowSeconds)).value ?? 0;
 
 const findLightThrottling = trackLatest((moment, id) => measureThrottling(moment, id, minThrottlesPerSecond));
@@ -100,12 +96,12 @@ function measureThrottling(moment: Moment, id: string, minPerSecond: number) {
 }
 
 /** Detects from the kernel's per-process counters that a member waits for memory or CPU. */
-export function measureShortage(context: CauseContext, member: MemberView): Shortage | undefined {
-  const throttling = detectThrottling(context.moment, member);
+export function measureShortage(moment: Moment, member: ShortageSubject, windowSeconds: number): Shortage | undefined {
+  const throttling = detectThrottling(moment, member);
   // Throttling explains the CPU waits in the window, even after it has ended.
-  if (!throttling && member.sample.host && findLightThrottling(context.moment, member.id, context.view.windowSeconds))
+  if (!throttling && member.sample.host?.etcdThrottles && findLightThrottling(moment, member.id, windowSeconds))
     return detectEtcdSwapping(member);
-  const waits = detectCpuWait(context, member);
+  const waits = detectCpuWait(moment, member, windowSeconds);
   return detectEtcdSwapping(member) ?? (throttling && waits ? { ...throttling, isMild: false } : (throttling ?? waits));
 }
 
@@ -119,12 +115,12 @@ const thresholds = {
   faultsPerSecond: 10,
 };
 
-function detectCpuWait({ moment, view }: CauseContext, member: MemberView): Shortage | undefined {
+function detectCpuWait(moment: Moment, member: ShortageSubject, windowSeconds: number): Shortage | undefined {
   const wait = member.readings.cpuWaitSeconds.value ?? 0;
   if (wait < thresholds.waitSeconds) return undefined;
-  const waited = evaluateHostRate('etcdWaitSeconds', createMetricContext(moment, member.sample, view.windowSeconds));
+  const waited = evaluateHostRate('etcdWaitSeconds', createMetricContext(moment, member.sample, windowSeconds));
   if ((waited.value ?? 0) < minCpuWaitSeconds) return undefined;
-  const busy = describeBusyHost(member, member.readings.hostCpuRatio.value);
+  const busy = describeBusyHost(member.readings.hostCpuRatio.value);
   return {
     ...busy,
     evidence: [`${member.label} waits ${formatSeconds(wait)} for a CPU each time it is runnable`, ...busy.evidence],
@@ -132,19 +128,15 @@ function detectCpuWait({ moment, view }: CauseContext, member: MemberView): Shor
   };
 }
 
-export function describeBusyHost(member: MemberView, busy?: number): Shortage {
+function describeBusyHost(busy: number | undefined): Shortage {
   return {
     summary: 'the host is overloaded',
-    resource: 'cpu',
+    kind: 'busy-host',
     evidence: busy === undefined ? [] : [`host CPU usage is ${formatRatio(busy)}`],
-    steps: [
-      'Move other work off the host, or give etcd priority (resources.requests.cpu for a pod, CPUWeight for a service, control-plane-resource-requests on RKE2)',
-      onHost(member, 'top', 'shows what uses the CPU'),
-    ],
   };
 }
 
-function detectEtcdSwapping(member: MemberView): Shortage | undefined {
+function detectEtcdSwapping(member: ShortageSubject): Shortage | undefined {
   const { majorFaultsPerSecond, swappedBytes } = member.readings;
   const [faults, bytes] = [majorFaultsPerSecond.value ?? 0, swappedBytes.value ?? 0];
   const swapping = detectHostSwapping(member);
@@ -153,47 +145,39 @@ function detectEtcdSwapping(member: MemberView): Shortage | undefined {
   return { ...swapping, evidence: [swappedText, ...swapping.evidence], explainsDiskLatency: true };
 }
 
-function detectHostSwapping(member: MemberView): Shortage | undefined {
+function detectHostSwapping(member: ShortageSubject): Shortage | undefined {
   const pagesPerSecond = member.readings.hostSwapPagesPerSecond.value ?? 0;
   if (pagesPerSecond < thresholds.swapPagesPerSecond) return undefined;
   return {
     summary: 'the host is swapping',
-    resource: 'memory',
+    kind: 'memory',
     evidence: [`the host swaps ${formatCount(pagesPerSecond)} pages per second`],
-    steps: [
-      'Move other work off the host, or add memory. MemorySwapMax=0 keeps the etcd service out of swap',
-      onHost(member, 'top -o %MEM', 'shows what uses the memory'),
-    ],
   };
 }
 
 /** Steal time never shows up as thread wait time. Other host metrics count only if etcd's are unreadable. */
-export function guessShortage(member: MemberView): Shortage | undefined {
+export function guessShortage(member: ShortageSubject): Shortage | undefined {
   const { hostCpuStolenRatio, hostCpuRatio, cpuWaitSeconds, swappedBytes } = member.readings;
   const [stolen, busy] = [hostCpuStolenRatio.value ?? 0, hostCpuRatio.value ?? 0];
   if (stolen >= thresholds.stolenRatio)
     return {
       summary: 'CPU steal is high',
-      resource: 'cpu',
+      kind: 'steal',
       evidence: [`CPU steal time is ${formatRatio(stolen)}`],
-      steps: [
-        'Give this VM dedicated CPUs, or move it. In a cloud, check its CPU credits',
-        onHost(member, 'top', 'st is the steal time'),
-      ],
     };
   const swapping = swappedBytes.value === undefined ? detectHostSwapping(member) : undefined;
   const isBusy = cpuWaitSeconds.value === undefined && isSaturated(member);
-  return swapping ?? (isBusy ? describeBusyHost(member, busy) : undefined);
+  return swapping ?? (isBusy ? describeBusyHost(busy) : undefined);
 }
 
-export const isSaturated = ({ readings }: MemberView): boolean =>
+export const isSaturated = ({ readings }: ShortageSubject): boolean =>
   (readings.hostCpuRatio.value ?? 0) + (readings.hostCpuStolenRatio.value ?? 0) >= thresholds.busyRatio;
 
 /**
  * Infers CPU starvation of a remote member from slow Status and metrics responses, which need no disk or peer. Network
  * distance would delay all responses equally, and would not affect etcd's internal timings.
  */
-export function inferShortage(moment: Moment, member: MemberView): Shortage | undefined {
+export function inferShortage(moment: Moment, member: ShortageSubject): Shortage | undefined {
   const last = findSlowResponses(moment, member.id);
   if (last === undefined) return undefined;
   const { responseTimes, internalDelays } = last;
@@ -202,38 +186,17 @@ export function inferShortage(moment: Moment, member: MemberView): Shortage | un
     return {
       explainsDiskLatency: true,
       summary: 'all responses are slow',
-      resource: 'likely-cpu',
+      kind: 'likely-cpu',
       isConclusive: true,
       evidence: [variation, ...internalDelays],
-      steps: [showThrottling(member), removeCpuLimit, showBusyHost(member)],
     };
-  const ping = {
-    where: 'from here',
-    command: `ping -c 20 ${getPeerHost(member)}`,
-    remark: 'loss or high latency points to the network',
-  };
   return {
     explainsDiskLatency: canExplainDiskLatency(member, 0),
     summary: 'CPU starvation or a bad network',
-    resource: 'cpu-or-network',
+    kind: 'cpu-or-network',
     evidence: [variation, 'its metrics, which would show the difference, time out'],
-    steps: [showThrottling(member), removeCpuLimit, ping, showBusyHost(member)],
   };
 }
-
-const removeCpuLimit =
-  "If etcd's count grows, remove its CPU limit (resources.limits.cpu, CPUQuota, --cpus, or RKE2's control-plane-resource-limits)";
-
-/** Works with cgroup v1 and v2, and also shows a limit on the enclosing pod or slice. */
-const showThrottling = (member: MemberView): CommandStep =>
-  onHost(
-    member,
-    "grep -rs 'nr_throttled [1-9]' /sys/fs/cgroup --include=cpu.stat",
-    "run it twice; etcd's cgroup is in /proc/PID/cgroup",
-  );
-
-const showBusyHost = (member: MemberView): CommandStep =>
-  onHost(member, 'top', 'otherwise check CPU usage and steal time');
 
 const responseWindowSeconds = 20;
 /** A CPU limit throttles a process for the rest of a 100 ms period. */

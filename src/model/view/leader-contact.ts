@@ -1,0 +1,80 @@
+import { isBreached } from '../core/severity.ts';
+import { timings } from '../core/timings.ts';
+import {
+  countLeaderLossesSinceStart,
+  countRecentLeaderLosses,
+  hasRunAsLong,
+  type LeaderLosses,
+} from '../history/leader-losses.ts';
+import { measureLeaderless } from '../history/member-history.ts';
+import type { Moment } from '../history/moment.ts';
+import { getPageSpan, sumIncrease } from '../history/page-span.ts';
+import type { MemberSample } from '../sample/sample.ts';
+import { isUnavailable } from './member-state.ts';
+import { findLeader } from './members.ts';
+import type { ClusterView, MemberView } from './view.ts';
+
+/** `failing`: a linearizable read through the member has failed, or is still waiting. */
+export type LeaderContact = 'proven' | 'unproven' | 'failing';
+
+/**
+ * Whether the leader has recently heard from a member. Stored entries prove only the other direction. The proof is a
+ * linearizable read through the member, or the leader's count of the bytes that it received.
+ */
+export function assessLeaderContact(
+  moment: Moment,
+  member: MemberSample,
+  leader: ClusterView['leader'],
+): LeaderContact {
+  const { id, linearizable: read, isReadOverdue, status } = member;
+  if (leader.id === undefined) return 'unproven';
+  if (status && (isReadOverdue || (read?.error && read.error.kind !== 'auth'))) return 'failing';
+  if (id === leader.id) return 'proven';
+  const first = moment.since(Math.max(timings.leaderProofSeconds, 2.5 * moment.sample.intervalSeconds));
+  // A read from before the clock was set back seems to be in the future.
+  const latest = moment.at + timings.leaderProofSeconds * 1000;
+  if (read?.seconds !== undefined && read.at >= Math.max(first.at, leader.since ?? 0) && read.at < latest)
+    return 'proven';
+  const span = getPageSpan(moment, leader.id, trafficSeconds);
+  return sumIncrease(span, 'etcd_network_peer_received_bytes_total', { From: id }) > 0 ? 'proven' : 'unproven';
+}
+
+/** A follower responds to several heartbeats in this time. */
+const trafficSeconds = 2;
+
+/** Marks the followers that keep losing a leader that the other members keep. */
+export function addLeaderLosses(moment: Moment, members: readonly MemberView[]): readonly MemberView[] {
+  const leader = findLeader(members);
+  if (leader === undefined || isUnavailable(leader)) return members;
+  return members.map((member) => {
+    const leaderLosses = member.role === 'follower' ? findFrequentLosses(moment, member, leader) : undefined;
+    return leaderLosses === undefined || hasOtherReason(moment, member, leader) ? member : { ...member, leaderLosses };
+  });
+}
+
+/** One loss is normal at startup. */
+export const minLeaderLosses = 2;
+const lossWindowSeconds = 300;
+/** Losses at unknown times count as resolved once none has been observed for this long. */
+const lossExpirySeconds = 150;
+
+/** Returns the losses observed or inferred from counters, or undefined if they are few or possibly long past. */
+function findFrequentLosses(moment: Moment, member: MemberView, leader: MemberView): LeaderLosses | undefined {
+  const observed = countRecentLeaderLosses(moment, member.id, lossWindowSeconds);
+  const sinceStart = {
+    count: countLeaderLossesSinceStart(moment, member.sample),
+    seconds: member.readings.uptimeSeconds.value ?? 0,
+  };
+  const isFrequent = sinceStart.count >= minLeaderLosses * Math.max(1, sinceStart.seconds / lossWindowSeconds);
+  // A leader that has restarted since then could have different flags now.
+  const canBeOngoing =
+    hasRunAsLong(leader.sample, member.sample) &&
+    (sinceStart.seconds <= lossWindowSeconds || observed.seconds < lossExpirySeconds);
+  if (isFrequent && sinceStart.count > observed.count && (observed.count > 0 || canBeOngoing)) return sinceStart;
+  return observed.count >= minLeaderLosses ? observed : undefined;
+}
+
+/** Whether the leader sends heartbeats late, or the gap is too long for any heartbeat interval to explain. */
+const hasOtherReason = (moment: Moment, { id }: MemberView, leader: MemberView): boolean =>
+  isBreached(leader.readings.heartbeatFailuresPerSecond.level) ||
+  (measureLeaderless(moment, id) ?? 0) > timings.failoverSeconds;

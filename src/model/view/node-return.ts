@@ -1,0 +1,79 @@
+import { joinNames, plural } from '../../util/format.ts';
+import { timings } from '../core/timings.ts';
+import { maxMaintenanceSeconds } from '../history/cordoned-nodes.ts';
+import { listEpisodes } from '../history/episodes.ts';
+import { type LeaseRenewals, leaseReadDelayMs } from '../history/lease-renewals.ts';
+import type { Moment } from '../history/moment.ts';
+import { getProcessAge } from '../history/process-start.ts';
+import { hasResponded } from '../sample/access.ts';
+import type { MemberSample } from '../sample/sample.ts';
+
+/** What is missing on a node whose etcd is running. */
+export type NodeShortfall = {
+  /** The programs that do not renew their leases. Empty if the node is only not ready. */
+  readonly programs: readonly ('kubelet' | 'API server')[];
+  /** How long they have had to renew. */
+  readonly seconds: number;
+  /** They have not renewed since etcd restarted. */
+  readonly isSinceRestart: boolean;
+};
+
+/** The kubelet and the API server renew every 10 seconds, and count as down after 40. */
+const leaseMs = 40_000;
+
+/**
+ * The one rule for whether a node is back: it is ready, and its kubelet and API server have valid leases that were
+ * renewed since etcd started. Ready alone can be left over from before a reboot. An unknown lease is not required.
+ */
+export function findNodeShortfall(moment: Moment, member: MemberSample): NodeShortfall | undefined {
+  if (member.node === undefined || !hasResponded(member)) return undefined;
+  const renewals = getRenewals(moment, member);
+  // A program that stopped long before any maintenance is not expected back.
+  const ifExpected = (mono = -Infinity) => (moment.secondsSince({ mono }) < maxMaintenanceSeconds ? mono : Infinity);
+  const [kubelet, apiServer] = [ifExpected(renewals.kubelet), ifExpected(renewals.apiServer)];
+  const startedMono = findStart(moment, member);
+  const validFrom = moment.mono - leaseMs - Math.max(leaseReadDelayMs, moment.sample.intervalSeconds * 1000);
+  const lacksKubelet = kubelet < startedMono || (kubelet < validFrom && canRenew(moment, validFrom));
+  const lacksApiServer = apiServer < Math.max(startedMono, validFrom);
+  if (!lacksKubelet && !lacksApiServer) return member.node.ready === false ? notReady : undefined;
+  const renewedMono = Math.min(kubelet, apiServer);
+  return {
+    programs: [...(lacksKubelet ? (['kubelet'] as const) : []), ...(lacksApiServer ? (['API server'] as const) : [])],
+    seconds: moment.secondsSince({ mono: Math.max(renewedMono, startedMono) }),
+    isSinceRestart: renewedMono < startedMono,
+  };
+}
+
+export const isOverdue = ({ seconds }: NodeShortfall): boolean => seconds >= timings.leaseOverdueSeconds;
+
+/** "the API server of cp-2 is not back", or "its API server is not back" without a label. */
+export function describeShortfall({ programs, isSinceRestart }: NodeShortfall, label?: string): string {
+  const names = programs.length === 0 ? 'node' : joinNames(programs);
+  const subject = label === undefined ? `its ${names}` : `the ${names} of ${label}`;
+  if (programs.length === 0) return `${subject} is not ready`;
+  if (isSinceRestart) return `${subject} ${plural(programs, 'is', 'are')} not back`;
+  return `${subject} ${plural(programs, 'has an expired lease', 'have expired leases')}`;
+}
+
+const notReady: NodeShortfall = { programs: [], seconds: 0, isSinceRestart: false };
+
+export const getRenewals = (moment: Moment, { id }: MemberSample): LeaseRenewals =>
+  moment.memberChanges(id, 'renewals').at(-1)?.value ?? {};
+
+/** The latest time at which etcd can have started, in elapsed ms. -Infinity if nothing suggests a restart. */
+function findStart(moment: Moment, { id, metrics, status }: MemberSample): number {
+  const restart = listEpisodes(moment, id).findLast(({ outcome }) => outcome === 'restarted');
+  const observed = restart ? (restart.end ?? moment).mono : -Infinity;
+  if (metrics !== undefined) return Math.max(observed, moment.mono - getProcessAge(metrics, moment.at) * 1000);
+  // The holder of the lock can have restarted just before etcdoc connected.
+  const { lock, hasRestarted } = moment.changes('lock').at(-1)?.value ?? {};
+  return restart === undefined && hasRestarted && lock?.memberId === id
+    ? (status?.connectedMono ?? observed)
+    : observed;
+}
+
+/** Without an API server no kubelet can renew, so an expired lease says nothing about its node. */
+const canRenew = (moment: Moment, validFrom: number): boolean =>
+  moment.sample.members.some((member) =>
+    Object.values(getRenewals(moment, member)).some((mono = -Infinity) => mono >= validFrom + leaseReadDelayMs),
+  );
