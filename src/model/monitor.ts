@@ -1,6 +1,7 @@
+import { getOrCreate } from '../util/collections.ts';
 import { type AlertDelay, getAlertDelay, markPending } from './alerts/alert-delay.ts';
 import { createAlertTracker } from './alerts/alerts.ts';
-import { deriveEvents } from './alerts/event-log.ts';
+import { deriveEvents, toClockStepEvent } from './alerts/event-log.ts';
 import { assessFindings } from './causes/assess-findings.ts';
 import { listEndedCauses } from './causes/ended-causes.ts';
 import type { SharedCheckContext } from './checks/check.ts';
@@ -10,6 +11,7 @@ import type { DistributionId } from './commands/distributions.ts';
 import type { ConnectionSettings } from './commands/etcdctl.ts';
 import type { RulesOption } from './core/option-values.ts';
 import { defaultWindowSeconds } from './core/option-values.ts';
+import { shiftSampleClock, shiftTimes } from './history/elapsed-time.ts';
 import { createHistory } from './history/history.ts';
 import type { Moment } from './history/moment.ts';
 import { SampleStore, type StoredSample } from './history/sample-store.ts';
@@ -113,6 +115,7 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
   /** The most recently requested view of an earlier moment. */
   let cachedPast: { readonly number: number; readonly view: ClusterView } | undefined;
   let latest: ClusterView | undefined;
+  let clockShiftMs = 0;
 
   function deriveView(moment: Moment, earlierCauses: readonly Cause[]): ClusterView {
     const number = moment.sampleNumber;
@@ -155,11 +158,28 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
 
   function append(sample: ClusterSample): Moment {
     const moment = history.push(sample);
-    if (evaluateRules) ruleResults.record(moment, evaluateRules(moment.sample));
+    if (evaluateRules) ruleResults.record(moment, evaluateRules(shiftSampleClock(moment.sample, -moment.clockShiftMs)));
     ruleResults.evictBefore(history.oldest);
     latencies.record(moment, trackLatency(moment));
     latencies.evictBefore(history.oldest);
     return moment;
+  }
+
+  /** The history has moved to a new wall clock, so everything that was derived from it follows. */
+  function shiftClock(ms: number): void {
+    const shiftAll = <T extends Alert | Cause | EventEntry>(items: readonly T[]) =>
+      items.map((item) => shiftTimes(item, ms));
+    // Successive timelines share most of their entries.
+    const shifted = new Map<TimelineEntry, TimelineEntry>();
+    const shiftEntry = (entry: TimelineEntry) =>
+      getOrCreate(shifted, entry, () => ({ ...shiftTimes(entry, ms), events: shiftAll(entry.events) }));
+    alerts.shiftClock(ms);
+    alertLists.rewrite((stored) => alertStore.add(shiftAll(alertStore.read(stored))));
+    endedCauses.rewrite(shiftAll);
+    timelines.rewrite((timeline) => timeline.map(shiftEntry));
+    events = events.map(({ number, entry }) => ({ number, entry: shiftTimes(entry, ms) }));
+    latest &&= { ...latest, causes: shiftAll(latest.causes) };
+    clockShiftMs += ms;
   }
 
   return {
@@ -168,6 +188,8 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
       const previous = history.at(history.newest)?.sample;
       const moment = append(sample);
       const number = moment.sampleNumber;
+      const stepMs = moment.clockShiftMs - clockShiftMs;
+      if (stepMs !== 0) shiftClock(stepMs);
       const earlierCauses = [...(endedCauses.at(number)?.value ?? []), ...(latest?.causes ?? [])];
       const derived = deriveView(moment, earlierCauses);
       endedCauses.record(moment, listEndedCauses(earlierCauses, moment.at, derived.causes));
@@ -177,6 +199,7 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
       if (alerts.list !== alertsAt(number - 1)) alertLists.record(moment, alertStore.add(alerts.list));
       alertLists.evictBefore(history.oldest);
       const entries = deriveEvents(moment, previous, changes, derived.causes);
+      if (stepMs !== 0 && latest) entries.unshift(toClockStepEvent(moment.at, stepMs));
       if (entries.length > 0) {
         events = [...events, ...entries.map((entry) => ({ number, entry }))].slice(-maxEvents);
         newestFirst = events.map(({ entry }) => entry).reverse();
@@ -184,7 +207,7 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
       const pending = options.waitsForAlerts ? alerts.listPendingKeys() : [];
       pendingKeys.record(moment, pending);
       const view = markPending({ ...derived, alerts: alerts.list, events: listEventsUpTo(number) }, pending);
-      const timeline = updateTimeline({ moment, view, events: entries });
+      const timeline = updateTimeline({ moment, view, events: entries, stepMs });
       timelines.record(moment, timeline);
       timelines.evictBefore(history.oldest);
       latest = { ...view, timeline };

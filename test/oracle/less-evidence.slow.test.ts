@@ -13,14 +13,14 @@ import { assessService, type ServiceState } from '../../src/model/view/service.t
 import type { ClusterView, MemberView } from '../../src/model/view/view.ts';
 import { formatUtcTime } from '../model/watch-recording.ts';
 import { createSeededRandom } from '../recovery/scenario.ts';
-import { removeMemberList, removeMetrics, removeNodes } from './reduce-evidence.ts';
+import { removeMemberList, removeMetrics, removeNodes, skewClock } from './reduce-evidence.ts';
 
 const fixtures = join(import.meta.dirname, '../fixtures');
 const seed = Number(process.env.ETCDOC_TEST_SEED || 1);
 /** Each recording is tested on one seeded stretch of this many samples. */
 const stretch = 16;
 
-type Reduction = (sample: ClusterSample, index: number, from: number) => ClusterSample | undefined;
+type Reduction = (sample: ClusterSample, index: number, from: number, fromAt: number) => ClusterSample | undefined;
 
 const reductions: Record<string, Reduction> = {
   'a later start': (sample, index, from) => (index < from ? undefined : sample),
@@ -31,6 +31,9 @@ const reductions: Record<string, Reduction> = {
   'no metrics': (sample) => removeMetrics(sample, () => false),
   'no member list': removeMemberList,
   'no nodes': removeNodes,
+  'a gap': (sample, index, from) => (index > 0 && index < from && index >= from - 4 * stretch ? undefined : sample),
+  'a clock that is set back': (sample, _index, _from, fromAt) => skewClock(sample, 3_600_000, fromAt),
+  'a clock that is set forward': (sample, _index, _from, fromAt) => skewClock(sample, -7_200_000, fromAt),
 };
 
 /** Returns the views of the stretch, by sample index. The samples before it only fill the history. */
@@ -89,7 +92,7 @@ test.each(globSync('**/*.ndjson.gz', { cwd: fixtures }).sort())(
     const claims = Object.entries(reductions).flatMap(([name, reduce]) =>
       [
         ...replay(
-          samples.map((sample, index) => reduce(sample, index, from)),
+          samples.map((sample, index) => reduce(sample, index, from, samples[from]?.at ?? 0)),
           from,
         ),
       ].flatMap(([index, view]) =>

@@ -27,3 +27,37 @@ export function startLater(samples: readonly ClusterSample[], from: number): rea
     (member.linearizable?.at ?? from) < from ? { ...member, linearizable: undefined } : member;
   return samples.filter(({ at }) => at >= from).map((sample) => ({ ...sample, members: sample.members.map(forget) }));
 }
+
+/** Makes etcdoc's own clock wrong by `ms` until it is corrected at the time `until`. */
+export function skewClock(sample: ClusterSample, ms: number, until: number): ClusterSample {
+  const skew = (at: number) => (at < until ? at + ms : at);
+  const skewAt = <T extends { at: number }>(value: T | undefined) => value && { ...value, at: skew(value.at) };
+  const members = sample.members.map((member) => {
+    const { metrics, linearizable, peerPort, peerTls, node } = member;
+    const clock = metrics?.clock && {
+      ...metrics.clock,
+      offsetSeconds: metrics.clock.offsetSeconds - (skew(sample.at) - sample.at) / 1000,
+    };
+    return {
+      ...member,
+      metrics: metrics && { ...metrics, clock },
+      linearizable: skewAt(linearizable),
+      peerPort: skewAt(peerPort),
+      peerTls: skewAt(peerTls),
+      node: node && { ...node, evictedAt: node.evictedAt && skew(node.evictedAt) },
+    };
+  });
+  const { controlPlane: read } = sample;
+  const leases = read?.leases.map((lease) => ({
+    ...lease,
+    renewedAt: lease.renewedAt + skew(read.readAt) - read.readAt,
+  }));
+  const controlPlane = read && leases && { ...read, readAt: skew(read.readAt), leases };
+  return {
+    ...sample,
+    at: skew(sample.at),
+    members,
+    controlPlane,
+    marks: sample.marks?.map((mark) => ({ ...mark, at: skew(mark.at) })),
+  };
+}

@@ -101,7 +101,7 @@ describe('time', () => {
   test('that was set back is reported', async () => {
     expect(
       await renderMarkdown([sampleCluster(0), sampleCluster(2), sampleCluster(4, {}, { wallOff: -64 })]),
-    ).toContain('the clock was set back from 14:00:02 to 13:59:00');
+    ).toContain('the local clock was set back by 1m04s');
   });
 
   test('includes the day in a multi-day period', async () => {
@@ -170,7 +170,7 @@ test('untrusted text cannot inject markup or terminal escapes', async () => {
 
 test('a wall clock that jumps does not lengthen the period', async () => {
   const samples = [0, 3600, -3600, 0].map((wallOff, at) =>
-    makeSample({ seconds: 2 * at, wallOff, members: { a: {} } }),
+    makeSample({ seconds: 2 * at, wallOff, members: { a: { host: { upSeconds: 100 + 2 * at } } } }),
   );
   expect(await buildPeriod(samples)).toMatchObject({ seconds: 6, missingSeconds: 0 });
 });

@@ -2,6 +2,7 @@ import { formatDuration } from '../../util/format.ts';
 import type { Check } from '../checks/check.ts';
 import { findCheck } from '../checks/custom-thresholds.ts';
 import { compareSeverity, maxSeverity } from '../core/severity.ts';
+import { shiftTimes } from '../history/elapsed-time.ts';
 import { hasNoData, hasResponded } from '../sample/access.ts';
 import type { Facts } from '../view/facts.ts';
 import type { Alert, Finding } from '../view/finding.ts';
@@ -20,8 +21,10 @@ export type AlertChange = {
 
 /** Tracks findings over time. An alert fires once its finding has lasted long enough, and resolves with it. */
 export type AlertTracker = {
-  /** Takes the findings and the monotonic time (ms) of the next sample. */
+  /** Takes the findings and the elapsed time (ms) of the next sample. */
   update(facts: Facts, findings: readonly Finding[], mono: number, getDelay?: AlertDelayLookup): readonly AlertChange[];
+  /** Moves the remembered wall times after a clock step. */
+  shiftClock(ms: number): void;
   /** Active alerts, worst first, then resolved ones, newest first. Replaced on every change. */
   readonly list: readonly Alert[];
   /** The keys of the warnings that have not fired yet. Those present at start-up may be old, so they are excluded. */
@@ -60,14 +63,6 @@ export function createAlertTracker(delay: AlertDelay = 'none'): AlertTracker {
   let resolved: readonly ResolvedAlert[] = [];
   let list: readonly Alert[] = [];
   const isStartup = createStartupDetector();
-  let last = { at: Number.NaN, mono: Number.NEGATIVE_INFINITY, ms: 0 };
-
-  function advanceClock(at: number, mono: number): Timestamp {
-    // A recording can span several runs, each with its own monotonic clock. Use the wall clock between them.
-    const elapsedMs = mono >= last.mono ? mono - last.mono : Math.max(0, at - last.at);
-    last = { at, mono, ms: last.ms + (Number.isFinite(elapsedMs) ? elapsedMs : 0) };
-    return last;
-  }
 
   function updatePresent(
     key: string,
@@ -122,8 +117,7 @@ export function createAlertTracker(delay: AlertDelay = 'none'): AlertTracker {
 
   return {
     update(facts, findings, mono, getDelay) {
-      const time = advanceClock(facts.at, mono);
-      const now = { ...time, isStartup: isStartup(facts, findings, time.ms) };
+      const now = { at: facts.at, ms: mono, isStartup: isStartup(facts, findings, mono) };
       const changes: AlertChange[] = [];
       const hadFindings = states.size > 0;
       const present = new Set<string>();
@@ -143,6 +137,16 @@ export function createAlertTracker(delay: AlertDelay = 'none'): AlertTracker {
       }
       if (hadFindings || states.size > 0) list = listAlerts(states, resolved);
       return changes;
+    },
+    shiftClock(ms) {
+      for (const state of states.values()) {
+        state.since = shiftTimes(state.since, ms);
+        state.goneSince &&= shiftTimes(state.goneSince, ms);
+        state.alert &&= shiftTimes(state.alert, ms);
+        state.foundAt += ms;
+      }
+      resolved = resolved.map((item) => ({ ...item, alert: shiftTimes(item.alert, ms) }));
+      list = listAlerts(states, resolved);
     },
     listPendingKeys: () =>
       [...states].flatMap(([key, { alert, preexisting, finding }]) =>

@@ -37,6 +37,11 @@ export function deriveEvents(
   ];
 }
 
+export function toClockStepEvent(at: number, stepMs: number): EventEntry {
+  const text = `the local clock was set ${stepMs < 0 ? 'back' : 'forward'} by ${formatDuration(Math.abs(stepMs) / 1000)}`;
+  return { at, kind: 'INFO', text: `${text}; earlier times are corrected`, shorter: [text] };
+}
+
 export const formatResolvedNotice = (text: string): string => `resolved: ${text}`;
 
 const tagEvents = (category: EventEntry['category'], events: readonly EventEntry[]): EventEntry[] =>
@@ -117,7 +122,7 @@ function listLeaderEvents(moment: Moment): EventEntry[] {
   const gap = changes.find(
     (change) => change.sampleNumber > handover.from.sampleNumber && change.value.state === 'none',
   );
-  const gapText = gap ? ` after ${formatDuration(Math.max(0, moment.at - gap.at) / 1000)} without a leader` : '';
+  const gapText = gap ? ` after ${formatDuration((moment.at - gap.at) / 1000)} without a leader` : '';
   const { from, to } = handover;
   const names =
     from.value.id === to.value.id ? `${to.value.name} re-elected` : `${from.value.name} -> ${to.value.name}`;

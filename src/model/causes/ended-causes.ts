@@ -15,7 +15,7 @@ export function listEndedCauses(earlier: readonly Cause[], at: number, current: 
       cause === sightings.find((other) => other.cause === cause.cause && other.subject === cause.subject) &&
       cause.severity !== 'info' &&
       findCauseDefinition(cause)?.pastState !== undefined &&
-      Math.abs(at - (cause.seenAt ?? 0)) <= afterEffectSeconds * 1000,
+      at - (cause.seenAt ?? 0) <= afterEffectSeconds * 1000,
   );
 }
 

@@ -47,7 +47,7 @@ export const listEpisodes = (moment: WithEpisodes, id: string): readonly Episode
 
 /** Returns the episodes that overlap the last `seconds`. */
 export const listRecentEpisodes = (moment: WithEpisodes, id: string, seconds: number): readonly Episode[] =>
-  listEpisodes(moment, id).filter(({ end = moment }) => Math.abs(moment.mono - end.mono) < seconds * 1000);
+  listEpisodes(moment, id).filter(({ end = moment }) => moment.mono - end.mono < seconds * 1000);
 
 export function findOngoingEpisode(moment: WithEpisodes, id: string): Episode | undefined {
   const last = listEpisodes(moment, id).at(-1);
@@ -69,8 +69,7 @@ export const isLasting = (episode: Episode, now: number): boolean =>
   episode.kind !== 'unobserved' && getEpisodeSeconds(episode, now) > timings.pauseSeconds;
 
 /** `now` is in wall ms. */
-export const getEpisodeSeconds = ({ start, end }: Episode, now: number): number =>
-  Math.max(0, (end?.at ?? now) - start.at) / 1000;
+export const getEpisodeSeconds = ({ start, end }: Episode, now: number): number => ((end?.at ?? now) - start.at) / 1000;
 
 /** Returns the last restart of a member that responded both before and after it. */
 export function findLastRestart(moment: WithEpisodes, id: string): MemberRestart | undefined {
@@ -84,5 +83,5 @@ export const findLastStart = (episodes: readonly Episode[]): MemberRestart | und
 /** Returns Infinity if no restart was observed. */
 export function getSecondsSinceRestart(moment: WithEpisodes, id: string): number {
   const restart = findLastRestart(moment, id);
-  return restart === undefined ? Number.POSITIVE_INFINITY : (moment.at - restart.at) / 1000;
+  return restart === undefined ? Number.POSITIVE_INFINITY : (moment.mono - restart.mono) / 1000;
 }

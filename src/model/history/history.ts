@@ -4,7 +4,8 @@ import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import type { WritesSample } from '../sample/writes-sample.ts';
 import { createClusterChanges } from './cluster-changes.ts';
 import { ColumnStore } from './column.ts';
-import { type HistoryState, Moment } from './moment.ts';
+import { createElapsedClock, shiftSampleClock } from './elapsed-time.ts';
+import { type ColumnDefinition, type HistoryState, Moment } from './moment.ts';
 import { SampleStore } from './sample-store.ts';
 import { createTunnelGapFiller } from './tunnel-gaps.ts';
 
@@ -23,7 +24,13 @@ const seriesBytes = 300;
 const writerBytes = 250;
 const keyBytes = 80;
 
-/** The retained moments, numbered from 0. The oldest are evicted when the member-sample or byte limit is reached. */
+/** On average, clock steps cost at most this many old samples for each new one. */
+const rebuildsPerSample = 8;
+
+/**
+ * The retained moments, numbered from 0. The oldest are evicted when the member-sample or byte limit is reached. All
+ * are on one clock: the difference between two of their times is the elapsed time, even if the wall clock was set.
+ */
 export type History = {
   push(sample: ClusterSample): Moment;
   /** The sample numbers of the oldest and newest moment, or -1 while the history is empty. */
@@ -35,13 +42,8 @@ export type History = {
 };
 
 export function createHistory(maxMemberSamples = defaultMemberSamples, maxBytes = defaultMaxBytes): History {
-  const moments: Moment[] = [];
-  const state: HistoryState = {
-    moments,
-    changes: createClusterChanges(),
-    samples: new SampleStore(),
-    columns: new ColumnStore(),
-  };
+  let state = createState();
+  let { moments } = state;
   let totalMembers = 0;
   /** Each sample's share of the two limits. The bytes are those of the unpacked sample. */
   const memberCounts: number[] = [];
@@ -49,6 +51,33 @@ export function createHistory(maxMemberSamples = defaultMemberSamples, maxBytes 
   const estimateSize = createSizeEstimator();
   let bytes = 0;
   const fillTunnelGaps = createTunnelGapFiller();
+  const readClock = createElapsedClock();
+  let clockShiftMs = 0;
+  /** If the clock is set again and again, new samples stay on the old one until a rebuild is affordable. */
+  let pendingStepMs = 0;
+  let rebuildDebt = 0;
+
+  function add(sample: ClusterSample, sampleNumber: number, firstAfterGap: number): Moment {
+    const gapFrom = firstAfterGap === sampleNumber ? moments.at(-1)?.at : undefined;
+    const moment = new Moment(state, sample, { sampleNumber, firstAfterGap, clockShiftMs });
+    moments.push(moment);
+    state.changes.record(moment, sample, gapFrom);
+    return moment;
+  }
+
+  /** Rebuilds the history on the new clock, so that no tracker has to know about steps. */
+  function applyClockStep(): void {
+    const old = state;
+    state = createState();
+    ({ moments } = state);
+    clockShiftMs += pendingStepMs;
+    for (const { sample, sampleNumber, firstAfterGap } of old.moments) {
+      add(shiftSampleClock(sample, pendingStepMs), sampleNumber, firstAfterGap);
+      old.samples.release();
+    }
+    rebuildDebt += moments.length;
+    pendingStepMs = 0;
+  }
 
   function evictOldest() {
     while ((totalMembers > maxMemberSamples || bytes > maxBytes) && moments.length > 1) {
@@ -60,15 +89,15 @@ export function createHistory(maxMemberSamples = defaultMemberSamples, maxBytes 
 
   const oldest = () => moments[0]?.sampleNumber ?? -1;
   return {
-    push(sample) {
+    push(raw) {
+      const { sample, stepMs, followsGap } = readClock(raw);
+      pendingStepMs += stepMs;
+      rebuildDebt = Math.max(0, rebuildDebt - rebuildsPerSample);
+      if (pendingStepMs !== 0 && rebuildDebt <= moments.length) applyClockStep();
       const before = moments.at(-1);
-      const shared = shareLists(fillTunnelGaps(sample), before?.sample);
+      const shared = shareLists(fillTunnelGaps(shiftSampleClock(sample, -pendingStepMs)), before?.sample);
       const sampleNumber = before ? before.sampleNumber + 1 : 0;
-      const firstAfterGap = before && !isGapBetween(before.sample, sample) ? before.firstAfterGap : sampleNumber;
-      const firstAfterClockReset = before && sample.at >= before.at ? before.firstAfterClockReset : sampleNumber;
-      const moment = new Moment(state, shared, { sampleNumber, firstAfterGap, firstAfterClockReset });
-      moments.push(moment);
-      state.changes.record(moment, shared, firstAfterGap === sampleNumber ? before?.at : undefined);
+      const moment = add(shared, sampleNumber, before && !followsGap ? before.firstAfterGap : sampleNumber);
       state.columns.keepMembers(shared.members);
       // Samples without members count toward the limit too.
       const memberCount = Math.max(1, shared.members.length);
@@ -91,18 +120,13 @@ export function createHistory(maxMemberSamples = defaultMemberSamples, maxBytes 
   };
 }
 
-/** A clock jump, missing samples or an etcdoc restart is a gap, across which no rate can be computed. */
-export function isGapBetween(before: ClusterSample, after: ClusterSample): boolean {
-  const interval = Math.max(before.intervalSeconds, after.intervalSeconds) * 1000;
-  const drift = after.at - before.at - (after.mono - before.mono);
-  return !isContinuous(before, after) || Math.abs(drift) > Math.max(2_000, interval);
-}
-
-/** Whether the monotonic clock shows that no sample is missing between two samples. */
-export function isContinuous(before: ClusterSample, after: ClusterSample): boolean {
-  const elapsed = after.mono - before.mono;
-  return elapsed > 0 && elapsed <= Math.max(10_000, 3000 * Math.max(before.intervalSeconds, after.intervalSeconds));
-}
+const createState = () =>
+  ({
+    moments: [] as Moment[],
+    changes: createClusterChanges(),
+    samples: new SampleStore(),
+    columns: new ColumnStore<ColumnDefinition>(),
+  }) satisfies HistoryState;
 
 /** Reuses equal lists from the previous sample to save memory. */
 function shareLists(sample: ClusterSample, before: ClusterSample | undefined): ClusterSample {

@@ -19,30 +19,26 @@ type Position = {
   readonly sampleNumber: number;
   /** The number of the first sample after the last gap. */
   readonly firstAfterGap: number;
-  /** The number of the first sample since the wall clock was last set back. */
-  readonly firstAfterClockReset: number;
+  /** The sum of the clock steps by which the history has moved its wall times. */
+  readonly clockShiftMs: number;
 };
 
 /** A sample with its history. It gives no access to later samples. */
 export class Moment {
   readonly sampleNumber: number;
   readonly firstAfterGap: number;
-  readonly firstAfterClockReset: number;
+  readonly clockShiftMs: number;
   /** Wall ms. */
   readonly at: number;
-  /** Monotonic ms. */
+  /** Elapsed ms. */
   readonly mono: number;
   readonly #stored: StoredSample;
   readonly #history: HistoryState;
 
-  constructor(
-    history: HistoryState,
-    sample: ClusterSample,
-    { sampleNumber, firstAfterGap, firstAfterClockReset }: Position,
-  ) {
+  constructor(history: HistoryState, sample: ClusterSample, { sampleNumber, firstAfterGap, clockShiftMs }: Position) {
     this.sampleNumber = sampleNumber;
     this.firstAfterGap = firstAfterGap;
-    this.firstAfterClockReset = firstAfterClockReset;
+    this.clockShiftMs = clockShiftMs;
     this.at = sample.at;
     this.mono = sample.mono;
     this.#stored = history.samples.add(sample);

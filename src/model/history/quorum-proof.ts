@@ -30,7 +30,7 @@ export function createQuorumTracker(): (sample: ClusterSample, isAfterGap: boole
       minoritySince = undefined;
       return 'majority';
     }
-    if (minoritySince === undefined || before === undefined || sample.at < before.at) {
+    if (minoritySince === undefined || before === undefined) {
       minoritySince = sample.at;
       committedAt = Number.NEGATIVE_INFINITY;
     } else if (hasCommitted(before, sample)) committedAt = before.at;

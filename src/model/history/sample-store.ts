@@ -32,7 +32,7 @@ export class SampleStore<T extends object = ClusterSample> {
     const stored: StoredSample<T> = { sample, block: undefined, index: 0, readAt: this.#added };
     this.#recent.push(stored);
     if (this.#recent.length === recentSamples + blockSize) this.#pack(this.#recent.splice(0, blockSize));
-    if (this.#added % idleSamples === 0) this.#releaseIdle();
+    if (this.#added % idleSamples === 0) this.release(idleSamples);
     return stored;
   }
 
@@ -58,9 +58,10 @@ export class SampleStore<T extends object = ClusterSample> {
     this.#unpacked.push(...entries);
   }
 
-  #releaseIdle(): void {
+  /** Releases the unpacked samples that nothing has read during `maxIdle` additions, or all of them. */
+  release(maxIdle = -1): void {
     this.#unpacked = this.#unpacked.filter((stored) => {
-      if (this.#added - stored.readAt > idleSamples) stored.sample = undefined;
+      if (this.#added - stored.readAt > maxIdle) stored.sample = undefined;
       return stored.sample !== undefined;
     });
   }

@@ -51,7 +51,7 @@ const countBytesFrom = (id: string, { set }: MetricsSample): number =>
 function fillGap(member: MemberSample, track: Track | undefined, sample: ClusterSample): MemberSample {
   if (member.statusError === undefined || track === undefined) return member;
   const isWithin = (mono: number | undefined, seconds: number) =>
-    mono !== undefined && Math.abs(sample.mono - mono) <= seconds * 1000;
+    mono !== undefined && sample.mono - mono <= seconds * 1000;
   // Only its own page shows a member's role. kubeadm, RKE2 and K3s all add members as learners.
   const learner = member.learner || isWithin(track.addedAt, timings.rebootSeconds);
   // The peers say nothing about a member while they elect a leader, or while the leader's page is late.

@@ -1,4 +1,4 @@
-/** `at` is wall ms, and `mono` is monotonic ms. */
+/** `at` is wall ms, and `mono` is elapsed ms. */
 export type SampleTime = { readonly sampleNumber: number; readonly at: number; readonly mono: number };
 
 /** The first sample with a new value. `previousAt` is the wall ms of the last sample with the old value. */
@@ -10,6 +10,8 @@ export type ValueChanges<T> = {
   at(sampleNumber: number): ValueChange<T> | undefined;
   /** Changes up to sample `sampleNumber`, oldest first. */
   upTo(sampleNumber: number): readonly ValueChange<T>[];
+  /** Replaces every value, oldest first. */
+  rewrite(map: (value: T) => T): void;
   /** Drops the changes that no sample from `sampleNumber` on needs. */
   evictBefore(sampleNumber: number): void;
 };
@@ -32,6 +34,9 @@ export function createValueChanges<T>(isEqual = (a: T, b: T) => a === b, maxChan
     upTo(sampleNumber) {
       if ((changes[changes.length - 1]?.sampleNumber ?? 0) <= sampleNumber) return changes;
       return changes.slice(0, changes.findLastIndex((change) => change.sampleNumber <= sampleNumber) + 1);
+    },
+    rewrite(map) {
+      for (const [index, change] of changes.entries()) changes[index] = { ...change, value: map(change.value) };
     },
     evictBefore(sampleNumber) {
       // Dropping many at once is cheaper than shifting the array for each.

@@ -68,8 +68,7 @@ export function createCommitStallDetector(): (sample: ClusterSample) => number |
     const index = member && getCommitIndex(member);
     // While the leader does not respond, the state of its raft log is unknown.
     if (member === undefined || index === undefined) return isStalled ? firstPending?.at : undefined;
-    const hasClockReset = firstPending !== undefined && sample.mono < firstPending.mono;
-    if (lastCommit?.index !== index || lastCommit.leader !== member.id || hasClockReset) {
+    if (lastCommit?.index !== index || lastCommit.leader !== member.id) {
       lastCommit = { leader: member.id, index };
       firstPending = undefined;
       isStalled = false;

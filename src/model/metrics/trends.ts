@@ -50,7 +50,7 @@ export function createTrends(customMetrics?: CustomMetrics) {
   const caches = new Map<string, TrendCache>();
 
   function getCache({ metric, memberId, peerId, secondsPerColumn, columns }: TrendRequest, moment: Moment | undefined) {
-    const key = `${moment?.firstAfterClockReset} ${metric} ${secondsPerColumn} ${memberId} ${peerId}`;
+    const key = `${moment?.clockShiftMs} ${metric} ${secondsPerColumn} ${memberId} ${peerId}`;
     const cache = caches.get(key) ?? { finalColumns: new Map<number, FinalColumn>() };
     caches.delete(key);
     caches.set(key, cache);
@@ -103,13 +103,12 @@ function computeColumns(
   return computed.reverse();
 }
 
-/** Returns the moments from wall ms `at` to sample `end`, oldest first. It stops where the clock was set back. */
+/** Returns the moments from wall ms `at` to sample `end`, oldest first. */
 function listMoments(at: number, end: number, now: Moment | undefined): readonly Moment[] {
   const moments: Moment[] = [];
   for (let sampleNumber = end; ; sampleNumber--) {
     const moment = now?.earlier(sampleNumber);
-    if (!moment || moment.at < at || moment.firstAfterClockReset !== now?.firstAfterClockReset)
-      return moments.reverse();
+    if (!moment || moment.at < at) return moments.reverse();
     moments.push(moment);
   }
 }

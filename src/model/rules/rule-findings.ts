@@ -30,15 +30,12 @@ const defaultStepSeconds = 30;
 export function createRuleEvaluator(set: RuleSet, stepSeconds = defaultStepSeconds) {
   const lookbacks = new Map<string, number>();
   for (const rule of set.rules) collectLookbacks(rule.expr, 0, lookbacks);
-  let store = createSeriesStore(lookbacks);
-  let evaluateRules = createRuleAlerts(set.rules);
+  const store = createSeriesStore(lookbacks);
+  const evaluateRules = createRuleAlerts(set.rules);
   let lastAt = Number.NEGATIVE_INFINITY;
   let latest: RuleResults = { findings: [], unmeasured: [] };
   return (sample: ClusterSample): RuleResults => {
-    if (sample.at < lastAt) {
-      store = createSeriesStore(lookbacks);
-      evaluateRules = createRuleAlerts(set.rules);
-    } else if (sample.at - lastAt < stepSeconds * 900) return latest;
+    if (sample.at - lastAt < stepSeconds * 900) return latest;
     lastAt = sample.at;
     store.push(toScrape(sample));
     const seconds = (sample.at - (store.since ?? sample.at)) / 1000;

@@ -4,6 +4,7 @@ import { downtimeChecks } from '../causes/cause-definition.ts';
 import { findCause, findCauseDefinition } from '../causes/causes.ts';
 import { compareSeverity, type Severity } from '../core/severity.ts';
 import { timings } from '../core/timings.ts';
+import { shiftTimes } from '../history/elapsed-time.ts';
 import type { Cause } from '../view/cause.ts';
 import type { Alert, EventEntry } from '../view/finding.ts';
 import { createDowntimeTracker, downtimeTopic } from './downtime.ts';
@@ -146,9 +147,14 @@ export function createIncidentTracker(entries: EntryStore, maintenances: Mainten
     }
   }
 
+  function shiftClock(ms: number): void {
+    for (const [key, assignment] of assignments) assignments.set(key, shiftTimes(assignment, ms));
+  }
+
   return {
     assignAlerts(tick, burst) {
-      const { view } = tick;
+      const { view, stepMs } = tick;
+      if (stepMs !== 0) shiftClock(stepMs);
       const active = view.alerts.filter(
         ({ clearedAt, absentSince, finding }) =>
           clearedAt === undefined && absentSince === undefined && !finding.isUsual,

@@ -125,6 +125,7 @@ export function createLoadTracker(entries: EntryStore): LoadTracker {
 
   return {
     update(tick) {
+      if (tick.stepMs !== 0) for (const load of new Set([writes, reads, drain])) if (load) load.lastAt += tick.stepMs;
       trackCordons(tick);
       const burst =
         (getCause(tick, 'write-burst') ?? getCause(tick, 'runaway-writer')) && detectBurst(tick.moment, 'writes');

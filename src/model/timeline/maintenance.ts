@@ -1,6 +1,7 @@
 import { getOrCreate } from '../../util/collections.ts';
 import { formatClock } from '../../util/time.ts';
 import { listForms } from '../core/message.ts';
+import { shiftTimes } from '../history/elapsed-time.ts';
 import {
   bootReportMs,
   getDowntimeSeconds,
@@ -58,6 +59,7 @@ export function createMaintenanceTimeline(entries: EntryStore): MaintenanceTimel
   return {
     update(tick) {
       const { at, nodeSteps = [], members } = tick.view;
+      shiftKeys([open, ended], tick.stepMs);
       for (const [key, maintenance] of open) {
         if (maintenance.entry.endedAt !== undefined) {
           open.delete(key);
@@ -89,6 +91,14 @@ export function createMaintenanceTimeline(entries: EntryStore): MaintenanceTimel
 }
 
 const toKey = ({ memberId, seenAt }: NodeMaintenance): string => `${memberId} ${seenAt}`;
+
+function shiftKeys(maps: readonly Map<string, Maintenance>[], stepMs: number): void {
+  for (const map of stepMs === 0 ? [] : maps) {
+    const shifted = [...map.values()].map((one) => ({ ...one, steps: shiftTimes(one.steps, stepMs) }));
+    map.clear();
+    for (const maintenance of shifted) map.set(toKey(maintenance.steps), maintenance);
+  }
+}
 
 const hasJustReturned = ({ backAt, returnedAt }: NodeMaintenance, at: number): boolean =>
   backAt === at || returnedAt === at;

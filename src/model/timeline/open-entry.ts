@@ -1,4 +1,5 @@
 import { maxSeverity, type Severity } from '../core/severity.ts';
+import { shiftTimes } from '../history/elapsed-time.ts';
 import type { Moment } from '../history/moment.ts';
 import type { EventEntry } from '../view/finding.ts';
 import type { TimelineEntry } from '../view/timeline-entry.ts';
@@ -9,6 +10,8 @@ export type TimelineTick = {
   readonly moment: Moment;
   readonly view: ClusterView;
   readonly events: readonly EventEntry[];
+  /** How far the wall clock was set with this sample. Each remembered time moves by as much. */
+  readonly stepMs: number;
 };
 
 export type EntrySpan = Required<Pick<TimelineEntry, 'at' | 'endedAt' | 'preexisting'>>;
@@ -71,7 +74,7 @@ export function createEntryStore(): EntryStore {
   };
 }
 
-/** Whether the entry is ongoing or ended within `ms` of `at`, in either direction because clocks can be set back. */
+/** Whether the entry is ongoing or ended within `ms` of `at`. */
 export const isRecentEntry = ({ endedAt }: OpenEntry, at: number, ms = mergeWindowMs): boolean =>
   endedAt === undefined || Math.abs(at - endedAt) <= ms;
 
@@ -81,6 +84,13 @@ const maxEvents = 100;
 export function addEvents(entry: OpenEntry, events: readonly EventEntry[]): void {
   const sorted = [...entry.events, ...events].sort((a, b) => a.at - b.at);
   entry.events = sorted.toSpliced(maxEvents / 2, Math.max(0, sorted.length - maxEvents));
+}
+
+export function shiftEntryClock(entry: OpenEntry, ms: number): void {
+  const { label, events } = entry;
+  Object.assign(entry, shiftTimes(entry, ms));
+  entry.label = { ...label, span: label.span && shiftTimes(label.span, ms) };
+  entry.events = events.map((event) => shiftTimes(event, ms));
 }
 
 export function raiseSeverity(entry: OpenEntry, severity: Severity): void {

@@ -1,3 +1,4 @@
+import { shiftTimes } from '../history/elapsed-time.ts';
 import { qualifyDuration } from '../history/streak.ts';
 import type { Alert } from '../view/finding.ts';
 import type { ClusterView } from '../view/view.ts';
@@ -35,6 +36,7 @@ export function trackOutages(
   tick: TimelineTick,
 ): Outage | undefined {
   const { view, moment } = tick;
+  if (tick.stepMs !== 0) for (const outage of outages) Object.assign(outage, shiftTimes(outage, tick.stepMs));
   const last = outages.at(-1);
   const ongoing = last?.entry === undefined ? last : undefined;
   const cause = parent.endedAt === undefined ? findOutageCause(ongoing, tick) : undefined;

@@ -13,6 +13,7 @@ import {
   type EntryLabel,
   type EntryStore,
   type OpenEntry,
+  shiftEntryClock,
   type TimelineTick,
 } from './open-entry.ts';
 import { outageTopic } from './outages.ts';
@@ -44,6 +45,7 @@ export function createTimelineBuilder(): (tick: TimelineTick) => readonly Timeli
   }
 
   return (tick) => {
+    if (tick.stepMs !== 0) for (const entry of entries.all) shiftEntryClock(entry, tick.stepMs);
     maintenances.update(tick);
     incidents.assignAlerts(tick, loads.update(tick));
     for (const event of tick.events) {

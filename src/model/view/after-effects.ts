@@ -36,7 +36,7 @@ export function findDisturbance(
   if (!isSymptom(measurement) && measurement.metric !== 'peerRttP99') return undefined;
   if (getWritesState(moment) === 'fail' || findOngoingEpisode(moment, id)) return undefined;
   const [last] = [...listDisturbances(moment, id), ...others].sort((a, b) => b.endedAt - a.endedAt);
-  if (last === undefined || Math.abs(moment.at - last.endedAt) > afterEffectSeconds * 1000) return undefined;
+  if (last === undefined || moment.at - last.endedAt > afterEffectSeconds * 1000) return undefined;
   return hasContinued(moment, id, measurement, last) ? undefined : last;
 }
 

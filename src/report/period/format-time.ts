@@ -30,10 +30,6 @@ const maxListedSpans = 6;
 /** Lists the longest spans chronologically, as in "50s from 06:46:10, 4s from 07:26:00 and 3 more". */
 export function formatSpanList(period: Period, { longest, count }: SpanSummary): string {
   const listed = longest.slice(0, maxListedSpans).sort((a, b) => a.at - b.at);
-  const texts = listed.map((span) =>
-    span.endedAt < span.at
-      ? `the clock was set back from ${formatPeriodTime(period, span.at)} to ${formatPeriodTime(period, span.endedAt)}`
-      : `${formatSpanLength(span)} from ${formatPeriodTime(period, span.at)}`,
-  );
+  const texts = listed.map((span) => `${formatSpanLength(span)} from ${formatPeriodTime(period, span.at)}`);
   return `${texts.join(', ')}${count > maxListedSpans ? ` and ${count - maxListedSpans} more` : ''}`;
 }

@@ -125,7 +125,9 @@ describe('alert notifications', () => {
     const { reported } = startWatching(300, 2);
     const lagging = { c: { status: { raftIndex: -1000n } } };
     const lag = (scene: Scene, wallOff: number) =>
-      reported(scene, acceptAll, { wallOff }).filter((line) => line.includes('follower-lag'));
+      reported({ ...scene, a: { clock: { offsetSeconds: -wallOff, errorSeconds: 0.5 } } }, acceptAll, {
+        wallOff,
+      }).filter((line) => line.includes('follower-lag'));
     lag({}, 0);
     // The condition must hold for five seconds. A one-hour jump of the wall clock, in either direction, has no effect.
     const raised = [0, 3600, 3600, -3600, -3600].map((wallOff) => lag(lagging, wallOff).length);

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { createHistory, isGapBetween } from '../../../src/model/history/history.ts';
+import { isGapBetween } from '../../../src/model/history/elapsed-time.ts';
+import { createHistory } from '../../../src/model/history/history.ts';
 import { createShape } from '../../../src/model/sample/metric-set.ts';
 import { makeSample, sampleCluster, startTimeMs } from '../samples.ts';
 
@@ -77,7 +78,7 @@ describe('history', () => {
     for (let i = 5; i < 10; i++) history.push(sampleCluster(i * 2, {}, { wallOff: -3600 }));
     expect(history.sampleNumberAt(startTimeMs + 4000)).toBe(9);
     expect(history.sampleNumberAt(startTimeMs + 14_000 - 3_600_000)).toBe(7);
-    expect([history.at(9)?.firstAfterClockReset, history.at(4)?.firstAfterClockReset]).toEqual([5, 0]);
+    expect(history.sampleNumberAt(startTimeMs + 4000 - 3_600_000)).toBe(2);
   });
 
   test('shares identical lists', () => {

@@ -93,7 +93,7 @@ describe('a trend', () => {
     expect(trend.failed).toEqual([false, true, true, false]);
   });
 
-  test('draws nothing across a suspend or clock jump', () => {
+  test('draws nothing across a suspend, but continues across a clock step', () => {
     const slept = [0, 1, 2, 3, 4, 18, 19].map((seconds) => sampleCluster(seconds, {}, { interval: 1 }));
     expect(feedMonitor(slept).trend({ ...baseRequest, columns: 4, metric: 'putsPerSecond' }).values).toEqual([
       10,
@@ -106,7 +106,7 @@ describe('a trend', () => {
     );
     expect(feedMonitor(back).trend({ ...baseRequest, columns: 3, metric: 'putsPerSecond' }).values).toEqual([
       undefined,
-      undefined,
+      10,
       10,
     ]);
   });

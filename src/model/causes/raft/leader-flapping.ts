@@ -28,7 +28,7 @@ export const leaderFlapping: CauseDefinition = {
     const recent = view.leader.spans.filter(({ toAt }) => toAt > view.at - windowSeconds * 1000).slice(-6);
     const getName = (id = 'nobody') => view.members.find((member) => member.id === id)?.label ?? id.slice(0, 8);
     const recentLeaders = recent.map(
-      ({ id, fromAt }) => `${getName(id)} ${formatDuration(Math.max(0, view.at - fromAt) / 1000)} ago`,
+      ({ id, fromAt }) => `${getName(id)} ${formatDuration((view.at - fromAt) / 1000)} ago`,
     );
     const disk = findMaxIfHealthy(view.members, 'walFsyncP99');
     const withoutMetrics = view.members.filter(({ access }) => access === 'api-only').map(({ label }) => label);

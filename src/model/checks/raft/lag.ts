@@ -120,7 +120,7 @@ export const nothingCommittedCheck: Check = {
   inputs: 'etcd_server_proposals_pending and the committed index of the leader, over three seconds',
   evaluate: ({ commitsStalledSince, at, leader }, { moment }) => {
     if (commitsStalledSince === undefined) return [];
-    const seconds = Math.max(0, at - commitsStalledSince) / 1000;
+    const seconds = (at - commitsStalledSince) / 1000;
     return {
       severity: 'critical',
       value: seconds,

@@ -1,3 +1,4 @@
+import { shiftTimes } from '../../history/elapsed-time.ts';
 import { listActiveAlarms } from '../../sample/alarms.ts';
 import type { ClusterSample } from '../../sample/sample.ts';
 import { getMaxRevision } from '../../view/revision.ts';
@@ -33,6 +34,11 @@ export function createRevisionTracker() {
       if (isLower) rollback ??= suspected;
       suspected = isLower ? { kind: 'rolled-back', at, from: highest, to: revision } : undefined;
       if (revision > highest) highest = revision;
+    },
+    shiftClock(ms: number) {
+      [suspected, rollback, anomaly] = [suspected, rollback, anomaly].map((verdict) =>
+        verdict && 'at' in verdict ? shiftTimes(verdict, ms) : verdict,
+      );
     },
     result(): DataVerdict {
       const problem = rollback ?? anomaly;

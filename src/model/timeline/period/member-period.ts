@@ -1,3 +1,4 @@
+import { shiftTimes } from '../../history/elapsed-time.ts';
 import { findLastRestart, findOngoingEpisode, isDowntime } from '../../history/episodes.ts';
 import type { Moment } from '../../history/moment.ts';
 import { getScrapeTime, hasRestartedBetween } from '../../history/process-start.ts';
@@ -46,6 +47,7 @@ export type MemberPeriod = {
 /** `add` returns the values of the member's series at that moment. */
 export type MemberAggregator = {
   add(moment: Moment, view: ClusterView): [key: string, value: number][];
+  shiftClock(ms: number): void;
   result(): MemberPeriod;
 };
 
@@ -88,6 +90,10 @@ export function createMemberPeriod(id: string): MemberAggregator {
   }
 
   return {
+    shiftClock(ms) {
+      lastScrape &&= shiftTimes(lastScrape, ms);
+      for (const [metric, peak] of worst) worst.set(metric, shiftTimes(peak, ms));
+    },
     add(moment, view) {
       const member = moment.member(id);
       const state = member && getPeriodState(moment, member);

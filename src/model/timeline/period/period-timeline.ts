@@ -2,6 +2,7 @@ import { getOrCreate } from '../../../util/collections.ts';
 import { trimPeriod } from '../../core/message.ts';
 import { compareSeverity } from '../../core/severity.ts';
 import { isPresent } from '../../core/step.ts';
+import { shiftTimes } from '../../history/elapsed-time.ts';
 import type { Episode } from '../../history/episodes.ts';
 import { findLastRestart, isDowntime, isUnreached, listEpisodes } from '../../history/episodes.ts';
 import type { Moment } from '../../history/moment.ts';
@@ -60,21 +61,21 @@ export function createPeriodTimeline(since: number) {
   /** Keeps one row for each span in which a condition holds. Returns the id of the ongoing row. */
   function track(key: string, moment: Moment, isActive: boolean | undefined): string | undefined {
     const { ended, open } = getOrCreate(trackers, key, createSpanTracker).add(moment, isActive);
-    if (ended) update(`${key} ${ended.at}`, ended);
+    if (ended) update(toRowId(key, ended.at, moment), ended);
     if (!open) return undefined;
-    const id = `${key} ${open.at}`;
+    const id = toRowId(key, open.at, moment);
     lastIds.set(key, id);
     update(id, { ...open, endedAt: undefined });
     return id;
   }
 
-  function addEntries(current: readonly TimelineEntry[]): void {
+  function addEntries(current: readonly TimelineEntry[], moment: Moment): void {
     if (current === entries) return;
     const ids = new Set(current.map(({ id }) => id));
     for (const entry of entries) if (!ids.has(entry.id) && wasMerged(entry, current)) rows.delete(entry.id);
     const unchanged = new Set(entries);
     const changed = current.filter((entry) => !unchanged.has(entry)).reverse();
-    for (const [id, row] of changed.flatMap(toRows)) {
+    for (const [id, row] of changed.flatMap((entry) => toRows(entry, moment))) {
       if ((row.endedAt ?? since) >= since) update(id, row);
       else rows.delete(id);
     }
@@ -95,7 +96,7 @@ export function createPeriodTimeline(since: number) {
     // The evidence of a restart can arrive after the end of the episode.
     if (last && (last.endedAt ?? Infinity) > episode.start.at) update(lastId, { ...label, badge: last.badge ?? badge });
     else if (findLastRestart(moment, memberId)?.sampleNumber === moment.sampleNumber)
-      update(`${memberId} ${moment.at}`, { ...label, at: episode.start.at, endedAt: episode.start.at });
+      update(toRowId(memberId, moment.at, moment), { ...label, at: episode.start.at, endedAt: episode.start.at });
     return ongoingId;
   }
 
@@ -131,7 +132,7 @@ export function createPeriodTimeline(since: number) {
       const badge = getBadge(view);
       const episodeIds = new Map(memberIds.map((id) => [id, addMember(moment, id, badge)]));
       const outageId = track('outage', moment, isWriteOutage(view));
-      addEntries(view.timeline ?? []);
+      addEntries(view.timeline ?? [], moment);
       const diagnosis = isProblemState(badge) ? getDiagnosis(view) : undefined;
       const owners = diagnosis ? [findEntry(entries, diagnosis)?.id, episodeIds.get(diagnosis.subject)] : [];
       const ownerIds = outageId ? [outageId] : owners.filter(isPresent);
@@ -140,6 +141,9 @@ export function createPeriodTimeline(since: number) {
       if (diagnosis && (outageId === undefined || badge.label === 'NO WRITES'))
         for (const id of stateId ? [stateId] : ownerIds) addDiagnosis(id, diagnosis);
       dropExcessRows();
+    },
+    shiftClock(ms: number): void {
+      for (const [id, row] of rows) rows.set(id, shiftTimes(row, ms));
     },
     result(): PeriodTimeline {
       const timeline = mergeReboots([...rows.values()]).map(markAsAlert);
@@ -169,17 +173,21 @@ export function nameAbsence(episode: Episode): 'down' | 'unreachable' | 'unrespo
   return episode.wasOutOfSight || episode.kind === 'host-unreachable' ? 'unreachable' : 'unresponsive';
 }
 
+/** A clock step does not change the id. */
+const toRowId = (key: string, at: number, { clockShiftMs }: Moment): string =>
+  `${key} ${Math.round(at - clockShiftMs)}`;
+
 const blankRow: PeriodRow = { kind: 'state', at: 0, severity: 'critical', text: '', short: '' };
 
 /** Returns rows with their ids. The episodes of a downtime have their own rows, so only its elections are left. */
-function toRows({ id, events, preexisting, ...entry }: TimelineEntry): [string, PeriodRow][] {
+function toRows({ id, events, preexisting, ...entry }: TimelineEntry, moment: Moment): [string, PeriodRow][] {
   const kind = entry.kind === 'note' && events[0]?.alertKey !== undefined ? 'alert' : entry.kind;
   const memberId = events.find(({ step }) => step !== undefined)?.subject;
   if (!entry.isDowntime) return [[id, { ...entry, shorter: entry.shorter, kind, memberId, isPartial: preexisting }]];
   return events
     .filter(({ category }) => category === 'leader')
     .map(({ at, text, shorter: [short = text] = [] }) => [
-      `leader ${at}`,
+      toRowId('leader', at, moment),
       { kind: 'note', at, endedAt: at, severity: 'info', text: short, short },
     ]);
 }

@@ -1,10 +1,9 @@
 import { getOrCreate } from '../../../util/collections.ts';
-import { isContinuous } from '../../history/history.ts';
+import { shiftTimes } from '../../history/elapsed-time.ts';
 import type { Moment } from '../../history/moment.ts';
 import type { NodeMaintenance } from '../../history/node-maintenance.ts';
 import { getWritesState } from '../../history/write-availability.ts';
 import { findReportedLeader } from '../../sample/raft-status.ts';
-import type { ClusterSample } from '../../sample/sample.ts';
 import type { StateColor } from '../../summary/state-definition.ts';
 import { getBadge } from '../../summary/states.ts';
 import { listLeaderChanges } from '../../view/leadership.ts';
@@ -13,7 +12,7 @@ import { createRevisionTracker, type DataVerdict } from './data-loss.ts';
 import { createMemberPeriod, getPeriodState, type MemberAggregator, type MemberPeriod } from './member-period.ts';
 import type { PeriodTimeline } from './period-timeline.ts';
 import { createPeriodTimeline, isWriteOutage } from './period-timeline.ts';
-import { createSpanTracker, noSpans, type SpanSummary, withSpan } from './spans.ts';
+import { createSpanTracker, noSpans, type SpanSummary, shiftSpans, withSpan } from './spans.ts';
 
 /** The statistics of a time range, for reports. Times are wall-clock ms. */
 export type Period = PeriodTimeline & {
@@ -25,7 +24,7 @@ export type Period = PeriodTimeline & {
   readonly missingSeconds: number;
   /** The longest configured poll interval. */
   readonly intervalSeconds: number;
-  /** Spans without samples. A gap that ends before it begins means that the clock was set back. */
+  /** Spans without samples. */
   readonly gaps: SpanSummary;
   /** The view of the last sample. */
   readonly lastView: ClusterView;
@@ -85,22 +84,26 @@ export function createPeriod(since = Number.NEGATIVE_INFINITY): PeriodAggregator
   const timeline = createPeriodTimeline(since);
   const counts = { samples: 0, seconds: 0, missingSeconds: 0, intervalSeconds: 0, leaderChanges: 0, gaps: noSpans };
   let lastView: ClusterView | undefined;
-  let last: ClusterSample | undefined;
+  let last: Moment | undefined;
+
+  function shiftClock(ms: number): void {
+    counts.gaps = shiftSpans(counts.gaps, ms);
+    for (const part of [revisions, columns, timeline, ...members.values()]) part.shiftClock(ms);
+  }
 
   function countSample(moment: Moment): void {
     counts.samples += 1;
     counts.intervalSeconds = Math.max(counts.intervalSeconds, moment.sample.intervalSeconds);
-    if (last) {
-      const isClockStep = !moment.previous && isContinuous(last, moment.sample);
-      const seconds = isClockStep ? moment.secondsSince(last) : Math.max(0, moment.at - last.at) / 1000;
-      counts.seconds += seconds;
-      if (!moment.previous && !isClockStep) counts.missingSeconds += seconds;
+    const seconds = moment.secondsSince(last ?? moment);
+    counts.seconds += seconds;
+    if (last && !moment.previous) {
+      counts.missingSeconds += seconds;
+      const at = last.at + moment.clockShiftMs - last.clockShiftMs;
+      counts.gaps = withSpan(counts.gaps, { at, endedAt: moment.at, isPartial: false });
     }
-    if (last && !moment.previous)
-      counts.gaps = withSpan(counts.gaps, { at: last.at, endedAt: moment.at, isPartial: false });
     if (listLeaderChanges(moment.changes('leader')).at(-1)?.to.sampleNumber === moment.sampleNumber)
       counts.leaderChanges += 1;
-    last = moment.sample;
+    last = moment;
   }
 
   return {
@@ -109,6 +112,7 @@ export function createPeriod(since = Number.NEGATIVE_INFINITY): PeriodAggregator
       const view = moment && moment.at >= since ? monitor.viewAt(number) : undefined;
       if (moment === undefined || view === undefined) return;
       const { sample } = moment;
+      if (last && moment.clockShiftMs !== last.clockShiftMs) shiftClock(moment.clockShiftMs - last.clockShiftMs);
       countSample(moment);
       revisions.add(sample);
       const isOutage = isWriteOutage(view);
@@ -173,7 +177,6 @@ export const maxPeriodColumns = 700;
 function createDownsampler() {
   let columns: PeriodColumn[] = [];
   let widthMs = 250;
-  let followsGap = false;
   const append = (column: PeriodColumn): void => {
     const last = columns.at(-1);
     if (last && Math.floor(last.at / widthMs) === Math.floor(column.at / widthMs))
@@ -182,17 +185,16 @@ function createDownsampler() {
   };
   return {
     add({ at, previous }: Moment, values: PeriodColumn['values']) {
-      followsGap ||= previous === undefined;
-      // After the clock is set back, skip the time range that is already covered.
-      if (at < (columns.at(-1)?.lastAt ?? at)) return;
-      append({ at, lastAt: at, followsGap, values });
-      followsGap = false;
+      append({ at, lastAt: at, followsGap: previous === undefined, values });
       while (columns.length > maxPeriodColumns) {
         const narrow = columns;
         columns = [];
         widthMs *= 2;
         narrow.forEach(append);
       }
+    },
+    shiftClock(ms: number) {
+      columns = columns.map((column) => shiftTimes(column, ms));
     },
     result: () => [...columns],
   };

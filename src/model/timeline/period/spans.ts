@@ -1,3 +1,4 @@
+import { shiftTimes } from '../../history/elapsed-time.ts';
 import type { Moment } from '../../history/moment.ts';
 
 /** An interval in wall-clock ms, from the first sample that meets a condition to the first that does not. */
@@ -19,7 +20,7 @@ export type SpanSummary = {
 
 export const noSpans: SpanSummary = { count: 0, seconds: 0, longest: [], isOngoing: false };
 
-export const getSpanSeconds = ({ at, endedAt }: TimeSpan): number => Math.max(0, endedAt - at) / 1000;
+export const getSpanSeconds = ({ at, endedAt }: TimeSpan): number => (endedAt - at) / 1000;
 
 const maxSpans = 50;
 
@@ -28,6 +29,11 @@ export const withSpan = (spans: SpanSummary, span: TimeSpan): SpanSummary => ({
   count: spans.count + 1,
   seconds: spans.seconds + getSpanSeconds(span),
   longest: [...spans.longest, span].sort((a, b) => getSpanSeconds(b) - getSpanSeconds(a)).slice(0, maxSpans),
+});
+
+export const shiftSpans = (spans: SpanSummary, ms: number): SpanSummary => ({
+  ...spans,
+  longest: spans.longest.map((span) => shiftTimes(span, ms)),
 });
 
 export type SpanTracker = {
@@ -41,8 +47,14 @@ export function createSpanTracker(): SpanTracker {
   let summary = noSpans;
   let open: TimeSpan | undefined;
   let wasActive: boolean | undefined;
+  let shiftMs = 0;
   return {
-    add({ at, previous }, isActive) {
+    add({ at, previous, clockShiftMs }, isActive) {
+      if (clockShiftMs !== shiftMs) {
+        summary = shiftSpans(summary, clockShiftMs - shiftMs);
+        open &&= shiftTimes(open, clockShiftMs - shiftMs);
+        shiftMs = clockShiftMs;
+      }
       let ended: TimeSpan | undefined;
       if (open && (!previous || !isActive)) {
         ended = previous && isActive === false ? { ...open, endedAt: at } : { ...open, isPartial: true };
