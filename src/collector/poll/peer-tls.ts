@@ -1,4 +1,4 @@
-import { findLatentCertificateFaults } from '../../model/checks/security/certificate-faults.ts';
+import { findLatentCertificateFaults } from '../../model/sample/certificate-faults.ts';
 import type { PeerTlsSample } from '../../model/sample/peer-port-sample.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
 import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';

@@ -139,6 +139,26 @@ function explainApproval(facts: Facts, member: MemberView): string[] {
   ].flatMap((text) => text || []);
 }
 
+/** Says how to release the lock of a member that is up and uncordoned. Undefined if there is a worse problem. */
+export function describeLeftoverLock(
+  { members, lock }: Facts,
+  { blockers, isTransient }: DrainAssessment,
+): Message | undefined {
+  const holder = members.find(({ id }) => id === lock?.memberId);
+  const release = blockers.find(({ id }) => id === 'lock')?.remedy;
+  if (!holder || holder.sample.node?.cordoned || typeof release !== 'object' || !isTransient) return undefined;
+  if (blockers.some(({ id, answer }) => id !== 'lock' && answer === 'no')) return undefined;
+  const condition = `If ${holder.label} is done`;
+  return {
+    text: `${holder.label} holds the lock. ${condition}: ${release.command}`,
+    shorter: [
+      `Locked. ${condition}: ${release.command}`,
+      `Locked. ${condition}, run drain-ready with --release.`,
+      `${holder.label} holds the lock.`,
+    ],
+  };
+}
+
 /** "Safe to take down: cp-1 or cp-2. For cp-3, move the leader first." Cached, as each frame needs it repeatedly. */
 export const summarizeSafeToStop: (view: ClusterView) => Message = memoizeRecent(buildSummary, 1);
 
@@ -147,8 +167,6 @@ function buildSummary(view: ClusterView): Message {
   const drains = listDrains(view).filter(({ memberId }) => up.some(({ id }) => id === memberId));
   const formatNames = (subset: readonly DrainAssessment[]) =>
     subset.length === drains.length ? 'one member' : joinLabels(subset, 'or');
-  const formatLeaderHint = (subset: readonly DrainAssessment[]) =>
-    subset.flatMap(({ leader, label }) => (leader ? ` For ${label}, move the leader first.` : [])).join('');
   // A countdown takes priority: the only member that is safe to stop right now is the one that just restarted.
   const waiting = drains.filter(({ secondsLeft }) => secondsLeft !== undefined);
   const [longest] = waiting.toSorted((a, b) => (b.secondsLeft ?? 0) - (a.secondsLeft ?? 0));
@@ -172,6 +190,17 @@ function buildSummary(view: ClusterView): Message {
   // The first samples cannot have seen a write yet, even on a busy cluster.
   if (safe.length === 0 && blocked.answer === 'unknown' && view.historySeconds < Math.max(5, view.intervalSeconds))
     return { text: 'Checking which member is safe to take down...', shorter: ['Checking...'] };
+  return describeLeftoverLock(view, blocked) ?? describeRefusal(drains, safe, blocked);
+}
+
+const formatLeaderHint = (drains: readonly DrainAssessment[]): string =>
+  drains.flatMap(({ leader, label }) => (leader ? ` For ${label}, move the leader first.` : [])).join('');
+
+function describeRefusal(
+  drains: readonly DrainAssessment[],
+  safe: readonly DrainAssessment[],
+  blocked: DrainAssessment,
+): Message {
   if (safe.length > 0) {
     const needed = drains.filter((drain) => !safe.includes(drain));
     return buildMessage(`Keep ${joinLabels(needed)} up`, blocked.brief, formatLeaderHint(safe));

@@ -177,11 +177,14 @@ function checkLeaderContact({ facts, healthy }: DrainContext): Refusal | undefin
   const unproven = healthy.filter(({ leaderContact }) => leaderContact !== 'proven');
   if (unproven.length === 0 || healthy.length - unproven.length >= facts.quorum.needed) return undefined;
   const failing = unproven.filter(({ leaderContact }) => leaderContact === 'failing');
-  const reason =
-    failing.length > 0
-      ? `reads through ${joinLabels(failing)} do not complete`
-      : `no proof yet that ${joinLabels(unproven)} ${plural(unproven, 'reaches', 'reach')} the leader`;
-  return unknown('leader-link', reason, 'if this lasts, check the peer network in both directions', true);
+  const remedy = 'if this lasts, check the peer network in both directions';
+  if (failing.length > 0) return wait('leader-link', `reads through ${joinLabels(failing)} do not complete`, remedy);
+  return unknown(
+    'leader-link',
+    `no proof yet that ${joinLabels(unproven)} ${plural(unproven, 'reaches', 'reach')} the leader`,
+    remedy,
+    true,
+  );
 }
 
 /** In an idle cluster, a hung disk or a link that drops large packets has no visible effect. */

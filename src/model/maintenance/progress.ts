@@ -167,8 +167,15 @@ const isFinished = (steps: NodeMaintenance | undefined): boolean =>
   (steps.backAt !== undefined || steps.isUpgrade === true || neededNoRestart(steps));
 
 /** Whether the node was drained and then uncordoned, although nothing kept it from a reboot. */
-const neededNoRestart = ({ drainedAt, downAt, backAt, wasInterrupted, isUpgrade }: NodeMaintenance): boolean =>
-  drainedAt !== undefined && downAt === undefined && backAt === undefined && !wasInterrupted && !isUpgrade;
+const neededNoRestart = ({
+  drainedAt,
+  downAt,
+  backAt,
+  returnedAt,
+  wasInterrupted,
+  isUpgrade,
+}: NodeMaintenance): boolean =>
+  drainedAt !== undefined && (downAt ?? backAt ?? returnedAt) === undefined && !wasInterrupted && !isUpgrade;
 
 const withoutRestart = 'uncordoned without a restart';
 
@@ -184,7 +191,7 @@ export function describeNotRestarted({ done, steps }: RollingMaintenance): strin
 /** "All 3 nodes were rebooted in 21m; writes never stopped." Undefined unless a maintenance has just ended. */
 export function summarizeEndedMaintenance(view: ClusterView): { headline: string; brief: string } | undefined {
   const maintenance = findRecentMaintenance(view);
-  if (maintenance?.endedAt === undefined) return undefined;
+  if (maintenance?.endedAt === undefined || [...maintenance.steps.values()].every(neededNoRestart)) return undefined;
   const { since, endedAt, unseen } = maintenance;
   // The summary would be misleading if writes have failed or a member has restarted since.
   if (sumWriteOutage(view.writeAvailability ?? [], endedAt, view.at).failedSeconds > 0) return undefined;

@@ -3,7 +3,7 @@ import { listForms, type Message } from '../core/message.ts';
 import { isVoter, listOtherAvailableVoters, listUnqueriedVoters } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import type { DrainAnswer } from './can-drain.ts';
-import { answerLabels, type DrainAssessment, listHeldVoters } from './can-drain.ts';
+import { answerLabels, type DrainAssessment, describeLeftoverLock, listHeldVoters } from './can-drain.ts';
 import { describeUnseenLinks } from './peer-links.ts';
 import { describeWorstVoter } from './voter-problems.ts';
 
@@ -102,16 +102,8 @@ export function toBlockedSignal(view: ClusterView, drain: DrainAssessment): Main
   if (blockers.length === 0) return undefined;
   const ask = `Ask on a node before you reboot ${label}`;
   if (view.kubernetes) return wait(`${ask}: etcdoc check --can-drain all`, `${ask}.`);
-  const holder = view.members.find(({ id }) => id === view.lock?.memberId);
-  const release = blockers.find(({ id }) => id === 'lock')?.remedy;
-  if (holder && !holder.sample.node?.cordoned && typeof release === 'object' && isTransient) {
-    const hint = `If ${holder.label} is done: ${release.command}`;
-    const short = `Locked. If ${holder.label} is done, run drain-ready with --release.`;
-    return {
-      ...wait(`${holder.label} still holds the lock. ${hint}`, `Locked. ${hint}`, short, keepAll),
-      answer: drain.answer,
-    };
-  }
+  const lock = describeLeftoverLock(view, drain);
+  if (lock) return { ...wait(lock.text, ...(lock.shorter ?? []), keepAll), answer: drain.answer };
   // The member's own blockers leave out its own problem, which can be the worst one.
   const lacksVoters = blockers[0]?.excess !== undefined;
   const brief = (lacksVoters && describeWorstVoter(view, view.members.filter(isVoter))) || drain.brief;

@@ -227,11 +227,15 @@ function describeBetweenNodes(view: ClusterView, maintenance: RollingMaintenance
   const notBack = view.members.find(({ id, shortfall }) => steps.has(id) && shortfall);
   if (notBack?.shortfall) return describeNotBack(view, notBack, notBack.shortfall);
   if (next === undefined) return undefined;
-  const headline = `${doubt ? 'At least ' : ''}${done.length} of ${view.quorum.voters} nodes ${plural(done, 'is', 'are')} done.`;
+  const notRestarted = describeNotRestarted(maintenance);
+  const count = `${doubt ? 'At least ' : ''}${done.length} of ${view.quorum.voters} nodes ${plural(done, 'is', 'are')} done.`;
+  // The operator can also have given up after the first cordon.
+  const isOnlyStep = notRestarted !== undefined && done.length === 1;
+  const headline = isOnlyStep ? `${notRestarted}.` : count;
   const notRebooted = done.filter(({ id }) => isRebootInDoubt(steps.get(id) ?? {}));
   const known = [
     notRebooted.length > 0 && `etcd restarted on ${joinLabels(notRebooted)}, but no reboot was reported`,
-    describeNotRestarted(maintenance),
+    !isOnlyStep && notRestarted,
     ...unseen.map(
       ({ node, hasRebooted, seenAt }) =>
         `${node} was ${hasRebooted ? 'rebooted' : 'restarted'} at ${formatClock(seenAt)}`,

@@ -64,9 +64,11 @@ export function findVoterProblem(member: MemberView): VoterProblem | undefined {
 }
 
 /** The problems that can leave a member's state and disk latency normal. */
-function findWeakness({ starvation, leaderLosses }: MemberView): VoterProblem | undefined {
+function findWeakness({ starvation, isFlapping, hasSlowReads, leaderLosses }: MemberView): VoterProblem | undefined {
   const minor = { isTransient: true, isMinor: true };
   if (starvation?.isHarmful) return { ...minor, text: describeStarvation(starvation) };
+  if (isFlapping) return { ...minor, text: 'keeps dropping out' };
+  if (hasSlowReads) return { ...minor, text: 'serves reads slowly' };
   return leaderLosses && { ...minor, text: 'keeps losing the leader' };
 }
 

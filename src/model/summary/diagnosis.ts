@@ -131,9 +131,13 @@ function blamesNeededVoter(view: ClusterView, approved: string | undefined): boo
   const [first] = approved === undefined ? [] : rankProblems(view, undefined);
   if (first === undefined || first.isStanding) return false;
   const findings = 'check' in first.source ? [first.source] : first.source.explains;
-  return (
-    view.members.some((member) => member.id === first.subject && member.label !== approved && isVoter(member)) &&
-    findings.some(({ check, severity }) => severity !== 'info' && findCheck(check)?.tags !== undefined)
+  const isNeeded = (id: string | undefined) =>
+    view.members.some((member) => member.id === id && member.label !== approved && isVoter(member));
+  // A problem of several members, such as a slow network, has a finding for each.
+  const isShared = !view.members.some(({ id }) => id === first.subject);
+  return findings.some(
+    ({ check, severity, subject }) =>
+      severity !== 'info' && findCheck(check)?.tags !== undefined && isNeeded(isShared ? subject : first.subject),
   );
 }
 

@@ -2,6 +2,7 @@ import { sum } from '../../util/math.ts';
 import type { Reading } from '../core/reading.ts';
 import { isBreached } from '../core/severity.ts';
 import { timings } from '../core/timings.ts';
+import { findEpisodeSeries } from '../history/episode-series.ts';
 import { findLastStart, getSecondsSinceRestart, listEpisodes } from '../history/episodes.ts';
 import { findLastScrapeOfProcess, hasStoredEntry } from '../history/member-history.ts';
 import type { Moment } from '../history/moment.ts';
@@ -181,6 +182,8 @@ function deriveMemberView(evidence: MemberEvidence, state: MemberState, leader: 
     slowness: evidence.slowness,
     starvation: assessStarvation(moment, { id: member.id, label, sample: member, readings }, symptoms),
     leaderContact: assessLeaderContact(moment, member, leader),
+    hasSlowReads: isBreached(read('linearizableReadSeconds').level) && !isExpected('linearizableReadSeconds'),
+    isFlapping: findEpisodeSeries(moment, member.id).length > 0,
     mayHaveSlowNetwork: canHaveSlowNetwork(evidence),
     latency: evidence.latency,
     relayAgeSeconds: measureRelayAge(context),
@@ -204,7 +207,7 @@ function measureRelayAge({ member: { metrics }, moment }: MetricContext): number
 function measureResponseAge({ member, moment }: MetricContext): number | undefined {
   if (hasResponded(member)) return 0;
   const lastResponseAt = moment.memberChanges(member.id, 'access').at(-1)?.previousAt;
-  return lastResponseAt === undefined ? undefined : Math.max(0, (moment.at - lastResponseAt) / 1000);
+  return lastResponseAt === undefined ? undefined : (moment.at - lastResponseAt) / 1000;
 }
 
 /** Reads the last page, so that a slow scrape or a lost tunnel does not make the uptime unknown. */

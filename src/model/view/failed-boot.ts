@@ -6,11 +6,13 @@ import type { ColumnDefinition, Moment } from '../history/moment.ts';
 import { isStillDown, type NodeMaintenance } from '../history/node-maintenance.ts';
 import { isMisconfigured } from '../sample/absence.ts';
 import { isConnectionRejected, isHostUnreachable, isOnThisHost } from '../sample/access.ts';
+import { findCertificateFaults, isSelfSigned } from '../sample/certificate-faults.ts';
 import { hasExitError } from '../sample/log-sample.ts';
+import { findLeaderSample } from '../sample/raft-status.ts';
 import type { MemberSample } from '../sample/sample.ts';
+import { sumSeries } from '../sample/series-index.ts';
 import { hasIssue, isStarting, type MemberState } from './member-state.ts';
 import { getRenewals } from './node-return.ts';
-import { hasNeverSeenLeader } from './starting.ts';
 
 /**
  * Whether a member that went down for a maintenance is failing on a host that is up, which no reboot explains. A normal
@@ -23,7 +25,10 @@ export function isFailingOnLiveHost(moment: Moment, member: MemberSample, state:
     .at(-1)
     ?.value.findLast(({ memberId }) => memberId === id);
   if (steps === undefined || !isStillDown(steps)) return false;
-  if (isMisconfigured(member) || hasIssue({ state }, 'cut-off') || state.kind === 'crash-looping') return true;
+  const isWaiting = isStarting({ state }, 'waiting-for-peers');
+  if (isMisconfigured(member) || (isWaiting && hasBadCertificate(member, moment.at))) return true;
+  if (state.kind === 'crash-looping' || hasIssue({ state }, 'cut-off') || hasIssue({ state }, 'defragmenting'))
+    return true;
   if (findRecentExits(moment, id).isLoop || hasFailedLocally(moment, member, steps)) return true;
   const hasLasted = (sign: ColumnDefinition, seconds: number): boolean => {
     const column = moment.column(sign, id);
@@ -32,7 +37,8 @@ export function isFailingOnLiveHost(moment: Moment, member: MemberSample, state:
   };
   const episode = findOngoingEpisode(moment, id);
   const isOldProcess = episode?.lastSeenAt !== undefined && !wasGone(episode) && episode.outcome !== 'restarted';
-  const lacksPeers = isStarting({ state }, 'waiting-for-peers') && hasNeverSeenLeader(member);
+  // Without any metrics, a member that loads its data also seems to wait.
+  const lacksPeers = isWaiting && moment.sample.members.some(({ metrics }) => metrics !== undefined);
   // The last probe of a shutdown can be repeated for as long again.
   const phaseSeconds = 2 * timings.shutdownSeconds;
   return (
@@ -40,7 +46,18 @@ export function isFailingOnLiveHost(moment: Moment, member: MemberSample, state:
     hasLasted(lacksPeerPort, moment.historySeconds() < 2 * timings.startSeconds ? 0 : timings.startSeconds) ||
     hasLasted(lacksClientPort, phaseSeconds) ||
     ((isOldProcess || lacksPeers) && hasLasted(hasProcess, phaseSeconds)) ||
+    (isOldProcess && hasLasted(servesOnlyMetrics, hangSeconds)) ||
+    (isStarting({ state }, 'catching-up') && hasLasted(getsNoSnapshot, timings.joinSeconds)) ||
     hasLasted(isHostUp, timings.bootSeconds)
+  );
+}
+
+function hasBadCertificate({ peerPort, peerUrls }: MemberSample, at: number): boolean {
+  const certificate = peerPort?.certificate;
+  return (
+    certificate !== undefined &&
+    !isSelfSigned(certificate) &&
+    findCertificateFaults(certificate, peerUrls[0], [], at).length > 0
   );
 }
 
@@ -72,6 +89,22 @@ const isRunning = (member: MemberSample): boolean =>
   isPeerPortOpen(member) || (member.metrics !== undefined && member.metrics.relay === undefined);
 
 const hasProcess = defineSign(isRunning);
+
+const hangSeconds = 3;
+
+/** A shutdown closes the client port instead. */
+const servesOnlyMetrics = defineSign(
+  ({ metrics, statusError }) => metrics !== undefined && !metrics.relay && statusError?.kind === 'timeout',
+);
+
+const getsNoSnapshot = defineSign((member, { sample }) => {
+  const page = findLeaderSample(sample)?.metrics?.set;
+  return (
+    isRunning(member) &&
+    page !== undefined &&
+    !sumSeries(page, 'etcd_network_snapshot_send_inflights_total', { To: member.id })
+  );
+});
 
 const lacksPeerPort = defineSign(
   (member) => member.peerPort?.clientState === 'silent' && !isPeerPortOpen(member) && isDirect(member),

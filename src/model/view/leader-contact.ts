@@ -12,10 +12,7 @@ import { getPageSpan, sumIncrease } from '../history/page-span.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { isUnavailable } from './member-state.ts';
 import { findLeader } from './members.ts';
-import type { ClusterView, MemberView } from './view.ts';
-
-/** `failing`: a linearizable read through the member has failed, or is still waiting. */
-export type LeaderContact = 'proven' | 'unproven' | 'failing';
+import type { ClusterView, LeaderContact, MemberView } from './view.ts';
 
 /**
  * Whether the leader has recently heard from a member. Stored entries prove only the other direction. The proof is a
@@ -31,10 +28,7 @@ export function assessLeaderContact(
   if (status && (isReadOverdue || (read?.error && read.error.kind !== 'auth'))) return 'failing';
   if (id === leader.id) return 'proven';
   const first = moment.since(Math.max(timings.leaderProofSeconds, 2.5 * moment.sample.intervalSeconds));
-  // A read from before the clock was set back seems to be in the future.
-  const latest = moment.at + timings.leaderProofSeconds * 1000;
-  if (read?.seconds !== undefined && read.at >= Math.max(first.at, leader.since ?? 0) && read.at < latest)
-    return 'proven';
+  if (read?.seconds !== undefined && read.at >= Math.max(first.at, leader.since ?? 0)) return 'proven';
   const span = getPageSpan(moment, leader.id, trafficSeconds);
   return sumIncrease(span, 'etcd_network_peer_received_bytes_total', { From: id }) > 0 ? 'proven' : 'unproven';
 }

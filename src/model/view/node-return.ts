@@ -47,11 +47,13 @@ export function findNodeShortfall(moment: Moment, member: MemberSample): NodeSho
 export const isOverdue = ({ seconds }: NodeShortfall): boolean => seconds >= timings.leaseOverdueSeconds;
 
 /** "the API server of cp-2 is not back", or "its API server is not back" without a label. */
-export function describeShortfall({ programs, isSinceRestart }: NodeShortfall, label?: string): string {
+export function describeShortfall(shortfall: NodeShortfall, label?: string): string {
+  const { programs, isSinceRestart } = shortfall;
   const names = programs.length === 0 ? 'node' : joinNames(programs);
   const subject = label === undefined ? `its ${names}` : `the ${names} of ${label}`;
   if (programs.length === 0) return `${subject} is not ready`;
-  if (isSinceRestart) return `${subject} ${plural(programs, 'is', 'are')} not back`;
+  if (isSinceRestart)
+    return `${subject} ${plural(programs, 'is', 'are')} not back${isOverdue(shortfall) ? '' : ' yet'}`;
   return `${subject} ${plural(programs, 'has an expired lease', 'have expired leases')}`;
 }
 

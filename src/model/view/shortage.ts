@@ -1,13 +1,13 @@
 import { formatBytes, formatCount, formatRatio, formatSeconds } from '../../util/format.ts';
 import { isPresent } from '../core/step.ts';
 import type { ColumnDefinition, Moment } from '../history/moment.ts';
+import type { Readings } from '../metrics/custom-metrics.ts';
 import { evaluateHostRate, evaluateQuery } from '../metrics/evaluate-query.ts';
 import { createMetricContext } from '../metrics/evaluation.ts';
 import { type MetricQuery, quantile, rate } from '../metrics/query.ts';
 import { metricRegistry } from '../metrics/registry.ts';
 import { hasSlowResponse, hasSlowScrape, hasSlowStatus } from '../sample/access.ts';
 import type { MemberSample } from '../sample/sample.ts';
-import type { MemberView } from './view.ts';
 
 /** A lack of CPU or memory that slows a member down. */
 export type Shortage = {
@@ -23,7 +23,12 @@ export type Shortage = {
   readonly isConclusive?: boolean;
 };
 
-export type ShortageSubject = Pick<MemberView, 'id' | 'label' | 'sample' | 'readings'>;
+export type ShortageSubject = {
+  readonly id: string;
+  readonly label: string;
+  readonly sample: MemberSample;
+  readonly readings: Readings;
+};
 
 /** A shortage counts as ongoing through pauses up to this long. */
 const maxPauseSeconds = 8;

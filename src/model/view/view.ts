@@ -28,7 +28,6 @@ import type {
 import type { Cause } from './cause.ts';
 import type { ControlPlaneView } from './control-plane.ts';
 import type { Alert, EventEntry, Finding, UnmeasuredCheck } from './finding.ts';
-import type { LeaderContact } from './leader-contact.ts';
 import type { MemberState } from './member-state.ts';
 import type { NodeShortfall } from './node-return.ts';
 import type { Slowness } from './slowness.ts';
@@ -234,6 +233,10 @@ export type MemberView = {
   readonly slowness?: Slowness | undefined;
   readonly starvation?: Starvation | undefined;
   readonly leaderContact?: LeaderContact | undefined;
+  /** Its linearizable reads exceed the default threshold. */
+  readonly hasSlowReads?: boolean | undefined;
+  /** It has dropped out repeatedly, and is expected to again. */
+  readonly isFlapping?: boolean | undefined;
   /** Set if the member keeps losing a leader that the others keep. */
   readonly leaderLosses?: LeaderLosses | undefined;
   /** A longer history could show that the member has a slow network. */
@@ -269,3 +272,6 @@ export const blankView: ClusterView = {
   alerts: [],
   events: [],
 };
+
+/** `failing`: a linearizable read through the member has failed, or is still waiting. */
+export type LeaderContact = 'proven' | 'unproven' | 'failing';

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { memo, type ReactElement } from 'react';
-import { findPeerCertificate } from '../../model/checks/security/certificate-faults.ts';
 import { getBackupAgeSeconds } from '../../model/sample/backup-sample.ts';
+import { findPeerCertificate } from '../../model/sample/certificate-faults.ts';
 import { measureLeaderTenure } from '../../model/view/leader-tenure.ts';
 import { countActiveLeases } from '../../model/view/leases.ts';
 import type { ClusterView } from '../../model/view/view.ts';

@@ -8,6 +8,7 @@ describe('linearizable-read', () => {
   const read = (linearizable: MemberPlan['linearizable'], more: MemberPlan = {}) =>
     [0, 2].map((at) =>
       sampleCluster(at, {
+        a: { linearizable: { at: startTimeMs + at, seconds: 0.002 } },
         b: {
           page: makePage(at),
           ...more,

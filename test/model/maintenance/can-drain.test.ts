@@ -200,7 +200,10 @@ describe('whether a member is safe to stop', () => {
   });
   test('yes, with a note, while another serves only metrics', () => {
     const page = (at: number) => makePage(at, { etcd_server_proposals_committed_total: 1000 + at });
-    const view = simulateView(4, (at) => ({ c: { status: false, page: page(at) } }));
+    const view = simulateView(4, (at) => ({
+      a: { page: makePage(at, { [`etcd_network_peer_received_bytes_total{From="${toMemberId('c')}"}`]: 500 * at }) },
+      c: { status: false, page: page(at) },
+    }));
     expect(formatReasons(view, 'b')).toContain('only the metrics of c are reachable, not the API');
   });
 });

@@ -123,11 +123,16 @@ test('rebooting the only member never shows GO and produces one line', () => {
 });
 
 describe('an alarm', () => {
-  const late: RebootSchedules = { b: rollingReboot.b, c: { cordoned: 200, down: 230 } };
+  const late: RebootSchedules = { b: rollingReboot.b, c: { cordoned: 200, down: 230, isOff: true } };
   test.each<[string, number, RebootSchedules, RegExp]>([
     ['not yet late', 410, late, /^MAINTENANCE c is rebooting.*01$/],
     ['late', 416, late, /^AT RISK c has been down for 3m06s; b took 50s\. \| STOP .*11$/],
-    ['late with nothing learned', 622, { b: rebooting }, /^AT RISK b has been down for 10m02s\..*11$/],
+    [
+      'late with nothing learned',
+      622,
+      { b: { ...rebooting, isOff: true } },
+      /^AT RISK b has been down for 10m02s\..*11$/,
+    ],
     [
       'two cordons',
       14,

@@ -70,14 +70,16 @@ test('a reboot half an hour before the first cordon is neither counted nor offer
   expect(last).toContain('At least 2 of 3 nodes are done. WAIT Check whether b is done: it was rebooted at');
 });
 
-test('a maintenance that follows a finished one starts from zero', () => {
+test('a maintenance that follows unwatched reboots starts from zero, and names them', () => {
   const earlier = { a: scheduleReboot(700), b: scheduleReboot(800), c: scheduleReboot(900) };
   const screens = listScreens([
     ...simulateReboots(1008, earlier, { first: 1000 }),
     ...simulateReboots(1100, { ...earlier, a: scheduleReboot(1010) }, { first: 1010 }),
   ]);
   expect(screens[0]).toContain('DONE Nothing is left to do: all 3 nodes were rebooted');
-  expect(screens.at(-1)).toBe('MAINTENANCE 1 of 3 nodes is done. GO c is next.');
+  expect(screens.at(-1)).toBe(
+    'MAINTENANCE At least 1 of 3 nodes is done. WAIT Check whether c is done: it was rebooted at 14:15:20.',
+  );
 });
 
 // Both recordings show one rolling reboot of cp-2, cp-1 and cp-3 under real kubelets, with RKE2's listen addresses.

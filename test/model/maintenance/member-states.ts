@@ -3,7 +3,7 @@ import type { MonitorOptions } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { makeSlowPage, makeView } from '../causes/views.ts';
-import { type MemberPlan, makePage, makeSample, type Page, startTimeMs, toMemberId } from '../samples.ts';
+import { type MemberPlan, makePage, makeSample, type Page, startTimeMs, toMemberId, withRead } from '../samples.ts';
 
 /** The `errors` of a Status response while the member has raised an alarm. */
 export const makeAlarmErrors = (name: string, type: 'NOSPACE' | 'CORRUPT'): string[] => [
@@ -56,7 +56,7 @@ export function buildSample(seconds: number, cluster: Cluster): ClusterSample {
     const plan = typeof state === 'string' ? memberStates[state] : state;
     return [name, { page: makePage(seconds), node: {}, ...plan(seconds) }];
   });
-  return makeSample({ seconds, interval: 4, members: Object.fromEntries(members) });
+  return withRead(makeSample({ seconds, interval: 4, members: Object.fromEntries(members) }));
 }
 
 /** Three samples are the shortest history in which every state above is detected. */

@@ -5,6 +5,7 @@ import { pickSuccessor } from '../../../src/model/maintenance/successor.ts';
 import type { Thresholds } from '../../../src/model/metrics/thresholds.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
+import { withRead } from '../samples.ts';
 import { formatUtcTime, watchSamples } from '../watch-recording.ts';
 import { listDrainable } from './member-states.ts';
 
@@ -22,7 +23,12 @@ describe('the drain gate', () => {
   });
 
   test('approves once leadership is stable after a series of elections', async () => {
-    const view = await replayToEnd('elections-then-calm');
+    // The recording has neither reads nor peer traffic.
+    const samples = await Array.fromAsync(
+      readSamples('test/fixtures/drain-gate/elections-then-calm.ndjson.gz'),
+      withRead,
+    );
+    const view = (await watchSamples(samples, 'screen')).views.at(-1) ?? expect.fail('no samples');
     expect(getDiagnosis(view).badge.label).toBe('HEALTHY');
     expect(listDrainable(view)).toHaveLength(3);
   });
@@ -67,6 +73,8 @@ describe('maintenance on Kubernetes', () => {
       .filter(({ at }) => formatUtcTime(at) >= '14:22:44')
       .map((view) => getDiagnosis(view).badge.label);
     expect(new Set(badges)).toEqual(new Set(['MAINTENANCE']));
-    expect(getDiagnosis(findViewAt(views, '14:25:30')).headline).toContain('cp-1 is back after 2m32s');
+    expect(getDiagnosis(findViewAt(views, '14:25:30')).headline).toBe(
+      'etcd is back on cp-1, but its API server is not back yet.',
+    );
   });
 });

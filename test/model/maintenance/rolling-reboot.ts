@@ -11,6 +11,8 @@ export type RebootSchedule = Readonly<
 > & {
   readonly node?: (seconds: number) => Partial<MemberNode>;
   readonly hangs?: boolean;
+  /** The host does not respond. By default it refuses connections, which shows that it is up. */
+  readonly isOff?: boolean;
 };
 
 /** The reboot schedule of each member, by name. */
@@ -67,6 +69,8 @@ function planMemberAt(seconds: number, schedule: RebootSchedule): MemberPlan {
   const node = { cordoned, bootId: isPast(back) ? 'second' : 'first', ...pods, ...schedule.node?.(seconds) };
   if (isPast(back))
     return { node, page: makePage(seconds - back, { process_start_time_seconds: toWallMs(back) / 1000 }) };
+  if (isPast(schedule.down) && schedule.isOff)
+    return { node, status: false, error: 'timeout', errorCode: 'connect-timeout' };
   if (isPast(schedule.down)) return { node, status: false, error: schedule.hangs ? 'timeout' : 'refused' };
   return { node, page: makePage(seconds) };
 }

@@ -118,7 +118,7 @@ test("line 2 gives the gate's answer if only the drained member is slow", () => 
 
 test.each([
   ['a slow read through one voter blocks', 0.002, ['b is SLOW (read latency 2.5 s)']],
-  ['equally slow reads do not block', 2.5, []],
+  ['a slow read through every voter blocks', 2.5, ['a serves reads slowly']],
 ])('without metrics, %s the drain', (_, otherSeconds, blockers) => {
   const plan: Plan = (second) => {
     const readIn = (seconds: number): MemberPlan => ({

@@ -1,7 +1,6 @@
 import { stripUrlScheme } from '../../../util/address.ts';
 import { joinNames } from '../../../util/format.ts';
 import { quoteShellArg } from '../../../util/strings.ts';
-import { type CertificateFault, findPeerCertificate } from '../../checks/security/certificate-faults.ts';
 import { findFaultyCertificates, isTargetIsolated } from '../../checks/security/peer-certificate.ts';
 import { showExpiryStep } from '../../commands/distributions.ts';
 import {
@@ -11,6 +10,7 @@ import {
   type PolledTarget,
 } from '../../commands/polled-targets.ts';
 import { type CommandStep, rotateCaAdvice } from '../../core/step.ts';
+import { type CertificateFault, findPeerCertificate } from '../../sample/certificate-faults.ts';
 import { servesPeersOnly } from '../../sample/peer-port-sample.ts';
 import type { Finding } from '../../view/finding.ts';
 import { type CauseContext, type CauseDefinition, detail } from '../cause-definition.ts';

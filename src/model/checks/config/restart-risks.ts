@@ -5,17 +5,17 @@ import type { CheckId } from '../../core/check-id.ts';
 import { rotateCaAdvice } from '../../core/step.ts';
 import { timings } from '../../core/timings.ts';
 import { seesLeader } from '../../sample/access.ts';
-import type { CaFile, VolatileData } from '../../sample/host-sample.ts';
-import type { Facts } from '../../view/facts.ts';
-import { isVoter } from '../../view/quorum.ts';
-import type { MemberView } from '../../view/view.ts';
-import { type Check, type CheckFinding, listUnmeasured } from '../check.ts';
 import {
   type CertificateFault,
   findLatentCertificateFaults,
   findPeerCertificate,
   rejectsIssuer,
-} from '../security/certificate-faults.ts';
+} from '../../sample/certificate-faults.ts';
+import type { CaFile, VolatileData } from '../../sample/host-sample.ts';
+import type { Facts } from '../../view/facts.ts';
+import { isVoter } from '../../view/quorum.ts';
+import type { MemberView } from '../../view/view.ts';
+import { type Check, type CheckFinding, listUnmeasured } from '../check.ts';
 
 /** A problem that is harmless while a member runs, but takes effect at its next restart. */
 export type RestartRisk = {

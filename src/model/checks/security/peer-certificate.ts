@@ -2,6 +2,7 @@ import { listPolledTargets, type PolledTarget } from '../../commands/polled-targ
 import { timings } from '../../core/timings.ts';
 import type { Moment } from '../../history/moment.ts';
 import { seesLeader } from '../../sample/access.ts';
+import { type CertificateFault, findCertificateFaults, isSelfSigned } from '../../sample/certificate-faults.ts';
 import {
   certificateUsages,
   type PeerCertificate,
@@ -11,7 +12,6 @@ import {
 import type { Facts } from '../../view/facts.ts';
 import type { Check } from '../check.ts';
 import { describeCertificateFaults, listLatentFaults } from '../config/restart-risks.ts';
-import { type CertificateFault, findCertificateFaults, isSelfSigned } from './certificate-faults.ts';
 
 export const peerCertificateCheck: Check = {
   id: 'peer-certificate',

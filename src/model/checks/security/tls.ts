@@ -3,9 +3,9 @@ import { formatDuration } from '../../../util/format.ts';
 import { formatDay } from '../../../util/time.ts';
 import type { Levels } from '../../metrics/registry/entry.ts';
 import { findBreachedLevel } from '../../metrics/thresholds.ts';
+import { findPeerCertificate } from '../../sample/certificate-faults.ts';
 import type { Facts } from '../../view/facts.ts';
 import { type Check, type CheckFinding, listUnmeasured, sharedRemedies } from '../check.ts';
-import { findPeerCertificate } from './certificate-faults.ts';
 
 const daySeconds = 86_400;
 

@@ -1,9 +1,9 @@
-import { parseUrlHost } from '../../../util/address.ts';
-import { joinNames } from '../../../util/format.ts';
-import { formatDay, formatIsoTime } from '../../../util/time.ts';
-import { getMemberLabel } from '../../sample/access.ts';
-import { certificateUsages, type PeerCertificate } from '../../sample/peer-port-sample.ts';
-import type { MemberSample } from '../../sample/sample.ts';
+import { parseUrlHost } from '../../util/address.ts';
+import { joinNames } from '../../util/format.ts';
+import { formatDay, formatIsoTime } from '../../util/time.ts';
+import { getMemberLabel } from './access.ts';
+import { certificateUsages, type PeerCertificate } from './peer-port-sample.ts';
+import type { MemberSample } from './sample.ts';
 
 /** One reason why peers reject a certificate. */
 export type CertificateFault = {
