@@ -7,6 +7,7 @@ const scaled = [
   'drainBlockerGraceSeconds',
   'idleClusterSeconds',
   'lockLeaseSeconds',
+  'leaseOverdueSeconds',
   'growthWatchSeconds',
   'bundleSeconds',
 ] as const;

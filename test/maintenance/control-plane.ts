@@ -7,7 +7,7 @@ import { startCluster } from '../lab/cluster.ts';
 import { createFakeKubernetes } from '../lab/kubernetes-nodes.ts';
 import { moveLeader } from '../lab/leadership.ts';
 import { startLoad } from '../lab/load.ts';
-import type { LabMember } from '../lab/member.ts';
+import { isRunning, type LabMember } from '../lab/member.ts';
 import type { ClusterOptions } from '../lab/options.ts';
 import { buildConnectionFlags, runOnCluster } from '../scenarios/program.ts';
 import { openProgram } from '../terminal/program.ts';
@@ -29,6 +29,11 @@ export async function startControlPlane({ remote, ...options }: ControlPlaneOpti
   onTestFinished(async () => void (await load.stop()));
   const kubernetes = createFakeKubernetes(cluster);
   await kubernetes.addNodes(nodes);
+  const kubelets = setInterval(() => {
+    for (const [index, node] of nodes.entries())
+      if (isRunning(members[index] as LabMember)) kubernetes.renewLease(node).catch(() => undefined);
+  }, 3000);
+  onTestFinished(() => clearInterval(kubelets));
   const emptyHost = join(cluster.directory, 'host');
   mkdirSync(emptyHost);
   const config = writeLenientConfig(cluster.directory);
