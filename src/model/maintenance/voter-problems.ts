@@ -7,7 +7,7 @@ import {
   plural,
 } from '../../util/format.ts';
 import { timings } from '../core/timings.ts';
-import { lacksAddress, seesLeader } from '../sample/access.ts';
+import { findStalledScrapeUrl, lacksAddress, seesLeader } from '../sample/access.ts';
 import { servesPeersOnly } from '../sample/peer-port-sample.ts';
 import { maxCaughtUpLag } from '../sample/raft-status.ts';
 import { getCurrentState, hasIssue, type MemberIssue } from '../view/member-state.ts';
@@ -64,11 +64,13 @@ export function findVoterProblem(member: MemberView): VoterProblem | undefined {
 }
 
 /** The problems that can leave a member's state and disk latency normal. */
-function findWeakness({ starvation, isFlapping, hasSlowReads, leaderLosses }: MemberView): VoterProblem | undefined {
+function findWeakness(member: MemberView): VoterProblem | undefined {
+  const { starvation, isFlapping, hasSlowReads, leaderLosses, sample } = member;
   const minor = { isTransient: true, isMinor: true };
   if (starvation?.isHarmful) return { ...minor, text: describeStarvation(starvation) };
   if (isFlapping) return { ...minor, text: 'keeps dropping out' };
   if (hasSlowReads) return { ...minor, text: 'serves reads slowly' };
+  if (findStalledScrapeUrl(sample) !== undefined) return { ...minor, text: 'does not serve its metrics in time' };
   return leaderLosses && { ...minor, text: 'keeps losing the leader' };
 }
 

@@ -133,12 +133,10 @@ function blamesNeededVoter(view: ClusterView, approved: string | undefined): boo
   const findings = 'check' in first.source ? [first.source] : first.source.explains;
   const isNeeded = (id: string | undefined) =>
     view.members.some((member) => member.id === id && member.label !== approved && isVoter(member));
+  const faults = findings.filter(({ severity }) => severity !== 'info');
+  if (view.members.some(({ id }) => id === first.subject)) return faults.length > 0 && isNeeded(first.subject);
   // A problem of several members, such as a slow network, has a finding for each.
-  const isShared = !view.members.some(({ id }) => id === first.subject);
-  return findings.some(
-    ({ check, severity, subject }) =>
-      severity !== 'info' && findCheck(check)?.tags !== undefined && isNeeded(isShared ? subject : first.subject),
-  );
+  return faults.some(({ check, subject }) => findCheck(check)?.tags !== undefined && isNeeded(subject));
 }
 
 function diagnoseProblems(view: ClusterView, state: StateDefinition, notes: readonly string[]): Diagnosis {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { assessDrains, summarizeSafeToStop } from '../../../src/model/maintenance/can-drain.ts';
 import { createMonitor, screenOptions } from '../../../src/model/monitor.ts';
-import type { ClusterSample, MemberSample } from '../../../src/model/sample/sample.ts';
+import type { ClusterSample, ErrorCode, MemberSample } from '../../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { removeMetrics } from '../../oracle/reduce-evidence.ts';
 import { makeHostSample, sampleCluster, toMemberId } from '../samples.ts';
@@ -97,12 +97,31 @@ test('a host that refuses connections is booting for three minutes, and has fail
   expect(watch(samples).screen).toMatch(/^AT RISK b is down\. \| STOP/);
 });
 
+const withoutPage = (code: ErrorCode): Partial<MemberSample> => {
+  const error = { kind: 'timeout', code, text: 'timed out' } as const;
+  return { metrics: undefined, metricsError: { ...error, attempts: [{ ...error, url: 'http://c:2381/metrics' }] } };
+};
+
+test.each([
+  [0, '| GO Reboot b now.'],
+  [60, '| WAIT drain-ready allows b, but'],
+])('a metrics port that is firewalled from second %i does not close the gate', (from, line) => {
+  const samples = simulateReboots(90, { b: { cordoned: 10, drained: 12 } }).map((sample, index) => ({
+    ...sample,
+    members: sample.members.map((member) =>
+      member.name === 'c' && 2 * index >= from ? { ...member, ...withoutPage('connect-timeout') } : member,
+    ),
+  }));
+  expect(watch(samples)).toMatchObject({ screen: expect.stringContaining(line), answers: 'wait yes wait' });
+});
+
 describe('b is not approved', () => {
   const drained = simulateReboots(40, { b: { cordoned: 10, drained: 12 } });
 
   test.each<[string, (member: MemberSample, second: number) => Partial<MemberSample>]>([
     ['no proof yet that c reaches the leader', () => ({ linearizable: { at: toWallMs(20), seconds: 0.002 } })],
     ['reads through c do not complete', () => ({ isReadOverdue: true })],
+    ['c does not serve its metrics in time', (_, second) => (second < 30 ? {} : withoutPage('response-timeout'))],
     [
       'c is starved of CPU',
       ({ status, metrics }, second) => ({
