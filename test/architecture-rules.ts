@@ -55,6 +55,7 @@ const moduleOrder: Readonly<Partial<Record<Layer, readonly string[]>>> = {
     'wal',
     'nodes',
     'host',
+    'local-node',
     'poll',
   ],
   daemon: ['state', 'log', 'outputs', 'http', 'peers'],

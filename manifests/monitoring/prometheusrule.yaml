@@ -490,6 +490,12 @@ spec:
             summary: "etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ $labels.member }}: the member does not run with the settings in its files."
             description: Run etcdoc check on its host, which shows both values.
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#configuration-risks'
+        - alert: EtcdLocalNode
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="local-node", severity=~"warning|critical"}) > 0
+          annotations:
+            summary: "etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ $labels.member }}: the node cannot use its etcd."
+            description: Run etcdoc check on its host, which names the reason.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#configuration-risks'
         - alert: EtcdLimit
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check=~"limit-.+", severity=~"warning|critical"}) > 0
           annotations:

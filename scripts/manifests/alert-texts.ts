@@ -218,6 +218,10 @@ export const alertTexts: Readonly<Partial<Record<CheckId, { readonly problem: st
   'file-system-hung': { problem: "a file system with etcd's data or log is not responding" },
   'backup-age': { problem: 'there is no recent intact backup' },
   'log-warning': { problem: 'etcd keeps logging the same warning' },
+  'local-node': {
+    problem: 'the node cannot use its etcd',
+    remedy: 'Run etcdoc check on its host, which names the reason.',
+  },
   'repeated-failure': { problem: 'the member keeps failing' },
   'leases-stale': { problem: 'Kubernetes leases are not being renewed' },
 };

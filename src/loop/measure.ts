@@ -29,6 +29,8 @@ export type SamplingExtension = {
   readonly maxMs: number;
   /** The user asked for `maxMs`, so it is granted even if the regular samples are late. */
   readonly isRequested?: boolean | undefined;
+  /** Whether a view lacks a result that is on its way. That also grants `maxMs` to late samples. */
+  readonly isIncomplete?: ((view: ClusterView) => boolean) | undefined;
   /** The interval during the extension. Unchanged by default. */
   readonly intervalSeconds?: number | undefined;
 };
@@ -56,7 +58,8 @@ export async function sampleFeed(open: OpenFeed, options: MeasureOptions): Promi
     // Each request has its own deadline, so a late sample still arrives, and it says more than a timeout.
     await waitAtMost(firstSample.promise, lateSampleFactor * ms);
     const { extension } = options;
-    if (extension && (hasEnough() || extension.isRequested)) await sleep(extension.maxMs, undefined, { ref: false });
+    if (extension && (hasEnough() || extension.isRequested || (latest && extension.isIncomplete?.(latest))))
+      await sleep(extension.maxMs, undefined, { ref: false });
   };
   const addSample = (sample: ClusterSample) => {
     const rawView = monitor.push(sample);

@@ -10,6 +10,7 @@ export type MountInfo = {
   readonly type: string;
   /** For example, `/dev/sda2`. */
   readonly source: string;
+  readonly isReadOnly?: true | undefined;
   /** The writable layer of an overlay mount. */
   readonly upperDir?: string | undefined;
 };
@@ -21,7 +22,7 @@ function parseMount(line: string): MountInfo | undefined {
   // A variable number of optional fields precedes the dash.
   const [before = '', after] = line.split(' - ', 2);
   if (after === undefined) return undefined;
-  const [id = '', , device = '', root = '', mountPoint = ''] = before.split(' ');
+  const [id = '', , device = '', root = '', mountPoint = '', mountOptions = ''] = before.split(' ');
   const [type = '', source = '', options = ''] = after.split(' ');
   const upperDir = /(?:^|,)upperdir=([^,]+)/.exec(options)?.[1];
   return {
@@ -31,6 +32,7 @@ function parseMount(line: string): MountInfo | undefined {
     mountPoint: unescapeOctal(mountPoint),
     type,
     source: unescapeOctal(source),
+    isReadOnly: [mountOptions, options].some((list) => /^ro\b/.test(list)) || undefined,
     upperDir: upperDir && unescapeOctal(upperDir),
   };
 }

@@ -80,3 +80,11 @@ function isEncoded(run: string): boolean {
 
 const hasOnlyWords = (run: string): boolean =>
   run.split(/[/_-]|(?<=[a-z])(?=[A-Z])/).every((word) => /^(?:[A-Z]{0,4}[a-z]{2,}|[A-Z]{2,}|\d*)$/.test(word));
+
+/** Removes credentials and shortens the text. A long text keeps its end, where a Go error has its cause. */
+export function quoteLogText(raw: string, maxLength = 240): string {
+  const text = redactLogText(raw);
+  if (text.length <= maxLength) return text;
+  const kept = maxLength > 100 ? maxLength / 2 : 0;
+  return `${text.slice(0, maxLength - kept)}...${text.slice(text.length - kept)}`;
+}

@@ -39,13 +39,18 @@ describe('a warning that a serving member keeps repeating', () => {
   test.each([
     ['it has stopped', () => repeat(expired, 55, 15)],
     ['it was one burst', () => makePodLine(1, 'warn', ...expired).repeat(100)],
-    ['it is rare', () => [50, 35, 20, 5, 0].map((at) => makePodLine(at, 'warn', ...expired)).join('')],
+    ['it is rare', () => [50, 35, 20, 5, 0].map((at) => makePodLine(at, 'warn', ...unknown)).join('')],
     ['a load balancer only hangs up', () => repeat(makeRejection('EOF'))],
     ['a check measures the same', () => repeat(['leader failed to send out heartbeat on time', {}])],
     ['it is about slow requests', () => repeat(['apply request took too long', { took: '1s', request: 'key:"/a"' }])],
     ['another member logged it', () => repeat([unknown[0], { 'local-member-id': 'def' }])],
   ])('is no finding if %s', async (_, createLog) => {
     expect((await createHost(createLog()).poll(makeRunningMember('c'))).checks).toEqual([]);
+  });
+
+  test('is a finding even if it is rare, if diagnose logs calls it critical', async () => {
+    const log = [50, 35, 20, 5, 0].map((at) => makePodLine(at, 'warn', ...expired)).join('');
+    expect((await createHost(log).poll(makeRunningMember('c'))).checks).toEqual(['log-warning']);
   });
 
   test('is no finding if the previous process logged it', async () => {

@@ -104,6 +104,7 @@ function resolveTls(raw: RawConnection, discovered: DiscoveryResult | undefined)
     certFrom: raw.cert?.from,
     keyFrom: raw.key?.from,
     insecureSkipVerify: parseSetting(raw, 'insecureSkipTlsVerify'),
+    ...((pair?.ca ?? pair?.cert) && raw.cacert === undefined && { isDiscovered: true }),
   };
 }
 

@@ -33,9 +33,9 @@ export async function discoverIfNeeded(settings: RawConnection): Promise<Discove
   const { discover, explainFailedDiscovery, explainNodeWithoutEtcd, explainSkippedEtcd, formatFallbackWarning } =
     await import('../../collector/discovery/discover.ts');
   const search = (options: Parameters<typeof discover>[0] = {}) =>
-    runDeferredReads(() => discover({ hostRoot, ...options }));
+    runDeferredReads(() => discover({ hostRoot, acceptsDamaged: true, ...options }));
   const describe = async ({ found, id }: NonNullable<ReturnType<typeof discover>['chosen']>) => {
-    const { findApiServerCertificate } = await import('../../collector/discovery/api-server-certificate.ts');
+    const { findApiServerCertificate } = await import('../../collector/discovery/api-server-client.ts');
     const apiServerCertificate = await runDeferredReads(() => findApiServerCertificate(hostRoot, id, found));
     return { found, distribution: id, apiServerCertificate };
   };

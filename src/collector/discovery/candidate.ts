@@ -50,6 +50,8 @@ export type DiscoveryOutcome = (
 ) & {
   /** Set even if the server's certificates are unusable. */
   readonly server?: EtcdServer | undefined;
+  /** Set for `unusable` if the reason is a missing or damaged TLS file of the server itself. */
+  readonly damaged?: DiscoveredEtcd | undefined;
   /** Set if an etcd is known to be configured or running, but its config is invalid, missing or unreadable. */
   readonly unreadEtcd?: 'configured' | 'running' | undefined;
   /** Set for `not-etcd` if the node could also be a member that has lost its files. */

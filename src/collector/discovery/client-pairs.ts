@@ -30,13 +30,14 @@ export function listConfiguredPair(cert: string | undefined, key: string | undef
 
 /** Lists possible pairs next to the server certificate, then that certificate, which usually works for clients too. */
 export function listSiblingPairs(cert: string | undefined, key: string | undefined): ClientPair[] {
-  if (cert === undefined || cert === '') return [];
-  const toBasePath = (name: string) => join(dirname(cert), name);
+  const neighbor = cert || key;
+  if (!neighbor) return [];
+  const toBasePath = (name: string) => join(dirname(neighbor), name);
   const siblings = clientCertNames.flatMap((name) => [
     toClientPair(toBasePath(name)),
     { cert: `${toBasePath(name)}.pem`, key: `${toBasePath(name)}-key.pem` },
   ]);
-  return key === undefined ? siblings : [...siblings, { cert, key }];
+  return [...siblings, ...listConfiguredPair(cert, key)];
 }
 
 /** Picks the first readable pair that is valid for client authentication. Keys are checked for access, never read. */

@@ -4,6 +4,7 @@ import {
   getDistributionProfile,
 } from '../../model/commands/distributions.ts';
 import { deferredFs } from '../../system/guarded-fs/deferred-fs.ts';
+import { pathExists } from '../../system/regular-file.ts';
 import { tryOr } from '../../system/try-or.ts';
 import type { Candidate, DiscoveredEtcd, DiscoveryOutcome, DistributionProbe } from './candidate.ts';
 import { k0s, microshift, talos } from './distributions/embedded.ts';
@@ -49,6 +50,8 @@ type ChosenCandidate = {
 type DiscoverOptions = {
   readonly hostRoot?: string;
   readonly all?: boolean;
+  /** Also chooses an etcd that has data, although its own TLS files are damaged, so that this can be reported. */
+  readonly acceptsDamaged?: boolean;
   readonly dataDir?: string;
   readonly filter?: (found: DiscoveredEtcd) => boolean;
 };
@@ -77,12 +80,27 @@ export function discover(options: DiscoverOptions = {}): Discovery {
   });
   for (const { id, probe } of distributionProbes) {
     for (const { distribution = distributionProfiles[id].name, ...location } of probe(host))
-      candidates.push({ id, distribution, ...location });
+      candidates.push({
+        id,
+        distribution,
+        ...location,
+        outcome:
+          options.acceptsDamaged && id !== runningProcess.id
+            ? acceptDamaged(location.outcome, hostRoot)
+            : location.outcome,
+      });
     const trusted = listMatches().find(({ found }) => found.owner?.trusted !== false);
     result ??= trusted && choose(trusted);
     if (result !== undefined && !all) break;
   }
   return { candidates, ...(result ?? choose(listMatches()[0])) };
+}
+
+/** In a pod, a file that is missing has probably only not been mounted. */
+function acceptDamaged(outcome: DiscoveryOutcome, hostRoot: string): DiscoveryOutcome {
+  const { damaged: found, server } = outcome;
+  const isInUse = found?.dataDir !== undefined && pathExists(`${found.dataDir}/member`);
+  return isInUse && canSeePath(detectVisibility({ hostRoot }), hostRoot) ? { state: 'parsed', found, server } : outcome;
 }
 
 function addUnit(host: HostFiles, chosen: ChosenCandidate, candidates: readonly Candidate[]): ChosenCandidate {

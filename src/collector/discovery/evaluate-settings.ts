@@ -52,40 +52,54 @@ function resolveConnection(
   const endpoints = options.endpoints ?? pickClientUrls(settings, options.sameNetwork ?? true);
   if (endpoints.length === 0) return { state: 'unusable', reason: 'it has no usable client URL' };
   const usesTls = endpoints.some((url) => url.startsWith('https:'));
-  const ca = options.ca ?? nonEmpty(settings['trusted-ca-file']);
-  const caFailure = usesTls && ca !== undefined ? checkFile(host, ca) : undefined;
-  if (caFailure !== undefined) return caFailure;
+  const ca = usesTls ? (options.ca ?? nonEmpty(settings['trusted-ca-file'])) : undefined;
+  const caFailure = ca === undefined ? undefined : checkFile(host, ca);
+  if (caFailure?.state === 'denied') return caFailure;
   const pairs = [
     ...(options.pairs ?? []),
     ...listSiblingPairs(nonEmpty(settings['cert-file']), nonEmpty(settings['key-file'])),
   ];
   const choice = usesTls ? pickClientPair(host, pairs) : undefined;
-  if (choice?.state === 'denied') return { state: 'denied', reason: `permission denied: ${choice.path}` };
+  if (choice?.state === 'denied') return caFailure ?? { state: 'denied', reason: `permission denied: ${choice.path}` };
   // etcd requires client certificates whenever it has a trusted CA.
-  const needsClientCert = usesTls && (settings['client-cert-auth'] === 'true' || ca !== undefined);
-  if (choice?.state === 'none' && needsClientCert) return { state: 'unusable', reason: choice.reason };
+  const needsClientCert = settings['client-cert-auth'] === 'true' || ca !== undefined;
+  const lacksPair = choice?.state === 'none' && needsClientCert;
+  const found = describeConnection(host, settings, { ...options, endpoints, ca }, server, choice);
+  const failure: DiscoveryOutcome | undefined =
+    caFailure ?? (lacksPair ? { state: 'unusable', reason: choice.reason } : undefined);
+  if (failure === undefined) return { state: 'parsed', found };
+  return server && (caFailure || isServerPairDamaged(host, settings)) ? { ...failure, damaged: found } : failure;
+}
+
+const isServerPairDamaged = (host: HostFiles, { 'cert-file': cert, 'key-file': key }: EtcdSettings): boolean =>
+  !cert || !key || !existsOnHost(host, key) || !host.text(cert)?.includes('-----END');
+
+/** `choice` is undefined without TLS. */
+function describeConnection(
+  host: HostFiles,
+  settings: EtcdSettings,
+  { endpoints = [], ca, sameNetwork }: EvaluateOptions,
+  server: EtcdServer | undefined,
+  choice: ReturnType<typeof pickClientPair> | undefined,
+): DiscoveredEtcd {
   const pair = choice?.state === 'pair' ? choice.pair : undefined;
-  const { sameNetwork } = options;
   const metrics = [settings['listen-metrics-urls'], settings['listen-client-http-urls']];
   const resolvePath = (path: string | undefined) => (path === undefined ? undefined : host.path(path));
   const labeled: readonly LabeledPath[] = [
-    ['CA', usesTls ? ca : undefined],
+    ['CA', ca],
     ['client certificate', pair?.cert],
     ...listServerCertificates(settings),
   ];
   return {
-    state: 'parsed',
-    found: {
-      endpoints,
-      ...parsePeers(settings),
-      ...parseMember(settings),
-      metricsUrls: metrics.flatMap((urls) => pickReachableUrls(urls, sameNetwork).map((url) => `${url}/metrics`)),
-      tls: usesTls ? { ca: resolvePath(ca), cert: resolvePath(pair?.cert), key: resolvePath(pair?.key) } : {},
-      ...(server?.dataDir !== undefined && { dataDir: server.dataDir }),
-      ...(server?.walDir !== undefined && { walDir: server.walDir }),
-      certificateFiles: listReadableCerts(host, labeled),
-      ...listUnreadableCerts(host, [...labeled, ['client pair', choice?.state === 'pair' ? choice.denied : undefined]]),
-    },
+    endpoints,
+    ...parsePeers(settings),
+    ...parseMember(settings),
+    metricsUrls: metrics.flatMap((urls) => pickReachableUrls(urls, sameNetwork).map((url) => `${url}/metrics`)),
+    tls: choice ? { ca: resolvePath(ca), cert: resolvePath(pair?.cert), key: resolvePath(pair?.key) } : {},
+    ...(server?.dataDir !== undefined && { dataDir: server.dataDir }),
+    ...(server?.walDir !== undefined && { walDir: server.walDir }),
+    certificateFiles: listReadableCerts(host, labeled),
+    ...listUnreadableCerts(host, [...labeled, ['client pair', choice?.state === 'pair' ? choice.denied : undefined]]),
   };
 }
 

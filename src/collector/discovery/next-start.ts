@@ -37,7 +37,12 @@ export type NextStart = {
 };
 
 /** Identifies a local etcd. `dataDir` includes the host root. */
-export type NextStartQuery = { readonly dataDir?: string | undefined; readonly pid?: number | undefined };
+export type NextStartQuery = {
+  readonly dataDir?: string | undefined;
+  readonly pid?: number | undefined;
+  /** The installation that is known to be this etcd's, whatever its files say by now. */
+  readonly distribution?: DistributionId | undefined;
+};
 
 /** Decides which settings a local etcd reads when it starts again. Call it inside `runDeferredReads`. */
 export function readNextStart(host: HostFiles, query: NextStartQuery): NextStart | undefined {
@@ -46,7 +51,14 @@ export function readNextStart(host: HostFiles, query: NextStartQuery): NextStart
   // The files of a running member can already name another data directory.
   const isSame: ServerTest = (server) =>
     hasDataDir(server, dataDir) || (query.pid !== undefined && hasSameAddress(server, running?.server));
-  const configured = findConfigured(host, isSame, query.pid ?? running?.server.pid);
+  const configured =
+    findConfigured(host, isSame, query.pid ?? running?.server.pid) ??
+    findFileLaunch(
+      host,
+      () => true,
+      ['manager', 'command'],
+      (id) => id === query.distribution,
+    );
   if (configured?.isComplete) return { launch: configured, configured, running };
   // Whatever a wrapper adds is visible only in the process.
   const launch = running ?? configured;
@@ -138,10 +150,15 @@ function findConfigured(host: HostFiles, isSame: ServerTest, pid: number | undef
   return usual ? { ...usual, unit: own?.unit } : own;
 }
 
-function findFileLaunch(host: HostFiles, isSame: ServerTest, roles: readonly string[]): Launch | undefined {
+function findFileLaunch(
+  host: HostFiles,
+  isSame: ServerTest,
+  roles: readonly string[],
+  isWanted = (_: DistributionId) => true,
+): Launch | undefined {
   for (const { id, probe } of distributionProbes) {
     const role = fileRoles[id];
-    if (role === undefined || !roles.includes(role)) continue;
+    if (role === undefined || !roles.includes(role) || !isWanted(id)) continue;
     const { path, outcome } = probe(host).find((location) => isSame(location.outcome.server)) ?? {};
     const server = outcome?.server;
     if (path === undefined || server === undefined) continue;
@@ -160,6 +177,19 @@ function findFileLaunch(host: HostFiles, isSame: ServerTest, roles: readonly str
     };
   }
   return undefined;
+}
+
+/** Says what is wrong with each file that starts etcd, but is invalid or names a config that does not exist. */
+export function listUnreadableLaunches(host: HostFiles, { pid }: NextStartQuery): readonly string[] {
+  const unit = pid === undefined ? undefined : readProcessPlacement(host, pid).unit;
+  const own = unit?.includes('etcd') ? readUnit(host, unit) : undefined;
+  const locations = own
+    ? [probeUnit(host, own)]
+    : distributionProbes.flatMap(({ id, probe }) => ((fileRoles[id] ?? 'usual') === 'usual' ? [] : probe(host)));
+  const reasons = locations.flatMap(({ outcome }) =>
+    outcome.state === 'unusable' && outcome.unreadEtcd ? outcome.reason : [],
+  );
+  return [...new Set(reasons)];
 }
 
 export function readUnitLaunch(host: HostFiles, name: string, withDropIns = true): Launch | undefined {

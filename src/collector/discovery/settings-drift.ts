@@ -1,10 +1,12 @@
 import { dirname } from 'node:path';
 import type { SettingDifference, SettingsDrift } from '../../model/sample/next-start.ts';
+import { deferredFs } from '../../system/guarded-fs/deferred-fs.ts';
 import { pathExists } from '../../system/regular-file.ts';
+import { tryOr } from '../../system/try-or.ts';
 import { shorten } from '../../text/shorten.ts';
 import { getNested } from '../../util/json.ts';
 import { isSameDataDir } from './discover.ts';
-import { listEtcdArgs, type RancherProduct, readRancherSettings } from './distributions/rancher.ts';
+import { listEtcdArgValues, type RancherProduct, readRancherSettings } from './distributions/rancher.ts';
 import { type EtcdSettings, readEtcdVariables } from './evaluate-settings.ts';
 import type { HostFiles } from './host-files.ts';
 import { type Launch, listSettingUses, type NextStart, readUnitLaunch } from './next-start.ts';
@@ -17,7 +19,7 @@ type ProcessFacts = {
   /** Its config file, if etcdoc read that before it changed. */
   readonly loadedConfig: EtcdSettings | undefined;
   readonly reported: EtcdSettings;
-  readonly newProgram: { readonly path: string; readonly version: string | undefined } | undefined;
+  readonly newProgram: string | undefined;
 };
 
 const maxDifferences = 10;
@@ -36,10 +38,10 @@ export function findDrift(host: HostFiles, next: NextStart, facts: ProcessFacts)
   const inLaunch = configured && running ? compareStart(host, configured, running, facts) : [];
   const differences = [...inLaunch, ...inConfig].filter(isDifferent);
   // Replacing a symlink changes only its directory.
-  const files = [...differences.map(({ file }) => file), ...(newProgram ? [dirname(newProgram.path)] : [])];
+  const files = [...differences.map(({ file }) => file), ...(newProgram ? [dirname(newProgram)] : [])];
   const isConfigUnknown =
     configFile && !product && loadedConfig === undefined && readChangeTime(host, configFile) > facts.startedAt;
-  const uncompared = isConfigUnknown ? configFile : newProgram?.version ? undefined : newProgram?.path;
+  const uncompared = isConfigUnknown ? configFile : newProgram;
   return {
     differences: differences.slice(0, maxDifferences).map(hideSecrets),
     changedAt: Math.round(Math.max(0, ...files.map((file) => readChangeTime(host, file)))),
@@ -87,11 +89,21 @@ function hideSecrets({ name, file, configured, running, overriddenBy }: SettingD
 }
 
 /** A digest overrides the tag of an image. A distribution's suffix, as in `3.5.16-0`, is not part of the version. */
-function compareVersion(configured: Launch, { reported, newProgram }: ProcessFacts): SettingDifference[] {
-  const tag = /etcd[^/@]*:v?(3\.\d+\.\d+)[^/@]*$/.exec(configured.server.image ?? '')?.[1];
-  const [version, file] = newProgram ? [newProgram.version, newProgram.path] : [tag, configured.path];
-  const running = newProgram ? reported.version : reported.version?.split('-')[0];
-  return version && running ? [{ name: 'version', file, configured: version, running }] : [];
+export const readImageVersion = ({ server }: Launch): string | undefined =>
+  /etcd[^/@]*:v?(3\.\d+\.\d+)[^/@]*$/.exec(server.image ?? '')?.[1];
+
+function compareVersion(launch: Launch, { reported }: ProcessFacts): SettingDifference[] {
+  const [configured, running] = [readImageVersion(launch), reported.version?.split('-')[0]];
+  return configured && running ? [{ name: 'version', file: launch.path, configured, running }] : [];
+}
+
+/** Returns `path` if it is not the file that the process runs. It is never run, because etcd's user can choose it. */
+export function findNewProgram(host: HostFiles, pid: number | undefined, path: string | undefined): string | undefined {
+  if (host.root !== '/' || pid === undefined || !path?.startsWith('/')) return undefined;
+  // The link to a file that was replaced ends with "(deleted)".
+  const current = host.readLink(`/proc/${pid}/exe`);
+  const realPath = tryOr(() => deferredFs.realpath(path), undefined);
+  return realPath === undefined || current === undefined || current === realPath ? undefined : path;
 }
 
 /** The flags and variables as they were written. Beside a config file, etcd ignores all others. */
@@ -178,21 +190,13 @@ function listIgnoredFlags({ server, flagFile: file, configFile: overriddenBy, is
   );
 }
 
-/** Both products convert durations and lists, so only numbers and booleans can be compared. */
+/** Both products convert durations and lists, so those count only if they are missing. */
 function compareEtcdArgs(host: HostFiles, product: RancherProduct, generated: EtcdSettings): SettingDifference[] {
-  const { files, unit } = readRancherSettings(host, product);
-  if (generated.name === undefined || unit?.args.some((arg) => arg.startsWith('--etcd-arg'))) return [];
-  const args = listEtcdArgs(files).flatMap(({ file, text }) =>
-    [...text.matchAll(/(?:^|,)-*([a-z-]+)=([^,]*)/g)].map(([, name = '', configured]) => ({
-      name,
-      file,
-      configured,
-      running: generated[name],
-    })),
-  );
-  return args.filter(
-    (arg) =>
-      arg === args.findLast(({ name }) => name === arg.name) && /^(?:\d+|true|false)$/.test(arg.configured ?? ''),
+  if (generated.name === undefined) return [];
+  return listEtcdArgValues(readRancherSettings(host, product)).flatMap(({ name, file, value }) =>
+    /^(?:\d+|true|false)$/.test(value) || (generated[name] === undefined && /^\w+$/.test(value))
+      ? { name, file, configured: value, running: generated[name] }
+      : [],
   );
 }
 

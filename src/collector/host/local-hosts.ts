@@ -55,8 +55,11 @@ const measureEverySeconds = 10;
 const listEverySeconds = 30;
 const inspectEverySeconds = 60;
 
+/** Gets each sample, and a function that identifies the process of a local member. */
+export type NodeWatcher = (sample: ClusterSample, findProcess: (id: string) => NextStartQuery) => ClusterSample;
+
 /** Adds host metrics to local members. Whether a member is local is detected once per run. */
-export function createLocalHosts(connection: Partial<LocalConnection>) {
+export function createLocalHosts(connection: Partial<LocalConnection>, addNode?: NodeWatcher) {
   if (hasNoAddress(connection)) return async (sample: ClusterSample): Promise<ClusterSample> => sample;
   const host = openKernelFiles(connection.hostRoot);
   const runs = new Map<string, MemberRun>();
@@ -118,10 +121,7 @@ export function createLocalHosts(connection: Partial<LocalConnection>) {
   const inspectSettings = async (sample: ClusterSample) => {
     for (const [id, run] of runs) {
       if (run.local === undefined) continue;
-      run.nextStart ??= watchNextStart(connection.hostRoot, id, () => ({
-        pid: run.local?.process?.pid,
-        dataDir: getDataDir(run.disk),
-      }));
+      run.nextStart ??= watchNextStart(connection.hostRoot, id, () => toQuery(run));
     }
     // Members that are inspected together share their reads.
     await Promise.all([...runs.values()].map(({ nextStart }) => nextStart?.refresh(sample)));
@@ -206,7 +206,8 @@ export function createLocalHosts(connection: Partial<LocalConnection>) {
 
   return async (sample: ClusterSample): Promise<ClusterSample> => {
     const withHosts = addExits(await offlineDisks.add(await addRunningHosts(sample)));
-    return addConfiguredMember(await addHungFileSystems(withHosts), connection);
+    const named = addConfiguredMember(await addHungFileSystems(withHosts), connection);
+    return addNode?.(named, (id) => toQuery(runs.get(id))) ?? named;
   };
 }
 
@@ -223,6 +224,11 @@ function watchNextStart(hostRoot: string | undefined, id: string, getQuery: () =
     );
   });
 }
+
+const toQuery = (run: MemberRun | undefined): NextStartQuery => ({
+  pid: run?.local?.process?.pid,
+  dataDir: getDataDir(run?.disk),
+});
 
 const getDataDir = (disk: MemberDisk | undefined): string | undefined =>
   disk?.databaseDirectory?.replace(/(\/member)?\/snap$/, '');

@@ -117,3 +117,12 @@ function* readOpenFiles(host: HostFiles, pid: number): Generator<string> {
     if (file !== undefined) yield file;
   }
 }
+
+/** The addresses that a process listens on. Undefined without permission to list its sockets. */
+export function listListeners(host: HostFiles, pid: number): readonly TcpAddress[] | undefined {
+  const files = listOpenFiles(host, pid);
+  if (files.length === 0) return undefined;
+  return ['tcp', 'tcp6']
+    .flatMap((table) => [...readListeningSockets(host.path(`/proc/${pid}/net/${table}`))])
+    .flatMap(({ local, inode }) => (files.includes(`socket:[${inode}]`) ? local : []));
+}

@@ -7,6 +7,7 @@ import { isMonitoring } from '../../system/guarded-fs/deferred-fs.ts';
 import { isDue } from '../../util/time.ts';
 import type { ConfiguredPeers } from '../discovery/candidate.ts';
 import { createLocalHosts } from '../host/local-hosts.ts';
+import { watchLocalNode } from '../local-node/watch-node.ts';
 import { createScraper } from '../metrics/scrape.ts';
 import { createPeerHosts, openPeerDaemons } from '../peer-daemons/peer-daemons.ts';
 import { indexByRedactedUrl, parseEndpoint } from '../transport/endpoint.ts';
@@ -343,7 +344,7 @@ function createContext(
     linearizable: createLinearizableReads(options.linearizableEverySeconds ?? 30, commandTimeoutMs, signal),
     readLock: createLockReader(),
     content: createClusterContent(connection, !statusOnly, options.followsPods),
-    addLocalHosts: createLocalHosts(connection),
+    addLocalHosts: createLocalHosts(connection, statusOnly ? undefined : watchLocalNode(connection, signal)),
     addPeerHosts: peerDaemons && createPeerHosts(peerDaemons),
     addFlags: createStartFlags(scraper.readText),
     addPeerPorts: createPeerPorts(connection, signal, statusOnly),

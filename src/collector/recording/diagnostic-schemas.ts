@@ -17,6 +17,8 @@ import type {
   SnapshotRecords,
 } from '../../model/sample/backup-sample.ts';
 import {
+  type ClientComplaint,
+  type EmptyStart,
   type LoggedExit,
   type LoggedRun,
   type LoggedRuns,
@@ -155,11 +157,24 @@ const otherHistory = z.object({
   conflict: z.enum(historyConflicts),
 } satisfies FieldSchemas<OtherHistory>);
 
+const complaint = z.object({
+  text: zText,
+  advice: zText,
+  lastAt: zTime,
+  isOwnError: z.boolean(),
+} satisfies FieldSchemas<ClientComplaint>);
+
+const emptyStart = z.object({ at: zTime, dataDir: zText } satisfies FieldSchemas<EmptyStart>);
+
 export const autoDiagnosticsSchema = z.object({
   diskStalls: z.array(stall).optional(),
   exits: z.array(exit).optional(),
   warnings: z.array(warning).optional(),
   logError: zText.optional(),
+  isPending: z.boolean().optional(),
+  complaint: complaint.optional(),
+  emptyStart: emptyStart.optional(),
+  isOnlyMember: z.boolean().optional(),
   starts: z.array(start).optional(),
   processes: z.array(localProcess).optional(),
   keyspace: keyspace.optional(),

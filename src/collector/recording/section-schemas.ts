@@ -21,6 +21,13 @@ import {
   type RoleNodes,
 } from '../../model/sample/kubernetes-sample.ts';
 import {
+  faultDoubts,
+  faultEffects,
+  type StartFault,
+  type SupervisorSample,
+  supervisorStates,
+} from '../../model/sample/local-node.ts';
+import {
   type ForcedStart,
   forcingOptions,
   type NextStartSample,
@@ -38,9 +45,18 @@ import {
   portStates,
   type UnresolvedNames,
 } from '../../model/sample/peer-port-sample.ts';
-import { maxPolledMembers, type StartFlags } from '../../model/sample/sample.ts';
+import { type ClientProbe, type LocalNode, maxPolledMembers, type StartFlags } from '../../model/sample/sample.ts';
 import * as writes from '../../model/sample/writes-sample.ts';
-import { type FieldSchemas, zNumber, zSeconds, zText, zTexts, zTime, zUnsigned } from './field-schemas.ts';
+import {
+  type FieldSchemas,
+  recordedError,
+  zNumber,
+  zSeconds,
+  zText,
+  zTexts,
+  zTime,
+  zUnsigned,
+} from './field-schemas.ts';
 
 // Schemas for the optional sections of a sample: nodes, hosts, peer ports and WAL writes.
 
@@ -121,6 +137,34 @@ const nextStart = z.object({
   unusual: unusualStartSchema.optional(),
 } satisfies FieldSchemas<NextStartSample>);
 
+const startFault = z.object({
+  effect: z.enum(faultEffects),
+  doubt: z.enum(faultDoubts).optional(),
+  isSilent: z.boolean().optional(),
+  text: zText,
+  remedy: zText,
+} satisfies FieldSchemas<StartFault>);
+
+const startFaults = z.array(startFault).max(100).readonly().optional();
+
+const supervisor = z.object({
+  unit: zText,
+  state: z.enum(supervisorStates),
+  isEtcd: z.boolean().optional(),
+  lastError: zText.optional(),
+} satisfies FieldSchemas<SupervisorSample>);
+
+const clientProbe = z.object({ endpoint: zText, error: recordedError.optional() } satisfies FieldSchemas<ClientProbe>);
+
+export const localNodeSchema = z.object({
+  memberId: zText.optional(),
+  isPending: z.boolean().optional(),
+  faults: startFaults,
+  supervisor: supervisor.optional(),
+  apiServer: clientProbe.optional(),
+  ownClient: clientProbe.optional(),
+} satisfies FieldSchemas<LocalNode>);
+
 const etcdProcess = z.object({ pid: zUnsigned, state: z.enum(processStates) } satisfies FieldSchemas<EtcdProcess>);
 
 const hostNumber = zNumber.min(0).optional();
@@ -132,6 +176,8 @@ export const hostSchema = z.object({
   etcdStartSeconds: zSeconds.optional(),
   startFiles: startFiles.optional(),
   nextStart: nextStart.optional(),
+  startFaults,
+  isStartPending: z.boolean().optional(),
   etcdProcess: etcdProcess.optional(),
   from: zText.optional(),
 } satisfies FieldSchemas<HostSample>);

@@ -83,6 +83,8 @@ export type TlsFiles = {
   readonly caFrom?: string | undefined;
   readonly certFrom?: string | undefined;
   readonly keyFrom?: string | undefined;
+  /** The files are the node's own, so a damaged one fails each handshake instead of being a usage error. */
+  readonly isDiscovered?: boolean | undefined;
   readonly insecureSkipVerify?: boolean | undefined;
 };
 

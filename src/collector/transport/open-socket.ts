@@ -65,6 +65,8 @@ export function openSocket(url: URL, options: OpenSocketOptions): Promise<Opened
     socket.once('connect', () => {
       connected = true;
       onDial?.(false);
+      // Whether the port is open says more than the damaged file does.
+      if (url.protocol === 'https:' && tls.failure) fail(tls.failure);
     });
     socket.on('error', onError);
     socket.on('close', onClose);

@@ -1,5 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
 import type { SecureContext } from 'node:tls';
+import { omitOptionAdvice } from '../../model/sample/local-node.ts';
 import { toCredentialFile } from '../../system/credential-file.ts';
 import { readCertificates, readKeyPair, readTrustedCas, type TrustedCas } from '../../system/pem/pem-files.ts';
 import { buildSecureContext } from '../../system/pem/secure-context.ts';
@@ -16,6 +17,8 @@ export type TlsMaterial = {
   readonly clientCertificate: X509Certificate | undefined;
   /** Whether every block of the CA file was usable. */
   readonly isCaIntact: boolean;
+  /** Why discovered files have been unusable from the start. */
+  readonly failure?: EtcdError | undefined;
 };
 
 /** Reloads the TLS files when they change. The last good ones stay in use while the new ones are unusable. */
@@ -38,11 +41,13 @@ function createStore(files: TlsFiles): TlsStore {
     const [present, missing] = files.cert === undefined ? ['key', 'certificate'] : ['certificate', 'key'];
     throw new EtcdError('tls', `a client ${present} was given without its ${missing}: pass both --cert and --key`);
   }
-  const watched = watchFiles([files.ca, files.cert, files.key], (previous?: TlsMaterial) => {
+  const watched = watchFiles([files.ca, files.cert, files.key], (previous?: TlsMaterial): TlsMaterial => {
     try {
       return loadTls(files, previous ? {} : files, previous?.isCaIntact === true);
     } catch (error) {
-      throw new EtcdError('tls', errorMessage(error), { cause: error });
+      if (!files.isDiscovered || previous?.context) throw new EtcdError('tls', errorMessage(error), { cause: error });
+      const failure = new EtcdError('tls', omitOptionAdvice(errorMessage(error)));
+      return { files, context: undefined, clientCertificate: undefined, isCaIntact: false, failure };
     }
   });
   return {

@@ -4,9 +4,11 @@ import type { ClusterSample } from '../../model/sample/sample.ts';
 import { getRemainingMs, hasTimeLeft, waitAtMost } from '../../system/deadline.ts';
 import { createLocalServers } from './local-servers.ts';
 import { type BackupWatch, watchBackups } from './watch-backups.ts';
+import { watchClientLogs } from './watch-clients.ts';
 import { watchDiskHog } from './watch-disk-hog.ts';
 import { watchHistory } from './watch-history.ts';
 import { watchKeyspace } from './watch-keyspace.ts';
+import { watchLocalData } from './watch-local-data.ts';
 import { watchExits, watchStalls } from './watch-log.ts';
 import { watchProcesses } from './watch-processes.ts';
 import { watchSnapshotFiles } from './watch-snapshot-files.ts';
@@ -26,6 +28,8 @@ export function createAutoDiagnostics(baseConnection: LocalConnection, waitMs = 
     watchExits(findServers),
     watchWarnings(findServers),
     watchProcesses(findServers, connection),
+    watchClientLogs(findServers, connection),
+    watchLocalData(findServers),
     watchStalls(findServers),
     watchKeyspace(connection),
     watchDiskHog(findServers),
@@ -62,6 +66,7 @@ export function createAutoDiagnostics(baseConnection: LocalConnection, waitMs = 
       if (waitMs > 0 && ms > 0) await waitAtMost(Promise.all(running.values()), ms);
       isFirst = false;
       const results = watchers.flatMap((watcher) => watcher.report(sample) ?? []);
+      if (waitMs > 0 && watchers.some(({ isPending }) => isPending?.())) results.push({ isPending: true });
       if (results.length === 0) return sample;
       const diagnostics: AutoDiagnostics = Object.assign({}, ...results);
       return { ...sample, diagnostics };

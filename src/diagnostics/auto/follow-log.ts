@@ -81,8 +81,8 @@ function followFile(path: string): LogFollower {
 const maxLineBytes = 4096;
 
 async function followJournal(unit: string, etcd: EtcdLocation, windowMs: number): Promise<LogFollower | undefined> {
-  const { findJournal, readJournalPart } = await import('../server-log/journal.ts');
-  if ((await findJournal(unit, etcd, 0)).length === 0) return undefined;
+  const { hasJournal, readJournalPart } = await import('../../collector/host/read-journal.ts');
+  if (!(await hasJournal(etcd.root, etcd.visibility))) return undefined;
   const { maxLines, stepMs } = journalPart;
   let readUntil = 0;
 

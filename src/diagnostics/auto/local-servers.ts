@@ -67,3 +67,7 @@ export function createLocalServers(base: LocalConnection) {
 
   return { connection: searchLocal === undefined ? base : { ...base, searchLocal: search }, findServers };
 }
+
+/** The server that `sample.localNode` describes. */
+export const pickOwnServer = (servers: readonly LocalServer[], { localNode }: ClusterSample): LocalServer | undefined =>
+  servers.find(({ memberId }) => memberId === localNode?.memberId) ?? (servers.length === 1 ? servers[0] : undefined);

@@ -6,19 +6,21 @@ import { listSegments, resolveWalDirectory } from '../../collector/wal/wal-files
 import { genericProfile, getDistributionProfile } from '../../model/commands/distributions.ts';
 import { findLoggedLoop } from '../../model/history/crash-loop.ts';
 import type { LoggedStall } from '../../model/sample/auto-diagnostics.ts';
-import type { LoggedExit, UnfinishedStart } from '../../model/sample/log-sample.ts';
+import type { ClientComplaint, LoggedExit, UnfinishedStart } from '../../model/sample/log-sample.ts';
 import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
 import { shorten } from '../../text/shorten.ts';
 import { type EtcdLocation, type LogSelection, type LogTail, runToEnd } from '../diagnostic.ts';
+import { buildLogRows } from '../server-log/assess.ts';
 import { type MemberEvidence, readLogEvidence } from '../server-log/evidence.ts';
-import { describeServerExit, exitKinds, type ServerExit } from '../server-log/exits.ts';
+import { describeServerExit, exitKinds, findProbableReason, type ServerExit } from '../server-log/exits.ts';
 import { findServerLog, getLogLocations } from '../server-log/find-logs.ts';
 import { formatExitLine, getMessageWithError } from '../server-log/format-line.ts';
 import { rankCrashLine } from '../server-log/parse/crash.ts';
 import type { LogLine } from '../server-log/parse/log-entry.ts';
+import { clientExitPattern, managerFailedKind } from '../server-log/patterns/clients.ts';
 import { fatalErrors, fatalPattern } from '../server-log/patterns/fallbacks.ts';
-import { extractLoggedSeconds, matchLogPattern } from '../server-log/patterns/match-pattern.ts';
+import { extractLoggedSeconds, matchLogPattern, pickAdvice } from '../server-log/patterns/match-pattern.ts';
 import { startPattern } from '../server-log/patterns/server.ts';
 import { type LogReadResult, readServerLog, resolveLocalSince } from '../server-log/read.ts';
 import { parseSlowRequest } from '../server-log/slow-requests.ts';
@@ -71,7 +73,7 @@ function findUnloggedExit({ history }: MemberEvidence): LoggedExit | undefined {
 }
 
 async function findLoggedExit(member: MemberEvidence, location: EtcdLocation): Promise<LoggedExit | undefined> {
-  const exits = member.exits.filter(isOwnExit);
+  const exits = member.exits.filter(isOwnExit).map(withProbableReason);
   const last = exits.at(-1);
   const at = last && (await resolveExitTime(last, last === member.finalExit && location.logs !== undefined));
   if (last === undefined || at === undefined || at > Date.now() + sameExitMs) return undefined;
@@ -87,6 +89,14 @@ async function findLoggedExit(member: MemberEvidence, location: EtcdLocation): P
     hitStartLimit: member.exits.at(-1)?.reports.some(({ kind }) => kind === exitKinds.startLimit),
     probe: member.probe,
   };
+}
+
+/** etcd 3.4 writes no level to the journal, so its fatal line is only the last one before the failure. */
+function withProbableReason(exit: ServerExit): ServerExit {
+  const line = findProbableReason(exit);
+  if (line?.level !== 'unknown') return exit;
+  const pattern = matchLogPattern({ ...line, level: 'fatal' });
+  return { ...exit, line, kind: pattern?.severity === 'critical' ? pattern : fatalPattern };
 }
 
 /** `files` changes with each new log file, and `content` whenever they grow. Undefined for a journal. */
@@ -110,6 +120,67 @@ export async function readStalls(server: LocalServer, since: number, signal: Abo
     if (seconds !== undefined && line.at !== undefined) stalls.push({ at: line.at, seconds });
   };
   return (await scanLog(server, { since: { at: since }, tail: stallTail }, signal, onLine)) ? stalls : [];
+}
+
+/** A client retries every few seconds. The errors of a normal start end sooner than this. */
+const complaintMs = { minLength: 15_000, maxAge: 30_000 };
+
+/** The first critical row of `diagnose logs` that another program than etcd has logged, if it is still going on. */
+export async function readClientComplaint(
+  { location }: LocalServer,
+  since: number,
+  signal: AbortSignal,
+): Promise<ClientComplaint | undefined> {
+  const now = Date.now();
+  const log = { since: { at: since }, tail: { ...exitTail, hasClients: true } } as const;
+  const evidence = await runToEnd(readLogEvidence({ location, log, signal }));
+  const rows = evidence ? buildLogRows(evidence, now, []) : [];
+  const row = rows.find(({ severity, pattern, example, first = 0, last = 0, exits }) => {
+    // The kubelet doubles its delay after each exit, and keeps the logs of only two.
+    const maxAge = Math.max(complaintMs.maxAge, exits?.count === 2 ? 2 * (last - first) : 0);
+    const isOngoing = last - first >= complaintMs.minLength && now - last <= maxAge && !exits?.hasRecovered;
+    return severity === 'critical' && example.program !== undefined && !pattern.isMeasured && isOngoing;
+  });
+  return (
+    row && {
+      text: shorten(row.description),
+      advice: shorten(row.advice ?? pickAdvice(row.pattern, row.example)),
+      lastAt: Math.round(row.last ?? now),
+      isOwnError: row.pattern === clientExitPattern || row.pattern === managerFailedKind,
+    }
+  );
+}
+
+/** etcd logs this only if it has no WAL. With one, it is "restarting". */
+const bootstrapping = /^starting local member|^(?:etcdserver: )?starting member [0-9a-f]+ in cluster/;
+const defaultUrls = 'ClientURLs:[http://localhost:2379]';
+const serving = /ready to serve|scheduled compaction|saved snapshot|leadership transfer/;
+
+/** The start without a WAL that created one at `createdAt`, if the log still has it. */
+export async function readBootstrap({ location }: LocalServer, createdAt: number, signal: AbortSignal) {
+  let bootstrappedAt: number | undefined;
+  let firstServedAt = Number.POSITIVE_INFINITY;
+  let isJoin = false;
+  const announced = { before: new Set<boolean>(), after: new Set<boolean>() };
+  const onLine = ({ at, message, fields }: LogLine) => {
+    if (at === undefined) return;
+    if (serving.test(message)) firstServedAt = Math.min(firstServedAt, at);
+    if (/^(?:etcdserver: )?published /.test(message))
+      announced[at < createdAt ? 'before' : 'after'].add(
+        (fields['local-member-attributes'] ?? message).includes(defaultUrls),
+      );
+    if (Math.abs(at - createdAt) > 2 * sameExitMs) return;
+    if (bootstrapping.test(message)) bootstrappedAt = Math.max(bootstrappedAt ?? at, at);
+    isJoin ||= fields['initial-cluster-state'] === 'existing';
+  };
+  // The host can have been off for days.
+  const log = { since: { at: createdAt - 30 * 86_400_000 }, tail: stallTail };
+  const isOwn = await scanLog({ location, memberId: undefined }, log, signal, onLine);
+  // Debian's package starts etcd with the defaults, so a first install has to delete that data.
+  const isInstall = announced.before.has(true) && !announced.before.has(false) && !announced.after.has(true);
+  return isOwn && bootstrappedAt && !isJoin && !isInstall
+    ? { hasServedBefore: firstServedAt < bootstrappedAt }
+    : undefined;
 }
 
 /** Once raft is running, probing the peer port reveals more than the log does. */

@@ -4,12 +4,12 @@ import type { EtcdServer } from '../../collector/discovery/etcd-server.ts';
 import type { HostFiles } from '../../collector/discovery/host-files.ts';
 import { resolveToLocalAddresses } from '../../collector/discovery/local-addresses.ts';
 import { readEtcdProcess } from '../../collector/discovery/processes.ts';
-import { readListeningSockets, type TcpAddress } from '../../collector/discovery/tcp-table.ts';
+import type { TcpAddress } from '../../collector/discovery/tcp-table.ts';
 import { findUnusualStart } from '../../collector/discovery/unusual-start.ts';
 import { splitUrls } from '../../collector/discovery/urls.ts';
 import { canSeeProcesses } from '../../collector/discovery/visibility.ts';
 import { findDiskByProcess } from '../../collector/host/member-disk.ts';
-import { listEtcdProcessStats, listOpenFiles } from '../../collector/host/member-process.ts';
+import { listEtcdProcessStats, listListeners } from '../../collector/host/member-process.ts';
 import { readProcessStart, readProcessStat } from '../../collector/host/process-stats.ts';
 import { isPresent } from '../../model/core/step.ts';
 import type { LocalProcess } from '../../model/sample/auto-diagnostics.ts';
@@ -72,11 +72,8 @@ export async function readLocalProcesses(
 
 /** Reads the sockets, because the settings can have changed. Without a `server`, the process has other ports too. */
 function readListeners(host: HostFiles, pid: number, server: EtcdServer | undefined): LocalProcess['listeners'] {
-  const files = listOpenFiles(host, pid);
-  if (files.length === 0) return undefined;
-  const addresses = ['tcp', 'tcp6']
-    .flatMap((table) => [...readListeningSockets(host.path(`/proc/${pid}/net/${table}`))])
-    .flatMap(({ local, inode }) => (files.includes(`socket:[${inode}]`) ? local : []));
+  const addresses = listListeners(host, pid);
+  if (addresses === undefined) return undefined;
   const listPorts = (name: string, fallback?: string) => splitUrls(server?.settings[name] ?? fallback).map(getUrlPort);
   const peerPorts = listPorts('listen-peer-urls', 'http://localhost:2380');
   const otherPorts = [...peerPorts, ...listPorts('listen-metrics-urls'), ...listPorts('listen-client-http-urls')];

@@ -1,8 +1,9 @@
 import { compareSeverity } from '../../model/core/severity.ts';
 import type { LoggedWarning } from '../../model/sample/log-sample.ts';
+import { quoteLogText } from '../../text/redact-log.ts';
 import { shorten } from '../../text/shorten.ts';
 import { getOrCreate } from '../../util/collections.ts';
-import { formatExitLine, getMessageWithError, quoteLogText } from '../server-log/format-line.ts';
+import { formatExitLine, getMessageWithError } from '../server-log/format-line.ts';
 import { createKindResolver } from '../server-log/line-stats.ts';
 import type { LogLine } from '../server-log/parse/log-entry.ts';
 import { createEntryReader } from '../server-log/parse/read-entries.ts';
@@ -59,7 +60,10 @@ export function createWarningTally(memberId: string | undefined): WarningTally {
         if (group.occurrences.length === 0) groups.delete(kind);
       }
       return [...(isOwnLog ? groups : [])]
-        .filter(([, { occurrences }]) => occurrences.length >= minCount && isOngoing(occurrences, now))
+        .filter(
+          ([{ severity }, { occurrences }]) =>
+            occurrences.length >= (severity === 'critical' ? 2 : minCount) && isOngoing(occurrences, now),
+        )
         .toSorted(compareGroups)
         .slice(0, maxWarnings)
         .map(([kind, group]) => ({ memberId, ...toWarning(kind, group) }));

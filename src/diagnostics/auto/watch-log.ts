@@ -37,6 +37,8 @@ export function watchExits(findServers: FindServers): Watcher {
   let lastRunMono = Number.NEGATIVE_INFINITY;
   let nextReadMono = 0;
   let delayMs = recheckMs.first;
+  /** When the first read of this incident began, until it succeeds. */
+  let unreadSinceMono: number | undefined;
 
   const trackRestarts = ({ members, at }: ClusterSample) => {
     dropUnlistedIds(uptimes, members);
@@ -60,8 +62,12 @@ export function watchExits(findServers: FindServers): Watcher {
     if (fingerprint !== undefined && fingerprint.content === read?.content) return false;
     const isSettled = fingerprint && (fingerprint.files !== read?.files || fingerprint.content === seen?.content);
     if (!isSettled && sample.mono < nextReadMono) return false;
-    const exit = await logTail.readLastExit(server, signal);
+    if (!reads.has(server) && down.length > 0) unreadSinceMono ??= sample.mono;
+    const exit = await logTail.readLastExit(server, signal).finally(() => {
+      if (!signal.aborted) unreadSinceMono = undefined;
+    });
     const start = hasTimedOut(server, sample) ? await logTail.readUnfinishedStart(server, signal) : undefined;
+    signal.throwIfAborted();
     reads.set(server, { fingerprint, exit, start });
     return true;
   }
@@ -71,6 +77,7 @@ export function watchExits(findServers: FindServers): Watcher {
       trackRestarts(sample);
       const before = down;
       down = listDown(sample);
+      if (down.length === 0) unreadSinceMono = undefined;
       // Without metrics, a return is the only sign of a restart.
       if (exits.length > 0) for (const id of before) if (!down.includes(id)) restarted.add(id);
       isNewIncident ||= restarted.size > 0 || down.some((id) => !before.includes(id));
@@ -100,10 +107,14 @@ export function watchExits(findServers: FindServers): Watcher {
       nextReadMono = sample.mono + delayMs;
       delayMs = Math.min(2 * delayMs, recheckMs.max);
     },
-    report({ at, members }) {
+    isPending: () => unreadSinceMono !== undefined,
+    report({ at, members, localNode }) {
+      if (performance.now() > (unreadSinceMono ?? Number.NaN) + recheckMs.first && exits.length === 0)
+        return { logError: 'the read did not finish in time' };
       const current = exits.flatMap((exit) => {
-        // Without a WAL, only the name identifies the member.
-        const memberId = exit.memberId ?? members.find(({ name }) => name === exit.name)?.id;
+        // Without a WAL, or with that of a former member, only the settings identify the member.
+        const listed = members.find(({ id, name }) => (exit.memberId ? id === exit.memberId : name === exit.name));
+        const memberId = listed?.id ?? (reads.size === 1 ? localNode?.memberId : undefined) ?? exit.memberId;
         const respondedAt = uptimes.get(memberId ?? '')?.respondedAt ?? 0;
         const hasRestarted = exit.hasRestarted || respondedAt > exit.at + 1000;
         const isOld = at > exit.at + exitRetentionMs && findOngoingLoop(exit.history, at) === undefined;

@@ -1,3 +1,4 @@
+import { journalAccessHint } from '../../collector/host/read-journal.ts';
 import { getDistributionProfile } from '../../model/commands/distributions.ts';
 import { formatStep } from '../../model/core/step.ts';
 import { bundleFiles } from '../../model/files/bundle-layout.ts';
@@ -14,7 +15,7 @@ import {
   kernelLogFiles,
 } from '../server-log/find-logs.ts';
 import { readHostExits } from '../server-log/host-exits.ts';
-import { findJournal, journalAccessHint } from '../server-log/journal.ts';
+import { findJournal } from '../server-log/journal.ts';
 import { readLogSources } from '../server-log/log-source.ts';
 import { createClientLineReader } from '../server-log/parse/client-lines.ts';
 import { isKnownClient } from '../server-log/parse/client-programs.ts';

@@ -1,18 +1,15 @@
-import { realpathSync } from 'node:fs';
 import { release } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import type { CertificateFile } from '../../collector/discovery/candidate.ts';
 import { listServerCertificates } from '../../collector/discovery/evaluate-settings.ts';
 import { type HostFiles, openHost } from '../../collector/discovery/host-files.ts';
 import { listServerEntries } from '../../collector/discovery/local-etcd.ts';
-import { belongsToRoot } from '../../collector/host/inspect-settings.ts';
 import { readProgramOutput } from '../../collector/host/program-output.ts';
 import { listUnreadableCertificates, readCertificateExpiries } from '../../collector/poll/certificate-expiry.ts';
 import { findFileLock } from '../../inspect/file-lock.ts';
 import type { DistributionId } from '../../model/commands/distributions.ts';
 import { isPresent } from '../../model/core/step.ts';
 import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
-import { tryOr } from '../../system/try-or.ts';
 import { formatBytes } from '../../util/format.ts';
 import { formatRfc3339 } from '../../util/time.ts';
 import type { EtcdLocation } from '../diagnostic.ts';
@@ -56,11 +53,37 @@ async function readRelease(host: HostFiles, distribution: DistributionId | undef
   const paths = (ownName ? [ownName] : ['kubelet', 'etcd']).flatMap((name) =>
     ['/usr/local/bin', '/usr/bin', '/opt/rke2/bin', '/opt/bin'].map((directory) => join(directory, name)),
   );
-  const program = paths
-    .flatMap((path) => tryOr(() => [realpathSync(host.path(path))], []))
-    .find((path) => belongsToRoot(openHost(), path));
+  const isRootTrusted = resolveTrustedPath(openHost(), resolve(host.root)) !== undefined;
+  const program = isRootTrusted ? paths.map((path) => resolveTrustedPath(host, path)).find(isPresent) : undefined;
   const argument = ownName === 'k0s' || ownName === 'microshift' ? 'version' : '--version';
   return program && (await readProgramOutput(program, [argument], {}))?.match(/.{1,200}/)?.[0];
+}
+
+const maxLinks = 40;
+
+/**
+ * Resolves the symlinks of a program. Returns undefined unless only root can change the file and every directory on
+ * the way to it, because nobody else is allowed to choose what etcdoc runs.
+ */
+export function resolveTrustedPath(host: HostFiles, path: string): string | undefined {
+  const belongsToRoot = (file: string) => {
+    const stat = host.stat(file);
+    return stat?.uid === 0 && (stat.mode & 0o022) === 0;
+  };
+  const pending = path.split('/');
+  let resolved = '/';
+  for (let links = 0; links <= maxLinks && belongsToRoot(resolved); ) {
+    const part = pending.shift();
+    if (part === undefined) return host.path(resolved);
+    const target = host.readLink(join(resolved, part));
+    if (target === undefined) resolved = join(resolved, part);
+    else {
+      links += 1;
+      pending.unshift(...target.split('/'));
+      if (target.startsWith('/')) resolved = '/';
+    }
+  }
+  return undefined;
 }
 
 async function describeFreeSpace(path: string): Promise<string> {

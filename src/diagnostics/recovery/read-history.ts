@@ -26,11 +26,20 @@ export async function readStoredHistory(path: string, owner?: WalOwner): Promise
   return (await file.stat()).mtimeMs === before.mtimeMs ? history : undefined;
 }
 
+export async function readStoredMembers(path: string): Promise<readonly StoredMember[] | undefined> {
+  using file = toDisposable(await guardedFs.open(path));
+  return await parseBoltPages(file.read, (await file.stat()).size, parseMembers);
+}
+
+function parseMembers(bolt: BoltFile): readonly StoredMember[] {
+  const members: StoredMember[] = [];
+  Array.from(bolt.readBucket('members', (key, value) => members.push(readStoredMember(key, value))));
+  return members;
+}
+
 export function parseStoredHistory(bolt: BoltFile, owner?: WalOwner): StoredHistory {
   const meta: DatabaseMeta = {};
-  const members: StoredMember[] = [];
   Array.from(bolt.readBucket('meta', (key, value) => Object.assign(meta, readMetaEntry(key, value))));
-  Array.from(bolt.readBucket('members', (key, value) => members.push(readStoredMember(key, value))));
   const newest = readWrites(bolt, 'backward');
   const before = newest.writes[0]?.modified ?? Number.POSITIVE_INFINITY;
   const older = readWrites(bolt, 'forward').writes.filter(({ modified }) => modified < before);
@@ -39,7 +48,7 @@ export function parseStoredHistory(bolt: BoltFile, owner?: WalOwner): StoredHist
     writes: [...newest.writes, ...older].toSorted((a, b) => b.modified - a.modified),
   };
   if (owner === undefined) return history;
-  const member = members.find(({ id }) => id === owner.memberId);
+  const member = parseMembers(bolt).find(({ id }) => id === owner.memberId);
   return { ...history, raft: { clusterId: owner.clusterId, index: meta.index ?? 0, term: meta.term ?? 0, member } };
 }
 

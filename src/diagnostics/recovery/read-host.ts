@@ -39,7 +39,7 @@ export async function readLocalMember(connection: LocalConnection): Promise<Loca
     found.find(({ dataDir }) => dataDir && existsSync(toPath(dataDir)));
   const isIdle =
     !connection.hasExplicitEndpoints && found.every(({ pid }) => pid === undefined) && !has((dataDir) => dataDir);
-  const [wiped] = isIdle ? findWipedServers(openHost(hostRoot)) : [];
+  const [wiped] = isIdle ? [...findWipedServers(openHost(hostRoot)), ...findOrphanedData(openHost(hostRoot))] : [];
   const etcd = wiped ?? (found.length === 1 ? found[0] : has((dataDir) => getRescuePaths(dataDir).workDir));
   // A path through /proc leads into a container, and disappears when etcd stops.
   if (etcd?.dataDir === undefined || stripHostRoot(etcd.dataDir, hostRoot).startsWith('/proc/')) return undefined;
@@ -82,6 +82,10 @@ const findWipedServers = (files: HostFiles): LocalEtcdSearch['found'] =>
       ? { distribution, dataDir: files.path(`${server}/db/etcd`) }
       : [];
   });
+
+/** Operators stop a static pod by moving its manifest anywhere, and its data then stays in the default directory. */
+const findOrphanedData = (files: HostFiles): LocalEtcdSearch['found'] =>
+  existsOnHost(files, '/var/lib/etcd/member') ? [{ dataDir: files.path('/var/lib/etcd') }] : [];
 
 function parseInitialCluster(text: string): RescueHost['initialMembers'] {
   const pairs = [...text.matchAll(/([^,=\s][^,=]*)=([^,\s]+)/g)];

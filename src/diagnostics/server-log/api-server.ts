@@ -3,6 +3,7 @@ import { parseDuration } from '../../util/duration.ts';
 import { formatSeconds } from '../../util/format.ts';
 import { formatDayTime, toIsoOrNull } from '../../util/time.ts';
 import type { Progress } from '../diagnostic.ts';
+import { readsClientLogs } from '../diagnostic.ts';
 import type { OtherLine } from './exits.ts';
 import { copyString } from './parse/line-meta.ts';
 import { type OtherEntry, parseLogTime } from './parse/log-entry.ts';
@@ -68,7 +69,7 @@ export function createApiServerLog(options: LogReadOptions) {
   return {
     addLine,
     async *finish(onEntry?: (entry: OtherEntry) => void): AsyncGenerator<Progress, ApiServerSummary> {
-      const readsLocalLog = options.log.files === undefined && options.log.tail === undefined;
+      const readsLocalLog = options.log.files === undefined && readsClientLogs(options.log);
       const addEntry = (entry: OtherEntry) => {
         addLine(entry);
         onEntry?.(entry);

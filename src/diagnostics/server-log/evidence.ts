@@ -4,6 +4,7 @@ import { readProcessStat } from '../../collector/host/process-stats.ts';
 import { getDistributionProfile } from '../../model/commands/distributions.ts';
 import { getOrCreate } from '../../util/collections.ts';
 import type { EtcdLocation, Progress } from '../diagnostic.ts';
+import { readsClientLogs } from '../diagnostic.ts';
 import { type ApiServerSummary, createApiServerLog, formatApiRequest } from './api-server.ts';
 import { createClientLog } from './client-log.ts';
 import { readHostExits } from './host-exits.ts';
@@ -72,7 +73,7 @@ export async function* readLogEvidence(options: LogReadOptions): AsyncGenerator<
     onLine: (line, writer, log) => tallyLine(getTally(writer), line, { log, order: ++order }, resolveKind),
     onEvent: (event, at, writer, log) => tallyEvent(getTally(writer), event, at, { log, order: ++order }),
     onTrace: apiServerLog.addLine,
-    ...(options.log.tail === undefined && { onClientLine: clientLog.addLine }),
+    ...(readsClientLogs(options.log) && { onClientLine: clientLog.addLine }),
   });
   if (serverLog === undefined) return undefined;
   const listenTo = (program: string) => {
@@ -88,8 +89,13 @@ export async function* readLogEvidence(options: LogReadOptions): AsyncGenerator<
   if (options.log.files === undefined) {
     notes.push(...(yield* readHostExits(options, (report) => addExitReport(hostTally, report))));
     const { supervisorUnit: unit } = getDistributionProfile(options.location.distribution);
-    if (unit !== undefined && options.log.tail === undefined) {
-      const journal = await findJournal(unit, options.location, resolveLocalSince(options.log));
+    if (unit !== undefined && readsClientLogs(options.log)) {
+      const journal = await findJournal(
+        unit,
+        options.location,
+        resolveLocalSince(options.log),
+        options.log.tail?.lines,
+      );
       notes.push(...(yield* readOtherLog([], options, listenTo(unit), journal)).notes);
     }
   }

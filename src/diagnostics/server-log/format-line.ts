@@ -1,5 +1,5 @@
 import type { ClusterView } from '../../model/view/view.ts';
-import { redactLogText } from '../../text/redact-log.ts';
+import { quoteLogText } from '../../text/redact-log.ts';
 import type { LogLine } from './parse/log-entry.ts';
 
 const peerFields = ['remote-peer-id', 'peer-id', 'remote-member-id', 'remote-snapshot-sender-id'];
@@ -49,12 +49,4 @@ export function formatExampleLine({ message, fields }: LogLine, view: ClusterVie
     .join(', ')
     .replace(/\b[0-9a-f]{12,16}\b/g, (id) => view?.members.find((member) => member.id === id)?.label ?? id);
   return quoteLogText(text);
-}
-
-/** Removes credentials and shortens the text. A long text keeps its end, where a Go error has its cause. */
-export function quoteLogText(raw: string, maxLength = 240): string {
-  const text = redactLogText(raw);
-  if (text.length <= maxLength) return text;
-  const kept = maxLength > 100 ? maxLength / 2 : 0;
-  return `${text.slice(0, maxLength - kept)}...${text.slice(text.length - kept)}`;
 }

@@ -1,5 +1,6 @@
+import { quoteLogText } from '../../text/redact-log.ts';
 import { getOrCreate } from '../../util/collections.ts';
-import { getMessageWithError, quoteLogText } from './format-line.ts';
+import { getMessageWithError } from './format-line.ts';
 import type { LogLine } from './parse/log-entry.ts';
 import type { LogKind } from './patterns/log-pattern.ts';
 

@@ -1,10 +1,10 @@
+import { journalAccessHint } from '../../collector/host/read-journal.ts';
 import { formatStep } from '../../model/core/step.ts';
 import { plural } from '../../util/format.ts';
 import { sumBy } from '../../util/math.ts';
 import { joinFirstFew } from '../../util/strings.ts';
 import { formatDayTime, toIsoOrNull } from '../../util/time.ts';
 import type { Conclusion, HostInput, LogSelection } from '../diagnostic.ts';
-import { journalAccessHint } from './journal.ts';
 import type { UnparsedReason } from './parse/log-entry.ts';
 import type { LogReadResult } from './read.ts';
 

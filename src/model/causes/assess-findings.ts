@@ -21,8 +21,10 @@ import { causeDefinitions } from './causes.ts';
 import { listEndedCauses, retainCause, toDisturbance } from './ended-causes.ts';
 import { getFindings } from './evidence.ts';
 import { addGeneralEvidence, addLocalEvidence, describeUnexplained } from './general-evidence.ts';
+import { addNodeEvidence } from './host/local-node.ts';
 import { applyLoggedReason } from './logged-reason.ts';
 import { addSeriesClause } from './members/flapping.ts';
+import { withMemberExit } from './members/server-log-evidence.ts';
 import { compareRanks, rankCause } from './ranking.ts';
 import { isCausedByDefrag } from './storage/defragmentation.ts';
 import { diskChecks } from './storage/slow-disk.ts';
@@ -120,7 +122,10 @@ function retainFindings({ view, findings, alerts }: CauseContext): readonly Find
 /** Returns the current causes, worst first. Omits a cause if others already explain all its supporting findings. */
 function evaluateCauses(context: CauseContext): Cause[] {
   const found = causeDefinitions.flatMap((definition) =>
-    toList(definition.find(context)).map((cause) => ({ definition, cause })),
+    toList(definition.find(context)).map((cause) => ({
+      definition,
+      cause: withMemberExit(context, definition, cause),
+    })),
   );
   const candidates = applyLoggedReason(context, found).map(({ definition, cause: proposed }) => {
     const cause = addSeriesClause(context, proposed);
@@ -144,7 +149,7 @@ function evaluateCauses(context: CauseContext): Cause[] {
       ...toCause(
         context,
         definition,
-        addLocalEvidence(context, definition, addGeneralEvidence(context, cause), explains),
+        addNodeEvidence(context, addLocalEvidence(context, definition, addGeneralEvidence(context, cause), explains)),
         severity,
         explains,
       ),

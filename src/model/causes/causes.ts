@@ -11,6 +11,7 @@ import { proxySet } from './config/proxy-set.ts';
 import { timeoutsDiffer } from './config/timeouts-differ.ts';
 import { busyHost } from './host/busy-host.ts';
 import { clockDrift } from './host/clock-drift.ts';
+import { localNodeFault } from './host/local-node.ts';
 import { leaseLeak, resourceLeak } from './load/leaks.ts';
 import { expensiveCalls, overload } from './load/overload.ts';
 import { requestsRefused } from './load/requests-refused.ts';
@@ -86,6 +87,7 @@ export const causeDefinitions: readonly CauseDefinition[] = [
   learnerNotPromoted,
   requestsRefused,
   restartRisk,
+  localNodeFault,
   resourceLeak,
   recentStall,
   duplicateName,

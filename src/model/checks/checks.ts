@@ -8,6 +8,7 @@ import { restartRiskCheck } from './config/restart-risks.ts';
 import { settingsDriftCheck } from './config/settings-drift.ts';
 import { downgradeEnabledCheck, versionAdvisoryCheck, versionSkewCheck } from './config/versions.ts';
 import { clockSkewCheck } from './host/clock-skew.ts';
+import { localNodeCheck } from './host/local-node.ts';
 import { nodeRolesCheck, nodesCordonedCheck, plannedRebootCheck } from './host/nodes.ts';
 import { failuresRisingCheck } from './load/failures-rising.ts';
 import { leaseLeakCheck } from './load/lease-leak.ts';
@@ -107,6 +108,7 @@ export const checks: readonly Check[] = [
   peerCertificateCheck,
   restartRiskCheck,
   settingsDriftCheck,
+  localNodeCheck,
   backupAgeCheck,
   clockSkewCheck,
   nodeRolesCheck,

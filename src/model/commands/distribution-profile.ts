@@ -9,6 +9,8 @@ export type DistributionProfile = {
   readonly logs: readonly ServerLogLocation[];
   /** The systemd unit that manages etcd and logs separately from it. */
   readonly supervisorUnit?: string | undefined;
+  /** The systemd unit that has to run for etcd to be started at boot, if etcd has no unit of its own. */
+  readonly startingUnit?: string | undefined;
   /** Undefined if it is unknown how etcd is started. */
   readonly supervisor?: Supervisor | undefined;
   /** The static pod manifest in which users edit etcd's flags. */

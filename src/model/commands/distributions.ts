@@ -58,6 +58,7 @@ const superviseByUnit = (unit: string, start: 'start' | 'restart' = 'start'): Su
 const kubeadm: DistributionProfile = {
   name: 'kubeadm',
   supervisor: kubelet,
+  startingUnit: 'kubelet',
   manifest: '/etc/kubernetes/manifests/etcd.yaml',
   kubeconfig: '/etc/kubernetes/admin.conf',
   logs: [podLogs],
@@ -97,6 +98,7 @@ const createRancherProfile = (name: string, id: 'k3s' | 'rke2', unit: string): D
   logs: id === 'k3s' ? [{ unit, isShared: true }] : [podLogs],
   kubeconfig: `/etc/rancher/${id}/${id}.yaml`,
   configFile: `/etc/rancher/${id}/config.yaml`,
+  startingUnit: unit,
   // The unit has no start timeout, and becomes ready only with quorum.
   supervisor: { start: `systemctl start ${unit} --no-block`, restart: `systemctl restart ${unit} --no-block` },
   statusCommand: `systemctl status ${unit}`,
@@ -177,6 +179,7 @@ export const distributionProfiles = {
   },
   k0s: {
     name: 'k0s',
+    startingUnit: 'k0scontroller',
     supervisor: superviseByUnit('k0scontroller', 'restart'),
     logs: [{ unit: 'k0scontroller', isShared: true }],
     statusCommand: 'systemctl status k0scontroller; k0s status',
@@ -200,6 +203,7 @@ export const distributionProfiles = {
   etcdadm: createServiceProfile('etcdadm'),
   openshift: {
     name: 'OpenShift',
+    startingUnit: 'kubelet',
     supervisor: kubelet,
     logs: [{ files: '/var/log/pods/openshift-etcd_etcd-*/etcd/*.log*' }],
     statusCommand: "crictl ps -a --name '^etcd$'",

@@ -1,5 +1,6 @@
 import { capitalize, quoteShellArg } from '../../util/strings.ts';
 import { isPresent, type Optional, onHost, type Step } from '../core/step.ts';
+import type { StartFault } from '../sample/local-node.ts';
 import type { ProbeEvidence } from '../sample/log-sample.ts';
 
 /** The facts that make advice specific. A log file by itself has none of them. */
@@ -22,6 +23,8 @@ export type ExitAdvice = {
   readonly meaning?: string | undefined;
   /** The fix comes first. */
   readonly steps: (details: ExitDetails) => readonly Optional<Step>[];
+  /** etcd's error names no file, so a fault with this effect replaces the reason and the first step. */
+  readonly faultEffect?: StartFault['effect'] | undefined;
   /** The steps include the restart, or a restart would not help. */
   readonly coversRestart?: true | undefined;
 };
@@ -33,6 +36,7 @@ const run = ({ host }: ExitDetails, command: string, remark: string): Step => on
 
 const adviseInspect = (meaning: string, reason?: string): ExitAdvice => ({
   reason: () => reason,
+  faultEffect: 'data',
   meaning,
   steps(details) {
     const { dataDir = 'DATA-DIR', walDir } = details;
@@ -54,6 +58,12 @@ const exitAdvice = {
     ],
   },
   'bad-setting': { steps: (details) => [`Correct that setting in ${locateSettings(details)}`] },
+  'bad-tls-file': {
+    faultEffect: 'tls',
+    steps: (details) => [
+      `Check that each certificate and key in ${locateSettings(details)} is set and intact, and that they match`,
+    ],
+  },
   'address-in-use': {
     reason: ({ subject = 'its address' }) => `${subject} is already in use`,
     steps(details) {
@@ -138,6 +148,7 @@ const exitAdvice = {
   'damaged-file': adviseInspect('A file in the data directory is damaged, which usually stops etcd from starting.'),
   storage: adviseInspect('etcd exited with an error about its data.'),
   'data-lost': {
+    faultEffect: 'data',
     reason: () => 'its data directory is empty or outdated',
     meaning:
       'The member lost data that the cluster expects it to have: its data directory is new, different or an older copy. A restart does not fix that.',
@@ -149,6 +160,7 @@ const exitAdvice = {
     coversRestart: true,
   },
   removed: {
+    faultEffect: 'data',
     reason: () => 'it was removed from the cluster',
     meaning: 'This member was removed, or the cluster was recreated without it (--force-new-cluster or a restore).',
     steps: () => [

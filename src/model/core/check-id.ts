@@ -82,6 +82,7 @@ export const checkIds = [
   'repeated-failure',
   'leases-stale',
   'settings-differ',
+  'local-node',
 ] as const;
 
 /** The check for a threshold that the config sets on a metric, such as `limit-watchers`. */

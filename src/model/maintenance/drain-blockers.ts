@@ -34,11 +34,13 @@ export function findDrainBlockers(facts: Facts, member: MemberView): readonly Re
   const problems = listGateProblems(facts, isVoter(member) ? voterGate : 'drain-learner', member.id);
   const prerequisite = problems.find(({ id }) => prerequisiteIds.has(id));
   if (member.state.kind === 'never-started' && prerequisite?.id !== 'unreachable') return [];
-  if (prerequisite !== undefined) return [prerequisite];
   const rejoin = isDown ? [] : findRejoinBlockers(facts, member);
+  // A fault in the member's files can be why nothing else is known.
+  const faults = rejoin.filter(({ isTransient }) => !isTransient && member.sample.host?.startFaults?.length);
+  if (prerequisite !== undefined) return sortBlockers([prerequisite, ...faults]);
   const lastApiServer = checkLastApiServer(facts, member);
   if (!isVoter(member)) return sortBlockers([...problems, lastApiServer, ...rejoin]);
-  if (facts.quorum.voters === 1) return [onlyVoter];
+  if (facts.quorum.voters === 1) return [onlyVoter, ...faults];
   const others = facts.members.filter((other) => other.id !== member.id && isVoter(other));
   const context = { facts, member, others, healthy: others.filter((other) => findVoterProblem(other) === undefined) };
   const quorum = [
@@ -225,7 +227,7 @@ function checkWriteEvidence({ facts, member, healthy }: DrainContext): Refusal |
 function findRejoinBlockers(facts: Facts, member: MemberView): readonly Refusal[] {
   const risks = listRestartRefusals(facts, member);
   const risk = risks.find(({ answer }) => answer === 'no') ?? risks[0];
-  if (risk === undefined) return checkPendingCertificates(facts);
+  if (risk === undefined) return checkPendingRisks(facts, [member]);
   const verdict = risk.answer === 'no' ? 'could not rejoin' : 'is not verified as safe to restart';
   return [{ ...risk, reason: `it ${verdict}: ${risk.reason}`, brief: `${member.label} ${verdict}` }];
 }
@@ -236,8 +238,10 @@ export const listRestartRefusals = (facts: Facts, member: MemberView): readonly 
     canRejoin === 'yes' ? [] : refusals[canRejoin](id, text, remedy),
   );
 
-/** The restart risks are incomplete until the peer certificates have been read. */
-export function checkPendingCertificates(facts: Facts): readonly Refusal[] {
+/** The restart risks are incomplete until the peer certificates and the files of `members` have been read. */
+export function checkPendingRisks(facts: Facts, members = facts.members): readonly Refusal[] {
+  if (members.some(({ sample }) => sample.host?.isStartPending))
+    return [pending('start-pending', 'the files of the next start have not been read yet')];
   if (!facts.members.some(({ sample }) => sample.peerTls?.state === 'pending')) return [];
   return [pending('peer-tls-pending', 'the peer certificates have not been read yet')];
 }

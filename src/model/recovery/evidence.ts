@@ -2,6 +2,7 @@ import type { DistributionId } from '../commands/distributions.ts';
 import type { ConnectionSettings } from '../commands/etcdctl.ts';
 import type { Level } from '../core/severity.ts';
 import type { HistoryVerdict } from '../files/data-history.ts';
+import type { EmptyStart } from '../sample/log-sample.ts';
 import type { SettingOrigin } from '../sample/next-start.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import type { ClusterView } from '../view/view.ts';
@@ -147,6 +148,7 @@ export type QuorumEvidence = FileEvidence & {
   readonly backupDir?: string | undefined;
   /** The newest intact backup, or why there is none. */
   readonly backup?: DataFile | string | undefined;
+  readonly emptyStart?: EmptyStart | undefined;
 };
 
 /** The members before the rebuild. A copy with a single member can be of a cluster that had started empty. */

@@ -1,6 +1,8 @@
 import { formatInteger, joinLabels } from '../../util/format.ts';
+import { describeEmptyStart } from '../checks/host/local-node.ts';
 import { isPresent } from '../core/step.ts';
-import { getQuorumSize, hasNeverJoined, seesLeader } from '../sample/access.ts';
+import { getQuorumSize, hasNeverJoined, hasResponded, seesLeader } from '../sample/access.ts';
+import { listFaults } from '../sample/local-node.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { hasIssue } from '../view/member-state.ts';
 import { explainNoMember } from '../view/members.ts';
@@ -212,9 +214,14 @@ function findQuorum(evidence: QuorumEvidence, members: readonly RescueTarget[]):
   const down = members.filter(({ sample }) => sample.statusError !== undefined && seesLeader(sample) !== true);
   const uncompared = findUncomparedData(evidence, down, `The cluster has quorum (${size})`);
   if (uncompared !== undefined) return { ...uncompared, evidence: copies };
+  // Quorum shows that the members agree, but not that they have the data that the operator expects.
+  const isConfirmed = evidence.histories?.some(({ kind, verdict }) => kind === 'backup' && verdict === 'shared');
+  const conclusion = isConfirmed
+    ? 'Do not restore anything'
+    : 'It needs no rebuild. No backup confirms that its data is complete';
   const guide = stopRescue(
     'nothing',
-    `The cluster has quorum: ${size}. Do not restore anything.`,
+    `The cluster has quorum: ${size}. ${conclusion}.`,
     ...listStartSteps(
       evidence,
       down.filter(({ sample }) => !lacksData(evidence, sample)),
@@ -240,7 +247,7 @@ function findUncomparedData(evidence: QuorumEvidence, down: readonly RescueTarge
       where: 'to see which of them differ',
       command: buildEtcdocCommand(evidence, 'diagnose hashkv'),
     });
-  const warning = warnIfNeverJoined(evidence, down);
+  const warning = warnIfNeverJoined(evidence, down) ?? warnIfStartedEmpty(evidence);
   if (warning !== undefined)
     return stopRescue(
       'unknown',
@@ -256,6 +263,15 @@ function findUncomparedData(evidence: QuorumEvidence, down: readonly RescueTarge
     `${quorum}, but ${self.label} never joined it, and ${files.local.path} could not be compared with it.`,
     'Run this command as root, and with an etcd user that can read all keys. Until then, do not start or replace that member',
   );
+}
+
+function warnIfStartedEmpty({ view, emptyStart }: QuorumEvidence): string | undefined {
+  const faults = view?.members.flatMap(
+    ({ sample }) => (hasResponded(sample) && listFaults({ faults: sample.host?.startFaults }, 'data')) || [],
+  );
+  const facts = [view && emptyStart && describeEmptyStart(emptyStart, view.at), faults?.[0]?.text].filter(isPresent);
+  if (facts.length === 0) return undefined;
+  return `${facts.join('; ')}. Unless that is intended, stop etcd, and check --data-dir and unmounted volumes. If the data is lost, pass a backup with --from`;
 }
 
 function findNewestRevision(samples: readonly MemberSample[]): number | undefined {

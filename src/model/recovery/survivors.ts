@@ -126,6 +126,9 @@ export function lacksData(evidence: QuorumEvidence, sample: MemberSample): boole
   if (local === undefined) return isConfiguredHere;
   if (findLargerPast(evidence, local.members) !== undefined)
     return isConfiguredHere || sample.id === local.wal?.memberId;
+  // A member that was added again has a new ID, and cannot start with the data of the removed one.
+  const own = findOwnRecord(local) ?? host;
+  if (isUnstarted(sample) && own && sharesPeerUrl(sample, own) && sample.id !== local.wal?.memberId) return true;
   return local.isDamaged && sample.id === local.wal?.memberId;
 }
 

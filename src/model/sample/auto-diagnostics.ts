@@ -1,5 +1,5 @@
 import type { BackupSample } from './backup-sample.ts';
-import type { LoggedExit, LoggedWarning, UnfinishedStart } from './log-sample.ts';
+import type { ClientComplaint, EmptyStart, LoggedExit, LoggedWarning, UnfinishedStart } from './log-sample.ts';
 import type { UnusualStart } from './next-start.ts';
 
 /** Results of the diagnostics that etcdoc runs automatically. They stay in every sample while their incident lasts. */
@@ -10,8 +10,14 @@ export type AutoDiagnostics = {
   readonly exits?: readonly LoggedExit[] | undefined;
   /** The repeated warnings of each running local etcd, the most important first. Empty if its log has none. */
   readonly warnings?: readonly LoggedWarning[] | undefined;
-  /** Set instead of `warnings` if the log of a local etcd could not be read. */
+  /** Why the log of a local etcd could not be read. */
   readonly logError?: string | undefined;
+  /** A read that can change the diagnosis has not finished. */
+  readonly isPending?: boolean | undefined;
+  readonly complaint?: ClientComplaint | undefined;
+  readonly emptyStart?: EmptyStart | undefined;
+  /** No member responds, and the local data lists no other. */
+  readonly isOnlyMember?: boolean | undefined;
   /** Each local etcd that is running but has not started raft yet. */
   readonly starts?: readonly UnfinishedStart[] | undefined;
   /** Set while a connection fails. Empty if this host has the files of a member, but no etcd process. */

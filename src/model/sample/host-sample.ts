@@ -1,3 +1,4 @@
+import type { StartFault } from './local-node.ts';
 import type { NextStartSample } from './next-start.ts';
 
 /** Kernel counters of a host. Those that begin with `etcd` cover only the member's process. */
@@ -49,6 +50,9 @@ export type HostSample = HostStats & {
   readonly etcdStartSeconds?: number | undefined;
   readonly startFiles?: StartFiles | undefined;
   readonly nextStart?: NextStartSample | undefined;
+  /** Why the member's next start would fail. They are unknown while `isStartPending` is set. */
+  readonly startFaults?: readonly StartFault[] | undefined;
+  readonly isStartPending?: boolean | undefined;
   /** Read only while the member does not respond. */
   readonly etcdProcess?: EtcdProcess | undefined;
   /** The URL of the daemon that relayed this data. Samples repeat it until the daemon has newer data. */

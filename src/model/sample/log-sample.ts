@@ -93,3 +93,15 @@ export type UnfinishedStart = {
   readonly title?: string | undefined;
   readonly advice?: string | undefined;
 };
+
+/** A critical problem that etcd's supervisor or the API server keeps logging. */
+export type ClientComplaint = {
+  readonly text: string;
+  readonly advice: string;
+  readonly lastAt: number;
+  /** The program exits for a reason that is not known to be etcd's. */
+  readonly isOwnError: boolean;
+};
+
+/** etcd created a new cluster on a host where it had served before. */
+export type EmptyStart = { readonly at: number; readonly dataDir: string };

@@ -1,6 +1,7 @@
 import type { AutoDiagnostics } from './auto-diagnostics.ts';
 import type { HostSample, HungFileSystem } from './host-sample.ts';
 import type { ControlPlaneSample, MemberNode } from './kubernetes-sample.ts';
+import type { StartFault, SupervisorSample } from './local-node.ts';
 import type { LeaseClock, LockProblem, MaintenanceLock } from './lock-sample.ts';
 import type { MetricSet } from './metric-set.ts';
 import type { PeerPortSample, PeerTlsSample } from './peer-port-sample.ts';
@@ -255,6 +256,7 @@ export type ClusterSample = {
   /** Certificates in files: the client's own, and those that discovery found. */
   readonly certificates?: readonly CertificateSample[] | undefined;
   readonly hungFileSystems?: readonly HungFileSystem[] | undefined;
+  readonly localNode?: LocalNode | undefined;
   /** The writes since the previous sample. Undefined without access to a member's WAL. */
   readonly writes?: WritesSample | undefined;
   /** Undefined if etcd stores no Kubernetes data, or if that is not read. */
@@ -283,3 +285,19 @@ export type StartFlags = {
   /** Whether any flag starts with `experimental-`. Older recordings lack it. */
   readonly hasExperimental?: boolean | undefined;
 };
+
+/** What the host of etcdoc shows about its own etcd. None of it needs a response from etcd, or a member ID. */
+export type LocalNode = {
+  /** The polled member that runs here, or that this host is configured to be. */
+  readonly memberId?: string | undefined;
+  /** The inspection has not finished, so the other fields are unknown. */
+  readonly isPending?: boolean | undefined;
+  readonly faults?: readonly StartFault[] | undefined;
+  readonly supervisor?: SupervisorSample | undefined;
+  /** The result of a connection with the API server's endpoints and credentials, if it was conclusive. */
+  readonly apiServer?: ClientProbe | undefined;
+  /** The TLS error of the credentials that discovery found on this host. */
+  readonly ownClient?: ClientProbe | undefined;
+};
+
+export type ClientProbe = { readonly endpoint: string; readonly error?: SampleError | undefined };

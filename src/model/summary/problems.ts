@@ -58,10 +58,13 @@ export function rankProblems(view: ClusterView, state: ClusterStateId | undefine
 
 /** A cause explains the states that its findings do. A lack of voters is explained only by those that are missing. */
 function explainsState(problem: Cause | Finding, state: ClusterStateId, view: ClusterView): boolean {
+  const lacksVoters = state === 'too-few-voters' || state === 'no-tolerance';
+  // A node that cannot use its etcd matters more than a lost margin, and can be why voters seem to be missing.
+  if (lacksVoters && 'cause' in problem && problem.cause === 'local-node' && problem.affectsClients) return true;
   const isPresentMember = view.members.some(
     (member) => member.id === problem.subject && (!isVoter(member) || countsTowardsQuorum(member)),
   );
-  if (isPresentMember && (state === 'too-few-voters' || state === 'no-tolerance')) return false;
+  if (isPresentMember && lacksVoters) return false;
   const hasState = (traits: ProblemTraits | undefined) => traits?.states?.includes(state) === true;
   // By itself, the finding about the margin only repeats the state.
   if ('check' in problem) return problem.check !== 'quorum-margin' && hasState(findCheck(problem.check));

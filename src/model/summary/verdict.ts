@@ -23,7 +23,7 @@ export type ClusterAssessment = { readonly verdict: ClusterVerdict; readonly exi
 
 /** An alarm or a critical problem means unhealthy, a warning degraded, and too little data unknown. */
 export function assessCluster(view: ClusterView | undefined, failOn: FailOn = 'critical'): ClusterAssessment {
-  if (view === undefined || !hasMeasurement(view)) return { verdict: 'unknown', exitCode: 3 };
+  if (view === undefined || !(hasMeasurement(view) || hasLocalProof(view))) return { verdict: 'unknown', exitCode: 3 };
   const worst = findWorstSeverity(view);
   if (worst !== 'critical' && (!hasEnoughVoters(view) || !canReadAlarms(view) || hasUnseenNode(view)))
     return { verdict: 'unknown', exitCode: 3 };
@@ -55,6 +55,10 @@ export const lacksSecondPage = ({ sample, readings }: MemberView): boolean =>
 /** A rejected request or an empty metrics page is a response without data. */
 const hasMeasurement = (view: ClusterView): boolean =>
   view.members.some(({ sample }) => seesLeader(sample) !== undefined) || listLeaderlessEndpoints(view).length > 0;
+
+/** The host can show that its etcd is unusable without any response from it. */
+const hasLocalProof = ({ findings }: ClusterView): boolean =>
+  findings.some(({ check, severity }) => check === 'local-node' && severity === 'critical');
 
 /** Whether enough voters were queried, or the missing ones really failed rather than being hidden from etcdoc. */
 const hasEnoughVoters = ({ quorum, members, unpolled }: ClusterView): boolean =>

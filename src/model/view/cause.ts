@@ -42,6 +42,7 @@ export const causeIds = [
   'member-starting',
   'peer-certificate',
   'restart-risk',
+  'local-node',
   'requests-refused',
   'lease-leak',
   'timeouts-differ',

@@ -1,6 +1,6 @@
 import { plural } from '../../util/format.ts';
 import { areAlarmsHidden, areMembersKnown, seesLeader } from '../sample/access.ts';
-import type { ErrorCode } from '../sample/sample.ts';
+import type { ErrorCode, SampleError } from '../sample/sample.ts';
 import type { Facts } from './facts.ts';
 import { hasIssue } from './member-state.ts';
 import { countsTowardsQuorum, getBestCaseMargin } from './quorum.ts';
@@ -63,6 +63,8 @@ const serverFaults: ReadonlySet<ErrorCode | undefined> = new Set([
   'server-cert-not-yet-valid',
   'server-internal-error',
 ] as const);
+
+export const isServerFault = (error: SampleError): boolean => serverFaults.has(error.code);
 
 function isServerRejectedEverywhere({ members, endpoints }: Facts): boolean {
   const errors = [...members.map(({ sample }) => sample.statusError), ...endpoints.map(({ error }) => error)];

@@ -46,8 +46,8 @@ export const runDeferredReads = <T>(read: () => T, requests: DeferredRequests = 
   repeatUntilRead(read, requests, () => {});
 
 /** Like `runDeferredReads`, but rejects after a hang, so that the caller can keep its last result. */
-export const runUnlessHung = <T>(read: () => T): Promise<T> =>
-  repeatUntilRead(read, new Map(), (error) => {
+export const runUnlessHung = <T>(read: () => T, requests: DeferredRequests = new Map()): Promise<T> =>
+  repeatUntilRead(read, requests, (error) => {
     throw error;
   });
 

@@ -14,6 +14,23 @@ import type { ClusterSample } from '../../../src/model/sample/sample.ts';
  */
 type EveryField<T> = T extends MetricSet ? T : { [K in keyof T]-?: EveryField<Exclude<T[K], undefined>> };
 
+const startFault = {
+  effect: 'tls',
+  doubt: 'possible',
+  isSilent: true,
+  text: 'a.key is empty',
+  remedy: 'Restore it',
+} as const;
+const clientProbe = {
+  endpoint: 'https://a:2379',
+  error: {
+    kind: 'refused',
+    code: 'port-closed',
+    text: 'refused',
+    attempts: [{ url: 'https://a:2379', code: 'port-closed' }],
+  },
+} as const;
+
 const peerPort = {
   stoppedPid: 77,
   unresolved: { names: ['cp-1'], isConclusive: true },
@@ -133,6 +150,8 @@ const sample: EveryField<ClusterSample> = {
           [...hostCounters, ...hostGauges].map((name, at) => [name, at + 0.5]),
         ) as EveryField<HostStats>),
         upSeconds: 86_400.25,
+        startFaults: [startFault],
+        isStartPending: true,
         etcdStartSeconds: 31.07,
         etcdProcess: { pid: 77, state: 'stopped' },
         nextStart: {
@@ -221,7 +240,19 @@ const sample: EveryField<ClusterSample> = {
     unread: { entries: 12, bytes: 44_000 },
     problem: 'etcd’s log',
   },
+  localNode: {
+    memberId: 'a1',
+    isPending: true,
+    faults: [startFault],
+    supervisor: { unit: 'kubelet', state: 'failing', isEtcd: true, lastError: 'swap is on' },
+    apiServer: clientProbe,
+    ownClient: clientProbe,
+  },
   diagnostics: {
+    isPending: true,
+    isOnlyMember: true,
+    emptyStart: { at: 1000, dataDir: '/var/lib/etcd' },
+    complaint: { text: 'RKE2 exited', advice: 'Fix it.', lastAt: 1000, isOwnError: true },
     processes: [
       {
         pid: 7,

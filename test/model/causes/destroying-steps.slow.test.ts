@@ -32,6 +32,8 @@ const noStep = 'it tells what is, and is no step';
  */
 const reviewed: readonly (readonly [part: string, why: string])[] = [
   ['Unless the files are from before and after a restore', noStep],
+  ['enable-pprof force-new-cluster', 'it is a list of flag names'],
+  ['cluster-remove-delay', 'it is a list of flag names'],
   // Removing a member
   ['Only if its log shows none, stop it and replace it', 'a learner has a copy and no vote'],
   ['Only if the member is not needed, remove it', 'it never started, so that no data is there'],

@@ -118,6 +118,18 @@ export const incidents: Readonly<Record<CauseId, readonly Incident[]>> = {
       },
     })),
   ],
+  'local-node': [
+    makeIncident(
+      4,
+      planAll((at) => ({ page: makePage(at) })),
+    ).map((sample) => ({
+      ...sample,
+      localNode: {
+        memberId: toMemberId('c'),
+        apiServer: { endpoint: 'https://127.0.0.1:2379', error: { kind: 'refused', text: 'connection refused' } },
+      },
+    })),
+  ],
   'requests-refused': requestsRefused,
   'lease-leak': leaseLeak,
   'timeouts-differ': timeoutsDiffer,

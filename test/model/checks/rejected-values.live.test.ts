@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,8 +6,12 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { resolveEtcdSettings } from '../../../src/collector/discovery/evaluate-settings.ts';
 import { openHost } from '../../../src/collector/discovery/host-files.ts';
+import type { StartContext } from '../../../src/collector/local-node/start-context.ts';
+import { findStartFaults } from '../../../src/collector/local-node/start-faults.ts';
 import { listRejectedValues } from '../../../src/inspect/upgrade/validate-settings.ts';
+import { knownFlags } from '../../../src/model/checks/config/setting-faults.ts';
 import { type SettingKind, toVariableName } from '../../../src/model/sample/next-start.ts';
+import { makeTempDirectory } from '../../diagnostics/log-files.ts';
 import { type EtcdVersion, filterTestable, resolveEtcdBinary } from '../../lab/binaries.ts';
 
 const anyPort = 'http://127.0.0.1:0';
@@ -57,6 +61,44 @@ test.for<[SettingKind, string, (readonly EtcdVersion[])?]>([
     const rejected = listRejectedValues({ launch, running: launch, configured: undefined }, undefined, version);
     expect.soft(rejected?.length === 0, version).toBe(await canStart(etcd, flags, env));
   }
+});
+
+test.for<[SettingKind, string]>([
+  ['flag', 'quota-backend-bytes=8G'],
+  ['variable', 'quota-backend-bytes=0x1000000'],
+  ['variable', 'enable-pprof=yes'],
+  ['flag', 'grpc-keepalive-timeout=20'],
+  ['flag', 'election-timeout=24'],
+  ['flag', 'auto-compaction-retention=1d'],
+  ['flag', 'auto-compaction-retention=1h30m'],
+  ['flag', 'auto-compaction-mode=hourly'],
+  ['flag', 'advertise-client-urls=http://a:1/'],
+  ['flag', 'snapshot-countx=1'],
+  ['flag', 'max-result-buffer=1'],
+  ['variable', 'snapshot-countx=1'],
+  ['config-key', 'auto-compaction-retention=1'],
+  ['config-key', 'auto-compaction-retention=1h auto-compaction-mode=periodic'],
+  ['config-key', 'snapshot-count="5"'],
+  ['config-key', 'enable-pprof=yes'],
+  ['config-key', 'name=1'],
+  ['config-key', 'grpc-keepalive-timeout=20s'],
+])('the next start is judged as etcd does with the %s %s', async ([kind, text]) => {
+  const directory = makeTempDirectory({});
+  for (const { etcd, version } of await Promise.all(filterTestable('3.5', '3.7').map(resolveEtcdBinary))) {
+    const pairs = `${base} data-dir=${directory}/${version} ${text}`.split(' ').map((pair) => pair.split(/=(.*)/, 2));
+    const { flags, env } = passSettings(kind, Object.fromEntries(pairs), join(directory, 'config'));
+    const server = resolveEtcdSettings(openHost(), flags, env);
+    const launch = { id: 'systemd', path: '', server, variableSources: [] };
+    const context = { host: openHost(), visibility: { kind: 'host' }, launch, version } as unknown as StartContext;
+    expect.soft(findStartFaults(context).length === 0, version).toBe(await canStart(etcd, flags, env));
+  }
+});
+
+test.for(filterTestable('3.4', '3.5', '3.6', '3.7'))('every flag of etcd %s is known', async (release) => {
+  const { stdout, stderr } = spawnSync((await resolveEtcdBinary(release)).etcd, ['--help'], { encoding: 'utf8' });
+  const flags = (stdout + stderr).match(/(?<=^ +--)[\w-]+/gm) ?? [];
+  expect(flags.length).toBeGreaterThan(50);
+  expect(flags.filter((flag) => !knownFlags.includes(flag))).toEqual([]);
 });
 
 type Settings = Readonly<Record<string, string>>;

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { assessDrains } from '../../../src/model/maintenance/can-drain.ts';
 import type { MonitorOptions } from '../../../src/model/monitor.ts';
-import type { CaFile, StartFiles, VolatileData } from '../../../src/model/sample/host-sample.ts';
+import type { CaFile, HostSample, StartFiles, VolatileData } from '../../../src/model/sample/host-sample.ts';
 import type { PeerCertificate, PeerTlsSample } from '../../../src/model/sample/peer-port-sample.ts';
 import type { MemberSample } from '../../../src/model/sample/sample.ts';
 import { makeView } from '../causes/views.ts';
@@ -116,4 +116,28 @@ test('allows a restart that may fix the problem', () => {
 
 test('an approval lists what was not verified', () => {
   expect(assessRestart(applyToAll(makeProbeSample('unreachable'))).drain?.reasons.join()).toContain('not verified');
+});
+
+test.each<[string, string, Partial<HostSample>]>([
+  ['no', 'a.key is empty', { startFaults: [{ effect: 'tls', text: 'a.key is empty', remedy: 'Restore it' }] }],
+  [
+    'unknown',
+    'a.key is gone',
+    { startFaults: [{ effect: 'tls', doubt: 'possible', text: 'a.key is gone', remedy: 'Restore it' }] },
+  ],
+  [
+    'yes',
+    'not read in time',
+    { startFaults: [{ effect: 'exit', doubt: 'caveat', text: 'not read in time', remedy: '' }] },
+  ],
+  ['unknown', 'have not been read yet', { isStartPending: true }],
+  [
+    'yes',
+    'applies changes to max-wals (9 in /a)',
+    { nextStart: { drift: { changedAt: 0, differences: [{ name: 'max-wals', file: '/a', configured: '9' }] } } },
+  ],
+])('the next start gives the answer %s: %s', (answer, reason, host) => {
+  const { drain } = assessRestart({ b: { host: { ...host, upSeconds: 1 } } });
+  expect([drain?.answer, drain?.reasons.join()]).toEqual([answer, expect.stringContaining(reason)]);
+  expect(assessRestart({ c: { host: { ...host, upSeconds: 1 } } }).drain?.answer).toBe('yes');
 });

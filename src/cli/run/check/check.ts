@@ -259,13 +259,19 @@ const isRefusedEverywhere = ({ members, endpoints }: ClusterView): boolean =>
 const confirmProblems: SamplingPolicy['extension'] = {
   isNeeded: (view) =>
     needsMoreSamples(view) ||
+    isReadingHost(view) ||
     isPeerProbePending(view) ||
     view.members.some(expectsSecondPage) ||
     view.members.some(({ access, sample }) => access === 'down' && sample.nodePending),
+  isIncomplete: isReadingHost,
   maxMs: 6000,
   intervalSeconds: 1,
   label: 'an unconfirmed problem for a few seconds',
 };
+
+function isReadingHost({ unmeasured = [] }: ClusterView): boolean {
+  return unmeasured.some(({ check, reason }) => check === 'local-node' && reason === 'collecting');
+}
 
 /** Only the peer port distinguishes a frozen member from one that is connected to its peers and still starting. */
 function isPeerProbePending({ members }: ClusterView): boolean {

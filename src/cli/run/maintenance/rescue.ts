@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import type { LocalConnection } from '../../../collector/wal/local-connection.ts';
+import { findEmptyStart } from '../../../diagnostics/auto/watch-local-data.ts';
 import {
   compareCopies,
   compareMemberHashes,
@@ -82,7 +83,14 @@ export async function runRescueQuorum(paths: readonly string[], flags: GuideFlag
     // A host that has lost its data knows its peers only from what it is about to restore. They can still have quorum.
     const isAlone = local !== undefined && new Set(stored.map(({ id }) => id)).size <= 1 && !hasQuorum;
     const others = await probeMembers(connection, isAlone ? copies.flatMap(listNamedMembers) : []);
-    return planQuorumRescue({ ...(await observe([...probed, ...others], copies)), backup: backup ?? found.summary });
+    const location = local && { ...local, root: local.hostRoot, clientPorts: [] };
+    const emptyStart =
+      location && (await findEmptyStart({ location, memberId: undefined }, signal).catch(() => undefined));
+    return planQuorumRescue({
+      ...(await observe([...probed, ...others], copies)),
+      emptyStart,
+      backup: backup ?? found.summary,
+    });
   });
 }
 

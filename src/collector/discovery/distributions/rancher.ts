@@ -145,11 +145,20 @@ export function findRancherForcedStart(host: HostFiles, product: RancherProduct)
 }
 
 /** The `etcd-arg` of each file. A later file replaces the list, unless its key ends with a plus sign. */
-export function listEtcdArgs(files: ReturnType<typeof readRancherSettings>['files']) {
+function listEtcdArgs(files: ReturnType<typeof readRancherSettings>['files']) {
   const first = files.findLastIndex(({ values }) => values['etcd-arg'] !== undefined);
   return files
     .slice(Math.max(first, 0))
     .map(({ path, values }) => ({ file: path, text: [values['etcd-arg'], values['etcd-arg+']].join() }));
+}
+
+/** The last value of each setting. Empty if the unit passes `--etcd-arg`, which replaces those of the files. */
+export function listEtcdArgValues({ files, unit }: ReturnType<typeof readRancherSettings>) {
+  if (unit?.args.some((arg) => arg.startsWith('--etcd-arg'))) return [];
+  const args = listEtcdArgs(files).flatMap(({ file, text }) =>
+    [...text.matchAll(/(?:^|,)-*([a-z-]+)=([^,]*)/g)].map(([, name = '', value = '']) => ({ name, file, value })),
+  );
+  return [...new Map(args.map((arg) => [arg.name, arg])).values()];
 }
 
 const hasForcingArg = (text: string): boolean => /(^|[,=])-*force-new-cluster=true(,|$)/i.test(text);

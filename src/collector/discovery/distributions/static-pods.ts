@@ -2,6 +2,7 @@ import { getStoppedManifest } from '../../../model/commands/distribution-profile
 import type { DistributionId } from '../../../model/commands/distributions.ts';
 import {
   absentOutcome,
+  type DiscoveredEtcd,
   type DiscoveryOutcome,
   type DistributionProbe,
   dropAbsent,
@@ -149,14 +150,18 @@ const evaluateApiserver = (host: HostFiles, path: string): DiscoveryOutcome =>
     evaluateFlags(host, splitShellArgs(args), toHostPath),
   );
 
-/** The etcd endpoints of an API server, and the path of its client certificate on the host. */
-export type ApiServerClient = { readonly endpoints: readonly string[]; readonly cert: string };
+/** The etcd endpoints of an API server, and the paths of its TLS files on the host. */
+export type ApiServerClient = { readonly endpoints: readonly string[] } & DiscoveredEtcd['tls'];
 
 export function readApiServerClient(host: HostFiles, manifest: string): ApiServerClient | undefined {
   const read = readHostYaml(host, manifest);
   for (const { args, toHostPath } of read.state === 'value' ? parsePodContainers(read.value) : []) {
-    const { 'etcd-servers': servers, 'etcd-certfile': cert } = readFlags(splitShellArgs(args));
-    if (servers && cert) return { endpoints: parseClientEndpoints(servers, true), cert: toHostPath(cert) };
+    const flags = readFlags(splitShellArgs(args));
+    const [ca, cert, key] = ['ca', 'cert', 'key']
+      .map((role) => flags[`etcd-${role}file`])
+      .map((path) => (path ? toHostPath(path) : undefined));
+    const endpoints = parseClientEndpoints(flags['etcd-servers'], (ca ?? cert) !== undefined);
+    if (endpoints.length > 0) return { endpoints, ca, cert, key };
   }
   return undefined;
 }

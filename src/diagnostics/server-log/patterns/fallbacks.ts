@@ -43,6 +43,11 @@ export const fatalErrors: readonly { readonly id: string; readonly regex: RegExp
     advice: formatExitAdvice('join-rejected'),
   },
   {
+    id: 'bad-tls-file',
+    regex: /\btls: (?:failed to (?:find|parse)|private key|found a cert)|KeyFile and CertFile|TLS key\/cert/,
+    advice: formatExitAdvice('bad-tls-file'),
+  },
+  {
     id: 'bad-setting',
     regex: /\bflags?\b|environment variable|initial cluster configuration|\s--[a-z]/,
     advice: formatExitAdvice('bad-setting'),

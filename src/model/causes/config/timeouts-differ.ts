@@ -18,8 +18,7 @@ export const timeoutsDiffer: CauseDefinition = {
   title: 'timeouts differ',
   explains: ['partition'],
   diagnostic: 'network',
-  inputs:
-    'leader changes counted by each member, compared with the term and the other members; the flags of each member',
+  inputs: "each member's flags and count of leader changes; the term",
   chart: 'round-trip',
   find: (context) => {
     const [flagFindings, losses] = [getFindings(context, ['election-timeout']), getFindings(context, ['leader-lost'])];

@@ -6,6 +6,7 @@ import { isDowntime, listEpisodes, type MemberExit } from '../../history/episode
 import { findFrequentDisconnects } from '../../history/failed-starts.ts';
 import { findRecentExits } from '../../history/member-exits.ts';
 import { findLabelById } from '../../sample/access.ts';
+import { abbreviatePaths } from '../../sample/local-node.ts';
 import { isUnavailable } from '../../view/member-state.ts';
 import type { MemberView } from '../../view/view.ts';
 import {
@@ -120,7 +121,7 @@ export const restartRisk: CauseDefinition = {
   id: 'restart-risk',
   title: 'restart risk',
   hasOutageEffect: true,
-  inputs: "the open data files, mounts and CA files of each member's process",
+  inputs: "each member's settings, TLS files, addresses, data, mounts and supervisor",
   find: (context) => {
     const { view, commands } = context;
     const affected = getFindings(context, ['restart-risk']).flatMap((finding) => {
@@ -128,16 +129,17 @@ export const restartRisk: CauseDefinition = {
       const risk = member && listRestartRisks(member, view).find(({ check }) => check === 'restart-risk');
       return member && risk ? { finding, member, risk } : [];
     });
-    return [...Map.groupBy(affected, ({ risk }) => risk.id).values()].flatMap((group) => {
+    return [...Map.groupBy(affected, ({ risk }) => risk.text).values()].flatMap((group) => {
       if (group[0] === undefined) return [];
       const { member, risk } = group[0];
       const members = group.map((entry) => entry.member);
       return {
         about: getSoleMember(members),
         confidence: 'high',
-        headline: `${members.length > 1 ? 'Each of ' : ''}${joinLabels(members)}: ${risk.text}.`,
+        headline: `${members.length > 1 ? 'Each of ' : ''}${joinLabels(members)}: ${abbreviatePaths(risk.text)}.`,
         effect: risk.effect,
         support: group.map(({ finding }) => finding),
+        ownConsequences: risk.id.startsWith('start-') ? ['settings-differ'] : [],
         evidence: [...new Set(group.map((entry) => entry.risk.evidence))],
         steps: [risk.losesData && commands.snapshot(member), risk.remedy],
       };

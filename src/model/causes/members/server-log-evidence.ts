@@ -1,16 +1,18 @@
 import { formatDuration, formatDurationRange, plural } from '../../../util/format.ts';
-import { joinFirstFew } from '../../../util/strings.ts';
+import { joinFirstFew, quoteShellArg } from '../../../util/strings.ts';
+import { hasLastingProcess } from '../../checks/host/local-node.ts';
 import type { CommandTarget } from '../../commands/endpoint.ts';
 import { describeProbe, getExitAdvice } from '../../commands/exit-advice.ts';
 import { localHostLabel } from '../../commands/polled-targets.ts';
 import { type Optional, onHost, type Step } from '../../core/step.ts';
 import { timings } from '../../core/timings.ts';
 import { findOngoingLoop, type LoggedLoop } from '../../history/crash-loop.ts';
+import { abbreviatePaths, describeSupervisor, listFaults, type SupervisorSample } from '../../sample/local-node.ts';
 import type { LoggedExit } from '../../sample/log-sample.ts';
 import { hasExitError } from '../../sample/log-sample.ts';
 import type { SampleError } from '../../sample/sample.ts';
 import type { MemberView } from '../../view/view.ts';
-import { type CauseContext, detail, type PossibleCause } from '../cause-definition.ts';
+import { type CauseContext, type CauseDefinition, detail, type PossibleCause } from '../cause-definition.ts';
 import { suggestOomCheck } from '../host/exhaustion.ts';
 import { adviseReplacement } from './join-steps.ts';
 
@@ -38,13 +40,59 @@ export function explainExit(context: CauseContext, members: readonly MemberView[
     const member = members.find(({ id }) => id === exit.memberId);
     const isUnlisted = members.length === 0 && !view.members.some(({ id }) => id === exit.memberId);
     if (member === undefined && view.clusterId !== undefined && !isUnlisted) return [];
-    const errors = member ? [member.sample.statusError] : view.endpoints.map(({ error }) => error);
+    const errors = listErrors(context, member);
     const loop = findOngoingLoop(exit.history, moment.at);
     const isLooping = loop || (member?.state.kind === 'crash-looping' && (exit.count > 1 || !exit.hasRestarted));
     if (!isLooping && !errors.some((error) => explainsError(exit, error, moment.at))) return [];
     return describeExit({ context, exit, loop, member, host: member ?? localEtcdHost });
   });
-  return reports.find(({ failure }) => failure) ?? reports[0];
+  return reports.find(({ failure }) => failure) ?? explainMissingStart(context, members) ?? reports[0];
+}
+
+/** A member that has never joined has no client URL, so only the endpoint from its settings shows its state. */
+const listErrors = ({ view }: CauseContext, member: MemberView | undefined) =>
+  member?.sample.clientUrls.length
+    ? [member.sample.statusError]
+    : [member?.sample.statusError, ...view.endpoints.map(({ error }) => error)];
+
+/** If etcd's log explains nothing, the reason can be in what starts etcd, or in the files that it would start from. */
+function explainMissingStart(context: CauseContext, members: readonly MemberView[]): ExitEvidence | undefined {
+  const { moment, view, commands } = context;
+  const { localNode } = moment.sample;
+  const member = members.find(({ id }) => id === localNode?.memberId);
+  const isClosed = listErrors(context, member).some((error) => error?.code === 'port-closed');
+  if (!isClosed || hasLastingProcess(moment) || (!member && view.clusterId !== undefined)) return undefined;
+  const name = member?.label ?? 'The local etcd';
+  const host = member ?? localEtcdHost;
+  const { supervisor } = localNode ?? {};
+  if (supervisor && !supervisor.isEtcd && (supervisor.state === 'failing' || supervisor.state === 'stopped')) {
+    const unit = quoteShellArg(supervisor.unit);
+    const steps = [
+      supervisor.state === 'failing'
+        ? `Fix that error: etcd starts only once ${unit}.service is running`
+        : onHost(host, `systemctl start ${unit} --no-block`),
+      onHost(host, `journalctl -u ${unit} -n 50`, 'shows its last lines'),
+    ];
+    const failure = { brief: `${name} is down`, reason: describeSupervisor(supervisor), steps };
+    return { member, evidence: quoteSupervisor(supervisor), failure };
+  }
+  const [fault] = listFaults(localNode, 'exit', 'tls', 'data');
+  if (fault === undefined) return undefined;
+  const steps = [fault.remedy, commands.logs(host)];
+  return {
+    member,
+    evidence: fault.text,
+    failure: { brief: `${name} is down`, reason: abbreviatePaths(fault.text), steps },
+  };
+}
+
+export const quoteSupervisor = (supervisor: SupervisorSample): string =>
+  `${describeSupervisor(supervisor)}${supervisor.lastError ? `; its last error is: ${supervisor.lastError}` : ''}`;
+
+/** Gives the exit of a local member to every cause about it that names only a state. */
+export function withMemberExit(context: CauseContext, { lacksReason }: CauseDefinition, cause: PossibleCause) {
+  const member = lacksReason && context.view.members.find(({ id }) => id === cause.about?.id);
+  return member ? withExitReason(explainExit(context, [member]), cause) : cause;
 }
 
 /** Replaces the headline and the general advice of a cause with the logged reason and its fix. */
@@ -106,8 +154,8 @@ function describeExit(exitContext: ExitContext): ExitEvidence {
   const exits = exit.count > 1 ? `${exit.count} exits, the last` : 'an exit';
   const flags = exit.unusualFlags ? `; it is started with ${joinFirstFew(exit.unusualFlags, 3)}` : '';
   const evidence = `its log shows ${exits} ${age} ago${ran}: ${exit.text}${exit.probe ? `, ${describeProbe(exit.probe)}` : ''}${flags}`;
-  // A service that fails at every start has an error, even if no pattern knows its last line.
-  const hasError = hasExitError(exit) || (exit.kind === 'service-failed' && exit.count > 1 && !loop);
+  // A service that fails has an error, even if no pattern knows its last line.
+  const hasError = hasExitError(exit) || (exit.kind === 'service-failed' && exit.probe === undefined);
   const failure = hasError ? explainError(exitContext) : explainStop(exitContext);
   if (failure === undefined) return { member, evidence };
   if (loop === undefined) return { member, evidence, failure };
@@ -121,10 +169,17 @@ function describeExit(exitContext: ExitContext): ExitEvidence {
 const nameServer = ({ member }: ExitContext): string => member?.label ?? 'The local etcd';
 
 function explainError(exitContext: ExitContext): ExitFailure {
-  const { exit, loop } = exitContext;
+  const { context, exit, loop } = exitContext;
   const brief = `${nameServer(exitContext)} ${exit.count > 1 || loop ? 'keeps exiting' : 'exited'}`;
-  return { brief, reason: getExitAdvice(exit.kind).reason?.(exit) ?? exit.text, steps: advise(exit.kind, exitContext) };
+  const { reason, faultEffect } = getExitAdvice(exit.kind);
+  const steps = advise(exit.kind, exitContext);
+  const [fault] = faultEffect ? listFaults(context.moment.sample.localNode, faultEffect) : [];
+  if (fault === undefined) return { brief, reason: reason?.(exit) ?? omitStructs(exit.text), steps };
+  return { brief, reason: abbreviatePaths(fault.text), steps: steps.with(0, fault.remedy) };
 }
+
+/** Go prints whole structs in the middle of an error, which push its cause out of the headline. */
+const omitStructs = (text: string): string => text.replace(/ &?\{.*\}(?=: )/, '');
 
 /** An exit without an error of its own needs an explanation only if a probe caused it, or if it repeats. */
 function explainStop(exitContext: ExitContext): ExitFailure | undefined {

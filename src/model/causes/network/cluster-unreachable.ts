@@ -1,5 +1,6 @@
 import { formatDuration } from '../../../util/format.ts';
 import { capitalize } from '../../../util/strings.ts';
+import { isOnlyMemberDown } from '../../checks/host/local-node.ts';
 import { type FailedTarget, isFailedTarget, listPolledTargets, localHostLabel } from '../../commands/polled-targets.ts';
 import type { Optional, Step } from '../../core/step.ts';
 import type { ErrorKind } from '../../sample/sample.ts';
@@ -42,18 +43,31 @@ export const clusterUnreachable: CauseDefinition = {
     if (support.length === 0 || !failed.some(({ error }) => connectionErrors.has(error.kind))) return [];
     const failure = classifyFailure(failed);
     const exhausted = describeExhaustions(context, started);
+    const isClusterDown = isOnlyMemberDown(context.moment);
     const general: PossibleCause = {
       confidence: failure === 'closed' ? 'medium' : 'low',
       severity: 'critical',
       headline: `${capitalize(describeUnreachable(context, failed))}.`,
-      effect: 'The state of etcd is unknown.',
+      effect: isClusterDown ? clusterDownEffect : 'The state of etcd is unknown.',
       dont: 'restore a snapshot or delete data before you have tried to start the members',
       support,
-      consequences: [...downtimeChecks, 'stale', 'quorum-lost', 'metrics-unavailable', 'linearizable-read'],
-      evidence: [...exhausted.reasons, explainFailure(failed, failure), summarizeErrors(failed), describeAge(started)],
+      consequences: [
+        ...downtimeChecks,
+        'stale',
+        'quorum-lost',
+        'metrics-unavailable',
+        'linearizable-read',
+        ...(isClusterDown ? ['local-node' as const] : []),
+      ],
+      evidence: [
+        ...exhausted.reasons,
+        isClusterDown ? 'the data on this host lists no other member' : explainFailure(failed, failure),
+        summarizeErrors(failed),
+        describeAge(started),
+      ],
       // Starting etcd is the fix only if known members refuse connections.
       steps:
-        failure === 'closed' && context.view.clusterId !== undefined
+        failure === 'closed' && (context.view.clusterId !== undefined || isClusterDown)
           ? [...exhausted.steps, adviseRecovery(context), ...listSteps(context, failed, failure)]
           : [...exhausted.steps, ...listSteps(context, failed, failure), adviseRecovery(context)],
     };
@@ -62,6 +76,8 @@ export const clusterUnreachable: CauseDefinition = {
     return { ...cause, steps: [...cause.steps, detail(rescue)] };
   },
 };
+
+const clusterDownEffect = 'The cluster is down. Reads and writes fail.';
 
 /** The only member's series keeps its headline while that member is down. */
 function withSeries(context: CauseContext, cause: PossibleCause): PossibleCause {
@@ -108,14 +124,14 @@ function withLocalExit(context: CauseContext, failed: readonly FailedTarget[], c
   const report = explainExit(context, members);
   const explained = withExitReason(report, cause);
   if (report?.failure === undefined) return withUnfinishedStart(context, members, explained);
-  const isOnlyMember = clusterId !== undefined && quorum.voters === 1;
+  const isOnlyMember = (clusterId !== undefined && quorum.voters === 1) || isOnlyMemberDown(context.moment);
   const others =
     failed.length > 1
       ? 'Run etcdoc on the hosts of the other members to see why they are unreachable'
       : 'If the cluster has other members, pass one with --endpoints to check quorum';
   return {
     ...explained,
-    effect: isOnlyMember ? 'Reads and writes fail.' : cause.headline,
+    effect: isOnlyMember ? clusterDownEffect : cause.headline,
     dont: 'delete or restore anything before you have a copy of the data directory',
     evidence: [report.evidence, report.failure.backoff, summarizeErrors(failed)],
     steps: [...explained.steps, !isOnlyMember && others],
@@ -151,7 +167,8 @@ function classifyFailure(failed: readonly FailedTarget[]): ConnectFailure {
   return others.length === 0 ? failure : 'other';
 }
 
-function describeUnreachable({ view }: CauseContext, failed: readonly FailedTarget[]): string {
+function describeUnreachable({ view, moment }: CauseContext, failed: readonly FailedTarget[]): string {
+  if (isOnlyMemberDown(moment)) return 'the only member is not running';
   if (view.members.length > 0 && (view.clusterId !== undefined || view.endpoints.length === 0))
     return failed.length === 1 ? 'the only member is unreachable' : `all ${failed.length} members are unreachable`;
   return failed.length === 1
@@ -208,7 +225,8 @@ function listSteps(context: CauseContext, failed: readonly FailedTarget[], failu
   return [!isLocal && networkStep, ...processSteps];
 }
 
-function adviseRecovery({ view, commands }: CauseContext): Step {
+function adviseRecovery({ view, moment, commands }: CauseContext): Step {
+  if (isOnlyMemberDown(moment)) return commands.startEtcd({ hosts: localHostLabel });
   const { needed, voters } = view.quorum;
   if (view.clusterId === undefined)
     return 'Try other members with --endpoints: one reachable member is enough to find the rest';

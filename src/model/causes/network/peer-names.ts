@@ -16,7 +16,7 @@ export const peerNameUnresolved: CauseDefinition = {
   explains: ['member-starting'],
   explainsLog: ['name-not-resolved'],
   diagnostic: 'logs',
-  inputs: 'the names in the peer URLs, which are resolved while a member lacks its peers',
+  inputs: 'DNS lookups of peer URLs while a member lacks peers',
   find: (context) => {
     const { view, commands } = context;
     const failed = listUnresolvedNames(view);

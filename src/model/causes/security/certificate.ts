@@ -1,4 +1,5 @@
 import { stripUrlScheme } from '../../../util/address.ts';
+import { toList } from '../../../util/collections.ts';
 import { formatDuration, joinNames } from '../../../util/format.ts';
 import { capitalize } from '../../../util/strings.ts';
 import type { Commands } from '../../commands/commands.ts';
@@ -8,6 +9,7 @@ import type { EndpointSample, ErrorCode, TlsErrorCode } from '../../sample/sampl
 import type { Finding } from '../../view/finding.ts';
 import type { CauseContext, CauseDefinition, PossibleCause } from '../cause-definition.ts';
 import { formatWithSubject, getFindings, getSoleMember } from '../evidence.ts';
+import { listCertificateSymptoms } from '../host/local-node.ts';
 import { apiServerRejectedHeadline, explainApiServerExpiry, findApiServerFile } from './api-server-certificate.ts';
 import { findExpiredPeerFiles, showCertificate } from './peer-certificate.ts';
 
@@ -21,7 +23,12 @@ export const certificate: CauseDefinition = {
   explains: ['peer-certificate', 'clients-gone'],
   hasOutageEffect: true,
   inputs: 'serving certificates, certificate files, TLS errors of members and endpoints',
-  find: (context) => explainTlsErrors(context) ?? explainExpiries(context),
+  find: (context) => {
+    const symptoms = listCertificateSymptoms(context);
+    return toList(explainTlsErrors(context) ?? explainExpiries(context)).map((cause) =>
+      cause.isForecast ? cause : { ...cause, consequences: [...(cause.consequences ?? []), ...symptoms] },
+    );
+  },
 };
 
 type TlsFailure = EndpointSample & { readonly name: string };

@@ -32,7 +32,7 @@ export const peerCertificate: CauseDefinition = {
   ],
   hasOutageEffect: true,
   diagnostic: 'logs',
-  inputs: 'the certificate on the peer port of each member, and the peer URLs in the member list',
+  inputs: "each member's peer certificate and peer URLs",
   find: (context) => {
     const { view, moment, commands } = context;
     const support = getFindings(context, ['peer-certificate']);

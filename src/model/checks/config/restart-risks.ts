@@ -12,6 +12,7 @@ import {
   rejectsIssuer,
 } from '../../sample/certificate-faults.ts';
 import type { CaFile, VolatileData } from '../../sample/host-sample.ts';
+import type { StartFault } from '../../sample/local-node.ts';
 import type { Facts } from '../../view/facts.ts';
 import { isVoter } from '../../view/quorum.ts';
 import type { MemberView } from '../../view/view.ts';
@@ -54,10 +55,59 @@ export function listLatentFaults({ sample }: MemberView, { members, at }: Facts,
   });
 }
 
-type RiskRule = (member: MemberView, facts: Facts) => RestartRisk | undefined;
+type RiskRule = (member: MemberView, facts: Facts) => RestartRisk | readonly RestartRisk[] | undefined;
 
 /** Worst first. */
-const rules: readonly RiskRule[] = [checkStorage, checkOwnCertificate, checkPeersCertificates, checkCaFiles];
+const rules: readonly RiskRule[] = [
+  checkStorage,
+  checkNextStart,
+  checkOwnCertificate,
+  checkPeersCertificates,
+  checkCaFiles,
+  listPendingChanges,
+];
+
+const startEffects: Readonly<Record<StartFault['effect'], string>> = {
+  exit: 'etcd keeps running, but would not start again.',
+  tls: 'etcd keeps running, but would not start again.',
+  data: 'After a restart, etcd would not have the data that it has now.',
+  peers: 'After a restart, the member could not connect to its peers.',
+  clients: 'After a restart, etcd would not serve the clients of this node.',
+  identity: 'This server cannot finish starting.',
+  supervisor: 'etcd keeps running, but nothing would start it after a reboot.',
+};
+
+/** The faults that `findStartFaults` and the supervisor's state show on the member's host. */
+function checkNextStart(member: MemberView): readonly RestartRisk[] {
+  return (member.sample.host?.startFaults ?? []).map(({ effect, doubt, isSilent, text, remedy }) => {
+    const verdict = doubt === undefined ? 'no' : doubt === 'possible' ? 'unknown' : 'yes';
+    return {
+      id: `start-${effect}`,
+      check: isSilent || doubt === 'caveat' ? undefined : 'restart-risk',
+      canRejoin: effect === 'peers' ? allowIfPartitioned(member, verdict) : verdict,
+      losesData: effect === 'data',
+      text,
+      effect: doubt === undefined ? startEffects[effect] : 'etcd keeps running, but its next start is in doubt.',
+      remedy,
+    };
+  });
+}
+
+/** An edit that no rule objects to is no reason to refuse, but the operator has to know that the restart applies it. */
+function listPendingChanges({ sample }: MemberView): RestartRisk | undefined {
+  const { differences = [], uncompared } = sample.host?.nextStart?.drift ?? {};
+  const changes = differences.flatMap(({ name, configured = 'unset', file, overriddenBy }) =>
+    overriddenBy === undefined ? `${name} (${configured} in ${file})` : [],
+  );
+  if (uncompared !== undefined) changes.push(uncompared);
+  if (changes.length === 0) return undefined;
+  return {
+    id: 'pending-changes',
+    canRejoin: 'yes',
+    text: `its restart applies changes to ${joinNames(changes)}`,
+    remedy: '',
+  };
+}
 
 const dataLoss = { check: 'restart-risk', canRejoin: 'no', losesData: true } as const;
 const storageRisks: Readonly<Record<VolatileData['storage'], Omit<RestartRisk, 'id' | 'remedy'>>> = {
@@ -199,13 +249,13 @@ export const restartRiskCheck: Check = {
   id: 'restart-risk',
   title: 'restart risk',
   runbook: 'configuration-risks',
-  inputs: "the open data files, mounts and CA files of each member's process",
+  inputs: "each member's settings, TLS files, addresses, data, mounts and supervisor",
   evaluateMember: (member, _, facts) =>
-    member.sample.host?.startFiles &&
+    (member.sample.host?.startFiles ?? (member.access === 'down' ? undefined : member.sample.host?.startFaults)) &&
     reportRestartRisks('restart-risk', member, facts, 'the files of the etcd process'),
   unmeasured: (facts) => listUnmeasured(facts, ({ sample }) => (sample.host?.startFiles ? undefined : needsHost)),
   notApplicable: (members) => (members.some(({ sample }) => sample.host?.startFiles) ? undefined : needsHost),
-  isInconclusive: (_, member) => member?.access !== 'full',
+  isInconclusive: (_, member) => member?.access !== 'full' || member.sample.host?.isStartPending === true,
 };
 
 /** One warning for all the restart risks of a member that belong to this check. */

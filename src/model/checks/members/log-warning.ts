@@ -46,20 +46,22 @@ export const logWarningCheck: Check = {
 export type RepeatedWarning = LoggedWarning & { readonly finding: WarningFinding };
 
 /** One event, such as an election or a port scan, is logged less often and for less time than this. */
-const sustained = { count: 10, seconds: 20, periods: 3 };
+const sustained = { count: 10, seconds: 20, periods: 3, criticalSeconds: 10 };
 
 /** Returns the most important warning that a serving member has kept repeating since it started. */
 export function findRepeatedWarning(moment: Moment, facts: Facts, member: MemberView): RepeatedWarning | undefined {
   const warnings = moment.sample.diagnostics?.warnings;
-  if (!warnings?.length || member.sample.status === undefined) return undefined;
+  if (!warnings?.length || member.access === 'down') return undefined;
   return warnings.find((warning): warning is RepeatedWarning => {
     const { memberId, count, finding } = warning;
-    if (memberId !== member.id || finding === undefined) return false;
+    if ((memberId ?? moment.sample.localNode?.memberId) !== member.id || finding === undefined) return false;
     const since = Math.max(
       finding.firstAt,
       finding.isTransient ? findCalmSince(moment, facts) : 0,
       member.startedAt ?? 0,
     );
+    // `diagnose logs` reports these from their first line on.
+    if (finding.severity === 'critical') return finding.lastAt - since >= sustained.criticalSeconds * 1000;
     const isLasting = finding.lastAt - since >= sustained.seconds * 1000;
     return isLasting && count >= sustained.count && finding.periods >= sustained.periods;
   });

@@ -48,8 +48,7 @@ export const fileSystemHungCheck: Check = {
   id: 'file-system-hung',
   title: 'hung file system',
   runbook: 'slow-disk',
-  inputs:
-    "the duration of etcdoc's own calls to the file systems of the local data directory, WAL and server log (limit: 2 s)",
+  inputs: "etcdoc's own accesses to the local data directory, WAL and server log (limit: 2 s)",
   clearSeconds: 10,
   evaluate: (_, { moment }) =>
     (moment.sample.hungFileSystems ?? []).map(({ mountPoint, type, path, seconds }) => ({

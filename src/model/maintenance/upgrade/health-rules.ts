@@ -1,7 +1,7 @@
 import { plural } from '../../../util/format.ts';
 import { describeForcedStart, isForcedStartCertain } from '../../checks/config/forced-start.ts';
 import type { ProblemId } from '../cluster-problems.ts';
-import { checkPendingCertificates, listRestartRefusals } from '../drain-blockers.ts';
+import { checkPendingRisks, listRestartRefusals } from '../drain-blockers.ts';
 import { listGateProblems } from '../gates.ts';
 import { refusals } from '../refusal.ts';
 import { createNote, type UpgradeContext, type UpgradeRule } from './context.ts';
@@ -54,5 +54,5 @@ function checkRestartRisks({ facts }: UpgradeContext) {
       reason: `restarting ${member.label} is a risk: ${risk.reason}`,
     })),
   );
-  return [...risks, ...checkPendingCertificates(facts)].map((refusal) => ({ ...refusal, id: 'restart-risk' }));
+  return [...risks, ...checkPendingRisks(facts)].map((refusal) => ({ ...refusal, id: 'restart-risk' }));
 }

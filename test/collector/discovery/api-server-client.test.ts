@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { findApiServerCertificate } from '../../../src/collector/discovery/api-server-certificate.ts';
+import { findApiServerCertificate } from '../../../src/collector/discovery/api-server-client.ts';
 import type { DistributionId } from '../../../src/model/commands/distributions.ts';
 
 function find(distribution: DistributionId, files: Record<string, string>, port = 2379): string | undefined {

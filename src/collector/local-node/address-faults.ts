@@ -1,0 +1,103 @@
+import { isIP } from 'node:net';
+import { getDistributionProfile } from '../../model/commands/distributions.ts';
+import { isPresent } from '../../model/core/step.ts';
+import type { StartFault } from '../../model/sample/local-node.ts';
+import { getUrlPort, isLoopback, stripBrackets } from '../../util/address.ts';
+import { splitUrls } from '../discovery/urls.ts';
+import { listListeners } from '../host/member-process.ts';
+import { isExpandedLater, isGenerated, type StartContext } from './start-context.ts';
+
+type Port = 'client' | 'peer';
+
+/** Compares the URLs that etcd would listen on with the host's addresses, the member list and the API server. */
+export function findAddressFaults(context: StartContext): readonly StartFault[] {
+  const { launch, addresses, member, apiServer } = context;
+  // A container that a unit runs can have a network of its own.
+  if (addresses === undefined || (launch.unit !== undefined && launch.program === undefined)) return [];
+  return [
+    findForeignAddress(context),
+    findMovedMember(context),
+    findUnservedUrl(context, 'peer', member?.peerUrls),
+    findUnservedUrl(context, 'client', apiServer?.endpoints),
+  ].filter(isPresent);
+}
+
+const isWildcard = (host: string): boolean => host === '0.0.0.0' || host === '::';
+const toHost = ({ hostname }: URL): string => (hostname === 'localhost' ? '127.0.0.1' : stripBrackets(hostname));
+
+const isOwn = ({ addresses }: StartContext, host: string): boolean =>
+  isWildcard(host) || isLoopback(host) || addresses?.includes(host) === true;
+
+const isForeign = (context: StartContext, url: URL): boolean => isIP(toHost(url)) > 0 && !isOwn(context, toHost(url));
+
+const locateSettings = ({ launch }: StartContext): string =>
+  getDistributionProfile(launch.id).configFile ?? launch.configFile ?? launch.path;
+
+function findForeignAddress(context: StartContext): StartFault | undefined {
+  const { host, launch } = context;
+  for (const flag of ['listen-peer-urls', 'listen-client-urls', 'listen-client-http-urls', 'listen-metrics-urls']) {
+    const [address] = splitUrls(launch.server.settings[flag])
+      .filter((url) => isForeign(context, url))
+      .map(toHost);
+    // Hosts with a floating address let programs bind to one that they lack.
+    if (!address || host.text(`/proc/sys/net/ipv${isIP(address)}/ip_nonlocal_bind`)?.trim() === '1') continue;
+    return {
+      effect: 'exit',
+      text: `${address} (--${flag}) is not an address of this host`,
+      remedy: `Give the host that address back, or correct ${locateSettings(context)}`,
+    };
+  }
+  return undefined;
+}
+
+/**
+ * RKE2 and K3s insist on finding their own address in the member list. Otherwise, only peers use it, and an address
+ * that the host lacks can be NAT.
+ */
+function findMovedMember(context: StartContext): StartFault | undefined {
+  const { launch, member, hasPeers } = context;
+  const listed = splitUrls(member?.peerUrls.join());
+  const flag = isGenerated(launch) ? 'listen-peer-urls' : 'initial-advertise-peer-urls';
+  const own = splitUrls(launch.server.settings[flag])
+    .map(toHost)
+    .find((host) => !isLoopback(host) && context.addresses?.includes(host));
+  if (own === undefined || listed[0] === undefined || !listed.every((url) => isForeign(context, url))) return undefined;
+  if (!hasPeers && !isGenerated(launch)) return undefined;
+  const alternative = hasPeers
+    ? 'replace the member (etcdoc rescue member)'
+    : 'copy the data directory and start the server once with --cluster-reset';
+  return {
+    effect: isGenerated(launch) ? 'identity' : 'peers',
+    doubt: 'possible',
+    text: `the member list has ${toHost(listed[0])}, but this host is now ${own}`,
+    remedy: `Give the host its old address back. Otherwise ${isGenerated(launch) ? alternative : 'run etcdctl member update'}`,
+  };
+}
+
+const getListenSetting = ({ launch }: StartContext, port: Port): string =>
+  launch.server.settings[`listen-${port}-urls`] || `http://localhost:${port === 'peer' ? 2380 : 2379}`;
+
+const accepts = (context: StartContext, host: string, port: number, url: URL): boolean =>
+  port === getUrlPort(url) && (host === toHost(url) || (isWildcard(host) && isOwn(context, toHost(url))));
+
+/** The configured URL that would receive connections to `url`, whatever its scheme. */
+export const findListenUrl = (context: StartContext, port: Port, url: URL): URL | undefined =>
+  splitUrls(getListenSetting(context, port)).find((own) => accepts(context, toHost(own), getUrlPort(own), url));
+
+/** A proxy can serve a URL that etcd does not listen on, so it counts only if it fails, or if etcd serves it now. */
+function findUnservedUrl(context: StartContext, port: Port, used: readonly string[] = []): StartFault | undefined {
+  const { host, process, isApiServerFailing } = context;
+  const urls = splitUrls(used.join()).filter((url) => isOwn(context, toHost(url)));
+  const [url] = urls;
+  if (url === undefined || isExpandedLater(getListenSetting(context, port))) return undefined;
+  if (urls.some((one) => findListenUrl(context, port, one)?.protocol === one.protocol)) return undefined;
+  const isServedNow = (pid: number) =>
+    listListeners(host, pid)?.some((own) => accepts(context, own.address, own.port, url));
+  const isDirect = findListenUrl(context, port, url) || (process?.pid !== undefined && isServedNow(process.pid));
+  if (!isDirect && !(port === 'client' && isApiServerFailing)) return undefined;
+  return {
+    effect: `${port}s`,
+    text: `--listen-${port}-urls lacks ${url.origin}, which ${port === 'peer' ? 'its peers use' : 'the API server uses'}`,
+    remedy: `Put ${url.origin} in --listen-${port}-urls in ${locateSettings(context)}`,
+  };
+}

@@ -1,0 +1,114 @@
+import { isAbsolute, join, relative, resolve } from 'node:path';
+import { isPresent } from '../../model/core/step.ts';
+import type { StartFault } from '../../model/sample/local-node.ts';
+import { toDisposable } from '../../system/disposable.ts';
+import { deferredFs } from '../../system/guarded-fs/deferred-fs.ts';
+import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
+import { findMountForPath } from '../../system/mount-table.ts';
+import { tryOr } from '../../system/try-or.ts';
+import { quoteShellArg } from '../../util/strings.ts';
+import type { HostFiles } from '../discovery/host-files.ts';
+import { isWalFile } from '../etcd-files/wal-file.ts';
+import { readProcessMounts } from '../host/block-device.ts';
+import { listSegments, openSegment } from '../wal/wal-files.ts';
+import { canJudgePath, isExpandedLater, type StartContext } from './start-context.ts';
+
+/** Would etcd find its data, and be able to write to it? */
+export function findDataFaults(context: StartContext): readonly StartFault[] {
+  const { launch, process } = context;
+  const { 'data-dir': dataDir = '', 'wal-dir': walDir } = launch.server.settings;
+  // The working directory of a pod does not outlast its container.
+  if (launch.server.image !== undefined && !isAbsolute(dataDir) && !isExpandedLater(dataDir) && process !== undefined)
+    return [{ effect: 'data', text: '--data-dir is not set to a volume', remedy: `Correct it in ${launch.path}` }];
+  const directories = [dataDir, walDir].filter(isPresent).filter((path) => canJudgePath(context, path));
+  return [
+    ...directories.map((directory) => checkMount(context, directory)),
+    directories.includes(dataDir) && checkFiles(context, dataDir, walDir || `${dataDir}/member/wal`),
+  ].filter(isPresent);
+}
+
+/** bbolt creates four pages. */
+const minDatabaseBytes = 16 * 1024;
+
+function checkFiles(context: StartContext, dataDir: string, walDir: string): StartFault | undefined {
+  const { host, process, launch } = context;
+  const database = `${dataDir}/member/snap/db`;
+  const size = host.stat(database)?.size;
+  if (size && size < minDatabaseBytes) return toTruncatedFault(database, dataDir);
+  // A member that is down and has no data can be a new one.
+  if (!process || !canJudgePath(context, walDir) || host.list(walDir).some(isWalFile)) return undefined;
+  return {
+    effect: 'data',
+    text: size === undefined ? `${dataDir} (--data-dir) has no data` : `${walDir} has no WAL`,
+    remedy: `Check --data-dir and --wal-dir in ${launch.configFile ?? launch.path}, and look for an unmounted volume`,
+  };
+}
+
+const toTruncatedFault = (path: string, dataDir: string): StartFault => ({
+  effect: 'data',
+  text: `${path} is truncated`,
+  remedy: `Save a snapshot if a member still responds. Then run etcdoc inspect ${quoteShellArg(dataDir)}, which shows how to recover`,
+});
+
+/** etcd preallocates each WAL file. A repair shortens it, but leaves its entries. */
+const walFileBytes = 64_000_000;
+
+export async function findTruncatedWal({ host, launch }: StartContext): Promise<StartFault | undefined> {
+  const { dataDir, walDir = `${dataDir}/member/wal`, settings } = launch.server;
+  const name = dataDir && (await listSegments(walDir)).at(-1);
+  if (!name || (await guardedFs.stat(`${walDir}/${name}`)).size >= walFileBytes) return undefined;
+  using wal = toDisposable(await openSegment(walDir, name));
+  await wal.load();
+  for (let record = wal.next(false); record; record = wal.next(false)) if (record.type === 'entry') return undefined;
+  // A later file can end before its first entry.
+  if (wal.hasMore() || !name.startsWith('0'.repeat(16))) return undefined;
+  return toTruncatedFault(`the WAL in ${join('/', relative(host.root, walDir))}`, settings['data-dir'] ?? '');
+}
+
+/** Uses the mounts of init, because a sandbox around etcdoc makes its own read-only. */
+function checkMount({ host, visibility }: StartContext, directory: string): StartFault | undefined {
+  const mounts = visibility.kind === 'host' || host.root !== '/' ? readProcessMounts(host, 1) : [];
+  const path = resolveLinks(host, directory);
+  const mount = findMountForPath(mounts, path);
+  if (mount === undefined) return undefined;
+  const { mountPoint, source, root } = mount;
+  const configured = listFstabMounts(host);
+  const missing = configured.find(
+    (point) =>
+      [path, directory].some((one) => `${one}/`.startsWith(`${point}/`)) &&
+      resolveLinks(host, point).length > mountPoint.length,
+  );
+  if (missing !== undefined)
+    return {
+      effect: 'data',
+      text: `${missing} is in /etc/fstab, but is not mounted`,
+      remedy: `If etcd's data is on that volume, stop etcd, mount it and start etcd. Otherwise remove it from /etc/fstab`,
+    };
+  if (mount.isReadOnly)
+    return {
+      effect: 'exit',
+      text: `${directory} is on a read-only file system`,
+      remedy: `Check dmesg for disk errors, then make ${mountPoint} writable`,
+    };
+  const unit = `/etc/systemd/system/${mountPoint.slice(1).replaceAll('-', '\\x2d').replaceAll('/', '-')}.mount`;
+  const isByHand = source.startsWith('/dev/') && root === '/' && !configured.includes(mountPoint) && !host.stat(unit);
+  if (!isByHand || !configured.includes('/')) return undefined;
+  const text = `${mountPoint} is not in /etc/fstab, so it is possibly not mounted at boot`;
+  return { effect: 'data', doubt: 'caveat', text, remedy: 'Add it to /etc/fstab' };
+}
+
+const resolveLinks = (host: HostFiles, path: string): string =>
+  join(
+    '/',
+    relative(
+      host.root,
+      tryOr(() => deferredFs.realpath(host.path(path)), host.path(path)),
+    ),
+  );
+
+const listFstabMounts = (host: HostFiles): readonly string[] =>
+  (host.text('/etc/fstab') ?? '').split('\n').flatMap((line) => {
+    const [source = '', point = '', , options = ''] = line.trim().split(/\s+/);
+    const isMounted = !source.startsWith('#') && point.startsWith('/') && !options.split(',').includes('noauto');
+    return isMounted ? resolve(point.replaceAll('\\040', ' ')) : [];
+  });

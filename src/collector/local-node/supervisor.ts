@@ -1,0 +1,104 @@
+import { isPresent } from '../../model/core/step.ts';
+import { describeSupervisor, type StartFault, type SupervisorSample } from '../../model/sample/local-node.ts';
+import { quoteLogText } from '../../text/redact-log.ts';
+import { quoteShellArg } from '../../util/strings.ts';
+import { readProgramOutput } from '../host/program-output.ts';
+import { hasJournal, readJournalPart } from '../host/read-journal.ts';
+import type { StartContext } from './start-context.ts';
+
+type Unit = Pick<SupervisorSample, 'unit' | 'isEtcd'>;
+type UnitProperties = Readonly<Partial<Record<string, string>>>;
+type SupervisorReport = { readonly supervisor?: SupervisorSample; readonly faults: readonly StartFault[] };
+
+const properties = 'LoadState,ActiveState,SubState,Result,NRestarts,UnitFileState,WantedBy,RequiredBy,TriggeredBy';
+const journalPart = { ms: 86_400_000, maxLines: 1500, timeoutMs: 4000 };
+
+/** Asks systemd about the unit that starts etcd. Its journal is read only if systemd or etcd gives a reason to. */
+export async function inspectSupervisor(
+  { host, visibility }: Pick<StartContext, 'host' | 'visibility'>,
+  unit: Unit,
+  isEtcdRunning: boolean,
+  signal: AbortSignal,
+): Promise<SupervisorReport> {
+  const canAsk = host.root === '/' && visibility.kind === 'host';
+  const args = ['show', `--property=${properties}`, '--', `${unit.unit}.service`];
+  const output = (canAsk && (await readProgramOutput('systemctl', args))) || '';
+  const shown: UnitProperties = Object.fromEntries(output.split('\n').map((line) => line.split('=', 2)));
+  if (shown.LoadState === 'not-found') return { faults: [] };
+  const isCalm = isEtcdRunning && shown.ActiveState === 'active' && !(Number(shown.NRestarts) > 1);
+  const until = Date.now() + 1000;
+  if (unit.isEtcd || isCalm || !(await hasJournal(host.root, visibility))) return assessSupervisor(unit, shown, []);
+  const since = until - (isEtcdRunning && shown.ActiveState === 'active' ? 4 * loopMs : journalPart.ms);
+  const deadline = AbortSignal.any([signal, AbortSignal.timeout(journalPart.timeoutMs)]);
+  const part = await readJournalPart(unit.unit, host.root, { ...journalPart, since, until }, deadline).catch(() => {});
+  const report = assessSupervisor(unit, shown, part?.lines ?? []);
+  if (part !== undefined || !deadline.aborted) return report;
+  const text = `the journal of ${unit.unit} was not read in time`;
+  return { ...report, faults: [...report.faults, { effect: 'supervisor', doubt: 'caveat', text, remedy: '' }] };
+}
+
+const fatalLine = /\blevel=fatal\b|"command failed"|Failed to start ContainerManager|\]: (?:F\d{4} |panic: |Error: )/;
+const exitLine = /Main process exited|Control process exited/;
+/** Without etcd, all of these programs keep logging that the API server is unreachable. */
+const errorLine = /\blevel=error\b|msg="Failed to |\]: E\d{4} .*(?:etcd|manifest|container runtime)/;
+const apiServerError = /:6443\b/;
+
+/** systemd restarts these units after 5 or 10 s, so a run that has lasted this long has got past the error. */
+const loopMs = 30_000;
+
+/** `lines` is the end of the unit's journal, oldest first. */
+export function assessSupervisor(unit: Unit, shown: UnitProperties, lines: readonly string[]): SupervisorReport {
+  const sinceReady = lines.slice(lines.findLastIndex((line) => / is up and running/.test(line)) + 1);
+  const [fatal = [], reported = []] = [fatalLine, exitLine].map((mark) => sinceReady.filter((line) => mark.test(line)));
+  const state = decideState(unit, shown, fatal.length >= reported.length ? fatal : reported);
+  const error = sinceReady.findLast((line) => errorLine.test(line) && !apiServerError.test(line));
+  const line = state === 'failing' || state === 'stopped' ? (fatal.at(-1) ?? reported.at(-1)) : error;
+  const supervisor = { ...unit, state, lastError: line && quoteLogText(extractMessage(line)) };
+  const faults = [findFailure(supervisor), findBootFault(supervisor, shown)].filter(isPresent);
+  return state === 'unknown' && line === undefined ? { faults } : { supervisor, faults };
+}
+
+function decideState({ unit }: Unit, shown: UnitProperties, exits: readonly string[]): SupervisorSample['state'] {
+  const { ActiveState: active, SubState, Result, NRestarts } = shown;
+  const isRepeated = exits.length > 1;
+  const isLooping = isRepeated && Date.now() - Number.parseFloat(exits.at(-1) ?? '') * 1000 < loopMs;
+  // RKE2 and K3s report to systemd and in their log once a start has succeeded. The kubelet is active at once.
+  const reportsReadiness = /^(?:rke2|k3s)/.test(unit);
+  if (active === 'active') return isLooping && !reportsReadiness && NRestarts !== '0' ? 'failing' : 'running';
+  const isRetrying =
+    Number(NRestarts) > 1 && (SubState === 'auto-restart' || (active === 'activating' && exits.length > 0));
+  if (isLooping || isRetrying || Result === 'start-limit-hit' || (isRepeated && reportsReadiness)) return 'failing';
+  if (active === undefined) return 'unknown';
+  return active === 'activating' || active === 'reloading' ? 'starting' : 'stopped';
+}
+
+/** Drops the prefixes of the journal and of klog, and the other fields of a structured line. */
+function extractMessage(line: string): string {
+  const text = line.replace(/^[\d.]+ \S+ \S+: (?:[EF]\d{4} [^\]]*\] )?/, '');
+  const fields = [...text.matchAll(/\b(?:msg|err|error)="((?:[^"\\]|\\.)*)"/g)].map(([, value]) => value);
+  return fields.length === 0 ? text : fields.join(': ').replace(/\\+"/g, '"');
+}
+
+function findFailure(supervisor: SupervisorSample): StartFault | undefined {
+  const { unit, state, isEtcd, lastError } = supervisor;
+  if (state !== 'failing' || isEtcd) return undefined;
+  return {
+    effect: 'supervisor',
+    text: `${describeSupervisor(supervisor)}${lastError ? `: ${lastError}` : ''}`,
+    remedy: `Fix that error (journalctl -u ${unit}). Until then, nothing starts etcd after a reboot`,
+  };
+}
+
+/** A cluster manager such as Pacemaker can start a unit that is not enabled. */
+function findBootFault({ unit, state }: SupervisorSample, shown: UnitProperties): StartFault | undefined {
+  const { UnitFileState: setting, WantedBy, RequiredBy, TriggeredBy } = shown;
+  const isDisabled = setting === 'disabled' && !WantedBy && !RequiredBy && !TriggeredBy;
+  if (state !== 'running' || (setting !== 'masked' && !isDisabled)) return undefined;
+  return {
+    effect: 'supervisor',
+    doubt: isDisabled ? 'possible' : undefined,
+    isSilent: true,
+    text: `${unit}.service is ${setting}, so systemd does not start it at boot`,
+    remedy: `Run systemctl ${isDisabled ? 'enable' : 'unmask'} ${quoteShellArg(unit)}`,
+  };
+}

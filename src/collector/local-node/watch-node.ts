@@ -1,0 +1,88 @@
+import { hasResponded, isOnThisHost } from '../../model/sample/access.ts';
+import { faultEffects, listFaults } from '../../model/sample/local-node.ts';
+import type { ClientProbe, ClusterSample, LocalNode, MemberSample } from '../../model/sample/sample.ts';
+import { isDue } from '../../util/time.ts';
+import type { NodeWatcher } from '../host/local-hosts.ts';
+import type { LocalConnection } from '../wal/local-connection.ts';
+import type { createNodeInspector, NodeQuery } from './inspect-node.ts';
+
+const inspectEverySeconds = { healthy: 60, troubled: 6 };
+
+/**
+ * Adds what this host shows about its own etcd to each sample. The inspection runs in the background, and is pending
+ * until it has seen etcd in its current state.
+ */
+export function watchLocalNode(connection: LocalConnection, signal: AbortSignal): NodeWatcher {
+  const { distribution, discoveryWarning } = connection;
+  let inspect: ReturnType<typeof createNodeInspector> | undefined;
+  // A process that was started by hand has no next start.
+  let hasFiles = discoveryWarning !== undefined || (distribution !== undefined && distribution !== 'process');
+  let { dataDir } = connection;
+  let lastId: string | undefined;
+  let last: { readonly state: string; readonly node: LocalNode; readonly mono: number } | undefined;
+  let isInspecting = false;
+
+  async function refresh(query: NodeQuery, state: string): Promise<void> {
+    isInspecting = true;
+    dataDir ??= query.dataDir;
+    inspect ??= (await import('./inspect-node.ts')).createNodeInspector(connection, signal);
+    last = {
+      state,
+      mono: query.sample.mono,
+      node: await inspect({ ...query, distribution, dataDir: query.dataDir ?? dataDir }).catch(() => uninspected),
+    };
+    isInspecting = false;
+  }
+
+  function describeNode(query: NodeQuery): LocalNode {
+    const { sample, member } = query;
+    const state = `${member?.id} ${member?.host?.etcdStartSeconds} ${member && hasResponded(member)} ${member?.statusError?.kind}`;
+    const node = last?.state === state ? last.node : undefined;
+    const isTroubled = (member ? !hasResponded(member) : sample.endpoints.length > 0) || (node && hasTrouble(node));
+    const seconds = inspectEverySeconds[isTroubled ? 'troubled' : 'healthy'];
+    if (!isInspecting && (node === undefined || isDue(sample.mono, last?.mono, seconds, sample.intervalSeconds)))
+      void refresh(query, state);
+    return node ?? { isPending: true };
+  }
+
+  return (sample, findProcess) => {
+    const member = findOwnMember(sample, connection, lastId);
+    lastId = member?.id;
+    hasFiles ||= member?.host?.nextStart?.drift !== undefined;
+    const ownClient = findOwnTlsError(sample, connection);
+    if (!hasFiles && ownClient === undefined) return sample;
+    const node = hasFiles ? describeNode({ sample, member, ...(member && findProcess(member.id)) }) : {};
+    const localNode = { ...node, memberId: member?.id, ownClient };
+    if (member?.host === undefined || !(node.isPending || node.faults?.length)) return { ...sample, localNode };
+    // A daemon relays the host of its member, so the gate on other hosts knows the faults too.
+    const host = { ...member.host, startFaults: node.faults, isStartPending: node.isPending };
+    return { ...sample, localNode, members: sample.members.map((one) => (one === member ? { ...one, host } : one)) };
+  };
+}
+
+const uninspected: LocalNode = {
+  faults: [{ effect: 'exit', doubt: 'caveat', text: 'the files of its next start could not be read', remedy: '' }],
+};
+
+const hasTrouble = ({ faults, apiServer, supervisor }: LocalNode): boolean =>
+  listFaults({ faults }, ...faultEffects).length > 0 ||
+  apiServer?.error !== undefined ||
+  supervisor?.state === 'starting';
+
+/** A member without a process or data on this host is recognized by the peer URL or the name in its settings. */
+function findOwnMember({ members }: ClusterSample, { member }: LocalConnection, lastId: string | undefined) {
+  const isConfigured = ({ name, peerUrls }: MemberSample) =>
+    member !== undefined && (name === member.name || peerUrls.includes(member.peerUrl ?? ''));
+  const local = members.filter(isOnThisHost);
+  return local.find(isConfigured) ?? local[0] ?? members.find(isConfigured) ?? members.find(({ id }) => id === lastId);
+}
+
+function findOwnTlsError({ members, endpoints }: ClusterSample, connection: LocalConnection): ClientProbe | undefined {
+  if (!connection.tls.isDiscovered) return undefined;
+  const local = members.filter(isOnThisHost).map(({ endpoint, statusError: error }) => ({ endpoint, error }));
+  const isServed = members.some(
+    (member) => member.status !== undefined && (local.length === 0 || isOnThisHost(member)),
+  );
+  const failed = isServed ? undefined : [...endpoints, ...local].find(({ error }) => error?.kind === 'tls');
+  return failed && { endpoint: failed.endpoint, error: failed.error };
+}

@@ -1,0 +1,132 @@
+import { expect, test } from 'vitest';
+import { openHost } from '../../../src/collector/discovery/host-files.ts';
+import { readNextStart } from '../../../src/collector/discovery/next-start.ts';
+import type { StartContext } from '../../../src/collector/local-node/start-context.ts';
+import { findStartFaults } from '../../../src/collector/local-node/start-faults.ts';
+import { makeTempDirectory } from '../../diagnostics/log-files.ts';
+import { createAuthority, issueClientCert, issueServerCert, type Pem } from '../../lab/certificates.ts';
+import { makeMember } from '../../model/samples.ts';
+
+const authority = await createAuthority();
+const names = { names: ['10.0.0.1'] };
+const [own, other, foreign, client] = await Promise.all([
+  issueServerCert(authority, names),
+  issueServerCert(authority),
+  issueServerCert(await createAuthority(), names),
+  issueClientCert(authority),
+]);
+
+const stock = {
+  'data-dir': '/var/lib/etcd',
+  'advertise-client-urls': 'https://10.0.0.1:2379',
+  'listen-client-urls': 'https://127.0.0.1:2379,https://10.0.0.1:2379',
+  'listen-peer-urls': 'https://10.0.0.1:2380',
+  'initial-advertise-peer-urls': 'https://10.0.0.1:2380',
+  'initial-cluster': 'gone=https://10.0.0.9:2380',
+  'cert-file': '/pki/server.crt',
+  'key-file': '/pki/server.key',
+  'trusted-ca-file': '/pki/ca.crt',
+  'peer-cert-file': '/pki/peer.crt',
+  'peer-key-file': '/pki/peer.key',
+  'peer-trusted-ca-file': '/pki/ca.crt',
+};
+
+const toFiles = (name: string, { cert, key }: Pem) => ({ [`pki/${name}.crt`]: cert, [`pki/${name}.key`]: key });
+const rootMount = '1 0 8:1 / / rw - ext4 /dev/sda1 rw\n';
+const running = { pid: undefined, startedAt: 0, flags: {}, isProven: false };
+const listedAt = (url: string) => ({ ...makeMember('a', {}, 0), peerUrls: [url] });
+
+type Change = { flags?: object; files?: Record<string, string>; context?: Partial<StartContext> };
+
+function findFaults({ flags, files, context }: Change): string[] {
+  const command = ['etcd', ...Object.entries({ ...stock, ...flags }).map(([name, value]) => `--${name}=${value}`)];
+  const host = openHost(
+    makeTempDirectory({
+      'etc/kubernetes/manifests/etcd.yaml': JSON.stringify({ spec: { containers: [{ command }] } }),
+      'var/lib/etcd/member/wal/0000000000000000-0000000000000000.wal': '',
+      'proc/1/mountinfo': rootMount,
+      'pki/ca.crt': authority.pem,
+      ...toFiles('server', own),
+      ...toFiles('peer', own),
+      ...toFiles('client', client),
+      ...files,
+    }),
+  );
+  return findStartFaults({
+    host,
+    visibility: { kind: 'host' },
+    launch: readNextStart(host, { distribution: 'kubeadm' })?.launch ?? expect.fail('the manifest is found'),
+    version: '3.6.5',
+    addresses: ['10.0.0.1'],
+    member: listedAt('https://10.0.0.1:2380'),
+    hasPeers: true,
+    apiServer: { endpoints: ['https://127.0.0.1:2379'], ca: '/pki/ca.crt', cert: '/pki/client.crt' },
+    isApiServerFailing: false,
+    process: running,
+    ...context,
+  }).map(({ effect, text }) => `${effect}: ${text}`);
+}
+
+test.each<[RegExp, Change]>([
+  [/^tls: \/pki\/server.key \(--key-file\) is empty/, { files: { 'pki/server.key': '' } }],
+  [/^tls: .*peer.key .* does not match .*peer.crt/, { files: { 'pki/peer.key': other.key } }],
+  [/^tls: .*peer.crt .* has no valid certificate/, { files: { 'pki/peer.crt': `\ufeff${own.cert}` } }],
+  [/^tls: \/pki\/none .* does not exist/, { flags: { 'trusted-ca-file': '/pki/none' } }],
+  [/^peers: .*ca.crt .* does not verify .*peer.crt/, { files: toFiles('peer', foreign) }],
+  [/^peers: .* is not valid for 10.0.0.1/, { files: toFiles('peer', other) }],
+  [/^clients: .* does not verify .*client.crt/, { files: toFiles('client', foreign) }],
+  [/^clients: .* lacks the key usage serverAuth/, { files: toFiles('server', client) }],
+  [/^clients: .* lacks https:..127.0.0.1:2379/, { flags: { 'listen-client-urls': 'http://0.0.0.0:2379' } }],
+  [
+    /^peers: the member list has 10.0.0.7/,
+    { context: { member: listedAt('https://10.0.0.7:2380') }, flags: { 'listen-peer-urls': 'http://0.0.0.0:2380' } },
+  ],
+  [/^exit: 10.0.0.2 .* is not an address/, { flags: { 'listen-metrics-urls': 'http://10.0.0.2:2381' } }],
+  [/^exit: --enable-v2 .* unknown to etcd 3.6.5/, { flags: { 'enable-v2': true } }],
+  [/^exit: .* read-only/, { files: { 'proc/1/mountinfo': rootMount.replace(/rw\n/, 'ro\n') } }],
+  [/^data: \/data \(--data-dir\) has no data/, { flags: { 'data-dir': '/data' } }],
+  [/^data: .*db is truncated/, { files: { 'var/lib/etcd/member/snap/db': 'x' } }],
+  [
+    /^data: \/var\/lib is in .etc.fstab, but is not mounted/,
+    { files: { 'etc/fstab': 'LABEL=a /var/lib/ xfs nofail' } },
+  ],
+])('finds %s', (expected, change) => {
+  expect(findFaults(change)).toEqual([expect.stringMatching(expected)]);
+});
+
+test.each<[string, Change]>([
+  ['a stock node with an outdated --initial-cluster', {}],
+  ['a file with CRLF and a comment', { files: { 'pki/peer.key': `# new\n${own.key}`.replaceAll('\n', '\r\n') } }],
+  ["a newer release's flag", { flags: { future: 1 }, context: { version: '3.8.0' } }],
+  [
+    'a flag that the process has',
+    { flags: { vendor: 1 }, context: { process: { ...running, flags: { vendor: '1' } } } },
+  ],
+  ['values that the kubelet expands', { flags: { 'key-file': '/pki/$(NODE).key', 'snapshot-count': '$(N)' } }],
+  ['a proxy in front of etcd', { context: { apiServer: { endpoints: ['https://127.0.0.1:23790'] } } }],
+  ['the peer certificate of an only member', { files: toFiles('peer', foreign), context: { hasPeers: false } }],
+  ['a first start', { flags: { 'data-dir': '/data' }, context: { process: undefined } }],
+  ['mounts that are off or elsewhere', { files: { 'etc/fstab': '#a /var x\nb /var x noauto\nc /var/lib/etcd2 x' } }],
+  [
+    'files that a pod has not mounted',
+    {
+      flags: { 'key-file': '/none' },
+      context: { visibility: { kind: 'pod', volumes: [], seesJournal: false, seesProcesses: false } },
+    },
+  ],
+  [
+    'files with which etcd is known to work',
+    {
+      files: toFiles('peer', foreign),
+      context: { process: { ...running, isProven: true, startedAt: Number.MAX_VALUE } },
+    },
+  ],
+])('finds no fault in %s', (_, change) => {
+  expect(findFaults(change)).toEqual([]);
+});
+
+test('checks a file that changed after a successful start', () => {
+  expect(
+    findFaults({ files: { 'pki/peer.key': '' }, context: { process: { ...running, isProven: true } } }),
+  ).toHaveLength(1);
+});
