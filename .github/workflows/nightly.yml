@@ -1,5 +1,5 @@
 # Runs what pull requests do not: the other etcd release and runtimes, new inputs for the property tests and the
-# oracle, and an audit that finds advisories published since the last change.
+# oracles, and an audit that finds advisories published since the last change.
 name: nightly
 on:
   schedule:
@@ -24,7 +24,13 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        command: [npm test, "npm run test:slow", "npm run test:live", npm run oracle, npm run oracle -- --members 5]
+        command:
+          - npm test
+          - npm run test:slow
+          - npm run test:live
+          - npm run oracle
+          - npm run oracle -- --members 5
+          - npm run oracle:mistakes
     uses: ./.github/workflows/run.yml
     with:
       command: ${{ matrix.command }}

@@ -1,7 +1,8 @@
+import type { EtcdBinary } from '../lab/binaries.ts';
 export type Installation = {
   readonly dataDir: string;
   readonly powerOn: string;
-  readonly listFiles: (settings: Record<string, string>) => Record<string, string>;
+  readonly listFiles: (settings: Record<string, string>, binary: EtcdBinary) => Record<string, string>;
 };
 
 const rke2Data = '/var/lib/rancher/rke2/server/db/etcd';
@@ -11,12 +12,26 @@ const toLines = (settings: Record<string, string>, format: (name: string, value:
     .map(([name, value]) => `${format(name, value)}\n`)
     .join('');
 
+/** A config file has the TLS settings in two sections. */
+function toConfigFile(settings: Record<string, string>): string {
+  const sections = Map.groupBy(Object.entries(settings), ([name]) =>
+    /-file|-cert-auth/.test(name) ? `${name.startsWith('peer-') ? 'peer' : 'client'}-transport-security:\n` : '',
+  );
+  const format = ([heading, entries]: [string, [string, string][]]) =>
+    heading +
+    toLines(
+      Object.fromEntries(entries),
+      (name, value) => `${heading ? `  ${name.replace(/^peer-/, '')}` : name}: ${value}`,
+    );
+  return [...sections].map(format).join('');
+}
+
 export const installations = {
   systemd: {
     dataDir: '/var/lib/etcd',
     powerOn: 'systemctl start etcd',
-    listFiles: (settings) => ({
-      '/etc/systemd/system/etcd.service': '[Service]\nEnvironmentFile=/etc/default/etcd\nExecStart=/usr/bin/etcd\n',
+    listFiles: (settings, { etcd }) => ({
+      '/etc/systemd/system/etcd.service': `[Service]\nEnvironmentFile=/etc/default/etcd\nExecStart=${etcd}\n`,
       '/etc/default/etcd': toLines(
         settings,
         (name, value) => `ETCD_${name.toUpperCase().replaceAll('-', '_')}=${value}`,
@@ -26,8 +41,8 @@ export const installations = {
   kubeadm: {
     dataDir: '/var/lib/etcd',
     powerOn: 'setsid -f kubelet >> /var/lib/etcd.log 2>&1',
-    listFiles: (settings) => ({
-      '/etc/kubernetes/manifests/etcd.yaml': `spec:\n  containers:\n  - command:\n    - etcd\n${toLines(settings, (name, value) => `    - --${name}=${value}`)}`,
+    listFiles: (settings, { version }) => ({
+      '/etc/kubernetes/manifests/etcd.yaml': `spec:\n  containers:\n  - image: etcd:${version}-0\n    command:\n    - etcd\n${toLines(settings, (name, value) => `    - --${name}=${value}`)}`,
     }),
   },
   rke2: {
@@ -37,7 +52,7 @@ export const installations = {
       '/etc/rancher/rke2/config.yaml': 'server: https://10.77.0.99:9345\n',
       '/var/lib/rancher/rke2/server/token': 'lab\n',
       [`${rke2Data}/name`]: `${settings.name}\n`,
-      [`${rke2Data}/config`]: toLines(settings, (name, value) => `${name}: ${value}`),
+      [`${rke2Data}/config`]: toConfigFile(settings),
     }),
   },
 } satisfies Record<string, Installation>;
@@ -52,10 +67,12 @@ export const fakeSupervisors = {
     esac`,
   supervise: `
     set -a
+    cd /var/lib
     if [ -e /etc/default/etcd ]; then . /etc/default/etcd; else ETCD_CONFIG_FILE=${rke2Data}/config; fi
     while :; do etcd; sleep 1; done`,
   // Like the kubelet, this restarts a crashed etcd from the manifest that it last read.
   kubelet: `
+    cd /var/lib
     tick=0
     while sleep 0.5; do
       [ $((tick % 8)) = 0 ] && wanted=$(sed -n 's/^    - //p' /etc/kubernetes/manifests/etcd.yaml)

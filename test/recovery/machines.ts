@@ -1,8 +1,9 @@
+import assert from 'node:assert/strict';
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { expect } from 'vitest';
 import { quoteShellArg } from '../../src/util/strings.ts';
 import type { EtcdVersion } from '../lab/binaries.ts';
+import { resolveEtcdBinary } from '../lab/binaries.ts';
 import { type LabHost, openHosts } from '../lab/hosts.ts';
 import { eventually } from '../lab/wait.ts';
 import { installPrograms } from '../scenarios/install-programs.ts';
@@ -18,6 +19,11 @@ type Options = {
   isStatic?: boolean;
   /** Extra etcd flags, without the leading dashes. */
   flags?: Record<string, string>;
+  adjustSettings?: (settings: Record<string, string>, address: string) => Record<string, string>;
+  /** Further files of each machine, by path. */
+  files?: Record<string, string>;
+  /** The command that reaches the local member of a static cluster. */
+  etcdctl?: string;
   /** Environment variables for every command. */
   env?: Record<string, string>;
 };
@@ -30,6 +36,7 @@ export type Machines = Awaited<ReturnType<typeof startMachines>>;
  */
 export async function startMachines(options: Options) {
   const { version, installation: kind = 'systemd', token, size = 3, isStatic = false, flags, env } = options;
+  const { adjustSettings, files, etcdctl = 'etcdctl' } = options;
   const { hosts, directory, stop } = await openHosts(size);
   const installation: Installation = installations[kind];
   const PATH = await installPrograms(directory, version, fakeSupervisors);
@@ -41,7 +48,7 @@ export async function startMachines(options: Options) {
     runShellLine(`nsenter -t ${pids[names.indexOf(name)]} -n -m -p sh -c ${quoteShellArg(command)}`, { ...env, PATH });
   const on = async (name: string, command: string) => {
     const { code, stdout, stderr } = await tryOn(name, command);
-    expect(code, `on ${name}: ${command}\n${stdout}${stderr}`).toBe(0);
+    assert.equal(code, 0, `on ${name}: ${command}\n${stdout}${stderr}`);
     return stdout;
   };
   const retryOn = async (name: string, command: string) =>
@@ -49,9 +56,12 @@ export async function startMachines(options: Options) {
   const powerOn = (name: string) => on(name, installation.powerOn);
   const powerOff = (name: string) => on(name, 'kill -KILL -1; while pgrep -x etcd; do sleep 0.1; done');
 
+  const binary = await resolveEtcdBinary(version);
+  const listFiles = (values: Record<string, string>) => installation.listFiles(values, binary);
+  const settings: Record<string, Record<string, string>> = {};
   for (const [index, name] of names.entries()) {
-    const address = hosts[index]?.address;
-    const settings = {
+    const address = hosts[index]?.address ?? '';
+    const plain = {
       name,
       'data-dir': installation.dataDir,
       'listen-client-urls': 'http://0.0.0.0:2379',
@@ -65,7 +75,8 @@ export async function startMachines(options: Options) {
       ...(token && { 'initial-cluster-token': token }),
       ...flags,
     };
-    for (const [path, text] of Object.entries(installation.listFiles(settings))) {
+    settings[name] = adjustSettings?.(plain, address) ?? plain;
+    for (const [path, text] of Object.entries({ ...listFiles(settings[name]), ...files })) {
       mkdirSync(dirname(join(directory, name, path)), { recursive: true });
       writeFileSync(join(directory, name, path), text);
     }
@@ -77,12 +88,24 @@ export async function startMachines(options: Options) {
   }
   if (isStatic) {
     await Promise.all(names.map(powerOn));
-    for (const name of names) await retryOn(name, `etcdctl put joined/${name} yes`);
+    for (const name of names) await retryOn(name, `${etcdctl} put joined/${name} yes`);
   }
   /** Maps a path under a machine's /etc or /var/lib to its path on the test host. */
   const locate = (name: string, path: string) => join(directory, name, path);
   const { dataDir } = installation;
-  return { names, on, tryOn, retryOn, powerOn, powerOff, locate, dataDir, [Symbol.asyncDispose]: stop };
+  return {
+    names,
+    on,
+    tryOn,
+    retryOn,
+    powerOn,
+    powerOff,
+    locate,
+    dataDir,
+    settings,
+    listFiles,
+    [Symbol.asyncDispose]: stop,
+  };
 }
 
 /** Returns the PID of the machine's init process. */
