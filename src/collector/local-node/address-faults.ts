@@ -70,7 +70,7 @@ function findMovedMember(context: StartContext): StartFault | undefined {
     effect: isGenerated(launch) ? 'identity' : 'peers',
     doubt: 'possible',
     text: `the member list has ${toHost(listed[0])}, but this host is now ${own}`,
-    remedy: `Give the host its old address back. Otherwise ${isGenerated(launch) ? alternative : 'run etcdctl member update'}`,
+    remedy: `Give the host its old address back. If you cannot, ${isGenerated(launch) ? alternative : 'run etcdctl member update'}`,
   };
 }
 

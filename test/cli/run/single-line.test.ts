@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { createDiskDataTest } from '../../../src/cli/run/top/top.ts';
+import { createStatusLineTest } from '../../../src/cli/run/top/top.ts';
 import type { Reading } from '../../../src/model/core/reading.ts';
 import { makeClusterView, makeMemberView, makeReadings, viewTimeMs } from '../../model/views.ts';
 
@@ -10,7 +10,7 @@ const hidden: Reading = { level: 'unknown', unknown: { reason: 'no-metrics' } };
 
 /** Counts the views, half a second apart, until the line is printed. */
 function countViewsUntilPrinted(...disks: readonly Reading[]): number {
-  const isWhole = createDiskDataTest();
+  const isWhole = createStatusLineTest();
   const views = Array.from({ length: 9 }, (_, index) => {
     const walFsyncP99 = disks[Math.min(index, disks.length - 1)] ?? expect.fail('a disk is given');
     const member = makeMemberView('cp-1', { readings: { ...makeReadings(), walFsyncP99 } });
@@ -27,4 +27,11 @@ test.each([
   ['after them where one slow write stays alone', [quiet, slowOnce], 4],
 ])('a single line is printed %s', (_, disks, views) => {
   expect(countViewsUntilPrinted(...disks)).toBe(views);
+});
+
+test('a single line waits for the inspection of this host, up to two seconds', () => {
+  const { sample } = makeMemberView('cp-1');
+  const member = makeMemberView('cp-1', { sample: { ...sample, host: { upSeconds: 1, isStartPending: true } } });
+  const views = [0, 500, 1000, 1500].map((ms) => makeClusterView([member], { at: viewTimeMs + ms }));
+  expect(views.map(createStatusLineTest())).toEqual([false, false, false, true]);
 });

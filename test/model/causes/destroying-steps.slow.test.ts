@@ -21,6 +21,7 @@ const modules = [
   'model/metrics/registry',
   'model/commands',
   'diagnostics',
+  'collector/local-node',
 ];
 
 const warns = 'it says what to avoid';
@@ -49,7 +50,10 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
   ['on a persistent volume, while all others are healthy', 'a snapshot comes first, and the others have the data'],
   ['to remove the member, only if its node is gone for good', 'the guide checks quorum and saves a snapshot first'],
   ['Deleting a node does not remove its member', noStep],
+  ['replace the member (etcdoc rescue member)', 'it has lost its address, and the guide saves a snapshot first'],
+  ['copy the data directory and start the server once', 'only for a single member, and the copy comes first'],
   // Emptying a data directory
+  ['which shows how to join with an empty directory', 'the data belongs to a member that was removed'],
   ['and empty its data directory. No key was ever written to it (revision 1)', 'it names the place'],
   // Restoring a snapshot
   ['restore that new snapshot to a persistent volume', 'only for a single member, whose data was saved just before'],
@@ -97,6 +101,9 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
     'Remove WatchdogSec=',
     `Remove $\{} from $\{}`,
     'Restore that file, or correct',
+    'Restore the right file, or correct',
+    'Correct or restore that file',
+    'remove it from /etc/fstab',
     'If you edited the file, restore it',
     'remove these settings before its next start',
     'Remove size and time limits',

@@ -124,7 +124,7 @@ async function runMonitor(flags: TopFlags, report?: ReportFile): Promise<number>
       from: flags.at,
       // A status bar that reads a stream of lines should not start empty.
       fromFirstSample: quick || (replay === undefined && isLine && count === undefined),
-      isReady: isSingleLine ? createDiskDataTest() : undefined,
+      isReady: isSingleLine ? createStatusLineTest() : undefined,
     });
     // An incomplete recording is an error if `--record` requested it.
     return (await recording?.close()) === false ? 3 : exitCode;
@@ -256,15 +256,16 @@ async function showScreen(
 }
 
 /**
- * Returns a test for whether a view has enough disk data for the status line. A slow disk shows only after two slow
- * writes, which can take over half a second each, so the line waits up to the default interval.
+ * Returns a test for whether a view has enough data for the status line. It waits up to the default interval for the
+ * inspection of this host, and for two slow writes, which can take over half a second each.
  */
-export function createDiskDataTest(): (view: ClusterView) => boolean {
+export function createStatusLineTest(): (view: ClusterView) => boolean {
   let firstAt: number | undefined;
   return ({ at, members }) => {
     // The first view tested is the second sample. The half interval below allows for jitter.
     firstAt ??= at - fastIntervalSeconds * 1000;
-    return at - firstAt >= (defaultIntervalSeconds - fastIntervalSeconds / 2) * 1000 || !members.some(needsMoreWrites);
+    const isIncomplete = members.some((member) => needsMoreWrites(member) || member.sample.host?.isStartPending);
+    return at - firstAt >= (defaultIntervalSeconds - fastIntervalSeconds / 2) * 1000 || !isIncomplete;
   };
 }
 

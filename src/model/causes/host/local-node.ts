@@ -23,23 +23,19 @@ export const localNodeFault: CauseDefinition = {
     const support = getFindings(context, ['local-node']);
     const problem = support.length === 0 ? undefined : findNodeProblem(moment, view);
     if (!problem || problem.id === 'only-member' || listCertificateSymptoms(context).length > 0) return [];
-    const { id, text, effect, evidence, remedy, severity, error } = problem;
+    const { id, text, brief = text, effect, evidence, remedy, severity, fault } = problem;
     const isClient = id === 'client';
-    const hasFault =
-      (isClient && error === undefined) ||
-      id === 'identity' ||
-      (id !== 'logged' && !isClient && severity === 'critical');
     return {
       about: findNodeMember(moment, view),
       confidence: 'high',
       headline: `${capitalize(text, ['etcd', 'k0s'])}.`,
-      brief: capitalize(text.split(/: |, but it /)[0] ?? text, ['etcd', 'k0s']),
+      brief: capitalize(brief, ['etcd', 'k0s']),
       effect,
       affectsClients: severity === 'critical',
       isLogged: id === 'logged',
       support,
       consequences: isClient ? ['leases-stale', 'endpoint-down', 'unlisted-endpoint'] : ['leases-stale'],
-      ownConsequences: [hasFault && ('restart-risk' as const), isClient && ('log-warning' as const)].filter(isPresent),
+      ownConsequences: [fault && ('restart-risk' as const), isClient && ('log-warning' as const)].filter(isPresent),
       evidence,
       steps: [trimPeriod(remedy)],
     };

@@ -5,7 +5,7 @@ import { isPresent } from '../../core/step.ts';
 import { timings } from '../../core/timings.ts';
 import type { Moment } from '../../history/moment.ts';
 import { hasResponded, seesLeader } from '../../sample/access.ts';
-import { abbreviatePaths, listFaults, omitOptionAdvice } from '../../sample/local-node.ts';
+import { abbreviatePaths, listFaults, omitOptionAdvice, type StartFault } from '../../sample/local-node.ts';
 import type { EmptyStart } from '../../sample/log-sample.ts';
 import type { SampleError } from '../../sample/sample.ts';
 import type { Facts } from '../../view/facts.ts';
@@ -47,9 +47,13 @@ export type NodeProblem = {
   readonly id: 'only-member' | 'identity' | 'client' | 'logged' | 'empty-start';
   readonly severity: Severity;
   readonly text: string;
+  /** A shorter form of `text`. */
+  readonly brief?: string | undefined;
   readonly effect?: string | undefined;
   readonly evidence: readonly string[];
   readonly remedy: string;
+  /** The fault in the host's files that explains it. */
+  readonly fault?: StartFault | undefined;
   /** The error of a client, unless a file explains it. */
   readonly error?: SampleError | undefined;
 };
@@ -98,6 +102,7 @@ function checkIdentity({ sample }: Moment): NodeProblem | undefined {
       effect,
       evidence: ['RKE2 and K3s wait until the member list has their own address'],
       remedy: fault.remedy,
+      fault,
     }
   );
 }
@@ -111,17 +116,19 @@ function checkClient({ sample }: Moment): NodeProblem | undefined {
   if (error === undefined || !(fault || members.some(hasResponded))) return undefined;
   // Discovery can pick a certificate that no real client uses.
   const isCertain = isApiServer || (apiServer === undefined && (fault !== undefined || isServerFault(error)));
-  const client = isApiServer ? 'the API server' : "this node's client certificate";
+  const brief = isApiServer ? 'the API server cannot use etcd' : "this node's client certificate does not work";
   const reason = omitOptionAdvice(error.text);
   return {
     id: 'client',
     severity: isCertain ? 'critical' : 'warning',
-    text: `${isApiServer ? `${client} cannot use etcd` : `${client} does not work`}: ${abbreviatePaths(fault?.text ?? reason)}`,
+    text: `${brief}: ${abbreviatePaths(fault?.text ?? reason)}`,
+    brief,
     effect: isApiServer ? 'The API server on this node cannot open new connections to etcd.' : undefined,
     evidence: [fault?.text, `a connection to ${endpoint} with its settings fails: ${reason}`].filter(isPresent),
     remedy:
       fault?.remedy ??
       `Compare ${isApiServer ? "the API server's etcd endpoints and certificates" : 'the certificates on this host'} with etcd's settings, and correct the side that changed`,
+    fault,
     error: fault ? undefined : error,
   };
 }
@@ -135,7 +142,8 @@ function checkClientLogs(moment: Moment, facts: Facts): NodeProblem | undefined 
   const isRestartRisk = isOwnError && localNode?.supervisor?.state === 'failing';
   if (isRestartRisk || lastAt < (member.startedAt ?? 0) + timings.startSeconds * 1000) return undefined;
   const evidence = [`it was last logged ${formatAge(moment, lastAt)} ago`];
-  return { id: 'logged', severity: isOwnError ? 'warning' : 'critical', text, evidence, remedy: advice };
+  const [brief] = text.split(': ');
+  return { id: 'logged', severity: isOwnError ? 'warning' : 'critical', text, brief, evidence, remedy: advice };
 }
 
 const formatAge = ({ at }: Pick<Moment, 'at'>, since: number): string => formatDuration(Math.max(0, at - since) / 1000);
@@ -154,6 +162,8 @@ function checkEmptyStart({ sample, at }: Moment): NodeProblem | undefined {
     id: 'empty-start',
     severity: fault ? 'critical' : at < start.at + emptyStartWarningMs ? 'warning' : 'info',
     text: describeEmptyStart(start, at),
+    brief: 'etcd started without data',
+    fault,
     effect: 'Unless this is a reinstall, clients do not see their earlier data.',
     evidence: [fault?.text, `it found no WAL in ${start.dataDir}, and created a new cluster`].filter(isPresent),
     remedy: fault?.remedy ?? 'Check --data-dir and unmounted volumes. If the data is lost, run etcdoc rescue quorum',
