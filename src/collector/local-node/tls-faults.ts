@@ -51,7 +51,8 @@ function inspectSide(context: StartContext, side: Side): StartFault | undefined 
   if (!settings[flags.ca] && isTrueSetting(settings[`${side}client-cert-auth`]))
     return { ...toUnsetFault(effect, flags.ca, `--${side}client-cert-auth`), doubt: 'possible' };
   const text = describeCertificates(ca) ?? (side ? describePeerTrust : describeClientTrust)(context, cert, ca);
-  if (text !== undefined) return { effect, text, remedy };
+  // Either of two files can be the wrong one, and one of them can be the API server's.
+  if (text !== undefined) return { effect, text, remedy: 'Undo the last change to the certificates or their paths' };
   return side ? undefined : checkValidity(context, cert);
 }
 

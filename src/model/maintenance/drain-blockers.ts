@@ -228,7 +228,8 @@ function findRejoinBlockers(facts: Facts, member: MemberView): readonly Refusal[
   const risks = listRestartRefusals(facts, member);
   const risk = risks.find(({ answer }) => answer === 'no') ?? risks[0];
   if (risk === undefined) return checkPendingRisks(facts, [member]);
-  const verdict = risk.answer === 'no' ? 'could not rejoin' : 'is not verified as safe to restart';
+  const failure = risk.id === 'start-clients' ? 'would not serve its clients' : 'could not rejoin';
+  const verdict = risk.answer === 'no' ? failure : 'is not verified as safe to restart';
   return [{ ...risk, reason: `it ${verdict}: ${risk.reason}`, brief: `${member.label} ${verdict}` }];
 }
 

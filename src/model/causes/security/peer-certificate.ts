@@ -11,6 +11,7 @@ import {
 } from '../../commands/polled-targets.ts';
 import { type CommandStep, rotateCaAdvice } from '../../core/step.ts';
 import { type CertificateFault, findPeerCertificate } from '../../sample/certificate-faults.ts';
+import { listFaults } from '../../sample/local-node.ts';
 import { servesPeersOnly } from '../../sample/peer-port-sample.ts';
 import type { Finding } from '../../view/finding.ts';
 import { type CauseContext, type CauseDefinition, detail } from '../cause-definition.ts';
@@ -50,6 +51,7 @@ export const peerCertificate: CauseDefinition = {
     const isolated = targets.filter(isTargetIsolated);
     const isolationEffects = isolated.length > 0 ? listWaitingEffects(context, isolated) : [];
     const isSingle = faulty.length === 1;
+    const [damaged] = listFaults({ faults: first.target.member?.sample.host?.startFaults }, 'tls');
     return {
       about: isSingle ? first.target.member : undefined,
       confidence: fault.kind === 'issuer' || fault.kind === 'load' ? 'medium' : 'high',
@@ -62,6 +64,7 @@ export const peerCertificate: CauseDefinition = {
       support,
       consequences: [...isolationEffects, ...findExpiredPeerFiles(context)],
       evidence: [
+        damaged?.text,
         ...[...Map.groupBy(allFaults, ({ detail }) => detail)].map(
           ([text, group]) => `${formatNames(group.map(({ target }) => target))}: ${text}`,
         ),
@@ -70,6 +73,7 @@ export const peerCertificate: CauseDefinition = {
           detail('a member with a separate peer client certificate uses that one, which etcdoc cannot see'),
       ],
       steps: [
+        damaged?.remedy,
         `Issue a new --peer-cert-file ${isSingle ? `for ${first.target.name}` : 'for each of them'} ${joinNames([...requirements])}. etcd loads it without a restart`,
         fault.kind === 'trust'
           ? `To change the CA, first put both CAs in every --peer-trusted-ca-file and restart the members one at a time. ${rotateCaAdvice}`
