@@ -4,7 +4,12 @@ import { getStartTime } from '../../model/history/process-start.ts';
 import { hasResponded, isStatusDenied, isUnstarted, seesLeader } from '../../model/sample/access.ts';
 import type { StartFault } from '../../model/sample/local-node.ts';
 import type { ClusterSample, LocalNode, MemberSample } from '../../model/sample/sample.ts';
-import { type DeferredRequests, runDeferredReads, runUnlessHung } from '../../system/guarded-fs/deferred-fs.ts';
+import {
+  type DeferredRequests,
+  isMonitoring,
+  runDeferredReads,
+  runUnlessHung,
+} from '../../system/guarded-fs/deferred-fs.ts';
 import { listLocalAddresses } from '../../system/host-addresses.ts';
 import { shorten } from '../../text/shorten.ts';
 import { findApiServerClient } from '../discovery/api-server-client.ts';
@@ -22,6 +27,7 @@ import { detectVisibility, type Visibility } from '../discovery/visibility.ts';
 import { type LocalConnection, toDataLocation } from '../wal/local-connection.ts';
 import { findWalOwner } from '../wal/wal-files.ts';
 import { findTruncatedWal } from './data-faults.ts';
+import { trackFileChanges } from './file-changes.ts';
 import { probeApiServerClient } from './probe-client.ts';
 import { canJudgePath, type StartContext } from './start-context.ts';
 import { findStartFaults, toUnreadableFault } from './start-faults.ts';
@@ -35,46 +41,89 @@ export type NodeQuery = NextStartQuery & {
 
 const maxFaults = 5;
 
+/** A certificate expires, and a firewall closes a port, without a change to any file. */
+const maxCacheMs = 300_000;
+
 /** Returns a function that inspects the files, the supervisor and the client of the local etcd. */
 export function createNodeInspector(connection: LocalConnection, signal: AbortSignal) {
   const host = openHost(connection.hostRoot);
   const requests = { setup: new Map(), faults: new Map() } satisfies Record<string, DeferredRequests>;
   let knownVisibility: Visibility | undefined;
+  let cache: CachedStart | undefined;
+
+  async function inspectStart(place: Place, query: NodeQuery, setup: Setup): Promise<LocalNode> {
+    const { member, sample } = query;
+    const { next, unreadable, client, version } = setup;
+    const isRunning = member !== undefined && hasResponded(member);
+    const apiServer = client && isRunning ? await probeApiServerClient(connection, client, member, signal) : undefined;
+    if (!next?.configured?.isComplete) return { apiServer, faults: unreadable.map(toUnreadableFault) };
+    const isApiServerFailing = apiServer?.error !== undefined;
+    const context: StartContext = {
+      ...place,
+      ...setup,
+      launch: next.configured,
+      member,
+      hasPeers: sample.clusterId === undefined || sample.members.length > 1,
+      isApiServerFailing,
+      process: isRunning ? describeProcess(member, query.pid, next, version, isApiServerFailing) : undefined,
+    };
+    const faults = await runUnlessHung(() => findStartFaults(context), requests.faults);
+    const inWal = [await findTruncatedWal(context).catch(() => undefined), await findFormerMember(context, sample)];
+    return { apiServer, faults: [...faults, ...inWal.filter(isPresent)] };
+  }
+
+  const listReadPaths = (): readonly string[] =>
+    [...requests.setup.values(), ...requests.faults.values()].flatMap(([, path]) =>
+      path.endsWith('/snap/db') ? [] : path,
+    );
 
   return async (query: NodeQuery): Promise<LocalNode> => {
     const { member, sample } = query;
     knownVisibility ??= await runDeferredReads(() => detectVisibility(connection));
     const place = { host, visibility: knownVisibility };
-    const { next, unit, unreadable, client, ...setup } = await runUnlessHung(
-      () => readSetup(place, connection, query),
-      requests.setup,
-    );
-    const isRunning = member !== undefined && hasResponded(member);
-    const [apiServer, supervision] = await Promise.all([
-      client && isRunning ? probeApiServerClient(connection, client, member, signal) : undefined,
-      unit && inspectSupervisor(place, unit, isRunning, signal),
+    const key = toCacheKey(host, query);
+    if (cache?.key !== key || sample.mono >= cache.mono + maxCacheMs || (await cache.hasChanged())) cache = undefined;
+    // Reads are recorded only after start-up.
+    const canCache = isMonitoring() && member?.status !== undefined;
+    const setup = cache?.setup ?? (await runUnlessHung(() => readSetup(place, connection, query), requests.setup));
+    const [start, supervision] = await Promise.all([
+      cache?.start ?? inspectStart(place, query, setup),
+      setup.unit && inspectSupervisor(place, setup.unit, member !== undefined && hasResponded(member), signal),
     ]);
-    const faults: StartFault[] = [...(supervision?.faults ?? []), ...unreadable.map(toUnreadableFault)];
-    if (next?.configured?.isComplete) {
-      const isApiServerFailing = apiServer?.error !== undefined;
-      const context: StartContext = {
-        ...place,
-        ...setup,
-        launch: next.configured,
-        member,
-        hasPeers: sample.clusterId === undefined || sample.members.length > 1,
-        isApiServerFailing,
-        process: isRunning ? describeProcess(member, query.pid, next, setup.version, isApiServerFailing) : undefined,
+    if (canCache && hasPassed(start, setup))
+      cache ??= {
+        key,
+        mono: sample.mono,
+        setup,
+        start,
+        hasChanged: await trackFileChanges(listReadPaths(), sample.at),
       };
-      faults.push(...(await runUnlessHung(() => findStartFaults(context), requests.faults)));
-      const inWal = [await findTruncatedWal(context).catch(() => undefined), await findFormerMember(context, sample)];
-      faults.push(...inWal.filter(isPresent));
-    }
+    const faults = [...(supervision?.faults ?? []), ...(start.faults ?? [])].slice(0, maxFaults);
     const shortened = faults.map((fault) => ({ ...fault, text: shorten(fault.text), remedy: shorten(fault.remedy) }));
-    return { faults: shortened.slice(0, maxFaults), supervisor: supervision?.supervisor, apiServer };
+    return { ...start, faults: shortened, supervisor: supervision?.supervisor };
   };
 }
 
+/** An inspection costs as much CPU as several samples, so one that has passed is reused until its inputs change. */
+type CachedStart = {
+  readonly key: string;
+  readonly mono: number;
+  readonly setup: Setup;
+  readonly start: LocalNode;
+  readonly hasChanged: () => Promise<boolean>;
+};
+
+/** The inputs other than files. */
+const toCacheKey = (host: HostFiles, { member, pid, sample }: NodeQuery): string =>
+  JSON.stringify([
+    [pid, member?.status?.version, member?.peerUrls, member?.host?.nextStart, sample.members.length],
+    [listLocalAddresses(), host.text('/proc/1/mountinfo')],
+  ]);
+
+const hasPassed = ({ faults = [], apiServer }: LocalNode, { client }: Setup): boolean =>
+  faults.every(({ doubt }) => doubt === 'caveat') && (!client || (apiServer !== undefined && !apiServer.error));
+
+type Setup = ReturnType<typeof readSetup>;
 type Place = Pick<StartContext, 'host' | 'visibility'>;
 
 function readSetup(place: Place, connection: LocalConnection, query: NodeQuery) {

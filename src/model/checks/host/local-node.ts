@@ -123,7 +123,7 @@ function checkClient({ sample }: Moment): NodeProblem | undefined {
     severity: isCertain ? 'critical' : 'warning',
     text: `${brief}: ${abbreviatePaths(fault?.text ?? reason)}`,
     brief,
-    effect: isApiServer ? 'The API server on this node cannot open new connections to etcd.' : undefined,
+    effect: isApiServer ? 'New connections fail. Open ones can still work.' : undefined,
     evidence: [fault?.text, `a connection to ${endpoint} with its settings fails: ${reason}`].filter(isPresent),
     remedy:
       fault?.remedy ??
