@@ -17,8 +17,9 @@ import { canJudgePath, isExpandedLater, type StartContext } from './start-contex
 export function findDataFaults(context: StartContext): readonly StartFault[] {
   const { launch, process } = context;
   const { 'data-dir': dataDir = '', 'wal-dir': walDir } = launch.server.settings;
-  // The working directory of a pod does not outlast its container.
-  if (launch.server.image !== undefined && !isAbsolute(dataDir) && !isExpandedLater(dataDir) && process !== undefined)
+  // The working directory of a pod does not outlast its container. RKE2's config does not show that it is for a pod.
+  const isPod = launch.server.image !== undefined || launch.id === 'rke2';
+  if (isPod && !isAbsolute(dataDir) && !isExpandedLater(dataDir) && process !== undefined)
     return [{ effect: 'data', text: '--data-dir is not set to a volume', remedy: `Correct it in ${launch.path}` }];
   const directories = [dataDir, walDir].filter(isPresent).filter((path) => canJudgePath(context, path));
   return [
