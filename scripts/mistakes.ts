@@ -33,13 +33,18 @@ async function scoreLayout(layout: Layout): Promise<string> {
     const kind = pick([...Map.groupBy(untried, (one) => one.kind).values()]);
     const mistake = pick(kind);
     untried.delete(mistake);
-    const { isRefused, gate, cameBack, check } = await lab.tryMistake(mistake);
+    const { isRefused, gate, hasExited, cameBack, check } = await lab.tryMistake(mistake);
+    const what = mistake.command ?? JSON.stringify(mistake.edit, (_, value) => value ?? null);
+    // etcd can notice that its files are gone. Rebooting a member that is already down loses nothing.
+    if (hasExited) {
+      console.log(`skipped ${layout}: ${what}\n  etcd exited before the gate had answered`);
+      continue;
+    }
     const isCalm = /^HEALTHY/.test(check ?? '');
     const isRight = isRefused !== cameBack;
     totals[cameBack ? 'succeeded' : 'failed'] += 1;
     totals[cameBack ? 'passed' : 'refused'] += Number(isRight);
     totals.calm += Number(isCalm);
-    const what = mistake.command ?? JSON.stringify(mistake.edit, (_, value) => value ?? null);
     console.log(
       `${isRight && !isCalm ? 'right' : 'WRONG'} ${layout}: ${what}\n  gate:  ${summarize(gate)}\n  after: ${summarize(check ?? 'it came back')}`,
     );

@@ -28,6 +28,7 @@ export async function openMistakeLab(layout: Layout, version: EtcdVersion) {
     const peerPort = `curl -fsS --http1.1 -m 2 --noproxy '*' ${credentials} https://${addresses[2]}:2380/version`;
     return serves.code === 0 && (await tryOn('m1', peerPort)).code === 0;
   };
+  const findProcess = async () => (await tryOn('m3', 'pgrep -x -r R,S,D etcd')).stdout;
   const askGate = (flags = '') => tryOn('m3', `etcdoc check --can-drain m3 --window 2 ${flags}`);
   const moveLeader = `${etcdctl} move-leader $(${etcdctl} member list | sed -n 's/, started, m1.*//p')`;
 
@@ -61,15 +62,17 @@ export async function openMistakeLab(layout: Layout, version: EtcdVersion) {
       const args = Object.entries(edit ?? {}).map(([name, value]) => `${name}=${value}`);
       if (layout === 'rke2' && kind === 'value') write({ '/etc/rancher/rke2/config.yaml': `etcd-arg: [${args}]\n` });
       else if (edit) writeSettings(edit);
+      const pid = await findProcess();
       await on('m3', command);
       const gate = await askGate();
+      const hasExited = (await findProcess()) !== pid;
       await machines.powerOff('m3');
       if (edit) writeSettings(edit);
       await machines.powerOn('m3');
       const cameBack = await eventually(isBack, { label: 'the member', timeoutMs: restartMs }).catch(() => false);
       const check = cameBack ? undefined : await tryOn('m3', 'etcdoc check --window 2');
       await repair();
-      return { isRefused: gate.code !== 0, gate: gate.stdout + gate.stderr, cameBack, check: check?.stdout };
+      return { isRefused: gate.code !== 0, gate: gate.stdout + gate.stderr, hasExited, cameBack, check: check?.stdout };
     },
     [Symbol.asyncDispose]: machines[Symbol.asyncDispose],
   };
