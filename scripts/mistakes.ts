@@ -50,6 +50,7 @@ async function scoreLayout(layout: Layout): Promise<string> {
     );
   }
   const { failed, refused, succeeded, passed, calm } = totals;
+  if (failed + succeeded === 0) throw new Error(`all trials on ${layout} were skipped`);
   // A busy machine can make the gate wait for other reasons, so only a false yes is never tolerated.
   if (refused < failed || calm > 0 || passed < 0.8 * succeeded) process.exitCode = 1;
   return `${layout}, etcd ${version}: refused ${refused} of ${failed} restarts that failed, passed ${passed} of ${succeeded} that succeeded; check was calm after ${calm}`;

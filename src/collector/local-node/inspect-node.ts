@@ -41,7 +41,7 @@ export type NodeQuery = NextStartQuery & {
 
 const maxFaults = 5;
 
-/** A certificate expires, and a firewall closes a port, without a change to any file. */
+/** Some faults change no file, such as an expired certificate or a new firewall rule. */
 const maxCacheMs = 300_000;
 
 /** Returns a function that inspects the files, the supervisor and the client of the local etcd. */
@@ -72,6 +72,7 @@ export function createNodeInspector(connection: LocalConnection, signal: AbortSi
     return { apiServer, faults: [...faults, ...inWal.filter(isPresent)] };
   }
 
+  // The database changes with every write, so it would always invalidate the cache.
   const listReadPaths = (): readonly string[] =>
     [...requests.setup.values(), ...requests.faults.values()].flatMap(([, path]) =>
       path.endsWith('/snap/db') ? [] : path,
