@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { slug } from 'github-slugger';
 import { Marked } from 'marked';
-import { alertTexts } from './manifests/alert-texts.ts';
 import { buildRuleFiles } from './manifests/files.ts';
 import { wrapParagraph } from './reference/markdown.ts';
 
@@ -16,8 +15,7 @@ export function regenerateRunbooks(): readonly { readonly path: string; readonly
     addAlertLines(readFileSync(new URL(`../${pagePath}`, import.meta.url), 'utf8'), listAlertLinks()),
   );
   const styleHash = `sha256-${createHash('sha256').update(style).digest('base64')}`;
-  const meanings = Object.fromEntries(Object.entries(alertTexts).map(([id, texts]) => [id, texts?.problem]));
-  const html = { styleHash, meanings, lines: renderRunbooksHtml(page).split('\n') };
+  const html = { styleHash, lines: renderRunbooksHtml(page).split('\n') };
   return [
     { path: pagePath, generated: page },
     { path: htmlPath, generated: `${JSON.stringify(html, null, 2)}\n` },

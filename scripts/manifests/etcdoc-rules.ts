@@ -1,10 +1,9 @@
 import { toAlertName } from '../../src/daemon/outputs/alertmanager.ts';
 import { nonAlertingChecks } from '../../src/model/checks/checks.ts';
-import { customThresholdRemedy, getCheckRunbook } from '../../src/model/checks/custom-thresholds.ts';
+import { customThresholdRemedy, findCheck, getCheckRunbook } from '../../src/model/checks/custom-thresholds.ts';
 import { type CheckId, checkIds, toThresholdId } from '../../src/model/core/check-id.ts';
 import { metricIds, metricRegistry } from '../../src/model/metrics/registry.ts';
 import { getDefaultRuleRemedy } from '../../src/model/rules/rule.ts';
-import { alertTexts } from './alert-texts.ts';
 import { type AlertingRule, buildPrometheusRule } from './rule-object.ts';
 import { buildRunbookTemplate, lastConfiguredPages } from './runbook-link.ts';
 
@@ -32,10 +31,10 @@ const unreachableMembers =
  */
 function buildCheckRule(id: CheckId): AlertingRule {
   const metric = metricIds.map((name) => metricRegistry[name]).find(({ check }) => check?.id === id);
-  const problem = alertTexts[id]?.problem ?? (metric && `${metric.title} has crossed its threshold`);
-  const remedy = alertTexts[id]?.remedy ?? getDefaultRuleRemedy(id);
+  const problem = findCheck(id)?.alertText ?? (metric && `${metric.title} has crossed its threshold`);
+  const remedy = findCheck(id)?.alertRemedy ?? getDefaultRuleRemedy(id);
   if (problem === undefined || remedy === undefined)
-    throw new Error(`the alert for ${id} needs a problem and a remedy in scripts/manifests/alert-texts.ts`);
+    throw new Error(`the check ${id} needs an alertText and an alertRemedy`);
   return {
     alert: toAlertName(id),
     expr: `max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="${id}", severity=~"warning|critical"}) > 0`,

@@ -1,9 +1,8 @@
-import { findCheckUnit, findSharedMetric } from '../../src/cli/options/threshold-units.ts';
 import { thresholdSyntax } from '../../src/cli/options/threshold-values.ts';
 import { toAlertName } from '../../src/daemon/outputs/alertmanager.ts';
 import { causeDefinitions } from '../../src/model/causes/causes.ts';
 import type { Check } from '../../src/model/checks/check.ts';
-import { checks, thresholdChecks } from '../../src/model/checks/checks.ts';
+import { checks, findCheckUnit, findSharedMetric, thresholdChecks } from '../../src/model/checks/checks.ts';
 import { metricRegistry } from '../../src/model/metrics/registry.ts';
 import type { Rule } from '../../src/model/rules/rule.ts';
 import { ruleSets } from '../../src/model/rules/rule-sets.ts';
@@ -45,11 +44,11 @@ export const checkBlocks: PageBlocks = {
 const renderDelay = ({ forSeconds, outlastsWindow }: Check): string =>
   [forSeconds && formatExact(forSeconds, 'seconds'), outlastsWindow && 'window'].filter(Boolean).join(', ');
 
-function renderThresholds({ id, levels, thresholdUnit }: Check): readonly string[] {
+function renderThresholds({ id, levels, thresholdNote }: Check): readonly string[] {
   const metric = findSharedMetric(id);
   const unit = findCheckUnit(id) ?? 'count';
   if (metric === undefined)
-    return [code(id), ...renderLevels(levels, unit), toMarkdown(thresholdUnit ?? thresholdSyntax[unit].noun)];
+    return [code(id), ...renderLevels(levels, unit), toMarkdown(thresholdNote ?? thresholdSyntax[unit].noun)];
   return [code(id), ...renderLevels(metricRegistry[metric].levels, unit), code(metric)];
 }
 

@@ -7,7 +7,6 @@ import { isPresent } from '../../model/core/step.ts';
 import { isInRegistry } from '../../model/metrics/custom-metrics.ts';
 import { metricRegistry } from '../../model/metrics/registry.ts';
 import { wrapFacts, wrapParagraph, wrapParagraphs } from '../../report/text-layout.ts';
-import { getOwn } from '../../util/json.ts';
 import { describeThreshold } from './config-help.ts';
 
 /** The HTML of each runbook by its anchor. */
@@ -32,10 +31,10 @@ export function formatCheckHelp(id: string): string | undefined {
   return `${meaning}Runbook: ${convertToText(section)}`;
 }
 
-function describeCheck({ id, title, inputs, metric, effect }: Check): string {
+function describeCheck({ id, title, alertText, inputs, metric, effect }: Check): string {
   const entry = metric !== undefined && isInRegistry(metric) ? metricRegistry[metric] : undefined;
   const sentences = [
-    `${id}: ${getOwn<string>(runbooks.meanings, id) ?? title}.`,
+    `${id}: ${alertText ?? title}.`,
     effect,
     `It reads ${entry?.check ? describeThreshold(entry.title, entry.unit, entry.levels) : inputs}.`,
     entry?.help,

@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import { outputIds } from '../../daemon/outputs/outputs.ts';
-import { checks } from '../../model/checks/checks.ts';
+import { checks, findCheckUnit, findSharedMetric } from '../../model/checks/checks.ts';
 import type { Levels } from '../../model/metrics/registry/entry.ts';
 import { metricIds, metricRegistry } from '../../model/metrics/registry.ts';
 import { viewKeys, viewOptions } from '../../model/view/view-options.ts';
@@ -12,7 +12,6 @@ import { customMetricKeyHelp } from '../options/custom-metric-schema.ts';
 import { addHelp, configureHelp, type HelpList } from '../options/help.ts';
 import { describeSettingHelp } from '../options/read-settings.ts';
 import { allSettings, type SettingDefinition } from '../options/settings.ts';
-import { findCheckUnit, findSharedMetric } from '../options/threshold-units.ts';
 import { parseThreshold, thresholdSyntax } from '../options/threshold-values.ts';
 
 type Row = HelpList[1][number];

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { type OutputKey, outputDefinitions } from '../../daemon/outputs/outputs.ts';
-import { lowerThresholdChecks, thresholdChecks } from '../../model/checks/checks.ts';
+import { findCheckUnit, lowerThresholdChecks, thresholdChecks } from '../../model/checks/checks.ts';
 import { checkIds } from '../../model/core/check-id.ts';
 import { type MetricId, metricIds, metricRegistry } from '../../model/metrics/registry.ts';
 import { type SavedViewSettings, type ViewKey, viewKeys, viewOptions } from '../../model/view/view-options.ts';
@@ -9,7 +9,7 @@ import type { Unit } from '../../util/format.ts';
 import { customMetricSchema } from './custom-metric-schema.ts';
 import { asSeconds } from './parsers.ts';
 import { allSettings, type ConfigType, legacySettings, legacyThresholds, type SettingDefinition } from './settings.ts';
-import { findCheckUnit, getLegacyUnit } from './threshold-units.ts';
+import { getLegacyUnit } from './threshold-units.ts';
 import { explainBadThreshold, parseThreshold } from './threshold-values.ts';
 
 const settingText = z.union([z.string(), z.array(z.string())]);

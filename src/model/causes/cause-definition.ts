@@ -14,8 +14,8 @@ import type { MemberView } from '../view/view.ts';
 export type CauseDefinition = ProblemTraits & {
   readonly id: CauseId;
   readonly title: string;
-  /** The causes that this one can look like, or whose findings it accounts for. It ranks above them. */
-  readonly explains?: readonly CauseId[] | undefined;
+  /** The causes that this one can look like, or whose findings it accounts for. */
+  readonly outranks?: readonly CauseId[] | undefined;
   /** The ids of the log patterns whose reason this cause names more exactly. */
   readonly explainsLog?: readonly string[] | undefined;
   /** The cause is a state that has many reasons, so it is open to local evidence even when it is certain. */

@@ -11,7 +11,7 @@ export type Rank = {
   readonly isInactive?: boolean | undefined;
   readonly isSymptom?: boolean | undefined;
   readonly confidence: Confidence;
-  /** The length of the longest chain of causes that this one explains. */
+  /** The length of the longest chain of causes that this one outranks. */
   readonly depth: number;
 };
 
@@ -52,5 +52,5 @@ const getCauseDepth = (cause: CauseId): number =>
   getOrCreate(
     depths,
     cause,
-    () => 1 + Math.max(0, ...(findCauseDefinition({ cause })?.explains ?? []).map(getCauseDepth)),
+    () => 1 + Math.max(0, ...(findCauseDefinition({ cause })?.outranks ?? []).map(getCauseDepth)),
   );

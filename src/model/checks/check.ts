@@ -1,4 +1,4 @@
-import { formatDuration } from '../../util/format.ts';
+import { formatDuration, type Unit } from '../../util/format.ts';
 import type { Commands } from '../commands/commands.ts';
 import type { CheckId } from '../core/check-id.ts';
 import { type Reading, type UnknownValue, unknownReasons } from '../core/reading.ts';
@@ -17,15 +17,17 @@ import type { MemberView } from '../view/view.ts';
 export type Check = CheckTraits & {
   readonly id: CheckId;
   readonly title: string;
-  /** For the documentation only, like `thresholdUnit`. */
+  /** For the documentation only, like `thresholdNote`. */
   readonly inputs: string;
-  readonly thresholdUnit?: string | undefined;
+  readonly thresholdNote?: string | undefined;
   /** Set if the check reads a single metric. The list of passed checks shows its values. */
   readonly metric?: AnyMetricId | undefined;
   /** Formats a member's value for the list of passed checks, if `metric` is not set. */
   readonly formatPassed?: ((member: MemberView, at: number) => string | undefined) | undefined;
   /** Default thresholds for a value that is not a registry metric. The config file can override them. */
   readonly levels?: Levels | undefined;
+  /** The unit of `levels`. */
+  readonly unit?: Unit | undefined;
   /** Returns undefined if the member passes. */
   readonly evaluateMember?: MemberEvaluator | undefined;
   /** Returns `[]` if the check passes. A finding without a subject applies to the cluster. */

@@ -1,6 +1,7 @@
+import type { Unit } from '../../util/format.ts';
 import type { CheckId } from '../core/check-id.ts';
 import type { CheckTag } from '../core/traits.ts';
-import { metricIds, metricRegistry } from '../metrics/registry.ts';
+import { type MetricId, metricIds, metricRegistry } from '../metrics/registry.ts';
 import type { Check } from './check.ts';
 import { largeQuotaCheck, manyWatchersCheck } from './config/known-limits.ts';
 import { electionTimeoutCheck, forceNewClusterCheck, memberDiffersCheck } from './config/member-settings.ts';
@@ -139,3 +140,13 @@ export const nonAlertingChecks: readonly CheckId[] = checks
 
 export const listChecksTagged = (...requested: readonly CheckTag[]): readonly CheckId[] =>
   checks.filter(({ tags }) => tags?.some((tag) => requested.includes(tag))).map(({ id }) => id);
+
+/** Returns the metric whose thresholds a check uses. */
+export const findSharedMetric = (check: CheckId): MetricId | undefined =>
+  metricIds.find((id) => (metricRegistry[id].check?.id ?? metricRegistry[id].checkedBy) === check);
+
+/** Returns undefined for a check without thresholds. */
+export function findCheckUnit(check: CheckId): Unit | undefined {
+  const metric = findSharedMetric(check);
+  return metric === undefined ? checks.find(({ id }) => id === check)?.unit : metricRegistry[metric].unit;
+}

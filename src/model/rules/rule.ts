@@ -31,9 +31,6 @@ const ruleRemedies: Readonly<Partial<Record<CheckId, string>>> = {
   ...sharedRemedies,
   'no-leader': 'If it lasts longer than an election, check the peer network and the voters that are down.',
   'peer-disconnected': 'Check the peer port between the members in both directions.',
-  'log-warning': 'Run etcdoc diagnose logs on the host of this member.',
-  'repeated-failure': 'Run etcdoc check on the host of this member. Do not stop another voter.',
-  'leases-stale': 'Check that the API server is running, then its log and its client certificate for etcd.',
   // For Platform9's rule on failed backup jobs.
   'metrics-unavailable': 'Check the log of the job.',
 };

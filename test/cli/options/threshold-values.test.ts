@@ -2,10 +2,9 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { readDefragSettings } from '../../../src/cli/options/defrag-settings.ts';
 import { parseConfig } from '../../../src/cli/options/parse-config.ts';
-import { findCheckUnit } from '../../../src/cli/options/threshold-units.ts';
 import { parseThreshold, thresholdSyntax } from '../../../src/cli/options/threshold-values.ts';
 import { readThresholds } from '../../../src/cli/options/thresholds.ts';
-import { checks, thresholdChecks } from '../../../src/model/checks/checks.ts';
+import { checks, findCheckUnit, thresholdChecks } from '../../../src/model/checks/checks.ts';
 import { formatValue, type Unit, units } from '../../../src/util/format.ts';
 
 describe('parseThreshold', () => {
@@ -69,10 +68,7 @@ describe('parseThreshold', () => {
 });
 
 test('exactly the checks with thresholds have a unit', () =>
-  expect(
-    checks.map(({ id }) => id).filter((id) => findCheckUnit(id) !== undefined),
-    'see ownUnits in src/cli/options/threshold-units.ts',
-  ).toEqual(thresholdChecks));
+  expect(checks.map(({ id }) => id).filter((id) => findCheckUnit(id) !== undefined)).toEqual(thresholdChecks));
 
 describe('units', () => {
   const read = (text: string, env = {}) => readThresholds(env, parseConfig(text, 'c.yaml'));

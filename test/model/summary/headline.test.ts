@@ -14,10 +14,10 @@ const healthy = 'HEALTHY 3/3 members up. Tolerates 1 failure.';
 const leaderless = { status: { leaderId: undefined } };
 
 describe('the ranking', () => {
-  test('has no cycle, and puts each cause above those that it explains', () => {
+  test('has no cycle, and puts each cause above those that it outranks', () => {
     const rank = (id: CauseId) => rankCause(id, { severity: 'warning', confidence: 'high' });
-    for (const { id, explains = [] } of causeDefinitions)
-      for (const other of explains) expect(compareRanks(rank(id), rank(other)), `${id}, ${other}`).toBe(-1);
+    for (const { id, outranks = [] } of causeDefinitions)
+      for (const other of outranks) expect(compareRanks(rank(id), rank(other)), `${id}, ${other}`).toBe(-1);
   });
 
   test('is explained by check -v', () => {

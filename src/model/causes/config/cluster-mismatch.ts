@@ -21,7 +21,7 @@ import { adviseMemberAdd, formatJoinFlags } from '../members/join-steps.ts';
 export const clusterMismatch: CauseDefinition = {
   id: 'cluster-mismatch',
   title: 'endpoint of another cluster',
-  explains: ['member-down', 'never-started', 'endpoints-unlisted'],
+  outranks: ['member-down', 'never-started', 'endpoints-unlisted'],
   explainsLog: ['cluster-mismatch'],
   inputs: 'cluster id of every endpoint, and voters and revision of each cluster',
   find: (context) => {

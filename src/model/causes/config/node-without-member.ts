@@ -10,7 +10,7 @@ import { adviseMemberAdd } from '../members/join-steps.ts';
 export const nodeWithoutMember: CauseDefinition = {
   id: 'node-without-member',
   title: 'node without a member',
-  explains: ['went-back'],
+  outranks: ['went-back'],
   states: ['unhealthy'],
   inputs: 'member list; the leases and peer ports of the nodes with the etcd or control-plane role',
   find: (context) => {

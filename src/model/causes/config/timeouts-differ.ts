@@ -16,7 +16,7 @@ const leaderLossChecks = ['no-leader', 'proposals-failed', 'slow-read-index', 'm
 export const timeoutsDiffer: CauseDefinition = {
   id: 'timeouts-differ',
   title: 'timeouts differ',
-  explains: ['partition'],
+  outranks: ['partition'],
   diagnostic: 'network',
   inputs: "each member's flags and count of leader changes; the term",
   chart: 'round-trip',

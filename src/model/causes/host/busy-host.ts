@@ -24,7 +24,7 @@ export const busyHost: CauseDefinition = {
   id: 'busy-host',
   title: 'resource starvation',
   isInferred: true,
-  explains: ['no-answer', 'slow-disk', 'slow-network'],
+  outranks: ['no-answer', 'slow-disk', 'slow-network'],
   pastState: 'responded slowly',
   hasOutageEffect: true,
   inputs:

@@ -14,7 +14,7 @@ import { explainExit, quoteSupervisor } from '../members/server-log-evidence.ts'
 export const localNodeFault: CauseDefinition = {
   id: 'local-node',
   title: 'fault on this node',
-  explains: ['certificate', 'restart-risk', 'partition'],
+  outranks: ['certificate', 'restart-risk', 'partition'],
   hasOutageEffect: true,
   diagnostic: 'logs',
   inputs: "this host's API server connection, files and logs",

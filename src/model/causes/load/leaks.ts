@@ -15,7 +15,7 @@ import { getFindings, getSoleMember, listAffectedMembers, pickLeaderOrVoter, sug
 export const leaseLeak: CauseDefinition = {
   id: 'lease-leak',
   title: 'lease leak',
-  explains: ['quota-soon', 'resource-leak'],
+  outranks: ['quota-soon', 'resource-leak'],
   diagnostic: 'clients',
   states: ['notice'],
   isTitleRedundant: true,

@@ -33,7 +33,7 @@ export const overload: CauseDefinition = {
   id: 'overload',
   title: 'overload',
   isInferred: true,
-  explains: ['leader-flapping', 'runaway-writer'],
+  outranks: ['leader-flapping', 'runaway-writer'],
   pastState: 'was overloaded',
   diagnostic: 'clients',
   inputs:
@@ -125,7 +125,7 @@ function explainOverload(
 export const expensiveCalls: CauseDefinition = {
   id: 'expensive-calls',
   title: 'expensive calls',
-  explains: ['busy-host'],
+  outranks: ['busy-host'],
   pastState: 'was busy',
   chart: 'cpu',
   diagnostic: 'clients',

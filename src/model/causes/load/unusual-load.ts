@@ -178,7 +178,7 @@ export const runawayWriter: CauseDefinition = {
   id: 'runaway-writer',
   title: 'runaway writer',
   isInferred: true,
-  explains: ['write-burst'],
+  outranks: ['write-burst'],
   diagnostic: 'writers',
   inputs: 'revisions per second now and before, putsPerSecond, dbGrowthBytesPerSecond',
   find: (context) => {

@@ -57,7 +57,7 @@ const onlyWithoutSnapshot = 'Only if it stays stalled and its log shows no incom
 export const learnerStalled: CauseDefinition = {
   id: 'learner-stalled',
   title: 'learner stalled',
-  explains: ['learner-not-promoted'],
+  outranks: ['learner-not-promoted'],
   lacksReason: true,
   diagnostic: 'health',
   inputs: 'raft index of the learner over time, raftIndexLag, etcd_network_active_peers',

@@ -25,7 +25,7 @@ import { concludeUnreachable, isRunningElsewhere, type MemberConclusion } from '
 export const memberDown: CauseDefinition = {
   id: 'member-down',
   title: 'member down',
-  explains: ['slow-disk'],
+  outranks: ['slow-disk'],
   lacksReason: true,
   diagnostic: 'health',
   reportsDowntime: true,
@@ -134,7 +134,7 @@ const hasFrequentDisconnects = ({ moment }: CauseContext, { id, ageSeconds }: Me
 export const memberHung: CauseDefinition = {
   id: 'member-hung',
   title: 'member hung',
-  explains: ['slow-disk'],
+  outranks: ['slow-disk'],
   diagnostic: 'health',
   lacksReason: true,
   isNote: true,

@@ -30,7 +30,7 @@ import { classifyConnectFailure } from './witnesses.ts';
 export const memberStarting: CauseDefinition = {
   id: 'member-starting',
   title: 'waiting for peers',
-  explains: ['no-answer'],
+  outranks: ['no-answer'],
   lacksReason: true,
   hasOutageEffect: true,
   diagnostic: 'logs',

@@ -11,7 +11,7 @@ import { getFindings } from '../evidence.ts';
 export const plannedReboot: CauseDefinition = {
   id: 'planned-reboot',
   title: 'planned reboot',
-  explains: ['partition'],
+  outranks: ['partition'],
   inputs: 'Status of each member and its node',
   find: (context) =>
     context.view.members.flatMap((member): PossibleCause | [] => {
@@ -38,7 +38,7 @@ export const plannedReboot: CauseDefinition = {
 export const nodesCordoned: CauseDefinition = {
   id: 'nodes-cordoned',
   title: 'second node cordoned',
-  explains: ['planned-reboot'],
+  outranks: ['planned-reboot'],
   inputs: 'the nodes of the voters',
   find: (context) => {
     const support = getFindings(context, ['nodes-cordoned']);

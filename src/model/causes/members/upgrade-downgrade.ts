@@ -12,7 +12,7 @@ export const upgradeInProgress: CauseDefinition = {
   id: 'upgrade-in-progress',
   title: 'upgrade in progress',
   isInferred: true,
-  explains: ['restart'],
+  outranks: ['restart'],
   isNote: true,
   inputs: 'version of each member, restarts',
   find: (context) => {
@@ -35,7 +35,7 @@ export const upgradeInProgress: CauseDefinition = {
 export const downgradeInProgress: CauseDefinition = {
   id: 'downgrade-in-progress',
   title: 'downgrade in progress',
-  explains: ['restart'],
+  outranks: ['restart'],
   isNote: true,
   inputs: 'version of each member, restarts, downgradeInfo in the Status of each member',
   find: (context) => {

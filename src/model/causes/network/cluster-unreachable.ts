@@ -25,7 +25,7 @@ import { type ConnectFailure, classifyConnectFailure } from '../members/witnesse
 export const clusterUnreachable: CauseDefinition = {
   id: 'no-answer',
   title: 'cluster unreachable',
-  explains: ['quorum-lost'],
+  outranks: ['quorum-lost'],
   hasOutageEffect: true,
   diagnostic: 'health',
   reportsDowntime: true,

@@ -38,7 +38,7 @@ export const partition: CauseDefinition = {
   id: 'partition',
   title: 'partition',
   isInferred: true,
-  explains: ['entries-not-stored'],
+  outranks: ['entries-not-stored'],
   lacksReason: true,
   diagnostic: 'network',
   inputs:

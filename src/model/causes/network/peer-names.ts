@@ -13,7 +13,7 @@ export const peerNameUnresolved: CauseDefinition = {
   id: 'peer-name-unresolved',
   title: 'peer name does not resolve',
   isInferred: true,
-  explains: ['member-starting'],
+  outranks: ['member-starting'],
   explainsLog: ['name-not-resolved'],
   diagnostic: 'logs',
   inputs: 'DNS lookups of peer URLs while a member lacks peers',

@@ -15,7 +15,7 @@ export const slowNetwork: CauseDefinition = {
   id: 'slow-network',
   title: 'slow network',
   isInferred: true,
-  explains: ['learner-stalled', 'leader-flapping'],
+  outranks: ['learner-stalled', 'leader-flapping'],
   diagnostic: 'network',
   inputs: 'peer RTT of every pair of members, walFsyncP99',
   chart: 'round-trip',

@@ -27,7 +27,7 @@ import { listMtuSteps } from './replication-stalled.ts';
 export const notCatchingUp: CauseDefinition = {
   id: 'not-catching-up',
   title: 'not catching up',
-  explains: ['member-hung', 'never-started'],
+  outranks: ['member-hung', 'never-started'],
   chart: 'behind',
   diagnostic: 'logs',
   inputs: 'the peer port of a member that serves no clients, and the bytes that its peers receive from it',
@@ -79,7 +79,7 @@ export const snapshotFailing: CauseDefinition = {
   id: 'snapshot-failing',
   title: 'snapshot transfer fails',
   isInferred: true,
-  explains: ['not-catching-up', 'member-starting', 'learner-stalled'],
+  outranks: ['not-catching-up', 'member-starting', 'learner-stalled'],
   chart: 'behind',
   diagnostic: 'logs',
   inputs: "the leader's etcd_network_snapshot_send_failures for a member that is not caught up",

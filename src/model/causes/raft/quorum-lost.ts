@@ -23,7 +23,7 @@ import { concludeUnreachable } from '../members/unreachable-member.ts';
 export const quorumLost: CauseDefinition = {
   id: 'quorum-lost',
   title: 'quorum lost',
-  explains: ['partition', 'member-down', 'member-hung'],
+  outranks: ['partition', 'member-down', 'member-hung'],
   lacksReason: true,
   diagnostic: 'health',
   reportsDowntime: true,

@@ -24,7 +24,7 @@ const memberConsequences = [...slowMemberChecks, 'peer-disconnected'] as const;
 export const replicationStalled: CauseDefinition = {
   id: 'entries-not-stored',
   title: 'replication stalled',
-  explains: ['member-hung', 'member-down'],
+  outranks: ['member-hung', 'member-down'],
   pastState: 'was not replicating',
   diagnostic: 'disk',
   inputs: 'standstillSeconds, bytes sent by the leader and received by the member, completed fsyncs',

@@ -20,7 +20,7 @@ const criticalSeconds = 7 * daySeconds;
 export const certificate: CauseDefinition = {
   id: 'certificate',
   title: 'certificate',
-  explains: ['peer-certificate', 'clients-gone'],
+  outranks: ['peer-certificate', 'clients-gone'],
   hasOutageEffect: true,
   inputs: 'serving certificates, certificate files, TLS errors of members and endpoints',
   find: (context) => {

@@ -22,7 +22,7 @@ import { listWaitingEffects } from '../members/member-starting.ts';
 export const peerCertificate: CauseDefinition = {
   id: 'peer-certificate',
   title: 'peer certificate',
-  explains: ['member-starting'],
+  outranks: ['member-starting'],
   explainsLog: [
     'peer-certificate-expired',
     'certificate-expired',

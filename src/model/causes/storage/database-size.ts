@@ -32,7 +32,7 @@ const stopAndDelete = 'Find what fills the database, stop the writer and delete 
 export const quotaExhausted: CauseDefinition = {
   id: 'quota-exhausted',
   title: 'quota exhausted',
-  explains: ['quota-soon'],
+  outranks: ['quota-soon'],
   diagnostic: 'keyspace',
   isInStatusLine: true,
   inputs: 'alarms in Status.errors, dbSizeBytes, quotaBytes, dbInUseBytes',
@@ -90,7 +90,7 @@ export const quotaNearlyFull: CauseDefinition = {
   id: 'quota-soon',
   title: 'quota almost exhausted',
   isInferred: true,
-  explains: ['quota-differs', 'runaway-writer', 'no-compaction', 'fragmentation'],
+  outranks: ['quota-differs', 'runaway-writer', 'no-compaction', 'fragmentation'],
   diagnostic: 'keyspace',
   inputs: 'quotaUsedRatio, secondsToQuota, dbInUseRatio',
   chart: 'database',
@@ -158,7 +158,7 @@ export const quotaNearlyFull: CauseDefinition = {
 export const noCompaction: CauseDefinition = {
   id: 'no-compaction',
   title: 'no compaction',
-  explains: ['fragmentation'],
+  outranks: ['fragmentation'],
   diagnostic: 'logs',
   inputs: 'secondsSinceCompaction, compacted revision, revision',
   chart: 'database',

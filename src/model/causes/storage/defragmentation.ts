@@ -13,7 +13,7 @@ import { describeReading, getFindings, getSoleMember, listAffectedMembers } from
 export const defragmentation: CauseDefinition = {
   id: 'defragmentation',
   title: 'defragmentation',
-  explains: ['busy-host'],
+  outranks: ['busy-host'],
   pastState: 'was being defragmented',
   hasOutageEffect: true,
   chart: 'database',

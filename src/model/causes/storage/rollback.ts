@@ -19,7 +19,7 @@ import { getFindings, pickLeaderOrVoter } from '../evidence.ts';
 export const dataRollback: CauseDefinition = {
   id: 'went-back',
   title: 'data rolled back',
-  explains: ['member-down'],
+  outranks: ['member-down'],
   states: ['unhealthy', 'notice'],
   isTitleRedundant: true,
   inputs: 'revision, key count and voters, now and in earlier samples; the data of a local member that is down',

@@ -28,7 +28,7 @@ export const slowDisk: CauseDefinition = {
   id: 'slow-disk',
   title: 'slow disk',
   isInferred: true,
-  explains: ['slow-network', 'overload'],
+  outranks: ['slow-network', 'overload'],
   pastState: 'had high disk latency',
   diagnostic: 'disk',
   inputs: 'walFsyncP99, backendCommitP99, peerRttP99 of all members',

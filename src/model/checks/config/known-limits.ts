@@ -9,6 +9,8 @@ const maxQuotaBytes = 8 * 2 ** 30;
 export const largeQuotaCheck: Check = {
   id: 'large-quota',
   title: 'quota above 8 GiB',
+  alertText: 'the quota is above the recommended 8 GiB',
+  alertRemedy: 'Check that the host has enough memory for a database of that size.',
   runbook: 'database-full',
   inputs: 'quotaBytes',
   metric: 'quotaBytes',
@@ -35,6 +37,8 @@ const nearRatio = 0.8;
 export const manyWatchersCheck: Check = {
   id: 'many-watchers',
   title: 'near 50,000 watchers',
+  alertText: 'the member has close to 50,000 watchers or more',
+  alertRemedy: 'Run etcdoc diagnose clients on its host to list the clients.',
   runbook: 'leaks',
   diagnostic: 'clients',
   inputs: 'watchers',

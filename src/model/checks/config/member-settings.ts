@@ -38,6 +38,8 @@ function findSlowHeartbeatPeers(member: MemberView, { members }: Facts): readonl
 export const electionTimeoutCheck: Check = {
   id: 'election-timeout',
   title: 'election timeout too short',
+  alertText: 'the election timeout is too short for the heartbeat interval',
+  alertRemedy: 'Use the same --heartbeat-interval and --election-timeout on all members.',
   runbook: 'configuration-risks',
   standingUpTo: 'warning',
   inputs: '--heartbeat-interval and --election-timeout of each member, from /debug/vars or its process',
@@ -70,6 +72,8 @@ function explainUnreadSettings(member: MemberView): string | undefined {
 export const forceNewClusterCheck: Check = {
   id: 'force-new-cluster',
   title: 'started with --force-new-cluster',
+  alertText: 'force-new-cluster is set, so the next start drops the other members',
+  alertRemedy: "Take the setting out of the member's configuration before etcd restarts.",
   runbook: 'configuration-risks',
   inputs: 'the flags, environment and config file of a local member; the command line of the others, from /debug/vars',
   unmeasured: (facts) => listUnmeasured(facts, explainUnreadSettings),
@@ -89,6 +93,8 @@ export const forceNewClusterCheck: Check = {
 export const memberDiffersCheck: Check = {
   id: 'member-differs',
   title: 'member differs',
+  alertText: "the member's settings or sizes differ from the others",
+  alertRemedy: 'Run etcdoc check -v to see the difference.',
   runbook: 'configuration-risks',
   standingUpTo: 'warning',
   inputs: 'the quota, the tuning flags and all sizes and counts of each member',

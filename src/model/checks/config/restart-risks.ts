@@ -248,6 +248,8 @@ const needsHost = "needs etcdoc on the member's host, with access to the etcd pr
 export const restartRiskCheck: Check = {
   id: 'restart-risk',
   title: 'restart risk',
+  alertText: 'the member might not survive a restart',
+  alertRemedy: 'Do not restart it. Run etcdoc check on its host, which names the file at fault.',
   runbook: 'configuration-risks',
   inputs: "each member's settings, TLS files, addresses, data, mounts and supervisor",
   evaluateMember: (member, _, facts) =>

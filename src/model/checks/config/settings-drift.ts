@@ -10,6 +10,8 @@ const needsFiles = "needs etcdoc on the member's host, with access to the etcd p
 export const settingsDriftCheck: Check = {
   id: 'settings-differ',
   title: 'process differs from its files',
+  alertText: 'the member does not run with the settings in its files',
+  alertRemedy: 'Run etcdoc check on its host, which shows both values.',
   runbook: 'configuration-risks',
   standingUpTo: 'warning',
   inputs: "the flags, environment and version of each member's process, and its manifest, unit or config file",

@@ -28,6 +28,8 @@ const skewMessages: Readonly<Record<VersionDirection | 'unknown', SkewMessages>>
 export const versionSkewCheck: Check = {
   id: 'version-skew',
   title: 'version skew',
+  alertText: 'the members run different versions',
+  alertRemedy: 'Finish the upgrade, one member at a time.',
   runbook: 'versions',
   inputs: 'Status of the members',
   evaluate: (facts, { moment }) => {
@@ -51,6 +53,8 @@ export const versionSkewCheck: Check = {
 export const downgradeEnabledCheck: Check = {
   id: 'downgrade-enabled',
   title: 'downgrade enabled',
+  alertText: 'a downgrade is enabled',
+  alertRemedy: 'Finish the downgrade, or run etcdctl downgrade cancel.',
   runbook: 'versions',
   standingUpTo: 'warning',
   inputs: 'downgradeInfo in the Status of each member (3.6)',
@@ -76,6 +80,8 @@ export const downgradeEnabledCheck: Check = {
 export const versionAdvisoryCheck: Check = {
   id: 'version-advisory',
   title: 'version advisory',
+  alertText: 'this etcd version has a known problem',
+  alertRemedy: 'Run etcdoc check to read the advisory, and upgrade to a release that fixes it.',
   runbook: 'versions',
   standingUpTo: 'critical',
   inputs: 'version of each member and a dated table of advisories',

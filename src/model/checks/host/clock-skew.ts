@@ -14,10 +14,13 @@ type OffsetRange = { readonly low: number; readonly high: number };
 export const clockSkewCheck: Check = {
   id: 'clock-skew',
   title: 'clock skew',
+  alertText: 'the clocks of the hosts differ',
+  alertRemedy: 'Check the time synchronization on each host (timedatectl).',
+  unit: 'seconds',
   runbook: 'host-resources',
   standingUpTo: 'warning',
   inputs: 'Date header of /metrics of each member',
-  thresholdUnit: 'seconds',
+  thresholdNote: 'seconds',
   formatPassed: ({ sample: { metrics } }) =>
     metrics?.clock &&
     `${formatSeconds(metrics.clock.offsetSeconds)} offset from this host (+/- ${formatSeconds(metrics.clock.errorSeconds)})`,

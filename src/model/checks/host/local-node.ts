@@ -18,6 +18,8 @@ import { markUnmeasured, toMemberSubject } from '../check.ts';
 export const localNodeCheck: Check = {
   id: 'local-node',
   title: 'node cannot use its etcd',
+  alertText: 'the node cannot use its etcd',
+  alertRemedy: 'Run etcdoc check on its host, which names the reason.',
   runbook: 'configuration-risks',
   diagnostic: 'logs',
   states: ['unhealthy', 'unreachable'],

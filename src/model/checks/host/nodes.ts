@@ -31,9 +31,10 @@ const nodeCheckDefaults: Pick<Check, 'unmeasured' | 'notApplicable'> = {
 export const plannedRebootCheck: Check = {
   id: 'planned-reboot',
   title: 'planned reboot',
+  unit: 'seconds',
   runbook: 'member-down',
   inputs: 'Status of each member and its node',
-  thresholdUnit: 'seconds of downtime, learned unless set',
+  thresholdNote: 'seconds of downtime, learned unless set',
   levels: {},
   neverAlerts: true,
   omitsEvents: true,
@@ -85,6 +86,8 @@ export function findRebootBlocker(facts: Facts, { id }: MemberView): string | un
 export const nodesCordonedCheck: Check = {
   id: 'nodes-cordoned',
   title: 'second node cordoned',
+  alertText: 'the nodes of several voters are cordoned',
+  alertRemedy: 'Run kubectl get nodes, and finish the maintenance of one node before you reboot the next.',
   runbook: 'member-down',
   states: ['no-tolerance', 'cordons'],
   inputs: 'the nodes of the voters',
@@ -133,6 +136,8 @@ const hasNoNodes = (members: readonly MemberView[]): boolean =>
 export const nodeRolesCheck: Check = {
   id: 'node-roles',
   title: 'members and control-plane nodes',
+  alertText: 'the members do not match the control-plane nodes',
+  alertRemedy: 'Compare etcdctl member list with kubectl get nodes.',
   runbook: 'membership',
   inputs: 'member list; nodes with the etcd role, or else the control-plane role; their leases and peer ports',
   evaluate: (facts) => {

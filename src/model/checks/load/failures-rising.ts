@@ -13,6 +13,8 @@ import { type Check, lacksMetrics, listMissingMetrics } from '../check.ts';
 export const failuresRisingCheck: Check = {
   id: 'failures-rising',
   title: 'failure counter rising',
+  alertText: 'a failure counter of etcd is rising',
+  alertRemedy: 'Run etcdoc check to see which counter it is, and etcdoc diagnose logs on that host.',
   runbook: 'errors-reported-by-etcd',
   tags: ['request', 'server-error'],
   diagnostic: 'logs',

@@ -24,6 +24,8 @@ const unchangedSeconds = 45;
 export const leasesStaleCheck: Check = {
   id: 'leases-stale',
   title: 'Kubernetes leases not renewed',
+  alertText: 'Kubernetes leases are not being renewed',
+  alertRemedy: 'Check that the API server is running, then its log and its client certificate for etcd.',
   runbook: 'clients-failing',
   diagnostic: 'clients',
   inputs: "the leases of the API servers, scheduler, controller manager and the members' nodes; the revision",

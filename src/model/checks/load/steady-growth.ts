@@ -13,6 +13,8 @@ import { type Check, lacksMetrics, listMissingMetrics, markUnmeasured } from '..
 export const steadyGrowthCheck: Check = {
   id: 'steady-growth',
   title: 'steady growth',
+  alertText: 'a resource such as watchers, keys or memory keeps growing',
+  alertRemedy: 'Run etcdoc top to see which one it is, and look for a client that leaks it.',
   runbook: 'leaks',
   standingUpTo: 'warning',
   inputs:

@@ -10,6 +10,8 @@ import type { Check } from '../check.ts';
 export const unusualCpuCheck: Check = {
   id: 'unusual-cpu',
   title: 'unusual CPU use',
+  alertText: 'the member uses much more CPU than usual',
+  alertRemedy: 'Run etcdoc diagnose clients on its host to look for expensive requests.',
   runbook: 'slow-requests',
   inputs:
     "cpuCores and grpc_server_handled_total by method, compared with the member's past and with the other members",

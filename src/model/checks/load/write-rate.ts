@@ -25,6 +25,8 @@ const runawayFactor = 5;
 export const unusualWritesCheck: Check = {
   id: 'unusual-writes',
   title: 'unusual writes',
+  alertText: 'there are far more writes than usual',
+  alertRemedy: 'Run etcdoc diagnose writers on an etcd node to find the client.',
   runbook: 'runaway-writer',
   diagnostic: 'writers',
   inputs: 'revisions per second now and before, etcd_debugging_mvcc_keys_total, etcd_mvcc_delete_total',
@@ -107,6 +109,9 @@ const loadThresholds = { info: 1000, warning: 8000 };
 export const writeLoadCheck: Check = {
   id: 'write-load',
   title: 'write load',
+  alertText: 'the write rate is high',
+  alertRemedy: 'Run etcdoc diagnose writers on an etcd node to find the client.',
+  unit: 'perSecond',
   runbook: 'runaway-writer',
   diagnostic: 'writers',
   inputs: 'proposalsCommittedPerSecond of the whole cluster',

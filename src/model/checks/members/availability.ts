@@ -28,6 +28,7 @@ import {
 export const memberDownCheck: Check = {
   id: 'member-down',
   title: 'member down',
+  alertText: 'the member is down or unreachable',
   runbook: 'member-down',
   reportsDowntime: true,
   diagnostic: 'health',
@@ -94,6 +95,8 @@ function describeUnavailable(member: MemberView, { clusterId }: Facts): Omit<Che
 export const memberRestartedCheck: Check = {
   id: 'member-restarted',
   title: 'member restarted',
+  alertText: 'the member has restarted',
+  alertRemedy: 'If the restart was not planned, run etcdoc diagnose logs on its host.',
   runbook: 'member-down',
   diagnostic: 'logs',
   inputs: 'process_start_time_seconds and counters; version',
@@ -118,6 +121,8 @@ export const memberRestartedCheck: Check = {
 export const metricsUnavailableCheck: Check = {
   id: 'metrics-unavailable',
   title: 'metrics unavailable',
+  alertText: "the member's metrics cannot be read, so its disk is not monitored",
+  alertRemedy: 'Run etcdoc on that host, or pass a reachable address with --metrics-urls.',
   runbook: 'etcdoc-cannot-see-the-cluster',
   inputs: '/metrics of each member',
   forSeconds: 10,

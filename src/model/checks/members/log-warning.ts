@@ -13,6 +13,8 @@ import { type Check, isSubjectDown, markUnmeasured } from '../check.ts';
 export const logWarningCheck: Check = {
   id: 'log-warning',
   title: 'repeated warning in the local log',
+  alertText: 'etcd keeps logging the same warning',
+  alertRemedy: 'Run etcdoc diagnose logs on the host of this member.',
   runbook: 'errors-reported-by-etcd',
   diagnostic: 'logs',
   inputs: 'the last minute of the server log of a local member',

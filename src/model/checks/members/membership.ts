@@ -18,6 +18,7 @@ const maxVoters = 7;
 export const evenMembersCheck: Check = {
   id: 'even-members',
   title: 'even number of voters',
+  alertText: 'the number of voters is even',
   runbook: 'membership',
   inputs: 'member list',
   evaluate: ({ quorum: { voters }, clusterId }, { moment }) => {
@@ -55,6 +56,8 @@ function isGrowing(moment: Moment): boolean {
 export const tooManyMembersCheck: Check = {
   id: 'too-many-members',
   title: 'too many voters',
+  alertText: 'there are too many voters',
+  unit: 'count',
   runbook: 'membership',
   standingUpTo: 'warning',
   inputs: 'member list',
@@ -90,6 +93,7 @@ export const describeLearners = (learners: readonly MemberView[]): string =>
 export const learnerCheck: Check = {
   id: 'learner',
   title: 'learner',
+  alertText: 'the learner has not been promoted',
   runbook: 'membership',
   standingUpTo: 'warning',
   inputs: 'Status of the member, raftIndexLag, its start time',
@@ -118,11 +122,13 @@ export const learnerCheck: Check = {
 export const learnerStuckCheck: Check = {
   id: 'learner-stuck',
   title: 'learner stuck',
+  alertText: 'the learner is not catching up',
+  unit: 'seconds',
   runbook: 'member-lagging',
   diagnostic: 'health',
   chart: 'behind',
   inputs: 'raft index in the Status of the learner, over five minutes',
-  thresholdUnit: 'seconds',
+  thresholdNote: 'seconds',
   levels: { warning: stuckSeconds },
   evaluateMember: (member, context) => {
     if (!isRespondingLearner(member)) return undefined;
@@ -156,6 +162,8 @@ const isRespondingLearner = ({ role, sample }: MemberView): boolean =>
 export const memberUnstartedCheck: Check = {
   id: 'member-unstarted',
   title: 'member never started',
+  alertText: 'the member was added but has never started',
+  alertRemedy: 'Start etcd on its host with --initial-cluster-state=existing, and check its peer URL.',
   runbook: 'membership',
   inputs: 'member list',
   forSeconds: 60,
@@ -205,6 +213,8 @@ export const isSendingToPeers = (moment: Moment, id: string): boolean =>
 export const sameNameCheck: Check = {
   id: 'same-name',
   title: 'duplicate member name',
+  alertText: 'several members have the same name',
+  alertRemedy: 'Give each member its own --name, one member at a time.',
   runbook: 'configuration-risks',
   inputs: 'member list',
   evaluate: (facts) => {

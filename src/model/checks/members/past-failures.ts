@@ -12,6 +12,8 @@ import { type Check, listMissingMetrics } from '../check.ts';
 export const pastFailuresCheck: Check = {
   id: 'past-trouble',
   title: 'past trouble',
+  alertText: 'the member has had stalls or failures since it started',
+  alertRemedy: 'Run etcdoc diagnose logs on its host to see when.',
   runbook: 'slow-disk',
   inputs:
     'fsyncs and commits above 2 s, time spent on defragmentation, and all failure counters since the start of each member',

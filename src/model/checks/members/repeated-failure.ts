@@ -8,6 +8,8 @@ import { type Check, sharedRemedies } from '../check.ts';
 export const repeatedFailureCheck: Check = {
   id: 'repeated-failure',
   title: 'repeated failures',
+  alertText: 'the member keeps failing',
+  alertRemedy: 'Run etcdoc check on the host of this member. Do not stop another voter.',
   runbook: 'member-down',
   diagnostic: 'logs',
   inputs: "each member's restarts and interruptions; the restart count and previous logs of a local member",

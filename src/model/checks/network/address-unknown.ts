@@ -9,6 +9,8 @@ export const nodeShellAdvice = 'Run etcdoc on an etcd node, where it does not de
 export const addressUnknownCheck: Check = {
   id: 'address-unknown',
   title: 'no reachable address',
+  alertText: 'no known address reaches the member',
+  alertRemedy: 'Correct its --advertise-client-urls, or pass its address with --endpoints.',
   runbook: 'etcdoc-cannot-see-the-cluster',
   diagnostic: 'health',
   inputs: 'client URLs in the member list, the member id behind each address, etcd_network_active_peers',

@@ -21,6 +21,8 @@ import { nodeShellAdvice } from './address-unknown.ts';
 export const endpointDownCheck: Check = {
   id: 'endpoint-down',
   title: 'cluster unreachable',
+  alertText: 'etcdoc cannot reach etcd',
+  alertRemedy: "Check that etcd runs. The daemon's log has the connection error.",
   runbook: 'etcdoc-cannot-see-the-cluster',
   diagnostic: 'health',
   states: ['unreachable'],
@@ -55,6 +57,8 @@ export const endpointDownCheck: Check = {
 export const staleCheck: Check = {
   id: 'stale',
   title: 'stale data',
+  alertText: 'etcdoc has no current data',
+  alertRemedy: "Check the members and the network to them, then the daemon's CPU and memory limits.",
   runbook: 'etcdoc-cannot-see-the-cluster',
   states: ['unreachable'],
   inputs: 'responses of all members',
@@ -92,6 +96,8 @@ function reportAllUnreachable(members: readonly MemberView[]): CheckFinding | []
 export const clusterMismatchCheck: Check = {
   id: 'cluster-mismatch',
   title: 'endpoint of another cluster',
+  alertText: 'an endpoint belongs to another cluster',
+  alertRemedy: 'Check the endpoints. If it should be a member, check whether it started with an empty data directory.',
   runbook: 'membership',
   inputs: 'cluster id of each endpoint, and voters and revision of each cluster',
   evaluate: (facts) => {
@@ -147,6 +153,8 @@ export const maxNamedEndpoints = 3;
 export const unlistedEndpointCheck: Check = {
   id: 'unlisted-endpoint',
   title: 'endpoint not in the member list',
+  alertText: 'an endpoint is not in the member list',
+  alertRemedy: "Compare the daemon's endpoints with etcdctl member list.",
   runbook: 'membership',
   inputs: 'the given endpoints and the member list',
   forSeconds: 10,

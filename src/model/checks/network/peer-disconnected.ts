@@ -25,6 +25,8 @@ const downtimeGraceSeconds = 90;
 export const peerDisconnectedCheck: Check = {
   id: 'peer-disconnected',
   title: 'peer disconnected',
+  alertText: 'a peer connection is down',
+  unit: 'perSecond',
   runbook: 'peer-network',
   tags: ['absence'],
   diagnostic: 'network',

@@ -14,6 +14,8 @@ const steadySeconds = 3;
 export const splitViewCheck: Check = {
   id: 'split-view',
   title: 'members disagree',
+  alertText: 'the members disagree about the leader, the term or the member list',
+  alertRemedy: 'Check the peer port between the members in both directions.',
   runbook: 'peer-network',
   tags: ['election'],
   diagnostic: 'health',

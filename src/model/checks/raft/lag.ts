@@ -10,6 +10,8 @@ import { describeIncomingSnapshot } from '../storage/in-flight.ts';
 export const followerLagCheck: Check = {
   id: 'follower-lag',
   title: 'follower lag',
+  alertText: 'the member lags behind the leader',
+  alertRemedy: "Check the member's disk and CPU, and the network from the leader.",
   runbook: 'member-lagging',
   tags: ['lag'],
   diagnostic: 'network',
@@ -37,6 +39,8 @@ export const followerLagCheck: Check = {
 export const revisionLagCheck: Check = {
   id: 'revision-lag',
   title: 'revision lag',
+  alertText: "the member's revision is behind the others",
+  alertRemedy: "Check the member's disk and CPU. If the lag stays, compare the data with etcdoc diagnose hashkv.",
   runbook: 'member-lagging',
   tags: ['lag'],
   diagnostic: 'health',
@@ -83,6 +87,8 @@ function measureRevisionGap({ id, sample: { status } }: MemberView, { members }:
 export const noNewEntryCheck: Check = {
   id: 'no-new-entry',
   title: 'replication stalled',
+  alertText: 'replication has stalled',
+  alertRemedy: "Check the member's disk, and the network from the leader to its peer port.",
   runbook: 'member-lagging',
   tags: ['lag'],
   diagnostic: 'health',
@@ -114,6 +120,8 @@ export const noNewEntryCheck: Check = {
 export const nothingCommittedCheck: Check = {
   id: 'nothing-committed',
   title: 'commits stalled',
+  alertText: 'proposals are pending, but nothing is committed',
+  alertRemedy: 'Check the disks of the voters, and whether large packets reach their peer ports.',
   runbook: 'member-lagging',
   diagnostic: 'health',
   states: ['no-commits'],

@@ -25,6 +25,8 @@ const windowSeconds = leaderChangeThreshold.seconds;
 export const leaderChangesCheck: Check = {
   id: 'leader-changes',
   title: 'leader changes',
+  alertText: 'the leader keeps changing',
+  unit: 'count',
   runbook: 'leader-changes',
   tags: ['absence', 'slow-leader'],
   diagnostic: 'network',
@@ -75,6 +77,8 @@ const hasFewerTotalChanges = ({ sample, readings }: MemberView, threshold: numbe
 export const leaderLostCheck: Check = {
   id: 'leader-lost',
   title: 'member keeps losing the leader',
+  alertText: 'the member keeps losing the leader',
+  alertRemedy: 'Check its peer network and CPU, and compare its --election-timeout with that of the others.',
   runbook: 'leader-changes',
   diagnostic: 'network',
   inputs: 'leader changes counted by each member, the term and start times; Status if there are no metrics',

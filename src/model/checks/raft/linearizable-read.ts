@@ -6,6 +6,8 @@ import { type Check, type CheckContext, type CheckFinding, listMissingReadings, 
 export const linearizableReadCheck: Check = {
   id: 'linearizable-read',
   title: 'linearizable read',
+  alertText: 'linearizable reads are slow or fail',
+  alertRemedy: "Check the leader's disk and CPU, and the network from this member to the leader.",
   runbook: 'slow-requests',
   tags: ['heartbeat', 'election', 'slow-leader'],
   diagnostic: 'health',

@@ -19,6 +19,7 @@ import { type Check, sharedRemedies } from '../check.ts';
 export const quorumLostCheck: Check = {
   id: 'quorum-lost',
   title: 'quorum lost',
+  alertText: 'quorum is lost, so writes fail',
   runbook: 'no-quorum',
   diagnostic: 'health',
   states: ['no-quorum'],
@@ -51,6 +52,8 @@ export const quorumLostCheck: Check = {
 export const quorumMarginCheck: Check = {
   id: 'quorum-margin',
   title: 'no fault tolerance',
+  alertText: 'one more failed voter would lose quorum',
+  alertRemedy: 'Bring the missing voters back, and do not drain or restart another one.',
   runbook: 'member-down',
   tags: ['absence', 'election'],
   states: ['too-few-voters', 'no-tolerance'],
@@ -91,6 +94,7 @@ export const quorumMarginCheck: Check = {
 export const noLeaderCheck: Check = {
   id: 'no-leader',
   title: 'no leader',
+  alertText: 'there is no leader',
   runbook: 'no-quorum',
   tags: ['absence', 'election', 'slow-leader'],
   diagnostic: 'health',

@@ -7,6 +7,8 @@ import type { Check, CheckFinding } from '../check.ts';
 export const accessDeniedCheck: Check = {
   id: 'access-denied',
   title: 'access denied',
+  alertText: 'etcd rejects the credentials of etcdoc',
+  alertRemedy: "Check the daemon's user, password and client certificate.",
   runbook: 'etcdoc-cannot-see-the-cluster',
   states: ['denied'],
   inputs: 'authentication errors from etcd',

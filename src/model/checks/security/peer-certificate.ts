@@ -16,6 +16,8 @@ import { describeCertificateFaults, listLatentFaults } from '../config/restart-r
 export const peerCertificateCheck: Check = {
   id: 'peer-certificate',
   title: 'peer certificate',
+  alertText: 'a peer certificate is not acceptable to the other members',
+  alertRemedy: "Check the certificate's CA, addresses and key usages before you restart a member.",
   runbook: 'tls-errors',
   diagnostic: 'logs',
   states: ['unreachable', 'no-quorum', 'no-tolerance'],

@@ -12,10 +12,13 @@ const daySeconds = 86_400;
 export const certExpiryCheck: Check = {
   id: 'cert-expiry',
   title: 'certificate expiry',
+  alertText: 'a certificate has expired or expires soon',
+  alertRemedy: 'Run etcdoc check on an etcd node to see which certificate it is, and renew it.',
+  unit: 'seconds',
   runbook: 'certificate-expiry',
   standingUpTo: 'warning',
   inputs: "each member's serving and peer certificates, the client's, and files that discovery found",
-  thresholdUnit: 'seconds left',
+  thresholdNote: 'seconds left',
   formatPassed: ({ sample: { servingCertNotAfter } }, at) =>
     servingCertNotAfter === undefined ? undefined : `${formatDuration((servingCertNotAfter - at) / 1000)} left`,
   levels: { warning: 30 * daySeconds, critical: 7 * daySeconds, below: true },
@@ -84,6 +87,7 @@ function reportExpiry(
 export const clientUrlCheck: Check = {
   id: 'client-url-without-tls',
   title: 'client URL without TLS',
+  alertText: 'a client URL has no TLS',
   runbook: 'configuration-risks',
   standingUpTo: 'warning',
   inputs: 'the client URLs in the member list, and the endpoints in use',

@@ -8,7 +8,7 @@ import { type Check, sharedRemedies } from '../check.ts';
 import { affectsVersion, type KnownBug } from '../config/bug.ts';
 
 type AlarmDefinition = ProblemTraits &
-  Pick<Check, 'runbook'> &
+  Pick<Check, 'runbook' | 'alertText' | 'alertRemedy'> &
   Readonly<Record<'title' | 'remedy' | 'source', string>> & { readonly effect: (facts: Facts) => string };
 
 /** One finding for the whole cluster: all members refuse writes, whichever of them raised the alarm. */
@@ -35,6 +35,8 @@ const createAlarmCheck = (
 
 export const alarmNospaceCheck = createAlarmCheck('alarm-nospace', 'NOSPACE', {
   title: 'alarm NOSPACE',
+  alertText: 'the database has reached its quota (NOSPACE), so writes fail',
+  alertRemedy: 'Find what grew with etcdoc diagnose keyspace. Then compact, defragment and disarm the alarm.',
   runbook: 'database-full',
   diagnostic: 'keyspace',
   states: ['nospace'],
@@ -45,6 +47,7 @@ export const alarmNospaceCheck = createAlarmCheck('alarm-nospace', 'NOSPACE', {
 
 export const alarmCorruptCheck = createAlarmCheck('alarm-corrupt', 'CORRUPT', {
   title: 'alarm CORRUPT',
+  alertText: 'etcd has detected corrupt data (CORRUPT), so writes fail',
   runbook: 'data-inconsistency',
   diagnostic: 'hashkv',
   states: ['corrupt'],
@@ -55,6 +58,8 @@ export const alarmCorruptCheck = createAlarmCheck('alarm-corrupt', 'CORRUPT', {
 
 export const alarmUnknownCheck = createAlarmCheck('alarm-unknown', 'UNKNOWN', {
   title: 'unknown alarm',
+  alertText: 'etcd reports an alarm that etcdoc does not know',
+  alertRemedy: "Run etcdctl alarm list, and read the member's log.",
   runbook: 'errors-reported-by-etcd',
   diagnostic: 'health',
   states: ['unknown-alarm'],

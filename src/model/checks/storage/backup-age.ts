@@ -30,11 +30,13 @@ export function describeBackupAge(ageSeconds: number, scheduleSeconds: number | 
 export const backupAgeCheck: Check = {
   id: 'backup-age',
   title: 'no recent backup',
+  alertText: 'there is no recent intact backup',
+  unit: 'seconds',
   runbook: 'backups',
   standingUpTo: 'critical',
   diagnostic: 'backup',
   inputs: "the newest intact snapshot in the daemon's backup directory; the snapshot records of RKE2 and K3s",
-  thresholdUnit: 'seconds, by default the snapshot interval (or a day) plus an hour',
+  thresholdNote: 'seconds, by default the snapshot interval (or a day) plus an hour',
   levels: {},
   evaluate: (facts) => {
     const { finding } = assessScan(facts);

@@ -12,6 +12,9 @@ export const freeSpaceThresholds = { warning: 512 * mebibyte, critical: 128 * me
 export const diskSpaceCheck: Check = {
   id: 'disk-space',
   title: 'low disk space',
+  alertText: 'the disk of the data directory or the WAL is almost full',
+  alertRemedy: "Free space on that disk, but leave etcd's files alone. etcd exits when the disk is full.",
+  unit: 'bytes',
   runbook: 'host-resources',
   standingUpTo: 'warning',
   diagnostic: 'disk',
@@ -47,6 +50,7 @@ const isFreeSpaceKnown = ({ sample }: MemberView): boolean => getFreeDiskBytes(s
 export const fileSystemHungCheck: Check = {
   id: 'file-system-hung',
   title: 'hung file system',
+  alertText: "a file system with etcd's data or log is not responding",
   runbook: 'slow-disk',
   inputs: "etcdoc's own accesses to the local data directory, WAL and server log (limit: 2 s)",
   clearSeconds: 10,

@@ -7,6 +7,7 @@ import { type Check, listMissingMetrics, sharedRemedies } from '../check.ts';
 export const defragInFlightCheck: Check = {
   id: 'defrag-in-flight',
   title: 'defragmentation in progress',
+  alertText: 'a defragmentation is blocking the member',
   runbook: 'fragmentation-and-compaction',
   inputs: 'defragInFlight',
   metric: 'defragInFlight',
@@ -25,6 +26,8 @@ export const defragInFlightCheck: Check = {
 export const snapshotInFlightCheck: Check = {
   id: 'snapshot-in-flight',
   title: 'snapshot transfer',
+  alertText: 'a snapshot is being transferred to a lagging member',
+  alertRemedy: "Wait for the transfer. If it repeats, check that member's disk and network.",
   runbook: 'member-lagging',
   inputs:
     'snapshotsInFlight, etcd_network_snapshot_receive_inflights_total, etcd_server_snapshot_apply_in_progress_total',

@@ -63,6 +63,10 @@ export type LevelCheck = CheckTraits & {
 
 /** How the findings of a check are ranked, inhibited and turned into alerts. */
 export type CheckTraits = ProblemTraits & {
+  /** The summary of its Prometheus alert, which knows only the check and its subject. */
+  readonly alertText?: string | undefined;
+  /** The advice in that alert, if the check has no general remedy. */
+  readonly alertRemedy?: string | undefined;
   /** The section of docs/runbooks.md that its alerts link to. */
   readonly runbook: RunbookSection;
   readonly tags?: readonly CheckTag[] | undefined;

@@ -11,6 +11,7 @@ export const networkMetrics = {
     levels: { warning: 0.05, critical: 0.15 },
     check: {
       id: 'peer-rtt-p99',
+      alertText: 'round trips between peers are slow',
       runbook: 'peer-network',
       tags: ['latency'],
       diagnostic: 'network',

@@ -32,6 +32,7 @@ export const processMetrics = {
     levels: { warning: 0.8, critical: 0.95 },
     check: {
       id: 'fd-usage',
+      alertText: 'the member is running out of file descriptors',
       runbook: 'host-resources',
       diagnostic: 'clients',
       remedy: 'Raise the limit (LimitNOFILE), and look for clients that leak connections.',

@@ -30,6 +30,7 @@ export const raftMetrics = {
     levels: { warning: 500, critical: 5000 },
     check: {
       id: 'apply-backlog',
+      alertText: 'committed entries are waiting to be applied',
       runbook: 'slow-requests',
       tags: ['load', 'lag'],
       diagnostic: 'clients',
@@ -63,6 +64,7 @@ export const raftMetrics = {
     levels: { warning: 100, critical: 1000 },
     check: {
       id: 'proposals-pending',
+      alertText: 'proposals are waiting to be committed',
       runbook: 'slow-requests',
       clientImpact: 'delay',
       tags: ['request', 'load', 'slow-leader'],
@@ -80,6 +82,7 @@ export const raftMetrics = {
     levels: { warning: 0.1, critical: 5, minEvents: 5 },
     check: {
       id: 'proposals-failed',
+      alertText: 'proposals are failing',
       runbook: 'leader-changes',
       clientImpact: 'failure',
       tags: ['request', 'slow-leader'],
@@ -112,6 +115,7 @@ export const raftMetrics = {
     latency: 'symptom',
     check: {
       id: 'slow-apply',
+      alertText: 'requests take too long to apply',
       runbook: 'slow-requests',
       tags: ['request', 'load', 'slow-leader'],
       diagnostic: 'clients',
@@ -131,6 +135,7 @@ export const raftMetrics = {
     latency: 'symptom',
     check: {
       id: 'slow-read-index',
+      alertText: 'linearizable reads wait too long for the leader',
       runbook: 'slow-requests',
       tags: ['request', 'load', 'slow-leader'],
       diagnostic: 'network',
@@ -150,6 +155,7 @@ export const raftMetrics = {
     latency: 'symptom',
     check: {
       id: 'heartbeat-failures',
+      alertText: 'the leader sends heartbeats late',
       runbook: 'leader-changes',
       tags: ['heartbeat', 'slow-leader'],
       diagnostic: 'network',

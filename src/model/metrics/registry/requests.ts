@@ -35,6 +35,7 @@ export const requestMetrics = {
     levels: { warning: 0.01, critical: 0.05, minEvents: 5 },
     check: {
       id: 'grpc-failed',
+      alertText: 'client requests are failing',
       runbook: 'clients-failing',
       clientImpact: 'failure',
       tags: ['request', 'server-error'],
@@ -62,6 +63,7 @@ export const requestMetrics = {
     latency: 'symptom',
     check: {
       id: 'grpc-slow',
+      alertText: 'client requests are slow',
       runbook: 'slow-requests',
       clientImpact: 'delay',
       tags: ['request', 'load', 'slow-leader'],
@@ -124,6 +126,7 @@ export const requestMetrics = {
     levels: { warning: 100 },
     check: {
       id: 'slow-watchers',
+      alertText: 'watchers are falling behind',
       runbook: 'slow-requests',
       diagnostic: 'clients',
       remedy: "Look for clients that watch old revisions or read slowly, and check this member's CPU and network.",

@@ -14,6 +14,7 @@ export const databaseMetrics = {
     column: { header: 'size', width: 5, weight: 25 },
     check: {
       id: 'db-size',
+      alertText: 'the database is larger than its threshold',
       runbook: 'database-full',
       standingUpTo: 'warning',
       diagnostic: 'keyspace',
@@ -54,6 +55,7 @@ export const databaseMetrics = {
     levels: { warning: 0.8, critical: 0.95 },
     check: {
       id: 'quota-used',
+      alertText: 'the database is close to its quota',
       runbook: 'database-full',
       standingUpTo: 'warning',
       diagnostic: 'keyspace',
@@ -120,6 +122,7 @@ export const diskMetrics = {
     latency: 'disk',
     check: {
       id: 'wal-fsync-p99',
+      alertText: 'WAL fsyncs are slow',
       runbook: 'slow-disk',
       clientImpact: 'delay',
       tags: ['latency'],
@@ -141,6 +144,7 @@ export const diskMetrics = {
     latency: 'disk',
     check: {
       id: 'backend-commit-p99',
+      alertText: 'backend commits are slow',
       runbook: 'slow-disk',
       clientImpact: 'delay',
       tags: ['latency'],
