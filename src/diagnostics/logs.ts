@@ -334,7 +334,8 @@ function adviseRejoin(view: ClusterView | undefined, id: string | undefined, { l
   const member = view?.members.find((other) => other.id === id && other.sample.status === undefined);
   if (view === undefined || member === undefined) return [];
   const commands = createCommands(location.distribution, {}, view);
-  const step = adviseReplacement(view, commands, member, 'only if its data is permanently lost');
+  // The member's own log says that it has lost data.
+  const step = adviseReplacement(view, commands, member, 'only if its data is permanently lost').disruptive;
   return [toShortStep(commands.discoversLocalMember ? step : addRemark(step, 'add your connection flags'))];
 }
 

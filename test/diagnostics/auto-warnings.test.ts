@@ -38,6 +38,8 @@ describe('a warning that a serving member keeps repeating', () => {
 
   test.each([
     ['it has stopped', () => repeat(expired, 55, 15)],
+    ['it is unknown and reports no failure', () => repeat(['peer uses a newer protocol', {}])],
+    ['the leader is not upgraded yet', () => repeat(['leader found higher-versioned member', {}])],
     ['it was one burst', () => makePodLine(1, 'warn', ...expired).repeat(100)],
     ['it is rare', () => [50, 35, 20, 5, 0].map((at) => makePodLine(at, 'warn', ...unknown)).join('')],
     ['a load balancer only hangs up', () => repeat(makeRejection('EOF'))],

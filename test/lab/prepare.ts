@@ -89,7 +89,7 @@ export async function prepareMember(cluster: LabCluster, name: string, version: 
   return member;
 }
 
-async function writePki(
+export async function writePki(
   directory: string,
   authority: Authority,
   options: ClusterOptions,

@@ -11,11 +11,13 @@ import { waitUntilReady } from './member.ts';
 const run = (program: string, args: readonly string[]) =>
   promisify(execFile)(program, args, { env: { ETCDCTL_API: '3' } });
 
-/** Saves a snapshot and returns its path. The cluster must not use TLS. */
+/** Saves a snapshot and returns its path. */
 export async function saveSnapshot(cluster: LabCluster, name: string): Promise<string> {
   const { version, clientUrl } = await waitForLeader(cluster);
   const file = join(cluster.directory, name);
-  await run((await resolveEtcdBinary(version)).etcdctl, ['--endpoints', clientUrl, 'snapshot', 'save', file]);
+  const { tls } = cluster;
+  const flags = tls ? ['--cacert', tls.ca, '--cert', tls.cert, '--key', tls.key] : [];
+  await run((await resolveEtcdBinary(version)).etcdctl, ['--endpoints', clientUrl, ...flags, 'snapshot', 'save', file]);
   return file;
 }
 

@@ -7,6 +7,7 @@ import { formatExitLine, getMessageWithError } from '../server-log/format-line.t
 import { createKindResolver } from '../server-log/line-stats.ts';
 import type { LogLine } from '../server-log/parse/log-entry.ts';
 import { createEntryReader } from '../server-log/parse/read-entries.ts';
+import { isOnlyContext } from '../server-log/patterns/fallbacks.ts';
 import type { LogKind } from '../server-log/patterns/log-pattern.ts';
 import { matchLogPattern, pickAdvice } from '../server-log/patterns/match-pattern.ts';
 import { parseSlowRequest } from '../server-log/slow-requests.ts';
@@ -114,7 +115,7 @@ function toWarning(kind: LogKind, { line, occurrences }: Group): LoggedWarning {
     text,
     title: blocksJoin(kind, line) ? (kind.describe?.(getMessageWithError(line), line) ?? kind.title) : undefined,
     advice: pickAdvice(kind, line) || undefined,
-    finding: kind.isMeasured ? undefined : finding,
+    finding: kind.isMeasured || isOnlyContext(kind, line) ? undefined : finding,
   };
 }
 

@@ -1,6 +1,6 @@
 import { describeProbe, formatExitAdvice } from '../../model/commands/exit-advice.ts';
 import type { Level, Severity } from '../../model/core/severity.ts';
-import { decisiveMessage, reportsFailure } from '../../model/files/about-etcd.ts';
+import { decisiveMessage } from '../../model/files/about-etcd.ts';
 import { findLoggedLoop } from '../../model/history/crash-loop.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { formatDuration, formatSeconds, joinLabels } from '../../util/format.ts';
@@ -14,7 +14,7 @@ import { addLineStats, type LineStats } from './line-stats.ts';
 import { minBurstStarts, restartedKind, unfinishedStartKind } from './member-tally.ts';
 import { findClientProgram } from './parse/client-programs.ts';
 import { clientExitPattern, managerFailedKind } from './patterns/clients.ts';
-import { fatalPattern } from './patterns/fallbacks.ts';
+import { fatalPattern, isOnlyContext } from './patterns/fallbacks.ts';
 import type { LogKind } from './patterns/log-pattern.ts';
 import { noLeaderPattern, startPattern } from './patterns/server.ts';
 import { describeQuorumLoss, listQuorumLosses } from './quorum.ts';
@@ -176,10 +176,9 @@ function decideSeverity(pattern: LogKind, stats: LineStats, lines: number): Seve
   const client = findClientProgram(exits?.line.program);
   if (client !== undefined && !client.isTool) return 'critical';
   if (pattern === clientExitPattern) return 'warning';
+  if (isOnlyContext(pattern, example)) return 'info';
   if (count >= (pattern.minCount ?? 1) || decisiveMessage.test(example.message)) return pattern.severity;
-  const isFailure =
-    !pattern.isFallback || 'error' in example.fields || reportsFailure(`${example.level} ${example.message}`);
-  return pattern.severity === 'critical' || (lines <= maxExcerptLines && isFailure) ? 'warning' : 'info';
+  return pattern.severity === 'critical' || lines <= maxExcerptLines ? 'warning' : 'info';
 }
 
 function describeRow(pattern: LogKind, stats: LineStats, scope: string): Pick<LogSummaryRow, 'description' | 'name'> {

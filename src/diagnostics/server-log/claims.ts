@@ -45,7 +45,7 @@ function toLatestRun(writers: readonly WriterEvidence[]): LatestRun {
   const startedAt = Math.max(...writers.map((writer) => writer.startedAt ?? 0));
   const from = startedAt || Math.min(...writers.map((writer) => writer.from));
   const { leader, victory } = mergeRaftStates(writers.map(({ raft }) => raft));
-  // RKE2 and K3s start a temporary etcd on a copy of the data, which elects itself.
+  // A forced member elects itself.
   const isCurrent = (leader?.at ?? 0) > from - precisionMs && !writers.some(({ isForced }) => isForced);
   const [newest] = writers
     .filter(({ clusterId }) => clusterId)

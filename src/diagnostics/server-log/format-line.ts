@@ -2,7 +2,13 @@ import type { ClusterView } from '../../model/view/view.ts';
 import { quoteLogText } from '../../text/redact-log.ts';
 import type { LogLine } from './parse/log-entry.ts';
 
-const peerFields = ['remote-peer-id', 'peer-id', 'remote-member-id', 'remote-snapshot-sender-id'];
+const peerFields = [
+  'remote-peer-id',
+  'peer-id',
+  'remote-member-id',
+  'remote-snapshot-sender-id',
+  'removed-remote-peer-id',
+];
 
 /** The details that follow the message of an example, and the fields that can hold each. */
 const detailFields: readonly (readonly [label: string, fields: readonly string[]])[] = [

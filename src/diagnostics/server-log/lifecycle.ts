@@ -18,6 +18,7 @@ export type Milestone = {
 const milestoneMessages = {
   serving: /ready to serve client|serving (?:insecure )?client (?:traffic|requests)|published (?:local member|\{Name)/,
   peerAdded: /added (?:remote )?peer/,
+  peerRemoved: /removed (?:remote )?peer/,
   peerActive: /peer (?:\w+ )?became active/,
   peerInactive: /peer (?:\w+ )?became inactive/,
   elected: /elected leader|changed leader|became leader/,
@@ -53,7 +54,7 @@ export const isConnectionError = (line: LogLine): boolean => connectionError.tes
 
 export type RoutineTest = (kind: LogKind, line: LogLine) => boolean;
 
-/** Tests whether a transient message belongs to a shutdown, a leadership transfer or a successful start. */
+/** Tests whether a transient message belongs to a shutdown, a leadership transfer, a removal or a start. */
 export function createRoutineTest(milestones: readonly Milestone[]): RoutineTest {
   const byType = Map.groupBy(milestones, ({ type }) => type);
   const list = (type: Milestone['type'], from: number, to: number): readonly Milestone[] =>
@@ -61,12 +62,18 @@ export function createRoutineTest(milestones: readonly Milestone[]): RoutineTest
   const has = (type: Milestone['type'], from: number, to: number) =>
     byType.get(type)?.some(({ at }) => at >= from && at <= to) ?? false;
 
+  const isRemoved = (id: string | undefined, at: number) =>
+    list('peerRemoved', at - settleMs, at + precisionMs).some(({ peer }) => peer === id);
+
   function isTransfer(at: number): boolean {
     const from = at - precisionMs;
     // A member that has a leader votes without a pre-vote only if that leader has handed over.
     const hasPreVote = list('preVote', from, at).some((preVote) => !has('elected', preVote.at, at - 1));
     // 3.4 has no pre-vote by default.
-    const hasLostPeer = has('peerInactive', at - startupMs, at);
+    const hasLostPeer = list('peerInactive', at - startupMs, at).some(
+      (lost) =>
+        !isRemoved(lost.peer, lost.at) && !list('peerActive', lost.at + 1, at).some(({ peer }) => peer === lost.peer),
+    );
     const isRequested = has('transfer', from, at) || (has('vote', from, at) && !hasPreVote && !hasLostPeer);
     return isRequested && list('vote', at - startupMs, at).length <= maxTransfers && has('elected', at, at + startupMs);
   }
@@ -88,6 +95,7 @@ export function createRoutineTest(milestones: readonly Milestone[]): RoutineTest
     if (list('stop', at - maxShutdownMs, at).some((stop) => !has('start', stop.at, at))) return true;
     if (id === 'no-leader' && (has('elected', at, at + electionMs) || has('stop', at, at + electionMs))) return true;
     if (id === 'lost-leader') return isTransfer(at);
+    if (byType.has('peerRemoved') && isRemoved(getPeerId(line), at)) return true;
     return isWaiting(line, at, 'start', 'serving') || isWaiting(line, at, 'peerAdded', 'peerActive');
   };
 }

@@ -1,5 +1,6 @@
 import { formatStep } from '../../model/core/step.ts';
 import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
+import { getOrCreate } from '../../util/collections.ts';
 import { dayMs } from '../../util/time.ts';
 import type { HostContext, LogSelection, Progress } from '../diagnostic.ts';
 import { type OtherLine, parseServiceEvent, type ServiceEvent } from './exits.ts';
@@ -18,6 +19,7 @@ import type { LogLine, OtherEntry, ServerLogEntry, UnparsedReason } from './pars
 import { canBeApiTrace } from './parse/programs.ts';
 import { parseSupervisorEvent, withSupervisorTime } from './supervisors.ts';
 import { createTailWindow } from './tail-window.ts';
+import { createTemporaryEtcdFilter, type TemporaryEtcdFilter } from './temporary-etcd.ts';
 
 /** Lines that look like etcd's but failed to parse for one reason, with the position of the first. */
 type UnparsedLines = {
@@ -183,11 +185,16 @@ function createTally(listener: ServerLogListener, units: readonly string[]) {
   const { getWriter, members, isMixed } = createMemberTracker();
   const unread = new Map<UnparsedReason, UnparsedLines>();
   let [lines, truncated, dropped, from, to] = [0, 0, 0, Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
+  const filters = new Map<string, TemporaryEtcdFilter>();
+  const getFilter = ({ origin }: LogWriter) => getOrCreate(filters, origin, createTemporaryEtcdFilter);
   const addOther = (entry: OtherLine, log: string, origin: string, at: number | undefined) => {
     const event = parseEvent({ ...entry, at }, units);
     if (event?.type === 'dropped') dropped += event.count;
     if (event === undefined) listener.onTrace(entry);
-    else listener.onEvent?.(event, at, getWriter(origin), log);
+    else if (listener.onEvent) {
+      const writer = getWriter(origin);
+      getFilter(writer).add(undefined, () => listener.onEvent?.(event, at, writer, log));
+    }
   };
   return {
     add({ entry, log, origin, at }: LocatedEntry): void {
@@ -197,7 +204,8 @@ function createTally(listener: ServerLogListener, units: readonly string[]) {
         if (entry.isTruncated) truncated += 1;
         from = Math.min(from, at ?? from);
         to = Math.max(to, at ?? to);
-        listener.onLine(line, getWriter(origin, line), log);
+        const writer = getWriter(origin, line);
+        getFilter(writer).add(line, () => listener.onLine(line, writer, log));
       } else if (entry.kind === 'unparsed') {
         const first = unread.get(entry.reason) ?? { reason: entry.reason, count: 0, log, line: entry.lineNumber };
         unread.set(entry.reason, { ...first, count: first.count + 1 });
@@ -205,10 +213,13 @@ function createTally(listener: ServerLogListener, units: readonly string[]) {
         listener.onClientLine?.(entry.line.quotedIn ? entry.line : { ...entry.line, at }, origin, log);
       else addOther(entry, log, origin, at);
     },
-    finish: () => ({
-      ...{ lines, truncated, unparsed: [...unread.values()], dropped },
-      ...{ from: keepFinite(from), to: keepFinite(to), members: members(), isInterleaved: isMixed() },
-    }),
+    finish() {
+      for (const filter of filters.values()) filter.flush();
+      return {
+        ...{ lines, truncated, unparsed: [...unread.values()], dropped },
+        ...{ from: keepFinite(from), to: keepFinite(to), members: members(), isInterleaved: isMixed() },
+      };
+    },
   };
 }
 

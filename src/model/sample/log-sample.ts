@@ -64,7 +64,7 @@ export type LoggedWarning = {
   /** Set if the warning is known to keep a member from joining. */
   readonly title?: string | undefined;
   readonly advice?: string | undefined;
-  /** Undefined if the checks measure the same problem, and in recordings up to 0.15. */
+  /** Undefined if the checks measure the same problem, if the line is only context, and in recordings up to 0.15. */
   readonly finding?: WarningFinding | undefined;
 };
 

@@ -2,7 +2,7 @@ import { formatExitAdvice } from '../../../model/commands/exit-advice.ts';
 import { etcdErrors, joinRegexes } from '../../../model/core/etcd-errors.ts';
 import { reportsFailure } from '../../../model/files/about-etcd.ts';
 import type { LogLine } from '../parse/log-entry.ts';
-import { clientFailures, type LogPattern } from './log-pattern.ts';
+import { clientFailures, type LogKind, type LogPattern } from './log-pattern.ts';
 
 /** Classes of fatal errors that have no pattern. The first match wins, and its first capture group is the subject. */
 export const fatalErrors: readonly { readonly id: string; readonly regex: RegExp; readonly advice: string }[] = [
@@ -107,7 +107,8 @@ const harmless = joinRegexes(
   // "peer unreachable" and "late heartbeat" cover these.
   /TCP streaming connection(?!.*timeout)|failed to get version|cannot get the version of|server is likely overloaded/,
   // Routine work.
-  /schema version|consistent index was never saved|grpc service status changed/,
+  /schema version|consistent index was never saved|grpc service status changed|higher-versioned member/,
+  /is not up-to-date|has a higher version/,
   /learner is not ready|server has stopped|server is stopp|alarm disarmed/,
   etcdErrors.learnerNotReady,
 );
@@ -120,3 +121,11 @@ export function matchFallback(text: string, level: LogLine['level']): LogPattern
   if (harmless.test(text)) return undefined;
   return level === 'error' ? otherErrorPattern : otherWarningPattern;
 }
+
+/** Installers retry a join until etcd accepts it, and a removed member keeps connecting until it has noticed. */
+const routineFailure = /rejecting member (?:add|promote)|because it was removed/;
+
+/** etcd logs much routine work as a warning. Unless an unknown line reports a failure, it only explains a symptom. */
+export const isOnlyContext = ({ isFallback }: LogKind, { level, message, fields }: LogLine): boolean =>
+  isFallback === true &&
+  (routineFailure.test(message) || !('error' in fields || reportsFailure(`${level} ${message}`)));

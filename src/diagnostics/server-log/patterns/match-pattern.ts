@@ -12,6 +12,7 @@ export function matchLogPattern(line: LogLine): LogPattern | undefined {
   const { message, fields, level, program } = line;
   // Debug lines are harmless and include every request, so only slow requests are kept.
   if (level === 'debug' && parseSlowRequest(line) === undefined) return undefined;
+  if (message === 'request stats' && maintenanceCall.test(fields['response type'] ?? '')) return undefined;
   let text = message;
   if (fields.alarm) text += ` ${fields.alarm}`;
   if (fields.reason) text += ` ${fields.reason}`;
@@ -25,6 +26,9 @@ export function matchLogPattern(line: LogLine): LogPattern | undefined {
   cache.set(text, { level, pattern });
   return pattern;
 }
+
+/** These calls are expected to take long. */
+const maintenanceCall = /\/(?:MoveLeader|Defragment)$/;
 
 /** Most lines of a long log repeat a few messages. */
 const cache = new Map<string, { readonly level: LogLine['level']; readonly pattern: LogPattern | undefined }>();
