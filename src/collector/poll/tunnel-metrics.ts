@@ -10,7 +10,7 @@ import type { Tunnel } from '../kubernetes/tunnel.ts';
 import type { Tunnels, TunnelsOptions } from '../kubernetes/tunnels.ts';
 import { collectMemberHosts } from '../transport/member-addresses.ts';
 
-/** Adds the metrics of members that can be reached only through a Kubernetes port-forward. */
+/** Adds the metrics of members for which a Kubernetes port-forward is the only source, or the freshest. */
 export type TunnelMetrics = {
   /** Starts the reads, so that they run in parallel with the poll. */
   readonly start: (intervalSeconds: number) => void;
@@ -27,6 +27,8 @@ type MemberState = {
   tunnel?: Tunnel | undefined;
   /** The read that this poll waits for. */
   read?: Promise<void> | undefined;
+  /** The last page that went into a sample. */
+  shownPage?: MetricsSample | undefined;
   lastPage?: MetricsSample | undefined;
 };
 
@@ -73,7 +75,7 @@ export function createTunnelMetrics(options: TunnelsOptions, openWaitMs: number,
     const isUp = member.status !== undefined || isStatusDenied(member);
     const isBack = isUp && state.downSince !== undefined;
     state.downSince = isUp ? undefined : (state.downSince ?? round.startedAt);
-    if (member.metrics !== undefined) {
+    if (member.metrics !== undefined && !isInfrequent(member.metrics, round.intervalSeconds)) {
       state.tunnel?.close();
       Object.assign(state, { failures: 0, hadDirectMetrics: true, isWanted: false, tunnel: undefined });
       return undefined;
@@ -82,17 +84,22 @@ export function createTunnelMetrics(options: TunnelsOptions, openWaitMs: number,
     state.isWanted = state.hadDirectMetrics ? state.failures >= maxDirectFailures : isUp || isHung(member);
     if (!state.isWanted || (state.tunnel !== undefined && !isBack) || loadTunnels() === undefined) return undefined;
     const opened = open(member, state, isBack);
-    return isUp ? opened : undefined;
+    return isUp && !member.metrics ? opened : undefined;
   }
 
   function addPage(member: MemberSample): MemberSample {
     const state = states.get(member.id);
-    if (state === undefined || member.metrics !== undefined || loading === undefined) return member;
+    if (state === undefined || loading === undefined || (member.metrics && !member.metrics.relay)) return member;
     const page = state.tunnel?.page();
     const isUsable = page !== undefined && isCurrent(page, state, round.intervalSeconds);
     state.lastPage = page;
-    if (isUsable) return { ...member, metrics: page, metricsError: undefined };
-    return state.isWanted ? { ...member, tunnelError: state.tunnel?.problem() ?? tunnelOpening } : member;
+    if (isUsable) state.shownPage = page;
+    // Counters must not go back to an older page of the daemon when the tunnel fails.
+    if (isUsable || (member.metrics && state.shownPage && state.shownPage.mono > member.metrics.mono))
+      return { ...member, metrics: state.shownPage, metricsError: undefined };
+    return state.isWanted && !member.metrics
+      ? { ...member, tunnelError: state.tunnel?.problem() ?? tunnelOpening }
+      : member;
   }
 
   return {
@@ -121,6 +128,10 @@ export function createTunnelMetrics(options: TunnelsOptions, openWaitMs: number,
     },
   };
 }
+
+/** A port-forward is read with every poll, so it is fresher than a daemon that polls less often. */
+const isInfrequent = ({ relay }: MetricsSample, intervalSeconds: number): boolean =>
+  relay !== undefined && relay.everySeconds > 2 * intervalSeconds;
 
 /** A member that accepts connections but does not respond can still serve metrics, which then show why. */
 const isHung = ({ statusError }: MemberSample): boolean =>

@@ -2,7 +2,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { createTunnelMetrics } from '../../../src/collector/poll/tunnel-metrics.ts';
 import { type MemberPlan, makeMember } from '../../model/samples.ts';
 
-test('a page proves that a member without Status runs only if it was requested after Status failed', async () => {
+test('the freshest page is used, but without Status only one that was requested after Status failed', async () => {
   let now = 0;
   const clock = vi.spyOn(performance, 'now').mockImplementation(() => now);
   onTestFinished(() => clock.mockRestore());
@@ -32,4 +32,15 @@ test('a page proves that a member without Status runs only if it was requested a
   page = readPage();
   expect(await poll(hung), 'a new page').toBe(true);
   expect(await poll(hung), 'the same page again').toBe(false);
+
+  const relay = { from: 'http://127.0.0.1:2381/metrics', everySeconds: 15 };
+  const pickPage = async (mono: number) => {
+    metrics.start(1);
+    return (await metrics.add([makeMember('a', { page: {}, relay, mono }, now)]))[0]?.metrics?.mono;
+  };
+  page = readPage();
+  expect(await pickPage(now - 9000), 'beside the older page of a daemon').toBe(now + 10);
+  page = undefined;
+  expect(await pickPage(now - 9000), 'after the tunnel is lost').toBe(now + 10);
+  expect(await pickPage(now + 6000), 'once the daemon has a newer page').toBe(now + 6000);
 });
