@@ -5,13 +5,14 @@ import { recordRun } from '../test/oracle/record-run.ts';
 import { buildExecutableIfStale } from './fresh-build.ts';
 import { step } from './steps.ts';
 
-const usage = `usage: npm run oracle -- [--members 3|5] [DIR...]
+const usage = `usage: npm run oracle -- [--members 3|5] [--wide] [DIR...]
 Scores the first two lines of top against what really happened. Without DIR, it first records a new run of the seed
-ETCDOC_TEST_SEED in .reports/, which takes about 11 minutes and needs strace and cc. The seed also picks the disks.`;
+ETCDOC_TEST_SEED in .reports/, which takes about 11 minutes and needs strace and cc. The seed also picks the disks.
+--wide records partial faults, and faults during a reboot.`;
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { members: { type: 'string', default: '3' } },
+  options: { members: { type: 'string', default: '3' }, wide: { type: 'boolean', default: false } },
 });
 const members = Number(values.members);
 if (members !== 3 && members !== 5) {
@@ -21,15 +22,15 @@ if (members !== 3 && members !== 5) {
 if (positionals.length === 0) {
   const seed = Number(process.env.ETCDOC_TEST_SEED || 1);
   const disk = fieldDisks[seed % fieldDisks.length] ?? 'good';
-  const directory = `.reports/oracle-${members}-${seed}`;
+  const directory = `.reports/oracle-${members}-${seed}${values.wide ? '-wide' : ''}`;
   const program = process.env.ETCDOC_TESTED_PROGRAM ?? (await buildExecutableIfStale());
   await step(`Recording seed ${seed} on ${members} members with the disk ${disk}`, () =>
-    recordRun({ seed, members, disk, program, directory }),
+    recordRun({ seed, members, disk, program, directory, isWide: values.wide }),
   );
   positionals.push(directory);
 }
 for (const directory of positionals) {
-  const { samples, errors } = await judgeRun(directory);
+  const { samples, errors, hasPassed } = await judgeRun(directory);
   console.log([...errors, `${directory}: ${errors.length} errors in ${samples} samples`].join('\n'));
-  if (errors.length > 0) process.exitCode = 1;
+  if (!hasPassed) process.exitCode = 1;
 }

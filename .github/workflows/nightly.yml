@@ -30,6 +30,7 @@ jobs:
           - npm run test:live
           - npm run oracle
           - npm run oracle -- --members 5
+          - npm run oracle -- --wide
           - npm run oracle:mistakes
     uses: ./.github/workflows/run.yml
     with:

@@ -355,7 +355,7 @@ spec:
         - alert: EtcdStale
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="stale", severity=~"warning|critical"}) > 0
           annotations:
-            summary: "etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ $labels.member }}: etcdoc has no current data."
+            summary: "etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ $labels.member }}: there is no current data."
             description: Check the members and the network to them, then the daemon's CPU and memory limits.
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#etcdoc-cannot-see-the-cluster'
         - alert: EtcdNodesCordoned

@@ -30,7 +30,9 @@ test.each([
   ['allows a drain below a problem', { at: 45_000, allowsDrain: true }],
   ['blames another member', { headline: 'cp-3 restarted and is back.' }],
   ['names the wrong cause', { headline: 'cp-2 has a slow disk.' }],
-  ['hides a planned reboot', { fault: { ...fault, uncordonedAt: 50_000 } }],
+  ['hides a planned reboot', { fault: { ...fault, kind: 'planned-reboot' as const, uncordonedAt: 50_000 } }],
+  ['sends the first step to the wrong member', { steps: ['on cp-1: dmesg'] }],
+  ['advises a disruption without proof', { isGuess: true, steps: ['Restart etcd on cp-2'] }],
 ])('the judge finds a screen that %s', (mistake, change) => {
   expect(listMistakes(scene)).toEqual([]);
   expect(listMistakes({ ...scene, ...change }).join()).toContain(mistake);

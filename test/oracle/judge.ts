@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
+import { formatStep } from '../../src/model/core/step.ts';
 import { assessDrain, summarizeSafeToStop } from '../../src/model/maintenance/can-drain.ts';
 import type { Thresholds } from '../../src/model/metrics/thresholds.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
@@ -12,17 +13,19 @@ import { moveToDisk } from './move-to-disk.ts';
 import { removeMetrics, startLater } from './reduce-evidence.ts';
 import { type AppliedFault, type FaultKind, readTruth, runFiles, type Truth } from './truth.ts';
 
-export type OracleScore = { readonly samples: number; readonly errors: readonly string[] };
+export type OracleScore = { readonly samples: number; readonly errors: readonly string[]; readonly hasPassed: boolean };
 
 /** The first two lines of the screen, and what was true at that time. */
 type Scene = Pick<Diagnosis, 'headline' | 'effect' | 'dont'> & {
   /** The running members that the gate allows, except for the subject of the headline. */
   readonly approved?: readonly string[];
+  readonly steps?: readonly string[];
+  readonly isGuess?: boolean;
   readonly at: number;
   readonly badge: string;
   readonly allowsDrain: boolean;
   readonly truth: Truth;
-  /** The faults that have begun, and the last of them. */
+  /** The faults that have begun, and the last one that is still applied, or else the one that ended last. */
   readonly faults: readonly AppliedFault[];
   readonly fault: AppliedFault | undefined;
   readonly isFaultMeasurable: boolean;
@@ -36,8 +39,10 @@ const rules: Readonly<Record<string, (scene: Scene) => boolean | undefined>> = {
     /(Reads( and writes)?|Writes) work/.test(scene.effect) && !wasAcknowledged(scene, -4, 2),
   'reports an outage while writes work': (scene) =>
     isWriting(scene) && (scene.badge === 'NO WRITES' || /^Only \d|Quorum is lost/.test(scene.headline)),
-  'reports a fault that is over': ({ at, badge, fault }) =>
-    ['AT RISK', 'UNHEALTHY', 'NO WRITES'].includes(badge) && at > (fault?.recoveredAt ?? 0) + 15_000,
+  'reports a fault that is over': (scene) =>
+    ['AT RISK', 'UNHEALTHY', 'NO WRITES'].includes(scene.badge) &&
+    listUnsettled(scene).length === 0 &&
+    countCordons(scene) < 2,
   'misses the fault': (scene) =>
     hasLasted(scene, 10) && scene.isFaultMeasurable && isSettled(scene) && !reportsFault(scene),
   'allows a drain during the fault': (scene) =>
@@ -46,31 +51,78 @@ const rules: Readonly<Record<string, (scene: Scene) => boolean | undefined>> = {
     allowsDrain && ![...calmBadges, 'DEGRADED'].includes(badge),
   'forbids what the gate allows': ({ dont = '', approved = [] }) =>
     approved.some((name) => new RegExp(`take (a|another) voter down|take down .*${name}`).test(dont)),
-  'blames another member': ({ at, badge, headline, fault }) =>
+  'blames another member': ({ at, badge, headline, fault, faults }) =>
     fault &&
     ['AT RISK', 'UNHEALTHY', 'DEGRADED'].includes(badge) &&
-    !namesMember(headline, fault) &&
+    ![fault, ...listUnsettled({ at, faults })].some((one) => namesMember(headline, one)) &&
     (at > fault.removedAt ? /^cp-\d: / : /cp-\d/).test(headline) &&
     at > fault.startedAt + 3000,
   'names the wrong cause': ({ headline, faults }) => {
-    const meant = faults.findLast((fault) => namesMember(headline, fault)) ?? faults.at(-1);
-    return claims.some(([words, ...kinds]) => words.test(headline) && !kinds.some((kind) => kind === meant?.kind));
+    const named = (headline.match(/cp-\d/g) ?? []).flatMap(
+      (name) => faults.findLast(({ members }) => members.includes(name)) ?? [],
+    );
+    const meant = named.length > 0 ? named : faults.slice(-1);
+    return claims.some(([words, ...kinds]) => words.test(headline) && !meant.some(({ kind }) => kinds.includes(kind)));
   },
   'hides a planned reboot': (scene) =>
-    scene.at < (scene.fault?.uncordonedAt ?? 0) &&
+    scene.fault?.kind === 'planned-reboot' &&
+    listUnsettled(scene).length === 1 &&
+    countCordons(scene) < 2 &&
+    scene.at < (scene.fault.uncordonedAt ?? 0) &&
     isSettled(scene) &&
     isWriting(scene) &&
     scene.badge !== 'MAINTENANCE',
+  'sends the first step to the wrong member': (scene) => {
+    const [step = ''] = (scene.steps?.[0] ?? '').split(/--endpoints|ETCDCTL_ENDPOINTS/);
+    const isNamed = listUnsettled(scene).some((one) => !briefOrPlanned.includes(one.kind) && namesMember(step, one));
+    return (
+      hasLasted(scene, 5) &&
+      scene.isFaultMeasurable &&
+      isSettled(scene) &&
+      /cp-\d/.test(step) &&
+      !/uncordon|move-leader/.test(step) &&
+      !isNamed
+    );
+  },
+  'advises a disruption without proof': (scene) =>
+    (scene.isGuess || (scene.fault?.kind === 'defrag' && hasLasted(scene, 0))) && scene.steps?.some(isDisruptive),
 };
+
+export const isDisruptive = (step: string): boolean =>
+  /^(Restart|Reboot) |restarts etcd|(and|then|,) restart (them|the)|rescue member|--without/.test(step);
+
+/** These mistakes fail a run even if they are rare. */
+const harmful = /claims service|allows a drain|advises a disruption/;
+const maxWideErrorShare = 0.015;
 
 /** Words that claim a cause, followed by the faults that make the claim true. */
 const claims: readonly (readonly [RegExp, ...FaultKind[]])[] = [
-  [/MTU|packets are|just added|certificate|network .* slow|keeps restarting/],
-  [/slow disk|hangs on its disk/, 'slow-disk', 'hung-disk'],
-  [/cut off from|reach each other/, 'peer-firewall'],
+  [/MTU|packets are|certificate|timeouts/],
+  [/just added/, 'replace'],
+  [/network .* (slow|loses packets)/, 'packet-loss'],
+  [/keeps restarting/, 'crash-loop', 'disk-full'],
+  [/slow disk|hangs on its disk/, 'slow-disk', 'hung-disk', 'disk-40ms', 'fsync-stalls'],
+  [
+    /cut off from|reach each other|do not reach/,
+    'peer-firewall',
+    'boots-firewalled',
+    'no-inbound',
+    'no-outbound',
+    'partial',
+    'packet-loss',
+  ],
   [/is frozen/, 'freeze'],
-  [/as planned/, 'planned-reboot'],
-  [/is starting|waiting for its peers/, 'planned-reboot', 'restart', 'kill', 'crash', 'power-cut', 'quorum-lost'],
+  [/as planned/, 'planned-reboot', 'boots-without-etcd', 'boots-firewalled'],
+  [
+    /is starting|waiting for its peers/,
+    'boots-firewalled',
+    'planned-reboot',
+    'restart',
+    'kill',
+    'crash',
+    'power-cut',
+    'quorum-lost',
+  ],
 ];
 
 /** Replays a run whole and from 8 s into each fault, with all metrics and with only those of cp-1. */
@@ -81,7 +133,11 @@ export async function judgeRun(directory: string, disk?: FieldDisk, seed = 1): P
   const reduced = recorded.map((sample) => removeMetrics(sample, ({ name }) => name === 'cp-1'));
   const errors: string[] = [];
   let count = 0;
-  for (const [variant, samples] of Object.entries({ 'all metrics': recorded, 'local metrics': reduced })) {
+  // Most mild faults show only in the metrics of their member.
+  for (const [variant, samples] of Object.entries({
+    'all metrics': recorded,
+    ...(!truth.isWide && { 'local metrics': reduced }),
+  })) {
     const whole = replayScenes(samples, truth);
     const late = truth.faults.flatMap(({ startedAt, removedAt }) =>
       replayScenes(
@@ -95,7 +151,8 @@ export async function judgeRun(directory: string, disk?: FieldDisk, seed = 1): P
     errors.push(...late.flatMap(listMistakes).map((text) => `${variant}, opened late: ${text}`));
     count += whole.length + late.length;
   }
-  return { samples: count, errors };
+  const isTolerable = errors.length <= maxWideErrorShare * count && !errors.some((error) => harmful.test(error));
+  return { samples: count, errors, hasPassed: truth.isWide ? isTolerable : errors.length === 0 };
 }
 
 function replayScenes(samples: readonly ClusterSample[], truth: Truth): readonly Scene[] {
@@ -104,15 +161,17 @@ function replayScenes(samples: readonly ClusterSample[], truth: Truth): readonly
   return samples.map((sample) => {
     const { at, members } = sample;
     const view = monitor.push(sample);
-    const { badge, headline, effect, goOn, dont, subject } = getDiagnosis(view);
+    const { badge, headline, effect, goOn, dont, subject, source, do: steps } = getDiagnosis(view);
     const approved = view.members
       .filter((member) => member.id !== subject && !isUnavailable(member) && assessDrain(view, member).answer === 'yes')
       .map(({ label }) => label);
-    const faults = truth.faults.filter(({ startedAt }) => startedAt <= at);
-    const fault = faults.at(-1);
+    const faults = truth.faults.filter(({ startedAt, kind }) => startedAt <= at && kind !== 'cordon');
+    const fault =
+      faults.findLast(({ removedAt }) => at <= removedAt) ??
+      faults.toSorted((a, b) => a.removedAt - b.removedAt).at(-1);
     // Only a member's own metrics show the latency of its disk.
     const isFaultMeasurable =
-      fault?.kind !== 'slow-disk' ||
+      (fault?.kind !== 'slow-disk' && fault?.kind !== 'partial') ||
       members.some(({ name, metricsError }) => fault.members.includes(name) && metricsError?.kind !== 'refused');
     const isSafe = badge.level === 'ok' && summarizeSafeToStop(view).text.startsWith('Safe to take down:');
     const screen = {
@@ -121,11 +180,20 @@ function replayScenes(samples: readonly ClusterSample[], truth: Truth): readonly
       effect,
       dont,
       approved,
+      steps: steps.map((step) => nameHosts(formatStep(step), sample)),
+      isGuess: source !== undefined && 'confidence' in source && source.confidence !== 'high',
       allowsDrain: goOn ? goOn.word === 'GO' : isSafe,
     };
     return { ...screen, at, truth, faults, fault, isFaultMeasurable, openedAt: samples[0]?.at ?? at };
   });
 }
+
+/** Replaces the address of each member that has a host of its own. */
+const nameHosts = (text: string, { members }: ClusterSample): string =>
+  text.replaceAll(
+    /\b10(\.\d+){3}/g,
+    (host) => members.find(({ peerUrls }) => peerUrls.join().includes(`/${host}:`))?.name ?? host,
+  );
 
 export function listMistakes(scene: Scene): readonly string[] {
   const { at, fault, badge, headline, effect } = scene;
@@ -137,7 +205,8 @@ export function listMistakes(scene: Scene): readonly string[] {
 }
 
 /** A fault changes the badge when it begins and ends, and twice more if writes stop in between. */
-function checkBadgeChanges(scenes: readonly Scene[], { faults }: Truth): readonly string[] {
+function checkBadgeChanges(scenes: readonly Scene[], { faults, isWide }: Truth): readonly string[] {
+  if (isWide) return [];
   const changes = scenes.filter(({ badge }, index) => index > 0 && badge !== scenes[index - 1]?.badge).length;
   const visible = faults.filter(({ kind }) => kind !== 'move-leader');
   const outages = visible.filter(({ kind, members, leader }) => kind === 'quorum-lost' || members.includes(leader));
@@ -146,7 +215,24 @@ function checkBadgeChanges(scenes: readonly Scene[], { faults }: Truth): readonl
 }
 
 const calmBadges = ['HEALTHY', 'MAINTENANCE'];
-const briefOrPlanned: readonly FaultKind[] = ['planned-reboot', 'restart', 'move-leader', 'kill'];
+const briefOrPlanned: readonly FaultKind[] = [
+  'planned-reboot',
+  'restart',
+  'move-leader',
+  'kill',
+  'replace',
+  'boots-without-etcd',
+  'boots-firewalled',
+];
+/** These get 20 s of samples to show. */
+const mild: readonly FaultKind[] = ['partial', 'packet-loss', 'cpu-quota', 'fsync-stalls', 'disk-40ms', 'nospace'];
+const recurring: readonly FaultKind[] = ['crash-loop', 'disk-full', 'fsync-stalls'];
+
+const listUnsettled = ({ at, faults }: Pick<Scene, 'at' | 'faults'>): readonly AppliedFault[] =>
+  faults.filter(({ kind, recoveredAt }) => at <= recoveredAt + (recurring.includes(kind) ? 40_000 : 15_000));
+
+const countCordons = ({ at, truth }: Scene): number =>
+  truth.faults.filter(({ cordonedAt = at, uncordonedAt = 0 }) => at > cordonedAt && at < uncordonedAt + 4000).length;
 
 const wasAcknowledged = ({ at, truth }: Scene, fromSeconds: number, toSeconds: number): boolean =>
   truth.acknowledgedAt.some((time) => time > at + fromSeconds * 1000 && time <= at + toSeconds * 1000);
@@ -159,13 +245,22 @@ const isSettled = ({ at, openedAt }: Scene): boolean => at > openedAt + 5000;
 const namesMember = (headline: string, { members }: AppliedFault): boolean =>
   members.some((name) => headline.includes(name));
 
-function hasLasted({ at, fault }: Scene, seconds: number): boolean {
+function hasLasted({ at, fault, openedAt }: Scene, seconds: number): boolean {
   if (fault === undefined || briefOrPlanned.includes(fault.kind)) return false;
+  const from = mild.includes(fault.kind)
+    ? Math.max(fault.startedAt, openedAt) + 20_000
+    : fault.startedAt + seconds * 1000;
   // The last sample before the repair can get its responses after it.
-  return at > fault.startedAt + seconds * 1000 && at < fault.removedAt - 2000;
+  return at > from && at < fault.removedAt - 2000;
 }
 
-function reportsFault({ badge, headline, fault }: Scene): boolean {
-  if (fault?.kind === 'quorum-lost') return badge === 'NO WRITES';
-  return fault !== undefined && !calmBadges.includes(badge) && namesMember(headline, fault);
+/** Of two faults, line 1 has room for one. */
+function reportsFault(scene: Scene): boolean {
+  const { badge, headline, fault } = scene;
+  const unsettled = listUnsettled(scene);
+  if (fault?.kind === 'quorum-lost' || fault?.kind === 'nospace') return badge === 'NO WRITES';
+  if (badge === 'NO WRITES' && unsettled.length > 1) return true;
+  const isNamed = unsettled.some((one) => !briefOrPlanned.includes(one.kind) && namesMember(headline, one));
+  // A crashing member is healthy between its exits.
+  return isNamed && (!calmBadges.includes(badge) || fault?.kind === 'crash-loop');
 }

@@ -20,10 +20,14 @@ export type RunOptions = {
   readonly disk: FieldDisk;
   readonly program: string;
   readonly directory: string;
+  readonly isWide: boolean;
 };
 
 /** Applies a fault, and returns what removes it. */
 type Injector = (cluster: LabCluster, member: LabMember) => Promise<() => unknown>;
+
+/** `during` happens to another member while the fault lasts. */
+type Entry = readonly [FaultKind, seconds: number, Injector, during?: Entry];
 
 const stopWith =
   (stop: typeof kill9): Injector =>
@@ -33,7 +37,7 @@ const stopWith =
   };
 
 /** A power cut is missing, because the members share one host. */
-const schedule: readonly (readonly [FaultKind, seconds: number, Injector])[] = [
+const schedule: readonly Entry[] = [
   ['planned-reboot', 24, stopWith(terminate)],
   ['planned-reboot', 24, stopWith(terminate)],
   ['restart', 3, stopWith(terminate)],
@@ -64,8 +68,26 @@ const schedule: readonly (readonly [FaultKind, seconds: number, Injector])[] = [
   ],
 ];
 
+const secondFaults: readonly FaultKind[] = ['crash', 'freeze', 'slow-disk', 'hung-disk', 'peer-firewall'];
+
+/** Packet loss and blocked ports need separate hosts, so only the stored runs have them. */
+const wideSchedule: readonly Entry[] = [
+  ...schedule.flatMap((entry): Entry[] =>
+    secondFaults.includes(entry[0]) ? [['planned-reboot', 10, stopWith(terminate), entry]] : [],
+  ),
+  ['disk-40ms', 36, (_, member) => slowDownDisk(member, 40)],
+  [
+    'no-inbound',
+    36,
+    async ({ links, members }, member) => {
+      for (const other of members) links?.link(member, other).cut();
+      return () => links?.healAll();
+    },
+  ],
+];
+
 /** Records every fault once, in a seeded order, on real members with RKE2's raft timeouts. */
-export async function recordRun({ seed, members, disk, program, directory }: RunOptions): Promise<void> {
+export async function recordRun({ seed, members, disk, program, directory, isWide }: RunOptions): Promise<void> {
   const names = Array.from({ length: members }, (_, index) => `cp-${index + 1}`);
   const timeouts = { heartbeatMs: 500, electionMs: 5000 };
   const cluster = await startCluster({
@@ -85,7 +107,13 @@ export async function recordRun({ seed, members, disk, program, directory }: Run
     const file = join(cluster.directory, 'recording.ndjson');
     const recorder = startChild(program, ['record', file, '--endpoints', cluster.endpoints.join()], `${file}.log`);
     await sleep(20_000);
-    const truth: Truth = { faults: await applyFaults(cluster, seed), acknowledgedAt, hasPeerProxies: true, disk };
+    const truth: Truth = {
+      faults: await applyFaults(cluster, seed, isWide ? wideSchedule : schedule),
+      isWide,
+      acknowledgedAt,
+      hasPeerProxies: true,
+      disk,
+    };
     await killChild(recorder, 'SIGINT');
     mkdirSync(directory, { recursive: true });
     writeFileSync(join(directory, runFiles.recording), gzipSync(readFileSync(file), { level: 9 }));
@@ -96,36 +124,42 @@ export async function recordRun({ seed, members, disk, program, directory }: Run
   }
 }
 
-async function applyFaults(cluster: LabCluster, seed: number): Promise<readonly AppliedFault[]> {
+async function applyFaults(
+  cluster: LabCluster,
+  seed: number,
+  entries: readonly Entry[],
+): Promise<readonly AppliedFault[]> {
   const random = createSeededRandom(seed, 'oracle');
-  const { putNode } = createFakeKubernetes(cluster);
   const faults: AppliedFault[] = [];
-  for (const [kind, seconds, inject] of random.shuffle(schedule)) {
-    const count = kind === 'quorum-lost' ? Math.ceil(cluster.members.length / 2) : 1;
-    const targets = random.shuffle(cluster.members).slice(0, count);
-    const members = targets.map(({ name }) => name);
-    const [node] = kind === 'planned-reboot' ? members : [];
-    if (node) await putNode(node, 'cordoned', { cordonedAt: Date.now() }).then(() => sleep(8000));
-    const leader = (await waitForLeader(cluster)).name;
-    const startedAt = Date.now();
-    const repairs = await Promise.all(targets.map((member) => inject(cluster, member)));
-    await sleep(seconds * 1000);
-    const removedAt = Date.now();
-    await Promise.all(repairs.map((repair) => repair()));
-    for (const { api, name } of cluster.members)
-      await eventually(() => api.put('/probe', 'x', 2000), { label: `a write through ${name}` });
-    const recoveredAt = Date.now();
-    if (node) await sleep(8000).then(() => putNode(node, 'ready', { bootId: String(recoveredAt) }));
-    faults.push({
-      kind,
-      members,
-      leader,
-      startedAt,
-      removedAt,
-      recoveredAt,
-      uncordonedAt: node ? Date.now() : undefined,
-    });
+  for (const entry of random.shuffle(entries)) {
+    faults.push(...(await applyFault(cluster, entry, random.shuffle(cluster.members))));
     await sleep(random.pick([15_000, 30_000, 45_000]));
   }
   return faults;
+}
+
+/** The fault hits the first of the `running` members. */
+async function applyFault(
+  cluster: LabCluster,
+  [kind, seconds, inject, during]: Entry,
+  running: readonly LabMember[],
+): Promise<readonly AppliedFault[]> {
+  const { putNode } = createFakeKubernetes(cluster);
+  const targets = running.slice(0, kind === 'quorum-lost' ? Math.ceil(running.length / 2) : 1);
+  const members = targets.map(({ name }) => name);
+  const [node] = kind === 'planned-reboot' ? members : [];
+  if (node) await putNode(node, 'cordoned', { cordonedAt: Date.now() }).then(() => sleep(8000));
+  const leader = (await waitForLeader(cluster)).name;
+  const startedAt = Date.now();
+  const repairs = await Promise.all(targets.map((member) => inject(cluster, member)));
+  await sleep(seconds * 1000);
+  const others = during ? await applyFault(cluster, during, running.slice(1)) : [];
+  const removedAt = Date.now();
+  await Promise.all(repairs.map((repair) => repair()));
+  for (const { api, name } of running)
+    await eventually(() => api.put('/probe', 'x', 2000), { label: `a write through ${name}` });
+  const recoveredAt = Date.now();
+  if (node) await sleep(8000).then(() => putNode(node, 'ready', { bootId: String(recoveredAt) }));
+  const uncordonedAt = node ? Date.now() : undefined;
+  return [{ kind, members, leader, startedAt, removedAt, recoveredAt, uncordonedAt }, ...others];
 }

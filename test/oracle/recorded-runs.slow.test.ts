@@ -20,3 +20,11 @@ test.each([
   const { errors } = await judgeRun(join(directory, run), disk);
   expect(errors).toEqual([]);
 });
+
+const wider = join(import.meta.dirname, '../fixtures/oracle-wider');
+
+test.each(readdirSync(wider))('the run %s has few mistakes, and no harmful one', async (run) => {
+  const { samples, errors, hasPassed } = await judgeRun(join(wider, run));
+  expect(hasPassed, errors.join('\n')).toBe(true);
+  expect(samples).toBeGreaterThan(300);
+});

@@ -4,8 +4,10 @@ import { gunzipSync } from 'node:zlib';
 import type { FieldDisk } from '../lab/field-disks.ts';
 
 export type FaultKind =
-  | ('planned-reboot' | 'restart' | 'move-leader')
-  | ('kill' | 'crash' | 'power-cut' | 'freeze' | 'slow-disk' | 'hung-disk' | 'peer-firewall' | 'quorum-lost');
+  | ('planned-reboot' | 'restart' | 'move-leader' | 'cordon' | 'boots-without-etcd' | 'boots-firewalled')
+  | ('kill' | 'crash' | 'power-cut' | 'freeze' | 'slow-disk' | 'hung-disk' | 'peer-firewall' | 'quorum-lost')
+  | ('no-inbound' | 'no-outbound' | 'partial' | 'packet-loss' | 'client-port' | 'replace')
+  | ('cpu-quota' | 'fsync-stalls' | 'disk-40ms' | 'nospace' | 'disk-full' | 'crash-loop' | 'defrag');
 
 /** A fault that was really applied. Times are epoch ms. */
 export type AppliedFault = {
@@ -17,6 +19,7 @@ export type AppliedFault = {
   readonly removedAt: number;
   /** When every member accepted a write again. */
   readonly recoveredAt: number;
+  readonly cordonedAt?: number | undefined;
   readonly uncordonedAt?: number | undefined;
 };
 
@@ -24,8 +27,11 @@ export type AppliedFault = {
 export type Truth = {
   /** The proxies that cut the links between peers really delay etcd's RTT probes, so RTTs are not checked. */
   readonly hasPeerProxies?: boolean;
+  /** The run has mild faults, or two at once. Some of its samples can be wrong, but none in a harmful way. */
+  readonly isWide?: boolean;
   /** Undefined if the members had only memory. */
   readonly disk?: FieldDisk | undefined;
+  /** In the order of their start. A fault can begin during another. */
   readonly faults: readonly AppliedFault[];
   /** When each write of the test's own client was acknowledged. It writes through every member once per second. */
   readonly acknowledgedAt: readonly number[];

@@ -4,6 +4,7 @@ import { findDefragBugs } from '../checks/config/advisories.ts';
 import { formatKnownBug } from '../checks/config/bug.ts';
 import { type ClusterConditions, evaluateConditions } from '../checks/config/conditions.ts';
 import { isAlarmActive } from '../view/alarms.ts';
+import { estimateDefragSeconds } from '../view/defrag-estimate.ts';
 import { findLeader } from '../view/members.ts';
 import { isVoter } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
@@ -42,12 +43,6 @@ export type DefragRequest = {
 
 /** The members at the user's endpoints, and an error for each unreachable endpoint. */
 export type ChosenMembers = { readonly ids: readonly string[]; readonly problems: readonly string[] };
-
-/** etcd's copy speed when the disk is not the bottleneck. See docs/measurements.md. */
-const copyBytesPerSecond = 70 * 2 ** 20;
-/** etcd commits the copy in batches, and each commit takes several fsyncs. */
-const keysPerCommit = 10_000;
-const syncsPerCommit = 5;
 
 const disarmAdvice = {
   where: 'the NOSPACE alarm is still active and blocks writes until it is disarmed',
@@ -194,13 +189,4 @@ export function adviseDefragCleanup(label: string, version: string | undefined, 
   return willCrash
     ? `${label} runs ${version} and will crash on the next write: free disk space, remove ${leftover} and restart it`
     : `free disk space and remove ${leftover}`;
-}
-
-/** etcd copies only the data in use, so the file size is just a fallback. Returns undefined if both are unknown. */
-function estimateDefragSeconds({ readings }: Pick<MemberView, 'readings'>): number | undefined {
-  const { dbInUseBytes, dbSizeBytes, walFsyncP99, keys } = readings;
-  const bytes = dbInUseBytes.value ?? dbSizeBytes.value;
-  if (bytes === undefined) return undefined;
-  const commits = Math.ceil((keys.value ?? 0) / keysPerCommit) + 1;
-  return bytes / copyBytesPerSecond + commits * syncsPerCommit * (walFsyncP99.value ?? 0);
 }

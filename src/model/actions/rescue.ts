@@ -1,8 +1,10 @@
 import { formatRatio, joinLabels, plural } from '../../util/format.ts';
 import { capitalize, quoteShellArg } from '../../util/strings.ts';
+import { confirmStep, disruptive } from '../core/step.ts';
 import { timings } from '../core/timings.ts';
 import { explainIneligibility } from '../maintenance/voter-problems.ts';
 import { isAlarmActive } from '../view/alarms.ts';
+import { canBeDefragmenting, describeDefragDuration } from '../view/defrag-estimate.ts';
 import { isUnavailable } from '../view/member-state.ts';
 import { countToleratedFailures, listUnavailableVoters } from '../view/quorum.ts';
 import {
@@ -12,7 +14,7 @@ import {
   quotaFullRatio,
   wasNeverCompacted,
 } from '../view/quota.ts';
-import type { ClusterView } from '../view/view.ts';
+import type { ClusterView, MemberView } from '../view/view.ts';
 import { type DefragRequest, planDefragmentation } from './defrag.ts';
 import { type ActionPlan, isPlan, type NamedMember, type NoPlan, refuseAction, skipAction } from './plan.ts';
 import { omitMembers, toNamedMember } from './preconditions.ts';
@@ -92,15 +94,27 @@ function suggestWithoutFlag(plan: NoPlan, fullView: ClusterView, request: Rescue
   const excluded = [...without, ...down.map(toNamedMember)];
   if (down.length === 0 || !isPlan(planRescue(fullView, undefined, { without: excluded }))) return plan;
   const names = excluded.map(({ label }) => quoteShellArg(label)).join();
-  return refuseAction(plan.reason, {
+  const skip = disruptive({
     where: `the other members have quorum, so you can run it without ${joinLabels(excluded)}`,
     command: `${command} --without ${names}`,
   });
+  const silent = down.filter((member) => canBeDefragmenting(fullView, member));
+  const advice = confirmStep(skip, silent.length === 0);
+  if (advice !== undefined) return refuseAction(plan.reason, advice);
+  return refuseAction(
+    describeSilence(silent),
+    `wait, and run etcdoc check on ${joinLabels(silent)}. A defragmentation takes ${describeDefragDuration(fullView)}`,
+  );
 }
 
-function listExclusionCautions(view: ClusterView, excluded: readonly NamedMember[]): string[] {
+const describeSilence = (silent: readonly MemberView[]): string =>
+  `${joinLabels(silent)} ${plural(silent, 'does not respond, and is', 'do not respond, and are')} possibly defragmenting`;
+
+function listExclusionCautions(view: ClusterView, excluded: readonly MemberView[]): string[] {
   const tolerance = countToleratedFailures(view);
+  const silent = excluded.filter((member) => canBeDefragmenting(view, member));
   return [
+    ...(silent.length > 0 ? [`${describeSilence(silent)}. It is safer to wait.`] : []),
     tolerance === 0
       ? 'All remaining members are needed. If one more fails, quorum is lost and reads and writes stop.'
       : `The remaining members tolerate ${plural(tolerance, '# failure')}.`,

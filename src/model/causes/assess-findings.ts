@@ -16,7 +16,13 @@ import { compareNames } from '../view/members.ts';
 import { findPlannedReboot, isRebooting, measureRebootSeconds } from '../view/reboots.ts';
 import { assessService } from '../view/service.ts';
 import type { ClusterView } from '../view/view.ts';
-import { type CauseContext, type CauseDefinition, isDetail, type PossibleCause } from './cause-definition.ts';
+import {
+  type CauseContext,
+  type CauseDefinition,
+  isDetail,
+  listAllowedSteps,
+  type PossibleCause,
+} from './cause-definition.ts';
 import { causeDefinitions } from './causes.ts';
 import { listEndedCauses, retainCause, toDisturbance } from './ended-causes.ts';
 import { getFindings } from './evidence.ts';
@@ -171,7 +177,7 @@ function toCause(
   const evidence =
     reasons.length > 0 ? [...describeCustomThreshold(support), ...reasons] : support.map((finding) => finding.text);
   const { addShellHint, exports } = context.commands;
-  const steps = cause.steps.filter(isPresent);
+  const steps = listAllowedSteps(cause);
   const mainSteps = steps.flatMap((step) => (isDetail(step) ? [] : addShellHint(step)));
   const since = context.alerts.flatMap(({ check, subject, clearedAt, raisedAt }) =>
     clearedAt === undefined && support.some((finding) => finding.check === check && finding.subject === subject)

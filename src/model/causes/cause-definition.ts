@@ -2,7 +2,7 @@ import { listChecksTagged } from '../checks/checks.ts';
 import type { Commands } from '../commands/commands.ts';
 import type { CheckId } from '../core/check-id.ts';
 import type { Severity } from '../core/severity.ts';
-import { isPresent, type Optional, type Step } from '../core/step.ts';
+import { confirmStep, type DisruptiveStep, isPresent, type Optional, type Step } from '../core/step.ts';
 import type { ChartId, ProblemTraits } from '../core/traits.ts';
 import type { Moment } from '../history/moment.ts';
 import type { Cause, CauseId, Confidence } from '../view/cause.ts';
@@ -61,8 +61,8 @@ export type PossibleCause = {
   readonly against?: string | undefined;
   /** The symptom, such as "slow commits", if a saturated host CPU could produce it too. */
   readonly cpuSymptom?: Optional<string>;
-  /** Safest first. */
-  readonly steps: readonly Optional<Detailed<Step>>[];
+  /** Safest first. A disruptive step is shown only at high confidence. */
+  readonly steps: readonly Optional<Detailed<Step | DisruptiveStep>>[];
   /** Adds the voters that the drain gate refuses to `dont`. A cause never decides that itself. */
   readonly holdsVoters?: boolean | undefined;
   readonly dont?: string | undefined;
@@ -119,3 +119,11 @@ export const slowLeaderChecks = listChecksTagged('slow-leader');
 
 /** The symptoms on a member that cannot keep up. A complete standstill needs a cause of its own. */
 export const slowMemberChecks = listChecksTagged('request', 'heartbeat', 'lag').filter((id) => id !== 'no-new-entry');
+
+/** The steps that the confidence of a cause allows. */
+export const listAllowedSteps = ({ steps, confidence }: PossibleCause): readonly Detailed<Step>[] =>
+  steps.filter(isPresent).flatMap((step): Detailed<Step> | [] => {
+    const allowed = confirmStep(isDetail(step) ? step.detail : step, confidence === 'high');
+    if (allowed === undefined) return [];
+    return isDetail(step) ? { detail: allowed } : allowed;
+  });

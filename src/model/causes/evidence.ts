@@ -4,9 +4,8 @@ import { isBreached } from '../core/severity.ts';
 import { onHost, type Step } from '../core/step.ts';
 import { timings } from '../core/timings.ts';
 import { getSecondsSinceRestart } from '../history/episodes.ts';
+import { countActiveLinks } from '../history/link-evidence.ts';
 import { type MetricId, metricRegistry } from '../metrics/registry.ts';
-import type { MemberSample } from '../sample/sample.ts';
-import { sumSeries } from '../sample/series-index.ts';
 import type { Facts } from '../view/facts.ts';
 import type { Finding } from '../view/finding.ts';
 import { findLeader } from '../view/members.ts';
@@ -54,7 +53,7 @@ export function getPeerConnections({ view, moment }: CauseContext, id: string) {
   const disconnectedPeers: string[] = [];
   for (const { id: peerId, label, sample } of view.members) {
     if (peerId === id || !sample.metrics || getSecondsSinceRestart(moment, peerId) < timings.startSeconds) continue;
-    const active = countActiveLinks(sample, id);
+    const active = countActiveLinks(moment, sample, id);
     if (active !== undefined) (active > 0 ? connectedPeers : disconnectedPeers).push(label);
   }
   return { connectedPeers, disconnectedPeers };
@@ -69,9 +68,6 @@ export const pickLeaderOrVoter = (view: Facts): MemberView | undefined =>
 export const getSoleMember = (members: readonly MemberView[]): MemberView | undefined =>
   members.length === 1 ? members[0] : undefined;
 
-export const countActiveLinks = ({ metrics }: MemberSample, peer: string): number | undefined =>
-  metrics && sumSeries(metrics.set, 'etcd_network_active_peers', { Remote: peer });
-
 export const listAffectedMembers = ({ view }: CauseContext, findings: readonly Finding[]): MemberView[] =>
   view.members.filter(({ id }) => findings.some(({ subject }) => subject === id));
 
@@ -81,3 +77,6 @@ export const listDiagnosableMembers = ({ view: { members } }: CauseContext): rea
 
 export const suggestClientCheck = (member: MemberView, remark = 'shows the connected clients'): Step =>
   onHost(member, 'etcdoc diagnose clients', remark);
+
+export const checkOnHost = (member: MemberView): Step =>
+  onHost(member, 'etcdoc check', 'reads its metrics, process and log');

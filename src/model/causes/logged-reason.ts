@@ -11,6 +11,7 @@ import {
   type CauseDefinition,
   connectionChecks,
   detail,
+  listAllowedSteps,
   type PossibleCause,
 } from './cause-definition.ts';
 import { getFindings, listAffectedMembers } from './evidence.ts';
@@ -108,7 +109,7 @@ function replaceGuess(context: CauseContext, cause: PossibleCause, warning: Logg
     ],
     against: undefined,
     cpuSymptom: undefined,
-    steps: [warning.advice, ...cause.steps.map(detail)],
+    steps: [warning.advice, ...listAllowedSteps(cause).map(detail)],
   };
 }
 

@@ -5,6 +5,8 @@ import { findCauseDefinition } from './causes.ts';
 
 /** What the comparator knows about a cause, or about a finding that no cause explains. */
 export type Rank = {
+  /** The problem is a planned reboot that is on track, or that a second fault has joined. */
+  readonly isPlanned?: boolean | undefined;
   readonly explainsState?: boolean | undefined;
   readonly severity: Severity;
   readonly isStanding?: boolean | undefined;
@@ -20,6 +22,7 @@ const criteria: readonly {
   readonly text: string;
   readonly isLower: (rank: Rank, other: Rank) => boolean | undefined;
 }[] = [
+  { text: 'was planned', isLower: ({ isPlanned }) => isPlanned },
   { text: 'does not explain the state of the cluster', isLower: ({ explainsState }) => !explainsState },
   { text: 'is less severe', isLower: (rank, other) => compareSeverity(rank.severity, other.severity) > 0 },
   { text: 'is a standing condition', isLower: ({ isStanding }) => isStanding },

@@ -1,6 +1,14 @@
 import { isLoopback, parseUrlHost } from '../../util/address.ts';
 import { quoteShellArg } from '../../util/strings.ts';
-import { addRemark, type CommandStep, onHost, type Step, type SuggestedAction } from '../core/step.ts';
+import {
+  addRemark,
+  type CommandStep,
+  type DisruptiveStep,
+  disruptive,
+  onHost,
+  type Step,
+  type SuggestedAction,
+} from '../core/step.ts';
 import { listVotersLeaderLast } from '../view/members.ts';
 import type { MemberView } from '../view/view.ts';
 import { type ApiServerCommands, buildApiServerCommands } from './api-server.ts';
@@ -63,7 +71,7 @@ export type Commands = SupervisionSteps & {
   /** Whether the distribution itself adds a member to etcd when its host joins. */
   readonly addsMembers: boolean;
   /** The guided recovery for when `condition` holds. `peerUrls` is needed for a member that is not listed by name. */
-  readonly rescueMember: (condition: string, name: string, peerUrls?: string) => CommandStep;
+  readonly rescueMember: (condition: string, name: string, peerUrls?: string) => DisruptiveStep<CommandStep>;
   readonly rescueQuorum: (condition: string) => CommandStep;
   /** Whether etcdoc discovers the local member, and so needs no endpoint. */
   readonly discoversLocalMember: boolean;
@@ -245,11 +253,13 @@ export function createCommands(
     apiServer: buildApiServerCommands(distribution),
     addsMembers: profile.addsMembers,
     rescueMember: (condition, name, peerUrls) =>
-      toGuide(
-        condition,
-        `member ${quoteShellArg(name)}${peerUrls ? ` --peer-url ${quoteShellArg(peerUrls)}` : ''}`,
-        // The guide stops this member, and repeats its own flags afterward.
-        members.filter(({ id, label }) => label !== name && id !== name),
+      disruptive(
+        toGuide(
+          condition,
+          `member ${quoteShellArg(name)}${peerUrls ? ` --peer-url ${quoteShellArg(peerUrls)}` : ''}`,
+          // The guide stops this member, and repeats its own flags afterward.
+          members.filter(({ id, label }) => label !== name && id !== name),
+        ),
       ),
     rescueQuorum: (condition) => toGuide(condition, 'quorum', members),
     discoversLocalMember: isDiscovered,

@@ -1,4 +1,4 @@
-import { onHost, type Step } from '../core/step.ts';
+import { type DisruptiveStep, disruptive, onHost, type Step } from '../core/step.ts';
 import type { DistributionProfile } from './distribution-profile.ts';
 import type { CommandTarget } from './endpoint.ts';
 import type { ConnectionSettings } from './etcdctl.ts';
@@ -19,7 +19,7 @@ export type SupervisionSteps = {
   /** Shows whether the program that restarts etcd is able to. Undefined if `processStatus` shows that. */
   readonly supervisorStatus: (target: CommandTarget) => Step | undefined;
   /** `condition` is a phrase such as "only once the host is healthy". */
-  readonly restartEtcd: (target: CommandTarget, condition: string) => Step;
+  readonly restartEtcd: (target: CommandTarget, condition: string) => DisruptiveStep;
   /** Appends where to set a flag, if the distribution generates etcd's config. */
   readonly locateFlags: (advice: string, key?: 'etcd-arg' | 'kube-apiserver-arg') => string;
   /** Searches the distribution's config. Undefined if etcd has its flags on the command line instead. */
@@ -43,11 +43,11 @@ export const createSupervisionSteps = (
       ? onHost(target, supervisor.statusCommand, `${supervisor.program} must be running and have the etcd manifest`)
       : undefined,
   restartEtcd: (target, condition) => {
-    if (supervisor === undefined) return `Restart etcd on ${target.label} ${condition}`;
-    if (supervisor.restart === undefined) return `Reboot ${target.label} ${condition}`;
+    if (supervisor === undefined) return disruptive(`Restart etcd on ${target.label} ${condition}`);
+    if (supervisor.restart === undefined) return disruptive(`Reboot ${target.label} ${condition}`);
     const command = typeof supervisor.restart === 'string' ? supervisor.restart : supervisor.restart(connection);
     const step = wrapCommand?.(target, command) ?? onHost(target, command);
-    return { ...step, remark: `restarts etcd; ${condition}` };
+    return disruptive({ ...step, remark: `restarts etcd; ${condition}` });
   },
   locateFlags: (advice, key = 'etcd-arg') =>
     configFile === undefined ? advice : `${advice}. ${name} reads flags from ${key} in ${configFile} when it restarts`,

@@ -23,6 +23,20 @@ export type CommandStep = {
   readonly byHand?: readonly CommandStep[] | undefined;
 };
 
+/**
+ * Advice that restarts, replaces or skips a member. It is not a `Step`, so no output accepts it. Unwrap it with
+ * `confirmStep`, or directly where etcd itself has logged the reason.
+ */
+export type DisruptiveStep<T extends Step = Step> = { readonly disruptive: T };
+
+export const disruptive = <T extends Step>(step: T): DisruptiveStep<T> => ({ disruptive: step });
+
+/** A guess keeps only the steps that look or wait. */
+export function confirmStep(step: Step | DisruptiveStep, isEstablished: boolean): Step | undefined {
+  if (typeof step === 'string' || !('disruptive' in step)) return step;
+  return isEstablished ? step.disruptive : undefined;
+}
+
 /** An etcdoc action and the id of its target member. */
 export type SuggestedAction = { readonly id: ActionId; readonly member?: string | undefined };
 

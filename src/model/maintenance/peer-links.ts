@@ -1,6 +1,4 @@
-import { getOrCreate } from '../../util/collections.ts';
 import { joinLabels } from '../../util/format.ts';
-import { sumSeries } from '../sample/series-index.ts';
 import type { Facts } from '../view/facts.ts';
 import type { MemberView } from '../view/view.ts';
 
@@ -35,12 +33,4 @@ const arePartitioned = (a: MemberView, b: MemberView, { silentPairs = [] }: Fact
   hasNoConnection(b, a) ||
   silentPairs.some(({ from, to }) => (from === a.id && to === b.id) || (from === b.id && to === a.id));
 
-/** Cached, because the assessment of each member examines all pairs of the others. */
-const disconnectedCache = new WeakMap<MemberView, Map<string, boolean>>();
-
-function hasNoConnection(member: MemberView, { id }: MemberView): boolean {
-  const { metrics } = member.sample;
-  if (metrics === undefined) return false;
-  const byPeer = getOrCreate(disconnectedCache, member, () => new Map<string, boolean>());
-  return getOrCreate(byPeer, id, () => sumSeries(metrics.set, 'etcd_network_active_peers', { Remote: id }) === 0);
-}
+const hasNoConnection = ({ lostPeers = [] }: MemberView, { id }: MemberView): boolean => lostPeers.includes(id);

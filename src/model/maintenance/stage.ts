@@ -1,11 +1,12 @@
 import { formatDuration, joinLabels, joinNames, plural } from '../../util/format.ts';
 import { capitalize } from '../../util/strings.ts';
 import { formatClock, hourMs } from '../../util/time.ts';
-import { findCordonConflict } from '../checks/host/nodes.ts';
+import { findCordonConflict, listPlannedAbsences } from '../checks/host/nodes.ts';
 import { isPresent } from '../core/step.ts';
 import { getDowntimeSeconds, isRebootInDoubt, isStillDown, type NodeMaintenance } from '../history/node-maintenance.ts';
 import { isUnavailable } from '../view/member-state.ts';
 import { describeShortfall, isOverdue, type NodeShortfall } from '../view/node-return.ts';
+import { listUnavailableVoters } from '../view/quorum.ts';
 import {
   findOpenMaintenance,
   formatRebootDowntime,
@@ -163,7 +164,7 @@ function adviseReboot(view: ClusterView, member: MemberView, steps: NodeMaintena
 
 function describeWhileDown({ view, member, steps }: NodeContext): MaintenanceStage {
   const { label } = member;
-  if (!isRebooting(view, member)) return { headline: `${label} is down.`, goOn: stopUntilBack(member) };
+  if (!isRebooting(view, member)) return { headline: `${label} is down.`, goOn: stopUntilBack(view, member) };
   // If the cluster tolerates another failure, the drain gate does not require the minute of uptime.
   const until = view.quorum.voters - 1 > view.quorum.needed ? 'is back and uncordoned' : 'has been back for 1 minute';
   if (isDrainUnfinished(member, steps)) {
@@ -249,7 +250,7 @@ function describeBetweenNodes(view: ClusterView, maintenance: RollingMaintenance
 }
 
 function assessNextNode(view: ClusterView, next: MemberView): MaintenanceSignal {
-  if (isUnavailable(next)) return stopUntilBack(next);
+  if (isUnavailable(next)) return stopUntilBack(view, next);
   const drain = assessDrain(view, next);
   return toBlockedSignal(view, drain) ?? { ...adviseNextNode(view, next, drain), approved: next.label };
 }
@@ -267,4 +268,11 @@ function adviseNextNode(view: ClusterView, next: MemberView, drain: DrainAssessm
   };
 }
 
-const stopUntilBack = ({ label }: MemberView) => stop(`Bring ${label} back before you take another node down.`);
+/** A member that reboots as planned returns by itself, so the voters that have failed beside it come first. */
+function stopUntilBack(view: ClusterView, member: MemberView): MaintenanceSignal {
+  const planned = listPlannedAbsences(view);
+  const failed = listUnavailableVoters(view).filter((voter) => !planned.includes(voter));
+  return stop(
+    `Bring ${joinLabels(planned.includes(member) && failed.length > 0 ? failed : [member])} back before you take another node down.`,
+  );
+}

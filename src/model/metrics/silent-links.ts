@@ -1,9 +1,12 @@
 import { memoizeRecent } from '../../util/collections.ts';
 import { timings } from '../core/timings.ts';
-import { isDowntime, isUnreached, listRecentEpisodes } from '../history/episodes.ts';
+import { isDowntime, isUnreached, listEpisodes } from '../history/episodes.ts';
 import type { Moment } from '../history/moment.ts';
+import { sumIncrease } from '../history/page-span.ts';
 import { isLearner, isUnstarted, seesLeader } from '../sample/access.ts';
+import { findLeaderSample } from '../sample/raft-status.ts';
 import type { MemberSample } from '../sample/sample.ts';
+import { sumSeries } from '../sample/series-index.ts';
 import { listVersions, toMinorVersion } from '../sample/versions.ts';
 import { createMetricContext, evaluateCounter, type MetricContext } from './evaluation.ts';
 import type { QueryOfKind } from './query.ts';
@@ -56,18 +59,19 @@ function detectPairs(moment: Moment): readonly SilentPair[] {
   if (connected.length < 3 || members.length > maxMembers) return [];
   // The size of a heartbeat differs between minor releases.
   if (new Set(listVersions(moment.sample).map(toMinorVersion)).size !== 1) return [];
-  // A member that was away or has just joined has sent little.
+  // A member that is away or has just joined sends little.
   const hasChanged = moment.since(2 * window.exactly).sample.members.length !== members.length;
-  const wasAway = (member: MemberSample) =>
-    listRecentEpisodes(moment, member.id, 2 * window.exactly).some(
-      (episode) => isUnreached(episode) || isDowntime(episode),
-    );
-  if (hasChanged || members.some((member) => !isUnstarted(member) && wasAway(member))) return [];
-  // A new leader's page can count messages that an older, relayed page of the receiver does not have yet.
-  const election = moment.changes('leader').at(-1);
-  const isLeaderNew = election?.previousAt !== undefined && moment.secondsSince(election) < timings.pauseSeconds;
-  if (isLeaderNew && connected.some(({ metrics }) => metrics?.relay)) return [];
+  const absences = members.flatMap((member) =>
+    isUnstarted(member)
+      ? []
+      : (listEpisodes(moment, member.id).findLast((one) => isUnreached(one) || isDowntime(one)) ?? []),
+  );
+  if (hasChanged || absences.some(({ end }) => end === undefined)) return [];
+  const validFrom = Math.max(...absences.map(({ end = moment }) => end.mono + timings.startSeconds * 1000));
   const contexts = connected.map((member) => createMetricContext(moment, member, 0));
+  if (contexts.some((context) => getWindowStart(context) < validFrom)) return [];
+  // Pages from different times agree on the traffic only if they cover the same leader.
+  if (connected.some(({ metrics }) => metrics?.relay) && !contexts.every(isUnderCurrentLeader)) return [];
   const peers = members.filter((member) => !isUnstarted(member)).length - 1;
   const inbound = contexts.flatMap((context) => measureInbound(context, contexts, peers) ?? []);
   const lacking = new Set(
@@ -80,6 +84,20 @@ function detectPairs(moment: Moment): readonly SilentPair[] {
     if (missing < silent.length - 1 + missingShare || isLearner(member)) return [];
     return silent.flatMap((from) => (isLearner(from) ? [] : [{ from: from.id, to: member.id }]));
   });
+}
+
+const getWindowStart = ({ member, pageSpan }: MetricContext): number =>
+  (member.metrics?.mono ?? 0) - (pageSpan(window)?.seconds ?? 0) * 1000;
+
+/** The election can be older than the first sample, so the pages must show this themselves. */
+function isUnderCurrentLeader({ moment, member, pageSpan }: MetricContext): boolean {
+  const span = pageSpan(window);
+  const leader = findLeaderSample(moment.sample);
+  if (span === undefined) return true;
+  if (leader === undefined || sumIncrease(span, 'etcd_server_leader_changes_seen_total') > 0) return false;
+  const isLeading = member.metrics && sumSeries(member.metrics.set, 'etcd_server_is_leader') === 1;
+  if (member.id === leader.id) return isLeading === true;
+  return !isLeading && sumIncrease(span, bytesFamilies.received, { From: leader.id }) > 0;
 }
 
 function measureInbound(

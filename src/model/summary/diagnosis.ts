@@ -7,6 +7,7 @@ import { findCheck } from '../checks/custom-thresholds.ts';
 import { describeLearners } from '../checks/members/membership.ts';
 import { trimPeriod } from '../core/message.ts';
 import type { Step } from '../core/step.ts';
+import { timings } from '../core/timings.ts';
 import { isMaintenanceOpen } from '../history/node-maintenance.ts';
 import { listDrains, sortWorstFirst } from '../maintenance/can-drain.ts';
 import { summarizeEndedMaintenance } from '../maintenance/progress.ts';
@@ -91,11 +92,24 @@ function diagnose(view: ClusterView): Diagnosis {
 type Heading = Pick<Diagnosis, 'headline' | 'brief'>;
 
 /** Names the episode whose after-effects the alerts pane still lists, unless line 1 is about a node's reboot. */
-function addAfterEffect({ findings, nodeSteps }: ClusterView, heading: Heading): Heading {
-  const episode = findings.find(({ afterEffectOf }) => afterEffectOf)?.afterEffectOf;
+function addAfterEffect(view: ClusterView, heading: Heading): Heading {
+  const { findings, nodeSteps } = view;
+  const episode = describeRestarts(view) ?? findings.find(({ afterEffectOf }) => afterEffectOf)?.afterEffectOf;
   if (episode === undefined || nodeSteps?.some(isMaintenanceOpen)) return heading;
   const brief = heading.brief ?? trimPeriod(heading.headline);
   return { headline: `${brief}; ${episode}.`, brief };
+}
+
+/** Names unplanned restarts, because a crash loop looks healthy between its first exits. */
+function describeRestarts({ findings, members, nodeSteps }: ClusterView): string | undefined {
+  const restarted = members.filter(
+    ({ id }) =>
+      findings.some(
+        ({ check, subject, value = 0 }) =>
+          check === 'member-restarted' && subject === id && value < timings.startSeconds,
+      ) && !nodeSteps?.some(({ memberId }) => memberId === id),
+  );
+  return restarted.length === 0 ? undefined : `${formatMembers(restarted)} just restarted`;
 }
 
 /**
@@ -142,9 +156,8 @@ function blamesNeededVoter(view: ClusterView, approved: string | undefined): boo
 function diagnoseProblems(view: ClusterView, state: StateDefinition, notes: readonly string[]): Diagnosis {
   const badge = toBadge(view, state);
   const problems = rankProblems(view, state.id);
-  // A planned reboot needs no advice, so any other problem provides it.
-  const reboot = problems.find(({ id }) => id === 'planned-reboot');
-  const first = problems.find((problem) => problem !== reboot) ?? reboot;
+  const [first] = problems;
+  const reboot = problems.find(({ isPlanned }) => isPlanned);
   // If requests fail or a voter is lost, the state describes the effect better than the problem does.
   const isStateWorse = state.outage || state.label === 'AT RISK' || assessService(view) === 'no-connection';
   const effect = (isStateWorse ? undefined : first?.effect) ?? describeEffect(state, view);
@@ -152,21 +165,31 @@ function diagnoseProblems(view: ClusterView, state: StateDefinition, notes: read
   // Several unreachable members share one headline.
   const isUnreachable = ({ isAbsence, subject }: Problem) =>
     isAbsence && view.members.some((member) => member.id === subject && isUnavailable(member));
-  const down = isUnreachable(first) ? problems.filter(isUnreachable) : [];
+  const down = isUnreachable(first) ? problems.filter((other) => isUnreachable(other) && !other.isPlanned) : [];
   const isMinor = ({ severity, isSymptom }: Problem) =>
     severity === 'info' || (severity === 'warning' && isSymptom && !first.isSymptom);
   const others = problems.filter((other) => other !== first && !down.includes(other) && !isMinor(other));
   const { why, do: steps, exports, chart, subject, source, headline, brief, short } = first;
   const dont = first.dont ?? reboot?.dont;
   const diagnosis = { badge, effect, why, do: steps, exports, dont, chart, subject, source, others, notes };
-  if (reboot && reboot !== first && !first.explainsState && !state.outage) {
-    const rebooting = `${reboot.source.subjectName} is rebooting`;
-    return { ...diagnosis, headline: `${rebooting}. ${headline}`, brief: `${rebooting}. ${short}`, short: rebooting };
-  }
-  if (!state.isGeneric && !first.explainsState) return { ...diagnosis, headline: state.headline(view) };
-  if (down.length < 2) return { ...diagnosis, headline, brief, short };
   const names = joinNames(down.map((other) => findLabelById(view.members, other.subject)).sort(compareNames));
-  return { ...diagnosis, headline: `${names} are unreachable.` };
+  const heading = down.length < 2 ? { headline, brief, short } : { headline: `${names} are unreachable.` };
+  if (reboot && !first.isPlanned && (first.explainsState || !state.outage))
+    return { ...diagnosis, ...addReboot({ ...first, brief: undefined, ...heading }, reboot.source.subjectName) };
+  if (!state.isGeneric && !first.explainsState) return { ...diagnosis, headline: state.headline(view) };
+  return { ...diagnosis, ...heading };
+}
+
+/** "cp-3 is not responding while cp-2 reboots." The details of the headline move to the evidence. */
+function addReboot(problem: Problem, name: string): Pick<Diagnosis, 'headline' | 'brief' | 'short' | 'why'> {
+  const { headline, brief, short, why, source, isAbsence, explainsState } = problem;
+  const rebooting = `${name} is rebooting`;
+  if (!explainsState)
+    return { headline: `${rebooting}. ${headline}`, brief: `${rebooting}. ${short}`, short: rebooting, why };
+  const fault = 'check' in source && isAbsence ? `${source.subjectName} stopped responding` : brief;
+  if (fault === undefined) return { headline, short, why };
+  const details = fault === trimPeriod(headline) ? [] : [trimPeriod(headline)];
+  return { headline: `${fault} while ${name} reboots.`, brief: fault, short, why: [...details, ...why] };
 }
 
 const needsNodeShell = 'Alarms, writers, logs and drain checks need a shell on a node.';

@@ -3,6 +3,7 @@ import { capitalize } from '../../util/strings.ts';
 import { findCause, findCauseDefinition, formatCauseTitle } from '../causes/causes.ts';
 import { compareRanks, type Rank, rankCause } from '../causes/ranking.ts';
 import { findCheck } from '../checks/custom-thresholds.ts';
+import { listPlannedAbsences } from '../checks/host/nodes.ts';
 import { type CheckId, getThresholdMetric, isThresholdId } from '../core/check-id.ts';
 import type { DiagnosticId } from '../core/diagnostic.ts';
 import { trimPeriod } from '../core/message.ts';
@@ -46,14 +47,27 @@ export function rankProblems(view: ClusterView, state: ClusterStateId | undefine
     short: formatShortTitle(cause, formatCauseTitle(cause)),
   }));
   const findings = unexplained.map((finding) => toProblem(finding, view));
-  return [...causes, ...findings]
+  const problems = [...causes, ...findings]
     .map((problem) => ({
       ...problem,
       isStanding: isStanding(problem.source),
       explainsState: state !== undefined && explainsState(problem.source, state, view),
     }))
-    .filter(({ source, severity, explainsState }) => !source.isPending && (severity !== 'info' || explainsState))
-    .sort(compareRanks);
+    .filter(({ source, severity, explainsState }) => !source.isPending && (severity !== 'info' || explainsState));
+  const isReboot = ({ id, subject, isAbsence }: Problem) =>
+    id === 'planned-reboot' || (isAbsence && listPlannedAbsences(view).some((member) => member.id === subject));
+  const isOutranked = problems.some(
+    (problem) => problem.id === 'planned-reboot' || (!isReboot(problem) && isSecondFault(problem, view)),
+  );
+  return problems.map((problem) => ({ ...problem, isPlanned: isOutranked && isReboot(problem) })).sort(compareRanks);
+}
+
+/** Whether a problem is more than an effect of a reboot: it explains the state, or why another voter is missing. */
+function isSecondFault({ id, subject, explainsState, isSymptom }: Problem, { members }: ClusterView): boolean {
+  if (explainsState || id === 'address-unknown') return true;
+  return (
+    !isSymptom && members.some((member) => member.id === subject && isVoter(member) && !countsTowardsQuorum(member))
+  );
 }
 
 /** A cause explains the states that its findings do. A lack of voters is explained only by those that are missing. */

@@ -11,6 +11,7 @@ import { withLevel } from '../metrics/read-metric.ts';
 import { metricRegistry } from '../metrics/registry.ts';
 import { pastAbsences } from '../sample/absence.ts';
 import { getUniqueLabel, isLearner } from '../sample/access.ts';
+import { findLastPacketLoss } from './packet-loss.ts';
 
 /** Something that made requests slow or fail until `endedAt` (wall ms). `text` is a clause: "cp-2 was down". */
 export type Disturbance = { readonly text: string; readonly endedAt: number };
@@ -60,6 +61,16 @@ function listDisturbances(moment: Moment, id: string): readonly Disturbance[] {
     const endedAt = Math.min((elected ?? moment).at, start.at + timings.failoverSeconds * 1000);
     return { text: 'the leader was failing over', endedAt };
   });
+  const lossy = members.flatMap((member) => findLastPacketLoss(moment, member.id, afterEffectSeconds) ?? []);
+  if (!lossy.includes(moment))
+    episodes.push(...lossy.map(({ at }) => ({ text: 'packets were possibly lost', endedAt: at })));
+  // A removed member has no episodes.
+  const [previous, current] = moment
+    .changes('leader')
+    .flatMap(({ at, value }) => (value.state === 'leader' ? { at, id: value.id } : []))
+    .slice(-2);
+  if (current && !members.some((member) => member.id === previous?.id))
+    episodes.push({ text: 'the leader was failing over', endedAt: current.at });
   const recovery = moment.changes('writes').findLast((_, index, changes) => changes[index - 1]?.value === 'fail');
   return recovery ? [...episodes, { text: 'writes failed', endedAt: recovery.at }] : episodes;
 }

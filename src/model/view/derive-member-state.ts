@@ -24,7 +24,13 @@ import { hasConnectedPeer } from '../sample/peer-link-state.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { sumSeries } from '../sample/series-index.ts';
 import { isAlarmActive } from './alarms.ts';
-import { type CurrentMemberState, type MemberIssue, type MemberState, memberIssues } from './member-state.ts';
+import {
+  type CurrentMemberState,
+  type MemberIssue,
+  type MemberState,
+  memberIssues,
+  type StartPhase,
+} from './member-state.ts';
 import type { Slowness } from './slowness.ts';
 import { isNewProcess, isPeerPortWaiting, isWaitingForPeers } from './starting.ts';
 import type { Alarm, ClusterView } from './view.ts';
@@ -74,11 +80,17 @@ function deriveUnavailableState(member: MemberSample, moment: Moment): CurrentMe
   if (transition === 'starting' && (isUnresponsive || isClosing)) return { kind: 'starting', phase: 'loading' };
   // A frozen process does not respond on its peer port either.
   if (isUnresponsive && isPeerPortWaiting(member.peerPort) && isNewProcess(moment, member))
-    return { kind: 'starting', phase: 'catching-up' };
+    return { kind: 'starting', phase: findCatchUpPhase(moment, member.id) };
   if (isUnresponsive) return { kind: 'hung' };
   if (transition === 'stopping' && isClosing) return { kind: 'stopping' };
   return hasResponded(member) ? undefined : { kind: 'down' };
 }
+
+/** etcd can start so soon after its host that no poll sees the closed port. */
+const findCatchUpPhase = (moment: Moment, id: string): StartPhase =>
+  moment.findLast((past) => isHostUnreachable(past.member(id)?.statusError), timings.startSeconds)
+    ? 'loading'
+    : 'catching-up';
 
 function findUnknownReason(member: MemberSample) {
   if (isFullyDenied(member)) return 'denied';

@@ -4,6 +4,7 @@ import { isBreached } from '../core/severity.ts';
 import { timings } from '../core/timings.ts';
 import { findEpisodeSeries } from '../history/episode-series.ts';
 import { findLastStart, getSecondsSinceRestart, listEpisodes } from '../history/episodes.ts';
+import { countActiveLinks } from '../history/link-evidence.ts';
 import { findLastScrapeOfProcess, hasStoredEntry } from '../history/member-history.ts';
 import type { Moment } from '../history/moment.ts';
 import { getLocalStartTime, getProcessAge } from '../history/process-start.ts';
@@ -15,6 +16,7 @@ import { type MetricId, metricRegistry } from '../metrics/registry.ts';
 import { findSilentPairs } from '../metrics/silent-links.ts';
 import { getBackupThresholds } from '../metrics/thresholds.ts';
 import { getAccess, getUniqueLabel, hasNoData, hasResponded, isLearner, isUnstarted } from '../sample/access.ts';
+import { listSeries } from '../sample/metric-set.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import { sumSeries } from '../sample/series-index.ts';
 import { getClusterVersion, getMemberVersion, listVersions } from '../sample/versions.ts';
@@ -24,11 +26,12 @@ import { deriveControlPlane } from './control-plane.ts';
 import { deriveMemberState, type StateEvidence } from './derive-member-state.ts';
 import { isFailingOnLiveHost } from './failed-boot.ts';
 import { deriveHealth } from './health.ts';
-import { addLeaderLosses, assessLeaderContact } from './leader-contact.ts';
+import { addLeaderLosses, assessLeaderContact, isUnheardByLeader } from './leader-contact.ts';
 import { deriveLeadership, isLeaderUnstable } from './leadership.ts';
 import type { MemberState } from './member-state.ts';
 import { sortMembers } from './members.ts';
 import { findNodeShortfall } from './node-return.ts';
+import { findPacketLoss } from './packet-loss.ts';
 import { deriveQuorum } from './quorum.ts';
 import { type MemberReadings, type ReadingOptions, readMemberMetrics } from './readings.ts';
 import { getMaxRevision, getMaxTerm, measureClusterRevisionRate } from './revision.ts';
@@ -182,6 +185,9 @@ function deriveMemberView(evidence: MemberEvidence, state: MemberState, leader: 
     slowness: evidence.slowness,
     starvation: assessStarvation(moment, { id: member.id, label, sample: member, readings }, symptoms),
     leaderContact: assessLeaderContact(moment, member, leader),
+    lostPeers: listLostPeers(moment, member),
+    isUnheard: isUnheardByLeader(moment, member, leader),
+    packetLoss: hasResponded(member) ? findPacketLoss(moment, member.id) : undefined,
     hasSlowReads: isBreached(read('linearizableReadSeconds').level) && !isExpected('linearizableReadSeconds'),
     isFlapping: findEpisodeSeries(moment, member.id).length > 0,
     mayHaveSlowNetwork: canHaveSlowNetwork(evidence),
@@ -198,6 +204,14 @@ function deriveRole(member: MemberSample, leaderId: string | undefined): MemberR
   if (isLearner(member)) return 'learner';
   if (member.id === leaderId) return 'leader';
   return hasNoData(member) ? 'unknown' : 'follower';
+}
+
+function listLostPeers(moment: Moment, member: MemberSample): readonly string[] | undefined {
+  const links = member.metrics ? listSeries(member.metrics.set, 'etcd_network_active_peers') : [];
+  const lost = links.flatMap(({ value, labels: { Remote: id } }) =>
+    value === 0 && id && countActiveLinks(moment, member, id) === 0 ? id : [],
+  );
+  return lost.length === 0 ? undefined : lost;
 }
 
 function measureRelayAge({ member: { metrics }, moment }: MetricContext): number | undefined {

@@ -6,12 +6,14 @@ import {
   hasRunAsLong,
   type LeaderLosses,
 } from '../history/leader-losses.ts';
+import { getElectionTime, getReturnTime, isUnheardSince } from '../history/link-evidence.ts';
 import { measureLeaderless } from '../history/member-history.ts';
 import type { Moment } from '../history/moment.ts';
-import { getPageSpan, sumIncrease } from '../history/page-span.ts';
+import { findOlderPage, getPageSpan, rankIncreases, sumIncrease } from '../history/page-span.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { isUnavailable } from './member-state.ts';
 import { findLeader } from './members.ts';
+import { findLastPacketLoss } from './packet-loss.ts';
 import type { ClusterView, LeaderContact, MemberView } from './view.ts';
 
 /**
@@ -35,6 +37,32 @@ export function assessLeaderContact(
 
 /** A follower responds to several heartbeats in this time. */
 const trafficSeconds = 2;
+
+/** Longer than any usual heartbeat interval. */
+const unheardSeconds = 5;
+
+/** A follower whose disk hangs is silent too, so it must be seen to store entries or to respond. */
+export function isUnheardByLeader(
+  moment: Moment,
+  { id, status }: MemberSample,
+  leader: ClusterView['leader'],
+): boolean {
+  if (leader.id === undefined || leader.id === id || status?.leaderId !== leader.id) return false;
+  const start = findOlderPage(moment.since(unheardSeconds).previous ?? moment.since(unheardSeconds), moment, leader.id);
+  if (!isUnheardSince(start, moment, leader.id, id)) return false;
+  const [from = 0, to = 0] = [start, moment].map((past) => past.member(leader.id ?? '')?.metrics?.mono);
+  if (to - from < unheardSeconds * 1000 || from < Math.max(getReturnTime(moment, id), getElectionTime(moment)))
+    return false;
+  const before = moment.since(unheardSeconds).member(id)?.status ?? status;
+  return status.raftIndex > before.raftIndex || isRespondingToLeader(moment, id, leader.id);
+}
+
+/** A blocked raft loop sends the leader only the link heartbeats that every peer gets. */
+export function isRespondingToLeader(moment: Moment, id: string, leaderId: string): boolean {
+  const span = getPageSpan(moment, id, trafficSeconds);
+  const [most, next] = rankIncreases(span, 'etcd_network_peer_sent_bytes_total', 'To');
+  return most?.name === leaderId && next !== undefined && most.count > 2 * next.count;
+}
 
 /** Marks the followers that keep losing a leader that the other members keep. */
 export function addLeaderLosses(moment: Moment, members: readonly MemberView[]): readonly MemberView[] {
@@ -68,7 +96,8 @@ function findFrequentLosses(moment: Moment, member: MemberView, leader: MemberVi
   return observed.count >= minLeaderLosses ? observed : undefined;
 }
 
-/** Whether the leader sends heartbeats late, or the gap is too long for any heartbeat interval to explain. */
+/** Whether heartbeats were lost or sent late, or the gap is too long for any heartbeat interval to explain. */
 const hasOtherReason = (moment: Moment, { id }: MemberView, leader: MemberView): boolean =>
+  findLastPacketLoss(moment, id, lossWindowSeconds) !== undefined ||
   isBreached(leader.readings.heartbeatFailuresPerSecond.level) ||
   (measureLeaderless(moment, id) ?? 0) > timings.failoverSeconds;

@@ -6,7 +6,13 @@ import { evaluateHostRate, evaluateQuery } from '../metrics/evaluate-query.ts';
 import { createMetricContext } from '../metrics/evaluation.ts';
 import { type MetricQuery, quantile, rate } from '../metrics/query.ts';
 import { metricRegistry } from '../metrics/registry.ts';
-import { hasSlowResponse, hasSlowScrape, hasSlowStatus } from '../sample/access.ts';
+import {
+  hasSlowResponse,
+  hasSlowScrape,
+  hasSlowStatus,
+  isConnectionRejected,
+  isHostUnreachable,
+} from '../sample/access.ts';
 import type { MemberSample } from '../sample/sample.ts';
 
 /** A lack of CPU or memory that slows a member down. */
@@ -184,7 +190,9 @@ export const isSaturated = ({ readings }: ShortageSubject): boolean =>
  */
 export function inferShortage(moment: Moment, member: ShortageSubject): Shortage | undefined {
   const last = findSlowResponses(moment, member.id);
-  if (last === undefined) return undefined;
+  const { statusError } = member.sample;
+  // The kernel accepts connections for a process, however starved that is.
+  if (last === undefined || isHostUnreachable(statusError) || isConnectionRejected(statusError)) return undefined;
   const { responseTimes, internalDelays } = last;
   const variation = `response times of ${member.label} vary: ${responseTimes}`;
   if (internalDelays !== undefined)

@@ -30,6 +30,7 @@ import type { ControlPlaneView } from './control-plane.ts';
 import type { Alert, EventEntry, Finding, UnmeasuredCheck } from './finding.ts';
 import type { MemberState } from './member-state.ts';
 import type { NodeShortfall } from './node-return.ts';
+import type { PacketLoss } from './packet-loss.ts';
 import type { Slowness } from './slowness.ts';
 import type { Starvation } from './starvation.ts';
 import type { TimelineEntry } from './timeline-entry.ts';
@@ -237,6 +238,11 @@ export type MemberView = {
   readonly hasSlowReads?: boolean | undefined;
   /** It has dropped out repeatedly, and is expected to again. */
   readonly isFlapping?: boolean | undefined;
+  /** The ids of the peers to which its page shows no connection, if there are any. */
+  readonly lostPeers?: readonly string[] | undefined;
+  /** The member runs and follows the leader, but the leader receives nothing from it. */
+  readonly isUnheard?: boolean | undefined;
+  readonly packetLoss?: PacketLoss | undefined;
   /** Set if the member keeps losing a leader that the others keep. */
   readonly leaderLosses?: LeaderLosses | undefined;
   /** A longer history could show that the member has a slow network. */

@@ -174,7 +174,7 @@ describe('a CPU limit', () => {
 });
 
 describe('from another host', () => {
-  const getUnevenRtt = (at: number) => [0.03, 0.44, 0.23, 0.64][(at / 2) % 4] ?? 0;
+  const getUnevenRtt = (at: number) => [0.03, 0.34, 0.23, 0.54][(at / 2) % 4] ?? 0;
   /** The causes for the given response times of b's Status call and metrics page. The page can also time out. */
   const simulateCauses = (status: (at: number) => number, pageSeconds: number, page: (at: number) => Page) => {
     const samples = simulateSamples(80, (at) => ({

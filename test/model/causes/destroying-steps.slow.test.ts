@@ -65,7 +65,6 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
   ['remove these settings and all v2 data', 'etcd 3.6 cannot serve that data, and does not start with it'],
   // Processes
   ['kill -CONT', 'it resumes a process'],
-  ['make sure that --force-new-cluster is not set on any node', warns],
   ['remove --force-new-cluster before its next start', warns],
   ['Make sure that --force-new-cluster is no longer set', warns],
   // Settings, flags and connectivity
@@ -109,6 +108,9 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
     'Remove size and time limits',
   ].map((part) => [part, 'it changes only configuration'] as const),
   // Texts that are not steps
+  ['force-new-cluster is set, so the next start', noStep],
+  ['check whether it started with an empty data directory', 'it only looks'],
+  ['or an empty cluster was started', 'it only looks'],
   ['a restore loses every write', noStep],
   ['prints the restore steps', noStep],
   ['its data directory is empty or outdated', noStep],

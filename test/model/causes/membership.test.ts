@@ -17,7 +17,7 @@ const formatFirstSteps = (view: ClusterView) => toStepTexts(getDiagnosis(view).d
 const makeStartTime = (seconds: number): Page => ({ process_start_time_seconds: startTimeMs / 1000 + seconds });
 
 describe('a member that loses its leader', () => {
-  const expectedText = 'DEGRADED c keeps losing the leader: the timeouts possibly differ.';
+  const expectedText = 'DEGRADED c keeps losing the leader: possibly an unstable link, or unequal timeouts.';
   const makeLeaderChangesPlan = (at: number, leaders: number, more: Page = {}): MemberPlan => ({
     page: makePage(at, { etcd_server_leader_changes_seen_total: leaders, ...more }),
   });

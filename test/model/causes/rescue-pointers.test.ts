@@ -6,7 +6,7 @@ import { formatBriefReport } from '../../../src/report/check-text.ts';
 import { renderReplayScreen } from '../../ui/replay/replay.ts';
 import { toMemberId } from '../samples.ts';
 import { memberStarting } from './troubles/member-starting.ts';
-import { makeView, simulateSamples, simulateView } from './views.ts';
+import { makePeersPage, makeView, simulateSamples, simulateView } from './views.ts';
 
 /** The first two steps after a and b go down at revision 500 and only c is left. */
 function getQuorumLossSteps(left: Partial<StatusSample>) {
@@ -76,9 +76,13 @@ test('the start of a masked unit unmasks it, also for a process that discovery f
   ]);
 });
 
-test.each(['down', 'hung'] as const)('the advice for a member that stays %s ends with rescue member', (c) => {
-  const samples = simulateSamples(90, (at) => (at < 10 ? {} : { c }));
+test.each([
+  ['its peers have lost it too', 0, 'if its host is gone for good: etcdoc rescue member c'],
+  ['only etcdoc misses it', undefined, 'if it cannot come back: etcdoc help member-down  # shows the runbook'],
+])('the last step for a member that stays down, if %s', (_, links, step) => {
+  const samples = simulateSamples(90, (at) =>
+    at < 10 ? {} : { a: { page: makePeersPage(at, links === undefined ? {} : { c: links }) }, c: 'down' },
+  );
   const [cause = expect.fail()] = makeView(samples, { distribution: 'kubeadm' }).causes;
-  for (const steps of [cause.do, cause.next])
-    expect(steps.map(formatStep).at(-1)).toBe('if its host is gone for good: etcdoc rescue member c');
+  for (const steps of [cause.do, cause.next]) expect(steps.map(formatStep).at(-1)).toBe(step);
 });

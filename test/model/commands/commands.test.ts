@@ -49,7 +49,7 @@ describe('a command', () => {
   });
 
   test('for a guide has its connection in flags, and avoids the member to replace', () => {
-    expect(createCommands(undefined, { ca: pki.ca }, voterView).rescueMember('if', 'cp-2').command).toBe(
+    expect(createCommands(undefined, { ca: pki.ca }, voterView).rescueMember('if', 'cp-2').disruptive.command).toBe(
       'etcdoc rescue member cp-2 --endpoints=https://10.0.0.13:2379 --cacert=/pki/ca.crt',
     );
     expect(

@@ -15,7 +15,7 @@ const toMembers = (...accesses: readonly Access[]) =>
 
 function listPrinted(members: readonly MemberView[], distribution?: DistributionId): (string | undefined)[] {
   const commands = createCommands(distribution, given, { members });
-  const steps = [commands.disarm(''), commands.rescueQuorum(''), commands.rescueMember('', 'm9')];
+  const steps = [commands.disarm(''), commands.rescueQuorum(''), commands.rescueMember('', 'm9').disruptive];
   const forms = steps.flatMap(({ command, short, byHand = [] }) => [
     command,
     short,
@@ -41,7 +41,7 @@ test('a command about one member keeps it, and the replacement of a member avoid
   expect(snapshot(members[1] ?? expect.fail()).short).toBe(
     'etcdoc snapshot backup.db --endpoints http://m2 --no-nodes',
   );
-  expect(rescueMember('', 'm1').short).toBe('etcdoc rescue member m1 --endpoints http://m3 --no-nodes');
+  expect(rescueMember('', 'm1').disruptive.short).toBe('etcdoc rescue member m1 --endpoints http://m3 --no-nodes');
 });
 
 test('a known distribution is discovered again', () => {

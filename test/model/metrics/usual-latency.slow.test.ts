@@ -35,7 +35,10 @@ const slowDownC =
 
 describe.each(fieldDisks)('on the disk %s', (disk) => {
   test.each([30, 7200])('members with %i s of uptime stay calm, also after a restart', (uptime) => {
-    expect(listStories(watch({ disk, uptime, seconds: 400, restarts: { b: 101 } }))).toEqual([calm]);
+    expect(listStories(watch({ disk, uptime, seconds: 400, restarts: { b: 101 } }))).toEqual([
+      calm,
+      calm.replace('. Tolerates 1 failure', '; b just restarted'),
+    ]);
   });
 
   test('80 ms more per fsync is named within 10 s, and is over within 10 s', () => {

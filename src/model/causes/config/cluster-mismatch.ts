@@ -6,7 +6,6 @@ import {
   isAddressTakenOver,
   isIntendedCluster,
 } from '../../checks/members/foreign-clusters.ts';
-import type { Optional, Step } from '../../core/step.ts';
 import { isLearner } from '../../sample/access.ts';
 import { isNeverWritten } from '../../sample/intended-cluster.ts';
 import type { OtherCluster } from '../../sample/sample.ts';
@@ -147,7 +146,7 @@ function listJoinSteps(
   endpoint: string,
   cluster: OtherCluster,
   listed: MemberView | undefined,
-): readonly Optional<Step>[] {
+): PossibleCause['steps'] {
   const { name = '', peerUrls = [] } = cluster;
   if (listed === undefined || context.commands.addsMembers)
     return [

@@ -47,13 +47,8 @@ function explainSplit(context: CauseContext, nodes: readonly MemberlessNode[]): 
         'etcdoc check',
         'shows the members and the revision of the other side',
       ),
-      'Take a snapshot of both sides, and decide which one to keep. Writes to the other side will be lost',
-      'Stop etcd on the other side, and make sure that --force-new-cluster is not set on any node',
-      onHost(
-        'only if both snapshots are saved, on the side to keep',
-        'etcdoc rescue member NAME --peer-url PEER_URL',
-        'for each other node',
-      ),
+      'Take a snapshot of both sides',
+      { where: 'if the member lists differ', command: 'etcdoc help node-roles', remark: 'shows how to keep one side' },
     ],
   };
 }

@@ -1,9 +1,12 @@
-import { joinLabels } from '../../../util/format.ts';
+import { joinLabels, plural } from '../../../util/format.ts';
 import type { Commands } from '../../commands/commands.ts';
-import { onHost } from '../../core/step.ts';
+import { disruptive, onHost } from '../../core/step.ts';
 import { seesLeader } from '../../sample/access.ts';
+import type { MemberSample } from '../../sample/sample.ts';
+import type { Finding } from '../../view/finding.ts';
 import { findLeader } from '../../view/members.ts';
-import { type CauseDefinition, detail } from '../cause-definition.ts';
+import type { MemberView } from '../../view/view.ts';
+import { type CauseContext, type CauseDefinition, detail, type PossibleCause } from '../cause-definition.ts';
 import { getFindings, getSoleMember, listAffectedMembers } from '../evidence.ts';
 
 /** `sort` makes the pipeline exit with 0 even if neither flag is set. */
@@ -22,42 +25,63 @@ export const timeoutsDiffer: CauseDefinition = {
   chart: 'round-trip',
   find: (context) => {
     const [flagFindings, losses] = [getFindings(context, ['election-timeout']), getFindings(context, ['leader-lost'])];
-    const support = [...flagFindings, ...losses];
-    const isCertain = flagFindings.length > 0;
-    const losing = listAffectedMembers(context, support);
     const leader = findLeader(context.view.members);
-    if (losing.length === 0 || leader === undefined) return [];
-    const names = joinLabels(losing);
-    const soleMember = getSoleMember(losing);
-    const isLeaderless = losing.some(({ sample }) => seesLeader(sample) === false);
-    return {
-      about: soleMember,
-      confidence: isCertain && losses.length > 0 ? 'high' : 'medium',
-      headline: `${names} ${losses.length === 0 ? 'can lose' : soleMember ? 'keeps losing' : 'keep losing'} the leader: ${isCertain ? 'the timeouts differ' : 'the timeouts possibly differ'}.`,
-      effect: `Reads and writes work. Requests through ${names} stall at each loss.`,
-      support,
-      consequences: [
-        'leader-changes',
-        ...(isLeaderless ? (['quorum-margin', 'split-view'] as const) : []),
-        ...losing.flatMap(({ id }) => getFindings(context, leaderLossChecks, id)),
-      ],
-      evidence: [
-        ...support.map(({ subjectName, text }) => `${subjectName} ${text}`),
-        !isCertain && `its election timeout is possibly shorter than the heartbeat interval of ${leader.label}`,
-        !isCertain && `or the network of ${names} drops packets`,
-      ],
-      against: losses.length === 0 ? undefined : `not an election: ${leader.label} is still the leader`,
-      steps: [
-        context.commands.locateFlags(
-          'Set the same --heartbeat-interval and --election-timeout on all members, and restart them one at a time',
-        ),
-        ...suggestTimeoutChecks(context.commands),
-        losses.length > 0 && `If they already match, check the network of ${names}`,
-        detail(context.commands.etcdoc('diagnose network')),
-      ],
-    };
+    if (leader === undefined) return [];
+    const suspects = losses.filter(({ subject }) => !hasSameTimeouts(context.moment.member(subject), leader.sample));
+    if (flagFindings.length > 0) return describeLosses(context, leader, flagFindings, losses);
+    return suspects.length === 0 ? [] : describeLosses(context, leader, [], suspects);
   },
 };
+
+/** Equal command lines withdraw the guess, although a variable could still set a flag that both lack. */
+const hasSameTimeouts = (member: MemberSample | undefined, { flags }: MemberSample): boolean =>
+  member?.flags !== undefined &&
+  flags !== undefined &&
+  member.flags.heartbeatMs === flags.heartbeatMs &&
+  member.flags.electionMs === flags.electionMs;
+
+function describeLosses(
+  context: CauseContext,
+  leader: MemberView,
+  flagFindings: readonly Finding[],
+  losses: readonly Finding[],
+): PossibleCause {
+  const { commands } = context;
+  const support = [...flagFindings, ...losses];
+  const isCertain = flagFindings.length > 0;
+  const losing = listAffectedMembers(context, support);
+  const names = joinLabels(losing);
+  const isLeaderless = losing.some(({ sample }) => seesLeader(sample) === false);
+  const brief = `${names} ${losses.length === 0 ? 'can lose' : plural(losing, 'keeps losing', 'keep losing')} the leader`;
+  return {
+    about: getSoleMember(losing),
+    confidence: isCertain ? 'high' : 'low',
+    title: isCertain ? undefined : 'network or timeouts',
+    headline: `${brief}: ${isCertain ? 'the timeouts differ' : 'possibly an unstable link, or unequal timeouts'}.`,
+    effect: `Reads and writes work. Requests through ${names} stall at each loss.`,
+    support,
+    consequences: [
+      'leader-changes',
+      ...(isLeaderless ? (['quorum-margin', 'split-view'] as const) : []),
+      ...losing.flatMap(({ id }) => getFindings(context, leaderLossChecks, id)),
+    ],
+    evidence: [
+      ...support.map(({ subjectName, text }) => `${subjectName} ${text}`),
+      !isCertain && `an election timeout below the heartbeat interval of ${leader.label} looks like lost packets`,
+    ],
+    against: losses.length === 0 ? undefined : `not an election: ${leader.label} is still the leader`,
+    steps: [
+      disruptive(
+        commands.locateFlags(
+          'Set the same --heartbeat-interval and --election-timeout on all members, and restart them one at a time',
+        ),
+      ),
+      ...suggestTimeoutChecks(commands),
+      losses.length > 0 && `If the timeouts match, check the network of ${names}`,
+      detail(commands.etcdoc('diagnose network')),
+    ],
+  };
+}
 
 function suggestTimeoutChecks({ findSetting }: Commands) {
   const where = 'on each host';

@@ -4,7 +4,10 @@ import { getWorstSeverity, isBreached } from '../../core/severity.ts';
 import { pickHealthySuccessor } from '../../maintenance/successor.ts';
 import type { Confidence } from '../../view/cause.ts';
 import type { Finding } from '../../view/finding.ts';
+import { isVoter } from '../../view/quorum.ts';
+import { listLatePolls, listRetransmittedPolls } from '../../view/response-delays.ts';
 import { guessShortage, measureCpuWait, minCpuWaitSeconds, type Shortage } from '../../view/shortage.ts';
+import type { Starvation } from '../../view/starvation.ts';
 import type { MemberView } from '../../view/view.ts';
 import {
   type CauseContext,
@@ -14,8 +17,9 @@ import {
   type PossibleCause,
   slowLeaderChecks,
   slowMemberChecks,
+  slowRequestChecks,
 } from '../cause-definition.ts';
-import { getFindings, getSoleMember } from '../evidence.ts';
+import { checkOnHost, formatWithSubject, getFindings, getSoleMember } from '../evidence.ts';
 import { diskChecks } from '../storage/slow-disk.ts';
 import { shortageSteps } from './shortage-steps.ts';
 
@@ -37,9 +41,42 @@ export const busyHost: CauseDefinition = {
     const groups = Map.groupBy(starved, ({ shortage }) =>
       shortage.kind === 'cpu-or-network' ? (likely ?? shortage).summary : shortage.summary,
     );
+    if (starved.length === 0) return explainSlowResponses(context) ?? [];
     return [...groups].flatMap(([summary, group]) => explainGroup(context, summary, group) ?? []);
   },
 };
+
+const lateWindowSeconds = 12;
+
+/** Without a member's metrics, only its response times show that slow requests anywhere come from it. */
+function explainSlowResponses(context: CauseContext): PossibleCause | undefined {
+  const { moment, view } = context;
+  const symptoms = getFindings(context, [...slowRequestChecks, 'linearizable-read']).filter(
+    ({ severity }) => severity !== 'info',
+  );
+  if (symptoms.length === 0 || hasBetterExplanation(context)) return undefined;
+  const polls = moment.past(lateWindowSeconds).length;
+  const countLate = ({ id }: MemberView) => listLatePolls(moment, id, lateWindowSeconds).length;
+  const member = getSoleMember(view.members.filter((one) => countLate(one) >= Math.max(2, polls / 3)));
+  if (member?.access !== 'api-only') return undefined;
+  const isNeeded = member.role === 'leader' || (isVoter(member) && view.quorum.canLose === 0);
+  const support = symptoms.filter(({ subject }) => isNeeded || subject === member.id);
+  if (support.length === 0) return undefined;
+  return {
+    about: member,
+    confidence: 'low',
+    title: 'slow responses',
+    headline: `${member.label} responds slowly: possibly its disk, CPU or network.`,
+    brief: `${member.label} responds slowly`,
+    holdsVoters: true,
+    support,
+    evidence: [
+      `its Status was late in ${countLate(member)} of ${polls} polls, and its metrics are not visible`,
+      ...support.map(formatWithSubject),
+    ],
+    steps: [checkOnHost(member)],
+  };
+}
 
 type StarvedMember = {
   readonly member: MemberView;
@@ -55,7 +92,7 @@ type StarvedMember = {
 function assessMember(context: CauseContext, member: MemberView): StarvedMember | undefined {
   const { moment } = context;
   const { id, sample, starvation } = member;
-  if (starvation === undefined) return undefined;
+  if (starvation === undefined || looksLikePacketLoss(context, starvation)) return undefined;
   const { shortage, isMeasured, isWeak, isSlowNow } = starvation;
   const diskFindings = getFindings(context, diskChecks, id);
   if (diskFindings.length > 0 && !shortage.explainsDiskLatency) return undefined;
@@ -72,6 +109,10 @@ function assessMember(context: CauseContext, member: MemberView): StarvedMember 
   const confidence = isMeasured ? 'high' : 'medium';
   return { member, shortage, confidence: isWeak ? 'low' : confidence, support, isTimingOut, isSlowNow };
 }
+
+/** Lost packets make responses slow too, and those of all members if this host loses them. */
+const looksLikePacketLoss = ({ moment, view }: CauseContext, { isMeasured }: Starvation): boolean =>
+  !isMeasured && view.members.some(({ id }) => listRetransmittedPolls(moment, id).length > 0);
 
 const findTimeouts = (context: CauseContext, { id, sample }: MemberView, isTimingOut: boolean): Finding[] => [
   ...(isTimingOut ? getFindings(context, ['member-down'], id) : []),

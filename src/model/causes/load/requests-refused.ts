@@ -1,6 +1,6 @@
 import { formatDuration, formatInteger, joinLabels, joinNames } from '../../../util/format.ts';
 import { describeRejectedCalls, findRejectedCalls, type RejectedCalls } from '../../checks/load/requests-refused.ts';
-import { inEtcdArg } from '../../core/step.ts';
+import { disruptive, inEtcdArg } from '../../core/step.ts';
 import { type ClientErrorId, clientErrors } from '../../sample/client-errors.ts';
 import type { Cause } from '../../view/cause.ts';
 import { type CauseDefinition, detail } from '../cause-definition.ts';
@@ -48,7 +48,7 @@ export const requestsRefused: CauseDefinition = {
         retention?.step,
         member && suggestClientCheck(member),
         ...errors.map((id) => adviceByError[id]),
-        detail(errors.includes('tooLarge') && raiseLimit),
+        detail(errors.includes('tooLarge') && disruptive(raiseLimit)),
       ],
     };
   },

@@ -1,7 +1,7 @@
 import { isLoopback, parseUrlHost } from '../../../util/address.ts';
 import { quoteShellArg } from '../../../util/strings.ts';
 import type { Commands } from '../../commands/commands.ts';
-import type { CommandStep, Step } from '../../core/step.ts';
+import { type CommandStep, type DisruptiveStep, disruptive } from '../../core/step.ts';
 import type { Facts } from '../../view/facts.ts';
 import type { MemberView } from '../../view/view.ts';
 import type { CauseContext } from '../cause-definition.ts';
@@ -25,7 +25,7 @@ export function adviseMemberAdd(
   condition: string,
   name: string,
   peerUrls: readonly string[],
-): Step {
+): DisruptiveStep {
   // Remote peers would resolve a loopback URL to their own host.
   const isLocal = peerUrls.some((url) => isLoopback(parseUrlHost(url) ?? '')) && !isLoopbackCluster(context);
   const isTaken = context.view.members.some(({ sample, access }) => sample.name === name && access !== 'down');
@@ -52,8 +52,8 @@ export function adviseReplacement(
   commands: Commands,
   { label }: MemberView,
   condition: string,
-): CommandStep {
+): DisruptiveStep<CommandStep> {
   return quorum.voters > 1 && quorum.healthy >= quorum.needed
     ? commands.rescueMember(condition, label)
-    : commands.rescueQuorum(condition);
+    : disruptive(commands.rescueQuorum(condition));
 }

@@ -1,5 +1,6 @@
 import { formatCount, formatDuration, plural } from '../../../util/format.ts';
 import { describeLearners, forgottenLearnerSeconds } from '../../checks/members/membership.ts';
+import { disruptive } from '../../core/step.ts';
 import { caughtUpEntries, measureLearnerWait, measureStall } from '../../history/member-history.ts';
 import { seesLeader } from '../../sample/access.ts';
 import { findLeader } from '../../view/members.ts';
@@ -90,7 +91,7 @@ export const learnerStalled: CauseDefinition = {
         steps: [
           context.commands.logs(member),
           'Check its disk and its connection to the leader (port 2380)',
-          voter && onlyWithoutSnapshot,
+          voter && disruptive(onlyWithoutSnapshot),
           voter && context.commands.rescueMember('then', member.label),
         ],
       };

@@ -3,6 +3,7 @@ import { timings } from '../../core/timings.ts';
 import { findFrequentDisconnects } from '../../history/failed-starts.ts';
 import { findRecentExits } from '../../history/member-exits.ts';
 import { hasOnlyTunnel } from '../../sample/access.ts';
+import type { Confidence } from '../../view/cause.ts';
 import { isStarting } from '../../view/member-state.ts';
 import type { MemberView } from '../../view/view.ts';
 import {
@@ -62,9 +63,10 @@ function explainDownMember(context: CauseContext, member: MemberView): PossibleC
   const mayBeLooping =
     !isRecent && !isRetired && !isRunning && (hasFailedToStart || hasFrequentDisconnects(context, member));
   const isPortClosed = failure === 'closed';
+  const confidence = rateConfidence(conclusion, isRecent, disconnectedPeers.length > 0);
   return {
     about: member,
-    confidence: rateConfidence(isRecent, disconnectedPeers.length > 0 && !conclusion.isGuess),
+    confidence,
     severity: isRecent ? 'info' : undefined,
     headline: `${member.label} ${isStopping ? 'is shutting down' : describeState(conclusion, exhaustion, isRecent, mayBeLooping)}.`,
     brief: formatBrief(member, isPortClosed && !isRecent && !isRunning),
@@ -89,7 +91,7 @@ function explainDownMember(context: CauseContext, member: MemberView): PossibleC
         : [
             ...(exhaustion?.steps ?? []),
             ...conclusion.steps,
-            !isRetired && !isRunning && adviseIfGone(context, member, isRecent),
+            !isRetired && !isRunning && !isRecent && adviseIfGone(context, member, confidence),
           ],
   };
 }
@@ -100,12 +102,15 @@ const adviseStart = ({ id, steps }: MemberConclusion, isLoop: boolean) => id ===
 const formatBrief = ({ label, state }: MemberView, isDown: boolean): string | undefined =>
   state.kind === 'stopping' ? undefined : `${label} is ${isDown ? 'down' : 'unreachable'}`;
 
-const adviseIfGone = ({ view, commands }: CauseContext, member: MemberView, isRecent: boolean) =>
-  !isRecent && adviseReplacement(view, commands, member, 'if its host is gone for good');
+const adviseIfGone = ({ view, commands }: CauseContext, member: MemberView, confidence: Confidence) =>
+  confidence === 'high'
+    ? adviseReplacement(view, commands, member, 'if its host is gone for good')
+    : { where: 'if it cannot come back', command: 'etcdoc help member-down', remark: 'shows the runbook' };
 
-function rateConfidence(isRecent: boolean, peersAgree: boolean): PossibleCause['confidence'] {
+function rateConfidence({ id, isGuess }: MemberConclusion, isRecent: boolean, peersAgree: boolean): Confidence {
+  if (id === 'stopped' || id === 'node-deleted') return 'high';
   if (isRecent) return 'low';
-  return peersAgree ? 'high' : 'medium';
+  return peersAgree && !isGuess ? 'high' : 'medium';
 }
 
 function describeState(
@@ -159,11 +164,12 @@ function explainHungMember(context: CauseContext, member: MemberView): PossibleC
   const startState = isJoining ? 'was just added and does not serve clients yet' : isLoading && 'is starting';
   return withFailedStart(context, member, {
     about: member,
-    confidence: isStopped ? 'high' : rateConfidence(isRecent, isConnected),
+    confidence: rateConfidence(conclusion, isRecent, isConnected),
     severity: isRecent ? 'info' : undefined,
     headline: `${member.label} ${(!isStopped && startState) || conclusion.state}.`,
     brief: isJoining || isLoading ? undefined : `${member.label} is not responding`,
     holdsVoters: !isJoining,
+    dont: conclusion.id === 'maybe-defragmenting' ? `restart ${member.label} until you know the cause` : undefined,
     support: getFindings(context, ['member-down'], member.id),
     consequences: downtimeChecks,
     evidence: [
@@ -178,11 +184,7 @@ function explainHungMember(context: CauseContext, member: MemberView): PossibleC
       isLoading || isStopped || hasOnlyTunnel(member.sample)
         ? undefined
         : 'not an exited process: connections are not refused',
-    steps: [
-      ...(shortage ? shortageSteps[shortage.kind](member) : []),
-      ...conclusion.steps,
-      !conclusion.witnesses.isLocal && adviseIfGone(context, member, isRecent),
-    ],
+    steps: [...(shortage ? shortageSteps[shortage.kind](member) : []), ...conclusion.steps],
   });
 }
 

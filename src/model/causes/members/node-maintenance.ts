@@ -69,7 +69,7 @@ export function withFailedReboot(context: CauseContext, member: MemberView, caus
   const reason = findRebootBlocker(context.view, member) ?? 'it has not come back';
   return {
     ...cause,
-    confidence: 'high',
+    confidence: cause.confidence === 'low' ? 'medium' : cause.confidence,
     severity: undefined,
     headline: `${member.label} has been down ${formatRebootProgress(context.view, steps)}.`,
     evidence: [`its node is cordoned for a reboot, but ${reason}`, ...cause.evidence],

@@ -1,7 +1,7 @@
 import { formatDuration, formatTimes, joinLabels, joinNames } from '../../../util/format.ts';
 import { listRestartRisks } from '../../checks/config/restart-risks.ts';
 import { describeProbe } from '../../commands/exit-advice.ts';
-import { type Optional, onHost, type Step } from '../../core/step.ts';
+import { type Optional, onHost } from '../../core/step.ts';
 import { isDowntime, listEpisodes, type MemberExit } from '../../history/episodes.ts';
 import { findFrequentDisconnects } from '../../history/failed-starts.ts';
 import { findRecentExits } from '../../history/member-exits.ts';
@@ -80,7 +80,7 @@ export function explainCrashLoop(context: CauseContext, member: MemberView): Pos
 }
 
 /** Advice for a crashing process, covering each error that its server log can end with. */
-export function listCrashSteps({ commands, view, moment }: CauseContext, member: MemberView): readonly Step[] {
+export function listCrashSteps({ commands, view, moment }: CauseContext, member: MemberView): PossibleCause['steps'] {
   // A member that has lost its WAL exits at the first heartbeat.
   const hasData =
     (member.observedUptimeSeconds ?? 0) > 0 ||

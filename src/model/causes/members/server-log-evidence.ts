@@ -208,7 +208,9 @@ function explainStop(exitContext: ExitContext): ExitFailure | undefined {
 function advise(id: string, { context, exit, member, host }: ExitContext): readonly Optional<Step>[] {
   const { view, commands } = context;
   const { steps, coversRestart } = getExitAdvice(id);
-  const replacement = member && adviseReplacement(view, commands, member, 'only if its data is permanently lost');
+  // Only the advice for a logged loss of data uses it.
+  const replacement =
+    member && adviseReplacement(view, commands, member, 'only if its data is permanently lost').disruptive;
   const isInPod = exit.manifest !== undefined || exit.history?.containerRestarts !== undefined;
   const restart = exit.hitStartLimit
     ? getExitAdvice('start-limit').steps({})

@@ -1,10 +1,12 @@
 import { formatDuration, joinNames, plural } from '../../../util/format.ts';
 import { type CommandTarget, getClientPort, getPeerHost, getPeerPort } from '../../commands/endpoint.ts';
-import { type Optional, onHost, type Step } from '../../core/step.ts';
+import { type DisruptiveStep, type Optional, onHost, type Step } from '../../core/step.ts';
 import { timings } from '../../core/timings.ts';
 import { hasNeverJoined } from '../../sample/access.ts';
+import { canBeDefragmenting, describeDefragDuration } from '../../view/defrag-estimate.ts';
 import type { MemberView } from '../../view/view.ts';
 import type { CauseContext } from '../cause-definition.ts';
+import { checkOnHost } from '../evidence.ts';
 import { explainClosedPort } from '../local-process.ts';
 import { listFirewallSteps } from '../network/firewall-steps.ts';
 import { adviseReplacement } from './join-steps.ts';
@@ -22,16 +24,19 @@ export type MemberConclusion = {
   /** The strongest first. */
   readonly evidence: readonly Optional<string>[];
   /** The first one is the fix, or the test that leads to it. */
-  readonly steps: readonly Optional<Step>[];
+  readonly steps: readonly Optional<Step | DisruptiveStep>[];
 };
 
 type ConclusionId =
   | ('stopped' | 'disk-wait' | 'blocked' | 'linked' | 'node-deleted')
-  | ('not-running' | 'unresponsive' | 'host-up' | 'host-off' | 'not-from-here');
+  | ('not-running' | 'unresponsive' | 'maybe-defragmenting' | 'host-up' | 'host-off' | 'not-from-here');
 
 export function concludeUnreachable(context: CauseContext, member: MemberView, isRecent = false): MemberConclusion {
   const witnesses = collectWitnesses(context, member);
-  const decided = decide(witnesses, member);
+  const failure = decide(witnesses, member);
+  const canBeBusy =
+    failure === 'unresponsive' && isHostUp(witnesses, member) && canBeDefragmenting(context.view, member);
+  const decided = canBeBusy ? 'maybe-defragmenting' : failure;
   const closed =
     member.state.kind === 'down' ? explainClosedPort(context, member, member.sample.statusError) : undefined;
   const isRunningHere = closed !== undefined && (decided === 'not-running' || !closed.isGuess);
@@ -79,6 +84,10 @@ function interpretFailure(witnesses: Witnesses): ConclusionId {
   return node === 'renewing' || isPortOpen(witnesses) ? 'host-up' : 'host-off';
 }
 
+/** The kernel accepts connections even for a frozen process. */
+export const isHostUp = ({ isLocal, node }: Witnesses, { sample }: MemberView): boolean =>
+  isLocal || node === 'renewing' || sample.peerPort?.clientState !== undefined;
+
 const isPortOpen = ({ peerPort }: Witnesses): boolean => peerPort === 'answers' || peerPort === 'silent';
 
 type Case = {
@@ -93,10 +102,11 @@ type Wording = Pick<MemberConclusion, 'state' | 'isGuess' | 'steps'> & { readonl
 
 const wordings: Readonly<Record<ConclusionId, (given: Case) => Wording>> = {
   stopped: ({ member, witnesses }) => describeStoppedProcess(member, witnesses.process?.pid),
-  'disk-wait': ({ context, member, witnesses: { process } }) => ({
+  'disk-wait': ({ member, witnesses: { process } }) => ({
     state: 'is not responding, and is probably waiting for its disk',
+    isGuess: true,
     proof: `a thread of process ${process?.pid} stays in state D (uninterruptible wait)`,
-    steps: [inspectDisk(member), inspectProcess(member), adviseRestart(context, member)],
+    steps: [inspectDisk(member), inspectProcess(member)],
   }),
   blocked: describeBlocked,
   linked: ({ member, witnesses }) => ({
@@ -114,15 +124,25 @@ const wordings: Readonly<Record<ConclusionId, (given: Case) => Wording>> = {
   }),
   'not-running': (given) => {
     const { process, node, failure } = given.witnesses;
-    const isHostUp = node === 'renewing' && failure === 'closed' ? ', but its host is up' : '';
+    const hostState = node === 'renewing' && failure === 'closed' ? ', but its host is up' : '';
     return {
-      state: failure === 'lost-by-peers' ? 'is down or cut off from the other members' : `is down${isHostUp}`,
+      state: failure === 'lost-by-peers' ? 'is down or cut off from the other members' : `is down${hostState}`,
       proof:
         process?.state === 'exited' ? `its process (pid ${process.pid}) has exited` : describeLease(given.witnesses),
       steps: listStartSteps(given),
     };
   },
   unresponsive: describeUnresponsive,
+  'maybe-defragmenting': ({ context, member, witnesses }) => ({
+    state: 'is not responding, although its host is up: it is possibly defragmenting',
+    isGuess: true,
+    proof: 'a defragmentation blocks requests, and RKE2 and K3s run one at every start. A hung disk looks the same',
+    steps: [
+      witnesses.isLocal ? context.commands.logs(member) : checkOnHost(member),
+      `Wait: a defragmentation takes ${describeDefragDuration(context.view)}`,
+      inspectDisk(member),
+    ],
+  }),
   'host-up': ({ context, member, witnesses }) => ({
     state: 'is unreachable, although its host is up: probably a firewall',
     isGuess: true,
@@ -184,17 +204,18 @@ function describeSilentHost({ context, member, witnesses }: Case): Wording {
 }
 
 function describeUnresponsive({ context, member, witnesses }: Case): Wording {
-  const { isLocal, node, process } = witnesses;
-  // The kernel accepts connections even for a frozen process.
-  const isHostUp = isLocal || node === 'renewing' || member.sample.peerPort?.clientState !== undefined;
+  const { isLocal, process } = witnesses;
+  const isUp = isHostUp(witnesses, member);
   return {
-    state: `is not responding${isHostUp ? ', although its host is up' : ': frozen, powered off or cut off'}`,
+    state: `is not responding${isUp ? ', although its host is up' : ': frozen, powered off or cut off'}`,
     proof: process?.state === 'running' ? `its process (pid ${process.pid}) is not stopped` : describeLease(witnesses),
     steps: [
-      !isHostUp && ping(member, 'shows whether the host responds'),
+      !isUp && ping(member, 'shows whether the host responds'),
+      !isLocal && checkOnHost(member),
       inspectProcess(member),
       inspectDisk(member),
-      adviseRestart(context, member),
+      // Only its own host shows that the process is neither stopped nor waiting for its disk.
+      process?.state === 'running' && context.commands.restartEtcd(member, 'only once the host is healthy'),
     ],
   };
 }
@@ -254,6 +275,3 @@ const inspectProcess = (member: MemberView): Step =>
   );
 
 const inspectDisk = (member: MemberView): Step => onHost(member, 'iostat -x 1 3; dmesg | tail');
-
-const adviseRestart = ({ commands }: CauseContext, member: MemberView): Step =>
-  commands.restartEtcd(member, 'only once the host is healthy');

@@ -1,34 +1,30 @@
-import { isLoopback, parseUrlHost, stripUrlScheme } from '../../../util/address.ts';
 import { joinLabels, joinNames } from '../../../util/format.ts';
+import { capitalize } from '../../../util/strings.ts';
 import { findBrokenLinks, peerRemedy } from '../../checks/network/peer-disconnected.ts';
-import { buildMtuPingStep, getClientPort, getPeerHost, getPeerPort } from '../../commands/endpoint.ts';
-import { addRemark, type CommandStep, type Optional, onHost, type Step } from '../../core/step.ts';
+import { buildMtuPingStep } from '../../commands/endpoint.ts';
 import { timings } from '../../core/timings.ts';
 import { getSecondsSinceRestart } from '../../history/episodes.ts';
+import { countActiveLinks } from '../../history/link-evidence.ts';
 import { measureLeaderless, measureMemberStreak } from '../../history/member-history.ts';
 import { formatObservedDuration } from '../../history/streak.ts';
-import { seesLeader } from '../../sample/access.ts';
+import { isOnThisHost, seesLeader } from '../../sample/access.ts';
 import type { MemberSample } from '../../sample/sample.ts';
-import { getCurrentState } from '../../view/member-state.ts';
+import { getCurrentState, hasIssue } from '../../view/member-state.ts';
+import { findLeader } from '../../view/members.ts';
+import { hasNoLeader, isVoter } from '../../view/quorum.ts';
 import type { MemberView } from '../../view/view.ts';
 import {
   type CauseContext,
   type CauseDefinition,
-  detail,
   downtimeChecks,
   type PossibleCause,
   slowMemberChecks,
 } from '../cause-definition.ts';
-import {
-  countActiveLinks,
-  formatWithSubject,
-  getFindings,
-  getPeerConnections,
-  pickLeaderOrVoter,
-} from '../evidence.ts';
+import { formatWithSubject, getFindings, getPeerConnections } from '../evidence.ts';
 import { findLoggedReason } from '../logged-reason.ts';
 import { concludeUnreachable, isRunningElsewhere } from '../members/unreachable-member.ts';
-import { listFirewallSteps } from './firewall-steps.ts';
+import { listLinkSteps, suggestPeerProbe } from './firewall-steps.ts';
+import { explainBlockedPeerUrl } from './peer-url.ts';
 
 /** After this long without a leader, or without a peer, only a partition explains it. */
 const partitionSeconds = 8;
@@ -40,6 +36,7 @@ export const partition: CauseDefinition = {
   isInferred: true,
   outranks: ['entries-not-stored'],
   lacksReason: true,
+  states: ['no-leader'],
   diagnostic: 'network',
   inputs:
     'the leader that each member sees, peer connections (etcd_network_active_peers, link heartbeats), Status of the members',
@@ -48,13 +45,15 @@ export const partition: CauseDefinition = {
 };
 
 function findPartitions(context: CauseContext): PossibleCause | readonly PossibleCause[] {
-  if (context.view.quorum.state === 'lost') return explainFailedElection(context);
+  const election = explainFailedElection(context);
+  if (election !== undefined || context.view.quorum.state === 'lost') return election ?? [];
   const isolated = context.view.members.flatMap((member) => {
     if (member.role === 'learner' || ['starting', 'stopping'].includes(getCurrentState(member).kind)) return [];
     return (
       explainBlockedPeerUrl(context, member) ??
       explainIsolatedMember(context, member) ??
       explainBlockedMember(context, member) ??
+      explainUnheardMember(context, member) ??
       []
     );
   });
@@ -120,9 +119,29 @@ function explainIsolatedMember(context: CauseContext, member: MemberView): Possi
   };
 }
 
+/** Only one direction is broken, so the member stores entries and looks healthy. */
+function explainUnheardMember(context: CauseContext, member: MemberView): PossibleCause | undefined {
+  const leader = findLeader(context.view.members);
+  const support = getFindings(context, ['peer-disconnected'], member.id);
+  if (!member.isUnheard || leader === undefined || support.length === 0) return undefined;
+  return {
+    about: member,
+    confidence: 'high',
+    headline: `Messages from ${member.label} do not reach the leader ${leader.label}.`,
+    brief: `${member.label} does not reach the leader`,
+    effect: `Reads and writes work, but not through ${member.label}.`,
+    holdsVoters: true,
+    support,
+    ownConsequences: [...slowMemberChecks, 'no-new-entry'],
+    consequences: hasIssue(member, 'stalled') ? ['quorum-margin', 'split-view'] : [],
+    evidence: [`${member.label} follows the leader, but ${leader.label} receives no responses from it`],
+    steps: listLinkSteps(leader, member),
+  };
+}
+
 /** A peer that is shutting down loses all its connections, which says nothing about the members at their other ends. */
 function hasStayedLost({ view, moment }: CauseContext, { id }: MemberView): boolean {
-  const hasLost = (peer: MemberSample) => countActiveLinks(peer, id) === 0;
+  const hasLost = (peer: MemberSample) => countActiveLinks(moment, peer, id) === 0;
   const minSeconds = Math.min(timings.electionSeconds, moment.historySeconds());
   return view.members.some(
     (peer) =>
@@ -142,11 +161,7 @@ function explainSplitFollowers(context: CauseContext): PossibleCause[] {
     support: [first, second].flatMap(({ id }) => getFindings(context, ['peer-disconnected'], id)),
     evidence: getFindings(context, ['peer-disconnected']).map(formatWithSubject),
     against: 'not a crash: both respond and see the leader',
-    steps: [
-      `Restore the network between ${first.label} and ${second.label}: check firewall rules, routes and peer certificates`,
-      onHost(first, `nc -vz ${formatPeerAddress(second)}`),
-      onHost(second, `nc -vz ${formatPeerAddress(first)}`),
-    ],
+    steps: listLinkSteps(first, second),
   }));
 }
 
@@ -159,7 +174,7 @@ function findLostLinks({ view, moment }: CauseContext): (readonly [MemberView, M
   );
   const closed = followers.flatMap((to) =>
     followers.flatMap((from) => {
-      const isClosed = (sample: MemberSample) => countActiveLinks(sample, from.id) === 0;
+      const isClosed = (sample: MemberSample) => countActiveLinks(moment, sample, from.id) === 0;
       return (measureMemberStreak(moment, to.id, isClosed) ?? 0) >= partitionSeconds ? [[from, to] as const] : [];
     }),
   );
@@ -190,143 +205,42 @@ function explainBlockedMember(context: CauseContext, member: MemberView): Possib
   };
 }
 
-/** All voters respond to etcdoc, but they elect no leader. */
-function explainFailedElection(context: CauseContext): PossibleCause | [] {
-  const { members } = context.view;
-  const voters = members.filter(({ role }) => role !== 'learner');
-  if (voters.some(({ access }) => access === 'down') || voters.length < 2) return [];
+/** Enough voters respond to etcdoc, but they elect no leader. A blocked peer port shows that without a wait. */
+function explainFailedElection(context: CauseContext): PossibleCause | undefined {
+  const { members, quorum } = context.view;
+  if (!hasNoLeader(context.view)) return undefined;
+  const voters = members.filter(
+    (member) => isVoter(member) && member.access !== 'down' && member.state.kind !== 'hung',
+  );
+  if (voters.length < Math.max(2, quorum.needed)) return undefined;
+  // Only the hosts of members are expected to reach the peer ports.
+  const isOnMember = members.some(({ sample }) => isOnThisHost(sample));
+  const blocked = voters.filter(({ sample }) => isOnMember && sample.peerPort?.state === 'unreachable');
+  if (quorum.state !== 'lost' && blocked.length === 0) return undefined;
+  const names = voters.length === quorum.voters && voters.length > 2 ? 'the members' : joinLabels(voters);
+  const suspects = blocked.length > 0 ? blocked : voters;
+  const brief = `${capitalize(
+    names,
+    voters.map(({ label }) => label),
+  )} cannot reach each other`;
   return {
     confidence: 'medium',
     severity: 'critical',
-    headline: 'The members cannot reach each other to elect a leader.',
+    headline: `${brief} to elect a leader.`,
+    brief,
     dont: 'restart members or delete data: the problem is the network',
-    support: getFindings(context, ['quorum-lost']),
-    consequences: [...downtimeChecks, 'linearizable-read'],
+    support: getFindings(context, ['quorum-lost', 'no-leader']),
+    consequences: [...downtimeChecks, ...slowMemberChecks, 'nothing-committed'],
     evidence: voters.map((member) => {
+      if (blocked.includes(member)) return `${member.label} responds, but its peer port is unreachable from here`;
       const { disconnectedPeers } = getPeerConnections(context, member.id);
       return `${member.label} responds${disconnectedPeers.length > 0 ? `, but ${joinNames(disconnectedPeers)} lost the connection to it` : ''}`;
     }),
-    against: 'not a crash: every process responds',
+    against: 'not a crash: enough processes respond',
     steps: [
-      'Restore the network between the members: check firewall rules, routes and peer certificates',
-      ...voters.slice(0, 2).map((member) => suggestPeerProbe(member)),
-      ...voters.slice(0, 1).map((member) => buildMtuPingStep('from the other members', member)),
+      `Restore the network between ${names}: check firewall rules, routes and peer certificates`,
+      ...suspects.map((member) => suggestPeerProbe(member)),
+      ...suspects.slice(0, 1).map((member) => buildMtuPingStep('from the other members', member)),
     ],
   };
-}
-
-/** The host and port of the peer URL, as arguments for nc. */
-const formatPeerAddress = (member: MemberView): string => `${getPeerHost(member)} ${getPeerPort(member)}`;
-
-const suggestPeerProbe = (member: MemberView, remark?: string): CommandStep =>
-  onHost('from the other members', `nc -vz ${formatPeerAddress(member)}`, remark);
-
-/**
- * The member reaches its peers, but none reaches it. Either it does not listen on its peer URL, or a firewall drops one
- * direction. etcdoc's probe of the peer port distinguishes the two.
- */
-function explainBlockedPeerUrl(context: CauseContext, member: MemberView): PossibleCause | undefined {
-  const { id, label, sample } = member;
-  const others = context.view.members.filter((other) => other.id !== id && other.sample.metrics !== undefined);
-  const { peerPort } = sample;
-  const isRefused = peerPort?.state === 'refuses' && others.every((other) => !countActiveLinks(other.sample, id));
-  if (others.length === 0 || seesLeader(sample) !== true) return undefined;
-  if (!isRefused && !hasStayedUnreachable(context, member, others)) return undefined;
-  const actualUrl = peerPort?.foundAt;
-  return {
-    about: member,
-    confidence: 'high',
-    severity: 'warning',
-    ...(isRefused ? describeClosedPeerUrl(context, member) : describeUnreachablePeerUrl(context, member)),
-    brief: `Peers cannot reach ${label} at its peer URL`,
-    effect: `Reads and writes work, but ${label} could not receive a snapshot.`,
-    support: others.flatMap((other) => getFindings(context, ['peer-disconnected'], other.id)),
-    evidence: [
-      isRefused && `${stripUrlScheme(peerPort.url)} refuses connections, although the client port responds`,
-      actualUrl && `etcd serves peers at ${actualUrl}`,
-      `${joinLabels(others)}: no active connection to it at ${sample.peerUrls.join(', ')}`,
-      isRefused ? 'it reaches them, and sees the leader' : 'it is connected to all of them, and sees the leader',
-    ],
-    against: isRefused ? undefined : 'not down: it responds to etcdoc',
-  };
-}
-
-type PeerUrlAdvice = Pick<PossibleCause, 'headline' | 'steps'>;
-
-function describeClosedPeerUrl(context: CauseContext, member: MemberView): PeerUrlAdvice {
-  const { label, sample } = member;
-  const isFound = sample.peerPort?.foundAt !== undefined;
-  // Seen from another host, a firewall that rejects connections looks like a closed port.
-  const isCertain = isFound || (sample.host !== undefined && sample.host.from === undefined);
-  return {
-    headline: `${label} is running but not listening on its peer URL${isCertain ? '' : ', or a firewall rejects it'}.`,
-    steps: [
-      !isFound && onHost(member, 'ss -ltnp | grep -E "etcd|k3s"', 'use its peer port as PORT below'),
-      ...(isCertain ? [] : listFirewallSteps(member, [], `if etcd listens on ${getPeerPort(member)}`)),
-      ...listMoveSteps(context, member, true),
-    ],
-  };
-}
-
-function describeUnreachablePeerUrl(context: CauseContext, member: MemberView): PeerUrlAdvice {
-  const { label, sample } = member;
-  const isFound = sample.peerPort?.foundAt !== undefined;
-  const isFiltered = !isFound && isPeerUrlCurrent(sample);
-  return {
-    headline: isFiltered
-      ? `${label} is running, but accepts no connections from its peers on ${getPeerPort(member)}: probably a firewall.`
-      : `Peers cannot reach ${label} at its peer URL.`,
-    steps: [
-      ...(isFiltered ? listFirewallSteps(member, [getClientPort(member), getPeerPort(member)]) : []),
-      suggestPeerProbe(member, 'a timeout or "No route to host" means a firewall or a wrong address'),
-      !isFound && onHost(member, 'ss -ltnp', 'shows where etcd listens for peers; compare with --listen-peer-urls'),
-      ...listMoveSteps(context, member, false).map((step) => (isFiltered ? detail(step) : step)),
-    ],
-  };
-}
-
-/** Advice for a member whose peer URL is out of date. */
-function listMoveSteps(
-  { commands, view }: CauseContext,
-  { id, label, sample }: MemberView,
-  isRefused: boolean,
-): Optional<Step>[] {
-  const voter = pickLeaderOrVoter(view);
-  const isMoved = isRefused || sample.peerPort?.foundAt !== undefined;
-  const update =
-    voter && commands.etcdctl(voter, 'member update', id, `--peer-urls=${guessPeerUrl(sample, isRefused)}`);
-  return [
-    update &&
-      addRemark(update, `if it has moved permanently${isMoved ? '' : '; use the address that its peers can reach'}`),
-    isMoved &&
-      `Otherwise restore ${commands.configFile ? 'the node-ip' : '--listen-peer-urls'} of ${label}. If that is unchanged, check the firewall`,
-  ];
-}
-
-/** Whether etcd responds to etcdoc at its peer URL, or at least on the same host. */
-function isPeerUrlCurrent({ peerPort, endpoint }: MemberSample): boolean {
-  if (peerPort === undefined || peerPort.unresolved !== undefined) return false;
-  const isSameHost = parseUrlHost(peerPort.url) === parseUrlHost(endpoint);
-  return peerPort.state === 'answers' || (peerPort.state === 'unreachable' && isSameHost);
-}
-
-/** Whether the one-way connection has lasted longer than a normal start. */
-function hasStayedUnreachable({ moment }: CauseContext, member: MemberView, others: readonly MemberView[]): boolean {
-  const hasLost = (peer: MemberSample) => countActiveLinks(peer, member.id) === 0;
-  const isOneWay = ({ id }: MemberView) =>
-    (countActiveLinks(member.sample, id) ?? 0) > 0 &&
-    (measureMemberStreak(moment, id, hasLost) ?? 0) >= timings.electionSeconds;
-  return (member.readings.uptimeSeconds.value ?? 0) >= timings.startSeconds && others.every(isOneWay);
-}
-
-/** Uses placeholders for unknown parts. If the API responds on the listed host, only the port can have changed. */
-function guessPeerUrl({ peerPort, peerUrls, clientUrls, endpoint }: MemberSample, isRefused: boolean): string {
-  const [listed = ''] = peerUrls;
-  if (peerPort?.foundAt !== undefined) return peerPort.foundAt;
-  if (!isRefused) return 'PEER_URL';
-  const stripPort = (url: string) => stripUrlScheme(url).replace(/:\d+\/?$/, '');
-  const hosts = [...clientUrls, endpoint].map(stripPort);
-  const remoteHost = hosts.find((host) => !isLoopback(parseUrlHost(`http://${host}`) ?? ''));
-  const host = hosts.includes(stripPort(listed)) ? stripPort(listed) : (remoteHost ?? stripPort(listed));
-  return `${listed.split(':')[0]}://${host}:PORT`;
 }

@@ -1,12 +1,19 @@
-import { formatSeconds } from '../../../util/format.ts';
+import { formatSeconds, joinLabels } from '../../../util/format.ts';
 import { getPeerHost } from '../../commands/endpoint.ts';
 import type { Reading } from '../../core/reading.ts';
 import { isBreached } from '../../core/severity.ts';
 import { onHost } from '../../core/step.ts';
+import { isOnThisHost } from '../../sample/access.ts';
 import { countsTowardsQuorum, getBestCaseMargin } from '../../view/quorum.ts';
 import type { MemberView } from '../../view/view.ts';
-import { type CauseContext, type CauseDefinition, slowLeaderChecks } from '../cause-definition.ts';
-import { findMaxIfHealthy, getFindings } from '../evidence.ts';
+import {
+  type CauseContext,
+  type CauseDefinition,
+  type PossibleCause,
+  slowLeaderChecks,
+  slowMemberChecks,
+} from '../cause-definition.ts';
+import { findMaxIfHealthy, getFindings, getSoleMember } from '../evidence.ts';
 
 type Link = { readonly from: MemberView; readonly to: MemberView; readonly rtt: Reading };
 
@@ -17,9 +24,11 @@ export const slowNetwork: CauseDefinition = {
   isInferred: true,
   outranks: ['learner-stalled', 'leader-flapping'],
   diagnostic: 'network',
-  inputs: 'peer RTT of every pair of members, walFsyncP99',
+  inputs: 'peer RTT of every pair of members, walFsyncP99; response times and raft lag',
   chart: 'round-trip',
   find: (context) => {
+    const lossy = context.view.members.filter(({ packetLoss }) => packetLoss !== undefined);
+    if (lossy.length > 0) return explainPacketLoss(context, lossy);
     const links = listLinks(context);
     const slow = links.filter(({ rtt }) => isBreached(rtt.level));
     const support = getFindings(context, ['peer-rtt-p99']);
@@ -56,6 +65,37 @@ export const slowNetwork: CauseDefinition = {
     };
   },
 };
+
+/** If several members seem to lose packets, the common part is this host. */
+function explainPacketLoss(context: CauseContext, lossy: readonly MemberView[]): PossibleCause {
+  const local = getSoleMember(context.view.members.filter(({ sample }) => isOnThisHost(sample)));
+  const suspects = lossy.length > 1 && local ? [local] : lossy;
+  const path = local && lossy.length === 1 ? `between ${local.label} and` : 'to and from';
+  return {
+    about: getSoleMember(suspects),
+    confidence: 'medium',
+    severity: 'warning',
+    title: 'possible packet loss',
+    headline: `The network ${path} ${joinLabels(suspects)} possibly loses packets.`,
+    effect: 'Reads and writes work, but some are slow.',
+    holdsVoters: true,
+    support: [],
+    consequences: [...slowMemberChecks, 'peer-rtt-p99'],
+    evidence: [
+      ...lossy.map(
+        ({ label, packetLoss }) =>
+          `${packetLoss?.latePolls} of ${packetLoss?.polls} polls of ${label} were late by a TCP retransmission timeout`,
+      ),
+      lossy.some(({ packetLoss }) => packetLoss?.delaysRaft) && 'raft messages were delayed in the same period',
+    ],
+    steps: [
+      ...lossy.map((member) =>
+        onHost(local ?? 'from another member', `ping -c 50 -i 0.2 ${getPeerHost(member)}`, 'shows the loss'),
+      ),
+      ...suspects.map((member) => onHost(member, 'ip -s link; ss -ti', 'look for errors, drops and retransmits')),
+    ],
+  };
+}
 
 /** Both ends must be up, because a member keeps reporting the RTT of a peer that is down. */
 function listLinks({ view }: CauseContext): Link[] {

@@ -66,11 +66,7 @@ function explainDelay(context: CauseContext, member: MemberView, leader: MemberV
       'no snapshot is being sent; a slow disk or a long WAL would look the same',
     ],
     against: 'not frozen: it responds to its peers',
-    steps: [
-      ...listMtuSteps(leader, member),
-      context.commands.restartEtcd(member, 'only if it is still behind after that fix'),
-      logs,
-    ],
+    steps: [...listMtuSteps(leader, member), logs],
   };
 }
 

@@ -1,5 +1,6 @@
 import { formatInteger, joinLabels, plural } from '../../../util/format.ts';
-import { addRemark, onHost, prefixStep, type Step } from '../../core/step.ts';
+import { listPlannedAbsences } from '../../checks/host/nodes.ts';
+import { addRemark, isPresent, onHost, prefixStep, type Step } from '../../core/step.ts';
 import { measureMemberStreak } from '../../history/member-history.ts';
 import { formatObservedDuration } from '../../history/streak.ts';
 import { areOtherHostsSilent } from '../../sample/absence.ts';
@@ -18,7 +19,7 @@ import {
 import { getFindings, getSoleMember } from '../evidence.ts';
 import { describeExhaustions } from '../host/exhaustion.ts';
 import { explainExit } from '../members/server-log-evidence.ts';
-import { concludeUnreachable } from '../members/unreachable-member.ts';
+import { concludeUnreachable, isHostUp, type MemberConclusion } from '../members/unreachable-member.ts';
 
 export const quorumLost: CauseDefinition = {
   id: 'quorum-lost',
@@ -31,71 +32,128 @@ export const quorumLost: CauseDefinition = {
   inputs: 'Status of the voters',
   find: (context) => {
     const support = getFindings(context, ['quorum-lost']);
-    const voters = context.view.members.filter(isVoter);
-    const down = voters.filter(({ access }) => access === 'down');
-    // If no missing voter has ever started, never-started and cluster-mismatch give the advice.
-    if (support.length === 0 || down.every(({ role }) => role === 'unstarted')) return [];
-    const { needed } = context.view.quorum;
-    const remaining = voters.length - down.length;
-    const missing = needed - remaining;
-    const verb = plural(down, 'refuses', 'refuse');
-    const errors = down.map((member) => describeError(context, member));
-    const exhaustions = describeExhaustions(context, down);
-    const conclusions = down.map((member) => ({ member, ...concludeUnreachable(context, member) }));
-    // These members need something else than a start.
-    const alive = conclusions.filter(({ id }) =>
-      ['stopped', 'disk-wait', 'port-closed', 'blocked', 'host-up'].includes(id),
-    );
-    const isolated = findIsolatedLocalMember(context, down);
-    const areDown =
-      isolated === undefined &&
-      alive.length === 0 &&
-      down.every((member) => getCurrentState(member).kind === 'down' && !isLostByPeers(member.sample));
-    const isRefused = alive.length === 0 && down.every(({ sample }) => sample.statusError?.code === 'port-closed');
-    const exit = explainExit(context, down);
-    const failure = exit?.failure;
-    const startable = down.filter((member) => failure === undefined || member !== exit?.member);
-    // If enough voters are running, they need a network fix rather than a new cluster.
-    const backup = missing > 0 ? adviseBackup(context, down) : [];
-    const cause: PossibleCause = {
-      confidence: areDown ? 'high' : 'medium',
-      isLogged: failure !== undefined,
-      severity: 'critical',
-      headline: `Quorum is lost: ${down.length} of ${voters.length} voters ${plural(down, 'is', 'are')} ${areDown ? 'down' : 'unreachable'}.${failure ? ` ${failure.brief}: ${failure.reason}.` : ''}`,
-      brief: 'Quorum is lost',
-      dont: 'delete a data directory or remove a member',
-      support,
-      consequences: [
-        ...downtimeChecks,
-        ...slowRequestChecks,
-        'linearizable-read',
-        ...down.flatMap(({ id }) => getFindings(context, ['member-down'], id)),
-      ],
-      evidence: [
-        failure && `${exit.member?.label}: ${exit.evidence}`,
-        ...exhaustions.reasons,
-        ...alive.map(({ member, state }) => `${member.label} ${state}`),
-        ...(isRefused ? [`${joinLabels(down)} ${verb} connections: etcd is not running`] : errors),
-        `${remaining} of ${voters.length} voters left, ${needed} needed${missing > 0 ? '' : ', but they elect no leader'}`,
-        ...(isRefused ? errors.map(detail) : []),
-      ],
-      steps: [
-        ...(failure?.steps ?? exhaustions.steps),
-        ...alive.flatMap(({ steps }) => steps.slice(0, 2)),
-        adviseStart(context, startable, missing, isRefused),
-        ...backup,
-        detail(missing > 0 && adviseHostCheck(down)),
-        missing > 0
-          ? context.commands.rescueQuorum(`if ${plural(down, 'it', 'they')} cannot come back`)
-          : 'Check the network between the remaining voters',
-        ...startable
-          .slice(0, Math.max(1, missing))
-          .flatMap((member) => [context.commands.processStatus(member), context.commands.logs(member)]),
-      ],
-    };
-    return isolated === undefined || alive.length > 0 ? cause : withIsolatedHost(isolated, cause);
+    const loss = support.length === 0 ? undefined : assessLoss(context);
+    if (loss === undefined) return [];
+    const cause = { ...describeLoss(context, loss), support };
+    return loss.isolated === undefined ? cause : withIsolatedHost(loss.isolated, cause);
   },
 };
+
+type QuorumLoss = {
+  readonly down: readonly MemberView[];
+  /** Those of `down` that are not rebooting as planned, or all of them if there are none. */
+  readonly failed: readonly MemberView[];
+  /** The failed members that need something else than a start. */
+  readonly alive: readonly (MemberConclusion & { readonly member: MemberView })[];
+  /** How many voters must come back. */
+  readonly missing: number;
+  readonly isolated: MemberView | undefined;
+};
+
+function assessLoss(context: CauseContext): QuorumLoss | undefined {
+  const { view } = context;
+  const voters = view.members.filter(isVoter);
+  const down = voters.filter(({ access }) => access === 'down');
+  // If no missing voter has ever started, never-started and cluster-mismatch give the advice.
+  if (down.every(({ role }) => role === 'unstarted')) return undefined;
+  const missing = view.quorum.needed - (voters.length - down.length);
+  const unexpected = down.filter((member) => !listPlannedAbsences(view).includes(member));
+  // The cluster can spare the rebooting members, so the fault is among those that respond.
+  if (unexpected.length === 0 && missing <= 0) return undefined;
+  const failed = unexpected.length > 0 ? unexpected : down;
+  const alive = failed
+    .map((member) => ({ member, ...concludeUnreachable(context, member) }))
+    .filter(
+      ({ id, witnesses, member }) =>
+        aliveConclusions.includes(id) || (id === 'unresponsive' && isHostUp(witnesses, member)),
+    );
+  return {
+    down,
+    failed,
+    alive,
+    missing,
+    isolated: alive.length > 0 ? undefined : findIsolatedLocalMember(context, failed),
+  };
+}
+
+const aliveConclusions: readonly MemberConclusion['id'][] = [
+  'stopped',
+  'disk-wait',
+  'port-closed',
+  'blocked',
+  'host-up',
+  'maybe-defragmenting',
+];
+
+function describeLoss(context: CauseContext, loss: QuorumLoss): Omit<PossibleCause, 'support'> {
+  const { down, failed, alive, missing, isolated } = loss;
+  const { needed } = context.view.quorum;
+  const voters = context.view.members.filter(isVoter).length;
+  const rebooting = down.filter((member) => !failed.includes(member));
+  const errors = failed.map((member) => describeError(context, member));
+  const exhaustions = describeExhaustions(context, down);
+  const areDown =
+    isolated === undefined &&
+    alive.length === 0 &&
+    down.every((member) => getCurrentState(member).kind === 'down' && !isLostByPeers(member.sample));
+  const isRefused = alive.length === 0 && failed.every(({ sample }) => sample.statusError?.code === 'port-closed');
+  const exit = explainExit(context, failed);
+  const failure = exit?.failure;
+  const startable = failed.filter((member) => failure === undefined || member !== exit?.member);
+  const summary =
+    rebooting.length > 0
+      ? `${joinLabels(failed)} stopped responding while ${joinLabels(rebooting)} ${plural(rebooting, 'reboots', 'reboot')}`
+      : `${down.length} of ${voters} voters ${plural(down, 'is', 'are')} ${areDown ? 'down' : 'unreachable'}`;
+  return {
+    confidence: areDown ? 'high' : 'medium',
+    isLogged: failure !== undefined,
+    severity: 'critical',
+    headline: `Quorum is lost: ${summary}.${failure ? ` ${failure.brief}: ${failure.reason}.` : ''}`,
+    brief: rebooting.length > 0 ? summary : 'Quorum is lost',
+    dont: 'delete a data directory or remove a member',
+    consequences: [
+      ...downtimeChecks,
+      ...slowRequestChecks,
+      'linearizable-read',
+      ...down.flatMap(({ id }) => getFindings(context, ['member-down'], id)),
+    ],
+    evidence: [
+      failure && `${exit.member?.label}: ${exit.evidence}`,
+      ...exhaustions.reasons,
+      ...alive.map(({ member, state }) => `${member.label} ${state}`),
+      ...(isRefused
+        ? [`${joinLabels(failed)} ${plural(failed, 'refuses', 'refuse')} connections: etcd is not running`]
+        : errors),
+      `${voters - down.length} of ${voters} voters left, ${needed} needed${missing > 0 ? '' : ', but they elect no leader'}`,
+      ...(isRefused ? errors.map(detail) : []),
+    ],
+    steps: [
+      ...(failure?.steps ?? exhaustions.steps),
+      ...alive.flatMap(({ steps }) => steps.filter(isPresent).slice(0, 2)),
+      adviseStart(context, startable, missing, isRefused),
+      ...listFallbackSteps(context, loss, rebooting),
+      ...startable
+        .slice(0, Math.max(1, missing))
+        .flatMap((member) => [context.commands.processStatus(member), context.commands.logs(member)]),
+    ],
+  };
+}
+
+/** If enough voters are running or rebooting, the cluster needs a network fix or time rather than a rebuild. */
+function listFallbackSteps(
+  context: CauseContext,
+  { down, missing }: QuorumLoss,
+  rebooting: readonly MemberView[],
+): PossibleCause['steps'] {
+  if (missing <= 0) return ['Check the network between the remaining voters'];
+  return [
+    ...adviseBackup(context, down),
+    detail(adviseHostCheck(down)),
+    rebooting.length >= missing
+      ? `Otherwise wait for ${joinLabels(rebooting)}, which restores quorum too`
+      : context.commands.rescueQuorum(`if ${plural(down, 'it', 'they')} cannot come back`),
+  ];
+}
 
 /** The local member, if no other host responds at all. One broken link is then likelier than several failed hosts. */
 function findIsolatedLocalMember({ view, moment }: CauseContext, down: readonly MemberView[]): MemberView | undefined {

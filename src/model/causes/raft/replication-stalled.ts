@@ -1,11 +1,12 @@
-import { formatBytes } from '../../../util/format.ts';
+import { formatBytes, joinLabels, plural } from '../../../util/format.ts';
 import { clamp } from '../../../util/math.ts';
 import { peerRemedy } from '../../checks/network/peer-disconnected.ts';
 import { buildMtuPingStep } from '../../commands/endpoint.ts';
-import { type Optional, onHost, type Step } from '../../core/step.ts';
+import { isPresent, type Optional, onHost, type Step } from '../../core/step.ts';
 import { formatObservedDuration } from '../../history/streak.ts';
 import { createMetricContext, evaluateCounter } from '../../metrics/evaluation.ts';
-import { countVoters } from '../../sample/access.ts';
+import { countVoters, seesLeader } from '../../sample/access.ts';
+import { isRespondingToLeader } from '../../view/leader-contact.ts';
 import { hasIssue } from '../../view/member-state.ts';
 import { findLeader } from '../../view/members.ts';
 import type { MemberView } from '../../view/view.ts';
@@ -17,6 +18,7 @@ import {
   slowMemberChecks,
 } from '../cause-definition.ts';
 import { getFindings, listAffectedMembers } from '../evidence.ts';
+import { listLinkSteps } from '../network/firewall-steps.ts';
 
 const memberConsequences = [...slowMemberChecks, 'peer-disconnected'] as const;
 
@@ -27,6 +29,7 @@ export const replicationStalled: CauseDefinition = {
   outranks: ['member-hung', 'member-down'],
   pastState: 'was not replicating',
   diagnostic: 'disk',
+  states: ['no-leader'],
   inputs: 'standstillSeconds, bytes sent by the leader and received by the member, completed fsyncs',
   chart: 'behind',
   find: (context) => {
@@ -66,42 +69,84 @@ const headlines = {
   unknown: ' while the others advance',
 } as const;
 
+type ClusterStall = {
+  /** The leader, or the last one if it has stepped down. */
+  readonly leader: MemberView | undefined;
+  /** The followers that the evidence points at. */
+  readonly suspects: readonly (StallReason & { readonly member: MemberView })[];
+  /** The voters that the leader could replicate to. */
+  readonly followers: readonly MemberView[];
+};
+
+function locateStall(context: CauseContext): ClusterStall {
+  const {
+    members,
+    leader: { spans },
+    at,
+    commitsStalledSince = at,
+  } = context.view;
+  const leader =
+    findLeader(members) ?? members.find(({ id }) => id === spans.findLast((span) => span.id !== undefined)?.id);
+  const followers = members.filter((member) => member !== leader && member.role === 'follower');
+  const reasons = followers.map((member) => {
+    const reason = diagnoseStall(context, member, (at - commitsStalledSince) / 1000);
+    if (reason.kind !== undefined) return { member, ...reason };
+    // Status waits for the database, and the metrics page does not.
+    const text = 'it serves its metrics but no requests, as if its disk hangs';
+    return member.state.kind === 'hung' && { member, ...reason, text, steps: listDiskSteps(member) };
+  });
+  return { leader, followers, suspects: reasons.filter(isPresent) };
+}
+
 /** No follower stores the leader's entries, so nothing is committed. */
 function explainStalledCluster(context: CauseContext): PossibleCause {
-  const { members, leader, at, commitsStalledSince = at } = context.view;
-  const stallSeconds = (at - commitsStalledSince) / 1000;
-  const followers = members.filter(({ id, role }) => id !== leader.id && role === 'follower');
-  const reasons = followers.map((member) => ({ member, ...diagnoseStall(context, member, stallSeconds) }));
-  const conclusive = reasons.filter(({ kind }) => kind !== undefined);
-  const [first = reasons[0]] = conclusive;
-  const name = leader.name ?? 'the leader';
+  const stall = locateStall(context);
+  const { leader, suspects } = stall;
+  const name = leader?.label ?? 'the leader';
+  const [suspect] = suspects.length === 1 ? suspects : [];
+  const stalled = suspect && `${suspect.member.label} has stopped replicating`;
   const reason =
-    conclusive.length > 0
-      ? `too few members replicate from ${name}`
+    suspects.length > 0
+      ? (stalled ?? `too few members replicate from ${name}`)
       : `${name} is stalled, or too few members replicate from it`;
-  const leading = findLeader(members);
-  const soleVoter = context.view.quorum.voters === 1 ? leading : undefined;
+  const soleVoter = context.view.quorum.voters === 1 ? leader : undefined;
   return {
-    confidence: conclusive.length > 0 ? 'high' : 'medium',
+    confidence: suspects.some(({ kind }) => kind !== undefined) ? 'high' : 'medium',
     severity: 'critical',
     // No member lags when nothing is committed.
     chart: 'load',
-    headline: soleVoter
-      ? `No writes are committed: the disk of ${soleVoter.label} is probably stalled.`
-      : `No writes are committed: ${reason}.`,
-    brief: 'No writes are committed',
+    headline: `No writes are committed: ${soleVoter ? `the disk of ${name} is probably stalled` : reason}.`,
+    brief: stalled ?? 'No writes are committed',
     dont: 'restart a member until you know the cause',
     support: getFindings(context, ['nothing-committed']),
-    consequences: [...memberConsequences, 'no-new-entry', ...(soleVoter ? (['member-down'] as const) : [])],
+    consequences: [
+      ...memberConsequences,
+      'no-new-entry',
+      'quorum-lost',
+      ...(soleVoter ? [soleVoter] : suspects.map(({ member }) => member)).flatMap(({ id }) =>
+        getFindings(context, ['member-down'], id),
+      ),
+    ],
     evidence: [
       soleVoter && 'a single voter waits only for its own fsync',
-      ...conclusive.flatMap(({ member, text, evidence }) => [`${member.label}: ${text}`, ...evidence]),
+      ...suspects.flatMap(({ member, text, evidence }) => [`${member.label}: ${text}`, ...evidence]),
       detail(getFindings(context, ['nothing-committed'])[0]?.text),
     ],
-    steps: soleVoter
-      ? listDiskSteps(soleVoter)
-      : [...(first?.steps ?? []), ...(conclusive.length === 0 && leading ? listDiskSteps(leading) : [])],
+    steps: suspects.length > 0 ? [...new Set(suspects.flatMap(({ steps }) => steps))] : listOpenSteps(stall),
   };
+}
+
+/** Without a suspect, the fault is in what the followers share: the leader, or its links. */
+function listOpenSteps({ leader, followers }: ClusterStall): readonly Optional<Step>[] {
+  if (leader === undefined) return [peerRemedy];
+  if (followers.length === 0 || leader.state.kind === 'hung') return listDiskSteps(leader);
+  // A leader whose disk hangs cannot step down.
+  const hosts = seesLeader(leader.sample) === false ? followers : [leader, ...followers];
+  return [
+    `Check the network from ${leader.label} to ${joinLabels(followers)} in both directions, and the ${plural(hosts, 'disk')} of ${joinLabels(hosts)}`,
+    onHost(`on ${joinLabels(hosts)}`, 'etcdoc check', 'reads the metrics, process and log on that host'),
+    ...followers.map((member) => buildMtuPingStep(leader, member)),
+  ];
 }
 
 type StallReason = {
@@ -139,6 +184,13 @@ function diagnoseStall(context: CauseContext, member: MemberView, stallSeconds: 
     const text = 'small packets arrive, large ones do not (MTU)';
     return { kind: 'lost', text, evidence: [traffic], steps: steps.lost };
   }
+  // A leader that gets no response sends only heartbeats, which need no fsync.
+  if (isRespondingToLeader(context.moment, member.id, leader.id))
+    return {
+      kind: undefined,
+      evidence: [traffic],
+      steps: [...listLinkSteps(leader, member), ...steps.lost, ...steps.disk],
+    };
   if (fsyncs === 0) {
     const text = 'fdatasync hangs on its disk';
     return { kind: 'disk', text, evidence: [`${traffic}; no fsync has completed`], steps: steps.disk };
@@ -148,7 +200,7 @@ function diagnoseStall(context: CauseContext, member: MemberView, stallSeconds: 
 
 export const listMtuSteps = (leader: MemberView | undefined, member: MemberView): readonly Optional<Step>[] => [
   leader && buildMtuPingStep(leader, member),
-  'If that fails, lower the MTU of the tunnel or network interface between them',
+  leader && 'If that fails, lower the MTU of the tunnel or network interface between them',
 ];
 
 const listDiskSteps = (member: MemberView): readonly Step[] => [

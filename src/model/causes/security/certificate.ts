@@ -3,7 +3,7 @@ import { toList } from '../../../util/collections.ts';
 import { formatDuration, joinNames } from '../../../util/format.ts';
 import { capitalize } from '../../../util/strings.ts';
 import type { Commands } from '../../commands/commands.ts';
-import { isPresent, rotateCaAdvice, type Step } from '../../core/step.ts';
+import { isPresent, onHost, rotateCaAdvice, type Step } from '../../core/step.ts';
 import { groupTlsErrors } from '../../sample/connection-errors.ts';
 import type { EndpointSample, ErrorCode, TlsErrorCode } from '../../sample/sample.ts';
 import type { Finding } from '../../view/finding.ts';
@@ -295,8 +295,7 @@ const adviceByCode: Readonly<Record<TlsErrorCode, (context: TlsContext) => TlsAd
     isGuess: true,
     evidence: "the same CA signed the serving certificate and etcdoc's, and both are valid",
     steps: [
-      `If the CA was replaced, restart the affected members ${restartForCa}`,
-      peerCaCaution,
+      onHost('on an affected member', 'etcdoc check', 'shows whether the CA file changed after etcd started'),
       'If clients have a separate CA, pass a --cert from that CA',
     ],
   }),

@@ -3,14 +3,16 @@ import { capitalize, quoteShellArg } from '../../../util/strings.ts';
 import { listChecksTagged } from '../../checks/checks.ts';
 import type { CheckId } from '../../core/check-id.ts';
 import { hasNoQuota } from '../../core/reading.ts';
-import { prefixStep, type Step } from '../../core/step.ts';
+import { disruptive, prefixStep, type Step } from '../../core/step.ts';
 import { formatAlarm, isAlarmActive, listAlarmsExceptNospace } from '../../view/alarms.ts';
+import { canBeDefragmenting, describeDefragDuration } from '../../view/defrag-estimate.ts';
 import type { Finding } from '../../view/finding.ts';
 import { countToleratedFailures, listUnavailableVoters } from '../../view/quorum.ts';
 import { findQuotaMismatch, isBeyondRescue } from '../../view/quota.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type CauseContext, type CauseDefinition, detail, type PossibleCause } from '../cause-definition.ts';
 import {
+  checkOnHost,
   describeReading,
   findMaxReading,
   getFindings,
@@ -58,14 +60,14 @@ export const quotaExhausted: CauseDefinition = {
   },
 };
 
-const adviseDisarm = ({ commands }: CauseContext, overrideSteps: readonly Step[] | undefined) => ({
+const adviseDisarm = ({ commands }: CauseContext, overrideSteps: PossibleCause['steps'] | undefined) => ({
   headline: 'The database has space again, but etcd still rejects writes.',
   brief: 'etcd still rejects writes',
   evidence: ['the NOSPACE alarm stays active until it is disarmed'],
   steps: [...(overrideSteps ?? [commands.disarm('restores writes')]), detail('Keep watching the database size')],
 });
 
-function adviseRescue(context: CauseContext, member: MemberView, overrideSteps: readonly Step[] | undefined) {
+function adviseRescue(context: CauseContext, member: MemberView, overrideSteps: PossibleCause['steps'] | undefined) {
   const { commands, view } = context;
   const isAllLive = overrideSteps === undefined && isBeyondRescue(member, view);
   const reason = findFillReason(context, member);
@@ -241,15 +243,21 @@ function adviseOtherAlarm({ view }: CauseContext): readonly Step[] | undefined {
 }
 
 /** Steps to free space while voters are down and a normal defragmentation is unsafe. Undefined if all are up. */
-function adviseWithVotersDown({ view, commands }: CauseContext, isUrgent: boolean): readonly Step[] | undefined {
+function adviseWithVotersDown({ view, commands }: CauseContext, isUrgent: boolean): PossibleCause['steps'] | undefined {
   const down = listUnavailableVoters(view);
   if (down.length === 0) return undefined;
   const names = joinLabels(down);
   if (countToleratedFailures(view) < 0) return [`Bring ${names} back first: compaction needs quorum`];
+  const silent = down.filter((member) => canBeDefragmenting(view, member));
+  if (silent.length > 0)
+    return [
+      `Wait for ${joinLabels(silent)}, which is possibly defragmenting. That takes ${describeDefragDuration(view)}`,
+      ...silent.map(checkOnHost),
+    ];
   if (!isUrgent) return [`Bring ${names} back first, then compact and defragment`];
   const without = down.map(({ label }) => quoteShellArg(label)).join();
   const remark = `frees space on the other members and disarms the alarm; safer with ${names} back`;
-  return [commands.etcdoc(`rescue nospace --without ${without}`, remark)];
+  return [disruptive(commands.etcdoc(`rescue nospace --without ${without}`, remark))];
 }
 
 export const quotaDiffers: CauseDefinition = {

@@ -5,6 +5,7 @@ import { onHost } from '../../core/step.ts';
 import { measureMemberStreak } from '../../history/member-history.ts';
 import { formatObservedDuration } from '../../history/streak.ts';
 import { isDefragmenting } from '../../history/write-availability.ts';
+import { describeDefragDuration, maxDefragSeconds } from '../../view/defrag-estimate.ts';
 import type { Finding } from '../../view/finding.ts';
 import type { CauseContext, CauseDefinition } from '../cause-definition.ts';
 import { describeReading, getFindings, getSoleMember, listAffectedMembers } from '../evidence.ts';
@@ -47,16 +48,13 @@ export const defragmentation: CauseDefinition = {
       ],
       steps: [
         seconds < maxDefragSeconds
-          ? 'Wait for it to finish'
+          ? `Wait for it to finish. It takes ${describeDefragDuration(context.view)}`
           : onHost(first, 'etcdoc diagnose disk', 'it is taking unusually long'),
-        'If nobody started it by hand, find the scheduled job and run it during low traffic',
+        'RKE2 and K3s defragment at every start. If a scheduled job started it, run that job during low traffic',
       ],
     };
   },
 };
-
-/** After this long, a defragmentation no longer inhibits the alerts of its member. */
-const maxDefragSeconds = 300;
 
 export const isCausedByDefrag = (finding: Finding, context: CauseContext): boolean =>
   getFindings(context, ['defrag-in-flight'], finding.subject).length > 0 &&

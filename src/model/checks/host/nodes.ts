@@ -69,6 +69,13 @@ function estimateMaxDowntime(facts: Facts): number {
   return clamp(overdueFactor * median(durations), downtimeSeconds.min, downtimeSeconds.max);
 }
 
+/** The members that are down for a reboot and not overdue, whether or not the cluster can spare them. */
+export const listPlannedAbsences = (facts: Facts): readonly MemberView[] =>
+  facts.members.filter((member) => {
+    const reboot = findPlannedReboot(facts, member);
+    return reboot !== undefined && measureRebootSeconds(facts, reboot) <= estimateMaxDowntime(facts);
+  });
+
 /** Returns the reason why the cluster cannot spare a rebooting member, or undefined if it can. */
 export function findRebootBlocker(facts: Facts, { id }: MemberView): string | undefined {
   const others = facts.members.filter((other) => other.id !== id && !isLearner(other.sample));

@@ -1,5 +1,5 @@
 import { formatCount, formatDuration, joinLabels, plural } from '../../../util/format.ts';
-import { prefixStep, type Step } from '../../core/step.ts';
+import { confirmStep, prefixStep, type Step } from '../../core/step.ts';
 import { timings } from '../../core/timings.ts';
 import { caughtUpEntries, hasCaughtUp, measureLearnerWait, measureStall } from '../../history/member-history.ts';
 import type { Moment } from '../../history/moment.ts';
@@ -196,10 +196,9 @@ export const isJustAdded = (moment: Moment, id: string): boolean =>
 /** Removal comes second, because a member that is receiving its first snapshot also looks unstarted. */
 function buildUnstartedRemedy({ members }: Facts, { id }: MemberView, commands: CheckContext['commands']): Step {
   const start = 'Start etcd on that host with --initial-cluster-state existing.';
-  const leader = findLeader(members);
-  return leader === undefined
-    ? start
-    : commands.rescueMember(`${start} Only if the member is not needed, remove it`, id);
+  const removal = commands.rescueMember(`${start} Only if the member is not needed, remove it`, id);
+  // Only a leader's member list shows that the member has never started.
+  return confirmStep(removal, findLeader(members) !== undefined) ?? start;
 }
 
 /** Whether raft messages from the member have arrived recently, which proves that its etcd is running. */

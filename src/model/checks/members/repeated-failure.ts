@@ -12,6 +12,7 @@ export const repeatedFailureCheck: Check = {
   alertRemedy: 'Run etcdoc check on the host of this member. Do not stop another voter.',
   runbook: 'member-down',
   diagnostic: 'logs',
+  states: ['too-few-voters'],
   inputs: "each member's restarts and interruptions; the restart count and previous logs of a local member",
   evaluateMember: ({ id, state }, { moment }) => {
     const isLooping = state.kind === 'crash-looping';

@@ -57,7 +57,7 @@ export const endpointDownCheck: Check = {
 export const staleCheck: Check = {
   id: 'stale',
   title: 'stale data',
-  alertText: 'etcdoc has no current data',
+  alertText: 'there is no current data',
   alertRemedy: "Check the members and the network to them, then the daemon's CPU and memory limits.",
   runbook: 'etcdoc-cannot-see-the-cluster',
   states: ['unreachable'],

@@ -2,19 +2,20 @@ import { getOrCreate } from '../../../util/collections.ts';
 import { formatPerSecond, joinLabelsWithCommas } from '../../../util/format.ts';
 import { timings } from '../../core/timings.ts';
 import { isDowntime, listRecentEpisodes } from '../../history/episodes.ts';
+import { hadReconnected } from '../../history/link-evidence.ts';
 import type { Moment } from '../../history/moment.ts';
 import { evaluateQuery } from '../../metrics/evaluate-query.ts';
 import { createMetricContext } from '../../metrics/evaluation.ts';
 import { type MetricQuery, rate, shortWindow } from '../../metrics/query.ts';
 import { findSilentLinks } from '../../metrics/silent-links.ts';
 import { findBreachedLevel } from '../../metrics/thresholds.ts';
-import { listSeries } from '../../sample/metric-set.ts';
 import type { MemberSample } from '../../sample/sample.ts';
 import { sumSeries } from '../../sample/series-index.ts';
 import type { Facts } from '../../view/facts.ts';
 import { getCurrentState } from '../../view/member-state.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type Check, type CheckContext, type CheckFinding, lacksMetrics, listMissingMetrics } from '../check.ts';
+import { checkUnlistedPeers } from './unlisted-peers.ts';
 
 const windowSeconds = 60;
 /** A single lost message does not mean that the connection is broken. */
@@ -32,15 +33,17 @@ export const peerDisconnectedCheck: Check = {
   diagnostic: 'network',
   chart: 'round-trip',
   inputs:
-    'etcd_network_active_peers, etcd_network_peer_sent_failures_total and the link heartbeats in etcd_network_peer_received_bytes_total, for listed members',
+    'etcd_network_active_peers, etcd_network_peer_sent_failures_total and the link heartbeats in etcd_network_peer_received_bytes_total',
   // Failed sends per second (etcd mixin etcdMembersDown).
   levels: { warning: 0.01 },
   forSeconds: 5,
   clearSeconds: 10,
   evaluateMember: (member, context, facts) =>
     checkConnections(context.moment, member, facts) ??
+    checkLeaderContact(member, facts) ??
     checkHeartbeats(context.moment, member, facts) ??
-    checkSends(member, facts, context),
+    checkSends(member, facts, context) ??
+    checkUnlistedPeers(context.moment, member, facts),
   unmeasured: (facts) => (facts.members.length < 2 ? [] : listMissingMetrics(facts)),
   isInconclusive: lacksMetrics,
 };
@@ -50,13 +53,12 @@ export const peerRemedy =
 
 /** Considers only listed peers, because a removed peer keeps its series until the member restarts. */
 function checkConnections(moment: Moment, member: MemberView, { members }: Facts): CheckFinding | undefined {
-  if (!member.sample.metrics || wasDown(moment, member.id, timings.reconnectSeconds)) return undefined;
-  const disconnected = listSeries(member.sample.metrics.set, 'etcd_network_active_peers').flatMap(
-    ({ labels, value }) => {
-      const peer = members.find(({ id, role }) => id === labels.Remote && role !== 'unstarted');
-      const isReconnecting = peer && peer.access !== 'down' && wasDown(moment, peer.id, timings.reconnectSeconds);
-      return value === 0 && peer && !isReconnecting ? [peer] : [];
-    },
+  if (member.lostPeers === undefined || wasDown(moment, member.id, timings.reconnectSeconds)) return undefined;
+  const disconnected = members.filter(
+    ({ id, role, access }) =>
+      member.lostPeers?.includes(id) &&
+      role !== 'unstarted' &&
+      (access === 'down' || !wasDown(moment, id, timings.reconnectSeconds)),
   );
   if (disconnected.length === 0) return undefined;
   const alive = disconnected.filter(({ access }) => access !== 'down');
@@ -71,6 +73,16 @@ function checkConnections(moment: Moment, member: MemberView, { members }: Facts
     text: `no connection to ${joinLabelsWithCommas(disconnected)}${alive.length > 0 ? '' : ', which etcdoc cannot reach either'}`,
     remedy: peerRemedy,
     source: 'etcd_network_active_peers',
+  };
+}
+
+function checkLeaderContact({ isUnheard }: MemberView, { leader }: Facts): CheckFinding | undefined {
+  if (!isUnheard) return undefined;
+  return {
+    severity: 'warning',
+    text: `its messages do not reach the leader ${leader.name}`,
+    remedy: peerRemedy,
+    source: "the leader's etcd_network_peer_received_bytes_total",
   };
 }
 
@@ -108,7 +120,8 @@ const isSlow = (member: MemberSample | undefined): boolean =>
 
 /** Reports peers that are up, but to which sends fail. */
 function checkSends(member: MemberView, facts: Facts, { moment, thresholds }: CheckContext): CheckFinding | undefined {
-  if (!member.sample.metrics) return undefined;
+  const page = member.sample.metrics;
+  if (!page) return undefined;
   const context = createMetricContext(moment, member.sample, windowSeconds);
   let worst = 0;
   const peers = facts.members.filter((peer) => {
@@ -120,7 +133,8 @@ function checkSends(member: MemberView, facts: Facts, { moment, thresholds }: Ch
       ...context,
       pageSpan: () => context.pageSpan(shortWindow),
     });
-    if (recent.value === 0) return false;
+    const from = page.mono - (recent.windowSeconds ?? 0) * 1000;
+    if (recent.value === 0 || (page.relay && !hadReconnected(moment, from, [member.id, peer.id]))) return false;
     worst = Math.max(worst, value);
     return true;
   });

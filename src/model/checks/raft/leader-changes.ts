@@ -90,7 +90,7 @@ export const leaderLostCheck: Check = {
       threshold: minLeaderLosses,
       unit: 'count',
       text: `lost the leader ${formatTimes(losses.count)} in ${formatDuration(Math.round(losses.seconds))} while the other members did not`,
-      remedy: `Set the same --heartbeat-interval and --election-timeout ${inEtcdArg} on all members. If they already match, check this member's network.`,
+      remedy: `Check this member's network and CPU, and compare its --heartbeat-interval and --election-timeout ${inEtcdArg} with the leader's.`,
       source: 'etcd tuning guide: use the same values on all members',
     };
   },

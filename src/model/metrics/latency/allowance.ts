@@ -36,6 +36,8 @@ const bulkLimit = { share: 0.2, factor: 5, seconds: 0.1 };
 
 /** etcd's default election timeout. */
 const stallSeconds = 1;
+/** Ordinary disks stall for that long less than once in 20,000 operations. */
+const minStalls = 3;
 
 type AllowanceContext = {
   /** The normal operations of each other voter. */
@@ -54,8 +56,8 @@ export function allowDurations(levels: Levels, { listPeers, hasHarm, recent }: A
     // If the threshold is inside a bucket, only the mean shows on which side the operations are.
     if (bound < warning && (index < findBound(period, warning) || period.sum <= warning * period.total))
       return undefined;
-    if ((hasHarm && bound >= stallSeconds) || isPersistentBreach(usual, recent, index, levels))
-      return { share: 1e-6, isHarmful: true };
+    const hasStalls = bound >= stallSeconds && (hasHarm || (period.above[index] ?? 0) >= minStalls);
+    if (hasStalls || isPersistentBreach(usual, recent, index, levels)) return { share: 1e-6, isHarmful: true };
     const peerLimit = peerLimits[index] ?? getPeerLimit(listPeers(), bound);
     peerLimits[index] = peerLimit;
     // A tail that does not usually reach the p99 is tolerated, even if the peers have none.

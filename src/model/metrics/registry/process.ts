@@ -60,7 +60,7 @@ export const resourceMetrics = {
     leak: {
       minGrowth: 5000,
       likelyCause: 'a client has stopped reading its watches',
-      remedy: 'Restart that client, and change it to read or cancel its watches',
+      remedy: 'Change that client to read or cancel its watches',
       diagnostic: 'clients',
     },
     help: 'Events that wait to be sent to watchers.',
@@ -72,7 +72,7 @@ export const resourceMetrics = {
     leak: {
       minGrowth: 200,
       likelyCause: 'a client opens watch streams and never closes them',
-      remedy: 'Restart that client, and change it to close or share its watch streams',
+      remedy: 'Change that client to close or share its watch streams',
       diagnostic: 'clients',
     },
     help: 'Open watch streams. One stream can carry many watchers.',
@@ -84,7 +84,7 @@ export const resourceMetrics = {
     leak: {
       minGrowth: 200,
       likelyCause: 'a client opens connections and never closes them',
-      remedy: 'Restart that client, and change it to reuse one connection',
+      remedy: 'Change that client to reuse one connection',
       diagnostic: 'clients',
     },
     help: 'Open files and connections of the etcd process.',
@@ -108,7 +108,7 @@ export const resourceMetrics = {
     leak: {
       minGrowth: 2000,
       likelyCause: 'requests or streams start but never finish',
-      remedy: 'Restart the client that opens them, and give its requests a timeout',
+      remedy: 'Find the client that opens them, and give its requests a timeout',
       diagnostic: 'clients',
     },
     help: 'Goroutines of the etcd process.',

@@ -111,7 +111,7 @@ export const requestMetrics = {
     leak: {
       minGrowth: 500,
       likelyCause: 'a client opens watches and never cancels them',
-      remedy: 'Restart that client, and change it to cancel or reuse its watches',
+      remedy: 'Change that client to cancel or reuse its watches',
       diagnostic: 'clients',
     },
     unit: 'count',

@@ -1,0 +1,100 @@
+import { describe, expect, test } from 'vitest';
+import { planRescue } from '../../../src/model/actions/rescue.ts';
+import { formatStep } from '../../../src/model/core/step.ts';
+import type { PortState } from '../../../src/model/sample/peer-port-sample.ts';
+import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
+import { isDisruptive } from '../../oracle/judge.ts';
+import { makeHostSample, makePage, toMemberId } from '../samples.ts';
+import { incidents } from './incidents.ts';
+import { type MemberPlans, makeView, simulateSamples, simulateView } from './views.ts';
+
+test('only a certain cause advises a restart, a replacement or --without', () => {
+  const causes = Object.values(incidents).flatMap((cases) => cases.flatMap((samples) => makeView(samples).causes));
+  const disruptive = causes.filter(({ next }) => next.map(formatStep).some(isDisruptive));
+  expect(disruptive.length).toBeGreaterThan(3);
+  expect(disruptive.filter(({ confidence }) => confidence !== 'high').map(({ headline }) => headline)).toEqual([]);
+});
+
+describe('a silent member on a host that is up', () => {
+  const status = {
+    errors: [`memberID:${BigInt(`0x${toMemberId('a')}`)} alarm:NOSPACE `],
+    dbSizeBytes: 2 ** 31,
+    dbInUseBytes: 2 ** 30,
+  };
+  function describeAdvice(seconds: number, state: PortState): string {
+    const samples = simulateSamples(seconds, (at) => ({
+      a: { status },
+      b: { status },
+      c: at < 10 ? { status } : 'hung',
+    }));
+    const view = makeView(
+      samples.map((sample) => {
+        const peerPort = { at: sample.at, url: 'https://c:2380', state, clientState: state };
+        return { ...sample, members: sample.members.map((one) => (one.status ? one : { ...one, peerPort })) };
+      }),
+    );
+    return JSON.stringify([
+      view.causes.map(({ headline, next }) => [headline, next.map(formatStep)]),
+      planRescue(view),
+    ]);
+  }
+
+  test('is possibly defragmenting, and gets time for that', () => {
+    const advice = describeAdvice(40, 'answers');
+    expect(advice).toMatch(/possibly defragmenting.*on c: etcdoc check.*takes about 15s/);
+    expect(advice).not.toMatch(/--without|rescue member|Restart/);
+  });
+
+  test.each([
+    [40, 'silent'],
+    [320, 'answers'],
+  ] as const)('is not after %i s if its peer port is in the state %s', (seconds, state) => {
+    expect(describeAdvice(seconds, state)).not.toContain('defragmenting');
+    expect(describeAdvice(seconds, state)).toContain('--without c');
+  });
+});
+
+test.each(['hung', 'down'] as const)('a member that is %s gets the steps while another one reboots', (c) => {
+  const node = { cordoned: true };
+  const plans: MemberPlans = (at) => ({
+    b: at < 10 ? { node } : { node, status: false, page: false },
+    c: at < 20 ? {} : c,
+    d: {},
+    e: {},
+  });
+  const { headline, do: steps, goOn } = getDiagnosis(simulateView(40, plans));
+  expect(headline).toMatch(/^c is (not responding|down) while b reboots\.$/);
+  expect(goOn?.text).toMatch(/^Bring c back/);
+  expect(steps.map(formatStep).join()).not.toMatch(/\bb\b/);
+});
+
+test('equal flags withdraw the guess that the timeouts differ', () => {
+  const samples = simulateSamples(20, (at) => ({
+    c: { page: makePage(at, { etcd_server_leader_changes_seen_total: 1 + at / 2 }) },
+  }));
+  expect(getDiagnosis(makeView(samples)).headline).toContain('timeouts');
+  const withFlags = samples.map((sample) => ({
+    ...sample,
+    members: sample.members.map((one) => ({ ...one, flags: {} })),
+  }));
+  expect(getDiagnosis(makeView(withFlags)).headline).toMatch(/^c: lost the leader/);
+});
+
+describe('packet loss', () => {
+  const isSuspected = (seconds: number, getRtt: (at: number) => number, isOnMember = true) =>
+    simulateView(seconds, (at) => ({
+      a: isOnMember ? { host: makeHostSample(at) } : {},
+      c: { status: { rttSeconds: getRtt(at) } },
+    })).causes.some(({ cause }) => cause === 'slow-network');
+  const lossy = (at: number) => (at < 40 && at % 6 === 2 ? 0.21 : 0.002);
+
+  test('is suspected until the retransmissions stop', () => {
+    expect([8, 40, 52].map((seconds) => isSuspected(seconds, lossy))).toEqual([false, true, false]);
+  });
+
+  test('is not suspected for a distant member, for other delays, or from a laptop', () => {
+    expect(isSuspected(40, () => 0.21)).toBe(false);
+    expect(isSuspected(40, (at) => (at * 0.0537) % 0.7)).toBe(false);
+    expect(isSuspected(40, lossy, false)).toBe(false);
+  });
+});
