@@ -7,6 +7,7 @@ import { isMonitoring } from '../../system/guarded-fs/deferred-fs.ts';
 import { isDue } from '../../util/time.ts';
 import type { ConfiguredPeers } from '../discovery/candidate.ts';
 import { createLocalHosts } from '../host/local-hosts.ts';
+import { createRetransmissionCounter } from '../host/retransmissions.ts';
 import { watchLocalNode } from '../local-node/watch-node.ts';
 import { createScraper } from '../metrics/scrape.ts';
 import { createPeerHosts, openPeerDaemons } from '../peer-daemons/peer-daemons.ts';
@@ -239,6 +240,7 @@ async function addProbes(context: PollContext, polled: ClusterSample): Promise<C
   let sample = await context.explainRejections(polled, context.tls.current());
   sample = await context.addPeerPorts(sample);
   sample = await context.addLocalHosts(sample);
+  sample = await context.addRetransmissions(sample);
   return context.addPeerHosts?.(sample) ?? sample;
 }
 
@@ -345,6 +347,7 @@ function createContext(
     readLock: createLockReader(),
     content: createClusterContent(connection, !statusOnly, options.followsPods),
     addLocalHosts: createLocalHosts(connection, statusOnly ? undefined : watchLocalNode(connection, signal)),
+    addRetransmissions: createRetransmissionCounter(),
     addPeerHosts: peerDaemons && createPeerHosts(peerDaemons),
     addFlags: createStartFlags(scraper.readText),
     addPeerPorts: createPeerPorts(connection, signal, statusOnly),

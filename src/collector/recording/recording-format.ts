@@ -2,6 +2,7 @@ import * as z from 'zod';
 import type { LeaseClock, MaintenanceLock } from '../../model/sample/lock-sample.ts';
 import type { MetricSet } from '../../model/sample/metric-set.ts';
 import * as samples from '../../model/sample/sample.ts';
+import type { TcpSample } from '../../model/sample/tcp-sample.ts';
 import { maxTextLength } from '../../text/shorten.ts';
 import { autoDiagnosticsSchema } from './diagnostic-schemas.ts';
 import {
@@ -78,6 +79,8 @@ const linearizable = z.object({
   error: recordedError.optional(),
 } satisfies FieldSchemas<samples.LinearizableSample>);
 
+const tcp = z.object({ sent: zUnsigned, retransmitted: zUnsigned } satisfies FieldSchemas<TcpSample>);
+
 const leaseClock = z.object({ ms: zTime, at: zTime } satisfies FieldSchemas<LeaseClock>);
 
 const member = z.object({
@@ -94,6 +97,7 @@ const member = z.object({
   tunnelError: recordedError.optional(),
   linearizable: linearizable.optional(),
   isReadOverdue: z.boolean().optional(),
+  tcp: tcp.optional(),
   announcedIndex: zUnsigned.optional(),
   leaseClock: leaseClock.optional(),
   servingCertNotAfter: zTime.optional(),

@@ -5,6 +5,7 @@ import { findOngoingEpisode, isDowntime, listEpisodes } from './episodes.ts';
 import type { Moment } from './moment.ts';
 import { getPageSpanBetween, sumIncrease } from './page-span.ts';
 import { getProcessAge } from './process-start.ts';
+
 /**
  * When a member last came back, in monotonic ms. Peers need a moment to reconnect after that. A relayed page can be
  * much older than its sample, so compare this with the page's own time.

@@ -68,7 +68,7 @@ function findWeakness(member: MemberView): VoterProblem | undefined {
   const { starvation, isFlapping, hasSlowReads, leaderLosses, sample } = member;
   const minor = { isTransient: true, isMinor: true };
   if (member.isUnheard) return { ...minor, text: 'does not reach the leader' };
-  if (member.packetLoss) return { ...minor, text: 'possibly loses packets' };
+  if (member.packetLoss) return { ...minor, text: `${member.packetLoss.isMeasured ? '' : 'possibly '}loses packets` };
   if (starvation?.isHarmful) return { ...minor, text: describeStarvation(starvation) };
   if (isFlapping) return { ...minor, text: 'keeps dropping out' };
   if (hasSlowReads) return { ...minor, text: 'serves reads slowly' };

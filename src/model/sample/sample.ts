@@ -5,6 +5,7 @@ import type { StartFault, SupervisorSample } from './local-node.ts';
 import type { LeaseClock, LockProblem, MaintenanceLock } from './lock-sample.ts';
 import type { MetricSet } from './metric-set.ts';
 import type { PeerPortSample, PeerTlsSample } from './peer-port-sample.ts';
+import type { TcpSample } from './tcp-sample.ts';
 import type { WritesSample } from './writes-sample.ts';
 
 export const maxPolledMembers = 100;
@@ -169,6 +170,8 @@ export type MemberSample = {
   readonly linearizable?: LinearizableSample | undefined;
   /** A newer linearizable read has had no response for a second. */
   readonly isReadOverdue?: boolean | undefined;
+  /** Measured only after a late response, and only on the host of another member. */
+  readonly tcp?: TcpSample | undefined;
   /** The raft index at which the member last announced its start, if the local WAL has that entry. */
   readonly announcedIndex?: number | undefined;
   /** Only an action reads this, because it takes a write. */

@@ -11,7 +11,7 @@ import { withLevel } from '../metrics/read-metric.ts';
 import { metricRegistry } from '../metrics/registry.ts';
 import { pastAbsences } from '../sample/absence.ts';
 import { getUniqueLabel, isLearner } from '../sample/access.ts';
-import { findLastPacketLoss } from './packet-loss.ts';
+import { findLastPacketLoss, findPacketLoss } from './packet-loss.ts';
 
 /** Something that made requests slow or fail until `endedAt` (wall ms). `text` is a clause: "cp-2 was down". */
 export type Disturbance = { readonly text: string; readonly endedAt: number };
@@ -61,9 +61,7 @@ function listDisturbances(moment: Moment, id: string): readonly Disturbance[] {
     const endedAt = Math.min((elected ?? moment).at, start.at + timings.failoverSeconds * 1000);
     return { text: 'the leader was failing over', endedAt };
   });
-  const lossy = members.flatMap((member) => findLastPacketLoss(moment, member.id, afterEffectSeconds) ?? []);
-  if (!lossy.includes(moment))
-    episodes.push(...lossy.map(({ at }) => ({ text: 'packets were possibly lost', endedAt: at })));
+  episodes.push(...listEndedPacketLosses(moment));
   // A removed member has no episodes.
   const [previous, current] = moment
     .changes('leader')
@@ -73,6 +71,15 @@ function listDisturbances(moment: Moment, id: string): readonly Disturbance[] {
     episodes.push({ text: 'the leader was failing over', endedAt: current.at });
   const recovery = moment.changes('writes').findLast((_, index, changes) => changes[index - 1]?.value === 'fail');
   return recovery ? [...episodes, { text: 'writes failed', endedAt: recovery.at }] : episodes;
+}
+
+function listEndedPacketLosses(moment: Moment): readonly Disturbance[] {
+  const losses = moment.sample.members.flatMap(({ id }) => {
+    const last = findLastPacketLoss(moment, id, afterEffectSeconds);
+    if (last === undefined) return [];
+    return { text: `packets were ${findPacketLoss(last, id)?.isMeasured ? '' : 'possibly '}lost`, endedAt: last.at };
+  });
+  return losses.some(({ endedAt }) => endedAt === moment.at) ? [] : losses;
 }
 
 /** Whether the time after the disturbance breaches the default threshold by itself. A gauge has no window. */

@@ -1,24 +1,54 @@
+import { sumBy } from '../../util/math.ts';
 import { isUnheardSince } from '../history/link-evidence.ts';
 import type { ColumnDefinition, Moment } from '../history/moment.ts';
 import { isOnThisHost } from '../sample/access.ts';
 import { findLeaderSample } from '../sample/raft-status.ts';
 import type { MemberSample } from '../sample/sample.ts';
+import { isLossy, type TcpSample } from '../sample/tcp-sample.ts';
 import { delayWindowSeconds, listRetransmittedPolls, retransmitSeconds } from './response-delays.ts';
-/** The signs that a member's network loses packets. etcd has no metric for that, so it remains a guess. */
-export type PacketLoss = {
-  /** The polls in which a response was late by a TCP retransmission timeout. */
-  readonly latePolls: number;
-  readonly polls: number;
-  readonly delaysRaft: boolean;
-};
 
-/** The guess is withdrawn after this long without a sign. */
+/** The evidence that the network to a member loses packets. */
+export type PacketLoss =
+  | (TcpSample & { readonly isMeasured: true })
+  | {
+      readonly isMeasured: false;
+      /** The polls in which a response was late by a TCP retransmission timeout. */
+      readonly latePolls: number;
+      readonly polls: number;
+      readonly delaysRaft: boolean;
+    };
+
+/** The loss is over after this long without a sign. */
 const quietSeconds = 10;
 /** A disk stall can happen to last as long as a retransmission, so two late polls need more signs than three. */
 const minSigns = { twoLate: 6, moreLate: 4 };
 
+/** A short interruption of a link also causes a few retransmissions. */
+const minMeasured = { polls: 3, retransmissions: 6 };
+
+export const findPacketLoss = (moment: Moment, id: string): PacketLoss | undefined =>
+  measurePacketLoss(moment, id) ?? guessPacketLoss(moment, id);
+
+function measurePacketLoss(moment: Moment, id: string): PacketLoss | undefined {
+  const { intervalSeconds } = moment.sample;
+  const isPollLossy = moment.column(retransmissionColumn, id);
+  const wasLossy = ({ sampleNumber }: Moment) => isPollLossy.at(sampleNumber) === 1;
+  if (moment.findLast(wasLossy, Math.max(quietSeconds, intervalSeconds)) === undefined) return undefined;
+  const polls = moment.past(Math.max(delayWindowSeconds, (minMeasured.polls + 1) * intervalSeconds));
+  const measured = polls.slice(polls.findIndex(wasLossy)).flatMap((past) => past.member(id)?.tcp ?? []);
+  const total = {
+    sent: sumBy(measured, (tcp) => tcp.sent),
+    retransmitted: sumBy(measured, (tcp) => tcp.retransmitted),
+  };
+  if (measured.filter(isLossy).length < minMeasured.polls || total.retransmitted < minMeasured.retransmissions)
+    return undefined;
+  return isLossy(total) ? { ...total, isMeasured: true } : undefined;
+}
+
+const retransmissionColumn: ColumnDefinition = (moment, id) => Number(isLossy(moment.member(id)?.tcp));
+
 /** Unless etcdoc runs on a member's host, raft must be delayed too, because the loss could be on etcdoc's side. */
-export function findPacketLoss(moment: Moment, id: string): PacketLoss | undefined {
+function guessPacketLoss(moment: Moment, id: string): PacketLoss | undefined {
   const late = listRetransmittedPolls(moment, id);
   if (!late.some((past) => moment.secondsSince(past) <= 2 * quietSeconds)) return undefined;
   const polls = moment.past(delayWindowSeconds);
@@ -29,13 +59,13 @@ export function findPacketLoss(moment: Moment, id: string): PacketLoss | undefin
   const isOngoing = signs.some((past) => moment.secondsSince(past) <= quietSeconds);
   if (signs.length < Math.max(late.length > 2 ? minSigns.moreLate : minSigns.twoLate, polls.length / 4) || !isOngoing)
     return undefined;
-  return { latePolls: late.length, polls: polls.length, delaysRaft: delayed.length > 0 };
+  return { isMeasured: false, latePolls: late.length, polls: polls.length, delaysRaft: delayed.length > 0 };
 }
 
 /** The last moment within `seconds` at which the member seemed to lose packets. */
 export function findLastPacketLoss(moment: Moment, id: string, seconds: number): Moment | undefined {
-  const isLossy = moment.column(lossColumn, id);
-  return moment.findLast(({ sampleNumber }) => isLossy.at(sampleNumber) === 1, seconds);
+  const hasLoss = moment.column(lossColumn, id);
+  return moment.findLast(({ sampleNumber }) => hasLoss.at(sampleNumber) === 1, seconds);
 }
 
 const lossColumn: ColumnDefinition = (moment, id) => Number(findPacketLoss(moment, id) !== undefined);

@@ -2,6 +2,8 @@ import type { ColumnDefinition, Moment } from '../history/moment.ts';
 import { getPageSpan, sumIncrease } from '../history/page-span.ts';
 import { findStalledScrapeUrl, isOnThisHost } from '../sample/access.ts';
 import type { MemberSample } from '../sample/sample.ts';
+import { isLossy } from '../sample/tcp-sample.ts';
+
 export const delayWindowSeconds = 30;
 /** Linux retransmits after 200 ms, and then after multiples of that. */
 export const retransmitSeconds = 0.2;
@@ -40,7 +42,7 @@ const responseTimes: readonly ((member: MemberSample) => number | undefined)[] =
   ({ metrics }) => (metrics?.relay ? undefined : metrics?.seconds),
 ];
 
-/** 1 if a response was late by a retransmission timeout, -1 if it was late by another time, and otherwise 0. */
+/** 1 if a response was late by a retransmission, -1 if it was late for another reason, and otherwise 0. */
 const delayColumn: ColumnDefinition = (moment, id) => {
   const member = moment.member(id);
   if (member === undefined || isOnThisHost(member)) return 0;
@@ -54,10 +56,10 @@ const delayColumn: ColumnDefinition = (moment, id) => {
     return delay < minDelaySeconds ? [] : delay;
   });
   if (delays.length === 0) return 0;
-  return delays.some(isRetransmission) ? 1 : -1;
+  return (member.tcp ? isLossy(member.tcp) : delays.some(isRetransmission)) ? 1 : -1;
 };
 
-/** The timer adds the RTT, and is rounded up to the kernel's next tick. */
+/** Guesses from the delay if the kernel's count is missing. The timer adds the RTT, and is rounded up to a tick. */
 function isRetransmission(seconds: number): boolean {
   const count = Math.floor((seconds + 0.005) / retransmitSeconds);
   return count > 0 && seconds - count * retransmitSeconds <= 0.025 + count * 0.01;

@@ -4,10 +4,10 @@ import { getWorstSeverity, isBreached } from '../../core/severity.ts';
 import { pickHealthySuccessor } from '../../maintenance/successor.ts';
 import type { Confidence } from '../../view/cause.ts';
 import type { Finding } from '../../view/finding.ts';
+import { findLastPacketLoss } from '../../view/packet-loss.ts';
 import { isVoter } from '../../view/quorum.ts';
 import { listLatePolls, listRetransmittedPolls } from '../../view/response-delays.ts';
 import { guessShortage, measureCpuWait, minCpuWaitSeconds, type Shortage } from '../../view/shortage.ts';
-import type { Starvation } from '../../view/starvation.ts';
 import type { MemberView } from '../../view/view.ts';
 import {
   type CauseContext,
@@ -54,7 +54,7 @@ function explainSlowResponses(context: CauseContext): PossibleCause | undefined 
   const symptoms = getFindings(context, [...slowRequestChecks, 'linearizable-read']).filter(
     ({ severity }) => severity !== 'info',
   );
-  if (symptoms.length === 0 || hasBetterExplanation(context)) return undefined;
+  if (symptoms.length === 0 || hasBetterExplanation(context) || looksLikePacketLoss(context)) return undefined;
   const polls = moment.past(lateWindowSeconds).length;
   const countLate = ({ id }: MemberView) => listLatePolls(moment, id, lateWindowSeconds).length;
   const member = getSoleMember(view.members.filter((one) => countLate(one) >= Math.max(2, polls / 3)));
@@ -92,7 +92,7 @@ type StarvedMember = {
 function assessMember(context: CauseContext, member: MemberView): StarvedMember | undefined {
   const { moment } = context;
   const { id, sample, starvation } = member;
-  if (starvation === undefined || looksLikePacketLoss(context, starvation)) return undefined;
+  if (starvation === undefined || (!starvation.isMeasured && looksLikePacketLoss(context))) return undefined;
   const { shortage, isMeasured, isWeak, isSlowNow } = starvation;
   const diskFindings = getFindings(context, diskChecks, id);
   if (diskFindings.length > 0 && !shortage.explainsDiskLatency) return undefined;
@@ -111,8 +111,10 @@ function assessMember(context: CauseContext, member: MemberView): StarvedMember 
 }
 
 /** Lost packets make responses slow too, and those of all members if this host loses them. */
-const looksLikePacketLoss = ({ moment, view }: CauseContext, { isMeasured }: Starvation): boolean =>
-  !isMeasured && view.members.some(({ id }) => listRetransmittedPolls(moment, id).length > 0);
+const looksLikePacketLoss = ({ moment, view }: CauseContext): boolean =>
+  view.members.some(
+    ({ id }) => listRetransmittedPolls(moment, id).length > 0 || findLastPacketLoss(moment, id, lateWindowSeconds),
+  );
 
 const findTimeouts = (context: CauseContext, { id, sample }: MemberView, isTimingOut: boolean): Finding[] => [
   ...(isTimingOut ? getFindings(context, ['member-down'], id) : []),

@@ -23,3 +23,6 @@ const formatPeerAddress = (member: MemberView): string => `${getPeerHost(member)
 
 export const suggestPeerProbe = (member: MemberView, remark?: string): CommandStep =>
   onHost('from the other members', `nc -vz ${formatPeerAddress(member)}`, remark);
+
+export const pingForLoss = (from: MemberView | undefined, member: MemberView): CommandStep =>
+  onHost(from ?? 'from another member', `ping -c 50 -i 0.2 ${getPeerHost(member)}`, 'shows the packet loss');

@@ -11,6 +11,7 @@ import type { MemberView } from '../../view/view.ts';
 import { type CauseContext, detail, type PossibleCause } from '../cause-definition.ts';
 import { getFindings, pickLeaderOrVoter } from '../evidence.ts';
 import { listFirewallSteps, suggestPeerProbe } from './firewall-steps.ts';
+
 /**
  * The member reaches its peers, but none reaches it. Either it does not listen on its peer URL, or a firewall drops one
  * direction. etcdoc's probe of the peer port distinguishes the two.

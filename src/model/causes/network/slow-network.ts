@@ -4,6 +4,7 @@ import type { Reading } from '../../core/reading.ts';
 import { isBreached } from '../../core/severity.ts';
 import { onHost } from '../../core/step.ts';
 import { isOnThisHost } from '../../sample/access.ts';
+import type { PacketLoss } from '../../view/packet-loss.ts';
 import { countsTowardsQuorum, getBestCaseMargin } from '../../view/quorum.ts';
 import type { MemberView } from '../../view/view.ts';
 import {
@@ -14,6 +15,7 @@ import {
   slowMemberChecks,
 } from '../cause-definition.ts';
 import { findMaxIfHealthy, getFindings, getSoleMember } from '../evidence.ts';
+import { pingForLoss } from './firewall-steps.ts';
 
 type Link = { readonly from: MemberView; readonly to: MemberView; readonly rtt: Reading };
 
@@ -24,7 +26,7 @@ export const slowNetwork: CauseDefinition = {
   isInferred: true,
   outranks: ['learner-stalled', 'leader-flapping'],
   diagnostic: 'network',
-  inputs: 'peer RTT of every pair of members, walFsyncP99; response times and raft lag',
+  inputs: 'peer RTT of every pair of members, walFsyncP99; TCP retransmissions, response times and raft lag',
   chart: 'round-trip',
   find: (context) => {
     const lossy = context.view.members.filter(({ packetLoss }) => packetLoss !== undefined);
@@ -71,30 +73,29 @@ function explainPacketLoss(context: CauseContext, lossy: readonly MemberView[]):
   const local = getSoleMember(context.view.members.filter(({ sample }) => isOnThisHost(sample)));
   const suspects = lossy.length > 1 && local ? [local] : lossy;
   const path = local && lossy.length === 1 ? `between ${local.label} and` : 'to and from';
+  const isMeasured = lossy.some(({ packetLoss }) => packetLoss?.isMeasured);
   return {
     about: getSoleMember(suspects),
-    confidence: 'medium',
+    confidence: isMeasured ? 'high' : 'medium',
     severity: 'warning',
-    title: 'possible packet loss',
-    headline: `The network ${path} ${joinLabels(suspects)} possibly loses packets.`,
+    title: isMeasured ? 'packet loss' : 'possible packet loss',
+    headline: `The network ${path} ${joinLabels(suspects)} ${isMeasured ? '' : 'possibly '}loses packets.`,
     effect: 'Reads and writes work, but some are slow.',
     holdsVoters: true,
     support: [],
     consequences: [...slowMemberChecks, 'peer-rtt-p99'],
-    evidence: [
-      ...lossy.map(
-        ({ label, packetLoss }) =>
-          `${packetLoss?.latePolls} of ${packetLoss?.polls} polls of ${label} were late by a TCP retransmission timeout`,
-      ),
-      lossy.some(({ packetLoss }) => packetLoss?.delaysRaft) && 'raft messages were delayed in the same period',
-    ],
+    evidence: lossy.flatMap(({ label, packetLoss }) => (packetLoss ? describePacketLoss(label, packetLoss) : [])),
     steps: [
-      ...lossy.map((member) =>
-        onHost(local ?? 'from another member', `ping -c 50 -i 0.2 ${getPeerHost(member)}`, 'shows the loss'),
-      ),
+      ...lossy.map((member) => pingForLoss(local, member)),
       ...suspects.map((member) => onHost(member, 'ip -s link; ss -ti', 'look for errors, drops and retransmits')),
     ],
   };
+}
+
+function describePacketLoss(label: string, loss: PacketLoss): string {
+  if (loss.isMeasured) return `this host retransmitted ${loss.retransmitted} of ${loss.sent} TCP segments to ${label}`;
+  const raft = loss.delaysRaft ? ', and raft messages were delayed too' : '';
+  return `${loss.latePolls} of ${loss.polls} polls of ${label} were late by a TCP retransmission timeout${raft}`;
 }
 
 /** Both ends must be up, because a member keeps reporting the RTT of a peer that is down. */

@@ -1,0 +1,8 @@
+/** The data segments that this host has sent to a member since the previous sample. Stalled connections do not count. */
+export type TcpSample = { readonly sent: number; readonly retransmitted: number };
+
+/** TCP hides lighter loss, and a healthy network has a few spurious retransmissions. */
+const minLossShare = 0.05;
+
+export const isLossy = (tcp: TcpSample | undefined): boolean =>
+  tcp !== undefined && tcp.retransmitted > 0 && tcp.retransmitted >= minLossShare * tcp.sent;
