@@ -154,6 +154,19 @@ describe('a CPU limit', () => {
     expect(first(70)).toMatchObject({ cause: 'member-hung', subjectName: 'b' });
   });
 
+  test('does not turn into a slow disk when its first page arrives afterward', () => {
+    const view = simulateView(84, (at) => {
+      const stalls = at < 80 ? 0 : 20;
+      const page = makePage(at, {
+        etcd_disk_wal_fsync_duration_seconds: { 0.002: 50 * at, 1: 0, 2: stalls, Infinity: 0 },
+      });
+      const isThrottled = at > 50 && at < 80;
+      const host = at < 80 ? makeThrottledHost(at, 50) : makeHostSample(at);
+      return { b: { page: !isThrottled && page, error: 'timeout', host } };
+    });
+    expect(listHeadlines(view)).toEqual([]);
+  });
+
   test('ranks below a member that is down', () => {
     const view = simulateView(80, (at) => ({
       b: { page: makeSlowApplyPage(at), host: makeThrottledHost(at, 20) },
