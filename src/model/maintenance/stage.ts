@@ -6,7 +6,7 @@ import { isPresent } from '../core/step.ts';
 import { getDowntimeSeconds, isRebootInDoubt, isStillDown, type NodeMaintenance } from '../history/node-maintenance.ts';
 import { isUnavailable } from '../view/member-state.ts';
 import { describeShortfall, isOverdue, type NodeShortfall } from '../view/node-return.ts';
-import { listUnavailableVoters } from '../view/quorum.ts';
+import { listMissingVoters } from '../view/quorum.ts';
 import {
   findOpenMaintenance,
   formatRebootDowntime,
@@ -271,7 +271,7 @@ function adviseNextNode(view: ClusterView, next: MemberView, drain: DrainAssessm
 /** A member that reboots as planned returns by itself, so the voters that have failed beside it come first. */
 function stopUntilBack(view: ClusterView, member: MemberView): MaintenanceSignal {
   const planned = listPlannedAbsences(view);
-  const failed = listUnavailableVoters(view).filter((voter) => !planned.includes(voter));
+  const failed = listMissingVoters(view).filter((voter) => !planned.includes(voter));
   return stop(
     `Bring ${joinLabels(planned.includes(member) && failed.length > 0 ? failed : [member])} back before you take another node down.`,
   );

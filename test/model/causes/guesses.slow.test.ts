@@ -4,8 +4,8 @@ import { formatStep } from '../../../src/model/core/step.ts';
 import type { PortState } from '../../../src/model/sample/peer-port-sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { isDisruptive } from '../../oracle/judge.ts';
-import { makeHostSample, makePage, toMemberId } from '../samples.ts';
-import { incidents } from './incidents.ts';
+import { type MemberPlan, makeHostSample, makePage, toMemberId } from '../samples.ts';
+import { incidents, planFollower, planLeader } from './incidents.ts';
 import { type MemberPlans, makeView, simulateSamples, simulateView } from './views.ts';
 
 test('only a certain cause advises a restart, a replacement or --without', () => {
@@ -68,6 +68,30 @@ test.each(['hung', 'down'] as const)('a member that is %s gets the steps while a
   expect(steps.map(formatStep).join()).not.toMatch(/\bb\b/);
 });
 
+test('a replaced leader whose disk hangs gets the steps while another member reboots', () => {
+  const node = { cordoned: true };
+  const plans: MemberPlans = (at) => {
+    const others = at < 24 ? {} : { status: { leaderId: toMemberId('c'), term: 3n } };
+    const hung = at < 20 ? {} : { status: { raftIndex: 1020n, appliedIndex: 1020n } };
+    return { a: hung, b: at < 10 ? { node } : { node, status: false, page: false }, c: others, d: others, e: others };
+  };
+  const { headline, do: steps, goOn } = getDiagnosis(simulateView(40, plans));
+  expect(headline).toMatch(/^a has stored no new entry for \d+s while b reboots\.$/);
+  expect(goOn?.text).toMatch(/^Bring a back/);
+  expect(steps.map(formatStep)[0]).toMatch(/^on a: dmesg/);
+});
+
+test('lost entries are blamed on the MTU only once a retransmission should have got through', () => {
+  const getHeadline = (seconds: number) =>
+    simulateView(seconds, (at) => {
+      const stored = Math.min(at, 20);
+      const c = planFollower(at, stored, at === 0 ? 1 : (stored + (at - stored) / 20) / at);
+      return { a: planLeader(at, at), b: planFollower(at, at), c };
+    }).causes[0]?.headline;
+  expect(getHeadline(28)).toMatch(/packets from the leader are lost/);
+  expect(getHeadline(36)).toMatch(/MTU/);
+});
+
 test('equal flags withdraw the guess that the timeouts differ', () => {
   const samples = simulateSamples(20, (at) => ({
     c: { page: makePage(at, { etcd_server_leader_changes_seen_total: 1 + at / 2 }) },
@@ -90,6 +114,38 @@ describe('packet loss', () => {
 
   test('is suspected until the retransmissions stop', () => {
     expect([8, 40, 52].map((seconds) => isSuspected(seconds, lossy))).toEqual([false, true, false]);
+  });
+
+  function listHeadlines(
+    seconds: number,
+    getRetransmitted: (at: number) => number,
+    plan = (_: number): MemberPlan => ({}),
+  ) {
+    const samples = simulateSamples(seconds, (at) => ({ a: { host: makeHostSample(at) }, c: plan(at) }));
+    const measured = samples.map((sample, index) => {
+      const tcp = { sent: 20, retransmitted: getRetransmitted(2 * index) };
+      return { ...sample, members: sample.members.map((one) => (one.name === 'c' ? { ...one, tcp } : one)) };
+    });
+    return makeView(measured).causes.map(({ headline }) => headline);
+  }
+  const certain = ['The network between a and c loses packets.'];
+
+  test('is certain while the kernel keeps retransmitting', () => {
+    const getRetransmitted = (at: number) => (at >= 10 && at <= 20 ? 4 : 0);
+    expect([12, 14, 32].map((seconds) => listHeadlines(seconds, getRetransmitted))).toEqual([[], certain, []]);
+  });
+
+  test('withdraws the guess that a slow member is starved', () => {
+    const getRtt = (at: number) => [0.03, 0.34, 0.73, 0.54][(at / 2) % 4] ?? 0;
+    const plan = (at: number): MemberPlan => ({ status: { rttSeconds: getRtt(at) }, page: false, error: 'timeout' });
+    expect(listHeadlines(40, () => 0, plan)).toEqual(['c responds slowly: CPU starvation or a bad network.']);
+    expect(listHeadlines(40, () => 4, plan)).toEqual(certain);
+  });
+
+  test('is ruled out if the kernel retransmits little or nothing', () => {
+    const plan = (at: number) => ({ status: { rttSeconds: lossy(at) } });
+    expect(listHeadlines(40, () => 0, plan)).toEqual([]);
+    expect(listHeadlines(40, (at) => Number(at % 8 === 0))).toEqual([]);
   });
 
   test('is not suspected for a distant member, for other delays, or from a laptop', () => {

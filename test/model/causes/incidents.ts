@@ -50,7 +50,7 @@ const withVersions =
       }),
     );
 /** Plans a leader that has appended `entry` entries, and sends 5,000 bytes per second to each follower. */
-const planLeader = (at: number, entry: number, pending = 0): MemberPlan => ({
+export const planLeader = (at: number, entry: number, pending = 0): MemberPlan => ({
   page: makePage(at, {
     [`etcd_network_peer_sent_bytes_total{To="${toMemberId('b')}"}`]: at * 5000,
     [`etcd_network_peer_sent_bytes_total{To="${toMemberId('c')}"}`]: at * 5000,
@@ -59,7 +59,7 @@ const planLeader = (at: number, entry: number, pending = 0): MemberPlan => ({
   status: { raftIndex: 1000n + BigInt(entry), appliedIndex: 1000n + BigInt(entry) },
 });
 /** Plans a follower that receives `share` of the leader's traffic. It completes one fsync for each new entry. */
-const planFollower = (at: number, entry: number, share = 1): MemberPlan => ({
+export const planFollower = (at: number, entry: number, share = 1): MemberPlan => ({
   page: makePage(at, {
     [`etcd_network_peer_received_bytes_total{From="${toMemberId('a')}"}`]: at * 5000 * share,
     etcd_disk_wal_fsync_duration_seconds: { 0.002: entry, Infinity: 0 },

@@ -18,7 +18,7 @@ import {
   slowMemberChecks,
 } from '../cause-definition.ts';
 import { getFindings, listAffectedMembers } from '../evidence.ts';
-import { listLinkSteps } from '../network/firewall-steps.ts';
+import { listLinkSteps, pingForLoss } from '../network/firewall-steps.ts';
 
 const memberConsequences = [...slowMemberChecks, 'peer-disconnected'] as const;
 
@@ -38,7 +38,10 @@ export const replicationStalled: CauseDefinition = {
     if (getFindings(context, ['nothing-committed']).length > 0)
       return responded + unobservable < needed ? [] : explainStalledCluster(context);
     const stalled = listAffectedMembers(context, getFindings(context, ['no-new-entry']));
-    return stalled.flatMap((member) => (hasIssue(member, 'no-leader') ? [] : explainStalledMember(context, member)));
+    // A leader whose disk hangs cannot step down, so it still names itself after the others have replaced it.
+    return stalled.flatMap((member) =>
+      seesLeader(member.sample) === false ? [] : explainStalledMember(context, member),
+    );
   },
 };
 
@@ -57,14 +60,15 @@ function explainStalledMember(context: CauseContext, member: MemberView): Possib
     // Its clients also block if its database is on the same disk.
     support: getFindings(context, ['no-new-entry', 'member-down'], member.id),
     ownConsequences: memberConsequences,
-    consequences: ['quorum-margin'],
+    consequences: hasIssue(member, 'old-term') ? ['quorum-margin', 'split-view'] : ['quorum-margin'],
     evidence: [reason.text, ...reason.evidence, detail(getFindings(context, ['no-new-entry'], member.id)[0]?.text)],
     steps: reason.steps,
   };
 }
 
 const headlines = {
-  lost: ': large packets are dropped (MTU)',
+  lost: ': packets from the leader are lost',
+  mtu: ': large packets are dropped (MTU)',
   disk: ': fdatasync hangs on its disk',
   unknown: ' while the others advance',
 } as const;
@@ -129,7 +133,7 @@ function explainStalledCluster(context: CauseContext): PossibleCause {
     ],
     evidence: [
       soleVoter && 'a single voter waits only for its own fsync',
-      ...suspects.flatMap(({ member, text, evidence }) => [`${member.label}: ${text}`, ...evidence]),
+      ...suspects.flatMap(({ member, text, evidence }) => [text && `${member.label}: ${text}`, ...evidence]),
       detail(getFindings(context, ['nothing-committed'])[0]?.text),
     ],
     steps: suspects.length > 0 ? [...new Set(suspects.flatMap(({ steps }) => steps))] : listOpenSteps(stall),
@@ -150,8 +154,8 @@ function listOpenSteps({ leader, followers }: ClusterStall): readonly Optional<S
 }
 
 type StallReason = {
-  /** `lost`: entries do not arrive. `disk`: they arrive, but no fsync completes. Undefined if inconclusive. */
-  readonly kind: 'lost' | 'disk' | undefined;
+  /** `lost`, `mtu`: entries do not arrive. `disk`: they arrive, but no fsync completes. Undefined if inconclusive. */
+  readonly kind: 'lost' | 'mtu' | 'disk' | undefined;
   readonly text?: string;
   readonly evidence: readonly string[];
   readonly steps: readonly Optional<Step>[];
@@ -160,6 +164,9 @@ type StallReason = {
 const [minWindowSeconds, maxWindowSeconds] = [4, 15];
 /** Heartbeats are far smaller than entries. The margin allows for the two scrapes not being simultaneous. */
 const minArrivedShare = 0.5;
+
+/** Random packet loss also stalls a connection, but a retransmission gets through within this time. */
+const maxRetransmitSeconds = 10;
 
 /** Compares the bytes sent by the leader with the bytes received since replication stalled. */
 function diagnoseStall(context: CauseContext, member: MemberView, stallSeconds: number): StallReason {
@@ -181,8 +188,11 @@ function diagnoseStall(context: CauseContext, member: MemberView, stallSeconds: 
   // If not even heartbeats arrive, the size of the packets is not the reason.
   if (arrived === 0) return { kind: undefined, evidence: [traffic], steps: [peerRemedy, ...steps.disk, ...steps.lost] };
   if (isLost) {
+    const isBrief = stallSeconds < Math.min(maxRetransmitSeconds, context.moment.historySeconds() - minWindowSeconds);
+    if (isBrief || member.packetLoss)
+      return { kind: 'lost', evidence: [traffic], steps: [pingForLoss(leader, member), ...steps.lost] };
     const text = 'small packets arrive, large ones do not (MTU)';
-    return { kind: 'lost', text, evidence: [traffic], steps: steps.lost };
+    return { kind: 'mtu', text, evidence: [traffic], steps: steps.lost };
   }
   // A leader that gets no response sends only heartbeats, which need no fsync.
   if (isRespondingToLeader(context.moment, member.id, leader.id))

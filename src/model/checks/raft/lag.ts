@@ -1,6 +1,6 @@
 import { formatCount } from '../../../util/format.ts';
 import { formatObservedDuration } from '../../history/streak.ts';
-import { isLearner } from '../../sample/access.ts';
+import { isLearner, seesLeader } from '../../sample/access.ts';
 import type { Facts } from '../../view/facts.ts';
 import { hasIssue } from '../../view/member-state.ts';
 import type { MemberView } from '../../view/view.ts';
@@ -100,7 +100,7 @@ export const noNewEntryCheck: Check = {
   evaluateMember: (member, { getLevels, moment }, { quorum }) => {
     const breach = toBreach(member.readings.standstillSeconds, getLevels('standstillSeconds'));
     // A member without a leader also gets no entries, which no-leader or quorum-margin usually reports.
-    const isLeaderless = hasIssue(member, 'cut-off') || (hasIssue(member, 'no-leader') && quorum.canLose === 0);
+    const isLeaderless = hasIssue(member, 'cut-off') || (seesLeader(member.sample) === false && quorum.canLose === 0);
     if (isLearner(member.sample) || isLeaderless || breach === undefined) return undefined;
     const lag = member.readings.raftIndexLag.value;
     return {
