@@ -109,6 +109,16 @@ describe('what is usual does not excuse', () => {
     expect(listSlow(last(views))).toEqual(slow);
   });
 
+  test('two stalls soon after a slow period', () => {
+    const stalls = [30, 34];
+    const fault = (_: string, second: number, duration: number) => {
+      if (stalls.some((at) => second >= at && second < at + 0.1)) return 1.5;
+      return second > 0 && second < 12 ? duration + 0.08 : duration;
+    };
+    const views = watch({ disk, seconds: 36, member: onlyC, fault });
+    expect([views.at(-5), views.at(-1)].map((view) => view && listSlow(view))).toEqual([[], ['c']]);
+  });
+
   test("the user's threshold, which does not reach the gate", () => {
     const thresholds = { metrics: { walFsyncP99: { warning: 0.002 } } };
     const view = last(watch({ disk, seconds: 20 }, { thresholds }));

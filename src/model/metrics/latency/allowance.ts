@@ -42,7 +42,7 @@ const minStalls = 3;
 type AllowanceContext = {
   /** The normal operations of each other voter. */
   readonly listPeers: () => readonly Tally[];
-  /** The member has recently seen an election or a failed proposal. */
+  /** The member has recently seen an election, a failed proposal or a slow period. */
   readonly hasHarm: boolean;
   readonly recent: Tally;
 };

@@ -155,8 +155,8 @@ function judgeMember(
   metrics: readonly MetricId[],
   { moment, peers, diskDelays }: JudgeContext,
 ): void {
-  const { harmMono = Number.NEGATIVE_INFINITY, page } = tracked;
-  const hasHarm = moment.secondsSince({ mono: harmMono }) <= timings.gateWindowSeconds;
+  const { harmMono, page } = tracked;
+  const isRecent = (mono = Number.NEGATIVE_INFINITY) => moment.secondsSince({ mono }) <= timings.gateWindowSeconds;
   let { judgments } = tracked.latency;
   for (const metric of metrics) {
     const series = tracked.series.get(metric);
@@ -164,6 +164,7 @@ function judgeMember(
     const entry = metricRegistry[metric];
     const { levels = {}, latency, unit } = entry;
     const listPeers = () => peers.flatMap((peer) => (peer === tracked ? [] : (peer.series.get(metric)?.normal ?? [])));
+    const hasHarm = isRecent(harmMono) || isRecent(series.lastSlowPeriod?.toMono);
     const allow =
       unit === 'perSecond'
         ? allowEvents(diskDelays)
