@@ -18,7 +18,7 @@ const lateSeconds = 0.19;
 /** A measurement ends after this many reads without loss or a late response. */
 const readsPerMeasurement = 3;
 /** A distant or busy member is always late, so reads that find no loss are rate-limited. */
-const budget = { reads: 12, refillSeconds: 30 };
+const budget = { reads: 12, refillSeconds: 20 };
 const waitMs = 300;
 
 /** On a member's host, measures the packet loss to the other members after a late response. */
@@ -54,16 +54,17 @@ export function createRetransmissionCounter(read = readSocketStatistics) {
     }
     remainingReads -= 1;
     const reads = Promise.all([read(sample.members), Promise.all(remote.map(resolveAddresses))]);
-    const [output = '', addresses = []] = await awaitWithTimeout(reads, waitMs).catch(() => []);
-    const increases = listIncreases(parseSocketStatistics(output));
+    const [output, addresses = []] = await awaitWithTimeout(reads, waitMs).catch(() => []);
+    const increases = output === undefined ? [] : listIncreases(parseSocketStatistics(output));
     const members = sample.members.map((member) =>
       addTcpSample(
         member,
         increases.filter(({ remoteAddress }) => addresses[remote.indexOf(member)]?.includes(remoteAddress)),
       ),
     );
-    if (members.some(({ tcp }) => isLossy(tcp))) remainingReads = readsPerMeasurement;
-    else allowance -= 1;
+    const hasLoss = members.some(({ tcp }) => isLossy(tcp));
+    if (hasLoss) remainingReads = readsPerMeasurement;
+    allowance = hasLoss ? budget.reads : allowance - 1;
     return { ...sample, members };
   };
 }

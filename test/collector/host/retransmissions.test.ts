@@ -56,6 +56,12 @@ describe('the retransmissions to a member', () => {
     expect(measured).toEqual([undefined, undefined, 5, 5, 5, 5, 5, 0, 0, 0, undefined]);
   });
 
+  test('are measured every time that the loss returns', async () => {
+    const recurring = (index: number) => ({ ...healthy(index), retransmitted: 5 * Math.floor((index + 9) / 10) });
+    const { measured } = await poll(100, (index) => index % 10 === 0, recurring);
+    expect(measured.filter(Boolean)).toHaveLength(10);
+  });
+
   test('leave out a blocked connection, also when it recovers', async () => {
     const blocked = (index: number) => ({ ...lossy(index), ackedBytes: index < 3 ? 0 : index });
     expect((await poll(4, () => true, blocked)).measured).toEqual(Array(4).fill(undefined));
@@ -64,6 +70,6 @@ describe('the retransmissions to a member', () => {
   test('are read rarely if the member is always late', async () => {
     const { reads } = await poll(300, () => true, healthy);
     expect(reads).toBeGreaterThan(12);
-    expect(reads).toBeLessThan(35);
+    expect(reads).toBeLessThan(45);
   });
 });
