@@ -1,9 +1,9 @@
 import { joinLabels, plural } from '../../util/format.ts';
 import { sumBy } from '../../util/math.ts';
 import { findCheck } from '../checks/custom-thresholds.ts';
-import { countStalls } from '../checks/members/past-failures.ts';
 import { listForms, type Message } from '../core/message.ts';
 import { compareSeverity, getWorstSeverity } from '../core/severity.ts';
+import { countStalls } from '../history/stalls.ts';
 import type { Cause } from '../view/cause.ts';
 import type { Finding } from '../view/finding.ts';
 import type { ClusterView } from '../view/view.ts';

@@ -154,19 +154,6 @@ describe('a CPU limit', () => {
     expect(first(70)).toMatchObject({ cause: 'member-hung', subjectName: 'b' });
   });
 
-  test('does not turn into a slow disk when its first page arrives afterward', () => {
-    const view = simulateView(84, (at) => {
-      const stalls = at < 80 ? 0 : 20;
-      const page = makePage(at, {
-        etcd_disk_wal_fsync_duration_seconds: { 0.002: 50 * at, 1: 0, 2: stalls, Infinity: 0 },
-      });
-      const isThrottled = at > 50 && at < 80;
-      const host = at < 80 ? makeThrottledHost(at, 50) : makeHostSample(at);
-      return { b: { page: !isThrottled && page, error: 'timeout', host } };
-    });
-    expect(listHeadlines(view)).toEqual([]);
-  });
-
   test('ranks below a member that is down', () => {
     const view = simulateView(80, (at) => ({
       b: { page: makeSlowApplyPage(at), host: makeThrottledHost(at, 20) },
@@ -212,6 +199,19 @@ describe('from another host', () => {
     const [cause] = simulateCauses(getUnevenRtt, 0.9, makeSlowApplyPage);
     expect(cause?.headline).toBe('b is probably starved of CPU.');
     expect(cause?.do.map(formatStep)[0]).toMatch(/^on b: grep .*nr_throttled/);
+  });
+
+  test.each([
+    [4.096, []],
+    [Infinity, ['slow-disk']],
+  ])('fsyncs of up to %d s in half a minute without a page are blamed on %j', (bound, causes) => {
+    const view = simulateView(82, (at) => {
+      const fsyncs = { 0.002: 50 * at, 2.048: 0, 4.096: 0, 8.192: 0, Infinity: 0, [bound]: at < 80 ? 0 : 3 };
+      return {
+        b: at > 50 && at < 80 ? silent : { page: makePage(at, { etcd_disk_wal_fsync_duration_seconds: fsyncs }) },
+      };
+    });
+    expect(view.causes.map(({ cause }) => cause)).toEqual(causes);
   });
 
   test('without its metrics, the network is also suspected', () => {

@@ -1,16 +1,10 @@
 import { formatDuration, formatSeconds, formatTimes, plural } from '../../../util/format.ts';
 import { formatClock } from '../../../util/time.ts';
-import {
-  countStalls,
-  describeStalls,
-  describeUptime,
-  listEarlierFailures,
-  minStallSeconds,
-  type Stalls,
-} from '../../checks/members/past-failures.ts';
+import { describeStalls, describeUptime, listEarlierFailures } from '../../checks/members/past-failures.ts';
 import { onHost } from '../../core/step.ts';
 import { findOngoingEpisode } from '../../history/episodes.ts';
 import type { Moment } from '../../history/moment.ts';
+import { countStalls, followsStarvation, minStallSeconds, type Stalls } from '../../history/stalls.ts';
 import { sumSeries } from '../../sample/series-index.ts';
 import type { CauseContext, CauseDefinition, PossibleCause } from '../cause-definition.ts';
 import { getFindings } from '../evidence.ts';
@@ -52,7 +46,9 @@ function explainStalls(context: CauseContext, matchesAge: (maxSeconds: number) =
       ({ memberId, seconds, at }) =>
         memberId === member.id && seconds > minStallSeconds && at > (member.startedAt ?? 0),
     );
-    const lastAt = findLastStall(moment, member.id, stalls) ?? logged?.at;
+    const before = findLastStall(moment, member.id, stalls);
+    if (before && wasStarvedAfter(moment, before, member.id)) return [];
+    const lastAt = before?.at ?? logged?.at;
     if (!matchesAge((view.at - (lastAt ?? member.startedAt ?? 0)) / 1000)) return [];
     const when =
       lastAt === undefined
@@ -86,11 +82,17 @@ function explainStalls(context: CauseContext, matchesAge: (maxSeconds: number) =
   });
 }
 
-/** The time of the last sample before the count reached its current value, if that was recent. */
-function findLastStall(moment: Moment, id: string, { count }: Stalls): number | undefined {
+/** The last sample before the count reached its current value, if that was recent. */
+function findLastStall(moment: Moment, id: string, { count }: Stalls): Moment | undefined {
   const hasFewer = (past: Moment) =>
     past.member(id)?.metrics !== undefined && (countStalls(past.member(id))?.count ?? 0) < count;
   // Skip the scan if the count has not changed in the window.
   if (countStalls(moment.since(recentSeconds).member(id))?.count === count) return undefined;
-  return moment.findLast(hasFewer, recentSeconds)?.at;
+  return moment.findLast(hasFewer, recentSeconds);
+}
+
+function wasStarvedAfter(moment: Moment, before: Moment, id: string): boolean {
+  const isNextPage = (past: Moment) => past.mono > before.mono && past.member(id)?.metrics !== undefined;
+  const next = moment.findFirst(isNextPage, moment.secondsSince(before));
+  return next !== undefined && followsStarvation(next, id);
 }

@@ -2,9 +2,9 @@ import { formatDuration, formatInteger, formatSeconds, plural } from '../../../u
 import { isPresent } from '../../core/step.ts';
 import { findLastRestart } from '../../history/episodes.ts';
 import type { Moment } from '../../history/moment.ts';
+import { countStalls, diskFamilies, minStallSeconds, type Stalls } from '../../history/stalls.ts';
 import { failureCounters } from '../../metrics/failure-counters.ts';
-import type { MemberSample } from '../../sample/sample.ts';
-import { getHistogramIndex, sumSeries } from '../../sample/series-index.ts';
+import { sumSeries } from '../../sample/series-index.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type Check, listMissingMetrics } from '../check.ts';
 
@@ -32,26 +32,6 @@ export const pastFailuresCheck: Check = {
   unmeasured: listMissingMetrics,
 };
 
-/** `seconds` is a lower bound for the longest stall. */
-export type Stalls = { readonly count: number; readonly seconds: number };
-
-/** A bucket bound of etcd's disk histograms, and twice the default election timeout. */
-export const minStallSeconds = 2.048;
-
-/** Counts the multi-second observations of a histogram since the member's start. */
-export function countStalls(
-  member: MemberSample | undefined,
-  family = 'etcd_disk_wal_fsync_duration_seconds',
-): Stalls | undefined {
-  const set = member?.metrics?.set;
-  const index = set && getHistogramIndex(set.shape, family);
-  if (set === undefined || index === undefined) return undefined;
-  const countUpTo = (bucket: number) => set.values[index.buckets.at(bucket)?.[0] ?? -1] ?? 0;
-  const count = countUpTo(-1) - countUpTo(index.bounds.findIndex((bound) => bound >= minStallSeconds));
-  if (!(count > 0)) return undefined;
-  return { count, seconds: index.bounds.findLast((_, bucket) => countUpTo(bucket) < countUpTo(-1)) ?? minStallSeconds };
-}
-
 export const describeStalls = ({ count, seconds }: Stalls, operation: string): string =>
   `${plural(count, `# stalled ${operation}`)} (${plural(count, '', 'the longest ')}over ${Math.floor(seconds)} s)`;
 
@@ -66,7 +46,7 @@ export function listEarlierFailures(moment: Moment, { id, sample }: MemberView):
   const hasRestarted = (findLastRestart(moment, id)?.sampleNumber ?? -1) > moment.oldest.sampleNumber;
   if (oldest?.metrics === undefined || sample.metrics === undefined || hasRestarted) return [];
   const { set } = oldest.metrics;
-  const commits = countStalls(oldest, 'etcd_disk_backend_commit_duration_seconds');
+  const commits = countStalls(oldest, diskFamilies.commit);
   const defragSeconds = sumSeries(set, 'etcd_disk_backend_defrag_duration_seconds_sum') ?? 0;
   return [
     defragSeconds > minStallSeconds && `${formatSeconds(defragSeconds)} blocked by defragmentation`,

@@ -3,6 +3,7 @@ import { timings } from '../../core/timings.ts';
 import type { Moment } from '../../history/moment.ts';
 import { type PageSpan, sumIncrease } from '../../history/page-span.ts';
 import { getProcessAge } from '../../history/process-start.ts';
+import { followsStarvation } from '../../history/stalls.ts';
 import { isLearner } from '../../sample/access.ts';
 import type { MemberSample, MetricsSample } from '../../sample/sample.ts';
 import { evaluateQuery } from '../evaluate-query.ts';
@@ -29,8 +30,6 @@ const symptomMetrics = judgedMetrics.filter((metric) => !diskMetrics.includes(me
 type TrackedMember = {
   readonly series: Map<MetricId, LatencySeries>;
   page?: MetricsSample | undefined;
-  /** How many scrapes have timed out since that page while the kernel throttled the process. */
-  throttledScrapes?: number | undefined;
   /** When the member last saw an election or a failed proposal. */
   harmMono?: number | undefined;
   latency: MemberLatency;
@@ -66,23 +65,13 @@ function forgetRecent(member: TrackedMember): void {
 
 const harmFamilies = ['etcd_server_proposals_failed_total', 'etcd_server_leader_changes_seen_total'];
 
-/** The latencies of such a period measure the CPU limit. They arrive only once it is over, and would blame the disk. */
-const maxThrottledScrapes = 3;
-
-const isScrapeThrottled = ({ id, metricsError, host }: MemberSample, { previous }: Moment): boolean =>
-  metricsError?.kind === 'timeout' &&
-  (host?.etcdThrottles ?? 0) > (previous?.member(id)?.host?.etcdThrottles ?? Number.POSITIVE_INFINITY);
-
 /** Returns whether the member has a new page. A relayed page appears in several samples. */
 function addPage(tracked: TrackedMember, member: MemberSample, moment: Moment): boolean {
   const last = tracked.page;
   const page = member.metrics;
-  const { throttledScrapes = 0 } = tracked;
-  if (isScrapeThrottled(member, moment)) tracked.throttledScrapes = throttledScrapes + 1;
   if (page === undefined || (last !== undefined && page.mono <= last.mono)) return false;
   tracked.page = page;
-  tracked.throttledScrapes = 0;
-  if (last !== undefined && throttledScrapes >= maxThrottledScrapes) return false;
+  if (followsStarvation(moment, member.id)) return false;
   const age = getProcessAge(page, moment.at);
   const restarted = moment.memberChanges(member.id, 'reset').at(-1)?.sampleNumber === moment.sampleNumber;
   const span = last && {

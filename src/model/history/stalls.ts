@@ -1,0 +1,49 @@
+import type { MemberSample } from '../sample/sample.ts';
+import { getHistogramIndex } from '../sample/series-index.ts';
+import type { Moment } from './moment.ts';
+
+/** `seconds` is a lower bound for the longest stall. */
+export type Stalls = { readonly count: number; readonly seconds: number };
+
+/** A bucket bound of etcd's disk histograms, and twice the default election timeout. */
+export const minStallSeconds = 2.048;
+
+export const diskFamilies = {
+  fsync: 'etcd_disk_wal_fsync_duration_seconds',
+  commit: 'etcd_disk_backend_commit_duration_seconds',
+} as const;
+
+/** Counts the multi-second observations of a histogram since the member's start. */
+export function countStalls(
+  member: MemberSample | undefined,
+  family: string = diskFamilies.fsync,
+  minSeconds = minStallSeconds,
+): Stalls | undefined {
+  const set = member?.metrics?.set;
+  const index = set && getHistogramIndex(set.shape, family);
+  if (set === undefined || index === undefined) return undefined;
+  const countUpTo = (bucket: number) => set.values[index.buckets.at(bucket)?.[0] ?? -1] ?? 0;
+  const count = countUpTo(-1) - countUpTo(index.bounds.findIndex((bound) => bound >= minSeconds));
+  if (!(count > 0)) return undefined;
+  return { count, seconds: index.bounds.findLast((_, bucket) => countUpTo(bucket) < countUpTo(-1)) ?? minSeconds };
+}
+
+/** The last bucket bound of the disk histograms. A shorter operation cannot block the pages for longer than that. */
+const longStallSeconds = 8.192;
+const maxStarvedSeconds = 900;
+
+/**
+ * Whether this is a member's first page after a long run of timeouts that its disk does not account for. The process was
+ * then starved, and the latencies in that page are waits for a CPU.
+ */
+export function followsStarvation(moment: Moment, id: string): boolean {
+  const timedOut = (past: Moment) => past.member(id)?.metricsError?.kind === 'timeout';
+  if (!moment.previous || !timedOut(moment.previous)) return false;
+  const before = moment.previous.findLast((past) => !timedOut(past), maxStarvedSeconds);
+  if (before?.member(id)?.metrics === undefined) return false;
+  if (moment.secondsSince(before) - 2 * moment.sample.intervalSeconds < longStallSeconds) return false;
+  return Object.values(diskFamilies).every((family) => {
+    const countLong = (at: Moment) => countStalls(at.member(id), family, longStallSeconds)?.count;
+    return countLong(before) === countLong(moment);
+  });
+}
