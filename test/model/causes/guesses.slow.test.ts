@@ -92,6 +92,18 @@ test('lost entries are blamed on the MTU only once a retransmission should have 
   expect(getHeadline(36)).toMatch(/MTU/);
 });
 
+test('a link that was just restored is not blamed on the MTU', () => {
+  const { causes } = simulateView(60, (at) => {
+    const received = at < 60 ? Math.min(at, 20) : 20.1;
+    return {
+      a: planLeader(at, at),
+      b: planFollower(at, at),
+      c: planFollower(at, Math.min(at, 20), received / (at || 1)),
+    };
+  });
+  expect(causes[0]?.headline).toMatch(/packets from the leader are lost/);
+});
+
 test('equal flags withdraw the guess that the timeouts differ', () => {
   const samples = simulateSamples(20, (at) => ({
     c: { page: makePage(at, { etcd_server_leader_changes_seen_total: 1 + at / 2 }) },

@@ -3,6 +3,7 @@ import { clamp } from '../../../util/math.ts';
 import { peerRemedy } from '../../checks/network/peer-disconnected.ts';
 import { buildMtuPingStep } from '../../commands/endpoint.ts';
 import { isPresent, type Optional, onHost, type Step } from '../../core/step.ts';
+import { getPageSpan, sumIncrease } from '../../history/page-span.ts';
 import { formatObservedDuration } from '../../history/streak.ts';
 import { createMetricContext, evaluateCounter } from '../../metrics/evaluation.ts';
 import { countVoters, seesLeader } from '../../sample/access.ts';
@@ -165,9 +166,6 @@ const [minWindowSeconds, maxWindowSeconds] = [4, 15];
 /** Heartbeats are far smaller than entries. The margin allows for the two scrapes not being simultaneous. */
 const minArrivedShare = 0.5;
 
-/** Random packet loss also stalls a connection, but a retransmission gets through within this time. */
-const maxRetransmitSeconds = 10;
-
 /** Compares the bytes sent by the leader with the bytes received since replication stalled. */
 function diagnoseStall(context: CauseContext, member: MemberView, stallSeconds: number): StallReason {
   const seconds = clamp(Math.floor(stallSeconds), minWindowSeconds, maxWindowSeconds);
@@ -188,8 +186,7 @@ function diagnoseStall(context: CauseContext, member: MemberView, stallSeconds: 
   // If not even heartbeats arrive, the size of the packets is not the reason.
   if (arrived === 0) return { kind: undefined, evidence: [traffic], steps: [peerRemedy, ...steps.disk, ...steps.lost] };
   if (isLost) {
-    const isBrief = stallSeconds < Math.min(maxRetransmitSeconds, context.moment.historySeconds() - minWindowSeconds);
-    if (isBrief || member.packetLoss)
+    if (!fitsMtu(context, member, leader, stallSeconds))
       return { kind: 'lost', evidence: [traffic], steps: [pingForLoss(leader, member), ...steps.lost] };
     const text = 'small packets arrive, large ones do not (MTU)';
     return { kind: 'mtu', text, evidence: [traffic], steps: steps.lost };
@@ -206,6 +203,18 @@ function diagnoseStall(context: CauseContext, member: MemberView, stallSeconds: 
     return { kind: 'disk', text, evidence: [`${traffic}; no fsync has completed`], steps: steps.disk };
   }
   return { kind: undefined, evidence: [traffic], steps: [...steps.disk, ...steps.lost] };
+}
+
+/** Random packet loss also stalls a connection, but a retransmission gets through within this time. */
+const maxRetransmitSeconds = 10;
+
+/** An MTU problem lasts, and lets the heartbeats through all the time. A link that was just restored does not. */
+function fitsMtu({ moment }: CauseContext, member: MemberView, leader: MemberView, stallSeconds: number): boolean {
+  const isBrief = stallSeconds < Math.min(maxRetransmitSeconds, moment.historySeconds() - minWindowSeconds);
+  const earlier = getPageSpan(moment.since(minWindowSeconds), member.id, minWindowSeconds);
+  const wasSilent =
+    earlier && sumIncrease(earlier, 'etcd_network_peer_received_bytes_total', { From: leader.id }) === 0;
+  return !isBrief && !wasSilent && member.packetLoss === undefined;
 }
 
 export const listMtuSteps = (leader: MemberView | undefined, member: MemberView): readonly Optional<Step>[] => [
