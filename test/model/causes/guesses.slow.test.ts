@@ -4,9 +4,9 @@ import { formatStep } from '../../../src/model/core/step.ts';
 import type { PortState } from '../../../src/model/sample/peer-port-sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { isDisruptive } from '../../oracle/judge.ts';
-import { type MemberPlan, makeHostSample, makePage, toMemberId } from '../samples.ts';
+import { type MemberPlan, makeHostSample, makePage, startTimeMs, toMemberId } from '../samples.ts';
 import { incidents, planFollower, planLeader } from './incidents.ts';
-import { type MemberPlans, makeView, simulateSamples, simulateView } from './views.ts';
+import { type MemberPlans, makePeersPage, makeView, simulateSamples, simulateView } from './views.ts';
 
 test('only a certain cause advises a restart, a replacement or --without', () => {
   const causes = Object.values(incidents).flatMap((cases) => cases.flatMap((samples) => makeView(samples).causes));
@@ -66,6 +66,21 @@ test.each(['hung', 'down'] as const)('a member that is %s gets the steps while a
   expect(headline).toMatch(/^c is (not responding|down) while b reboots\.$/);
   expect(goOn?.text).toMatch(/^Bring c back/);
   expect(steps.map(formatStep).join()).not.toMatch(/\bb\b/);
+});
+
+test('a slow member without metrics is named while another one reboots', () => {
+  const node = { cordoned: true };
+  const plans: MemberPlans = (at) => {
+    const linearizable = { at: startTimeMs + at * 1000, seconds: at < 20 ? 0.01 : 0.7 };
+    return {
+      a: { page: makePeersPage(at, { b: Number(at < 10), c: 1 }), linearizable },
+      b: at < 10 ? { node } : { node, status: false, page: false },
+      c: { page: false, linearizable, status: { rttSeconds: at < 20 ? 0.002 : 0.3 } },
+    };
+  };
+  const { headline, do: steps } = getDiagnosis(simulateView(40, plans));
+  expect(headline).toContain('c responds slowly');
+  expect(steps.map(formatStep)[0]).toMatch(/^on c: etcdoc check/);
 });
 
 test('a replaced leader whose disk hangs gets the steps while another member reboots', () => {

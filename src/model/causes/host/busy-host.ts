@@ -51,10 +51,10 @@ const lateWindowSeconds = 12;
 /** Without a member's metrics, only its response times show that slow requests anywhere come from it. */
 function explainSlowResponses(context: CauseContext): PossibleCause | undefined {
   const { moment, view } = context;
-  const symptoms = getFindings(context, [...slowRequestChecks, 'linearizable-read']).filter(
-    ({ severity }) => severity !== 'info',
-  );
-  if (symptoms.length === 0 || hasBetterExplanation(context) || looksLikePacketLoss(context)) return undefined;
+  // An info finding, such as the lost link to a rebooting member, explains nothing.
+  const serious = { ...context, findings: context.findings.filter(({ severity }) => severity !== 'info') };
+  const symptoms = getFindings(serious, [...slowRequestChecks, 'linearizable-read']);
+  if (symptoms.length === 0 || hasBetterExplanation(serious) || looksLikePacketLoss(context)) return undefined;
   const polls = moment.past(lateWindowSeconds).length;
   const countLate = ({ id }: MemberView) => listLatePolls(moment, id, lateWindowSeconds).length;
   const member = getSoleMember(view.members.filter((one) => countLate(one) >= Math.max(2, polls / 3)));
