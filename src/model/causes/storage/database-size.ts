@@ -251,7 +251,7 @@ function adviseWithVotersDown({ view, commands }: CauseContext, isUrgent: boolea
   const silent = down.filter((member) => canBeDefragmenting(view, member));
   if (silent.length > 0)
     return [
-      `Wait for ${joinLabels(silent)}, which is possibly defragmenting. That takes ${describeDefragDuration(view)}`,
+      `Wait for ${joinLabels(silent)}, which ${plural(silent, 'is', 'are')} possibly defragmenting. That takes ${describeDefragDuration(view)}`,
       ...silent.map(checkOnHost),
     ];
   if (!isUrgent) return [`Bring ${names} back first, then compact and defragment`];
