@@ -184,12 +184,12 @@ function diagnoseProblems(view: ClusterView, state: StateDefinition, notes: read
 function addReboot(problem: Problem, name: string): Pick<Diagnosis, 'headline' | 'brief' | 'short' | 'why'> {
   const { headline, brief, short, why, source, isAbsence, explainsState } = problem;
   const rebooting = `${name} is rebooting`;
-  if (!explainsState)
-    return { headline: `${rebooting}. ${headline}`, brief: `${rebooting}. ${short}`, short: rebooting, why };
+  if (!explainsState) return { headline: `${rebooting}. ${headline}`, brief: `${rebooting}. ${short}`, short, why };
   const fault = 'check' in source && isAbsence ? `${source.subjectName} stopped responding` : brief;
   if (fault === undefined) return { headline, short, why };
   const details = fault === trimPeriod(headline) ? [] : [trimPeriod(headline)];
-  return { headline: `${fault} while ${name} reboots.`, brief: fault, short, why: [...details, ...why] };
+  const reasons = why.filter((reason) => !details.some((text) => text.includes(reason)));
+  return { headline: `${fault} while ${name} reboots.`, brief: fault, short, why: [...details, ...reasons] };
 }
 
 const needsNodeShell = 'Alarms, writers, logs and drain checks need a shell on a node.';
