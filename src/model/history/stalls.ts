@@ -33,8 +33,8 @@ const longStallSeconds = 8.192;
 const maxStarvedSeconds = 900;
 
 /**
- * Whether this is a member's first page after a long run of timeouts that its disk does not account for. The process was
- * then starved, and the latencies in that page are waits for a CPU.
+ * Whether this is a member's first page after a long run of timeouts that its disk does not account for. The process
+ * was then starved, and the latencies in that page are waits for a CPU.
  */
 export function followsStarvation(moment: Moment, id: string): boolean {
   const timedOut = (past: Moment) => past.member(id)?.metricsError?.kind === 'timeout';

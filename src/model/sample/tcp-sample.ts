@@ -1,4 +1,4 @@
-/** The data segments that this host has sent to a member since the previous sample. Stalled connections do not count. */
+/** The data segments from this host to a member since the previous sample. Stalled connections do not count. */
 export type TcpSample = { readonly sent: number; readonly retransmitted: number };
 
 /** TCP hides lighter loss, and a healthy network has a few spurious retransmissions. */
