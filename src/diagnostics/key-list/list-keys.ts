@@ -5,6 +5,7 @@ import { getNextKey, getPrefixEnd, unboundedKey } from '../../collector/transpor
 import type { KeyValue } from '../../collector/transport/grpc/responses.ts';
 import { isDenied } from '../../collector/transport/grpc/rpc-errors.ts';
 import type { KeyRange } from '../../collector/transport/grpc/rpcs.ts';
+import { type FetchPage, walkRange } from '../../collector/transport/grpc/walk-range.ts';
 import { createKeyTable, type KeyListQuery } from '../../inspect/keys/key-table.ts';
 import { etcdErrors } from '../../model/core/etcd-errors.ts';
 import type { KeyList, ListedKey } from '../../model/files/key-list.ts';
@@ -13,7 +14,6 @@ import { errorMessage } from '../../text/errors.ts';
 import { joinNames } from '../../util/format.ts';
 import { createProgress, runToEnd } from '../diagnostic.ts';
 import { callAnyMember } from '../member-calls.ts';
-import { type FetchPage, walkRange } from './walk-range.ts';
 
 type Cluster = {
   readonly view: ClusterView;

@@ -2,10 +2,10 @@ import { decodeUtf8 } from '../../collector/etcd-files/protobuf-fields.ts';
 import { EtcdError } from '../../collector/transport/etcd-error.ts';
 import { grpcCodes } from '../../collector/transport/grpc/grpc-call.ts';
 import type { KeyRange } from '../../collector/transport/grpc/rpcs.ts';
+import { walkRange } from '../../collector/transport/grpc/walk-range.ts';
 import { shorten } from '../../text/shorten.ts';
 import { clamp, sumBy } from '../../util/math.ts';
 import { runToEnd } from '../diagnostic.ts';
-import { walkRange } from '../key-list/walk-range.ts';
 import type { FetchKeys, KeyGroup } from './find-groups.ts';
 
 /** `isLowerBound` marks an object that is too large to receive. */

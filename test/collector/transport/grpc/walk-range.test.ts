@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { EtcdError } from '../../../src/collector/transport/etcd-error.ts';
-import { toPrefixRange, unboundedKey } from '../../../src/collector/transport/grpc/key-ranges.ts';
-import { type FetchPage, walkRange } from '../../../src/diagnostics/key-list/walk-range.ts';
+import { EtcdError } from '../../../../src/collector/transport/etcd-error.ts';
+import { toPrefixRange, unboundedKey } from '../../../../src/collector/transport/grpc/key-ranges.ts';
+import { type FetchPage, walkRange } from '../../../../src/collector/transport/grpc/walk-range.ts';
 
 type Found = { readonly key: Uint8Array; readonly value: Uint8Array };
 

@@ -1,7 +1,7 @@
-import { EtcdError } from '../../collector/transport/etcd-error.ts';
-import { getNextKey, getPrefixEnd, isSameRangeEnd, unboundedKey } from '../../collector/transport/grpc/key-ranges.ts';
-import type { KeyRange } from '../../collector/transport/grpc/rpcs.ts';
-import { clamp, sumBy } from '../../util/math.ts';
+import { clamp, sumBy } from '../../../util/math.ts';
+import { EtcdError } from '../etcd-error.ts';
+import { getNextKey, getPrefixEnd, isSameRangeEnd, unboundedKey } from './key-ranges.ts';
+import type { KeyRange } from './rpcs.ts';
 
 type KeyValuePair = { readonly key: Uint8Array; readonly value: Uint8Array };
 
