@@ -66,10 +66,11 @@ export type PodState = {
 /** A drain does not evict pods with these owners. Pods owned by a Node are mirror pods. */
 const unevictedOwners: ReadonlySet<string> = new Set(['DaemonSet', 'Node']);
 
-/** Returns `other` for a pod that draining this node would not evict. */
-export const parsePodState = (value: Uint8Array, node: string): PodState | 'other' | undefined =>
+/** Returns `other` for a pod that draining these nodes would not evict. */
+export const parsePodState = (value: Uint8Array, nodes: ReadonlySet<string>): PodState | 'other' | undefined =>
   parseObjectAs(value, 'Pod', (pod) => {
-    if (getStringField(getSpec(pod), 'nodeName', 10) !== node) return 'other';
+    const node = getStringField(getSpec(pod), 'nodeName', 10);
+    if (!nodes.has(node)) return 'other';
     const metadata = getMetadata(pod);
     const owners = getListField(metadata, 'ownerReferences', 13);
     if (owners.some((owner) => unevictedOwners.has(getStringField(owner, 'kind', 1)))) return 'other';

@@ -6,11 +6,12 @@ import type { NodeState } from '../etcd-files/kubernetes-objects.ts';
 import type { WalListener } from '../wal/write-counter.ts';
 import { createControlPlane } from './control-plane.ts';
 import { probeEtcdTwice } from './memberless-nodes.ts';
-import { createNodeCache, guardReader, type NodeReaders } from './node-cache.ts';
+import { createNodeCache, guardReader, type LastNodeRead, type NodeReaders } from './node-cache.ts';
 import { createNodePods } from './node-pods.ts';
 import { createNodeWalTracker } from './node-wal-tracker.ts';
+import { findEtcdTrouble, type PodSource } from './pod-scan.ts';
 import type { StoredNode } from './read-nodes.ts';
-import { createReadSchedule } from './read-schedule.ts';
+import { createReadSchedule, isWalCaughtUp } from './read-schedule.ts';
 
 /** Adds the WAL writes since the previous sample, if a WAL is being followed. */
 type AddWrites = (sample: ClusterSample, listener: WalListener) => Promise<ClusterSample>;
@@ -44,7 +45,7 @@ export function createMemberNodes(addWrites: AddWrites, options: NodeOptions = {
 function createClusterNodes(addWrites: AddWrites, { controlPlane, followsPods }: NodeOptions) {
   const cache = createNodeCache(followsPods);
   const schedule = createReadSchedule();
-  const walTracker = createNodeWalTracker();
+  const walTracker = createNodeWalTracker((key, value) => pods?.onPut(key, value));
   let addControlPlane: ReturnType<typeof createControlPlane> | undefined;
   let previousMembers: readonly MemberSample[] = [];
   let pods: ReturnType<typeof createNodePods> | undefined;
@@ -62,10 +63,12 @@ function createClusterNodes(addWrites: AddWrites, { controlPlane, followsPods }:
     return { name, ...state, kubeletAt, ...reboots, ...pods?.getProgress(name) };
   };
 
-  /** Reads pods from the member that the nodes came from, so that they are at least as recent as the cordon. */
-  const updatePods = async ({ at, clusterId }: ClusterSample, readers: NodeReaders): Promise<void> => {
+  const updatePods = async (sample: ClusterSample, readers: NodeReaders, hasGap: boolean): Promise<void> => {
+    const { at, writes } = sample;
     const last = cache.last();
-    if (!followsPods || last?.prefix === undefined) return;
+    // Without the nodes, the writes of this sample cannot be attributed to them.
+    if (last?.prefix === undefined) return pods?.update({ at, ...withoutNodes });
+    if (!followsPods) return;
     const nodes = [...last.nodes.values()];
     // Some clusters keep their control plane cordoned, and that is not maintenance.
     const isPermanent =
@@ -75,9 +78,15 @@ function createClusterNodes(addWrites: AddWrites, { controlPlane, followsPods }:
         state?.cordoned && !isPermanent && at - (state.cordonedAt ?? at) < maxMaintenanceSeconds * 1000;
       return name !== undefined && isInMaintenance ? [[name, state] as const] : [];
     });
-    const reader = readers.get(last.from.id);
+    const isFollowed = writes?.index !== undefined && !hasGap;
     pods ??= createNodePods(last.prefix);
-    await pods.update(new Map(cordoned), reader && guardReader(reader, clusterId, 0n), at);
+    await pods.update({
+      at,
+      nodes: new Set(nodes.flatMap(({ name }) => name ?? [])),
+      cordoned: new Map(cordoned),
+      wal: isFollowed ? (isWalCaughtUp(sample) ? 'complete' : 'behind') : 'incomplete',
+      ...(cordoned.length > 0 ? pickPodSource(sample, readers, last) : { read: undefined }),
+    });
   };
 
   const addNode = (member: MemberSample): MemberSample => {
@@ -97,7 +106,7 @@ function createClusterNodes(addWrites: AddWrites, { controlPlane, followsPods }:
     const sample = await addWrites(polled, listener);
     const due = schedule.planRead(sample, listener.activity, cache.last(), isForced);
     if (due !== undefined) await cache.read(sample, readers, due.isFull, due.waitMs);
-    await updatePods(sample, readers);
+    await updatePods(sample, readers, listener.activity.hasGap);
     const members = sample.members.map(addNode);
     previousMembers = members;
     const prefix = cache.last()?.prefix;
@@ -105,4 +114,24 @@ function createClusterNodes(addWrites: AddWrites, { controlPlane, followsPods }:
     addControlPlane ??= createControlPlane(prefix, controlPlane.hasAllMembers, probeEtcdTwice);
     return addControlPlane({ ...sample, members }, readers);
   };
+}
+
+const withoutNodes = {
+  nodes: new Set<string>(),
+  cordoned: new Map<string, NodeState>(),
+  wal: 'incomplete',
+  read: undefined,
+} as const;
+
+/** Prefers a follower, because every write waits for the leader. The pods must be at least as recent as the cordons. */
+function pickPodSource(sample: ClusterSample, readers: NodeReaders, { nodes, from }: LastNodeRead): PodSource {
+  const revisions = [...nodes.values()].flatMap(({ state, revision }) => (state?.cordoned && revision) || []);
+  const minRevision = revisions.sort((a, b) => Number(b - a))[0] ?? 0n;
+  const follower = sample.members.find(
+    ({ id, status }) => readers.has(id) && status?.leaderId && status.leaderId !== id && status.revision >= minRevision,
+  );
+  const { id, status } = follower ?? from;
+  const reader = readers.get(id);
+  const read = reader && guardReader(reader, sample.clusterId, minRevision);
+  return { read, rttSeconds: status?.rttSeconds, trouble: findEtcdTrouble(sample) };
 }

@@ -1,114 +1,193 @@
 import type { MemberNode } from '../../model/sample/kubernetes-sample.ts';
 import { waitAtMost } from '../../system/deadline.ts';
 import { shorten } from '../../text/shorten.ts';
+import { getOrCreate } from '../../util/collections.ts';
+import { hourMs } from '../../util/time.ts';
 import { type NodeState, type PodState, parsePodState } from '../etcd-files/kubernetes-objects.ts';
 import { decodeUtf8 } from '../etcd-files/protobuf-fields.ts';
-import { toPrefixRange } from '../transport/grpc/key-ranges.ts';
 import type { ReadValues } from './node-keys.ts';
+import { type PodScan, type PodSource, podScanBudget, type StoredPod, startPodScan } from './pod-scan.ts';
 
-/** docs/reference/reboots.md states these limits. */
-const limits = { pods: 5000, bytes: 64 * 2 ** 20, podsPerPage: 50, rereadsPerSample: 20, namedPods: 2, waitMs: 300 };
+/** Per node and sample. docs/reference/reboots.md states the number of rereads. */
+const limits = { rereads: 20, confirmations: 100, namedPods: 2, waitMs: 300 };
+/** The pods are kept this long after the last cordon has ended, for the next node. */
+const keepMs = hourMs;
+/** managedFields gives the time of a cordon in whole seconds, on the clock of another API server. */
+const cordonSlackMs = 5000;
 
-type TrackedPod = PodState & { readonly key: Uint8Array; readonly revision: bigint };
+type KnownPod = PodState & {
+  /** Undefined for a pod from the WAL, because that write can still fail. */
+  readonly revision?: bigint | undefined;
+  /** The drain during which the pod was read from etcd, and whether that drain has to evict it. */
+  readonly confirmed?: { readonly drain: Drain; readonly isAwaited: boolean } | undefined;
+};
 
-/** The state of one cordoned node. `pods` is undefined until a scan has succeeded. */
+/** The state of one cordoned node. */
 type Drain = {
-  pods?: TrackedPod[] | undefined;
+  readonly cordonedAt: number;
+  /** The scan after which all pods of the node are known. */
+  scan?: PodScan | undefined;
   evictedAt?: number;
   isUpgrading?: boolean;
   pendingRead?: Promise<void> | undefined;
 };
 
-type DrainProgress = Pick<MemberNode, 'podsLeft' | 'hasAllPods' | 'lastPods' | 'evictedAt' | 'isUpgrading'>;
+/** `isCurrent` is true while the WAL has reported every write since the scan began. */
+type LatestScan = { readonly scan: PodScan; readonly nodes: ReadonlySet<string>; isCurrent: boolean };
+
+export type PodUpdate = PodSource & {
+  readonly at: number;
+  /** The nodes of all members. */
+  readonly nodes: ReadonlySet<string>;
+  readonly cordoned: ReadonlyMap<string, NodeState>;
+  /** `behind` means that no write is lost, but that the latest ones will be reported with a later sample. */
+  readonly wal: 'complete' | 'behind' | 'incomplete';
+};
+
+type DrainProgress = Pick<MemberNode, 'podsLeft' | 'hasAllPods' | 'podScan' | 'lastPods' | 'evictedAt' | 'isUpgrading'>;
 
 /**
- * Follows the pods of cordoned nodes. etcd has no index by node, so each cordon costs one scan of all pods. After that
- * only the pods that are left on the node are read, and their values are sent only if they have changed.
+ * Follows the pods of cordoned nodes. etcd has no index by node, so a cordon starts a scan of all pods, which keeps
+ * those of every member's node. The WAL adds the pods that arrive later. Without it, the next cordon needs a new scan.
  */
-export function createNodePods(prefix: string) {
+export function createNodePods(prefix: string, budget = podScanBudget) {
   const drains = new Map<string, Drain>();
+  /** By node and key. A pod can be gone since, so it counts only once it has been read during a drain. */
+  const known = new Map<string, Map<string, KnownPod>>();
+  const walEvictions = new Set<string>();
+  let memberNodes: ReadonlySet<string> = new Set();
+  let latest: LatestScan | undefined;
+  let now = 0;
+  let keepUntil = 0;
+
+  const getPods = (node: string) => getOrCreate(known, node, () => new Map<string, KnownPod>());
+
+  /** Stores a pod as etcd has it now, at the end of the queue for rereads. */
+  const confirm = (key: string, pod: PodState, revision: bigint | undefined): void => {
+    const [pods, drain] = [getPods(pod.node), drains.get(pod.node)];
+    const previous = pods.get(key);
+    pods.delete(key);
+    if (drain === undefined) return void pods.set(key, { ...pod, revision });
+    const earlier = previous?.uid === pod.uid && previous.confirmed?.drain === drain ? previous : undefined;
+    const confirmed = earlier?.confirmed ?? { drain, isAwaited: isAwaited(pod, drain) };
+    if (pod.isUpgradeJob) drain.isUpgrading = true;
+    if (confirmed.isAwaited && pod.isTerminating && !earlier?.isTerminating) drain.evictedAt = now;
+    pods.set(key, { ...pod, revision, confirmed });
+  };
+
+  const startScan = (): PodScan => {
+    const nodes = memberNodes;
+    /** An unreadable pod could be on any node. */
+    const onPod = ({ key, value, modRevision }: StoredPod): boolean => {
+      const pod = parsePodState(value, nodes);
+      if (typeof pod === 'object') confirm(decodeUtf8(key), pod, modRevision);
+      return pod !== undefined;
+    };
+    latest?.scan.stop();
+    // The new scan also takes over the drains that the old one has not finished.
+    const unfinished = [...drains.values()].filter(({ scan }) => scan === undefined || scan.getProgress());
+    latest = { scan: startPodScan(prefix, onPod, budget), nodes, isCurrent: true };
+    for (const drain of unfinished) drain.scan = latest.scan;
+    return latest.scan;
+  };
+
+  const updateDrains = (cordoned: PodUpdate['cordoned'], wal: PodUpdate['wal']): void => {
+    const earlier = new Set(drains.keys());
+    for (const node of earlier) if (!cordoned.has(node)) drains.delete(node);
+    for (const [node, { cordonedAt = now }] of cordoned) getOrCreate(drains, node, () => ({ cordonedAt }));
+    for (const [node, drain] of drains) {
+      const isUsable = latest?.isCurrent && latest.nodes.has(node) && !latest.scan.getProgress()?.problem;
+      // The WAL is read before the nodes, so it has all writes up to a cordon only in the next sample.
+      if (isUsable && !earlier.has(node)) continue;
+      drain.scan ??= isUsable && wal === 'complete' ? latest?.scan : startScan();
+    }
+  };
+
+  const reread = async (drain: Drain, key: string, tracked: KnownPod, read: ReadValues): Promise<void> => {
+    const minModRevision = tracked.revision === undefined ? undefined : tracked.revision + 1n;
+    const { count, kvs } = await read({ key: Buffer.from(key), limit: 1, minModRevision });
+    const pods = getPods(tracked.node);
+    // A newer write has replaced the entry.
+    if (pods.get(key) !== tracked) return;
+    const [changed] = kvs;
+    const current = (changed && parsePodState(changed.value, new Set([tracked.node]))) ?? tracked;
+    const remaining = count === 0 || current === 'other' ? undefined : current;
+    // A StatefulSet recreates a pod under the same key.
+    if (remaining?.uid !== tracked.uid && isLeft(tracked, drain)) drain.evictedAt = now;
+    if (remaining === undefined) pods.delete(key);
+    else confirm(key, remaining, changed?.modRevision ?? tracked.revision);
+  };
+
+  /** Rereads pods round-robin, so the count can lag behind a large drain. */
+  const rereadPods = async (node: string, drain: Drain, read: ReadValues): Promise<void> => {
+    const pods = [...getPods(node)];
+    const due = [
+      ...pods.filter(([, pod]) => pod.confirmed?.drain !== drain).slice(0, limits.confirmations),
+      ...pods.filter(([, pod]) => isLeft(pod, drain)).slice(0, limits.rereads),
+    ];
+    await Promise.allSettled(due.map(([key, pod]) => reread(drain, key, pod, read)));
+  };
+
+  const releaseUnused = (): void => {
+    if (drains.size > 0) keepUntil = now + keepMs;
+    else if (now > keepUntil || latest?.scan.getProgress()) {
+      latest?.scan.stop();
+      latest = undefined;
+      known.clear();
+    }
+  };
 
   return {
-    async update(cordonedNodes: ReadonlyMap<string, NodeState>, read: ReadValues | undefined, at: number) {
-      for (const name of drains.keys()) if (!cordonedNodes.has(name)) drains.delete(name);
-      if (read === undefined) return;
-      for (const [name, { cordonedAt = at }] of cordonedNodes) {
-        const existing = drains.get(name);
-        if (existing?.pendingRead !== undefined) continue;
-        const drain = existing ?? {};
-        drains.set(name, drain);
-        const work = existing
-          ? rereadPods(drain, read, at)
-          : scanPods(drain, read, { prefix, node: name, cordonedAt }, at);
-        drain.pendingRead = work.catch(() => undefined).finally(() => (drain.pendingRead = undefined));
+    /** Reports a put in the WAL. */
+    onPut(key: string, value: Uint8Array): void {
+      if (!key.startsWith(`${prefix}/pods/`)) return;
+      const pod = parsePodState(value, memberNodes);
+      if (pod === undefined && latest) latest.isCurrent = false;
+      if (typeof pod !== 'object') return;
+      const previous = getPods(pod.node).get(key);
+      const isSame = previous?.uid === pod.uid;
+      if (pod.isTerminating && !(isSame && previous.isTerminating)) walEvictions.add(pod.node);
+      getPods(pod.node).set(key, { ...pod, confirmed: isSame ? previous.confirmed : undefined });
+    },
+
+    async update({ at, nodes, cordoned, wal, ...source }: PodUpdate): Promise<void> {
+      [now, memberNodes] = [at, nodes];
+      if (latest && (wal === 'incomplete' || [...latest.nodes].some((node) => !nodes.has(node))))
+        latest.isCurrent = false;
+      updateDrains(cordoned, wal);
+      for (const [node, drain] of drains) {
+        if (walEvictions.has(node)) drain.evictedAt = at;
+        if (source.read === undefined) continue;
+        drain.pendingRead ??= rereadPods(node, drain, source.read).finally(() => (drain.pendingRead = undefined));
       }
-      if (drains.size > 0)
-        await waitAtMost(Promise.all([...drains.values()].map(({ pendingRead }) => pendingRead)), limits.waitMs);
+      walEvictions.clear();
+      releaseUnused();
+      if (drains.size === 0) return;
+      const rereads = [...drains.values()].map(({ pendingRead }) => pendingRead);
+      await waitAtMost(Promise.all([latest?.scan.advance(source), ...rereads]), limits.waitMs);
     },
 
     getProgress(node: string): DrainProgress {
-      const { pods, evictedAt, isUpgrading } = drains.get(node) ?? {};
-      if (pods === undefined) return {};
-      const isNamed = pods.length > 0 && pods.length <= limits.namedPods;
-      const lastPods = isNamed ? pods.map(formatPodName).sort() : undefined;
-      return { podsLeft: pods.length, hasAllPods: true, lastPods, evictedAt, isUpgrading };
+      const drain = drains.get(node);
+      if (drain === undefined) return {};
+      const { scan, evictedAt, isUpgrading } = drain;
+      const pods = [...getPods(node)];
+      const left = pods.flatMap(([key, pod]) => (isLeft(pod, drain) ? key : []));
+      const podScan = scan?.getProgress();
+      if (scan === undefined || podScan !== undefined || pods.some(([, pod]) => pod.confirmed?.drain !== drain))
+        return { podsLeft: left.length || undefined, podScan, evictedAt, isUpgrading };
+      const isNamed = left.length > 0 && left.length <= limits.namedPods;
+      const lastPods = isNamed ? left.map(formatPodName).sort() : undefined;
+      return { podsLeft: left.length, hasAllPods: true, lastPods, evictedAt, isUpgrading };
     },
   };
 }
 
+/** A pod that was created after the cordon tolerates it, and a drain does not wait for it. */
+const isAwaited = ({ isUpgradeJob, isTerminating, createdAt = 0 }: PodState, { cordonedAt }: Drain): boolean =>
+  !isUpgradeJob && (isTerminating || createdAt <= cordonedAt + cordonSlackMs);
+
+const isLeft = ({ confirmed }: KnownPod, drain: Drain): boolean => confirmed?.drain === drain && confirmed.isAwaited;
+
 /** A pod's key ends in NAMESPACE/NAME. */
-const formatPodName = ({ key }: TrackedPod): string => shorten(decodeUtf8(key).split('/').slice(-2).join('/'));
-
-type RangePage = Awaited<ReturnType<ReadValues>>;
-type Scan = { readonly prefix: string; readonly node: string; readonly cordonedAt: number };
-
-/** managedFields gives the time of a cordon in whole seconds, on the clock of another API server. */
-const cordonSlackMs = 5000;
-
-async function scanPods(drain: Drain, read: ReadValues, { prefix, node, cordonedAt }: Scan, at: number): Promise<void> {
-  const { key: first, end } = toPrefixRange(`${prefix}/pods/`);
-  const pods: TrackedPod[] = [];
-  /** Returns false for an encrypted or unreadable pod, which could be on this node. */
-  const trackPod = ({ key, value, modRevision }: RangePage['kvs'][number]): boolean => {
-    const pod = parsePodState(value, node);
-    if (pod === undefined) return false;
-    if (pod === 'other') return true;
-    if (pod.isUpgradeJob) drain.isUpgrading = true;
-    // A pod that was created after the cordon tolerates it, and a drain does not wait for it.
-    else if (pod.isTerminating || (pod.createdAt ?? 0) <= cordonedAt + cordonSlackMs)
-      pods.push({ ...pod, key: Uint8Array.from(key), revision: modRevision });
-    return true;
-  };
-  let bytes = 0;
-  for (let key: Uint8Array | undefined = first; key !== undefined; ) {
-    const { kvs, count, more }: RangePage = await read({ key, end, limit: limits.podsPerPage });
-    if (count > limits.pods || bytes > limits.bytes) return;
-    for (const entry of kvs) {
-      bytes += entry.value.length;
-      if (!trackPod(entry)) return;
-    }
-    const last = more ? kvs.at(-1) : undefined;
-    key = last && Buffer.concat([last.key, Uint8Array.of(0)]);
-  }
-  if (pods.some(({ isTerminating }) => isTerminating)) drain.evictedAt = at;
-  drain.pods = pods;
-}
-
-/** Rereads pods round-robin, so the count can lag behind a large drain. It is never too low. */
-async function rereadPods(drain: Drain, read: ReadValues, at: number): Promise<void> {
-  const { pods = [] } = drain;
-  const due = pods.slice(0, limits.rereadsPerSample);
-  if (due.length === 0) return;
-  const reread = async (tracked: TrackedPod): Promise<TrackedPod[]> => {
-    const { count, kvs } = await read({ key: tracked.key, limit: 1, minModRevision: tracked.revision + 1n });
-    const [changed] = kvs;
-    const current = changed && parsePodState(changed.value, tracked.node);
-    // A StatefulSet recreates a pod under the same key.
-    const isGone = count === 0 || current === 'other' || (current !== undefined && current.uid !== tracked.uid);
-    if (isGone || (current?.isTerminating && !tracked.isTerminating)) drain.evictedAt = at;
-    if (isGone) return [];
-    return [changed && current ? { ...tracked, ...current, revision: changed.modRevision } : tracked];
-  };
-  const remaining = await Promise.all(due.map(reread));
-  drain.pods = [...pods.slice(due.length), ...remaining.flat()];
-}
+const formatPodName = (key: string): string => shorten(key.split('/').slice(-2).join('/'));

@@ -12,8 +12,8 @@ export type NodeWalActivity = {
   hasGap: boolean;
 };
 
-/** Tracks WAL writes to the members' nodes and their leases. */
-export function createNodeWalTracker() {
+/** Tracks WAL writes to the members' nodes and their leases, and passes on the puts of pods. */
+export function createNodeWalTracker(onPodPut?: (key: string, value: Uint8Array) => void) {
   const renewals = new Map<string, number | undefined>();
 
   /** Returns a listener for one sample. `states` has every known or possible name of a member's node. */
@@ -41,6 +41,7 @@ export function createNodeWalTracker() {
         if (!kubernetes) return;
         if (resource === 'nodes') onNode(getKeyBasename(key), write);
         else if (resource === 'leases' && namespace === nodeLeaseNamespace) onLease(getKeyBasename(key), write);
+        else if (resource === 'pods' && write.kind === 'put') onPodPut?.(key, write.value);
       },
       onMissed: () => {
         activity.hasGap = true;

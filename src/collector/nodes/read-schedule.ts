@@ -74,7 +74,7 @@ const fingerprintMember = ({ id, name, status, statusError }: MemberSample): str
   [id, name, status?.term, status?.leaderId, status?.connectedMono, statusError?.kind === 'auth'].join();
 
 /** Whether all committed entries have been read from the WAL of a member that has a leader. */
-function isWalCaughtUp(sample: ClusterSample): boolean {
+export function isWalCaughtUp(sample: ClusterSample): boolean {
   const { index, memberId } = sample.writes ?? {};
   const member = sample.members.find(({ id }) => id === memberId);
   const committed = findHighestStatus(sample, 'raftIndex')?.raftIndex;

@@ -18,6 +18,7 @@ import {
   componentKinds,
   type MemberlessNode,
   type MemberNode,
+  type PodScanSample,
   type RoleNodes,
 } from '../../model/sample/kubernetes-sample.ts';
 import {
@@ -67,6 +68,13 @@ export const hungFileSystemSchema = z.object({
   seconds: zSeconds,
 } satisfies FieldSchemas<HungFileSystem>);
 
+const podScanSchema = z.object({
+  read: zUnsigned,
+  total: zUnsigned.optional(),
+  pause: zText.optional(),
+  problem: zText.optional(),
+} satisfies FieldSchemas<PodScanSample>);
+
 export const memberNodeSchema = z.object({
   name: zText,
   cordoned: z.boolean(),
@@ -75,6 +83,7 @@ export const memberNodeSchema = z.object({
   kubeletAt: zTime.optional(),
   podsLeft: zUnsigned.optional(),
   hasAllPods: z.boolean().optional(),
+  podScan: podScanSchema.optional(),
   lastPods: z.array(zText).optional(),
   evictedAt: zTime.optional(),
   isUpgrading: z.boolean().optional(),

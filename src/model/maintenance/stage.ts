@@ -1,9 +1,10 @@
-import { formatDuration, joinLabels, joinNames, plural } from '../../util/format.ts';
+import { formatDuration, formatInteger, joinLabels, joinNames, plural } from '../../util/format.ts';
 import { capitalize } from '../../util/strings.ts';
 import { formatClock, hourMs } from '../../util/time.ts';
 import { findCordonConflict, listPlannedAbsences } from '../checks/host/nodes.ts';
 import { isPresent } from '../core/step.ts';
 import { getDowntimeSeconds, isRebootInDoubt, isStillDown, type NodeMaintenance } from '../history/node-maintenance.ts';
+import type { PodScanSample } from '../sample/kubernetes-sample.ts';
 import { isUnavailable } from '../view/member-state.ts';
 import { describeShortfall, isOverdue, type NodeShortfall } from '../view/node-return.ts';
 import { listMissingVoters } from '../view/quorum.ts';
@@ -104,7 +105,7 @@ type NodeContext = {
 
 function describeBeforeReboot({ view, member, steps }: NodeContext): MaintenanceStage {
   const { label } = member;
-  const { podsLeft = 0, hasAllPods, lastPods = [], evictedAt } = member.sample.node ?? {};
+  const { podsLeft = 0, hasAllPods, lastPods = [], evictedAt, podScan } = member.sample.node ?? {};
   const drain = assessDrain(view, member);
   const detail = isOnlyLocalMember(view, member) ? `This monitor runs on ${label} and will stop with it.` : undefined;
   if (steps.isUpgrade)
@@ -114,27 +115,36 @@ function describeBeforeReboot({ view, member, steps }: NodeContext): Maintenance
     return { headline: `${label} is drained.`, detail, goOn };
   }
   const state = `${label} is ${evictedAt === undefined ? 'cordoned' : 'being drained'}`;
+  const eviction =
+    evictedAt && `The last eviction was ${formatDuration(Math.max(0, Math.round((view.at - evictedAt) / 1000)))} ago.`;
+  const scan = podScan && describePodScan(podScan);
   if (podsLeft === 0)
     return {
       headline: `${state}; pods left: unknown.`,
-      detail,
+      detail: [scan, detail ?? eviction].filter(Boolean).join(' ') || undefined,
       goOn: waitForDrain(view, member, drain),
     };
   const left = `${hasAllPods ? '' : 'at least '}${plural(podsLeft, '# pod is', '# pods are')} left`;
-  const eviction =
-    evictedAt && `The last eviction was ${formatDuration(Math.max(0, Math.round((view.at - evictedAt) / 1000)))} ago.`;
   // Pod names are too long for the headline.
   const names = lastPods.length > 0 && `Still on the node: ${joinNames(lastPods)}.`;
   return {
     headline: `${state}: ${left}.`,
     brief: state,
-    detail: [names, detail ?? eviction].filter(Boolean).join(' '),
+    detail: [names, scan, detail ?? eviction].filter(Boolean).join(' '),
     goOn: waitOnNode(
       view,
       member,
       evictedAt === undefined ? `Drain ${label} before any reboot.` : `Do not reboot ${label} yet.`,
     ),
   };
+}
+
+function describePodScan({ read, total, pause, problem }: PodScanSample): string {
+  if (problem !== undefined) return `Its pods cannot be counted: ${problem}.`;
+  // Pods that were created during the scan are read too.
+  const progress = total === undefined ? '' : ` at ${Math.min(99, Math.floor((100 * read) / (total || 1)))}%`;
+  if (pause !== undefined) return `The pod count is paused${progress}: ${pause}.`;
+  return total === undefined ? 'Counting pods.' : `The count of all ${formatInteger(total)} pods is${progress}.`;
 }
 
 function waitForDrain(view: ClusterView, member: MemberView, drain: DrainAssessment): MaintenanceSignal {

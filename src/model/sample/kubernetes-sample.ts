@@ -68,15 +68,27 @@ export type MemberNode = {
   readonly previousRebootAt?: number | undefined;
   /** The remaining fields are set only while the node is cordoned. */
   readonly kubeletVersion?: string | undefined;
-  /** The pods that a drain still has to evict. A lower bound without `hasAllPods`, as in recordings up to 0.8. */
+  /** The pods that a drain still has to evict. A lower bound without `hasAllPods`. */
   readonly podsLeft?: number | undefined;
   readonly hasAllPods?: boolean | undefined;
+  /** Set until the pods of the whole cluster have been read. */
+  readonly podScan?: PodScanSample | undefined;
   /** Those pods as NAMESPACE/NAME, if only one or two are left. */
   readonly lastPods?: readonly string[] | undefined;
   /** When a pod was last seen to start terminating or to be gone. */
   readonly evictedAt?: number | undefined;
   /** An upgrade job runs on the node, and will uncordon it. */
   readonly isUpgrading?: boolean | undefined;
+};
+
+export type PodScanSample = {
+  readonly read: number;
+  /** The number of pods when the scan began. */
+  readonly total?: number | undefined;
+  /** Why the scan is waiting. */
+  readonly pause?: string | undefined;
+  /** Why the scan has ended without a result. */
+  readonly problem?: string | undefined;
 };
 
 /** Returns the likelier name first. RKE2 and K3s name a member after its node, plus eight hex digits. */

@@ -64,19 +64,19 @@ test('nodes and leases are read alike from protobuf and from JSON', () => {
 });
 
 test('counts a pod if draining its node would evict it', () => {
-  expect(parsePodState(readFixture('api-6b4b594df5-2tfzc-on-cp-1'), 'cp-1')).toMatchObject({
+  expect(parsePodState(readFixture('api-6b4b594df5-2tfzc-on-cp-1'), new Set(['cp-1']))).toMatchObject({
     node: 'cp-1',
     isTerminating: false,
   });
-  expect(parsePodState(readFixture('api-6b4b594df5-5xx6l-on-cp-2'), 'cp-1')).toBe('other');
+  expect(parsePodState(readFixture('api-6b4b594df5-5xx6l-on-cp-2'), new Set(['cp-1']))).toBe('other');
   for (const owner of ['DaemonSet', 'Node'] as const)
-    expect(parsePodState(encodePod('a', 'cp-1', { owner }), 'cp-1')).toBe('other');
+    expect(parsePodState(encodePod('a', 'cp-1', { owner }), new Set(['cp-1']))).toBe('other');
   const asJson = encodeJson({
     kind: 'Pod',
     metadata: { deletionTimestamp: '2026-01-01T00:00:00Z' },
     spec: { nodeName: 'cp-1' },
   });
-  expect(parsePodState(asJson, 'cp-1')).toMatchObject({ isTerminating: true });
+  expect(parsePodState(asJson, new Set(['cp-1']))).toMatchObject({ isTerminating: true });
 });
 
 test('corrupt input never throws or yields a time that cannot be recorded', () => {
@@ -100,7 +100,7 @@ test('corrupt input never throws or yields a time that cannot be recorded', () =
     .record({ kind: fc.constantFrom('Node', 'Lease', 'Pod'), metadata: part, spec: part, status: part })
     .map(encodeJson);
   const holds = fc.property(fc.oneof(damaged, misshapen, fc.constant(encodeNodeLease('a', 9e15))), (value) => {
-    parsePodState(value, 'cp-1');
+    parsePodState(value, new Set(['cp-1']));
     parseNodeAddresses(value);
     for (const at of [parseNodeState(value)?.cordonedAt, parseLeaseRenewal(value)])
       expect(new Date(at ?? 0).getTime()).not.toBeNaN();

@@ -181,6 +181,7 @@ const sample: EveryField<ClusterSample> = {
         rebootedAt: 1_700_000_000_000,
         podsLeft: 14,
         hasAllPods: true,
+        podScan: { read: 25, total: 900, pause: 'b lags', problem: 'pods are encrypted' },
         lastPods: ['shop/db-0'],
         isUpgrading: true,
         bootId: '0f3c1d52-7c5e-4c0b-9a53-1f6d1c0e8b21',

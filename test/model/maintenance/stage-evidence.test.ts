@@ -61,3 +61,17 @@ test.each([makeResumedMember, makeMemberWithoutMetrics])(
     expect(describeStage(50, { podsLeft: 0, back, uncordonAt: 40 })).toBeUndefined();
   },
 );
+
+test.each([
+  [{ podScan: { read: 12_000, total: 30_000 } }, 'pods left: unknown. The count of all 30,000 pods is at 40%.'],
+  [
+    { podsLeft: 3, podScan: { read: 600, total: 30_000, pause: 'c lags' } },
+    'at least 3 pods are left. The pod count is paused at 2%: c lags.',
+  ],
+  [{ podScan: { read: 1, problem: 'pods are encrypted' } }, 'Its pods cannot be counted: pods are encrypted.'],
+])('an unfinished pod scan is explained, and never allows the reboot: %j', (progress, text) => {
+  const plan = (at: number) => ({ node: at >= 10 ? { cordoned: true, ...progress } : {} });
+  const stage = deriveMaintenanceStage(simulateView(20, (at) => ({ a: { node: {} }, b: plan(at), c: { node: {} } })));
+  expect(`${stage?.headline} ${stage?.detail}`).toContain(text);
+  expect(stage?.goOn.word).toBe('WAIT');
+});

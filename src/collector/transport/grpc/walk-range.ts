@@ -58,7 +58,7 @@ export async function* walkRange<Key extends KeyValuePair>(
   }
 }
 
-const isTooLarge = (error: unknown): boolean => error instanceof EtcdError && /larger than/.test(error.message);
+export const isTooLarge = (error: unknown): boolean => error instanceof EtcdError && /larger than/.test(error.message);
 
 function adaptLimit(limit: number, kvs: readonly KeyValuePair[]): number {
   if (kvs.length === 0) return limit;
