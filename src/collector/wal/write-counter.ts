@@ -8,16 +8,20 @@ import {
   weighWrites,
 } from '../../model/sample/writes-sample.ts';
 import { shorten } from '../../text/shorten.ts';
+import { getOrCreate } from '../../util/collections.ts';
 import { createAuthorFinder } from '../etcd-files/authorship.ts';
-import { type KeyScope, parseKeyScope } from '../etcd-files/keys.ts';
+import { type KeyScope, otherNamespaces, parseKeyScope } from '../etcd-files/keys.ts';
 import { parseNodeState } from '../etcd-files/kubernetes-objects.ts';
 import { decodeUtf8 } from '../etcd-files/protobuf-fields.ts';
 import type { RaftRequest } from '../etcd-files/raft-requests.ts';
 import type { IsServerName } from '../etcd-files/server-names.ts';
 import type { KeyWrite } from '../transport/key-write.ts';
 
-const maxTracked = { writers: 500, keys: 5000, nodes: 1000 };
-const maxReported = { writers: 100, writersWithKeys: 10, keys: 5 };
+/** Kubernetes supports up to 5,000 nodes. */
+const maxTracked = { writers: 1000, keys: 5000, nodes: 20_000 };
+const maxReported = { writers: 100, writersWithKeys: 10, keys: 5, nodes: 1000 };
+/** When there are too many rows, this share of those that remain is for the sums of the light ones. */
+const mergedShare = 0.2;
 
 type WriterTotals = Count & {
   readonly scope: KeyScope;
@@ -53,13 +57,29 @@ export function createWriteCounter(skipNodes = false, isServerName?: IsServerNam
     return parsed;
   };
 
-  const getRow = (scope: KeyScope, writer: string | undefined, owner: string | undefined): WriterTotals | undefined => {
+  const getRow = (scope: KeyScope, writer: string | undefined, owner: string | undefined): WriterTotals => {
     const id = `${scope.resource}\n${scope.namespace ?? ''}\n${writer ?? ''}`;
-    const cached = rows.get(id);
-    if (cached !== undefined || rows.size >= maxTracked.writers) return cached;
-    const row = { scope, writer, owner, puts: 0, deletes: 0, bytes: 0, keys: new Map() };
-    rows.set(id, row);
+    const row = getOrCreate(rows, id, () => ({ scope, writer, owner, puts: 0, deletes: 0, bytes: 0, keys: new Map() }));
+    row.owner = findCommonOwner(row.owner, owner);
     return row;
+  };
+
+  /** Keeps the heaviest rows, and merges the others across namespaces, where light rows can add up to a top writer. */
+  const shrinkRows = (size: number) => {
+    if (rows.size <= size) return;
+    const heaviest = size - Math.round(size * mergedShare);
+    const light = sortByWeight(rows).slice(heaviest);
+    for (const [id] of light) rows.delete(id);
+    for (const [, row] of light) {
+      const scope = row.scope.namespace === undefined ? row.scope : { ...row.scope, namespace: otherNamespaces };
+      const merged = getRow(scope, row.writer, row.owner);
+      addCount(merged, row);
+      for (const [key, { writes, bytes }] of row.keys) addKey(merged, key, writes, bytes);
+    }
+    for (const [id, row] of sortByWeight(rows).slice(size)) {
+      addCount(others, row);
+      rows.delete(id);
+    }
   };
 
   const addWrite = (write: KeyWrite, user: string | undefined, listener: WalListener | undefined, weight: number) => {
@@ -67,25 +87,19 @@ export function createWriteCounter(skipNodes = false, isServerName?: IsServerNam
     const { writer, owner } = findAuthor(write, scope, user);
     if (scope.resource === 'nodes' && !skipNodes) addNode(key, write);
     listener?.onWrite(key, scope, write);
+    if (rows.size >= maxTracked.writers) shrinkRows(maxTracked.writers / 2);
     const row = getRow(scope, writer, owner);
-    const count = row ?? others;
     const bytes = weight * write.bytes;
-    count.bytes += bytes;
-    if (write.kind === 'put') count.puts += weight;
-    else count.deletes += weight;
-    if (row === undefined) return;
-    row.owner = findCommonOwner(row.owner, owner);
-    const written = row.keys.get(key);
-    if (written !== undefined) {
-      written.writes += weight;
-      written.bytes += bytes;
-    } else if (row.keys.size < maxKeysPerWriter) row.keys.set(key, { writes: weight, bytes });
+    row.bytes += bytes;
+    if (write.kind === 'put') row.puts += weight;
+    else row.deletes += weight;
+    addKey(row, key, weight, bytes);
   };
 
   const addNode = (key: string, write: KeyWrite) => {
     const found = write.kind === 'delete' ? ({ state: 'deleted' } as const) : readCordon(write.value);
     const name = key.slice(key.lastIndexOf('/') + 1);
-    if (found !== undefined && nodes.size < maxTracked.nodes) nodes.set(name, { name, ...found });
+    if (found !== undefined && (nodes.size < maxTracked.nodes || nodes.has(name))) nodes.set(name, { name, ...found });
   };
 
   return {
@@ -93,21 +107,16 @@ export function createWriteCounter(skipNodes = false, isServerName?: IsServerNam
     add: ({ writes, user }: RaftRequest, listener?: WalListener, weight = 1) => {
       for (const write of writes) addWrite(write, user, listener, weight);
     },
-    /** Returns the totals since the last call, and resets them. */
+    /** Returns the totals since the last call, and resets them. Nodes that do not fit wait for the next call. */
     flush: () => {
-      const sorted = [...rows.values()].sort((a, b) => weigh(b) - weigh(a));
-      for (const { puts, deletes, bytes } of sorted.slice(maxReported.writers)) {
-        others.puts += puts;
-        others.deletes += deletes;
-        others.bytes += bytes;
-      }
-      const writers = sorted
-        .slice(0, maxReported.writers)
-        .map((row, rank) => toWriterSample(row, rank < maxReported.writersWithKeys));
-      const written = [...nodes.values()];
+      shrinkRows(maxReported.writers);
+      const writers = sortByWeight(rows).map(([, row], rank) =>
+        toWriterSample(row, rank < maxReported.writersWithKeys),
+      );
+      const written = [...nodes.values()].slice(0, maxReported.nodes);
       const totals = { writers, others, ...(written.length > 0 && { nodes: written }) };
       rows.clear();
-      nodes.clear();
+      for (const { name } of written) nodes.delete(name);
       others = { puts: 0, deletes: 0, bytes: 0 };
       return totals;
     },
@@ -128,6 +137,22 @@ function formatKey(key: Uint8Array): string {
 }
 
 const weigh = ({ puts, deletes, bytes }: WriteCount) => weighWrites(puts + deletes, bytes);
+
+const sortByWeight = (rows: ReadonlyMap<string, WriterTotals>) => [...rows].sort(([, a], [, b]) => weigh(b) - weigh(a));
+
+function addCount(to: Count, { puts, deletes, bytes }: WriteCount): void {
+  to.puts += puts;
+  to.deletes += deletes;
+  to.bytes += bytes;
+}
+
+function addKey({ keys }: WriterTotals, key: string, writes: number, bytes: number): void {
+  const written = keys.get(key);
+  if (written !== undefined) {
+    written.writes += writes;
+    written.bytes += bytes;
+  } else if (keys.size < maxKeysPerWriter) keys.set(key, { writes, bytes });
+}
 
 function toWriterSample(totals: WriterTotals, withKeys: boolean): WriterSample {
   const { scope, writer, owner, puts, deletes, bytes, keys } = totals;
