@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { canSeePath, detectVisibility, explainInvisible } from '../collector/discovery/visibility.ts';
+import { otherNamespaces } from '../collector/etcd-files/keys.ts';
 import { matchPolledServerNames } from '../collector/etcd-files/server-names.ts';
 import { unboundedKey } from '../collector/transport/grpc/key-ranges.ts';
 import type { KeyWrite } from '../collector/transport/key-write.ts';
@@ -15,6 +16,7 @@ import { awaitWithTimeout } from '../system/deadline.ts';
 import { toDisposable } from '../system/disposable.ts';
 import { runDeferredReads } from '../system/guarded-fs/deferred-fs.ts';
 import { formatBytes, formatPerSecond, formatRatio } from '../util/format.ts';
+import { sumBy } from '../util/math.ts';
 import {
   awaitWithProgress,
   type Conclusion,
@@ -29,6 +31,7 @@ import { callAnyMember } from './member-calls.ts';
 const minSeconds = 10;
 /** The watch is canceled once the member has sent this much. */
 const maxWatchBytes = 200 * 2 ** 20;
+const maxRows = 20;
 
 type WritersData = Pick<WritesView, 'seconds' | 'total' | 'writers'>;
 
@@ -131,6 +134,8 @@ async function* observeWatch(
 function conclude({ writes, source }: Observation): Conclusion<WritersData> {
   const { seconds, total, writers: ranked, others } = writes;
   const [first] = ranked;
+  const shown = ranked.slice(0, maxRows);
+  const unlistedRate = sumBy([others, ...ranked.slice(maxRows)], ({ writesPerSecond }) => writesPerSecond);
   return {
     verdict: seconds > 0 ? 'ok' : 'unknown',
     summary:
@@ -139,22 +144,22 @@ function conclude({ writes, source }: Observation): Conclusion<WritersData> {
         : `${formatPerSecond(total.writesPerSecond)} writes, ${formatRatio(first.share)} of them ${describeWriteTarget(first)}${first.writer === undefined ? '' : ` by ${first.writer}`}`,
     table: {
       columns: ['WRITER', 'RESOURCE', 'WRITES/s', 'SHARE', 'BYTES/min'],
-      rows: ranked
-        .slice(0, 20)
-        .map((entry) => [
-          entry.writer ?? '-',
-          describeWriteTarget(entry),
-          formatPerSecond(entry.writesPerSecond),
-          formatRatio(entry.share),
-          formatBytes(entry.bytesPerSecond * 60),
-        ]),
+      rows: shown.map((entry) => [
+        entry.writer ?? '-',
+        describeWriteTarget(entry),
+        formatPerSecond(entry.writesPerSecond),
+        formatRatio(entry.share),
+        formatBytes(entry.bytesPerSecond * 60),
+      ]),
     },
     notes: [
       ranked.some(({ writer }) => writer === undefined) &&
         'A dash means that the writer is unknown. Encrypted objects, Secrets, deletes and writes that do not update managedFields name no writer. Nor do most HTTP clients, or clients without a user or certificate.',
       ranked.some(({ writer }) => writer === gatewayWriter) &&
         `${gatewayWriterNote}. Run etcdoc diagnose clients to list the connections.`,
-      others.writesPerSecond > 0 && `Others write ${formatPerSecond(others.writesPerSecond)}.`,
+      unlistedRate > 0 && `Others write ${formatPerSecond(unlistedRate)}.`,
+      shown.some(({ namespaces }) => namespaces.includes(otherNamespaces)) &&
+        `Namespaces with few writes are counted as one, named ${otherNamespaces}.`,
       ranked.some(({ isEstimate }) => isEstimate) && `The figures are ${writeEstimateNote}.`,
       `Observed for ${Math.round(seconds)} s in ${source}.`,
     ],

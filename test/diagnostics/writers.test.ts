@@ -3,6 +3,7 @@ import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import type { DiagnosticContext } from '../../src/diagnostics/diagnostic.ts';
 import { writersDiagnostic } from '../../src/diagnostics/writers.ts';
 import { createMonitor, screenOptions } from '../../src/model/monitor.ts';
+import { sumWrites } from '../../src/model/view/writes.ts';
 
 test('answers at once with the writers that the screen already shows', async () => {
   const monitor = createMonitor(screenOptions);
@@ -12,4 +13,16 @@ test('answers at once with the writers that the screen already shows', async () 
     done: true,
     value: { verdict: 'ok', data: { writers: monitor.latest?.writes?.writers } },
   });
+});
+
+test('accounts for the writers and namespaces that the table leaves out', async () => {
+  const count = { puts: 10, deletes: 0, bytes: 0 };
+  const writer = { ...count, namespace: '(others)', objects: 1, keys: [] };
+  const writers = Array.from({ length: 25 }, (_, index) => ({ ...writer, resource: `kind-${index}` }));
+  const writes = sumWrites([{ seconds: 10, writers, others: count }]);
+  const context = { view: { writes }, confirmed: false } as unknown as DiagnosticContext;
+  const { value } = await (writersDiagnostic.run(context) as AsyncGenerator).next();
+  expect(value.table.rows).toHaveLength(20);
+  expect(value.notes).toContain('Others write 6/s.');
+  expect(value.notes).toContain('Namespaces with few writes are counted as one, named (others).');
 });
