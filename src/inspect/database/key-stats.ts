@@ -1,5 +1,5 @@
 import { readRevision, readStoredKey } from '../../collector/etcd-files/database-entries.ts';
-import { parseKeyScope } from '../../collector/etcd-files/keys.ts';
+import { otherNamespaces, parseKeyScope } from '../../collector/etcd-files/keys.ts';
 import { decodeUtf8 } from '../../collector/etcd-files/protobuf-fields.ts';
 import type { DatabaseSummary } from '../../model/files/database.ts';
 import { shorten } from '../../text/shorten.ts';
@@ -11,9 +11,9 @@ const maxTopKeys = 10;
 type KeyStats = Pick<DatabaseSummary, 'revision' | 'revisions' | 'keys' | 'places' | 'mostRevised' | 'largest'>;
 
 /** Accumulates the `key` bucket in revision order. Only the sizes of values are read. */
-export function createKeyStats() {
+export function createKeyStats(limits = maxScopes) {
   const table = createKeyHashTable();
-  const scopes = createScopeTable();
+  const scopes = createScopeTable(limits);
   const mostRevised = createTopKeys(maxTopKeys);
   const largest = createTopKeys(maxTopKeys);
   let [revision, revisions, liveKeys] = [0, 0, 0];
@@ -89,25 +89,32 @@ type ScopeTotals = {
   newestBytes: number;
 };
 
-/** Keys that are not paths can each have a different prefix. */
-const maxScopes = 20_000;
+/** Keys that are not paths can each have a different prefix. A cluster has a scope per resource in each namespace. */
+const maxScopes = { resources: 20_000, namespaced: 50_000 };
 
-/** Totals by resource and namespace. IDs start at 1. */
-function createScopeTable() {
+/** Totals by resource and namespace. IDs start at 1. A namespace beyond the limit still counts for its resource. */
+function createScopeTable(limits: typeof maxScopes) {
   const ids = new Map<string, number>();
   const others = createScopeTotals('(others)', undefined);
   const scopes = [others];
+  const counts = { resources: 1, namespaced: 0 };
+
+  const getScopeId = (resource: string, namespace: string | undefined): number => {
+    const name = `${resource}\n${namespace ?? ''}`;
+    const existing = ids.get(name);
+    if (existing !== undefined) return existing;
+    const kind = namespace === undefined || namespace === otherNamespaces ? 'resources' : 'namespaced';
+    if (counts[kind] >= limits[kind]) return kind === 'namespaced' ? getScopeId(resource, otherNamespaces) : 1;
+    counts[kind] += 1;
+    const scopeId = scopes.push(createScopeTotals(shorten(resource), namespace && shorten(namespace)));
+    ids.set(name, scopeId);
+    return scopeId;
+  };
 
   return {
     getId: (key: Uint8Array) => {
       const { resource, namespace } = parseKeyScope(decodeUtf8(key));
-      const name = `${resource}\n${namespace ?? ''}`;
-      const existing = ids.get(name);
-      if (existing !== undefined) return existing;
-      if (scopes.length >= maxScopes) return 1;
-      const scopeId = scopes.push(createScopeTotals(shorten(resource), namespace && shorten(namespace)));
-      ids.set(name, scopeId);
-      return scopeId;
+      return getScopeId(resource, namespace);
     },
     getTotals: (scopeId: number) => scopes[scopeId - 1] ?? others,
     list: (areKeysKnown: boolean) =>
