@@ -38,6 +38,17 @@ export function dropOldestEntries<Key>(entries: Map<Key, unknown>, maxSize: numb
   }
 }
 
+/** Once a map has `maxSize` entries, deletes the lighter half, so that a heavy entry that comes late still has room. */
+export function dropLightestEntries<Key, Value>(
+  entries: Map<Key, Value>,
+  maxSize: number,
+  weigh: (value: Value) => number,
+): void {
+  if (entries.size < maxSize) return;
+  const sorted = [...entries].sort(([, a], [, b]) => weigh(b) - weigh(a));
+  for (const [key] of sorted.slice(maxSize / 2)) entries.delete(key);
+}
+
 /** Unlike `[value].flat()`, this does not copy a list. */
 export const toList = <T>(value: T | readonly T[]): readonly T[] => (Array.isArray(value) ? value : [value as T]);
 

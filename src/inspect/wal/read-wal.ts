@@ -14,7 +14,7 @@ import {
 import type { BrokenRecord, DescribedEntry, WalSpan, WalSummary, WalUsage } from '../../model/files/wal.ts';
 import { toDisposable } from '../../system/disposable.ts';
 import { runInSlices } from '../../system/slices.ts';
-import { getOrCreate } from '../../util/collections.ts';
+import { dropLightestEntries, getOrCreate } from '../../util/collections.ts';
 import { findFileLock } from '../file-lock.ts';
 import type { OnProgress } from '../progress.ts';
 import { describeWalEntry } from './describe-entry.ts';
@@ -176,8 +176,9 @@ function createWalTotals() {
       histogram.add(entry);
       // After a leader change, an index can appear twice. The later entry wins.
       if (last !== undefined && index <= last) replaced += last - index + 1;
-      else if (last !== undefined && index > last + 1 && gaps.length < maxGaps)
-        gaps.push({ from: last + 1, to: index - 1 });
+      else if (last !== undefined && index > last + 1) gaps.push({ from: last + 1, to: index - 1 });
+      // Only a gap after the last snapshot keeps etcd from starting, so the newest gaps are kept.
+      if (gaps.length > maxGaps) gaps.shift();
       first = Math.min(first ?? index, index);
       last = index;
       entries += 1;
@@ -210,7 +211,7 @@ type Span = { entries: number; bytes: number; readonly groups: Map<string, Usage
 
 /** Adjacent spans are merged when there are too many, both while reading and for the report. */
 const maxSpans = { reported: 12, retained: 240 };
-const maxGroupsPerSpan = 100;
+const maxGroupsPerSpan = 500;
 const minSpanSeconds = 60;
 
 /**
@@ -268,7 +269,8 @@ function addSpanUsage({ groups }: Span, { resource, writer, bytes }: Usage) {
   const id = `${resource}\n${writer ?? ''}`;
   const usage = groups.get(id);
   if (usage !== undefined) usage.bytes += bytes;
-  else if (groups.size < maxGroupsPerSpan) groups.set(id, { resource, writer, bytes });
+  else groups.set(id, { resource, writer, bytes });
+  dropLightestEntries(groups, maxGroupsPerSpan, (group) => group.bytes);
 }
 
 function mergeSpans(span: Span, other: Span) {

@@ -163,7 +163,7 @@ function toWalRows(wal: WalSummary): StatRow[] {
       ...(first === undefined || last === undefined ? ['none'] : [`${formatInteger(first)} to ${formatInteger(last)}`]),
       ...(replaced > 0 ? [`${formatInteger(replaced)} replaced by a new leader`] : []),
     ],
-    ...(newest === undefined ? [] : [toTermRow(newest, elections.length)]),
+    ...(newest === undefined ? [] : [toTermRow(newest, wal)]),
     ...(kinds.length === 0
       ? []
       : [['kinds', ...kinds.map(({ kind, entries }) => `${kind} ${formatInteger(entries)}`)] as const]),
@@ -171,9 +171,9 @@ function toWalRows(wal: WalSummary): StatRow[] {
   ];
 }
 
-const toTermRow = ({ term, index }: WalSummary['elections'][number], terms: number): StatRow => [
-  'term',
-  `${term}`,
-  `since entry ${formatInteger(index)}`,
-  ...(terms > 1 ? [`${terms} terms in this WAL`] : []),
-];
+function toTermRow({ term, index }: WalSummary['elections'][number], { elections, first }: WalSummary): StatRow {
+  // The summary keeps only the newest elections.
+  const isPartial = !elections.some((election) => election.index === first);
+  const terms = `${isPartial ? 'at least ' : ''}${elections.length} terms in this WAL`;
+  return ['term', `${term}`, `since entry ${formatInteger(index)}`, ...(elections.length > 1 ? [terms] : [])];
+}

@@ -41,3 +41,10 @@ test('reports no times without Kubernetes objects', () => {
   timeline.add(makeEntry(1));
   expect(timeline.spans()).toEqual([]);
 });
+
+test('names the top resource of a span, even if it comes after many others', () => {
+  const timeline = createWriteHistogram();
+  for (let at = 0; at < 1200; at += 1) timeline.add(makeEntry(at, start, `kind-${at}`));
+  for (let at = 0; at < 20; at += 1) timeline.add(makeEntry(1200 + at, start, 'events', 50));
+  expect(timeline.spans()[0]?.mostly?.resource).toBe('events');
+});
