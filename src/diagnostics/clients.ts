@@ -177,6 +177,8 @@ function conclude(evidence: ClientEvidence, { view, location, log }: HostContext
         "Local clients are not named, because this pod cannot see the host's processes.",
       rows.length > maxRows && `${rows.length - maxRows} more clients are not shown.`,
       ...[...byResource].slice(0, maxResources).map(describeResource),
+      byResource.size > maxResources &&
+        `-o json lists ${plural(byResource.size - maxResources, '# more resource')} with slow requests.`,
       byClient.size === 0 && byResource.size > 0 && `This log does not name the clients: ${explainNoClient(view)}.`,
       ...buildApiServerNotes(apiServer),
       isSlowNow &&

@@ -70,6 +70,7 @@ export function buildRejectionNotes({ counted, logged }: Rejections, view?: Clus
       counted.some(({ method }) => method === 'Range' || method === 'Authenticate') &&
       'A few per minute can come from etcdoc if its user lacks read access.',
     ...logged.slice(0, maxNotes).map(describeLogged),
+    logged.length > maxNotes && `-o json lists ${plural(logged.length - maxNotes, '# more kind')} of logged rejection.`,
     counted.length + logged.length > 0 &&
       'etcd does not record the address of a rejected client. Search the logs of the connected clients for these messages.',
     leases >= minReportedLeases &&
@@ -138,7 +139,8 @@ export function createRejectionTally() {
         user: fields.user ?? extractField(request, 'username'),
         resource: (key && parseKeyScope(key).resource) || undefined,
       };
-      const { user, resource } = groups.size < maxGroups ? origin : { user: undefined, resource: undefined };
+      const hasRoom = groups.size < maxGroups || groups.has(JSON.stringify([message, origin.user, origin.resource]));
+      const { user, resource } = hasRoom ? origin : { user: undefined, resource: undefined };
       const name = JSON.stringify([message, user, resource]);
       const { count, last } = getOrCreate(groups, name, () => ({ message, user, resource, count: 0, last: at }));
       groups.set(name, { message, user, resource, count: count + 1, last: at ?? last });

@@ -1,6 +1,6 @@
 import { parseKeyScope } from '../../collector/etcd-files/keys.ts';
 import { shorten } from '../../text/shorten.ts';
-import { getOrCreate, incrementCount } from '../../util/collections.ts';
+import { dropLightestEntries, getOrCreate, incrementCount } from '../../util/collections.ts';
 import { parseDuration } from '../../util/duration.ts';
 import { formatBytes, formatInteger } from '../../util/format.ts';
 import type { LineStats } from './line-stats.ts';
@@ -41,8 +41,9 @@ type Group = { -readonly [Name in keyof Omit<SlowRequests, 'mostly'>]: SlowReque
 
 /** etcd's own threshold for a slow request. */
 const slowSeconds = 0.3;
-/** Clients and keys are untrusted input, so the number of groups is capped. */
-const maxGroups = 1000;
+/** Clients and keys are untrusted input, so the number of groups is capped. Each of 5,000 nodes can be a client. */
+const maxGroups = 10_000;
+const maxKindsPerGroup = 1000;
 const overflowGroup = '(others)';
 
 /** Keeps nothing of the request body but its first key. */
@@ -134,7 +135,8 @@ export function createSlowRequestTally() {
       group.longestSeconds = Math.max(group.longestSeconds, seconds);
       group.bytes += bytes;
       group.last = Math.max(group.last ?? 0, at ?? 0) || undefined;
-      if (group.kinds.has(kind) || group.kinds.size < maxGroups) incrementCount(group.kinds, kind);
+      incrementCount(group.kinds, kind);
+      dropLightestEntries(group.kinds, maxKindsPerGroup, (requests) => requests);
     },
     /** Sorted by count, descending. */
     groups: (): ReadonlyMap<string, SlowRequests> =>
