@@ -43,7 +43,7 @@ export async function findNewestFile(pattern: string, root: string): Promise<str
   const paths = await runDeferredReads(() => globHostFiles(host, pattern).map((path) => host.path(path)));
   let newest: { readonly path: string; readonly mtimeMs: number } | undefined;
   // A rotated file has a suffix after `.log`, and can be compressed after etcd's last line.
-  for (const path of paths.filter((name) => paths.length === 1 || !/\.log[.-]/.test(name)).slice(-20)) {
+  for (const path of paths.filter((name) => paths.length === 1 || !/\.log[.-]/.test(name))) {
     const stat = await guardedFs.stat(path).catch(() => undefined);
     if (stat?.isFile && stat.mtimeMs >= (newest?.mtimeMs ?? 0)) newest = { path, mtimeMs: stat.mtimeMs };
   }
