@@ -1,6 +1,7 @@
 import { etcdErrors } from '../../model/core/etcd-errors.ts';
 import { decisiveMessage, etcdMessage } from '../../model/files/about-etcd.ts';
 import { getOrCreate } from '../../util/collections.ts';
+import { plural } from '../../util/format.ts';
 import { formatExitLine } from './format-line.ts';
 import { startupMs } from './lifecycle.ts';
 import { addLineStats, type KindResolver, type LineStats, toLineStats } from './line-stats.ts';
@@ -83,7 +84,9 @@ export function createClientLog(resolveKind: KindResolver) {
       const notes = rows
         .filter((row) => !kinds.includes(row))
         .map(([, { example }]) => `Not counted, because etcd's own log is better evidence: ${formatExitLine(example)}`);
-      return { kinds, logs, notes: notes.slice(0, maxNotes) };
+      const rest = notes.splice(maxNotes);
+      if (rest.length > 0) notes.push(`Not counted for the same reason: ${plural(rest, '# more message')}.`);
+      return { kinds, logs, notes };
     },
   };
 }
