@@ -164,6 +164,9 @@ function parseFields(lines: readonly PastedLine[], start: number): Block {
   return { found: parseFieldLines(fields, `the output from line ${lines[start]?.number}`), end, isWhole: true };
 }
 
+/** A loop around curl prints its responses in one line. */
+const maxDocuments = 50;
+
 function parseJson(lines: readonly PastedLine[], start: number, context: Context): Block {
   const { documents, end } = readJsonDocuments(lines, start);
   const place = `line ${lines[start]?.number}`;
@@ -174,6 +177,8 @@ function parseJson(lines: readonly PastedLine[], start: number, context: Context
     found.push(...(records ?? []));
     if (records?.some(({ kind }) => kind === 'gap') !== false) loose.push(...findDecisiveMessages(json, endpoint));
   }
+  if (found.length > 0 && documents.length > maxDocuments)
+    found.push({ kind: 'gap', reason: `${place} has more than ${maxDocuments} JSON documents` });
   return { found, loose, end, isWhole: true };
 }
 
@@ -199,7 +204,7 @@ function readJsonDocuments(lines: readonly PastedLine[], start: number): { docum
     const text = lines[end]?.text ?? '';
     let from = 0;
     for (let at = findJsonToken(text, 0, nesting); at >= 0; at = findJsonToken(text, at + 1, nesting)) {
-      if (nesting.depth > 0 || documents.length >= 50) continue;
+      if (nesting.depth > 0 || documents.length > maxDocuments) continue;
       documents.push((open + text.slice(from, at + 1)).trim());
       [from, open] = [at + 1, ''];
     }
