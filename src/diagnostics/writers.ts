@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { canSeePath, detectVisibility, explainInvisible } from '../collector/discovery/visibility.ts';
-import { otherNamespaces } from '../collector/etcd-files/keys.ts';
 import { matchPolledServerNames } from '../collector/etcd-files/server-names.ts';
 import { unboundedKey } from '../collector/transport/grpc/key-ranges.ts';
 import type { KeyWrite } from '../collector/transport/key-write.ts';
@@ -158,8 +157,6 @@ function conclude({ writes, source }: Observation): Conclusion<WritersData> {
       ranked.some(({ writer }) => writer === gatewayWriter) &&
         `${gatewayWriterNote}. Run etcdoc diagnose clients to list the connections.`,
       unlistedRate > 0 && `Others write ${formatPerSecond(unlistedRate)}.`,
-      shown.some(({ namespaces }) => namespaces.includes(otherNamespaces)) &&
-        `Namespaces with few writes are counted as one, named ${otherNamespaces}.`,
       ranked.some(({ isEstimate }) => isEstimate) && `The figures are ${writeEstimateNote}.`,
       `Observed for ${Math.round(seconds)} s in ${source}.`,
     ],

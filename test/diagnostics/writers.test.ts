@@ -24,5 +24,5 @@ test('accounts for the writers and namespaces that the table leaves out', async 
   const { value } = await (writersDiagnostic.run(context) as AsyncGenerator).next();
   expect(value.table.rows).toHaveLength(20);
   expect(value.notes).toContain('Others write 6/s.');
-  expect(value.notes).toContain('Namespaces with few writes are counted as one, named (others).');
+  expect(value.table.rows[0]).toContain('kind-0 in 1 or more namespaces');
 });

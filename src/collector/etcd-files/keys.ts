@@ -10,9 +10,6 @@ export type KeyScope = {
   readonly kubernetes: boolean;
 };
 
-/** Stands for the namespaces that exceed a limit. No real namespace has this name. */
-export const otherNamespaces = '(others)';
-
 /** The default prefix, OpenShift's prefixes, and the most common value of `--etcd-prefix`. */
 const kubernetesPrefixes = ['/registry/', '/kubernetes.io/', '/openshift.io/'];
 

@@ -2,3 +2,6 @@
 export type KeyWrite =
   | { readonly kind: 'put'; readonly key: Uint8Array; readonly value: Uint8Array; readonly bytes: number }
   | { readonly kind: 'delete'; readonly key: Uint8Array; readonly bytes: number };
+
+/** etcdoc tests writes by deleting a key with this prefix, which never exists. */
+export const noopKeyPrefix = 'etcdoc/no-such-key/';

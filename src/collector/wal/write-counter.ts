@@ -2,6 +2,7 @@ import {
   findCommonOwner,
   maxKeysPerWriter,
   type NodeSample,
+  otherNamespaces,
   type WriteCount,
   type WriterSample,
   type WrittenKey,
@@ -10,12 +11,12 @@ import {
 import { shorten } from '../../text/shorten.ts';
 import { getOrCreate } from '../../util/collections.ts';
 import { createAuthorFinder } from '../etcd-files/authorship.ts';
-import { type KeyScope, otherNamespaces, parseKeyScope } from '../etcd-files/keys.ts';
+import { type KeyScope, parseKeyScope } from '../etcd-files/keys.ts';
 import { parseNodeState } from '../etcd-files/kubernetes-objects.ts';
 import { decodeUtf8 } from '../etcd-files/protobuf-fields.ts';
 import type { RaftRequest } from '../etcd-files/raft-requests.ts';
 import type { IsServerName } from '../etcd-files/server-names.ts';
-import type { KeyWrite } from '../transport/key-write.ts';
+import { type KeyWrite, noopKeyPrefix } from '../transport/key-write.ts';
 
 /** Kubernetes supports up to 5,000 nodes. */
 const maxTracked = { writers: 1000, keys: 5000, nodes: 20_000 };
@@ -84,6 +85,8 @@ export function createWriteCounter(skipNodes = false, isServerName?: IsServerNam
 
   const addWrite = (write: KeyWrite, user: string | undefined, listener: WalListener | undefined, weight: number) => {
     const { key, scope } = parseCached(formatKey(write.key));
+    // etcdoc's write test changes nothing, and would be the main writer of a quiet cluster.
+    if (write.kind === 'delete' && key.startsWith(noopKeyPrefix)) return;
     const { writer, owner } = findAuthor(write, scope, user);
     if (scope.resource === 'nodes' && !skipNodes) addNode(key, write);
     listener?.onWrite(key, scope, write);

@@ -1,7 +1,8 @@
 import { readRevision, readStoredKey } from '../../collector/etcd-files/database-entries.ts';
-import { otherNamespaces, parseKeyScope } from '../../collector/etcd-files/keys.ts';
+import { parseKeyScope } from '../../collector/etcd-files/keys.ts';
 import { decodeUtf8 } from '../../collector/etcd-files/protobuf-fields.ts';
 import type { DatabaseSummary } from '../../model/files/database.ts';
+import { otherNamespaces } from '../../model/sample/writes-sample.ts';
 import { shorten } from '../../text/shorten.ts';
 import { createKeyHashTable } from './key-hash-table.ts';
 

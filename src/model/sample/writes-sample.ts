@@ -70,3 +70,6 @@ export function findCommonOwner(a: string | undefined, b: string | undefined): s
 
 /** Counts a write's fsync as 4 KiB, so that a few large writes can weigh as much as many small ones. */
 export const weighWrites = (writes: number, bytes: number): number => writes + bytes / 4096;
+
+/** Stands for the namespaces that exceed a limit. No real namespace has this name. */
+export const otherNamespaces = '(others)';

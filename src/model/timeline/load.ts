@@ -1,6 +1,7 @@
 import { formatBytes, formatCount } from '../../util/format.ts';
 import { type Burst, detectActivity, detectBurst, type KubernetesActivity } from '../causes/load/burst.ts';
 import { isUnusedCluster } from '../causes/load/unusual-load.ts';
+import { otherNamespaces } from '../sample/writes-sample.ts';
 import type { CauseId } from '../view/cause.ts';
 import type { EventEntry } from '../view/finding.ts';
 import { findMainWriter } from '../view/writes.ts';
@@ -205,7 +206,8 @@ const titles: Readonly<Record<Load['kind'], (load: Load) => readonly [short: str
     formatNodeTitles(names, peak === undefined ? 'cordoned' : entry.endedAt === undefined ? 'draining' : 'drained'),
   uncordon: ({ names }) => formatNodeTitles(names, 'uncordoned'),
   rollout: ({ names, writer, entry }) => {
-    const where = names.size === 0 ? '' : ` in ${listOrCount(names, 'namespaces')}`;
+    const listed = names.has(otherNamespaces) ? `${names.size} or more namespaces` : listOrCount(names, 'namespaces');
+    const where = names.size === 0 ? '' : ` in ${listed}`;
     return [`rollout${where}`, `${writer?.resource} ${entry.endedAt === undefined ? 'rolling' : 'rolled'} out${where}`];
   },
   writes: ({ writer }) => ['write burst', `write burst${writer?.writer ? ` by ${writer.writer}` : ''}`],

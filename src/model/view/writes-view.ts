@@ -1,3 +1,4 @@
+import { otherNamespaces } from '../sample/writes-sample.ts';
 /** Write statistics from one member's WAL. */
 export type WritesView = {
   readonly memberId?: string | undefined;
@@ -48,5 +49,6 @@ export function describeWriteTarget({ resource, namespaces, ...rates }: WriterVi
   const isDeleted = rates.deletesPerSecond > rates.writesPerSecond / 2;
   if (namespaces.length === 0) return isDeleted ? `${resource}, deleted` : resource;
   const label = isDeleted ? `${resource}, deleted,` : resource;
+  if (namespaces.includes(otherNamespaces)) return `${label} in ${namespaces.length} or more namespaces`;
   return `${label} in ${namespaces.length > 2 ? `${namespaces.length} namespaces` : namespaces.join(' and ')}`;
 }

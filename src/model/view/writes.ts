@@ -9,6 +9,7 @@ import { findHighestStatus } from '../sample/raft-status.ts';
 import type { ClusterSample } from '../sample/sample.ts';
 import {
   findCommonOwner,
+  otherNamespaces,
   type WriteCount,
   type WriterSample,
   type WritesSample,
@@ -89,8 +90,8 @@ function isWalStalled(samples: readonly ClusterSample[]): boolean {
   return samples.every(({ writes }) => writes?.index === index) && getMaxRaftIndex(before) > index;
 }
 
-/** Caps on the writers tracked per window, and on the namespaces and keys tracked per writer. */
-const maxTracked = { writers: 300, namespaces: 200, keys: 100 };
+/** The heaviest namespaces and keys that are listed for a writer. */
+const maxListed = { namespaces: 200, keys: 100 };
 
 type Totals = { writes: number; deletes: number; bytes: number };
 type WriterRow = Totals & {
@@ -134,10 +135,9 @@ export function sumWrites(
     for (const writer of sample.writers) {
       addWrites(total, writer);
       const row = getOrAddRow(rows, writer);
-      addWrites(row ?? others, writer);
-      if (row !== undefined) addDetails(row, writer);
-      if (row !== undefined && sample === last)
-        row.nowPerSecond += (writer.puts + writer.deletes) / Math.max(1e-3, last.seconds);
+      addWrites(row, writer);
+      addDetails(row, writer);
+      if (sample === last) row.nowPerSecond += (writer.puts + writer.deletes) / Math.max(1e-3, last.seconds);
     }
   }
   const estimate = samples.some(({ isEstimate }) => isEstimate) && ({ isEstimate: true, exact: false } as const);
@@ -147,10 +147,8 @@ export function sumWrites(
   return { seconds, writers, others: toRates(others, seconds), total: toRates(total, seconds), unread };
 }
 
-/** Returns undefined for a new writer once the cap is reached. */
-function getOrAddRow(rows: Map<string, WriterRow>, writer: WriterSample): WriterRow | undefined {
+function getOrAddRow(rows: Map<string, WriterRow>, writer: WriterSample): WriterRow {
   const id = `${writer.resource}\n${writer.writer ?? ''}`;
-  if (!rows.has(id) && rows.size >= maxTracked.writers) return undefined;
   return getOrCreate(rows, id, () => ({
     sample: writer,
     owner: writer.owner,
@@ -171,32 +169,32 @@ function addDetails(row: WriterRow, writer: WriterSample) {
   row.sampleObjects += writer.objects;
   row.objects = Math.max(row.objects, row.sampleObjects);
   row.knownKeyWrites += sumBy(writer.keys, ({ writes }) => writes);
-  if (namespace !== undefined) addToMap(namespaces, namespace, writer, maxTracked.namespaces);
+  if (namespace !== undefined) addWrites(getOrCreate(namespaces, namespace, createTotals), writer);
   for (const { key, writes, bytes } of writer.keys)
-    addToMap(keys, key, { puts: writes, deletes: 0, bytes }, maxTracked.keys);
-}
-
-function addToMap(counts: Map<string, Totals>, name: string, count: WriteCount, limit: number) {
-  if (counts.has(name) || counts.size < limit) addWrites(getOrCreate(counts, name, createTotals), count);
+    addWrites(getOrCreate(keys, key, createTotals), { puts: writes, deletes: 0, bytes });
 }
 
 function toWriterView(row: WriterRow, seconds: number, totalWrites: number): WriterView {
   const { sample, owner, namespaces, keys, nowPerSecond, objects, knownKeyWrites, ...count } = row;
+  const names = sortByWrites(namespaces).map(([name]) => name);
+  const listed = names.slice(0, maxListed.namespaces);
   return {
     resource: sample.resource,
     // These records have no field manager, and only API servers write them.
     writer: sample.writer ?? (sample.resource === 'masterleases' ? 'kube-apiserver' : undefined),
     owner,
     ...toRates(count, seconds),
-    namespaces: sortByWrites(namespaces).map(([name]) => name),
+    namespaces: listed.length < names.length ? [...new Set([...listed, otherNamespaces])] : listed,
     share: totalWrites === 0 ? 0 : count.writes / totalWrites,
     nowPerSecond,
     objects,
     exact: knownKeyWrites === count.writes,
-    keys: sortByWrites(keys).map(([key, keyCount]): KeyRates => {
-      const { writesPerSecond, bytesPerSecond } = toRates(keyCount, seconds);
-      return { key, writesPerSecond, bytesPerSecond };
-    }),
+    keys: sortByWrites(keys)
+      .slice(0, maxListed.keys)
+      .map(([key, keyCount]): KeyRates => {
+        const { writesPerSecond, bytesPerSecond } = toRates(keyCount, seconds);
+        return { key, writesPerSecond, bytesPerSecond };
+      }),
   };
 }
 
