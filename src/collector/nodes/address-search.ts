@@ -1,3 +1,4 @@
+import { maxScannedNodes } from '../../model/sample/kubernetes-sample.ts';
 import type { MemberSample } from '../../model/sample/sample.ts';
 import { isLoopback } from '../../util/address.ts';
 import { hourMs } from '../../util/time.ts';
@@ -24,7 +25,6 @@ export type AddressSearch = {
 
 /** A node with many images takes tens of kB, and a response is limited to 4 MiB. */
 export const nodesPerPage = 25;
-export const maxScannedNodes = 1000;
 const tooManyNodes = `clusters with more than ${maxScannedNodes} nodes are not searched by address`;
 /** The first sample reads several pages, for one-shot commands. Later ones read one each, to avoid bursts. */
 const initialBudget = { pages: 8, ms: 1000 };

@@ -1,7 +1,7 @@
-import type { RoleNodes } from '../../model/sample/kubernetes-sample.ts';
+import { maxScannedNodes, type RoleNodes } from '../../model/sample/kubernetes-sample.ts';
 import { hourMs } from '../../util/time.ts';
 import { parseNodeRoles } from '../etcd-files/kubernetes-objects.ts';
-import { maxScannedNodes, nodesPerPage } from './address-search.ts';
+import { nodesPerPage } from './address-search.ts';
 import { decodeObjectName, type ReadValues, toNodeKey, toNodeRange } from './node-keys.ts';
 
 /**

@@ -18,6 +18,9 @@ export type ComponentLease = {
   readonly seconds: number;
 };
 
+/** In a larger cluster, only the nodes that are named after a member are read. */
+export const maxScannedNodes = 1000;
+
 /** The nodes whose role implies an etcd member. There are none if etcd is external to the control plane. */
 export type RoleNodes = {
   readonly role: string;

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { watchCluster } from '../../../src/actions/watch-cluster.ts';
 import { toLabConnection } from '../../lab/connection.ts';
 import { kill9 } from '../../lab/faults.ts';
-import { createFakeKubernetes } from '../../lab/kubernetes-nodes.ts';
+import { createFakeKubernetes, encodePod } from '../../lab/kubernetes-nodes.ts';
 import { pickFollower, waitForLeader } from '../../lab/leadership.ts';
 import { setUpPolling } from '../polling.ts';
 import { createSampler, findSampledNode, waitUntilApplied } from './cluster-nodes.ts';
@@ -84,4 +84,30 @@ test('the WAL shows drain progress unless nodes are disabled', async () => {
   const { members, writes } = await off.now();
   expect(writes?.writers.map(({ resource }) => resource)).toContain('nodes');
   expect([members[0]?.node, members[0]?.nodeProblem, writes?.nodes]).toEqual([undefined, undefined, undefined]);
+});
+
+test('a paced scan counts the pods of a larger cluster, and a pod that has moved to the next node', async () => {
+  const cluster = await startTestCluster({ members: 3, names: ['cp-1', 'cp-2', 'cp-3'] });
+  const kubernetes = createFakeKubernetes(cluster);
+  await kubernetes.addNodes();
+  const { api } = await waitForLeader(cluster);
+  for (let batch = 0; batch < 12; batch += 1) {
+    const toPod = (index: number) => encodePod(`p${index}`, index < 2 ? `cp-${index + 1}` : 'worker');
+    await api.putAll(Array.from({ length: 100 }, (_, index) => [`/registry/pods/n${batch}/p${index}`, toPod(index)]));
+  }
+  const connection = toLabConnection(cluster, { dataDir: cluster.members[0]?.dataDir });
+  const { until } = createSampler(connection, { intervalSeconds: 0.2, followsPods: true });
+  const countPods = async (name: string) => {
+    await kubernetes.putNode(name, 'cordoned');
+    const scanned: number[] = [];
+    const sample = await until((latest) => {
+      const { podScan, hasAllPods = false } = findSampledNode(latest, name) ?? {};
+      if (podScan?.total !== undefined) scanned.push(podScan.total);
+      return hasAllPods;
+    });
+    return { podsLeft: findSampledNode(sample, name)?.podsLeft, scanned: scanned[0] };
+  };
+  expect(await countPods('cp-1')).toEqual({ podsLeft: 12, scanned: 1200 });
+  await kubernetes.putPod('moved', 'cp-2');
+  expect(await countPods('cp-2')).toMatchObject({ podsLeft: 13 });
 });

@@ -2,7 +2,7 @@ import { joinLabels, joinNames, plural } from '../../../util/format.ts';
 import { clamp, median } from '../../../util/math.ts';
 import { timings } from '../../core/timings.ts';
 import { isLearner } from '../../sample/access.ts';
-import { isNamedAfterNode, type MemberlessNode } from '../../sample/kubernetes-sample.ts';
+import { isNamedAfterNode, type MemberlessNode, maxScannedNodes } from '../../sample/kubernetes-sample.ts';
 import type { Facts } from '../../view/facts.ts';
 import { hasIssue, isUnavailable } from '../../view/member-state.ts';
 import { listUnavailableVoters } from '../../view/quorum.ts';
@@ -178,7 +178,9 @@ export const nodeRolesCheck: Check = {
     };
   },
   unmeasured: ({ controlPlane, members }) =>
-    controlPlane?.roleNodes !== undefined || hasNoNodes(members) ? [] : markUnmeasured('node roles were not read'),
+    controlPlane?.roleNodes !== undefined || hasNoNodes(members)
+      ? []
+      : markUnmeasured(`node roles were not read (the limit is ${maxScannedNodes} nodes)`),
   notApplicable: (members) => (hasNoNodes(members) ? 'no member is known to run on a Kubernetes node' : undefined),
 };
 
