@@ -86,6 +86,7 @@ const otherFlags = new Set([
   ],
   ...['--key-file', '--trusted-ca-file', '--peer-trusted-ca-file', '--peer-cert-allowed-cn'],
   ...['--client-crl-file', '--listen-client-http-urls', '--max-request-bytes'],
+  ...['--keys-only', '--range'],
   ...['--max-txn-ops', '--auth-token-ttl', '--grpc-keepalive-min-time'],
   // Earlier etcd releases. The flag pattern stops at a digit, so --enable-v2 appears as --enable-v.
   ...['--enable-v', '--proxy', '--log-output', '--log-package-levels', '--logger', '--next-cluster-version-compatible'],

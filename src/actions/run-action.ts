@@ -37,13 +37,7 @@ import { checkSameCluster, guardStep } from './guard-step.ts';
 import { createLeaseClockReader } from './lease-clock.ts';
 import { createLock, LockDeniedError } from './lock.ts';
 import { pause } from './pause.ts';
-import {
-  runCompareStep,
-  runCountKeysStep,
-  runDisarmStep,
-  runGrowthStep,
-  runTryWriteStep,
-} from './steps/alarm-recovery.ts';
+import { runCompareStep, runDisarmStep, runGrowthStep, runTryWriteStep } from './steps/alarm-recovery.ts';
 import { runReadyStep } from './steps/drain.ts';
 import { runBackStep, runReleaseStep } from './steps/end-maintenance.ts';
 import { runMoveLeaderStep } from './steps/move-leader.ts';
@@ -100,7 +94,6 @@ const stepRunners: { readonly [Kind in PlanStep['kind']]: RunStep<Extract<PlanSt
   compare: runCompareStep,
   disarm: runDisarmStep,
   'try-write': runTryWriteStep,
-  contents: runCountKeysStep,
   growth: runGrowthStep,
   ready: runReadyStep,
   back: runBackStep,

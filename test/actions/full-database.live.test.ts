@@ -42,7 +42,7 @@ test('one command recovers a full database: the alarm clears and writes resume',
 
   const { code, stdout } = await program.run(['rescue', 'nospace', '--yes']);
   expect(code, stdout).toBe(0);
-  expect(stdout).toMatch(/ done +\d+ keys, .*; the largest resource is /);
+  expect(stdout.replace(/\s+/g, ' ')).toContain('nothing had ever compacted the database');
   expect(stdout).toMatch(/ done +the alarm NOSPACE is disarmed\n.* done +writes work: a test write took /);
   expect(stdout).toMatch(/ done +the data is not growing; no writes in \d+ s\n/);
   expect(await listAlarms()).toBe('');
@@ -78,7 +78,7 @@ test('stops after one member when the live data is too large', async () => {
   const { code, stdout } = await program.run(['rescue', 'nospace', '--yes']);
   expect(code).toBe(1);
   expect(stdout.replace(/\s+/g, ' ')).toMatch(
-    /FAILED rescue: m\d still fills its quota after the defragmentation: delete unneeded keys, or raise --quota-backend-bytes/,
+    /FAILED rescue: m\d still fills its quota after the defragmentation: delete unneeded keys, or set --quota-backend-bytes=\d+;.* etcdoc check/,
   );
   expect(listDefragmentedMembers(stdout)).toHaveLength(1);
   expect(await listAlarms()).toContain('NOSPACE');

@@ -58,3 +58,12 @@ test.each([
   expect(summary).toContain('not done: the defragmentation of c, the defragmentation of a, disarming');
   expect(cluster.changes).toEqual(['defragment b']);
 });
+
+test('a second run skips the members that are finished', async () => {
+  const cluster = startFullCluster(quota / 10);
+  cluster.set({ b: withFile(quota / 10) });
+  const { status, outcomes } = await runAction(rescue);
+  expect(status).toBe('done');
+  expect(outcomes[0]).toMatchObject({ status: 'skipped', text: expect.stringContaining('b has room') });
+  expect(cluster.changes.filter((change) => change.startsWith('defragment'))).toEqual(['defragment c', 'defragment a']);
+});

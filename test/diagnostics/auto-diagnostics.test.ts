@@ -152,7 +152,7 @@ test('the keyspace sample finds the largest resource by bytes, and reads no Secr
     if (want === 'values') expect(keys.map((one) => one.key).join()).not.toContain('secrets');
     return { count: found.length, keys };
   };
-  expect(await sampleKeyspace(ask)).toMatchObject({ resource: 'configmaps', keys: 20, secrets: 5 });
+  expect(await sampleKeyspace(ask, 2 ** 21)).toMatchObject({ resource: 'configmaps', keys: 20, secrets: 5 });
 });
 
 test.each([

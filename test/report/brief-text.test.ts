@@ -14,7 +14,7 @@ describe('a real fault fits on a terminal of 24 lines with the prompt', () => {
     ['slow-disk', 34, /^DEGRADED: cp-2 has a slow disk\.$/, 'etcdoc diagnose disk'],
     ['member-killed', 16, /^UNHEALTHY: AT RISK\. cp-1 is unreachable/, 'do    1. Start etcd on cp-1'],
     ['quorum-lost-and-regained', 18, /^UNHEALTHY: NO WRITES\. Quorum is lost/, 'do    1. Start etcd on cp-1 or cp-2'],
-    ['nospace', 14, /^UNHEALTHY: NO WRITES\. The database is full/, 'do    1. Delete unneeded keys'],
+    ['nospace', 14, /^UNHEALTHY: NO WRITES\. The database is full/, 'do    1. Raise the quota'],
   ])('%s', async (recording, seconds, sentence, step) => {
     const lines = formatLines((await replayUntil(recording, seconds)).latest ?? makeClusterView([]));
     expect(lines[0]).toMatch(sentence);
@@ -30,7 +30,7 @@ describe('a real fault fits on a terminal of 24 lines with the prompt', () => {
 test('shell setup precedes the first command that needs it', async () => {
   const reach = { envFlags: '--cacert /etc/etcd/pki/ca.crt --cert /etc/etcd/client.crt' };
   const text = formatLines((await replayUntil('nospace', 14, 30, {}, reach)).latest ?? makeClusterView([])).join('\n');
-  expect(text).toMatch(/^do {4}1\. Delete .*\n +2\. .*\n +eval [\s\S]*\n +etcdoc diagnose keyspace /m);
+  expect(text).toMatch(/^ +2\. .*\n +eval [\s\S]*\n +etcdoc disarm /m);
 });
 
 test.each(Object.entries(scenarios))('%s starts with the headline and fits on the screen', (_, view) => {

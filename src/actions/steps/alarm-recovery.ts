@@ -1,8 +1,7 @@
 import { streamEvents } from '../../diagnostics/diagnostic.ts';
 import { hashKvDiagnostic } from '../../diagnostics/hashkv.ts';
-import { keyspaceDiagnostic } from '../../diagnostics/keyspace/keyspace.ts';
 import { writersDiagnostic } from '../../diagnostics/writers.ts';
-import type { CompareStep, CountKeysStep, DisarmStep, GrowthStep, TryWriteStep } from '../../model/actions/plan.ts';
+import type { CompareStep, DisarmStep, GrowthStep, TryWriteStep } from '../../model/actions/plan.ts';
 import { describeDataGrowth } from '../../model/actions/space.ts';
 import { gatewayWriter } from '../../model/sample/writes-sample.ts';
 import { formatAlarmTypes, isAlarmActive } from '../../model/view/alarms.ts';
@@ -83,18 +82,6 @@ export const runTryWriteStep: RunStep<TryWriteStep> = async function* (_, { writ
   } finally {
     await revokeLease(lease, deadlineMs);
   }
-};
-
-/** Runs `etcdoc diagnose keyspace` and returns its summary. */
-export const runCountKeysStep: RunStep<CountKeysStep> = async function* (_, context) {
-  const { view, connection, client, deadlineMs, cancelled } = context;
-  const started = performance.now();
-  const runContext = { view, connection, client, deadlineMs, signal: cancelled, confirmed: false, load: {} };
-  for await (const event of streamEvents(keyspaceDiagnostic, keyspaceDiagnostic.run(runContext))) {
-    if (event.kind === 'result') return { text: event.result.summary, seconds: getElapsedSeconds(started) };
-    yield toProgress(`counting keys: ${event.text}`);
-  }
-  throw new Error('the keys were not counted');
 };
 
 /** Measures database growth while running `etcdoc diagnose writers`. Fails if the database fills up again. */

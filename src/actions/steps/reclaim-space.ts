@@ -1,6 +1,7 @@
 import { isDenied, withRootHint } from '../../collector/transport/grpc/rpc-errors.ts';
 import { toDataLocation } from '../../collector/wal/local-connection.ts';
 import { adviseDefragCleanup } from '../../model/actions/defrag.ts';
+import type { ActionEvent } from '../../model/actions/outcome.ts';
 import type { CompactStep, DefragmentStep, NamedMember } from '../../model/actions/plan.ts';
 import { explainStillFull } from '../../model/actions/space.ts';
 import { countEntriesBehind, explainIneligibility, isCaughtUp } from '../../model/maintenance/voter-problems.ts';
@@ -33,15 +34,18 @@ export const runCompactStep: RunStep<CompactStep> = async function* (step, conte
   const revision = step.revision ?? (await readLatestRevision());
   const unconfirmed: NamedMember[] = [];
   for (const member of voters) {
-    yield toProgress(`compacting to revision ${formatInteger(revision)}: ${member.label}`);
+    const describe = () =>
+      `compacting to revision ${formatInteger(revision)} on ${member.label}: ${formatElapsed(started, step.seconds)}`;
     const { timeoutMs = noTimeoutMs, keepAlive = defaultKeepAlive } = options;
     const isFirst = member === voters[0];
     const call = cancelled.aborted && !isFirst ? undefined : writer(member.id).compact(revision, timeoutMs, keepAlive);
-    const isDone = await awaitUnlessCanceled(call, cancelled).catch((error: unknown) => {
+    let isDone = false;
+    try {
+      isDone = yield* awaitUnlessCanceled(call, cancelled, describe);
+    } catch (error) {
       // The first call has compacted the cluster. A later failure only leaves that member unconfirmed.
       if (isFirst) throw error;
-      return false;
-    });
+    }
     if (isFirst && !isDone) await waitForCompaction(revision, call, context);
     if (!isDone) unconfirmed.push(member);
   }
@@ -51,15 +55,29 @@ export const runCompactStep: RunStep<CompactStep> = async function* (step, conte
   return { text: text + caveat, seconds, isInterrupted: cancelled.aborted && unconfirmed.length > 0 };
 };
 
-/** Returns false if the user canceled before the call finished. */
-async function awaitUnlessCanceled(call: Promise<void> | undefined, cancelled: AbortSignal): Promise<boolean> {
+/** For example, "12s of about 30s". */
+function formatElapsed(startedMono: number, estimateSeconds: number | undefined): string {
+  const estimate = estimateSeconds === undefined ? '' : ` of about ${formatDuration(Math.max(1, estimateSeconds))}`;
+  return formatDuration(Math.round(getElapsedSeconds(startedMono))) + estimate;
+}
+
+/** Reports each change of the progress. Returns false if the user canceled before the call finished. */
+async function* awaitUnlessCanceled(
+  call: Promise<void> | undefined,
+  cancelled: AbortSignal,
+  describe: () => string,
+): AsyncGenerator<ActionEvent, boolean> {
   if (call === undefined) return false;
-  while (!(await waitAtMost(call, 200))) {
-    if (!cancelled.aborted) continue;
-    call.catch(() => undefined);
-    return false;
-  }
-  return true;
+  // The call can fail after a cancellation, or while the progress is printed.
+  call.catch(() => undefined);
+  let shown: string | undefined;
+  do {
+    const text = describe();
+    if (text !== shown) yield toProgress(text);
+    shown = text;
+    if (await waitAtMost(call, 200)) return true;
+  } while (!cancelled.aborted);
+  return false;
 }
 
 /** Waits until the members report the compaction, which is long before they have removed the old revisions. */
@@ -88,10 +106,8 @@ export const runDefragmentStep: RunStep<DefragmentStep> = async function* (step,
   await assertFreeSpace(step, context);
   const before = await readSize();
   const started = performance.now();
-  const elapsed = () => getElapsedSeconds(started);
   // The call ignores cancellation, because etcd would continue anyway.
   const call = writer(id).defragment(options.timeoutMs ?? noTimeoutMs, options.keepAlive ?? defaultKeepAlive);
-  const estimate = step.seconds === undefined ? '' : ` of about ${formatDuration(Math.max(1, step.seconds))}`;
   const version = view.members.find((member) => member.id === id)?.version;
   const throwFatal = (error: unknown) => {
     if (isDenied(error)) throw new FatalStepError(`${label} was not defragmented: ${errorMessage(error)}`);
@@ -102,13 +118,13 @@ export const runDefragmentStep: RunStep<DefragmentStep> = async function* (step,
   };
   do {
     const note = cancelled.aborted ? '; it cannot be interrupted, so the run stops afterwards' : '';
-    yield toProgress(`defragmenting ${label}: ${formatDuration(Math.round(elapsed()))}${estimate}${note}`);
+    yield toProgress(`defragmenting ${label}: ${formatElapsed(started, step.seconds)}${note}`);
   } while (!(await waitAtMost(call, 1000).catch(throwFatal)));
-  const seconds = elapsed();
+  const seconds = getElapsedSeconds(started);
   const after = await readSize();
   if (!cancelled.aborted) yield* waitForCatchUp(step, context);
   const text = `${label} is defragmented: ${formatBytes(before)} before, ${formatBytes(after)} now, in ${formatSeconds(seconds)}`;
-  const stopReason = step.stopsIfFull ? explainStillFull(step.member, after, view) : undefined;
+  const stopReason = step.isRescue ? explainStillFull(step.member, after, view) : undefined;
   return { text, seconds, bytes: { before, after }, stopReason, isInterrupted: cancelled.aborted };
 };
 

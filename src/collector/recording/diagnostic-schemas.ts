@@ -102,8 +102,13 @@ const localProcess = z.object({
   unusual: unusualStartSchema.optional(),
 } satisfies FieldSchemas<LocalProcess>);
 
+const topNamespace = z.union([z.object({ name: zText, keys: zNumber }), z.literal('spread')]);
+
 const keyspace = z.object({
   resource: zText,
+  prefix: zText.optional(),
+  namespace: topNamespace.optional(),
+  secretsNamespace: topNamespace.optional(),
   keys: zNumber,
   bytes: zUnsigned,
   totalBytes: zUnsigned.optional(),

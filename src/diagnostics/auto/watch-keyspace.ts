@@ -1,43 +1,68 @@
 import type { Connection } from '../../collector/transport/connection.ts';
 import { isLearner, seesLeader } from '../../model/sample/access.ts';
-import type { KeyspaceSample } from '../../model/sample/auto-diagnostics.ts';
+import { hasAlarm } from '../../model/sample/alarms.ts';
+import { type KeyspaceSample, maxSampledKeys } from '../../model/sample/auto-diagnostics.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
 import { sumSeries } from '../../model/sample/series-index.ts';
 import type { Watcher } from './watcher.ts';
 
 const nearlyFullRatio = 0.8;
-/** etcd holds a lock on its index while it counts keys. */
-const maxKeys = 1_000_000;
-/** A result is outdated once the bytes in use have changed by this ratio. */
+/** A result is outdated once the bytes in use, or the keys of its resource, have changed by this ratio. */
 const outdatedRatio = 0.25;
-const minIntervalMs = 600_000;
+const minIntervalMs = { normal: 600_000, full: 30_000 };
+
+/** The state of the database when it was sampled. */
+type SampledState = { readonly inUseBytes: number; readonly keys: number | undefined; readonly revision: bigint };
 
 /** Samples the keyspace once when the database is nearly full. */
 export function watchKeyspace(connection: Connection): Watcher {
-  let last: { readonly inUseBytes: number; result?: KeyspaceSample | undefined } | undefined;
-  let nextRunMono = Number.NEGATIVE_INFINITY;
+  let last: { readonly state: SampledState; result?: KeyspaceSample | undefined } | undefined;
+  let lastRunMono = Number.NEGATIVE_INFINITY;
+  let isAwaited = false;
+  let failures = 0;
   return {
     observe(sample) {
-      const inUseBytes = last && pickMember(sample)?.status?.dbInUseBytes;
-      if (last && inUseBytes && Math.abs(inUseBytes / last.inUseBytes - 1) > outdatedRatio) last = undefined;
-      if (last || sample.mono < nextRunMono || connection.skipNodes || sample.lockProblem === 'denied') return false;
-      return sample.members.some(isNearlyFull);
+      if (last && isOutdated(last.state, sample, last.result)) last = undefined;
+      if (last || connection.skipNodes || sample.lockProblem === 'denied') return false;
+      if (!sample.members.some(isNearlyFull)) return false;
+      const intervalMs = (hasAlarm(sample) ? minIntervalMs.full : minIntervalMs.normal) * 2 ** failures;
+      return (
+        sample.mono >= lastRunMono + intervalMs && (hasAlarm(sample) || (countKeys(sample) ?? 0) <= maxSampledKeys)
+      );
     },
     async run(sample, signal) {
       const member = pickMember(sample);
-      const inUseBytes = member?.status?.dbInUseBytes;
+      const { dbInUseBytes: inUseBytes, revision = 0n } = member?.status ?? {};
       if (member === undefined || inUseBytes === undefined) return;
-      const current: typeof last = { inUseBytes };
-      last = current;
-      nextRunMono = sample.mono + minIntervalMs;
-      if (sample.members.some((other) => (readGauge(other, 'etcd_debugging_mvcc_keys_total') ?? 0) > maxKeys)) return;
-      const { sampleMember } = await import('./sample-keyspace.ts');
-      const estimate = await sampleMember(member.endpoint, connection, signal);
-      current.result = estimate && { ...estimate, inUseBytes };
+      const current: typeof last = { state: { inUseBytes, keys: countKeys(sample), revision } };
+      [last, lastRunMono, isAwaited] = [current, sample.mono, hasAlarm(sample)];
+      try {
+        const { sampleMember } = await import('./sample-keyspace.ts');
+        current.result = await sampleMember(member.endpoint, connection, inUseBytes, signal);
+        failures = 0;
+      } catch (error) {
+        last = undefined;
+        failures += 1;
+        throw error;
+      } finally {
+        isAwaited = false;
+      }
     },
+    isPending: () => isAwaited,
     report: () => last?.result && { keyspace: last.result },
   };
 }
+
+/** Deleted keys stay in use until the next compaction. In a full database, only deletions make new revisions. */
+function isOutdated(before: SampledState, sample: ClusterSample, result: KeyspaceSample | undefined): boolean {
+  const { dbInUseBytes = before.inUseBytes, revision = before.revision } = pickMember(sample)?.status ?? {};
+  if (Math.abs(dbInUseBytes / before.inUseBytes - 1) > outdatedRatio) return true;
+  if (before.keys === undefined) return hasAlarm(sample) && revision > before.revision;
+  return result !== undefined && before.keys - (countKeys(sample) ?? before.keys) > outdatedRatio * result.keys;
+}
+
+const countKeys = ({ members }: ClusterSample): number | undefined =>
+  members.map((member) => readGauge(member, 'etcd_debugging_mvcc_keys_total')).find((keys) => keys !== undefined);
 
 const readGauge = ({ metrics }: MemberSample, family: string) => metrics && sumSeries(metrics.set, family);
 

@@ -7,7 +7,7 @@ export type Watcher = {
   readonly observe: (sample: ClusterSample) => boolean;
   /** Runs never overlap. Heavy code is imported here. */
   readonly run: (sample: ClusterSample, signal: AbortSignal) => Promise<void>;
-  /** Whether the result for the current state of the local etcd is still missing. */
+  /** Whether a result that can change the diagnosis is still missing. */
   readonly isPending?: () => boolean;
   readonly report: (sample: ClusterSample) => AutoDiagnostics | undefined;
 };

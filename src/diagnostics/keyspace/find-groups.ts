@@ -24,9 +24,10 @@ export type KeyGroup = {
 
 export type FetchKeys = (range: Parameters<EtcdClient['keys']>[0]) => ReturnType<EtcdClient['keys']>;
 
-/** More groups indicate unstructured keys. The remainder is counted as one group. */
-const maxGroups = 400;
-export const registryKeyPrefix = '/registry/';
+/** More groups indicate unstructured keys. The remainder is counted as one group, named `otherGroups`. */
+const maxGroups = { kubernetes: 2000, other: 400 };
+export const otherGroups = '(others)';
+const registryKeyPrefix = '/registry/';
 /**
  * The built-in resources as they appear in keys. The list is only an optimization, and unlisted resources are found
  * too: a range that ends at the next known name is faster to count than an open-ended one.
@@ -54,7 +55,8 @@ const boundaries = knownResources
  */
 export async function* findKeyGroups(fetchKeys: FetchKeys): AsyncGenerator<KeyGroup> {
   let from: Uint8Array = unboundedKey;
-  for (let found = 0; found < maxGroups; ) {
+  const found = { kubernetes: 0, other: 0 };
+  while (found.kubernetes < maxGroups.kubernetes && found.other < maxGroups.other) {
     const to = boundaries.find((boundary) => Buffer.compare(boundary, from) > 0) ?? unboundedKey;
     const { count: inRange, keys } = await fetchKeys({ key: from, end: to, limit: 1, want: 'keys' });
     const [first] = keys;
@@ -70,13 +72,13 @@ export async function* findKeyGroups(fetchKeys: FetchKeys): AsyncGenerator<KeyGr
       ? inRange
       : (await fetchKeys({ ...range, limit: 0, want: 'count' })).count;
     yield { resource, prefix: kubernetes ? getResourcePrefix(text) : undefined, count, ranges: [range] };
-    found += 1;
+    found[kubernetes ? 'kubernetes' : 'other'] += 1;
     if (range.end === unboundedKey) return;
     from = range.end;
   }
   const rest = { key: from, end: unboundedKey };
   const { count } = await fetchKeys({ ...rest, limit: 0, want: 'count' });
-  if (count > 0) yield { resource: '(others)', count, ranges: [rest] };
+  if (count > 0) yield { resource: otherGroups, count, ranges: [rest] };
 }
 
 /** A group can have several ranges, separated by the keys of other groups. */

@@ -1,10 +1,9 @@
-import { decodeUtf8 } from '../../collector/etcd-files/protobuf-fields.ts';
-import { toPrefixRange } from '../../collector/transport/grpc/key-ranges.ts';
 import { countActiveLeases } from '../../model/view/leases.ts';
 import type { MemberView } from '../../model/view/view.ts';
 import { awaitWithTimeout } from '../../system/deadline.ts';
 import { formatBytes, formatCount, formatDuration, formatInteger, formatRatio, plural } from '../../util/format.ts';
 import { sumBy } from '../../util/math.ts';
+import { joinFirstFew } from '../../util/strings.ts';
 import { formatIsoTime } from '../../util/time.ts';
 import {
   type Conclusion,
@@ -22,26 +21,26 @@ import {
   formatSizeChange,
   type GroupChange,
 } from './changes.ts';
-import { type FetchKeys, findKeyGroups, type KeyGroup, mergeKeyGroups, registryKeyPrefix } from './find-groups.ts';
+import { countByNamespace, listNamespaces, type NamespaceCounts } from './count-namespaces.ts';
+import { type FetchKeys, findKeyGroups, type KeyGroup, mergeKeyGroups, otherGroups } from './find-groups.ts';
 import {
   type GroupSize,
   isExactSize,
   isProvenLargest,
   type MeasuredGroup,
   measureGroups,
-  type NamespacedGroup,
   requestLimitBytes,
 } from './measure-groups.ts';
 import type { LargeObject } from './read-group.ts';
-import type { NamespaceCount } from './sample-group.ts';
 
 const maxRows = 20;
-/** Only the groups with the most keys are counted by namespace. */
-const maxByNamespace = 12;
-const maxNamespaces = 500;
+/** The samples of the groups with the most keys are spread over their namespaces. */
+const maxSampledByNamespace = 12;
+const namespaceBudgetMs = 24_000;
 const concurrency = 4;
-/** Groups with fewer objects are not counted by namespace. */
-const minKeysForBreakdown = 50;
+
+/** `uncountedKeys` are in namespaces that there was no time to look up. */
+type CountedGroup = MeasuredGroup & { readonly uncountedKeys: number };
 
 type KeyspaceData = {
   readonly at: string;
@@ -93,46 +92,50 @@ async function* scanKeyspace(
     yield createProgress(0, 1, `${group.resource}: ${formatInteger(group.count)}`);
   }
   const sorted = mergeKeyGroups(groups).toSorted((a, b) => b.count - a.count);
-  const names = await listNamespaces(fetchKeys);
-  const counted: NamespacedGroup[] = [];
-  for (const [rank, group] of sorted.entries()) {
-    const namespaces =
-      rank < maxByNamespace && group.prefix !== undefined && group.count >= minKeysForBreakdown
-        ? await countByNamespace(fetchKeys, group, names)
-        : [];
-    counted.push({ ...group, namespaces });
-    yield createProgress(0, 1, group.resource);
-  }
+  const namespaces = createNamespaceCounter(fetchKeys, await listNamespaces(fetchKeys, sorted));
+  yield* namespaces.count(sorted.slice(0, maxSampledByNamespace));
   // The database can grow or be compacted during the run, so the larger of the sizes before and after applies.
   const fetchInUseBytes = async () => {
     const { value } = await tryCall(context, () => client(member.id).status(deadlineMs, signal));
     signal.throwIfAborted();
     return Math.max(member.readings.dbInUseBytes.value ?? 0, value?.status.dbInUseBytes ?? 0) || undefined;
   };
-  const measured = yield* measureGroups(fetchKeys, counted, fetchInUseBytes);
-  return conclude(measured.groups, measured.inUseBytes, member, context);
+  const measured = yield* measureGroups(fetchKeys, sorted.map(namespaces.addTo), fetchInUseBytes);
+  yield* namespaces.count(sortByBytes(measured.groups).slice(0, maxRows));
+  return conclude(measured.groups.map(namespaces.addTo), measured.inUseBytes, member, context);
 }
 
-async function listNamespaces(fetchKeys: FetchKeys): Promise<readonly string[]> {
-  const prefix = `${registryKeyPrefix}namespaces/`;
-  const { keys } = await fetchKeys({ ...toPrefixRange(prefix), limit: maxNamespaces, want: 'keys' });
-  return keys.map(({ key }) => decodeUtf8(key).slice(prefix.length));
+/** Counts each group once, within one time limit for all of them. */
+function createNamespaceCounter(fetchKeys: FetchKeys, names: readonly string[]) {
+  const counts = new Map<string, NamespaceCounts>();
+  let remainingMs = namespaceBudgetMs;
+  return {
+    async *count(groups: readonly KeyGroup[]): AsyncGenerator<Progress, void> {
+      const due = groups.filter(({ resource }) => !counts.has(resource));
+      for (let from = 0; from < due.length; from += concurrency) {
+        const batch = due.slice(from, from + concurrency);
+        yield createProgress(0, 1, `namespaces of ${batch[0]?.resource}`);
+        const startedAt = performance.now();
+        // Half of the remaining time is kept for the other groups.
+        const isLate = () => performance.now() - startedAt > remainingMs / 2;
+        const count = async (group: KeyGroup) =>
+          counts.set(group.resource, await countByNamespace(fetchKeys, group, names, isLate));
+        await Promise.all(batch.map(count));
+        remainingMs -= performance.now() - startedAt;
+      }
+    },
+    addTo: <Group extends KeyGroup>(group: Group) => {
+      const { namespaces = [], uncounted = [] } = counts.get(group.resource) ?? {};
+      return { ...group, namespaces, uncountedKeys: sumBy(uncounted, ({ count }) => count) };
+    },
+  };
 }
 
-async function countByNamespace(fetchKeys: FetchKeys, { prefix = '' }: KeyGroup, names: readonly string[]) {
-  const counts: NamespaceCount[] = [];
-  for (let from = 0; from < names.length; from += concurrency) {
-    const batch = names.slice(from, from + concurrency).map(async (namespace) => {
-      const { count } = await fetchKeys({ ...toPrefixRange(`${prefix}${namespace}/`), limit: 0, want: 'count' });
-      return { namespace, count };
-    });
-    counts.push(...(await Promise.all(batch)));
-  }
-  return counts.filter(({ count }) => count > 0).toSorted((a, b) => b.count - a.count);
-}
+const sortByBytes = <Group extends MeasuredGroup>(groups: readonly Group[]): Group[] =>
+  groups.toSorted((a, b) => (b.size?.bytes ?? 0) - (a.size?.bytes ?? 0));
 
 function conclude(
-  groups: readonly MeasuredGroup[],
+  groups: readonly CountedGroup[],
   inUse: number | undefined,
   member: MemberView,
   context: DiagnosticContext,
@@ -140,7 +143,7 @@ function conclude(
   const { view } = context;
   const count = sumBy(groups, (group) => group.count);
   const bytes = sumBy(groups, ({ size }) => size?.bytes ?? 0);
-  const byBytes = groups.toSorted((a, b) => (b.size?.bytes ?? 0) - (a.size?.bytes ?? 0));
+  const byBytes = sortByBytes(groups);
   const isExact = groups.every(({ size }) => isExactSize(size));
   const databaseBytes = member.readings.dbSizeBytes.value;
   const comparedId = context.baseline?.clusterId;
@@ -163,6 +166,7 @@ function conclude(
     notes: [
       isOtherCluster && 'Not compared: the given file is from another cluster.',
       baseline?.kind === 'recorded' && describeRecording(baseline),
+      ...describeOmissions(byBytes),
       ...largest.notes,
       inUse !== undefined && inUse > 2 * bytes && explainOverhead(inUse, bytes, leases, isExact),
       !isExact && explainEstimates(inUse),
@@ -200,6 +204,19 @@ function describeContent(byBytes: readonly MeasuredGroup[], { count, bytes, isEx
   const gap = unmeasured > 0 ? ` (${plural(unmeasured, '# resource')} not measured)` : '';
   const share = `${about}${formatRatio(first.size.bytes / bytes)} of the bytes`;
   return `${keys}, ${about}${formatBytes(Math.min(bytes, inUse))}${gap}; the largest resource is ${name}: ${plural(first.count, '# key')}, ${share}`;
+}
+
+function describeOmissions(byBytes: readonly CountedGroup[]): readonly (string | false)[] {
+  const partial = byBytes.flatMap(({ resource, uncountedKeys }) =>
+    uncountedKeys > 0 ? `${formatInteger(uncountedKeys)} ${resource}` : [],
+  );
+  return [
+    partial.length > 0 &&
+      `The time limit was reached, so TOP NAMESPACES leaves out the namespaces of ${joinFirstFew(partial, 3)}.`,
+    byBytes.length > maxRows && `-o json lists ${plural(byBytes.length - maxRows, '# more resource')}.`,
+    byBytes.some(({ resource }) => resource === otherGroups) &&
+      `There are too many different prefixes, so ${otherGroups} stands for all that follow in key order.`,
+  ];
 }
 
 function explainEstimates(inUseBytes: number | undefined): string {

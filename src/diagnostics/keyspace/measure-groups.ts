@@ -1,9 +1,10 @@
 import { clamp, sumBy } from '../../util/math.ts';
 import { createProgress, type Progress } from '../diagnostic.ts';
 import type { BoundedSize } from './baseline.ts';
+import type { NamespaceCount } from './count-namespaces.ts';
 import type { FetchKeys, KeyGroup } from './find-groups.ts';
 import { createReadTotals, fetchSizes, type LargeObject, type ReadTotals, readGroup } from './read-group.ts';
-import { type GroupSample, type NamespaceCount, sampleGroup } from './sample-group.ts';
+import { type GroupSample, sampleGroup } from './sample-group.ts';
 
 export type NamespacedGroup = KeyGroup & { readonly namespaces: readonly NamespaceCount[] };
 

@@ -6,10 +6,10 @@ import type { ClusterSample } from '../../model/sample/sample.ts';
 import { readInputBytes } from '../../system/input/input-files.ts';
 import { decodeText } from '../../system/input/text.ts';
 import { errorMessage, UsageError } from '../../text/errors.ts';
-import { getOrCreate } from '../../util/collections.ts';
+import { dropLightestEntries, getOrCreate } from '../../util/collections.ts';
 import { type KeyspaceBaseline, parseKeyspaceBaseline } from './baseline.ts';
 
-const maxResources = 1000;
+const maxResources = 4000;
 const advice = 'pass the output of etcdoc diagnose keyspace -o json or etcdoc record';
 
 const reportSchema = z.object({
@@ -52,10 +52,10 @@ async function readRecording(path: string): Promise<KeyspaceBaseline> {
     if (last === undefined || sample.members.some(({ metrics }) => metrics !== undefined)) last = sample;
     seconds += sample.writes?.seconds ?? 0;
     for (const { resource, puts, deletes } of sample.writes?.writers ?? []) {
-      if (!written.has(resource) && written.size >= maxResources) continue;
       const totals = getOrCreate(written, resource, () => ({ puts: 0, deletes: 0 }));
       totals.puts += puts;
       totals.deletes += deletes;
+      dropLightestEntries(written, maxResources, (entry) => entry.puts + entry.deletes);
     }
   }
   if (last === undefined) throw new UsageError('--compare', `${path} has no sample`, advice);

@@ -1,9 +1,8 @@
 import { getNextKey, getPrefixEnd, toPrefixRange, unboundedKey } from '../../collector/transport/grpc/key-ranges.ts';
 import type { KeyRange } from '../../collector/transport/grpc/rpcs.ts';
 import { sum, sumBy } from '../../util/math.ts';
+import type { NamespaceCount } from './count-namespaces.ts';
 import type { FetchKeys, KeyGroup } from './find-groups.ts';
-
-export type NamespaceCount = { readonly namespace: string; readonly count: number };
 
 /** An estimate of the size of a group's current keys and values. */
 export type GroupSample = {
@@ -50,13 +49,17 @@ export async function sampleGroup(
   return estimateGroupSize(samples, group.count);
 }
 
-/** Picks the largest namespaces and an even selection of the rest. Without namespaces, uses the group's ranges. */
 function pickRanges({ prefix, ranges }: KeyGroup, namespaces: readonly NamespaceCount[]): KeyGroup['ranges'] {
   if (prefix === undefined || namespaces.length < 2) return ranges.slice(0, maxRanges);
-  const sorted = namespaces.toSorted((a, b) => b.count - a.count);
+  return pickSpread(namespaces).map(({ namespace }) => toPrefixRange(`${prefix}${namespace}/`));
+}
+
+/** Picks the largest parts and an even selection of the rest. */
+export function pickSpread<Part extends { readonly count: number }>(parts: readonly Part[]): Part[] {
+  const sorted = parts.toSorted((a, b) => b.count - a.count);
   const step = Math.max(1, Math.ceil((sorted.length - maxRanges / 2) / (maxRanges / 2)));
   const chosen = sorted.filter((_, index) => index < maxRanges / 2 || (index - maxRanges / 2) % step === 0);
-  return chosen.slice(0, maxRanges).map(({ namespace }) => toPrefixRange(`${prefix}${namespace}/`));
+  return chosen.slice(0, maxRanges);
 }
 
 /**

@@ -4,7 +4,7 @@ import { findDefragBugs } from '../checks/config/advisories.ts';
 import { formatKnownBug } from '../checks/config/bug.ts';
 import { type ClusterConditions, evaluateConditions } from '../checks/config/conditions.ts';
 import { isAlarmActive } from '../view/alarms.ts';
-import { estimateDefragSeconds } from '../view/defrag-estimate.ts';
+import { estimateCompactionSeconds, estimateDefragSeconds } from '../view/defrag-estimate.ts';
 import { findLeader } from '../view/members.ts';
 import { isVoter } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
@@ -31,8 +31,8 @@ export type DefragRequest = {
   readonly compaction: boolean;
   /** Moves the leader away before defragmenting it, because only the leader renews client leases. */
   readonly moveLeader: boolean;
-  /** Stops after a member that still fills its quota. */
-  readonly stopsIfFull?: boolean | undefined;
+  /** See the steps. */
+  readonly isRescue?: boolean | undefined;
   /** If set, the NOSPACE alarm is disarmed at the end. */
   readonly disarm?: Omit<DisarmStep, 'kind' | 'alarms'> | undefined;
   /** Skips members that advertise only loopback addresses. Ignored if `members` is set. */
@@ -68,7 +68,9 @@ export function planDefragmentation(
   const shortage = isSingle && !request.compaction ? findDiskShortage(first, view, disk) : undefined;
   if (shortage !== undefined) return refuseAction(shortage, 'free disk space first');
   const steps: PlanStep[] = [
-    ...(request.compaction ? [{ kind: 'compact' } as const] : []),
+    ...(request.compaction
+      ? [{ kind: 'compact', seconds: estimateCompactionSeconds(view), isRescue: request.isRescue } as const]
+      : []),
     ...targets.map((member) => toDefragStep(member, view, request)),
     ...(request.disarm === undefined
       ? []
@@ -94,7 +96,7 @@ function findSkipReason(member: MemberView, { members, excludeLocalhost }: Defra
 }
 
 function toDefragStep(member: MemberView, view: ClusterView, request: DefragRequest): DefragmentStep {
-  const { condition, moveLeader, stopsIfFull } = request;
+  const { condition, moveLeader, isRescue } = request;
   const { dbSizeBytes, dbInUseBytes } = member.readings;
   return {
     kind: 'defragment',
@@ -104,7 +106,7 @@ function toDefragStep(member: MemberView, view: ClusterView, request: DefragRequ
     seconds: estimateDefragSeconds(member),
     isLeader: member.id === view.leader.id,
     movesLeader: moveLeader && view.members.filter(isVoter).length > 1,
-    stopsIfFull,
+    isRescue,
     condition: condition && { ...condition, isMet: shouldDefragment(member, condition, view) ?? false },
   };
 }

@@ -113,7 +113,9 @@ export function findLostEffects(
 }
 
 function describeSuccess(outcomes: readonly StepOutcome[]): string {
-  if (outcomes.some(({ step }) => step.kind === 'defragment')) return 'no member needed defragmentation';
+  const lastDefrag = outcomes.findLastIndex(({ step }) => step.kind === 'defragment');
+  if (lastDefrag >= 0)
+    return ['no member needed defragmentation', ...listDoneTexts(outcomes, lastDefrag + 1)].join('; ');
   const done = outcomes.filter(({ status }) => status === 'done');
   const changes = done.filter(({ step }) => changesCluster(step));
   // The result of a final wait matters most to the user, so it comes first.
@@ -135,12 +137,14 @@ function describeFreedSpace(outcomes: readonly StepOutcome[]): string | undefine
   const after = sumBy(defragmented, ({ bytes }) => bytes?.after ?? 0);
   const members = plural(defragmented, '# member');
   const time = formatSeconds(sumBy(defragmented, ({ seconds }) => seconds ?? 0));
-  const later = outcomes.slice(outcomes.findLastIndex(({ bytes }) => bytes !== undefined) + 1);
   return [
     `${members} defragmented in ${time}: ${formatBytes(before)} before, ${formatBytes(after)} now`,
-    ...later.filter(({ status }) => status === 'done').map(({ text }) => text),
+    ...listDoneTexts(outcomes, outcomes.findLastIndex(({ bytes }) => bytes !== undefined) + 1),
   ].join('; ');
 }
+
+const listDoneTexts = (outcomes: readonly StepOutcome[], from: number): string[] =>
+  outcomes.slice(from).flatMap(({ status, text }) => (status === 'done' ? text : []));
 
 /** Explains why --continue-on-error did not continue. Returns undefined if no member was left or the user canceled. */
 export function explainEarlyStop(result: ActionResult, continueOnError: boolean): string | undefined {

@@ -16,7 +16,6 @@ export type PlanStep =
   | CompareStep
   | DisarmStep
   | TryWriteStep
-  | CountKeysStep
   | GrowthStep
   | WaitUntilSafeStep
   | WaitForRestartStep
@@ -27,6 +26,10 @@ export type CompactStep = {
   readonly kind: 'compact';
   /** Defaults to the latest revision when the step runs. */
   readonly revision?: bigint | undefined;
+  /** The estimated duration. */
+  readonly seconds?: number | undefined;
+  /** Runs even if the history is compacted, to wait until the members have removed it. */
+  readonly isRescue?: boolean | undefined;
 };
 
 export type DefragmentStep = {
@@ -39,8 +42,8 @@ export type DefragmentStep = {
   /** Whether the member is the leader at planning time. `movesLeader` applies if it is the leader at run time. */
   readonly isLeader: boolean;
   readonly movesLeader: boolean;
-  /** Stops the run if the member still fills its quota afterwards. */
-  readonly stopsIfFull?: boolean | undefined;
+  /** Skips a member that has room and nothing to free, and stops the run if it still fills its quota afterwards. */
+  readonly isRescue?: boolean | undefined;
   /** If omitted, the member is always defragmented. `isMet` is the rule's result at planning time. */
   readonly condition?: (DefragCondition & { readonly isMet: boolean }) | undefined;
 };
@@ -75,9 +78,6 @@ export type DisarmStep = {
 
 /** Puts a key with a lease, and revokes the lease immediately. */
 export type TryWriteStep = { readonly kind: 'try-write' };
-
-/** Counts the keys by resource. */
-export type CountKeysStep = { readonly kind: 'contents' };
 
 /** Watches how fast the data grows, and who writes it. */
 export type GrowthStep = { readonly kind: 'growth'; readonly seconds: number };

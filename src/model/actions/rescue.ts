@@ -10,8 +10,10 @@ import { countToleratedFailures, listUnavailableVoters } from '../view/quorum.ts
 import {
   autoCompactionFlags,
   findQuotaMismatch,
+  hasFailedRescue,
   isBeyondRescue,
   quotaFullRatio,
+  roomyRatio,
   wasNeverCompacted,
 } from '../view/quota.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
@@ -20,17 +22,14 @@ import { type ActionPlan, isPlan, type NamedMember, type NoPlan, refuseAction, s
 import { omitMembers, toNamedMember } from './preconditions.ts';
 import type { LocalDiskSpace } from './space.ts';
 
-/** Below this share of the quota, a rescue is unnecessary. */
-const minUsedRatio = 0.8;
-
 export type RescueRequest = {
   /** Down members that the user excluded with --without. */
   readonly without?: readonly NamedMember[] | undefined;
-  /** The command line that the user typed, for suggestions that add flags to it. */
-  readonly command?: string | undefined;
+  /** The connection flags that the user typed, for suggested commands. */
+  readonly flags?: string | undefined;
 };
 
-/** Finds what fills the database, frees space, disarms the alarm, verifies writes and forecasts when it will refill. */
+/** Frees space, disarms the alarm, verifies writes and forecasts when it will refill. */
 export function planRescue(
   fullView: ClusterView,
   disk?: LocalDiskSpace,
@@ -57,10 +56,10 @@ export function planRescue(
       `${mismatch.remedy}${hasAlarm ? ', then run etcdoc disarm' : ''}`,
     );
   const disarm = hasAlarm ? { maxUsedRatio: quotaFullRatio } : undefined;
-  const defrag: DefragRequest = { compaction: true, moveLeader: true, stopsIfFull: true, disarm, isWholeCluster: true };
+  const defrag: DefragRequest = { compaction: true, moveLeader: true, isRescue: true, disarm, isWholeCluster: true };
   const plan = planDefragmentation(view, defrag, disk);
   if (!isPlan(plan)) return suggestWithoutFlag(plan, fullView, request);
-  if (!hasAlarm && usedRatio < minUsedRatio)
+  if (!hasAlarm && usedRatio < roomyRatio)
     return skipAction(
       `the NOSPACE alarm is not active, and ${usedRatio === 0 ? 'no member is known to be full' : `at most ${formatRatio(usedRatio)} of the quota is used`}`,
     );
@@ -69,27 +68,55 @@ export function planRescue(
     ...plan,
     action: 'rescue',
     title: 'free space in a full database',
-    steps: [{ kind: 'contents' }, ...plan.steps, { kind: 'growth', seconds: timings.growthWatchSeconds }],
+    steps: [...plan.steps, { kind: 'growth', seconds: timings.growthWatchSeconds }],
     skipped: [
       ...excluded.flatMap((member) => `${explainIneligibility(member)} and is skipped`),
       ...(plan.skipped ?? []),
     ],
-    cautions: excluded.length === 0 ? plan.cautions : [...listExclusionCautions(view, excluded), ...plan.cautions],
+    cautions: [
+      ...(hasFailedRescue(view) ? [failedBefore] : []),
+      ...(excluded.length === 0 ? [] : listExclusionCautions(view, excluded)),
+      ...plan.cautions,
+    ],
     excludedMembers: without,
     suggestNext: (current, isDone) => {
       if (isDone && excluded.length > 0) return describeReturnRisk(excluded);
-      if (isDone) return wasNeverCompacted(view) ? preventRefill : undefined;
+      if (isDone) return adviseAgainstRefill(view);
       const retry = planRescue(current, undefined, request);
-      return isPlan(retry) ? undefined : retry.advice;
+      if (!isPlan(retry)) return retry.advice;
+      const command = `etcdoc check ${request.flags ?? ''}`.trimEnd();
+      return isAlarmActive(current, 'NOSPACE')
+        ? { where: 'see what fills it, and the next steps', command }
+        : undefined;
     },
   };
 }
 
-const preventRefill = `nothing had ever compacted the database, so it will fill again. Start etcd with ${autoCompactionFlags}, or on Kubernetes check --etcd-compaction-interval of the API servers`;
+const failedBefore =
+  'This probably frees nothing: no old revision is left, and a member is full although it was defragmented. See etcdoc check.';
+
+/** With fewer revisions since the last compaction, that one came after the database was full. */
+const minRegularRevisions = 100;
+/** Longer than the usual intervals of Kubernetes and of etcd's periodic compaction. */
+const staleCompactionSeconds = 2 * 3600;
+
+/** `view` is from before the rescue. An interrupted rescue has compacted, so its rerun cannot be certain. */
+function adviseAgainstRefill(view: ClusterView): string | undefined {
+  const remedy = `Start etcd with ${autoCompactionFlags}, or on Kubernetes check --etcd-compaction-interval of the API servers`;
+  if (wasNeverCompacted(view)) return `nothing had ever compacted the database, so it will fill again. ${remedy}`;
+  const { members, revision, compactRevision } = view;
+  const ages = members.flatMap(({ readings }) => readings.secondsSinceCompaction.value ?? []);
+  const isStale = ages.length > 0 && Math.min(...ages) > staleCompactionSeconds;
+  const isManual = compactRevision !== undefined && Number(revision) - compactRevision < minRegularRevisions;
+  return isStale || isManual
+    ? `there is no sign of a regular compaction. Without one, the database will fill again. ${remedy}`
+    : undefined;
+}
 
 /** Suggests --without if the cluster has quorum without the members that are down. */
 function suggestWithoutFlag(plan: NoPlan, fullView: ClusterView, request: RescueRequest): NoPlan {
-  const { without = [], command = 'etcdoc rescue nospace' } = request;
+  const { without = [], flags = '' } = request;
+  const command = `etcdoc rescue nospace ${flags}`.trimEnd();
   const down = listUnavailableVoters(omitMembers(fullView, without));
   const excluded = [...without, ...down.map(toNamedMember)];
   if (down.length === 0 || !isPlan(planRescue(fullView, undefined, { without: excluded }))) return plan;

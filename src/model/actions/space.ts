@@ -1,13 +1,10 @@
 import { formatBytes, formatDuration, formatRatio } from '../../util/format.ts';
 import { hasNoQuota } from '../core/reading.ts';
-import { inEtcdArg } from '../core/step.ts';
 import { isAlarmActive } from '../view/alarms.ts';
-import { findQuotaMismatch, quotaFullRatio } from '../view/quota.ts';
+import { defaultQuotaBytes, findQuotaMismatch, quotaFullRatio, roomyRatio, suggestQuota } from '../view/quota.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { toRuleVariables } from './defrag-rule.ts';
 import type { DefragCondition, DisarmStep, NamedMember } from './plan.ts';
-
-const defaultQuotaBytes = 2 * 2 ** 30;
 
 /** Returns one line for each member that uses more than `maxUsedRatio` of its quota. */
 export function listFullMembers(
@@ -27,14 +24,20 @@ export function listFullMembers(
  * that: it counts partly empty pages, and compacted ones until etcd's next writes, which NOSPACE blocks.
  */
 export function explainStillFull({ id, label }: NamedMember, sizeBytes: number, view: ClusterView): string | undefined {
-  const quota = view.members.find((member) => member.id === id)?.readings.quotaBytes.value;
-  if (quota === undefined || sizeBytes <= quota * quotaFullRatio) return undefined;
+  const member = view.members.find((candidate) => candidate.id === id);
+  const quota = member?.readings.quotaBytes.value;
+  if (member === undefined || quota === undefined || sizeBytes <= quota * quotaFullRatio) return undefined;
   const mismatch = findQuotaMismatch(view);
+  const larger = suggestQuota(member);
   const remedy = mismatch?.fitsLargestQuota
     ? mismatch.remedy
-    : `delete unneeded keys, or raise --quota-backend-bytes ${inEtcdArg}`;
+    : `delete unneeded keys${larger === undefined ? '' : `, or set --quota-backend-bytes=${larger}`}`;
   return `${label} still fills its quota after the defragmentation: ${remedy}`;
 }
+
+/** The size in use can be stale, so the file must also have room. Then a wrong skip cannot keep writes blocked. */
+export const isRescued = ({ readings: { quotaUsedRatio, dbInUseRatio } }: MemberView): boolean =>
+  (quotaUsedRatio.value ?? 1) < roomyRatio && (dbInUseRatio.value ?? 0) > 0.9;
 
 /** Evaluates a defrag rule for a member. Returns undefined if its sizes are unknown. */
 export function shouldDefragment(

@@ -9,7 +9,6 @@ import type { ClusterView } from '../view/view.ts';
 import type {
   CompactStep,
   CompareStep,
-  CountKeysStep,
   DefragmentStep,
   DisarmStep,
   GrowthStep,
@@ -22,7 +21,7 @@ import type {
   WaitUntilSafeStep,
 } from './plan.ts';
 import { checkChange, checkDisarm, describeLagging, findLeaderBlocker } from './preconditions.ts';
-import { formatDbSizes, listFullMembers, shouldDefragment } from './space.ts';
+import { formatDbSizes, isRescued, listFullMembers, shouldDefragment } from './space.ts';
 
 /** `skip` means that the step is no longer needed. Any other result but `passed` ends the run. */
 export type StepVerdict = GuardResult | { readonly kind: 'skip'; readonly reason: string };
@@ -81,10 +80,10 @@ const compact: StepDefinition<CompactStep> = {
   changesCluster: true,
   name: () => 'the compaction',
   describe: ({ revision }) => `${describeCompactTarget(revision)}, which deletes older revisions`,
-  check: ({ revision }, { revision: latest, compactRevision = 0 }) => {
+  check: ({ revision, isRescue }, { revision: latest, compactRevision = 0 }) => {
     const target = revision ?? latest;
     // etcd rejects a compaction to a revision that is already compacted.
-    if (target === undefined || target > compactRevision) return passed;
+    if (isRescue || target === undefined || target > compactRevision) return passed;
     return skip(`the history is already compacted to revision ${formatInteger(compactRevision)}`);
   },
 };
@@ -102,15 +101,16 @@ const defragment: StepDefinition<DefragmentStep> = {
     ].filter((detail) => detail !== '');
     return `defragment ${member.label}${clause}${details.length === 0 ? '' : `: ${details.join('; ')}`}`;
   },
-  check: ({ member, condition }, view) => {
+  check: ({ member, condition, isRescue }, view) => {
     const current = view.members.find(({ id }) => id === member.id);
     if (current === undefined) return skip(`${member.label} is no longer a member`);
     if (!isVoter(current)) return skip(`${member.label} is a learner, and learners reject defragmentation`);
+    const sizes = formatDbSizes(current.readings.dbSizeBytes.value, current.readings.dbInUseBytes.value);
+    if (isRescue && isRescued(current)) return skip(`${member.label} has room and nothing to free (${sizes})`);
     const lagging = view.members.filter((other) => isVoter(other) && !isCaughtUp(other));
     if (lagging.length > 0) return blocked(describeLagging(lagging));
     if (condition === undefined) return passed;
     const isMet = shouldDefragment(current, condition, view);
-    const sizes = formatDbSizes(current.readings.dbSizeBytes.value, current.readings.dbInUseBytes.value);
     if (isMet === undefined)
       return notChecked(`the rule cannot be evaluated, because the sizes of ${member.label} are unknown`);
     return isMet ? passed : skip(`the rule is false for ${member.label} (${sizes})`);
@@ -180,12 +180,6 @@ const compare: StepDefinition<CompareStep> = {
   describe: () => 'compare the data of all voters and stop if it differs (each reads its database once)',
 };
 
-const countKeys: StepDefinition<CountKeysStep> = {
-  isOptional: true,
-  name: () => 'the key count',
-  describe: () => 'count the keys, to see what fills the database',
-};
-
 const growth: StepDefinition<GrowthStep> = {
   isOptional: true,
   name: () => 'the search for writers',
@@ -231,7 +225,6 @@ const definitions: { readonly [Kind in PlanStep['kind']]: StepDefinition<Extract
   compare,
   disarm,
   'try-write': tryWrite,
-  contents: countKeys,
   growth,
   ready: waitUntilSafe,
   back: waitForRestart,

@@ -23,6 +23,7 @@ import {
 } from './endpoint.ts';
 import {
   appendEtcdocFlags,
+  buildDeleteLoop,
   buildExportsCommand,
   buildPasswordPrompt,
   buildWatchArgs,
@@ -56,6 +57,8 @@ export type Commands = SupervisionSteps & {
   readonly compact: (remark: string) => CommandStep;
   readonly moveLeader: (to: MemberView, remark?: string) => CommandStep;
   readonly snapshot: (member: CommandTarget) => CommandStep;
+  /** Deletes all keys with a prefix, which must need no quotes. A second step does that with the user's etcdctl. */
+  readonly deleteKeys: (prefix: string, batchKeys: number) => readonly [CommandStep, ...CommandStep[]];
   /** Shows the resources with the most keys. */
   readonly keyspace: () => CommandStep;
   readonly writers: (member: CommandTarget) => CommandStep;
@@ -108,16 +111,16 @@ export function createCommands(
     targets: readonly CommandTarget[],
     args: string,
     extraFlags: readonly EtcdctlFlag[] = [],
-    executable = 'etcdctl',
+    { executable = 'etcdctl', wrap = (command) => command, usesPod = true }: EtcdctlOptions = {},
   ): CommandStep {
     const addressable = targets.map(toAddressable);
     const [first = placeholderTarget] = addressable;
     const endpoints = [...new Set(addressable.flatMap((target) => getApiEndpoint(target) ?? []))];
     const flags = [...toEndpointFlags(quoteShellArg(endpoints.join())), ...extraFlags];
-    if (profile.etcdctl)
+    if (profile.etcdctl && usesPod)
       return {
         ...(profile.needsLocalPod && { where: 'on a host where etcd is running' }),
-        command: `${profile.etcdctl(flags, first, connection)} ${args}`,
+        command: wrap(`${profile.etcdctl(flags, first, connection)} ${args}`),
       };
     const proxied = listProxiedHosts(connection.proxy, endpoints).join();
     const noProxy = proxied === '' ? '' : `NO_PROXY=${quoteShellArg(proxied)} `;
@@ -125,8 +128,8 @@ export function createCommands(
     return {
       ...locateStep(first),
       ...onNode,
-      command: `${buildPasswordPrompt(connection)}${`${variables} ${executable}`.trimStart()} ${args}`,
-      short: `${executable} ${args}`,
+      command: buildPasswordPrompt(connection) + wrap(`${variables} ${executable} ${args}`.trimStart()),
+      short: wrap(`${executable} ${args}`),
       needsExports: true,
       ...(profile.lacksEtcdctl && { where: `with your own etcdctl (${profile.name} does not include one)` }),
       ...(connection.needsTlsConversion && {
@@ -228,6 +231,13 @@ export function createCommands(
       action: { id: 'snapshot' },
       byHand: [profile.snapshot?.(member) ?? etcdctl([member], 'snapshot save backup.db')],
     }),
+    deleteKeys: (prefix, batchKeys) => {
+      const wrap = (command: string) => `ctl() { ${command}; }; ${buildDeleteLoop(prefix, batchKeys)}`;
+      const step = etcdctl([contact], '"$@"', [], { wrap });
+      if (!profile.needsLocalPod) return [step];
+      const { command } = etcdctl([contact], '"$@"', [], { wrap, usesPod: false });
+      return [step, { where: 'or, if that command is not found, with your own etcdctl', command }];
+    },
     keyspace: () => ({
       ...etcdoc('diagnose keyspace', 'shows the largest resources'),
       byHand: [kubectl(countObjectsArgs)],
@@ -236,7 +246,7 @@ export function createCommands(
       ...onHost(member, 'etcdoc diagnose writers', 'shows who writes what'),
       byHand: [
         profile === genericProfile
-          ? etcdctl([member], buildWatchArgs(revisions), [], 'timeout 5 etcdctl')
+          ? etcdctl([member], buildWatchArgs(revisions), [], { executable: 'timeout 5 etcdctl' })
           : kubectl(countRequestsArgs, 'run it twice and compare'),
       ],
     }),
@@ -274,6 +284,14 @@ export function createCommands(
         : undefined,
   };
 }
+
+type EtcdctlOptions = {
+  readonly executable?: string;
+  /** Embeds the invocation in a longer command. */
+  readonly wrap?: (command: string) => string;
+  /** Whether etcdctl runs in etcd's pod, if the distribution has one. */
+  readonly usesPod?: boolean;
+};
 
 type ShortForm = Pick<CommandStep, 'short' | 'needsExports'>;
 

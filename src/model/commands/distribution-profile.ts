@@ -17,6 +17,8 @@ export type DistributionProfile = {
   readonly manifest?: string | undefined;
   /** Set if the distribution rewrites etcd's config at each start, from `etcd-arg` in this file. */
   readonly configFile?: string | undefined;
+  /** Says where to set the quota, if there is neither a manifest nor a config file. */
+  readonly quotaSetting?: ((bytes: number) => string) | undefined;
   /** Overrides the log command that is derived from `logs[0]`. */
   readonly logCommand?: string | undefined;
   /** A hint on where else the log can be. */

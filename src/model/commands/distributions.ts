@@ -134,6 +134,14 @@ const kubespray = {
     "kubespray's recover-control-plane.yml can set up a new host. Run it only while the cluster has quorum, because otherwise it deletes the survivor's data",
 };
 
+const setQuotaVariable = (file: string): Pick<DistributionProfile, 'quotaSetting'> => ({
+  quotaSetting: (bytes) => `set ETCD_QUOTA_BACKEND_BYTES=${bytes} in ${file}, and restart etcd`,
+});
+
+const setQuotaFlag = (place: string): Pick<DistributionProfile, 'quotaSetting'> => ({
+  quotaSetting: (bytes) => `set --quota-backend-bytes=${bytes} in ${place}, and restart etcd`,
+});
+
 /** The member is named after its node. A label that is not a valid node name never goes into a command. */
 const toNodeName = ({ label }: CommandTarget) => (/^[a-z0-9][a-z0-9.-]*$/.test(label) ? label : 'NODE');
 
@@ -191,6 +199,8 @@ export const distributionProfiles = {
     backups: { directories: [...backupDirs, '/root'] },
     snapshot: () => ({ command: 'k0s backup', remark: 'writes to this directory, including the certificate keys' }),
     recovery: 'k0s',
+    quotaSetting: (bytes) =>
+      `set quota-backend-bytes: "${bytes}" in spec.storage.etcd.extraArgs of k0s.yaml, and restart k0scontroller`,
     restorableArchive: /k0s_backup.*\.tar\.gz$/,
     addsMembers: true,
     bundlesEtcd: true,
@@ -198,9 +208,13 @@ export const distributionProfiles = {
     memberListCommand: 'k0s etcd member-list',
     lacksEtcdctl: true,
   },
-  kubespray: { ...createServiceProfile('kubespray'), ...kubespray },
-  'kubespray-events': { ...createServiceProfile('kubespray (events)', 'etcd-events'), ...kubespray },
-  etcdadm: createServiceProfile('etcdadm'),
+  kubespray: { ...createServiceProfile('kubespray'), ...kubespray, ...setQuotaVariable('/etc/etcd.env') },
+  'kubespray-events': {
+    ...createServiceProfile('kubespray (events)', 'etcd-events'),
+    ...kubespray,
+    ...setQuotaVariable('/etc/etcd-events.env'),
+  },
+  etcdadm: { ...createServiceProfile('etcdadm'), ...setQuotaVariable('/etc/etcd/etcd.env') },
   openshift: {
     name: 'OpenShift',
     startingUnit: 'kubelet',
@@ -242,6 +256,7 @@ export const distributionProfiles = {
   },
   kops: {
     name: 'kOps',
+    ...setQuotaVariable('manager.env of its entry in etcdClusters (kops edit cluster)'),
     supervisor: { program: 'etcd-manager', restart: 'crictl stop $(crictl ps -q --name etcd-manager)' },
     logs: [
       { files: '/var/log/pods/kube-system_etcd-manager-main-*/etcd-manager/*.log*' },
@@ -273,6 +288,8 @@ export const distributionProfiles = {
     backups: { directories: [], remoteHint: 'talosctl writes them to the host where you run it' },
     snapshot: (target) => ({ command: buildTalosctl(target, 'etcd snapshot backup.db') }),
     recovery: 'talos',
+    quotaSetting: (bytes) =>
+      `set quota-backend-bytes: "${bytes}" in cluster.etcd.extraArgs (talosctl edit machineconfig), and reboot`,
     addsMembers: true,
     bundlesEtcd: true,
     lacksEtcdctl: true,
@@ -280,6 +297,7 @@ export const distributionProfiles = {
   },
   'k8s-snap': {
     ...createServiceProfile('Canonical Kubernetes', 'snap.k8s.etcd'),
+    ...setQuotaFlag('/var/snap/k8s/common/args/etcd'),
     recovery: { guide: "Follow Canonical's guide for quorum loss, because the database of k8sd lost the same nodes" },
     addsMembers: true,
     bundlesEtcd: true,
@@ -288,15 +306,20 @@ export const distributionProfiles = {
   },
   microk8s: {
     ...createServiceProfile('MicroK8s', 'snap.microk8s.daemon-etcd'),
+    ...setQuotaFlag('/var/snap/microk8s/current/args/etcd'),
     bundlesEtcd: true,
     kubectl: () => 'microk8s kubectl',
     lacksEtcdctl: true,
   },
   process: { ...genericProfile, name: 'running process' },
   systemd: { ...createServiceProfile('systemd'), isRecoveryTested: true },
-  debian: { ...createServiceProfile('Debian'), isRecoveryTested: true },
-  'red-hat': createServiceProfile('Red Hat'),
-  'config-file': { ...genericProfile, name: 'etcd config file' },
+  debian: { ...createServiceProfile('Debian'), ...setQuotaVariable('/etc/default/etcd'), isRecoveryTested: true },
+  'red-hat': { ...createServiceProfile('Red Hat'), ...setQuotaVariable('/etc/etcd/etcd.conf') },
+  'config-file': {
+    ...genericProfile,
+    name: 'etcd config file',
+    quotaSetting: (bytes) => `set quota-backend-bytes: ${bytes} in its config file, and restart etcd`,
+  },
   'kube-apiserver': { ...genericProfile, name: 'kube-apiserver' },
 } as const satisfies Readonly<Record<string, DistributionProfile>>;
 

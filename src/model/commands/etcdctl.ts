@@ -74,6 +74,14 @@ export function buildWatchArgs({ revision, compactRevision = 0 }: Revisions): st
   return `watch '' --prefix${from} -w fields | ${count}`;
 }
 
+/**
+ * Deletes from the prefix up to the last key of each page, with the shell function `ctl`. The end of a range is
+ * exclusive, so a space is appended. `grep` keeps the range within the prefix, whatever else `ctl` prints. Without
+ * --range, which older releases reject, etcdctl 3.6 waits two seconds before each deletion.
+ */
+export const buildDeleteLoop = (prefix: string, batchKeys: number): string =>
+  `p=${prefix}; r=$(ctl del -h | grep -om1 -e --range); while k=$(ctl get $p --prefix --keys-only --limit ${batchKeys} | grep "^$p" | tail -1); [ "$k" ] && ctl del $r $p "$k "; do :; done`;
+
 export const toEndpointFlags = (endpoint: string | undefined): EtcdctlFlag[] =>
   endpoint ? [['endpoints', endpoint]] : [];
 

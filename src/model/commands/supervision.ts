@@ -1,3 +1,4 @@
+import { joinLabels } from '../../util/format.ts';
 import { type DisruptiveStep, disruptive, onHost, type Step } from '../core/step.ts';
 import type { DistributionProfile } from './distribution-profile.ts';
 import type { CommandTarget } from './endpoint.ts';
@@ -22,6 +23,8 @@ export type SupervisionSteps = {
   readonly restartEtcd: (target: CommandTarget, condition: string) => DisruptiveStep;
   /** Appends where to set a flag, if the distribution generates etcd's config. */
   readonly locateFlags: (advice: string, key?: 'etcd-arg' | 'kube-apiserver-arg') => string;
+  /** Sets the quota and restarts etcd. `goal` starts the sentence: "Raise the quota to 4.0G". */
+  readonly setQuota: (goal: string, members: readonly { readonly label: string }[], bytes: number) => Step;
   /** Searches the distribution's config. Undefined if etcd has its flags on the command line instead. */
   readonly findSetting: (where: string, pattern: string, remark: string) => Step | undefined;
   /** The distribution's config file that holds those flags. */
@@ -29,7 +32,7 @@ export type SupervisionSteps = {
 };
 
 export const createSupervisionSteps = (
-  { name, configFile, supervisor, wrapCommand }: DistributionProfile,
+  { name, configFile, manifest, startingUnit, quotaSetting, supervisor, wrapCommand }: DistributionProfile,
   connection: ConnectionSettings,
 ): SupervisionSteps => ({
   startEtcd: ({ hosts, goal, isRecent }) => {
@@ -51,6 +54,20 @@ export const createSupervisionSteps = (
   },
   locateFlags: (advice, key = 'etcd-arg') =>
     configFile === undefined ? advice : `${advice}. ${name} reads flags from ${key} in ${configFile} when it restarts`,
+  setQuota: (goal, members, bytes) => {
+    const turns = members.length > 1 ? ', one at a time (etcdoc check shows when each is back)' : '';
+    const where = `${goal} on ${joinLabels(members)}${turns}`;
+    const flag = `quota-backend-bytes=${bytes}`;
+    if (manifest !== undefined) {
+      const edits = String.raw`-e '/--quota-backend-bytes=/d' -e 's/^\( *- \)etcd$/&\n\1--${flag}/'`;
+      return onHost(where, `sed -i ${edits} ${manifest}`, 'restarts etcd; kubeadm upgrade undoes it');
+    }
+    if (configFile !== undefined) {
+      const dropIn = `mkdir -p ${configFile}.d && echo 'etcd-arg+: [${flag}]' > ${configFile}.d/99-etcd-quota.yaml`;
+      return onHost(where, `${dropIn} && systemctl restart ${startingUnit} --no-block`, 'restarts etcd');
+    }
+    return `${where}: ${quotaSetting?.(bytes) ?? `restart etcd with --${flag}`}`;
+  },
   // The wildcard includes the drop-in directory.
   findSetting: (where, pattern, remark) =>
     configFile === undefined ? undefined : onHost(where, `grep -rE '${pattern}' ${configFile}* | sort`, remark),

@@ -71,12 +71,24 @@ export type LoggedStall = { readonly memberId: string; readonly at: number; read
 /** The largest resource or key prefix. Bytes are estimates, and exclude old revisions and Secrets. */
 export type KeyspaceSample = {
   readonly resource: string;
+  /** The start of its keys, for a Kubernetes resource. */
+  readonly prefix?: string | undefined;
+  readonly namespace?: TopNamespace | undefined;
   readonly keys: number;
   readonly bytes: number;
   /** All resources together; undefined if there are too many to list. */
   readonly totalBytes?: number | undefined;
   /** The number of Secrets, which are not read. */
   readonly secrets: number;
+  readonly secretsNamespace?: TopNamespace | undefined;
   /** The bytes in use that the member reported at the time. */
   readonly inUseBytes: number;
 };
+
+/** The namespace with the most keys of a resource, or `spread` if none reaches `minNamespaceShare`. */
+export type TopNamespace = { readonly name: string; readonly keys: number } | 'spread';
+
+export const minNamespaceShare = 0.1;
+
+/** etcd blocks writes while it counts keys, so a larger keyspace is sampled only once it rejects writes anyway. */
+export const maxSampledKeys = 1_000_000;

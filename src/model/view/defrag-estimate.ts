@@ -18,6 +18,28 @@ export function estimateDefragSeconds({ readings }: Pick<MemberView, 'readings'>
   return bytes / copyBytesPerSecond + commits * syncsPerCommit * (walFsyncP99.value ?? 0);
 }
 
+/** A compaction visits every stored revision in batches, and commits and sleeps after each. These are the defaults. */
+const compaction = { batchRevisions: 1000, sleepSeconds: 0.01, bytesPerSecond: 100 * 2 ** 20 };
+
+/** Returns undefined if the number of keys or the size is unknown. */
+export function estimateCompactionSeconds({
+  members,
+  revision,
+  compactRevision = 0,
+}: Pick<ClusterView, 'members' | 'revision' | 'compactRevision'>): number | undefined {
+  const estimates = members.flatMap(({ readings: { keys, dbInUseBytes, backendCommitP99 } }) => {
+    if (keys.value === undefined || dbInUseBytes.value === undefined || revision === undefined) return [];
+    const recent = Number(revision) - compactRevision;
+    const batches =
+      (compactRevision > 0 ? keys.value + recent : Math.max(keys.value, recent)) / compaction.batchRevisions;
+    return (
+      batches * (compaction.sleepSeconds + (backendCommitP99.value ?? 0)) +
+      dbInUseBytes.value / compaction.bytesPerSecond
+    );
+  });
+  return estimates.length === 0 ? undefined : Math.max(...estimates);
+}
+
 type Members = Pick<ClusterView, 'members'>;
 
 /** A defragmentation blocks Status, and only the member's own metrics show it. Its peer port still responds. */

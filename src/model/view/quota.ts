@@ -1,6 +1,9 @@
 import { formatBytes, joinLabels, plural } from '../../util/format.ts';
+import { clamp } from '../../util/math.ts';
 import { hasNoQuota } from '../core/reading.ts';
 import { inEtcdArg } from '../core/step.ts';
+import type { KeyspaceSample } from '../sample/auto-diagnostics.ts';
+import { sumSeries } from '../sample/series-index.ts';
 import type { ClusterView, MemberView } from './view.ts';
 
 /** The members whose quota is below the largest one. The smallest quota stops writes on all members. */
@@ -9,6 +12,8 @@ export type QuotaMismatch = {
   /** "cp-2 has a smaller quota (2.0G) than cp-1 and cp-3 (8.0G)" */
   readonly text: string;
   readonly remedy: string;
+  /** The flag's value for the largest quota. */
+  readonly largestBytes: number;
   readonly fitsLargestQuota: boolean;
 };
 
@@ -23,9 +28,13 @@ export function findQuotaMismatch({ members: allMembers }: Pick<ClusterView, 'me
     members,
     text: `${joinLabels(members)} ${plural(members, 'has', 'have')} a smaller quota (${formatBytes(smallest)}) than ${reference} (${size})`,
     remedy: `restart ${joinLabels(members)} with --quota-backend-bytes=${flag} ${inEtcdArg}${plural(members, '', ', one at a time')}`,
-    fitsLargestQuota: allMembers.every(({ readings }) => (readings.dbSizeBytes.value ?? 0) < 0.8 * largest),
+    largestBytes: flag,
+    fitsLargestQuota: allMembers.every(({ readings }) => (readings.dbSizeBytes.value ?? 0) < roomyRatio * largest),
   };
 }
+
+/** Below this share of its quota, a database has room and raises no warning. */
+export const roomyRatio = 0.8;
 
 /** 8 GB and 8 GiB count as the same quota. */
 const sameQuotaRatio = 0.9;
@@ -53,15 +62,62 @@ export function isBeyondRescue(
 /** Above this fraction of its quota, a database counts as full. */
 export const quotaFullRatio = 0.98;
 
-/** Whether keys were rewritten many times, and no compaction has ever dropped their old revisions. */
-export function wasNeverCompacted({
-  members,
-  revision,
-  compactRevision,
-}: Pick<ClusterView, 'members' | 'revision' | 'compactRevision'>): boolean {
-  // The number of keys comes from the same page as the compacted revision.
-  const keys = members.map(({ readings }) => readings.keys.value).find((count) => count !== undefined);
-  return !compactRevision && keys !== undefined && Number(revision) > 2 * (keys + 1);
+/** A rescue that frees less than the rest of the file restores writes for minutes at most. */
+const filledByKeysRatio = 0.85;
+/** If the sampled keys need less than this share of the file, no error of the estimate explains the difference. */
+const mostlyOtherRatio = 0.4;
+const maxSecretBytes = 2 ** 20;
+
+type Revisions = Pick<ClusterView, 'members' | 'revision' | 'compactRevision'>;
+
+/** Whether the current keys fill a member's database, so that a compaction and a defragmentation would not help. */
+export function isFilledByKeys(member: MemberView, view: Revisions, keyspace: KeyspaceSample | undefined): boolean {
+  if (isBeyondRescue(member, view)) return true;
+  const { dbSizeBytes, quotaBytes } = member.readings;
+  const fileBytes = Math.min(dbSizeBytes.value ?? Number.NaN, quotaBytes.value ?? Number.NaN);
+  if (keyspace === undefined) return hasFailedRescue(view);
+  const storedBytes = estimateStoredBytes(keyspace);
+  if (storedBytes >= filledByKeysRatio * fileBytes) return true;
+  const isRuledOut =
+    keyspace.totalBytes !== undefined && storedBytes + keyspace.secrets * maxSecretBytes < mostlyOtherRatio * fileBytes;
+  return !isRuledOut && hasFailedRescue(view);
 }
+
+/** bbolt fills its pages to 90% with whole entries. It puts at least two into a page, and adds pages to fit them. */
+const page = { bytes: 4096, fill: 0.9, bytesPerEntry: 60 };
+
+/** Estimates the size of a defragmented file with the sampled keys. */
+function estimateStoredBytes({ keys, bytes, totalBytes = bytes }: KeyspaceSample): number {
+  const entryBytes = bytes / keys + page.bytesPerEntry;
+  const usableBytes = page.fill * page.bytes;
+  const fill =
+    entryBytes < usableBytes / 2
+      ? (usableBytes - entryBytes / 2) / page.bytes
+      : entryBytes / (entryBytes + page.bytes / 4);
+  return (keys * entryBytes) / fill + (totalBytes - bytes) / page.fill;
+}
+
+/** Whether nothing is left to compact, and a member is full although it was defragmented. etcd does not say when. */
+export function hasFailedRescue({ members, revision, compactRevision = 0 }: Revisions): boolean {
+  if (revision === undefined || revision > compactRevision) return false;
+  return members.some(({ readings: { quotaUsedRatio, dbInUseRatio }, sample: { metrics } }) => {
+    const defragSeconds = metrics && sumSeries(metrics.set, 'etcd_disk_backend_defrag_duration_seconds_sum');
+    return Boolean(defragSeconds) && Math.min(quotaUsedRatio.value ?? 0, dbInUseRatio.value ?? 0) > quotaFullRatio;
+  });
+}
+
+export const defaultQuotaBytes = 2 * 2 ** 30;
+/** etcd warns about a larger quota. */
+const maxSuggestedQuotaBytes = 8 * 2 ** 30;
+
+/** Returns undefined if no recommended quota leaves the member enough room. */
+export function suggestQuota({ readings }: MemberView): number | undefined {
+  const bytes = clamp(2 * (readings.quotaBytes.value ?? defaultQuotaBytes), defaultQuotaBytes, maxSuggestedQuotaBytes);
+  return (readings.dbSizeBytes.value ?? 0) < roomyRatio * bytes ? bytes : undefined;
+}
+
+/** Whether no compaction has ever dropped an old revision. The number of keys proves that a page was read. */
+export const wasNeverCompacted = ({ members, compactRevision }: Revisions): boolean =>
+  !compactRevision && members.some(({ readings }) => readings.keys.value !== undefined);
 
 export const autoCompactionFlags = '--auto-compaction-mode=periodic --auto-compaction-retention=1h';

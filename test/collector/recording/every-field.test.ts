@@ -344,7 +344,17 @@ const sample: EveryField<ClusterSample> = {
         manifest: '/etcd.yaml',
       },
     ],
-    keyspace: { resource: 'pods', keys: 1, bytes: 2, totalBytes: 3, secrets: 4, inUseBytes: 5 },
+    keyspace: {
+      prefix: '/registry/configmaps/',
+      namespace: { name: 'ci', keys: 9 },
+      secretsNamespace: 'spread',
+      resource: 'pods',
+      keys: 1,
+      bytes: 2,
+      totalBytes: 3,
+      secrets: 4,
+      inUseBytes: 5,
+    },
   },
   marks: [{ at: 1_759_999_999_000, text: 'upgrade begins' }],
 };

@@ -21,7 +21,7 @@ describe('a full database with a member down', () => {
   const view = makeFullView([leader, m2, away]);
 
   test('is refused with an alternative command', () => {
-    expect(planRescue(view, undefined, { command: 'etcdoc rescue nospace --user root' })).toEqual({
+    expect(planRescue(view, undefined, { flags: '--user root' })).toEqual({
       kind: 'refused',
       reason: 'm3 is unreachable',
       advice: {
@@ -71,4 +71,17 @@ describe('a full database with a member down', () => {
     const busy = { ...m3, state: { kind: 'degraded', issues: ['defragmenting'] } } as const;
     expect(planRescue(makeFullView([leader, m2, busy]))).toMatchObject({ advice: 'run etcdoc check' });
   });
+});
+
+test.each([
+  ['was never compacted', undefined, /^nothing had ever compacted/],
+  ['was compacted by an interrupted rescue', 5000, /^there is no sign of a regular compaction/],
+  ['is compacted regularly', 3000, /^$/],
+])('after the rescue of a database that %s, the advice matches', (_, compactRevision, advice) => {
+  const members = [leader, m2, m3].map((member) => ({
+    ...member,
+    readings: { ...member.readings, keys: { value: 4000, level: 'ok' as const } },
+  }));
+  const view = { ...makeFullView(members), revision: 5000n, compactRevision };
+  expect((planRescue(view) as ActionPlan).suggestNext?.(view, true) ?? '').toMatch(advice);
 });

@@ -139,7 +139,7 @@ test('a check with only one metrics page says that it measured no rates', () => 
 test.each([
   ['was never compacted', -1, 1, /never compacted/, /Start etcd with --auto-compaction/],
   ['keeps its history too long', 10, 1, /keeps 8,990 revisions for 5 keys/, /shorter --auto-compaction-retention/],
-  ['holds current keys', -1, 900, /largest sampled resource/, /delete unneeded keys/],
+  ['holds current keys', -1, 900, /largest sampled resource/, /owner of the \/a\/ keys delete/],
 ])('a full database says that it %s', (_, compacted, liveBytes, reason, advice) => {
   const series = {
     etcd_debugging_mvcc_compact_revision: compacted,

@@ -49,7 +49,20 @@ export const programs: Readonly<Record<string, TestMode>> = {
 };
 
 /** Standard tools that every host has. */
-const standardTools = ['date', 'grep', 'head', 'hostname', 'sed', 'sort', 'stty', 'tail', 'trap', 'uniq'];
+const standardTools = [
+  'date',
+  'echo',
+  'grep',
+  'head',
+  'hostname',
+  'mkdir',
+  'sed',
+  'sort',
+  'stty',
+  'tail',
+  'trap',
+  'uniq',
+];
 
 /** Lists the programs that a command calls on the host, except for standard tools. Calls inside a pod are ignored. */
 export function listCalledPrograms(command: string): readonly string[] {

@@ -58,7 +58,7 @@ const moments: readonly Moment[] = [
     recording: 'nospace',
     at: 14,
     moment: 'full',
-    says: [/^ NO WRITES {2}The database is full/, /17M of its 16M quota/, /etcdoc rescue nospace/, /^don't disarm/m],
+    says: [/^ NO WRITES {2}The database is full/, /17M of its 16M quota/, /quota-backend-bytes=\d/, /^don't disarm/m],
   },
   { recording: 'learner', at: 14, moment: 'learner', says: [/^ HEALTHY /, /cp-4 +learner/] },
   { recording: 'learner', at: 25, moment: 'promoted', says: [/^ HEALTHY /, /cp-4 was promoted/] },
@@ -81,5 +81,5 @@ describe.each(moments)('$recording, $moment', ({ recording, at, moment, says }) 
 });
 
 test('a small screen keeps the first step for a database that is full of live data', async () => {
-  expect(renderReplayScreen(await replayUntil('nospace', 14), 60, 12)).toMatch(/\ndo +1\. Delete unneeded keys/);
+  expect(renderReplayScreen(await replayUntil('nospace', 14), 60, 12)).toMatch(/\ndo +1\. Raise the quota to 2.0G/);
 });

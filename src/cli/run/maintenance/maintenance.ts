@@ -74,7 +74,7 @@ export const runRescueNospace = (flags: RescueFlags): Promise<number> =>
   connectAndRun('rescue', flags, (view, disk, clusterFlags) =>
     planRescue(view, disk, {
       without: flags.without?.flatMap((name) => resolveMember(view, name) ?? []),
-      command: `etcdoc rescue nospace ${clusterFlags}`.trimEnd(),
+      flags: clusterFlags,
     }),
   );
 

@@ -1,8 +1,13 @@
-import { formatBytes, formatDuration, formatRatio, plural } from '../../../util/format.ts';
+import { formatBytes, formatDuration, formatInteger, formatRatio, plural } from '../../../util/format.ts';
 import { quoteShellArg } from '../../../util/strings.ts';
-import type { Optional, Step } from '../../core/step.ts';
+import { isPresent, type Optional, type Step } from '../../core/step.ts';
 import { hasAlarm } from '../../sample/alarms.ts';
-import type { KeyspaceSample } from '../../sample/auto-diagnostics.ts';
+import {
+  type KeyspaceSample,
+  maxSampledKeys,
+  minNamespaceShare,
+  type TopNamespace,
+} from '../../sample/auto-diagnostics.ts';
 import { gatewayWriter } from '../../sample/writes-sample.ts';
 import { deriveWrites, minWriterShare } from '../../view/writes.ts';
 import { describeWriteTarget, type WriterView } from '../../view/writes-view.ts';
@@ -29,10 +34,20 @@ const writeWindowSeconds = 600;
 /** In a shorter window, a single large object would appear to be filling the database. */
 const minWriteWindowSeconds = 4;
 
-/** Describes the main writer of the database and then its largest contents, as far as they are known. */
-export function describeSpaceUse(context: CauseContext): readonly Optional<string>[] {
-  const keyspace = context.moment.sample.diagnostics?.keyspace;
-  return [describeMainWriter(context), keyspace && describeContents(keyspace)];
+/** Describes the main writer of the database and its largest contents, as far as they are known. */
+export function describeSpaceUse(context: CauseContext, isFilledByKeys = false): readonly Optional<string>[] {
+  const { sample } = context.moment;
+  const keyspace = sample.diagnostics?.keyspace;
+  const { keys = 0 } = context.view.totals;
+  const skipped =
+    keys > maxSampledKeys &&
+    !hasAlarm(sample) &&
+    `its ${formatInteger(keys)} keys were not sampled, because counting them delays writes`;
+  if (keyspace === undefined) return [describeMainWriter(context), skipped];
+  const contents = describeContents(keyspace, isFilledByKeys);
+  // Then the writer of another resource has not filled the database.
+  if (isFilledByKeys) return [contents, describeMainWriter(context, keyspace.resource)];
+  return [describeMainWriter(context), contents];
 }
 
 /** Pages are only partly filled, so even a database with a single resource is larger than its keys and values. */
@@ -44,19 +59,26 @@ export function isMostlyLive({ bytes, totalBytes, inUseBytes }: KeyspaceSample):
   return totalBytes === undefined ? undefined : false;
 }
 
-function describeContents(keyspace: KeyspaceSample) {
-  const { resource, keys, bytes, totalBytes, secrets, inUseBytes } = keyspace;
+function describeContents(keyspace: KeyspaceSample, isFilledByKeys: boolean): string | undefined {
+  const { resource, namespace, keys, bytes, totalBytes, secrets, secretsNamespace, inUseBytes } = keyspace;
   const formatShare = (part: number) =>
     `about ${formatBytes(Math.min(part, inUseBytes))} of the ${formatBytes(inUseBytes)} in use`;
   if (isMostlyLive(keyspace))
-    return `the largest sampled resource is ${resource} (${plural(keys, '# key')}, ${formatShare(bytes)})`;
+    return `the largest sampled resource is ${resource} (${plural(keys, '# key')}${describeNamespace(namespace, keys)}; ${formatShare(bytes)})`;
   if (totalBytes === undefined) return undefined;
-  const unread = secrets > 0 ? ` or ${plural(secrets, '# Secret')} (not sampled)` : ' or leases';
-  return `current keys take ${formatShare(totalBytes)}, so the rest is probably old revisions${unread}`;
+  const unread = `${plural(secrets, '# Secret')} (not sampled${describeNamespace(secretsNamespace, secrets)})`;
+  const rest = [!isFilledByKeys && 'old revisions', secrets > 0 ? unread : 'leases'].filter(isPresent).join(' or ');
+  return `the sampled keys take ${formatShare(totalBytes)}, so the rest is probably ${rest}`;
+}
+
+function describeNamespace(namespace: TopNamespace | undefined, keys: number): string {
+  if (namespace === undefined) return '';
+  if (namespace === 'spread') return `, under ${formatRatio(minNamespaceShare)} in any one namespace`;
+  return `, ${namespace.keys >= keys ? 'all' : formatRatio(namespace.keys / keys)} in ${namespace.name}`;
 }
 
 /** For example, "label-sync wrote 81% of the bytes in the last 10m: configmaps in ci (13M/min)". */
-function describeMainWriter({ moment }: CauseContext): string | undefined {
+function describeMainWriter({ moment }: CauseContext, resource?: string): string | undefined {
   const writes = deriveWrites(moment, writeWindowSeconds);
   // Skip writers that mostly delete, because they free space.
   const growers = writes?.writers.filter((writer) => writer.deletesPerSecond <= writer.writesPerSecond / 2) ?? [];
@@ -64,7 +86,7 @@ function describeMainWriter({ moment }: CauseContext): string | undefined {
   if (writes === undefined || first === undefined || writes.seconds < minWriteWindowSeconds) return undefined;
   const totalRate = growers.reduce((sum, { bytesPerSecond }) => sum + bytesPerSecond, writes.others.bytesPerSecond);
   const share = first.bytesPerSecond / totalRate;
-  if (share < minWriterShare) return undefined;
+  if (share < minWriterShare || first.resource !== (resource ?? first.resource)) return undefined;
   // The WAL also contains the writes that etcd rejects because of an alarm.
   const isAttempted = hasAlarm(moment.sample);
   const target = describeWriteTarget(first);

@@ -1,5 +1,5 @@
 import { formatBytes, formatDuration, formatInteger, formatRatio, joinLabels, plural } from '../../../util/format.ts';
-import { capitalize, quoteShellArg } from '../../../util/strings.ts';
+import { quoteShellArg } from '../../../util/strings.ts';
 import { listChecksTagged } from '../../checks/checks.ts';
 import type { CheckId } from '../../core/check-id.ts';
 import { hasNoQuota } from '../../core/reading.ts';
@@ -8,7 +8,7 @@ import { formatAlarm, isAlarmActive, listAlarmsExceptNospace } from '../../view/
 import { canBeDefragmenting, describeDefragDuration } from '../../view/defrag-estimate.ts';
 import type { Finding } from '../../view/finding.ts';
 import { countToleratedFailures, listUnavailableVoters } from '../../view/quorum.ts';
-import { findQuotaMismatch, isBeyondRescue } from '../../view/quota.ts';
+import { findQuotaMismatch, hasFailedRescue, isFilledByKeys } from '../../view/quota.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type CauseContext, type CauseDefinition, detail, type PossibleCause } from '../cause-definition.ts';
 import {
@@ -22,11 +22,12 @@ import {
 } from '../evidence.ts';
 import { adviseObjectQuota, describeSpaceUse } from '../load/writer-advice.ts';
 import { adviseCompaction, findFillReason, isMostlyFree } from './fill-reason.ts';
+import { adviseWayOut, findFillingResource, getShortResource } from './way-out.ts';
 
 const spaceChecks: readonly CheckId[] = ['quota-used', 'growth-forecast', 'fragmentation', 'db-size'];
 
 const onlyLiveData = 'there are too few old revisions for a compaction to free enough';
-const deleteOrRaise = 'Delete unneeded keys, or raise --quota-backend-bytes on all members';
+const nothingToFree = 'no old revision is left, and a member is full although it was defragmented';
 const limitAndDelete = 'Find what is growing, limit that client and delete unneeded keys';
 const stopAndDelete = 'Find what fills the database, stop the writer and delete unneeded keys';
 
@@ -68,23 +69,30 @@ const adviseDisarm = ({ commands }: CauseContext, overrideSteps: PossibleCause['
 });
 
 function adviseRescue(context: CauseContext, member: MemberView, overrideSteps: PossibleCause['steps'] | undefined) {
-  const { commands, view } = context;
-  const isAllLive = overrideSteps === undefined && isBeyondRescue(member, view);
+  const { commands, view, moment } = context;
+  const isLive = isFilledByKeys(member, view, moment.sample.diagnostics?.keyspace);
   const reason = findFillReason(context, member);
-  const brief = `The database is full${reason?.clause ?? ''}`;
+  const filler = isLive ? findFillingResource(context) : undefined;
+  const contents = filler?.prefix === undefined ? '' : ` of ${getShortResource(filler)}`;
+  const brief = `The database is full${reason?.clause ?? contents}`;
   const rescue = commands.rescue('frees space member by member, then disarms the alarm');
+  // A deletion needs quorum, and another alarm blocks it.
+  const hasWayOut = isLive && countToleratedFailures(view) >= 0 && adviseOtherAlarm(context) === undefined;
+  // Defragmentation does not free live data, so the next writes would fill the database again.
+  const prevention = reason ? [reason.step] : [stopAndDelete, commands.keyspace()];
   return {
     headline: `${brief}: etcd rejects all writes.`,
     brief,
     dont: 'disarm before you defragment: the alarm comes back immediately',
-    evidence: [...describeSpaceUse(context), reason?.evidence, describeQuotaUse(member), isAllLive && onlyLiveData],
-    steps: [
-      ...(isAllLive ? [commands.locateFlags(deleteOrRaise), commands.keyspace()] : []),
-      ...(overrideSteps ?? [isAllLive ? prefixStep('only after that, run', rescue, ', ') : rescue]),
-      reason?.step,
-      // Defragmentation does not free live data, so the next writes would fill the database again.
-      ...(reason || isAllLive ? [] : [stopAndDelete, commands.keyspace()]),
+    evidence: [
+      ...describeSpaceUse(context, isLive),
+      reason?.evidence,
+      describeQuotaUse(member),
+      isLive && (hasFailedRescue(view) ? nothingToFree : onlyLiveData),
     ],
+    steps: hasWayOut
+      ? adviseWayOut(context, member, overrideSteps ?? [prefixStep('only after the deletion, run', rescue, ', ')])
+      : [...(overrideSteps ?? [rescue]), ...prevention],
   };
 }
 
@@ -112,8 +120,6 @@ export const quotaNearlyFull: CauseDefinition = {
       !isFull && secondsLeft !== undefined && secondsLeft > 0
         ? `full in about ${formatDuration(secondsLeft)}`
         : undefined;
-    const { commands } = context;
-    const overrideSteps = adviseWithVotersDown(context, isUrgent);
     return {
       about: getSoleMember(support.length === 1 ? [member] : context.view.members),
       confidence: 'high',
@@ -137,25 +143,37 @@ export const quotaNearlyFull: CauseDefinition = {
         ...context.view.members.flatMap(describeSize).map(detail),
       ],
       against: mostlyFree ? 'not live data: most of the file is unused' : undefined,
-      steps: [
-        ...(reason ? [] : [limitAndDelete, commands.keyspace(), ...adviseObjectQuota(context)]),
-        // Without the API, the alarm state is unknown. If the alarm is not active yet, the next write raises it.
-        ...(overrideSteps ?? [
-          isFull
-            ? commands.rescue('frees space and disarms the alarm')
-            : commands.defrag('one member at a time, the leader last'),
-        ]),
-        reason?.step,
-        !mostlyFree &&
-          detail(
-            context.commands.locateFlags(
-              'Raise --quota-backend-bytes only if you need the data (8 GiB is the recommended maximum)',
-            ),
-          ),
-      ],
+      steps: adviseNearQuota(context, member, isUrgent),
     };
   },
 };
+
+function adviseNearQuota(context: CauseContext, member: MemberView, isUrgent: boolean): PossibleCause['steps'] {
+  const { commands, view, moment } = context;
+  const reason = findFillReason(context, member);
+  const overrideSteps = adviseWithVotersDown(context, isUrgent);
+  // Without the API, the alarm state is unknown. If the alarm is not active yet, the next write raises it.
+  const reclaim =
+    (member.readings.quotaUsedRatio.value ?? 0) >= 1
+      ? commands.rescue('frees space and disarms the alarm')
+      : commands.defrag('one member at a time, the leader last');
+  const isLive = isUrgent && !overrideSteps && isFilledByKeys(member, view, moment.sample.diagnostics?.keyspace);
+  if (isLive) {
+    const wayOut = adviseWayOut(context, member, [prefixStep('only after the deletion, run', reclaim, ', ')]);
+    return [
+      'Limit the client that adds the keys, if the database is still growing',
+      ...wayOut,
+      ...adviseObjectQuota(context),
+    ];
+  }
+  const raise = 'Raise --quota-backend-bytes only if you need the data (8 GiB is the recommended maximum)';
+  return [
+    ...(reason ? [] : [limitAndDelete, commands.keyspace(), ...adviseObjectQuota(context)]),
+    ...(overrideSteps ?? [reclaim]),
+    reason?.step,
+    !isMostlyFree(member) && detail(commands.locateFlags(raise)),
+  ];
+}
 
 export const noCompaction: CauseDefinition = {
   id: 'no-compaction',
@@ -275,7 +293,7 @@ export const quotaDiffers: CauseDefinition = {
 function explainSmallQuota({ view, commands }: CauseContext, support: readonly Finding[]): PossibleCause | undefined {
   const mismatch = findQuotaMismatch(view);
   if (!mismatch?.fitsLargestQuota) return undefined;
-  const { members, text, remedy } = mismatch;
+  const { members, text, largestBytes } = mismatch;
   const hasAlarm = isAlarmActive(view, 'NOSPACE');
   const errorChecks = hasAlarm ? listChecksTagged('server-error') : [];
   const down = listUnavailableVoters(view);
@@ -293,7 +311,7 @@ function explainSmallQuota({ view, commands }: CauseContext, support: readonly F
     ),
     steps: [
       down.length > 0 && `Bring ${joinLabels(down)} back first`,
-      capitalize(remedy),
+      disruptive(commands.setQuota('Raise the quota', members, largestBytes)),
       hasAlarm && commands.disarm('restores writes'),
     ],
   };

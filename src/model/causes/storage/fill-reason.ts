@@ -1,7 +1,7 @@
 import { formatDuration, plural } from '../../../util/format.ts';
 import { fragmentationThresholds } from '../../checks/storage/database-size.ts';
 import type { Step } from '../../core/step.ts';
-import { autoCompactionFlags, isBeyondRescue, wasNeverCompacted } from '../../view/quota.ts';
+import { autoCompactionFlags, isFilledByKeys, wasNeverCompacted } from '../../view/quota.ts';
 import type { MemberView } from '../../view/view.ts';
 import type { CauseContext } from '../cause-definition.ts';
 import { hasKubernetesData, isMostlyLive } from '../load/writer-advice.ts';
@@ -27,7 +27,9 @@ export function findFillReason(context: CauseContext, member: MemberView): FillR
   const isLive = keyspace && isMostlyLive(keyspace);
   const keys = member.readings.keys.value;
   const retained = Number(revision) - compactRevision;
-  if (isLive || keys === undefined || isBeyondRescue(member, view) || !(retained > keys)) return undefined;
+  if (isLive || keys === undefined || isFilledByKeys(member, view, keyspace)) return undefined;
+  // A few old revisions of large objects can fill a database, but only the sample shows that.
+  if (!(retained > (isLive === false ? keys : 2 * (keys + 1)))) return undefined;
   const history = `it keeps ${plural(retained, '# revision')} for ${plural(keys, '# key')}`;
   if (wasNeverCompacted(view))
     return {

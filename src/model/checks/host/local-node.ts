@@ -36,7 +36,9 @@ export const localNodeCheck: Check = {
     const { localNode, diagnostics } = moment.sample;
     if (localNode?.isPending || diagnostics?.isPending)
       return markUnmeasured({
-        text: 'the files and logs of this host have not been read yet',
+        text: localNode?.isPending
+          ? 'the files of this host have not been read yet'
+          : 'the automatic diagnostics have not finished',
         reason: 'collecting',
         isNotable: true,
       });
