@@ -2,6 +2,7 @@ import { openBenchLab, type Section } from './bench/bench-lab.ts';
 import { benchBytes } from './bench/bytes.ts';
 import { benchCpu } from './bench/cpu.ts';
 import { benchDefrag } from './bench/defrag.ts';
+import { benchDrain } from './bench/drain.ts';
 import { benchEntries } from './bench/entries.ts';
 import { benchFirstFrame } from './bench/first-frame.ts';
 import { benchHang } from './bench/hang.ts';
@@ -15,6 +16,7 @@ import { benchParse } from './bench/parse.ts';
 import { benchQuick } from './bench/quick.ts';
 import { benchReplay } from './bench/replay.ts';
 import { benchRequests } from './bench/requests.ts';
+import { benchRescue } from './bench/rescue.ts';
 import { benchSeek } from './bench/seek.ts';
 import { benchStart } from './bench/start.ts';
 import { benchWrites } from './bench/writes.ts';
@@ -40,6 +42,8 @@ const sections: Readonly<Record<string, Section>> = {
   writes: benchWrites,
   nodes: benchNodes,
   defrag: benchDefrag,
+  drain: benchDrain,
+  rescue: benchRescue,
   keys: benchKeys,
   entries: benchEntries,
 };
