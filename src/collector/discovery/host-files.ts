@@ -59,6 +59,9 @@ export function openHost(root = '/') {
       hostPath: string,
     ): (Pick<Stats, 'uid' | 'mode'> & Partial<Pick<Stats, 'size' | 'mtimeMs' | 'ctimeMs'>>) | undefined =>
       orUndefined(() => pickReads(hostPath).stat(path(hostPath))),
+    /** Whether a directory has an entry of this name, which can be a dangling symlink. */
+    hasEntry: (directory: string, name: string): boolean =>
+      orUndefined(() => pickReads(directory).lstat(`${path(directory)}/${name}`)) !== undefined,
     /** Returns the target of a symlink, or undefined if the path is not a readable symlink. */
     readLink: (hostPath: string) => orUndefined(() => pickReads(hostPath).readLink(join(root, hostPath))),
   };

@@ -95,6 +95,7 @@ function createReads({ hasDisk }: { readonly hasDisk: boolean }): Reads {
 /** The errors for which `directCalls` returns undefined. */
 const absentCodes: Partial<Record<keyof Reads, readonly string[]>> = {
   stat: ['ENOENT', 'ENOTDIR'],
+  lstat: ['ENOENT', 'ENOTDIR'],
   readLink: ['ENOENT', 'ENOTDIR', 'EINVAL'],
 };
 

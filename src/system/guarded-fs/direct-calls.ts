@@ -17,14 +17,19 @@ import { assertMaxSize, assertRegularFile, type FileStat, readOnlyFlags, toFileS
 const ignoreAbsent = { throwIfNoEntry: false } as const;
 const pageBytes = 4096;
 
-/** The blocking counterparts of `threadCalls`. `stat` and `readLink` return undefined if there is no file or link. */
+/** The blocking counterparts of `threadCalls`. `stat`, `lstat` and `readLink` return undefined for an absent path. */
 export const directCalls = {
   stat: (path: string): FileStat | undefined => {
     const stats = statSync(path, ignoreAbsent);
     return stats && toFileStat(stats);
   },
+  lstat: (path: string): FileStat | undefined => {
+    const stats = lstatSync(path, ignoreAbsent);
+    return stats && toFileStat(stats);
+  },
   access: (path: string, mode: number): void => accessSync(path, mode),
   list: (path: string): readonly string[] => readdirSync(path),
+  /** Also returns undefined if the path is not a link. */
   readLink: (path: string): string | undefined =>
     lstatSync(path, ignoreAbsent)?.isSymbolicLink() ? readlinkSync(path) : undefined,
   realpath: (path: string): string => realpathSync(path),

@@ -151,8 +151,8 @@ function findUnitFiles(host: HostFiles, requestedName: string): UnitFiles | unde
 const listUnitPaths = (host: HostFiles, name: string): IteratorObject<string> =>
   unitDirs
     .values()
-    .map((directory) => `${directory}/${name}`)
-    .filter((file) => host.readLink(file) ?? host.stat(file));
+    .filter((directory) => host.hasEntry(directory, name))
+    .map((directory) => `${directory}/${name}`);
 
 const findUnitPath = (host: HostFiles, name: string): string | undefined =>
   listUnitPaths(host, name).find((file) => !isMasked(host, file));
