@@ -114,6 +114,21 @@ test('deferred reads have the results and error codes of direct ones', async () 
   expect(rounds).toBe(1 + 3 + 1);
 });
 
+test('a periodic read that ran during start-up needs one round afterwards', async () => {
+  const directory = makeDirectory();
+  const path = join(directory, 'file');
+  writeFileSync(path, 'old');
+  const read = vi.fn(() =>
+    deferredFs.list(directory).map((name) => `${deferredFs.readFile(join(directory, name), 1)}`),
+  );
+  const requests = new Map();
+  expect(await runDeferredReads(read, requests)).toEqual(['old']);
+  using _ = startMonitoring();
+  writeFileSync(path, 'new');
+  expect(await runDeferredReads(read, requests)).toEqual(['new']);
+  expect(read).toHaveBeenCalledTimes(2);
+});
+
 test('a hang keeps the last token and watched value, and is not reported for an unrelated disk', async () => {
   const root = makeRootWithNfs();
   const path = join(root, 'token');

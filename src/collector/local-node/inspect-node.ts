@@ -84,7 +84,7 @@ export function createNodeInspector(connection: LocalConnection, signal: AbortSi
     const place = { host, visibility: knownVisibility };
     const key = toCacheKey(host, query);
     if (cache?.key !== key || sample.mono >= cache.mono + maxCacheMs || (await cache.hasChanged())) cache = undefined;
-    // Reads are recorded only after start-up.
+    // A one-shot command has no later inspection that could use the cache.
     const canCache = isMonitoring() && member?.status !== undefined;
     const setup = cache?.setup ?? (await runUnlessHung(() => readSetup(place, connection, query), requests.setup));
     const [start, supervision] = await Promise.all([

@@ -12,7 +12,7 @@ type Reads = typeof directCalls;
 type Request = readonly [name: keyof Reads, path: string, argument?: number];
 type Outcome = { readonly value?: unknown; readonly error?: unknown };
 
-/** The deferred reads of the last round, by key. */
+/** The disk reads of the last round, by key. */
 export type DeferredRequests = Map<string, Request>;
 type Run = { readonly outcomes: Map<string, Outcome>; readonly requests: DeferredRequests };
 
@@ -57,6 +57,8 @@ async function repeatUntilRead<T>(
   onHang: (error: HungError) => void,
 ): Promise<T> {
   const outcomes = new Map<string, Outcome>();
+  // Until monitoring starts, most reads are direct, which is cheaper than reading ahead.
+  if (!isMonitoring()) requests.clear();
   for (;;) {
     for (const [key, request] of requests) {
       if (outcomes.has(key)) continue;
@@ -84,8 +86,8 @@ function createReads({ hasDisk }: { readonly hasDisk: boolean }): Reads {
     }
     const key = request.join('\0');
     const mustDefer = hasDisk && (isMonitoring() || isRiskyPath(path));
+    if (hasDisk) run.requests.set(key, request);
     if (!mustDefer) return unwrap(getOrCreate(run.outcomes, key, () => attempt(readNow)));
-    run.requests.set(key, request);
     return unwrap(run.outcomes.get(key) ?? { error: notReadYet });
   };
   const names = Object.keys(directCalls) as (keyof Reads)[];
