@@ -8,6 +8,7 @@ import { readSecret } from '../../src/system/credential-file.ts';
 import { getErrnoCode } from '../../src/system/errno.ts';
 import { createCallQueue, HungError } from '../../src/system/guarded-fs/call-queue.ts';
 import { deferredFs, runDeferredReads, startMonitoring } from '../../src/system/guarded-fs/deferred-fs.ts';
+import { threadCalls } from '../../src/system/guarded-fs/file-calls.ts';
 import { findFileSystem, isRiskyPath } from '../../src/system/guarded-fs/file-systems.ts';
 import { callWithDeadline, guardedFs, listHangs } from '../../src/system/guarded-fs/guarded-fs.ts';
 import { startHelper } from '../../src/system/guarded-fs/helper-process.ts';
@@ -127,6 +128,21 @@ test('a periodic read that ran during start-up needs one round afterwards', asyn
   writeFileSync(path, 'new');
   expect(await runDeferredReads(read, requests)).toEqual(['new']);
   expect(read).toHaveBeenCalledTimes(2);
+});
+
+test('one call answers the reads in an absent directory, until the directory appears', async () => {
+  const directory = join(makeDirectory(), 'units');
+  const read = () => ['a', 'b', 'c', 'd'].filter((name) => deferredFs.stat(join(directory, name)));
+  const stat = vi.spyOn(threadCalls, 'stat');
+  onTestFinished(() => stat.mockRestore());
+  const requests = new Map();
+  await runDeferredReads(read, requests);
+  using _ = startMonitoring();
+  expect(await runDeferredReads(read, requests)).toEqual([]);
+  expect(stat.mock.calls.map(([path]) => path)).toEqual([directory]);
+  mkdirSync(directory);
+  writeFileSync(join(directory, 'c'), '');
+  expect(await runDeferredReads(read, requests)).toEqual(['c']);
 });
 
 test('a hang keeps the last token and watched value, and is not reported for an unrelated disk', async () => {

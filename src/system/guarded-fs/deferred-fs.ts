@@ -1,3 +1,4 @@
+import { dirname } from 'node:path';
 import { getOrCreate } from '../../util/collections.ts';
 import { getErrnoCode } from '../errno.ts';
 import { HungError } from './call-queue.ts';
@@ -60,13 +61,14 @@ async function repeatUntilRead<T>(
   // Until monitoring starts, most reads are direct, which is cheaper than reading ahead.
   if (!isMonitoring()) requests.clear();
   for (;;) {
-    for (const [key, request] of requests) {
-      if (outcomes.has(key)) continue;
-      const outcome = await getOrCreate(inFlight, key, () =>
-        readOffThread(request).finally(() => inFlight.delete(key)),
-      );
-      if (outcome.error instanceof HungError) onHang(outcome.error);
-      outcomes.set(key, outcome);
+    const pending = [...requests].filter(([key]) => !outcomes.has(key));
+    for (const [directory, group] of Map.groupBy(pending, ([, [, path]]) => dirname(path))) {
+      const isAbsent = group.length >= minReadsToCheckDirectory && (await isAbsentPath(directory));
+      for (const [key, request] of group) {
+        const outcome = isAbsent && request[0] in absentCodes ? {} : await readShared(key, request);
+        if (outcome.error instanceof HungError) onHang(outcome.error);
+        outcomes.set(key, outcome);
+      }
     }
     requests.clear();
     run = { outcomes, requests };
@@ -84,7 +86,7 @@ function createReads({ hasDisk }: { readonly hasDisk: boolean }): Reads {
       if (hasDisk && isHungPath(path)) throw new HungError(path);
       return readNow();
     }
-    const key = request.join('\0');
+    const key = toKey(request);
     const mustDefer = hasDisk && (isMonitoring() || isRiskyPath(path));
     if (hasDisk) run.requests.set(key, request);
     if (!mustDefer) return unwrap(getOrCreate(run.outcomes, key, () => attempt(readNow)));
@@ -100,6 +102,20 @@ const absentCodes: Partial<Record<keyof Reads, readonly string[]>> = {
   lstat: ['ENOENT', 'ENOTDIR'],
   readLink: ['ENOENT', 'ENOTDIR', 'EINVAL'],
 };
+
+/** Most directories that discovery tries are absent, and one call then answers all reads in them. */
+const minReadsToCheckDirectory = 4;
+
+async function isAbsentPath(path: string): Promise<boolean> {
+  const request: Request = ['stat', path];
+  const { value, error } = await readShared(toKey(request), request);
+  return value === undefined && error === undefined;
+}
+
+const toKey = (request: Request): string => request.join('\0');
+
+const readShared = (key: string, request: Request): Promise<Outcome> =>
+  getOrCreate(inFlight, key, () => readOffThread(request).finally(() => inFlight.delete(key)));
 
 async function readOffThread([name, path, argument = 0]: Request): Promise<Outcome> {
   try {
