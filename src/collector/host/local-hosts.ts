@@ -114,8 +114,8 @@ export function createLocalHosts(connection: Partial<LocalConnection>, addNode?:
       const process = run.local?.process;
       if (process === undefined) continue;
       run.startFiles ??= createCachedRead(inspectEverySeconds, watchStartFiles(host, process));
-      await run.startFiles.refresh(sample);
     }
+    await Promise.all([...runs.values()].map(({ startFiles }) => startFiles?.refresh(sample)));
   };
 
   const inspectSettings = async (sample: ClusterSample) => {

@@ -1,9 +1,9 @@
 import { dirname, join, resolve } from 'node:path';
 import { type CaFile, caFlags, type StartFiles, type VolatileData } from '../../model/sample/host-sample.ts';
 import { toVariableName } from '../../model/sample/next-start.ts';
-import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
+import { type DeferredRequests, runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
-import { findMountForPath } from '../../system/mount-table.ts';
+import { findMountForPath, type MountInfo } from '../../system/mount-table.ts';
 import { readTrustedCas } from '../../system/pem/pem-files.ts';
 import { shorten } from '../../text/shorten.ts';
 import { readFlags } from '../discovery/command-line.ts';
@@ -16,6 +16,7 @@ import { type ProcessStat, readProcessStart } from './process-stats.ts';
 /** Returns a function that inspects the files that etcd needs at its next start, skipping unreadable ones. */
 export function watchStartFiles(host: HostFiles, process: ProcessStat): () => Promise<StartFiles | undefined> {
   let caReaders: readonly CaReader[] | undefined;
+  const requests: DeferredRequests = new Map();
   return async () => {
     caReaders ??= await openCaFiles(host, process).catch(() => []);
     const openFiles = listOpenFiles(host, process.pid);
@@ -24,26 +25,28 @@ export function watchStartFiles(host: HostFiles, process: ProcessStat): () => Pr
     // Older WAL files are purged in normal operation.
     const newestWal = walFiles.toSorted().at(-1);
     if (newestWal === undefined) return undefined;
+    const mounts = readProcessMounts(host, process.pid);
     let volatileData: VolatileData | undefined;
     for (const file of [...databases, newestWal]) {
-      const storage = await classifyStorage(host, process.pid, file);
+      const storage = await classifyStorage(host, process.pid, mounts, file);
       volatileData ??= storage && { storage, path: shorten(dirname(file).replace(/\/member\/(snap|wal)$/, '')) };
     }
     const readers = caReaders;
-    return { volatileData, caFiles: await runDeferredReads(() => readers.flatMap((read) => read() ?? [])) };
+    const caFiles = await runDeferredReads(() => readers.flatMap((read) => read() ?? []), requests);
+    return { volatileData, caFiles };
   };
 }
 
-async function classifyStorage(host: HostFiles, pid: number, file: string) {
+async function classifyStorage(host: HostFiles, pid: number, mounts: readonly MountInfo[], file: string) {
   const path = file.replace(/ \(deleted\)$/, '');
   // A snapshot from the leader replaces the open database, so the "(deleted)" suffix alone is no proof.
   if (path !== file && (await guardedFs.exists(join(host.root, `proc/${pid}/root`, path))) === false) return 'deleted';
-  const mount = findMountForPath(readProcessMounts(host, pid), path);
+  const mount = findMountForPath(mounts, path);
   if (mount === undefined) return undefined;
   // A mount shared with etcdoc or init means a sandbox such as a CI job, or an appliance with a persistent overlay.
   const isShared = (point: string) =>
-    [readProcessMounts(host, 'self'), readProcessMounts(host, 1)].some((mounts) => {
-      const other = findMountForPath(mounts, point);
+    [readProcessMounts(host, 'self'), readProcessMounts(host, 1)].some((table) => {
+      const other = findMountForPath(table, point);
       return other?.device === mount.device && other.root === mount.root;
     });
   if (mount.root.includes('/kubernetes.io~empty-dir/')) return isShared(path) ? undefined : 'empty-dir';
