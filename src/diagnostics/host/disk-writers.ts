@@ -6,7 +6,7 @@ import {
   readProcessMounts,
 } from '../../collector/host/block-device.ts';
 import type { MountInfo } from '../../system/mount-table.ts';
-import { readProcessName, visitProcesses } from './processes.ts';
+import { visitProcesses } from './processes.ts';
 
 export type ProcessWrites = { readonly pid: number; readonly name: string; readonly bytes: number };
 export type DiskWriter = ProcessWrites & DiskUse;
@@ -99,8 +99,8 @@ export function watchProcessWrites(host: HostFiles, signal: AbortSignal) {
     }
     // A process that started after the first scan wrote all its bytes during the watch.
     const first = scan === 1 ? bytes : 0;
-    const name = readProcessName(host, pid) ?? '';
-    watched.set(pid, { name, parent: readParentPid(host, pid), first, previous: first, last: bytes, scan });
+    const { name, parent } = readNameAndParent(host, pid);
+    watched.set(pid, { name, parent, first, previous: first, last: bytes, scan });
   };
   /** Returns the nearest ancestor that the latest scan saw. */
   const findLiveAncestor = ({ parent }: WatchedProcess): WatchedProcess | undefined => {
@@ -139,9 +139,11 @@ export function watchProcessWrites(host: HostFiles, signal: AbortSignal) {
   };
 }
 
-/** The match is greedy because the process name can contain any character. */
-const readParentPid = (host: HostFiles, pid: number): number =>
-  Number(/^.*\) \S+ (\d+)/s.exec(host.text(`/proc/${pid}/stat`) ?? '')?.[1] ?? 0);
+function readNameAndParent(host: HostFiles, pid: number): Pick<WatchedProcess, 'name' | 'parent'> {
+  // The match is greedy because the process name can contain any character.
+  const [, name = '', parent = 0] = /^\d+ \((.*)\) \S+ (\d+)/s.exec(host.text(`/proc/${pid}/stat`) ?? '') ?? [];
+  return { name: name.trim(), parent: Number(parent) };
+}
 
 /** Lists the files open for writing, with their mount IDs. Empty if access is denied. */
 function listWrittenFiles(host: HostFiles, pid: number): readonly { readonly path: string; readonly mount: string }[] {

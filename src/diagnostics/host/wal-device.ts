@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { openHost } from '../../collector/discovery/host-files.ts';
 import { canSeePath } from '../../collector/discovery/visibility.ts';
 import { type BlockDevice, findBlockDevice, readProcessMounts } from '../../collector/host/block-device.ts';
-import { openHostWithProc } from '../../collector/host/kernel-files.ts';
+import { openKernelFiles } from '../../collector/host/kernel-files.ts';
 import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
 import { findMountForPath, type MountInfo } from '../../system/mount-table.ts';
 import type { EtcdDirectories, EtcdLocation } from '../diagnostic.ts';
@@ -29,7 +29,7 @@ export async function findWalDevice(location: EtcdDirectories): Promise<WalDevic
 }
 
 export function watchWalDiskWriters({ root }: EtcdLocation, { device, mounts }: WalDevice, signal: AbortSignal) {
-  const host = openHostWithProc(root);
+  const host = openKernelFiles(root);
   // Inside a container, the files of other processes must be resolved with the host's mounts.
   const hostMounts = readProcessMounts(host, 1);
   return watchDiskWriters(host, hostMounts.length > 0 ? hostMounts : mounts, device, signal);

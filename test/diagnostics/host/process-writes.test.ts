@@ -11,7 +11,6 @@ afterAll(() => rmSync(root, { recursive: true, force: true }));
 function writeProcess(pid: number, name: string, parent: number, bytes: number): void {
   const directory = join(root, 'proc', String(pid));
   mkdirSync(directory, { recursive: true });
-  writeFileSync(join(directory, 'comm'), `${name}\n`);
   writeFileSync(join(directory, 'stat'), `${pid} (${name}) S ${parent} 1 1 0`);
   writeFileSync(join(directory, 'io'), `read_bytes: 1\nwrite_bytes: ${bytes}\ncancelled_write_bytes: 0\n`);
 }
