@@ -1,5 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { runDeferredReads, runUnlessHung, startMonitoring } from '../system/guarded-fs/deferred-fs.ts';
+import {
+  type DeferredRequests,
+  runDeferredReads,
+  runUnlessHung,
+  startMonitoring,
+} from '../system/guarded-fs/deferred-fs.ts';
 import { describeFileError } from '../system/input/input-error.ts';
 import { readSmallText } from '../system/input/text.ts';
 import { repeatEvery } from '../system/repeat.ts';
@@ -79,8 +84,9 @@ export function watchConfig(files: readonly string[]) {
   const read = () => files.map(readOrError).join('\0');
   let reported = read();
   let lastFingerprint: string | undefined;
+  const requests: DeferredRequests = new Map();
   const hasChanged = async (settleMs: number): Promise<boolean> => {
-    const fingerprint = await runUnlessHung(() => fingerprintFiles(files));
+    const fingerprint = await runUnlessHung(() => fingerprintFiles(files), requests);
     if (fingerprint === lastFingerprint) return false;
     // Two reads must agree, because timestamps are coarse and the file could be half written or briefly missing.
     const content = await runUnlessHung(read);

@@ -1,5 +1,5 @@
 import { HungError } from './guarded-fs/call-queue.ts';
-import { deferredFs, runUnlessHung } from './guarded-fs/deferred-fs.ts';
+import { type DeferredRequests, deferredFs, runUnlessHung } from './guarded-fs/deferred-fs.ts';
 
 /** A value that is reloaded when its files change. The last good value stays while the new files are invalid. */
 export type WatchedFiles<T> = {
@@ -19,9 +19,10 @@ export function watchFiles<T>(paths: Paths, load: (previous?: T) => T): WatchedF
   let value = load();
   let problem: string | undefined;
   let refreshing: Promise<void> | undefined;
+  const requests: DeferredRequests = new Map();
   const reload = async () => {
     try {
-      const fingerprint = await runUnlessHung(() => fingerprintFiles(paths));
+      const fingerprint = await runUnlessHung(() => fingerprintFiles(paths), requests);
       if (fingerprint !== lastFingerprint) value = await runUnlessHung(() => load(value));
       // Keep the fingerprint from before the load, so that a change during the load is detected next time.
       lastFingerprint = fingerprint;
