@@ -6,7 +6,7 @@ import { readShellProxy } from '../../model/commands/proxy.ts';
 import { listCustomFamilies } from '../../model/metrics/custom-metrics.ts';
 import type { Thresholds } from '../../model/metrics/thresholds.ts';
 import { awaitWithTimeout } from '../../system/deadline.ts';
-import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
+import { type DeferredRequests, runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { UsageError } from '../../text/errors.ts';
 import { isKubectlPlugin } from '../process/environment.ts';
 import { printError } from '../process/standard-output.ts';
@@ -142,12 +142,14 @@ export const createConnector =
     // If discovery already found no local etcd, there is no need to search again.
     const isFallback =
       srv === undefined && !plan.hasExplicitEndpoints && plan.distribution === undefined && plan.dataDir === undefined;
-    return isFallback ? connection : { ...connection, searchLocal: () => findLocalMember(connection) };
+    const requests: DeferredRequests = new Map();
+    return isFallback ? connection : { ...connection, searchLocal: () => findLocalMember(connection, requests) };
   };
 
-async function findLocalMember({ endpoints, hostRoot, dataDir, walDir, dialTimeoutMs: timeoutMs }: LocalConnection) {
+async function findLocalMember(connection: LocalConnection, requests: DeferredRequests) {
+  const { endpoints, hostRoot, dataDir, walDir, dialTimeoutMs: timeoutMs } = connection;
   const { findLocalEtcd } = await import('../../collector/discovery/local-etcd.ts');
-  return findLocalEtcd({ endpoints, hostRoot, dataDir, walDir, timeoutMs });
+  return findLocalEtcd({ endpoints, hostRoot, dataDir, walDir, timeoutMs }, requests);
 }
 
 type SrvRecord = { readonly name: string; readonly port: number };

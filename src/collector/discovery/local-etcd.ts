@@ -1,6 +1,6 @@
 import type { ServerLogLocation } from '../../model/commands/distribution-profile.ts';
 import type { DistributionId } from '../../model/commands/distributions.ts';
-import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
+import { type DeferredRequests, runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { getUrlPort } from '../../util/address.ts';
 import type { DiscoveryOutcome } from './candidate.ts';
 import { distributionProbes, dropFallbacks, isSameDataDir } from './discover.ts';
@@ -48,7 +48,7 @@ export type LocalEtcdQuery = {
 };
 
 /** Finds the local etcd by its data directory if that is known, otherwise by its endpoints. Never guesses. */
-export async function findLocalEtcd(query: LocalEtcdQuery): Promise<LocalEtcdSearch> {
+export async function findLocalEtcd(query: LocalEtcdQuery, requests?: DeferredRequests): Promise<LocalEtcdSearch> {
   if (query.dataDir === undefined && query.endpoints.length === 0)
     return {
       found: [],
@@ -56,7 +56,7 @@ export async function findLocalEtcd(query: LocalEtcdQuery): Promise<LocalEtcdSea
     };
   const urls = query.dataDir === undefined ? query.endpoints.map((endpoint) => new URL(endpoint)) : [];
   const localAddresses = (await Promise.all(urls.map((url) => resolveToLocalAddresses(url, query.timeoutMs)))).flat();
-  return runDeferredReads(() => searchFiles(query, urls, localAddresses));
+  return runDeferredReads(() => searchFiles(query, urls, localAddresses), requests);
 }
 
 /** Lists every description of the etcd with this data directory, such as its manifest and its process. */
