@@ -55,6 +55,7 @@ export function createLock(plan: ActionPlan, context: LockContext) {
   let renewalTimer: NodeJS.Timeout | undefined;
   /** Whether the last attempt could read the key. */
   let wasRead = false;
+  let hasPaused = false;
   let queue: Promise<unknown> = Promise.resolve();
 
   /** Runs one change of the key at a time, so that a renewal cannot overtake `prepare` or `giveUp`. */
@@ -109,6 +110,13 @@ export function createLock(plan: ActionPlan, context: LockContext) {
     );
   }
 
+  /** Writes are down during a rescue, so it pauses only once. Two rescues take the members in the same order. */
+  async function pauseAtRandom(): Promise<void> {
+    if (hasPaused && plan.action === 'rescue') return;
+    hasPaused = true;
+    await pause(Math.random() * maxJitterMs);
+  }
+
   async function tryAcquire(step: PlanStep): Promise<GuardResult> {
     try {
       const conflict = await serialize(acquireOrRenew);
@@ -124,7 +132,7 @@ export function createLock(plan: ActionPlan, context: LockContext) {
       if (isDrain || !wasRead || !(isDenied(error) || isAlarmRefusal(error)))
         return notChecked(`cannot check whether another run is changing the cluster: ${errorMessage(error)}`);
       // The lock is free, and recovery must work even if no key can be written. Jitter separates simultaneous runs.
-      if (isDisruptive(step)) await pause(Math.random() * maxJitterMs);
+      if (isDisruptive(step)) await pauseAtRandom();
       return passed;
     }
   }
