@@ -11,7 +11,7 @@ import { createScratchDirectory } from './bench-lab.ts';
 import { executable } from './program.ts';
 
 /** The last release. CPU time, memory and start-up time must not regress from it. */
-export const baseline = { version, programHash: readReleasedVersions()[version]?.program ?? '' };
+export const baseline = { version };
 
 export type Executables = { readonly current: string; readonly old: string };
 
@@ -24,9 +24,12 @@ let copies: Promise<Executables> | undefined;
  * caches and maps its pages, and those count as RSS. Both copies are therefore written in the same way.
  */
 export function prepareExecutables(): Promise<Executables> {
-  copies ??= ensureBaseline().then((old) => ({ current: copyExecutable(executable), old: copyExecutable(old) }));
+  copies ??= ensureRelease(version).then((old) => ({ current: copyExecutable(executable), old: copyExecutable(old) }));
   return copies;
 }
+
+/** Returns a copy of the executable of an earlier release. */
+export const prepareRelease = async (release: string): Promise<string> => copyExecutable(await ensureRelease(release));
 
 function copyExecutable(file: string): string {
   const copy = join(createScratchDirectory(), 'etcdoc');
@@ -34,17 +37,19 @@ function copyExecutable(file: string): string {
   return copy;
 }
 
-async function ensureBaseline(): Promise<string> {
-  const file = resolveCachePath(`etcdoc-${version}-${baseline.programHash.slice(0, 7)}-${getHostArchitecture()}`);
-  if (!existsSync(file)) await step(`  building ${version}`, () => buildBaseline(file));
+const getProgramHash = (release: string): string => readReleasedVersions()[release]?.program ?? '';
+
+async function ensureRelease(release: string): Promise<string> {
+  const file = resolveCachePath(`etcdoc-${release}-${getProgramHash(release).slice(0, 7)}-${getHostArchitecture()}`);
+  if (!existsSync(file)) await step(`  building ${release}`, () => buildRelease(release, file));
   return file;
 }
 
 /** Builds the release with its own dependencies, which include its version of Bun. */
-async function buildBaseline(file: string): Promise<void> {
+async function buildRelease(release: string, file: string): Promise<void> {
   const cwd = createScratchDirectory();
   const archive = join(cwd, 'sources.tar');
-  await run('git', ['archive', '--output', archive, await findReleaseCommit()], { cwd: checkout });
+  await run('git', ['archive', '--output', archive, await findReleaseCommit(release)], { cwd: checkout });
   // The variables of the calling npm would point the build at this checkout.
   const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^npm_(?!config_)/.test(name)));
   await run('tar', ['xf', archive], { cwd });
@@ -57,13 +62,13 @@ async function buildBaseline(file: string): Promise<void> {
 }
 
 /** Finds the commit that recorded the hash of the release's program. */
-async function findReleaseCommit(): Promise<string> {
+async function findReleaseCommit(release: string): Promise<string> {
   const readGit = async (...args: string[]) => (await run('git', args, { cwd: checkout })).stdout.trim();
   // In a shallow clone, the oldest commit seems to add every line.
   if ((await readGit('rev-parse', '--is-shallow-repository')) === 'true')
     throw new Error('the benchmark needs a clone with full history: run git fetch --unshallow');
   const hashes = 'scripts/release/released-versions.json';
-  const commit = await readGit('log', '-1', '--format=%H', `-S${baseline.programHash}`, '--', hashes);
-  if (commit === '') throw new Error(`release ${version} is not committed`);
+  const commit = await readGit('log', '-1', '--format=%H', `-S${getProgramHash(release)}`, '--', hashes);
+  if (commit === '') throw new Error(`release ${release} is not committed`);
   return commit;
 }

@@ -1,7 +1,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import type { LabCluster } from '../../test/lab/lab-cluster.ts';
 import { printStatus, step } from '../steps.ts';
-import { baseline, prepareExecutables } from './baseline.ts';
+import { baseline, prepareExecutables, prepareRelease } from './baseline.ts';
 import {
   type BenchLab,
   buildEndpointFlags,
@@ -15,23 +15,30 @@ import { measureTop, measureUsage, refreshSeconds, type Usage } from './usage.ts
 
 /** The measured time is a multiple of both intervals: 2 s for `top` and 15 s for `serve`. */
 const period = { warmUpSeconds: 30, seconds: 90 };
+/** One figure of `serve` varies by a fifth, so several copies run. This release had its lowest CPU time. */
+const serveRuns = { copies: 5, bestRelease: '0.16.0' };
 const watchName = 'watch etcdctl endpoint status';
 
 /** Compares the CPU time of `top` and `serve` with the baseline, btop and `watch etcdctl`. All run at the same time. */
 export async function* benchCpu(lab: BenchLab): AsyncGenerator<Measurement> {
   const { current, old } = await prepareExecutables();
+  const best = await prepareRelease(serveRuns.bestRelease);
   const cluster = await lab.cluster(3);
   await using stack = new AsyncDisposableStack();
   stack.defer(startLightLoad(cluster).stop);
   const open = (file: string, ...args: string[]) =>
     stack.use(openProbe([...args, ...buildTopFlags(cluster)], { file }));
-  const measureServe = (file: string) => measureUsage(open(file, 'serve', '--listen', '127.0.0.1:0'), period);
-  const [top, oldTop, serve, oldServe, btop, watch] = await step('  six programs side by side', () =>
+  const measureServe = async (file: string): Promise<number[]> => {
+    const measure = () => measureUsage(open(file, 'serve', '--listen', '127.0.0.1:0'), period);
+    return (await Promise.all(Array.from({ length: serveRuns.copies }, measure))).flatMap(toCorePercent);
+  };
+  const [top, oldTop, serve, oldServe, bestServe, btop, watch] = await step('  all programs side by side', () =>
     Promise.all([
       measureTop(open(current, 'top'), 3, period),
       measureTop(open(old, 'top'), 3, period),
       measureServe(current),
       measureServe(old),
+      measureServe(best),
       measureUsage(stack.use(openBtop()), period),
       measureUsage(stack.use(openWatch(cluster)), period),
     ]),
@@ -44,8 +51,9 @@ export async function* benchCpu(lab: BenchLab): AsyncGenerator<Measurement> {
   yield toRatio(label, top.cpuMs, watchName, watch.cpuMs);
   yield toRatio('top, bytes per refresh', top.bytes, baseline.version, oldTop.bytes, { unit: 'B' });
   const serveLabel = 'serve at its default interval, CPU';
-  yield { label: serveLabel, unit: '% of a core', values: toCorePercent(serve) };
-  yield toRatio(serveLabel, toCorePercent(serve), baseline.version, toCorePercent(oldServe), { unit: '%' });
+  yield { label: serveLabel, unit: '% of a core', values: serve };
+  yield toRatio(serveLabel, serve, baseline.version, oldServe, { unit: '%' });
+  yield toRatio(serveLabel, serve, serveRuns.bestRelease, bestServe, { unit: '%' });
 }
 
 const toCorePercent = ({ cpuMs }: Usage): number[] => cpuMs.map((ms) => (100 * ms) / (refreshSeconds * 1000));

@@ -35,7 +35,7 @@ export async function* benchDrain(): AsyncGenerator<Measurement> {
   const before = rounds.map(({ p99Before }) => p99Before);
   const during = rounds.map(({ p99During }) => p99During);
   yield toRatio('p99 write latency during the scan', during, 'before it', before);
-  yield { label: 'top, peak RSS with a scan', unit: 'MB', values: rounds.map(({ peakBytes }) => peakBytes / 1e6) };
+  yield { label: 'top, peak RSS with a scan', unit: 'MB', values: rounds.map(({ peakMegabytes }) => peakMegabytes) };
 }
 
 async function* compareSteadyCost(cluster: LabCluster): AsyncGenerator<Measurement> {
@@ -44,7 +44,7 @@ async function* compareSteadyCost(cluster: LabCluster): AsyncGenerator<Measureme
   const measure = async (target: LabCluster) => {
     const probe = stack.use(openProbe(['top', ...buildTopFlags(target)]));
     const { cpuMs } = await measureTop(probe, members.length, period);
-    return { cpuMs, megabytes: [probe.memory().resident / 1e6] };
+    return { cpuMs, megabytes: [probe.memory().resident] };
   };
   const [top, emptyTop] = await step('  top on both', () => Promise.all([measure(cluster), measure(reference)]));
   yield toRatio('top on a large cluster, CPU per refresh', top.cpuMs, 'empty', emptyTop.cpuMs);
@@ -109,7 +109,7 @@ async function measureScan(cluster: LabCluster) {
       .includes(`: ${large.pods / large.nodes} pods are left`);
   const counted = eventually(isCounted, { label: 'the pod count', timeoutMs: scan.timeoutMs });
   const p99During = await measureWriteP99(cluster, counted);
-  return { seconds: (performance.now() - cordonedAt) / 1000, p99Before, p99During, peakBytes: probe.memory().peak };
+  return { seconds: (performance.now() - cordonedAt) / 1000, p99Before, p99During, peakMegabytes: probe.memory().peak };
 }
 
 /** Writes through each member in turn until `end` settles. */
