@@ -8,11 +8,16 @@ import type { Watcher } from './watcher.ts';
 
 const nearlyFullRatio = 0.8;
 /** A result is outdated once the bytes in use, or the keys of its resource, have changed by this ratio. */
-const outdatedRatio = 0.25;
+const outdatedRatio = { normal: 0.25, atAlarm: 0.05 };
 const minIntervalMs = { normal: 600_000, full: 30_000 };
 
 /** The state of the database when it was sampled. */
-type SampledState = { readonly inUseBytes: number; readonly keys: number | undefined; readonly revision: bigint };
+type SampledState = {
+  readonly inUseBytes: number;
+  readonly keys: number | undefined;
+  readonly revision: bigint;
+  readonly isFull: boolean;
+};
 
 /** Samples the keyspace once when the database is nearly full. */
 export function watchKeyspace(connection: Connection): Watcher {
@@ -34,7 +39,9 @@ export function watchKeyspace(connection: Connection): Watcher {
       const member = pickMember(sample);
       const { dbInUseBytes: inUseBytes, revision = 0n } = member?.status ?? {};
       if (member === undefined || inUseBytes === undefined) return;
-      const current: typeof last = { state: { inUseBytes, keys: countKeys(sample), revision } };
+      const current: typeof last = {
+        state: { inUseBytes, keys: countKeys(sample), revision, isFull: hasAlarm(sample) },
+      };
       [last, lastRunMono, isAwaited] = [current, sample.mono, hasAlarm(sample)];
       try {
         const { sampleMember } = await import('./sample-keyspace.ts');
@@ -56,9 +63,10 @@ export function watchKeyspace(connection: Connection): Watcher {
 /** Deleted keys stay in use until the next compaction. In a full database, only deletions make new revisions. */
 function isOutdated(before: SampledState, sample: ClusterSample, result: KeyspaceSample | undefined): boolean {
   const { dbInUseBytes = before.inUseBytes, revision = before.revision } = pickMember(sample)?.status ?? {};
-  if (Math.abs(dbInUseBytes / before.inUseBytes - 1) > outdatedRatio) return true;
+  const change = Math.abs(dbInUseBytes / before.inUseBytes - 1);
+  if (change > (hasAlarm(sample) && !before.isFull ? outdatedRatio.atAlarm : outdatedRatio.normal)) return true;
   if (before.keys === undefined) return hasAlarm(sample) && revision > before.revision;
-  return result !== undefined && before.keys - (countKeys(sample) ?? before.keys) > outdatedRatio * result.keys;
+  return result !== undefined && before.keys - (countKeys(sample) ?? before.keys) > outdatedRatio.normal * result.keys;
 }
 
 const countKeys = ({ members }: ClusterSample): number | undefined =>

@@ -4,7 +4,7 @@ import type { KeyRange } from '../../collector/transport/grpc/rpcs.ts';
 import type { FetchKeys, KeyGroup } from './find-groups.ts';
 
 export type NamespaceCount = { readonly namespace: string; readonly count: number };
-export type CountedRange = KeyRange & { readonly count: number };
+type CountedRange = KeyRange & { readonly count: number };
 
 export type NamespaceCounts = {
   /** The largest first. */

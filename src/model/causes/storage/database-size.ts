@@ -8,7 +8,7 @@ import { formatAlarm, isAlarmActive, listAlarmsExceptNospace } from '../../view/
 import { canBeDefragmenting, describeDefragDuration } from '../../view/defrag-estimate.ts';
 import type { Finding } from '../../view/finding.ts';
 import { countToleratedFailures, listUnavailableVoters } from '../../view/quorum.ts';
-import { findQuotaMismatch, hasFailedRescue, isFilledByKeys } from '../../view/quota.ts';
+import { findQuotaMismatch, hasFailedRescue, isBeyondRescue, isFilledByKeys } from '../../view/quota.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type CauseContext, type CauseDefinition, detail, type PossibleCause } from '../cause-definition.ts';
 import {
@@ -26,8 +26,6 @@ import { adviseWayOut, findFillingResource, getShortResource } from './way-out.t
 
 const spaceChecks: readonly CheckId[] = ['quota-used', 'growth-forecast', 'fragmentation', 'db-size'];
 
-const onlyLiveData = 'there are too few old revisions for a compaction to free enough';
-const nothingToFree = 'no old revision is left, and a member is full although it was defragmented';
 const limitAndDelete = 'Find what is growing, limit that client and delete unneeded keys';
 const stopAndDelete = 'Find what fills the database, stop the writer and delete unneeded keys';
 
@@ -88,12 +86,17 @@ function adviseRescue(context: CauseContext, member: MemberView, overrideSteps: 
       ...describeSpaceUse(context, isLive),
       reason?.evidence,
       describeQuotaUse(member),
-      isLive && (hasFailedRescue(view) ? nothingToFree : onlyLiveData),
+      isLive && explainFutileRescue(context, member),
     ],
     steps: hasWayOut
       ? adviseWayOut(context, member, overrideSteps ?? [prefixStep('only after the deletion, run', rescue, ', ')])
       : [...(overrideSteps ?? [rescue]), ...prevention],
   };
+}
+
+function explainFutileRescue({ view }: CauseContext, member: MemberView): string {
+  if (hasFailedRescue(view)) return 'no old revision is left, and a member is full although it was defragmented';
+  return `there are ${isBeyondRescue(member, view) ? '' : 'probably '}too few old revisions for a compaction to free enough`;
 }
 
 export const quotaNearlyFull: CauseDefinition = {
