@@ -236,7 +236,7 @@ export function createCommands(
       const step = etcdctl([contact], '"$@"', [], { wrap });
       if (!profile.needsLocalPod) return [step];
       const { command } = etcdctl([contact], '"$@"', [], { wrap, usesPod: false });
-      return [step, { where: 'or, if that command is not found, with your own etcdctl', command }];
+      return [step, { where: 'to delete them with your own etcdctl instead', command }];
     },
     keyspace: () => ({
       ...etcdoc('diagnose keyspace', 'shows the largest resources'),
