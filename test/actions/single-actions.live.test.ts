@@ -97,5 +97,7 @@ test('members with the same name are distinguished by id prefix', async () => {
     if (event.kind === 'progress') messages.push(event.text);
   }
   for (const { id } of [first, second])
-    expect(messages).toContainEqual(expect.stringMatching(new RegExp(`^compacting .*: default:${id.slice(0, 4)}$`)));
+    expect(messages).toContainEqual(
+      expect.stringMatching(new RegExp(`^compacting .* on default:${id.slice(0, 4)}: \\d`)),
+    );
 });

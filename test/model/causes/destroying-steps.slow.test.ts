@@ -61,6 +61,10 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
   [' as the guide of ', 'only rescue quorum prints it, after it has checked that quorum is lost'],
   // Client data
   ['delete unneeded keys', 'only its owner can say what that is'],
+  ['delete those that are not needed', 'only their owner can say which those are'],
+  ['before you delete $', 'it is the snapshot'],
+  [`delete \${} (\${})`, 'only for events and reports, after the snapshot and with the cost'],
+  ['to delete them with your own etcdctl', 'it is the same deletion'],
   ['Run etcdctl del --prefix', 'the keys of etcdoc itself'],
   ['remove these settings and all v2 data', 'etcd 3.6 cannot serve that data, and does not start with it'],
   // Processes
@@ -90,7 +94,6 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
     'remove --show-value',
     'remove it, or store the object with --encoding json',
   ].map((part) => [part, 'it touches no data and no member'] as const),
-  ['Delete unneeded keys, or raise', 'only keys that are not needed'],
   ['make it delete its keys or attach leases', "it changes a client, and only that client's keys"],
   ['Copy the data directory if it is still readable, then', 'the copy comes first'],
   ['If it is the only server, copy its data directory and', 'the copy comes first, and no other member is dropped'],

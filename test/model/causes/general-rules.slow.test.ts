@@ -220,7 +220,7 @@ test('a slow read counts only when the next one confirms it', () => {
 });
 
 test.each([
-  [899, /^Delete unneeded keys/],
+  [899, /^Raise the quota/],
   [10, /etcdoc rescue nospace/],
 ])('the first step for a full database with %d keys in 899 revisions', (keys, step) => {
   const status = { dbSizeBytes: 2 ** 31, dbInUseBytes: 2 ** 31, errors: ['memberID:1 alarm:NOSPACE '] };
