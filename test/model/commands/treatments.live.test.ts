@@ -244,7 +244,8 @@ test('the printed steps free a full database', async () => {
     { label: 'a report of the full database' },
   );
   const [[setup], [rescue]] = [findCommands(report, 'eval '), findCommands(report, 'etcdoc rescue nospace')];
-  expect(findCommands(report, 'ETCDCTL_ENDPOINTS=').filter((command) => command.includes('etcdctl'))).toHaveLength(3);
+  // The rescue has three manual steps, and disarming after a larger quota has one.
+  expect(findCommands(report, 'ETCDCTL_ENDPOINTS=').filter((command) => command.includes('etcdctl'))).toHaveLength(4);
   // The database is full of live keys, so they must be deleted first.
   expect(await paste('etcdctl del etcdoc-lab/fill --prefix')).toMatchObject({ code: 0 });
   // The shell has nothing exported, so the printed lines alone must reach the cluster.
