@@ -17,9 +17,9 @@ export type StoredPod = Awaited<ReturnType<ReadValues>>['kvs'][number];
 /** How the pods can be read, as of the latest sample. */
 export type PodSource = {
   readonly read: ReadValues | undefined;
-  /** The round trip to that member, which is not time that it spends on a page. */
+  /** The RTT to that member. It is subtracted from the response time of each page. */
   readonly rttSeconds?: number | undefined;
-  /** Why etcd should be spared the scan for now. */
+  /** The reason to pause the scan, if etcd is in trouble. */
   readonly trouble?: string | undefined;
 };
 

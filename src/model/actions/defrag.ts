@@ -31,7 +31,7 @@ export type DefragRequest = {
   readonly compaction: boolean;
   /** Moves the leader away before defragmenting it, because only the leader renews client leases. */
   readonly moveLeader: boolean;
-  /** See the steps. */
+  /** See `isRescue` in `CompactStep` and `DefragmentStep`. */
   readonly isRescue?: boolean | undefined;
   /** If set, the NOSPACE alarm is disarmed at the end. */
   readonly disarm?: Omit<DisarmStep, 'kind' | 'alarms'> | undefined;

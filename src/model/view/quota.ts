@@ -62,7 +62,7 @@ export function isBeyondRescue(
 /** Above this fraction of its quota, a database counts as full. */
 export const quotaFullRatio = 0.98;
 
-/** A rescue that frees less than the rest of the file restores writes for minutes at most. */
+/** If the current keys need this share of the file, a rescue frees too little to be the first step. */
 const filledByKeysRatio = 0.85;
 /** If the sampled keys need less than this share of the file, no error of the estimate explains the difference. */
 const mostlyOtherRatio = 0.4;

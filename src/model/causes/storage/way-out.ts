@@ -24,7 +24,7 @@ const disposableResources: readonly { readonly pattern: RegExp; readonly cost: s
 const plainPrefix = /^\/[a-z.]+\/([a-z\d.-]+\/)+$/;
 /** etcd blocks other writes during a deletion, and reads every deleted value for the API server's watch. */
 const batch = { maxKeys: 10_000, bytes: 16 * 2 ** 20 };
-/** If one namespace has this share of the keys, the others keep theirs. */
+/** If one namespace has this share of the keys, the deletion is limited to it. */
 const mainNamespaceShare = 0.75;
 
 /** The largest resource, if it has most of the bytes of the current keys. */
