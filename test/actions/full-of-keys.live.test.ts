@@ -22,7 +22,8 @@ test.each(['3.4', '3.7'] as const)('the printed steps restore writes on etcd %s,
   await api.putAll(neighbors.map((key) => [key, 'kept']));
   await api.compact((await api.status()).revision);
   let written = 0;
-  const writeEvents = () => api.putAll(Array.from({ length: 20 }, () => [`/registry/events/ci/e-${written++}`, value]));
+  // Each backend commit leaves free pages. With small batches and slow writes, a rescue would free enough.
+  const writeEvents = () => api.putAll(Array.from({ length: 60 }, () => [`/registry/events/ci/e-${written++}`, value]));
   while ((await api.status()).errors.length === 0) await writeEvents().catch(() => undefined);
 
   const readDiagnosis = async () => JSON.parse((await program.run(['check', '-o', 'json'])).stdout);

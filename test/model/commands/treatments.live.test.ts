@@ -236,6 +236,9 @@ test('printed etcdoc commands target the same cluster', async () => {
 // This test must follow the membership tests: a member that joins later replays these writes and exceeds its quota.
 test('the printed steps free a full database', async () => {
   await fillQuota(cluster);
+  // With these keys, the advice would depend on how many free pages the speed of the writes has left.
+  expect(await paste('etcdctl del etcdoc-lab/fill --prefix')).toMatchObject({ code: 0 });
+  for (const { api } of cluster.members) await api.range('written/again');
   const report = await eventually(
     async () => {
       const { stdout } = await runCheck();
@@ -244,10 +247,8 @@ test('the printed steps free a full database', async () => {
     { label: 'a report of the full database' },
   );
   const [[setup], [rescue]] = [findCommands(report, 'eval '), findCommands(report, 'etcdoc rescue nospace')];
-  // The rescue has three manual steps, and disarming after a larger quota has one.
-  expect(findCommands(report, 'ETCDCTL_ENDPOINTS=').filter((command) => command.includes('etcdctl'))).toHaveLength(4);
-  // The database is full of live keys, so they must be deleted first.
-  expect(await paste('etcdctl del etcdoc-lab/fill --prefix')).toMatchObject({ code: 0 });
+  const manualSteps = findCommands(report, 'ETCDCTL_ENDPOINTS=').filter((command) => command.includes('etcdctl'));
+  expect(manualSteps, report).toHaveLength(3);
   // The shell has nothing exported, so the printed lines alone must reach the cluster.
   const { PATH = '', HOME = '' } = exported;
   expect(await runShellLine(`${setup}\n${rescue} --yes`, { PATH, HOME }), report).toMatchObject({ code: 0 });
