@@ -143,6 +143,7 @@ const backups = z.object({
   usesS3: z.boolean().optional(),
   createdAt: zTime.optional(),
   intactAt: zTime.optional(),
+  uncheckedFiles: zNumber.optional(),
   unverified: backupFile.optional(),
   rejected: backupFile.optional(),
   problem: zText.optional(),

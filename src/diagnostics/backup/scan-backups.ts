@@ -50,13 +50,11 @@ const { signal } = new AbortController();
 
 /** Finds the newest intact snapshot of the cluster. Makes blocking calls, so the daemon runs it in a child process. */
 export async function* scanBackups(request: ScanRequest): AsyncGenerator<ScanEvent, void> {
-  const { dataDir } = request.location;
   const setup = readSetup(request);
   const { directory } = setup;
   yield { backups: setup, verdicts: request.verdicts };
   const { snapshots, problem } = await searchDirectory(directory, request);
-  const createdAt =
-    (dataDir === undefined ? undefined : readCreationTime(join(dataDir, 'member'))) ?? readCreationTime(directory);
+  const createdAt = readMemberCreationTime(request.location) ?? readCreationTime(directory);
   const backups = { ...setup, createdAt, problem: problem && shorten(problem) };
   const files = snapshots.slice(0, maxFiles).map((file) => ({ ...file, id: identifyFile(file) }));
   const verdicts = Object.fromEntries(
@@ -64,7 +62,9 @@ export async function* scanBackups(request: ScanRequest): AsyncGenerator<ScanEve
   );
   let found: BackupSample = {};
   let snapshotCount = 0;
+  let remaining = snapshots.length;
   for (const file of files) {
+    remaining -= 1;
     let verdict = verdicts[file.id];
     if (verdict === undefined) {
       yield { backups, verdicts, verifying: file.id };
@@ -80,7 +80,8 @@ export async function* scanBackups(request: ScanRequest): AsyncGenerator<ScanEve
     if (verdict.state !== 'other') snapshotCount += 1;
     if (found.intactAt !== undefined || snapshotCount === maxSnapshots) break;
   }
-  yield { backups: { ...backups, ...found }, verdicts, isDone: true };
+  const uncheckedFiles = found.intactAt === undefined ? remaining : undefined;
+  yield { backups: { ...backups, ...found, uncheckedFiles }, verdicts, isDone: true };
 }
 
 function readSetup(request: ScanRequest) {
@@ -115,6 +116,9 @@ async function searchDirectory(directory: string, { backups, location: { dataDir
   if (closed !== undefined) return { snapshots, problem: `permission denied for ${closed}` };
   return { snapshots, problem: partlySearched.length > 0 ? 'too large or too slow to search completely' : undefined };
 }
+
+const readMemberCreationTime = ({ dataDir }: EtcdLocation): number | undefined =>
+  dataDir === undefined ? undefined : readCreationTime(join(dataDir, 'member'));
 
 /** Some file systems report no birth time. */
 function readCreationTime(path: string): number | undefined {

@@ -20,6 +20,8 @@ export type BackupSample = {
   readonly unverified?: BackupFile | undefined;
   /** The newest file that is known not to be one. */
   readonly rejected?: BackupFile | undefined;
+  /** The number of older files that the scan left out at its limit, without having found an intact snapshot. */
+  readonly uncheckedFiles?: number | undefined;
   /** Why the directory was not searched completely. */
   readonly problem?: string | undefined;
   /** Only on RKE2 and K3s. */

@@ -278,6 +278,7 @@ const sample: EveryField<ClusterSample> = {
       usesS3: true,
       createdAt: 1,
       intactAt: 2,
+      uncheckedFiles: 3,
       unverified: { at: 3, text: 'a.gpg: encrypted' },
       rejected: { at: 4, text: 'b.db is damaged' },
       records: {

@@ -141,6 +141,12 @@ describe('a scan', () => {
     expect(Object.keys((await scan(damaged.verdicts)).verdicts)).toHaveLength(1);
   });
 
+  test('counts the files beyond its limit, unless a newer one is intact', async () => {
+    for (let hours = 2; hours < 25; hours += 1) write(`${hours}.db`, snapshot, hours);
+    expect(await scan({}, { ...createRequest(), memberIds: ['abc'] })).toMatchObject({ reads: 20, uncheckedFiles: 3 });
+    expect(await scan()).toMatchObject({ reads: 1, uncheckedFiles: undefined });
+  });
+
   test("rejects another cluster's snapshot, and one from the future", async () => {
     write('1.db', snapshot, 1);
     const foreign = await scan({}, { ...createRequest(), memberIds: ['abc'] });

@@ -124,3 +124,8 @@ test('the alert outlasts a reload and an unreadable directory, and every daemon 
   for (const { id } of view.members)
     expect(createAlertFilter(view, { scope: 'local', localId: id, isDaemonAlive: () => true })(alert)).toBe(true);
 });
+
+test('the finding says how many files the scan left out', () => {
+  const { findings } = evaluateSamples(toSamples({ ...named, rejected: makeBackupFile(1), uncheckedFiles: 3 }));
+  expect(findings.find(({ check }) => check === 'backup-age')?.text).toMatch(/a\.db; 3 older files were not checked$/);
+});

@@ -1,4 +1,4 @@
-import { formatDuration } from '../../../util/format.ts';
+import { formatDuration, plural } from '../../../util/format.ts';
 import { quoteShellArg } from '../../../util/strings.ts';
 import { type CheckThresholds, findBreachedLevel, hasThresholds } from '../../metrics/thresholds.ts';
 import { type BackupSample, getBackupAgeSeconds } from '../../sample/backup-sample.ts';
@@ -118,16 +118,18 @@ function assessRecords(facts: Facts): readonly CheckFinding[] {
 }
 
 function describeOverdue(backups: BackupSample, at: number) {
-  const { directory = '', scheduleSeconds, rejected, unverified } = backups;
+  const { directory = '', scheduleSeconds, rejected, unverified, uncheckedFiles = 0 } = backups;
   const value = getBackupAgeSeconds(backups, at);
   const result =
     value === undefined ? 'no recent intact snapshot was found' : describeBackupAge(value, scheduleSeconds);
   const file = rejected ?? unverified;
+  const unchecked =
+    uncheckedFiles > 0 && `${plural(uncheckedFiles, '# older file was', '# older files were')} not checked`;
   return {
     ...toDirectorySubject(backups),
     value,
     unit: 'seconds',
-    text: file === undefined ? result : `${result}; ${file.text}`,
+    text: [result, file?.text, unchecked].filter(Boolean).join('; '),
     remedy: {
       where: 'Take a snapshot now, then check the backup job and its free disk space. For details, run',
       command: `etcdoc diagnose backup --backups ${quoteShellArg(directory)}`,
