@@ -300,3 +300,16 @@ test('an OK says that alarms were not checked, unless their list was saved', asy
   expect((await diagnoseLogs({ 'etcd.log': log, 'etcd/alarmlist': '' })).notes).not.toContain(alarmsNotChecked);
   expect((await diagnoseLogs(makeSlowFsyncLine(0))).notes).not.toContain(alarmsNotChecked);
 });
+
+test.each([
+  [20, []],
+  [21, ['Restarts are not compared']],
+  [200, ['Restarts are not compared']],
+  [201, ['Only 200 pods', 'Restarts are not compared']],
+])('the log of %i members names the limits that it exceeds', async (length, expected) => {
+  const lines = Array.from({ length }, (_, index) =>
+    makeLogLine(index, 'starting an etcd server', { name: `m${index}` }),
+  );
+  const { notes } = await diagnoseLogs(lines.join(''));
+  expect(notes.join('\n').match(/^Only 200 pods|^Restarts are not compared/gm) ?? []).toEqual(expected);
+});

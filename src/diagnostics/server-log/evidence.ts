@@ -106,7 +106,8 @@ export async function* readLogEvidence(options: LogReadOptions): AsyncGenerator<
     ...member,
     parts: [...member.writers.flatMap((writer) => tallies.get(writer) ?? []), hostTally],
   }));
-  const { planned, overlap } = reviewRestarts(serverLog.isInterleaved ? [] : logs);
+  const { planned, overlap, limitNote } = reviewRestarts(serverLog.isInterleaved ? [] : logs);
+  if (limitNote !== undefined) notes.push(limitNote);
   const members = logs.map(({ label, id, writers, parts }) => {
     const summary = summarizeTallies(parts, findServingTime(writers, tallies), createPlannedTest(planned));
     return { label, id, ...summary, history: { ...summary.history, bootedAt } };

@@ -24,6 +24,7 @@ export type LogMember = {
 
 /** Names are untrusted input, so the number of writers is capped. */
 const maxWriters = 200;
+const limitNote = `Only ${maxWriters} pods, hosts or files were told apart, so some lines are shown under the wrong member. Pass fewer logs.`;
 /** Concatenated logs switch back to a member only a few times. Interleaved logs do so constantly. */
 const maxSwitches = 20;
 
@@ -32,9 +33,11 @@ export function createMemberTracker() {
   const writers: LogWriter[] = [];
   const current = new Map<string, LogWriter>();
   const switches = new Map<string, number>();
+  let isOverLimit = false;
   const create = (origin: string): LogWriter => {
     const writer = { origin };
     if (writers.length < maxWriters) writers.push(writer);
+    else isOverLimit = true;
     return writers.at(-1) ?? writer;
   };
   const identify = (writer: LogWriter, key: 'name' | 'id', value: string | undefined): LogWriter => {
@@ -65,6 +68,7 @@ export function createMemberTracker() {
       return writer;
     },
     members: (): readonly LogMember[] => groupWriters(writers),
+    listLimitNotes: (): readonly string[] => (isOverLimit ? [limitNote] : []),
     isMixed: (): boolean => [...switches.values()].some((count) => count > maxSwitches),
   };
 }

@@ -163,7 +163,7 @@ export async function* readServerLog(
     // If older lines were seen, the size limit skipped only lines outside the window.
     failures: [...gaps, ...read.failures, ...(limitNote === undefined || older > 0 ? [] : [limitNote])],
     window: { since, older, end },
-    notes: isMissing && invisible === undefined ? [describeMissingLog(locations)] : [],
+    notes: isMissing && invisible === undefined ? [describeMissingLog(locations)] : counts.notes,
     invisible,
   };
 }
@@ -182,7 +182,7 @@ const keepFinite = (at: number) => (Number.isFinite(at) ? at : undefined);
 
 /** Counts entries and forwards them to the listener. */
 function createTally(listener: ServerLogListener, units: readonly string[]) {
-  const { getWriter, members, isMixed } = createMemberTracker();
+  const { getWriter, members, isMixed, listLimitNotes } = createMemberTracker();
   const unread = new Map<UnparsedReason, UnparsedLines>();
   let [lines, truncated, dropped, from, to] = [0, 0, 0, Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
   const filters = new Map<string, TemporaryEtcdFilter>();
@@ -218,6 +218,7 @@ function createTally(listener: ServerLogListener, units: readonly string[]) {
       return {
         ...{ lines, truncated, unparsed: [...unread.values()], dropped },
         ...{ from: keepFinite(from), to: keepFinite(to), members: members(), isInterleaved: isMixed() },
+        notes: listLimitNotes(),
       };
     },
   };

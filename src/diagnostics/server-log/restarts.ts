@@ -29,6 +29,8 @@ export type RestartReview = {
   readonly planned: readonly CleanRestart[];
   /** Set if so many members were stopped at once that quorum was lost. */
   readonly overlap: LineStats | undefined;
+  /** Set if there are too many members for a review. */
+  readonly limitNote?: string;
 };
 
 export const overlappingStopsKind: LogKind = {
@@ -48,7 +50,11 @@ const maxMembers = 20;
 
 /** One member cannot tell the clean stop of a peer from a crash. The peer's own log can. */
 export function reviewRestarts(logs: readonly MemberLog[]): RestartReview {
-  if (logs.length < 2 || logs.length > maxMembers) return { planned: [], overlap: undefined };
+  if (logs.length < 2) return { planned: [], overlap: undefined };
+  if (logs.length > maxMembers) {
+    const limitNote = `Restarts are not compared among more than ${maxMembers} members, so a planned one can look like a failure. Pass the logs of one cluster.`;
+    return { planned: [], overlap: undefined, limitNote };
+  }
   const milestones = new Map(logs.map(({ id, parts }) => [id, sortMilestones(parts)]));
   const restarts = logs.flatMap(listCleanRestarts).toSorted((a, b) => a.stoppedAt - b.stoppedAt);
   const listContacts = (id: string, { startedAt, servingAt }: CleanRestart, withinMs = startupMs) => {

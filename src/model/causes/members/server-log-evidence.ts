@@ -151,7 +151,8 @@ function describeExit(exitContext: ExitContext): ExitEvidence {
   const age = formatDuration(Math.max(0, context.moment.at - exit.at) / 1000);
   const lengths = loop?.runs.map(({ seconds = 0 }) => seconds) ?? [];
   const ran = Math.max(...lengths) >= 1 ? `, after running for ${formatDurationRange(lengths)}` : '';
-  const exits = exit.count > 1 ? `${exit.count} exits, the last` : 'an exit';
+  // Only the end of the log is read.
+  const exits = exit.count > 1 ? `at least ${exit.count} exits, the last` : 'an exit';
   const flags = exit.unusualFlags ? `; it is started with ${joinFirstFew(exit.unusualFlags, 3)}` : '';
   const evidence = `its log shows ${exits} ${age} ago${ran}: ${exit.text}${exit.probe ? `, ${describeProbe(exit.probe)}` : ''}${flags}`;
   // A service that fails has an error, even if no pattern knows its last line.
