@@ -3,14 +3,13 @@ import { hasResponded, isConnectionRejected, isOnThisHost, isReconnecting } from
 import { claimsLeadership } from '../sample/raft-status.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import { getMemberVersion } from '../sample/versions.ts';
-import { type Episode, isDowntime, type MemberExit } from './episodes.ts';
+import { type Episode, isDowntime, type MemberExit, maxEpisodes } from './episodes.ts';
 import { createFailedStartDetector } from './failed-starts.ts';
 import { createRestartDetector, type RestartVerdict } from './restart-detector.ts';
 import type { SampleTime } from './value-changes.ts';
 
 type EpisodeTracker = (time: SampleTime, sample: ClusterSample, member: MemberSample) => readonly Episode[];
 
-const maxEpisodes = 50;
 /** One episode can hold a crash loop that lasts for days. */
 const maxExits = 100;
 

@@ -85,3 +85,9 @@ export function getSecondsSinceRestart(moment: WithEpisodes, id: string): number
   const restart = findLastRestart(moment, id);
   return restart === undefined ? Number.POSITIVE_INFINITY : (moment.mono - restart.mono) / 1000;
 }
+
+/** The history keeps this many episodes of a member, and more exits and restarts than that in each. */
+export const maxEpisodes = 50;
+
+/** From the history's limit on, a count is only a lower bound. */
+export const formatRestartCount = (count: number): string => `${count >= maxEpisodes ? 'at least ' : ''}${count}`;

@@ -4,7 +4,7 @@ import { sumBy } from '../../util/math.ts';
 import { findCauseDefinition } from '../causes/causes.ts';
 import { listForms, trimPeriod } from '../core/message.ts';
 import { timings } from '../core/timings.ts';
-import { findLastStart, wasGone } from '../history/episodes.ts';
+import { findLastStart, formatRestartCount, wasGone } from '../history/episodes.ts';
 import type { Finding } from '../view/finding.ts';
 import { getBestCaseMargin } from '../view/quorum.ts';
 import {
@@ -225,7 +225,7 @@ function describeRecovered(downtime: Downtime, subject: string, writes: string |
   const isRestart = hasRestarted(downtime);
   const state = `${plural(names.size, 'was', 'were')} ${episodes.some(wasGone) ? 'down' : 'unresponsive'}`;
   const times = names.size > 1 ? 1 : isRestart ? sumBy(episodes, ({ restarts }) => restarts.length) : count;
-  const short = `${subject} ${isRestart ? 'restarted' : state}${times > 1 ? ` ${times} times` : ''}`;
+  const short = `${subject} ${isRestart ? 'restarted' : state}${times > 1 ? ` ${formatRestartCount(times)} times` : ''}`;
   const manner = names.size === 1 ? '' : count > 1 ? ' one by one' : ' at once';
   const duration =
     maxSeconds > 0 &&

@@ -2,7 +2,7 @@ import { maxSeverity, type Severity } from '../core/severity.ts';
 import { shiftTimes } from '../history/elapsed-time.ts';
 import type { Moment } from '../history/moment.ts';
 import type { EventEntry } from '../view/finding.ts';
-import type { TimelineEntry } from '../view/timeline-entry.ts';
+import { maxTimelineEntries, type TimelineEntry } from '../view/timeline-entry.ts';
 import type { ClusterView } from '../view/view.ts';
 
 /** One sample with its view and its new events. */
@@ -32,6 +32,7 @@ export type OpenEntry = {
   severity: Severity;
   label: EntryLabel;
   events: readonly EventEntry[];
+  omittedEvents?: number | undefined;
 };
 
 export type EntryStore = {
@@ -44,7 +45,6 @@ export type EntryStore = {
   merge(source: OpenEntry, target: OpenEntry): void;
 };
 
-const maxEntries = 500;
 /** A recurrence within this time continues the same entry. */
 const mergeWindowMs = 30_000;
 
@@ -54,7 +54,7 @@ export function createEntryStore(): EntryStore {
   return {
     all,
     open(topic, kind, at) {
-      const oldest = all.size < maxEntries ? undefined : [...all].find(({ endedAt }) => endedAt !== undefined);
+      const oldest = all.size < maxTimelineEntries ? undefined : [...all].find(({ endedAt }) => endedAt !== undefined);
       if (oldest) all.delete(oldest);
       count += 1;
       const label = { text: '', short: '' };
@@ -69,7 +69,7 @@ export function createEntryStore(): EntryStore {
     },
     merge(source, target) {
       all.delete(source);
-      addEvents(target, source.events);
+      addEvents(target, source.events, source.omittedEvents);
     },
   };
 }
@@ -81,9 +81,11 @@ export const isRecentEntry = ({ endedAt }: OpenEntry, at: number, ms = mergeWind
 /** Beyond this count, an entry drops events from the middle. */
 const maxEvents = 100;
 
-export function addEvents(entry: OpenEntry, events: readonly EventEntry[]): void {
+export function addEvents(entry: OpenEntry, events: readonly EventEntry[], alreadyOmitted = 0): void {
   const sorted = [...entry.events, ...events].sort((a, b) => a.at - b.at);
-  entry.events = sorted.toSpliced(maxEvents / 2, Math.max(0, sorted.length - maxEvents));
+  const excess = Math.max(0, sorted.length - maxEvents);
+  entry.events = sorted.toSpliced(maxEvents / 2, excess);
+  entry.omittedEvents = (entry.omittedEvents ?? 0) + alreadyOmitted + excess;
 }
 
 export function shiftEntryClock(entry: OpenEntry, ms: number): void {

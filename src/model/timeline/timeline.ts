@@ -94,7 +94,7 @@ function upsertNote(event: EventEntry, entries: EntryStore, { view }: TimelineTi
   const prefix = subjectName === undefined ? '' : `${listOrCount(names, 'members')}${check ? ':' : ''} `;
   if (category === 'leader') {
     entry.endedAt = at;
-    entry.label = describeLeaderChanges(events.length, event, view.leader.name);
+    entry.label = describeLeaderChanges(events.length + (entry.omittedEvents ?? 0), event, view.leader.name);
   } else {
     const short = check ? getCheckTitle(check) : (shorter.at(-1) ?? text);
     entry.label = { text: prefix + text, shorter: shorter.map((variant) => prefix + variant), short: prefix + short };

@@ -31,4 +31,8 @@ export type TimelineEntry = {
   readonly alertKeys?: readonly string[] | undefined;
   /** Oldest first. Beyond 100 events, only the first and last 50 are retained. */
   readonly events: readonly EventEntry[];
+  readonly omittedEvents?: number | undefined;
 };
+
+/** Beyond this count, the oldest finished entry is dropped. */
+export const maxTimelineEntries = 500;

@@ -1,3 +1,4 @@
+import { maxTimelineEntries } from '../../model/view/timeline-entry.ts';
 import { plural } from '../../util/format.ts';
 import { formatClock } from '../../util/time.ts';
 import type { Line } from '../pane.ts';
@@ -31,7 +32,7 @@ function drawHeading(rows: readonly LogRow[], { view, state, display, columns }:
   const total = view.timeline?.length ?? 0;
   const found = rows.filter(({ event }) => event === undefined).length;
   const filtered = state.filter === '' ? '' : `   ${found} with ${sanitize(state.filter, display)}`;
-  const title = `Event log   ${plural(total, '# event')}${filtered}`;
+  const title = `Event log   ${total >= maxTimelineEntries ? 'last ' : ''}${plural(total, '# event')}${filtered}`;
   const right = columns < minWideColumns ? '' : 'duration';
   return row(columns, [cell(title, columns - right.length, 'bold'), span(right, 'dim')]);
 }
@@ -48,6 +49,9 @@ function drawRow({ entry, event }: LogRow, props: OverlayProps): Line[] {
   if (state.overlay.kind !== 'log' || !state.overlay.expanded?.includes(entry.id)) return [line];
   const fullText = sanitize(entry.text, display);
   const isComplete = line.some(({ text }) => text.includes(fullText));
-  if (isComplete && entry.events.length > 0) return [line];
-  return [line, ...drawText(isComplete ? 'no details' : fullText, columns, 'dim', [span(indent)])];
+  const notes: string[] = isComplete ? [] : [fullText];
+  if (isComplete && entry.events.length === 0) notes.push('no details');
+  if (entry.omittedEvents)
+    notes.push(`${plural(entry.omittedEvents, '# event is', '# events are')} omitted from the middle`);
+  return [line, ...notes.flatMap((note) => drawText(note, columns, 'dim', [span(indent)]))];
 }

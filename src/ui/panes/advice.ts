@@ -7,6 +7,7 @@ import { layOutCommand, layOutStep, type StepLine } from '../../text/step-lines.
 import { measureWidth, wrapText } from '../../text/width.ts';
 import { plural } from '../../util/format.ts';
 import { sumBy } from '../../util/math.ts';
+import { joinFirstFew } from '../../util/strings.ts';
 import type { Area, Line, PaneContext, Span, Tone } from '../pane.ts';
 import { row, sanitize, span } from '../widgets/row.ts';
 import { sanitizeSteps, toStepSpans } from '../widgets/steps.ts';
@@ -62,7 +63,7 @@ function fitAdvice(advice: Advice, entries: readonly StepEntry[], { columns, row
   const isFirstWhole = first !== undefined && first.rows.length <= rows;
   const why = takeText(advice.why[0]);
   const dont = takeText(advice.dont);
-  const others = takeText(advice.others.slice(0, 3).map(trimPeriod).join('; '));
+  const others = takeText(joinFirstFew(advice.others.map(trimPeriod), 3, '; '));
   // A later step can be wrong without the one before it.
   const hidden = later.find((entry) => {
     if (!isFirstWhole || entry.number > advice.maxSteps || entry.rows.length > remaining) return true;

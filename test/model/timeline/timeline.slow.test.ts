@@ -176,4 +176,5 @@ test('caps the number of entries and of events per entry', () => {
     notices: second % 4 === 0 ? ['no room'] : [],
   }));
   expect(listTimeline(flapping).map(({ events }) => events.length)).toEqual([100]);
+  expect(listTimeline(flapping)[0]?.omittedEvents).toBe(51);
 });

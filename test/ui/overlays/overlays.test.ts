@@ -90,6 +90,14 @@ describe('the event log', () => {
     expect(log('').join('\n')).toMatch(/Event log {3}5 events(.|\n)*WAL fsync(.|\n)*start drain(.|\n)*unreachable/);
   });
 
+  test('says what the timeline has dropped', () => {
+    const { view } = makeOverlayProps({});
+    const entry = view.timeline?.[0] ?? expect.fail('there is an entry');
+    const timeline = Array.from({ length: 500 }, (_, id) => ({ ...entry, id: String(id), omittedEvents: 7 }));
+    const lines = toLineTexts(draw({ kind: 'log', expanded: ['0'] }, { view: { ...view, timeline } }));
+    expect(lines.join('\n')).toMatch(/last 500 events.*7 events are omitted from the middle/s);
+  });
+
   test("shows the filter's match count, or that nothing matches", () => {
     const [title, first, second] = log('drain');
     expect(title).toContain('5 events   1 with drain');

@@ -1,5 +1,5 @@
-import { plural } from '../../../util/format.ts';
 import { countEpisodes, findEpisodeSeries } from '../../history/episode-series.ts';
+import { formatRestartCount } from '../../history/episodes.ts';
 import { findLoopInLog, findRecentExits } from '../../history/member-exits.ts';
 import type { Moment } from '../../history/moment.ts';
 import { type Check, sharedRemedies } from '../check.ts';
@@ -30,5 +30,5 @@ export const repeatedFailureCheck: Check = {
 
 function describeRestarts(moment: Moment, id: string): string {
   const restarts = findLoopInLog(moment, id)?.restarts ?? findRecentExits(moment, id).exits.length;
-  return `keeps restarting${restarts > 1 ? ` (${plural(restarts, '# restart')})` : ''}`;
+  return `keeps restarting${restarts > 1 ? ` (${formatRestartCount(restarts)} restarts)` : ''}`;
 }

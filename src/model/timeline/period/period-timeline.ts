@@ -4,7 +4,7 @@ import { compareSeverity } from '../../core/severity.ts';
 import { isPresent } from '../../core/step.ts';
 import { shiftTimes } from '../../history/elapsed-time.ts';
 import type { Episode } from '../../history/episodes.ts';
-import { findLastRestart, isDowntime, isUnreached, listEpisodes } from '../../history/episodes.ts';
+import { findLastRestart, formatRestartCount, isDowntime, isUnreached, listEpisodes } from '../../history/episodes.ts';
 import type { Moment } from '../../history/moment.ts';
 import { getUniqueLabel } from '../../sample/access.ts';
 import type { Diagnosis } from '../../summary/diagnosis.ts';
@@ -196,7 +196,7 @@ function describeEpisode(episode: NamedEpisode): Partial<PeriodRow> {
   const { name, restarts, start, end } = episode;
   const short = `${name} ${start === end ? 'restarted' : nameAbsence(episode)}`;
   const version = restarts.at(-1)?.versions?.[1];
-  const times = restarts.length > 1 ? ` ${restarts.length} times` : '';
+  const times = restarts.length > 1 ? ` ${formatRestartCount(restarts.length)} times` : '';
   const restart = restarts.length > 0 && start !== end && `then restarted${times}`;
   const text = [short, restart, version && `now ${version}`].filter(isPresent).join(', ');
   return { kind: 'episode', episode, text, short };
