@@ -4,9 +4,9 @@ import { hasAlarm } from '../../model/sample/alarms.ts';
 import { type KeyspaceSample, maxSampledKeys } from '../../model/sample/auto-diagnostics.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
 import { sumSeries } from '../../model/sample/series-index.ts';
+import { nearlyFullRatio } from '../../model/view/quota.ts';
 import type { Watcher } from './watcher.ts';
 
-const nearlyFullRatio = 0.8;
 /** A result is outdated once the bytes in use, or the keys of its resource, have changed by this ratio. */
 const outdatedRatio = { normal: 0.25, atAlarm: 0.05 };
 const minIntervalMs = { normal: 600_000, full: 30_000 };

@@ -65,6 +65,7 @@ export const keyspaceDiagnostic: MemberDiagnostic<KeyspaceData> = {
   summary: 'find what fills the database, by resource and namespace',
   effect: 'read',
   isHeavy: true,
+  essentialFor: ['alarm-nospace', 'quota-used'],
   needs: 'members',
   help: 'Counts keys by resource and namespace on one member, preferably a follower, and reads up to about 100 MiB of values for their size.',
   flags: ['--compare'],

@@ -12,8 +12,8 @@ import {
   findQuotaMismatch,
   hasFailedRescue,
   isBeyondRescue,
+  nearlyFullRatio,
   quotaFullRatio,
-  roomyRatio,
   wasNeverCompacted,
 } from '../view/quota.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
@@ -59,7 +59,7 @@ export function planRescue(
   const defrag: DefragRequest = { compaction: true, moveLeader: true, isRescue: true, disarm, isWholeCluster: true };
   const plan = planDefragmentation(view, defrag, disk);
   if (!isPlan(plan)) return suggestWithoutFlag(plan, fullView, request);
-  if (!hasAlarm && usedRatio < roomyRatio)
+  if (!hasAlarm && usedRatio < nearlyFullRatio)
     return skipAction(
       `the NOSPACE alarm is not active, and ${usedRatio === 0 ? 'no member is known to be full' : `at most ${formatRatio(usedRatio)} of the quota is used`}`,
     );

@@ -1,7 +1,7 @@
 import { formatBytes, formatDuration, formatRatio } from '../../util/format.ts';
 import { hasNoQuota } from '../core/reading.ts';
 import { isAlarmActive } from '../view/alarms.ts';
-import { defaultQuotaBytes, findQuotaMismatch, quotaFullRatio, roomyRatio, suggestQuota } from '../view/quota.ts';
+import { defaultQuotaBytes, findQuotaMismatch, nearlyFullRatio, quotaFullRatio, suggestQuota } from '../view/quota.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { toRuleVariables } from './defrag-rule.ts';
 import type { DefragCondition, DisarmStep, NamedMember } from './plan.ts';
@@ -37,7 +37,7 @@ export function explainStillFull({ id, label }: NamedMember, sizeBytes: number, 
 
 /** The size in use can be stale, so the file must also have room. Then a wrong skip cannot keep writes blocked. */
 export const isRescued = ({ readings: { quotaUsedRatio, dbInUseRatio } }: MemberView): boolean =>
-  (quotaUsedRatio.value ?? 1) < roomyRatio && (dbInUseRatio.value ?? 0) > 0.9;
+  (quotaUsedRatio.value ?? 1) < nearlyFullRatio && (dbInUseRatio.value ?? 0) > 0.9;
 
 /** Evaluates a defrag rule for a member. Returns undefined if its sizes are unknown. */
 export function shouldDefragment(

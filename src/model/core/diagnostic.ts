@@ -1,3 +1,4 @@
+import type { CheckId } from './check-id.ts';
 import type { Level } from './severity.ts';
 import { type CommandStep, formatStep, type Step } from './step.ts';
 
@@ -42,6 +43,8 @@ export type DiagnosticEntry = {
   readonly needs: 'members' | 'host' | 'nothing';
   /** Set if it reads a whole database, or much of one, which adds load to the cluster or its disk. */
   readonly isHeavy?: boolean | undefined;
+  /** If one of these checks has a finding, a bundle runs the diagnostic despite its load. */
+  readonly essentialFor?: readonly CheckId[] | undefined;
   /** See `diagnosticArguments`. */
   readonly argument?: string | undefined;
   /** One sentence on the requests that the diagnostic sends, and their cost. */

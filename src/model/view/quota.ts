@@ -29,12 +29,12 @@ export function findQuotaMismatch({ members: allMembers }: Pick<ClusterView, 'me
     text: `${joinLabels(members)} ${plural(members, 'has', 'have')} a smaller quota (${formatBytes(smallest)}) than ${reference} (${size})`,
     remedy: `restart ${joinLabels(members)} with --quota-backend-bytes=${flag} ${inEtcdArg}${plural(members, '', ', one at a time')}`,
     largestBytes: flag,
-    fitsLargestQuota: allMembers.every(({ readings }) => (readings.dbSizeBytes.value ?? 0) < roomyRatio * largest),
+    fitsLargestQuota: allMembers.every(({ readings }) => (readings.dbSizeBytes.value ?? 0) < nearlyFullRatio * largest),
   };
 }
 
 /** Below this share of its quota, a database has room and raises no warning. */
-export const roomyRatio = 0.8;
+export const nearlyFullRatio = 0.8;
 
 /** 8 GB and 8 GiB count as the same quota. */
 const sameQuotaRatio = 0.9;
@@ -113,7 +113,7 @@ const maxSuggestedQuotaBytes = 8 * 2 ** 30;
 /** Returns undefined if no recommended quota leaves the member enough room. */
 export function suggestQuota({ readings }: MemberView): number | undefined {
   const bytes = clamp(2 * (readings.quotaBytes.value ?? defaultQuotaBytes), defaultQuotaBytes, maxSuggestedQuotaBytes);
-  return (readings.dbSizeBytes.value ?? 0) < roomyRatio * bytes ? bytes : undefined;
+  return (readings.dbSizeBytes.value ?? 0) < nearlyFullRatio * bytes ? bytes : undefined;
 }
 
 /** Whether no compaction has ever dropped an old revision. The number of keys proves that a page was read. */

@@ -151,13 +151,14 @@ async function runDiagnostics(
   return { files, gaps };
 }
 
-function explainSkip({ id, effect, needs, isHeavy }: Diagnostic, view: ClusterView | undefined): string | undefined {
+function explainSkip(
+  { effect, needs, isHeavy, essentialFor }: Diagnostic,
+  view: ClusterView | undefined,
+): string | undefined {
   if (effect === 'write') return 'a bundle runs nothing that writes';
   if (needs === 'members' && view === undefined) return 'the cluster could not be queried';
   if (needs === 'members' && view?.members.length === 0) return 'no member is reachable';
-  // The keyspace is the most important evidence about a full database.
-  if (id === 'keyspace' && view?.findings.some(({ check }) => check === 'alarm-nospace' || check === 'quota-used'))
-    return undefined;
+  if (view?.findings.some(({ check }) => essentialFor?.some((id) => id === check))) return undefined;
   if (isHeavy && needs === 'members' && assessCluster(view).verdict !== 'healthy')
     return 'too much load unless the cluster is healthy';
   return undefined;
