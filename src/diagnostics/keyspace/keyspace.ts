@@ -39,7 +39,7 @@ const maxSampledByNamespace = 12;
 const namespaceBudgetMs = 24_000;
 const concurrency = 4;
 
-/** `uncountedKeys` are in namespaces that there was no time to look up. */
+/** `uncountedKeys` were not attributed to a namespace before the time limit. */
 type CountedGroup = MeasuredGroup & { readonly uncountedKeys: number };
 
 type KeyspaceData = {

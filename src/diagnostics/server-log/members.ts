@@ -24,7 +24,7 @@ export type LogMember = {
 
 /** Names are untrusted input, so the number of writers is capped. */
 const maxWriters = 200;
-const limitNote = `Only ${maxWriters} pods, hosts or files were told apart, so some lines are shown under the wrong member. Pass fewer logs.`;
+const limitNote = `Only ${maxWriters} pods, hosts or files are tracked separately, so some lines can be attributed to the wrong member. Pass fewer logs.`;
 /** Concatenated logs switch back to a member only a few times. Interleaved logs do so constantly. */
 const maxSwitches = 20;
 

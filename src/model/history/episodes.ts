@@ -86,8 +86,8 @@ export function getSecondsSinceRestart(moment: WithEpisodes, id: string): number
   return restart === undefined ? Number.POSITIVE_INFINITY : (moment.mono - restart.mono) / 1000;
 }
 
-/** The history keeps this many episodes of a member, and more exits and restarts than that in each. */
+/** The number of episodes that are retained per member. */
 export const maxEpisodes = 50;
 
-/** From the history's limit on, a count is only a lower bound. */
+/** A count that reaches the retention limit is only a lower bound. */
 export const formatRestartCount = (count: number): string => `${count >= maxEpisodes ? 'at least ' : ''}${count}`;

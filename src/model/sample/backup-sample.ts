@@ -20,7 +20,7 @@ export type BackupSample = {
   readonly unverified?: BackupFile | undefined;
   /** The newest file that is known not to be one. */
   readonly rejected?: BackupFile | undefined;
-  /** The number of older files that the scan left out at its limit, without having found an intact snapshot. */
+  /** The number of files beyond the scan's limit. Undefined if an intact snapshot was found. */
   readonly uncheckedFiles?: number | undefined;
   /** Why the directory was not searched completely. */
   readonly problem?: string | undefined;

@@ -49,7 +49,7 @@ export function drawMemberDetail(props: OverlayProps): Line[] {
   const drawEventRange = (from: number, to: number) =>
     entries.slice(from, to).flatMap((entry) => drawMemberEvent(entry(), columns, display));
   const [recent, earlier] = [drawEventRange(0, maxRecentEvents), drawEventRange(maxRecentEvents, maxEvents)];
-  if (entries.length > maxEvents) earlier.push(row(columns, [span('  older ones are in the event log', 'dim')]));
+  if (entries.length > maxEvents) earlier.push(row(columns, [span('  older events are in the event log', 'dim')]));
   const lines: Line[] = [
     ...drawMemberReason(member, props),
     row(columns, [span('Recent events', 'bold')]),
