@@ -6,7 +6,8 @@ import { formatBytes } from '../../util/format.ts';
 export function openProgress() {
   const { stderr } = process;
   const isEnabled = stderr.isTTY && process.env.TERM !== 'dumb';
-  const getWidth = () => Math.max(1, (stderr.columns ?? 80) - 1);
+  // A terminal without a size reports 0 columns.
+  const getWidth = () => Math.max(1, (stderr.columns || 80) - 1);
   let isVisible = false;
   const show = (text: string) => {
     if (!isEnabled) return;
